@@ -34,6 +34,9 @@ build_client() {
   fi
 }
 
+# node_test ARGUMENT... runs tests. The time limit is for each file, and each test in it.
+node_test() { exec node --test --test-timeout=600000 --test-reporter=spec "$@"; }
+
 # build_starling sets STARLING, and builds it unless the caller has set it.
 build_starling() {
   if [ -z "${STARLING:-}" ]; then

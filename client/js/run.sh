@@ -28,6 +28,5 @@ build_starling
 build_client .
 if [ -n "${SHORT:-}" ]; then GLOBIGNORE=test/package.test.mjs; fi
 if [ $# -eq 0 ]; then set -- test/*.test.mjs; fi
-# The time limit is for each file, and each test in it. Busy machines are slow, and many tests mostly
-# wait.
-exec node --test --test-timeout=600000 --test-concurrency=$((2 * $(getconf _NPROCESSORS_ONLN))) --test-reporter=spec "$@"
+# Many tests mostly wait.
+node_test --test-concurrency=$((2 * $(getconf _NPROCESSORS_ONLN))) "$@"

@@ -40,4 +40,4 @@ case " $* " in
     npm_install ../../examples/chat
     ;;
 esac
-exec node --test --test-concurrency=2 --test-reporter=spec "$@"
+node_test --test-concurrency=2 "$@"

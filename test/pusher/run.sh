@@ -16,4 +16,4 @@ if [ $# -eq 0 ]; then set -- *.test.mjs; fi
 # pusher-js leaves timers of 30 seconds behind.
 force=--test-force-exit
 node $force --version >/dev/null 2>&1 || force=""
-exec node --test $force --test-concurrency=2 --test-reporter=spec "$@"
+node_test $force --test-concurrency=2 "$@"
