@@ -7,6 +7,7 @@
 #                     long ones, load tests, and those of development tools)
 #   PKG, RUN          packages and test names for the Go tests
 #   CHECKS            number of random specs that the operator is tested with
+#   RAPID_SEED        seed of the property tests; 0 is a random one (default: 1)
 #   CI=true           fail instead of skipping tests
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
@@ -18,6 +19,9 @@ status=0
 
 # By default, every program with the race detector sleeps for a second before it exits.
 export GORACE="atexit_sleep_ms=50 ${GORACE:-}"
+
+# Property tests try the same cases each time. The nightly tests try others.
+export RAPID_SEED=${RAPID_SEED:-1}
 
 # record NAME COMMAND... runs a part of the tests and records the result.
 record() {
