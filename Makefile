@@ -94,6 +94,10 @@ e2e: ## Test the operator on a real Kubernetes cluster, which it starts (needs r
 e2e-full: ## The same, with the operations under load repeated for different restarts of the operator
 	@E2E_FULL=1 RUN='$(RUN)' hack/e2e.sh
 
+.PHONY: stress
+stress: ## Repeat `make test` shuffled, with shifted clocks, on busy cores (RUNS=10; needs Linux and libfaketime)
+	@hack/stress.sh
+
 SEEDS ?= 20000
 
 .PHONY: simulate

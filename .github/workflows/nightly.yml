@@ -18,7 +18,8 @@ jobs:
           - make vuln
           - make simulate SEEDS=20000
           - make fuzz FUZZTIME=2m
-          - make test-envtest CHECKS=500
+          - make test-envtest CHECKS=500 RAPID_SEED=0
+          - make stress
           - go test ./gateway/mesh -run TestPresenceInTroubledClusters -simulate 30m -timeout 1h
           - go test -race ./...
           - make e2e-full
@@ -32,5 +33,5 @@ jobs:
         with:
           go-version-file: go.mod
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
-      - run: sudo apt-get install --no-install-recommends containernetworking-plugins
+      - run: sudo apt-get install --no-install-recommends containernetworking-plugins libfaketime pgbouncer
       - run: sudo --preserve-env env "PATH=$PATH" ${{ matrix.command }}
