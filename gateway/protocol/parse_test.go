@@ -60,6 +60,10 @@ func TestParseRequest(t *testing.T) {
 			`{"type":"join","id":null,"payload":{"channel":"r","presence":null,"after":null,"limit":null}}`,
 			protocol.Request{Type: protocol.Join, Channel: "r"},
 		},
+		"null is absent in history": {
+			`{"type":"history","id":1,"payload":{"channel":"r","before":null,"limit":null,"deleted":null}}`,
+			protocol.Request{Type: protocol.History, ID: "1", Channel: "r", Limit: 50},
+		},
 		"leave": {
 			`{"type":"leave","id":"a b","payload":{"channel":"r"}}`,
 			protocol.Request{Type: protocol.Leave, ID: `"a b"`, Channel: "r"},

@@ -142,7 +142,7 @@ func (r *Request) setHistory(f fields) (err *Error) {
 	if r.Before, err = optionalUpTo(MaxMIDBytes, "payload.before", f.before); err != nil {
 		return err
 	}
-	if f.deleted != nil && f.deleted[0] != 't' && f.deleted[0] != 'f' {
+	if f.deleted != nil && f.deleted[0] != 't' && f.deleted[0] != 'f' && f.deleted[0] != 'n' {
 		return Errorf(CodeBadRequest, "payload.deleted is %s: must be true or false", kindOf(f.deleted))
 	}
 	r.Deleted = f.deleted != nil && f.deleted[0] == 't'
