@@ -2,7 +2,6 @@ package history
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -19,97 +18,143 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/mesh/history/store"
+	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-// A keeper is a standalone gateway that keeps the channel "r" in a database. Five messages remain
-// in memory.
-type keeper struct {
-	*History
-	t    testing.TB
-	db   *postgrestest.Server
-	hub  *hub.Hub
-	keys keys
-	// isDown makes the database unreachable.
-	isDown bool
-	// errors has what was logged.
-	errors bytes.Buffer
+// TestDatabase runs the tests that need PostgreSQL, which share a server. Their clock stands still
+// while they wait for it, so a busy machine causes no timeouts.
+func TestDatabase(t *testing.T) {
+	server := postgrestest.Start(t)
+	for _, tt := range []struct {
+		name string
+		test func(*testing.T, *postgrestest.Server)
+	}{
+		{"older messages", testOlderMessages},
+		{"kept messages", testKeptMessages},
+		{"unread", testUnreadInTheDatabase},
+		{"failures", testDatabaseFails},
+		{"old messages", testOldMessagesAreDeleted},
+		{"restarts", testRestarts},
+		{"erase", testEraseInTheDatabase},
+	} {
+		server.SQL("DROP SCHEMA IF EXISTS starling CASCADE")
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				begin2027()
+				tt.test(t, server)
+			})
+		})
+	}
 }
 
-func startKeeper(t testing.TB, server *postgrestest.Server, boot hub.Boot) *keeper {
+// A keeper is a standalone gateway that keeps the channels "r" and "s" in a database. Five messages
+// of each remain in memory.
+type keeper struct {
+	*History
+	t        *testing.T
+	db       *postgrestest.Server
+	hub      *hub.Hub
+	keys     keys
+	registry *prometheus.Registry
+	// isDown makes the database unreachable. requests counts the operations that need it.
+	isDown   atomic.Bool
+	requests atomic.Int32
+	log      bytes.Buffer
+}
+
+// newKeeper returns a gateway that has not asked the database yet.
+func newKeeper(t *testing.T, server *postgrestest.Server, boot hub.Boot) *keeper {
 	t.Helper()
-	k := &keeper{t: t, db: server, keys: make(keys)}
+	time.Sleep(time.Second)
+	k := &keeper{t: t, db: server, keys: make(keys), registry: prometheus.NewRegistry()}
 	db, err := archive.Open(archive.Config{Cluster: "test", URL: func() (string, error) {
-		if k.isDown {
+		k.requests.Add(1)
+		if server == nil || k.isDown.Load() {
 			return "", errors.New("it is down")
 		}
 		return server.URL(), nil
 	}})
 	require.NoError(t, err)
 	t.Cleanup(db.Close)
-	require.NoError(t, db.Prepare(t.Context())) // it can take long on a busy machine
 	k.History = New(Config{
-		Boot: boot, Bytes: 1 << 20, Archive: db, Remember: k.keys.remember,
-		Logger: slog.New(slog.NewTextHandler(&k.errors, &slog.HandlerOptions{Level: slog.LevelError})),
+		Boot: boot, Bytes: 1 << 20, Archive: db, Remember: k.keys.remember, Registerer: k.registry,
+		Logger: slog.New(slog.NewTextHandler(&k.log, nil)),
 		Rules: []Rule{
-			{Channels: []string{"memory"}, Messages: 5, Age: time.Hour, Bytes: 1 << 20},
-			{Channels: []string{"r"}, Messages: 5, Age: time.Hour, Bytes: 1 << 20, Keep: time.Hour},
+			{Channels: []string{"memory"}, Messages: 2, Age: 5 * time.Second, Bytes: 1000},
+			{Channels: []string{"r", "s"}, Messages: 5, Age: time.Hour, Bytes: 1 << 20, Keep: time.Hour},
 		},
 		Compile: func(patterns []string) func(string) bool {
 			return func(channel string) bool { return slices.Contains(patterns, channel) }
 		},
 	})
 	require.Equal(t, []bool{false, true, false}, []bool{k.Archives("memory"), k.Archives("r"), k.Archives("other")})
+	require.Equal(t, []bool{true, true, false}, []bool{k.Keeps("memory"), k.Keeps("r"), k.Keeps("other")})
 	k.hub = hub.New(hub.Options{History: k.History})
 	t.Cleanup(k.hub.Close)
 	k.Start(k.hub)
+	return k
+}
+
+func startKeeper(t *testing.T, server *postgrestest.Server, boot hub.Boot) *keeper {
+	t.Helper()
+	k := newKeeper(t, server, boot)
 	k.archive()
 	require.True(t, k.IsReplica())
 	return k
 }
 
-// eventually repeats something until it is done, because a busy database can take too long.
-func (k *keeper) eventually(isDone func() bool) {
-	k.t.Helper()
-	for begin := time.Now(); !isDone(); {
-		require.Less(k.t, time.Since(begin), time.Minute)
-	}
+// run calls [History.Run] until the test ends.
+func run(t *testing.T, h *History) {
+	t.Helper()
+	var running sync.WaitGroup
+	running.Go(func() { h.Run(t.Context()) })
+	t.Cleanup(running.Wait)
+	synctest.Wait()
+}
+
+// pass lets time pass, and waits for everything that is due by then.
+func pass(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
 }
 
 // archive does what is due.
 func (k *keeper) archive() {
 	k.t.Helper()
 	for range 2 {
-		k.eventually(func() bool {
-			k.archiver.loading = time.Time{}
-			return k.archiver.step(k.t.Context()) == nil
-		})
+		require.NoError(k.t, k.archiver.step(k.t.Context()))
 		k.store.Work()
 	}
-	k.eventually(func() bool {
-		k.archiver.saveNewReads(k.t.Context())
-		reads, _ := k.reads.Own(k.archiver.saved, 1)
-		return len(reads) == 0
-	})
-	require.Zero(k.t, k.store.Behind())
+	k.archiver.saveNewReads(k.t.Context())
 }
 
 // stop stops the gateway. Nothing may be missing in the database afterwards.
 func (k *keeper) stop() {
 	k.t.Helper()
-	k.errors.Reset()
 	k.Leave(k.t.Context())
-	k.eventually(func() bool {
-		clean := k.db.SQL("SELECT clean FROM starling.progress ORDER BY n DESC LIMIT 1")
-		if slices.Equal(clean, []string{"t"}) {
-			return true
-		}
-		require.Contains(k.t, k.errors.String(), "archive may lack the last messages")
-		k.errors.Reset()
-		k.archiver.finish(k.t.Context())
-		return false
-	})
+	require.Equal(k.t, []string{"t"}, k.db.SQL("SELECT clean FROM starling.progress ORDER BY n DESC LIMIT 1"))
+	require.NotContains(k.t, k.log.String(), "archive may lack")
+}
+
+// rows returns the numbers of messages and of read positions in the database.
+func (k *keeper) rows() string {
+	return k.db.SQL("SELECT (SELECT count(*) FROM starling.messages) || ' ' || (SELECT count(*) FROM starling.reads)")[0]
+}
+
+// insert puts old messages of ann into the database. channel is SQL, where i counts from 1 to n.
+func (k *keeper) insert(channel string, n int) {
+	k.db.SQL(fmt.Sprintf(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
+		SELECT %[1]s || i, %[1]s, '2026-06-01', 99, i, 'chat', 'ann', '1', 0 FROM generate_series(1, %d) i`, channel, n))
+}
+
+func (k *keeper) markRead(member, channel, mid string) {
+	k.t.Helper()
+	m, err := k.MarkRead(k.t.Context(), member, channel, mid)
+	require.NoError(k.t, err)
+	require.Equal(k.t, []string{member, channel, mid}, []string{m.Member, m.Channel, m.MID})
 }
 
 func (k *keeper) publish(from, to int) {
@@ -133,18 +178,22 @@ func (k *keeper) change(mid string, payload json.RawMessage) error {
 func (k *keeper) texts(r Resumption) (list []string, recovered bool) {
 	k.t.Helper()
 	r.Channel = "r"
-	k.archiver.failedAt.Store(0)
 	replay, recovered := k.Resume(k.t.Context(), r)
-	if k.archiver.failedAt.Load() != 0 { // the database has answered too late
-		return k.texts(r)
+	return textsOf(eventsOf(k.t, replay)), recovered
+}
+
+// eventsOf reads a replay one event at a time.
+func eventsOf(t *testing.T, replay *Replay) (list []*hub.Event) {
+	t.Helper()
+	for {
+		events, more, cut := replay.Next(1)
+		require.False(t, cut)
+		require.LessOrEqual(t, len(events), 1)
+		if list = append(list, events...); !more {
+			return list
+		}
+		require.NotEmpty(t, events)
 	}
-	for size, more := 1, true; more; size = 1 << 20 {
-		var events []*hub.Event
-		events, more, _ = replay.Next(size)
-		require.True(k.t, size > 1 || len(events) < 2)
-		list = append(list, textsOf(events)...)
-	}
-	return list, recovered
 }
 
 func textsOf(events []*hub.Event) (list []string) {
@@ -156,8 +205,7 @@ func textsOf(events []*hub.Event) (list []string) {
 
 // Kept messages, their changes and read positions outlive the gateways and failures of the
 // database.
-func TestKeptMessages(t *testing.T) {
-	server := postgrestest.Start(t)
+func testKeptMessages(t *testing.T, server *postgrestest.Server) {
 	first := startKeeper(t, server, 1)
 	list, _ := first.texts(Resumption{Limit: 5})
 	require.Empty(t, list)
@@ -171,7 +219,7 @@ func TestKeptMessages(t *testing.T) {
 	first.archive()
 
 	// The database fails. Each reason is reported once.
-	first.isDown = true
+	first.isDown.Store(true)
 	_, err := first.MarkRead(t.Context(), "eve", "r", "m3")
 	require.NoError(t, err)
 	first.publish(8, 9)
@@ -182,6 +230,7 @@ func TestKeptMessages(t *testing.T) {
 	first.archiver.failed(err)
 	_, again := first.Archive()
 	require.Same(t, failure, again)
+	time.Sleep(time.Second)
 	first.archiver.failed(archive.ErrFull)
 	_, again = first.Archive()
 	require.Equal(t, ArchiveFailure{archive.ErrFull, failure.Since}, *again)
@@ -195,7 +244,7 @@ func TestKeptMessages(t *testing.T) {
 	_, err = first.Find(t.Context(), "r", "m0")
 	require.ErrorContains(t, err, "it is down")
 	first.archiver.saveNewReads(t.Context())
-	first.isDown = false
+	first.isDown.Store(false)
 	first.archive()
 	_, failure = first.Archive()
 	require.Nil(t, failure)
@@ -240,57 +289,162 @@ func TestKeptMessages(t *testing.T) {
 	third := startKeeper(t, server, 3)
 	_, recovered := third.texts(Resumption{After: early})
 	require.False(t, recovered, "there may be gaps")
+}
 
-	// All messages of a member are deleted, also those that are only in the database, and those in
-	// channels without a rule.
-	server.SQL("UPDATE starling.messages SET channel = 'old' WHERE mid = 'm2'")
-	ctx, cancel := context.WithCancel(t.Context())
-	var running sync.WaitGroup
-	running.Go(func() { third.Run(ctx) })
-	defer running.Wait()
-	defer cancel()
-	deleted, more, err := third.Erase(ctx, "ann")
-	require.False(t, more)
-	if err != nil {
-		require.ErrorIs(t, err, ErrUnconfirmed, "a busy machine")
+// A running gateway writes messages at once, and catches up after an outage or a failover.
+func testDatabaseFails(t *testing.T, server *postgrestest.Server) {
+	k := startKeeper(t, server, 1)
+	run(t, k.History)
+	k.publish(0, 1)
+	synctest.Wait()
+	require.Equal(t, "1 0", k.rows())
+	k.markRead("eve", "r", "m0")
+	pass(saveEvery)
+	require.Equal(t, "1 1", k.rows())
+	k.requests.Store(0)
+	pass(10 * time.Second)
+	require.Zero(t, k.requests.Load(), "an idle gateway leaves the database alone")
+	require.Empty(t, k.log.String())
+	values := valuesOf(t, k.registry)
+	require.Equal(t, 1.0, values["starling_archive_messages_total"])
+	require.Equal(t, 2.0, values["starling_archive_write_seconds"], "the first batch was empty")
+
+	for outage := range 2 {
+		server.SQL("TRUNCATE starling.progress, starling.messages")
+		k.store.Reached(outage == 0)
+		pass(time.Duration(1-outage)*checkEvery + time.Second)
+		require.Equal(t, "1 1", k.rows(), "a failover is noticed after a minute, or right after an outage")
 	}
-	require.Equal(t, 8, deleted, "one was deleted before")
-	const left = `SELECT count(*) FROM starling.messages WHERE sender IS NOT NULL OR payload IS NOT NULL`
-	require.Eventually(t, func() bool { return server.SQL(left)[0] == "0" }, time.Minute, 10*time.Millisecond)
+
+	// The database can be read, but refuses messages.
+	server.SQL("ALTER TABLE starling.messages ADD CONSTRAINT broken CHECK (false) NOT VALID")
+	since := time.Now()
+	k.publish(1, 2)
+	pass(3 * archiveRetry / 2)
+	_, failure := k.Archive()
+	require.Equal(t, since, failure.Since)
+	require.ErrorIs(t, k.change("m0", nil), ErrArchive)
+	require.NoError(t, k.change("m0", json.RawMessage("10")), "edits can wait")
+	server.SQL("ALTER TABLE starling.messages DROP CONSTRAINT broken")
+	pass(time.Second)
+	_, failure = k.Archive()
+	require.Nil(t, failure)
+	require.Equal(t, []string{"10", "1"}, server.SQL("SELECT payload FROM starling.messages ORDER BY mid"))
+
+	k.isDown.Store(true)
+	k.markRead("bob", "r", "m0")
+	pass(saveEvery)
+	require.Equal(t, 1.0, valuesOf(t, k.registry)["starling_archive_errors_total url"])
+	k.Leave(t.Context())
+	require.Contains(t, k.log.String(), "archive may lack the last messages")
 }
 
 // Old messages and read positions are deleted, but the database is not searched all the time.
-func TestOldMessagesAreDeleted(t *testing.T) {
-	k := startKeeper(t, postgrestest.Start(t), 1)
+func testOldMessagesAreDeleted(t *testing.T, server *postgrestest.Server) {
+	k := startKeeper(t, server, 1)
 	k.publish(0, 2)
-	_, err := k.MarkRead(t.Context(), "eve", "r", "m0")
-	require.NoError(t, err)
+	k.markRead("eve", "r", "m0")
 	k.archive()
-	left := func() string {
-		k.eventually(func() bool { return k.archiver.expire(t.Context()) == nil })
-		k.archiver.expireReads(t.Context())
-		return k.db.SQL("SELECT (SELECT count(*) FROM starling.messages) || ' ' || (SELECT count(*) FROM starling.reads)")[0]
-	}
-	k.archiver.readsExpired = time.Now()
-	k.db.SQL("UPDATE starling.messages SET at = at - interval '61 minutes' WHERE mid = 'm0'")
-	k.db.SQL("UPDATE starling.reads SET at = at - interval '121 minutes'")
-	require.Equal(t, "2 1", left(), "both were checked a moment ago")
-	k.archiver.expired = time.Now().Add(-expireEvery)
-	require.Equal(t, "1 1", left())
-	k.archiver.readsExpired = time.Now().Add(-expireReadsEvery)
-	k.eventually(func() bool { return left() == "1 0" })
+	// These channels have no rule, and are too many for one step.
+	k.insert("'a' || i", 1000)
+	server.SQL(`INSERT INTO starling.reads SELECT 'bob', channel, mid, at, boot, number FROM starling.messages WHERE boot = 99;
+		UPDATE starling.messages SET at = at - interval '61 minutes' WHERE mid = 'm0';
+		UPDATE starling.reads SET at = at - interval '121 minutes'`)
+	k.isDown.Store(true)
+	run(t, k.History)
+	pass(saveEvery)
+	require.Equal(t, 1.0, valuesOf(t, k.registry)["starling_archive_errors_total url"])
+	k.isDown.Store(false)
+	pass(2 * saveEvery)
+	require.Equal(t, "1002 1000", k.rows(), "messages were checked a moment ago")
+	pass(expireEvery)
+	require.Equal(t, "1001 1000", k.rows())
+}
 
-	offset := k.Offset("r")
-	for _, extra := range []string{"NULL", `'\x09'`} { // of a newer release
-		k.db.SQL("UPDATE starling.messages SET extra = " + extra)
-		k.stop()
-		k = startKeeper(t, k.db, k.cfg.Boot+1)
-		clean := k.db.SQL("SELECT clean FROM starling.progress ORDER BY n DESC LIMIT 1")
-		require.Equal(t, []string{"f"}, clean, "this one may crash")
-		_, recovered := k.texts(Resumption{After: offset})
-		require.Equal(t, extra == "NULL", recovered, "an invalid message may be missing")
+// After all gateways have stopped, clients only recover if nothing can be missing.
+func testRestarts(t *testing.T, server *postgrestest.Server) {
+	k := startKeeper(t, server, 1)
+	for i, tt := range []struct {
+		name, sql, log     string
+		crashes, recovered bool
+	}{
+		{name: "shutdown", recovered: true},
+		{name: "crash", crashes: true},
+		{name: "newer message", sql: `UPDATE starling.messages SET extra = '\x09'`, log: "archive has an invalid message"},
+		{name: "newer progress", sql: `UPDATE starling.progress SET logs = '\x09'`, log: "starting without the archive"},
+	} {
+		offset := k.Offset("r")
+		k.publish(i, i+1)
+		if !tt.crashes {
+			k.markRead("eve", "r", fmt.Sprint("m", i))
+			k.stop()
+			require.Equal(t, []string{fmt.Sprint("m", i)}, server.SQL("SELECT mid FROM starling.reads"))
+		}
+		server.SQL(tt.sql + "; SELECT 1")
+		k = newKeeper(t, server, k.cfg.Boot+1)
+		if k.archiver.step(t.Context()) != nil {
+			time.Sleep(loadPatience)
+		} else {
+			clean := server.SQL("SELECT clean FROM starling.progress ORDER BY n DESC LIMIT 1")
+			require.Equal(t, []string{"f"}, clean, "this one may crash")
+		}
+		k.archive()
+		list, recovered := k.texts(Resumption{After: offset})
+		require.Equal(t, tt.recovered, recovered, tt.name)
+		require.Equal(t, tt.recovered, len(list) == 1, tt.name)
+		require.Contains(t, k.log.String(), tt.log)
+		require.Equal(t, tt.log == "", k.log.Len() == 0, tt.name)
 	}
-	require.Contains(t, k.errors.String(), "archive has an invalid message")
+}
+
+// Messages and changes come back from the archive with everything that gateways and clients need.
+func TestMessagesSurviveTheArchive(t *testing.T) {
+	first, later := archive.Position{At: 1000, Boot: 2, Number: 3}, archive.Position{At: 2000, Boot: 4, Number: 5}
+	text, byMod := json.RawMessage("1"), &archive.Change{Position: later, By: "mod"}
+	for name, tt := range map[string]struct {
+		row     archive.Message
+		options hub.PublishOptions
+		change  *wire.Change
+	}{
+		"plain":      {row: archive.Message{Payload: text, Sender: "ann", Info: []byte(info)}},
+		"key":        {row: archive.Message{Payload: text, Extra: []byte("\x01\x01k\x00\x00\x00")}, options: hub.PublishOptions{Key: "k"}},
+		"connection": {row: archive.Message{Payload: text, Extra: []byte("\x01\x00\x01c\x00\x00")}, options: hub.PublishOptions{ExceptConnID: "c"}},
+		"session":    {row: archive.Message{Payload: text, Extra: []byte("\x01\x00\x00\x01s\x00")}, options: hub.PublishOptions{ExceptSession: "s"}},
+		"member":     {row: archive.Message{Payload: text, Extra: []byte("\x01\x00\x00\x00\x01m")}, options: hub.PublishOptions{ExceptMemberID: "m"}},
+		"edited":     {row: archive.Message{Payload: text, Rev: 6}, change: &wire.Change{Rev: 6}},
+		"deleted":    {row: archive.Message{Sender: "ann"}, change: &wire.Change{Deleted: true}},
+		"erased":     {change: &wire.Change{Deleted: true, Erased: true}},
+		"edit": {
+			row:    archive.Message{Payload: text, Rev: 6, Change: byMod},
+			change: &wire.Change{Rev: 6, By: "mod", At: 1000, Boot: 2, Number: 3},
+		},
+	} {
+		row, boot := tt.row, first.Boot
+		row.MID, row.Channel, row.Type, row.Position = "m", "r", "chat", first
+		row.Info = append([]byte{}, row.Info...)
+		m, err := newTestHistory().fromArchive(&row)
+		require.NoError(t, err, name)
+		p := parseStored(m.Body)
+		tt.options.From, tt.options.MID = row.Sender, row.MID
+		require.Equal(t, tt.options, p.Options, name)
+		require.Equal(t, tt.change, p.Change, name)
+		if row.Change != nil {
+			boot = later.Boot
+		} else {
+			require.Equal(t, describe(p.Event), describe(eventOf(&row)), "%s: pages show the same", name)
+		}
+		back, err := toArchive(store.Stored{Boot: boot, Body: m.Body})
+		require.NoError(t, err, name)
+		require.Equal(t, row, back, name)
+	}
+
+	body := wire.Publish{Event: &hub.Event{Type: "chat", Channel: "r"}}.Append(make([]byte, store.HeaderBytes))
+	row, err := toArchive(store.Stored{Body: body})
+	require.NoError(t, err)
+	require.Equal(t, "null", string(row.Payload), "a message without a payload is not a deleted one")
+	row.Extra = []byte("\x02\x00\x00\x00\x00")
+	_, err = newTestHistory().fromArchive(&row)
+	require.EqualError(t, err, "unknown version of options: 2")
 }
 
 // While the database is away, a gateway starts after a few seconds, and clients get what is in
@@ -298,32 +452,12 @@ func TestOldMessagesAreDeleted(t *testing.T) {
 func TestDatabaseIsAway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begin2027()
-		isAway := func() (string, error) { return "", errors.New("it is away") }
-		db, err := archive.Open(archive.Config{Cluster: "test", URL: isAway})
-		require.NoError(t, err)
-		defer db.Close()
-		registry := prometheus.NewRegistry()
-		h := New(Config{
-			Boot: 1, Bytes: 1 << 20, Archive: db, Remember: make(keys).remember, Registerer: registry,
-			Rules: []Rule{
-				{Channels: []string{"memory"}, Messages: 2, Age: 5 * time.Second, Bytes: 1000},
-				{Channels: []string{"r"}, Messages: 2, Age: time.Hour, Bytes: 1 << 20, Keep: time.Hour},
-			},
-			Compile: func(patterns []string) func(string) bool {
-				return func(channel string) bool { return slices.Contains(patterns, channel) }
-			},
-		})
-		u := hub.New(hub.Options{History: h})
-		defer u.Close()
-		h.Start(u)
-		var running sync.WaitGroup
-		defer running.Wait()
-		ctx, cancel := context.WithCancel(t.Context())
-		defer cancel()
-		running.Go(func() { h.Run(ctx) })
+		k := newKeeper(t, nil, 1)
+		h, u, registry := k.History, k.hub, k.registry
+		run(t, h)
 		time.Sleep(loadPatience - time.Second)
 		require.False(t, h.IsReplica())
-		h.AwaitReplica(ctx)
+		h.AwaitReplica(t.Context())
 		require.True(t, h.IsReplica())
 
 		start := h.Offset("r")
@@ -349,6 +483,7 @@ func TestDatabaseIsAway(t *testing.T) {
 		const failures = "starling_archive_errors_total url"
 		values := valuesOf(t, registry)
 		require.Greater(t, values[failures], 10.0, "each attempt counts")
+		require.Less(t, values[failures], 40.0, "there is a pause between them")
 		for i, r := range []Resumption{{After: start}, {Limit: 10}, {Limit: 10}} {
 			r.Channel = "r"
 			replay, recovered := h.Resume(t.Context(), r)
@@ -380,6 +515,21 @@ func TestDatabaseIsAway(t *testing.T) {
 			"starling_history_replayed_total":             12,
 			"starling_history_restarts_total":             0,
 		}, values)
+
+		page, err := h.Page(t.Context(), Query{Channel: "r", Limit: 10, Bytes: 1 << 20})
+		require.NoError(t, err)
+		require.Len(t, page.Messages, 4)
+		require.True(t, page.More, "the database may have more")
+		_, err = h.Page(t.Context(), Query{Channel: "r", Before: "old", Limit: 10, Bytes: 1 << 20})
+		require.ErrorIs(t, err, archive.ErrURL)
+		_, _, err = h.Erase(t.Context(), "ann")
+		require.ErrorContains(t, err, "reading the member's messages")
+		k.publish(0, MaxUnread)
+		_, _, err = h.Unread(t.Context(), "eve", []string{"r"})
+		require.ErrorIs(t, err, archive.ErrURL, "the database may know how far the member has read")
+		h.Leave(t.Context())
+		require.Contains(t, k.log.String(), "starting without the archive's latest messages")
+		require.Contains(t, k.log.String(), "archive may lack the last messages")
 	})
 }
 

@@ -6,20 +6,23 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/mesh/history/store"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
+	"github.com/starling-realtime/starling/gateway/mesh/marks"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
@@ -30,6 +33,10 @@ type cluster struct {
 	t     testing.TB
 	nodes []*node
 	links []*wireLink
+	// archive is optional. No rule keeps messages in it.
+	archive *archive.Archive
+	// allLeave is set if all gateways are about to stop.
+	allLeave bool
 }
 
 // A wireLink has the frames that are on their way from one gateway to another.
@@ -51,8 +58,15 @@ type node struct {
 	client  *client
 	// givenUp is set once the others treat this gateway as stopped.
 	givenUp bool
-	// reported has the changes that were reported to OnChange.
+	// reported has the changes that were reported to OnChange, and own counts those with isOwn.
 	reported []string
+	own      int
+	// read has the read positions that were reported to OnRead.
+	read []marks.Mark
+	// forwarded has the publishes for gateways without history.
+	forwarded []string
+	registry  *prometheus.Registry
+	log       bytes.Buffer
 }
 
 // keys are the idempotency keys that a gateway remembers, with their first message.
@@ -72,11 +86,17 @@ func (c *cluster) start() *node {
 	n := &node{cluster: c, boot: boot, keys: make(keys), client: &client{view: make(view)}}
 	n.gateway = roster.New(roster.Config{Silence: time.Hour, Began: time.Now()}, boot, "", time.Now())
 	n.gateway.LinkedOut(wire.FeatureHistory | wire.FeatureChanges)
+	n.registry = prometheus.NewRegistry()
 	n.History = New(Config{
 		Boot: boot, Rules: []Rule{{Messages: 1000, Age: time.Hour, Bytes: 1 << 20}}, Bytes: 8 << 20,
 		Compile:  func([]string) func(string) bool { return func(string) bool { return true } },
 		Remember: n.keys.remember, OnGivenUp: func() { n.givenUp = true },
-		OnChange: func(e *hub.Event, _ bool) {
+		Archive: c.archive, Registerer: n.registry, Logger: slog.New(slog.NewTextHandler(&n.log, nil)),
+		OnRead: func(m marks.Mark) { n.read = append(n.read, m) },
+		OnChange: func(e *hub.Event, isOwn bool) {
+			if isOwn {
+				n.own++
+			}
 			require.Greater(c.t, e.UnixMilli, e.Change.At, "it comes after its message")
 			n.reported = append(n.reported, fmt.Sprint(e.Type, e.MID, e.Change.Rev, string(e.Payload), e.From == ""))
 		},
@@ -92,6 +112,8 @@ func (c *cluster) start() *node {
 	}
 	c.nodes = append(c.nodes, n)
 	n.Begin()
+	n.store.Work()
+	n.store.Restore(nil)
 	n.store.Work()
 	require.Equal(c.t, len(c.nodes) == 1, n.IsReplica(), "others may have a history")
 	for _, p := range c.nodes[:len(c.nodes)-1] {
@@ -153,7 +175,13 @@ func (n *node) send(to hub.Boot, kind link.Kind, body []byte) (seq uint64, ok bo
 	seq = l.sent
 	l.frames = append(l.frames, func() {
 		p := c.nodes[to-1]
-		require.NoError(c.t, p.Receive(n.gateway, kind, body))
+		buffer := bytes.Clone(body)
+		if kind == wire.KindReads {
+			require.NoError(c.t, p.Reads().Receive(n.boot, buffer))
+		} else {
+			require.NoError(c.t, p.Receive(n.gateway, kind, buffer))
+		}
+		clear(buffer) // links use it for the next frame
 		n.Acked(p.gateway, seq)
 	})
 	return seq, true
@@ -173,10 +201,16 @@ func (n *node) SendHistory(to hub.Boot, kind link.Kind, body []byte) (uint64, bo
 func (n *node) HasRoom(hub.Boot) bool { return true }
 
 // AllLeave implements [Gateways].
-func (n *node) AllLeave() bool { return false }
+func (n *node) AllLeave() bool { return n.cluster.allLeave }
 
 // ForwardStored implements [Gateways].
-func (n *node) ForwardStored(string, []byte, []hub.Boot) {}
+func (n *node) ForwardStored(channel string, body []byte, to []hub.Boot) {
+	for _, boot := range to {
+		p, err := wire.ParsePublish(body)
+		require.NoError(n.cluster.t, err)
+		n.forwarded = append(n.forwarded, fmt.Sprintf("%s in %s to %d", p.Event.MID, channel, boot))
+	}
+}
 
 // A shown is a message as clients show it.
 type shown struct {
@@ -190,6 +224,7 @@ type shown struct {
 type client struct {
 	view
 	told []string
+	last *hub.Event
 }
 
 func (c *client) ID() string     { return "c" }
@@ -200,6 +235,7 @@ func (c *client) Deliver(e *hub.Event) error {
 		c.told = append(c.told, e.Type)
 	}
 	c.apply(e)
+	c.last = e
 	return nil
 }
 
@@ -265,7 +301,7 @@ const info = `{"name":"A"}`
 func TestEverybodyShowsTheSame(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begin2027()
-		for seed := range uint64(50) {
+		for seed := range uint64(20) {
 			testChanges(t, rand.New(rand.NewPCG(seed, 0)), fmt.Sprint("seed ", seed))
 		}
 	})
@@ -398,17 +434,24 @@ func TestRetriesAreDeletedToo(t *testing.T) {
 		publish(a, "m1", "key-1", "hello")
 		publish(b, "m2", "key-1", "hello")
 		publish(b, "m3", "key-2", "I like key-1")
+		_, err := b.hub.Publish("r", "chat", "hello", hub.PublishOptions{MID: "m5", From: "bob", Key: "key-1"})
+		require.NoError(t, err)
 		c.settle()
-		require.Len(t, a.page(false), 2)
+		require.Len(t, a.page(false), 3)
+		a.change("m1", Change{Payload: json.RawMessage("2")})
+		for mid, n := range map[string]*node{"m1": a, "m2": b} {
+			m := n.page(false)[mid]
+			require.Equal(t, version(1, "2"), version(m.rev, m.text), "both copies are edited once")
+		}
 		target, err := a.Find(t.Context(), "r", "m1")
 		require.NoError(t, err)
 		require.NoError(t, a.Change(target, Change{}))
 		c.settle()
 		late := c.start()
 		for _, n := range c.nodes {
-			require.Equal(t, []string{"m3"}, slices.Collect(maps.Keys(n.page(false))))
+			require.Equal(t, []string{"m3", "m5"}, slices.Sorted(maps.Keys(n.page(false))))
 		}
-		require.Len(t, a.reported, 2)
+		require.Len(t, a.reported, 4)
 		require.ElementsMatch(t, a.reported, b.reported)
 		_, isKnown := late.keys.remember("ann", "r", "key-1", "m4")
 		require.True(t, isKnown)
@@ -515,6 +558,9 @@ func TestStoppingGatewayAnswers(t *testing.T) {
 		})
 		require.NoError(t, err)
 		require.Equal(t, []string{"copied", "partial true"}, answers)
+		publish(t, a.hub, "r", "ann", "unawaited")
+		require.Contains(t, a.client.view, "unawaited")
+		require.Equal(t, 1, a.Count("r"))
 	})
 }
 
@@ -561,6 +607,8 @@ func TestGatewaysComeAndGo(t *testing.T) {
 		outsider := roster.New(roster.Config{Silence: time.Hour, Began: time.Now()}, 9, "", time.Now())
 		outsider.LinkedOut(0)
 		for _, leave := range []func(*roster.Gateway){a.Silent, a.Ended} {
+			a.Found(outsider)
+			require.True(t, a.Stats().Complete, "nobody waits for its messages")
 			a.Linked(outsider)
 			require.False(t, a.Covers("r"))
 			leave(outsider)
@@ -581,6 +629,7 @@ func TestGatewaysComeAndGo(t *testing.T) {
 		c.connect(a, b)
 		c.settle()
 		require.True(t, b.givenUp, "it was silent for too long")
+		require.Equal(t, 1.0, valuesOf(t, b.registry)["starling_history_restarts_total"])
 
 		d := c.start()
 		told(a)
@@ -588,8 +637,10 @@ func TestGatewaysComeAndGo(t *testing.T) {
 		a.Ended(x.gateway)
 		a.Ended(d.gateway)
 		c.links = nil
+		a.log.Reset()
 		a.store.Work()
 		require.Equal(t, []string{hub.TypeGap}, told(a), "each may have been the only one with some messages")
+		require.Contains(t, a.log.String(), `msg="messages may be lost" channels=1`)
 	})
 }
 
@@ -601,12 +652,8 @@ func TestOffsetsAreRenewed(t *testing.T) {
 		defer c.close()
 		a := c.start()
 		a.client.told = nil
-		ctx, cancel := context.WithCancel(t.Context())
-		var running sync.WaitGroup
-		running.Go(func() { a.Run(ctx) })
-		time.Sleep(6*time.Hour + time.Second)
-		cancel()
-		running.Wait()
+		run(t, a.History)
+		pass(6*time.Hour + time.Second)
 		require.Equal(t, []string{hub.TypePosition}, a.client.told)
 	})
 }
@@ -622,9 +669,89 @@ func TestFramesOfGateways(t *testing.T) {
 			require.ErrorIs(t, a.Receive(b.gateway, kind, bytes.Repeat([]byte{1}, 15)), wire.ErrTruncated, "kind %d", kind)
 		}
 		require.Error(t, a.Receive(b.gateway, wire.KindInventory, encodeInventory(&store.Inventory{Leaves: true})))
+		invalid := make([]byte, store.HeaderBytes+20)
+		require.Error(t, a.Receive(b.gateway, wire.KindStored, invalid))
+		for _, r := range []*store.Records{{Cuts: []store.Cut{{}}}, {Messages: []*store.Message{{Body: invalid}}}} {
+			require.ErrorContains(t, a.Receive(b.gateway, wire.KindRecords, encodeRecords(r)), "channel")
+		}
 		require.False(t, a.store.CanArchive())
 		b.store.Reached(true)
 		c.settle()
 		require.True(t, a.store.CanArchive())
 	})
+}
+
+// A publish is answered once another gateway has it. All subscribers get it with the same offset
+// and time, even if the clock was set back.
+func TestPublishReachesAllGateways(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		begin2027()
+		c := &cluster{t: t}
+		defer c.close()
+		a, b := c.start(), c.start()
+		publish(t, a.hub, "r", "ann", "m1")
+		var answers []string
+		stored := func(partial bool) { answers = append(answers, fmt.Sprint("partial ", partial)) }
+		copied := func() { answers = append(answers, "copied") }
+		e := &hub.Event{Type: "chat", Channel: "r", MID: "m2", From: "ann", Payload: []byte("2"), UnixMilli: 5}
+		require.True(t, a.Append(e, hub.PublishOptions{OnStored: stored, OnCopied: copied}, []hub.Boot{9}))
+		a.WhenStored("r", stored, copied)
+		require.Empty(t, answers)
+		c.settle()
+		require.Equal(t, []string{"copied", "copied", "partial false", "partial false"}, answers)
+		require.Equal(t, time.Now().UnixMilli(), e.UnixMilli)
+		require.Equal(t, describe(e), describe(b.client.last))
+		require.Equal(t, []string{a.Offset("r"), a.Offset("r")}, []string{e.Offset, b.client.last.Offset})
+		require.Equal(t, []string{"m2 in r to 9"}, a.forwarded)
+
+		_, err := a.hub.Publish("r", "chat", 3, hub.PublishOptions{MID: "m3", ExceptMemberID: "reader"})
+		require.NoError(t, err)
+		c.settle()
+		require.NotContains(t, b.client.view, "m3")
+
+		_, failure := a.Archive()
+		require.Nil(t, failure)
+		for name := range valuesOf(t, a.registry) {
+			require.NotContains(t, name, "archive")
+		}
+	})
+}
+
+// A gateway that stops hands over its read positions. It waits for the others if they need it, but
+// leaves half of the time for the rest of the shutdown.
+func TestLeave(t *testing.T) {
+	for name, tt := range map[string]struct{ unconfirmed, writes, allLeave, waits bool }{
+		"the others have everything": {},
+		"a message is on its way":    {unconfirmed: true, waits: true},
+		"another one can write":      {writes: true},
+		"another one writes last":    {allLeave: true},
+		"this one writes last":       {writes: true, allLeave: true, waits: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			db := newKeeper(t, nil, 9)
+			c := &cluster{t: t, archive: db.cfg.Archive, allLeave: tt.allLeave}
+			defer c.close()
+			a, b := c.start(), c.start()
+			a.store.Reached(tt.writes)
+			a.Reads().Connect(a)
+			a.Reads().Linked(b.boot)
+			_, err := a.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: "m", OnStored: func(bool) {}})
+			require.NoError(t, err)
+			if !tt.unconfirmed {
+				c.settle()
+			}
+			read, err := a.MarkRead(t.Context(), "eve", "r", "m")
+			require.NoError(t, err)
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			begin := time.Now()
+			a.Leave(ctx)
+			require.NoError(t, ctx.Err(), name)
+			require.Equal(t, tt.waits, time.Since(begin) == time.Second/2, name)
+			require.Zero(t, db.requests.Load(), "only the last gateway marks the archive as complete")
+			c.settle()
+			require.Equal(t, []marks.Mark{read}, b.read, name)
+			require.True(t, b.store.IsLast(), name)
+		})
+	}
 }

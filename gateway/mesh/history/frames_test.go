@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/mesh/history/store"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
@@ -44,6 +45,50 @@ func TestWireFormat(t *testing.T) {
 		_, err := parseRecords(frame[:n], nil)
 		require.ErrorIs(t, err, wire.ErrTruncated, n)
 	}
+}
+
+func TestFramesKeepAllFields(t *testing.T) {
+	for _, i := range []store.Inventory{
+		{Asks: true, Patterns: []string{"a", "b"}},
+		{Answers: true, Breaks: []uint64{1, 2}},
+		{Leaves: true, Resets: []uint64{3, 4}},
+		{Replica: true, Horizon: 5},
+	} {
+		i.Logs = []store.Log{{Boot: 7, State: 1, Has: 8, Floor: 2, Age: time.Second}, {Boot: 9, State: 4}}
+		frame := encodeInventory(&i)
+		got, err := parseInventory(frame)
+		require.NoError(t, err)
+		require.Equal(t, &i, got)
+		_, err = parseInventory(frame[:len(frame)-1])
+		require.ErrorIs(t, err, wire.ErrTruncated)
+	}
+	r := &store.Records{
+		Origin: 7, From: 5, To: 8, Floor: 1, Cuts: []store.Cut{{Channel: "a", Last: 6, At: 1000}},
+		Messages: []*store.Message{{Body: []byte("m1")}, {Body: []byte("m2")}},
+	}
+	got, err := parseRecords(encodeRecords(r), func(origin hub.Boot, body []byte) (*store.Message, error) {
+		require.Equal(t, r.Origin, origin)
+		return &store.Message{Body: body}, nil
+	})
+	require.NoError(t, err)
+	require.Equal(t, r, got)
+}
+
+// Later releases read the progress from the database, so its bytes must not change.
+func TestProgressFormat(t *testing.T) {
+	want := &store.Archived{Token: [16]byte{2}, Kept: 3}
+	want.Logs = []store.ArchivedLog{{Boot: 7, Number: 8, Missed: 5, Seen: 6}}
+	logs := encodeProgress(want, []uint64{255})
+	require.Equal(t, "01"+"0000000000000003"+"01"+"00000000000000ff"+"01"+"0000000000000007"+"080506", hex.EncodeToString(logs))
+	got, breaks, err := parseProgress(archive.Progress{Token: want.Token, Logs: logs})
+	require.NoError(t, err)
+	require.Equal(t, want, got)
+	require.Equal(t, []uint64{255}, breaks)
+	_, _, err = parseProgress(archive.Progress{Token: want.Token, Logs: logs[:len(logs)-1]})
+	require.ErrorIs(t, err, wire.ErrTruncated)
+	logs[0]++
+	_, _, err = parseProgress(archive.Progress{Token: want.Token, Logs: logs})
+	require.EqualError(t, err, "unknown version of the archive's progress: 2")
 }
 
 // Any input from a link is either refused, or valid for the hub and unchanged after encoding it

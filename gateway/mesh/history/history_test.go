@@ -16,6 +16,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // newTestHistory returns the history of a standalone gateway for all channels.
@@ -71,6 +72,7 @@ func TestReplayCache(t *testing.T) {
 	require.Same(t, event, c.frame(first, 0).Event)
 	other := c.frame(store.Replayed{Stored: first.Stored, Offset: "b"}, 0).Event
 	require.Equal(t, "b", other.Offset, "clients can be at different offsets after the same message")
+	require.Same(t, event, c.frame(first, 0).Event)
 	for i := range 100 {
 		text := fmt.Sprint(i)
 		require.Equal(t, text, c.frame(message(text, "a"), 0).Event.MID)
@@ -191,6 +193,11 @@ func TestReplayExceptSession(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{"later"}, types(Resumption{Member: "ann", After: start}))
 	require.Equal(t, []string{"chat", hub.TypePosition}, types(Resumption{Member: "bob", After: start}))
+	for _, r := range []Resumption{{Member: "ann", Session: "another"}, {Member: "ann"}, {}} {
+		r.Channel, r.After = "chat:1", start
+		replay, _ := h.Resume(t.Context(), r)
+		require.Equal(t, []string{"=1", "=2"}, textsOf(eventsOf(t, replay)), "%+v", r)
+	}
 }
 
 // A member who writes most of a long channel itself does not keep the store busy.
@@ -217,7 +224,8 @@ func TestUnreadLooksAtTheLatestMessages(t *testing.T) {
 		_, err := h.MarkRead(t.Context(), "eve", "r", mid)
 		require.ErrorIs(t, err, want, mid)
 	}
-	publish("ann")
+	empty := &hub.Event{Type: "m", Channel: "r", UnixMilli: time.Now().UnixMilli()} // which is not deleted
+	require.True(t, h.Append(empty, hub.PublishOptions{}, nil))
 	unread, read, err := h.Unread(t.Context(), "eve", []string{"r"})
 	require.NoError(t, err)
 	require.Equal(t, map[string]int{"r": 1}, unread)
@@ -229,6 +237,7 @@ func TestNoHistory(t *testing.T) {
 	h := New(Config{})
 	require.Nil(t, h)
 	g := roster.New(roster.Config{Silence: time.Hour, Began: time.Now()}, 2, "", time.Now())
+	g.LinkedOut(wire.FeatureHistory)
 	h.Begin()
 	for _, event := range []func(*roster.Gateway){h.Found, h.Linked, h.Silent, h.Lost, h.Ended} {
 		event(g)
@@ -236,9 +245,44 @@ func TestNoHistory(t *testing.T) {
 	h.Acked(g, 1)
 	h.Leave(t.Context())
 	require.False(t, h.Keeps("r") || h.Archives("r"))
+	require.Zero(t, h.Count("r"))
 	behind, failure := h.Archive()
 	require.Zero(t, behind)
 	require.Nil(t, failure)
 	_, _, err := h.Erase(t.Context(), "ann")
 	require.NoError(t, err)
+}
+
+// Counts of unread messages continue in the database, which is only asked if necessary.
+func testUnreadInTheDatabase(t *testing.T, server *postgrestest.Server) {
+	k := startKeeper(t, server, 1)
+	k.publish(0, 10)
+	k.insert("'s'", 2*MaxUnread)
+	publish(t, k.hub, "s", "bob", "new")
+	publish(t, k.hub, "memory", "bob", "a", "b")
+	k.archive()
+	k.markRead("eve", "r", "m1")
+	k.markRead("bob", "r", "m7")
+	k.markRead("eve", "memory", "a")
+	k.archive()
+	require.Equal(t, []string{"m1", "m7"}, server.SQL("SELECT mid FROM starling.reads ORDER BY mid"))
+	_, err := k.MarkRead(t.Context(), "eve", "r", "new")
+	require.ErrorIs(t, err, ErrNotFound, "it is in another channel")
+	m, err := k.MarkRead(t.Context(), "bob", "r", "m0")
+	require.NoError(t, err)
+	require.Equal(t, "m7", m.MID, "positions only move forward")
+
+	requireUnread := func(member, channels, want string, requests int32) {
+		t.Helper()
+		k.requests.Store(0)
+		unread, read, err := k.Unread(t.Context(), member, strings.Fields(channels))
+		require.NoError(t, err)
+		require.Equal(t, want, fmt.Sprint(unread, read))
+		require.Equal(t, requests, k.requests.Load())
+	}
+	requireUnread("eve", "memory r s", "map[memory:1 r:8 s:100] map[memory:a r:m1]", 2)
+	requireUnread("ann", "memory r s", "map[memory:2 r:0 s:1] map[]", 2)
+	requireUnread("bob", "memory r", "map[memory:0 r:2] map[r:m7]", 0)
+	k.publish(10, 20+MaxUnread)
+	requireUnread("eve", "r", "map[r:100] map[r:m1]", 0)
 }

@@ -1,0 +1,133 @@
+package history
+
+import (
+	"context"
+	"encoding/json"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// change changes a message in the channel "r" on all gateways.
+func (n *node) change(mid string, c Change) {
+	t := n.cluster.t
+	t.Helper()
+	target, err := n.Find(t.Context(), "r", mid)
+	require.NoError(t, err)
+	require.NoError(t, n.Change(target, c))
+	n.cluster.settle()
+}
+
+// Subscribers of all gateways and clients that resume get the same event for a change. Only one
+// gateway reports it as its own, so that webhooks are sent once.
+func TestEventsOfChanges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		begin2027()
+		c := &cluster{t: t}
+		defer c.close()
+		a, b := c.start(), c.start()
+		at, copies := time.Now().UnixMilli(), 0
+		publish(t, a.hub, "r", "ann", "m")
+		c.settle()
+		edited := func(rev uint64, by, text string) *hub.Event {
+			change := &hub.Change{Rev: rev, By: by}
+			return &hub.Event{Type: hub.TypeEdited, From: "ann", Info: info, Payload: []byte(text), Change: change}
+		}
+		deleted := func(from, by string) *hub.Event {
+			return &hub.Event{Type: hub.TypeDeleted, From: from, Change: &hub.Change{Rev: 2, By: by, Deleted: true}}
+		}
+		for _, step := range []struct {
+			change Change
+			want   *hub.Event
+			own    int
+		}{
+			{Change{Payload: json.RawMessage("3"), By: "ann", OnCopied: func() { copies++ }}, edited(1, "ann", "3"), 1},
+			{Change{Payload: json.RawMessage("2")}, edited(2, "", "2"), 2},
+			{Change{By: "mod"}, deleted("ann", "mod"), 3},
+			{Change{Erase: true}, deleted("", ""), 3},
+		} {
+			time.Sleep(time.Second)
+			seen, e := a.Offset("r"), step.want
+			e.Channel, e.MID, e.UnixMilli, e.Change.Type, e.Change.At = "r", "m", time.Now().UnixMilli(), "chat", at
+			b.change("m", step.change)
+			for _, n := range c.nodes {
+				require.Equal(t, describe(e), describe(n.client.last))
+				require.Equal(t, n.Offset("r"), n.client.last.Offset)
+				replay, _ := n.Resume(t.Context(), Resumption{Channel: "r", After: seen})
+				events := eventsOf(t, replay)
+				require.Equal(t, describe(e), describe(events...))
+				replay, _ = n.Resume(t.Context(), Resumption{Channel: "r", After: seen})
+				require.Same(t, events[0], eventsOf(t, replay)[0], "clients share it")
+			}
+			require.Equal(t, []int{0, step.own}, []int{a.own, b.own})
+
+			// For a new client, an edited message is an ordinary one.
+			if e.UnixMilli = at; !e.Change.Deleted {
+				e.Type, e.Change.Type, e.Change.At = "chat", "", 0
+			}
+			replay, _ := a.Resume(t.Context(), Resumption{Channel: "r", Limit: 10})
+			require.Equal(t, describe(e), describe(eventsOf(t, replay)...))
+		}
+		require.Equal(t, 1, copies)
+	})
+}
+
+// Erase fails if some of the member's messages may remain.
+func TestEraseFails(t *testing.T) {
+	for want, disturb := range map[error]func(a, b *node, cancel func()){
+		ErrUnconfirmed:   func(a, b *node, _ func()) { a.cluster.cut(a, b) },
+		ErrStopping:      func(a, _ *node, _ func()) { a.store.Leave() },
+		context.Canceled: func(_, _ *node, cancel func()) { cancel() },
+		ErrOutdated: func(a, b *node, _ func()) {
+			b.gateway.LinkedOut(wire.FeatureHistory)
+			a.Linked(b.gateway)
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := &cluster{t: t}
+			defer c.close()
+			a, b := c.start(), c.start()
+			publish(t, a.hub, "r", "ann", "m")
+			c.settle()
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			disturb(a, b, cancel)
+			run(t, a.History)
+			_, _, err := a.Erase(ctx, "ann")
+			require.ErrorIs(t, err, want)
+		})
+	}
+}
+
+// All messages of a member are deleted, also those that are only in the database, and those in
+// channels without a rule.
+func testEraseInTheDatabase(t *testing.T, server *postgrestest.Server) {
+	k := startKeeper(t, server, 1)
+	k.publish(0, 8)
+	publish(t, k.hub, "r", "bob", "other")
+	k.insert("'old'", eraseBatch)
+	k.archive()
+	server.SQL("UPDATE starling.messages SET payload = NULL WHERE mid IN ('m0', 'old1')")
+	run(t, k.History)
+	deleted, more, err := k.Erase(t.Context(), "ann")
+	require.NoError(t, err)
+	require.False(t, more)
+	require.Equal(t, 8+eraseBatch-2, deleted, "two were deleted before")
+	const left = `SELECT mid FROM starling.messages WHERE sender IS NOT NULL OR payload IS NOT NULL`
+	require.Equal(t, []string{"other"}, server.SQL(left))
+
+	k.insert("'s'", 1)
+	k.store.Outsider(2, true)
+	_, _, err = k.Erase(t.Context(), "ann")
+	require.ErrorIs(t, err, ErrOutdated)
+	server.SQL(`UPDATE starling.messages SET channel = 'old';
+		ALTER TABLE starling.messages ADD CHECK (false) NOT VALID`)
+	_, _, err = k.Erase(t.Context(), "ann")
+	require.ErrorContains(t, err, "deleting the member's messages")
+}

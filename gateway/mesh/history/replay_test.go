@@ -1,0 +1,121 @@
+package history
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// Joins and pages continue in the database where the memory ends.
+func testOlderMessages(t *testing.T, server *postgrestest.Server) {
+	k := startKeeper(t, server, 1)
+	k.publish(0, 10)
+	k.archive()
+	server.SQL("UPDATE starling.messages SET payload = NULL WHERE mid IN ('m1', 'm2')")
+	k.insert("'s'", 2)
+	for name, tt := range map[string]struct {
+		query Query
+		want  string
+	}{
+		"memory":              {Query{Channel: "r", Limit: 2, Bytes: 1000}, "[m8=8 m9=9] true"},
+		"both":                {Query{Channel: "r", Before: "m6", Limit: 2, Bytes: 1000}, "[m4=4 m5=5] true"},
+		"no more bytes":       {Query{Channel: "r", Before: "m6", Limit: 2, Bytes: 1}, "[m5=5] true"},
+		"few bytes":           {Query{Channel: "r", Before: "m5", Limit: 2, Bytes: 1}, "[m4=4] true"},
+		"beyond deleted ones": {Query{Channel: "r", Before: "m3", Limit: 2, Bytes: 1000}, "[m0=0] false"},
+		"with deleted ones":   {Query{Channel: "r", Before: "m3", Limit: 2, Bytes: 1000, Deleted: true}, "[m1= m2=] true"},
+		"unknown message":     {Query{Channel: "r", Before: "x", Limit: 2, Bytes: 1000}, "[] false"},
+		"none in memory":      {Query{Channel: "s", Limit: 2, Bytes: 1000}, "[s1=1 s2=1] false"},
+	} {
+		p, err := k.Page(t.Context(), tt.query)
+		require.NoError(t, err, name)
+		require.Equal(t, tt.want, fmt.Sprint(textsOf(p.Messages), p.More), name)
+		require.Equal(t, k.Offset(tt.query.Channel), p.Offset, name)
+	}
+
+	latest := []string{"m3=3", "m4=4", "m5=5", "m6=6", "m7=7", "m8=8", "m9=9"}
+	for limit, requests := range map[int]int32{5: 0, 7: 1} {
+		k.requests.Store(0)
+		list, _ := k.texts(Resumption{Limit: limit})
+		require.Equal(t, latest[7-limit:], list)
+		require.Equal(t, requests, k.requests.Load())
+	}
+
+	server.SQL("DELETE FROM starling.messages WHERE mid < 'm5'")
+	p, err := k.Page(t.Context(), Query{Channel: "r", Limit: 5, Bytes: 1000})
+	require.NoError(t, err)
+	require.False(t, p.More, "the page is full, but there are no others")
+}
+
+// A client can be faster than the messages between the gateways. Its join waits for them.
+func TestResumeWaitsForOtherGateways(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		begin2027()
+		c := &cluster{t: t}
+		defer c.close()
+		a, b := c.start(), c.start()
+		publish(t, a.hub, "r", "ann", "m1")
+		seen := a.Offset("r")
+		publish(t, a.hub, "r", "ann", "m2")
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		list, offset, recovered := b.After(ctx, Query{Channel: "r", After: seen, Limit: 10, Bytes: 1000})
+		require.Error(t, ctx.Err())
+		require.False(t, recovered)
+		require.Empty(t, list)
+		require.Empty(t, offset)
+
+		time.AfterFunc(700*time.Millisecond, c.settle)
+		ctx, cancel = context.WithTimeout(t.Context(), 700*time.Millisecond+resumePause)
+		defer cancel()
+		replay, recovered := b.Resume(ctx, Resumption{Channel: "r", After: seen})
+		require.True(t, recovered)
+		events := eventsOf(t, replay)
+		require.Equal(t, []string{"m2=1"}, textsOf(events))
+		require.Equal(t, []string{seen, a.Offset("r")}, []string{replay.Offset(), events[0].Offset})
+	})
+}
+
+// Backends that follow a channel get the next message, however many changes come first.
+func TestAfterSkipsChanges(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		begin2027()
+		c := &cluster{t: t}
+		defer c.close()
+		a := c.start()
+		publish(t, a.hub, "r", "ann", "m1")
+		seen := a.Offset("r")
+		a.change("m1", Change{Payload: json.RawMessage("2")})
+		publish(t, a.hub, "r", "ann", "m2")
+		list, offset, recovered := a.After(t.Context(), Query{Channel: "r", After: seen, Limit: 1, Bytes: 1})
+		require.True(t, recovered)
+		require.Equal(t, []string{"m2=1"}, textsOf(list))
+		require.Equal(t, a.Offset("r"), offset)
+	})
+}
+
+// publish publishes messages with the payload 1.
+func publish(t *testing.T, u *hub.Hub, channel, from string, mids ...string) {
+	t.Helper()
+	for _, mid := range mids {
+		_, err := u.Publish(channel, "chat", 1, hub.PublishOptions{MID: mid, From: from, Info: info})
+		require.NoError(t, err)
+	}
+}
+
+// describe returns everything that clients get of events, except for the offsets.
+func describe(events ...*hub.Event) (list []string) {
+	for _, e := range events {
+		list = append(list, fmt.Sprintf("%s %s %s from %q %s at %d: %s %+v",
+			e.Type, e.Channel, e.MID, e.From, e.Info, e.UnixMilli, e.Payload, e.Change))
+	}
+	return list
+}
