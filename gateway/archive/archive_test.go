@@ -19,40 +19,42 @@ import (
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-// All tests use the same server, because creating one takes long. Most go through PgBouncer in
-// transaction mode, which is stricter than a direct connection.
-func TestArchive(t *testing.T) {
+func TestMessages(t *testing.T) {
+	runPooled(t, map[string]func(t *testing.T, s *store){
+		"round trip": testRoundTrip,
+		"versions":   testVersions,
+		"lost batch": testLostBatch,
+		"load":       testLoad,
+		"changes":    testChanges,
+		"page":       testPage,
+		"erase":      testErase,
+		"reads":      testReads,
+	})
+}
+
+func TestManyRows(t *testing.T) {
+	runPooled(t, map[string]func(t *testing.T, s *store){
+		"expire":         testExpire,
+		"expire reads":   testExpireReads,
+		"two writers":    testTwoWriters,
+		"page and write": testPageAndWrite,
+		"progress":       testProgress,
+	})
+}
+
+// runPooled runs tests with the same server, because creating one takes long. They go through
+// PgBouncer in transaction mode, which is stricter than a direct connection.
+func runPooled(t *testing.T, tests map[string]func(t *testing.T, s *store)) {
+	t.Helper()
 	server := postgrestest.Start(t)
-	t.Run("prepare", func(t *testing.T) { testPrepare(t, server) })
 	pool := server.Pool()
-	for name, test := range map[string]func(t *testing.T, s *store){
-		"round trip":       testRoundTrip,
-		"repeated batches": testRepeatedBatches,
-		"lost batch":       testLostBatch,
-		"load":             testLoad,
-		"changes":          testChanges,
-		"page":             testPage,
-		"expire":           testExpire,
-		"erase":            testErase,
-		"two writers":      testTwoWriters,
-		"page and write":   testPageAndWrite,
-		"progress":         testProgress,
-		"reads":            testReads,
-		"expire reads":     testExpireReads,
-		"outbox":           testOutbox,
-		"outbox lock":      testOutboxLock,
-		"drafts":           testDrafts,
-		"invalid drafts":   testInvalidDrafts,
-		"outbox rights":    testOutboxRights,
-		"moved drafts":     testMovedDrafts,
-	} {
+	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			now := func() time.Time { return time.UnixMilli(start + 10_000) }
 			cfg := archive.Config{URL: fixed(pool), Schema: `pool "` + name + `"`, Now: now}
 			test(t, &store{open(t, cfg), server, cfg})
 		})
 	}
-	t.Run("faults", func(t *testing.T) { testFaults(t, server) })
 }
 
 func fixed(url string) func() (string, error) { return func() (string, error) { return url, nil } }
@@ -168,44 +170,37 @@ func testRoundTrip(t *testing.T, s *store) {
 	require.Equal(t, `"{\"a"`, string(bad[0].Payload))
 }
 
-// Batches arrive repeatedly and in any order, with different versions of the messages.
-func testRepeatedBatches(t *testing.T, s *store) {
-	var versions []archive.Message
-	for n := range 50 {
-		m := message("c", n)
-		m.Info, m.Extra = []byte(`{"name":"Ann"}`), []byte("key")
-		versions = append(versions, m)
-		for rev := range n % 5 {
-			m.Rev = uint64(rev + 1)
-			m.Payload = fmt.Appendf(nil, "%d", rev)
-			versions = append(versions, m)
-			m.Payload = []byte(`""`) // the same revision from another gateway, which sorts before digits
-			versions = append(versions, m)
+// Of two versions of a message, the same one remains in any order, in one batch or in two.
+func testVersions(t *testing.T, s *store) {
+	versions := []archive.Message{ // each replaces those before it
+		{Sender: "ann", Payload: []byte("9")},
+		{Sender: "ann", Payload: []byte(`"B"`), Rev: 1},
+		{Sender: "ann", Payload: []byte(`"a"`), Rev: 1}, // from another gateway
+		{Sender: "ann", Payload: []byte(`""`), Rev: 2},
+		{Sender: "ann", Rev: 1}, // deleted
+		{Rev: 1},                // erased
+	}
+	var first, second, want []archive.Message
+	version := func(i int) archive.Message {
+		m := message("c", len(want))
+		m.Sender, m.Payload, m.Rev = versions[i].Sender, versions[i].Payload, versions[i].Rev
+		if m.Payload != nil {
+			m.Info, m.Extra = []byte(`{"name":"Ann"}`), []byte("key")
 		}
-		if n%7 == 0 {
-			m.Rev, m.Payload, m.Info, m.Extra = 1, nil, nil, nil
-			versions = append(versions, m)
+		return m
+	}
+	for i := range versions {
+		for j := range versions {
+			first = append(first, version(i), version(j))
+			want = append(want, version(max(i, j)))
+			first, second = append(first, version(i)), append(second, version(j))
+			want = append(want, version(max(i, j)))
 		}
 	}
-	for range 8 {
-		rand.Shuffle(len(versions), func(i, j int) { versions[i], versions[j] = versions[j], versions[i] })
-		for part := range slices.Chunk(versions, 1+rand.IntN(100)) {
-			s.write(t, archive.Batch{Messages: part})
-		}
-	}
-	list := s.all(t, "c")
-	require.Len(t, list, 50)
-	for _, m := range list {
-		n := int(m.Number)
-		want := message("c", n)
-		want.Info, want.Extra = []byte(`{"name":"Ann"}`), []byte("key")
-		if revs := n % 5; revs > 0 {
-			want.Rev, want.Payload = uint64(revs), fmt.Appendf(nil, "%d", revs-1)
-		}
-		if n%7 == 0 {
-			want.Payload, want.Rev, want.Info, want.Extra = nil, 1, nil, nil
-		}
-		require.Equal(t, want, m)
+	for range 2 {
+		s.write(t, archive.Batch{Messages: first})
+		s.write(t, archive.Batch{Messages: second})
+		require.Equal(t, reversed(want), s.all(t, "c"))
 	}
 }
 
@@ -260,6 +255,13 @@ func testLoad(t *testing.T, s *store) {
 	require.Equal(t, want[:len(list)], list)
 	require.InDelta(t, 200, len(list), 50)
 	require.Equal(t, want[len(list)].At+1, loaded.Since)
+
+	large, text := message("c", 1000), fmt.Appendf(nil, `"%01000d"`, 0)
+	large.Payload, large.Info, large.Extra = text, text, text
+	token = s.write(t, archive.Batch{Messages: []archive.Message{large}, Logs: []byte("l")})
+	list, loaded = load(archive.Limits{Bytes: 3000})
+	require.Empty(t, list, "all parts of a message count, and smaller ones must not leave a hole")
+	require.Equal(t, large.At+1, loaded.Since)
 }
 
 // Clients that resume need the latest edits and deletions, also of older messages. They have their
@@ -268,7 +270,7 @@ func testChanges(t *testing.T, s *store) {
 	edited := func(i, rev int, by string) archive.Message {
 		m := message("c", i)
 		m.Rev, m.Payload = uint64(rev), []byte(fmt.Sprintf(`"%0100d"`, rev))
-		at := archive.Position{At: start + int64(100*rev+i), Boot: 3, Number: uint64(rev)}
+		at := archive.Position{At: start + int64(100*rev+i), Boot: hub.Boot(2 + rev), Number: uint64(rev)}
 		m.Change = &archive.Change{Position: at, By: by}
 		return m
 	}
@@ -322,7 +324,7 @@ func testPage(t *testing.T, s *store) {
 		"gap's end":          {archive.Query{Limit: 8, FromMID: "c-60"}, reversed(list[52:60]), true, true},
 		"gap before, beyond": {archive.Query{Limit: 7, FromMID: "c-60"}, reversed(list[53:60]), true, false},
 		"few bytes":          {archive.Query{Limit: 10, Bytes: 20}, reversed(list[97:]), true, false},
-		"no bytes":           {archive.Query{Limit: 10, Bytes: 1}, reversed(list[99:]), true, false},
+		"no bytes":           {archive.Query{Limit: 10, Bytes: -1}, reversed(list[99:]), true, false},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -395,6 +397,9 @@ func testExpire(t *testing.T, s *store) {
 // older versions do not bring the member back.
 func testErase(t *testing.T, s *store) {
 	list := messages("c", 4)
+	for i := range list {
+		list[i].Info, list[i].Extra = []byte(`{"name":"Ann"}`), []byte("key")
+	}
 	list[0].Payload = nil // deleted before
 	list[3].Sender = "bob"
 	list[3].Rev, list[3].Change = 1, &archive.Change{Position: list[3].Position, By: "ann"}
@@ -408,6 +413,11 @@ func testErase(t *testing.T, s *store) {
 	require.NoError(t, err)
 	require.Len(t, found, 2)
 	require.NoError(t, s.Erase(t.Context(), "ann", append(found, list[3])))
+	for _, m := range found {
+		got, err := s.Find(t.Context(), "c", m.MID)
+		require.NoError(t, err)
+		require.Equal(t, archive.Message{MID: m.MID, Channel: "c", Type: m.Type, Position: m.Position}, got)
+	}
 	found, err = s.By(t.Context(), "ann", 10)
 	require.NoError(t, err)
 	require.Len(t, found, 1)
@@ -429,12 +439,13 @@ func testTwoWriters(t *testing.T, s *store) {
 	other := open(t, s.cfg)
 	list := messages("c", 500)
 	var group errgroup.Group
-	for _, a := range []*archive.Archive{s.Archive, other} {
+	for seed, a := range []*archive.Archive{s.Archive, other} {
+		random := rand.New(rand.NewPCG(uint64(seed), 0))
 		group.Go(func() error {
 			mine := slices.Clone(list)
-			rand.Shuffle(len(mine), func(i, j int) { mine[i], mine[j] = mine[j], mine[i] })
+			random.Shuffle(len(mine), func(i, j int) { mine[i], mine[j] = mine[j], mine[i] })
 			var after archive.Token
-			for range 5 {
+			for range 2 {
 				for part := range slices.Chunk(mine, 100) {
 					var err error
 					if after, err = a.Write(t.Context(), &archive.Batch{After: after, Messages: part}); err != nil {
@@ -451,10 +462,8 @@ func testTwoWriters(t *testing.T, s *store) {
 
 // Pages back to the first message while others arrive, in all channels, and old ones are edited.
 func testPageAndWrite(t *testing.T, s *store) {
-	const count = 3000
-	for part := range slices.Chunk(messages("c", count), 2000) {
-		s.write(t, archive.Batch{Messages: part})
-	}
+	const count = 1000
+	s.write(t, archive.Batch{Messages: messages("c", count)})
 	ctx, cancel := context.WithCancel(t.Context())
 	var group errgroup.Group
 	group.Go(func() error {

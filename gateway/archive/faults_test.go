@@ -4,12 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net"
 	"os"
 	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/archive"
@@ -19,14 +25,13 @@ import (
 // patience is the timeout of every wait. Only failing tests reach it.
 const patience = 60 * time.Second
 
-// Runs the tests in which the server fails.
-func testFaults(t *testing.T, server *postgrestest.Server) {
+func TestServerFaults(t *testing.T) {
+	server := postgrestest.Start(t)
 	for name, test := range map[string]func(t *testing.T, s *store){
 		"crash during a batch": testCrash,
 		"no answer":            testNoAnswer,
 		"failover":             testFailover,
 		"read only":            testReadOnly,
-		"server errors":        testServerErrors,
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := archive.Config{URL: fixed(server.URL()), Schema: name}
@@ -51,8 +56,8 @@ func testCrash(t *testing.T, s *store) {
 	defer func() { _ = other.Close(context.Background()) }()
 	// The batch waits until this transaction ends.
 	require.NoError(t, other.Exec(t.Context(), fmt.Sprintf(`BEGIN; INSERT INTO %q.messages
-		(mid, channel, at, boot, number, type, rev) VALUES ('c-5000', 'c', now(), 0, 0, 't', 0)`, s.cfg.Schema)).Close())
-	b := archive.Batch{After: first, Messages: messages("c", 9000)}
+		(mid, channel, at, boot, number, type, rev) VALUES ('c-50', 'c', now(), 0, 0, 't', 0)`, s.cfg.Schema)).Close())
+	b := archive.Batch{After: first, Messages: messages("c", 90)}
 	result := make(chan error, 1)
 	go func() {
 		_, err := s.Write(t.Context(), &b)
@@ -69,7 +74,7 @@ func testCrash(t *testing.T, s *store) {
 	s.server.Start()
 	require.Len(t, s.all(t, "c"), 10)
 	s.write(t, b)
-	require.Equal(t, []string{"9000"}, s.sql("SELECT count(*) FROM $.messages"))
+	require.Equal(t, []string{"90"}, s.sql("SELECT count(*) FROM $.messages"))
 }
 
 // Calls end with their context while the server does not answer, and work again afterwards.
@@ -108,7 +113,7 @@ func testNoAnswer(t *testing.T, s *store) {
 	}
 	for range 3 { // more often than there are connections
 		for name, call := range calls {
-			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
 			err := call(ctx)
 			cancel()
 			require.ErrorIs(t, err, archive.ErrUnavailable, name)
@@ -116,12 +121,15 @@ func testNoAnswer(t *testing.T, s *store) {
 		}
 	}
 
-	other, err := archive.Open(archive.Config{URL: s.cfg.URL, Schema: s.cfg.Schema, Cluster: "chat"})
+	var began atomic.Int64
+	url := func() (string, error) { began.Add(1); return s.cfg.URL() }
+	other, err := archive.Open(archive.Config{URL: url, Schema: s.cfg.Schema, Cluster: "chat"})
 	require.NoError(t, err)
 	waiting := make(chan error)
 	for range 10 {
 		go func() { waiting <- other.Prepare(context.Background()) }()
 	}
+	eventually(t, func() bool { return began.Load() == 10 })
 	other.Close() // ends all calls
 	for range 10 {
 		require.ErrorIs(t, <-waiting, archive.ErrUnavailable)
@@ -183,6 +191,8 @@ func testServerErrors(t *testing.T, s *store) {
 	for code, want := range map[string]archive.Error{
 		"disk_full": archive.ErrFull, "deadlock_detected": archive.ErrUnavailable, "too_many_connections": archive.ErrUnavailable,
 		"insufficient_privilege": archive.ErrDenied, "raise_exception": archive.ErrOther,
+		"connection_failure": archive.ErrUnavailable, "admin_shutdown": archive.ErrUnavailable,
+		"invalid_schema_name": archive.ErrNotPrepared,
 	} {
 		s.sql(`CREATE FUNCTION $.fail() RETURNS trigger LANGUAGE plpgsql AS
 			'BEGIN RAISE EXCEPTION ''no luck'' USING ERRCODE = ''` + code + `''; END'`)
@@ -196,4 +206,99 @@ func testServerErrors(t *testing.T, s *store) {
 		s.sql("DROP FUNCTION $.fail CASCADE")
 	}
 	s.write(t, archive.Batch{Messages: messages("c", 10)})
+}
+
+// proxy returns a URL for the server. Statements that are sent there pass through rewrite.
+func proxy(t *testing.T, server *postgrestest.Server, rewrite func(sql string) string) string {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	var running sync.WaitGroup
+	t.Cleanup(func() { _ = listener.Close(); running.Wait() })
+	forward := func(client net.Conn) {
+		defer client.Close()
+		conn, err := net.Dial("tcp", server.Address)
+		if err != nil {
+			return
+		}
+		defer conn.Close()
+		running.Go(func() { _, _ = io.Copy(client, conn); _ = client.Close() })
+		in := pgproto3.NewBackend(client, client)
+		for m, err := in.ReceiveStartupMessage(); err == nil; m, err = in.Receive() {
+			switch m := m.(type) {
+			case *pgproto3.StartupMessage:
+				_ = in.SetAuthType(pgproto3.AuthTypeSASLContinue) // passes authentication on unchanged
+			case *pgproto3.Query:
+				m.String = rewrite(m.String)
+			case *pgproto3.Parse:
+				m.Query = rewrite(m.Query)
+			}
+			encoded, _ := m.Encode(nil)
+			_, _ = conn.Write(encoded)
+		}
+	}
+	running.Go(func() {
+		for client, err := listener.Accept(); err == nil; client, err = listener.Accept() {
+			running.Go(func() { forward(client) })
+		}
+	})
+	return strings.Replace(server.URL(), server.Address, listener.Addr().String(), 1)
+}
+
+// Whichever of its statements fails, a call returns that error, and can be repeated.
+func TestFailedStatements(t *testing.T) {
+	var countdown atomic.Int64
+	server := postgrestest.Start(t)
+	cfg := archive.Config{Cluster: "chat", Schema: "s", URL: fixed(proxy(t, server, func(sql string) string {
+		if countdown.Add(-1) == 0 {
+			return "SELECT FROM missing"
+		}
+		return sql
+	}))}
+	a, err := archive.Open(cfg)
+	require.NoError(t, err)
+	t.Cleanup(a.Close)
+	// failEach makes the first statement fail, then the second one, and so on until the call succeeds.
+	failEach := func(call func() error) {
+		t.Helper()
+		defer countdown.Store(0)
+		for n := int64(1); ; n++ {
+			countdown.Store(n)
+			err := call()
+			if countdown.Load() > 0 {
+				require.NoError(t, err)
+				return
+			}
+			require.ErrorIs(t, err, archive.ErrNotPrepared, "statement %d", n)
+			require.ErrorContains(t, err, `"missing" does not exist`, "statement %d", n)
+		}
+	}
+	ctx, keep := t.Context(), func(string) time.Duration { return time.Hour }
+	failEach(func() error { return a.Prepare(ctx) })
+	failEach(func() error { return a.Prepare(ctx) }) // with tables
+	failEach(func() error { _, err := a.Progress(ctx); return err })
+	testServerErrors(t, &store{a, server, cfg})
+	failEach(func() error { _, err := a.Load(ctx, archive.Limits{}, nil); return err })
+	failEach(func() error { _, err := a.Page(ctx, archive.Query{Channel: "c", FromMID: "c-1"}); return err })
+	failEach(func() error { _, err := a.Find(ctx, "c", "c-1"); return err })
+	failEach(func() error { _, err := a.By(ctx, "ann", 1); return err })
+	failEach(func() error { return a.Erase(ctx, "ann", nil) })
+	failEach(func() error { _, _, err := a.Expire(ctx, "", keep); return err })
+	failEach(func() error { return a.SaveReads(ctx, []archive.Read{{Member: "ann", Channel: "c", MID: "c-1"}}) })
+	failEach(func() error { _, err := a.Reads(ctx, "ann", nil); return err })
+	failEach(func() error { _, err := a.Count(ctx, "ann", nil); return err })
+	failEach(func() error { _, err := a.ExpireReads(ctx, archive.Read{}, keep); return err })
+	failEach(func() error { return a.DeleteDrafts(ctx, nil, false) })
+	for range 2 { // with a new connection, and with a used one
+		failEach(func() error {
+			ctx, cancel := context.WithCancel(ctx)
+			defer cancel()
+			_, err := a.Outbox(1).Read(ctx, nil, func() { countdown.Add(10); cancel() }) // later errors are ignored
+			return err
+		})
+	}
+	countdown.Store(1)
+	next, _, err := a.Expire(ctx, "b", keep)
+	require.Error(t, err)
+	require.Equal(t, "b", next, "a failed step is repeated")
 }

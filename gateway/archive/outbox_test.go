@@ -13,6 +13,17 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
+func TestOutbox(t *testing.T) {
+	runPooled(t, map[string]func(t *testing.T, s *store){
+		"order":          testOutbox,
+		"lock":           testOutboxLock,
+		"drafts":         testDrafts,
+		"invalid drafts": testInvalidDrafts,
+		"rights":         testOutboxRights,
+		"moved drafts":   testMovedDrafts,
+	})
+}
+
 // read reads the outbox until it has n drafts, and checks that the next look returns no others.
 func (s *store) read(t *testing.T, o *archive.Outbox, n int) (list []*archive.Draft, ids []archive.DraftID) {
 	t.Helper()
@@ -83,6 +94,7 @@ func testOutbox(t *testing.T, s *store) {
 	require.NoError(t, long("COMMIT"))
 	require.Equal(t, "z", channels(s.take(t, o, 1)))
 	require.Equal(t, []string{"0"}, s.sql("SELECT count(*) FROM $.outbox"))
+	require.Equal(t, []string{"0"}, s.sql("SELECT count(*) FROM $.messages"), "they were not to be kept")
 }
 
 // One gateway reads at a time. After it has stopped, the next one gets what was not deleted.
@@ -204,7 +216,7 @@ func testOutboxRights(t *testing.T, s *store) {
 // Messages that were not stored in time are moved to the archive, unless they are there.
 func testMovedDrafts(t *testing.T, s *store) {
 	first := s.sql("SELECT $.publish('a', 't', '1', 'ann')")[0]
-	second := s.sql("SELECT $.publish('a', 't', '2')")[0]
+	second := s.sql("SELECT $.publish('a', 't', '2', 'bob')")[0]
 	m := message("a", 1)
 	m.MID = first
 	s.write(t, archive.Batch{Messages: []archive.Message{m}})
@@ -213,7 +225,8 @@ func testMovedDrafts(t *testing.T, s *store) {
 	require.NoError(t, s.DeleteDrafts(t.Context(), ids, true))
 	payloads := map[string]string{}
 	for _, m := range s.all(t, "a") {
-		payloads[m.MID] = string(m.Payload)
+		payloads[m.MID] = m.Type + " " + m.Sender + " " + string(m.Payload)
 	}
-	require.Equal(t, map[string]string{first: `{"n": 1}`, second: "2"}, payloads)
+	require.Equal(t, map[string]string{first: `message ann {"n": 1}`, second: "t bob 2"}, payloads)
+	require.Equal(t, []string{"0"}, s.sql("SELECT count(*) FROM $.outbox"))
 }

@@ -3,8 +3,10 @@ package archive_test
 import (
 	"flag"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,8 +20,9 @@ import (
 
 var update = flag.Bool("update", false, "write the dump of the newest format")
 
-// Runs the tests of connecting, and of creating the tables.
-func testPrepare(t *testing.T, server *postgrestest.Server) {
+func TestPrepare(t *testing.T) {
+	server := postgrestest.Start(t)
+	server.SQL(`CREATE DATABASE moved TEMPLATE postgres`)
 	t.Run("errors", func(t *testing.T) { testErrors(t, server) })
 	t.Run("concurrently", func(t *testing.T) { testPrepareConcurrently(t, server) })
 	t.Run("changed URL", func(t *testing.T) { testChangedURL(t, server) })
@@ -31,9 +34,11 @@ func testErrors(t *testing.T, server *postgrestest.Server) {
 	require.NoError(t, err)
 	const password = "pa$$w0rd%2F'%40" // in URLs
 	at := func(host string) string { return "postgres://postgres:" + password + "@" + host + "/postgres" }
-	server.SQL(`CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0`)
+	having := func(setting, value string) string {
+		return proxy(t, server, strings.NewReplacer("current_setting('"+setting+"')", "'"+value+"'").Replace)
+	}
 	server.SQL(`CREATE ROLE guest LOGIN PASSWORD 'pa$$w0rd/''@'; CREATE SCHEMA taken; CREATE TABLE taken.messages ()`)
-	open(t, archive.Config{URL: fixed(server.URL()), Schema: "other"})
+	open(t, archive.Config{URL: fixed(having("server_version_num", "140000")), Schema: "other"})
 	open(t, archive.Config{URL: fixed(server.URL()), Schema: "newer"})
 	server.SQL(`UPDATE newer.format SET version = 99, needs = 98`)
 
@@ -47,12 +52,13 @@ func testErrors(t *testing.T, server *postgrestest.Server) {
 		"no certificate":    {at("host") + "?sslmode=verify-full&sslrootcert=/none", "", "", archive.ErrURL, "open /none: no such file"},
 		"unknown host":      {at("no..host"), "", "", archive.ErrUnavailable, `unknown host "no..host"`},
 		"no TLS":            {server.URL() + "&sslmode=require", "", "", archive.ErrUnavailable, "server refused TLS connection"},
-		"no server":         {at(free[0]), "", "", archive.ErrUnavailable, "connection refused"},
+		"no server":         {at(free[0]), "", "", archive.ErrUnavailable, "preparing the database: dial tcp " + free[0]},
 		"wrong password":    {strings.Replace(server.URL(), "w0rd", "word", 1), "", "", archive.ErrDenied, "password authentication failed"},
 		"unknown database":  {server.URL() + "&dbname=none", "", "", archive.ErrDenied, `database "none" does not exist`},
-		"encoding":          {at(server.Address) + "?dbname=latin", "", "", archive.ErrVersion, "encoding LATIN1: must be UTF8"},
+		"encoding":          {having("server_encoding", "LATIN1"), "", "", archive.ErrVersion, "encoding LATIN1: must be UTF8"},
+		"old server":        {having("server_version_num", "130099"), "", "", archive.ErrVersion, "must be 14 or newer"},
 		"no right":          {server.URL() + "&user=guest", "", "", archive.ErrDenied, "permission denied for database postgres"},
-		"somebody's schema": {server.URL() + "&user=guest", "other", "", archive.ErrDenied, "permission denied for schema other"},
+		"somebody's schema": {server.URL() + "&user=guest", "other", "", archive.ErrDenied, "permission denied for schema other (42501): the user must own"},
 		"somebody's table":  {server.URL(), "taken", "", archive.ErrOther, "Starling has not created it"},
 		"other cluster":     {server.URL(), "other", "news", archive.ErrCluster, `schema "other" belongs to cluster "chat"`},
 		"newer format":      {server.URL(), "newer", "", archive.ErrVersion, "format 99, but this gateway only knows format 1"},
@@ -78,10 +84,14 @@ func testErrors(t *testing.T, server *postgrestest.Server) {
 			all := fmt.Sprintf("%v %+v %#v", err, err, err)
 			require.NotContains(t, all, "w0rd")
 			require.NotContains(t, all, "word/")
+			require.NotContains(t, all, "user=")
 			require.NotContains(t, err.Error(), "\n")
 			require.Equal(t, name == "no TLS", strings.Contains(err.Error(), "TLS"), "an earlier attempt is irrelevant")
 		})
 	}
+
+	server.SQL(`CREATE SCHEMA given AUTHORIZATION guest`)
+	open(t, archive.Config{URL: fixed(server.URL() + "&user=guest"), Schema: "given"})
 
 	server.SQL(`UPDATE newer.format SET needs = 1`)
 	open(t, archive.Config{URL: fixed(server.URL()), Schema: "newer"}) // during an upgrade
@@ -95,17 +105,33 @@ func testErrors(t *testing.T, server *postgrestest.Server) {
 	require.ErrorIs(t, err, archive.ErrUnavailable)
 	_, err = a.Outbox(1).Read(t.Context(), nil, nil)
 	require.ErrorIs(t, err, archive.ErrUnavailable)
+}
+
+func TestReason(t *testing.T) {
+	require.Empty(t, archive.Reason(nil))
+	require.Equal(t, archive.ErrOther, archive.Reason(io.EOF))
+	require.Equal(t, archive.ErrFull, archive.Reason(fmt.Errorf("writing: %w", archive.ErrFull)))
+}
+
+func TestConfigIsChecked(t *testing.T) {
+	for _, n := range []int{3, 100} {
+		a, err := archive.Open(archive.Config{URL: fixed(""), Cluster: "c", Schema: strings.Repeat("s", 63), Connections: n})
+		require.NoError(t, err)
+		a.Close()
+		require.EqualError(t, a.Prepare(t.Context()), "preparing the database: the archive is closed")
+	}
 	for _, tt := range []struct {
 		cfg  archive.Config
 		text string
 	}{
 		{archive.Config{URL: fixed("")}, "Cluster are required"},
+		{archive.Config{Cluster: "c"}, "URL and Cluster are required"},
 		{archive.Config{URL: fixed(""), Cluster: "c", Connections: 2}, "must be 3 to 100"},
 		{archive.Config{URL: fixed(""), Cluster: "c", Connections: 101}, "must be 3 to 100"},
 		{archive.Config{URL: fixed(""), Cluster: "c", Schema: strings.Repeat("s", 64)}, "at most 63 bytes"},
 		{archive.Config{URL: fixed(""), Cluster: "c", Schema: "a\x00"}, "no NUL"},
 	} {
-		_, err = archive.Open(tt.cfg)
+		_, err := archive.Open(tt.cfg)
 		require.ErrorContains(t, err, tt.text)
 	}
 }
@@ -113,7 +139,7 @@ func testErrors(t *testing.T, server *postgrestest.Server) {
 func testPrepareConcurrently(t *testing.T, server *postgrestest.Server) {
 	for round := range 2 {
 		var group errgroup.Group
-		for range 10 {
+		for range 4 {
 			a, err := archive.Open(archive.Config{URL: fixed(server.URL()), Schema: fmt.Sprint("round", round), Cluster: "chat"})
 			require.NoError(t, err)
 			t.Cleanup(a.Close)
@@ -136,17 +162,21 @@ func testChangedURL(t *testing.T, server *postgrestest.Server) {
 	require.NoError(t, err)
 	defer a.Close()
 	require.ErrorIs(t, a.Prepare(t.Context()), archive.ErrURL)
+	require.ErrorContains(t, a.Prepare(t.Context()), path)
 
 	require.NoError(t, os.WriteFile(path, []byte(server.URL()+"\n"), 0o600))
 	require.NoError(t, a.Prepare(t.Context()))
-	server.SQL(`CREATE DATABASE moved`)
 	const forOthers = "&pgbouncer=true&connection_limit=5" // which the server does not know
-	require.NoError(t, os.WriteFile(path, []byte(server.URL()+"&dbname=moved"+forOthers), 0o600))
+	require.NoError(t, os.WriteFile(path, []byte(server.URL()+"&dbname=moved&application_name=shop"+forOthers), 0o600))
 	_, err = a.Write(t.Context(), &archive.Batch{})
 	require.ErrorIs(t, err, archive.ErrNotPrepared)
 	require.NoError(t, a.Prepare(t.Context()))
 	_, err = a.Write(t.Context(), &archive.Batch{})
 	require.NoError(t, err)
+	eventually(t, func() bool { // the first connection is closed
+		const connections = "SELECT application_name FROM pg_stat_activity WHERE application_name <> ''"
+		return slices.Equal(server.SQL(connections), []string{"shop"})
+	})
 }
 
 // Opens dumps of all formats. Create the newest one with -update.

@@ -16,6 +16,7 @@ func testReads(t *testing.T, s *store) {
 	for i := range list {
 		list[i].Sender = "ann"
 	}
+	list[195].Boot = 7
 	list[198].Sender, list[197].Payload = "bob", nil
 	list = append(list, messages("d", 3)...)
 	list[200].Sender = ""       // from a backend
@@ -27,6 +28,9 @@ func testReads(t *testing.T, s *store) {
 	for _, i := range []int{3, 195, 7} {
 		require.NoError(t, s.SaveReads(t.Context(), []archive.Read{read(i)}))
 	}
+	others := []archive.Read{{Member: "bob", Channel: "e", MID: "m"}, {Member: "ann", Channel: "d", MID: "m"}}
+	require.NoError(t, s.SaveReads(t.Context(), others))
+	require.Equal(t, "bob", others[0].Member, "the caller's list keeps its order")
 	stored, err := s.Reads(t.Context(), "bob", []string{"c", "d"})
 	require.NoError(t, err)
 	require.Equal(t, []archive.Read{read(195)}, stored)
@@ -52,7 +56,7 @@ func testExpireReads(t *testing.T, s *store) {
 	for i := range members {
 		list = append(list, archive.Read{Member: fmt.Sprint("u", i), Channel: "c", MID: "m", Position: old})
 	}
-	recent := archive.Position{At: start, Boot: 1, Number: 2}
+	recent := archive.Position{At: s.cfg.Now().Add(-time.Second - time.Hour).UnixMilli(), Boot: 1, Number: 2}
 	list = append(list, archive.Read{Member: "u1", Channel: "d", MID: "m", Position: recent},
 		archive.Read{Member: "u1", Channel: "unlimited", MID: "m", Position: old})
 	require.NoError(t, s.SaveReads(t.Context(), list))

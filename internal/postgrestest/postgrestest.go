@@ -48,10 +48,12 @@ type Server struct {
 	settings []string
 	conn     *pgconn.PgConn // for SQL; nil before the first call
 	process  *process
+	paused   bool
 }
 
 // Start starts a server with settings such as "fsync=on", and stops it after the test. Without any,
 // it uses little CPU time, and survives a crash of its processes, but not of the machine.
+// Its only database is postgres, so CREATE DATABASE needs TEMPLATE postgres.
 func Start(t testing.TB, settings ...string) *Server {
 	t.Helper()
 	data := filepath.Join(folder(t), "data")
@@ -68,11 +70,12 @@ func template(t testing.TB) string {
 		"-U", "postgres", "-A", "scram-sha-256", "-E", "UTF8", "--no-locale", "--no-sync", "--no-instructions",
 		"--wal-segsize=1",
 	}
+	unused := []string{"template0", "template1"} // two thirds of the files
 	version, err := command(t, initdb, "--version").Output()
 	require.NoError(t, err)
 	cache, err := os.UserCacheDir()
 	require.NoError(t, err)
-	key := sha256.Sum256(fmt.Append(version, Password, args))
+	key := sha256.Sum256(fmt.Append(version, Password, args, unused))
 	path := filepath.Join(cache, "starling-test", fmt.Sprintf("postgres-%x", key[:8]))
 	if _, err := os.Stat(path); err == nil {
 		return path
@@ -83,6 +86,12 @@ func template(t testing.TB) string {
 	args = append(args, "-D", data, "--pwfile", write(t, dir, "password", Password))
 	out, err := command(t, initdb, args...).CombinedOutput()
 	require.NoError(t, err, "%s", out)
+	s := Open(t, data)
+	for _, name := range unused {
+		s.SQL("ALTER DATABASE " + name + " IS_TEMPLATE false")
+		s.SQL("DROP DATABASE " + name)
+	}
+	s.Stop()
 	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
 	unfinished := path + "-" + rand.Text()
 	copyData(t, data, unfinished)
@@ -105,7 +114,9 @@ func Open(t testing.TB, data string, settings ...string) *Server {
 	s := &Server{t: t, Data: data, Address: address(t), settings: settings}
 	s.Start()
 	t.Cleanup(func() {
-		s.Resume()
+		if s.paused {
+			s.Resume()
+		}
 		s.Stop()
 	})
 	return s
@@ -119,7 +130,7 @@ func (s *Server) Start() {
 	args := []string{"-D", s.Data, "-h", host, "-p", port, "-k", ""}
 	settings := s.settings
 	if len(settings) == 0 {
-		settings = []string{"fsync=off", "full_page_writes=off", "autovacuum=off"}
+		settings = []string{"fsync=off", "full_page_writes=off", "autovacuum=off", "shared_buffers=16MB"}
 	}
 	// POSIX shared memory would remain after Kill.
 	for _, setting := range append([]string{"dynamic_shared_memory_type=mmap"}, settings...) {
@@ -139,7 +150,7 @@ func url(address string) string {
 func (s *Server) ping() error { return ping(s.URL()) }
 
 func ping(url string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	c, err := pgconn.Connect(ctx, url)
 	if err != nil {
@@ -212,6 +223,7 @@ func (s *Server) Kill() {
 // Pause stops all of the server's processes until Resume. Clients can connect, but get no answer.
 func (s *Server) Pause() {
 	s.t.Helper()
+	s.paused = true
 	s.signalAll(syscall.SIGSTOP)
 }
 
@@ -219,6 +231,7 @@ func (s *Server) Pause() {
 func (s *Server) Resume() {
 	s.t.Helper()
 	s.signalAll(syscall.SIGCONT)
+	s.paused = false
 }
 
 func (s *Server) signalAll(sig syscall.Signal) {

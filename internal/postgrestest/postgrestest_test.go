@@ -1,7 +1,10 @@
 package postgrestest
 
 import (
+	"context"
+	"errors"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
@@ -17,7 +20,10 @@ func TestServer(t *testing.T) {
 	s.Start()
 	require.Equal(t, []string{"a", "b"}, s.SQL("SELECT name FROM things ORDER BY name"))
 	s.Pause()
-	require.Error(t, s.ping())
+	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	_, err := pgconn.Connect(ctx, s.URL())
+	require.True(t, pgconn.Timeout(err) || errors.Is(err, context.DeadlineExceeded), "%v", err)
 	s.Resume()
 	require.NoError(t, s.ping())
 	s.Stop()

@@ -1,0 +1,138 @@
+package archive_test
+
+import (
+	"context"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// The clock of these tests stands still while they wait for the server.
+func TestTimers(t *testing.T) {
+	server := postgrestest.Start(t)
+	for name, test := range map[string]func(t *testing.T, a *archive.Archive, sql func(string) string){
+		"idle":   testIdleConnections,
+		"broken": testBrokenConnections,
+		"limit":  testConnectionLimit,
+		"turns":  testOutboxTurns,
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				url := server.URL() + "&application_name=" + name
+				c, err := pgconn.Connect(t.Context(), url) // the server's own one has real timers
+				require.NoError(t, err)
+				defer c.Close(t.Context())
+				test(t, open(t, archive.Config{URL: fixed(url)}), func(sql string) string {
+					result := c.ExecParams(t.Context(), sql, nil, nil, nil, nil).Read()
+					require.NoError(t, result.Err)
+					return string(result.Rows[0][0])
+				})
+			})
+		})
+	}
+}
+
+// ofArchive selects the connections of a test's archive.
+const ofArchive = ` FROM pg_stat_activity
+	WHERE application_name = current_setting('application_name') AND pid <> pg_backend_pid()`
+
+// awaitConnections waits until the archive has n connections, without moving the clock.
+func awaitConnections(t *testing.T, sql func(string) string, n int) {
+	t.Helper()
+	synctest.Wait()
+	for waited := time.Duration(0); sql("SELECT count(*)"+ofArchive) != fmt.Sprint(n); waited += 10 * time.Millisecond {
+		require.Less(t, waited, patience, "there must be %d connections", n)
+		sql("SELECT pg_sleep(0.01)")
+	}
+}
+
+// Connections are used again, and closed when they were not used for a minute.
+func testIdleConnections(t *testing.T, a *archive.Archive, sql func(string) string) {
+	for range 2 {
+		require.NoError(t, a.Prepare(t.Context()))
+		first := sql("SELECT array_agg(pid)" + ofArchive)
+		for range 3 {
+			time.Sleep(59 * time.Second)
+			require.NoError(t, a.Prepare(t.Context()))
+		}
+		require.Equal(t, first, sql("SELECT array_agg(pid)"+ofArchive))
+		time.Sleep(time.Minute)
+		awaitConnections(t, sql, 0)
+	}
+}
+
+// A connection that the server has closed in the meantime causes no error. If it was just used, it
+// causes one.
+func testBrokenConnections(t *testing.T, a *archive.Archive, sql func(string) string) {
+	for _, unused := range []time.Duration{time.Second, 0, 0} {
+		sql("SELECT pg_terminate_backend(pid)" + ofArchive)
+		awaitConnections(t, sql, 0)
+		if time.Sleep(unused); unused == 0 {
+			require.ErrorIs(t, a.Prepare(t.Context()), archive.ErrUnavailable)
+		}
+		require.NoError(t, a.Prepare(t.Context()))
+	}
+}
+
+// Two reads run at a time, and writes never wait for them. Close does.
+func testConnectionLimit(t *testing.T, a *archive.Archive, sql func(string) string) {
+	batch := &archive.Batch{Messages: messages("c", 1)}
+	_, err := a.Write(t.Context(), batch)
+	require.NoError(t, err)
+	var reading atomic.Int64
+	for range 5 {
+		go a.Load(t.Context(), archive.Limits{Bytes: 1000}, func(*archive.Message) {
+			reading.Add(1)
+			time.Sleep(time.Hour)
+			reading.Add(-1)
+		})
+	}
+	synctest.Wait()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	_, err = a.Write(ctx, batch)
+	require.NoError(t, err)
+	require.EqualValues(t, 2, reading.Load())
+	a.Close()
+	require.Zero(t, reading.Load())
+	awaitConnections(t, sql, 0)
+}
+
+// A turn lasts five seconds, with 20 looks in each, and more while there are drafts. It continues
+// where the last one has ended, however long publishing took.
+func testOutboxTurns(t *testing.T, a *archive.Archive, sql func(string) string) {
+	o := a.Outbox(100)
+	for _, tt := range []struct {
+		publishing time.Duration
+		looks      int
+	}{{0, 101}, {time.Minute, 1}} {
+		want := []string{sql("SELECT starling.publish('c', 't', '1')")}
+		var got []string
+		looks := 0
+		mine, err := o.Read(t.Context(), func(d *archive.Draft) {
+			got = append(got, d.MID)
+			time.Sleep(tt.publishing)
+		}, func() { looks++ })
+		require.NoError(t, err)
+		require.Equal(t, []any{true, want, tt.looks}, []any{mine, got, looks})
+	}
+
+	mine, err := o.Read(t.Context(), nil, func() { sql("SELECT pg_terminate_backend(pid, 60000)" + ofArchive) })
+	require.True(t, mine)
+	require.ErrorIs(t, err, archive.ErrUnavailable)
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	again, begin := 0, time.Now()
+	_, err = o.Read(ctx, func(*archive.Draft) { again++ }, cancel)
+	require.NoError(t, err)
+	require.Equal(t, 2, again, "after an error, all drafts are returned again")
+	require.Zero(t, time.Since(begin), "the turn ends with its context")
+}
