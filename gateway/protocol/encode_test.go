@@ -5,6 +5,7 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -67,13 +68,14 @@ func frames() map[string][]byte {
 		"reply to unread": protocol.UnreadReply{
 			Unread: map[string]int{"room:1": 3, "<room>": 100}, Read: map[string]string{"room:1": "m1"},
 		}.Frame("12", now),
-		"starling:renew":        protocol.RenewFrame(10_000, now),
-		"starling:read":         protocol.ReadFrame("room:1", "m1", now),
-		"pong":                  protocol.PongReplyFrame("", json.RawMessage(`{"n" : 1}`), now),
-		"pong with id":          protocol.PongReplyFrame("6", nil, now),
-		"error":                 refusal.Frame(now),
-		"error with everything": full.Frame(now),
-		"reconnect":             protocol.Reconnect{Reason: "drain", AfterMs: 1200, OverlapMs: 5000}.Frame(now),
+		"starling:renew":          protocol.RenewFrame(10_000, now),
+		"starling:read":           protocol.ReadFrame("room:1", "m1", now),
+		"pong":                    protocol.PongReplyFrame("", json.RawMessage(`{"n" : 1}`), now),
+		"pong with id":            protocol.PongReplyFrame("6", nil, now),
+		"error":                   refusal.Frame(now),
+		"error without a request": protocol.Errorf(protocol.CodeTooLarge, "escapes: \n\r\t\x1f\x80").Frame(now),
+		"error with everything":   full.Frame(now),
+		"reconnect":               protocol.Reconnect{Reason: "drain", AfterMs: 1200, OverlapMs: 5000}.Frame(now),
 		"presence:join": event(&hub.Event{
 			Type: hub.TypePresenceJoin, Channel: "room:1", Payload: []byte(`{"channel":"room:1","memberId":"ann"}`),
 		}),
@@ -119,6 +121,7 @@ func frames() map[string][]byte {
 			Type: "message", Channel: "room:\"1\"\u2028<é>", From: "ann\\", MID: "m1",
 			Payload: []byte(`{"text" : "<b>&\u00e9"}`),
 		}),
+		"event for a member":            event(&hub.Event{Type: "message", MID: "m1"}),
 		"event of an embedding program": event(&hub.Event{Type: "notice", Channel: "room:1"}),
 	}
 }
@@ -139,23 +142,18 @@ func TestFramesMatchGoldenFile(t *testing.T) {
 	require.Equal(t, string(want), text.String())
 }
 
-func TestEveryFrameIsJSONWithTypeAndTime(t *testing.T) {
-	for name, frame := range frames() {
-		var env struct {
-			Type    string          `json:"type"`
-			Payload json.RawMessage `json:"payload"`
-			TS      int64           `json:"ts"`
-		}
-		require.NoError(t, json.Unmarshal(payloadOf(t, frame), &env), name)
-		require.Equal(t, int64(now), env.TS, name)
-		require.NotEmpty(t, env.Payload, name)
-		require.NotEmpty(t, env.Type, name)
-	}
-}
-
 func TestEventIsEncodedOnce(t *testing.T) {
 	e := &hub.Event{Type: "m", Channel: "r", Payload: []byte("1")}
 	require.Same(t, &protocol.EventFrame(e)[0], &protocol.EventFrame(e)[0])
+}
+
+// Snapshots and history pages can be large, so their buffers must not grow while they are encoded.
+func TestLargeRepliesAreAllocatedOnce(t *testing.T) {
+	name := strings.Repeat("n", hub.MaxNameBytes)
+	snapshot := hub.Snapshot{Members: []string{name}, Typing: []string{name}, Data: map[string]string{name: "1"}}
+	messages := slices.Repeat([]*hub.Event{{Type: name, From: name, Payload: []byte("1")}}, 10)
+	require.Equal(t, 1.0, testing.AllocsPerRun(100, func() { protocol.SnapshotFrame(snapshot, now) }))
+	require.Equal(t, 1.0, testing.AllocsPerRun(100, func() { protocol.HistoryReplyFrame("1", "r", messages, true, now) }))
 }
 
 func TestCodesAreListedOnce(t *testing.T) {

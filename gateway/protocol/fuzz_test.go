@@ -22,6 +22,7 @@ func FuzzParseRequest(f *testing.F) {
 		`{"type":"history","id":1,"payload":{"channel":"r","before":"3w5e-1k","limit":1000}}`,
 		` { "type" : "ping" , "payload" : "\u00e9\\" } `,
 		`{"\u0074ype":"leave","payload":{"channel":"\ud800"}}`,
+		`{"type":"auth","payload":{"token":"t"}}`, `{"type":"unread","id":1,"payload":{"channels":["r"]}}`,
 		`[]`, `{}`, `{"":{}}`, "{\"type\":\"\xff\"}", `{"type":"ping","id":-0}`,
 	} {
 		f.Add([]byte(seed))
@@ -58,7 +59,8 @@ func checkError(t *testing.T, err *protocol.Error) {
 
 func checkRequest(t *testing.T, req protocol.Request) {
 	t.Helper()
-	if req.Type != protocol.Ping && hub.CheckName("channel", req.Channel) != nil {
+	hasChannel := req.Type != protocol.Ping && req.Type != protocol.Auth && req.Type != protocol.Unread
+	if hasChannel && hub.CheckName("channel", req.Channel) != nil {
 		t.Fatalf("accepted channel %q", req.Channel)
 	}
 	if req.Type == protocol.Publish && hub.CheckEventType(req.Event) != nil {

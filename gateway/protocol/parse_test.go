@@ -1,6 +1,7 @@
 package protocol_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -113,6 +114,18 @@ func TestParseRequest(t *testing.T) {
 		"stored publish": {
 			`{"type":"publish","payload":{"channel":"r","type":"msg","payload":1,"store":true,"latest":null}}`,
 			protocol.Request{Type: protocol.Publish, Channel: "r", Event: "msg", Payload: []byte("1")},
+		},
+		"null is absent in publish": {
+			`{"type":"publish","payload":{"channel":"r","type":"msg","store":null,"key":null,"except":null}}`,
+			protocol.Request{Type: protocol.Publish, Channel: "r", Event: "msg", Payload: []byte("null")},
+		},
+		"longest mid": {
+			`{"type":"delete","payload":{"channel":"r","mid":"` + strings.Repeat("m", 128) + `"}}`,
+			protocol.Request{Type: protocol.Delete, Channel: "r", MID: strings.Repeat("m", 128)},
+		},
+		"most channels": {
+			`{"type":"unread","id":1,"payload":{"channels":["r"` + strings.Repeat(`,"r"`, 999) + `]}}`,
+			protocol.Request{Type: protocol.Unread, ID: "1", Channels: slices.Repeat([]string{"r"}, 1000)},
 		},
 		"longest token": {
 			`{"type":"auth","payload":{"token":"` + strings.Repeat("t", protocol.MaxTokenBytes) + `"}}`,
@@ -290,6 +303,16 @@ func TestParseRequestErrors(t *testing.T) {
 		"token is too long": {
 			`{"type":"auth","payload":{"token":"` + strings.Repeat("t", 8193) + `"}}`, bad,
 			"payload.token has 8193 bytes: must have 1 to 8192", "",
+		},
+		"no token":          {`{"type":"auth","payload":{}}`, bad, "payload.token is missing", ""},
+		"token is empty":    {`{"type":"auth","payload":{"token":""}}`, bad, "payload.token has 0 bytes", ""},
+		"no mid":            {`{"type":"read","payload":{"channel":"r"}}`, bad, "payload.mid is missing", ""},
+		"unread without id": {`{"type":"unread","payload":{"channels":["r"]}}`, bad, "required for unread", ""},
+		"no channels":       {`{"type":"unread","id":1,"payload":{"channels":[]}}`, bad, "must be a list of 1 to", "1"},
+		"number in a list":  {`{"type":"unread","id":1,"payload":{"channels":[1]}}`, bad, "must be a list of 1 to", "1"},
+		"limit is 99999":    {`{"type":"join","payload":{"channel":"r","limit":99999}}`, bad, "limit is 99999", ""},
+		"latest is a number": {
+			`{"type":"publish","payload":{"channel":"r","type":"m","store":false,"latest":1}}`, bad, "latest is a number", "",
 		},
 		"data missing": {
 			`{"type":"update","payload":{"channel":"r"}}`, bad,

@@ -103,7 +103,8 @@ func TestStreamFrames(t *testing.T) {
 		require.Equal(t, test.want, data)
 	}
 	require.Equal(t, "retry: 1500\n\n", string(protocol.StreamRetry(1500)))
-	require.True(t, bytes.HasPrefix(protocol.StreamHeartbeat(), []byte(":")))
+	require.Equal(t, "id: c1\nretry: 500\n\n", string(protocol.StreamStart("c1", 500)))
+	require.Equal(t, ":\n\n", string(protocol.StreamHeartbeat()))
 }
 
 // Clients receive the same JSON, whatever line endings a payload has.

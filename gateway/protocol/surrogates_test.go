@@ -14,6 +14,7 @@ func TestRepairSurrogates(t *testing.T) {
 		`"\ud83d\ude00"`: `"\ud83d\ude00"`, `"\ud83d\ud83d\ude00"`: `"\ufffd\ud83d\ude00"`, `"\\ud83d"`: `"\\ud83d"`,
 		`"\\\ud83d"`: `"\\\ufffd"`, `"\ude00\ude00"`: `"\ufffd\ufffd"`, `"\ud83d", "\ude00"`: `"\ufffd", "\ufffd"`, `"\ud8`: `"\ud8`,
 		`"\ud8zz"`: `"\ud8zz"`, "\"\\ud\x1800\"": "\"\\ud\x1800\"",
+		`"\u4e00"`: `"\u4e00"`, `"\ndead"`: `"\ndead"`, `"\ud83d ude00"`: `"\ufffd ude00"`, `\ud83d`: `\ufffd`, `\u`: `\u`,
 	} {
 		b := []byte(text)
 		RepairSurrogates(b)
