@@ -136,7 +136,8 @@ func (o *Outbox) Read(ctx context.Context, publish func(*Draft), looked func()) 
 	timeout := time.AfterFunc(outboxTimeout, cancel)
 	defer timeout.Stop()
 	err = o.archive.outbox.use(working, "reading the outbox", func(c *conn) error {
-		return c.transaction(working, "", func() error {
+		// Each look needs a new snapshot, whatever the database's default is.
+		return c.transaction(working, "ISOLATION LEVEL READ COMMITTED", func() error {
 			if mine, err = o.lock(working, c); err != nil || !mine {
 				return err
 			}

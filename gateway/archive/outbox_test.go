@@ -17,6 +17,7 @@ func TestOutbox(t *testing.T) {
 	runPooled(t, map[string]func(t *testing.T, s *store){
 		"order":          testOutbox,
 		"lock":           testOutboxLock,
+		"isolation":      testOutboxIsolation,
 		"drafts":         testDrafts,
 		"invalid drafts": testInvalidDrafts,
 		"rights":         testOutboxRights,
@@ -229,4 +230,23 @@ func testMovedDrafts(t *testing.T, s *store) {
 	}
 	require.Equal(t, map[string]string{first: `message ann {"n": 1}`, second: "t bob 2"}, payloads)
 	require.Equal(t, []string{"0"}, s.sql("SELECT count(*) FROM $.outbox"))
+}
+
+// New drafts appear at the next look, whatever the database's default isolation level is.
+func testOutboxIsolation(t *testing.T, s *store) {
+	cfg := s.cfg
+	cfg.URL = fixed(s.server.URL() + "&options=-cdefault_transaction_isolation%3Dserializable")
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	o, looks, found := open(t, cfg).Outbox(1000), 0, 0
+	for ctx.Err() == nil {
+		_, err := o.Read(ctx, func(*archive.Draft) { found++ }, func() {
+			if looks++; looks == 2 {
+				cancel()
+			}
+			s.sql("SELECT $.publish('a', 't', '1')")
+		})
+		require.NoError(t, err)
+	}
+	require.Equal(t, 1, found)
 }
