@@ -35,6 +35,7 @@ func TestMessages(t *testing.T) {
 func TestManyRows(t *testing.T) {
 	runPooled(t, map[string]func(t *testing.T, s *store){
 		"expire":         testExpire,
+		"expire backlog": testExpireBacklog,
 		"expire reads":   testExpireReads,
 		"two writers":    testTwoWriters,
 		"page and write": testPageAndWrite,
@@ -391,6 +392,21 @@ func testExpire(t *testing.T, s *store) {
 	require.NoError(t, err)
 	require.Empty(t, next)
 	require.Zero(t, deleted)
+}
+
+// The first step is not the end if it leaves old messages.
+func testExpireBacklog(t *testing.T, s *store) {
+	list := messages(" ", 200)
+	for n := range 50 { // they share what a step may delete
+		list = append(list, message(fmt.Sprint("c", n), 0))
+	}
+	s.write(t, archive.Batch{Messages: list})
+	for after, more := "", true; more; more = after != "" {
+		var err error
+		after, _, err = s.Expire(t.Context(), after, func(string) time.Duration { return time.Second })
+		require.NoError(t, err)
+	}
+	require.Equal(t, []string{"0"}, s.sql("SELECT count(*) FROM $.messages"))
 }
 
 // An erased member is neither in messages and changes, nor in read positions. Gateways that repeat

@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"cmp"
 	"context"
 	"time"
 )
@@ -9,6 +10,8 @@ const (
 	// expireChannels is how many channels a call of [Archive.Expire] checks, and expireMessages how
 	// many messages it deletes, or a few more.
 	expireChannels, expireMessages = 200, 5000
+	// beforeAll sorts before all channels, which have no control characters. "" would mean the end.
+	beforeAll = "\x01"
 	// changesAge is how long the places of changes are kept.
 	changesAge = 48 * time.Hour
 	// expireReads is how many read positions a call of [Archive.ExpireReads] checks. They are kept
@@ -73,7 +76,7 @@ func (c *conn) expire(
 			most = max(most, n)
 		})
 		if err != nil || most == each { // there may be more
-			return after, deleted, err
+			return cmp.Or(after, beforeAll), deleted, err
 		}
 	}
 	if checked == expireChannels {
