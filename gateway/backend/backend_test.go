@@ -36,12 +36,27 @@ import (
 type cluster struct {
 	replies []mesh.Reply
 	err     error
-	limit   time.Duration // of the last request
-	waits   int           // for room in the queues
-	starts  bool          // this gateway is still starting
+	limit   time.Duration        // of the last request
+	waits   int                  // for room in the queues
+	starts  bool                 // this gateway is still starting
+	onWait  func()               // called once, by the next wait
+	tokens  bool                 // clients have tokens
+	metrics *prometheus.Registry // of this gateway
 }
 
-func (c *cluster) AwaitRoom(context.Context) { c.waits++ }
+func (c *cluster) AwaitRoom(context.Context) {
+	c.waits++
+	if call := c.onWait; call != nil {
+		c.onWait = nil
+		call()
+	}
+}
+
+// verifier is an authenticator that claims to use tokens.
+type verifier struct {
+	auth.Anonymous
+	auth.TokenVerifier
+}
 
 func (c *cluster) AwaitInterest(context.Context, string, uint64) bool { return true }
 
@@ -80,8 +95,12 @@ func newBackendWith(t *testing.T, others *cluster, stored *history.History) *Bac
 		Hub: h, Output: pool, Keys: keys, NextID: nextID, Clock: clock, Registerer: registry,
 		OnLimit: func(string) {}, Limits: actions.Limits{JoinsPerSecond: enough}, History: stored,
 	}
+	var clients auth.Authenticator = auth.Anonymous{}
 	if others != nil {
-		limited.Peers = others
+		limited.Peers, others.metrics = others, registry
+		if others.tokens {
+			clients = verifier{}
+		}
 	}
 	requests := actions.New(t.Context(), limited)
 	opts := Options{
@@ -89,7 +108,7 @@ func newBackendWith(t *testing.T, others *cluster, stored *history.History) *Bac
 		NextID: nextID, Clock: clock, Logger: logger,
 		Sessions: session.New(t.Context(), session.Options{
 			Heartbeat: time.Hour, Limits: session.Limits{AcceptPerSecond: enough},
-			Auth: auth.Anonymous{}, Origins: origins, Hub: h, Actions: requests, Pool: pool,
+			Auth: clients, Origins: origins, Hub: h, Actions: requests, Pool: pool,
 			Drainer: drain.New(drain.Options{Logger: logger, Registerer: registry}),
 			Slots:   limits.NewSlots(limits.SlotOptions{Connections: enough}),
 			Queue:   limits.NewAcceptQueue(limits.QueueOptions{PerSecond: enough}),
@@ -118,7 +137,7 @@ func TestOwnReplyComesFirst(t *testing.T) {
 	sent, err := b.Send(t.Context(), httpapi.Caller{}, "ann", httpapi.Direct{Type: "m"})
 	require.NoError(t, err)
 	require.Equal(t, []httpapi.Missing{{Gateway: "*", Reason: "too many questions"}}, sent.Missing)
-	require.Positive(t, others.limit)
+	require.NotZero(t, others.limit)
 	require.LessOrEqual(t, others.limit, askTimeout)
 }
 
@@ -315,6 +334,8 @@ func TestLongListsOfConnectionsAreCut(t *testing.T) {
 	require.False(t, list().Truncated)
 	first := list().Connections[0]
 	require.Equal(t, []string{"gw-0", "s1"}, []string{first.Gateway, first.Session})
+	require.Equal(t, b.opts.Sessions.MemberSessions("ann")[0].ID(), first.ID)
+	require.NotZero(t, first.ConnectedAt)
 	require.NotNil(t, first.Channels, "an empty list is not null")
 	second := b.opts.Sessions.MemberSessions("ann")[1]
 	for i := range maxListedBytes / hub.MaxNameBytes {
@@ -348,16 +369,53 @@ func TestEventsArrive(t *testing.T) {
 		require.NoError(t, err)
 		require.Contains(t, string(message), `{"type":"m","channel":"r","from":"bob","mid":"`)
 	}
-	event := httpapi.Direct{Type: "m", From: "cem", Payload: json.RawMessage(`"hello"`)}
+	event := httpapi.Direct{Type: "m", Channel: "r", From: "cem", Payload: json.RawMessage(`"hello"`)}
 	sent, err := b.Send(t.Context(), httpapi.Caller{}, "ann", event)
 	require.NoError(t, err)
 	_, message, err := conn.ReadMessage()
 	require.NoError(t, err)
-	require.Contains(t, string(message), `{"type":"m","from":"cem","mid":"`+sent.MID+`","payload":"hello","ts":1`)
+	require.Contains(t, string(message), `{"type":"m","channel":"r","from":"cem","mid":"`+sent.MID+`","payload":"hello","ts":1`)
+	_, err = b.Disconnect(t.Context(), "ann", "")
+	require.NoError(t, err)
+	_, _, err = conn.ReadMessage()
+	require.Equal(t, &websocket.CloseError{Code: 1008, Text: "disconnected by the application"}, err)
 }
 
 func TestStandaloneGatewayAsksItself(t *testing.T) {
 	b := New(Options{Node: "gw-1", Answers: make(map[string]mesh.AnswerFunc)})
 	replies := b.Ask(t.Context(), "weather", nil)
 	require.Equal(t, []mesh.Reply{{Node: "gw-1", Err: errUnknownKind}}, replies)
+}
+
+func TestInvalidRequestsOfGatewaysAreRefused(t *testing.T) {
+	b := newBackend(t, nil)
+	for _, kind := range []string{
+		"channels.connections", "member.connections", "member.disconnect", "member.send", "member.remove", "member.renew",
+	} {
+		require.EqualError(t, b.Ask(t.Context(), kind, []byte("{"))[0].Err, "unexpected end of JSON input", kind)
+	}
+	_, err := b.Send(t.Context(), httpapi.Caller{}, "ann", httpapi.Direct{Type: "m", Payload: json.RawMessage("{")})
+	require.ErrorContains(t, err, `encode request "member.send"`)
+}
+
+// Results add up the connections of all gateways, and name those that did not reply.
+func TestResultsCoverAllGateways(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		others := &cluster{tokens: true, replies: []mesh.Reply{
+			{Node: "gw-1", Err: errors.New("gone")},
+			{Node: "gw-2", Body: []byte(`{"connections":2}`)},
+			{Node: "gw-3", Body: []byte(`{"connections":3}`)},
+		}}
+		b, missing := newBackend(t, others), []httpapi.Missing{{Gateway: "gw-1", Reason: "gone"}}
+		b.opts.Renewals = marks.New(marks.Config{Bytes: 1 << 20})
+		ok := func(result any, err error) any { require.NoError(t, err); return result }
+		require.Equal(t, httpapi.Disconnected{Disconnected: 5, Missing: missing}, ok(b.Disconnect(t.Context(), "ann", "")))
+		require.Equal(t, httpapi.Removed{Removed: 5, Missing: missing}, ok(b.Remove(t.Context(), "r", "ann")))
+		require.Equal(t, httpapi.Renewed{Connections: 5, Missing: missing}, ok(b.Renew(t.Context(), "ann")))
+		require.Equal(t, httpapi.Sent{MID: "1", Connections: 5, Missing: missing},
+			ok(b.Send(t.Context(), httpapi.Caller{}, "ann", httpapi.Direct{Type: "m"})))
+		others.replies = others.replies[:1]
+		require.Equal(t, httpapi.Member{Member: "ann", Connections: []httpapi.Connection{}, Missing: missing},
+			ok(b.Member(t.Context(), "ann")))
+	})
 }

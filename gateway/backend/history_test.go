@@ -3,6 +3,7 @@ package backend
 import (
 	"context"
 	"encoding/json"
+	"path/filepath"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -11,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/actions"
+	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/httpapi"
 	"github.com/starling-realtime/starling/gateway/mesh/history"
@@ -106,8 +108,10 @@ func TestHistoryPages(t *testing.T) {
 		page, ids := get(httpapi.HistoryQuery{})
 		require.Equal(t, []string{"34", "3"}, []string{ids, page.Next})
 		require.Nil(t, page.Recovered)
-		require.Equal(t, "ann", page.Messages[0].From)
-		require.Equal(t, time.Now().UnixMilli(), page.Messages[0].UnixMilli)
+		require.Equal(t, httpapi.Stored{
+			Type: "m", Channel: "chat", From: "ann", MID: "3", Info: json.RawMessage{}, Payload: json.RawMessage("null"),
+			UnixMilli: time.Now().UnixMilli(),
+		}, page.Messages[0])
 		page, ids = get(httpapi.HistoryQuery{Before: page.Next})
 		require.Equal(t, []string{"12", ""}, []string{ids, page.Next})
 		page, ids = get(httpapi.HistoryQuery{After: empty.Offset})
@@ -132,13 +136,18 @@ func TestHistoryPages(t *testing.T) {
 		erased, err := b.Erase(t.Context(), "ann")
 		require.NoError(t, err)
 		require.Equal(t, httpapi.Erased{Deleted: 3}, erased)
+		_, err = b.opts.Hub.Publish("chat", "m", 1, hub.PublishOptions{MID: "5", From: "bob", Info: `{"name":"Bob"}`})
+		require.NoError(t, err)
+		page, _ = get(httpapi.HistoryQuery{})
+		require.JSONEq(t, `{"name":"Bob"}`, string(page.Messages[0].Info))
 
 		_, err = b.History(t.Context(), httpapi.HistoryQuery{Channel: "other"})
 		require.Equal(t, "channel", requireCode(t, httpapi.CodeBadRequest, err).Parameter)
 		_, err = b.Unread(t.Context(), "ann", []string{"other"})
 		requireCode(t, httpapi.CodeBadRequest, err)
-		_, err = b.Unread(t.Context(), "ann", []string{"chat"})
+		unread, err := b.Unread(t.Context(), "ann", []string{"chat"})
 		require.NoError(t, err)
+		require.Equal(t, map[string]int{"chat": 1}, unread.Unread)
 	})
 }
 
@@ -152,4 +161,19 @@ func TestEditsArePaced(t *testing.T) {
 		require.Zero(t, b.pause("shop", burst))
 		require.Positive(t, b.pause("shop", 0))
 	})
+}
+
+// Without the database, a channel does not seem to be empty, nor a member's messages erased.
+func TestUnavailableDatabase(t *testing.T) {
+	db, err := archive.Open(archive.Config{Cluster: "c", URL: archive.URLFile(filepath.Join(t.TempDir(), "missing"))})
+	require.NoError(t, err)
+	defer db.Close()
+	b := newBackendWith(t, nil, history.New(history.Config{
+		Boot: 1, Bytes: 1 << 20, Compile: auth.MatchChannels, Archive: db,
+		Rules: []history.Rule{{Channels: []string{"chat"}, Messages: 1, Age: time.Hour, Bytes: 1 << 10, Keep: time.Hour}},
+	}))
+	_, err = b.History(t.Context(), httpapi.HistoryQuery{Channel: "chat", Limit: 1})
+	require.Positive(t, requireCode(t, httpapi.CodeUnavailable, err).RetryAfter)
+	_, err = b.Erase(t.Context(), "ann")
+	requireCode(t, httpapi.CodeUnavailable, err)
 }

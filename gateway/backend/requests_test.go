@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -70,10 +71,11 @@ func TestIdempotentPublishes(t *testing.T) {
 	require.Len(t, reader.got, 2)
 	_, err = publish("shop", `{"a":1}`, "3")
 	require.Equal(t, "Idempotency-Key", requireCode(t, httpapi.CodeKeyReused, err).Parameter)
-	_, err = b.Publish(t.Context(), httpapi.Caller{Key: "shop", IdempotencyKey: "k"}, []httpapi.Message{
-		{Channel: "r", Type: "other", Payload: json.RawMessage(`{"a":1}`), From: "bob"},
-	})
-	requireCode(t, httpapi.CodeKeyReused, err)
+	for _, m := range []httpapi.Message{{Type: "n"}, {Type: "m", ExceptMember: "x"}, {Type: "m", ExceptConnection: "x"}} {
+		m.Channel, m.Payload, m.From = "r", json.RawMessage(`{"a":1}`), "bob"
+		_, err = b.Publish(t.Context(), httpapi.Caller{Key: "shop", IdempotencyKey: "k"}, []httpapi.Message{m})
+		requireCode(t, httpapi.CodeKeyReused, err)
+	}
 	_, err = b.opts.Hub.Join("new", "ann", reader, hub.JoinOptions{Presence: hub.PresenceNone})
 	require.NoError(t, err)
 	_, err = b.Publish(t.Context(), httpapi.Caller{Key: "shop", IdempotencyKey: "k"}, []httpapi.Message{
@@ -85,6 +87,22 @@ func TestIdempotentPublishes(t *testing.T) {
 	require.NoError(t, err)
 	require.False(t, other[0].Duplicate)
 	require.Len(t, reader.got, 3)
+}
+
+// Of two concurrent requests with the same key and different content, one is refused.
+func TestKeyIsReusedDuringASend(t *testing.T) {
+	others, caller := new(cluster), httpapi.Caller{IdempotencyKey: "k"}
+	b := newBackend(t, others)
+	others.onWait = func() {
+		_, err := b.Send(t.Context(), caller, "ann", httpapi.Direct{Type: "other"})
+		requireCode(t, httpapi.CodeKeyReused, err)
+	}
+	_, err := b.Send(t.Context(), caller, "ann", httpapi.Direct{Type: "m"})
+	require.NoError(t, err)
+	for _, other := range []httpapi.Direct{{Type: "m", From: "bob"}, {Type: "m", Payload: json.RawMessage("1")}} {
+		_, err = b.Send(t.Context(), caller, "ann", other)
+		requireCode(t, httpapi.CodeKeyReused, err)
+	}
 }
 
 // A neighbor is the only other gateway.
@@ -176,6 +194,11 @@ func TestChannelState(t *testing.T) {
 	list, err = b.Channels(t.Context(), "", "", 1)
 	require.NoError(t, err)
 	require.True(t, list.More)
+	for prefix, after := range map[string]string{"s": "", "": "r"} {
+		list, err = b.Channels(t.Context(), prefix, after, 10)
+		require.NoError(t, err)
+		require.Equal(t, []httpapi.ChannelCount{{Name: "s", MemberCount: 1, Connections: 3}}, list.Channels)
+	}
 	page, err := b.Members(t.Context(), "r", "a", 1)
 	require.NoError(t, err)
 	require.Equal(t, map[string]json.RawMessage{"b": json.RawMessage(`"b"`)}, page.Data)
@@ -223,8 +246,9 @@ func TestRenewedTokens(t *testing.T) {
 }
 
 func TestPublishesAreTraced(t *testing.T) {
-	b, receiver := newBackend(t, nil), otlp.New(t)
-	traces := telemetry.TracerConfig{Endpoint: receiver.URL, SampleRatio: 1, MaxPerSecond: 10}
+	others := new(cluster)
+	b, receiver := newBackend(t, others), otlp.New(t)
+	traces := telemetry.TracerConfig{Endpoint: receiver.URL, SampleRatio: 1, MaxPerSecond: 1000}
 	tracer, err := telemetry.NewTracer(traces, nil, nil)
 	require.NoError(t, err)
 	b.opts.Tracer = tracer
@@ -235,10 +259,23 @@ func TestPublishesAreTraced(t *testing.T) {
 	cancel()
 	_, err = b.Publish(gone, httpapi.Caller{Key: "shop"}, message)
 	require.ErrorIs(t, err, context.Canceled)
+	retrying := httpapi.Caller{Key: "shop", IdempotencyKey: "k"}
+	others.onWait = func() { // a concurrent request takes the key
+		_, err := b.Publish(t.Context(), retrying, []httpapi.Message{{Channel: "r", Type: "n", From: "ann"}})
+		require.NoError(t, err)
+	}
+	_, err = b.Publish(t.Context(), retrying, message)
+	requireCode(t, httpapi.CodeKeyReused, err)
+	message[0].Type = "join"
+	_, err = b.Publish(t.Context(), httpapi.Caller{Key: "shop"}, message)
+	require.ErrorContains(t, err, "reserved")
 	tracer.Shutdown(t.Context())
 	spans := receiver.Spans()
-	require.Len(t, spans, 2)
-	for i, refusal := range []any{nil, "canceled"} {
+	require.Len(t, spans, 5)
+	metrics, err := others.metrics.Gather()
+	require.NoError(t, err)
+	require.Contains(t, fmt.Sprint(metrics), spans[2].TraceID, "the duration links to the trace")
+	for i, refusal := range []any{nil, "canceled", nil, string(httpapi.CodeKeyReused), "internal"} {
 		require.Equal(t, []any{"publish", "shop", "ann", refusal}, []any{
 			spans[i].Name, spans[i].Attributes["starling.api_key"], spans[i].Attributes["starling.member"],
 			spans[i].Attributes["error.type"],
