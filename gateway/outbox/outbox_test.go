@@ -19,6 +19,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/dedupe"
+	"github.com/starling-realtime/starling/hub"
 )
 
 var errFull = errors.New("disk full")
@@ -40,6 +41,10 @@ type gateway struct {
 	isDown, deleteFails, isLonely, isUnstored bool
 	reads, flushes, waits                     int
 	published                                 []actions.Message
+	// isStandalone is set if there is no cluster. prepareErr is why the tables cannot be created.
+	isStandalone      bool
+	prepareErr        error
+	prepares, deletes int
 	// deleted are the IDs of deleted messages. Those that were moved to the archive have a +.
 	deleted []string
 }
@@ -52,6 +57,10 @@ func start(t *testing.T, change func(*gateway), channels ...string) *gateway {
 	if change != nil {
 		change(g)
 	}
+	flush := g.flush
+	if g.isStandalone {
+		flush = nil
+	}
 	g.Outbox = New(Options{
 		Archive: g, Reader: g, Actions: g, MessageBytes: 10,
 		Others: func() (int, bool) {
@@ -59,7 +68,7 @@ func start(t *testing.T, change func(*gateway), channels ...string) *gateway {
 			defer g.mu.Unlock()
 			return g.others, g.may
 		},
-		Flush:  g.flush,
+		Flush:  flush,
 		Logger: slog.New(slog.NewTextHandler(&g.log, nil)), Registerer: g.metrics,
 	})
 	ctx, cancel := context.WithCancel(t.Context())
@@ -116,10 +125,11 @@ func (g *gateway) state(pause time.Duration) string {
 func (g *gateway) Prepare(context.Context) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	g.prepares++
 	if g.isDown {
 		return errFull
 	}
-	return nil
+	return g.prepareErr
 }
 
 // Read implements [Reader]. Each call returns all messages again.
@@ -143,12 +153,13 @@ func (g *gateway) Read(ctx context.Context, publish func(*archive.Draft), looked
 	case <-time.After(50 * time.Millisecond):
 	case <-ctx.Done():
 	}
-	return true, nil
+	return true, ctx.Err()
 }
 
 func (g *gateway) DeleteDrafts(_ context.Context, ids []archive.DraftID, keep bool) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	g.deletes++
 	if g.deleteFails {
 		return errFull
 	}
@@ -206,7 +217,9 @@ func TestMessagesAreDeletedWhenOthersHaveThem(t *testing.T) {
 		g := start(t, func(g *gateway) { g.isLonely = true }, "plain", "stored", "kept", "plain")
 		require.Equal(t, "0 1 2 3|", g.state(10*time.Second))
 		require.Equal(t, 10*time.Second, g.Behind())
-		require.Equal(t, g.published[0].Scope.Key, g.published[0].MID, "so that others recognize it")
+		require.Equal(t, actions.Message{
+			Channel: "plain", Type: "m", Payload: []byte("1"), MID: "0", Scope: hub.PublishOptions{Key: "0"},
+		}, g.published[0], "with a key, so that others recognize it")
 		require.Less(t, g.flushes, 25)
 		require.Equal(t, 4, g.waits, "messages must not fill the queues to the other gateways")
 		g.set(func() { g.isLonely, g.isUnstored = false, true })
@@ -269,13 +282,16 @@ func TestStopWaitsForConfirmations(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			g := start(t, nil, "kept", "plain")
 			require.Equal(t, "0 1|", g.state(10*time.Millisecond))
+			g.add("plain") // it is still queued at the stop
+			require.Equal(t, "0 1 2|", g.state(50*time.Millisecond))
 			g.set(func() { g.isLonely = isLonely })
 			begin := time.Now()
 			g.stop()
+			require.NotContains(t, g.log.String(), "outbox failed")
 			if isLonely {
 				require.Equal(t, finishTimeout, time.Since(begin))
 			} else {
-				require.Len(t, g.deleted, 2)
+				require.Len(t, g.deleted, 3)
 				require.Less(t, time.Since(begin), finishTimeout)
 			}
 		})
@@ -337,5 +353,49 @@ func TestOthersWait(t *testing.T) {
 		require.Equal(t, "|", g.state(10*time.Second), "it is on the smaller side of a partition")
 		g.set(func() { g.may = true })
 		require.Equal(t, "0|0", g.state(time.Second))
+	})
+}
+
+func TestStandaloneGatewayWaitsForNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		require.Equal(t, "0|0", start(t, func(g *gateway) { g.isStandalone = true }, "plain").state(0))
+	})
+}
+
+// The gateway that has the outbox keeps it. Without messages, it does nothing but read.
+func TestIdleOutbox(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := start(t, nil, "plain")
+		require.Equal(t, "0|0", g.state(10*time.Second-time.Millisecond))
+		require.Equal(t, []int{200, 1, 1, 1}, []int{g.reads, g.prepares, g.flushes, g.deletes})
+		require.Zero(t, g.Behind())
+		require.Empty(t, g.log.String())
+	})
+}
+
+func TestBehindIsTheAgeOfTheOldestMessage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := start(t, func(g *gateway) { g.isLonely = true }, "plain")
+		for seconds := range 20 {
+			families, err := g.metrics.Gather()
+			require.NoError(t, err)
+			require.Equal(t, float64(seconds), families[0].GetMetric()[0].GetGauge().GetValue())
+			g.add("plain")
+			g.state(time.Second)
+		}
+	})
+}
+
+// Each new reason is logged. The failure ends even if another gateway gets the outbox.
+func TestTablesCannotBeCreated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := start(t, func(g *gateway) { g.isOther, g.prepareErr = true, archive.ErrDenied })
+		for _, want := range []error{archive.ErrDenied, archive.ErrFull, nil} {
+			g.set(func() { g.prepareErr = want })
+			g.state(5 * time.Second)
+			_, err := g.Failure()
+			require.Equal(t, want, err)
+		}
+		require.Regexp(t, `^.*reason=denied.*\n.*reason=full.*\n.*outbox works again.*\n$`, g.log.String())
 	})
 }
