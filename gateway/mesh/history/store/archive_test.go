@@ -306,6 +306,9 @@ func (d *database) check(t *testing.T, seed uint64, what string) {
 		_, found := d.rows[m.id]
 		return !found
 	}
+	if len(d.gaps) > 0 && !d.s.scarce && d.lost == 0 && d.s.result.partial == 0 {
+		t.Errorf("seed %d, %s: the archive has gaps without need", seed, what)
+	}
 	for _, m := range d.s.messages {
 		n, isKnown := last[uint64(m.boot)] // if not, the gateways have started without the database
 		switch {

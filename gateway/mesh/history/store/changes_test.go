@@ -63,7 +63,8 @@ func TestChangesArriveInAnyOrder(t *testing.T) {
 		require.Len(t, list, 1, name)
 		require.EqualValues(t, deleted, list[0].Body[HeaderBytes], name)
 		require.Equal(t, 2, s.Stats().Messages, name)
-		require.Len(t, s.Search("a", nil), 1, name)
+		require.Equal(t, list, s.Search("a", []byte{deleted}), name)
+		require.Empty(t, s.Search("a", []byte("text")), name)
 		require.EqualValues(t, deleted, s.latest[target].body[HeaderBytes], name)
 		require.Empty(t, s.checkTotals(), name)
 
@@ -122,6 +123,51 @@ func TestDiscardedChangesAreRepeated(t *testing.T) {
 	s.Work()
 	require.Len(t, s.host.records, 1)
 	require.Len(t, s.host.records[0].Messages, 1, "earlier releases don't know changes")
+}
+
+// versioned returns a message in the channel "a" with a version for [simMerge].
+func versioned(number uint64, changes Place, version byte) *Message {
+	m := numbered("a", number, simulationStart)
+	m.Body, m.Changes = append(append(m.Body, make([]byte, 8)...), version), changes
+	return m
+}
+
+// A change is discarded with its message. Others are repeated once.
+func TestChangesOfDiscardedMessages(t *testing.T) {
+	s := newTestStore(t)
+	for i, changes := range []Place{{}, {}, {stopped, 2}, {stopped, 1}} {
+		require.NoError(t, s.Receive(stopped, versioned(uint64(i+1), changes, byte(i))))
+	}
+	s.Silent(stopped)
+	log := Log{Boot: stopped, State: done, Has: 1}
+	s.answer(other, log)
+	s.Work()
+	s.Work()
+	want := &Records{Origin: self, To: 1, Messages: []*Message{{Body: versioned(1, Place{}, 3).Body}}}
+	require.Equal(t, []*Records{want}, s.asked(other, log))
+}
+
+// A message that is copied from another gateway can be newer than a change that came first.
+func TestMessageIsNewerThanItsChange(t *testing.T) {
+	s := newTestStore(t)
+	require.NoError(t, s.Receive(other, versioned(1, Place{stopped, 1}, 1)))
+	require.NoError(t, s.Receive(stopped, versioned(1, Place{}, 2)))
+	require.Equal(t, versioned(1, Place{}, 2).Body, s.Current(Place{stopped, 1}))
+}
+
+// A gateway that copies the history does not get text that was replaced in the meantime.
+func TestBacklogSkipsReplacedChanges(t *testing.T) {
+	s := newTestStore(t)
+	s.Append(versioned(0, Place{other, 1}, 1), s.now.UnixMilli(), nil, nil)
+	s.host.isFull = true
+	s.asked(other)
+	last := versioned(0, Place{other, 1}, 2)
+	s.Append(last, s.now.UnixMilli(), nil, nil)
+	s.host.isFull = false
+	s.Work()
+	require.Equal(t, []*Records{
+		{Origin: self, To: 1}, {Origin: self, From: 1, To: 2, Messages: []*Message{{Body: last.Body}}},
+	}, s.host.records)
 }
 
 // Changes never remove messages, and their number is limited, too.

@@ -27,6 +27,8 @@ type simMessage struct {
 	// twin is the same message, which a client has sent to two gateways at the same time. Each client
 	// needs only one of them.
 	twin *simMessage
+	// previous is the one that its gateway accepted before it in the channel, or nil.
+	previous *simMessage
 	// boot, number and stamp are the gateway, its number for the message, and the message's time. They
 	// are zero if it was published without history.
 	boot   hub.Boot
@@ -161,12 +163,17 @@ func (s *simulation) newMessage(g *simGateway, channel int) *simMessage {
 func (g *simGateway) accept(m *simMessage) {
 	g.isRetry(m)
 	offset, ok := g.append(m, func(partial bool) {
+		g.unanswered--
 		m.answered = !partial
 		if partial {
 			g.s.result.partial++
+		} else if d := g.s.db; d != nil && d.lost == 0 && m.twin == nil && d.rows[m.id].Body == nil {
+			g.s.fail("%s was answered before it was in the archive", m)
 		}
 	})
 	if ok {
+		g.unanswered++
+		m.previous, g.latest[m.channel] = g.latest[m.channel], m
 		g.publishTo(name(m.channel), func(c *simClient) { c.sendMessage(m, offset, g.positions[m.channel]) })
 	}
 }
@@ -216,6 +223,10 @@ func (c *simClient) sendMessage(m *simMessage, offset string, at position) {
 			c.s.fail("client %d got %s twice", c.id, m)
 		case c.order[m.conn] >= m.ordinal:
 			c.s.fail("client %d got %s out of order", c.id, m)
+		}
+		// The check at the end only covers the time since the client was last told of a gap.
+		if p := m.previous; p != nil && p.answered && p.twin == nil && p.at > c.since && c.misses(p) {
+			c.s.fail("client %d got %s without %s", c.id, m, p)
 		}
 		c.got[m.id], c.order[m.conn] = c.conn, m.ordinal
 	})
@@ -357,9 +368,10 @@ func (s *simulation) finish() {
 		if !g.store.Stats().Complete {
 			s.fail("gateway %d still waits for others", g.id)
 		}
-		if wrong := g.store.checkTotals(); wrong != "" {
-			s.fail("gateway %d: %s", g.id, wrong)
+		if g.unanswered != 0 {
+			s.fail("gateway %d has not answered %d publishes", g.id, g.unanswered)
 		}
+		g.checkTotals()
 		for channel := range channels {
 			s.ledger.checkPage(g, channel)
 		}

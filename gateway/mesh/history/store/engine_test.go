@@ -301,6 +301,7 @@ func (s *simulation) refused(a, b *simGateway) {
 func (s *simulation) kill(g *simGateway, machine bool) {
 	s.troubled, g.up, g.vanished = s.now, false, machine
 	s.log("kill %d machine=%v", g.id, machine)
+	g.checkTotals()
 	for _, p := range s.gateways {
 		if p == g {
 			continue
@@ -349,7 +350,11 @@ type simGateway struct {
 	// keys has the first message that it got with each idempotency key.
 	keys map[int]int
 	// positions is what it has of each channel.
-	positions     []position
+	positions []position
+	// latest has the last message that it accepted in each channel.
+	latest [channels]*simMessage
+	// unanswered counts the publishes that wait.
+	unanswered    int
 	born, leaveBy time.Duration
 	met           map[int]bool
 	woken         bool
@@ -405,6 +410,12 @@ func (s *simulation) start(rules ...Rule) *simGateway {
 	s.after(s.between(time.Second, 2*time.Second), g.becomeReady)
 	s.after(s.between(0, 100*ms), g.tick)
 	return g
+}
+
+func (g *simGateway) checkTotals() {
+	if wrong := g.store.checkTotals(); wrong != "" {
+		g.s.fail("gateway %d: %s", g.id, wrong)
+	}
 }
 
 func (g *simGateway) becomeReady() {
@@ -481,6 +492,9 @@ func (s *simulation) find(boot hub.Boot) *simGateway {
 
 // Send implements [Host].
 func (g *simGateway) Send(to hub.Boot, f any) (uint64, bool) {
+	if g.s.now > g.s.end+30*time.Second && !g.s.wasDisturbed() {
+		g.s.fail("gateway %d sends %T, although nothing happens", g.id, f)
+	}
 	p := g.s.find(to)
 	if p.vanished || !g.met[p.id] && !p.met[g.id] {
 		return 0, true // nobody will get it
@@ -635,6 +649,7 @@ func (g *simGateway) tryLeave() {
 		return
 	}
 	g.store.Leave()
+	g.checkTotals()
 	g.finishArchive()
 	g.s.troubled, g.up = g.s.now, false
 	g.s.log("left %d", g.id)

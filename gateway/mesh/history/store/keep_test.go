@@ -64,6 +64,7 @@ func TestAnswersWaitForTheArchive(t *testing.T) {
 	require.Equal(t, []string{"two copied", "two partial", "three copied", "three partial"}, answers,
 		"while the archive is away, only the first one waits")
 	require.EqualValues(t, 2, g.Stats().Partial)
+	g.ReceiveArchived(other, &Archived{Kept: g.last.Kept, Logs: []ArchivedLog{{Boot: 7, Number: 1}}}) // nothing new
 	require.False(t, g.CanArchive())
 	g.written(2)
 	require.True(t, g.CanArchive())
@@ -226,6 +227,12 @@ func TestColdStart(t *testing.T) {
 		list, _ := before.Messages(channel)
 		require.Len(t, list, want, "after a break, the archive may have more than the memory")
 	}
+	before.pass(time.Second)
+	before.publish("k", 10)
+	before.written(2)
+	before.addBreak(uint64(other)) // which other gateways repeat
+	list, _ := before.Messages("k")
+	require.Len(t, list, 1, "later messages are complete")
 }
 
 // Messages that wait for the archive stay in memory beyond the rule's limits. Large backlogs are
@@ -261,7 +268,7 @@ func TestBacklogIsWrittenInOrder(t *testing.T) {
 	g = newLone(t, 64<<20, g.cfg.Rules...)
 	g.Reached(true)
 	for range 6 {
-		g.publish("k", 1<<20)
+		g.publish("k", 1<<20-HeaderBytes)
 	}
 	require.Len(t, g.written(1).Messages, 4)
 	require.Len(t, g.written(2).Messages, 2)
@@ -283,7 +290,7 @@ func TestArchivedMessagesAreAnnounced(t *testing.T) {
 	require.True(t, last.Reaches)
 	require.Equal(t, b.Token, last.Token)
 	require.Equal(t, []ArchivedLog{{Boot: stopped, Number: 1, Seen: s.now.UnixMilli()}}, last.Logs)
-	require.NotEqual(t, rulesSum(s.cfg.Rules), rulesSum(nil))
+	require.NotEqual(t, rulesSum(s.cfg.Rules), rulesSum([]Rule{{}}), "the same channels are not kept")
 
 	b.Token = [16]byte{} // the database's clock was set back
 	s.ReceiveArchived(self, &b.Archived)
@@ -378,6 +385,7 @@ func TestRestoredLogs(t *testing.T) {
 	}{
 		"gone":                 {messages: 2},
 		"a message is here":    {here: 1, least: 1, messages: 1},
+		"others had as much":   {least: 2, messages: 2},
 		"the last one is lost": {least: 3},
 		"back":                 {isBack: true},
 	} {
@@ -453,4 +461,138 @@ func TestOnlySafeMessagesAreWritten(t *testing.T) {
 	require.EqualValues(t, 1, s.host.archived[0].Logs[i].Missed, "publishers at other gateways hear of it")
 	s.ReceiveRecords(other, &Records{Origin: other, From: 1, To: 1, Cuts: []Cut{{Channel: "b", Last: 1, At: 5}}})
 	require.Empty(t, s.NextBatch(true).Gaps, "the archive was that far")
+}
+
+// A publish waits a second for the archive, after the time for another gateway.
+func TestWaitForTheArchiveEnds(t *testing.T) {
+	for name, end := range map[string]func(*testStore){
+		"timeout":  func(s *testStore) { s.wait(1) },
+		"shutdown": (*testStore).Leave,
+		"restart":  func(s *testStore) { s.answer(other, Log{Boot: self, State: gone}) },
+	} {
+		s := newTestStore(t)
+		s.keepAll()
+		s.asked(other)
+		result := s.publish("a")
+		s.wait(answerAfter / 2)
+		s.Acked(other, s.host.seq)
+		s.wait(answerAfter - 1)
+		require.Empty(t, *result, name)
+		end(s)
+		require.Equal(t, "partial", *result, name)
+	}
+}
+
+// A publish is partial if the writer has missed it, whatever has happened to other logs.
+func TestWriterMissesMessages(t *testing.T) {
+	for missed, want := range []string{"stored", "partial"} {
+		s := newTestStore(t)
+		s.keepAll()
+		s.asked(other)
+		result := s.publish("a")
+		s.Acked(other, s.host.seq)
+		s.ReceiveArchived(other, &Archived{Kept: s.last.Kept, Logs: []ArchivedLog{
+			{Boot: self, Number: 1, Missed: uint64(missed)}, {Boot: other, Number: 5, Missed: 5}, {Boot: 9, Number: 1},
+		}})
+		require.Equal(t, want, *result)
+	}
+}
+
+// Each gateway hears once that this one reaches the archive, and again if that may have been lost.
+func TestReachingTheArchiveIsAnnounced(t *testing.T) {
+	s := newTestStore(t)
+	for i, step := range []struct {
+		do     func()
+		frames int
+	}{
+		{s.keepAll, 2},
+		{func() { s.Reached(true) }, 0},
+		{func() { s.Up(other) }, 1},
+		{func() { s.host.isFull = true; s.Reached(false) }, 0},
+		{func() { s.host.isFull = false }, 2},
+	} {
+		s.host.archived = nil
+		step.do()
+		s.Work()
+		require.Len(t, s.host.archived, step.frames, "step %d", i+1)
+	}
+}
+
+// The last messages of a stopped gateway, and its gaps, are written once its log is complete.
+func TestLogOfAStoppedGatewayIsWritten(t *testing.T) {
+	s := newTestStore(t)
+	s.keepAll()
+	s.ReceiveArchived(other, &Archived{Kept: s.last.Kept, Reaches: true}) // it has a higher boot
+	s.asked(other)
+	for range 3 { // nobody waits for them, and the last one is still on its way
+		s.Append(numbered("a", 0, s.now), s.now.UnixMilli(), nil, nil)
+	}
+	s.Acked(other, s.host.seq-1)
+	at := s.now.UnixMilli()
+	s.ReceiveRecords(stopped, &Records{Origin: stopped, To: 2, Cuts: []Cut{{"b", 2, at}, {"c", 1, at - 5}}})
+	s.receive(t, "a")
+	s.Died(stopped)
+	b := s.NextBatch(false)
+	require.Equal(t, []Stored{{self, numbered("", 1, s.now).Body}, {self, numbered("", 2, s.now).Body}}, b.Messages)
+	require.Empty(t, b.Gaps)
+	s.ReceiveArchived(self, &b.Archived)
+
+	s.answer(other, Log{Boot: stopped, State: done, Has: 3})
+	s.wait(time.Second)
+	b = s.NextBatch(false)
+	require.Equal(t, []Stored{{stopped, numbered("", 3, simulationStart).Body}}, b.Messages)
+	require.Equal(t, []Gap{{at - 5, at}}, b.Gaps)
+	require.Equal(t, []ArchivedLog{{other, 0, 0, at + 1000}, {stopped, 3, 2, at}, {self, 2, 0, at + 1000}}, b.Logs)
+}
+
+// Messages that were written, or that nobody keeps, can be removed without a gap in the archive.
+func TestNoGapsWithoutNeed(t *testing.T) {
+	kept := Rule{Channels: []string{"k"}, Messages: 2, Age: time.Hour, Bytes: 1 << 20, Keep: time.Hour}
+	g := newKeeper(t, kept)
+	for _, channel := range []string{"k", "without a rule", "k"} {
+		g.publish(channel, 0)
+	}
+	first := g.written(1)
+	require.Len(t, first.Messages, 2)
+	require.Empty(t, first.Gaps)
+	g.Reached(false)
+	require.Nil(t, g.NextBatch(false))
+	g.Reached(true)
+	require.Equal(t, first.Messages, g.written(2).Messages, "a new writer repeats them")
+	g.publish("k", 0)
+	g.publish("k", 0)
+	g.written(3)
+	g.ForgetArchived(&first.Archived)
+	require.Empty(t, g.written(2).Gaps, "what the archive has lost is still in memory")
+	g.publish("without a rule", 0)
+	require.Zero(t, g.Behind())
+	g.ForgetArchived(&Archived{Kept: first.Kept, Logs: []ArchivedLog{{Boot: 7, Number: 5}}})
+	require.Nil(t, g.NextBatch(false), "it has lost nothing of this log")
+
+	s := newTestStore(t)
+	s.cfg.Archive = true
+	s.Reached(true)
+	s.ReceiveRecords(other, &Records{Origin: other, To: 1, Cuts: []Cut{{"a", 1, 5}}})
+	require.Nil(t, s.NextBatch(false))
+}
+
+// A restored log ends where it did, even if its last messages were not loaded.
+func TestRestoredLogsArePassedOn(t *testing.T) {
+	s := newStartingStore()
+	s.keepAll()
+	s.Begin()
+	s.Work()
+	s.Meet(other) // it may still run
+	s.Up(stopped) // it may have accepted more
+	s.Died(stopped)
+	seen := s.now.Add(-time.Hour).UnixMilli()
+	s.Restore(&Past{Archived: Archived{Logs: []ArchivedLog{{other, 5, 0, seen}, {stopped, 5, 0, seen}, {4, 5, 0, seen}}}})
+	s.Up(5)
+	require.Equal(t, &Inventory{Asks: true, Logs: []Log{
+		{Boot: self, State: live},
+		{Boot: other, State: silent},
+		{Boot: stopped, State: gone},
+		{Boot: 4, State: done, Has: 5, Age: time.Hour},
+		{Boot: 5, State: live},
+	}}, s.host.told[5])
 }

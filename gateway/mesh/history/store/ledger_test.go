@@ -93,7 +93,14 @@ func (l *ledger) checkResult(g *simGateway, j *simJoin, result Result) {
 func (s *Store) checkTotals() string {
 	type totals struct{ bytes, messages, changes int }
 	var all totals
+	idle := make(map[*channel]int)
+	for _, c := range s.idle {
+		idle[c]++
+	}
 	for name, c := range s.channels {
+		if idle[c] > 1 || c.idle != (idle[c] == 1) {
+			return fmt.Sprintf("%q is listed as idle %d times", name, idle[c])
+		}
 		var here totals
 		for _, e := range c.entries {
 			here.bytes += e.size()
@@ -113,11 +120,16 @@ func (s *Store) checkTotals() string {
 	}
 	logged := 0
 	for _, o := range s.logs() {
+		holes := 0
 		for _, l := range o.log {
-			if l.entry != nil {
-				logged++
+			if l.entry == nil {
+				holes++
 			}
 		}
+		if holes != o.holes || holes > len(o.log)/2 {
+			return fmt.Sprintf("the log of %s has %d holes in %d, counted as %d", o.boot, holes, len(o.log), o.holes)
+		}
+		logged += len(o.log) - holes
 	}
 	want := []int{all.bytes, all.messages, all.messages, all.changes, all.changes, len(s.channels)}
 	counted := []int{s.bytes, s.messages, logged, len(s.latest), len(s.targets), len(s.all)}

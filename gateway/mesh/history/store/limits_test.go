@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/hub"
 )
 
 // alone is the host of a gateway without others.
@@ -217,4 +219,60 @@ func TestForgottenChannelsDontAffectOthers(t *testing.T) {
 	p, err := parseOffset(g.Offset("c0"))
 	require.NoError(t, err)
 	require.Empty(t, p.parts, "offsets are short again")
+}
+
+// When the memory is full, the oldest message goes first, whichever gateway has accepted it.
+func TestOldestMessageOfAnyGatewayIsRemoved(t *testing.T) {
+	s := newTestStore(t)
+	s.cfg.Bytes = 3 * (channelBytes + 1 + entryBytes + HeaderBytes)
+	const names = "abcdefghi"
+	var starts []string
+	for i, from := range []hub.Boot{stopped, other, stopped, other, self, other, stopped, self, other} {
+		s.wait(time.Second)
+		channel := names[i : i+1]
+		starts = append(starts, s.Offset(channel))
+		if from == self {
+			s.publish(channel)
+		} else {
+			require.NoError(t, s.Receive(from, numbered(channel, s.gateway(from).has+1, s.now)))
+		}
+		require.ElementsMatch(t, strings.Split(names[max(0, i-2):i+1], ""), s.Channels())
+	}
+	s.receive(t, "e")
+	require.Equal(t, Evicted, s.result("e", starts[4]))
+	require.Empty(t, s.checkTotals())
+}
+
+// A channel that was empty for a while keeps its new messages when others are forgotten.
+func TestChannelIsUsedAgain(t *testing.T) {
+	s := newTestStore(t)
+	s.publish("a")
+	s.publish("b")
+	s.now = s.now.Add(2 * time.Hour)
+	require.Empty(t, s.places("a"))
+	require.Empty(t, s.places("b"))
+	s.publish("a")
+	s.cfg.Bytes = s.Stats().Bytes
+	s.publish("a")
+	require.Equal(t, []string{"a"}, s.Channels())
+	require.Len(t, s.places("a"), 2)
+	require.Empty(t, s.checkTotals())
+}
+
+// Nothing grows with the number of messages that have come and gone.
+func TestRemovedMessagesLeaveNothing(t *testing.T) {
+	s := newTestStore(t)
+	s.cfg.Rules[0].Bytes = 1000
+	s.asked(other)
+	s.publish("quiet")
+	for range 100 {
+		s.Append(&Message{Channel: "busy", Body: make([]byte, 1000)}, s.now.UnixMilli(), nil, nil)
+		require.Empty(t, s.checkTotals())
+	}
+	require.Len(t, s.gateway(other).sent, 2)
+	s.wait(markAge + time.Minute)
+	s.publish("new")
+	s.Work()
+	require.Equal(t, []string{"new"}, s.Channels())
+	require.Empty(t, s.idle)
 }

@@ -20,14 +20,23 @@ func TestOffsetRoundTrip(t *testing.T) {
 	})
 	require.Len(t, (&offset{parts: []part{{1, 1000}}}).encode(), 19, "most offsets are short")
 	const head = "\x01\x00\x00\x01\x00\x00\x00\x01"
-	for _, b := range []string{head[1:], "\x02" + head[1:], head + "\x00\x00\x00\x01", head + "\x00\x00\x00\x01\x80"} {
+	for _, b := range []string{head[1:], "\x02" + head[1:], head + "\x00", head + "\x00\x00\x00\x01", head + "\x00\x00\x00\x01\x80"} {
 		_, err := parseOffset(encodeText([]byte(b)))
 		require.Error(t, err, "%x", b)
 	}
-	_, err := parseOffset(encodeText([]byte(head)) + "!")
+	_, err := parseOffset((&offset{parts: make([]part, 2)}).encode() + "!")
 	require.Error(t, err)
 	_, err = parseOffset((&offset{parts: make([]part, MaxOffsetBytes)}).encode())
 	require.Error(t, err, "too long")
+}
+
+// Clients take their offsets to gateways of other releases, which must compute the same.
+func TestOffsetFormat(t *testing.T) {
+	s := newTestStore(t)
+	s.tell(&Inventory{Replica: true, Breaks: []uint64{0x0123456789abcdef}, Resets: []uint64{7}}, 0, live, 0)
+	s.publish("room")
+	require.NoError(t, s.Receive(0xfedcba9876543210, numbered("room", 1, s.now)))
+	require.Equal(t, "AQDqYMsTXFMAAAABAYiIiIgB", s.Offset("room"))
 }
 
 // Clients can send any offset.

@@ -39,6 +39,7 @@ func TestBacklogIsSentInParts(t *testing.T) {
 		require.Equal(t, last, r.From)
 		require.LessOrEqual(t, len(r.Cuts), recordsCuts)
 		require.LessOrEqual(t, 500*len(r.Messages), recordsBytes)
+		require.True(t, len(r.Cuts) == 0 || len(r.Messages) == 0, "all cuts come first")
 		last, cuts = r.To, cuts+len(r.Cuts)
 		for _, m := range r.Messages {
 			m.Channel = name(m.Number())
@@ -81,6 +82,7 @@ func TestRecordsAreChecked(t *testing.T) {
 	}
 	require.Equal(t, 1, receive(stopped, 1))
 	require.Zero(t, receive(other, 2))
+	s.ReceiveRecords(other, &Records{Origin: 4, From: 1}) // which is ignored, too
 	s.Died(stopped)
 	require.Zero(t, receive(other, 2), "an earlier part of the same answer was ignored")
 	s.tell(&Inventory{Answers: true, Replica: true}, 3, gone, 0)
@@ -161,12 +163,29 @@ func TestForgottenChannels(t *testing.T) {
 	s := newTestStore(t)
 	seen := s.Offset("a")
 	for _, gaps := range []int{1, 1} {
-		s.ReceiveRecords(other, &Records{Origin: other, To: 2, Floor: 1})
+		s.ReceiveRecords(other, &Records{Origin: other, To: 2, Floor: 2})
 		s.Work()
 		require.Equal(t, gaps, s.host.gaps, "once")
 	}
-	_, result := s.Resume("a", seen)
-	require.Equal(t, Evicted, result)
+	require.Equal(t, Evicted, s.result("a", seen))
+	s.publish("a")
+	require.Equal(t, Evicted, s.result("a", seen), "a new message does not bring them back")
+
+	require.NoError(t, s.Receive(other, numbered("b", 3, s.now)))
+	a, b := s.Offset("a"), s.Offset("b")
+	require.Equal(t, Recovered, s.result("a", a))
+	s.ReceiveRecords(other, &Records{Origin: other, From: 3, To: 4, Floor: 4})
+	require.Equal(t, Recovered, s.result("b", b), "this channel is not forgotten")
+	require.Len(t, s.Offset("b"), 18, "it names one gateway")
+	s.ReceiveRecords(stopped, &Records{Origin: stopped, To: 1, Floor: 1})
+	a = s.Offset("a")
+	s.ReceiveRecords(other, &Records{Origin: other, From: 4, To: 5, Floor: 5})
+	require.Equal(t, Evicted, s.result("a", a), "one of two gateways has forgotten more")
+
+	s.wait(markAge + time.Minute)
+	a = s.Offset("a")
+	require.NoError(t, s.Receive(other, numbered("a", 6, s.now)))
+	require.Equal(t, Recovered, s.result("a", a), "it no longer matters")
 }
 
 // Publishes are answered as far as another gateway has them, even if there was no room at first.
@@ -200,4 +219,99 @@ func TestAnswersFollowAcknowledgements(t *testing.T) {
 		s.Acked(other, seq)
 	}
 	require.Equal(t, 5, answers)
+}
+
+// A publish only counts as stored, and is only archived, if it survives a crash of this gateway.
+func TestWhoConfirmsAPublish(t *testing.T) {
+	for name, tt := range map[string]struct {
+		before func(s *testStore)
+		want   string
+	}{
+		"a replica":                  {func(*testStore) {}, "stored"},
+		"a gateway that starts":      {func(s *testStore) { s.ReceiveInventory(other, &Inventory{}) }, "partial"},
+		"a silent gateway":           {func(s *testStore) { s.Silent(other) }, "partial"},
+		"a third one has yet to say": {func(s *testStore) { s.Up(stopped) }, "partial"},
+	} {
+		s := newTestStore(t)
+		s.keepAll()
+		s.asked(other)
+		result := s.publish("a")
+		tt.before(s)
+		s.Acked(other, s.host.seq)
+		b := s.NextBatch(false)
+		require.Equal(t, tt.want == "stored", b != nil, name)
+		s.ReceiveArchived(other, &Archived{Kept: s.last.Kept, Logs: []ArchivedLog{{Boot: self, Number: 1}}})
+		s.wait(answerAfter)
+		require.Equal(t, tt.want, *result, name)
+		require.Equal(t, tt.want == "partial", s.Stats().Partial == 1, name)
+	}
+
+	s := newTestStore(t)
+	s.receive(t, "a")
+	s.stop(t)
+	s.asked(other)
+	seq := s.host.seq
+	result, everywhere := s.publish("a"), false
+	s.WhenEverywhere("a", func(partial bool) { everywhere = !partial }, nil)
+	s.Acked(other, seq)
+	require.Empty(t, *result, "that was a message of another log")
+	s.Lost(other)
+	s.asked(other, Log{Boot: self, State: live, Has: 1})
+	require.Equal(t, "stored", *result, "only the acknowledgement was lost")
+	require.True(t, everywhere)
+}
+
+// Frames that don't fit into a link are sent later.
+func TestFullLink(t *testing.T) {
+	s := newTestStore(t)
+	s.host.isFull = true
+	s.asked(other)
+	s.host.isFull = false
+	s.Work()
+	require.True(t, s.host.told[other].Answers)
+
+	clear(s.host.told)
+	s.host.isFull = true
+	s.publish("a")
+	s.Work()
+	s.host.isFull = false
+	s.Work()
+	want := &Records{Origin: self, To: 1, Messages: []*Message{numbered("", 1, s.now)}}
+	require.Equal(t, []*Records{want}, s.host.records)
+	require.Empty(t, s.host.told, "it has not asked again")
+}
+
+// The log of a stopped gateway is passed on with all its cuts, even if no message is left.
+func TestCutsArePassedOn(t *testing.T) {
+	const last = recordsCuts + 3
+	s := newTestStore(t)
+	var cuts []Cut
+	for n := range uint64(last - 1) {
+		cuts = append(cuts, Cut{fmt.Sprint("c", n), n + 2, s.now.UnixMilli()})
+	}
+	s.ReceiveRecords(stopped, &Records{Origin: stopped, To: last, Floor: 1, Cuts: cuts})
+	s.Died(stopped)
+	s.publish("a")
+	require.Equal(t, []*Records{
+		{Origin: stopped, From: 2, To: 2, Floor: 1, Cuts: cuts[1 : 1+recordsCuts]},
+		{Origin: stopped, From: 2, To: last, Floor: 1, Cuts: cuts[1+recordsCuts:]},
+		{Origin: self, To: 1, Messages: []*Message{numbered("", 1, s.now)}},
+	}, s.asked(other, Log{Boot: stopped, State: gone, Has: 2}))
+}
+
+func TestRecordsThatAreIgnored(t *testing.T) {
+	for name, r := range map[string]*Records{
+		"earlier ones are missing": {Origin: other, From: 1},
+		"this gateway's log":       {Origin: self},
+		"a complete log":           {Origin: stopped},
+	} {
+		s := newTestStore(t)
+		s.stop(t)
+		offset := s.Offset("a")
+		r.To, r.Floor, r.Messages = 2, 1, []*Message{numbered("a", 2, s.now)}
+		s.ReceiveRecords(other, r)
+		s.Work()
+		require.Equal(t, offset, s.Offset("a"), name)
+		require.Zero(t, s.host.gaps, name)
+	}
 }

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -34,6 +35,7 @@ func TestResults(t *testing.T) {
 	}
 	_, result := s.Resume("a", "invalid")
 	require.Equal(t, Expired, result)
+	require.Equal(t, "recovered evicted break incomplete expired", fmt.Sprint(Recovered, Evicted, Broken, Incomplete, Expired))
 }
 
 // Clients neither get retries nor earlier changes, and they don't count for limits.
@@ -85,4 +87,56 @@ func TestReplayIsInterrupted(t *testing.T) {
 		require.Equal(t, step.more, more)
 		require.Equal(t, step.cut, cut)
 	}
+}
+
+// A break interrupts replays. Only new clients get what is left of the lost gateway's messages.
+func TestReplaysAfterABreak(t *testing.T) {
+	s := newTestStore(t)
+	s.cfg.Rules[0].Messages = 1
+	s.publish("a")
+	r := s.Latest("a", 10)
+	s.tell(&Inventory{Replica: true, Breaks: []uint64{uint64(stopped)}}, 0, lost, 0)
+	_, _, cut := r.Next(1000)
+	require.True(t, cut)
+	late := []*Message{numbered("a", 1, s.now), numbered("a", 2, s.now)}
+	s.ReceiveRecords(other, &Records{Origin: stopped, To: 2, Messages: late})
+	r, result := s.Resume("a", r.Offset())
+	require.Equal(t, Recovered, result, "the client was told already")
+	list, _, _ := r.Next(1000)
+	require.Empty(t, list)
+	list, _, _ = s.Latest("a", 10).Next(1000)
+	require.Equal(t, []Replayed{{Stored{stopped, late[1].Body}, s.Offset("a")}}, list)
+}
+
+// A replay of an empty channel continues with new messages. Those that were removed don't follow.
+func TestReplayOfAnEmptyChannel(t *testing.T) {
+	s := newTestStore(t)
+	require.Empty(t, s.places("a"))
+	require.Empty(t, s.Search("a", nil))
+	s.Backwards("a", func(Stored) bool { t.Error("unexpected message"); return true })
+	s.cfg.Rules[0].Messages = 2
+	r := s.Latest("a", 10)
+	for _, channel := range []string{"b", "a", "b", "b", "b", "a"} {
+		s.publish(channel)
+	}
+	for number, want := range []bool{false, false, true, false, true, true, true, false} {
+		require.Equal(t, want, r.Follows(self, uint64(number)), number)
+		require.Equal(t, want, s.Current(Place{self, uint64(number)}) != nil, number)
+	}
+	require.Nil(t, s.Current(Place{9, 1}))
+	list, more, _ := r.Next(HeaderBytes)
+	require.Len(t, list, 1)
+	require.True(t, more)
+}
+
+// Messages that have waited days for the archive can expire while a client reads them.
+func TestReplayOfVeryOldMessages(t *testing.T) {
+	s := newTestStore(t)
+	s.keepAll()
+	s.receive(t, "a")
+	s.wait(markAge + time.Hour)
+	r := s.Latest("a", 10)
+	s.ReceiveArchived(self, &s.NextBatch(false).Archived)
+	_, _, cut := r.Next(1000)
+	require.True(t, cut)
 }

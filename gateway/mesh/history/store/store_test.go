@@ -26,6 +26,8 @@ type fakeHost struct {
 	// offsets and gaps count the calls for all channels, and cuts the channels that lost messages.
 	offsets, gaps, cuts int
 	givenUp             int
+	// wakes and archives count the requests for Work and for the next batch.
+	wakes, archives int
 }
 
 func (h *fakeHost) Send(to hub.Boot, frame any) (uint64, bool) {
@@ -60,8 +62,8 @@ func (h *fakeHost) Gap(_ string, apply func() bool) {
 func (h *fakeHost) HasRoom(hub.Boot) bool { return h.room > 0 }
 func (h *fakeHost) OffsetAll()            { h.offsets++ }
 func (h *fakeHost) GapAll()               { h.gaps++ }
-func (h *fakeHost) Wake()                 {}
-func (h *fakeHost) Archive()              {}
+func (h *fakeHost) Wake()                 { h.wakes++ }
+func (h *fakeHost) Archive()              { h.archives++ }
 func (h *fakeHost) GivenUp()              { h.givenUp++ }
 
 const self, other, stopped hub.Boot = 1, 2, 3
@@ -73,14 +75,21 @@ type testStore struct {
 	now  time.Time
 }
 
-func newTestStore(t testing.TB) *testStore {
-	t.Helper()
+// newStartingStore returns a gateway that has not heard of any other.
+func newStartingStore() *testStore {
 	s := &testStore{now: simulationStart, host: fakeHost{told: make(map[hub.Boot]*Inventory)}}
 	s.Store = New(Config{
 		Self: self, Host: &s.host, Now: func() time.Time { return s.now }, Bytes: 1 << 30,
 		Rules:   []Rule{{Messages: 100_000, Age: time.Hour, Bytes: 1 << 30}},
 		Compile: func([]string) func(string) bool { return func(string) bool { return true } },
+		Merge:   simMerge,
 	})
+	return s
+}
+
+func newTestStore(t testing.TB) *testStore {
+	t.Helper()
+	s := newStartingStore()
 	s.Begin()
 	s.Up(other)
 	s.Up(stopped)
@@ -95,6 +104,50 @@ func newTestStore(t testing.TB) *testStore {
 func (s *testStore) tell(h *Inventory, has uint64, state State, age time.Duration) {
 	h.Logs = []Log{{Boot: other, State: live}, {Boot: stopped, State: state, Has: has, Age: age}}
 	s.ReceiveInventory(other, h)
+}
+
+// answer receives the end of a replica's answer, with what it has of the others' logs.
+func (s *testStore) answer(from hub.Boot, logs ...Log) {
+	logs = append([]Log{{Boot: from, State: live}}, logs...)
+	s.ReceiveInventory(from, &Inventory{Answers: true, Replica: true, Logs: logs})
+}
+
+// asked answers the question of a replica, which has these logs, and returns what was sent.
+func (s *testStore) asked(from hub.Boot, logs ...Log) []*Records {
+	s.host.room, s.host.records = 100, nil
+	logs = append([]Log{{Boot: from, State: live}}, logs...)
+	s.ReceiveInventory(from, &Inventory{Asks: true, Replica: true, Logs: logs})
+	s.Work()
+	return s.host.records
+}
+
+// publish accepts a message. The result becomes "stored" or "partial" once it is answered.
+func (s *testStore) publish(channel string) *string {
+	result := new(string)
+	s.Append(numbered(channel, 0, s.now), s.now.UnixMilli(), func(partial bool) {
+		*result += map[bool]string{false: "stored", true: "partial"}[partial]
+	}, nil)
+	return result
+}
+
+// keepAll adds an archive for all channels, which this gateway reaches.
+func (s *testStore) keepAll() {
+	s.cfg.Archive, s.cfg.Rules[0].Keep = true, time.Hour
+	s.Reached(true)
+}
+
+func (s *testStore) result(channel, offset string) Result {
+	_, result := s.Resume(channel, offset)
+	return result
+}
+
+// places returns the places of the messages in a channel.
+func (s *testStore) places(channel string) (list []Place) {
+	messages, _ := s.Messages(channel)
+	for _, m := range messages {
+		list = append(list, Place{m.Boot, (&Message{Body: m.Body}).Number()})
+	}
+	return list
 }
 
 // receive stores the next message of the gateway that is about to stop.
@@ -191,12 +244,16 @@ func TestGivenUpGatewayAnswers(t *testing.T) {
 	require.True(t, ok)
 	s.WhenEverywhere("a", answer, nil)
 	require.Zero(t, partial)
-	s.ReceiveInventory(other, &Inventory{Logs: []Log{{Boot: other, State: live}, {Boot: self, State: gone}}})
+	s.answer(other, Log{Boot: self, State: gone})
 	require.Equal(t, 2, partial)
+	require.Empty(t, s.asked(other, Log{Boot: self, State: gone}), "nobody wants its messages")
 	require.Equal(t, 1, s.host.givenUp)
 	_, ok = s.Append(m, s.now.UnixMilli(), nil, nil)
 	require.False(t, ok)
 	require.False(t, s.IsArchiver())
+	s.Died(other)
+	s.Work()
+	require.False(t, s.Stats().Complete, "it has no say about others")
 }
 
 // The last gateway that had some messages of a crashed one leaves before it has sent them.
@@ -351,6 +408,8 @@ func TestGatewaysWithOtherRules(t *testing.T) {
 		before := s.Offset("a")
 		s.host.offsets = 0
 		set("b")
+		set("b")
+		during := s.Offset("a")
 		s.Work()
 		require.Zero(t, s.host.offsets)
 		require.False(t, s.Covered("a"))
@@ -363,6 +422,7 @@ func TestGatewaysWithOtherRules(t *testing.T) {
 		s.Work()
 		s.Work()
 		require.Equal(t, 1, s.host.offsets, name)
+		require.Equal(t, Broken, s.result("a", during), name)
 		require.True(t, s.Covered("a"))
 		_, result := s.Resume("a", s.Offset("a"))
 		require.Equal(t, Recovered, result, name)
@@ -373,6 +433,8 @@ func TestGatewaysWithOtherRules(t *testing.T) {
 	s.Work()
 	require.True(t, s.Covered("a"))
 	require.Equal(t, 1, s.host.offsets)
+	s.ReceiveInventory(stopped, &Inventory{Patterns: []string{"a"}})
+	require.True(t, s.Covered("a"), "only connected gateways count")
 }
 
 // A gateway that was cut off does not treat another one as stopped just because it reaches a third
@@ -406,6 +468,7 @@ func TestStoppedGatewayIsTold(t *testing.T) {
 		s.Work()
 		logs := s.host.told[stopped].Logs
 		require.GreaterOrEqual(t, logs[len(logs)-1].State, gone, name)
+		s.Up(stopped)
 		require.ErrorIs(t, s.Receive(stopped, numbered("a", 1, s.now)), ErrGivenUp)
 	}
 }
@@ -440,11 +503,7 @@ func TestNewGateway(t *testing.T) {
 		"it has the lowest boot":            {other, false, done, true, 1},
 		"another one has the lowest boot":   {0, false, done, false, 0},
 	} {
-		s := &testStore{now: simulationStart, host: fakeHost{told: make(map[hub.Boot]*Inventory)}}
-		s.Store = New(Config{
-			Self: self, Host: &s.host, Now: func() time.Time { return s.now }, Bytes: 1 << 20,
-			Compile: func([]string) func(string) bool { return func(string) bool { return true } },
-		})
+		s := newStartingStore()
 		s.Work()
 		require.False(t, s.IsReplica(), "others may not be known yet")
 		s.Meet(tt.other)
@@ -459,6 +518,7 @@ func TestNewGateway(t *testing.T) {
 		s.Work()
 		require.Equal(t, tt.want, s.IsReplica(), name)
 		require.Equal(t, tt.breaks, s.Stats().Breaks, name)
+		require.Equal(t, tt.want, s.host.told[tt.other].Replica, "%s: the others can rely on it", name)
 	}
 }
 
@@ -509,13 +569,21 @@ func TestOffsetOutlivesGateways(t *testing.T) {
 // stays.
 func TestLastMessagesAreDiscarded(t *testing.T) {
 	s := newTestStore(t)
-	for _, channel := range []string{"a", "b", "a", "c", "a"} {
+	for _, channel := range []string{"d", "d", "d", "a"} {
+		s.publish(channel)
+	}
+	for _, channel := range []string{"a", "b", "a"} {
 		s.receive(t, channel)
 	}
+	before := s.Offset("a")
+	s.receive(t, "c")
+	s.receive(t, "a")
 	seen := s.Offset("a")
 	s.Silent(stopped)
 	s.tell(&Inventory{Answers: true, Replica: true}, 3, done, 0)
-	for channel, want := range map[string]int{"a": 2, "b": 1, "c": 0} {
+	s.Work()
+	require.Equal(t, before, s.Offset("a"), "the other gateways have the same")
+	for channel, want := range map[string]int{"a": 3, "b": 1, "c": 0, "d": 3} {
 		list, _ := s.Messages(channel)
 		require.Len(t, list, want, channel)
 	}
@@ -537,11 +605,14 @@ func TestMissingMessagesAreRequested(t *testing.T) {
 	require.Empty(t, s.host.delivered)
 	require.True(t, s.host.told[stopped].Asks)
 	require.False(t, s.Stats().Complete)
+	s.ReceiveInventory(stopped, &Inventory{Answers: true, Logs: []Log{{Boot: stopped, State: live, Has: 2}}})
+	require.False(t, s.Stats().Complete, "the answer has ended without them")
 }
 
 // Channels that the archive does not keep can begin again. Then their subscribers get new offsets.
 func TestResets(t *testing.T) {
 	s := newTestStore(t)
+	s.publish("a")
 	before := s.Offset("a")
 	for range 2 {
 		s.tell(&Inventory{Replica: true, Resets: []uint64{5}}, 0, live, 0)
@@ -552,4 +623,59 @@ func TestResets(t *testing.T) {
 	require.Equal(t, Broken, result)
 	s.Up(4)
 	require.Equal(t, []uint64{5}, s.host.told[4].Resets)
+}
+
+// The owner is woken for work that clients or other gateways wait for, and not for each message.
+func TestOwnerIsWoken(t *testing.T) {
+	type event func(s *testStore)
+	nothing := func(*testStore) {}
+	says := func(h Inventory) event { return func(s *testStore) { s.ReceiveInventory(other, &h) } }
+	publish := func(s *testStore) { s.publish("a") }
+	ack := func(s *testStore) { s.Acked(other, s.host.seq) }
+	keep := (*testStore).keepAll
+	for name, tt := range map[string]struct {
+		before, event event
+		work, archive bool
+	}{
+		"message":               {nothing, publish, false, false},
+		"acknowledgement":       {publish, ack, false, false},
+		"full link":             {func(s *testStore) { s.host.isFull = true }, publish, true, false},
+		"room for a backlog":    {says(Inventory{Asks: true}), ack, true, false},
+		"room without question": {func(s *testStore) { s.Lost(other) }, ack, false, false},
+		"discovery":             {nothing, (*testStore).Begin, true, false},
+		"crash":                 {nothing, func(s *testStore) { s.Died(other) }, true, false},
+		"question":              {nothing, says(Inventory{Asks: true}), true, false},
+		"answer":                {nothing, says(Inventory{Answers: true}), true, false},
+		"break":                 {nothing, says(Inventory{Breaks: []uint64{9}}), true, false},
+		"known break":           {says(Inventory{Breaks: []uint64{9}}), says(Inventory{Breaks: []uint64{9}}), false, false},
+		"reset":                 {nothing, says(Inventory{Resets: []uint64{9}}), true, false},
+		"same rules again":      {says(Inventory{Patterns: []string{"b"}}), says(Inventory{}), true, false},
+		"forgotten channels":    {nothing, func(s *testStore) { s.ReceiveRecords(other, &Records{Origin: other, Floor: 1}) }, true, false},
+		"kept message":          {keep, func(s *testStore) { s.receive(t, "a") }, false, true},
+		"kept message is safe":  {func(s *testStore) { keep(s); publish(s) }, ack, false, true},
+		"other message is safe": {func(s *testStore) { s.cfg.Archive = true; publish(s) }, ack, false, false},
+		"failover":              {keep, func(s *testStore) { s.ForgetArchived(&Archived{}) }, false, true},
+	} {
+		s := newTestStore(t)
+		s.asked(other)
+		tt.before(s)
+		s.host.wakes, s.host.archives = 0, 0
+		tt.event(s)
+		require.Equal(t, []bool{tt.work, tt.archive}, []bool{s.host.wakes > 0, s.host.archives > 0}, name)
+	}
+}
+
+// Messages are sorted by time, then by gateway. A clock that is set back does not change the order.
+func TestOrderOfMessages(t *testing.T) {
+	s := newTestStore(t)
+	s.receive(t, "a")
+	s.publish("a")
+	s.now = s.now.Add(-time.Second)
+	s.publish("a")
+	require.NoError(t, s.Receive(other, numbered("a", 1, s.now)))
+	retry := numbered("a", 2, s.now)
+	retry.Hidden = true
+	require.NoError(t, s.Receive(other, retry))
+	require.Equal(t, []Place{{other, 1}, {self, 1}, {self, 2}, {stopped, 1}}, s.places("a"))
+	require.NotContains(t, s.host.delivered, retry)
 }
