@@ -14,6 +14,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
+	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -21,7 +22,9 @@ import (
 type wiring struct {
 	tables map[hub.Boot]*Table
 	sender hub.Boot
-	lossy  bool
+	// loss decides which frames are lost. If it is nil, none are.
+	loss *rand.Rand
+	kind link.Kind
 	// full means that there is no room, and closed that frames are refused nevertheless.
 	full, closed atomic.Bool
 	// sent has the members whose marks were sent, and "end" for empty frames. largest is the size of
@@ -32,7 +35,8 @@ type wiring struct {
 
 func (w *wiring) HasRoom(hub.Boot) bool { return !w.full.Load() }
 
-func (w *wiring) SendHistory(to hub.Boot, _ link.Kind, body []byte) (uint64, bool) {
+func (w *wiring) SendHistory(to hub.Boot, kind link.Kind, body []byte) (uint64, bool) {
+	w.kind = kind
 	if w.closed.Load() {
 		return 0, false
 	}
@@ -44,7 +48,7 @@ func (w *wiring) SendHistory(to hub.Boot, _ link.Kind, body []byte) (uint64, boo
 	if len(list) == 0 {
 		w.sent = append(w.sent, "end")
 	}
-	if w.lossy && rand.IntN(2) == 0 {
+	if w.loss != nil && w.loss.IntN(2) == 0 {
 		return 0, true
 	}
 	return 0, w.tables[to].Receive(w.sender, body) == nil
@@ -60,14 +64,15 @@ func (w *wiring) send() {
 }
 
 func read(member, channel string, at int64) Mark {
-	position := archive.Position{At: at, Boot: 1 << 63, Number: uint64(at)}
+	position := archive.Position{At: at, Boot: 1 << 63, Number: uint64(at) + 7}
 	return Mark{Member: member, Channel: channel, MID: fmt.Sprint("m", at), Position: position}
 }
 
 // Whatever is lost on the way, all tables have the furthest marks once the links have recovered.
 func TestTablesAgree(t *testing.T) {
 	const gateways = 3
-	w := &wiring{tables: make(map[hub.Boot]*Table), lossy: true}
+	r := rand.New(rand.NewPCG(1, 0))
+	w := &wiring{tables: make(map[hub.Boot]*Table), loss: r}
 	each := func(event func(*Table, hub.Boot)) {
 		for boot, table := range w.tables {
 			for other := range w.tables {
@@ -84,15 +89,15 @@ func TestTablesAgree(t *testing.T) {
 	each((*Table).Linked)
 	furthest := make(map[string]int64)
 	for range 5000 {
-		member, at := fmt.Sprint("u", rand.IntN(200)), rand.Int64N(1000)
+		member, at := fmt.Sprint("u", r.IntN(200)), r.Int64N(1000)
 		furthest[member] = max(furthest[member], at)
-		got := w.tables[hub.Boot(rand.IntN(gateways))].Move(read(member, "r", at))
+		got := w.tables[hub.Boot(r.IntN(gateways))].Move(read(member, "r", at))
 		require.GreaterOrEqual(t, got.At, at)
-		if rand.IntN(10) == 0 {
+		if r.IntN(10) == 0 {
 			w.send()
 		}
 	}
-	w.lossy = false
+	w.loss = nil
 	each((*Table).Lost)
 	w.send()
 	for _, table := range w.tables {
@@ -149,7 +154,8 @@ func TestMarksAreSentOnce(t *testing.T) {
 			{func() { a.Learn([]Mark{read("old", "r", 1)}) }, nil},
 			{func() { a.Move(read("ann", "r", 1)); a.Learn([]Mark{read("new", "r", 1)}) }, nil},
 			{func() { a.Linked(2) }, []string{"old", "ann", "new", "end"}},
-			{func() { a.Linked(2) }, nil},
+			{func() { a.Linked(2); a.Lost(9) }, nil},
+			{func() { a.Flush(ctx) }, nil},
 			{func() { a.Move(read("ann", "r", 2)) }, []string{"ann"}},
 			{func() { a.Move(read("ann", "r", 2)) }, nil},
 			{func() {
@@ -181,7 +187,7 @@ func TestMarksAreSentOnce(t *testing.T) {
 // A gateway that stops sends everything first.
 func TestFlush(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, b := New(Config{Bytes: 1 << 30}), New(Config{Bytes: 1 << 30})
+		a, b := New(Config{Kind: 7, Bytes: 1 << 30}), New(Config{Bytes: 1 << 30})
 		w := &wiring{tables: map[hub.Boot]*Table{2: b}, sender: 1}
 		a.Connect(w)
 		a.Linked(2)
@@ -191,6 +197,16 @@ func TestFlush(t *testing.T) {
 		a.Flush(t.Context())
 		require.Len(t, b.marks, len(a.marks))
 		require.LessOrEqual(t, w.largest, frameBytes)
+		require.Equal(t, "end", w.sent[0], "there were no marks when it connected")
+		require.Equal(t, []link.Kind{7, 7}, []link.Kind{a.Kind(), w.kind})
+
+		// It continues as long as any gateway lacks something. The order of gateways is random.
+		for boot := hub.Boot(3); boot < 8; boot++ {
+			w.tables[boot] = New(Config{Bytes: 1})
+			a.Linked(boot)
+			a.Flush(t.Context())
+			require.True(t, w.tables[boot].HasAll(1))
+		}
 
 		w.full.Store(true)
 		a.Move(read("late", "r", 1))
@@ -213,10 +229,60 @@ func TestOldestMarksAreForgotten(t *testing.T) {
 	require.Len(t, table.marks, 10)
 	require.LessOrEqual(t, table.bytes, table.cfg.Bytes)
 
+	table = New(Config{Bytes: 2 * (entryBytes + 4)})
+	for i, channel := range []string{"a", "b", "a", "c"} {
+		table.Move(read("u", channel, int64(i)))
+	}
+	own, _ := table.Own(0, 1000)
+	require.Equal(t, []Mark{read("u", "a", 2), read("u", "c", 3)}, own)
+
 	table = New(Config{Bytes: 1})
 	table.Move(read("u", "a", 1))
 	table.Move(read("u", "b", 1))
 	require.Len(t, table.marks, 1, "the newest one stays")
+}
+
+func TestOwnMarksComeInParts(t *testing.T) {
+	table := New(Config{Bytes: 1 << 20})
+	a, b, c := read("u", "a", 2), read("u", "b", 2), read("u", "c", 2)
+	for _, m := range []Mark{a, b, c} {
+		require.Equal(t, m, table.Move(m))
+	}
+	require.Equal(t, a, table.Move(read("u", "a", 1)), "it is already further")
+	next := uint64(0)
+	for _, want := range [][]Mark{{a, b}, {c}, nil} {
+		var list []Mark
+		list, next = table.Own(next, a.size()+b.size())
+		require.Equal(t, want, list)
+	}
+}
+
+// Marks that change all the time are sent once per pause.
+func TestChangesAreCombined(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, w := New(Config{Bytes: 1 << 20}), &wiring{tables: map[hub.Boot]*Table{2: New(Config{})}}
+		a.Connect(w)
+		a.Linked(2)
+		go a.Run(t.Context())
+		for at := range int64(5) {
+			synctest.Wait()
+			a.Move(read("ann", "r", at))
+		}
+		time.Sleep(pause)
+		synctest.Wait()
+		require.Equal(t, []string{"end", "ann"}, w.sent)
+	})
+}
+
+// Frames are exchanged between releases, so their bytes must not change.
+func TestWireFormat(t *testing.T) {
+	frame := encode([]Mark{read("ann", "r", 5)})
+	require.Equal(t, "\x01\x03ann\x01r\x02m5\x05\x80\x00\x00\x00\x00\x00\x00\x00\x0c", string(frame))
+	table := New(Config{})
+	for n := range frame {
+		require.ErrorIs(t, table.Receive(2, frame[:n]), wire.ErrTruncated)
+	}
+	require.False(t, table.HasAll(2))
 }
 
 func FuzzParse(f *testing.F) {
