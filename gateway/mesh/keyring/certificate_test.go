@@ -50,7 +50,7 @@ func TestClusterNamesWorkInCertificates(t *testing.T) {
 func TestIdentityHasOneSpelling(t *testing.T) {
 	for _, s := range []string{
 		"starling://prod/0000000000000000", "starling://prod/1", "starling://prod/00000000000000AB",
-		"starling://prod/+00000000000000a",
+		"starling://prod/+00000000000000a", "starling://prod",
 		"http://prod/00000000000000ab", "starling://u@prod/00000000000000ab", "starling://prod:1/00000000000000ab",
 		"starling://prod/00000000000000ab?x", "starling://prod/00000000000000ab#x", "starling:///00000000000000ab",
 	} {

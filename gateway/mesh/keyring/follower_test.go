@@ -86,6 +86,7 @@ func TestFollowerFollowsAMountedSecret(t *testing.T) {
 		time.Sleep(time.Minute)
 		expect(old)
 		require.Empty(t, log.String(), "nothing has changed")
+		require.Zero(t, metric(t, registry, "starling_mesh_key_changes_total", "added"))
 		require.InDelta(t, 1, metric(t, registry, "starling_mesh_key_file_valid"), 0)
 
 		changed := r.Changed()
@@ -198,4 +199,19 @@ func ids(keys []Key) (ids []string) {
 		ids = append(ids, k.ID())
 	}
 	return ids
+}
+
+func TestFollowerWithOtherTimes(t *testing.T) {
+	old, next, unused := keyOf(1), keyOf(2), keyOf(3)
+	path := mount(t, t.TempDir(), fileOf(next, old))
+	synctest.Test(t, func(t *testing.T) {
+		delays := Delays{Primary: time.Second, Drop: 2 * time.Second}
+		r, err := NewWithDelays(Identity{Cluster: "prod", Boot: 1}, []Key{old, unused}, delays)
+		require.NoError(t, err)
+		go NewFollower(FollowerConfig{Path: path, Keys: r, Interval: 300 * time.Millisecond}).Run(t.Context())
+		for _, want := range [][]Key{{old, next, unused}, {next, old, unused}, {next, old}} {
+			time.Sleep(time.Second)
+			require.Equal(t, ids(want), r.IDs())
+		}
+	})
 }

@@ -117,7 +117,7 @@ func TestKeysAreRedacted(t *testing.T) {
 	require.NotContains(t, out, "ssss")
 	require.NotContains(t, out, "7373")
 	require.NotContains(t, out, "115")
-	require.Contains(t, out, "redacted")
+	require.Equal(t, "key(redacted)", fmt.Sprint(k))
 }
 
 // The derived secrets must not change, because all releases have to agree on them.

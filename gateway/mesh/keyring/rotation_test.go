@@ -120,6 +120,8 @@ func TestRotationLimitsKeys(t *testing.T) {
 	r = newRotation(Delays{}.withDefaults(), keysOf(many[1:]), now)
 	require.NoError(t, r.setFile(keysOf(more[:1]), now))
 	require.Len(t, r.keys(), maxKeys)
+	r = newRotation(Delays{}.withDefaults(), keysOf(many[1:]), now)
+	require.NoError(t, r.acceptOld(keysOf(more[:1]), now))
 }
 
 func TestPreferWorksOnlyAtStart(t *testing.T) {
@@ -226,4 +228,34 @@ func TestOldKeysWhileNeeded(t *testing.T) {
 	require.Equal(t, keysOf([]byte{2, 1}), at(64))
 	require.Equal(t, keysOf([]byte{2}), at(65))
 	require.Error(t, r.acceptOld(keysOf([]byte{3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18}), start))
+}
+
+// The keyring learns from handshakes who needs an old key, and forgets gateways that are gone.
+func TestOldKeysFollowConnections(t *testing.T) {
+	old, next := keyOf(1), keyOf(2)
+	r := ring(t, "prod", 1, next)
+	require.ErrorContains(t, r.AcceptOld(nil), "got 0 mesh keys")
+	require.NoError(t, r.AcceptOld([]Key{old}))
+	requireKeys := func(want ...Key) {
+		t.Helper()
+		_, err := r.advance()
+		require.NoError(t, err)
+		require.Equal(t, ids(want), r.IDs())
+	}
+	stranger, changed := ring(t, "test", 3, old).ClientConfig(1), r.Changed()
+	stranger.VerifyConnection = nil
+	require.ErrorIs(t, handshake(t, r.ServerConfig(), stranger).server, ErrWrongCluster)
+	requireKeys(next, old)
+	require.Equal(t, changed, r.Changed(), "nothing has changed")
+
+	out := handshake(t, r.ServerConfig(), ring(t, "prod", 2, old).ClientConfig(1))
+	r.Retain(func(boot hub.Boot) bool { return boot == 2 })
+	requireKeys(old, next)
+	r.Retain(func(boot hub.Boot) bool { return boot != 2 })
+	requireKeys(next, old)
+
+	recheck := r.ServerConfig().VerifyConnection
+	require.NoError(t, recheck(out.serverState))
+	require.NoError(t, r.Set([]Key{next}))
+	require.ErrorIs(t, recheck(out.serverState), ErrUntrusted)
 }

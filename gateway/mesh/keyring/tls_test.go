@@ -109,7 +109,7 @@ func TestHandshake(t *testing.T) {
 		stubborn := ring(t, "prod", 2, k2, k1).ClientConfig(1)
 		choose := stubborn.GetClientCertificate
 		stubborn.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			return choose(&tls.CertificateRequestInfo{})
+			return choose(&tls.CertificateRequestInfo{AcceptableCAs: [][]byte{[]byte("unknown")}})
 		}
 		out := handshake(t, server.ServerConfig(), stubborn)
 		require.ErrorIs(t, out.server, ErrUntrusted)
@@ -169,6 +169,10 @@ func TestConnectionWithoutIdentityOrKey(t *testing.T) {
 		_, err := PeerBoot(s)
 		require.ErrorIs(t, err, ErrNoIdentity)
 	}
+	signed, err := r.set.entries[0].authority.issue(Identity{Cluster: "prod"}, true, time.Now())
+	require.NoError(t, err)
+	state.PeerCertificates = []*x509.Certificate{signed.Leaf}
+	require.ErrorIs(t, r.ServerConfig().VerifyConnection(state), ErrNoIdentity, "its boot is zero")
 }
 
 func TestPlaintextIsRefused(t *testing.T) {
@@ -223,6 +227,7 @@ func TestRotationKeepsTokens(t *testing.T) {
 	require.Len(t, keys[0], 32)
 	require.NotEqual(t, keys[0], keys[1])
 	require.Equal(t, ring(t, "other", 9, next).MemberlistKeys()[0], keys[0])
+	require.Equal(t, derive(next.secret[:], infoMemberlist), keys[0])
 }
 
 func TestClockSkew(t *testing.T) {
@@ -297,4 +302,31 @@ func TestCertificatesAreRenewed(t *testing.T) {
 		_, err = verify(first)
 		require.ErrorIs(t, err, ErrExpired)
 	})
+}
+
+// A certificate says whether its gateway accepts clients, also after keys were added.
+func TestClaims(t *testing.T) {
+	server, r := ring(t, "prod", 1, keyOf(1), keyOf(2)), ring(t, "prod", 2, keyOf(1))
+	connect := func(want bool) *x509.Certificate {
+		t.Helper()
+		state := handshake(t, server.ServerConfig(), r.ClientConfig(1)).serverState
+		id, serving := Claims(state)
+		require.Equal(t, Identity{Cluster: "prod", Boot: 2}, id)
+		require.Equal(t, want, serving)
+		return state.PeerCertificates[0]
+	}
+	connect(false)
+	r.Serve()
+	first := connect(true)
+	r.Serve()
+	require.NoError(t, r.Set([]Key{keyOf(1), keyOf(2)}))
+	require.True(t, first.Equal(connect(true)), "there is no reason for a new certificate")
+	require.NoError(t, r.Set([]Key{keyOf(2)}))
+	connect(true)
+
+	for _, sent := range [][]*x509.Certificate{nil, {{}}} {
+		id, serving := Claims(tls.ConnectionState{PeerCertificates: sent})
+		require.Zero(t, id)
+		require.False(t, serving)
+	}
 }
