@@ -132,6 +132,9 @@ func TestWhoIsAsked(t *testing.T) {
 	replies, err := p.Ask(t.Context(), "echo", nil)
 	require.NoError(t, err)
 	require.Empty(t, replies, "a gateway that has stopped is not asked")
+	replies, err = p.Ask(t.Context(), "echo", make([]byte, MaxAskBytes-len("echo")), 7)
+	require.NoError(t, err)
+	require.Equal(t, []Reply{{Node: "b", Boot: 7, Err: ErrUnreachable}}, replies, "not even by name")
 
 	p = newPair(t, nil)
 	p.peer.gateway.LinkedIn(wire.Presence, true)
@@ -269,7 +272,7 @@ func TestAnswers(t *testing.T) {
 			"echo":  func(_ context.Context, from string, body []byte) ([]byte, error) { return append(body, from...), nil },
 			"large": answer(make([]byte, MaxAskBytes+1), nil),
 			"full":  answer(make([]byte, MaxAskBytes), nil),
-			"fail":  answer(nil, errors.New(strings.Repeat("ä", maxAnswerError))),
+			"fail":  answer(nil, errors.New(strings.Repeat("ä", 100<<10))),
 		})
 		p.peer.SetBudget(1<<20, 100<<10)
 		for kind, want := range map[string]Reply{
@@ -285,12 +288,16 @@ func TestAnswers(t *testing.T) {
 				time.Sleep(time.Second)
 				for _, f := range p.sent.Take(-1) { // the gateway is its own peer
 					require.NoError(t, p.peer.Apply(link.Frame{Kind: f.Kind, Body: f.Body}))
+					clear(f.Body) // the link reuses it
 					p.sent.Ack(f.Seq)
 				}
 			}
 			want.Node, want.Boot = "b", 7
 			require.Equal(t, []Reply{want}, <-replies, kind)
 		}
+		requireCount(t, 5, p.metrics.questions)
+		requireCount(t, 1, p.metrics.answersRefused)
+		requireCount(t, 1, p.metrics.questionsFailed.WithLabelValues("busy"))
 	})
 }
 
@@ -311,9 +318,21 @@ func TestUnansweredQuestions(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, want, replies)
 		require.Equal(t, MaxAskTime, time.Since(begin))
+		question, err := link.ParseRequest(p.sent.Take(-1)[0].Body)
+		require.NoError(t, err)
+		require.Equal(t, MaxAskTime, question.Timeout)
 		require.Empty(t, p.questions.waiting)
 		_, err = p.Ask(t.Context(), "echo", make([]byte, MaxAskBytes))
 		require.ErrorIs(t, err, ErrAskTooLarge)
+
+		ended, cancel := context.WithCancel(t.Context())
+		cancel()
+		p.peer.gateway.LinkedOut(0)
+		for range 20 { // the reply and the end of the context are ready at once
+			replies, err = p.Ask(ended, "echo", nil, 7, 200)
+			require.NoError(t, err)
+			require.Equal(t, []Reply{{Boot: 200, Err: context.Canceled}, {Node: "b", Boot: 7, Err: ErrCannotAnswer}}, replies)
+		}
 	})
 }
 

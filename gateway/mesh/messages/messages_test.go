@@ -1,17 +1,22 @@
 package messages
 
 import (
+	"encoding/hex"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/link/linktest"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/telemetry"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/test/otlp"
 )
 
 // add adds a gateway without history.
@@ -39,7 +44,12 @@ func TestWhoGetsAPublish(t *testing.T) {
 	signal := &hub.Event{Type: "cursor", Channel: "room", From: "ann", MID: "s", Signal: &hub.Signal{Latest: "cursor"}}
 	p.Forward(e, hub.PublishOptions{From: "ann", MID: "m", Key: "k"}, []hub.Boot{7, 9, 11})
 	p.Forward(signal, hub.PublishOptions{From: "ann", MID: "s"}, []hub.Boot{7, 10})
-	require.Equal(t, []link.Kind{wire.KindPublish, wire.KindPublish}, linktest.Kinds(p.sent.Take(-1)))
+	keyed := wire.Publish{Event: e, Options: hub.PublishOptions{Key: "k"}}
+	require.Equal(t, []linktest.Frame{
+		{Class: link.ClassPublish, Kind: wire.KindPublish, Seq: 1, Body: keyed.Append(nil)},
+		{Class: link.ClassPublish, Kind: wire.KindPublish, Seq: 2, Body: wire.Publish{Event: signal}.Append(nil)},
+	}, p.sent.Take(-1))
+	requireCount(t, 2, p.metrics.publishesOut)
 	keys := idle.Take(-1)
 	require.Equal(t, []link.Kind{wire.KindKey}, linktest.Kinds(keys))
 	require.Equal(t, keyFrame{"ann", "room", "k", "m"}.encode(), keys[0].Body)
@@ -70,16 +80,24 @@ func TestHistoryFrames(t *testing.T) {
 	require.Len(t, without.Take(-1), 1)
 
 	send := func(boot hub.Boot) (sent []bool) {
-		_, ok := p.SendStored(boot, []byte("body"))
+		seq, ok := p.SendStored(boot, []byte("body"))
+		require.Equal(t, ok, seq == p.sent.Seq)
 		sent = append(sent, ok)
 		for _, kind := range []link.Kind{wire.KindRecords, wire.KindArchived, wire.KindInventory} {
-			_, ok := p.SendHistory(boot, kind, []byte("body"))
+			seq, ok := p.SendHistory(boot, kind, []byte("body"))
+			require.Equal(t, ok, seq == p.sent.Seq)
 			sent = append(sent, ok)
 		}
 		return sent
 	}
 	require.Equal(t, []bool{true, true, true, true}, send(7))
-	p.sent.Take(-1)
+	require.Equal(t, []linktest.Frame{
+		{Class: link.ClassPublish, Kind: wire.KindStored, Seq: 1, Body: []byte("body")},
+		{Class: link.ClassPublish, Kind: wire.KindRecords, Seq: 2, Body: []byte("body")},
+		{Class: link.ClassState, Kind: wire.KindArchived, Seq: 3, Body: []byte("body")},
+		{Class: link.ClassState, Kind: wire.KindInventory, Seq: 4, Body: []byte("body")},
+	}, p.sent.Take(-1))
+	requireCount(t, 2, p.metrics.publishesOut)
 	for _, kind := range []link.Kind{wire.KindRecords, wire.KindReads, wire.KindRenewals} {
 		p.SendHistory(7, kind, nil)
 		require.Equal(t, link.ClassPublish, p.sent.Take(-1)[0].Class, "it must not delay presence")
@@ -128,6 +146,7 @@ func TestPublishesAreDelivered(t *testing.T) {
 		h := hub.New(hub.Options{History: keeper{}})
 		defer h.Close()
 		p.Start(h)
+		begin := time.Now()
 		for _, channel := range []string{"room", "stored"} {
 			_, err := h.Join(channel, "bob", c, hub.JoinOptions{Presence: hub.PresenceNone})
 			require.NoError(t, err)
@@ -148,6 +167,12 @@ func TestPublishesAreDelivered(t *testing.T) {
 		apply(wire.KindPublish, publish("3", ""))
 		require.Equal(t, []string{"chat room 1", "chat room 3"}, c.take())
 		requireCount(t, 4, p.metrics.publishesIn)
+		requireCount(t, 2, p.metrics.duplicates)
+		apply(wire.KindPublish, wire.Publish{
+			Event: &hub.Event{Type: "chat", Channel: "room"}, Options: hub.PublishOptions{ExceptMemberID: "bob"},
+		}.Append(nil))
+		apply(wire.KindGap, gapFrame{[]string{"elsewhere"}}.encode())
+		require.Empty(t, c.take())
 
 		p.peer.gateway.LinkedOut(wire.FeatureHistory)
 		apply(wire.KindGap, gapFrame{[]string{"room", "elsewhere"}}.encode())
@@ -156,12 +181,70 @@ func TestPublishesAreDelivered(t *testing.T) {
 		p.peer.gateway.LinkedOut(0)
 		apply(wire.KindGap, gapFrame{}.encode())
 		require.ElementsMatch(t, []string{"gap room", "gap stored"}, c.take())
+		requireCount(t, 4, p.metrics.gaps)
 
 		// A slow client delays others for a while only.
 		p.lags = true
-		begin := time.Now()
 		apply(wire.KindPublish, publish("4", ""))
 		require.Equal(t, p.cfg.LagPause, time.Since(begin))
 		require.Equal(t, []string{"chat room 4"}, c.take())
 	})
+}
+
+// While a gateway is behind, a signal only replaces one with the same channel, sender and name. A
+// lost message is a gap in its channel.
+func TestSignalsWaitForAcknowledgements(t *testing.T) {
+	p := newPair(t, nil)
+	p.sent.Budget[link.ClassPublish] = 1
+	for _, text := range []string{"a ann x old", "a ann x", "b ann x", "a bob x", "a ann y"} {
+		words := strings.Fields(text)
+		e := &hub.Event{Type: "t", Channel: words[0], From: words[1], Signal: &hub.Signal{Latest: words[2]}, MID: text}
+		p.Forward(e, hub.PublishOptions{}, []hub.Boot{7})
+	}
+	p.Forward(&hub.Event{Type: "chat", Channel: "room"}, hub.PublishOptions{}, []hub.Boot{7})
+	p.sent.Budget[link.ClassPublish] = 0
+	p.peer.Acked(0)
+	require.Equal(t, []string{"room"}, takeGap(t, p.sent.Take(1)))
+	var got []string
+	for _, f := range p.sent.Take(-1) {
+		signal, err := wire.ParsePublish(f.Body)
+		require.NoError(t, err)
+		got = append(got, signal.Event.MID)
+	}
+	require.ElementsMatch(t, []string{"a ann x", "b ann x", "a bob x", "a ann y"}, got)
+}
+
+// A trace follows a publish to other gateways, and shows whether they have delivered it.
+func TestPublishesAreTraced(t *testing.T) {
+	p, receiver, h := newPair(t, nil), otlp.New(t), hub.New(hub.Options{})
+	defer h.Close()
+	p.Start(h)
+	_, err := h.Join("room", "bob", &conn{}, hub.JoinOptions{})
+	require.NoError(t, err)
+	tracing := telemetry.TracerConfig{Endpoint: receiver.URL, SampleRatio: 1, MaxPerSecond: 100}
+	p.cfg.Tracer, err = telemetry.NewTracer(tracing, p.cfg.Logger, prometheus.NewRegistry())
+	require.NoError(t, err)
+	_, other := p.add(8)
+	trace := &hub.Trace{TraceID: [16]byte{1}, SpanID: [8]byte{2}}
+	p.Forward(&hub.Event{Type: "chat", Channel: "room"}, hub.PublishOptions{Key: "k", Trace: trace}, []hub.Boot{7, 8})
+	body := p.sent.Take(-1)[0].Body
+	require.Same(t, &body[0], &other.Take(-1)[0].Body[0], "it is encoded once for all gateways")
+	for range 2 {
+		require.NoError(t, p.peer.Apply(link.Frame{Kind: wire.KindPublish, Body: body}))
+	}
+	p.cfg.Tracer.Shutdown(t.Context())
+
+	id := hex.EncodeToString(trace.TraceID[:])
+	forward := receiver.Await(1, "the sender", otlp.Named("forward", id))[0]
+	got := receiver.Await(2, "the receiver", otlp.Named("deliver", id))
+	require.Equal(t, []any{forward.SpanID, "b", int64(1), "duplicate"}, []any{
+		got[0].ParentID, got[0].Attributes["starling.peer"], got[0].Attributes["starling.deliveries"],
+		got[1].Attributes["error.type"],
+	})
+}
+
+func TestEmptyFramesAreRefused(t *testing.T) {
+	for _, kind := range []link.Kind{wire.KindPublish, wire.KindGap, wire.KindKey, link.KindRequest, link.KindAnswer} {
+		require.Error(t, newPair(t, nil).peer.Apply(link.Frame{Kind: kind}), kind)
+	}
 }

@@ -78,8 +78,8 @@ func TestTheWayToAPeerIsMeasured(t *testing.T) {
 		q.send("a", testBody(), "0af7651916cd43dd8448eb211c80319c") // another one is being measured
 		q.acked(1)
 		q.send("a", testBody(), "4bf92f3577b34da6a3ce929d0e0e4736")
-		time.Sleep(20 * time.Millisecond)
 		q.acked(2)
+		time.Sleep(20 * time.Millisecond)
 		q.acked(3)
 		q.acked(3)
 		q.send("a", testBody(), "")
