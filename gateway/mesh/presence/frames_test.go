@@ -109,7 +109,13 @@ func TestBucketRoundTrip(t *testing.T) {
 }
 
 func TestBadBuckets(t *testing.T) {
-	part := func(state hub.BucketState) []byte { return bucketPart{bucket: 7, last: true, state: state}.encode() }
+	part := func(state hub.BucketState) []byte { // valid entries come first
+		valid := hub.Entry{Channel: "c", Member: "m"}
+		state.Presence = slices.Insert(state.Presence, 0, valid)
+		state.Interest = slices.Insert(state.Interest, 0, "c")
+		state.Data = slices.Insert(state.Data, 0, hub.EntryData{Entry: valid})
+		return bucketPart{bucket: 7, last: true, state: state}.encode()
+	}
 	for want, body := range map[string][]byte{
 		"reading bucket 7: channel is empty":   part(hub.BucketState{Presence: []hub.Entry{{Channel: "", Member: "m"}}}),
 		"reading bucket 7: member id is empty": part(hub.BucketState{Presence: []hub.Entry{{Channel: "c", Member: ""}}}),
@@ -136,8 +142,9 @@ func TestBucketParts(t *testing.T) {
 		for range rapid.IntRange(0, 3000).Draw(t, "interest") {
 			state.Interest = append(state.Interest, name)
 		}
+		data := anyData(t)
 		for range rapid.IntRange(0, 3000).Draw(t, "data") {
-			state.Data = append(state.Data, hub.EntryData{Entry: hub.Entry{Channel: name, Member: name}, Data: anyData(t)})
+			state.Data = append(state.Data, hub.EntryData{Entry: hub.Entry{Channel: name, Member: name}, Data: data})
 		}
 		var all hub.BucketState
 		parts := bucketParts(9, 42, state)
@@ -198,6 +205,7 @@ func FuzzParseDelta(f *testing.F) {
 	f.Add(encodeDelta(8, hub.Delta{
 		Op: hub.OpJoin, Channel: "room", Member: "ann", Data: hub.MemberData{Stamp: 5, Value: `{"name":"Ann"}`},
 	}))
+	f.Add([]byte("\x01\x01\x01c\x01m\x00\x00\x011"))
 	f.Add(encodeDelta(1<<63, hub.Delta{Op: hub.OpInterest, Channel: "room"}))
 	f.Fuzz(func(t *testing.T, body []byte) {
 		seq, d, err := parseDelta(body)
@@ -209,6 +217,9 @@ func FuzzParseDelta(f *testing.F) {
 		seq2, d2, err := parseDelta(encodeDelta(seq, d))
 		require.NoError(t, err)
 		require.Equal(t, seq, seq2)
+		if d.Data.Stamp == 0 {
+			d.Data.Value = "" // data without a stamp is never sent
+		}
 		require.Equal(t, d, d2)
 	})
 }

@@ -60,6 +60,8 @@ func TestLogSendsChangesOnlyInSync(t *testing.T) {
 	require.EqualValues(t, 2, seq)
 	require.Equal(t, hub.Delta{Op: hub.OpJoin, Channel: a, Member: "ann"}, d)
 	require.Equal(t, hub.Buckets-1, f.outOfSync)
+	l.append(hub.Delta{Op: hub.OpData, Channel: a, Member: "ann"})
+	require.Equal(t, []link.Kind{wire.KindData}, linktest.Kinds(s.Take(-1)), "older releases skip it")
 }
 
 func TestLogSharesOneBody(t *testing.T) {
@@ -107,10 +109,10 @@ func TestOverflowFallsOutOfSyncAndIsSentAgain(t *testing.T) {
 	require.False(t, f.inSync())
 	require.False(t, f.isSyncSent())
 	require.False(t, l.sendInSync(f), "not while a bucket is out of sync")
+	s.Budget[link.ClassState] = 0
 	l.sendCheckpoint(f)
 	require.Empty(t, s.Take(-1), "nor a checkpoint")
 
-	s.Budget[link.ClassState] = 0
 	later := l.append(interest(a))
 	require.Empty(t, s.Take(-1), "a bucket that is out of sync gets no changes")
 	l.append(interest(b))
@@ -126,6 +128,7 @@ func TestOverflowFallsOutOfSyncAndIsSentAgain(t *testing.T) {
 	require.True(t, f.hasApplied(3, seq))
 	require.True(t, f.hasApplied(3, later))
 	require.True(t, l.sendInSync(f))
+	l.unfollow(f)
 	l.unfollow(f)
 	require.EqualValues(t, 1, l.resyncs(), "followers that are gone count on")
 }
@@ -226,6 +229,7 @@ func TestBucketSentBeforeTheResetIsKnown(t *testing.T) {
 	seq := l.append(interest(a))
 	require.Equal(t, 1, f.outOfSync, "a change that the link refuses puts the bucket out of sync")
 	require.NoError(t, l.sendBucket(f, 3, hub.BucketState{Interest: []string{a}}))
+	require.False(t, f.hasApplied(4, 0), "all other buckets are lost, too")
 	require.False(t, f.hasApplied(3, seq))
 	require.False(t, f.inSync())
 	require.Equal(t, -1, f.nextOutOfSync(-1), "nothing to do before the reset is reported")
@@ -261,6 +265,10 @@ func TestResyncSendsEverythingAgain(t *testing.T) {
 	l.sendInSync(f)
 	require.False(t, f.isSyncSent(), "the in-sync frame did not fit")
 	s.Budget[link.ClassState] = 0
+	f.acked(s.AckAll())
+	require.False(t, f.inSync())
+	l.sendCheckpoint(f)
+	require.Empty(t, s.Take(-1))
 	require.True(t, l.sendInSync(f))
 	require.False(t, f.inSync(), "not before the new in-sync frame is applied")
 	f.acked(s.AckAll())
@@ -334,4 +342,23 @@ func TestQueryIsAnsweredInSync(t *testing.T) {
 	require.NoError(t, l.sendBucket(f, hub.Bucket("room"), hub.BucketState{Interest: []string{"room"}}))
 	l.answerQuery(f)
 	require.Equal(t, []link.Kind{wire.KindBucket, wire.KindEcho}, linktest.Kinds(s.Take(-1)))
+
+	s.Budget[link.ClassState] = 1
+	f.queried(9)
+	s.Budget[link.ClassState] = 0
+	l.answerQuery(f)
+	require.Equal(t, []link.Kind{wire.KindEcho}, linktest.Kinds(s.Take(-1)), "once there is room")
+}
+
+// A new stream is also noticed if the old one had a single frame. Nothing more is sent until the
+// link reports it.
+func TestResetAfterTheFirstFrame(t *testing.T) {
+	l, f, s := newFollowedLog()
+	require.NoError(t, l.sendBucket(f, 0, hub.BucketState{}))
+	s.BeginReset()
+	for bucket := range 2 {
+		require.NoError(t, l.sendBucket(f, bucket, hub.BucketState{}))
+	}
+	require.Len(t, s.Take(-1), 1)
+	require.Equal(t, hub.Buckets, f.outOfSync)
 }

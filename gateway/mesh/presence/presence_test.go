@@ -4,13 +4,14 @@ import (
 	"context"
 	"encoding/binary"
 	"log/slog"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
-	dto "github.com/prometheus/client_model/go"
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/mesh/link"
@@ -35,6 +36,7 @@ type gatewayUnderTest struct {
 	stop    func()
 	client  *listener
 	running sync.WaitGroup
+	metrics *prometheus.Registry
 }
 
 // A testSender can say that its link is down.
@@ -68,13 +70,14 @@ func test(t *testing.T, fn func(t *testing.T, g *gatewayUnderTest)) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		g := &gatewayUnderTest{
-			t: t, client: &listener{}, stop: cancel,
+			t: t, client: &listener{}, stop: cancel, metrics: prometheus.NewRegistry(),
 			sent: &testSender{&linktest.Sender{}, link.Status{State: link.StateLinked, Since: time.Now()}},
 		}
 		g.Presence = New(Config{
 			Checkpoint: 5 * time.Second, InterestTimeout: 2 * time.Second, WitnessAge: 10 * time.Second,
 			Query:   func(_ hub.Boot, n uint64) { g.queries = append(g.queries, n) },
 			Changed: func() { g.changed.Add(1) }, Context: ctx, Logger: slog.New(slog.DiscardHandler),
+			Registerer: g.metrics,
 		})
 		g.hub = hub.New(hub.Options{Replicator: replicator{g.Presence}})
 		g.Start(g.hub)
@@ -115,6 +118,18 @@ func (g *gatewayUnderTest) ackLater() {
 	})
 }
 
+// counters returns the metrics by their short names.
+func (g *gatewayUnderTest) counters() map[string]int {
+	families, err := g.metrics.Gather()
+	require.NoError(g.t, err)
+	values := make(map[string]int)
+	for _, f := range families {
+		name := strings.TrimSuffix(strings.TrimPrefix(f.GetName(), "starling_mesh_"), "_total")
+		values[name] = int(f.GetMetric()[0].GetCounter().GetValue())
+	}
+	return values
+}
+
 // move makes a member join, and leave at once.
 func (g *gatewayUnderTest) move() {
 	c := &conn{id: "c", member: "ann"}
@@ -147,6 +162,7 @@ func TestJoinsEndWithTheMesh(t *testing.T) {
 		})
 		g.join("closing", false, time.Second)
 		g.join("closed", false, 0)
+		g.join("room", false, 0)
 	})
 }
 
@@ -157,6 +173,7 @@ func TestJoinsWaitForInterest(t *testing.T) {
 		join("alone", true, 0)
 		g.connect()
 		g.ack()
+		time.Sleep(3 * time.Second) // only the age of a broken link matters
 		g.ackLater()
 		join("acknowledged", true, time.Second)
 		first, slow := g.peer, g.sent
@@ -171,9 +188,7 @@ func TestJoinsWaitForInterest(t *testing.T) {
 		join("down for a moment", false, 2*time.Second)
 		time.Sleep(time.Second)
 		join("down", false, 0)
-		var partial dto.Metric
-		require.NoError(t, g.partialJoins.Write(&partial))
-		require.EqualValues(t, 3, partial.GetCounter().GetValue())
+		require.Equal(t, 3, g.counters()["partial_joins"])
 
 		g.ack()
 		g.peer.gateway.UnlinkedIn(wire.Presence)
@@ -216,6 +231,10 @@ func TestPeersAreKeptInSync(t *testing.T) {
 		g.peer.Queried(5)
 		kinds, _ = g.ack()
 		require.Equal(t, []link.Kind{wire.KindEcho}, kinds)
+
+		g.sent.Closed = true
+		g.peer.Reset()
+		g.running.Wait() // it ends with the link
 	})
 }
 
@@ -251,10 +270,19 @@ func TestLeavesAreConfirmed(t *testing.T) {
 		require.EqualValues(t, 3, g.client.left.Load())
 		g.queries = nil
 		g.Restart(time.Now())
+		synctest.Wait()
+		require.Len(t, g.queries, 1, "it asks again at once")
 		time.Sleep(2 * time.Second)
 		synctest.Wait()
 		require.EqualValues(t, 4, g.client.left.Load(), "it was not heard for 10 seconds")
 		require.Len(t, g.queries, 1)
+
+		g.peer.gateway.Heard(time.Now())
+		g.peer.gateway.UnlinkedIn(wire.Presence)
+		g.peer.gateway.Gone()
+		g.move()
+		synctest.Wait()
+		require.EqualValues(t, 5, g.client.left.Load(), "it has crashed")
 	})
 }
 
@@ -277,14 +305,75 @@ func TestKnownPeers(t *testing.T) {
 			begin()
 			require.NoError(t, g.peer.Apply(link.Frame{Kind: wire.KindCheckpoint, Body: checkpoint{}.encode()}))
 			require.False(t, g.peer.IsInSync())
+			changed := g.changed.Load()
 			inSync(checkpoint{})
+			inSync(checkpoint{})
+			require.Equal(t, changed+1, g.changed.Load())
+			g.peer.Begin(false)
 			require.True(t, g.peer.IsInSync())
 			require.Equal(t, []int{1, 1, 2}[i], known)
 		}
 		inSync(checkpoint{1, hub.Digest{Count: 1}})
 		require.Equal(t, []link.Kind{wire.KindResync}, linktest.Kinds(g.sent.Take(-1)), "it has started over")
 		require.NoError(t, g.peer.Apply(link.Frame{Kind: wire.KindDelta, Body: encodeDelta(1, interest("x"))}))
+
+		g.sent.BeginReset()
+		g.sent.EndReset()
+		g.peer.Reset()
+		synctest.Wait()
+		require.False(t, g.peer.IsInSync(), "it has lost this gateway's entries")
+		g.ack()
+		require.True(t, g.peer.IsInSync())
+		g.peer.gateway.Check(time.Now().Add(2 * time.Hour))
+		require.False(t, g.peer.IsInSync(), "it is not heard")
 		g.peer.Drop()
 		require.Zero(t, g.hub.RemoteDigest(7))
+	})
+}
+
+// Changes and complete buckets reach the hub, and are counted. Invalid frames change nothing.
+func TestFramesAreApplied(t *testing.T) {
+	test(t, func(t *testing.T, g *gatewayUnderTest) {
+		g.connect()
+		apply := func(kind link.Kind, body []byte) {
+			require.NoError(t, g.peer.Apply(link.Frame{Kind: kind, Body: body}))
+		}
+		part := func(channel, member string, first, last bool) {
+			state := hub.BucketState{Presence: []hub.Entry{{Channel: channel, Member: member}}}
+			apply(wire.KindBucket, bucketPart{bucket: hub.Bucket(channel), first: first, last: last, state: state}.encode())
+		}
+		part("lobby", "outdated", true, false)
+		part("lobby", "ann", true, false)
+		part("room", "incomplete", true, false)
+		g.peer.Begin(false)
+		part("lobby", "bob", false, true)
+		for _, member := range []string{"cid", "dan"} {
+			apply(wire.KindDelta, encodeDelta(1, hub.Delta{Op: hub.OpJoin, Channel: "lobby", Member: member}))
+		}
+		for range 3 {
+			apply(wire.KindCheckpoint, checkpoint{}.encode())
+		}
+		for _, kind := range []link.Kind{wire.KindDelta, wire.KindData, wire.KindBucket, wire.KindInSync, wire.KindEcho} {
+			require.ErrorIs(t, g.peer.Apply(link.Frame{Kind: kind}), wire.ErrTruncated, kind)
+		}
+		require.ElementsMatch(t, []string{"ann", "bob", "cid", "dan"}, g.hub.Presence("lobby"))
+		require.Equal(t, []string{"listener"}, g.hub.Presence("room"))
+		require.Equal(t, map[string]int{
+			"buckets_in": 1, "deltas_in": 2, "checkpoint_mismatches": 3, "partial_joins": 0, "resyncs": 0,
+		}, g.counters())
+	})
+}
+
+// A change that does not fit into the queue follows with its bucket, including the first one.
+func TestOverflowIsRepaired(t *testing.T) {
+	test(t, func(t *testing.T, g *gatewayUnderTest) {
+		g.connect()
+		g.ack()
+		g.sent.Budget[link.ClassState] = 200
+		g.Append(hub.Delta{Op: hub.OpTyping, Channel: channelIn(0), Member: strings.Repeat("m", 200)})
+		synctest.Wait()
+		kinds, _ := g.ack()
+		require.Equal(t, []link.Kind{wire.KindBucket, wire.KindInSync}, kinds)
+		require.Equal(t, 1, g.counters()["resyncs"])
 	})
 }

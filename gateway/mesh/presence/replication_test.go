@@ -210,8 +210,18 @@ func TestReplicationConverges(t *testing.T) {
 				r.feed(t)
 			}
 		}
+		// Single changes are only sent in sync, which random steps rarely reach.
+		settle := func(t *rapid.T) {
+			r.finish(t)
+			for range 5 {
+				change()
+			}
+		}
+		settle(t)
+		r.finish(t)
 		t.Repeat(map[string]func(*rapid.T){
 			"change":     func(*rapid.T) { change() },
+			"settle":     settle,
 			"feed":       func(*rapid.T) { feed() },
 			"deliver":    func(t *rapid.T) { r.deliver(t, rapid.IntRange(0, 300).Draw(t, "frames")) },
 			"ack":        func(*rapid.T) { r.follower.acked(r.sender.Ack(r.taken)) },
