@@ -42,7 +42,7 @@ func TestMetadata(t *testing.T) {
 		require.Equal(t, hub.Boot(0x1234), boot)
 		require.Equal(t, want, flags)
 	}
-	for _, bad := range [][]byte{nil, {1, 2, 3}, make([]byte, 8), make([]byte, 9)} {
+	for _, bad := range [][]byte{nil, {1, 2, 3}, bytes.Repeat([]byte{1}, 8), make([]byte, 9)} {
 		_, _, err := parseMeta(bad)
 		require.ErrorContains(t, err, "no boot")
 	}
