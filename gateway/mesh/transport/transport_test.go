@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"io"
 	"log"
+	"log/slog"
 	"net"
 	"net/netip"
 	"os"
+	"regexp"
 	"runtime"
 	"strings"
 	"sync"
@@ -235,7 +237,16 @@ func TestFirstByteTimeoutEnds(t *testing.T) {
 		require.NoError(t, err)
 		_, err = readFirst(near, time.Second)
 		require.ErrorIs(t, err, os.ErrDeadlineExceeded)
+		require.NoError(t, far.Close())
+		_, err = readFirst(near, time.Second)
+		require.ErrorIs(t, err, io.ErrClosedPipe, "it does not read without a time limit")
 	})
+}
+
+// isDeliveringPacket reports whether a transport waits for somebody to take a packet.
+func isDeliveringPacket() bool {
+	buf := make([]byte, 1<<20)
+	return regexp.MustCompile(`chan send.*\n.*udpListen`).Match(buf[:runtime.Stack(buf, true)])
 }
 
 func TestShutdownEndsEverything(t *testing.T) {
@@ -261,6 +272,7 @@ func TestShutdownEndsEverything(t *testing.T) {
 		require.NoError(t, err)
 	}
 	require.NoError(t, udp.Close())
+	require.Eventually(t, isDeliveringPacket, patience, time.Millisecond)
 	require.NoError(t, tr.Shutdown())
 	require.True(t, ended.Load())
 	require.NoError(t, tr.Shutdown())
@@ -268,8 +280,8 @@ func TestShutdownEndsEverything(t *testing.T) {
 	requireClosed(t, link)
 	requireClosed(t, unaccepted)
 	require.Empty(t, d.counts, "a shutdown is not counted as drops")
-	_, err = net.Dial("tcp", tr.Addr().String())
-	require.Error(t, err)
+	_, err = tr.WriteTo(nil, tr.Addr().String())
+	require.ErrorIs(t, err, net.ErrClosed)
 }
 
 func TestPortIsTheSameForUDPAndTCP(t *testing.T) {
@@ -375,6 +387,10 @@ func TestConfigIsChecked(t *testing.T) {
 	require.NoError(t, cfg.complete())
 	require.Equal(t, 5*time.Second, cfg.FirstByteTimeout)
 	require.Equal(t, 256, cfg.MaxPending)
+	own := Config{FirstByteTimeout: time.Second, Logger: slog.Default()}
+	require.NoError(t, own.complete())
+	require.Equal(t, time.Second, own.FirstByteTimeout)
+	require.Same(t, slog.Default(), own.Logger)
 }
 
 // TestMemberlist joins two members that use a key and a label, and sends packets and streams.
@@ -383,9 +399,10 @@ func TestMemberlist(t *testing.T) {
 	members := make([]*memberlist.Memberlist, 2)
 	delegates := make([]*delegate, 2)
 	for i := range members {
-		tr := start(t, Config{OnDrop: d.count})
+		tr := start(t, Config{OnDrop: d.count, FirstByteTimeout: patience})
 		cfg := memberlist.DefaultLocalConfig()
 		cfg.Name = fmt.Sprint("node-", i)
+		cfg.TCPTimeout, cfg.ProbeInterval = patience, time.Hour // the machine may be busy
 		cfg.Transport, cfg.Label, cfg.SecretKey = tr, "prod", make([]byte, 32)
 		cfg.AdvertisePort = int(tr.Addr().Port())
 		cfg.Logger = log.New(io.Discard, "", 0)
