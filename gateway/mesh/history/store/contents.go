@@ -198,6 +198,11 @@ func (s *Store) remove(c *channel, counter *uint64) {
 	e.origin.cut = max(e.origin.cut, k.cut)
 	s.forget(e)
 	*counter++
+	s.noteIdle(c)
+}
+
+// noteIdle lets a channel be forgotten if it has no messages.
+func (s *Store) noteIdle(c *channel) {
 	if len(c.entries) == 0 {
 		c.entries = nil
 		if !c.idle {
@@ -269,6 +274,7 @@ const sweepStep = 200
 
 // sweep removes old messages, and everything that is too old to matter for an offset.
 func (s *Store) sweep(now time.Time) {
+	whole := s.whole()
 	for range min(sweepStep, len(s.all)) {
 		if s.swept++; s.swept >= len(s.all) {
 			s.swept = 0
@@ -276,14 +282,16 @@ func (s *Store) sweep(now time.Time) {
 		}
 		c := s.all[s.swept]
 		s.expire(c, now)
-		s.trim(c) // the archive may have more now
 		forgotten := now.Add(-markAge).UnixMilli()
 		c.marks = slices.DeleteFunc(c.marks, func(k mark) bool { return k.at < forgotten && k.cut == k.last })
 		if len(c.entries) == 0 && len(c.marks) == 0 {
 			s.drop(c)
-			if len(s.all) == 0 {
-				break
-			}
+		} else if whole { // otherwise, a higher floor could hide cuts that are still on their way
+			s.noteIdle(c) // it may never have had messages here
+		}
+		s.trim(c) // the archive may have more now; this comes last because it can drop c
+		if len(s.all) == 0 {
+			break
 		}
 	}
 	if !s.floorAt.IsZero() && now.Sub(s.floorAt) > markAge {

@@ -243,6 +243,30 @@ func TestOldestMessageOfAnyGatewayIsRemoved(t *testing.T) {
 	require.Empty(t, s.checkTotals())
 }
 
+// A new gateway also copies the channels whose messages have expired. They make room for messages.
+func TestCopiedChannelsAreForgotten(t *testing.T) {
+	const copied = 100
+	s := newTestStore(t)
+	s.cfg.Bytes = (copied - 10) * channelBytes
+	start := s.Offset("c0")
+	s.Up(other)
+	for n := range uint64(copied) {
+		cut := Cut{fmt.Sprint("c", n), copied - n, s.now.UnixMilli()}
+		s.ReceiveRecords(other, &Records{Origin: other, Cuts: []Cut{cut}})
+		s.Work()
+	}
+	require.Equal(t, copied, s.host.cuts, "the subscribers of each are told")
+	s.ReceiveRecords(other, &Records{Origin: other, To: copied})
+	s.answer(other)
+	s.Work()
+	for range 50 {
+		s.publish("a")
+	}
+	require.Len(t, s.places("a"), 50)
+	require.LessOrEqual(t, s.Stats().Bytes, s.cfg.Bytes)
+	require.Equal(t, Evicted, s.result("c0", start))
+}
+
 // A channel that was empty for a while keeps its new messages when others are forgotten.
 func TestChannelIsUsedAgain(t *testing.T) {
 	s := newTestStore(t)
