@@ -28,6 +28,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh"
 	"github.com/starling-realtime/starling/gateway/mesh/history"
 	"github.com/starling-realtime/starling/gateway/mesh/marks"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/session"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -418,4 +419,37 @@ func TestResultsCoverAllGateways(t *testing.T) {
 		require.Equal(t, httpapi.Member{Member: "ann", Connections: []httpapi.Connection{}, Missing: missing},
 			ok(b.Member(t.Context(), "ann")))
 	})
+}
+
+// A shopApp is a protocol for ann's connections to the app "shop".
+type shopApp struct{ session.Dialect }
+
+func (shopApp) Identify(*http.Request) (auth.Identity, error) {
+	return auth.Identity{MemberID: "ann"}, nil
+}
+func (shopApp) AppID() string                            { return "shop" }
+func (a shopApp) Open(*session.Session) session.Receiver { return a }
+func (shopApp) Receive([]byte) protocol.RequestType      { return "" }
+
+func (shopApp) CloseNotice(code protocol.CloseCode, reason string) []byte {
+	return protocol.CloseFrame(code, reason)
+}
+
+// Users of an app are disconnected by that app and by the HTTP API, but not by other apps.
+func TestUsersOfAnAppAreDisconnected(t *testing.T) {
+	for app, want := range map[string]bool{"shop": true, "": true, "other": false} {
+		b := newBackend(t, nil)
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			b.opts.Sessions.ServeDialect(w, r, shopApp{})
+		}))
+		t.Cleanup(server.Close)
+		conn, _, err := websocket.DefaultDialer.Dial("ws://"+server.Listener.Addr().String(), nil)
+		require.NoError(t, err)
+		t.Cleanup(func() { _ = conn.Close() })
+		connected := func() bool { return len(b.opts.Sessions.MemberSessions("ann")) == 1 }
+		require.Eventually(t, connected, time.Minute, time.Millisecond)
+		s := b.opts.Sessions.MemberSessions("ann")[0]
+		require.NoError(t, b.DisconnectFrom(t.Context(), app, "ann"))
+		require.Equal(t, want, s.IsClosing(), app)
+	}
 }
