@@ -3,6 +3,7 @@ package fanout
 import (
 	"bufio"
 	"os"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -42,7 +43,7 @@ func requireFrame(t testing.TB, r *bufio.Reader, want []byte) {
 
 // Uncork writes to a few sockets without waking a shard.
 func TestUncorkWritesInline(t *testing.T) {
-	p := newPool(t, Options{Shards: 2})
+	p := newPool(t, Options{Shards: 1})
 	sockets, readers := attachedMany(t, p, maxInline)
 	p.Cork()
 	for _, s := range sockets {
@@ -161,6 +162,20 @@ func TestUncorkDoesNotWaitForABlockedSocket(t *testing.T) {
 	require.NotZero(t, waiting)
 }
 
+// What doesn't fit into one write waits neither for another Uncork nor for the window.
+func TestBacklogIsWrittenAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, s, _, _ := piped(t, Options{Shards: 1})
+		written := recorded(t, s)
+		p.shards[0].window.size = 8 * time.Millisecond
+		p.Cork()
+		defer p.Uncork()
+		require.NoError(t, s.Enqueue(text("1"+strings.Repeat(" ", scratchBytes))))
+		publishTo(p, []*Socket{s}, text("2"), true)
+		require.Equal(t, []string{"1", "2"}, written(0))
+	})
+}
+
 func TestWindow(t *testing.T) {
 	const ms = time.Millisecond
 	long := pass{busy: 3 * ms, writes: 1000, frames: 1500}
@@ -180,6 +195,10 @@ func TestWindow(t *testing.T) {
 		{"closes below the minimum", minWindow, []pass{{busy: ms / 2, writes: 10, frames: 10}}, 0},
 		{"halves under low load", 4 * ms, []pass{{idle: 40 * ms, busy: 2 * ms, writes: 10, frames: 100}}, 2 * ms},
 		{"halves when most sockets got a single frame", 4 * ms, []pass{long, {busy: 3 * ms, writes: 10, frames: 12}}, 2 * ms},
+		{"stays under medium load", 4 * ms, []pass{long}, 4 * ms},
+		{"stays with batches of 8", 4 * ms, []pass{long, {busy: 3 * ms, writes: 10, frames: 80}}, 4 * ms},
+		{"doubles from 1.25 frames and 1 ms", ms, []pass{long, {busy: ms, writes: 4, frames: 5}}, 2 * ms},
+		{"halves to the minimum after a short pass", 2 * minWindow, []pass{{busy: ms / 2, writes: 1, frames: 2}}, minWindow},
 		{"stays between the thresholds", 4 * ms, []pass{long, {busy: 3 * ms, writes: 10, frames: 100}}, 4 * ms},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -203,7 +222,7 @@ func TestNegativeMaxWindowDisablesTheWindow(t *testing.T) {
 	p := newPool(t, Options{MaxWindow: -1})
 	w := p.shards[0].window
 	for range 10 {
-		w.adapt(pass{busy: time.Second, writes: 1000, frames: 1000})
+		w.adapt(pass{busy: time.Second, writes: 1000, frames: 2000})
 	}
 	require.Zero(t, w.size)
 }
@@ -227,7 +246,7 @@ func TestBusyShardsBatchFrames(t *testing.T) {
 		}
 		before := metricsOf(t, p)["writes_total"]
 		for range 2 {
-			require.NoError(t, s.Enqueue(text("later")))
+			publishTo(p, []*Socket{s}, text("later"), true)
 			time.Sleep(minWindow / 2)
 		}
 		time.Sleep(time.Second)

@@ -73,6 +73,9 @@ func TestSpareQueueSlicesAreLimited(t *testing.T) {
 		}
 		return capacity
 	}
+	sh.emptied = [][][]byte{nil, make([][]byte, 0, maxSpareSlice+1)}
+	sh.recycle()
+	require.Empty(t, sh.spare)
 	for range 3 {
 		for range 2 * maxSpareFrames / maxSpareSlice {
 			sh.emptied = append(sh.emptied, make([][]byte, 0, maxSpareSlice))

@@ -3,10 +3,12 @@ package fanout
 import (
 	"bufio"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -98,21 +100,14 @@ func TestStalledClientsDelayNobody(t *testing.T) {
 	require.Positive(t, m["dropped_bytes_total:overflow"])
 }
 
-func TestClientThatNeverReadsAgainIsClosed(t *testing.T) {
+func TestClientThatNeverReadsIsClosed(t *testing.T) {
 	p := newPool(t, Options{
-		MaxQueueBytes: 1 << 20, SendBufferBytes: 4 << 10, CloseTimeout: 50 * time.Millisecond, SlowFrame: tooSlow,
+		MaxQueueBytes: 1 << 20, SendBufferBytes: 4 << 10, SlowTimeout: time.Millisecond, CloseTimeout: time.Millisecond,
 	})
-	s, c, _, _ := stalled(t, p)
-	require.Equal(t, 1, p.Stats().Behind)
-	since, bytes, behind := s.Behind()
-	require.True(t, behind)
-	require.Positive(t, since)
-	require.Positive(t, bytes)
-	s.mu.Lock()
-	p.opts.SlowTimeout = time.Nanosecond
-	require.NoError(t, s.conn.SetWriteDeadline(time.Now())) // end the write that still has the old timeout
-	s.mu.Unlock()
-	reason, _ := c.wait(t) // with an error if there was no room for the close frame
+	s, c, _ := attachedNarrow(t, p, 16<<10)
+	require.NoError(t, s.Enqueue(make([]byte, 1<<20)))
+	reason, err := c.wait(t)
+	require.ErrorIs(t, err, os.ErrDeadlineExceeded)
 	require.Equal(t, ReasonSlow, reason)
 	require.Equal(t, []Reason{ReasonSlow}, c.slowReasons())
 	require.Zero(t, s.QueuedBytes())
@@ -120,6 +115,37 @@ func TestClientThatNeverReadsAgainIsClosed(t *testing.T) {
 	m := metricsOf(t, p)
 	require.Zero(t, m["queue_bytes"])
 	require.Zero(t, m["blocked_queue_bytes"])
+}
+
+// Reading a part of the queue doesn't start BurstGrace again.
+func TestSlowReadersStayBehind(t *testing.T) {
+	p := newPool(t, Options{MaxQueueBytes: 2 << 20, SendBufferBytes: 64 << 10, SlowTimeout: time.Hour})
+	s, _, client := attachedNarrow(t, p, 64<<10)
+	require.NoError(t, s.Enqueue(make([]byte, 2<<20)))
+	eventually(t, func() bool { return p.Stats().Behind == 1 }, "the socket isn't blocked")
+	begin := time.Now()
+	_, err := io.CopyN(io.Discard, client, 1<<20)
+	require.NoError(t, err)
+	reading := time.Since(begin)
+	since, _, _ := s.Behind()
+	require.GreaterOrEqual(t, since, reading)
+}
+
+// While the kernel accepts nothing, a writer neither spins nor allocates.
+func TestBlockedWritersAreIdle(t *testing.T) {
+	var pipe [2]int // unlike TCP, it stays full
+	require.NoError(t, syscall.Pipe(pipe[:]))
+	defer syscall.Close(pipe[0])
+	defer syscall.Close(pipe[1])
+	require.NoError(t, syscall.SetNonblock(pipe[1], true))
+	_, s, _, _ := piped(t, Options{MaxQueueBytes: 2 << 20})
+	s.catchingUp = true // so that the shard doesn't write
+	w, fd := &blockingWriter{s: s}, uintptr(pipe[1])
+	require.True(t, w.try(fd), "there is nothing to wait for")
+	require.NoError(t, s.Enqueue(make([]byte, 2<<20)))
+	require.True(t, w.try(fd))
+	require.False(t, w.try(fd))
+	require.Zero(t, testing.AllocsPerRun(1000, func() { w.try(fd) }))
 }
 
 // SlowTimeout starts again whenever the kernel accepts something.
@@ -223,7 +249,7 @@ func piped(t *testing.T, opts Options) (*Pool, *Socket, *closings, net.Conn) {
 
 func TestBlockingWriterKeepsOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, s, c, client := piped(t, Options{Shards: 1})
+		_, s, c, client := piped(t, Options{Shards: 1, SendBufferBytes: 1}) // which is only for TCP
 		for i := range 100 {
 			require.NoError(t, s.Enqueue(text(fmt.Sprint(i))))
 		}
@@ -273,7 +299,7 @@ func TestBlockingWriterNoticesProgress(t *testing.T) {
 		}
 		synctest.Wait()
 		require.Empty(t, c.slowReasons())
-		require.Zero(t, s.QueuedBytes())
+		require.Zero(t, s.queue, "idle sockets keep no memory")
 	})
 }
 

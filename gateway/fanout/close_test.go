@@ -4,12 +4,15 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"net"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
+	"weak"
 
 	"github.com/stretchr/testify/require"
 )
@@ -51,7 +54,7 @@ func TestCloseOrder(t *testing.T) {
 func TestCloseWithEndsAtItsDeadline(t *testing.T) {
 	p := newPool(t, Options{})
 	s, c, client := attached(t, p)
-	s.CloseWith(goingAway, time.Now().Add(20*time.Millisecond))
+	s.CloseWith(goingAway, time.Now()) // it still writes once
 	reason, err := c.wait(t)
 	require.Equal(t, ReasonClosed, reason)
 	require.NoError(t, err)
@@ -177,6 +180,7 @@ func TestAbortOfAStalledSocket(t *testing.T) {
 	require.Equal(t, ReasonAborted, reason)
 	eventually(t, func() bool { return metricsOf(t, p)["catching_up_sockets"] == 0 }, "the goroutine still waits")
 	require.Zero(t, metricsOf(t, p)["blocked_queue_bytes"])
+	require.Zero(t, metricsOf(t, p)["write_errors_total"])
 }
 
 func TestWriteErrorClosesTheSocket(t *testing.T) {
@@ -210,6 +214,7 @@ func TestNothingIsWrittenAfterAClose(t *testing.T) {
 					if accepted[g]++; g == 0 && accepted[g] == 10*round {
 						close(enough)
 					}
+					runtime.Gosched() // otherwise the queue grows by megabytes until the others run
 				}
 			})
 		}
@@ -285,6 +290,78 @@ func TestCallbacksMayUseTheSocket(t *testing.T) {
 	case <-time.After(patience):
 		require.Fail(t, "not closed")
 	}
+}
+
+// OnSlow is called when the close begins, and OnClosed never overtakes it.
+func TestCallbacksRunInOrder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, s, c, _ := piped(t, Options{MaxQueueBytes: 10})
+		onSlow := s.opts.OnSlow
+		s.opts.OnSlow = func(r Reason) { onSlow(r); time.Sleep(time.Second) }
+		require.NoError(t, s.Enqueue(text("x")))
+		synctest.Wait()
+		require.ErrorIs(t, s.Enqueue(make([]byte, 100)), ErrQueueFull)
+		synctest.Wait()
+		require.Equal(t, []Reason{ReasonOverrun}, c.slowReasons(), "the write has only just begun")
+		begin := time.Now()
+		s.Abort()
+		c.wait(t)
+		require.Equal(t, time.Second, time.Since(begin))
+	})
+}
+
+// A brokenConn can't close its write side.
+type brokenConn struct{ net.Conn }
+
+func (brokenConn) CloseWrite() error { return io.ErrClosedPipe }
+
+// A close waits for the reader, but not for a client that can't see it.
+func TestCloseWaitsForTheReader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, s, c, _ := piped(t, Options{})
+		s.conn = brokenConn{s.conn}
+		written := recorded(t, s)
+		s.CloseWith(nil, time.Now().Add(time.Hour))
+		require.Empty(t, written(time.Minute))
+		require.Subset(t, metricsOf(t, p), map[string]float64{"sockets": 1, "writes_total": 0, "pass_seconds": 0})
+		s.Close()
+		c.wait(t)
+	})
+}
+
+// Frames of an aborted socket only count as dropped, even if their write succeeds.
+func TestAbortDuringAWrite(t *testing.T) {
+	for _, isTCP := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			p, s, _, client := piped(t, Options{})
+			if isTCP {
+				intoVoid(t, []*Socket{s})
+				s.raw = slowConn{s.raw.(voidConn)}
+			}
+			go client.Read(make([]byte, 1))
+			require.NoError(t, s.Enqueue(text("x")))
+			require.NoError(t, s.Enqueue(nil), "an empty frame is ignored")
+			synctest.Wait()
+			s.Abort()
+			time.Sleep(time.Second)
+			require.Subset(t, metricsOf(t, p), map[string]float64{
+				"dropped_frames_total:aborted": 1, "bytes_total": 0, "queue_bytes": 0, "blocked_queue_bytes": 0,
+			})
+		})
+	}
+}
+
+func TestClosedSocketsAndTheirFramesAreFreed(t *testing.T) {
+	p := newPool(t, Options{})
+	s, _, _ := attached(t, p)
+	frame := make([]byte, 1000)
+	weakSocket, weakFrame := weak.Make(s), weak.Make(&frame[0])
+	publishTo(p, []*Socket{s}, frame, true)
+	s.Abort()
+	eventually(t, func() bool {
+		runtime.GC()
+		return weakSocket.Value() == nil && weakFrame.Value() == nil
+	}, "the pool keeps them")
 }
 
 func TestSlowFrameOfOneSocket(t *testing.T) {

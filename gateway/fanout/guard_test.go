@@ -2,10 +2,12 @@ package fanout
 
 import (
 	"bytes"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -87,7 +89,8 @@ func TestGuardedConnKeepsFramesWhole(t *testing.T) {
 			pings++
 			return nil
 		})
-		go func() {
+		var pinging sync.WaitGroup
+		pinging.Go(func() {
 			ping := bytes.Repeat([]byte("p"), 100)
 			for range n {
 				if err := s.ws.WriteControl(websocket.PingMessage, ping, time.Now().Add(patience)); err != nil {
@@ -95,7 +98,7 @@ func TestGuardedConnKeepsFramesWhole(t *testing.T) {
 					return
 				}
 			}
-		}()
+		})
 		go func() {
 			for range n {
 				if err := s.socket.Enqueue(text(strings.Repeat("m", 3000))); err != nil {
@@ -108,6 +111,7 @@ func TestGuardedConnKeepsFramesWhole(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, strings.Repeat("m", 3000), string(data))
 		}
+		pinging.Wait()
 		closeMessage := websocket.FormatCloseMessage(1000, "")
 		require.NoError(t, client.WriteControl(websocket.CloseMessage, closeMessage, time.Now().Add(patience)))
 		_, _, err := client.ReadMessage()
@@ -185,11 +189,7 @@ func TestSlowClientOverTLSIsClosed(t *testing.T) {
 		MaxQueueBytes: 64 << 20, SendBufferBytes: 16 << 10, SlowTimeout: 100 * time.Millisecond, SlowFrame: tooSlow,
 	})
 	s, _ := serve(t, p, true)
-	for s.socket.QueuedBytes() < 32<<20 {
-		if s.socket.Enqueue(text(strings.Repeat("x", 100_000))) != nil {
-			break
-		}
-	}
+	require.NoError(t, s.socket.Enqueue(make([]byte, 32<<20)))
 	reason, err := s.closed.wait(t)
 	require.Equal(t, ReasonSlow, reason)
 	require.Error(t, err)
@@ -197,14 +197,16 @@ func TestSlowClientOverTLSIsClosed(t *testing.T) {
 	require.Error(t, <-s.ended, "the read loop must end, too")
 }
 
+// TLS would wait until it has sent its own close message.
 func TestAbortOverTLSDoesNotWait(t *testing.T) {
 	p := newPool(t, Options{})
 	s, client := serve(t, p, true)
 	s.socket.Abort()
 	reason, _ := s.closed.wait(t)
 	require.Equal(t, ReasonAborted, reason)
-	_, _, err := client.ReadMessage()
-	require.Error(t, err)
+	sent, err := io.ReadAll(unwrapTCP(client.NetConn()))
+	require.NoError(t, err)
+	require.Empty(t, sent)
 }
 
 // bound returns a GuardedConn, its socket and the client's end.
@@ -241,6 +243,8 @@ func TestGuardedConnQueuesOnlyWholeFrames(t *testing.T) {
 		rest = rest[n:]
 	}
 	require.Equal(t, [][]byte{text("between"), text("a"), text(""), long, text("b"), goingAway}, readAll(t, client))
+	_, err := g.Write(text("late"))
+	require.ErrorIs(t, err, ErrClosed)
 	g.Close()
 }
 
@@ -290,6 +294,13 @@ func TestGuardedConnDeadlinesAfterBind(t *testing.T) {
 	require.NoError(t, g.Close())
 	require.Equal(t, [][]byte{text("still written")}, readAll(t, client))
 	client.Close()
+}
+
+func TestFailedHijack(t *testing.T) {
+	w, conn := GuardHijack(httptest.NewRecorder())
+	_, _, err := http.NewResponseController(w).Hijack()
+	require.ErrorIs(t, err, http.ErrNotSupported)
+	require.Nil(t, conn())
 }
 
 func TestUnwrapTCP(t *testing.T) {

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -293,4 +295,29 @@ func metricsOf(t testing.TB, p *Pool) map[string]float64 {
 		}
 	}
 	return values
+}
+
+// A fileConn writes to a file, which is never congested.
+type fileConn struct{ voidConn }
+
+func (fileConn) Control(func(uintptr)) error { return nil }
+
+// recorded makes a socket from piped act like TCP that never blocks. written waits, and returns the
+// new payloads without padding.
+func recorded(t *testing.T, s *Socket) (written func(wait time.Duration) []string) {
+	t.Helper()
+	file, err := os.CreateTemp(t.TempDir(), "")
+	require.NoError(t, err)
+	t.Cleanup(func() { file.Close() })
+	s.raw = fileConn{voidConn{fd: file.Fd()}}
+	content := io.NewSectionReader(file, 0, 1<<30)
+	return func(wait time.Duration) (payloads []string) {
+		time.Sleep(wait)
+		synctest.Wait()
+		r := bufio.NewReader(content)
+		for f, err := readFrame(r); err == nil; f, err = readFrame(r) {
+			payloads = append(payloads, strings.TrimSpace(payload(f)))
+		}
+		return payloads
+	}
 }

@@ -75,3 +75,19 @@ func TestWaitsOfFrames(t *testing.T) {
 		require.Equal(t, (10+20+30+10)*time.Millisecond, p.Stats().Waits.Sum)
 	})
 }
+
+func TestFramesOfAPassCountAsItsOldest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, first, _, client := piped(t, Options{Shards: 1})
+		second, err := p.Attach(client, SocketOptions{})
+		require.NoError(t, err)
+		p.Cork()
+		for _, s := range []*Socket{first, second} {
+			recorded(t, s)
+			require.NoError(t, s.Enqueue(text("x")))
+			time.Sleep(time.Second)
+		}
+		p.Uncork()
+		require.Equal(t, 4*time.Second, p.Stats().Waits.Sum)
+	})
+}

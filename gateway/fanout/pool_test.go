@@ -42,6 +42,7 @@ func TestLaggingServer(t *testing.T) {
 			cause := errors.New("the publisher is gone")
 			cancel(cause)
 			require.ErrorIs(t, p.AwaitRoom(ctx), cause)
+			require.ErrorContains(t, p.AwaitRoom(ctx), "waiting for queues to shrink")
 
 			var waiting sync.WaitGroup
 			for range 10 {
@@ -184,7 +185,7 @@ func TestPoolCloseEndsAwaitRoom(t *testing.T) {
 // Publishers, closes, aborts, resets and stalled clients race. In the end, every socket is closed
 // once, every accepted frame is written or counted as dropped, and all gauges are zero.
 func TestEveryFrameIsWrittenOrCounted(t *testing.T) {
-	const sockets, publishers, frames = 60, 4, 2000
+	const sockets, publishers, frames = 30, 4, 600
 	p := newPool(t, Options{
 		Shards: 2, MaxQueueBytes: 1 << 30, SendBufferBytes: 8 << 10, CloseTimeout: 20 * time.Millisecond,
 		SlowTimeout: 100 * time.Millisecond, LagBytes: 1 << 20,

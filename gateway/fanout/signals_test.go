@@ -4,10 +4,10 @@ import (
 	"bufio"
 	"bytes"
 	"fmt"
-	"net"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -106,17 +106,17 @@ func TestCloseDropsHeldSignals(t *testing.T) {
 
 // On connections that are not plain TCP, such as TLS, a client that reads gets all signals.
 func TestSignalsOnOtherConnections(t *testing.T) {
-	p := newPool(t, Options{})
-	server, client := tcpPair(t)
-	s, err := p.Attach(struct{ net.Conn }{server}, SocketOptions{})
-	require.NoError(t, err)
-	for i := range 100 {
-		signal(t, s, latest.Key{}, fmt.Sprint(i))
-	}
-	r := bufio.NewReader(client)
-	for i := range 100 {
-		require.Equal(t, fmt.Sprint(i), nextText(t, r))
-	}
+	synctest.Test(t, func(t *testing.T) {
+		_, s, _, client := piped(t, Options{})
+		for i := range 100 {
+			signal(t, s, latest.Key{}, fmt.Sprint(i))
+			synctest.Wait() // for a write to start
+		}
+		r := bufio.NewReader(client)
+		for i := range 100 {
+			require.Equal(t, fmt.Sprint(i), nextText(t, r))
+		}
+	})
 }
 
 // While a probe is unanswered for too long, signals would be late.
@@ -126,10 +126,12 @@ func TestProbesShowThatSignalsAreLate(t *testing.T) {
 	server, client := tcpPair(t)
 	s, err := p.Attach(server, SocketOptions{Answers: true})
 	require.NoError(t, err)
-	s.Answered()  // a client may send such a frame at any time
+	s.Answered() // a client may send such a frame at any time
+	p.Cork()
 	for range 3 { // the second one exceeds checkEvery
 		signal(t, s, latest.Key{}, strings.Repeat("x", checkEvery-100))
 	}
+	p.Uncork()
 	require.NoError(t, client.SetReadDeadline(time.Now().Add(patience)))
 	r := bufio.NewReader(client)
 	var probes int
@@ -189,4 +191,100 @@ func TestLateSignalsPostponeTheSlowTimeout(t *testing.T) {
 	s.mu.Unlock()
 	answer.Wait()
 	s.mu.Lock()
+}
+
+// A proxy accepts everything, so only the probe shows that its client is behind. Signals then wait
+// for the answer, but not forever. Other frames don't wait.
+func TestSignalsWaitForTheProbe(t *testing.T) {
+	for _, answers := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			p, s, _, _ := piped(t, Options{Shards: 1, Probe: text("probe")})
+			s.opts.Answers = true
+			written, padding := recorded(t, s), strings.Repeat(" ", checkEvery)
+			require.NoError(t, s.EnqueueSignal(nil, cursor("ann")), "an empty frame is ignored")
+			signal(t, s, cursor("ann"), "1"+padding)
+			require.Equal(t, []string{"1", "probe"}, written(lateAfter))
+			signal(t, s, cursor("ann"), "2"+padding)
+			require.Equal(t, []string{"2"}, written(latePause))
+			_, _, behind := s.Behind()
+			require.False(t, behind, "it was not late yet")
+			signal(t, s, cursor("ann"), "3"+padding)
+			require.Equal(t, []string{"3"}, written(time.Second))
+			_, _, behind = s.Behind()
+			require.True(t, behind)
+
+			signal(t, s, cursor("ann"), "4")
+			signal(t, s, cursor("ann"), "5")
+			require.NoError(t, s.EnqueueSignal(nil, cursor("ann")))
+			require.NoError(t, s.Enqueue(text("chat")))
+			require.Equal(t, []string{"chat"}, written(time.Second))
+			if answers {
+				s.Answered()
+				require.Equal(t, []string{"5", "probe"}, written(latePause))
+			} else {
+				require.Equal(t, []string{"5"}, written(probeTimeout))
+			}
+			require.Zero(t, p.Stats().Behind)
+		})
+	}
+}
+
+// Held signals are queued a few at a time, so that the others can still be replaced.
+func TestHeldSignalsAreReplacedUntilTheirTurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, s, _, client := piped(t, Options{Shards: 1})
+		require.NoError(t, s.Enqueue(text(strings.Repeat("x", signalsAhead))))
+		signal(t, s, cursor("ann"), strings.Repeat("x", signalsAtOnce))
+		signal(t, s, cursor("bob"), "old")
+		signal(t, s, cursor("cem"), strings.Repeat("x", maxSignals))
+		require.EqualValues(t, 1, metricsOf(t, p)["dropped_signals_total"])
+		r := bufio.NewReader(client)
+		_, err := readFrame(r)
+		require.NoError(t, err)
+		synctest.Wait()
+		signal(t, s, cursor("bob"), "new")
+		require.Equal(t, "new", nextText(t, r))
+	})
+}
+
+// Without a probe, a client that keeps up gets all signals, and its shard writes them.
+func TestSignalsWithoutProbes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, s, _, _ := piped(t, Options{})
+		s.opts.Answers = true
+		written := recorded(t, s)
+		for range 3 {
+			p.Cork()
+			signal(t, s, latest.Key{}, "1"+strings.Repeat(" ", signalsAhead-5))
+			signal(t, s, latest.Key{}, "2")
+			p.Uncork()
+			require.Zero(t, p.Stats().Behind)
+			require.Equal(t, []string{"1", "2"}, written(time.Second))
+		}
+	})
+}
+
+// makeLate makes a socket hold back signals, as if its probe were unanswered for a second.
+func makeLate(t *testing.T, s *Socket) {
+	t.Helper()
+	s.signals = &signals{probed: s.shard.pool.now()}
+	time.Sleep(time.Second)
+	signal(t, s, latest.Key{}, strings.Repeat(" ", checkEvery))
+	synctest.Wait()
+}
+
+// Over TLS, a socket isn't blocked while it waits for a probe. If it is closed then, its client
+// learns why.
+func TestOverrunWhileSignalsAreLate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, s, _, client := piped(t, Options{SlowFrame: tooSlow})
+		makeLate(t, s)
+		_, err := readFrame(bufio.NewReader(client))
+		require.NoError(t, err)
+		synctest.Wait()
+		_, _, behind := s.Behind()
+		require.False(t, behind)
+		require.ErrorIs(t, s.Enqueue(make([]byte, 2<<20)), ErrQueueFull)
+		require.Equal(t, [][]byte{tooSlow}, readAll(t, client))
+	})
 }

@@ -34,4 +34,15 @@ func TestSocketOptions(t *testing.T) {
 	server.Close()
 	_, err = p.Attach(server, SocketOptions{})
 	require.ErrorContains(t, err, "setting SO_SNDBUF to 32768 bytes")
+	p.opts.SendBufferBytes = 0
+	_, err = p.Attach(server, SocketOptions{})
+	require.ErrorContains(t, err, "setting TCP_USER_TIMEOUT to 7000 ms")
+	p.opts.UserTimeout = 0
+	_, err = p.Attach(server, SocketOptions{})
+	require.ErrorContains(t, err, "clearing its write deadline")
+
+	server, _ = tcpPair(t)
+	p.opts.UserTimeout = 1 << 31 * time.Millisecond
+	_, err = p.Attach(server, SocketOptions{})
+	require.ErrorIs(t, err, unix.EINVAL)
 }

@@ -222,6 +222,13 @@ func TestQueueMatchesItsModel(t *testing.T) {
 				if len(model) > 0 && len(buf) > cap(scratch) {
 					require.Len(t, buf, len(model[0])-off, "more than scratch, so it must be a single frame")
 				}
+				for i := range model {
+					size := len(bytes.Join(model[:i+1], nil)) - off
+					if size > cap(scratch) {
+						break
+					}
+					require.GreaterOrEqual(t, len(buf), size, "one write has all frames that fit")
+				}
 				n := rapid.IntRange(0, len(buf)).Draw(t, "taken")
 				done := 0
 				for off += n; len(model) > 0 && off >= len(model[0]); model = model[1:] {
