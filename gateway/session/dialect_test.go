@@ -2,12 +2,14 @@ package session
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -117,10 +119,26 @@ func TestDialects(t *testing.T) {
 		"capacity.messageBytes", "rateLimits.perConnection.badFrames", "rateLimits.perConnection.earlyRetries",
 	}, hits.all())
 
-	_, _, err = dial("mallory").ReadMessage()
-	require.True(t, websocket.IsCloseError(err, 4009), "%v", err)
-	require.NoError(t, other.Close())
+	refused := dial("mallory")
+	closedWith(t, refused, 4009)
+	require.NoError(t, errors.Join(other.Close(), refused.Close()))
 	srv.awaitEmpty(t)
+}
+
+func TestSlowClientsOfADialect(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, nil)
+		conn, s := piped(t, srv, plain{}, "ann")
+		time.Sleep(time.Second)
+		require.Equal(t, "event m", say(t, conn, "publish m"))
+		synctest.Wait()
+		require.EqualValues(t, 1, srv.opts.Actions.Published())
+		s.Send(make([]byte, 5<<20))
+		synctest.Wait()
+		require.True(t, s.IsClosing())
+		_, _, err := conn.ReadMessage()
+		require.Equal(t, &websocket.CloseError{Code: 4008, Text: "bye"}, err)
+	})
 }
 
 // Clients that keep sending nonsense are closed, and told why.
@@ -159,20 +177,37 @@ func TestBadFrames(t *testing.T) {
 	}
 }
 
-// Frames that violate RFC 6455, or claim an impossible length, end the connection.
+// Frames that violate RFC 6455, or claim an impossible length, end the connection after its queue.
+// If it is closing already, the first reason stays.
 func TestInvalidFrames(t *testing.T) {
-	for code, sent := range map[string][]byte{
-		"1002": {0x83, 0x80, 0, 0, 0, 0},                            // a reserved opcode
-		"1009": {0x81, 0xff, 0xff, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, // a length that exceeds the limit
+	for code, sent := range map[protocol.CloseCode][]byte{
+		1002: {0x83, 0x80, 0, 0, 0, 0},                            // a reserved opcode
+		1009: {0x81, 0xff, 0xff, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0}, // a length that exceeds the limit
 	} {
-		srv, url := newServer(t, nil)
-		conn, _ := connected(t, srv, url, "ann")
-		_, err := conn.NetConn().Write(sent)
-		require.NoError(t, err)
-		for err == nil {
-			_, _, err = conn.ReadMessage()
+		for _, want := range []protocol.CloseCode{code, protocol.CloseRestart} {
+			synctest.Test(t, func(t *testing.T) {
+				var log, hits names
+				srv := newOffline(t, func(o *Options, _ *actions.Options) { o.Logger, o.OnLimit = log.logger(), hits.add })
+				conn, s := piped(t, srv, &srv.webSocket, "ann")
+				s.Send(frame("queued"))
+				if want != code {
+					s.End(want, "the end")
+				}
+				_, err := conn.NetConn().Write(sent)
+				require.NoError(t, err)
+				synctest.Wait()
+				hears(t, conn, "queued")
+				if want == protocol.CloseTooBig {
+					hears(t, conn, `"too_large"`)
+				} else {
+					require.Empty(t, hits.all())
+				}
+				closedWith(t, conn, want)
+				srv.awaitEmpty(t)
+				require.InDelta(t, 1, value(t, srv.metrics.closed.WithLabelValues(fmt.Sprint(want))), 0)
+				require.Len(t, log.all(), 2)
+				require.Contains(t, log.all()[1], fmt.Sprint(`"connection closed" connection=1 member=ann code=`, want))
+			})
 		}
-		srv.awaitEmpty(t)
-		require.InDelta(t, 1, value(t, srv.metrics.closed.WithLabelValues(code)), 0, code)
 	}
 }

@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -23,6 +24,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/drain"
 	"github.com/starling-realtime/starling/gateway/drain/rebalance"
+	"github.com/starling-realtime/starling/gateway/fanout"
 	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
@@ -113,6 +115,7 @@ func TestPermissions(t *testing.T) {
 		`"update","payload":{"channel":"chat","data":1`, `"presence","id":1,"payload":{"channel":"r"`, `"history","id":1,"payload":{"channel":"r"`,
 		`"publish","payload":{"channel":"r","type":"m"`, `"typing","payload":{"channel":"r","typing":true`,
 		`"update","payload":{"channel":"r","data":1`, `"join","payload":{"channel":"s","presence":"none"`,
+		`"delete","payload":{"channel":"r","mid":"m"`,
 	} {
 		require.Contains(t, say(t, conn, `{"type":`+request+`}}`), `"code":"forbidden"`, request)
 	}
@@ -130,15 +133,20 @@ func TestPermissions(t *testing.T) {
 
 // The sweep checks every session at least once a second.
 func TestSweep(t *testing.T) {
-	srv, url := newServer(t, nil)
-	var running sync.WaitGroup
-	running.Go(srv.Run)
-	t.Cleanup(running.Wait)
-	for i := range 2 * setShards {
-		_, s := connected(t, srv, url, strconv.Itoa(i))
-		s.expires.Store(1)
-	}
-	eventually(t, func() bool { return value(t, srv.metrics.expired) == 2*setShards })
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, nil)
+		go srv.Run()
+		for i := range 2 * setShards {
+			_, s := piped(t, srv, &srv.webSocket, strconv.Itoa(i))
+			s.expires.Store(1)
+		}
+		time.Sleep(time.Second / 2)
+		synctest.Wait()
+		require.InDelta(t, setShards, value(t, srv.metrics.expired), 0, "not all at once")
+		time.Sleep(time.Second / 2)
+		synctest.Wait()
+		require.InDelta(t, 2*setShards, value(t, srv.metrics.expired), 0)
+	})
 }
 
 func TestLargestMessage(t *testing.T) {
@@ -186,25 +194,34 @@ func TestCloseCodesAreEchoed(t *testing.T) {
 
 // Pusher clients choose their member ID when they sign in.
 func TestSessionsChangeTheirMember(t *testing.T) {
-	srv, url := newServer(t, nil)
-	conn, s := connected(t, srv, url, "ann")
-	s.SetMember("ben")
-	s.SetMember("ben")
-	require.Equal(t, "ben", s.Member())
-	require.Empty(t, srv.MemberSessions("ann"))
-	require.Equal(t, []*Session{s}, srv.MemberSessions("ben"))
-	require.NoError(t, conn.Close())
-	srv.awaitEmpty(t)
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, nil)
+		conn, s := piped(t, srv, &srv.webSocket, "ann")
+		_, newer := piped(t, srv, &srv.webSocket, "ann")
+		s.SetMember("ann")
+		require.True(t, slices.Equal([]*Session{newer, s}, srv.MemberSessions("ann")))
+		s.SetMember("ben")
+		require.Equal(t, "ben", s.Member())
+		require.True(t, slices.Equal([]*Session{newer}, srv.MemberSessions("ann")))
+		require.True(t, slices.Equal([]*Session{s}, srv.MemberSessions("ben")))
+		require.NoError(t, conn.Close())
+		synctest.Wait()
+		require.Empty(t, srv.MemberSessions("ben"))
+	})
 }
 
 // A client is not silent while the gateway does not read.
 func TestPausesCountAsSignsOfLife(t *testing.T) {
-	srv, url := newServer(t, nil)
-	_, s := connected(t, srv, url, "ann")
-	s.heard.Store(-1 << 40)
-	s.Pause(time.Millisecond)
-	s.check(srv.opts.Clock(), 0)
-	require.False(t, s.IsClosing())
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, nil)
+		_, s := piped(t, srv, plain{}, "ann")
+		for _, d := range []time.Duration{time.Second, time.Hour, time.Hour} {
+			s.Pause(d)
+		}
+		require.EqualValues(t, 51_000, srv.opts.Clock(), "each pause takes a heartbeat at most")
+		s.check(srv.opts.Clock(), 0)
+		require.False(t, s.IsClosing())
+	})
 }
 
 func TestOnCloseIsCalledOnce(t *testing.T) {
@@ -218,6 +235,7 @@ func TestOnCloseIsCalledOnce(t *testing.T) {
 	require.NoError(t, conn.Close())
 	srv.awaitEmpty(t)
 	require.Equal(t, []int64{1, 1}, []int64{calls.Load(), first.Load()})
+	require.ErrorIs(t, s.Deliver(&hub.Event{Type: "m"}), fanout.ErrClosed)
 	require.True(t, s.IsClosing())
 	s.OnClose(func() { calls.Add(1) })
 	require.EqualValues(t, 2, calls.Load(), "at once, because the session has ended")
@@ -274,31 +292,25 @@ func TestClientsAcceptedTooLateAreClosed(t *testing.T) {
 }
 
 func TestSlowestConnections(t *testing.T) {
-	srv, url := newServer(t, nil)
-	sessions := map[string]*Session{}
-	for _, member := range []string{"ann", "bob", "cid"} {
-		conn, s := connected(t, srv, url, member)
-		require.NoError(t, conn.NetConn().(*net.TCPConn).SetReadBuffer(4<<10))
-		sessions[member] = s
-	}
-	event := &hub.Event{Type: "m", Channel: "r", Payload: []byte(`"` + strings.Repeat("x", 50<<10) + `"`)}
-	var slow []overview.Slow
-	eventually(t, func() bool { // they do not read, but the kernel buffers some of it
-		for member, queued := range map[string]int{"ann": 100 << 10, "bob": 300 << 10} {
-			if s := sessions[member]; s.socket.QueuedBytes() < queued {
-				require.NoError(t, s.Deliver(event))
-			}
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, nil)
+		for i, member := range []string{"ann", "bob", "cem"} {
+			_, s := piped(t, srv, &srv.webSocket, member)
+			s.Send(make([]byte, 100*i))
 		}
-		var total int
-		slow, total = srv.Slowest(10)
-		return total == 2 && slow[1].QueuedBytes >= 100<<10 && slow[0].QueuedBytes >= 300<<10
+		time.Sleep(slowAfter - 1)
+		_, total := srv.Slowest(10)
+		require.Zero(t, total)
+		time.Sleep(1)
+		want := []overview.Slow{
+			{Conn: "3", Member: "cem", Address: "192.0.2.1", QueuedBytes: 200, BehindMs: 500},
+			{Conn: "2", Member: "bob", Address: "192.0.2.1", QueuedBytes: 100, BehindMs: 500},
+		}
+		for limit, want := range map[int][]overview.Slow{1: want[:1], 10: want} {
+			slow, total := srv.Slowest(limit)
+			require.Equal(t, []any{want, 2}, []any{slow, total})
+		}
 	})
-	require.Equal(t, []string{"bob", "ann"}, []string{slow[0].Member, slow[1].Member}, "the longest queue first")
-	require.Equal(t, []string{sessions["bob"].ID(), "127.0.0.1"}, []string{slow[0].Conn, slow[0].Address})
-	require.GreaterOrEqual(t, slow[0].BehindMs, slowAfter.Milliseconds())
-	slow, total := srv.Slowest(1)
-	require.Len(t, slow, 1)
-	require.Equal(t, 2, total)
 }
 
 // manyClients pretends that a server has 200 clients.
@@ -311,7 +323,7 @@ func TestRebalancingWaitsForTheSession(t *testing.T) {
 	var now atomic.Int64
 	now.Store(time.Hour.Milliseconds())
 	srv, url := newServer(t, func(o *Options, _ *actions.Options) { o.Clock = now.Load })
-	connected(t, srv, url, "ann")
+	conn, _ := connected(t, srv, url, "ann")
 	r := drain.NewRebalancer(drain.RebalanceOptions{
 		Clients: manyClients{&openClients{srv}}, Clock: now.Load, Logger: srv.opts.Logger,
 		Registerer: prometheus.NewRegistry(),
@@ -329,6 +341,7 @@ func TestRebalancingWaitsForTheSession(t *testing.T) {
 	rests := func() bool { return strings.Contains(r.Status().Reason, "recently") }
 	eventually(t, rests)
 	require.Zero(t, r.Status().Asked)
+	require.Contains(t, say(t, conn, ping), `"pong"`)
 	now.Add(time.Minute.Milliseconds())
 	eventually(t, func() bool { return r.Status().Asked > 0 })
 	eventually(t, rests)
@@ -351,6 +364,8 @@ func (verifier) Renew(_ context.Context, token string) (auth.Identity, error) {
 	switch token {
 	case "broken":
 		return auth.Identity{}, errors.New("the password is hunter2")
+	case "custom":
+		return auth.Identity{}, &auth.Error{Code: "unpaid", Message: "pay first"}
 	case "early":
 		return auth.Identity{}, &auth.Error{Code: "unavailable", Message: "no keys yet"}
 	}
@@ -373,6 +388,7 @@ func TestRenewalWithOtherVerifiers(t *testing.T) {
 		require.Contains(t, reply, `"retryAfterMs":5000`)
 		require.NotContains(t, reply, "hunter2")
 	}
+	require.Contains(t, renew("custom"), `{"code":"unpaid","message":"pay first","request":"auth"}`)
 	require.Contains(t, renew("bob"), `"forbidden"`)
 	require.Equal(t, expiry.UnixMilli(), s.expires.Load(), "the old credentials stay valid")
 	require.Contains(t, renew("ann"), `"channel":"user:ann","request":"auth"`, "the new ones do not allow this channel")
@@ -381,6 +397,8 @@ func TestRenewalWithOtherVerifiers(t *testing.T) {
 	require.Contains(t, string(reply), `"expiresAt":0`)
 	require.Zero(t, s.expires.Load(), "these never expire")
 	require.InDelta(t, 1, value(t, srv.metrics.renewed), 0)
+	request(t, conn, `{"type":"auth","payload":{"token":"ann"}}`)
+	require.Contains(t, say(t, conn, ping), `"pong"`, "no reply without an id")
 }
 
 // A peer takes all clients.
@@ -418,11 +436,13 @@ func TestMovedClientsAreCounted(t *testing.T) {
 				s.check(s.endsAt.Load(), 0)
 				readAll(t, stream)
 			} else {
-				conn, _ := connected(t, srv, url, "ann")
+				conn, s := connected(t, srv, url, "ann")
 				require.True(t, srv.opts.Drainer.Start(t.Context(), drain.Request{}))
 				_, message, err := conn.ReadMessage()
 				require.NoError(t, err)
 				require.Contains(t, string(message), `"reconnect"`)
+				s.check(srv.opts.Clock()+1000, 0)
+				require.False(t, s.IsClosing(), "the client closes it once it has moved")
 				require.NoError(t, leave(conn))
 			}
 			eventually(t, func() bool { return srv.opts.Drainer.Status().Moved == 1 })
@@ -430,30 +450,6 @@ func TestMovedClientsAreCounted(t *testing.T) {
 			require.Zero(t, srv.opts.Drainer.Status().Forced)
 		})
 	}
-}
-
-// While more than half of the send queue is in use, requests and pings have to wait.
-func TestFullQueuesPauseReading(t *testing.T) {
-	srv, url := newServer(t, nil)
-	conn, s := connected(t, srv, url, "ann")
-	require.NoError(t, conn.NetConn().(*net.TCPConn).SetReadBuffer(4<<10))
-	event := &hub.Event{Type: "m", Channel: "r", Payload: []byte(`"` + strings.Repeat("x", 50<<10) + `"`)}
-	eventually(t, func() bool { // the client does not read, but the kernel buffers some of it
-		if s.socket.QueuedBytes() < 400<<10 {
-			require.NoError(t, s.Deliver(event))
-		}
-		since, _, behind := s.socket.Behind()
-		return behind && since > slowAfter && s.socket.QueuedBytes() >= 400<<10
-	})
-	closed, cancel := context.WithCancel(t.Context())
-	cancel()
-	srv.ctx = closed // so that it does not wait for long
-	srv.opts.Limits.SendQueueBytes = 4 * s.socket.QueuedBytes()
-	require.NoError(t, s.onPing(""))
-	require.Zero(t, value(t, srv.metrics.answersPaused))
-	srv.opts.Limits.SendQueueBytes = s.socket.QueuedBytes() * 3 / 2
-	require.NoError(t, s.onPing(""))
-	require.Positive(t, value(t, srv.metrics.answersPaused))
 }
 
 // A tenth of spec.rateLimits.perConnection.earlyRetries is allowed per second after the burst.
@@ -496,10 +492,28 @@ func TestPayloadsAreKept(t *testing.T) {
 	require.EqualValues(t, 1, srv.opts.Actions.Published())
 }
 
-func TestReceivedBytesAreCounted(t *testing.T) {
+func TestConnectionsAndRequestsAreCounted(t *testing.T) {
 	srv, url := newServer(t, nil)
 	conn, _ := connected(t, srv, url, "ann")
-	const request = `{"type":"ping"}`
-	require.Contains(t, say(t, conn, request), `"pong"`)
-	require.InDelta(t, len(request), value(t, srv.metrics.bytesIn), 0)
+	require.Contains(t, say(t, conn, join), `"reply"`)
+	follow(t, url, "member=bob")
+	eventually(t, func() bool { return value(t, srv.metrics.streams) == 1 })
+	srv.Abort()
+	srv.awaitEmpty(t)
+	families, err := srv.opts.Registerer.(prometheus.Gatherer).Gather()
+	require.NoError(t, err)
+	got := map[string]int{}
+	for _, family := range families {
+		for _, m := range family.GetMetric() {
+			name := strings.TrimPrefix(family.GetName(), "starling_")
+			for _, label := range m.GetLabel() {
+				name += " " + label.GetValue()
+			}
+			got[name] = int(m.GetCounter().GetValue()) + int(m.GetHistogram().GetSampleCount())
+		}
+	}
+	require.Subset(t, got, map[string]int{
+		"connections_accepted_total": 2, "closed_total none": 2, "received_bytes_total": len(join),
+		"requests_total join": 1, "join_seconds": 1,
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
 
@@ -15,6 +16,37 @@ import (
 	"github.com/starling-realtime/starling/gateway/fanout"
 	"github.com/starling-realtime/starling/gateway/protocol"
 )
+
+// logger returns a logger that records its lines of all levels, from the message on.
+func (n *names) logger() *slog.Logger {
+	return slog.New(slog.NewTextHandler(n, &slog.HandlerOptions{Level: slog.LevelDebug}))
+}
+
+func (n *names) Write(line []byte) (int, error) {
+	_, text, _ := strings.Cut(strings.TrimSpace(string(line)), " msg=")
+	n.add(text)
+	return len(line), nil
+}
+
+func TestSessionsAreLogged(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log names
+		srv := newOffline(t, func(o *Options, _ *actions.Options) { o.Logger = log.logger() })
+		conn, _ := piped(t, srv, &srv.webSocket, "ann")
+		say(t, conn, `{"type":"history","id":1,"payload":{"channel":"r"}}`)
+		synctest.Wait()
+		_, s := piped(t, srv, plain{}, "bob")
+		s.LogRefused(protocol.Errorf(protocol.CodeForbidden, "no"), "r", protocol.Join)
+		pipedStream(t, srv, "member=cem")
+		require.Equal(t, []string{
+			`"connection opened" connection=1 member=ann address=192.0.2.1 transport=websocket`,
+			`"request refused" connection=1 member=ann channel=r request=history code=bad_request detail="no history in channel \"r\""`,
+			`"connection opened" connection=bob member=bob address=192.0.2.1 transport=websocket`,
+			`"request refused" connection=bob member=bob channel=r request=join code=forbidden detail=no`,
+			`"connection opened" connection=3 member=cem address=192.0.2.1 transport=sse`,
+		}, log.all())
+	})
+}
 
 func TestRefusalsAreLogged(t *testing.T) {
 	var log bytes.Buffer

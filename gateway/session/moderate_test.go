@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -47,11 +48,23 @@ func TestRemovedMembers(t *testing.T) {
 	require.Equal(t, 1, srv.Remove("r", "ann"))
 	require.False(t, srv.opts.Hub.IsJoined("r", s.id))
 	require.Zero(t, srv.Remove("r", "ann"))
+	for _, r := range []protocol.Request{{Type: protocol.Typing}, {Type: protocol.Update, Data: []byte("1")}} {
+		r.Channel, r.Typing = "r", true
+		require.Equal(t, protocol.CodeNotJoined, s.handle(&r).Code)
+	}
 	s.turn.Unlock()
 	s.runTasks()
 	hears(t, conn, "removed from the channel by the application")
 	require.Contains(t, say(t, conn, ping), `"pong"`)
 	require.Contains(t, say(t, elsewhere, ping), `"pong"`)
+
+	require.Contains(t, say(t, conn, join), `"reply"`)
+	s.turn.Lock()
+	require.Equal(t, 1, srv.Remove("r", "ann"))
+	require.Equal(t, protocol.CodeNotJoined, s.handle(&protocol.Request{Type: protocol.Leave, Channel: "r"}).Code)
+	s.turn.Unlock()
+	s.runTasks()
+	require.Contains(t, say(t, conn, ping), `"pong"`, "it was leaving anyway")
 
 	var isDone atomic.Bool
 	s.do(func() { s.do(func() { isDone.Store(true) }) })
@@ -172,6 +185,37 @@ func TestClientsThatMustReconnect(t *testing.T) {
 	require.Equal(t, 1, srv.Renew("ann", time.Now().UnixMilli()+1000))
 	_, _, err := conn.ReadMessage()
 	require.True(t, websocket.IsCloseError(err, int(protocol.CloseRestart)), "%v", err)
+}
+
+// Without tokens, a renewal only affects clients of other protocols that connected before it.
+func TestRenewalsWithoutTokens(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		validFrom := map[string]int64{"ann": nowMs(), "ben": nowMs() + 1}
+		srv := newOffline(t, func(o *Options, _ *actions.Options) {
+			o.ValidFrom = func(member string) int64 { return validFrom[member] }
+		})
+		native, _ := piped(t, srv, &srv.webSocket, "ben")
+		require.Contains(t, say(t, native, join), `"reply"`)
+		conn, s := piped(t, srv, plain{}, "ann")
+		require.False(t, s.IsClosing())
+		s.SetMember("ben")
+		closedWith(t, conn, protocol.CloseRestart)
+	})
+}
+
+// A second renewal doesn't give a revoked token more time.
+func TestClientsThatDoNotRenewAreClosed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, func(o *Options, _ *actions.Options) { o.Auth = dated{} })
+		conn, s := piped(t, srv, &srv.webSocket, "ann")
+		for range 2 {
+			srv.Renew("ann", nowMs())
+			hears(t, conn, protocol.TypeRenew)
+			time.Sleep(renewWithin / 2)
+			s.check(srv.opts.Clock(), nowMs())
+		}
+		closedWith(t, conn, protocol.CloseExpired)
+	})
 }
 
 // silent is a receiver of another protocol.

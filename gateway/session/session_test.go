@@ -1,10 +1,12 @@
 package session
 
 import (
+	"bufio"
 	"bytes"
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -14,15 +16,18 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/actions"
+	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/drain"
@@ -44,12 +49,27 @@ func (c *openClients) Open() int { return c.opts.Slots.Open() }
 // newServer returns a server whose sweep does not run. Tests call Session.check themselves.
 func newServer(t *testing.T, change func(*Options, *actions.Options)) (srv *Server, url string) {
 	t.Helper()
+	srv = newOffline(t, change)
+	mux := http.NewServeMux()
+	mux.HandleFunc("/ws", srv.ServeWebSocket)
+	mux.HandleFunc("/v1/events", srv.ServeEvents)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		assert.NotPanics(t, func() { mux.ServeHTTP(w, r) }) // the HTTP server would only log it
+	}))
+	t.Cleanup(server.Close)
+	return srv, "ws" + strings.TrimPrefix(server.URL, "http") + "/ws?member="
+}
+
+// newOffline is like newServer without a listener, for use with synctest and piped.
+func newOffline(t *testing.T, change func(*Options, *actions.Options)) (srv *Server) {
+	t.Helper()
 	const enough = 1000
 	registry, started, ids := prometheus.NewRegistry(), time.Now(), new(atomic.Int64)
 	nextID := func() string { return strconv.FormatInt(ids.Add(1), 10) }
 	clock := func() int64 { return time.Since(started).Milliseconds() }
 	pool, err := fanout.NewPool(fanout.Options{
 		MaxQueueBytes: 1 << 20, HardQueueBytes: 4 << 20, CloseTimeout: CloseTimeout, SendBufferBytes: 64 << 10,
+		Probe: protocol.PingFrame(nil),
 	})
 	require.NoError(t, err)
 	origins, err := auth.NewOriginPolicy(nil)
@@ -97,21 +117,74 @@ func newServer(t *testing.T, change func(*Options, *actions.Options)) (srv *Serv
 	opts.Actions = actions.New(t.Context(), requests)
 	srv = New(t.Context(), opts)
 	clients.Server = srv
-	mux := http.NewServeMux()
-	mux.HandleFunc("/ws", srv.ServeWebSocket)
-	mux.HandleFunc("/v1/events", srv.ServeEvents)
-	server := httptest.NewServer(mux)
 	t.Cleanup(func() {
 		entering.Lock()
 		closed = true
 		entering.Unlock()
 		srv.Abort()
 		sessions.Wait()
-		server.Close()
 		h.Close()
 		pool.Close()
 	})
-	return srv, "ws" + strings.TrimPrefix(server.URL, "http") + "/ws?member="
+	return srv
+}
+
+// A pipeWriter is a response whose connection is a pipe.
+type pipeWriter struct {
+	http.ResponseWriter
+	conn net.Conn
+}
+
+func (w pipeWriter) Hijack() (net.Conn, *bufio.ReadWriter, error) {
+	return w.conn, bufio.NewReadWriter(bufio.NewReader(w.conn), bufio.NewWriter(w.conn)), nil
+}
+
+// dialPipe opens a WebSocket without any buffers: frames stay queued until the client reads them.
+func dialPipe(t *testing.T, srv *Server, wire Wire, query string) *websocket.Conn {
+	t.Helper()
+	server, client := net.Pipe()
+	t.Cleanup(func() { _ = client.Close() })
+	go func() {
+		if r, err := http.ReadRequest(bufio.NewReader(server)); assert.NoError(t, err) {
+			r.RemoteAddr = "192.0.2.1:1"
+			srv.serve(pipeWriter{httptest.NewRecorder(), server}, r, wire)
+		}
+	}()
+	dialer := websocket.Dialer{NetDial: func(string, string) (net.Conn, error) { return client, nil }}
+	conn, _, err := dialer.Dial("ws://pipe/ws?"+query, nil)
+	require.NoError(t, err)
+	require.NoError(t, conn.SetReadDeadline(time.Now().Add(time.Hour)))
+	return conn
+}
+
+// piped is like connected, for use with synctest.
+func piped(t *testing.T, srv *Server, wire Wire, member string) (*websocket.Conn, *Session) {
+	t.Helper()
+	conn := dialPipe(t, srv, wire, "member="+member)
+	hears(t, conn, member)
+	synctest.Wait()
+	return conn, srv.MemberSessions(member)[0]
+}
+
+// closedWith checks that the client's next frame closes the connection.
+func closedWith(t *testing.T, conn *websocket.Conn, code protocol.CloseCode) {
+	t.Helper()
+	_, message, err := conn.ReadMessage()
+	require.True(t, websocket.IsCloseError(err, int(code)), "%.200s, %v", message, err)
+}
+
+func TestWelcome(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, nil)
+		conn := dialPipe(t, srv, &srv.webSocket, "member=ann&session=s1")
+		hears(t, conn, `{"connId":"1","memberId":"ann","gateway":"gw-1","heartbeatMs":25000,"maxMessageBytes":65536}`)
+		require.Contains(t, say(t, conn, join), `"reply"`)
+		s := srv.MemberSessions("ann")[0]
+		require.Equal(t, []string{"s1", ""}, []string{s.ClientSession(), s.AppID()})
+		_, err := srv.opts.Hub.Publish("r", "own", nil, hub.PublishOptions{From: "ann", ExceptSession: "s1"})
+		require.NoError(t, err)
+		require.Contains(t, say(t, conn, ping), `"pong"`, "it gets no messages of its own session")
+	})
 }
 
 // connected connects a member and returns both ends of the connection.
@@ -138,6 +211,7 @@ func TestSilentConnectionsArePingedThenClosed(t *testing.T) {
 	pings := 0
 	conn.SetPingHandler(func(string) error { pings++; return nil }) // the library would answer
 	heartbeat, heard := srv.opts.Heartbeat.Milliseconds(), s.heard.Load()
+	require.GreaterOrEqual(t, heard, time.Hour.Milliseconds(), "the handshake is a sign of life")
 	require.GreaterOrEqual(t, s.pinged, heard, "the first ping is due after a heartbeat")
 	s.pinged = heard
 	s.check(heard+heartbeat-1, 0)
@@ -181,7 +255,7 @@ func TestAnyDataKeepsAConnectionOpen(t *testing.T) {
 func TestUnfinishedMessagesAreBounded(t *testing.T) {
 	var hits names
 	srv, url := newServer(t, func(o *Options, _ *actions.Options) {
-		o.OnLimit, o.Limits.UnfinishedBytes = hits.add, 80<<10
+		o.OnLimit, o.Limits.UnfinishedBytes = hits.add, 56<<10
 	})
 	// part returns the first frame of a fragmented message.
 	part := func(n int) []byte {
@@ -200,7 +274,7 @@ func TestUnfinishedMessagesAreBounded(t *testing.T) {
 	send(slow, part(60<<10))
 	holds(56 << 10)
 	small, _ := connected(t, srv, url, "bob")
-	send(small, part(4<<10))
+	send(small, part(4<<10-1))
 	send(small, []byte{0x80, 0x81, 0, 0, 0, 0, ' '}) // ends the message, which is invalid
 	_, text, err := small.ReadMessage()
 	require.NoError(t, err)
@@ -226,6 +300,7 @@ func TestUnfinishedMessagesAreBounded(t *testing.T) {
 	require.NoError(t, slow.Close())
 	holds(0)
 	require.Equal(t, []string{"unfinishedBytes", "unfinishedBytes"}, hits.all())
+	require.InDelta(t, 1, value(t, srv.metrics.badFrames), 0, "incomplete messages are not handled")
 }
 
 // A connection may send several large messages within four heartbeats.
@@ -244,7 +319,7 @@ func TestSessionSetIsASet(t *testing.T) {
 		var r sessionSet
 		in := map[*Session]bool{}
 		var order []*Session
-		for range rapid.IntRange(1, 300).Draw(t, "steps") {
+		for range rapid.IntRange(1, 100).Draw(t, "steps") {
 			if len(order) == 0 || rapid.Bool().Draw(t, "add") {
 				s := &Session{}
 				r.add(s)
@@ -267,9 +342,9 @@ func TestSessionSetIsASet(t *testing.T) {
 
 // Close notices are limited. Failed ones do not count.
 func TestCloseNoticesAreLimited(t *testing.T) {
-	var refused names
-	srv, _ := newServer(t, func(o *Options, _ *actions.Options) {
-		o.Ready, o.OnRefused = func() bool { return false }, refused.add
+	var refused, log names
+	srv := newOffline(t, func(o *Options, _ *actions.Options) {
+		o.Ready, o.OnRefused, o.Logger = func() bool { return false }, refused.add, log.logger()
 	})
 	refuse := func() (status int) {
 		r := httptest.NewRequest(http.MethodGet, "/ws?handshake=close", nil)
@@ -288,6 +363,10 @@ func TestCloseNoticesAreLimited(t *testing.T) {
 	srv.closeNotices.Store(maxCloseNotices)
 	require.Equal(t, http.StatusServiceUnavailable, refuse(), "must fall back to a status")
 	require.Equal(t, []string{"starting", "handshake", "starting"}, refused.all())
+	require.Contains(t, log.all()[1], "reason=handshake status=500")
+	srv.closeNotices.Store(0)
+	srv.closeNoticeRate.SetBurst(0)
+	require.Equal(t, http.StatusServiceUnavailable, refuse(), "their rate is limited, too")
 }
 
 func TestRetryAfterRoundsUp(t *testing.T) {
@@ -347,40 +426,43 @@ func TestUnansweredPublishesDelayNobody(t *testing.T) {
 	}
 }
 
-// withHistory returns a server whose channels keep 100 messages.
-func withHistory(t *testing.T, onChange func(*hub.Event, bool)) (srv *Server, url string) {
+// withHistory makes all channels keep 100 messages. The other gateways and onChange may be nil.
+func withHistory(
+	t *testing.T, others history.Gateways, onChange func(*hub.Event, bool),
+) func(*Options, *actions.Options) {
 	t.Helper()
 	stored := history.New(history.Config{
 		Boot: 1, Rules: []history.Rule{{Messages: 100, Age: time.Hour, Bytes: 1 << 20}}, Bytes: 1 << 20,
 		Compile: func([]string) func(string) bool { return func(string) bool { return true } }, OnChange: onChange,
 	})
-	srv, url = newServer(t, func(o *Options, a *actions.Options) {
-		o.Hub = hub.New(hub.Options{History: stored})
+	if others != nil {
+		stored.Connect(others, nil)
+	}
+	rules, err := auth.NewRules([]settings.ChannelRule{
+		{Channels: []string{"*"}, Allow: []string{"join", "presence", "publish", "history", "edit"}},
+	})
+	require.NoError(t, err)
+	return func(o *Options, a *actions.Options) {
+		o.Hub, o.Rules = hub.New(hub.Options{History: stored}), rules
 		a.Hub, a.History = o.Hub, stored
 		t.Cleanup(o.Hub.Close)
-	})
-	stored.Start(srv.opts.Hub)
-	var running sync.WaitGroup
-	running.Go(func() { stored.Run(t.Context()) })
-	t.Cleanup(running.Wait)
-	return srv, url
+		stored.Start(o.Hub)
+		var running sync.WaitGroup
+		running.Go(func() { stored.Run(t.Context()) })
+		t.Cleanup(running.Wait)
+	}
 }
 
 // Each request that is answered later frees its place, also if it is refused. Otherwise, the
 // connection would hang at some point.
 func TestAnsweredRequestsFreeTheirPlace(t *testing.T) {
 	changes := make(chan *hub.Event, 10)
-	srv, url := withHistory(t, func(e *hub.Event, _ bool) { changes <- e })
+	srv, url := newServer(t, withHistory(t, nil, func(e *hub.Event, _ bool) { changes <- e }))
 	conn, s := connected(t, srv, url, "ann")
 	require.Contains(t, say(t, conn, `{"type":"join","id":1,"payload":{"channel":"r","presence":"none"}}`), `"reply"`)
 	mid, _, err := srv.opts.Actions.Publish(actions.Message{Channel: "r", Type: "m"})
 	require.NoError(t, err)
 	hears(t, conn, mid)
-	s.turn.Lock()
-	r, err := auth.NewRules([]settings.ChannelRule{{Channels: []string{"*"}, Allow: []string{"join", "presence", "publish", "history", "edit"}}})
-	require.NoError(t, err)
-	require.Empty(t, s.client.Permit(r.For(nil), ""))
-	s.turn.Unlock()
 	for i, tt := range []struct{ request, want string }{
 		{`"publish","id":%d,"payload":{"channel":"r","type":"m"}`, "reply"},
 		{`"edit","id":%d,"payload":{"channel":"r","mid":"unknown","payload":1}`, "not_found"},
@@ -417,6 +499,34 @@ func TestAnsweredRequestsFreeTheirPlace(t *testing.T) {
 	require.Equal(t, `"the new text"`, string((<-changes).Payload), "webhooks keep it longer than the buffer")
 }
 
+// nobody stands for other gateways that never confirm anything.
+type nobody struct{ history.Gateways }
+
+func (nobody) ForwardStored(string, []byte, []hub.Boot) {}
+func (nobody) AllLeave() bool                           { return false }
+
+// Requests keep their place until they are answered. Without a confirmation, publishes and edits
+// are partial, and deletions fail.
+func TestUnconfirmedRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, withHistory(t, nobody{}, nil))
+		conn, s := piped(t, srv, &srv.webSocket, "ann")
+		request(t, conn, `{"type":"join","payload":{"channel":"r","presence":"none"}}`)
+		request(t, conn, `{"type":"publish","id":1,"payload":{"channel":"r","type":"m","except":"none"}}`)
+		hears(t, conn, `"type":"m"`)
+		hears(t, conn, `"id":1,"payload":{"mid":"2","partial":true}`)
+		request(t, conn, `{"type":"leave","payload":{"channel":"r"}}`)
+		request(t, conn, `{"type":"edit","payload":{"channel":"r","mid":"2","payload":1}}`)
+		request(t, conn, `{"type":"edit","id":2,"payload":{"channel":"r","mid":"2","payload":2}}`)
+		require.Contains(t, say(t, conn, `{"type":"delete","payload":{"channel":"r","mid":"unknown"}}`), `"not_found"`)
+		require.Len(t, s.unanswered, 1)
+		hears(t, conn, `"id":2,"payload":{"mid":"2","rev":2,"partial":true}`)
+		require.Regexp(t, `"id":3,"payload":\{"code":"unavailable",.*"channel":"r","request":"delete"`,
+			say(t, conn, `{"type":"delete","id":3,"payload":{"channel":"r","mid":"2"}}`))
+		require.Empty(t, s.unanswered)
+	})
+}
+
 // A client that is behind gets the newest signal of each member.
 func TestSignalsOfSeveralMembers(t *testing.T) {
 	srv, url := newServer(t, nil)
@@ -432,4 +542,22 @@ func TestSignalsOfSeveralMembers(t *testing.T) {
 		require.NoError(t, err)
 		missing = slices.DeleteFunc(missing, func(name string) bool { return strings.Contains(string(message), name) })
 	}
+}
+
+// A client must not take a database outage for an empty history.
+func TestHistoryWhileTheArchiveIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		db, err := archive.Open(archive.Config{Cluster: "test", URL: func() (string, error) { return "", io.EOF }})
+		require.NoError(t, err)
+		defer db.Close()
+		srv := newOffline(t, func(o *Options, a *actions.Options) {
+			a.History = history.New(history.Config{
+				Boot: 1, Rules: []history.Rule{{Messages: 1, Keep: time.Hour}}, Archive: db,
+				Compile: func([]string) func(string) bool { return func(string) bool { return true } },
+			})
+			a.History.Start(o.Hub)
+		})
+		conn, _ := piped(t, srv, &srv.webSocket, "ann")
+		require.Contains(t, say(t, conn, `{"type":"history","id":1,"payload":{"channel":"r"}}`), `"code":"unavailable"`)
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -18,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/actions"
+	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -47,6 +49,80 @@ func readAll(t *testing.T, r io.Reader) string {
 	text, err := io.ReadAll(r)
 	require.NoError(t, err)
 	return string(text)
+}
+
+// pipedStream opens a stream, for use with synctest. It returns the whole HTTP response.
+func pipedStream(t *testing.T, srv *Server, query string) io.Reader {
+	t.Helper()
+	server, client := net.Pipe()
+	t.Cleanup(func() { _ = client.Close() })
+	require.NoError(t, server.SetDeadline(time.Now().Add(time.Second))) // like an HTTP server
+	srv.ServeEvents(pipeWriter{httptest.NewRecorder(), server}, httptest.NewRequest(http.MethodGet, "/?"+query, nil))
+	synctest.Wait()
+	return client
+}
+
+// Streams start with an id, so that the gateway recognizes a reconnect. Messages have their own.
+func TestWholeStream(t *testing.T) {
+	for _, tt := range []struct {
+		history     bool
+		query, want string
+	}{
+		{false, "", "id: 1 welcome presence:snapshot starling:joined id: m1 m starling:close"},
+		{false, "&lastEventId=x", "id: x welcome presence:snapshot gap starling:joined id: m1 m starling:close"},
+		{true, "&limit=10000", `id: 1 welcome presence:snapshot id: \S{3,} starling:joined id: \S{3,} m starling:close`},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var change func(*Options, *actions.Options)
+			if tt.history {
+				change = withHistory(t, nil, nil)
+			}
+			srv := newOffline(t, change)
+			stream := pipedStream(t, srv, "member=ann&channel=r&data=7"+tt.query)
+			time.Sleep(2 * time.Second)
+			require.Equal(t, map[string]string{"ann": "7"}, srv.opts.Hub.Snapshot("r").Data)
+			_, err := srv.opts.Hub.Publish("r", "m", nil, hub.PublishOptions{MID: "m1"})
+			require.NoError(t, err)
+			srv.MemberSessions("ann")[0].End(protocol.CloseRestart, "the end")
+			head, body, _ := strings.Cut(readAll(t, stream), "\r\n\r\n")
+			require.Equal(t, "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nCache-Control: no-store, no-transform\r\n"+
+				"X-Accel-Buffering: no\r\nConnection: close", head)
+			outline := regexp.MustCompile(`retry: \d+|data: \{"type":"([^"]*).*`).ReplaceAllString(body, "$1")
+			require.Regexp(t, "^"+tt.want+"$", strings.Join(strings.Fields(outline), " "))
+		})
+	}
+}
+
+func TestSlowStreamsAreClosed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, nil)
+		stream := pipedStream(t, srv, "member=ann")
+		srv.MemberSessions("ann")[0].Send(make([]byte, 5<<20))
+		require.Contains(t, readAll(t, stream), `data: {"type":"starling:close","payload":{"code":4008,`)
+		srv.awaitEmpty(t)
+		require.InDelta(t, 1, value(t, srv.metrics.closed.WithLabelValues("4008")), 0)
+	})
+}
+
+// named gives all clients an info claim.
+type named struct{}
+
+func (named) Authenticate(*http.Request) (auth.Identity, error) {
+	return auth.Identity{MemberID: "ann", Info: `{"name":"Ann"}`}, nil
+}
+
+func TestProblemsOfStreams(t *testing.T) {
+	for query, want := range map[string]string{
+		"":                    `#bad_request","title":"Invalid request","status":505,"detail":"event streams require HTTP/1.1"`,
+		"channel=a&data=1":    `#bad_request","title":"Invalid request","status":400,"detail":"data must be an object`,
+		"channel=a&channel=b": `#too_many_channels","title":"Too many channels","status":400,`,
+	} {
+		srv := newOffline(t, func(o *Options, _ *actions.Options) { o.Auth, o.Limits.Channels = named{}, 1 })
+		w := httptest.NewRecorder() // can't be hijacked, like HTTP/2
+		srv.ServeEvents(w, httptest.NewRequest(http.MethodGet, "/?"+query, nil))
+		require.Contains(t, w.Body.String(), want)
+		require.Zero(t, srv.opts.Slots.Open())
+	}
 }
 
 // If the gateway has no room for a channel, the stream ends, so that the client tries again later.
@@ -137,6 +213,7 @@ func TestStreamQueriesAreUTF8(t *testing.T) {
 		"%zz": "invalid query", "limit=0": "limit is", fmt.Sprint("limit=", protocol.MaxLimit+1): "must be an integer from 1 to",
 		"channel=a&presence=x": `must be "full", "count" or "none"`, "channel=a&data=1&data=2": "data must be given once",
 		"channel=%ff": "channel is not UTF-8", "channel=r&data=%22%ff%22": "data is not valid UTF-8",
+		"channel=r&data=x": "channel 1: ",
 	} {
 		_, err := parse(query)
 		require.ErrorContains(t, err, want)
@@ -175,6 +252,7 @@ func TestRefusedStreams(t *testing.T) {
 		require.NoError(t, err)
 		defer func() { _ = response.Body.Close() }()
 		require.Equal(t, response.StatusCode == http.StatusOK, response.Header.Get("Content-Type") == "text/event-stream")
+		require.Contains(t, response.Header.Get("Cache-Control"), "no-store")
 		return response.StatusCode, readAll(t, response.Body)
 	}
 	status, text := get("member=ann&channel=a&channel=a&handshake=close")
@@ -227,8 +305,14 @@ func TestStreamsForPages(t *testing.T) {
 		require.Equal(t, tt.status, response.StatusCode)
 		require.Equal(t, tt.allowed, response.Header.Get("Access-Control-Allow-Origin") == origin)
 		require.Equal(t, tt.status == http.StatusMethodNotAllowed, response.Header.Get("Allow") == "GET, OPTIONS")
-		require.Equal(t, tt.status == http.StatusNoContent,
-			strings.Contains(response.Header.Get("Access-Control-Allow-Headers"), "Last-Event-ID"))
+		require.Equal(t, tt.allowed, response.Header.Get("Access-Control-Expose-Headers") == "Retry-After")
+		require.Equal(t, "Origin", response.Header.Get("Vary"))
+		if tt.status == http.StatusNoContent {
+			require.Subset(t, response.Header, http.Header{
+				"Access-Control-Allow-Methods": {"GET"}, "Access-Control-Max-Age": {"600"},
+				"Access-Control-Allow-Headers": {"Authorization, Cache-Control, Last-Event-ID"},
+			})
+		}
 	}
 	request.Header.Del("Origin")
 	response, err = http.DefaultClient.Do(request)
@@ -250,6 +334,7 @@ func TestStreamsAcceptNoRequests(t *testing.T) {
 	_, err = io.WriteString(conn, "x")
 	require.NoError(t, err)
 	require.Contains(t, readAll(t, conn), "event streams do not accept requests")
+	require.NoError(t, conn.Close())
 	srv.awaitEmpty(t)
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/telemetry"
+	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/test/otlp"
 )
 
@@ -23,7 +24,12 @@ func TestTraces(t *testing.T) {
 	tracer, err := telemetry.NewTracer(cfg, nil, nil)
 	require.NoError(t, err)
 	defer tracer.Shutdown(context.Background())
-	_, url := newServer(t, func(o *Options, _ *actions.Options) { o.Tracer = tracer })
+	var log names
+	srv, url := newServer(t, func(o *Options, a *actions.Options) {
+		o.Tracer, o.Logger, o.Hub = tracer, log.logger(), hub.New(hub.Options{MaxChannels: 1})
+		a.Hub, a.Peers = o.Hub, slowPeers{}
+		t.Cleanup(o.Hub.Close)
+	})
 
 	const parent = "b7ad6b7169203331"
 	webSocket, stream := strings.Repeat("a", 32), strings.Repeat("b", 32)
@@ -36,12 +42,12 @@ func TestTraces(t *testing.T) {
 		require.Contains(t, say(t, conn, `{"type":"publish","id":1,"payload":{"channel":"other","type":"m"}}`), `"error"`)
 	}
 	upgrade := receiver.Await(1, "upgrade", otlp.Named("upgrade", webSocket))[0]
-	require.Equal(t, []any{parent, "websocket", "accepted", "ann"}, []any{
+	require.Equal(t, []any{parent, "websocket", "accepted", "ann", int64(101)}, []any{
 		upgrade.ParentID, upgrade.Attributes["starling.transport"], upgrade.Attributes["starling.outcome"],
-		upgrade.Attributes["starling.member"],
+		upgrade.Attributes["starling.member"], upgrade.Attributes["http.response.status_code"],
 	})
 	joined := receiver.Await(1, "join", otlp.Named("join", webSocket))[0]
-	require.Equal(t, []any{upgrade.SpanID, "ann", true, false}, []any{
+	require.Equal(t, []any{upgrade.SpanID, "ann", true, true}, []any{
 		joined.ParentID, joined.Attributes["starling.member"], joined.Attributes["starling.newly_present"],
 		joined.Attributes["starling.partial"],
 	})
@@ -52,8 +58,13 @@ func TestTraces(t *testing.T) {
 		require.Equal(t, []string{webSocket}, span.Links)
 		require.Equal(t, "not_joined", span.Attributes["error.type"])
 	}
+	say(t, conn, `{"type":"leave","payload":{"channel":"other"}}`)
+	say(t, conn, ping)
+	lines := log.all()
+	require.Contains(t, lines[1], "trace_id="+webSocket)
+	require.NotContains(t, lines[len(lines)-1], "trace_id", "a leave has no span")
 
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, eventsURL(url)+"member=bob&channel=r", nil)
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, eventsURL(url)+"member=bob&channel=r&channel=s", nil)
 	require.NoError(t, err)
 	request.Header.Set("Traceparent", "00-"+stream+"-"+parent+"-01")
 	response, err := http.DefaultClient.Do(request)
@@ -62,6 +73,19 @@ func TestTraces(t *testing.T) {
 	upgrade = receiver.Await(1, "upgrade", otlp.Named("upgrade", stream))[0]
 	require.Equal(t, []any{"sse", int64(200)},
 		[]any{upgrade.Attributes["starling.transport"], upgrade.Attributes["http.response.status_code"]})
-	joined = receiver.Await(1, "join", otlp.Named("join", stream))[0]
+	joins := receiver.Await(2, "joins", otlp.Named("join", stream))
+	require.Equal(t, "unavailable", joins[1].Attributes["error.type"])
+	joined = joins[0]
 	require.Equal(t, []any{upgrade.SpanID, int64(2)}, []any{joined.ParentID, joined.Attributes["starling.members"]})
+
+	// Only refusals that are the gateway's fault are errors.
+	srv.opts.Drainer.Refuse()
+	for member, want := range map[string][]any{
+		"": {"credentials", int64(400), "STATUS_CODE_UNSET"}, "cem": {"draining", int64(503), "STATUS_CODE_ERROR"},
+	} {
+		_, _, err = websocket.DefaultDialer.Dial(url+member, nil)
+		require.ErrorIs(t, err, websocket.ErrBadHandshake)
+		s := receiver.Await(1, "refusal", func(s otlp.Span) bool { return s.Attributes["starling.outcome"] == want[0] })[0]
+		require.Equal(t, want, []any{s.Attributes["error.type"], s.Attributes["http.response.status_code"], s.Status.String()})
+	}
 }

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -92,20 +94,22 @@ func TestWaitingInTheAcceptQueue(t *testing.T) {
 
 // A gateway that begins to drain refuses the clients that wait.
 func TestDrainEmptiesTheAcceptQueue(t *testing.T) {
-	srv, _ := newServer(t, func(o *Options, _ *actions.Options) {
-		o.Queue = limits.NewAcceptQueue(limits.QueueOptions{PerSecond: 1000, Length: 1000, MaxWait: time.Minute})
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, func(o *Options, _ *actions.Options) {
+			o.Queue = limits.NewAcceptQueue(limits.QueueOptions{PerSecond: 1000, Length: 1000, MaxWait: time.Minute})
+		})
+		for srv.opts.Queue.Arrive(time.Now()).Wait == 0 {
+		}
+		srv.opts.Drainer.Refuse()
+		waiting := srv.opts.Queue.Waiting()
+		refused := srv.awaitAccept(t.Context())
+		require.NotNil(t, refused)
+		require.Equal(t, "draining", refused.label)
+		require.Equal(t, waiting, srv.opts.Queue.Waiting())
+		var waits dto.Metric
+		require.NoError(t, srv.metrics.acceptWait.Write(&waits))
+		require.EqualValues(t, 1, waits.GetHistogram().GetSampleCount())
 	})
-	for srv.opts.Queue.Arrive(time.Now().Add(10*time.Millisecond)).Wait == 0 {
-	}
-	srv.opts.Drainer.Refuse()
-	waiting := srv.opts.Queue.Waiting()
-	refused := srv.awaitAccept(t.Context())
-	require.NotNil(t, refused)
-	require.Equal(t, "draining", refused.label)
-	require.Equal(t, waiting, srv.opts.Queue.Waiting())
-	var waits dto.Metric
-	require.NoError(t, srv.metrics.acceptWait.Write(&waits))
-	require.EqualValues(t, 1, waits.GetHistogram().GetSampleCount())
 }
 
 // Clients are refused if they would wait too long, or if too many wait.
@@ -171,25 +175,30 @@ func TestConnectionsPerMember(t *testing.T) {
 }
 
 func TestCloseNoticesAreGivenBack(t *testing.T) {
-	srv, url := newServer(t, func(o *Options, _ *actions.Options) {
-		o.Ready = func() bool { return false }
-		o.Limits.AcceptPerSecond = 5
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, func(o *Options, _ *actions.Options) {
+			o.Ready = func() bool { return false }
+			o.Limits.AcceptPerSecond = 5
+		})
+		conn := dialPipe(t, srv, &srv.webSocket, "member=ann&handshake=close")
+		hears(t, conn, `"code":"unavailable"`)
+		closedWith(t, conn, protocol.CloseAtCapacity)
+		synctest.Wait()
+		require.Zero(t, srv.closeNotices.Load())
+		require.InDelta(t, 1, value(t, srv.metrics.errors[protocol.CodeUnavailable]), 0)
+		require.InDelta(t, 1, value(t, srv.metrics.closed.WithLabelValues("1013")), 0)
+		require.InDelta(t, 0.5, float64(srv.closeNoticeRate.Limit()), 0, "a tenth of spec.capacity.acceptPerSecond")
+		require.Equal(t, 1, srv.closeNoticeRate.Burst())
 	})
-	conn, response, err := websocket.DefaultDialer.Dial(url+"ann&handshake=close", nil)
-	require.NoError(t, err)
-	require.NoError(t, response.Body.Close())
-	require.NoError(t, conn.SetReadDeadline(time.Now().Add(patience)))
-	_, message, err := conn.ReadMessage()
-	require.NoError(t, err)
-	require.Contains(t, string(message), `"code":"unavailable"`)
-	_, _, err = conn.ReadMessage()
-	require.True(t, websocket.IsCloseError(err, websocket.CloseTryAgainLater), "%v", err)
-	require.NoError(t, conn.Close())
-	srv.awaitEmpty(t)
-	require.InDelta(t, 1, value(t, srv.metrics.errors[protocol.CodeUnavailable]), 0)
-	require.InDelta(t, 1, value(t, srv.metrics.closed.WithLabelValues("1013")), 0)
-	require.InDelta(t, 0.5, float64(srv.closeNoticeRate.Limit()), 0, "a tenth of spec.capacity.acceptPerSecond")
-	require.Equal(t, 1, srv.closeNoticeRate.Burst())
+}
+
+func TestPlainRequestsAreToldToUpgrade(t *testing.T) {
+	var log names
+	srv := newOffline(t, func(o *Options, _ *actions.Options) { o.Logger = log.logger() })
+	w := httptest.NewRecorder()
+	srv.ServeWebSocket(w, httptest.NewRequest(http.MethodGet, "/ws", nil))
+	require.Subset(t, w.Header(), http.Header{"Upgrade": {"websocket"}, "Connection": {"Upgrade"}})
+	require.Contains(t, strings.Join(log.all(), ""), "reason=not_websocket status=426")
 }
 
 func (srv *Server) refuseWebSocket(w http.ResponseWriter, r *http.Request, why *refusal) {
@@ -246,40 +255,42 @@ func TestRetryDelaysAreRandom(t *testing.T) {
 
 // An address that opens connections too fast is told when to retry. Others are not affected.
 func TestNewConnectionsOfAnAddress(t *testing.T) {
-	var hits names
-	srv, url := newServer(t, func(o *Options, _ *actions.Options) {
-		o.Proxies, o.OnLimit = limits.Proxies{netip.MustParsePrefix("127.0.0.0/8")}, hits.add
-		o.Addresses = limits.NewKeyed[netip.Addr](limits.KeyedOptions{PerSecond: 1, MaxKeys: 100})
-		for later := time.Now().Add(time.Hour); o.Addresses.Take(netip.MustParseAddr("198.51.100.1"), later) == 0; {
+	synctest.Test(t, func(t *testing.T) {
+		var hits names
+		srv := newOffline(t, func(o *Options, _ *actions.Options) {
+			o.Proxies, o.OnLimit = limits.Proxies{netip.MustParsePrefix("127.0.0.0/8")}, hits.add
+			o.Addresses = limits.NewKeyed[netip.Addr](limits.KeyedOptions{PerSecond: 1, MaxKeys: 100})
+		})
+		forwarded := func(address string) *httptest.ResponseRecorder {
+			r, err := http.ReadRequest(bufio.NewReader(strings.NewReader(handshake)))
+			require.NoError(t, err)
+			r.RemoteAddr = "127.0.0.1:1"
+			r.Header.Set("X-Forwarded-For", "203.0.113.99, "+address)
+			w := httptest.NewRecorder()
+			srv.ServeWebSocket(w, r)
+			return w
 		}
+		piped(t, srv, &srv.webSocket, "ann")
+		w := forwarded("192.0.2.1")
+		require.Equal(t, http.StatusTooManyRequests, w.Code)
+		require.Contains(t, []string{"1", "2", "3"}, w.Header().Get("Retry-After"))
+		require.NotEqual(t, http.StatusTooManyRequests, forwarded("192.0.2.2").Code)
+
+		conn := dialPipe(t, srv, &srv.webSocket, "member=ann&handshake=close")
+		hears(t, conn, `"code":"rate_limited","message":"this address opens connections faster than `+
+			`spec.rateLimits.perAddress.connectionsPerSecond allows: try again later","retryAfterMs":`)
+		closedWith(t, conn, protocol.CloseAtCapacity)
+		require.Equal(t, slices.Repeat([]string{"rateLimits.perAddress.connectionsPerSecond"}, 2), hits.all())
+		time.Sleep(time.Second)
+		piped(t, srv, &srv.webSocket, "ann")
 	})
-	dial := func(query, address string) (*websocket.Conn, *http.Response, error) {
-		return websocket.DefaultDialer.Dial(url+"ann"+query, http.Header{"X-Forwarded-For": {"203.0.113.99, " + address}})
-	}
-	_, response, err := dial("", "198.51.100.1")
-	require.ErrorIs(t, err, websocket.ErrBadHandshake)
-	require.Equal(t, http.StatusTooManyRequests, response.StatusCode)
-	require.Contains(t, []string{"1", "2", "3"}, response.Header.Get("Retry-After"))
-
-	conn, _, err := dial("&handshake=close", "198.51.100.1")
-	require.NoError(t, err)
-	_, message, err := conn.ReadMessage()
-	require.NoError(t, err)
-	require.Regexp(t, `"code":"rate_limited".*"retryAfterMs":[1-9]`, string(message))
-	_, _, err = conn.ReadMessage()
-	require.True(t, websocket.IsCloseError(err, int(protocol.CloseAtCapacity)), "%v", err)
-	require.ErrorContains(t, err, "spec.rateLimits.perAddress.connectionsPerSecond")
-	require.Equal(t, slices.Repeat([]string{"rateLimits.perAddress.connectionsPerSecond"}, 2), hits.all())
-
-	other, _, err := dial("", "198.51.100.2")
-	require.NoError(t, err)
-	require.NoError(t, errors.Join(conn.Close(), other.Close()))
-	srv.awaitEmpty(t)
 }
 
 func TestRefusedHandshakes(t *testing.T) {
+	var hits names
 	ready := true
 	srv, url := newServer(t, func(o *Options, a *actions.Options) {
+		o.OnLimit = hits.add
 		o.Ready, a.Limits.JoinsPerSecond = func() bool { return ready }, 1
 	})
 	dial := func(query string) *http.Response {
@@ -300,6 +311,7 @@ func TestRefusedHandshakes(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, stream.Body.Close())
 	require.Equal(t, http.StatusServiceUnavailable, stream.StatusCode, "it joins too many channels at once")
+	require.Equal(t, []string{"capacity.joinsPerSecond"}, hits.all())
 	srv.opts.Drainer.Refuse()
 	require.Contains(t, unavailable(), "draining")
 	require.Equal(t, http.StatusServiceUnavailable, dial("").StatusCode)
