@@ -93,7 +93,8 @@ func (h *History) older(ctx context.Context, r *Replay, q archive.Query) []*hub.
 	if len(r.recent) > 0 {
 		q.From = positionOf(r.recent[0].Stored)
 	}
-	ctx, cancel := context.WithTimeout(ctx, olderTimeout)
+	// The time to wait for other gateways may be over, which must not count as a failure here.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), olderTimeout)
 	defer cancel()
 	list, _, err := h.archived(ctx, q, false, r.Replay)
 	if err != nil {

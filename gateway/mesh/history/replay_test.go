@@ -48,6 +48,13 @@ func testOlderMessages(t *testing.T, server *postgrestest.Server) {
 		require.Equal(t, requests, k.requests.Load())
 	}
 
+	late, cancel := context.WithTimeout(t.Context(), 0)
+	defer cancel()
+	replay, _ := k.Resume(late, Resumption{Channel: "r", Limit: 7})
+	list, _ := k.texts(Resumption{Limit: 7})
+	require.Equal(t, latest, list, "another client's deadline is not a failure of the database")
+	require.Equal(t, latest, textsOf(eventsOf(t, replay)), "it only limits the wait for other gateways")
+
 	server.SQL("DELETE FROM starling.messages WHERE mid < 'm5'")
 	p, err := k.Page(t.Context(), Query{Channel: "r", Limit: 5, Bytes: 1000})
 	require.NoError(t, err)
