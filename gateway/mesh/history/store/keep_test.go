@@ -416,6 +416,7 @@ func TestRestoredLogs(t *testing.T) {
 		require.Zero(t, s.Stats().Messages, "nobody has asked for it")
 		s.Work()
 		require.True(t, s.NeedsArchive(), name)
+		require.Equal(t, []string{"k"}, s.host.told[other].Patterns)
 		s.Restore(past)
 		require.Equal(t, tt.messages, s.Stats().Messages, name)
 		s.Work()

@@ -283,6 +283,20 @@ func TestChannelIsUsedAgain(t *testing.T) {
 	require.Empty(t, s.checkTotals())
 }
 
+// A message of another gateway does not hide that this one's were forgotten with the channel.
+func TestForgottenChannelReturns(t *testing.T) {
+	s := newTestStore(t)
+	start := s.Offset("a")
+	s.publish("a")
+	s.publish("b")
+	s.cfg.Bytes = 1
+	s.Work()
+	require.Empty(t, s.Channels())
+	s.cfg.Bytes = 1 << 20
+	s.receive(t, "a")
+	require.Equal(t, Evicted, s.result("a", start))
+}
+
 // Nothing grows with the number of messages that have come and gone.
 func TestRemovedMessagesLeaveNothing(t *testing.T) {
 	s := newTestStore(t)

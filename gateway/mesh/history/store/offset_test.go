@@ -1,6 +1,7 @@
 package store
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -26,6 +27,8 @@ func TestOffsetRoundTrip(t *testing.T) {
 	}
 	_, err := parseOffset((&offset{parts: make([]part, 2)}).encode() + "!")
 	require.Error(t, err)
+	_, err = parseOffset(encodeText([]byte(head + strings.Repeat("\xff", 16))))
+	require.Error(t, err, "a number over 64 bits")
 	_, err = parseOffset((&offset{parts: make([]part, MaxOffsetBytes)}).encode())
 	require.Error(t, err, "too long")
 }
