@@ -82,6 +82,7 @@ func testNoAnswer(t *testing.T, s *store) {
 	s.write(t, archive.Batch{Messages: messages("c", 10)})
 	s.all(t, "c")
 	s.server.Pause()
+	defer s.server.Resume() // after a failure, too
 	calls := map[string]func(ctx context.Context) error{
 		"prepare":  s.Prepare,
 		"write":    func(ctx context.Context) error { _, err := s.Write(ctx, &archive.Batch{}); return err },
@@ -113,11 +114,11 @@ func testNoAnswer(t *testing.T, s *store) {
 	}
 	for range 3 { // more often than there are connections
 		for name, call := range calls {
-			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
+			ctx, cancel := context.WithCancel(t.Context())
+			time.AfterFunc(5*time.Millisecond, cancel) // a dial could notice a deadline before the context
 			err := call(ctx)
-			cancel()
 			require.ErrorIs(t, err, archive.ErrUnavailable, name)
-			require.ErrorIs(t, err, context.DeadlineExceeded, name)
+			require.ErrorIs(t, err, context.Canceled, name)
 		}
 	}
 
@@ -250,7 +251,7 @@ func TestFailedStatements(t *testing.T) {
 	var countdown atomic.Int64
 	server := postgrestest.Start(t)
 	cfg := archive.Config{Cluster: "chat", Schema: "s", URL: fixed(proxy(t, server, func(sql string) string {
-		if countdown.Add(-1) == 0 {
+		if sql != "-- ping" && countdown.Add(-1) == 0 {
 			return "SELECT FROM missing"
 		}
 		return sql
