@@ -225,6 +225,16 @@ func TestRetriedMessagesArePublishedOnce(t *testing.T) {
 	_, _, err = f.Publish(Message{Channel: "r", Type: "typing"})
 	require.ErrorIs(t, err, hub.ErrReservedType)
 	require.Len(t, conn.got(), 3)
+
+	for _, m := range []Message{
+		{Channel: "r", Type: "m", Scope: hub.PublishOptions{From: "bob"}},
+		{Channel: "r", Type: "m", Scope: hub.PublishOptions{From: "cem", Key: "k"}},
+		{Channel: "other", Type: "m", Scope: hub.PublishOptions{From: "bob", Key: "k"}},
+	} {
+		_, duplicate, err = f.Publish(m)
+		require.NoError(t, err)
+		require.False(t, duplicate, "%+v", m)
+	}
 }
 
 // forwards counts the messages for other gateways.
@@ -242,8 +252,9 @@ func (f *forwards) Forward(*hub.Event, hub.PublishOptions, []hub.Boot) { f.count
 func TestOutboxMessageReachesTheOthers(t *testing.T) {
 	for name, known := range map[string]bool{"new": false, "known": true} {
 		t.Run(name, func(t *testing.T) {
-			others, conn := &forwards{}, &fakeConn{id: "c1"}
+			others, conn, isReported := &forwards{}, &fakeConn{id: "c1"}, false
 			f := newFixture(t, func(o *Options) {
+				o.OnPublished = func(string, Message) { isReported = true }
 				o.Hub = hub.New(hub.Options{Logger: slog.New(slog.DiscardHandler), Replicator: others})
 				t.Cleanup(o.Hub.Close)
 			})
@@ -257,7 +268,11 @@ func TestOutboxMessageReachesTheOthers(t *testing.T) {
 			require.Equal(t, known, duplicate)
 			require.Equal(t, "x", mid)
 			require.Equal(t, 1, others.count)
+			require.Equal(t, !known, isReported)
 			require.Equal(t, known, len(conn.got()) == 0)
+			_, _, err = f.Publish(Message{Channel: "r", Type: "m", Scope: hub.PublishOptions{Key: "x"}})
+			require.NoError(t, err)
+			require.Equal(t, 1, others.count, "other retries are not sent again")
 		})
 	}
 }
@@ -269,6 +284,9 @@ func TestObservedPublishesAreCounted(t *testing.T) {
 	f.ObservePublish(time.Now(), nil)
 	f.ObserveJoin(time.Now(), nil)
 	require.EqualValues(t, 2, f.Published())
+	var joins dto.Metric
+	require.NoError(t, f.metrics.join.Write(&joins))
+	require.EqualValues(t, 1, joins.GetHistogram().GetSampleCount())
 }
 
 func TestTraces(t *testing.T) {

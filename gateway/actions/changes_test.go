@@ -110,7 +110,8 @@ func TestUnconfirmedChanges(t *testing.T) {
 			}
 			answers, copies := 0, 0
 			c.OnCopied = func() { copies++ }
-			c.OnStored = func(_ uint64, partial bool, err *protocol.Error) {
+			c.OnStored = func(rev uint64, partial bool, err *protocol.Error) {
+				require.True(t, isDeletion || rev == 1)
 				answers++
 				require.True(t, partial)
 				if err != nil {

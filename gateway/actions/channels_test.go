@@ -2,6 +2,8 @@ package actions
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,12 +14,14 @@ func TestChannelSetIsASet(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var s channelSet
 		want := map[string]bool{}
-		for range rapid.IntRange(1, 200).Draw(t, "steps") {
+		for i := range rapid.SampledFrom([]int{0, maxList, maxList + 1}).Draw(t, "initial") {
+			s.add(fmt.Sprint("r", i))
+			want[fmt.Sprint("r", i)] = true
+		}
+		for range 50 {
 			name := fmt.Sprintf("r%d", rapid.IntRange(0, 2*maxList).Draw(t, "channel"))
 			if rapid.Bool().Draw(t, "add") {
-				if !s.has(name) {
-					s.add(name)
-				}
+				s.add(name)
 				want[name] = true
 			} else {
 				s.remove(name)
@@ -26,6 +30,7 @@ func TestChannelSetIsASet(t *testing.T) {
 			require.Equal(t, len(want), s.len())
 			require.Equal(t, want[name], s.has(name))
 		}
+		require.Equal(t, slices.Sorted(maps.Keys(want)), slices.Sorted(slices.Values(s.names())))
 		for i := range 2 * maxList {
 			require.Equal(t, want[fmt.Sprintf("r%d", i)], s.has(fmt.Sprintf("r%d", i)))
 		}

@@ -85,6 +85,9 @@ func TestJoinsPerSecond(t *testing.T) {
 			require.False(t, c.EarlyRetry(), "other clients may have caused it")
 		}
 		require.Equal(t, "capacity.joinsPerSecond", f.hits[99])
+		require.False(t, f.AllowJoin())
+		_, err := c.Join(Join{Channel: "b", Checked: true})
+		require.Nil(t, err, "the caller has counted it already")
 		time.Sleep(500 * time.Millisecond)
 		require.Nil(t, join(c, "a"))
 		require.NotNil(t, join(c, "a"))
@@ -260,6 +263,7 @@ func TestPermissionsAreRevoked(t *testing.T) {
 		require.Nil(t, err)
 	}
 	require.Nil(t, join(&c, "always blind"))
+	require.Empty(t, c.Permit(c.may, ""), "nothing has changed")
 	require.Empty(t, c.Permit(rules(t, map[string]string{"*": "join presence"}), ""))
 	lost := map[string]protocol.RequestType{}
 	for _, err := range c.Permit(rules(t, map[string]string{
@@ -290,6 +294,8 @@ func TestSignedJoins(t *testing.T) {
 	c := f.Client(conn, "ann", "", nothing, "")
 	require.Equal(t, protocol.CodeForbidden, join(&c, "a").Code)
 	_, err := c.Join(Join{Channel: "a", Presence: hub.PresenceFull, Signed: "user-1"})
+	require.Nil(t, err)
+	_, err = c.Join(Join{Channel: "b", Signed: "user-2"})
 	require.Nil(t, err)
 	require.Equal(t, []string{"user-1"}, f.opts.Hub.Presence("a"))
 	require.Nil(t, c.AdmitMessage(auth.Publish, "a", 1))
@@ -370,6 +376,7 @@ func TestRefusedJoins(t *testing.T) {
 		_, err := c.Update("r", json.RawMessage("1"))
 		require.Equal(t, protocol.CodeNotJoined, err.Code)
 	}
+	require.Equal(t, []string{"capacity.channels", "capacity.channels"}, f.hits, "each refusal counts once")
 }
 
 // Webhooks hear of each message once, and never of signals.
@@ -389,4 +396,19 @@ func TestPublishesAreReported(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{"m2", "m5"}, published)
 	require.Equal(t, []string{"m2annm1"}, ofClients)
+}
+
+func TestMessagesComeFromTheSignedMember(t *testing.T) {
+	f := newFixture(t, func(o *Options) { o.Peers = nil })
+	r := f.reader(auth.Permissions{})
+	_, err := r.client.Join(Join{Channel: "r", Presence: hub.PresenceNone, Signed: "ann"})
+	require.Nil(t, err)
+	require.Nil(t, admit(&r.client))
+	for _, except := range []protocol.Except{protocol.ExceptNone, protocol.ExceptMember, protocol.ExceptConnection} {
+		_, err = r.client.Publish(Message{Channel: "r", Type: "m", Scope: hub.PublishOptions{From: "cem"}}, except)
+		require.Nil(t, err)
+	}
+	f.send(t, 1, hub.PublishOptions{From: "ann", ExceptSession: "s1"})
+	require.Len(t, r.events, 1)
+	require.Equal(t, "ann", r.events[0].From)
 }

@@ -36,6 +36,7 @@ func TestDataNeedsPermission(t *testing.T) {
 	value, err := c.Update("r", json.RawMessage("2"))
 	require.Nil(t, err)
 	require.Equal(t, "2", value)
+	require.Nil(t, enter("r", ""), "a join without data keeps it")
 	require.Equal(t, "2", f.opts.Hub.Snapshot("r").Data["ann"])
 }
 

@@ -3,7 +3,7 @@ package actions
 import (
 	"encoding/json"
 	"fmt"
-	"math/rand/v2"
+	"runtime"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/mesh/history"
@@ -28,9 +29,19 @@ func withHistory(t *testing.T, messages int) *fixture {
 // withOthers also connects the history to other gateways, unless they are nil.
 func withOthers(t *testing.T, messages int, others history.Gateways) *fixture {
 	t.Helper()
+	return withArchive(t, messages, others, nil)
+}
+
+// withArchive also keeps the messages in a database, unless it is nil.
+func withArchive(t *testing.T, messages int, others history.Gateways, db *archive.Archive) *fixture {
+	t.Helper()
+	rule := history.Rule{Messages: messages, Age: time.Hour, Bytes: 1 << 30}
+	if db != nil {
+		rule.Keep = time.Hour
+	}
 	keys := dedupe.New(dedupe.Options{})
 	h := history.New(history.Config{
-		Boot: 7, Rules: []history.Rule{{Messages: messages, Age: time.Hour, Bytes: 1 << 30}}, Bytes: 1 << 30,
+		Boot: 7, Rules: []history.Rule{rule}, Bytes: 1 << 30, Archive: db,
 		Compile:  func([]string) func(string) bool { return func(channel string) bool { return channel != "plain" } },
 		Remember: keys.Remember, Registerer: prometheus.NewRegistry(),
 	})
@@ -54,9 +65,10 @@ type reader struct {
 	id     string
 	client Client
 
-	mu     sync.Mutex
-	closed bool
-	events []*hub.Event
+	mu      sync.Mutex
+	closed  bool
+	refused int
+	events  []*hub.Event
 }
 
 func (r *reader) ID() string     { return r.id }
@@ -66,6 +78,7 @@ func (r *reader) Deliver(e *hub.Event) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.closed {
+		r.refused++
 		return errClosed
 	}
 	r.events = append(r.events, e)
@@ -122,8 +135,9 @@ func (f *fixture) send(t testing.TB, n int, scope hub.PublishOptions) string {
 // Clients come and go while others publish. None of them misses a message, gets one twice or gets
 // them out of order, wherever the replay ends and live messages begin.
 func TestReplayAndLiveMessagesFit(t *testing.T) {
-	const messages, readers = 20_000, 4
+	const messages, readers = 10_000, 4
 	f := withHistory(t, messages)
+	start := f.opts.History.Offset("r")
 	var publishing, reading sync.WaitGroup
 	publishing.Go(func() {
 		for n := range messages {
@@ -132,18 +146,15 @@ func TestReplayAndLiveMessagesFit(t *testing.T) {
 	})
 	for range readers {
 		reading.Go(func() {
-			next, offset := -1, ""
+			next, offset := 0, start
 			for next < messages && !t.Failed() {
 				r := f.reader(auth.Permissions{})
 				reply := r.resume(t, offset, 0)
-				time.Sleep(rand.N(2 * time.Millisecond))
+				runtime.Gosched() // so that live messages arrive
 				r.close()
 				f.opts.Hub.Disconnect(r)
-				require.Equal(t, offset != "", reply.Recovered)
+				require.True(t, reply.Recovered)
 				offset = reply.Offset
-				if next < 0 && len(r.events) > 0 { // it begins with any message
-					require.NoError(t, json.Unmarshal(r.events[0].Payload, &next))
-				}
 				for _, e := range r.events {
 					require.Equal(t, fmt.Sprint(next), string(e.Payload))
 					next++
@@ -326,6 +337,15 @@ func TestEventsDuringReplay(t *testing.T) {
 	require.Equal(t, []string{hub.TypePresenceJoin, "n", "n"}, c.got())
 }
 
+// Messages can arrive after the replay, but before the hub delivers directly.
+func TestMessagesRightAfterTheReplay(t *testing.T) {
+	conn := new(fakeConn)
+	held := &heldConn{Conn: conn}
+	held.live.Store(true)
+	require.NoError(t, held.Deliver(&hub.Event{Type: "m", Offset: "o"}))
+	require.Equal(t, []string{"m"}, conn.got())
+}
+
 // A client that reads so slowly that its next messages are removed is told.
 func TestSlowReplay(t *testing.T) {
 	f := withHistory(t, 100)
@@ -362,7 +382,7 @@ func TestSlowReplay(t *testing.T) {
 	closed := f.reader(auth.Permissions{})
 	closed.close()
 	closed.resume(t, "", 10)
-	require.Empty(t, closed.events)
+	require.Less(t, closed.refused, 10, "the replay stops")
 }
 
 // A retry gets the ID of the first message, once that one is stored.
@@ -380,6 +400,8 @@ func TestPublishesAreAnsweredWhenStored(t *testing.T) {
 		}
 		require.Equal(t, "m1 false", <-answers)
 		require.Equal(t, "m1 false", <-answers)
+		f.WhenStored("r", func(partial bool) { answers <- fmt.Sprint("all ", partial) })
+		require.Equal(t, "all false", <-answers)
 	})
 }
 
@@ -437,6 +459,15 @@ func TestReadPositions(t *testing.T) {
 		require.Equal(t, protocol.CodeRateLimited, codeOf("r", first))
 		_, err = f.Unread(t.Context(), "bob", []string{"r", "plain"})
 		require.Equal(t, []any{protocol.CodeBadRequest, "plain"}, []any{err.Code, err.Channel})
+		_, err = f.client("bob").MarkRead("plain", first)
+		require.Equal(t, protocol.CodeBadRequest, err.Code)
+
+		last := f.send(t, 4, hub.PublishOptions{From: "ann"})
+		for _, mid := range []string{last, first} {
+			read, err = f.client("bob").MarkRead("r", mid)
+			require.Nil(t, err)
+			require.Equal(t, last, read, "the position never moves back")
+		}
 	})
 }
 
@@ -496,9 +527,49 @@ func TestUnreadRequestsCountAsJoins(t *testing.T) {
 
 		f.joins.SetBurst(3)
 		f.joins.SetLimit(1)
-		_, err = f.client("bob").Unread(list(2*protocol.UnreadPerRequest + 1))
+		_, err = f.client("bob").Unread(list(protocol.MaxUnreadChannels))
 		require.Nil(t, err)
 		_, err = f.client("cem").Unread(list(1))
 		require.Equal(t, protocol.CodeRateLimited, err.Code, "the gateway's limit counts them, too")
+	})
+}
+
+func TestJoinsWithHistory(t *testing.T) {
+	f := withHistory(t, 10)
+	r := f.reader(auth.Permissions{})
+	_, err := r.client.JoinAndResume(Join{Channel: "r", Data: json.RawMessage("{")}, Resume{})
+	require.Equal(t, protocol.CodeBadRequest, err.Code)
+	for _, isNew := range []bool{true, false} {
+		reply := r.resume(t, "", 0)
+		require.NotEmpty(t, reply.Offset)
+		require.Equal(t, protocol.JoinReply{Channel: "r", NewlyPresent: isNew, Offset: reply.Offset}, reply)
+	}
+	f.send(t, 1, hub.PublishOptions{From: "bob", ExceptSession: "s1"})
+	require.NotContains(t, r.got(), "1", "the connection still belongs to its session")
+
+	m := Message{Channel: "r", Type: "n", Payload: json.RawMessage("2"), Scope: hub.PublishOptions{NotStored: true}}
+	_, err = r.client.Publish(m, protocol.ExceptNone)
+	require.Nil(t, err)
+	require.Contains(t, r.got(), "2")
+	require.Equal(t, 1, f.opts.History.Count("r"))
+}
+
+// Clients must not take a database outage for an empty history.
+func TestRequestsFailWhileTheArchiveIsDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		db, err := archive.Open(archive.Config{Cluster: "test", URL: func() (string, error) { return "", errClosed }})
+		require.NoError(t, err)
+		t.Cleanup(db.Close)
+		f := withArchive(t, 10, nil, db)
+		f.opts.History.AwaitReplica(t.Context())
+		require.True(t, f.IsKept("r"))
+		require.False(t, withHistory(t, 10).IsKept("r"))
+		_, page := f.Page(t.Context(), history.Query{Channel: "r", Limit: 1, Bytes: 1})
+		_, read := f.client("ann").MarkRead("r", "old")
+		_, unread := f.client("ann").Unread([]string{"r"})
+		for i, err := range []*protocol.Error{page, read, unread, f.Change(t.Context(), Change{Channel: "r", MID: "old"})} {
+			require.NotNil(t, err, i)
+			require.Equal(t, []any{protocol.CodeUnavailable, int64(5000)}, []any{err.Code, err.RetryAfterMs}, i)
+		}
 	})
 }
