@@ -135,14 +135,17 @@ func (s *Socket) becomesLate(n int) bool {
 // whether there is anything to write.
 func (w *blockingWriter) awaitMore() bool {
 	s := w.s
-	for s.queue.empty() && s.isLate() { // never during a close, which drops the signals
+	for s.queue.empty() {
+		if s.blockedSince != 0 {
+			s.blockedSince = s.shard.pool.now() // signals close no socket
+		}
+		if !s.isLate() { // never late during a close, which drops the signals
+			break
+		}
 		s.mu.Unlock()
 		time.Sleep(latePause)
 		s.mu.Lock()
 		w.progress = s.shard.pool.now()
-	}
-	if s.queue.empty() && s.blockedSince != 0 {
-		s.blockedSince = s.shard.pool.now() // signals close no socket
 	}
 	return s.state != closed && (s.replaceDue || !s.queue.empty() || s.holdsSignals())
 }

@@ -273,6 +273,19 @@ func makeLate(t *testing.T, s *Socket) {
 	synctest.Wait()
 }
 
+// The time in which only signals have waited doesn't count towards BurstGrace.
+func TestHeldSignalsCloseNoSocket(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, s, _, _ := piped(t, Options{MaxQueueBytes: 2 * checkEvery})
+		recorded(t, s)
+		makeLate(t, s)
+		time.Sleep(2 * time.Second)
+		signal(t, s, cursor("ann"), "held")
+		require.NoError(t, s.Enqueue(make([]byte, 3*checkEvery)))
+		time.Sleep(time.Second)
+	})
+}
+
 // Over TLS, a socket isn't blocked while it waits for a probe. If it is closed then, its client
 // learns why.
 func TestOverrunWhileSignalsAreLate(t *testing.T) {
