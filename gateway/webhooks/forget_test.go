@@ -99,3 +99,16 @@ func TestChangesAreHiddenFromEarlierReleases(t *testing.T) {
 	require.NoError(t, json.Unmarshal(sent, &p))
 	require.Equal(t, r, p.record(now))
 }
+
+// Pushes are encoded without the lock, while the journal may remove their events.
+func TestPushesKeepTheirEvents(t *testing.T) {
+	now, all := time.Unix(1_000_000, 0), allEvents()
+	j := newTestJournal(1, all, &now)
+	require.True(t, j.elect(nil))
+	j.replied(2, push{}, state{})
+	edit := Event{ID: "x", Type: settings.MessageEdited, Channel: "r", MID: "m", Message: new(Message)}
+	j.publish(edit)
+	p := j.pushes()[2]
+	j.forget("m")
+	require.Equal(t, edit, p.Records[0].record(now).Event)
+}

@@ -40,7 +40,8 @@ type pushed struct {
 func (r *record) push(now time.Time) pushed {
 	p := pushed{Event: r.Event, AgeMs: now.Sub(r.at).Milliseconds(), Forgotten: r.forgotten}
 	if r.isChange() {
-		p.Event, p.Change = Event{}, &r.Event
+		change := r.Event // a copy, because it is encoded without the lock
+		p.Event, p.Change = Event{}, &change
 	}
 	return p
 }
