@@ -2,6 +2,7 @@ package gateway_test
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"testing"
 	"time"
@@ -11,13 +12,24 @@ import (
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/buildinfo"
 	"github.com/starling-realtime/starling/gateway/drain"
+	"github.com/starling-realtime/starling/gateway/overview"
+	"github.com/starling-realtime/starling/hub"
 )
 
 func TestStatus(t *testing.T) {
-	_, use := newCluster()
+	cluster, use := newCluster()
+	cluster.refusals = []gateway.Refusal{{Reason: "bad_key"}}
 	s := serve(t, use).ready()
 	s.member("ann").join("r")
 	s.member("bob").join("r")
+	cem := s.member("cem")
+	cem.join("r")
+	cem.join("q")
+	s.member("dan").settle()
+	s.member("dan").settle()
+	for i := range 5 { // so that all numbers differ
+		s.Hub().ApplyRemote(9, hub.Delta{Op: hub.OpJoin, Channel: fmt.Sprint("c", i), Member: fmt.Sprint("m", i%3)})
+	}
 	code, body := s.get("/status")
 	require.Equal(t, http.StatusOK, code)
 	var got gateway.Status
@@ -28,11 +40,20 @@ func TestStatus(t *testing.T) {
 	got.Boot, got.StartedAt, got.Figures, got.Rebalance = "", time.Time{}, nil, drain.RebalanceStatus{}
 	require.Equal(t, gateway.Status{
 		Node: "gw-0", Version: buildinfo.Version(), Cluster: "default", Ready: true, Phase: "serving",
-		Drain:       gateway.DrainStatus{Phase: "serving", Connections: 2},
-		Connections: 2, MaxConnections: 20_000, AcceptPerSecond: 1000,
-		Channels: 1, LocalChannels: 1, Members: 2, PresenceEntries: 2, LocalEntries: 2,
-		Peers: []gateway.PeerStatus{{Node: "gw-1", LinkedOut: true}},
+		Drain:       gateway.DrainStatus{Phase: "serving", Connections: 5},
+		Connections: 5, MaxConnections: 20_000, AcceptPerSecond: 1000,
+		Channels: 7, LocalChannels: 2, Members: 6, PresenceEntries: 9, LocalEntries: 4,
+		Peers: []gateway.PeerStatus{{Node: "gw-1", LinkedOut: true}}, Refusals: cluster.refusals,
 	}, got)
+	for name, n := range map[string]int{
+		"connections": 5, "joined_connections": 3, "channels": 7, "local_channels": 2, "members": 6,
+		"presence_entries": 9, "local_presence_entries": 4,
+	} {
+		s.metric(fmt.Sprintf("starling_%s %d", name, n))
+	}
+	shown := view[overview.Overview](t, s, "/ui/api/overview").Gateways[0]
+	require.Equal(t, []int{5, 7, 2, 6}, []int{shown.Connections, shown.Channels, shown.LocalChannels, shown.Members})
+	require.Equal(t, 5, cluster.host.Load().Connections)
 }
 
 func TestMetrics(t *testing.T) {
@@ -45,9 +66,7 @@ func TestMetrics(t *testing.T) {
 	p.say(`{`)
 	p.expect("error")
 	for _, line := range []string{
-		`starling_connections 1`, `starling_connections_accepted_total 1`, `starling_channels 1`, `starling_local_channels 1`,
-		`starling_members 1`, `starling_presence_entries 1`, `starling_local_presence_entries 1`,
-		`starling_joined_connections 1`, `starling_headroom 19999`, `starling_drain_connections 0`,
+		`starling_connections_accepted_total 1`, `starling_headroom 19999`, `starling_drain_connections 0`,
 		`starling_ready 1`, `starling_draining 0`,
 		`starling_requests_total{type="join"} 1`, `starling_requests_total{type="publish"} 1`,
 		`starling_errors_total{code="bad_request"} 1`, `starling_bad_frames_total 1`,

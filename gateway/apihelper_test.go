@@ -74,6 +74,17 @@ func (s *server) api(method, path, body string, headers ...string) answer {
 	return s.request(method, path, body, headers...)
 }
 
+// retried is like api, but repeats a request after status 503. On a busy machine, the database may
+// not answer in time.
+func (s *server) retried(method, path, body string) (a answer) {
+	s.t.Helper()
+	eventually(s.t, func() bool {
+		a = s.api(method, path, body)
+		return a.Status != http.StatusServiceUnavailable
+	}, method+" "+path)
+	return a
+}
+
 // request sends a request unchanged.
 func (s *server) request(method, path, body string, headers ...string) answer {
 	s.t.Helper()

@@ -35,7 +35,7 @@ func keepHistory(cfg *gateway.Config, _ *gateway.Options) {
 
 func (s *server) history(channel, query string) (page historyPage) {
 	s.t.Helper()
-	s.api("GET", "/v1/channels/"+channel+"/history?"+query, "").ok(&page)
+	s.retried("GET", "/v1/channels/"+channel+"/history?"+query, "").ok(&page)
 	return page
 }
 

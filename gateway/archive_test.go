@@ -5,9 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -69,9 +74,6 @@ func TestMessagesOutliveAllGateways(t *testing.T) {
 	for _, g := range gws {
 		g.Stop()
 	}
-	eventually(t, func() bool {
-		return db.SQL("SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'")[0] == "1"
-	}, "only this query is connected")
 	later := serveCluster(t, 2, keepIn(t, db.URL()))
 	for _, g := range later {
 		require.Equal(t, numbers(1, 27), g.all("chat"))
@@ -81,7 +83,7 @@ func TestMessagesOutliveAllGateways(t *testing.T) {
 	}
 	later[0].publishNumbers("chat", 28, 30)
 	require.Equal(t, numbers(1, 30), later[1].all("chat"))
-	require.Equal(t, []string{"30"}, db.SQL("SELECT count(*) FROM starling.messages WHERE channel = 'chat'"))
+	eventually(t, func() bool { return db.SQL("SELECT count(*) FROM starling.messages")[0] == "30" }, "all are stored")
 	db.SQL("UPDATE starling.messages SET payload = NULL WHERE payload::text::int BETWEEN 2 AND 20")
 	require.Equal(t, append([]int{1}, numbers(21, 30)...), later[1].all("chat"), "deleted messages end no page")
 }
@@ -196,4 +198,56 @@ func TestStatusSaysWhyMessagesAreNotKept(t *testing.T) {
 	require.NotContains(t, body, "secret")
 	require.NoError(t, os.WriteFile(file, good, 0o600))
 	eventually(t, works, "the archive after the URL was corrected")
+}
+
+// A gateway without a cluster publishes from the outbox, too, and stops cleanly.
+func TestStandaloneGatewayWithADatabase(t *testing.T) {
+	t.Parallel()
+	db := postgrestest.Start(t)
+	keep := keepIn(t, db.URL())
+	edit := func(c *gateway.Config, o *gateway.Options) {
+		keep(c, o)
+		c.Cluster, c.Storage.Postgres.Schema, c.Capacity.MessageBytes = "shop", "own", new(2000)
+	}
+	cfg := valid()
+	edit(&cfg, nil)
+	eventually(t, func() bool { return cfg.CheckSecrets() == nil }, "the tables are created")
+	s := serveCluster(t, 1, edit)[0]
+	eventually(t, func() bool { return s.Status().Stored.Complete }, "the history is loaded")
+	ann := s.member("ann")
+	ann.join("chat")
+	db.SQL("SELECT own.publish('chat', 'n', '1')")
+	ann.await("n")
+	eventually(t, func() bool { return !s.store("chat", 2) }, "the archive")
+	db.SQL("ALTER TABLE own.messages ADD CONSTRAINT refuse CHECK (false) NOT VALID")
+	s.store("chat", 3)
+	eventually(t, func() bool { return strings.Contains(s.Status().Stored.Archive.Error, "refuse") }, "the reason")
+	db.SQL("ALTER TABLE own.messages DROP CONSTRAINT refuse")
+	eventually(t, func() bool { return *s.Status().Stored.Archive == overview.Archive{} }, "it works again")
+	require.NoError(t, ann.Close())
+	s.Stop()
+	require.Equal(t, []string{"shop 2000"}, db.SQL("SELECT cluster || ' ' || message_bytes FROM own.format"))
+	require.Equal(t, []string{"t"}, db.SQL("SELECT clean FROM own.progress ORDER BY n DESC LIMIT 1"))
+	require.Eventually(t, func() bool {
+		return db.SQL("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'starling'")[0] == "0"
+	}, 30*time.Second, 10*time.Millisecond, "all connections are closed, before they expire")
+}
+
+// The status shows failures, whether or not a rule keeps messages in the database.
+func TestStatusShowsAnUnusableDatabase(t *testing.T) {
+	for _, rules := range []string{"[{channels: [a], keep: 24h}, {channels: [b]}]", "[{channels: [a]}]"} {
+		synctest.Test(t, func(t *testing.T) {
+			begin := time.Now()
+			g := embedded(t, keepIn(t, ""), set("history.rules="+rules))
+			time.Sleep(time.Minute)
+			got := g.Status().Stored.Archive
+			require.Equal(t, "url", got.Reason)
+			require.Contains(t, got.Error, "invalid database URL")
+			require.InDelta(t, time.Since(begin).Seconds(), got.FailingSeconds, 2)
+			require.InDelta(t, time.Since(begin).Seconds(), got.BehindSeconds, 2)
+			metrics := httptest.NewRecorder()
+			g.AdminHandler().ServeHTTP(metrics, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+			require.Equal(t, strings.Contains(rules, "keep"), strings.Contains(metrics.Body.String(), `table="messages"`))
+		})
+	}
 }

@@ -174,16 +174,16 @@ func TestKeptMessagesAreChanged(t *testing.T) {
 	offset := gws[1].history("chat", "limit=1").Offset
 
 	var edited struct{ Rev int }
-	gws[1].api("PUT", "/v1/channels/chat/messages/"+mids[0], `{"payload":"first"}`).ok(&edited)
-	gws[0].api("PUT", "/v1/channels/chat/messages/"+mids[0], `{"payload":"second"}`).ok(&edited)
+	gws[1].retried("PUT", "/v1/channels/chat/messages/"+mids[0], `{"payload":"first"}`).ok(&edited)
+	gws[0].retried("PUT", "/v1/channels/chat/messages/"+mids[0], `{"payload":"second"}`).ok(&edited)
 	require.Equal(t, 2, edited.Rev)
-	gws[0].api("PUT", "/v1/channels/chat/messages/"+mids[6], `{"payload":"six"}`).ok(&edited)
+	gws[0].retried("PUT", "/v1/channels/chat/messages/"+mids[6], `{"payload":"six"}`).ok(&edited)
 	for i, n := range []int{1, 7, 7} {
-		gws[i%2].api("DELETE", "/v1/channels/chat/messages/"+mids[n], "").ok(new(any))
+		gws[i%2].retried("DELETE", "/v1/channels/chat/messages/"+mids[n], "").ok(new(any))
 	}
 	require.Equal(t, []string{"0"}, db.SQL("SELECT count(*) FROM starling.messages WHERE payload::text LIKE '%secret%'"))
-	gws[0].api("PUT", "/v1/channels/chat/messages/"+mids[7], `{"payload":"again"}`).problem(404, "not_found")
-	gws[0].api("DELETE", "/v1/channels/chat/messages/unknown", "").problem(404, "not_found")
+	gws[0].retried("PUT", "/v1/channels/chat/messages/"+mids[7], `{"payload":"again"}`).problem(404, "not_found")
+	gws[0].retried("DELETE", "/v1/channels/chat/messages/unknown", "").problem(404, "not_found")
 
 	check := func(g *server) {
 		t.Helper()
@@ -200,8 +200,6 @@ func TestKeptMessagesAreChanged(t *testing.T) {
 	}
 	later := serveCluster(t, 1, keepIn(t, db.URL()))[0]
 	check(later)
-	db.SQL("SELECT starling.publish('news', 'n', '1')")
-	eventually(t, func() bool { return db.SQL("SELECT count(*) FROM starling.outbox")[0] == "0" }, "the outbox")
 
 	db.Pause()
 	eventually(t, func() bool {
@@ -230,7 +228,7 @@ func TestMembersAreForgotten(t *testing.T) {
 	gws[0].submit("chat", "bob", "5", "6", "7", "8", "9", "10")
 	gws[1].submit("memory", "zoe", "a", "b")
 	gws[1].submit("memory", "zoeys", "c")
-	gws[1].api("DELETE", "/v1/channels/chat/messages/"+deleted, "").ok(new(any))
+	gws[1].retried("DELETE", "/v1/channels/chat/messages/"+deleted, "").ok(new(any))
 	gws[0].member("zoe").say(`{"type":"read","payload":{"channel":"chat","mid":%q}}`, deleted)
 	eventually(t, func() bool { return len(db.SQL("SELECT mid FROM starling.reads")) == 1 }, "the position is saved")
 

@@ -2,18 +2,25 @@ package gateway_test
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"net/http"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/golang-jwt/jwt/v5"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/mesh/keyring"
+	"github.com/starling-realtime/starling/gateway/mesh/marks"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // ready waits until the gateway accepts clients.
@@ -111,13 +118,9 @@ func TestClientsAreRefusedBeforeReady(t *testing.T) {
 // the others may only be restarting.
 func TestRefusedGatewayIsNotReady(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cluster, cfg := &fakeCluster{ready: make(chan struct{})}, valid()
+		cluster := &fakeCluster{ready: make(chan struct{})}
 		cluster.refused.Store(true)
-		var opts gateway.Options
-		cluster.use(&cfg, &opts)
-		g, err := gateway.New(cfg, opts)
-		require.NoError(t, err)
-		defer func() { require.NoError(t, g.Close(t.Context())) }()
+		g := embedded(t, cluster.use)
 		expect := func(after time.Duration, want bool) {
 			t.Helper()
 			time.Sleep(after)
@@ -125,10 +128,10 @@ func TestRefusedGatewayIsNotReady(t *testing.T) {
 			ready, _ := g.Ready()
 			require.Equal(t, want, ready)
 		}
-		expect(time.Hour, false)
+		expect(2*time.Minute, false)
 		cluster.refused.Store(false)
-		expect(28*time.Second, false)
-		expect(4*time.Second, true)
+		expect(29*time.Second, false)
+		expect(time.Second, true)
 	})
 }
 
@@ -153,4 +156,51 @@ func TestNewFailsWithItsCluster(t *testing.T) {
 		return nil, broken
 	}})
 	require.ErrorIs(t, err, broken)
+	var opts gateway.Options
+	cluster := &fakeCluster{startErr: broken}
+	cluster.use(&cfg, &opts)
+	_, err = gateway.New(cfg, opts)
+	require.EqualError(t, err, "start mesh: port is taken")
+	require.Error(t, cluster.ctx.Err(), "what has started must stop")
+	_, err = cluster.hub.Join("r", "ann", idleConn{}, hub.JoinOptions{})
+	require.ErrorIs(t, err, hub.ErrClosed)
+}
+
+// Other gateways learn from its load and its certificate whether a gateway accepts clients.
+func TestReadinessIsAnnounced(t *testing.T) {
+	for _, synced := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			keys, err := keyring.New(keyring.Identity{Cluster: "default", Boot: 7}, keyring.Insecure("default"))
+			require.NoError(t, err)
+			cluster, want := &fakeCluster{ready: make(chan struct{})}, gateway.Load{Headroom: 20_000}
+			g := embedded(t, cluster.use, func(_ *gateway.Config, o *gateway.Options) { o.Keys = keys })
+			if synced {
+				close(cluster.ready)
+				want.AcceptPerSecond = 1000
+			}
+			synctest.Wait()
+			require.Equal(t, want, cluster.host.Load())
+			require.NoError(t, g.Close(t.Context()))
+			config, err := keys.ServerConfig().GetConfigForClient(new(tls.ClientHelloInfo))
+			require.NoError(t, err)
+			chain, err := x509.ParseCertificates(config.Certificates[0].Certificate[0])
+			require.NoError(t, err)
+			_, serving := keyring.Claims(tls.ConnectionState{PeerCertificates: chain})
+			require.Equal(t, synced, serving)
+		})
+	}
+}
+
+// A gateway that has missed the request learns of a renewal from the others.
+func TestRenewalsAreShared(t *testing.T) {
+	cluster, use := newCluster()
+	edit, sign := tokens(t)
+	s := serve(t, func(c *gateway.Config, o *gateway.Options) { use(c, o); edit(c) }).ready()
+	old := bearer(sign(jwt.MapClaims{"sub": "ann", "iat": 1}))
+	ann := s.dialRaw("", old)
+	ann.expect("welcome")
+	ann.settle()
+	cluster.host.Marks[0].Move(marks.Mark{Member: "ann", Position: archive.Position{At: time.Now().UnixMilli()}})
+	ann.expect(protocol.TypeRenew)
+	require.Equal(t, http.StatusUnauthorized, s.refused("", old).StatusCode)
 }

@@ -19,8 +19,10 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/internal/freeport"
 )
 
 // valid returns a config that [gateway.Config.Validate] accepts.
@@ -69,7 +71,16 @@ func TestNewNamesTheField(t *testing.T) {
 		"spec.auth.apiKeysSecretRef: --secrets is":      func(c *gateway.Config) { c.Auth.APIKeysSecretRef = &settings.SecretKeyReference{Name: "a", Key: "b"} },
 		"spec.auth.jwt: keys[0]: --secrets is required": func(c *gateway.Config) { useKeys(c, "/a/b/c"); c.Secrets = "" },
 		"spec.auth.jwt.keys[0].secretRef: stat":         func(c *gateway.Config) { useKeys(c, "/no/such/file") },
-		"headersSecretRef: ": func(c *gateway.Config) {
+		"set Options.Authenticator":                     func(c *gateway.Config) { c.Auth.Type = "" },
+		"spec.auth.allowedOrigins":                      func(c *gateway.Config) { c.Auth.AllowedOrigins = []string{"https://[::::]"} },
+		"urlSecretRef: --secrets is":                    func(c *gateway.Config) { keepIn(t, "")(c, nil); c.Secrets = "" },
+		"spec.pusher.apps[0].secretRef: --secrets is": func(c *gateway.Config) {
+			configure(c, "pusher.apps=[{id: '1', key: k, secretRef: {name: a, key: b}}]")
+		},
+		"spec.observability.tracing: ": func(c *gateway.Config) {
+			configure(c, "observability.tracing={endpoint: 'http://127.0.0.1:1', headersSecretRef: "+secretWith(t, c, "x")+"}")
+		},
+		"headersSecretRef: --secrets is": func(c *gateway.Config) {
 			ref := &settings.SecretKeyReference{Name: "a", Key: "b"}
 			c.Observability.Tracing = settings.Tracing{Endpoint: "http://tempo:4318", HeadersSecretRef: ref}
 		},
@@ -79,6 +90,19 @@ func TestNewNamesTheField(t *testing.T) {
 		_, err := gateway.New(c, gateway.Options{})
 		require.ErrorContains(t, err, want)
 	}
+}
+
+// With an authenticator, nothing else must be configured.
+func TestDefaultsOfAnEmbeddedGateway(t *testing.T) {
+	host, err := os.Hostname()
+	require.NoError(t, err)
+	own := func(c *gateway.Config, o *gateway.Options) {
+		*c, o.Authenticator = gateway.DefaultConfig(), auth.Anonymous{}
+	}
+	first, second := embedded(t, own).Status(), embedded(t, own).Status()
+	require.Equal(t, host, first.Node)
+	require.NotEqual(t, first.Boot, second.Boot)
+	require.NotNil(t, first.Peers, "an empty list is not null")
 }
 
 func TestMeshKeyAllowsEveryAddress(t *testing.T) {
@@ -124,15 +148,44 @@ func TestEnvironmentSetsFlagsNotOnTheCommandLine(t *testing.T) {
 	require.ErrorContains(t, err, "STARLING_QUIET")
 }
 
+// A gateway that cannot start says why, and releases its ports.
 func TestRunRefusesBadSettings(t *testing.T) {
-	logger := slog.New(slog.DiscardHandler)
-	require.ErrorContains(t, gateway.Run(context.Background(), gateway.DefaultConfig(), logger), "spec.auth")
-	c := valid()
-	c.MeshKeyFile = "/no/such/file"
-	require.ErrorContains(t, gateway.Run(context.Background(), c, logger), "--mesh-key-file")
-	c = valid()
-	c.Listen = "192.0.2.1:80"
-	require.ErrorContains(t, gateway.Run(context.Background(), c, logger), "--listen")
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer taken.Close()
+	free, err := freeport.PickForTest(2)
+	require.NoError(t, err)
+	for want, edit := range map[string]func(*gateway.Config){
+		"--log-format":                     func(c *gateway.Config) { c.LogFormat = "" },
+		"--mesh-key-file: .*/no/such/file": func(c *gateway.Config) { c.MeshKeyFile = "/no/such/file" },
+		"--listen: ":                       func(c *gateway.Config) { c.Listen = taken.Addr().String() },
+		"--admin-listen: ":                 func(c *gateway.Config) { c.AdminListen = taken.Addr().String() },
+		"mesh: .*in use":                   func(c *gateway.Config) { c.MeshListen = taken.Addr().String() },
+	} {
+		c := valid()
+		c.Listen, c.AdminListen = free[0], free[1]
+		edit(&c)
+		err := gateway.Run(t.Context(), c, slog.New(slog.DiscardHandler))
+		require.Regexp(t, want, fmt.Sprint(err))
+		for _, address := range free {
+			listener, err := net.Listen("tcp", address)
+			require.NoError(t, err, want)
+			require.NoError(t, listener.Close())
+		}
+	}
+}
+
+func TestNewMeshRefusesBadSettings(t *testing.T) {
+	for want, edit := range map[string]func(*gateway.Config){
+		"--mesh-listen: ":                      func(c *gateway.Config) { c.MeshListen = "7946" },
+		`--mesh-advertise: resolve "no..host"`: func(c *gateway.Config) { c.MeshAdvertise = "no..host" },
+		"create mesh: ":                        func(*gateway.Config) {}, // without keys
+	} {
+		c := valid()
+		edit(&c)
+		_, err := gateway.New(c, gateway.Options{NewCluster: gateway.NewMesh})
+		require.ErrorContains(t, err, want)
+	}
 }
 
 func TestRunServesUntilCanceled(t *testing.T) {
@@ -152,6 +205,7 @@ func TestRunServesUntilCanceled(t *testing.T) {
 		admin: &httptest.Server{URL: fmt.Sprint("http://", started["admin"])},
 	}
 	s.metric("starling_ready 1")
+	require.Equal(t, started["boot"], view[gateway.Status](t, s, "/status").Boot)
 
 	// Connections are pending, so that others may displace them, until they show a valid key.
 	conn, err := net.Dial("tcp", address)
@@ -174,6 +228,8 @@ func TestRunServesUntilCanceled(t *testing.T) {
 	cancel()
 	ann.expectClose(protocol.CloseGoingAway)
 	require.NoError(t, <-done)
+	require.Contains(t, book.text(), `"reason":"shutdown"`, "it drains first")
+	require.Empty(t, book.lines("drain timed out"))
 }
 
 func TestRunFollowsItsKeyFile(t *testing.T) {

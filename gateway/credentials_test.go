@@ -1,16 +1,20 @@
 package gateway_test
 
 import (
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf16"
 
+	"github.com/golang-jwt/jwt/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
 )
 
@@ -72,4 +76,42 @@ func TestMissingSecrets(t *testing.T) {
 
 	configure(&cfg, "storage.postgres.urlSecretRef={name: s, key: uri}")
 	require.ErrorContains(t, cfg.CheckSecrets(), "echo postgres://USER:PASSWORD@")
+}
+
+func TestSecretFilesReplaceTheFolder(t *testing.T) {
+	s := serve(t, func(c *gateway.Config, _ *gateway.Options) {
+		c.Secrets = t.TempDir()
+		files := []string{filepath.Join(c.Secrets, "shop"), filepath.Join(c.Secrets, "billing")}
+		require.NoError(t, os.WriteFile(files[0], []byte("shop "+shopKey), 0o600))
+		require.NoError(t, os.WriteFile(files[1], []byte("billing "+billingKey), 0o600))
+		configure(c, "auth.apiKeysSecretRef={name: s, key: api}")
+		c.SecretFiles = map[settings.SecretKeyReference][]string{*c.Auth.APIKeysSecretRef: files}
+	})
+	for _, key := range []string{shopKey, billingKey} {
+		s.request("GET", "/v1/channels", "", "Authorization", "Bearer "+key).ok(new(any))
+	}
+}
+
+func TestCheckSecretsNamesTheField(t *testing.T) {
+	require.ErrorContains(t, gateway.DefaultConfig().CheckSecrets(), "spec.auth: is required")
+	cfg := valid()
+	keepIn(t, "")(&cfg, nil)
+	require.ErrorContains(t, cfg.CheckSecrets(), "spec.storage.postgres: preparing the database: invalid database URL")
+	cfg.Secrets = ""
+	require.ErrorContains(t, cfg.CheckSecrets(), "spec.storage.postgres.urlSecretRef: --secrets is required")
+}
+
+func TestIssuerAndAudienceAreChecked(t *testing.T) {
+	edit, sign := tokens(t)
+	s := serve(t, func(c *gateway.Config, _ *gateway.Options) {
+		edit(c)
+		configure(c, "auth.jwt.issuer=shop", "auth.jwt.audiences=[chat]", "auth.jwt.leeway=2m")
+	})
+	token := func(issuer, audience string) http.Header {
+		soon := time.Now().Add(time.Minute).Unix() // within the leeway
+		return bearer(sign(jwt.MapClaims{"sub": "ann", "iss": issuer, "aud": audience, "nbf": soon}))
+	}
+	s.dialRaw("", token("shop", "chat")).expect("welcome")
+	require.Equal(t, http.StatusUnauthorized, s.refused("", token("other", "chat")).StatusCode)
+	require.Equal(t, http.StatusUnauthorized, s.refused("", token("shop", "other")).StatusCode)
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strings"
 	"testing"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/drain"
 	"github.com/starling-realtime/starling/gateway/overview"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // view fetches data of the dashboard.
@@ -179,4 +181,17 @@ func TestDashboardAsksForAnAPIKey(t *testing.T) {
 		status, body := s.askAdmin(http.MethodGet, "/ui/api/channels", "localhost", token, "")
 		require.Equal(t, want, status, body)
 	}
+}
+
+func TestOverviewShowsSlowClients(t *testing.T) {
+	s := serve(t, set("capacity.sendQueueBytes=16777216"))
+	s.member("ann").join("r") // and reads no more
+	var shown overview.Gateway
+	eventually(t, func() bool {
+		_, err := s.Hub().Publish("r", "m", strings.Repeat("x", 200_000), hub.PublishOptions{})
+		require.NoError(t, err)
+		shown = view[overview.Overview](t, s, "/ui/api/overview").Gateways[0]
+		return shown.SlowTotal == 1
+	}, "a slow client")
+	require.Equal(t, "ann", shown.Slow[0].Member)
 }

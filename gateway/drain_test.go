@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/drain"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/hub"
 )
 
 func TestDrainMovesClientsAndThenClosesTheRest(t *testing.T) {
@@ -140,10 +142,34 @@ func TestCloseEndsEverything(t *testing.T) {
 	p.join("r")
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	require.NoError(t, s.Close(ctx))
+	closed := make(chan error, 1)
+	go func() { closed <- s.Close(ctx) }()
 	p.expectClose(protocol.CloseGoingAway)
+	require.NoError(t, <-closed)
+	ready, _ := s.Ready()
+	require.False(t, ready)
+	_, err := s.Hub().Join("r", "bob", idleConn{}, hub.JoinOptions{})
+	require.ErrorIs(t, err, hub.ErrClosed)
 	require.NoError(t, s.Close(ctx), "again")
 	require.False(t, s.StartDrain(gateway.DrainRequest{}))
 	require.NoError(t, s.Drain(ctx, "too late"))
 	require.Equal(t, http.StatusServiceUnavailable, s.refused("member=bob", nil).StatusCode)
+}
+
+// An idleConn is a connection of a program that embeds a gateway.
+type idleConn struct{}
+
+func (idleConn) ID() string               { return "idle" }
+func (idleConn) OnClose(func())           {}
+func (idleConn) Deliver(*hub.Event) error { return nil }
+
+func TestDrainOutlivesItsCaller(t *testing.T) {
+	s, _ := drains(t, time.Hour, time.Hour, 0)
+	s.member("ann").settle()
+	gone, cancel := context.WithCancel(t.Context())
+	cancel()
+	require.ErrorIs(t, s.Drain(gone, "upgrade"), context.Canceled)
+	require.Equal(t, "upgrade", s.DrainStatus().Reason)
+	require.NoError(t, s.Close(gone))
+	require.Zero(t, s.Status().Connections)
 }

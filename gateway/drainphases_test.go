@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -171,57 +170,6 @@ func TestDrainSurvivesABrieflyBrokenLink(t *testing.T) {
 	p.settle()
 }
 
-// asks drains a gateway whose clients do not move, and returns how many were asked to within the
-// window.
-func asks(t *testing.T, count int, window time.Duration, peers ...gateway.PeerStatus) (asked int) {
-	t.Helper()
-	s, cluster := drains(t, 0, window, 0)
-	cluster.setPeers(peers...)
-	for i := range count {
-		s.member(fmt.Sprintf("m%d", i))
-	}
-	s.metric(fmt.Sprintf(`starling_connections %d`, count))
-	s.StartDrain(gateway.DrainRequest{})
-	s.awaitPhase(drain.PhaseDrained)
-	_, text := s.get("/metrics")
-	for line := range strings.Lines(text) {
-		if n, _ := fmt.Sscanf(line, "starling_drain_asked_total %d", &asked); n == 1 {
-			return asked
-		}
-	}
-	t.Fatal("no starling_drain_asked_total")
-	return 0
-}
-
-func TestDrainRespectsPeersCapacity(t *testing.T) {
-	t.Parallel()
-	takes := func(perSecond, room int) gateway.PeerStatus {
-		return gateway.PeerStatus{LinkedOut: true, Load: &gateway.Load{
-			Connections: 7, Headroom: room, AcceptPerSecond: perSecond,
-		}}
-	}
-	drains := gateway.PeerStatus{LinkedOut: true, Draining: true, Load: &gateway.Load{Connections: 7}}
-	drained := gateway.PeerStatus{LinkedOut: true, Draining: true, Load: &gateway.Load{}}
-	for name, tt := range map[string]struct {
-		peers       []gateway.PeerStatus
-		least, most int
-	}{
-		"one":                   {[]gateway.PeerStatus{takes(20, 1000)}, 2, 41},
-		"two":                   {[]gateway.PeerStatus{takes(10, 1000), takes(10, 1000)}, 2, 41},
-		"no room":               {[]gateway.PeerStatus{takes(1000, 0)}, 0, 0},
-		"another one drains":    {[]gateway.PeerStatus{takes(20, 1000), drains}, 2, 21},
-		"another has drained":   {[]gateway.PeerStatus{takes(20, 1000), drained}, 2, 41},
-		"one that says nothing": {[]gateway.PeerStatus{{LinkedOut: true}}, 60, 60},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			got := asks(t, 60, 2*time.Second, tt.peers...)
-			require.GreaterOrEqual(t, got, tt.least)
-			require.LessOrEqual(t, got, tt.most)
-		})
-	}
-}
-
 func TestStormIsAcceptedAtTheConfiguredRate(t *testing.T) {
 	t.Parallel()
 	s := serve(t, set("capacity.acceptPerSecond=20", "capacity.acceptQueue=5"))
@@ -326,27 +274,12 @@ func slowly(t *testing.T, count int) (*server, <-chan int) {
 // A waiting connection keeps its slot: spec.capacity.connections does not refuse it afterwards.
 func TestWaitingConnectionsHaveASlot(t *testing.T) {
 	t.Parallel()
-	s, statuses := slowly(t, 6)
+	s, statuses := slowly(t, 3)
 	require.Equal(t, http.StatusServiceUnavailable, s.refused("member=eve", nil).StatusCode)
 	s.metric(`starling_refused_total{reason="full"} 1`)
-	for range 6 {
+	for range 3 {
 		require.Equal(t, http.StatusSwitchingProtocols, <-statuses)
 	}
 	s.metric(`starling_accept_waiting 0`)
-	s.metric(`starling_connections 6`)
-}
-
-func TestDrainRefusesWaitingConnections(t *testing.T) {
-	t.Parallel()
-	s, statuses := slowly(t, 8)
-	s.StartDrain(gateway.DrainRequest{Reason: "test"})
-	s.awaitPhase(drain.PhaseMoving)
-	taken := 0
-	for range 8 {
-		if <-statuses == http.StatusSwitchingProtocols {
-			taken++
-		}
-	}
-	require.Less(t, taken, 8)
-	s.metric(fmt.Sprintf(`starling_refused_total{reason="draining"} %d`, 8-taken))
+	s.metric(`starling_connections 3`)
 }

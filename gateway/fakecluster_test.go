@@ -14,6 +14,8 @@ import (
 type fakeCluster struct {
 	ready    chan struct{}
 	host     gateway.ClusterHost
+	ctx      context.Context
+	hub      *hub.Hub
 	peers    []gateway.PeerStatus
 	interest func(ctx context.Context, channel string, seq uint64) bool
 	room     func(ctx context.Context)
@@ -22,7 +24,9 @@ type fakeCluster struct {
 
 	mu        sync.Mutex
 	steps     []string // what the gateway asked for, in order
+	startErr  error
 	closeErr  error
+	refusals  []gateway.Refusal
 	refused   atomic.Bool // by the other gateways
 	forwarded []*hub.Event
 	looks     int // calls of Status since the last setPeers
@@ -40,11 +44,16 @@ func (c *fakeCluster) noted() []string {
 	return append([]string(nil), c.steps...)
 }
 
-func (c *fakeCluster) Append(hub.Delta) uint64               { return c.seq.Add(1) }
-func (c *fakeCluster) Start(context.Context, *hub.Hub) error { c.note("start"); return nil }
-func (c *fakeCluster) Hold() uint64                          { return 0 }
-func (c *fakeCluster) Ready() <-chan struct{}                { return c.ready }
-func (c *fakeCluster) Flush(context.Context) error           { c.note("flush"); return nil }
+func (c *fakeCluster) Append(hub.Delta) uint64     { return c.seq.Add(1) }
+func (c *fakeCluster) Hold() uint64                { return 0 }
+func (c *fakeCluster) Ready() <-chan struct{}      { return c.ready }
+func (c *fakeCluster) Flush(context.Context) error { c.note("flush"); return nil }
+
+func (c *fakeCluster) Start(ctx context.Context, h *hub.Hub) error {
+	c.note("start")
+	c.ctx, c.hub = ctx, h
+	return c.startErr
+}
 
 func (c *fakeCluster) Forward(e *hub.Event, _ hub.PublishOptions, _ []hub.Boot) {
 	c.mu.Lock()
@@ -104,7 +113,7 @@ func (c *fakeCluster) awaitLooks(t *testing.T, n int) {
 func (c *fakeCluster) Status() gateway.ClusterStatus {
 	c.mu.Lock()
 	c.looks++
-	status := gateway.ClusterStatus{Peers: c.peers, Refused: c.refused.Load()}
+	status := gateway.ClusterStatus{Peers: c.peers, Refusals: c.refusals, Refused: c.refused.Load()}
 	c.mu.Unlock()
 	select {
 	case <-c.ready:

@@ -1,12 +1,14 @@
 package gateway_test
 
 import (
+	"context"
 	"encoding/json"
 	"flag"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"os"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
@@ -55,6 +57,23 @@ func serve(t *testing.T, edit func(*gateway.Config, *gateway.Options)) *server {
 	}))
 }
 
+// embedded starts a gateway without listeners, which also works in [synctest.Test].
+func embedded(t *testing.T, edits ...func(*gateway.Config, *gateway.Options)) *gateway.Gateway {
+	t.Helper()
+	cfg, opts := valid(), gateway.Options{}
+	for _, edit := range edits {
+		edit(&cfg, &opts)
+	}
+	g, err := gateway.New(cfg, opts)
+	require.NoError(t, err)
+	t.Cleanup(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		defer cancel()
+		require.NoError(t, g.Close(ctx))
+	})
+	return g
+}
+
 func newServer(t *testing.T, s *gatewaytest.Server) *server {
 	return &server{Server: s, t: t, client: s.Client, admin: s.Admin}
 }
@@ -80,6 +99,14 @@ func secret(c *gateway.Config, path string) string {
 	folder := filepath.Dir(path)
 	c.Secrets = filepath.Dir(folder)
 	return fmt.Sprintf("{name: %q, key: %q}", filepath.Base(folder), filepath.Base(path))
+}
+
+// secretWith is like [secret] for a new file with a text.
+func secretWith(t *testing.T, c *gateway.Config, text string) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "key")
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+	return secret(c, path)
 }
 
 // useKeys makes a gateway verify tokens with keys from files.

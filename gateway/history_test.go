@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -66,12 +65,8 @@ func TestRecoveryOnAnotherGateway(t *testing.T) {
 
 func TestStoredMessagesExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		cfg := valid()
-		configure(&cfg, "history.rules=[{channels: [r], seconds: 60}]")
-		g, err := gateway.New(cfg, gateway.Options{})
-		require.NoError(t, err)
-		defer func() { require.NoError(t, g.Close(t.Context())) }()
-		_, err = g.Hub().Publish("r", "m", nil, hub.PublishOptions{})
+		g := embedded(t, set("history.rules=[{channels: [r], seconds: 60}]"))
+		_, err := g.Hub().Publish("r", "m", nil, hub.PublishOptions{})
 		require.NoError(t, err)
 		time.Sleep(50 * time.Second)
 		require.Equal(t, 1, g.Status().Stored.Messages)

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/buildinfo"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 )
 
@@ -165,4 +166,16 @@ func TestMeshAddresses(t *testing.T) {
 	}
 	_, err := parseAdvertise(":1", 7946)
 	require.ErrorContains(t, err, "invalid address")
+}
+
+func TestSettingsReachTheMesh(t *testing.T) {
+	c := Config{Settings: settings.Default(), MeshListen: "127.0.0.1:1", MeshAdvertise: "127.0.0.2"}
+	c.Presence.NodeGrace, c.Presence.DisconnectGrace, c.Connection.Heartbeat = "40s", "3s", "10s"
+	c.Capacity.LinkQueueBytes = new(70_000)
+	got, err := meshConfig(ClusterHost{Config: c})
+	require.NoError(t, err)
+	require.Equal(t, "127.0.0.1:1 127.0.0.2:1", fmt.Sprint(got.Bind, got.Advertise))
+	require.Equal(t, "40s 3s 23s", fmt.Sprint(got.NodeGrace, got.DisconnectGrace, got.SilentGrace))
+	require.Equal(t, []int{70_000, 70_000}, []int{got.PublishBudget, got.StateBudget})
+	require.Equal(t, buildinfo.Version(), got.AppVersion)
 }

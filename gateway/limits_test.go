@@ -229,3 +229,18 @@ func TestPublishersArePaced(t *testing.T) {
 	require.Empty(t, p.answers(10))
 	require.Greater(t, time.Since(begin), 500*time.Millisecond, "600 KB at 640 KB/s, after a burst of 64 KB")
 }
+
+func TestLimitsOfTheAPI(t *testing.T) {
+	s := serveCluster(t, 1, set("capacity={apiBatch: 2, messageBytes: 2000, apiRequestBytes: 9000}"))[0]
+	publish := func(count, size int) answer {
+		message := fmt.Sprintf(`,{"channel":"r","type":"m","payload":"%0*d"}`, size-len(`""`), 0)
+		return s.api("POST", "/v1/publish", `{"messages":[`+strings.Repeat(message, count)[1:]+`]}`)
+	}
+	publish(2, 2000).ok(new(any))
+	require.NotEqual(t, http.StatusOK, publish(3, 10).Status)
+	require.Contains(t, string(publish(1, 2001).Body), "2000")
+	require.Contains(t, string(publish(1, 9001).Body), "9000")
+
+	s = serveCluster(t, 1, set("rateLimits.perAPIKey.requestsPerSecond=1"))[0]
+	eventually(t, func() bool { return publish(1, 10).Status == http.StatusTooManyRequests }, "over the rate limit")
+}

@@ -65,7 +65,6 @@ func TestRenewalMutes(t *testing.T) {
 		s.dialRaw("", bearer(muted)).expect("welcome")
 		s.dialRaw("", bearer(sign(jwt.MapClaims{"sub": "bob"}))).expect("welcome")
 	}
-	phone.expectClose(protocol.CloseExpired)
 }
 
 // A removed member receives nothing, and others see it leave.

@@ -6,12 +6,17 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
+	"time"
 
 	"github.com/gorilla/websocket"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -53,4 +58,38 @@ func TestPusherApp(t *testing.T) {
 		require.NoError(t, err)
 	}
 	require.Regexp(t, `^k .*"events":\[\{"name":"channel_occupied","channel":"cache-a"\}\]`, <-reports)
+}
+
+// Users of an app see each other come online, and can be renewed although they have no tokens.
+func TestPusherUsers(t *testing.T) {
+	t.Parallel()
+	s := serveCluster(t, 1, func(c *gateway.Config, _ *gateway.Options) {
+		configure(c, "pusher.apps=[{id: '1', key: k, secretRef: "+secretWith(t, c, "secret")+"}]")
+	})[0]
+	app := auth.NewApp(settings.PusherApp{}, func() [][]byte { return [][]byte{[]byte("secret")} })
+	read := func(p *peer) string {
+		var f struct{ Data string }
+		require.NoError(t, p.ReadJSON(&f))
+		return f.Data
+	}
+	signIn := func(user string) *peer {
+		conn, _, err := websocket.DefaultDialer.Dial("ws://"+s.Address()+"/app/k?protocol=7", nil)
+		require.NoError(t, err)
+		t.Cleanup(func() { _ = conn.Close() })
+		require.NoError(t, conn.SetReadDeadline(time.Now().Add(patience)))
+		p := &peer{Conn: conn, t: t}
+		id := regexp.MustCompile(`\d+\.\d+`).FindString(read(p))
+		p.say(`{"event":"pusher:signin","data":{"user_data":%q,"auth":"k:%s"}}`, user, app.Sign([]byte(id+"::user::"+user)))
+		require.Contains(t, read(p), "user_data")
+		return p
+	}
+	ann := signIn(`{"id":"ann","watchlist":["bob"]}`)
+	require.Contains(t, read(ann), "offline")
+	signIn(`{"id":"bob"}`).say(`{"event":"pusher:subscribe","data":{"channel":"#server-to-user-bob"}}`)
+	require.Contains(t, read(ann), "online")
+
+	eve := s.member("eve")
+	eve.say(`{"type":"join","payload":{"channel":"private-a"}}`)
+	eve.expectError(protocol.CodeForbidden) // the channel belongs to the app
+	require.JSONEq(t, `{"connections":1}`, string(s.api("POST", "/v1/members/ann/renew", "").Body))
 }

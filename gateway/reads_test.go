@@ -85,7 +85,7 @@ func TestReadPositionsAreKept(t *testing.T) {
 	bob.expect(protocol.TypeRead)
 	bob.expect("reply")
 	require.JSONEq(t, `{"unread":{"chat":2},"read":{"chat":"`+last.MID+`"}}`,
-		string(later[0].api("POST", "/v1/members/bob/unread", `{"channels":["chat"]}`).Body))
+		string(later[0].retried("POST", "/v1/members/bob/unread", `{"channels":["chat"]}`).Body))
 	eventually(t, func() bool {
 		return len(db.SQL("SELECT member FROM starling.reads WHERE member = 'old'")) == 0
 	}, "old positions are deleted")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -69,12 +70,12 @@ func TestRebalancingMovesExcessClients(t *testing.T) {
 		}()
 	}
 	cluster.setPeers(serving("gw-1", 0))
-	for gone := range 20 {
-		p := <-asked
-		cluster.setPeers(serving("gw-1", gone+1)) // before the client leaves, so that none is missing
-		require.NoError(t, p.Close())
-	}
+	eventually(t, func() bool { return len(asked) >= 20 }, "half of the clients are asked")
+	cluster.setPeers(serving("gw-1", 20)) // before the clients leave, so that none is missing
 	status := s.awaitRebalance("even")
+	for range 20 {
+		require.NoError(t, (<-asked).Close())
+	}
 	require.Equal(t, 20, status.Asked)
 	s.metric(`starling_connections 20`)
 	s.metric(`starling_rebalance_asked_total 20`)
@@ -133,4 +134,14 @@ func TestRebalancingRests(t *testing.T) {
 	s.awaitRebalance("shedding")
 	s.StartDrain(gateway.DrainRequest{})
 	require.Contains(t, s.awaitRebalance("resting").Reason, "draining")
+}
+
+func TestRebalancingPolicies(t *testing.T) {
+	for _, policy := range []string{"Even", "Off"} {
+		synctest.Test(t, func(t *testing.T) {
+			g := embedded(t, set("rebalance.policy="+policy))
+			time.Sleep(time.Minute) // without other gateways
+			require.Equal(t, policy, g.Status().Rebalance.Policy)
+		})
+	}
 }

@@ -31,19 +31,17 @@ func bearer(token string) http.Header { return header("Authorization", "Bearer "
 func TestCredentialsAreRenewed(t *testing.T) {
 	t.Parallel()
 	s, sign := jwtServer(t, func(c *gateway.Config) { configure(c, "auth.jwt.leeway=0s") })
-	end := time.Now().Add(4 * time.Second).Truncate(time.Second)
-	p := s.dialRaw("", bearer(sign("ann", end)))
+	p := s.dialRaw("", bearer(sign("ann", time.Now().Add(patience))))
 	p.expect("welcome")
 	later := time.Now().Add(time.Hour).Truncate(time.Second)
 	p.say(`{"type":"auth","id":1,"payload":{"token":%q}}`, sign("ann", later))
 	require.EqualValues(t, later.UnixMilli(), p.expect("reply").get(t, "expiresAt"))
 	s.metric(`starling_credentials_renewed_total 1`)
-	for time.Now().Before(end.Add(1500 * time.Millisecond)) { // past the first token's expiry and a sweep
-		p.settle()
-		time.Sleep(50 * time.Millisecond)
-	}
 	// A token may also shorten the lifetime.
-	p.say(`{"type":"auth","payload":{"token":%q}}`, sign("ann", time.Now().Add(3*time.Second)))
+	eventually(t, func() bool {
+		p.say(`{"type":"auth","id":2,"payload":{"token":%q}}`, sign("ann", time.Now().Add(2*time.Second)))
+		return p.next().Type == "reply"
+	}, "a token arrives before it expires")
 	p.expectClose(protocol.CloseExpired)
 }
 

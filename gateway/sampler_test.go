@@ -26,6 +26,7 @@ func TestFigures(t *testing.T) {
 			time.Sleep(sampleEvery)
 			synctest.Wait()
 			require.InDelta(t, float64(published)/sampleEvery.Seconds(), g.Status().Figures.In, 1e-9)
+			require.Nil(t, g.Status().Figures.P99Ms, "nothing was written")
 		}
 		require.Len(t, g.describe(0).History, 3)
 	})

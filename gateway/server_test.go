@@ -3,8 +3,10 @@ package gateway
 import (
 	"context"
 	"io"
+	"math"
 	"net"
 	"net/http"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -14,10 +16,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/limits"
 )
 
 // internalPatience is the timeout of every wait of the internal tests. Only failing tests reach it.
-const internalPatience = 20 * time.Second
+const internalPatience = time.Minute
 
 // A client that does not read its responses is disconnected. This timeout does not apply to
 // hijacked connections.
@@ -72,17 +76,57 @@ func TestSlowHTTPClientsAreDisconnected(t *testing.T) {
 	}
 }
 
+// listening returns a gateway, and listeners for [Gateway.serve].
+func listening(t *testing.T) (g *Gateway, clients, admin net.Listener) {
+	t.Helper()
+	g, err := New(DefaultConfig(), Options{Authenticator: auth.Anonymous{}})
+	require.NoError(t, err)
+	clients, err = net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	admin, err = net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	return g, clients, admin
+}
+
 // A gateway that the others treat as stopped ends, so that its supervisor starts it again.
 func TestGivenUpGatewayEnds(t *testing.T) {
-	cfg := DefaultConfig()
-	cfg.Auth.Type = settings.Anonymous
-	g, err := New(cfg, Options{})
-	require.NoError(t, err)
-	var listeners [2]net.Listener
-	for i := range listeners {
-		listeners[i], err = net.Listen("tcp", "127.0.0.1:0")
-		require.NoError(t, err)
-	}
+	g, clients, admin := listening(t)
 	g.restart()
-	require.ErrorIs(t, g.serve(t.Context(), listeners[0], listeners[1]), errGivenUp)
+	require.ErrorIs(t, g.serve(t.Context(), clients, admin), errGivenUp)
+}
+
+func TestGatewayEndsWithAListener(t *testing.T) {
+	g, clients, admin := listening(t)
+	require.NoError(t, admin.Close())
+	require.ErrorContains(t, g.serve(t.Context(), clients, admin), "serve admin port: ")
+}
+
+// Connections without credentials must fit the memory limit and the open files limit.
+func TestPendingConnectionsAreLimited(t *testing.T) {
+	const count = minPending + 10
+	for _, tt := range []struct {
+		files  uint64
+		memory int64
+		want   int
+	}{
+		{0, math.MaxInt64, count},
+		{1, math.MaxInt64, minPending},
+		{ownFiles + minPending + 3, math.MaxInt64, minPending + 3},
+		{0, 4 * (minPending + 5) * limits.IdleBytes, minPending + 5},
+	} {
+		g, clients, admin := listening(t)
+		before := debug.SetMemoryLimit(tt.memory)
+		g.pending, g.cfg.Connection.HandshakeTimeout = g.clientConns(tt.files), "5m"
+		debug.SetMemoryLimit(before)
+		done := make(chan error, 1)
+		go func() { done <- g.serve(t.Context(), clients, admin) }()
+		for range count {
+			conn, err := net.Dial("tcp", clients.Addr().String())
+			require.NoError(t, err)
+			t.Cleanup(func() { _ = conn.Close() })
+		}
+		require.Eventually(t, func() bool { return g.pending.Len() == tt.want }, internalPatience, time.Millisecond, "%v", tt)
+		g.restart()
+		<-done
+	}
 }

@@ -29,7 +29,6 @@ type eventStream struct {
 	cancel   context.CancelFunc
 	// lastID and retry are the latest values from the stream.
 	lastID, retry string
-	comments      int
 }
 
 // events requests a stream and returns the response.
@@ -82,8 +81,6 @@ func (e *eventStream) read() (frame, bool) {
 			e.lastID = value
 		case field == "retry":
 			e.retry = value
-		case field == ":":
-			e.comments++
 		}
 	}
 	return frame{}, false
@@ -265,9 +262,15 @@ func TestEventStreamHasHeartbeats(t *testing.T) {
 	e := s.follow("member=ann&channel=r", nil)
 	e.expect("presence:snapshot")
 	e.expect(protocol.StreamJoined)
-	time.AfterFunc(time.Second, func() { _, _ = s.Hub().Publish("r", "m", nil, hub.PublishOptions{}) })
-	e.expect("m") // after ten heartbeats in which the client said nothing
-	require.Greater(t, e.comments, 2)
+	for heartbeats := 0; heartbeats < 4; { // in which the client says nothing
+		require.True(t, e.lines.Scan())
+		if e.lines.Text() == ":" {
+			heartbeats++
+		}
+	}
+	_, err := s.Hub().Publish("r", "m", nil, hub.PublishOptions{})
+	require.NoError(t, err)
+	e.expect("m")
 }
 
 // A client that does not read is closed as with WebSocket, without affecting others.

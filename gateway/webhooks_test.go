@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/webhooks"
 	"github.com/starling-realtime/starling/hub"
@@ -112,6 +113,26 @@ func TestWebhooksOfOneGateway(t *testing.T) {
 	require.Equal(t, &webhooks.Message{
 		Type: "m", Payload: json.RawMessage(`{"n":1}`), Connection: ann.welcome.get(t, "connId").(string),
 	}, e.events[2].Message)
+}
+
+// A webhook only gets its own events, and no messages that were deleted in the meantime.
+func TestWebhooksOnlyReportTheirEvents(t *testing.T) {
+	e, called, release := newEndpoint(t), make(chan struct{}, 10), make(chan struct{})
+	e.respond = func() int { called <- struct{}{}; <-release; return http.StatusOK }
+	s := serveCluster(t, 1, func(c *gateway.Config, o *gateway.Options) {
+		e.use(c)
+		keepHistory(c, o)
+		c.Webhooks[0].Events = []settings.WebhookEvent{"member_added", "client_event", "member_removed"}
+	})[0]
+	ann := s.member("ann")
+	ann.join("chat")
+	<-called
+	deleted, edited := ann.publish("chat", "secret"), ann.publish("chat", "hello")
+	s.api("DELETE", "/v1/channels/chat/messages/"+deleted, "").ok(new(any))
+	s.api("PUT", "/v1/channels/chat/messages/"+edited, `{"payload":1}`).ok(new(any))
+	close(release)
+	ann.say(`{"type":"leave","payload":{"channel":"chat"}}`)
+	e.expect("member_added chat ann", "client_event chat ann", "member_removed chat ann")
 }
 
 // An endpoint that never responds does not affect clients, and is shown in the status without its
