@@ -179,3 +179,13 @@ func TestSettingsReachTheMesh(t *testing.T) {
 	require.Equal(t, []int{70_000, 70_000}, []int{got.PublishBudget, got.StateBudget})
 	require.Equal(t, buildinfo.Version(), got.AppVersion)
 }
+
+func TestOpenFilesNeverRaiseTheConnectionLimit(t *testing.T) {
+	for _, connections := range []int{10, 128} {
+		var log bytes.Buffer
+		capacity := settings.Capacity{Connections: new(connections)}
+		limitToFiles(&capacity, 256, slog.New(slog.NewTextHandler(&log, nil)))
+		require.Equal(t, connections, *capacity.Connections)
+		require.Empty(t, log.String())
+	}
+}

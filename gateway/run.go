@@ -124,7 +124,11 @@ func limitToFiles(c *settings.Capacity, files uint64, logger *slog.Logger) {
 	if files == 0 || files >= uint64(connections)+ownFiles {
 		return
 	}
-	c.Connections = new(int(max(files-min(files, ownFiles), files/2, 1)))
+	fitting := int(max(files-min(files, ownFiles), files/2, 1))
+	if fitting >= connections {
+		return
+	}
+	c.Connections = &fitting
 	logger.Info("connection limit lowered to fit the open files limit (ulimit -n)",
 		"max_connections", *c.Connections, "files", files)
 }
