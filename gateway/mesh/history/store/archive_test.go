@@ -110,8 +110,8 @@ func (d *database) past(g *simGateway) *Past {
 		p.Since = d.s.time().Add(-d.s.between(0, 2*time.Minute)).UnixMilli()
 	}
 	for _, rows := range []map[int]Stored{d.rows, d.changes} {
-		for _, r := range rows {
-			if (&Message{Body: r.Body}).At() >= p.Since {
+		for _, id := range slices.Sorted(maps.Keys(rows)) { // the order decides which twin is hidden
+			if r := rows[id]; (&Message{Body: r.Body}).At() >= p.Since {
 				p.Messages = append(p.Messages, PastMessage{r.Boot, d.s.message(g, r.Boot, bytes.Clone(r.Body))})
 			}
 		}
