@@ -36,6 +36,7 @@ func TestDatabase(t *testing.T) {
 		{"kept messages", testKeptMessages},
 		{"unread", testUnreadInTheDatabase},
 		{"failures", testDatabaseFails},
+		{"not the writer", testOnlyTheWriterWorks},
 		{"old messages", testOldMessagesAreDeleted},
 		{"restarts", testRestarts},
 		{"erase", testEraseInTheDatabase},
@@ -283,12 +284,27 @@ func testKeptMessages(t *testing.T, server *postgrestest.Server) {
 	second := startKeeper(t, server, 2)
 	check(second)
 
+	// A gateway edits a message of an earlier one. A failover loses only that batch, which is no gap.
+	seen := second.Offset("r")
+	require.NoError(t, second.change("m2", json.RawMessage("12")))
+	second.archive()
+	server.SQL("DELETE FROM starling.progress WHERE n = (SELECT max(n) FROM starling.progress)")
+	second.stop()
+	second = startKeeper(t, server, 4)
+	list, _ = second.texts(Resumption{After: seen})
+	require.Equal(t, []string{"m2=12"}, list)
+
 	// The last gateway stops, and the database has lost what it had written.
 	server.SQL("TRUNCATE starling.progress")
 	second.stop()
 	third := startKeeper(t, server, 3)
 	_, recovered := third.texts(Resumption{After: early})
 	require.False(t, recovered, "there may be gaps")
+
+	server.SQL("DROP TABLE starling.changes")
+	last := newKeeper(t, server, 5)
+	require.ErrorContains(t, last.archiver.step(t.Context()), "loading the newest messages")
+	require.True(t, last.store.NeedsArchive(), "it tries again instead of starting with a part")
 }
 
 // A running gateway writes messages at once, and catches up after an outage or a failover.
@@ -337,6 +353,29 @@ func testDatabaseFails(t *testing.T, server *postgrestest.Server) {
 	require.Equal(t, 1.0, valuesOf(t, k.registry)["starling_archive_errors_total url"])
 	k.Leave(t.Context())
 	require.Contains(t, k.log.String(), "archive may lack the last messages")
+}
+
+// A gateway that does not write deletes nothing. Its failure ends once another one has caught up.
+func testOnlyTheWriterWorks(t *testing.T, server *postgrestest.Server) {
+	k := startKeeper(t, server, 1)
+	k.publish(0, 1)
+	written := k.store.NextBatch(false).Archived
+	k.store.Meet(2) // now it is not on the larger side
+	k.store.Reached(false)
+	k.isDown.Store(true)
+	run(t, k.History)
+	pass(2 * time.Second)
+	require.ErrorIs(t, k.change("m0", nil), ErrArchive)
+	k.isDown.Store(false)
+	k.requests.Store(0)
+	pass(expireEvery)
+	require.EqualValues(t, 1, k.requests.Load(), "it only checks that it reaches the database")
+	_, failure := k.Archive()
+	require.NotNil(t, failure)
+	k.store.ReceiveArchived(2, &written)
+	pass(workPause)
+	_, failure = k.Archive()
+	require.Nil(t, failure)
 }
 
 // Old messages and read positions are deleted, but the database is not searched all the time.
@@ -395,6 +434,7 @@ func testRestarts(t *testing.T, server *postgrestest.Server) {
 		require.Contains(t, k.log.String(), tt.log)
 		require.Equal(t, tt.log == "", k.log.Len() == 0, tt.name)
 	}
+	require.Contains(t, k.log.String(), "unknown version of the archive's progress: 9")
 }
 
 // Messages and changes come back from the archive with everything that gateways and clients need.

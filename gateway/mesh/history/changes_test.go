@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/mesh/history/store"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
@@ -55,7 +56,10 @@ func TestEventsOfChanges(t *testing.T) {
 			time.Sleep(time.Second)
 			seen, e := a.Offset("r"), step.want
 			e.Channel, e.MID, e.UnixMilli, e.Change.Type, e.Change.At = "r", "m", time.Now().UnixMilli(), "chat", at
+			answers := 0
+			step.change.OnStored = func(uint64, bool) { answers++ }
 			b.change("m", step.change)
+			require.Equal(t, 1, answers)
 			for _, n := range c.nodes {
 				require.Equal(t, describe(e), describe(n.client.last))
 				require.Equal(t, n.Offset("r"), n.client.last.Offset)
@@ -76,6 +80,22 @@ func TestEventsOfChanges(t *testing.T) {
 		}
 		require.Equal(t, 1, copies)
 	})
+}
+
+// A change only applies once. A deleted message keeps its key, but no longer names other members.
+func TestMerge(t *testing.T) {
+	body := func(text string, c *wire.Change) []byte {
+		e := &hub.Event{Type: "chat", Channel: "r", Payload: []byte(text)}
+		opts := hub.PublishOptions{Key: "k", ExceptMemberID: "bob"}
+		return wire.Publish{Event: e, Options: opts, Change: c}.Append(make([]byte, store.HeaderBytes))
+	}
+	edit := body("2", &wire.Change{Rev: 1})
+	edited := merge(body("1", nil), edit)
+	require.Equal(t, edit, edited)
+	require.Nil(t, merge(edited, edit))
+	deleted := merge(edited, body("", &wire.Change{Deleted: true}))
+	require.Equal(t, hub.PublishOptions{Key: "k"}, parseStored(deleted).Options)
+	require.Nil(t, merge(deleted, body("", &wire.Change{Rev: 1, Deleted: true})))
 }
 
 // Erase fails if some of the member's messages may remain.

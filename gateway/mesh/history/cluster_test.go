@@ -709,6 +709,13 @@ func TestPublishReachesAllGateways(t *testing.T) {
 		c.settle()
 		require.NotContains(t, b.client.view, "m3")
 
+		answers = nil
+		require.True(t, a.Append(e, hub.PublishOptions{OnStored: stored}, nil))
+		c.links[1].frames = nil
+		a.Lost(b.gateway)
+		a.Acked(b.gateway, c.links[1].sent)
+		require.Empty(t, answers, "a new connection does not confirm the frames of the one before")
+
 		_, failure := a.Archive()
 		require.Nil(t, failure)
 		for name := range valuesOf(t, a.registry) {

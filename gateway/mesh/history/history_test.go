@@ -88,6 +88,7 @@ func TestReplayCache(t *testing.T) {
 func TestOnlyRecentKeysAreRetries(t *testing.T) {
 	for age, hidden := range map[time.Duration]bool{0: true, time.Hour: false} {
 		h := newTestHistory()
+		h.cfg.Remember("", "chat:1", "k", "m1") // a message is not its own retry
 		for i, mid := range []string{"m1", "m2"} {
 			e := &hub.Event{Type: "x", Channel: "chat:1", MID: mid, Payload: json.RawMessage("1")}
 			body := wire.Publish{Event: e, Options: hub.PublishOptions{Key: "k"}}.Append(make([]byte, store.HeaderBytes))
@@ -230,6 +231,18 @@ func TestUnreadLooksAtTheLatestMessages(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, map[string]int{"r": 1}, unread)
 	require.Equal(t, map[string]string{"r": "by bob"}, read)
+}
+
+func TestLoggerAndCallbacksAreOptional(t *testing.T) {
+	h, c := newTestHistory(), &client{}
+	u := hub.New(hub.Options{History: h})
+	defer u.Close()
+	h.Start(u)
+	_, err := u.Join("r", "reader", c, hub.JoinOptions{Presence: hub.PresenceNone})
+	require.NoError(t, err)
+	(*host)(h).GivenUp()
+	(*host)(h).GapAll()
+	require.Contains(t, c.told, hub.TypeGap)
 }
 
 // A gateway without rules has no history, but others tell it the same.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -55,10 +56,29 @@ func testOlderMessages(t *testing.T, server *postgrestest.Server) {
 	require.Equal(t, latest, list, "another client's deadline is not a failure of the database")
 	require.Equal(t, latest, textsOf(eventsOf(t, replay)), "it only limits the wait for other gateways")
 
+	k.requests.Store(0)
+	_, err := k.Page(t.Context(), Query{Channel: "r", Limit: 2, Bytes: 1000})
+	require.NoError(t, err)
+	require.Zero(t, k.requests.Load(), "the memory has enough")
+
+	current := k.store.Latest("s", 0)
+	publish(t, k.hub, "s", "ann", "new")
+	k.archive()
+	older, _, err := k.archived(t.Context(), archive.Query{Channel: "s", Limit: 5, Bytes: 1000}, false, current)
+	require.NoError(t, err)
+	require.Equal(t, []string{"s1=1", "s2=1"}, textsOf(older), "a message that arrives during a join comes only once")
+
 	server.SQL("DELETE FROM starling.messages WHERE mid < 'm5'")
 	p, err := k.Page(t.Context(), Query{Channel: "r", Limit: 5, Bytes: 1000})
 	require.NoError(t, err)
 	require.False(t, p.More, "the page is full, but there are no others")
+
+	replay, _ = k.Resume(t.Context(), Resumption{Channel: "r", Limit: 1})
+	require.NoError(t, k.change("m9", nil))
+	require.Equal(t, []string{"m9=9", "m9="}, textsOf(eventsOf(t, replay)))
+	for _, f := range k.replayed.frames {
+		require.Empty(t, f.Event.Payload, "a slow join does not keep deleted text in memory")
+	}
 }
 
 // A client can be faster than the messages between the gateways. Its join waits for them.
