@@ -204,6 +204,7 @@ func TestFlush(t *testing.T) {
 		for boot := hub.Boot(3); boot < 8; boot++ {
 			w.tables[boot] = New(Config{Bytes: 1})
 			a.Linked(boot)
+			a.Move(read("ann", "r", int64(boot)))
 			a.Flush(t.Context())
 			require.True(t, w.tables[boot].HasAll(1))
 		}
