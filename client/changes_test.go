@@ -88,16 +88,18 @@ func TestChanges(t *testing.T) {
 		for range 2 { // the copies are dropped, as in a move
 			p.say(`{"type":"starling:edited","payload":{"channel":"r","mid":"m1","rev":4,"payload":{"a":1},"by":"eve"},"ts":1}`)
 			p.say(`{"type":"starling:edited","payload":{"channel":"r","mid":"m","rev":14,"payload":2},"ts":1}`)
-			p.say(`{"type":"starling:deleted","payload":{"channel":"r","mid":"m1","type":"m","from":"bob","at":1000},"ts":1}`)
-			p.say(`{"type":"starling:read","payload":{"channel":"r","mid":"m3"},"ts":1}`)
+			p.tell("starling:edited", `"mid":"m","rev":15`)
+			p.tell("starling:deleted", `"mid":"m1","type":"m","from":"bob","at":1000,"by":"eve"`)
+			p.say(`{"type":"starling:read","payload":{"channel":"r","mid":"m1"},"ts":1}`)
 		}
 		p.say(`{"type":"m","channel":"r","mid":"m4","info":{"name":"Bob"},"rev":2,"payload":1,"ts":1000}`)
 		synctest.Wait()
 		require.Equal(t, []client.Event{
 			client.Edited{Channel: "r", MID: "m1", Rev: 4, Payload: json.RawMessage(`{"a":1}`), By: "eve"},
 			client.Edited{Channel: "r", MID: "m", Rev: 14, Payload: json.RawMessage("2")},
-			client.Deleted{Channel: "r", MID: "m1", Type: "m", From: "bob", Time: time.UnixMilli(1000)},
-			client.Read{Channel: "r", MID: "m3"},
+			client.Edited{Channel: "r", MID: "m", Rev: 15},
+			client.Deleted{Channel: "r", MID: "m1", Type: "m", From: "bob", Time: time.UnixMilli(1000), By: "eve"},
+			client.Read{Channel: "r", MID: "m1"},
 			client.Message{
 				Channel: "r", Type: "m", MID: "m4", Payload: json.RawMessage("1"), Time: time.UnixMilli(1000),
 				Info: json.RawMessage(`{"name":"Bob"}`), Rev: 2,
@@ -142,7 +144,7 @@ func TestOnlyTheNewestIsRepeated(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			play(t, func(t *testing.T, s *script) {
 				_, p, ch, _ := s.start()
-				latest := client.PublishOptions{NotStored: true, Latest: "cursor"}
+				latest := client.PublishOptions{NotStored: true, Latest: "cursor", NoKey: true}
 				other, old, newer := edit(t, ch, "m2", "x"), edit(t, ch, "m1", "old"), edit(t, ch, "m1", "new")
 				sent := []request{p.expect("edit"), p.expect("edit"), p.expect("edit")}
 				signal := publishAsync(t, ch, 1, latest)
@@ -250,7 +252,8 @@ func TestSignals(t *testing.T) {
 
 		p = s.welcome("b")
 		p.joined()
-		require.Equal(t, "cursor", p.accept("4").Payload.Latest)
+		require.JSONEq(t, `{"type":"publish","id":2,"payload":{"channel":"r","type":"m","payload":4,"store":false,`+
+			`"latest":"cursor"}}`, p.accept("4").text)
 		require.NoError(t, outcome(newest))
 
 		limited := publishAsync(t, ch, 5, once)
@@ -310,4 +313,33 @@ func TestChangesOnGateways(t *testing.T) {
 	unread, err = c.Unread(within(t), []string{"r"})
 	require.NoError(t, err)
 	require.Equal(t, map[string]client.Unread{"r": {Count: 1, Read: mids[0]}}, unread)
+}
+
+// Changes only replace those of the same kind and message. Only a repeated deletion may find
+// nothing.
+func TestRepeatedChangesKeepTheirOutcome(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, p, ch, _ := s.start()
+		edited, forbidden := edit(t, ch, "m1", 1), remove(t, ch, "m1")
+		p.cut()
+		synctest.Wait()
+		other, deleted := edit(t, ch, "m2", 2), remove(t, ch, "m2")
+		p = s.welcome("b")
+		p.joined()
+		p.refuse(p.expect("edit"), client.CodeNotFound, 0)
+		p.refuse(p.expect("delete"), client.CodeForbidden, 0)
+		p.reply(p.expect("edit"), `{"rev":1}`)
+		p.refuse(p.expect("delete"), client.CodeUnavailable, 0)
+		begin := time.Now()
+		p.refuse(p.expect("delete"), client.CodeNotFound, 0)
+		require.Equal(t, time.Second, time.Since(begin))
+		_, err := edited()
+		require.ErrorContains(t, err, "not_found")
+		_, err = forbidden()
+		require.ErrorContains(t, err, "forbidden")
+		_, err = other()
+		require.NoError(t, err)
+		_, err = deleted()
+		require.NoError(t, err)
+	})
 }

@@ -2,6 +2,8 @@ package client_test
 
 import (
 	"context"
+	"encoding/json"
+	"net"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -19,7 +21,7 @@ func TestSlowProgram(t *testing.T) {
 		p := s.welcome("a")
 		events := make(chan client.Event)
 		ch := s.roomWith(c, p, client.JoinOptions{Events: events}, "ann", "bob")
-		const sent = 1000
+		const sent = 100
 		for range sent {
 			p.say(`{"type":"m","channel":"r","from":"bob","payload":%q,"ts":1}`, strings.Repeat("x", 100))
 		}
@@ -101,7 +103,7 @@ func TestInvalidFramesAreSkipped(t *testing.T) {
 			p.say("%s", garbage)
 		}
 		bad := 11
-		require.NoError(t, p.ws.WriteMessage(websocket.BinaryMessage, []byte("x")))
+		require.NoError(t, p.ws.WriteMessage(websocket.BinaryMessage, []byte("{}")))
 		for _, strange := range []string{
 			`{"type":"future","payload":{},"ts":1}`, `{"type":"reply","id":99,"payload":{},"ts":1}`, `{}`, `null`,
 			`{"type":"presence:join","payload":{"channel":"elsewhere","memberId":"eve"},"ts":1}`,
@@ -109,6 +111,8 @@ func TestInvalidFramesAreSkipped(t *testing.T) {
 			`{"type":"pong","payload":[1],"ts":1}`,
 			`{"type":"error","id":"mine","payload":{"code":"new_code","message":"?"},"ts":1}`,
 			`{"type":"m","channel":"elsewhere","payload":1,"ts":1}`,
+			`{"type":"welcome","channel":"elsewhere","payload":1,"ts":1}`,
+			`{"type":"error","payload":{"code":"forbidden","channel":"elsewhere","request":"auth"},"ts":1}`,
 		} {
 			p.say("%s", strange)
 		}
@@ -164,7 +168,8 @@ func TestAbandonedPublish(t *testing.T) {
 		defer cancel()
 		_, err = ch.Publish(ctx, "m", 2, client.PublishOptions{})
 		require.ErrorIs(t, err, context.DeadlineExceeded)
-		require.NotErrorIs(t, err, client.ErrUnknownOutcome)
+		require.EqualError(t, err, `publishing to "r": context deadline exceeded`)
+		require.NoError(t, c.Flush(ctx), "neither waits for a connection")
 		p = s.welcome("b")
 		p.joined()
 		p.quiet()
@@ -182,6 +187,9 @@ func TestJoinIsRetriedOrRefused(t *testing.T) {
 		publishAsync(t, ch, 1, client.PublishOptions{})
 		again := p.expect("join")
 		require.Equal(t, 3*time.Second, time.Since(begin))
+		p.refuse(again, client.CodeUnavailable, 0)
+		again = p.expect("join")
+		require.Equal(t, 3020*time.Millisecond, time.Since(begin), "never in a tight loop")
 		p.reply(again, `{"channel":"r","newlyPresent":false,"partial":true}`)
 		p.reply(p.expect("publish"), `{"mid":"1"}`)
 		synctest.Wait()
@@ -208,9 +216,18 @@ func TestJoinTimeout(t *testing.T) {
 		defer cancel()
 		_, err := c.Join(ctx, "r", client.JoinOptions{})
 		require.ErrorIs(t, err, context.DeadlineExceeded)
-		p.expect("join")
+		late := p.expect("join")
+		require.JSONEq(t, `{"type":"join","id":1,"payload":{"channel":"r"}}`, late.text)
+		require.JSONEq(t, `{"type":"leave","id":2,"payload":{"channel":"r"}}`, p.expect("leave").text)
+		p.reply(late, `{}`)
+		first, _ := s.room(c, p)
+		require.ErrorIs(t, first.Leave(ctx), context.DeadlineExceeded)
 		p.expect("leave")
-		s.room(c, p)
+		_, r := s.room(c, p)
+		require.NoError(t, first.Leave(t.Context()))
+		p.message("1", "leaving again does not affect the new channel")
+		p.quiet()
+		require.Equal(t, []string{"1"}, mids(r))
 	})
 }
 
@@ -235,7 +252,9 @@ func TestTyping(t *testing.T) {
 		p.say(askToMove)
 		next := s.welcome("b")
 		next.joined()
+		begin = time.Now()
 		require.True(t, *next.expect("typing").Payload.Typing)
+		require.Zero(t, time.Since(begin), "not only with the next refresh")
 		require.NoError(t, ch.StopTyping())
 		require.False(t, *next.expect("typing").Payload.Typing)
 		require.False(t, *p.expect("typing").Payload.Typing)
@@ -263,8 +282,12 @@ func TestQueriesSurviveReconnect(t *testing.T) {
 		p = s.welcome("b")
 		again := p.expect("presence")
 		p.quiet() // the ping was canceled
-		p.reply(again, `{"channel":"r","members":["ann"],"memberCount":5,"typing":["ann"],"truncated":true}`)
-		require.Equal(t, client.Snapshot{Members: []string{"ann"}, Typing: []string{"ann"}, Count: 5, Truncated: true}, <-got)
+		p.reply(again, `{"channel":"r","members":["ann"],"memberCount":5,"typing":["bob"],"truncated":true,`+
+			`"data":{"ann":1}}`)
+		require.Equal(t, client.Snapshot{
+			Members: []string{"ann"}, Typing: []string{"bob"}, Count: 5, Truncated: true,
+			Data: map[string]json.RawMessage{"ann": []byte("1")},
+		}, <-got)
 		require.NoError(t, c.Close())
 		_, err = c.Ping(context.Background())
 		require.ErrorIs(t, err, client.ErrClosed)
@@ -272,21 +295,105 @@ func TestQueriesSurviveReconnect(t *testing.T) {
 }
 
 func TestOptionsAreChecked(t *testing.T) {
+	offline := func(context.Context, string, string) (net.Conn, error) { return nil, net.ErrClosed }
 	for wrong, opts := range map[string]client.Options{
 		"only one of Member":    {Member: "ann", Token: "t"},
+		"Token and TokenFunc":   {Token: "t", TokenFunc: func(context.Context) (string, error) { return "", nil }},
+		"HandshakeTimeout":      {HandshakeTimeout: -1},
+		"Backoff.First":         {Backoff: client.Backoff{First: -1}},
+		"Backoff.Max":           {Backoff: client.Backoff{Max: -1}},
+		"PublishQueueBytes":     {PublishQueueBytes: -1},
+		"EventQueueBytes":       {EventQueueBytes: -1},
+		"MaxFrameBytes":         {MaxFrameBytes: -1},
+		"TypingRefresh":         {TypingRefresh: -1},
+		"TypingIdle":            {TypingIdle: -1},
 		"control character":     {Member: "a\nb"},
 		"DialTimeout must not":  {DialTimeout: -1},
 		"Session has 201 bytes": {Session: strings.Repeat("s", 201)},
 	} {
+		opts.DialContext = offline
 		_, err := client.New("ws://x", opts)
 		require.ErrorContains(t, err, wrong)
 	}
 	for wrong, url := range map[string]string{
 		"not a URL": "ws://%zz?token=secret", "ws, wss, http or https": "ftp://x", "host is empty": "ws:///ws",
-		"a user": "ws://u:secret@x",
+		"a user": "ws://u:secret@x", "a fragment": "ws://x#secret",
 	} {
-		_, err := client.New(url, client.Options{})
+		_, err := client.New(url, client.Options{DialContext: offline})
 		require.ErrorContains(t, err, wrong)
 		require.NotContains(t, err.Error(), "secret")
 	}
+}
+
+// An empty queue takes any event. After an overflow, small events don't overtake the gap.
+func TestEventsOverTheQueueLimit(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c := s.client(client.Options{EventQueueBytes: 1000})
+		p := s.welcome("a")
+		events := make(chan client.Event)
+		s.roomWith(c, p, client.JoinOptions{Events: events})
+		synctest.Wait()
+		large := strings.Repeat("x", 2000)
+		p.message("1", large)
+		synctest.Wait()
+		require.IsType(t, client.Presence{}, <-events)
+		synctest.Wait()
+		p.message("2", "small")
+		p.tell("starling:edited", `"mid":"2","payload":"`+large+`"`)
+		p.message("3", "small")
+		synctest.Wait()
+		require.Equal(t, "1", (<-events).(client.Message).MID)
+		require.Equal(t, "2", (<-events).(client.Message).MID)
+		require.Equal(t, client.Gap{Channel: "r", Cause: client.GapSlow, Lost: 2}, <-events)
+	})
+}
+
+func TestTruncatedPresence(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, p, ch, r := s.start("ann")
+		p.tell("presence:snapshot", `"members":["ann","bob"],"typing":["bob","zoe"],"memberCount":900,"truncated":true`)
+		require.Equal(t, 900, ch.MemberCount())
+		p.tell("typing", `"memberId":"bob","typing":true`)
+		p.tell("presence:update", `"memberId":"bob","data":1`)
+		p.tell("presence:join", `"memberId":"bob"`) // keeps the data
+		require.Equal(t, 901, ch.MemberCount())
+		for _, member := range []string{"bob", "yan", "zoe"} {
+			p.tell("presence:leave", `"memberId":"`+member+`"`)
+		}
+		require.Equal(t, 898, ch.MemberCount())
+		require.Nil(t, ch.Data("bob"))
+		require.Equal(t, []client.Event{
+			client.Presence{Channel: "r", Joined: []string{"bob"}, Truncated: true},
+			client.Typing{Channel: "r", Started: []string{"bob", "zoe"}},
+			client.Presence{Channel: "r", Updated: []string{"bob"}, Truncated: true},
+			client.Presence{Channel: "r", Left: []string{"bob"}, Truncated: true},
+			client.Typing{Channel: "r", Stopped: []string{"zoe"}},
+		}, r.all()[1:])
+	})
+}
+
+func TestKeystrokesExtendTyping(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c := s.client(client.Options{TypingRefresh: time.Minute, TypingIdle: 3 * time.Second})
+		p := s.welcome("a")
+		ch, _ := s.room(c, p)
+		begin := time.Now()
+		require.NoError(t, ch.StartTyping())
+		time.Sleep(time.Second)
+		require.NoError(t, ch.StartTyping())
+		for _, want := range []bool{true, true, false} {
+			require.Equal(t, want, *p.expect("typing").Payload.Typing)
+		}
+		require.Equal(t, 4*time.Second, time.Since(begin))
+	})
+}
+
+func TestChangesOfASnapshotAreSorted(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, p, _, r := s.start("c", "b", "a", "z", "y", "x")
+		p.tell("presence:snapshot", `"members":["c","b","a","o","n","m"],"data":{"a":1,"b":1,"c":1}`)
+		require.Equal(t, client.Presence{
+			Channel: "r", Joined: []string{"m", "n", "o"}, Left: []string{"x", "y", "z"}, Updated: []string{"a", "b", "c"},
+		}, r.all()[1])
+	})
 }

@@ -1,6 +1,7 @@
 package client_test
 
 import (
+	"context"
 	"encoding/json"
 	"testing"
 	"testing/synctest"
@@ -138,5 +139,72 @@ func TestDirectMessagesReportGaps(t *testing.T) {
 		p.cut() // during the overlap
 		synctest.Wait()
 		require.Len(t, of[client.Gap](r), 2)
+	})
+}
+
+// Close waits for neither timers nor the program, and only briefly for the gateway.
+func TestClose(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c := s.client(client.Options{TokenFunc: func(context.Context) (string, error) { return token(t, time.Hour), nil }})
+		p := s.welcome("a")
+		ch := s.roomWith(c, p, client.JoinOptions{Events: make(chan client.Event)})
+		accepted := publishAsync(t, ch, 1, client.PublishOptions{})
+		first := p.expect("publish")
+		publishAsync(t, ch, 2, client.PublishOptions{})
+		second := p.expect("publish")
+		publishAsync(t, ch, 3, client.PublishOptions{})
+		p.delay(p.expect("publish"), 60_000)
+		p.say(askToRenew)
+		p.expect("auth")
+		flushed := async(func() (int, error) { return 0, c.Flush(t.Context()) })
+		synctest.Wait()
+		p.ws.SetCloseHandler(func(int, string) error { <-t.Context().Done(); return nil }) // never answers
+
+		begin := time.Now()
+		closed := async(func() (int, error) { return 0, c.Close() })
+		_, err := flushed()
+		require.ErrorIs(t, err, client.ErrClosed)
+		p.reply(first, `{"mid":"1"}`)
+		p.delay(second, 90_000)
+		_, err = closed()
+		require.NoError(t, err)
+		require.Equal(t, 2*time.Second, time.Since(begin))
+		_, err = accepted.Wait(t.Context())
+		require.NoError(t, err, "late answers count")
+		require.Equal(t, client.Stats{Connects: 1}, c.Stats())
+		p.quiet()
+	})
+}
+
+func TestCloseDropsPendingEvents(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c, r := s.client(client.Options{}), &record{}
+		p := s.welcome("a")
+		s.roomWith(c, p, client.JoinOptions{OnEvent: func(e client.Event) { time.Sleep(time.Second); r.add(e) }})
+		p.message("1", "x")
+		synctest.Wait()
+		require.NoError(t, c.Close())
+		require.Equal(t, []client.Event{client.Presence{Channel: "r", Initial: true}}, r.all(), "the running callback")
+		<-p.gone
+		require.Equal(t, 1000, p.code)
+	})
+}
+
+func TestCloseBeforeTheWelcome(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c := s.client(client.Options{})
+		p := s.accept()
+		joined := startJoin(t.Context(), c, "r")
+		pinged := async(func() (time.Duration, error) { return c.Ping(t.Context()) })
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		require.EqualError(t, c.AwaitConnected(ctx), "connecting: context deadline exceeded")
+		begin := time.Now()
+		require.NoError(t, c.Close())
+		<-p.gone
+		require.Zero(t, time.Since(begin))
+		require.ErrorIs(t, <-joined, client.ErrClosed)
+		_, err := pinged()
+		require.ErrorIs(t, err, client.ErrClosed)
 	})
 }

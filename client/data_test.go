@@ -40,7 +40,10 @@ func TestUpdatesAreRepeated(t *testing.T) {
 		again := p.expect("update")
 		require.Equal(t, `"away"`, string(again.Payload.Data))
 		p.delay(again, 100)
+		begin := time.Now()
+		p.delay(p.expect("update"), 0)
 		p.reply(p.expect("update"), `{"data":"away"}`)
+		require.Equal(t, 120*time.Millisecond, time.Since(begin))
 		require.NoError(t, <-updated)
 
 		update(t.Context(), strings.Repeat("x", 2000))
@@ -73,7 +76,6 @@ func TestUpdatesAreRepeated(t *testing.T) {
 		_ = ch.Leave(ctx)
 		require.ErrorIs(t, <-updated, client.ErrLeft)
 		require.ErrorIs(t, ch.Update(t.Context(), 3), client.ErrLeft)
-		require.Error(t, ch.Update(t.Context(), make(chan int)))
 	})
 }
 

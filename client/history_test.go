@@ -60,6 +60,7 @@ func TestOffsetSources(t *testing.T) {
 		"join reply": "",
 		"event":      `{"type":"m","channel":"r","mid":"1","offset":"new","payload":1,"ts":1}`,
 		"gap":        `{"type":"gap","payload":{"channel":"r","gateway":"*","offset":"new"},"ts":1}`,
+		"change":     `{"type":"starling:deleted","payload":{"channel":"r","mid":"1","offset":"new"},"ts":1}`,
 		"position":   `{"type":"starling:position","payload":{"channel":"r","offset":"new"},"ts":1}`,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -75,14 +76,15 @@ func TestOffsetSources(t *testing.T) {
 					p.say("%s", frame)
 					want = "new"
 				}
+				p.message("signal", "has no offset")
 				synctest.Wait()
 				p.cut()
 				p = s.welcome("c")
-				p.rejoined(want, true, want)
+				p.rejoined(want, true, "newest")
 				synctest.Wait()
 				p.cut()
 				p = s.welcome("d")
-				require.Equal(t, want, p.expect("join").Payload.After)
+				require.Equal(t, "newest", p.expect("join").Payload.After)
 			})
 		})
 	}
@@ -95,8 +97,8 @@ func TestMoveWithRecovery(t *testing.T) {
 		old.stored("0", "o0")
 		old.say(askToMove)
 		next := s.welcome("b")
-		synctest.Wait() // until it joins after what it has now
-		const ahead, sent = 5000, 6000
+		synctest.Wait()                // until it joins after what it has now
+		const ahead, sent = 2100, 2110 // more than the client remembers outside of moves
 		var want []string
 		for i := range sent {
 			want = append(want, strconv.Itoa(i))
@@ -118,7 +120,7 @@ func TestMoveWithRecovery(t *testing.T) {
 		require.Equal(t, want, mids(r))
 		require.Empty(t, of[client.Gap](r))
 		next.cut()
-		s.welcome("c").rejoined("o5999", true, "o5999")
+		s.welcome("c").rejoined("o2109", true, "o2109")
 	})
 }
 
@@ -405,8 +407,7 @@ func TestHistory(t *testing.T) {
 			return p.expect("history")
 		}
 		q := get("", 0)
-		require.Equal(t, "r", q.Payload.Channel)
-		require.Zero(t, q.Payload.Limit)
+		require.JSONEq(t, `{"type":"history","id":2,"payload":{"channel":"r"}}`, q.text)
 		p.reply(q, `{"channel":"r","messages":[`+
 			`{"type":"m","channel":"r","from":"bob","mid":"8","payload":{"n": 1},"ts":5},`+
 			`{"type":"m","channel":"r","mid":"9","payload":2,"ts":6}],"more":true}`)
@@ -423,5 +424,61 @@ func TestHistory(t *testing.T) {
 		var refused *client.Error
 		require.ErrorAs(t, (<-pages).err, &refused)
 		require.Equal(t, client.CodeForbidden, refused.Code)
+	})
+}
+
+// Without history there is nothing to join again for, and repeated messages are still dropped.
+func TestLatestMessagesWithoutHistory(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c, r := s.client(client.Options{}), &record{}
+		p := s.welcome("a")
+		s.roomWith(c, p, client.JoinOptions{History: 10_000, OnEvent: r.add})
+		p.message("1", "x")
+		p.tell("gap", `"gateway":"c"`)
+		p.quiet()
+		p.cut()
+		p = s.welcome("b")
+		p.joined()
+		p.message("1", "x")
+		p.quiet()
+		require.Equal(t, []string{"1"}, mids(r))
+		require.Equal(t, []client.Gap{
+			{Channel: "r", Cause: client.GapGateway, Gateway: "c"}, {Channel: "r", Cause: client.GapReconnect},
+		}, of[client.Gap](r))
+	})
+}
+
+func TestSecondGapDoesNotRepeatTheJoin(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c := s.client(client.Options{})
+		p := s.welcome("a")
+		s.joinLatest(c, p, &record{})
+		p.tell("gap", `"gateway":"b","offset":"o3"`)
+		p.tell("gap", `"gateway":"c","offset":"o4"`)
+		p.expect("join")
+		p.quiet()
+	})
+}
+
+// The old connection breaks while it joins again because of a gap. The new one takes that over.
+func TestGapDuringMoveIsNotLost(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c, r := s.client(client.Options{}), &record{}
+		old := s.welcome("a")
+		s.joinLatest(c, old, r)
+		old.say(askToMove)
+		next := s.welcome("b")
+		next.rejoined("o2", true, "o2")
+		synctest.Wait()
+		old.tell("gap", `"gateway":"*","offset":"o3"`)
+		require.Equal(t, 2, old.expect("join").Payload.Limit)
+		next.stored("4", "o4")
+		synctest.Wait()
+		old.cut()
+		join := next.expect("join")
+		require.Equal(t, 2, join.Payload.Limit)
+		next.reply(join, `{"offset":"o4"}`)
+		synctest.Wait()
+		require.Len(t, of[client.Gap](r), 1)
 	})
 }

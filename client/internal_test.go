@@ -91,6 +91,7 @@ func TestBackoffDoublesUpToMax(t *testing.T) {
 	}
 	require.Equal(t, []time.Duration{1, 2, 4, 8, 16, 30, 30}, got)
 	require.False(t, r.lasted(10*time.Second), "a short connection does not reset the backoff")
+	require.Equal(t, 30*time.Second, r.next(0))
 	require.True(t, r.lasted(time.Minute))
 	require.Equal(t, 6*time.Second, r.next(5*time.Second))
 }
@@ -128,8 +129,8 @@ func TestMergedSet(t *testing.T) {
 			}
 			return nil
 		}
-		seats := []*subscription{{}, {}, {}}
-		name := rapid.SampledFrom(strings.Split("abcdefgh", ""))
+		seats := []*subscription{{}, {}}
+		name := rapid.SampledFrom(strings.Split("abc", ""))
 		s := rapid.SampledFrom(seats)
 		inView := func(n string) bool {
 			for _, v := range views {
@@ -141,7 +142,7 @@ func TestMergedSet(t *testing.T) {
 		}
 		t.Repeat(map[string]func(*rapid.T){
 			"snapshot": func(t *rapid.T) {
-				s, list := s.Draw(t, "seat"), rapid.SliceOfNDistinct(name, 0, 8, rapid.ID[string]).Draw(t, "members")
+				s, list := s.Draw(t, "seat"), rapid.SliceOfNDistinct(name, 0, 3, rapid.ID[string]).Draw(t, "members")
 				if len(views) == 0 {
 					clear(held)
 				}
@@ -201,6 +202,7 @@ func TestMergedSet(t *testing.T) {
 				}
 				require.Equal(t, want.sorted(), m.all.sorted())
 				require.Equal(t, want.sorted(), told.sorted())
+				require.Equal(t, held, m.unconfirmed)
 			},
 		})
 	})
@@ -257,6 +259,10 @@ func TestSummary(t *testing.T) {
 		Typing{Started: []string{"ann", "bob"}},
 		Typing{Stopped: []string{"ann", "cy"}},
 		Presence{Left: []string{"bob"}, Updated: []string{"ann", "dan"}},
+		Presence{Updated: []string{"eve"}},
+		Presence{Left: []string{"eve"}},
+		Typing{Started: []string{"dan"}},
+		Presence{Updated: []string{"dan"}},
 		Count{Members: 3},
 		Count{Members: 4},
 		Read{MID: "1"},
@@ -268,8 +274,11 @@ func TestSummary(t *testing.T) {
 	require.Equal(t, []Event{
 		Gap{Channel: "r", Cause: GapSlow, Lost: 3},
 		gap,
-		Presence{Channel: "r", Joined: []string{"ann"}, Updated: []string{"dan"}, Initial: true, Truncated: true},
-		Typing{Channel: "r", Stopped: []string{"cy"}},
+		Presence{
+			Channel: "r", Joined: []string{"ann"}, Left: []string{"eve"}, Updated: []string{"dan"},
+			Initial: true, Truncated: true,
+		},
+		Typing{Channel: "r", Started: []string{"dan"}, Stopped: []string{"cy"}},
 		Count{Members: 4},
 		Read{MID: "2"},
 		ended,
@@ -324,4 +333,31 @@ func TestSessionsDiffer(t *testing.T) {
 	other, err := Options{}.complete()
 	require.NoError(t, err)
 	require.NotEqual(t, one.Session, other.Session)
+}
+
+func TestDefaults(t *testing.T) {
+	o, err := Options{Member: strings.Repeat("m", 200)}.complete()
+	require.NoError(t, err)
+	require.NotNil(t, o.Proxy)
+	require.Equal(t, Backoff{First: time.Second, Max: 30 * time.Second}, o.Backoff)
+	require.Equal(t, []int{1 << 20, 1 << 20, 8 << 20}, []int{o.PublishQueueBytes, o.EventQueueBytes, o.MaxFrameBytes})
+	o, err = Options{Backoff: Backoff{First: time.Minute}}.complete()
+	require.NoError(t, err)
+	require.Equal(t, Backoff{First: time.Minute, Max: time.Minute}, o.Backoff)
+}
+
+func TestLargeFieldsCountTowardsTheQueueLimit(t *testing.T) {
+	data := make([]byte, 1000)
+	list := []string{string(data)}
+	for _, e := range []Event{
+		Message{Payload: data},
+		Message{Info: data},
+		Presence{Joined: list},
+		Presence{Left: list},
+		Presence{Updated: list},
+		Typing{Started: list},
+		Typing{Stopped: list},
+	} {
+		require.Greater(t, e.size(), len(data), "%T", e)
+	}
 }

@@ -14,8 +14,8 @@ const askToMove = `{"type":"reconnect","payload":{"reason":"drain","afterMs":100
 
 func TestMove(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
-		var states []client.State
-		c := s.client(client.Options{OnStatus: func(st client.Status) { states = append(states, st.State) }})
+		var states []client.Status
+		c := s.client(client.Options{OnStatus: func(st client.Status) { states = append(states, st) }})
 		old := s.welcome("a")
 		ch, r := s.room(c, old, "ann", "bob")
 		publish := func(n int) {
@@ -50,6 +50,7 @@ func TestMove(t *testing.T) {
 		next.quiet()
 		old.reply(second, `{"mid":"2"}`)
 		third := next.expect("publish")
+		require.Equal(t, 500*time.Millisecond, time.Since(joined))
 		require.Equal(t, "3", string(third.Payload.Payload))
 		next.reply(third, `{"mid":"3"}`)
 
@@ -65,8 +66,12 @@ func TestMove(t *testing.T) {
 		require.Empty(t, of[client.Gap](r))
 		st := c.Stats()
 		require.Equal(t, client.Stats{Connects: 2, Moves: 1, Duplicates: 2}, st)
-		require.Equal(t, []client.State{
-			client.StateConnecting, client.StateConnected, client.StateMoving, client.StateConnecting, client.StateConnected,
+		require.Equal(t, []client.Status{
+			{State: client.StateConnecting},
+			{State: client.StateConnected, Gateway: "a", ConnID: "a-1"},
+			{State: client.StateMoving, Gateway: "a", ConnID: "a-1", RetryIn: time.Second},
+			{State: client.StateConnecting},
+			{State: client.StateConnected, Gateway: "b", ConnID: "b-1"},
 		}, states)
 	})
 }
@@ -165,6 +170,9 @@ func TestMoveIsRetried(t *testing.T) {
 		s.refuse(refusal{503, "1"}, refusal{503, "1"})
 		old.say(askToMove)
 		next := s.welcome("b")
+		next.expect("join")
+		next.cut()
+		next = s.welcome("c")
 		old.message("m1", "still here")
 		next.joined("ann")
 		<-old.gone
@@ -216,6 +224,9 @@ func TestCountDuringMove(t *testing.T) {
 		ch := s.roomWith(c, old, client.JoinOptions{Presence: client.PresenceCount, OnEvent: r.add}, "ann", "bob")
 		old.say(askToMove)
 		next := s.welcome("b")
+		synctest.Wait()
+		next.tell("presence:join", `"memberId":"cy"`)
+		old.tell("presence:count", `"memberCount":2`)
 		require.Equal(t, 2, ch.MemberCount())
 		next.joined("ann", "bob", "cy")
 		old.say(`{"type":"presence:count","payload":{"channel":"r","memberCount":9},"ts":1}`)
@@ -249,5 +260,128 @@ func TestPresenceAfterReconnect(t *testing.T) {
 				Channel: "r", Stopped: []string{"ann"},
 			},
 		}, of[client.Typing](r))
+	})
+}
+
+func TestOverlapIsChosenByTheGateway(t *testing.T) {
+	for ms, want := range map[int]time.Duration{5000: 5 * time.Second, 3_600_000: 30 * time.Second} {
+		play(t, func(t *testing.T, s *script) {
+			s.client(client.Options{})
+			const withoutHeartbeat = `{"type":"welcome","payload":{},"ts":1}`
+			old := s.accept()
+			old.say(withoutHeartbeat)
+			old.say(`{"type":"reconnect","payload":{"overlapMs":%d},"ts":1}`, ms)
+			s.accept().say(withoutHeartbeat)
+			begin := time.Now()
+			<-old.gone
+			require.Equal(t, want, time.Since(begin))
+		})
+	}
+}
+
+func TestMoveDoesNotWaitAfterABreak(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, old, _, _ := s.start()
+		old.tell("reconnect", `"afterMs":20000`)
+		old.cut()
+		begin := time.Now()
+		s.welcome("b")
+		require.LessOrEqual(t, time.Since(begin), time.Second)
+	})
+}
+
+// New requests use the new connection. Pending ones only follow when the old one ends.
+func TestRequestsDuringMove(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c, old, ch, _ := s.start()
+		pinged := async(func() (time.Duration, error) { return c.Ping(t.Context()) })
+		old.expect("ping")
+		old.say(askToMove)
+		next := s.welcome("b")
+		next.joined()
+		next.quiet()
+		r := &record{}
+		joined := async(func() (*client.Channel, error) {
+			return c.Join(t.Context(), "x", client.JoinOptions{OnEvent: r.add})
+		})
+		next.reply(next.expect("join"), `{}`)
+		_, err := joined()
+		require.NoError(t, err)
+		old.say(`{"type":"m","channel":"x","payload":1,"ts":1}`)
+		old.say(`{"type":"gap","payload":{"channel":"x"},"ts":1}`)
+		left := async(func() (int, error) { return 0, ch.Leave(t.Context()) })
+		old.expect("leave")
+		next.reply(next.expect("leave"), `{}`)
+		old.cut()
+		_, err = left()
+		require.NoError(t, err, "a connection that has ended is in no channel")
+		next.say(`{"type":"pong","id":%s,"ts":1}`, next.expect("ping").ID)
+		took, err := pinged()
+		require.NoError(t, err)
+		require.Equal(t, time.Second, took)
+		next.quiet()
+		require.Empty(t, r.all())
+	})
+}
+
+func TestOwnTypingDuringMove(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, old, ch, _ := s.start()
+		old.say(askToMove)
+		next := s.welcome("b")
+		join := next.expect("join")
+		require.NoError(t, ch.StartTyping())
+		require.NoError(t, ch.StopTyping())
+		require.NoError(t, ch.StopTyping())
+		require.JSONEq(t, `{"type":"typing","payload":{"channel":"r","typing":true}}`, old.expect("typing").text)
+		require.False(t, *old.expect("typing").Payload.Typing)
+		time.Sleep(afterPause)
+		next.reply(join, `{}`)
+		next.quiet()
+		require.NoError(t, ch.StartTyping())
+		next.expect("typing")
+		old.quiet()
+	})
+}
+
+func TestTypingOfOthersDuringMove(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, old, ch, r := s.start("ann", "bob", "cy")
+		old.say(askToMove)
+		next := s.welcome("b")
+		next.joined("ann", "bob", "cy")
+		for _, typing := range []string{"true", "false"} {
+			old.tell("typing", `"memberId":"ann","typing":`+typing)
+			next.tell("typing", `"memberId":"ann","typing":`+typing)
+			next.tell("typing", `"memberId":"ann","typing":`+typing)
+		}
+		next.tell("typing", `"memberId":"bob","typing":true`)
+		next.tell("presence:leave", `"memberId":"bob"`) // still present on the old gateway
+		next.tell("presence:join", `"memberId":"bob"`)
+		old.tell("typing", `"memberId":"cy","typing":true`) // never reaches the new gateway
+		time.Sleep(afterPause)
+		require.Empty(t, ch.TypingMembers())
+		var want []client.Event
+		for _, member := range [][]string{{"ann"}, {"bob"}, {"cy"}} {
+			want = append(want, client.Typing{Channel: "r", Started: member}, client.Typing{Channel: "r", Stopped: member})
+		}
+		require.Equal(t, want, r.all()[1:])
+	})
+}
+
+// Leaving a channel that has moved does not end the wait for the others.
+func TestMoveWaitsForTheRemainingChannels(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c, old, ch, _ := s.start()
+		joined := startJoin(t.Context(), c, "x")
+		old.joined()
+		require.NoError(t, <-joined)
+		old.say(askToMove)
+		next := s.welcome("b")
+		next.joined()
+		synctest.Wait()
+		go func() { _ = ch.Leave(t.Context()) }()
+		time.Sleep(afterPause)
+		require.Zero(t, c.Stats().Moves)
 	})
 }

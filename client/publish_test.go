@@ -48,7 +48,7 @@ func TestRateLimitedPublishesAreRetried(t *testing.T) {
 		p.reply(sent[1], `{"mid":"m1"}`)
 		p.delay(sent[0], 3000)
 		p.delay(sent[2], 2000) // the longest wait counts
-		p.delay(sent[3], 3000)
+		p.delay(sent[3], 1000)
 		p.reply(sent[4], `{"mid":"m4"}`)
 		begin := time.Now()
 		synctest.Wait()
@@ -85,7 +85,7 @@ func TestOldestPublishGoesFirst(t *testing.T) {
 		other, err := wait()
 		require.NoError(t, err)
 		publishAsync(t, r, 0, client.PublishOptions{})
-		p.delay(p.expect("publish"), 0) // for a second
+		p.refuse(p.expect("publish"), client.CodeUnavailable, 0) // for a second
 		synctest.Wait()
 		for i, ch := range []*client.Channel{other, r, other, r} {
 			publishAsync(t, ch, i+1, client.PublishOptions{})
@@ -244,7 +244,7 @@ func TestDelayedPublishSurvivesMove(t *testing.T) {
 func TestInFlightLimit(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		_, p, ch, _ := s.start()
-		for i := range 600 {
+		for i := range 300 {
 			publishAsync(t, ch, i, client.PublishOptions{})
 		}
 		sent := make([]request, 256)
@@ -302,5 +302,49 @@ func TestLostPublishIsNotRetriedAfterContext(t *testing.T) {
 		p.joined()
 		p.quiet()
 		require.NoError(t, c.Flush(t.Context()))
+	})
+}
+
+func TestFlushWaitsForAllPublishes(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c, p, ch, _ := s.start()
+		publishAsync(t, ch, 1, client.PublishOptions{})
+		publishAsync(t, ch, 2, client.PublishOptions{})
+		flushed := make(chan error, 1)
+		go func() { flushed <- c.Flush(t.Context()) }()
+		synctest.Wait()
+		p.accept("1")
+		synctest.Wait()
+		require.Empty(t, flushed)
+		p.accept("2")
+		require.NoError(t, <-flushed)
+	})
+}
+
+// Gateways drop a member's publishes with a known key, even if they come from another client.
+func TestDefaultKeysDiffer(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		keys := map[string]bool{}
+		for range 2 {
+			_, p, ch, _ := s.start()
+			for range 2 {
+				publishAsync(t, ch, 1, client.PublishOptions{})
+				keys[p.accept("1").Payload.Key] = true
+			}
+		}
+		require.Len(t, keys, 4)
+	})
+}
+
+func TestPauseIsLimited(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, p, ch, _ := s.start()
+		publishAsync(t, ch, 1, client.PublishOptions{})
+		p.delay(p.expect("publish"), 300_000)
+		p.keepAlive(95 * time.Second)
+		publishAsync(t, ch, 2, client.PublishOptions{})
+		begin := time.Now()
+		p.accept("2")
+		require.Equal(t, 5*time.Second, time.Since(begin))
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"slices"
 	"strings"
@@ -212,12 +213,12 @@ func TestRetryAfter(t *testing.T) {
 		require.ErrorContains(t, status.Err, "503")
 		require.Equal(t, at[1].Sub(at[0]), status.RetryIn)
 
-		p.say(`{"type":"error","payload":{"code":"unavailable","message":"full","retryAfterMs":5000},"ts":1}`)
+		p.say(`{"type":"error","payload":{"code":"unavailable","message":"full","retryAfterMs":50000},"ts":1}`)
 		gone := time.Now()
 		p.close(1013)
 		p = s.welcome("b")
-		require.GreaterOrEqual(t, time.Since(gone), 5*time.Second)
-		require.LessOrEqual(t, time.Since(gone), 13*time.Second)
+		require.GreaterOrEqual(t, time.Since(gone), 50*time.Second)
+		require.LessOrEqual(t, time.Since(gone), 58*time.Second)
 
 		go func() { _, _ = c.Ping(t.Context()) }()
 		p.delay(p.expect("ping"), 60_000) // this only applies to the request
@@ -241,24 +242,36 @@ func TestReconnectFromSilentGateway(t *testing.T) {
 		p := s.welcome("a")
 		require.NoError(t, c.AwaitConnected(t.Context()))
 		begin := time.Now()
-		for range 10 {
-			time.Sleep(15 * time.Second)
-			require.NoError(t, p.ws.WriteControl(9, []byte("x"), time.Now().Add(time.Minute)))
-		}
+		p.keepAlive(130 * time.Second)
+		require.Equal(t, "x", p.pong.Load())
+		time.Sleep(20 * time.Second)
+		require.NoError(t, p.ws.WriteControl(websocket.PongMessage, nil, time.Now().Add(time.Minute)))
 		require.EqualValues(t, 1, c.Stats().Connects, "pings keep the connection alive")
-		s.welcome("b")
-		require.InDelta(t, 180, time.Since(begin).Seconds(), 1.1)
+		<-p.gone
+		require.Equal(t, 180*time.Second, time.Since(begin))
+		p = s.welcome("b")
+		begin = time.Now()
+		<-p.gone
+		require.Equal(t, 30*time.Second, time.Since(begin), "two heartbeats after the welcome")
 	})
 }
 
 func TestReconnectFromGatewayWithoutAnswers(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
-		_, p, ch, _ := s.start()
+		c, waits := s.watched(client.Options{})
+		p := s.welcome("a")
+		ch, _ := s.room(c, p)
+		p.keepAlive(time.Minute) // idle time does not count
 		publishAsync(t, ch, 1, client.PublishOptions{})
-		for range 3 {
-			time.Sleep(15 * time.Second)
-			_ = p.ws.WriteControl(9, nil, time.Now().Add(time.Minute))
-		}
+		publishAsync(t, ch, 2, client.PublishOptions{})
+		p.keepAlive(20 * time.Second)
+		p.accept("1")
+		p.keepAlive(30 * time.Second)
+		require.Empty(t, waits)
+		publishAsync(t, ch, 3, client.PublishOptions{})
+		p.keepAlive(5 * time.Second)
+		require.Len(t, waits, 1)
+		require.EqualError(t, (<-waits).Err, "writing to a: no answer from the gateway for 30s")
 		p = s.welcome("b")
 		p.joined()
 		p.expect("publish")
@@ -267,12 +280,18 @@ func TestReconnectFromGatewayWithoutAnswers(t *testing.T) {
 
 func TestReconnectAfterFailedWrite(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
-		_, p, ch, _ := s.start()
+		c, waits := s.watched(client.Options{})
+		p := s.welcome("a")
+		ch, r := s.room(c, p)
 		begin := time.Now()
 		s.silence(true)
 		publishAsync(t, ch, 1, client.PublishOptions{})
+		time.Sleep(time.Second)
+		p.message("1", "was already on its way")
 		<-p.gone
 		s.silence(false)
+		require.EqualError(t, (<-waits).Err, "writing to a: no route to host")
+		require.Equal(t, []string{"1"}, mids(r))
 		p = s.welcome("b")
 		p.joined()
 		p.accept("1")
@@ -285,14 +304,17 @@ func TestReconnectWithoutWelcome(t *testing.T) {
 	for name, tt := range map[string]struct {
 		welcome func(p *peer)
 		after   time.Duration
+		err     string
 	}{
-		"no answer":    {func(*peer) {}, 12 * time.Second},
-		"invalid":      {func(p *peer) { p.say("{") }, 0},
-		"asks to wait": {func(p *peer) { p.say(wait); p.close(1013) }, 5 * time.Second},
+		"no answer":    {func(*peer) {}, 12 * time.Second, "waiting for the welcome of ws://gateway/ws: "},
+		"cut":          {func(p *peer) { synctest.Wait(); p.cut() }, 0, "waiting for the welcome"},
+		"invalid":      {func(p *peer) { p.say("{") }, 0, "parsing a frame"},
+		"other frame":  {func(p *peer) { p.say(`{"type":"future"}`) }, 12 * time.Second, "waiting for the welcome"},
+		"asks to wait": {func(p *peer) { p.say(wait); p.close(1013) }, 5 * time.Second, "code 1013: test"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			play(t, func(t *testing.T, s *script) {
-				c := s.client(client.Options{})
+				c, waits := s.watched(client.Options{})
 				begin := time.Now()
 				tt.welcome(s.accept())
 				require.Empty(t, c.Gateway())
@@ -301,6 +323,7 @@ func TestReconnectWithoutWelcome(t *testing.T) {
 				require.ErrorIs(t, c.AwaitConnected(ctx), context.DeadlineExceeded)
 				s.welcome("b")
 				require.InDelta(t, tt.after.Seconds()+0.5, time.Since(begin).Seconds(), 0.5)
+				require.ErrorContains(t, (<-waits).Err, tt.err)
 			})
 		})
 	}
@@ -309,9 +332,11 @@ func TestReconnectWithoutWelcome(t *testing.T) {
 // A slow OnStatus misses some states, but never the last one.
 func TestSlowOnStatus(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
-		s.refuse(slices.Repeat([]refusal{{503, ""}}, 100)...)
+		s.refuse(slices.Repeat([]refusal{{503, ""}}, 40)...)
 		statuses := make(chan client.Status)
-		s.client(client.Options{OnStatus: func(st client.Status) { statuses <- st }})
+		s.client(client.Options{
+			Backoff: client.Backoff{Max: time.Second}, OnStatus: func(st client.Status) { statuses <- st },
+		})
 		s.welcome("a")
 		synctest.Wait()
 		n := 1
@@ -360,7 +385,10 @@ func TestTokens(t *testing.T) {
 }
 
 func TestPermanentErrors(t *testing.T) {
-	for _, status := range []int{400, 401, 403, 404, 301, 426} {
+	for status, advice := range map[int]string{
+		200: "would not help", 300: "use the target URL", 400: "would not help", 401: "no TokenFunc", 403: "forbidden",
+		404: "would not help",
+	} {
 		t.Run(http.StatusText(status), func(t *testing.T) {
 			play(t, func(t *testing.T, s *script) {
 				s.refuse(refusal{status, ""})
@@ -370,6 +398,8 @@ func TestPermanentErrors(t *testing.T) {
 				require.ErrorAs(t, err, &refused)
 				require.Equal(t, status, refused.Status)
 				require.Equal(t, "not now", refused.Message)
+				require.ErrorContains(t, err, "connecting to ws://gateway/ws: ")
+				require.ErrorContains(t, err, advice)
 				require.NotContains(t, err.Error(), "secret")
 				<-c.Done()
 				require.Equal(t, err, c.Err())
@@ -379,7 +409,7 @@ func TestPermanentErrors(t *testing.T) {
 		})
 	}
 	for _, code := range []int{1008, 4001} {
-		t.Run(http.StatusText(code), func(t *testing.T) {
+		t.Run(fmt.Sprint(code), func(t *testing.T) {
 			play(t, func(t *testing.T, s *script) {
 				c := s.client(client.Options{Token: "secret"})
 				p := s.welcome("a")
@@ -389,7 +419,7 @@ func TestPermanentErrors(t *testing.T) {
 				synctest.Wait()
 				var closed *client.CloseError
 				require.ErrorAs(t, c.Err(), &closed)
-				require.Equal(t, code, closed.Code)
+				require.Equal(t, &client.CloseError{Code: code, Reason: "test"}, closed)
 				ended := of[client.Ended](r)
 				require.Len(t, ended, 1)
 				require.Equal(t, c.Err(), ended[0].Err)
@@ -405,8 +435,100 @@ func TestConnectReturnsLastError(t *testing.T) {
 		defer cancel()
 		_, err := client.Connect(ctx, "ftp://gateway", client.Options{})
 		require.ErrorContains(t, err, "client URL")
-		_, err = client.Connect(ctx, "ws://gateway", client.Options{DialContext: s.dial})
+		_, err = client.Connect(ctx, "ws://gateway", client.Options{DialContext: s.dial, Proxy: http.ProxyURL(nil)})
 		require.ErrorIs(t, err, context.DeadlineExceeded)
 		require.ErrorContains(t, err, "status 503: not now")
+	})
+}
+
+// watched returns a connecting client, and its status after each failure.
+func (s *script) watched(opts client.Options) (*client.Client, <-chan client.Status) {
+	s.t.Helper()
+	waits := make(chan client.Status, 1000)
+	opts.OnStatus = func(st client.Status) {
+		if st.State == client.StateWaiting {
+			waits <- st
+		}
+	}
+	return s.client(opts), waits
+}
+
+func TestTemporaryRefusals(t *testing.T) {
+	for _, status := range []int{401, 408, 425, 429, 500} {
+		play(t, func(t *testing.T, s *script) {
+			s.refuse(refusal{status, "7"})
+			_, waits := s.watched(client.Options{TokenFunc: func(context.Context) (string, error) { return "t", nil }})
+			s.welcome("a")
+			st := <-waits
+			require.Equal(t, &client.HandshakeError{Status: status, Message: "not now", RetryAfter: 7 * time.Second}, st.Err)
+			require.InDelta(t, 7.5, st.RetryIn.Seconds(), 0.5, "status %d", status)
+		})
+	}
+}
+
+// Only the first refused token since a stable connection is replaced without a backoff.
+func TestBackoffAfterRefusedTokens(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, waits := s.watched(client.Options{TokenFunc: func(context.Context) (string, error) { return "t", nil }})
+		s.welcome("a").close(4001)
+		require.Equal(t, client.Status{
+			State: client.StateWaiting, Gateway: "a", ConnID: "a-1", Err: &client.CloseError{Code: 4001, Reason: "test"},
+		}, <-waits)
+		s.welcome("b").close(4001)
+		require.Positive(t, (<-waits).RetryIn)
+		s.welcome("c").cut()
+		require.ErrorContains(t, (<-waits).Err, "reading from c: ")
+	})
+}
+
+// A publish that breaks every connection must not do so forever.
+func TestLostPublishIsGivenUp(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, p, ch, _ := s.start()
+		receipt := publishAsync(t, ch, 1, client.PublishOptions{})
+		for range 5 {
+			p.expect("publish")
+			p.cut()
+			p = s.welcome("b")
+			p.joined()
+		}
+		p.quiet()
+		_, err := receipt.Wait(t.Context())
+		require.ErrorIs(t, err, client.ErrUnknownOutcome)
+	})
+}
+
+func TestProblemsAreLogged(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		var log strings.Builder
+		c := s.client(client.Options{
+			Logger:    slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug})),
+			TokenFunc: func(context.Context) (string, error) { return "secret", nil },
+		})
+		p := s.welcome("a")
+		p.say("{")
+		p.tell("error", `"code":"new","message":"why"`)
+		p.say(askToRenew)
+		p.reply(p.expect("auth"), renewed)
+		joined := startJoin(t.Context(), c, "r")
+		p.refuse(p.expect("join"), client.CodeForbidden, 0)
+		p.refuse(p.expect("auth"), client.CodeForbidden, 0)
+		require.Error(t, <-joined)
+		p.cut()
+		s.welcome("b")
+		synctest.Wait()
+		require.NoError(t, c.Close())
+		for _, line := range []string{
+			`DEBUG msg="connection state" state=connected gateway=a conn=a-1`,
+			`WARN msg="frame skipped" gateway=a conn=a-1`,
+			`INFO msg="gateway reported an error" gateway=a conn=a-1 error="refused by the gateway: new: why"`,
+			`INFO msg="token renewal failed" gateway=a conn=a-1`,
+			`WARN msg="channel join refused" channel=r`,
+			`INFO msg="connection lost"`,
+			`INFO msg="connection failed"`,
+		} {
+			require.Equal(t, 1, strings.Count(log.String(), line), "%s in\n%s", line, &log)
+		}
+		require.NotContains(t, log.String(), "secret")
 	})
 }

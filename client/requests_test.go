@@ -17,7 +17,7 @@ func TestInvalidArguments(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		c, p, ch, _ := s.start()
 		publish := func(typ string, payload any, opts client.PublishOptions) error {
-			_, err := ch.PublishAsync(typ, payload, opts)
+			_, err := ch.Publish(t.Context(), typ, payload, opts)
 			return err
 		}
 		join := func(name string, opts client.JoinOptions) error {
@@ -37,6 +37,7 @@ func TestInvalidArguments(t *testing.T) {
 			"encoding Data":                     join("x", client.JoinOptions{Data: func() {}}),
 			"only one of OnEvent and Events":    join("x", client.JoinOptions{OnEvent: func(client.Event) {}, Events: make(chan client.Event)}),
 			`editing a message in "r"`:          edited,
+			`updating data in "r": json`:        ch.Update(t.Context(), func() {}),
 			"History must be between 0 and 100": join("x", client.JoinOptions{History: -1}),
 		} {
 			require.ErrorContains(t, err, wrong)
@@ -44,10 +45,8 @@ func TestInvalidArguments(t *testing.T) {
 		p.quiet()
 		longest := client.PublishOptions{Key: strings.Repeat("k", 128), Except: client.ExceptMember}
 		publishAsync(t, ch, json.RawMessage(nil), longest)
-		r := p.expect("publish")
-		require.Equal(t, []string{"null", longest.Key, "member"}, []string{
-			string(r.Payload.Payload), r.Payload.Key, r.Payload.Except,
-		})
+		require.JSONEq(t, `{"type":"publish","id":2,"payload":{"channel":"r","type":"m","payload":null,`+
+			`"except":"member","key":"`+longest.Key+`"}}`, p.expect("publish").text)
 	})
 }
 
@@ -87,6 +86,7 @@ func TestRefusedRequests(t *testing.T) {
 				p.expect(typ)
 				require.NoError(t, c.Close())
 				require.ErrorIs(t, <-done, client.ErrClosed)
+				require.ErrorIs(t, call(t.Context(), c, ch), client.ErrClosed)
 			})
 		})
 	}

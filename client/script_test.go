@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -40,10 +41,16 @@ type refusal struct {
 	retryAfter string
 }
 
+// scriptPatience limits a script's waits for the client.
+const scriptPatience = 10 * time.Minute
+
 // play runs a test with a script and a fake clock.
 func play(t *testing.T, test func(t *testing.T, s *script)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
+		// A client never stops reconnecting, so synctest can't detect that a test is stuck.
+		limit := time.AfterFunc(2*scriptPatience, func() { panic(t.Name() + " is stuck") })
+		t.Cleanup(func() { limit.Stop() })
 		s := &script{t: t, dials: make(chan net.Conn), peers: make(chan *peer, 100)}
 		s.http = &http.Server{Handler: s}
 		s.done.Go(func() { _ = s.http.Serve(s) })
@@ -141,7 +148,8 @@ func (s *script) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		s.t.Errorf("upgrading: %v", err)
 		return
 	}
-	p := &peer{t: s.t, ws: ws, in: make(chan request, 10_000), gone: make(chan struct{})}
+	p := &peer{t: s.t, ws: ws, in: make(chan request, 1000), gone: make(chan struct{})}
+	ws.SetPongHandler(func(data string) error { p.pong.Store(data); return nil })
 	s.done.Go(p.read)
 	s.peers <- p
 }
@@ -153,6 +161,7 @@ type peer struct {
 	in   chan request
 	gone chan struct{} // closed when the client has closed the connection
 	code int           // of the client's close frame
+	pong atomic.Value  // the data of the last one
 }
 
 // A request is a frame from the client.
@@ -177,6 +186,8 @@ type request struct {
 		Latest   string          `json:"latest"`
 		Channels []string        `json:"channels"`
 	} `json:"payload"`
+
+	text string // the whole frame
 }
 
 func (p *peer) read() {
@@ -190,7 +201,7 @@ func (p *peer) read() {
 			_ = p.ws.Close()
 			return
 		}
-		var r request
+		r := request{text: string(data)}
 		if err := json.Unmarshal(data, &r); err != nil {
 			p.t.Errorf("the client sent %s: %v", data, err)
 		}
@@ -204,7 +215,7 @@ func (s *script) accept() *peer {
 	select {
 	case p := <-s.peers:
 		return p
-	case <-time.After(time.Hour):
+	case <-time.After(scriptPatience):
 		require.FailNow(s.t, "no connection from the client")
 		return nil
 	}
@@ -236,7 +247,7 @@ func (p *peer) expect(typ string) request {
 	case r := <-p.in:
 		require.Equal(p.t, typ, r.Type)
 		return r
-	case <-time.After(time.Hour):
+	case <-time.After(scriptPatience):
 		require.FailNow(p.t, "no request from the client", "wanted %s", typ)
 		return request{}
 	}
@@ -288,6 +299,23 @@ func (p *peer) message(mid, text string) {
 	p.say(`{"type":"m","channel":"r","from":"bob","mid":%q,"payload":%q,"ts":1}`, mid, text)
 }
 
+// tell sends a frame with more fields about the channel r, and waits until it is handled.
+func (p *peer) tell(typ, fields string) {
+	p.t.Helper()
+	p.say(`{"type":%q,"payload":{"channel":"r",%s},"ts":1}`, typ, fields)
+	synctest.Wait()
+}
+
+// keepAlive sends a ping every 5 seconds for the given time.
+func (p *peer) keepAlive(d time.Duration) {
+	p.t.Helper()
+	for range d / (5 * time.Second) {
+		time.Sleep(5 * time.Second)
+		require.NoError(p.t, p.ws.WriteControl(websocket.PingMessage, []byte("x"), time.Now().Add(time.Minute)))
+	}
+	synctest.Wait()
+}
+
 // stored sends a message of a channel with history.
 func (p *peer) stored(mid, offset string) {
 	p.t.Helper()
@@ -308,7 +336,7 @@ func (p *peer) cut() { _ = p.ws.Close() }
 // client returns a connecting client and closes it after the test.
 func (s *script) client(opts client.Options) *client.Client {
 	s.t.Helper()
-	opts.DialContext = s.dial
+	opts.DialContext, opts.Proxy = s.dial, http.ProxyURL(nil)
 	if opts.Token == "" && opts.TokenFunc == nil {
 		opts.Member = "ann"
 	}

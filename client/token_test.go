@@ -45,7 +45,10 @@ func TestRenewedTokenIsReused(t *testing.T) {
 	})
 }
 
-const renewed = `{"expiresAt":0}`
+const (
+	askToRenew = `{"type":"starling:renew","payload":{"withinMs":10000},"ts":1}`
+	renewed    = `{"expiresAt":0}`
+)
 
 // Tokens are renewed on time if the clock of this machine is wrong.
 func TestRenewalWithWrongClock(t *testing.T) {
@@ -74,19 +77,21 @@ func TestRenewalWithWrongClock(t *testing.T) {
 func TestRequestedRenewal(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		calls := 0
-		s.client(client.Options{TokenFunc: func(context.Context) (string, error) {
+		c := s.client(client.Options{TokenFunc: func(context.Context) (string, error) {
 			calls++
 			return fmt.Sprint("token-", calls), nil
 		}})
 		p := s.welcome("a")
-		p.say(`{"type":"starling:renew","payload":{"withinMs":10000},"ts":1}`)
+		p.say(askToRenew)
 		r := p.expect("auth")
 		require.Equal(t, "token-2", r.Payload.Token)
 		p.reply(r, renewed)
+		require.NoError(t, c.Close())
 
-		s.client(client.Options{Token: "fixed"})
+		s.client(client.Options{Token: token(t, 10*time.Second)})
 		p = s.welcome("a")
-		p.say(`{"type":"starling:renew","payload":{"withinMs":10000},"ts":1}`)
+		p.say(askToRenew)
+		time.Sleep(afterPause)
 		p.quiet()
 	})
 }
@@ -205,6 +210,8 @@ func TestForbiddenJoin(t *testing.T) {
 				require.EqualValues(t, 2, asked.Load())
 				p.reply(p.expect("auth"), renewed)
 				require.Equal(t, tc.next, time.Since(begin))
+				time.Sleep(afterPause)
+				p.quiet()
 			})
 		})
 	}
@@ -244,6 +251,7 @@ func TestForbiddenJoinsShareRenewals(t *testing.T) {
 		joins = append(joins, startJoin(t.Context(), c, "late"))
 		p.refuse(second, client.CodeForbidden, 0)
 		p.refuse(p.expect("join"), client.CodeForbidden, 0)
+		time.Sleep(5 * time.Second) // the rate limit would allow another call
 		synctest.Wait()
 
 		tokens <- "second"
@@ -327,8 +335,43 @@ func TestLostPermissions(t *testing.T) {
 				synctest.Wait()
 				ended := of[client.Ended](r)
 				require.Len(t, ended, 1)
-				require.ErrorContains(t, ended[0].Err, "forbidden")
+				require.Equal(t, client.Ended{Channel: "r", Err: &client.Error{
+					Code: client.CodeForbidden, Message: "test", Channel: "r", Request: tc.request,
+				}}, ended[0])
 			})
 		})
 	}
+}
+
+func TestTokensWithoutExpiryAreKept(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		c := s.client(client.Options{TokenFunc: func(context.Context) (string, error) { return "opaque", nil }})
+		p := s.accept()
+		p.say(`{"type":"welcome","payload":{},"ts":%d}`, time.Now().Add(time.Hour).UnixMilli())
+		joined := startJoin(t.Context(), c, "r")
+		p.refuse(p.expect("join"), client.CodeTooManyChannels, 0) // a new token would not help
+		time.Sleep(time.Minute)
+		p.quiet()
+		require.ErrorContains(t, <-joined, "too_many_channels")
+		ch, _ := s.room(c, p)
+		publishAsync(t, ch, 1, client.PublishOptions{})
+		p.accept("1")
+	})
+}
+
+func TestRenewalsEndWithTheirConnection(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		var asked atomic.Int64
+		s.client(client.Options{TokenFunc: func(context.Context) (string, error) {
+			asked.Add(1)
+			return token(t, 20*time.Second), nil
+		}})
+		s.welcome("a").cut() // before a renewal
+		p := s.welcome("b")
+		p.expect("auth")
+		s.refuse(refusal{503, "300"})
+		p.cut() // during a renewal
+		time.Sleep(time.Minute)
+		require.EqualValues(t, 2, asked.Load())
+	})
 }
