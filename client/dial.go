@@ -79,9 +79,19 @@ func (c *Client) dial(ctx context.Context) (*conn, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, c.opts.DialTimeout+c.opts.HandshakeTimeout)
 	defer cancel()
+	// During the handshake, the dialer follows the context's deadline, but not its cancellation.
+	stop := func() bool { return false }
+	defer func() { stop() }()
+	dialNetwork := func(ctx context.Context, network, addr string) (net.Conn, error) {
+		conn, err := c.dialNetwork(ctx, network, addr)
+		if err == nil {
+			stop = context.AfterFunc(c.ctx, func() { _ = conn.Close() })
+		}
+		return conn, err
+	}
 	const readBuffer = 4 << 10
 	dialer := websocket.Dialer{
-		NetDialContext: c.dialNetwork, Proxy: c.opts.Proxy, TLSClientConfig: c.tlsConfig(),
+		NetDialContext: dialNetwork, Proxy: c.opts.Proxy, TLSClientConfig: c.tlsConfig(),
 		Subprotocols: []string{protocolVersion}, ReadBufferSize: readBuffer, WriteBufferPool: &writeBuffers,
 	}
 	ws, response, err := dialer.DialContext(ctx, c.url, header)
@@ -150,8 +160,6 @@ func (c *Client) awaitWelcome(ctx context.Context, ws *websocket.Conn) (*conn, e
 	if deadline, ok := ctx.Deadline(); ok {
 		_ = ws.SetReadDeadline(deadline)
 	}
-	stop := context.AfterFunc(ctx, func() { _ = ws.Close() })
-	defer stop()
 	var after time.Duration
 	for {
 		_, data, err := ws.ReadMessage()

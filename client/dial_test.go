@@ -3,6 +3,7 @@ package client_test
 import (
 	"context"
 	"errors"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -60,5 +61,23 @@ func TestUnreachableProxy(t *testing.T) {
 			},
 		})
 		require.ErrorContains(t, err, "last attempt: connecting to ws://gateway/ws: proxy:3128 is silent")
+	})
+}
+
+// An overloaded gateway accepts connections, but does not answer their handshakes.
+func TestConnectEndsWithContextDuringHandshake(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		begin := time.Now()
+		_, err := client.Connect(ctx, "ws://gateway", client.Options{
+			DialContext: func(context.Context, string, string) (net.Conn, error) {
+				here, there := net.Pipe()
+				go func() { _, _ = io.Copy(io.Discard, there) }()
+				return here, nil
+			},
+		})
+		require.ErrorIs(t, err, context.DeadlineExceeded)
+		require.Equal(t, time.Second, time.Since(begin))
 	})
 }
