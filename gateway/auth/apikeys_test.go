@@ -83,6 +83,14 @@ func TestLimitedAPIKeys(t *testing.T) {
 	require.NoError(t, err)
 	require.False(t, k.AllowsAll())
 	require.True(t, k.Allows(Presence, "any"))
+	require.True(t, k.AllowsEveryChannel())
+	for names, want := range map[string]Action{"": ^Action(0), "edit": Edit, "members": Members, "history": History} {
+		k, err = ParseAPIKey("shop " + firstAPIKey + " " + names)
+		require.NoError(t, err)
+		for _, action := range []Action{Publish, Presence, History, Edit, Members} {
+			require.Equal(t, want&action != 0, k.Allows(action, "any"), "%q allows %b", names, action)
+		}
+	}
 }
 
 func write(t *testing.T, path, text string) {

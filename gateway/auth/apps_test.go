@@ -29,7 +29,7 @@ func TestAppSignsLikePusher(t *testing.T) {
 	text := []byte("1234.1234:private-foobar")
 	require.Equal(t, signature, app.Sign(text))
 	require.True(t, app.Verify(signature, text))
-	for _, wrong := range []string{"", "x", signature[:62], signature + "00", app.Sign(nil)} {
+	for _, wrong := range []string{"", "x", signature[:62], signature + "00", signature + "x", app.Sign(nil)} {
 		require.False(t, app.Verify(wrong, text), wrong)
 	}
 }
@@ -54,4 +54,9 @@ func TestAppWithTwoSecrets(t *testing.T) {
 	require.True(t, app.Verify(before.Sign(text), text))
 	require.True(t, app.Verify(after.Sign(text), text))
 	require.False(t, app.Verify(newApp(t, "other").Sign(text), text))
+}
+
+func TestAppHasItsSettings(t *testing.T) {
+	app := auth.NewApp(settings.PusherApp{ID: "1", Key: "k", ChannelPrefix: "shop:", SubscriptionCounts: true}, nil)
+	require.Equal(t, &auth.App{ID: "1", Key: "k", ChannelPrefix: "shop:", SubscriptionCounts: true}, app)
 }

@@ -8,12 +8,14 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"hash"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -106,6 +108,31 @@ func TestValidTokens(t *testing.T) {
 	}
 }
 
+// The watch passes identities on unchanged, and both use the system's clock by default.
+func TestIdentityOfAToken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, err := NewJWT(JWTOptions{Keys: keySet{{algorithm: hs256, material: testSecret}}})
+		require.NoError(t, err)
+		w, now := NewWatch(a, nil), time.Now().Unix()
+		r := httptest.NewRequest(http.MethodGet, "/ws", http.NoBody)
+		_, err = w.Authenticate(r)
+		require.Equal(t, `Bearer realm="starling"`, refused(t, err).Challenge)
+
+		token := hs(hs256Header, fmt.Sprintf(`{"sub":"ada","iat":%d,"exp":%d,"channels":["u:{sub}"]}`, now-5, now+60))
+		r.Header.Set("Authorization", "Bearer "+token)
+		id, err := w.Authenticate(r)
+		require.NoError(t, err)
+		require.Equal(t, Identity{
+			MemberID: "ada", Subject: id.Subject, Method: "HS256", Issued: time.Unix(now-5, 0), Expires: time.Unix(now+60, 0),
+		}, id)
+		may := (*Rules)(nil).For(id.Subject)
+		require.Equal(t, []bool{true, false}, []bool{may.Allow(Join, "u:ada"), may.Allow(Join, "u:eve")})
+		renewed, err := w.Renew(t.Context(), token)
+		require.NoError(t, err)
+		require.Equal(t, id, renewed)
+	})
+}
+
 func TestInfoClaim(t *testing.T) {
 	for claims, want := range map[string]string{
 		goodClaims: "",
@@ -143,6 +170,8 @@ func TestWithInfo(t *testing.T) {
 		_, err := WithInfo(data, `{"name":"Ada"}`)
 		require.ErrorContains(t, err, says)
 	}
+	_, err := WithInfo("{}", "[]")
+	require.ErrorContains(t, err, "info must be an object")
 }
 
 // Known attacks and mistakes of issuers.
@@ -215,6 +244,7 @@ func TestInvalidTokens(t *testing.T) {
 		"sub in other case":            {hs(hs256Header, `{"SUB":"ada","exp":1800000060}`), noMember},
 		"sub empty":                    {hs(hs256Header, `{"sub":"","exp":1800000060}`), noMember},
 		"sub a fraction":               {hs(hs256Header, `{"sub":7.5,"exp":1800000060}`), noMember},
+		"sub an inexact number":        {hs(hs256Header, `{"sub":9007199254740993.0,"exp":1800000060}`), noMember},
 		"sub a boolean":                {hs(hs256Header, `{"sub":true,"exp":1800000060}`), noMember},
 		"sub with a control character": {hs(hs256Header, `{"sub":"secret\u0000name","exp":1800000060}`), noMember},
 		"sub too long": {
@@ -339,6 +369,7 @@ func TestTokenSources(t *testing.T) {
 			h := make(http.Header)
 			refusal.SetHeader(h)
 			require.Equal(t, refusal.Challenge, h.Get("WWW-Authenticate"))
+			require.Equal(t, refusal.Challenge == "", len(h) == 0)
 			require.Equal(t, refusal.Message, refusal.Error())
 		})
 	}

@@ -40,24 +40,26 @@ func newKeyServer(t *testing.T, body string) *keyServer {
 	return s
 }
 
-// running opens a store and runs it until the end of the test.
-func running(t *testing.T, opts KeyStoreOptions) *KeyStore {
+// fetchedOnce opens a store and tries to fetch its keys. Tokens would only wait a second for that,
+// which is too short on a busy machine.
+func fetchedOnce(t *testing.T, opts KeyStoreOptions) *KeyStore {
 	t.Helper()
-	opts.Logger = slog.New(slog.DiscardHandler)
 	s, err := OpenKeyStore(opts)
 	require.NoError(t, err)
-	ctx, cancel := context.WithCancel(context.Background())
-	var done sync.WaitGroup
-	done.Go(func() { s.Run(ctx) })
-	t.Cleanup(func() { cancel(); done.Wait() })
+	if s.remote != nil {
+		s.remote.update(t.Context())
+	}
 	return s
 }
 
+// verifies checks a token without waiting for keys.
 func verifies(t *testing.T, s *KeyStore, token string) error {
 	t.Helper()
 	a, err := NewJWT(JWTOptions{Keys: s, Now: func() time.Time { return testNow }})
 	require.NoError(t, err)
-	_, err = a.Renew(context.Background(), token)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err = a.Renew(ctx, token)
 	return err
 }
 
@@ -70,9 +72,9 @@ func TestRemoteKeys(t *testing.T) {
 			jwk(t, k.ed.Public(), map[string]any{"use": "enc"}) + `]}`
 	}
 	server := newKeyServer(t, set(k, "one"))
-	s := running(t, KeyStoreOptions{JWKSURL: server.URL})
+	s := fetchedOnce(t, KeyStoreOptions{JWKSURL: server.URL})
 	one := signedBy(t, jwt.SigningMethodRS256, k.rsa, map[string]any{"kid": "one"})
-	require.NoError(t, verifies(t, s, one), "the first token must wait for the keys")
+	require.NoError(t, verifies(t, s, one))
 	require.Error(t, verifies(t, s, signedBy(t, jwt.SigningMethodHS512, []byte(secret), nil)),
 		"everybody can fetch this secret")
 	require.Error(t, verifies(t, s, signedBy(t, jwt.SigningMethodEdDSA, k.ed, nil)), "the key is for encryption")
@@ -105,11 +107,12 @@ func TestTooManyRemoteKeysAreIgnored(t *testing.T) {
 func TestOutageKeepsTheKeys(t *testing.T) {
 	k := newTestKeys(t)
 	server := newKeyServer(t, jwk(t, k.rsa.Public(), nil)) // not a set
-	s := running(t, KeyStoreOptions{JWKSURL: server.URL})
+	s := fetchedOnce(t, KeyStoreOptions{JWKSURL: server.URL})
 	token := signedBy(t, jwt.SigningMethodRS256, k.rsa, nil)
 	refusal := refused(t, verifies(t, s, token))
 	require.Equal(t, http.StatusServiceUnavailable, refusal.Status)
 	require.Equal(t, "unavailable", refusal.Code)
+	require.Zero(t, gather(t, s.Collector())["starling_auth_jwks_fetched_timestamp_seconds"])
 
 	body := `{"keys":[` + jwk(t, k.rsa.Public(), map[string]any{"kid": "one"}) + `]}`
 	server.body.Store(&body)
@@ -118,7 +121,7 @@ func TestOutageKeepsTheKeys(t *testing.T) {
 		status int
 		body   string
 	}{
-		{http.StatusInternalServerError, "oops"},
+		{http.StatusInternalServerError, body},
 		{http.StatusOK, "<html>maintenance</html>"},
 		{http.StatusOK, `{}`},
 		{http.StatusOK, `{"keys":[]}`},
@@ -126,18 +129,12 @@ func TestOutageKeepsTheKeys(t *testing.T) {
 	} {
 		server.status.Store(int64(outage.status))
 		server.body.Store(&outage.body)
-		s.remote.mu.Lock()
-		before := s.remote.failures
-		s.remote.mu.Unlock()
-		s.remote.update(context.Background())
-		s.remote.mu.Lock()
-		require.Equal(t, before+1, s.remote.failures)
-		s.remote.mu.Unlock()
+		s.remote.update(t.Context())
 		require.NoError(t, verifies(t, s, token))
 	}
 	values := gather(t, s.Collector())
 	require.EqualValues(t, 1, values["starling_auth_keys"])
-	require.GreaterOrEqual(t, values["starling_auth_jwks_failures_total"], float64(6))
+	require.EqualValues(t, 6, values["starling_auth_jwks_failures_total"])
 	require.Positive(t, values["starling_auth_jwks_fetched_timestamp_seconds"])
 }
 
@@ -266,6 +263,7 @@ func TestInterruptedFetchIsNoFailure(t *testing.T) {
 	var log bytes.Buffer
 	j, err := newRemoteKeys("https://id.example/keys", nil, slog.New(slog.NewTextHandler(&log, nil)))
 	require.NoError(t, err)
+	j.client.Transport = roundTrip(func(r *http.Request) (*http.Response, error) { return nil, r.Context().Err() })
 	closed, cancel := context.WithCancel(t.Context())
 	cancel()
 	j.update(closed)
@@ -305,8 +303,8 @@ func TestRepeatedOutages(t *testing.T) {
 		}
 		require.Equal(t, outage+1, strings.Count(log.String(), "level=INFO"), "only the first success of several is news")
 		server.body.Store(&bad)
-		for _, pause := range []time.Duration{jwksRetry, 2 * jwksRetry, 4 * jwksRetry} {
-			require.Equal(t, pause, j.update(t.Context()))
+		for _, seconds := range []int{1, 2, 4, 8, 16, 32, 60, 60} {
+			require.Equal(t, time.Duration(seconds)*time.Second, j.update(t.Context()))
 		}
 		require.Equal(t, outage+1, strings.Count(log.String(), "level=ERROR"))
 	}
@@ -318,7 +316,7 @@ func TestKeyFileReload(t *testing.T) {
 	a, b := filepath.Join(dir, "a"), filepath.Join(dir, "b")
 	require.NoError(t, os.WriteFile(a, testSecret, 0o600))
 	require.NoError(t, os.WriteFile(b, []byte(pemOf("PUBLIC KEY", der(t, k.ecdsa.Public()))), 0o600))
-	s := running(t, KeyStoreOptions{Files: []KeyFile{{Path: a}, {Path: b}}})
+	s := fetchedOnce(t, KeyStoreOptions{Files: []KeyFile{{Path: a}, {Path: b}}})
 	old, other := hs(hs256Header, goodClaims), signedBy(t, jwt.SigningMethodES256, k.ecdsa, nil)
 	require.NoError(t, verifies(t, s, old))
 	require.NoError(t, verifies(t, s, other))
@@ -341,7 +339,7 @@ func TestKeyFilesWorkDuringAnOutage(t *testing.T) {
 	require.NoError(t, os.WriteFile(path, testSecret, 0o600))
 	server := newKeyServer(t, "")
 	server.status.Store(http.StatusBadGateway)
-	s := running(t, KeyStoreOptions{Files: []KeyFile{{Path: path}}, JWKSURL: server.URL})
+	s := fetchedOnce(t, KeyStoreOptions{Files: []KeyFile{{Path: path}}, JWKSURL: server.URL})
 	require.NoError(t, verifies(t, s, hs(hs256Header, goodClaims)))
 }
 
@@ -351,7 +349,7 @@ func TestTokensWithoutAKidTryAllKeys(t *testing.T) {
 	require.NoError(t, os.WriteFile(path, testSecret, 0o600))
 	k := newTestKeys(t)
 	server := newKeyServer(t, `{"keys":[`+jwk(t, k.ed.Public(), map[string]any{"kid": "one"})+`]}`)
-	s := running(t, KeyStoreOptions{Files: []KeyFile{{Path: path}}, JWKSURL: server.URL})
+	s := fetchedOnce(t, KeyStoreOptions{Files: []KeyFile{{Path: path}}, JWKSURL: server.URL})
 	require.NoError(t, verifies(t, s, signedBy(t, jwt.SigningMethodEdDSA, k.ed, nil)))
 	require.NoError(t, verifies(t, s, hs(hs256Header, goodClaims)))
 }
@@ -365,15 +363,17 @@ func TestJWKSURLs(t *testing.T) {
 	}
 	for _, bad := range []string{
 		"", "id.example/keys", "http://id.example/keys", "ftp://localhost/", "https://", "https://a:b@id.example/",
-		"file:///etc/passwd", "http://127.0.0.1.evil.example/",
+		"file:///etc/passwd", "https://%zz", "http://192.0.2.1/keys", "http://127.0.0.1.evil.example/",
 	} {
 		_, err := newRemoteKeys(bad, nil, nil)
 		require.Error(t, err, bad)
 	}
-	plain := httptest.NewServer(http.RedirectHandler("http://192.0.2.1/keys", http.StatusFound))
-	defer plain.Close()
-	j, err := newRemoteKeys(plain.URL, nil, slog.New(slog.DiscardHandler))
+	j, err := newRemoteKeys("https://id.example/keys", nil, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
+	j.client.Transport = roundTrip(func(r *http.Request) (*http.Response, error) {
+		require.Equal(t, "https", r.URL.Scheme)
+		return &http.Response{StatusCode: http.StatusFound, Header: http.Header{"Location": {"http://id.example/"}}}, nil
+	})
 	_, err = j.fetch(context.Background())
 	require.ErrorContains(t, err, "must use https")
 }
@@ -385,4 +385,53 @@ func TestInvalidKeyStoreOptions(t *testing.T) {
 	require.ErrorIs(t, err, os.ErrNotExist)
 	_, err = OpenKeyStore(KeyStoreOptions{JWKSURL: "nowhere"})
 	require.ErrorContains(t, err, "JWK Set")
+}
+
+func TestRunKeepsKeysUpToDate(t *testing.T) {
+	tokenFile, apiFile := filepath.Join(t.TempDir(), "token"), filepath.Join(t.TempDir(), "api")
+	remote := newEdKey(t)
+	provider := &http.Client{Transport: roundTrip(func(r *http.Request) (*http.Response, error) {
+		w := httptest.NewRecorder()
+		if strings.Contains(r.Header.Get("Accept"), "application/json") {
+			_, _ = w.WriteString(`{"keys":[` + jwk(t, remote.Public(), nil) + `]}`)
+		}
+		return w.Result(), nil
+	})}
+	var log bytes.Buffer
+	for url, logger := range map[string]*slog.Logger{
+		"": nil, "https://id.example/keys": slog.New(slog.NewTextHandler(&log, nil)),
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			write(t, tokenFile, strings.Repeat("o", 32))
+			write(t, apiFile, "shop "+firstAPIKey)
+			store, err := OpenKeyStore(KeyStoreOptions{
+				Files: []KeyFile{{Path: tokenFile}}, JWKSURL: url, Client: provider, Logger: logger,
+			})
+			require.NoError(t, err)
+			keys, err := OpenAPIKeys([]string{apiFile}, logger)
+			require.NoError(t, err)
+			write(t, tokenFile, string(testSecret))
+			write(t, apiFile, "shop "+secondAPIKey)
+			ctx, cancel := context.WithTimeout(t.Context(), 6*time.Second)
+			defer cancel()
+			go keys.Run(ctx)
+			store.Run(ctx)
+			synctest.Wait()
+			require.NotNil(t, keys.Check(secondAPIKey))
+			require.NoError(t, verifies(t, store, hs(hs256Header, goodClaims)))
+			require.Equal(t, url != "", verifies(t, store, signedBy(t, jwt.SigningMethodEdDSA, remote, nil)) == nil)
+		})
+	}
+	require.Equal(t, 2, strings.Count(log.String(), "files reloaded"))
+}
+
+func TestUnusableRemoteKeysAreExplained(t *testing.T) {
+	for body, says := range map[string]string{
+		`{"kid":""}`:               "it is empty",
+		`{"keys":[{"kty":7}]}`:     "invalid JWK",
+		`{"keys":[{"kty":"RSA"}]}`: "invalid RSA key",
+	} {
+		_, err := parseRemoteKeys([]byte(body))
+		require.ErrorContains(t, err, says)
+	}
 }

@@ -65,7 +65,7 @@ func TestOrigins(t *testing.T) {
 		{"the wildcard's parent", list, "h", []string{"https://wild.example"}, false},
 		{"an empty subdomain", list, "h", []string{"https://.wild.example.evil.example"}, false},
 		{"wildcard without the dot", list, "h", []string{"https://evilwild.example"}, false},
-		{"wildcard with another scheme", list, "h", []string{"http://a.wild.example"}, false},
+		{"wildcard with another scheme", list, "h", []string{"http://a.wild.example:443"}, false},
 		{"wildcard with another port", list, "h", []string{"https://a.wild.example:8443"}, false},
 		{"a star in the Origin header", list, "h", []string{"https://*.wild.example"}, false},
 
@@ -136,7 +136,7 @@ func TestInvalidAllowedOrigins(t *testing.T) {
 		"https://*.*.example.com", "https://app.*",
 		"https://user@app.example.com", "https://app.example.com:", "https://app.example.com:x", "https://app.example.com?",
 		"https://app.example.com#", "NULL", "**", "https://пример", "https://a b", "https://a,b",
-		"https:app.example.com",
+		"https:app.example.com", "https://app.example.com?a=b",
 	} {
 		t.Run(entry, func(t *testing.T) {
 			_, err := NewOriginPolicy([]string{"https://good.example", entry})

@@ -163,7 +163,7 @@ func TestIdentityProviders(t *testing.T) {
 			body, err := json.Marshal(tt.response)
 			require.NoError(t, err)
 			options := JWTOptions{
-				Keys: running(t, KeyStoreOptions{JWKSURL: newKeyServer(t, string(body)).URL}), Issuer: tt.issuer,
+				Keys: fetchedOnce(t, KeyStoreOptions{JWKSURL: newKeyServer(t, string(body)).URL}), Issuer: tt.issuer,
 				Now: func() time.Time { return testNow },
 			}
 			if tt.audience != "" {

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -26,7 +25,7 @@ func TestPatterns(t *testing.T) {
 	who := subjectOf(t, map[string]any{
 		"sub": "ann", "tenant": "acme", "n": json.Number("7"), "half": json.Number("0.5"), "on": true, "empty": "",
 		"list": []any{"x"}, "custom:team": "red", "https://example.com/org": "acme", "o": map[string]any{"id": "org_1"},
-		"e": json.Number("1e3"),
+		"e": json.Number("1e3"), "azAZ09": "x",
 	})
 	for _, tt := range []struct {
 		pattern string
@@ -45,6 +44,7 @@ func TestPatterns(t *testing.T) {
 		{"*:{sub}:*", []string{"dm:bob:ann:inbox"}, []string{"dm:bob:ann"}},
 		{"*{sub}*", []string{"xannx", "aann"}, []string{"xbobx"}},
 		{"{tenant}/{sub}", []string{"acme/ann"}, []string{"acme/", "/ann", "evil/ann"}},
+		{"{tenant}\u00a0{azAZ09}", []string{"acme\u00a0x"}, []string{"acme\u00a0"}},
 		{"n{n}", []string{"n7"}, []string{"n7.0", "n"}},
 		{"x{half}", nil, []string{"x", "x0", "x0.5"}},
 		{"e{e}", []string{"e1000"}, []string{"e1e3", "e"}},
@@ -58,6 +58,7 @@ func TestPatterns(t *testing.T) {
 		{"x{empty}", nil, []string{"x", "x{empty}"}},
 		{"x{missing}", nil, []string{"x", "x{missing}"}},
 		{"x{list}", nil, []string{"x", "xx"}},
+		{"*a*a*a*b", nil, []string{strings.Repeat("a", 10_000)}}, // backtracking would never end
 		{"é*", []string{"éa"}, []string{"e"}},
 	} {
 		p, err := parsePattern(tt.pattern)
@@ -81,11 +82,19 @@ func TestPatterns(t *testing.T) {
 	}
 }
 
+func TestMatchChannels(t *testing.T) {
+	matches := MatchChannels([]string{"a**", "user:{sub}", "room:*", "lobby"})
+	for channel, want := range map[string]bool{"room:1": true, "lobby": true, "a": false, "user:": false, "": false} {
+		require.Equal(t, want, matches(channel), channel)
+	}
+}
+
 func TestInvalidPatterns(t *testing.T) {
 	for pattern, says := range map[string]string{
 		"": "must not be empty", "a**b": "two stars", "a*b*c*d*e*f": "got 5", "a{sub": "braces", "a{}": "braces",
 		"a{b c}": "braces", "a}b": "braces", "{a{b}}": "braces", "a\x00": "control characters", "a\xff": "must be UTF-8",
-		strings.Repeat("a", 201): "at most 200 characters", "{*}": "braces",
+		strings.Repeat("a", 201): "at most 200 characters", "{*}": "braces", "{a|b}": "braces",
+		"a\x7f": "control characters", "a\u009f": "control characters",
 	} {
 		_, err := parsePattern(pattern)
 		require.ErrorContains(t, err, says, "%q", pattern)
@@ -146,6 +155,7 @@ func TestPermissions(t *testing.T) {
 	}{
 		{"no rules, anonymous", "", nil, "x", allActions},
 		{"no rules, a token", "", ann, "x", allActions},
+		{"editing is granted by name", "", with("channels", map[string]any{"x": []any{"edit"}}), "x", Edit},
 		{"an empty list of rules", "[]", ann, "x", 0},
 		{"a rule for everyone", some, nil, "public-1", Join | Presence},
 		{"an additional rule for members", some, ann, "public-1", Join | Presence | Publish},
@@ -197,7 +207,7 @@ func TestPermissions(t *testing.T) {
 			}
 			may := rules.For(who)
 			require.Equal(t, tt.claims != nil, may.IsVerified())
-			for actions := Action(1); actions <= allActions; actions++ {
+			for actions := Action(1); actions <= allActions|Edit; actions++ {
 				require.Equal(t, actions&^tt.want == 0, may.Allow(actions, tt.channel), "%b", actions)
 			}
 		})
@@ -238,17 +248,6 @@ func TestInvalidChannelsClaims(t *testing.T) {
 		require.Contains(t, refusal.Message, "channels claim: ")
 		require.NotContains(t, refusal.Message, "secret")
 	}
-}
-
-// A backtracking matcher would take years for this pattern.
-func TestMatchingTakesLinearTime(t *testing.T) {
-	p, err := parsePattern("*a*a*a*b")
-	require.NoError(t, err)
-	begin := time.Now()
-	for range 1000 {
-		require.False(t, p.matches(strings.Repeat("a", 200), anonymousSubject("x")))
-	}
-	t.Log(time.Since(begin))
 }
 
 func TestAllowDoesNotAllocate(t *testing.T) {

@@ -43,6 +43,8 @@ func TestWatchNoticesThatMostClientsAreRefused(t *testing.T) {
 	now = now.Add(30 * time.Second)
 	connect(1, unavailable("no keys"))
 	require.Equal(t, &Refusals{Count: minRefused + 1, Error: "no keys"}, w.Refusals())
-	now = now.Add(40 * time.Second)
-	require.Nil(t, w.Refusals(), "the first ones were over a minute ago")
+	now = now.Add(30 * time.Second)
+	require.Nil(t, w.Refusals(), "the first ones were a minute ago")
+	connect(minRefused, expired)
+	require.Equal(t, &Refusals{Count: minRefused + 1, Error: "token has expired"}, w.Refusals())
 }
