@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -27,6 +28,8 @@ type site struct {
 	flush  func(context.Context) error
 	closed bool // no more goroutines may start
 
+	opening atomic.Int64 // connections that are not clients yet
+
 	mu        sync.Mutex
 	clients   []*member
 	peers     []Peer
@@ -42,6 +45,7 @@ type member struct {
 	closing bool
 	asked   []time.Duration
 	overlap time.Duration
+	reason  string
 	closed  time.Duration
 	code    protocol.CloseCode
 }
@@ -54,10 +58,11 @@ func (m *member) IsClosing() bool {
 	return m.closing
 }
 
-func (m *member) Move(_ string, after, overlap time.Duration) {
+func (m *member) Move(reason string, after, overlap time.Duration) {
 	m.site.mu.Lock()
 	defer m.site.mu.Unlock()
 	m.asked, m.overlap = append(m.asked, time.Since(m.site.began)), overlap
+	m.reason = reason
 	if !m.stays {
 		time.AfterFunc(after+overlap, m.leave)
 	}
@@ -101,7 +106,7 @@ func (s *site) Len() int {
 	return len(s.clients)
 }
 
-func (s *site) Open() int { return s.Len() }
+func (s *site) Open() int { return s.Len() + int(s.opening.Load()) }
 
 func (s *site) Peers() []Peer {
 	s.mu.Lock()
@@ -195,6 +200,7 @@ func TestClientsMoveWithinTheWindow(t *testing.T) {
 		for _, m := range early {
 			require.Len(t, m.asked, 1)
 			require.Equal(t, maxOverlap, m.overlap)
+			require.Equal(t, "drain", m.reason)
 			times = append(times, m.asked[0])
 		}
 		require.False(t, slices.IsSorted(times), "the order is random")
@@ -210,6 +216,7 @@ func TestClientsMoveWithinTheWindow(t *testing.T) {
 		require.InDelta(t, 100, counted(t, s.metrics.asked), 0)
 		require.InDelta(t, 100, counted(t, s.metrics.moved), 0)
 		require.Equal(t, []bool{true}, s.announced)
+		require.Contains(t, s.log.String(), "msg=drained moved=100 forced=0")
 	})
 }
 
@@ -289,7 +296,7 @@ func TestFinishShortensTheWindow(t *testing.T) {
 		withSite(t, func(t *testing.T, s *site) {
 			require.Nil(t, s.Finish())
 			client := s.add(1, true)[0]
-			require.True(t, s.start(Request{Window: time.Hour, Lease: 2 * time.Hour}))
+			require.True(t, s.start(Request{Window: time.Hour, Lease: at + time.Second}))
 			require.InDelta(t, 3600, s.Status().WindowSeconds, 0)
 			s.until(at)
 			done := s.Finish()
@@ -299,6 +306,7 @@ func TestFinishShortensTheWindow(t *testing.T) {
 			<-done
 			require.InDelta(t, (max(at, 5*time.Second) + 30*time.Second).Seconds(), client.closed.Seconds(), 0.5)
 			require.Equal(t, PhaseDrained, s.phase())
+			require.NotContains(t, s.log.String(), "lease expired")
 		})
 	}
 }
@@ -311,6 +319,8 @@ func TestFinishKeepsAShortWindow(t *testing.T) {
 		s.until(6 * time.Second)
 		<-s.Finish()
 		require.InDelta(t, 8, client.closed.Seconds(), 0.5)
+		require.InDelta(t, 3, s.Status().WindowSeconds, 0)
+		require.Equal(t, time.Second, client.overlap, "a third of the window")
 	})
 }
 
@@ -353,6 +363,7 @@ func TestLateClients(t *testing.T) {
 		s.until(time.Minute)
 		require.Equal(t, PhaseDrained, s.phase())
 		require.Equal(t, protocol.CloseRestart, late())
+		s.Late(&member{site: s, closing: true})
 		require.Equal(t, 4, s.Status().Forced)
 		require.NoError(t, s.Cancel())
 		require.Zero(t, late())
@@ -437,5 +448,91 @@ func TestAwaitEmpty(t *testing.T) {
 		time.AfterFunc(time.Second, client.remove)
 		s.AwaitEmpty(t.Context(), time.Hour)
 		require.InDelta(t, 2, time.Since(s.began).Seconds(), 0.1)
+		s.add(1, true)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		s.AwaitEmpty(ctx, time.Hour)
+		require.InDelta(t, 3, time.Since(s.began).Seconds(), 0.1)
+	})
+}
+
+func TestCanceledDrainLeavesClientsAlone(t *testing.T) {
+	for _, at := range []time.Duration{time.Second, 10 * time.Second} {
+		withSite(t, func(t *testing.T, s *site) {
+			s.add(10, true)
+			require.True(t, s.start(Request{Lease: 20 * time.Second}))
+			s.until(at)
+			require.NoError(t, s.Cancel())
+			asked := counted(t, s.metrics.asked)
+			s.until(time.Minute)
+			require.Equal(t, Status{Phase: PhaseServing, Connections: 10}, s.Status())
+			require.False(t, s.Refuses())
+			require.Nil(t, s.Finish())
+			require.InDelta(t, asked, counted(t, s.metrics.asked), 0)
+			require.InDelta(t, 1, counted(t, s.metrics.canceled.WithLabelValues("request")), 0)
+
+			require.True(t, s.start(Request{}))
+			<-s.Finish()
+			require.InDelta(t, asked+10, counted(t, s.metrics.asked), 0, "the next drain asks everyone again")
+		})
+	}
+}
+
+func TestDrainEndsWithItsContext(t *testing.T) {
+	for _, at := range []time.Duration{time.Second, 10 * time.Second, 36 * time.Second} {
+		withSite(t, func(t *testing.T, s *site) {
+			s.add(10, true)
+			ctx, cancel := context.WithCancel(s.ctx)
+			require.True(t, s.Start(ctx, Request{Lease: time.Hour}))
+			s.until(at)
+			cancel()
+			synctest.Wait()
+			<-s.Finish()
+			require.Equal(t, at, time.Since(s.began))
+		})
+	}
+}
+
+func TestPeersLimitTheRateOfMoves(t *testing.T) {
+	withSite(t, func(t *testing.T, s *site) {
+		s.setPeers(Peer{Takes: true, PerSecond: 2, Room: 1000}, Peer{Drains: true})
+		s.add(100, true)
+		require.True(t, s.start(Request{}))
+		s.until(15 * time.Second)
+		require.InDelta(t, 10, counted(t, s.metrics.asked), 1)
+	})
+}
+
+// A client whose handshake ends after the others were asked is next, even if they are still there.
+func TestDrainWaitsForHandshakes(t *testing.T) {
+	for _, others := range []int{0, 25} {
+		withSite(t, func(t *testing.T, s *site) {
+			s.setPeers(Peer{Takes: true, PerSecond: 1, Room: 1000})
+			s.add(others, true)
+			s.opening.Store(1)
+			require.True(t, s.start(Request{}))
+			s.until(33 * time.Second)
+			late := s.add(1, true)[0]
+			s.opening.Store(0)
+			<-s.Finish()
+			require.Len(t, late.asked, 1)
+		})
+	}
+}
+
+func TestClientsThatCloseDuringADrainAreSkipped(t *testing.T) {
+	withSite(t, func(t *testing.T, s *site) {
+		clients := s.add(10, true)
+		require.True(t, s.start(Request{}))
+		s.until(6 * time.Second)
+		s.mu.Lock()
+		for _, m := range clients {
+			m.closing = true
+		}
+		s.mu.Unlock()
+		<-s.Finish()
+		require.InDelta(t, 1, counted(t, s.metrics.asked), 0)
+		require.Zero(t, s.Status().Forced)
+		require.InDelta(t, 45, time.Since(s.began).Seconds(), 0.1, "the drain does not wait for them forever")
 	})
 }

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"log/slog"
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -22,13 +24,18 @@ import (
 type fakeClient struct {
 	gateways *twoGateways
 	moves    Moves
+
+	// The last request to move.
+	reason         string
+	after, overlap time.Duration
 }
 
 func (c *fakeClient) Moves() *Moves                       { return &c.moves }
 func (c *fakeClient) End(protocol.CloseCode, string) bool { return true }
 func (c *fakeClient) IsClosing() bool                     { return c.gateways.closing.Load() }
 
-func (c *fakeClient) Move(string, time.Duration, time.Duration) {
+func (c *fakeClient) Move(reason string, after, overlap time.Duration) {
+	c.reason, c.after, c.overlap = reason, after, overlap
 	c.moves.Settle(c.gateways.clock())
 	if !c.gateways.sticky {
 		c.gateways.mu.Lock()
@@ -161,6 +168,7 @@ func TestRebalancerStopsOnce(t *testing.T) {
 		synctest.Wait()
 		status := r.Status()
 		require.Equal(t, "stopped", status.State)
+		require.Zero(t, r.view().Leaving, "they have ignored the request")
 		require.Contains(t, status.Reason, "clients return to the same gateways")
 		require.Equal(t, 100, status.Excess)
 		require.InDelta(t, 1, counted(t, r.stops), 0)
@@ -170,4 +178,41 @@ func TestRebalancerStopsOnce(t *testing.T) {
 
 func TestWithoutRebalancing(t *testing.T) {
 	require.Equal(t, RebalanceStatus{Policy: "Off"}, (*Rebalancer)(nil).Status())
+}
+
+func TestRebalancerOnlyAsksSettledClients(t *testing.T) {
+	withRebalancer(t, false, func(t *testing.T, r *Rebalancer, _ *bytes.Buffer) {
+		g := r.opts.Clients.(*twoGateways)
+		clients := slices.Collect(maps.Keys(g.clients))
+		for _, c := range clients[5:] {
+			c.moves.Settle(g.clock())
+		}
+		time.Sleep(2 * time.Minute)
+		synctest.Wait()
+		require.Equal(t, 5, r.Status().Asked)
+		for _, c := range clients[:5] {
+			require.Equal(t, []any{"rebalance", 2 * time.Second}, []any{c.reason, c.overlap})
+			require.LessOrEqual(t, c.after, time.Second)
+		}
+	})
+}
+
+func TestRebalancerOfAnEvenClusterLogsNothing(t *testing.T) {
+	withRebalancer(t, false, func(t *testing.T, r *Rebalancer, log *bytes.Buffer) {
+		g := r.opts.Clients.(*twoGateways)
+		g.mu.Lock()
+		g.other = 200
+		g.mu.Unlock()
+		time.Sleep(2 * time.Minute)
+		synctest.Wait()
+		require.Equal(t, "even", r.Status().State)
+		require.Empty(t, log.String())
+	})
+}
+
+func TestRebalanceTuning(t *testing.T) {
+	for every, want := range map[time.Duration]time.Duration{time.Millisecond: time.Millisecond, time.Hour: time.Second} {
+		r := NewRebalancer(RebalanceOptions{Tuning: RebalanceTuning{Rest: time.Second, Every: every}})
+		require.Equal(t, RebalanceTuning{Rest: time.Second, Every: want}, r.opts.Tuning)
+	}
 }

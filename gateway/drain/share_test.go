@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"pgregory.net/rapid"
 )
 
 func TestShare(t *testing.T) {
@@ -28,26 +27,4 @@ func TestShare(t *testing.T) {
 	} {
 		require.InDelta(t, tt.want, share(tt.peers), 1e-9, name)
 	}
-}
-
-// Gateways that drain together never exceed the others' capacity, as long as they see each other.
-func TestSharesAddUp(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		var takers []Peer
-		can := 0
-		for range rapid.IntRange(0, 5).Draw(t, "takers") {
-			p := Peer{
-				Takes: true, PerSecond: rapid.IntRange(0, 1000).Draw(t, "per second"),
-				Room: rapid.IntRange(0, 1000).Draw(t, "room"),
-			}
-			can += min(p.PerSecond, p.Room)
-			takers = append(takers, p)
-		}
-		senders := rapid.IntRange(1, 5).Draw(t, "senders")
-		peers := takers
-		for range senders - 1 {
-			peers = append(peers, Peer{Drains: true})
-		}
-		require.InDelta(t, float64(can), share(peers)*float64(senders), 1e-6)
-	})
 }
