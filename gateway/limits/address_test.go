@@ -77,6 +77,7 @@ func TestTrustedProxiesAreChecked(t *testing.T) {
 	}
 	require.True(t, trusting(t, "10.1.2.3/8").trust(netip.MustParseAddr("10.200.0.1")),
 		"bits of the host do not matter")
+	require.Equal(t, trusting(t, "0.0.0.0/0"), trusting(t, "::ffff:0:0/96"))
 }
 
 // Whatever a client sends in the header, only the trusted proxy's address after it counts.

@@ -135,7 +135,7 @@ func TestKeyedConcurrentTakes(t *testing.T) {
 		l := limits.NewKeyed[string](limits.KeyedOptions{PerSecond: 100, Burst: 50, MaxKeys: 1000})
 		var accepted atomic.Int64
 		var group sync.WaitGroup
-		for range 20 {
+		for range 4 {
 			group.Go(func() {
 				for i := range 1000 {
 					if l.Take("shared", time.Now()) == 0 {

@@ -1,6 +1,7 @@
 package limits
 
 import (
+	"net"
 	"net/http"
 	"strings"
 	"testing"
@@ -43,4 +44,19 @@ func TestUnreadAnswersCount(t *testing.T) {
 	require.NoError(t, client.Close())
 	p.await(t, 0)
 	require.Zero(t, held())
+}
+
+// Otherwise the kernel would keep unread responses for minutes.
+func TestClosedConnectionsDropUnreadData(t *testing.T) {
+	_, address := pendingServer(t, 100, nil)
+	conn := &pendingConn{TCPConn: connectFrom(t, "127.0.0.1", address).(*net.TCPConn)}
+	socket, err := conn.File() // stays open
+	require.NoError(t, err)
+	defer func() { _ = socket.Close() }()
+	require.NoError(t, conn.Close())
+	_, err = conn.Read(make([]byte, 1))
+	require.ErrorIs(t, err, net.ErrClosed)
+	ms, err := unix.GetsockoptInt(int(socket.Fd()), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT)
+	require.NoError(t, err)
+	require.Equal(t, 5000, ms)
 }

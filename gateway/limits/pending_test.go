@@ -4,19 +4,20 @@ import (
 	"bufio"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"net/netip"
-	"os"
 	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"pgregory.net/rapid"
 )
 
 // patience is the timeout of every wait. Only failing tests reach it.
@@ -75,7 +76,7 @@ func TestOneAddressMakesRoomForOthers(t *testing.T) {
 	for _, victim := range idle[:2] {
 		client := connectFrom(t, "127.0.0.7", address)
 		_, err := victim.Read(make([]byte, 1))
-		require.NotErrorIs(t, err, os.ErrDeadlineExceeded, "the longest-waiting of the address with most is closed")
+		require.ErrorIs(t, err, syscall.ECONNRESET, "the oldest of the address with the most is reset")
 		status, _ := ask(t, client, "GET / HTTP/1.1\r\nHost: x\r\n\r\n")
 		require.Equal(t, http.StatusOK, status)
 	}
@@ -88,9 +89,9 @@ func TestOneAddressMakesRoomForOthers(t *testing.T) {
 // The limits always hold, and the connection that is closed is the oldest of the address with the
 // most.
 func TestPendingLimitsHold(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		maxConns := rapid.IntRange(1, 10).Draw(t, "connections")
-		maxBytes := IdleBytes * rapid.IntRange(0, 16).Draw(t, "bytes")
+	random := rand.New(rand.NewPCG(1, 2)) // rapid prefers small cases, in which addresses rarely compete
+	for _, limit := range []struct{ conns, idle int }{{1, 100}, {10, 0}, {4, 100}, {10, 100}, {100, 6}, {12, 30}} {
+		maxConns, maxBytes := limit.conns, IdleBytes*limit.idle
 		evictions := 0
 		p := NewPending(maxBytes, func() int { return maxConns }, func(reason string) {
 			require.Equal(t, "pending", reason)
@@ -101,22 +102,22 @@ func TestPendingLimitsHold(t *testing.T) {
 		take := func(c *pendingConn) {
 			waiting = slices.DeleteFunc(waiting, func(o *pendingConn) bool { return o == c })
 		}
-		for range rapid.IntRange(1, 100).Draw(t, "steps") {
-			step := rapid.IntRange(0, 4).Draw(t, "step")
+		for range 300 {
+			step := random.IntN(5)
 			evictions = 0
 			switch {
 			case step < 2 || len(waiting) == 0:
 				c := &pendingConn{TCPConn: new(net.TCPConn), pending: p}
-				c.addr = netip.AddrFrom4([4]byte{127, 0, 0, byte(rapid.IntRange(0, 4).Draw(t, "address"))})
+				c.addr = netip.AddrFrom4([4]byte{127, 0, 0, byte(random.IntN(5))})
 				waiting = append(waiting, c)
 				p.enter(c, 0)
 			case step == 2:
-				c := rapid.SampledFrom(waiting).Draw(t, "who leaves")
+				c := waiting[random.IntN(len(waiting))]
 				take(c)
 				p.leave(c)
 				p.leave(c)
 			case step == 3:
-				c := rapid.SampledFrom(waiting).Draw(t, "who sends a part")
+				c := waiting[random.IntN(len(waiting))]
 				want := c.bytes
 				if !halfRead[c] {
 					want += halfReadBytes
@@ -126,10 +127,10 @@ func TestPendingLimitsHold(t *testing.T) {
 				halfRead[c] = true
 				require.Equal(t, want, c.bytes)
 			default:
-				c := rapid.SampledFrom(waiting).Draw(t, "who waits again")
+				c := waiting[random.IntN(len(waiting))]
 				take(c)
 				waiting, halfRead[c] = append(waiting, c), false
-				unread := rapid.IntRange(0, 10<<10).Draw(t, "unread")
+				unread := random.IntN(10 << 10)
 				p.enter(c, unread)
 				require.Equal(t, IdleBytes+unreadFactor*unread, c.bytes)
 			}
@@ -161,7 +162,7 @@ func TestPendingLimitsHold(t *testing.T) {
 				require.LessOrEqual(t, bytes, maxBytes)
 			}
 		}
-	})
+	}
 }
 
 func headerLines(n int) string {
@@ -241,6 +242,7 @@ func TestIncompleteHeadersCount(t *testing.T) {
 	require.NoError(t, conn.Close())
 	p.await(t, 0)
 	require.Zero(t, p.Bytes())
+	require.Empty(t, p.addresses, "addresses without connections are forgotten")
 }
 
 func TestConnectionsWithCredentialsAreNotPending(t *testing.T) {
@@ -305,4 +307,42 @@ func TestHijackedConnectionsAreNotWrapped(t *testing.T) {
 	require.NoError(t, err)
 	require.Nil(t, <-hijacked, "some of the data was held back")
 	p.await(t, 0)
+	_, err = client.Read(make([]byte, 1))
+	require.ErrorIs(t, err, io.EOF)
+}
+
+// Clients cannot hide header lines by splitting them over packets.
+func TestSplitHeaderLinesAreCounted(t *testing.T) {
+	const header = "GET / HTTP/1.1\r\nHost: x\r\na:\nb:\r\n\r\n"
+	for size := 1; size <= len(header); size++ {
+		var c pendingConn
+		for part := range slices.Chunk([]byte(header+"a\nbody\n"), size) {
+			require.Len(t, part, c.count(part))
+		}
+		require.Equal(t, 4, c.lines, "parts of %d bytes", size)
+		require.True(t, c.complete)
+	}
+}
+
+func TestCompleteHeadersTakeNoMoreMemory(t *testing.T) {
+	var p *Pending
+	p, address := pendingServer(t, 100, func(w http.ResponseWriter, _ *http.Request) { _, _ = fmt.Fprint(w, p.Bytes()) })
+	_, body := ask(t, connectFrom(t, "127.0.0.1", address), "GET / HTTP/1.1\r\nHost: x\r\n\r\n")
+	require.Equal(t, fmt.Sprint(IdleBytes), body)
+}
+
+// Programs that embed the gateway have their own server.
+func TestHijackWithoutPendingLimits(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		MarkAuthenticated(r)
+		if conn, _, err := (Hijacker{w}).Hijack(); err == nil {
+			_, _ = io.WriteString(conn, "HTTP/1.1 204 No Content\r\n\r\n")
+			_ = conn.Close()
+		}
+	}))
+	defer server.Close()
+	status, _ := ask(t, connectFrom(t, "127.0.0.1", server.Listener.Addr().String()), "GET / HTTP/1.0\r\n\r\n")
+	require.Equal(t, http.StatusNoContent, status)
+	_, _, err := Hijacker{httptest.NewRecorder()}.Hijack()
+	require.ErrorIs(t, err, http.ErrNotSupported)
 }

@@ -101,7 +101,11 @@ func TestSpare(t *testing.T) {
 }
 
 func TestSpareOfASlowQueue(t *testing.T) {
-	require.Equal(t, 1, NewAcceptQueue(QueueOptions{PerSecond: 1}).Spare(begin))
+	q := NewAcceptQueue(QueueOptions{PerSecond: 1})
+	for range 3 { // also after a refusal
+		require.Equal(t, 1, q.Spare(begin))
+		q.Arrive(begin)
+	}
 }
 
 // The queue never exceeds its rate, its length or its longest wait, and keeps the order of arrival.

@@ -25,7 +25,7 @@ func TestSlotLimitsHold(t *testing.T) {
 				moved := held[i].Move()
 				held[i].Release() // empty now
 				held = append(held[:i], held[i+1:]...)
-				addresses[moved.addr]--
+				addresses[moved.Addr()]--
 				members[moved.member]--
 				moved.Release()
 				moved.Release() // a second time changes nothing
