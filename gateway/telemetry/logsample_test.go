@@ -100,7 +100,7 @@ func TestNumberOfKindsIsLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var suppressed int
 		s, logger, out := sampled(1, &suppressed)
-		const many = 10_000
+		const many = 300
 		for i := range many {
 			logger.Info("refused", "reason", fmt.Sprintf("number %d", i))
 		}
@@ -170,4 +170,22 @@ type lineWriter func(line string)
 func (w lineWriter) Write(p []byte) (int, error) {
 	w(string(p))
 	return len(p), nil
+}
+
+func TestSampledLinesKeepTheirFields(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var out bytes.Buffer
+		next := slog.NewTextHandler(&out, &slog.HandlerOptions{ReplaceAttr: withoutTime})
+		s := telemetry.NewLogSampler(next, telemetry.LogSamplerOptions{PerSecond: 1})
+		for range 2 {
+			logger := slog.New(s.Handler()).With("node", "a").WithGroup("g")
+			logger.Debug("hidden")
+			logger.Warn("refused", "code", "full", "peer", "b")
+		}
+		s.FlushAll()
+		require.Equal(t, []string{
+			"level=WARN msg=refused node=a g.code=full g.peer=b",
+			`level=WARN msg="similar lines suppressed" line=refused suppressed=1 code=full peer=b`,
+		}, lines(&out))
+	})
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/clip"
 	"github.com/starling-realtime/starling/gateway/overview"
 )
 
@@ -39,8 +38,13 @@ func TestRecentLogs(t *testing.T) {
 
 func TestRecentLogsIgnoreTheLogLevel(t *testing.T) {
 	var recent RecentLogs
-	slog.New(recent.Handler(slog.DiscardHandler)).Warn("quiet")
-	require.Equal(t, "quiet", recent.Latest(1)[0].Message)
+	var out bytes.Buffer
+	logger := slog.New(recent.Handler(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelError})))
+	for _, message := range []string{"one", "another"} {
+		logger.Warn(message)
+		require.Equal(t, message, recent.Latest(1)[0].Message)
+	}
+	require.Empty(t, out.String())
 }
 
 func TestRecentLogsAreLimited(t *testing.T) {
@@ -66,7 +70,7 @@ func TestRecentLogsAreLimited(t *testing.T) {
 	require.Equal(t, time.Unix(2, 0), recent.Latest(1)[0].At, "the last time counts")
 	recent.add(overview.Entry{Message: "again", Level: "error"})
 	require.Zero(t, recent.Latest(1)[0].Count, "a new entry")
-	recent.add(overview.Entry{Message: clip.Text(strings.Repeat("é", maxLogText), maxLogText)})
+	logger.Warn(strings.Repeat("é", maxLogText))
 	logger.Warn("long", "detail", strings.Repeat("x", 10*maxLogText))
 	got = recent.Latest(2)
 	require.LessOrEqual(t, len(got[1].Message), maxLogText+len("…"))

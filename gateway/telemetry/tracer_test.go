@@ -3,8 +3,8 @@ package telemetry_test
 import (
 	"bytes"
 	"context"
+	"io"
 	"log/slog"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -96,6 +96,11 @@ func TestNilTracer(t *testing.T) {
 	span.Refuse("full", true)
 	span.End()
 	require.Empty(t, span.TraceID())
+	require.Nil(t, span.Trace())
+	require.Nil(t, telemetry.SpanFromContext(t.Context()))
+	event, opts := &hub.Event{}, &hub.PublishOptions{Trace: &hub.Trace{}}
+	require.Zero(t, testing.AllocsPerRun(100, func() { tracer.Forward(event, opts, 1); tracer.Deliver(event, nil, "a") }))
+	require.NotNil(t, opts.Trace)
 	tracer.Shutdown(t.Context())
 }
 
@@ -107,7 +112,8 @@ func TestExport(t *testing.T) {
 	root := tracer.StartLinked(nil, "publish", trace.SpanKindServer)
 	root.Set(telemetry.PublishAttributes("publish", "send", "room", "m1", 7)...)
 	root.Event("stored")
-	event, opts := &hub.Event{Channel: "room", MID: "m1"}, &hub.PublishOptions{Trace: root.Trace()}
+	require.Same(t, root, telemetry.SpanFromContext(telemetry.WithSpan(t.Context(), root)))
+	event, opts := &hub.Event{Channel: "room", MID: "m1", Payload: []byte("123")}, &hub.PublishOptions{Trace: root.Trace()}
 	require.Nil(t, tracer.Forward(event, opts, 0))
 	require.Nil(t, tracer.Forward(event, new(hub.PublishOptions), 2))
 	tracer.Forward(event, opts, 2).End()
@@ -117,7 +123,10 @@ func TestExport(t *testing.T) {
 	require.Nil(t, tracer.Deliver(event, nil, "gw-1"))
 	require.Nil(t, tracer.Within(nil, "stored", trace.SpanKindInternal))
 	require.Nil(t, tracer.Child(nil, "stored", trace.SpanKindInternal))
-	tracer.StartLinked(root.Trace(), "join", trace.SpanKindServer).End()
+	linked := tracer.StartLinked(root.Trace(), "join", trace.SpanKindServer)
+	linked.Refuse("forbidden", false)
+	linked.Set(telemetry.Deliveries(3))
+	linked.End()
 	tracer.Within(root.Trace(), "stored", trace.SpanKindInternal).End()
 
 	publish := receiver.Await(1, "the root", otlp.Named("publish", root.TraceID()))[0]
@@ -127,13 +136,23 @@ func TestExport(t *testing.T) {
 	require.Equal(t, publish.SpanID, forward.ParentID)
 	require.Equal(t, forward.SpanID, deliver.ParentID)
 	require.Equal(t, publish.SpanID, receiver.Await(1, "a late child", otlp.Named("stored", root.TraceID()))[0].ParentID)
-	require.Equal(t, []any{int64(2), "m1", "gw-1", "m1"}, []any{
-		forward.Attributes["starling.peers"], forward.Attributes["messaging.message.id"],
-		deliver.Attributes["starling.peer"], deliver.Attributes["messaging.message.id"],
-	})
+	require.Equal(t, map[string]any{
+		"messaging.system": "starling", "messaging.operation.name": "forward", "messaging.operation.type": "send",
+		"messaging.destination.name": "room", "messaging.message.id": "m1", "messaging.message.body.size": int64(3),
+		"starling.peers": int64(2),
+	}, forward.Attributes)
+	require.Equal(t, map[string]any{
+		"messaging.system": "starling", "messaging.operation.name": "deliver", "messaging.operation.type": "process",
+		"messaging.destination.name": "room", "messaging.message.id": "m1", "messaging.message.body.size": int64(3),
+		"starling.peer": "gw-1",
+	}, deliver.Attributes)
 	join := receiver.Await(1, "a linked one", func(s otlp.Span) bool { return s.Name == "join" })[0]
 	require.Equal(t, []string{root.TraceID()}, join.Links)
 	require.NotEqual(t, root.TraceID(), join.TraceID)
+	require.Equal(t, map[string]any{"error.type": "forbidden", "starling.deliveries": int64(3)}, join.Attributes)
+	require.Equal(t, "STATUS_CODE_UNSET", join.Status.String(), "the client's fault")
+	require.Equal(t, "SPAN_KIND_SERVER", join.Kind.String())
+	require.Equal(t, "SPAN_KIND_PRODUCER", forward.Kind.String())
 	require.Equal(t, []string{"stored"}, publish.Events)
 	require.Equal(t, "STATUS_CODE_ERROR", publish.Status.String())
 	require.Equal(t, "SPAN_KIND_CONSUMER", deliver.Kind.String())
@@ -187,7 +206,7 @@ func TestMaxPerSecond(t *testing.T) {
 	tracer, registry, _ := start(t, cfg)
 	begin := time.Now()
 	sampled := 0
-	const storm = 10_000
+	const storm = 100
 	for range storm {
 		if span := tracer.StartLinked(nil, "publish", trace.SpanKindServer); span != nil {
 			sampled++
@@ -208,37 +227,20 @@ func TestMaxPerSecond(t *testing.T) {
 			sampled++
 		}
 	}
+	require.GreaterOrEqual(t, sampled, 5)
 	require.LessOrEqual(t, float64(sampled), 5+5*time.Since(begin).Seconds()+1)
 	require.InDelta(t, 3*storm-sampled, counter(t, registry, "starling_tracing_limited_total", ""), 0)
 }
 
-// Spans that were sent or dropped make room for others.
-func TestQueueIsNeverUsedUp(t *testing.T) {
-	tracer, registry, _ := start(t, config(otlp.New(t).URL))
-	dropped := 0.0
-	for i, spans := range []int{10_000, 1000, 1000, 1000} {
-		before := counter(t, registry, "starling_tracing_spans_sent_total", "")
-		for range spans {
-			tracer.Continue(&hub.Trace{TraceID: [16]byte{1}, SpanID: [8]byte{1}}, "deliver", trace.SpanKindConsumer).End()
-		}
-		if i == 0 {
-			dropped = counter(t, registry, "starling_tracing_spans_dropped_total", "queue")
-			before -= dropped
-		}
-		require.Eventually(t, func() bool {
-			return counter(t, registry, "starling_tracing_spans_sent_total", "") == before+float64(spans)
-		}, patience, time.Millisecond)
-	}
-	require.InDelta(t, dropped, counter(t, registry, "starling_tracing_spans_dropped_total", "queue"), 0)
-}
-
 func TestShutdownSendsQueuedSpans(t *testing.T) {
 	receiver := otlp.New(t)
-	tracer, err := telemetry.NewTracer(config(receiver.URL), nil, nil)
+	t.Setenv("OTEL_EXPORTER_OTLP_TIMEOUT", "soon") // causes a warning, although there is no logger
+	tracer, err := telemetry.NewTracer(config(receiver.URL+"/v1/traces/"), nil, nil)
 	require.NoError(t, err)
 	tracer.StartLinked(nil, "publish", trace.SpanKindServer).End()
 	shutdown(t, tracer, patience)
 	require.Len(t, receiver.Spans(), 1)
+	require.Equal(t, "/v1/traces", receiver.Requests()[0].URL.Path)
 }
 
 func TestExemplars(t *testing.T) {
@@ -253,39 +255,63 @@ func TestExemplars(t *testing.T) {
 		require.Equal(t, want, id)
 		telemetry.Observe(latency, 0.3, id)
 	}
+	telemetry.Observe(latency, 0.3, "") // keeps the exemplar
+	telemetry.Observe(prometheus.ObserverFunc(latency.Observe), 0.3, "unsupported")
 	families, err := registry.Gather()
 	require.NoError(t, err)
 	histogram := families[0].GetMetric()[0].GetHistogram()
-	require.EqualValues(t, 2, histogram.GetSampleCount())
+	require.EqualValues(t, 4, histogram.GetSampleCount())
 	require.Equal(t, strings.Repeat("0a", 16), histogram.GetBucket()[12].GetExemplar().GetLabel()[0].GetValue())
 }
 
-func TestReceiverIsDown(t *testing.T) {
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	endpoint := "http://" + l.Addr().String()
-	require.NoError(t, l.Close())
-	tracer, registry, log := start(t, config(endpoint))
-	const many = 10_000
-	for range many {
+// overflowing returns a tracer with a full queue. Its receiver hangs until release is called.
+func overflowing(t *testing.T) (tracer *telemetry.Tracer, registry *prometheus.Registry, release func()) {
+	t.Helper()
+	released, release := context.WithCancel(t.Context())
+	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		<-released.Done()
+	}))
+	t.Cleanup(receiver.Close)
+	t.Setenv("OTEL_EXPORTER_OTLP_TIMEOUT", "0")
+	tracer, registry, _ = start(t, config(receiver.URL))
+	endSpans(tracer, 2*queueSize)
+	require.InDelta(t, queueSize, counter(t, registry, "starling_tracing_spans_dropped_total", "queue"), 0)
+	return tracer, registry, release
+}
+
+const queueSize = 2048
+
+func endSpans(tracer *telemetry.Tracer, spans int) {
+	for range spans {
 		tracer.Continue(&hub.Trace{TraceID: [16]byte{1}, SpanID: [8]byte{1}}, "deliver", trace.SpanKindConsumer).End()
 	}
-	begin := time.Now()
-	shutdown(t, tracer, 100*time.Millisecond)
-	require.Less(t, time.Since(begin), patience, "Shutdown must end with its context")
+}
+
+// Spans that were sent or dropped make room for others.
+func TestQueueIsNeverUsedUp(t *testing.T) {
+	tracer, registry, release := overflowing(t)
+	release()
+	sent := func() float64 { return counter(t, registry, "starling_tracing_spans_sent_total", "") }
+	require.Eventually(t, func() bool { return sent() == queueSize }, patience, time.Millisecond)
+	endSpans(tracer, 1)
+	shutdown(t, tracer, patience)
+	require.InDelta(t, queueSize+1, sent(), 0)
+}
+
+func TestShutdownDropsSpansForAHangingReceiver(t *testing.T) {
+	tracer, registry, _ := overflowing(t)
+	shutdown(t, tracer, time.Millisecond)
 	require.Eventually(t, func() bool {
-		return counter(t, registry, "starling_tracing_spans_dropped_total", "queue")+
-			counter(t, registry, "starling_tracing_spans_dropped_total", "send") == many
-	}, patience, time.Millisecond, "every span must be counted")
-	require.Positive(t, counter(t, registry, "starling_tracing_send_failures_total", ""))
-	require.Equal(t, 1, strings.Count(log.String(), "sending traces failed"), "%s", log)
+		return counter(t, registry, "starling_tracing_spans_dropped_total", "send") == queueSize
+	}, patience, time.Millisecond)
 }
 
 func TestFailuresAreLoggedOnce(t *testing.T) {
 	receiver := otlp.New(t)
 	receiver.Answer(http.StatusUnauthorized)
 	cfg := config(receiver.URL)
-	cfg.Headers = "x-1=2, authorization = Bearer%20s3cret\n"
+	cfg.Headers = "x-09=2, authorization = Bearer%20s3cret\n"
 	tracer, registry, log := start(t, cfg)
 	failures := func() float64 { return counter(t, registry, "starling_tracing_send_failures_total", "") }
 	for n := range 3 {

@@ -85,6 +85,12 @@ func TestUploadVariables(t *testing.T) {
 			env:     map[string]string{all + "TIMEOUT": "3000", traces + "TIMEOUT": "10s"},
 			timeout: 3 * time.Second, ignored: traces + "TIMEOUT",
 		},
+		"no roots": {
+			env: map[string]string{all + "CERTIFICATE": os.DevNull}, timeout: 10 * time.Second, ignored: "no certificates in",
+		},
+		"missing roots": {
+			env: map[string]string{all + "CERTIFICATE": "a"}, timeout: 10 * time.Second, ignored: "open a",
+		},
 		"no key": {
 			env: map[string]string{all + "CLIENT_CERTIFICATE": "a"}, timeout: 10 * time.Second, ignored: all + "CLIENT_CERTIFICATE",
 		},
@@ -200,12 +206,13 @@ func TestUploadRetries(t *testing.T) {
 		err       string
 	}{
 		"accepted":      {responses: []transport{ok}},
-		"202":           {responses: []transport{respond(202, "Content-Type", "text/plain", "thanks")}},
+		"202":           {responses: []transport{respond(202, "Content-Type", "text/plain", partial(7, ""))}},
 		"some rejected": {responses: []transport{respond(200, "Content-Type", protobuf, partial(7, "too old"))}, err: "rejected 7 spans: too old"},
 		"all rejected":  {responses: []transport{respond(200, "Content-Type", protobuf, partial(7, ""))}, err: "rejected 7 spans"},
 		"with a hint":   {responses: []transport{respond(200, "Content-Type", protobuf, partial(0, "use gzip"))}, err: "use gzip"},
 		"truncated":     {responses: []transport{respond(200, "Content-Type", protobuf, partial(7, "too old")[:5])}},
 		"garbage":       {responses: []transport{respond(200, "Content-Type", protobuf, "\xff")}},
+		"too large":     {responses: []transport{respond(200, "", "", strings.Repeat("x", 4<<20+1))}, err: "too large"},
 		"bad request":   {responses: []transport{respond(400, "Retry-After", "1", "no spans\n")}, err: "400 Bad Request: no spans"},
 		"refused":       {responses: []transport{fail(errors.New("connection refused"))}, err: "connection refused"},
 		"busy twice": {
