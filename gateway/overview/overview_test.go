@@ -11,7 +11,7 @@ import (
 func TestHistoryKeepsTheLatestSteps(t *testing.T) {
 	var h History
 	require.Nil(t, h.Last())
-	require.Empty(t, h.Since(0))
+	require.Empty(t, h.Since(-1))
 	for i := range int64(HistorySteps + 7) {
 		h.Add(Step{At: i})
 		require.Equal(t, i, h.Last().At)
@@ -32,14 +32,13 @@ func TestQuantile(t *testing.T) {
 		want   time.Duration
 		ok     bool
 	}{
-		"nothing":              {0.99, []uint64{0, 0, 0, 0}, 0, false},
-		"half of one bucket":   {0.5, []uint64{0, 4, 0, 0}, 15, true},
-		"all of one bucket":    {1, []uint64{8, 0, 0, 0}, 10, true},
-		"the last of hundred":  {0.99, []uint64{98, 0, 2, 0}, 30, true},
-		"over the last bound":  {0.99, []uint64{1, 0, 0, 99}, 40, true},
-		"an edge of a bucket":  {0.5, []uint64{1, 0, 1, 0}, 10, true},
-		"the least of a wait":  {0, []uint64{0, 1, 0, 0}, 10, true},
-		"counts but no bounds": {0.5, nil, 0, false},
+		"nothing":             {0.99, []uint64{0, 0, 0, 0}, 0, false},
+		"half of one bucket":  {0.5, []uint64{0, 4, 0, 0}, 15, true},
+		"all of one bucket":   {1, []uint64{8, 0, 0, 0}, 10, true},
+		"the last of hundred": {0.99, []uint64{98, 0, 2, 0}, 30, true},
+		"over the last bound": {0.99, []uint64{1, 0, 0, 99}, 40, true},
+		"an edge of a bucket": {0.5, []uint64{1, 0, 1, 0}, 10, true},
+		"the least of a wait": {0, []uint64{0, 1, 0, 0}, 10, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, ok := Quantile(test.q, bounds, test.counts)
@@ -47,6 +46,8 @@ func TestQuantile(t *testing.T) {
 			require.Equal(t, test.want, got)
 		})
 	}
+	_, ok := Quantile(0.5, nil, []uint64{1})
+	require.False(t, ok, "no bounds")
 }
 
 // The quantile must be in the same bucket as in a sorted list.
@@ -122,11 +123,12 @@ func TestTotals(t *testing.T) {
 			{Ready: true, Figures: &Step{}, Stored: &Stored{Messages: 5}},
 			{Ready: true, Stored: &Stored{Messages: 7}},
 			{Ready: true, Stored: &Stored{Messages: 7, Bytes: 1}},
+			{Figures: &Step{P99Ms: &fast}},
 		},
 		Missing: []Missing{{Node: "x"}},
 	}
 	require.Equal(t, Totals{
-		Gateways: 6, Ready: 4, Draining: 1, Connections: 5, Channels: 6, Members: 9, In: 3, Out: 30, P99Ms: &slow,
+		Gateways: 7, Ready: 4, Draining: 1, Connections: 5, Channels: 6, Members: 9, In: 3, Out: 30, P99Ms: &slow,
 		Stored: &Stored{Messages: 7},
 	}, o.Totals())
 }
@@ -151,4 +153,27 @@ func TestCompleteAddsMissing(t *testing.T) {
 		{Node: "c", Boot: "3", Reason: "unreachable"}, {Node: "e", Boot: "5", Reason: "only known to a"},
 	}, o.Missing, "gateways that left or restarted are not missing")
 	require.Equal(t, []string{"c", "e"}, o.Gateways[0].Unseen)
+}
+
+func TestMissingGatewaysAreSortedAndHaveTheirLatestBoot(t *testing.T) {
+	o := Overview{
+		Gateways: []Gateway{
+			{Node: "x", Boot: "1", Peers: []Peer{
+				linked("a", "new"),
+				{Node: "a", Boot: "older", State: "dead"},
+				{Node: "b", Boot: "left", State: "leaving"},
+			}},
+			{Node: "y", Boot: "2"},
+		},
+		Missing: []Missing{{Node: "c"}, {Node: "b"}, {Node: "a", Boot: "old"}},
+	}
+	o.Complete()
+	require.Equal(t, []Missing{{Node: "a", Boot: "new"}, {Node: "b"}, {Node: "c"}}, o.Missing)
+	require.Equal(t, []string{"a", "x"}, o.Gateways[1].Unseen)
+}
+
+func TestDrainIsActive(t *testing.T) {
+	for phase, want := range map[string]bool{"": false, "serving": false, "moving": true, "drained": true} {
+		require.Equal(t, want, Drain{Phase: phase}.Active(), phase)
+	}
 }

@@ -22,8 +22,15 @@ func TestRecentKeepsWatchedChannels(t *testing.T) {
 			{MID: "m2", Type: "message", From: "ann", Payload: `{"n":1}`, UnixMilli: time.Now().UnixMilli()},
 		}, r.Watch("a"))
 
+		before := r.Watch("a")
+		time.Sleep(time.Second)
 		r.Replace("a", "m2", json.RawMessage(`{"n":2}`))
-		require.Equal(t, `{"n":2}`, r.Watch("a")[0].Payload)
+		r.Replace("a", "other", nil)
+		r.Replace("b", "m2", nil)
+		require.Equal(t, []Message{
+			{MID: "m2", Type: "message", From: "ann", Payload: `{"n":2}`, UnixMilli: before[0].UnixMilli},
+		}, r.Watch("a"))
+		require.NotEqual(t, before, r.Watch("a"), "earlier results are copies")
 
 		time.Sleep(watchTime)
 		require.Len(t, r.Watch("a"), 1, "each request extends the time")
@@ -31,6 +38,9 @@ func TestRecentKeepsWatchedChannels(t *testing.T) {
 		r.Add("a", "m3", "message", "", nil)
 		require.False(t, r.watching.Load())
 		require.Empty(t, r.Watch("a"))
+		r.Add("a", "m4", "message", "", nil)
+		time.Sleep(watchTime + time.Second)
+		require.Empty(t, r.Watch("a"), "also without a publish in between")
 	})
 }
 
