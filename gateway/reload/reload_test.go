@@ -86,6 +86,8 @@ func TestOpen(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "a")
 	_, err := Open("letters", []string{path}, joined)
 	require.ErrorIs(t, err, os.ErrNotExist)
+	_, err = Open("letters", []string{filepath.Dir(path)}, joined)
+	require.Error(t, err, "a directory is not an empty file")
 	write(t, path, strings.Repeat("x", MaxBytes+1))
 	_, err = Open("letters", []string{path}, joined)
 	require.ErrorContains(t, err, "is over the limit of 262144 bytes")

@@ -16,6 +16,9 @@ func TestText(t *testing.T) {
 		"\xfe\xff\x00k\x00\xe9":         "ké",
 		"\xff\xfe\x01random\x02":        "\xff\xfe\x01random\x02",
 		"\xff\xferandom\x00bytes":       "\xff\xferandom\x00bytes",
+		"k\x00e\x00y\x00":               "k\x00e\x00y\x00",
+		"\xff\xfek\x00":                 "\xff\xfek\x00",
+		"random\ufeffbytes":             "random\ufeffbytes",
 		"\x80\xff":                      "\x80\xff",
 	} {
 		require.Equal(t, want, string(Text([]byte(content))), "%q", content)
