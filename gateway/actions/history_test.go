@@ -377,7 +377,9 @@ func TestSlowReplay(t *testing.T) {
 	}
 	require.Equal(t, []string{"n", "n", hub.TypeGap, "n"}, types)
 	require.Equal(t, "1000", string(r.events[3].Payload))
-	require.NotEmpty(t, r.events[2].Offset, "the client can continue from there")
+	back := f.reader(auth.Permissions{})
+	require.True(t, back.resume(t, r.events[2].Offset, 0).Recovered, "the client can continue after the gap")
+	require.Equal(t, []string{"1000"}, back.got())
 
 	closed := f.reader(auth.Permissions{})
 	closed.close()

@@ -23,7 +23,7 @@ type Replay struct {
 	history         *History
 	member, session string
 	resumes         bool
-	// start is the client's offset before the first message.
+	// start is the result of Offset.
 	start string
 	// older has the messages of the archive that come first, and recent those that were in memory when
 	// the archive was read.
@@ -105,7 +105,7 @@ func (h *History) older(ctx context.Context, r *Replay, q archive.Query) []*hub.
 	return list
 }
 
-// Offset returns the client's offset before the first message.
+// Offset returns the client's offset before the first message, or after the latest cut.
 func (r *Replay) Offset() string { return r.start }
 
 // Covers reports whether all connected gateways store the channel's messages. If not, those that
@@ -126,6 +126,9 @@ func (r *Replay) Next(size int) (list []*hub.Event, more, cut bool) {
 		r.generation = r.history.replayed.generation()
 	}
 	stored, more, cut := r.nextStored(size)
+	if cut {
+		r.start = r.Replay.Offset()
+	}
 	var skipped *hub.Event // the last event, if it was not meant for the client
 	for _, m := range stored {
 		f := r.history.replayed.frame(m, r.generation)
