@@ -88,6 +88,7 @@ func TestChanges(t *testing.T) {
 		for range 2 { // the copies are dropped, as in a move
 			p.say(`{"type":"starling:edited","payload":{"channel":"r","mid":"m1","rev":4,"payload":{"a":1},"by":"eve"},"ts":1}`)
 			p.say(`{"type":"starling:edited","payload":{"channel":"r","mid":"m","rev":14,"payload":2},"ts":1}`)
+			p.say(`{"type":"starling:edited","payload":{"channel":"r","mid":"m","rev":14,"payload":3},"ts":1}`)
 			p.tell("starling:edited", `"mid":"m","rev":15`)
 			p.tell("starling:deleted", `"mid":"m1","type":"m","from":"bob","at":1000,"by":"eve"`)
 			p.say(`{"type":"starling:read","payload":{"channel":"r","mid":"m1"},"ts":1}`)
@@ -97,6 +98,7 @@ func TestChanges(t *testing.T) {
 		require.Equal(t, []client.Event{
 			client.Edited{Channel: "r", MID: "m1", Rev: 4, Payload: json.RawMessage(`{"a":1}`), By: "eve"},
 			client.Edited{Channel: "r", MID: "m", Rev: 14, Payload: json.RawMessage("2")},
+			client.Edited{Channel: "r", MID: "m", Rev: 14, Payload: json.RawMessage("3")}, // a simultaneous edit
 			client.Edited{Channel: "r", MID: "m", Rev: 15},
 			client.Deleted{Channel: "r", MID: "m1", Type: "m", From: "bob", Time: time.UnixMilli(1000), By: "eve"},
 			client.Read{Channel: "r", MID: "m1"},

@@ -39,7 +39,8 @@ type Message struct {
 // Edited reports that a message has a new payload.
 type Edited struct {
 	Channel, MID string
-	// Rev is how often the message was edited. A payload with a lower number is older.
+	// Rev is how often the message was edited. A payload with a lower number is older. Of two with the
+	// same number, the one that arrives last is current.
 	Rev     int
 	Payload json.RawMessage
 	// By is the member who edited it; empty if a backend did.

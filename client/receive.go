@@ -128,7 +128,8 @@ func (c *Client) handleChannelFrame(cn *conn, f *frame) {
 	case "typing":
 		ch.setTyping(s, b.MemberID, b.isTyping)
 	case "starling:edited", "starling:deleted", "starling:read":
-		if !c.isDuplicate(cn, ch.seed, fmt.Sprintf("%s %s %d", f.Type, b.MID, b.Rev)) {
+		// Simultaneous edits at two gateways differ only in their payload.
+		if !c.isDuplicate(cn, ch.seed, fmt.Sprintf("%s %s %d %s", f.Type, b.MID, b.Rev, b.Payload)) {
 			ch.setOffset(s, b.Offset)
 			ch.emit(f.change())
 		}

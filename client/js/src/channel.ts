@@ -226,7 +226,10 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
 
   /** Handles an edit, a deletion or a read position. @internal */
   _changed({ type, payload }: Frame): void {
-    if (this._isNew(`${type} ${payload.mid} ${payload.rev}`)) this._emit(type, payload);
+    // Simultaneous edits at two gateways differ only in their payload, which is too large to remember.
+    let hash = 0;
+    for (const char of JSON.stringify([payload.payload])) hash = (hash * 65599 + char.codePointAt(0)!) | 0;
+    if (this._isNew(`${type} ${payload.mid} ${payload.rev} ${hash}`)) this._emit(type, payload);
   }
 
   /** Handles a presence, typing or gap frame. @internal */

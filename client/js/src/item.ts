@@ -34,9 +34,13 @@ export type ItemOf<E extends object> = [keyof E & string] extends [never]
 /** An edit or a deletion. */
 export type Change = Partial<Pick<Item, "rev" | "payload" | "deleted">>;
 
-/** Returns an item with a change. A deletion always wins, and otherwise the later edit. */
-export function apply(item: Item, change: Change | undefined): Item {
-  if (!change || item.deleted || (!change.deleted && change.rev! <= item.rev)) return item;
+/**
+ * Returns an item with a change. A deletion always wins, and otherwise the later edit. Simultaneous
+ * edits have the same revision: then an event wins, because gateways send the winner last.
+ */
+export function apply(item: Item, change: Change | undefined, isEvent = true): Item {
+  if (!change || item.deleted) return item;
+  if (!change.deleted && (isEvent ? change.rev! < item.rev : change.rev! <= item.rev)) return item;
   const { rev = item.rev, payload, deleted = false } = change;
   return { ...item, rev, payload, deleted } as Item;
 }

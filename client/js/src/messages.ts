@@ -276,7 +276,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       key: known?.key ?? mid, mid, type, from, own, info, ts, rev, status: "sent", error: undefined,
       related: NONE, deleted, payload,
     };
-    return apply(apply(item, known), this.#changes.get(mid));
+    return apply(apply(item, known, false), this.#changes.get(mid));
   }
 
   /** Reports whether an event is not to be shown, and remembers its place after previous. */
@@ -348,17 +348,17 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#changing.set(mid, changing);
     this.#changed();
     try {
-      this.#change(mid, await request(mid));
+      this.#change(mid, await request(mid), false);
     } finally {
       if (this.#changing.get(mid) === changing) this.#changing.delete(mid);
       this.#changed();
     }
   }
 
-  #change(mid: string, change: Change): void {
+  #change(mid: string, change: Change, isEvent = true): void {
     const event = this.#events.get(mid);
     if (event) {
-      this.#events.set(mid, apply(event, change));
+      this.#events.set(mid, apply(event, change, isEvent));
       this.#changed();
       return;
     }

@@ -307,7 +307,9 @@ function useLatest(channel: Channel<any> | null, limit: number): readonly Publis
     };
     const changed = (event: Published): Published => {
       const { deleted, rev = 0, payload } = changes.get(event.mid) ?? {};
-      return deleted || rev > (event.rev ?? 0) ? { ...event, deleted, rev, payload } : event;
+      // Simultaneous edits have the same revision, and the last one wins.
+      const isNew = rev >= (event.rev || 1) && (rev !== event.rev || payload !== event.payload);
+      return deleted || isNew ? { ...event, deleted, rev, payload } : event;
     };
     const show = (messages: readonly Published[]) => {
       const left = messages.map(changed).filter(({ deleted }) => !deleted);

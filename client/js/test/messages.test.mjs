@@ -394,6 +394,22 @@ test("messages change in their place, whatever arrives first", async () => {
   await shows(list, '"older" x 11 "second" x x x "new" "hi!"');
 });
 
+test("of simultaneous edits, the last event counts", async () => {
+  it.fake.answers.delete("edit");
+  const { conn, list } = await opened();
+  const edit = list.edit(list.items[1], "mine");
+  const request = await conn.received("edit");
+  edited(conn, 2, 1, "mine");
+  edited(conn, 2, 1, "ours");
+  conn.reply(request, { mid: "m-2", rev: 1 });
+  await edit;
+  assert.equal(shown(list), '1 "ours" 3');
+
+  edited(conn, 4, 1, "winner"); // before a copy of the message with the other edit
+  conn.send("message", "loser", { channel: "room", from: "ben", mid: "m-4", rev: 1 });
+  await shows(list, '1 "ours" 3 "winner"');
+});
+
 test("own changes are shown at once, and undone if they are refused", async () => {
   for (const type of ["edit", "delete"]) it.fake.answers.delete(type);
   const { conn, list } = await opened();

@@ -291,6 +291,7 @@ test("useChannel applies edits and deletions, also those that arrive while it lo
   await answerHistory(conn, 1, 1, 2);
   await text("joined two");
   conn.event("m-3", 3);
+  edit("m-3", 1, "simultaneous");
   edit("m-3", 1, "three");
   await text("joined two,three");
   remove("m-2");
