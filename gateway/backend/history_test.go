@@ -70,7 +70,7 @@ func TestUnconfirmedMessagesArePartial(t *testing.T) {
 		_, err = b.Delete(t.Context(), "chat", "1")
 		require.Positive(t, requireCode(t, httpapi.CodeUnavailable, err).RetryAfter)
 		_, err = b.Erase(t.Context(), "ann")
-		require.NoError(t, err, "there is nothing to delete")
+		requireCode(t, httpapi.CodeUnavailable, err) // nothing is left here, but others may have texts
 	})
 }
 

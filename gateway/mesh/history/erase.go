@@ -67,9 +67,7 @@ func (h *History) Erase(ctx context.Context, member string) (deleted int, more b
 		}
 		more = changed >= eraseMost
 	}
-	if channel == "" {
-		return deleted, more, nil
-	}
+	// Even if nothing has changed: this may be a retry, and other gateways may still have the texts.
 	stored := make(chan bool, 1)
 	h.store.WhenEverywhere(channel, func(partial bool) { stored <- partial }, nil)
 	if <-stored {
