@@ -39,7 +39,7 @@ type archiver struct {
 	mu sync.Mutex
 	// failure is nil while the archive works. Only run changes it.
 	failure atomic.Pointer[ArchiveFailure]
-	// failedAt is when a join could not read older messages, in Unix milliseconds.
+	// failedAt is when tryRead last failed, in Unix milliseconds.
 	failedAt atomic.Int64
 	// loading is when the archive's messages were first needed.
 	loading time.Time
@@ -100,6 +100,22 @@ func limited(ctx context.Context, limit time.Duration, operation func(ctx contex
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	return operation(ctx)
+}
+
+// tryTimeout limits an optional read, and tryPause is how long they are skipped after a failure.
+const tryTimeout, tryPause = 200 * time.Millisecond, 5 * time.Second
+
+// tryRead runs a read that a client can do without, so a slow archive hardly delays the client. It
+// ignores the deadline of ctx, which must not count as a failure of the archive.
+func (a *archiver) tryRead(ctx context.Context, read func(ctx context.Context) error) {
+	if time.Since(time.UnixMilli(a.failedAt.Load())) < tryPause {
+		return
+	}
+	if err := limited(context.WithoutCancel(ctx), tryTimeout, read); err != nil {
+		a.failedAt.Store(time.Now().UnixMilli())
+		a.metrics.archiveErrors.WithLabelValues(string(archive.Reason(err))).Inc()
+		a.cfg.Logger.Debug("optional read of the archive failed", "error", err)
+	}
 }
 
 // step does what is due.

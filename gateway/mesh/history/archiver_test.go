@@ -279,9 +279,13 @@ func testKeptMessages(t *testing.T, server *postgrestest.Server) {
 		_, isKnown := k.keys.remember("ann", "r", "key of m8", "retry")
 		require.True(t, isKnown)
 	}
+	time.Sleep(tryPause)
 	check(first)
 	first.stop()
 	second := startKeeper(t, server, 2)
+	read, err := second.MarkRead(t.Context(), "eve", "r", "m2")
+	require.NoError(t, err)
+	require.Equal(t, "m3", read.MID, "a position in the database does not move back")
 	check(second)
 
 	// A gateway edits a message of an earlier one. A failover loses only that batch, which is no gap.
@@ -350,7 +354,7 @@ func testDatabaseFails(t *testing.T, server *postgrestest.Server) {
 	k.isDown.Store(true)
 	k.markRead("bob", "r", "m0")
 	pass(saveEvery)
-	require.Equal(t, 1.0, valuesOf(t, k.registry)["starling_archive_errors_total url"])
+	require.Equal(t, 2.0, valuesOf(t, k.registry)["starling_archive_errors_total url"], "to load and to save it")
 	k.Leave(t.Context())
 	require.Contains(t, k.log.String(), "archive may lack the last messages")
 }

@@ -44,6 +44,9 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 		}
 		m.Position = stored.Position
 	}
+	if h.Archives(channel) { // the archive may have a later position
+		h.archiver.tryRead(ctx, func(ctx context.Context) error { return h.learnReads(ctx, member, []string{channel}) })
+	}
 	return h.reads.Move(m), nil
 }
 

@@ -76,32 +76,19 @@ func (h *History) Resume(ctx context.Context, r Resumption) (replay *Replay, rec
 	return out, out.resumes
 }
 
-const (
-	// olderBytes limits the messages of the archive that a join gets, and olderTimeout the time for
-	// them.
-	olderBytes, olderTimeout = 256 << 10, 200 * time.Millisecond
-	// olderPause is how long joins do without the archive after it has failed.
-	olderPause = 5 * time.Second
-)
+// olderBytes limits the messages of the archive that a join gets.
+const olderBytes = 256 << 10
 
 // older returns messages from before those in memory. If the archive does not answer soon, the
 // client gets only those in memory.
-func (h *History) older(ctx context.Context, r *Replay, q archive.Query) []*hub.Event {
-	if time.Since(time.UnixMilli(h.archiver.failedAt.Load())) < olderPause {
-		return nil
-	}
+func (h *History) older(ctx context.Context, r *Replay, q archive.Query) (list []*hub.Event) {
 	if len(r.recent) > 0 {
 		q.From = positionOf(r.recent[0].Stored)
 	}
-	// The time to wait for other gateways may be over, which must not count as a failure here.
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), olderTimeout)
-	defer cancel()
-	list, _, err := h.archived(ctx, q, false, r.Replay)
-	if err != nil {
-		h.archiver.failedAt.Store(time.Now().UnixMilli())
-		h.metrics.archiveErrors.WithLabelValues(string(archive.Reason(err))).Inc()
-		h.cfg.Logger.Debug("join without older messages", "error", err)
-	}
+	h.archiver.tryRead(ctx, func(ctx context.Context) (err error) {
+		list, _, err = h.archived(ctx, q, false, r.Replay)
+		return err
+	})
 	return list
 }
 
