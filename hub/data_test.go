@@ -61,6 +61,38 @@ func TestUpdate(t *testing.T) {
 	requireEmpty(t, h)
 }
 
+func TestSecondConnectionJoinsWithData(t *testing.T) {
+	h := newHub(t, Options{})
+	first := join(t, h, room, "ann", "a1")
+	second := joinWith(t, h, room, "ann", "a2", JoinOptions{Data: SetData("1")})
+	require.Equal(t, []string{"presence:update room ann 1"}, first.take())
+	require.Empty(t, second.take())
+}
+
+func TestDataOfAbsentMembersIsHidden(t *testing.T) {
+	h := newHub(t, Options{})
+	o := join(t, h, room, "obs", "o1")
+	h.ApplyRemote(bootB, Delta{Op: OpData, Channel: room, Member: "ann", Data: MemberData{Stamp: 1, Value: "1"}})
+	require.Empty(t, o.take())
+	require.Empty(t, h.DataOf(room, []string{"ann"}))
+}
+
+func TestLeavingKeepsTheDataOfOthers(t *testing.T) {
+	h := newHub(t, Options{})
+	joinWith(t, h, room, "ann", "a1", JoinOptions{Data: SetData("1")})
+	leave(t, h, room, "bob", joinWith(t, h, room, "bob", "b1", JoinOptions{Data: SetData("2")}))
+	require.Equal(t, map[string]string{"ann": "1"}, h.Snapshot(room).Data)
+}
+
+func TestDroppedBootLeavesNoData(t *testing.T) {
+	h := newHub(t, Options{})
+	for _, member := range []string{"ann", "bob"} {
+		h.ApplyRemote(bootB, Delta{Op: OpData, Channel: room, Member: member, Data: MemberData{Stamp: 1, Value: "1"}})
+	}
+	h.DropRemote(bootB)
+	requireEmpty(t, h)
+}
+
 func TestRefusedData(t *testing.T) {
 	h := newHub(t, Options{MaxClusterData: 4000})
 	a := join(t, h, room, "ann", "a1")
@@ -73,6 +105,8 @@ func TestRefusedData(t *testing.T) {
 		require.ErrorContains(t, err, message)
 		_, err = h.Join(room, "bob", newConn("b1"), JoinOptions{Data: SetData(value)})
 		require.ErrorIs(t, err, ErrInvalidData)
+		_, err = h.Join(room, "ann", a, JoinOptions{Data: SetData(value)})
+		require.ErrorIs(t, err, ErrInvalidData, "when joining again")
 	}
 	require.ErrorIs(t, h.Update(room, "bob", a, SetData("1")), ErrNotPresent)
 	require.ErrorIs(t, h.Update("hall", "ann", a, SetData("1")), ErrNotPresent)
@@ -86,6 +120,7 @@ func TestRefusedData(t *testing.T) {
 	}
 	require.ErrorIs(t, err, ErrTooMuchData)
 	require.ErrorIs(t, h.Update(room, "ann", a, SetData("1")), ErrTooMuchData)
+	require.NoError(t, h.Update(room, memberName(0), nil, strings.ToUpper), "data of the same size")
 	require.NoError(t, h.Update(room, memberName(0), nil, SetData("1")), "smaller data")
 	require.NoError(t, h.Update(room, "ann", a, SetData("1")))
 	requireConsistent(t, h)

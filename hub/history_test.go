@@ -162,7 +162,9 @@ func TestEveryConnectionKnowsItsOffset(t *testing.T) {
 
 func TestStoredPublishes(t *testing.T) {
 	history := &fakeHistory{stored: make(map[string]int)}
-	h := newHub(t, Options{History: history})
+	r := &fakeReplicator{}
+	h := newHub(t, Options{History: history, Replicator: r})
+	h.ApplyRemote(bootB, Delta{Op: OpInterest, Channel: "kept"})
 	c := join(t, h, "kept", "ann", "a1")
 	for name, tt := range map[string]struct {
 		opts              PublishOptions
@@ -177,6 +179,7 @@ func TestStoredPublishes(t *testing.T) {
 		clear(history.stored)
 		require.Equal(t, tt.delivered, publish(t, h, "kept", "chat", "hi", tt.opts), name)
 		require.Equal(t, tt.stored, history.stored["kept"], name)
+		require.Len(t, r.takeForwards(), 1-tt.stored, "%s: the history sends what it stores", name)
 		events := c.takeEvents()
 		require.Len(t, events, tt.delivered, name)
 		for _, e := range events {
@@ -195,4 +198,28 @@ func TestPublishWithoutHistoryIsForwarded(t *testing.T) {
 	require.Equal(t, 1, publish(t, h, "kept", "chat", "hi", PublishOptions{}))
 	require.Equal(t, []string{`chat kept "hi"`}, c.take())
 	require.Len(t, r.takeForwards(), 1)
+}
+
+// Otherwise they would receive the message after a reconnect.
+func TestExcludedConnectionsLearnTheOffset(t *testing.T) {
+	h := newHub(t, Options{History: &fakeHistory{stored: map[string]int{}}})
+	publish(t, h, "kept", "chat", "is stored although nobody is there", PublishOptions{})
+	c := join(t, h, "kept", "ann", "a1")
+	require.Zero(t, publish(t, h, "kept", "chat", "hi", PublishOptions{ExceptMemberID: "ann"}))
+	events := c.takeEvents()
+	require.Len(t, events, 1)
+	require.Equal(t, []string{TypePosition, "kept@2"}, []string{events[0].Type, events[0].Offset})
+}
+
+func TestEventsThatHistoryRefusesAreNotDelivered(t *testing.T) {
+	h := newHub(t, Options{})
+	c := join(t, h, room, "ann", "a1")
+	h.DeliverStored(&Event{Type: "chat", Channel: room}, PublishOptions{}, func() bool { return false })
+	require.Empty(t, c.takeEvents())
+}
+
+func TestWithLock(t *testing.T) {
+	h, locked := newHub(t, Options{}), false
+	h.WithLock(room, func() { locked = !h.shardOf(room).mu.TryLock() })
+	require.True(t, locked)
 }

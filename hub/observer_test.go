@@ -28,6 +28,7 @@ func TestObserver(t *testing.T) {
 	o, r := &fakeObserver{}, &fakeReplicator{batch: 1}
 	h := newHub(t, Options{Observer: o, Replicator: r})
 	present := func(member string) (is bool) {
+		is = true // unless Look says otherwise
 		h.Look("r", member, func(present bool) { is = present })
 		return is
 	}
@@ -49,4 +50,8 @@ func TestObserver(t *testing.T) {
 	h.Release(1)
 	require.Equal(t, "-r/ann -r/", o.take())
 	require.False(t, present("") || present("ann"))
+
+	join(t, h, "elsewhere", "ann", "a3")
+	h.ApplyRemote(bootB, Delta{Op: OpInterest, Channel: "r"})
+	require.False(t, present("") || present("ann"), "although the hub knows both")
 }

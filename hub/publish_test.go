@@ -395,3 +395,9 @@ func TestPanicsReleaseLocks(t *testing.T) {
 		})
 	}
 }
+
+func TestPublishWithKeyWithoutOtherHubs(t *testing.T) {
+	h := newHub(t, Options{})
+	join(t, h, room, "ann", "a1")
+	require.Equal(t, 1, publish(t, h, room, "chat", "hi", PublishOptions{Key: "k"}))
+}

@@ -47,6 +47,18 @@ func TestPagesCoverAllChannels(t *testing.T) {
 	})
 }
 
+func TestSmallPagesOfManyChannels(t *testing.T) {
+	h := newHub(t, Options{})
+	for i := 10; i < 50; i++ {
+		join(t, h, fmt.Sprint(i), "ann", fmt.Sprint(i))
+	}
+	for i := 10; i <= 47; i++ {
+		page, more := h.ChannelsAfter("", fmt.Sprint(i), 2)
+		require.Equal(t, []ChannelMembers{{fmt.Sprint(i + 1), 1}, {fmt.Sprint(i + 2), 1}}, page)
+		require.Equal(t, i < 47, more)
+	}
+}
+
 func TestChannelsOf(t *testing.T) {
 	h := New(Options{})
 	defer h.Close()

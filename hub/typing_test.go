@@ -285,3 +285,12 @@ func TestReplaceRemoteClearsTyping(t *testing.T) {
 		require.Equal(t, []string{"typing room ann false"}, o.take())
 	})
 }
+
+func TestRemoteTypingIsNotReplicatedAgain(t *testing.T) {
+	r := &fakeReplicator{}
+	h := newHub(t, Options{Replicator: r})
+	for _, op := range []Op{OpJoin, OpTyping, OpTypingStop} {
+		h.ApplyRemote(bootB, Delta{Op: op, Channel: room, Member: "ann", TTL: time.Hour})
+	}
+	require.Empty(t, r.log)
+}
