@@ -125,12 +125,8 @@ func (a *archiver) step(ctx context.Context) error {
 			return err
 		}
 	}
-	if !a.store.Reaches() {
-		if err := limited(ctx, archiveTimeout, a.db.Prepare); err != nil {
-			return err
-		}
-		a.checked = time.Time{}
-		a.store.Reached(true)
+	if err := a.connect(ctx); err != nil {
+		return err
 	}
 	for ctx.Err() == nil {
 		b := a.store.NextBatch(time.Since(a.checked) > checkEvery)
@@ -144,6 +140,19 @@ func (a *archiver) step(ctx context.Context) error {
 	}
 	a.recovered()
 	return a.expire(ctx)
+}
+
+// connect prepares the archive at the start and after a failure.
+func (a *archiver) connect(ctx context.Context) error {
+	if a.store.Reaches() {
+		return nil
+	}
+	if err := limited(ctx, archiveTimeout, a.db.Prepare); err != nil {
+		return err
+	}
+	a.checked = time.Time{}
+	a.store.Reached(true)
+	return nil
 }
 
 // failed logs and counts a failure.
@@ -316,6 +325,7 @@ func (a *archiver) finish(ctx context.Context) {
 	if !a.store.IsLast() {
 		return
 	}
+	_ = a.connect(ctx) // if it fails, there is no batch
 	for {
 		b := a.store.NextBatch(true)
 		if b == nil {

@@ -281,6 +281,7 @@ func testKeptMessages(t *testing.T, server *postgrestest.Server) {
 	}
 	time.Sleep(tryPause)
 	check(first)
+	first.store.Reached(false) // the database has just returned
 	first.stop()
 	second := startKeeper(t, server, 2)
 	read, err := second.MarkRead(t.Context(), "eve", "r", "m2")
