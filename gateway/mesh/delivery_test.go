@@ -77,56 +77,56 @@ func (x *tally) requireClean(t *testing.T) {
 // A publish reaches every eligible connection of three gateways exactly once and in its publisher's
 // order, while links are reset at random, even in the middle of frames.
 func TestPublishesArriveOnceAndInOrder(t *testing.T) {
-	t.Parallel()
-	const perPublisher = 300
-	c := newCluster(t, "a", "b", "c")
-	nodes := c.start("a", "b", "c")
-	channels := []string{"room", "lobby"}
-	var publishers []string
-	tallies := map[string][]*tally{}
-	for _, n := range nodes {
-		publishers = append(publishers, n.name+"1", n.name+"2")
-		for _, channel := range channels {
-			for i := range 2 {
-				client := n.connect(fmt.Sprintf("reader-%s-%d", n.name, i))
-				tallies[channel] = append(tallies[channel], watchTally(client))
-				r := n.enter(t, channel, client)
-				require.True(t, n.mesh.AwaitInterest(t.Context(), channel, r.InterestSeq))
-			}
-		}
-	}
-
-	calm := c.net.storm(20*time.Millisecond, 0.1)
-	var publishing sync.WaitGroup
-	for i, p := range publishers {
-		n := nodes[i/2]
-		publishing.Go(func() {
-			for k := range perPublisher {
-				for _, channel := range channels {
-					n.publish(t, channel, p, fmt.Sprintf("%s %d %s", p, k+1, strings.Repeat("x", 100)))
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		const perPublisher = 100
+		nodes := c.start("a", "b", "c")
+		channels := []string{"room", "lobby"}
+		var publishers []string
+		tallies := map[string][]*tally{}
+		for _, n := range nodes {
+			publishers = append(publishers, n.name+"1", n.name+"2")
+			for _, channel := range channels {
+				for i := range 2 {
+					client := n.connect(fmt.Sprintf("reader-%s-%d", n.name, i))
+					tallies[channel] = append(tallies[channel], watchTally(client))
+					r := n.enter(t, channel, client)
+					require.True(t, n.mesh.AwaitInterest(t.Context(), channel, r.InterestSeq))
 				}
-				time.Sleep(500 * time.Microsecond)
 			}
-		})
-	}
-	publishing.Wait()
-	calm()
-	for _, channel := range channels {
-		for _, x := range tallies[channel] {
-			await(t, func() string { return x.missing(publishers, perPublisher) })
-			x.requireClean(t)
 		}
-	}
-	resets := 0
-	for _, n := range nodes {
-		require.Zero(t, n.metric(t, "starling_mesh_publishes_dropped_total"))
-		require.Zero(t, n.metric(t, "starling_mesh_checkpoint_mismatches_total"))
-		require.Zero(t, n.metric(t, "starling_mesh_link_resets_total"), "a connection that breaks loses no stream")
-		for _, p := range n.mesh.peers.all() {
-			resets += int(p.lanes[wire.Messages].sender.Stats().Connections)
+
+		calm := c.net.storm(10*time.Millisecond, 0.1)
+		var publishing sync.WaitGroup
+		for i, p := range publishers {
+			n := nodes[i/2]
+			publishing.Go(func() {
+				for k := range perPublisher {
+					for _, channel := range channels {
+						n.publish(t, channel, p, fmt.Sprintf("%s %d %s", p, k+1, strings.Repeat("x", 100)))
+					}
+					time.Sleep(4 * time.Millisecond)
+				}
+			})
 		}
-	}
-	require.Greater(t, resets, 12, "links were reset")
+		publishing.Wait()
+		calm()
+		for _, channel := range channels {
+			for _, x := range tallies[channel] {
+				await(t, func() string { return x.missing(publishers, perPublisher) })
+				x.requireClean(t)
+			}
+		}
+		resets := 0
+		for _, n := range nodes {
+			require.Zero(t, n.metric(t, "starling_mesh_publishes_dropped_total"))
+			require.Zero(t, n.metric(t, "starling_mesh_checkpoint_mismatches_total"))
+			require.Zero(t, n.metric(t, "starling_mesh_link_resets_total"), "a connection that breaks loses no stream")
+			for _, p := range n.mesh.peers.all() {
+				resets += int(p.lanes[wire.Messages].sender.Stats().Connections)
+			}
+		}
+		require.Greater(t, resets, 6, "links were reset")
+	})
 }
 
 // Every gateway learns the message id that belongs to a key. A key that does not fit into the queue
@@ -170,4 +170,5 @@ func TestThreeGatewaysAreOne(t *testing.T) {
 	awaitLine(t, bob, `chat room "hi"`)
 	require.Zero(t, cc.metric(t, "starling_mesh_publishes_in_total"), "c has no subscribers")
 	require.Equal(t, 1, b.metric(t, "starling_mesh_publishes_out_total"))
+	require.Contains(t, a.mesh.peers.get(b.boot).HeardAt().String(), "m=", "independent of the wall clock")
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
@@ -34,13 +33,8 @@ import (
 // may be busy.
 const patience = 60 * time.Second
 
-// TestMain fails if any goroutine started by a mesh outlives the tests. Most tests spend their time
-// waiting, so more of them run in parallel than there are processors.
+// TestMain fails if any goroutine started by a mesh outlives the tests.
 func TestMain(m *testing.M) {
-	flag.Parse()
-	if err := flag.Set("test.parallel", "4"); err != nil {
-		panic(err)
-	}
 	code := m.Run()
 	deadline := time.Now().Add(10 * time.Second)
 	for meshGoroutines() != "" {
@@ -85,7 +79,7 @@ func await(t require.TestingT, check func() string) {
 }
 
 // A cluster consists of several gateways without their servers: meshes and hubs on loopback, in one
-// process.
+// process. Tests that do not need real sockets use [withCluster].
 type cluster struct {
 	t     testing.TB
 	net   *network
@@ -136,8 +130,7 @@ func freeAddress(t testing.TB) netip.AddrPort {
 	return netip.MustParseAddrPort(l.Addr().String())
 }
 
-// quickSilence is for tests that wait until gateways notice a silent cut. It is short for a busy
-// machine: links can break, so these tests must not assume that they are up.
+// quickSilence is for tests that wait until gateways notice a silent cut.
 const quickSilence = 1500 * time.Millisecond
 
 // fastTiming is for tests that do not wait for silence.
@@ -207,6 +200,9 @@ func (c *cluster) bootWith(cfg Config) *node {
 	var err error
 	n.mesh, err = New(cfg)
 	require.NoError(c.t, err)
+	if ports, ok := c.net.inner.(*simPorts); ok {
+		require.NoError(c.t, ports.replace(n.mesh))
+	}
 	opts := hub.Options{Grace: cfg.DisconnectGrace, TypingTTL: time.Minute, Replicator: n.mesh}
 	if cfg.History != nil {
 		opts.History = cfg.History
@@ -569,3 +565,5 @@ func (b *logBuffer) String() string {
 	defer b.mu.Unlock()
 	return b.buf.String()
 }
+
+func (b *logBuffer) count(text string) int { return strings.Count(b.String(), text) }

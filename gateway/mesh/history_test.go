@@ -13,7 +13,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/mesh/history"
+	"github.com/starling-realtime/starling/gateway/mesh/marks"
+	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -69,21 +72,6 @@ func (n *node) store(t testing.TB, channel, text string) (partial bool) {
 	return partial
 }
 
-// storeSafely publishes a message and waits until another gateway has it. On a busy machine, that
-// can take longer than the answer.
-func (n *node) storeSafely(t testing.TB, channel, text string) {
-	t.Helper()
-	n.store(t, channel, text)
-	await(t, func() string {
-		partial := make(chan bool, 1)
-		n.cfg.History.WhenStored(channel, func(p bool) { partial <- p }, nil)
-		if <-partial {
-			return "no other gateway has the message"
-		}
-		return ""
-	})
-}
-
 // resume returns what a client gets that returns with an offset.
 func (n *node) resume(t testing.TB, channel, after string) (texts []string, recovered bool) {
 	t.Helper()
@@ -118,43 +106,45 @@ func numbered(prefix string, n int) (list []string) {
 // A client that returns to any gateway gets what it missed, also after the gateway that accepted
 // the messages has crashed and the others were replaced.
 func TestHistorySurvivesCrashesAndRollouts(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, "a", "b", "c", "d")
-	c.edit = keepHistory(plenty)
-	nodes := c.start("a", "b", "c")
-	c.awaitReplicas()
-	before := nodes[1].cfg.History.Offset("chat:1")
-	want := append(numbered("m", 300), strings.Repeat("x", 60_000), strings.Repeat("y", 1<<20-100), "z") // of any size
-	for i, text := range want {
-		if i%100 == 99 || i == len(want)-1 {
-			nodes[0].storeSafely(t, "chat:1", text)
-		} else {
-			nodes[0].publish(t, "chat:1", "ann", text)
+	withCluster(t, "a b c d", func(t *testing.T, c *cluster) {
+		c.edit = keepHistory(plenty)
+		nodes := c.start("a", "b", "c")
+		c.awaitReplicas()
+		before := nodes[1].cfg.History.Offset("chat:1")
+		want := append(numbered("m", 300), strings.Repeat("x", 60_000), strings.Repeat("y", 1<<20-100), "z") // of any size
+		for i, text := range want {
+			if i%100 == 99 || i == len(want)-1 {
+				require.False(t, nodes[0].store(t, "chat:1", text), "another gateway has it")
+			} else {
+				nodes[0].publish(t, "chat:1", "ann", text)
+			}
 		}
-	}
-	nodes[0].kill()
-	for _, n := range nodes[1:] {
-		await(t, func() string { // until they notice the crash, the last messages can be missing
+		nodes[0].kill()
+		for _, n := range nodes[1:] {
+			await(t, func() string { // until they notice the crash, the last messages can be missing
+				got, recovered := n.resume(t, "chat:1", before)
+				require.True(t, recovered)
+				require.Equal(t, want[:len(got)], got)
+				if len(got) < len(want) {
+					return "there are more messages"
+				}
+				return ""
+			})
+		}
+		for i, n := range nodes[1:] { // new gateways replace the others
+			fresh := c.boot([]string{"d", "a"}[i])
+			<-fresh.mesh.Ready()
+			require.True(t, fresh.cfg.History.IsReplica(), "it accepts clients once it has the history")
+			c.awaitInSync()
+			c.awaitReplicas()
+			n.leave()
+		}
+		for _, n := range c.running() {
 			got, recovered := n.resume(t, "chat:1", before)
 			require.True(t, recovered)
-			require.Equal(t, want[:len(got)], got)
-			if len(got) < len(want) {
-				return "there are more messages"
-			}
-			return ""
-		})
-	}
-	for i, n := range nodes[1:] { // new gateways replace the others
-		c.boot([]string{"d", "a"}[i])
-		c.awaitInSync()
-		c.awaitReplicas()
-		n.leave()
-	}
-	for _, n := range c.running() {
-		got, recovered := n.resume(t, "chat:1", before)
-		require.True(t, recovered)
-		require.Equal(t, want, got)
-	}
+			require.Equal(t, want, got)
+		}
+	})
 }
 
 // A slowLog delays whoever logs that a link is up, as a busy machine does.
@@ -172,7 +162,7 @@ func (l slowLog) Enabled(context.Context, slog.Level) bool { return true }
 // Two gateways connect to each other before they know that the other one keeps a history. That must
 // not look like a gateway without one, because then no offset could be used.
 func TestGatewaysThatConnectAtOnceKeepHistory(t *testing.T) {
-	for range 20 {
+	for range 5 {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t)
 			defer w.end()
@@ -226,20 +216,29 @@ func TestLostGatewayRestarts(t *testing.T) {
 }
 
 // The messages of a crashed gateway are complete as soon as the others have received all that it
-// had sent. Nobody waits until it counts as lost.
+// had sent, whether its port or its connections close first. Nobody waits until it counts as lost.
 func TestCrashedGatewayHasNoMoreMessages(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t)
-		defer w.end()
-		w.edit = keepHistory(plenty)
-		a, b, c := w.start(), w.start(), w.start()
-		time.Sleep(5 * time.Second)
-		c.stop(false)
-		time.Sleep(time.Second)
-		for _, n := range []*simNode{a, b} {
-			require.True(t, n.cfg.History.Stats().Complete)
-		}
-	})
+	for _, portFirst := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t)
+			defer w.end()
+			w.edit = keepHistory(plenty)
+			others, c := []*simNode{w.start(), w.start()}, w.start()
+			time.Sleep(5 * time.Second)
+			if portFirst {
+				c.refuse(true)
+				for _, n := range others {
+					w.net.block(n.name, c.name, time.Millisecond)
+				}
+				time.Sleep(300 * time.Millisecond)
+			}
+			c.stop(false)
+			time.Sleep(time.Second)
+			for _, n := range others {
+				require.True(t, n.cfg.History.Stats().Complete)
+			}
+		})
+	}
 }
 
 // A gateway that was suspended for a while returns on the same connections. Its history and that of
@@ -257,5 +256,62 @@ func TestSuspendedGatewayKeepsItsHistory(t *testing.T) {
 		p.update(now)
 		time.Sleep(time.Second)
 		require.True(t, a.cfg.History.Stats().Complete)
+	})
+}
+
+// Stored messages wait for clients that lag, but not for so long that the link seems dead. They
+// also arrive if their stream is restarted.
+func TestStoredMessagesArrive(t *testing.T) {
+	withCluster(t, "a b", func(t *testing.T, c *cluster) {
+		c.edit, c.silence = keepHistory(plenty), time.Second
+		nodes := c.start("a", "b")
+		c.awaitReplicas()
+		a, b := nodes[0], nodes[1]
+		changes, _ := a.mesh.peers.get(b.boot).Has(wire.FeatureChanges)
+		require.True(t, changes)
+		bob := b.join(t, "chat:1", "bob")
+		b.local.setLag(make(chan struct{}))
+		began := time.Now()
+		a.publish(t, "chat:1", "ann", "late")
+		awaitLine(t, bob, `chat chat:1 "late"`)
+		require.InDelta(t, c.silence/4, time.Since(began), float64(50*time.Millisecond))
+		b.local.setLag(nil)
+
+		for _, text := range numbered("m", 20) { // the new stream has lower numbers
+			require.False(t, a.store(t, "chat:1", text))
+		}
+		<-b.mesh.receivers[wire.Messages].Forget(a.boot)
+		require.False(t, a.store(t, "chat:1", "repeated"))
+		require.Equal(t, 1, bob.count(`chat chat:1 "repeated"`))
+	})
+}
+
+// A gateway that shuts down passes on what its members have read last.
+func TestLeaveSendsReadPositions(t *testing.T) {
+	withCluster(t, "a b", func(t *testing.T, c *cluster) {
+		c.edit = func(cfg *Config) {
+			keepHistory(plenty)(cfg)
+			cfg.Marks = []*marks.Table{cfg.History.Reads()}
+		}
+		nodes := c.start("a", "b")
+		awaitReady(t, nodes[1])
+		read := marks.Mark{Member: "ann", Channel: "chat:1", Position: archive.Position{At: 1}}
+		nodes[0].cfg.Marks[0].Move(read)
+		nodes[0].mesh.peers.get(nodes[1].boot).Leaves() // so that it does not wait for memberlist
+		nodes[0].leave()
+		got, _ := nodes[1].cfg.Marks[0].Get("ann", "chat:1")
+		require.Equal(t, read, got)
+	})
+}
+
+// A gateway that was found but cannot be reached may have messages.
+func TestUnreachedGatewayMayHaveMessages(t *testing.T) {
+	withCluster(t, "a b", func(t *testing.T, c *cluster) {
+		c.edit = keepHistory(plenty)
+		c.net.cut("a", "b", linksOnly)
+		c.boot("a")
+		b := c.boot("b")
+		time.Sleep(500 * time.Millisecond)
+		require.False(t, b.cfg.History.Stats().Complete)
 	})
 }

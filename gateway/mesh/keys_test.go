@@ -22,9 +22,8 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-// quickDelays are the delays of a key rotation. Tests in which all keys are replaced at once set
-// their own, because a busy machine needs time to replace the files of all gateways.
-var quickDelays = keyring.Delays{Primary: 1800 * time.Millisecond, Drop: 6 * time.Second}
+// quickDelays are the delays of a key rotation.
+var quickDelays = keyring.Delays{Primary: 500 * time.Millisecond, Drop: time.Second}
 
 // A keyFile belongs to one gateway. Each kubelet updates its copy at its own time.
 type keyFile struct {
@@ -138,12 +137,7 @@ func (n *node) listen(t testing.TB) *listener {
 	c := n.connect("listener-" + n.name)
 	c.watch = x.see
 	joined := n.enter(t, "room", c)
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
-	for !n.mesh.AwaitInterest(ctx, "room", joined.InterestSeq) { // on a busy machine, links may break
-		require.NoError(t, ctx.Err(), "the join must not be partial")
-		time.Sleep(time.Millisecond)
-	}
+	require.True(t, n.mesh.AwaitInterest(t.Context(), "room", joined.InterestSeq))
 	return x
 }
 
@@ -207,71 +201,71 @@ func (x *listener) requireAll(t testing.TB, streams ...*stream) {
 // and each gateway reads the file at its own time. Nothing is lost, no gateway is considered dead,
 // and in the end the old key is refused.
 func TestKeyRotationUnderLoad(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, "a", "b", "c")
-	old, next := keyring.NewKey(), keyring.NewKey()
-	var nodes []*node
-	var files []keyFile
-	for _, name := range c.names {
-		n, f := c.bootKeyed(name, old)
-		nodes, files = append(nodes, n), append(files, f)
-	}
-	c.awaitInSync()
-	var streams []*stream
-	var listeners []*listener
-	for _, n := range nodes {
-		listeners = append(listeners, n.listen(t))
-	}
-	for _, n := range nodes {
-		streams = append(streams, n.streamPublishes())
-	}
-	for i, f := range files {
-		f.put(next, old)
-		awaitKeys(t, nodes[i], old, next)
-	}
-	for i, n := range nodes {
-		awaitKeys(t, n, next, old)
-		files[i].write("garbage\n")
-		n.awaitMetric(t, 2, "starling_mesh_keys")
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		old, next := keyring.NewKey(), keyring.NewKey()
+		var nodes []*node
+		var files []keyFile
+		for _, name := range c.names {
+			n, f := c.bootKeyed(name, old)
+			nodes, files = append(nodes, n), append(files, f)
+		}
+		c.awaitInSync()
+		var streams []*stream
+		var listeners []*listener
+		for _, n := range nodes {
+			listeners = append(listeners, n.listen(t))
+		}
+		for _, n := range nodes {
+			streams = append(streams, n.streamPublishes())
+		}
+		for i, f := range files {
+			f.put(next, old)
+			awaitKeys(t, nodes[i], old, next)
+		}
+		for i, n := range nodes {
+			awaitKeys(t, n, next, old)
+			files[i].write("garbage\n")
+			n.awaitMetric(t, 2, "starling_mesh_keys")
+			await(t, func() string {
+				if n.metric(t, "starling_mesh_key_file_valid") != 0 {
+					return "garbage does not show"
+				}
+				return ""
+			})
+			require.Equal(t, idsOf(next, old), n.cfg.Keys.IDs(), "the keys in force stay")
+			require.NotContains(t, n.log.String(), "garbage")
+		}
+		before := nodes[0].mesh.Status()
+		for _, f := range files {
+			f.put(next)
+		}
+		for _, n := range nodes {
+			awaitKeys(t, n, next)
+		}
+		c.awaitInSync()
+		awaitSender(t, intrude(t, nodes[0], "test", []keyring.Key{old}, link.VersionRange{}), link.StateUntrusted)
+		for _, s := range streams {
+			s.end(t)
+		}
+		for i, n := range nodes {
+			listeners[i].requireAll(t, streams...)
+			require.Zero(t, n.metric(t, "starling_mesh_link_resets_total"), "links resume")
+		}
+		require.Len(t, nodes[0].mesh.Status().Peers, len(before.Peers))
+		for i, p := range before.Peers {
+			require.Equal(t, p.Boot, nodes[0].mesh.Status().Peers[i].Boot)
+		}
+		// Gossip still works with only the new key.
 		await(t, func() string {
-			if n.metric(t, "starling_mesh_key_file_valid") != 0 {
-				return "garbage does not show"
+			for _, n := range nodes {
+				for _, p := range n.mesh.peers.all() {
+					if !p.IsAlive() {
+						return fmt.Sprintf("%s considers %s dead", n.name, p.Node)
+					}
+				}
 			}
 			return ""
 		})
-		require.Equal(t, idsOf(next, old), n.cfg.Keys.IDs(), "the keys in force stay")
-		require.NotContains(t, n.log.String(), "garbage")
-	}
-	before := nodes[0].mesh.Status()
-	for _, f := range files {
-		f.put(next)
-	}
-	for _, n := range nodes {
-		awaitKeys(t, n, next)
-	}
-	c.awaitInSync()
-	awaitSender(t, intrude(t, nodes[0], "test", []keyring.Key{old}, link.VersionRange{}), link.StateUntrusted)
-	for _, s := range streams {
-		s.end(t)
-	}
-	for i, n := range nodes {
-		listeners[i].requireAll(t, streams...)
-		require.Zero(t, n.metric(t, "starling_mesh_link_resets_total"), "links resume")
-	}
-	require.Len(t, nodes[0].mesh.Status().Peers, len(before.Peers))
-	for i, p := range before.Peers {
-		require.Equal(t, p.Boot, nodes[0].mesh.Status().Peers[i].Boot)
-	}
-	// Gossip still works with only the new key.
-	await(t, func() string {
-		for _, n := range nodes {
-			for _, p := range n.mesh.peers.all() {
-				if !p.IsAlive() {
-					return fmt.Sprintf("%s considers %s dead", n.name, p.Node)
-				}
-			}
-		}
-		return ""
 	})
 }
 
@@ -279,147 +273,147 @@ func TestKeyRotationUnderLoad(t *testing.T) {
 // one under load. New gateways only have the new key, and running ones read it at different times.
 // No gateway accepts clients before it can reach all others.
 func TestReplacedKeysAndRollingRestartUnderLoad(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, "a", "b", "c", "d", "e", "f")
-	c.delays.Drop = 2 * patience
-	old, next := keyring.NewKey(), keyring.NewKey()
-	var nodes []*node
-	var files []keyFile
-	for _, name := range c.names[:3] {
-		n, f := c.bootKeyed(name, old)
-		nodes, files = append(nodes, n), append(files, f)
-	}
-	c.awaitInSync()
-	streams, listeners := map[string]*stream{}, map[string]*listener{}
-	for _, n := range nodes {
-		listeners[n.name] = n.listen(t)
-	}
-	for _, n := range nodes {
-		streams[n.name] = n.streamPublishes()
-	}
+	withCluster(t, "a b c d e f", func(t *testing.T, c *cluster) {
+		c.delays.Drop = 2 * patience
+		old, next := keyring.NewKey(), keyring.NewKey()
+		var nodes []*node
+		var files []keyFile
+		for _, name := range c.names[:3] {
+			n, f := c.bootKeyed(name, old)
+			nodes, files = append(nodes, n), append(files, f)
+		}
+		c.awaitInSync()
+		streams, listeners := map[string]*stream{}, map[string]*listener{}
+		for _, n := range nodes {
+			listeners[n.name] = n.listen(t)
+		}
+		for _, n := range nodes {
+			streams[n.name] = n.streamPublishes()
+		}
 
-	files[0].put(next)
-	awaitKeys(t, nodes[0], next, old)
-	first, _ := c.bootKeyed("d", next)
-	await(t, func() string {
-		if reason := first.mesh.Status().Waiting; !strings.Contains(reason, "is not signed by a mesh key of this cluster") {
-			return reason
-		}
-		return ""
-	})
-	await(t, func() string {
-		if p, ok := first.peer(nodes[0].boot); !ok || !p.InStep {
-			return "the new gateway is not in sync with the one that knows its key"
-		}
-		return ""
-	})
-	status := first.mesh.Status()
-	require.Equal(t, []bool{true, true}, []bool{status.Refused, status.KeysDiffer})
-	require.False(t, isReady(first.mesh), "two gateways do not know its key")
-	files[1].put(next)
-	awaitKeys(t, nodes[1], next, old)
-	require.False(t, isReady(first.mesh), "one gateway does not know its key")
-	files[2].put(next)
+		files[0].put(next)
+		awaitKeys(t, nodes[0], next, old)
+		first, _ := c.bootKeyed("d", next)
+		await(t, func() string {
+			if reason := first.mesh.Status().Waiting; !strings.Contains(reason, "is not signed by a mesh key of this cluster") {
+				return reason
+			}
+			return ""
+		})
+		await(t, func() string {
+			if p, ok := first.peer(nodes[0].boot); !ok || !p.InStep {
+				return "the new gateway is not in sync with the one that knows its key"
+			}
+			return ""
+		})
+		status := first.mesh.Status()
+		require.Equal(t, []bool{true, true}, []bool{status.Refused, status.KeysDiffer})
+		require.False(t, isReady(first.mesh), "two gateways do not know its key")
+		files[1].put(next)
+		awaitKeys(t, nodes[1], next, old)
+		require.False(t, isReady(first.mesh), "one gateway does not know its key")
+		files[2].put(next)
 
-	started := []*node{first}
-	for i, n := range nodes {
-		if i > 0 {
-			fresh, _ := c.bootKeyed(c.names[3+i], next)
-			started = append(started, fresh)
+		started := []*node{first}
+		for i, n := range nodes {
+			if i > 0 {
+				fresh, _ := c.bootKeyed(c.names[3+i], next)
+				started = append(started, fresh)
+			}
+			fresh := started[i]
+			awaitReady(t, fresh)
+			status = fresh.mesh.Status()
+			require.Equal(t, []bool{false, false}, []bool{status.Refused, status.KeysDiffer})
+			listeners[fresh.name] = fresh.listen(t)
+			for _, o := range nodes[i:] {
+				listeners[fresh.name].awaitHeard(t, streams[o.name])
+			}
+			streams[fresh.name] = fresh.streamPublishes()
+			streams[n.name].end(t)
+			for _, o := range append(slices.Clone(started), nodes[i+1:]...) {
+				listeners[o.name].requireAll(t, streams[n.name])
+			}
+			n.leave()
 		}
-		fresh := started[i]
-		awaitReady(t, fresh)
-		status = fresh.mesh.Status()
-		require.Equal(t, []bool{false, false}, []bool{status.Refused, status.KeysDiffer})
-		listeners[fresh.name] = fresh.listen(t)
-		for _, o := range nodes[i:] {
-			listeners[fresh.name].awaitHeard(t, streams[o.name])
+		var last []*stream
+		for _, n := range started {
+			streams[n.name].end(t)
+			last = append(last, streams[n.name])
 		}
-		streams[fresh.name] = fresh.streamPublishes()
-		streams[n.name].end(t)
-		for _, o := range append(slices.Clone(started), nodes[i+1:]...) {
-			listeners[o.name].requireAll(t, streams[n.name])
+		for _, n := range started {
+			listeners[n.name].requireAll(t, last...)
 		}
-		n.leave()
-	}
-	var last []*stream
-	for _, n := range started {
-		streams[n.name].end(t)
-		last = append(last, streams[n.name])
-	}
-	for _, n := range started {
-		listeners[n.name].requireAll(t, last...)
-	}
+	})
 }
 
 // If the other gateways have not read the file's first key yet, a new gateway uses the key that
 // they have.
 func TestStartInTheMiddleOfARotation(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, "a", "b", "late")
-	old, next := keyring.NewKey(), keyring.NewKey()
-	a, fileA := c.bootKeyed("a", old)
-	b, fileB := c.bootKeyed("b", old)
-	c.awaitInSync()
-	late, _ := c.bootKeyed("late", next, old)
-	awaitReady(t, late)
-	c.awaitInSync()
-	fileA.put(next, old)
-	fileB.put(next, old)
-	for _, n := range []*node{a, b, late} {
-		awaitKeys(t, n, next, old)
-	}
-	c.awaitInSync()
+	withCluster(t, "a b late", func(t *testing.T, c *cluster) {
+		old, next := keyring.NewKey(), keyring.NewKey()
+		a, fileA := c.bootKeyed("a", old)
+		b, fileB := c.bootKeyed("b", old)
+		c.awaitInSync()
+		late, _ := c.bootKeyed("late", next, old)
+		awaitReady(t, late)
+		c.awaitInSync()
+		fileA.put(next, old)
+		fileB.put(next, old)
+		for _, n := range []*node{a, b, late} {
+			awaitKeys(t, n, next, old)
+		}
+		c.awaitInSync()
+	})
 }
 
 // The gateways are replaced one by one under load, and the new ones have another key file. They use
 // the old key while another gateway needs it.
 func TestOtherKeyFileUnderLoad(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, "a", "b", "c", "d")
-	c.delays = keyring.Delays{Primary: 2 * patience, Drop: 2 * patience} // a busy machine takes long to connect
-	old, next := keyring.NewKey(), keyring.NewKey()
-	a, _ := c.bootKeyed("a", old)
-	b, _ := c.bootKeyed("b", old)
-	c.awaitInSync()
-	var streams []*stream
-	var listeners []*listener
-	start := func(name string) *node {
-		fresh, _ := c.bootKeyed(name, next)
-		require.NoError(t, fresh.cfg.Keys.AcceptOld([]keyring.Key{old}))
-		awaitReady(t, fresh)
-		listeners = append(listeners, fresh.listen(t))
-		for _, s := range streams {
-			listeners[len(listeners)-1].awaitHeard(t, s)
+	withCluster(t, "a b c d", func(t *testing.T, c *cluster) {
+		c.delays = keyring.Delays{Primary: 2 * patience, Drop: 2 * patience}
+		old, next := keyring.NewKey(), keyring.NewKey()
+		a, _ := c.bootKeyed("a", old)
+		b, _ := c.bootKeyed("b", old)
+		c.awaitInSync()
+		var streams []*stream
+		var listeners []*listener
+		start := func(name string) *node {
+			fresh, _ := c.bootKeyed(name, next)
+			require.NoError(t, fresh.cfg.Keys.AcceptOld([]keyring.Key{old}))
+			awaitReady(t, fresh)
+			listeners = append(listeners, fresh.listen(t))
+			for _, s := range streams {
+				listeners[len(listeners)-1].awaitHeard(t, s)
+			}
+			streams = append(streams, fresh.streamPublishes())
+			return fresh
 		}
-		streams = append(streams, fresh.streamPublishes())
-		return fresh
-	}
-	for _, n := range []*node{a, b} {
-		streams, listeners = append(streams, n.streamPublishes()), append(listeners, n.listen(t))
-	}
-	first := start("c")
-	require.Equal(t, idsOf(old, next), first.cfg.Keys.IDs(), "a and b only know the old key")
-	streams[0].end(t)
-	for _, l := range listeners {
-		l.requireAll(t, streams[0])
-	}
-	streams, listeners = streams[1:], listeners[1:]
-	a.leave()
-	start("d")
-	streams[0].end(t)
-	for _, l := range listeners {
-		l.requireAll(t, streams[0])
-	}
-	streams, listeners = streams[1:], listeners[1:]
-	b.leave()
-	c.awaitInSync()
-	for _, s := range streams {
-		s.end(t)
-	}
-	for _, l := range listeners {
-		l.requireAll(t, streams...)
-	}
+		for _, n := range []*node{a, b} {
+			streams, listeners = append(streams, n.streamPublishes()), append(listeners, n.listen(t))
+		}
+		first := start("c")
+		require.Equal(t, idsOf(old, next), first.cfg.Keys.IDs(), "a and b only know the old key")
+		streams[0].end(t)
+		for _, l := range listeners {
+			l.requireAll(t, streams[0])
+		}
+		streams, listeners = streams[1:], listeners[1:]
+		a.leave()
+		start("d")
+		streams[0].end(t)
+		for _, l := range listeners {
+			l.requireAll(t, streams[0])
+		}
+		streams, listeners = streams[1:], listeners[1:]
+		b.leave()
+		c.awaitInSync()
+		for _, s := range streams {
+			s.end(t)
+		}
+		for _, l := range listeners {
+			l.requireAll(t, streams...)
+		}
+	})
 }
 
 // A new gateway has another key file and also accepts the old key. It drops that key once the last
@@ -431,17 +425,25 @@ func TestOldKeyIsDroppedAfterTheLastOldGateway(t *testing.T) {
 		old, next := w.keys[0], keyring.NewKey()
 		a := w.start()
 		w.keys = []keyring.Key{next}
-		w.edit = func(cfg *Config) { require.NoError(t, cfg.Keys.AcceptOld([]keyring.Key{old})) }
+		w.edit = func(cfg *Config) {
+			var err error
+			id := keyring.Identity{Cluster: cfg.Cluster, Boot: cfg.Boot}
+			cfg.Keys, err = keyring.NewWithDelays(id, w.keys, keyring.Delays{
+				Primary: 3 * time.Second, Drop: 5 * time.Second,
+			})
+			require.NoError(t, err)
+			require.NoError(t, cfg.Keys.AcceptOld([]keyring.Key{old}))
+		}
 		b := w.start()
 		f := keyFile{t, filepath.Join(t.TempDir(), "keys")}
 		f.put(next)
 		b.run(keyring.NewFollower(keyring.FollowerConfig{Path: f.path, Keys: b.cfg.Keys}).Run)
 		b.run(b.followKeys)
-		time.Sleep(10 * time.Minute)
+		time.Sleep(20 * time.Second)
 		require.Equal(t, idsOf(old, next), b.cfg.Keys.IDs())
 		require.Equal(t, "live", b.stateOf(a))
 		a.stop(true)
-		time.Sleep(10 * time.Minute)
+		time.Sleep(20 * time.Second)
 		require.Equal(t, idsOf(next), b.cfg.Keys.IDs())
 	})
 }

@@ -2,9 +2,9 @@ package mesh
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -38,19 +38,14 @@ func leaveAll(t *testing.T, nodes ...*node) {
 
 // Gateways that stop at the same moment do not wait for each other.
 func TestAllLeaveAtOnce(t *testing.T) {
-	t.Parallel()
-	for round := range 2 {
-		t.Run(fmt.Sprint("round ", round), func(t *testing.T) {
-			t.Parallel()
-			c := newCluster(t, "a", "b", "c")
-			nodes := c.start("a", "b", "c")
-			for _, n := range nodes {
-				n.join(t, "room", "of "+n.name)
-				n.publish(t, "room", "of "+n.name, "the last word")
-			}
-			leaveAll(t, nodes...)
-		})
-	}
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		nodes := c.start("a", "b", "c")
+		for _, n := range nodes {
+			n.join(t, "room", "of "+n.name)
+			n.publish(t, "room", "of "+n.name, "the last word")
+		}
+		leaveAll(t, nodes...)
+	})
 }
 
 // A gateway closes its links right after Leave, so its close notice must have been applied by then.
@@ -58,6 +53,7 @@ func TestLeaveWaitsForTheCloseNotice(t *testing.T) {
 	withPair(t, func(t *testing.T, _ *world, a, b *simNode, _ *client) {
 		require.NoError(t, b.leave(t.Context()))
 		require.True(t, a.peers.get(b.cfg.Boot).HasLeft())
+		require.Equal(t, []bool{false, true}, []bool{a.anyStaying(), b.anyStaying()})
 	})
 }
 
@@ -92,15 +88,64 @@ func TestLeaveAfterThePeerHasLeft(t *testing.T) {
 
 // A crashed peer does not delay the shutdown, and running peers still get their close notice.
 func TestLeaveAfterACrash(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, "a", "b", "c")
-	nodes := c.start("a", "b", "c")
-	w := nodes[0].join(t, "room", "ann")
-	nodes[1].join(t, "room", "bob")
-	c.awaitPresence(t, "room", "ann", "bob")
-	nodes[1].publish(t, "room", "bob", "the last word")
-	nodes[2].kill()
-	leaveAll(t, nodes[1])
-	require.Equal(t, 1, w.count(`chat room "the last word"`))
-	require.True(t, nodes[0].mesh.peers.get(nodes[1].boot).HasLeft())
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		nodes := c.start("a", "b", "c")
+		w := nodes[0].join(t, "room", "ann")
+		nodes[1].join(t, "room", "bob")
+		c.awaitPresence(t, "room", "ann", "bob")
+		nodes[1].publish(t, "room", "bob", "the last word")
+		nodes[2].kill()
+		leaveAll(t, nodes[1])
+		require.Equal(t, 1, w.count(`chat room "the last word"`))
+		require.True(t, nodes[0].mesh.peers.get(nodes[1].boot).HasLeft())
+	})
+}
+
+// Close tells both the links and memberlist, so nobody reports a failure. The last gateway waits
+// for nobody.
+func TestCloseIsNoFailure(t *testing.T) {
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		nodes := c.start("a", "b", "c")
+		a, b := nodes[0], nodes[1]
+		p := a.mesh.peers.get(b.boot)
+		require.NoError(t, b.mesh.Close(t.Context()))
+		awaitState(t, a, b, "orphan")
+		require.True(t, p.HasLeft())
+		require.False(t, p.IsAlive())
+		require.Zero(t, a.logged("peer lost")+b.logged("leaving mesh failed"))
+		require.Empty(t, b.mesh.Status().Peers)
+
+		nodes[2].kill()
+		awaitState(t, a, nodes[2], "orphan")
+		began := time.Now()
+		require.NoError(t, a.mesh.Flush(t.Context()))
+		require.NoError(t, a.mesh.leave(t.Context()))
+		require.Zero(t, time.Since(began))
+	})
+}
+
+// A peer may crash while this gateway waits for it.
+func TestLeaveEndsWithThePeer(t *testing.T) {
+	withPair(t, func(t *testing.T, w *world, a, b *simNode, _ *client) {
+		w.net.cut(a.name, b.name, time.Second)
+		a.enter(t, "late")
+		b.stop(false)
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
+		defer cancel()
+		require.NoError(t, a.leave(ctx))
+	})
+}
+
+// If the last messages are lost, there is no close notice, because it would hide the gap.
+func TestNoCloseNoticeAfterALoss(t *testing.T) {
+	withPair(t, func(t *testing.T, _ *world, a, b *simNode, ann *client) {
+		b.publish(t, "arrives")
+		require.NoError(t, b.Flush(t.Context()))
+		<-a.receivers[wire.Messages].Forget(b.cfg.Boot)
+		b.publish(t, "lost")
+		require.ErrorIs(t, b.leave(t.Context()), link.ErrReset)
+		b.stop(false)
+		time.Sleep(time.Second)
+		require.Equal(t, 1, ann.count("gap room "+b.name))
+	})
 }

@@ -69,28 +69,29 @@ func TestLoadIsSentToNewLinks(t *testing.T) {
 }
 
 func TestPeersKnowEachOthersLoad(t *testing.T) {
-	c := newCluster(t, "a", "b", "c")
-	nodes := c.start("a", "b", "c")
-	tell := func(n *node, load Load) {
-		n.local.setLoad(load)
-		for _, other := range nodes {
-			if other == n {
-				continue
-			}
-			await(t, func() string {
-				p, _ := other.peer(n.boot)
-				if p.Load == nil || *p.Load != load {
-					return fmt.Sprintf("%v knows %v of %v, want %v", other.name, p.Load, n.name, load)
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		nodes := c.start("a", "b", "c")
+		tell := func(n *node, load Load) {
+			n.local.setLoad(load)
+			for _, other := range nodes {
+				if other == n {
+					continue
 				}
-				return ""
-			})
+				await(t, func() string {
+					p, _ := other.peer(n.boot)
+					if p.Load == nil || *p.Load != load {
+						return fmt.Sprintf("%v knows %v of %v, want %v", other.name, p.Load, n.name, load)
+					}
+					return ""
+				})
+			}
 		}
-	}
-	for i, n := range nodes {
-		tell(n, Load{Connections: i, Headroom: 100 - i, AcceptPerSecond: 10})
-	}
-	tell(nodes[0], Load{})
-	tell(nodes[0], Load{Connections: 5})
+		for i, n := range nodes {
+			tell(n, Load{Connections: i, Headroom: 100 - i, AcceptPerSecond: 10})
+		}
+		tell(nodes[0], Load{})
+		tell(nodes[0], Load{Connections: 5})
+	})
 }
 
 // Loads are exchanged between releases, so changing their bytes breaks the mesh's wire format.

@@ -33,6 +33,8 @@ var (
 	gossipOnly = cut{gossip: true}
 )
 
+var errRefused = &net.OpError{Op: "dial", Net: "tcp", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
+
 type pair struct{ a, b string }
 
 func pairOf(a, b string) pair {
@@ -44,6 +46,9 @@ func pairOf(a, b string) pair {
 
 // A network connects the nodes of a test, which can cut it.
 type network struct {
+	// inner carries the traffic that is not cut.
+	inner Network
+
 	mu    sync.Mutex
 	names map[string]string
 	cuts  map[pair]cut
@@ -56,6 +61,7 @@ type network struct {
 
 func newNetwork() *network {
 	return &network{
+		inner: realNetwork{},
 		names: make(map[string]string), cuts: make(map[pair]cut), conns: make(map[*netConn]struct{}),
 		undead: make(map[*netConn]struct{}), changed: make(chan struct{}),
 	}
@@ -162,7 +168,7 @@ func (n nodeNetwork) Dial(ctx context.Context, address string) (net.Conn, error)
 	for {
 		c, changed := n.net.state(p)
 		if c.refused {
-			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
+			return nil, errRefused
 		}
 		if !c.silent {
 			break
@@ -173,7 +179,7 @@ func (n nodeNetwork) Dial(ctx context.Context, address string) (net.Conn, error)
 			return nil, ctx.Err()
 		}
 	}
-	raw, err := realNetwork{}.Dial(ctx, address)
+	raw, err := n.net.inner.Dial(ctx, address)
 	if err != nil {
 		return nil, err
 	}
@@ -189,7 +195,7 @@ func (n nodeNetwork) Dial(ctx context.Context, address string) (net.Conn, error)
 
 // Wrap implements [Network].
 func (n nodeNetwork) Wrap(t memberlist.NodeAwareTransport) memberlist.NodeAwareTransport {
-	return &gossipTransport{NodeAwareTransport: t, at: n}
+	return &gossipTransport{NodeAwareTransport: n.net.inner.Wrap(t), at: n}
 }
 
 // A gossipTransport drops packets and streams that are cut. Both ends use one, so it only needs to

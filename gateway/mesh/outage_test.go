@@ -10,7 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
+	"github.com/starling-realtime/starling/gateway/mesh/marks"
 	"github.com/starling-realtime/starling/gateway/mesh/messages"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
@@ -331,6 +333,7 @@ func TestLostQueryIsRepeated(t *testing.T) {
 // A gateway that cannot dial another one uses connections from that one, every time this happens.
 func TestOneWayCutsInARow(t *testing.T) {
 	withPair(t, func(t *testing.T, w *world, a, b *simNode, ann *client) {
+		require.Zero(t, a.log.count("calling back"))
 		for _, text := range []string{`"first"`, `"second"`, `"third"`} {
 			w.net.block(b.name, a.name, 30*time.Second)
 			time.Sleep(15 * time.Second)
@@ -481,5 +484,67 @@ func TestNewGatewayWaitsForAllPeers(t *testing.T) {
 		time.Sleep(20 * time.Second)
 		require.Empty(t, w.wrong)
 		require.Contains(t, c.hub.Presence("room"), m.id)
+	})
+}
+
+// A join does not wait for a gateway that is gone. If that returns, it may have published without
+// knowing of the join.
+func TestJoinWithoutAGoneGatewayIsAGap(t *testing.T) {
+	withPair(t, func(t *testing.T, w *world, a, b *simNode, ann *client) {
+		a.refuse(true)
+		b.refuse(true)
+		w.net.reset(a.name, b.name)
+		time.Sleep(time.Second)
+		joined, err := a.hub.Join("new", "ann", ann, hub.JoinOptions{})
+		require.NoError(t, err)
+		require.True(t, a.AwaitInterest(t.Context(), "new", joined.InterestSeq))
+		require.Zero(t, ann.count("gap new "+b.name)+a.log.count("peer reconnected"))
+		a.refuse(false)
+		b.refuse(false)
+		time.Sleep(time.Second)
+		require.Equal(t, 1, ann.count("gap new "+b.name))
+		require.Equal(t, 1, a.log.count("peer reconnected"))
+	})
+}
+
+// A gateway that was suspended for longer than its grace period sends its members again, whether
+// its connections have survived or it resumes its streams on new ones.
+func TestExpiredGatewayStartsOver(t *testing.T) {
+	withPair(t, func(t *testing.T, w *world, a, b *simNode, _ *client) {
+		p, later := a.peers.get(b.cfg.Boot), time.Now().Add(time.Hour)
+		requireBack := func() {
+			time.Sleep(500 * time.Millisecond)
+			s := a.Status().Peers[0]
+			require.Equal(t, []any{true, true, 2, "test"}, []any{s.InStep, s.LinkedIn, s.Entries, s.Version})
+		}
+		p.update(later) // lost
+		p.update(later) // expired
+		require.Empty(t, a.Status().Peers[0].Version)
+		requireBack()
+
+		p.Check(later)
+		p.Check(later)
+		w.net.reset(a.name, b.name)
+		requireBack()
+	})
+}
+
+// Marks may be lost with a stream, so all are sent again.
+func TestRestartedStreamRepeatsMarks(t *testing.T) {
+	withCluster(t, "a b", func(t *testing.T, c *cluster) {
+		c.edit = func(cfg *Config) {
+			cfg.Marks = []*marks.Table{marks.New(marks.Config{Kind: wire.KindRenewals, Bytes: 1 << 20})}
+		}
+		nodes := c.start("a", "b")
+		a, b := nodes[0], nodes[1]
+		awaitReady(t, a)
+		lost := marks.Mark{Member: "ann", Position: archive.Position{At: 1}}
+		b.cfg.Marks[0].Learn([]marks.Mark{lost}) // does not send it
+		a.mesh.restartStreams(b.boot)
+		time.Sleep(500 * time.Millisecond)
+		got, _ := a.cfg.Marks[0].Get("ann", "")
+		require.Equal(t, lost, got)
+		a.kill()
+		require.False(t, a.cfg.Marks[0].HasAll(b.boot), "removed peers are forgotten")
 	})
 }

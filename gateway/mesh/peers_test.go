@@ -7,15 +7,19 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/mesh/discovery"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
+	"github.com/starling-realtime/starling/gateway/mesh/messages"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -32,6 +36,9 @@ func TestPeerThatIsNeverReached(t *testing.T) {
 		require.Equal(t, nowhere, a.peers.get(boot).addr())
 		time.Sleep(10 * time.Second)
 		require.NotNil(t, a.peers.get(boot), "memberlist considers it alive")
+		a.remove(a.peers.get(boot))
+		require.NotNil(t, a.peers.get(boot), "even if it was being removed just then")
+		time.Sleep(5 * time.Second)
 		a.died(boot)
 		time.Sleep(time.Second)
 		require.Nil(t, a.peers.get(boot))
@@ -42,6 +49,9 @@ func TestPeerThatIsNeverReached(t *testing.T) {
 		require.NotNil(t, a.peers.get(boot), "it may still connect")
 		time.Sleep(2 * time.Second)
 		require.Nil(t, a.peers.get(boot))
+		replies, err := a.Ask(t.Context(), "echo", nil, boot)
+		require.NoError(t, err)
+		require.Equal(t, []Reply{{Boot: boot, Err: messages.ErrUnreachable}}, replies, "not even its name is left")
 	})
 }
 
@@ -140,4 +150,74 @@ func TestFailedCallbackClosesItsConnection(t *testing.T) {
 	p.callBack(wire.Presence)
 	_, err := far.Read(make([]byte, 1))
 	require.ErrorIs(t, err, io.EOF)
+}
+
+// The status has all peers in order, and discovery learns what their links say.
+func TestPeersAreDescribed(t *testing.T) {
+	withPair(t, func(t *testing.T, _ *world, a, b *simNode, _ *client) {
+		require.Equal(t, []discovery.Gateway{
+			{Boot: b.cfg.Boot, Address: b.self.Advertise, IsAlive: true, IsHeard: true, IsLinked: true},
+		}, (*discoveryHost)(a.Mesh).Gateways())
+		for i, node := range []string{"y", "x", "x"} {
+			a.found(hub.Boot(i+1), roster.Sighting{Node: node, Address: nowhere})
+		}
+		time.Sleep(time.Second)
+		var want []overview.Peer
+		for _, boot := range []hub.Boot{2, 3, 1} {
+			p := a.peers.get(boot)
+			_, err := p.lanes[wire.Messages].sender.Enqueue(link.ClassPublish, wire.KindKey, nil)
+			require.NoError(t, err)
+			want = append(want, overview.Peer{
+				Node: p.Node, Boot: boot.String(), Address: nowhere, State: "joining", HeardMs: 1000,
+				QueuedBytes: p.queued(link.ClassState) + link.FrameOverhead, Error: "dialing: " + errRefused.Error(),
+			})
+		}
+		require.Equal(t, want, a.Status().Peers[1:])
+	})
+}
+
+// A countingNetwork can refuse dials, and counts those.
+type countingNetwork struct {
+	Network
+	dials   atomic.Int32
+	refuses atomic.Bool
+}
+
+func (n *countingNetwork) Dial(ctx context.Context, address string) (net.Conn, error) {
+	if n.refuses.Load() {
+		n.dials.Add(1)
+		return nil, errRefused
+	}
+	return n.Network.Dial(ctx, address)
+}
+
+// A peer that does not dial is called back once a second, until it shuts down.
+func TestCallbacksArePaced(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t)
+		defer w.end()
+		b, network := w.start(), &countingNetwork{}
+		w.edit = func(cfg *Config) { network.Network, cfg.Tuning.Network = cfg.Tuning.Network, network }
+		a := w.start()
+		time.Sleep(2050 * time.Millisecond)
+		network.refuses.Store(true)
+		w.net.block(b.name, a.name, time.Minute)
+		time.Sleep(900 * time.Millisecond)
+		for second := range 3 {
+			require.EqualValues(t, second*int(wire.Lanes), network.dials.Load())
+			time.Sleep(time.Second)
+		}
+		a.peers.get(b.cfg.Boot).Leaves()
+		time.Sleep(2 * time.Second)
+		require.EqualValues(t, 3*wire.Lanes, network.dials.Load())
+	})
+}
+
+// A peer that refuses this gateway's links is not called back.
+func TestNoCallbackWithoutALink(t *testing.T) {
+	withPair(t, func(t *testing.T, _ *world, a, b *simNode, _ *client) {
+		a.found(99, roster.Sighting{Node: "x", Address: b.self.Advertise})
+		time.Sleep(callbackAfter + 300*time.Millisecond)
+		require.Zero(t, a.log.count("calling back"))
+	})
 }

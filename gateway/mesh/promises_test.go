@@ -32,49 +32,49 @@ func moveWhile(t testing.TB, a, b, c *node, old *client) {
 
 // A gateway whose clients lag holds back publishes from peers, but neither presence nor joins.
 func TestBusyGatewayHoldsUpNoPresence(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, "a", "b", "c")
-	c.edit = func(cfg *Config) { cfg.Tuning.InterestTimeout = patience }
-	nodes := c.start("a", "b", "c")
-	a, b, busy := nodes[0], nodes[1], nodes[2]
-	observer := busy.join(t, "room", "observer")
-	old := a.join(t, "room", "ann")
-	c.awaitPresence(t, "room", "ann", "observer")
-	lag := make(chan struct{})
-	busy.local.setLag(lag) // each publish waits for a quarter of the silence
-	for i := range 5 {
-		b.publish(t, "room", "bob", fmt.Sprint(i))
-	}
-	moveWhile(t, a, b, busy, old)
-	awaitConfirmed(t, busy)
-	reader := b.connect("cid")
-	seq := b.enter(t, "new", reader).InterestSeq
-	require.True(t, b.mesh.AwaitInterest(t.Context(), "new", seq), "the join is complete")
-	require.Zero(t, observer.count(`chat room "0"`), "the busy gateway is still busy")
-	busy.local.setLag(nil)
-	close(lag)
-	awaitLine(t, observer, `chat room "4"`)
-	require.Zero(t, observer.count("leave room ann"))
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		c.edit = func(cfg *Config) { cfg.Tuning.InterestTimeout = patience }
+		nodes := c.start("a", "b", "c")
+		a, b, busy := nodes[0], nodes[1], nodes[2]
+		observer := busy.join(t, "room", "observer")
+		old := a.join(t, "room", "ann")
+		c.awaitPresence(t, "room", "ann", "observer")
+		lag := make(chan struct{})
+		busy.local.setLag(lag) // each publish waits for a quarter of the silence
+		for i := range 5 {
+			b.publish(t, "room", "bob", fmt.Sprint(i))
+		}
+		moveWhile(t, a, b, busy, old)
+		awaitConfirmed(t, busy)
+		reader := b.connect("cid")
+		seq := b.enter(t, "new", reader).InterestSeq
+		require.True(t, b.mesh.AwaitInterest(t.Context(), "new", seq), "the join is complete")
+		require.Zero(t, observer.count(`chat room "0"`), "the busy gateway is still busy")
+		busy.local.setLag(nil)
+		close(lag)
+		awaitLine(t, observer, `chat room "4"`)
+		require.Zero(t, observer.count("leave room ann"))
+	})
 }
 
 // Publishes over the HTTP API reach channels that have no connections on the accepting gateway. If
 // it crashes, their readers get a gap event. So do readers whose message is not repeated by a retry
 // with the same key.
 func TestCrashIsAGapInEveryChannel(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, "a", "b", "c")
-	nodes := c.start("a", "b", "c")
-	a, b, far := nodes[0], nodes[1], nodes[2]
-	near, reader := b.join(t, "news", "bob"), far.join(t, "news", "cid")
-	c.awaitPresence(t, "news", "bob", "cid")
-	c.net.cut("a", "c", linksOnly)
-	opts := hub.PublishOptions{From: "api", Key: "k"}
-	a.publishWith(t, "news", "important", opts)
-	awaitLine(t, near, `chat news "important"`)
-	a.kill()
-	c.net.heal("a", "c")
-	_, duplicate := b.local.Remember("api", "news", "k", "second")
-	require.True(t, duplicate, "the client's retry changes nothing")
-	awaitLine(t, reader, "gap news a")
-	require.Zero(t, reader.count(`chat news "important"`))
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		nodes := c.start("a", "b", "c")
+		a, b, far := nodes[0], nodes[1], nodes[2]
+		near, reader := b.join(t, "news", "bob"), far.join(t, "news", "cid")
+		c.awaitPresence(t, "news", "bob", "cid")
+		c.net.cut("a", "c", linksOnly)
+		opts := hub.PublishOptions{From: "api", Key: "k"}
+		a.publishWith(t, "news", "important", opts)
+		awaitLine(t, near, `chat news "important"`)
+		a.kill()
+		c.net.heal("a", "c")
+		_, duplicate := b.local.Remember("api", "news", "k", "second")
+		require.True(t, duplicate, "the client's retry changes nothing")
+		awaitLine(t, reader, "gap news a")
+		require.Zero(t, reader.count(`chat news "important"`))
+	})
 }

@@ -7,7 +7,6 @@ import (
 	"net"
 	"os"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -106,14 +105,20 @@ func (n simNetwork) Dial(ctx context.Context, address string) (net.Conn, error) 
 		return nil, ctx.Err()
 	}
 	if node == nil || node.refuses {
-		return nil, &net.OpError{Op: "dial", Net: "tcp", Err: os.NewSyscallError("connect", syscall.ECONNREFUSED)}
+		return nil, errRefused
 	}
-	near := &simConn{net: n.simNet, changed: sync.NewCond(&n.mu), from: n.name, to: node.name, dialed: true}
-	far := &simConn{net: n.simNet, changed: sync.NewCond(&n.mu), from: node.name, to: n.name, peer: near}
-	near.peer = far
-	n.conns[near], n.conns[far] = struct{}{}, struct{}{}
+	near, far := n.pipe(n.name, node.name)
 	n.serving.Go(func() { node.serve(far) })
 	return near, nil
+}
+
+// pipe returns both ends of a new connection. The lock is held.
+func (n *simNet) pipe(from, to string) (near, far *simConn) {
+	near = &simConn{net: n, changed: sync.NewCond(&n.mu), from: from, to: to, dialed: true}
+	far = &simConn{net: n, changed: sync.NewCond(&n.mu), from: to, to: from, peer: near}
+	near.peer = far
+	n.conns[near], n.conns[far] = struct{}{}, struct{}{}
+	return near, far
 }
 
 // A simConn is one end of a connection. Its fields are protected by the network's lock.

@@ -182,6 +182,7 @@ type simNode struct {
 	// metrics has the mesh's metrics.
 	metrics *prometheus.Registry
 	since   time.Time
+	log     logBuffer
 	// refuses makes the node refuse connections. It is protected by the network's lock.
 	refuses bool
 
@@ -211,7 +212,7 @@ func (w *world) start() *simNode {
 		Answers: make(map[string]AnswerFunc), // tests add some
 		Node:    n.name, Boot: boot, Cluster: "sim", Bind: address, Keys: keys,
 		NodeGrace: 10 * time.Second, SilentGrace: 35 * time.Second, DisconnectGrace: 5 * time.Second,
-		Tuning: Tuning{Network: simNetwork{w.net, n.name}},
+		Tuning: Tuning{Network: simNetwork{w.net, n.name}}, Logger: newLogger(&n.log), AppVersion: "test",
 	}
 	if w.edit != nil {
 		w.edit(&cfg)
@@ -255,13 +256,13 @@ func (n *simNode) metric(t testing.TB, name string, labels ...string) int {
 }
 
 // accept serves a connection in the same way as the transport.
-func (n *simNode) accept(conn net.Conn) {
+func (m *Mesh) accept(conn net.Conn) {
 	var first [1]byte
 	if _, err := io.ReadFull(conn, first[:]); err != nil {
 		_ = conn.Close()
 		return
 	}
-	n.streams()[first[0]](n.tasks.ctx, conn)
+	m.streams()[first[0]](m.tasks.ctx, conn)
 }
 
 // Append implements [hub.Replicator]. It compares each change with the true state before sending it

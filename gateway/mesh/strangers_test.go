@@ -44,45 +44,45 @@ func (n *node) logged(words ...string) int {
 
 // Two clusters whose join lists name each other's gateways never merge, even if they share a key.
 func TestOtherClustersNeverMerge(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, "x1", "x2", "y1", "y2")
-	c.edit = func(cfg *Config) { cfg.Cluster = cfg.Node[:1] }
-	var nodes []*node
-	for _, name := range c.names {
-		n := c.boot(name)
-		n.join(t, "room", name)
-		nodes = append(nodes, n)
-	}
-	for _, n := range nodes {
-		n.awaitMetric(t, 3, "starling_mesh_refused_total", "reason=gossip_wrong_label")
+	withCluster(t, "x1 x2 y1 y2", func(t *testing.T, c *cluster) {
+		c.edit = func(cfg *Config) { cfg.Cluster = cfg.Node[:1] }
+		var nodes []*node
+		for _, name := range c.names {
+			n := c.boot(name)
+			n.join(t, "room", name)
+			nodes = append(nodes, n)
+		}
+		for _, n := range nodes {
+			n.awaitMetric(t, 3, "starling_mesh_refused_total", "reason=gossip_wrong_label")
+			await(t, func() string {
+				if peers := n.mesh.Status().Peers; len(peers) != 1 || !peers[0].InStep || peers[0].Node[:1] != n.name[:1] {
+					return fmt.Sprintf("peers of %s: %+v", n.name, peers)
+				}
+				return ""
+			})
+			require.Equal(t, 1, n.logged("gossip refused", "wrong_label"), "all come from the same address")
+		}
+		require.Equal(t, []string{"x1", "x2"}, nodes[0].presence("room"))
+		require.Equal(t, []string{"y1", "y2"}, nodes[3].presence("room"))
+
+		// A gateway of one cluster takes over the address of a gateway of the other.
+		nodes[1].kill()
+		cfg := c.config("y1")
+		cfg.Node, cfg.Bind, cfg.Tuning.Network = "y3", c.addrs["x2"], c.net.of("y3")
+		third := c.bootWith(cfg)
 		await(t, func() string {
-			if peers := n.mesh.Status().Peers; len(peers) != 1 || !peers[0].InStep || peers[0].Node[:1] != n.name[:1] {
-				return fmt.Sprintf("peers of %s: %+v", n.name, peers)
+			if got := fmt.Sprint(third.presence("room")); got != "[y1 y2]" {
+				return got
 			}
 			return ""
 		})
-		require.Equal(t, 1, n.logged("gossip refused", "wrong_label"), "all come from the same address")
-	}
-	require.Equal(t, []string{"x1", "x2"}, nodes[0].presence("room"))
-	require.Equal(t, []string{"y1", "y2"}, nodes[3].presence("room"))
-
-	// A gateway of one cluster takes over the address of a gateway of the other.
-	nodes[1].kill()
-	cfg := c.config("y1")
-	cfg.Node, cfg.Bind, cfg.Tuning.Network = "y3", c.addrs["x2"], c.net.of("y3")
-	third := c.bootWith(cfg)
-	await(t, func() string {
-		if got := fmt.Sprint(third.presence("room")); got != "[y1 y2]" {
-			return got
+		before := nodes[0].metric(t, "starling_mesh_refused_total", "reason=gossip_wrong_label")
+		nodes[0].awaitMetric(t, before+3, "starling_mesh_refused_total", "reason=gossip_wrong_label")
+		for _, p := range nodes[0].mesh.Status().Peers {
+			require.Equal(t, nodes[1].boot.String(), p.Boot, "only the boot that is gone may still be known")
 		}
-		return ""
+		third.kill()
 	})
-	before := nodes[0].metric(t, "starling_mesh_refused_total", "reason=gossip_wrong_label")
-	nodes[0].awaitMetric(t, before+3, "starling_mesh_refused_total", "reason=gossip_wrong_label")
-	for _, p := range nodes[0].mesh.Status().Peers {
-		require.Equal(t, nodes[1].boot.String(), p.Boot, "only the boot that is gone may still be known")
-	}
-	third.kill()
 }
 
 // intrude dials a node's link port as a boot of a given cluster, and returns the sender.
@@ -93,7 +93,9 @@ func intrude(t *testing.T, n *node, cluster string, keys []keyring.Key, versions
 	s, err := link.NewSender(link.SenderConfig{
 		Self: link.Self{Cluster: cluster, Boot: boot, Node: "mallory", Advertise: "127.0.0.1:1", Versions: versions},
 		Peer: n.boot, TLS: func() *tls.Config { return ring.ClientConfig(n.boot) }, Timing: fastTiming(),
-		Dial: func(ctx context.Context) (net.Conn, error) { return realNetwork{}.Dial(ctx, n.mesh.self.Advertise) },
+		Dial: func(ctx context.Context) (net.Conn, error) {
+			return n.cluster.net.inner.Dial(ctx, n.mesh.self.Advertise)
+		},
 	})
 	require.NoError(t, err)
 	s.Start()
@@ -112,17 +114,17 @@ func awaitSender(t *testing.T, s *link.Sender, state link.State) {
 }
 
 func TestLinkStrangers(t *testing.T) {
-	t.Parallel()
-	c := newCluster(t, "a", "b")
-	nodes := c.start("a", "b")
-	a := nodes[0]
-	awaitSender(t, intrude(t, a, "test", []keyring.Key{keyring.NewKey()}, link.VersionRange{}), link.StateUntrusted)
-	awaitSender(t, intrude(t, a, "other", c.keys, link.VersionRange{}), link.StateUntrusted)
-	awaitSender(t, intrude(t, a, "test", c.keys, link.VersionRange{Min: 7, Max: 9}), link.StateVersionMismatch)
-	a.awaitMetric(t, 3, "starling_mesh_refused_total", "reason=version")
-	require.Equal(t, 1, a.logged("link refused", "reason=version", "speaks 7 to 9"))
-	require.Zero(t, a.metric(t, "starling_mesh_links", "direction=in")-1)
-	require.Len(t, a.mesh.Status().Peers, 1, "a stranger must not become a peer")
+	withCluster(t, "a b", func(t *testing.T, c *cluster) {
+		nodes := c.start("a", "b")
+		a := nodes[0]
+		awaitSender(t, intrude(t, a, "test", []keyring.Key{keyring.NewKey()}, link.VersionRange{}), link.StateUntrusted)
+		awaitSender(t, intrude(t, a, "other", c.keys, link.VersionRange{}), link.StateUntrusted)
+		awaitSender(t, intrude(t, a, "test", c.keys, link.VersionRange{Min: 7, Max: 9}), link.StateVersionMismatch)
+		a.awaitMetric(t, 3, "starling_mesh_refused_total", "reason=version")
+		require.Equal(t, 1, a.logged("link refused", "reason=version", "speaks 7 to 9"))
+		require.Zero(t, a.metric(t, "starling_mesh_links", "direction=in")-1)
+		require.Len(t, a.mesh.Status().Peers, 1, "a stranger must not become a peer")
+	})
 }
 
 // Plain text and empty connections are refused, counted and logged once. The cluster is not
