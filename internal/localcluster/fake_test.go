@@ -50,7 +50,7 @@ func fakeGateway(args []string) int {
 	listen := flags.String("listen", "", "")
 	admin := flags.String("admin-listen", "", "")
 	dir := flags.String("supervisor-dir", "", "")
-	if err := flags.Parse(args); err != nil {
+	if err := flags.Parse(args); err != nil || os.Getenv("STARLING_SPEC") == "" {
 		return 2
 	}
 	fmt.Println(*node, "starting")

@@ -1,7 +1,6 @@
 package localcluster
 
 import (
-	"bytes"
 	"encoding/base64"
 	"os"
 	"path/filepath"
@@ -18,6 +17,7 @@ func TestOptionsValidate(t *testing.T) {
 		want string
 	}{
 		"good":     {Options{Cluster: testCluster(1)}, ""},
+		"most":     {Options{Cluster: testCluster(20)}, ""},
 		"none":     {Options{Cluster: testCluster(0)}, "spec.replicas: must be 1 to 20 on a single machine, not 0"},
 		"too many": {Options{Cluster: testCluster(21)}, "spec.replicas: must be 1 to 20 on a single machine, not 21"},
 	} {
@@ -60,7 +60,7 @@ func TestWorkDirIsPrivate(t *testing.T) {
 func TestPortPickerNeverRepeats(t *testing.T) {
 	ports := newPortPicker()
 	seen := map[string]bool{}
-	for range 20 {
+	for range 200 {
 		at, err := ports.pick()
 		require.NoError(t, err)
 		for _, address := range []string{at.client, at.admin, at.mesh} {
@@ -102,15 +102,15 @@ func TestStreak(t *testing.T) {
 }
 
 func TestGatewayFlags(t *testing.T) {
-	one, two := &slot{at: addresses{mesh: "a:1"}}, &slot{at: addresses{mesh: "b:2"}}
-	c := &cluster{opts: Options{Cluster: testCluster(1)}, slots: []*slot{one}}
+	one, two := &slot{at: addresses{"a:3", "a:2", "a:1"}}, &slot{at: addresses{mesh: "b:2"}}
+	c := &cluster{opts: Options{Cluster: testCluster(1)}, slots: []*slot{one}, dir: workDir{"/w"}}
 	args := strings.Join(c.args("gateway-1", one.at), " ")
 	require.NotContains(t, args, "--join", "a single gateway must not wait for peers")
 	require.NotContains(t, args, "--secrets")
 	c.slots, c.opts.Secrets = append(c.slots, two), "dir"
 	args = strings.Join(c.args("gateway-1", one.at), " ")
-	require.Contains(t, args, "--cluster=chat --node-name=gateway-1 ")
-	require.Contains(t, args, "--join=a:1,b:2 --secrets=dir")
+	require.Equal(t, "--cluster=chat --node-name=gateway-1 --listen=a:3 --admin-listen=a:2 --mesh-listen=a:1 "+
+		"--mesh-key-file=/w/mesh-key --supervisor-dir=/w --join=a:1,b:2 --secrets=dir", args)
 }
 
 func TestGatewayEnvironment(t *testing.T) {
@@ -174,20 +174,40 @@ func TestLogSink(t *testing.T) {
 }
 
 func TestLogSinkRotates(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "gateway-1.log")
-	require.NoError(t, os.WriteFile(path, make([]byte, maxLogFile), 0o600))
-	sink, err := newLogSink("gateway-1", path, &recorder{})
+	path, view := filepath.Join(t.TempDir(), "gateway-1.log"), &recorder{}
+	require.NoError(t, os.WriteFile(path, nil, 0o600))
+	require.NoError(t, os.Truncate(path, maxLogFile-maxLogLine-1))
+	sink, err := newLogSink("gateway-1", path, view)
 	require.NoError(t, err)
-	megabyte := bytes.Repeat([]byte(strings.Repeat("x", 1023)+"\n"), 1024)
-	for range 20 {
-		_, err := sink.Write(megabyte)
+	rest := strings.Repeat("x\n", tailLines)
+	for _, piece := range []string{strings.Repeat("x", maxLogLine), "\n", rest} {
+		_, err := sink.Write([]byte(piece))
 		require.NoError(t, err)
 	}
 	require.NoError(t, sink.close())
-	for _, name := range []string{path, path + ".1"} {
-		info, err := os.Stat(name)
-		require.NoError(t, err)
-		require.LessOrEqual(t, info.Size(), int64(maxLogFile))
-	}
-	require.Len(t, sink.lastLines(), tailLines)
+	old, err := os.Stat(path + ".1")
+	require.NoError(t, err)
+	require.EqualValues(t, maxLogFile, old.Size())
+	text, err := os.ReadFile(path)
+	require.NoError(t, err)
+	require.Equal(t, rest, string(text))
+	require.Equal(t, strings.Fields(rest), sink.lastLines())
+	require.Empty(t, view.events)
+}
+
+func TestLogSinkReportsAFailedRotation(t *testing.T) {
+	path, view := filepath.Join(t.TempDir(), "gateway-1.log"), &recorder{}
+	require.NoError(t, os.Mkdir(path+".1", 0o700))
+	sink, err := newLogSink("gateway-1", path, view)
+	require.NoError(t, err)
+	sink.size = maxLogFile
+	_, err = sink.Write([]byte("x\n"))
+	require.NoError(t, err)
+	_, events := view.look()
+	require.Contains(t, events, "further lines may be missing: rename ")
+}
+
+func TestCrashLoopWithoutOutput(t *testing.T) {
+	require.EqualError(t, (&slot{name: "a", logs: &logSink{}}).crashLoopError(outcome{exit: "signal: killed"}),
+		"a failed to start 5 times in a row (signal: killed) without any log output")
 }

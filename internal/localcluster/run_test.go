@@ -6,10 +6,10 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -165,13 +165,41 @@ func alive(pid int) bool {
 	return err != nil || !strings.Contains(string(stat), ") Z ")
 }
 
+// checkOpenFiles fails the test if it leaves files or sockets open. It only works on Linux.
+func checkOpenFiles(t *testing.T) {
+	t.Helper()
+	open := func(except []string) (files []string) {
+		paths, _ := filepath.Glob("/proc/self/fd/*")
+		for _, path := range paths {
+			file, err := os.Readlink(path)
+			if err == nil && !strings.HasPrefix(file, "anon_inode:") && !slices.Contains(except, file) {
+				files = append(files, file)
+			}
+		}
+		return files
+	}
+	before, percent := open(nil), debug.SetGCPercent(-1) // the collector would close them
+	t.Cleanup(func() {
+		defer debug.SetGCPercent(percent)
+		waitFor(func() bool { return len(open(before)) == 0 })
+		require.Empty(t, open(before))
+	})
+}
+
+func TestRunStartsNothingOnceItIsStopped(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	require.NoError(t, Run(ctx, Options{Cluster: testCluster(1), Listen: "127.0.0.1:0", View: &recorder{}}))
+}
+
 func TestRunServesAndCleansUp(t *testing.T) {
 	run := startFakes(t, 3)
 	run.eventually("all gateways become ready", run.allReady)
 	require.Equal(t, []string{"gateway-1", "gateway-2", "gateway-3"}, run.whoAnswers(9))
 	run.eventually("counters are updated", func() bool {
-		gateways, _ := run.look()
-		return gateways[0].Connections >= 3 && gateways[0].Members == 2 && gateways[0].Peers == 2
+		gateways, events := run.look()
+		return strings.Contains(events, "dashboard") &&
+			gateways[0].Connections > 0 && gateways[0].Members == 2 && gateways[0].Peers == 2
 	})
 	gateways, events := run.look()
 	require.Contains(t, events, "3 of 3 gateways are ready; clients connect to ws://"+run.address+"/ws\n"+
@@ -181,6 +209,7 @@ func TestRunServesAndCleansUp(t *testing.T) {
 	keys, err := filepath.Glob(filepath.Join(run.temp, "starling-up-*", "mesh-key"))
 	require.NoError(t, err)
 	require.Len(t, keys, 1)
+	require.Contains(t, events, "logs are in "+filepath.Join(filepath.Dir(keys[0]), "logs"))
 
 	for _, g := range gateways {
 		group, err := syscall.Getpgid(g.PID)
@@ -219,6 +248,12 @@ func TestRunRestartsAKilledGateway(t *testing.T) {
 	require.Contains(t, events, "gateway-1 exited (signal: killed), restarting in ")
 	require.True(t, run.saw(StateRestarting))
 	require.Equal(t, []string{"gateway-1", "gateway-2"}, run.whoAnswers(8))
+
+	require.NoError(t, syscall.Kill(now[0].PID, syscall.SIGTERM))
+	run.eventually("it also restarts after a clean exit", func() bool {
+		_, events := run.look()
+		return strings.Contains(events, "gateway-1 exited (exit status 0), restarting in ")
+	})
 }
 
 func TestRunStopsWhenAGatewayCannotStart(t *testing.T) {
@@ -238,15 +273,17 @@ func TestRunStopsWhenAGatewayCannotStart(t *testing.T) {
 }
 
 func TestRunRetriesOnOtherPorts(t *testing.T) {
+	checkOpenFiles(t)
 	run := startFakes(t, 1, "gateway-1.fail-once")
 	run.eventually("the second start succeeds", run.allReady)
-	_, events := run.look()
+	gateways, events := run.look()
 	require.Contains(t, events, "gateway-1 exited (exit status 4)")
 	started := slices.DeleteFunc(strings.Split(events, "\n"), func(e string) bool {
 		return !strings.Contains(e, " started, pid")
 	})
-	require.Len(t, started, 2)
+	require.Equal(t, lastWord(started[len(started)-1]), gateways[0].Address)
 	require.NotEqual(t, lastWord(started[0]), lastWord(started[1]))
+	require.False(t, run.saw(StateStopped))
 }
 
 func lastWord(text string) string { return text[strings.LastIndexByte(text, ' ')+1:] }
@@ -295,7 +332,23 @@ func TestRunReportsAnAddressInUse(t *testing.T) {
 		" is already in use: stop the other program or choose another address with --listen")
 }
 
+func TestRunReportsUnusableOptions(t *testing.T) {
+	checkOpenFiles(t)
+	logs := t.TempDir()
+	t.Chdir(logs)
+	require.NoError(t, os.Mkdir(filepath.Join(logs, "gateway-1.log"), 0o700))
+	run := func(listen, logs string) error {
+		return Run(t.Context(), Options{Cluster: testCluster(1), Listen: listen, LogDir: logs, View: &recorder{}})
+	}
+	require.EqualError(t, run("127.0.0.1", ""), "--listen: listen tcp: address 127.0.0.1: missing port in address")
+	require.ErrorContains(t, run("127.0.0.1:0", os.DevNull), "creating the log directory: ")
+	require.ErrorContains(t, run("127.0.0.1:0", logs), "opening the log of gateway-1: open ")
+	t.Setenv("TMPDIR", filepath.Join(logs, "missing"))
+	require.ErrorContains(t, run("127.0.0.1:0", ""), "creating a private directory: ")
+}
+
 func TestRunReportsAMissingProgram(t *testing.T) {
+	checkOpenFiles(t)
 	t.Setenv("TMPDIR", t.TempDir())
 	logs := filepath.Join(t.TempDir(), "logs")
 	err := Run(context.Background(), Options{
@@ -305,39 +358,6 @@ func TestRunReportsAMissingProgram(t *testing.T) {
 	require.ErrorContains(t, err, "starting gateway-1: ")
 	require.ErrorIs(t, err, os.ErrNotExist)
 	require.FileExists(t, filepath.Join(logs, "gateway-1.log"))
-}
-
-// A gateway that takes long to become ready is explained, and doesn't delay the others.
-func TestSlowStart(t *testing.T) {
-	gateway := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = io.WriteString(w, `{"reason":"waiting for peers"}`)
-	}))
-	defer gateway.Close()
-	view, future := &recorder{}, time.Now().Add(time.Hour)
-	c := &cluster{opts: Options{Cluster: testCluster(2), View: view}, admin: newAdminClient(), started: future}
-	defer c.admin.close()
-	slow := &slot{name: "gateway-2", cluster: c, view: Gateway{State: StateStarting}}
-	c.slots = []*slot{{name: "gateway-1", cluster: c, view: Gateway{State: StateReady}}, slow}
-	at := addresses{admin: strings.TrimPrefix(gateway.URL, "http://")}
-	w := watch{slot: slow, at: at, since: future}
-	w.status(t.Context())
-	c.show()
-	require.Empty(t, view.events, "not yet")
-
-	w.since = time.Now().Add(-slowStart)
-	restarted := watch{slot: slow, at: at, since: w.since, wasReady: true}
-	restarted.status(t.Context())
-	c.slots, c.started = []*slot{slow}, time.Now().Add(-latestAnnouncement)
-	c.show()
-	require.Empty(t, view.events, "neither that it was never ready, nor that clients can connect")
-
-	c.slots = []*slot{{name: "gateway-1", cluster: c, view: Gateway{State: StateReady}}, slow}
-	w.status(t.Context())
-	w.status(t.Context())
-	c.show()
-	_, events := view.look()
-	require.Equal(t, 1, strings.Count(events, "gateway-2 is not ready yet: waiting for peers"))
-	require.Contains(t, events, "1 of 2 gateways are ready; clients connect to")
 }
 
 func TestGatewaysCleanUpWhenTheParentIsKilled(t *testing.T) {

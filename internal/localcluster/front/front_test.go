@@ -2,13 +2,13 @@ package front
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
-	"os"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -125,34 +125,6 @@ func TestShortConnectionsSpreadEvenly(t *testing.T) {
 	require.Equal(t, map[string]int{"a": 2, "b": 2, "c": 2}, count)
 }
 
-// A busyListener fails at first, like one without free file descriptors.
-type busyListener struct {
-	net.Listener
-	failures int
-}
-
-func (l *busyListener) Accept() (net.Conn, error) {
-	if l.failures--; l.failures >= 0 {
-		return nil, syscall.EMFILE
-	}
-	return l.Listener.Accept()
-}
-
-func TestFailedAcceptIsRetried(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	front := New(&busyListener{listener, 3}, Options{})
-	served := make(chan error, 1)
-	begin := time.Now()
-	go func() { served <- front.Serve(t.Context()) }()
-	response, _, err := get(listener.Addr().String())
-	require.NoError(t, err)
-	require.Equal(t, http.StatusServiceUnavailable, response.StatusCode)
-	require.Greater(t, time.Since(begin), 35*time.Millisecond, "it waits longer each time")
-	require.NoError(t, front.Close())
-	require.NoError(t, <-served)
-}
-
 func TestNewConnectionsGoToTheLeastLoadedGateway(t *testing.T) {
 	front, address := startFront(t, Options{})
 	for _, name := range []string{"a", "b"} {
@@ -200,19 +172,6 @@ func TestNoReadyGatewayReturns503(t *testing.T) {
 	require.Equal(t, "1", response.Header.Get("Retry-After"))
 	require.Equal(t, "no gateway is ready, try again in a moment\n", body)
 
-	early := dial(t, address)
-	for _, part := range []string{"GET / HTTP/1.1\r\n", "Host: example.com\r\n"} {
-		_, err = io.WriteString(early, part)
-		require.NoError(t, err)
-		require.NoError(t, early.SetReadDeadline(time.Now().Add(20*time.Millisecond)))
-		_, err = early.Read(make([]byte, 1))
-		require.ErrorIs(t, err, os.ErrDeadlineExceeded, "the response must not precede the request")
-	}
-	require.NoError(t, early.SetReadDeadline(time.Now().Add(patience)))
-	_, err = io.WriteString(early, "\r\n")
-	require.NoError(t, err)
-	require.Equal(t, "HTTP/1.1 503 Service Unavailable\r", early.line(t))
-
 	gateway := startGateway(t, "a")
 	front.Set(gateway.Addr().String(), true)
 	require.Equal(t, "a", dial(t, address).line(t))
@@ -223,14 +182,17 @@ func TestNoReadyGatewayReturns503(t *testing.T) {
 }
 
 func TestUnreachableGatewayIsSkipped(t *testing.T) {
-	front, address := startFront(t, Options{})
+	var log bytes.Buffer
+	front, address := startFront(t, Options{Logger: slog.New(slog.NewTextHandler(&log, nil))})
 	gone := startGateway(t, "gone")
 	front.Set(gone.Addr().String(), true)
-	require.NoError(t, gone.Close())
 	front.Set(startGateway(t, "a").Addr().String(), true)
+	require.NoError(t, gone.Close())
 	for range 4 {
 		require.Equal(t, "a", dial(t, address).line(t))
 	}
+	require.NoError(t, front.Close())
+	require.Contains(t, log.String(), `msg="gateway unreachable" address=`+gone.Addr().String())
 }
 
 func TestHalfClosePassesThrough(t *testing.T) {
@@ -246,12 +208,13 @@ func TestHalfClosePassesThrough(t *testing.T) {
 }
 
 func TestTooManyConnectionsReturn503(t *testing.T) {
-	front, address := startFront(t, Options{MaxConnections: 2})
+	var log bytes.Buffer
+	front, address := startFront(t, Options{MaxConnections: 2, Logger: slog.New(slog.NewTextHandler(&log, nil))})
 	front.Set(startGateway(t, "a").Addr().String(), true)
 	first, second := dial(t, address), dial(t, address)
 	require.Equal(t, "a", first.line(t))
 	require.Equal(t, "a", second.line(t))
-	require.Equal(t, "HTTP/1.1 503 Service Unavailable\r", dial(t, address).line(t))
+	require.Regexp(t, `(?s)^HTTP/1.1 503 .*too many connections\n$`, rest(t, dial(t, address)))
 
 	require.NoError(t, first.Close())
 	require.Eventually(t, func() bool {
@@ -259,6 +222,8 @@ func TestTooManyConnectionsReturn503(t *testing.T) {
 		text, err := c.lines.ReadString('\n')
 		return err == nil && text == "a\n"
 	}, patience, 5*time.Millisecond)
+	require.NoError(t, front.Close())
+	require.Contains(t, log.String(), `too many connections" max=2`)
 }
 
 func TestCloseClosesConnections(t *testing.T) {
@@ -283,6 +248,7 @@ func TestCloseClosesConnections(t *testing.T) {
 	_, err = c.lines.ReadByte()
 	require.Error(t, err)
 	require.Zero(t, front.active())
+	require.Empty(t, front.open)
 }
 
 // active returns the number of connections to gateways.

@@ -71,6 +71,12 @@ func TestTableIsNeverWiderThanTheTerminal(t *testing.T) {
 	}
 }
 
+func TestShortenedTextEndsInAnEllipsis(t *testing.T) {
+	for width, want := range []string{"", "é", "é…", "été", "été"} {
+		require.Equal(t, want, cut("été", width))
+	}
+}
+
 func TestTableIsNeverTallerThanTheTerminal(t *testing.T) {
 	for height := range 20 {
 		var out bytes.Buffer
@@ -94,6 +100,11 @@ func TestTableColors(t *testing.T) {
 	require.Contains(t, out.String(), green+"gateway-1 ")
 	require.Contains(t, out.String(), red+"gateway-2 ")
 	require.Contains(t, out.String(), bold+"chat"+reset)
+	table.Update([]localcluster.Gateway{
+		{Name: "a", State: localcluster.StateDraining}, {Name: "b", State: localcluster.StateStopped},
+	})
+	require.Contains(t, out.String(), yellow+"a ")
+	require.Contains(t, out.String(), dim+"b ")
 }
 
 func TestControlCharactersAreReplaced(t *testing.T) {
