@@ -11,8 +11,9 @@ import (
 
 func (c *cluster) event(format string, args ...any) { c.opts.View.Event(fmt.Sprintf(format, args...)) }
 
-// show updates the view and announces the address once enough gateways are ready.
-func (c *cluster) show() {
+// show updates the view if a gateway has changed. It announces the address once enough gateways are
+// ready, which also depends on the time.
+func (c *cluster) show(changed bool) {
 	c.showing.Lock()
 	defer c.showing.Unlock()
 	gateways := make([]Gateway, len(c.slots))
@@ -23,7 +24,9 @@ func (c *cluster) show() {
 			ready++
 		}
 	}
-	c.opts.View.Update(gateways)
+	if changed {
+		c.opts.View.Update(gateways)
+	}
 	enough := ready == len(c.slots) || ready > 0 && time.Since(c.started) > latestAnnouncement
 	if enough && !c.announced {
 		c.announced = true

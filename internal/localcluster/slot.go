@@ -166,7 +166,5 @@ func (s *slot) update(change func(*Gateway)) {
 	change(&s.view)
 	changed := s.view != before
 	s.mu.Unlock()
-	if changed {
-		s.cluster.show()
-	}
+	s.cluster.show(changed)
 }
