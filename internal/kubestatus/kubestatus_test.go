@@ -45,6 +45,9 @@ func apiServer(t *testing.T) string {
 		return "/apis/realtime.starling.dev/v1alpha1/namespaces/" + namespace + "/realtimeclusters"
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.UserAgent() != "kubectl-starling/"+buildinfo.Version() {
+			t.Errorf("unexpected user agent: %s", r.UserAgent())
+		}
 		switch r.URL.Path {
 		case clusters("rt"):
 			respond(w, 200, `{"items":[`+chat+`,`+quiet+`]}`)
@@ -58,13 +61,25 @@ func apiServer(t *testing.T) string {
 			respond(w, 200, `{"items":[{"metadata":{"name":"chat","namespace":"no-pods"}}]}`)
 		case clusters("no-crd"), clusters("no-crd") + "/chat":
 			http.NotFound(w, r)
+		case clusters("failing"), "/api/v1/namespaces/failing/pods", pods + "/failing:9090/proxy/status":
+			reject(w, 500, "InternalError")
+		case clusters("failing") + "/chat":
+			respond(w, 200, `{"metadata":{"name":"chat","namespace":"failing"}}`)
+		case clusters("garbled"), pods + "/garbled:9090/proxy/status":
+			respond(w, 200, "[]")
+		case clusters("rt") + "/new":
+			respond(w, 200, `{"metadata":{"name":"new","namespace":"rt"}}`)
 		case pods:
 			items := ""
 			if r.URL.Query().Get("labelSelector") == "realtime.starling.dev/cluster=chat" {
 				items = strings.Join([]string{
 					pod("chat-1", "Running"), pod("chat-2", "Running"), pod("chat-3", "Pending"),
-					pod("chat-4", "Running"), pod("chat-5", "Failed"),
+					pod("chat-4", "Running"), pod("chat-5", "Failed"), pod("chat-6", "Succeeded"),
 				}, ",")
+			}
+			if r.URL.Query().Get("labelSelector") == "realtime.starling.dev/cluster=new" {
+				items = strings.Repeat(pod("waiting", "Pending")+",", atOnce) +
+					pod("garbled", "Running") + "," + pod("failing", "Running")
 			}
 			respond(w, 200, `{"kind":"PodList","apiVersion":"v1","items":[`+items+`]}`)
 		case pods + "/chat-1:9090/proxy/status":
@@ -130,10 +145,27 @@ func TestStatusOfAllClusters(t *testing.T) {
 		"\n\nRealtimeCluster rt/quiet: not ready, ScaledToZero: the cluster is scaled to zero\nCluster quiet: 0 gateways")
 	out, err = call(t, "status", "-o", "yaml")
 	require.NoError(t, err)
-	require.Contains(t, out, "---\n")
-	out, err = call(t, "status", "chat", "-o", "json")
+	require.Equal(t, 1, strings.Count(out, "---\n"))
+	require.NotContains(t, out, "RealtimeCluster")
+	out, err = call(t, "status", "-o", "json")
 	require.NoError(t, err)
-	require.Contains(t, out, `"node": "chat-2"`)
+	require.Regexp(t, `(?s)^\{.*"node": "chat-2".*\n\}\n\{\n`, out)
+}
+
+func TestStatusOfFailingGateways(t *testing.T) {
+	out, err := call(t, "status", "new", "-o", "wide")
+	require.NoError(t, err)
+	require.Contains(t, out, "RealtimeCluster rt/new: not yet processed by the operator\nCluster new: 3 gateways")
+	require.Regexp(t, `\nfailing did not respond: an error on the server.*\ngarbled did not respond: reading the`, out)
+}
+
+func TestHelp(t *testing.T) {
+	out, err := call(t, "--help")
+	require.NoError(t, err)
+	require.NotContains(t, out, "completion")
+	out, err = call(t, "status", "--help")
+	require.NoError(t, err)
+	require.Regexp(t, `(?s)kubectl starling status \[NAME\].*--namespace.*--context`, out)
 }
 
 func TestVersion(t *testing.T) {
@@ -157,6 +189,11 @@ func TestStatusErrors(t *testing.T) {
 		{[]string{"status", "-n", "no-pods"}, "no permission to list pods in namespace no-pods"},
 		{[]string{"status", "-n", "no-crd"}, "the RealtimeCluster resource does not exist: is the operator installed?"},
 		{[]string{"status", "chat", "-n", "no-crd"}, "the RealtimeCluster resource does not exist"},
+		{[]string{"status", "-n", "removed-crd"}, "the RealtimeCluster resource does not exist"},
+		{[]string{"status", "-n", "failing"}, "reading RealtimeClusters in namespace failing: no"},
+		{[]string{"status", "chat", "-n", "failing"}, "listing the pods of failing/chat: no"},
+		{[]string{"status", "-n", "garbled"}, "reading RealtimeClusters in namespace garbled: json: "},
+		{[]string{"status", "-n", "rt", "--context", "other"}, "reading the kubeconfig: "},
 		{[]string{"status", "-o", "xml"}, `--output is "xml", must be table, wide, json or yaml`},
 		{[]string{"status", "--context", "other"}, "context was not found for specified context: other"},
 		{[]string{"status", "a", "b"}, "accepts at most 1 arg(s), received 2"},

@@ -163,6 +163,9 @@ func TestParseRefuses(t *testing.T) {
 			head + "spec: {auth: {type: Anonymous, apiKeysSecretRef: {name: Pa55, key: k}}}",
 			"spec.auth.apiKeysSecretRef.name: invalid value: name is the Secret's name",
 		},
+		"too many documents": {strings.Repeat("---\na: b\n", 101), "must have at most 100 documents"},
+		"infinity":           {head + "spec: {replicas: .inf}", "document 1: "},
+		"number for string":  {head + "spec: {auth: {type: 1}}", "spec.auth.type: must be a string, not a number"},
 		"several errors": {
 			head + "spec: {replicas: 101, presense: {}, auth: {type: JWT}}",
 			"2 errors:\n  spec.presense: unknown field, did you mean \"presence\"?\n  spec.replicas: must be 0 to 100, not 101",
@@ -182,6 +185,7 @@ func TestHarmlessCharactersAreNotBlamed(t *testing.T) {
 	for _, text := range []string{
 		"{\n\t\"apiVersion\": \"realtime.starling.dev/v1alpha1\", \"kind\": \"RealtimeCluster\",\n" +
 			"\t\"metadata\": {\"name\": \"a\"},\n\t\"spec\": {\"replicas\": 101, \"auth\": {\"type\": \"Anonymous\"}}\n}",
+		strings.Replace(head, "chat", "chat, annotations: {a: é}", 1) + "spec: {replicas: 101, auth: {type: Anonymous}}",
 		head + "# a\u00a0comment\nspec: {replicas: 101, auth: {type: Anonymous}} # another\u00a0one\n",
 		strings.Replace(head, "{name: chat}", "\n  name: chat\n  annotations:\n    a: |\n      ```\n", 1) +
 			"spec: {replicas: 101, auth: {type: Anonymous}}",
@@ -224,6 +228,19 @@ func TestReadFile(t *testing.T) {
 
 	_, err = ReadFile("-", strings.NewReader(strings.Repeat("#", maxBytes+1)))
 	require.ErrorContains(t, err, "over the limit of 1048576 bytes")
+
+	_, err = ReadFile(t.TempDir(), nil)
+	require.ErrorContains(t, err, "is a directory")
+
+	cluster, err := ReadFile("-", strings.NewReader(good), `typing.ttl="1s"`)
+	require.NoError(t, err)
+	require.EqualValues(t, "1s", cluster.Settings.Typing.TTL)
+	require.Equal(t, 2, cluster.Replicas)
+
+	_, err = ReadFile("-", strings.NewReader(head), "auth.type")
+	require.EqualError(t, err, "-: --set auth.type: must be PATH=VALUE, such as capacity.connections=5000")
+	_, err = ReadFile("-", strings.NewReader(good), "replicas=2.5")
+	require.EqualError(t, err, "-: spec.replicas: must be a whole number")
 }
 
 func TestSetReplacesFields(t *testing.T) {
@@ -252,7 +269,7 @@ func TestSetReplacesFields(t *testing.T) {
 		"connections":                 "--set connections: must be PATH=VALUE, such as capacity.connections=5000",
 		"capacity.connections=0":      "spec.capacity.connections: must be 1 to 1000000, not 0",
 		"capacity.conections=5":       `spec.capacity.conections: unknown field, did you mean "connections"?`,
-		"auth.rules=[":                "--set auth.rules: ",
+		"auth.rules=[":                "--set auth.rules: yaml: ",
 		"=5":                          "--set : must be PATH=VALUE",
 		"auth.type.x=5":               "--set auth.type.x: must be a field of a map",
 		"auth.type.x.y=5":             "--set auth.type.x.y: must be a field of a map",

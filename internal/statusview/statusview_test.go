@@ -2,6 +2,7 @@ package statusview
 
 import (
 	"bytes"
+	"context"
 	"flag"
 	"net/http"
 	"net/http/httptest"
@@ -117,6 +118,26 @@ func TestFormats(t *testing.T) {
 	}
 }
 
+func TestLinesOmitWhatIsUnknownOrHarmless(t *testing.T) {
+	o := &overview.Overview{Cluster: "chat", Gateways: []overview.Gateway{
+		{Node: "a", Ready: true, Figures: step(0, 0, 0)}, {Node: "b"},
+	}}
+	require.Equal(t, []string{
+		"Cluster chat: 2 gateways, 1 ready; 0 connections, 0 members in 0 channels",
+		"0 messages/s in, 0/s out",
+		"",
+		"GATEWAY  READY  CONNECTIONS  MEMBERS  CHANNELS  IN/S  OUT/S  P99  DRAIN  VERSION  NOT CONNECTED TO",
+		"a        yes              0        0         0     0      0    -  -               -",
+		"b        no               0        0         0     -      -    -  -               -",
+	}, Lines(o, false))
+	for behind, want := range map[float64]string{0.9: "; database up to date", 1: "; database 1s behind"} {
+		o.Gateways[1].Stored = &overview.Stored{Archive: &overview.Archive{BehindSeconds: behind}}
+		lines := Lines(o, false)
+		require.Contains(t, lines[2], want)
+		require.Len(t, lines, 7, "a starting gateway may lack messages")
+	}
+}
+
 func TestParseFormat(t *testing.T) {
 	for _, f := range []Format{FormatTable, FormatWide, FormatJSON, FormatYAML} {
 		got, err := ParseFormat(string(f))
@@ -125,6 +146,9 @@ func TestParseFormat(t *testing.T) {
 	}
 	_, err := ParseFormat("xml")
 	require.EqualError(t, err, `--output is "xml", must be table, wide, json or yaml`)
+	got, err := ParseFormat("")
+	require.NoError(t, err)
+	require.Equal(t, FormatTable, got)
 }
 
 func TestNumbers(t *testing.T) {
@@ -133,16 +157,16 @@ func TestNumbers(t *testing.T) {
 	} {
 		require.Equal(t, want, count(n))
 	}
-	for f, want := range map[float64]string{0: "0", 0.2: "0.2", 9.94: "9.9", 9.96: "10", 1234.5: "1,235"} {
+	for f, want := range map[float64]string{0: "0", 0.2: "0.2", 9.94: "9.9", 9.95: "10", 1234.5: "1,235"} {
 		require.Equal(t, want, rate(f))
 	}
 	for ms, want := range map[float64]string{
-		0.05: "0.05 ms", 0.995: "1.0 ms", 1: "1.0 ms", 9.96: "10 ms", 1500: "1,500 ms", 30_000: "30 s",
+		0.05: "0.05 ms", 0.995: "1.0 ms", 1: "1.0 ms", 9.95: "10 ms", 1500: "1,500 ms", 9950: "10 s",
 	} {
 		require.Equal(t, want, millis(&ms))
 	}
 	for d, want := range map[time.Duration]string{
-		time.Second: "1s", 119 * time.Second: "119s", 2 * time.Minute: "2m", 3 * time.Hour: "3h", 48 * time.Hour: "2d",
+		time.Second: "1s", 119 * time.Second: "119s", 2 * time.Minute: "2m", 2 * time.Hour: "2h", 48 * time.Hour: "2d",
 		-time.Second: "-", 0: "0s",
 	} {
 		require.Equal(t, want, age(d))
@@ -166,6 +190,7 @@ func TestErrors(t *testing.T) {
 	respond := func(status int, kind, body string) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", kind)
+			w.Header().Set("Location", "/elsewhere")
 			w.WriteHeader(status)
 			_, _ = w.Write([]byte(body))
 		}
@@ -211,6 +236,10 @@ func TestErrors(t *testing.T) {
 	_, err = source.Overview(t.Context())
 	require.EqualError(t, err,
 		"connection refused by "+server.URL+": set --address to the --admin-listen address of a gateway")
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err = source.Overview(canceled)
+	require.EqualError(t, err, "querying "+server.URL+": context canceled")
 }
 
 func TestOverviewSendsTheKeyAndExcludesHistory(t *testing.T) {
