@@ -28,6 +28,10 @@ func TestComplete(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, Tracing{Endpoint: "http://a", SampleRatio: "0.01", MaxPerSecond: new(100)}, s.Observability.Tracing)
 	require.Equal(t, 500, *s.Capacity.ConnectionsPerMember)
+
+	s, err = Settings{Capacity: Capacity{ConnectionsPerMember: new(3)}}.Complete()
+	require.NoError(t, err)
+	require.Equal(t, 3, *s.Capacity.ConnectionsPerMember)
 }
 
 func TestContradictions(t *testing.T) {
@@ -51,6 +55,7 @@ func TestContradictions(t *testing.T) {
 		{to(`type: Claim, claim: a, values: [b]`), ""},
 		{to(`type: Claim, claim: a`), "spec.auth.rules[0].to: claim and values are required when type is Claim"},
 		{to(`type: Claim, values: [b]`), "spec.auth.rules[0].to"},
+		{`auth: {type: Anonymous, rules: [{channels: [a], allow: [join]}]}`, ""},
 		{to(`type: Member`), ""},
 		{to(`type: Member, claim: a`), "spec.auth.rules[0].to"},
 		{to(`type: Member, values: [b]`), "spec.auth.rules[0].to"},

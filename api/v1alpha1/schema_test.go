@@ -101,6 +101,7 @@ func TestDefaultsAgreeWithTheSchema(t *testing.T) {
 		`{"auth":{"type":"Anonymous"}}`,
 		`{"auth":{"type":"Anonymous"},"presence":{"nodeGrace":"0s"},"rollout":{"policy":"Paused"}}`,
 		`{"auth":{"type":"Anonymous"},"autoscaling":{"maxReplicas":3,"targetConnections":9,"scaleUp":{"step":2}}}`,
+		`{"auth":{"type":"Anonymous"},"autoscaling":{"maxReplicas":3,"targetConnections":9}}`,
 	} {
 		var want map[string]any
 		require.NoError(t, json.Unmarshal([]byte(text), &want))
@@ -140,4 +141,7 @@ func TestAddToScheme(t *testing.T) {
 	kinds, _, err := scheme.ObjectKinds(&RealtimeCluster{})
 	require.NoError(t, err)
 	require.Equal(t, GroupVersion.WithKind(Kind), kinds[0])
+	for _, kind := range []string{Kind + "List", "ListOptions", "WatchEvent"} {
+		require.True(t, scheme.Recognizes(GroupVersion.WithKind(kind)), "clients need %s", kind)
+	}
 }
