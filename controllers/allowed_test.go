@@ -75,6 +75,12 @@ func TestAllowed(t *testing.T) {
 	}
 }
 
+func TestAllowedEntriesAreNamesOrPrefixes(t *testing.T) {
+	require.NoError(t, Allowed{Images: []string{"a", "a*"}, Secrets: []string{"*"}}.Validate())
+	require.ErrorContains(t, Allowed{Images: []string{""}}.Validate(), `"" must be a full name`)
+	require.ErrorContains(t, Allowed{Secrets: []string{"a*b"}}.Validate(), `"a*b" must be a full name`)
+}
+
 // TestEveryReferenceToASecretIsChecked fills in every field of a spec and counts
 // the references to Secrets.
 func TestEveryReferenceToASecretIsChecked(t *testing.T) {

@@ -24,6 +24,8 @@ func reports(pod, state, reason string, excess int) gateways.Observation {
 func TestBalanced(t *testing.T) {
 	ending := reports("d", "resting", "it is draining", 0)
 	ending.Terminating = true
+	off := reports("c", "", "", 0)
+	off.Reading.Rebalance.Policy = "Off"
 	for name, tt := range map[string]struct {
 		seen []gateways.Observation
 		want metav1.Condition
@@ -50,10 +52,10 @@ func TestBalanced(t *testing.T) {
 		},
 		"not updated yet": {
 			[]gateways.Observation{
-				reports("a", "even", "", 0), {Target: gateways.Target{Pod: "b"}, Reading: &gateways.Reading{}},
+				reports("a", "even", "", 0), {Target: gateways.Target{Pod: "b"}, Reading: &gateways.Reading{}}, off,
 			},
 			condition("Balanced", metav1.ConditionUnknown, ReasonRebalanceResting,
-				"rebalancing is on hold: b does not have this setting yet"),
+				"rebalancing is on hold: b does not have this setting yet; c does not have this setting yet"),
 		},
 		"on hold": {
 			[]gateways.Observation{reports("a", "resting", "new gateways", 0), reports("b", "even", "", 0)},

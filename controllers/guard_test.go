@@ -62,6 +62,17 @@ func TestHoldRollout(t *testing.T) {
 		"rollback to a settled gateway": {
 			lastOne, split, func(o *observation) { pod(45*time.Second, true)(o); pod(0, false)(o) }, false,
 		},
+		"no Deployment": {halfWay, split, func(o *observation) { o.deployment = nil }, false},
+		"not observed":  {halfWay, split, func(o *observation) { o.deployment.Generation++ }, false},
+		"resumed by a user": {
+			lastOne, split, func(o *observation) { holds("this")(o); o.deployment.Spec.Paused = false }, false,
+		},
+		"new gateway is not ready": {lastOne, split, func(o *observation) {
+			pod(0, true)(o)
+			o.pods[0].Status.Conditions = []corev1.PodCondition{
+				{Type: corev1.PodScheduled, Status: corev1.ConditionTrue}, {Type: corev1.PodReady},
+			}
+		}, true},
 		"held, still split":     {lastOne, split, holds("this"), true},
 		"held, unknown":         {lastOne, gateways.MeshStatus{Status: metav1.ConditionUnknown}, holds("this"), true},
 		"held, converged again": {lastOne, gateways.MeshStatus{Status: metav1.ConditionTrue}, holds("this"), false},
@@ -78,6 +89,26 @@ func TestHoldRollout(t *testing.T) {
 			require.Equal(t, test.want, holdRollout(o, "this", now))
 		})
 	}
+}
+
+func TestSplitPausesTheDeployment(t *testing.T) {
+	f := running(t, "")
+	edit(f, "chat-gateway", func(d *appsv1.Deployment) { d.Status.UpdatedReplicas = 1 })
+	f.readings["a"].Peers[0].LinkedIn = false
+	f.poll()
+	f.now = f.now.Add(gateways.DebounceTime)
+	f.poll()
+	f.settle()
+	require.True(t, f.deployment().Spec.Paused)
+	state, split := f.condition(v1alpha1.ConditionMeshConverged)
+	require.Equal(t, "False/SplitMesh", state)
+	_, message := f.condition(v1alpha1.ConditionProgressing)
+	require.Equal(t, "the rollout is paused until all gateways are connected to each other: "+split, message)
+
+	f.r.Poller.Keep(nil) // the operator restarts
+	f.settle()
+	_, message = f.condition(v1alpha1.ConditionProgressing)
+	require.Contains(t, message, "the state of the mesh is unknown: the gateways have not been polled yet")
 }
 
 // configHash returns the annotations of a pod with the current settings.

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -86,7 +87,36 @@ func TestCrashed(t *testing.T) {
 	} {
 		pod := corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{test.status}}}
 		require.Equal(t, test.want, crashed(pod), "%+v", test.status)
+		pod.DeletionTimestamp = &metav1.Time{}
+		require.False(t, crashed(pod), "it was asked to stop")
 	}
+}
+
+func TestLoadsCoverTheStabilizationWindow(t *testing.T) {
+	f := running(t, `autoscaling: {minReplicas: 3, maxReplicas: 5, targetConnections: 9, scaleUp: {stabilization: 9s}}`)
+	require.False(t, f.poll())
+	f.now = f.now.Add(9 * time.Second)
+	require.True(t, f.poll())
+}
+
+func TestOnlyRunningGatewaysArePolled(t *testing.T) {
+	stopping := ending("a")
+	stopping.Status = corev1.PodStatus{Phase: corev1.PodRunning, PodIP: "ip"}
+	require.Equal(t, []gateways.Target{{Pod: "a", Address: "ip", Terminating: true}}, targets([]corev1.Pod{
+		stopping,
+		{Status: corev1.PodStatus{Phase: corev1.PodPending, PodIP: "ip"}},
+		{Status: corev1.PodStatus{Phase: corev1.PodRunning}},
+		{Status: corev1.PodStatus{Phase: corev1.PodRunning, PodIP: "ip", ContainerStatuses: []corev1.ContainerStatus{{}}}},
+	}))
+}
+
+func TestMetricsAreOptional(t *testing.T) {
+	var m *Metrics
+	require.NotPanics(t, func() {
+		m.activate()
+		m.step(types.NamespacedName{}, 1, 2)
+		m.forget(types.NamespacedName{})
+	})
 }
 
 func TestMetrics(t *testing.T) {

@@ -3,12 +3,14 @@ package controllers
 import (
 	"context"
 	"errors"
+	"io"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	discovery "k8s.io/client-go/discovery/fake"
 	api "k8s.io/client-go/testing"
@@ -52,4 +54,9 @@ func TestOptionalKinds(t *testing.T) {
 		require.Equal(t, step.missing, kinds.missing(route), step.name)
 		require.False(t, kinds.missing(resources.KindDeployment), "not optional")
 	}
+
+	kinds.set(route, true)
+	server.AddReactor("*", "*", func(api.Action) (bool, runtime.Object, error) { return true, nil, io.EOF })
+	kinds.check(t.Context(), route)
+	require.False(t, kinds.missing(route), "a failed request changes nothing")
 }

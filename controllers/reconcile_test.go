@@ -2,11 +2,14 @@ package controllers
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr/funcr"
+	dto "github.com/prometheus/client_model/go"
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -15,7 +18,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/client-go/tools/events"
@@ -26,6 +31,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/yaml"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/controllers/gateways"
 	"github.com/starling-realtime/starling/controllers/resources"
@@ -40,8 +46,12 @@ type fakeAPI struct {
 	events   *events.FakeRecorder
 	readings map[string]*gateways.Reading // by pod
 	now      time.Time
-	// refused has the errors for applying objects, by kind, and for patching subresources, by name.
+	// refused has the errors for calls such as "apply Service". If set, hook decides instead.
 	refused map[string]error
+	hook    func(call string) error
+	// frozen makes writes succeed without an effect.
+	frozen bool
+	log    []string
 }
 
 func newFakeAPI(t *testing.T, spec string, others ...client.Object) *fakeAPI {
@@ -51,6 +61,9 @@ func newFakeAPI(t *testing.T, spec string, others ...client.Object) *fakeAPI {
 		appsv1.AddToScheme, corev1.AddToScheme, networkingv1.AddToScheme, policyv1.AddToScheme, v1alpha1.AddToScheme,
 	} {
 		require.NoError(t, add(scheme))
+	}
+	for _, kind := range resources.OptionalKinds {
+		scheme.AddKnownTypeWithName(kind, &unstructured.Unstructured{})
 	}
 	cluster := &v1alpha1.RealtimeCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "chat", UID: "1", Generation: 1}}
 	require.NoError(t, yaml.UnmarshalStrict([]byte(spec), &cluster.Spec))
@@ -62,30 +75,11 @@ func newFakeAPI(t *testing.T, spec string, others ...client.Object) *fakeAPI {
 		WithIndex(&corev1.Event{}, "involvedObject.uid", func(o client.Object) []string {
 			return []string{string(o.(*corev1.Event).InvolvedObject.UID)}
 		}).
-		WithInterceptorFuncs(interceptor.Funcs{
-			Apply: func(
-				ctx context.Context, c client.WithWatch, o runtime.ApplyConfiguration, opts ...client.ApplyOption,
-			) error {
-				text, err := yaml.Marshal(o)
-				var kind metav1.TypeMeta
-				if err = errors.Join(err, yaml.Unmarshal(text, &kind), f.refused[kind.Kind]); err != nil {
-					return err
-				}
-				return c.Apply(ctx, o, opts...)
-			},
-			SubResourcePatch: func(
-				ctx context.Context, c client.Client, name string, o client.Object, patch client.Patch,
-				opts ...client.SubResourcePatchOption,
-			) error {
-				if err := f.refused[name]; err != nil {
-					return err
-				}
-				return c.SubResource(name).Patch(ctx, o, patch, opts...)
-			},
-		}).Build()
+		Build()
 	now := func() time.Time { return f.now }
 	f.r = &Reconciler{
-		Client: f, Reader: f, Recorder: f.events, DefaultImage: "starling:v1", Now: now, Loads: NewLoads(), Metrics: NewMetrics(),
+		Client: f.intercepted(), Reader: f.intercepted(), Recorder: f.events, DefaultImage: "starling:v1", Now: now,
+		Loads: NewLoads(), Metrics: NewMetrics(),
 		Poller: gateways.NewPoller(func(_ context.Context, pod string) (*gateways.Reading, error) {
 			if r := f.readings[pod]; r != nil {
 				return r, nil
@@ -96,8 +90,104 @@ func newFakeAPI(t *testing.T, spec string, others ...client.Object) *fakeAPI {
 	return f
 }
 
+// intercepted returns a client that obeys refused, hook and frozen.
+func (f *fakeAPI) intercepted() client.Client {
+	call := func(verb string, o runtime.Object, do func() error) error {
+		kind, err := f.GroupVersionKindFor(o)
+		require.NoError(f.t, err)
+		if err = f.refused[verb+" "+kind.Kind]; f.hook != nil {
+			err = f.hook(verb + " " + kind.Kind)
+		}
+		if err != nil || f.frozen && verb != "get" {
+			return err
+		}
+		return do()
+	}
+	type api = client.WithWatch
+	return interceptor.NewClient(f.Client.(api), interceptor.Funcs{
+		Get: func(ctx context.Context, c api, key client.ObjectKey, o client.Object, _ ...client.GetOption) error {
+			return call("get", o, func() error { return c.Get(ctx, key, o) })
+		},
+		List: func(ctx context.Context, c api, o client.ObjectList, opts ...client.ListOption) error {
+			return call("get", o, func() error { return c.List(ctx, o, opts...) })
+		},
+		Create: func(ctx context.Context, c api, o client.Object, opts ...client.CreateOption) error {
+			return call("create", o, func() error { return c.Create(ctx, o, opts...) })
+		},
+		Delete: func(ctx context.Context, c api, o client.Object, opts ...client.DeleteOption) error {
+			return call("delete", o, func() error { return c.Delete(ctx, o, opts...) })
+		},
+		Patch: func(ctx context.Context, c api, o client.Object, p client.Patch, opts ...client.PatchOption) error {
+			return call("patch", o, func() error { return c.Patch(ctx, o, p, opts...) })
+		},
+		Apply: func(ctx context.Context, c api, o runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
+			text, err := json.Marshal(o)
+			var kind metav1.PartialObjectMetadata
+			require.NoError(f.t, errors.Join(err, json.Unmarshal(text, &kind)))
+			return call("apply", &kind, func() error { return c.Apply(ctx, o, opts...) })
+		},
+		SubResourcePatch: func(
+			ctx context.Context, c client.Client, name string, o client.Object, p client.Patch,
+			opts ...client.SubResourcePatchOption,
+		) error {
+			return call(name, o, func() error { return c.SubResource(name).Patch(ctx, o, p, opts...) })
+		},
+	})
+}
+
 func (f *fakeAPI) reconcile() (ctrl.Result, error) {
-	return f.r.Reconcile(f.t.Context(), ctrl.Request{NamespacedName: types.NamespacedName{Namespace: "web", Name: "chat"}})
+	logger := funcr.New(func(_, line string) { f.log = append(f.log, line) }, funcr.Options{})
+	return f.r.Reconcile(ctrl.LoggerInto(f.t.Context(), logger),
+		ctrl.Request{NamespacedName: types.NamespacedName{Namespace: "web", Name: "chat"}})
+}
+
+// settle reconciles without an error, and returns the time until the next reconcile.
+func (f *fakeAPI) settle() time.Duration {
+	f.t.Helper()
+	result, err := f.reconcile()
+	require.NoError(f.t, err)
+	return result.RequeueAfter
+}
+
+// read returns an object that must exist.
+func read[T any](f *fakeAPI, name string) *T {
+	f.t.Helper()
+	o := new(T)
+	require.True(f.t, f.get(name, any(o).(client.Object)), name)
+	return o
+}
+
+// edit changes an object, including its status.
+func edit[T any](f *fakeAPI, name string, change func(*T)) {
+	f.t.Helper()
+	o := read[T](f, name)
+	change(o)
+	require.NoError(f.t, f.Update(f.t.Context(), any(o).(client.Object)))
+	change(o)
+	require.NoError(f.t, client.IgnoreNotFound(f.Status().Update(f.t.Context(), any(o).(client.Object))))
+}
+
+// terminate deletes an object, but keeps it from disappearing.
+func (f *fakeAPI) terminate(o client.Object) {
+	f.t.Helper()
+	o.SetFinalizers([]string{"test"})
+	require.NoError(f.t, f.Update(f.t.Context(), o))
+	require.NoError(f.t, f.Delete(f.t.Context(), o))
+}
+
+func (f *fakeAPI) cluster() *v1alpha1.RealtimeCluster {
+	return read[v1alpha1.RealtimeCluster](f, "chat")
+}
+func (f *fakeAPI) deployment() *appsv1.Deployment { return read[appsv1.Deployment](f, "chat-gateway") }
+
+// running returns a cluster with the gateways a, b and c, and more fields in its spec.
+func running(t *testing.T, fields string) *fakeAPI {
+	t.Helper()
+	f := newFakeAPI(t, `{auth: {type: Anonymous}, replicas: 3, `+fields+`}`)
+	f.settle()
+	f.run(map[string]int{"a": 30, "b": 10, "c": 20})
+	f.poll()
+	return f
 }
 
 // get reads an object of the namespace and reports whether it exists.
@@ -189,6 +279,8 @@ func TestReconcileCreatesAndKeepsObjects(t *testing.T) {
 	var key, same corev1.Secret
 	require.True(t, f.get("chat-gateway-mesh-key", &key))
 	require.Len(t, key.Data[resources.MeshKeyEntry], 45)
+	require.NotEqual(t, key.Data, newMeshKey(f.cluster()).Data, "keys are random")
+	require.Equal(t, new(int32(2)), f.cluster().Spec.Replicas)
 	require.True(t, f.get("chat-gateway", &networkingv1.Ingress{}))
 	state, _ := f.condition(v1alpha1.ConditionDegraded)
 	require.Equal(t, "False/AsExpected", state)
@@ -210,9 +302,16 @@ func TestReconcileCreatesAndKeepsObjects(t *testing.T) {
 	require.Equal(t, before.ResourceVersion, after.ResourceVersion, "nothing has changed")
 	require.Equal(t, 2, f.count("Warning LongDrain"), "one for each spec")
 
+	require.NotEmpty(t, f.r.Metrics.clusters)
+	f.poll()
 	require.NoError(t, f.Delete(t.Context(), &after))
 	_, err = f.reconcile()
 	require.NoError(t, err)
+	require.Empty(t, f.r.Metrics.clusters)
+	f.poll()
+	require.Empty(t, f.r.Loads.clusters)
+	_, known := f.r.Poller.Snapshot(client.ObjectKeyFromObject(&after))
+	require.False(t, known)
 }
 
 func TestReconcileReportsFaults(t *testing.T) {
@@ -245,14 +344,14 @@ func TestReconcileReportsFaults(t *testing.T) {
 		},
 		"quota": {
 			change: func(f *fakeAPI) {
-				f.refused = map[string]error{"Deployment": apierrors.NewForbidden(
+				f.refused = map[string]error{"apply Deployment": apierrors.NewForbidden(
 					appsv1.Resource("deployments"), "chat-gateway", errors.New("exceeded quota: web"))}
 			},
 			want: "True/QuotaExceeded", message: "exceeded quota: web",
 		},
 		"rejected": {
 			change: func(f *fakeAPI) {
-				f.refused = map[string]error{"Deployment": apierrors.NewBadRequest("denied by a webhook")}
+				f.refused = map[string]error{"apply Deployment": apierrors.NewBadRequest("denied by a webhook")}
 			},
 			want: "True/ApplyRefused", message: "denied by a webhook",
 		},
@@ -288,10 +387,11 @@ func TestReconcileReportsFaults(t *testing.T) {
 
 func TestReconcileRetriesAfterErrors(t *testing.T) {
 	f := newFakeAPI(t, `{auth: {type: Anonymous}}`)
-	f.refused = map[string]error{"Service": errors.New("connection refused")}
+	f.refused = map[string]error{"apply Service": errors.New("connection refused")}
 	_, err := f.reconcile()
 	require.ErrorContains(t, err, "applying Service chat-gateway: connection refused")
 	require.True(t, f.get("chat-gateway", &appsv1.Deployment{}), "other objects must not wait")
+	require.Nil(t, meta.FindStatusCondition(f.cluster().Status.Conditions, v1alpha1.ConditionRolledOut))
 
 	_, err = newFakeAPI(t, `{auth: {type: Anonymous}}`, &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "web", Name: "chat-gateway", OwnerReferences: []metav1.OwnerReference{
@@ -305,7 +405,7 @@ func TestReconcileRetriesAfterErrors(t *testing.T) {
 		{errors.New("connection refused"), errors.New("writing the status: connection refused")},
 	} {
 		f = newFakeAPI(t, `{auth: {type: Anonymous}}`)
-		f.refused = map[string]error{"status": test.refused}
+		f.refused = map[string]error{"status RealtimeCluster": test.refused}
 		result, err := f.reconcile()
 		if test.want == nil {
 			require.NoError(t, err)
@@ -362,6 +462,9 @@ func TestScaleDownRemovesTheLeastUsedGateway(t *testing.T) {
 		require.Equal(t, wait, result.RequeueAfter)
 	}
 	require.Equal(t, 1, f.count("ScaledDown scaling from 3 to 2 gateways: set in the spec; removing b"))
+	var down dto.Metric
+	require.NoError(t, f.r.Metrics.steps.WithLabelValues("web", "chat", "down").Write(&down))
+	require.InDelta(t, 1, down.GetCounter().GetValue(), 0)
 	var d appsv1.Deployment
 	require.True(t, f.get("chat-gateway", &d))
 	require.EqualValues(t, 2, *d.Spec.Replicas, "one at a time")
@@ -397,11 +500,22 @@ func TestLostGatewayGetsNoNewClients(t *testing.T) {
 	require.True(t, marked)
 	state, _ := f.condition(v1alpha1.ConditionDegraded)
 	require.Equal(t, "True/GatewayLost", state)
+	require.False(t, f.poll(), "it stays lost although it is not ready")
 
 	f.readings["b"] = lost
 	require.True(t, f.poll())
 	_, marked = status()
 	require.False(t, marked)
+}
+
+func TestAllLostGatewaysAreMarkedAtOnce(t *testing.T) {
+	f := running(t, "")
+	f.readings["a"].Peers, f.readings["b"], f.readings["c"] = nil, nil, nil
+	f.poll()
+	f.settle()
+	for name, want := range map[string]bool{"a": false, "b": true, "c": true} {
+		require.Equal(t, want, markedLost(read[corev1.Pod](f, name)), name)
+	}
 }
 
 func TestAutoscaling(t *testing.T) {
@@ -433,6 +547,8 @@ func TestAutoscaling(t *testing.T) {
 	require.Equal(t, 1, f.count("ScaledUp scaling from 2 to 3 gateways: the load needs more than 2 gateways"))
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.ReconcilePolicy = v1alpha1.ReconcilePaused })
 	f.readings["b"].Connections = 400
+	f.run(map[string]int{"c": 100})
+	f.poll()
 	require.False(t, f.poll(), "paused")
 
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.ReconcilePolicy = v1alpha1.ReconcileActive })
@@ -444,7 +560,7 @@ func TestAutoscaling(t *testing.T) {
 }
 
 func TestCacheOptions(t *testing.T) {
-	require.Empty(t, CacheOptions(nil).DefaultNamespaces, "all namespaces")
+	require.Nil(t, CacheOptions(nil).DefaultNamespaces, "all namespaces")
 	require.Contains(t, CacheOptions([]string{"web"}).DefaultNamespaces, "web")
 }
 
@@ -466,4 +582,124 @@ func TestStuckPodIsExplained(t *testing.T) {
 	state, message := f.condition(v1alpha1.ConditionDegraded)
 	require.Equal(t, "True/SecretMissing", state)
 	require.Equal(t, `pod a is waiting for a Secret: secret "keys" not found`, message)
+
+	f.now = f.now.Add(-time.Second)
+	f.settle()
+	state, _ = f.condition(v1alpha1.ConditionDegraded)
+	require.Equal(t, "False/AsExpected", state, "the Secret may be on its way")
+}
+
+func TestEventsOfANewSpec(t *testing.T) {
+	const auto = `autoscaling: {maxReplicas: 9, targetConnections: 9}`
+	for fields, want := range map[string][]string{
+		`drain: {window: 580s}`:                     {"RolloutStarted"},
+		`drain: {window: 1s}, replicas: 5, ` + auto: {"RolloutStarted", "ShortDrain", "ReplicasIgnored"},
+	} {
+		f := newFakeAPI(t, `{auth: {type: Anonymous}, `+fields+`}`)
+		f.r.Metrics, f.r.Loads, f.r.Kinds = nil, nil, &OptionalKinds{} // none of them is needed
+		f.settle()
+		state, _ := f.condition(v1alpha1.ConditionReady)
+		require.Equal(t, "False/NoneReady", state)
+		edit(f, "chat-gateway", func(d *appsv1.Deployment) { d.Status.Replicas = 2 })
+		f.settle()
+		var reasons []string
+		for len(f.events.Events) > 0 {
+			reasons = append(reasons, strings.Fields(<-f.events.Events)[1])
+		}
+		require.Equal(t, want, reasons)
+	}
+}
+
+func TestRolloutsAreLoggedWithTheirCause(t *testing.T) {
+	f := running(t, "")
+	f.settle()
+	f.r.DefaultImage = "starling:v2"
+	f.settle()
+	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Demo = true })
+	f.settle()
+	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.PriorityClassName = "high" })
+	f.settle()
+	const why = `"level"=0 "msg"="replacing gateways" "why"=`
+	require.Equal(t, []string{
+		why + `"image starling:v2 instead of starling:v1"`, why + `"other gateway settings"`, why + `"other pod settings"`,
+	}, f.log)
+}
+
+func TestMeshKeySecret(t *testing.T) {
+	const name = "chat-gateway-mesh-key"
+	f := running(t, "")
+	f.refused = map[string]error{"get Secret": apierrors.NewNotFound(schema.GroupResource{}, name)}
+	f.hook = func(call string) error { // another operator has just created it
+		defer delete(f.refused, call)
+		return f.refused[call]
+	}
+	edit(f, name, func(s *corev1.Secret) { s.Data = nil })
+	f.settle()
+	state, _ := f.condition(v1alpha1.ConditionDegraded)
+	require.Equal(t, "True/InvalidMeshKey", state)
+
+	edit(f, name, func(s *corev1.Secret) { s.OwnerReferences[0].UID = "0" })
+	_, err := f.reconcile()
+	require.ErrorContains(t, err, name+" still belongs to a deleted cluster")
+
+	f.change(func(s *v1alpha1.RealtimeClusterSpec) {
+		s.Mesh.KeySecretRef = &settings.SecretKeyReference{Name: "own", Key: "k"}
+	})
+	f.settle()
+	require.Contains(t, f.deployment().Spec.Template.Spec.Containers[0].Args,
+		"--mesh-old-key-files=/etc/starling/old-mesh-keys/0")
+}
+
+func TestUnrelatedObjectsAreLeftAlone(t *testing.T) {
+	others := []client.Object{&networkingv1.Ingress{ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "chat-gateway"}}}
+	for name, selector := range map[string]map[string]string{
+		"external": nil, "other": {"app": "other"}, "intended": {"app": "shop", resources.LabelCluster: "chat"},
+	} {
+		others = append(others, &corev1.Service{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: name}, Spec: corev1.ServiceSpec{Selector: selector},
+		})
+	}
+	others = append(others, &corev1.Service{
+		ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "all"},
+		Spec:       corev1.ServiceSpec{Selector: map[string]string{resources.LabelManagedBy: resources.ManagedBy}},
+	})
+	f := newFakeAPI(t, `{auth: {type: Anonymous}, pod: {labels: {app: shop}}}`, others...)
+	require.Equal(t, resync, f.settle())
+	require.True(t, f.get("chat-gateway", &networkingv1.Ingress{}))
+
+	for _, owner := range []metav1.OwnerReference{
+		{APIVersion: "other/v1", Kind: v1alpha1.Kind, Name: "chat"},
+		{APIVersion: v1alpha1.GroupVersion.String(), Kind: "Other", Name: "chat"},
+		{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.Kind, Name: "other"},
+	} {
+		owner.Controller = new(true)
+		require.False(t, ofDeletedCluster(&metav1.ObjectMeta{OwnerReferences: []metav1.OwnerReference{owner}}, "chat"))
+	}
+}
+
+func TestDegradedListsAllProblems(t *testing.T) {
+	f := running(t, "")
+	edit(f, "a", func(p *corev1.Pod) { p.Status.Phase = corev1.PodSucceeded })
+	edit(f, "b", func(p *corev1.Pod) {
+		p.Status = corev1.PodStatus{Phase: corev1.PodFailed, Reason: "Evicted", Conditions: []corev1.PodCondition{
+			{Type: corev1.DisruptionTarget, LastTransitionTime: metav1.NewTime(f.now)},
+		}}
+	})
+	edit(f, "c", func(p *corev1.Pod) {
+		p.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: "False", Reason: "Unschedulable"}}
+	})
+	edit(f, "chat-gateway", func(d *appsv1.Deployment) {
+		d.Status.Conditions = []appsv1.DeploymentCondition{{Type: appsv1.DeploymentReplicaFailure, Status: "True"}}
+	})
+	f.readings["c"].RefusedClients = &gateways.RefusedClients{Count: 1}
+	f.readings["c"].Stored.Archive = &gateways.Archive{BehindSeconds: 60}
+	require.Equal(t, stuckAfter, f.settle())
+	_, message := f.condition(v1alpha1.ConditionDegraded)
+	require.Regexp(t, "cannot be created.*b was evicted.*c cannot be scheduled.*refused.*postgres.*c is not ready", message)
+	require.Len(t, f.cluster().Status.Gateways, 1, "finished pods do not count")
+
+	f.terminate(read[corev1.Pod](f, "c"))
+	require.Equal(t, resync, f.settle())
+	_, message = f.condition(v1alpha1.ConditionDegraded)
+	require.NotContains(t, message, " c ")
 }

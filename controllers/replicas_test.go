@@ -1,9 +1,11 @@
 package controllers
 
 import (
+	"io"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
 )
@@ -24,6 +26,10 @@ func TestSettledReplicas(t *testing.T) {
 		"new release":             {spec: none, current: none, annotation: "4", before: none, want: 4},
 		"invalid annotation":      {spec: none, current: none, annotation: "-4", before: none, want: 2},
 		"too large an annotation": {spec: 3, current: 3, annotation: "101", before: none, want: 3},
+		"release requests none":   {spec: 3, current: 3, annotation: "0", before: none, want: 0},
+		"release requests most":   {spec: 3, current: 3, annotation: "100", before: none, want: 100},
+		"autoscaled release":      {spec: 3, current: 5, annotation: "4", before: 3, on: true, want: 3},
+		"restored release":        {spec: none, current: none, annotation: "4", before: 4, want: 4},
 		"set":                     {spec: 3, current: 5, before: none, want: 3},
 		"zero":                    {spec: 0, current: 5, before: none, want: 0},
 		"removed":                 {spec: none, current: 5, before: none, want: 5},
@@ -69,4 +75,18 @@ func TestSettledReplicas(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRemovedReplicasAreRestoredWithoutOwningThem(t *testing.T) {
+	f := running(t, "")
+	c := f.cluster()
+	c.Spec.Replicas, c.ManagedFields = nil, []metav1.ManagedFieldsEntry{{Manager: "helm"}, {Manager: replicasOwner}}
+	s := f.r.newScope(c)
+	s.seen.deployment, f.frozen = f.deployment(), true
+	f.failCall(1, io.EOF)
+	require.ErrorIs(t, f.r.settleReplicas(t.Context(), s), io.EOF)
+	require.NoError(t, f.r.settleReplicas(t.Context(), s))
+	require.Equal(t, new(int32(3)), s.stored.Spec.Replicas)
+	require.Equal(t, []metav1.ManagedFieldsEntry{{Manager: "helm"}}, s.stored.ManagedFields)
+	require.Equal(t, new(noRequest), s.seen.requested)
 }

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/controllers/gateways"
 	"github.com/starling-realtime/starling/controllers/scaling"
 )
@@ -29,5 +30,50 @@ func TestStaleReadingsAreNotUsedForScaling(t *testing.T) {
 	for age, want := range map[time.Duration]int{0: 7, scaling.MaxGap: 7, scaling.MaxGap + 1: -1} {
 		r := &Reconciler{Poller: poller, Now: func() time.Time { return now.Add(age) }}
 		require.Equal(t, want, r.scaleState(s, pods).Gateways[0].Connections, age)
+	}
+}
+
+func TestScaleDownWaitsForOtherChanges(t *testing.T) {
+	f := running(t, "")
+	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Replicas = new(int32(2)) })
+	waits := func(updated, terminating int32) string {
+		edit(f, "chat-gateway", func(d *appsv1.Deployment) {
+			d.Status.UpdatedReplicas, d.Status.TerminatingReplicas = updated, &terminating
+		})
+		require.Equal(t, scaleWait, f.settle())
+		_, message := f.condition(v1alpha1.ConditionProgressing)
+		return message
+	}
+	require.Equal(t, "outdated gateways left: 1; scaling down to 2 after the rollout", waits(2, 0))
+	require.Equal(t, "scaling from 3 to 2 gateways, one at a time", waits(3, 1))
+	require.Equal(t, "scaling from 3 to 2 gateways", waits(3, 0))
+
+	f.hook = func(call string) error {
+		if call == "apply Deployment" { // after the step was planned
+			f.terminate(read[corev1.Pod](f, "a"))
+		}
+		return nil
+	}
+	require.Equal(t, staleWait, f.settle())
+	require.EqualValues(t, 3, *f.deployment().Spec.Replicas)
+}
+
+func TestOnlyReadyGatewaysCountAsServing(t *testing.T) {
+	f := running(t, "")
+	f.readings["a"] = nil
+	f.terminate(read[corev1.Pod](f, "b"))
+	edit(f, "c", func(p *corev1.Pod) { p.Status.Conditions[0].Type = corev1.PodScheduled })
+	f.poll()
+	s := f.r.newScope(f.cluster())
+	require.NoError(t, f.r.observe(t.Context(), s))
+	require.EqualValues(t, 1, f.r.serving(s))
+}
+
+func TestFirstReplicasStayWithinTheLimits(t *testing.T) {
+	limits := &v1alpha1.AutoscalingSpec{MinReplicas: new(int32(2)), MaxReplicas: new(int32(5))}
+	for before, want := range map[*int32]int32{nil: 2, new(int32(1)): 2, new(int32(9)): 5} {
+		var c v1alpha1.RealtimeCluster
+		c.Status.Autoscaling = &v1alpha1.AutoscalingStatus{DesiredReplicas: before}
+		require.Equal(t, want, firstReplicas(&c, limits))
 	}
 }

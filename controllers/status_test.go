@@ -96,6 +96,10 @@ func TestConditions(t *testing.T) {
 			func(o *observation) { o.deployment.Spec.Paused = true },
 			"True/Serving", "False/RolloutPaused", "False/AsExpected", "False/NoneDraining",
 		},
+		"rollouts are paused, but none is needed": {
+			observed(3, settled), func(o *observation) { o.deployment.Spec.Paused = true },
+			"True/Serving", "False/Settled", "False/AsExpected", "False/NoneDraining",
+		},
 		"split": {
 			observed(3, settled), func(o *observation) {
 				o.snapshot.Mesh = gateways.MeshStatus{Status: metav1.ConditionFalse, Reason: gateways.ReasonSplit, Message: "split"}
@@ -141,13 +145,50 @@ func TestConditions(t *testing.T) {
 	}
 }
 
-func TestUnknownCountsAreOmitted(t *testing.T) {
-	s := buildStatus(&v1alpha1.RealtimeClusterStatus{}, observed(2, appsv1.DeploymentStatus{Replicas: 2}))
-	require.Nil(t, s.Connections)
-	require.Nil(t, s.Members)
-	require.EqualValues(t, 2, *s.Replicas)
-	c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionMeshConverged)
-	require.Equal(t, metav1.ConditionUnknown, c.Status)
+func TestStatusHasOnlyKnownCounts(t *testing.T) {
+	o := observed(2, appsv1.DeploymentStatus{Replicas: 2, ReadyReplicas: 1})
+	o.pods = []corev1.Pod{ending("c"), ending("b"), {ObjectMeta: metav1.ObjectMeta{Name: "a"}}}
+	o.snapshot.Gateways = []gateways.Observation{{Target: gateways.Target{Pod: "a"}, Reading: &gateways.Reading{
+		Boot: "1", Version: "v1", Connections: 7, Members: 6, Channels: 5, Peers: make([]gateways.Peer, 4),
+		Drain: &gateways.Drain{Phase: "serving"},
+	}}}
+	s := buildStatus(&v1alpha1.RealtimeClusterStatus{}, o)
+	require.Equal(t, "draining b, c", meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionDraining).Message)
+	require.Contains(t, s.Selector, "realtime.starling.dev/cluster=chat")
+	require.Equal(t, v1alpha1.RealtimeClusterStatus{
+		Conditions: s.Conditions, Selector: s.Selector, ObservedGeneration: new(int64(3)), Image: "starling:v1",
+		Replicas: new(int32(2)), ReadyReplicas: new(int32(1)), Version: "v1",
+		Connections: new(int64(7)), Members: new(int64(6)), Channels: new(int64(5)),
+		Gateways: []v1alpha1.GatewayStatus{
+			{Name: "a", Ready: new(false), BootID: "1", Version: "v1", Connections: new(int32(7)), Peers: new(int32(4))},
+			{Name: "b", Ready: new(false)},
+			{Name: "c", Ready: new(false)},
+		},
+	}, s)
+
+	o.pods, o.snapshot.Gateways, o.deployment = nil, nil, nil
+	s = buildStatus(&s, o)
+	require.Equal(t, v1alpha1.RealtimeClusterStatus{
+		Conditions: s.Conditions, Selector: s.Selector, ObservedGeneration: new(int64(3)), Image: "starling:v1",
+		Replicas: new(int32(0)), ReadyReplicas: new(int32(0)),
+	}, s)
+	require.True(t, meta.IsStatusConditionPresentAndEqual(s.Conditions, v1alpha1.ConditionMeshConverged, "Unknown"))
+}
+
+func TestLongMessagesAreShortened(t *testing.T) {
+	o, long := observed(1, appsv1.DeploymentStatus{}), strings.Repeat("é", maxMessage)
+	o.faults = []Fault{{ReasonCrashLoop, long + "x"}}
+	o.snapshot.Gateways = []gateways.Observation{reports("a", "resting", long, 0)}
+	all := buildStatus(&v1alpha1.RealtimeClusterStatus{}, o).Conditions
+	require.Equal(t, long+"…", meta.FindStatusCondition(all, v1alpha1.ConditionDegraded).Message)
+	require.Len(t, []rune(meta.FindStatusCondition(all, v1alpha1.ConditionBalanced).Message), maxMessage+1)
+	require.Equal(t, long, clip(long))
+	require.Equal(t, long[:600]+"…", firstLine(long))
+	require.Equal(t, long[:600], lastLine(long[:600]))
+
+	recorder := events.NewFakeRecorder(10)
+	(&Reconciler{Recorder: recorder}).recordChanges(o.cluster, nil, all)
+	require.Equal(t, "Warning CrashLoop "+long[:maxNote], <-recorder.Events)
 }
 
 func TestDegradedHasTheMostSpecificReason(t *testing.T) {
@@ -205,6 +246,17 @@ func TestDiagnosePods(t *testing.T) {
 			waits("CrashLoopBackOff", "", &corev1.ContainerStateTerminated{ExitCode: 1, Message: "x\ny\n"}),
 			[]Fault{{ReasonCrashLoop, "pod chat-x keeps crashing (4 restarts): exit code 1, y"}},
 		},
+		"silent crash": {
+			waits("CrashLoopBackOff", "", &corev1.ContainerStateTerminated{ExitCode: 2, FinishedAt: metav1.NewTime(now)}),
+			[]Fault{{ReasonCrashLoop, "pod chat-x keeps crashing (4 restarts): exit code 2"}},
+		},
+		"invalid image": {
+			waits("InvalidImageName", "", nil),
+			[]Fault{{ReasonImagePull, "pod chat-x cannot pull image a:b: InvalidImageName"}},
+		},
+		"gated": {corev1.Pod{Status: corev1.PodStatus{Conditions: []corev1.PodCondition{
+			{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: "SchedulingGated"},
+		}}}, nil},
 		"unknown": {
 			waits("CrashLoopBackOff", "", nil),
 			[]Fault{{ReasonCrashLoop, "pod chat-x keeps crashing (4 restarts): unknown exit reason"}},
@@ -247,6 +299,8 @@ func TestDiagnoseEvicted(t *testing.T) {
 	require.Equal(t, []Fault{{ReasonEvicted, "pod chat-x was evicted: The node was low on resource: memory."}},
 		diagnoseEvicted([]corev1.Pod{pod, {}}, now))
 	require.Empty(t, diagnoseEvicted([]corev1.Pod{pod}, now.Add(killedFor)))
+	pod.Status.Reason = ""
+	require.Empty(t, diagnoseEvicted([]corev1.Pod{pod}, now), "its node is drained")
 }
 
 func TestDiagnoseGateways(t *testing.T) {
@@ -280,6 +334,13 @@ func TestDiagnoseGateways(t *testing.T) {
 	require.Equal(t, ReasonFull, diagnoseGateways(pods, all, now)[0].Reason, "a draining gateway has no room")
 	pods[2].Status.Phase = corev1.PodPending
 	require.Empty(t, diagnoseGateways(pods[2:], nil, now.Add(startTime)))
+
+	crashing, lost := pod("c", corev1.ConditionFalse), pod("d", corev1.ConditionFalse)
+	crashing.Status.ContainerStatuses[0].State.Running = nil
+	lost.Status.Conditions[0] = corev1.PodCondition{Type: conditionLost, Status: corev1.ConditionTrue}
+	require.Empty(t, diagnoseGateways([]corev1.Pod{crashing, lost}, nil, now.Add(startTime)), "reported separately")
+	a.MaxConnections = 0
+	require.Empty(t, diagnoseGateways(pods, all, now), "the limit is unknown")
 }
 
 func TestDiagnoseDeployment(t *testing.T) {
@@ -312,7 +373,7 @@ func TestDiagnoseArchive(t *testing.T) {
 	refused := of("d", &gateways.Archive{FailingSeconds: 30, Error: "password authentication failed"})
 	require.Equal(t, []Fault{
 		{ReasonArchiveFailing, "messages cannot be kept in storage.postgres: password authentication failed"},
-	}, diagnoseArchive([]gateways.Observation{late, refused}))
+	}, diagnoseArchive([]gateways.Observation{late, refused, of("e", &gateways.Archive{FailingSeconds: 30}), late}))
 	refused.Terminating = true
 	require.Empty(t, diagnoseArchive([]gateways.Observation{refused}))
 }
@@ -335,6 +396,13 @@ func TestDiagnoseEvents(t *testing.T) {
 		fault, _ = diagnoseEvents(pod, all)
 		require.Equal(t, ReasonMountFailed, fault.Reason, "the last one counts")
 	}
+	for message, want := range map[string]string{
+		"nonexistent Secret key": ReasonMissingSecret, "configmap not found": ReasonMountFailed,
+		"failed to sync secret cache": ReasonMountFailed,
+	} {
+		fault, _ = diagnoseEvents(pod, []corev1.Event{event("1", "FailedMount", message)})
+		require.Equal(t, want, fault.Reason, message)
+	}
 }
 
 func TestStuckMeansCreatingForTooLong(t *testing.T) {
@@ -356,6 +424,8 @@ func TestStuckMeansCreatingForTooLong(t *testing.T) {
 	pod.Status.ContainerStatuses = nil
 	pod.Spec.NodeName = ""
 	require.False(t, stuck(pod, now.Add(stuckAfter)), "unscheduled pods are reported separately")
+	pod.Spec.NodeName, pod.DeletionTimestamp = "n", &metav1.Time{}
+	require.False(t, stuck(pod, now.Add(stuckAfter)))
 }
 
 func TestWarningAboutLongDrains(t *testing.T) {
@@ -488,6 +558,11 @@ func TestEventsAreRecordedOnChangesOnly(t *testing.T) {
 		{unready, ready, "Normal Serving why"},
 		{ready, unready, "Normal NoneReady why"},
 		{is("Draining False NoneDraining"), is("Draining True GatewaysDraining"), ""},
+		{is("Draining True GatewaysDraining"), is("Draining False NoneDraining"), ""},
+		{is("Progressing True Scaling"), is("Progressing False Settled"), ""},
+		{is("Degraded True RolloutHeld"), good, "Normal AsExpected why"},
+		{is("RolledOut False RollingOut"), is("RolledOut False Paused"), ""},
+		{nil, even, ""},
 		{nil, split, "Warning SplitMesh why"},
 		{split, converged, "Normal Converged why"},
 		{is("MeshConverged Unknown Settling"), converged, ""},
