@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -61,6 +62,17 @@ func TestCheckMesh(t *testing.T) {
 		"one direction": {
 			func(all []Observation) []Observation { all[0].Reading.Peers[1].LinkedIn = false; return all },
 			MeshStatus{metav1.ConditionFalse, ReasonSplit, "a is not connected to c"},
+		},
+		"the other direction": {
+			func(all []Observation) []Observation { all[0].Reading.Peers[1].LinkedOut = false; return all },
+			MeshStatus{metav1.ConditionFalse, ReasonSplit, "a is not connected to c"},
+		},
+		"peer from before a restart": {
+			func(all []Observation) []Observation {
+				all[0].Reading.Peers = append(all[0].Reading.Peers, Peer{Node: "b", Boot: "old", State: "live"})
+				return all
+			},
+			MeshStatus{metav1.ConditionFalse, ReasonGhost, "a still has peer b (boot old, live), which has no pod"},
 		},
 		"no response": {
 			func(all []Observation) []Observation { all[1].Reading = nil; return all },
@@ -131,6 +143,12 @@ func TestLost(t *testing.T) {
 		"still connected to one gateway": {
 			func(all []Observation) { silence(all, "b"); all[0].Reading.Peers[0].LinkedIn = true }, nil,
 		},
+		"still reached by one gateway": {
+			func(all []Observation) { silence(all, "b"); all[0].Reading.Peers[0].LinkedOut = true }, nil,
+		},
+		"all others are draining": {func(all []Observation) {
+			all[0].Reading, all[1].Reading, all[2].Reading = &Reading{Draining: true}, nil, &Reading{Draining: true}
+		}, []string{"b"}},
 		"unreachable for other gateways only": {
 			func(all []Observation) { b := all[1].Reading; silence(all, "b"); all[1].Reading = b }, nil,
 		},
@@ -161,6 +179,7 @@ func TestCheckMeshNamesAtMostFiveProblems(t *testing.T) {
 	v := CheckMesh(append(mesh("a", "b", "c"), mesh("d", "e", "f")...))
 	require.Equal(t, 5, strings.Count(v.Message, "is not connected to"))
 	require.Contains(t, v.Message, " and 13 more")
+	require.Equal(t, "a, b, c, d, e", list(strings.Fields("e d c b a")))
 }
 
 func TestDebounce(t *testing.T) {
@@ -184,6 +203,8 @@ func TestDebounce(t *testing.T) {
 	require.Equal(t, bad, fresh.update(bad, after(10)))
 	worse := MeshStatus{metav1.ConditionFalse, ReasonSplit, "worse"}
 	require.Equal(t, worse, d.update(worse, after(23)), "a new message with the same reason is reported immediately")
+	require.Equal(t, worse, d.update(good, after(24)), "a recovery must last, too")
+	require.Equal(t, good, d.update(good, after(34)))
 }
 
 func TestPollPublishesCountsRarelyAndOtherChangesImmediately(t *testing.T) {
@@ -218,7 +239,8 @@ func TestPollPublishesCountsRarelyAndOtherChangesImmediately(t *testing.T) {
 
 	r := readings["1"]
 	for name, change := range map[string]func(){
-		"members": func() { r.Members++ }, "channels": func() { r.Channels++ }, "peers": func() { r.Peers = make([]Peer, 1) },
+		"members": func() { r.Members++ }, "channels": func() { r.Channels++ },
+		"peers": func() { r.Peers = []Peer{{State: "dead"}} },
 	} {
 		change()
 		require.False(t, poll(), name)
@@ -251,6 +273,13 @@ func TestPollPublishesCountsRarelyAndOtherChangesImmediately(t *testing.T) {
 	all, at := p.Latest(key)
 	require.Len(t, all, 1)
 	require.Equal(t, now, at)
+
+	p.Keep(map[types.NamespacedName]bool{key: true})
+	require.False(t, poll(), "the cluster is still known")
+	targets[0].Terminating = true
+	poll()
+	delete(readings, "1")
+	require.True(t, poll(), "a gateway that stops responding is published immediately")
 
 	p.Keep(map[types.NamespacedName]bool{})
 	_, ok = p.Snapshot(key)
@@ -296,6 +325,7 @@ func TestViewPrefersReadyGateways(t *testing.T) {
 	all[1].Reading.Peers = nil
 	require.Equal(t, "c", View(all).Node, "it has more peers")
 	require.Equal(t, "b", View(all[:2]).Node, "the other one is draining")
+	require.Equal(t, "a", View(mesh("b", "a", "c")).Node, "the choice among equals is stable")
 }
 
 func TestFetch(t *testing.T) {
@@ -304,6 +334,7 @@ func TestFetch(t *testing.T) {
 	code := http.StatusOK
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Location", "/elsewhere")
+		w.Header().Set("Connection", "close")
 		w.WriteHeader(code)
 		_, _ = w.Write([]byte(answer))
 	}))
@@ -312,19 +343,26 @@ func TestFetch(t *testing.T) {
 	require.NoError(t, err)
 	port, err := strconv.Atoi(text)
 	require.NoError(t, err)
-	fetch := NewFetch(port)
+	fetch := func() (reading *Reading, err error) {
+		// The fake clock stands still during I/O, so a busy machine causes no timeout.
+		synctest.Test(t, func(t *testing.T) { reading, err = NewFetch(port)(t.Context(), host) })
+		return reading, err
+	}
 
-	reading, err := fetch(t.Context(), host)
+	reading, err := fetch()
 	require.NoError(t, err)
 	require.Equal(t, 3, reading.Connections)
 	require.True(t, reading.Peers[0].LinkedIn)
 	require.InDelta(t, 2.5, reading.Stored.Archive.BehindSeconds, 0)
 
 	for _, code = range []int{http.StatusNotFound, http.StatusFound} {
-		_, err = fetch(t.Context(), host)
+		_, err = fetch()
 		require.ErrorContains(t, err, strconv.Itoa(code)+" "+http.StatusText(code))
 	}
 	code, answer = http.StatusOK, "{"
-	_, err = fetch(t.Context(), host)
+	_, err = fetch()
 	require.ErrorContains(t, err, "decoding the status")
+	server.Close()
+	_, err = fetch()
+	require.ErrorIs(t, err, syscall.ECONNREFUSED)
 }

@@ -1,16 +1,19 @@
 package resources
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/starling-realtime/starling/api/settings"
@@ -114,6 +117,84 @@ func TestDatabaseURLIsMounted(t *testing.T) {
 	require.NotContains(t, text, "Egress")
 }
 
+func TestSharedSecretIsMountedOnce(t *testing.T) {
+	text := render(t, input(t, `{auth: {type: JWT, jwt: {keys: [
+		{name: a, secretRef: {name: s, key: k}}, {name: b, secretRef: {name: s, key: k}}]}}}`))
+	require.Equal(t, 1, strings.Count(text, "path: s/k\n"))
+}
+
+func TestHeldRolloutNamesItsTemplate(t *testing.T) {
+	in := input(t, `{auth: {type: Anonymous}}`)
+	template, err := TemplateHash(in)
+	require.NoError(t, err)
+	in.HoldRollout = true
+	d := applied(t, in, nil)
+	require.True(t, d.Spec.Paused)
+	require.Equal(t, map[string]string{AnnotationHeld: template}, d.Annotations)
+}
+
+func TestOutdatedComparesTheImageOfTheGateway(t *testing.T) {
+	in := input(t, `{auth: {type: Anonymous}}`)
+	pod := podOf(applied(t, in, nil))
+	pod.Spec.Containers = slices.Insert(pod.Spec.Containers, 0, corev1.Container{Name: "sidecar"})
+	require.False(t, Outdated(in, &pod))
+	in.DefaultImage = "newer"
+	require.True(t, Outdated(in, &pod))
+}
+
+func TestPrometheusFindsAndReachesGateways(t *testing.T) {
+	in := input(t, `{auth: {type: Anonymous}}`)
+	in.Monitoring = Monitoring{
+		Labels: map[string]string{"release": "prometheus", LabelCluster: "other"}, Namespaces: []string{"monitoring"},
+	}
+	others, monitor, _ := strings.Cut(render(t, in), "kind: PodMonitor")
+	require.Contains(t, others, "kubernetes.io/metadata.name: monitoring\n    ports:\n    - port: 9090\n")
+	require.Contains(t, monitor, LabelCluster+": chat\n    release: prometheus\n")
+	require.Len(t, in.Monitoring.Labels, 2, "all clusters share the map")
+}
+
+func TestMonitoringPeersMayHaveOneSelector(t *testing.T) {
+	require.Contains(t, render(t, input(t, `{auth: {type: Anonymous}, networkPolicy: {monitoringFrom: [
+		{podSelector: {matchLabels: {a: b}}}, {namespaceSelector: {matchLabels: {c: d}}}]}}`)), `
+    - podSelector:
+        matchLabels:
+          a: b
+    - namespaceSelector:
+        matchLabels:
+          c: d
+    ports:`)
+}
+
+func TestRouteWithoutTimeouts(t *testing.T) {
+	objects, err := Build(input(t, `{auth: {type: Anonymous}, httpRoute: {parentRefs: [{name: a}]}}`))
+	require.NoError(t, err)
+	route := objects[slices.IndexFunc(objects, func(d Desired) bool { return d.Kind == KindHTTPRoute })].Config
+	without, err := json.Marshal(WithoutTimeouts(route))
+	require.NoError(t, err)
+	with, err := json.Marshal(route)
+	require.NoError(t, err)
+	require.Equal(t, strings.Replace(string(with), `,"timeouts":{"request":"0s"}`, "", 1), string(without))
+	require.NotContains(t, string(without), "hostnames")
+}
+
+func TestOwnPlacementIsKept(t *testing.T) {
+	pod := func(text string) corev1.PodSpec {
+		return applied(t, input(t, `{auth: {type: Anonymous}, pod: {`+text+`}}`), nil).Spec.Template.Spec
+	}
+	require.Equal(t, &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{}},
+		pod(`affinity: {podAntiAffinity: {}}`).Affinity)
+	both := pod("").Affinity
+	both.NodeAffinity = &corev1.NodeAffinity{}
+	require.Equal(t, both, pod(`affinity: {nodeAffinity: {}}`).Affinity)
+	spread := pod(`topologySpreadConstraints: [{topologyKey: rack, labelSelector: {matchLabels: {a: b}}}]`)
+	require.Nil(t, spread.Affinity)
+	require.Equal(t, map[string]string{"a": "b"}, spread.TopologySpreadConstraints[0].LabelSelector.MatchLabels)
+}
+
+func TestUnlimitedMemory(t *testing.T) {
+	require.NotContains(t, render(t, input(t, `{auth: {type: Anonymous}, pod: {resources: {}}}`)), "GOMEMLIMIT")
+}
+
 func TestConfigHashFollowsSettingsOnly(t *testing.T) {
 	base := configHash(t, `{auth: {type: Anonymous}}`)
 	require.Equal(t, base, configHash(t, `{replicas: 7, pod: {image: other}, service: {port: 81}, auth: {type: Anonymous}}`))
@@ -128,7 +209,7 @@ func TestNamesStayDNSLabels(t *testing.T) {
 }
 
 func TestTimes(t *testing.T) {
-	in := input(t, `{auth: {type: Anonymous}, drain: {deregister: 7s, window: 100s, close: 3s}, rollout: {startupTimeout: 60s}}`)
+	in := input(t, `{auth: {type: Anonymous}, drain: {deregister: 7s, window: 100s, close: 2.1s}, rollout: {startupTimeout: 60s}}`)
 	want := Times{TerminationGrace: 120, MinReady: 115, ProgressDeadline: 175}
 	require.Equal(t, want, TimesOf(&in.Cluster.Spec))
 }

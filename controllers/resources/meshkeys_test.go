@@ -53,11 +53,18 @@ func TestSwitchToAnotherMeshKey(t *testing.T) {
 	require.Equal(t, []settings.SecretKeyReference{own}, mountedKeys(&second.Spec.Template.Spec, meshKeyVolume))
 	require.Equal(t, []settings.SecretKeyReference{generated}, mountedKeys(&second.Spec.Template.Spec, oldMeshKeysVolume))
 	require.Contains(t, second.Spec.Template.Spec.Containers[0].Args, "--mesh-old-key-files=/etc/starling/old-mesh-keys/0")
+	require.Contains(t, second.Spec.Template.Spec.Containers[0].VolumeMounts,
+		corev1.VolumeMount{Name: oldMeshKeysVolume, MountPath: "/etc/starling/old-mesh-keys", ReadOnly: true})
+	source := second.Spec.Template.Spec.Volumes[1].Projected.Sources[0].Secret
+	require.Equal(t, []corev1.KeyToPath{{Key: "keys", Path: "0"}}, source.Items)
+	require.Equal(t, new(true), source.Optional, "the old Secret may be deleted")
+	require.Equal(t, second, applied(t, in, first), "pods may be missing from the cache")
+	require.Equal(t, second, applied(t, in, first, podOf(second)), "the wanted key is not an old one")
 	require.Equal(t, second, applied(t, in, second, podOf(first), podOf(second)), "during the rollout")
 	require.Equal(t, second, applied(t, in, second, podOf(second), podOf(second)), "no second rollout afterwards")
 
 	in.Cluster.Spec.Mesh.KeySecretRef = &other
-	third := applied(t, in, second, podOf(first), podOf(second))
+	third := applied(t, in, second, podOf(second), podOf(first))
 	require.Equal(t, []settings.SecretKeyReference{generated, own},
 		mountedKeys(&third.Spec.Template.Spec, oldMeshKeysVolume), "the first switch was not complete")
 
@@ -67,4 +74,17 @@ func TestSwitchToAnotherMeshKey(t *testing.T) {
 	fourth = applied(t, in, third, podOf(third), podOf(third))
 	require.Empty(t, mountedKeys(&fourth.Spec.Template.Spec, oldMeshKeysVolume), "the next rollout drops the old keys")
 	require.Equal(t, fourth, applied(t, in, fourth, podOf(third), podOf(fourth)))
+}
+
+func TestEditedKeyVolumesAreIgnored(t *testing.T) {
+	var edited corev1.Pod
+	for _, source := range []corev1.VolumeSource{
+		{Secret: &corev1.SecretVolumeSource{}},
+		{Projected: &corev1.ProjectedVolumeSource{
+			Sources: []corev1.VolumeProjection{{}, {Secret: &corev1.SecretProjection{}}},
+		}},
+	} {
+		edited.Spec.Volumes = []corev1.Volume{{Name: meshKeyVolume, VolumeSource: source}}
+		require.Empty(t, OldMeshKeys(input(t, `{auth: {type: Anonymous}}`), &appsv1.Deployment{}, []corev1.Pod{edited}))
+	}
 }

@@ -45,6 +45,7 @@ func TestDecide(t *testing.T) {
 	const window = 61 // samples that cover 300 s
 	upAfter10s := func(a *v1alpha1.AutoscalingSpec) { a.ScaleUp.Stabilization = "10s" }
 	downImmediately := func(a *v1alpha1.AutoscalingSpec) { a.ScaleDown.Stabilization = "0s" }
+	tolerant := func(a *v1alpha1.AutoscalingSpec) { *a.TolerancePercent = 30 }
 	silence := func(samples int) []int64 {
 		return slices.Concat(repeat(200, 60), repeat(-200, samples), []int64{200})
 	}
@@ -61,6 +62,8 @@ func TestDecide(t *testing.T) {
 		"on target":                       {repeat(300, window), 3, 3, nil, 3, ReasonOnTarget},
 		"within the tolerance, up":        {repeat(330, window), 3, 3, nil, 3, ReasonOnTarget},
 		"within the tolerance, down":      {repeat(910, window), 10, 10, nil, 10, ReasonOnTarget},
+		"within a wide tolerance":         {repeat(701, window), 10, 10, tolerant, 10, ReasonOnTarget},
+		"beyond a wide tolerance":         {repeat(700, window), 10, 10, tolerant, 9, ReasonScalingDown},
 		"up immediately":                  {[]int64{300, 331}, 3, 3, nil, 4, ReasonScalingUp},
 		"up by one step":                  {[]int64{1000}, 3, 3, nil, 7, ReasonScalingUp},
 		"up, with two starting":           {[]int64{1000}, 5, 3, nil, 7, ReasonScalingUp},

@@ -29,6 +29,7 @@ func TestPlan(t *testing.T) {
 		want  Step
 	}{
 		"new cluster":             {State{Desired: 3}, Step{Replicas: 3}},
+		"deleted Deployment":      {State{Desired: 1, Current: 3}, Step{Replicas: 1}},
 		"nothing to do":           {state(3, 3, a, b, c), Step{Replicas: 3}},
 		"scale up":                {state(9, 3, a, b, c), Step{Replicas: 9}},
 		"scale up while draining": {state(3, 2, a, b, with(c, drain)), Step{Replicas: 3}},
@@ -48,7 +49,7 @@ func TestPlan(t *testing.T) {
 			Step{Replicas: 2, Victim: "c", Unmark: []string{"b"}},
 		},
 		"Deployment not observed": {
-			State{Desired: 1, Exists: true, Current: 2, Gateways: []Gateway{a, b, with(c, mark)}},
+			State{Desired: 1, Exists: true, Current: 2, Gateways: []Gateway{a, with(c, mark)}},
 			Step{Replicas: 2, Wait: WaitEnding},
 		},
 		"removal pending":      {state(1, 2, a, b, with(c, mark)), Step{Replicas: 2, Wait: WaitEnding}},
@@ -58,7 +59,7 @@ func TestPlan(t *testing.T) {
 			state(1, 2, a, with(b, mark), with(c, drain)),
 			Step{Replicas: 2, Wait: WaitTerminating, Unmark: []string{"b"}},
 		},
-		"missing pods": {state(1, 5, a, b), Step{Replicas: 4}},
+		"missing pods": {state(1, 5, with(b, mark), with(a, mark)), Step{Replicas: 4, Unmark: []string{"a", "b"}}},
 		"no pods":      {state(1, 3), Step{Replicas: 2}},
 		"to zero":      {state(0, 1, with(a, mark)), Step{Replicas: 0, Victim: "a"}},
 		"rollout": {
