@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"log/slog"
 	"os"
 	"strings"
 	"testing"
@@ -13,6 +14,7 @@ import (
 func TestFlagErrors(t *testing.T) {
 	t.Setenv("POD_NAME", "operator-1")
 	t.Setenv("POD_NAMESPACE", "starling-system")
+	t.Setenv("KUBECONFIG", startAPI(t).kubeconfig)
 	tests := map[string]struct {
 		args []string
 		want string
@@ -28,10 +30,12 @@ func TestFlagErrors(t *testing.T) {
 			[]string{"--allowed-images=example.com/*:v1"},
 			`--allowed-images and --allowed-secrets: "example.com/*:v1" must be a full name, or a prefix that ends in '*'`,
 		},
-		"pod namespace": {[]string{"--pod-namespace="}, "--pod-namespace or $POD_NAMESPACE must be set"},
-		"image":         {[]string{"--pod-name="}, "--default-image must be set"},
-		"argument":      {[]string{"start"}, `unknown command "start"`},
-		"flag":          {[]string{"--bogus"}, "unknown flag: --bogus"},
+		"too concurrent": {[]string{"--concurrency=101"}, "--concurrency is 101, must be 1 to 100"},
+		"label key":      {[]string{"--monitor-labels=!=a"}, `--monitor-labels: "!=a" is not a valid label`},
+		"pod namespace":  {[]string{"--pod-namespace="}, "--pod-namespace or $POD_NAMESPACE must be set"},
+		"image":          {[]string{"--pod-name="}, "--default-image must be set"},
+		"argument":       {[]string{"start"}, `unknown command "start"`},
+		"flag":           {[]string{"--bogus"}, "unknown flag: --bogus"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -55,12 +59,26 @@ func TestEmptyAllowedSecrets(t *testing.T) {
 	require.Empty(t, c.allowed.Secrets)
 }
 
+func TestLogFormatAndLevel(t *testing.T) {
+	for want, c := range map[string]config{
+		`^\{"time":\S+"level":"INFO"`: defaultConfig(),
+		`^time=\S+ level=DEBUG`:       {logFormat: "console", logLevel: "debug"},
+	} {
+		var out bytes.Buffer
+		logger := slog.New(newLogHandler(&out, &c))
+		logger.Debug("a")
+		logger.Info("b")
+		require.Regexp(t, want, out.String())
+	}
+}
+
 func TestHelpAndVersion(t *testing.T) {
 	for _, flag := range []string{"--help", "--version"} {
 		var stdout, stderr bytes.Buffer
 		require.Equal(t, 0, run([]string{flag}, &stdout, &stderr), stderr.String())
 		require.Contains(t, stdout.String(), "starling-operator")
 	}
+	require.Regexp(t, `(?s)--namespaces.*--default-image`, newRoot(nil).UsageString(), "important flags come first")
 }
 
 // TestDocsListEveryFlag compares the table in docs/configuration.md with the flags.
