@@ -1,13 +1,22 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
+	"errors"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
+	"slices"
+	"strings"
 	"testing"
+	"time"
 
+	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/buildinfo"
 	"github.com/starling-realtime/starling/internal/bench"
 )
 
@@ -25,6 +34,8 @@ func TestBench(t *testing.T) {
 		require.Equal(t, "mesh", report.Scenario)
 		require.Empty(t, report.Faults)
 		require.Equal(t, 11, report.Connections)
+		require.Equal(t, buildinfo.Version(), report.Version)
+		require.NotNil(t, report.Server, "the gateways' CPU time is measured")
 	}
 	left, err := os.ReadDir(os.Getenv("TMPDIR"))
 	require.NoError(t, err)
@@ -34,4 +45,138 @@ func TestBench(t *testing.T) {
 	text, err := cmd.CombinedOutput()
 	require.Error(t, err)
 	require.Contains(t, string(text), "no-such-flag", "the error must include the gateway's log")
+}
+
+func TestBenchErrorsWithAnAddress(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	address := "--address=ws://" + server.Listener.Addr().String()
+	code, _, errs := call(t, "bench", "recovery", "--subscribers=1", "--cold", address)
+	require.Equal(t, exitUsage, code)
+	require.Equal(t, "starling: --cold and --address are mutually exclusive\n", errs)
+	code, _, errs = call(t, "bench", "idle", "--connections=1", "--jwt-key-file", t.TempDir(), address)
+	require.Equal(t, exitError, code)
+	require.Contains(t, errs, "starling: --jwt-key-file: read ")
+}
+
+func TestBenchStartsTheGatewaysThatItNeeds(t *testing.T) {
+	for flag, want := range map[int]int{0: 2, 1: 1} {
+		flags, opts := benchFlags{gateways: flag}, bench.Options{Scenario: bench.Joins(1, 1)}
+		stop, err := flags.start(t.Context(), program(t), &opts, nil)
+		require.NoError(t, err)
+		require.NoError(t, stop())
+		require.Len(t, opts.Server.Addresses, want)
+		require.Len(t, opts.Server.Admin, want)
+		require.Len(t, opts.Server.PIDs, want)
+		require.NotNil(t, opts.Server.Restart)
+	}
+}
+
+// parseBench returns the scenario for the arguments of `starling bench`, without running it.
+func parseBench(t *testing.T, line string) (bench.Scenario, error) {
+	t.Helper()
+	args, all := strings.Fields(line), benchScenarios()
+	s := all[slices.IndexFunc(all, func(s benchScenario) bool { return s.name == args[0] })]
+	flags, fs := defaultBenchFlags(), pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.bind(fs)
+	s.bind(fs)
+	require.NoError(t, fs.Parse(args[1:]))
+	scenario, err := s.make()
+	return scenario, errors.Join(err, flags.validate())
+}
+
+func TestBenchScenarios(t *testing.T) {
+	const traffic = " --rate=7 --payload=99"
+	cold := bench.Recovery(2, 3, 99)
+	cold.Cold = true
+	for line, want := range map[string]bench.Scenario{
+		"fanout --subscribers=4 --publishers=2 --stalled=3" + traffic: bench.Fanout(4, 2, 3, 7, 99),
+		"rooms --channels=3 --members=2 --connections=6" + traffic:    bench.Rooms(3, 2, 6, 7, 99),
+		"keep --channels=1" + traffic:                                 bench.Keep(1, 7, 99),
+		"idle --connections=3 --channels=2 --settle=1s --after-gc":    bench.Idle(3, 2, time.Second, true),
+		"join-storm --connections=4 --channels=2 --at-once=3":         bench.JoinStorm(4, 2, 3, 0),
+		"join-storm --rate=10000000":                                  bench.JoinStorm(10_000, 1000, 128, 1e7),
+		"reconnect-storm --connections=3 --channels=2 --spread=1m":    bench.ReconnectStorm(3, 2, time.Minute),
+		"recovery --subscribers=2 --messages=3 --payload=99 --cold":   cold,
+		"presence --entries=6 --channels=2 --connections=3":           bench.Presence(6, 2, 3),
+		"mesh --channels=2 --subscribers=3" + traffic:                 bench.Mesh(2, 3, 7, 99),
+		"mesh --joins=5 -o json --auth=hs256":                         bench.Joins(100, 5),
+		"mesh --joins=6 --auth=es256":                                 bench.Joins(100, 6),
+		"mesh --joins=3 --gateways=20 --loaders=64 --warm-up=0":       bench.Joins(100, 3),
+		"mesh --joins=4 --address=a --pid=1 --admin=b --loaders=1":    bench.Joins(100, 4),
+	} {
+		got, err := parseBench(t, line)
+		require.NoError(t, err, line)
+		require.Equal(t, want, got, line)
+	}
+}
+
+func TestBenchFlagErrors(t *testing.T) {
+	const needsAddress = "--pid, --admin and --jwt-key-file require --address"
+	for line, want := range map[string]string{
+		"idle -o yaml":                  `--output is "yaml", must be text or json`,
+		"idle --pid=1":                  needsAddress,
+		"idle --admin=a":                needsAddress,
+		"idle --jwt-key-file=a":         needsAddress,
+		"idle --address=a --gateways=2": "--gateways and --address are mutually exclusive",
+		"idle --gateways=-1":            "--gateways is -1, must be 1 to 20",
+		"idle --gateways=21":            "--gateways is 21, must be 1 to 20",
+		"idle --loaders=0":              "--loaders is 0, must be 1 to 64",
+		"idle --loaders=65":             "--loaders is 65, must be 1 to 64",
+		"idle --warm-up=-1s":            "--warm-up is -1s, must be at least 0s",
+		"idle --duration=0":             "--duration is 0s, must be more than 0s",
+		"fanout --stalled=1000":         "--stalled is 1000, must be 0 to 999",
+		"fanout --rate=2e7":             "--rate is 2e+07, must be 0 to 10000000",
+		"rooms --connections=0":         "--connections is 0, must be 10 to 10000000",
+		"reconnect-storm --spread=0":    "--spread is 0s, must be more than 0s and at most 1m0s",
+		"presence --connections=0":      "--connections is 0, must be 1 to 10000000",
+		"presence --entries=4001":       "--entries is 4001, must be a multiple of --connections (4000)",
+		"presence --channels=49":        "--channels is 49, must be at least --entries / --connections (50)",
+	} {
+		_, err := parseBench(t, line)
+		require.EqualError(t, err, want, line)
+	}
+}
+
+func TestBenchGatewaysFitTheScenario(t *testing.T) {
+	for line, want := range map[string]string{
+		"idle --connections=500000": "--set=capacity.connections=501000",
+		"keep":                      "keep: 24h", "recovery --cold": "keep: 24h", "recovery": "messages: 100000",
+	} {
+		scenario, err := parseBench(t, line)
+		require.NoError(t, err)
+		flags := strings.Join(roomyFlags(&scenario), " ")
+		require.Contains(t, flags, want, line)
+		require.Equal(t, scenario.Name != "idle", strings.Contains(flags, "history"), line)
+	}
+}
+
+func TestBenchFailsIfGuaranteesAreBroken(t *testing.T) {
+	var got, want bytes.Buffer
+	report := &bench.Report{Scenario: "idle", Faults: []string{"1 lost", "2 duplicates"}}
+	err := defaultBenchFlags().show(streams{out: &got}, report)
+	require.EqualError(t, err, "guarantees were broken: 1 lost; 2 duplicates")
+	require.NoError(t, bench.WriteTable(&want, report))
+	require.Equal(t, want.String(), got.String())
+
+	require.NoError(t, (&benchFlags{output: "json"}).show(streams{out: &got}, &bench.Report{Scenario: "idle"}))
+	require.Contains(t, got.String(), "{\n  \"scenario\": \"idle\",\n")
+}
+
+func TestBenchCreatesANewKeyForEachRun(t *testing.T) {
+	for _, auth := range []string{"hs256", "es256"} {
+		flags, dir := benchFlags{auth: auth}, t.TempDir()
+		var first, second bench.Server
+		args, err := flags.authFlags(dir, &first)
+		require.NoError(t, err)
+		cfg, _, err := configure(t, nil, args...)
+		require.NoError(t, err)
+		require.NoError(t, cfg.CheckSecrets())
+		_, err = flags.authFlags(dir, &second)
+		require.ErrorIs(t, err, os.ErrExist)
+		require.NotEqual(t, first.TokenKey, second.TokenKey)
+	}
+	t.Setenv("TMPDIR", os.DevNull)
+	_, _, errs := call(t, "bench", "idle", "--connections=1", "--", "--demo")
+	require.Contains(t, errs, "creating a directory for the key: ")
 }

@@ -3,13 +3,21 @@ package main
 import (
 	"bytes"
 	"encoding/json"
+	"net"
 	"os"
+	"os/signal"
 	"path/filepath"
+	"runtime/debug"
 	"strings"
+	"syscall"
 	"testing"
+	"time"
 
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/internal/localcluster"
 )
 
 // asStarling is set for the processes that tests start, which makes this program starling.
@@ -55,6 +63,7 @@ func TestVersion(t *testing.T) {
 	var info versionInfo
 	require.NoError(t, json.Unmarshal([]byte(out), &info))
 	require.NotEmpty(t, info.Version)
+	require.Contains(t, out, "{\n  \"version\": ")
 }
 
 func TestHelp(t *testing.T) {
@@ -63,10 +72,18 @@ func TestHelp(t *testing.T) {
 	for _, command := range []string{"bench", "gateway", "status", "up", "version"} {
 		require.Regexp(t, `\n  `+command+` +[A-Z]`, out)
 	}
+	require.NotContains(t, out, "completion")
 	code, out, _ = call(t, "gateway", "--help")
 	require.Equal(t, exitOK, code)
 	require.Contains(t, out, "--node-name string")
 	require.NotContains(t, out, supervisorDirFlag)
+	for command, order := range map[string]string{
+		"gateway": "--file.*--anonymous", "up": "--secrets.*--listen", "status": "--watch.*--every",
+		"bench fanout": "--subscribers.*--payload",
+	} {
+		_, out, _ = call(t, strings.Fields(command+" --help")...)
+		require.Regexp(t, `(?s)\nFlags:.*`+order, out, "the most important flags come first")
+	}
 }
 
 func TestCommandLineErrors(t *testing.T) {
@@ -144,13 +161,6 @@ func TestCommandLineErrors(t *testing.T) {
 			"bench rooms --connections=7777", exitUsage,
 			"starling: --channels x --members is 100000, must be a multiple of --connections (7777)\n",
 		},
-		"address and gateways": {
-			"bench idle --address=ws://127.0.0.1:1 --gateways=2", exitUsage,
-			"starling: --gateways and --address are mutually exclusive\n",
-		},
-		"pid without address": {
-			"bench idle --pid=1", exitUsage, "starling: --pid, --admin and --jwt-key-file require --address\n",
-		},
 		"unknown authentication": {
 			"bench idle --auth=none", exitUsage, `starling: --auth is "none", must be anonymous, hs256 or es256` + "\n",
 		},
@@ -193,6 +203,10 @@ func TestCommandLineErrors(t *testing.T) {
 			"up -f " + keeping + " --secrets " + dir + "/mistyped", exitError,
 			"spec.storage.postgres: preparing the database: invalid database URL: must be like postgres://",
 		},
+		"timeout too long":     {"up --replicas=0 --shutdown-timeout=61m " + anonymous, exitUsage, "timeout is 1h1m0s"},
+		"hidden command":       {"bench laod", exitUsage, `unknown command "laod" (try`},
+		"hidden flag":          {"gateway --heartbeet=1s", exitUsage, "unknown flag: --heartbeet (try"},
+		"no manifest to blame": {"gateway --set=demo=true", exitError, "starling: spec.auth: is required"},
 		"negative timeout": {
 			"up --shutdown-timeout=-1s -f " + anonymous, exitUsage, "--shutdown-timeout is -1s, must be 0s to 1h0m0s",
 		},
@@ -233,9 +247,10 @@ func TestGatewayReadsTheEnvironment(t *testing.T) {
 	require.Contains(t, errs, "STARLING_DEMO")
 
 	t.Setenv("STARLING_SUPERVISOR_DIR", "/")
-	t.Setenv("STARLING_HELP", "true")
+	t.Setenv("STARLING_HELP", "me")
 	t.Setenv("STARLING_LOG_FORMAT", "xml")
-	_, _, errs = call(t, "gateway", "--demo", "--log-format=yaml", "--anonymous", "--mesh-listen=127.0.0.1:0")
+	code, _, errs = call(t, "gateway", "--demo", "--log-format=yaml", "--anonymous", "--mesh-listen=127.0.0.1:0")
+	require.Equal(t, exitUsage, code)
 	require.Contains(t, errs, `--log-format is "yaml"`,
 		"flags override the environment, and hidden flags cannot be set there")
 
@@ -243,6 +258,84 @@ func TestGatewayReadsTheEnvironment(t *testing.T) {
 	code, _, errs = call(t, "gateway", "--demo")
 	require.Equal(t, exitError, code)
 	require.Contains(t, errs, `STARLING_SPEC: spec.capacity.conections: unknown field, did you mean "connections"?`)
+}
+
+func TestGatewayFlagsOverrideTheManifest(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "cluster.yaml")
+	text := head + "spec: {demo: true, auth: {type: JWT, jwt: {jwksURL: 'https://id'}, allowedOrigins: ['http://a']}}"
+	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+	cfg, errs, err := configure(t, map[string]string{"STARLING_SET": "demo=false"}, "-f", path)
+	require.NoError(t, err)
+	require.Empty(t, errs)
+	require.Equal(t, "chat", cfg.Cluster)
+	require.True(t, cfg.Demo, "--set has no variable")
+
+	cfg, _, err = configure(t, nil, "-f", path, "--cluster=shop", "--demo=false", "--anonymous",
+		"--allowed-origins=http://b,http://a")
+	require.NoError(t, err)
+	require.Equal(t, "shop", cfg.Cluster)
+	require.Equal(t, settings.Settings{
+		Auth: settings.Auth{Type: settings.Anonymous, AllowedOrigins: []string{"http://a", "http://b"}},
+	}, cfg.Settings)
+}
+
+func TestGatewayRespectsGOGC(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(100))
+	taken, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer taken.Close()
+	t.Setenv(specVariable, `{"auth":{"type":"Anonymous"}}`)
+	for variable, want := range map[string]int{"": 50, "100": 100} {
+		t.Setenv("GOGC", variable)
+		_, _, errs := call(t, "gateway", "--listen", taken.Addr().String(),
+			"--admin-listen=127.0.0.1:0", "--mesh-listen=127.0.0.1:0")
+		require.Contains(t, errs, "in use")
+		require.Equal(t, want, debug.SetGCPercent(100))
+	}
+}
+
+func TestHangupStopsCommands(t *testing.T) {
+	if signal.Ignored(syscall.SIGHUP) {
+		t.Skip("running under nohup")
+	}
+	ctx, stop := untilSignal(t.Context())
+	defer stop()
+	require.NoError(t, syscall.Kill(os.Getpid(), syscall.SIGHUP))
+	<-ctx.Done()
+}
+
+func TestGatewayLogFormatAndLevel(t *testing.T) {
+	for args, want := range map[string]string{
+		"--log-format=json":                  `^\{"time":\S+"level":"INFO"`,
+		"--set=observability.logLevel=Debug": `^time=\S+ level=DEBUG`,
+	} {
+		cfg, _, err := configure(t, nil, "--anonymous", args)
+		require.NoError(t, err)
+		var errs bytes.Buffer
+		logger := newLogger(streams{err: &errs}, cfg)
+		logger.Debug("a")
+		logger.Info("b")
+		require.Regexp(t, want, errs.String())
+	}
+}
+
+func TestUpPassesItsFlagsOn(t *testing.T) {
+	secrets, err := filepath.Abs("secrets")
+	require.NoError(t, err)
+	for _, timeout := range []time.Duration{0, time.Hour} {
+		flags, fs := defaultUpFlags(), pflag.NewFlagSet("", pflag.ContinueOnError)
+		flags.bind(fs)
+		require.NoError(t, fs.Parse(strings.Fields("-f ../../config/samples/realtimecluster.yaml --replicas=5 --plain "+
+			"--secrets=secrets --listen=81 --log-dir=logs --shutdown-timeout="+timeout.String())))
+		opts, err := flags.options(fs, streams{})
+		require.NoError(t, err)
+		require.Equal(t, 5, opts.Cluster.Replicas)
+		opts.Cluster, opts.View = nil, nil
+		require.Equal(t, localcluster.Options{
+			Secrets: secrets, Command: []string{program(t), "gateway"}, Listen: "127.0.0.1:81", LogDir: "logs",
+			ShutdownTimeout: timeout,
+		}, opts)
+	}
 }
 
 func TestSamples(t *testing.T) {

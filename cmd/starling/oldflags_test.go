@@ -22,6 +22,7 @@ import (
 	"github.com/spf13/pflag"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
 )
 
@@ -60,6 +61,8 @@ func TestOldFlags(t *testing.T) {
 		{"auth-rules", `null`, `"auth":{"type":"Anonymous","rules":[]}`},
 		{"api-keys-file", "/k", `"auth":{"type":"Anonymous","apiKeysSecretRef":{"name":"api-keys-file","key":"keys"}}`},
 		{"trusted-proxies", "10.0.0.0/8,10.1.2.3,fd00::1", anonymous + `,"trustedProxies":["10.0.0.0/8","10.1.2.3/32","fd00::1/128"]`},
+		{"trusted-proxies", "::ffff:10.1.2.3", anonymous + `,"trustedProxies":["10.1.2.3/32"]`},
+		{"jwt-leeway", "1s", anonymous},
 		{"ui-actions", "true", anonymous + `,"uiActions":true`},
 		{"ui-actions", "false", anonymous},
 		{"typing-ttl", "0", anonymous + `,"typing":{"ttl":"0s"}`},
@@ -157,11 +160,16 @@ func TestOldFlagErrors(t *testing.T) {
 		"--anonymous --drain-window=2h":              "spec.drain.window: ",
 		"--anonymous --message-burst-per-member=5":   "spec.rateLimits.perMember.messagesPerSecond: is required",
 		"--jwt-issuer=https://id":                    "spec.auth.jwt: must have keys, a jwksURL or both",
+		"--anonymous --log-level=WARN":               `--log-level: must be debug, info, warn or error, not "WARN"`,
+		"--anonymous --log-level=":                   `--log-level: must be debug, info, warn or error, not ""`,
+		"--jwt-key-file=HS256:":                      "--jwt-key-file: must be PATH or ALGORITHM:PATH, not empty",
 		"--max-connections=5":                        "spec.auth: is required",
 	} {
 		_, _, err := configure(t, nil, strings.Fields(args)...)
 		require.ErrorContains(t, err, want, args)
 	}
+	_, _, err := configure(t, map[string]string{"STARLING_HEARTBEAT": "often"}, "--anonymous")
+	require.ErrorContains(t, err, "STARLING_HEARTBEAT")
 }
 
 // The manifest's fields override old variables, which were ignored for a while, but not old flags.
@@ -179,6 +187,9 @@ func TestOldFlagsWithManifest(t *testing.T) {
 	cfg, _, err = configure(t, nil, "-f", path, "--max-connections=5", "--set=capacity.connections=6")
 	require.NoError(t, err)
 	require.Equal(t, 6, *cfg.Capacity.Connections)
+	cfg, _, err = configure(t, nil, "-f", path, "--jwt-audience=", "--auth-rules=", "--api-keys-file=")
+	require.NoError(t, err)
+	require.Equal(t, settings.Auth{Type: settings.Anonymous}, cfg.Auth, "empty flags set nothing")
 }
 
 // The old variables that protect a gateway do so again.

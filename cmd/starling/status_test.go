@@ -111,6 +111,12 @@ func TestReadAPIKey(t *testing.T) {
 	key, err = readAPIKey("", env)
 	require.NoError(t, err)
 	require.Equal(t, "from-env", key)
+	long := strings.Repeat("k", maxKeyFile)
+	for text, valid := range map[string]bool{"a\nb": false, long: true, long + "k": false} {
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+		_, err = readAPIKey(path, env)
+		require.Equal(t, valid, err == nil, "%d bytes", len(text))
+	}
 }
 
 func TestWatchContinuesAfterAnError(t *testing.T) {
@@ -132,4 +138,15 @@ func TestWatchContinuesAfterAnError(t *testing.T) {
 	})
 	require.NoError(t, err)
 	require.Equal(t, "first\n\nstarling: restarting\n\nthird\n\n", out.String())
+}
+
+func TestWatchEndsWhenItsOutputIsClosed(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	reader, out := io.Pipe()
+	require.NoError(t, reader.Close())
+	var errs bytes.Buffer
+	code := run([]string{"status", "-w", "--every=100ms", "--address", server.URL}, streams{out: out, err: &errs})
+	require.Equal(t, exitError, code)
+	require.Contains(t, errs.String(), "closed pipe")
 }

@@ -116,6 +116,8 @@ func TestSecondSignalStopsImmediately(t *testing.T) {
 	t.Parallel()
 	up := startUp(t, anonymous, "--shutdown-timeout=10m")
 	alice := connect(t, up.address(), "alice", nil)
+	frozen := up.pid(alice.gateway) // keeps the shutdown from ending
+	require.NoError(t, syscall.Kill(frozen, syscall.SIGSTOP))
 	require.NoError(t, up.cmd.Process.Signal(os.Interrupt))
 	up.await("stopping 3 gateways")
 	eventually(t, "the second signal stops it", func() error {
@@ -127,6 +129,7 @@ func TestSecondSignalStopsImmediately(t *testing.T) {
 			return errNotYet
 		}
 	})
+	_ = syscall.Kill(frozen, syscall.SIGCONT) // the kernel may have done it
 	require.Error(t, alice.awaitEnd())
 	up.requireNothingLeft()
 }
