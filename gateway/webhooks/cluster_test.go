@@ -29,6 +29,8 @@ type network struct {
 	mu    sync.Mutex
 	nodes map[hub.Boot]*node
 	ids   int
+	// standalone is set if the only gateway has no cluster.
+	standalone bool
 }
 
 // A node is one of the gateways.
@@ -38,7 +40,9 @@ type node struct {
 	hub *hub.Hub
 	// isCut is set while the gateway can't reach the others.
 	isCut atomic.Bool
-	log   bytes.Buffer
+	// broadcasts counts its requests to all other gateways.
+	broadcasts atomic.Int64
+	log        bytes.Buffer
 	// stop stops the gateway, and crash cuts it off from everything before.
 	stop, crash func()
 }
@@ -53,13 +57,15 @@ func (net *network) start(t *testing.T, endpoint transport) *node {
 	boot := hub.Boot(len(net.nodes) + 1)
 	opts := Options{
 		Boot: boot, Answers: make(map[string]mesh.AnswerFunc), Now: time.Now, Random: func() float64 { return 0.5 },
-		NextID: net.id, Logger: slog.New(slog.NewTextHandler(&n.log, nil)), Registerer: prometheus.NewRegistry(),
+		NextID: net.id, Logger: slog.New(slog.NewTextHandler(&n.log, nil)), Registerer: prometheus.NewPedanticRegistry(),
 		Targets: []Target{{
 			URL: "http://shop.example/hooks?token=abc", Name: "shop.example", Key: "a",
 			Wants:  func(settings.WebhookEvent, string) bool { return true },
 			Format: Native(func() [][]byte { return [][]byte{[]byte("key")} }),
 		}},
-		Cluster: n,
+	}
+	if !net.standalone {
+		opts.Cluster = n
 	}
 	n.Webhooks = New(opts)
 	n.senders[0].client.Transport = transport(func(body []byte, header http.Header) (int, error) {
@@ -110,6 +116,9 @@ func (net *network) has(boot hub.Boot) bool {
 
 // Ask implements [Cluster].
 func (n *node) Ask(ctx context.Context, kind string, body []byte, to ...hub.Boot) (replies []mesh.Reply, err error) {
+	if len(to) == 0 {
+		n.broadcasts.Add(1)
+	}
 	n.net.mu.Lock()
 	others := maps.Clone(n.net.nodes)
 	n.net.mu.Unlock()
@@ -337,7 +346,54 @@ func TestLastEventsAreDelivered(t *testing.T) {
 		n := new(network).start(t, box.receive(t))
 		require.Empty(t, box.take(5*time.Second))
 		n.say("a")
+		begin := time.Now()
 		n.stop()
+		require.Less(t, time.Since(begin), settleTime, "it stops once nothing is left")
 		require.Equal(t, []string{"a"}, box.take(0))
+	})
+}
+
+// The sender of a report keeps its messages unless the leader has taken them.
+func TestRefusedReports(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var net network
+		var box inbox
+		leader := net.start(t, box.receive(t))
+		require.Empty(t, box.take(5*beat))
+		follower := net.start(t, box.receive(t))
+		require.Empty(t, box.take(5*beat))
+		_, err := follower.opts.Answers[askReport](t.Context(), "", []byte(`{"messages":[{"id":"a"}]}`))
+		require.ErrorIs(t, err, errNotReady)
+		_, err = leader.opts.Answers[askReport](t.Context(), "", []byte("{"))
+		require.ErrorContains(t, err, "decode request")
+		require.Contains(t, leader.log.String(), "this gateway now sends the webhooks")
+		require.Empty(t, follower.log.String())
+	})
+}
+
+// Events don't wait for the next beat, even if they take several pushes. Only the leader's beats go
+// to all gateways.
+func TestEventsBetweenTwoBeats(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var net network
+		var box inbox
+		leader := net.start(t, box.receive(t))
+		require.Empty(t, box.take(5*beat))
+		follower := net.start(t, box.receive(t))
+		require.Empty(t, box.take(5*beat+beat/10))
+		leader.broadcasts.Store(0)
+		follower.broadcasts.Store(0)
+		follower.say("a")
+		require.Equal(t, []string{"a"}, box.take(beat/4))
+
+		box.setDown(true)
+		for range 2 {
+			leader.Publish("large", "r", "ann", Message{Payload: bytes.Repeat([]byte("1"), maxPushBytes)})
+		}
+		require.Empty(t, box.take(beat/4))
+		require.EqualValues(t, 3, follower.journal.state().Next)
+		time.Sleep(beat)
+		follower.stop()
+		require.Equal(t, []int64{1, 0}, []int64{leader.broadcasts.Load(), follower.broadcasts.Load()})
 	})
 }

@@ -21,6 +21,7 @@ func TestDeletedMessagesAreNotDelivered(t *testing.T) {
 	}
 	j.publish(message("early"))
 	j.forget("early") // while there is no leader
+	require.Nil(t, j.outbox[0].Message)
 	require.Equal(t, sizeOf(j.outbox), j.outboxBytes)
 	require.True(t, j.elect(nil))
 	j.publish(message("before"))
@@ -35,6 +36,7 @@ func TestDeletedMessagesAreNotDelivered(t *testing.T) {
 	}
 	j.forget("edited")
 	j.publish(Event{ID: "deletion", Type: settings.MessageDeleted, Channel: "r", MID: "edited"})
+	j.forget("edited") // the deletion itself is still reported
 	j.release()
 
 	// So it is after another gateway has taken over, which never heard of the deletions.

@@ -45,7 +45,7 @@ func TestInvalidSecretsAreNotShown(t *testing.T) {
 	const good = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw"
 	for _, text := range []string{
 		"", "\n", "s3cret", "whsec_s3cret!", "whsec_" + short, strings.Repeat("A", 32), good + "\ns3cret",
-		"whsec_" + strings.Repeat("A", 88),
+		"whsec_" + strings.Repeat("A", 88), good + "!",
 	} {
 		_, err := ParseSecret([]byte(text))
 		require.ErrorContains(t, err, "must be whsec_ followed by 24 to 64 bytes in base64")
@@ -83,6 +83,8 @@ func TestPusherFormat(t *testing.T) {
 	require.True(t, InPusher(app, settings.MemberAdded, "shop:presence-r"))
 	require.True(t, InPusher(app, settings.ChannelOccupied, "shop:r"))
 	require.False(t, InPusher(app, settings.MemberAdded, "shop:r"), "its members are sockets")
+	require.False(t, InPusher(app, settings.MemberRemoved, "shop:r"))
+	require.True(t, InPusher(app, settings.MemberRemoved, "shop:presence-r"))
 	require.False(t, InPusher(app, settings.MessageEdited, "shop:r"), "Pusher has no edits")
 	require.False(t, InPusher(app, settings.MessageDeleted, "shop:r"))
 	require.False(t, InPusher(app, settings.ChannelOccupied, "other:r"))

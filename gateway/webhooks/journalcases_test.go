@@ -166,6 +166,8 @@ func TestLateConfirmations(t *testing.T) {
 		require.Equal(t, "3", j.outbox[0].ID)
 		require.Equal(t, sizeOf(j.outbox), j.outboxBytes)
 	}
+	j.confirmed(report{Messages: r.Messages[:1]})
+	require.Equal(t, "3", j.outbox[0].ID)
 }
 
 // While there is no leader, gateways keep 4 MiB of messages.
@@ -246,6 +248,8 @@ func TestFollowersForget(t *testing.T) {
 	p.Records = append(p.Records, pushed{Event: Event{ID: "d", Type: settings.ClientEvent}})
 	require.EqualValues(t, 8, follower.receive(p, nil).Next, "c is known")
 	require.Equal(t, "d", follower.records[1].ID)
+	p.Records = p.Records[:1]
+	require.EqualValues(t, 8, follower.receive(p, nil).Next, "a late push changes nothing")
 }
 
 // A gateway gives its undelivered events to a new leader that has not followed the same one.
@@ -339,7 +343,7 @@ func TestLateResponsesConfirmNothing(t *testing.T) {
 	j := newTestJournal(1, all, &now)
 	require.True(t, j.elect(nil))
 	for _, id := range []string{"a", "b", "c"} {
-		j.publish(Event{ID: id, Type: settings.ClientEvent})
+		j.publish(Event{ID: id, Type: settings.ClientEvent, Channel: id})
 	}
 	j.release()
 	j.confirm(all, j.next(all, 1))
@@ -347,12 +351,13 @@ func TestLateResponsesConfirmNothing(t *testing.T) {
 	j.receive(push{Claim: claim{2, 2}}, nil)
 	now = now.Add(silence)
 	require.True(t, j.elect(nil))
+	j.publish(Event{ID: "d", Type: settings.ClientEvent})
 	j.release()
 	j.confirm(all, late)
 	_, found := j.otherChannel(all, late, 0)
 	require.False(t, found)
 	b := j.next(all, 10)
-	require.Len(t, b.events, 2)
+	require.Len(t, b.events, 3)
 	require.Equal(t, "b", b.events[0].ID)
 }
 
@@ -479,4 +484,37 @@ func TestUnwantedEvents(t *testing.T) {
 	now = now.Add(retryFor + 1)
 	require.Empty(t, j.next(removals, 1).events)
 	require.EqualValues(t, 2, removals.dropped.Load())
+}
+
+// Gateways with other webhooks, as during a rollout, can report subjects that nobody wants here.
+func TestUnwantedSubjectsOfOtherGateways(t *testing.T) {
+	now := time.Unix(1_000_000, 0)
+	joins := &hook{key: "a", wants: func(e settings.WebhookEvent, _ string) bool { return e == settings.MemberAdded }}
+	j := newTestJournal(1, joins, &now)
+	absent := func(_ subject, fn func(bool)) { fn(false) }
+	j.receive(push{Claim: claim{1, 2}, Resigned: true, Records: []pushed{
+		{Event: Event{Type: settings.ChannelOccupied, Channel: "r"}},
+	}}, absent)
+	require.True(t, j.elect(nil))
+	j.take(report{Doubts: []doubt{{Channel: "r"}}}, absent)
+	require.Len(t, j.records, 1)
+	require.True(t, j.observe(subject{"r", "ann"}, true))
+}
+
+func TestEventsAtTheLimitsAreKept(t *testing.T) {
+	now, all := time.Unix(1_000_000, 0), allEvents()
+	j := newTestJournal(1, all, &now)
+	const size = maxBatchBytes / 2
+	e := Event{Type: settings.ClientEvent, Message: new(Message)}
+	e.Message.Payload = make([]byte, size-e.size())
+	for i := range maxJournalBytes / size {
+		if i == maxOutboxBytes/size {
+			require.True(t, j.elect(nil))
+		}
+		j.publish(e)
+	}
+	j.release()
+	now = now.Add(retryFor)
+	require.Len(t, j.next(all, 10).events, 2)
+	require.Zero(t, all.dropped.Load())
 }

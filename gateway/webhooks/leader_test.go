@@ -23,6 +23,22 @@ func TestNewestLeaderWins(t *testing.T) {
 	require.Equal(t, newer, j.receive(push{Claim: claim{1, 3}}, nil).Claim)
 }
 
+// Late replies and reports don't make a former leader push, add or deliver anything.
+func TestFollowersOnlyFollow(t *testing.T) {
+	now, all := time.Unix(1_000_000, 0), allEvents()
+	j := newTestJournal(1, all, &now)
+	require.True(t, j.elect(nil))
+	j.replied(2, push{}, state{})
+	j.receive(push{Claim: claim{2, 2}, Records: []pushed{{Event: Event{Type: settings.ClientEvent}}}}, nil)
+	require.False(t, j.replied(3, push{}, state{}))
+	require.Empty(t, j.pushes())
+	j.take(report{Doubts: []doubt{{Channel: "r"}}}, func(_ subject, fn func(bool)) { fn(false) })
+	require.EqualValues(t, 1, j.state().Next)
+	require.False(t, j.release())
+	require.Zero(t, j.next(all, 1))
+	require.True(t, j.isIdle(all))
+}
+
 // What is delivered and copied is counted by each leader, so it says nothing about the events of
 // the next one.
 func TestPositionsEndWithTheirLeader(t *testing.T) {
@@ -58,6 +74,7 @@ func TestCopiedEventsStayReleased(t *testing.T) {
 	j.publish(Event{Type: settings.ClientEvent})
 	j.replied(2, p, state{Next: 1})
 	require.True(t, j.release())
+	require.False(t, j.release())
 	j.lost(2)
 	require.False(t, j.release(), "nothing is new")
 	require.Len(t, j.next(all, 3).events, 1)

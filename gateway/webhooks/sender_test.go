@@ -228,19 +228,19 @@ func TestBatches(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var sizes []int
 		w := run(t, func(body []byte, _ http.Header) (int, error) {
-			if sizes = append(sizes, len(eventsIn(t, body))); len(sizes) < 3 {
+			if sizes = append(sizes, len(eventsIn(t, body))); len(sizes) < 4 {
 				return http.StatusOK, nil
 			}
 			return 0, nil
 		})
 		require.True(t, w.Wants(settings.ClientEvent, "r"))
-		for i := range maxBatch + 1 {
+		for i := range 2*maxBatch + 1 {
 			w.say(strconv.Itoa(i))
 		}
 		time.Sleep(time.Second)
 		w.say("late")
 		w.stop()
-		require.Equal(t, []int{maxBatch, 1, 1}, sizes)
+		require.Equal(t, []int{maxBatch, maxBatch, 1, 1}, sizes)
 		require.NotContains(t, w.log.String(), "webhook failed")
 	})
 }
@@ -359,5 +359,49 @@ func TestEndpointsAskForAPause(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestRequestsOfAStandaloneGateway(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var bodies []string
+		w := (&network{standalone: true}).start(t, func(body []byte, header http.Header) (int, error) {
+			require.Subset(t, header, http.Header{"Content-Type": {"application/json"}, "User-Agent": {"Starling"}})
+			bodies = append(bodies, string(body))
+			return http.StatusOK, nil
+		})
+		synctest.Wait()
+		now := time.Now().UnixMilli()
+		w.Observe("r", "ann", true)
+		w.Publish("m1", "r", "ann", Message{Type: "chat", Payload: json.RawMessage(`{"n":1}`), Connection: "c1"})
+		w.say("deleted")
+		w.Forget("deleted")
+		time.Sleep(2 * gather)
+		synctest.Wait()
+		require.Len(t, bodies, 1)
+		require.JSONEq(t, fmt.Sprintf(`{"events": [
+			{"id": "e1", "type": "member_added", "channel": "r", "member": "ann", "ts": %[1]d},
+			{"id": "m1", "type": "client_event", "channel": "r", "member": "ann", "ts": %[1]d,
+				"message": {"type": "chat", "payload": {"n": 1}, "connection": "c1"}}]}`, now), bodies[0])
+		require.EqualValues(t, 2, metricsOf(w)["delivered"])
+		_, err := w.opts.Registerer.(prometheus.Gatherer).Gather()
+		require.NoError(t, err)
+		require.True(t, w.opts.Registerer.Unregister(collector(w.senders)), "the metrics are registered")
+	})
+}
+
+// Only targets that allow it reach this machine. Errors never have the URL's token.
+func TestTargetsAreChecked(t *testing.T) {
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	for want, target := range map[string]Target{
+		"endpoint returned 404": {URL: server.URL + "/s3cret", Private: true},
+		"not a public address":  {URL: server.URL + "/s3cret"},
+		"invalid URL escape":    {URL: server.URL + "/s3cret%zz"},
+	} {
+		target.Format = Native(func() [][]byte { return nil })
+		err := newSender(&Options{Now: time.Now}, &target).send(t.Context(), make([]Event, 1))
+		require.ErrorContains(t, err, want)
+		require.NotContains(t, err.Error(), "s3cret")
 	}
 }
