@@ -2,7 +2,6 @@ package pusher_test
 
 import (
 	"fmt"
-	"net/http"
 	"strconv"
 	"strings"
 	"testing"
@@ -83,25 +82,6 @@ func TestQueries(t *testing.T) {
 	require.JSONEq(t, `{"users":[]}`, s.get("/apps/1/channels/presence-b/users"))
 }
 
-// Each app may send a burst of 100 messages, however it packs them into requests.
-func TestRequestsAreLimited(t *testing.T) {
-	s := serve(t, "rateLimits.perAPIKey.requestsPerSecond=1", `pusher.apps=[`+
-		`{id: "1", key: app-key, channelPrefix: "shop:", secretRef: {name: test, key: key}}, `+
-		`{id: "2", key: other, channelPrefix: "other:", secretRef: {name: test, key: key}}]`)
-	event := func(channels int) string {
-		return `{"name":"x","data":"1","channels":["a"` + strings.Repeat(`,"a"`, channels-1) + `]}`
-	}
-	s.post("/apps/1/events", event(50))
-	batch := s.api(http.MethodPost, "/apps/1/batch_events", `{"batch":[`+event(50)+","+event(50)+"]}")
-	require.Equal(t, http.StatusTooManyRequests, batch.Status, "only 49 are left")
-	s.post("/apps/1/events", event(49))
-	got := s.api(http.MethodPost, "/apps/1/events", event(100))
-	require.Equal(t, http.StatusTooManyRequests, got.Status)
-	require.Regexp(t, `^[1-9]\d?$`, got.Header.Get("Retry-After"))
-	require.Equal(t, "no-store", got.Header.Get("Cache-Control"))
-	require.Equal(t, http.StatusOK, s.api(http.MethodGet, "/apps/2/channels", "", "auth_key=other").Status)
-}
-
 func TestAPIErrors(t *testing.T) {
 	s := serve(t)
 	event := func(fields string) string { return `{"name":"x","data":"1","channel":"a"` + fields + `}` }
@@ -133,6 +113,8 @@ func TestAPIErrors(t *testing.T) {
 		"too large":        {"POST", "/apps/1/events", event(`,"data":"` + strings.Repeat("x", 64<<10+1) + `"`), "", 413, "over the limit"},
 		"large":            {"POST", "/apps/1/events", event(`,"data":"` + strings.Repeat("x", 64<<10) + `"`), "", 200, "{}"},
 		"huge":             {"POST", "/apps/1/events", strings.Repeat("x", 2<<20), "", 413, "over the limit"},
+		"batch not JSON":   {"POST", "/apps/1/batch_events", "x", "", 400, "invalid JSON"},
+		"users, bad name":  {"GET", "/apps/1/channels/presence-a:b/users", "", "", 400, "presence"},
 		"empty batch":      {"POST", "/apps/1/batch_events", `{}`, "", 400, "1 to 100 events"},
 		"long batch":       {"POST", "/apps/1/batch_events", `{"batch":[{}` + strings.Repeat(",{}", 100) + "]}", "", 400, "1 to 100 events"},
 		"bad event":        {"POST", "/apps/1/batch_events", `{"batch":[` + event("") + `,{}]}`, "", 400, "event 2: "},

@@ -72,9 +72,7 @@ func TestBadMessages(t *testing.T) {
 	p.say(`{"event":"pusher:pong","data":{}}`)
 	p.settle()
 
-	for range 12 {
-		p.say("x")
-	}
+	p.flood("x")
 	p.expectClose(4009)
 }
 
@@ -93,7 +91,7 @@ func TestSubscriptionErrors(t *testing.T) {
 		`"channel":"a b"`:                                                                   `must have only letters, digits and _-=@,.;","status":400`,
 		`"channel":"` + strings.Repeat("a", 200) + `"`:                                      "over the limit",
 		`"channel":"closed"`:                                                                "permission denied",
-		`"channel":"presence-a","auth":"` + key + ":" + sign("%s:presence-a", p.id) + `"`:   "channel_data",
+		`"channel":"presence-a","auth":"` + key + ":" + sign("%s:presence-a", p.id) + `"`:   "channel_data must be a JSON object",
 		presence(`{}`):                    "user_id is empty",
 		presence(`{"user_id":"a\u0000"}`): "control character",
 		presence(`{"user_id":"a","user_info":"` + strings.Repeat("x", 2000) + `"}`): "over the limit",
@@ -231,6 +229,20 @@ func TestSignIn(t *testing.T) {
 	require.Contains(t, ann.subscribe("presence-b", `{"user_id":"fay"}`), `"ids":["fay"]`, "channel_data has priority")
 }
 
+func TestRefusedSignIns(t *testing.T) {
+	p := serve(t, "rateLimits.perConnection.badFrames=5").connect()
+	for user, want := range map[string]string{
+		`{"id":"ann","watchlist":1}`: "must be a JSON object", `{"id":"a\n"}`: "control character",
+	} {
+		p.say(`{"event":"pusher:signin","data":{"user_data":%q,"auth":"%s:%s"}}`, user, key, sign("%s::user::%s", p.id, user))
+		p.expect("pusher:error", want)
+	}
+	p.signIn(`{"id":"ann","watchlist":["a\n"]}`)
+	p.settle() // no user can have this ID
+	p.flood(`{"event":"pusher:signin","data":{"auth":"a:b","user_data":"{}"}}`)
+	p.expectClose(4009)
+}
+
 // Users can be removed from a channel. It is no ban: they can subscribe again.
 func TestRemoveFromAChannel(t *testing.T) {
 	s := serve(t)
@@ -333,9 +345,7 @@ func TestClientEventsAreLimited(t *testing.T) {
 	s := serve(t, "rateLimits.perConnection={messagesPerSecond: 1, messageBurst: 1, earlyRetries: 5}")
 	p := s.connect()
 	p.subscribe("private-a", "")
-	for range 10 {
-		p.say(`{"event":"client-x","channel":"private-a","data":1}`)
-	}
+	p.flood(`{"event":"client-x","channel":"private-a","data":1}`)
 	require.Contains(t, p.read(), `pusher:error  {"code":4301,`)
 	p.expectClose(4009)
 }

@@ -88,14 +88,18 @@ func TestEvents(t *testing.T) {
 
 // What Pusher's SDKs publish arrives unchanged, and native clients get valid JSON.
 func TestDataSurvives(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		data := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{
-			"", " ", ` "a"`, `"a"`, `  "a"`, "{}", " {}", "null", `{"a":`, "1", "\n1", `"\u00e9"`,
-		})).Draw(t, "data")
+	check := func(t require.TestingT, data string) {
 		payload := payloadOf(data)
 		require.True(t, json.Valid(payload), "%q", payload)
 		require.Equal(t, data, dataOf(payload))
-	})
+	}
+	for _, data := range []string{"", " ", ` "a"`, `"a"`, `  "a"`, "{}", " {}", "null", `{"a":`, "1", "\n1", `"\u00e9"`} {
+		check(t, data)
+	}
+	rapid.Check(t, func(t *rapid.T) { check(t, rapid.String().Draw(t, "data")) })
+	for _, native := range []string{"", " null"} {
+		require.Equal(t, native, dataOf(json.RawMessage(native)))
+	}
 }
 
 func TestEstablished(t *testing.T) {

@@ -121,6 +121,13 @@ func (p *peer) say(format string, args ...any) {
 	require.NoError(p.t, p.WriteMessage(websocket.TextMessage, []byte(fmt.Sprintf(format, args...))))
 }
 
+// flood sends a frame more often than any limit of the tests allows.
+func (p *peer) flood(text string) {
+	for range 100 {
+		_ = p.WriteMessage(websocket.TextMessage, []byte(text)) // fails once the connection is closed
+	}
+}
+
 // expect reads a frame, which must contain these texts.
 func (p *peer) expect(texts ...string) {
 	p.t.Helper()
@@ -190,7 +197,7 @@ func (p *peer) subscribe(channel, data string) string {
 func (p *peer) signIn(user string) {
 	p.t.Helper()
 	p.say(`{"event":"pusher:signin","data":{"user_data":%q,"auth":%q}}`, user, key+":"+sign("%s::user::%s", p.id, user))
-	require.Contains(p.t, p.read(), "pusher:signin_success ")
+	require.Equal(p.t, fmt.Sprintf(`pusher:signin_success  {"user_data":%q}`, user), p.read())
 }
 
 // An answer is a response of the HTTP API.
@@ -200,9 +207,9 @@ type answer struct {
 	Body   string
 }
 
-// api sends a signed request. change has parameters that differ.
-func (s *server) api(method, path, body string, change ...string) answer {
-	s.t.Helper()
+// signed returns a signed request without a host. change has parameters that differ.
+func signed(t *testing.T, method, path, body string, change ...string) *http.Request {
+	t.Helper()
 	query := map[string]string{
 		"auth_key": key, "auth_timestamp": strconv.FormatInt(time.Now().Unix(), 10), "auth_version": "1.0",
 	}
@@ -226,8 +233,16 @@ func (s *server) api(method, path, body string, change ...string) answer {
 	if values.Get("auth_signature") == "" {
 		values.Set("auth_signature", sign("%s\n%s\n%s", method, path, strings.Join(pairs, "&")))
 	}
-	request, err := http.NewRequest(method, "http://"+s.Address()+path+"?"+values.Encode(), strings.NewReader(body))
-	require.NoError(s.t, err)
+	request, err := http.NewRequest(method, path+"?"+values.Encode(), strings.NewReader(body))
+	require.NoError(t, err)
+	return request
+}
+
+// api sends a signed request.
+func (s *server) api(method, path, body string, change ...string) answer {
+	s.t.Helper()
+	request := signed(s.t, method, path, body, change...)
+	request.URL.Scheme, request.URL.Host = "http", s.Address()
 	response, err := http.DefaultClient.Do(request)
 	require.NoError(s.t, err)
 	defer response.Body.Close()

@@ -44,7 +44,7 @@ func TestCacheChannelsMatchTheirKind(t *testing.T) {
 
 func TestCheckChannel(t *testing.T) {
 	a := &App{App: &auth.App{ChannelPrefix: "shop:"}}
-	for _, good := range []string{"a", "presence-A_9=@,.;-", auth.UserPrefix + "ann@example.com:é"} {
+	for _, good := range []string{"azAZ09", "presence-A_9=@,.;-", auth.UserPrefix + "ann@example.com:é"} {
 		require.NoError(t, a.checkChannel(good), good)
 	}
 	for _, bad := range []string{"a b", "a:b", "é", "#a", auth.UserPrefix, string(make([]byte, 10)), "a/b"} {

@@ -28,7 +28,7 @@ func TestParseRequest(t *testing.T) {
 		require.Equal(t, want, got, message)
 	}
 	for _, message := range []string{
-		``, `x`, `null`, `1`, `[]`, `{}`, `{"event":1}`, `{"event":""}`, `{"event":"a"} b`,
+		``, `x`, `null`, `1`, `[]`, `{}`, `{"event":1}`, `{"event":""}`, `{"event":"a"} b`, `{"event":"a","channel":1}`,
 		`{"event":"pusher:subscribe"}`, `{"event":"pusher:subscribe","data":null}`, `{"event":"pusher:subscribe","data":[]}`,
 		`{"event":"pusher:subscribe","data":{"channel":1}}`, `{"event":"pusher:subscribe","data":"x"}`,
 		`{"event":"pusher:unsubscribe","data":{}}`, `{"event":"pusher:signin","data":1}`,
