@@ -9,6 +9,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -64,20 +65,22 @@ func TestInternalErrorsAreOnlyLogged(t *testing.T) {
 
 // Operators see who lacks a key or sends too much, but no ordinary requests.
 func TestRefusedCallersAreLogged(t *testing.T) {
-	api, _, clients := logging(&backend{}, 1)
-	require.Equal(t, http.StatusOK, get(api, "key").Code)
-	require.Empty(t, clients.String())
-	limited := get(api, "key")
-	require.Equal(t, http.StatusTooManyRequests, limited.Code)
-	require.Equal(t, "1", limited.Header().Get("Retry-After"))
-	require.Contains(t, clients.String(),
-		"operation=listChannels key=shop status=429 code=rate_limited address=192.0.2.1:1234")
-	clients.Reset()
-	require.Equal(t, http.StatusUnauthorized, get(api, "wrong").Code)
-	require.Contains(t, clients.String(), `key="" status=401 code=unauthorized`)
-	clients.Reset()
-	require.Equal(t, http.StatusNotFound, ask(api, http.MethodGet, "/v1/nothing", nil))
-	require.Empty(t, clients.String())
+	synctest.Test(t, func(t *testing.T) {
+		api, _, clients := logging(&backend{}, 1)
+		require.Equal(t, http.StatusOK, get(api, "key").Code)
+		require.Empty(t, clients.String())
+		limited := get(api, "key")
+		require.Equal(t, http.StatusTooManyRequests, limited.Code)
+		require.Equal(t, "1", limited.Header().Get("Retry-After"))
+		require.Contains(t, clients.String(),
+			"operation=listChannels key=shop status=429 code=rate_limited address=192.0.2.1:1234")
+		clients.Reset()
+		require.Equal(t, http.StatusUnauthorized, get(api, "wrong").Code)
+		require.Contains(t, clients.String(), `key="" status=401 code=unauthorized`)
+		clients.Reset()
+		require.Equal(t, http.StatusNotFound, ask(api, http.MethodGet, "/v1/nothing", nil))
+		require.Empty(t, clients.String())
+	})
 }
 
 func TestAuditLog(t *testing.T) {
@@ -130,6 +133,11 @@ func TestFailedRequests(t *testing.T) {
 		b := &backend{err: httpapi.Problemf(httpapi.CodeUnavailable, "later")}
 		api, own, _ := logging(b, 10)
 		require.Equal(t, http.StatusBadRequest, ask(api, words[0], words[1]+"?x=1", strings.NewReader(words[2])), request)
+		for _, name := range []string{"ann", "orders:1"} {
+			if path := strings.Replace(words[1], "/"+name, "/%00", 1); path != words[1] {
+				require.Equal(t, http.StatusBadRequest, ask(api, words[0], path, strings.NewReader(words[2])), path)
+			}
+		}
 		require.Empty(t, b.called)
 		own.Reset()
 		status := ask(api, words[0], words[1], strings.NewReader(words[2]))
@@ -169,30 +177,32 @@ func TestLimitedKeys(t *testing.T) {
 }
 
 func TestMetrics(t *testing.T) {
-	registry := prometheus.NewRegistry()
-	api := httpapi.New(httpapi.Options{
-		Backend: &backend{}, CheckKey: oneKey("key", &auth.APIKey{Name: "shop"}), Registerer: registry,
-		Limits: httpapi.Limits{RequestsPerSecond: 2},
-	})
-	for _, key := range []string{"wrong", "key", "key", "key"} {
-		get(api, key)
-	}
-	families, err := registry.Gather()
-	require.NoError(t, err)
-	got := make(map[string]float64)
-	for _, family := range families {
-		for _, m := range family.GetMetric() {
-			name := strings.TrimPrefix(family.GetName(), "starling_api_")
-			for _, label := range m.GetLabel() {
-				name += " " + label.GetValue()
-			}
-			got[name] = m.GetCounter().GetValue() + float64(m.GetHistogram().GetSampleCount())
+	synctest.Test(t, func(t *testing.T) {
+		registry := prometheus.NewRegistry()
+		api := httpapi.New(httpapi.Options{
+			Backend: &backend{}, CheckKey: oneKey("key", &auth.APIKey{Name: "shop"}), Registerer: registry,
+			Limits: httpapi.Limits{RequestsPerSecond: 2},
+		})
+		for _, key := range []string{"wrong", "key", "key", "key"} {
+			get(api, key)
 		}
-	}
-	require.Equal(t, map[string]float64{
-		"requests_total listChannels 200": 2, "requests_total listChannels 401": 1, "requests_total listChannels 429": 1,
-		"key_requests_total shop": 3, "request_seconds listChannels": 3, "rate_limited_total": 1,
-	}, got)
+		families, err := registry.Gather()
+		require.NoError(t, err)
+		got := make(map[string]float64)
+		for _, family := range families {
+			for _, m := range family.GetMetric() {
+				name := strings.TrimPrefix(family.GetName(), "starling_api_")
+				for _, label := range m.GetLabel() {
+					name += " " + label.GetValue()
+				}
+				got[name] = m.GetCounter().GetValue() + float64(m.GetHistogram().GetSampleCount())
+			}
+		}
+		require.Equal(t, map[string]float64{
+			"requests_total listChannels 200": 2, "requests_total listChannels 401": 1, "requests_total listChannels 429": 1,
+			"key_requests_total shop": 3, "request_seconds listChannels": 3, "rate_limited_total": 1,
+		}, got)
+	})
 }
 
 // A gateway that cannot serve says so to callers with a key, and their requests do not count.

@@ -127,7 +127,7 @@ func TestMalformedRequests(t *testing.T) {
 		{"POST", publish, `{"type":"x","Type":"y"}`, 400, "bad_request", "", `unknown field "Type"`},
 		{"POST", publish, `{"type":"x","type":"y"}`, 400, "bad_request", "/type", "duplicate field: type"},
 		{"POST", "/v1/publish", `{"messages":[{"channel":"a","type":"x"},{"chanel":"a"}]}`, 400, "bad_request", "/messages/1", "chanel"},
-		{"POST", publish, `{"type":1}`, 400, "bad_request", "/type", "must be string, got number"},
+		{"POST", publish, `{"type":1}`, 400, "bad_request", "/type", "invalid type: must be string, got number"},
 		{"POST", "/v1/publish", `{"messages":{}}`, 400, "bad_request", "/messages", "must be list, got object"},
 		{"POST", "/v1/publish", `{"messages":[{"channel":"a"},{"channel":1}]}`, 400, "bad_request", "/messages", "channel must be string, got number"},
 		{"POST", publish, `[]`, 400, "bad_request", "", "must be object, got array"},
@@ -152,6 +152,10 @@ func TestMalformedRequests(t *testing.T) {
 		{"POST", publish + "?dry=1", `{"type":"x"}`, 400, "bad_request", "dry", `unknown parameter "dry" (allowed: none)`},
 		{"GET", "/v1/channels?limit=x", "", 400, "bad_request", "limit", "1 to 1000"},
 		{"GET", "/v1/channels?cursor=%21", "", 400, "bad_request", "cursor", "cursor must be"},
+		{"GET", "/v1/channels?cursor=YWJj%21", "", 400, "bad_request", "cursor", "cursor must be"},
+		{"GET", "/v1/channels?page=1", "", 400, "bad_request", "page", "(allowed: prefix, limit, cursor)"},
+		{"GET", "/v1/channels/r/members?limit=0", "", 400, "bad_request", "limit", "1 to 1000"},
+		{"GET", "/v1/channels/r/history?limit=x", "", 400, "bad_request", "limit", "0 to 1000"},
 		{"GET", "/v1/channels?cursor=AA", "", 400, "bad_request", "cursor", "cursor must be"},
 		{"GET", "/v1/channels?prefix=a&prefix=b", "", 400, "bad_request", "prefix", "duplicate parameter: prefix"},
 		{"GET", "/v1/channels?%zz", "", 400, "bad_request", "", "invalid query string"},
@@ -179,6 +183,8 @@ func TestMalformedRequests(t *testing.T) {
 			"%s %.80s: %s", c.path, c.body, w.Body)
 		require.Contains(t, p.Detail, c.detail, "%s %.80s", c.path, c.body)
 		require.Equal(t, "application/problem+json", w.Header().Get("Content-Type"))
+		require.Equal(t, "no-store", w.Header().Get("Cache-Control"))
+		require.True(t, strings.HasSuffix(p.Type, "/docs/http-api.md#"+c.code), p.Type)
 		require.Empty(t, b.called, "refused requests have no effect")
 		if c.status != http.StatusNotFound {
 			require.NoError(t, apitest.Check(r, []byte(c.body), w.Code, w.Header(), w.Body.Bytes()), c.path)
@@ -194,7 +200,7 @@ func TestMalformedRequests(t *testing.T) {
 func TestMediaTypes(t *testing.T) {
 	for header, want := range map[string]int{
 		"application/json": 200, "application/json; charset=UTF-8": 200, "Application/JSON": 200,
-		"text/plain": 415, "application/json; charset=latin1": 415, "json;": 415,
+		"text/plain": 415, "application/json; charset=latin1": 415, "json;": 415, "application/json; x": 415,
 	} {
 		r := httptest.NewRequest(http.MethodPost, "/v1/channels/a/publish", strings.NewReader(`{"type":"m"}`))
 		r.Header.Set("Content-Type", header)

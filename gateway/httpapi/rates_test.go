@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -32,6 +33,9 @@ func TestLargeBatchIsAdmitted(t *testing.T) {
 		api := New(Options{Limits: Limits{RequestsPerSecond: 100}})
 		require.NoError(t, api.Admit("key", 1))
 		require.NoError(t, api.Admit("key", 1000))
-		require.Error(t, api.Admit("key", 1))
+		var problem *Problem
+		require.ErrorAs(t, api.Admit("key", 5), &problem)
+		require.Equal(t, 50*time.Millisecond, problem.RetryAfter)
+		require.NoError(t, api.Admit("other key", 1))
 	})
 }

@@ -178,6 +178,8 @@ func TestRejectedRequestsDoNotCount(t *testing.T) {
 		time.Sleep(time.Second)
 		require.Equal(t, http.StatusOK, publish(2))
 		require.Equal(t, http.StatusTooManyRequests, publish(1))
+		time.Sleep(time.Second)
+		require.Equal(t, http.StatusTooManyRequests, publish(3), "each message counts")
 	})
 }
 
@@ -192,6 +194,8 @@ func TestLongUnreadRequestsCountMoreThanOnce(t *testing.T) {
 		require.Equal(t, http.StatusOK, unread(4*protocol.UnreadPerRequest))
 		require.Equal(t, http.StatusOK, unread(1), "the burst is five")
 		require.Equal(t, http.StatusTooManyRequests, unread(1))
+		time.Sleep(time.Second)
+		require.Equal(t, http.StatusTooManyRequests, unread(2*protocol.UnreadPerRequest+1))
 	})
 }
 
