@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -9,6 +10,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
@@ -20,6 +22,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/fanout"
 	"github.com/starling-realtime/starling/gateway/httpapi"
 	"github.com/starling-realtime/starling/gateway/mesh"
+	"github.com/starling-realtime/starling/gateway/mesh/history"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/gateway/session"
@@ -57,7 +60,12 @@ func newPort(t *testing.T, change func(*Options)) *port {
 	keys, err := keyring.New(keyring.Identity{Cluster: "default", Boot: 7}, []keyring.Key{key})
 	require.NoError(t, err)
 	p.token = key.AdminToken()
-	h, answers := hub.New(hub.Options{Logger: logger}), make(map[string]mesh.AnswerFunc)
+	stored := history.New(history.Config{
+		Boot: 7, Rules: []history.Rule{{Messages: 10, Age: time.Hour, Bytes: 1 << 20}}, Bytes: 1 << 20,
+		Compile: func([]string) func(string) bool { return func(channel string) bool { return channel == "stored" } },
+	})
+	h, answers := hub.New(hub.Options{Logger: logger, History: stored}), make(map[string]mesh.AnswerFunc)
+	stored.Start(h)
 	t.Cleanup(h.Close)
 	pool, err := fanout.NewPool(fanout.Options{Shards: 1})
 	require.NoError(t, err)
@@ -71,7 +79,7 @@ func newPort(t *testing.T, change func(*Options)) *port {
 		Backend: backend.New(backend.Options{
 			Node: "gw-0", Hub: h, Cluster: p, Answers: answers, Logger: logger, Pool: pool, Clock: func() int64 { return 0 },
 			Actions: actions.New(t.Context(), actions.Options{
-				Hub: h, Output: pool, Registerer: prometheus.NewRegistry(), NextID: func() string { return "m1" },
+				Hub: h, History: stored, Output: pool, Registerer: prometheus.NewRegistry(), NextID: func() string { return "m1" },
 				OnPublished: func(_ string, m actions.Message) { p.published = string(m.Payload) },
 			}),
 			Sessions: session.New(t.Context(), session.Options{Registerer: prometheus.NewRegistry()}),
@@ -84,7 +92,7 @@ func newPort(t *testing.T, change func(*Options)) *port {
 		Describe: func(since int64) overview.Gateway { return overview.Gateway{Node: "gw-0", Members: int(since)} },
 		APIKeyOf: func(r *http.Request) *auth.APIKey { key, _ := httpapi.Bearer(r); return apiKeys[key] },
 		OnDenied: func() { p.denied++ },
-		Stored:   func(string) int { return 0 },
+		Stored:   stored.Count,
 		Recent:   new(overview.Recent),
 	}
 	if change != nil {
@@ -177,6 +185,17 @@ func TestChannelDetailsAreSorted(t *testing.T) {
 		"members":["ann","bob","cid"],"typing":["ann","bob","cid"],"messages":[]}`, body)
 }
 
+func TestDrainsReportTheirStatus(t *testing.T) {
+	p := newPort(t, nil)
+	for i, method := range []string{http.MethodPost, http.MethodPost, http.MethodDelete} {
+		w := p.send(method, "/drain", p.token, "", nil)
+		require.Equal(t, "application/json", w.Header().Get("Content-Type"))
+		var got drainResponse
+		require.NoError(t, json.Unmarshal(w.Body.Bytes(), &got))
+		require.Equal(t, []any{i == 0, p.opts.Drainer.Status().Phase}, []any{got.Began, got.Phase})
+	}
+}
+
 func TestDrainThatCannotBeCanceled(t *testing.T) {
 	p := newPort(t, nil)
 	status, _ := p.ask(http.MethodPost, "/drain", p.token, "")
@@ -243,6 +262,10 @@ func TestAuditLog(t *testing.T) {
 	expect(`action="disconnect member" by="local user"`)
 	p.ask(http.MethodPost, "/ui/api/drain", "api key", `{"boot": "0000000000000007"}`)
 	expect(`action=drain by="API key shop"`)
+	p.ask(http.MethodPost, "/ui/api/drain", "api key", `{"boot": "0000000000000007", "cancel": true}`)
+	expect(`action="cancel drain" by="API key shop" address=127.0.0.1:1234 boot=0000000000000007`)
+	p.ask(http.MethodPost, "/ui/api/publish", "", `{"channel": "r", "type": "m"}`)
+	expect(`action=publish by="local user" address=127.0.0.1:1234 channel=r type=m`)
 }
 
 func TestPages(t *testing.T) {
@@ -259,10 +282,12 @@ func TestPages(t *testing.T) {
 	}
 	for request, want := range map[string][]string{
 		"200 /metrics": {"some_metric 0"},
+		"200 /healthz": {"ok\n"},
 		"200 /status":  {`"the status"`},
 		"200 /ui/":     {"<html"},
 		"200 /ui/api/overview?since=5": {
 			`"answered": "gw-0"`, `"node": "gw-1"`, `"members": 5`, `"reason": "no answer within 2 s"`, `"reason": "too busy"`,
+			`"cluster": "default"`, `"actions": true`,
 		},
 		"400 /ui/api/overview?since=now":   {`since is \"now\": must be a time in Unix seconds`},
 		"200 /ui/api/channels":             {`"matching": 3`},
@@ -295,6 +320,38 @@ func TestMessagesOfAllGateways(t *testing.T) {
 	_, body := p.ask(http.MethodGet, "/ui/api/channel?name=r", p.token, "")
 	require.Regexp(t, `(?s)"a".*"b".*"c"`, body)
 	require.Equal(t, 3, strings.Count(body, `"mid"`))
+	require.Equal(t, `channel.messages{"channel":"r"}`, p.asked)
+
+	for i := range overview.RecentMessages - 1 {
+		p.replies = append(p.replies, mesh.Reply{Body: fmt.Appendf(nil, `{"messages":[{"mid":"%d","ts":4}]}`, i)})
+	}
+	messages := p.messages(t.Context(), "r")
+	require.Len(t, messages, overview.RecentMessages)
+	require.Equal(t, "c", messages[0].MID, "the oldest ones are left out")
+}
+
+func TestChannelsWithHistory(t *testing.T) {
+	p := newPort(t, nil)
+	_, err := p.opts.Hub.Publish("stored", "chat", 1, hub.PublishOptions{From: "ann", MID: "m1"})
+	require.NoError(t, err)
+	_, body := p.ask(http.MethodGet, "/ui/api/channel?name=stored", p.token, "")
+	var got overview.ChannelDetail
+	require.NoError(t, json.Unmarshal([]byte(body), &got))
+	require.Len(t, got.Messages, 1)
+	require.Equal(t, overview.ChannelDetail{
+		Name: "stored", Members: []string{}, Typing: []string{}, Stored: 1,
+		Messages: []overview.Message{overview.NewMessage("m1", "chat", "ann", []byte("1"), got.Messages[0].UnixMilli)},
+	}, got)
+}
+
+func TestRequestsOfOtherGateways(t *testing.T) {
+	p := newPort(t, nil)
+	for _, kind := range []string{askOverview, askDrain, askMessages} {
+		_, err := p.opts.Answers[kind](t.Context(), "gw-1", []byte("{"))
+		require.ErrorContains(t, err, "decode request", kind)
+		_, err = p.opts.Answers[kind](t.Context(), "gw-1", []byte("{}"))
+		require.NoError(t, err, kind)
+	}
 }
 
 func TestChangesOnTheDashboard(t *testing.T) {
@@ -313,12 +370,13 @@ func TestChangesOnTheDashboard(t *testing.T) {
 				*r = *r.WithContext(ctx)
 			}, 503, "canceled",
 		},
-		"no channel":    {"publish", `{"type":"m","payload":1}`, nil, 400, "channel"},
-		"reserved type": {"publish", `{"channel":"r","type":"join","payload":1}`, nil, 400, "type"},
-		"no member":     {"disconnect", `{}`, nil, 400, "member id"},
-		"two bodies":    {"disconnect", `{"member":"ann"}{}`, nil, 400, "unexpected data"},
-		"no JSON":       {"disconnect", `x`, nil, 400, "invalid JSON"},
-		"no boot":       {"drain", `{}`, nil, 400, "boot"},
+		"no channel":     {"publish", `{"type":"m","payload":1}`, nil, 400, "channel"},
+		"reserved type":  {"publish", `{"channel":"r","type":"join","payload":1}`, nil, 400, "type"},
+		"no member":      {"disconnect", `{}`, nil, 400, "member id"},
+		"two bodies":     {"disconnect", `{"member":"ann"}{}`, nil, 400, "unexpected data"},
+		"no JSON":        {"disconnect", `x`, nil, 400, "invalid JSON"},
+		"invalid cancel": {"drain", `{"boot":"b","cancel":1}`, nil, 400, "body must be"},
+		"no boot":        {"drain", `{}`, nil, 400, "boot"},
 		"page of another site": {
 			"publish", `{"channel":"r","type":"m","payload":1}`,
 			func(r *http.Request) { r.Header.Set("Sec-Fetch-Site", "cross-site") }, 403, "cross-origin",
@@ -380,6 +438,8 @@ func TestRemoteRequests(t *testing.T) {
 		}
 	}
 	require.Equal(t, []int{17, 9}, []int{public.denied, secret.denied})
+	basic := func(r *http.Request) { r.Header.Set("Authorization", "Basic "+secret.token) }
+	require.Equal(t, http.StatusUnauthorized, secret.send(http.MethodPost, "/drain", "", "", basic).Code)
 }
 
 // Refused requests are counted, so that operators notice attacks. Only those with a key or from
@@ -398,6 +458,14 @@ func TestAccess(t *testing.T) {
 				{"GET", "/ui/api/channels", ""}: 401, {"GET", "/ui/api/channels", "x"}: 401,
 				{"GET", "/ui/api/channels", "limited"}: 401, {"POST", "/drain", ""}: 401,
 				{"POST", "/drain", "api key"}: 401, {"DELETE", "/drain", "x"}: 401,
+			},
+		},
+		"with API keys only": {
+			func(o *Options) { o.APIKeys, o.MeshKeys = true, nil },
+			[]ask{{"GET", "/ui/api/channels", "api key"}},
+			map[ask]int{
+				{"GET", "/ui/api/overview", ""}: 401, {"GET", "/ui/api/channel", ""}: 401, {"POST", "/ui/api/drain", ""}: 401,
+				{"POST", "/ui/api/disconnect", ""}: 401, {"POST", "/ui/api/publish", ""}: 401,
 			},
 		},
 		"without keys": {
