@@ -319,8 +319,8 @@ func TestSessionSetIsASet(t *testing.T) {
 		var r sessionSet
 		in := map[*Session]bool{}
 		var order []*Session
-		for range rapid.IntRange(1, 100).Draw(t, "steps") {
-			if len(order) == 0 || rapid.Bool().Draw(t, "add") {
+		for range 100 {
+			if len(order) < 2*setShards || rapid.Bool().Draw(t, "add") {
 				s := &Session{}
 				r.add(s)
 				in[s], order = true, append(order, s)
