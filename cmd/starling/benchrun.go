@@ -40,8 +40,8 @@ func (f *benchFlags) run(ctx context.Context, std streams, scenario bench.Scenar
 	}
 	switch {
 	case len(f.addresses) == 0:
-		stop, err := f.start(ctx, program, &opts, gatewayFlags)
-		if err != nil {
+		var stop func() error
+		if stop, err = f.start(ctx, program, &opts, gatewayFlags); err != nil {
 			return err
 		}
 		defer func() { err = errors.Join(err, stop()) }()
