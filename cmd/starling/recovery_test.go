@@ -48,9 +48,10 @@ func TestRecoveryUnderLoad(t *testing.T) {
 	}
 	for _, change := range []func(){
 		func() {
-			require.Positive(t, clients.Cut("gateway-1"))
-			eventually(t, "clients have noticed", func() error {
-				if clients.Connected() == nil {
+			before, cut := clients.Connects(), clients.Cut("gateway-1")
+			require.Positive(t, cut)
+			eventually(t, "clients have reconnected", func() error {
+				if clients.Connects() < before+cut {
 					return errNotYet
 				}
 				return nil

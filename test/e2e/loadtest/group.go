@@ -125,6 +125,14 @@ func (c *Group) Connected() error {
 	return fmt.Errorf("%d of %d clients are not connected, including %s", missing, len(c.members), example)
 }
 
+// Connects returns how often the clients have connected so far.
+func (c *Group) Connects() (n int) {
+	for _, p := range c.members {
+		n += int(p.client.Stats().Connects)
+	}
+	return n
+}
+
 // Complete returns an error unless each client sees all others in its channel, except
 // those that have vanished.
 func (c *Group) Complete() error {
