@@ -42,6 +42,11 @@ END
 GOFLAGS="$(go env GOFLAGS) -overlay=$work/overlay"
 export GOFLAGS
 
+# Python cannot sleep with libfaketime, so it keeps the real clock.
+printf '#!/bin/sh\nLD_PRELOAD= exec "%s" "$@"\n' "$(python3 -c 'import sys; print(sys.executable)')" >"$work/python3"
+chmod +x "$work/python3"
+PATH=$work:$PATH
+
 say "compiling (takes minutes the first time)"
 RUN='^$' RACE=${RACE:-off} hack/test.sh go >"$work/log" 2>&1 || die "$(cat "$work/log")"
 
