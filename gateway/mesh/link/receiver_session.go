@@ -111,7 +111,9 @@ func (s *session) active() { s.r.cfg.Handler.OnActivity(s.peer.Boot) }
 
 // receive applies frames until the connection breaks or the session is stopped.
 func (s *session) receive() {
-	s.acking.Go(s.writeAcks)
+	// Read this first: frames may be applied before the goroutine runs.
+	acked := s.stream.applied.Load()
+	s.acking.Go(func() { s.writeAcks(acked) })
 	err := s.apply()
 	var why *refusal
 	if errors.As(err, &why) && s.ctx.Err() == nil {
@@ -214,11 +216,10 @@ func (s *session) wakeAcks() {
 
 // writeAcks acknowledges frames whenever the session has to wait for more, and at each heartbeat.
 // It has its own goroutine, so that writing never delays frames, and so that a slow handler does
-// not look like a dead connection.
-func (s *session) writeAcks() {
+// not look like a dead connection. acked is the last frame that the reply to hello acknowledged.
+func (s *session) writeAcks(acked uint64) {
 	tick := time.NewTicker(s.r.cfg.Timing.Heartbeat/2 + 1)
 	defer tick.Stop()
-	acked := s.stream.applied.Load()
 	seen, queried := acked, uint64(0)
 	quiet := false // nothing was written since the last tick
 	for {

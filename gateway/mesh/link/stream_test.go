@@ -2,8 +2,10 @@ package link
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -249,6 +251,25 @@ func TestFlushEndsWithTheStream(t *testing.T) {
 	require.Equal(t, StateClosed, s.Status().State)
 }
 
+// The first frames of a connection are acknowledged without waiting for a heartbeat, which ends
+// every Flush.
+func TestFirstFramesAreAcknowledgedAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newInMemory(t, newRecorder(), func(*SenderConfig, *Receiver) {})
+		_, err := s.Enqueue(ClassState, FirstKind, nil)
+		require.NoError(t, err)
+		flushed := make(chan error, 2)
+		for range 2 {
+			go func() { flushed <- s.Flush(t.Context()) }()
+		}
+		synctest.Wait()
+		s.Start()
+		synctest.Wait()
+		require.Len(t, flushed, 2)
+		require.NoError(t, errors.Join(<-flushed, <-flushed))
+	})
+}
+
 // isAwaited reports whether Flush is waiting.
 func isAwaited(s *Sender) bool {
 	s.mu.Lock()
@@ -312,6 +333,9 @@ func TestBatchesAreLimited(t *testing.T) {
 	require.Len(t, s.take(make([]entry, 0, 9), 200), 2)
 	require.Len(t, s.take(make([]entry, 0, 9), 101), 2)
 	require.Len(t, s.take(make([]entry, 0, 9), 1000), 1)
+	s.taken = 0 // a new connection
+	require.Len(t, s.take(make([]entry, 0, 3), 1000), 3)
+	require.EqualValues(t, 5, s.sent, "the receiver may have applied all")
 }
 
 func TestFramesCountUntilTheyAreApplied(t *testing.T) {
