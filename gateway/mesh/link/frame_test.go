@@ -124,9 +124,10 @@ func TestSenderRefusesBadAcknowledgements(t *testing.T) {
 				}
 				_, _ = io.Copy(io.Discard, conn)
 			})
-			s, e := startSender(t, n, bootB)
+			s, e := newSender(t, n, bootB)
 			_, err := s.Enqueue(ClassState, FirstKind, nil)
 			require.NoError(t, err)
+			s.Start()
 			eventually(t, func() bool { return count(e, &e.downs) > 0 }, "down")
 			e.mu.Lock()
 			defer e.mu.Unlock()
@@ -154,9 +155,10 @@ func TestReplyAcknowledgesFrames(t *testing.T) {
 			_, _ = io.Copy(io.Discard, conn)
 		}
 	})
-	s, e := startSender(t, n, bootB)
+	s, e := newSender(t, n, bootB)
 	_, err := s.Enqueue(ClassState, FirstKind, nil)
 	require.NoError(t, err)
+	s.Start()
 	eventually(t, func() bool { return count(e, &e.linked) == 3 }, "linked again with a new stream")
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -177,9 +179,9 @@ func TestReceiverClaimsFramesThatWereNotSent(t *testing.T) {
 	_, err := s.Enqueue(ClassState, FirstKind, nil) // it is queued, but not sent
 	require.NoError(t, err)
 	s.Start()
-	eventually(t, func() bool { return count(e, &e.resets) > 0 }, "reset")
+	eventually(t, func() bool { return count(e, &e.resets) > 2 }, "reset each time")
+	s.Close()
 	require.Contains(t, e.resets[0].Reason, "last applied frame 1 must be 0 to 0")
-	require.Eventually(t, func() bool { return s.Stats().Resets > 2 }, patience, time.Millisecond)
 }
 
 // A frame that can never be applied must not block the link forever, so the sender starts a new
@@ -241,4 +243,19 @@ func TestFailuresOfDifferentFramesDoNotAddUp(t *testing.T) {
 	require.Len(t, n.handler.received(bootA), 3)
 	require.Zero(t, count(e, &e.resets))
 	require.Zero(t, n.refusals(ReasonStuck))
+}
+
+// A receiver that accepts a started stream as a new one has lost its first frames.
+func TestReceiverDoesNotResume(t *testing.T) {
+	n := fakePeer(t, func(conn *tls.Conn, _ *hello) {
+		_, _ = conn.Write(answerAs(func(*reply) {}))
+		_, _ = conn.Read(make([]byte, 1))
+	})
+	s, e := newSender(t, n, bootB)
+	_, err := s.Enqueue(ClassPublish, FirstKind, nil)
+	require.NoError(t, err)
+	s.Start()
+	eventually(t, func() bool { return count(e, &e.resets) > 0 }, "reset")
+	s.Close()
+	require.Equal(t, []Reset{{Reason: "peer does not know the stream", LostPublish: 1}}, e.resets)
 }

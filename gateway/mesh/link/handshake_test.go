@@ -19,7 +19,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
-	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/freeport"
 )
 
@@ -201,6 +200,8 @@ func TestBadHellos(t *testing.T) {
 		{"no boot", func(h *hello) { h.Boot = 0 }, "boot is missing"},
 		{"boot differs from the certificate", func(h *hello) { h.Boot = bootC }, "claims to be boot 000000000000000c"},
 		{"no attempt", func(h *hello) { h.attempt = 0 }, "instance or attempt is missing"},
+		{"no instance", func(h *hello) { h.instance = 0 }, "instance or attempt is missing"},
+		{"no first frame", func(h *hello) { h.first = 0 }, "must be 1 <= first <= next"},
 		{"next before first", func(h *hello) { h.first, h.next, h.fresh = 5, 4, false }, "must be 1 <= first <= next"},
 		{"fresh stream does not start at 1", func(h *hello) { h.first, h.next = 2, 2 }, "first frame of a fresh stream is 2"},
 		{"bad versions", func(h *hello) { h.Versions = VersionRange{2, 1} }, "versions 2 to 1"},
@@ -284,6 +285,7 @@ func TestSenderRefusesBadReplies(t *testing.T) {
 	}{
 		{"another boot", answerAs(func(r *reply) { r.Boot = bootC }), StateWrongBoot, "it is boot 000000000000000c"},
 		{"another version", answerAs(func(r *reply) { r.version = 2 }), StateVersionMismatch, "it chose link version 2"},
+		{"no version", answerAs(func(r *reply) { r.version = 0 }), StateVersionMismatch, "it chose link version 0"},
 		{"an unknown code", answerAs(func(r *reply) { r.code, r.text = 999, "later" }), StateRejected, "later"},
 		{"another cluster", answerAs(func(r *reply) { r.code, r.text = codeWrongCluster, "no" }), StateUntrusted, "no"},
 		{"garbage", []byte("HTTP/1.1 400 Bad Request\r\n\r\n"), StateConnecting, `starts with "HTTP"`},
@@ -357,6 +359,23 @@ func TestStates(t *testing.T) {
 	require.Equal(t, []string{
 		"connecting", "linked", "refused", "wrong_boot", "untrusted", "version_mismatch", "rejected", "closed",
 	}, names)
+}
+
+// Only lasting causes keep a gateway from becoming ready.
+func TestRefusalReasons(t *testing.T) {
+	for reason, errs := range map[Reason][]error{
+		"":                 {nil, io.EOF, keyring.ErrWrongBoot, &refusedError{code: codeBusy}},
+		ReasonVersion:      {&refusedError{code: codeVersion}},
+		ReasonWrongCluster: {keyring.ErrWrongCluster, &refusedError{code: codeWrongCluster}},
+		ReasonRejected:     {&refusedError{code: codeRejected}},
+		ReasonBadKey:       {keyring.ErrUntrusted, keyring.ErrExpired},
+		ReasonNotAccepted:  {&net.OpError{Op: "remote error"}},
+		ReasonPlaintext:    {tls.RecordHeaderError{}},
+	} {
+		for _, err := range errs {
+			require.Equal(t, reason, RefusalReason(err), "%#v", err)
+		}
+	}
 }
 
 // Metrics show why a handshake failed. The log only has what an operator should look into.
@@ -442,6 +461,8 @@ func TestConfigIsChecked(t *testing.T) {
 	}
 	for name, change := range map[string]func(*SenderConfig){
 		"Peer, Dial and TLS":        func(c *SenderConfig) { c.Peer = 0 },
+		"Dial and TLS are required": func(c *SenderConfig) { c.Dial = nil },
+		"TLS are required":          func(c *SenderConfig) { c.TLS = nil },
 		"cluster must not be empty": func(c *SenderConfig) { c.Self.Cluster = "" },
 		"boot must not be zero":     func(c *SenderConfig) { c.Self.Boot = 0 },
 		"versions 3 to 2":           func(c *SenderConfig) { c.Self.Versions = VersionRange{3, 2} },
@@ -454,8 +475,11 @@ func TestConfigIsChecked(t *testing.T) {
 		_, err := NewSender(cfg)
 		require.ErrorContains(t, err, name)
 	}
-	_, err := NewReceiver(ReceiverConfig{Self: self(hub.Boot(1))})
-	require.ErrorContains(t, err, "TLS and Handler")
+	for _, cfg := range []ReceiverConfig{{Handler: newRecorder()}, {TLS: good().TLS()}} {
+		cfg.Self = self(bootA)
+		_, err := NewReceiver(cfg)
+		require.ErrorContains(t, err, "TLS and Handler")
+	}
 	cfg := good()
 	cfg.Self.Node = strings.Repeat("x", maxText)
 	s, err := NewSender(cfg)

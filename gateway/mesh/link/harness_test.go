@@ -394,8 +394,12 @@ func eventually(t testing.TB, cond func() bool, what string, args ...any) {
 
 func awaitState(t testing.TB, s *Sender, want State) Status {
 	t.Helper()
-	eventually(t, func() bool { return s.Status().State == want }, "state %s", want)
-	return s.Status()
+	var status Status
+	eventually(t, func() bool {
+		status = s.Status()
+		return status.State == want
+	}, "state %s", want)
+	return status
 }
 
 func flush(t testing.TB, s *Sender) {

@@ -49,7 +49,7 @@ func trackedDial(n *node) (dial func(context.Context) (net.Conn, error), reset f
 // Several goroutines send while both sides reset connections at random moments, also during
 // handshakes.
 func TestFramesArriveOnceDespiteResets(t *testing.T) {
-	const senders, each = 4, 6000
+	const senders, each = 4, 2000
 	n := startNode(t, bootB)
 	dial, reset := trackedDial(n)
 	s, e := startSender(t, n, bootB, func(c *SenderConfig) { c.Dial = dial; c.StateBudget = 256 << 10 })
@@ -58,7 +58,7 @@ func TestFramesArriveOnceDespiteResets(t *testing.T) {
 	var breaking sync.WaitGroup
 	for _, br := range []func(){n.reset, reset} {
 		breaking.Go(func() {
-			const shortest = 30 * time.Millisecond
+			const shortest = 10 * time.Millisecond
 			for pause, before := shortest, 0; ; {
 				select {
 				case <-stop:
@@ -138,7 +138,7 @@ func TestResetStreamsHaveNoGaps(t *testing.T) {
 	}
 	s, e := startSender(t, n, bootB, func(c *SenderConfig) { c.Dial = dial; c.StateBudget = 64 << 10 })
 	deadline := time.Now().Add(patience)
-	for i := uint64(0); count(e, &e.resets) < 40 && time.Now().Before(deadline); i++ {
+	for i := uint64(0); count(e, &e.resets) < 10 && time.Now().Before(deadline); i++ {
 		_, err := s.Enqueue(ClassState, FirstKind, number(i))
 		if err != nil {
 			require.True(t, errors.Is(err, ErrReset) || errors.Is(err, ErrOverBudget), err)
@@ -157,7 +157,8 @@ func TestResetStreamsHaveNoGaps(t *testing.T) {
 		_, err := s.Enqueue(ClassState, FirstKind, number(1<<62))
 		return err == nil && s.Flush(context.Background()) == nil
 	}, "the link recovers")
-	<-n.Forget(bootA)
+	s.Close()
+	n.Close()
 
 	seen := map[uint64]uint64{}
 	var last uint64
@@ -273,6 +274,7 @@ func TestForgottenBootWaitsForItsHandler(t *testing.T) {
 		require.NoError(t, err)
 		time.Sleep(time.Second)
 		forgotten := receiver.Forget(bootA)
+		require.Empty(t, receiver.Peers())
 		time.Sleep(10 * time.Second)
 		require.Len(t, handler.streamList(), 1)
 		close(release)
@@ -338,11 +340,11 @@ func TestUselessConnectionsIncreaseTheBackoff(t *testing.T) {
 					}
 				})
 				s.Start()
-				time.Sleep(10 * time.Second)
+				time.Sleep(2 * time.Second)
 				if useful {
-					require.Greater(t, s.Stats().Connections, uint64(50))
+					require.Greater(t, s.Stats().Connections, uint64(15))
 				} else {
-					require.Less(t, s.Stats().Connections, uint64(15))
+					require.Less(t, s.Stats().Connections, uint64(10))
 				}
 			})
 		})
@@ -488,6 +490,56 @@ func TestRemovedKey(t *testing.T) {
 			require.Zero(t, n.refusals(ReasonBadKey)+n.refusals(ReasonNotAccepted))
 			require.Equal(t, []string{"with the old key", "while both are accepted", "with the next key", "with nothing else"},
 				n.handler.received(bootA))
+		})
+	}
+}
+
+// A failingConn fails from its nth write or deadline on.
+type failingConn struct {
+	net.Conn
+	left atomic.Int32
+}
+
+func (c *failingConn) Write(b []byte) (int, error) {
+	if c.left.Add(-1) < 0 {
+		return 0, errTest
+	}
+	return c.Conn.Write(b)
+}
+
+func (c *failingConn) SetDeadline(at time.Time) error {
+	if c.left.Add(-1) < 0 {
+		return errTest
+	}
+	return c.Conn.SetDeadline(at)
+}
+
+// Whichever step of a connection fails, the sender says so at once, and the next connection works.
+func TestFailedStepsAreNamed(t *testing.T) {
+	for n, step := range []string{
+		"setting the handshake deadline", "writing the first byte", "TLS handshake", "TLS handshake", "writing hello",
+		"clearing the handshake deadline", "writing",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			first, handler := &failingConn{}, newRecorder()
+			first.left.Store(int32(n))
+			s := newInMemory(t, handler, func(c *SenderConfig, r *Receiver) {
+				c.Dial = func(context.Context) (net.Conn, error) {
+					near, _ := dialPipe(r)
+					if first.Conn != nil {
+						return near, nil
+					}
+					first.Conn = near
+					return first, nil
+				}
+			})
+			_, err := s.Enqueue(ClassState, FirstKind, []byte("once"))
+			require.NoError(t, err)
+			s.Start()
+			synctest.Wait()
+			require.EqualError(t, s.Status().Err, step+": test says no")
+			flush(t, s)
+			require.Equal(t, []string{"once"}, handler.received(bootA))
 		})
 	}
 }

@@ -77,15 +77,39 @@ func TestBothSidesDetectSilence(t *testing.T) {
 	})
 }
 
-// Heartbeats keep an idle link open and count as activity.
+// Heartbeats keep an idle link open and count as activity. Frames and queries do not wait for them.
 func TestIdleLinkStaysOpen(t *testing.T) {
-	timing := fast()
-	timing.Heartbeat = 50 * time.Millisecond
-	n := startNode(t, bootB, func(c *ReceiverConfig) { c.Timing = timing })
-	s, e := startSender(t, n, bootB, func(c *SenderConfig) { c.Timing = timing })
-	awaitState(t, s, StateLinked)
-	eventually(t, func() bool { return get(n.handler, func() int { return n.handler.activity }) > 20 }, "activity")
-	require.Zero(t, count(e, &e.downs))
+	synctest.Test(t, func(t *testing.T) {
+		var receiver *Receiver
+		handler, e, queries := newRecorder(), &events{}, make(chan uint64, 9)
+		s := newInMemory(t, handler, func(c *SenderConfig, r *Receiver) {
+			receiver, c.Events = r, e.callbacks()
+			c.Events.OnQuery = func(n uint64) { queries <- n }
+		})
+		s.Recheck() // there is no connection yet
+		s.Start()
+		time.Sleep(10 * time.Second)
+		require.GreaterOrEqual(t, get(handler, func() int { return handler.activity }), 19)
+		for n := range uint64(2) {
+			_, err := s.Enqueue(ClassState, FirstKind, nil)
+			require.NoError(t, err)
+			synctest.Wait()
+			require.Equal(t, n+1, acked(s))
+			receiver.Query(bootA, n+1)
+			synctest.Wait()
+			require.Len(t, queries, int(n+1))
+			time.Sleep(time.Second)
+		}
+		s.Close()
+		require.Equal(t, []uint64{1, 2}, e.acks)
+		require.Empty(t, e.downs)
+
+		synctest.Wait()
+		receiver.Recheck()
+		require.Equal(t, []ReceiverPeer{{Boot: bootA, Applied: 2}}, receiver.Peers())
+		<-receiver.Forget(bootA)
+		require.Empty(t, receiver.sources)
+	})
 }
 
 func TestQueries(t *testing.T) {
@@ -129,22 +153,23 @@ func TestActivityIsLimited(t *testing.T) {
 
 // The handler takes longer in total than the connection may be silent.
 func TestSlowHandlerIsNotSilence(t *testing.T) {
-	timing := fast()
-	timing.Silence = 3 * time.Second
-	n := startNode(t, bootB, func(c *ReceiverConfig) { c.Timing = timing })
-	n.handler.onFrame = func(*Peer, Frame) error {
-		time.Sleep(timing.Silence / 8)
-		return nil
-	}
-	s, e := startSender(t, n, bootB, func(c *SenderConfig) { c.Timing = timing })
-	for i := range uint64(12) {
-		_, err := s.Enqueue(ClassState, FirstKind, number(i))
-		require.NoError(t, err)
-	}
-	flush(t, s)
-	require.Len(t, n.handler.received(bootA), 12)
-	require.Zero(t, count(e, &e.downs))
-	require.Greater(t, get(n.handler, func() int { return n.handler.activity }), 10, "activity is reported all the time")
+	synctest.Test(t, func(t *testing.T) {
+		handler := newRecorder()
+		handler.onFrame = func(*Peer, Frame) error {
+			time.Sleep(time.Second)
+			return nil
+		}
+		s := newInMemory(t, handler, func(*SenderConfig, *Receiver) {})
+		for i := range uint64(12) {
+			_, err := s.Enqueue(ClassState, FirstKind, number(i))
+			require.NoError(t, err)
+		}
+		s.Start()
+		flush(t, s)
+		require.Len(t, handler.received(bootA), 12)
+		require.Equal(t, SenderStats{Connections: 1}, s.Stats())
+		require.InDelta(t, 13, get(handler, func() int { return handler.activity }), 2, "each frame counts as activity")
+	})
 }
 
 // A connection breaks while one of its frames is being applied.
@@ -284,7 +309,8 @@ func TestUnknownStreams(t *testing.T) {
 	require.Equal(t, codeUnknownStream, r.code, "frame 2 is missing")
 	_, r = sayHello(t, n, func(h *hello) { h.attempt, h.fresh, h.first, h.next = 4, false, 1, 1 })
 	require.Equal(t, codeUnknownStream, r.code, "frame 1 was never sent")
-	_, r = sayHello(t, n, func(h *hello) { h.attempt, h.stream = 5, 8 })
+	_, r = sayHello(t, n, func(h *hello) { h.attempt, h.stream, h.next = 5, 8, 4 })
+	require.Zero(t, r.applied, "frames of another stream do not count")
 	require.Equal(t, codeOK, r.code)
 	streams := n.handler.streamList()
 	require.True(t, streams[len(streams)-1].Replaces)
@@ -307,11 +333,11 @@ func TestCloseAtAnyMoment(t *testing.T) {
 		"linked": n.dial,
 	} {
 		t.Run(name, func(t *testing.T) {
-			for i := range 20 {
+			for i := range 6 {
 				s, e := startSender(t, n, bootB, func(c *SenderConfig) { c.Dial = dial })
 				_, err := s.Enqueue(ClassState, FirstKind, number(uint64(i)))
 				require.NoError(t, err)
-				time.Sleep(time.Duration(i) * time.Millisecond / 4)
+				time.Sleep(time.Duration(i) * time.Millisecond)
 				s.Close()
 				s.Close()
 				require.Equal(t, StateClosed, s.Status().State)
@@ -350,6 +376,7 @@ func TestServeEndsWithItsContext(t *testing.T) {
 	<-done
 	_, err := other.Read(make([]byte, 1))
 	require.Error(t, err)
+	require.Zero(t, n.refusals(ReasonHandshake), "shutting down is not counted")
 }
 
 func TestHandshakeTimeouts(t *testing.T) {

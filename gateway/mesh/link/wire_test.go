@@ -297,3 +297,18 @@ func FuzzRequestAndAnswer(f *testing.F) {
 		}
 	})
 }
+
+// A connection can end anywhere. Nothing incomplete is passed on, or mistaken for malformed.
+func TestTruncatedInput(t *testing.T) {
+	var frame bytes.Buffer
+	writeFrame(t, &frame, header{length: 20}, make([]byte, 20))
+	cut := func(b []byte) io.Reader { return io.MultiReader(bytes.NewReader(b), iotest.ErrReader(errTest)) }
+	for n := range frame.Len() {
+		for _, size := range []int{16, 64} {
+			_, _, err := newFrameReader(cut(frame.Bytes()[:n]), size, func() {}).next()
+			require.ErrorIs(t, err, errTest)
+		}
+		_, err := readHello(cut(goodHello().encode()[:n]))
+		require.EqualError(t, err, "reading hello: test says no")
+	}
+}
