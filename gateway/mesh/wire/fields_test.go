@@ -22,6 +22,16 @@ func TestFieldsWireFormat(t *testing.T) {
 	require.Equal(t, "0118"+"0a00000000000000000000000000000b"+"0c0000000000000d"+"02027b7d",
 		hex.EncodeToString(fieldsOf("{}", trace)))
 	require.Empty(t, fieldsOf("", nil))
+	require.Equal(t, "\x04\x01x", string(Publish{Event: &hub.Event{Signal: &hub.Signal{Latest: "x"}}}.appendFields(nil)))
+	for want, c := range map[string]Change{
+		"0304" + "01050161":                        {Deleted: true, Rev: 5, By: "a"},
+		"030d" + "020000" + "00000000000000070809": {Erased: true, Boot: 7, Number: 8, At: 9},
+	} {
+		fields := Publish{Event: &hub.Event{}, Change: &c}.appendFields(nil)
+		require.Equal(t, want, hex.EncodeToString(fields))
+		require.Equal(t, &c, Publish{}.parseFields(fields).Change)
+		require.Nil(t, parseChange(fields[2:len(fields)-1]), "truncated")
+	}
 }
 
 // A release without these fields can read the same publish, because they are at the end.
@@ -69,6 +79,7 @@ func TestFields(t *testing.T) {
 // The fields after a publish do not change the publish itself.
 func FuzzPublishFields(f *testing.F) {
 	f.Add(fieldsOf(`{"name":"Ann"}`, &hub.Trace{TraceID: [16]byte{1}, SpanID: [8]byte{2}}))
+	f.Add([]byte{tagSignal, 0, tagChange, 13, 15: 1, 1})
 	f.Add([]byte{9, 2, 'x', 'y', 1, 24})
 	for _, c := range []Change{{Rev: 3, By: "ann"}, {Deleted: true, Erased: true, Boot: 7, Number: 300, At: 1 << 40}} {
 		f.Add(Publish{Event: &hub.Event{}, Change: &c}.appendFields(nil))
@@ -84,8 +95,12 @@ func FuzzPublishFields(f *testing.F) {
 		again := Publish{Event: &hub.Event{}}.parseFields(got.appendFields(nil))
 		require.Equal(t, got.Options.Trace, again.Options.Trace)
 		require.Equal(t, got.Event.Info, again.Event.Info)
+		require.Equal(t, got.Event.Signal, again.Event.Signal)
+		if c := got.Change; c != nil && c.Boot == 0 {
+			c.Number, c.At = 0, 0 // they are never sent without a boot
+		}
 		require.Equal(t, got.Change, again.Change)
-		got.Options.Trace, got.Event.Info, got.Change = nil, "", nil
+		got.Options.Trace, got.Event.Info, got.Event.Signal, got.Change = nil, "", nil, nil
 		require.Equal(t, plain, got)
 	})
 }

@@ -27,24 +27,28 @@ func TestWireFormat(t *testing.T) {
 		Options: hub.PublishOptions{Key: "k", ExceptConnID: "c", ExceptSession: "s", ExceptMemberID: "ann"},
 	}
 	require.Equal(t, "020304726f6f6d046368617403616e6e026d31016b0163017303616e6e027b7d", hex.EncodeToString(publish.Append(nil)))
-	require.Equal(t, "202122232425262728292a2bb0b1b2b3", hex.EncodeToString([]byte{
+	require.Equal(t, "202122232425262728292a2bb0b1b2b3b4b6", hex.EncodeToString([]byte{
 		byte(wire.KindDelta), byte(wire.KindBucket), byte(wire.KindInSync), byte(wire.KindCheckpoint),
 		byte(wire.KindPublish), byte(wire.KindGap), byte(wire.KindCloseNotice), byte(wire.KindResync),
 		byte(wire.KindEcho), byte(wire.KindStored), byte(wire.KindRecords), byte(wire.KindInventory),
 		byte(wire.KindKey), byte(wire.KindLoad), byte(wire.KindData), byte(wire.KindArchived),
+		byte(wire.KindReads), byte(wire.KindRenewals),
 	}))
 	require.True(t, wire.KindKey.IsOptional())
 	require.True(t, wire.KindLoad.IsOptional())
 	require.True(t, wire.KindData.IsOptional())
 	for k := range 256 {
 		want := k == 0x10 || k == 0x11 || k >= 0x20 && k <= 0x2b || k >= 0xb0 && k <= 0xb4 || k == 0xb6
-		_, known := wire.LaneOf(link.Kind(k))
+		lane, known := wire.LaneOf(link.Kind(k))
+		presence := slices.Contains([]int{0x20, 0x21, 0x22, 0x23, 0x27, 0x28, 0xb1, 0xb2}, k)
+		require.Equal(t, presence, known && lane == wire.Presence, "kind %#x", k)
 		require.Equal(t, want, known, "kind %#x", k)
 	}
 	require.Equal(t, "d7d8d9", hex.EncodeToString([]byte{
 		wire.Presence.FirstByte(), wire.Messages.FirstByte(), wire.FirstCallback,
 	}))
-	require.Equal(t, []int{1, 2}, []int{wire.FeatureAsk, wire.FeatureHistory})
+	require.Equal(t, []int{1, 2, 4, 8},
+		[]int{wire.FeatureAsk, wire.FeatureHistory, wire.FeatureChanges, wire.FeatureMarks})
 }
 
 func TestPublishRoundTrip(t *testing.T) {
@@ -125,6 +129,10 @@ func TestPublishCanGrowAndNotShrink(t *testing.T) {
 		cut := rapid.IntRange(0, len(body)-1).Draw(t, "cut")
 		_, err = wire.ParsePublish(body[:cut])
 		require.ErrorIs(t, err, wire.ErrTruncated, "cut to %d of %d bytes", cut, len(body))
+		for cut := range body {
+			_, payload := wire.Skim(body[:cut])
+			require.Empty(t, payload)
+		}
 	})
 }
 
@@ -142,7 +150,7 @@ func FuzzParsePublish(f *testing.F) {
 		Options: hub.PublishOptions{Trace: &hub.Trace{TraceID: [16]byte{1}, SpanID: [8]byte{2}}},
 	}.Append(nil))
 	f.Add(wire.Publish{
-		Event: &hub.Event{Type: "chat", Channel: strings.Repeat("c", 200), From: "ann", Payload: []byte(`1`)},
+		Event: &hub.Event{Type: "chat", Channel: strings.Repeat("c", 128), From: "ann", Payload: []byte(`1`)},
 	}.Append(nil))
 	f.Fuzz(func(t *testing.T, body []byte) {
 		sender, payload := wire.Skim(body)
