@@ -124,7 +124,7 @@ func TestHistorySurvivesCrashesAndRollouts(t *testing.T) {
 			await(t, func() string { // until they notice the crash, the last messages can be missing
 				got, recovered := n.resume(t, "chat:1", before)
 				require.True(t, recovered)
-				require.Equal(t, want[:len(got)], got)
+				require.Equal(t, want[:len(got)], append([]string{}, got...))
 				if len(got) < len(want) {
 					return "there are more messages"
 				}

@@ -18,8 +18,9 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-// withPair runs a test on two simulated gateways and a client of the first one.
+// withPair runs a parallel test on two simulated gateways and a client of the first one.
 func withPair(t *testing.T, fn func(t *testing.T, w *world, a, b *simNode, ann *client)) {
+	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t)
 		defer w.end()
@@ -154,6 +155,7 @@ func TestLongPartition(t *testing.T) {
 // The members of a lost gateway stay for a time that depends on what is known about it, counted
 // from when it was last heard. If it did not shut down in order, clients may have missed publishes.
 func TestGracePeriods(t *testing.T) {
+	t.Parallel()
 	const never = time.Duration(-1)
 	for name, tt := range map[string]struct {
 		lose       func(w *world, a, b *simNode)
