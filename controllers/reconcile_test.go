@@ -178,6 +178,7 @@ func (f *fakeAPI) terminate(o client.Object) {
 func (f *fakeAPI) cluster() *v1alpha1.RealtimeCluster {
 	return read[v1alpha1.RealtimeCluster](f, "chat")
 }
+
 func (f *fakeAPI) deployment() *appsv1.Deployment { return read[appsv1.Deployment](f, "chat-gateway") }
 
 // running returns a cluster with the gateways a, b and c, and more fields in its spec.
