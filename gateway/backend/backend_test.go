@@ -375,7 +375,7 @@ func TestEventsArrive(t *testing.T) {
 	require.NoError(t, err)
 	_, message, err := conn.ReadMessage()
 	require.NoError(t, err)
-	require.Contains(t, string(message), `{"type":"m","channel":"r","from":"cem","mid":"`+sent.MID+`","payload":"hello","ts":1`)
+	require.Regexp(t, `{"type":"m","channel":"r","from":"cem","mid":"`+sent.MID+`","payload":"hello","ts":\d{13}}`, string(message))
 	_, err = b.Disconnect(t.Context(), "ann", "")
 	require.NoError(t, err)
 	_, _, err = conn.ReadMessage()
