@@ -3,7 +3,6 @@ package actions
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/mesh/history"
@@ -61,7 +60,6 @@ func (a *Actions) Unread(
 	}
 	ctx, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()
-	channels = slices.Compact(slices.Sorted(slices.Values(channels)))
 	unread, read, err := a.opts.History.Unread(ctx, member, channels)
 	if err != nil {
 		return protocol.UnreadReply{}, unavailable("older messages cannot be counted now: try again later")

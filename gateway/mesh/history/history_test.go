@@ -293,7 +293,7 @@ func testUnreadInTheDatabase(t *testing.T, server *postgrestest.Server) {
 		require.Equal(t, want, fmt.Sprint(unread, read))
 		require.Equal(t, requests, k.requests.Load())
 	}
-	requireUnread("eve", "memory r s", "map[memory:1 r:8 s:100] map[memory:a r:m1]", 2)
+	requireUnread("eve", "r memory r s", "map[memory:1 r:8 s:100] map[memory:a r:m1]", 2)
 	requireUnread("ann", "memory r s", "map[memory:2 r:0 s:1] map[]", 2)
 	requireUnread("bob", "memory r", "map[memory:0 r:2] map[r:m7]", 0)
 	k.publish(10, 20+MaxUnread)

@@ -3,6 +3,7 @@ package history
 import (
 	"bytes"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/archive"
@@ -51,12 +52,13 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 }
 
 // Unread returns the number of messages that a member has not read, without its own and at most
-// [MaxUnread], and the message up to which it has read, by channel. The channels must be different.
+// [MaxUnread], and the message up to which it has read, by channel. Channels may be repeated.
 // Counts continue in the archive where the memory ends. In both, they only look at the latest 1,000
 // messages of a channel. Unread returns an error if the archive cannot be read.
 func (h *History) Unread(
 	ctx context.Context, member string, channels []string,
 ) (unread map[string]int, read map[string]string, err error) {
+	channels = slices.Compact(slices.Sorted(slices.Values(channels)))
 	if err := h.learnReads(ctx, member, channels); err != nil {
 		return nil, nil, err
 	}
