@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/buildinfo"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 )
@@ -188,4 +189,15 @@ func TestOpenFilesNeverRaiseTheConnectionLimit(t *testing.T) {
 		require.Equal(t, connections, *capacity.Connections)
 		require.Empty(t, log.String())
 	}
+}
+
+// Deliveries are recorded by key. With the same key, one webhook would skip the other's events.
+func TestWebhooksHaveTheirOwnKeys(t *testing.T) {
+	b := &builder{Gateway: &Gateway{}}
+	b.access.apps = []*auth.App{{ID: "1"}, {ID: "2"}}
+	keys := map[string]bool{}
+	for _, hook := range []settings.Webhook{{URL: "a", App: "1"}, {URL: "a", App: "2"}, {URL: "b", App: "1"}} {
+		keys[b.webhookTarget(hook, nil).Key] = true
+	}
+	require.Len(t, keys, 3)
 }

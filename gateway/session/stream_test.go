@@ -186,6 +186,11 @@ func TestStreamsResumeEveryChannel(t *testing.T) {
 		q, err := parseStreamQuery(r, 3)
 		require.NoError(t, err)
 		require.Equal(t, want, q.channels[0].after+"|"+q.channels[1].after+"|"+q.channels[2].after)
+
+		r.Header.Set("Last-Event-ID", "d,e,f") // a browser reconnects with the same URL
+		q, err = parseStreamQuery(r, 3)
+		require.NoError(t, err)
+		require.Equal(t, "d", q.channels[0].after)
 	}
 	r := httptest.NewRequest(http.MethodGet, "/v1/events?channel=x&channel=y&presence=count&presence=none&data=&data=1", nil)
 	q, err := parseStreamQuery(r, 2)

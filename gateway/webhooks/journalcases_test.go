@@ -97,6 +97,8 @@ func TestNewLeaderSkipsNothing(t *testing.T) {
 	second.publish(Event{ID: "new", Type: settings.ClientEvent})
 	second.release()
 	require.Len(t, second.next(all, 3).events, 1)
+	next, _ := second.heartbeat()
+	require.Equal(t, p.Claim, next.Previous, "otherwise followers report their events again")
 }
 
 // A new leader reports what has changed since the old one disappeared: a channel is occupied before

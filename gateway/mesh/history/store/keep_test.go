@@ -464,6 +464,28 @@ func TestOnlySafeMessagesAreWritten(t *testing.T) {
 	require.Empty(t, s.NextBatch(true).Gaps, "the archive was that far")
 }
 
+// A retry may be that of a message from any gateway, so it waits until the archive has them all.
+func TestRetriesWaitForEveryLog(t *testing.T) {
+	for _, order := range [][]hub.Boot{{self, stopped}, {stopped, self}} {
+		s := newTestStore(t)
+		s.keepAll()
+		s.host.room = 10
+		s.ReceiveInventory(other, &Inventory{Asks: true, Replica: true, Logs: []Log{{Boot: other, State: live}}})
+		s.Work()
+		_, ok := s.Append(&Message{Channel: "a", Body: make([]byte, HeaderBytes)}, s.now.UnixMilli(), nil, nil)
+		require.True(t, ok)
+		s.Acked(other, s.host.seq)
+		s.receive(t, "a")
+		stored := false
+		s.WhenStored("a", func(partial bool) { stored = !partial }, nil)
+		for _, boot := range order {
+			require.False(t, stored)
+			s.ReceiveArchived(other, &Archived{Kept: s.last.Kept, Logs: []ArchivedLog{{Boot: boot, Number: 1}}})
+		}
+		require.True(t, stored)
+	}
+}
+
 // A publish waits a second for the archive, after the time for another gateway.
 func TestWaitForTheArchiveEnds(t *testing.T) {
 	for name, end := range map[string]func(*testStore){
