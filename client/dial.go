@@ -81,7 +81,7 @@ func (c *Client) dial(ctx context.Context) (*conn, error) {
 	defer cancel()
 	// During the handshake, the dialer follows the context's deadline, but not its cancellation.
 	stop := func() bool { return false }
-	defer func() { stop() }()
+	defer func() { stop() }() //nolint:gocritic // dialNetwork replaces stop
 	dialNetwork := func(ctx context.Context, network, addr string) (net.Conn, error) {
 		conn, err := c.dialNetwork(ctx, network, addr)
 		if err == nil {

@@ -449,7 +449,7 @@ func TestLatestMessagesWithoutHistory(t *testing.T) {
 }
 
 func TestSecondGapDoesNotRepeatTheJoin(t *testing.T) {
-	play(t, func(t *testing.T, s *script) {
+	play(t, func(_ *testing.T, s *script) {
 		c := s.client(client.Options{})
 		p := s.welcome("a")
 		s.joinLatest(c, p, &record{})

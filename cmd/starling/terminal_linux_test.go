@@ -90,5 +90,5 @@ func TestWatchClearsTerminals(t *testing.T) {
 		})
 	}
 	require.Equal(t, "\x1b[H\x1b[Ja\x1b[H\x1b[Ja", printed(t, &unix.Winsize{}, watch))
-	require.Equal(t, "a\na\n", printed(t, nil, watch))
+	require.Equal(t, "a\n"+"a\n", printed(t, nil, watch))
 }

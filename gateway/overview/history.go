@@ -70,7 +70,7 @@ func Quantile(q float64, bounds []time.Duration, counts []uint64) (value time.Du
 	}
 	rank, below := q*float64(total), float64(0)
 	for i, bound := range bounds {
-		n := float64(counts[i])
+		n := float64(counts[i]) //nolint:gosec // counts is longer than bounds
 		if below+n >= rank && n > 0 {
 			low := time.Duration(0)
 			if i > 0 {

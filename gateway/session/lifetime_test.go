@@ -301,7 +301,7 @@ func TestSlowestConnections(t *testing.T) {
 		time.Sleep(slowAfter - 1)
 		_, total := srv.Slowest(10)
 		require.Zero(t, total)
-		time.Sleep(1)
+		time.Sleep(time.Nanosecond)
 		want := []overview.Slow{
 			{Conn: "3", Member: "cem", Address: "192.0.2.1", QueuedBytes: 200, BehindMs: 500},
 			{Conn: "2", Member: "bob", Address: "192.0.2.1", QueuedBytes: 100, BehindMs: 500},

@@ -41,7 +41,7 @@ func TestRecentLogsIgnoreTheLogLevel(t *testing.T) {
 	var out bytes.Buffer
 	logger := slog.New(recent.Handler(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelError})))
 	for _, message := range []string{"one", "another"} {
-		logger.Warn(message)
+		logger.Warn(message) //nolint:sloglint // the test needs different messages
 		require.Equal(t, message, recent.Latest(1)[0].Message)
 	}
 	require.Empty(t, out.String())
@@ -70,7 +70,7 @@ func TestRecentLogsAreLimited(t *testing.T) {
 	require.Equal(t, time.Unix(2, 0), recent.Latest(1)[0].At, "the last time counts")
 	recent.add(overview.Entry{Message: "again", Level: "error"})
 	require.Zero(t, recent.Latest(1)[0].Count, "a new entry")
-	logger.Warn(strings.Repeat("é", maxLogText))
+	logger.Warn(strings.Repeat("é", maxLogText)) //nolint:sloglint // too long for a literal
 	logger.Warn("long", "detail", strings.Repeat("x", 10*maxLogText))
 	got = recent.Latest(2)
 	require.LessOrEqual(t, len(got[1].Message), maxLogText+len("…"))

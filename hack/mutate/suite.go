@@ -121,7 +121,7 @@ func (s *suite) catches(ctx context.Context, b bug) (bool, error) {
 // signal any process or dial any address, so it also gets its own namespaces.
 func confined(ctx context.Context, cpu time.Duration, command ...string) *exec.Cmd {
 	const script = `ip link set lo up && ulimit -t "$0" && ulimit -d 3000000 &&
-		mount --bind -o ro . . && cd "$PWD" && mount -t tmpfs tmpfs /dev/shm && TMPDIR=/dev/shm "$@"; exit`
+		mount --bind -o ro . . && cd "$PWD" && mount -t tmpfs none /dev/shm && TMPDIR=/dev/shm "$@"; exit`
 	return exec.CommandContext(ctx, "unshare", append([]string{
 		"--pid", "--ipc", "--net", "--kill-child", "--mount-proc", "sh", "-c", script, strconv.Itoa(int(cpu.Seconds())),
 	}, command...)...)
