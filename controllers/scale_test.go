@@ -33,6 +33,15 @@ func TestStaleReadingsAreNotUsedForScaling(t *testing.T) {
 	}
 }
 
+func TestHeldRolloutDoesNotDelayScaling(t *testing.T) {
+	r := &Reconciler{Poller: gateways.NewPoller(nil, time.Now), Now: time.Now}
+	for _, held := range []bool{false, true} {
+		seen := observed(3, appsv1.DeploymentStatus{Replicas: 3, UpdatedReplicas: 1})
+		seen.deployment.Spec.Replicas, seen.deployment.Spec.Paused = new(int32(3)), held
+		require.Equal(t, !held, r.scaleState(&scope{cluster: seen.cluster, seen: *seen}, nil).Rolling)
+	}
+}
+
 func TestScaleDownWaitsForOtherChanges(t *testing.T) {
 	f := running(t, "")
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Replicas = new(int32(2)) })

@@ -133,6 +133,17 @@ func TestIdentityOfAToken(t *testing.T) {
 	})
 }
 
+func TestIssuersMayEndWithASlash(t *testing.T) {
+	issuers := []string{"https://id.example", "https://id.example/"}
+	for _, configured := range issuers {
+		a := &JWT{issuer: configured}
+		for _, iss := range issuers {
+			require.NoError(t, a.checkIssuer(map[string]any{"iss": iss}))
+			require.Error(t, a.checkIssuer(map[string]any{"iss": iss + "other"}))
+		}
+	}
+}
+
 func TestInfoClaim(t *testing.T) {
 	for claims, want := range map[string]string{
 		goodClaims: "",
