@@ -3,8 +3,8 @@
 //
 //	go run ./hack/mutate [flags] FOLDER...
 //
-// A bug leaves out a statement, fixes the value of a condition, or moves a limit by one. The package
-// is compiled once with all bugs, and each is tried with the short tests that reach it.
+// A bug leaves out a statement, fixes the value of a condition, or moves a limit by one. The
+// package is compiled once with all bugs, and each is tried with the short tests that reach it.
 package main
 
 import (
