@@ -101,7 +101,7 @@ func (o *operations) all(t *testing.T) bool {
 			o.begin(t, scenarioTimeout)
 			r := s.run(t)
 			if r.Scenario == "" {
-				return // skipped, which has been logged
+				t.SkipNow() // the scenario has logged why
 			}
 			o.reports = append(o.reports, r)
 			t.Logf("%+v", r)
