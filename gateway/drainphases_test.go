@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -221,9 +222,11 @@ func TestTooLongWaitsInTheAcceptQueueAreRefused(t *testing.T) {
 	s.metric(`starling_refused_total{reason="busy"} 1`)
 	// Close notices need a connection, so they are limited. Beyond that, clients get an HTTP
 	// status.
-	s.awaitBusy("member=ann&handshake=close")
-	_, text := s.get("/metrics")
-	require.Contains(t, text, "\n"+`starling_closed_total{code="1013"} `)
+	eventually(t, func() bool {
+		s.awaitBusy("member=ann&handshake=close")
+		_, text := s.get("/metrics")
+		return strings.Contains(text, "\n"+`starling_closed_total{code="1013"} `)
+	}, "a close notice is counted")
 }
 
 // awaitBusy connects until it is refused with a status.
