@@ -5,6 +5,8 @@ const host = process.env.HOST ?? "127.0.0.1";
 
 export default defineConfig({
   plugins: [react()],
+  // Two chats that start at the same time would replace each other's files.
+  cacheDir: `node_modules/.vite/${host}`,
   // @starling/client is a link into this repository, where it has a React of its own for its tests.
   resolve: { dedupe: ["react", "react-dom"] },
   server: { strictPort: true, proxy: { "/api": `http://${host}:3001` } },
