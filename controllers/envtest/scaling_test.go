@@ -154,6 +154,22 @@ func (p *pool) victim() *corev1.Pod {
 	return p.pods[i]
 }
 
+// awaitPolled waits until the operator has read all gateways. The first one alone already counts as
+// a converged mesh.
+func (p *pool) awaitPolled() {
+	p.t.Helper()
+	await(p.t, func() error {
+		awaitCondition(p.t, p.cluster, v1alpha1.ConditionMeshConverged, metav1.ConditionTrue, gateways.ReasonConverged)
+		read := slices.DeleteFunc(p.cluster.Status.Gateways, func(g v1alpha1.GatewayStatus) bool {
+			return g.Connections == nil
+		})
+		if len(read) != len(p.pods) {
+			return fmt.Errorf("the operator has read %d of %d gateways", len(read), len(p.pods))
+		}
+		return nil
+	})
+}
+
 // awaitReplicas waits until the Deployment has this number of replicas.
 func (p *pool) awaitReplicas(want int32) {
 	p.t.Helper()
@@ -183,7 +199,7 @@ func TestScaleDownRemovesOneGatewayAtATime(t *testing.T) {
 		all = append(all, p.add(n))
 	}
 	p.settle()
-	awaitCondition(t, cluster, v1alpha1.ConditionMeshConverged, metav1.ConditionTrue, gateways.ReasonConverged)
+	p.awaitPolled()
 	change(t, cluster, func(s *v1alpha1.RealtimeClusterSpec) { s.Replicas = new(int32(2)) })
 
 	p.awaitReplicas(3)
@@ -269,7 +285,7 @@ func TestDeploymentScaledUpManuallyIsScaledDownAgain(t *testing.T) {
 		p.add(1)
 	}
 	p.settle()
-	awaitCondition(t, cluster, v1alpha1.ConditionMeshConverged, metav1.ConditionTrue, gateways.ReasonConverged)
+	p.awaitPolled()
 	// A reconcile that has read the old number may set it once more.
 	await(t, func() error {
 		d := deployment(t, cluster)
