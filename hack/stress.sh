@@ -54,6 +54,9 @@ for ((i = 0; i < BUSY; i++)); do
   while [ -d "$work" ] && kill -0 $$ 2>/dev/null; do :; done &
 done
 
+# PostgreSQL may run as another user, who needs the memory that libfaketime creates for this shell.
+run='chmod -f a+rw /dev/shm/*faketime_*_$$; nice -n 3 hack/test.sh quick; exit'
+
 # Each run passes one of these: a leap day, a new year, the end of 32-bit time, and the start and
 # end of daylight saving time.
 zones=(UTC Pacific/Kiritimati Asia/Kathmandu America/New_York Europe/Berlin)
@@ -64,7 +67,7 @@ for ((seed = SEED; seed < SEED + RUNS; seed++)); do
   if ! TZ=${zones[i]} RAPID_SEED=$seed GOFLAGS="$GOFLAGS -count=1 -shuffle=$seed" \
     LD_PRELOAD=$faketime FAKETIME=$(printf %+d $((start - $(date +%s)))) \
     FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 NO_FAKE_STAT=1 \
-    nice -n 3 hack/test.sh quick >"$work/log" 2>&1; then
+    bash -c "$run" >"$work/log" 2>&1; then
     cat "$work/log"
     die "run $((seed - SEED + 1)) failed; repeat it with: make stress SEED=$seed RUNS=1"
   fi
