@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"go/build"
 	"os"
@@ -107,12 +106,15 @@ func (s *suite) catches(ctx context.Context, b bug) (bool, error) {
 		for tests = tests[1:]; len(tests) > 0 && tests[0].cpu < limit; tests = tests[1:] {
 			batch = test{batch.name + "|" + tests[0].name, batch.wall + tests[0].wall, batch.cpu + tests[0].cpu}
 		}
-		_, err := s.run(ctx, fmt.Sprint("MUTANT=", b.id), batch)
-		if _, failed := errors.AsType[*exec.ExitError](err); failed {
-			return true, ctx.Err()
-		} else if err != nil {
-			return false, err
+		if _, err := s.run(ctx, fmt.Sprint("MUTANT=", b.id), batch); err == nil {
+			continue
 		}
+		// They may have failed for another reason, such as a busy machine.
+		_, err := s.run(ctx, "MUTANT=0", batch)
+		if err == nil || ctx.Err() != nil {
+			return true, ctx.Err()
+		}
+		fmt.Fprintf(os.Stderr, "%s: skipping %.200s, which fail without a bug: %v\n", s.folder, batch.name, err)
 	}
 	return false, nil
 }
