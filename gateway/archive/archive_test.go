@@ -338,13 +338,15 @@ func testPage(t *testing.T, s *store) {
 			require.Equal(t, archive.Page{Messages: tt.want, More: tt.more, Gap: tt.gap}, p)
 		})
 	}
-	_, err := s.Page(t.Context(), archive.Query{Channel: "c", FromMID: "b-1", Limit: 1})
-	require.ErrorIs(t, err, archive.ErrUnknown)
 	found, err := s.Find(t.Context(), "c", "c-7")
 	require.NoError(t, err)
 	require.Equal(t, list[7], found)
-	_, err = s.Find(t.Context(), "c", "b-1")
-	require.ErrorIs(t, err, archive.ErrUnknown)
+	for _, elsewhere := range []string{"b-1", "d-1"} {
+		_, err = s.Find(t.Context(), "c", elsewhere)
+		require.ErrorIs(t, err, archive.ErrUnknown)
+		_, err = s.Page(t.Context(), archive.Query{Channel: "c", FromMID: elsewhere, Limit: 1})
+		require.ErrorIs(t, err, archive.ErrUnknown)
+	}
 }
 
 func testExpire(t *testing.T, s *store) {

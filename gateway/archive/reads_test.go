@@ -34,6 +34,12 @@ func testReads(t *testing.T, s *store) {
 	stored, err := s.Reads(t.Context(), "bob", []string{"c", "d"})
 	require.NoError(t, err)
 	require.Equal(t, []archive.Read{read(195)}, stored)
+	next := read(195)
+	next.Number++ // in the same millisecond
+	require.NoError(t, s.SaveReads(t.Context(), []archive.Read{next}))
+	stored, err = s.Reads(t.Context(), "bob", []string{"c"})
+	require.NoError(t, err)
+	require.Equal(t, []archive.Read{next}, stored)
 
 	counts, err := s.Count(t.Context(), "bob", []archive.Range{
 		{Channel: "c", After: list[195].Position, Limit: 100},

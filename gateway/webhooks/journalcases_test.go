@@ -266,6 +266,7 @@ func TestNewLeaderMayLackEvents(t *testing.T) {
 		}}, func(_ subject, fn func(bool)) { fn(true) })
 		j.observe(subject{"r", "ann"}, false)
 		j.receive(push{Claim: claim{2, 3}, Previous: previous}, nil)
+		require.Zero(t, j.bytes, "the old leader's events take no room")
 		now = now.Add(doubtAfter + 1)
 		j.receive(push{Claim: claim{2, 3}, Previous: previous}, nil)
 		to, r, found := j.unreported()
