@@ -1,12 +1,14 @@
 package gateway_test
 
 import (
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -58,6 +60,23 @@ func TestPusherApp(t *testing.T) {
 		require.NoError(t, err)
 	}
 	require.Regexp(t, `^k .*"events":\[\{"name":"channel_occupied","channel":"cache-a"\}\]`, <-reports)
+}
+
+func TestPusherRequestsHaveTheLimitOfTheAPI(t *testing.T) {
+	s := serve(t, func(c *gateway.Config, _ *gateway.Options) {
+		configure(c, "pusher.apps=[{id: '1', key: k, secretRef: "+secretWith(t, c, "secret")+"}]",
+			"capacity.apiRequestBytes=100000")
+	})
+	app := auth.NewApp(settings.PusherApp{}, func() [][]byte { return [][]byte{[]byte("secret")} })
+	const path = "/apps/1/batch_events"
+	query := fmt.Sprintf("auth_key=k&auth_timestamp=%d&auth_version=1.0", time.Now().Unix())
+	query += "&auth_signature=" + app.Sign([]byte("POST\n"+path+"\n"+query))
+	response, err := http.Post(s.client.URL+path+"?"+query, "", strings.NewReader(strings.Repeat(" ", 100_001)))
+	require.NoError(t, err)
+	defer response.Body.Close()
+	text, err := io.ReadAll(response.Body)
+	require.NoError(t, err)
+	require.Equal(t, "body is over the limit of 100000 bytes\n", string(text))
 }
 
 // Users of an app see each other come online, and can be renewed although they have no tokens.

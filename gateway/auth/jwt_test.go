@@ -111,7 +111,7 @@ func TestValidTokens(t *testing.T) {
 // The watch passes identities on unchanged, and both use the system's clock by default.
 func TestIdentityOfAToken(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		a, err := NewJWT(JWTOptions{Keys: keySet{{algorithm: hs256, material: testSecret}}})
+		a, err := NewJWT(JWTOptions{Keys: keySet{{algorithm: hs256, material: testSecret}}, Leeway: time.Second})
 		require.NoError(t, err)
 		w, now := NewWatch(a, nil), time.Now().Unix()
 		r := httptest.NewRequest(http.MethodGet, "/ws", http.NoBody)
@@ -123,7 +123,7 @@ func TestIdentityOfAToken(t *testing.T) {
 		id, err := w.Authenticate(r)
 		require.NoError(t, err)
 		require.Equal(t, Identity{
-			MemberID: "ada", Subject: id.Subject, Method: "HS256", Issued: time.Unix(now-5, 0), Expires: time.Unix(now+60, 0),
+			MemberID: "ada", Subject: id.Subject, Method: "HS256", Issued: time.Unix(now-5, 0), Expires: time.Unix(now+61, 0),
 		}, id)
 		may := (*Rules)(nil).For(id.Subject)
 		require.Equal(t, []bool{true, false}, []bool{may.Allow(Join, "u:ada"), may.Allow(Join, "u:eve")})

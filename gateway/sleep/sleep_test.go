@@ -21,6 +21,8 @@ func TestFor(t *testing.T) {
 		defer cancel()
 		require.False(t, For(ctx, time.Hour))
 		require.Equal(t, time.Minute+time.Second, time.Since(begin))
-		require.False(t, For(ctx, 0))
+		for range 50 { // a select would choose at random
+			require.False(t, For(ctx, 0))
+		}
 	})
 }
