@@ -1,6 +1,7 @@
 package localcluster
 
 import (
+	"net"
 	"slices"
 	"sync"
 
@@ -10,6 +11,18 @@ import (
 // statusAddress is the address that `starling status` uses by default. The first gateway gets it if
 // it is free.
 const statusAddress = "127.0.0.1:9090"
+
+// claim reports whether a TCP address is free, and keeps other clusters from claiming it until
+// release is called. Otherwise they could take this cluster's gateway for their own. The UDP port
+// with the same number is the lock.
+func claim(address string) (release func(), ok bool) {
+	lock, err := net.ListenPacket("udp", address)
+	if err != nil {
+		return func() {}, false
+	}
+	listener, err := net.Listen("tcp", address)
+	return func() { _ = lock.Close() }, err == nil && listener.Close() == nil
+}
 
 // addresses are a gateway's listen addresses.
 type addresses struct{ client, admin, mesh string }

@@ -14,7 +14,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/starling-realtime/starling/internal/freeport"
 	"github.com/starling-realtime/starling/internal/localcluster/front"
 )
 
@@ -68,7 +67,9 @@ func Run(ctx context.Context, opts Options) (err error) {
 	defer func() { err = errors.Join(err, c.dir.remove()) }()
 
 	defer func() { err = errors.Join(err, c.closeLogs()) }()
-	if err := c.makeSlots(); err != nil {
+	release, hasStatusAddress := claim(statusAddress)
+	defer release()
+	if err := c.makeSlots(hasStatusAddress); err != nil {
 		return err
 	}
 	return c.serve(ctx)
@@ -87,7 +88,7 @@ func listen(address string) (net.Listener, error) {
 	return listener, nil
 }
 
-func (c *cluster) makeSlots() error {
+func (c *cluster) makeSlots(hasStatusAddress bool) error {
 	logs := c.opts.LogDir
 	if logs == "" {
 		logs = filepath.Join(c.dir.path, "logs")
@@ -101,7 +102,7 @@ func (c *cluster) makeSlots() error {
 		if err != nil {
 			return err
 		}
-		if i == 0 && freeport.IsFree(statusAddress) {
+		if i == 0 && hasStatusAddress {
 			at.admin = statusAddress
 		}
 		sink, err := newLogSink(name, filepath.Join(logs, name+".log"), c.opts.View)
