@@ -318,7 +318,6 @@ func TestUnknownStreams(t *testing.T) {
 
 // Senders can be closed while they dial, during both parts of the handshake, and while linked.
 func TestCloseAtAnyMoment(t *testing.T) {
-	n := startNode(t, bootB)
 	silent := fakePeer(t, func(conn *tls.Conn, _ *hello) { _, _ = io.Copy(io.Discard, conn) })
 	mute, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
@@ -330,11 +329,16 @@ func TestCloseAtAnyMoment(t *testing.T) {
 		},
 		"tls":    (&node{listener: mute}).dial,
 		"answer": silent.dial,
-		"linked": n.dial,
+		"linked": nil,
 	} {
 		t.Run(name, func(t *testing.T) {
 			for i := range 6 {
-				s, e := startSender(t, n, bootB, func(c *SenderConfig) { c.Dial = dial })
+				// With one receiver, a closed sender's late hello could replace the next one's connection.
+				s, e := startSender(t, startNode(t, bootB), bootB, func(c *SenderConfig) {
+					if dial != nil {
+						c.Dial = dial
+					}
+				})
 				_, err := s.Enqueue(ClassState, FirstKind, number(uint64(i)))
 				require.NoError(t, err)
 				time.Sleep(time.Duration(i) * time.Millisecond)
