@@ -45,7 +45,17 @@ const KeepHistory = `--set=history.rules=[{channels: ["*"], messages: 100000, by
 
 // Start starts n gateways with additional flags and waits until all are ready. command is the
 // program and its arguments before the flags.
-func Start(ctx context.Context, n int, command, flags []string) (_ *Set, err error) {
+func Start(ctx context.Context, n int, command, flags []string) (s *Set, err error) {
+	for range 3 { // another program can take a port before its gateway listens
+		s, err = startSet(ctx, n, command, flags)
+		if err == nil || !strings.Contains(err.Error(), syscall.EADDRINUSE.Error()) {
+			break
+		}
+	}
+	return s, err
+}
+
+func startSet(ctx context.Context, n int, command, flags []string) (_ *Set, err error) {
 	dir, err := os.MkdirTemp("", lifeline.DirPrefix)
 	if err != nil {
 		return nil, fmt.Errorf("starting gateways: %w", err)
