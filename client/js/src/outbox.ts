@@ -23,8 +23,10 @@ interface Item {
   _newer: Promise<any> | undefined;
   /** Whether it is sent now or never. */
   _once: boolean | undefined;
-  /** Why the last attempt failed. Undefined if there was none, and null if its answer was lost. */
-  _failure: RefusedError | null | undefined;
+  /** Why the last attempt was refused, if it was. */
+  _failure?: RefusedError;
+  /** Whether a failed attempt may have taken effect: its answer was lost, or was `unavailable`. */
+  _maybeDone?: boolean;
   /** The request's payload, encoded at once because the program may modify its object. */
   _json: string;
   _bytes: number;
@@ -82,7 +84,6 @@ export class Outbox {
       _slot: slot,
       _newer: undefined,
       _once: once,
-      _failure: undefined,
       _json: json,
       _bytes: sizeOf(json) + ENVELOPE_BYTES,
       _timer: setTimeout(timedOut, Math.min(MAX_MS, timeoutMs)),
@@ -143,7 +144,8 @@ export class Outbox {
           this.#window += 0.1;
           if (reply) this.#answer(item, reply);
           else {
-            item._failure = null;
+            item._failure = undefined;
+            item._maybeDone = true;
             this.#end(item);
           }
         },
@@ -152,13 +154,13 @@ export class Outbox {
           const { _type: type } = item;
           const until = now() + (err.retryAfterMs ?? DEFAULT_PAUSE_MS);
           if (!err.temporary) {
-            const wasSent = item._failure !== undefined;
-            // An earlier attempt has deleted the message.
-            if (wasSent && type === "delete" && err.code === "not_found") this.#answer(item, { mid: item._slot });
+            const deletedEarlier = item._maybeDone && type === "delete" && err.code === "not_found";
+            if (deletedEarlier) this.#answer(item, { mid: item._slot });
             else this.#fail(item, err);
             return;
           }
           item._failure = err;
+          item._maybeDone ||= err.code === "unavailable";
           if (/history|unread/.test(type) || (type !== "publish" && err.code === "unavailable")) {
             item._notBefore = until; // publishes do not wait for the database
           } else {

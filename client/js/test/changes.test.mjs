@@ -154,6 +154,29 @@ test("a deletion whose answer was lost succeeds if the message no longer exists"
   await again;
 });
 
+for (const [failures, outcome] of [
+  [["rate_limited"], "not_found"],
+  [["unavailable"], "m-1"],
+  [["unavailable", "rate_limited"], "m-1"],
+  [["lost", "rate_limited"], "m-1"],
+]) {
+  const verb = outcome === "m-1" ? "succeeds" : "fails";
+  test(`a deletion ${verb} if it gets not_found after ${failures.join(" and ")}`, async () => {
+    it.fake.answers.delete("delete");
+    let { channel, conn } = await it.joined();
+    const deleted = channel.delete("m-1").then(({ mid }) => mid, ({ code }) => code);
+    let n = 0;
+    for (const code of [...failures, "not_found"]) {
+      const request = await conn.received("delete", n++);
+      if (code === "lost") {
+        conn.socket.terminate();
+        [conn, n] = [await it.fake.conn(conn.index + 1), 0];
+      } else conn.error(request, { code, retryAfterMs: 1 });
+    }
+    assert.equal(await deleted, outcome);
+  });
+}
+
 test("publishes do not wait for an edit that is unavailable", async () => {
   it.fake.answers.delete("edit");
   const { client, channel, conn } = await it.joined();
