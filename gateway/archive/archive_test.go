@@ -26,6 +26,7 @@ func TestMessages(t *testing.T) {
 		"lost batch": testLostBatch,
 		"load":       testLoad,
 		"changes":    testChanges,
+		"old change": testOldChange,
 		"page":       testPage,
 		"erase":      testErase,
 		"reads":      testReads,
@@ -305,6 +306,42 @@ func testChanges(t *testing.T, s *store) {
 	}
 }
 
+// A gateway that repeats an old batch must not move a change back. After a cold start, a client that
+// has only seen the old change would miss the new one.
+func testOldChange(t *testing.T, s *store) {
+	versions := []archive.Message{ // each replaces those before it
+		{Sender: "ann", Payload: []byte("1"), Rev: 1},
+		{Sender: "ann", Payload: []byte("2"), Rev: 1},
+		{Sender: "ann", Payload: []byte("0"), Rev: 2},
+		{Sender: "ann", Rev: 2},
+		{Rev: 2},
+	}
+	var first, second []archive.Message
+	var want []string
+	version := func(i int) archive.Message {
+		m := message("c", len(want))
+		m.Sender, m.Payload, m.Rev = versions[i].Sender, versions[i].Payload, versions[i].Rev
+		m.Change = &archive.Change{Position: archive.Position{At: start - int64(i), Number: uint64(i)}} // clocks differ
+		return m
+	}
+	for i := range versions {
+		for j := range versions {
+			first = append(first, version(i), version(j))
+			want = append(want, fmt.Sprint(max(i, j)))
+			first, second = append(first, version(i)), append(second, version(j))
+			want = append(want, fmt.Sprint(max(i, j)))
+		}
+		early := version(i)
+		early.Change = nil // the changed message is written before its change
+		first, second = append(first, early), append(second, version(i))
+		want = append(want, fmt.Sprint(i))
+	}
+	for _, list := range [][]archive.Message{first, second, first} {
+		s.write(t, archive.Batch{Messages: list})
+	}
+	require.Equal(t, want, s.sql("SELECT c.number FROM $.changes c JOIN $.messages m USING (mid) ORDER BY m.number"))
+}
+
 func testPage(t *testing.T, s *store) {
 	list := messages("c", 100)
 	gaps := []archive.Gap{{start + 50, start + 51}, {start + 50, start + 52}, {start - 9, start - 8}}
@@ -440,6 +477,7 @@ func testErase(t *testing.T, s *store) {
 	require.NoError(t, err)
 	require.Len(t, found, 1)
 	require.Equal(t, []string{"bob"}, s.sql("SELECT member FROM $.reads"))
+	s.write(t, archive.Batch{Messages: list[3:]})
 	require.Equal(t, []string{"0"}, s.sql("SELECT count(member) FROM $.changes"))
 	require.NotNil(t, s.all(t, "c")[0].Payload, "others keep their messages")
 

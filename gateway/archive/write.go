@@ -30,6 +30,9 @@ type Batch struct {
 // progress was inserted. As it is one statement, it needs no BEGIN, and the server has received all
 // of it before it locks a row. Old progress is deleted in steps whose cost does not depend on how
 // much was deleted before. For the types of $5 to $15, see Message.
+//
+// A change is only recorded if its version of the message remains. That includes a version that is
+// stored already, because a changed message can be written before its change.
 const write = `
 WITH progress AS (
 	INSERT INTO starling.progress (token, logs, clean) SELECT $1, $2, $3
@@ -43,14 +46,18 @@ WITH progress AS (
 		sender = CASE WHEN excluded.payload IS NULL THEN excluded.sender ELSE m.sender END,
 		info = CASE WHEN excluded.payload IS NULL THEN NULL ELSE m.info END,
 		extra = CASE WHEN excluded.payload IS NULL THEN NULL ELSE m.extra END
-	WHERE CASE WHEN excluded.payload IS NULL THEN m.payload IS NOT NULL OR excluded.sender IS NULL
-		ELSE m.payload IS NOT NULL
-			AND (excluded.rev, excluded.payload::text COLLATE "C") > (m.rev, m.payload::text COLLATE "C") END
+	WHERE CASE WHEN excluded.payload IS NULL
+		THEN m.payload IS NOT NULL OR m.sender IS NOT NULL OR excluded.sender IS NULL
+		ELSE m.payload IS NOT NULL AND (excluded.rev, excluded.payload::text COLLATE "C", excluded.rev > 0)
+			> (m.rev, m.payload::text COLLATE "C", false) END
+	RETURNING mid
 ), changes AS (
-	INSERT INTO starling.changes SELECT new.* FROM progress,
-		unnest($18::text[], $19::timestamptz[], $20::bigint[], $21::bigint[], $22::text[]) new
+	INSERT INTO starling.changes AS c
+	SELECT * FROM unnest($18::text[], $19::timestamptz[], $20::bigint[], $21::bigint[], $22::text[]) new (mid)
+	WHERE mid IN (SELECT mid FROM messages)
 	ON CONFLICT (mid) DO UPDATE
 		SET at = excluded.at, boot = excluded.boot, number = excluded.number, member = excluded.member
+		WHERE (c.boot, c.number) <> (excluded.boot, excluded.number) -- the member may have been erased
 ), gaps AS (
 	INSERT INTO starling.gaps AS g SELECT new.* FROM progress, unnest($16::timestamptz[], $17::timestamptz[]) new
 	ON CONFLICT (since) DO UPDATE SET until = greatest(g.until, excluded.until)
@@ -89,14 +96,7 @@ func (a *Archive) Write(ctx context.Context, b *Batch) (Token, error) {
 // demands. They are sorted by position, so that two writers lock rows in the same order, and
 // indexes grow at their end.
 func messageParams(list []Message) []param {
-	newest := make(map[string]*Message, len(list))
-	for i := range list {
-		m := &list[i]
-		if x := newest[m.MID]; x == nil || m.compareVersion(x) > 0 {
-			newest[m.MID] = m
-		}
-	}
-	sorted := slices.SortedFunc(maps.Values(newest), func(m, x *Message) int {
+	sorted := slices.SortedFunc(maps.Values(newest(list)), func(m, x *Message) int {
 		return cmp.Or(m.Compare(x.Position), cmp.Compare(m.MID, x.MID))
 	})
 
@@ -124,6 +124,18 @@ func messageParams(list []Message) []param {
 	return params
 }
 
+// newest returns the version of each message that remains, by MID.
+func newest(list []Message) map[string]*Message {
+	versions := make(map[string]*Message, len(list))
+	for i := range list {
+		m := &list[i]
+		if x := versions[m.MID]; x == nil || m.compareVersion(x) > 0 {
+			versions[m.MID] = m
+		}
+	}
+	return versions
+}
+
 // compareVersion returns 1 if m replaces x, as in the database.
 func (m *Message) compareVersion(x *Message) int {
 	switch {
@@ -139,17 +151,18 @@ func (m *Message) compareVersion(x *Message) int {
 
 // changeParams returns the places of the changes.
 func changeParams(list []Message) []param {
-	latest := make(map[string]*Change)
-	for i := range list {
-		if c := list[i].Change; c != nil {
-			latest[list[i].MID] = c
+	var changed []Message
+	for _, m := range list {
+		if m.Change != nil {
+			changed = append(changed, m)
 		}
 	}
+	latest := newest(changed)
 	mid, at := textArray(), timeArray()
 	boot, number := intArray(), intArray()
 	by := textArray()
 	for _, id := range slices.Sorted(maps.Keys(latest)) {
-		c := latest[id]
+		c := latest[id].Change
 		mid.text(id)
 		at.int(toTime(c.At))
 		boot.int(toBoot(c.Boot))
