@@ -317,6 +317,29 @@ func TestChangesOnGateways(t *testing.T) {
 	require.Equal(t, map[string]client.Unread{"r": {Count: 1, Read: mids[0]}}, unread)
 }
 
+// A deletion that finds nothing has only succeeded if an earlier attempt can have had an effect.
+func TestDeletionAfterRefusals(t *testing.T) {
+	for name, tt := range map[string]struct {
+		refusals []client.Code
+		succeeds bool
+	}{
+		"rate limited": {[]client.Code{client.CodeRateLimited}, false},
+		"both":         {[]client.Code{client.CodeUnavailable, client.CodeRateLimited}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			play(t, func(t *testing.T, s *script) {
+				_, p, ch, _ := s.start()
+				deleted := remove(t, ch, "m1")
+				for _, code := range append(tt.refusals, client.CodeNotFound) {
+					p.refuse(p.expect("delete"), code, 1)
+				}
+				_, err := deleted()
+				require.Equal(t, tt.succeeds, err == nil, "%v", err)
+			})
+		})
+	}
+}
+
 // Changes only replace those of the same kind and message. Only a repeated deletion may find
 // nothing.
 func TestRepeatedChangesKeepTheirOutcome(t *testing.T) {

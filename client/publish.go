@@ -59,16 +59,17 @@ type Receipt struct {
 	err     error
 
 	// The client's lock protects the following fields.
-	seq        uint64 // orders publishes by time
-	retryable  bool   // repeating it does no harm
-	unanswered int    // attempts whose answer was lost, or is still pending
-	firstSent  time.Time
-	delayed    *Error // the gateway's last refusal, if it asked to try later
-	notBefore  time.Time
-	newer      *Receipt   // has replaced this one
-	replaced   []*Receipt // have the same outcome as this one
-	abandoned  bool       // the caller no longer waits
-	resolved   bool
+	seq         uint64 // orders publishes by time
+	retryable   bool   // repeating it does no harm
+	unanswered  int    // attempts whose answer was lost, or is still pending
+	firstSent   time.Time
+	delayed     *Error // the gateway's last refusal, if it asked to try later
+	unconfirmed bool   // was refused as unavailable, which a deletion can be although it took effect
+	notBefore   time.Time
+	newer       *Receipt   // has replaced this one
+	replaced    []*Receipt // have the same outcome as this one
+	abandoned   bool       // the caller no longer waits
+	resolved    bool
 }
 
 // Done returns a channel that is closed when the publish has succeeded or failed.

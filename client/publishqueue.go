@@ -164,7 +164,7 @@ func (ch *Channel) publishAnswered(r *Receipt, a answer) {
 		}
 	case isRefused && refused.temporary():
 		ch.retryRefused(r, refused)
-	case isRefused && refused.Code == CodeNotFound && r.typ == "delete" && (r.unanswered > 1 || r.delayed != nil):
+	case isRefused && refused.Code == CodeNotFound && r.typ == "delete" && (r.unanswered > 1 || r.unconfirmed):
 		r.resolve(r.slot, nil) // an earlier attempt has deleted the message
 	default:
 		if a.err == nil {
@@ -198,11 +198,12 @@ func (ch *Channel) retryLost(r *Receipt, err error) bool {
 	return false
 }
 
-// retryRefused requeues a publish that the gateway refused for now. This attempt had no effect, but
-// an earlier one whose answer was lost may have succeeded.
+// retryRefused requeues a publish that the gateway refused for now. This attempt had no effect,
+// unless it was a deletion. An earlier one whose answer was lost may have succeeded.
 func (ch *Channel) retryRefused(r *Receipt, refused *Error) {
 	r.unanswered--
 	r.delayed = refused
+	r.unconfirmed = r.unconfirmed || refused.Code == CodeUnavailable
 	switch {
 	case ch.endErr != nil:
 	case r.typ != "publish" && refused.Code == CodeUnavailable: // publishes don't wait for the database
