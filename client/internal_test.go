@@ -208,38 +208,56 @@ func TestMergedSet(t *testing.T) {
 	})
 }
 
-// Whatever a slow program misses, the net changes add up to the same members.
+// Whatever a slow program misses, the net changes add up to the same members, data and typing.
 func TestSummaryKeepsNetChanges(t *testing.T) {
+	type member struct {
+		data   int
+		typing bool
+	}
 	rapid.Check(t, func(t *rapid.T) {
-		truth, told := names{}, names{}
-		play := func(on names, events ...Event) {
-			for _, e := range events {
-				if p, ok := e.(Presence); ok {
-					for _, n := range p.Joined {
-						require.False(t, on.has(n))
-						on[n] = struct{}{}
-					}
-					for _, n := range p.Left {
-						require.True(t, on.has(n))
-						delete(on, n)
-					}
-				}
+		truth, told := map[string]member{}, map[string]member{}
+		tell := func(e Event) {
+			p, _ := e.(Presence)
+			for _, n := range p.Joined {
+				require.NotContains(t, told, n)
+			}
+			for _, n := range slices.Concat(p.Joined, p.Updated) {
+				told[n] = member{truth[n].data, told[n].typing}
+			}
+			for _, n := range p.Left {
+				require.Contains(t, told, n)
+				delete(told, n)
+			}
+			typing, _ := e.(Typing)
+			for _, n := range slices.Concat(typing.Started, typing.Stopped) {
+				told[n] = member{told[n].data, slices.Contains(typing.Started, n)}
 			}
 		}
 		b := newSummary("r", new(atomic.Int64))
-		for range rapid.IntRange(0, 40).Draw(t, "steps") {
-			n := rapid.SampledFrom([]string{"a", "b", "c"}).Draw(t, "member")
-			e := Presence{Channel: "r"}
-			if truth.has(n) {
-				e.Left = []string{n}
-			} else {
-				e.Joined = []string{n}
-			}
-			play(truth, e)
-			b.add(e)
-			if rapid.Bool().Draw(t, "take") {
-				play(told, b.take()...)
-				require.Equal(t, truth.sorted(), told.sorted())
+		for step := range rapid.IntRange(0, 40).Draw(t, "steps") {
+			n := rapid.SampledFrom([]string{"a", "b"}).Draw(t, "member")
+			m, present := truth[n]
+			switch action := rapid.SampledFrom([]string{"leave", "update", "type", "take"}).Draw(t, "action"); {
+			case action == "take":
+				for _, e := range b.take() {
+					tell(e)
+				}
+				require.Equal(t, truth, told)
+			case !present:
+				truth[n] = member{data: step}
+				b.add(Presence{Joined: []string{n}})
+			case action == "leave":
+				delete(truth, n)
+				b.add(Presence{Left: []string{n}})
+			case action == "update":
+				truth[n] = member{step, m.typing}
+				b.add(Presence{Updated: []string{n}})
+			case m.typing:
+				truth[n] = member{m.data, false}
+				b.add(Typing{Stopped: []string{n}})
+			default:
+				truth[n] = member{m.data, true}
+				b.add(Typing{Started: []string{n}})
 			}
 		}
 	})

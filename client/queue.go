@@ -106,6 +106,7 @@ type summary struct {
 	members   changes // true: joined
 	typing    changes // true: started
 	updated   changes // true: data has changed
+	returned  names   // left and joined again
 	initial   bool
 	truncated bool
 	count     *Count
@@ -114,7 +115,9 @@ type summary struct {
 }
 
 func newSummary(channel string, dropped *atomic.Int64) *summary {
-	return &summary{channel: channel, dropped: dropped, members: changes{}, typing: changes{}, updated: changes{}}
+	return &summary{
+		channel: channel, dropped: dropped, members: changes{}, typing: changes{}, updated: changes{}, returned: names{},
+	}
 }
 
 func (s *summary) add(e Event) {
@@ -125,12 +128,18 @@ func (s *summary) add(e Event) {
 	case Presence:
 		s.initial = s.initial || e.Initial
 		s.truncated = s.truncated || e.Truncated
+		for _, name := range e.Joined {
+			if _, hadLeft := s.members[name]; hadLeft {
+				s.returned[name] = struct{}{}
+			}
+		}
 		s.members.add(e.Joined, true)
 		s.members.add(e.Left, false)
 		s.updated.add(e.Updated, true)
 		for _, name := range e.Left {
 			delete(s.typing, name)
 			delete(s.updated, name)
+			delete(s.returned, name)
 		}
 	case Typing:
 		s.typing.add(e.Started, true)
@@ -155,6 +164,12 @@ func (s *summary) take() []Event {
 	}
 	for _, g := range s.gaps {
 		events = append(events, g)
+	}
+	if len(s.returned) > 0 {
+		// Leaving has ended their typing and removed their data, so the program needs both events.
+		returned := s.returned.sorted()
+		events = append(events, Presence{Channel: s.channel, Left: returned, Truncated: s.truncated})
+		s.members.add(returned, true)
 	}
 	joined, left := s.members.split()
 	for _, name := range joined {
