@@ -83,11 +83,7 @@ func (o *operations) cutNode(t *testing.T) loadtest.Report {
 
 func (o *operations) lose(t *testing.T, name, lose, restore string) loadtest.Report {
 	t.Helper()
-	o.spreadAgain(t)
 	node := o.otherNode(t)
-	if node == "" {
-		return loadtest.Report{}
-	}
 	// Without the operator, clients would have to wait until Kubernetes notices the loss.
 	defer func(restart time.Duration) { o.restart = restart }(o.restart)
 	o.restart = -1
@@ -121,8 +117,8 @@ func (o *operations) lose(t *testing.T, name, lose, restore string) loadtest.Rep
 	})
 }
 
-// spreadAgain replaces gateways that share a node, as they do after a node was drained. If two of
-// three were lost at once, their clients would have to wait for the accept rate of the third.
+// spreadAgain replaces gateways that share a node, as they can after a scale-down or a drain. If two
+// of three were lost at once, their clients would have to wait for the accept rate of the third.
 func (o *operations) spreadAgain(t *testing.T) {
 	t.Helper()
 	pods, err := o.pods(t.Context())

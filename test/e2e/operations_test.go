@@ -100,9 +100,6 @@ func (o *operations) all(t *testing.T) bool {
 			})
 			o.begin(t, scenarioTimeout)
 			r := s.run(t)
-			if r.Scenario == "" {
-				t.SkipNow() // the scenario has logged why
-			}
 			o.reports = append(o.reports, r)
 			t.Logf("%+v", r)
 			s.check(t, r)

@@ -84,9 +84,6 @@ func (o *operations) deletePod(t *testing.T) loadtest.Report {
 // drainNode runs `kubectl drain`.
 func (o *operations) drainNode(t *testing.T) loadtest.Report {
 	node := o.otherNode(t)
-	if node == "" {
-		return loadtest.Report{}
-	}
 	r := o.under(t, "kubectl drain of a node", 3, func(t *testing.T) time.Time {
 		now := time.Now()
 		o.kubectl(t, "drain", node, "--ignore-daemonsets", "--delete-emptydir-data", "--timeout=4m")
@@ -96,9 +93,14 @@ func (o *operations) drainNode(t *testing.T) loadtest.Report {
 	return r
 }
 
-// otherNode returns a node that runs a gateway, but neither the control plane nor the operator.
+// otherNode gives each gateway its own node, and returns one that runs neither the control plane
+// nor the operator.
 func (o *operations) otherNode(t *testing.T) string {
 	t.Helper()
+	if o.kube == "" {
+		t.Skip("only nodes of the test's own cluster are changed")
+	}
+	o.spreadAgain(t)
 	var operators corev1.PodList
 	require.NoError(t, o.api.List(t.Context(), &operators, client.InNamespace(operatorNamespace)))
 	used := []string{"node-1"}
@@ -108,11 +110,11 @@ func (o *operations) otherNode(t *testing.T) string {
 	pods, err := o.pods(t.Context())
 	require.NoError(t, err)
 	for _, pod := range pods {
-		if !slices.Contains(used, pod.Spec.NodeName) && o.kube != "" {
+		if !slices.Contains(used, pod.Spec.NodeName) {
 			return pod.Spec.NodeName
 		}
 	}
-	t.Log("SKIPPED: no node has a gateway and neither the control plane nor the operator")
+	t.Fatalf("all gateways are on %v: KUBE_NODES must be at least 3", used)
 	return ""
 }
 
