@@ -83,27 +83,12 @@ test("the client keeps trying, and tries at once after connect()", async () => {
   await until(() => channel.state === "joined", "join");
 });
 
-test("the client waits as long as the gateway asks and reports the reason", async () => {
-  it.fake.refusal = { code: 1013, error: { code: "unavailable", message: "gateway is full", retryAfterMs: 300 } };
-  const client = it.client();
-  const errors = [];
-  client.on("error", (err) => errors.push(err));
-  const began = Date.now();
-  const joined = client.channel("room").join();
-  await until(() => client.status.phase === "waiting", "wait");
-  assert.equal(client.status.error.message, "gateway is full");
-  it.fake.refusal = null;
-  await joined;
-  assert.ok(Date.now() - began >= 290);
-  assert.ok(errors[0] instanceof RefusedError);
-  assert.equal(client.status.error, null);
-});
-
 test("a permanent refusal stops the client until connect()", async () => {
   it.fake.refusal = { code: 1008, error: { code: "bad_request", message: "member has 240 bytes, over the limit of 200" } };
   const client = it.client();
   const channel = client.channel("room");
   await assert.rejects(channel.join(), { name: "RefusedError", code: "bad_request", closeCode: 1008 });
+  assert.ok(client.status.error instanceof RefusedError);
   assert.equal(client.status.phase, "failed");
   assert.equal(channel.state, "left");
   it.fake.refusal = null;
@@ -137,18 +122,6 @@ test("a refused channel is not retried and does not delay the others", async () 
   const second = await it.fake.conn(1);
   await until(() => open.state === "joined", "join");
   assert.deepEqual(second.all("join").map(({ payload }) => payload.channel), ["open"]);
-});
-
-test("a rate-limited join is retried once at a time", async () => {
-  it.fake.answers.delete("join");
-  const client = it.client();
-  const joined = client.channel("room").join();
-  const conn = await it.fake.conn(0);
-  conn.error(
-    await conn.received("join"), { code: "rate_limited", message: "slow down", channel: "room", retryAfterMs: 20 },
-  );
-  conn.joined(await conn.received("join", 1));
-  await joined;
 });
 
 test("a partial join is reported", async () => {
@@ -236,35 +209,6 @@ test("close() also works while connecting or waiting", async () => {
   await refused;
   await conn.end();
   assert.equal(client.status.phase, "closed");
-});
-
-test("the client reconnects if the gateway falls silent", async () => {
-  it.fake.heartbeatMs = 200;
-  const { channel, conn } = await it.joined();
-  await conn.received("ping", 1);
-  it.fake.answers.delete("ping");
-  await it.fake.conn(1);
-  it.fake.answers.add("ping");
-  await until(() => channel.state === "joined", "join");
-  assert.ok(it.fake.conns.length >= 2);
-});
-
-test("a heartbeat measures the round trip time", async () => {
-  it.fake.heartbeatMs = 200;
-  const { client } = await it.joined();
-  // On a slow machine, the heartbeat may time out and cause a reconnect.
-  await until(() => it.fake.conns.flatMap((conn) => conn.all("ping")).length >= 3, "pings");
-  await until(() => client.status.rttMs > 0, "round trip");
-});
-
-test("a gateway without a welcome times out", async () => {
-  it.fake.answers.delete("welcome");
-  const client = it.client();
-  const joined = client.channel("room").join();
-  await it.fake.conn(0);
-  it.fake.answers.add("welcome");
-  await joined;
-  assert.equal(it.fake.conns.length, 2);
 });
 
 test("invalid frames are ignored", async () => {

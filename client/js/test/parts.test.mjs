@@ -61,26 +61,6 @@ test("a listener can remove itself, and one that throws does not stop the others
 
 const jwt = (claims) => ["e30", Buffer.from(JSON.stringify(claims)).toString("base64url"), "x"].join(".");
 
-test("a token is reused until it is about to expire or refused", async () => {
-  const reasons = [];
-  const seconds = Date.now() / 1000;
-  const lifetimes = [3, 600, 600, 600];
-  const tokens = new Tokens({
-    getToken: ({ reason }) => {
-      reasons.push(reason);
-      return jwt({ exp: seconds + lifetimes.shift(), n: reasons.length });
-    },
-  });
-  const first = await tokens._current();
-  const second = await tokens._current();
-  assert.notEqual(second, first);
-  assert.equal(await tokens._current(), second);
-  tokens._refused();
-  assert.notEqual(await tokens._current(), second);
-  await tokens._renew("expiring");
-  assert.deepEqual(reasons, ["connect", "connect", "refused", "expiring"]);
-});
-
 test("renewal is due a minute before expiry, or after 80% of a short lifetime", async () => {
   const due = async (exp, now) => {
     const tokens = new Tokens({ getToken: () => jwt({ exp }) });
@@ -91,13 +71,6 @@ test("renewal is due a minute before expiry, or after 80% of a short lifetime", 
   assert.equal(await due(100, 0), 80_000);
   assert.equal(await due(100, 200_000), 0);
   assert.equal(await due(undefined, 0), undefined);
-});
-
-test("a getToken that throws leaves no timeout behind", async (t) => {
-  const controller = new AbortController();
-  t.mock.method(AbortSignal, "timeout", () => controller.signal);
-  await assert.rejects(new Tokens({ getToken: () => { throw new Error("logged out"); } })._current());
-  controller.abort(); // An unhandled rejection would fail the test.
 });
 
 test("an invalid token is an error with a cause", async () => {

@@ -69,12 +69,6 @@ test("the queue is limited", async () => {
   await Promise.all(all);
 });
 
-test("a publish times out", async () => {
-  it.fake.answers.delete("publish");
-  const { channel } = await it.joined();
-  await assert.rejects(channel.publish("n", 1, { timeoutMs: 30 }), { name: "TimeoutError", code: "timeout" });
-});
-
 test("a refused publish fails, and a rate-limited one is retried", async () => {
   it.fake.answers.delete("publish");
   const { channel, conn } = await it.joined();

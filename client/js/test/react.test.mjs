@@ -16,6 +16,7 @@ const { renderToString } = await import("react-dom/server");
 const {
   StarlingProvider, useChannel, useDirect, useMessages, usePresence, useSeen, useStatus, useTyping, useUnread,
 } = await import("@starling/client/react");
+const { simulate } = await import("./lib/simulation.mjs");
 const { suite } = await import("./lib/suite.mjs");
 const { until } = await import("./lib/until.mjs");
 
@@ -44,7 +45,7 @@ async function render(client, element) {
   const text = (want) => until(() => place.textContent === want, `the text ${want}`).catch(
     (err) => assert.fail(`${err.message}, not ${place.textContent}`),
   );
-  return { show, text, unmount: () => acting(() => root.unmount()) };
+  return { place, show, text, unmount: () => acting(() => root.unmount()) };
 }
 
 function Room({ name }) {
@@ -169,22 +170,6 @@ test("useChannel reports refusals and calls the latest handlers", async () => {
   await text("joining undefined newest");
   conn.error(conn.all("join")[0], { code: "forbidden", message: "no", channel: "secret" });
   await text("refused forbidden newest");
-});
-
-test("components do not leave a channel that the program has joined", async () => {
-  const client = it.client();
-  const use = async () => {
-    const { text, unmount } = await render(client, h(People, { name: "room" }));
-    await text("1: ada");
-    await unmount();
-  };
-  await use();
-  const conn = await it.fake.conn(0);
-  await conn.received("leave"); // the component had joined it
-  await client.channel("room").join();
-  await use();
-  await new Promise((resume) => setTimeout(resume, 200));
-  assert.deepEqual([client.channel("room").state, all(conn, "leave")], ["joined", ["room"]]);
 });
 
 test("components join a channel again that the program had joined before close()", async () => {
@@ -412,29 +397,198 @@ test("useSeen calls the latest function while the element can be seen", async (t
   assert.equal(observers.size, 0);
 });
 
-test("useUnread counts new messages, and asks again after a read", async () => {
-  const Badges = () => JSON.stringify(useUnread(["a", "b"]));
-  const client = it.client();
-  const { text } = await render(client, h(Badges));
-  const conn = await it.fake.conn(0);
-  const answer = async (n, unread) => {
-    const request = await conn.received("unread", n);
-    assert.deepEqual(request.payload, { channels: ["a", "b"] });
-    conn.reply(request, { unread, read: {} });
-  };
-  await conn.received("join", 1);
-  assert.deepEqual(conn.all("join").map(({ payload }) => payload.presence), ["none", "none"]);
-  await answer(0, {}); // StrictMode mounts twice.
-  conn.event("m-1", "during the request", { channel: "a" });
-  await text('{"a":1}');
-  await answer(1, { a: 3, b: 0 });
-  await text('{"a":3,"b":0}');
-  await answer(2, { a: 4, b: 0 }); // The last answer may have been without the message.
-  await text('{"a":4,"b":0}');
-  conn.event("m-2", "own", { channel: "a", from: "ada" });
-  conn.event("m-3", "new", { channel: "b" });
-  await text('{"a":4,"b":1}');
-  conn.send("starling:read", { channel: "a", mid: "m-2" });
-  await answer(3, { a: 0, b: 1 });
-  await text('{"a":0,"b":1}');
+/**
+ * Renders a hook with a simulated gateway and clock. `hook` gets the argument of `show`, and `got` is
+ * its latest result.
+ */
+async function simulated(t, hook, argument) {
+  const simulation = simulate(t);
+  await simulation.client.channel("lobby").join();
+  const view = { ...simulation, conn: simulation.conns[0], all: [] };
+  const Probe = ({ of }) => void view.all.push(view.got = hook(of));
+  const { show, unmount } = await render(simulation.client, h(Probe, { of: argument }));
+  return Object.assign(view, {
+    unmount,
+    show: (of) => show(h(Probe, { of })),
+    tick: (ms) => acting(() => simulation.tick(ms)),
+  });
+}
+
+test("a channel is left 100 ms after its last component, unless the program has joined it", async (t) => {
+  const view = await simulated(t, usePresence, "room");
+  const { client, room, conn, show, tick } = view;
+  await show(null);
+  await tick(99);
+  await show("room");
+  await show("lobby");
+  await tick(99);
+  assert.equal(room.state, "joined");
+  await tick(1);
+  assert.equal(room.state, "left");
+  await room.join({ presence: "count" });
+  await show("room");
+  await show(null);
+  await tick(1_000);
+  assert.deepEqual([all(conn, "join"), all(conn, "leave")], [["lobby", "room", "room"], ["room"]]);
+  assert.deepEqual(view.got, { members: [], data: new Map(), size: 0, truncated: false });
+  await acting(() => client.close());
+  await acting(() => client.connect());
+  await tick(1_000);
+  assert.equal(room.state, "left");
 });
+
+test("components do not join a refused channel again when the status changes", async (t) => {
+  const { client, room, conn, tick } = await simulated(t, useChannel, "room");
+  await tick(1_000);
+  conn.error(null, { code: "forbidden", channel: "room", request: "auth" });
+  await tick();
+  client.connect();
+  await tick();
+  assert.equal(room.state, "refused");
+});
+
+test("a channel that the program joins again after close() remains its own", async (t) => {
+  const { client, show, tick } = await simulated(t, useChannel, "lobby");
+  await acting(() => client.close());
+  await acting(() => client.channel("lobby").join());
+  await show(null);
+  await tick(1_000);
+  assert.equal(client.channel("lobby").state, "joined");
+});
+
+test("useChannel publishes, and keeps no messages without the option history", async (t) => {
+  const view = await simulated(t, useChannel, "room");
+  assert.deepEqual(await view.got.publish("n", 1, { key: "k" }), { mid: "m-k" });
+  const { length } = view.all;
+  view.conn.event("m-1", 1);
+  await view.tick();
+  assert.deepEqual([view.got.messages, view.conn.all("history"), view.all.length], [[], [], length]);
+  await view.show(null);
+  await assert.rejects(view.got.publish("n", 1), /no channel/);
+});
+
+test("usePresence reports a truncated list", async (t) => {
+  const view = await simulated(t, usePresence, "room");
+  view.conn.snapshot("room", ["ada"], { memberCount: 2, truncated: true });
+  await view.tick();
+  assert.deepEqual([view.got.size, view.got.truncated], [2, true]);
+});
+
+test("useChannel shows only messages of its current channel and latest request", async (t) => {
+  const view = await simulated(t, ([name, history]) => useChannel(name, { history }).messages, ["room", 9]);
+  const { conn, show, tick } = view;
+  const answer = (request, n) => conn.reply(request, { messages: [{ mid: `m-${n}`, payload: n }] });
+  const shown = async () => {
+    await tick();
+    return view.got.map(({ payload }) => payload).join();
+  };
+  const outdated = conn.last("history");
+  conn.send("gap", { channel: "room" });
+  await tick();
+  answer(conn.last("history"), 2);
+  answer(outdated, 1);
+  assert.equal(await shown(), "2");
+  for (const n of [3, 4]) conn.event(undefined, n);
+  conn.send("starling:edited", { channel: "room", mid: "m-2", rev: 1, payload: "two" });
+  assert.equal(await shown(), "two,3,4");
+  const before = view.got;
+  conn.send("starling:edited", { channel: "room", mid: "m-0", rev: 1, payload: "not shown" });
+  await tick();
+  assert.equal(view.got, before);
+  conn.event("m-5", 5);
+  await tick();
+  assert.equal(view.got[0], before[0], "an unchanged message is the same object");
+
+  conn.send("gap", { channel: "room" });
+  await tick();
+  const late = conn.last("history");
+  await show(["room", 0]);
+  assert.equal(await shown(), "");
+  await show(["other", 9]);
+  conn.event("m-6", 6, { channel: "other" });
+  conn.event("m-7", 7);
+  answer(late, 8);
+  assert.equal(await shown(), "6");
+  await show([null, 9]);
+  assert.equal(await shown(), "");
+});
+
+test("useChannel keeps the highest revision, and loads nothing after a recovered reconnect", async (t) => {
+  const view = await simulated(t, () => useChannel("room", { history: 2 }).messages);
+  const { fake, conn, conns, tick } = view;
+  conn.send("starling:edited", { channel: "room", mid: "m-1", rev: 1, payload: "old" });
+  conn.reply(conn.last("history"), { messages: [{ mid: "m-1", rev: 2, payload: "new" }] });
+  await tick();
+  assert.equal(view.got[0].payload, "new");
+  fake.answers.delete("join");
+  conn.socket.terminate();
+  await tick(1_000);
+  for (const join of conns[1].all("join")) conns[1].joined(join, { recovered: true });
+  await tick();
+  assert.equal(conns[1].all("history").length, 1, "only the unanswered request of StrictMode");
+});
+
+test("useMessages closes the list of its previous channel, and never shows its items", async (t) => {
+  const view = await simulated(t, useMessages, "room");
+  const { conn, show, tick } = view;
+  conn.reply(conn.last("history"), { messages: [{ mid: "m-1", type: "n", payload: 1 }], more: true });
+  await tick();
+  assert.deepEqual([view.got.items.length, view.got.more], [1, true]);
+  await acting(() => view.got.markRead());
+  conn.event("m-2", 2);
+  await tick();
+  await acting(() => view.got.markRead());
+  view.all.length = 0;
+  await show(null);
+  assert.deepEqual(view.all.flatMap(({ items }) => items), []);
+  assert.equal(conn.last("read").payload.mid, "m-2");
+  assert.equal(view.got.markRead(), undefined);
+});
+
+test("useUnread counts new messages, and asks again at most once a second", async (t) => {
+  const view = await simulated(t, useUnread, []);
+  const { conn, show, tick } = view;
+  const asked = () => conn.all("unread").length;
+  const answer = (unread) => conn.reply(conn.last("unread"), { unread, read: {} });
+  const counts = async (ms) => {
+    await tick(ms);
+    return view.got;
+  };
+  assert.equal(asked(), 0);
+  await show(["a", "b"]);
+  assert.deepEqual(conn.last("unread").payload, { channels: ["a", "b"] });
+  assert.deepEqual(conn.all("join").slice(1).map(({ payload }) => payload.presence), ["none", "none"]);
+  answer({ a: 3, b: 99 });
+  assert.deepEqual([await counts(999), asked()], [{ a: 3, b: 99 }, 1]);
+  await tick(1); // The channels were joined after the first request.
+  conn.event("m-1", "during the request", { channel: "a" });
+  assert.deepEqual([await counts(), asked()], [{ a: 4, b: 99 }, 2]);
+  answer({ a: 3, b: 99 });
+  await tick(1_000);
+  answer({ a: 4, b: 99 });
+  await tick(5_000);
+  conn.event("m-2", "own", { channel: "a", from: "ada" });
+  conn.send("cursor", 1, { channel: "a", mid: "m-3", signal: true });
+  for (const mid of ["m-4", "m-5"]) conn.event(mid, "new", { channel: "b" });
+  assert.deepEqual([await counts(5_000), asked()], [{ a: 4, b: 100 }, 3]);
+  conn.send("starling:read", { channel: "a", mid: "m-2" });
+  await tick();
+  answer({ a: 0, b: 100 });
+  assert.deepEqual([await counts(5_000), asked()], [{ a: 0, b: 100 }, 4]);
+});
+
+for (const answered of [true, false]) {
+  test(`useUnread drops its old channels ${answered ? "after" : "during"} a request`, async (t) => {
+    const view = await simulated(t, useUnread, ["room"]);
+    const { room, conn, show, tick } = view;
+    const answer = () => conn.reply(conn.last("unread"), { unread: { room: 1 } });
+    if (answered) answer();
+    await tick();
+    await show([]);
+    const before = [view.got, conn.all("unread").length];
+    if (!answered) answer();
+    conn.event("m-1", 1);
+    await tick(5_000);
+    assert.deepEqual([view.got, conn.all("unread").length, room.state], [...before, "left"]);
+  });
+}

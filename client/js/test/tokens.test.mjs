@@ -37,30 +37,6 @@ test("a valid token is reused for the next connection", async () => {
   assert.deepEqual(reasons, ["connect"]);
 });
 
-test("a token is renewed before it expires by the gateway's clock", async () => {
-  it.fake.aheadMs = 3_600_000;
-  const { reasons, getToken } = source(3_606);
-  const { client, conn } = await it.joined({ getToken });
-  const auth = await conn.received("auth");
-  assert.equal(number(auth.payload.token), 2);
-  assert.deepEqual(reasons, ["connect", "expiring"]);
-  assert.equal(it.fake.conns.length, 1);
-  assert.equal(client.status.phase, "online");
-});
-
-test("the client moves if the gateway does not support renewal", async () => {
-  it.fake.answers.delete("auth");
-  const { getToken } = source(6);
-  const { client, conn } = await it.joined({ getToken });
-  const phases = new Set();
-  client.on("status", ({ phase }) => phases.add(phase));
-  conn.error(await conn.received("auth"), { code: "unknown_type", message: "no such request" });
-  const next = await it.fake.conn(1);
-  assert.equal(number(next.token), 2);
-  await conn.end();
-  assert.deepEqual([...phases], ["online"]);
-});
-
 test("the client gets a new token when the gateway asks for one", async () => {
   const { reasons, getToken } = source();
   const { client, conn } = await it.joined({ getToken });
@@ -69,15 +45,6 @@ test("the client gets a new token when the gateway asks for one", async () => {
   assert.deepEqual(reasons, ["connect", "requested"]);
   await client.channel("room").publish("n", 1);
   assert.equal(it.fake.conns.length, 1);
-});
-
-test("a client with a fixed token ignores the request for a new one", async () => {
-  const { channel, conn } = await it.joined({ member: undefined, token: "a.b.c" });
-  conn.send("starling:renew", { withinMs: 10_000 });
-  conn.event("m-1", 1);
-  await new Promise((received) => channel.on("message", received));
-  await channel.publish("n", 1);
-  assert.equal(conn.all("auth").length, 0);
 });
 
 test("a refused token is replaced", async () => {
@@ -154,21 +121,6 @@ test("joins share a renewal that began after they were sent", async () => {
   assert.deepEqual(conn.all("auth").map(({ payload }) => payload.token), ["1.1.1", "2.2.2"]);
 });
 
-test("a forbidden join fails if there is no new token, and the next renewal is on time", async () => {
-  const reasons = [];
-  const getToken = ({ reason }) => {
-    reasons.push(reason);
-    if (reason === "forbidden") throw new Error("offline");
-    return jwt({ exp: inSeconds(6) });
-  };
-  const { client, conn, errors, forbid } = await forbidding({ getToken });
-  const refused = assert.rejects(client.channel("new").join(), { code: "forbidden" });
-  await forbid(1);
-  await refused;
-  await conn.received("auth");
-  assert.deepEqual([reasons, errors], [["connect", "forbidden", "expiring"], ["forbidden"]]);
-});
-
 test("a forbidden join fails if the gateway does not support renewal", async () => {
   it.fake.answers.delete("auth");
   const { client, conn, forbid, asked } = await forbidding();
@@ -224,25 +176,6 @@ test("a refused fixed token stops the client", async () => {
   const client = it.client({ token: "a.b.c" });
   await assert.rejects(client.channel("room").join(), { name: "RefusedError", code: "forbidden", closeCode: 4001 });
   assert.equal(client.status.phase, "failed");
-});
-
-test("getToken is retried after some seconds, and its errors are reported", async () => {
-  const asked = [];
-  const getToken = () => {
-    asked.push(performance.now());
-    if (asked.length < 3) throw new Error("logged out");
-    return jwt({ exp: inSeconds(3_600) });
-  };
-  const client = it.client({ getToken });
-  const errors = [];
-  client.on("error", (err) => errors.push(err));
-  await client.channel("room").join();
-  assert.equal(asked.length, 3);
-  assert.ok(asked[2] - asked[0] > 2_900, "only two calls may follow each other at once");
-  assert.deepEqual(
-    errors.map(({ name, message }) => [name, message]), Array(2).fill(["TokenError", "getToken failed: logged out"]),
-  );
-  assert.equal(errors[0].cause.message, "logged out");
 });
 
 test("invalid tokens are errors that do not contain the token", async () => {

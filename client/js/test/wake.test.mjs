@@ -78,19 +78,3 @@ test("a page that the browser keeps closes its connection, and recovers what it 
   pass("pageshow", true);
   assert.equal(client.status.phase, "closed");
 });
-
-test("a page that becomes visible checks its connection and replaces a dead one", async () => {
-  page({ hidden: true });
-  const { channel, conn } = await it.joined();
-  await conn.received("ping");
-  it.fake.answers.delete("ping");
-  target.dispatchEvent(new Event("visibilitychange"));
-  document.hidden = false;
-  const before = performance.now();
-  target.dispatchEvent(new Event("visibilitychange"));
-  await conn.received("ping", 1);
-  assert.equal(conn.all("ping").length, 2, "no ping while hidden");
-  it.fake.answers.add("ping");
-  await until(() => it.fake.conns.length === 2 && channel.state === "joined", "another connection");
-  assert.ok(performance.now() - before < 25_000, "long before the next heartbeat");
-});

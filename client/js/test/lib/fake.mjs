@@ -26,16 +26,18 @@ export class FakeGateway {
     fake.http = createServer();
     fake.sockets = new WebSocketServer({ noServer: true });
     fake.http.on("upgrade", (req, socket, head) => {
-      fake.sockets.handleUpgrade(req, socket, head, (ws) => {
-        const name = fake.names.length > 1 ? fake.names.shift() : fake.names[0];
-        fake.conns.push(new FakeConn(fake, ws, req, name, fake.conns.length));
-      });
+      fake.sockets.handleUpgrade(req, socket, head, (ws) => fake.accept(ws, req));
     });
     fake.http.listen(0, "127.0.0.1");
     await once(fake.http, "listening");
     fake.port = fake.http.address().port;
     fake.url = `ws://127.0.0.1:${fake.port}/ws`;
     return fake;
+  }
+
+  accept(socket, req) {
+    const name = this.names.length > 1 ? this.names.shift() : this.names[0];
+    this.conns.push(new FakeConn(this, socket, req, name, this.conns.length));
   }
 
   /** Waits for the nth connection, counted from 0. */
@@ -125,6 +127,11 @@ class FakeConn {
   /** Returns the frames of one type so far. */
   all(type) {
     return this.frames.filter((frame) => frame.type === type);
+  }
+
+  /** Returns the latest frame of a type. */
+  last(type) {
+    return this.all(type).at(-1);
   }
 
   /** Waits for the nth frame of a type, counted from 0. */
