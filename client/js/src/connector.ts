@@ -285,6 +285,7 @@ export class Connector {
    * Joins share a renewal that began after they were sent.
    */
   _renewed({ _connection, _renewal }: Subscription): Promise<boolean> {
+    if (!this.#options.getToken) return Promise.resolve(false);
     const renewal = _connection._renewal === _renewal ? this.#renew(_connection, "forbidden") : _connection._renewal;
     return renewal.then(() => true, () => false);
   }
