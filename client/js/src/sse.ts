@@ -99,7 +99,7 @@ class Receiver {
 
   #plan(ms = BATCH_MS): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => void this.#open(), ms);
+    if (!this.#ended) this.#timer = setTimeout(() => void this.#open(), ms);
   }
 
   #url(): URL {
@@ -123,7 +123,6 @@ class Receiver {
   }
 
   async #open(): Promise<void> {
-    if (this.#ended) return;
     this.#next?.abort();
     const stream = (this.#next = new Stream(new Map(this.#wanted)));
     const { token } = this.#target;
@@ -162,6 +161,7 @@ class Receiver {
       this.#plan(RETRY_MS * (1 + Math.random()));
       return;
     }
+    this.#attempts = 0;
     for (const [channel, { id }] of stream.wanted) {
       if (id === undefined || this.#wanted.get(channel)?.id !== id) continue;
       this.#wanted.delete(channel);
