@@ -111,9 +111,11 @@ export class Reading {
     const mid = this.#seen;
     if (this.#reports || !this.#canReport || !mid || mid === this.#reported) return;
     this.#reported = mid;
-    this.#channel.markRead(mid).catch(() => {
+    this.#channel.markRead(mid).catch((err: Error) => {
       // The gateway does not store it, at least not for this channel.
-      this.#canReport = false;
+      if (err.name === "RefusedError") this.#canReport = false;
+      // After a timeout or close(), the next _report tries again.
+      else if (this.#seen === mid) this.#seen = this.#reported = undefined;
     });
     this.#reports = setTimeout(() => {
       this.#reports = undefined;

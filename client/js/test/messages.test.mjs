@@ -85,7 +85,7 @@ test("a new message is marked if the user does not see it within a second", asyn
   assert.deepEqual(channel.read, ["m-2", "m-3", "m-5", "m-6"]);
 
   channel.read = [];
-  channel.markRead = async (mid) => { channel.read.push(mid); throw new Error("not stored"); };
+  channel.markRead = async (mid) => { channel.read.push(mid); throw { name: "RefusedError" }; };
   const other = new MessageList(channel);
   await channel.answer([1, 2]);
   other.markRead();

@@ -1,0 +1,307 @@
+// What a message list loads, drops and marks as unread, with a simulated clock.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { MessageList } from "@starling/client/messages";
+import { simulateJoined } from "./lib/simulation.mjs";
+
+/** Message n is from ben, unless it is given as [n, fields]. */
+function message(spec) {
+  const [n, fields] = [spec].flat();
+  return { type: "message", channel: "room", from: "ben", mid: `m-${n}`, payload: n, ts: n, ...fields };
+}
+const own = (n) => [n, { from: "ada" }];
+
+/**
+ * Opens a list. Each function sends frames, and resolves to the payloads that the list has shown with
+ * its last change event.
+ */
+async function opened(t, options) {
+  const simulation = await simulateJoined(t);
+  const { room, conn, tick } = simulation;
+  const list = new MessageList(room, options);
+  const seen = {};
+  list.on("change", () => {
+    const { items, loading, firstUnread } = list;
+    Object.assign(seen, { text: items.map(({ payload }) => payload ?? "x").join(" "), loading, firstUnread });
+  });
+  const shown = (send) => async (...args) => {
+    send(...args);
+    await tick();
+    return seen.text;
+  };
+  return {
+    ...simulation, list, seen,
+    answer: shown((specs, more = false, request = conn.last("history")) => (
+      conn.reply(request, { messages: specs.map(message), more }))),
+    refuse: shown((code, request = conn.last("history")) => conn.error(request, { code })),
+    position: shown((mid) => conn.reply(conn.last("unread"), { read: mid === undefined ? {} : { room: mid } })),
+    events: shown((...specs) => specs.map(message).forEach((event) => conn.send(event.type, event.payload, event))),
+    frame: shown((type, payload) => conn.send(type, { channel: "room", ...payload })),
+    reports: () => conn.all("read").map(({ payload }) => payload.mid).join(" "),
+  };
+}
+
+test("only the latest request counts, and only a gap without history is reported", async (t) => {
+  const { list, room, conn, seen, answer, refuse, frame } = await opened(t);
+  const gaps = [];
+  list.on("gap", (gap) => gaps.push(gap));
+  for (const _ of [1, 2]) await frame("gap");
+  const [first, second] = conn.all("history");
+  await answer([1], false, first);
+  assert.equal(await refuse("bad_request", second), "");
+  assert.equal(seen.loading, true);
+  assert.deepEqual([await answer([2]), seen.loading], ["2", false]);
+  const { length } = conn.all("unread");
+  await frame("gap");
+  assert.deepEqual([seen.loading, conn.all("unread").length], [true, length]);
+  await room.leave();
+  await refuse("bad_request");
+  assert.equal(gaps.length, 1);
+  await room.join();
+  await refuse("bad_request");
+  assert.equal(gaps.length, 1);
+});
+
+test("a recovered reconnect loads nothing, and close() reports no gap", async (t) => {
+  const { fake, client, list, conn, conns, tick, answer } = await opened(t);
+  await answer([1]);
+  list.on("gap", () => assert.fail("reported"));
+  fake.answers.delete("join");
+  conn.socket.terminate();
+  await tick(1_000);
+  assert.equal(list.loading, false);
+  conns[1].joined(conns[1].last("join"), { recovered: true });
+  await tick();
+  assert.deepEqual(conns[1].all("history"), []);
+  conns[1].send("gap", { channel: "room" });
+  await tick();
+  await client.close();
+});
+
+test("loadOlder can be repeated after a timeout, but not after a refusal or without a join", async (t) => {
+  const { list, room, conn, seen, tick, answer, refuse } = await opened(t);
+  await answer([5], true);
+  void list.loadOlder();
+  assert.equal(seen.loading, true);
+  await tick(100_000);
+  assert.deepEqual([list.more, seen.loading], [true, false]);
+  for (const end of [() => room.leave(), () => conn.error(null, { channel: "room", request: "auth" })]) {
+    await end();
+    await tick();
+    void list.loadOlder();
+    assert.equal(list.loading, false);
+    await room.join();
+    await answer([5], true);
+  }
+  void list.loadOlder();
+  await refuse("forbidden");
+  assert.deepEqual([list.more, seen.loading], [false, false]);
+});
+
+test("a page after a gap keeps the messages that arrive while it loads", async (t) => {
+  const { list, conn, answer, events, frame } = await opened(t, { limit: 1 });
+  await answer([1, 2], true);
+  await frame("gap");
+  assert.deepEqual([await answer([1, 2, 3]), list.more], ["1 2 3", false]);
+  await frame("gap");
+  await events(9);
+  assert.deepEqual([await answer([7, 8], true), list.more], ["7 8 9", true]);
+  list.markRead();
+  assert.equal(conn.last("read").payload.mid, "m-9");
+});
+
+test("a list that starts anew drops old messages again, and can load them", async (t) => {
+  const { list, answer, events, frame } = await opened(t, { limit: 1 });
+  await answer([2], true);
+  void list.loadOlder();
+  await answer([1]);
+  await frame("gap");
+  await answer([4], true);
+  assert.equal(await events(5, 6, 7, 8, 9), "5 6 7 8 9");
+  void list.loadOlder();
+  await answer([4]);
+  list.markRead();
+  assert.deepEqual([list.items.length, list.more], [5, true]);
+});
+
+test("a list with exactly five pages has nothing more to load", async (t) => {
+  const { list, answer, events } = await opened(t, { limit: 1 });
+  await answer([1]);
+  assert.deepEqual([await events(2, 3, 4, 5), list.more], ["1 2 3 4 5", false]);
+});
+
+test("missed deletions take their place among the shown messages", async (t) => {
+  const { answer, events, frame } = await opened(t, { types: ["message"], about: { reaction: "mid" } });
+  const deleted = (mid, at, type = "message") => frame("starling:deleted", { mid, at, type });
+  await answer([], true);
+  assert.equal(await deleted("older", 1), "");
+  await events(2, 4);
+  await deleted("cursor", 3, "cursor");
+  assert.equal(await deleted("oldest", 1), "2 4");
+  assert.equal(await deleted("same time", 2), "2 x 4");
+  assert.equal(await deleted("m-4", 3), "2 x x");
+});
+
+test("an empty list shows a missed deletion, and a page does not undo changes", async (t) => {
+  const { answer, events, frame } = await opened(t);
+  await answer([]);
+  assert.equal(await frame("starling:deleted", { mid: "m-1", at: 1, type: "message" }), "x");
+  for (const payload of ["loser", "winner"]) await frame("starling:edited", { mid: "m-2", rev: 1, payload });
+  await events(2, 3, 4);
+  for (const mid of ["m-3", "m-4"]) await frame("starling:edited", { mid, rev: 1, payload: "edited" });
+  await frame("gap");
+  assert.equal(await answer([1, 2, 3, [4, { rev: 1, payload: "final" }]]), "x winner edited final");
+});
+
+test("only sent messages can be changed, and only failed ones discarded", async (t) => {
+  const { fake, list, conn, seen, answer, events } = await opened(t);
+  fake.answers.delete("publish");
+  await answer([]);
+  list.send("message", "a");
+  const [sending] = list.items;
+  await assert.rejects(list.edit(sending, "b"), /not sent yet/);
+  list.discard(sending);
+  assert.deepEqual([list.items, seen.text], [[sending], "a"]);
+  assert.equal(await events([1, { payload: "a" }], own(2)), "a 2 a", "others may send the same text");
+  conn.reply(conn.last("publish"), { mid: "m-3" });
+  await events();
+  await list.edit(list.items[2], "b");
+  assert.deepEqual([seen.text, list.items[2].rev, list.items[2].key], ["a 2 b", 1, sending.key]);
+});
+
+test("a message that has timed out is replaced by its event", async (t) => {
+  const { fake, list, tick, answer, events } = await opened(t);
+  fake.answers.delete("publish");
+  await answer([]);
+  list.send("message", 1);
+  await tick(100_000);
+  const [{ key, status, error }] = list.items;
+  assert.deepEqual([status, error.code], ["failed", "timeout"]);
+  assert.deepEqual([await events(own(1)), list.items[0].key, list.items[0].status], ["1", key, "sent"]);
+});
+
+test("the info of own messages comes only from own messages", async (t) => {
+  const { list, answer } = await opened(t);
+  await answer([[1, { from: "ada", info: "Ada" }], [2, { info: "Ben" }], [3, { from: undefined }]]);
+  list.send("message", 4);
+  assert.deepEqual(list.items.map((item) => item.own && item.info), ["Ada", false, false, "Ada"]);
+});
+
+test("related events follow edits and deletions of their message", async (t) => {
+  const { list, answer, frame } = await opened(t, { about: { reaction: "mid" } });
+  const reaction = (n) => [n, { type: "reaction", payload: { mid: "m-1" } }];
+  const related = () => list.items[0].related.map(({ mid }) => mid).join();
+  await answer([1, reaction(2), reaction(3)]);
+  assert.equal(await frame("starling:edited", { mid: "m-1", rev: 1, payload: "one" }), "one");
+  await frame("starling:deleted", { mid: "m-3", type: "reaction" });
+  assert.equal(related(), "m-2");
+  await frame("starling:deleted", { mid: "m-1", type: "message" });
+  assert.equal(related(), "");
+});
+
+test("if the member has read nothing, the first message that is not deleted is unread", async (t) => {
+  const { list, seen, answer, position, events } = await opened(t);
+  await position("");
+  await events(2);
+  assert.equal(list.firstUnread, undefined, "older messages are loading");
+  await answer([[1, { deleted: true }], 2]);
+  assert.equal(seen.firstUnread, "m-2");
+});
+
+test("a position that arrives after the messages is marked, also after new ones", async (t) => {
+  const { seen, tick, answer, position, events } = await opened(t);
+  await answer([1, 2]);
+  await position("m-1");
+  assert.equal(seen.firstUnread, "m-2");
+  await events(3);
+  await tick(5_000);
+  assert.equal(seen.firstUnread, "m-2");
+});
+
+test("own messages, reactions and those that arrive during loading do not move the mark", async (t) => {
+  const { list, seen, tick, takes, answer, position, events } = await opened(t, { about: { reaction: "mid" } });
+  await position(undefined);
+  await events(1);
+  await answer([1]);
+  await events(own(2), [3, { type: "reaction" }]);
+  await tick(5_000);
+  assert.equal(list.firstUnread, undefined);
+  await events(4);
+  await takes(1_000, () => seen.firstUnread === "m-4");
+});
+
+test("a position from another device replaces a mark that is due", async (t) => {
+  const { list, tick, answer, events, frame } = await opened(t);
+  await answer([1]);
+  await events(2);
+  await frame("starling:read", { mid: "m-2" });
+  await tick(5_000);
+  assert.equal(list.firstUnread, undefined);
+  await frame("starling:read", { mid: "m-1" });
+  await events(3);
+  assert.equal(list.firstUnread, "m-3");
+});
+
+test("markRead keeps the mark of messages that are not loaded, and its own echo changes nothing", async (t) => {
+  const { list, answer, position, frame } = await opened(t);
+  await position("m-1");
+  await answer([3], true);
+  list.markRead();
+  await frame("starling:read", { mid: "m-3" });
+  void list.loadOlder();
+  await answer([1, 2]);
+  assert.equal(list.firstUnread, "m-2");
+});
+
+test("markRead reports the last message of others every two seconds, once the list is loaded", async (t) => {
+  const { list, room, tick, takes, timers, answer, events, frame, reports } = await opened(t);
+  await answer([own(1)]);
+  list.markRead();
+  await frame("gap");
+  await events(2);
+  list.markRead();
+  assert.equal(reports(), "");
+  await answer([own(1), 2, own(3)]);
+  list.markRead();
+  await events(4);
+  list.markRead();
+  await takes(2_000, () => reports() === "m-2 m-4");
+  await tick(5_000);
+  await events(5);
+  await room.leave();
+  list.markRead();
+  assert.equal(reports(), "m-2 m-4");
+  await room.join();
+  await answer([5]);
+  await tick(1_000);
+  const { size } = timers;
+  list.markRead();
+  await events(6);
+  list.markRead();
+  await events(7);
+  list.close();
+  await tick();
+  assert.deepEqual([reports(), timers.size], ["m-2 m-4 m-5 m-6", size]);
+});
+
+test("markRead works again after a report has timed out", async (t) => {
+  const { fake, list, tick, answer, events, reports } = await opened(t);
+  await answer([1]);
+  fake.answers.delete("read");
+  list.markRead();
+  await tick(100_000);
+  list.markRead();
+  await tick(2_000);
+  await events(2);
+  list.markRead();
+  assert.equal(reports(), "m-1 m-1 m-2");
+});
+
+test("a closed list reports no changes", async (t) => {
+  const { list, answer } = await opened(t);
+  await answer([2], true);
+  void list.loadOlder();
+  list.close();
+  assert.equal(await answer([1]), "2");
+});
