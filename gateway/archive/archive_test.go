@@ -399,7 +399,8 @@ func testExpire(t *testing.T, s *store) {
 		m.Rev, m.Change = 1, &archive.Change{Position: archive.Position{At: start - age.Milliseconds()}}
 		list = append(list, m)
 	}
-	s.write(t, archive.Batch{Messages: list, Gaps: []archive.Gap{{start - 2, start - 1}, {start + 1, start + 5}}})
+	gaps := []archive.Gap{{start - 2, start - 1}, {start - 1, start}, {start + 1, start + 5}}
+	s.write(t, archive.Batch{Messages: list, Gaps: gaps})
 
 	keep := func(channel string) time.Duration {
 		switch channel {
@@ -424,7 +425,7 @@ func testExpire(t *testing.T, s *store) {
 	require.Equal(t, reversed(messages("c7", 4)[2:]), s.all(t, "c7"))
 	require.Equal(t, reversed(messages("large", 7000)[6500:]), s.all(t, "large"))
 	require.Len(t, s.all(t, "unlimited"), 10)
-	require.Equal(t, []string{"1"}, s.sql("SELECT count(*) FROM $.gaps"))
+	require.Equal(t, []string{"2"}, s.sql("SELECT count(*) FROM $.gaps"))
 	require.Equal(t, []string{"unlimited-1"}, s.sql("SELECT mid FROM $.changes"))
 
 	next, deleted, err := s.Expire(t.Context(), "unlimited", keep)

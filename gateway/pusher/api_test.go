@@ -88,6 +88,7 @@ func TestAPIErrors(t *testing.T) {
 	at := func(age time.Duration) string {
 		return "auth_timestamp=" + strconv.FormatInt(time.Now().Add(-age).Unix(), 10)
 	}
+	large := event(`,"data":"` + strings.Repeat("x", 64<<10+1) + `"`)
 	for name, tt := range map[string]struct {
 		method, path, body string
 		change             string
@@ -110,13 +111,14 @@ func TestAPIErrors(t *testing.T) {
 		"most channels":    {"POST", "/apps/1/events", event(`,"channels":["a"` + strings.Repeat(`,"a"`, 98) + `]`), "", 200, "{}"},
 		"bad channel":      {"POST", "/apps/1/events", event(`,"channels":["a b"]`), "", 400, "invalid channel name"},
 		"reserved event":   {"POST", "/apps/1/events", event(`,"name":"pusher:x"`), "", 400, "reserved"},
-		"too large":        {"POST", "/apps/1/events", event(`,"data":"` + strings.Repeat("x", 64<<10+1) + `"`), "", 413, "over the limit"},
+		"too large":        {"POST", "/apps/1/events", large, "", 413, "over the limit"},
 		"large":            {"POST", "/apps/1/events", event(`,"data":"` + strings.Repeat("x", 64<<10) + `"`), "", 200, "{}"},
 		"huge":             {"POST", "/apps/1/events", strings.Repeat("x", 2<<20), "", 413, "over the limit"},
 		"batch not JSON":   {"POST", "/apps/1/batch_events", "x", "", 400, "invalid JSON"},
 		"users, bad name":  {"GET", "/apps/1/channels/presence-a:b/users", "", "", 400, "presence"},
 		"empty batch":      {"POST", "/apps/1/batch_events", `{}`, "", 400, "1 to 100 events"},
 		"long batch":       {"POST", "/apps/1/batch_events", `{"batch":[{}` + strings.Repeat(",{}", 100) + "]}", "", 400, "1 to 100 events"},
+		"large event":      {"POST", "/apps/1/batch_events", `{"batch":[` + large + `]}`, "", 413, "event 1: "},
 		"bad event":        {"POST", "/apps/1/batch_events", `{"batch":[` + event("") + `,{}]}`, "", 400, "event 2: "},
 		"users of public":  {"GET", "/apps/1/channels/a/users", "", "", 400, "presence"},
 		"count of public":  {"GET", "/apps/1/channels/a?info=user_count", "", "", 400, "presence"},

@@ -142,6 +142,14 @@ func testEraseInTheDatabase(t *testing.T, server *postgrestest.Server) {
 	const left = `SELECT mid FROM starling.messages WHERE sender IS NOT NULL OR payload IS NOT NULL`
 	require.Equal(t, []string{"other"}, server.SQL(left))
 
+	k.insert("'r'", eraseMost+1)
+	server.SQL("UPDATE starling.messages SET payload = NULL WHERE boot = 99")
+	for _, want := range []bool{true, false} {
+		deleted, more, err = k.Erase(t.Context(), "ann")
+		require.NoError(t, err)
+		require.Equal(t, []any{0, want}, []any{deleted, more}, "deleted messages count towards the limit of a call")
+	}
+
 	k.insert("'s'", 1)
 	k.store.Outsider(2, true)
 	_, _, err = k.Erase(t.Context(), "ann")

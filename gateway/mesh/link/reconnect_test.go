@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"net"
+	"os"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -304,6 +305,24 @@ func TestHangingDials(t *testing.T) {
 		require.Equal(t, StateConnecting, s.Status().State)
 		time.Sleep(time.Second)
 		require.Equal(t, StateLinked, s.Status().State)
+	})
+}
+
+// A handshake may take longer than a dial.
+func TestHangingHandshake(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newInMemory(t, newRecorder(), func(c *SenderConfig, _ *Receiver) {
+			c.Dial = func(context.Context) (net.Conn, error) {
+				near, far := net.Pipe()
+				go func() { _, _ = io.Copy(io.Discard, far) }()
+				return near, nil
+			}
+		})
+		s.Start()
+		time.Sleep(Timing{}.WithDefaults().Handshake - time.Millisecond)
+		require.NoError(t, s.Status().Err)
+		time.Sleep(2 * time.Millisecond)
+		require.ErrorIs(t, s.Status().Err, os.ErrDeadlineExceeded)
 	})
 }
 

@@ -3,7 +3,6 @@ package link
 import (
 	"context"
 	"crypto/tls"
-	"errors"
 	"io"
 	"net"
 	"os"
@@ -397,10 +396,6 @@ func TestHandshakeTimeouts(t *testing.T) {
 		require.NotErrorIs(t, err, os.ErrDeadlineExceeded, "the receiver closes the connection")
 	}
 	eventually(t, func() bool { return n.refusals(ReasonHandshake) == 2 }, "counted")
-
-	silent := fakePeer(t, func(conn *tls.Conn, _ *hello) { _, _ = io.Copy(io.Discard, conn) })
-	s, _ := startSender(t, silent, bootB, func(c *SenderConfig) { c.Timing = timing })
-	eventually(t, func() bool { return errors.Is(s.Status().Err, os.ErrDeadlineExceeded) }, "the sender gives up")
 }
 
 func TestFramesSentBeforeACrashAreApplied(t *testing.T) {

@@ -187,6 +187,7 @@ func TestColdStart(t *testing.T) {
 	}{
 		"some messages": {func(*Past) {}, Evicted, Recovered},
 		"all messages":  {func(p *Past) { p.Since = 0 }, Recovered, Recovered},
+		"near the cut":  {func(p *Past) { p.Since += 31_000 }, Evicted, Evicted}, // older ones may have come late
 		"crashed":       {func(p *Past) { p.Clean = false }, Broken, Broken},
 		"other rules":   {func(p *Past) { p.Kept++ }, Broken, Broken},
 	} {
@@ -357,6 +358,7 @@ func TestOneGatewayWrites(t *testing.T) {
 		{"another one may say that this one must restart", func() { s.Up(lower) }, false, true},
 		{"it does not", func() { answer(true) }, true, true},
 		{"it reaches the archive", func() { says(true, 0) }, false, true},
+		{"it loses the archive", func() { says(false, 0) }, true, true},
 		{"it has other rules", func() { says(true, 1) }, true, true},
 		{"it does not have everything", func() { says(true, 0); answer(false) }, true, true},
 		{"only the other one reaches the archive", func() { answer(true); s.Reached(false) }, false, true},

@@ -297,6 +297,21 @@ func TestForgottenChannelReturns(t *testing.T) {
 	require.Equal(t, Evicted, s.result("a", start))
 }
 
+// Channels are not forgotten in the order of their last messages in each log.
+func TestChannelWithOlderMessagesIsForgottenLater(t *testing.T) {
+	s := newTestStore(t)
+	s.publish("b")
+	s.publish("a")
+	seen := s.Offset("a")
+	s.publish("a")
+	s.wait(time.Second)
+	s.receive(t, "b")
+	s.cfg.Bytes = 1
+	s.Work()
+	require.Empty(t, s.Channels())
+	require.Equal(t, Evicted, s.result("a", seen))
+}
+
 // Nothing grows with the number of messages that have come and gone.
 func TestRemovedMessagesLeaveNothing(t *testing.T) {
 	s := newTestStore(t)
