@@ -15,16 +15,15 @@ func Version() string {
 	if version != "" {
 		return version
 	}
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return devel
-	}
-	return fromBuildInfo(info)
+	return fromBuildInfo(debug.ReadBuildInfo())
 }
 
 const devel = "devel"
 
-func fromBuildInfo(info *debug.BuildInfo) string {
+func fromBuildInfo(info *debug.BuildInfo, ok bool) string {
+	if !ok {
+		return devel
+	}
 	if v := info.Main.Version; v != "" && v != "(devel)" && !strings.HasPrefix(v, "v0.0.0-") {
 		return v
 	}

@@ -27,6 +27,7 @@ func TestFromBuildInfo(t *testing.T) {
 		}},
 		"devel+1a2b3c4d5e6f-dirty": {Settings: []debug.BuildSetting{revision, {Key: "vcs.modified", Value: "true"}}},
 	} {
-		require.Equal(t, want, fromBuildInfo(&info))
+		require.Equal(t, want, fromBuildInfo(&info, true))
 	}
+	require.Equal(t, "devel", fromBuildInfo(nil, false))
 }
