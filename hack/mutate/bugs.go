@@ -2,10 +2,14 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 )
@@ -41,43 +45,77 @@ func mutantCompare[T cmp.Ordered](id int, less, equal bool, a, b T) bool {
 	}
 	return less && a < b || !less && a > b
 }
+
+func mutantOther[T comparable](id int, right, wrong T) T {
+	if right != wrong && mutant(id) {
+		return wrong
+	}
+	return right
+}
+
+func mutantZero[T comparable](id int, right T) T { return mutantOther(id, right, *new(T)) }
 `
 
 // spared matches calls that stay: log lines, and locks, which are a matter for the race detector.
 var spared = regexp.MustCompile(`^panic$|\.R?(Lock|Unlock)$|(?i:log|logger)\.(Debug|Info|Warn|Error)$`)
 
-// An inserter puts bugs into one file. All lines keep their numbers.
+// An inserter puts bugs into one file after the other. All lines keep their numbers.
 type inserter struct {
+	bugs  []bug
+	types *types.Info // only for wrong values
+
 	file   *token.File
 	source []byte
-	bugs   []bug
 	// before and after have the text to insert at an offset where a node starts or ends.
 	before, after map[int]string
 	// edited is the source with some operators replaced.
 	edited []byte
 }
 
-// insertBugs returns the source with all possible bugs, and appends them to bugs.
-func insertBugs(name string, source []byte, bugs []bug) ([]byte, []bug, error) {
-	files := token.NewFileSet()
-	tree, err := parser.ParseFile(files, name, source, parser.ParseComments)
-	if err != nil || ast.IsGenerated(tree) {
-		return source, bugs, err
-	}
-	in := &inserter{
-		file: files.File(tree.Pos()), source: source, edited: bytes.Clone(source), bugs: bugs,
-		before: map[int]string{}, after: map[int]string{},
-	}
-	for _, decl := range tree.Decls {
-		if f, ok := decl.(*ast.FuncDecl); ok {
-			ast.Inspect(f, in.visit)
+// insertBugs returns the files of a package with all possible bugs, by name. With values, the bugs
+// are wrong values instead of wrong statements and conditions.
+func insertBugs(ctx context.Context, folder string, names []string, values bool) (map[string][]byte, []bug, error) {
+	set, files := token.NewFileSet(), map[string][]byte{}
+	trees := make([]*ast.File, len(names))
+	var err error
+	for i, name := range names {
+		path := filepath.Join(folder, name)
+		if files[name], err = os.ReadFile(path); err != nil {
+			return nil, nil, err
+		}
+		if trees[i], err = parser.ParseFile(set, path, files[name], parser.ParseComments); err != nil {
+			return nil, nil, err
 		}
 	}
-	var out []byte
+	in := &inserter{}
+	visit := in.visit
+	if values {
+		visit = in.visitValues
+		if in.types, err = checkTypes(ctx, folder, set, trees); err != nil {
+			return nil, nil, err
+		}
+	}
+	for i, name := range names {
+		if !ast.IsGenerated(trees[i]) {
+			files[name] = in.insert(set.File(trees[i].Pos()), files[name], trees[i], visit)
+		}
+	}
+	return files, in.bugs, nil
+}
+
+// insert returns the source of one file with the bugs that visit adds to its functions.
+func (in *inserter) insert(file *token.File, source []byte, tree *ast.File, visit func(ast.Node) bool) (out []byte) {
+	in.file, in.source, in.edited = file, source, bytes.Clone(source)
+	in.before, in.after = map[int]string{}, map[int]string{}
+	for _, decl := range tree.Decls {
+		if f, ok := decl.(*ast.FuncDecl); ok {
+			ast.Inspect(f, visit)
+		}
+	}
 	for i, b := range in.edited {
 		out = append(append(out, in.after[i]+in.before[i]...), b)
 	}
-	return out, in.bugs, nil
+	return out
 }
 
 func (in *inserter) visit(node ast.Node) bool {

@@ -3,8 +3,9 @@
 //
 //	go run ./hack/mutate [flags] FOLDER...
 //
-// A bug leaves out a statement, fixes the value of a condition, or moves a limit by one. The
-// package is compiled once with all bugs, and each is tried with the short tests that reach it.
+// A bug leaves out a statement, fixes the value of a condition, or moves a limit by one. With
+// -values, it replaces a value with a similar variable or field, or with zero. The package is
+// compiled once with all bugs, and each is tried with the short tests that reach it.
 package main
 
 import (
@@ -27,6 +28,7 @@ type options struct {
 	count, parallel int
 	seed            uint64
 	tests           string
+	values          bool
 	// only is earlier output. If it is set, other bugs are left out.
 	only []byte
 }
@@ -37,6 +39,7 @@ func main() {
 	flag.IntVar(&o.parallel, "p", 8, "number of bugs that are tried at a time")
 	flag.Uint64Var(&o.seed, "seed", 1, "seed for choosing the bugs")
 	flag.StringVar(&o.tests, "run", ".", "run only the tests that match this `pattern`")
+	flag.BoolVar(&o.values, "values", false, "insert wrong values instead of wrong statements and conditions")
 	flag.Func("only", "try only the bugs in this `file` of earlier output", func(name string) (err error) {
 		o.only, err = os.ReadFile(name)
 		return err
@@ -75,7 +78,7 @@ func measure(ctx context.Context, out io.Writer, o options, folder string) error
 		return err
 	}
 	defer os.RemoveAll(work)
-	s, err := compile(ctx, folder, work)
+	s, err := compile(ctx, folder, work, o.values)
 	if err != nil {
 		return err
 	}

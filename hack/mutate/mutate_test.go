@@ -25,4 +25,12 @@ func TestReportsWhatTestsMiss(t *testing.T) {
 	o.only = []byte(uncounted)
 	require.NoError(t, measure(t.Context(), &out, o, "testdata/queue"))
 	assert.Equal(t, uncounted+"testdata/queue: caught 0 of 1 bugs (0 %), out of 8 possible\n", out.String())
+
+	out.Reset()
+	o.only, o.values = nil, true
+	require.NoError(t, measure(t.Context(), &out, o, "testdata/area"))
+	assert.Equal(t, "testdata/area/area.go:12:63: zero instead of: Meters (reached by 1)\n"+
+		"testdata/area/area.go:12:44: r.Depth instead of: r.Width (reached by 0)\n"+
+		"testdata/area/area.go:12:54: r.Width instead of: r.Depth (reached by 0)\n"+
+		"testdata/area: caught 2 of 5 bugs (40 %), out of 5 possible\n", out.String())
 }

@@ -33,23 +33,17 @@ type test struct {
 }
 
 // compile builds the suite of the package in folder. It only writes to the folder work.
-func compile(ctx context.Context, folder, work string) (*suite, error) {
+func compile(ctx context.Context, folder, work string, values bool) (*suite, error) {
 	pkg, err := build.ImportDir(folder, 0)
 	if err != nil {
 		return nil, err
 	}
 	s := &suite{folder: folder, work: work, program: filepath.Join(work, "suite.test"), reaching: map[int][]test{}}
-	files := map[string][]byte{}
-	for _, name := range pkg.GoFiles {
-		path := filepath.Join(folder, name)
-		source, err := os.ReadFile(path)
-		if err != nil {
-			return nil, err
-		}
-		if files[name], s.bugs, err = insertBugs(path, source, s.bugs); err != nil {
-			return nil, err
-		}
+	files, bugs, err := insertBugs(ctx, folder, pkg.GoFiles, values)
+	if err != nil {
+		return nil, err
 	}
+	s.bugs = bugs
 	files["mutant.go"] = fmt.Appendf(nil, switches, pkg.Name, len(s.bugs))
 	replace := map[string]string{}
 	for name := range files {
