@@ -211,3 +211,29 @@ test("random moves end with the right members, and joins and leaves alternate", 
     assert.deepEqual([...shown].sort(), [...truth].sort());
   }
 });
+
+test("a snapshot on the current connection reports the differences", () => {
+  new Conn().snapshot("ab").show().snapshot("bc");
+  assert.deepEqual([members(), log.join("")], ["bc", "+c-a"]);
+});
+
+test("a connection without a complete list does not delay changes", () => {
+  const conn = new Conn().snapshot("a").show();
+  new Conn().snapshot("", { memberCount: 1 });
+  conn.join("b");
+  assert.deepEqual([members(), presence.truncated], ["ab", false]);
+});
+
+test("a truncated list ignores the other connection of a move", () => {
+  const old = new Conn().snapshot("a");
+  new Conn().snapshot("a", { truncated: true }).show();
+  old.join("b").drop();
+  assert.deepEqual([members(), log], ["a", []]);
+});
+
+test("a member without data does not change the map", () => {
+  const conn = new Conn().snapshot("a", { data: { a: 1 } }).show();
+  const { data } = presence;
+  conn.join("b").leave("b");
+  assert.equal(presence.data, data);
+});
