@@ -19,9 +19,7 @@ import (
 func (n *node) change(mid string, c Change) {
 	t := n.cluster.t
 	t.Helper()
-	target, err := n.Find(t.Context(), "r", mid)
-	require.NoError(t, err)
-	require.NoError(t, n.Change(target, c))
+	require.NoError(t, n.Change(n.find(mid), c))
 	n.cluster.settle()
 }
 
@@ -29,10 +27,7 @@ func (n *node) change(mid string, c Change) {
 // gateway reports it as its own, so that webhooks are sent once.
 func TestEventsOfChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		begin2027()
-		c := &cluster{t: t}
-		defer c.close()
-		a, b := c.start(), c.start()
+		c, a, b := startPair(t)
 		at, copies := time.Now().UnixMilli(), 0
 		publish(t, a.hub, "r", "ann", "m")
 		c.settle()
@@ -104,15 +99,10 @@ func TestEraseFails(t *testing.T) {
 		ErrUnconfirmed:   func(a, b *node, _ func()) { a.cluster.cut(a, b) },
 		ErrStopping:      func(a, _ *node, _ func()) { a.store.Leave() },
 		context.Canceled: func(_, _ *node, cancel func()) { cancel() },
-		ErrOutdated: func(a, b *node, _ func()) {
-			b.gateway.LinkedOut(wire.FeatureHistory)
-			a.Linked(b.gateway)
-		},
+		ErrOutdated:      func(a, b *node, _ func()) { a.reconnect(b, wire.FeatureHistory) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			c := &cluster{t: t}
-			defer c.close()
-			a, b := c.start(), c.start()
+			c, a, b := startPair(t)
 			publish(t, a.hub, "r", "ann", "m")
 			c.settle()
 			ctx, cancel := context.WithCancel(t.Context())

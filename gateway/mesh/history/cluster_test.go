@@ -39,6 +39,22 @@ type cluster struct {
 	allLeave bool
 }
 
+// newCluster returns a cluster without gateways. It needs a synctest.
+func newCluster(t *testing.T) *cluster {
+	t.Helper()
+	begin2027()
+	c := &cluster{t: t}
+	t.Cleanup(c.close)
+	return c
+}
+
+// startPair returns a cluster of two gateways.
+func startPair(t *testing.T) (c *cluster, a, b *node) {
+	t.Helper()
+	c = newCluster(t)
+	return c, c.start(), c.start()
+}
+
 // A wireLink has the frames that are on their way from one gateway to another.
 type wireLink struct {
 	from, to hub.Boot
@@ -212,6 +228,27 @@ func (n *node) ForwardStored(channel string, body []byte, to []hub.Boot) {
 	}
 }
 
+// find returns a message in the channel "r".
+func (n *node) find(mid string) *Target {
+	t := n.cluster.t
+	t.Helper()
+	target, err := n.Find(t.Context(), "r", mid)
+	require.NoError(t, err)
+	return target
+}
+
+// reconnect connects another gateway again, as if it had only these features.
+func (n *node) reconnect(other *node, features uint64) {
+	other.gateway.LinkedOut(features)
+	n.Linked(other.gateway)
+}
+
+// answers records how publishes are answered.
+type answers []string
+
+func (a *answers) stored(partial bool) { *a = append(*a, fmt.Sprint("partial ", partial)) }
+func (a *answers) copied()             { *a = append(*a, "copied") }
+
 // A shown is a message as clients show it.
 type shown struct {
 	from, info, text string
@@ -300,7 +337,6 @@ const info = `{"name":"A"}`
 // messages.
 func TestEverybodyShowsTheSame(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		begin2027()
 		for seed := range uint64(20) {
 			testChanges(t, rand.New(rand.NewPCG(seed, 0)), fmt.Sprint("seed ", seed))
 		}
@@ -312,8 +348,7 @@ func begin2027() { time.Sleep(time.Until(time.Date(2027, 1, 1, 0, 0, 0, 0, time.
 
 func testChanges(t *testing.T, r *rand.Rand, name string) {
 	t.Helper()
-	c := &cluster{t: t}
-	defer c.close()
+	c := newCluster(t)
 	for range 3 {
 		c.start()
 	}
@@ -423,9 +458,7 @@ func testChanges(t *testing.T, r *rand.Rand, name string) {
 // bring it back. Others with the same text stay.
 func TestRetriesAreDeletedToo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t}
-		defer func() { c.close() }()
-		a, b := c.start(), c.start()
+		c, a, b := startPair(t)
 		publish := func(n *node, mid, key, text string) {
 			n.keys.remember("ann", "r", key, mid)
 			_, err := n.hub.Publish("r", "chat", text, hub.PublishOptions{MID: mid, From: "ann", Key: key})
@@ -443,10 +476,7 @@ func TestRetriesAreDeletedToo(t *testing.T) {
 			m := n.page(false)[mid]
 			require.Equal(t, version(1, "2"), version(m.rev, m.text), "both copies are edited once")
 		}
-		target, err := a.Find(t.Context(), "r", "m1")
-		require.NoError(t, err)
-		require.NoError(t, a.Change(target, Change{}))
-		c.settle()
+		a.change("m1", Change{})
 		late := c.start()
 		for _, n := range c.nodes {
 			require.Equal(t, []string{"m3", "m5"}, slices.Sorted(maps.Keys(n.page(false))))
@@ -462,42 +492,36 @@ func TestRetriesAreDeletedToo(t *testing.T) {
 // changes, there are none.
 func TestChangesNeedAllGateways(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t}
-		defer c.close()
+		c := newCluster(t)
 		a, b, _ := c.start(), c.start(), c.start()
-		_, err := a.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: "m"})
-		require.NoError(t, err)
+		publish(t, a.hub, "r", "ann", "m")
 		c.settle()
-		target, err := a.Find(t.Context(), "r", "m")
-		require.NoError(t, err)
-		b.gateway.LinkedOut(wire.FeatureHistory)
-		a.Linked(b.gateway)
+		target := a.find("m")
+		a.reconnect(b, wire.FeatureHistory)
 		require.ErrorIs(t, a.Change(target, Change{}), ErrOutdated)
-		b.gateway.LinkedOut(wire.FeatureHistory | wire.FeatureChanges)
-		a.Linked(b.gateway)
+		a.reconnect(b, wire.FeatureHistory|wire.FeatureChanges)
 		c.settle()
 
 		replay, _ := a.Resume(t.Context(), Resumption{Channel: "r", Limit: 1})
 		_, _, _ = replay.Next(1)
 		require.Len(t, a.replayed.frames, 1)
-		var answers []string
+		var got answers
 		require.NoError(t, a.Change(target, Change{
-			OnStored: func(rev uint64, partial bool) { answers = append(answers, fmt.Sprint("stored ", rev, " ", partial)) },
-			OnCopied: func() { answers = append(answers, "copied") },
+			OnStored: func(rev uint64, partial bool) { require.Zero(t, rev); got.stored(partial) },
+			OnCopied: got.copied,
 		}))
 		for _, l := range c.links {
 			if len(l.frames) > 0 {
-				require.Empty(t, answers)
+				require.Empty(t, got)
 				l.deliver()
 			}
 		}
-		require.Equal(t, []string{"copied", "stored 0 false"}, answers)
+		require.Equal(t, answers{"copied", "partial false"}, got)
 		require.Empty(t, a.replayed.frames, "the text is nowhere in memory")
 		require.NoError(t, a.Change(target, Change{}), "it has no effect")
 		require.ErrorIs(t, a.Change(target, Change{Payload: json.RawMessage("2")}), ErrNotFound)
 
-		b.gateway.LinkedOut(wire.FeatureHistory)
-		a.Linked(b.gateway)
+		a.reconnect(b, wire.FeatureHistory)
 		a.Ended(b.gateway)
 		require.True(t, a.store.Changes("r"), "the other one has stopped")
 	})
@@ -506,18 +530,13 @@ func TestChangesNeedAllGateways(t *testing.T) {
 // All messages of a member are deleted, also on the other gateways, and those of others stay.
 func TestEraseInMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t}
-		defer c.close()
-		a, b := c.start(), c.start()
+		c, a, b := startPair(t)
 		for i, from := range []string{"ann", "ann", "anna", "bob"} {
 			_, err := a.hub.Publish("r", "chat", "hi ann", hub.PublishOptions{MID: fmt.Sprint("m", i), From: from})
 			require.NoError(t, err)
 		}
 		c.settle()
-		first, err := b.Find(t.Context(), "r", "m0")
-		require.NoError(t, err)
-		require.NoError(t, b.Change(first, Change{}))
-		c.settle()
+		b.change("m0", Change{})
 		erased := make(chan string, 1)
 		go func() {
 			n, more, err := b.Erase(t.Context(), "ann")
@@ -539,25 +558,18 @@ func TestEraseInMemory(t *testing.T) {
 // A gateway that is about to stop publishes without history, and answers at once.
 func TestStoppingGatewayAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t}
-		defer c.close()
-		a := c.start()
-		var answers []string
-		a.WhenStored("r", func(partial bool) { answers = append(answers, fmt.Sprint("partial ", partial)) }, nil)
-		require.Equal(t, []string{"partial false"}, answers)
-		answers = nil
-		_, err := a.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: "m"})
-		require.NoError(t, err)
-		target, err := a.Find(t.Context(), "r", "m")
-		require.NoError(t, err)
+		a := newCluster(t).start()
+		var got answers
+		a.WhenStored("r", got.stored, nil)
+		require.Equal(t, answers{"partial false"}, got)
+		got = nil
+		publish(t, a.hub, "r", "ann", "m")
+		target := a.find("m")
 		a.Leave(t.Context())
 		require.ErrorIs(t, a.Change(target, Change{}), ErrStopping)
-		_, err = a.hub.Publish("r", "chat", 1, hub.PublishOptions{
-			OnStored: func(partial bool) { answers = append(answers, fmt.Sprint("partial ", partial)) },
-			OnCopied: func() { answers = append(answers, "copied") },
-		})
+		_, err := a.hub.Publish("r", "chat", 1, hub.PublishOptions{OnStored: got.stored, OnCopied: got.copied})
 		require.NoError(t, err)
-		require.Equal(t, []string{"copied", "partial true"}, answers)
+		require.Equal(t, answers{"copied", "partial true"}, got)
 		publish(t, a.hub, "r", "ann", "unawaited")
 		require.Contains(t, a.client.view, "unawaited")
 		require.Equal(t, 1, a.Count("r"))
@@ -567,28 +579,24 @@ func TestStoppingGatewayAnswers(t *testing.T) {
 // Connections break, and gateways stop. Clients are told if they may lack something, and only then.
 func TestGatewaysComeAndGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		begin2027()
-		c := &cluster{t: t}
-		defer c.close()
+		c := newCluster(t)
 		a, b, x := c.start(), c.start(), c.start()
 		told := func(n *node) []string {
 			defer func() { n.client.told = nil }()
 			return n.client.told
 		}
-		publish := func(n *node, messages int) {
+		send := func(n *node, messages int) {
 			for range messages {
-				mid := fmt.Sprint("m", len(a.client.view))
-				_, err := n.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: mid})
-				require.NoError(t, err)
+				publish(t, n.hub, "r", "ann", fmt.Sprint("m", len(a.client.view)))
 			}
 		}
 		for _, n := range c.nodes {
 			told(n) // that the history has begun
 		}
 
-		publish(a, 5)
+		send(a, 5)
 		c.cut(a, b)
-		publish(a, 5)
+		send(a, 5)
 		require.False(t, a.Stats().Complete)
 		c.connect(a, b)
 		c.settle()
@@ -597,7 +605,7 @@ func TestGatewaysComeAndGo(t *testing.T) {
 		require.Empty(t, told(b))
 
 		c.cut(a, b)
-		publish(a, 1005) // more than are stored
+		send(a, 1005) // more than are stored
 		c.connect(a, b)
 		c.settle()
 		require.Equal(t, 1000, b.Count("r"))
@@ -633,7 +641,7 @@ func TestGatewaysComeAndGo(t *testing.T) {
 
 		d := c.start()
 		told(a)
-		publish(x, 1)
+		send(x, 1)
 		a.Ended(x.gateway)
 		a.Ended(d.gateway)
 		c.links = nil
@@ -647,10 +655,7 @@ func TestGatewaysComeAndGo(t *testing.T) {
 // Subscribers of quiet channels get a new offset before theirs expires.
 func TestOffsetsAreRenewed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		begin2027()
-		c := &cluster{t: t}
-		defer c.close()
-		a := c.start()
+		a := newCluster(t).start()
 		a.client.told = nil
 		run(t, a.History)
 		pass(6*time.Hour + time.Second)
@@ -662,9 +667,7 @@ func TestOffsetsAreRenewed(t *testing.T) {
 // reaches it.
 func TestFramesOfGateways(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := &cluster{t: t}
-		defer c.close()
-		a, b := c.start(), c.start()
+		c, a, b := startPair(t)
 		for _, kind := range []link.Kind{wire.KindStored, wire.KindRecords, wire.KindArchived, wire.KindInventory} {
 			require.ErrorIs(t, a.Receive(b.gateway, kind, bytes.Repeat([]byte{1}, 15)), wire.ErrTruncated, "kind %d", kind)
 		}
@@ -685,20 +688,15 @@ func TestFramesOfGateways(t *testing.T) {
 // and time, even if the clock was set back.
 func TestPublishReachesAllGateways(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		begin2027()
-		c := &cluster{t: t}
-		defer c.close()
-		a, b := c.start(), c.start()
+		c, a, b := startPair(t)
 		publish(t, a.hub, "r", "ann", "m1")
-		var answers []string
-		stored := func(partial bool) { answers = append(answers, fmt.Sprint("partial ", partial)) }
-		copied := func() { answers = append(answers, "copied") }
+		var got answers
 		e := &hub.Event{Type: "chat", Channel: "r", MID: "m2", From: "ann", Payload: []byte("2"), UnixMilli: 5}
-		require.True(t, a.Append(e, hub.PublishOptions{OnStored: stored, OnCopied: copied}, []hub.Boot{9}))
-		a.WhenStored("r", stored, copied)
-		require.Empty(t, answers)
+		require.True(t, a.Append(e, hub.PublishOptions{OnStored: got.stored, OnCopied: got.copied}, []hub.Boot{9}))
+		a.WhenStored("r", got.stored, got.copied)
+		require.Empty(t, got)
 		c.settle()
-		require.Equal(t, []string{"copied", "copied", "partial false", "partial false"}, answers)
+		require.Equal(t, answers{"copied", "copied", "partial false", "partial false"}, got)
 		require.Equal(t, time.Now().UnixMilli(), e.UnixMilli)
 		require.Equal(t, describe(e), describe(b.client.last))
 		require.Equal(t, []string{a.Offset("r"), a.Offset("r")}, []string{e.Offset, b.client.last.Offset})
@@ -709,12 +707,12 @@ func TestPublishReachesAllGateways(t *testing.T) {
 		c.settle()
 		require.NotContains(t, b.client.view, "m3")
 
-		answers = nil
-		require.True(t, a.Append(e, hub.PublishOptions{OnStored: stored}, nil))
+		got = nil
+		require.True(t, a.Append(e, hub.PublishOptions{OnStored: got.stored}, nil))
 		c.links[1].frames = nil
 		a.Lost(b.gateway)
 		a.Acked(b.gateway, c.links[1].sent)
-		require.Empty(t, answers, "a new connection does not confirm the frames of the one before")
+		require.Empty(t, got, "a new connection does not confirm the frames of the one before")
 
 		_, failure := a.Archive()
 		require.Nil(t, failure)
@@ -736,8 +734,8 @@ func TestLeave(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			db := newKeeper(t, nil, 9)
-			c := &cluster{t: t, archive: db.cfg.Archive, allLeave: tt.allLeave}
-			defer c.close()
+			c := newCluster(t)
+			c.archive, c.allLeave = db.cfg.Archive, tt.allLeave
 			a, b := c.start(), c.start()
 			a.store.Reached(tt.writes)
 			a.Reads().Connect(a)

@@ -84,10 +84,7 @@ func testOlderMessages(t *testing.T, server *postgrestest.Server) {
 // A client can be faster than the messages between the gateways. Its join waits for them.
 func TestResumeWaitsForOtherGateways(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		begin2027()
-		c := &cluster{t: t}
-		defer c.close()
-		a, b := c.start(), c.start()
+		c, a, b := startPair(t)
 		publish(t, a.hub, "r", "ann", "m1")
 		seen := a.Offset("r")
 		publish(t, a.hub, "r", "ann", "m2")
@@ -114,10 +111,7 @@ func TestResumeWaitsForOtherGateways(t *testing.T) {
 // Backends that follow a channel get the next message, however many changes come first.
 func TestAfterSkipsChanges(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		begin2027()
-		c := &cluster{t: t}
-		defer c.close()
-		a := c.start()
+		a := newCluster(t).start()
 		publish(t, a.hub, "r", "ann", "m1")
 		seen := a.Offset("r")
 		a.change("m1", Change{Payload: json.RawMessage("2")})
