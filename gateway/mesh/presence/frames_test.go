@@ -135,16 +135,18 @@ func TestBadBuckets(t *testing.T) {
 func TestBucketParts(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var state hub.BucketState
-		name := strings.Repeat("n", rapid.IntRange(1, hub.MaxNameBytes).Draw(t, "length"))
+		length := rapid.IntRange(1, hub.MaxNameBytes)
+		name := strings.Repeat("n", length.Draw(t, "channel"))
+		entry := hub.Entry{Channel: name, Member: strings.Repeat("m", length.Draw(t, "member"))}
 		for range rapid.IntRange(0, 3000).Draw(t, "presence") {
-			state.Presence = append(state.Presence, hub.Entry{Channel: name, Member: name})
+			state.Presence = append(state.Presence, entry)
 		}
 		for range rapid.IntRange(0, 3000).Draw(t, "interest") {
 			state.Interest = append(state.Interest, name)
 		}
 		data := anyData(t)
 		for range rapid.IntRange(0, 3000).Draw(t, "data") {
-			state.Data = append(state.Data, hub.EntryData{Entry: hub.Entry{Channel: name, Member: name}, Data: data})
+			state.Data = append(state.Data, hub.EntryData{Entry: entry, Data: data})
 		}
 		var all hub.BucketState
 		parts := bucketParts(9, 42, state)

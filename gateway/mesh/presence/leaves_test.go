@@ -47,6 +47,16 @@ func TestLeaveWithNobodyToAsk(t *testing.T) {
 	c := newConfirming(t)
 	c.hold(c.now)
 	c.after(0, 0, 1)
+
+	// From now on, batches and rounds have different numbers.
+	c.hold(c.now)
+	c.after(0, 1, 0, c.a, c.b)
+	require.EqualValues(t, 1, c.current())
+	c.b.answered = 1
+	c.after(0, 0, 0, c.a, c.b)
+	require.EqualValues(t, 3, c.hold(c.now))
+	c.a.answered = 1
+	c.after(0, 0, 2, c.a) // b had answered before it was lost
 }
 
 func TestQueriesArePaced(t *testing.T) {

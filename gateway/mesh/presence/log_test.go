@@ -97,7 +97,9 @@ func TestOverflowFallsOutOfSyncAndIsSentAgain(t *testing.T) {
 	a, b := channelIn(3), channelIn(4)
 	bringInSync(t, l, f)
 	f.acked(s.AckAll())
-	require.True(t, f.inSync())
+	l.sendCheckpoint(f)
+	s.Take(-1)
+	require.True(t, f.inSync(), "later frames do not matter")
 
 	<-f.work
 	s.Budget[link.ClassState] = 1
@@ -350,15 +352,22 @@ func TestQueryIsAnsweredInSync(t *testing.T) {
 	require.Equal(t, []link.Kind{wire.KindEcho}, linktest.Kinds(s.Take(-1)), "once there is room")
 }
 
-// A new stream is also noticed if the old one had a single frame. Nothing more is sent until the
-// link reports it.
-func TestResetAfterTheFirstFrame(t *testing.T) {
-	l, f, s := newFollowedLog()
-	require.NoError(t, l.sendBucket(f, 0, hub.BucketState{}))
-	s.BeginReset()
-	for bucket := range 2 {
-		require.NoError(t, l.sendBucket(f, bucket, hub.BucketState{}))
+// A new stream is also noticed if nothing of the old one was acknowledged. Nothing more is sent
+// until the link reports it.
+func TestResetBeforeTheFirstAcknowledgement(t *testing.T) {
+	for last, send := range map[string]func(*changeLog, *follower){
+		"first bucket": func(l *changeLog, f *follower) { require.NoError(t, l.sendBucket(f, 0, hub.BucketState{})) },
+		"in sync":      func(l *changeLog, f *follower) { bringInSync(t, l, f) },
+		"checkpoint":   func(l *changeLog, f *follower) { bringInSync(t, l, f); l.sendCheckpoint(f) },
+		"echo":         func(l *changeLog, f *follower) { bringInSync(t, l, f); f.queried(7) },
+	} {
+		l, f, s := newFollowedLog()
+		send(l, f)
+		s.BeginReset()
+		for bucket := range 2 {
+			require.NoError(t, l.sendBucket(f, bucket, hub.BucketState{}))
+		}
+		require.Len(t, s.Take(-1), 1, last)
+		require.Equal(t, hub.Buckets, f.outOfSync, last)
 	}
-	require.Len(t, s.Take(-1), 1)
-	require.Equal(t, hub.Buckets, f.outOfSync)
 }

@@ -29,8 +29,8 @@ type gatewayUnderTest struct {
 	hub  *hub.Hub
 	peer *Peer
 	sent *testSender
-	// queries are those sent to the other gateway. changed counts the calls of [Config.Changed].
-	queries []uint64
+	// queries are those sent, by gateway. changed counts the calls of [Config.Changed].
+	queries map[hub.Boot][]uint64
 	changed atomic.Int32
 	// stop closes the mesh.
 	stop    func()
@@ -70,12 +70,12 @@ func test(t *testing.T, fn func(t *testing.T, g *gatewayUnderTest)) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		g := &gatewayUnderTest{
-			t: t, client: &listener{}, stop: cancel, metrics: prometheus.NewRegistry(),
+			t: t, client: &listener{}, stop: cancel, metrics: prometheus.NewRegistry(), queries: map[hub.Boot][]uint64{},
 			sent: &testSender{&linktest.Sender{}, link.Status{State: link.StateLinked, Since: time.Now()}},
 		}
 		g.Presence = New(Config{
 			Checkpoint: 5 * time.Second, InterestTimeout: 2 * time.Second, WitnessAge: 10 * time.Second,
-			Query:   func(_ hub.Boot, n uint64) { g.queries = append(g.queries, n) },
+			Query:   func(to hub.Boot, n uint64) { g.queries[to] = append(g.queries[to], n) },
 			Changed: func() { g.changed.Add(1) }, Context: ctx, Logger: slog.New(slog.DiscardHandler),
 			Registerer: g.metrics,
 		})
@@ -212,8 +212,11 @@ func TestPeersAreKeptInSync(t *testing.T) {
 		g.peer.Queried(4)
 		kinds, _ := g.ack()
 		require.Len(t, kinds, 1, "buckets wait")
+		room, err := parseBucketPart(g.sent.Take(hub.Buckets)[hub.Bucket("room")].Body)
+		require.NoError(t, err)
+		require.Equal(t, []hub.Entry{{Channel: "room", Member: "listener"}}, room.state.Presence)
 		kinds, _ = g.ack()
-		require.Equal(t, []link.Kind{wire.KindEcho, wire.KindInSync}, kinds[hub.Buckets:])
+		require.Equal(t, []link.Kind{wire.KindEcho, wire.KindInSync}, kinds)
 		time.Sleep(5 * time.Second)
 		synctest.Wait()
 		kinds, _ = g.ack()
@@ -249,10 +252,10 @@ func TestLeavesAreConfirmed(t *testing.T) {
 		g.move()
 		time.Sleep(990 * time.Millisecond) // not when the next step is due
 		synctest.Wait()
-		require.Equal(t, []uint64{1}, g.queries)
+		require.Equal(t, []uint64{1}, g.queries[7])
 		require.EqualValues(t, 1, g.client.left.Load())
 		g.peer.Begin(false)
-		require.Equal(t, []uint64{1, 1}, g.queries, "the first one may be lost")
+		require.Equal(t, []uint64{1, 1}, g.queries[7], "the first one may be lost")
 		require.NoError(t, g.peer.Apply(link.Frame{Kind: wire.KindEcho, Body: binary.AppendUvarint(nil, 1)}))
 		synctest.Wait()
 		require.EqualValues(t, 2, g.client.left.Load())
@@ -268,14 +271,15 @@ func TestLeavesAreConfirmed(t *testing.T) {
 		time.Sleep(7 * time.Second)
 		synctest.Wait()
 		require.EqualValues(t, 3, g.client.left.Load())
-		g.queries = nil
+		clear(g.queries)
 		g.Restart(time.Now())
 		synctest.Wait()
-		require.Len(t, g.queries, 1, "it asks again at once")
+		require.Len(t, g.queries[7], 1, "it asks again at once")
+		require.EqualValues(t, 3, g.client.left.Load())
 		time.Sleep(2 * time.Second)
 		synctest.Wait()
 		require.EqualValues(t, 4, g.client.left.Load(), "it was not heard for 10 seconds")
-		require.Len(t, g.queries, 1)
+		require.Len(t, g.queries[7], 1)
 
 		g.peer.gateway.Heard(time.Now())
 		g.peer.gateway.UnlinkedIn(wire.Presence)
@@ -375,5 +379,10 @@ func TestOverflowIsRepaired(t *testing.T) {
 		kinds, _ := g.ack()
 		require.Equal(t, []link.Kind{wire.KindBucket, wire.KindInSync}, kinds)
 		require.Equal(t, 1, g.counters()["resyncs"])
+
+		g.sent.Budget[link.ClassState] = 1
+		g.ackLater()
+		g.join(channelIn(3), true, time.Second) // waits for its own bucket
+		require.True(t, g.AwaitInterest(t.Context(), channelIn(3), g.log.position().seq))
 	})
 }
