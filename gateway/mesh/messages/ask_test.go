@@ -2,6 +2,7 @@ package messages
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"slices"
@@ -11,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/mesh/link"
@@ -113,6 +115,7 @@ func TestUnknownAndMalformedQuestions(t *testing.T) {
 	require.ErrorContains(t, p.ask(link.Request{Method: methodNamed, Body: []byte{9, 'x'}}), "reading a question")
 	_, err := answerOf(link.Answer{Code: 4711, Body: []byte("a later release's own code")})
 	require.ErrorIs(t, err, AnswerError("a later release's own code"))
+	require.EqualError(t, err, "a later release's own code")
 }
 
 func TestWhoIsAsked(t *testing.T) {
@@ -142,6 +145,14 @@ func TestWhoIsAsked(t *testing.T) {
 	replies, err = p.Ask(t.Context(), "echo", nil)
 	require.NoError(t, err)
 	require.ErrorIs(t, replies[0].Err, ErrUnreachable, "it has not been heard for a while")
+}
+
+// Questions that are still queued use up the budget.
+func TestQueuedQuestionsAreBounded(t *testing.T) {
+	p := newPair(t, nil)
+	p.peer.SetBudget(1<<20, 1500)
+	require.NoError(t, p.peer.ask(1, "echo", time.Second, make([]byte, 1000)))
+	require.ErrorIs(t, p.peer.ask(2, "echo", time.Second, make([]byte, 1000)), ErrBusy)
 }
 
 func TestWaitingQuestionsAreBounded(t *testing.T) {
@@ -176,7 +187,7 @@ func TestRefusedQuestionsDoNotCount(t *testing.T) {
 		}})
 		for round := range 2 {
 			for range 2 * maxAnswering {
-				require.NoError(t, p.ask(link.Request{ID: 1, Method: methodNamed, Body: appendNamed("slow", nil)}))
+				require.NoError(t, p.ask(link.Request{ID: 5, Method: methodNamed, Body: appendNamed("slow", nil)}))
 			}
 			close(release)
 			synctest.Wait()
@@ -184,6 +195,7 @@ func TestRefusedQuestionsDoNotCount(t *testing.T) {
 			for _, f := range p.sent.Take(-1) {
 				a, err := link.ParseAnswer(f.Body)
 				require.NoError(t, err)
+				require.Equal(t, []any{link.KindAnswer, uint64(5)}, []any{f.Kind, a.ID})
 				codes[a.Code]++
 			}
 			require.Equal(t, map[uint16]int{codeBusy: maxAnswering, link.CodeOK: maxAnswering}, codes, "round %d", round)
@@ -197,10 +209,11 @@ func TestRefusedQuestionsDoNotCount(t *testing.T) {
 // one, and publishes reach the new one.
 func TestRemovedPeerIsReplaced(t *testing.T) {
 	p := newPair(t, nil)
-	p.peer.SetBudget(1, 1)
+	p.peer.SetBudget(1, 1<<20)
 	p.peer.queue.send("room", make([]byte, 100), "")
-	paused, _ := p.pauses.current()
+	paused, left := p.pauses.current()
 	require.NotNil(t, paused)
+	require.Greater(t, left, p.cfg.LagPause)
 	sent := &linktest.Sender{}
 	p.Add(p.peer.gateway, sent)
 	p.peer.Remove()
@@ -210,8 +223,10 @@ func TestRemovedPeerIsReplaced(t *testing.T) {
 	require.Len(t, sent.Take(-1), 1)
 }
 
-func TestFailedQuestionsAreCountedByReason(t *testing.T) {
-	x := newMetrics(nil)
+// Failed questions are counted by reason, and all metrics have a name and a description.
+func TestMetrics(t *testing.T) {
+	registry := prometheus.NewRegistry()
+	x := newMetrics(registry)
 	x.countReply(nil)
 	for reason, err := range map[string]error{
 		"unreachable": ErrUnreachable, "release": ErrCannotAnswer, "unknown_kind": ErrUnknownKind, "busy": ErrBusy,
@@ -221,17 +236,22 @@ func TestFailedQuestionsAreCountedByReason(t *testing.T) {
 		x.countReply(err)
 		requireCount(t, 1, x.questionsFailed.WithLabelValues(reason))
 	}
+	families, err := registry.Gather()
+	require.NoError(t, err)
+	for _, f := range families {
+		require.Regexp(t, `^starling_mesh_[a-z_]+_(total|seconds): [A-Z].+\.$`, f.GetName()+": "+f.GetHelp())
+	}
 }
 
 // Nobody has missed anything on a gateway without clients.
 func TestGapWithoutClientsIsNotCounted(t *testing.T) {
 	p := newPair(t, nil)
-	h := hub.New(hub.Options{})
+	h := hub.New(hub.Options{History: keeper{}})
 	defer h.Close()
 	p.Start(h)
 	p.peer.DeliverGap()
 	requireCount(t, 0, p.metrics.gaps)
-	_, err := h.Join("room", "ann", &conn{}, hub.JoinOptions{})
+	_, err := h.Join("stored", "ann", &conn{}, hub.JoinOptions{})
 	require.NoError(t, err)
 	p.peer.DeliverGap()
 	requireCount(t, 1, p.metrics.gaps)
@@ -248,11 +268,14 @@ func (c *conn) Deliver(e *hub.Event) error {
 	return nil
 }
 
-// take returns the events since the last call, with the payload of messages.
+// take returns the events since the last call, with a message's payload or a gap's gateway.
 func (c *conn) take() (list []string) {
 	for _, e := range c.events {
 		text := e.Type + " " + e.Channel
-		if e.MID != "" {
+		var gap struct{ Gateway string }
+		if e.Type == hub.TypeGap && json.Unmarshal(e.Payload, &gap) == nil {
+			text += " from " + gap.Gateway
+		} else if e.MID != "" {
 			text += " " + string(e.Payload)
 		}
 		list = append(list, text)
@@ -287,6 +310,7 @@ func TestAnswers(t *testing.T) {
 			for len(replies) == 0 {
 				time.Sleep(time.Second)
 				for _, f := range p.sent.Take(-1) { // the gateway is its own peer
+					require.Contains(t, []link.Kind{link.KindRequest, link.KindAnswer}, f.Kind)
 					require.NoError(t, p.peer.Apply(link.Frame{Kind: f.Kind, Body: f.Body}))
 					clear(f.Body) // the link reuses it
 					p.sent.Ack(f.Seq)

@@ -74,10 +74,14 @@ func TestWhoGetsAPublish(t *testing.T) {
 func TestHistoryFrames(t *testing.T) {
 	p := newPair(t, nil)
 	p.peer.gateway.LinkedOut(wire.FeatureHistory)
-	_, without := p.add(8)
+	older, without := p.add(8)
 	p.ForwardStored("room", []byte("body"), []hub.Boot{7, 8, 9})
 	require.Empty(t, p.sent.Take(-1), "it gets the publish from the history")
 	require.Len(t, without.Take(-1), 1)
+	without.Budget[link.ClassPublish] = 1
+	p.ForwardStored("full", []byte("body"), []hub.Boot{8})
+	older.Linked()
+	require.Equal(t, []string{"full"}, takeGap(t, without.Take(-1)))
 
 	send := func(boot hub.Boot) (sent []bool) {
 		seq, ok := p.SendStored(boot, []byte("body"))
@@ -177,10 +181,10 @@ func TestPublishesAreDelivered(t *testing.T) {
 		p.peer.gateway.LinkedOut(wire.FeatureHistory)
 		apply(wire.KindGap, gapFrame{[]string{"room", "elsewhere"}}.encode())
 		apply(wire.KindGap, gapFrame{}.encode())
-		require.Equal(t, []string{"gap room", "gap room"}, c.take(), "stored messages arrive later")
+		require.Equal(t, []string{"gap room from b", "gap room from b"}, c.take(), "stored messages arrive later")
 		p.peer.gateway.LinkedOut(0)
 		apply(wire.KindGap, gapFrame{}.encode())
-		require.ElementsMatch(t, []string{"gap room", "gap stored"}, c.take())
+		require.ElementsMatch(t, []string{"gap room from b", "gap stored from b"}, c.take())
 		requireCount(t, 4, p.metrics.gaps)
 
 		// A slow client delays others for a while only.
@@ -235,6 +239,8 @@ func TestPublishesAreTraced(t *testing.T) {
 	p.cfg.Tracer.Shutdown(t.Context())
 
 	id := hex.EncodeToString(trace.TraceID[:])
+	p.peer.Acked(p.sent.Seq)
+	require.Equal(t, []string{"trace_id=" + id}, exemplars(t, p.metrics.publishAck))
 	forward := receiver.Await(1, "the sender", otlp.Named("forward", id))[0]
 	got := receiver.Await(2, "the receiver", otlp.Named("deliver", id))
 	require.Equal(t, []any{forward.SpanID, "b", int64(1), "duplicate"}, []any{

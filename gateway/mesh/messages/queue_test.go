@@ -38,6 +38,19 @@ func requireCount(t *testing.T, n int, c prometheus.Metric) {
 	require.EqualValues(t, n, m.GetCounter().GetValue())
 }
 
+// exemplars returns the labels of a histogram's exemplars.
+func exemplars(t *testing.T, h prometheus.Histogram) (labels []string) {
+	t.Helper()
+	var m dto.Metric
+	require.NoError(t, h.Write(&m))
+	for _, b := range m.GetHistogram().GetBucket() {
+		for _, label := range b.GetExemplar().GetLabel() {
+			labels = append(labels, label.GetName()+"="+label.GetValue())
+		}
+	}
+	return labels
+}
+
 // requireDropped checks how many publishes were dropped.
 func requireDropped(t *testing.T, q *publishQueue, n int) {
 	t.Helper()
@@ -90,13 +103,7 @@ func TestTheWayToAPeerIsMeasured(t *testing.T) {
 		require.NoError(t, q.metrics.publishAck.Write(&out))
 		require.EqualValues(t, 2, out.GetHistogram().GetSampleCount())
 		require.InDelta(t, 0.023, out.GetHistogram().GetSampleSum(), 1e-9)
-		var traces []string
-		for _, b := range out.GetHistogram().GetBucket() {
-			for _, label := range b.GetExemplar().GetLabel() {
-				traces = append(traces, label.GetName()+"="+label.GetValue())
-			}
-		}
-		require.Equal(t, []string{"trace_id=4bf92f3577b34da6a3ce929d0e0e4736"}, traces)
+		require.Equal(t, []string{"trace_id=4bf92f3577b34da6a3ce929d0e0e4736"}, exemplars(t, q.metrics.publishAck))
 	})
 }
 
@@ -167,7 +174,7 @@ func TestGapOfEverythingWaitsForRoom(t *testing.T) {
 	q, s := newTestQueue(time.Second)
 	q.sendGapAll()
 	require.Empty(t, takeGap(t, s.Take(-1)))
-	for range 7 {
+	for range 5 {
 		q.send("a", testBody(), "")
 	}
 	s.Take(-1)
