@@ -8,6 +8,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/hub"
 )
 
 var limits = roster.Config{
@@ -129,6 +130,7 @@ func TestStates(t *testing.T) {
 				s.evidence(g)
 				require.Equal(t, s.events, g.Check(limits.Began.Add(s.at)), "step %d", i+1)
 				require.Equal(t, s.state, g.State(), "step %d", i+1)
+				require.Equal(t, s.state == roster.Leaving, g.HasLeft(), "step %d", i+1)
 				if s.state != roster.Leaving {
 					require.Equal(t, s.state == roster.Live, g.IsHeard(), "step %d", i+1)
 					require.Equal(t, s.state == roster.Lost, g.IsUnheard(), "step %d", i+1)
@@ -167,6 +169,16 @@ func TestHasStopped(t *testing.T) {
 	}
 }
 
+func TestGrace(t *testing.T) {
+	for want, evidence := range map[time.Duration]func(*roster.Gateway){
+		limits.SilentGrace: silent, limits.NodeGrace: refused, limits.DisconnectGrace: all(leaves, refused),
+	} {
+		g := roster.New(limits, 1, "gw-1", limits.Began)
+		evidence(g)
+		require.Equal(t, want, g.Grace())
+	}
+}
+
 // A stream that continues one whose entries were dropped has to start over.
 func TestUnknownStreams(t *testing.T) {
 	g := roster.New(limits, 1, "gw-1", limits.Began)
@@ -185,10 +197,13 @@ func TestUnknownStreams(t *testing.T) {
 func TestFeatures(t *testing.T) {
 	now := limits.Began.Add(time.Hour)
 	g := roster.New(limits, 1, "gw-1", now)
-	require.Equal(t, now, g.HeardAt())
-	require.False(t, g.KeepsHistory() || g.IsDraining() || g.IsMet())
-	g.Found(roster.Sighting{History: true, Draining: true})
-	require.True(t, g.KeepsHistory() && g.IsDraining(), "according to memberlist")
+	require.Equal(t, []any{hub.Boot(1), "gw-1", now}, []any{g.Boot, g.Node, g.HeardAt()})
+	require.False(t, g.KeepsHistory() || g.IsDraining() || g.IsMet() || g.IsAlive())
+	for _, s := range []roster.Sighting{{Draining: true}, {History: true}} {
+		g.Found(s)
+		require.Equal(t, s, roster.Sighting{History: g.KeepsHistory(), Draining: g.IsDraining()})
+		require.True(t, g.IsAlive())
+	}
 	_, known := g.Has(wire.FeatureAsk)
 	require.False(t, known)
 	g.LinkedOut(wire.FeatureAsk)
