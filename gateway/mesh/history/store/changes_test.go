@@ -102,6 +102,7 @@ func TestDiscardedChangesAreRepeated(t *testing.T) {
 	s.tell(&Inventory{Answers: true, Replica: true}, 0, done, 0)
 	s.Work()
 	require.Equal(t, m.Body[HeaderBytes:], s.Current(target)[HeaderBytes:])
+	require.Equal(t, []string{"a"}, s.host.locked)
 	r, result := s.Resume("a", seen)
 	require.Equal(t, Recovered, result)
 	list, _, _ := r.Next(1000)

@@ -89,10 +89,13 @@ func TestLostBatchesAreWrittenAgain(t *testing.T) {
 	for range 15 {
 		g.publish("k", 10)
 	}
-	require.Len(t, g.written(2).Messages, 15)
+	second := g.written(2)
+	require.Len(t, second.Messages, 15)
 	g.publish("k", 10)
 	require.Equal(t, uint64(7), g.self.cut, "10 of 17 are in memory")
-	g.written(3)
+	third := g.written(3)
+	g.ForgetArchived(&second.Archived)
+	require.Equal(t, third.Messages, g.written(3).Messages, "only the last batch was lost")
 	require.Nil(t, g.NextBatch(false))
 	require.NotNil(t, g.NextBatch(true), "a batch without messages shows what is lost")
 
@@ -155,6 +158,20 @@ func TestOldStatesOfTheArchiveAreIgnored(t *testing.T) {
 	newer.Epoch++
 	g.ReceiveArchived(other, &newer)
 	require.Len(t, g.NextBatch(false).Messages, 1, "the archive has lost the last one")
+}
+
+// The archive stores the checksum of the rules, so later releases must compute the same.
+func TestChecksumOfRules(t *testing.T) {
+	const want uint64 = 0x6fe14f576568c482
+	for i, rule := range []Rule{
+		{Channels: []string{"k"}, Keep: time.Hour},
+		{Channels: []string{"k"}, Keep: time.Minute, Messages: 5},
+		{Channels: []string{"k"}},
+		{Channels: []string{"other"}, Keep: time.Hour},
+	} {
+		g := newKeeper(t, rule)
+		require.Equal(t, i < 2, g.last.Kept == want, "%+v", rule)
+	}
 }
 
 // After all gateways have stopped, clients continue if everything that they missed was loaded.
@@ -227,6 +244,8 @@ func TestColdStart(t *testing.T) {
 	for channel, want := range map[string]int{"k": 0, "memory": 1} {
 		list, _ := before.Messages(channel)
 		require.Len(t, list, want, "after a break, the archive may have more than the memory")
+		latest, _, _ := before.Latest(channel, 10).Next(1000)
+		require.Len(t, latest, want)
 	}
 	before.pass(time.Second)
 	before.publish("k", 10)
@@ -278,8 +297,7 @@ func TestBacklogIsWrittenInOrder(t *testing.T) {
 // The other gateways hear how far the archive is, because publishers there wait for it, too.
 func TestArchivedMessagesAreAnnounced(t *testing.T) {
 	s := newTestStore(t)
-	s.cfg.Archive, s.cfg.Rules[0].Keep = true, time.Hour
-	s.Reached(true)
+	s.keepAll()
 	s.receive(t, "a")
 	b := s.NextBatch(false)
 	require.Len(t, b.Messages, 1)
@@ -291,7 +309,6 @@ func TestArchivedMessagesAreAnnounced(t *testing.T) {
 	require.True(t, last.Reaches)
 	require.Equal(t, b.Token, last.Token)
 	require.Equal(t, []ArchivedLog{{Boot: stopped, Number: 1, Seen: s.now.UnixMilli()}}, last.Logs)
-	require.NotEqual(t, rulesSum(s.cfg.Rules), rulesSum([]Rule{{}}), "the same channels are not kept")
 
 	b.Token = [16]byte{} // the database's clock was set back
 	s.ReceiveArchived(self, &b.Archived)
@@ -430,11 +447,8 @@ func TestRestoredLogs(t *testing.T) {
 // A message is written once another gateway has it. If all that have it stop before, it is a gap.
 func TestOnlySafeMessagesAreWritten(t *testing.T) {
 	s := newTestStore(t)
-	s.cfg.Archive, s.cfg.Rules[0].Keep = true, time.Hour
-	s.Reached(true)
-	s.host.room = 10
-	s.ReceiveInventory(other, &Inventory{Asks: true, Replica: true, Logs: []Log{{Boot: other, State: live}}})
-	s.Work()
+	s.keepAll()
+	s.asked(other)
 	var answers []bool
 	answer := func(partial bool) { answers = append(answers, partial) }
 	_, ok := s.Append(&Message{Channel: "a", Body: make([]byte, HeaderBytes)}, s.now.UnixMilli(), answer, nil)
@@ -458,6 +472,7 @@ func TestOnlySafeMessagesAreWritten(t *testing.T) {
 	s.ReceiveRecords(other, &Records{Origin: other, To: 1, Cuts: []Cut{{Channel: "a", Last: 1, At: 5}}})
 	b = s.NextBatch(false)
 	require.Equal(t, []Gap{{5, 5}}, b.Gaps)
+	require.Contains(t, b.Logs, ArchivedLog{Boot: other, Number: 1, Missed: 1, Seen: s.now.UnixMilli()})
 	s.host.archived = nil
 	s.ReceiveArchived(self, &b.Archived)
 	i := slices.IndexFunc(s.host.archived[0].Logs, func(l ArchivedLog) bool { return l.Boot == other })
@@ -471,9 +486,7 @@ func TestRetriesWaitForEveryLog(t *testing.T) {
 	for _, order := range [][]hub.Boot{{self, stopped}, {stopped, self}} {
 		s := newTestStore(t)
 		s.keepAll()
-		s.host.room = 10
-		s.ReceiveInventory(other, &Inventory{Asks: true, Replica: true, Logs: []Log{{Boot: other, State: live}}})
-		s.Work()
+		s.asked(other)
 		_, ok := s.Append(&Message{Channel: "a", Body: make([]byte, HeaderBytes)}, s.now.UnixMilli(), nil, nil)
 		require.True(t, ok)
 		s.Acked(other, s.host.seq)
@@ -568,6 +581,16 @@ func TestLogOfAStoppedGatewayIsWritten(t *testing.T) {
 	require.Equal(t, []Stored{{stopped, numbered("", 3, simulationStart).Body}}, b.Messages)
 	require.Equal(t, []Gap{{at - 5, at}}, b.Gaps)
 	require.Equal(t, []ArchivedLog{{other, 0, 0, at + 1000}, {stopped, 3, 2, at}, {self, 2, 0, at + 1000}}, b.Logs)
+}
+
+// A gap lasts from the last message that is known in a channel until the last one that is lost.
+func TestGapCoversAllLostMessages(t *testing.T) {
+	s := newTestStore(t)
+	s.keepAll()
+	s.receive(t, "a")
+	at := s.now.UnixMilli()
+	s.ReceiveRecords(stopped, &Records{Origin: stopped, From: 1, To: 3, Cuts: []Cut{{"b", 2, at + 5}, {"a", 3, at + 9}}})
+	require.Equal(t, []Gap{{at, at + 9}}, s.NextBatch(false).Gaps)
 }
 
 // Messages that were written, or that nobody keeps, can be removed without a gap in the archive.

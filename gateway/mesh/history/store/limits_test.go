@@ -237,6 +237,7 @@ func TestOldestMessageOfAnyGatewayIsRemoved(t *testing.T) {
 			require.NoError(t, s.Receive(from, numbered(channel, s.gateway(from).has+1, s.now)))
 		}
 		require.ElementsMatch(t, strings.Split(names[max(0, i-2):i+1], ""), s.Channels())
+		require.Equal(t, min(i+1, 3), s.Stats().Messages)
 	}
 	s.receive(t, "e")
 	require.Equal(t, Evicted, s.result("e", starts[4]))
@@ -280,6 +281,22 @@ func TestChannelIsUsedAgain(t *testing.T) {
 	s.publish("a")
 	require.Equal(t, []string{"a"}, s.Channels())
 	require.Len(t, s.places("a"), 2)
+	require.Empty(t, s.checkTotals())
+}
+
+// A channel that has expired begins anew, also for a client that is still reading it.
+func TestExpiredChannelIsUsedAgain(t *testing.T) {
+	s := newTestStore(t)
+	s.publish("a")
+	r := s.Latest("a", 0)
+	s.wait(markAge + time.Minute)
+	require.Empty(t, s.Channels())
+	s.publish("a")
+	list, _, _ := r.Next(1000)
+	require.Equal(t, []Replayed{{Stored{self, numbered("", 2, s.now).Body}, r.Offset()}}, list)
+	s.cfg.Bytes = s.Stats().Bytes
+	s.publish("a")
+	require.Equal(t, []Place{{self, 3}}, s.places("a"))
 	require.Empty(t, s.checkTotals())
 }
 

@@ -191,9 +191,7 @@ func TestForgottenChannels(t *testing.T) {
 // Publishes are answered as far as another gateway has them, even if there was no room at first.
 func TestAnswersFollowAcknowledgements(t *testing.T) {
 	s := newTestStore(t)
-	s.host.room = 10
-	s.ReceiveInventory(other, &Inventory{Asks: true, Replica: true, Logs: []Log{{Boot: other, State: live}}})
-	s.Work()
+	s.asked(other)
 	answers := 0
 	answer := func(partial bool) {
 		require.False(t, partial)
@@ -259,6 +257,10 @@ func TestWhoConfirmsAPublish(t *testing.T) {
 	s.asked(other, Log{Boot: self, State: live, Has: 1})
 	require.Equal(t, "stored", *result, "only the acknowledgement was lost")
 	require.True(t, everywhere)
+	s.Lost(other)
+	stored := false
+	s.WhenStored("a", func(partial bool) { stored = !partial }, nil)
+	require.True(t, stored, "what was confirmed stays so")
 }
 
 // Frames that don't fit into a link are sent later.
@@ -271,12 +273,13 @@ func TestFullLink(t *testing.T) {
 	require.True(t, s.host.told[other].Answers)
 
 	clear(s.host.told)
+	s.publish("a")
 	s.host.isFull = true
 	s.publish("a")
 	s.Work()
 	s.host.isFull = false
 	s.Work()
-	want := &Records{Origin: self, To: 1, Messages: []*Message{numbered("", 1, s.now)}}
+	want := &Records{Origin: self, From: 1, To: 2, Messages: []*Message{numbered("", 2, s.now)}}
 	require.Equal(t, []*Records{want}, s.host.records)
 	require.Empty(t, s.host.told, "it has not asked again")
 }
@@ -290,6 +293,7 @@ func TestCutsArePassedOn(t *testing.T) {
 		cuts = append(cuts, Cut{fmt.Sprint("c", n), n + 2, s.now.UnixMilli()})
 	}
 	s.ReceiveRecords(stopped, &Records{Origin: stopped, To: last, Floor: 1, Cuts: cuts})
+	s.ReceiveRecords(stopped, &Records{Origin: stopped, Cuts: []Cut{{"earlier", 2, s.now.UnixMilli()}}})
 	s.Died(stopped)
 	s.publish("a")
 	require.Equal(t, []*Records{
@@ -314,4 +318,13 @@ func TestRecordsThatAreIgnored(t *testing.T) {
 		require.Equal(t, offset, s.Offset("a"), name)
 		require.Zero(t, s.host.gaps, name)
 	}
+}
+
+// A log can end while one of its messages waits for the channel. No other gateway has that message.
+func TestLogEndsDuringADelivery(t *testing.T) {
+	s := newTestStore(t)
+	s.host.whileLocking = func() { s.stop(t) }
+	s.ReceiveRecords(stopped, &Records{Origin: stopped, To: 1, Messages: []*Message{numbered("a", 1, s.now)}})
+	require.Empty(t, s.host.delivered)
+	require.Empty(t, s.asked(other))
 }

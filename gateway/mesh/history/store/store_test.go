@@ -23,6 +23,9 @@ type fakeHost struct {
 	told map[hub.Boot]*Inventory
 	// delivered has the messages that subscribers got.
 	delivered []*Message
+	// locked has the channels that were passed to Gap. whileLocking runs before a message is stored.
+	locked       []string
+	whileLocking func()
 	// offsets and gaps count the calls for all channels, and cuts the channels that lost messages.
 	offsets, gaps, cuts int
 	givenUp             int
@@ -48,12 +51,16 @@ func (h *fakeHost) Send(to hub.Boot, frame any) (uint64, bool) {
 }
 
 func (h *fakeHost) Deliver(m *Message, store func() (string, bool)) {
+	if h.whileLocking != nil {
+		h.whileLocking()
+	}
 	if _, ok := store(); ok {
 		h.delivered = append(h.delivered, m)
 	}
 }
 
-func (h *fakeHost) Gap(_ string, apply func() bool) {
+func (h *fakeHost) Gap(channel string, apply func() bool) {
+	h.locked = append(h.locked, channel)
 	if apply() {
 		h.cuts++
 	}
@@ -94,7 +101,7 @@ func newTestStore(t testing.TB) *testStore {
 	s.Up(other)
 	s.Up(stopped)
 	s.tell(&Inventory{Answers: true, Replica: true}, 0, live, 0)
-	s.ReceiveInventory(stopped, &Inventory{Answers: true, Replica: true, Logs: []Log{{Boot: stopped, State: live}}})
+	s.answer(stopped)
 	s.Work()
 	require.True(t, s.IsReplica())
 	return s
@@ -313,7 +320,7 @@ func TestTwoGatewaysStop(t *testing.T) {
 func TestHalfOfTheGatewaysIsNotEnough(t *testing.T) {
 	s := newTestStore(t)
 	s.Up(4)
-	s.ReceiveInventory(4, &Inventory{Answers: true, Replica: true, Logs: []Log{{Boot: 4, State: live}}})
+	s.answer(4)
 	s.Silent(4)
 	s.Silent(stopped)
 	partial := false
@@ -329,14 +336,10 @@ func TestHalfOfTheGatewaysIsNotEnough(t *testing.T) {
 	require.False(t, s.Stats().Complete)
 	s.Up(stopped)
 	require.False(t, s.Stats().Complete, "it has to answer first")
-	s.ReceiveInventory(stopped, &Inventory{Answers: true, Replica: true, Logs: []Log{{Boot: stopped, State: live}}})
+	s.answer(stopped)
 	s.wait(2 * forgetAfter)
-	s.ReceiveInventory(stopped, &Inventory{
-		Answers: true, Replica: true, Logs: []Log{{Boot: stopped, State: live}, {Boot: 4, State: gone}},
-	})
-	s.ReceiveInventory(other, &Inventory{
-		Answers: true, Replica: true, Logs: []Log{{Boot: other, State: live}, {Boot: 4, State: gone}},
-	})
+	s.answer(stopped, Log{Boot: 4, State: gone})
+	s.answer(other, Log{Boot: 4, State: gone})
 	s.Work()
 	require.True(t, s.Stats().Complete, "three of four continue")
 }
@@ -405,7 +408,7 @@ func TestGatewaysWithOtherRules(t *testing.T) {
 		"no history":     func(patterns ...string) { s.Outsider(4, patterns != nil) },
 		"other channels": func(patterns ...string) { s.tell(&Inventory{Replica: true, Patterns: patterns}, 0, live, 0) },
 	} {
-		before := s.Offset("a")
+		before, shared := s.Offset("a"), s.Offset("b")
 		s.host.offsets = 0
 		set("b")
 		set("b")
@@ -413,7 +416,9 @@ func TestGatewaysWithOtherRules(t *testing.T) {
 		s.Work()
 		require.Zero(t, s.host.offsets)
 		require.False(t, s.Covered("a"))
-		require.Equal(t, name == "other channels", s.Covered("b"))
+		for _, works := range []bool{s.Covered("b"), s.Changes("b"), s.result("b", shared) == Recovered} {
+			require.Equal(t, name == "other channels", works, name)
+		}
 		for _, offset := range []string{before, s.Offset("a")} {
 			_, result := s.Resume("a", offset)
 			require.Equal(t, Broken, result, name)
@@ -587,6 +592,7 @@ func TestLastMessagesAreDiscarded(t *testing.T) {
 		list, _ := s.Messages(channel)
 		require.Len(t, list, want, channel)
 	}
+	require.Len(t, s.asked(other, Log{Boot: self, State: live, Has: 4})[0].Messages, 3, "the rest is passed on")
 	require.Empty(t, s.checkTotals())
 	for _, offset := range []string{seen, s.Offset("a")} {
 		r, result := s.Resume("a", offset)
