@@ -198,6 +198,9 @@ test("related events follow edits and deletions of their message", async (t) => 
   assert.equal(related(), "m-2");
   await frame("starling:deleted", { mid: "m-1", type: "message" });
   assert.equal(related(), "");
+  list.send("reaction", {});
+  list.send("message", 4);
+  assert.deepEqual(list.items[1].related, [], "a message without a mid has no related events");
 });
 
 test("if the member has read nothing, the first message that is not deleted is unread", async (t) => {
@@ -247,6 +250,7 @@ test("markRead keeps the mark of messages that are not loaded, and its own echo 
   const { list, answer, position, frame } = await opened(t);
   await position("m-1");
   await answer([3], true);
+  assert.equal(list.firstUnread, undefined);
   list.markRead();
   await frame("starling:read", { mid: "m-3" });
   void list.loadOlder();

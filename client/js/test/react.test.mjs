@@ -520,6 +520,9 @@ test("useChannel keeps the highest revision, and loads nothing after a recovered
   conn.reply(conn.last("history"), { messages: [{ mid: "m-1", rev: 2, payload: "new" }] });
   await tick();
   assert.equal(view.got[0].payload, "new");
+  conn.send("starling:edited", { channel: "room", mid: "m-1", rev: 3, payload: "new" });
+  await tick();
+  assert.equal(view.got[0].rev, 3);
   fake.answers.delete("join");
   conn.socket.terminate();
   await tick(1_000);
@@ -575,6 +578,11 @@ test("useUnread counts new messages, and asks again at most once a second", asyn
   await tick();
   answer({ a: 0, b: 100 });
   assert.deepEqual([await counts(5_000), asked()], [{ a: 0, b: 100 }, 4]);
+});
+
+test("useUnread asks for channels that are joined already", async (t) => {
+  const { conn } = await simulated(t, useUnread, ["lobby"]);
+  assert.deepEqual(conn.last("unread").payload, { channels: ["lobby"] });
 });
 
 for (const answered of [true, false]) {

@@ -128,7 +128,9 @@ test("requests to move during a move, a wait or the overlap cause no more connec
   askToMove();
   await tick(500);
   askToMove();
-  await takes(501, () => conns[1]);
+  await tick(1);
+  assert.equal(client.status.retryAt, Date.now() + 500);
+  await takes(500, () => conns[1]);
   askToMove();
   await tick(1);
   assert.equal(client.status.retryAt, 0);
