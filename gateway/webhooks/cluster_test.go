@@ -116,6 +116,9 @@ func (net *network) has(boot hub.Boot) bool {
 
 // Ask implements [Cluster].
 func (n *node) Ask(ctx context.Context, kind string, body []byte, to ...hub.Boot) (replies []mesh.Reply, err error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	if len(to) == 0 {
 		n.broadcasts.Add(1)
 	}
@@ -181,6 +184,24 @@ func (i *inbox) take(pause time.Duration) []string {
 	return got
 }
 
+// startLeader starts a gateway, and returns at one of its beats.
+func startLeader(t *testing.T) (*node, *inbox) {
+	t.Helper()
+	box := new(inbox)
+	leader := new(network).start(t, box.receive(t))
+	require.Empty(t, box.take(5*beat))
+	return leader, box
+}
+
+// startPair also starts a follower, and returns at a beat of both.
+func startPair(t *testing.T) (leader, follower *node, box *inbox) {
+	t.Helper()
+	leader, box = startLeader(t)
+	follower = leader.net.start(t, box.receive(t))
+	require.Empty(t, box.take(5*beat))
+	return leader, follower, box
+}
+
 // see shows presence to all gateways.
 func (net *network) see(op hub.Op, member string) {
 	net.mu.Lock()
@@ -235,11 +256,8 @@ func TestOneGatewaySendsForAll(t *testing.T) {
 // them once the endpoint works again.
 func TestUndeliveredEventsAreHandedOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var net network
-		var box inbox
-		first := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*time.Second))
-		second := net.start(t, box.receive(t))
+		first, box := startLeader(t)
+		second := first.net.start(t, box.receive(t))
 		box.setDown(true)
 		first.say("a")
 		second.say("b")
@@ -260,16 +278,14 @@ func TestUndeliveredEventsAreHandedOver(t *testing.T) {
 // A leader that was cut off gives its undelivered events to the new one.
 func TestEventsSurviveAPartition(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var net network
-		var box inbox
-		first := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*beat+beat/2)) // so that the other's beats come half a beat later
-		second := net.start(t, box.receive(t))
+		first, box := startLeader(t)
+		time.Sleep(beat / 2) // so that the other's beats come half a beat later
+		second := first.net.start(t, box.receive(t))
 		require.Empty(t, box.take(5*beat))
 		box.setDown(true)
 		first.isCut.Store(true)
 		first.say("a")
-		net.see(hub.OpJoin, "ann")
+		first.net.see(hub.OpJoin, "ann")
 		time.Sleep(silence + 5*time.Second)
 		synctest.Wait()
 		require.True(t, first.journal.leads() && second.journal.leads(), "each side has a leader")
@@ -294,12 +310,7 @@ func TestEventsSurviveAPartition(t *testing.T) {
 // Events do not wait for a copy on a gateway that has crashed.
 func TestCrashedFollowersDelayNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var net network
-		var box inbox
-		first := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*time.Second))
-		second := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*time.Second))
+		first, second, box := startPair(t)
 		second.crash()
 		first.say("a")
 		require.Equal(t, []string{"a"}, box.take(5*time.Second))
@@ -309,14 +320,12 @@ func TestCrashedFollowersDelayNothing(t *testing.T) {
 // The other gateways soon know what was delivered, so that they do not repeat it.
 func TestDeliveredEventsAreNotRepeated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var net network
-		var box inbox
-		first := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*beat))
-		net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*beat+beat/4)) // between two beats
+		first, _, box := startPair(t)
+		time.Sleep(beat / 4) // between two beats
 		first.say("a")
 		require.Equal(t, []string{"a"}, box.take(beat/2))
+		p, _ := first.journal.heartbeat()
+		require.Equal(t, map[string]uint64{"a": 1}, p.Delivered, "all gateways know a webhook by its key")
 		first.crash()
 		require.Empty(t, box.take(20*time.Second))
 	})
@@ -325,12 +334,7 @@ func TestDeliveredEventsAreNotRepeated(t *testing.T) {
 // If the leader crashes before it has copied another gateway's message, that gateway still has it.
 func TestMessagesSurviveTheLeader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var net network
-		var box inbox
-		first := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*time.Second))
-		second := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*time.Second))
+		first, second, box := startPair(t)
 		second.say("a")
 		time.Sleep(gather + gather/2) // the leader gathers for as long as the follower
 		synctest.Wait()
@@ -342,9 +346,7 @@ func TestMessagesSurviveTheLeader(t *testing.T) {
 // A stopping gateway delivers what it has.
 func TestLastEventsAreDelivered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var box inbox
-		n := new(network).start(t, box.receive(t))
-		require.Empty(t, box.take(5*time.Second))
+		n, box := startLeader(t)
 		n.say("a")
 		begin := time.Now()
 		n.stop()
@@ -356,12 +358,7 @@ func TestLastEventsAreDelivered(t *testing.T) {
 // The sender of a report keeps its messages unless the leader has taken them.
 func TestRefusedReports(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var net network
-		var box inbox
-		leader := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*beat))
-		follower := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*beat))
+		leader, follower, _ := startPair(t)
 		_, err := follower.opts.Answers[askReport](t.Context(), "", []byte(`{"messages":[{"id":"a"}]}`))
 		require.ErrorIs(t, err, errNotReady)
 		_, err = leader.opts.Answers[askReport](t.Context(), "", []byte("{"))
@@ -375,12 +372,8 @@ func TestRefusedReports(t *testing.T) {
 // to all gateways.
 func TestEventsBetweenTwoBeats(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var net network
-		var box inbox
-		leader := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*beat))
-		follower := net.start(t, box.receive(t))
-		require.Empty(t, box.take(5*beat+beat/10))
+		leader, follower, box := startPair(t)
+		time.Sleep(beat / 10)
 		leader.broadcasts.Store(0)
 		follower.broadcasts.Store(0)
 		follower.say("a")

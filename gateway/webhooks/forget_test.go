@@ -20,12 +20,12 @@ func TestDeletedMessagesAreNotDelivered(t *testing.T) {
 		return Event{ID: id, Type: settings.ClientEvent, Channel: "r", Message: &Message{Type: "chat", Payload: []byte(`"secret"`)}}
 	}
 	j.publish(message("early"))
+	j.publish(message("stays"))
 	j.forget("early") // while there is no leader
 	require.Nil(t, j.outbox[0].Message)
 	require.Equal(t, sizeOf(j.outbox), j.outboxBytes)
 	require.True(t, j.elect(nil))
 	j.publish(message("before"))
-	j.publish(message("stays"))
 	j.forget("before")
 	j.forget("after")
 	j.publish(message("after"))
@@ -81,8 +81,10 @@ func TestDeletedMessagesAreForgotten(t *testing.T) {
 	for i := range maxDeleted + 10 {
 		j.forget(strconv.Itoa(i))
 	}
-	require.Len(t, j.deleted, maxDeleted)
-	now = now.Add(retryFor + 1)
+	now = now.Add(retryFor)
+	j.forget("new")
+	require.Len(t, j.deleted, maxDeleted, "their events may still arrive")
+	now = now.Add(1)
 	j.forget("new")
 	require.Contains(t, j.deleted, "new")
 	require.Len(t, j.deleted, 1)

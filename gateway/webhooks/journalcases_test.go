@@ -2,6 +2,8 @@ package webhooks
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,6 +16,13 @@ import (
 
 func allEvents() *hook {
 	return &hook{key: "a", wants: func(settings.WebhookEvent, string) bool { return true }}
+}
+
+// only selects one kind of event in some channels.
+func only(kind settings.WebhookEvent, channels ...string) func(settings.WebhookEvent, string) bool {
+	return func(e settings.WebhookEvent, channel string) bool {
+		return e == kind && slices.Contains(channels, channel)
+	}
 }
 
 func newTestJournal(boot hub.Boot, h *hook, now *time.Time) *journal {
@@ -77,6 +86,9 @@ func TestSlowWebhooks(t *testing.T) {
 	require.Len(t, j.records, 2)
 	now = now.Add(1)
 	require.EqualValues(t, 1, j.delay(slow), "only the last one is waiting")
+	j.release()
+	now = now.Add(keepFor)
+	require.Len(t, j.next(slow, 10).events, 1, "it stays, although earlier ones were delivered")
 }
 
 // The new leader delivers all its events, even if it missed some of the previous leader's.
@@ -106,8 +118,9 @@ func TestNewLeaderSkipsNothing(t *testing.T) {
 func TestNewLeaderReportsInOrder(t *testing.T) {
 	now, all := time.Unix(1_000_000, 0), allEvents()
 	j := newTestJournal(1, all, &now)
-	for _, s := range []subject{{"b", "ann"}, {"b", ""}, {"a", "cem"}, {"a", "ben"}, {"a", ""}} {
-		j.observe(s, s.channel == "a")
+	for _, member := range []string{"cem", "", "dan", "ann", "ben"} {
+		j.observe(subject{"b", member}, false)
+		j.observe(subject{"a", member}, true)
 	}
 	require.True(t, j.elect(nil))
 	j.release()
@@ -116,7 +129,9 @@ func TestNewLeaderReportsInOrder(t *testing.T) {
 		got = append(got, string(e.Type)+" "+e.Channel+" "+e.Member)
 	}
 	require.Equal(t, []string{
-		"channel_occupied a ", "member_added a ben", "member_added a cem", "member_removed b ann", "channel_vacated b ",
+		"channel_occupied a ", "member_added a ann", "member_added a ben", "member_added a cem", "member_added a dan",
+		"member_removed b ann", "member_removed b ben", "member_removed b cem", "member_removed b dan",
+		"channel_vacated b ",
 	}, got)
 }
 
@@ -176,8 +191,10 @@ func TestLateConfirmations(t *testing.T) {
 func TestMessagesWaitForALeader(t *testing.T) {
 	now, all := time.Unix(1_000_000, 0), allEvents()
 	j := newTestJournal(1, all, &now)
+	kib := func(n int) string { return strings.Repeat("x", n<<10) }
+	m := &Message{Type: kib(15), Payload: []byte(kib(25))}
 	for range 100 {
-		j.publish(Event{Type: settings.ClientEvent, Message: &Message{Payload: make([]byte, 100<<10)}})
+		j.publish(Event{Type: settings.ClientEvent, ID: kib(10), Channel: kib(20), Member: kib(30), Message: m})
 	}
 	require.InDelta(t, 40, len(j.outbox), 1)
 	_, _, found := j.unreported()
@@ -210,6 +227,7 @@ func TestEventsAreCopiedFirst(t *testing.T) {
 	require.Empty(t, ready().events)
 	push()
 	require.Len(t, ready().events, 1)
+	require.NotContains(t, leader.pushes(), hub.Boot(2), "it knows everything")
 	leader.confirm(all, ready())
 	push() // so that the follower knows
 	require.NotContains(t, leader.pushes(), hub.Boot(2))
@@ -237,6 +255,8 @@ func TestFollowersForget(t *testing.T) {
 	follower := newTestJournal(2, theirs, &now)
 	p := push{Claim: claim{1, 1}, Records: []pushed{{Event: Event{ID: "a", Type: settings.ClientEvent}}}}
 	require.EqualValues(t, 1, follower.receive(p, nil).Next)
+	require.EqualValues(t, 1, follower.receive(push{Claim: p.Claim, From: 3}, nil).Next, "it can still catch up")
+	require.EqualValues(t, 4, follower.receive(push{Claim: p.Claim, First: 4, From: 6}, nil).Next)
 	p.First, p.From, p.Records[0].ID = 5, 5, "b"
 	require.EqualValues(t, 6, follower.receive(p, nil).Next)
 	require.Equal(t, sizeOf(follower.records), follower.bytes)
@@ -263,16 +283,19 @@ func TestNewLeaderMayLackEvents(t *testing.T) {
 			{Event: Event{ID: "a", Type: settings.ClientEvent}},
 			{Event: Event{ID: "b", Type: settings.ClientEvent}},
 			{Event: Event{ID: "c", Type: settings.MemberAdded, Channel: "r", Member: "ann"}},
-		}}, func(_ subject, fn func(bool)) { fn(true) })
+			{Event: Event{ID: "d", Type: settings.MemberRemoved, Channel: "r", Member: "ben"}},
+		}}, func(s subject, fn func(bool)) { fn(s.member == "ann") })
 		j.observe(subject{"r", "ann"}, false)
+		j.observe(subject{"r", "ben"}, true)
 		j.receive(push{Claim: claim{2, 3}, Previous: previous}, nil)
 		require.Zero(t, j.bytes, "the old leader's events take no room")
+		require.Equal(t, sizeOf(j.outbox), j.outboxBytes)
 		now = now.Add(doubtAfter + 1)
 		j.receive(push{Claim: claim{2, 3}, Previous: previous}, nil)
 		to, r, found := j.unreported()
 		require.True(t, found)
 		require.EqualValues(t, 3, to)
-		require.Equal(t, []doubt{{Channel: "r", Member: "ann"}}, r.Doubts)
+		require.ElementsMatch(t, []doubt{{"r", "ann", false}, {"r", "ben", true}}, r.Doubts)
 		if previous == (claim{1, 1}) {
 			require.Empty(t, r.Messages)
 		} else {
@@ -336,6 +359,7 @@ func TestElection(t *testing.T) {
 			now = now.Add(1)
 			require.Equal(t, tt.want, j.elect(map[hub.Boot]state{tt.other: tt.state}))
 			require.Equal(t, tt.want, j.leads())
+			require.Equal(t, tt.want, j.state().Claim == claim{Term: 3, Boot: 2})
 		})
 	}
 }
@@ -402,6 +426,36 @@ func TestDoubts(t *testing.T) {
 	require.Empty(t, follower.differs)
 }
 
+// A follower may see a member leave before the leader's event about the join arrives.
+func TestOutdatedEventsAreCorrected(t *testing.T) {
+	now := time.Unix(1_000_000, 0)
+	j := newTestJournal(2, allEvents(), &now)
+	joined := pushed{Event: Event{Type: settings.MemberAdded, Channel: "r", Member: "ann"}}
+	j.receive(push{Claim: claim{1, 1}, Records: []pushed{joined}}, func(_ subject, fn func(bool)) { fn(false) })
+	require.Empty(t, j.doubts(now.Add(doubtAfter)), "the leader may be slow")
+	require.Equal(t, []doubt{{"r", "ann", false}}, j.doubts(now.Add(doubtAfter+1)))
+}
+
+// An event is retried for five minutes in total, whichever gateways it passes through.
+func TestEventsKeepTheirAge(t *testing.T) {
+	now, all := time.Unix(1_000_000, 0), allEvents()
+	leader, follower := newTestJournal(1, all, &now), newTestJournal(2, all, &now)
+	require.True(t, leader.elect(nil))
+	p, _ := leader.heartbeat()
+	leader.replied(2, p, follower.receive(p, nil))
+	follower.publish(Event{Type: settings.ClientEvent})
+	now = now.Add(time.Second)
+	_, r, _ := follower.unreported()
+	leader.take(r, nil)
+	follower.confirmed(r)
+	now = now.Add(time.Second)
+	require.Equal(t, 2*time.Second, leader.delay(all))
+	follower.receive(leader.pushes()[2], nil)
+	now = now.Add(silence)
+	require.True(t, follower.elect(nil))
+	require.Equal(t, 2*time.Second+silence, follower.delay(all))
+}
+
 // A leader that is replaced before it knows whether the endpoint got an event later reports the
 // subject again, even if it has changed back.
 func TestUncertainReportsAreRepeated(t *testing.T) {
@@ -463,7 +517,7 @@ func TestDoubtsAreSentInPieces(t *testing.T) {
 // Events that a webhook does not get are neither waiting nor dropped.
 func TestUnwantedEvents(t *testing.T) {
 	now := time.Unix(1_000_000, 0)
-	removals := &hook{key: "a", wants: func(e settings.WebhookEvent, _ string) bool { return e == settings.MemberRemoved }}
+	removals := &hook{key: "a", wants: only(settings.MemberRemoved, "a", "b", "c")}
 	j := newTestJournal(1, removals, &now)
 	require.True(t, j.elect(nil))
 	require.False(t, j.observe(subject{"a", ""}, true), "nobody wants to know")
@@ -492,7 +546,7 @@ func TestUnwantedEvents(t *testing.T) {
 // Gateways with other webhooks, as during a rollout, can report subjects that nobody wants here.
 func TestUnwantedSubjectsOfOtherGateways(t *testing.T) {
 	now := time.Unix(1_000_000, 0)
-	joins := &hook{key: "a", wants: func(e settings.WebhookEvent, _ string) bool { return e == settings.MemberAdded }}
+	joins := &hook{key: "a", wants: only(settings.MemberAdded, "r")}
 	j := newTestJournal(1, joins, &now)
 	absent := func(_ subject, fn func(bool)) { fn(false) }
 	j.receive(push{Claim: claim{1, 2}, Resigned: true, Records: []pushed{

@@ -11,16 +11,17 @@ import (
 
 // A leader follows a newer one as soon as it hears of it, and ignores older ones from then on.
 func TestNewestLeaderWins(t *testing.T) {
-	now := time.Unix(1_000_000, 0)
-	j := newTestJournal(1, allEvents(), &now)
-	require.True(t, j.elect(nil))
-	j.publish(Event{Type: settings.ClientEvent})
-	p, _ := j.heartbeat()
-	newer := claim{2, 2}
-	require.False(t, j.replied(2, p, state{Claim: newer}))
-	require.False(t, j.leads())
-	require.Len(t, j.outbox, 1, "the new leader may lack the event")
-	require.Equal(t, newer, j.receive(push{Claim: claim{1, 3}}, nil).Claim)
+	for newer, older := range map[claim]claim{{2, 2}: {1, 3}, {1, 3}: {1, 2}} {
+		now := time.Unix(1_000_000, 0)
+		j := newTestJournal(1, allEvents(), &now)
+		require.True(t, j.elect(nil))
+		j.publish(Event{Type: settings.ClientEvent})
+		p, _ := j.heartbeat()
+		require.False(t, j.replied(2, p, state{Claim: newer}))
+		require.False(t, j.leads())
+		require.Len(t, j.outbox, 1, "the new leader may lack the event")
+		require.Equal(t, state{Claim: newer, Led: true}, j.receive(push{Claim: older}, nil))
+	}
 }
 
 // Late replies and reports don't make a former leader push, add or deliver anything.

@@ -21,6 +21,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/auth"
 )
 
 // A transport is an endpoint without a network. It gets the request's headers, and can set those of
@@ -63,7 +64,7 @@ func metricsOf(w *node) map[string]float64 {
 		_ = (<-found).Write(&m)
 		values[name] = m.GetCounter().GetValue() + m.GetGauge().GetValue()
 		for _, label := range m.GetLabel() {
-			if label.GetName() == "result" && label.GetValue() != name {
+			if label.GetValue() != map[string]string{"result": name, "webhook": "shop.example"}[label.GetName()] {
 				values[name] = -1
 			}
 		}
@@ -307,7 +308,8 @@ func TestChangesAreReported(t *testing.T) {
 			got = append(got, eventsIn(t, body)...)
 			return http.StatusOK, nil
 		})
-		w.senders[0].wants = func(e settings.WebhookEvent, _ string) bool { return e == settings.MessageDeleted }
+		w.senders[0].wants = only(settings.MessageDeleted, "r")
+		w.Change(Event{Type: settings.MessageDeleted, Channel: "other", MID: "m"})
 		w.Change(Event{Type: settings.MessageEdited, Channel: "r", MID: "m"})
 		require.Empty(t, w.journal.records)
 		w.Change(Event{Type: settings.MessageDeleted, Channel: "r", MID: "m"})
@@ -366,7 +368,10 @@ func TestRequestsOfAStandaloneGateway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var bodies []string
 		w := (&network{standalone: true}).start(t, func(body []byte, header http.Header) (int, error) {
-			require.Subset(t, header, http.Header{"Content-Type": {"application/json"}, "User-Agent": {"Starling"}})
+			require.Subset(t, header, http.Header{
+				"Content-Type": {"application/json"}, "User-Agent": {"Starling"},
+				"Webhook-Timestamp": {fmt.Sprint(time.Now().Unix())},
+			})
 			bodies = append(bodies, string(body))
 			return http.StatusOK, nil
 		})
@@ -387,6 +392,20 @@ func TestRequestsOfAStandaloneGateway(t *testing.T) {
 		_, err := w.opts.Registerer.(prometheus.Gatherer).Gather()
 		require.NoError(t, err)
 		require.True(t, w.opts.Registerer.Unregister(collector(w.senders)), "the metrics are registered")
+	})
+}
+
+// Pusher's receivers can refuse old requests by the time in the body.
+func TestPusherRequestsHaveTheirTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var got struct {
+			TimeMs int64 `json:"time_ms"`
+		}
+		w := run(t, func(body []byte, _ http.Header) (int, error) { return http.StatusOK, json.Unmarshal(body, &got) })
+		s := w.senders[0]
+		s.target.Format = Pusher(auth.NewApp(settings.PusherApp{}, func() [][]byte { return [][]byte{{1}} }))
+		require.NoError(t, s.send(t.Context(), make([]Event, 1)))
+		require.Equal(t, time.Now().UnixMilli(), got.TimeMs)
 	})
 }
 
