@@ -138,7 +138,7 @@ func TestDirectMessagesReportGaps(t *testing.T) {
 		synctest.Wait()
 		p.cut() // during the overlap
 		synctest.Wait()
-		require.Len(t, of[client.Gap](r), 2)
+		require.Equal(t, []client.Gap{{Cause: client.GapReconnect}, {Cause: client.GapReconnect}}, of[client.Gap](r))
 	})
 }
 

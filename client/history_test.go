@@ -440,11 +440,15 @@ func TestLatestMessagesWithoutHistory(t *testing.T) {
 		p = s.welcome("b")
 		p.joined()
 		p.message("1", "x")
+		p.say(askToMove)
+		next := s.welcome("c")
+		next.joined()
 		p.quiet()
+		p.cut() // during the overlap
+		next.quiet()
 		require.Equal(t, []string{"1"}, mids(r))
-		require.Equal(t, []client.Gap{
-			{Channel: "r", Cause: client.GapGateway, Gateway: "c"}, {Channel: "r", Cause: client.GapReconnect},
-		}, of[client.Gap](r))
+		gap := client.Gap{Channel: "r", Cause: client.GapReconnect}
+		require.Equal(t, []client.Gap{{Channel: "r", Cause: client.GapGateway, Gateway: "c"}, gap, gap}, of[client.Gap](r))
 	})
 }
 

@@ -140,7 +140,7 @@ func TestMergedSet(t *testing.T) {
 			}
 			return false
 		}
-		t.Repeat(map[string]func(*rapid.T){
+		actions := map[string]func(*rapid.T){
 			"snapshot": func(t *rapid.T) {
 				s, list := s.Draw(t, "seat"), rapid.SliceOfNDistinct(name, 0, 3, rapid.ID[string]).Draw(t, "members")
 				if len(views) == 0 {
@@ -204,7 +204,10 @@ func TestMergedSet(t *testing.T) {
 				require.Equal(t, want.sorted(), told.sorted())
 				require.Equal(t, held, m.unconfirmed)
 			},
-		})
+		}
+		for range 10 { // with -short, one round rarely gets to unconfirmed members
+			t.Repeat(actions)
+		}
 	})
 }
 
@@ -304,6 +307,12 @@ func TestSummary(t *testing.T) {
 	require.Empty(t, s.take())
 	s.add(Presence{Initial: true})
 	require.Equal(t, []Event{Presence{Channel: "r", Initial: true}}, s.take(), "nobody is present")
+	s.add(Presence{Left: []string{"ann"}})
+	s.add(Presence{Joined: []string{"ann"}, Truncated: true})
+	require.Equal(t, []Event{
+		Presence{Channel: "r", Left: []string{"ann"}, Truncated: true},
+		Presence{Channel: "r", Joined: []string{"ann"}, Truncated: true},
+	}, s.take())
 	require.EqualValues(t, 3, dropped.Load())
 }
 
@@ -364,18 +373,28 @@ func TestDefaults(t *testing.T) {
 	require.Equal(t, Backoff{First: time.Minute, Max: time.Minute}, o.Backoff)
 }
 
-func TestLargeFieldsCountTowardsTheQueueLimit(t *testing.T) {
-	data := make([]byte, 1000)
-	list := []string{string(data)}
-	for _, e := range []Event{
-		Message{Payload: data},
-		Message{Info: data},
-		Presence{Joined: list},
-		Presence{Left: list},
-		Presence{Updated: list},
-		Typing{Started: list},
-		Typing{Stopped: list},
+func TestGivenOptionsAreKept(t *testing.T) {
+	given := Options{
+		Member: "ann", Session: "s", DialTimeout: 1, HandshakeTimeout: 2, Backoff: Backoff{First: 3, Max: 4},
+		PublishQueueBytes: 5, EventQueueBytes: 6, MaxFrameBytes: 7, TypingRefresh: 8, TypingIdle: 9,
+	}
+	got, err := given.complete()
+	require.NoError(t, err)
+	got.Proxy, got.DialContext, got.Logger = nil, nil, nil
+	require.Equal(t, given, got)
+}
+
+// Each field has its own power of two as its length, so the sum shows which ones count.
+func TestFieldsCountTowardsTheQueueLimit(t *testing.T) {
+	x := func(n int) string { return strings.Repeat("x", n) }
+	for want, e := range map[int]Event{
+		63: Message{Channel: x(1), Type: x(2), From: x(4), MID: x(8), Payload: []byte(x(16)), Info: []byte(x(32))},
+		15: Edited{Channel: x(1), MID: x(2), Payload: []byte(x(4)), By: x(8)},
+		31: Deleted{Channel: x(1), MID: x(2), Type: x(4), From: x(8), By: x(16)},
+		3:  Read{Channel: x(1), MID: x(2)},
+		55: Presence{Joined: []string{x(1)}, Left: []string{x(2)}, Updated: []string{x(4)}}, // and 16 per name
+		35: Typing{Started: []string{x(1)}, Stopped: []string{x(2)}},
 	} {
-		require.Greater(t, e.size(), len(data), "%T", e)
+		require.Equal(t, eventBytes+want, e.size(), "%T", e)
 	}
 }

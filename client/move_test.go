@@ -46,9 +46,9 @@ func TestMove(t *testing.T) {
 		publish(3) // after the old connection has answered the first two
 		next.quiet()
 		time.Sleep(500 * time.Millisecond)
-		old.reply(first, `{"mid":"1"}`)
-		next.quiet()
 		old.reply(second, `{"mid":"2"}`)
+		next.quiet()
+		old.reply(first, `{"mid":"1"}`)
 		third := next.expect("publish")
 		require.Equal(t, 500*time.Millisecond, time.Since(joined))
 		require.Equal(t, "3", string(third.Payload.Payload))

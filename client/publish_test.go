@@ -277,6 +277,7 @@ func TestLostPublishIsNotRetriedTooLate(t *testing.T) {
 		require.Greater(t, time.Since(begin), 2*time.Minute)
 		_, err := receipt.Wait(t.Context())
 		require.ErrorIs(t, err, client.ErrUnknownOutcome)
+		require.ErrorContains(t, err, "sent "+time.Since(begin).Round(time.Second).String()+" ago")
 		p.quiet()
 		require.NoError(t, c.Flush(t.Context()))
 	})
@@ -329,7 +330,9 @@ func TestDefaultKeysDiffer(t *testing.T) {
 			_, p, ch, _ := s.start()
 			for range 2 {
 				publishAsync(t, ch, 1, client.PublishOptions{})
-				keys[p.accept("1").Payload.Key] = true
+				key := p.accept("1").Payload.Key
+				require.Regexp(t, `^[\w-]{20,64}$`, key)
+				keys[key] = true
 			}
 		}
 		require.Len(t, keys, 4)

@@ -278,6 +278,28 @@ func TestReconnectFromGatewayWithoutAnswers(t *testing.T) {
 	})
 }
 
+// Writes time out even while the gateway's messages still arrive.
+func TestReconnectFromGatewayThatDoesNotRead(t *testing.T) {
+	for _, blocked := range []string{"pong", "request"} {
+		play(t, func(t *testing.T, s *script) {
+			c, waits := s.watched(client.Options{})
+			p := s.welcome("a")
+			ch, _ := s.room(c, p)
+			synctest.Wait()
+			p.ws.SetPongHandler(func(string) error { <-t.Context().Done(); return nil })
+			p.keepAlive(5 * time.Second) // the gateway reads nothing after this pong
+			if blocked == "pong" {
+				p.keepAlive(5 * time.Second)
+			} else {
+				require.NoError(t, ch.StartTyping())
+			}
+			time.Sleep(29 * time.Second)
+			p.message("1", "still there")
+			require.Regexp(t, "^writing to a: .*timeout", (<-waits).Err.Error(), blocked)
+		})
+	}
+}
+
 func TestReconnectAfterFailedWrite(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		c, waits := s.watched(client.Options{})
@@ -456,7 +478,11 @@ func (s *script) watched(opts client.Options) (*client.Client, <-chan client.Sta
 func TestTemporaryRefusals(t *testing.T) {
 	for _, status := range []int{401, 408, 425, 429, 500} {
 		play(t, func(t *testing.T, s *script) {
-			s.refuse(refusal{status, "7"})
+			after := "7"
+			if status == 500 { // the header may also be a date
+				after = time.Now().Add(7 * time.Second).UTC().Format(http.TimeFormat)
+			}
+			s.refuse(refusal{status, after})
 			_, waits := s.watched(client.Options{TokenFunc: func(context.Context) (string, error) { return "t", nil }})
 			s.welcome("a")
 			st := <-waits
@@ -476,6 +502,10 @@ func TestBackoffAfterRefusedTokens(t *testing.T) {
 		}, <-waits)
 		s.welcome("b").close(4001)
 		require.Positive(t, (<-waits).RetryIn)
+		p := s.welcome("b")
+		p.say(`{"type":"error","payload":{"code":"unauthorized","message":"test","retryAfterMs":50000},"ts":1}`)
+		p.close(4001)
+		require.GreaterOrEqual(t, (<-waits).RetryIn, 50*time.Second)
 		s.welcome("c").cut()
 		require.ErrorContains(t, (<-waits).Err, "reading from c: ")
 	})

@@ -27,6 +27,7 @@ func TestSilentConnectionsBreak(t *testing.T) {
 	require.NoError(t, raw.Control(func(fd uintptr) {
 		for option, want := range map[int]time.Duration{
 			unix.TCP_USER_TIMEOUT: silence / time.Millisecond, unix.TCP_KEEPIDLE: (silence - 2*time.Second) / time.Second,
+			unix.TCP_KEEPINTVL: 1, unix.TCP_KEEPCNT: 3,
 		} {
 			got, err := unix.GetsockoptInt(int(fd), unix.IPPROTO_TCP, option)
 			require.NoError(t, err)
