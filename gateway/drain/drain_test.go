@@ -44,6 +44,7 @@ type member struct {
 
 	closing bool
 	asked   []time.Duration
+	after   time.Duration
 	overlap time.Duration
 	reason  string
 	closed  time.Duration
@@ -62,7 +63,7 @@ func (m *member) Move(reason string, after, overlap time.Duration) {
 	m.site.mu.Lock()
 	defer m.site.mu.Unlock()
 	m.asked, m.overlap = append(m.asked, time.Since(m.site.began)), overlap
-	m.reason = reason
+	m.reason, m.after = reason, after
 	if !m.stays {
 		time.AfterFunc(after+overlap, m.leave)
 	}
@@ -197,16 +198,19 @@ func TestClientsMoveWithinTheWindow(t *testing.T) {
 
 		s.until(time.Minute)
 		var times []time.Duration
+		var longest time.Duration
 		for _, m := range early {
 			require.Len(t, m.asked, 1)
 			require.Equal(t, maxOverlap, m.overlap)
 			require.Equal(t, "drain", m.reason)
-			times = append(times, m.asked[0])
+			times, longest = append(times, m.asked[0]), max(longest, m.after)
 		}
+		require.InDelta(t, 75, longest.Milliseconds(), 25, "delays spread the clients over one step")
 		require.False(t, slices.IsSorted(times), "the order is random")
 		slices.Sort(times)
 		// The last 3 seconds are for connecting and for the overlap.
 		require.InDelta(t, 5, times[0].Seconds(), 0.5)
+		require.Less(t, times[0], times[1], "no burst at the start")
 		require.InDelta(t, 5+27.0/2, times[50].Seconds(), 1)
 		require.InDelta(t, 5+27, times[99].Seconds(), 0.5)
 		status := s.Status()
@@ -244,6 +248,7 @@ func TestClientsThatStayAreClosed(t *testing.T) {
 		slices.Sort(times)
 		// The last second is for delivering their last messages.
 		require.InDelta(t, 35, times[0].Seconds(), 0.5)
+		require.Less(t, times[0], times[1], "no burst at the start")
 		require.InDelta(t, 35+9.0/2, times[24].Seconds(), 1)
 		require.InDelta(t, 35+9, times[48].Seconds(), 0.5)
 		require.Empty(t, clients[0].asked)

@@ -111,13 +111,16 @@ func counted(t *testing.T, c prometheus.Counter) float64 {
 	reg.MustRegister(c)
 	all, err := reg.Gather()
 	require.NoError(t, err)
+	require.Regexp(t, `^starling_[a-z_]+_total: [A-Z].+\.$`, all[0].GetName()+": "+all[0].GetHelp())
 	return all[0].GetMetric()[0].GetCounter().GetValue()
 }
 
 func TestRebalancerEvensOut(t *testing.T) {
 	withRebalancer(t, false, func(t *testing.T, r *Rebalancer, log *bytes.Buffer) {
 		begin := time.Now()
-		require.Equal(t, []string{"Even", "resting"}, []string{r.Status().Policy, r.Status().State}, "at once")
+		require.Equal(t, RebalanceStatus{
+			Policy: "Even", State: "resting", Reason: "this gateway has just started", Since: &begin,
+		}, r.Status())
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		require.Zero(t, r.Status().Asked)
@@ -135,7 +138,7 @@ func TestRebalancerEvensOut(t *testing.T) {
 		require.Equal(t, []int{100, 0}, []int{status.Asked, status.Excess})
 		require.InDelta(t, 100, counted(t, r.asked), 0)
 		require.Equal(t, 1, bytes.Count(log.Bytes(), []byte("msg=rebalancing ")))
-		require.Equal(t, 1, bytes.Count(log.Bytes(), []byte("rebalancing complete")))
+		require.Equal(t, 1, bytes.Count(log.Bytes(), []byte(`"rebalancing complete" asked=100`)))
 	})
 }
 
@@ -169,6 +172,7 @@ func TestRebalancerStopsOnce(t *testing.T) {
 		status := r.Status()
 		require.Equal(t, "stopped", status.State)
 		require.Zero(t, r.view().Leaving, "they have ignored the request")
+		require.Equal(t, 200, r.ask(1000), "all can be asked again")
 		require.Contains(t, status.Reason, "clients return to the same gateways")
 		require.Equal(t, 100, status.Excess)
 		require.InDelta(t, 1, counted(t, r.stops), 0)
@@ -194,6 +198,7 @@ func TestRebalancerOnlyAsksSettledClients(t *testing.T) {
 			require.Equal(t, []any{"rebalance", 2 * time.Second}, []any{c.reason, c.overlap})
 			require.LessOrEqual(t, c.after, time.Second)
 		}
+		require.Positive(t, clients[0].after+clients[1].after, "the delays are random")
 	})
 }
 
@@ -211,8 +216,10 @@ func TestRebalancerOfAnEvenClusterLogsNothing(t *testing.T) {
 }
 
 func TestRebalanceTuning(t *testing.T) {
-	for every, want := range map[time.Duration]time.Duration{time.Millisecond: time.Millisecond, time.Hour: time.Second} {
-		r := NewRebalancer(RebalanceOptions{Tuning: RebalanceTuning{Rest: time.Second, Every: every}})
-		require.Equal(t, RebalanceTuning{Rest: time.Second, Every: want}, r.opts.Tuning)
+	for every, want := range map[time.Duration]time.Duration{
+		0: time.Second, time.Millisecond: time.Millisecond, time.Hour: time.Second,
+	} {
+		r := NewRebalancer(RebalanceOptions{Tuning: RebalanceTuning{Rest: time.Minute, Every: every}})
+		require.Equal(t, RebalanceTuning{Rest: time.Minute, Every: want}, r.opts.Tuning)
 	}
 }
