@@ -135,6 +135,7 @@ func stop(t *testing.T) (*clocked, View) {
 	require.InDelta(t, 80, c.run(1000, &v, func(due int) { v.Shed += due }), 2)
 	require.Equal(t, StateStopped, c.Status().State)
 	require.Contains(t, c.Status().Reason, "clients return to the same gateways")
+	require.Equal(t, 100, c.Status().Excess)
 	return c, v
 }
 
@@ -181,6 +182,25 @@ func TestBudgetOutlastsARest(t *testing.T) {
 func TestDefaultOptions(t *testing.T) {
 	want := Options{Threshold: 0.1, Share: 0.01, Steady: time.Minute, Lag: 10 * time.Second}
 	require.Equal(t, want, Options{}.withDefaults())
+	given := Options{Threshold: 0.3, Share: 0.2, Steady: time.Hour, Lag: time.Second}
+	require.Equal(t, given, NewPlanner(given).opts)
+}
+
+// A process that was suspended moves no more clients than in one second.
+func TestPlannerDoesNotCatchUp(t *testing.T) {
+	c, v := newClocked(), steadyView()
+	c.run(62, &v, nil)
+	require.Equal(t, 2, c.Next(c.now.Add(time.Hour), v), "a hundredth of its clients")
+}
+
+func TestInitialBudget(t *testing.T) {
+	for mean, moves := range map[float64]float64{4: 60, 10_000: 1200} { // at least 10, or two deviations
+		b := newBudget(load{gateways: 3, under: 1, mean: mean})
+		require.InDelta(t, moves, b.remaining(), 1e-9)
+		require.InDelta(t, moves/6, b.inFlight(), 1e-9)
+		b.moves = int(moves)
+		require.InDelta(t, moves/24, b.inFlight(), 1e-9, "enough to make progress")
+	}
 }
 
 // All moves are judged by the worst odds so far.
@@ -210,6 +230,7 @@ func TestBudgetIgnoresOtherChanges(t *testing.T) {
 	l.excess = 20
 	b.record(now.Add(time.Minute), l, time.Second)
 	require.InDelta(t, 3, b.gained, 0, "long after the last move")
+	require.Contains(t, b.explain(l), "moving 2 clients changed the total excess over the mean from 100 to 20 ")
 }
 
 func TestMeasure(t *testing.T) {
