@@ -40,6 +40,7 @@ func metric(t *testing.T, g prometheus.Gatherer, name string, label ...string) f
 	families, err := g.Gather()
 	require.NoError(t, err)
 	for _, f := range families {
+		require.Contains(t, f.GetHelp(), " ", "a description")
 		for _, m := range f.GetMetric() {
 			if f.GetName() == name && (len(label) == 0 || m.GetLabel()[0].GetValue() == label[0]) {
 				return m.GetGauge().GetValue() + m.GetCounter().GetValue()

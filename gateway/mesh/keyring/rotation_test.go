@@ -3,6 +3,7 @@ package keyring
 import (
 	"slices"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -99,8 +100,9 @@ func TestRotationOverTime(t *testing.T) {
 				now := start.Add(time.Duration(s.at) * time.Second)
 				if s.file != nil {
 					require.NoError(t, r.setFile(keysOf(s.file), now))
+				} else {
+					r.advance(now)
 				}
-				r.advance(now)
 				require.Equal(t, keysOf(s.want), r.keys(), "after %d s: %v", s.at, s.want)
 			}
 		})
@@ -160,6 +162,34 @@ func TestPreferChangesThePrimaryKey(t *testing.T) {
 	require.Empty(t, slices.Concat(change.Added, change.Dropped))
 	require.Equal(t, []string{second.ID(), first.ID()}, r.IDs())
 	<-changed
+}
+
+// Old keys that nobody needs are dropped. If one is added to the file, it waits like any new key.
+func TestOldKeysHaveTheSameDelays(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		own, added, unused := keyOf(1), keyOf(2), keyOf(3)
+		r := ring(t, "prod", 1, own)
+		time.Sleep(time.Hour)
+		require.NoError(t, r.AcceptOld([]Key{added, unused}))
+		change, err := r.Prefer(unused.ID())
+		require.NoError(t, err)
+		require.Zero(t, change, "the gateway has not just started")
+		change, err = r.setFile([]Key{added, own})
+		require.NoError(t, err)
+		require.Zero(t, change)
+
+		r = ring(t, "prod", 1, own)
+		require.NoError(t, r.AcceptOld([]Key{unused}))
+		time.Sleep(5 * time.Minute)
+		change, err = r.advance()
+		require.NoError(t, err)
+		require.Equal(t, []string{unused.ID()}, change.Dropped)
+	})
+}
+
+func TestEachDelayHasItsOwnDefault(t *testing.T) {
+	require.Equal(t, Delays{Primary: 1, Drop: 5 * time.Minute}, Delays{Primary: 1}.withDefaults())
+	require.Equal(t, Delays{Primary: 3 * time.Minute, Drop: 1}, Delays{Drop: 1}.withDefaults())
 }
 
 // Kubelets update the files of two gateways at different times. The gateways must always have a key
