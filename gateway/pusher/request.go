@@ -84,5 +84,6 @@ func unquote(value json.RawMessage) (text string, ok bool) {
 	if len(value) == 0 || value[0] != '"' {
 		return "", false
 	}
-	return text, json.Unmarshal(value, &text) == nil
+	err := json.Unmarshal(value, &text)
+	return text, err == nil
 }
