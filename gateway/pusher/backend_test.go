@@ -3,6 +3,7 @@ package pusher_test
 import (
 	"context"
 	"io"
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -48,14 +49,16 @@ func (flakyBackend) Members(context.Context, string, string, int) (httpapi.Membe
 func (flakyBackend) DisconnectFrom(context.Context, string, string) error { return errLater }
 
 // withoutNetwork returns a function that sends requests to the API of apps 1 and 2.
-func withoutNetwork() func(*http.Request) answer {
+func withoutNetwork(log io.Writer) func(*http.Request) answer {
 	secrets := func() [][]byte { return [][]byte{[]byte(appSecret)} }
 	s := pusher.New(pusher.Options{
 		Apps: []*auth.App{
 			auth.NewApp(settings.PusherApp{ID: "1", Key: key}, secrets),
 			auth.NewApp(settings.PusherApp{ID: "2", Key: "other"}, secrets),
 		},
-		API:     httpapi.New(httpapi.Options{Limits: httpapi.Limits{RequestsPerSecond: 1, BatchMessages: 100}}),
+		API: httpapi.New(httpapi.Options{
+			Limits: httpapi.Limits{RequestsPerSecond: 1, BatchMessages: 100}, Logger: slog.New(slog.NewTextHandler(log, nil)),
+		}),
 		Backend: flakyBackend{}, RequestBytes: 1 << 20, PayloadBytes: 10,
 	})
 	return func(r *http.Request) answer {
@@ -67,7 +70,7 @@ func withoutNetwork() func(*http.Request) answer {
 
 // An outage must not look like an empty channel, or like a published event.
 func TestBackendErrorsAreReported(t *testing.T) {
-	send := withoutNetwork()
+	send := withoutNetwork(io.Discard)
 	const event = `{"name":"x","data":"1","channel":"down","info":"subscription_count"}`
 	for request, body := range map[string]string{
 		"GET channels": "", "GET channels/a": "", "GET channels/presence-a/users": "",
@@ -89,7 +92,7 @@ func TestUnreadableRequests(t *testing.T) {
 	} {
 		r := signed(t, http.MethodPost, "/apps/1/events", "{}")
 		change(r)
-		got := withoutNetwork()(r)
+		got := withoutNetwork(io.Discard)(r)
 		require.Equal(t, []any{400, want, ""}, []any{got.Status, got.Body, got.Header.Get("Retry-After")})
 	}
 }
@@ -97,7 +100,8 @@ func TestUnreadableRequests(t *testing.T) {
 // Each app may send a burst of 100 messages, however it packs them into requests.
 func TestRequestsAreLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		send := withoutNetwork()
+		var log strings.Builder
+		send := withoutNetwork(&log)
 		post := func(path, body string, change ...string) int {
 			return send(signed(t, http.MethodPost, path, body, change...)).Status
 		}
@@ -108,6 +112,8 @@ func TestRequestsAreLimited(t *testing.T) {
 		require.Equal(t, http.StatusTooManyRequests, post("/apps/1/batch_events", `{"batch":[`+event(50)+","+event(1)+"]}"))
 		require.Equal(t, http.StatusOK, post("/apps/1/events", event(49)), "the refused request counts once")
 		require.Equal(t, http.StatusTooManyRequests, post("/apps/1/events", event(1)))
+		require.Contains(t, log.String(),
+			`operation="POST /apps/{app}/events" key=pusher:1 status=429 code=rate_limited address="" took=0s`)
 		batch := `{"batch":[` + event(1) + strings.Repeat(","+event(1), 99) + "]}"
 		require.Equal(t, http.StatusOK, post("/apps/2/batch_events", batch, "auth_key=other"))
 	})

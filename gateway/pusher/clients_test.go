@@ -47,8 +47,8 @@ func TestBadMessages(t *testing.T) {
 	p.subscribe("private-encrypted-a", "")
 	p.subscribe("orders", "")
 	for message, want := range map[string]string{
-		`{"event":"pusher:subscribe"}`:                       "must have a channel",
-		`{"event":"pusher:subscribe","data":{"channel":{}}}`: "must be an object of strings",
+		`{"event":"pusher:subscribe"}`:                       "pusher:subscribe must have a channel",
+		`{"event":"pusher:subscribe","data":{"channel":{}}}`: "pusher:subscribe must be an object of strings",
 		`x`: "must be a JSON object",
 		`{"event":"client-x","channel":"private-a","data":"` + "\xff" + `"}`:                                               "not valid UTF-8",
 		`{"event":"client-x","channel":"private-a","data":{"a":"` + "\xc3" + `"}}`:                                         "not valid UTF-8",
@@ -71,6 +71,10 @@ func TestBadMessages(t *testing.T) {
 	p.say(`{"event":"pusher:unsubscribe","data":{"channel":"nothing"}}`)
 	p.say(`{"event":"pusher:pong","data":{}}`)
 	p.settle()
+	require.Equal(t, "bad_request=8 forbidden=4 too_large=1 unknown_type=1", s.counts("starling_errors_total"))
+	gatewaytest.Eventually(t, func() bool { // a request is counted after its reply
+		return s.counts("starling_requests_total") == "auth=2 join=3 leave=1 ping=2 publish=5"
+	}, "the requests are counted by type")
 
 	p.flood("x")
 	p.expectClose(4009)
@@ -98,7 +102,8 @@ func TestSubscriptionErrors(t *testing.T) {
 	} {
 		p.say(`{"event":"pusher:subscribe","data":{%s}}`, request)
 		got := p.read()
-		require.True(t, strings.HasPrefix(got, "pusher:subscription_error "), got)
+		channel := strings.Split(request, `"`)[3]
+		require.True(t, strings.HasPrefix(got, "pusher:subscription_error "+channel+" {"), got)
 		require.Contains(t, got, want)
 	}
 	s.post("/apps/1/users/a/terminate_connections", "") // refused subscriptions don't change the member
@@ -109,6 +114,22 @@ func TestSubscriptionErrors(t *testing.T) {
 	}
 	p.request("private-3", "")
 	require.Contains(t, p.read(), `"status":429,"type":"AuthError"`)
+	require.Equal(t, "bad_request=6 forbidden=6 too_many_channels=1", s.counts("starling_errors_total"))
+}
+
+func TestRefusalsAreLogged(t *testing.T) {
+	s := serve(t)
+	p := s.connect()
+	for message, want := range map[string]string{
+		`{"event":"pusher:subscribe","data":{"channel":"private-a"}}`: "channel=private-a request=join code=forbidden",
+		`{"event":"client-x","channel":"orders"}`:                     "channel=orders request=publish code=forbidden",
+	} {
+		p.say("%s", message)
+		p.expect("error")
+		log, err := os.ReadFile(s.log.Name())
+		require.NoError(t, err)
+		require.Contains(t, string(log), want)
+	}
 }
 
 func TestNativeClientsShareChannels(t *testing.T) {
@@ -230,15 +251,17 @@ func TestSignIn(t *testing.T) {
 }
 
 func TestRefusedSignIns(t *testing.T) {
-	p := serve(t, "rateLimits.perConnection.badFrames=5").connect()
+	s := serve(t, "rateLimits.perConnection.badFrames=5")
+	p := s.connect()
 	for user, want := range map[string]string{
 		`{"id":"ann","watchlist":1}`: "must be a JSON object", `{"id":"a\n"}`: "control character",
 	} {
 		p.say(`{"event":"pusher:signin","data":{"user_data":%q,"auth":"%s:%s"}}`, user, key, sign("%s::user::%s", p.id, user))
 		p.expect("pusher:error", want)
 	}
-	p.signIn(`{"id":"ann","watchlist":["a\n"]}`)
-	p.settle() // no user can have this ID
+	require.Equal(t, "bad_request=2", s.counts("starling_errors_total"))
+	p.signIn(`{"id":"ann","watchlist":["a\n","` + strings.Repeat("a", hub.MaxNameBytes) + `"]}`)
+	p.settle() // no user can have these IDs
 	p.flood(`{"event":"pusher:signin","data":{"auth":"a:b","user_data":"{}"}}`)
 	p.expectClose(4009)
 }
@@ -346,7 +369,7 @@ func TestClientEventsAreLimited(t *testing.T) {
 	p := s.connect()
 	p.subscribe("private-a", "")
 	p.flood(`{"event":"client-x","channel":"private-a","data":1}`)
-	require.Contains(t, p.read(), `pusher:error  {"code":4301,`)
+	require.Contains(t, p.read(), `pusher:error  {"code":4301,"message":"this connection sends more often`)
 	p.expectClose(4009)
 }
 

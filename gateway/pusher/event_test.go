@@ -97,6 +97,7 @@ func TestDataSurvives(t *testing.T) {
 		check(t, data)
 	}
 	rapid.Check(t, func(t *rapid.T) { check(t, rapid.String().Draw(t, "data")) })
+	require.Equal(t, `{"n":1}`, string(payloadOf(`{"n":1}`)), "native clients get JSON as it is")
 	for _, native := range []string{"", " null"} {
 		require.Equal(t, native, dataOf(json.RawMessage(native)))
 	}
@@ -106,6 +107,12 @@ func TestEstablished(t *testing.T) {
 	require.JSONEq(t, `{"event":"pusher:connection_established","data":"{\"socket_id\":\"1.2\",\"activity_timeout\":30}"}`,
 		text(established("1.2", 15*time.Second)))
 	require.Contains(t, text(established("1.2", time.Millisecond)), `activity_timeout\":1}`)
+}
+
+// Clients expect to be in their own list, and the count to match it.
+func TestPresenceDataHasTheClient(t *testing.T) {
+	require.JSONEq(t, `{"presence":{"count":2,"ids":["ann","ben"],"hash":{"ann":null,"ben":null}}}`,
+		presenceData(hub.Snapshot{Members: []string{"ben"}, MemberCount: 1}, member{UserID: "ann"}))
 }
 
 func TestSubscriptionErrorStatus(t *testing.T) {
@@ -125,6 +132,7 @@ func TestCloseCodes(t *testing.T) {
 	} {
 		frame := a.CloseNotice(code, "x")
 		require.Equal(t, want, protocol.CloseCode(frame[2])<<8|protocol.CloseCode(frame[3]), code)
+		require.Equal(t, code != protocol.CloseTooSlow, string(frame[4:]) == "x", code)
 	}
 }
 

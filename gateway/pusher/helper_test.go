@@ -6,10 +6,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,13 +42,19 @@ type server struct {
 	t *testing.T
 	// secret is the file with the app's secret.
 	secret string
+	// log is a file with the log at level INFO.
+	log *os.File
 }
 
 // serve starts a gateway with these settings, until the test ends.
 func serve(t *testing.T, assignments ...string) *server {
 	t.Helper()
-	s := &server{t: t}
-	s.Server = gatewaytest.Start(t, func(cfg *gateway.Config, _ *gateway.Options) {
+	log, err := os.CreateTemp(t.TempDir(), "log")
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = log.Close() })
+	s := &server{t: t, log: log}
+	s.Server = gatewaytest.Start(t, func(cfg *gateway.Config, opts *gateway.Options) {
+		opts.Logger = slog.New(slog.NewMultiHandler(opts.Logger.Handler(), slog.NewTextHandler(log, nil)))
 		ref := gatewaytest.Secret(t, cfg, appSecret)
 		s.secret = filepath.Join(cfg.Secrets, ref.Name, ref.Key)
 		require.NoError(t, os.WriteFile(filepath.Join(cfg.Secrets, ref.Name, "api"), []byte("test "+apiKey+"\n"), 0o600))
@@ -58,6 +67,17 @@ func serve(t *testing.T, assignments ...string) *server {
 		require.NoError(t, err)
 	})
 	return s
+}
+
+// counts returns the counters of a metric that are not 0, as label=value.
+func (s *server) counts(metric string) string {
+	w := httptest.NewRecorder()
+	s.AdminHandler().ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/metrics", nil))
+	var list []string
+	for _, m := range regexp.MustCompile(metric+`{\w+="(\w+)"} ([1-9]\d*)`).FindAllStringSubmatch(w.Body.String(), -1) {
+		list = append(list, m[1]+"="+m[2])
+	}
+	return strings.Join(list, " ")
 }
 
 // counted makes the app send subscription counts.

@@ -22,6 +22,7 @@ func TestKindOf(t *testing.T) {
 		"presence-a":                         {presence: true},
 		"presence-cache-a":                   {presence: true, cache: true},
 		"presence-private-cache-a":           {presence: true},
+		"private-" + auth.UserPrefix + "ann": {private: true},
 		"my-private-cache-a":                 {},
 		auth.UserPrefix + "ann":              {user: "ann"},
 		auth.UserPrefix + "presence-cache-a": {user: "presence-cache-a"},
@@ -73,6 +74,7 @@ func TestEventNamesSurvive(t *testing.T) {
 		typ, err := eventType(name)
 		require.NoError(t, err)
 		require.Equal(t, want, typ)
+		require.Equal(t, name, eventName(typ))
 	}
 }
 
