@@ -67,7 +67,7 @@ func TestMetrics(t *testing.T) {
 	p.expect("error")
 	for _, line := range []string{
 		`starling_connections_accepted_total 1`, `starling_headroom 19999`, `starling_drain_connections 0`,
-		`starling_ready 1`, `starling_draining 0`,
+		`starling_ready 1`, `starling_draining 0`, `starling_accept_spare 1000`, `starling_accept_waiting 0`,
 		`starling_requests_total{type="join"} 1`, `starling_requests_total{type="publish"} 1`,
 		`starling_errors_total{code="bad_request"} 1`, `starling_bad_frames_total 1`,
 		`starling_publish_seconds_count 1`, `starling_join_seconds_count 1`,

@@ -46,6 +46,7 @@ func TestValidateNamesTheFlag(t *testing.T) {
 	for want, edit := range map[string]func(*gateway.Config){
 		`--listen is "8080": must be host:port`: func(c *gateway.Config) { c.Listen = "8080" },
 		`--admin-listen is ":http": port must`:  func(c *gateway.Config) { c.AdminListen = ":http" },
+		`--mesh-listen is ":gossip": port must`: func(c *gateway.Config) { c.MeshListen = ":gossip" },
 		`got ":7946"`:                           func(c *gateway.Config) { c.MeshListen = ":7946" },
 		"--mesh-advertise is a loopback":        func(c *gateway.Config) { c.MeshAdvertise = "10.1.2.3" },
 		`--mesh-advertise is "127.0.0.1:99999"`: func(c *gateway.Config) { c.MeshAdvertise = "127.0.0.1:99999" },
@@ -123,6 +124,8 @@ func TestFlags(t *testing.T) {
 		MeshAdvertise: "--mesh-advertise", Join: []string{"--join"}, NodeName: "--node-name", Cluster: "--cluster",
 		MeshKeyFile: "--mesh-key-file", MeshOldKeyFiles: []string{"--mesh-old-key-files"}, LogFormat: "--log-format",
 	}, c)
+	require.NoError(t, gateway.ListenAddress{Address: &c.Listen, Host: "::1"}.Set("80"))
+	require.Equal(t, "[::1]:80", c.Listen)
 }
 
 func TestEnvironmentSetsFlagsNotOnTheCommandLine(t *testing.T) {

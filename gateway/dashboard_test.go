@@ -46,6 +46,7 @@ func TestOverviewShowsThisGateway(t *testing.T) {
 		return len(o.Gateways[0].History) > 0
 	}, "the first step of the history")
 	require.False(t, o.Actions, "off by default")
+	require.Equal(t, []string{"default", "gw-0"}, []string{o.Cluster, o.Answered})
 	g := o.Gateways[0]
 	require.Equal(t, []string{"gw-0", "default", "serving"}, []string{g.Node, g.Cluster, g.Drain.Phase})
 	require.Equal(t, []int{1, 20_000, 1, 1}, []int{g.Connections, g.MaxConnections, g.Channels, g.Members})
@@ -171,6 +172,8 @@ func TestDashboardShowsMessagesOfAllGateways(t *testing.T) {
 		if channel == "kept" {
 			ann.say(`{"type":"edit","id":2,"payload":{"channel":"kept","mid":%q,"payload":2}}`, mid)
 			eventually(t, func() bool { return shown()[0] == "ann m 2" }, "the edit")
+			ann.say(`{"type":"delete","id":3,"payload":{"channel":"kept","mid":%q}}`, mid)
+			eventually(t, func() bool { return !strings.ContainsAny(shown()[0], "{2") }, "neither version remains")
 		}
 	}
 }

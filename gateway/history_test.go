@@ -3,6 +3,7 @@ package gateway_test
 import (
 	"crypto/rand"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -61,6 +62,20 @@ func TestRecoveryOnAnotherGateway(t *testing.T) {
 	page := reply.get(t, "messages").([]any)
 	require.Len(t, page, 2)
 	require.InDelta(t, 2, page[0].(map[string]any)["payload"], 0)
+}
+
+func TestEachHistoryRuleHasItsOwnLimits(t *testing.T) {
+	rules := set("history.rules=[{channels: [few], messages: 3}, {channels: [small], bytes: 5000}]")
+	for channel, want := range map[string]int{"few": 3, "small": 2, "other": 0} {
+		g := embedded(t, rules)
+		for range 5 {
+			_, err := g.Hub().Publish(channel, "m", strings.Repeat("x", 2000), hub.PublishOptions{})
+			require.NoError(t, err)
+		}
+		stored := g.Status().Stored
+		require.Equal(t, want, stored.Messages, channel)
+		require.Equal(t, want, stored.Bytes/2000, channel)
+	}
 }
 
 func TestStoredMessagesExpire(t *testing.T) {

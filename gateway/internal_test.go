@@ -3,6 +3,7 @@ package gateway
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"log/slog"
 	"os"
@@ -18,7 +19,11 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/buildinfo"
+	"github.com/starling-realtime/starling/gateway/limits"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
+	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/session"
+	"github.com/starling-realtime/starling/hub"
 )
 
 func TestReadyOnceSynced(t *testing.T) {
@@ -91,6 +96,7 @@ func TestIDsAreShortAndDiffer(t *testing.T) {
 			seen[id] = true
 		}
 	}
+	require.Equal(t, "18446744073709551615.1001", a.nextSocket(), "Pusher's libraries only accept digits")
 }
 
 func TestLimitsPageNamesEveryLimitAndItsDefault(t *testing.T) {
@@ -114,10 +120,62 @@ func documented(field string, value int) string {
 	return strconv.Itoa(value)
 }
 
-// Load balancers reuse connections that were idle for up to ten minutes.
-func TestIdleConnectionsStayOpen(t *testing.T) {
+func TestHTTPTimeouts(t *testing.T) {
 	g := &Gateway{logger: slog.New(slog.DiscardHandler)}
-	require.Greater(t, g.newServer(nil).IdleTimeout, 10*time.Minute)
+	g.cfg.Connection.HandshakeTimeout = "7s"
+	s := g.newServer(nil)
+	require.Equal(t, "7s 7s 27s", fmt.Sprint(s.ReadHeaderTimeout, s.ReadTimeout, s.WriteTimeout))
+	require.Greater(t, s.IdleTimeout, 10*time.Minute, "load balancers reuse idle connections for that long")
+}
+
+func TestSettingsReachTheWriters(t *testing.T) {
+	c := Config{Settings: settings.Default()}
+	c.Connection.Heartbeat, c.Capacity.SendQueueBytes = "7s", new(8<<20)
+	got := fanoutOptions(c)
+	require.Equal(t, []int{8 << 20, 32 << 20}, []int{got.MaxQueueBytes, got.HardQueueBytes})
+	require.Equal(t, 14*time.Second, got.UserTimeout)
+	require.Equal(t, protocol.CloseFrame(4008, session.TooSlow), got.SlowFrame)
+
+	c.Capacity.SendQueueBytes, c.Capacity.SnapshotMembers = new(1024), new(5000)
+	const names = 2 * 5000 * 2 * hub.MaxNameBytes // all are typing, and every character is escaped
+	require.Greater(t, fanoutOptions(c).HardQueueBytes, names+hub.MaxSnapshotData, "the largest snapshot must fit")
+}
+
+func TestEachRateHasItsOwnSettings(t *testing.T) {
+	var l settings.RateLimits
+	require.NoError(t, json.Unmarshal([]byte(`{
+		"perMember": {"messagesPerSecond": 2, "messageBurst": 3},
+		"perChannel": {"messagesPerSecond": 4, "messageBurst": 6},
+		"perAddress": {"connectionsPerSecond": 5, "connectionBurst": 7}}`), &l))
+	r := newRates(l, 100, func(string) {})
+	require.Equal(t, "3, then after 500ms", exhaust(r.members))
+	require.Equal(t, "6, then after 250ms", exhaust(r.channels))
+	require.Equal(t, "7, then after 200ms", exhaust(r.addresses))
+}
+
+// exhaust returns how many events pass at once, and when the next one does.
+func exhaust[K comparable](l *limits.Keyed[K]) string {
+	now := time.Now()
+	for passed := range 100 {
+		if wait := l.Take(*new(K), now); wait > 0 {
+			return fmt.Sprint(passed, ", then after ", wait.Round(time.Millisecond))
+		}
+	}
+	return "unlimited"
+}
+
+// Connections wait for a quarter of the handshake timeout at most.
+func TestAcceptQueueFitsTheHandshakeTimeout(t *testing.T) {
+	cfg := DefaultConfig()
+	cfg.Connection.HandshakeTimeout, cfg.Capacity.AcceptPerSecond = "6s", new(2)
+	g, err := New(cfg, Options{Authenticator: auth.Anonymous{}})
+	require.NoError(t, err)
+	defer func() { require.NoError(t, g.Close(t.Context())) }()
+	now := time.Now()
+	for range 10 {
+		g.queue.Arrive(now)
+	}
+	require.Equal(t, 3, g.read().waiting)
 }
 
 func TestConnectionsAreLimitedToOpenFiles(t *testing.T) {
@@ -139,7 +197,7 @@ func TestOldKeyFiles(t *testing.T) {
 	cfg.MeshOldKeyFiles = []string{filepath.Join(t.TempDir(), "old")}
 	keys, err := loadKeys(cfg, 1)
 	require.NoError(t, err)
-	require.NotContains(t, keys.IDs(), old.ID())
+	require.Equal(t, []string{keyring.Insecure("default")[0].ID()}, keys.IDs())
 	require.NoError(t, os.WriteFile(cfg.MeshOldKeyFiles[0], []byte(old.Encode()), 0o600))
 	keys, err = loadKeys(cfg, 1)
 	require.NoError(t, err)
@@ -172,9 +230,10 @@ func TestMeshAddresses(t *testing.T) {
 func TestSettingsReachTheMesh(t *testing.T) {
 	c := Config{Settings: settings.Default(), MeshListen: "127.0.0.1:1", MeshAdvertise: "127.0.0.2"}
 	c.Presence.NodeGrace, c.Presence.DisconnectGrace, c.Connection.Heartbeat = "40s", "3s", "10s"
-	c.Capacity.LinkQueueBytes = new(70_000)
-	got, err := meshConfig(ClusterHost{Config: c})
+	c.Cluster, c.Join, c.Capacity.LinkQueueBytes = "shop", []string{"peers:1"}, new(70_000)
+	got, err := meshConfig(ClusterHost{Config: c, NodeName: "gw-0", Boot: 7})
 	require.NoError(t, err)
+	require.Equal(t, []any{"gw-0", hub.Boot(7), "shop", c.Join}, []any{got.Node, got.Boot, got.Cluster, got.Join})
 	require.Equal(t, "127.0.0.1:1 127.0.0.2:1", fmt.Sprint(got.Bind, got.Advertise))
 	require.Equal(t, "40s 3s 23s", fmt.Sprint(got.NodeGrace, got.DisconnectGrace, got.SilentGrace))
 	require.Equal(t, []int{70_000, 70_000}, []int{got.PublishBudget, got.StateBudget})
@@ -200,4 +259,12 @@ func TestWebhooksHaveTheirOwnKeys(t *testing.T) {
 		keys[b.webhookTarget(hook, nil).Key] = true
 	}
 	require.Len(t, keys, 3)
+}
+
+func TestWebhookOfAnAppOnlyReportsItsChannels(t *testing.T) {
+	b := &builder{Gateway: &Gateway{}}
+	b.access.apps = []*auth.App{{ID: "1", ChannelPrefix: "blog:"}, {ID: "2", ChannelPrefix: "shop:"}}
+	target := b.webhookTarget(settings.Webhook{App: "2", Events: []settings.WebhookEvent{settings.ClientEvent}}, nil)
+	require.True(t, target.Wants(settings.ClientEvent, "shop:a"))
+	require.False(t, target.Wants(settings.ClientEvent, "blog:a"))
 }

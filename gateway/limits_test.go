@@ -14,6 +14,7 @@ import (
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/drain"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/hub"
 )
 
 func TestMaxConnections(t *testing.T) {
@@ -105,6 +106,28 @@ func TestMaxChannels(t *testing.T) {
 	p.settle()
 }
 
+// Every gateway holds the presence of all, so the cluster may have eight times a gateway's limits.
+func TestLimitsOfTheCluster(t *testing.T) {
+	join := func(channels, members int, data string) error {
+		h := embedded(t, set("capacity.channels=2", "capacity.presenceEntries=3")).Hub()
+		for i := range members {
+			h.ApplyRemote(9, hub.Delta{
+				Op: hub.OpJoin, Channel: fmt.Sprint("c", i%channels), Member: fmt.Sprint("m", i),
+				Data: hub.MemberData{Stamp: uint64(len(data)), Value: data},
+			})
+		}
+		if _, err := h.Join("r", "ann", idleConn{}, hub.JoinOptions{}); err != nil {
+			return err
+		}
+		return h.Update("r", "ann", nil, func(string) string { return "1" })
+	}
+	require.NoError(t, join(15, 23, ""))
+	require.ErrorContains(t, join(16, 16, ""), "too many channels in the cluster: the limit is 16")
+	require.ErrorContains(t, join(1, 24, ""), "too many presence entries in the cluster: the limit is 24")
+	require.ErrorContains(t, join(1, 4, strings.Repeat("1", 1000)),
+		"too much member data in the cluster: the limit is 3072 bytes")
+}
+
 // A single member cannot use up the whole gateway.
 func TestOneMemberLeavesRoomForOthers(t *testing.T) {
 	s := serve(t, set("capacity.connections=100", "capacity.channels=100"))
@@ -149,9 +172,10 @@ func TestRefusedCredentialsDoNotUseTheAcceptQueue(t *testing.T) {
 		require.Equal(t, http.StatusUnauthorized, s.refused("", invalid).StatusCode)
 		s.events("", invalid).problem(http.StatusUnauthorized, protocol.CodeForbidden)
 	}
-	require.NotNil(t, s.Status().RefusedClients)
+	refused := s.Status().RefusedClients
+	require.NotNil(t, refused)
 	_, text := s.get("/metrics")
-	require.Contains(t, text, "\nstarling_clients_refused{error=")
+	require.Contains(t, text, fmt.Sprintf("\nstarling_clients_refused{error=%q} ", refused.Error))
 	s.dialRaw("", header("Authorization", "Bearer "+sign("ann", time.Now().Add(time.Hour)))).expect("welcome")
 	s.metric(`starling_refused_total{reason="credentials"} 40`)
 }
@@ -199,6 +223,14 @@ func TestSnapshotIsCapped(t *testing.T) {
 	require.Len(t, f.get(t, "members"), 2)
 	require.InEpsilon(t, 4, f.get(t, "memberCount"), 0)
 	require.Equal(t, true, f.get(t, "truncated"))
+}
+
+func TestUnfinishedMessagesAreLimited(t *testing.T) {
+	p := serve(t, set("capacity.messageBytes=200000", "capacity.unfinishedBytes=70000")).member("ann")
+	p.say(`{"type":"ping","payload":"%s"}`, strings.Repeat("x", 70_000))
+	p.expect("pong")
+	p.say(`{"type":"ping","payload":"%s"}`, strings.Repeat("x", 100_000))
+	require.Contains(t, p.expectClose(protocol.CloseAtCapacity), "too many incomplete messages")
 }
 
 // The largest message fits even into the shortest queues.

@@ -1,6 +1,7 @@
 package gateway_test
 
 import (
+	"crypto/md5"
 	"fmt"
 	"io"
 	"net/http"
@@ -10,6 +11,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -62,21 +64,43 @@ func TestPusherApp(t *testing.T) {
 	require.Regexp(t, `^k .*"events":\[\{"name":"channel_occupied","channel":"cache-a"\}\]`, <-reports)
 }
 
-func TestPusherRequestsHaveTheLimitOfTheAPI(t *testing.T) {
+func TestPusherRequestsHaveTheLimitsOfTheAPI(t *testing.T) {
 	s := serve(t, func(c *gateway.Config, _ *gateway.Options) {
 		configure(c, "pusher.apps=[{id: '1', key: k, secretRef: "+secretWith(t, c, "secret")+"}]",
-			"capacity.apiRequestBytes=100000")
+			"capacity.apiRequestBytes=100000", "capacity.messageBytes=2000")
 	})
 	app := auth.NewApp(settings.PusherApp{}, func() [][]byte { return [][]byte{[]byte("secret")} })
-	const path = "/apps/1/batch_events"
-	query := fmt.Sprintf("auth_key=k&auth_timestamp=%d&auth_version=1.0", time.Now().Unix())
-	query += "&auth_signature=" + app.Sign([]byte("POST\n"+path+"\n"+query))
-	response, err := http.Post(s.client.URL+path+"?"+query, "", strings.NewReader(strings.Repeat(" ", 100_001)))
-	require.NoError(t, err)
-	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	require.NoError(t, err)
-	require.Equal(t, "body is over the limit of 100000 bytes\n", string(text))
+	post := func(body string) string {
+		const path = "/apps/1/events"
+		query := fmt.Sprintf("auth_key=k&auth_timestamp=%d&auth_version=1.0&body_md5=%x",
+			time.Now().Unix(), md5.Sum([]byte(body)))
+		query += "&auth_signature=" + app.Sign([]byte("POST\n"+path+"\n"+query))
+		response, err := http.Post(s.client.URL+path+"?"+query, "application/json", strings.NewReader(body))
+		require.NoError(t, err)
+		defer response.Body.Close()
+		text, err := io.ReadAll(response.Body)
+		require.NoError(t, err)
+		return string(text)
+	}
+	require.Equal(t, "body is over the limit of 100000 bytes\n", post(strings.Repeat(" ", 100_001)))
+	require.Contains(t, post(`{"name":"m","channel":"r","data":"`+strings.Repeat("x", 2001)+`"}`), "limit of 2000 ")
+}
+
+func TestCacheChannelsKeepOneEventForHalfAnHour(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := embedded(t, func(c *gateway.Config, _ *gateway.Options) {
+			configure(c, "pusher.apps=[{id: '1', key: k, secretRef: "+secretWith(t, c, "secret")+"}]")
+		})
+		for _, size := range []int{1, 1, 64 << 10} {
+			_, err := g.Hub().Publish("cache-a", "m", strings.Repeat("x", size), hub.PublishOptions{})
+			require.NoError(t, err)
+			require.Equal(t, 1, g.Status().Stored.Messages)
+		}
+		time.Sleep(29 * time.Minute)
+		require.Equal(t, 1, g.Status().Stored.Messages)
+		time.Sleep(2 * time.Minute)
+		require.Zero(t, g.Status().Stored.Messages)
+	})
 }
 
 // Users of an app see each other come online, and can be renewed although they have no tokens.
@@ -97,7 +121,9 @@ func TestPusherUsers(t *testing.T) {
 		t.Cleanup(func() { _ = conn.Close() })
 		require.NoError(t, conn.SetReadDeadline(time.Now().Add(patience)))
 		p := &peer{Conn: conn, t: t}
-		id := regexp.MustCompile(`\d+\.\d+`).FindString(read(p))
+		established := read(p)
+		require.Contains(t, established, `"activity_timeout":30}`, "two heartbeats")
+		id := regexp.MustCompile(`\d+\.\d+`).FindString(established)
 		p.say(`{"event":"pusher:signin","data":{"user_data":%q,"auth":"k:%s"}}`, user, app.Sign([]byte(id+"::user::"+user)))
 		require.Contains(t, read(p), "user_data")
 		return p

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/overview"
 )
 
 // Each step of the dashboard's history only counts what happened since the one before.
@@ -29,5 +30,18 @@ func TestFigures(t *testing.T) {
 			require.Nil(t, g.Status().Figures.P99Ms, "nothing was written")
 		}
 		require.Len(t, g.describe(0).History, 3)
+		require.Len(t, g.describe(time.Now().Unix()-1).History, 1)
+		require.EqualValues(t, 15_000, g.clock())
 	})
+}
+
+func TestStepBetweenSamples(t *testing.T) {
+	from := sample{at: time.Unix(100, 0), publishes: 10}
+	to := sample{at: time.Unix(104, 0), publishes: 18}
+	from.pool.Frames, to.pool.Frames = 100, 120
+	to.pool.Waits.Bounds = []time.Duration{time.Millisecond, 2 * time.Millisecond, time.Second}
+	from.pool.Waits.Counts, to.pool.Waits.Counts = []uint64{0, 0, 100, 0}, []uint64{19, 1, 100, 0}
+	got := stepBetween(from, to, 7)
+	require.InDelta(t, 1.55, *got.P99Ms, 0.5, "without the slow frames of earlier steps")
+	require.Equal(t, overview.Step{At: 104, Seconds: 4, Connections: 7, In: 2, Out: 5, P99Ms: got.P99Ms}, got)
 }

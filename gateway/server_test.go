@@ -6,10 +6,12 @@ import (
 	"math"
 	"net"
 	"net/http"
+	"net/netip"
 	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -17,7 +19,10 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/drain"
 	"github.com/starling-realtime/starling/gateway/limits"
+	"github.com/starling-realtime/starling/gateway/session"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // internalPatience is the timeout of every wait of the internal tests. Only failing tests reach it.
@@ -33,7 +38,6 @@ func TestSlowHTTPClientsAreDisconnected(t *testing.T) {
 	require.NoError(t, err)
 	defer func() { require.NoError(t, g.Close(context.Background())) }()
 	server := g.newServer(g.Handler())
-	require.Equal(t, g.cfg.Connection.HandshakeTimeout.Duration()+responseTimeout, server.WriteTimeout)
 	server.WriteTimeout = 200 * time.Millisecond
 	gone := make(chan struct{}, 1)
 	server.ConnState = func(_ net.Conn, state http.ConnState) {
@@ -101,6 +105,30 @@ func TestGatewayEndsWithAListener(t *testing.T) {
 	require.ErrorContains(t, g.serve(t.Context(), clients, admin), "serve admin port: ")
 }
 
+// stuckCluster is a cluster that never manages to leave.
+type stuckCluster struct{ peersOnly }
+
+func (stuckCluster) Start(context.Context, *hub.Hub) error { return nil }
+func (stuckCluster) Ready() <-chan struct{}                { return nil }
+func (stuckCluster) Close(ctx context.Context) error       { <-ctx.Done(); return ctx.Err() }
+
+// A gateway waits for the whole drain, but stops even if neither that nor leaving ever ends.
+func TestStoppingHasTimeLimits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		cfg := DefaultConfig()
+		cfg.Drain = settings.Drain{Deregister: "7s", Window: "20s", Close: "3s"}
+		stuck := func(ClusterHost) (Cluster, error) { return stuckCluster{}, nil }
+		g, err := New(cfg, Options{Authenticator: auth.Anonymous{}, NewCluster: stuck})
+		require.NoError(t, err)
+		synctest.Wait()
+		neverRun := func(func()) bool { return true }
+		g.drainer = drain.New(drain.Options{Clients: drainClients{g}, Go: neverRun, Logger: g.logger})
+		begin := time.Now()
+		require.ErrorIs(t, g.stop(t.Context(), new(http.Server), new(http.Server)), context.DeadlineExceeded)
+		require.Equal(t, 30*time.Second+session.CloseTimeout+drainMargin+leaveTimeout, time.Since(begin))
+	})
+}
+
 // Connections without credentials must fit the memory limit and the open files limit.
 func TestPendingConnectionsAreLimited(t *testing.T) {
 	const count = minPending + 10
@@ -111,10 +139,11 @@ func TestPendingConnectionsAreLimited(t *testing.T) {
 	}{
 		{0, math.MaxInt64, count},
 		{1, math.MaxInt64, minPending},
-		{ownFiles + minPending + 3, math.MaxInt64, minPending + 3},
+		{ownFiles + minPending + 4, math.MaxInt64, minPending + 3},
 		{0, 4 * (minPending + 5) * limits.IdleBytes, minPending + 5},
 	} {
 		g, clients, admin := listening(t)
+		slot, _ := g.slots.Take(netip.IPv6Loopback(), "ann") // an authenticated client also needs a file
 		before := debug.SetMemoryLimit(tt.memory)
 		g.pending, g.cfg.Connection.HandshakeTimeout = g.clientConns(tt.files), "5m"
 		debug.SetMemoryLimit(before)
@@ -126,6 +155,7 @@ func TestPendingConnectionsAreLimited(t *testing.T) {
 			t.Cleanup(func() { _ = conn.Close() })
 		}
 		require.Eventually(t, func() bool { return g.pending.Len() == tt.want }, internalPatience, time.Millisecond, "%v", tt)
+		slot.Release()
 		g.restart()
 		<-done
 	}

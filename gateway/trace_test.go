@@ -14,6 +14,7 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/buildinfo"
 	"github.com/starling-realtime/starling/test/otlp"
 )
 
@@ -70,7 +71,12 @@ func TestOneTraceFollowsAPublishToTheOtherGateways(t *testing.T) {
 	require.Equal(t, upgrade.SpanID, publish.ParentID)
 	require.Equal(t, publish.SpanID, forward.ParentID)
 	require.Equal(t, forward.SpanID, deliver.ParentID)
-	require.Equal(t, "gw-0", publish.Resource["starling.gateway"])
+	for name, want := range map[string]string{
+		"starling.gateway": "gw-0", "starling.cluster": "default", "service.version": buildinfo.Version(),
+		"service.instance.id": servers[0].Status().Boot,
+	} {
+		require.Equal(t, want, publish.Resource[name], name)
+	}
 	require.Equal(t, "gw-1", deliver.Resource["starling.gateway"])
 	require.Equal(t, []string{"SPAN_KIND_SERVER", "SPAN_KIND_PRODUCER", "SPAN_KIND_CONSUMER"},
 		[]string{publish.Kind.String(), forward.Kind.String(), deliver.Kind.String()})

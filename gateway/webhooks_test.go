@@ -162,6 +162,18 @@ func TestSlowWebhook(t *testing.T) {
 	require.Equal(t, "endpoint returned 418 I'm a teapot", failure.Error)
 }
 
+func TestWebhooksAvoidPrivateNetworksByDefault(t *testing.T) {
+	e := newEndpoint(t)
+	s := serve(t, func(c *gateway.Config, _ *gateway.Options) {
+		e.use(c)
+		c.Webhooks[0].AllowPrivateNetworks = false
+	})
+	s.member("ann").join("r")
+	eventually(t, func() bool { return len(s.Status().Webhooks)+len(e.received()) > 0 }, "the first attempt")
+	require.Empty(t, e.received())
+	require.Contains(t, s.Status().Webhooks[0].Error, "allow it with allowPrivateNetworks")
+}
+
 // Names in the status differ, although they leave out the path.
 func TestWebhooksOnOneHost(t *testing.T) {
 	e := newEndpoint(t)
