@@ -20,6 +20,7 @@ func TestComplete(t *testing.T) {
 	require.Equal(t, *Default().Capacity.Channels, *s.Capacity.Channels)
 	require.Equal(t, Duration("0s"), s.Typing.TTL, "must not get the default")
 	require.Zero(t, s.Observability.Tracing)
+	require.Equal(t, RebalanceEven, s.Rebalance.Policy)
 
 	s, err = Settings{
 		Auth: Auth{Type: Anonymous}, Capacity: Capacity{Connections: new(5_000)},
@@ -70,6 +71,8 @@ func TestContradictions(t *testing.T) {
 		{apps(`, {id: a, key: l, channelPrefix: "b:"}`), `spec.pusher.apps[1]: duplicate id: "a"`},
 		{apps(`, {id: b, key: k, channelPrefix: "b:"}`), "spec.pusher.apps: keys must be unique"},
 		{apps(`, {id: b, key: l, channelPrefix: "a:b"}`), "needs a channelPrefix that does not begin with another app's"},
+		{apps(`, {id: b, key: l, channelPrefix: a}`), "needs a channelPrefix that does not begin with another app's"},
+		{apps(`, {id: b, key: l, channelPrefix: "k:"}`), ""},
 		{apps(`, {id: b, key: l}`), "needs a channelPrefix that does not begin with another app's"},
 		{`webhooks: [` + hook(`secretRef: {name: s}`) + `]`, ""},
 		{`webhooks: [` + hook(``) + `]`, "spec.webhooks[0]: must have either secretRef or app"},
@@ -108,9 +111,11 @@ func TestSecretRefs(t *testing.T) {
 	ref := func(name string) SecretKeyReference { return SecretKeyReference{Name: name, Key: "k"} }
 	api := ref("api")
 	s := Settings{Auth: Auth{
-		Type: JWT, APIKeysSecretRef: &api, JWT: &Tokens{Keys: []TokenKey{{Name: "a", SecretRef: ref("jwt")}}},
+		Type: JWT, APIKeysSecretRef: &api, JWT: &Tokens{Keys: []TokenKey{{SecretRef: ref("a")}, {SecretRef: ref("b")}}},
 	}}
 	require.Equal(t, []SecretRef{
-		{"spec.auth.apiKeysSecretRef", api}, {"spec.auth.jwt.keys[0].secretRef", ref("jwt")},
+		{"spec.auth.apiKeysSecretRef", api},
+		{"spec.auth.jwt.keys[0].secretRef", ref("a")},
+		{"spec.auth.jwt.keys[1].secretRef", ref("b")},
 	}, s.SecretRefs())
 }
