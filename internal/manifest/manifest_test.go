@@ -179,6 +179,26 @@ func TestParseRefuses(t *testing.T) {
 	}
 }
 
+func TestErrorsNameTheLimit(t *testing.T) {
+	var labels, rules string
+	for i := range 33 {
+		labels += fmt.Sprintf("l%d: a,", i)
+		rules += "{channels: [a]},"
+	}
+	long := strings.Repeat("a", 201)
+	for set, want := range map[string]string{
+		"trustedProxies=[1/8]":                       "trustedProxies[0]: must have at least 4 characters",
+		"history.rules=[{channels: [" + long + "]}]": "channels[0]: must have at most 200 characters",
+		"history.rules=[{channels: []}]":             "channels: must have at least 1 entries",
+		"history.rules=[{channels: [a, b, c, b]}]":   "channels: entries 1 and 3 are equal",
+		"history.rules=[" + rules + "]":              "history.rules: must have at most 32 entries",
+		"pod.labels={" + labels + "}":                "pod.labels: must have at most 32 entries",
+	} {
+		_, err := Settings([]byte(`{"auth":{"type":"Anonymous"}}`), set)
+		require.ErrorContains(t, err, want)
+	}
+}
+
 // JSON may be indented with tabs, and texts and comments may have any character, so these are not
 // the cause of other errors.
 func TestHarmlessCharactersAreNotBlamed(t *testing.T) {
@@ -193,6 +213,11 @@ func TestHarmlessCharactersAreNotBlamed(t *testing.T) {
 		_, err := Parse([]byte(text))
 		require.EqualError(t, err, "spec.replicas: must be 0 to 100, not 101")
 	}
+}
+
+func TestOnlyTabsInTheIndentationAreBlamed(t *testing.T) {
+	_, err := Parse([]byte(head + "spec:\t["))
+	require.EqualError(t, err, "yaml: line 4: did not find expected node content")
 }
 
 func TestManifestsSavedOnWindows(t *testing.T) {
