@@ -300,6 +300,24 @@ func TestPortIsTheSameForUDPAndTCP(t *testing.T) {
 	require.ErrorContains(t, err, fmt.Sprint("binding the mesh port on ", tr.Addr()))
 }
 
+func TestPacketsAndDialsReachTheirAddress(t *testing.T) {
+	from, to := start(t, Config{}), start(t, Config{})
+	address := to.Addr().String()
+	_, err := from.WriteTo([]byte("packet"), address)
+	require.NoError(t, err)
+	require.Equal(t, "packet", string((<-to.PacketCh()).Buf))
+	conn, err := from.DialTimeout(address, patience)
+	require.NoError(t, err)
+	require.Equal(t, address, conn.RemoteAddr().String())
+	require.NoError(t, conn.Close())
+
+	const expired = -time.Second
+	_, err = from.DialTimeout(address, expired)
+	require.ErrorIs(t, err, context.DeadlineExceeded)
+	_, err = from.DialAddressTimeout(memberlist.Address{Addr: address}, expired)
+	require.ErrorIs(t, err, context.DeadlineExceeded)
+}
+
 func TestFinalAdvertiseAddr(t *testing.T) {
 	tr := start(t, Config{})
 	port := int(tr.Addr().Port())
