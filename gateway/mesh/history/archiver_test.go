@@ -19,6 +19,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/mesh/history/store"
+	"github.com/starling-realtime/starling/gateway/mesh/marks"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
@@ -39,6 +40,7 @@ func TestDatabase(t *testing.T) {
 		{"not the writer", testOnlyTheWriterWorks},
 		{"old messages", testOldMessagesAreDeleted},
 		{"restarts", testRestarts},
+		{"answers", testAnswersWaitForTheDatabase},
 		{"erase", testEraseInTheDatabase},
 	} {
 		server.SQL("DROP SCHEMA IF EXISTS starling CASCADE")
@@ -64,6 +66,8 @@ type keeper struct {
 	isDown   atomic.Bool
 	requests atomic.Int32
 	log      bytes.Buffer
+	// onRequest runs before each of these operations. Optional.
+	onRequest func()
 }
 
 // newKeeper returns a gateway that has not asked the database yet.
@@ -73,6 +77,9 @@ func newKeeper(t *testing.T, server *postgrestest.Server, boot hub.Boot) *keeper
 	k := &keeper{t: t, db: server, keys: make(keys), registry: prometheus.NewRegistry()}
 	db, err := archive.Open(archive.Config{Cluster: "test", URL: func() (string, error) {
 		k.requests.Add(1)
+		if k.onRequest != nil {
+			k.onRequest()
+		}
 		if server == nil || k.isDown.Load() {
 			return "", errors.New("it is down")
 		}
@@ -81,11 +88,11 @@ func newKeeper(t *testing.T, server *postgrestest.Server, boot hub.Boot) *keeper
 	require.NoError(t, err)
 	t.Cleanup(db.Close)
 	k.History = New(Config{
-		Boot: boot, Bytes: 1 << 20, Archive: db, Remember: k.keys.remember, Registerer: k.registry,
+		Boot: boot, Bytes: 2 << 20, Archive: db, Remember: k.keys.remember, Registerer: k.registry,
 		Logger: slog.New(slog.NewTextHandler(&k.log, nil)),
 		Rules: []Rule{
 			{Channels: []string{"memory"}, Messages: 2, Age: 5 * time.Second, Bytes: 1000},
-			{Channels: []string{"r", "s"}, Messages: 5, Age: time.Hour, Bytes: 1 << 20, Keep: time.Hour},
+			{Channels: []string{"r", "s"}, Messages: 5, Age: 30 * time.Minute, Bytes: 1 << 20, Keep: time.Hour},
 		},
 		Compile: func(patterns []string) func(string) bool {
 			return func(channel string) bool { return slices.Contains(patterns, channel) }
@@ -329,6 +336,7 @@ func testDatabaseFails(t *testing.T, server *postgrestest.Server) {
 	values := valuesOf(t, k.registry)
 	require.Equal(t, 1.0, values["starling_archive_messages_total"])
 	require.Equal(t, 2.0, values["starling_archive_write_seconds"], "the first batch was empty")
+	require.Zero(t, sumOf(t, k.registry, "starling_archive_write_seconds"), "the clock stands still meanwhile")
 
 	for outage := range 2 {
 		server.SQL("TRUNCATE starling.progress, starling.messages")
@@ -358,6 +366,36 @@ func testDatabaseFails(t *testing.T, server *postgrestest.Server) {
 	require.Equal(t, 2.0, valuesOf(t, k.registry)["starling_archive_errors_total url"], "to load and to save it")
 	k.Leave(t.Context())
 	require.Contains(t, k.log.String(), "archive may lack the last messages")
+}
+
+// Deletions and retries are answered once the database has them. A gateway that stops saves all
+// read positions.
+func testAnswersWaitForTheDatabase(t *testing.T, server *postgrestest.Server) {
+	k := startKeeper(t, server, 1)
+	k.publish(0, 2)
+	k.archive()
+	target, err := k.Find(t.Context(), "r", "m0")
+	require.NoError(t, err)
+	var got answers
+	require.NoError(t, k.Change(target, Change{OnStored: func(_ uint64, partial bool) { got.stored(partial) }}))
+	k.WhenStored("r", got.stored, nil)
+	erased := make(chan error, 1)
+	go func() {
+		_, _, err := k.Erase(t.Context(), "ann")
+		erased <- err
+	}()
+	synctest.Wait()
+	require.Empty(t, got)
+	require.Empty(t, erased)
+	k.archive()
+	require.NoError(t, <-erased)
+	require.Equal(t, answers{"partial false", "partial false"}, got)
+
+	for i := range 1500 { // more than a batch
+		k.reads.Move(marks.Mark{Member: fmt.Sprint("u", i), Channel: "r", MID: "m1"})
+	}
+	k.stop()
+	require.Equal(t, "2 1500", k.rows())
 }
 
 // A gateway that does not write deletes nothing. Its failure ends once another one has caught up.
@@ -393,6 +431,7 @@ func testOldMessagesAreDeleted(t *testing.T, server *postgrestest.Server) {
 	k.insert("'a' || i", 1000)
 	server.SQL(`INSERT INTO starling.reads SELECT 'bob', channel, mid, at, boot, number FROM starling.messages WHERE boot = 99;
 		UPDATE starling.messages SET at = at - interval '61 minutes' WHERE mid = 'm0';
+		UPDATE starling.messages SET at = at - interval '58 minutes' WHERE mid = 'm1';
 		UPDATE starling.reads SET at = at - interval '121 minutes'`)
 	k.isDown.Store(true)
 	run(t, k.History)
@@ -401,8 +440,11 @@ func testOldMessagesAreDeleted(t *testing.T, server *postgrestest.Server) {
 	k.isDown.Store(false)
 	pass(2 * saveEvery)
 	require.Equal(t, "1002 1000", k.rows(), "messages were checked a moment ago")
-	pass(expireEvery)
-	require.Equal(t, "1001 1000", k.rows())
+	pass(expireEvery / 2)
+	k.publish(2, 3) // which does not delay the next check
+	pass(expireEvery / 2)
+	require.Equal(t, "1002 1000", k.rows())
+	require.Equal(t, []string{"m1", "m2"}, server.SQL("SELECT mid FROM starling.messages WHERE boot <> 99 ORDER BY 1"))
 }
 
 // After all gateways have stopped, clients only recover if nothing can be missing.
@@ -411,10 +453,17 @@ func testRestarts(t *testing.T, server *postgrestest.Server) {
 	for i, tt := range []struct {
 		name, sql, log     string
 		crashes, recovered bool
+		delay              time.Duration
 	}{
 		{name: "shutdown", recovered: true},
+		{name: "slow database", delay: time.Second, recovered: true},
+		{name: "old gap", sql: `INSERT INTO starling.gaps VALUES ('2026-12-30', '2026-12-30')`, recovered: true},
 		{name: "crash", crashes: true},
-		{name: "newer message", sql: `UPDATE starling.messages SET extra = '\x09'`, log: "archive has an invalid message"},
+		{name: "too much", sql: `UPDATE starling.messages SET payload = to_json(repeat('x', 1 << 20)) WHERE mid = 'm4'`},
+		{
+			name: "newer message", sql: `UPDATE starling.messages SET payload = '1', extra = '\x09'`,
+			log: "archive has an invalid message",
+		},
 		{name: "newer progress", sql: `UPDATE starling.progress SET logs = '\x09'`, log: "starting without the archive"},
 	} {
 		offset := k.Offset("r")
@@ -426,7 +475,9 @@ func testRestarts(t *testing.T, server *postgrestest.Server) {
 		}
 		server.SQL(tt.sql + "; SELECT 1")
 		k = newKeeper(t, server, k.cfg.Boot+1)
-		if k.archiver.step(t.Context()) != nil {
+		k.onRequest = func() { time.Sleep(tt.delay) }
+		err := k.archiver.step(t.Context())
+		if k.onRequest = nil; err != nil {
 			time.Sleep(loadPatience)
 		} else {
 			clean := server.SQL("SELECT clean FROM starling.progress ORDER BY n DESC LIMIT 1")
@@ -507,7 +558,7 @@ func TestDatabaseIsAway(t *testing.T) {
 
 		start := h.Offset("r")
 		var partial atomic.Int32
-		for _, payload := range []string{"1", "2", "3", strings.Repeat("4", 1000)} {
+		for _, payload := range []string{"1", "2", "3", "4", strings.Repeat("5", 1000)} {
 			for _, channel := range []string{"r", "memory"} {
 				_, err := u.Publish(channel, "chat", json.RawMessage(payload), hub.PublishOptions{OnStored: func(p bool) {
 					if p {
@@ -520,7 +571,8 @@ func TestDatabaseIsAway(t *testing.T) {
 		require.Zero(t, partial.Load())
 		time.Sleep(10 * time.Second)
 		synctest.Wait()
-		require.EqualValues(t, 4, partial.Load())
+		require.EqualValues(t, 5, partial.Load())
+		require.Equal(t, 5, h.Count("r"))
 		behind, failure := h.Archive()
 		require.Equal(t, 10*time.Second, behind)
 		require.ErrorIs(t, failure.Err, archive.ErrURL)
@@ -534,36 +586,35 @@ func TestDatabaseIsAway(t *testing.T) {
 			replay, recovered := h.Resume(t.Context(), r)
 			require.Equal(t, i == 0, recovered)
 			list, _, _ := replay.Next(1 << 20)
-			require.Len(t, list, 4)
+			require.Len(t, list, 5)
 		}
 		require.InDelta(t, values[failures]+1, valuesOf(t, registry)[failures], 0, "only the first join asks the database")
 		values = valuesOf(t, registry)
-		require.Positive(t, values["starling_history_bytes"])
-		delete(values, "starling_history_bytes")
 		delete(values, failures)
 		require.Equal(t, map[string]float64{
 			"starling_archive_behind_seconds messages":    10,
 			"starling_archive_messages_total":             0,
 			"starling_archive_write_seconds":              0,
-			"starling_history_acknowledge_seconds":        8,
+			"starling_history_acknowledge_seconds":        10,
+			"starling_history_bytes":                      float64(h.Stats().Bytes),
 			"starling_history_breaks_total":               1,
 			"starling_history_channels":                   2,
 			"starling_history_complete":                   1,
 			"starling_history_evicted_total bytes":        2,
 			"starling_history_evicted_total historyBytes": 0,
-			"starling_history_evicted_total messages":     2,
+			"starling_history_evicted_total messages":     3,
 			"starling_history_evicted_total seconds":      0,
 			"starling_history_join_wait_seconds":          1,
-			"starling_history_messages":                   4,
-			"starling_history_partial_total":              4,
+			"starling_history_messages":                   5,
+			"starling_history_partial_total":              5,
 			"starling_history_recoveries_total recovered": 1,
-			"starling_history_replayed_total":             12,
+			"starling_history_replayed_total":             15,
 			"starling_history_restarts_total":             0,
 		}, values)
 
 		page, err := h.Page(t.Context(), Query{Channel: "r", Limit: 10, Bytes: 1 << 20})
 		require.NoError(t, err)
-		require.Len(t, page.Messages, 4)
+		require.Len(t, page.Messages, 5)
 		require.True(t, page.More, "the database may have more")
 		_, err = h.Page(t.Context(), Query{Channel: "r", Before: "old", Limit: 10, Bytes: 1 << 20})
 		require.ErrorIs(t, err, archive.ErrURL)
@@ -594,4 +645,17 @@ func valuesOf(t *testing.T, registry *prometheus.Registry) map[string]float64 {
 		}
 	}
 	return values
+}
+
+// sumOf returns the sum of a histogram's values.
+func sumOf(t *testing.T, registry *prometheus.Registry, name string) (sum float64) {
+	t.Helper()
+	families, err := registry.Gather()
+	require.NoError(t, err)
+	for _, f := range families {
+		if f.GetName() == name {
+			sum += f.GetMetric()[0].GetHistogram().GetSampleSum()
+		}
+	}
+	return sum
 }

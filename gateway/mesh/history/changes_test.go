@@ -93,6 +93,31 @@ func TestMerge(t *testing.T) {
 	require.Nil(t, merge(deleted, body("", &wire.Change{Rev: 1, Deleted: true})))
 }
 
+// Messages can only be changed in channels whose history all gateways keep.
+func TestChangesWithOtherRules(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, a, b := startPair(t)
+		publish(t, a.hub, "r", "ann", "m")
+		publish(t, a.hub, "s", "bob", "other")
+		c.settle()
+		a.store.ReceiveInventory(b.boot, &store.Inventory{Replica: true, Patterns: []string{"r"}})
+		require.Equal(t, []bool{true, false}, []bool{a.Covers("r"), a.Covers("s")})
+		other, err := a.Find(t.Context(), "s", "other")
+		require.NoError(t, err)
+		require.ErrorIs(t, a.Change(other, Change{}), ErrOutdated)
+
+		// The other gateway does not confirm anything.
+		var got answers
+		edit := Change{Payload: json.RawMessage("2"), OnStored: func(_ uint64, partial bool) { got.stored(partial) }}
+		require.NoError(t, a.Change(a.find("m"), edit))
+		run(t, a.History)
+		pass(2 * time.Second)
+		require.Equal(t, answers{"partial true"}, got)
+		_, _, err = a.Erase(t.Context(), "ann")
+		require.ErrorIs(t, err, ErrUnconfirmed)
+	})
+}
+
 // Erase fails if some of the member's messages may remain.
 func TestEraseFails(t *testing.T) {
 	for want, disturb := range map[error]func(a, b *node, cancel func()){

@@ -105,7 +105,9 @@ func (c *cluster) start() *node {
 	n.registry = prometheus.NewRegistry()
 	n.History = New(Config{
 		Boot: boot, Rules: []Rule{{Messages: 1000, Age: time.Hour, Bytes: 1 << 20}}, Bytes: 8 << 20,
-		Compile:  func([]string) func(string) bool { return func(string) bool { return true } },
+		Compile: func(patterns []string) func(string) bool {
+			return func(channel string) bool { return patterns == nil || slices.Contains(patterns, channel) }
+		},
 		Remember: n.keys.remember, OnGivenUp: func() { n.givenUp = true },
 		Archive: c.archive, Registerer: n.registry, Logger: slog.New(slog.NewTextHandler(&n.log, nil)),
 		OnRead: func(m marks.Mark) { n.read = append(n.read, m) },
@@ -187,6 +189,8 @@ func (c *cluster) close() {
 func (n *node) send(to hub.Boot, kind link.Kind, body []byte) (seq uint64, ok bool) {
 	c := n.cluster
 	l := c.links[slices.IndexFunc(c.links, func(l *wireLink) bool { return l.from == n.boot && l.to == to })]
+	lane, _ := wire.LaneOf(kind)
+	require.Equal(c.t, wire.Messages, lane)
 	l.sent++
 	seq = l.sent
 	l.frames = append(l.frames, func() {
@@ -214,7 +218,7 @@ func (n *node) SendHistory(to hub.Boot, kind link.Kind, body []byte) (uint64, bo
 }
 
 // HasRoom implements [Gateways].
-func (n *node) HasRoom(hub.Boot) bool { return true }
+func (n *node) HasRoom(to hub.Boot) bool { return n.cluster.nodes[to-1] != n }
 
 // AllLeave implements [Gateways].
 func (n *node) AllLeave() bool { return n.cluster.allLeave }
@@ -471,10 +475,11 @@ func TestRetriesAreDeletedToo(t *testing.T) {
 		require.NoError(t, err)
 		c.settle()
 		require.Len(t, a.page(false), 3)
-		a.change("m1", Change{Payload: json.RawMessage("2")})
+		a.change("m1", Change{Payload: json.RawMessage("2"), By: "mod"})
 		for mid, n := range map[string]*node{"m1": a, "m2": b} {
 			m := n.page(false)[mid]
 			require.Equal(t, version(1, "2"), version(m.rev, m.text), "both copies are edited once")
+			require.Equal(t, "mod", n.client.last.Change.By)
 		}
 		a.change("m1", Change{})
 		late := c.start()
@@ -485,6 +490,20 @@ func TestRetriesAreDeletedToo(t *testing.T) {
 		require.ElementsMatch(t, a.reported, b.reported)
 		_, isKnown := late.keys.remember("ann", "r", "key-1", "m4")
 		require.True(t, isKnown)
+	})
+}
+
+// Two gateways can publish the same message from the outbox. A third one shows it once.
+func TestOutboxMessageIsShownOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, a, b := startPair(t)
+		third := c.start()
+		for _, n := range []*node{a, b} {
+			_, err := n.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: "m", Key: "m"})
+			require.NoError(t, err)
+		}
+		c.settle()
+		require.Equal(t, 1, third.Count("r"))
 	})
 }
 
@@ -535,6 +554,8 @@ func TestEraseInMemory(t *testing.T) {
 			_, err := a.hub.Publish("r", "chat", "hi ann", hub.PublishOptions{MID: fmt.Sprint("m", i), From: from})
 			require.NoError(t, err)
 		}
+		publish(t, a.hub, "s", "ann", "elsewhere")
+		publish(t, a.hub, "x", "ann", "also elsewhere")
 		c.settle()
 		b.change("m0", Change{})
 		erased := make(chan string, 1)
@@ -545,7 +566,7 @@ func TestEraseInMemory(t *testing.T) {
 		synctest.Wait()
 		require.Empty(t, erased, "it waits for the other gateway")
 		c.settle()
-		require.Equal(t, "1 false <nil>", <-erased, "the other one was deleted before")
+		require.Equal(t, "3 false <nil>", <-erased, "another one was deleted before")
 		for _, n := range c.nodes {
 			page := n.page(true)
 			require.Equal(t, []string{"", "", "anna", "bob"},
@@ -695,9 +716,11 @@ func TestPublishReachesAllGateways(t *testing.T) {
 		require.True(t, a.Append(e, hub.PublishOptions{OnStored: got.stored, OnCopied: got.copied}, []hub.Boot{9}))
 		a.WhenStored("r", got.stored, got.copied)
 		require.Empty(t, got)
-		c.settle()
-		require.Equal(t, answers{"copied", "copied", "partial false", "partial false"}, got)
 		require.Equal(t, time.Now().UnixMilli(), e.UnixMilli)
+		time.Sleep(300 * time.Millisecond)
+		c.settle()
+		require.InDelta(t, 0.3, sumOf(t, a.registry, "starling_history_acknowledge_seconds"), 1e-9)
+		require.Equal(t, answers{"copied", "copied", "partial false", "partial false"}, got)
 		require.Equal(t, describe(e), describe(b.client.last))
 		require.Equal(t, []string{a.Offset("r"), a.Offset("r")}, []string{e.Offset, b.client.last.Offset})
 		require.Equal(t, []string{"m2 in r to 9"}, a.forwarded)

@@ -185,6 +185,7 @@ func TestReplayExceptSession(t *testing.T) {
 		for _, e := range list {
 			types = append(types, e.Type)
 		}
+		require.Equal(t, h.Offset("chat:1"), list[len(list)-1].Offset)
 		return types
 	}
 	require.Equal(t, []string{hub.TypePosition}, types(Resumption{Member: "ann", After: start}))

@@ -10,7 +10,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -61,15 +60,21 @@ func testOlderMessages(t *testing.T, server *postgrestest.Server) {
 	require.NoError(t, err)
 	require.Zero(t, k.requests.Load(), "the memory has enough")
 
-	current := k.store.Latest("s", 0)
-	publish(t, k.hub, "s", "ann", "new")
-	k.archive()
-	older, _, err := k.archived(t.Context(), archive.Query{Channel: "s", Limit: 5, Bytes: 1000}, false, current)
+	replay, _ = k.Resume(t.Context(), Resumption{Channel: "r", Limit: 7})
+	part, _, _ := replay.Next(eventBytes + 1)
+	require.Equal(t, latest[:1], textsOf(part), "payloads count")
+
+	k.onRequest = func() {
+		k.onRequest = nil
+		publish(t, k.hub, "s", "ann", "new")
+		k.archive()
+	}
+	p, err := k.Page(t.Context(), Query{Channel: "s", Limit: 5, Bytes: 1000})
 	require.NoError(t, err)
-	require.Equal(t, []string{"s1=1", "s2=1"}, textsOf(older), "a message that arrives during a join comes only once")
+	require.Equal(t, []string{"s1=1", "s2=1"}, textsOf(p.Messages), "the new message comes after the page's offset")
 
 	server.SQL("DELETE FROM starling.messages WHERE mid < 'm5'")
-	p, err := k.Page(t.Context(), Query{Channel: "r", Limit: 5, Bytes: 1000})
+	p, err = k.Page(t.Context(), Query{Channel: "r", Limit: 5, Bytes: 1000})
 	require.NoError(t, err)
 	require.False(t, p.More, "the page is full, but there are no others")
 
@@ -105,6 +110,7 @@ func TestResumeWaitsForOtherGateways(t *testing.T) {
 		events := eventsOf(t, replay)
 		require.Equal(t, []string{"m2=1"}, textsOf(events))
 		require.Equal(t, []string{seen, a.Offset("r")}, []string{replay.Offset(), events[0].Offset})
+		require.InDelta(t, 1.7, sumOf(t, b.registry, "starling_history_join_wait_seconds"), resumePause.Seconds())
 	})
 }
 
