@@ -56,9 +56,6 @@ func TestDecide(t *testing.T) {
 		replicas       int32
 		reason         string
 	}{
-		"no samples":                      {nil, 3, 3, nil, 3, ReasonNotObserved},
-		"below the minimum":               {nil, 1, 1, nil, 2, ReasonBelowMinimum},
-		"above the maximum":               {nil, 12, 12, nil, 10, ReasonAboveMaximum},
 		"on target":                       {repeat(300, window), 3, 3, nil, 3, ReasonOnTarget},
 		"within the tolerance, up":        {repeat(330, window), 3, 3, nil, 3, ReasonOnTarget},
 		"within the tolerance, down":      {repeat(910, window), 10, 10, nil, 10, ReasonOnTarget},
@@ -70,7 +67,6 @@ func TestDecide(t *testing.T) {
 		"a whole step is starting":        {[]int64{1000}, 7, 3, nil, 7, ReasonStarting},
 		"up, with an incomplete sample":   {[]int64{-500}, 3, 2, nil, 5, ReasonScalingUp},
 		"up to the maximum":               {[]int64{5000}, 9, 9, nil, 10, ReasonScalingUp},
-		"at the maximum":                  {[]int64{5000}, 10, 10, nil, 10, ReasonAtMaximum},
 		"down by one":                     {repeat(200, window), 5, 5, nil, 4, ReasonScalingDown},
 		"window not covered":              {repeat(200, window-1), 5, 5, nil, 5, ReasonStabilizing},
 		"peak in the window":              {append([]int64{500}, repeat(200, window-1)...), 5, 5, nil, 5, ReasonStabilizing},
@@ -78,7 +74,6 @@ func TestDecide(t *testing.T) {
 		"latest sample is incomplete":     {append(repeat(200, window), -200), 5, 5, nil, 5, ReasonSilent},
 		"short silence":                   {silence(4), 5, 5, nil, 4, ReasonScalingDown},
 		"long silence":                    {silence(7), 5, 5, nil, 5, ReasonStabilizing},
-		"at the minimum":                  {repeat(0, window), 2, 2, nil, 2, ReasonAtMinimum},
 		"one gateway fewer is too few":    {repeat(401, window), 5, 5, nil, 5, ReasonOnTarget},
 		"one gateway fewer is enough":     {repeat(400, window), 5, 5, nil, 4, ReasonScalingDown},
 		"up after 10 s":                   {repeat(500, 3), 3, 3, upAfter10s, 5, ReasonScalingUp},
@@ -97,8 +92,33 @@ func TestDecide(t *testing.T) {
 			d := Decide(a, h, test.current, test.ready, now)
 			require.Equal(t, test.reason, d.Reason, d.Message)
 			require.Equal(t, test.replicas, d.Replicas)
-			require.NotEmpty(t, d.Message)
 		})
+	}
+}
+
+// Only two of the gateways are ready, which matters only for the size of a step.
+func TestDecisionsSayWhy(t *testing.T) {
+	for _, test := range []struct {
+		samples []int64
+		current int32
+		want    Decision
+	}{
+		{nil, 3, Decision{3, ReasonNotObserved, "no recent readings from the gateways"}},
+		{nil, 1, Decision{3, ReasonBelowMinimum, "minReplicas is 3"}},
+		{nil, 11, Decision{10, ReasonAboveMaximum, "maxReplicas is 10"}},
+		{[]int64{900}, 4, Decision{4, ReasonStabilizing, "a gateway is added after 10s of high load"}},
+		{[]int64{900, 500, 900}, 4, Decision{5, ReasonScalingUp, "the load needs more than 4 gateways"}},
+		{repeat(900, 3), 7, Decision{7, ReasonStarting, "waiting for 5 gateways to become ready"}},
+		{repeat(5000, 3), 10, Decision{10, ReasonAtMaximum, "the load needs more than maxReplicas (10) gateways"}},
+		{[]int64{400}, 4, Decision{4, ReasonOnTarget, "the load needs 4 gateways"}},
+		{[]int64{0}, 3, Decision{3, ReasonAtMinimum, "the load needs fewer than minReplicas (3) gateways"}},
+		{[]int64{0, 0, 500, 0}, 5, Decision{5, ReasonStabilizing, "a gateway is removed after 15s of low load"}},
+		{repeat(0, 4), 5, Decision{4, ReasonScalingDown, "the load needs fewer than 5 gateways"}},
+	} {
+		a := autoscaling(3, 10, 100)
+		a.ScaleUp.Stabilization, a.ScaleDown.Stabilization = "10s", "15s"
+		h, now := seen(test.samples...)
+		require.Equal(t, test.want, Decide(a, h, test.current, min(2, test.current), now))
 	}
 }
 

@@ -1,6 +1,7 @@
 package scaling
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -93,6 +94,7 @@ func TestVictim(t *testing.T) {
 	}
 	for len(order) > 0 {
 		require.Equal(t, order[0].Name, victim(order).Name)
+		require.Equal(t, order[0].Name, victim(slices.Concat(order[1:], order[:1])).Name, "in any order")
 		order = order[1:]
 	}
 }
