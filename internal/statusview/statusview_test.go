@@ -120,7 +120,7 @@ func TestFormats(t *testing.T) {
 
 func TestLinesOmitWhatIsUnknownOrHarmless(t *testing.T) {
 	o := &overview.Overview{Cluster: "chat", Gateways: []overview.Gateway{
-		{Node: "a", Ready: true, Figures: step(0, 0, 0)}, {Node: "b"},
+		{Node: "a", Ready: true, Figures: step(0, 0, 0)}, {Node: "b", Cluster: "chat"},
 	}}
 	require.Equal(t, []string{
 		"Cluster chat: 2 gateways, 1 ready; 0 connections, 0 members in 0 channels",
@@ -136,6 +136,8 @@ func TestLinesOmitWhatIsUnknownOrHarmless(t *testing.T) {
 		require.Contains(t, lines[2], want)
 		require.Len(t, lines, 7, "a starting gateway may lack messages")
 	}
+	o.Gateways[1].Stored.Archive = &overview.Archive{FailingSeconds: 7, Error: "timeout"}
+	require.Contains(t, Lines(o, false), "b has failed to keep messages in the database for 7s: timeout")
 }
 
 func TestParseFormat(t *testing.T) {
@@ -177,8 +179,9 @@ func TestAddresses(t *testing.T) {
 	for _, good := range []string{
 		"127.0.0.1:9090", "localhost:9090", "http://[::1]:9090", "https://gateway.example/admin/", "gateway:9090",
 	} {
-		_, err := NewSource(good, "")
+		source, err := NewSource(good, "")
 		require.NoError(t, err, good)
+		require.Greater(t, source.client.Timeout, 5*time.Second, "a gateway first waits for its peers")
 	}
 	for _, bad := range []string{"", "ftp://x", "http://", "http://user:secret@x:1", "http://x:1?a=b", "http://x:port"} {
 		_, err := NewSource(bad, "")
