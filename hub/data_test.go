@@ -61,12 +61,25 @@ func TestUpdate(t *testing.T) {
 	requireEmpty(t, h)
 }
 
+// A join changes the data that the member has here or at another hub. Only the others get an event.
 func TestSecondConnectionJoinsWithData(t *testing.T) {
 	h := newHub(t, Options{})
-	first := join(t, h, room, "ann", "a1")
-	second := joinWith(t, h, room, "ann", "a2", JoinOptions{Data: SetData("1")})
-	require.Equal(t, []string{"presence:update room ann 1"}, first.take())
+	o := join(t, h, room, "obs", "o1")
+	h.ApplyRemote(bootB, Delta{Op: OpJoin, Channel: room, Member: "ann", Data: MemberData{Stamp: 1, Value: "1"}})
+	grow := JoinOptions{Data: func(current string) string { return current + "0" }}
+	first := joinWith(t, h, room, "ann", "a1", grow)
+	require.Empty(t, first.take())
+	second := joinWith(t, h, room, "ann", "a2", grow)
 	require.Empty(t, second.take())
+	_, err := h.Join(room, "ann", second, grow)
+	require.NoError(t, err)
+	require.Empty(t, second.take(), "when joining again")
+	events := []string{
+		"presence:join room ann 1", "presence:update room ann 10", "presence:update room ann 100",
+		"presence:update room ann 1000",
+	}
+	require.Equal(t, events, o.take())
+	require.Equal(t, events[2:], first.take())
 }
 
 func TestDataOfAbsentMembersIsHidden(t *testing.T) {
