@@ -360,7 +360,7 @@ func TestTokenSources(t *testing.T) {
 		{"two in the query", request{query: "token=a&token=b", inQuery: true}, 400, "got 2"},
 		{"malformed query", request{query: "token=%zz", inQuery: true}, 400, "invalid query string"},
 		{"the longest", request{auth: []string{"Bearer " + strings.Repeat("x", maxTokenBytes)}}, 401, "must be a JWT"},
-		{"too long", request{auth: []string{"Bearer " + strings.Repeat("x", maxTokenBytes+1)}}, 400, "over the limit of 8192"},
+		{"too long", request{auth: []string{"Bearer " + strings.Repeat("x", maxTokenBytes+1)}}, 400, "8193 bytes is over"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			r := httptest.NewRequest(http.MethodGet, "/ws?"+tt.in.query, http.NoBody)

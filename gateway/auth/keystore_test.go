@@ -78,6 +78,8 @@ func TestRemoteKeys(t *testing.T) {
 	require.Error(t, verifies(t, s, signedBy(t, jwt.SigningMethodHS512, []byte(secret), nil)),
 		"everybody can fetch this secret")
 	require.Error(t, verifies(t, s, signedBy(t, jwt.SigningMethodEdDSA, k.ed, nil)), "the key is for encryption")
+	require.Error(t, verifies(t, s, signedBy(t, jwt.SigningMethodRS256, k.rsa, map[string]any{"kid": "two"})),
+		"the token names another key")
 
 	body := set(next, "two")
 	server.body.Store(&body)
@@ -135,7 +137,7 @@ func TestOutageKeepsTheKeys(t *testing.T) {
 	values := gather(t, s.Collector())
 	require.EqualValues(t, 1, values["starling_auth_keys"])
 	require.EqualValues(t, 6, values["starling_auth_jwks_failures_total"])
-	require.Positive(t, values["starling_auth_jwks_fetched_timestamp_seconds"])
+	require.InDelta(t, time.Now().Unix(), values["starling_auth_jwks_fetched_timestamp_seconds"], 3600)
 }
 
 // roundTrip is an [http.RoundTripper].
@@ -223,6 +225,26 @@ func TestFetchTimes(t *testing.T) {
 	})
 }
 
+// Failed fetches also count for the minimum interval, so that tokens do not wait for the next one.
+func TestUnknownKeysDuringAnOutage(t *testing.T) {
+	body := `{"keys":[` + jwk(t, newEdKey(t).Public(), map[string]any{"kid": "one"}) + `]}`
+	synctest.Test(t, func(t *testing.T) {
+		once := io.NopCloser(strings.NewReader(body)) // later responses are empty
+		j, fetches := fetching(t, func(*http.Request) (*http.Response, error) {
+			return &http.Response{StatusCode: http.StatusOK, Body: once}, nil
+		})
+		time.Sleep(time.Minute)
+		begin := time.Now()
+		for range 3 {
+			keys, err := j.find(t.Context(), "two")
+			require.NoError(t, err)
+			require.Empty(t, keys)
+		}
+		require.Zero(t, time.Since(begin))
+		require.Equal(t, []time.Duration{0, time.Minute}, fetches())
+	})
+}
+
 // Without any keys, waiting clients make the gateway try again soon.
 func TestFirstKeysAreFetchedSoon(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -298,9 +320,10 @@ func TestRepeatedOutages(t *testing.T) {
 	require.NoError(t, err)
 	for outage := range 3 {
 		server.body.Store(&good)
-		for range 2 {
-			require.Greater(t, j.update(t.Context()), jwksRefresh/2)
-		}
+		first, second := j.update(t.Context()), j.update(t.Context())
+		require.Greater(t, min(first, second), jwksRefresh/2)
+		require.NotEqual(t, first, second, "gateways do not fetch all at once")
+		require.EqualValues(t, 8*outage, j.failures, "the metric only grows")
 		require.Equal(t, outage+1, strings.Count(log.String(), "level=INFO"), "only the first success of several is news")
 		server.body.Store(&bad)
 		for _, seconds := range []int{1, 2, 4, 8, 16, 32, 60, 60} {

@@ -97,6 +97,7 @@ func TestOrigins(t *testing.T) {
 		{"listed extension", list, "h", []string{"chrome-extension://abcdefghijklmnop"}, true},
 		{"another extension", list, "h", []string{"chrome-extension://ponmlkjihgfedcba"}, false},
 		{"listed extension in upper case", list, "h", []string{"safari-web-extension://E2A4-F1"}, true},
+		{"listed extension in another case", list, "h", []string{"safari-web-extension://e2a4-f1"}, true},
 		{"extension with a random ID", list, "h", []string{"moz-extension://0b8c-11"}, true},
 		{"local files on Android", list, "h", []string{"file://"}, true},
 		{"Electron app", list, "h", []string{"app://-"}, true},

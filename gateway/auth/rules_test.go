@@ -37,6 +37,7 @@ func TestPatterns(t *testing.T) {
 		{"*-public", []string{"a-public", "-public"}, []string{"a-public-", "public"}},
 		{"a*b*c", []string{"abc", "aXbYc", "abbcc", "abcbc"}, []string{"ab", "ac", "acb", "bc"}},
 		{"a*bc*bcd", []string{"abcbcd", "abcXbcd"}, []string{"abcd", "abcbc"}},
+		{"ab*b*c*d", []string{"abbcd"}, []string{"abcd", "abcbd"}},
 		{"aba*aba", []string{"abaaba", "abaXaba"}, []string{"aba", "ababa"}},
 		{"user:{sub}", []string{"user:ann"}, []string{"user:anna", "user:bob", "user:{sub}", "user:"}},
 		{"user:{sub}:*", []string{"user:ann:inbox"}, []string{"user:anna:inbox", "user:ann"}},
