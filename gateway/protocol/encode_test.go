@@ -150,10 +150,44 @@ func TestEventIsEncodedOnce(t *testing.T) {
 // Snapshots and history pages can be large, so their buffers must not grow while they are encoded.
 func TestLargeRepliesAreAllocatedOnce(t *testing.T) {
 	name := strings.Repeat("n", hub.MaxNameBytes)
-	snapshot := hub.Snapshot{Members: []string{name}, Typing: []string{name}, Data: map[string]string{name: "1"}}
+	snapshot := hub.Snapshot{Members: []string{name}, Typing: []string{name}, Data: map[string]string{name: name + name}}
 	messages := slices.Repeat([]*hub.Event{{Type: name, From: name, Payload: []byte("1")}}, 10)
 	require.Equal(t, 1.0, testing.AllocsPerRun(100, func() { protocol.SnapshotFrame(snapshot, now) }))
 	require.Equal(t, 1.0, testing.AllocsPerRun(100, func() { protocol.HistoryReplyFrame("1", "r", messages, true, now) }))
+}
+
+// Frames are encoded for every message, so long fields must not make their buffers grow either.
+func TestLongFieldsNeedNoAllocations(t *testing.T) {
+	event := func(e *hub.Event) { protocol.EventFrame(e) }
+	for name, encode := range map[string]func(s string, b []byte){
+		"type":    func(s string, _ []byte) { event(&hub.Event{Type: s}) },
+		"channel": func(s string, _ []byte) { event(&hub.Event{Channel: s}) },
+		"from":    func(s string, _ []byte) { event(&hub.Event{From: s}) },
+		"info":    func(s string, _ []byte) { event(&hub.Event{Info: s}) },
+		"mid":     func(s string, _ []byte) { event(&hub.Event{MID: s}) },
+		"offset":  func(s string, _ []byte) { event(&hub.Event{Offset: s}) },
+		"payload": func(_ string, b []byte) { event(&hub.Event{Payload: b}) },
+		"editor":  func(s string, _ []byte) { event(&hub.Event{Type: hub.TypeEdited, Change: &hub.Change{By: s}}) },
+		"deleted": func(s string, _ []byte) { event(&hub.Event{Type: hub.TypeDeleted, Change: &hub.Change{Type: s}}) },
+		"text":    func(_ string, b []byte) { protocol.TextFrame(b) },
+		"pong":    func(_ string, b []byte) { protocol.PongReplyFrame("1", b, now) },
+		"id":      func(s string, _ []byte) { protocol.TypingReplyFrame(protocol.ID(s), now) },
+		"update":  func(s string, _ []byte) { protocol.UpdateReplyFrame("1", s, now) },
+		"join":    func(s string, _ []byte) { protocol.JoinReply{Offset: s}.Frame("1", now) },
+		"error":   func(s string, _ []byte) { (&protocol.Error{Message: s}).Frame(now) },
+		"members": func(s string, _ []byte) { protocol.PresenceReplyFrame("1", hub.Snapshot{Members: []string{s}}, now) },
+	} {
+		allocations := func(bytes int) int {
+			s := strings.Repeat("1", bytes)
+			b := []byte(s)
+			return int(testing.AllocsPerRun(100, func() { encode(s, b) }))
+		}
+		require.Equal(t, allocations(50), allocations(1000), name)
+	}
+}
+
+func TestErrorText(t *testing.T) {
+	require.EqualError(t, protocol.Errorf(protocol.CodeNotFound, "no message %q", "m1"), `not_found: no message "m1"`)
 }
 
 func TestCodesAreListedOnce(t *testing.T) {
