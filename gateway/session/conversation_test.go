@@ -33,7 +33,7 @@ type talker struct {
 }
 
 var (
-	changing = regexp.MustCompile(`("(?:ts|connId|mid|offset)":|"read":\{"chat":)("[^"]*"|\d+)`)
+	changing = regexp.MustCompile(`("(?:ts|connId|mid|offset)":|"read":\{"chat":)("[^"]+"|\d{13})`)
 	latest   = regexp.MustCompile(`"(mid|offset)":"([^"]*)"`)
 )
 

@@ -39,8 +39,8 @@ func (plain) Move(string, time.Duration, time.Duration) (frame []byte, closeAfte
 	return nil, time.Second
 }
 
-func (plain) CloseNotice(code protocol.CloseCode, _ string) []byte {
-	return protocol.CloseFrame(code, "bye")
+func (plain) CloseNotice(code protocol.CloseCode, reason string) []byte {
+	return protocol.CloseFrame(code, "bye: "+reason)
 }
 
 func (plain) Identify(r *http.Request) (auth.Identity, error) {
@@ -120,7 +120,9 @@ func TestDialects(t *testing.T) {
 	}, hits.all())
 
 	refused := dial("mallory")
-	closedWith(t, refused, 4009)
+	_, _, err = refused.ReadMessage()
+	require.Equal(t, &websocket.CloseError{Code: 4009, Text: "bye: no"}, err)
+	require.InDelta(t, 1, value(t, srv.metrics.errors[protocol.CodeForbidden]), 0)
 	require.NoError(t, errors.Join(other.Close(), refused.Close()))
 	srv.awaitEmpty(t)
 }
@@ -137,7 +139,7 @@ func TestSlowClientsOfADialect(t *testing.T) {
 		synctest.Wait()
 		require.True(t, s.IsClosing())
 		_, _, err := conn.ReadMessage()
-		require.Equal(t, &websocket.CloseError{Code: 4008, Text: "bye"}, err)
+		require.Equal(t, &websocket.CloseError{Code: 4008, Text: "bye: " + TooSlow}, err)
 	})
 }
 
@@ -164,7 +166,7 @@ func TestBadFrames(t *testing.T) {
 		}
 		_, _, err := conn.ReadMessage()
 		require.True(t, websocket.IsCloseError(err, websocket.ClosePolicyViolation), "%s: %v", name, err)
-		require.ErrorContains(t, err, "the last error: ")
+		require.Regexp(t, `the last error: \w`, err.Error())
 		require.Equal(t, []string{"rateLimits.perConnection.badFrames"}, hits.all())
 		if name != "tokens" {
 			require.InDelta(t, 4, value(t, srv.metrics.badFrames), 0)

@@ -59,9 +59,7 @@ func (srv *Server) awaitEmpty(t *testing.T) {
 func say(t *testing.T, conn *websocket.Conn, request string) string {
 	t.Helper()
 	require.NoError(t, conn.WriteMessage(websocket.TextMessage, []byte(request)))
-	_, reply, err := conn.ReadMessage()
-	require.NoError(t, err)
-	return string(reply)
+	return receive(t, conn)
 }
 
 func TestCredentialsExpireOnTime(t *testing.T) {
@@ -101,6 +99,7 @@ func TestRequestsAfterTheCloseAreIgnored(t *testing.T) {
 func TestPermissions(t *testing.T) {
 	rules, err := auth.NewRules([]settings.ChannelRule{
 		{Channels: []string{"r"}, Allow: []string{"join"}}, {Channels: []string{"chat"}, Allow: []string{"join", "typing"}},
+		{Channels: []string{"open"}, Allow: []string{"presence", "edit"}},
 	})
 	require.NoError(t, err)
 	srv, url := newServer(t, func(o *Options, _ *actions.Options) {
@@ -119,10 +118,18 @@ func TestPermissions(t *testing.T) {
 	} {
 		require.Contains(t, say(t, conn, `{"type":`+request+`}}`), `"code":"forbidden"`, request)
 	}
-	require.Contains(t, say(t, conn, `{"type":"leave","id":1,"payload":{"channel":"r"}}`), `"reply"`)
+	for request, want := range map[string]string{
+		`"leave","id":1,"payload":{"channel":"r"`:                   `"reply"`,
+		`"presence","id":1,"payload":{"channel":"open"`:             `"reply"`,
+		`"typing","id":1,"payload":{"channel":"chat","typing":true`: `"reply"`,
+		`"delete","payload":{"channel":"open","mid":"m"`:            "no history",
+	} {
+		require.Contains(t, say(t, conn, `{"type":`+request+`}}`), want, request)
+	}
 
 	for query, want := range map[string]int{
 		"channel=r&presence=full": 403, "channel=r&presence=none&data=1": 403, "channel=s&presence=none": 403,
+		"channel=r&presence=none": 200,
 	} {
 		response, err := http.Get(eventsURL(url) + "member=ben&" + query)
 		require.NoError(t, err)
@@ -131,22 +138,27 @@ func TestPermissions(t *testing.T) {
 	}
 }
 
-// The sweep checks every session at least once a second.
+// The sweep checks every session at least once a second, and four times per heartbeat.
 func TestSweep(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		srv := newOffline(t, nil)
-		go srv.Run()
-		for i := range 2 * setShards {
-			_, s := piped(t, srv, &srv.webSocket, strconv.Itoa(i))
-			s.expires.Store(1)
-		}
-		time.Sleep(time.Second / 2)
-		synctest.Wait()
-		require.InDelta(t, setShards, value(t, srv.metrics.expired), 0, "not all at once")
-		time.Sleep(time.Second / 2)
-		synctest.Wait()
-		require.InDelta(t, 2*setShards, value(t, srv.metrics.expired), 0)
-	})
+	for heartbeat, period := range map[time.Duration]time.Duration{
+		time.Minute: time.Second, 2 * time.Second: time.Second / 2,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			srv := newOffline(t, func(o *Options, _ *actions.Options) { o.Heartbeat = heartbeat })
+			go srv.Run()
+			for i := range 2 * setShards {
+				_, s := piped(t, srv, &srv.webSocket, strconv.Itoa(i))
+				s.expires.Store(nowMs())
+			}
+			require.Equal(t, 2*setShards, srv.Len())
+			time.Sleep(period / 2)
+			synctest.Wait()
+			require.InDelta(t, setShards, value(t, srv.metrics.expired), 0, "not all at once")
+			time.Sleep(period / 2)
+			synctest.Wait()
+			require.InDelta(t, 2*setShards, value(t, srv.metrics.expired), 0)
+		})
+	}
 }
 
 func TestLargestMessage(t *testing.T) {
@@ -176,20 +188,23 @@ func TestLargestMessage(t *testing.T) {
 	hears(t, incomplete, `"code":"too_large"`)
 }
 
-// The gateway answers with the client's own close code.
+// The gateway answers with the client's own close code, after its queue.
 func TestCloseCodesAreEchoed(t *testing.T) {
-	srv, url := newServer(t, nil)
-	conn, _ := connected(t, srv, url, "ann")
-	message := websocket.FormatCloseMessage(3000, "bye")
-	require.NoError(t, conn.WriteControl(websocket.CloseMessage, message, time.Now().Add(patience)))
-	_, _, err := conn.ReadMessage()
-	require.True(t, websocket.IsCloseError(err, 3000), "%v", err)
-	conn, _ = connected(t, srv, url, "ben")
-	require.NoError(t, conn.WriteControl(websocket.CloseMessage, nil, time.Now().Add(patience)))
-	_, _, err = conn.ReadMessage()
-	require.True(t, websocket.IsCloseError(err, websocket.CloseNormalClosure), "%v", err)
-	srv.awaitEmpty(t)
-	require.InDelta(t, 2, value(t, srv.metrics.closed.WithLabelValues("client")), 0)
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, nil)
+		for code, message := range map[protocol.CloseCode][]byte{
+			3000: websocket.FormatCloseMessage(3000, "bye"), protocol.CloseNormal: nil,
+		} {
+			conn, s := piped(t, srv, &srv.webSocket, "ann")
+			s.Send(frame("queued"))
+			require.NoError(t, conn.WriteMessage(websocket.CloseMessage, message))
+			time.Sleep(CloseTimeout - time.Millisecond)
+			hears(t, conn, "queued")
+			closedWith(t, conn, code)
+		}
+		srv.awaitEmpty(t)
+		require.InDelta(t, 2, value(t, srv.metrics.closed.WithLabelValues("client")), 0)
+	})
 }
 
 // Pusher clients choose their member ID when they sign in.
@@ -294,21 +309,23 @@ func TestClientsAcceptedTooLateAreClosed(t *testing.T) {
 func TestSlowestConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		srv := newOffline(t, nil)
-		for i, member := range []string{"ann", "bob", "cem"} {
+		for i, member := range []string{"ann", "eve", "dan", "cem", "bob"} {
 			_, s := piped(t, srv, &srv.webSocket, member)
-			s.Send(make([]byte, 100*i))
+			s.Send(make([]byte, []int{0, 100, 200, 100, 100}[i]))
 		}
 		time.Sleep(slowAfter - 1)
 		_, total := srv.Slowest(10)
 		require.Zero(t, total)
 		time.Sleep(time.Nanosecond)
 		want := []overview.Slow{
-			{Conn: "3", Member: "cem", Address: "192.0.2.1", QueuedBytes: 200, BehindMs: 500},
-			{Conn: "2", Member: "bob", Address: "192.0.2.1", QueuedBytes: 100, BehindMs: 500},
+			{Conn: "3", Member: "dan", Address: "192.0.2.1", QueuedBytes: 200, BehindMs: 500},
+			{Conn: "2", Member: "eve", Address: "192.0.2.1", QueuedBytes: 100, BehindMs: 500},
+			{Conn: "4", Member: "cem", Address: "192.0.2.1", QueuedBytes: 100, BehindMs: 500},
+			{Conn: "5", Member: "bob", Address: "192.0.2.1", QueuedBytes: 100, BehindMs: 500},
 		}
 		for limit, want := range map[int][]overview.Slow{1: want[:1], 10: want} {
 			slow, total := srv.Slowest(limit)
-			require.Equal(t, []any{want, 2}, []any{slow, total})
+			require.Equal(t, []any{want, 4}, []any{slow, total})
 		}
 	})
 }
@@ -392,9 +409,7 @@ func TestRenewalWithOtherVerifiers(t *testing.T) {
 	require.Contains(t, renew("bob"), `"forbidden"`)
 	require.Equal(t, expiry.UnixMilli(), s.expires.Load(), "the old credentials stay valid")
 	require.Contains(t, renew("ann"), `"channel":"user:ann","request":"auth"`, "the new ones do not allow this channel")
-	_, reply, err := conn.ReadMessage()
-	require.NoError(t, err)
-	require.Contains(t, string(reply), `"expiresAt":0`)
+	hears(t, conn, `"expiresAt":0`)
 	require.Zero(t, s.expires.Load(), "these never expire")
 	require.InDelta(t, 1, value(t, srv.metrics.renewed), 0)
 	request(t, conn, `{"type":"auth","payload":{"token":"ann"}}`)
@@ -438,9 +453,7 @@ func TestMovedClientsAreCounted(t *testing.T) {
 			} else {
 				conn, s := connected(t, srv, url, "ann")
 				require.True(t, srv.opts.Drainer.Start(t.Context(), drain.Request{}))
-				_, message, err := conn.ReadMessage()
-				require.NoError(t, err)
-				require.Contains(t, string(message), `"reconnect"`)
+				hears(t, conn, `"reconnect"`)
 				s.check(srv.opts.Clock()+1000, 0)
 				require.False(t, s.IsClosing(), "the client closes it once it has moved")
 				require.NoError(t, leave(conn))
@@ -493,27 +506,45 @@ func TestPayloadsAreKept(t *testing.T) {
 }
 
 func TestConnectionsAndRequestsAreCounted(t *testing.T) {
-	srv, url := newServer(t, nil)
-	conn, _ := connected(t, srv, url, "ann")
-	require.Contains(t, say(t, conn, join), `"reply"`)
-	follow(t, url, "member=bob")
-	eventually(t, func() bool { return value(t, srv.metrics.streams) == 1 })
-	srv.Abort()
-	srv.awaitEmpty(t)
-	families, err := srv.opts.Registerer.(prometheus.Gatherer).Gather()
-	require.NoError(t, err)
-	got := map[string]int{}
-	for _, family := range families {
-		for _, m := range family.GetMetric() {
-			name := strings.TrimPrefix(family.GetName(), "starling_")
-			for _, label := range m.GetLabel() {
-				name += " " + label.GetValue()
+	synctest.Test(t, func(t *testing.T) {
+		const publish = `{"type":"publish","id":1,"payload":{"channel":"r","type":"m"}}`
+		srv := newOffline(t, nil)
+		other, _ := piped(t, srv, plain{}, "cem")
+		require.Equal(t, "event m", say(t, other, "publish m"))
+		conn, _ := piped(t, srv, &srv.webSocket, "ann")
+		require.Contains(t, say(t, conn, publish), `"not_joined"`)
+		require.Contains(t, say(t, conn, join), `"reply"`)
+		require.Contains(t, say(t, conn, publish), `"reply"`)
+		pipedStream(t, srv, "member=bob")
+		srv.Abort()
+		srv.awaitEmpty(t)
+		families, err := srv.opts.Registerer.(prometheus.Gatherer).Gather()
+		require.NoError(t, err)
+		got := map[string]int{}
+		for _, family := range families {
+			require.True(t, strings.HasSuffix(family.GetHelp(), "."), family.GetHelp())
+			for _, m := range family.GetMetric() {
+				name := strings.TrimPrefix(family.GetName(), "starling_")
+				for _, label := range m.GetLabel() {
+					name += " " + label.GetName() + "=" + label.GetValue()
+				}
+				got[name] = int(m.GetCounter().GetValue()) + int(m.GetHistogram().GetSampleCount())
+				require.Zero(t, m.GetHistogram().GetSampleSum(), "%s: nothing had to wait", name)
 			}
-			got[name] = int(m.GetCounter().GetValue()) + int(m.GetHistogram().GetSampleCount())
 		}
-	}
-	require.Subset(t, got, map[string]int{
-		"connections_accepted_total": 2, "closed_total none": 2, "received_bytes_total": len(join),
-		"requests_total join": 1, "join_seconds": 1,
+		require.Subset(t, got, map[string]int{
+			"connections_accepted_total": 3, "event_streams_accepted_total": 1, "closed_total code=none": 3,
+			"received_bytes_total": len("publish m" + publish + join + publish), "errors_total code=not_joined": 1,
+			"requests_total type=join": 1, "requests_total type=publish": 3, "join_seconds": 1, "publish_seconds": 2,
+		})
+	})
+}
+
+func TestRequestToMove(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, nil)
+		conn, s := piped(t, srv, &srv.webSocket, "ann")
+		s.Move("drain", time.Second, 2*time.Second)
+		hears(t, conn, `{"type":"reconnect","payload":{"reason":"drain","afterMs":1000,"overlapMs":2000}`)
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/gorilla/websocket"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/actions"
@@ -17,13 +18,13 @@ import (
 	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
-// logger returns a logger that records its lines of all levels, from the message on.
+// logger returns a logger that records its lines of all levels, from the level on.
 func (n *names) logger() *slog.Logger {
 	return slog.New(slog.NewTextHandler(n, &slog.HandlerOptions{Level: slog.LevelDebug}))
 }
 
 func (n *names) Write(line []byte) (int, error) {
-	_, text, _ := strings.Cut(strings.TrimSpace(string(line)), " msg=")
+	_, text, _ := strings.Cut(strings.TrimSpace(string(line)), " level=")
 	n.add(text)
 	return len(line), nil
 }
@@ -34,16 +35,22 @@ func TestSessionsAreLogged(t *testing.T) {
 		srv := newOffline(t, func(o *Options, _ *actions.Options) { o.Logger = log.logger() })
 		conn, _ := piped(t, srv, &srv.webSocket, "ann")
 		say(t, conn, `{"type":"history","id":1,"payload":{"channel":"r"}}`)
+		require.NoError(t, conn.WriteMessage(websocket.BinaryMessage, nil))
 		synctest.Wait()
+		srv.MemberSessions("ann")[0].End(protocol.CloseRestart, "why")
 		_, s := piped(t, srv, plain{}, "bob")
 		s.LogRefused(protocol.Errorf(protocol.CodeForbidden, "no"), "r", protocol.Join)
 		pipedStream(t, srv, "member=cem")
 		require.Equal(t, []string{
-			`"connection opened" connection=1 member=ann address=192.0.2.1 transport=websocket`,
-			`"request refused" connection=1 member=ann channel=r request=history code=bad_request detail="no history in channel \"r\""`,
-			`"connection opened" connection=bob member=bob address=192.0.2.1 transport=websocket`,
-			`"request refused" connection=bob member=bob channel=r request=join code=forbidden detail=no`,
-			`"connection opened" connection=3 member=cem address=192.0.2.1 transport=sse`,
+			`DEBUG msg="connection opened" connection=1 member=ann address=192.0.2.1 transport=websocket`,
+			`DEBUG msg="request refused" connection=1 member=ann channel=r request=history code=bad_request ` +
+				`detail="no history in channel \"r\""`,
+			`INFO msg="malformed frame" connection=1 member=ann code=bad_request ` +
+				`detail="binary frames are not supported: send JSON in text frames"`,
+			`DEBUG msg="connection closed" connection=1 member=ann code=1012 detail=why`,
+			`DEBUG msg="connection opened" connection=bob member=bob address=192.0.2.1 transport=websocket`,
+			`INFO msg="request refused" connection=bob member=bob channel=r request=join code=forbidden detail=no`,
+			`DEBUG msg="connection opened" connection=3 member=cem address=192.0.2.1 transport=sse`,
 		}, log.all())
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -23,9 +24,26 @@ import (
 // hears checks the client's next message.
 func hears(t *testing.T, conn *websocket.Conn, want string) {
 	t.Helper()
+	require.Contains(t, receive(t, conn), want)
+}
+
+// receive returns the client's next message.
+func receive(t *testing.T, conn *websocket.Conn) string {
+	t.Helper()
 	_, message, err := conn.ReadMessage()
 	require.NoError(t, err)
-	require.Contains(t, string(message), want)
+	return current(t, message)
+}
+
+var timestamps = regexp.MustCompile(`"ts":(\d+)`)
+
+// current checks that frames have the current time, in milliseconds, and returns them.
+func current(t *testing.T, frames []byte) string {
+	t.Helper()
+	for _, ts := range timestamps.FindAllSubmatch(frames, -1) {
+		require.WithinDuration(t, time.Now(), issued(string(ts[1])), time.Hour, "%.300s", frames)
+	}
+	return string(frames)
 }
 
 const (
@@ -134,7 +152,7 @@ func TestRevokedTokens(t *testing.T) {
 	renew := func(token int) string { return fmt.Sprintf(`{"type":"auth","id":1,"payload":{"token":"%d"}}`, token) }
 	require.Contains(t, say(t, conn, renew(5999)), `"forbidden"`)
 	require.Equal(t, expires, s.expires.Load())
-	require.Contains(t, say(t, conn, renew(6000)), `"expiresAt":5000000000123`)
+	require.Contains(t, say(t, conn, renew(6000)), `"id":1,"payload":{"expiresAt":5000000000123}`)
 	require.Equal(t, expiry.UnixMilli(), s.expires.Load())
 	require.Contains(t, say(t, conn, join), `"reply"`)
 	revoke(6000)
@@ -233,7 +251,7 @@ func TestReadPositionsAreAnnounced(t *testing.T) {
 		s.turn.Unlock()
 		srv.NotifyRead("ann", "r", fmt.Sprint("until ", r))
 	}
-	hears(t, conn, `"mid":"until <nil>"`)
+	hears(t, conn, `{"channel":"r","mid":"until <nil>"}`)
 }
 
 // A stream does what was asked of it while it joined its channels.

@@ -25,6 +25,7 @@ func TestSlowUploads(t *testing.T) {
 	}{{100, 8, true}, {5000, 4, true}, {5000, 6, false}} {
 		synctest.Test(t, func(t *testing.T) {
 			srv := newOffline(t, func(o *Options, _ *actions.Options) { o.Heartbeat = time.Second })
+			time.Sleep(time.Minute) // the limit counts from the start of the message, not of the gateway
 			go srv.Run()
 			conn, _ := piped(t, srv, &srv.webSocket, "ann")
 			size := tt.pieceBytes * tt.heartbeats
@@ -96,7 +97,7 @@ func TestPingsAndPongs(t *testing.T) {
 		for range 2 {
 			synctest.Wait()
 			require.NoError(t, s.Deliver(&hub.Event{
-				Type: "cursor", Payload: bytes.Repeat([]byte("1"), 5000), Signal: new(hub.Signal),
+				Type: "cursor", Payload: bytes.Repeat([]byte("1"), 5000), Signal: new(hub.Signal), UnixMilli: nowMs(),
 			}))
 			hears(t, conn, `"cursor"`)
 			require.Contains(t, say(t, conn, ping), `"pong"`)

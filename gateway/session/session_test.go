@@ -276,18 +276,12 @@ func TestUnfinishedMessagesAreBounded(t *testing.T) {
 	small, _ := connected(t, srv, url, "bob")
 	send(small, part(4<<10-1))
 	send(small, []byte{0x80, 0x81, 0, 0, 0, 0, ' '}) // ends the message, which is invalid
-	_, text, err := small.ReadMessage()
-	require.NoError(t, err)
-	require.Contains(t, string(text), "bad_request", "small messages always get through")
+	require.Contains(t, receive(t, small), "bad_request", "small messages always get through")
 
 	large, _ := connected(t, srv, url, "cid")
 	send(large, part(60<<10))
-	_, text, err = large.ReadMessage()
-	require.NoError(t, err)
-	require.Contains(t, string(text), "too many incomplete messages")
-	require.Contains(t, string(text), "retryAfterMs")
-	_, _, err = large.ReadMessage()
-	require.True(t, websocket.IsCloseError(err, websocket.CloseTryAgainLater), "%v", err)
+	require.Regexp(t, `"code":"unavailable",.*too many incomplete messages.*"retryAfterMs":5000}`, receive(t, large))
+	closedWith(t, large, protocol.CloseAtCapacity)
 	holds(56 << 10)
 
 	heartbeat, unfinishedSince := srv.opts.Heartbeat.Milliseconds(), slowSession.unfinishedSince.Load()
@@ -295,8 +289,7 @@ func TestUnfinishedMessagesAreBounded(t *testing.T) {
 	slowSession.check(unfinishedSince+4*heartbeat, 0)
 	require.False(t, slowSession.IsClosing())
 	slowSession.check(unfinishedSince+4*heartbeat+1, 0)
-	_, _, err = slow.ReadMessage()
-	require.True(t, websocket.IsCloseError(err, websocket.ClosePolicyViolation), "%v", err)
+	closedWith(t, slow, protocol.ClosePolicy)
 	require.NoError(t, slow.Close())
 	holds(0)
 	require.Equal(t, []string{"unfinishedBytes", "unfinishedBytes"}, hits.all())
@@ -356,6 +349,7 @@ func TestCloseNoticesAreLimited(t *testing.T) {
 		}
 		w := httptest.NewRecorder() // does not support upgrades
 		srv.ServeWebSocket(w, r)
+		require.NotEmpty(t, strings.TrimSpace(w.Body.String()), "it says why")
 		return w.Code
 	}
 	require.Equal(t, http.StatusInternalServerError, refuse())
@@ -363,7 +357,7 @@ func TestCloseNoticesAreLimited(t *testing.T) {
 	srv.closeNotices.Store(maxCloseNotices)
 	require.Equal(t, http.StatusServiceUnavailable, refuse(), "must fall back to a status")
 	require.Equal(t, []string{"starting", "handshake", "starting"}, refused.all())
-	require.Contains(t, log.all()[1], "reason=handshake status=500")
+	require.Contains(t, log.all()[1], `reason=handshake status=500 detail="websocket: `)
 	srv.closeNotices.Store(0)
 	srv.closeNoticeRate.SetBurst(0)
 	require.Equal(t, http.StatusServiceUnavailable, refuse(), "their rate is limited, too")
@@ -466,8 +460,8 @@ func TestAnsweredRequestsFreeTheirPlace(t *testing.T) {
 	for i, tt := range []struct{ request, want string }{
 		{`"publish","id":%d,"payload":{"channel":"r","type":"m"}`, "reply"},
 		{`"edit","id":%d,"payload":{"channel":"r","mid":"unknown","payload":1}`, "not_found"},
-		{`"edit","id":%d,"payload":{"channel":"r","mid":"` + mid + `","payload":"the new text"}`, "reply"},
-		{`"delete","id":%d,"payload":{"channel":"r","mid":"` + mid + `"}`, "reply"},
+		{`"edit","id":%d,"payload":{"channel":"r","mid":"` + mid + `","payload":"the new text"}`, `{"mid":"` + mid + `",`},
+		{`"delete","id":%d,"payload":{"channel":"r","mid":"` + mid + `"}`, `{"mid":"` + mid + `"}`},
 		{`"history","id":%d,"payload":{"channel":"r","deleted":true}`, `"deleted":true`},
 	} {
 		var answers []string
@@ -478,9 +472,7 @@ func TestAnsweredRequestsFreeTheirPlace(t *testing.T) {
 				answers = append(answers, next)
 				request(t, conn, `{"type":"ping","payload":"the end%s"}`, strings.Repeat("!", 200))
 			}
-			_, message, err := conn.ReadMessage()
-			require.NoError(t, err)
-			next = string(message)
+			next = receive(t, conn)
 		}
 		require.Len(t, answers, 1)
 		require.Contains(t, answers[0], tt.want)
@@ -527,21 +519,42 @@ func TestUnconfirmedRequests(t *testing.T) {
 	})
 }
 
-// A client that is behind gets the newest signal of each member.
-func TestSignalsOfSeveralMembers(t *testing.T) {
-	srv, url := newServer(t, nil)
-	conn, s := connected(t, srv, url, "ann")
-	srv.opts.Pool.Cork()
-	require.NoError(t, s.Deliver(&hub.Event{Type: "m", Channel: "r", Payload: []byte(`"` + strings.Repeat("x", 100<<10) + `"`)}))
-	for _, from := range []string{"bob", "cem", "bob"} {
-		require.NoError(t, s.Deliver(&hub.Event{Type: "cursor", Channel: "r", From: from, Signal: &hub.Signal{Latest: "cursor"}}))
-	}
-	srv.opts.Pool.Uncork()
-	for missing := []string{`"bob"`, `"cem"`}; len(missing) > 0; {
-		_, message, err := conn.ReadMessage()
-		require.NoError(t, err)
-		missing = slices.DeleteFunc(missing, func(name string) bool { return strings.Contains(string(message), name) })
-	}
+// A client that is behind gets the newest signal of each channel, member and name.
+func TestNewestSignals(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, nil)
+		conn, s := piped(t, srv, plain{}, "ann")
+		const queued = 300
+		for range queued {
+			s.Send(frame("%100s", "x"))
+		}
+		for i, key := range []string{"r bob x", "s bob x", "r cem x", "r bob y", "r bob x"} {
+			parts := strings.Fields(key)
+			require.NoError(t, s.Deliver(&hub.Event{
+				Type: strconv.Itoa(i), Channel: parts[0], From: parts[1], Signal: &hub.Signal{Latest: parts[2]},
+			}))
+		}
+		var got []string
+		for range queued + 4 {
+			got = append(got, receive(t, conn))
+		}
+		require.ElementsMatch(t, []string{"event 1", "event 2", "event 3", "event 4"}, got[queued:])
+	})
+}
+
+// A page ends once it takes half of the send queue, so that it does not get its client disconnected.
+func TestHistoryPagesFitTheQueue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv := newOffline(t, withHistory(t, nil, nil))
+		srv.opts.Limits.SendQueueBytes = 50_000
+		for range 4 {
+			_, err := srv.opts.Hub.Publish("r", "m", strings.Repeat("x", 10_000), hub.PublishOptions{})
+			require.NoError(t, err)
+		}
+		conn, _ := piped(t, srv, &srv.webSocket, "ann")
+		page := say(t, conn, `{"type":"history","id":1,"payload":{"channel":"r"}}`)
+		require.Equal(t, []int{3, 1}, []int{strings.Count(page, `"type":"m"`), strings.Count(page, `"more":true`)})
+	})
 }
 
 // A client must not take a database outage for an empty history.

@@ -21,6 +21,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -48,7 +49,7 @@ func readAll(t *testing.T, r io.Reader) string {
 	t.Helper()
 	text, err := io.ReadAll(r)
 	require.NoError(t, err)
-	return string(text)
+	return current(t, text)
 }
 
 // pipedStream opens a stream, for use with synctest. It returns the whole HTTP response.
@@ -71,6 +72,7 @@ func TestWholeStream(t *testing.T) {
 		{false, "", "id: 1 welcome presence:snapshot starling:joined id: m1 m starling:close"},
 		{false, "&lastEventId=x", "id: x welcome presence:snapshot gap starling:joined id: m1 m starling:close"},
 		{true, "&limit=10000", `id: 1 welcome presence:snapshot id: \S{3,} starling:joined id: \S{3,} m starling:close`},
+		{true, "&presence=none", `id: 1 welcome id: \S{3,} starling:joined id: \S{3,} m starling:close`},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var change func(*Options, *actions.Options)
@@ -115,7 +117,8 @@ func TestProblemsOfStreams(t *testing.T) {
 	for query, want := range map[string]string{
 		"":                    `#bad_request","title":"Invalid request","status":505,"detail":"event streams require HTTP/1.1"`,
 		"channel=a&data=1":    `#bad_request","title":"Invalid request","status":400,"detail":"data must be an object`,
-		"channel=a&channel=b": `#too_many_channels","title":"Too many channels","status":400,`,
+		"channel=a&channel=b": `#too_many_channels","title":"Too many channels","status":400,"detail":"the stream has`,
+		"channel=a&limit=0":   `#bad_request","title":"Invalid request","status":400,"detail":"limit is`,
 	} {
 		srv := newOffline(t, func(o *Options, _ *actions.Options) { o.Auth, o.Limits.Channels = named{}, 1 })
 		w := httptest.NewRecorder() // can't be hijacked, like HTTP/2
@@ -230,17 +233,21 @@ func TestStreamQueriesAreUTF8(t *testing.T) {
 
 // A client that reconnects may have missed messages in channels without history.
 func TestResumedStreamsReportAGap(t *testing.T) {
-	for query, gaps := range map[string]int{"": 0, "&lastEventId=1": 2} {
+	for query, gaps := range map[string]int{"": 0, "&lastEventId=1": 1} {
 		srv, url := newServer(t, nil)
 		stream := follow(t, url, "member=ann&channel=a&channel=b&presence=full&presence=none"+query)
 		eventually(t, func() bool { return srv.opts.Hub.MemberCount("b") == 1 && len(srv.MemberSessions("ann")) == 1 })
 		_, err := srv.opts.Hub.Publish("b", "m", nil, hub.PublishOptions{})
 		require.NoError(t, err)
 		s := srv.MemberSessions("ann")[0]
-		require.NoError(t, s.Deliver(&hub.Event{Type: "cursor", Channel: "b", MID: "m1", Signal: new(hub.Signal)}))
+		require.NoError(t, s.Deliver(&hub.Event{
+			Type: "cursor", Channel: "b", MID: "m1", Signal: new(hub.Signal), UnixMilli: nowMs(),
+		}))
 		s.End(protocol.CloseRestart, "the end")
 		text := readAll(t, stream)
-		require.Equal(t, gaps, strings.Count(text, `"type":"gap"`), text)
+		for _, channel := range []string{"a", "b"} {
+			require.Equal(t, gaps, strings.Count(text, `"type":"gap","payload":{"channel":"`+channel+`"`), text)
+		}
 		require.Equal(t, 1, strings.Count(text, `data: {"type":"presence:snapshot"`), text)
 		require.Contains(t, text, `"type":"m"`)
 		require.Contains(t, text, `"type":"cursor"`)
@@ -266,11 +273,12 @@ func TestRefusedStreams(t *testing.T) {
 	ready = false
 	status, text = get("member=ann&channel=a")
 	require.Equal(t, http.StatusServiceUnavailable, status)
-	require.Contains(t, text, `"retryAfterMs":`)
+	const why = `"this gateway is starting: try again later"`
+	require.Regexp(t, `"detail":`+why+`,"code":"unavailable","retryAfterMs":1\d{3}\b`, text)
 	status, text = get("member=ann&channel=a&handshake=close")
 	require.Equal(t, http.StatusOK, status)
-	require.Contains(t, text, "retry: ")
-	require.Contains(t, text, protocol.StreamClose)
+	require.Regexp(t, `^retry: 1\d{3}\s+data: .*"code":"unavailable","message":`+why+`,"retryAfterMs":1\d{3}\b.*`+
+		`\s+data: \{"type":"starling:close","payload":\{"code":1013,"reason":`+why, text)
 }
 
 // Scripts can only read a stream from an allowed origin if its headers say so.
@@ -306,6 +314,7 @@ func TestStreamsForPages(t *testing.T) {
 		request.Header.Set("Origin", tt.origin)
 		response, err = http.DefaultClient.Do(request)
 		require.NoError(t, err)
+		require.Equal(t, tt.method == http.MethodPost, strings.Contains(readAll(t, response.Body), `"code":"bad_request"`))
 		require.NoError(t, response.Body.Close())
 		require.Equal(t, tt.status, response.StatusCode)
 		require.Equal(t, tt.allowed, response.Header.Get("Access-Control-Allow-Origin") == origin)
@@ -352,26 +361,31 @@ func TestCloseCodesOfRefusals(t *testing.T) {
 	require.EqualValues(t, 4007, (&refusal{status: 403, close: 4007}).closeCode())
 }
 
-// slowPeers never confirm a join.
+// slowPeers confirm joins of the channel "late" just in time, and no others.
 type slowPeers struct{}
 
 func (slowPeers) AwaitRoom(context.Context) {}
 
-func (slowPeers) AwaitInterest(context.Context, string, uint64) bool { return false }
+func (slowPeers) AwaitInterest(ctx context.Context, channel string, _ uint64) bool {
+	return channel == "late" && sleep.For(ctx, actions.MaxWait-time.Millisecond)
+}
 
 func TestPartialJoins(t *testing.T) {
-	srv, url := newServer(t, func(_ *Options, a *actions.Options) { a.Peers = slowPeers{} })
-	conn, _ := connected(t, srv, url, "ann")
-	reply := say(t, conn, `{"type":"join","id":1,"payload":{"channel":"r","presence":"none"}}`)
-	require.Contains(t, reply, `"partial":true`)
-	stream := follow(t, url, "member=bob&channel=r&presence=none")
-	buf, text := make([]byte, 4096), ""
-	for !strings.Contains(text, protocol.StreamJoined) {
-		n, err := stream.Read(buf)
-		require.NoError(t, err)
-		text += string(buf[:n])
+	for channel, want := range map[string]string{
+		"late":  `{"channel":"late","newlyPresent":true}`,
+		"never": `{"channel":"never","newlyPresent":true,"partial":true}`,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			srv := newOffline(t, func(_ *Options, a *actions.Options) { a.Peers = slowPeers{} })
+			conn, _ := piped(t, srv, &srv.webSocket, "ann")
+			request(t, conn, `{"type":"join","id":1,"payload":{"channel":%q,"presence":"none"}}`, channel)
+			hears(t, conn, want)
+			stream := pipedStream(t, srv, "member=bob&presence=none&channel="+channel)
+			time.Sleep(actions.MaxWait)
+			srv.MemberSessions("bob")[0].End(protocol.CloseRestart, "the end")
+			require.Contains(t, readAll(t, stream), want)
+		})
 	}
-	require.Contains(t, text, `"newlyPresent":true,"partial":true`)
 }
 
 // The gateway ends a stream that was asked to move once the overlap is over.
@@ -390,7 +404,7 @@ func TestStreamsEndAfterTheOverlap(t *testing.T) {
 	s.check(5301, 0)
 	require.True(t, s.IsClosing())
 	text := readAll(t, stream)
-	require.Regexp(t, `(?m)^data: .*"afterMs":100,"overlapMs":200`, text)
+	require.Regexp(t, `(?m)^data: .*"reason":"drain","afterMs":100,"overlapMs":200`, text)
 	require.Contains(t, text, fmt.Sprintf(`"code":%d`, protocol.CloseRestart))
 	srv.awaitEmpty(t)
 }

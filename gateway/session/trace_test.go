@@ -42,21 +42,23 @@ func TestTraces(t *testing.T) {
 		require.Contains(t, say(t, conn, `{"type":"publish","id":1,"payload":{"channel":"other","type":"m"}}`), `"error"`)
 	}
 	upgrade := receiver.Await(1, "upgrade", otlp.Named("upgrade", webSocket))[0]
-	require.Equal(t, []any{parent, "websocket", "accepted", "ann", int64(101)}, []any{
-		upgrade.ParentID, upgrade.Attributes["starling.transport"], upgrade.Attributes["starling.outcome"],
-		upgrade.Attributes["starling.member"], upgrade.Attributes["http.response.status_code"],
+	require.Equal(t, parent, upgrade.ParentID)
+	require.Subset(t, upgrade.Attributes, map[string]any{
+		"http.request.method": "GET", "url.path": "/ws", "http.response.status_code": int64(101),
+		"starling.transport": "websocket", "starling.outcome": "accepted", "starling.auth": "anonymous",
+		"starling.connection": "1", "starling.member": "ann",
 	})
 	joined := receiver.Await(1, "join", otlp.Named("join", webSocket))[0]
-	require.Equal(t, []any{upgrade.SpanID, "ann", true, true}, []any{
-		joined.ParentID, joined.Attributes["starling.member"], joined.Attributes["starling.newly_present"],
-		joined.Attributes["starling.partial"],
+	require.Equal(t, []string{upgrade.SpanID, "SPAN_KIND_SERVER"}, []string{joined.ParentID, joined.Kind.String()})
+	require.Subset(t, joined.Attributes, map[string]any{
+		"starling.connection": "1", "starling.member": "ann", "starling.newly_present": true, "starling.partial": true,
 	})
 	receiver.Await(maxUpgradeRequests-1, "publishes in the handshake's trace", otlp.Named("publish", webSocket))
 	for _, span := range receiver.Await(41-maxUpgradeRequests, "later publishes", func(s otlp.Span) bool {
 		return s.Name == "publish" && s.TraceID != webSocket
 	}) {
 		require.Equal(t, []string{webSocket}, span.Links)
-		require.Equal(t, "not_joined", span.Attributes["error.type"])
+		require.Equal(t, []any{"not_joined", "SPAN_KIND_SERVER"}, []any{span.Attributes["error.type"], span.Kind.String()})
 	}
 	say(t, conn, `{"type":"leave","payload":{"channel":"other"}}`)
 	say(t, conn, ping)
@@ -76,7 +78,10 @@ func TestTraces(t *testing.T) {
 	joins := receiver.Await(2, "joins", otlp.Named("join", stream))
 	require.Equal(t, "unavailable", joins[1].Attributes["error.type"])
 	joined = joins[0]
-	require.Equal(t, []any{upgrade.SpanID, int64(2)}, []any{joined.ParentID, joined.Attributes["starling.members"]})
+	require.Equal(t, upgrade.SpanID, joined.ParentID)
+	require.Subset(t, joined.Attributes, map[string]any{
+		"starling.members": int64(2), "starling.snapshot.members": int64(2),
+	})
 
 	// Only refusals that are the gateway's fault are errors.
 	srv.opts.Drainer.Refuse()

@@ -119,7 +119,7 @@ func TestFullAcceptQueue(t *testing.T) {
 		"capacity.acceptPerSecond": {PerSecond: 1, Length: 100, MaxWait: time.Millisecond},
 	} {
 		var hits names
-		srv, _ := newServer(t, func(o *Options, _ *actions.Options) {
+		srv := newOffline(t, func(o *Options, _ *actions.Options) {
 			o.Queue, o.OnLimit = limits.NewAcceptQueue(options), hits.add
 		})
 		for later := time.Now().Add(time.Hour); srv.opts.Queue.Arrive(later) == (limits.Verdict{}); {
@@ -128,8 +128,12 @@ func TestFullAcceptQueue(t *testing.T) {
 		refused := srv.awaitAccept(t.Context())
 		require.NotNil(t, refused)
 		require.Equal(t, "busy", refused.label)
-		require.Positive(t, refused.retryAfter)
 		require.Equal(t, []string{limit}, hits.all())
+		var longest time.Duration
+		for range 200 {
+			longest = max(longest, srv.awaitAccept(t.Context()).retryAfter)
+		}
+		require.Greater(t, longest, 20*time.Second, "retries are spread over the backlog")
 		require.Equal(t, waiting, srv.opts.Queue.Waiting())
 	}
 }
@@ -166,10 +170,12 @@ func TestConnectionsPerMember(t *testing.T) {
 	_, response, err := websocket.DefaultDialer.Dial(url+"ann", nil)
 	require.ErrorIs(t, err, websocket.ErrBadHandshake)
 	require.Equal(t, http.StatusTooManyRequests, response.StatusCode)
+	require.Regexp(t, "^([5-9]|1[01])$", response.Header.Get("Retry-After"))
 	connected(t, srv, url, "bob")
 	_, response, err = websocket.DefaultDialer.Dial(url+"cem", nil)
 	require.ErrorIs(t, err, websocket.ErrBadHandshake)
 	require.Equal(t, http.StatusServiceUnavailable, response.StatusCode)
+	require.Regexp(t, "^([5-9]|10)$", response.Header.Get("Retry-After"))
 	require.Equal(t, []string{"member", "full"}, refused.all())
 	require.Equal(t, []string{"capacity.connectionsPerMember", "capacity.connections"}, hits.all())
 }
@@ -208,7 +214,7 @@ func (srv *Server) refuseWebSocket(w http.ResponseWriter, r *http.Request, why *
 // Errors of custom authenticators may contain secrets, so clients do not see them.
 func TestRefusalOf(t *testing.T) {
 	refused := refusalOf(errors.New("the password is hunter2"), "credentials")
-	require.Equal(t, http.StatusServiceUnavailable, refused.status)
+	require.Equal(t, []any{http.StatusServiceUnavailable, "credentials"}, []any{refused.status, refused.label})
 	require.NotContains(t, refused.message, "hunter2")
 	require.GreaterOrEqual(t, refused.retryAfter, fullRetry)
 
