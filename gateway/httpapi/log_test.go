@@ -173,15 +173,19 @@ func TestLimitedKeys(t *testing.T) {
 			want = http.StatusForbidden
 		}
 		require.Equal(t, want, try(strings.Join(all, ",")+" stock,orders:2"), request)
+		if !strings.Contains(request, "/ann/messages") {
+			require.Equal(t, http.StatusOK, try(needs+" orders:*"), request)
+		}
 	}
 }
 
 func TestMetrics(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		registry := prometheus.NewRegistry()
+		registry, log := prometheus.NewRegistry(), new(bytes.Buffer)
 		api := httpapi.New(httpapi.Options{
-			Backend: &backend{}, CheckKey: oneKey("key", &auth.APIKey{Name: "shop"}), Registerer: registry,
-			Limits: httpapi.Limits{RequestsPerSecond: 2},
+			Backend: &backend{takes: time.Second / 8}, CheckKey: oneKey("key", &auth.APIKey{Name: "shop"}),
+			Registerer: registry, Limits: httpapi.Limits{RequestsPerSecond: 2},
+			ClientLogger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})),
 		})
 		for _, key := range []string{"wrong", "key", "key", "key"} {
 			get(api, key)
@@ -196,12 +200,18 @@ func TestMetrics(t *testing.T) {
 					name += " " + label.GetValue()
 				}
 				got[name] = m.GetCounter().GetValue() + float64(m.GetHistogram().GetSampleCount())
+				if h := m.GetHistogram(); h != nil {
+					got[name+" sum"] = h.GetSampleSum()
+					require.NotContains(t, h.String(), "exemplar", "no request is traced")
+				}
 			}
 		}
 		require.Equal(t, map[string]float64{
 			"requests_total listChannels 200": 2, "requests_total listChannels 401": 1, "requests_total listChannels 429": 1,
 			"key_requests_total shop": 3, "request_seconds listChannels": 3, "rate_limited_total": 1,
+			"request_seconds listChannels sum": 0.25,
 		}, got)
+		require.Contains(t, log.String(), "took=125ms")
 	})
 }
 

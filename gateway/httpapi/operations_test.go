@@ -136,19 +136,15 @@ func TestMalformedRequests(t *testing.T) {
 		{"POST", publish, "{\"type\":\"x\",\"payload\":\"\xff\"}", 400, "bad_request", "", "not valid UTF-8"},
 		{"POST", publish, `{"type":"x","payload":01}`, 400, "bad_request", "", "invalid character"},
 		{"POST", publish, `{}`, 400, "bad_request", "/type", "event type is empty"},
-		{"POST", publish, `{"type":"typing"}`, 400, "reserved_type", "/type", "choose another"},
-		{"POST", publish, `{"type":"x","from":"` + long + `"}`, 400, "bad_request", "/from", "member id"},
-		{"POST", publish, `{"type":"x","latest":"cursor"}`, 400, "bad_request", "/latest", `latest requires "store": false`},
-		{"POST", publish, `{"type":"x","store":true,"latest":"cursor"}`, 400, "bad_request", "/latest", `latest requires "store": false`},
-		{"POST", publish, `{"type":"x","store":false,"latest":"` + long + `"}`, 400, "bad_request", "/latest", "latest has"},
-		{"POST", publish, `{"type":"x","exceptMember":"` + long + `"}`, 400, "bad_request", "/exceptMember", "member id"},
-		{"POST", publish, `{"type":"x","exceptConnection":"` + long + `"}`, 400, "bad_request", "/exceptConnection", "over the limit of 64"},
 		{"POST", "/v1/publish", `{"messages":[{"channel":"` + long + `","type":"x"}]}`, 400, "bad_request", "/messages/0/channel", "channel"},
-		{"POST", "/v1/publish", `{"messages":[{"channel":"a","type":"ping"}]}`, 400, "reserved_type", "/messages/0/type", "choose another"},
+		{"POST", "/v1/publish", `{"messages":[]}`, 400, "bad_request", "/messages", "0 entries: must have 1 to 5"},
+		{"GET", "/v1/channels?prefix=" + long, "", 400, "bad_request", "prefix", "201 bytes, over the limit of 200"},
+		{"DELETE", "/v1/channels/r/messages/" + long, "", 400, "bad_request", "mid", "201 bytes, over the limit of 128"},
 		{"POST", "/v1/channels/" + long + "/publish", `{"type":"x"}`, 400, "bad_request", "channel", "channel"},
 		{"POST", "/v1/channels/a%00/publish", `{"type":"x"}`, 400, "bad_request", "channel", "control character"},
 		{"POST", "/v1/channels/a%ff/publish", `{"type":"x"}`, 400, "bad_request", "channel", "not UTF-8"},
 		{"GET", "/v1/members/a%ff", "", 400, "bad_request", "member", "not UTF-8"},
+		{"GET", "/v1/members/" + long, "", 400, "bad_request", "member", "member id has 201 bytes"},
 		{"POST", publish + "?dry=1", `{"type":"x"}`, 400, "bad_request", "dry", `unknown parameter "dry" (allowed: none)`},
 		{"GET", "/v1/channels?limit=x", "", 400, "bad_request", "limit", "1 to 1000"},
 		{"GET", "/v1/channels?cursor=%21", "", 400, "bad_request", "cursor", "cursor must be"},
@@ -185,6 +181,7 @@ func TestMalformedRequests(t *testing.T) {
 		require.Equal(t, "application/problem+json", w.Header().Get("Content-Type"))
 		require.Equal(t, "no-store", w.Header().Get("Cache-Control"))
 		require.True(t, strings.HasSuffix(p.Type, "/docs/http-api.md#"+c.code), p.Type)
+		require.Equal(t, strconv.Itoa(w.Body.Len()), w.Header().Get("Content-Length"))
 		require.Empty(t, b.called, "refused requests have no effect")
 		if c.status != http.StatusNotFound {
 			require.NoError(t, apitest.Check(r, []byte(c.body), w.Code, w.Header(), w.Body.Bytes()), c.path)
@@ -195,6 +192,35 @@ func TestMalformedRequests(t *testing.T) {
 	w = answer(newAPI(&backend{}), httptest.NewRequest(http.MethodPost, "/v1/channels", nil))
 	require.Equal(t, []string{"GET", "HEAD"}, w.Header().Values("Allow"))
 	require.Equal(t, http.StatusOK, ask(newAPI(&backend{}), http.MethodHead, "/v1/channels", nil))
+}
+
+// The problem names the invalid field and, in a batch, its message.
+func TestInvalidMessages(t *testing.T) {
+	long := strconv.Quote(strings.Repeat("n", 201))
+	for _, tt := range []struct{ fields, title, pointer, detail string }{
+		{`"type":"typing"`, "Reserved event type", "/type", "choose another"},
+		{`"type":"x","from":` + long, "Invalid request", "/from", "member id has 201 bytes"},
+		{`"type":"x","latest":"cursor"`, "Invalid request", "/latest", `latest requires "store": false`},
+		{`"type":"x","store":true,"latest":"cursor"`, "Invalid request", "/latest", `latest requires "store": false`},
+		{`"type":"x","store":false,"latest":` + long, "Invalid request", "/latest", "latest has 201 bytes"},
+		{`"type":"x","exceptMember":` + long, "Invalid request", "/exceptMember", "member id has 201 bytes"},
+		{`"type":"x","exceptConnection":` + long, "Invalid request", "/exceptConnection", "over the limit of 64"},
+		{`"type":"x","payload":` + strings.Repeat("1", 1025), "Too large", "/payload", "1025 bytes, over the limit of 1024"},
+	} {
+		for at, request := range map[string]struct{ path, body string }{
+			"":            {"/v1/channels/r/publish", `{` + tt.fields + `}`},
+			"/messages/1": {"/v1/publish", `{"messages":[{"channel":"r","type":"x"},{"channel":"r",` + tt.fields + `}]}`},
+		} {
+			b, r := &backend{}, httptest.NewRequest(http.MethodPost, request.path, strings.NewReader(request.body))
+			w := answer(newAPI(b), r)
+			var p httpapi.ProblemDocument
+			require.NoError(t, json.Unmarshal(w.Body.Bytes(), &p))
+			require.Equal(t, []string{tt.title, at + tt.pointer}, []string{p.Title, p.Pointer})
+			require.Contains(t, p.Detail, tt.detail)
+			require.NoError(t, apitest.Check(r, []byte(request.body), w.Code, w.Header(), w.Body.Bytes()))
+			require.Empty(t, b.called, "nothing is published")
+		}
+	}
 }
 
 func TestMediaTypes(t *testing.T) {

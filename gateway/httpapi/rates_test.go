@@ -36,6 +36,7 @@ func TestLargeBatchIsAdmitted(t *testing.T) {
 		var problem *Problem
 		require.ErrorAs(t, api.Admit("key", 5), &problem)
 		require.Equal(t, 50*time.Millisecond, problem.RetryAfter)
+		require.ErrorContains(t, problem, `API key "key" is over the limit of 100 requests per second`)
 		require.NoError(t, api.Admit("other key", 1))
 	})
 }

@@ -25,7 +25,8 @@ import (
 type backend struct {
 	called  string
 	refuses *httpapi.Problem
-	err     error // of all requests
+	err     error         // of all requests
+	takes   time.Duration // for each request
 }
 
 var names = []string{"a", "b", "orders:1", "orders:2", "z"}
@@ -40,7 +41,10 @@ func page(after string, limit int) (list []string, more bool) {
 	return slices.Clone(names[from:to]), to < len(names)
 }
 
-func (b *backend) note(format string, args ...any) { b.called = fmt.Sprintf(format, args...) }
+func (b *backend) note(format string, args ...any) {
+	time.Sleep(b.takes)
+	b.called = fmt.Sprintf(format, args...)
+}
 
 func (b *backend) Refuses() *httpapi.Problem { return b.refuses }
 
@@ -282,7 +286,7 @@ func TestIdempotencyKeys(t *testing.T) {
 		require.Equal(t, want, serve(newAPI(&backend{}), r), key)
 		r.Header.Add("Idempotency-Key", "another")
 		r.Body = io.NopCloser(strings.NewReader(`{"type":"m"}`))
-		require.Equal(t, http.StatusBadRequest, serve(newAPI(&backend{}), r))
+		require.Contains(t, answer(newAPI(&backend{}), r).Body.String(), `"status":400,"detail":"Idempotency-Key must be`)
 	}
 }
 
