@@ -138,8 +138,11 @@ func TestOwnReplyComesFirst(t *testing.T) {
 	sent, err := b.Send(t.Context(), httpapi.Caller{}, "ann", httpapi.Direct{Type: "m"})
 	require.NoError(t, err)
 	require.Equal(t, []httpapi.Missing{{Gateway: "*", Reason: "too many questions"}}, sent.Missing)
-	require.NotZero(t, others.limit)
-	require.LessOrEqual(t, others.limit, askTimeout)
+	others.err, others.replies[1].Body = nil, []byte("7")
+	answers := make(map[string]int)
+	_, err = Each(t.Context(), b, "weather", "?", func(node string, answer int) { answers[node] = answer })
+	require.NoError(t, err)
+	require.Equal(t, map[string]int{"gw-2": 7}, answers)
 }
 
 // Gateways of other releases may return more or fewer counts than there are channels.
@@ -165,6 +168,8 @@ func TestPublishersArePacedByKey(t *testing.T) {
 	require.EqualValues(t, 13, b.pause("shop", 0), "a connection would wait for 100 ms")
 	require.Zero(t, b.pause("billing", 0))
 	require.EqualValues(t, 13, b.pause("shop", 0))
+	b.opts.Clock = func() int64 { return 13 }
+	require.Zero(t, b.pause("shop", 0))
 	for i := range 1000 {
 		b.pause(fmt.Sprint(i), 1)
 		require.LessOrEqual(t, len(b.published), 2*auth.MaxAPIKeys, "keys that no longer exist are forgotten")
@@ -173,35 +178,48 @@ func TestPublishersArePacedByKey(t *testing.T) {
 
 func TestPayloadsCountForThePace(t *testing.T) {
 	shop := httpapi.Caller{Key: "shop"}
-	for name, send := range map[string]func(*Backend, json.RawMessage) error{
-		"publish": func(b *Backend, payload json.RawMessage) error {
-			_, err := b.Publish(t.Context(), shop, []httpapi.Message{{Channel: "r", Type: "m", Payload: payload}})
-			return err
+	for name, send := range map[string]func(context.Context, *Backend, json.RawMessage){
+		"publish": func(ctx context.Context, b *Backend, payload json.RawMessage) {
+			_, _ = b.Publish(ctx, shop, []httpapi.Message{{Channel: "r", Type: "m", Payload: payload}})
 		},
-		"send": func(b *Backend, payload json.RawMessage) error {
-			_, err := b.Send(t.Context(), shop, "ann", httpapi.Direct{Type: "m", Payload: payload})
-			return err
+		"send": func(ctx context.Context, b *Backend, payload json.RawMessage) {
+			_, _ = b.Send(ctx, shop, "ann", httpapi.Direct{Type: "m", Payload: payload})
+		},
+		"edit": func(ctx context.Context, b *Backend, payload json.RawMessage) {
+			_, _ = b.Edit(ctx, shop, "r", "m", payload)
 		},
 	} {
-		b := newBackend(t, nil)
-		burst, _ := b.opts.Actions.PaceBurst()
-		text := strings.Repeat("x", 8*burst-actions.MessageOverhead-len(`""`))
-		require.NoError(t, send(b, json.RawMessage(`"`+text+`"`)))
-		require.Zero(t, b.pause("shop", burst), name)
-		require.EqualValues(t, 13, b.pause("shop", 0), name)
+		synctest.Test(t, func(t *testing.T) {
+			b, begin := newBackend(t, nil), time.Now()
+			burst, _ := b.opts.Actions.PaceBurst()
+			text := strings.Repeat("x", 8*burst-actions.MessageOverhead-len(`""`))
+			send(t.Context(), b, json.RawMessage(`"`+text+`"`))
+			require.Zero(t, b.pause("shop", burst), name)
+			require.Zero(t, time.Since(begin), name)
+			send(t.Context(), b, nil)
+			require.Equal(t, 13*time.Millisecond, time.Since(begin), name)
+		})
 	}
 }
 
 // A batch pauses for about as long as a single message, however large it is.
 func TestBatchesPauseBriefly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b, begin := newBackend(t, nil), time.Now()
+		others := new(cluster)
+		b, begin := newBackend(t, others), time.Now()
 		burst, _ := b.opts.Actions.PaceBurst()
 		large := httpapi.Message{Channel: "r", Type: "m", Payload: json.RawMessage(`"` + strings.Repeat("x", 8*burst) + `"`)}
 		_, err := b.Publish(t.Context(), httpapi.Caller{}, slices.Repeat([]httpapi.Message{large}, 20))
 		require.NoError(t, err)
 		require.GreaterOrEqual(t, time.Since(begin), actions.MaxWait)
 		require.Less(t, time.Since(begin), 2*actions.MaxWait)
+		metrics, err := others.metrics.Gather()
+		require.NoError(t, err)
+		seconds := make(map[string]float64)
+		for _, family := range metrics {
+			seconds[family.GetName()] = family.GetMetric()[0].GetHistogram().GetSampleSum()
+		}
+		require.InDelta(t, time.Since(begin).Seconds(), seconds["starling_publish_seconds"], 1e-9, "pauses count")
 	})
 }
 
@@ -348,6 +366,17 @@ func TestLongListsOfConnectionsAreCut(t *testing.T) {
 	require.Len(t, reply.Connections, 1)
 }
 
+// A reply that is larger than estimated could be too large to send.
+func TestListedBytesAreEnough(t *testing.T) {
+	c := httpapi.Connection{
+		ID: strings.Repeat("i", 64), Gateway: strings.Repeat("g", 253), Session: strings.Repeat("s", 128),
+		Channels: slices.Repeat([]string{"room"}, 100),
+	}
+	text, err := json.Marshal(c)
+	require.NoError(t, err)
+	require.InDelta(t, len(text)+25, listedBytes(c), 25)
+}
+
 // Events arrive with all their fields, and do not wait for others.
 func TestEventsArrive(t *testing.T) {
 	b := newBackend(t, nil)
@@ -364,7 +393,9 @@ func TestEventsArrive(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, strings.Split("abcdefgr", ""), member.Connections[0].Channels)
 	for range 2 {
-		_, err = b.Publish(t.Context(), httpapi.Caller{}, []httpapi.Message{{Channel: "r", Type: "m", From: "bob"}})
+		// Without an idempotency key, the same message can be published twice.
+		same := []httpapi.Message{{Channel: "r", Type: "m", From: "bob"}}
+		_, err = b.Publish(t.Context(), httpapi.Caller{Key: "shop"}, same)
 		require.NoError(t, err)
 		_, message, err := conn.ReadMessage()
 		require.NoError(t, err)
@@ -415,6 +446,7 @@ func TestResultsCoverAllGateways(t *testing.T) {
 		require.Equal(t, httpapi.Renewed{Connections: 5, Missing: missing}, ok(b.Renew(t.Context(), "ann")))
 		require.Equal(t, httpapi.Sent{MID: "1", Connections: 5, Missing: missing},
 			ok(b.Send(t.Context(), httpapi.Caller{}, "ann", httpapi.Direct{Type: "m"})))
+		require.Equal(t, askTimeout, others.limit)
 		others.replies = others.replies[:1]
 		require.Equal(t, httpapi.Member{Member: "ann", Connections: []httpapi.Connection{}, Missing: missing},
 			ok(b.Member(t.Context(), "ann")))
@@ -435,20 +467,40 @@ func (shopApp) CloseNotice(code protocol.CloseCode, reason string) []byte {
 	return protocol.CloseFrame(code, reason)
 }
 
+func (shopApp) Move(string, time.Duration, time.Duration) ([]byte, time.Duration) {
+	return nil, time.Hour
+}
+
+// connectToShop opens a connection of ann to the app.
+func connectToShop(t *testing.T, b *Backend) *session.Session {
+	t.Helper()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		b.opts.Sessions.ServeDialect(w, r, shopApp{})
+	}))
+	t.Cleanup(server.Close)
+	conn, _, err := websocket.DefaultDialer.Dial("ws://"+server.Listener.Addr().String(), nil)
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = conn.Close() })
+	connected := func() bool { return len(b.opts.Sessions.MemberSessions("ann")) == 1 }
+	require.Eventually(t, connected, time.Minute, time.Millisecond)
+	return b.opts.Sessions.MemberSessions("ann")[0]
+}
+
+func TestRenewedConnectionsAreCounted(t *testing.T) {
+	b := newBackend(t, nil)
+	b.opts.Renewals = marks.New(marks.Config{Bytes: 1 << 20})
+	connectToShop(t, b)
+	request := fmt.Appendf(nil, `{"member":"ann","issuedFrom":%d}`, time.Now().Add(time.Second).UnixMilli())
+	reply, err := b.handleRenew(t.Context(), "gw-1", request)
+	require.NoError(t, err)
+	require.JSONEq(t, `{"connections":1}`, string(reply))
+}
+
 // Users of an app are disconnected by that app and by the HTTP API, but not by other apps.
 func TestUsersOfAnAppAreDisconnected(t *testing.T) {
 	for app, want := range map[string]bool{"shop": true, "": true, "other": false} {
 		b := newBackend(t, nil)
-		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			b.opts.Sessions.ServeDialect(w, r, shopApp{})
-		}))
-		t.Cleanup(server.Close)
-		conn, _, err := websocket.DefaultDialer.Dial("ws://"+server.Listener.Addr().String(), nil)
-		require.NoError(t, err)
-		t.Cleanup(func() { _ = conn.Close() })
-		connected := func() bool { return len(b.opts.Sessions.MemberSessions("ann")) == 1 }
-		require.Eventually(t, connected, time.Minute, time.Millisecond)
-		s := b.opts.Sessions.MemberSessions("ann")[0]
+		s := connectToShop(t, b)
 		require.NoError(t, b.DisconnectFrom(t.Context(), app, "ann"))
 		require.Equal(t, want, s.IsClosing(), app)
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/httpapi"
@@ -68,7 +67,7 @@ func TestUnconfirmedMessagesArePartial(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, httpapi.Edited{MID: "1", Rev: 1, Partial: true}, edited)
 		_, err = b.Delete(t.Context(), "chat", "1")
-		require.Positive(t, requireCode(t, httpapi.CodeUnavailable, err).RetryAfter)
+		require.Equal(t, 5*time.Second, requireCode(t, httpapi.CodeUnavailable, err).RetryAfter)
 		_, err = b.Erase(t.Context(), "ann")
 		requireCode(t, httpapi.CodeUnavailable, err) // nothing is left here, but others may have texts
 	})
@@ -145,21 +144,11 @@ func TestHistoryPages(t *testing.T) {
 		require.Equal(t, "channel", requireCode(t, httpapi.CodeBadRequest, err).Parameter)
 		_, err = b.Unread(t.Context(), "ann", []string{"other"})
 		requireCode(t, httpapi.CodeBadRequest, err)
-		unread, err := b.Unread(t.Context(), "ann", []string{"chat"})
-		require.NoError(t, err)
-		require.Equal(t, map[string]int{"chat": 1}, unread.Unread)
-	})
-}
-
-// Edits count for the key's pace like publishes.
-func TestEditsArePaced(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		b, shop := withHistory(t, nil), httpapi.Caller{Key: "shop"}
-		burst, _ := b.opts.Actions.PaceBurst()
-		_, err := b.Edit(t.Context(), shop, "chat", "unknown", make(json.RawMessage, 8*burst-actions.MessageOverhead))
-		requireCode(t, httpapi.CodeNotFound, err)
-		require.Zero(t, b.pause("shop", burst))
-		require.Positive(t, b.pause("shop", 0))
+		for member, want := range map[string]int{"ann": 1, "bob": 0} {
+			unread, err := b.Unread(t.Context(), member, []string{"chat"})
+			require.NoError(t, err)
+			require.Equal(t, map[string]int{"chat": want}, unread.Unread, member)
+		}
 	})
 }
 
@@ -173,7 +162,7 @@ func TestUnavailableDatabase(t *testing.T) {
 		Rules: []history.Rule{{Channels: []string{"chat"}, Messages: 1, Age: time.Hour, Bytes: 1 << 10, Keep: time.Hour}},
 	}))
 	_, err = b.History(t.Context(), httpapi.HistoryQuery{Channel: "chat", Limit: 1})
-	require.Positive(t, requireCode(t, httpapi.CodeUnavailable, err).RetryAfter)
+	require.Equal(t, 5*time.Second, requireCode(t, httpapi.CodeUnavailable, err).RetryAfter)
 	_, err = b.Erase(t.Context(), "ann")
 	requireCode(t, httpapi.CodeUnavailable, err)
 }

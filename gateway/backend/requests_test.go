@@ -71,6 +71,7 @@ func TestIdempotentPublishes(t *testing.T) {
 	require.Len(t, reader.got, 2)
 	_, err = publish("shop", `{"a":1}`, "3")
 	require.Equal(t, "Idempotency-Key", requireCode(t, httpapi.CodeKeyReused, err).Parameter)
+	require.ErrorContains(t, err, "message 2 of 2 differs")
 	for _, m := range []httpapi.Message{{Type: "n"}, {Type: "m", ExceptMember: "x"}, {Type: "m", ExceptConnection: "x"}} {
 		m.Channel, m.Payload, m.From = "r", json.RawMessage(`{"a":1}`), "bob"
 		_, err = b.Publish(t.Context(), httpapi.Caller{Key: "shop", IdempotencyKey: "k"}, []httpapi.Message{m})
@@ -94,12 +95,13 @@ func TestKeyIsReusedDuringASend(t *testing.T) {
 	others, caller := new(cluster), httpapi.Caller{IdempotencyKey: "k"}
 	b := newBackend(t, others)
 	others.onWait = func() {
-		_, err := b.Send(t.Context(), caller, "ann", httpapi.Direct{Type: "other"})
+		_, err := b.Send(t.Context(), caller, "ann", httpapi.Direct{Type: "other", Channel: "r"})
 		requireCode(t, httpapi.CodeKeyReused, err)
 	}
-	_, err := b.Send(t.Context(), caller, "ann", httpapi.Direct{Type: "m"})
+	_, err := b.Send(t.Context(), caller, "ann", httpapi.Direct{Type: "m", Channel: "r"})
 	require.NoError(t, err)
 	for _, other := range []httpapi.Direct{{Type: "m", From: "bob"}, {Type: "m", Payload: json.RawMessage("1")}} {
+		other.Channel = "r"
 		_, err = b.Send(t.Context(), caller, "ann", other)
 		requireCode(t, httpapi.CodeKeyReused, err)
 	}
@@ -120,14 +122,17 @@ func (n *neighbor) Ask(ctx context.Context, kind string, body []byte, _ ...hub.B
 func TestIdempotentSends(t *testing.T) {
 	b := newBackend(t, nil)
 	connect(t, b, 1)
+	_, err := b.opts.Hub.Join("r", "ann", b.opts.Sessions.MemberSessions("ann")[0], hub.JoinOptions{})
+	require.NoError(t, err)
 	from := newBackend(t, nil)
 	from.opts.Cluster = &neighbor{Backend: b}
 	send := func(member, typ string) (httpapi.Sent, error) {
-		return from.Send(t.Context(), httpapi.Caller{Key: "shop", IdempotencyKey: "k"}, member, httpapi.Direct{Type: typ})
+		return from.Send(t.Context(), httpapi.Caller{Key: "shop", IdempotencyKey: "k"}, member,
+			httpapi.Direct{Type: typ, Channel: "r", From: "cem"})
 	}
 	first, err := send("ann", "m")
 	require.NoError(t, err)
-	require.Equal(t, 1, first.Connections)
+	require.Equal(t, httpapi.Sent{MID: "1", Connections: 1}, first)
 	again, err := send("ann", "m")
 	require.NoError(t, err)
 	require.Equal(t, httpapi.Sent{MID: first.MID}, again)
@@ -209,7 +214,7 @@ func TestMemberOnSeveralGateways(t *testing.T) {
 	b := newBackend(t, &cluster{replies: []mesh.Reply{
 		{Node: "gw-1", Body: []byte(`{"connections":[{"id":"b","connectedAt":"2020-01-02T00:00:00Z"}],"truncated":true}`)},
 		{Node: "gw-2", Body: []byte(`{"connections":[{"id":"c","connectedAt":"2020-01-01T00:00:00Z"},
-			{"id":"a","connectedAt":"2020-01-02T00:00:00Z"}]}`)},
+			{"id":"a","connectedAt":"2020-01-02T00:00:00Z"},{"id":"d","connectedAt":"2020-01-02T00:00:00Z"}]}`)},
 	}})
 	m, err := b.Member(t.Context(), "ann")
 	require.NoError(t, err)
@@ -218,7 +223,7 @@ func TestMemberOnSeveralGateways(t *testing.T) {
 	for _, c := range m.Connections {
 		ids += c.ID
 	}
-	require.Equal(t, "cab", ids)
+	require.Equal(t, "cabd", ids)
 }
 
 // A renewal takes effect with the next second, because tokens only say in which one they were
@@ -272,6 +277,7 @@ func TestPublishesAreTraced(t *testing.T) {
 	tracer.Shutdown(t.Context())
 	spans := receiver.Spans()
 	require.Len(t, spans, 5)
+	require.Equal(t, "SPAN_KIND_SERVER", spans[0].Kind.String())
 	metrics, err := others.metrics.Gather()
 	require.NoError(t, err)
 	require.Contains(t, fmt.Sprint(metrics), spans[2].TraceID, "the duration links to the trace")
