@@ -129,6 +129,8 @@ test("a list with exactly five pages has nothing more to load", async (t) => {
   const { list, answer, events } = await opened(t, { limit: 1 });
   await answer([1]);
   assert.deepEqual([await events(2, 3, 4, 5), list.more], ["1 2 3 4 5", false]);
+  void list.loadOlder();
+  assert.deepEqual([list.loading, await events(6)], [false, "2 3 4 5 6"]);
 });
 
 test("missed deletions take their place among the shown messages", async (t) => {

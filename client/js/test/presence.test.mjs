@@ -130,7 +130,7 @@ test("data is a new map after each change, and only then", () => {
 test("truncated lists cause no false events", () => {
   const conn = new Conn().snapshot("ab", { memberCount: 5_000, truncated: true }).show();
   assert.deepEqual([presence.size, presence.truncated], [5_000, true]);
-  conn.join("c").leave("unlisted").leave("a");
+  conn.join("c").join("c").leave("unlisted").leave("a");
   assert.deepEqual(
     [members(), presence.size, log.join("")], ["bc", 4_999, "+c-unlisted-a"].map((v, i) => (i === 1 ? 4_999 : v)),
   );

@@ -104,7 +104,7 @@ test("a failed client reports its error until it connects again", async (t) => {
   await assert.rejects(client.unread(["room"]), { message: "banned" });
   assert.deepEqual([client.status.phase, conns.length, timers.size], ["failed", 1, 0]);
   client.connect();
-  assert.deepEqual([client.status.phase, client.status.error], ["connecting", null]);
+  assert.deepEqual([client.status.phase, client.status.error, client.status.moving], ["connecting", null, false]);
 });
 
 test("a move waits for the gateway's delay, and keeps the old connection for the overlap", async (t) => {
@@ -166,6 +166,26 @@ test("leaving the only channel that delays a move completes it", async (t) => {
   await tick();
   await room.leave();
   assert.equal(client.status.connId, conns[1].id);
+});
+
+test("a late refusal on the old connection does not end a channel", async (t) => {
+  const { fake, client, conn, tick, errors } = await simulateJoined(t);
+  fake.answers.delete("join");
+  const joined = client.channel("other").join();
+  fake.answers.add("join");
+  client.connect();
+  await joined;
+  conn.error(conn.last("join"), { code: "too_many_channels" });
+  await tick();
+  assert.deepEqual([client.channel("other").state, errors], ["joined", []]);
+});
+
+test("the option after only applies to the first connection", async (t) => {
+  const { client, room, conns, tick } = simulate(t);
+  await room.join({ after: "o-1" });
+  client.connect();
+  await tick();
+  assert.deepEqual(conns.map((conn) => conn.last("join").payload.after), ["o-1", undefined]);
 });
 
 test("a move that is refused permanently keeps the old connection", async (t) => {
