@@ -12,10 +12,12 @@ import (
 	"maps"
 	"net"
 	"net/netip"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -420,9 +422,11 @@ func TestMemberlistRefusals(t *testing.T) {
 	} {
 		i := newInstance(t, 1)
 		w := (*memberlistLog)(i.Discovery)
-		for _, address := range []string{"10.0.0.1", "10.0.0.1", "10.0.0.1", "10.0.0.2"} {
-			_, err := fmt.Fprintln(w, "[ERR] memberlist: "+strings.ReplaceAll(tt.line, "10.0.0.1", address))
+		for port, address := range []string{"10.0.0.1", "10.0.0.1", "10.0.0.1", "10.0.0.2"} {
+			line := "[ERR] memberlist: " + strings.ReplaceAll(tt.line, "10.0.0.1", address) + strconv.Itoa(port) + "\n"
+			n, err := io.WriteString(w, line)
 			require.NoError(t, err)
+			require.Len(t, line, n)
 		}
 		var m dto.Metric
 		require.NoError(t, i.cfg.Refused.WithLabelValues("gossip_"+tt.reason).Write(&m))
@@ -438,18 +442,28 @@ func TestMemberlistRefusals(t *testing.T) {
 	require.Contains(t, i.log.String(), "level=DEBUG")
 }
 
+// Each address is logged once in ten minutes. A missing gateway is only a debug line.
 func TestFailedJoinsAreLogged(t *testing.T) {
-	i := newInstance(t, 1)
-	for range 3 {
-		i.couldNotResolve("gateway.invalid:1", errors.New("no such host"))
-		i.couldNotJoin("10.0.0.1:1", errors.New("dial tcp 10.0.0.1:1: connect: connection refused"))
-		i.couldNotJoin("10.0.0.2:1", errors.New("remote state is encrypted"))
-	}
-	log := i.log.String()
-	require.Equal(t, 1, strings.Count(log, `level=INFO msg="join address does not resolve yet" join=gateway.invalid:1`))
-	require.Equal(t, 3, strings.Count(log, `level=DEBUG msg="no gateway at join address" address=10.0.0.1:1`))
-	require.Equal(t, 1, strings.Count(log, "level=WARN"))
-	require.Contains(t, log, `msg="cannot join gateway, check mesh keys and cluster name" address=10.0.0.2:1`)
+	synctest.Test(t, func(t *testing.T) {
+		i, addresses := newInstance(t, 1), []string{"10.0.0.1:1", "10.0.0.2:1"}
+		for range 3 {
+			for _, a := range addresses {
+				i.couldNotResolve(a, errors.New("no such host"))
+				i.couldNotJoin(a, errors.New("dial tcp "+a+": connect: connection refused"))
+				i.couldNotJoin(a, errors.New("joining "+a+": remote state is encrypted"))
+			}
+			time.Sleep(6 * time.Minute)
+		}
+		for _, a := range addresses {
+			for line, want := range map[string]int{
+				`level=INFO msg="join address does not resolve yet" join=`:                        2,
+				`level=DEBUG msg="no gateway at join address" address=`:                           3,
+				`level=WARN msg="cannot join gateway, check mesh keys and cluster name" address=`: 2,
+			} {
+				require.Equal(t, want, strings.Count(i.log.String(), line+a), line+a)
+			}
+		}
+	})
 }
 
 func TestGossipKeysFollow(t *testing.T) {

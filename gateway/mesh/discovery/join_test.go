@@ -116,6 +116,21 @@ func TestLookingForGateways(t *testing.T) {
 	}
 }
 
+// Only a gateway that has found nobody changes its primary key for one that lacks it.
+func TestPrimaryKeyStaysOnceJoined(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		i, _ := newIsolated(t)
+		own, common := keyring.NewKey(), keyring.Insecure("test")[0]
+		require.NoError(t, i.cfg.Keys.Set([]keyring.Key{own, common}))
+		i.cfg.Dial = dialKeys(newInstance(t, 2).cfg.Keys)
+		other := []netip.AddrPort{netip.MustParseAddrPort(otherAddress)}
+		i.joinAll(t.Context(), other, true)
+		require.Equal(t, own.ID(), i.cfg.Keys.IDs()[0])
+		i.joinAll(t.Context(), other, false)
+		require.Equal(t, common.ID(), i.cfg.Keys.IDs()[0])
+	})
+}
+
 // An address that accepts connections but never reads does not stop the search.
 func TestProbeHasATimeLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
