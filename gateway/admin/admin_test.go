@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -38,14 +39,16 @@ type port struct {
 	replies []mesh.Reply
 	err     error
 	asked   string
+	limit   time.Duration // of that request
 	denied  int
 	unready string
-	// published is the payload of the last event.
+	// published is the channel, type and payload of the last event.
 	published string
 }
 
-func (p *port) Ask(_ context.Context, kind string, body []byte, _ ...hub.Boot) ([]mesh.Reply, error) {
-	p.asked = kind + string(body)
+func (p *port) Ask(ctx context.Context, kind string, body []byte, _ ...hub.Boot) ([]mesh.Reply, error) {
+	deadline, _ := ctx.Deadline()
+	p.asked, p.limit = kind+string(body), time.Until(deadline)
 	return p.replies, p.err
 }
 
@@ -80,7 +83,7 @@ func newPort(t *testing.T, change func(*Options)) *port {
 			Node: "gw-0", Hub: h, Cluster: p, Answers: answers, Logger: logger, Pool: pool, Clock: func() int64 { return 0 },
 			Actions: actions.New(t.Context(), actions.Options{
 				Hub: h, History: stored, Output: pool, Registerer: prometheus.NewRegistry(), NextID: func() string { return "m1" },
-				OnPublished: func(_ string, m actions.Message) { p.published = string(m.Payload) },
+				OnPublished: func(_ string, m actions.Message) { p.published = m.Channel + " " + m.Type + " " + string(m.Payload) },
 			}),
 			Sessions: session.New(t.Context(), session.Options{Registerer: prometheus.NewRegistry()}),
 		}),
@@ -173,16 +176,49 @@ func TestDisconnectFromTheDashboard(t *testing.T) {
 	require.Contains(t, body, "too many questions")
 }
 
-func TestChannelDetailsAreSorted(t *testing.T) {
+// A conn is a connection that ignores all events.
+type conn string
+
+func (c conn) ID() string             { return string(c) }
+func (conn) OnClose(func())           {}
+func (conn) Deliver(*hub.Event) error { return nil }
+
+func TestChannelDetails(t *testing.T) {
 	p := newPort(t, nil)
 	for _, member := range []string{"cid", "ann", "bob"} {
 		p.opts.Hub.ApplyRemote(1, hub.Delta{Op: hub.OpJoin, Channel: "r", Member: member})
 		p.opts.Hub.ApplyRemote(1, hub.Delta{Op: hub.OpTyping, Channel: "r", Member: member})
 	}
+	for _, c := range []conn{"c1", "c2"} {
+		_, err := p.opts.Hub.Join("r", "dan", c, hub.JoinOptions{})
+		require.NoError(t, err)
+	}
 	status, body := p.ask(http.MethodGet, "/ui/api/channel?name=r", p.token, "")
 	require.Equal(t, http.StatusOK, status)
-	require.JSONEq(t, `{"name":"r","memberCount":3,"truncated":false,"connections":0,
-		"members":["ann","bob","cid"],"typing":["ann","bob","cid"],"messages":[]}`, body)
+	require.JSONEq(t, `{"name":"r","memberCount":4,"truncated":false,"connections":2,
+		"members":["ann","bob","cid","dan"],"typing":["ann","bob","cid"],"messages":[]}`, body)
+	_, body = p.ask(http.MethodGet, "/ui/api/channels", p.token, "")
+	require.JSONEq(t, `{"matching":1,"channels":[{"name":"r","members":4,"typing":3,"connections":2}]}`, body)
+
+	p.opts.Hub = hub.New(hub.Options{SnapshotLimit: 1})
+	t.Cleanup(p.opts.Hub.Close)
+	for _, member := range []string{"ann", "bob"} {
+		p.opts.Hub.ApplyRemote(1, hub.Delta{Op: hub.OpJoin, Channel: "r", Member: member})
+	}
+	_, body = p.ask(http.MethodGet, "/ui/api/channel?name=r", p.token, "")
+	require.Contains(t, body, `"truncated": true`)
+}
+
+func TestOverviewOfAReadOnlyDashboard(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPort(t, func(o *Options) { o.Changes = false })
+		got, err := p.overview(t.Context(), 0)
+		require.NoError(t, err)
+		require.Equal(t, &overview.Overview{
+			Cluster: "default", Answered: "gw-0", At: time.Now().UTC(), Gateways: []overview.Gateway{{Node: "gw-0"}},
+		}, got)
+		require.Equal(t, overviewWait, p.limit)
+	})
 }
 
 func TestDrainsReportTheirStatus(t *testing.T) {
@@ -244,20 +280,22 @@ func TestAuditLog(t *testing.T) {
 		require.Contains(t, log.String(), "msg=audit "+want)
 		log.Reset()
 	}
-	status, _ := p.ask(http.MethodPost, "/drain", p.token, `{"reason": ""}`)
+	status, body := p.ask(http.MethodPost, "/drain", p.token, `{"reason": ""}`)
 	require.Equal(t, http.StatusBadRequest, status)
+	require.Contains(t, body, "reason is empty")
 	for range 2 { // a repetition only renews the drain
 		p.ask(http.MethodPost, "/drain", p.token, `{"reason": "new kernel"}`)
 	}
 	expect(`action=drain by="admin token" address=127.0.0.1:1234 boot=0000000000000007 reason="new kernel"`)
 	p.ask(http.MethodDelete, "/drain", p.token, "")
-	expect(`action="cancel drain" by="admin token"`)
+	expect(`action="cancel drain" by="admin token" address=127.0.0.1:1234 boot=0000000000000007`)
 	for range 2 {
 		p.ask(http.MethodGet, "/ui/api/channels", "api key", "")
 	}
 	expect(`action="first use of API key" by="API key shop"`)
+	p.replies = []mesh.Reply{{Node: "gw-1", Body: []byte(`{"connections":2}`)}}
 	p.ask(http.MethodPost, "/ui/api/disconnect", "api key", `{"member": "ann"}`)
-	expect(`action="disconnect member" by="API key shop"`)
+	expect(`action="disconnect member" by="API key shop" address=127.0.0.1:1234 member=ann connections=2`)
 	p.ask(http.MethodPost, "/ui/api/disconnect", "", `{"member": "ann"}`)
 	expect(`action="disconnect member" by="local user"`)
 	p.ask(http.MethodPost, "/ui/api/drain", "api key", `{"boot": "0000000000000007"}`)
@@ -293,7 +331,9 @@ func TestPages(t *testing.T) {
 		"200 /ui/api/channels":             {`"matching": 3`},
 		"200 /ui/api/channels?search=none": {`"channels": []`},
 		"400 /ui/api/channels?limit=x":     {"must be 1 to 200"},
-		"400 /ui/api/channel":              {"channel"},
+		"400 /ui/api/channel":              {"channel", `"title":"Bad Request"`},
+
+		"400 /ui/api/channels?search=" + strings.Repeat("s", 201): {"201 bytes long: must be at most 200"},
 	} {
 		status, path, _ := strings.Cut(request, " ")
 		w := p.send(http.MethodGet, path, p.token, "", nil)
@@ -322,7 +362,11 @@ func TestMessagesOfAllGateways(t *testing.T) {
 	require.Equal(t, 3, strings.Count(body, `"mid"`))
 	require.Equal(t, `channel.messages{"channel":"r"}`, p.asked)
 
-	for i := range overview.RecentMessages - 1 {
+	p.opts.Recent.Add("r", "own", "m", "ann", nil)
+	_, body = p.ask(http.MethodGet, "/ui/api/channel?name=r", p.token, "")
+	require.Contains(t, body, `"mid": "own"`, "the first request has begun to watch the channel")
+
+	for i := range overview.RecentMessages - 2 {
 		p.replies = append(p.replies, mesh.Reply{Body: fmt.Appendf(nil, `{"messages":[{"mid":"%d","ts":4}]}`, i)})
 	}
 	messages := p.messages(t.Context(), "r")
@@ -338,6 +382,7 @@ func TestChannelsWithHistory(t *testing.T) {
 	var got overview.ChannelDetail
 	require.NoError(t, json.Unmarshal([]byte(body), &got))
 	require.Len(t, got.Messages, 1)
+	require.Positive(t, got.Messages[0].UnixMilli)
 	require.Equal(t, overview.ChannelDetail{
 		Name: "stored", Members: []string{}, Typing: []string{}, Stored: 1,
 		Messages: []overview.Message{overview.NewMessage("m1", "chat", "ann", []byte("1"), got.Messages[0].UnixMilli)},
@@ -386,7 +431,7 @@ func TestChangesOnTheDashboard(t *testing.T) {
 		w := p.send(http.MethodPost, "/ui/api/"+tt.path, p.token, tt.body, tt.change)
 		require.Equal(t, tt.status, w.Code, name)
 		require.Contains(t, w.Body.String(), tt.says, name)
-		require.Equal(t, map[string]string{"publish": "1", "lone surrogate": `"\ufffd"`}[name], p.published, name)
+		require.Equal(t, map[string]string{"publish": "r m 1", "lone surrogate": `r m "\ufffd"`}[name], p.published, name)
 		p.opts.Changes = false
 		w = p.send(http.MethodPost, "/ui/api/"+tt.path, p.token, tt.body, tt.change)
 		require.Equal(t, http.StatusForbidden, w.Code, name)
@@ -398,6 +443,7 @@ func TestChangesOnTheDashboard(t *testing.T) {
 		status, answer := p.ask(http.MethodPost, "/ui/api/drain", p.token, body)
 		require.Equal(t, http.StatusOK, status, answer)
 		require.Equal(t, !cancel, p.opts.Drainer.IsDraining())
+		require.Equal(t, !cancel, p.opts.Drainer.Status().LeaseUntil != nil, "a forgotten drain cancels itself")
 	}
 }
 
