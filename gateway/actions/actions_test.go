@@ -52,11 +52,14 @@ func (c *fakeConn) got() []string {
 type fakePeers struct {
 	complete bool
 	asked    atomic.Value // the last channel and position
+	limit    atomic.Value // how long that wait could have taken
 	during   func()       // called while a client waits. Optional.
 	waits    int
 }
 
-func (p *fakePeers) AwaitInterest(_ context.Context, channel string, seq uint64) bool {
+func (p *fakePeers) AwaitInterest(ctx context.Context, channel string, seq uint64) bool {
+	deadline, _ := ctx.Deadline()
+	p.limit.Store(time.Until(deadline))
 	p.asked.Store(fmt.Sprint(channel, " ", seq))
 	if p.during != nil {
 		p.during()
@@ -136,6 +139,9 @@ func TestHubErrorsHaveCodes(t *testing.T) {
 		f := newFixture(t, nil)
 		err := f.refused(fmt.Errorf("details: %w", tt.err))
 		require.Equal(t, []any{tt.code, tt.retry}, []any{err.Code, err.RetryAfterMs}, tt.err)
+		if tt.limit != "channelsPerMember" {
+			require.Equal(t, "details: "+tt.err.Error(), err.Message)
+		}
 		require.Equal(t, tt.limit, strings.Join(f.hits, " "), tt.err)
 	}
 }
@@ -277,16 +283,33 @@ func TestOutboxMessageReachesTheOthers(t *testing.T) {
 	}
 }
 
-func TestObservedPublishesAreCounted(t *testing.T) {
-	f := newFixture(t, nil)
-	require.Zero(t, f.Published())
-	f.ObservePublish(time.Now(), nil)
-	f.ObservePublish(time.Now(), nil)
-	f.ObserveJoin(time.Now(), nil)
-	require.EqualValues(t, 2, f.Published())
-	var joins dto.Metric
-	require.NoError(t, f.metrics.join.Write(&joins))
-	require.EqualValues(t, 1, joins.GetHistogram().GetSampleCount())
+func TestDurationsAreObserved(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, begin := newFixture(t, nil), time.Now()
+		require.Zero(t, f.Published())
+		time.Sleep(time.Second)
+		f.ObservePublish(begin, nil)
+		f.ObservePublish(begin, nil)
+		f.ObserveJoin(begin, nil)
+		require.EqualValues(t, 2, f.Published())
+		families, err := f.opts.Registerer.(prometheus.Gatherer).Gather()
+		require.NoError(t, err)
+		sums := make(map[string]float64)
+		for _, family := range families {
+			sums[family.GetName()] = family.GetMetric()[0].GetHistogram().GetSampleSum()
+		}
+		require.Subset(t, sums, map[string]float64{
+			"starling_publish_seconds": 2, "starling_join_seconds": 1, "starling_joins_partial_total": 0,
+		})
+	})
+}
+
+// requireExample checks that a histogram links to a trace.
+func requireExample(t *testing.T, h prometheus.Histogram, span *telemetry.Span) {
+	t.Helper()
+	var m dto.Metric
+	require.NoError(t, h.Write(&m))
+	require.Contains(t, m.String(), span.TraceID())
 }
 
 func TestTraces(t *testing.T) {
@@ -303,11 +326,17 @@ func TestTraces(t *testing.T) {
 	joining := start("join")
 	_, refused := f.client("ann").Join(Join{Channel: "r", Presence: hub.PresenceCount, Span: joining})
 	require.Nil(t, refused)
+	f.ObserveJoin(time.Now(), joining)
+	requireExample(t, f.metrics.join, joining)
 	joining.End()
 	for range 2 {
 		publishing := start("publish")
-		_, _, err := f.Publish(Message{Channel: "r", Type: "m", Scope: hub.PublishOptions{Key: "k"}, Span: publishing})
+		_, _, err := f.Publish(Message{
+			Channel: "r", Type: "m", Payload: json.RawMessage("123"), Scope: hub.PublishOptions{Key: "k"}, Span: publishing,
+		})
 		require.NoError(t, err)
+		f.ObservePublish(time.Now(), publishing)
+		requireExample(t, f.metrics.publish, publishing)
 		publishing.End()
 	}
 	named := func(name string) func(otlp.Span) bool { return func(s otlp.Span) bool { return s.Name == name } }
@@ -316,7 +345,8 @@ func TestTraces(t *testing.T) {
 	for i, publish := range receiver.Await(2, "both publishes", named("publish")) {
 		require.Equal(t, []string{"admitted"}, publish.Events)
 		a := publish.Attributes
-		require.Equal(t, []any{"r", "m", int64(1 - i), i == 1}, []any{
+		require.Equal(t, []any{"m2", int64(3), "r", "m", int64(1 - i), i == 1}, []any{
+			a["messaging.message.id"], a["messaging.message.body.size"],
 			a["messaging.destination.name"], a["starling.event"], a["starling.deliveries"], a["starling.duplicate"],
 		})
 	}

@@ -36,7 +36,7 @@ func TestWhoMayChangeMessages(t *testing.T) {
 	} {
 		f := withHistory(t, 10)
 		mid := f.send(t, 1, hub.PublishOptions{From: "ann"})
-		r, err := auth.NewRules([]settings.ChannelRule{{Channels: []string{"*"}, Allow: strings.Fields(tt.allow)}})
+		r, err := auth.NewRules([]settings.ChannelRule{{Channels: []string{"r"}, Allow: strings.Fields(tt.allow)}})
 		require.NoError(t, err)
 		subject := new(auth.Subject)
 		if tt.verified {

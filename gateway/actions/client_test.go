@@ -74,7 +74,8 @@ func TestJoinsPerSecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t, func(o *Options) { o.Limits.JoinsPerSecond = 2 })
 		c := f.client("ann")
-		for range 4 {
+		require.True(t, f.AllowJoin())
+		for range 3 {
 			require.Nil(t, join(c, "a"), "twice the rate may come at once")
 		}
 		for range 100 {
@@ -96,13 +97,14 @@ func TestJoinsPerSecond(t *testing.T) {
 
 func TestRetriesAreSpread(t *testing.T) {
 	for wait, most := range map[time.Duration]int64{0: 101, 50 * time.Millisecond: 151, time.Second: 2001} {
-		seen := map[int64]bool{}
+		seen, latest := map[int64]bool{}, int64(0)
 		for range 100 {
 			ms := spread(wait)
 			require.Greater(t, ms, wait.Milliseconds())
 			require.LessOrEqual(t, ms, most)
-			seen[ms] = true
+			seen[ms], latest = true, max(latest, ms)
 		}
+		require.Greater(t, latest, (wait.Milliseconds()+most)/2, "the whole period is used")
 		require.Greater(t, len(seen), 10)
 	}
 }
@@ -115,11 +117,11 @@ func TestMessagesPerSignedMember(t *testing.T) {
 		f := newFixture(t, func(o *Options) {
 			o.Members = limits.NewKeyed[string](limits.KeyedOptions{PerSecond: 1, MaxKeys: 100})
 		})
-		for i, want := range []bool{true, false} {
+		for i, member := range []string{"ann", "ann", "bob"} {
 			c := f.client(strconv.Itoa(i))
-			_, err := c.Join(Join{Channel: "r", Presence: hub.PresenceNone, Signed: "ann", Checked: true})
+			_, err := c.Join(Join{Channel: "r", Presence: hub.PresenceNone, Signed: member, Checked: true})
 			require.Nil(t, err)
-			require.Equal(t, want, admit(c) == nil)
+			require.Equal(t, i != 1, admit(c) == nil)
 		}
 	})
 }
@@ -130,6 +132,7 @@ func TestEarlyRetries(t *testing.T) {
 		f := newFixture(t, func(o *Options) {
 			o.Members = limits.NewKeyed[string](limits.KeyedOptions{PerSecond: 1, MaxKeys: 100})
 		})
+		time.Sleep(time.Hour)
 		c, other := f.client("ann"), f.client("ann")
 		require.Nil(t, join(c, "r"))
 		require.Nil(t, join(other, "r"))
@@ -163,15 +166,18 @@ func TestMessagesPerConnectionAndChannel(t *testing.T) {
 			f := newFixture(t, change)
 			c := f.client("ann")
 			require.Nil(t, join(c, "r"))
-			for range 3 {
-				require.Nil(t, admit(c))
-			}
+			require.Nil(t, admit(c))
+			require.Nil(t, admit(c))
+			require.Nil(t, c.AdmitChange("r", 0))
 			err := admit(c)
 			require.Equal(t, protocol.CodeRateLimited, err.Code)
+			require.Regexp(t, "(this connection sends|this channel send) more often than spec."+limit, err.Message)
+			require.GreaterOrEqual(t, err.RetryAfterMs, int64(1000))
 			require.Equal(t, []string{limit}, f.hits)
 			other := f.client("bob")
 			require.Nil(t, join(other, "r"))
 			require.Equal(t, strings.Contains(limit, "perConnection"), admit(other) == nil)
+			require.Nil(t, other.AdmitChange("quiet", 0))
 			wait(err)
 			require.Nil(t, admit(c))
 		})
@@ -185,27 +191,31 @@ func TestMessagesArePaced(t *testing.T) {
 		c := f.client("ann")
 		require.Nil(t, join(c, "r"))
 		begin := time.Now()
-		for range 2 {
-			require.Nil(t, c.AdmitMessage(auth.Publish, "r", minPace-MessageOverhead))
-		}
+		require.Nil(t, c.AdmitMessage(auth.Publish, "r", minPace-MessageOverhead))
+		require.Nil(t, c.AdmitChange("r", minPace-MessageOverhead))
 		require.Zero(t, time.Since(begin))
 		require.Equal(t, 2, f.peers.waits)
 		require.Nil(t, c.AdmitMessage(auth.Typing, "r", 0))
 		require.Equal(t, 101*time.Millisecond, time.Since(begin))
 		require.Equal(t, 2, f.peers.waits, "typing needs no room in the queues to other gateways")
+		require.Nil(t, admit(c))
+		require.Less(t, time.Since(begin), 110*time.Millisecond, "the pause has made room")
 	})
 }
 
 func TestMessagesNeedAJoin(t *testing.T) {
 	f := newFixture(t, nil)
 	c := f.client("ann")
-	require.Equal(t, protocol.CodeNotJoined, admit(c).Code)
+	want := &protocol.Error{Code: protocol.CodeNotJoined, Message: `this connection is not in channel "r": join it first`}
+	require.Equal(t, want, admit(c))
+	_, err := c.Leave("r")
+	require.Equal(t, want, err)
 	require.Equal(t, protocol.CodeNotJoined, c.SetTyping("r", true).Code)
 	require.Nil(t, join(c, "r"))
 	require.Nil(t, admit(c))
 	require.Nil(t, c.SetTyping("r", true))
 	require.Equal(t, []string{"ann"}, f.opts.Hub.TypingMembers("r"))
-	_, err := c.Publish(Message{Channel: "r", Type: "typing"}, protocol.ExceptNone)
+	_, err = c.Publish(Message{Channel: "r", Type: "typing"}, protocol.ExceptNone)
 	require.Equal(t, protocol.CodeReservedType, err.Code)
 }
 
@@ -280,6 +290,7 @@ func TestPermissionsAreRevoked(t *testing.T) {
 
 	other := f.client("bob")
 	require.Nil(t, join(other, "blind"))
+	require.Nil(t, join(other, "always blind"))
 	require.Empty(t, conn.got(), "no presence where it may no longer see it")
 	require.Nil(t, join(other, "keeps"))
 	require.Equal(t, []string{hub.TypePresenceJoin}, conn.got())
@@ -304,7 +315,10 @@ func TestSignedJoins(t *testing.T) {
 	_, err = c.Update("a", json.RawMessage(`{"x":1}`))
 	require.Nil(t, err)
 
-	require.Empty(t, c.Permit(rules(t, map[string]string{"*": "join presence"}), ""))
+	require.Empty(t, c.Permit(rules(t, map[string]string{"*": "join presence"}), `{"y":2}`))
+	require.JSONEq(t, `{"x":1,"y":2}`, f.opts.Hub.Snapshot("a").Data["user-1"])
+	require.Nil(t, join(&c, "b"))
+	require.Equal(t, []string{"user-2"}, f.opts.Hub.Presence("b"), "joining again keeps the member")
 	require.Empty(t, c.Permit(nothing, ""), "the signature is still valid")
 	require.Nil(t, join(f.client("bob"), "a"))
 	require.Contains(t, conn.got(), hub.TypePresenceJoin)
@@ -358,6 +372,19 @@ func TestSubscribersWaitForAllGateways(t *testing.T) {
 	require.Equal(t, []string{hub.TypePresenceLeave}, conn.got())
 }
 
+// However a client joins, it waits for the other gateways for a limited time.
+func TestJoinsWaitBriefly(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := withHistory(t, 10)
+		require.Nil(t, f.client("ann").Subscribe(Join{Channel: "plain"}))
+		require.Regexp(t, "^plain ", f.peers.asked.Load())
+		require.Equal(t, MaxWait, f.peers.limit.Load())
+		f.reader(auth.Permissions{}).resume(t, "", 0)
+		require.Regexp(t, "^r ", f.peers.asked.Load())
+		require.Equal(t, resumeWait, f.peers.limit.Load())
+	})
+}
+
 // A client that is refused is in no channel, whichever way it joins.
 func TestRefusedJoins(t *testing.T) {
 	f := newFixture(t, func(o *Options) {
@@ -388,10 +415,12 @@ func TestPublishesAreReported(t *testing.T) {
 	})
 	c := f.client("ann")
 	require.Nil(t, join(c, "r"))
-	for _, scope := range []hub.PublishOptions{{Key: "k"}, {Key: "k"}, {Signal: new(hub.Signal)}} {
-		_, err := c.Publish(Message{Channel: "r", Type: "m", Scope: scope}, protocol.ExceptNone)
+	for i, scope := range []hub.PublishOptions{{Key: "k"}, {Key: "k"}, {Signal: new(hub.Signal)}} {
+		mid, err := c.Publish(Message{Channel: "r", Type: "m", Scope: scope}, protocol.ExceptConnection)
 		require.Nil(t, err)
+		require.Equal(t, []string{"m2", "m2", "m4"}[i], mid)
 	}
+	require.Empty(t, c.conn.(*fakeConn).got(), "also without a session")
 	_, _, err := f.Publish(Message{Channel: "r", Type: "m"})
 	require.NoError(t, err)
 	require.Equal(t, []string{"m2", "m5"}, published)

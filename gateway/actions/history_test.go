@@ -3,6 +3,7 @@ package actions
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"runtime"
 	"sync"
 	"testing"
@@ -20,7 +21,7 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-// withHistory returns a fixture whose channels, except "plain", keep some messages.
+// withHistory returns a fixture whose channels keep some messages if their names contain "r".
 func withHistory(t *testing.T, messages int) *fixture {
 	t.Helper()
 	return withOthers(t, messages, nil)
@@ -42,7 +43,7 @@ func withArchive(t *testing.T, messages int, others history.Gateways, db *archiv
 	keys := dedupe.New(dedupe.Options{})
 	h := history.New(history.Config{
 		Boot: 7, Rules: []history.Rule{rule}, Bytes: 1 << 30, Archive: db,
-		Compile:  func([]string) func(string) bool { return func(channel string) bool { return channel != "plain" } },
+		Compile:  func([]string) func(string) bool { return regexp.MustCompile("r").MatchString },
 		Remember: keys.Remember, Registerer: prometheus.NewRegistry(),
 	})
 	f := newFixture(t, func(o *Options) {
@@ -240,9 +241,11 @@ func TestHistoryNeedsPermission(t *testing.T) {
 	require.Equal(t, protocol.CodeForbidden, refused.Code)
 	r = f.reader(rules(t, map[string]string{"r": "join"}))
 	require.Equal(t, protocol.CodeForbidden, r.client.AdmitHistory("r").Code)
-	require.False(t, r.resume(t, offset, 5).Recovered)
+	reply := r.resume(t, offset, 5)
+	require.Equal(t, []bool{true, false}, []bool{reply.Resumes, reply.Recovered}, "it is told that it has not recovered")
 	require.Empty(t, r.got())
 	r = f.reader(rules(t, map[string]string{"r": "join history"}))
+	require.Nil(t, r.client.AdmitHistory("r"))
 	require.True(t, r.resume(t, offset, 5).Recovered)
 	require.Equal(t, []string{"1"}, r.got())
 }
@@ -376,6 +379,7 @@ func TestSlowReplay(t *testing.T) {
 		types = append(types, e.Type)
 	}
 	require.Equal(t, []string{"n", "n", hub.TypeGap, "n"}, types)
+	require.Equal(t, "r", r.events[2].Channel)
 	require.Equal(t, "1000", string(r.events[3].Payload))
 	back := f.reader(auth.Permissions{})
 	require.True(t, back.resume(t, r.events[2].Offset, 0).Recovered, "the client can continue after the gap")
@@ -478,7 +482,7 @@ func TestJoinsShareTheirWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, begin := newFixture(t, nil).client("ann"), time.Now()
 		for _, tt := range []struct{ at, want time.Duration }{
-			{0, resumeWait}, {time.Second, resumeWait}, {time.Minute, time.Minute + resumeWait},
+			{0, resumeWait}, {time.Second, resumeWait}, {2 * resumeWait, resumeWait}, {time.Minute, time.Minute + resumeWait},
 		} {
 			time.Sleep(tt.at - time.Since(begin))
 			require.Equal(t, tt.want, c.resumeDeadline().Sub(begin))
