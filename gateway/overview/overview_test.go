@@ -155,6 +155,13 @@ func TestCompleteAddsMissing(t *testing.T) {
 	require.Equal(t, []string{"c", "e"}, o.Gateways[0].Unseen)
 }
 
+// While a gateway is replaced, two may have the same name.
+func TestGatewaysAreSortedByNameAndBoot(t *testing.T) {
+	o := Overview{Gateways: []Gateway{{Node: "b", Boot: "f1"}, {Node: "a", Boot: "f3"}, {Node: "a", Boot: "f2"}}}
+	o.Complete()
+	require.Equal(t, []string{"f2", "f3", "f1"}, []string{o.Gateways[0].Boot, o.Gateways[1].Boot, o.Gateways[2].Boot})
+}
+
 func TestMissingGatewaysAreSortedAndHaveTheirLatestBoot(t *testing.T) {
 	o := Overview{
 		Gateways: []Gateway{
