@@ -155,11 +155,15 @@ func TestCompleteAddsMissing(t *testing.T) {
 	require.Equal(t, []string{"c", "e"}, o.Gateways[0].Unseen)
 }
 
-// While a gateway is replaced, two may have the same name.
+// While a gateway is replaced, several may have the same name.
 func TestGatewaysAreSortedByNameAndBoot(t *testing.T) {
-	o := Overview{Gateways: []Gateway{{Node: "b", Boot: "f1"}, {Node: "a", Boot: "f3"}, {Node: "a", Boot: "f2"}}}
+	o := Overview{Gateways: []Gateway{
+		{Node: "b", Boot: "1"}, {Node: "a", Boot: "3"}, {Node: "a", Boot: "4"}, {Node: "a", Boot: "2"},
+	}}
 	o.Complete()
-	require.Equal(t, []string{"f2", "f3", "f1"}, []string{o.Gateways[0].Boot, o.Gateways[1].Boot, o.Gateways[2].Boot})
+	for i, want := range []string{"2", "3", "4", "1"} {
+		require.Equal(t, want, o.Gateways[i].Boot)
+	}
 }
 
 func TestMissingGatewaysAreSortedAndHaveTheirLatestBoot(t *testing.T) {
