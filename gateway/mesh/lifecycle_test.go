@@ -83,8 +83,16 @@ func TestDefaults(t *testing.T) {
 	require.Equal(t, link.Timing{}.WithDefaults(), c.Timing)
 	require.Equal(t, 5*time.Second, c.SilentGrace, "at least the node grace")
 	c.SilentGrace = 9 * time.Second
-	c.PublishBudget, c.Tuning.Watch = 7, time.Hour
+	c.PublishBudget, c.StateBudget, c.DisconnectGrace = 7, 8, time.Second
+	c.Tuning = Tuning{
+		Checkpoint: 1, Watch: 2, Rejoin: 3, Retry: 4, Alone: 5, InterestTimeout: 6, Pause: 7, Load: 8, PushPull: 9,
+		Network: brokenNetwork{},
+	}
 	require.Equal(t, c, c.withDefaults())
+	require.Equal(t, roster.Config{
+		Silence: 3 * time.Second, NodeGrace: 5 * time.Second, SilentGrace: 9 * time.Second, DisconnectGrace: time.Second,
+		Began: c.began,
+	}, c.roster())
 }
 
 // A hub can use the mesh before it is started. Peers later receive everything that happened until

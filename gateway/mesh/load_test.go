@@ -89,8 +89,10 @@ func TestPeersKnowEachOthersLoad(t *testing.T) {
 		for i, n := range nodes {
 			tell(n, Load{Connections: i, Headroom: 100 - i, AcceptPerSecond: 10})
 		}
+		began := time.Now()
 		tell(nodes[0], Load{})
 		tell(nodes[0], Load{Connections: 5})
+		require.Less(t, time.Since(began), 20*nodes[0].cfg.Tuning.Load)
 	})
 }
 

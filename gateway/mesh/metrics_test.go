@@ -33,6 +33,13 @@ func TestGauges(t *testing.T) {
 		p.UnlinkedIn(wire.Messages)
 		synctest.Wait()
 
+		require.Regexp(t, `msg="peer lost" peer=g3 boot=\w+ quiet=[\d.]+m?s grace=`, a.log.String())
+		families, err := a.metrics.Gather()
+		require.NoError(t, err)
+		for _, f := range families {
+			require.Contains(t, f.GetHelp(), " ", "%s needs a description", f.GetName())
+		}
+
 		get := func(name string, labels ...string) int { return a.metric(t, name, labels...) }
 		for _, state := range []string{"live", "orphan", "none"} {
 			require.Equal(t, 1, get("peers", "state="+state), state)

@@ -283,6 +283,22 @@ func TestStallIsNotSilence(t *testing.T) {
 	})
 }
 
+// A stall does not count towards the time for which a leave is held.
+func TestStallRestartsHeldLeaves(t *testing.T) {
+	withPair(t, func(t *testing.T, w *world, a, b *simNode, ann *client) {
+		bob := newClient("d", "bob")
+		_, err := a.hub.Join("room", "bob", bob, hub.JoinOptions{})
+		require.NoError(t, err)
+		w.net.cut(a.name, b.name, time.Minute)
+		_, err = a.hub.Leave("room", "bob", bob)
+		require.NoError(t, err)
+		a.checkPeers(time.Now().Add(-time.Hour), time.Now())
+		time.Sleep(time.Second)
+		synctest.Wait()
+		require.Zero(t, ann.count("leave room bob"), "b may still know better")
+	})
+}
+
 // leaveDuring makes a member of b leave while c has a problem. It returns how long a's client takes
 // to see that.
 func leaveDuring(t *testing.T, trouble func(w *world, a, b, c *simNode)) time.Duration {

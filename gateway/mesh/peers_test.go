@@ -38,6 +38,7 @@ func TestPeerThatIsNeverReached(t *testing.T) {
 		require.NotNil(t, a.peers.get(boot), "memberlist considers it alive")
 		a.remove(a.peers.get(boot))
 		require.NotNil(t, a.peers.get(boot), "even if it was being removed just then")
+		require.Equal(t, []string{"x", nowhere}, []string{a.peers.get(boot).Node, a.peers.get(boot).addr()})
 		time.Sleep(5 * time.Second)
 		a.died(boot)
 		time.Sleep(time.Second)
@@ -210,6 +211,18 @@ func TestCallbacksArePaced(t *testing.T) {
 		a.peers.get(b.cfg.Boot).Leaves()
 		time.Sleep(2 * time.Second)
 		require.EqualValues(t, 3*wire.Lanes, network.dials.Load())
+	})
+}
+
+// A peer is called back even if only one of its lanes is missing.
+func TestCallbackForOneLane(t *testing.T) {
+	withPair(t, func(t *testing.T, _ *world, a, b *simNode, _ *client) {
+		a.peers.get(b.cfg.Boot).UnlinkedIn(wire.Messages)
+		require.False(t, a.Status().Peers[0].LinkedIn)
+		time.Sleep(callbackAfter + 300*time.Millisecond)
+		require.Equal(t, 1, a.log.count("calling back"))
+		lanes := &b.peers.get(a.cfg.Boot).lanes
+		require.True(t, lanes[wire.Messages].offered.Load())
 	})
 }
 

@@ -60,7 +60,7 @@ func TestReadyAlone(t *testing.T) {
 		began := time.Now()
 		n := c.boot("a")
 		awaitReady(t, n)
-		require.Greater(t, time.Since(began), n.cfg.Tuning.Alone*9/10)
+		require.InEpsilon(t, n.cfg.Tuning.Alone, time.Since(began), 0.2)
 		require.Equal(t, "alone: no other gateways at the join addresses", n.mesh.ready.explanation())
 		require.True(t, n.cfg.History.IsReplica())
 	})

@@ -95,6 +95,9 @@ func (n simNetwork) Wrap(t memberlist.NodeAwareTransport) memberlist.NodeAwareTr
 // Dial implements [Network].
 func (n simNetwork) Dial(ctx context.Context, address string) (net.Conn, error) {
 	time.Sleep(latency())
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	node := n.nodes[address]
