@@ -2,7 +2,6 @@ package fanout
 
 import (
 	"bufio"
-	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -227,30 +226,30 @@ func TestNegativeMaxWindowDisablesTheWindow(t *testing.T) {
 	require.Zero(t, w.size)
 }
 
-// A busy shard waits for more frames before it writes.
+// A busy shard waits for more frames before it writes, but not under low load or after a pause.
 func TestBusyShardsBatchFrames(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		p, s, _, client := piped(t, Options{Shards: 1})
-		defer client.Close()
-		null, err := os.OpenFile(os.DevNull, os.O_WRONLY, 0)
-		require.NoError(t, err)
-		defer null.Close()
-		s.raw = slowConn{voidConn{fd: null.Fd()}}
-		for range 10 {
-			p.Cork()
-			require.NoError(t, s.Enqueue(text("one")))
-			require.NoError(t, s.Enqueue(text("two")))
-			p.Uncork()
+	const ms = time.Millisecond
+	for _, tt := range []struct {
+		between, pause time.Duration
+		writes         int
+	}{{20 * ms, 0, 1}, {45 * ms, 0, 2}, {20 * ms, time.Second, 2}} {
+		synctest.Test(t, func(t *testing.T) {
+			p, s, _, _ := piped(t, Options{Shards: 1})
+			intoVoid(t, []*Socket{s})
+			s.raw = slowConn{s.raw.(voidConn)}
+			for range 10 {
+				publishTo(p, []*Socket{s, s}, text("twice"), true)
+				time.Sleep(tt.between)
+			}
+			time.Sleep(tt.pause)
+			before := metricsOf(t, p)["writes_total"]
+			for range 2 {
+				publishTo(p, []*Socket{s}, text("later"), true)
+				time.Sleep(minWindow / 2)
+			}
+			time.Sleep(time.Second)
 			synctest.Wait()
-			time.Sleep(20 * time.Millisecond)
-		}
-		before := metricsOf(t, p)["writes_total"]
-		for range 2 {
-			publishTo(p, []*Socket{s}, text("later"), true)
-			time.Sleep(minWindow / 2)
-		}
-		time.Sleep(time.Second)
-		synctest.Wait()
-		require.EqualValues(t, 1, metricsOf(t, p)["writes_total"]-before)
-	})
+			require.EqualValues(t, tt.writes, metricsOf(t, p)["writes_total"]-before, "%+v", tt)
+		})
+	}
 }

@@ -120,6 +120,7 @@ func TestClientThatNeverReadsIsClosed(t *testing.T) {
 // Reading a part of the queue doesn't start BurstGrace again.
 func TestSlowReadersStayBehind(t *testing.T) {
 	p := newPool(t, Options{MaxQueueBytes: 2 << 20, SendBufferBytes: 64 << 10, SlowTimeout: time.Hour})
+	p.start = p.start.Add(-2 * time.Hour) // times count from when the socket blocks
 	s, _, client := attachedNarrow(t, p, 64<<10)
 	require.NoError(t, s.Enqueue(make([]byte, 2<<20)))
 	eventually(t, func() bool { return p.Stats().Behind == 1 }, "the socket isn't blocked")
@@ -129,6 +130,8 @@ func TestSlowReadersStayBehind(t *testing.T) {
 	reading := time.Since(begin)
 	since, _, _ := s.Behind()
 	require.GreaterOrEqual(t, since, reading)
+	require.Less(t, since, time.Hour)
+	require.Zero(t, p.Stats().SlowCloses)
 }
 
 // While the kernel accepts nothing, a writer neither spins nor allocates.
@@ -287,7 +290,7 @@ func TestBlockingWriteTimesOut(t *testing.T) {
 // SlowTimeout starts again whenever the client reads something.
 func TestBlockingWriterNoticesProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, s, c, client := piped(t, Options{Shards: 1, SlowTimeout: 10 * time.Second, MaxQueueBytes: 1 << 20})
+		p, s, c, client := piped(t, Options{Shards: 1, SlowTimeout: 10 * time.Second, MaxQueueBytes: 1 << 20})
 		frame := text(strings.Repeat("x", 10*catchUpBytes))
 		require.NoError(t, s.Enqueue(frame))
 		buf := make([]byte, catchUpBytes)
@@ -300,6 +303,9 @@ func TestBlockingWriterNoticesProgress(t *testing.T) {
 		synctest.Wait()
 		require.Empty(t, c.slowReasons())
 		require.Zero(t, s.queue, "idle sockets keep no memory")
+		require.Subset(t, metricsOf(t, p), map[string]float64{
+			"writes_total": 11, "frames_total": 1, "bytes_total": float64(len(frame)),
+		})
 	})
 }
 
@@ -360,15 +366,42 @@ func readTwo(t *testing.T, conn net.Conn) [][]byte {
 }
 
 func TestCloseWithLimitsABlockingWrite(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		_, s, c, _ := piped(t, Options{Shards: 1, SlowTimeout: time.Hour})
-		require.NoError(t, s.Enqueue(text("nobody reads this")))
-		synctest.Wait()
-		start := time.Now()
-		s.CloseWith(goingAway, time.Now().Add(3*time.Second))
-		reason, err := c.wait(t)
-		require.Equal(t, ReasonClosed, reason)
-		require.Error(t, err)
-		require.Equal(t, 3*time.Second, time.Since(start))
-	})
+	const limit = 3 * time.Second
+	for name, closeWith := range map[string]func(*Socket){
+		"CloseWith": func(s *Socket) { s.CloseWith(goingAway, time.Now().Add(limit)) },
+		"a close frame of the library": func(s *Socket) {
+			g := Guard(s.conn)
+			g.Bind(s)
+			_, _ = g.Write(goingAway)
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			_, s, c, _ := piped(t, Options{Shards: 1, SlowTimeout: time.Hour, CloseTimeout: limit})
+			conn := &failureConn{Conn: s.conn}
+			s.conn = conn
+			require.NoError(t, s.Enqueue(text("nobody reads this")))
+			synctest.Wait()
+			start := time.Now()
+			closeWith(s)
+			reason, err := c.wait(t)
+			require.Equal(t, ReasonClosed, reason, name)
+			require.Error(t, err, name)
+			require.Equal(t, limit, time.Since(start), name)
+			require.Equal(t, 1, conn.failures, "%s: TLS could not continue after an earlier timeout", name)
+		})
+	}
+}
+
+// A failureConn counts its failed writes.
+type failureConn struct {
+	net.Conn
+	failures int
+}
+
+func (c *failureConn) Write(b []byte) (int, error) {
+	n, err := c.Conn.Write(b)
+	if err != nil {
+		c.failures++
+	}
+	return n, err
 }

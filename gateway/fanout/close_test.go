@@ -166,7 +166,9 @@ func TestAbort(t *testing.T) {
 	require.ErrorIs(t, s.Enqueue(text("late")), ErrClosed)
 	release()
 	require.Empty(t, readAll(t, client))
-	require.EqualValues(t, 1, metricsOf(t, p)["dropped_frames_total:aborted"])
+	require.Subset(t, metricsOf(t, p), map[string]float64{
+		"dropped_frames_total:aborted": 1, "dropped_bytes_total:aborted": float64(len(text("never written"))),
+	})
 }
 
 // Abort ends the goroutine that waits for the client.
@@ -258,6 +260,25 @@ func TestPoolCloseClosesAllSocketsAndWaits(t *testing.T) {
 	_, err = p.Attach(server, SocketOptions{})
 	require.ErrorIs(t, err, ErrClosed)
 	p.Close()
+}
+
+// Sockets that close do not make the pool forget others.
+func TestPoolCloseAfterOtherCloses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, _, first, _ := piped(t, Options{Shards: 1})
+		var sockets []*Socket
+		for range 3 {
+			conn, _ := net.Pipe()
+			s, err := p.Attach(conn, SocketOptions{})
+			require.NoError(t, err)
+			sockets = append(sockets, s)
+		}
+		sockets[0].Abort()
+		sockets[2].Abort()
+		p.Close()
+		require.Equal(t, []Reason{ReasonPoolClosed}, first.closed)
+		require.Equal(t, ReasonPoolClosed, sockets[1].reason)
+	})
 }
 
 // Callbacks may use the socket and the pool, because no lock is held.
@@ -376,18 +397,20 @@ func TestSlowFrameOfOneSocket(t *testing.T) {
 
 func TestInvalidOptions(t *testing.T) {
 	_, err := NewPool(Options{
-		Shards: -1, MaxQueueBytes: 10, HardQueueBytes: 9, SlowTimeout: -1, CloseTimeout: -1, LagBytes: -1,
-		SendBufferBytes: -1, UserTimeout: -1,
+		Shards: -1, MaxQueueBytes: 10, HardQueueBytes: 9, SlowTimeout: -1, CloseTimeout: -2, LagBytes: -3,
+		SendBufferBytes: -4, UserTimeout: -5,
 	})
 	for _, want := range []string{
 		"Shards must be at least 1, got -1", "HardQueueBytes must be at least MaxQueueBytes (10), got 9",
-		"SlowTimeout must be positive, got -1ns", "CloseTimeout must be positive", "LagBytes must be at least 1",
-		"SendBufferBytes must not be negative", "UserTimeout must not be negative",
+		"SlowTimeout must be positive, got -1ns", "CloseTimeout must be positive, got -2ns",
+		"LagBytes must be at least 1, got -3", "SendBufferBytes must not be negative, got -4",
+		"UserTimeout must not be negative, got -5ns",
 	} {
 		require.ErrorContains(t, err, want)
 	}
-	_, err = NewPool(Options{MaxQueueBytes: -1})
+	_, err = NewPool(Options{MaxQueueBytes: -1, SendBufferBytes: -2})
 	require.ErrorContains(t, err, "MaxQueueBytes must be at least 1, got -1")
+	require.ErrorContains(t, err, "SendBufferBytes must not be negative, got -2")
 }
 
 func TestDefaultOptions(t *testing.T) {

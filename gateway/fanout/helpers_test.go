@@ -286,12 +286,16 @@ func metricsOf(t testing.TB, p *Pool) map[string]float64 {
 	require.NoError(t, err)
 	values := make(map[string]float64)
 	for _, f := range families {
+		require.True(t, strings.HasSuffix(f.GetHelp(), "."), f.GetHelp())
 		for _, m := range f.GetMetric() {
 			name := strings.TrimPrefix(f.GetName(), metricPrefix)
 			for _, l := range m.GetLabel() {
 				name = fmt.Sprintf("%s:%s", name, l.GetValue())
 			}
 			values[name] = m.GetCounter().GetValue() + m.GetGauge().GetValue() + float64(m.GetHistogram().GetSampleCount())
+			if h := m.GetHistogram(); h != nil {
+				values[name+"_sum"] = h.GetSampleSum()
+			}
 		}
 	}
 	return values

@@ -69,10 +69,13 @@ func TestWaitsOfFrames(t *testing.T) {
 			require.EqualValues(t, 3, m[name], name)
 		}
 		require.EqualValues(t, 1, m["sockets"])
-		require.NoError(t, s.Enqueue(text("x")))
+		require.InDelta(t, 0.03, m["pass_seconds_sum"], 1e-9)
+		require.InDelta(t, 0.06, m["wait_seconds_sum"], 1e-9)
+		publishTo(p, []*Socket{s, s}, text("x"), true)
 		time.Sleep(time.Second)
 		synctest.Wait()
-		require.Equal(t, (10+20+30+10)*time.Millisecond, p.Stats().Waits.Sum)
+		require.Equal(t, (10+20+30+2*10)*time.Millisecond, p.Stats().Waits.Sum)
+		require.Subset(t, metricsOf(t, p), map[string]float64{"writes_total": 4, "frames_total": 5})
 	})
 }
 

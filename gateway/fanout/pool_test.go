@@ -91,6 +91,7 @@ func TestOverrun(t *testing.T) {
 	require.EqualValues(t, 1, m["slow_closes_total:overrun"])
 	require.EqualValues(t, n+1, m["dropped_frames_total:overrun"])
 	require.EqualValues(t, (n+1)*len(frame), m["dropped_bytes_total:overrun"])
+	require.Zero(t, m["queue_bytes"])
 	eventually(t, func() bool { return !p.Lagging() }, "still lagging")
 }
 

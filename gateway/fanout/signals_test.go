@@ -176,6 +176,21 @@ func TestProbesShowThatSignalsAreLate(t *testing.T) {
 	require.Zero(t, other.signals.probed, "it does not answer")
 }
 
+// A client that is far away is only late if it takes longer than usual.
+func TestDistantClientsAreNotLate(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, s, _, _ := piped(t, Options{})
+		s.signals = &signals{probed: p.now()}
+		time.Sleep(time.Second)
+		s.Answered()
+		s.signals.probed = p.now()
+		time.Sleep(time.Second + lateAfter)
+		require.False(t, s.isLate())
+		time.Sleep(time.Millisecond)
+		require.True(t, s.isLate())
+	})
+}
+
 // Waiting until signals would be in time does not make a client slow.
 func TestLateSignalsPostponeTheSlowTimeout(t *testing.T) {
 	p := newPool(t, Options{})
