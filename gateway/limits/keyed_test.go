@@ -23,7 +23,7 @@ func TestKeyedBurstThenRate(t *testing.T) {
 	}
 	require.InDelta(t, 250*time.Millisecond, l.Take("a", start), float64(time.Microsecond))
 	require.Zero(t, l.Take("b", start), "each key has its own limit")
-	require.Positive(t, l.Take("a", start.Add(249*time.Millisecond)))
+	require.InDelta(t, time.Millisecond, l.Take("a", start.Add(249*time.Millisecond)), float64(time.Microsecond))
 	require.Zero(t, l.Take("a", start.Add(251*time.Millisecond)))
 }
 

@@ -165,6 +165,24 @@ func TestPendingLimitsHold(t *testing.T) {
 	}
 }
 
+// An address whose connections have left does not lose its others.
+func TestAddressesWithFewerConnectionsAreSpared(t *testing.T) {
+	p := NewPending(1<<30, func() int { return 100 }, func(string) {})
+	var conns [][]*pendingConn
+	for address, count := range []int{6, 5, 2, 4} { // in the heap, the last one is below the second
+		conns = append(conns, nil)
+		for range count {
+			c := &pendingConn{addr: netip.AddrFrom4([4]byte{127, 0, 0, byte(address)})}
+			conns[address] = append(conns[address], c)
+			p.enter(c, 0)
+		}
+	}
+	for _, c := range slices.Concat(conns[1][1:], conns[0][1:]) {
+		p.leave(c)
+	}
+	require.Equal(t, conns[3][0].addr, p.largest[0].addr)
+}
+
 func headerLines(n int) string {
 	var b strings.Builder
 	for i := range n {

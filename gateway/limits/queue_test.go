@@ -39,7 +39,11 @@ func TestQueueRefusesTooLongWaits(t *testing.T) {
 		answer := d.Arrive(begin)
 		require.False(t, answer.Full || answer.TooSlow)
 	}
-	require.True(t, d.Arrive(begin).TooSlow)
+	for range 5 {
+		require.True(t, d.Arrive(begin).TooSlow)
+	}
+	backlog := d.Arrive(begin.Add(50 * time.Millisecond)).Backlog.Round(time.Millisecond)
+	require.Equal(t, (250+450)*time.Millisecond, backlog, "the waiting clients and the refused ones, each 50 ms less")
 	require.Equal(t, 2, d.Waiting())
 }
 

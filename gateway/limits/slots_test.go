@@ -8,6 +8,20 @@ import (
 	"pgregory.net/rapid"
 )
 
+func TestEachSlotLimitWorksAlone(t *testing.T) {
+	for want, opts := range map[Bound]SlotOptions{
+		Connections:           {Connections: 2},
+		ConnectionsPerAddress: {Connections: 9, PerAddress: 2},
+		ConnectionsPerMember:  {Connections: 9, PerMember: 2},
+	} {
+		s := NewSlots(opts)
+		for _, want := range []Bound{None, None, want} {
+			_, bound := s.Take(netip.IPv6Loopback(), "ann")
+			require.Equal(t, want, bound)
+		}
+	}
+}
+
 // TestSlotLimitsHold compares random arrivals and departures with a simple model.
 func TestSlotLimitsHold(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
