@@ -11,7 +11,9 @@ import (
 )
 
 func TestSetKeepsTheNewestSignalOfEachKey(t *testing.T) {
-	keys := []latest.Key{{"a", "ann", "cursor"}, {"b", "ann", "cursor"}, {"a", "bob", "cursor"}, {"a", "ann", "zoom"}, {}}
+	keys := []latest.Key{
+		{"a", "ann", "cursor"}, {"b", "ann", "cursor"}, {"a", "", "cursor"}, {"a", "ann", "zoom"}, {"a", "ann", ""},
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		var set latest.Set
 		var order []latest.Key
