@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/telemetry"
@@ -66,14 +67,16 @@ func TestNextLineLogsWhatWasSuppressed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var suppressed int
 		_, logger, out := sampled(1, &suppressed)
-		logger.Info("refused")
-		logger.Info("refused")
-		time.Sleep(time.Second)
-		logger.Info("refused", "n", 3)
+		for range 2 {
+			for i := range 3 {
+				logger.Info("refused", "n", i)
+			}
+			time.Sleep(time.Second)
+		}
 		require.Equal(t, []string{
-			"level=INFO msg=refused",
-			`level=INFO msg="similar lines suppressed" line=refused suppressed=1`,
-			"level=INFO msg=refused n=3",
+			"level=INFO msg=refused n=0",
+			`level=INFO msg="similar lines suppressed" line=refused suppressed=2`,
+			"level=INFO msg=refused n=0",
 		}, lines(out))
 	})
 }
@@ -135,6 +138,7 @@ func TestConcurrentLines(t *testing.T) {
 	counting := slog.NewTextHandler(lineWriter(func(line string) {
 		mu.Lock()
 		defer mu.Unlock()
+		assert.True(t, strings.HasPrefix(line, "time="), line)
 		var n int
 		if _, after, ok := strings.Cut(line, "suppressed="); ok {
 			_, _ = fmt.Sscan(after, &n)

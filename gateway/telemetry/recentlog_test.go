@@ -32,7 +32,7 @@ func TestRecentLogs(t *testing.T) {
 	require.Equal(t, "link broke", got[1].Message)
 	require.Equal(t, `node=gw-0 link.peer=gw-1 link.error="connection refused" link.at.port=7946`, got[1].Detail)
 	require.Equal(t, "warn", got[1].Level)
-	require.False(t, got[1].At.IsZero())
+	require.WithinDuration(t, time.Now(), got[1].At, time.Hour)
 	require.Len(t, recent.Latest(1), 1)
 }
 
@@ -45,6 +45,12 @@ func TestRecentLogsIgnoreTheLogLevel(t *testing.T) {
 		require.Equal(t, message, recent.Latest(1)[0].Message)
 	}
 	require.Empty(t, out.String())
+	require.False(t, logger.Enabled(t.Context(), slog.LevelInfo))
+	logger.Error("logged")
+	logger = slog.New(recent.Handler(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelDebug})))
+	logger.Debug("logged")
+	require.Equal(t, 2, strings.Count(out.String(), "msg=logged"))
+	require.Len(t, recent.Latest(10), 3)
 }
 
 func TestRecentLogsAreLimited(t *testing.T) {

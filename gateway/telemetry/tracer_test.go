@@ -10,9 +10,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.opentelemetry.io/otel/trace"
 
@@ -71,6 +73,7 @@ func counter(t *testing.T, r *prometheus.Registry, name, labels string) float64 
 	families, err := r.Gather()
 	require.NoError(t, err)
 	for _, f := range families {
+		assert.True(t, strings.HasSuffix(f.GetHelp(), "."), f.GetHelp())
 		for _, m := range f.GetMetric() {
 			if f.GetName() == name && (len(m.GetLabel()) == 0 || m.GetLabel()[0].GetValue() == labels) {
 				return m.GetCounter().GetValue()
@@ -127,7 +130,7 @@ func TestExport(t *testing.T) {
 	linked.Refuse("forbidden", false)
 	linked.Set(telemetry.Deliveries(3))
 	linked.End()
-	tracer.Within(root.Trace(), "stored", trace.SpanKindInternal).End()
+	tracer.Within(root.Trace(), "stored", trace.SpanKindClient).End()
 
 	publish := receiver.Await(1, "the root", otlp.Named("publish", root.TraceID()))[0]
 	forward := receiver.Await(1, "its child", otlp.Named("forward", root.TraceID()))[0]
@@ -135,7 +138,8 @@ func TestExport(t *testing.T) {
 	require.Empty(t, strings.Trim(publish.ParentID, "0"))
 	require.Equal(t, publish.SpanID, forward.ParentID)
 	require.Equal(t, forward.SpanID, deliver.ParentID)
-	require.Equal(t, publish.SpanID, receiver.Await(1, "a late child", otlp.Named("stored", root.TraceID()))[0].ParentID)
+	late := receiver.Await(1, "a late child", otlp.Named("stored", root.TraceID()))[0]
+	require.Equal(t, []string{publish.SpanID, "SPAN_KIND_CLIENT"}, []string{late.ParentID, late.Kind.String()})
 	require.Equal(t, map[string]any{
 		"messaging.system": "starling", "messaging.operation.name": "forward", "messaging.operation.type": "send",
 		"messaging.destination.name": "room", "messaging.message.id": "m1", "messaging.message.body.size": int64(3),
@@ -192,60 +196,67 @@ func TestSampling(t *testing.T) {
 	require.NotNil(t, span, "the parent is sampled")
 	require.Equal(t, trace.TraceID{1}.String(), span.TraceID())
 	span.End()
-	require.Equal(t, trace.SpanID{2}.String(), receiver.Await(1, "it", otlp.Named("publish", span.TraceID()))[0].ParentID)
+	got := receiver.Await(1, "it", otlp.Named("publish", span.TraceID()))[0]
+	require.Equal(t, []string{trace.SpanID{2}.String(), "SPAN_KIND_SERVER"}, []string{got.ParentID, got.Kind.String()})
 
 	all, _, _ := start(t, config(receiver.URL))
 	require.Nil(t, all.Start(parent(0), "publish", trace.SpanKindServer), "the parent's decision takes precedence")
 	require.NotNil(t, all.Start(trace.SpanContext{}, "publish", trace.SpanKindServer))
 }
 
-func TestMaxPerSecond(t *testing.T) {
-	receiver := otlp.New(t)
-	cfg := config(receiver.URL)
-	cfg.MaxPerSecond = 5
-	tracer, registry, _ := start(t, cfg)
-	begin := time.Now()
+func TestSampleRatio(t *testing.T) {
+	cfg := config(otlp.New(t).URL)
+	cfg.SampleRatio, cfg.MaxPerSecond = 0.25, 2000
+	tracer, _, _ := start(t, cfg)
 	sampled := 0
-	const storm = 100
-	for range storm {
-		if span := tracer.StartLinked(nil, "publish", trace.SpanKindServer); span != nil {
+	for range 2000 {
+		if tracer.StartLinked(nil, "publish", trace.SpanKindServer) != nil {
 			sampled++
-			span.End()
-			// Other spans of the same trace don't count.
-			require.NotNil(t, tracer.Child(span.Trace(), "forward", trace.SpanKindProducer))
-			require.NotNil(t, tracer.Continue(span.Trace(), "deliver", trace.SpanKindConsumer))
 		}
 	}
-	client := trace.NewSpanContext(trace.SpanContextConfig{
-		TraceID: trace.TraceID{1}, SpanID: trace.SpanID{1}, TraceFlags: trace.FlagsSampled,
+	require.InDelta(t, 500, sampled, 200) // ten standard deviations
+}
+
+func TestMaxPerSecond(t *testing.T) {
+	cfg := config(otlp.New(t).URL)
+	cfg.MaxPerSecond = 5
+	synctest.Test(t, func(t *testing.T) {
+		tracer, registry, _ := start(t, cfg)
+		parent := &hub.Trace{TraceID: [16]byte{1}, SpanID: [8]byte{1}}
+		client := trace.NewSpanContext(trace.SpanContextConfig{
+			TraceID: parent.TraceID, SpanID: parent.SpanID, TraceFlags: trace.FlagsSampled,
+		})
+		for name, begin := range map[string]func() *telemetry.Span{
+			"new":         func() *telemetry.Span { return tracer.StartLinked(nil, "publish", trace.SpanKindServer) },
+			"late":        func() *telemetry.Span { return tracer.Within(parent, "late", trace.SpanKindServer) },
+			"of a client": func() *telemetry.Span { return tracer.Start(client, "publish", trace.SpanKindServer) },
+		} {
+			for i := range 7 {
+				require.Equal(t, i < 5, begin() != nil, name)
+				// Other spans of the same trace don't count.
+				require.NotNil(t, tracer.Child(parent, "forward", trace.SpanKindProducer))
+				require.NotNil(t, tracer.Continue(parent, "deliver", trace.SpanKindConsumer))
+			}
+			time.Sleep(time.Second)
+		}
+		require.InDelta(t, 3*2, counter(t, registry, "starling_tracing_limited_total", ""), 0)
 	})
-	for range storm {
-		if tracer.Within(&hub.Trace{TraceID: [16]byte{1}, SpanID: [8]byte{1}}, "late", trace.SpanKindServer) != nil {
-			sampled++
-		}
-		if tracer.Start(client, "publish", trace.SpanKindServer) != nil {
-			sampled++
-		}
-	}
-	require.GreaterOrEqual(t, sampled, 5)
-	require.LessOrEqual(t, float64(sampled), 5+5*time.Since(begin).Seconds()+1)
-	require.InDelta(t, 3*storm-sampled, counter(t, registry, "starling_tracing_limited_total", ""), 0)
 }
 
 func TestShutdownSendsQueuedSpans(t *testing.T) {
 	receiver := otlp.New(t)
 	t.Setenv("OTEL_EXPORTER_OTLP_TIMEOUT", "soon") // causes a warning, although there is no logger
-	tracer, err := telemetry.NewTracer(config(receiver.URL+"/v1/traces/"), nil, nil)
+	tracer, err := telemetry.NewTracer(config(receiver.URL+"/otlp/v1/traces/"), nil, nil)
 	require.NoError(t, err)
 	tracer.StartLinked(nil, "publish", trace.SpanKindServer).End()
 	shutdown(t, tracer, patience)
 	require.Len(t, receiver.Spans(), 1)
-	require.Equal(t, "/v1/traces", receiver.Requests()[0].URL.Path)
+	require.Equal(t, "/otlp/v1/traces", receiver.Requests()[0].URL.Path)
 }
 
 func TestExemplars(t *testing.T) {
 	registry := prometheus.NewRegistry()
-	latency := telemetry.NewLatency(registry, "latency", "")
+	latency := telemetry.NewLatency(registry, "latency", "How long it takes.")
 	r := httptest.NewRequest(http.MethodGet, "/", http.NoBody)
 	for _, want := range []string{"", strings.Repeat("0a", 16)} {
 		if want != "" {
@@ -261,6 +272,8 @@ func TestExemplars(t *testing.T) {
 	require.NoError(t, err)
 	histogram := families[0].GetMetric()[0].GetHistogram()
 	require.EqualValues(t, 4, histogram.GetSampleCount())
+	require.InDelta(t, 4*0.3, histogram.GetSampleSum(), 1e-9)
+	require.Equal(t, "How long it takes.", families[0].GetHelp())
 	require.Equal(t, strings.Repeat("0a", 16), histogram.GetBucket()[12].GetExemplar().GetLabel()[0].GetValue())
 }
 
@@ -319,7 +332,8 @@ func TestFailuresAreLoggedOnce(t *testing.T) {
 		require.Eventually(t, func() bool { return failures() > float64(n) }, patience, time.Millisecond)
 	}
 	require.Equal(t, 1, strings.Count(log.String(), "sending traces failed"), "%s", log)
-	require.Contains(t, log.String(), "401")
+	require.Contains(t, log.String(), "endpoint="+receiver.URL+` dropped=1 error=`)
+	require.Contains(t, log.String(), "401 Unauthorized")
 	require.NotContains(t, log.String(), "works again")
 	receiver.Answer(http.StatusOK)
 	tracer.StartLinked(nil, "publish", trace.SpanKindServer).End()

@@ -194,7 +194,7 @@ func TestUploadRetries(t *testing.T) {
 			RejectedSpans: rejected, ErrorMessage: message,
 		}})
 		require.NoError(t, err)
-		return string(b) + "\x2a\x01x" // and an unknown field
+		return "\x2a\x02\x0a\x7f" + string(b) + "\x2a\x01x" // between unknown fields
 	}
 	fail := func(err error) transport {
 		return func() (*httptest.ResponseRecorder, error) { return nil, err }
@@ -210,7 +210,8 @@ func TestUploadRetries(t *testing.T) {
 		"some rejected": {responses: []transport{respond(200, "Content-Type", protobuf, partial(7, "too old"))}, err: "rejected 7 spans: too old"},
 		"all rejected":  {responses: []transport{respond(200, "Content-Type", protobuf, partial(7, ""))}, err: "rejected 7 spans"},
 		"with a hint":   {responses: []transport{respond(200, "Content-Type", protobuf, partial(0, "use gzip"))}, err: "use gzip"},
-		"truncated":     {responses: []transport{respond(200, "Content-Type", protobuf, partial(7, "too old")[:5])}},
+		"truncated":     {responses: []transport{respond(200, "Content-Type", protobuf, partial(7, "too old")[:9])}},
+		"newer format":  {responses: []transport{respond(200, "Content-Type", protobuf, "\x0a\x02\x28\x07")}},
 		"garbage":       {responses: []transport{respond(200, "Content-Type", protobuf, "\xff")}},
 		"too large":     {responses: []transport{respond(200, "", "", strings.Repeat("x", 4<<20+1))}, err: "too large"},
 		"bad request":   {responses: []transport{respond(400, "Retry-After", "1", "no spans\n")}, err: "400 Bad Request: no spans"},
@@ -256,7 +257,10 @@ func TestUploadGivesUp(t *testing.T) {
 		u.client.Transport = respond(503, "", "", "overloaded")
 		require.ErrorContains(t, upload(t, u), "overloaded")
 		require.LessOrEqual(t, time.Since(begin), maxUpload)
-		require.Greater(t, time.Since(begin), firstRetry)
+		first := time.Since(begin)
+		require.Greater(t, first, firstRetry)
+		require.Error(t, upload(t, u))
+		require.NotEqual(t, 2*first, time.Since(begin), "gateways do not retry all at once")
 
 		begin = time.Now()
 		ctx, cancel := context.WithCancel(t.Context())
