@@ -542,7 +542,7 @@ func TestNewestSignals(t *testing.T) {
 	})
 }
 
-// A page ends once it takes half of the send queue, so that it does not get its client disconnected.
+// A page ends at half of the send queue, so that its client is not disconnected.
 func TestHistoryPagesFitTheQueue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		srv := newOffline(t, withHistory(t, nil, nil))
