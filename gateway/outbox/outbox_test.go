@@ -2,6 +2,7 @@ package outbox
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -45,6 +46,9 @@ type gateway struct {
 	isStandalone      bool
 	prepareErr        error
 	prepares, deletes int
+	// readErr is why the outbox cannot be read. largest is the size of the largest deletion.
+	readErr error
+	largest int
 	// deleted are the IDs of deleted messages. Those that were moved to the archive have a +.
 	deleted []string
 }
@@ -122,14 +126,14 @@ func (g *gateway) state(pause time.Duration) string {
 	return strings.Join(ids, " ") + "|" + strings.Join(g.deleted, " ")
 }
 
-func (g *gateway) Prepare(context.Context) error {
+func (g *gateway) Prepare(ctx context.Context) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.prepares++
 	if g.isDown {
 		return errFull
 	}
-	return g.prepareErr
+	return cmp.Or(ctx.Err(), g.prepareErr)
 }
 
 // Read implements [Reader]. Each call returns all messages again.
@@ -142,8 +146,8 @@ func (g *gateway) Read(ctx context.Context, publish func(*archive.Draft), looked
 	switch {
 	case isDown:
 		return false, errFull
-	case isOther:
-		return false, nil
+	case isOther || g.readErr != nil:
+		return false, g.readErr
 	}
 	for _, d := range drafts {
 		publish(d)
@@ -156,11 +160,12 @@ func (g *gateway) Read(ctx context.Context, publish func(*archive.Draft), looked
 	return true, ctx.Err()
 }
 
-func (g *gateway) DeleteDrafts(_ context.Context, ids []archive.DraftID, keep bool) error {
+func (g *gateway) DeleteDrafts(ctx context.Context, ids []archive.DraftID, keep bool) error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.deletes++
-	if g.deleteFails {
+	g.largest = max(g.largest, len(ids))
+	if g.deleteFails || ctx.Err() != nil {
 		return errFull
 	}
 	gone := make(map[archive.DraftID]bool, len(ids))
@@ -198,7 +203,13 @@ func (g *gateway) Publish(m actions.Message) (mid string, duplicate bool, err er
 	return m.MID, false, nil
 }
 
-func (g *gateway) WhenStored(_ string, answered func(partial bool)) { g.answer(answered) }
+func (g *gateway) WhenStored(channel string, answered func(partial bool)) {
+	if g.HasHistory(channel) {
+		g.answer(answered)
+	} else {
+		answered(false)
+	}
+}
 
 // answer calls a function like the history: at once if another gateway has the messages, and
 // otherwise after a second.
@@ -273,6 +284,26 @@ func TestUnconfirmedMessagesAreLimited(t *testing.T) {
 		g.set(func() { g.isLonely = false })
 		g.state(time.Minute)
 		require.Equal(t, []int{3 * maxUnconfirmed, 0}, []int{len(g.published), len(g.drafts)})
+	})
+}
+
+func TestBacklogIsDeletedInBatches(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		// The others queue up while the first one is stored.
+		g := start(t, nil, append([]string{"kept"}, slices.Repeat([]string{"plain"}, 2*maxBatch)...)...)
+		g.state(2 * time.Second)
+		require.Equal(t, []int{maxBatch, 0}, []int{g.largest, len(g.drafts)})
+	})
+}
+
+// Otherwise, the next gateway would publish the message again.
+func TestStopRepeatsFailedDeletions(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := start(t, func(g *gateway) { g.deleteFails = true }, "plain")
+		require.Equal(t, "0|", g.state(retryPause/2))
+		g.set(func() { g.deleteFails = false })
+		g.stop()
+		require.Equal(t, "0|0", g.state(0))
 	})
 }
 
@@ -397,5 +428,18 @@ func TestTablesCannotBeCreated(t *testing.T) {
 			require.Equal(t, want, err)
 		}
 		require.Regexp(t, `^.*reason=denied.*\n.*reason=full.*\n.*outbox works again.*\n$`, g.log.String())
+	})
+}
+
+// A failure counts from the start, even if the tables can be checked in between.
+func TestOutboxCannotBeRead(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		begin := time.Now()
+		g := start(t, func(g *gateway) { g.readErr = archive.ErrDenied })
+		g.state(5 * time.Second)
+		since, err := g.Failure()
+		require.ErrorIs(t, err, archive.ErrDenied)
+		require.Equal(t, begin, since)
+		require.Equal(t, 5*time.Second, g.Behind())
 	})
 }
