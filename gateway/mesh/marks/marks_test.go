@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -33,7 +34,7 @@ type wiring struct {
 	largest int
 }
 
-func (w *wiring) HasRoom(hub.Boot) bool { return !w.full.Load() }
+func (w *wiring) HasRoom(to hub.Boot) bool { return w.tables[to] != nil && !w.full.Load() }
 
 func (w *wiring) SendHistory(to hub.Boot, kind link.Kind, body []byte) (uint64, bool) {
 	w.kind = kind
@@ -241,6 +242,13 @@ func TestOldestMarksAreForgotten(t *testing.T) {
 	table.Move(read("u", "a", 1))
 	table.Move(read("u", "b", 1))
 	require.Len(t, table.marks, 1, "the newest one stays")
+
+	long := strings.Repeat("x", 100)
+	for _, m := range []Mark{{Member: long}, {Channel: long}, {MID: long}} {
+		table = New(Config{Bytes: 2*entryBytes + len(long)})
+		table.Learn([]Mark{read("u", "a", 1), m})
+		require.Len(t, table.marks, 1, "all texts count: %+v", m)
+	}
 }
 
 func TestOwnMarksComeInParts(t *testing.T) {
