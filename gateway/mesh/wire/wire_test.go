@@ -81,6 +81,21 @@ func TestPublishRoundTrip(t *testing.T) {
 	})
 }
 
+// Histories allocate by Size and keep the buffer, so a wrong one wastes memory.
+func TestSizeCountsAllTexts(t *testing.T) {
+	e, p := &hub.Event{}, &wire.Publish{Change: &wire.Change{}}
+	p.Event = e
+	o := &p.Options
+	for i, text := range []*string{
+		&e.Channel, &e.Type, &e.From, &e.Info, &e.MID, &o.Key, &o.ExceptConnID, &o.ExceptSession, &o.ExceptMemberID,
+		&p.Change.By,
+	} {
+		before := p.Size()
+		*text = strings.Repeat("x", 100)
+		require.Equal(t, before+100, p.Size(), "text %d", i)
+	}
+}
+
 // A reader returns only zero values after the first error.
 func TestReader(t *testing.T) {
 	for name, tt := range map[string]struct {
