@@ -260,8 +260,9 @@ func testLoad(t *testing.T, s *store) {
 
 	large, text := message("c", 1000), fmt.Appendf(nil, `"%01000d"`, 0)
 	large.Payload, large.Info, large.Extra = text, text, text
+	large.Channel, large.Sender = strings.Repeat("c", 200), strings.Repeat("s", 200)
 	token = s.write(t, archive.Batch{Messages: []archive.Message{large}, Logs: []byte("l")})
-	list, loaded = load(archive.Limits{Bytes: 3000})
+	list, loaded = load(archive.Limits{Bytes: 3500})
 	require.Empty(t, list, "all parts of a message count, and smaller ones must not leave a hole")
 	require.Equal(t, large.At+1, loaded.Since)
 }
@@ -345,6 +346,7 @@ func testOldChange(t *testing.T, s *store) {
 func testPage(t *testing.T, s *store) {
 	list := messages("c", 100)
 	gaps := []archive.Gap{{start + 50, start + 51}, {start + 50, start + 52}, {start - 9, start - 8}}
+	gaps = append(gaps, gaps[0]) // the longest one counts, wherever it is
 	s.write(t, archive.Batch{Messages: slices.Concat(messages("b", 3), list, messages("d", 3)), Gaps: gaps})
 	require.Equal(t, archive.Gap{Since: start - 9, Until: start - 8}, gaps[2], "the batch can be written again")
 	s.write(t, archive.Batch{Gaps: []archive.Gap{{start + 50, start + 50}}}) // a gap never becomes shorter

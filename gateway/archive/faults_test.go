@@ -284,6 +284,12 @@ func TestFailedStatements(t *testing.T) {
 	failEach(func() error { _, err := a.Find(ctx, "c", "c-1"); return err })
 	failEach(func() error { _, err := a.By(ctx, "ann", 1); return err })
 	failEach(func() error { return a.Erase(ctx, "ann", nil) })
+	for n := range int64(3) {
+		countdown.Store(n + 1)
+		next, _, err := a.Expire(ctx, "b", func(string) time.Duration { return 0 })
+		require.Error(t, err)
+		require.Equal(t, "b", next, "a failed step is repeated")
+	}
 	failEach(func() error { _, _, err := a.Expire(ctx, "", keep); return err })
 	failEach(func() error { return a.SaveReads(ctx, []archive.Read{{Member: "ann", Channel: "c", MID: "c-1"}}) })
 	failEach(func() error { _, err := a.Reads(ctx, "ann", nil); return err })
@@ -298,8 +304,4 @@ func TestFailedStatements(t *testing.T) {
 			return err
 		})
 	}
-	countdown.Store(1)
-	next, _, err := a.Expire(ctx, "b", keep)
-	require.Error(t, err)
-	require.Equal(t, "b", next, "a failed step is repeated")
 }

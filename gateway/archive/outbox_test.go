@@ -17,6 +17,7 @@ func TestOutbox(t *testing.T) {
 	runPooled(t, map[string]func(t *testing.T, s *store){
 		"order":          testOutbox,
 		"lock":           testOutboxLock,
+		"two clusters":   testOutboxesOfTwoClusters,
 		"isolation":      testOutboxIsolation,
 		"drafts":         testDrafts,
 		"invalid drafts": testInvalidDrafts,
@@ -147,6 +148,20 @@ func testDrafts(t *testing.T, s *store) {
 		require.Equal(t, []string{mid, "ünï';--", "order: 🐦"}, []string{d.MID, d.Channel, d.Type})
 		require.Equal(t, strings.HasSuffix(tt.argument, "'ann'"), d.Sender == "ann")
 	}
+}
+
+// Clusters that share a database read their outboxes at the same time.
+func testOutboxesOfTwoClusters(t *testing.T, s *store) {
+	other := open(t, archive.Config{URL: fixed(s.server.URL()), Schema: "news", Cluster: "news"})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	both := false
+	_, err := s.Outbox(1000).Read(ctx, nil, func() {
+		both, _ = other.Outbox(1000).Read(ctx, nil, cancel)
+		cancel()
+	})
+	require.NoError(t, err)
+	require.True(t, both)
 }
 
 // The database refuses what the hub refuses, with the same message, and payloads over the limit of

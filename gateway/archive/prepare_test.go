@@ -9,7 +9,9 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
 
@@ -111,6 +113,16 @@ func TestReason(t *testing.T) {
 	require.Empty(t, archive.Reason(nil))
 	require.Equal(t, archive.ErrOther, archive.Reason(io.EOF))
 	require.Equal(t, archive.ErrFull, archive.Reason(fmt.Errorf("writing: %w", archive.ErrFull)))
+}
+
+func TestBehindGauge(t *testing.T) {
+	registry := prometheus.NewRegistry()
+	registry.MustRegister(archive.BehindGauge("outbox", func() time.Duration { return 1500 * time.Millisecond }))
+	families, err := registry.Gather()
+	require.NoError(t, err)
+	m := families[0].GetMetric()[0]
+	require.Equal(t, []any{"starling_archive_behind_seconds", "table", "outbox", 1.5},
+		[]any{families[0].GetName(), m.GetLabel()[0].GetName(), m.GetLabel()[0].GetValue(), m.GetGauge().GetValue()})
 }
 
 func TestConfigIsChecked(t *testing.T) {

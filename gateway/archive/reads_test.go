@@ -60,7 +60,8 @@ func testExpireReads(t *testing.T, s *store) {
 	old := archive.Position{At: start - 2*time.Hour.Milliseconds(), Boot: 1, Number: 1}
 	var list []archive.Read
 	for i := range members {
-		list = append(list, archive.Read{Member: fmt.Sprint("u", i), Channel: "c", MID: "m", Position: old})
+		channel := []string{"unlimited", "c"}[i%2]
+		list = append(list, archive.Read{Member: fmt.Sprint("u", i), Channel: channel, MID: "m", Position: old})
 	}
 	recent := archive.Position{At: s.cfg.Now().Add(-time.Second - time.Hour).UnixMilli(), Boot: 1, Number: 2}
 	list = append(list, archive.Read{Member: "u1", Channel: "d", MID: "m", Position: recent},
@@ -76,10 +77,12 @@ func testExpireReads(t *testing.T, s *store) {
 	for after := (archive.Read{}); ; steps++ {
 		next, err := s.ExpireReads(t.Context(), after, keep)
 		require.NoError(t, err)
+		require.Less(t, steps, 10)
 		if after = next; next == (archive.Read{}) {
 			break
 		}
 	}
 	require.Equal(t, 3, steps)
-	require.Equal(t, []string{"u1 d", "u1 unlimited"}, s.sql("SELECT member || ' ' || channel FROM $.reads ORDER BY 1"))
+	left := s.sql("SELECT channel || ' ' || count(*) FROM $.reads GROUP BY channel ORDER BY 1")
+	require.Equal(t, []string{"d 1", "unlimited 1251"}, left)
 }
