@@ -533,6 +533,65 @@ func (c *failingConn) SetDeadline(at time.Time) error {
 	return c.Conn.SetDeadline(at)
 }
 
+// A countingConn counts the reads and writes that have ended. Each is a system call.
+type countingConn struct {
+	net.Conn
+	reads, writes atomic.Int32
+}
+
+func (c *countingConn) Read(b []byte) (int, error) {
+	defer c.reads.Add(1)
+	return c.Conn.Read(b)
+}
+
+func (c *countingConn) Write(b []byte) (int, error) {
+	defer c.writes.Add(1)
+	return c.Conn.Write(b)
+}
+
+// Heartbeats are only sent when nothing else is.
+func TestLinksWriteLittle(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		conn := &countingConn{}
+		s := newInMemory(t, newRecorder(), func(c *SenderConfig, r *Receiver) {
+			c.Dial = func(context.Context) (net.Conn, error) {
+				conn.Conn, _ = dialPipe(r)
+				return conn, nil
+			}
+		})
+		s.Start()
+		time.Sleep(time.Second + 10*time.Millisecond) // between two ticks
+		// tenTimes returns the writes of both sides.
+		tenTimes := func(pause time.Duration, do func()) []int32 {
+			reads, writes := conn.reads.Load(), conn.writes.Load()
+			for range 10 {
+				do()
+				time.Sleep(pause)
+			}
+			return []int32{conn.writes.Load() - writes, conn.reads.Load() - reads}
+		}
+		require.Equal(t, []int32{20, 10}, tenTimes(500*time.Millisecond, func() {}), "an idle sender writes at each tick")
+		require.Equal(t, []int32{10, 10}, tenTimes(250*time.Millisecond, func() {
+			_, err := s.Enqueue(ClassState, FirstKind, nil)
+			require.NoError(t, err)
+		}))
+	})
+}
+
+// Frames that exceed one batch do not wait for a tick.
+func TestBurstIsSentAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, begin := newInMemory(t, newRecorder(), func(*SenderConfig, *Receiver) {}), time.Now()
+		for range 1000 {
+			_, err := s.Enqueue(ClassState, FirstKind, nil)
+			require.NoError(t, err)
+		}
+		s.Start()
+		flush(t, s)
+		require.Zero(t, time.Since(begin))
+	})
+}
+
 // Whichever step of a connection fails, the sender says so at once, and the next connection works.
 func TestFailedStepsAreNamed(t *testing.T) {
 	for n, step := range []string{

@@ -271,6 +271,7 @@ func TestWaitingConnections(t *testing.T) {
 		}, "the connection waits")
 	}
 	eventually(t, func() bool { return n.refusals(ReasonStale) == 1 }, "replaced")
+	require.Equal(t, []ReceiverPeer{{Boot: bootA}}, n.Peers(), "not connected")
 	forgotten := n.Forget(bootA)
 	eventually(t, func() bool { return n.refusals(ReasonStale) == 2 }, "forgotten")
 	close(release)

@@ -197,6 +197,23 @@ func TestFrameReader(t *testing.T) {
 	})
 }
 
+// Frames are acknowledged before the reader waits, and not while more of them are in the buffer.
+func TestFrameReaderAnnouncesWaits(t *testing.T) {
+	var wire bytes.Buffer
+	lengths := []int{0, 0, 0, 100 - headerBytes, 0, 200}
+	for _, n := range lengths {
+		writeFrame(t, &wire, header{length: n, kind: FirstKind}, make([]byte, n))
+	}
+	var waits []int
+	r := newFrameReader(&wire, 100, func() { waits[len(waits)-1]++ })
+	for range lengths {
+		waits = append(waits, 0)
+		_, _, err := r.next()
+		require.NoError(t, err)
+	}
+	require.Equal(t, []int{1, 0, 0, 1, 1, 1}, waits)
+}
+
 func TestMessageLimits(t *testing.T) {
 	message := func(length int) io.Reader {
 		head := binary.BigEndian.AppendUint32([]byte(helloMagic), uint32(length))
