@@ -60,6 +60,9 @@ func TestTraces(t *testing.T) {
 		require.Equal(t, []string{webSocket}, span.Links)
 		require.Equal(t, []any{"not_joined", "SPAN_KIND_SERVER"}, []any{span.Attributes["error.type"], span.Kind.String()})
 	}
+	require.Contains(t, say(t, conn, join), `"reply"`)
+	again := receiver.Await(1, "join", func(s otlp.Span) bool { return s.Name == "join" && s.TraceID != webSocket })[0]
+	require.Subset(t, again.Attributes, map[string]any{"starling.newly_present": false, "starling.partial": true})
 	say(t, conn, `{"type":"leave","payload":{"channel":"other"}}`)
 	say(t, conn, ping)
 	lines := log.all()

@@ -158,6 +158,8 @@ func TestRefusalsAreCountedByReason(t *testing.T) {
 	require.Equal(t, http.StatusBadRequest, get(eventsURL(url)+"member="))
 	require.Equal(t, []string{"not_websocket", "address", "bad_request", "credentials"}, refused.all())
 	require.Equal(t, []string{"capacity.connectionsPerAddress", "capacity.channelsPerConnection"}, hits.all())
+	_, why := srv.takeSlot(netip.MustParseAddr("127.0.0.1"), "bob")
+	require.GreaterOrEqual(t, why.retryAfter, fullRetry)
 }
 
 func TestConnectionsPerMember(t *testing.T) {
