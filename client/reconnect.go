@@ -62,12 +62,12 @@ func (c *Client) backOff(err error, retry *retrier, s Status) error {
 	d := decide(err, c.opts.TokenFunc != nil)
 	c.mu.Lock()
 	c.lastErr = err
-	refusedBefore := c.tokenRefused
+	closing, refusedBefore := c.closing, c.tokenRefused
 	if d.newToken {
 		c.token, c.tokenRefused = "", true
 	}
 	c.mu.Unlock()
-	if c.ctx.Err() != nil {
+	if closing { // the connection may end before the context does
 		return errStopped
 	}
 	if d.permanent != "" {

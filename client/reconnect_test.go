@@ -531,8 +531,14 @@ func TestLostPublishIsGivenUp(t *testing.T) {
 func TestProblemsAreLogged(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		var log strings.Builder
+		slowEnd := func(_ []string, a slog.Attr) slog.Attr {
+			if a.Value.String() == string(client.StateEnded) {
+				time.Sleep(time.Millisecond) // the gateway confirms the close in the meantime: not a failure
+			}
+			return a
+		}
 		c := s.client(client.Options{
-			Logger:    slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug})),
+			Logger:    slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug, ReplaceAttr: slowEnd})),
 			TokenFunc: func(context.Context) (string, error) { return "secret", nil },
 		})
 		p := s.welcome("a")
