@@ -476,14 +476,14 @@ func testRestarts(t *testing.T, server *postgrestest.Server) {
 		server.SQL(tt.sql + "; SELECT 1")
 		k = newKeeper(t, server, k.cfg.Boot+1)
 		k.onRequest = func() { time.Sleep(tt.delay) }
-		err := k.archiver.step(t.Context())
-		if k.onRequest = nil; err != nil {
+		if k.archiver.step(t.Context()) != nil {
 			time.Sleep(loadPatience)
 		} else {
 			clean := server.SQL("SELECT clean FROM starling.progress ORDER BY n DESC LIMIT 1")
 			require.Equal(t, []string{"f"}, clean, "this one may crash")
 		}
 		k.archive()
+		k.onRequest = nil
 		list, recovered := k.texts(Resumption{After: offset})
 		require.Equal(t, tt.recovered, recovered, tt.name)
 		require.Equal(t, tt.recovered, len(list) == 1, tt.name)

@@ -52,7 +52,7 @@ func TestEventsOfChanges(t *testing.T) {
 			seen, e := a.Offset("r"), step.want
 			e.Channel, e.MID, e.UnixMilli, e.Change.Type, e.Change.At = "r", "m", time.Now().UnixMilli(), "chat", at
 			answers := 0
-			step.change.OnStored = func(uint64, bool) { answers++ }
+			step.change.OnStored = func(_ uint64, partial bool) { require.False(t, partial); answers++ }
 			b.change("m", step.change)
 			require.Equal(t, 1, answers)
 			for _, n := range c.nodes {

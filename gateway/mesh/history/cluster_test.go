@@ -554,8 +554,8 @@ func TestEraseInMemory(t *testing.T) {
 			_, err := a.hub.Publish("r", "chat", "hi ann", hub.PublishOptions{MID: fmt.Sprint("m", i), From: from})
 			require.NoError(t, err)
 		}
-		publish(t, a.hub, "s", "ann", "elsewhere")
-		publish(t, a.hub, "x", "ann", "also elsewhere")
+		publish(t, a.hub, "news", "ann", "n")
+		publish(t, a.hub, "sport", "ann", "s")
 		c.settle()
 		b.change("m0", Change{})
 		erased := make(chan string, 1)
