@@ -18,6 +18,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/buildinfo"
 	"github.com/starling-realtime/starling/internal/bench"
+	"github.com/starling-realtime/starling/internal/gatewaytest"
 )
 
 // TestBench runs the built program with tokens and several gateways.
@@ -45,6 +46,16 @@ func TestBench(t *testing.T) {
 	text, err := cmd.CombinedOutput()
 	require.Error(t, err)
 	require.Contains(t, string(text), "no-such-flag", "the error must include the gateway's log")
+}
+
+func TestBenchMeasuresARunningGateway(t *testing.T) {
+	t.Parallel()
+	code, out, errs := call(t, "bench", "idle", "--connections=3", "--settle=0", "--warm-up=1ms", "--duration=2ms",
+		"--loaders=1", "--address=ws://"+gatewaytest.Start(t, nil).Address(), "-o", "json")
+	require.Equal(t, exitOK, code, errs)
+	var r bench.Report
+	require.NoError(t, json.Unmarshal([]byte(out), &r))
+	require.Equal(t, []any{3, 1, 0.001, 0.002}, []any{r.Connections, r.Loaders, r.WarmUp, r.Duration})
 }
 
 func TestBenchErrorsWithAnAddress(t *testing.T) {
@@ -104,6 +115,19 @@ func TestBenchScenarios(t *testing.T) {
 		"mesh --joins=6 --auth=es256":                                 bench.Joins(100, 6),
 		"mesh --joins=3 --gateways=20 --loaders=64 --warm-up=0":       bench.Joins(100, 3),
 		"mesh --joins=4 --address=a --pid=1 --admin=b --loaders=1":    bench.Joins(100, 4),
+		"rooms --channels=1 --members=3 --connections=3" + traffic:    bench.Rooms(1, 3, 3, 7, 99),
+		"rooms --channels=6 --members=2 --connections=4" + traffic:    bench.Rooms(6, 2, 4, 7, 99),
+
+		// The defaults.
+		"fanout":          bench.Fanout(1000, 1, 0, 30, 200),
+		"rooms":           bench.Rooms(10_000, 10, 10_000, 5000, 200),
+		"keep":            bench.Keep(1000, 1000, 200),
+		"idle":            bench.Idle(20_000, 2000, 10*time.Second, false),
+		"join-storm":      bench.JoinStorm(10_000, 1000, 128, 0),
+		"reconnect-storm": bench.ReconnectStorm(5000, 500, 2*time.Second),
+		"recovery":        bench.Recovery(1000, 100, 200),
+		"presence":        bench.Presence(200_000, 20_000, 4000),
+		"mesh":            bench.Mesh(100, 10, 1000, 200),
 	} {
 		got, err := parseBench(t, line)
 		require.NoError(t, err, line)
@@ -128,8 +152,8 @@ func TestBenchFlagErrors(t *testing.T) {
 		"fanout --stalled=1000":         "--stalled is 1000, must be 0 to 999",
 		"fanout --rate=2e7":             "--rate is 2e+07, must be 0 to 10000000",
 		"rooms --connections=0":         "--connections is 0, must be 10 to 10000000",
+		"rooms --connections=200000":    "--channels x --members is 100000, must be a multiple of --connections (200000)",
 		"reconnect-storm --spread=0":    "--spread is 0s, must be more than 0s and at most 1m0s",
-		"presence --connections=0":      "--connections is 0, must be 1 to 10000000",
 		"presence --entries=4001":       "--entries is 4001, must be a multiple of --connections (4000)",
 		"presence --channels=49":        "--channels is 49, must be at least --entries / --connections (50)",
 	} {
@@ -138,16 +162,34 @@ func TestBenchFlagErrors(t *testing.T) {
 	}
 }
 
+// Each error names the flag that has the invalid value.
+func TestBenchRefusesNegativeNumbers(t *testing.T) {
+	for _, s := range benchScenarios() {
+		fs := pflag.NewFlagSet("", pflag.ContinueOnError)
+		s.bind(fs)
+		fs.VisitAll(func(f *pflag.Flag) {
+			if f.Value.Type() == "int" || f.Value.Type() == "float64" {
+				_, err := parseBench(t, s.name+" --"+f.Name+"=-1")
+				require.ErrorContains(t, err, "--"+f.Name+" is -1, must be ", s.name)
+			}
+		})
+	}
+}
+
 func TestBenchGatewaysFitTheScenario(t *testing.T) {
 	for line, want := range map[string]string{
-		"idle --connections=500000": "--set=capacity.connections=501000",
-		"keep":                      "keep: 24h", "recovery --cold": "keep: 24h", "recovery": "messages: 100000",
+		"idle --connections=500000":                  "--set=capacity.connections=501000",
+		"idle --connections=300000":                  "--set=capacity.presenceEntries=300000",
+		"idle --channels=400000":                     "--set=capacity.channels=401000",
+		"presence --entries=150000 --connections=50": "--set=capacity.channelsPerConnection=3000",
+
+		"keep": "keep: 24h", "recovery --cold": "keep: 24h", "recovery": "messages: 100000",
 	} {
 		scenario, err := parseBench(t, line)
 		require.NoError(t, err)
 		flags := strings.Join(roomyFlags(&scenario), " ")
 		require.Contains(t, flags, want, line)
-		require.Equal(t, scenario.Name != "idle", strings.Contains(flags, "history"), line)
+		require.Equal(t, !strings.HasPrefix(want, "--set=capacity"), strings.Contains(flags, "history"), line)
 	}
 }
 

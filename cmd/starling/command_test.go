@@ -86,6 +86,20 @@ func TestHelp(t *testing.T) {
 	}
 }
 
+func TestHelpShowsTheDefaults(t *testing.T) {
+	for command, defaults := range map[string]map[string]string{
+		"bench":       {"warm-up": "2s", "duration": "10s", "auth": `"anonymous"`, "output": `"text"`},
+		"status":      {"address": `"http://127.0.0.1:9090"`, "every": "2s", "output": `"table"`},
+		"up":          {"listen": `"127.0.0.1:8080"`, "shutdown-timeout": "3s"},
+		"admin-token": {"mesh-key-file": `"/etc/starling/mesh/keys"`},
+	} {
+		_, out, _ := call(t, command, "--help")
+		for flag, want := range defaults {
+			require.Regexp(t, "--"+flag+` .*\(default `+want+`\)\n`, out)
+		}
+	}
+}
+
 func TestCommandLineErrors(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, spec string) string {
@@ -146,13 +160,6 @@ func TestCommandLineErrors(t *testing.T) {
 		"payload too small": {
 			"bench fanout --payload=1", exitUsage, "starling: --payload is 1, must be 56 to 1048576\n",
 		},
-		"negative rate": {
-			"bench mesh --joins=-1", exitUsage, "starling: --joins is -1, must be 0 to 10000000\n",
-		},
-		"fanout with a negative rate":     {"bench fanout --rate=-1", exitUsage, "starling: --rate is -1, must be 0 to 10000000\n"},
-		"rooms with a negative rate":      {"bench rooms --rate=-1", exitUsage, "starling: --rate is -1, must be 0 to 10000000\n"},
-		"keep with a negative rate":       {"bench keep --rate=-1", exitUsage, "starling: --rate is -1, must be 0 to 10000000\n"},
-		"join-storm with a negative rate": {"bench join-storm --rate=-1", exitUsage, "starling: --rate is -1, must be 0 to 10000000\n"},
 		"spread too long": {
 			"bench reconnect-storm --spread=2m", exitUsage,
 			"starling: --spread is 2m0s, must be more than 0s and at most 1m0s\n",

@@ -57,8 +57,13 @@ func TestUpShowsATableOnTerminals(t *testing.T) {
 	} {
 		t.Setenv("TERM", test.term)
 		t.Setenv("NO_COLOR", test.noColor)
-		flags := upFlags{plain: test.plain}
-		got := printed(t, test.size, func(std streams) { flags.newView("chat", std).Event("hello") })
+		flags := defaultUpFlags()
+		flags.file, flags.plain = "../../config/samples/realtimecluster.yaml", test.plain
+		got := printed(t, test.size, func(std streams) {
+			opts, err := flags.options(newUp(std).Flags(), std)
+			require.NoError(t, err)
+			opts.View.Event("hello")
+		})
 		require.Regexp(t, test.want, got, name)
 	}
 }
