@@ -2,6 +2,9 @@ package controllers
 
 import (
 	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -123,12 +126,13 @@ func TestMetrics(t *testing.T) {
 	m := NewMetrics()
 	registry := prometheus.NewPedanticRegistry()
 	require.NoError(t, registry.Register(m))
-	o := observed(3, appsv1.DeploymentStatus{Replicas: 3, UpdatedReplicas: 3, ReadyReplicas: 2})
-	o.deployment.Spec.Replicas = new(int32(3))
+	o := observed(5, appsv1.DeploymentStatus{Replicas: 4, UpdatedReplicas: 4, ReadyReplicas: 3})
+	o.deployment.Spec.Replicas = new(int32(4))
 	o.faults = []Fault{{ReasonCrashLoop, "a"}, {ReasonCrashLoop, "b"}, {ReasonClientsRefused, "c"}}
 	status := buildStatus(&v1alpha1.RealtimeClusterStatus{}, o)
 	status.Gateways = []v1alpha1.GatewayStatus{
 		{BootID: "a", Ready: new(true)},
+		{Ready: new(true)},
 		{Ready: new(true)},
 		{Ready: new(false)},
 		{},
@@ -140,12 +144,13 @@ func TestMetrics(t *testing.T) {
 	m.activate()
 	type values struct{ count, sum int }
 	want := map[string]values{
-		"starling_operator_desired_replicas": {1, 3}, "starling_operator_replicas": {1, 3},
-		"starling_operator_ready_replicas": {1, 2}, "starling_operator_draining_gateways": {1, 1},
-		"starling_operator_silent_gateways": {1, 1}, "starling_operator_rollout_held": {1, 0},
+		"starling_operator_desired_replicas": {1, 5}, "starling_operator_replicas": {1, 4},
+		"starling_operator_ready_replicas": {1, 3}, "starling_operator_draining_gateways": {1, 1},
+		"starling_operator_silent_gateways": {1, 2}, "starling_operator_rollout_held": {1, 0},
 		"starling_operator_condition": {7, 2}, "starling_operator_scale_steps_total": {2, 1},
 		"starling_operator_forced_drains_total": {1, 0}, "starling_operator_fault": {2, 2}, "starling_operator_active": {1, 1},
 	}
+	labels := map[string]bool{}
 	for _, connections := range []*int64{nil, new(int64(7))} {
 		if status.Connections = connections; connections != nil {
 			want["starling_operator_connections"] = values{1, 7}
@@ -158,11 +163,17 @@ func TestMetrics(t *testing.T) {
 			v := values{count: len(family.GetMetric())}
 			for _, metric := range family.GetMetric() {
 				v.sum += int(metric.GetGauge().GetValue() + metric.GetCounter().GetValue())
+				for _, label := range metric.GetLabel() {
+					labels[label.GetName()+"="+label.GetValue()] = true
+				}
 			}
 			got[family.GetName()] = v
 		}
 		require.Equal(t, want, got)
 	}
+	require.Equal(t, "cluster=chat condition=Balanced condition=Degraded condition=Draining condition=MeshConverged "+
+		"condition=Progressing condition=Ready condition=RolledOut direction=down direction=up namespace=web "+
+		"reason=ClientsRefused reason=CrashLoop", strings.Join(slices.Sorted(maps.Keys(labels)), " "))
 	var up dto.Metric
 	require.NoError(t, m.steps.WithLabelValues("web", "chat", "up").Write(&up))
 	require.InDelta(t, 1, up.GetCounter().GetValue(), 0)

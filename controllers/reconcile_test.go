@@ -79,7 +79,7 @@ func newFakeAPI(t *testing.T, spec string, others ...client.Object) *fakeAPI {
 	now := func() time.Time { return f.now }
 	f.r = &Reconciler{
 		Client: f.intercepted(), Reader: f.intercepted(), Recorder: f.events, DefaultImage: "starling:v1", Now: now,
-		Loads: NewLoads(), Metrics: NewMetrics(),
+		Namespace: "operators", Loads: NewLoads(), Metrics: NewMetrics(),
 		Poller: gateways.NewPoller(func(_ context.Context, pod string) (*gateways.Reading, error) {
 			if r := f.readings[pod]; r != nil {
 				return r, nil
@@ -280,6 +280,10 @@ func TestReconcileCreatesAndKeepsObjects(t *testing.T) {
 	var key, same corev1.Secret
 	require.True(t, f.get("chat-gateway-mesh-key", &key))
 	require.Len(t, key.Data[resources.MeshKeyEntry], 45)
+	require.Equal(t, resources.Labels("chat"), key.Labels)
+	admins := read[networkingv1.NetworkPolicy](f, "chat-gateway").Spec.Ingress[2].From
+	require.Equal(t, "operators", admins[0].NamespaceSelector.MatchLabels[corev1.LabelMetadataName])
+	require.Equal(t, "starling:v1", f.cluster().Status.Image)
 	require.NotEqual(t, key.Data, newMeshKey(f.cluster()).Data, "keys are random")
 	require.Equal(t, new(int32(2)), f.cluster().Spec.Replicas)
 	require.True(t, f.get("chat-gateway", &networkingv1.Ingress{}))
@@ -481,6 +485,7 @@ func TestLostGatewayGetsNoNewClients(t *testing.T) {
 	_, err := f.reconcile()
 	require.NoError(t, err)
 	f.run(map[string]int{"a": 1, "b": 1})
+	edit(f, "b", func(p *corev1.Pod) { p.Spec.NodeName = "node-2" })
 	lost := f.readings["b"]
 	f.readings["b"], f.readings["a"].Peers = nil, nil
 	require.True(t, f.poll())
@@ -499,8 +504,9 @@ func TestLostGatewayGetsNoNewClients(t *testing.T) {
 	ready, marked := status()
 	require.Equal(t, corev1.ConditionFalse, ready)
 	require.True(t, marked)
-	state, _ := f.condition(v1alpha1.ConditionDegraded)
+	state, message := f.condition(v1alpha1.ConditionDegraded)
 	require.Equal(t, "True/GatewayLost", state)
+	require.Contains(t, message, "gateway b on node node-2 does not respond")
 	require.False(t, f.poll(), "it stays lost although it is not ready")
 
 	f.readings["b"] = lost
@@ -546,6 +552,7 @@ func TestAutoscaling(t *testing.T) {
 	f.poll()
 	require.EqualValues(t, 3, replicas())
 	require.Equal(t, 1, f.count("ScaledUp scaling from 2 to 3 gateways: the load needs more than 2 gateways"))
+	require.Equal(t, f.now.Unix(), f.cluster().Status.Autoscaling.LastScaleTime.Unix())
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.ReconcilePolicy = v1alpha1.ReconcilePaused })
 	f.readings["b"].Connections = 400
 	f.run(map[string]int{"c": 100})

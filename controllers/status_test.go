@@ -145,6 +145,35 @@ func TestConditions(t *testing.T) {
 	}
 }
 
+func TestConditionsHaveTheRightNumbers(t *testing.T) {
+	for _, test := range []struct {
+		all, updated, ready int32
+		paused              bool
+		want                string
+	}{
+		{5, 5, 0, false, "0 of 5 gateways are ready; starting gateways: 5"},
+		{5, 5, 3, false, "3 of 5 gateways are ready; starting gateways: 2"},
+		{3, 3, 2, false, "2 of 5 gateways are ready; scaling from 3 to 5 gateways"},
+		{6, 2, 4, false, "4 of 5 gateways are ready; 2 of 5 gateways are up to date"},
+		{6, 2, 4, true, "4 of 5 gateways are ready; the rollout is paused with 2 of 5 gateways up to date"},
+		{8, 6, 7, false, "5 of 5 gateways are ready; outdated gateways left: 2"},
+		{5, 5, 5, false, "5 of 5 gateways are ready; 5 gateways are up to date"},
+	} {
+		o := observed(5, appsv1.DeploymentStatus{
+			Replicas: test.all, UpdatedReplicas: test.updated, ReadyReplicas: test.ready,
+		})
+		o.deployment.Spec.Paused = test.paused
+		require.Equal(t, test.want, ready(o).Message+"; "+progressing(o).Message)
+	}
+}
+
+func TestConditionsExplainASplitMesh(t *testing.T) {
+	o := observed(2, appsv1.DeploymentStatus{})
+	o.polled, o.snapshot.Mesh = true, gateways.MeshStatus{Status: "False", Reason: "SplitMesh", Message: "a lost b"}
+	require.Equal(t, condition("MeshConverged", "False", "SplitMesh", "a lost b"), converged(o))
+	require.Equal(t, "a lost b", degraded(o).Message)
+}
+
 func TestStatusHasOnlyKnownCounts(t *testing.T) {
 	o := observed(2, appsv1.DeploymentStatus{Replicas: 2, ReadyReplicas: 1})
 	o.pods = []corev1.Pod{ending("c"), ending("b"), {ObjectMeta: metav1.ObjectMeta{Name: "a"}}}
@@ -152,6 +181,7 @@ func TestStatusHasOnlyKnownCounts(t *testing.T) {
 		Boot: "1", Version: "v1", Connections: 7, Members: 6, Channels: 5, Peers: make([]gateways.Peer, 4),
 		Drain: &gateways.Drain{Phase: "serving"},
 	}}}
+	o.pods[2].Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 	s := buildStatus(&v1alpha1.RealtimeClusterStatus{}, o)
 	require.Equal(t, "draining b, c", meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionDraining).Message)
 	require.Contains(t, s.Selector, "realtime.starling.dev/cluster=chat")
@@ -160,7 +190,7 @@ func TestStatusHasOnlyKnownCounts(t *testing.T) {
 		Replicas: new(int32(2)), ReadyReplicas: new(int32(1)), Version: "v1",
 		Connections: new(int64(7)), Members: new(int64(6)), Channels: new(int64(5)),
 		Gateways: []v1alpha1.GatewayStatus{
-			{Name: "a", Ready: new(false), BootID: "1", Version: "v1", Connections: new(int32(7)), Peers: new(int32(4))},
+			{Name: "a", Ready: new(true), BootID: "1", Version: "v1", Connections: new(int32(7)), Peers: new(int32(4))},
 			{Name: "b", Ready: new(false)},
 			{Name: "c", Ready: new(false)},
 		},
@@ -394,7 +424,8 @@ func TestDiagnoseEvents(t *testing.T) {
 	late.LastTimestamp = metav1.NewTime(time.Unix(1, 0))
 	for _, all := range [][]corev1.Event{{late}, {late, early}, {early, late}} {
 		fault, _ = diagnoseEvents(pod, all)
-		require.Equal(t, ReasonMountFailed, fault.Reason, "the last one counts")
+		require.Equal(t, Fault{ReasonMountFailed, "pod chat-x is waiting for a volume: timed out"}, fault,
+			"the last one counts")
 	}
 	for message, want := range map[string]string{
 		"nonexistent Secret key": ReasonMissingSecret, "configmap not found": ReasonMountFailed,
@@ -496,8 +527,10 @@ func TestAutoscalingStatus(t *testing.T) {
 	scaled := time.Unix(100, 5)
 	o.decision, o.scaledAt = &scaling.Decision{Replicas: 5, Reason: scaling.ReasonScalingUp, Message: "more"}, &scaled
 	s := buildStatus(before, o)
-	require.EqualValues(t, 5, *s.Autoscaling.DesiredReplicas)
-	require.Equal(t, "more", s.Autoscaling.Message)
+	require.Equal(t, &v1alpha1.AutoscalingStatus{
+		DesiredReplicas: new(int32(5)), Reason: "ScalingUp", Message: "more",
+		LastScaleTime: new(metav1.Unix(100, 0)),
+	}, s.Autoscaling)
 	o.scaledAt = nil
 	require.Equal(t, time.Unix(100, 0), buildStatus(&s, o).Autoscaling.LastScaleTime.Time)
 }
