@@ -15,6 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -77,6 +78,10 @@ func TestCheckMesh(t *testing.T) {
 		"no response": {
 			func(all []Observation) []Observation { all[1].Reading = nil; return all },
 			MeshStatus{metav1.ConditionUnknown, ReasonUnreachable, "no response on the admin port from b"},
+		},
+		"no response at all": {
+			func([]Observation) []Observation { return []Observation{{Target: Target{Pod: "a"}}} },
+			MeshStatus{metav1.ConditionUnknown, ReasonUnreachable, "no response on the admin port from a"},
 		},
 		"no response while terminating": {
 			func(all []Observation) []Observation { all[1].Terminating, all[1].Reading = true, nil; return all },
@@ -209,7 +214,7 @@ func TestDebounce(t *testing.T) {
 
 func TestPollPublishesCountsRarelyAndOtherChangesImmediately(t *testing.T) {
 	now := time.Unix(0, 0)
-	readings := map[string]*Reading{"1": {Node: "a", Boot: "1", Connections: 1}}
+	readings := map[string]*Reading{"1": {Node: "a", Boot: "1", Connections: 1, Members: 10, Channels: 20}}
 	p := NewPoller(func(_ context.Context, address string) (*Reading, error) {
 		if r := readings[address]; r != nil {
 			copied := *r
@@ -262,6 +267,11 @@ func TestPollPublishesCountsRarelyAndOtherChangesImmediately(t *testing.T) {
 		require.False(t, poll(), name)
 	}
 
+	r.Refusals = []Refusal{{Address: "another", Error: "bad key"}}
+	require.True(t, poll(), "another gateway is refused")
+	r.Rebalance = &Rebalance{Policy: "Even", State: "shedding"}
+	require.True(t, poll(), "another policy")
+
 	readings["1"].Stored.Archive = &Archive{BehindSeconds: 19, FailingSeconds: 19, Error: "disk full"}
 	require.False(t, poll(), "the database may be restarting")
 	readings["1"].Stored.Archive = &Archive{BehindSeconds: 20, FailingSeconds: 20, Error: "disk full"}
@@ -270,6 +280,8 @@ func TestPollPublishesCountsRarelyAndOtherChangesImmediately(t *testing.T) {
 	require.False(t, poll(), "nothing new")
 	targets = targets[1:]
 	require.True(t, poll(), "a removed gateway is published immediately")
+	now = now.Add(time.Second)
+	require.False(t, poll())
 	all, at := p.Latest(key)
 	require.Len(t, all, 1)
 	require.Equal(t, now, at)
@@ -291,13 +303,14 @@ func TestPollPublishesCountsRarelyAndOtherChangesImmediately(t *testing.T) {
 func TestPollPublishesProblemsImmediately(t *testing.T) {
 	now := time.Unix(0, 0)
 	p := NewPoller(func(_ context.Context, address string) (*Reading, error) {
+		assert.NotEmpty(t, address)
 		if address == "c" {
 			return nil, errors.New("unreachable")
 		}
 		return &Reading{Node: address, Boot: address, Ready: true}, nil
 	}, func() time.Time { return now })
 	key := types.NamespacedName{Name: "chat"}
-	targets := []Target{{Pod: "a", Address: "a"}, {Pod: "b", Address: "b"}, {Pod: "c", Address: "c"}}
+	targets := []Target{{Pod: "a", Address: "a"}, {Pod: "b", Address: "b"}, {Pod: "c", Address: "c"}, {Pod: "d"}}
 	require.True(t, p.Poll(t.Context(), key, targets))
 	require.False(t, p.Poll(t.Context(), key, targets))
 	targets[2].Serving = true
@@ -311,6 +324,11 @@ func TestPollPublishesProblemsImmediately(t *testing.T) {
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
 	require.False(t, p.Poll(canceled, key, nil), "the readings are incomplete")
+}
+
+func TestArchiveProblem(t *testing.T) {
+	require.Equal(t, "the database is too slow", (&Archive{BehindSeconds: 20}).Problem())
+	require.Equal(t, "disk full", (&Archive{FailingSeconds: 20, Error: "disk full"}).Problem())
 }
 
 func TestViewPrefersReadyGateways(t *testing.T) {
@@ -329,10 +347,15 @@ func TestViewPrefersReadyGateways(t *testing.T) {
 }
 
 func TestFetch(t *testing.T) {
-	answer := `{"node":"a","boot":"1","connections":3,"peers":[{"node":"b","boot":"2","linkedIn":true}],
-		"stored":{"messages":1,"archive":{"behindSeconds":2.5}},"new":1}`
+	answer := `{"node":"a","boot":"1","version":"v1","ready":true,"reason":"why","draining":true,"connections":3,
+		"maxConnections":4,"channels":5,"members":6,"drain":{"phase":"moving","atStart":7,"forced":8},
+		"peers":[{"node":"b","boot":"2","state":"live","linkedIn":true,"entries":9},{"linkedOut":true}],
+		"rebalance":{"policy":"Even","state":"resting","reason":"new","excess":10},
+		"refusals":[{"address":"c:1","error":"bad key"}],"refusedClients":{"count":11,"error":"expired"},
+		"stored":{"messages":1,"archive":{"behindSeconds":2.5,"failingSeconds":1.5,"error":"full"}},"new":1}`
 	code := http.StatusOK
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		assert.Regexp(t, `^GET 127\.0\.0\.1:\d+/status$`, r.Method+" "+r.Host+r.RequestURI)
 		w.Header().Set("Location", "/elsewhere")
 		w.Header().Set("Connection", "close")
 		w.WriteHeader(code)
@@ -351,9 +374,15 @@ func TestFetch(t *testing.T) {
 
 	reading, err := fetch()
 	require.NoError(t, err)
-	require.Equal(t, 3, reading.Connections)
-	require.True(t, reading.Peers[0].LinkedIn)
-	require.InDelta(t, 2.5, reading.Stored.Archive.BehindSeconds, 0)
+	want := &Reading{
+		Node: "a", Boot: "1", Version: "v1", Ready: true, Reason: "why", Draining: true, Connections: 3,
+		MaxConnections: 4, Channels: 5, Members: 6, Drain: &Drain{Phase: "moving", AtStart: 7, Forced: 8},
+		Peers:     []Peer{{Node: "b", Boot: "2", State: "live", LinkedIn: true, Entries: 9}, {LinkedOut: true}},
+		Rebalance: &Rebalance{Policy: "Even", State: "resting", Reason: "new", Excess: 10},
+		Refusals:  []Refusal{{Address: "c:1", Error: "bad key"}}, RefusedClients: &RefusedClients{11, "expired"},
+	}
+	want.Stored.Archive = &Archive{BehindSeconds: 2.5, FailingSeconds: 1.5, Error: "full"}
+	require.Equal(t, want, reading)
 
 	for _, code = range []int{http.StatusNotFound, http.StatusFound} {
 		_, err = fetch()
