@@ -100,6 +100,10 @@ func TestDefaultsAgreeWithTheSchema(t *testing.T) {
 	for _, text := range []string{
 		`{"auth":{"type":"Anonymous"}}`,
 		`{"auth":{"type":"Anonymous"},"presence":{"nodeGrace":"0s"},"rollout":{"policy":"Paused"}}`,
+		`{"auth":{"type":"Anonymous"},"reconcilePolicy":"Paused","networkPolicy":{"mode":"None"},
+			"service":{"type":"NodePort","port":81,"sessionAffinity":"ClientIP"},
+			"rollout":{"guard":"None","startupTimeout":"1m"},"autoscaling":{"minReplicas":1,"tolerancePercent":0,
+			"scaleUp":{"stabilization":"2m"},"scaleDown":{"stabilization":"3m"}}}`,
 		`{"auth":{"type":"Anonymous"},"autoscaling":{"maxReplicas":3,"targetConnections":9,"scaleUp":{"step":2}}}`,
 		`{"auth":{"type":"Anonymous"},"autoscaling":{"maxReplicas":3,"targetConnections":9}}`,
 	} {
