@@ -177,6 +177,16 @@ func TestRouteWithoutTimeouts(t *testing.T) {
 	require.NotContains(t, string(without), "hostnames")
 }
 
+func TestRouteMaySelectASectionInItsOwnNamespace(t *testing.T) {
+	text := render(t, input(t, `{auth: {type: Anonymous}, httpRoute: {parentRefs: [{name: a, sectionName: https}]}}`))
+	require.Contains(t, text, "    name: a\n    sectionName: https\n")
+}
+
+func TestTracesDescribeThePod(t *testing.T) {
+	text := render(t, input(t, `{auth: {type: Anonymous}, observability: {tracing: {endpoint: "http://tempo"}}}`))
+	require.Contains(t, text, "k8s.namespace.name=web,k8s.deployment.name=chat-gateway,")
+}
+
 func TestOwnPlacementIsKept(t *testing.T) {
 	pod := func(text string) corev1.PodSpec {
 		return applied(t, input(t, `{auth: {type: Anonymous}, pod: {`+text+`}}`), nil).Spec.Template.Spec
@@ -277,6 +287,7 @@ func render(t *testing.T, in Input) string {
 		}
 		one, err := yaml.Marshal(object.Config)
 		require.NoError(t, err)
+		require.Contains(t, string(one), "\n  name: "+object.Name+"\n")
 		fmt.Fprintf(&text, "---\n%s", one)
 	}
 	return text.String()

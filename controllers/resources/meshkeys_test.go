@@ -2,6 +2,7 @@ package resources
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -74,6 +75,24 @@ func TestSwitchToAnotherMeshKey(t *testing.T) {
 	fourth = applied(t, in, third, podOf(third), podOf(third))
 	require.Empty(t, mountedKeys(&fourth.Spec.Template.Spec, oldMeshKeysVolume), "the next rollout drops the old keys")
 	require.Equal(t, fourth, applied(t, in, fourth, podOf(third), podOf(fourth)))
+}
+
+// Caches list pods in any order, and another order of the keys would start a rollout.
+func TestOldMeshKeysAreSorted(t *testing.T) {
+	want := []settings.SecretKeyReference{{Name: "m", Key: "y"}, {Name: "m", Key: "z"}, {Name: "n", Key: "a"}}
+	in := input(t, `{auth: {type: Anonymous}}`)
+	var pods []corev1.Pod
+	for i := range want {
+		in.Cluster.Spec.Mesh.KeySecretRef = &want[i]
+		pods = append(pods, podOf(applied(t, in, nil)))
+	}
+	in.Cluster.Spec.Mesh.KeySecretRef = nil
+	for _, order := range [][]corev1.Pod{pods, {pods[2], pods[1], pods[0]}} {
+		got := applied(t, in, &appsv1.Deployment{}, order...).Spec.Template.Spec
+		require.Equal(t, want, mountedKeys(&got, oldMeshKeysVolume))
+		require.Equal(t, "2", got.Volumes[1].Projected.Sources[2].Secret.Items[0].Path)
+		require.Contains(t, strings.Join(got.Containers[0].Args, " "), "/1,/etc/starling/old-mesh-keys/2")
+	}
 }
 
 func TestEditedKeyVolumesAreIgnored(t *testing.T) {
