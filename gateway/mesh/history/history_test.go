@@ -16,7 +16,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // newTestHistory returns the history of a standalone gateway for all channels.
@@ -268,7 +267,7 @@ func TestNoHistory(t *testing.T) {
 }
 
 // Counts of unread messages continue in the database, which is only asked if necessary.
-func testUnreadInTheDatabase(t *testing.T, server *postgrestest.Server) {
+func testUnreadInTheDatabase(t *testing.T, server *database) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 10)
 	k.insert("'s'", 2*MaxUnread)
