@@ -589,7 +589,8 @@ func TestGapCoversAllLostMessages(t *testing.T) {
 	s.keepAll()
 	s.receive(t, "a")
 	at := s.now.UnixMilli()
-	s.ReceiveRecords(stopped, &Records{Origin: stopped, From: 1, To: 3, Cuts: []Cut{{"b", 2, at + 5}, {"a", 3, at + 9}}})
+	cuts := []Cut{{"b", 2, at + 5}, {"a", 3, at + 9}}
+	s.ReceiveRecords(stopped, &Records{Origin: stopped, From: 1, To: 3, Cuts: cuts})
 	require.Equal(t, []Gap{{at, at + 9}}, s.NextBatch(false).Gaps)
 }
 

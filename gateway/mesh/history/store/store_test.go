@@ -23,7 +23,7 @@ type fakeHost struct {
 	told map[hub.Boot]*Inventory
 	// delivered has the messages that subscribers got.
 	delivered []*Message
-	// locked has the channels that were passed to Gap. whileLocking runs before a message is stored.
+	// locked has the channels of the calls of Gap. whileLocking runs before a message is stored.
 	locked       []string
 	whileLocking func()
 	// offsets and gaps count the calls for all channels, and cuts the channels that lost messages.
