@@ -108,8 +108,8 @@ func (in *inserter) insert(file *token.File, source []byte, tree *ast.File, visi
 	in.file, in.source, in.edited = file, source, bytes.Clone(source)
 	in.before, in.after = map[int]string{}, map[int]string{}
 	for _, decl := range tree.Decls {
-		if f, ok := decl.(*ast.FuncDecl); ok {
-			ast.Inspect(f, visit)
+		if f, ok := decl.(*ast.FuncDecl); ok && f.Body != nil {
+			ast.Inspect(f.Body, visit)
 		}
 	}
 	for i, b := range in.edited {

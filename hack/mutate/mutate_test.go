@@ -32,5 +32,6 @@ func TestReportsWhatTestsMiss(t *testing.T) {
 	assert.Equal(t, "testdata/area/area.go:12:63: zero instead of: Meters (reached by 1)\n"+
 		"testdata/area/area.go:12:44: r.Depth instead of: r.Width (reached by 0)\n"+
 		"testdata/area/area.go:12:54: r.Width instead of: r.Depth (reached by 0)\n"+
-		"testdata/area: caught 2 of 5 bugs (40 %), out of 5 possible\n", out.String())
+		"testdata/area/area.go:21:46: zero instead of: u (reached by 0)\n"+
+		"testdata/area: caught 2 of 6 bugs (33 %), out of 6 possible\n", out.String())
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"go/ast"
+	"go/constant"
 	"go/importer"
 	"go/token"
 	"go/types"
@@ -35,7 +36,7 @@ func checkTypes(ctx context.Context, folder string, set *token.FileSet, files []
 
 // visitValues adds bugs that use a wrong value: zero, or a similar variable or field.
 func (in *inserter) visitValues(node ast.Node) bool {
-	if e, ok := node.(ast.Expr); ok && in.types.Types[e].Value != nil {
+	if e, ok := node.(ast.Expr); ok && (in.types.Types[e].Value != nil || in.types.Types[e].IsType()) {
 		return false // constants must stay constant
 	}
 	switch n := node.(type) {
@@ -73,7 +74,7 @@ func (in *inserter) call(n *ast.CallExpr) (descend bool) {
 
 func (in *inserter) values(list ...ast.Expr) {
 	for _, e := range list {
-		if !in.isPlain(e) {
+		if !in.isPlain(e) || isZero(in.types.Types[e].Value) {
 			continue
 		}
 		if other := in.similar(e); other != "" {
@@ -101,6 +102,10 @@ func (in *inserter) isPlain(e ast.Expr) bool {
 	}
 	basic, ok := t.Underlying().(*types.Basic)
 	return ok && basic.Info()&types.IsUntyped == 0 || t.String() == "time.Time"
+}
+
+func isZero(v constant.Value) bool {
+	return v != nil && slices.Contains([]string{"0", `""`, "false"}, v.String())
 }
 
 // similar returns the variable or field of the same type that is declared closest to e, or "".

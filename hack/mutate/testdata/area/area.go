@@ -3,7 +3,7 @@ package area
 
 import "fmt"
 
-const Meters Unit = "m"
+const Meters, None Unit = "m", ""
 
 type Unit string
 
@@ -11,9 +11,11 @@ type Room struct{ Width, Depth int }
 
 func (r *Room) Area() (int, Unit) { return r.Width * r.Depth, Meters }
 
-func Check(size, limit int) error {
+func Check[T int | float64](size, limit int, _ T) error {
 	if size > limit {
 		return fmt.Errorf("%d is over %d", size, limit+2*3)
 	}
 	return nil
 }
+
+func (u Unit) IsNone() bool { return None == u }
