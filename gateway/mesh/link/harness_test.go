@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"os"
 	"runtime"
@@ -253,13 +254,18 @@ func (r *recorder) OnFrame(peer *Peer, f Frame) error {
 	return nil
 }
 
-func (r *recorder) OnActivity(hub.Boot) {
+func (r *recorder) OnActivity(boot hub.Boot) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.activity++
+	if _, known := r.running[boot]; known {
+		r.activity++
+	}
 }
 
 func (r *recorder) OnEOF(boot hub.Boot, err error) {
+	if _, known := get(r, func() map[hub.Boot]bool { return maps.Clone(r.running) })[boot]; !known {
+		panic("OnEOF without OnStream for boot " + boot.String())
+	}
 	r.enter(boot)
 	defer r.leave(boot)
 	r.mu.Lock()
