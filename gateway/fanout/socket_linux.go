@@ -54,13 +54,14 @@ func limitUnsent(conn *net.TCPConn, bytes int) {
 func isCongested(conn syscall.RawConn) (congested bool) {
 	_ = conn.Control(func(fd uintptr) {
 		info, err := unix.GetsockoptTCPInfo(int(fd), unix.IPPROTO_TCP, unix.TCP_INFO)
-		if err != nil {
-			return
-		}
-		delay := time.Duration(info.Rtt-min(info.Rtt, info.Min_rtt)) * time.Microsecond
-		congested = delay > lateAfter && info.Unacked*info.Snd_mss+info.Notsent_bytes > lateBytes
+		congested = err == nil && showsCongestion(info)
 	})
 	return congested
+}
+
+func showsCongestion(info *unix.TCPInfo) bool {
+	delay := time.Duration(info.Rtt-min(info.Rtt, info.Min_rtt)) * time.Microsecond
+	return delay > lateAfter && info.Unacked*info.Snd_mss+info.Notsent_bytes > lateBytes
 }
 
 // write makes the system call without telling the scheduler, which is safe because it can't block.
