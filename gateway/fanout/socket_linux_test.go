@@ -54,11 +54,11 @@ func TestShowsCongestion(t *testing.T) {
 		info unix.TCPInfo
 		want bool
 	}{
-		"unacknowledged":  {unix.TCPInfo{Rtt: 121 * ms, Min_rtt: 20 * ms, Unacked: 3, Snd_mss: 1400}, true},
-		"not sent":        {unix.TCPInfo{Rtt: 121 * ms, Min_rtt: 20 * ms, Notsent_bytes: lateBytes + 1}, true},
-		"few bytes":       {unix.TCPInfo{Rtt: 900 * ms, Unacked: 2, Snd_mss: 1024, Notsent_bytes: 2048}, false},
-		"far away":        {unix.TCPInfo{Rtt: 700 * ms, Min_rtt: 600 * ms, Notsent_bytes: 1 << 20}, false},
-		"no minimum yet":  {unix.TCPInfo{Rtt: 200 * ms, Min_rtt: 1<<32 - 1, Notsent_bytes: 1 << 20}, false},
+		"unacknowledged": {unix.TCPInfo{Rtt: 121 * ms, Min_rtt: 20 * ms, Unacked: 3, Snd_mss: 1400}, true},
+		"not sent":       {unix.TCPInfo{Rtt: 121 * ms, Min_rtt: 20 * ms, Notsent_bytes: lateBytes + 1}, true},
+		"few bytes":      {unix.TCPInfo{Rtt: 900 * ms, Unacked: 2, Snd_mss: 1024, Notsent_bytes: 2048}, false},
+		"far away":       {unix.TCPInfo{Rtt: 700 * ms, Min_rtt: 600 * ms, Notsent_bytes: 1 << 20}, false},
+		"no minimum yet": {unix.TCPInfo{Rtt: 200 * ms, Min_rtt: 1<<32 - 1, Notsent_bytes: 1 << 20}, false},
 	} {
 		require.Equal(t, tt.want, showsCongestion(&tt.info), name)
 	}
