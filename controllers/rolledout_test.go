@@ -65,7 +65,8 @@ func TestRolloutStages(t *testing.T) {
 			func(o *observation) { o.deployment.Generation = 8 }, "False/NotSettled", "",
 		},
 		{
-			"half way", observed(3, appsv1.DeploymentStatus{Replicas: 4, UpdatedReplicas: 2, ReadyReplicas: 4}), nil,
+			"half way", observed(3, appsv1.DeploymentStatus{Replicas: 4, UpdatedReplicas: 2, ReadyReplicas: 4}),
+			func(o *observation) { o.deployment.Generation, o.deployment.Status.ObservedGeneration = 8, 8 },
 			"False/RollingOut", "Normal RolloutStarted",
 		},
 		{

@@ -33,6 +33,29 @@ func TestStaleReadingsAreNotUsedForScaling(t *testing.T) {
 	}
 }
 
+func TestPodsAsThePlannerSeesThem(t *testing.T) {
+	f := running(t, "")
+	pod, in := read[corev1.Pod](f, "a"), f.r.newScope(f.cluster()).seen.input
+	pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = "r1"
+	want := scaling.Gateway{Name: "a", Ready: true, Revision: "r1", Connections: -1}
+	require.Equal(t, want, gatewayOf(in, pod, nil))
+	in.DefaultImage, want.Outdated = "starling:v2", true
+	require.Equal(t, want, gatewayOf(in, pod, nil))
+}
+
+// The clients of a crashed gateway are missing from the load, but will return.
+func TestCrashedGatewayPreventsScalingDown(t *testing.T) {
+	f := running(t, `autoscaling: {minReplicas: 3, maxReplicas: 5, targetConnections: 100}`)
+	edit(f, "a", func(p *corev1.Pod) {
+		p.Status.ContainerStatuses = []corev1.ContainerStatus{
+			{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}},
+		}
+	})
+	f.poll()
+	f.settle()
+	require.Equal(t, scaling.ReasonSilent, f.cluster().Status.Autoscaling.Reason)
+}
+
 func TestHeldRolloutDoesNotDelayScaling(t *testing.T) {
 	r := &Reconciler{Poller: gateways.NewPoller(nil, time.Now), Now: time.Now}
 	for _, held := range []bool{false, true} {
