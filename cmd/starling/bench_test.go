@@ -152,7 +152,7 @@ func TestBenchFlagErrors(t *testing.T) {
 		"fanout --stalled=1000":         "--stalled is 1000, must be 0 to 999",
 		"fanout --rate=2e7":             "--rate is 2e+07, must be 0 to 10000000",
 		"rooms --connections=0":         "--connections is 0, must be 10 to 10000000",
-		"rooms --connections=200000":    "--channels x --members is 100000, must be a multiple of --connections (200000)",
+		"rooms --channels=1":            "--channels x --members is 10, must be a multiple of --connections (10000)",
 		"reconnect-storm --spread=0":    "--spread is 0s, must be more than 0s and at most 1m0s",
 		"presence --entries=4001":       "--entries is 4001, must be a multiple of --connections (4000)",
 		"presence --channels=49":        "--channels is 49, must be at least --entries / --connections (50)",
