@@ -8,7 +8,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/archive"
@@ -26,15 +25,8 @@ func TestTimers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				url := server.URL() + "&application_name=" + name
-				c, err := pgconn.Connect(t.Context(), url) // the server's own one has real timers
-				require.NoError(t, err)
-				defer c.Close(t.Context())
-				test(t, open(t, archive.Config{URL: fixed(url)}), func(sql string) string {
-					result := c.ExecParams(t.Context(), sql, nil, nil, nil, nil).Read()
-					require.NoError(t, result.Err)
-					return string(result.Rows[0][0])
-				})
+				c := postgrestest.Connect(t, server.URL()+"&application_name="+name)
+				test(t, open(t, archive.Config{URL: fixed(c.URL)}), func(sql string) string { return c.SQL(sql)[0] })
 			})
 		})
 	}

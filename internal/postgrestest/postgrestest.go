@@ -46,7 +46,7 @@ type Server struct {
 
 	t        testing.TB
 	settings []string
-	conn     *pgconn.PgConn // for SQL; nil before the first call
+	conn     *Conn // for SQL; nil before the first call
 	process  *process
 	paused   bool
 }
@@ -160,28 +160,18 @@ func ping(url string) error {
 }
 
 // SQL runs statements and returns the first column of the last result. All calls use the same
-// connection, because new ones are expensive.
+// connection, because new ones are expensive. In a synctest, use [Connect] instead.
 func (s *Server) SQL(sql string) []string {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
-	defer cancel()
 	if s.conn == nil {
-		var err error
-		s.conn, err = pgconn.Connect(ctx, s.URL())
-		require.NoError(s.t, err)
+		s.conn = Connect(s.t, s.URL())
 	}
-	results, err := s.conn.Exec(ctx, sql).ReadAll()
-	require.NoError(s.t, err, sql)
-	var column []string
-	for _, row := range results[len(results)-1].Rows {
-		column = append(column, string(row[0]))
-	}
-	return column
+	return s.conn.SQL(sql)
 }
 
 func (s *Server) disconnect() {
 	if s.conn != nil {
-		_ = s.conn.Close(context.Background())
+		s.conn.close()
 		s.conn = nil
 	}
 }

@@ -14,7 +14,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
@@ -32,7 +31,7 @@ func TestDatabase(t *testing.T) {
 	server := postgrestest.Start(t)
 	for _, tt := range []struct {
 		name string
-		test func(*testing.T, *database)
+		test func(*testing.T, *postgrestest.Conn)
 	}{
 		{"older messages", testOlderMessages},
 		{"kept messages", testKeptMessages},
@@ -48,32 +47,10 @@ func TestDatabase(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				begin2027()
-				conn, err := pgconn.Connect(t.Context(), server.URL())
-				require.NoError(t, err)
-				defer conn.Close(t.Context())
-				tt.test(t, &database{t, server.URL(), conn})
+				tt.test(t, postgrestest.Connect(t, server.URL()))
 			})
 		})
 	}
-}
-
-// A database is a connection that belongs to a synctest. The server's own one has a real timer,
-// which crashes a synctest if a write is slow.
-type database struct {
-	t    *testing.T
-	url  string
-	conn *pgconn.PgConn
-}
-
-// SQL runs statements and returns the first column of the last result.
-func (d *database) SQL(sql string) (column []string) {
-	d.t.Helper()
-	results, err := d.conn.Exec(d.t.Context(), sql).ReadAll()
-	require.NoError(d.t, err, sql)
-	for _, row := range results[len(results)-1].Rows {
-		column = append(column, string(row[0]))
-	}
-	return column
 }
 
 // A keeper is a standalone gateway that keeps the channels "r" and "s" in a database. Five messages
@@ -81,7 +58,7 @@ func (d *database) SQL(sql string) (column []string) {
 type keeper struct {
 	*History
 	t        *testing.T
-	db       *database
+	db       *postgrestest.Conn
 	hub      *hub.Hub
 	keys     keys
 	registry *prometheus.Registry
@@ -94,7 +71,7 @@ type keeper struct {
 }
 
 // newKeeper returns a gateway that has not asked the database yet.
-func newKeeper(t *testing.T, server *database, boot hub.Boot) *keeper {
+func newKeeper(t *testing.T, server *postgrestest.Conn, boot hub.Boot) *keeper {
 	t.Helper()
 	time.Sleep(time.Second)
 	k := &keeper{t: t, db: server, keys: make(keys), registry: prometheus.NewRegistry()}
@@ -106,7 +83,7 @@ func newKeeper(t *testing.T, server *database, boot hub.Boot) *keeper {
 		if server == nil || k.isDown.Load() {
 			return "", errors.New("it is down")
 		}
-		return server.url, nil
+		return server.URL, nil
 	}})
 	require.NoError(t, err)
 	t.Cleanup(db.Close)
@@ -129,7 +106,7 @@ func newKeeper(t *testing.T, server *database, boot hub.Boot) *keeper {
 	return k
 }
 
-func startKeeper(t *testing.T, server *database, boot hub.Boot) *keeper {
+func startKeeper(t *testing.T, server *postgrestest.Conn, boot hub.Boot) *keeper {
 	t.Helper()
 	k := newKeeper(t, server, boot)
 	k.archive()
@@ -236,7 +213,7 @@ func textsOf(events []*hub.Event) (list []string) {
 
 // Kept messages, their changes and read positions outlive the gateways and failures of the
 // database.
-func testKeptMessages(t *testing.T, server *database) {
+func testKeptMessages(t *testing.T, server *postgrestest.Conn) {
 	first := startKeeper(t, server, 1)
 	list, _ := first.texts(Resumption{Limit: 5})
 	require.Empty(t, list)
@@ -343,7 +320,7 @@ func testKeptMessages(t *testing.T, server *database) {
 }
 
 // A running gateway writes messages at once, and catches up after an outage or a failover.
-func testDatabaseFails(t *testing.T, server *database) {
+func testDatabaseFails(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	run(t, k.History)
 	k.publish(0, 1)
@@ -393,7 +370,7 @@ func testDatabaseFails(t *testing.T, server *database) {
 
 // Deletions and retries are answered once the database has them. A gateway that stops saves all
 // read positions.
-func testAnswersWaitForTheDatabase(t *testing.T, server *database) {
+func testAnswersWaitForTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 2)
 	k.archive()
@@ -422,7 +399,7 @@ func testAnswersWaitForTheDatabase(t *testing.T, server *database) {
 }
 
 // A gateway that does not write deletes nothing. Its failure ends once another one has caught up.
-func testOnlyTheWriterWorks(t *testing.T, server *database) {
+func testOnlyTheWriterWorks(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 1)
 	written := k.store.NextBatch(false).Archived
@@ -445,7 +422,7 @@ func testOnlyTheWriterWorks(t *testing.T, server *database) {
 }
 
 // Old messages and read positions are deleted, but the database is not searched all the time.
-func testOldMessagesAreDeleted(t *testing.T, server *database) {
+func testOldMessagesAreDeleted(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 2)
 	k.markRead("eve", "r", "m0")
@@ -471,7 +448,7 @@ func testOldMessagesAreDeleted(t *testing.T, server *database) {
 }
 
 // After all gateways have stopped, clients only recover if nothing can be missing.
-func testRestarts(t *testing.T, server *database) {
+func testRestarts(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	for i, tt := range []struct {
 		name, sql, log     string

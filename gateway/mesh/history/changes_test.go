@@ -12,6 +12,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/history/store"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // change changes a message in the channel "r" on all gateways.
@@ -141,7 +142,7 @@ func TestEraseFails(t *testing.T) {
 
 // All messages of a member are deleted, also those that are only in the database, and those in
 // channels without a rule.
-func testEraseInTheDatabase(t *testing.T, server *database) {
+func testEraseInTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 8)
 	publish(t, k.hub, "r", "bob", "other")

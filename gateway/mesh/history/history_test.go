@@ -16,6 +16,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // newTestHistory returns the history of a standalone gateway for all channels.
@@ -267,7 +268,7 @@ func TestNoHistory(t *testing.T) {
 }
 
 // Counts of unread messages continue in the database, which is only asked if necessary.
-func testUnreadInTheDatabase(t *testing.T, server *database) {
+func testUnreadInTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 10)
 	k.insert("'s'", 2*MaxUnread)

@@ -11,10 +11,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // Joins and pages continue in the database where the memory ends.
-func testOlderMessages(t *testing.T, server *database) {
+func testOlderMessages(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 10)
 	k.archive()
