@@ -389,7 +389,7 @@ func TestUsefulConnectionResetsTheBackoff(t *testing.T) {
 				defer mu.Unlock()
 				dials = append(dials, time.Now())
 				if !reachable {
-					return nil, errors.New("unreachable")
+					return nil, []error{errTest, syscall.ECONNREFUSED}[len(dials)%2]
 				}
 				var near net.Conn
 				near, conn = dialPipe(receiver)

@@ -133,6 +133,10 @@ func TestOverflowFallsOutOfSyncAndIsSentAgain(t *testing.T) {
 	l.unfollow(f)
 	l.unfollow(f)
 	require.EqualValues(t, 1, l.resyncs(), "followers that are gone count on")
+	other := &follower{resyncs: 2}
+	l.follow(other)
+	l.unfollow(other)
+	require.EqualValues(t, 3, l.resyncs())
 }
 
 func TestHasApplied(t *testing.T) {

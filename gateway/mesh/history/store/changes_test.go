@@ -110,6 +110,7 @@ func TestDiscardedChangesAreRepeated(t *testing.T) {
 	require.Equal(t, self, list[0].Boot)
 	require.Equal(t, m.Body[HeaderBytes:], list[0].Body[HeaderBytes:])
 	require.EqualValues(t, 2, (&Message{Body: list[0].Body}).Number())
+	require.EqualValues(t, 1, m.Number(), "queued frames may still use the old body")
 	r = s.Latest("a", 10)
 	list, _, _ = r.Next(1000)
 	require.Len(t, list, 1, "the message has its new content")
