@@ -314,19 +314,21 @@ func TestForgottenChannelReturns(t *testing.T) {
 	require.Equal(t, Evicted, s.result("a", start))
 }
 
-// Channels are not forgotten in the order of their last messages in each log.
+// Channels are not forgotten in the order of their last messages.
 func TestChannelWithOlderMessagesIsForgottenLater(t *testing.T) {
-	s := newTestStore(t)
-	s.publish("b")
-	s.publish("a")
-	seen := s.Offset("a")
-	s.publish("a")
-	s.wait(time.Second)
-	s.receive(t, "b")
-	s.cfg.Bytes = 1
-	s.Work()
-	require.Empty(t, s.Channels())
-	require.Equal(t, Evicted, s.result("a", seen))
+	for _, channels := range [][]string{{"a", "b", "a"}, {"b", "a"}} {
+		s := newTestStore(t)
+		for _, name := range channels {
+			s.publish(name)
+		}
+		seen := s.Offset("a")
+		s.publish("a")
+		s.wait(2 * time.Hour)
+		s.cfg.Bytes = 1
+		s.Work()
+		require.Empty(t, s.Channels())
+		require.Equal(t, Evicted, s.result("a", seen))
+	}
 }
 
 // Nothing grows with the number of messages that have come and gone.
