@@ -27,6 +27,7 @@ func TestMessages(t *testing.T) {
 		"load":       testLoad,
 		"changes":    testChanges,
 		"old change": testOldChange,
+		"lock order": testLockOrder,
 		"page":       testPage,
 		"erase":      testErase,
 		"reads":      testReads,
@@ -204,6 +205,23 @@ func testVersions(t *testing.T, s *store) {
 		s.write(t, archive.Batch{Messages: second})
 		require.Equal(t, reversed(want), s.all(t, "c"))
 	}
+}
+
+// Rows are written in a fixed order, so that two gateways cannot deadlock.
+func testLockOrder(t *testing.T, s *store) {
+	var list []archive.Message
+	for i, p := range []archive.Position{{1, 2, 2}, {2, 1, 2}, {2, 2, 1}, {2, 2, 2}, {2, 2, 3}} {
+		list = append(list, archive.Message{MID: fmt.Sprint(5 - i), Channel: "c", Type: "t", Position: p})
+	}
+	s.write(t, archive.Batch{Messages: reversed(list)})
+	require.Equal(t, []string{"5", "4", "3", "2", "1"}, s.sql("SELECT mid FROM $.messages ORDER BY ctid"))
+
+	var reads []archive.Read
+	for _, name := range []string{"by", "ax", "bx", "az", "ay"} {
+		reads = append(reads, archive.Read{Member: name[:1], Channel: name[1:], MID: "m"})
+	}
+	require.NoError(t, s.SaveReads(t.Context(), reads))
+	require.Equal(t, []string{"ax", "ay", "az", "bx", "by"}, s.sql("SELECT member || channel FROM $.reads ORDER BY ctid"))
 }
 
 func testLostBatch(t *testing.T, s *store) {
