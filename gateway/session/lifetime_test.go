@@ -98,7 +98,8 @@ func TestRequestsAfterTheCloseAreIgnored(t *testing.T) {
 // Each request needs its own permission.
 func TestPermissions(t *testing.T) {
 	rules, err := auth.NewRules([]settings.ChannelRule{
-		{Channels: []string{"r"}, Allow: []string{"join"}}, {Channels: []string{"chat"}, Allow: []string{"join", "typing"}},
+		{Channels: []string{"r"}, Allow: []string{"join"}},
+		{Channels: []string{"chat"}, Allow: []string{"join", "typing"}},
 		{Channels: []string{"open"}, Allow: []string{"presence", "edit"}},
 	})
 	require.NoError(t, err)

@@ -52,7 +52,8 @@ func newCluster(t *testing.T) *cluster {
 func startPair(t *testing.T) (c *cluster, a, b *node) {
 	t.Helper()
 	c = newCluster(t)
-	return c, c.start(), c.start()
+	a, b = c.start(), c.start()
+	return c, a, b
 }
 
 // A wireLink has the frames that are on their way from one gateway to another.

@@ -34,11 +34,12 @@ func (c halfCloser) CloseWrite() error {
 }
 
 // helloInMemory sends a hello to a new receiver, but does not read the reply.
-func helloInMemory(t *testing.T, handler Handler, h *hello) (p *servedPipe, receiver *Receiver) {
+func helloInMemory(t *testing.T, handler Handler, h *hello) (*servedPipe, *Receiver) {
 	t.Helper()
+	var receiver *Receiver
 	newInMemory(t, handler, func(_ *SenderConfig, r *Receiver) { receiver = r })
 	near, far := net.Pipe()
-	p = &servedPipe{
+	p := &servedPipe{
 		raw: near, tls: tls.Client(near, testKeys(t, "test", bootA).ClientConfig(bootB)), served: make(chan struct{}),
 	}
 	go func() {

@@ -201,7 +201,8 @@ func TestFeatures(t *testing.T) {
 	require.False(t, g.KeepsHistory() || g.IsDraining() || g.IsMet() || g.IsAlive())
 	for _, s := range []roster.Sighting{{Draining: true}, {History: true}} {
 		g.Found(s)
-		require.Equal(t, s, roster.Sighting{History: g.KeepsHistory(), Draining: g.IsDraining()})
+		require.Equal(t, s.History, g.KeepsHistory())
+		require.Equal(t, s.Draining, g.IsDraining())
 		require.True(t, g.IsAlive())
 	}
 	_, known := g.Has(wire.FeatureAsk)
