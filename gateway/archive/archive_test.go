@@ -325,8 +325,8 @@ func testChanges(t *testing.T, s *store) {
 	}
 }
 
-// A gateway that repeats an old batch must not move a change back. After a cold start, a client that
-// has only seen the old change would miss the new one.
+// A gateway that repeats an old batch must not move a change back. After a cold start, a client
+// that has only seen the old change would miss the new one.
 func testOldChange(t *testing.T, s *store) {
 	versions := []archive.Message{ // each replaces those before it
 		{Sender: "ann", Payload: []byte("1"), Rev: 1},

@@ -117,8 +117,8 @@ func (o *operations) lose(t *testing.T, name, lose, restore string) loadtest.Rep
 	})
 }
 
-// spreadAgain replaces gateways that share a node, as they can after a scale-down or a drain. If two
-// of three were lost at once, their clients would have to wait for the accept rate of the third.
+// spreadAgain replaces gateways that share a node, as they can after a scale-down or a drain. If
+// two of three were lost at once, their clients would wait for the accept rate of the third.
 func (o *operations) spreadAgain(t *testing.T) {
 	t.Helper()
 	pods, err := o.pods(t.Context())
