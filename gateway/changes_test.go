@@ -229,7 +229,11 @@ func TestMembersAreForgotten(t *testing.T) {
 	gws[1].submit("memory", "zoe", "a", "b")
 	gws[1].submit("memory", "zoeys", "c")
 	gws[1].retried("DELETE", "/v1/channels/chat/messages/"+deleted, "").ok(new(any))
+	laptop := gws[0].member("zoe")
+	laptop.say(`{"type":"join","id":1,"payload":{"channel":"chat"}}`)
+	laptop.reply()
 	gws[0].member("zoe").say(`{"type":"read","payload":{"channel":"chat","mid":%q}}`, deleted)
+	require.Equal(t, map[string]any{"channel": "chat", "mid": deleted}, laptop.change("starling:read"))
 	eventually(t, func() bool { return len(db.SQL("SELECT mid FROM starling.reads")) == 1 }, "the position is saved")
 
 	var erased struct{ Deleted int }

@@ -56,6 +56,14 @@ func TestPeerThatIsNeverReached(t *testing.T) {
 	})
 }
 
+// A gateway can connect before memberlist has named it.
+func TestPeerIntroducesItself(t *testing.T) {
+	withPair(t, func(t *testing.T, _ *world, a, _ *simNode, _ *client) {
+		require.NoError(t, inbound{Mesh: a.Mesh}.OnHello(&link.Peer{Boot: 99, Node: "x", Advertise: nowhere}))
+		require.Equal(t, []string{"x", nowhere}, []string{a.peers.get(99).Node, a.peers.get(99).addr()})
+	})
+}
+
 // Peers share the budgets, so that unreachable ones cannot use up all memory.
 func TestBudgetsOfManyPeers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
