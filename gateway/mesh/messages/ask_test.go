@@ -163,8 +163,9 @@ func TestWaitingQuestionsAreBounded(t *testing.T) {
 	_, err = p.Ask(t.Context(), "echo", nil)
 	require.ErrorIs(t, err, ErrTooManyQuestions)
 	require.ErrorContains(t, err, `"echo"`)
-	p.Add(roster.New(roster.Config{}, 6, "b", time.Now()), &linktest.Sender{}).Remove() // the node's last boot
-	q.resolve(1, 8, nil, nil)                                                           // answers from another boot are ignored
+	earlierBoot := roster.New(roster.Config{}, 6, "b", time.Now())
+	p.Add(earlierBoot, &linktest.Sender{}).Remove()
+	q.resolve(1, 8, nil, nil) // answers from another boot are ignored
 	q.resolve(1, 7, []byte("x"), nil)
 	q.resolve(1, 7, []byte("again"), nil)
 	_, err = q.open([]*Peer{p.peer})
