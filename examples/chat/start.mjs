@@ -7,6 +7,7 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 
 const { DATABASE_URL, HOST = "127.0.0.1", STARLING = "../../bin/starling" } = process.env;
 
@@ -31,14 +32,24 @@ if (DATABASE_URL) {
 }
 
 const env = { ...process.env, HOST, VITE_STARLING_URL: `ws://${HOST}:8080/ws` };
-const children = [
-  spawn(STARLING, gateways, { stdio: "inherit", env }),
-  spawn(process.execPath, ["--import", "tsx", "server.ts"], { stdio: "inherit", env }),
-  spawn(process.execPath, ["node_modules/vite/bin/vite.js", "--host", HOST], { stdio: "inherit", env }),
-];
-const stop = () => children.forEach((child) => child.kill("SIGINT"));
-process.on("SIGINT", stop).on("SIGTERM", stop);
-for (const child of children) {
+const children = [];
+let stopped = false;
+
+function stop() {
+  stopped = true;
+  for (const child of children) child.kill("SIGINT");
+}
+
+function start(program, args) {
+  const child = spawn(program, args, { stdio: "inherit", env });
+  children.push(child);
   child.on("error", (error) => { console.error(error.message); process.exitCode = 1; stop(); });
   child.on("exit", (code) => { process.exitCode ||= code ?? 0; stop(); });
 }
+
+process.on("SIGINT", stop).on("SIGTERM", stop);
+start(STARLING, gateways);
+start(process.execPath, ["--import", "tsx", "server.ts"]);
+// The page stays blank if it loads before the backend answers.
+while (!stopped && !await fetch(`http://${HOST}:3001/api/session`).then(() => true, () => false)) await sleep(50);
+if (!stopped) start(process.execPath, ["node_modules/vite/bin/vite.js", "--host", HOST]);
