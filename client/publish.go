@@ -64,7 +64,7 @@ type Receipt struct {
 	unanswered  int    // attempts whose answer was lost, or is still pending
 	firstSent   time.Time
 	delayed     *Error // the gateway's last refusal, if it asked to try later
-	unconfirmed bool   // was refused as unavailable, which a deletion can be although it took effect
+	unconfirmed bool   // an attempt got CodeUnavailable, so a deletion may have taken effect
 	notBefore   time.Time
 	newer       *Receipt   // has replaced this one
 	replaced    []*Receipt // have the same outcome as this one

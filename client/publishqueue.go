@@ -198,8 +198,8 @@ func (ch *Channel) retryLost(r *Receipt, err error) bool {
 	return false
 }
 
-// retryRefused requeues a publish that the gateway refused for now. This attempt had no effect,
-// unless it was a deletion. An earlier one whose answer was lost may have succeeded.
+// retryRefused requeues a publish that the gateway refused for now. Only a deletion can take
+// effect despite that. An earlier attempt whose answer was lost may have succeeded, too.
 func (ch *Channel) retryRefused(r *Receipt, refused *Error) {
 	r.unanswered--
 	r.delayed = refused
