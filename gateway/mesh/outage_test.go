@@ -568,3 +568,36 @@ func TestRestartedStreamRepeatsMarks(t *testing.T) {
 		require.False(t, renewalsOf(a.cfg).InSync(peer.Gateway), "removed peers are forgotten")
 	})
 }
+
+// After a long outage, the gateways have forgotten each other. One of them connects first, before
+// discovery has told the other that it keeps a history, from which the missed messages follow.
+func TestForgottenGatewayReturnsWithoutAGapInHistory(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC))) // offsets begin in 2026
+		w := newWorld(t)
+		defer w.end()
+		w.edit = keepHistory(plenty)
+		a, b := w.start(), w.start()
+		time.Sleep(5 * time.Second)
+		ann := a.enter(t, "ann")
+		_, err := a.hub.Join("chat:1", "ann", ann, hub.JoinOptions{})
+		require.NoError(t, err)
+
+		w.net.cut(a.name, b.name, 53*time.Second)
+		w.net.block(a.name, b.name, 60*time.Second)
+		a.died(b.cfg.Boot)
+		time.Sleep(5 * time.Second)
+		b.publish(t, "lost")
+		_, err = b.hub.Publish("chat:1", "chat", json.RawMessage(`"late"`), hub.PublishOptions{From: "bob", MID: "m"})
+		require.NoError(t, err)
+		time.Sleep(45 * time.Second)
+		require.Equal(t, "unknown", a.stateOf(b))
+		gaps := ann.count("gap room " + b.name)
+
+		time.Sleep(20 * time.Second)
+		require.Equal(t, 1, ann.count(`chat chat:1 "late"`))
+		require.Zero(t, ann.count("gap chat:1 "+b.name)+ann.count("gap chat:1 *"))
+		require.Greater(t, ann.count("gap room "+b.name), gaps, "channels without history have lost messages")
+	})
+}

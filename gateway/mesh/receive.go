@@ -63,9 +63,11 @@ func (in inbound) OnHello(p *link.Peer) error {
 	if p.Boot == in.cfg.Boot {
 		return errors.New("gateway connected to itself")
 	}
-	if in.peerFor(p.Boot, p.Node, p.Advertise) == nil {
+	from := in.peerFor(p.Boot, p.Node, p.Advertise)
+	if from == nil {
 		return errors.New("gateway is closing")
 	}
+	from.Greeted(p.Features)
 	return nil
 }
 

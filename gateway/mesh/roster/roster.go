@@ -154,6 +154,13 @@ func (g *Gateway) UnlinkedIn(l wire.Lane) {
 	g.update()
 }
 
+// Greeted records the features that the gateway has named in a connection to this one.
+func (g *Gateway) Greeted(features uint64) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.features = features
+}
+
 // LinkedOut records that a connection to the gateway works.
 func (g *Gateway) LinkedOut(features uint64) {
 	g.mu.Lock()
@@ -355,7 +362,7 @@ func (g *Gateway) IsMet() bool {
 }
 
 // KeepsHistory reports whether the gateway stores messages, as this one does. Until a connection
-// has worked, this is what memberlist says.
+// to it has worked, this is what it or memberlist says.
 func (g *Gateway) KeepsHistory() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
