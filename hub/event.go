@@ -45,6 +45,8 @@ type Event struct {
 	// Info is a JSON object that describes the publisher: see [PublishOptions]. It is empty in
 	// channels without history.
 	Info string
+	// About is the id of the message that this one belongs to: see [PublishOptions].
+	About string
 	// Offset is the receivers' position in the channel's history after this event. It is empty in
 	// channels without history.
 	Offset string

@@ -13,6 +13,9 @@ type PublishOptions struct {
 	// Info is a JSON object that describes the publisher, such as their name. Receivers see it in
 	// channels with history, also after the publisher has left. Optional.
 	Info string
+	// About is the id of a message that this one belongs to, as a reaction or a reply does. Receivers
+	// see it in channels with history. Optional.
+	About string
 	// MID is the message id, which receivers see. Optional.
 	MID string
 	// Key is the publisher's deduplication key, for the [Replicator] only. Optional.
@@ -91,7 +94,7 @@ func (h *Hub) forward(c *channel, e *Event, opts PublishOptions) {
 	}
 	isStored := !opts.NotStored && opts.Signal == nil
 	if isStored && (c != nil && c.hasHistory || c == nil && h.hasHistory(e.Channel)) {
-		e.Info = opts.Info
+		e.Info, e.About = opts.Info, opts.About
 		if h.opts.History.Append(e, opts, to) {
 			return
 		}

@@ -137,7 +137,7 @@ const (
 	// givenDrafts joins the outbox with [draftArgs].
 	givenDrafts = `unnest($1::xid8[], $2::bigint[], $3::text[]) WITH ORDINALITY d (xid, id, mid, n)
 		WHERE o.xid = d.xid AND o.id = d.id AND o.mid::text = d.mid`
-	readDrafts = `SELECT n, channel, type, coalesce(sender, ''), payload,
+	readDrafts = `SELECT n, channel, type, coalesce(sender, ''), payload, info, coalesce(about, ''),
 		(SELECT true FROM starling.messages m WHERE m.mid = d.mid) IS NOT NULL
 		FROM starling.outbox o, ` + givenDrafts + ` ORDER BY n`
 	deleteDrafts = `DELETE FROM starling.outbox o USING ` + givenDrafts
@@ -149,13 +149,15 @@ const (
 			SELECT * FROM gone WHERE ms > 0 AND (SELECT true FROM starling.messages m WHERE m.mid = gone.mid::text) IS NULL
 		), placed AS (
 			SELECT *, min(at) OVER (PARTITION BY channel ORDER BY id DESC) AS next FROM (
-				SELECT channel, id, NULL AS at, mid, type, sender, payload, ms FROM missing UNION ALL
-				SELECT channel, id, (SELECT at FROM starling.messages m WHERE m.mid = o.mid::text), NULL, NULL, NULL, NULL, 0
+				SELECT channel, id, NULL AS at, mid, type, sender, payload, info, about, ms FROM missing UNION ALL
+				SELECT channel, id, (SELECT at FROM starling.messages m WHERE m.mid = o.mid::text),
+					NULL, NULL, NULL, NULL, NULL, NULL, 0
 				FROM starling.outbox o WHERE xid >= '0' AND EXISTS (SELECT FROM missing)
 			) drafts
 		)
-		INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
-		SELECT mid::text, channel, least(to_timestamp((ms + 1) / 1000.0), next), $5, id, type, sender, payload, 0
+		INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, info, about, rev)
+		SELECT mid::text, channel, least(to_timestamp((ms + 1) / 1000.0), next), $5, id, type, sender, payload,
+			info, about, 0
 		FROM placed WHERE ms > 0 ON CONFLICT (mid) DO NOTHING`
 )
 
@@ -171,9 +173,9 @@ const (
 type Draft struct {
 	DraftID
 	Channel, Type string
-	// Sender is a member id. Optional.
-	Sender  string
-	Payload json.RawMessage
+	// Sender is a member id, and About a message id. They and Info are optional.
+	Sender, About string
+	Payload, Info json.RawMessage
 	// Stored reports whether the table messages has it already.
 	Stored bool
 }
@@ -241,7 +243,7 @@ func (o *Outbox) Read(ctx context.Context, ids []DraftID) (drafts []Draft, mine 
 			d Draft
 			n int
 		)
-		into := []any{&n, &d.Channel, &d.Type, &d.Sender, (*[]byte)(&d.Payload), &d.Stored}
+		into := []any{&n, &d.Channel, &d.Type, &d.Sender, (*[]byte)(&d.Payload), (*[]byte)(&d.Info), &d.About, &d.Stored}
 		return c.query(ctx, readDrafts, draftArgs(ids), into, func() {
 			d.DraftID = ids[n-1]
 			drafts = append(drafts, d)

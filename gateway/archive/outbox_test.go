@@ -26,6 +26,7 @@ func TestOutbox(t *testing.T) {
 		"copied drafts":  testCopiedDrafts,
 		"await":          testAwaitDrafts,
 		"drafts":         testDrafts,
+		"info and about": testInfoAndAbout,
 		"invalid drafts": testInvalidDrafts,
 		"rights":         testOutboxRights,
 		"moved drafts":   testMovedDrafts,
@@ -202,6 +203,41 @@ func testDrafts(t *testing.T, s *store) {
 	}
 }
 
+// Payload and info can each be text or anything that converts to JSON, also if they are moved.
+func testInfoAndAbout(t *testing.T, s *store) {
+	o, keep := s.outbox(1000), map[string]int64{}
+	forms := []string{`'{"a":1}'`, `'{"a":1}'::text`, `'{"a":1}'::varchar`, `'{"a":1}'::json`, `'{"a":1}'::jsonb`, "r"}
+	for _, payload := range forms {
+		for _, info := range forms {
+			mid := s.sql("SELECT $.publish('c', 't', " + payload + ", 'ann', " + info + ", 'm') FROM (SELECT 1 a) r")[0]
+			keep[mid] = start
+		}
+	}
+	drafts, ids := s.read(t, o, len(keep))
+	require.NoError(t, o.Delete(t.Context(), ids, keep))
+	for i, m := range s.all(t, "c") {
+		for _, text := range []string{string(drafts[i].Payload), string(drafts[i].Info), string(m.Payload), m.Info} {
+			require.JSONEq(t, `{"a":1}`, text, i)
+		}
+		require.Equal(t, []string{"m", "m"}, []string{drafts[i].About, m.About})
+	}
+	for _, none := range []string{"NULL, NULL", "'ann', NULL::jsonb", "NULL, 'null'", "'ann', info => NULL, about => NULL"} {
+		s.sql("SELECT $.publish('c', 't', '1', " + none + ")")
+		d := s.take(t, o, 1)[0]
+		require.Empty(t, string(d.Info)+d.About, none)
+	}
+	for arguments, want := range map[string]string{
+		`NULL, '{}'`:                    "info needs a sender",
+		`'ann', '[]'`:                   "info must be a JSON object",
+		`'ann', '{x'`:                   "invalid input syntax for type json",
+		`'ann', repeat(' ', 1025)`:      "info has 1025 bytes, over the limit of 1024",
+		`'ann', NULL, ''`:               "about is empty",
+		`'ann', NULL, repeat('m', 201)`: "about has 201 bytes, over the limit of 200",
+	} {
+		require.ErrorContains(t, s.begin(t, "")("SELECT $.publish('c', 't', '1', "+arguments+")"), want)
+	}
+}
+
 // Clusters that share a database read their outboxes at the same time.
 func testOutboxesOfTwoClusters(t *testing.T, s *store) {
 	other := open(t, archive.Config{URL: fixed(s.server.URL()), Schema: "news", Cluster: "news"})
@@ -263,6 +299,7 @@ func testOutboxRights(t *testing.T, s *store) {
 	require.ErrorContains(t, as("SELECT $.publish('a', 't', '1')"), "permission denied for schema")
 	s.sql("GRANT USAGE ON SCHEMA $ TO " + role)
 	require.ErrorContains(t, as("SELECT $.publish('a', 't', '1')"), "permission denied for function publish")
+	require.ErrorContains(t, as("SELECT $.publish('a', 't', '1', 's', '{}')"), "permission denied for function publish")
 	s.sql("GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA $ TO " + role)
 	require.NoError(t, as("SELECT $.publish('a', 't', '1'), $.publish('a', 't', '1'::jsonb)"))
 	for _, table := range []string{"outbox", "messages", "format", "progress"} {

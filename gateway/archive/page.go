@@ -38,9 +38,10 @@ type Page struct {
 const earlier = `WITH RECURSIVE page AS (
 		SELECT $2::timestamptz(3) AS at, $3::bigint AS boot, $4::bigint AS number, NULL COLLATE "C" AS mid,
 			NULL COLLATE "C" AS channel, NULL AS type, NULL COLLATE "C" AS sender, NULL::json AS info,
-			0::bigint AS rev, NULL::bytea AS extra, NULL AS payload, 0::bigint AS n, 0::bigint AS before, true AS fits
+			0::bigint AS rev, NULL::bytea AS extra, NULL COLLATE "C" AS about, NULL AS payload,
+			0::bigint AS n, 0::bigint AS before, true AS fits
 		UNION ALL
-		SELECT m.at, m.boot, m.number, m.mid, m.channel, m.type, m.sender, m.info, m.rev, m.extra,
+		SELECT m.at, m.boot, m.number, m.mid, m.channel, m.type, m.sender, m.info, m.rev, m.extra, m.about,
 			CASE WHEN p.n < $5 AND used < $6 THEN m.payload::text END, p.n + 1, used, p.n < $5 AND used < $6
 		FROM page p, LATERAL (
 			SELECT p.before + coalesce(octet_length(p.payload), 0) + coalesce(octet_length(p.info::text), 0) AS used

@@ -22,7 +22,7 @@ type format struct {
 
 // format reads the tables' format.
 func (c *conn) format(ctx context.Context) (f format, err error) {
-	// Each migration has a table that shows it. After another gateway has just created the tables,
+	// Tables show migrations: at least as many have run. After another gateway has just created them,
 	// to_regclass may not know them yet.
 	const tables = `SELECT CASE WHEN NOT bool_or(relname = 'format') THEN 0 ELSE count(*) END
 		FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname IN ('format', 'owner')`
@@ -93,6 +93,11 @@ func (a *Archive) migrate(ctx context.Context, c *conn) error {
 	if err := f.check(a); !errors.Is(err, ErrNotPrepared) {
 		return err
 	}
+	if f.tables > 0 && f.version < aboutFormat {
+		if err := c.lockTables(ctx); err != nil {
+			return err
+		}
+	}
 	missing := migrations()
 	known := len(missing)
 	switch {
@@ -113,6 +118,42 @@ func (a *Archive) migrate(ctx context.Context, c *conn) error {
 	}
 	a.cfg.Logger.Info("archive tables updated", "schema", a.cfg.Schema, "format", known)
 	return nil
+}
+
+// lockTables locks the messages and the outbox for a migration. Backends queue behind a request for
+// these locks, so it first waits for everything that could hold them for long, and blocks nobody
+// meanwhile: for gateways of the first release, which read the outbox for five seconds at a time,
+// for autovacuum, and for up to a second for other transactions.
+func (c *conn) lockTables(ctx context.Context) error {
+	const (
+		gateways = `SELECT FROM pg_advisory_xact_lock(hashtextextended($1, 7236832785617907810))`
+		tables = `SET LOCAL lock_timeout = '2s';
+			LOCK starling.messages, starling.outbox IN SHARE UPDATE EXCLUSIVE MODE;
+			DO $do$
+			DECLARE
+				users CONSTANT text[] := ARRAY(SELECT virtualtransaction FROM pg_locks
+					WHERE relation IN ('starling.messages'::regclass, 'starling.outbox'::regclass) AND granted
+						AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+						AND pid IS DISTINCT FROM pg_backend_pid());
+			BEGIN
+				FOR i IN 1..50 LOOP
+					IF NOT EXISTS (SELECT FROM pg_locks WHERE virtualtransaction = ANY (users)) THEN
+						RETURN;
+					END IF;
+					PERFORM pg_sleep(0.02);
+				END LOOP;
+				RAISE lock_not_available USING MESSAGE = 'cannot add columns to the tables messages and outbox';
+			END $do$;
+			SET LOCAL lock_timeout = '400ms';
+			LOCK starling.messages, starling.outbox`
+	)
+	if err := c.exec(ctx, `SET LOCAL lock_timeout = 0`); err != nil {
+		return err
+	}
+	if err := c.exec(ctx, gateways, c.archive.schema); err != nil {
+		return err
+	}
+	return c.exec(ctx, tables)
 }
 
 // buildPause is the time between a failed build of an index and the next one.

@@ -67,7 +67,7 @@ func testErrors(t *testing.T, server *postgrestest.Server) {
 		"somebody's schema": {server.URL() + "&user=guest", "other", "", archive.ErrDenied, "permission denied for schema other (42501): the user must own"},
 		"somebody's table":  {server.URL(), "taken", "", archive.ErrOther, "Starling has not created it"},
 		"other cluster":     {server.URL(), "other", "news", archive.ErrCluster, `schema "other" belongs to cluster "chat"`},
-		"newer format":      {server.URL(), "newer", "", archive.ErrVersion, "format 99, but this gateway only knows format 2"},
+		"newer format":      {server.URL(), "newer", "", archive.ErrVersion, "format 99, but this gateway only knows format "},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -83,8 +83,8 @@ type Range struct {
 const countScan = 1000
 
 // Count returns the number of messages in each range that a member has not sent itself, and that
-// were not deleted. It only looks at the latest 1,000 of them, including the member's own, and
-// returns how many it looked at in all.
+// are neither deleted nor about another one. It only looks at the latest 1,000 undeleted ones of
+// all kinds, and returns how many it looked at in all.
 func (a *Archive) Count(ctx context.Context, member string, ranges []Range) (counts []int, scanned int, err error) {
 	// A comparison of rows starts a scan, but only its first column ends one: hence the condition on
 	// the time. With = instead of ANY, PostgreSQL could use the index on the time.
@@ -93,8 +93,8 @@ func (a *Archive) Count(ctx context.Context, member string, ranges []Range) (cou
 			$9::bigint[]) r(channel, at, boot, number, until, until_boot, until_number, most),
 		LATERAL (
 			WITH latest AS MATERIALIZED (
-				SELECT sender, row_number() OVER (ROWS UNBOUNDED PRECEDING) n FROM (
-					SELECT sender FROM starling.messages m
+				SELECT sender, about, row_number() OVER (ROWS UNBOUNDED PRECEDING) n FROM (
+					SELECT sender, about FROM starling.messages m
 					WHERE m.channel = ANY (ARRAY[r.channel]) AND m.at BETWEEN r.at AND r.until AND m.payload IS NOT NULL
 						AND ((m.at, m.boot, m.number) > (r.at, r.boot, r.number)
 							AND (m.at, m.boot, m.number) < (r.until, r.until_boot, r.until_number)) IS true
@@ -102,7 +102,7 @@ func (a *Archive) Count(ctx context.Context, member string, ranges []Range) (cou
 				) m)
 			SELECT count(*) counted,
 				CASE WHEN count(*) < r.most THEN (SELECT count(*) FROM latest) ELSE coalesce(max(n), 0) END scanned
-			FROM (SELECT n FROM latest WHERE sender IS DISTINCT FROM $1 LIMIT r.most) found
+			FROM (SELECT n FROM latest WHERE sender IS DISTINCT FROM $1 AND about IS NULL LIMIT r.most) found
 		) c`
 	var (
 		channel     []string

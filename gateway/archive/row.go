@@ -62,7 +62,7 @@ func (a *positions) add(p message.Position) {
 
 // columns are the columns of a [row] except the last one, which is the payload.
 const columns = `m.at, m.boot, m.number, m.mid, m.channel, m.type, coalesce(m.sender, ''), coalesce(m.info::text, ''),
-	m.rev, m.extra, m.payload IS NULL`
+	m.rev, m.extra, coalesce(m.about, ''), m.payload IS NULL`
 
 // A row receives a row of the table messages.
 type row struct {
@@ -75,7 +75,7 @@ type row struct {
 func (r *row) into(more ...any) []any {
 	m := &r.m
 	return append(append(intoPosition(&m.Position), &m.MID, &m.Channel, &m.Type, &m.From, &m.Info, &m.Change.Rev,
-		&r.extra, &r.deleted, (*[]byte)(&m.Payload)), more...)
+		&r.extra, &m.About, &r.deleted, (*[]byte)(&m.Payload)), more...)
 }
 
 // message returns the row that was scanned last.

@@ -57,6 +57,7 @@ func migrations() []string {
 		COMMENT ON TABLE starling.changes IS 'Recent edits and deletions';
 		COMMENT ON TABLE starling.gaps IS 'Times in which messages may be missing';` + outboxTables + readTables,
 		expiryTable + ownerTable + searchFunction + outboxAnyCollation,
+		aboutColumns,
 	}
 }
 
@@ -98,6 +99,7 @@ func indexes() []index {
 		// Because of + 0, no other index has this order, so PostgreSQL cannot prefer one.
 		{"messages_undeleted", "messages", "(channel, at, boot, (number + 0)) WHERE payload IS NOT NULL"},
 		{"changes_member", "changes", "(member) WHERE member IS NOT NULL"},
+		{"messages_about", "messages", "(about, channel, at, boot, number) WHERE about IS NOT NULL"},
 	}
 }
 

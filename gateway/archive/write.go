@@ -46,11 +46,11 @@ WITH counter AS (
 	WHERE $4::uuid IS NULL OR EXISTS (SELECT FROM starling.progress WHERE token = $4)
 	RETURNING n
 ), messages AS (
-	INSERT INTO starling.messages AS m (mid, channel, at, boot, number, type, sender, info, payload, rev, extra)
-	SELECT mid, channel, at, boot, number, type, nullif(sender, ''), info, payload, rev, extra
+	INSERT INTO starling.messages AS m (mid, channel, at, boot, number, type, sender, info, payload, rev, extra, about)
+	SELECT mid, channel, at, boot, number, type, nullif(sender, ''), info, payload, rev, extra, nullif(about, '')
 	FROM progress, unnest($5::text[], $6::text[], $7::timestamptz[], $8::bigint[], $9::bigint[], $10::text[],
-		$11::text[], $12::json[], $13::json[], $14::bigint[], $15::bytea[])
-		new (mid, channel, at, boot, number, type, sender, info, payload, rev, extra)
+		$11::text[], $12::json[], $13::json[], $14::bigint[], $15::bytea[], $24::text[])
+		new (mid, channel, at, boot, number, type, sender, info, payload, rev, extra, about)
 	ON CONFLICT (mid) DO UPDATE SET payload = excluded.payload,
 		rev = CASE WHEN m.payload IS NOT NULL OR m.sender IS NOT NULL AND m.mid = ANY ($16::text[])
 			THEN excluded.rev ELSE m.rev END,
@@ -92,8 +92,12 @@ func (a *Archive) Write(ctx context.Context, b *Batch) (Token, error) {
 		since, until = append(since, millis(g.Since)), append(until, millis(g.Until))
 	}
 	versions := fold(b.Messages)
+	about := make([]string, len(versions))
+	for i, m := range versions {
+		about[i] = m.About
+	}
 	args := slices.Concat([]any{nil, b.Logs, b.Clean, b.After.param()}, messageArgs(versions), changeArgs(versions),
-		[]any{since, until})
+		[]any{since, until, about})
 	a.expect(b.After)
 	var token Token
 	err := a.writers.use(ctx, "writing to the archive", func(c *conn) error {

@@ -122,6 +122,7 @@ func (h *History) sameKey(m *message.Message) []message.Message {
 func (h *History) apply(m *message.Message, c *message.Change, payload json.RawMessage) (err error) {
 	change := message.Message{
 		Position: m.Position, Channel: m.Channel, Type: m.Type, MID: m.MID, From: m.From, Change: *c, IsChange: true,
+		About: m.About,
 	}
 	switch c.Kind {
 	case message.Edit:

@@ -72,7 +72,7 @@ func (h *History) Unread(
 			if reached = s.Position.Compare(position.Position) <= 0 || looked > unreadScan; reached {
 				return false
 			}
-			if from, _, _ := s.Record.Skim(); string(from) != member && !s.IsDeleted {
+			if from, _, _ := s.Record.Skim(); string(from) != member && !s.IsDeleted && s.Record.About() == nil {
 				rest.Limit--
 			}
 			return rest.Limit > 0

@@ -18,6 +18,7 @@ const (
 	tagChange = 3
 	// tagSignal marks a signal. Its value is the name of [hub.Signal.Latest].
 	tagSignal = 4
+	tagAbout  = 5
 
 	// traceBytes is the length of a trace id and a span id.
 	traceBytes = 16 + 8
@@ -35,7 +36,7 @@ const (
 func (m *Message) Size() int {
 	const numbers = 32 // enough for most
 	size := numbers + len(m.Payload) + len(m.Channel) + len(m.Type) + len(m.From) + len(m.Info) + len(m.MID) + len(m.Key) +
-		len(m.Except.ConnID) + len(m.Except.Session) + len(m.Except.Member)
+		len(m.Except.ConnID) + len(m.Except.Session) + len(m.Except.Member) + len(m.About)
 	if m.Trace != nil {
 		size += 2 + traceBytes
 	}
@@ -64,6 +65,9 @@ func (m *Message) append(b []byte) []byte {
 	}
 	if m.Change.Kind != Original {
 		b = codec.AppendBytes(append(b, tagChange), m.encodeChange())
+	}
+	if m.About != "" {
+		b = codec.AppendText(append(b, tagAbout), m.About)
 	}
 	if m.Signal != nil {
 		b = codec.AppendText(append(b, tagSignal), m.Signal.Latest)
@@ -117,6 +121,8 @@ func (m *Message) decodeFields(r *codec.Reader) {
 			m.Info = string(value)
 		case tagChange:
 			m.decodeChange(value)
+		case tagAbout:
+			m.About = string(value)
 		case tagSignal:
 			m.Signal = &hub.Signal{Latest: string(value)}
 		}
@@ -207,4 +213,18 @@ func (r Record) Skim() (from, mid, key []byte) {
 	fields.Uvarint() // At
 	fields.Skip(2)   // Channel and Type
 	return fields.Bytes(), fields.Bytes(), fields.Bytes()
+}
+
+// About returns [Message.About] of a valid record without allocating. It aliases the record.
+func (r Record) About() []byte {
+	fields := codec.Reader{Rest: r.Unplaced()}
+	fields.Uvarint() // Seq
+	fields.Uvarint() // At
+	fields.Skip(9)   // up to the payload
+	for len(fields.Rest) > 0 && fields.Err == nil {
+		if tag, value := fields.Uvarint(), fields.Bytes(); tag == tagAbout {
+			return value
+		}
+	}
+	return nil
 }

@@ -37,6 +37,8 @@ type Message struct {
 	Channel, Type, MID string
 	// From is the publisher's member id, and Info its name and picture as JSON. Both are optional.
 	From, Info string
+	// About is the ID of the message that this one belongs to, such as a reaction. Optional.
+	About string
 	// Payload is JSON. It is empty if the message was deleted.
 	Payload json.RawMessage
 	// Key is the publisher's idempotency key. Optional.
@@ -119,7 +121,7 @@ func New(e *hub.Event, opts *hub.PublishOptions) Message {
 	return Message{
 		Position: Position{At: e.UnixMilli}, Channel: e.Channel, Type: e.Type, MID: e.MID, From: e.From, Info: e.Info,
 		Payload: e.Payload, Key: opts.Key, Except: Except{opts.ExceptConnID, opts.ExceptSession, opts.ExceptMemberID},
-		Seq: e.Seq, Signal: e.Signal, Trace: opts.Trace,
+		Seq: e.Seq, Signal: e.Signal, Trace: opts.Trace, About: e.About,
 	}
 }
 
@@ -131,7 +133,7 @@ func (m *Message) Item() *hub.Event {
 }
 
 func (m *Message) setItem(e *hub.Event) {
-	e.Type, e.Channel, e.From, e.MID, e.Info = m.Type, m.Channel, m.From, m.MID, m.Info
+	e.Type, e.Channel, e.From, e.MID, e.Info, e.About = m.Type, m.Channel, m.From, m.MID, m.Info, m.About
 	e.Payload, e.Signal, e.Seq, e.UnixMilli = m.Payload, m.Signal, m.Seq, m.At
 	if m.Change.Kind != Original {
 		e.Change = &hub.Change{Rev: m.Change.Rev, Deleted: m.IsDeleted(), By: m.Change.By}
