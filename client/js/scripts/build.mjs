@@ -19,7 +19,7 @@ const DEMO = "../../gateway/demo/assets/";
 const common = { target: "es2022", logLevel: "warning", absWorkingDir: path(".") };
 const bundled = {
   ...common, bundle: true, sourcemap: true, external: ["react"],
-  entryPoints: ["src/index.ts", "src/messages.ts", "src/react.ts", "src/sse.ts"],
+  entryPoints: ["src/backend.ts", "src/index.ts", "src/messages.ts", "src/react.ts", "src/sse.ts"],
 };
 const modules = readdirSync(path("src")).map((name) => `src/${name}`);
 

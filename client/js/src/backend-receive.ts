@@ -1,0 +1,167 @@
+// Answers the webhooks and checks of gateways.
+
+import { invalid } from "./backend-http.js";
+import { keysOf, type RequestHeaders, verify } from "./backend-signing.js";
+import type { Action } from "./backend-types.js";
+import { StarlingError } from "./errors.js";
+
+interface Happened<T extends string> {
+  type: T;
+  /** An event can arrive again, with the same id. */
+  id: string;
+  channel: string;
+  /** Milliseconds since 1970. */
+  ts: number;
+}
+
+interface Content {
+  type: string;
+  payload: unknown;
+  about?: string;
+}
+
+/** An event of a webhook. docs/webhooks.md describes them. Later gateways may add types. */
+export type WebhookEvent =
+  | Happened<"channel_occupied" | "channel_vacated">
+  | Happened<"member_added" | "member_removed"> & { member: string }
+  | Happened<"client_event"> & { member: string; message: Content & { connection?: string } }
+  | Happened<"message_edited"> & { member?: string; mid: string; rev: number; message: Content }
+  | Happened<"message_deleted"> & { member?: string; mid: string }
+  | Happened<"messages_unread"> & { member: string; mid: string; from?: string; message: Content };
+
+export interface AccessCheck {
+  member: string;
+  channel: string;
+}
+
+/** A publish, signal or edit. `payload` is whatever the client has sent. */
+export interface MessageCheck extends AccessCheck, Content {
+  /** The message that is edited. */
+  mid?: string;
+}
+
+export interface DataCheck extends AccessCheck {
+  data: unknown;
+}
+
+/** true accepts. To tell the client why you refuse, return `{ accept: false, reason }`. */
+export type Verdict = boolean | { accept: boolean; reason?: string };
+
+/** Your answers, for the kinds of checks that the manifest enables. They have under two seconds. */
+export interface Checks {
+  /** Returns what the member may do in the channel; an empty list for nothing. */
+  access?: (check: AccessCheck) => readonly Action[] | Promise<readonly Action[]>;
+  message?: (check: MessageCheck) => Verdict | Promise<Verdict>;
+  data?: (check: DataCheck) => Verdict | Promise<Verdict>;
+}
+
+export interface HandlerOptions {
+  /** Gets the exceptions of your functions. Default: `console.error`. */
+  onError?: (err: unknown) => void;
+}
+
+/** The parts of Node's request that a handler uses. */
+export interface NodeRequest extends AsyncIterable<Uint8Array> {
+  headers: Record<string, string | string[] | undefined>;
+  readableEnded: boolean;
+  body?: unknown;
+  rawBody?: unknown;
+}
+
+/** The parts of Node's response that a handler uses. */
+export interface NodeResponse {
+  writeHead(status: number, headers: Record<string, string>): { end(body: string): unknown };
+}
+
+/** An endpoint for Next.js, Hono, Deno, Bun, Workers and others that have `Request` and `Response`. */
+export interface Handler {
+  (request: Request): Promise<Response>;
+  /** The same endpoint for Express and `node:http`. Add it before `express.json()`. */
+  node(this: void, request: NodeRequest, response: NodeResponse): Promise<void>;
+}
+
+/** Twice the highest `messageBytes`. Anybody can send a body, so it needs a limit. */
+const MAX_BODY_BYTES = 32 * 1024 * 1024;
+
+/** Returns an endpoint that calls `handle` for each event, in order. If it throws, gateways send them again. */
+export function webhookHandler(
+  secret: string, handle: (event: WebhookEvent) => unknown, options: HandlerOptions = {},
+): Handler {
+  return handler(secret, options.onError ?? console.error, async (body) => {
+    for (const event of (body as { events: WebhookEvent[] }).events) await handle(event);
+    return {};
+  });
+}
+
+/** Returns an endpoint that answers checks. Those of one request run at the same time. */
+export function checkHandler(secret: string, answers: Checks, options: HandlerOptions = {}): Handler {
+  const { onError = console.error } = options;
+  const answer = async (kind: string, check: AccessCheck): Promise<object> => {
+    if (kind === "access" && answers.access) {
+      const allow = await answers.access(check);
+      if (!Array.isArray(allow)) throw invalid(`access must return a list of actions, not ${typeof allow}`);
+      return { allow };
+    }
+    let verdict: Verdict;
+    if (kind === "message" && answers.message) verdict = await answers.message(check as MessageCheck);
+    else if (kind === "data" && answers.data) verdict = await answers.data(check as DataCheck);
+    else throw invalid(`checkHandler has no function for checks of the kind "${kind}"`);
+    if (typeof verdict === "boolean") return { accept: verdict };
+    if (typeof verdict?.accept !== "boolean") throw invalid(`${kind} must return true, false or { accept, reason }`);
+    return { accept: verdict.accept, reason: verdict.reason };
+  };
+  return handler(secret, onError, async (body) => {
+    const { kind, checks } = body as { kind: string; checks: AccessCheck[] };
+    // One member's odd payload must not fail the checks of others: null fails only its own.
+    const results = checks.map((check) => answer(kind, check).catch((err: unknown) => {
+      onError(err);
+      return null;
+    }));
+    return { results: await Promise.all(results) };
+  });
+}
+
+function handler(secret: string, onError: (err: unknown) => void, answer: (body: unknown) => Promise<object>): Handler {
+  keysOf(secret);
+  const respond = async (headers: RequestHeaders, read: () => Promise<string>): Promise<[number, object]> => {
+    let verified = false;
+    try {
+      const body = await verify(secret, headers, await read());
+      verified = true;
+      return [200, await answer(body)];
+    } catch (err) {
+      if (!verified && err instanceof StarlingError && err.code !== "invalid_options") {
+        return [err.code === "too_large" ? 413 : 401, { error: err.message }];
+      }
+      onError(err);
+      return [500, { error: "see the backend's log" }];
+    }
+  };
+  const web = async (request: Request): Promise<Response> => {
+    const chunks = request.body as AsyncIterable<Uint8Array> | null;
+    const [status, body] = await respond(request.headers, () => textOf(chunks ?? []));
+    return Response.json(body, { status });
+  };
+  const node = async (request: NodeRequest, response: NodeResponse): Promise<void> => {
+    const [status, body] = await respond(request.headers, async () => {
+      if (!request.readableEnded) return textOf(request);
+      const raw = request.rawBody ?? request.body;
+      if (raw instanceof Uint8Array) return textOf([raw]);
+      throw invalid("the body is already parsed, so its signature is lost: add this route before express.json()");
+    });
+    response.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify(body));
+  };
+  return Object.assign(web, { node });
+}
+
+async function textOf(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<string> {
+  const decoder = new TextDecoder();
+  let text = "";
+  let size = 0;
+  for await (const chunk of chunks) {
+    size += chunk.length;
+    if (size > MAX_BODY_BYTES) throw new StarlingError("too_large", `the body is over ${MAX_BODY_BYTES} bytes`);
+    text += decoder.decode(chunk, { stream: true });
+  }
+  return text + decoder.decode();
+}

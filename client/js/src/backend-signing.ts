@@ -1,0 +1,84 @@
+// Signs tokens, and verifies the signatures of gateways.
+
+import { invalid } from "./backend-http.js";
+import type { Action } from "./backend-types.js";
+import { StarlingError } from "./errors.js";
+
+/** The content of a token. docs/authentication.md describes the claims. */
+export interface Claims {
+  /** The member id. */
+  sub: string;
+  /** What others see of the member, such as its name. */
+  info?: object;
+  /** Permissions in addition to the rules, by pattern. A list allows everything except `edit`. */
+  channels?: readonly string[] | Record<string, readonly Action[]>;
+  [claim: string]: unknown;
+}
+
+export interface TokenOptions {
+  /** How long the token is valid. Default: 600. */
+  seconds?: number;
+  /** The `kid`, if gateways have a JWK Set. */
+  keyId?: string;
+}
+
+/** The headers of a request, from `fetch` or from Node. */
+export type RequestHeaders = Headers | Record<string, string | string[] | undefined>;
+
+const TOLERANCE_SECONDS = 300;
+
+const utf8 = (text: string): Uint8Array<ArrayBuffer> => new TextEncoder().encode(text);
+const base64url = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
+  .replace(/\+/g, "-").replace(/\//g, "_").replace(/=/g, "");
+const fromBase64 = (text: string): Uint8Array<ArrayBuffer> => Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+const hmacKey = (secret: Uint8Array<ArrayBuffer>): Promise<CryptoKey> =>
+  crypto.subtle.importKey("raw", secret, { name: "HMAC", hash: "SHA-256" }, false, ["sign", "verify"]);
+
+/** Returns a token for a client, signed with the shared secret in `auth.jwt.keys` (HS256). */
+export async function signToken(secret: string, claims: Claims, options: TokenOptions = {}): Promise<string> {
+  const { seconds = 600, keyId } = options;
+  // Gateways ignore the line break at the end of the file, too.
+  const key = utf8((secret ?? "").replace(/[\r\n]+$/, ""));
+  if (key.length < 32) throw invalid(`the secret for tokens must have at least 32 bytes, not ${key.length}`);
+  if ((claims.sub ?? "") === "") throw invalid("sub must be the member id");
+  if (!(seconds > 0 && seconds < Infinity)) throw invalid(`seconds must be over 0, not ${seconds}`);
+  const iat = Math.floor(Date.now() / 1_000);
+  const text = [{ alg: "HS256", typ: "JWT", kid: keyId }, { iat, exp: iat + Math.ceil(seconds), ...claims }]
+    .map((part) => base64url(utf8(JSON.stringify(part)))).join(".");
+  return `${text}.${base64url(new Uint8Array(await crypto.subtle.sign("HMAC", await hmacKey(key), utf8(text))))}`;
+}
+
+/** Returns the keys in a secret for webhooks or checks, one per line. */
+export function keysOf(secret: string): Uint8Array<ArrayBuffer>[] {
+  return (secret ?? "").trim().split(/\s+/).map((line) => {
+    if (!/^whsec_(?:[A-Za-z0-9+/]{4}){8,}(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(line)) {
+      throw invalid("the secret must be whsec_ followed by at least 24 bytes in base64");
+    }
+    return fromBase64(line.slice("whsec_".length));
+  });
+}
+
+/**
+ * Returns the JSON of a webhook or check, given its body as it was sent. Rejects with the code
+ * "unauthorized" unless a gateway has signed it within five minutes.
+ */
+export async function verify(secret: string, headers: RequestHeaders, body: string | Uint8Array): Promise<unknown> {
+  const keys = keysOf(secret);
+  const header = (name: string): string => `${(isHeaders(headers) ? headers.get(name) : headers[name]) ?? ""}`;
+  const time = header("webhook-timestamp");
+  if (!(Math.abs(Date.now() / 1_000 - Number(time)) <= TOLERANCE_SECONDS)) {
+    throw new StarlingError("unauthorized", "webhook-timestamp must be within five minutes of this machine's clock");
+  }
+  const text = typeof body === "string" ? body : new TextDecoder().decode(body);
+  const signed = utf8(`${header("webhook-id")}.${time}.${text}`);
+  // Each signature costs a pass over the body.
+  const signatures = header("webhook-signature").match(/(?<=^v1,| v1,)[A-Za-z0-9+/]{43}=/g)?.slice(0, 8) ?? [];
+  for (const key of await Promise.all(keys.map(hmacKey))) {
+    for (const signature of signatures) {
+      if (await crypto.subtle.verify("HMAC", key, fromBase64(signature), signed)) return JSON.parse(text) as unknown;
+    }
+  }
+  throw new StarlingError("unauthorized", "webhook-signature does not match the secret");
+}
+
+const isHeaders = (headers: RequestHeaders): headers is Headers => typeof headers.get === "function";

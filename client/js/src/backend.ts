@@ -1,0 +1,175 @@
+// @starling/client/backend: tokens, the HTTP API, webhooks and checks. It needs only fetch and Web
+// Crypto. Never import it in a page: it holds your secrets.
+
+import { BackendError, type BackendOptions, type Call, Http, path } from "./backend-http.js";
+import type {
+  Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, Gathered, HistoryPage, HistoryQuery, MemberInfo,
+  MemberPage, MembershipPage, Message, Opening, PageQuery, Piece, Published, Unread,
+} from "./backend-types.js";
+import { Writer } from "./backend-writer.js";
+import { randomId } from "./platform.js";
+
+export { BackendError, type BackendOptions } from "./backend-http.js";
+export * from "./backend-receive.js";
+export { type Claims, type RequestHeaders, signToken, type TokenOptions, verify } from "./backend-signing.js";
+export type * from "./backend-types.js";
+export type { Writer } from "./backend-writer.js";
+export { StarlingError } from "./errors.js";
+
+export interface Once {
+  /** Pass your own key if you repeat the call yourself, as job queues do. Default: a random one. */
+  idempotencyKey?: string;
+}
+
+const DEFAULT_LEASE_SECONDS = 15;
+
+/**
+ * The HTTP API. Requests that may succeed later are repeated, without publishing twice. All methods
+ * reject with a `BackendError` if the request fails.
+ */
+export class Backend {
+  readonly #http: Http;
+
+  constructor(options: BackendOptions) {
+    this.#http = new Http(options);
+  }
+
+  /** Publishes an event to a channel. */
+  async publish(channel: string, message: Message, options?: Once): Promise<Published> {
+    return this.#keyed(path`channels/${channel}/publish`, message, options);
+  }
+
+  /** Publishes up to 100 events, in order. If one is invalid, none is published. */
+  async publishBatch(
+    messages: readonly (Message & { channel: string })[], options?: Once,
+  ): Promise<{ results: Published[] }> {
+    return this.#keyed("publish", { messages }, options);
+  }
+
+  /** Sends an event to all devices of a member. Nothing is stored for members who are offline. */
+  async send(
+    member: string, message: DirectMessage, options?: Once,
+  ): Promise<Gathered & { mid: string; connections: number }> {
+    return this.#keyed(path`members/${member}/send`, message, options);
+  }
+
+  /** Opens a message that grows, such as an AI answer, in a channel with history. */
+  async open(channel: string, opening: Opening, options?: Once): Promise<Writer> {
+    const { mid } = await this.#keyed<Published>(path`channels/${channel}/open`, opening, options);
+    const append = path`channels/${channel}/messages/${mid}/append`;
+    return new Writer(
+      mid, 1_000 * (opening.leaseSeconds ?? DEFAULT_LEASE_SECONDS),
+      (body, timeoutMs) => this.#http.once({ method: "POST", path: append, body }, timeoutMs),
+    );
+  }
+
+  /** Appends to an open message without its writer. `{ end: "stopped" }` stops it. */
+  async append(channel: string, mid: string, piece: Piece): Promise<Appended> {
+    return this.#change("POST", path`channels/${channel}/messages/${mid}/append`, piece);
+  }
+
+  /** Returns stored messages, oldest first. */
+  async history(channel: string, query?: HistoryQuery): Promise<HistoryPage> {
+    return this.#get(path`channels/${channel}/history`, query);
+  }
+
+  /** Counts a member's unread messages, up to 100, in up to 1,000 channels. */
+  async unread(member: string, channels: readonly string[]): Promise<Unread> {
+    return this.#change("POST", path`members/${member}/unread`, { channels });
+  }
+
+  /** Replaces the payload of a stored message. */
+  async editMessage(channel: string, mid: string, payload: unknown): Promise<Changed> {
+    return this.#change("PUT", path`channels/${channel}/messages/${mid}`, { payload });
+  }
+
+  /** Deletes a stored message. */
+  async deleteMessage(channel: string, mid: string): Promise<Changed> {
+    return this.#change("DELETE", path`channels/${channel}/messages/${mid}`);
+  }
+
+  /** Deletes all stored messages of a member, with as many requests as that takes. */
+  async deleteMemberMessages(member: string): Promise<{ deleted: number }> {
+    for (let deleted = 0; ;) {
+      const part = await this.#change<{ deleted: number; more?: boolean }>("DELETE", path`members/${member}/messages`);
+      deleted += part.deleted;
+      if (!part.more) return { deleted };
+    }
+  }
+
+  /** Lists the channels in which somebody is present. */
+  async channels(query?: PageQuery & { prefix?: string }): Promise<ChannelPage> {
+    return this.#get("channels", query);
+  }
+
+  /** Returns how many members are present in a channel, and who is typing. */
+  async channel(channel: string): Promise<ChannelInfo> {
+    return this.#get(path`channels/${channel}`);
+  }
+
+  /** Lists the members who are present in a channel. */
+  async members(channel: string, query?: PageQuery): Promise<MemberPage> {
+    return this.#get(path`channels/${channel}/members`, query);
+  }
+
+  /** Lists a member's connections. */
+  async member(member: string): Promise<MemberInfo> {
+    return this.#get(path`members/${member}`);
+  }
+
+  /** Lists the members who belong to a channel, present or not, and how far they have read. */
+  async memberships(channel: string, query?: PageQuery): Promise<MembershipPage> {
+    return this.#get(path`channels/${channel}/memberships`, query);
+  }
+
+  /** Stores that a member belongs to a channel. */
+  async addMembership(channel: string, member: string): Promise<{ added: boolean }> {
+    return this.#change("PUT", path`channels/${channel}/memberships/${member}`);
+  }
+
+  /** Deletes a membership, and with it the member's access. */
+  async removeMembership(channel: string, member: string): Promise<{ removed: boolean }> {
+    return this.#change("DELETE", path`channels/${channel}/memberships/${member}`);
+  }
+
+  /** Makes gateways repeat their access checks for a member. Call it after you change permissions. */
+  async recheck(member: string): Promise<{ connections: number }> {
+    return this.#everywhere(path`members/${member}/recheck`);
+  }
+
+  /** Refuses the tokens that a member has. Its clients get new ones. */
+  async renew(member: string): Promise<{ connections: number }> {
+    return this.#everywhere(path`members/${member}/renew`);
+  }
+
+  /** Takes a member's connections out of a channel. It can join again if it is allowed to. */
+  async removeFromChannel(channel: string, member: string): Promise<{ removed: number }> {
+    return this.#everywhere(path`channels/${channel}/members/${member}/remove`);
+  }
+
+  /** Closes a member's connections. It can connect again with a valid token. */
+  async disconnect(member: string, options: { reason?: string } = {}): Promise<{ disconnected: number }> {
+    return this.#everywhere(path`members/${member}/disconnect`, options);
+  }
+
+  #get<T>(to: string, query?: object): Promise<T> {
+    return this.#http.send({ method: "GET", path: to, query });
+  }
+
+  #change<T>(method: Call["method"], to: string, body?: object): Promise<T> {
+    return this.#http.send({ method, path: to, body: JSON.stringify(body) });
+  }
+
+  #keyed<T>(to: string, body: object, { idempotencyKey = randomId() }: Once = {}): Promise<T> {
+    return this.#http.send({ method: "POST", path: to, body: JSON.stringify(body), idempotencyKey });
+  }
+
+  /** Repeats a request until all gateways have applied it. */
+  #everywhere<T>(to: string, body?: object): Promise<T> {
+    return this.#http.send<T & Gathered>({ method: "POST", path: to, body: JSON.stringify(body) }, ({ missing }) => {
+      if (!missing?.length) return;
+      const names = missing.map(({ gateway, reason }) => `${gateway} (${reason})`).join(", ");
+      throw new BackendError(503, { code: "unavailable", detail: `applied on all gateways except ${names}` });
+    });
+  }
+}
