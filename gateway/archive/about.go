@@ -16,6 +16,7 @@ const aboutColumns = `
 	DECLARE
 		names CONSTANT text[] COLLATE "C" := ARRAY[channel, type, coalesce(sender, '-'), coalesce(about, '-')];
 		kinds CONSTANT text[] := ARRAY['channel', 'event type', 'sender', 'about'];
+		limits CONSTANT int[] := ARRAY[200, 200, 200, 128];
 		size CONSTANT bigint := octet_length(payload);
 		most bigint;
 		profile json;
@@ -24,9 +25,9 @@ const aboutColumns = `
 		FOR i IN 1..4 LOOP
 			IF coalesce(names[i], '') = '' THEN
 				RAISE invalid_parameter_value USING MESSAGE = kinds[i] || ' is empty';
-			ELSIF octet_length(names[i]) > 200 THEN
+			ELSIF octet_length(names[i]) > limits[i] THEN
 				RAISE invalid_parameter_value USING
-					MESSAGE = format('%s has %s bytes, over the limit of 200', kinds[i], octet_length(names[i]));
+					MESSAGE = format('%s has %s bytes, over the limit of %s', kinds[i], octet_length(names[i]), limits[i]);
 			ELSIF names[i] ~ E'[\\u0001-\\u001F\\u007F-\\u009F]' THEN
 				RAISE invalid_parameter_value USING MESSAGE = kinds[i] || ' has a control character';
 			END IF;

@@ -232,7 +232,7 @@ func testInfoAndAbout(t *testing.T, s *store) {
 		`'ann', '{x'`:                   "invalid input syntax for type json",
 		`'ann', repeat(' ', 1025)`:      "info has 1025 bytes, over the limit of 1024",
 		`'ann', NULL, ''`:               "about is empty",
-		`'ann', NULL, repeat('m', 201)`: "about has 201 bytes, over the limit of 200",
+		`'ann', NULL, repeat('m', 129)`: "about has 129 bytes, over the limit of 128",
 	} {
 		require.ErrorContains(t, s.begin(t, "")("SELECT $.publish('c', 't', '1', "+arguments+")"), want)
 	}

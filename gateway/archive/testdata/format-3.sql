@@ -33,6 +33,7 @@ CREATE FUNCTION starling.publish(channel text, type text, payload text, sender t
 	DECLARE
 		names CONSTANT text[] COLLATE "C" := ARRAY[channel, type, coalesce(sender, '-'), coalesce(about, '-')];
 		kinds CONSTANT text[] := ARRAY['channel', 'event type', 'sender', 'about'];
+		limits CONSTANT int[] := ARRAY[200, 200, 200, 128];
 		size CONSTANT bigint := octet_length(payload);
 		most bigint;
 		profile json;
@@ -41,9 +42,9 @@ CREATE FUNCTION starling.publish(channel text, type text, payload text, sender t
 		FOR i IN 1..4 LOOP
 			IF coalesce(names[i], '') = '' THEN
 				RAISE invalid_parameter_value USING MESSAGE = kinds[i] || ' is empty';
-			ELSIF octet_length(names[i]) > 200 THEN
+			ELSIF octet_length(names[i]) > limits[i] THEN
 				RAISE invalid_parameter_value USING
-					MESSAGE = format('%s has %s bytes, over the limit of 200', kinds[i], octet_length(names[i]));
+					MESSAGE = format('%s has %s bytes, over the limit of %s', kinds[i], octet_length(names[i]), limits[i]);
 			ELSIF names[i] ~ E'[\\u0001-\\u001F\\u007F-\\u009F]' THEN
 				RAISE invalid_parameter_value USING MESSAGE = kinds[i] || ' has a control character';
 			END IF;
@@ -189,7 +190,7 @@ CREATE TABLE starling.reads (
 );
 COMMENT ON TABLE starling.reads IS 'How far members have read channels';
 COMMENT ON COLUMN starling.reads.mid IS 'The last message that the member has read';
-INSERT INTO starling.expiry VALUES (0, '2023-11-14 22:13:20+00', '2023-11-14 22:13:20.009+00', NULL, 'ced0ae0a-ecbe-488b-a0da-69bc4c10e81f');
+INSERT INTO starling.expiry VALUES (0, '2023-11-14 22:13:20+00', '2023-11-14 22:13:20.009+00', NULL, '92225d27-eca8-467a-bcae-f70261f5e031');
 INSERT INTO starling.format VALUES (3, 1, 'chat', true, 65536);
 INSERT INTO starling.gaps VALUES ('2023-11-14 22:13:20+00', '2023-11-14 22:13:20.002+00');
 INSERT INTO starling.messages VALUES ('c-0', 'c', '2023-11-14 22:13:20+00', -9223372036854775807, 0, 'message', 'ann', NULL, '{"n": 0}', 0, NULL, NULL);
@@ -203,7 +204,7 @@ INSERT INTO starling.messages VALUES ('c-7', 'c', '2023-11-14 22:13:20.007+00', 
 INSERT INTO starling.messages VALUES ('c-8', 'c', '2023-11-14 22:13:20.008+00', -9223372036854775807, 8, 'message', 'ann', NULL, '{"n": 8}', 0, NULL, NULL);
 INSERT INTO starling.messages VALUES ('c-9', 'c', '2023-11-14 22:13:20.009+00', -9223372036854775807, 9, 'message', 'ann', NULL, '{"n": 9}', 0, NULL, NULL);
 INSERT INTO starling.owner VALUES ('default', true);
-INSERT INTO starling.progress OVERRIDING SYSTEM VALUE VALUES (1, '00066380-4f15-4c53-4964-c5b6468c6cd8', '2026-12-26 02:36:34.029161+00', true, '\x6c6f6773');
+INSERT INTO starling.progress OVERRIDING SYSTEM VALUE VALUES (1, '00066380-564b-cebb-59e1-adb08124fbf5', '2026-12-26 02:38:35.042385+00', true, '\x6c6f6773');
 SELECT pg_catalog.setval('starling.outbox_id_seq', 1, false);
 SELECT pg_catalog.setval('starling.progress_n_seq', 1, true);
 ALTER TABLE ONLY starling.changes
