@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -15,6 +16,9 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/prometheus/client_golang/prometheus"
 )
+
+// defaultSchema is the one that statements are written for.
+const defaultSchema = "starling"
 
 // Config configures an [Archive]. URL and Cluster are required.
 type Config struct {
@@ -37,11 +41,25 @@ type Config struct {
 	Registerer prometheus.Registerer
 }
 
-// URLFile returns a [Config.URL] that reads a file, such as a mounted Secret.
+// URLFile returns a [Config.URL] that reads a file, such as a mounted Secret. It notices a change
+// within a second.
 func URLFile(path string) func() (string, error) {
+	var (
+		mu   sync.Mutex
+		url  string
+		read time.Time
+	)
 	return func() (string, error) {
-		b, err := os.ReadFile(path)
-		return strings.TrimSpace(string(b)), err
+		mu.Lock()
+		defer mu.Unlock()
+		if time.Since(read) >= time.Second {
+			b, err := os.ReadFile(path)
+			if err != nil {
+				return "", err
+			}
+			url, read = strings.TrimSpace(string(b)), time.Now()
+		}
+		return url, nil
 	}
 }
 
@@ -60,7 +78,7 @@ type Archive struct {
 
 // Open returns an archive. It does not connect yet.
 func Open(cfg Config) (*Archive, error) {
-	cfg.Schema = cmp.Or(cfg.Schema, "starling")
+	cfg.Schema = cmp.Or(cfg.Schema, defaultSchema)
 	const maxName = 63 // PostgreSQL cuts longer ones off
 	switch {
 	case cfg.URL == nil || cfg.Cluster == "":
@@ -90,7 +108,12 @@ func Open(cfg Config) (*Archive, error) {
 func (a *Archive) Close() { a.pool.close() }
 
 // sql inserts the schema into a statement.
-func (a *Archive) sql(text string) string { return inSchema(a.schema, text) }
+func (a *Archive) sql(text string) string {
+	if a.cfg.Schema == defaultSchema {
+		return text
+	}
+	return inSchema(a.schema, text)
+}
 
 // A Gap is a time in which messages of any channel may be missing, in Unix milliseconds. Both ends
 // belong to it.

@@ -29,21 +29,50 @@ type conn struct {
 	answered bool
 }
 
-// query runs a statement in one round trip. It scans each row, and then calls each, if it is set.
+// A statement is SQL with its arguments. Each row of its result is scanned, and then each is
+// called, if it is set.
+type statement struct {
+	sql        string
+	args, into []any
+	each       func()
+}
+
+// query runs a [statement] in one round trip.
 func (c *conn) query(ctx context.Context, sql string, args, into []any, each func()) error {
-	var b pgx.Batch
 	if c.PgConn().TxStatus() == 'I' { // then a batch is a transaction
-		b.Queue(c.settings)
+		return c.send(ctx, statement{sql: c.settings}, statement{sql, args, into, each})
 	}
-	b.Queue(c.archive.sql(sql), cleanAll(args)...).Query(func(rows pgx.Rows) error {
-		_, err := pgx.ForEachRow(rows, into, func() error {
-			if c.answered = true; each != nil {
-				each()
-			}
-			return nil
+	return c.send(ctx, statement{sql, args, into, each})
+}
+
+// readCommitted runs statements in one transaction and one round trip. Its isolation level keeps it
+// from making a backend's transaction fail to serialize.
+func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
+	begin := []statement{{sql: "BEGIN ISOLATION LEVEL READ COMMITTED"}, {sql: c.settings}}
+	err := c.send(ctx, append(append(begin, list...), statement{sql: "COMMIT"})...)
+	if c.PgConn().TxStatus() != 'I' {
+		_ = c.PgConn().Exec(ctx, "ROLLBACK").Close() // if it fails, the connection is closed
+	}
+	return err
+}
+
+func (c *conn) send(ctx context.Context, list ...statement) error {
+	var b pgx.Batch
+	for _, s := range list {
+		queued := b.Queue(c.archive.sql(s.sql), cleanAll(s.args)...)
+		if s.into == nil && s.each == nil {
+			continue
+		}
+		queued.Query(func(rows pgx.Rows) error {
+			_, err := pgx.ForEachRow(rows, s.into, func() error {
+				if c.answered = true; s.each != nil {
+					s.each()
+				}
+				return nil
+			})
+			return err
 		})
-		return err
-	})
+	}
 	err := c.SendBatch(ctx, &b).Close()
 	c.answered = c.answered || err == nil
 	return err

@@ -87,7 +87,7 @@ func TestCostsInBlocks(t *testing.T) {
 				s.sql("SELECT pg_stat_statements_reset()")
 				call()
 				n, err := strconv.Atoi(s.sql(`SELECT sum(shared_blks_hit + shared_blks_read) FROM pg_stat_statements
-					WHERE query ~ 'starling"'`)[0])
+					WHERE query ~ 'starling[".]'`)[0])
 				require.NoError(t, err)
 				blocks = min(blocks, n)
 			}

@@ -116,8 +116,6 @@ const (
 	// deleted rows count for its estimates.
 	outboxSettings = `, set_config('enable_seqscan', 'off', true), set_config('enable_hashjoin', 'off', true),
 		set_config('enable_mergejoin', 'off', true), set_config('max_parallel_workers_per_gather', '0', true)`
-	// readCommitted keeps the gateways' transactions from making a backend's fail to serialize.
-	readCommitted = "ISOLATION LEVEL READ COMMITTED"
 
 	// lockOutbox takes the lock that gateways of the first release hold for five seconds at a time.
 	lockOutbox = `SELECT pg_try_advisory_xact_lock(hashtextextended($1, 7236832785617907810)),
@@ -188,7 +186,7 @@ type DraftID struct {
 	Bytes int
 }
 
-// An Outbox has the drafts of committed transactions. Each method is one short transaction. Only
+// An Outbox has the drafts of committed transactions. Its transactions take one round trip. Only
 // [Outbox.Delete] may be called concurrently with others.
 type Outbox struct {
 	*Archive
@@ -212,64 +210,69 @@ func (a *Archive) Outbox(messageBytes int, known func() []string) *Outbox {
 // of starling.publish. Some can be repeated. mine is false if another gateway reads the outbox.
 // After that, an error or [Outbox.Rest], it returns all drafts, and the known ones first.
 func (o *Outbox) Look(ctx context.Context) (ids []DraftID, mine bool, err error) {
-	mine, err = o.locked(ctx, func(c *conn, snapshot string) error {
-		sql, args, begin := newDrafts, []any{maxLook, o.seen}, time.Now()
-		if o.seen == "" || begin.After(o.sweep) {
-			if err := c.exec(ctx, limitDrafts, o.messageBytes); err != nil {
-				return err
-			}
-			known := []string{}
-			if o.seen == "" {
-				known = append(known, o.known()...)
-			}
-			sql, args = allDrafts, []any{maxLook, known, o.cfg.Schema}
-			defer func() { o.sweep = time.Now().Add(min(sweepEvery+sweepShare*time.Since(begin), time.Minute)) }()
+	if o.seen == "" { // reading all drafts is only worth it with the lock
+		if _, mine, err = o.locked(ctx); err != nil || !mine {
+			return nil, mine, err
 		}
-		var id DraftID
-		err := c.query(ctx, sql, args, []any{&id.XID, &id.N, &id.MID, &id.Bytes}, func() { ids = append(ids, id) })
-		if o.seen = snapshot; len(ids) == maxLook {
-			o.seen = ""
+	}
+	var id DraftID
+	into, each := []any{&id.XID, &id.N, &id.MID, &id.Bytes}, func() { ids = append(ids, id) }
+	list, server, begin := []statement{{newDrafts, []any{maxLook, o.seen}, into, each}}, o.server, time.Now()
+	if o.seen == "" || begin.After(o.sweep) {
+		known := []string{}
+		if o.seen == "" {
+			known = append(known, o.known()...)
 		}
-		return err
-	})
-	return ids, mine, err
+		list = []statement{
+			{sql: limitDrafts, args: []any{o.messageBytes}}, {allDrafts, []any{maxLook, known, o.cfg.Schema}, into, each},
+		}
+		defer func() { o.sweep = time.Now().Add(min(sweepEvery+sweepShare*time.Since(begin), time.Minute)) }()
+	}
+	snapshot, locked, err := o.locked(ctx, list...)
+	switch {
+	case err != nil:
+		return nil, mine, err
+	case !locked:
+		return nil, false, nil
+	case server != o.server:
+		return o.Look(ctx)
+	}
+	if o.seen = snapshot; len(ids) == maxLook {
+		o.seen = ""
+	}
+	return ids, true, nil
 }
 
 // Read returns those of the drafts that are still there, in the same order. mine is that of
 // [Outbox.Look].
 func (o *Outbox) Read(ctx context.Context, ids []DraftID) (drafts []Draft, mine bool, err error) {
-	mine, err = o.locked(ctx, func(c *conn, _ string) error {
-		var (
-			d Draft
-			n int
-		)
-		into := []any{&n, &d.Channel, &d.Type, &d.Sender, (*[]byte)(&d.Payload), (*[]byte)(&d.Info), &d.About, &d.Stored}
-		return c.query(ctx, readDrafts, draftArgs(ids), into, func() {
-			d.DraftID = ids[n-1]
-			drafts = append(drafts, d)
-		})
-	})
-	return drafts, mine, err
+	var (
+		d Draft
+		n int
+	)
+	into := []any{&n, &d.Channel, &d.Type, &d.Sender, (*[]byte)(&d.Payload), (*[]byte)(&d.Info), &d.About, &d.Stored}
+	_, mine, err = o.locked(ctx, statement{readDrafts, draftArgs(ids), into, func() {
+		d.DraftID = ids[n-1]
+		drafts = append(drafts, d)
+	}})
+	if err != nil || !mine {
+		return nil, false, err
+	}
+	return drafts, true, nil
 }
 
-// locked calls fn in a transaction that has the lock of the outbox, unless another one has.
-func (o *Outbox) locked(ctx context.Context, fn func(c *conn, snapshot string) error) (mine bool, err error) {
+// locked tries to take the lock of the outbox, and runs statements in the same round trip. Their
+// results only count if mine is true. The snapshot is from before them.
+func (o *Outbox) locked(ctx context.Context, list ...statement) (snapshot string, mine bool, err error) {
+	server := o.server
+	lock := statement{sql: lockOutbox, args: []any{o.schema}, into: []any{&mine, &snapshot, &o.server}}
 	err = o.outbox.use(ctx, "reading the outbox", func(c *conn) error {
-		return c.transaction(ctx, readCommitted, func() error {
-			var snapshot, server string
-			if err := c.query(ctx, lockOutbox, []any{o.schema}, []any{&mine, &snapshot, &server}, nil); err != nil || !mine {
-				return err
-			}
-			if server != o.server {
-				o.seen, o.server = "", server
-			}
-			return fn(c, snapshot)
-		})
+		return c.readCommitted(ctx, append([]statement{lock}, list...)...)
 	})
-	if err != nil || !mine {
+	if err != nil || !mine || server != o.server {
 		o.seen = ""
 	}
-	return mine, err
+	return snapshot, mine, err
 }
 
 // Rest closes the archive's unused connections, when another gateway has taken over.
@@ -292,7 +295,7 @@ func (o *Outbox) Delete(ctx context.Context, ids []DraftID, keep map[string]int6
 		sql, args = moveDrafts, append(args, times, boot(1))
 	}
 	return o.outbox.use(ctx, "deleting from the outbox", func(c *conn) error {
-		return c.transaction(ctx, readCommitted, func() error { return c.exec(ctx, sql, args...) })
+		return c.readCommitted(ctx, statement{sql: sql, args: args})
 	})
 }
 
@@ -320,9 +323,7 @@ func (a *Archive) AwaitDrafts(ctx context.Context, sender string) error {
 	)
 	for last := int64(math.MaxInt64); ; sleep.For(ctx, pause) {
 		err := a.readers.use(ctx, "waiting for the outbox", func(c *conn) error {
-			return c.transaction(ctx, readCommitted, func() error {
-				return c.query(ctx, latest, []any{sender, last}, []any{&last}, nil)
-			})
+			return c.readCommitted(ctx, statement{sql: latest, args: []any{sender, last}, into: []any{&last}})
 		})
 		if err != nil || last == 0 {
 			return err

@@ -1,6 +1,7 @@
 package archive_test
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"io"
@@ -193,8 +194,10 @@ func testChangedURL(t *testing.T, server *postgrestest.Server) {
 	require.NoError(t, a.Prepare(t.Context()))
 	const forOthers = "&pgbouncer=true&connection_limit=5" // which the server does not know
 	require.NoError(t, os.WriteFile(path, []byte(server.URL()+"&dbname=moved&application_name=shop"+forOthers), 0o600))
-	_, err = a.Write(t.Context(), &archive.Batch{})
-	require.ErrorIs(t, err, archive.ErrNotPrepared)
+	eventually(t, func() bool {
+		_, err = a.Progress(t.Context())
+		return errors.Is(err, archive.ErrNotPrepared)
+	})
 	require.NoError(t, a.Prepare(t.Context()))
 	_, err = a.Write(t.Context(), &archive.Batch{})
 	require.NoError(t, err)
