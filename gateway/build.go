@@ -282,7 +282,7 @@ func (b *builder) newHistory() *history.History {
 	return history.New(history.Config{
 		Boot: b.boot, Rules: rules, Compile: auth.MatchChannels, Bytes: *b.cfg.Capacity.HistoryBytes,
 		Remember: b.keys.Remember, OnGivenUp: b.restart, Logger: b.logger, Registerer: b.registry, Archive: b.archive,
-		OnChange: b.messageChanged, OnDeleted: func(mid string) { b.outbox.Deleted(mid) }, Tracer: b.tracer,
+		OnChange: b.messageChanged, Tracer: b.tracer,
 		OnRead: func(m marks.Mark[marks.Read]) { b.sessions.NotifyRead(m.Name, m.Channel, m.Value.MID) },
 	})
 }
@@ -291,9 +291,6 @@ func (b *builder) newHistory() *history.History {
 // is that of [history.Config].
 func (b *builder) messageChanged(e *hub.Event, isOwn bool) {
 	b.watched.Replace(e.Channel, e.MID, e.Payload)
-	if e.Type == hub.TypeDeleted {
-		b.outbox.Deleted(e.MID)
-	}
 	if b.webhooks == nil {
 		return
 	}

@@ -132,7 +132,7 @@ func TestOutboxWithoutHistory(t *testing.T) {
 
 	status := func() overview.Archive { return *view[overview.Gateway](t, o.gws[0], "/status").Stored.Archive }
 	works := func() bool { return status() == overview.Archive{} }
-	require.True(t, works())
+	eventually(t, works, "the end of the deletion")
 	o.SQL("ALTER TABLE starling.outbox RENAME TO away")
 	eventually(t, func() bool { s := status(); return s.Reason == "not_prepared" && s.BehindSeconds > 1 }, "the reason")
 	o.SQL("ALTER TABLE starling.away RENAME TO outbox")

@@ -60,7 +60,7 @@ func (b *builder) newOutbox() *outbox.Outbox {
 	messageBytes := *b.cfg.Capacity.MessageBytes
 	return outbox.New(outbox.Options{
 		Table: b.archive.Outbox(messageBytes, b.keys.Drafts), Actions: b.actions, Boot: b.boot, Cluster: b.cluster,
-		IsArchiver: b.history.IsArchiver, Answers: b.answers,
+		IsArchiver: b.history.IsArchiver, IsDeleted: b.history.IsDeleted, Answers: b.answers,
 		MessageBytes: messageBytes, Logger: b.clientLog, Registerer: b.registry,
 	})
 }

@@ -66,10 +66,23 @@ func (h *History) mayBeDraft(m *message.Message) bool {
 	return m.Key == m.MID && h.archiver != nil && !h.Archives(m.Channel)
 }
 
+// IsDeleted reports whether a message was deleted recently. Without an archive, it returns false.
+func (h *History) IsDeleted(channel, mid string) (is bool) {
+	if h != nil && h.deletions != nil {
+		_, is = h.deletions.Get(mid, channel)
+	}
+	return is
+}
+
 // update applies the changes to a message that have happened since it was read, or that the archive
 // lacks.
 func (h *History) update(m *message.Message) {
 	h.log.Update(m)
+	h.applyDeletion(m)
+}
+
+// applyDeletion deletes a message if it has a mark, which outlasts the change in the log.
+func (h *History) applyDeletion(m *message.Message) {
 	if h.deletions == nil {
 		return
 	}
@@ -138,7 +151,7 @@ func (h *History) apply(m *message.Message, c *message.Change, payload json.RawM
 	h.hub.DeliverStored(e, change.Recipients(), func() bool {
 		isLogged := h.log.Update(m) // no other change can come between this and Append
 		if c.Kind == message.Edit {
-			h.update(m)
+			h.applyDeletion(m)
 		}
 		if c.Rev = m.Change.Rev; c.Kind == message.Edit {
 			c.Rev++

@@ -51,12 +51,12 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	e := &eraser{History: h, Erasure: request, until: time.Now().Add(eraseTime)}
 	err = e.inMemory(ctx)
 	if err == nil && !e.more && h.archiver != nil {
-		e.confirm()           // so that the archive has everything that mentions the member
+		e.confirm(ctx)        // so that the archive has everything that mentions the member
 		request.ForgetReads() // again, for those that were on their way between gateways
 		err = e.inArchive(ctx)
 	}
 	// Even if nothing has changed: this may be a retry, and other gateways may still have the texts.
-	if err == nil && (!e.confirm() || !arrived) {
+	if err == nil && (!e.confirm(ctx) || !arrived) {
 		err = ErrUnconfirmed
 	}
 	return e.deleted, e.more && err == nil, err
@@ -74,10 +74,15 @@ func (h *History) awaitMessages(ctx context.Context, member string) (arrived boo
 }
 
 // confirm reports whether all gateways and the archive have everything.
-func (e *eraser) confirm() bool {
+func (e *eraser) confirm(ctx context.Context) bool {
 	partial := make(chan bool, 1)
 	e.log.WhenEverywhere(e.answerFor("", Answer{Stored: func(p bool) { partial <- p }}))
-	return !<-partial
+	select {
+	case isPartial := <-partial:
+		return !isPartial
+	case <-ctx.Done():
+		return false
+	}
 }
 
 func (e *eraser) inMemory(ctx context.Context) error {

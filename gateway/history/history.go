@@ -47,9 +47,6 @@ type Config struct {
 	// locked. isOwn is set on the gateway that has accepted the change, unless the message was deleted
 	// before.
 	OnChange func(e *hub.Event, isOwn bool)
-	// OnDeleted is called with the IDs of recently deleted messages, including those that a new
-	// gateway copies. It must not block.
-	OnDeleted func(mid string)
 	// OnRead is called whenever a member has read more of a channel, on any gateway. It must not
 	// block.
 	OnRead     func(marks.Mark[marks.Read])
@@ -108,11 +105,7 @@ func New(cfg Config) *History {
 	h.keys = marks.New(cfg.Bytes/keysShare, h.learnKey)
 	h.metrics = newMetrics(h.log, cfg.Registerer)
 	if cfg.Archive != nil {
-		h.deletions = marks.New(cfg.Bytes/deletionsShare, func(m marks.Mark[marks.Deletion]) {
-			if cfg.OnDeleted != nil {
-				cfg.OnDeleted(m.Name)
-			}
-		})
+		h.deletions = marks.New[marks.Deletion](cfg.Bytes/deletionsShare, nil)
 		h.archiver = archiver.New(archiver.Config{
 			Self: cfg.Boot, Log: h.log, Rules: cfg.Rules, Archive: cfg.Archive, Bytes: cfg.Bytes / loadShare,
 			Reads: h.reads, Deletions: h.deletions, Send: h.sendStatus, OnCaughtUp: h.eraseRetries,

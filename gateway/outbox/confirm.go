@@ -40,7 +40,7 @@ func (o *Outbox) isSafe(ctx context.Context, batch []row) bool {
 			o.opts.Actions.WhenStored(r.channel, func(isPartial bool) { partial <- isPartial })
 		}
 	}
-	safe := o.opts.Cluster == nil || limited(ctx, time.Second, o.opts.Cluster.Flush) == nil
+	safe := o.opts.Cluster == nil || sleep.AtMost(ctx, time.Second, o.opts.Cluster.Flush) == nil
 	for range channels {
 		select {
 		case isPartial := <-partial:
@@ -57,33 +57,14 @@ func (o *Outbox) isSafe(ctx context.Context, batch []row) bool {
 func (o *Outbox) delete(ctx context.Context, batch []row) bool {
 	ids, keep := make([]archive.DraftID, len(batch)), make(map[string]int64)
 	for i, r := range batch {
-		if ids[i] = r.DraftID; r.channel != "" && o.opts.Actions.IsKept(r.channel) && !o.isDeleted(r.MID) {
+		ids[i] = r.DraftID
+		if r.channel != "" && o.opts.Actions.IsKept(r.channel) && !o.opts.IsDeleted(r.channel, r.MID) {
 			keep[r.MID] = r.unixMilli
 		}
 	}
-	err := limited(ctx, timeout, func(ctx context.Context) error { return o.opts.Table.Delete(ctx, ids, keep) })
+	err := sleep.AtMost(ctx, timeout, func(ctx context.Context) error { return o.opts.Table.Delete(ctx, ids, keep) })
 	if err != nil {
 		o.opts.Logger.Warn("published messages remain in the outbox", "messages", len(batch), "error", err)
 	}
 	return err == nil
-}
-
-// Deleted records that a message was deleted, so that its row cannot bring it back. o may be nil.
-func (o *Outbox) Deleted(mid string) {
-	const uuidBytes = 36
-	if o == nil || len(mid) != uuidBytes {
-		return
-	}
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	if o.deleted[0] == nil || len(o.deleted[0]) >= maxPending {
-		o.deleted = [2]map[string]bool{{}, o.deleted[0]}
-	}
-	o.deleted[0][mid] = true
-}
-
-func (o *Outbox) isDeleted(mid string) bool {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	return o.deleted[0][mid] || o.deleted[1][mid]
 }

@@ -87,6 +87,8 @@ type Options struct {
 	Answers map[string]mesh.AnswerFunc
 	// IsArchiver reports whether this gateway writes to the archive.
 	IsArchiver func() bool
+	// IsDeleted reports whether a message was deleted recently. Its row must not bring it back.
+	IsDeleted func(channel, mid string) bool
 	// MessageBytes limits payloads.
 	MessageBytes int
 	// Logger is for messages that backends can trigger at any rate.
@@ -110,8 +112,6 @@ type Outbox struct {
 	mu sync.Mutex
 	// pending has the rows that were published, but not deleted, oldest first.
 	pending []row
-	// deleted has the IDs of the latest messages that were deleted, in two generations.
-	deleted [2]map[string]bool
 	// works is when any gateway last read the outbox. failure is why this one cannot, or nil.
 	works   time.Time
 	failure error
@@ -182,7 +182,7 @@ func (o *Outbox) Run(ctx context.Context) {
 // poll publishes messages whenever it is this gateway's turn, until ctx is done.
 func (o *Outbox) poll(ctx context.Context) {
 	// Every gateway checks at its start that it could take over.
-	for o.record(ctx, limited(ctx, timeout, o.opts.Table.Prepare)) != nil {
+	for o.record(ctx, sleep.AtMost(ctx, timeout, o.opts.Table.Prepare)) != nil {
 		if !sleep.For(ctx, retryPause) {
 			return
 		}
@@ -210,13 +210,6 @@ func (o *Outbox) poll(ctx context.Context) {
 	}
 }
 
-// limited calls an operation with a time limit.
-func limited(ctx context.Context, limit time.Duration, operation func(ctx context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	return operation(ctx)
-}
-
 // record records whether the outbox could be read, and returns the error.
 func (o *Outbox) record(ctx context.Context, err error) error {
 	o.mu.Lock()
@@ -239,7 +232,7 @@ func (o *Outbox) record(ctx context.Context, err error) error {
 // next step is due at once.
 func (o *Outbox) step(ctx context.Context) (busy bool, err error) {
 	if _, failure := o.Failure(); failure != nil { // the tables may be gone
-		if err := limited(ctx, timeout, o.opts.Table.Prepare); err != nil {
+		if err := sleep.AtMost(ctx, timeout, o.opts.Table.Prepare); err != nil {
 			return false, err
 		}
 	}
@@ -313,7 +306,7 @@ func (o *Outbox) look(ctx context.Context) error {
 // publish publishes a row's message, unless it is stored or deleted, and has the row deleted.
 func (o *Outbox) publish(d *archive.Draft) {
 	r := row{DraftID: d.DraftID}
-	if !d.Stored && !o.isDeleted(d.MID) {
+	if !d.Stored && !o.opts.IsDeleted(d.Channel, d.MID) {
 		r.channel = d.Channel
 		if err := o.send(d); err != nil {
 			r.channel = ""

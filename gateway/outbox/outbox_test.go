@@ -39,6 +39,8 @@ type world struct {
 	got  []string
 	// moved are the messages that were stored from their rows, if the archive lacked them.
 	moved []string
+	// deleted is the ID of a message that was deleted.
+	deleted string
 
 	isLocked, deleteFails, isLonely, isUnstored bool
 }
@@ -63,6 +65,7 @@ func start(t *testing.T, gateways int, change func(*world)) *world {
 		g.Outbox = New(Options{
 			Table: g, Actions: g, Cluster: g, Boot: g.boot, Answers: g.answers, MessageBytes: 10,
 			IsArchiver: func() (is bool) { w.set(func() { is = w.archiver == g.boot }); return is },
+			IsDeleted:  func(_, mid string) (is bool) { w.set(func() { is = w.deleted == mid }); return is },
 			Logger:     slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(),
 		})
 		w.gateways = append(w.gateways, g)
@@ -236,7 +239,7 @@ func TestRowsStayUntilTheirMessagesAreSafe(t *testing.T) {
 		require.Equal(t, 10*time.Second, g.Behind())
 		w.set(func() { w.isLonely, w.isUnstored = false, true })
 		require.Equal(t, "got [0 1 2 3], 4 rows, connected [1]", w.after(10*time.Second))
-		g.Deleted(mid(2))
+		w.set(func() { w.deleted = mid(2) })
 		w.set(func() { w.isUnstored, w.deleteFails = false, true })
 		require.Equal(t, "got [0 1 2 3], 4 rows, connected [1]", w.after(10*time.Second))
 		w.set(func() { w.deleteFails = false })
@@ -256,7 +259,7 @@ func TestRefusedStoredAndDeletedMessagesAreNotPublished(t *testing.T) {
 			w.rows[2].Payload = []byte(`{`)
 			w.rows[3].Sender = strings.Repeat("x", 201)
 			w.rows[4].Stored = true
-			w.gateways[0].Deleted(mid(5))
+			w.deleted = mid(5)
 		})
 		require.Equal(t, "got [6], 0 rows, connected [1]", w.after(time.Second))
 		require.Equal(t, []string{"6"}, w.moved)

@@ -1,4 +1,4 @@
-// Package sleep waits for a duration or until a context is done.
+// Package sleep waits for a duration, or limits an operation to one, unless a context is done first.
 package sleep
 
 import (
@@ -17,4 +17,11 @@ func For(ctx context.Context, d time.Duration) bool {
 	case <-time.After(d):
 		return true
 	}
+}
+
+// AtMost calls an operation with a context that is done after d.
+func AtMost(ctx context.Context, d time.Duration, operation func(ctx context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, d)
+	defer cancel()
+	return operation(ctx)
 }

@@ -181,7 +181,7 @@ func (a *Archiver) prepare(ctx context.Context) error {
 		}
 	}
 	if !a.Reaches() {
-		if err := limited(ctx, timeout, a.cfg.Archive.Prepare); err != nil {
+		if err := sleep.AtMost(ctx, timeout, a.cfg.Archive.Prepare); err != nil {
 			return err
 		}
 		a.wrote, a.checked = time.Time{}, time.Time{}
@@ -193,13 +193,6 @@ func (a *Archiver) prepare(ctx context.Context) error {
 	return nil
 }
 
-// limited calls an operation of the archive with a time limit.
-func limited(ctx context.Context, limit time.Duration, operation func(ctx context.Context) error) error {
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	return operation(ctx)
-}
-
 // check regularly makes sure that the archive has not lost anything. Read positions and deletions
 // have no tokens, so they are repeated for each server.
 func (a *Archiver) check(ctx context.Context) error {
@@ -208,7 +201,7 @@ func (a *Archiver) check(ctx context.Context) error {
 	}
 	a.checked = time.Now()
 	var server string
-	err := limited(ctx, timeout, func(ctx context.Context) (err error) {
+	err := sleep.AtMost(ctx, timeout, func(ctx context.Context) (err error) {
 		server, err = a.cfg.Archive.Check(ctx, a.Token())
 		return err
 	})
@@ -235,7 +228,7 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 		out.Gaps = append(out.Gaps, archive.Gap(g))
 	}
 	var token archive.Token
-	err = limited(ctx, timeout, func(ctx context.Context) (err error) {
+	err = sleep.AtMost(ctx, timeout, func(ctx context.Context) (err error) {
 		token, err = a.cfg.Archive.Write(ctx, &out)
 		return err
 	})
@@ -267,7 +260,7 @@ func (a *Archiver) rewind(ctx context.Context) error {
 
 // progress returns what the archive's last batch says.
 func (a *Archiver) progress(ctx context.Context) (has *Status, err error) {
-	err = limited(ctx, timeout, func(ctx context.Context) error {
+	err = sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
 		p, err := a.cfg.Archive.Progress(ctx)
 		if err == nil {
 			has, _, err = decodeProgress(p)

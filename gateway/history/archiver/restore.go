@@ -8,6 +8,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/history/log"
 	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // loadPatience is how long the clients of a cluster that starts wait for the messages of an earlier
@@ -22,7 +23,7 @@ func (a *Archiver) restore(ctx context.Context) error {
 	}
 	left := loadPatience - time.Since(a.loading)
 	var past *Past
-	err := limited(ctx, max(left, retryPause), func(ctx context.Context) (err error) {
+	err := sleep.AtMost(ctx, max(left, retryPause), func(ctx context.Context) (err error) {
 		if err = a.cfg.Archive.Prepare(ctx); err == nil {
 			past, err = a.load(ctx)
 		}
@@ -50,7 +51,7 @@ func (a *Archiver) catchUp(ctx context.Context) error {
 		return nil
 	}
 	var past *Past
-	err = limited(ctx, catchUpPatience, func(ctx context.Context) (err error) {
+	err = sleep.AtMost(ctx, catchUpPatience, func(ctx context.Context) (err error) {
 		past, err = a.load(ctx)
 		return err
 	})
