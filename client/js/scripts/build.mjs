@@ -10,7 +10,7 @@ import { build } from "esbuild";
 /** The minified bundles, and their largest sizes when gzipped. */
 const MINIFIED = {
   "starling.min.js": { from: "index.ts", max: 9_000 },
-  "starling-messages.min.js": { from: "messages.ts", max: 4_000 },
+  "starling-messages.min.js": { from: "messages.ts", max: 6_000 },
 };
 const root = new URL("../", import.meta.url);
 const path = (name) => fileURLToPath(new URL(name, root));
@@ -18,8 +18,9 @@ const DEMO = "../../gateway/demo/assets/";
 
 const common = { target: "es2022", logLevel: "warning", absWorkingDir: path(".") };
 const bundled = {
-  ...common, bundle: true, sourcemap: true, external: ["react"],
-  entryPoints: ["src/backend.ts", "src/index.ts", "src/messages.ts", "src/react.ts", "src/sse.ts"],
+  ...common, bundle: true, sourcemap: true, external: ["react", "vue"],
+  entryPoints: ["backend", "inbox", "index", "memberships", "messages", "react", "sse", "vue"]
+    .map((name) => `src/${name}.ts`),
 };
 const modules = readdirSync(path("src")).map((name) => `src/${name}`);
 

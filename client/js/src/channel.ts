@@ -9,8 +9,8 @@ import { Presence } from "./presence.js";
 import { NEEDS_NO_JOIN, type Request } from "./queue.js";
 import { Subscription } from "./subscription.js";
 import type {
-  ChannelEvents, ChannelState, Frame, HistoryOptions, JoinOptions, Page, PresenceMode, Published, PublishedOf,
-  PublishOptions,
+  ChannelEvents, ChannelState, Frame, HistoryOptions, JoinOptions, MembershipPage, Page, PageOptions, PresenceMode,
+  Published, PublishedOf, PublishOptions,
 } from "./types.js";
 import { Typing } from "./typing.js";
 
@@ -174,12 +174,20 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   }
 
   /**
-   * Loads messages from the history: those before the one with the mid `before`, or the latest.
+   * Loads messages from the history: the latest, or those before, after or around a message.
    * Rejects like `publish`.
    */
   history(options: HistoryOptions = {}): Promise<Page<E>> {
     this._emit("starling:history", options.before);
     return this.#request("history", options);
+  }
+
+  /**
+   * Loads a page of the channel's members, present or not, with what they have read. `Memberships` of
+   * "@starling/client/memberships" keeps them up to date. Otherwise like `edit`.
+   */
+  memberships(options: PageOptions = {}): Promise<MembershipPage> {
+    return this.#request("memberships", options);
   }
 
   /** Calls the listener when `state` changes. Returns a function that removes the listener. */
@@ -299,6 +307,8 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
       this._event(frame, connection === this.#connector._current);
     } else if (type === "gap") {
       this.#gap(subscription, payload);
+    } else if (type === "starling:seen") {
+      this._emit(type, payload);
     } else {
       this.#present(subscription, type, payload);
     }
@@ -317,12 +327,14 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   }
 
   async #publish(type: string, payload: unknown, options: PublishOptions): Promise<{ mid: string }> {
-    const { except, store, latest, timeoutMs } = options;
+    const { except, store, latest, about, timeoutMs } = options;
     const signal = store === false;
     // Repeated signals do no harm.
     const { key = signal ? undefined : randomId() } = options;
-    const reply = await this.#request("publish", { type, payload, except, key, store, latest }, {
+    const plain = { type, payload, except, key, store, latest };
+    const reply = await this.#request("publish", { ...plain, about }, {
       _slot: signal ? latest : undefined, _once: signal && latest === undefined, _timeoutMs: timeoutMs,
+      _withoutAbout: options.aboutIsOptional ? JSON.stringify({ channel: this.name, ...plain }) : undefined,
     });
     // During a move, a gateway may not know that this client is excluded.
     if (except !== "none") this._isNew(reply.mid);

@@ -8,6 +8,7 @@ export type ServerErrorCode =
   | "not_joined"
   | "not_found"
   | "forbidden"
+  | "rejected"
   | "too_large"
   | "rate_limited"
   | "too_many_channels"

@@ -22,14 +22,21 @@ export type Item<P = any, T extends string = string> = {
   /** `sending`: also while an edit or a deletion is on its way; `failed`: see `error`. */
   readonly status: "sent" | "sending" | "failed";
   readonly error: StarlingError | undefined;
-  /** The events about this message, such as reactions: see the option `about`. */
+  /** The mid of the message that it is about, if it was published with `about`. */
+  readonly about?: string;
+  /** The events about this message, such as reactions and replies: see the options `related` and `about`. */
   readonly related: readonly Item[];
+  /** Their number by type, including those that are not in `related`. Undefined if there are none. */
+  readonly counts?: Readonly<Record<string, number>>;
 } & ({ readonly deleted: false; readonly payload: P } | { readonly deleted: true; readonly payload: null });
 
 /** An item of any type in E. Checking its `type` narrows its `payload`. */
 export type ItemOf<E extends object> = [keyof E & string] extends [never]
   ? Item<E[keyof E]>
   : { [K in keyof E & string]: Item<E[K], K> }[keyof E & string];
+
+/** The `related` of an item without any. */
+export const NONE: readonly Item[] = [];
 
 /** An edit or a deletion. */
 export type Change = Partial<Pick<Item, "rev" | "payload" | "deleted">>;

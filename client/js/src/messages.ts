@@ -3,17 +3,21 @@
 import type { Channel } from "./channel.js";
 import { Emitter } from "./emitter.js";
 import type { StarlingError } from "./errors.js";
-import { apply, type Change, type Item, type ItemOf, remember } from "./item.js";
+import { apply, type Change, type Item, type ItemOf, NONE, remember } from "./item.js";
 import { insert } from "./order.js";
 import { randomId } from "./platform.js";
 import { isHidden, onVisibility, Reading } from "./reading.js";
-import type { Deleted, Gap, Published } from "./types.js";
+import { Related } from "./related.js";
+import type { Deleted, Gap, HistoryOptions, Page, Published } from "./types.js";
+import { type Reply, Unsent } from "./unsent.js";
 
 export type { Item, ItemOf };
 
 const LIMIT = 50;
 // Older messages are dropped when there are this many pages.
 const PAGES = 5;
+// The most messages that a request may ask for.
+const MAX_PAGE = 10_000;
 
 export interface ListOptions<E extends object = Record<string, any>> {
   /** How many messages to load at once. The list keeps five times as many. Default: 50. */
@@ -25,22 +29,25 @@ export interface ListOptions<E extends object = Record<string, any>> {
    * example `{ reaction: "mid" }`. The list puts them into the `related` of that message.
    */
   about?: { readonly [K in keyof E & string]?: keyof E[K] & string };
+  /**
+   * How many of the events about each message to load with it, from 0 to 100. Then `limit` counts only
+   * messages, and `counts` includes the events that are not loaded. Default: pages have both kinds.
+   */
+  related?: number;
+  /** The mid of a message whose thread to show: the events about it. `send` adds to it. */
+  thread?: string;
+  /** The mid of a message to begin at, if it exists, instead of the latest ones: see `newer`. */
+  around?: string;
 }
 
 export interface ListEvents {
-  /** `items`, `more`, `loading` or `firstUnread` may have changed. */
+  /** `items`, `more`, `newer`, `loading` or `firstUnread` may have changed. */
   change: void;
   /** Messages may be missing that can't be loaded, because the channel has no history. */
   gap: Gap;
 }
 
-const NONE: readonly Item[] = [];
 const copy = (data: unknown) => JSON.parse(JSON.stringify(data ?? null));
-
-/** An own message, and the outcome of the last attempt to publish it. */
-type Attempt = [item: Item, reply: Promise<{ mid: string }>];
-/** The messages that are not sent yet, by key. They outlive a list: the channel's next one shows them. */
-const unsentOf = new WeakMap<object, Map<string, Attempt>>();
 
 /**
  * The messages of a channel, for a chat. It loads them once the channel is joined, and keeps them up to
@@ -51,12 +58,16 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #limit: number;
   #types: ReadonlySet<string> | undefined;
   #about: ReadonlyMap<string, unknown>;
+  #thread: string | undefined;
+  /** What each request for a page has. */
+  #query: HistoryOptions;
   #ends: (() => void)[];
-  /** The messages and related events that gateways have accepted, by mid and in order. */
+  /** The messages that gateways have accepted, by mid and in order. */
   #events = new Map<string, Item>();
+  #related = new Related((item) => this.#aboutOf(item));
   /** The own messages that are not accepted yet, by key. */
   #outgoing = new Map<string, Item>();
-  #unsent: Map<string, Attempt>;
+  #unsent: Unsent;
   /**
    * The mids of own messages whose events have arrived before the reply, by key. They may be those of the
    * same text from another device.
@@ -67,8 +78,6 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   /** Changes of messages that are not loaded, by mid. They may arrive before their message. */
   #changes = new Map<string, Change>();
   #items: readonly Item[] | undefined;
-  /** The items with related events in the last list. */
-  #grouped = new Map<string, { item: Item; shown: Item }>();
   #me = "";
   /** This member's info, from the last own message. */
   #info: unknown;
@@ -76,9 +85,13 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #more = false;
   /** The mid before which older messages begin. */
   #oldest: string | undefined;
-  /** The current request for the latest messages, or for older ones. */
+  /** The mid after which newer messages begin, unless the list has the latest ones. */
+  #newest: string | undefined;
+  /** The messages that have arrived in the meantime, by mid. The last page may miss them. */
+  #ahead = new Map<string, Published>();
+  /** The current request for the latest messages, and those for older and newer ones. */
   #latest: object | undefined;
-  #older: Promise<void> | undefined;
+  #paging: { older?: Promise<void>; newer?: Promise<void> } = {};
   /** Whether the latest messages must be loaded when the channel is joined. */
   #stale = true;
   #hasHistory = false;
@@ -90,12 +103,16 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   /** The items for which `markRead` was called while the page was hidden. */
   #seenLater: readonly unknown[] | undefined;
 
-  constructor(channel: Channel<E>, { limit = LIMIT, types, about = {} }: ListOptions<E> = {}) {
+  constructor(channel: Channel<E>, { limit = LIMIT, types, about = {}, related, thread, around }: ListOptions<E> = {}) {
     super();
     this.#channel = channel;
     this.#limit = limit;
-    this.#types = types && new Set([...types, ...Object.keys(about)]);
+    this.#types = types && new Set(types);
     this.#about = new Map(Object.entries(about));
+    this.#thread = thread;
+    this.#query = { limit, deleted: true, related, about: thread };
+    this.#newest = around;
+    this.#unsent = Unsent._of(this.#channel);
     this.#reading = new Reading(channel, () => this.#changed());
     this.#ends = [
       channel.on("*", (_, event) => this.#received(event)),
@@ -114,10 +131,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
         else if (this.#seenLater === this.items) this.markRead();
       }),
     ];
-    unsentOf.set(channel, (this.#unsent = unsentOf.get(channel) ?? new Map()));
-    for (const [item, reply] of this.#unsent.values()) {
-      if (this.#types?.has(item.type) ?? true) this.#follow(item, reply);
-    }
+    this.#adopt();
     if (channel.state === "joined") void this.#load();
   }
 
@@ -134,10 +148,16 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     return this.#more;
   }
 
+  /** Whether `loadNewer` can load more. Until then, new messages are not shown: see the option `around`. */
+  get newer(): boolean {
+    return this.#newest !== undefined && !this.#stale;
+  }
+
   /** Whether messages are being loaded, or will be when the channel is joined. */
   get loading(): boolean {
     const { state } = this.#channel;
-    return Boolean(this.#latest || this.#older || (this.#stale && (state === "joining" || state === "joined")));
+    const { older, newer } = this.#paging;
+    return Boolean(this.#latest || older || newer || (this.#stale && (state === "joining" || state === "joined")));
   }
 
   /**
@@ -150,20 +170,27 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
 
   /**
    * Publishes a message and shows it at once. If it fails, it stays in the list with the error, and in
-   * the channel's next list. The member is no longer typing.
+   * the channel's next list. The member is no longer typing, and the list goes to the latest messages.
+   * With `about`, the mid of another message, it is shown in the `related` of that one instead.
    */
-  send<K extends keyof E & string>(type: K, payload: E[K]): void {
+  send<K extends keyof E & string>(type: K, payload: E[K], options: { about?: string } = {}): void {
     const { typing, presence } = this.#channel;
-    if (!this.#about.has(type)) {
-      this.#reading._see(false);
-      typing.stop();
-    }
+    const { about = this.#about.has(type) ? undefined : this.#thread } = options;
     const from = this.#member();
     const info = this.#info ?? presence.data.get(from);
-    this.#publish({
+    const item: Item = {
       key: randomId(), mid: undefined, type, from, own: true, info, ts: Date.now(), rev: 0, status: "sending",
-      error: undefined, related: NONE, deleted: false, payload: copy(payload),
-    });
+      error: undefined, related: NONE, deleted: false, payload: copy(payload), ...(about && { about }),
+    };
+    if (!this.#isRelated(item)) {
+      this.#reading._see(false);
+      typing.stop();
+      if (this.#newest) {
+        this.#newest = undefined;
+        void this.#load();
+      }
+    }
+    this.#publish(item);
   }
 
   /** Sends a failed message again. */
@@ -200,27 +227,26 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
 
   /** Loads older messages, if there are any. If that fails, `more` says whether to try again. */
   loadOlder(): Promise<void> {
-    const { state } = this.#channel;
-    if (!this.#more || state === "left" || state === "refused") return Promise.resolve();
-    this.#keepUntil = Infinity;
-    this.#older ??= this.#loadOlder().catch((err: StarlingError) => {
-      if (err.name === "RefusedError") this.#more = false;
-    }).then(() => {
-      this.#older = undefined;
-      this.#keepUntil &&= this.#events.size + PAGES * this.#limit;
-      this.#changed();
+    return this.#turn("older", this.#more, () => this.#loadOlder(), () => {
+      this.#more = false;
     });
-    this.#changed();
-    return this.#older;
+  }
+
+  /** Loads newer messages, if there are any. If that is refused, the list goes to the latest ones. */
+  loadNewer(): Promise<void> {
+    return this.#turn("newer", this.newer && !this.#latest, () => this.#loadNewer(), () => {
+      this.#newest = undefined;
+      void this.#load();
+    });
   }
 
   /**
    * Marks all messages as read on all devices of the member. Call it whenever the latest message can
-   * be seen. While the page is hidden, it waits.
+   * be seen. While the page is hidden, it waits. It marks nothing in a thread, or while there are `newer` ones.
    */
   markRead(): void {
     this.#seenLater = isHidden() ? this.items : undefined;
-    if (this.#seenLater || this.#latest || this.#stale) return;
+    if (this.#seenLater || this.#latest || this.#stale || this.#newest) return;
     // The first unread message may be older than those in the list.
     const reading = this.#reading;
     reading._see(Boolean(this.firstUnread) || (this.#more && !this.#events.has(reading._until!)));
@@ -247,60 +273,56 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   }
 
   #build(): readonly Item[] {
-    const rows: Item[] = [];
-    const related = new Map<string, Item[]>();
-    this.#firstUnread = undefined;
+    const changed = (item: Item) => this.#changing.get(item.mid!) ?? item;
+    const outgoing = [...this.#outgoing.values()];
+    const rows = [...[...this.#events.values()].map(changed), ...outgoing.filter((item) => !this.#isRelated(item))];
+    this.#firstUnread = rows.slice(this.#readCount(rows)).find(({ own, deleted }) => !own && !deleted)?.mid;
+    const related = [...this.#related._all.map(changed), ...outgoing.filter((item) => this.#isRelated(item))];
+    // A deleted message still leads to its thread.
+    return this.#related._attach(rows, related, this.#query.related !== undefined);
+  }
+
+  /** Returns how many rows come before the unread ones. That is all of them if those begin elsewhere. */
+  #readCount(rows: readonly Item[]): number {
     const { _until: until } = this.#reading;
+    if (until === undefined || this.#thread) return rows.length;
+    if (this.#events.has(until)) return rows.findIndex(({ mid }) => mid === until) + 1;
+    const at = this.#related._get(until)?.ts;
+    const count = rows.filter(({ ts }) => ts <= at!).length;
     // Without the last read message in the list, the first unread one may be older.
-    let unread = until !== undefined && !this.#more && !this.#latest && !this.#events.has(until);
-    for (const [mid, event] of [...this.#events, ...this.#outgoing]) {
-      const item = this.#changing.get(mid) ?? event;
-      const field = this.#about.get(item.type) as string | undefined;
-      if (!field) {
-        rows.push(item);
-        if (unread && !item.own && !item.deleted) {
-          this.#firstUnread = mid;
-          unread = false;
-        }
-      } else if (!item.deleted) {
-        const about = item.payload?.[field];
-        related.set(about, [...(related.get(about) ?? []), item]);
-      }
-      if (mid === until) unread = true;
-    }
-    const last = this.#grouped;
-    this.#grouped = new Map();
-    return rows.map((item) => {
-      // A related event without a mid belongs to nothing, not to the messages that have none yet.
-      const events = item.mid && related.get(item.mid);
-      if (!events || item.deleted) return item;
-      // An item whose related events are the same is the same.
-      const before = last.get(item.key);
-      const same = before?.item === item && before.shown.related.length === events.length
-        && events.every((event, i) => event === before.shown.related[i]);
-      const shown = same ? before.shown : { ...item, related: events };
-      this.#grouped.set(item.key, { item, shown });
-      return shown;
-    });
+    return count || (this.#more || this.#latest || this.#newest ? rows.length : 0);
+  }
+
+  /** Returns the mid that an event is about, from its own field or from its payload. */
+  #aboutOf({ about, type, payload }: Pick<Item, "about" | "type" | "payload">): string | undefined {
+    const field = this.#about.get(type) as string | undefined;
+    return about ?? (field && typeof payload?.[field] === "string" ? payload[field] : undefined);
+  }
+
+  /** Whether an event belongs into the `related` of a message. */
+  #isRelated({ about, type }: Pick<Item, "about" | "type">): boolean {
+    return this.#about.has(type) || (about !== undefined && about !== this.#thread);
+  }
+
+  /** Whether an event is one of `items`. */
+  #isListed(event: Pick<Item, "about" | "type">): boolean {
+    return event.about === this.#thread && !this.#isRelated(event) && (this.#types?.has(event.type) ?? true);
+  }
+
+  #get(mid: string): Item | undefined {
+    return this.#events.get(mid) ?? this.#related._get(mid);
   }
 
   /** Returns an event as an item. A mid is missing only if the gateway is older than all releases. */
-  #item({ mid = randomId(), type, from, info, payload, ts, rev = 0, deleted = false }: any): Item {
-    const known = this.#events.get(mid);
+  #item({ mid = randomId(), type, from, info, payload, ts, rev = 0, deleted = false, about }: any): Item {
+    const known = this.#get(mid);
     const own = this.#isOwn(from);
     if (own) this.#info = info ?? this.#info;
     const item: Item = {
       key: known?.key ?? mid, mid, type, from, own, info, ts, rev, status: "sent", error: undefined,
-      related: NONE, deleted, payload,
+      related: NONE, deleted, payload, ...(about && { about }),
     };
     return apply(apply(item, known, false), this.#changes.get(mid));
-  }
-
-  /** Reports whether an event is not to be shown, and remembers its place after previous. */
-  #isSkipped({ type, mid }: Pick<Published, "type" | "mid">, previous: string | undefined): boolean {
-    if (!this.#types || this.#types.has(type)) return false;
-    if (previous) this.#reading._skip(mid!, previous);
-    return true;
   }
 
   #isOwn(from: string | undefined): boolean {
@@ -310,22 +332,33 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #received(event: Published<any>): void {
     if (event.signal) return;
     this.#hasHistory ||= "offset" in event;
-    const isLatest = !this.#isOwn(event.from) && this.#reading._note(event);
-    if (this.#isSkipped(event, [...this.#events.keys()].at(-1))) return;
+    const isListed = this.#isListed(event);
+    if (isListed && this.#newest) return remember(this.#ahead, event.mid!, event);
+    const isLatest = this.#canBeUnread(event) && this.#reading._note(event);
+    if (!isListed) this.#reading._skip(event.mid!, [...this.#events.keys()].at(-1));
+    if (!isListed && !this.#isRelated(event)) return;
     let item = this.#item(event);
     const mid = item.mid!;
-    const isNew = !this.#events.has(mid);
+    const isNew = !this.#get(mid);
     const sent = isNew && item.own && this.#sentAs(item);
     if (sent) {
       this.#forget(sent.key);
       if (sent.status === "sending") this.#arrived.set(sent.key, mid);
       item = { ...item, key: sent.key };
     }
-    const previous = this.#place(item);
-    // While the list loads, messages from the history may arrive.
-    if (isNew && isLatest && !this.#about.has(item.type) && !this.#latest) this.#reading._arrived(previous);
-    this.#trim();
+    if (isListed) {
+      const previous = this.#place(item);
+      // While the list loads, messages from the history may arrive.
+      if (isNew && isLatest && !this.#latest) this.#reading._arrived(previous);
+      this.#trim();
+    } else {
+      this.#related._set(item);
+    }
     this.#changed();
+  }
+
+  #canBeUnread({ from, about }: Pick<Item, "from" | "about">): boolean {
+    return about === undefined && !this.#thread && !this.#isOwn(from);
   }
 
   /** Puts an item in its place, and returns the mid before it, or "". */
@@ -341,31 +374,44 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     return items[index - 1]?.mid ?? "";
   }
 
+  /** Replaces an item, or adds it at the end. */
+  #set(item: Item): void {
+    if (this.#isRelated(item)) this.#related._set(item);
+    else if (!this.#newest || this.#events.has(item.mid!)) this.#events.set(item.mid!, item);
+  }
+
   #setEvents(items: readonly Item[]): void {
     this.#events = new Map(items.map((item) => [item.mid!, item]));
   }
 
   /** Returns the own message whose event has arrived, which may be before the reply. */
-  #sentAs({ type, payload }: Item): Item | undefined {
-    const json = JSON.stringify(payload);
-    return [...this.#outgoing.values()].find((item) => item.type === type && JSON.stringify(item.payload) === json);
+  #sentAs(event: Item): Item | undefined {
+    const content = (item: Item) => JSON.stringify([item.type, item.payload, this.#aboutOf(item)]);
+    const json = content(event);
+    return [...this.#outgoing.values()].find((item) => content(item) === json);
   }
 
   #forget(key: string): void {
     this.#outgoing.delete(key);
-    this.#unsent.delete(key);
+    this.#unsent._delete(key);
   }
 
   #publish(item: Item): void {
-    // After a failure, nobody knows whether the message was accepted, so each attempt has the same key.
-    this.#follow(item, this.#channel.publish(item.type, item.payload, { except: "none", key: item.key }));
+    const reply = this.#unsent._publish(item, this.#hasHistory ? this.#aboutOf(item) : undefined);
+    this.#follow(item, reply);
+  }
+
+  /** Shows the messages that earlier lists, or this page before a reload, have not sent. */
+  #adopt(): void {
+    for (const [item, reply] of this.#unsent._all(this.#member())) {
+      if (!this.#outgoing.has(item.key) && (this.#isListed(item) || this.#isRelated(item))) this.#follow(item, reply);
+    }
   }
 
   /** Shows an own message as being sent, until there is a reply. */
-  #follow(item: Item, reply: Attempt[1]): void {
+  #follow(item: Item, reply: Reply): void {
     const { key } = item;
     this.#outgoing.set(key, item);
-    this.#unsent.set(key, [item, reply]);
     this.#changed();
     reply.then(({ mid }) => {
       const arrived = this.#arrived.get(key);
@@ -373,7 +419,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       if (arrived === mid) return;
       this.#forget(key);
       const sent = { ...item, key: arrived ? mid : key, mid, status: "sent" } as const;
-      if (!this.#events.has(mid)) this.#events.set(mid, apply(sent, this.#changes.get(mid)));
+      if (!this.#get(mid)) this.#set(apply(sent, this.#changes.get(mid)));
       this.#changed();
     }, (error: StarlingError) => {
       const arrived = this.#arrived.delete(key);
@@ -381,7 +427,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       if (arrived && error.name !== "RefusedError") return;
       const failed = { ...item, key: arrived ? randomId() : key, status: "failed", error } as const;
       this.#outgoing.set(failed.key, failed);
-      this.#unsent.set(failed.key, [{ ...item, key: failed.key }, reply]);
+      this.#unsent._set({ ...item, key: failed.key }, reply, error);
       this.#changed();
     });
   }
@@ -390,7 +436,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   async #attempt(item: Item, change: Change, request: (mid: string) => Promise<Change>): Promise<void> {
     const { mid } = item;
     if (!mid) throw new Error("the message is not sent yet");
-    const changing = { ...item, ...change, related: NONE, status: "sending" } as Item;
+    const changing = { ...item, ...change, related: NONE, counts: undefined, status: "sending" } as Item;
     this.#changing.set(mid, changing);
     this.#changed();
     try {
@@ -402,9 +448,9 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   }
 
   #change(mid: string, change: Change, isEvent = true): void {
-    const event = this.#events.get(mid);
+    const event = this.#get(mid);
     if (event) {
-      this.#events.set(mid, apply(event, change, isEvent));
+      this.#set(apply(event, change, isEvent));
       this.#changed();
       return;
     }
@@ -413,32 +459,54 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   }
 
   /** After a reconnect, deletions also take the place of messages that this client has not received. */
-  #deleted({ mid, type, from, at }: Deleted): void {
+  #deleted(event: Deleted): void {
+    const { mid, type, from, at, about } = event;
     this.#change(mid, { payload: null, deleted: true });
+    if (this.#get(mid)) return;
     const [first] = this.#events.values();
     const isNewer = first ? at >= first.ts : !this.#more;
-    if (this.#events.has(mid) || !isNewer || this.#about.has(type) || this.#types?.has(type) === false) return;
-    this.#hasHistory = true;
-    this.#place(this.#item({ mid, type, from, ts: at }));
+    if (this.#isRelated(event)) {
+      this.#related._uncount(event);
+    } else if (isNewer && this.#isListed(event) && !this.#newest) {
+      this.#hasHistory = true;
+      this.#place(this.#item({ mid, type, from, ts: at, about }));
+    } else {
+      return;
+    }
     this.#changed();
   }
 
-  /** Loads the latest messages: at first, after a gap, and after joining anew. */
+  /** Loads the latest messages, or those around one: at first, after a gap, and after joining anew. */
   async #load(gap?: Gap): Promise<void> {
     const request = (this.#latest = {});
     const before = new Set(this.#events.keys());
+    const relatedBefore = new Set(this.#related._all);
+    const around = this.#newest && ([...before][before.size >> 1] ?? this.#newest);
+    // Only a message's own page has what was missed of its related events.
+    const reloadsAll = around !== undefined || this.#query.related !== undefined;
+    const limit = Math.min(MAX_PAGE, this.#limit + (reloadsAll ? before.size : 0));
     this.#reading._reset();
-    if (this.#stale) void this.#reading._load();
+    if (this.#stale) this.#adopt();
+    if (this.#stale && !this.#thread) void this.#reading._load();
     this.#changed();
     try {
-      const { messages, more } = await this.#channel.history({ limit: this.#limit, deleted: true });
+      const page = await this.#channel.history({ ...this.#query, limit, around });
       if (request !== this.#latest) return undefined;
       this.#stale = false;
       this.#hasHistory = true;
-      this.#merge(messages, more, before);
+      const wasLoaded = (mid: string) => before.has(mid) || relatedBefore.has(this.#related._get(mid)!);
+      // If the page does not reach back to the older messages, some in between are missing. If it has
+      // all that there are, the gateways have lost the older ones.
+      const connected = !around && (!page.more || (!reloadsAll && page.messages.some(({ mid }) => wasLoaded(mid!))));
+      this.#merge(page, before, relatedBefore, connected);
+      this.#continue(page);
     } catch (err: any) {
       if (request !== this.#latest) return undefined;
       if (err.name === "TimeoutError") return this.#load(gap);
+      if (around && err.name === "RefusedError") {
+        this.#continue({ messages: [], more: false });
+        return this.#load(gap);
+      }
       // Without history, there are only new messages. If the client is closed, the next join tries again.
       this.#stale = err.name !== "RefusedError";
       if (gap && !this.#stale) this._emit("gap", gap);
@@ -449,20 +517,19 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     return undefined;
   }
 
-  /** Adds the latest page. before has the mids from before the request, after which there may be a gap. */
-  #merge(messages: readonly Published<any>[], more: boolean, before: ReadonlySet<string>): void {
-    const page = this.#page(messages);
+  /** Adds the page of #load. before has the mids from before the request, after which there may be a gap. */
+  #merge(
+    { messages, more }: Page, before: ReadonlySet<string>, relatedBefore: ReadonlySet<Item>, connected: boolean,
+  ): void {
+    const page = this.#page(messages, relatedBefore);
     const known = new Set(messages.map(({ mid }) => mid));
     const events = [...this.#events.values()];
     const found = events.findIndex(({ mid }) => known.has(mid) || !before.has(mid!));
     const start = found < 0 ? events.length : found;
-    // If the page does not reach back to the older messages, some in between are missing. If it has
-    // all that there are, the gateways have lost the older ones.
-    const connected = !more || [...before].some((mid) => known.has(mid));
     if (!connected || start === 0) {
       this.#more = more;
       this.#oldest = messages[0]?.mid;
-      this.#keepUntil = 0;
+      if (!before.has(page[0]?.mid!)) this.#keepUntil = 0;
     }
     const older = connected ? events.slice(0, start) : [];
     for (const item of events.slice(start)) {
@@ -472,31 +539,75 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#loaded([...older, ...messages]);
   }
 
-  #loaded(events: readonly (Item | Published<any>)[]): void {
-    this.#reading._loaded(events.filter(({ from }) => !this.#isOwn(from)));
+  /** Notes where a page ends. After the last one, the list follows the channel. */
+  #continue({ messages, newer }: Page): void {
+    this.#newest = newer ? messages.at(-1)?.mid : undefined;
+    if (this.#newest) return;
+    for (const event of this.#ahead.values()) if (event.ts >= (messages[0]?.ts ?? 0)) this.#received(event);
+    this.#ahead.clear();
   }
 
-  #page(messages: readonly Published<any>[]): Item[] {
+  #loaded(events: readonly (Item | Published<any>)[]): void {
+    this.#reading._loaded(events.filter((event) => this.#canBeUnread(event)));
+  }
+
+  /** Stores a page's related events, and returns its messages. relatedBefore has those from before the request. */
+  #page(messages: readonly Published<any>[], relatedBefore: ReadonlySet<Item>): Item[] {
     const page: Item[] = [];
     for (const event of messages) {
-      if (!this.#isSkipped(event, page.at(-1)?.mid)) page.push(this.#item(event));
+      if (this.#isListed(event)) {
+        page.push(this.#item(event));
+        continue;
+      }
+      this.#reading._skip(event.mid!, page.at(-1)?.mid);
+      if (this.#isRelated(event)) this.#related._set(this.#item(event));
     }
+    if (this.#query.related !== undefined) this.#related._replace(messages, (event) => this.#item(event), relatedBefore);
     return page;
+  }
+
+  /** Loads another page if there is one, with one request at a time in each direction. */
+  #turn(direction: "older" | "newer", exists: boolean, load: () => Promise<void>, refused: () => void): Promise<void> {
+    const { state } = this.#channel;
+    if (!exists || state === "left" || state === "refused") return Promise.resolve();
+    this.#keepUntil = Infinity;
+    const loaded = (this.#paging[direction] ??= load().catch((err: StarlingError) => {
+      if (err.name === "RefusedError") refused();
+    }).then(() => {
+      this.#paging[direction] = undefined;
+      this.#keepUntil &&= this.#events.size + PAGES * this.#limit;
+      this.#changed();
+    }));
+    this.#changed();
+    return loaded;
   }
 
   async #loadOlder(): Promise<void> {
     // A page may have nothing to show.
-    for (let rows = 0; rows === 0 && this.#more;) {
+    for (let page: Item[] = []; page.length === 0 && this.#more;) {
       const before = this.#oldest;
-      const { messages, more } = await this.#channel.history({ before, limit: this.#limit, deleted: true });
+      const relatedBefore = new Set(this.#related._all);
+      const { messages, more } = await this.#channel.history({ ...this.#query, before });
       // In the meantime, the list may have started anew.
       if (before !== this.#oldest) return;
-      const page = this.#page(messages);
+      page = this.#page(messages, relatedBefore);
       this.#more = more && messages.length > 0;
       this.#oldest = messages[0]?.mid;
       this.#setEvents([...page, ...this.#events.values()]);
       this.#loaded(messages);
-      rows = page.filter(({ type }) => !this.#about.has(type)).length;
+    }
+  }
+
+  async #loadNewer(): Promise<void> {
+    for (let page: Item[] = []; page.length === 0 && this.#newest;) {
+      const afterMid = this.#newest;
+      const relatedBefore = new Set(this.#related._all);
+      const reply = await this.#channel.history({ ...this.#query, afterMid });
+      if (afterMid !== this.#newest) return;
+      page = this.#page(reply.messages, relatedBefore);
+      this.#setEvents([...this.#events.values(), ...page]);
+      this.#loaded(reply.messages);
+      this.#continue(reply);
     }
   }
 
@@ -507,6 +618,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#events = new Map([...this.#events].slice(excess));
     this.#oldest = this.#events.keys().next().value;
     this.#more = this.#hasHistory;
+    this.#related._dropBefore(this.#events.get(this.#oldest!)!.ts);
     return true;
   }
 }

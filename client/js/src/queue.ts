@@ -10,7 +10,7 @@ const MAX_MS = 110_000;
 // The envelope around the payload, with type and id.
 const ENVELOPE_BYTES = 64;
 /** The types of requests that need a connection, but no join. */
-export const NEEDS_NO_JOIN = /edit|delete|read/;
+export const NEEDS_NO_JOIN = /edit|delete|read|memberships/;
 
 export interface Request {
   /** Undefined if the request is about several channels. */
@@ -23,6 +23,8 @@ export interface Request {
   /** Whether it is sent now or never. */
   _once?: boolean;
   _timeoutMs?: number;
+  /** The payload to send instead if the gateways are too old for `about`. */
+  _withoutAbout?: string;
 }
 
 interface Item extends Request {
@@ -153,12 +155,16 @@ export class Queue {
             return;
           }
           item._failure = err;
-          item._maybeDone ||= err.code === "unavailable";
-          if (/history|unread/.test(type) || (type !== "publish" && err.code === "unavailable")) {
+          const isUnavailable = err.code === "unavailable";
+          item._maybeDone ||= isUnavailable;
+          if (isUnavailable && item._withoutAbout && /\babout\b/.test(err.message)) {
+            item._json = item._withoutAbout;
+            item._withoutAbout = undefined;
+          } else if (/history|unread|inbox|memberships/.test(type) || (isUnavailable && !/publish|update/.test(type))) {
             item._notBefore = until; // publishes do not wait for the database
           } else {
             this.#window = 1;
-            this.#pausedUntil = until;
+            this.#pausedUntil = Math.max(this.#pausedUntil, until);
           }
           this.#end(item);
         },

@@ -59,8 +59,8 @@ export class Reading {
   }
 
   /** The list does not show an event, which follows previous. */
-  _skip(mid: string, previous: string): void {
-    remember(this.#skipped, mid, previous);
+  _skip(mid: string, previous: string | undefined): void {
+    if (previous) remember(this.#skipped, mid, previous);
   }
 
   /** Forgets the latest events before they are loaded again: gateways may have lost them. */

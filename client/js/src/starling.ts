@@ -6,7 +6,7 @@ import { Connector, onWake } from "./connector.js";
 import { Emitter, Receiver } from "./emitter.js";
 import { ClosedError, RefusedError, type StarlingError } from "./errors.js";
 import { Queue, type Request } from "./queue.js";
-import type { ClientEvents, Direct, Frame, Options, Status, Unread } from "./types.js";
+import type { ClientEvents, Direct, Frame, InboxOptions, InboxPage, Options, Status, Unread } from "./types.js";
 
 const LEAVE_MS = 1_000;
 
@@ -80,6 +80,14 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     return this._request({ _type: "unread", _via: () => this.#connector._current }, { channels });
   }
 
+  /**
+   * Loads a page of this member's rooms, with their last messages and unread counts, without joining them.
+   * `Inbox` of "@starling/client/inbox" keeps them up to date.
+   */
+  inbox<C extends object = E>(options: InboxOptions = {}): Promise<InboxPage<C>> {
+    return this._request({ _type: "inbox", _via: () => this.#connector._current }, options);
+  }
+
   // What channels call: see Owner.
 
   /** @internal */
@@ -140,6 +148,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
       const err = new RefusedError(payload);
       channel?._refused(connection, err);
       this._failed(err);
+    } else if (type === "starling:inbox") {
+      this._emit(type, payload);
     } else {
       channel?._received(connection, frame);
     }

@@ -102,6 +102,8 @@ export interface ClientEvents {
   status: Status;
   /** An error of the connection or a channel. The client goes on unless `phase` is `failed`. */
   error: StarlingError;
+  /** These entries of the inbox have changed, or any. It follows this connection's first `inbox` request. */
+  "starling:inbox": { readonly channels?: string[] };
 }
 
 /** `joining`: also while there is no connection; `refused`: the client isn't allowed to join. */
@@ -137,6 +139,7 @@ export interface ChannelEvents {
   "starling:edited": Edited;
   "starling:deleted": Deleted;
   "starling:read": Read;
+  "starling:seen": Seen;
 }
 
 /** A message has a new payload. */
@@ -156,6 +159,8 @@ export interface Deleted {
   readonly type: string;
   readonly from?: string;
   readonly at: number;
+  /** The mid of the message that it was about, if any. */
+  readonly about?: string;
   /** The member who deleted it; undefined if a backend did. */
   readonly by?: string;
 }
@@ -163,6 +168,57 @@ export interface Deleted {
 /** This member has read the messages up to this one, maybe on another device. */
 export interface Read {
   readonly mid: string;
+}
+
+/** Another member has read the messages up to `read`, whose `ts` is `at`. */
+export type Seen = Required<Membership>;
+
+/** A member of a channel. The position needs `shareReads` in the channel's history rule. */
+export interface Membership {
+  readonly member: string;
+  /** The mid of the last message that the member has read, if any. */
+  readonly read?: string;
+  /** The `ts` of that message. */
+  readonly at?: number;
+}
+
+export interface PageOptions {
+  /** How many to load: up to 100 entries of the inbox (default: 50), or 1000 memberships (default: 100). */
+  limit?: number;
+  /** The `next` of the previous page. */
+  cursor?: string;
+}
+
+export interface MembershipPage {
+  /** Sorted by member. */
+  readonly memberships: Membership[];
+  /** The cursor of the next page, if there is one. */
+  readonly next?: string;
+}
+
+export interface InboxOptions extends PageOptions {
+  /** Up to 100 channels to load instead of a page. The reply omits those without a membership. */
+  channels?: string[];
+}
+
+/** A channel in which this member has a membership. */
+export interface InboxEntry<E extends object = Record<string, any>> {
+  readonly channel: string;
+  /** The number of unread messages, up to 100. */
+  readonly unread: number;
+  /** The mid of the last message that the member has read, if any. */
+  readonly read?: string;
+  /** The time of `last` or of the membership, whichever is later, in milliseconds since 1970. */
+  readonly ts: number;
+  /** The newest message that is neither deleted nor about another one, if any. */
+  readonly last?: SentOf<E>;
+}
+
+export interface InboxPage<E extends object = Record<string, any>> {
+  /** The highest `ts` comes first. */
+  readonly channels: InboxEntry<E>[];
+  /** The cursor of the next page, if there is one. */
+  readonly next?: string;
 }
 
 /** What a member has not read, by channel. */
@@ -192,6 +248,12 @@ export interface Published<P = unknown, T extends string = string> {
   readonly deleted?: boolean;
   /** Whether it is not in the channel's history, although there is one: see PublishOptions. */
   readonly signal?: boolean;
+  /** The mid of the message that it is about, if any: see PublishOptions. */
+  readonly about?: string;
+  /** In pages with the option `related`: the latest events about it, if any, oldest first. */
+  readonly related?: Published<any>[];
+  /** In those pages: the number of events about it, by type, among the latest 1000. */
+  readonly counts?: Record<string, number>;
 }
 
 /**
@@ -205,6 +267,14 @@ export type PublishedOf<E extends object> = [keyof E & string] extends [never]
 export interface HistoryOptions {
   /** The mid of the message before which to load. Default: load the latest ones. */
   before?: string;
+  /** Instead of `before`: the mid of the message after which to load. */
+  afterMid?: string;
+  /** Instead of `before`: the mid of a message to load with those before and after it. */
+  around?: string;
+  /** Loads only the events about the message with this mid: its thread. */
+  about?: string;
+  /** Leaves out events with `about`, and attaches so many to their message instead, from 0 to 100. */
+  related?: number;
   /** From 1 to 10000. Default: 50. */
   limit?: number;
   /**
@@ -219,6 +289,8 @@ export interface History<E extends object = any> {
   readonly messages: Published<E[keyof E]>[];
   /** Whether there are older ones. */
   readonly more: boolean;
+  /** Whether there are newer ones. Only with the options `afterMid`, `around`, `about` or `related`. */
+  readonly newer?: boolean;
 }
 
 /** Like History, but checking a message's `type` narrows its `payload`. */
@@ -260,6 +332,13 @@ export interface PublishOptions {
    * is possible, also after a reconnect, and slow receivers get only that. Older ones are dropped.
    */
   latest?: string;
+  /**
+   * The mid of the message that this event belongs to, such as a reaction or a reply. It is never unread.
+   * The channel needs history.
+   */
+  about?: string;
+  /** Publishes without `about` while the gateways are too old for it. @internal */
+  aboutIsOptional?: boolean;
 }
 
 /** A frame from a gateway. */

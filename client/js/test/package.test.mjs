@@ -76,7 +76,7 @@ for (const [name, ext, options] of [
   ["a bundler", "ts", { module: "ESNext", moduleResolution: "Bundler" }],
 ]) {
   test(`it has types for ${name}`, () => {
-    for (const types of ["@types", "csstype"]) {
+    for (const types of ["@types", "csstype", "vue", "@vue", "@babel"]) {
       rmSync(join(project, "node_modules", types), { recursive: true, force: true });
       symlinkSync(join(MODULES, types), join(project, "node_modules", types));
     }

@@ -14,7 +14,8 @@ const { act, createElement: h, StrictMode, useState } = await import("react");
 const { createRoot } = await import("react-dom/client");
 const { renderToString } = await import("react-dom/server");
 const {
-  StarlingProvider, useChannel, useDirect, useMessages, usePresence, useSeen, useStatus, useTyping, useUnread,
+  StarlingProvider, useChannel, useDirect, useInbox, useMemberships, useMessages, usePresence, useSeen, useStatus,
+  useTyping, useUnread,
 } = await import("@starling/client/react");
 const { simulate } = await import("./lib/simulation.mjs");
 const { suite } = await import("./lib/suite.mjs");
@@ -66,6 +67,24 @@ function People({ name }) {
 }
 
 const all = (conn, type) => conn.all(type).map(({ payload }) => payload.channel);
+
+test("useInbox and useMemberships render each change, with one request each", async () => {
+  const client = it.client();
+  function Sidebar() {
+    const { entries, loading } = useInbox();
+    const { seenBy } = useMemberships("room");
+    return `${loading} ${entries.map(({ unread }) => unread)} ${seenBy({ mid: "m-1", ts: 1 })}`;
+  }
+  const { text } = await render(client, h(Sidebar));
+  await text("true  ");
+  const conn = await until(() => it.current(client), "the connection");
+  conn.reply(await conn.received("inbox"), { channels: [{ channel: "room", unread: 3, ts: 1 }] });
+  conn.reply(await conn.received("memberships"), { memberships: [{ member: "cleo" }] });
+  await text("false 3 ");
+  conn.send("starling:seen", { channel: "room", member: "cleo", read: "m-1", at: 1 });
+  await text("false 3 cleo");
+  assert.deepEqual([conn.all("inbox").length, conn.all("memberships").length], [1, 1]);
+});
 
 test("useChannel joins once, handles events and leaves on unmount", async () => {
   const client = it.client();

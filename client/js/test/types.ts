@@ -1,8 +1,12 @@
 // What TypeScript must accept and reject. It is compiled with the package, but never run.
 
 import { type Channel, RefusedError, Starling, type Status } from "@starling/client";
+import { Inbox } from "@starling/client/inbox";
+import { Memberships } from "@starling/client/memberships";
 import { type Item, MessageList } from "@starling/client/messages";
 import { StarlingProvider, useChannel, useDirect, useMessages, usePresence, useSeen } from "@starling/client/react";
+import * as vue from "@starling/client/vue";
+import { createApp } from "vue";
 
 interface Chat {
   message: { text: string };
@@ -99,4 +103,21 @@ export function Messages(): string {
   void start;
   send("message", { text: "hello" });
   return items.map(({ from, status }) => `${from} ${status}`).join();
+}
+
+const thread = new MessageList(forum, { thread: "m-1", related: 20, around: "m-2" });
+thread.send("reaction", { mid: "m-2", emoji: "+" }, { about: "m-2" });
+if (thread.newer) void thread.loadNewer();
+void new Memberships(forum).seenBy(thread.items[0]!).join();
+for (const { last } of new Inbox(client).entries) void (last?.type === "message" && last.payload.text);
+
+createApp({}).use(vue.StarlingPlugin, told);
+export function setup(): void {
+  const { items, send } = vue.useMessages<Forum>(() => "forum", () => ({ related: 20 }));
+  send("message", { text: `${items.value[0]?.counts?.["reaction"]}` });
+  // @ts-expect-error: wrong payload
+  send("message", "hello");
+  vue.useChannel("room").publish("anything", vue.useInbox().entries.value[0]?.last?.payload.anything);
+  // @ts-expect-error: it may have no error
+  vue.useInbox().error.value.code;
 }

@@ -1,0 +1,136 @@
+// Keeps the values of `useUnread` and `useChannel` up to date.
+
+import type { Channel } from "./channel.js";
+import { hold } from "./hold.js";
+import { remember } from "./item.js";
+import { insert, isBefore } from "./order.js";
+import type { Starling } from "./starling.js";
+import type { Published } from "./types.js";
+
+const MAX_UNREAD = 100;
+const UNREAD_MS = 1_000;
+
+/** The numbers of unread messages, by channel. */
+export type Counts = Readonly<Record<string, number>>;
+
+/** Joins channels, and calls show with each change of their unread counts. Returns a function that stops it. */
+export function followUnread(
+  client: Starling, names: string[], show: (change: (before: Counts) => Counts) => void,
+): () => void {
+  let stale = false;
+  let loading = false;
+  let ended = false;
+  let pause: ReturnType<typeof setTimeout> | undefined;
+  const load = () => {
+    stale = true;
+    if (loading || names.length === 0) return;
+    [loading, stale] = [true, false];
+    client.unread(names).then(({ unread }) => {
+      if (!ended) show(() => unread);
+    }, () => {}).then(() => { // The gateway does not count them.
+      if (!ended) pause = setTimeout(again, UNREAD_MS);
+    });
+  };
+  const again = () => {
+    loading = false;
+    if (stale) load();
+  };
+  const latest = new Map<string, Published>();
+  const received = (name: string, event: Published) => {
+    const { from, signal, about } = event;
+    if (signal || about) return;
+    const isLate = isBefore(event, latest.get(name) ?? event);
+    if (!isLate) latest.set(name, event);
+    if (from !== undefined && from === client.status.memberId) return;
+    show((before) => ({ ...before, [name]: Math.min((before[name] ?? 0) + 1, MAX_UNREAD) }));
+    // The request that is on its way may count this message, or not. A late one may be before the
+    // read position.
+    if (loading || isLate) load();
+  };
+  const ends = names.map((name) => client.channel(name)).flatMap((channel) => [
+    channel.on("*", (_, event) => received(channel.name, event)),
+    channel.on("join", load),
+    channel.on("gap", load),
+    channel.on("starling:read", load),
+    channel.on("starling:deleted", load),
+    hold(channel, "none"),
+  ]);
+  load();
+  return () => {
+    ends.forEach((end) => end());
+    clearTimeout(pause);
+    ended = true;
+  };
+}
+
+/**
+ * Calls shown with a channel's latest events, as edited and without deleted ones. Loads them again after a
+ * gap, and after joining anew. Returns a function that stops it.
+ */
+export function followLatest(channel: Channel, limit: number, shown: (events: readonly Published[]) => void): () => void {
+  let all: readonly Published[] = [];
+  // Whether the program shows older events before these.
+  let continued = false;
+  let hasHistory = false;
+  // The latest edits and deletions, by mid. A request for the history may miss them.
+  const changes = new Map<string | undefined, Partial<Published>>();
+  const change = (mid: string, changed: Partial<Published>) => {
+    const last = changes.get(mid);
+    if (last?.deleted || (last?.rev ?? 0) > (changed.rev ?? Infinity)) return;
+    remember(changes, mid, changed);
+    if (all.some((event) => event.mid === mid)) show(all);
+  };
+  const changed = (event: Published): Published => {
+    const { deleted, rev = 0, payload } = changes.get(event.mid) ?? {};
+    // Simultaneous edits have the same revision, and the last one wins.
+    const isNew = rev >= (event.rev || 1) && (rev !== event.rev || payload !== event.payload);
+    return deleted || isNew ? { ...event, deleted, rev, payload } : event;
+  };
+  const show = (messages: readonly Published[]) => {
+    const left = messages.map(changed).filter(({ deleted }) => !deleted);
+    all = continued ? left : left.slice(-limit);
+    shown(all);
+  };
+  // The events before the last request.
+  let old: Set<Published> | undefined;
+  const load = () => {
+    const before = (old = new Set(all));
+    channel.history({ limit, deleted: true }).then(({ messages }) => {
+      if (before !== old) return;
+      // Keep the events that gateways no longer have, for example because all have restarted.
+      const known = new Set(messages.map(({ mid }) => mid));
+      const from = all.findIndex((event) => known.has(event.mid) || !before.has(event));
+      const [kept, later] = from < 0 ? [all, []] : [all.slice(0, from), all.slice(from)];
+      const page: Published[] = [...messages];
+      for (const event of later) if (!known.has(event.mid)) insert(page, event);
+      hasHistory = true;
+      show([...kept, ...page]);
+    }, () => {}); // The channel has no history, or this member may not read it.
+  };
+  let wasLeft = false;
+  const ends = [
+    // After a gap, the latest events may arrive again.
+    channel.on("*", (_, event) => {
+      if (event.signal) return;
+      const others = all.filter(({ mid }) => !mid || mid !== event.mid);
+      if (hasHistory) insert(others, event);
+      else others.push(event);
+      show(others);
+    }),
+    channel.on("starling:edited", ({ mid, rev, payload }) => change(mid, { rev, payload })),
+    channel.on("starling:deleted", ({ mid }) => change(mid, { deleted: true })),
+    channel.on("gap", load),
+    channel.on("starling:history", (before) => {
+      continued ||= all.some(({ mid }) => mid === before);
+    }),
+    channel.onState((state) => {
+      if (state === "joined" && wasLeft) load();
+      wasLeft = state === "left" || state === "refused" || (wasLeft && state !== "joined");
+    }),
+  ];
+  load();
+  return () => {
+    old = undefined;
+    ends.forEach((end) => end());
+  };
+}

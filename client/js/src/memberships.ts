@@ -1,0 +1,89 @@
+/**
+ * A room's members, and who has seen a message.
+ *
+ * @packageDocumentation
+ */
+
+import type { Channel } from "./channel.js";
+import { Paged } from "./paged.js";
+import type { Membership, PageOptions, Seen } from "./types.js";
+
+export type { Membership };
+
+const LIMIT = 100;
+// The most memberships that a request may ask for.
+const MAX_LIMIT = 1_000;
+
+/**
+ * The members of a channel, present or not, sorted by id. It loads them whenever the channel is joined, and
+ * follows what they read. New members appear when they join or read. Call `reload` to see other changes.
+ */
+export class Memberships<E extends object = Record<string, unknown>> extends Paged<Membership> {
+  #channel: Channel<E>;
+  /** This member's id, also while there is no connection. */
+  #self = "";
+  /** The furthest positions from events, by member. A page may be older. */
+  #seen = new Map<string, Seen>();
+  /** The members who have caused a reload. Some need no membership to join. */
+  #noticed = new Set<string>();
+
+  /** limit is how many members to load at once, up to 1000. Default: 100. */
+  constructor(channel: Channel<E>, { limit = LIMIT }: { limit?: number } = {}) {
+    super(limit, MAX_LIMIT);
+    this.#channel = channel;
+    const reload = () => {
+      this.#noticed = new Set(channel.presence.members);
+      this.reload();
+    };
+    this._ends.push(
+      channel.on("join", reload),
+      channel.on("gap", ({ reason }) => reason === "lost" && reload()),
+      channel.on("starling:seen", (seen) => this.#read(seen)),
+      channel.presence.on("join", (member) => this.#notice(member)),
+      channel.onState(() => channel.error && this._fail(channel.error)),
+    );
+    if (channel.error) this._fail(channel.error);
+    else reload();
+  }
+
+  /** Returns the members who have read a message, except its author and this member. It needs `shareReads`. */
+  seenBy({ mid, ts, from }: { mid?: string; ts: number; from?: string }): string[] {
+    const self = this.#self;
+    return this.entries
+      .filter(({ member, read, at = 0 }) => mid && (read === mid || at >= ts) && member !== from && member !== self)
+      .map(({ member }) => member);
+  }
+
+  /** @internal */
+  _isReady(): boolean {
+    return this.#channel.state === "joined";
+  }
+
+  /** @internal */
+  async _page(options: PageOptions): Promise<[[string, Membership][], string | undefined]> {
+    const { memberships, next } = await this.#channel.memberships(options);
+    this.#self = this.#channel.client.status.memberId;
+    return [memberships.map((entry) => [entry.member, entry]), next];
+  }
+
+  /** @internal */
+  override _merged(entry: Membership): Membership {
+    const seen = this.#seen.get(entry.member);
+    return seen && seen.at >= (entry.at ?? 0) ? seen : entry;
+  }
+
+  #read({ member, read, at }: Seen): void {
+    if (at < (this.#seen.get(member)?.at ?? 0)) return;
+    this.#seen.set(member, { member, read, at });
+    const entry = this._loaded.get(member);
+    if (!entry) return this.#notice(member);
+    this._loaded.set(member, this._merged(entry));
+    this._changed();
+  }
+
+  #notice(member: string): void {
+    if (this.more || !this._isReady() || this._loaded.has(member) || this.#noticed.has(member)) return;
+    this.#noticed.add(member);
+    this.reload();
+  }
+}

@@ -1,0 +1,282 @@
+/**
+ * Vue composables for Starling. A channel is joined while at least one mounted component uses it, and until
+ * its publishes have been sent. Names and options may be refs or getters. They return refs, and functions.
+ *
+ * @packageDocumentation
+ */
+
+import {
+  type App, computed, type ComputedRef, inject, type InjectionKey, type MaybeRefOrGetter, onScopeDispose, onUpdated,
+  type ShallowRef, shallowRef, toValue, watch, watchPostEffect,
+} from "vue";
+import type { Channel } from "./channel.js";
+import {
+  type ChannelOptions, delegate, type Handlers, IDLE, LIST_ACTIONS, type ListAction, type Live, observe, PAGED_ACTIONS,
+  type PagedAction, type UsedPresence,
+} from "./components.js";
+import type { RefusedError } from "./errors.js";
+import { type Counts, followLatest, followUnread } from "./follow.js";
+import { hold } from "./hold.js";
+import { Inbox } from "./inbox.js";
+import { Memberships } from "./memberships.js";
+import { type ListOptions, MessageList } from "./messages.js";
+import type { Paged } from "./paged.js";
+import type { Starling } from "./starling.js";
+import type { ChannelState, InboxEntry, Membership, PresenceMode, PublishedOf, Sent, Status } from "./types.js";
+
+export type { ChannelOptions, Handlers };
+
+/** A channel's name. With null, a composable does nothing. */
+type Name = MaybeRefOrGetter<string | null | undefined>;
+/** Each field of T as a ref. */
+type Refs<T> = { readonly [K in keyof T]: ComputedRef<T[K]> };
+/** Events of any type, with any payload. */
+type Untyped = Starling extends Starling<infer E> ? E : never;
+type End = () => void;
+
+const CLIENT: InjectionKey<Starling> = Symbol("starling");
+
+/** Provides the client to all composables: `app.use(StarlingPlugin, client)`. It neither connects nor closes it. */
+export const StarlingPlugin = {
+  install(app: App, client: Pick<Starling, "status" | "connect">): void {
+    app.provide(CLIENT, client as Starling);
+  },
+};
+
+/** Returns the client of the StarlingPlugin. */
+export function useStarling<E extends object = Untyped>(): Starling<E> {
+  const client = inject(CLIENT, null);
+  if (!client) throw new Error("no Starling client: call app.use(StarlingPlugin, client), and composables in setup");
+  return client as unknown as Starling<E>;
+}
+
+/** Returns the state of the connection. */
+export function useStatus(): Readonly<ShallowRef<Status>> {
+  const client = useStarling();
+  return follow(() => null, IDLE, (_, show) => {
+    show(client.status);
+    return client.on("status", show);
+  });
+}
+
+/** A channel, and whether it is joined. */
+export interface Joining<E extends object> {
+  /** Null if the name is null. */
+  channel: Channel<E> | null;
+  state: ChannelState;
+  /** The reason for the state `refused`. */
+  error: RefusedError | undefined;
+}
+
+export type UsedChannel<E extends object> = Pick<Channel<E>, "publish"> & Refs<Joining<E> & {
+  /** The latest events, if the option `history` is set: oldest first, as edited, without deleted ones and signals. */
+  messages: readonly PublishedOf<E>[];
+}>;
+
+/** Joins a channel while the component is mounted. */
+export function useChannel<E extends object = Untyped>(
+  name: Name, { presence = "full", on = {}, history = 0 }: ChannelOptions<E> = {},
+): UsedChannel<E> {
+  const joining = useJoined(name, () => presence);
+  const { channel } = joining;
+  follow(() => channel.value, undefined, (current) => (current ? listen(current, on) : undefined));
+  const messages = follow(() => channel.value, [] as readonly unknown[], (current, show) => (
+    current && history ? followLatest(current, history, show) : undefined));
+  const publish: Channel["publish"] = (...args) => (
+    channel.value?.publish(...args) ?? Promise.reject(new Error("no channel: its name is null")));
+  return { ...joining, messages: computed(() => messages.value), publish } as unknown as UsedChannel<E>;
+}
+
+type ListState<E extends object> = Pick<MessageList<E>, "items" | "more" | "newer" | "loading" | "firstUnread">;
+
+/** What a chat shows of a channel. */
+export type UsedMessages<E extends object> = Refs<Joining<E> & ListState<E>> & Pick<MessageList<E>, ListAction>;
+
+/** Joins a channel and returns its `MessageList` for a chat: messages, and the own ones that are on their way. */
+export function useMessages<E extends object = Untyped>(
+  name: Name, options: MaybeRefOrGetter<ListOptions<E> & Pick<ChannelOptions<E>, "presence">> = {},
+): UsedMessages<E> {
+  const joining = useJoined(name, () => toValue(options).presence ?? "full") as unknown as Refs<Joining<E>>;
+  const { channel } = joining;
+  // A getter creates new options each time.
+  const json = computed(() => JSON.stringify(toValue(options)));
+  const list = useLive(
+    () => [channel.value, json.value] as const,
+    ([current, text]) => current && new MessageList<E>(current, JSON.parse(text)),
+  );
+  return {
+    ...joining,
+    items: computed(() => list()?.items ?? NOTHING),
+    more: computed(() => list()?.more ?? false),
+    newer: computed(() => list()?.newer ?? false),
+    loading: computed(() => list()?.loading ?? channel.value !== null),
+    firstUnread: computed(() => list()?.firstUnread),
+    ...delegate(list, LIST_ACTIONS),
+  };
+}
+
+type UsedPaged<T> = Refs<Pick<Paged<T>, "entries" | "more" | "loading" | "error">> & Pick<Paged<T>, PagedAction>;
+
+/** A member's rooms. */
+export type UsedInbox<E extends object> = UsedPaged<InboxEntry<E>>;
+
+/** Returns this member's rooms, with their last messages and unread counts, without joining them. */
+export function useInbox<E extends object = Untyped>(options: { limit?: number } = {}): UsedInbox<E> {
+  const client = useStarling<E>();
+  return usePaged(useLive(() => null, () => new Inbox<E>(client, options)), () => true);
+}
+
+/** A room's members. */
+export type UsedMemberships = UsedPaged<Membership> & Pick<Memberships, "seenBy">;
+
+/** Joins a channel and returns its members, present or not, with what they have read. */
+export function useMemberships(name: Name, options: { limit?: number } = {}): UsedMemberships {
+  const { channel } = useJoined(name);
+  const live = useLive(() => channel.value, (current) => current && new Memberships(current, options));
+  return { ...usePaged(live, () => channel.value !== null), seenBy: (message) => live()?.seenBy(message) ?? [] };
+}
+
+/** Joins a channel and returns who is there. */
+export function usePresence(name: Name): Refs<UsedPresence> {
+  const { channel } = useJoined(name);
+  const presence = useChanging(() => channel.value?.presence);
+  return {
+    members: computed(() => presence()?.members ?? NOTHING),
+    data: computed(() => presence()?.data ?? NO_DATA),
+    size: computed(() => presence()?.size ?? 0),
+    truncated: computed(() => (presence()?.size ?? 0) > (presence()?.members.length ?? 0)),
+  };
+}
+
+/**
+ * Joins a channel and returns who is typing. Call `start` for each keystroke, and `stop` when the text is
+ * sent, unless `useMessages` sends it.
+ */
+export function useTyping(name: Name): Refs<{ members: readonly string[] }> & Pick<Channel["typing"], "start" | "stop"> {
+  const { channel } = useJoined(name);
+  const typing = useChanging(() => channel.value?.typing);
+  follow(() => channel.value, undefined, (current) => current?.typing.stop);
+  return {
+    members: computed(() => typing()?.members ?? NOTHING),
+    // `@input="start"` passes an event.
+    start: (idleMs) => typing()?.start(typeof idleMs === "number" ? idleMs : undefined),
+    stop: () => typing()?.stop(),
+  };
+}
+
+/**
+ * Joins channels without learning who is there, and returns how many of their messages this member has not
+ * read, up to 100, by name.
+ */
+export function useUnread(names: MaybeRefOrGetter<readonly string[]>): Readonly<ShallowRef<Counts>> {
+  const client = useStarling();
+  const counts = shallowRef<Counts>({});
+  follow(() => JSON.stringify(toValue(names)), undefined, (json) => followUnread(client, JSON.parse(json), (change) => {
+    counts.value = change(counts.value);
+  }));
+  return counts;
+}
+
+/** Handles events that a backend sends to this member. */
+export function useDirect<E extends object = Untyped>(
+  on: { [K in keyof E & string]?: (payload: E[K], event: Sent<E[K], K>) => void },
+): void {
+  const { direct } = useStarling();
+  follow(() => null, undefined, () => listen(direct, on));
+}
+
+/**
+ * Returns a template ref, and calls a function if its element can be seen: once it appears, and after each
+ * rendering. Put it at the end of a chat to call `markRead`, and at its start to call `loadOlder`.
+ */
+export function useSeen(onSeen: () => unknown): ShallowRef<Element | null> {
+  const element = shallowRef<Element | null>(null);
+  let end: End | undefined;
+  const restart = () => {
+    end?.();
+    end = element.value ? observe(element.value, onSeen) : undefined;
+  };
+  watchPostEffect(restart);
+  onUpdated(restart);
+  onScopeDispose(() => end?.());
+  return element;
+}
+
+const NOTHING: readonly never[] = [];
+const NO_DATA: UsedPresence["data"] = new Map();
+
+/**
+ * Calls start once the component is mounted, and again for each new value of source. Returns what start has
+ * shown since then. On a server, that stays the initial value.
+ */
+function follow<K, T>(
+  source: () => K, initial: T, start: (key: K, show: (value: T) => void) => End | undefined,
+): ShallowRef<T> {
+  const shown = shallowRef(initial) as ShallowRef<T>;
+  const isMounted = shallowRef(false);
+  watchPostEffect(() => {
+    isMounted.value = true;
+  });
+  watch([isMounted, computed(source)], ([mounted, key], _, onCleanup) => {
+    shown.value = initial;
+    const end = mounted && start(key as K, (value) => {
+      shown.value = value;
+    });
+    if (end) onCleanup(end);
+  });
+  return shown;
+}
+
+/** Returns a getter for the current object, which is reactive to its changes. */
+function useChanging<T extends Pick<Live, "on">>(source: () => T | undefined): () => T | undefined {
+  const box = follow<T | undefined, { current?: T }>(source, {}, (current, show) => {
+    show({ current });
+    return current?.on("change", () => show({ current }));
+  });
+  return () => box.value.current;
+}
+
+/** Like useChanging, for an object that is opened for each value of source, and closed afterwards. */
+function useLive<K, T extends Live>(source: () => K, open: (key: K) => T | null): () => T | undefined {
+  const box = follow<K, { current?: T }>(source, {}, (key, show) => {
+    const current = open(key);
+    if (!current) return undefined;
+    show({ current });
+    current.on("change", () => show({ current }));
+    return () => current.close();
+  });
+  return () => box.value.current;
+}
+
+function usePaged<T>(live: () => Paged<T> | undefined, willOpen: () => boolean): UsedPaged<T> {
+  return {
+    entries: computed(() => live()?.entries ?? NOTHING),
+    more: computed(() => live()?.more ?? false),
+    loading: computed(() => live()?.loading ?? willOpen()),
+    error: computed(() => live()?.error),
+    ...delegate(live, PAGED_ACTIONS),
+  };
+}
+
+function useJoined(name: Name, presence: () => PresenceMode = () => "full"): Refs<Joining<Untyped>> {
+  const client = useStarling();
+  const channel = computed(() => {
+    const current = toValue(name);
+    return typeof current === "string" ? client.channel(current) : null;
+  });
+  const mode = computed(presence);
+  const state = follow(() => [channel.value, mode.value] as const, "left" as ChannelState, ([current, wanted], show) => {
+    if (!current) return undefined;
+    const ends = [current.onState(show), hold(current, wanted)];
+    show(current.state);
+    return () => ends.forEach((end) => end());
+  });
+  const error = computed(() => (state.value === "refused" ? channel.value?.error : undefined));
+  return { channel, state: computed(() => state.value), error };
+}
+
+/** Adds handlers by event type, and returns a function that removes them. */
+function listen(source: { on(type: string, listener: () => void): End }, handlers: object): End {
+  const ends = Object.entries(handlers).flatMap(([type, handler]) => (handler ? source.on(type, handler) : []));
+  return () => ends.forEach((end) => end());
+}

@@ -1,0 +1,133 @@
+// The inbox and a room's memberships, with a simulated clock.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Inbox } from "@starling/client/inbox";
+import { Memberships } from "@starling/client/memberships";
+import { outcome, simulate, simulateJoined } from "./lib/simulation.mjs";
+
+/** "a5" is the channel a, with the time 5. */
+const entry = (spec) => ({ channel: spec[0], ts: Number(spec.slice(1)), unread: 0 });
+
+async function opened(t, options) {
+  const simulation = simulate(t);
+  const { client, conns, tick } = simulation;
+  const inbox = new Inbox(client, options);
+  let text = "";
+  inbox.on("change", () => { text = inbox.entries.map(({ channel, ts }) => channel + ts).join(" "); });
+  await tick();
+  const after = (send) => async (...args) => {
+    send(conns.at(-1), ...args);
+    await tick();
+    return text;
+  };
+  return {
+    ...simulation, inbox,
+    asked: () => conns.at(-1).all("inbox").map(({ payload }) => payload),
+    answer: after((conn, specs, next) => conn.reply(conn.last("inbox"), { channels: specs.map(entry), next })),
+    changed: after((conn, channels) => conn.send("starling:inbox", { channels })),
+  };
+}
+
+test("the inbox connects, joins nothing, and asks for changed entries with one request at a time", async (t) => {
+  const { inbox, conns, asked, answer, changed } = await opened(t);
+  assert.equal(inbox.loading, true);
+  await changed(["b"]);
+  assert.deepEqual([await answer(["a5", "b4", "c3"]), inbox.loading], ["a5 b4 c3", false]);
+  await changed(["c", "d"]);
+  await changed(["d"]);
+  assert.equal(await answer(["b6"]), "b6 a5 c3");
+  assert.equal(await answer(["d7"]), "d7 b6 a5");
+  assert.deepEqual(asked(), [{ limit: 50 }, { channels: ["b"] }, { channels: ["c", "d"] }]);
+  await changed(Array.from({ length: 130 }, (_, i) => `room ${i}`));
+  await answer([]);
+  assert.deepEqual(asked().slice(3).map(({ channels }) => channels.length), [100, 30]);
+  assert.deepEqual(conns[0].all("join"), []);
+});
+
+test("entries move between the loaded pages and the others without a hole", async (t) => {
+  const { inbox, asked, answer, changed } = await opened(t, { limit: 2 });
+  await answer(["a9", "b8"], "after b");
+  await changed(["a", "y", "z"]);
+  assert.equal(await answer(["a6", "y1", "z10"]), "z10 b8");
+  inbox.loadMore();
+  assert.deepEqual([inbox.loading, asked().at(-1)], [true, { limit: 2, cursor: "after b" }]);
+  assert.deepEqual([await answer(["c7", "a6"], "after a"), inbox.more], ["z10 b8 c7 a6", true]);
+  await changed(undefined);
+  assert.equal(await answer(["b12", "z10"], "after z"), "z10 b8 c7 a6", "the old entries stay until all are loaded");
+  assert.deepEqual(asked().slice(-2), [{ limit: 4 }, { limit: 2, cursor: "after z" }]);
+  assert.deepEqual([await answer(["y1"]), inbox.more], ["b12 z10 y1", false]);
+});
+
+test("each connection loads the inbox again, also after a refusal, and close() of the client empties it", async (t) => {
+  const { inbox, client, conns, tick, answer } = await opened(t);
+  conns[0].error(conns[0].last("inbox"), { code: "unknown_type" });
+  await tick(10_000);
+  assert.deepEqual([inbox.error.code, inbox.loading, conns[0].all("inbox").length], ["unknown_type", false, 1]);
+  client.connect();
+  await tick();
+  assert.deepEqual([await answer(["a1"]), inbox.error], ["a1", undefined]);
+  await client.close();
+  assert.deepEqual(inbox.entries, []);
+});
+
+test("while the database is away, the inbox keeps asking, and publishes do not wait", async (t) => {
+  const { inbox, room, conns: [conn], tick, asked, answer } = await opened(t);
+  await room.join();
+  conn.error(conn.last("inbox"), { code: "rate_limited", retryAfterMs: 200_000 });
+  await tick();
+  const published = outcome(room.publish("message", 1));
+  await tick();
+  assert.equal(published.is, "resolved");
+  await tick(100_000);
+  assert.deepEqual([asked().length, inbox.error, await answer(["a1"])], [2, undefined, "a1"]);
+});
+
+test("a hidden page waits, and a closed inbox asks for nothing", async (t) => {
+  const page = new EventTarget();
+  const globals = { document: { hidden: false }, addEventListener: page.addEventListener.bind(page) };
+  Object.assign(globalThis, globals);
+  t.after(() => Object.keys(globals).forEach((name) => delete globalThis[name]));
+  const { inbox, asked, answer, changed } = await opened(t);
+  await answer(["a1"]);
+  globals.document.hidden = true;
+  for (const name of ["a", "b"]) await changed([name]);
+  assert.equal(asked().length, 1);
+  globals.document.hidden = false;
+  page.dispatchEvent(new Event("visibilitychange"));
+  assert.deepEqual(asked().at(-1), { channels: ["a", "b"] });
+  inbox.close();
+  await answer([]);
+  await changed(["a"]);
+  assert.equal(asked().length, 2);
+});
+
+test("memberships keep the furthest positions, and load again for a new member and after a reconnect", async (t) => {
+  const { room, conn, conns, tick } = await simulateJoined(t);
+  const live = new Memberships(room);
+  const seen = (member, at) => conn.send("starling:seen", { channel: "room", member, read: `m-${at}`, at });
+  const answer = (memberships) => conn.reply(conn.last("memberships"), { memberships });
+  const readers = async (ts, from) => {
+    await tick();
+    return live.seenBy({ mid: `m-${ts}`, ts, from }).join();
+  };
+  seen("ben", 5);
+  const all = [{ member: "ada", read: "m-9", at: 9 }, { member: "ben", read: "m-2", at: 2 }, { member: "cleo" }];
+  answer(all);
+  await tick();
+  answer(all);
+  assert.deepEqual([await readers(5), await readers(6)], ["ben", ""]);
+  for (const at of [7, 3]) seen("cleo", at);
+  assert.deepEqual([await readers(5), await readers(5, "ben"), await readers(7)], ["ben,cleo", "cleo", "cleo"]);
+  assert.deepEqual(live.seenBy({ ts: 1 }), [], "an unsent message has the time of this device");
+
+  const { length } = conn.all("memberships");
+  conn.send("presence:join", { channel: "room", memberId: "dan", memberCount: 2 });
+  await tick();
+  answer([...all, { member: "dan" }]);
+  await tick();
+  assert.deepEqual([conn.all("memberships").length, live.entries.at(-1)], [length + 1, { member: "dan" }]);
+  conn.socket.terminate();
+  await tick(1_000);
+  assert.equal(conns[1].all("memberships").length, 1);
+});

@@ -1,0 +1,203 @@
+// Related events, threads, links to old messages and unsent messages in a list, with a simulated clock.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { MessageList } from "@starling/client/messages";
+import { outcome, simulate, simulateJoined } from "./lib/simulation.mjs";
+
+const message = (n, more) => ({ type: "message", channel: "room", from: "ben", mid: `m-${n}`, payload: n, ts: n, ...more });
+const like = (n, about, more) => message(n, { type: "like", about: `m-${about}`, ...more });
+/** Describes the items, for example "1(7 8; like 5) 2". */
+const shown = ({ items }) => items.map(({ payload, related, counts }) => `${payload ?? "x"}${counts
+  ? `(${related.map((event) => event.payload).join(" ")}; ${Object.entries(counts).flat().join(" ")})` : ""}`).join(" ");
+
+async function opened(t, options) {
+  const simulation = await simulateJoined(t);
+  const { room, conn, tick } = simulation;
+  const list = new MessageList(room, options);
+  const after = (send) => async (...args) => {
+    send(...args);
+    await tick();
+    return shown(list);
+  };
+  return {
+    ...simulation, list,
+    asked: () => conn.last("history").payload,
+    answer: after((messages, more) => conn.reply(conn.last("history"), { messages, more: false, newer: false, ...more })),
+    events: after((...events) => events.forEach((event) => conn.send(event.type, event.payload, event))),
+    frame: after((type, payload) => conn.send(type, { channel: "room", ...payload })),
+  };
+}
+
+test("counts follow new and deleted events, also those that the page has left out", async (t) => {
+  const { list, asked, answer, events, frame } = await opened(t, { related: 2 });
+  assert.equal(asked().related, 2);
+  // The page counts 4 and includes 8, but is older than 9.
+  await events(like(4, 1), like(8, 1), like(9, 1));
+  const first = message(1, { related: [like(7, 1), like(8, 1)], counts: { like: 5 } });
+  assert.equal(await answer([first, message(2, { related: [], counts: {} })]), "1(7 8 9; like 6) 2");
+  const [before] = list.items;
+  assert.equal(await events(like(10, 2)), "1(7 8 9; like 6) 2(10; like 1)");
+  assert.equal(list.items[0], before, "an item that has not changed is the same object");
+  const deleted = (n) => frame("starling:deleted", { mid: `m-${n}`, at: n, type: "like", about: "m-1" });
+  assert.equal(await deleted(8), "1(7 9; like 5) 2(10; like 1)");
+  assert.equal(await deleted(4), "1(7 9; like 4) 2(10; like 1)");
+  assert.equal(await deleted(11), "1(7 9; like 4) 2(10; like 1)", "it was never counted");
+  assert.equal(await frame("starling:deleted", { mid: "m-1", at: 1, type: "message" }), "x(7 9; like 4) 2(10; like 1)");
+});
+
+test("after a gap, all shown messages get their related events again", async (t) => {
+  const { list, asked, answer, frame } = await opened(t, { related: 5, limit: 1 });
+  await answer([message(2)], { more: true });
+  void list.loadOlder();
+  await answer([message(1, { related: [like(3, 1)], counts: { like: 1 } })]);
+  await frame("gap");
+  assert.equal(asked().limit, 3);
+  assert.equal(await answer([message(1, { related: [like(4, 1)], counts: { like: 1 } }), message(2)]), "1(4; like 1) 2");
+});
+
+test("events with about are never unread, and never push messages out of the list", async (t) => {
+  const { list, conn, tick, answer, events } = await opened(t, { related: 1, limit: 1 });
+  await answer([message(1)]);
+  list.markRead();
+  await events(...Array.from({ length: 20 }, (_, i) => like(10 + i, 1)));
+  await tick(3_000);
+  assert.equal(list.firstUnread, undefined);
+  list.markRead();
+  assert.deepEqual([list.items[0].counts, conn.all("read").length], [{ like: 20 }, 1]);
+});
+
+test("a position on a related event marks the first message after it", async (t) => {
+  const { list, conn, answer } = await opened(t, { related: 1 });
+  conn.reply(conn.last("unread"), { read: { room: "m-3" } });
+  await answer([message(1, { related: [like(3, 1)], counts: { like: 1 } }), message(2), message(4)]);
+  assert.equal(list.firstUnread, "m-4");
+});
+
+test("the same reaction to two messages is shown at once at each, and a refused one is not counted", async (t) => {
+  const { fake, list, conn, answer, events } = await opened(t, { related: 5 });
+  fake.answers.delete("publish");
+  await answer([message(1), message(2)]);
+  for (const about of ["m-1", "m-2"]) list.send("like", "+", { about });
+  assert.deepEqual(conn.all("publish").map(({ payload }) => payload.about), ["m-1", "m-2"]);
+  assert.equal(await events(like(3, 2, { from: "ada", payload: "+" })), "1(+; like 1) 2(+; like 1)");
+  conn.error(conn.all("publish")[0], { code: "rejected", message: "No likes" });
+  assert.equal(await events(), "1(+; ) 2(+; like 1)");
+  const { status, error } = list.items[0].related[0];
+  assert.deepEqual([status, error.code, error.message], ["failed", "rejected", "No likes"]);
+});
+
+test("a thread shows and sends the events about one message, and marks nothing as read", async (t) => {
+  const { list, room, conn, asked, answer, events, frame } = await opened(t, { thread: "m-1", types: ["message"], related: 5 });
+  const reply = (n, about = 1) => message(n, { about: `m-${about}` });
+  assert.equal(asked().about, "m-1");
+  assert.equal(await answer([reply(2), like(3, 1)]), "2");
+  assert.equal(await events(message(4), reply(5), reply(6, 4), like(7, 5)), "2 5(7; like 1)");
+  assert.equal(await frame("starling:deleted", { mid: "m-8", at: 8, type: "message" }), "2 5(7; like 1)");
+  list.send("message", 9);
+  assert.equal(conn.last("publish").payload.about, "m-1");
+  assert.equal(shown(new MessageList(room)), "", "an unsent reply is no message of the room");
+  list.markRead();
+  assert.deepEqual(conn.all("read"), []);
+});
+
+test("a list around an old message shows new ones once it has reached them, each once", async (t) => {
+  const { list, conn, asked, answer, events } = await opened(t, { around: "m-2", limit: 3 });
+  assert.equal(asked().around, "m-2");
+  await answer([1, 2, 3].map((n) => message(n)), { newer: true });
+  assert.deepEqual([await events(message(7), like(8, 2)), list.newer], ["1 2(8; like 1) 3", true]);
+  list.markRead();
+  assert.deepEqual(conn.all("read"), []);
+  void list.loadNewer();
+  assert.deepEqual([asked().afterMid, list.loading], ["m-3", true]);
+  await answer([4, 5, 6].map((n) => message(n)), { more: true, newer: true });
+  void list.loadNewer();
+  await events(message(9));
+  assert.equal(await answer([message(7), like(8, 2)], { more: true }), "1 2(8; like 1) 3 4 5 6 7 9");
+  assert.deepEqual([list.more, list.newer, await events(message(10))], [false, false, "1 2(8; like 1) 3 4 5 6 7 9 10"]);
+});
+
+test("such a list stays in place after a gap, and goes to the latest messages when the user sends one", async (t) => {
+  const { list, asked, answer, frame } = await opened(t, { around: "m-2", limit: 3 });
+  await answer([1, 2, 3].map((n) => message(n)), { newer: true });
+  await frame("gap");
+  assert.equal(asked().around, "m-2");
+  assert.equal(await answer([1, 2, 3, 4].map((n) => message(n)), { newer: true }), "1 2 3 4");
+  list.send("message", "mine");
+  assert.equal(asked().around, undefined);
+  assert.deepEqual([await answer([message(50)], { more: true }), list.newer, list.more], ["50 mine", false, true]);
+});
+
+test("a link to an unknown message shows the latest ones", async (t) => {
+  const { list, conn, tick, asked, answer } = await opened(t, { around: "gone" });
+  conn.error(conn.last("history"), { code: "not_found" });
+  await tick();
+  assert.deepEqual([asked().around, await answer([message(1)]), list.newer], [undefined, "1", false]);
+});
+
+test("the option about sets the field where gateways accept it", async (t) => {
+  const { fake, list, conn, tick, answer } = await opened(t, { about: { like: "mid" } });
+  const sent = () => conn.all("publish").map(({ payload }) => payload.about ?? "none").join();
+  conn.reply(conn.last("unread"), { read: {} });
+  list.send("like", { mid: "m-1" });
+  await answer([message(1)]);
+  assert.equal(sent(), "none", "the channel may have no history");
+  fake.answers.delete("publish");
+  list.send("like", { mid: "m-1" });
+  conn.error(conn.last("publish"), { code: "unavailable", message: "the check has failed", retryAfterMs: 1_000 });
+  await tick(1_000);
+  conn.error(conn.last("publish"), { code: "unavailable", message: "about: a gateway is too old", retryAfterMs: 5_000 });
+  await tick();
+  assert.equal(sent(), "none,m-1,m-1,none");
+});
+
+test("publishes and updates that a check could not answer are repeated in order", async (t) => {
+  const { fake, room, conn, tick } = await simulateJoined(t);
+  for (const type of ["publish", "update"]) fake.answers.delete(type);
+  const all = [room.update(1), room.publish("message", 2), room.update(3), room.publish("message", 4)].map(outcome);
+  const checked = () => conn.frames.filter(({ type }) => /publish|update/.test(type));
+  checked().forEach((request, i) => conn.error(request, { code: "unavailable", retryAfterMs: 1_500 - 10 * i }));
+  for (const type of ["publish", "update"]) fake.answers.add(type);
+  await tick(1_499);
+  assert.equal(checked().length, 4);
+  await tick(1);
+  assert.deepEqual(checked().slice(4).map(({ payload }) => payload.data ?? payload.payload), [1, 2, 3, 4]);
+  assert.ok(all.every(({ is }) => is === "resolved"));
+});
+
+test("unsent messages survive a reload: new ones are sent again, and others stay as failed", async (t) => {
+  const stored = new Map();
+  globalThis.sessionStorage = {
+    getItem: (name) => stored.get(name) ?? null, setItem: stored.set.bind(stored), removeItem: stored.delete.bind(stored),
+  };
+  t.after(() => delete globalThis.sessionStorage);
+  const { fake, list, conn, tick, answer } = await opened(t);
+  fake.answers.delete("publish");
+  await answer([]);
+  for (const text of ["rejected", "old", "new"]) list.send("message", text);
+  conn.error(conn.all("publish")[0], { code: "rejected", message: "Be nice" });
+  await tick();
+  const [[name, json]] = stored;
+  const saved = JSON.parse(json);
+  saved[1].item.ts -= 120_000;
+  stored.set(name, JSON.stringify(saved));
+
+  const reload = async (member) => {
+    t.mock.restoreAll();
+    const next = simulate(t, { member });
+    const reloaded = new MessageList(next.room);
+    await next.room.join();
+    await next.tick();
+    return [reloaded, next.conns[0]];
+  };
+  assert.equal(shown((await reload("ben"))[0]), "");
+  const [reloaded, again] = await reload("ada");
+  assert.deepEqual(again.all("publish").map(({ payload }) => payload.key), [conn.last("publish").payload.key]);
+  assert.deepEqual(
+    reloaded.items.map(({ payload, status, error }) => [payload, status, error?.code]),
+    [["new", "sent", undefined], ["rejected", "failed", "rejected"], ["old", "failed", "timeout"]],
+  );
+  assert.equal(reloaded.items[1].error.message, "Be nice");
+  for (const item of reloaded.items) reloaded.discard(item);
+  assert.equal(stored.size, 0);
+});
