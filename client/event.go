@@ -30,11 +30,13 @@ type Message struct {
 	// Time is when the message was published. [Channel.History] is sorted by it. Simultaneous
 	// messages at two gateways can arrive in another order.
 	Time time.Time
-	// Info is the info claim of the publisher's token, as JSON. It is nil without one, and in channels
-	// without history.
+	// Info is the info claim of the publisher's token, or the info that a backend gave, as JSON. It is
+	// nil without one, and in channels without history.
 	Info json.RawMessage
 	// Rev is how often the message was edited.
 	Rev int
+	// About is the id of the message that this one belongs to: see [PublishOptions.About].
+	About string
 }
 
 // Edited reports that a message has a new payload.
@@ -46,6 +48,8 @@ type Edited struct {
 	Payload json.RawMessage
 	// By is the member who edited it; empty if a backend did.
 	By string
+	// About is that of the message.
+	About string
 }
 
 // Deleted reports that a message was deleted.
@@ -56,6 +60,8 @@ type Deleted struct {
 	Time       time.Time
 	// By is the member who deleted it; empty if a backend did.
 	By string
+	// About is that of the deleted message.
+	About string
 }
 
 // Read reports that the member has read the messages up to this one, maybe on another device. It
@@ -157,15 +163,16 @@ func (e Ended) ChannelName() string { return e.Channel }
 const eventBytes = 128
 
 func (e Message) size() int {
-	return eventBytes + len(e.Channel) + len(e.Type) + len(e.From) + len(e.MID) + len(e.Payload) + len(e.Info)
+	return eventBytes + len(e.Channel) + len(e.Type) + len(e.From) + len(e.MID) + len(e.Payload) + len(e.Info) +
+		len(e.About)
 }
 
 func (e Edited) size() int {
-	return eventBytes + len(e.Channel) + len(e.MID) + len(e.Payload) + len(e.By)
+	return eventBytes + len(e.Channel) + len(e.MID) + len(e.Payload) + len(e.By) + len(e.About)
 }
 
 func (e Deleted) size() int {
-	return eventBytes + len(e.Channel) + len(e.MID) + len(e.Type) + len(e.From) + len(e.By)
+	return eventBytes + len(e.Channel) + len(e.MID) + len(e.Type) + len(e.From) + len(e.By) + len(e.About)
 }
 func (e Read) size() int { return eventBytes + len(e.Channel) + len(e.MID) }
 

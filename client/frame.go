@@ -19,6 +19,10 @@ type frame struct {
 	Rev     int             `json:"rev"`
 	Payload json.RawMessage `json:"payload"`
 	TS      int64           `json:"ts"`
+	About   string          `json:"about"`
+	// Related and Counts are only in pages.
+	Related []frame        `json:"related"`
+	Counts  map[string]int `json:"counts"`
 
 	id   uint64 // ID as a number, or 0 if it is not one
 	body body   // the payload, unless it is an application's
@@ -62,9 +66,10 @@ type body struct {
 	NowAbsent    bool   `json:"nowAbsent"`
 	Recovered    bool   `json:"recovered"`
 	Offset       string `json:"offset"` // also in gap, starling:position and changes
-	// Messages and More answer a history request.
+	// Messages, More and Newer answer a history request.
 	Messages []frame `json:"messages"`
 	More     bool    `json:"more"`
+	Newer    *bool   `json:"newer"`
 	// Unread and Read answer an unread request.
 	Unread map[string]int    `json:"unread"`
 	Read   map[string]string `json:"read"`
@@ -76,6 +81,7 @@ type body struct {
 	Type    string          `json:"type"`
 	From    string          `json:"from"`
 	At      int64           `json:"at"`
+	About   string          `json:"about"`
 
 	typingMembers []string
 	isTyping      bool
@@ -120,7 +126,7 @@ func hasBody(typ string) bool {
 func (f *frame) message() Message {
 	return Message{
 		Channel: f.Channel, Type: f.Type, From: f.From, MID: f.MID, Payload: f.Payload, Time: time.UnixMilli(f.TS),
-		Info: f.Info, Rev: f.Rev,
+		Info: f.Info, Rev: f.Rev, About: f.About,
 	}
 }
 
@@ -128,9 +134,11 @@ func (f *frame) message() Message {
 func (f *frame) change() Event {
 	switch b := &f.body; f.Type {
 	case "starling:edited":
-		return Edited{Channel: b.Channel, MID: b.MID, Rev: b.Rev, Payload: b.Payload, By: b.By}
+		return Edited{Channel: b.Channel, MID: b.MID, Rev: b.Rev, Payload: b.Payload, By: b.By, About: b.About}
 	case "starling:deleted":
-		return Deleted{Channel: b.Channel, MID: b.MID, Type: b.Type, From: b.From, Time: time.UnixMilli(b.At), By: b.By}
+		return Deleted{
+			Channel: b.Channel, MID: b.MID, Type: b.Type, From: b.From, Time: time.UnixMilli(b.At), By: b.By, About: b.About,
+		}
 	default:
 		return Read{Channel: b.Channel, MID: b.MID}
 	}

@@ -42,6 +42,10 @@ type PublishOptions struct {
 	// Latest names signals that replace each other. The newest one of each name is sent as soon as
 	// that is possible, and slow receivers get only that. It requires NotStored.
 	Latest string
+	// About is the id of the message that this reaction or reply belongs to. It is never unread, and
+	// [Channel.Page] attaches it to that message. The channel needs history. Gateways of the first
+	// release ignore it.
+	About string
 }
 
 const maxKeyBytes = 128
@@ -189,6 +193,10 @@ func (ch *Channel) publishPayload(typ string, payload []byte, opts PublishOption
 	if opts.Key != "" {
 		b = append(b, `,"key":`...)
 		b = append(b, quote(opts.Key)...)
+	}
+	if opts.About != "" {
+		b = append(b, `,"about":`...)
+		b = append(b, quote(opts.About)...)
 	}
 	if opts.NotStored {
 		b = append(b, `,"store":false`...)

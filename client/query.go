@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strconv"
 	"time"
 )
 
@@ -35,31 +34,6 @@ func (c *Client) Presence(ctx context.Context, channel string) (Snapshot, error)
 
 // maxHistory is the maximum number of old messages in one answer.
 const maxHistory = 10_000
-
-// History returns old messages, oldest first: those that precede the message with the id before, or
-// the latest if before is empty. The limit is at most 10,000; 0 means 50. more reports whether
-// there are older ones. Without a connection, it waits for one. The error wraps an [*Error] if the
-// channel has no history or the member may not read it, and with [CodeUnavailable] while the
-// database with these messages cannot be read.
-func (ch *Channel) History(ctx context.Context, before string, limit int) (messages []Message, more bool, err error) {
-	payload := append([]byte(`{"channel":`), ch.quoted...)
-	if before != "" {
-		payload = append(payload, `,"before":`...)
-		payload = append(payload, quote(before)...)
-	}
-	if limit != 0 {
-		payload = append(payload, `,"limit":`...)
-		payload = strconv.AppendInt(payload, int64(limit), 10)
-	}
-	b, err := ch.c.query(ctx, "history", append(payload, '}'))
-	if err != nil {
-		return nil, false, fmt.Errorf("getting the history of %q: %w", ch.name, err)
-	}
-	for _, f := range b.Messages {
-		messages = append(messages, f.message())
-	}
-	return messages, b.More, nil
-}
 
 // Ping measures the time until the gateway responds. Without a connection, that includes the time
 // to connect.

@@ -144,6 +144,7 @@ type frame struct {
 	From    string          `json:"from"`
 	Info    json.RawMessage `json:"info"`
 	MID     string          `json:"mid"`
+	About   string          `json:"about"`
 	Payload json.RawMessage `json:"payload"`
 	TS      int64           `json:"ts"`
 }

@@ -69,7 +69,7 @@ func (b *builder) webhookTarget(hook settings.Webhook, keys func() [][]byte) web
 func (g *Gateway) reportMessage(mid, connection string, m actions.Message) {
 	if g.webhooks.Wants(settings.ClientEvent, m.Channel) {
 		g.webhooks.Publish(mid, m.Channel, m.Scope.From, webhooks.Message{
-			Type: m.Type, Payload: m.Payload, Connection: connection,
+			Type: m.Type, Payload: m.Payload, About: m.Scope.About, Connection: connection,
 		})
 	}
 }
@@ -79,6 +79,7 @@ func (g *Gateway) reportMessage(mid, connection string, m actions.Message) {
 func (b *builder) reportChange(e *hub.Event) {
 	report := webhooks.Event{
 		Type: settings.MessageDeleted, Channel: e.Channel, Member: e.Change.By, MID: e.MID, Rev: e.Change.Rev,
+		About: e.About,
 	}
 	if !e.Change.Deleted {
 		report.Type, report.Message = settings.MessageEdited, &webhooks.Message{Type: e.Change.Type, Payload: e.Payload}

@@ -160,6 +160,18 @@ func CostOfMessages(list []*hub.Event) (cost int) {
 	return cost
 }
 
+// CostOfPage also counts the related events, and those that were only counted.
+func CostOfPage(p *protocol.Page) int {
+	cost := CostOfMessages(p.Messages)
+	for _, r := range p.Related {
+		cost += CostOfMessages(r.Events)
+		for _, n := range r.Counts {
+			cost += n * scanCost
+		}
+	}
+	return cost
+}
+
 // CostOfUnread returns the cost of counting unread messages. Every message that was looked at has a
 // cost, even if it was not counted.
 func CostOfUnread(channels, scanned int) int { return channels*channelCost + scanned*scanCost }

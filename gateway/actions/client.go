@@ -243,10 +243,11 @@ func (c *Client) admit(action auth.Action, channel string, bytes int) *protocol.
 }
 
 // Publish publishes a message after AdmitMessage has succeeded. The client determines except, and
-// the Key, NotStored and Signal of m.Scope. Publish sets the other fields of m.Scope.
+// the Key, NotStored, Signal and About of m.Scope. Publish sets the other fields of m.Scope.
 func (c *Client) Publish(m Message, except protocol.Except) (mid string, _ *protocol.Error) {
 	m.Scope = hub.PublishOptions{
 		From: c.memberIn(m.Channel), Info: c.info, Key: m.Scope.Key, NotStored: m.Scope.NotStored, Signal: m.Scope.Signal,
+		About: m.Scope.About,
 	}
 	switch except {
 	case protocol.ExceptConnection:

@@ -3,6 +3,7 @@ package actions
 import (
 	"cmp"
 	"context"
+	"errors"
 	"sync/atomic"
 	"time"
 
@@ -262,8 +263,8 @@ func (c *heldConn) Deliver(e *hub.Event) error {
 	return c.Conn.Deliver(e)
 }
 
-// Page returns the latest messages of a channel with history, or those before the message with an
-// ID, oldest first: see [history.History.Page]. It waits for the archive for up to [MaxWait].
+// Page returns a page of a channel with history: see [history.History.Page]. It waits for the
+// archive for up to [MaxWait].
 func (a *Actions) Page(ctx context.Context, q history.Query) (history.Page, *protocol.Error) {
 	ctx, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()
@@ -271,6 +272,10 @@ func (a *Actions) Page(ctx context.Context, q history.Query) (history.Page, *pro
 		defer a.budget.enterArchive(ctx, CostOfLimit(q.Limit))()
 	}
 	page, err := a.opts.History.Page(ctx, q)
+	if errors.Is(err, history.ErrNotFound) {
+		return history.Page{}, protocol.Errorf(protocol.CodeNotFound, "not found: message %q in channel %q",
+			q.AfterMID+q.Around, q.Channel)
+	}
 	if err != nil {
 		return history.Page{}, unavailable("older messages cannot be read now: try again later")
 	}

@@ -74,3 +74,37 @@ func BenchmarkRead(b *testing.B) {
 		}
 	})
 }
+
+// BenchmarkRelated reads 50 messages with their latest 20 events. Messages have 3 events in
+// "chat:7" and 1,000 in "busy". "hot" has a single message with 100,000.
+func BenchmarkRelated(b *testing.B) {
+	for _, rows := range []int{100_000, 1_000_000} {
+		b.Run(fmt.Sprint("rows=", rows), func(b *testing.B) {
+			server := postgrestest.Start(b)
+			a := open(b, archive.Config{URL: fixed(server.URL())})
+			const insert = `INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev, about)
+				SELECT concat(c, '-', i), c, now() + n * interval '1 ms', 1, n, 'type' || i %% 3, 'ann',
+					to_json(repeat('x', CASE i %% %[3]d WHEN 0 THEN 240 ELSE 10 END)), 0,
+					CASE WHEN i %% %[3]d > 0 THEN concat(c, '-', i - i %% %[3]d) END
+				FROM generate_series(0, %[1]d - 1) n, concat(%[2]s) c, LATERAL (SELECT n / %[4]d) x (i)`
+			server.SQL(fmt.Sprintf(insert, rows, fmt.Sprint("'chat:', n % ", rows/1000), 4, rows/1000))
+			server.SQL(fmt.Sprintf(insert, 50*1001, "'busy'", 1001, 1))
+			server.SQL(fmt.Sprintf(insert, 100_001, "'hot'", 100_001, 1))
+			server.SQL("VACUUM ANALYZE")
+			for _, channel := range []string{"chat:7", "busy", "hot"} {
+				b.Run(channel, func(b *testing.B) {
+					for b.Loop() {
+						p, err := a.Page(b.Context(), archive.Query{Channel: channel, Limit: 50, Bytes: 1 << 20, About: new("")})
+						require.NoError(b, err)
+						var list []*archive.Related
+						for _, m := range p.Messages {
+							list = append(list, &archive.Related{MID: m.MID, Count: 1000, Limit: 20, Counts: map[string]int{}})
+						}
+						require.NoError(b, a.Relate(b.Context(), channel, message.Position{}, list, 1<<20))
+						require.NotEmpty(b, list[0].Events)
+					}
+				})
+			}
+		})
+	}
+}

@@ -36,6 +36,8 @@ func TestCostsInBlocks(t *testing.T) {
 		ALTER TABLE $.messages ALTER payload SET STORAGE EXTERNAL; -- 8 blocks each
 		INSERT INTO $.messages SELECT 'l' || n, 'large', now(), 1, n, 'm', 'ann', NULL, to_json(repeat('x', 60000)), 0
 			FROM generate_series(1, 200) n`)
+	s.sql("UPDATE $.messages SET about = 'hot' WHERE channel = 'long' AND number BETWEEN 1000 AND 19000")
+	s.sql("VACUUM $.messages")
 	k := keeps{"hour": time.Hour, "week": 7 * 24 * time.Hour, "year": 8760 * time.Hour}
 	s.expire(t, k)
 	long, err := s.Page(ctx, archive.Query{Channel: "long", Limit: 3, Bytes: 100})
@@ -55,12 +57,26 @@ func TestCostsInBlocks(t *testing.T) {
 			require.Equal(t, []int{want}, counts)
 		}
 	}
+	relate := func(mid string, want int) func() {
+		return func() {
+			r := &archive.Related{MID: mid, Count: 100, Limit: 3, Counts: map[string]int{}}
+			require.NoError(t, s.Relate(ctx, "long", message.Position{}, []*archive.Related{r}, 1000))
+			require.Equal(t, []int{want, min(want, 3)}, []int{r.Counts["m"], len(r.Events)})
+		}
+	}
 	early := message.Position{At: time.Now().Add(-30*24*time.Hour - time.Hour).UnixMilli()}
 	tests := map[string]func(){
 		"large payloads":      page(archive.Query{Channel: "large", Limit: 10_000, Bytes: 100_000}, 2),
 		"deleted messages":    page(archive.Query{Channel: "deleted", Limit: 5, Bytes: 1000}, 5),
 		"page with deleted":   page(archive.Query{Channel: "deleted", Limit: 5, Bytes: 1000, Deleted: true}, 5),
 		"quiet channel":       page(archive.Query{Channel: "year:2", Limit: 50, Bytes: 1000}, 1),
+		"first messages":      page(archive.Query{Channel: "long", Limit: 5, Bytes: 1000, Forward: true, About: new("")}, 5),
+		"long thread":         page(archive.Query{Channel: "long", Limit: 5, Bytes: 1000, About: new("hot")}, 5),
+		"start of a thread":   page(archive.Query{Channel: "long", Limit: 5, Bytes: 1000, Forward: true, About: new("hot")}, 5),
+		"empty thread":        page(archive.Query{Channel: "long", Limit: 5, Bytes: 1000, Deleted: true, About: new("cold")}, 0),
+		"thread elsewhere":    page(archive.Query{Channel: "large", Limit: 5, Bytes: 1000, About: new("hot")}, 0),
+		"many related":        relate("hot", 100),
+		"none related":        relate("cold", 0),
 		"count two":           count(archive.Range{Channel: "long", After: long.Messages[2].Position, Limit: 100}, 2),
 		"count to the limit":  count(archive.Range{Channel: "long", Limit: 100}, 100),
 		"count at the start":  count(archive.Range{Channel: "long", From: early, Limit: 100}, 0),

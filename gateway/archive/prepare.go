@@ -127,7 +127,7 @@ func (a *Archive) migrate(ctx context.Context, c *conn) error {
 func (c *conn) lockTables(ctx context.Context) error {
 	const (
 		gateways = `SELECT FROM pg_advisory_xact_lock(hashtextextended($1, 7236832785617907810))`
-		tables = `SET LOCAL lock_timeout = '2s';
+		tables   = `SET LOCAL lock_timeout = '2s';
 			LOCK starling.messages, starling.outbox IN SHARE UPDATE EXCLUSIVE MODE;
 			DO $do$
 			DECLARE

@@ -24,6 +24,7 @@ func (b *Backend) History(ctx context.Context, q httpapi.HistoryQuery) (httpapi.
 	}
 	query := history.Query{
 		Channel: q.Channel, Before: q.Before, After: q.After, Limit: q.Limit, Bytes: maxHistoryBytes, Deleted: q.Deleted,
+		Selection: q.Selection,
 	}
 	// The name is not a valid member ID.
 	budget, reader := b.opts.Actions.Budget(), "\x00"+q.Channel
@@ -46,10 +47,13 @@ func (b *Backend) History(ctx context.Context, q httpapi.HistoryQuery) (httpapi.
 	if err != nil {
 		return httpapi.HistoryPage{}, problemOf(err)
 	}
-	if cost := actions.CostOfMessages(stored.Messages); cost > actions.OrdinaryRead { // backends read for many users
+	if cost := actions.CostOfPage(&stored.Page); cost > actions.OrdinaryRead { // backends read for many users
 		budget.Spend(reader, cost)
 	}
-	page.Messages, page.Offset = storedMessages(stored.Messages), stored.Offset
+	page.Messages, page.Offset, page.Newer = storedMessages(stored.Messages), stored.Offset, stored.Newer
+	for i, r := range stored.Related {
+		page.Messages[i].Counts, page.Messages[i].Related = r.Counts, storedMessages(r.Events)
+	}
 	if stored.More && len(stored.Messages) > 0 {
 		page.Next = stored.Messages[0].MID
 	}
@@ -65,7 +69,7 @@ func storedMessages(events []*hub.Event) []httpapi.Stored {
 		}
 		list[i] = httpapi.Stored{
 			Rev: change.Rev, Deleted: change.Deleted,
-			Type: e.Type, Channel: e.Channel, From: e.From, Info: json.RawMessage(e.Info), MID: e.MID,
+			Type: e.Type, Channel: e.Channel, From: e.From, Info: json.RawMessage(e.Info), MID: e.MID, About: e.About,
 			Payload: payloadOf(e.Payload), UnixMilli: e.UnixMilli,
 		}
 	}

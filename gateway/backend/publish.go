@@ -41,6 +41,9 @@ func (b *Backend) Publish(
 	ctx context.Context, caller httpapi.Caller, messages []httpapi.Message,
 ) ([]httpapi.Published, error) {
 	begin, traced := time.Now(), (*telemetry.Span)(nil)
+	if err := b.checkAbout(messages); err != nil {
+		return nil, err
+	}
 	keys, err := b.publishKeys(caller, messages)
 	if err != nil {
 		return nil, err
@@ -80,6 +83,19 @@ func (b *Backend) Publish(
 	return results, nil
 }
 
+// checkAbout refuses the whole request if a message cannot have its about.
+func (b *Backend) checkAbout(messages []httpapi.Message) error {
+	for i, m := range messages {
+		if err := b.opts.Actions.CheckAbout(m.Channel, &hub.PublishOptions{About: m.About, Signal: m.Signal()}); err != nil {
+			if len(messages) > 1 {
+				err.Message = fmt.Sprintf("message %d of %d: %s", i+1, len(messages), err.Message)
+			}
+			return problemOf(err)
+		}
+	}
+	return nil
+}
+
 // An apiPublish is a message that is being published.
 type apiPublish struct {
 	httpapi.Message
@@ -104,7 +120,7 @@ func (b *Backend) publishOne(ctx context.Context, p apiPublish) (httpapi.Publish
 		Channel: p.Channel, Type: p.Type, Payload: payloadOf(p.Payload), Span: p.span, OnStored: p.onStored,
 		Scope: hub.PublishOptions{
 			From: p.From, ExceptConnID: p.ExceptConnection, ExceptMemberID: p.ExceptMember, Key: p.key,
-			Signal: p.Signal(),
+			Signal: p.Signal(), Info: p.CompactInfo(), About: p.About,
 		},
 	})
 	switch {
@@ -126,8 +142,11 @@ func (b *Backend) publishKeys(caller httpapi.Caller, messages []httpapi.Message)
 		return keys, nil
 	}
 	for i, m := range messages {
-		keys[i] = dedupe.WithBody(dedupeKey(caller, "publish", i), m.Type, canonical(m.Payload), m.ExceptConnection,
-			m.ExceptMember)
+		body := []string{m.Type, canonical(m.Payload), m.ExceptConnection, m.ExceptMember}
+		if m.About != "" { // otherwise, earlier releases must get the same key
+			body = append(body, m.About)
+		}
+		keys[i] = dedupe.WithBody(dedupeKey(caller, "publish", i), body...)
 		if b.opts.Keys.Conflicts(m.From, m.Channel, keys[i]) {
 			return nil, keyReused(fmt.Sprintf("message %d of %d", i+1, len(messages)))
 		}

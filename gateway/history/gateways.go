@@ -20,7 +20,7 @@ import (
 
 // Features implements [replica.State].
 func (*History) Features() uint64 {
-	return wire.FeatureHistory | wire.FeatureChanges | wire.FeatureWatermarks
+	return wire.FeatureHistory | wire.FeatureChanges | wire.FeatureWatermarks | wire.FeatureAbout
 }
 
 // Knows implements [replica.State].
@@ -55,6 +55,9 @@ func (h *History) LinkChanged(g *roster.Gateway, e replica.Event) {
 		}
 		if has, _ := g.Has(wire.FeatureWatermarks); !has {
 			lacks |= log.Watermarks
+		}
+		if has, _ := g.Has(wire.FeatureAbout); !has {
+			lacks |= log.About
 		}
 		h.log.Lacks(g.Boot, lacks)
 		h.log.Up(g.Boot)

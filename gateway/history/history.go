@@ -3,8 +3,8 @@
 // gateways to the [log], which has the messages in memory, and to the [archiver], which copies them
 // to the database.
 //
-// Files: history.go stores publishes, changes.go and erase.go change them, join.go, pages.go and
-// reads.go read them, and gateways.go talks to the other gateways.
+// Files: history.go stores publishes, changes.go and erase.go change them, join.go, pages.go,
+// related.go and reads.go read them, and gateways.go talks to the other gateways.
 package history
 
 import (

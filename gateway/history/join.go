@@ -3,6 +3,7 @@ package history
 import (
 	"context"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
@@ -97,8 +98,11 @@ func (r *Replay) readOlder(ctx context.Context) bool {
 	if len(r.recent) > 0 {
 		q.From = r.recent[0].Position
 	}
-	return q.Limit <= 0 || h.tryRead(ctx, func(ctx context.Context) (err error) {
-		r.older, _, err = h.archived(ctx, q, r.log)
+	return q.Limit <= 0 || h.tryRead(ctx, func(ctx context.Context) error {
+		older, _, err := h.archived(ctx, q, r.log)
+		for _, m := range slices.Backward(older) {
+			r.older = append(r.older, m.Item())
+		}
 		return err
 	})
 }

@@ -1,6 +1,7 @@
 package httpapi
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"time"
@@ -59,6 +60,10 @@ type Message struct {
 	Payload json.RawMessage `json:"payload"`
 	// From is the member that receivers see as the publisher. Optional.
 	From string `json:"from"`
+	// Info is a JSON object that describes that member, and About the ID of the message that this one
+	// belongs to. Both are optional.
+	Info  json.RawMessage `json:"info"`
+	About string          `json:"about"`
 	// ExceptConnection and ExceptMember do not receive the message.
 	ExceptConnection string `json:"exceptConnection"`
 	ExceptMember     string `json:"exceptMember"`
@@ -73,6 +78,16 @@ func (m *Message) Signal() *hub.Signal {
 		return nil
 	}
 	return &hub.Signal{Latest: m.Latest}
+}
+
+// CompactInfo returns the info without whitespace, or "" if there is none.
+func (m *Message) CompactInfo() string {
+	if len(m.Info) == 0 || m.Info[0] == 'n' {
+		return ""
+	}
+	var b bytes.Buffer
+	_ = json.Compact(&b, m.Info) // it was decoded
+	return b.String()
 }
 
 // Published is the result of a publish.
@@ -164,7 +179,8 @@ type MemberPage struct {
 // those after an offset.
 type HistoryQuery struct {
 	Channel, Before, After string
-	Limit                  int
+	protocol.Selection
+	Limit int
 	// Deleted includes deleted messages and, with After, earlier ones that have changed since.
 	Deleted bool
 }
@@ -180,6 +196,8 @@ type HistoryPage struct {
 	Recovered *bool `json:"recovered,omitempty"`
 	// Next is the ID of the first message on the page, if there are older ones.
 	Next string `json:"next,omitempty"`
+	// Newer reports whether there are later messages. It is nil for a query without a Selection.
+	Newer *bool `json:"newer,omitempty"`
 }
 
 // A Stored message has the same fields as the event that clients receive.
@@ -189,10 +207,14 @@ type Stored struct {
 	From      string          `json:"from,omitempty"`
 	Info      json.RawMessage `json:"info,omitempty"`
 	MID       string          `json:"mid"`
+	About     string          `json:"about,omitempty"`
 	Rev       uint64          `json:"rev,omitempty"`
 	Deleted   bool            `json:"deleted,omitempty"`
 	Payload   json.RawMessage `json:"payload"`
 	UnixMilli int64           `json:"ts"`
+	// Counts and Related are nil unless the query asks for related events.
+	Counts  map[string]int `json:"counts,omitzero"`
+	Related []Stored       `json:"related,omitzero"`
 }
 
 // A Member is a member with its connections.

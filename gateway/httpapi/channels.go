@@ -4,9 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -78,7 +81,8 @@ const defaultHistory = 50
 
 func (a *API) getHistory(c *call) (any, error) {
 	name, err := c.channel()
-	if err := errors.Join(err, c.onlyParameters("limit", "cursor", "after", "deleted")); err != nil {
+	unknown := c.onlyParameters("limit", "cursor", "after", "deleted", "related", "about", "afterMid", "around")
+	if err := errors.Join(err, unknown); err != nil {
 		return nil, err
 	}
 	limit, err := c.limit(0, defaultHistory)
@@ -101,5 +105,38 @@ func (a *API) getHistory(c *call) (any, error) {
 			Code: CodeBadRequest, Parameter: "after", Detail: "after and cursor cannot be used together",
 		}
 	}
+	if err := q.setSelection(query); err != nil {
+		return nil, err
+	}
 	return a.opts.Backend.History(c.Context(), q)
+}
+
+// setSelection reads the parameters for threads and links.
+func (q *HistoryQuery) setSelection(query url.Values) error {
+	refuse := func(parameter, detail string) error {
+		return &Problem{Code: CodeBadRequest, Parameter: parameter, Detail: detail}
+	}
+	for _, name := range []string{"about", "afterMid", "around"} {
+		if err := protocol.CheckMID(name, query.Get(name)); err != nil {
+			return refuse(name, err.Error())
+		}
+	}
+	q.About, q.AfterMID, q.Around = query.Get("about"), query.Get("afterMid"), query.Get("around")
+	if text := query.Get("related"); text != "" {
+		n, err := strconv.Atoi(text)
+		if err != nil || n < 0 || n > protocol.MaxRelated {
+			return refuse("related", fmt.Sprintf("related is %.20q: must be 0 to %d", text, protocol.MaxRelated))
+		}
+		q.Related = &n
+	}
+	const onlyOne = "only one of cursor, afterMid and around can be used"
+	switch {
+	case q.After != "" && q.Selection != protocol.Selection{}:
+		return refuse("after", "after is an offset, and cannot be used with related, about, afterMid or around")
+	case q.Around != "" && q.Before+q.AfterMID != "":
+		return refuse("around", onlyOne)
+	case q.AfterMID != "" && q.Before != "":
+		return refuse("afterMid", onlyOne)
+	}
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -27,6 +28,8 @@ type publishRequest struct {
 	Type             string          `json:"type"`
 	Payload          json.RawMessage `json:"payload"`
 	From             string          `json:"from"`
+	Info             json.RawMessage `json:"info"`
+	About            string          `json:"about"`
 	ExceptConnection string          `json:"exceptConnection"`
 	ExceptMember     string          `json:"exceptMember"`
 	Store            *bool           `json:"store"`
@@ -43,7 +46,7 @@ func (a *API) publish(c *call) (any, error) {
 		return nil, err
 	}
 	m := Message{
-		Channel: channel, Type: body.Type, Payload: body.Payload, From: body.From,
+		Channel: channel, Type: body.Type, Payload: body.Payload, From: body.From, Info: body.Info, About: body.About,
 		ExceptConnection: body.ExceptConnection, ExceptMember: body.ExceptMember, Store: body.Store, Latest: body.Latest,
 	}
 	if err := c.check(m, ""); err != nil {
@@ -129,6 +132,12 @@ func (c *call) check(m Message, at string) error {
 	if err := c.checkEvent(m.Type, m.Payload, m.From, at); err != nil {
 		return err
 	}
+	if err := checkInfo(m, at+"/info"); err != nil {
+		return err
+	}
+	if err := protocol.CheckMID("about", m.About); err != nil {
+		return &Problem{Code: CodeBadRequest, Pointer: at + "/about", Detail: err.Error()}
+	}
 	if m.ExceptMember != "" {
 		if err := hub.CheckName("member id", m.ExceptMember); err != nil {
 			return &Problem{Code: CodeBadRequest, Pointer: at + "/exceptMember", Detail: err.Error()}
@@ -146,6 +155,22 @@ func (c *call) check(m Message, at string) error {
 		return &Problem{
 			Code: CodeBadRequest, Pointer: at + "/exceptConnection",
 			Detail: fmt.Sprintf("exceptConnection has %d bytes, over the limit of %d", len(m.ExceptConnection), maxConnectionID),
+		}
+	}
+	return nil
+}
+
+func checkInfo(m Message, at string) error {
+	switch info := m.CompactInfo(); {
+	case info == "":
+	case info[0] != '{':
+		return &Problem{Code: CodeBadRequest, Pointer: at, Detail: "info must be an object"}
+	case m.From == "":
+		return &Problem{Code: CodeBadRequest, Pointer: at, Detail: "info requires from"}
+	case len(info) > hub.MaxDataBytes:
+		return &Problem{
+			Code: CodeTooLarge, Pointer: at,
+			Detail: fmt.Sprintf("info has %d bytes, over the limit of %d", len(info), hub.MaxDataBytes),
 		}
 	}
 	return nil

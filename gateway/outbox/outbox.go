@@ -340,10 +340,14 @@ func (o *Outbox) send(d *archive.Draft) error {
 			return err
 		}
 	}
+	if d.About != "" && !o.opts.Actions.HasHistory(d.Channel) {
+		return errors.New("about needs a channel with history")
+	}
 	protocol.RepairSurrogates(d.Payload)
+	protocol.RepairSurrogates(d.Info)
 	_, _, err := o.opts.Actions.Publish(actions.Message{
 		Channel: d.Channel, Type: d.Type, Payload: d.Payload, MID: d.MID,
-		Scope: hub.PublishOptions{From: d.Sender, Key: d.MID},
+		Scope: hub.PublishOptions{From: d.Sender, Key: d.MID, Info: string(d.Info), About: d.About},
 	})
 	return err
 }

@@ -180,7 +180,7 @@ func encodedReply(t *testing.T, id protocol.ID, payload json.RawMessage, ts int6
 				UnixMilli: m.TS,
 			}
 		}
-		return protocol.HistoryReplyFrame(id, r.Channel, messages, r.More, ts)
+		return (&protocol.Page{Messages: messages, More: r.More}).Frame(id, r.Channel, ts)
 	case r.ExpiresAt != nil:
 		return protocol.AuthReplyFrame(id, *r.ExpiresAt, ts)
 	case r.Data != nil:

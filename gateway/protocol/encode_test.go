@@ -49,12 +49,12 @@ func frames() map[string][]byte {
 		"reply to publish, partial":    protocol.PublishReplyFrame("3", "m1", true, now),
 		"reply to edit":                protocol.EditReplyFrame("3", "m1", 2, false, now),
 		"reply to edit, partial":       protocol.EditReplyFrame("3", "m1", 2, true, now),
-		"reply to history": protocol.HistoryReplyFrame("8", "room:1", []*hub.Event{
+		"reply to history": (&protocol.Page{More: true, Messages: []*hub.Event{
 			{Type: "message", Channel: "room:1", From: "ann", MID: "m1", Offset: "ATAq", Payload: []byte("1"), UnixMilli: now - 2},
 			{Type: "message", Channel: "room:1", MID: "m2", Payload: []byte("2"), UnixMilli: now - 1},
 			{Type: "message", Channel: "room:1", MID: "m3", UnixMilli: now - 1, Change: &hub.Change{Rev: 3, Deleted: true}},
-		}, true, now),
-		"reply to history, empty": protocol.HistoryReplyFrame("8", "room:1", nil, false, now),
+		}}).Frame("8", "room:1", now),
+		"reply to history, empty": new(protocol.Page).Frame("8", "room:1", now),
 		"presence:snapshot with data": protocol.SnapshotFrame(hub.Snapshot{
 			Channel: "room:1", Members: []string{"ann", `"bob"`, "cid"}, MemberCount: 3,
 			Data: map[string]string{"ann": `{"name":"Ann"}`, `"bob"`: "1"},
@@ -153,7 +153,7 @@ func TestLargeRepliesAreAllocatedOnce(t *testing.T) {
 	snapshot := hub.Snapshot{Members: []string{name}, Typing: []string{name}, Data: map[string]string{name: name + name}}
 	messages := slices.Repeat([]*hub.Event{{Type: name, From: name, Payload: []byte("1")}}, 10)
 	require.Equal(t, 1.0, testing.AllocsPerRun(100, func() { protocol.SnapshotFrame(snapshot, now) }))
-	require.Equal(t, 1.0, testing.AllocsPerRun(100, func() { protocol.HistoryReplyFrame("1", "r", messages, true, now) }))
+	require.Equal(t, 1.0, testing.AllocsPerRun(100, func() { (&protocol.Page{Messages: messages}).Frame("1", "r", now) }))
 }
 
 // Frames are encoded for every message, so long fields must not make their buffers grow either.

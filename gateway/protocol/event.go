@@ -21,6 +21,9 @@ func encodeEvent(e *hub.Event) []byte {
 func eventSize(e *hub.Event) int {
 	const punctuation = 96
 	size := len(e.Type) + len(e.Channel) + len(e.From) + len(e.Info) + len(e.MID) + len(e.Payload) + punctuation
+	if e.About != "" {
+		size += len(`,"about":""`) + len(e.About)
+	}
 	if e.Change != nil {
 		size += punctuation + len(e.Change.By) + len(e.Change.Type)
 	}
@@ -51,6 +54,7 @@ func appendEvent(b []byte, e *hub.Event, offset string) []byte {
 			b = append(b, `,"mid":`...)
 			b = appendString(b, e.MID)
 		}
+		b = appendAbout(b, e)
 		if offset != "" {
 			b = append(b, `,"offset":`...)
 			b = appendString(b, offset)
@@ -67,11 +71,18 @@ func appendEvent(b []byte, e *hub.Event, offset string) []byte {
 	return appendTime(b, e.UnixMilli)
 }
 
+func appendAbout(b []byte, e *hub.Event) []byte {
+	if e.About == "" {
+		return b
+	}
+	return appendString(append(b, `,"about":`...), e.About)
+}
+
 // appendChange appends the payload of a change. It has all fields, because clients of earlier
 // releases take a frame with a channel of its own for an application's event.
 func appendChange(b []byte, e *hub.Event) []byte {
 	b = appendString(append(b, `{"channel":`...), e.Channel)
-	b = appendString(append(b, `,"mid":`...), e.MID)
+	b = appendAbout(appendString(append(b, `,"mid":`...), e.MID), e)
 	if e.Type == hub.TypeEdited {
 		b = strconv.AppendUint(append(b, `,"rev":`...), e.Change.Rev, 10)
 		b = append(append(b, `,"payload":`...), orNull(e.Payload)...)
@@ -98,27 +109,6 @@ func hubOwn(typ string) bool {
 		return true
 	}
 	return false
-}
-
-// HistoryReplyFrame replies to a history request with messages, oldest first. They have no offsets,
-// so that clients keep their latest one. more reports whether there are older messages.
-func HistoryReplyFrame(id ID, channel string, messages []*hub.Event, more bool, unixMilli int64) []byte {
-	size := 64 + len(channel)
-	for _, e := range messages {
-		size += eventSize(e)
-	}
-	b := append(begin("reply", id, size), `{"channel":`...)
-	b = appendString(b, channel)
-	b = append(b, `,"messages":[`...)
-	for i, e := range messages {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = appendEvent(b, e, "")
-	}
-	b = append(b, `],"more":`...)
-	b = strconv.AppendBool(b, more)
-	return end(append(b, '}'), unixMilli)
 }
 
 // SnapshotFrame returns the presence:snapshot frame that a new subscriber receives before any event

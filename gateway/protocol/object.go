@@ -174,7 +174,7 @@ func appendStrings(dst []byte, list []string) []byte {
 // fields holds the raw values of a payload's known fields. A missing field is nil.
 type fields struct {
 	channel, presence, data, typ, payload, except, key, store, latest, typing, token []byte
-	after, before, limit, deleted, mid, channels                                     []byte
+	after, before, limit, deleted, mid, channels, about, afterMID, around, related   []byte
 }
 
 func parseFields(payload []byte) (f fields, _ *Error) {
@@ -232,6 +232,14 @@ func (f *fields) named(name []byte) *[]byte {
 		return &f.deleted
 	case "mid":
 		return &f.mid
+	case "about":
+		return &f.about
+	case "afterMid":
+		return &f.afterMID
+	case "around":
+		return &f.around
+	case "related":
+		return &f.related
 	case "channels":
 		return &f.channels
 	}

@@ -146,6 +146,9 @@ func (r *Request) setHistory(f fields) (err *Error) {
 		return Errorf(CodeBadRequest, "payload.deleted is %s: must be true or false", kindOf(f.deleted))
 	}
 	r.Deleted = f.deleted != nil && f.deleted[0] == 't'
+	if err = r.setSelection(f); err != nil {
+		return err
+	}
 	r.Limit = DefaultLimit
 	return r.setLimit(f.limit)
 }
@@ -225,6 +228,9 @@ func (r *Request) setPublish(f fields) (err *Error) {
 		return err
 	}
 	if r.Key, err = optionalUpTo(MaxKeyBytes, "payload.key", f.key); err != nil {
+		return err
+	}
+	if r.About, err = optionalMID("payload.about", f.about); err != nil {
 		return err
 	}
 	return r.setSignal(f)

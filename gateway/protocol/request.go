@@ -101,6 +101,8 @@ type Request struct {
 	Limit int
 	// Before is the id of the message before which a History ends, or empty for the latest messages.
 	Before string
+	// Selection applies to a History. Its About is also that of a Publish.
+	Selection
 	// Deleted includes deleted messages in a History. Released clients don't set it, because apps
 	// expect a payload in each message.
 	Deleted bool

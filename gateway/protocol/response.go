@@ -25,7 +25,7 @@ type Welcome struct {
 // Frame returns the welcome as a text frame. unixMilli is the time in the envelope, like in all
 // Frame methods of this package.
 func (w Welcome) Frame(unixMilli int64) []byte {
-	b := begin("welcome", "", 128+len(w.ConnID)+len(w.MemberID)+len(w.Gateway))
+	b := begin("welcome", "", 160+len(w.ConnID)+len(w.MemberID)+len(w.Gateway))
 	b = append(b, `{"connId":`...)
 	b = appendString(b, w.ConnID)
 	b = append(b, `,"memberId":`...)
@@ -36,7 +36,7 @@ func (w Welcome) Frame(unixMilli int64) []byte {
 	b = strconv.AppendInt(b, w.HeartbeatMs, 10)
 	b = append(b, `,"maxMessageBytes":`...)
 	b = strconv.AppendInt(b, w.MaxMessageBytes, 10)
-	return end(append(b, '}'), unixMilli)
+	return end(append(b, `,"features":["about"]}`...), unixMilli)
 }
 
 // JoinReply answers a join.

@@ -137,7 +137,7 @@ func (s *Session) history(r *protocol.Request) *protocol.Error {
 	}
 	id, query := r.ID, history.Query{
 		Channel: r.Channel, Before: r.Before, Limit: r.Limit, Bytes: s.server.opts.Limits.SendQueueBytes / 2,
-		Deleted: r.Deleted,
+		Deleted: r.Deleted, Selection: r.Selection,
 	}
 	run := func(ctx context.Context) ([]byte, *protocol.Error) {
 		page, err := a.Page(ctx, query)
@@ -145,8 +145,8 @@ func (s *Session) history(r *protocol.Request) *protocol.Error {
 			a.Budget().Spend(s.member, actions.CostOfLimit(query.Limit))
 			return nil, err
 		}
-		a.Budget().Spend(s.member, actions.CostOfMessages(page.Messages))
-		return protocol.HistoryReplyFrame(id, query.Channel, page.Messages, page.More, nowMs()), nil
+		a.Budget().Spend(s.member, actions.CostOfPage(&page.Page))
+		return page.Frame(id, query.Channel, nowMs()), nil
 	}
 	return s.budgeted(r, &job{run: run, slow: a.IsKept(r.Channel)})
 }
@@ -253,7 +253,10 @@ func (s *Session) publish(r *protocol.Request) *protocol.Error {
 	}
 	// The event keeps its payload, but the buffer is reused for the next message.
 	m := actions.Message{Channel: r.Channel, Type: r.Event, Payload: bytes.Clone(r.Payload), Span: span}
-	m.Scope.Key, m.Scope.Signal = r.Key, r.Signal
+	m.Scope.Key, m.Scope.Signal, m.Scope.About = r.Key, r.Signal, r.About
+	if err := s.server.opts.Actions.CheckAbout(r.Channel, &m.Scope); err != nil {
+		return err
+	}
 	replyLater := r.ID != "" && r.Signal == nil && s.server.opts.Actions.HasHistory(r.Channel)
 	if replyLater {
 		s.expectAnswers()

@@ -177,7 +177,7 @@ func TestWelcome(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		srv := newOffline(t, nil)
 		conn := dialPipe(t, srv, &srv.webSocket, "member=ann&session=s1")
-		hears(t, conn, `{"connId":"1","memberId":"ann","gateway":"gw-1","heartbeatMs":25000,"maxMessageBytes":65536}`)
+		hears(t, conn, `{"connId":"1","memberId":"ann","gateway":"gw-1","heartbeatMs":25000,"maxMessageBytes":65536,"features":["about"]}`)
 		require.Contains(t, say(t, conn, join), `"reply"`)
 		s := srv.MemberSessions("ann")[0]
 		require.Equal(t, []string{"s1", ""}, []string{s.ClientSession(), s.AppID()})

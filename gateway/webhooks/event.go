@@ -19,6 +19,8 @@ type Event struct {
 	// MID is the ID of the message that was edited or deleted, and Rev the number of its edits.
 	MID string `json:"mid,omitempty"`
 	Rev uint64 `json:"rev,omitempty"`
+	// About is the about of that message, if it has one.
+	About string `json:"about,omitempty"`
 	// TS is when the event happened, in milliseconds since 1970.
 	TS int64 `json:"ts"`
 	// Message is only set for a client event and for an edit.
@@ -30,15 +32,17 @@ type Event struct {
 type Message struct {
 	Type    string          `json:"type"`
 	Payload json.RawMessage `json:"payload"`
+	// About is the ID of the message that a client event belongs to, if any.
+	About string `json:"about,omitempty"`
 	// Connection is the ID of the client's connection. It is empty for an edit.
 	Connection string `json:"connection,omitempty"`
 }
 
 // size is the approximate memory of an event, in bytes.
 func (e *Event) size() int {
-	n := 256 + len(e.ID) + len(e.Channel) + len(e.Member)
+	n := 256 + len(e.ID) + len(e.Channel) + len(e.Member) + len(e.About)
 	if e.Message != nil {
-		n += len(e.Message.Payload) + len(e.Message.Type)
+		n += len(e.Message.Payload) + len(e.Message.Type) + len(e.Message.About)
 	}
 	return n
 }

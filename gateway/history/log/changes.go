@@ -97,11 +97,7 @@ func (l *Log) forgetChange(e *entry) {
 
 // CanChange reports whether messages of a channel can be changed: all connected gateways must know
 // changes, and keep the channel's history.
-func (l *Log) CanChange(channel string) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.rules.lacking&Changes == 0 && l.covered(channel)
-}
+func (l *Log) CanChange(channel string) bool { return l.Supports(Changes, channel) }
 
 // Update applies the latest version in memory to a message that was read earlier, or from the
 // archive. It reports whether a change of the message is in memory.

@@ -98,6 +98,8 @@ const (
 	Changes Feature = 1 << iota
 	// Watermarks come with offsets of version 2.
 	Watermarks
+	// About says which message another one belongs to.
+	About
 )
 
 // Lacks records what a gateway's release lacks. Call it before [Log.Up].
@@ -106,6 +108,13 @@ func (l *Log) Lacks(boot hub.Boot, features Feature) {
 	defer l.mu.Unlock()
 	l.gateway(boot).lacks = features
 	l.compareRules()
+}
+
+// Supports reports whether all connected gateways have a feature, and keep a channel's history.
+func (l *Log) Supports(feature Feature, channel string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.rules.lacking&feature == 0 && l.covered(channel)
 }
 
 // Outsider records whether a gateway that keeps no history is connected.

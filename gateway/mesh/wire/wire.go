@@ -39,6 +39,8 @@ const (
 	FeatureWatermarks
 	// FeatureDeletions means that the gateway exchanges marks for recent deletions.
 	FeatureDeletions
+	// FeatureAbout means that the gateway keeps the about of messages.
+	FeatureAbout
 )
 
 // The kinds of frames, besides those of the links themselves.
