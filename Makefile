@@ -12,7 +12,7 @@ run: build-starling ## Start a cluster on this machine and print the address to 
 	@exec bin/starling up -f $(FILE)
 
 .PHONY: chat
-chat: build-starling ## Start the chat of examples/chat (needs node; DATABASE_URL=postgres://... keeps its messages)
+chat: build-starling ## Start the chat of examples/chat (needs node; DATABASE_URL=postgres://... replaces its own database)
 	@hack/chat.sh
 
 # See hack/demo.sh for variables such as DEMO_PORT and KUBE_NODES.

@@ -1,55 +1,101 @@
-// Starts three gateways, the backend and the page. Ctrl-C stops them.
+// Starts a database, three gateways, the backend and the page. Ctrl-C stops them.
 //
-//   DATABASE_URL=postgres://…   keep the messages in this database, instead of in memory
+//   DATABASE_URL=postgres://…   use this database instead of PGlite
+//   DATA=/path/folder           where PGlite keeps its data (default: data)
 //   HOST=192.168.1.2            serve other devices, such as a phone
 //   STARLING=/path/starling     the program that runs the gateways
 
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { Backend } from "@starling/client/backend";
+import { startDatabase } from "./database.mjs";
 
-const { DATABASE_URL, HOST = "127.0.0.1", STARLING = "../../bin/starling" } = process.env;
+const { DATABASE_URL, DATA = "data", HOST = "127.0.0.1", STARLING = "../../bin/starling" } = process.env;
 
-/** Writes a secret for the gateways. cluster.yaml refers to it by its name and key. */
-function secret(name, key, value) {
-  mkdirSync(`secrets/${name}`, { recursive: true });
-  writeFileSync(`secrets/${name}/${key}`, value, { mode: 0o600 });
-}
-
-if (!existsSync("secrets")) {
-  secret("chat-jwt", "key", randomBytes(32).toString("hex"));
-  secret("chat-api", "keys", `backend ${randomBytes(32).toString("hex")}\n`);
-}
-const gateways = [
-  "up", "cluster.yaml", "--plain", "--secrets", "secrets", "--listen", `${HOST}:8080`,
-  "--allowed-origins", `http://${HOST}:5173,http://localhost:5173`,
-];
-if (DATABASE_URL) {
-  secret("chat-db", "uri", DATABASE_URL);
-  gateways.push("--set", "storage.postgres.urlSecretRef={name: chat-db, key: uri}");
-  gateways.push("--set", 'history.rules=[{channels: ["chat:*"], keep: 8760h}]');
-}
-
-const env = { ...process.env, HOST, VITE_STARLING_URL: `ws://${HOST}:8080/ws` };
-const children = [];
+const running = [];
 let stopped = false;
 
 function stop() {
+  if (!stopped) for (const { child } of running) child.kill("SIGINT");
   stopped = true;
-  for (const child of children) child.kill("SIGINT");
 }
 
-function start(program, args) {
-  const child = spawn(program, args, { stdio: "inherit", env });
-  children.push(child);
-  child.on("error", (error) => { console.error(error.message); process.exitCode = 1; stop(); });
-  child.on("exit", (code) => { process.exitCode ||= code ?? 0; stop(); });
+function fail(error) {
+  console.error(`error: ${error.message}`);
+  process.exitCode = 1;
+  stop();
+}
+
+/** Starts a program. When it ends, so do the others. */
+function start(program, args, env, input) {
+  if (stopped) return;
+  const child = spawn(program, args, { stdio: [input ? "pipe" : "inherit", "inherit", "inherit"], env });
+  child.stdin?.on("error", () => {}).end(input);
+  const ended = new Promise((done) => child.on("error", fail).on("close", done));
+  running.push({ child, ended: ended.then((code) => { process.exitCode ||= code ?? 0; stop(); }) });
+}
+
+async function until(condition) {
+  while (!await condition()) {
+    if (stopped) return;
+    await sleep(100);
+  }
+}
+
+/** Returns a secret, which it creates if it is missing. cluster.yaml refers to it by its name and key. */
+function secret(nameAndKey, value) {
+  const file = `secrets/${nameAndKey}`;
+  mkdirSync(dirname(file), { recursive: true });
+  if (!existsSync(file)) writeFileSync(file, value, { mode: 0o600 });
+  return readFileSync(file, "utf8").trim();
+}
+
+async function run(databaseUrl) {
+  const env = {
+    ...process.env,
+    HOST,
+    DATABASE_URL: databaseUrl,
+    STARLING_URL: `http://${HOST}:8080`,
+    VITE_STARLING_URL: `ws://${HOST}:8080/ws`,
+    STARLING_KEY: secret("chat-api/keys", `backend ${randomBytes(32).toString("hex")}\n`).split(/\s+/)[1],
+    TOKEN_SECRET: secret("chat-jwt/key", randomBytes(32).toString("hex")),
+    WEBHOOK_SECRET: secret("chat-hooks/secret", `whsec_${randomBytes(32).toString("base64")}`),
+  };
+  // The database can differ with each start.
+  const key = `uri-${randomBytes(8).toString("hex")}`;
+  secret(`chat-db/${key}`, databaseUrl);
+  process.on("exit", () => rmSync(`secrets/chat-db/${key}`, { force: true }));
+
+  start(STARLING, [
+    "up", "--file", "-", "--plain", "--secrets", "secrets", "--listen", `${HOST}:8080`,
+    "--allowed-origins", `http://${HOST}:5173,http://localhost:5173`,
+    "--set", `storage.postgres.urlSecretRef={name: chat-db, key: ${key}}`,
+  ], env, readFileSync("cluster.yaml", "utf8").replaceAll("127.0.0.1:3001", `${HOST}:3001`));
+
+  // The backend uses the tables that gateways create. They have done so when they can read messages.
+  const starling = new Backend({ url: env.STARLING_URL, key: env.STARLING_KEY, retries: 0 });
+  await until(() => starling.history("chat:general").then(() => true, (error) => !error.temporary));
+  start(process.execPath, ["--import", "tsx", "server.ts"], env);
+
+  // The page stays blank if it loads before the backend answers.
+  await until(() => fetch(`http://${HOST}:3001/api/session`).then(() => true, () => false));
+  start(process.execPath, ["node_modules/vite/bin/vite.js", "--host", HOST], env);
 }
 
 process.on("SIGINT", stop).on("SIGTERM", stop);
-start(STARLING, gateways);
-start(process.execPath, ["--import", "tsx", "server.ts"]);
-// The page stays blank if it loads before the backend answers.
-while (!stopped && !await fetch(`http://${HOST}:3001/api/session`).then(() => true, () => false)) await sleep(50);
-if (!stopped) start(process.execPath, ["node_modules/vite/bin/vite.js", "--host", HOST]);
+let database;
+try {
+  if (!DATABASE_URL) {
+    database = await startDatabase(DATA);
+    console.log(`The database is in ${resolve(DATA)}, and at ${database.url}`);
+  }
+  await run(DATABASE_URL || database.url);
+} catch (error) {
+  fail(error);
+}
+// Gateways store their last messages while they stop.
+await Promise.all(running.map(({ ended }) => ended));
+await database?.close();

@@ -14,9 +14,9 @@ const ROOT = new URL('../../../', import.meta.url).pathname;
 export const HOST = process.platform === 'linux'
   ? `127.${1 + Math.floor(Math.random() * 250)}.${process.pid >> 8 & 255}.${process.pid & 255 || 1}` : '127.0.0.1';
 
-// Replaces make, so that the chat uses the program that has been built already, and HOST.
+// Replaces make, so that the chat uses the program that has been built already, HOST, and new data.
 const PRELUDE = `make() { command make -n "$@" >/dev/null && exec hack/chat.sh; }
-export HOST=${HOST}
+export HOST=${HOST} DATA=$PWD/bin/chat-data
 `;
 
 /** Runs the page's code blocks in a shell, in a folder that looks like a clone. */
