@@ -29,7 +29,10 @@ var (
 	dotNetPair = regexp.MustCompile(
 		`^\s*([A-Za-z][A-Za-z ]*?)\s*=\s*(?:"((?:[^"]|"")*)"|'((?:[^']|'')*)'|([^;]*?))\s*(?:;|$)`)
 	keywords = regexp.MustCompile(`(?:^|\s)(?:host|dbname|database|service)\s*=`)
-	hostName = regexp.MustCompile(`^(?:[/@].*|[\pL\pN._:%-]+)$`)
+	// anyDatabase is a parameter that is meant to name the database.
+	anyDatabase = regexp.MustCompile(`(?i)[\s;?&](?:(?:db|database)[ _-]?(?:name)?|catalog)\s*=`)
+	remark      = regexp.MustCompile(`\s+#[^@]*$`)
+	hostName    = regexp.MustCompile(`^(?:[/@].*|[\pL\pN._:%-]+)$`)
 )
 
 // invalidURL names a cause. It must not repeat the URL: any part may be the password.
@@ -57,7 +60,7 @@ func normalize(text string) (string, error) {
 	case m != nil && !ourScheme.MatchString(m[1]):
 		return "", invalidURL("it is for " + m[1])
 	case m != nil:
-		return fromURL(text[len(m[0]):])
+		return fromURL(remark.ReplaceAllString(text[len(m[0]):], ""))
 	}
 	if pairs := dotNetPairs(text); pairs["host"] != "" {
 		return fromDotNet(pairs), nil
@@ -78,21 +81,40 @@ func fromURL(text string) (string, error) {
 	if last := strings.LastIndexByte(authority, '@'); last >= 0 {
 		authority = strings.ReplaceAll(authority[:last], "@", "%40") + authority[last:]
 	}
-	// Other drivers' ways to ask for TLS must not be ignored.
 	path, query, _ := strings.Cut(rest, "?")
-	params := slices.DeleteFunc(strings.Split(query, "&"), func(p string) bool { return p == "" })
+	params, hosts := strings.Split(query, "&"), []string{}
+	// Other drivers' ways to ask for TLS must not be ignored.
 	for i, p := range params {
-		switch name, value, _ := strings.Cut(strings.ToLower(p), "="); {
+		name, value, _ := strings.Cut(strings.ToLower(p), "=")
+		switch name = strings.NewReplacer("_", "", "-", "").Replace(name); {
 		case name == "sslmode" && value == "no-verify":
 			params[i] = "sslmode=require"
 		case name == "sslmode", name == "ssl" && (value == "require" || strings.HasPrefix(value, "verify-")):
 			params[i] = "sslmode=" + value
+		case name == "ssl" && (value == "" || value == "1" || value == "true"):
+			params[i] = anyTLS
+		case strings.HasPrefix(p, "host=") && !strings.Contains(value, "/"):
+			hosts = append(hosts, p[len("host="):])
 		}
 	}
-	if len(params) > 0 {
-		path += "?" + strings.Join(params, "&")
+	if len(hosts) > 1 && (authority == "" || strings.HasSuffix(authority, "@")) { // as in SQLAlchemy
+		authority += strings.NewReplacer("%3A", ":", "%3a", ":").Replace(strings.Join(hosts, ","))
+		params = slices.DeleteFunc(params, func(p string) bool { return strings.HasPrefix(p, "host=") })
 	}
-	return "postgres://" + authority + path, nil
+	return "postgres://" + authority + path + toQuery(params), nil
+}
+
+// anyTLS asks for TLS without saying how to verify the server.
+const anyTLS = "ssl=true"
+
+// toQuery joins parameters. It omits anyTLS where that would turn the verification off.
+func toQuery(params []string) string {
+	verifies := slices.ContainsFunc(params, func(p string) bool { return strings.HasPrefix(p, "sslmode=verify-") })
+	params = slices.DeleteFunc(params, func(p string) bool { return p == "" || p == anyTLS && verifies })
+	if len(params) == 0 {
+		return ""
+	}
+	return "?" + strings.Join(params, "&")
 }
 
 // dotNetPairs returns the values of a connection string of .NET by their keywords in PostgreSQL, or
@@ -102,6 +124,7 @@ func dotNetPairs(text string) map[string]string {
 		"host": "host", "server": "host", "port": "port", "database": "dbname", "db": "dbname", "username": "user",
 		"userid": "user", "uid": "user", "user": "user", "password": "password", "pwd": "password", "psw": "password",
 		"sslmode": "sslmode", "rootcertificate": "sslrootcert", "sslcertificate": "sslcert", "sslkey": "sslkey",
+		"dbname": "dbname",
 	}
 	pairs := map[string]string{}
 	for text != "" {
@@ -148,14 +171,13 @@ func withCA(text, file string) string {
 	host := strings.IndexByte(rest[:strings.IndexByte(rest+"/", '/')], '@') + 1
 	path, query, _ := strings.Cut(rest[host:], "?")
 	// Of two values, the later one counts.
-	params := slices.DeleteFunc([]string{"sslmode=verify-full", query, "sslrootcert=" + escape(file)},
-		func(p string) bool { return p == "" })
-	return "postgres://" + rest[:host] + path + "?" + strings.Join(params, "&")
+	params := strings.Split("sslmode=verify-full&"+query+"&sslrootcert="+escape(file), "&")
+	return "postgres://" + rest[:host] + path + toQuery(params)
 }
 
 // parseURL returns how to connect to a primary server. caFile is optional.
-func parseURL(text, caFile string) (*pgxpool.Config, error) {
-	text, err := normalize(text)
+func parseURL(original, caFile string) (*pgxpool.Config, error) {
+	text, err := normalize(original)
 	if err != nil {
 		return nil, err
 	}
@@ -167,6 +189,9 @@ func parseURL(text, caFile string) (*pgxpool.Config, error) {
 		return nil, explainURL(err)
 	}
 	c, several := cfg.ConnConfig, false
+	if c.Database == "" && anyDatabase.MatchString(original) { // the tables would land in the default one
+		return nil, invalidURL("the database must be in the path, or in the parameter dbname")
+	}
 	for _, h := range append(c.Fallbacks, &pgconn.FallbackConfig{Host: c.Host, Port: c.Port, TLSConfig: c.TLSConfig}) {
 		if !hostName.MatchString(h.Host) || strings.Contains(c.Database+c.User, "=") && strings.Contains(text, ";") {
 			return nil, invalidURL("the host, user or database has invalid characters")
