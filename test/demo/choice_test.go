@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 // stub records how it is called. As go, it also creates the files that it is asked for.
 const stub = `#!/usr/bin/env bash
 echo "$(basename "$0") $*" >>"$CALLS"
+[ "${1:-}" != build ] || echo "CGO_ENABLED=${CGO_ENABLED:-} GOFLAGS=${GOFLAGS:-} $*" >>"$CALLS.builds"
 case "$(basename "$0") $*" in
   "kind get clusters") [ ! -e "$CALLS.kind" ] || echo demo ;;
   "kind create cluster"*) cat >>"$CALLS"; touch "$CALLS.kind" ;;
@@ -99,6 +101,24 @@ func TestDemoOnKindDoesNotCompileKubernetes(t *testing.T) {
 	output, calls, err := p.demo("down", printed)
 	require.NoError(t, err, output)
 	require.Contains(t, calls, "kind delete cluster --name demo")
+}
+
+// Go only reuses packages that were compiled with the same flags.
+func TestImageReusesThePackagesOfMakeRun(t *testing.T) {
+	p := newSandbox(t, "go")
+	makefile, err := filepath.Abs("../../Makefile")
+	require.NoError(t, err)
+	require.NoError(t, os.MkdirAll(filepath.Join(p.dir, "bin"), 0o755))
+	cmd := exec.CommandContext(t.Context(), "make", "-f", makefile, "build-starling", "image")
+	cmd.Dir, cmd.Env = p.dir, p.env
+	output, err := cmd.CombinedOutput()
+	require.NoError(t, err, "%s", output)
+	builds, err := os.ReadFile(filepath.Join(p.dir, "calls.builds"))
+	require.NoError(t, err)
+	forTheLinker := regexp.MustCompile(` (-buildvcs=\S+|-ldflags -s -w|-o .*)`)
+	flags := strings.Split(strings.TrimSpace(forTheLinker.ReplaceAllString(string(builds), "")), "\n")
+	require.Len(t, flags, 2)
+	require.Equal(t, flags[0], flags[1])
 }
 
 func TestDemoLeavesAnotherKindClusterAlone(t *testing.T) {
