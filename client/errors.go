@@ -39,6 +39,7 @@ const (
 	CodeNotFound        Code = "not_found"
 	CodeNotJoined       Code = "not_joined"
 	CodeRateLimited     Code = "rate_limited"
+	CodeRejected        Code = "rejected" // by the app's backend, with its reason as the message
 	CodeReservedType    Code = "reserved_type"
 	CodeTooManyChannels Code = "too_many_channels"
 	CodeUnavailable     Code = "unavailable"

@@ -40,13 +40,11 @@ import (
 // config's addresses and log settings, which are for [Run], except that [Gateway.AdminHandler]
 // trusts local requests if AdminListen is a loopback address. Errors name the invalid field.
 func New(cfg Config, opts Options) (*Gateway, error) {
-	if opts.Authenticator != nil {
-		cfg.Auth.Type, cfg.Auth.JWT = settings.Anonymous, nil
-	} else if cfg.Auth.Type == "" {
+	if opts.Authenticator == nil && cfg.Auth.Type == "" {
 		return nil, errors.New("spec.auth: is required: set Options.Authenticator, or Config.Auth.Type to " +
 			"settings.JWT or settings.Anonymous")
 	}
-	cfg, err := cfg.complete()
+	cfg, err := cfg.completeWith(opts)
 	if err != nil {
 		return nil, err
 	}
@@ -217,6 +215,7 @@ func (b *builder) connect(opts Options) error {
 	if b.history != nil {
 		b.history.Start(b.hub)
 	}
+	b.checks = b.newChecks(opts.Check)
 	b.actions = b.newActions()
 	b.sessions = b.newSessions()
 	b.backend = b.newBackend()
@@ -306,7 +305,7 @@ func (b *builder) newActions() *actions.Actions {
 	c, perConnection, watched := &b.cfg.Capacity, &b.cfg.RateLimits.PerConnection, b.watched
 	opts := actions.Options{
 		Hub: b.hub, Output: b.pool, Keys: b.keys, NextID: b.ids.next, Clock: b.clock, OnLimit: b.metrics.hit,
-		Registerer: b.registry, History: b.history,
+		Registerer: b.registry, History: b.history, Checks: b.checks, Sources: b.grantSources(),
 		Members: b.rates.members, Channels: b.rates.channels,
 		OnPublished: func(mid string, m actions.Message) {
 			watched.Add(m.Channel, mid, m.Type, m.Scope.From, m.Payload)

@@ -30,7 +30,8 @@ type credentials struct {
 	origins   *auth.OriginPolicy
 	apps      []*auth.App       // Pusher apps
 	webhooks  []func() [][]byte // the current keys of each webhook, or nil if it belongs to an app
-	// reloads keep the secrets of apps and webhooks up to date.
+	checks    func() [][]byte   // the current keys for checks, or nil without an endpoint
+	// reloads keep the secrets of apps, webhooks and checks up to date.
 	reloads []func(context.Context, *slog.Logger)
 }
 
@@ -102,6 +103,11 @@ func openCredentials(c Config, logger *slog.Logger) (credentials, error) {
 			return out, fmt.Errorf("spec.webhooks[%d].secretRef: %w", i, err)
 		}
 	}
+	if ref := c.Checks.SecretRef; ref != nil {
+		if out.checks, err = openSecret(&out, c, *ref, webhooks.ParseSecret); err != nil {
+			return out, fmt.Errorf("spec.checks.secretRef: %w", err)
+		}
+	}
 	if c.Auth.JWT != nil {
 		if out.tokenKeys, err = openTokenKeys(c, logger); err != nil {
 			return out, fmt.Errorf("spec.auth.jwt: %w", err)
@@ -167,7 +173,7 @@ func (c *Config) checkSecretFiles() error {
 		switch {
 		case strings.HasSuffix(ref.Field, "apiKeysSecretRef"):
 			create = `echo "backend $(openssl rand -hex 32)"`
-		case strings.HasPrefix(ref.Field, "spec.webhooks"):
+		case strings.HasPrefix(ref.Field, "spec.webhooks"), strings.HasPrefix(ref.Field, "spec.checks"):
 			create = `echo "whsec_$(openssl rand -base64 32)"`
 		case strings.HasSuffix(ref.Field, "headersSecretRef"):
 			create = "echo authorization=Bearer%20TOKEN"

@@ -12,6 +12,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/admin"
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/drain"
 	"github.com/starling-realtime/starling/gateway/fanout"
 	"github.com/starling-realtime/starling/gateway/history"
@@ -58,6 +59,7 @@ type Gateway struct {
 	archive  *archive.Archive   // nil without a database
 	outbox   *outbox.Outbox     // nil without a database
 	webhooks *webhooks.Webhooks // nil if there are none
+	checks   *checks.Checker    // nil if there are none
 	meshKeys *keyring.Keyring   // nil if there are none
 	cluster  Cluster            // nil for a standalone gateway
 	ready    readiness
@@ -78,6 +80,9 @@ type Gateway struct {
 type Options struct {
 	// Authenticator identifies clients. By default it follows the config.
 	Authenticator auth.Authenticator
+	// Check answers checks instead of Config.Checks.URL. Config.Checks still selects the channels whose
+	// messages and data are checked.
+	Check checks.Func
 	// Logger receives the gateway's log. By default nothing is logged.
 	Logger *slog.Logger
 	// Registry receives the metrics, including those of the Go runtime. By default a new one is

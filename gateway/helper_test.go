@@ -134,6 +134,8 @@ type peer struct {
 	*websocket.Conn
 	t       *testing.T
 	welcome frame
+	// ignored is a type of frames that next skips.
+	ignored string
 }
 
 // A frame is a frame from the server.
@@ -203,6 +205,9 @@ func (p *peer) next() frame {
 	require.NoError(p.t, err)
 	var f frame
 	require.NoError(p.t, json.Unmarshal(data, &f), "%s", data)
+	if p.ignored != "" && f.Type == p.ignored {
+		return p.next()
+	}
 	return f
 }
 

@@ -56,6 +56,7 @@ func metricsTable(t *testing.T) string {
 		configure(cfg, "auth.type=JWT", "auth.jwt.jwksURL="+jwks.URL)
 		cfg.Observability.Tracing.Endpoint = jwks.URL
 		newEndpoint(t).use(cfg)
+		cfg.Checks.URL, cfg.Checks.SecretRef = jwks.URL, cfg.Webhooks[0].SecretRef
 		cfg.MeshListen = mesh[0]
 		opts.Boot, opts.Registry = hub.Boot(rand.Uint64()|1), registry
 		keys, err := keyring.New(keyring.Identity{Cluster: cfg.Cluster, Boot: opts.Boot}, []keyring.Key{keyring.NewKey()})

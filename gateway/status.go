@@ -6,6 +6,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/buildinfo"
+	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/drain"
 	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/hub"
@@ -40,7 +41,9 @@ type Status struct {
 	Stored *overview.Stored `json:"stored,omitempty"`
 	// Webhooks has the webhooks to which this gateway cannot deliver events.
 	Webhooks []overview.Webhook `json:"webhooks,omitempty"`
-	Peers    []PeerStatus       `json:"peers"`
+	// Checks is set while the backend's checks fail.
+	Checks *checks.Failure `json:"checks,omitempty"`
+	Peers  []PeerStatus    `json:"peers"`
 	// Refusals has the gateways that answer, but that this one cannot connect to.
 	Refusals []Refusal `json:"refusals,omitempty"`
 	// RefusedClients is set if most clients were refused in the last minute because of their tokens.
@@ -76,7 +79,7 @@ func (g *Gateway) Status() Status {
 			s.Webhooks = append(s.Webhooks, overview.Webhook(f))
 		}
 	}
-	s.RefusedClients = g.refusedClients()
+	s.RefusedClients, s.Checks = g.refusedClients(), g.checks.Failing()
 	if g.meshKeys != nil {
 		s.MeshKeys = g.meshKeys.IDs()
 	}

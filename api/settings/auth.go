@@ -85,7 +85,7 @@ type ChannelRule struct {
 
 // AudienceType is the kind of members that a rule applies to.
 //
-// +kubebuilder:validation:Enum=Everyone;Member;Claim
+// +kubebuilder:validation:Enum=Everyone;Member;Claim;Backend
 type AudienceType string
 
 const (
@@ -95,6 +95,8 @@ const (
 	AudienceMember AudienceType = "Member"
 	// AudienceClaim selects members whose token has one of the values in a claim.
 	AudienceClaim AudienceType = "Claim"
+	// AudienceBackend lets the endpoint of Checks decide for each member and channel.
+	AudienceBackend AudienceType = "Backend"
 )
 
 // RuleAudience selects the members that a rule applies to. The claim and values fields belong to
@@ -103,8 +105,9 @@ const (
 // +union
 // +kubebuilder:validation:XValidation:rule="self.type == 'Claim' ? has(self.claim) && has(self.values) : !has(self.claim) && !has(self.values)",message="claim and values are required when type is Claim and forbidden otherwise"
 type RuleAudience struct {
-	// type is Everyone (everyone who may connect), Member (members identified by a token) or Claim
-	// (members whose token has one of the values in the claim).
+	// type is Everyone (everyone who may connect), Member (members identified by a token), Claim
+	// (members whose token has one of the values in the claim) or Backend (checks.url says which of the
+	// rule's actions a member gets).
 	// +required
 	// +unionDiscriminator
 	Type AudienceType `json:"type,omitempty"`

@@ -108,6 +108,7 @@ func (s *Settings) check() error {
 	}
 	s.Pusher.check(require)
 	s.checkWebhooks(require)
+	s.checkChecks(require)
 	rates := s.RateLimits.PerConnection
 	require(rates.MessageBurst == nil || rates.MessagesPerSecond != nil, "rateLimits.perConnection",
 		"messageBurst requires messagesPerSecond")

@@ -41,6 +41,10 @@ type Settings struct {
 	// +kubebuilder:validation:MaxItems=16
 	Webhooks []Webhook `json:"webhooks,omitempty"`
 
+	// checks lets your backend decide what members may do, and refuse their messages and data.
+	// +optional
+	Checks Checks `json:"checks,omitzero"`
+
 	// capacity limits the load on one gateway. Requests over a limit fail with an error and are
 	// counted in the metrics.
 	// +optional

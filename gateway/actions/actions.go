@@ -4,12 +4,15 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"hash/maphash"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/time/rate"
 
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/limits"
@@ -73,6 +76,9 @@ type Options struct {
 	Members, Channels *limits.Keyed[string]
 	// History is nil if no channel has history.
 	History *history.History
+	// Checks accepts messages and data. Sources has those that rules use. Both are optional.
+	Checks  *checks.Checker
+	Sources [auth.Sources]Source
 	// Keys remembers idempotency keys, so that retried messages are not published twice.
 	Keys *dedupe.Cache
 	// NextID returns a new message ID. Clock returns milliseconds from a monotonic clock.
@@ -97,6 +103,8 @@ type Actions struct {
 	metrics metrics
 	ctx     context.Context //nolint:containedctx // ends all waits when the gateway closes
 
+	discards discards
+
 	// erased has the bytes of the events that erasures have caused. erasing protects it.
 	erasing sync.Mutex
 	erased  limits.Bucket
@@ -109,6 +117,7 @@ func New(ctx context.Context, opts Options) *Actions {
 		joins: rate.NewLimiter(rate.Limit(opts.Limits.JoinsPerSecond), 2*opts.Limits.JoinsPerSecond),
 	}
 	a.budget = Budget{actions: a, readers: make(map[string]account), large: make(chan struct{}, 1)}
+	a.discards.seed = maphash.MakeSeed()
 	return a
 }
 
@@ -130,6 +139,10 @@ type Message struct {
 	MID string
 	// Span is nil if the publish is not traced.
 	Span *telemetry.Span
+
+	// repeats is the ID of the message whose key this one has, if that has saved it a check. It must not
+	// be published, even if the key is forgotten meanwhile.
+	repeats string
 }
 
 // ErrKeyReused is returned if a message has the idempotency key of a different one.
@@ -143,7 +156,10 @@ func (a *Actions) Publish(m Message) (mid string, duplicate bool, err error) {
 	if scope.MID = m.MID; scope.MID == "" {
 		scope.MID = a.opts.NextID()
 	}
-	if scope.Key != "" {
+	if m.repeats != "" {
+		scope.MID, duplicate = m.repeats, true
+		a.metrics.duplicates.Inc()
+	} else if scope.Key != "" {
 		var first string
 		first, duplicate = a.opts.Keys.Remember(scope.From, m.Channel, scope.Key, scope.MID)
 		if m.MID == "" {

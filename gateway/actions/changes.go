@@ -29,7 +29,12 @@ type ChangeRequest struct {
 // AdmitChange checks the rates for [Client.Change], and pauses clients that send faster than others
 // can read.
 func (c *Client) AdmitChange(channel string, bytes int) *protocol.Error {
-	if !c.may.Allow(auth.Edit, channel) {
+	if !c.has(auth.Edit, channel) {
+		if err := c.borrowIfNeeded(auth.Edit|auth.Publish, channel); err != nil {
+			return err
+		}
+	}
+	if !c.has(auth.Edit, channel) {
 		if err := c.Allow(auth.Publish, channel); err != nil {
 			return err
 		}
@@ -42,18 +47,24 @@ func (c *Client) AdmitChange(channel string, bytes int) *protocol.Error {
 // need the permission [auth.Edit].
 func (c *Client) Change(change ChangeRequest) func(context.Context) *protocol.Error {
 	change.By = c.memberIn(change.Channel)
-	mayOwn := c.may.IsVerified() && c.may.Allow(auth.Publish, change.Channel)
-	mayAll := c.may.Allow(auth.Edit, change.Channel)
-	check := func(author string) *protocol.Error {
-		if mayAll || mayOwn && author == change.By {
+	check := c.mayChange(change.Channel)
+	return func(ctx context.Context) *protocol.Error { return c.actions.change(ctx, change, check) }
+}
+
+// mayChange returns a function that tests whether the member may change an author's message, with
+// the current permissions.
+func (c *Client) mayChange(channel string) func(author string) *protocol.Error {
+	member := c.memberIn(channel)
+	mayOwn, mayAll := c.may.IsVerified() && c.has(auth.Publish, channel), c.has(auth.Edit, channel)
+	return func(author string) *protocol.Error {
+		if mayAll || mayOwn && author == member {
 			return nil
 		}
 		return protocol.Errorf(protocol.CodeForbidden,
 			`permission denied in channel %q: `+
 				`only its author with a token, or members with the permission "edit", can change the message`,
-			change.Channel)
+			channel)
 	}
-	return func(ctx context.Context) *protocol.Error { return c.actions.change(ctx, change, check) }
 }
 
 // NeedsArchive reports whether a change of a message would wait for the archive.
@@ -66,20 +77,28 @@ func (a *Actions) Change(ctx context.Context, change ChangeRequest) *protocol.Er
 	return a.change(ctx, change, func(string) *protocol.Error { return nil })
 }
 
+// findTarget returns the message that a request changes, if check accepts its author.
+func (a *Actions) findTarget(
+	ctx context.Context, change ChangeRequest, check func(author string) *protocol.Error,
+) (*message.Message, *protocol.Error) {
+	if !a.HasHistory(change.Channel) {
+		return nil, protocol.Errorf(protocol.CodeBadRequest, "no history in channel %q: its messages cannot be changed",
+			change.Channel)
+	}
+	target, err := a.opts.History.Find(ctx, change.Channel, change.MID)
+	if err != nil {
+		return nil, changeRefused(change, err)
+	}
+	return target, check(target.From)
+}
+
 func (a *Actions) change(
 	ctx context.Context, change ChangeRequest, check func(author string) *protocol.Error,
 ) *protocol.Error {
-	if !a.HasHistory(change.Channel) {
-		return protocol.Errorf(protocol.CodeBadRequest, "no history in channel %q: its messages cannot be changed",
-			change.Channel)
-	}
 	ctx, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()
-	target, err := a.opts.History.Find(ctx, change.Channel, change.MID)
-	if err != nil {
-		return changeRefused(change, err)
-	}
-	if refused := check(target.From); refused != nil {
+	target, refused := a.findTarget(ctx, change, check)
+	if refused != nil {
 		return refused
 	}
 	c, answer := &message.Change{Kind: message.Edit, By: change.By}, history.Answer{Copied: change.OnCopied}

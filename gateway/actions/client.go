@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/limits"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/telemetry"
@@ -42,6 +43,8 @@ type Client struct {
 	resumeBy time.Time
 	// held has the channels with a [Joining] that is not finished. It is nil if there are none.
 	held map[string]*heldConn
+	// checked is nil until a request needs a check.
+	checked *checked
 }
 
 // Client returns the client for a member's new connection. info is [auth.Identity.Info].
@@ -51,7 +54,7 @@ func (a *Actions) Client(conn hub.Conn, member, session string, may auth.Permiss
 
 // Allow returns an error if the member lacks a permission in the channel.
 func (c *Client) Allow(actions auth.Action, channel string) *protocol.Error {
-	if _, signed := c.signed[channel]; signed || c.may.Allow(actions, channel) {
+	if _, signed := c.signed[channel]; signed || c.has(actions, channel) {
 		return nil
 	}
 	return protocol.Errorf(protocol.CodeForbidden,
@@ -61,7 +64,7 @@ func (c *Client) Allow(actions auth.Action, channel string) *protocol.Error {
 // AllowJoin is like Allow for a join. A join with data, or with a presence mode other than
 // [hub.PresenceNone], also needs permission to see who is in the channel.
 func (c *Client) AllowJoin(j Join) *protocol.Error {
-	if !c.may.Allow(auth.Join, j.Channel) || c.may.Allow(auth.Presence, j.Channel) {
+	if !c.has(auth.Join, j.Channel) || c.has(auth.Presence, j.Channel) {
 		return c.Allow(auth.Join, j.Channel)
 	}
 	if j.Presence != hub.PresenceNone {
@@ -110,12 +113,7 @@ func (c *Client) admitJoin(j Join) *protocol.Error {
 	if j.Checked {
 		return nil
 	}
-	if j.Signed == "" {
-		if err := c.AllowJoin(j); err != nil {
-			return err
-		}
-	}
-	return c.limitJoins(j.Channel)
+	return c.AdmitJoins(func() *protocol.Error { return c.limitJoins(j.Channel) }, j)
 }
 
 func (c *Client) enter(j Join, conn hub.Conn) (hub.JoinResult, *protocol.Error) {
@@ -191,8 +189,7 @@ func (c *Client) Leave(channel string) (nowAbsent bool, _ *protocol.Error) {
 	if err != nil {
 		return false, c.actions.refused(err)
 	}
-	c.channels.remove(channel)
-	c.release(channel)
+	c.forget(channel)
 	delete(c.signed, channel)
 	if !result.WasJoined {
 		return false, notJoined(channel)
@@ -218,19 +215,30 @@ func (c *Client) Remove(channel string) *protocol.Error {
 // clients that send faster than others can read. Call it before [Client.Publish],
 // [Client.SetTyping] and [Client.Update].
 func (c *Client) AdmitMessage(action auth.Action, channel string, bytes int) *protocol.Error {
-	if err := c.Allow(action, channel); err != nil {
+	if err := c.allowMessage(action, channel); err != nil {
+		return err
+	}
+	return c.admit(action, channel, bytes)
+}
+
+// allowMessage returns an error unless the client is in the channel and has the permission there.
+func (c *Client) allowMessage(action auth.Action, channel string) *protocol.Error {
+	if err := c.Allow(action, channel); err != nil && !c.mustAsk(action, channel) {
 		return err
 	}
 	if !c.channels.has(channel) {
 		return notJoined(channel)
 	}
-	return c.admit(action, channel, bytes)
+	return nil
 }
 
 // admit checks rates, and pauses clients that send faster than others can read.
 func (c *Client) admit(action auth.Action, channel string, bytes int) *protocol.Error {
 	if err := c.limitMessages(channel); err != nil {
 		return err
+	}
+	if action == auth.Publish && c.isFailing() && c.actions.opts.Checks.Covers(checks.Message, channel) {
+		return nil // it must be refused before the client retries
 	}
 	// Without this limit, a burst would fill the send queues of the channel's other clients, which
 	// would then be disconnected as too slow.
@@ -283,30 +291,39 @@ func (c *Client) SetTyping(channel string, typing bool) *protocol.Error {
 func (c *Client) Permit(may auth.Permissions, info string) (lost []*protocol.Error) {
 	before, newInfo := c.may, info != c.info
 	c.may, c.info = may, info
+	if c.checked != nil {
+		c.checked.tokens++
+	}
 	for _, channel := range c.channels.names() {
-		member := c.memberIn(channel)
-		if err := c.Allow(auth.Join, channel); err != nil {
-			if _, failed := c.actions.opts.Hub.Leave(channel, member, c.conn); failed == nil {
-				c.channels.remove(channel)
-				c.release(channel)
-			}
-			err.Channel, err.Request = channel, protocol.Auth
+		if newInfo && c.Allow(auth.Join, channel) == nil {
+			_ = c.actions.opts.Hub.Update(channel, c.memberIn(channel), c.conn, c.keepData())
+		}
+		if err := c.enforce(channel, c.allowed(&before, auth.Presence, channel) != 0); err != nil {
 			lost = append(lost, err)
-			continue
-		}
-		if newInfo {
-			_ = c.actions.opts.Hub.Update(channel, member, c.conn, c.keepData())
-		}
-		if before.Allow(auth.Presence, channel) && c.Allow(auth.Presence, channel) != nil {
-			// Joining again only changes the presence mode.
-			_, _ = c.enter(Join{Channel: channel, Presence: hub.PresenceNone}, c.conn)
-			lost = append(lost, &protocol.Error{
-				Code: protocol.CodeForbidden, Message: "no longer allowed to see who is in the channel",
-				Channel: channel, Request: protocol.Presence,
-			})
 		}
 	}
 	return lost
+}
+
+// enforce applies changed permissions to a joined channel. It returns what the client has lost, if
+// anything: see [Client.Permit].
+func (c *Client) enforce(channel string, sawPresence bool) *protocol.Error {
+	if err := c.Allow(auth.Join, channel); err != nil {
+		if _, failed := c.actions.opts.Hub.Leave(channel, c.memberIn(channel), c.conn); failed == nil {
+			c.forget(channel)
+		}
+		err.Channel, err.Request = channel, protocol.Auth
+		return err
+	}
+	if !sawPresence || c.Allow(auth.Presence, channel) == nil {
+		return nil
+	}
+	// Joining again only changes the presence mode.
+	_, _ = c.enter(Join{Channel: channel, Presence: hub.PresenceNone}, c.conn)
+	return &protocol.Error{
+		Code: protocol.CodeForbidden, Message: "no longer allowed to see who is in the channel",
+		Channel: channel, Request: protocol.Presence,
+	}
 }
 
 func notJoined(channel string) *protocol.Error {

@@ -4,16 +4,26 @@ import (
 	"encoding/json"
 
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
 // Update changes the member's data in a channel after AdmitMessage has succeeded. "null" removes
-// everything except the info from the client's token. Update returns the member's new data.
+// everything except the info from the client's token. Update returns the member's new data. It may
+// wait for a check.
 func (c *Client) Update(channel string, data json.RawMessage) (value string, _ *protocol.Error) {
 	value, refused := c.withInfo(data)
 	if refused != nil {
 		return "", refused
+	}
+	if c.actions.opts.Checks.Covers(checks.Data, channel) {
+		if refused = c.checkUpdate(channel, data); refused != nil {
+			return "", refused
+		}
+		if value, refused = c.withInfo(data); refused != nil { // the token may be a new one
+			return "", refused
+		}
 	}
 	if err := c.actions.opts.Hub.Update(channel, c.memberIn(channel), c.conn, hub.SetData(value)); err != nil {
 		return "", c.actions.refused(err)

@@ -39,10 +39,7 @@ type Resume struct {
 
 // AdmitHistory checks permissions and rates for [Actions.Page]. Each request counts as a join.
 func (c *Client) AdmitHistory(channel string) *protocol.Error {
-	if err := c.Allow(auth.History, channel); err != nil {
-		return err
-	}
-	return c.limitReads(1)
+	return c.AdmitQuery(auth.History, channel)
 }
 
 // HasHistory reports whether a channel keeps its latest messages.
@@ -91,7 +88,7 @@ func (c *Client) BeginJoin(j Join, r Resume) (*Joining, *protocol.Error) {
 	}
 	p := &Joining{client: c, resume: r, deadline: c.resumeDeadline(), held: c.held[j.Channel]}
 	p.wanted = history.Resumption{Channel: j.Channel, Member: cmp.Or(j.Signed, c.memberIn(j.Channel)), Session: c.session}
-	if j.Signed != "" || c.may.Allow(auth.History, j.Channel) {
+	if j.Signed != "" || c.has(auth.History, j.Channel) {
 		p.wanted.After, p.wanted.Limit = r.After, r.Limit
 	}
 	if p.held == nil {

@@ -12,7 +12,7 @@ import (
 
 // AdmitRead checks permissions and rates for [Actions.MarkRead].
 func (c *Client) AdmitRead(channel string) *protocol.Error {
-	if err := c.Allow(auth.History, channel); err != nil {
+	if err := c.Require(auth.History, channel); err != nil {
 		return err
 	}
 	return c.limitRequests()
@@ -40,6 +40,9 @@ func (a *Actions) MarkRead(ctx context.Context, member, channel, mid string) (re
 // member may not read: a list of channels must not fail because the member was removed from one.
 func (c *Client) AdmitUnread(channels []string) (allowed []string, _ *protocol.Error) {
 	if err := c.limitReads(1 + (len(channels)-1)/protocol.UnreadPerRequest); err != nil {
+		return nil, err
+	}
+	if err := c.borrow(auth.History, channels...); err != nil {
 		return nil, err
 	}
 	for _, channel := range channels {

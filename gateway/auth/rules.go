@@ -29,8 +29,8 @@ const (
 	allActions = Join | Publish | Presence | Typing | History
 )
 
-// parseAction parses the name of the request that the action allows.
-func parseAction(name string) (Action, error) {
+// ParseAction parses the name of the request that the action allows.
+func ParseAction(name string) (Action, error) {
 	switch name {
 	case "join":
 		return Join, nil
@@ -62,6 +62,8 @@ type rule struct {
 	patterns []pattern
 	allow    Action
 	to       settings.RuleAudience
+	// grantable replaces allow if a source decides about the audience.
+	grantable [Sources]Action
 }
 
 // NewRules converts rules that match the schema in package settings.
@@ -80,11 +82,14 @@ func NewRules(list []settings.ChannelRule) (*Rules, error) {
 			to.patterns = append(to.patterns, p)
 		}
 		for j, name := range from.Allow {
-			action, err := parseAction(name)
+			action, err := ParseAction(name)
 			if err != nil {
 				return nil, fmt.Errorf("rules[%d].allow[%d]: %w", i, j, err)
 			}
 			to.allow |= action
+		}
+		if source, found := sourceOf(to.to.Type); found {
+			to.grantable[source], to.allow = to.allow, 0
 		}
 	}
 	return r, nil
@@ -124,7 +129,7 @@ func (r *Rules) signedPrefix(channel string) string {
 // includes reports whether the rule is for the subject.
 func (r *rule) includes(who *Subject) bool {
 	switch r.to.Type {
-	case settings.AudienceMember:
+	case settings.AudienceMember, settings.AudienceBackend:
 		return who.verified
 	case settings.AudienceClaim:
 		return who.verified && who.hasClaim(r.to.Claim, r.to.Values)
@@ -177,9 +182,18 @@ func (p *Permissions) IsVerified() bool { return p.verified }
 
 // Allow reports whether all of the actions are allowed in the channel. It doesn't allocate.
 func (p *Permissions) Allow(actions Action, channel string) bool {
+	return p.Among(actions, channel) == actions
+}
+
+// Among returns those of the actions that are allowed in the channel.
+func (p *Permissions) Among(actions Action, channel string) Action {
 	signed := p.from.signedPrefix(channel)
-	if !p.restricted {
-		return signed == "" && actions&Edit == 0
+	switch {
+	case p.restricted:
+	case signed == "":
+		return actions &^ Edit
+	default:
+		return 0
 	}
 	missing := actions
 	for i := range p.who.grants {
@@ -189,11 +203,14 @@ func (p *Permissions) Allow(actions Action, channel string) bool {
 		}
 	}
 	for _, r := range p.rules {
-		if missing&r.allow != 0 && slices.ContainsFunc(r.patterns, func(x pattern) bool {
-			return x.startsWith(signed) && x.matches(channel, p.who)
-		}) {
+		if missing&r.allow != 0 && r.matches(channel, signed, p.who) {
 			missing &^= r.allow
 		}
 	}
-	return missing == 0
+	return actions &^ missing
+}
+
+// matches reports whether the rule is about a channel, whose signed prefix may be empty.
+func (r *rule) matches(channel, signed string, who *Subject) bool {
+	return slices.ContainsFunc(r.patterns, func(x pattern) bool { return x.startsWith(signed) && x.matches(channel, who) })
 }

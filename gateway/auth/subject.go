@@ -94,7 +94,7 @@ func parseActions(names any) (allow Action, err error) {
 	}
 	for _, name := range list {
 		text, _ := name.(string)
-		action, err := parseAction(text)
+		action, err := ParseAction(text)
 		if err != nil {
 			return 0, errGrants
 		}

@@ -34,6 +34,7 @@ const (
 	askRemove      = "member.remove"
 	askRenew       = "member.renew"
 	askForget      = "member.forget"
+	askRecheck     = "member.recheck"
 )
 
 // askTimeout is how long to wait for the other gateways.
@@ -88,6 +89,7 @@ func New(opts Options) *Backend {
 	maps.Copy(opts.Answers, map[string]mesh.AnswerFunc{
 		askConnections: b.handleConnections, askMember: b.handleMember, askDisconnect: b.handleDisconnect,
 		askSend: b.handleSend, askRemove: b.handleRemove, askRenew: b.handleRenew, askForget: b.handleForget,
+		askRecheck: b.handleRecheck,
 	})
 	return b
 }
@@ -96,16 +98,21 @@ func New(opts Options) *Backend {
 // cannot be asked, there is one reply with the error for all of them, called "*".
 func (b *Backend) Ask(ctx context.Context, kind string, body []byte) []mesh.Reply {
 	own := mesh.Reply{Node: b.opts.Node, Err: errUnknownKind}
+	var answering sync.WaitGroup
 	if answer := b.opts.Answers[kind]; answer != nil {
-		own.Body, own.Err = answer(ctx, b.opts.Node, body)
+		answering.Go(func() { own.Body, own.Err = answer(ctx, b.opts.Node, body) })
 	}
-	if b.opts.Cluster == nil {
-		return []mesh.Reply{own}
+	if kind != askRecheck && kind != askRenew { // these may take most of the time on each gateway
+		answering.Wait()
 	}
-	others, err := b.opts.Cluster.Ask(ctx, kind, body)
-	if err != nil { // the request has already taken effect here, so it must not fail
-		others = []mesh.Reply{{Node: "*", Err: err}}
+	var others []mesh.Reply
+	if b.opts.Cluster != nil {
+		var err error
+		if others, err = b.opts.Cluster.Ask(ctx, kind, body); err != nil {
+			others = []mesh.Reply{{Node: "*", Err: err}} // the request takes effect here, so it must not fail
+		}
 	}
+	answering.Wait()
 	return append([]mesh.Reply{own}, others...)
 }
 

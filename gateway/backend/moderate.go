@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/httpapi"
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/session"
 	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
@@ -58,7 +60,30 @@ func (b *Backend) handleRenew(_ context.Context, _ string, body []byte) ([]byte,
 	connections := b.opts.Sessions.Renew(q.Member, q.IssuedFrom)
 	// This asks those that have connected in the meantime.
 	b.opts.Renewals.Move(q.Member, "", marks.Renewal(q.IssuedFrom))
+	b.recheck(q.Member)
 	return json.Marshal(countReply{Connections: connections})
+}
+
+// Recheck implements [httpapi.Backend].
+func (b *Backend) Recheck(ctx context.Context, memberID string) (httpapi.Renewed, error) {
+	n, missing, err := b.count(ctx, askRecheck, moderateRequest{Member: memberID})
+	return httpapi.Renewed{Connections: n, Missing: missing}, err
+}
+
+// handleRecheck asks the app's backend again about a member's connections on this gateway.
+func (b *Backend) handleRecheck(_ context.Context, _ string, body []byte) ([]byte, error) {
+	var q moderateRequest
+	if err := json.Unmarshal(body, &q); err != nil {
+		return nil, err
+	}
+	return json.Marshal(countReply{Connections: b.recheck(q.Member)})
+}
+
+// recheck continues even if the caller stops waiting, because the permissions have changed anyway.
+func (b *Backend) recheck(member string) (connections int) {
+	return b.opts.Sessions.Recheck(auth.FromBackend, member, func(s *session.Session) {
+		s.End(protocol.CloseAtCapacity, "permissions have changed and cannot be checked: reconnect later")
+	})
 }
 
 // Unread implements [httpapi.Backend].

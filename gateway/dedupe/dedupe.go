@@ -172,6 +172,27 @@ func (c *Cache) Conflicts(member, channel, key string) bool {
 	return first != nil && first.body != 0 && first.body != body
 }
 
+// First returns the message ID that [Cache.Remember] has for a client's key, or "".
+func (c *Cache) First(member, channel, key string) (mid string) {
+	if key == "" {
+		return ""
+	}
+	d := c.digest(member, channel, key)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := time.Since(c.start)
+	c.expire(now)
+	first := c.entries.find(d)
+	if first == nil && now < c.erasedUntil {
+		first = c.entries.find(c.digest("", channel, ErasedKey(member, key)))
+	}
+	if first == nil {
+		return ""
+	}
+	c.duplicates++
+	return first.mid
+}
+
 // Len returns the number of keys, without those from the outbox.
 func (c *Cache) Len() int {
 	c.mu.Lock()

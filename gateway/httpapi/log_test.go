@@ -92,6 +92,7 @@ func TestAuditLog(t *testing.T) {
 	require.Contains(t, own.String(), `msg=audit action="first use of API key" by="API key shop" address=192.0.2.1:1234`)
 	for request, want := range map[string]string{
 		`POST /v1/members/ann/disconnect {"reason":"fraud"}`: `action="disconnect member" member=ann connections=3 reason=fraud missing=1`,
+		"POST /v1/members/ann/recheck ":                      `action="recheck member" member=ann connections=1 missing=1`,
 		"POST /v1/members/ann/renew ":                        `action="renew tokens" member=ann connections=1 missing=1`,
 		"POST /v1/channels/r/members/ann/remove ":            `action="remove member" member=ann channel=r connections=1 missing=0`,
 		"DELETE /v1/members/ann/messages ":                   `action="delete messages of member" deleted=3 more=false`,
@@ -119,6 +120,7 @@ func everyRequest() map[string]string {
 		`DELETE /v1/members/ann/messages `:                                 "edit",
 		`GET /v1/members/ann `:                                             "members",
 		`POST /v1/members/ann/disconnect `:                                 "members",
+		`POST /v1/members/ann/recheck `:                                    "members",
 		`POST /v1/members/ann/renew `:                                      "members",
 		`POST /v1/members/ann/send ` + event:                               "members",
 		`POST /v1/channels/orders:1/members/ann/remove `:                   "members",

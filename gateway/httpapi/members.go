@@ -20,6 +20,7 @@ func memberOperations() []operation {
 		{"countUnread", http.MethodPost, "/v1/members/{member}/unread", auth.History, (*API).unread},
 		{"removeMember", http.MethodPost, "/v1/channels/{channel}/members/{member}/remove", auth.Members, (*API).remove},
 		{"renewMember", http.MethodPost, "/v1/members/{member}/renew", auth.Members, (*API).renew},
+		{"recheckMember", http.MethodPost, "/v1/members/{member}/recheck", auth.Members, (*API).recheck},
 		{"sendToMember", http.MethodPost, "/v1/members/{member}/send", auth.Members, (*API).send},
 	}
 }
@@ -148,6 +149,20 @@ func (a *API) renew(c *call) (any, error) {
 		return nil, err
 	}
 	a.logger.Info("audit", "action", "renew tokens", "by", "API key "+c.key.Name, "address", c.RemoteAddr,
+		"member", member, "connections", result.Connections, "missing", len(result.Missing))
+	return result, nil
+}
+
+func (a *API) recheck(c *call) (any, error) {
+	member, err := c.pathName("member", "member id")
+	if err := errors.Join(err, c.onlyParameters(), c.noBody()); err != nil {
+		return nil, err
+	}
+	result, err := a.opts.Backend.Recheck(c.Context(), member)
+	if err != nil {
+		return nil, err
+	}
+	a.logger.Info("audit", "action", "recheck member", "by", "API key "+c.key.Name, "address", c.RemoteAddr,
 		"member", member, "connections", result.Connections, "missing", len(result.Missing))
 	return result, nil
 }

@@ -41,6 +41,7 @@ func TestOperations(t *testing.T) {
 		{"POST /v1/members/ann/unread", `{"channels":["r","q"]}`, "unread of ann in [r q]"},
 		{"POST /v1/channels/r%2F1/members/ann/remove", "", "remove ann from r/1"},
 		{"POST /v1/members/ann/renew", "{}", "renew ann"},
+		{"POST /v1/members/ann/recheck", "", "recheck ann"},
 		{"PUT /v1/channels/r%2F1/messages/m1", `{"payload":{"n": 1}}`, `edit shop r/1 m1 {"n": 1}`},
 		{"DELETE /v1/channels/r%2F1/messages/m1", "", "delete r/1 m1"},
 		{"DELETE /v1/members/ann/messages", "", "erase ann"},

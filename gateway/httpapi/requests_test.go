@@ -124,6 +124,11 @@ func (b *backend) Remove(_ context.Context, channel, member string) (httpapi.Rem
 	return httpapi.Removed{Removed: 1}, b.err
 }
 
+func (b *backend) Recheck(_ context.Context, member string) (httpapi.Renewed, error) {
+	b.note("recheck %s", member)
+	return httpapi.Renewed{Connections: 1, Missing: make([]httpapi.Missing, 1)}, b.err
+}
+
 func (b *backend) Renew(_ context.Context, member string) (httpapi.Renewed, error) {
 	b.note("renew %s", member)
 	return httpapi.Renewed{Connections: 1, Missing: make([]httpapi.Missing, 1)}, b.err

@@ -23,6 +23,9 @@ const (
 	CodeNotJoined ErrorCode = "not_joined"
 	// CodeForbidden rejects a request that the member has no permission for.
 	CodeForbidden ErrorCode = "forbidden"
+	// CodeRejected rejects a message or data that the app's backend has refused. The message is the
+	// backend's reason.
+	CodeRejected ErrorCode = "rejected"
 	// CodeNotFound rejects a request about a message that is not stored, or was deleted.
 	CodeNotFound ErrorCode = "not_found"
 	// CodeTooLarge rejects a message that is over a size limit.
@@ -32,14 +35,15 @@ const (
 	// CodeTooManyChannels rejects a join that would exceed the limit of channels per connection or per
 	// member.
 	CodeTooManyChannels ErrorCode = "too_many_channels"
-	// CodeUnavailable rejects a request because the gateway is full, starting or draining.
+	// CodeUnavailable rejects a request because the gateway is full, starting or draining, or because
+	// a check has failed.
 	CodeUnavailable ErrorCode = "unavailable"
 )
 
 // ErrorCodes returns all codes in the order of the documentation.
 func ErrorCodes() []ErrorCode {
 	return []ErrorCode{
-		CodeBadRequest, CodeUnknownType, CodeReservedType, CodeNotJoined, CodeForbidden,
+		CodeBadRequest, CodeUnknownType, CodeReservedType, CodeNotJoined, CodeForbidden, CodeRejected,
 		CodeNotFound, CodeTooLarge, CodeRateLimited, CodeTooManyChannels, CodeUnavailable,
 	}
 }

@@ -45,7 +45,7 @@ func (s *Session) logError(err *protocol.Error, span *telemetry.Span) {
 	level := slog.LevelDebug
 	switch err.Code {
 	case protocol.CodeForbidden, protocol.CodeRateLimited, protocol.CodeTooManyChannels, protocol.CodeTooLarge,
-		protocol.CodeUnavailable:
+		protocol.CodeUnavailable, protocol.CodeRejected:
 		level = slog.LevelInfo
 	default:
 	}

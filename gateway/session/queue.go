@@ -59,9 +59,12 @@ const (
 	largeAnswer = 1 << 10
 )
 
+// hasEarlier reports whether earlier requests still wait for their answers. The caller holds turn.
+func (s *Session) hasEarlier() bool { return s.queue.Load() != nil || s.isOvertaking() }
+
 // answer sends a frame after the answers to all earlier requests.
 func (s *Session) answer(frame []byte) {
-	if s.queue.Load() == nil {
+	if !s.hasEarlier() {
 		s.Send(frame)
 		return
 	}
@@ -71,7 +74,7 @@ func (s *Session) answer(frame []byte) {
 // reserve returns the place of an answer that is not known yet, for answerAt. Later answers don't
 // wait for it.
 func (s *Session) reserve() *job {
-	if s.queue.Load() == nil {
+	if !s.hasEarlier() {
 		return nil
 	}
 	place := new(job)
@@ -98,7 +101,7 @@ func (s *Session) answerAt(place *job, frame []byte) {
 // inOrder completes a request after all earlier ones: now, if nothing has to wait, and otherwise in
 // the queue. The caller holds turn.
 func (s *Session) inOrder(r *protocol.Request, j *job) *protocol.Error {
-	if j.slow || s.queue.Load() != nil {
+	if j.slow || s.hasEarlier() {
 		j.request, j.id, j.channel, j.mid = r.Type, r.ID, r.Channel, r.MID
 		j.bytes += len(r.Channel) + len(r.MID) + len(r.After) + len(r.Before)
 		j.span, s.span = s.span, nil
@@ -117,6 +120,10 @@ func (s *Session) inOrder(r *protocol.Request, j *job) *protocol.Error {
 }
 
 func (s *Session) push(j *job) {
+	if s.isOvertaking() {
+		s.lane.add(laneEntry{answer: j, bytes: j.bytes})
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	q := s.queue.Load()

@@ -53,11 +53,10 @@ const busyMs = 1000
 func (s *Session) received(kind int, reader io.Reader) next {
 	now := s.server.opts.Clock()
 	last := s.heard.Swap(now)
-	s.backToBack = now == last
 	if s.closing.Load() != 0 {
 		return keepReading // drain the socket, so that the close frame arrives
 	}
-	request, err := s.message(kind, reader)
+	request, err := s.message(kind, reader, now == last)
 	if err != nil {
 		s.readFailed(err)
 		return stopReading
@@ -73,6 +72,7 @@ func (s *Session) readFailed(err error) {
 		s.tooLarge(int64(s.server.opts.Limits.MessageBytes))
 	}
 	s.checkProtocolError(err)
+	s.awaitLane()
 	s.finish()
 	s.server.opts.Exit()
 }
@@ -119,7 +119,7 @@ func (s *Session) onClientClose(code int, _ string) error {
 const keepBuffer = 2 * freeBytes
 
 // message reads a complete message, which may be fragmented, and handles it.
-func (s *Session) message(kind int, reader io.Reader) (protocol.RequestType, error) {
+func (s *Session) message(kind int, reader io.Reader, backToBack bool) (protocol.RequestType, error) {
 	buf := s.server.buffers.Get().(*bytes.Buffer)
 	defer func() {
 		if buf.Cap() <= keepBuffer {
@@ -139,16 +139,21 @@ func (s *Session) message(kind int, reader io.Reader) (protocol.RequestType, err
 		s.tooLarge(limit)
 		return "", nil
 	}
-	return s.frame(kind, buf.Bytes()), nil
+	return s.frame(kind, buf.Bytes(), backToBack), nil
 }
 
 // frame handles a complete message. It returns the request's type, or "" if the message is invalid.
-func (s *Session) frame(kind int, data []byte) protocol.RequestType {
+func (s *Session) frame(kind int, data []byte, backToBack bool) protocol.RequestType {
 	s.turn.Lock()
+	s.backToBack = backToBack
+	s.lane.setOvertaking(true)
 	request := s.handleFrame(kind, data)
+	s.lane.setOvertaking(false)
+	full := s.fullLane()
 	s.turn.Unlock()
 	s.runTasks()
 	s.awaitQueue()
+	s.awaitRoomIn(full)
 	return request
 }
 
@@ -177,12 +182,23 @@ func (s *Session) handleFrame(kind int, data []byte) protocol.RequestType {
 		return ""
 	}
 	s.server.metrics.requests[req.Type].Inc()
-	if err := s.handle(&req); err != nil {
-		s.answer(s.failed(err, req.Type, req.ID, req.Channel, s.span))
+	s.dispatch(&req, len(data))
+	return req.Type
+}
+
+// execute handles a request and answers any error. It returns false, without any effect, if the
+// request belongs in the lane.
+func (s *Session) execute(r *protocol.Request) (done bool) {
+	err := s.handle(r)
+	if err == errMustWait { //nolint:errorlint // never wrapped
+		return false
+	}
+	if err != nil {
+		s.answer(s.failed(err, r.Type, r.ID, r.Channel, s.span))
 		s.limitAbuse(err)
 	}
 	s.endTrace()
-	return req.Type
+	return true
 }
 
 // limitAbuse closes connections that send too many invalid tokens, which are expensive to verify,

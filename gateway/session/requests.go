@@ -116,7 +116,7 @@ func (s *Session) resume(after string, limit int, reply func(protocol.JoinReply)
 }
 
 func (s *Session) presence(r *protocol.Request) *protocol.Error {
-	if err := s.client.Allow(auth.Presence, r.Channel); err != nil || r.ID == "" {
+	if err := s.client.Require(auth.Presence, r.Channel); err != nil || r.ID == "" {
 		return err
 	}
 	id, channel := r.ID, r.Channel
@@ -257,6 +257,9 @@ func (s *Session) publish(r *protocol.Request) *protocol.Error {
 	if err := s.server.opts.Actions.CheckAbout(r.Channel, &m.Scope); err != nil {
 		return err
 	}
+	if err := s.client.CheckPublish(&m); err != nil {
+		return err
+	}
 	replyLater := r.ID != "" && r.Signal == nil && s.server.opts.Actions.HasHistory(r.Channel)
 	if replyLater {
 		s.expectAnswers()
@@ -289,6 +292,9 @@ func (s *Session) change(r *protocol.Request) *protocol.Error {
 	change := actions.ChangeRequest{Channel: r.Channel, MID: r.MID}
 	if r.Type == protocol.Edit {
 		change.Payload = bytes.Clone(r.Payload)
+	}
+	if err := s.client.CheckEdit(change); err != nil {
+		return err
 	}
 	id, request := r.ID, r.Type // capturing r would keep the frame
 	if id != "" {

@@ -115,6 +115,8 @@ type Server struct {
 	// connection. closeNoticeRate limits how many there are per second.
 	closeNotices    atomic.Int64
 	closeNoticeRate *rate.Limiter
+	// refreshes has the goroutines that refresh grants for the sweep.
+	refreshes sync.WaitGroup
 }
 
 // New returns a server. Its waits end when ctx is done. Call [Server.Run] as well.

@@ -61,6 +61,8 @@ type Session struct {
 	endsAt atomic.Int64
 	// closing is the close code, once the session is closing. It is set only once.
 	closing atomic.Uint32
+	// refreshAt is when the grants are refreshed, in seconds of the gateway's clock, or 0 for never.
+	refreshAt atomic.Uint32
 
 	moves drain.Moves
 
@@ -84,6 +86,8 @@ type Session struct {
 	// unanswered has an entry for each publish that is not answered yet. It is nil if there was none
 	// in a channel with history.
 	unanswered chan struct{}
+	// lane is nil unless a request waits for a check.
+	lane *lane
 
 	// issued is when the token was issued, in Unix milliseconds. In other protocols, it is when the
 	// connection was accepted. renewFrom is 0, unless the client was asked for a new token, issued at
@@ -167,6 +171,7 @@ func (srv *Server) start(s *Session, held *limits.Slot) bool {
 	} else {
 		s.welcome()
 	}
+	s.scheduleRefresh()
 	srv.sessions.add(s)
 	srv.members.add(s)
 	s.renewIfRevoked()
@@ -349,13 +354,22 @@ func (s *Session) renew(r *protocol.Request) *protocol.Error {
 	if said, ok := errors.AsType[*auth.Error](s.server.checkIssued(&identity)); ok {
 		return renewRefused(protocol.ErrorCode(said.Code), said.Message)
 	}
+	may := s.server.opts.Rules.For(identity.Subject)
+	if s.client.NeedsGrantsFor(&may) {
+		if s.lane == nil || s.lane.overtaking {
+			return errMustWait
+		}
+		if err := s.client.AskBeforePermit(&may); err != nil {
+			return err
+		}
+	}
 	s.issued, s.renewFrom = identity.Issued.UnixMilli(), 0
 	var expires int64
 	if !identity.Expires.IsZero() {
 		expires = identity.Expires.UnixMilli()
 	}
 	s.expires.Store(expires)
-	for _, lost := range s.client.Permit(s.server.opts.Rules.For(identity.Subject), identity.Info) {
+	for _, lost := range s.client.Permit(may, identity.Info) {
 		s.refuse(lost)
 	}
 	s.server.metrics.renewed.Inc()

@@ -376,7 +376,7 @@ func TestRetryAfterRoundsUp(t *testing.T) {
 func TestLargeBuffersAreNotKept(t *testing.T) {
 	srv, _ := newServer(t, nil)
 	cut := io.MultiReader(strings.NewReader(strings.Repeat("x", 30<<10)), iotest.ErrReader(io.ErrUnexpectedEOF))
-	_, err := (&Session{server: srv}).message(websocket.TextMessage, cut)
+	_, err := (&Session{server: srv}).message(websocket.TextMessage, cut, false)
 	require.Error(t, err)
 	require.Zero(t, srv.unfinished.Load())
 	require.LessOrEqual(t, srv.buffers.Get().(*bytes.Buffer).Cap(), 2*freeBytes)

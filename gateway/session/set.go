@@ -144,6 +144,7 @@ func (srv *Server) Run() {
 	period := min(sweepPeriod, srv.opts.Heartbeat/4)
 	ticker := time.NewTicker(period / setShards)
 	defer ticker.Stop()
+	defer srv.refreshes.Wait()
 	var batch []*Session
 	for i := 0; ; i = (i + 1) % setShards {
 		select {
@@ -165,6 +166,7 @@ func (s *Session) check(now, wall int64) {
 	if s.closing.Load() != 0 {
 		return
 	}
+	s.refreshIfDue(now)
 	expires := s.expires.Load()
 	heartbeat := s.server.opts.Heartbeat.Milliseconds()
 	switch {

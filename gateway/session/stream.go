@@ -87,7 +87,7 @@ func (srv *Server) beginStream(w http.ResponseWriter, r *http.Request, query str
 		return refused
 	}
 	s := srv.newSession(r, identity, held.Addr(), streamWire{})
-	if refused := s.checkJoins(query); refused != nil {
+	if refused := s.admitJoins(query); refused != nil {
 		return refused
 	}
 	socket, refused := srv.hijack(w, s)
@@ -108,13 +108,30 @@ func (srv *Server) beginStream(w http.ResponseWriter, r *http.Request, query str
 	return nil
 }
 
-// checkJoins checks permissions and rates for all channels before the stream starts, because
-// afterwards it is too late for an HTTP status.
-func (s *Session) checkJoins(query streamQuery) *refusal {
-	for _, c := range query.channels {
-		if err := s.client.AllowJoin(actions.Join{Channel: c.name, Presence: c.presence, Data: c.data}); err != nil {
-			return &refusal{http.StatusForbidden, err.Code, err.Message, "forbidden", 0, nil, 0}
+// admitJoins decides about all channels before the stream starts, because afterwards it is too late
+// for an HTTP status.
+func (s *Session) admitJoins(query streamQuery) (refused *refusal) {
+	s.turn.Lock() // nobody else knows the session yet, so it has no tasks
+	defer s.turn.Unlock()
+	err := s.client.AdmitJoins(func() *protocol.Error {
+		if refused = s.limitJoins(query); refused != nil {
+			return &protocol.Error{Code: refused.code}
 		}
+		return nil
+	}, query.joins()...)
+	switch {
+	case err == nil, refused != nil:
+		return refused
+	case err.Code == protocol.CodeUnavailable:
+		return unavailableUntil("check", err.Message, time.Duration(err.RetryAfterMs)*time.Millisecond)
+	default:
+		return &refusal{http.StatusForbidden, err.Code, err.Message, "forbidden", 0, nil, 0}
+	}
+}
+
+// limitJoins applies the limits for data and the gateway's rate to all channels of a stream.
+func (s *Session) limitJoins(query streamQuery) *refusal {
+	for _, c := range query.channels {
 		if err := s.client.CheckData(c.data); err != nil {
 			return badStreamRequest(http.StatusBadRequest, err.Code, err.Message)
 		}
@@ -127,6 +144,14 @@ func (s *Session) checkJoins(query streamQuery) *refusal {
 		}
 	}
 	return nil
+}
+
+func (q *streamQuery) joins() []actions.Join {
+	joins := make([]actions.Join, len(q.channels))
+	for i, c := range q.channels {
+		joins[i] = actions.Join{Channel: c.name, Presence: c.presence, Data: c.data}
+	}
+	return joins
 }
 
 // hijack hands the request's connection to the pool. If the pool is closed, it returns neither a
@@ -156,6 +181,7 @@ func (srv *Server) hijack(w http.ResponseWriter, s *Session) (*fanout.Socket, *r
 func (s *Session) serveStream(query streamQuery) {
 	s.turn.Lock()
 	joined := s.joinAll(query)
+	s.client.EndRequest()
 	s.turn.Unlock()
 	s.runTasks()
 	if joined {
@@ -167,6 +193,13 @@ func (s *Session) serveStream(query streamQuery) {
 // joinAll joins the channels in order. If the hub refuses one, the stream ends, because its client
 // can only retry by reconnecting.
 func (s *Session) joinAll(query streamQuery) bool {
+	// A recheck cannot find the session before it has started.
+	if refused := s.client.ConfirmJoins(query.joins()...); refused != nil {
+		refused.Request = protocol.Join
+		s.refuse(refused)
+		s.End(protocol.CloseAtCapacity, refused.Message)
+		return false
+	}
 	for _, c := range query.channels {
 		s.server.metrics.requests[protocol.Join].Inc()
 		span := s.trace("join")
@@ -426,6 +459,8 @@ func streamTitle(code protocol.ErrorCode) string {
 		return "Too many channels"
 	case protocol.CodeForbidden:
 		return "Forbidden"
+	case protocol.CodeRejected:
+		return "Rejected"
 	case protocol.CodeRateLimited:
 		return "Too many connections"
 	case protocol.CodeUnavailable:

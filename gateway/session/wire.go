@@ -112,6 +112,9 @@ func (s *Session) AppID() string {
 // may call it, while it handles a message.
 func (s *Session) Publish(m actions.Message, except protocol.Except) *protocol.Error {
 	begin := time.Now()
+	if err := s.client.CheckPublish(&m); err != nil {
+		return err
+	}
 	if !s.backToBack {
 		s.server.opts.Pool.Cork()
 		defer s.server.opts.Pool.Uncork()

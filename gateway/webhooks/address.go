@@ -9,17 +9,17 @@ import (
 	"time"
 )
 
-// newClient returns a client that follows no redirects and uses no proxy. Unless private is set, it
+// NewClient returns a client that follows no redirects and uses no proxy. Unless private is set, it
 // only connects to public addresses. It checks addresses after name resolution, so a public name
-// can't lead to a private address.
-func newClient(private bool) *http.Client {
+// can't lead to a private address. It keeps up to idle connections open.
+func NewClient(private bool, idle int) *http.Client {
 	dialer := &net.Dialer{Timeout: requestTimeout}
 	if !private {
 		dialer.Control = func(_, address string, _ syscall.RawConn) error { return checkPublic(address) }
 	}
 	return &http.Client{
 		Transport: &http.Transport{
-			DialContext: dialer.DialContext, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 1,
+			DialContext: dialer.DialContext, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: idle,
 			IdleConnTimeout: time.Minute, MaxResponseHeaderBytes: 64 << 10,
 		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },

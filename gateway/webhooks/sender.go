@@ -77,7 +77,7 @@ type Failure struct {
 func newSender(opts *Options, t *Target) *sender {
 	return &sender{
 		hook:   &hook{key: t.Key, wants: t.Wants},
-		target: t, opts: opts, client: newClient(t.Private),
+		target: t, opts: opts, client: NewClient(t.Private, 1),
 		wake: make(chan struct{}, 1),
 	}
 }
@@ -198,17 +198,11 @@ func (s *sender) send(ctx context.Context, events []Event) error {
 	if err != nil {
 		return fmt.Errorf("encode events: %w", err)
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.target.URL, bytes.NewReader(body))
-	if err != nil {
-		return withoutURL(err)
-	}
-	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("User-Agent", "Starling")
 	// The ID depends only on the events, so that endpoints recognize retries by any gateway.
-	s.target.Format.sign(request.Header, events[0].ID+"."+strconv.Itoa(len(events)), now, body)
-	response, err := s.client.Do(request)
+	id := events[0].ID + "." + strconv.Itoa(len(events))
+	response, err := s.target.Format.Post(ctx, s.client, s.target.URL, id, now, body)
 	if err != nil {
-		return withoutURL(err)
+		return err
 	}
 	defer func() { _ = response.Body.Close() }()
 	_, _ = io.CopyN(io.Discard, response.Body, 64<<10) // allows reusing the connection
@@ -216,6 +210,23 @@ func (s *sender) send(ctx context.Context, events []Event) error {
 		return &statusError{response.Status, response.StatusCode, response.Header.Get("Retry-After")}
 	}
 	return nil
+}
+
+// Post sends a signed request. Its errors do not contain the URL.
+func (f Format) Post(
+	ctx context.Context, client *http.Client, to, id string, now time.Time, body []byte,
+) (*http.Response, error) {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
+	if err != nil {
+		return nil, withoutURL(err)
+	}
+	request.Header.Set("Content-Type", "application/json")
+	request.Header.Set("User-Agent", "Starling")
+	// This is not sent, but makes the client try again if the server has just closed the connection.
+	request.Header["Idempotency-Key"] = nil
+	f.sign(request.Header, id, now, body)
+	response, err := client.Do(request)
+	return response, withoutURL(err)
 }
 
 // withoutURL removes the URL from an error, because it may contain a token.

@@ -283,12 +283,14 @@ spec:
                               type: string
                             type:
                               description: |-
-                                type is Everyone (everyone who may connect), Member (members identified by a token) or Claim
-                                (members whose token has one of the values in the claim).
+                                type is Everyone (everyone who may connect), Member (members identified by a token), Claim
+                                (members whose token has one of the values in the claim) or Backend (checks.url says which of the
+                                rule's actions a member gets).
                               enum:
                               - Everyone
                               - Member
                               - Claim
+                              - Backend
                               type: string
                             values:
                               description: values are the accepted values of the claim,
@@ -529,6 +531,72 @@ spec:
                     maximum: 1073741824
                     minimum: 1024
                     type: integer
+                type: object
+              checks:
+                description: checks lets your backend decide what members may do,
+                  and refuse their messages and data.
+                properties:
+                  allowPrivateNetworks:
+                    description: |-
+                      allowPrivateNetworks also permits private, loopback and link-local addresses, such as those of
+                      services in the same Kubernetes cluster.
+                    type: boolean
+                  data:
+                    description: |-
+                      data are patterns, like those of messages, for the channels in which the endpoint must accept the
+                      data that members set.
+                    items:
+                      maxLength: 200
+                      minLength: 1
+                      pattern: ^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: set
+                  messages:
+                    description: |-
+                      messages are patterns for the channels in which the endpoint must accept what clients publish and
+                      edit: 1 to 200 characters without braces and with at most four *, which must not be adjacent.
+                    items:
+                      maxLength: 200
+                      minLength: 1
+                      pattern: ^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: set
+                  secretRef:
+                    description: |-
+                      secretRef refers to the key that signs the requests, as for webhooks: whsec_ followed by 24 to 64
+                      random bytes in base64. Changes to the Secret apply without a restart.
+                    properties:
+                      key:
+                        description: key is the key in the Secret's data.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                      name:
+                        description: name is the Secret's name.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                    required:
+                    - key
+                    - name
+                    type: object
+                  url:
+                    description: |-
+                      url is the endpoint that answers checks, such as https://app.example.com/starling. Redirects are
+                      not followed.
+                    maxLength: 2048
+                    minLength: 1
+                    pattern: ^https?://([a-zA-Z0-9._-]+|\[[0-9a-fA-F:.]+\])(:[0-9]{1,5})?([/?][^\s#]*)?$
+                    type: string
+                required:
+                - secretRef
+                - url
                 type: object
               connection:
                 description: connection configures the connections of clients.

@@ -1,0 +1,244 @@
+package actions
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/protocol"
+)
+
+// A Waiter is a connection whose requests can wait for checks. With [Options.Checks] or
+// [Options.Sources], every client's connection must be one.
+type Waiter interface {
+	// Await calls wait, and lets others use the client meanwhile. They must not make requests that
+	// wait, too. It returns an error if the current request must not continue.
+	Await(wait func()) *protocol.Error
+	// Notify tells the client what it has lost with a grant.
+	Notify(lost *protocol.Error)
+}
+
+// checked is the state of a client that has needed a check.
+type checked struct {
+	grants
+	// failedUntil is when the client may need a check again after one has failed, by the clock.
+	// retryAfterMs is the delay that it got.
+	failedUntil, retryAfterMs int64
+}
+
+func (c *Client) state() *checked {
+	if c.checked == nil {
+		c.checked = new(checked)
+	}
+	return c.checked
+}
+
+// MayWait reports whether a request may wait for a check. For an auth request, see
+// [Client.NeedsGrantsFor].
+func (c *Client) MayWait(r *protocol.Request) bool {
+	backend := c.actions.opts.Checks
+	switch r.Type {
+	case protocol.Typing, protocol.Leave, protocol.Ping, protocol.Auth:
+		return false
+	case protocol.Publish:
+		return backend.Covers(checks.Message, r.Channel)
+	case protocol.Update:
+		return backend.Covers(checks.Data, r.Channel)
+	case protocol.Join:
+		return c.needsCheck(Join{Channel: r.Channel, Data: r.Data})
+	case protocol.Edit:
+		return backend.Covers(checks.Message, r.Channel) || c.mustAsk(anyAction, r.Channel)
+	default:
+		mustAsk := func(channel string) bool { return c.mustAsk(anyAction, channel) }
+		return r.Channel != "" && mustAsk(r.Channel) || slices.ContainsFunc(r.Channels, mustAsk)
+	}
+}
+
+// checkRetry is the shortest delay after a failed check. The longest is twice that.
+const checkRetry = time.Second
+
+// await makes the current request wait for a check. After a failure, it refuses all checks until
+// the client retries, so that later messages cannot overtake the failed one.
+func (c *Client) await(check func() error) *protocol.Error {
+	state := c.state()
+	if !c.isFailing() {
+		var failure error
+		if err := c.conn.(Waiter).Await(func() { failure = check() }); err != nil || failure == nil {
+			return err
+		}
+		state.retryAfterMs = (checkRetry + rand.N(checkRetry)).Milliseconds()
+		state.failedUntil = c.actions.opts.Clock() + state.retryAfterMs
+	}
+	err := protocol.Errorf(protocol.CodeUnavailable, "the request cannot be checked right now: try again later")
+	err.RetryAfterMs = state.retryAfterMs
+	return err
+}
+
+func (c *Client) isFailing() bool {
+	return c.checked != nil && c.actions.opts.Clock() < c.checked.failedUntil
+}
+
+// maxReasonBytes limits the reason that a client gets for a rejection.
+const maxReasonBytes = 200
+
+// submit returns an error unless the backend accepts all checks.
+func (c *Client) submit(ctx context.Context, kind checks.Kind, list ...checks.Check) (rejected *protocol.Error) {
+	if len(list) == 0 {
+		return nil
+	}
+	err := c.await(func() error {
+		for i, r := range c.actions.opts.Checks.Ask(ctx, kind, list...) {
+			if r.Err != nil {
+				return r.Err
+			}
+			if !r.Accept {
+				reason := strings.ToValidUTF8(r.Reason[:min(len(r.Reason), maxReasonBytes)], "")
+				rejected = &protocol.Error{
+					Code: protocol.CodeRejected, Message: cmp.Or(reason, "rejected by the application"),
+					Channel: list[i].Channel,
+				}
+				break
+			}
+		}
+		return nil
+	})
+	return cmp.Or(err, rejected)
+}
+
+// checksData reports whether the backend must accept a join's data. It has signed that of Pusher's
+// clients itself.
+func (c *Client) checksData(j Join) bool {
+	return j.Data != nil && j.Signed == "" && c.actions.opts.Checks.Covers(checks.Data, j.Channel)
+}
+
+func (c *Client) needsCheck(j Join) bool {
+	return c.needsGrant(anyAction, j.Channel) || c.checksData(j)
+}
+
+// AdmitJoins decides whether the client may join all of the channels, and may wait for checks. limit
+// applies the caller's rates, before any check. Afterwards, call [Client.Join] with Checked.
+func (c *Client) AdmitJoins(limit func() *protocol.Error, joins ...Join) *protocol.Error {
+	var data []checks.Check
+	for _, j := range joins {
+		if j.Signed == "" && !c.needsGrant(anyAction, j.Channel) {
+			if err := c.AllowJoin(j); err != nil {
+				return err
+			}
+		}
+		if c.checksData(j) {
+			data = append(data, checks.Check{Member: c.member, Channel: j.Channel, Data: j.Data})
+		}
+	}
+	if err := limit(); err != nil || !slices.ContainsFunc(joins, c.needsCheck) {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(c.actions.ctx, checks.Timeout)
+	defer cancel()
+	if err := c.grantJoins(ctx, joins); err != nil || len(data) == 0 {
+		return err
+	}
+	if err := c.submit(ctx, checks.Data, data...); err != nil {
+		return err
+	}
+	return c.ConfirmJoins(joins...)
+}
+
+// ConfirmJoins tests the permissions again if time has passed since [Client.AdmitJoins]. It waits
+// for new grants if [Actions.Discard] was called.
+func (c *Client) ConfirmJoins(joins ...Join) *protocol.Error {
+	if c.checked == nil || c.checked.version == c.version() {
+		return c.allowJoins(joins)
+	}
+	ctx, cancel := context.WithTimeout(c.actions.ctx, checks.Timeout)
+	defer cancel()
+	return c.grantJoins(ctx, joins)
+}
+
+func (c *Client) grantJoins(ctx context.Context, joins []Join) *protocol.Error {
+	channels := make([]string, len(joins))
+	for i, j := range joins {
+		channels[i] = j.Channel
+	}
+	wanted := func(source auth.Source, channel string) bool { return c.couldAdd(source, anyAction, channel) }
+	if err := c.obtain(ctx, channels, wanted); err != nil {
+		return err
+	}
+	return c.allowJoins(joins)
+}
+
+func (c *Client) allowJoins(joins []Join) *protocol.Error {
+	for _, j := range joins {
+		if err := c.AllowJoin(j); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// CheckPublish waits until the backend has accepted a message, if its channel is checked. Call it
+// between [Client.AdmitMessage] and [Client.Publish]. A retry of a published key is not checked.
+func (c *Client) CheckPublish(m *Message) *protocol.Error {
+	a, member := c.actions, c.memberIn(m.Channel)
+	if !a.opts.Checks.Covers(checks.Message, m.Channel) {
+		return nil
+	}
+	if m.repeats = a.opts.Keys.First(member, m.Channel, m.Scope.Key); m.repeats != "" {
+		return nil
+	}
+	check := checks.Check{Member: member, Channel: m.Channel, Type: m.Type, Payload: m.Payload, About: m.Scope.About}
+	if len(check.Payload) == 0 {
+		check.Payload = json.RawMessage("null")
+	}
+	if err := c.submit(a.ctx, checks.Message, check); err != nil {
+		return err
+	}
+	return c.allowMessage(auth.Publish, m.Channel)
+}
+
+// checkUpdate waits until the backend has accepted a member's data.
+func (c *Client) checkUpdate(channel string, data json.RawMessage) *protocol.Error {
+	check := checks.Check{Member: c.memberIn(channel), Channel: channel, Data: data}
+	if err := c.submit(c.actions.ctx, checks.Data, check); err != nil {
+		return err
+	}
+	return c.allowMessage(auth.Presence, channel)
+}
+
+// CheckEdit waits until the backend has accepted an edit, if its channel is checked. Call it between
+// [Client.AdmitChange] and [Client.Change]. The backend only sees edits that the member may make.
+func (c *Client) CheckEdit(change ChangeRequest) *protocol.Error {
+	a := c.actions
+	if change.Payload == nil || !a.opts.Checks.Covers(checks.Message, change.Channel) {
+		return nil
+	}
+	check := checks.Check{
+		Member: c.memberIn(change.Channel), Channel: change.Channel, MID: change.MID, Payload: change.Payload,
+	}
+	mayChange, wasJoined := c.mayChange(change.Channel), c.channels.has(change.Channel)
+	var refused *protocol.Error
+	err := c.await(func() error {
+		ctx, cancel := context.WithTimeout(a.ctx, MaxWait)
+		defer cancel()
+		target, err := a.findTarget(ctx, change, mayChange)
+		if refused = err; err == nil {
+			check.Type = target.Type
+		}
+		return nil
+	})
+	if err = cmp.Or(err, refused); err != nil {
+		return err
+	}
+	if err := c.submit(a.ctx, checks.Message, check); err != nil {
+		return err
+	}
+	if wasJoined || c.checked.version != c.version() { // it has no grant any more if it was removed
+		return c.borrow(auth.Edit|auth.Publish, change.Channel)
+	}
+	return nil // Change tests the permissions again
+}

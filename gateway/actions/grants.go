@@ -1,0 +1,287 @@
+package actions
+
+import (
+	"context"
+	"hash/maphash"
+	"slices"
+	"sync/atomic"
+
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/protocol"
+)
+
+// A Source gives grants: it says what members may do in channels, within the limits of its rules.
+type Source interface {
+	// Access returns a member's actions in each channel, at the latest when ctx is done. Channels
+	// that the result lacks get none or, after an error, have no answer. It is called concurrently.
+	Access(ctx context.Context, member string, channels []string) (map[string]auth.Action, error)
+}
+
+// anyAction has all actions.
+const anyAction = ^auth.Action(0)
+
+// A grant is a source's answer about one channel. The rules are applied when it is used, because a
+// new token can change which ones match.
+type grant struct {
+	allow auth.Action
+	// question is the number of the question, so that a late answer cannot replace a newer one.
+	question uint32
+}
+
+// grants are the grants of one connection.
+type grants struct {
+	byChannel map[string][auth.Sources]grant
+	// lent has the channels that the current request has asked about without having joined them.
+	lent []string
+	// questions counts the questions, and tokens the new tokens.
+	questions, tokens uint32
+	// version is [Client.version] at the time of the current request's grants.
+	version uint32
+}
+
+// discards counts the calls of [Actions.Discard], by a hash of the member. If members share a
+// counter, a check is repeated needlessly.
+type discards struct {
+	seed   maphash.Seed
+	counts [4096]atomic.Uint32
+}
+
+func (d *discards) of(member string) *atomic.Uint32 {
+	return &d.counts[maphash.String(d.seed, member)%uint64(len(d.counts))]
+}
+
+// Discard makes a member's requests that wait for grants ask again. Call it after the member's
+// permissions have changed, before [Client.Refresh].
+func (a *Actions) Discard(member string) { a.discards.of(member).Add(1) }
+
+// HasSource reports whether rules use a source.
+func (a *Actions) HasSource(source auth.Source) bool { return a.opts.Sources[source] != nil }
+
+// version changes when pending answers become outdated.
+func (c *Client) version() uint32 { return c.actions.discards.of(c.member).Load() + c.state().tokens }
+
+// allowed returns those of the actions that the token, the rules and the grants allow in a channel.
+func (c *Client) allowed(may *auth.Permissions, actions auth.Action, channel string) auth.Action {
+	allowed := may.Among(actions, channel)
+	if allowed != actions && c.checked != nil {
+		for source, g := range c.checked.byChannel[channel] {
+			if g.allow&actions != 0 {
+				allowed |= g.allow & actions & may.Grantable(auth.Source(source), channel)
+			}
+		}
+	}
+	return allowed
+}
+
+// has reports whether all of the actions are allowed in a channel.
+func (c *Client) has(actions auth.Action, channel string) bool {
+	return c.allowed(&c.may, actions, channel) == actions
+}
+
+// couldAdd reports whether a source could allow one of the actions that the token and the other
+// rules do not.
+func (c *Client) couldAdd(source auth.Source, actions auth.Action, channel string) bool {
+	if !c.actions.HasSource(source) {
+		return false
+	}
+	grantable := actions & c.may.Grantable(source, channel)
+	return grantable != 0 && !c.may.Allow(grantable, channel)
+}
+
+// needsGrant is like couldAdd for any source.
+func (c *Client) needsGrant(actions auth.Action, channel string) bool {
+	for source := range auth.Sources {
+		if c.couldAdd(source, actions, channel) {
+			return true
+		}
+	}
+	return false
+}
+
+// mustAsk reports whether a request other than a join has to ask for one of the actions.
+func (c *Client) mustAsk(actions auth.Action, channel string) bool {
+	return c.needsGrant(actions, channel) && !c.channels.has(channel)
+}
+
+// AdmitQuery checks the permission and the rates for a request that counts as a join. In a channel
+// that the client has not joined, it may wait for a grant.
+func (c *Client) AdmitQuery(action auth.Action, channel string) *protocol.Error {
+	if c.mustAsk(action, channel) {
+		return c.Require(action, channel)
+	}
+	if err := c.Allow(action, channel); err != nil {
+		return err
+	}
+	return c.limitReads(1)
+}
+
+// Require is like [Client.Allow], but may wait for a grant in a channel that the client has not
+// joined. That counts as a join.
+func (c *Client) Require(action auth.Action, channel string) *protocol.Error {
+	if err := c.borrowIfNeeded(action, channel); err != nil {
+		return err
+	}
+	return c.Allow(action, channel)
+}
+
+func (c *Client) borrowIfNeeded(actions auth.Action, channel string) *protocol.Error {
+	if !c.mustAsk(actions, channel) {
+		return nil
+	}
+	if err := c.limitReads(1); err != nil {
+		return err
+	}
+	return c.borrow(actions, channel)
+}
+
+// borrow gets grants for the current request in those channels that the client has not joined.
+func (c *Client) borrow(actions auth.Action, channels ...string) *protocol.Error {
+	if !slices.ContainsFunc(channels, func(channel string) bool { return c.mustAsk(actions, channel) }) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(c.actions.ctx, checks.Timeout)
+	defer cancel()
+	return c.obtain(ctx, channels, func(source auth.Source, channel string) bool {
+		return c.couldAdd(source, actions, channel) && !c.channels.has(channel)
+	})
+}
+
+// obtain asks each source about the channels that wanted selects, and waits for the grants.
+func (c *Client) obtain(ctx context.Context, channels []string, wanted func(auth.Source, string) bool) *protocol.Error {
+	for {
+		version := c.version()
+		var questions []*Question
+		for source := range auth.Sources {
+			if q := c.question(source, channels, wanted); q != nil {
+				questions = append(questions, q)
+			}
+		}
+		for _, q := range questions {
+			if err := c.await(func() error { return q.Ask(ctx) }); err != nil {
+				return err
+			}
+		}
+		if version == c.version() {
+			c.checked.version = version
+			for _, q := range questions {
+				q.apply(true)
+			}
+			return nil
+		}
+	}
+}
+
+// EndRequest drops the grants for channels that the client has not joined. Call it after each
+// request that may have waited.
+func (c *Client) EndRequest() {
+	if c.checked == nil {
+		return
+	}
+	for _, channel := range c.checked.lent {
+		if !c.channels.has(channel) {
+			delete(c.checked.byChannel, channel)
+		}
+	}
+	if c.checked.lent = nil; len(c.checked.byChannel) == 0 {
+		c.checked.byChannel = nil // maps never shrink
+	}
+}
+
+// forget removes what the client holds for a channel that it has left.
+func (c *Client) forget(channel string) {
+	c.channels.remove(channel)
+	c.release(channel)
+	if c.checked != nil {
+		delete(c.checked.byChannel, channel)
+	}
+}
+
+// NeedsGrantsFor reports whether [Client.AskBeforePermit] would wait.
+func (c *Client) NeedsGrantsFor(may *auth.Permissions) bool {
+	for source := range auth.Sources {
+		wouldLose := func(channel string) bool { return c.couldKeep(may, source, channel) }
+		if c.actions.HasSource(source) && slices.ContainsFunc(c.channels.names(), wouldLose) {
+			return true
+		}
+	}
+	return false
+}
+
+// AskBeforePermit gets grants for what the client would lose with new permissions.
+func (c *Client) AskBeforePermit(may *auth.Permissions) *protocol.Error {
+	ctx, cancel := context.WithTimeout(c.actions.ctx, checks.Timeout)
+	defer cancel()
+	return c.obtain(ctx, c.channels.names(), func(source auth.Source, channel string) bool {
+		return c.couldKeep(may, source, channel)
+	})
+}
+
+// couldKeep reports whether a source could grant something that new permissions would take away.
+func (c *Client) couldKeep(may *auth.Permissions, source auth.Source, channel string) bool {
+	had := c.allowed(&c.may, may.Grantable(source, channel), channel)
+	return c.actions.HasSource(source) && c.allowed(may, had, channel) != had
+}
+
+// A Question asks one source about some channels of a client.
+type Question struct {
+	client   *Client
+	source   auth.Source
+	number   uint32
+	channels []string
+	answers  map[string]auth.Action
+	failed   bool
+}
+
+// question returns nil if wanted selects none of the channels.
+func (c *Client) question(source auth.Source, channels []string, wanted func(auth.Source, string) bool) *Question {
+	channels = slices.DeleteFunc(slices.Clone(channels), func(channel string) bool { return !wanted(source, channel) })
+	if len(channels) == 0 {
+		return nil
+	}
+	c.state().questions++
+	return &Question{client: c, source: source, number: c.checked.questions, channels: channels}
+}
+
+// Refresh returns the question that renews a source's grants in the client's channels, or nil if
+// the source has no say there.
+func (c *Client) Refresh(source auth.Source) *Question {
+	return c.question(source, c.channels.names(), func(source auth.Source, channel string) bool {
+		return c.couldAdd(source, anyAction, channel)
+	})
+}
+
+// Ask waits for the source. It may run while the client is in use.
+func (q *Question) Ask(ctx context.Context) (err error) {
+	q.answers, err = q.client.actions.opts.Sources[q.source].Access(ctx, q.client.member, q.channels)
+	q.failed = err != nil
+	return err
+}
+
+// Apply replaces the grants for which Ask has an answer. The client loses what they no longer
+// allow, as with [Client.Permit]. Like the client's methods, it must not run concurrently with
+// them.
+func (q *Question) Apply() { q.apply(false) }
+
+// apply keeps grants for channels that the client has not joined only with lend.
+func (q *Question) apply(lend bool) {
+	c, held := q.client, q.client.checked
+	for _, channel := range q.channels {
+		allow, answered := q.answers[channel]
+		entry, joined := held.byChannel[channel], c.channels.has(channel)
+		if q.failed && !answered || !joined && !lend || entry[q.source].question > q.number {
+			continue
+		}
+		sawPresence := c.has(auth.Presence, channel)
+		if held.byChannel == nil {
+			held.byChannel = make(map[string][auth.Sources]grant)
+		}
+		entry[q.source] = grant{allow: allow, question: q.number}
+		held.byChannel[channel] = entry
+		if !joined {
+			held.lent = append(held.lent, channel)
+		} else if lost := c.enforce(channel, sawPresence); lost != nil {
+			c.conn.(Waiter).Notify(lost)
+		}
+	}
+}

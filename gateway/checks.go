@@ -1,0 +1,70 @@
+package gateway
+
+import (
+	"net/url"
+	"slices"
+
+	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/actions"
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/checks"
+)
+
+// completeWith is like complete, but does not require the settings that options replace.
+func (c Config) completeWith(opts Options) (Config, error) {
+	const standIn = "https://options.invalid"
+	if opts.Authenticator != nil {
+		c.Auth.Type, c.Auth.JWT = settings.JWT, &settings.Tokens{JWKSURL: standIn}
+	}
+	if opts.Check != nil {
+		c.Checks.URL, c.Checks.SecretRef = standIn, &settings.SecretKeyReference{Name: "options", Key: "options"}
+	}
+	c, err := c.complete()
+	if opts.Authenticator != nil {
+		c.Auth.Type, c.Auth.JWT = settings.Anonymous, nil
+	}
+	if opts.Check != nil {
+		c.Checks.URL, c.Checks.SecretRef = "", nil
+	}
+	return c, err
+}
+
+// newChecks returns nil without an endpoint or a function.
+func (b *builder) newChecks(answer checks.Func) *checks.Checker {
+	cfg := &b.cfg.Checks
+	name, closeIdle := "Options.Check", func() {}
+	if answer == nil {
+		if cfg.URL == "" {
+			return nil
+		}
+		endpoint := checks.NewEndpoint(cfg.URL, cfg.AllowPrivateNetworks, b.access.checks, b.ids.next)
+		answer, closeIdle = endpoint.Answer, endpoint.Close
+		if to, err := url.Parse(cfg.URL); err == nil {
+			name = to.Host // paths and queries can contain tokens
+		}
+	}
+	checker := checks.New(b.ctx, checks.Options{
+		Name: name, Answer: answer, Messages: auth.MatchChannels(cfg.Messages), Data: auth.MatchChannels(cfg.Data),
+		Logger: b.clientLog, Registerer: b.registry,
+	})
+	b.tasks.start(func() {
+		<-b.ctx.Done()
+		checker.Wait()
+		closeIdle()
+	})
+	return checker
+}
+
+// grantSources returns the sources that the rules use.
+func (b *builder) grantSources() (sources [auth.Sources]actions.Source) {
+	if b.hasRuleFor(settings.AudienceBackend) {
+		sources[auth.FromBackend] = b.checks
+	}
+	return sources
+}
+
+func (b *builder) hasRuleFor(audience settings.AudienceType) bool {
+	return slices.ContainsFunc(b.cfg.Auth.Rules, func(r settings.ChannelRule) bool {
+		return r.To != nil && r.To.Type == audience
+	})
+}

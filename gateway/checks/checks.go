@@ -1,0 +1,198 @@
+// Package checks asks an app's backend what members may do, and whether it accepts their messages
+// and data. Concurrent checks share requests. The package keeps no answers: connections hold them.
+package checks
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/starling-realtime/starling/gateway/auth"
+)
+
+// A Kind says what a check is about.
+type Kind string
+
+const (
+	// Access asks what a member may do in a channel.
+	Access Kind = "access"
+	// Message asks whether a member's publish, signal or edit is accepted.
+	Message Kind = "message"
+	// Data asks whether a member's data is accepted.
+	Data Kind = "data"
+)
+
+// A Check is one question. Fields that its kind does not have are empty.
+type Check struct {
+	Member  string `json:"member"`
+	Channel string `json:"channel"`
+	// Type and Payload are those of a message. MID is the message that an edit changes, and About the
+	// one that a new message belongs to.
+	Type    string          `json:"type,omitempty"`
+	Payload json.RawMessage `json:"payload,omitempty"`
+	MID     string          `json:"mid,omitempty"`
+	About   string          `json:"about,omitempty"`
+	// Data is the member's new data, or "null" to remove it.
+	Data json.RawMessage `json:"data,omitempty"`
+}
+
+// A Result is the answer to a check. The zero value allows and accepts nothing.
+type Result struct {
+	// Allow answers an [Access] check. Only actions that a Backend rule allows have an effect.
+	Allow auth.Action
+	// Accept answers the other kinds. If it is false, the client sees Reason, cut to 200 bytes.
+	Accept bool
+	Reason string
+	// Err fails this check alone, so that the client tries again.
+	Err error
+}
+
+// A Func answers up to 100 checks of one kind, with one result for each, in order. An error fails
+// all of them. It is called concurrently, must return when ctx is done, and must not modify checks.
+type Func func(ctx context.Context, kind Kind, checks []Check) ([]Result, error)
+
+// Timeout is how long a check may take, including its wait for a request.
+const Timeout = 2 * time.Second
+
+// The limits of requests. A larger check gets a request of its own.
+const (
+	maxOpen, maxChecks = 8, 100
+	maxRequestBytes    = 1 << 20
+	// envelopeBytes is more than a request needs besides its checks.
+	envelopeBytes = 64
+)
+
+// Options configure a [Checker]. All fields are required.
+type Options struct {
+	// Name identifies the backend in logs. It must not contain secrets.
+	Name   string
+	Answer Func
+	// Messages and Data report whether a channel's messages and data are checked.
+	Messages, Data func(channel string) bool
+	// Logger gets a message for each failed request, so it should sample.
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// A Checker asks the backend. All methods are safe for concurrent use.
+type Checker struct {
+	opts  Options
+	kinds map[Kind]*asker
+}
+
+// An asker handles the checks of one kind.
+type asker struct {
+	batcher                  *Batcher[Check, Result]
+	allowed, refused, failed prometheus.Counter
+	seconds                  prometheus.Observer
+	health                   health
+}
+
+// New returns a checker. Requests end when ctx is done.
+func New(ctx context.Context, opts Options) *Checker {
+	auto := promauto.With(opts.Registerer)
+	results := auto.NewCounterVec(prometheus.CounterOpts{
+		Name: "starling_checks_total", Help: "Checks by your backend, by kind and result: allowed, refused or failed.",
+	}, []string{"kind", "result"})
+	seconds := auto.NewHistogramVec(prometheus.HistogramOpts{
+		Name: "starling_check_seconds", Help: "Time that requests of clients and refreshes waited for checks, by kind.",
+		Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5},
+	}, []string{"kind"})
+	c := &Checker{opts: opts, kinds: make(map[Kind]*asker)}
+	for _, kind := range []Kind{Access, Message, Data} {
+		label := string(kind)
+		c.kinds[kind] = &asker{
+			allowed: results.WithLabelValues(label, "allowed"), refused: results.WithLabelValues(label, "refused"),
+			failed: results.WithLabelValues(label, "failed"), seconds: seconds.WithLabelValues(label),
+			batcher: NewBatcher(ctx, BatchOptions[Check, Result]{
+				Open: maxOpen, Items: maxChecks, Bytes: maxRequestBytes - envelopeBytes, Size: Check.size,
+				Call: func(ctx context.Context, list []Check) ([]Result, error) { return opts.Answer(ctx, kind, list) },
+			}),
+		}
+	}
+	return c
+}
+
+// size returns at least the length of the encoded check. Escapes in names take up to six bytes.
+func (c Check) size() int {
+	const fieldNames = 96
+	return fieldNames + 6*(len(c.Member)+len(c.Channel)+len(c.Type)+len(c.MID)+len(c.About)) +
+		len(c.Payload) + len(c.Data)
+}
+
+// Wait waits for the open requests, after the checker's context is done.
+func (c *Checker) Wait() {
+	for _, a := range c.kinds {
+		a.batcher.Wait()
+	}
+}
+
+// Covers reports whether a channel's messages, or its members' data, are checked. c may be nil.
+func (c *Checker) Covers(kind Kind, channel string) bool {
+	return c != nil && (kind == Message && c.opts.Messages(channel) || kind == Data && c.opts.Data(channel))
+}
+
+// Ask returns one result for each check, at the latest when ctx is done. It does not retain the
+// checks' payloads or data.
+func (c *Checker) Ask(ctx context.Context, kind Kind, list ...Check) []Result {
+	a, begin := c.kinds[kind], time.Now()
+	own := make([]Check, len(list))
+	for i, check := range list {
+		check.Payload, check.Data = bytes.Clone(check.Payload), bytes.Clone(check.Data)
+		own[i] = check
+	}
+	results, errs := a.batcher.Do(ctx, own)
+	a.seconds.Observe(time.Since(begin).Seconds())
+	var failure error
+	for i := range results {
+		r := &results[i]
+		if errs[i] != nil {
+			r.Err = errs[i]
+		}
+		if errors.Is(r.Err, context.DeadlineExceeded) {
+			r.Err = fmt.Errorf("no answer within %s", Timeout)
+		}
+		switch {
+		case errors.Is(r.Err, context.Canceled) && ctx.Err() != nil: // the gateway is closing
+		case r.Err != nil:
+			a.failed.Inc()
+			if failure == nil {
+				failure = r.Err
+				c.opts.Logger.Warn("check failed", "endpoint", c.opts.Name, "kind", kind, "member", list[i].Member,
+					"channel", list[i].Channel, "error", failure)
+			}
+		case kind == Access && r.Allow != 0, kind != Access && r.Accept:
+			a.allowed.Inc()
+		default:
+			a.refused.Inc()
+		}
+	}
+	a.health.note(begin, failure)
+	return results
+}
+
+// Access returns what the backend allows a member in each channel. After an error, it lacks the
+// channels whose checks have failed.
+func (c *Checker) Access(ctx context.Context, member string, channels []string) (map[string]auth.Action, error) {
+	list := make([]Check, len(channels))
+	for i, channel := range channels {
+		list[i] = Check{Member: member, Channel: channel}
+	}
+	var err error
+	allowed := make(map[string]auth.Action, len(channels))
+	for i, r := range c.Ask(ctx, Access, list...) {
+		if r.Err != nil {
+			err = r.Err
+		} else {
+			allowed[channels[i]] = r.Allow
+		}
+	}
+	return allowed, err
+}

@@ -1,0 +1,138 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/actions"
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/protocol"
+)
+
+var _ actions.Waiter = (*Session)(nil)
+
+// Await implements [actions.Waiter]. The caller holds turn.
+func (s *Session) Await(wait func()) *protocol.Error {
+	span, backToBack, renewFrom := s.span, s.backToBack, s.renewFrom
+	s.span = nil
+	if s.receiver != nil { // its read goroutine waits
+		s.expectSilence()
+	}
+	s.turn.Unlock()
+	s.runTasks()
+	wait()
+	s.turn.Lock()
+	s.span, s.backToBack = span, backToBack
+	switch {
+	case s.isAbandoned():
+		return protocol.Errorf(protocol.CodeUnavailable, "the connection is closing")
+	case s.renewFrom != renewFrom:
+		return s.renewFirst(protocol.Publish)
+	}
+	return nil
+}
+
+// expectSilence keeps the connection alive while it is not read because of a check.
+func (s *Session) expectSilence() {
+	s.heard.Store(s.server.opts.Clock() + checks.Timeout.Milliseconds())
+}
+
+// Notify implements [actions.Waiter].
+func (s *Session) Notify(lost *protocol.Error) { s.refuse(lost) }
+
+const (
+	// Grants are refreshed after refreshAfter plus up to refreshSpread, and after refreshRetry if that
+	// has failed.
+	refreshAfter, refreshSpread, refreshRetry = 4 * time.Minute, 58 * time.Second, 30 * time.Second
+	// refreshTimeout includes the waits for the connection's current request. It is shorter than the
+	// time that other gateways wait for a recheck.
+	refreshTimeout = checks.Timeout + 500*time.Millisecond
+)
+
+// refreshIn sets the time of the next refresh.
+func (s *Session) refreshIn(d time.Duration) {
+	s.refreshAt.Store(uint32((s.server.opts.Clock() + d.Milliseconds()) / 1000)) //nolint:gosec // enough for 136 years
+}
+
+// scheduleRefresh plans the next regular refresh, if the client can have grants.
+func (s *Session) scheduleRefresh() {
+	for source := range auth.Sources {
+		if s.receiver == nil && s.server.opts.Actions.HasSource(source) {
+			s.refreshIn(refreshAfter + time.Second + rand.N(refreshSpread))
+		}
+	}
+}
+
+// refreshIfDue starts a refresh of all grants. Only the sweep calls it.
+func (s *Session) refreshIfDue(now int64) {
+	if at := s.refreshAt.Load(); at == 0 || now/1000 < int64(at) {
+		return
+	}
+	s.scheduleRefresh()
+	for source := range auth.Sources {
+		s.server.refreshes.Go(func() {
+			if s.Refresh(source) != nil {
+				s.refreshIn(refreshRetry)
+			}
+		})
+	}
+}
+
+// Refresh asks a source again about the connection's channels, and returns when the answers apply.
+// After an error, grants without an answer stay. The caller must not hold turn.
+func (s *Session) Refresh(source auth.Source) error {
+	if !s.server.opts.Actions.HasSource(source) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(s.server.ctx, refreshTimeout)
+	defer cancel()
+	var q *actions.Question
+	if err := s.doAndWait(ctx, func() { q = s.client.Refresh(source) }); err != nil || q == nil {
+		return err
+	}
+	err := q.Ask(ctx)
+	return errors.Join(err, s.doAndWait(ctx, q.Apply))
+}
+
+// doAndWait is like do, but waits for fn. If ctx is done first, fn still runs later. It is not
+// called if the connection is closing.
+func (s *Session) doAndWait(ctx context.Context, fn func()) error {
+	done := make(chan struct{})
+	s.do(func() {
+		if !s.IsClosing() {
+			fn()
+		}
+		close(done)
+	})
+	select {
+	case <-done:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// Recheck discards a member's pending grants, and refreshes those of a source in all its
+// connections. It calls failed, concurrently, for each connection whose grants may be outdated, and
+// returns the number of connections. Clients of other protocols have no grants.
+func (srv *Server) Recheck(source auth.Source, member string, failed func(*Session)) (connections int) {
+	srv.opts.Actions.Discard(member)
+	var all sync.WaitGroup
+	for _, s := range srv.MemberSessions(member) {
+		if s.receiver != nil {
+			continue
+		}
+		connections++
+		all.Go(func() {
+			if s.Refresh(source) != nil {
+				failed(s)
+			}
+		})
+	}
+	all.Wait()
+	return connections
+}
