@@ -47,11 +47,13 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
   }
 
   /** Returns the members who have read a message, except its author and this member. It needs `shareReads`. */
-  seenBy({ mid, ts, from }: { mid?: string; ts: number; from?: string }): string[] {
-    const self = this.#self;
+  seenBy(message: { mid?: string; ts: number; from?: string } | undefined): string[] {
+    // An unsent message has only the time of this device.
+    if (!message?.mid) return [];
     return this.entries
-      .filter(({ member, read, at = 0 }) => mid && (read === mid || at >= ts) && member !== from && member !== self)
-      .map(({ member }) => member);
+      .filter(({ read, at = 0 }) => read === message.mid || at >= message.ts)
+      .map(({ member }) => member)
+      .filter((member) => member !== message.from && member !== this.#self);
   }
 
   /** @internal */
