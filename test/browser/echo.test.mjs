@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process';
 import { after, before, test } from 'node:test';
 import { launch, newPage, screenshot, until } from './lib/browser.mjs';
 import { Cluster } from './lib/cluster.mjs';
+import { ODD } from './lib/people.mjs';
 
 const EXAMPLE = 'examples/laravel-echo';
 
@@ -50,5 +51,16 @@ test('Laravel Echo: two people chat', async () => {
   await say(ada, ben, 'hello');
   await say(ben, ada, 'hi');
   await screenshot(ada, 'laravel-echo');
+
+  // No whisper breaks the other page. They are paced for the rate limit.
+  await ben.evaluate(async (odd) => {
+    const room = window.Pusher.instances[0].channel('presence-chat');
+    for (const whisper of [...odd, ...odd.map((user) => ({ user })), { user: '<b>eve</b>' }]) {
+      room.trigger('client-typing', whisper);
+      await new Promise((resume) => { setTimeout(resume, 110); });
+    }
+  }, ODD);
+  await ada.getByText('<b>eve</b> is typing').waitFor();
+  await say(ben, ada, '<i>still here</i>');
   assert.deepEqual(pages.flatMap(({ problems }) => problems), []);
 });
