@@ -28,6 +28,8 @@ const (
 	// TypeEdited and TypeDeleted report that a stored message was changed. [Event.Change] says how.
 	TypeEdited  = "starling:edited"
 	TypeDeleted = "starling:deleted"
+	// TypeAppended has a list of items for an open message, and their index in [Event.Change].
+	TypeAppended = "starling:appended"
 )
 
 // An Event is what connections receive. All receivers share it, so it must not be modified once the
@@ -78,6 +80,8 @@ type Change struct {
 	// is in Unix milliseconds.
 	Type string
 	At   int64
+	// Index is that of the first item of a [TypeAppended].
+	Index int
 }
 
 // A Signal marks an event that only matters now, such as the position of a cursor. No history

@@ -20,6 +20,9 @@ type PublishOptions struct {
 	MID string
 	// Key is the publisher's deduplication key, for the [Replicator] only. Optional.
 	Key string
+	// Lease makes the event an open message of the [History], which ends if nothing is appended for so
+	// long. Optional.
+	Lease time.Duration
 	// NotStored keeps the event out of the history.
 	NotStored bool
 	// Signal marks the event as a signal, which is not stored either. Optional.

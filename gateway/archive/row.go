@@ -84,6 +84,9 @@ func (r *row) message() message.Message {
 	if extra := codec.NewReader(r.extra); len(r.extra) > 0 && extra.Byte() == extraVersion {
 		m.Key = extra.Text()
 		m.Except = message.Except{ConnID: extra.Text(), Session: extra.Text(), Member: extra.Text()}
+		if len(extra.Rest) > 0 {
+			m.Growth = &message.Growth{Lease: time.Duration(extra.Uvarint()) * time.Second}
+		}
 	}
 	switch {
 	case r.deleted && m.From == "":
@@ -104,12 +107,15 @@ func extraOf(m *message.Message) []byte {
 	if m.IsDeleted() {
 		except = message.Except{}
 	}
-	if m.Key == "" && except == (message.Except{}) {
+	if m.Key == "" && except == (message.Except{}) && m.Growth == nil {
 		return nil
 	}
 	b := []byte{extraVersion}
 	for _, s := range [...]string{m.Key, except.ConnID, except.Session, except.Member} {
 		b = codec.AppendText(b, s)
+	}
+	if m.Growth != nil { // earlier releases ignore it
+		b = codec.AppendUvarints(b, uint64(m.Growth.Lease/time.Second))
 	}
 	return b
 }

@@ -120,7 +120,7 @@ func (b *Backend) publishOne(ctx context.Context, p apiPublish) (httpapi.Publish
 		Channel: p.Channel, Type: p.Type, Payload: payloadOf(p.Payload), Span: p.span, OnStored: p.onStored,
 		Scope: hub.PublishOptions{
 			From: p.From, ExceptConnID: p.ExceptConnection, ExceptMemberID: p.ExceptMember, Key: p.key,
-			Signal: p.Signal(), Info: p.CompactInfo(), About: p.About,
+			Signal: p.Signal(), Info: p.CompactInfo(), About: p.About, Lease: p.Lease(),
 		},
 	})
 	switch {

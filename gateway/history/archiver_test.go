@@ -597,6 +597,7 @@ func TestDatabaseIsAway(t *testing.T) {
 		require.InDelta(t, values[failures]+2, valuesOf(t, registry)[failures], 0, "failed reads count, too")
 		values = valuesOf(t, registry)
 		delete(values, failures)
+		delete(values, "starling_history_lost_total")
 		require.Equal(t, map[string]float64{
 			"starling_archive_behind_seconds messages":    10,
 			"starling_archive_messages_total":             0,

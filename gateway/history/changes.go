@@ -110,32 +110,33 @@ func (h *History) Change(
 	if err := h.apply(m, c, payload); err != nil {
 		return err
 	}
-	// A retry may have been published at another gateway before the first attempt arrived there. Each
-	// of them shows its own copy. A key that was used again later, after it had expired, is no retry.
-	for _, x := range h.sameKey(m) {
-		if x.Boot != m.Boot && (x.MID == m.MID || (time.Duration(x.At-m.At)*time.Millisecond).Abs() < dedupe.DefaultTTL/2) {
-			_ = h.apply(&x, new(*c), payload) // it may be deleted already
-		}
-	}
+	h.applyToCopies(m, c, payload)
 	if answer.Stored != nil {
 		h.log.WhenEverywhere(h.answerFor(m.Channel, answer))
 	}
 	return nil
 }
 
-// sameKey returns the messages in memory that were published with the key of a message.
-func (h *History) sameKey(m *message.Message) []message.Message {
+// applyToCopies repeats a change for the copies of a message. A retry may have been published at
+// another gateway before the first attempt arrived there, and each of them shows its own copy.
+func (h *History) applyToCopies(m *message.Message, c *message.Change, payload json.RawMessage) {
 	if m.Key == "" {
-		return nil
+		return
 	}
-	return h.log.From(m.Channel, m.From, m.Key)
+	for _, x := range h.log.From(m.Channel, m.From, m.Key) {
+		// A key that was used again later, after it had expired, is no retry.
+		if x.Boot != m.Boot && (x.MID == m.MID || (time.Duration(x.At-m.At)*time.Millisecond).Abs() < dedupe.DefaultTTL/2) {
+			_ = h.apply(&x, &message.Change{Kind: c.Kind, By: c.By}, payload) // it may be deleted already
+		}
+	}
 }
 
-// apply stores and delivers a change. It first updates m to the latest stored version.
+// apply stores and delivers a change. It first updates m to the latest stored version. If c.Rev is
+// set, the change must be that revision.
 func (h *History) apply(m *message.Message, c *message.Change, payload json.RawMessage) (err error) {
 	change := message.Message{
 		Position: m.Position, Channel: m.Channel, Type: m.Type, MID: m.MID, From: m.From, Change: *c, IsChange: true,
-		About: m.About,
+		About: m.About, Growth: m.Growth,
 	}
 	switch c.Kind {
 	case message.Edit:
@@ -153,13 +154,14 @@ func (h *History) apply(m *message.Message, c *message.Change, payload json.RawM
 		if c.Kind == message.Edit {
 			h.applyDeletion(m)
 		}
+		if c.Kind == message.Edit && (m.IsDeleted() || c.Rev > 0 && c.Rev != m.Change.Rev+1) {
+			err = ErrNotFound
+			return false
+		}
 		if c.Rev = m.Change.Rev; c.Kind == message.Edit {
 			c.Rev++
 		}
 		change.Change.Rev, change.Change.Position.At = c.Rev, time.Now().UnixMilli()
-		if m.IsDeleted() && c.Kind == message.Edit {
-			err = ErrNotFound
-		}
 		if !message.Apply(new(*m), &change) {
 			if isLogged && c.Kind == m.Change.Kind {
 				h.log.Append(&change, nil) // for gateways that the first deletion has not reached yet

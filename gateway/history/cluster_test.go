@@ -103,7 +103,7 @@ func (k keys) remember(member, channel, key, mid string) (first string, duplicat
 }
 
 const allFeatures = wire.FeatureHistory | wire.FeatureChanges | wire.FeatureWatermarks | wire.FeatureMarks |
-	wire.FeatureDeletions
+	wire.FeatureDeletions | wire.FeaturePieces
 
 // start adds a gateway and connects it to the others.
 func (c *cluster) start() *node {

@@ -20,7 +20,7 @@ import (
 
 // Features implements [replica.State].
 func (*History) Features() uint64 {
-	return wire.FeatureHistory | wire.FeatureChanges | wire.FeatureWatermarks | wire.FeatureAbout
+	return wire.FeatureHistory | wire.FeatureChanges | wire.FeatureWatermarks | wire.FeatureAbout | wire.FeaturePieces
 }
 
 // Knows implements [replica.State].
@@ -50,14 +50,13 @@ func (h *History) LinkChanged(g *roster.Gateway, e replica.Event) {
 		h.log.Meet(g.Boot)
 	case replica.Linked:
 		var lacks log.Feature
-		if has, _ := g.Has(wire.FeatureChanges); !has {
-			lacks |= log.Changes
-		}
-		if has, _ := g.Has(wire.FeatureWatermarks); !has {
-			lacks |= log.Watermarks
-		}
-		if has, _ := g.Has(wire.FeatureAbout); !has {
-			lacks |= log.About
+		for bit, feature := range map[uint64]log.Feature{
+			wire.FeatureChanges: log.Changes, wire.FeatureWatermarks: log.Watermarks, wire.FeatureAbout: log.About,
+			wire.FeaturePieces: log.Pieces,
+		} {
+			if has, _ := g.Has(bit); !has {
+				lacks |= feature
+			}
 		}
 		h.log.Lacks(g.Boot, lacks)
 		h.log.Up(g.Boot)
@@ -238,7 +237,7 @@ func (h *host) Deliver(m *message.Message, store func() (string, bool)) {
 	h.hub.DeliverStored(e, m.Recipients(), func() bool {
 		offset, ok := store()
 		m.SetEvent(e)
-		if e.Offset = offset; ok && m.IsChange {
+		if e.Offset = offset; ok && m.IsChange && !m.IsPiece() {
 			(*History)(h).changed(m, e, false)
 		}
 		return ok

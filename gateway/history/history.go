@@ -3,8 +3,8 @@
 // gateways to the [log], which has the messages in memory, and to the [archiver], which copies them
 // to the database.
 //
-// Files: history.go stores publishes, changes.go and erase.go change them, join.go, pages.go,
-// related.go and reads.go read them, and gateways.go talks to the other gateways.
+// Files: history.go stores publishes, changes.go, open.go and erase.go change them, join.go,
+// pages.go, related.go and reads.go read them, and gateways.go talks to the other gateways.
 package history
 
 import (
@@ -144,6 +144,7 @@ func (h *History) Run(ctx context.Context) {
 		if h.log.Work(); h.log.Keeps() {
 			h.archiver.Work()
 		}
+		h.endLost()
 		select {
 		case <-ctx.Done():
 			return

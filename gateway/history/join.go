@@ -94,14 +94,19 @@ func (r *Replay) readOlder(ctx context.Context) bool {
 			return false
 		}
 	}
-	q := archive.Query{Channel: r.client.Channel, Limit: r.client.Limit - len(r.recent), Bytes: olderBytes}
+	q := archive.Query{Channel: r.client.Channel, Limit: r.client.Limit, Bytes: olderBytes}
+	for _, s := range r.recent {
+		if !s.IsChange {
+			q.Limit--
+		}
+	}
 	if len(r.recent) > 0 {
 		q.From = r.recent[0].Position
 	}
 	return q.Limit <= 0 || h.tryRead(ctx, func(ctx context.Context) error {
 		older, _, err := h.archived(ctx, q, r.log)
 		for _, m := range slices.Backward(older) {
-			r.older = append(r.older, m.Item())
+			r.older = append(r.older, h.assembled(&m).Item())
 		}
 		return err
 	})

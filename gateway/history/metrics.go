@@ -9,10 +9,10 @@ import (
 
 // metrics has the metrics of a [History]. It is also the collector of the log's totals.
 type metrics struct {
-	log                         *log.Log
-	recoveries                  *prometheus.CounterVec
-	replayed, restarts, partial prometheus.Counter
-	acknowledge, joinWait       prometheus.Histogram
+	log                               *log.Log
+	recoveries                        *prometheus.CounterVec
+	replayed, restarts, partial, lost prometheus.Counter
+	acknowledge, joinWait             prometheus.Histogram
 
 	bytes, messages, channels, complete, breaks, evicted *prometheus.Desc
 }
@@ -41,6 +41,7 @@ func newMetrics(l *log.Log, r prometheus.Registerer) *metrics {
 		}, []string{"result"}),
 		replayed: counter("replayed_total", "Stored messages that were sent to clients."),
 		restarts: counter("restarts_total", "Times the other gateways made this one restart."),
+		lost:     counter("lost_total", "Open messages that this gateway has ended as lost."),
 		partial: counter("partial_total",
 			"Messages that other gateways, or in kept channels the database, did not confirm within a second."),
 		acknowledge: histogram("acknowledge_seconds",
@@ -55,7 +56,7 @@ func newMetrics(l *log.Log, r prometheus.Registerer) *metrics {
 		evicted:  desc("evicted_total", "Stored messages that were removed, by the limit that was reached.", "bound"),
 	}
 	if r != nil {
-		r.MustRegister(m, m.recoveries, m.replayed, m.restarts, m.partial, m.acknowledge, m.joinWait)
+		r.MustRegister(m, m.recoveries, m.replayed, m.restarts, m.partial, m.lost, m.acknowledge, m.joinWait)
 	}
 	return m
 }

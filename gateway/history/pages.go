@@ -54,6 +54,12 @@ type span struct {
 	center int
 }
 
+// keep shortens the span to the messages between two indexes, inclusive.
+func (s *span) keep(first, last int) {
+	s.older, s.newer = s.older || first > 0, s.newer || last < len(s.messages)-1
+	s.messages, s.center = s.messages[first:last+1], s.center-first
+}
+
 // Page returns a page of messages. If the message [Query.Before] is no longer stored, there are
 // none; for the other IDs of positions, the error is [ErrNotFound]. Pages continue in the archive
 // where the memory ends. It returns an error if the archive cannot be read.
@@ -69,6 +75,7 @@ func (h *History) Page(ctx context.Context, q Query) (page Page, err error) {
 	} else {
 		s, err = p.before(ctx, &q)
 	}
+	p.assembleOpen(&s, q.Bytes)
 	var related []*archive.Related
 	if err == nil && q.Related != nil {
 		related, err = p.relate(ctx, &s, *q.Related, q.Bytes)
@@ -292,8 +299,8 @@ func (h *History) After(ctx context.Context, q Query) (list []*hub.Event, offset
 				return list, offset, true
 			}
 			offset = s.Offset
-			if m := s.Message(); q.Deleted || !m.IsChange && !m.IsDeleted() {
-				list = append(list, m.Item())
+			if m := s.Message(); q.Deleted && !m.IsPiece() || !m.IsChange && !m.IsDeleted() {
+				list = append(list, h.assembled(&m).Item())
 			}
 		}
 	}

@@ -69,8 +69,7 @@ fill:
 			}
 		}
 	}
-	s.older, s.newer = s.older || first > 0, s.newer || last < len(s.messages)-1
-	s.messages = s.messages[first : last+1]
+	s.keep(first, last)
 	return related[first : last+1], nil
 }
 
@@ -125,7 +124,7 @@ func (p *pager) attachment(r *archive.Related) protocol.Related {
 	a := protocol.Related{Counts: r.Counts}
 	for _, m := range slices.Backward(r.Events) {
 		if p.refresh(&m) {
-			a.Events = append(a.Events, m.Item())
+			a.Events = append(a.Events, p.assembled(&m).Item())
 		} else if a.Counts[m.Type]--; a.Counts[m.Type] == 0 {
 			delete(a.Counts, m.Type)
 		}

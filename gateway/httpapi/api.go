@@ -70,7 +70,7 @@ type operation struct {
 
 // operations returns all operations that require a key.
 func operations() []operation {
-	return slices.Concat(publishOperations(), channelOperations(), changeOperations(), memberOperations())
+	return slices.Concat(publishOperations(), channelOperations(), changeOperations(), openOperations(), memberOperations())
 }
 
 // An API handles requests. It is safe for concurrent use.
@@ -186,8 +186,10 @@ func (a *API) handle(c *call, op operation) (any, error) {
 	if problem := a.opts.Backend.Refuses(); problem != nil {
 		return nil, problem
 	}
-	if err := a.Admit(c.caller.Key, 1); err != nil {
-		return nil, err
+	if op.id != opAppend {
+		if err := a.Admit(c.caller.Key, 1); err != nil {
+			return nil, err
+		}
 	}
 	return op.serve(a, c)
 }

@@ -31,6 +31,9 @@ type Backend interface {
 	// Edit replaces the payload of a stored message, and Delete removes it.
 	Edit(ctx context.Context, caller Caller, channel, mid string, payload json.RawMessage) (Edited, error)
 	Delete(ctx context.Context, channel, mid string) (Edited, error)
+	// Open publishes a message with a lease, and Append adds to it or ends it.
+	Open(ctx context.Context, caller Caller, m Message) (Published, error)
+	Append(ctx context.Context, caller Caller, a *Addition) (Grown, error)
 	// Erase deletes all messages of a member.
 	Erase(ctx context.Context, memberID string) (Erased, error)
 	// Member returns a member's connections.
@@ -72,7 +75,12 @@ type Message struct {
 	// Store is false for a signal, and Latest its name: see [hub.Signal]. Both are optional.
 	Store  *bool  `json:"store"`
 	Latest string `json:"latest"`
+
+	lease time.Duration
 }
+
+// Lease returns 0 unless the message is to be opened: see [hub.PublishOptions].
+func (m *Message) Lease() time.Duration { return m.lease }
 
 // Signal returns nil for a message that is stored.
 func (m *Message) Signal() *hub.Signal {

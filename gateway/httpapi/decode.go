@@ -240,7 +240,7 @@ func checkObject(text []byte, t reflect.Type, at string) *Problem {
 
 func fieldNamed(t reflect.Type, name string) (reflect.StructField, bool) {
 	for field := range t.Fields() {
-		if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag == name {
+		if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag == name && field.IsExported() {
 			return field, true
 		}
 	}

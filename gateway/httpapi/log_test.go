@@ -116,6 +116,8 @@ func everyRequest() map[string]string {
 		`GET /v1/channels/orders:1/history `:                               "history",
 		`POST /v1/members/ann/unread {"channels":["orders:2","orders:1"]}`: "history",
 		`PUT /v1/channels/orders:1/messages/m {"payload":1}`:               "edit",
+		`POST /v1/channels/orders:1/open {"type":"m"}`:                     "publish",
+		`POST /v1/channels/orders:1/messages/m/append {"at":0}`:            "publish",
 		`DELETE /v1/channels/orders:1/messages/m `:                         "edit",
 		`DELETE /v1/members/ann/messages `:                                 "edit",
 		`GET /v1/members/ann `:                                             "members",

@@ -146,6 +146,16 @@ func (b *backend) Delete(_ context.Context, channel, mid string) (httpapi.Edited
 	return httpapi.Edited{MID: mid}, b.err
 }
 
+func (b *backend) Open(_ context.Context, caller httpapi.Caller, m httpapi.Message) (httpapi.Published, error) {
+	b.note("open by %s %s: %s %s %s from %s for %s", caller.Key, caller.IdempotencyKey, m.Channel, m.Type, m.Payload, m.From, m.Lease())
+	return httpapi.Published{Channel: m.Channel, MID: "m1"}, b.err
+}
+
+func (b *backend) Append(_ context.Context, _ httpapi.Caller, a *httpapi.Addition) (httpapi.Grown, error) {
+	b.note("append to %s %s at %d: %s %s", a.Channel, a.MID, a.At, a.Items, a.End)
+	return httpapi.Grown{State: "open"}, b.err
+}
+
 func (b *backend) Erase(_ context.Context, member string) (httpapi.Erased, error) {
 	b.note("erase %s", member)
 	return httpapi.Erased{Deleted: 3}, b.err

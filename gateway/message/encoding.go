@@ -3,6 +3,8 @@ package message
 import (
 	"encoding/binary"
 	"fmt"
+	"math"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/codec"
 	"github.com/starling-realtime/starling/hub"
@@ -19,17 +21,22 @@ const (
 	// tagSignal marks a signal. Its value is the name of [hub.Signal.Latest].
 	tagSignal = 4
 	tagAbout  = 5
+	tagGrowth = 6
 
 	// traceBytes is the length of a trace id and a span id.
 	traceBytes = 16 + 8
 	// changeBytes is the longest encoding of a change without By.
 	changeBytes = 48
+	// growthBytes is enough for nearly every [Growth].
+	growthBytes = 12
 )
 
 // Flags of a change.
 const (
 	flagDeleted = 1 << iota
 	flagErased
+	// flagPiece is only sent to gateways that know it.
+	flagPiece
 )
 
 // Size returns about the length of the encoded message. It is hardly ever too small.
@@ -40,8 +47,11 @@ func (m *Message) Size() int {
 	if m.Trace != nil {
 		size += 2 + traceBytes
 	}
-	if m.Change.Kind != Original {
+	if m.Change.Kind != Original || m.IsChange {
 		size += changeBytes + len(m.Change.By)
+	}
+	if m.Growth != nil {
+		size += growthBytes
 	}
 	return size
 }
@@ -63,8 +73,12 @@ func (m *Message) append(b []byte) []byte {
 	if m.Info != "" {
 		b = codec.AppendText(append(b, tagInfo), m.Info)
 	}
-	if m.Change.Kind != Original {
+	if m.Change.Kind != Original || m.IsChange {
 		b = codec.AppendBytes(append(b, tagChange), m.encodeChange())
+	}
+	if g := m.Growth; g != nil {
+		numbers := codec.AppendUvarints(nil, uint64(g.Lease/time.Second), uint64(g.Index), uint64(g.Length), uint64(g.Size))
+		b = codec.AppendBytes(append(b, tagGrowth), numbers)
 	}
 	if m.About != "" {
 		b = codec.AppendText(append(b, tagAbout), m.About)
@@ -78,6 +92,7 @@ func (m *Message) append(b []byte) []byte {
 // encodeChange ends with the message's position if the entry is the change itself.
 func (m *Message) encodeChange() []byte {
 	b := []byte{codec.Flag(m.IsDeleted(), flagDeleted) | codec.Flag(m.Change.Kind == Erase, flagErased)}
+	b[0] |= codec.Flag(m.IsPiece(), flagPiece)
 	b = codec.AppendText(binary.AppendUvarint(b, m.Change.Rev), m.Change.By)
 	if m.IsChange {
 		b = binary.BigEndian.AppendUint64(b, uint64(m.Boot))
@@ -102,7 +117,9 @@ func Decode(body []byte) (Message, error) {
 	if err != nil {
 		return Message{}, fmt.Errorf("reading a publish: %w", err)
 	}
-	m.decodeFields(&r)
+	if m.decodeFields(&r); m.IsPiece() && m.Growth == nil {
+		m.Growth = new(Growth)
+	}
 	return m, nil
 }
 
@@ -123,6 +140,8 @@ func (m *Message) decodeFields(r *codec.Reader) {
 			m.decodeChange(value)
 		case tagAbout:
 			m.About = string(value)
+		case tagGrowth:
+			m.Growth = decodeGrowth(value)
 		case tagSignal:
 			m.Signal = &hub.Signal{Latest: string(value)}
 		}
@@ -141,6 +160,17 @@ func decodeTrace(value []byte) *hub.Trace {
 	return t
 }
 
+// decodeGrowth returns nil for an invalid value.
+func decodeGrowth(value []byte) *Growth {
+	r := codec.Reader{Rest: value}
+	next := func() int { return int(min(r.Uvarint(), math.MaxInt32)) }
+	g := &Growth{Lease: time.Duration(next()) * time.Second, Index: next(), Length: next(), Size: next()}
+	if r.Err != nil {
+		return nil
+	}
+	return g
+}
+
 func (m *Message) decodeChange(value []byte) {
 	r := codec.Reader{Rest: value}
 	flags := r.Byte()
@@ -150,6 +180,8 @@ func (m *Message) decodeChange(value []byte) {
 		c.Kind = Erase
 	case flags&flagDeleted != 0:
 		c.Kind = Delete
+	case flags&flagPiece != 0 && len(r.Rest) > 0:
+		c.Kind = Original
 	}
 	position, isChange := m.Position, len(r.Rest) > 0
 	if isChange {

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -36,6 +37,10 @@ func TestWireFormat(t *testing.T) {
 		"030401050161": func(m *message.Message) { m.Change = message.Change{Kind: message.Delete, Rev: 5, By: "a"} },
 		"030d" + "030000" + "00000000000000070803": func(m *message.Message) {
 			m.IsChange, m.Change.Kind, m.Boot, m.Number = true, message.Erase, 7, 8
+		},
+		"06040f000000": func(m *message.Message) { m.Growth = &message.Growth{Lease: 15 * time.Second} },
+		"030d" + "040000" + "00000000000000070803" + "060400010209": func(m *message.Message) {
+			m.IsChange, m.Boot, m.Number, m.Growth = true, 7, 8, &message.Growth{Index: 1, Length: 2, Size: 9}
 		},
 	} {
 		m := plain()
@@ -103,7 +108,7 @@ func TestUnknownAndMalformedFieldsAreIgnored(t *testing.T) {
 // Any input from a link is either refused, or valid for the hub and unchanged after encoding it
 // again.
 func FuzzRecord(f *testing.F) {
-	for _, m := range []message.Message{plain(), original(), change(message.Edit, 1, "1"), change(message.Erase, 0, "")} {
+	for _, m := range []message.Message{plain(), original(), change(message.Edit, 1, "1"), change(message.Erase, 0, ""), new(plain()).Piece(nil, nil)} {
 		f.Add([]byte(m.Record()))
 		f.Add(append([]byte(m.Record()), 4, 0, 9, 2, 'x', 'y', 1, 24))
 	}

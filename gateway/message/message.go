@@ -49,9 +49,11 @@ type Message struct {
 	Signal *hub.Signal
 	Trace  *hub.Trace
 
+	// Growth is nil unless the message was opened.
+	Growth *Growth
 	// Change is the latest change, or zero for the original version.
 	Change Change
-	// IsChange is set if this is the change itself, which is an entry of its own in a log.
+	// IsChange is set if this is the change itself or a piece, which is an entry of its own in a log.
 	IsChange bool
 }
 
@@ -106,7 +108,7 @@ func Apply(m, version *Message) bool {
 		return false
 	}
 	m.Change.Kind, m.Change.Rev, m.Change.By = version.Change.Kind, version.Change.Rev, version.Change.By
-	m.Payload, m.Trace = version.Payload, nil
+	m.Payload, m.Trace, m.Growth = version.Payload, nil, cmp.Or(version.Growth, m.Growth)
 	if m.IsDeleted() { // the key stays, so that a retry does not bring the text back
 		m.Payload, m.Info, m.Except = nil, "", Except{}
 	}
@@ -118,10 +120,14 @@ func Apply(m, version *Message) bool {
 
 // New returns the message for a publish. It shares the event's payload.
 func New(e *hub.Event, opts *hub.PublishOptions) Message {
+	var growth *Growth
+	if opts.Lease > 0 {
+		growth = &Growth{Lease: opts.Lease}
+	}
 	return Message{
 		Position: Position{At: e.UnixMilli}, Channel: e.Channel, Type: e.Type, MID: e.MID, From: e.From, Info: e.Info,
 		Payload: e.Payload, Key: opts.Key, Except: Except{opts.ExceptConnID, opts.ExceptSession, opts.ExceptMemberID},
-		Seq: e.Seq, Signal: e.Signal, Trace: opts.Trace, About: e.About,
+		Seq: e.Seq, Signal: e.Signal, Trace: opts.Trace, Growth: growth, About: e.About,
 	}
 }
 
@@ -141,7 +147,7 @@ func (m *Message) setItem(e *hub.Event) {
 }
 
 // Event returns what subscribers receive. For a change or a deleted message, that is a
-// [hub.TypeEdited] or [hub.TypeDeleted].
+// [hub.TypeEdited] or [hub.TypeDeleted], and for a piece a [hub.TypeAppended].
 func (m *Message) Event() *hub.Event {
 	e := new(hub.Event)
 	m.SetEvent(e)
@@ -150,7 +156,11 @@ func (m *Message) Event() *hub.Event {
 
 // SetEvent is like Event, for an empty event that the hub is about to deliver.
 func (m *Message) SetEvent(e *hub.Event) {
-	if m.setItem(e); e.Change == nil || !m.IsChange && !m.IsDeleted() {
+	if m.setItem(e); m.IsPiece() {
+		e.Type, e.UnixMilli, e.Change = hub.TypeAppended, m.Logged().At, &hub.Change{Index: m.Growth.Index}
+		return
+	}
+	if e.Change == nil || !m.IsChange && !m.IsDeleted() {
 		return
 	}
 	e.Change.Type, e.Change.At = m.Type, m.At

@@ -88,17 +88,17 @@ func TestDocumentedFramesMatchEncoding(t *testing.T) {
 // withChange reads the payload of a change, which has the event's own fields.
 func withChange(t *testing.T, e *hub.Event) *hub.Event {
 	t.Helper()
-	if e.Type != hub.TypeEdited && e.Type != hub.TypeDeleted {
+	if e.Type != hub.TypeEdited && e.Type != hub.TypeDeleted && e.Type != hub.TypeAppended {
 		return e
 	}
 	var p struct {
 		hub.Event
 		hub.Change
-		Type    string
-		Payload json.RawMessage
+		Type           string
+		Payload, Items json.RawMessage
 	}
 	require.NoError(t, json.Unmarshal(e.Payload, &p))
-	p.Change.Type = p.Type
+	p.Change.Type, p.Index, p.Payload = p.Type, int(p.At), append(p.Payload, p.Items...)
 	return &hub.Event{
 		Type: e.Type, Channel: p.Channel, From: p.From, MID: p.MID, Offset: p.Offset, Payload: p.Payload,
 		UnixMilli: e.UnixMilli, Change: &p.Change,
@@ -146,13 +146,13 @@ func encodedReply(t *testing.T, id protocol.ID, payload json.RawMessage, ts int6
 	var r struct {
 		protocol.JoinReply
 		protocol.UnreadReply
-		Recovered *bool
-		NowAbsent *bool
-		MID       string
-		ExpiresAt *int64
-		Members   []string
-		Data      json.RawMessage
-		Messages  []struct {
+		Recovered  *bool
+		NowAbsent  *bool
+		MID, State string
+		ExpiresAt  *int64
+		Members    []string
+		Data       json.RawMessage
+		Messages   []struct {
 			Type, Channel, From, MID string
 			Info, Payload            json.RawMessage
 			TS                       int64
@@ -168,6 +168,8 @@ func encodedReply(t *testing.T, id protocol.ID, payload json.RawMessage, ts int6
 		return protocol.ReadReplyFrame(id, r.Channel, r.MID, ts)
 	case r.Members != nil:
 		return protocol.PresenceReplyFrame(id, snapshotOf(t, payload), ts)
+	case r.State != "":
+		return protocol.StopReplyFrame(id, r.MID, r.State, ts)
 	case r.Rev > 0:
 		return protocol.EditReplyFrame(id, r.MID, r.Rev, r.Partial, ts)
 	case r.MID != "":

@@ -34,7 +34,7 @@ func eventSize(e *hub.Event) int {
 func appendEvent(b []byte, e *hub.Event, offset string) []byte {
 	b = append(b, `{"type":`...)
 	b = appendString(b, e.Type)
-	if e.Type == hub.TypeEdited || e.Type == hub.TypeDeleted {
+	if e.Type == hub.TypeEdited || e.Type == hub.TypeDeleted || e.Type == hub.TypeAppended {
 		return appendTime(appendChange(append(b, `,"payload":`...), e), e.UnixMilli)
 	}
 	if !hubOwn(e.Type) {
@@ -83,10 +83,14 @@ func appendAbout(b []byte, e *hub.Event) []byte {
 func appendChange(b []byte, e *hub.Event) []byte {
 	b = appendString(append(b, `{"channel":`...), e.Channel)
 	b = appendAbout(appendString(append(b, `,"mid":`...), e.MID), e)
-	if e.Type == hub.TypeEdited {
+	switch e.Type {
+	case hub.TypeAppended:
+		b = strconv.AppendInt(append(b, `,"at":`...), int64(e.Change.Index), 10)
+		b = append(append(b, `,"items":`...), e.Payload...)
+	case hub.TypeEdited:
 		b = strconv.AppendUint(append(b, `,"rev":`...), e.Change.Rev, 10)
 		b = append(append(b, `,"payload":`...), orNull(e.Payload)...)
-	} else {
+	default:
 		b = appendString(append(b, `,"type":`...), e.Change.Type)
 		if e.From != "" {
 			b = appendString(append(b, `,"from":`...), e.From)

@@ -10,11 +10,11 @@ import (
 )
 
 // typeList is [RequestTypes] as text for error messages.
-const typeList = "join, leave, publish, edit, delete, typing, update, presence, history, read, unread, ping, auth"
+const typeList = "join, leave, publish, edit, delete, stop, typing, update, presence, history, read, unread, ping, auth"
 
 func known(t RequestType) bool {
 	switch t {
-	case Join, Leave, Publish, Edit, Delete, Typing, Update, Presence, History, Read, Unread, Ping, Auth:
+	case Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Ping, Auth:
 		return true
 	}
 	return false
@@ -75,7 +75,7 @@ func (r *Request) setOwn(f fields) *Error {
 		return r.setData(f.data)
 	case Publish:
 		return r.setPublish(f)
-	case Edit, Delete, Read:
+	case Edit, Delete, Stop, Read:
 		return r.setChange(f)
 	case History:
 		return r.setHistory(f)

@@ -48,7 +48,7 @@ func TestRequestRoundTrip(t *testing.T) {
 			want.Except = protocol.Except(rapid.IntRange(0, 2).Draw(t, "except"))
 			fields["except"] = []string{"connection", "member", "none"}[want.Except]
 			want.Payload = raw
-		case protocol.Edit, protocol.Delete:
+		case protocol.Edit, protocol.Delete, protocol.Stop:
 			want.MID = "m" + mid.Draw(t, "mid")
 			fields["mid"], fields["payload"] = want.MID, value
 			if want.Type == protocol.Edit {

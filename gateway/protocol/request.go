@@ -21,6 +21,8 @@ const (
 	Edit RequestType = "edit"
 	// Delete removes the payload of a stored message.
 	Delete RequestType = "delete"
+	// Stop ends an open message.
+	Stop RequestType = "stop"
 	// Typing sets or clears the member's typing flag in a channel.
 	Typing RequestType = "typing"
 	// Update changes the member's data in a channel.
@@ -41,7 +43,9 @@ const (
 
 // RequestTypes returns all request types in the order of the documentation.
 func RequestTypes() []RequestType {
-	return []RequestType{Join, Leave, Publish, Edit, Delete, Typing, Update, Presence, History, Read, Unread, Ping, Auth}
+	return []RequestType{
+		Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Ping, Auth,
+	}
 }
 
 // Limits of request fields. Names are limited by [hub.MaxNameBytes].
@@ -110,8 +114,8 @@ type Request struct {
 	Channels []string
 	// Event is the event type of a Publish: a valid name that is not reserved.
 	Event string
-	// MID is the id of the message that an Edit or Delete changes, or up to which a Read marks the
-	// channel.
+	// MID is the id of the message that an Edit, Delete or Stop changes, or up to which a Read marks
+	// the channel.
 	MID string
 	// Payload is the payload of a Publish, Edit or Ping, or "null" without one. It points into the
 	// parsed frame.

@@ -116,6 +116,12 @@ func EditReplyFrame(id ID, mid string, rev uint64, partial bool, unixMilli int64
 	return end(append(b, '}'), unixMilli)
 }
 
+// StopReplyFrame replies to a stop with the state in which the message has ended.
+func StopReplyFrame(id ID, mid, state string, unixMilli int64) []byte {
+	b := appendString(append(begin("reply", id, 32+len(mid)), `{"mid":`...), mid)
+	return end(append(appendString(append(b, `,"state":`...), state), '}'), unixMilli)
+}
+
 // UpdateReplyFrame replies to an update with the member's new data, which is empty if it was
 // removed.
 func UpdateReplyFrame(id ID, data string, unixMilli int64) []byte {

@@ -32,6 +32,8 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 		return s.publish(r)
 	case protocol.Edit, protocol.Delete:
 		return s.change(r)
+	case protocol.Stop:
+		return s.stop(r)
 	case protocol.Typing:
 		return s.typing(r)
 	case protocol.Update:
@@ -331,6 +333,23 @@ func (s *Session) change(r *protocol.Request) *protocol.Error {
 	}
 	_, err := run(s.server.ctx)
 	return err
+}
+
+// stop ends an open message.
+func (s *Session) stop(r *protocol.Request) *protocol.Error {
+	stop, err := s.client.AdmitStop(r.Channel, r.MID)
+	if err != nil {
+		return err
+	}
+	id := r.ID
+	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+		grown, err := s.server.opts.Actions.Grow(ctx, stop)
+		if err != nil || id == "" {
+			return nil, err
+		}
+		return protocol.StopReplyFrame(id, stop.MID, string(grown.State), nowMs()), nil
+	}
+	return s.inOrder(r, &job{run: run, slow: true, writes: true})
 }
 
 // maxUnanswered is how many publishes of a connection may wait until another gateway has them.

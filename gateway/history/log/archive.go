@@ -56,7 +56,7 @@ const (
 )
 
 // keeps reports whether an entry belongs in the archive.
-func (e *entry) keeps() bool { return e.channel.rule.Keep > 0 && !e.hidden }
+func (e *entry) keeps() bool { return e.channel.rule.Keep > 0 && !e.hidden && !e.piece }
 
 // isWaiting reports whether an entry still has to be written to the archive.
 func (e *entry) isWaiting() bool { return e.keeps() && e.number > e.origin.archive.has }

@@ -53,7 +53,7 @@ func (l *Log) rewrite(e *entry, change *message.Message) {
 	e.record, e.deleted = r, m.IsDeleted()
 }
 
-// supersede removes a change to make room for a newer one. Clients that lack it get that one.
+// supersede removes a change or an empty piece to make room for a newer one. Clients that lack it get that one.
 func (l *Log) supersede(e *entry) {
 	c := e.channel
 	if i, found := slices.BinarySearchFunc(c.entries, e, (*entry).compare); found {
@@ -67,7 +67,7 @@ func (l *Log) supersede(e *entry) {
 // discard removes an entry after the last one of its log, which only this gateway and others that
 // were cut off have.
 func (l *Log) discard(e *entry, last uint64) {
-	if to := l.changes.targets[e]; e.change && (to.Boot != e.origin.boot || to.Number <= last) {
+	if to := l.changes.targets[e]; e.change && !e.piece && (to.Boot != e.origin.boot || to.Number <= last) {
 		l.changes.discarded = append(l.changes.discarded, e.stored().Message())
 	}
 	l.forget(e)

@@ -146,12 +146,20 @@ func (l *Log) Watermark() (watermark, forgotten int64) {
 func (l *Log) Sync() (isSynced func() bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.clock.promised = max(l.clock.promised+1, l.clock.newest, l.cfg.Now().UnixMilli())
-	l.cfg.Host.Wake()
-	at := l.clock.promised
+	at := l.sync()
 	return func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return l.clock.watermark >= at || l.rules.lacking&Watermarks != 0
+		return l.isSynced(at)
 	}
+}
+
+func (l *Log) sync() (at int64) {
+	l.clock.promised = max(l.clock.promised+1, l.clock.newest, l.cfg.Now().UnixMilli())
+	l.cfg.Host.Wake()
+	return l.clock.promised
+}
+
+func (l *Log) isSynced(at int64) bool {
+	return l.clock.watermark >= at || l.rules.lacking&Watermarks != 0
 }

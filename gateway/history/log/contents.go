@@ -32,13 +32,14 @@ type channel struct {
 	name    string
 	rule    *Rule
 	entries []*entry // by position
-	// changes is the number of entries that are changes.
-	changes int
+	// changes and pieces are the numbers of such entries.
+	changes, pieces int
 	// removed counts the messages removed from the start of entries. moved counts all other changes,
 	// except messages added at the end.
 	removed, moved int
-	bytes          int
-	shares         []share
+	// bytes leaves out the pieces.
+	bytes  int
+	shares []share
 	// cutAt is the time of the latest entry that is no longer stored.
 	cutAt int64
 	// since is the time up to which the channel may have had messages that were forgotten. vouched is
@@ -71,8 +72,9 @@ type entry struct {
 	at      int64
 	record  message.Record
 	// mid is a hash of the message's ID.
-	mid                     uint32
-	hidden, change, deleted bool
+	mid uint32
+	// A piece also has change set.
+	hidden, change, deleted, piece bool
 }
 
 // A logged message is an entry in a gateway's log.
@@ -82,6 +84,14 @@ type logged struct {
 }
 
 func (e *entry) size() int { return entryBytes + len(e.record) }
+
+// ruleSize is what counts for the channel's rule.
+func (e *entry) ruleSize() int {
+	if e.piece {
+		return 0
+	}
+	return e.size()
+}
 
 func (e *entry) position() message.Position {
 	return message.Position{At: e.at, Boot: e.origin.boot, Number: e.number}
@@ -118,21 +128,21 @@ func (c *channel) find(o *gateway) int {
 	return slices.IndexFunc(c.shares, func(k share) bool { return k.origin == o })
 }
 
-// add stores the next entry of a gateway's log. It returns false for a change that is older than
-// another one.
+// add stores the next entry of a gateway's log. It returns false if subscribers don't need it: for a
+// change that is older than another one, and for a piece that is late or empty.
 func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, hidden bool) bool {
 	p := m.Logged()
 	e := &entry{
 		channel: c, origin: o, number: p.Number, at: p.At, record: r, mid: hashOf(m.MID),
-		hidden: hidden, change: m.IsChange, deleted: m.IsDeleted(),
+		hidden: hidden, change: m.IsChange, deleted: m.IsDeleted(), piece: m.IsPiece(),
 	}
 	k := c.share(o)
 	k.last, k.at = max(k.last, e.number), max(k.at, e.at)
-	if o.has = e.number; c.rule.Keep > 0 {
+	if o.has = e.number; c.rule.Keep > 0 && !e.piece {
 		o.archive.kept = e.number
 		l.cfg.Host.Archive()
 	}
-	if !l.applyChanges(e, m) {
+	if !e.piece && !l.applyChanges(e, m) || !l.grow(e, m) {
 		return false
 	}
 	o.log = append(o.log, logged{e.number, e})
@@ -144,9 +154,9 @@ func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, 
 	c.entries = slices.Insert(c.entries, at, e)
 	l.memory.messages++
 	l.memory.bytes += e.size()
-	c.bytes += e.size()
+	c.bytes += e.ruleSize()
 	l.trim(c)
-	return true
+	return !e.piece || !e.hidden
 }
 
 // forget removes an entry from its gateway's log.
@@ -164,8 +174,10 @@ func (l *Log) forget(e *entry) {
 	}
 	l.memory.messages--
 	l.memory.bytes -= e.size()
-	e.channel.bytes -= e.size()
-	if e.change {
+	e.channel.bytes -= e.ruleSize()
+	if l.forgetOpen(e); e.piece {
+		e.channel.pieces--
+	} else if e.change {
 		l.forgetChange(e)
 	}
 }

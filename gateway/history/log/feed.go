@@ -163,7 +163,8 @@ func (l *Log) sendBacklog(p *gateway, b *backlog) bool {
 	if len(r.Cuts) == 0 {
 		for bytes := 0; n < len(b.messages); n++ {
 			e := b.messages[n].entry
-			if e == nil || e.record == nil || p.lacks&Changes != 0 && (e.change || e.deleted) {
+			if e == nil || e.record == nil || p.lacks&Changes != 0 && (e.change || e.deleted) ||
+				p.lacks&Pieces != 0 && e.piece {
 				continue
 			}
 			if bytes += len(e.record); bytes > recordsBytes && len(r.Messages) > 0 {

@@ -52,11 +52,11 @@ func (l *Log) since(c *channel) int64 {
 func (l *Log) trim(c *channel) {
 	// Changes have as much room as messages, so that they don't remove any. Nothing stays that is
 	// older than a removed entry: pages would have a hole, and a message could outlive its deletion.
-	for len(c.entries) > 0 && !c.entries[0].isWaiting() &&
-		(len(c.entries)-min(c.changes, c.rule.Messages) > c.rule.Messages || c.entries[0].at < c.cutAt) {
+	for len(c.entries) > 0 && !l.isHeld(c.entries[0]) &&
+		(len(c.entries)-c.pieces-min(c.changes, c.rule.Messages) > c.rule.Messages || c.entries[0].at < c.cutAt) {
 		l.remove(c, &l.stats.EvictedMessages)
 	}
-	for c.bytes > c.rule.Bytes && !c.entries[0].isWaiting() {
+	for c.bytes > c.rule.Bytes && !l.isHeld(c.entries[0]) {
 		l.remove(c, &l.stats.EvictedBytes)
 	}
 	for l.memory.bytes > l.cfg.Bytes && l.makeRoom() {
@@ -73,6 +73,7 @@ func (l *Log) makeRoom() bool {
 	case e != nil:
 		l.floors.evicted = max(l.floors.evicted, e.at)
 		c := e.channel
+		l.noteEvicted(c.entries[0])
 		if l.removeFirst(c, &l.stats.EvictedTotal); len(c.entries) == 0 {
 			l.forgetChannel(c)
 		}
@@ -106,7 +107,7 @@ func (l *Log) removeFirst(c *channel, counter *uint64) {
 	if e.isWaiting() {
 		e.origin.archive.miss(e.number, Gap{Since: e.at, Until: e.at})
 	}
-	if l.cfg.OnRemove != nil && !e.hidden {
+	if l.cfg.OnRemove != nil && !e.hidden && !e.piece {
 		isRestored := e.origin != l.self && e.origin.state == unknown
 		l.cfg.OnRemove(c.name, e.stored(), time.Duration(l.clock.newest-e.at)*time.Millisecond, isRestored)
 	}
@@ -244,7 +245,7 @@ func (l *Log) sweep(now time.Time) {
 // expire removes the channel's messages that are too old.
 func (l *Log) expire(c *channel, now time.Time) {
 	limit := now.Add(-c.rule.Age).UnixMilli()
-	for len(c.entries) > 0 && c.entries[0].at < limit && !c.entries[0].isWaiting() {
+	for len(c.entries) > 0 && c.entries[0].at < limit && !l.isHeld(c.entries[0]) {
 		l.remove(c, &l.stats.EvictedAge)
 	}
 }

@@ -91,6 +91,7 @@ type Log struct {
 	memory  memory
 	floors  floors
 	changes changes
+	open    openMessages
 	losses  losses
 	start   start
 	stats   Stats
@@ -104,6 +105,7 @@ func New(cfg Config) *Log {
 		rules: newRules(&cfg), clock: clock{started: now, promised: now - 1},
 		memory:  memory{channels: make(map[string]*channel)},
 		changes: changes{latest: make(map[message.Position]*entry), targets: make(map[*entry]message.Position)},
+		open:    openMessages{byMID: make(map[string]*growing)},
 	}
 }
 
@@ -111,7 +113,7 @@ func New(cfg Config) *Log {
 // It gives m its position, whose time must be the current one. The channel must be locked.
 //
 // Append returns the record and the channel's new offset, or nil if this gateway is about to stop.
-// A change is also refused while [Log.CanChange] is false.
+// A change or a piece is also refused while a gateway of a release without them is connected.
 //
 // copied is called with the entry's number once another gateway has it, or with partial if that
 // takes too long. It must not call the hub. Nil if nobody waits.
@@ -119,7 +121,8 @@ func (l *Log) Append(m *message.Message, copied func(number uint64, partial bool
 	r = m.Record()
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	if l.givenUp || l.closed || m.IsChange && l.rules.lacking&Changes != 0 {
+	if l.givenUp || l.closed || m.IsChange && l.rules.lacking&Changes != 0 ||
+		m.IsPiece() && l.rules.lacking&Pieces != 0 {
 		return nil, ""
 	}
 	c, n := l.channelOf(m.Channel), l.self.has+1

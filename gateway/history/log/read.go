@@ -12,12 +12,12 @@ import (
 // for long.
 type Stored struct {
 	// Position is the entry's own.
-	Position  message.Position
-	Record    message.Record
-	IsDeleted bool
+	Position            message.Position
+	Record              message.Record
+	IsDeleted, IsChange bool
 }
 
-func (e *entry) stored() Stored { return Stored{e.position(), e.record, e.deleted} }
+func (e *entry) stored() Stored { return Stored{e.position(), e.record, e.deleted, e.change} }
 
 // Message decodes the entry.
 func (s Stored) Message() message.Message {
@@ -53,7 +53,7 @@ func (l *Log) search(channel string, matches func(*entry) bool) []message.Messag
 	l.mu.Lock()
 	if c := l.memory.channels[channel]; c != nil {
 		for _, e := range c.entries {
-			if matches(e) && (!e.change || l.at(l.changes.targets[e]) == nil) {
+			if !e.piece && matches(e) && (!e.change || l.at(l.changes.targets[e]) == nil) {
 				found = append(found, e.stored())
 			}
 		}

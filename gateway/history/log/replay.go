@@ -102,9 +102,10 @@ type Replay struct {
 	since int64
 	// latest is set for a replay of the latest messages, which includes those of broken logs. begin is
 	// the channel's offset at its start. Earlier changes are left out, because the messages have their
-	// new content.
+	// new content. So are earlier pieces, except those of the messages in open.
 	latest bool
 	begin  offset
+	open   []*growing
 	// next is the first entry to check, counted from the channel's first message ever. If in or moved
 	// no longer match the channel, all entries must be checked again.
 	next, moved int
@@ -149,13 +150,19 @@ func (l *Log) Latest(channel string, limit int) *Replay {
 	if c := l.memory.channels[channel]; c != nil {
 		l.expire(c, l.cfg.Now())
 		for _, e := range slices.Backward(c.entries[l.solid(c):]) {
-			if len(latest) >= limit {
+			if limit <= 0 {
 				break
 			}
-			if !e.hidden && !e.change {
+			if !e.hidden && e.piece {
 				latest = append(latest, e)
+			} else if !e.hidden && !e.change {
+				latest, limit = append(latest, e), limit-1
+				if g := l.growingOf(e); g != nil {
+					r.open = append(r.open, g)
+				}
 			}
 		}
+		latest = slices.DeleteFunc(latest, func(e *entry) bool { return !r.shows(e) })
 	}
 	r.restart(latest)
 	return r
@@ -233,7 +240,8 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 
 // shows reports whether the client gets an entry that it lacks.
 func (r *Replay) shows(e *entry) bool {
-	return !e.hidden && (!e.change || !r.begin.has(e.origin, e.number, e.at))
+	return !e.hidden && (!e.change || !r.begin.has(e.origin, e.number, e.at) ||
+		e.piece && slices.Contains(r.open, r.log.growingOf(e)))
 }
 
 // raise raises the offset's watermark as far as the remaining entries allow.

@@ -100,6 +100,8 @@ const (
 	Watermarks
 	// About says which message another one belongs to.
 	About
+	// Pieces are those of open messages.
+	Pieces
 )
 
 // Lacks records what a gateway's release lacks. Call it before [Log.Up].

@@ -41,6 +41,8 @@ const (
 	FeatureDeletions
 	// FeatureAbout means that the gateway keeps the about of messages.
 	FeatureAbout
+	// FeaturePieces means that the gateway stores the pieces of open messages.
+	FeaturePieces = 1 << 11
 )
 
 // The kinds of frames, besides those of the links themselves.

@@ -1,0 +1,56 @@
+package actions
+
+import (
+	"context"
+	"errors"
+
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/history"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
+)
+
+// AdmitOpen returns why no message can be opened in a channel, or nil.
+func (a *Actions) AdmitOpen(channel string) *protocol.Error {
+	if !a.HasHistory(channel) {
+		return cannotOpen(channel)
+	}
+	if !a.opts.History.CanOpen(channel) {
+		return unavailable("messages cannot be opened now: %v: try again later", history.ErrOutdated)
+	}
+	return nil
+}
+
+func cannotOpen(channel string) *protocol.Error {
+	return protocol.Errorf(protocol.CodeBadRequest,
+		"no history in channel %q: open messages need a rule in spec.history.rules", channel)
+}
+
+// Grow adds items to an open message or ends it: see [history.History.Grow].
+func (a *Actions) Grow(ctx context.Context, add *history.Addition) (history.Grown, *protocol.Error) {
+	if !a.HasHistory(add.Channel) {
+		return history.Grown{}, cannotOpen(add.Channel)
+	}
+	ctx, cancel := context.WithTimeout(ctx, MaxWait)
+	defer cancel()
+	grown, err := a.opts.History.Grow(ctx, add)
+	switch {
+	case err == nil:
+		return grown, nil
+	case errors.Is(err, history.ErrNotOpened):
+		return grown, protocol.Errorf(protocol.CodeBadRequest, "message %q was published, not opened", add.MID)
+	case errors.Is(err, history.ErrTooLarge):
+		a.opts.OnLimit("capacity.messageBytes")
+		return grown, protocol.Errorf(protocol.CodeTooLarge, "%v (spec.capacity.messageBytes)", err)
+	}
+	return grown, changeRefused(ChangeRequest{Channel: add.Channel, MID: add.MID}, err)
+}
+
+// AdmitStop checks permissions and rates, and returns the addition that stops an open message.
+func (c *Client) AdmitStop(channel, mid string) (*history.Addition, *protocol.Error) {
+	if err := c.Allow(auth.Publish, channel); err != nil {
+		return nil, err
+	}
+	return &history.Addition{Channel: channel, MID: mid, End: message.Stopped, By: c.memberIn(channel)},
+		c.limitMessages(channel)
+}

@@ -1,0 +1,359 @@
+package history
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/mesh/replica"
+	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/hub"
+)
+
+const lease = 5 * time.Second
+
+// open opens a message in the channel "r".
+func (n *node) open(mid string) {
+	payload, err := message.Opening(nil)
+	require.NoError(n.cluster.t, err)
+	_, err = n.hub.Publish("r", "turn", payload, hub.PublishOptions{MID: mid, Lease: lease})
+	require.NoError(n.cluster.t, err)
+}
+
+// A growth is the result of an addition, once it is done.
+type growth struct {
+	Grown
+	err    error
+	isDone bool
+}
+
+// grow starts an addition with the items from at up to length. Each is a string with its index.
+func (n *node) grow(mid string, at, length int, end message.State) *growth {
+	a, g := &Addition{Channel: "r", MID: mid, At: at, End: end, Bytes: 1 << 20}, new(growth)
+	for i := at; i < length; i++ {
+		a.Items = append(a.Items, json.RawMessage(`"`+strconv.Itoa(i)+` "`))
+	}
+	go func() {
+		g.Grown, g.err = n.Grow(n.cluster.t.Context(), a)
+		g.isDone = true
+	}()
+	synctest.Wait()
+	return g
+}
+
+// ending returns the state of a payload and the number of its items, which must be those of grow.
+func ending(t testing.TB, payload string) (state message.State, length int) {
+	t.Helper()
+	var p struct {
+		State message.State
+		Items []string
+	}
+	require.NoError(t, json.Unmarshal([]byte(payload), &p))
+	words := strings.Fields(strings.Join(p.Items, ""))
+	for i, word := range words {
+		require.Equal(t, strconv.Itoa(i), word)
+	}
+	return p.State, len(words)
+}
+
+// A world is a cluster in which gateways can crash or be cut off.
+type world struct {
+	*cluster
+	crashed, isolated *node
+}
+
+func newWorld(t *testing.T, gateways int) *world {
+	t.Helper()
+	w := &world{cluster: newCluster(t)}
+	for range gateways {
+		w.start()
+	}
+	return w
+}
+
+func (w *world) running() []*node {
+	return slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return n == w.crashed })
+}
+
+// deliver delivers a link's next frame, unless the link is down.
+func (w *world) deliver(l *wireLink) bool {
+	for _, n := range [...]*node{w.crashed, w.isolated} {
+		if n != nil && (l.from == n.boot || l.to == n.boot) {
+			l.frames = nil
+		}
+	}
+	defer synctest.Wait()
+	return l.deliver()
+}
+
+func (w *world) work() {
+	for _, n := range w.nodes {
+		if n.log.Work(); n != w.crashed {
+			n.endLost()
+		}
+	}
+	synctest.Wait()
+}
+
+// run lets time pass while all frames arrive.
+func (w *world) run(d time.Duration) {
+	for end := time.Now().Add(d); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
+		for busy := true; busy; {
+			w.work()
+			busy = false
+			for _, l := range w.links {
+				for w.deliver(l) {
+					busy = true
+				}
+			}
+		}
+	}
+}
+
+func (w *world) eachOther(n *node, fn func(other *node)) {
+	for _, other := range w.running() {
+		if other != n {
+			fn(other)
+		}
+	}
+}
+
+func (w *world) crash(n *node) {
+	w.crashed = n
+	w.eachOther(n, func(other *node) { other.LinkChanged(n.gateway, replica.Ended) })
+}
+
+func (w *world) isolate(n *node) {
+	w.isolated = n
+	w.eachOther(n, func(other *node) { w.cut(n, other) })
+}
+
+func (w *world) heal() {
+	if n := w.isolated; n != nil {
+		w.isolated = nil
+		w.eachOther(n, func(other *node) { w.connect(n, other) })
+	}
+}
+
+// The opening, pieces, a stop, an expiry and a deletion reach three gateways in any order, while one
+// crashes or is cut off. The message ends in the same way for everybody, and no confirmed item is
+// lost unless it crosses a stop.
+func TestOpenMessagesEndTheSameEverywhere(t *testing.T) {
+	endings := make(map[message.State]int)
+	for seed := range uint64(150) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { endings[simulateOpen(t, rand.New(rand.NewPCG(seed, 0)))]++ })
+		})
+	}
+	require.Len(t, endings, 4, "done, stopped, lost and deleted: %v", endings)
+}
+
+func simulateOpen(t *testing.T, r *rand.Rand) message.State {
+	t.Helper()
+	w := newWorld(t, 3)
+	anyNode := func() *node { return w.running()[r.IntN(len(w.running()))] }
+	origin := anyNode()
+	origin.open("m")
+	var (
+		writing, stop *growth
+		at, confirmed int
+		items         = 5 + r.IntN(40)
+		fate          = r.IntN(4) // done, stop, delete, or the writer is killed
+		fateAt        = r.IntN(200)
+		fault         = r.IntN(3) // none, crash or partition
+		faultAt       = r.IntN(200)
+		isDeleted     bool
+	)
+	for step := 0; step < 400 || fate == 0 && (writing == nil || !writing.isDone || writing.State != message.Done); step++ {
+		require.Less(t, step, 20_000, "the writer never finishes")
+		if writing != nil && writing.isDone && writing.err == nil && writing.State == message.Open {
+			if !writing.Partial && writing.Length > at {
+				confirmed = max(confirmed, writing.Length)
+			}
+			at = writing.Length
+		}
+		if (writing == nil || writing.isDone) && (fate != 3 || step < fateAt) {
+			length, end := min(items, at+r.IntN(3)), message.State("")
+			if fate == 0 && length == items {
+				end = message.Done
+			}
+			if r.IntN(4) == 0 { // a response was lost
+				at = max(0, at-1)
+			}
+			writing = anyNode().grow("m", at, length, end)
+		}
+		switch {
+		case step >= fateAt && fate == 1 && (stop == nil || stop.isDone && (stop.err != nil || stop.Partial)):
+			stop = anyNode().grow("m", 0, 0, message.Stopped)
+		case step >= fateAt && fate == 2 && !isDeleted && w.isolated == nil && step > faultAt:
+			n := anyNode()
+			if m, err := n.Find(t.Context(), "r", "m"); err == nil {
+				isDeleted = submit(n.History, m, change{}) == nil
+			}
+		case step == faultAt && fault == 1:
+			if n := anyNode(); n != origin || confirmed > 0 {
+				w.crash(n)
+				writing, stop = nil, nil
+			}
+		case step == faultAt && fault == 2:
+			w.isolate(anyNode())
+		case step == faultAt+100:
+			w.heal()
+		}
+		w.deliver(w.links[r.IntN(len(w.links))])
+		w.deliver(w.links[r.IntN(len(w.links))])
+		w.work()
+		time.Sleep(5 * time.Millisecond)
+	}
+	w.run(lease + time.Second)
+
+	final := w.running()[0].page(true)["m"]
+	for _, n := range w.running() {
+		require.Equal(t, final, n.page(true)["m"])
+		require.Equal(t, final.text, n.client.view["m"].text, "a subscriber")
+		require.Equal(t, 2, n.Stats().Messages, "only the message and its end remain")
+	}
+	if final.deleted {
+		return "deleted"
+	}
+	require.False(t, isDeleted)
+	state, length := ending(t, final.text)
+	switch state {
+	case message.Done:
+		require.Equal(t, items, length)
+	case message.Stopped:
+		require.Equal(t, 1, fate)
+	default:
+		require.Equal(t, message.Lost, state)
+		require.Greater(t, fate, 1, "the writer was alive")
+		require.GreaterOrEqual(t, length, confirmed)
+	}
+	return state
+}
+
+// The gateway that ends leases must not do so while it cannot hear the writer.
+func TestIsolatedGatewayDeclaresNothingLost(t *testing.T) {
+	for _, hasNoticed := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			w := newWorld(t, 3)
+			lowest, other := w.nodes[0], w.nodes[1]
+			other.open("m")
+			w.run(time.Second)
+			if w.isolated = lowest; hasNoticed {
+				w.isolate(lowest)
+			}
+			for i := range 15 {
+				other.grow("m", i, i+1, "")
+				w.run(time.Second)
+			}
+			for _, n := range w.nodes {
+				state, _ := ending(t, n.page(true)["m"].text)
+				require.Equal(t, message.Open, state)
+			}
+		})
+	}
+}
+
+// A killed writer's message is lost within a second after its lease, and keeps its text. A silent
+// writer renews the lease with empty appends, which use no memory.
+func TestLeaseRunsOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 3)
+		w.nodes[2].open("m")
+		w.nodes[2].grow("m", 0, 2, "")
+		for i := range 20 {
+			w.run(time.Second)
+			w.nodes[i%3].grow("m", 2, 2, "")
+		}
+		w.run(lease - 100*time.Millisecond)
+		require.Equal(t, 3, w.nodes[0].Stats().Messages)
+		state, _ := ending(t, w.nodes[1].page(true)["m"].text)
+		require.Equal(t, message.Open, state)
+		w.run(time.Second)
+		for _, n := range w.nodes {
+			require.JSONEq(t, `{"state":"lost","items":["0 1 "]}`, n.client.view["m"].text)
+		}
+		require.Equal(t, 1, w.nodes[0].own+w.nodes[1].own+w.nodes[2].own, "webhooks get one edit")
+	})
+}
+
+// A stop waits briefly for the pieces that other gateways have confirmed.
+func TestStopKeepsConfirmedItems(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 3)
+		w.nodes[0].open("m")
+		w.run(time.Second)
+		w.nodes[0].grow("m", 0, 3, "")
+		stop := w.nodes[2].grow("m", 0, 0, message.Stopped)
+		w.run(time.Second)
+		require.Equal(t, growth{Grown: Grown{State: message.Stopped, Length: 3}, isDone: true}, *stop)
+	})
+}
+
+func TestFullMemoryEndsOpenMessagesWithTheirText(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 2)
+		w.nodes[1].open("m")
+		w.nodes[1].grow("m", 0, 2, "")
+		w.run(time.Second)
+		for i := range 20 {
+			_, err := w.nodes[1].hub.Publish(fmt.Sprint("other", i), "x", strings.Repeat("x", 512<<10), hub.PublishOptions{})
+			require.NoError(t, err)
+		}
+		w.run(time.Second)
+		for _, n := range w.nodes {
+			require.JSONEq(t, `{"state":"lost","items":["0 1 "]}`, n.client.view["m"].text)
+			require.LessOrEqual(t, n.Stats().Bytes, 8<<20)
+		}
+	})
+}
+
+func TestEndlessMessagesFail(t *testing.T) {
+	for _, pause := range []time.Duration{0, 4 * time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			n, began := newCluster(t).start(), time.Now()
+			n.open("m")
+			appends := 0
+			for ; n.grow("m", 0, 1, "").State == message.Open; appends++ {
+				time.Sleep(pause)
+			}
+			require.JSONEq(t, `{"state":"failed","items":["0 "]}`, n.client.view["m"].text)
+			require.True(t, appends == MaxAppends || time.Since(began) == MaxOpen+pause, "%d in %s", appends, time.Since(began))
+		})
+	}
+}
+
+// Earlier releases would take a piece for an edit.
+func TestEarlierReleaseGetsNoPieces(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 2)
+		old, n := w.nodes[0], w.nodes[1]
+		w.cut(old, n)
+		w.isolated = old
+		n.open("m")
+		n.grow("m", 0, 2, "")
+		w.run(2 * time.Second)
+		w.isolated = nil
+		old.gateway.LinkedOut(allFeatures &^ wire.FeaturePieces)
+		w.connect(old, n)
+		w.run(time.Second)
+		require.Equal(t, 1, old.Stats().Messages)
+		require.False(t, n.CanOpen("r"))
+		require.ErrorIs(t, n.grow("m", 2, 3, "").err, ErrOutdated)
+		for range 100 { // the other one does not know leases
+			time.Sleep(50 * time.Millisecond)
+			n.endLost()
+			w.settle()
+		}
+		require.JSONEq(t, `{"state":"lost","items":["0 1 "]}`, old.client.view["m"].text)
+	})
+}
