@@ -72,6 +72,7 @@ type Channel struct {
 	subs    []*subscription
 	ownData []byte // the member's data, or nil if this client has not set any
 	updates []*update
+	open    map[string]*openMessage // by message id
 	publishQueue
 	presence
 	ownTyping ownTyping
@@ -253,6 +254,7 @@ func (ch *Channel) endLocally(err error) {
 	}
 	ch.ownTyping.stop()
 	ch.settling.stop()
+	ch.forgetOpen()
 	for _, s := range slices.Clone(ch.subs) {
 		ch.removeSubscription(s)
 	}
@@ -264,6 +266,9 @@ func (ch *Channel) endLocally(err error) {
 }
 
 func (ch *Channel) emit(e Event) {
+	if _, isGap := e.(Gap); isGap {
+		ch.forgetOpen()
+	}
 	if ch.events != nil {
 		ch.events.push(e)
 	}

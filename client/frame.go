@@ -80,8 +80,12 @@ type body struct {
 	By      string          `json:"by"`
 	Type    string          `json:"type"`
 	From    string          `json:"from"`
-	At      int64           `json:"at"`
-	About   string          `json:"about"`
+	At      int64           `json:"at"` // also in starling:appended
+
+	// starling:appended, and the reply to a stop
+	Items []json.RawMessage `json:"items"`
+	State MessageState      `json:"state"`
+	About string            `json:"about"`
 
 	typingMembers []string
 	isTyping      bool
@@ -116,7 +120,7 @@ func hasBody(typ string) bool {
 	switch typ {
 	case "welcome", "reply", "error", "reconnect", "gap", "typing",
 		"presence:snapshot", "presence:join", "presence:leave", "presence:update", "presence:count", "starling:position",
-		"starling:edited", "starling:deleted", "starling:read":
+		"starling:edited", "starling:deleted", "starling:appended", "starling:read":
 		return true
 	}
 	return false

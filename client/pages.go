@@ -57,10 +57,14 @@ func (ch *Channel) Page(ctx context.Context, opts PageOptions) (Page, error) {
 		return Page{}, fmt.Errorf("getting the history of %q: %w", ch.name, err)
 	}
 	page := Page{More: b.More, Newer: b.Newer != nil && *b.Newer}
+	ch.c.mu.Lock()
+	defer ch.c.mu.Unlock()
 	for _, f := range b.Messages {
 		item := Item{Message: f.message(), Counts: f.Counts}
-		for _, related := range f.Related {
+		ch.noteOpen(&item.Message, true)
+		for i, related := range f.Related {
 			item.Related = append(item.Related, related.message())
+			ch.noteOpen(&item.Related[i], true)
 		}
 		page.Messages = append(page.Messages, item)
 	}

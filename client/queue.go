@@ -122,7 +122,7 @@ func newSummary(channel string, dropped *atomic.Int64) *summary {
 
 func (s *summary) add(e Event) {
 	switch e := e.(type) {
-	case Message, Edited, Deleted:
+	case Message, Edited, Deleted, Appended:
 		s.lost++
 		s.dropped.Add(1)
 	case Presence:

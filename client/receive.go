@@ -86,7 +86,9 @@ func (c *Client) handleMessage(cn *conn, f *frame) {
 		return
 	}
 	ch.setOffset(s, f.Offset)
-	ch.emit(f.message())
+	m := f.message()
+	ch.emit(m)
+	ch.noteOpen(&m, false)
 }
 
 // isDuplicate reports whether a message has already arrived, and remembers it.
@@ -133,6 +135,12 @@ func (c *Client) handleChannelFrame(cn *conn, f *frame) {
 			ch.setOffset(s, b.Offset)
 			ch.emit(f.change())
 		}
+		if f.Type != "starling:read" {
+			ch.endOpen(b.MID)
+		}
+	case "starling:appended":
+		ch.setOffset(s, b.Offset)
+		ch.addPiece(Appended{Channel: ch.name, MID: b.MID, At: int(max(b.At, 0)), Items: b.Items})
 	case "starling:position":
 		ch.setOffset(s, b.Offset)
 	case "gap":
@@ -153,12 +161,15 @@ const (
 // is full, the old one is dropped.
 type recentIDs struct{ young, old map[uint64]struct{} }
 
+func (r *recentIDs) has(h uint64) bool {
+	_, isYoung := r.young[h]
+	_, isOld := r.old[h]
+	return isYoung || isOld
+}
+
 // add remembers a message id, and at least limit-1 before it. It reports whether the id is new.
 func (r *recentIDs) add(h uint64, limit int) bool {
-	if _, seen := r.young[h]; seen {
-		return false
-	}
-	if _, seen := r.old[h]; seen {
+	if r.has(h) {
 		return false
 	}
 	if r.young == nil || len(r.young) >= limit {

@@ -1,0 +1,169 @@
+package client_test
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/client"
+	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/internal/gatewaytest"
+)
+
+// appended returns the items that a program has got for a message, with their indexes.
+func appended(events *record, mid string) (list []string) {
+	for _, e := range of[client.Appended](events) {
+		for i, item := range e.Items {
+			if e.MID == mid {
+				list = append(list, fmt.Sprintf("%d:%s", e.At+i, item))
+			}
+		}
+	}
+	return list
+}
+
+func TestPiecesArriveOnceAndInOrder(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, p, ch, events := s.start()
+		piece := func(mid string, at int, items string) {
+			p.tell("starling:appended", fmt.Sprintf(`"mid":%q,"at":%d,"items":[%s]`, mid, at, items))
+			synctest.Wait()
+		}
+		piece("a", 3, "3,4")
+		piece("a", 0, "0")
+		require.Empty(t, appended(events, "a"), "the message comes first")
+		p.say(`{"type":"turn","channel":"r","mid":"a","payload":{"state":"open","items":[]},"ts":1}`)
+		piece("a", 0, "0,1")
+		piece("a", 1, "1,2,3")
+		piece("a", 0, "0")
+		p.tell("starling:edited", `"mid":"a","rev":1,"payload":{"state":"done"}`)
+		piece("a", 5, "5")
+
+		piece("paged", 1, "1,2")
+		page := async(func() (bool, error) { _, more, err := ch.History(t.Context(), "", 0); return more, err })
+		p.reply(p.expect("history"), `{"messages":[{"type":"turn","mid":"paged","payload":{"state":"open","items":[0,1]}}]}`)
+		_, err := page()
+		require.NoError(t, err)
+
+		piece("earlier", 8, "8")
+		piece("earlier", 7, "7")
+		time.Sleep(time.Second)
+		piece("earlier", 11, "11")
+		p.tell("gap", `"gateway":"*"`)
+		piece("earlier", 12, "12")
+		time.Sleep(time.Second)
+		synctest.Wait()
+		require.Equal(t, []string{"0:0", "1:1", "2:2", "3:3", "4:4"}, appended(events, "a"))
+		require.Equal(t, []string{"2:2"}, appended(events, "paged"))
+		require.Equal(t, []string{"7:7", "8:8", "12:12"}, appended(events, "earlier"))
+	})
+}
+
+type roundTripper func(*http.Request) (*http.Response, error)
+
+func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// serveAnswers starts gateways with history, and returns options for a writer.
+func serveAnswers(t *testing.T, n int) ([]*gatewaytest.Server, client.OpenOptions) {
+	t.Helper()
+	key := strings.Repeat("k", 32)
+	gws := gatewaytest.StartMesh(t, n, func(cfg *gateway.Config, _ *gateway.Options) {
+		cfg.Auth.APIKeysSecretRef = gatewaytest.Secret(t, cfg, "app "+key)
+		cfg.History.Rules = []settings.HistoryRule{{Channels: []string{"ai*"}}}
+	}).Servers
+	return gws, client.OpenOptions{URL: gws[0].Client.URL, Key: key, Type: "turn", HTTPClient: gws[0].Client.Client()}
+}
+
+// Appends rotate over the gateways, 30 % of the responses are lost, and a gateway stops.
+func TestWriterKeepsTheTextExact(t *testing.T) {
+	t.Parallel()
+	gws, opts := serveAnswers(t, 3)
+	_, events := join(t, connect(t, (&server{gws[0]}).url()+"?member=ann", client.Options{}), "ai/..", client.PresenceNone)
+	random, requests, direct := rand.New(rand.NewPCG(1, 1)), 0, opts.HTTPClient.Transport
+	opts.HTTPClient = &http.Client{Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
+		requests++
+		r.URL.Host = gws[requests%3].Address()
+		response, err := direct.RoundTrip(r)
+		if err == nil && random.IntN(10) < 3 {
+			return nil, errors.Join(errors.New("response lost"), response.Body.Close())
+		}
+		return response, err
+	})}
+	w, err := client.Open(within(t), "ai/..", opts)
+	require.NoError(t, err)
+	text := ""
+	for i := range 200 {
+		if i == 100 {
+			gws[2].Stop()
+		}
+		token := fmt.Sprint("<", i, "🐦")
+		text += token
+		require.NoError(t, w.Add(map[string]string{"id": "1", "delta": token}))
+		time.Sleep(5 * time.Millisecond)
+	}
+	state, err := w.End(client.MessageDone)
+	require.NoError(t, err)
+	require.Equal(t, client.MessageDone, state)
+	eventually(t, func() bool { return len(of[client.Edited](events)) > 0 }, "the end")
+	require.JSONEq(t, fmt.Sprintf(`{"state":"done","items":[{"id":"1","delta":""},%q]}`, text),
+		string(of[client.Edited](events)[0].Payload))
+	require.Len(t, of[client.Message](events), 1)
+
+	var unpacker client.Unpacker
+	live := ""
+	for _, e := range of[client.Appended](events) {
+		for _, item := range e.Items {
+			var chunk struct{ ID, Delta string }
+			if data := unpacker.Unpack(item); data != nil {
+				require.NoError(t, json.Unmarshal(data, &chunk))
+				require.Equal(t, "1", chunk.ID)
+				live += chunk.Delta
+			}
+		}
+	}
+	require.NotEmpty(t, live)
+	require.True(t, strings.HasPrefix(text, live), "the end can overtake the last pieces")
+}
+
+func TestWriterLearnsWhyItsMessageEnds(t *testing.T) {
+	t.Parallel()
+	gws, opts := serveAnswers(t, 2)
+	ch, events := join(t, connect(t, (&server{gws[1]}).url()+"?member=ann", client.Options{}), "ai", client.PresenceNone)
+	ctx, cancel := context.WithCancel(t.Context())
+	silent, err := client.Open(ctx, "ai", opts)
+	require.NoError(t, err)
+	cancel() // the user's tab was closed
+	require.NoError(t, silent.Add("so far"))
+	eventually(t, func() bool { return len(appended(events, silent.MID)) == 1 }, "the item")
+	state, err := ch.Stop(within(t), silent.MID)
+	require.NoError(t, err)
+	require.Equal(t, client.MessageStopped, state)
+	eventually(t, func() bool { return silent.Context().Err() != nil }, "the writer learns of the stop")
+	require.ErrorIs(t, silent.Add("late"), client.ErrEnded)
+	state, err = silent.End(client.MessageDone)
+	require.NoError(t, err)
+	require.Equal(t, client.MessageStopped, state)
+
+	large, err := client.Open(within(t), "ai", opts)
+	require.NoError(t, err)
+	require.NoError(t, large.Add(strings.Repeat("x", 100_000)))
+	state, err = large.End(client.MessageDone)
+	require.ErrorContains(t, err, "messageBytes")
+	require.Equal(t, client.MessageFailed, state)
+
+	_, err = client.Open(within(t), "other", opts)
+	require.ErrorContains(t, err, "no history")
+	opts.URL = "ws://" + gws[0].Address()
+	_, err = client.Open(within(t), "ai", opts)
+	require.ErrorContains(t, err, "URL must be")
+}
