@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -39,16 +40,28 @@ type statement struct {
 
 // query runs a [statement] in one round trip.
 func (c *conn) query(ctx context.Context, sql string, args, into []any, each func()) error {
-	if c.PgConn().TxStatus() == 'I' { // then a batch is a transaction
-		return c.send(ctx, statement{sql: c.settings}, statement{sql, args, into, each})
+	switch s := (statement{sql, args, into, each}); {
+	case c.PgConn().TxStatus() != 'I':
+		return c.send(ctx, s)
+	case c.isNew(s):
+		return c.transaction(ctx, "", func() error { return c.send(ctx, s) })
+	default: // a batch is a transaction
+		return c.send(ctx, statement{sql: c.settings}, s)
 	}
-	return c.send(ctx, statement{sql, args, into, each})
 }
+
+// isNew reports whether pgx has yet to learn a statement's types. It asks for them before it sends
+// a batch, which can wait for locks: only a transaction that has begun has the right timeouts then.
+func (c *conn) isNew(s statement) bool { return c.PgConn().CustomData()[s.sql] != true }
 
 // readCommitted runs statements in one transaction and one round trip. Its isolation level keeps it
 // from making a backend's transaction fail to serialize.
 func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
-	begin := []statement{{sql: "BEGIN ISOLATION LEVEL READ COMMITTED"}, {sql: c.settings}}
+	const mode = "ISOLATION LEVEL READ COMMITTED"
+	if slices.ContainsFunc(list, c.isNew) {
+		return c.transaction(ctx, mode, func() error { return c.send(ctx, list...) })
+	}
+	begin := []statement{{sql: "BEGIN " + mode}, {sql: c.settings}}
 	err := c.send(ctx, append(append(begin, list...), statement{sql: "COMMIT"})...)
 	if c.PgConn().TxStatus() != 'I' {
 		_ = c.PgConn().Exec(ctx, "ROLLBACK").Close() // if it fails, the connection is closed
@@ -75,6 +88,9 @@ func (c *conn) send(ctx context.Context, list ...statement) error {
 	}
 	err := c.SendBatch(ctx, &b).Close()
 	c.answered = c.answered || err == nil
+	for _, s := range list {
+		c.PgConn().CustomData()[s.sql] = err == nil // after an error, pgx forgets the types
+	}
 	return err
 }
 

@@ -118,7 +118,8 @@ func explainAnswer(err *pgconn.PgError) error {
 		reason = ErrNotPrepared
 	case err.Code == "55P03":
 		reason, hint = ErrUnavailable, ": a long transaction has locked the tables"
-	case class == "08" || class == "40" || class == "53" || class == "57": // also deadlocks and shutdowns
+	case class == "08" || class == "40" || class == "53" || class == "57", // also deadlocks and shutdowns
+		err.Code == "25P03" || err.Code == "25P04": // timeouts of transactions
 		reason = ErrUnavailable
 	}
 	return failf(reason, "%s (%s)%s", err.Message, err.Code, hint)
