@@ -93,20 +93,20 @@ func (a *Archive) migrate(ctx context.Context, c *conn) error {
 	if err := f.check(a); !errors.Is(err, ErrNotPrepared) {
 		return err
 	}
+	if f.tables > 0 && f.version == 0 { // from a dump without rows
+		if f.version, err = c.guessVersion(ctx); err != nil {
+			return err
+		}
+	}
 	if f.tables > 0 && f.version < aboutFormat {
 		if err := c.lockTables(ctx); err != nil {
 			return err
 		}
 	}
-	missing := migrations()
-	known := len(missing)
-	switch {
-	case f.tables == 0:
+	known := len(migrations())
+	missing := migrations()[min(int(f.version), known):]
+	if f.tables == 0 {
 		missing = []string{creation(a.schema)}
-	case f.version == 0: // from a dump without rows
-		missing = missing[f.tables:]
-	default:
-		missing = missing[min(int(f.version), known):]
 	}
 	for _, sql := range missing {
 		if err := c.exec(ctx, sql); err != nil {
@@ -118,6 +118,17 @@ func (a *Archive) migrate(ctx context.Context, c *conn) error {
 	}
 	a.cfg.Logger.Info("archive tables updated", "schema", a.cfg.Schema, "format", known)
 	return nil
+}
+
+// guessVersion returns how many migrations the tables show. Repeating one would need their owner's
+// rights, and block the backends.
+func (c *conn) guessVersion(ctx context.Context) (version int64, err error) {
+	// The list has a column that each migration adds.
+	const shown = `SELECT count(*) FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
+		JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1
+		AND relname || '.' || attname IN ('format.version', 'owner.namespace', 'messages.about')`
+	err = c.query(ctx, shown, []any{c.archive.cfg.Schema}, []any{&version}, nil)
+	return version, err
 }
 
 // lockTables locks the messages and the outbox for a migration. Backends queue behind a request for

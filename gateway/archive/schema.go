@@ -10,7 +10,8 @@ import (
 
 // migrations create and change the tables. The index of the next one is the format version. During
 // an upgrade, gateways of two releases use the tables at the same time: migrations may only add
-// what the previous release can ignore. Never change a released one.
+// what the previous release can ignore. Never change a released one. List each in
+// [conn.guessVersion].
 //
 // From the second on, they must also work if their objects exist, as after an older backup was
 // restored over them. Indexes on tables that exist belong into [indexes].
