@@ -255,31 +255,18 @@ func (s *Server) signalAll(sig syscall.Signal) {
 // Pool starts PgBouncer in transaction mode for the server, and returns its URL.
 func (s *Server) Pool() string {
 	s.t.Helper()
-	dir, address := folder(s.t), address(s.t)
-	host, port, err := net.SplitHostPort(address)
-	require.NoError(s.t, err)
-	serverHost, serverPort, err := net.SplitHostPort(s.Address)
-	require.NoError(s.t, err)
-	users := write(s.t, dir, "users", fmt.Sprintf("%q %q\n", "postgres", Password))
-	config := write(s.t, dir, "config", fmt.Sprintf(`[databases]
-* = host=%s port=%s
-[pgbouncer]
-listen_addr = %s
-listen_port = %s
-unix_socket_dir =
-auth_type = scram-sha-256
-auth_file = %s
-pool_mode = transaction
-default_pool_size = 5
-server_login_retry = 0.1
-`, serverHost, serverPort, host, port, users))
-	p := start(s.t, program(s.t, "pgbouncer"), config)
-	s.t.Cleanup(func() {
-		p.signal(s.t, syscall.SIGKILL)
-		p.wait(s.t)
-	})
-	p.await(s.t, func() error { return ping(url(address)) })
-	return url(address)
+	return s.StartPooler(5).URL
+}
+
+// UseTLS restarts the server with a certificate and its key, both in one text in PEM format.
+func (s *Server) UseTLS(pem []byte) {
+	s.t.Helper()
+	file := write(s.t, folder(s.t), "server.pem", string(pem))
+	for _, setting := range []string{"ssl_cert_file = '" + file + "'", "ssl_key_file = '" + file + "'", "ssl = on"} {
+		s.SQL("ALTER SYSTEM SET " + setting)
+	}
+	s.Stop()
+	s.Start()
 }
 
 // program returns the path of a program, or skips the test.
