@@ -144,7 +144,8 @@ export class Http {
       response = await this.#fetch(url, { method, headers, body, redirect: "manual", signal: limit.signal });
       text = await response.text();
     } catch (cause) {
-      throw new BackendError(0, { code: "unreachable", detail: `no response from ${base}: ${cause}` }, { cause });
+      const detail = `no response from ${base}: ${String(cause)}`;
+      throw new BackendError(0, { code: "unreachable", detail }, { cause });
     } finally {
       clearTimeout(timer);
     }

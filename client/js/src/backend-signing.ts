@@ -64,7 +64,7 @@ export function keysOf(secret: string): Uint8Array<ArrayBuffer>[] {
  */
 export async function verify(secret: string, headers: RequestHeaders, body: string | Uint8Array): Promise<unknown> {
   const keys = keysOf(secret);
-  const header = (name: string): string => `${(isHeaders(headers) ? headers.get(name) : headers[name]) ?? ""}`;
+  const header = (name: string): string => String((isHeaders(headers) ? headers.get(name) : headers[name]) ?? "");
   const time = header("webhook-timestamp");
   if (!(Math.abs(Date.now() / 1_000 - Number(time)) <= TOLERANCE_SECONDS)) {
     throw new StarlingError("unauthorized", "webhook-timestamp must be within five minutes of this machine's clock");

@@ -25,6 +25,8 @@ export class Writer {
   /** All items as JSON: gateways that have restarted need them again. */
   readonly #items: string[] = [];
   #size = 0;
+  /** The first half of an emoji waits for the second, because gateways replace lone surrogates. */
+  #half = "";
   #end: Piece["end"];
   #error: BackendError | undefined;
   #wake = (): void => {};
@@ -42,16 +44,17 @@ export class Writer {
     if (this.#end || this.signal.aborted) return false;
     if (ArrayBuffer.isView(chunk)) throw invalid("a chunk must be JSON, not bytes: decode them first");
     for (const item of this.#pack(chunk)) {
-      const json = JSON.stringify(item) ?? "null";
-      this.#size += typeof item === "string" ? item.length : json.length;
-      if (this.#size > MAX_SIZE) {
-        this.#fail(new BackendError(413, { code: "too_large", detail: `the message is over ${MAX_SIZE} bytes` }));
-        return false;
+      if (typeof item === "string") {
+        const text = this.#half + item;
+        this.#half = /[\ud800-\udbff]/.test(text.slice(-1)) ? text.slice(-1) : "";
+        this.#push(text.slice(0, text.length - this.#half.length));
+      } else {
+        this.#flush();
+        this.#push(item);
       }
-      this.#items.push(json);
     }
     this.#wake();
-    return true;
+    return !this.#end;
   }
 
   /**
@@ -59,6 +62,7 @@ export class Writer {
    * somebody was faster. Rejects if the message could not be written.
    */
   end(state: NonNullable<Piece["end"]> = "done"): Promise<State> {
+    this.#flush();
     this.#end ??= state;
     this.#wake();
     return this.#finished;
@@ -81,6 +85,19 @@ export class Writer {
       }
     }
     return this.end();
+  }
+
+  #flush(): void {
+    if (this.#half) this.#push(this.#half);
+    this.#half = "";
+  }
+
+  #push(item: unknown): void {
+    if (this.#end) return;
+    const json = JSON.stringify(item) ?? "null";
+    this.#size += typeof item === "string" ? item.length : json.length;
+    if (this.#size <= MAX_SIZE) this.#items.push(json);
+    else this.#fail(new BackendError(413, { code: "too_large", detail: `the message is over ${MAX_SIZE} bytes` }));
   }
 
   #fail(err: BackendError): void {

@@ -25,7 +25,7 @@ export function followUnread(
     stale = true;
     if (loading || names.length === 0) return;
     [loading, stale] = [true, false];
-    client.unread(names).then(({ unread }) => {
+    void client.unread(names).then(({ unread }) => {
       if (!ended) show(() => unread);
     }, () => {}).then(() => { // The gateway does not count them.
       if (!ended) pause = setTimeout(again, UNREAD_MS);

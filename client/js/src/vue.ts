@@ -155,7 +155,7 @@ export function usePresence(name: Name): Refs<UsedPresence> {
 export function useTyping(name: Name): Refs<{ members: readonly string[] }> & Pick<Channel["typing"], "start" | "stop"> {
   const { channel } = useJoined(name);
   const typing = useChanging(() => channel.value?.typing);
-  follow(() => channel.value, undefined, (current) => current?.typing.stop);
+  follow(() => channel.value, undefined, (current) => () => current?.typing.stop());
   return {
     members: computed(() => typing()?.members ?? NOTHING),
     // `@input="start"` passes an event.
