@@ -1,0 +1,348 @@
+"""The requests of the HTTP API, for blocking and async code."""
+
+import functools
+import ssl
+import uuid
+from collections.abc import Callable, Coroutine, Generator, Mapping, Sequence
+from types import MethodType
+from typing import Concatenate, Generic, ParamSpec, Self, TypeVar, cast, overload
+
+from . import types as t
+from ._http import Call, Http, Steps, encode, path
+from ._writer import AsyncWriter, Sender, Writer
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+_DEFAULT_LEASE = 15
+
+
+class _Request(Generic[P, R]):
+    """Turns steps into a method that blocks in Backend, and is a coroutine in AsyncBackend."""
+
+    def __init__(self, steps: Callable[Concatenate["_Api", P], Steps[R]]) -> None:
+        @functools.wraps(steps)
+        def blocking(api: "_Api", /, *args: P.args, **kwargs: P.kwargs) -> R:
+            return api._http.run(steps(api, *args, **kwargs))
+
+        @functools.wraps(steps)
+        async def awaitable(api: "_Api", /, *args: P.args, **kwargs: P.kwargs) -> R:
+            return await api._http.run_async(steps(api, *args, **kwargs))
+
+        self._blocking, self._awaitable = blocking, awaitable
+
+    @overload
+    def __get__(self, api: "Backend", owner: type) -> Callable[P, R]: ...
+    @overload
+    def __get__(self, api: "AsyncBackend", owner: type) -> Callable[P, Coroutine[object, object, R]]: ...
+    def __get__(self, api: "_Api | None", owner: type) -> object:
+        function = self._awaitable if issubclass(owner, AsyncBackend) else self._blocking
+        return function if api is None else MethodType(function, api)
+
+
+def _send(_: type[R], call: Call) -> Steps[R]:
+    return cast("R", (yield call))
+
+
+def _body(fields: Mapping[str, object]) -> bytes:
+    return encode({name: value for name, value in fields.items() if value is not None})
+
+
+def _keyed(to: str, fields: Mapping[str, object], key: str | None) -> Call:
+    return Call("POST", to, _body(fields), idempotency_key=uuid.uuid4().hex if key is None else key)
+
+
+class _Api:
+    def __init__(
+        self,
+        url: str | Sequence[str],
+        key: str,
+        *,
+        retries: int = 5,
+        timeout: float = 10,
+        tls: ssl.SSLContext | None = None,
+    ) -> None:
+        """Connects on first use.
+
+        Args:
+            url: The address of the gateways. With several, a failure selects the next.
+            key: An API key.
+            retries: How often to repeat a request that may succeed later.
+            timeout: The seconds that an attempt waits for a gateway.
+            tls: The certificates to trust, instead of the system's.
+        """
+        self._http = Http(url, key, retries, timeout, tls)
+
+    @_Request
+    def publish(
+        self,
+        channel: str,
+        type: str,
+        payload: object = None,
+        *,
+        member: str | None = None,
+        info: Mapping[str, object] | None = None,
+        about: str | None = None,
+        except_connection: str | None = None,
+        except_member: str | None = None,
+        store: bool | None = None,
+        latest: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> Steps[t.Published]:
+        """Publishes an event. Receivers see member as its sender.
+
+        Pass your own idempotency_key if you repeat the call yourself, as job queues do.
+        """
+        fields = {
+            "type": type,
+            "payload": payload,
+            "from": member,
+            "info": info,
+            "about": about,
+            "exceptConnection": except_connection,
+            "exceptMember": except_member,
+            "store": store,
+            "latest": latest,
+        }
+        return _send(t.Published, _keyed(path("channels/{}/publish", channel), fields, idempotency_key))
+
+    @_Request
+    def publish_batch(
+        self, messages: Sequence[t.BatchMessage], *, idempotency_key: str | None = None
+    ) -> Steps[t.Batch]:
+        """Publishes up to 100 events, in order. If one is invalid, none is published."""
+        return _send(t.Batch, _keyed("publish", {"messages": messages}, idempotency_key))
+
+    @_Request
+    def send(
+        self,
+        to: str,
+        type: str,
+        payload: object = None,
+        *,
+        member: str | None = None,
+        channel: str | None = None,
+        idempotency_key: str | None = None,
+    ) -> Steps[t.Sent]:
+        """Sends an event from member to all devices of another. Nothing is stored if it is offline."""
+        fields = {"type": type, "payload": payload, "from": member, "channel": channel}
+        return _send(t.Sent, _keyed(path("members/{}/send", to), fields, idempotency_key))
+
+    @_Request
+    def append(
+        self,
+        channel: str,
+        mid: str,
+        *,
+        at: int | None = None,
+        items: Sequence[object] | None = None,
+        end: t.End | None = None,
+    ) -> Steps[t.Appended]:
+        """Appends to an open message without its writer. end="stopped" stops it."""
+        body = _body({"at": at, "items": items, "end": end})
+        return _send(t.Appended, Call("POST", path("channels/{}/messages/{}/append", channel, mid), body))
+
+    @_Request
+    def history(
+        self,
+        channel: str,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+        after: str | None = None,
+        deleted: bool | None = None,
+        related: int | None = None,
+        about: str | None = None,
+        after_mid: str | None = None,
+        around: str | None = None,
+    ) -> Steps[t.HistoryPage]:
+        """Returns stored messages, oldest first."""
+        query = {
+            "limit": limit,
+            "cursor": cursor,
+            "after": after,
+            "deleted": deleted,
+            "related": related,
+            "about": about,
+            "afterMid": after_mid,
+            "around": around,
+        }
+        return _send(t.HistoryPage, Call("GET", path("channels/{}/history", channel), query=query))
+
+    @_Request
+    def unread(self, member: str, channels: Sequence[str]) -> Steps[t.Unread]:
+        """Counts a member's unread messages, up to 100, in up to 1,000 channels."""
+        return _send(t.Unread, Call("POST", path("members/{}/unread", member), encode({"channels": channels})))
+
+    @_Request
+    def edit_message(self, channel: str, mid: str, payload: object) -> Steps[t.Changed]:
+        """Replaces the payload of a stored message."""
+        body = encode({"payload": payload})
+        return _send(t.Changed, Call("PUT", path("channels/{}/messages/{}", channel, mid), body))
+
+    @_Request
+    def delete_message(self, channel: str, mid: str) -> Steps[t.Changed]:
+        """Deletes a stored message."""
+        return _send(t.Changed, Call("DELETE", path("channels/{}/messages/{}", channel, mid)))
+
+    @_Request
+    def delete_member_messages(self, member: str) -> Steps[t.Erased]:
+        """Deletes all stored messages of a member, with as many requests as that takes."""
+        deleted = 0
+        while True:
+            part = yield Call("DELETE", path("members/{}/messages", member))
+            deleted += cast("int", part["deleted"])
+            if not part.get("more"):
+                return {"deleted": deleted}
+
+    @_Request
+    def channels(
+        self, *, prefix: str | None = None, limit: int | None = None, cursor: str | None = None
+    ) -> Steps[t.ChannelPage]:
+        """Lists the channels in which somebody is present."""
+        return _send(t.ChannelPage, Call("GET", "channels", query={"prefix": prefix, "limit": limit, "cursor": cursor}))
+
+    @_Request
+    def channel(self, channel: str) -> Steps[t.ChannelInfo]:
+        """Returns how many members are present in a channel, and who is typing."""
+        return _send(t.ChannelInfo, Call("GET", path("channels/{}", channel)))
+
+    @_Request
+    def members(self, channel: str, *, limit: int | None = None, cursor: str | None = None) -> Steps[t.MemberPage]:
+        """Lists the members who are present in a channel."""
+        query = {"limit": limit, "cursor": cursor}
+        return _send(t.MemberPage, Call("GET", path("channels/{}/members", channel), query=query))
+
+    @_Request
+    def member(self, member: str) -> Steps[t.MemberInfo]:
+        """Lists a member's connections."""
+        return _send(t.MemberInfo, Call("GET", path("members/{}", member)))
+
+    @_Request
+    def memberships(
+        self, channel: str, *, limit: int | None = None, cursor: str | None = None
+    ) -> Steps[t.MembershipPage]:
+        """Lists the members who belong to a channel, present or not, and how far they have read."""
+        query = {"limit": limit, "cursor": cursor}
+        return _send(t.MembershipPage, Call("GET", path("channels/{}/memberships", channel), query=query))
+
+    @_Request
+    def add_membership(self, channel: str, member: str) -> Steps[t.MembershipAdded]:
+        """Stores that a member belongs to a channel."""
+        return _send(t.MembershipAdded, Call("PUT", path("channels/{}/memberships/{}", channel, member)))
+
+    @_Request
+    def remove_membership(self, channel: str, member: str) -> Steps[t.MembershipRemoved]:
+        """Deletes a membership, and with it the member's access."""
+        return _send(t.MembershipRemoved, Call("DELETE", path("channels/{}/memberships/{}", channel, member)))
+
+    @_Request
+    def recheck(self, member: str) -> Steps[t.Reached]:
+        """Makes gateways repeat their access checks for a member. Call it after you change permissions."""
+        return _send(t.Reached, Call("POST", path("members/{}/recheck", member), everywhere=True))
+
+    @_Request
+    def renew(self, member: str) -> Steps[t.Reached]:
+        """Refuses the tokens that a member has. Its clients get new ones."""
+        return _send(t.Reached, Call("POST", path("members/{}/renew", member), everywhere=True))
+
+    @_Request
+    def remove_from_channel(self, channel: str, member: str) -> Steps[t.Removed]:
+        """Takes a member's connections out of a channel. It can join again if it is allowed to."""
+        return _send(t.Removed, Call("POST", path("channels/{}/members/{}/remove", channel, member), everywhere=True))
+
+    @_Request
+    def disconnect(self, member: str, *, reason: str | None = None) -> Steps[t.Disconnected]:
+        """Closes a member's connections. It can connect again with a valid token."""
+        body = _body({"reason": reason})
+        return _send(t.Disconnected, Call("POST", path("members/{}/disconnect", member), body, everywhere=True))
+
+    def _open(self, channel: str, fields: Mapping[str, object], lease: int | None, key: str | None) -> Steps[Sender]:
+        reply = yield _keyed(path("channels/{}/open", channel), {**fields, "leaseSeconds": lease}, key)
+        mid = str(reply["mid"])
+        append = path("channels/{}/messages/{}/append", channel, mid)
+
+        def send(body: bytes, timeout: float) -> t.Appended:
+            return cast("t.Appended", self._http.once(Call("POST", append, body), timeout))
+
+        return Sender(mid, lease or _DEFAULT_LEASE, send)
+
+
+class Backend(_Api):
+    """The HTTP API for blocking code. Threads can share it.
+
+    Requests that may succeed later are repeated, without publishing twice. All methods raise
+    BackendError if the request fails.
+    """
+
+    def open(
+        self,
+        channel: str,
+        type: str,
+        payload: Mapping[str, object] | None = None,
+        *,
+        member: str | None = None,
+        info: Mapping[str, object] | None = None,
+        lease_seconds: int | None = None,
+        idempotency_key: str | None = None,
+    ) -> Writer:
+        """Opens a message that grows, such as an AI answer. Use the result in a with statement."""
+        fields = {"type": type, "payload": payload, "from": member, "info": info}
+        return Writer(self._http.run(self._open(channel, fields, lease_seconds, idempotency_key)))
+
+    def close(self) -> None:
+        """Closes the connections. End all writers first."""
+        self._http.client.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+
+class _Opening:
+    """The result of AsyncBackend.open, for await or async with."""
+
+    def __init__(self, opened: Coroutine[object, object, Sender]) -> None:
+        self._opened = opened
+
+    def __await__(self) -> Generator[object, None, AsyncWriter]:
+        return AsyncWriter((yield from self._opened.__await__()))
+
+    async def __aenter__(self) -> AsyncWriter:
+        self._writer = await self
+        return await self._writer.__aenter__()
+
+    async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: object) -> bool:
+        return await self._writer.__aexit__(kind, error, trace)
+
+
+class AsyncBackend(_Api):
+    """Backend for asyncio. Use it in one event loop only."""
+
+    def open(
+        self,
+        channel: str,
+        type: str,
+        payload: Mapping[str, object] | None = None,
+        *,
+        member: str | None = None,
+        info: Mapping[str, object] | None = None,
+        lease_seconds: int | None = None,
+        idempotency_key: str | None = None,
+    ) -> _Opening:
+        """Opens a message that grows, such as an AI answer. Use the result with async with, or await it."""
+        fields = {"type": type, "payload": payload, "from": member, "info": info}
+        return _Opening(self._http.run_async(self._open(channel, fields, lease_seconds, idempotency_key)))
+
+    async def aclose(self) -> None:
+        """Closes the connections. End all writers first."""
+        self._http.client.close()
+        await self._http.async_client.aclose()
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.aclose()

@@ -1,0 +1,208 @@
+"""Sends requests to the HTTP API, and repeats those that may succeed later.
+
+Requests are written once, as generators of steps. Blocking and async code each have a driver.
+"""
+
+import asyncio
+import json
+import random
+import re
+import ssl
+import time
+from collections.abc import Generator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import TypeAlias, TypeVar, cast
+from urllib.parse import quote
+
+import httpx2
+
+R = TypeVar("R")
+
+# Gateways remember idempotency keys for two minutes, so a later retry could publish twice.
+_RETRY_FOR = 100
+
+
+class BackendError(Exception):
+    """A request failed.
+
+    Attributes:
+        status: The HTTP status, or 0 without a response.
+        code: The code of the HTTP API, or "unreachable" without a response.
+        pointer: The invalid field of the body, such as "/type".
+        parameter: The invalid part of the URL, or header.
+        retry_after: The seconds to wait before trying again, or 0.
+    """
+
+    def __init__(self, status: int, problem: Mapping[str, object]) -> None:
+        super().__init__(status, problem)
+        self.status = status
+        self.code = str(problem.get("code", "unknown"))
+        self.detail = str(problem.get("detail", f"unexpected response with status {status}: is url a gateway?"))
+        self.pointer = cast("str | None", problem.get("pointer"))
+        self.parameter = cast("str | None", problem.get("parameter"))
+        wait = problem.get("retryAfterMs")
+        self.retry_after = wait / 1000 if isinstance(wait, int) else 0.0
+
+    def __str__(self) -> str:
+        return self.detail
+
+    @property
+    def temporary(self) -> bool:
+        """Whether the same request may succeed later."""
+        return self.status in (0, 408, 429) or self.status >= 500
+
+
+@dataclass(frozen=True)
+class Call:
+    method: str
+    path: str
+    """The part after /v1/."""
+    body: bytes | None = None
+    query: Mapping[str, str | int | None] = field(default_factory=dict)
+    idempotency_key: str | None = None
+    everywhere: bool = False
+    """Whether to repeat the request until no gateway is missing."""
+
+
+Reply: TypeAlias = dict[str, object]
+Steps: TypeAlias = Generator[Call, Reply, R]
+"""Yields requests, gets their responses, and returns the result."""
+
+
+def encode(value: object) -> bytes:
+    """Returns compact JSON. Half of a surrogate pair becomes an escape sequence."""
+    text = json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
+    return text.encode(errors="backslashreplace")
+
+
+def path(template: str, *names: str) -> str:
+    """Puts each name into the template as one segment."""
+    for name in names:
+        # URLs resolve dots, which would make this another request.
+        if name in (None, "", ".", ".."):
+            raise ValueError(f"a name in a path must not be {name!r}")
+    return template.format(*(quote(str(name), safe="") for name in names))
+
+
+class Http:
+    def __init__(
+        self, url: str | Sequence[str], key: str, retries: int, timeout: float, tls: ssl.SSLContext | None
+    ) -> None:
+        self._urls = [each.rstrip("/") for each in ([url] if isinstance(url, str) else url or [])]
+        if not self._urls or not all(re.fullmatch(r"https?://[^\s?#@]+", each) for each in self._urls):
+            raise ValueError(
+                "url must be an http or https address without a user or query, such as https://chat.example.com"
+            )
+        self._key = (key or "").strip()
+        if not re.fullmatch(r"[!-~]+", self._key):
+            raise ValueError("key must be an API key, without its name")
+        if retries < 0:
+            raise ValueError(f"retries must be at least 0, not {retries}")
+        if timeout <= 0:
+            raise ValueError(f"timeout must be over 0, not {timeout}")
+        self._retries, self._timeout, self._current = retries, timeout, 0
+        context = tls or httpx2.create_ssl_context()
+        # Each writer needs a connection, and must not wait for one.
+        limits = httpx2.Limits(max_connections=None, max_keepalive_connections=100)
+        self.client = httpx2.Client(verify=context, limits=limits)
+        self.async_client = httpx2.AsyncClient(verify=context, limits=limits)
+
+    def run(self, steps: Steps[R]) -> R:
+        try:
+            call = next(steps)
+            while True:
+                call = steps.send(self._send(call))
+        except StopIteration as done:
+            return cast("R", done.value)
+
+    async def run_async(self, steps: Steps[R]) -> R:
+        try:
+            call = next(steps)
+            while True:
+                call = steps.send(await self._send_async(call))
+        except StopIteration as done:
+            return cast("R", done.value)
+
+    def once(self, call: Call, timeout: float) -> Reply:
+        """Makes one attempt."""
+        index = self._current
+        try:
+            response = self.client.send(self._request(index, call, timeout))
+        except httpx2.RequestError as error:
+            raise self._unreachable(index, error) from error
+        return self._reply(index, call, response)
+
+    async def _once_async(self, call: Call) -> Reply:
+        index = self._current
+        try:
+            response = await self.async_client.send(self._request(index, call, self._timeout))
+        except httpx2.RequestError as error:
+            raise self._unreachable(index, error) from error
+        return self._reply(index, call, response)
+
+    def _send(self, call: Call) -> Reply:
+        began, failures = time.monotonic(), 0
+        while True:
+            try:
+                return self.once(call, self._timeout)
+            except BackendError as error:
+                time.sleep(self._pause(error, failures, began))
+                failures += 1
+
+    async def _send_async(self, call: Call) -> Reply:
+        began, failures = time.monotonic(), 0
+        while True:
+            try:
+                return await self._once_async(call)
+            except BackendError as error:
+                await asyncio.sleep(self._pause(error, failures, began))
+                failures += 1
+
+    def _pause(self, error: BackendError, failures: int, began: float) -> float:
+        """Returns the seconds until the next attempt, or raises the error if there is none."""
+        wait = max(error.retry_after, backoff(0.1, failures, 2)) * random.uniform(1, 1.5)
+        if not error.temporary or failures >= self._retries or time.monotonic() + wait > began + _RETRY_FOR:
+            raise error
+        return wait
+
+    def _request(self, index: int, call: Call, timeout: float) -> httpx2.Request:
+        headers = {"Authorization": f"Bearer {self._key}"}
+        if call.body is not None:
+            headers["Content-Type"] = "application/json"
+        if call.idempotency_key is not None:
+            if not re.fullmatch(r"[!-~]{1,128}", call.idempotency_key):
+                raise ValueError("idempotency_key must be 1 to 128 ASCII characters, without spaces")
+            headers["Idempotency-Key"] = call.idempotency_key
+        query = {name: value for name, value in call.query.items() if value is not None}
+        url = f"{self._urls[index]}/v1/{call.path}"
+        return self.client.build_request(
+            call.method, url, params=query, headers=headers, content=call.body, timeout=timeout
+        )
+
+    def _reply(self, index: int, call: Call, response: httpx2.Response) -> Reply:
+        try:
+            body: object = response.json()
+        except ValueError:  # proxies answer with other things
+            body = None
+        if response.is_success and isinstance(body, dict):
+            if not (call.everywhere and body.get("missing")):
+                return body
+            names = ", ".join(f"{each['gateway']} ({each['reason']})" for each in body["missing"])
+            raise BackendError(503, {"code": "unavailable", "detail": f"applied on all gateways except {names}"})
+        wait = response.headers.get("Retry-After", "")
+        problem = {"retryAfterMs": 1000 * int(wait) if wait.isdecimal() else 0}
+        raise self._failed(index, response.status_code, problem | body if isinstance(body, dict) else problem)
+
+    def _unreachable(self, index: int, error: Exception) -> BackendError:
+        detail = f"no response from {self._urls[index]}: {error!r}"
+        return self._failed(index, 0, {"code": "unreachable", "detail": detail})
+
+    def _failed(self, index: int, status: int, problem: Mapping[str, object]) -> BackendError:
+        error = BackendError(status, problem)
+        if error.temporary:
+            self._current = (index + 1) % len(self._urls)
+        return error
+
+
+def backoff(first: float, failures: int, most: float) -> float:
+    return min(first * (1 << min(failures, 16)), most)

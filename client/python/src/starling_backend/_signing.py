@@ -1,0 +1,93 @@
+"""Signs tokens, and verifies the signatures of gateways."""
+
+import base64
+import hmac
+import json
+import re
+import time
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Protocol, cast
+
+import jwt
+
+from .types import Action, Json
+
+_TOLERANCE = 300
+_SECRET = re.compile(r"whsec_((?:[A-Za-z0-9+/]{4}){8,}(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?)")
+
+
+class Headers(Protocol):
+    """The headers of a request, from any framework."""
+
+    def keys(self) -> Iterable[str]: ...
+    def __getitem__(self, name: str, /) -> str: ...
+
+
+class SignatureError(Exception):
+    """A request does not come from your gateways."""
+
+
+def sign_token(
+    secret: str,
+    member: str | int,
+    *,
+    info: Mapping[str, object] | None = None,
+    channels: Sequence[str] | Mapping[str, Sequence[Action]] | None = None,
+    claims: Mapping[str, object] | None = None,
+    seconds: int = 600,
+    key_id: str | None = None,
+) -> str:
+    """Returns a token for a client (HS256).
+
+    Args:
+        secret: The shared secret in auth.jwt.keys.
+        member: The member id.
+        info: What others see of the member, such as its name.
+        channels: Permissions in addition to the rules, by pattern. A list allows everything except edit.
+        claims: Other claims, such as iss, aud or those that your rules use.
+        seconds: How long the token is valid.
+        key_id: The kid, if gateways have a JWK Set.
+    """
+    # Gateways ignore the line break at the end of the file, too.
+    key = (secret or "").rstrip("\r\n").encode()
+    if len(key) < 32:
+        raise ValueError(f"the secret for tokens must have at least 32 bytes, not {len(key)}")
+    if member in (None, ""):
+        raise ValueError(f"member must be a member id, not {member!r}")
+    if seconds <= 0:
+        raise ValueError(f"seconds must be over 0, not {seconds}")
+    now = int(time.time())
+    content = {"iat": now, "exp": now + seconds, **(claims or {}), "sub": str(member)}
+    content |= {name: value for name, value in (("info", info), ("channels", channels)) if value is not None}
+    return jwt.encode(content, key, "HS256", {"kid": key_id} if key_id else None)
+
+
+def keys_of(secret: str) -> list[bytes]:
+    """Returns the keys in a secret for webhooks or checks, one per line."""
+    keys = []
+    for line in (secret or "").split() or [""]:
+        if not (match := _SECRET.fullmatch(line)):
+            raise ValueError("the secret must be whsec_ followed by at least 24 bytes in base64")
+        keys.append(base64.b64decode(match[1]))
+    return keys
+
+
+def verify(secret: str, headers: Headers, body: bytes) -> dict[str, Json]:
+    """Returns the JSON of a webhook or check, given its body as it was sent.
+
+    Raises SignatureError unless a gateway has signed it within five minutes.
+    """
+    keys = keys_of(secret)
+    if not isinstance(body, bytes | bytearray):
+        raise TypeError(f"body must be the bytes of the request, not {type(body).__name__}")
+    found = {name.lower(): headers[name] for name in headers.keys()}  # noqa: SIM118 - not all are mappings
+    stamp = found.get("webhook-timestamp", "")
+    if not re.fullmatch(r"[0-9]{1,12}", stamp) or abs(time.time() - int(stamp)) > _TOLERANCE:
+        raise SignatureError("webhook-timestamp must be within five minutes of this machine's clock")
+    signed = f"{found.get('webhook-id', '')}.{stamp}.".encode(errors="replace") + body
+    signatures = found.get("webhook-signature", "").encode(errors="replace").split()
+    for key in keys:
+        expected = b"v1," + base64.b64encode(hmac.digest(key, signed, "sha256"))
+        if any(hmac.compare_digest(expected, signature) for signature in signatures):
+            return cast("dict[str, Json]", json.loads(body))
+    raise SignatureError("webhook-signature does not match the secret")

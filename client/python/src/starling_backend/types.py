@@ -1,0 +1,203 @@
+"""Responses, webhooks and checks. They are dictionaries with the field names of the HTTP API."""
+
+from typing import Literal, NotRequired, TypeAlias, TypedDict
+
+Json: TypeAlias = "dict[str, Json] | list[Json] | str | int | float | bool | None"
+Action: TypeAlias = Literal["join", "publish", "presence", "typing", "history", "edit"]
+End: TypeAlias = Literal["done", "failed", "stopped"]
+State: TypeAlias = Literal["open", "done", "failed", "stopped", "lost"]
+
+_From = TypedDict("_From", {"from": NotRequired[str]})
+
+
+class BatchMessage(_From):
+    channel: str
+    type: str
+    payload: NotRequired[object]
+    info: NotRequired[object]
+    about: NotRequired[str]
+    exceptConnection: NotRequired[str]
+    exceptMember: NotRequired[str]
+    store: NotRequired[bool]
+    latest: NotRequired[str]
+
+
+class Published(TypedDict):
+    channel: str
+    mid: str
+    duplicate: NotRequired[bool]
+    partial: NotRequired[bool]
+
+
+class Batch(TypedDict):
+    results: list[Published]
+
+
+class Appended(TypedDict):
+    state: State
+    length: int
+    partial: NotRequired[bool]
+
+
+class Changed(TypedDict):
+    mid: str
+    rev: NotRequired[int]
+    partial: NotRequired[bool]
+
+
+class Erased(TypedDict):
+    deleted: int
+
+
+class Missing(TypedDict):
+    gateway: str
+    reason: str
+
+
+class _Gathered(TypedDict):
+    missing: NotRequired[list[Missing]]
+
+
+class Sent(_Gathered):
+    mid: str
+    connections: int
+
+
+class StoredMessage(_From):
+    type: str
+    channel: str
+    mid: str
+    payload: Json
+    ts: int
+    info: NotRequired[dict[str, Json]]
+    about: NotRequired[str]
+    rev: NotRequired[int]
+    deleted: NotRequired[bool]
+    related: NotRequired[list["StoredMessage"]]
+    counts: NotRequired[dict[str, int]]
+
+
+class HistoryPage(TypedDict):
+    messages: list[StoredMessage]
+    offset: str
+    recovered: NotRequired[bool]
+    next: NotRequired[str]
+    newer: NotRequired[bool]
+
+
+class Unread(TypedDict):
+    unread: dict[str, int]
+    read: dict[str, str]
+
+
+class ChannelCount(TypedDict):
+    name: str
+    memberCount: int
+    connections: int
+
+
+class ChannelPage(_Gathered):
+    channels: list[ChannelCount]
+    next: NotRequired[str]
+
+
+class ChannelInfo(ChannelCount, _Gathered):
+    typing: list[str]
+
+
+class MemberPage(TypedDict):
+    members: list[str]
+    memberCount: int
+    data: NotRequired[dict[str, Json]]
+    next: NotRequired[str]
+
+
+class Connection(TypedDict):
+    id: str
+    gateway: str
+    session: NotRequired[str]
+    connectedAt: str
+    channels: list[str]
+
+
+class MemberInfo(_Gathered):
+    member: str
+    connections: list[Connection]
+    truncated: NotRequired[bool]
+
+
+class Membership(TypedDict):
+    member: str
+    read: NotRequired[str]
+    at: NotRequired[int]
+
+
+class MembershipPage(TypedDict):
+    memberships: list[Membership]
+    next: NotRequired[str]
+
+
+class MembershipAdded(TypedDict):
+    added: bool
+
+
+class MembershipRemoved(TypedDict):
+    removed: bool
+
+
+class Reached(TypedDict):
+    connections: int
+
+
+class Removed(TypedDict):
+    removed: int
+
+
+class Disconnected(TypedDict):
+    disconnected: int
+
+
+class Content(TypedDict):
+    type: str
+    payload: Json
+    about: NotRequired[str]
+    connection: NotRequired[str]
+
+
+class WebhookEvent(_From):
+    """An event can arrive again, with the same id. Its type decides which fields it has."""
+
+    id: str
+    type: str
+    channel: str
+    ts: int
+    member: NotRequired[str]
+    mid: NotRequired[str]
+    rev: NotRequired[int]
+    message: NotRequired[Content]
+
+
+class AccessCheck(TypedDict):
+    member: str
+    channel: str
+
+
+class MessageCheck(AccessCheck):
+    """A publish, signal or edit. The payload is whatever the client has sent."""
+
+    type: str
+    payload: Json
+    about: NotRequired[str]
+    mid: NotRequired[str]
+
+
+class DataCheck(AccessCheck):
+    data: Json
+
+
+class Decision(TypedDict):
+    accept: bool
+    reason: NotRequired[str]
+
+
+Verdict: TypeAlias = bool | Decision
