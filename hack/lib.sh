@@ -51,6 +51,13 @@ conda() {
   printf '%s\n' "$folder/bin"
 }
 
+# python_tools prints the folder of the oldest Python that client/python supports, with the libraries
+# and tools that check, test and build it.
+python_tools() {
+  conda python python=3.11 httpx2=2.13.1 pyjwt=2.15.1 flit-core=4.0.2 python-build=1.6.1 pip \
+    mypy=2.3.0 ruff=0.16.9 pytest=9.1.1 websockets fastapi uvicorn flask
+}
+
 # compile FOLDER OS/ARCH PROGRAM... builds static programs in FOLDER/OS-ARCH. With VERSION, they
 # only depend on the source code. Without it, they share compiled packages with `make run`.
 compile() {

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks the Go code, its formatting, and the scripts.
+# Checks the code, its formatting, and the scripts.
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
@@ -27,6 +27,9 @@ if has shellcheck; then
 else
   skip "shellcheck is not installed"
 fi
+
+hack/lint-code.sh js
+hack/lint-code.sh python
 
 say "GitHub workflows"
 tool actionlint
