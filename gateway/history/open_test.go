@@ -301,19 +301,44 @@ func TestStopKeepsConfirmedItems(t *testing.T) {
 
 func TestFullMemoryEndsOpenMessagesWithTheirText(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, 2)
+		w := newWorld(t, 3)
 		w.nodes[1].open("m")
 		w.nodes[1].grow("m", 0, 2, "")
 		w.run(time.Second)
+		w.isolate(w.nodes[2]) // so that nobody may end it yet
 		for i := range 20 {
 			_, err := w.nodes[1].hub.Publish(fmt.Sprint("other", i), "x", strings.Repeat("x", 512<<10), hub.PublishOptions{})
 			require.NoError(t, err)
 		}
 		w.run(time.Second)
-		for _, n := range w.nodes {
+		w.crash(w.nodes[2])
+		w.run(time.Second)
+		for _, n := range w.running() {
 			require.JSONEq(t, `{"state":"lost","items":["0 1 "]}`, n.client.view["m"].text)
 			require.LessOrEqual(t, n.Stats().Bytes, 8<<20)
 		}
+	})
+}
+
+// A gateway is cut off while a message ends, and a rule removes the end before it returns.
+func TestMissedEndIsNotReplaced(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 3)
+		writer := w.nodes[1]
+		writer.open("m")
+		w.run(time.Second)
+		w.isolate(w.nodes[0])
+		writer.grow("m", 0, 2, message.Done)
+		for range 3 {
+			w.run(100 * time.Millisecond)
+			_, err := writer.hub.Publish("r", "x", strings.Repeat("x", 600<<10), hub.PublishOptions{})
+			require.NoError(t, err)
+		}
+		w.run(time.Second)
+		w.heal()
+		w.run(2 * lease)
+		require.JSONEq(t, `{"state":"done","items":["0 1 "]}`, writer.client.view["m"].text)
+		require.Contains(t, w.nodes[0].client.told, hub.TypeGap)
 	})
 }
 

@@ -40,8 +40,8 @@
 //   - [Log.Resume] only returns [Recovered] if all answered publishes since the offset follow.
 //   - Each publisher's messages stay in order, and none is delivered or replayed twice.
 //   - A message comes after all that its gateway had before, whatever the clocks say.
-//   - Memory is bounded by [Config.Bytes]. Whenever something is removed, offsets that would need
-//     it are refused.
+//   - Memory is bounded by [Config.Bytes], and an eighth more for evicted open messages.
+//     Whenever something is removed, offsets that would need it are refused.
 //
 // # Limitations
 //

@@ -291,6 +291,7 @@ func (l *Log) applyFloor(o *gateway, r *Records) {
 	l.clock.follow(times.Floor, now)
 	l.cfg.Host.Wake()
 	if l.replica { // it has fallen behind, and the lost messages may include deletions
+		l.dropOpen(nil, times.Edge)
 		for _, c := range l.memory.all {
 			c.vouched, c.cutAt = false, max(c.cutAt, times.Edge)
 		}
@@ -317,6 +318,7 @@ func (l *Log) applyCut(o *gateway, cut Cut, at int64, isExact bool) {
 		o.cut = max(o.cut, k.cut)
 		if isExact {
 			c.cutAt = max(c.cutAt, at)
+			l.dropOpen(c, at)
 			l.trim(c)
 		}
 		return !isPast && o.state != broken // subscribers get a gap for the break

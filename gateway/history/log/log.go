@@ -105,7 +105,7 @@ func New(cfg Config) *Log {
 		rules: newRules(&cfg), clock: clock{started: now, promised: now - 1},
 		memory:  memory{channels: make(map[string]*channel)},
 		changes: changes{latest: make(map[message.Position]*entry), targets: make(map[*entry]message.Position)},
-		open:    openMessages{byMID: make(map[string]*growing)},
+		open:    openMessages{byMID: make(map[string]*growing), evicted: make(map[string]evicted)},
 	}
 }
 

@@ -1,8 +1,6 @@
 package log
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 	"time"
 
@@ -14,8 +12,23 @@ import (
 // message removes them, and clients that lack them get the change instead.
 type openMessages struct {
 	byMID map[string]*growing
-	// evicted were removed since the last call of [Log.Lost], because the memory was full.
-	evicted []Opened
+	// evicted were removed because the memory was full. They keep their items until they have ended.
+	evicted      map[string]evicted
+	evictedBytes int
+}
+
+type evicted struct {
+	Opened
+	channel string
+	bytes   int
+}
+
+// evictedShare is the part of [Config.Bytes] that evicted messages may take in addition.
+const evictedShare = 8
+
+func (o *openMessages) forgetEvicted(mid string) {
+	o.evictedBytes -= o.evicted[mid].bytes
+	delete(o.evicted, mid)
 }
 
 // growing is what this gateway has of an open message.
@@ -63,6 +76,9 @@ func (l *Log) grow(e *entry, m *message.Message) bool {
 	if !m.IsOpen() && !m.IsPiece() {
 		if g != nil && g.position == m.Position {
 			l.removePieces(m.MID, e.channel)
+		}
+		if m.Change.Kind != message.Original {
+			l.open.forgetEvicted(m.MID)
 		}
 		return true
 	}
@@ -139,9 +155,33 @@ func (l *Log) isHeld(e *entry) bool {
 
 // noteEvicted saves an entry that is about to be removed for [Log.Lost], if it is an open message.
 func (l *Log) noteEvicted(e *entry) {
-	if g := l.growingOf(e); g != nil && g.opening == e {
-		l.open.evicted = append(l.open.evicted, g.opened(len(g.pieces)))
-		l.cfg.Host.Wake()
+	g := l.growingOf(e)
+	if g == nil || g.opening != e || l.open.evictedBytes > l.cfg.Bytes/evictedShare {
+		return
+	}
+	x := evicted{g.opened(len(g.pieces)), e.channel.name, e.size()}
+	for _, p := range x.Pieces {
+		x.bytes += entryBytes + len(p.Record)
+	}
+	_, mid, _ := e.record.Skim()
+	l.open.evicted[string(mid)] = x
+	l.open.evictedBytes += x.bytes
+	l.cfg.Host.Wake()
+}
+
+// dropOpen forgets the open messages up to a time, in a channel or, if that is nil, in all, because
+// another gateway has removed later entries. So they have ended, and the end may be among those
+// entries. Ending them again as lost would replace it.
+func (l *Log) dropOpen(c *channel, at int64) {
+	for mid, g := range l.open.byMID {
+		if g.opening != nil && g.position.At < at && (c == nil || c == g.opening.channel) {
+			l.removePieces(mid, g.opening.channel)
+		}
+	}
+	for mid, x := range l.open.evicted {
+		if x.Position.At < at && (c == nil || c.name == x.channel) {
+			l.open.forgetEvicted(mid)
+		}
 	}
 }
 
@@ -183,12 +223,14 @@ func (l *Log) Opened(channel, mid string, onlyLast bool) (_ Opened, found bool) 
 func (l *Log) Lost() (lost []Opened, anyOpen bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	lost, l.open.evicted = l.open.evicted, nil
-	if anyOpen = len(l.open.byMID) > 0; !anyOpen && len(lost) == 0 || !l.endsLeases() {
+	if anyOpen = len(l.open.byMID)+len(l.open.evicted) > 0; !anyOpen || !l.endsLeases() {
 		return nil, anyOpen
 	}
+	for _, x := range l.open.evicted {
+		lost = append(lost, x.Opened)
+	}
 	now, syncAt := l.cfg.Now(), int64(0)
-	for g := range maps.Values(l.open.byMID) {
+	for _, g := range l.open.byMID {
 		switch {
 		case g.opening == nil || now.Sub(g.renewed) <= g.lease:
 		case g.syncAt == 0:
@@ -200,7 +242,7 @@ func (l *Log) Lost() (lost []Opened, anyOpen bool) {
 			lost = append(lost, g.opened(len(g.pieces)))
 		}
 	}
-	slices.SortFunc(lost, func(a, b Opened) int { return cmp.Compare(a.Position.Compare(b.Position), 0) })
+	slices.SortFunc(lost, func(a, b Opened) int { return a.Position.Compare(b.Position) })
 	return lost, anyOpen
 }
 
