@@ -200,6 +200,19 @@ test('a draft and an unsent message are still there after a visit to another cha
   assert.equal(await page.locator('#text').inputValue(), 'half a thought');
 });
 
+test('a message that was written offline is sent after a reload', async () => {
+  const { page } = await it.joined();
+  await it.fake.pause();
+  await page.locator('.room.offline').waitFor();
+  await say(page, 'see you');
+  await page.locator('.mine', { hasText: 'see you' }).waitFor();
+  await page.goto('about:blank');
+  await it.fake.resume();
+  await page.goBack();
+  await page.locator('.mine[data-state="sent"]', { hasText: 'see you' }).waitFor();
+  assert.deepEqual(await messages(page), ['see you']);
+});
+
 test('no payload and no member data breaks the page', async () => {
   const { page, conn } = await it.joined();
   conn.event('m-0', 'Ben', { text: 'first' });
