@@ -9,7 +9,7 @@ import { randomId } from "./platform.js";
 import { isHidden, onVisibility, Reading } from "./reading.js";
 import { Related } from "./related.js";
 import type { Deleted, Gap, HistoryOptions, Page, Published } from "./types.js";
-import { type Reply, Unsent } from "./unsent.js";
+import { memberOf, type Reply, Unsent } from "./unsent.js";
 
 export type { Item, ItemOf };
 
@@ -78,7 +78,6 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   /** Changes of messages that are not loaded, by mid. They may arrive before their message. */
   #changes = new Map<string, Change>();
   #items: readonly Item[] | undefined;
-  #me = "";
   /** This member's info, from the last own message. */
   #info: unknown;
 
@@ -176,7 +175,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   send<K extends keyof E & string>(type: K, payload: E[K], options: { about?: string } = {}): void {
     const { typing, presence } = this.#channel;
     const { about = this.#about.has(type) ? undefined : this.#thread } = options;
-    const from = this.#member();
+    const from = memberOf(this.#channel);
     const info = this.#info ?? presence.data.get(from);
     const item: Item = {
       key: randomId(), mid: undefined, type, from, own: true, info, ts: Date.now(), rev: 0, status: "sending",
@@ -267,11 +266,6 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     if (this.#ends.length > 0) this._emit("change");
   }
 
-  /** This member's id, also while there is no connection. */
-  #member(): string {
-    return (this.#me = this.#channel.client.status.memberId || this.#me);
-  }
-
   #build(): readonly Item[] {
     const changed = (item: Item) => this.#changing.get(item.mid!) ?? item;
     const outgoing = [...this.#outgoing.values()];
@@ -326,7 +320,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   }
 
   #isOwn(from: string | undefined): boolean {
-    return from !== undefined && from === this.#member();
+    return from !== undefined && from === memberOf(this.#channel);
   }
 
   #received(event: Published<any>): void {
@@ -403,7 +397,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
 
   /** Shows the messages that earlier lists, or this page before a reload, have not sent. */
   #adopt(): void {
-    for (const [item, reply] of this.#unsent._all(this.#member())) {
+    for (const [item, reply] of this.#unsent._all()) {
       if (!this.#outgoing.has(item.key) && (this.#isListed(item) || this.#isRelated(item))) this.#follow(item, reply);
     }
   }

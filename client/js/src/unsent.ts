@@ -15,6 +15,13 @@ type Failure = Pick<StarlingError, "name" | "code" | "message">;
 type Attempt = [item: Item, reply: Reply, failure?: Failure];
 
 const byChannel = new WeakMap<object, Unsent>();
+const members = new WeakMap<object, string>();
+
+/** Returns this member's id, also while there is no connection, or "" if it is not known yet. */
+export function memberOf({ client }: Channel): string {
+  if (client.status.memberId) members.set(client, client.status.memberId);
+  return members.get(client) ?? "";
+}
 
 export class Unsent {
   #channel: Channel;
@@ -22,6 +29,8 @@ export class Unsent {
   #attempts = new Map<string, Attempt>();
   /** The name in sessionStorage, once the member is known. */
   #name: string | undefined;
+  /** The messages from before a reload, until the channel is joined. */
+  #waiting: { item: Item; failure?: Failure }[] = [];
 
   static _of(channel: Channel): Unsent {
     const unsent = byChannel.get(channel) ?? new Unsent(channel);
@@ -34,9 +43,9 @@ export class Unsent {
   }
 
   /** Returns all attempts. Once the channel is joined, they include those from before a reload. */
-  _all(member: string): Attempt[] {
-    const name = `starling ${JSON.stringify([member, this.#channel.name])}`;
-    if (member && name !== this.#name && this.#channel.state === "joined") this.#restore(name);
+  _all(): Attempt[] {
+    if (this.#channel.state === "joined") this.#store(() => this.#restore());
+    this.#save();
     return [...this.#attempts.values()];
   }
 
@@ -63,35 +72,42 @@ export class Unsent {
   }
 
   #save(): void {
-    if (!this.#name) return;
     const saved = [...this.#attempts.values()].map(([item, , failure]) => ({ item, failure }));
+    this.#store((name) => {
+      if (this.#waiting.length + saved.length === 0) sessionStorage.removeItem(name);
+      else sessionStorage.setItem(name, JSON.stringify([...this.#waiting, ...saved]));
+    });
+  }
+
+  /** Calls use with the name in sessionStorage, if the member is known. Reads what it has first. */
+  #store(use: (name: string) => void): void {
+    const member = memberOf(this.#channel);
+    if (!member) return;
+    const name = `starling ${JSON.stringify([member, this.#channel.name])}`;
     try {
-      if (saved.length > 0) sessionStorage.setItem(this.#name, JSON.stringify(saved));
-      else sessionStorage.removeItem(this.#name);
+      if (name !== this.#name) {
+        [this.#name, this.#waiting] = [name, []];
+        this.#waiting = [...JSON.parse(sessionStorage.getItem(name) ?? "[]")];
+      }
+      use(name);
     } catch {
-      // There is no storage, or it is full.
+      // There is no storage, it is full, or something else has written to it.
     }
   }
 
-  #restore(name: string): void {
-    this.#name = name;
-    try {
-      const saved: { item: Item; failure?: Failure }[] = JSON.parse(sessionStorage.getItem(name) ?? "[]");
-      for (const { item: fields, failure } of saved) {
-        const item = { ...fields, related: NONE };
-        if (this.#attempts.has(item.key)) continue;
-        if (!failure && Date.now() - item.ts < RESEND_MS) {
-          void this._publish(item);
-          continue;
-        }
-        const error = Object.assign(new Error(), failure ?? RELOADED);
-        const reply = Promise.reject(error);
-        reply.catch(() => {});
-        this._set(item, reply, error);
+  #restore(): void {
+    // Each step saves the rest.
+    for (let saved; (saved = this.#waiting.shift());) {
+      const item = { ...saved.item, related: NONE };
+      if (this.#attempts.has(item.key)) continue;
+      if (!saved.failure && Date.now() - item.ts < RESEND_MS) {
+        void this._publish(item);
+        continue;
       }
-    } catch {
-      // There is no storage, or something else has written to it.
+      const error = Object.assign(new Error(), saved.failure ?? RELOADED);
+      const reply = Promise.reject(error);
+      reply.catch(() => {});
+      this._set(item, reply, error);
     }
-    this.#save();
   }
 }

@@ -188,10 +188,10 @@ test("unsent messages survive a reload: new ones are sent again, and others stay
     const reloaded = new MessageList(next.room);
     await next.room.join();
     await next.tick();
-    return [reloaded, next.conns[0]];
+    return [reloaded, next.conns[0], next.client];
   };
   assert.equal(shown((await reload("ben"))[0]), "");
-  const [reloaded, again] = await reload("ada");
+  const [reloaded, again, client] = await reload("ada");
   assert.deepEqual(again.all("publish").map(({ payload }) => payload.key), [conn.last("publish").payload.key]);
   assert.deepEqual(
     reloaded.items.map(({ payload, status, error }) => [payload, status, error?.code]),
@@ -200,4 +200,11 @@ test("unsent messages survive a reload: new ones are sent again, and others stay
   assert.equal(reloaded.items[1].error.message, "Be nice");
   for (const item of reloaded.items) reloaded.discard(item);
   assert.equal(stored.size, 0);
+
+  again.socket.terminate();
+  await new Promise(setImmediate);
+  const other = client.channel("opened offline");
+  void other.join();
+  new MessageList(other).send("message", "saved");
+  assert.match([...stored].join(), /"ada","opened offline".*"saved"/);
 });
