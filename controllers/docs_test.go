@@ -35,7 +35,9 @@ func TestDocsNameEveryReasonAndMetric(t *testing.T) {
 	require.Greater(t, reasons, 45)
 
 	descs := make(chan *prometheus.Desc, 100)
-	NewMetrics().Describe(descs)
+	registry := prometheus.NewRegistry()
+	NewMetrics(registry)
+	registry.Describe(descs)
 	close(descs)
 	for d := range descs {
 		_, rest, _ := strings.Cut(d.String(), `fqName: "`)

@@ -113,19 +113,9 @@ func TestOnlyRunningGatewaysArePolled(t *testing.T) {
 	}))
 }
 
-func TestMetricsAreOptional(t *testing.T) {
-	var m *Metrics
-	require.NotPanics(t, func() {
-		m.activate()
-		m.step(types.NamespacedName{}, 1, 2)
-		m.forget(types.NamespacedName{})
-	})
-}
-
 func TestMetrics(t *testing.T) {
-	m := NewMetrics()
 	registry := prometheus.NewPedanticRegistry()
-	require.NoError(t, registry.Register(m))
+	m := NewMetrics(registry)
 	o := observed(5, appsv1.DeploymentStatus{Replicas: 4, UpdatedReplicas: 4, ReadyReplicas: 3})
 	o.deployment.Spec.Replicas = new(int32(4))
 	o.faults = []Fault{{ReasonCrashLoop, "a"}, {ReasonCrashLoop, "b"}, {ReasonClientsRefused, "c"}}
@@ -186,7 +176,7 @@ func TestMetrics(t *testing.T) {
 }
 
 func TestMetricsCountEachForcedDrainOnce(t *testing.T) {
-	m := NewMetrics()
+	m := NewMetrics(nil)
 	o := observed(2, appsv1.DeploymentStatus{})
 	key := types.NamespacedName{Namespace: "web", Name: "chat"}
 	draining := func(boot string, forced int32) v1alpha1.GatewayStatus {

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"slices"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -8,10 +9,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
-// Metrics are the operator's own Prometheus metrics about each cluster. The methods of a nil
-// *Metrics do nothing. Safe for concurrent use.
+// Metrics are the operator's own Prometheus metrics about each cluster. Safe for concurrent use.
 type Metrics struct {
 	steps, forced *prometheus.CounterVec
 
@@ -30,101 +31,68 @@ type clusterMetrics struct {
 	status v1alpha1.RealtimeClusterStatus
 }
 
-// NewMetrics returns metrics without any cluster.
-func NewMetrics() *Metrics {
-	return &Metrics{
-		steps: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "starling_operator_scale_steps_total",
-			Help: "Changes of the number of gateways, by direction: up or down.",
-		}, []string{"namespace", "cluster", "direction"}),
+// NewMetrics returns metrics without any cluster, and registers them, unless r is nil.
+func NewMetrics(r prometheus.Registerer) *Metrics {
+	set := meter.NewSet(r, "starling_operator_")
+	m := &Metrics{
+		steps: set.Counters("scale_steps_total", "Changes of the number of gateways, by direction: up or down.",
+			"namespace", "cluster", "direction"),
 		// The gateways' own metrics end with them, usually before Prometheus has read the last ones.
-		forced: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "starling_operator_forced_drains_total",
-			Help: "Drains that closed clients because they did not move in time.",
-		}, labelsOfCluster),
+		forced: set.Counters("forced_drains_total", "Drains that closed clients because they did not move in time.",
+			labelsOfCluster...),
 		clusters: map[types.NamespacedName]clusterMetrics{},
 	}
-}
-
-var (
-	labelsOfCluster = []string{"namespace", "cluster"}
-
-	desiredDesc = prometheus.NewDesc("starling_operator_desired_replicas", "Desired number of gateways.",
-		labelsOfCluster, nil)
-	currentDesc = prometheus.NewDesc("starling_operator_replicas", "Current number of gateways.", labelsOfCluster, nil)
-	readyDesc   = prometheus.NewDesc("starling_operator_ready_replicas", "Number of ready gateways.", labelsOfCluster, nil)
-	clientsDesc = prometheus.NewDesc("starling_operator_connections",
-		"Client connections on all gateways that responded, at most 30 s old. Missing if none responded.",
-		labelsOfCluster, nil)
-	drainsDesc = prometheus.NewDesc("starling_operator_draining_gateways", "Number of draining gateways.",
-		labelsOfCluster, nil)
-	silentDesc = prometheus.NewDesc("starling_operator_silent_gateways",
-		"Ready gateways that do not respond to the operator.", labelsOfCluster, nil)
-	heldDesc = prometheus.NewDesc("starling_operator_rollout_held",
-		"1 while the operator holds a rollout because gateways cannot reach each other, or new ones the database.",
-		labelsOfCluster, nil)
-	conditionDesc = prometheus.NewDesc("starling_operator_condition",
-		"1 while a condition of the cluster is true, 0 while it is false or unknown.",
-		[]string{"namespace", "cluster", "condition"}, nil)
-	faultDesc = prometheus.NewDesc("starling_operator_fault",
-		"1 for each reason why the condition Degraded of the cluster is true.",
-		[]string{"namespace", "cluster", "reason"}, nil)
-	activeDesc = prometheus.NewDesc("starling_operator_active",
-		"1 if this operator manages the clusters, 0 if it is on standby.", nil, nil)
-)
-
-// Describe implements [prometheus.Collector].
-func (m *Metrics) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{
-		desiredDesc, currentDesc, readyDesc, clientsDesc, drainsDesc, silentDesc, heldDesc, conditionDesc, faultDesc,
-		activeDesc,
-	} {
-		out <- d
+	if r != nil {
+		r.MustRegister(meter.Reader(m.scrape))
 	}
-	m.steps.Describe(out)
-	m.forced.Describe(out)
+	return m
 }
 
-// Collect implements [prometheus.Collector].
-func (m *Metrics) Collect(out chan<- prometheus.Metric) {
-	m.steps.Collect(out)
-	m.forced.Collect(out)
+var labelsOfCluster = []string{"namespace", "cluster"}
+
+func (m *Metrics) scrape(s meter.Scrape) {
+	gauges := func(name, help string, labels ...string) meter.Add {
+		return s.Gauges("starling_operator_"+name, help, slices.Concat(labelsOfCluster, labels)...)
+	}
+	desired := gauges("desired_replicas", "Desired number of gateways.")
+	current := gauges("replicas", "Current number of gateways.")
+	ready := gauges("ready_replicas", "Number of ready gateways.")
+	clients := gauges("connections",
+		"Client connections on all gateways that responded, at most 30 s old. Missing if none responded.")
+	drains := gauges("draining_gateways", "Number of draining gateways.")
+	silent := gauges("silent_gateways", "Ready gateways that do not respond to the operator.")
+	held := gauges("rollout_held",
+		"1 while the operator holds a rollout because gateways cannot reach each other, or new ones the database.")
+	conditions := gauges("condition",
+		"1 while a condition of the cluster is true, 0 while it is false or unknown.", "condition")
+	faults := gauges("fault", "1 for each reason why the condition Degraded of the cluster is true.", "reason")
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	out <- prometheus.MustNewConstMetric(activeDesc, prometheus.GaugeValue, oneIf(m.active))
+	s.Gauge("starling_operator_active", "1 if this operator manages the clusters, 0 if it is on standby.",
+		meter.OneIf(m.active))
 	for key, c := range m.clusters {
-		gauge := func(d *prometheus.Desc, value float64, labels ...string) {
-			labels = append([]string{key.Namespace, key.Name}, labels...)
-			out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labels...)
+		of := []string{key.Namespace, key.Name}
+		var draining, unanswered float64
+		for i := range c.status.Gateways {
+			g := &c.status.Gateways[i]
+			draining += meter.OneIf(g.Drain != nil)
+			unanswered += meter.OneIf(g.Drain == nil && g.BootID == "" && g.Ready != nil && *g.Ready)
 		}
-		c.collect(gauge)
-	}
-}
-
-func (c *clusterMetrics) collect(gauge func(d *prometheus.Desc, value float64, labels ...string)) {
-	draining, silent := 0, 0
-	for i := range c.status.Gateways {
-		switch g := &c.status.Gateways[i]; {
-		case g.Drain != nil:
-			draining++
-		case g.BootID == "" && g.Ready != nil && *g.Ready:
-			silent++
+		desired(float64(c.desired), of...)
+		current(float64(orZero(c.status.Replicas)), of...)
+		ready(float64(orZero(c.status.ReadyReplicas)), of...)
+		drains(draining, of...)
+		silent(unanswered, of...)
+		held(meter.OneIf(c.held), of...)
+		if n := c.status.Connections; n != nil {
+			clients(float64(*n), of...)
 		}
-	}
-	gauge(desiredDesc, float64(c.desired))
-	gauge(currentDesc, float64(orZero(c.status.Replicas)))
-	gauge(readyDesc, float64(orZero(c.status.ReadyReplicas)))
-	gauge(drainsDesc, float64(draining))
-	gauge(silentDesc, float64(silent))
-	gauge(heldDesc, oneIf(c.held))
-	if n := c.status.Connections; n != nil {
-		gauge(clientsDesc, float64(*n))
-	}
-	for _, condition := range c.status.Conditions {
-		gauge(conditionDesc, oneIf(condition.Status == metav1.ConditionTrue), condition.Type)
-	}
-	for reason := range c.faults {
-		gauge(faultDesc, 1, reason)
+		for _, condition := range c.status.Conditions {
+			conditions(meter.OneIf(condition.Status == metav1.ConditionTrue), key.Namespace, key.Name, condition.Type)
+		}
+		for reason := range c.faults {
+			faults(1, key.Namespace, key.Name, reason)
+		}
 	}
 }
 
@@ -135,18 +103,8 @@ func orZero(n *int32) int32 {
 	return *n
 }
 
-func oneIf(is bool) float64 {
-	if is {
-		return 1
-	}
-	return 0
-}
-
 // set records the state of a cluster.
 func (m *Metrics) set(key types.NamespacedName, o *observation, status *v1alpha1.RealtimeClusterStatus) {
-	if m == nil {
-		return
-	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	faults := map[string]bool{}
@@ -180,9 +138,6 @@ const directionUp, directionDown = "up", "down"
 
 // activate records that this operator is the leader. It stays so until its process ends.
 func (m *Metrics) activate() {
-	if m == nil {
-		return
-	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.active = true
@@ -190,9 +145,6 @@ func (m *Metrics) activate() {
 
 // step counts a change of the number of gateways.
 func (m *Metrics) step(key types.NamespacedName, from, to int32) {
-	if m == nil {
-		return
-	}
 	direction := directionUp
 	if to < from {
 		direction = directionDown
@@ -202,9 +154,6 @@ func (m *Metrics) step(key types.NamespacedName, from, to int32) {
 
 // forget drops a deleted cluster.
 func (m *Metrics) forget(key types.NamespacedName) {
-	if m == nil {
-		return
-	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	delete(m.clusters, key)

@@ -80,7 +80,7 @@ func newFakeAPI(t *testing.T, spec string, others ...client.Object) *fakeAPI {
 	now := func() time.Time { return f.now }
 	f.r = &Reconciler{
 		Client: f.intercepted(), Reader: f.intercepted(), Recorder: f.events, DefaultImage: "starling:v1", Now: now,
-		Namespace: "operators", Loads: NewLoads(), Metrics: NewMetrics(),
+		Namespace: "operators", Loads: NewLoads(), Metrics: NewMetrics(nil),
 		Poller: gateways.NewPoller(func(_ context.Context, pod string) (*gateways.Reading, error) {
 			if r := f.readings[pod]; r != nil {
 				return r, nil
@@ -612,7 +612,7 @@ func TestEventsOfANewSpec(t *testing.T) {
 		`drain: {window: 1s}, replicas: 5, ` + auto: {"RolloutStarted", "ShortDrain", "ReplicasIgnored"},
 	} {
 		f := newFakeAPI(t, `{auth: {type: Anonymous}, `+fields+`}`)
-		f.r.Metrics, f.r.Loads, f.r.Kinds = nil, nil, &OptionalKinds{} // none of them is needed
+		f.r.Loads, f.r.Kinds = nil, &OptionalKinds{} // neither is needed
 		f.settle()
 		state, _ := f.condition(v1alpha1.ConditionReady)
 		require.Equal(t, "False/NoneReady", state)

@@ -43,8 +43,7 @@ type Reconciler struct {
 	Recorder events.EventRecorder
 	Poller   *gateways.Poller
 	// Loads may be nil; autoscaling then keeps the current number of gateways.
-	Loads *Loads
-	// Metrics may be nil.
+	Loads   *Loads
 	Metrics *Metrics
 	// Kinds tracks the optional kinds. If nil, all count as installed.
 	Kinds *OptionalKinds

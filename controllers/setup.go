@@ -116,14 +116,9 @@ func Setup(mgr manager.Manager, options Options) error {
 	r := &Reconciler{
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(),
 		Recorder: loggedRecorder{mgr.GetEventRecorder(resources.ManagedBy), mgr.GetLogger()},
-		Poller:   gateways.NewPoller(options.Fetch, time.Now), Loads: NewLoads(), Metrics: NewMetrics(), Kinds: kinds,
+		Poller:   gateways.NewPoller(options.Fetch, time.Now), Loads: NewLoads(), Kinds: kinds,
 		DefaultImage: options.DefaultImage, Allowed: options.Allowed, Namespace: options.Namespace, Now: time.Now,
-		Monitoring: options.Monitoring,
-	}
-	if options.Metrics != nil {
-		if err := options.Metrics.Register(r.Metrics); err != nil {
-			return fmt.Errorf("registering the metrics: %w", err)
-		}
+		Monitoring: options.Monitoring, Metrics: NewMetrics(options.Metrics),
 	}
 	woken := make(chan event.GenericEvent)
 	c, err := newController(mgr, r, woken, options)

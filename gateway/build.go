@@ -34,6 +34,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/session"
 	"github.com/starling-realtime/starling/gateway/telemetry"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // New starts a gateway. If it has a cluster, it begins to look for other gateways. New ignores the
@@ -57,7 +58,7 @@ func New(cfg Config, opts Options) (*Gateway, error) {
 		g.abandon()
 		return nil, err
 	}
-	g.registry.MustRegister(newCollector(g)) // only now, because it reads all parts
+	g.registry.MustRegister(meter.Reader(g.scrape)) // only now, because it reads all parts
 	g.sampler.last = g.takeSample()
 	g.tasks.start(g.sessions.Run)
 	g.tasks.start(g.sample)
@@ -156,7 +157,7 @@ func assemble(cfg Config, opts Options) (*builder, error) {
 	}
 	b.pending = b.clientConns(maxFiles())
 	b.rates = newRates(cfg.RateLimits, *cfg.Capacity.RateLimiters, b.metrics.hit)
-	b.registry.MustRegister(pool.Collector(), b.keys.Collector(), b.rates.collector())
+	b.registry.MustRegister(pool.Collector(), b.keys.Collector(), meter.Reader(b.rates.scrape))
 	if b.access.tokenKeys != nil {
 		b.registry.MustRegister(b.access.tokenKeys.Collector())
 	}

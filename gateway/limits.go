@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"net/netip"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/limits"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // Limits that suit every gateway.
@@ -90,26 +89,10 @@ func newRates(l settings.RateLimits, maxKeys int, hit func(limit string)) rates 
 	}
 }
 
-// collector exports how many keys the limiters track.
-func (r *rates) collector() prometheus.Collector {
-	return &limiterCollector{
-		desc: prometheus.NewDesc(namespace+"_rate_limiters", "Members, channels and addresses whose rates are tracked.",
-			[]string{"of"}, nil),
-		read: map[string]func() int{"member": r.members.Len, "channel": r.channels.Len, "address": r.addresses.Len},
-	}
-}
-
-type limiterCollector struct {
-	desc *prometheus.Desc
-	read map[string]func() int
-}
-
-// Describe implements [prometheus.Collector].
-func (c *limiterCollector) Describe(out chan<- *prometheus.Desc) { out <- c.desc }
-
-// Collect implements [prometheus.Collector].
-func (c *limiterCollector) Collect(out chan<- prometheus.Metric) {
-	for of, n := range c.read {
-		out <- prometheus.MustNewConstMetric(c.desc, prometheus.GaugeValue, float64(n()), of)
-	}
+// scrape reads how many keys the limiters track.
+func (r *rates) scrape(s meter.Scrape) {
+	add := s.Gauges("starling_rate_limiters", "Members, channels and addresses whose rates are tracked.", "of")
+	add(float64(r.members.Len()), "member")
+	add(float64(r.channels.Len()), "channel")
+	add(float64(r.addresses.Len()), "address")
 }

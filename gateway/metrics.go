@@ -13,6 +13,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/drain/rebalance"
 	"github.com/starling-realtime/starling/gateway/fanout"
 	"github.com/starling-realtime/starling/gateway/overview"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 const namespace = "starling"
@@ -27,13 +28,7 @@ type metrics struct {
 }
 
 func newMetrics(r *prometheus.Registry, configured settings.Settings) *metrics {
-	auto := promauto.With(r)
-	counter := func(name, help string) prometheus.Counter {
-		return auto.NewCounter(prometheus.CounterOpts{Namespace: namespace, Name: name, Help: help})
-	}
-	vec := func(name, help, label string) *prometheus.CounterVec {
-		return auto.NewCounterVec(prometheus.CounterOpts{Namespace: namespace, Name: name, Help: help}, []string{label})
-	}
+	auto, set := promauto.With(r), meter.NewSet(r, namespace+"_")
 	// Every limit is exported next to its usage, so that alerts can use the ratio.
 	limits := auto.NewGaugeVec(prometheus.GaugeOpts{
 		Namespace: namespace, Name: "limit", Help: "Configured limits, by field of the spec.",
@@ -46,14 +41,14 @@ func newMetrics(r *prometheus.Registry, configured settings.Settings) *metrics {
 	}, []string{"version", "goversion"}).WithLabelValues(buildinfo.Version(), runtime.Version()).Set(1)
 	r.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return &metrics{
-		refused: vec("refused_total", "Handshakes refused, by reason.", "reason"),
-		limitHits: vec("limit_hits_total",
+		refused: set.Counters("refused_total", "Handshakes refused, by reason.", "reason"),
+		limitHits: set.Counters("limit_hits_total",
 			"Requests and connections refused because of a limit, by the limit's field of the spec.", "limit"),
-		readyLate: counter("ready_fallback_total",
+		readyLate: set.Counter("ready_fallback_total",
 			"Times that this gateway accepted clients before it had synced with its peers."),
-		logLeftOut: counter("log_lines_left_out_total",
+		logLeftOut: set.Counter("log_lines_left_out_total",
 			"Log messages about clients and peers dropped because of spec.observability.logLinesPerSecond."),
-		adminDenied: counter("admin_denied_total", "Admin requests without a valid token."),
+		adminDenied: set.Counter("admin_denied_total", "Admin requests without a valid token."),
 	}
 }
 
@@ -61,116 +56,36 @@ func (m *metrics) hit(limit string) { m.limitHits.WithLabelValues(limit).Inc() }
 
 func (m *metrics) refuse(reason string) { m.refused.WithLabelValues(reason).Inc() }
 
-// A collector reads all gauges at once for each scrape, so that they are consistent.
-type collector struct {
-	g     *Gateway
-	descs []*prometheus.Desc
-	reads []func(*reading) float64
-}
-
-var refusedDesc = prometheus.NewDesc("starling_clients_refused", "Clients refused because of their tokens in the last "+
-	"minute, with the latest error. Only present while most clients are refused.", []string{"error"}, nil)
-
-func newCollector(g *Gateway) *collector {
-	c := &collector{g: g}
-	for _, m := range []struct {
-		name, help string
-		read       func(*reading) float64
-	}{
-		{
-			"connections", "Client connections that count towards spec.capacity.connections.",
-			func(r *reading) float64 { return float64(r.connections) },
-		},
-		{
-			"pending_connections", "Connections that have not authenticated yet.",
-			func(r *reading) float64 { return float64(r.pending) },
-		},
-		{
-			"channels", "Active channels on all gateways.",
-			func(r *reading) float64 { return float64(r.hub.Channels) },
-		},
-		{
-			"local_channels", "Channels with connections on this gateway.",
-			func(r *reading) float64 { return float64(r.hub.LocalChannels) },
-		},
-		{
-			"members", "Distinct members present on all gateways.",
-			func(r *reading) float64 { return float64(r.hub.Members) },
-		},
-		{
-			"presence_entries", "Presence entries (channel, member, gateway) of all gateways.",
-			func(r *reading) float64 { return float64(r.hub.PresenceEntries) },
-		},
-		{
-			"local_presence_entries", "Presence entries of this gateway.",
-			func(r *reading) float64 { return float64(r.hub.LocalEntries) },
-		},
-		{
-			"joined_connections", "Connections in at least one channel.",
-			func(r *reading) float64 { return float64(r.hub.Connections) },
-		},
-		{
-			"ready", "1 while this gateway accepts clients.",
-			func(r *reading) float64 { return oneIf(r.ready) },
-		},
-		{
-			"draining", "1 while this gateway is draining.",
-			func(r *reading) float64 { return oneIf(r.draining) },
-		},
-		{
-			"drain_connections", "Open connections while this gateway is draining, otherwise 0.",
-			func(r *reading) float64 { return oneIf(r.draining) * float64(r.connections) },
-		},
-		{
-			"accept_waiting", "New connections waiting in the accept queue.",
-			func(r *reading) float64 { return float64(r.waiting) },
-		},
-		{
-			"accept_spare", "New connections per second that this gateway announces it can accept.",
-			func(r *reading) float64 { return float64(r.load.AcceptPerSecond) },
-		},
-		{
-			"headroom", "Additional connections that this gateway announces it can hold.",
-			func(r *reading) float64 { return float64(r.load.Headroom) },
-		},
-		{
-			"rebalance_excess", "Open connections above the mean of all gateways, if rebalancing is on.",
-			func(r *reading) float64 { return float64(r.rebalance.Excess) },
-		},
-		{
-			"rebalance_stopped", "1 while rebalancing is stopped because moving clients did not help.",
-			func(r *reading) float64 { return oneIf(r.rebalance.State == string(rebalance.StateStopped)) },
-		},
-	} {
-		c.descs = append(c.descs, prometheus.NewDesc(namespace+"_"+m.name, m.help, nil, nil))
-		c.reads = append(c.reads, m.read)
-	}
-	return c
-}
-
-func oneIf(b bool) float64 {
-	if b {
-		return 1
-	}
-	return 0
-}
-
-// Describe implements [prometheus.Collector].
-func (c *collector) Describe(out chan<- *prometheus.Desc) {
-	for _, d := range c.descs {
-		out <- d
-	}
-	out <- refusedDesc
-}
-
-// Collect implements [prometheus.Collector].
-func (c *collector) Collect(out chan<- prometheus.Metric) {
-	r := c.g.read()
-	for i, d := range c.descs {
-		out <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, c.reads[i](&r))
-	}
-	if refused := c.g.refusedClients(); refused != nil {
-		out <- prometheus.MustNewConstMetric(refusedDesc, prometheus.GaugeValue, float64(refused.Count), refused.Error)
+// scrape reads all gauges at once, so that they are consistent.
+func (g *Gateway) scrape(s meter.Scrape) {
+	r := g.read()
+	s.Gauge("starling_connections", "Client connections that count towards spec.capacity.connections.",
+		float64(r.connections))
+	s.Gauge("starling_pending_connections", "Connections that have not authenticated yet.", float64(r.pending))
+	s.Gauge("starling_channels", "Active channels on all gateways.", float64(r.hub.Channels))
+	s.Gauge("starling_local_channels", "Channels with connections on this gateway.", float64(r.hub.LocalChannels))
+	s.Gauge("starling_members", "Distinct members present on all gateways.", float64(r.hub.Members))
+	s.Gauge("starling_presence_entries", "Presence entries (channel, member, gateway) of all gateways.",
+		float64(r.hub.PresenceEntries))
+	s.Gauge("starling_local_presence_entries", "Presence entries of this gateway.", float64(r.hub.LocalEntries))
+	s.Gauge("starling_joined_connections", "Connections in at least one channel.", float64(r.hub.Connections))
+	s.Gauge("starling_ready", "1 while this gateway accepts clients.", meter.OneIf(r.ready))
+	s.Gauge("starling_draining", "1 while this gateway is draining.", meter.OneIf(r.draining))
+	s.Gauge("starling_drain_connections", "Open connections while this gateway is draining, otherwise 0.",
+		meter.OneIf(r.draining)*float64(r.connections))
+	s.Gauge("starling_accept_waiting", "New connections waiting in the accept queue.", float64(r.waiting))
+	s.Gauge("starling_accept_spare", "New connections per second that this gateway announces it can accept.",
+		float64(r.load.AcceptPerSecond))
+	s.Gauge("starling_headroom", "Additional connections that this gateway announces it can hold.",
+		float64(r.load.Headroom))
+	s.Gauge("starling_rebalance_excess", "Open connections above the mean of all gateways, if rebalancing is on.",
+		float64(r.rebalance.Excess))
+	s.Gauge("starling_rebalance_stopped", "1 while rebalancing is stopped because moving clients did not help.",
+		meter.OneIf(r.rebalance.State == string(rebalance.StateStopped)))
+	refused := s.Gauges("starling_clients_refused", "Clients refused because of their tokens in the last minute, "+
+		"with the latest error. Only present while most clients are refused.", "error")
+	if clients := g.refusedClients(); clients != nil {
+		refused(float64(clients.Count), clients.Error)
 	}
 }
 

@@ -109,7 +109,8 @@ func randomSpec(t *rapid.T) map[string]any {
 func TestRandomSpecs(t *testing.T) {
 	ns := namespace(t)
 	reconciler := &controllers.Reconciler{
-		Client: api, Reader: api, Recorder: &events.FakeRecorder{}, Now: time.Now,
+		Metrics: controllers.NewMetrics(nil),
+		Client:  api, Reader: api, Recorder: &events.FakeRecorder{}, Now: time.Now,
 		DefaultImage: "starling:test", Namespace: "starling-system",
 		Poller: gateways.NewPoller(fleet.fetch, time.Now),
 	}

@@ -26,7 +26,8 @@ func TestScaleDownWithRestartingOperator(t *testing.T) {
 	request := ctrl.Request{NamespacedName: client.ObjectKeyFromObject(cluster)}
 	reconcile := func() {
 		fresh := &controllers.Reconciler{
-			Client: &asActive{Client: api}, Reader: api, Recorder: events.NewFakeRecorder(100), Now: time.Now,
+			Metrics: controllers.NewMetrics(nil),
+			Client:  &asActive{Client: api}, Reader: api, Recorder: events.NewFakeRecorder(100), Now: time.Now,
 			DefaultImage: "starling:test", Namespace: "starling-system",
 			Poller: gateways.NewPoller(fleet.fetch, time.Now), Loads: controllers.NewLoads(),
 		}

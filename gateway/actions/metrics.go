@@ -2,13 +2,13 @@ package actions
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 	dto "github.com/prometheus/client_model/go"
 	"go.opentelemetry.io/otel/attribute"
 	semconv "go.opentelemetry.io/otel/semconv/v1.41.0"
 
 	"github.com/starling-realtime/starling/gateway/telemetry"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 type metrics struct {
@@ -17,9 +17,7 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) metrics {
-	counter := func(name, help string) prometheus.Counter {
-		return promauto.With(r).NewCounter(prometheus.CounterOpts{Name: "starling_" + name, Help: help})
-	}
+	counter := meter.NewSet(r, "starling_").Counter
 	return metrics{
 		publish: telemetry.NewLatency(r, "starling_publish_seconds",
 			"Time from reading a publish until it is queued for all local connections and peers, waits included."),

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // BehindGauge returns the gauge that shows for how long a table has been behind.
@@ -38,15 +39,12 @@ func (a *Archive) Losses() (resets, gaps int) {
 }
 
 func (a *Archive) registerLosses() {
-	auto := promauto.With(a.cfg.Registerer)
-	auto.NewCounterFunc(prometheus.CounterOpts{
-		Namespace: "starling", Subsystem: "archive", Name: "resets_total",
-		Help: "Times that this gateway found the database empty, although it had stored messages.",
-	}, func() float64 { resets, _ := a.Losses(); return float64(resets) })
-	auto.NewCounterFunc(prometheus.CounterOpts{
-		Namespace: "starling", Subsystem: "archive", Name: "gaps_total",
-		Help: "Times in which messages may be missing that this gateway has recorded in the table gaps.",
-	}, func() float64 { _, gaps := a.Losses(); return float64(gaps) })
+	set := meter.NewSet(a.cfg.Registerer, "starling_archive_")
+	set.CounterFunc("resets_total", "Times that this gateway found the database empty, although it had stored messages.",
+		func() float64 { resets, _ := a.Losses(); return float64(resets) })
+	set.CounterFunc("gaps_total",
+		"Times in which messages may be missing that this gateway has recorded in the table gaps.",
+		func() float64 { _, gaps := a.Losses(); return float64(gaps) })
 }
 
 // expect notes a batch that the caller knows of, which another gateway may have written.

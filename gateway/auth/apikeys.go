@@ -17,6 +17,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/gateway/reload"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 const (
@@ -204,26 +205,11 @@ func (k *APIKey) limit(fields []string) error {
 	return nil
 }
 
-var (
-	apiKeysDesc     = prometheus.NewDesc("starling_api_keys", "Keys of the HTTP API.", nil, nil)
-	apiFailuresDesc = prometheus.NewDesc("starling_api_key_file_failures_total",
-		"Failed attempts to read the HTTP API's key files. The previous keys remain valid.", nil, nil)
-)
-
 // Collector returns the metrics, for the caller to register.
-func (k *APIKeys) Collector() prometheus.Collector { return apiKeyCollector{k} }
-
-type apiKeyCollector struct{ keys *APIKeys }
-
-// Describe implements [prometheus.Collector].
-func (c apiKeyCollector) Describe(out chan<- *prometheus.Desc) {
-	out <- apiKeysDesc
-	out <- apiFailuresDesc
-}
-
-// Collect implements [prometheus.Collector].
-func (c apiKeyCollector) Collect(out chan<- prometheus.Metric) {
-	files := c.keys.files
-	out <- prometheus.MustNewConstMetric(apiKeysDesc, prometheus.GaugeValue, float64(len(files.Value())))
-	out <- prometheus.MustNewConstMetric(apiFailuresDesc, prometheus.CounterValue, float64(files.Failures()))
+func (k *APIKeys) Collector() prometheus.Collector {
+	return meter.Reader(func(s meter.Scrape) {
+		s.Gauge("starling_api_keys", "Keys of the HTTP API.", float64(len(k.files.Value())))
+		s.Counter("starling_api_key_file_failures_total",
+			"Failed attempts to read the HTTP API's key files. The previous keys remain valid.", float64(k.files.Failures()))
+	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/gateway/reload"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // A KeyFile is a file with keys that verify tokens: PEM, JWK, a JWK Set, or a shared secret.
@@ -101,38 +102,15 @@ func (s *KeyStore) Run(ctx context.Context) {
 	}
 }
 
-var (
-	keysDesc = prometheus.NewDesc("starling_auth_keys", "Keys that verify tokens, by source.",
-		[]string{"source"}, nil)
-	fileFailuresDesc = prometheus.NewDesc("starling_auth_key_file_failures_total",
-		"Failed attempts to read the key files. The previous keys remain valid.", nil, nil)
-	jwksFailuresDesc = prometheus.NewDesc("starling_auth_jwks_failures_total",
-		"Failed attempts to fetch the JWK Set. The previous keys remain valid.", nil, nil)
-	jwksFetchedDesc = prometheus.NewDesc("starling_auth_jwks_fetched_timestamp_seconds",
-		"Unix time when the JWK Set was last fetched, or 0.", nil, nil)
-)
-
 // Collector returns the store's metrics, starling_auth_*, for the caller to register.
-func (s *KeyStore) Collector() prometheus.Collector { return keyCollector{s} }
+func (s *KeyStore) Collector() prometheus.Collector { return meter.Reader(s.scrape) }
 
-type keyCollector struct{ store *KeyStore }
-
-// Describe implements [prometheus.Collector].
-func (c keyCollector) Describe(out chan<- *prometheus.Desc) {
-	out <- keysDesc
-	out <- fileFailuresDesc
-	if c.store.remote != nil {
-		out <- jwksFailuresDesc
-		out <- jwksFetchedDesc
-	}
-}
-
-// Collect implements [prometheus.Collector].
-func (c keyCollector) Collect(out chan<- prometheus.Metric) {
-	files := c.store.files
-	out <- prometheus.MustNewConstMetric(keysDesc, prometheus.GaugeValue, float64(len(files.Value())), "file")
-	out <- prometheus.MustNewConstMetric(fileFailuresDesc, prometheus.CounterValue, float64(files.Failures()))
-	r := c.store.remote
+func (s *KeyStore) scrape(out meter.Scrape) {
+	bySource := out.Gauges("starling_auth_keys", "Keys that verify tokens, by source.", "source")
+	bySource(float64(len(s.files.Value())), "file")
+	out.Counter("starling_auth_key_file_failures_total",
+		"Failed attempts to read the key files. The previous keys remain valid.", float64(s.files.Failures()))
+	r := s.remote
 	if r == nil {
 		return
 	}
@@ -142,7 +120,9 @@ func (c keyCollector) Collect(out chan<- prometheus.Metric) {
 		fetched = float64(r.loaded.Unix())
 	}
 	r.mu.Unlock()
-	out <- prometheus.MustNewConstMetric(keysDesc, prometheus.GaugeValue, float64(keys), "url")
-	out <- prometheus.MustNewConstMetric(jwksFailuresDesc, prometheus.CounterValue, float64(failures))
-	out <- prometheus.MustNewConstMetric(jwksFetchedDesc, prometheus.GaugeValue, fetched)
+	bySource(float64(keys), "url")
+	out.Counter("starling_auth_jwks_failures_total",
+		"Failed attempts to fetch the JWK Set. The previous keys remain valid.", float64(failures))
+	out.Gauge("starling_auth_jwks_fetched_timestamp_seconds",
+		"Unix time when the JWK Set was last fetched, or 0.", fetched)
 }

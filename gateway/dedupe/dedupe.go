@@ -21,7 +21,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // DefaultTTL is how long a key is remembered after its first use.
@@ -266,37 +266,18 @@ func (c *Cache) splitBody(key string) (plain string, body uint64) {
 	return plain, max(1, maphash.String(c.seeds[0], text))
 }
 
-var (
-	entriesDesc    = prometheus.NewDesc("starling_dedupe_entries", "Publish keys remembered.", nil, nil)
-	duplicatesDesc = prometheus.NewDesc("starling_dedupe_duplicates_total", "Repeated publishes.", nil, nil)
-	evictionsDesc  = prometheus.NewDesc("starling_dedupe_evictions_total",
-		"Publish keys forgotten early because the cache was full. A retry would be published twice.", nil, nil)
-	shareEvictionsDesc = prometheus.NewDesc("starling_dedupe_share_evictions_total",
-		"Publish keys forgotten early because of too many keys of the same member. A retry would be published twice.",
-		nil, nil)
-)
-
 // Collector returns the metrics, starling_dedupe_*, for the caller to register.
-func (c *Cache) Collector() prometheus.Collector { return collector{c} }
-
-type collector struct{ cache *Cache }
-
-// Describe implements [prometheus.Collector].
-func (collector) Describe(ch chan<- *prometheus.Desc) {
-	ch <- entriesDesc
-	ch <- duplicatesDesc
-	ch <- evictionsDesc
-	ch <- shareEvictionsDesc
-}
-
-// Collect implements [prometheus.Collector].
-func (c collector) Collect(ch chan<- prometheus.Metric) {
-	entries := c.cache.Len()
-	c.cache.mu.Lock()
-	duplicates, evictions, shareEvictions := c.cache.duplicates, c.cache.evictions, c.cache.shareEvictions
-	c.cache.mu.Unlock()
-	ch <- prometheus.MustNewConstMetric(entriesDesc, prometheus.GaugeValue, float64(entries))
-	ch <- prometheus.MustNewConstMetric(duplicatesDesc, prometheus.CounterValue, float64(duplicates))
-	ch <- prometheus.MustNewConstMetric(evictionsDesc, prometheus.CounterValue, float64(evictions))
-	ch <- prometheus.MustNewConstMetric(shareEvictionsDesc, prometheus.CounterValue, float64(shareEvictions))
+func (c *Cache) Collector() meter.Reader {
+	return func(s meter.Scrape) {
+		s.Gauge("starling_dedupe_entries", "Publish keys remembered.", float64(c.Len()))
+		c.mu.Lock()
+		duplicates, evictions, shareEvictions := c.duplicates, c.evictions, c.shareEvictions
+		c.mu.Unlock()
+		s.Counter("starling_dedupe_duplicates_total", "Repeated publishes.", float64(duplicates))
+		s.Counter("starling_dedupe_evictions_total",
+			"Publish keys forgotten early because the cache was full. A retry would be published twice.", float64(evictions))
+		s.Counter("starling_dedupe_share_evictions_total",
+			"Publish keys forgotten early because of too many keys of the same member. A retry would be published twice.",
+			float64(shareEvictions))
+	}
 }

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/gateway/sleep"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // The phases of a drain, in order. PhaseServing means that there is none.
@@ -296,18 +296,13 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) metrics {
+	set := meter.NewSet(r, "starling_")
 	return metrics{
-		drains: counter(r, "drains_total", "Drains started."),
-		asked:  counter(r, "drain_asked_total", "Clients that a drain asked to reconnect."),
-		moved:  counter(r, "drain_moved_total", "Clients that a drain asked to reconnect and that have left."),
-		forced: counter(r, "drain_forced_total", "Clients that a drain closed because they did not move in time."),
-		canceled: promauto.With(r).NewCounterVec(prometheus.CounterOpts{
-			Namespace: "starling", Name: "drains_canceled_total",
-			Help: `Drains canceled, by "request" or by "lease" if it was not renewed.`,
-		}, []string{"by"}),
+		drains: set.Counter("drains_total", "Drains started."),
+		asked:  set.Counter("drain_asked_total", "Clients that a drain asked to reconnect."),
+		moved:  set.Counter("drain_moved_total", "Clients that a drain asked to reconnect and that have left."),
+		forced: set.Counter("drain_forced_total", "Clients that a drain closed because they did not move in time."),
+		canceled: set.Counters("drains_canceled_total",
+			`Drains canceled, by "request" or by "lease" if it was not renewed.`, "by"),
 	}
-}
-
-func counter(r prometheus.Registerer, name, help string) prometheus.Counter {
-	return promauto.With(r).NewCounter(prometheus.CounterOpts{Namespace: "starling", Name: name, Help: help})
 }

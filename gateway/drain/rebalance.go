@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/gateway/drain/rebalance"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // leavingFor is how long a client that was asked to move is expected to leave.
@@ -72,10 +73,11 @@ func NewRebalancer(opts RebalanceOptions) *Rebalancer {
 	if opts.Tuning.Every <= 0 || opts.Tuning.Every > time.Second {
 		opts.Tuning.Every = time.Second
 	}
+	set := meter.NewSet(opts.Registerer, "starling_")
 	r := &Rebalancer{
 		opts: opts, planner: rebalance.NewPlanner(opts.Tuning.Plan),
-		asked: counter(opts.Registerer, "rebalance_asked_total", "Clients that rebalancing asked to reconnect."),
-		stops: counter(opts.Registerer, "rebalance_stops_total",
+		asked: set.Counter("rebalance_asked_total", "Clients that rebalancing asked to reconnect."),
+		stops: set.Counter("rebalance_stops_total",
 			"Times that rebalancing stopped because moving clients did not help."),
 	}
 	now, first := time.Now(), r.planner.Status()

@@ -4,35 +4,31 @@ import (
 	"net"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/transport"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
-// metrics holds the mesh's own counters. A collector reads the gauges at each scrape.
+// metrics holds the mesh's own counters. [Mesh.scrape] reads the gauges.
 type metrics struct {
 	linkResets, orphans     prometheus.Counter
 	refused, streamsDropped *prometheus.CounterVec
 }
 
 func newMetrics(m *Mesh, r prometheus.Registerer) *metrics {
-	factory := promauto.With(r)
-	options := func(name, help string) prometheus.CounterOpts {
-		return prometheus.CounterOpts{Namespace: "starling", Subsystem: "mesh", Name: name, Help: help}
-	}
+	set := meter.NewSet(r, "starling_mesh_")
 	if r != nil {
-		r.MustRegister((*collector)(m))
+		r.MustRegister(meter.Reader(m.scrape))
 	}
 	return &metrics{
-		linkResets: factory.NewCounter(options("link_resets_total", "Links that had to start a new stream.")),
-		orphans:    factory.NewCounter(options("orphans_total", "Times a peer was lost and its entries were orphaned.")),
-		refused: factory.NewCounterVec(
-			options("refused_total", "Links and gossip messages that were refused, by reason."), []string{"reason"}),
-		streamsDropped: factory.NewCounterVec(options("streams_dropped_total",
-			"Inbound connections closed before their type was known, by reason."), []string{"reason"}),
+		linkResets: set.Counter("link_resets_total", "Links that had to start a new stream."),
+		orphans:    set.Counter("orphans_total", "Times a peer was lost and its entries were orphaned."),
+		refused:    set.Counters("refused_total", "Links and gossip messages that were refused, by reason.", "reason"),
+		streamsDropped: set.Counters("streams_dropped_total",
+			"Inbound connections closed before their type was known, by reason.", "reason"),
 	}
 }
 
@@ -44,48 +40,28 @@ func (x *metrics) countDrop(reason transport.DropReason, _ net.Addr) {
 	x.streamsDropped.WithLabelValues(string(reason)).Inc()
 }
 
-var (
-	peersDesc  = prometheus.NewDesc("starling_mesh_peers", "Peers by state: live, orphan or none.", []string{"state"}, nil)
-	linksDesc  = prometheus.NewDesc("starling_mesh_links", "Links that are up, by direction.", []string{"direction"}, nil)
-	inSyncDesc = prometheus.NewDesc("starling_mesh_peers_in_step",
-		"Peers that are in sync with this gateway in both directions.", nil, nil)
-	queueDesc = prometheus.NewDesc("starling_mesh_queue_bytes",
-		"Bytes queued for peers or not yet acknowledged, by class.", []string{"class"}, nil)
-)
-
-// A collector reads the mesh's gauges.
-type collector Mesh
-
-// Describe implements [prometheus.Collector].
-func (c *collector) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{peersDesc, linksDesc, inSyncDesc, queueDesc} {
-		ch <- d
-	}
-}
-
-// Collect implements [prometheus.Collector].
-func (c *collector) Collect(ch chan<- prometheus.Metric) {
-	gauge := func(d *prometheus.Desc, v int, labels ...string) {
-		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, float64(v), labels...)
-	}
-	states := map[string]int{"live": 0, "orphan": 0, "none": 0}
-	var in, out, inSync, state, publish int
-	for _, p := range c.peers.all() {
-		in += count(p.IsLinkedIn(wire.Presence, wire.Messages))
-		out += count(p.isLinkedOut())
-		inSync += count(p.presence.IsInSync())
+func (m *Mesh) scrape(s meter.Scrape) {
+	states := map[string]float64{"live": 0, "orphan": 0, "none": 0}
+	var in, out, inSync, state, publish float64
+	for _, p := range m.peers.all() {
+		in += meter.OneIf(p.IsLinkedIn(wire.Presence, wire.Messages))
+		out += meter.OneIf(p.isLinkedOut())
+		inSync += meter.OneIf(p.presence.IsInSync())
 		states[presenceState(p.Gateway)]++
-		state += p.queued(link.ClassState)
-		publish += p.queued(link.ClassPublish)
+		state += float64(p.queued(link.ClassState))
+		publish += float64(p.queued(link.ClassPublish))
 	}
+	peers := s.Gauges("starling_mesh_peers", "Peers by state: live, orphan or none.", "state")
 	for state, n := range states {
-		gauge(peersDesc, n, state)
+		peers(n, state)
 	}
-	gauge(linksDesc, in, "in")
-	gauge(linksDesc, out, "out")
-	gauge(inSyncDesc, inSync)
-	gauge(queueDesc, state, "state")
-	gauge(queueDesc, publish, "publish")
+	links := s.Gauges("starling_mesh_links", "Links that are up, by direction.", "direction")
+	links(in, "in")
+	links(out, "out")
+	s.Gauge("starling_mesh_peers_in_step", "Peers that are in sync with this gateway in both directions.", inSync)
+	queue := s.Gauges("starling_mesh_queue_bytes", "Bytes queued for peers or not yet acknowledged, by class.", "class")
+	queue(state, "state")
+	queue(publish, "publish")
 }
 
 // presenceState returns what this gateway has of a peer's presence: "live" entries, those of an
@@ -99,11 +75,4 @@ func presenceState(g *roster.Gateway) string {
 	default:
 		return "none"
 	}
-}
-
-func count(v bool) int {
-	if v {
-		return 1
-	}
-	return 0
 }

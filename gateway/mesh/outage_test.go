@@ -448,7 +448,9 @@ func TestNewStreams(t *testing.T) {
 		} {
 			p.Leaves()
 			handler.OnStream(&link.Peer{Boot: p.Boot, Published: tt.published}, tt.stream)
-			gaps += count(tt.isGap)
+			if tt.isGap {
+				gaps++
+			}
 			require.Equal(t, gaps, ann.count("gap room "+b.name), "%+v", tt)
 			require.Equal(t, !tt.stream.Fresh, p.HasLeft(), "%+v", tt)
 			synctest.Wait()

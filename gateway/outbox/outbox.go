@@ -31,6 +31,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 const (
@@ -133,13 +134,11 @@ func New(opts Options) *Outbox {
 		turn: turn{
 			cluster: opts.Cluster, boot: opts.Boot.String(), isArchiver: opts.IsArchiver, claims: make(map[string]claim),
 		},
-		refused: prometheus.NewCounter(prometheus.CounterOpts{
-			Namespace: "starling", Subsystem: "outbox", Name: "refused_total",
-			Help: "Messages that were deleted from the outbox because they were invalid. The log says why.",
-		}),
+		refused: meter.NewSet(opts.Registerer, "starling_outbox_").Counter("refused_total",
+			"Messages that were deleted from the outbox because they were invalid. The log says why."),
 	}
 	opts.Answers[askClaim] = o.turn.hear
-	opts.Registerer.MustRegister(o.refused, archive.BehindGauge("outbox", o.Behind))
+	opts.Registerer.MustRegister(archive.BehindGauge("outbox", o.Behind))
 	return o
 }
 

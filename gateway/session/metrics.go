@@ -4,10 +4,10 @@ import (
 	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/telemetry"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // metrics holds the counters that the hot path needs, already looked up.
@@ -21,13 +21,8 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
-	auto := promauto.With(r)
-	counter := func(name, help string) prometheus.Counter {
-		return auto.NewCounter(prometheus.CounterOpts{Name: "starling_" + name, Help: help})
-	}
-	vec := func(name, help, label string) *prometheus.CounterVec {
-		return auto.NewCounterVec(prometheus.CounterOpts{Name: "starling_" + name, Help: help}, []string{label})
-	}
+	set := meter.NewSet(r, "starling_")
+	counter, vec := set.Counter, set.Counters
 	m := &metrics{
 		accepted:  counter("connections_accepted_total", "Connections accepted, event streams included."),
 		streams:   counter("event_streams_accepted_total", "Event streams accepted."),

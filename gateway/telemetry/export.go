@@ -10,6 +10,7 @@ import (
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 
 	"github.com/starling-realtime/starling/gateway/clip"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 const (
@@ -26,23 +27,16 @@ type tracerMetrics struct {
 }
 
 func newTracerMetrics(r prometheus.Registerer) *tracerMetrics {
-	if r == nil {
-		r = prometheus.NewRegistry()
+	set := meter.NewSet(r, "starling_tracing_")
+	dropped := set.Counters("spans_dropped_total",
+		"Spans dropped because the queue was full (queue) or sending failed (send).", "reason")
+	return &tracerMetrics{
+		limited:  set.Counter("limited_total", "Traces not started because of spec.observability.tracing.maxPerSecond."),
+		sent:     set.Counter("spans_sent_total", "Spans accepted by the receiver."),
+		failures: set.Counter("send_failures_total", "Batches of spans that failed after retries."),
+
+		droppedByQueue: dropped.WithLabelValues("queue"), droppedBySender: dropped.WithLabelValues("send"),
 	}
-	options := func(name, help string) prometheus.CounterOpts {
-		return prometheus.CounterOpts{Namespace: "starling", Subsystem: "tracing", Name: name, Help: help}
-	}
-	m := &tracerMetrics{
-		limited: prometheus.NewCounter(options("limited_total",
-			"Traces not started because of spec.observability.tracing.maxPerSecond.")),
-		sent:     prometheus.NewCounter(options("spans_sent_total", "Spans accepted by the receiver.")),
-		failures: prometheus.NewCounter(options("send_failures_total", "Batches of spans that failed after retries.")),
-	}
-	dropped := prometheus.NewCounterVec(options("spans_dropped_total",
-		"Spans dropped because the queue was full (queue) or sending failed (send)."), []string{"reason"})
-	m.droppedByQueue, m.droppedBySender = dropped.WithLabelValues("queue"), dropped.WithLabelValues("send")
-	r.MustRegister(m.limited, m.sent, m.failures, dropped)
-	return m
 }
 
 // An exporter counts and logs failures instead of returning them, because OpenTelemetry would print

@@ -22,6 +22,7 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // A transport is an endpoint without a network. It gets the request's headers, and can set those of
@@ -58,7 +59,7 @@ func run(t *testing.T, endpoint transport) *node {
 // metricsOf returns the metrics of the only endpoint.
 func metricsOf(w *node) map[string]float64 {
 	found, values := make(chan prometheus.Metric, 4), make(map[string]float64)
-	collector(w.senders).Collect(found)
+	meter.Reader(w.scrape).Collect(found)
 	for _, name := range []string{"delivered", "dropped", "failures", "delay"} {
 		var m dto.Metric
 		_ = (<-found).Write(&m)
@@ -391,7 +392,7 @@ func TestRequestsOfAStandaloneGateway(t *testing.T) {
 		require.EqualValues(t, 2, metricsOf(w)["delivered"])
 		_, err := w.opts.Registerer.(prometheus.Gatherer).Gather()
 		require.NoError(t, err)
-		require.True(t, w.opts.Registerer.Unregister(collector(w.senders)), "the metrics are registered")
+		require.True(t, w.opts.Registerer.Unregister(meter.Reader(w.scrape)), "the metrics are registered")
 	})
 }
 

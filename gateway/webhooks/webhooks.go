@@ -17,6 +17,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh"
 	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // Kinds of requests between gateways. They and their JSON bodies are part of the mesh's wire
@@ -86,10 +87,10 @@ func New(opts Options) *Webhooks {
 		w.senders, hooks = append(w.senders, s), append(hooks, s.hook)
 	}
 	w.journal = newJournal(opts.Boot, hooks, opts.NextID, opts.Now)
-	opts.Registerer.MustRegister(collector(w.senders))
 	for _, s := range w.senders {
 		s.journal, s.onDelivered = w.journal, w.poke
 	}
+	opts.Registerer.MustRegister(meter.Reader(w.scrape))
 	w.addAnswers(opts.Answers)
 	return w
 }

@@ -21,7 +21,6 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/history/log"
@@ -29,6 +28,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 const (
@@ -95,21 +95,16 @@ func New(cfg Config) *Archiver {
 	a.State = NewState(StateConfig{
 		Self: cfg.Self, Log: cfg.Log, Rules: cfg.Rules, Now: time.Now, Send: cfg.Send, Wake: a.Wake,
 	})
-	metrics := promauto.With(nil)
+	var registerer prometheus.Registerer
 	if cfg.Log.Keeps() && cfg.Registerer != nil {
-		metrics = promauto.With(cfg.Registerer)
+		registerer = cfg.Registerer
 		cfg.Registerer.MustRegister(archive.BehindGauge("messages", cfg.Log.Behind))
 	}
-	a.written = metrics.NewCounter(prometheus.CounterOpts{
-		Name: "starling_archive_messages_total", Help: "Messages that this gateway has written to the archive.",
-	})
-	a.seconds = metrics.NewHistogram(prometheus.HistogramOpts{
-		Name: "starling_archive_write_seconds", Help: "Time that the archive took to store a batch of messages.",
-		Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10},
-	})
-	a.errors = metrics.NewCounterVec(prometheus.CounterOpts{
-		Name: "starling_archive_errors_total", Help: "Failed operations of the archive, by reason.",
-	}, []string{"reason"})
+	set := meter.NewSet(registerer, "starling_archive_")
+	a.written = set.Counter("messages_total", "Messages that this gateway has written to the archive.")
+	a.seconds = set.Histogram("write_seconds", "Time that the archive took to store a batch of messages.",
+		.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10)
+	a.errors = set.Counters("errors_total", "Failed operations of the archive, by reason.", "reason")
 	return a
 }
 

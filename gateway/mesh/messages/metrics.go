@@ -5,7 +5,8 @@ import (
 	"errors"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // metrics holds the counters of a [Messages].
@@ -19,11 +20,8 @@ type metrics struct {
 }
 
 func newMetrics(r prometheus.Registerer) *metrics {
-	const namespace, subsystem = "starling", "mesh"
-	factory := promauto.With(r)
-	counter := func(name, help string) prometheus.Counter {
-		return factory.NewCounter(prometheus.CounterOpts{Namespace: namespace, Subsystem: subsystem, Name: name, Help: help})
-	}
+	set := meter.NewSet(r, "starling_mesh_")
+	counter := set.Counter
 	return &metrics{
 		publishesOut:     counter("publishes_out_total", "Publishes queued for peers, counted once per peer."),
 		publishesIn:      counter("publishes_in_total", "Publishes received from peers."),
@@ -37,15 +35,10 @@ func newMetrics(r prometheus.Registerer) *metrics {
 			"Publishes from peers that repeated a key and were not delivered."),
 		gaps: counter("gaps_total",
 			"Gap events sent to local connections because publishes from a peer may be lost."),
-		questionsFailed: factory.NewCounterVec(prometheus.CounterOpts{
-			Namespace: namespace, Subsystem: subsystem, Name: "questions_failed_total",
-			Help: "Questions to peers that failed, by reason.",
-		}, []string{"reason"}),
-		publishAck: factory.NewHistogram(prometheus.HistogramOpts{
-			Namespace: namespace, Subsystem: subsystem, Name: "publish_ack_seconds",
-			Help:    "Time until a peer acknowledges a publish, measured for one publish per link at a time.",
-			Buckets: []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10},
-		}),
+		questionsFailed: set.Counters("questions_failed_total", "Questions to peers that failed, by reason.", "reason"),
+		publishAck: set.Histogram("publish_ack_seconds",
+			"Time until a peer acknowledges a publish, measured for one publish per link at a time.",
+			.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5, 5, 10),
 	}
 }
 

@@ -16,10 +16,10 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // Config configures a [Presence]. Registerer is optional.
@@ -55,20 +55,16 @@ type Presence struct {
 // New returns a presence without peers.
 func New(cfg Config) *Presence {
 	p := &Presence{cfg: cfg, log: newChangeLog(), leaves: newConfirmer()}
-	factory := promauto.With(cfg.Registerer)
-	counter := func(name, help string) prometheus.CounterOpts {
-		return prometheus.CounterOpts{Namespace: "starling", Subsystem: "mesh", Name: name, Help: help}
-	}
-	p.deltasIn = factory.NewCounter(counter("deltas_in_total",
-		"Changes to peers' presence and interest that were applied."))
-	p.bucketsIn = factory.NewCounter(counter("buckets_in_total",
-		"Complete buckets of peers' presence and interest that were applied."))
-	p.mismatches = factory.NewCounter(counter("checkpoint_mismatches_total",
-		"Checkpoints that did not match the local copy."))
-	p.partialJoins = factory.NewCounter(counter("partial_joins_total",
-		"Joins answered before every peer had applied the channel interest."))
-	factory.NewCounterFunc(counter("resyncs_total",
-		"Buckets that fell out of sync because a link's queue was full."),
+	set := meter.NewSet(cfg.Registerer, "starling_mesh_")
+	p.deltasIn = set.Counter("deltas_in_total",
+		"Changes to peers' presence and interest that were applied.")
+	p.bucketsIn = set.Counter("buckets_in_total",
+		"Complete buckets of peers' presence and interest that were applied.")
+	p.mismatches = set.Counter("checkpoint_mismatches_total",
+		"Checkpoints that did not match the local copy.")
+	p.partialJoins = set.Counter("partial_joins_total",
+		"Joins answered before every peer had applied the channel interest.")
+	set.CounterFunc("resyncs_total", "Buckets that fell out of sync because a link's queue was full.",
 		func() float64 { return float64(p.log.resyncs()) })
 	return p
 }
