@@ -34,6 +34,7 @@ func TestPrepare(t *testing.T) {
 	t.Run("namespaces", func(t *testing.T) { testNamespaces(t, server) })
 	t.Run("adoption", func(t *testing.T) { testAdoption(t, server) })
 	t.Run("formats", func(t *testing.T) { testFormats(t, server) })
+	t.Run("migration", func(t *testing.T) { testMigrationBlocksNobody(t, server) })
 }
 
 func testErrors(t *testing.T, server *postgrestest.Server) {

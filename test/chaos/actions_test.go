@@ -26,6 +26,8 @@ var actions = []action{
 	{16, (*member).markRead},
 	{12, func(m *member, _ *room) { m.countUnread() }},
 	{24, (*member).page},
+	{12, (*member).pageRelated},
+	{6, (*member).pageAround},
 	{10, (*member).leaveAndReturn},
 	{20, func(m *member, _ *room) { m.fill(m.gateway(), 3) }},
 }
@@ -167,6 +169,9 @@ func (m *member) end(o *op, answer reply) {
 
 func (m *member) newMessage(r *room, via string, sequence int64) *message {
 	x := &message{room: r, from: m.name, sequence: sequence, number: m.ids.Add(1)}
+	if via != "an old row" {
+		x.about = m.subject(r)
+	}
 	x.text, x.publish = fmt.Sprint("m", x.number), m.begin("publish", via, x)
 	x.publish.text = x.text
 	add(r, &r.messages, x)
@@ -192,6 +197,7 @@ func (m *member) publishOnSocket(r *room) {
 		m.keys[r]++
 		waits[x.publish] = m.conn.send("publish", object{
 			"channel": r.channel, "type": messageType, "payload": x.text, "except": "none", "key": fmt.Sprint(m.keys[r]),
+			"about": x.about,
 		}, nil)
 	}
 	for o, wait := range waits {
@@ -218,7 +224,7 @@ func (m *member) publishOverHTTP(r *room) *message {
 }
 
 func (m *member) post(g *gateway, x *message) reply {
-	body := object{"type": messageType, "payload": x.text, "from": x.from}
+	body := object{"type": messageType, "payload": x.text, "from": x.from, "about": x.about}
 	if x.except != "" {
 		body["exceptMember"] = x.except
 	}
@@ -247,7 +253,8 @@ func (m *member) publishInSQL(r *room) {
 	for range n {
 		x := m.newMessage(r, "SQL", sequence)
 		x.inSQL, list = true, append(list, x)
-		calls = append(calls, fmt.Sprintf(`starling.publish('%s', '%s', '%q', '%s')`, r.channel, messageType, x.text, x.from))
+		calls = append(calls, fmt.Sprintf(`starling.publish('%s', '%s', '%q', '%s', NULL, nullif('%s', ''))`,
+			r.channel, messageType, x.text, x.from, x.about))
 	}
 	mids, ok := m.sql.query("BEGIN; SELECT " + strings.Join(calls, ", "))
 	time.Sleep(time.Duration(m.rand.IntN(100)) * time.Millisecond) // so that transactions overtake each other

@@ -164,12 +164,12 @@ func (e *episode) audit(r *room) {
 		final = &view{who: "the table", span: span{sent: e.now()}, whole: true}
 		var rows [][]string
 		e.await("the table can be read", func() (ok bool) {
-			rows, ok = e.sql.query(`SELECT mid, sender, payload, rev, (extract(epoch FROM at) * 1000)::bigint
+			rows, ok = e.sql.query(`SELECT mid, sender, payload, rev, (extract(epoch FROM at) * 1000)::bigint, about
 				FROM starling.messages WHERE channel = '` + r.channel + "' ORDER BY at, boot, number")
 			return ok
 		})
 		for _, row := range rows {
-			x := event{Type: messageType, MID: row[0], From: row[1], Payload: []byte(row[2])}
+			x := event{Type: messageType, MID: row[0], From: row[1], Payload: []byte(row[2]), About: row[5]}
 			x.Rev, _ = strconv.Atoi(row[3])
 			x.TS, _ = strconv.ParseInt(row[4], 10, 64)
 			final.sights = append(final.sights, x.sight())

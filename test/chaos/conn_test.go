@@ -28,12 +28,12 @@ func marshal(v any) []byte {
 
 // A reply is the answer to any request, over WebSocket or HTTP.
 type reply struct {
-	Code, Detail, Message    string // of an error
-	MID, Offset, Next        string
-	Partial, More, Recovered bool
-	Messages                 []event
-	Unread                   map[string]int
-	Read                     map[string]string
+	Code, Detail, Message           string // of an error
+	MID, Offset, Next               string
+	Partial, More, Newer, Recovered bool
+	Messages                        []event
+	Unread                          map[string]int
+	Read                            map[string]string
 }
 
 func (r reply) outcome() outcome {
@@ -56,13 +56,16 @@ type event struct {
 	Rev                              int
 	TS                               int64
 	Payload                          json.RawMessage
+	About                            string
+	Counts                           map[string]int
+	Related                          []event
 	received                         moment
 }
 
 func (e event) sight() sight {
 	s := sight{event: e}
 	_ = json.Unmarshal(e.Payload, &s.text)
-	s.Payload, s.Offset = nil, ""
+	s.Payload, s.Offset, s.Related = nil, "", nil
 	return s
 }
 

@@ -85,6 +85,7 @@ type message struct {
 	room               *room
 	text, from, except string
 	key                string // its Idempotency-Key
+	about              string // a mid, or empty
 	inSQL              bool
 	// Messages of one connection or transaction have the same sequence, and rising numbers.
 	sequence, number int64
@@ -110,8 +111,9 @@ type view struct {
 	who    string
 	born   moment // when the gateway started
 	sights []sight
-	whole  bool // it goes back to the first message
-	final  bool // it defines the room's order
+	whole  bool    // it goes back to the first message
+	about  *string // it only has the messages with this about
+	final  bool    // it defines the room's order
 }
 
 // A count is an answer to `unread`.

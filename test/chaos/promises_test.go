@@ -26,16 +26,18 @@ var promises = []promise{
 	{"Messages of one connection or transaction stay in order", sendersOrder},
 	{"Unread counts agree with pages and read positions", countsAgree},
 	{"A read position that was answered lasts", positionsLast},
+	{"An event keeps its about, and is only attached to that message", aboutLasts},
 	{"An exceptMember does not get the text", exceptions},
 }
 
 // Promises that are checked on the spot.
 const (
-	validRequests = "Valid requests are not refused"
-	answersOrder  = "Answers arrive in the order of the requests"
-	liveMessages  = "Live messages never wait for the database"
-	bulkOnce      = "Each client gets the messages of a large transaction once and in order, or a gap"
-	healing       = "The cluster works again after a fault"
+	validRequests  = "Valid requests are not refused"
+	answersOrder   = "Answers arrive in the order of the requests"
+	liveMessages   = "Live messages never wait for the database"
+	bulkOnce       = "Each client gets the messages of a large transaction once and in order, or a gap"
+	countsOfEvents = "Counts agree with the attached events"
+	healing        = "The cluster works again after a fault"
 )
 
 func nothingInvented(j judge, r *room) {
@@ -124,7 +126,7 @@ func listsAreComplete(j judge, r *room) {
 		got := has(v)
 		for _, x := range r.messages {
 			inRange := v.whole || j.placed(x) && x.rank > from
-			if inRange && x.except == "" && !maybeDeleted(x, v.answered) && (got[x] || j.due(x.publish, v)) {
+			if inRange && j.selects(v, x) && x.except == "" && !maybeDeleted(x, v.answered) && (got[x] || j.due(x.publish, v)) {
 				j.that(got[x], x, "%s lacks it", v)
 			}
 		}
@@ -298,7 +300,7 @@ func countsAgree(j judge, r *room) {
 		least, most := 0, 0
 		for _, x := range r.messages {
 			isRead := position != nil && j.placed(x) && x.rank <= position.rank
-			if isRead || x.from == c.member || x.publish.outcome == refused || x.publish.sent > c.answered ||
+			if isRead || x.from == c.member || x.about != "" || x.publish.outcome == refused || x.publish.sent > c.answered ||
 				len(j.deletions(x, c.sent)) > 0 {
 				continue
 			}

@@ -27,6 +27,7 @@ func TestGateways(t *testing.T) {
 			t.Run("full memory", func(t *testing.T) { testFullMemory(t, before, now) })
 			if r == firstWithStorage {
 				t.Run("format 1", func(t *testing.T) { testFormat1(t, before, now) })
+				t.Run("migration", func(t *testing.T) { testMigration(t, before, now) })
 			}
 		})
 	}

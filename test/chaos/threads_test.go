@@ -1,0 +1,82 @@
+package chaos
+
+import (
+	"fmt"
+	"slices"
+)
+
+// subject returns the mid that a new message is about, or none.
+func (m *member) subject(r *room) string {
+	if target := m.target(r); target != nil && m.oneIn(4) {
+		return target.mid
+	}
+	return ""
+}
+
+// pageRelated records the latest messages without their events, and the events of each as a list of
+// its own. Half of the time, these messages are a thread.
+func (m *member) pageRelated(r *room) {
+	g, about, limit := m.gateway(), "", 1+m.rand.IntN(5)
+	if target := m.target(r); target != nil && m.oneIn(2) {
+		about = target.message.about
+	}
+	var messages []event
+	v := m.walk(r, g, 1+m.rand.IntN(3), func(cursor string) reply {
+		answer := m.api(g, "GET", fmt.Sprintf("channels/%s/history?limit=10&related=%d&about=%s&cursor=%s",
+			r.channel, limit, about, cursor), "", nil)
+		messages = append(messages, answer.Messages...)
+		return answer
+	})
+	v.about = &about
+	for _, e := range messages {
+		events := &view{who: "the events of " + e.MID + " in " + v.who, span: v.span, born: v.born, about: &e.MID}
+		events.whole = e.Counts[messageType] == len(e.Related)
+		for _, related := range e.Related {
+			events.sights = append(events.sights, related.sight())
+		}
+		m.judge(countsOfEvents).that(e.Counts[messageType] >= len(e.Related) && len(e.Related) <= limit, nil,
+			"%s are %d, but counted as %v", events, len(e.Related), e.Counts)
+		add(r, &r.lists, events)
+	}
+}
+
+// pageAround records the pages around a message, and from there to the latest one, as one list.
+func (m *member) pageAround(r *room) {
+	target, g := m.target(r), m.gateway()
+	if target == nil {
+		return
+	}
+	v := &view{who: "a list around " + target.message.text + " from " + g.name, span: span{sent: m.now()}}
+	for query := "around=" + target.mid; query != ""; {
+		answer := m.api(g, "GET", fmt.Sprintf("channels/%s/history?limit=%d&deleted=true&%s",
+			r.channel, 1+m.rand.IntN(40), query), "", nil)
+		if answer.Code != "" {
+			return
+		}
+		if query = ""; len(v.sights) == 0 {
+			v.whole = !answer.More
+		}
+		for _, e := range answer.Messages {
+			if v.sights = append(v.sights, e.sight()); answer.Newer {
+				query = "afterMid=" + e.MID
+			}
+		}
+	}
+	v.answered, v.born = m.now(), moment(g.born.Load())
+	add(r, &r.lists, v)
+}
+
+// selects reports whether a message belongs into a list. The events of a message that has moved may
+// precede it, and then be left out.
+func (j judge) selects(v *view, x *message) bool {
+	return v.about == nil || *v.about == x.about && (x.about == "" || j.placed(x.room.byMID[x.about]))
+}
+
+func aboutLasts(j judge, r *room) {
+	for _, v := range r.views() {
+		for _, s := range slices.DeleteFunc(slices.Clone(v.sights), func(s sight) bool { return s.of == nil }) {
+			j.that(s.About == s.of.about, s.of, "%s has it about %q instead of %q", v, s.About, s.of.about)
+			j.that(v.about == nil || s.About == *v.about, s.of, "%s has it, but it is about %q", v, s.About)
+		}
+	}
+}
