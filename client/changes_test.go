@@ -2,6 +2,7 @@ package client_test
 
 import (
 	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -315,6 +316,31 @@ func TestChangesOnGateways(t *testing.T) {
 	unread, err = c.Unread(within(t), []string{"r"})
 	require.NoError(t, err)
 	require.Equal(t, map[string]client.Unread{"r": {Count: 1, Read: mids[0]}}, unread)
+
+	like, err := ann.Publish(within(t), "like", nil, client.PublishOptions{About: mids[0]})
+	require.NoError(t, err)
+	eventually(t, func() bool { return len(of[client.Message](saw)) == 4 }, "the reaction does not arrive")
+	reaction := of[client.Message](saw)[3]
+	require.Equal(t, mids[0], reaction.About)
+	linked, err := bob.Page(within(t), client.PageOptions{Around: mids[0], Related: new(5), Limit: 1})
+	require.NoError(t, err)
+	require.Equal(t, client.Page{Newer: true, Messages: []client.Item{
+		{Message: page[0], Related: []client.Message{reaction}, Counts: map[string]int{"like": 1}},
+	}}, linked)
+	require.NoError(t, ann.Delete(within(t), like))
+	eventually(t, func() bool { return len(of[client.Deleted](saw)) == 2 }, "the deletion does not arrive")
+	require.Equal(t, mids[0], of[client.Deleted](saw)[1].About)
+}
+
+// An earlier gateway would return the latest messages instead.
+func TestPagesNeedAGatewayThatKnowsThem(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, p, ch, _ := s.start()
+		page := async(func() (client.Page, error) { return ch.Page(t.Context(), client.PageOptions{After: "m1"}) })
+		p.reply(p.expect("history"), `{"messages":[],"more":false}`)
+		_, err := page()
+		require.ErrorIs(t, err, errors.ErrUnsupported)
+	})
 }
 
 // A deletion that finds nothing has only succeeded if an earlier attempt can have had an effect.

@@ -220,7 +220,8 @@ func TestWebhooksReportChanges(t *testing.T) {
 	})
 	ann := gws[1].member("ann")
 	ann.join("r")
-	mid := ann.publish("r", "one")
+	ann.say(`{"type":"publish","id":1,"payload":{"channel":"r","type":"chat","payload":"one","about":"m"}}`)
+	mid := ann.reply().get(t, "mid").(string)
 	ann.say(`{"type":"edit","id":2,"payload":{"channel":"r","mid":%q,"payload":"two"}}`, mid)
 	ann.reply()
 	e.expect("channel_occupied r", "member_added r ann", "client_event r ann", "message_edited r ann")
@@ -233,13 +234,13 @@ func TestWebhooksReportChanges(t *testing.T) {
 	e.expect("channel_occupied r", "member_added r ann", "client_event r ann", "message_edited r ann", "message_deleted r",
 		"member_removed r ann", "channel_vacated r")
 	edited, deleted := e.events[3], e.events[4]
-	require.Equal(t, mid, e.events[2].ID)
+	require.Equal(t, []string{mid, "m"}, []string{e.events[2].ID, e.events[2].Message.About})
 	require.Equal(t, webhooks.Event{
-		ID: edited.ID, Type: "message_edited", Channel: "r", Member: "ann", MID: mid, Rev: 1, TS: edited.TS,
+		ID: edited.ID, Type: "message_edited", Channel: "r", Member: "ann", MID: mid, Rev: 1, About: "m", TS: edited.TS,
 		Message: &webhooks.Message{Type: "chat", Payload: json.RawMessage(`"two"`)},
 	}, edited)
 	require.Equal(t, webhooks.Event{
-		ID: deleted.ID, Type: "message_deleted", Channel: "r", MID: mid, Rev: 1, TS: deleted.TS,
+		ID: deleted.ID, Type: "message_deleted", Channel: "r", MID: mid, Rev: 1, About: "m", TS: deleted.TS,
 	}, deleted)
 	require.NotContains(t, []string{mid, "", edited.ID}, deleted.ID)
 

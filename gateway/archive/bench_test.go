@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -86,14 +87,18 @@ func BenchmarkRelated(b *testing.B) {
 				SELECT concat(c, '-', i), c, now() + n * interval '1 ms', 1, n, 'type' || i %% 3, 'ann',
 					to_json(repeat('x', CASE i %% %[3]d WHEN 0 THEN 240 ELSE 10 END)), 0,
 					CASE WHEN i %% %[3]d > 0 THEN concat(c, '-', i - i %% %[3]d) END
-				FROM generate_series(0, %[1]d - 1) n, concat(%[2]s) c, LATERAL (SELECT n / %[4]d) x (i)`
-			server.SQL(fmt.Sprintf(insert, rows, fmt.Sprint("'chat:', n % ", rows/1000), 4, rows/1000))
-			server.SQL(fmt.Sprintf(insert, 50*1001, "'busy'", 1001, 1))
-			server.SQL(fmt.Sprintf(insert, 100_001, "'hot'", 100_001, 1))
-			server.SQL("VACUUM ANALYZE")
+				FROM generate_series(%[5]d, %[5]d + %[1]d - 1) n, concat(%[2]s) c, LATERAL (SELECT n / %[4]d) x (i)`
+			for first := 0; first < rows; first += 50_000 {
+				server.SQL(fmt.Sprintf(insert, 50_000, fmt.Sprint("'chat:', n % ", rows/1000), 4, rows/1000, first))
+			}
+			server.SQL(fmt.Sprintf(insert, 50*1001, "'busy'", 1001, 1, 0))
+			server.SQL(fmt.Sprintf(insert, 100_001, "'hot'", 100_001, 1, 0))
+			server.SQL("ANALYZE")
 			for _, channel := range []string{"chat:7", "busy", "hot"} {
 				b.Run(channel, func(b *testing.B) {
+					fastest := time.Hour
 					for b.Loop() {
+						begin := time.Now()
 						p, err := a.Page(b.Context(), archive.Query{Channel: channel, Limit: 50, Bytes: 1 << 20, About: new("")})
 						require.NoError(b, err)
 						var list []*archive.Related
@@ -102,7 +107,9 @@ func BenchmarkRelated(b *testing.B) {
 						}
 						require.NoError(b, a.Relate(b.Context(), channel, message.Position{}, list, 1<<20))
 						require.NotEmpty(b, list[0].Events)
+						fastest = min(fastest, time.Since(begin))
 					}
+					b.ReportMetric(float64(fastest), "fastest-ns")
 				})
 			}
 		})

@@ -111,6 +111,7 @@ func FuzzRecord(f *testing.F) {
 	for _, m := range []message.Message{plain(), original(), change(message.Edit, 1, "1"), change(message.Erase, 0, ""), new(plain()).Piece(nil, nil)} {
 		f.Add([]byte(m.Record()))
 		f.Add(append([]byte(m.Record()), 4, 0, 9, 2, 'x', 'y', 1, 24))
+		f.Add(append([]byte(m.Record()), 5, 1, 'm'))
 	}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		m, err := message.Record(body).Decode(1)
@@ -120,6 +121,7 @@ func FuzzRecord(f *testing.F) {
 		require.NoError(t, hub.CheckEventType(m.Type))
 		from, mid, key := message.Record(body).Skim()
 		require.Equal(t, []string{m.From, m.MID, m.Key}, []string{string(from), string(mid), string(key)})
+		require.Equal(t, m.About, string(m.Record().About()))
 		again, err := m.Record().Decode(1)
 		require.NoError(t, err)
 		require.Equal(t, m.Record(), again.Record())

@@ -152,13 +152,10 @@ func encodedReply(t *testing.T, id protocol.ID, payload json.RawMessage, ts int6
 		ExpiresAt  *int64
 		Members    []string
 		Data       json.RawMessage
-		Messages   []struct {
-			Type, Channel, From, MID string
-			Info, Payload            json.RawMessage
-			TS                       int64
-		}
-		More bool
-		Rev  uint64
+		Messages   []documentedMessage
+		Newer      *bool
+		More       bool
+		Rev        uint64
 	}
 	require.NoError(t, json.Unmarshal(payload, &r))
 	switch {
@@ -175,14 +172,9 @@ func encodedReply(t *testing.T, id protocol.ID, payload json.RawMessage, ts int6
 	case r.MID != "":
 		return protocol.PublishReplyFrame(id, r.MID, r.Partial, ts)
 	case r.Messages != nil:
-		messages := make([]*hub.Event, len(r.Messages))
-		for i, m := range r.Messages {
-			messages[i] = &hub.Event{
-				Type: m.Type, Channel: m.Channel, From: m.From, Info: string(m.Info), MID: m.MID, Payload: m.Payload,
-				UnixMilli: m.TS,
-			}
-		}
-		return (&protocol.Page{Messages: messages, More: r.More}).Frame(id, r.Channel, ts)
+		page := pageOf(r.Messages)
+		page.More, page.Newer = r.More, r.Newer
+		return page.Frame(id, r.Channel, ts)
 	case r.ExpiresAt != nil:
 		return protocol.AuthReplyFrame(id, *r.ExpiresAt, ts)
 	case r.Data != nil:
@@ -197,6 +189,27 @@ func encodedReply(t *testing.T, id protocol.ID, payload json.RawMessage, ts int6
 	default:
 		return protocol.TypingReplyFrame(id, ts)
 	}
+}
+
+type documentedMessage struct {
+	Type, Channel, From, MID, About string
+	Info, Payload                   json.RawMessage
+	TS                              int64
+	Counts                          map[string]int
+	Related                         []documentedMessage
+}
+
+func pageOf(messages []documentedMessage) (p protocol.Page) {
+	for _, m := range messages {
+		p.Messages = append(p.Messages, &hub.Event{
+			Type: m.Type, Channel: m.Channel, From: m.From, Info: string(m.Info), MID: m.MID, About: m.About,
+			Payload: m.Payload, UnixMilli: m.TS,
+		})
+		if m.Counts != nil {
+			p.Related = append(p.Related, protocol.Related{Events: pageOf(m.Related).Messages, Counts: m.Counts})
+		}
+	}
+	return p
 }
 
 func snapshotOf(t *testing.T, payload json.RawMessage) hub.Snapshot {

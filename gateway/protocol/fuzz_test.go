@@ -20,6 +20,7 @@ func FuzzParseRequest(f *testing.F) {
 		`{"type":"join","payload":{"channel":"r","data":{"name":"Ann}"}}}`,
 		`{"type":"update","id":1,"payload":{"channel":"r","data":null}}`,
 		`{"type":"history","id":1,"payload":{"channel":"r","before":"3w5e-1k","limit":1000}}`,
+		`{"type":"history","id":1,"payload":{"channel":"r","about":"a","around":"b","afterMid":null,"related":0}}`,
 		` { "type" : "ping" , "payload" : "\u00e9\\" } `,
 		`{"\u0074ype":"leave","payload":{"channel":"\ud800"}}`,
 		`{"type":"auth","payload":{"token":"t"}}`, `{"type":"unread","id":1,"payload":{"channels":["r"]}}`,

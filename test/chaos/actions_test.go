@@ -195,10 +195,13 @@ func (m *member) publishOnSocket(r *room) {
 	for range 1 + m.rand.IntN(2) {
 		x := m.newMessage(r, m.conn.gateway.name, m.conn.id)
 		m.keys[r]++
-		waits[x.publish] = m.conn.send("publish", object{
+		request := object{
 			"channel": r.channel, "type": messageType, "payload": x.text, "except": "none", "key": fmt.Sprint(m.keys[r]),
-			"about": x.about,
-		}, nil)
+		}
+		if x.about != "" {
+			request["about"] = x.about
+		}
+		waits[x.publish] = m.conn.send("publish", request, nil)
 	}
 	for o, wait := range waits {
 		m.end(o, wait())

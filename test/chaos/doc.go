@@ -1,4 +1,4 @@
-// Package chaos checks the promises of docs/messages.md, docs/history.md and docs/transactions.md
+// Package chaos checks the promises of docs/messages.md, history.md, threads.md and transactions.md
 // from outside, with real gateways, PostgreSQL and PgBouncer. `make chaos` runs it.
 //
 // A run starts with full memory and a large table, and consists of episodes. In each, members act
