@@ -42,11 +42,12 @@ type Client struct {
 	throttle     throttle
 	timers       map[*timer]struct{}
 	queries      map[*query]struct{} // without an answer
-	lastSeq      uint64              // of channels and publishes
-	queued       int                 // bytes of publishes without an answer
-	flushed      chan struct{}       // closed when queued becomes 0
-	token        string              // the last one, unless it was refused
-	tokenRefused bool                // since the last stable connection
+	inboxes      []*inbox
+	lastSeq      uint64        // of channels and publishes
+	queued       int           // bytes of publishes without an answer
+	flushed      chan struct{} // closed when queued becomes 0
+	token        string        // the last one, unless it was refused
+	tokenRefused bool          // since the last stable connection
 	lastErr      error
 	stats        Stats
 }

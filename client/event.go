@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// An Event is a [Message], [Edited], [Deleted], [Appended], [Read], [Presence], [Typing], [Count],
-// [Gap] or [Ended].
+// An Event is a [Message], [Edited], [Deleted], [Appended], [Read], [Seen], [Presence], [Typing],
+// [Count], [Gap] or [Ended].
 type Event interface {
 	// ChannelName returns the channel's name, or "" for events of [Options.OnDirect].
 	ChannelName() string

@@ -73,6 +73,10 @@ type body struct {
 	// Unread and Read answer an unread request.
 	Unread map[string]int    `json:"unread"`
 	Read   map[string]string `json:"read"`
+	// Channels answer an inbox request and Memberships a memberships request. Next is for both.
+	Channels    []inboxEntry `json:"channels"`
+	Memberships []membership `json:"memberships"`
+	Next        string       `json:"next"`
 
 	// starling:edited and starling:deleted; MID is also in replies
 	Rev     int             `json:"rev"`

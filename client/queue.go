@@ -111,12 +111,14 @@ type summary struct {
 	truncated bool
 	count     *Count
 	read      *Read
+	seen      map[string]Seen // by member
 	ended     *Ended
 }
 
 func newSummary(channel string, dropped *atomic.Int64) *summary {
 	return &summary{
 		channel: channel, dropped: dropped, members: changes{}, typing: changes{}, updated: changes{}, returned: names{},
+		seen: map[string]Seen{},
 	}
 }
 
@@ -148,6 +150,10 @@ func (s *summary) add(e Event) {
 		s.count = &e
 	case Read:
 		s.read = &e
+	case Seen:
+		if !e.Time.Before(s.seen[e.Member].Time) {
+			s.seen[e.Member] = e
+		}
 	case Gap:
 		if !slices.Contains(s.gaps, e) {
 			s.gaps = append(s.gaps, e)
@@ -188,6 +194,9 @@ func (s *summary) take() []Event {
 	}
 	if s.read != nil {
 		events = append(events, *s.read)
+	}
+	for _, member := range slices.Sorted(maps.Keys(s.seen)) {
+		events = append(events, s.seen[member])
 	}
 	if s.ended != nil {
 		events = append(events, *s.ended)

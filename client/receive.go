@@ -23,6 +23,10 @@ func (c *Client) handle(cn *conn, f *frame) {
 		c.handleError(cn, f)
 	case f.Type == "reconnect":
 		cn.handleReconnect(&f.body)
+	case f.Type == "starling:inbox":
+		c.handleInbox(f)
+	case f.Type == "starling:seen":
+		c.handleSeen(cn, f)
 	case f.Type == "starling:renew":
 		if c.opts.TokenFunc != nil { // otherwise the gateway soon closes the connection
 			cn.renew()

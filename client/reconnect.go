@@ -113,6 +113,9 @@ func (c *Client) use(cn *conn) bool {
 	c.stats.Connects++
 	c.lastErr = nil
 	c.direct.connected()
+	if c.stats.Connects > 1 {
+		c.invalidateInboxes(nil)
+	}
 	c.report(Status{State: StateConnected, Gateway: cn.gateway, ConnID: cn.id})
 	c.tasks.Go(cn.read)
 	c.tasks.Go(cn.write)

@@ -62,6 +62,7 @@ func New(cfg Config, opts Options) (*Gateway, error) {
 	g.sampler.last = g.takeSample()
 	g.tasks.start(g.sessions.Run)
 	g.tasks.start(g.sample)
+	g.tasks.start(g.runRooms)
 	if keys := b.access.tokenKeys; keys != nil {
 		g.tasks.start(func() { keys.Run(g.ctx) })
 	}
@@ -217,6 +218,7 @@ func (b *builder) connect(opts Options) error {
 		b.history.Start(b.hub)
 	}
 	b.checks = b.newChecks(opts.Check)
+	b.rooms = b.newRooms()
 	b.actions = b.newActions()
 	b.sessions = b.newSessions()
 	b.backend = b.newBackend()
@@ -270,7 +272,7 @@ func (b *builder) newHistory() *history.History {
 	for _, r := range b.cfg.History.Rules {
 		rules = append(rules, history.Rule{
 			Channels: r.Channels, Messages: *r.Messages, Age: time.Duration(*r.Seconds) * time.Second, Bytes: *r.Bytes,
-			Keep: r.Keep.Duration(),
+			Keep: r.Keep.Duration(), ShareReads: r.ShareReads,
 		})
 	}
 	for _, app := range b.access.apps { // after the user's rules, so that these can keep more
@@ -283,7 +285,7 @@ func (b *builder) newHistory() *history.History {
 		Boot: b.boot, Rules: rules, Compile: auth.MatchChannels, Bytes: *b.cfg.Capacity.HistoryBytes,
 		Remember: b.keys.Remember, OnGivenUp: b.restart, Logger: b.logger, Registerer: b.registry, Archive: b.archive,
 		OnChange: b.messageChanged, Tracer: b.tracer,
-		OnRead: func(m marks.Mark[marks.Read]) { b.sessions.NotifyRead(m.Name, m.Channel, m.Value.MID) },
+		OnRead: b.memberRead, OnTouch: func(channel string) { b.rooms.Touch(channel) },
 	})
 }
 
@@ -335,7 +337,7 @@ func (b *builder) newSessions() *session.Server {
 	return session.New(b.ctx, session.Options{
 		Node: b.node, Heartbeat: conn.Heartbeat.Duration(), HandshakeTimeout: conn.HandshakeTimeout.Duration(),
 		Auth: b.access.clients, Rules: b.access.rules, Origins: b.access.origins,
-		Hub: b.hub, Actions: b.actions, Pool: b.pool, Drainer: b.drainer,
+		Hub: b.hub, Actions: b.actions, Rooms: b.rooms, Pool: b.pool, Drainer: b.drainer,
 		Proxies: b.proxies, Addresses: b.rates.addresses, Slots: b.slots, Queue: b.queue,
 		Ready: b.ready.reached.Load, Clock: b.clock, NextID: b.ids.next, Enter: b.tasks.enter, Exit: b.tasks.exit,
 		ValidFrom: func(member string) int64 {
@@ -354,7 +356,7 @@ func (b *builder) newSessions() *session.Server {
 
 func (b *builder) newBackend() *backend.Backend {
 	opts := backend.Options{
-		Node: b.node, Hub: b.hub, Actions: b.actions, Sessions: b.sessions, Pool: b.pool, Keys: b.keys,
+		Node: b.node, Hub: b.hub, Actions: b.actions, Sessions: b.sessions, Pool: b.pool, Keys: b.keys, Rooms: b.rooms,
 		Answers: b.answers, Renewals: b.renewals, HasApps: len(b.access.apps) > 0,
 		NextID: b.ids.next, Clock: b.clock, Logger: b.clientLog, Tracer: b.tracer,
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 	"github.com/starling-realtime/starling/gateway/outbox"
 	"github.com/starling-realtime/starling/gateway/pusher"
+	"github.com/starling-realtime/starling/gateway/rooms"
 	"github.com/starling-realtime/starling/gateway/session"
 	"github.com/starling-realtime/starling/gateway/telemetry"
 	"github.com/starling-realtime/starling/gateway/webhooks"
@@ -58,6 +59,7 @@ type Gateway struct {
 	history  *history.History   // nil if no channel has history
 	archive  *archive.Archive   // nil without a database
 	outbox   *outbox.Outbox     // nil without a database
+	rooms    *rooms.Rooms       // nil without a database
 	webhooks *webhooks.Webhooks // nil if there are none
 	checks   *checks.Checker    // nil if there are none
 	meshKeys *keyring.Keyring   // nil if there are none

@@ -58,8 +58,10 @@ func (b *builder) newOutbox() *outbox.Outbox {
 		return nil
 	}
 	messageBytes := *b.cfg.Capacity.MessageBytes
+	table := b.archive.Outbox(messageBytes, b.keys.Drafts)
+	table.OnPoll = b.rooms.Polled
 	return outbox.New(outbox.Options{
-		Table: b.archive.Outbox(messageBytes, b.keys.Drafts), Actions: b.actions, Boot: b.boot, Cluster: b.cluster,
+		Table: table, Actions: b.actions, Boot: b.boot, Cluster: b.cluster,
 		IsArchiver: b.history.IsArchiver, IsDeleted: b.history.IsDeleted, Answers: b.answers,
 		MessageBytes: messageBytes, Logger: b.clientLog, Registerer: b.registry,
 	})

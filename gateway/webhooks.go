@@ -41,6 +41,7 @@ func (b *builder) newWebhooks() *webhooks.Webhooks {
 func (b *builder) webhookTarget(hook settings.Webhook, keys func() [][]byte) webhooks.Target {
 	t := webhooks.Target{
 		URL: hook.URL, Key: hook.URL + " " + hook.App, Private: hook.AllowPrivateNetworks,
+		Notices: slices.Contains(hook.Events, settings.MessagesUnread),
 	}
 	if to, err := url.Parse(hook.URL); err == nil {
 		t.Name = to.Host // paths and queries can contain tokens

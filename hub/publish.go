@@ -174,6 +174,23 @@ func (x *exclusion) matches(s *subscription) bool {
 		x.from != 0 && s.member == x.from && s.session == x.session
 }
 
+// DeliverToOthers delivers an event to the channel's local connections with [PresenceFull], except
+// those of a member, if at most maxMembers are present. event must not call the hub.
+func (h *Hub) DeliverToOthers(channelName, memberID string, maxMembers int, event func() *Event) {
+	h.shardOf(channelName).locked(func(s *shard) {
+		c := s.channels[channelName]
+		if c == nil || c.full == 0 || c.members.members > maxMembers {
+			return
+		}
+		e, except := event(), h.ids.lookup(memberID)
+		for _, sub := range c.subscriptions {
+			if sub.mode == PresenceFull && sub.member != except {
+				h.deliver(sub, e)
+			}
+		}
+	})
+}
+
 // DeliverRemote delivers another hub's publish to the local connections that the options do not
 // exclude, and returns how many accepted it.
 func (h *Hub) DeliverRemote(e *Event, opts PublishOptions) int {

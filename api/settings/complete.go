@@ -68,6 +68,9 @@ func (s Settings) Complete() (Settings, error) {
 	for i := range out.History.Rules {
 		out.History.Rules[i].complete()
 	}
+	for i := range out.Webhooks {
+		out.Webhooks[i].complete()
+	}
 	err = out.check()
 	return out, err
 }
@@ -105,6 +108,8 @@ func (s *Settings) check() error {
 			fmt.Sprintf("must be at most capacity.historyBytes (%d), not %d", most, *rule.Bytes))
 		require(rule.Keep == "" || s.Storage.Postgres != nil, fmt.Sprintf("history.rules[%d].keep", i),
 			"requires storage.postgres, the database that keeps the messages")
+		require(!rule.ShareReads || s.Storage.Postgres != nil, fmt.Sprintf("history.rules[%d].shareReads", i),
+			"requires storage.postgres, the database that has the memberships")
 	}
 	s.Pusher.check(require)
 	s.checkWebhooks(require)

@@ -48,6 +48,11 @@ type HistoryRule struct {
 	// seconds and bytes then only limit the copy in memory. Defaults to no copy in the database.
 	// +optional
 	Keep Hours `json:"keep,omitempty"`
+
+	// shareReads lets members with the permission presence see how far the others have read. It
+	// requires storage.postgres.
+	// +optional
+	ShareReads bool `json:"shareReads,omitempty"`
 }
 
 // complete sets the fields that are omitted to their defaults.

@@ -4,11 +4,12 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+	"time"
 )
 
 // WebhookEvent is a kind of event that gateways report.
 //
-// +kubebuilder:validation:Enum=member_added;member_removed;channel_occupied;channel_vacated;client_event;message_edited;message_deleted
+// +kubebuilder:validation:Enum=member_added;member_removed;channel_occupied;channel_vacated;client_event;message_edited;message_deleted;messages_unread
 type WebhookEvent string
 
 // The events that gateways can report. A member counts once, however many connections it has.
@@ -20,11 +21,13 @@ const (
 	ClientEvent     WebhookEvent = "client_event"
 	MessageEdited   WebhookEvent = "message_edited"
 	MessageDeleted  WebhookEvent = "message_deleted"
+	MessagesUnread  WebhookEvent = "messages_unread"
 )
 
 // Webhook reports events to an HTTP endpoint.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.app) != has(self.secretRef)",message="must have either secretRef or app"
+// +kubebuilder:validation:XValidation:rule="!has(self.unreadAfter) || duration(self.unreadAfter) >= duration('5s') && duration(self.unreadAfter) <= duration('15m')",message="unreadAfter must be 5s to 15m"
 type Webhook struct {
 	// url is the endpoint, such as https://shop.example.com/hooks. Redirects are not followed.
 	// +required
@@ -34,12 +37,13 @@ type Webhook struct {
 	URL string `json:"url,omitempty"`
 
 	// events lists what to report: member_added, member_removed, channel_occupied, channel_vacated,
-	// client_event, which is a message that a client has published, and message_edited and
-	// message_deleted, which need secretRef.
+	// client_event, which is a message that a client has published, and message_edited,
+	// message_deleted and messages_unread, which need secretRef. Only one webhook may have
+	// messages_unread.
 	// +required
 	// +listType=set
 	// +kubebuilder:validation:MinItems=1
-	// +kubebuilder:validation:MaxItems=7
+	// +kubebuilder:validation:MaxItems=8
 	Events []WebhookEvent `json:"events,omitempty"`
 
 	// channels are patterns for channel names: 1 to 200 characters without braces and with at most
@@ -52,6 +56,11 @@ type Webhook struct {
 	// +kubebuilder:validation:items:MaxLength=200
 	// +kubebuilder:validation:items:Pattern=`^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$`
 	Channels []string `json:"channels,omitempty"`
+
+	// unreadAfter is how long members have for reading a message before messages_unread reports them:
+	// 5s to 15m. Defaults to 30s.
+	// +optional
+	UnreadAfter Duration `json:"unreadAfter,omitempty"`
 
 	// secretRef refers to the key that signs the requests: whsec_ followed by 24 to 64 random bytes in
 	// base64. Changes to the Secret apply without a restart. To replace the key, add the new one on a
@@ -72,6 +81,13 @@ type Webhook struct {
 	AllowPrivateNetworks bool `json:"allowPrivateNetworks,omitempty"`
 }
 
+// complete sets the fields that are omitted to their defaults.
+func (w *Webhook) complete() {
+	if w.UnreadAfter == "" && slices.Contains(w.Events, MessagesUnread) {
+		w.UnreadAfter = "30s"
+	}
+}
+
 // checkWebhooks calls require with every rule that the schema cannot express.
 func (s *Settings) checkWebhooks(require func(ok bool, path, message string)) {
 	for i, hook := range s.Webhooks {
@@ -80,7 +96,17 @@ func (s *Settings) checkWebhooks(require func(ok bool, path, message string)) {
 		isApp := func(app PusherApp) bool { return app.ID == hook.App }
 		require(hook.App == "" || slices.ContainsFunc(s.Pusher.Apps, isApp), path+".app",
 			fmt.Sprintf("not found in pusher.apps: %q", hook.App))
-		for _, e := range []WebhookEvent{MessageEdited, MessageDeleted} {
+		notifies := func(w Webhook) bool { return slices.Contains(w.Events, MessagesUnread) }
+		if after := hook.UnreadAfter.Duration(); notifies(hook) {
+			require(after >= 5*time.Second && after <= 15*time.Minute, path, "unreadAfter must be 5s to 15m")
+			require(slices.ContainsFunc(s.History.Rules, func(r HistoryRule) bool { return r.Keep != "" }), path+".events",
+				"messages_unread requires a rule in history.rules with keep")
+			require(!slices.ContainsFunc(s.Webhooks[:i], notifies), path+".events",
+				"messages_unread is already in another webhook: only one may have it")
+		} else {
+			require(hook.UnreadAfter == "", path+".unreadAfter", "requires the event messages_unread")
+		}
+		for _, e := range []WebhookEvent{MessageEdited, MessageDeleted, MessagesUnread} {
 			require(hook.App == "" || !slices.Contains(hook.Events, e), path+".events",
 				fmt.Sprintf("must not contain %s with app: Pusher's format does not have it", e))
 		}

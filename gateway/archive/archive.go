@@ -71,6 +71,8 @@ type Archive struct {
 	pool   pool
 	// Each kind of work has its own share of the connections, so that it never waits for another.
 	writers, chores, readers, outbox, builder lane
+	// access is for permissions, and rooms for notices and for backends that change memberships.
+	access, inbox, rooms lane
 	// building is set while indexes are built.
 	building atomic.Bool
 	losses   losses
@@ -100,6 +102,8 @@ func Open(cfg Config) (*Archive, error) {
 	a.writers, a.chores = a.newLane(2, timeouts), a.newLane(1, timeouts+byIndex)
 	a.readers, a.outbox = a.newLane(2, timeouts+byIndex), a.newLane(2, timeouts+outboxSettings)
 	a.builder = a.newLane(1, timeouts)
+	a.access, a.inbox = a.newLane(1, timeouts+byIndex), a.newLane(1, timeouts+byIndex)
+	a.rooms = a.newLane(2, timeouts+byIndex)
 	a.registerLosses()
 	return a, nil
 }

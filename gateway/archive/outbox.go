@@ -190,6 +190,9 @@ type DraftID struct {
 // [Outbox.Delete] may be called concurrently with others.
 type Outbox struct {
 	*Archive
+	// OnPoll gets the database's snapshot at each poll, also if another gateway has the lock. Optional.
+	OnPoll func(snapshot string)
+
 	messageBytes int
 	known        func() []string
 	// seen is a snapshot from the last look, or empty. The next one only reads what has been committed
@@ -271,6 +274,9 @@ func (o *Outbox) locked(ctx context.Context, list ...statement) (snapshot string
 	})
 	if err != nil || !mine || server != o.server {
 		o.seen = ""
+	}
+	if err == nil && o.OnPoll != nil {
+		o.OnPoll(snapshot)
 	}
 	return snapshot, mine, err
 }

@@ -59,6 +59,7 @@ func migrations() []string {
 		COMMENT ON TABLE starling.gaps IS 'Times in which messages may be missing';` + outboxTables + readTables,
 		expiryTable + ownerTable + searchFunction + outboxAnyCollation,
 		aboutColumns,
+		membershipTables,
 	}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/limits"
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/mesh"
+	"github.com/starling-realtime/starling/gateway/rooms"
 	"github.com/starling-realtime/starling/gateway/session"
 	"github.com/starling-realtime/starling/gateway/telemetry"
 	"github.com/starling-realtime/starling/hub"
@@ -50,6 +51,8 @@ type Options struct {
 	Sessions *session.Server
 	Pool     *fanout.Pool
 	Keys     *dedupe.Cache
+	// Rooms is nil without a database.
+	Rooms *rooms.Rooms
 	// Renewals are from when on members' tokens must have been issued.
 	Renewals *marks.Table[marks.Renewal]
 	// HasApps is set if there are Pusher apps, whose users have permissions but no tokens.

@@ -173,6 +173,9 @@ func (h *History) apply(m *message.Message, c *message.Change, payload json.RawM
 			err = ErrStopping
 			return false
 		}
+		if m.About == "" {
+			h.touch(m.Channel)
+		}
 		change.SetEvent(e)
 		e.Offset = offset
 		h.changed(&change, e, !m.IsDeleted())

@@ -236,6 +236,9 @@ func (h *host) Deliver(m *message.Message, store func() (string, bool)) {
 	e := &hub.Event{Channel: m.Channel}
 	h.hub.DeliverStored(e, m.Recipients(), func() bool {
 		offset, ok := store()
+		if m.About == "" {
+			(*History)(h).touch(m.Channel)
+		}
 		m.SetEvent(e)
 		if e.Offset = offset; ok && m.IsChange && !m.IsPiece() {
 			(*History)(h).changed(m, e, false)
@@ -245,10 +248,14 @@ func (h *host) Deliver(m *message.Message, store func() (string, bool)) {
 }
 
 // Gap implements [log.Host].
-func (h *host) Gap(channel string, apply func() bool) { h.hub.DeliverGapIf(channel, apply) }
+func (h *host) Gap(channel string, apply func() bool) {
+	h.hub.DeliverGapIf(channel, apply)
+	(*History)(h).touch(channel)
+}
 
 // GapAll implements [log.Host].
 func (h *host) GapAll() {
+	(*History)(h).touch("")
 	if channels := h.hub.DeliverGapAll(hub.AllGateways, true); channels > 0 {
 		h.cfg.Logger.Warn("messages may be lost", "channels", channels)
 	}

@@ -47,6 +47,9 @@ type Config struct {
 	// locked. isOwn is set on the gateway that has accepted the change, unless the message was deleted
 	// before.
 	OnChange func(e *hub.Event, isOwn bool)
+	// OnTouch is called after a channel has got a message or a change, from any gateway, except for
+	// those about other messages. The channel is empty if any may have. It must not block.
+	OnTouch func(channel string)
 	// OnRead is called whenever a member has read more of a channel, on any gateway. It must not
 	// block.
 	OnRead     func(marks.Mark[marks.Read])
@@ -109,7 +112,8 @@ func New(cfg Config) *History {
 		h.archiver = archiver.New(archiver.Config{
 			Self: cfg.Boot, Log: h.log, Rules: cfg.Rules, Archive: cfg.Archive, Bytes: cfg.Bytes / loadShare,
 			Reads: h.reads, Deletions: h.deletions, Send: h.sendStatus, OnCaughtUp: h.eraseRetries,
-			Logger: cfg.Logger, Registerer: cfg.Registerer,
+			OnRewind: func() { h.touch("") },
+			Logger:   cfg.Logger, Registerer: cfg.Registerer,
 		})
 	}
 	return h
@@ -216,7 +220,9 @@ func (h *History) Append(e *hub.Event, opts hub.PublishOptions, to []hub.Boot) b
 		}
 		return false
 	}
-	e.Offset, e.UnixMilli = offset, m.At
+	if e.Offset, e.UnixMilli = offset, m.At; m.About == "" {
+		h.touch(e.Channel)
+	}
 	if h.others != nil {
 		h.others.ForwardStored(e.Channel, record.Unplaced(), to)
 	}

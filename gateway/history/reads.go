@@ -57,13 +57,24 @@ func (h *History) Unread(
 	if err := h.learnReads(ctx, member, channels); err != nil {
 		return nil, nil, 0, err
 	}
-	unread, read = make(map[string]int, len(channels)), make(map[string]string)
-	var older []archive.Range
-	for _, channel := range channels {
-		position, ok := h.reads.Get(member, channel)
-		if ok {
-			read[channel] = position.MID
+	read, positions := make(map[string]string), make([]archive.Read, len(channels))
+	for i, channel := range channels {
+		if positions[i] = h.LatestRead(archive.Read{Member: member, Channel: channel}); positions[i].MID != "" {
+			read[channel] = positions[i].MID
 		}
+	}
+	unread, scanned, err = h.CountUnread(ctx, member, positions)
+	return unread, read, scanned, err
+}
+
+// CountUnread is like [History.Unread] for a member's positions, one for each channel.
+func (h *History) CountUnread(
+	ctx context.Context, member string, positions []archive.Read,
+) (unread map[string]int, scanned int, err error) {
+	unread = make(map[string]int, len(positions))
+	var older []archive.Range
+	for _, position := range positions {
+		channel := position.Channel
 		rest := archive.Range{Channel: channel, After: position.Position, Limit: MaxUnread}
 		reached, looked := false, 0
 		h.log.Backwards(channel, message.Position{}, func(s log.Stored) bool {
@@ -84,13 +95,13 @@ func (h *History) Unread(
 		}
 	}
 	if len(older) == 0 {
-		return unread, read, scanned, nil
+		return unread, scanned, nil
 	}
 	counts, archived, err := h.cfg.Archive.Count(ctx, member, older)
 	for i, n := range counts {
 		unread[older[i].Channel] += n
 	}
-	return unread, read, scanned + archived, err
+	return unread, scanned + archived, err
 }
 
 // learnReads loads the member's positions that are not in memory.

@@ -26,6 +26,11 @@ type Backend interface {
 	Channel(ctx context.Context, name string) (Channel, error)
 	// Members returns up to limit members of a channel, sorted by id, after the given one.
 	Members(ctx context.Context, channel, after string, limit int) (MemberPage, error)
+	// Memberships returns up to limit members that belong to a channel, sorted by id, after the given
+	// one. If more follow, it also returns the last id.
+	Memberships(ctx context.Context, channel, after string, limit int) (_ []protocol.Membership, last string, _ error)
+	// SetMembership adds or removes a membership, and reports whether that has changed anything.
+	SetMembership(ctx context.Context, channel, memberID string, exists bool) (changed bool, _ error)
 	// History returns stored messages of a channel. Channels without history are a [*Problem].
 	History(ctx context.Context, q HistoryQuery) (HistoryPage, error)
 	// Edit replaces the payload of a stored message, and Delete removes it.

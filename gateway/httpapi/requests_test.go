@@ -129,6 +129,16 @@ func (b *backend) Recheck(_ context.Context, member string) (httpapi.Renewed, er
 	return httpapi.Renewed{Connections: 1, Missing: make([]httpapi.Missing, 1)}, b.err
 }
 
+func (b *backend) SetMembership(_ context.Context, channel, member string, exists bool) (bool, error) {
+	b.note("membership of %s in %s: %t", member, channel, exists)
+	return b.err == nil, b.err
+}
+
+func (b *backend) Memberships(_ context.Context, channel, after string, limit int) ([]protocol.Membership, string, error) {
+	b.note("memberships of %s after %q, %d", channel, after, limit)
+	return []protocol.Membership{{Member: "ann", Read: "m1", At: 1}, {Member: "ben"}}, "ben", b.err
+}
+
 func (b *backend) Renew(_ context.Context, member string) (httpapi.Renewed, error) {
 	b.note("renew %s", member)
 	return httpapi.Renewed{Connections: 1, Missing: make([]httpapi.Missing, 1)}, b.err

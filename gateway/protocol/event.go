@@ -109,7 +109,7 @@ func appendChange(b []byte, e *hub.Event) []byte {
 func hubOwn(typ string) bool {
 	switch typ {
 	case hub.TypePresenceJoin, hub.TypePresenceLeave, hub.TypePresenceUpdate, hub.TypePresenceCount, hub.TypeTyping,
-		hub.TypeGap, hub.TypePosition:
+		hub.TypeGap, hub.TypePosition, TypeSeen:
 		return true
 	}
 	return false

@@ -175,6 +175,7 @@ func appendStrings(dst []byte, list []string) []byte {
 type fields struct {
 	channel, presence, data, typ, payload, except, key, store, latest, typing, token []byte
 	after, before, limit, deleted, mid, channels, about, afterMID, around, related   []byte
+	cursor                                                                           []byte
 }
 
 func parseFields(payload []byte) (f fields, _ *Error) {
@@ -240,6 +241,8 @@ func (f *fields) named(name []byte) *[]byte {
 		return &f.around
 	case "related":
 		return &f.related
+	case "cursor":
+		return &f.cursor
 	case "channels":
 		return &f.channels
 	}

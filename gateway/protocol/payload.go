@@ -10,11 +10,13 @@ import (
 )
 
 // typeList is [RequestTypes] as text for error messages.
-const typeList = "join, leave, publish, edit, delete, stop, typing, update, presence, history, read, unread, ping, auth"
+const typeList = "join, leave, publish, edit, delete, stop, typing, update, presence, history, read, unread, " +
+	"inbox, memberships, ping, auth"
 
 func known(t RequestType) bool {
 	switch t {
-	case Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Ping, Auth:
+	case Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Inbox, Memberships,
+		Ping, Auth:
 		return true
 	}
 	return false
@@ -29,6 +31,9 @@ func (r *Request) parsePayload(payload []byte) *Error {
 		r.Payload = orNull(payload)
 		return nil
 	}
+	if r.Type == Inbox && payload == nil { // all fields are optional
+		payload = []byte("{}")
+	}
 	f, err := parseFields(payload)
 	if err != nil {
 		return err
@@ -37,7 +42,9 @@ func (r *Request) parsePayload(payload []byte) *Error {
 	case Auth:
 		return r.setToken(f.token)
 	case Unread:
-		return r.setChannels(f.channels)
+		return r.setChannels(f.channels, MaxUnreadChannels)
+	case Inbox:
+		return r.setInbox(f)
 	}
 	if err := r.setChannel(f); err != nil {
 		return err
@@ -79,6 +86,8 @@ func (r *Request) setOwn(f fields) *Error {
 		return r.setChange(f)
 	case History:
 		return r.setHistory(f)
+	case Memberships:
+		return r.setPage(f, DefaultMemberships, MaxMemberships)
 	}
 	return nil
 }
@@ -99,13 +108,13 @@ func (r *Request) setChange(f fields) (err *Error) {
 	return nil
 }
 
-func (r *Request) setChannels(value []byte) *Error {
+func (r *Request) setChannels(value []byte, most int) *Error {
 	if r.ID == "" {
 		return Errorf(CodeBadRequest, "id is missing: required for unread")
 	}
 	var names []string
-	if value == nil || json.Unmarshal(value, &names) != nil || len(names) == 0 || len(names) > MaxUnreadChannels {
-		return Errorf(CodeBadRequest, "payload.channels must be a list of 1 to %d channels", MaxUnreadChannels)
+	if value == nil || json.Unmarshal(value, &names) != nil || len(names) == 0 || len(names) > most {
+		return Errorf(CodeBadRequest, "payload.channels must be a list of 1 to %d channels", most)
 	}
 	for i, name := range names {
 		if err := hub.CheckName("payload.channels["+strconv.Itoa(i)+"]", name); err != nil {
@@ -126,7 +135,7 @@ func (r *Request) setJoin(f fields) (err *Error) {
 	if r.After, err = optionalUpTo(MaxOffsetBytes, "payload.after", f.after); err != nil {
 		return err
 	}
-	if err = r.setLimit(f.limit); err != nil {
+	if err = r.setLimit(f.limit, MaxLimit); err != nil {
 		return err
 	}
 	if r.ID == "" && (r.After != "" || r.Limit > 0) {
@@ -150,17 +159,17 @@ func (r *Request) setHistory(f fields) (err *Error) {
 		return err
 	}
 	r.Limit = DefaultLimit
-	return r.setLimit(f.limit)
+	return r.setLimit(f.limit, MaxLimit)
 }
 
 // setLimit keeps the current limit if the value is missing or null.
-func (r *Request) setLimit(value []byte) *Error {
+func (r *Request) setLimit(value []byte, most int) *Error {
 	if value == nil || value[0] == 'n' {
 		return nil
 	}
 	n, err := strconv.Atoi(string(value))
-	if err != nil || n < 1 || n > MaxLimit {
-		return Errorf(CodeBadRequest, "payload.limit is %s: must be an integer from 1 to %d", describe(value), MaxLimit)
+	if err != nil || n < 1 || n > most {
+		return Errorf(CodeBadRequest, "payload.limit is %s: must be an integer from 1 to %d", describe(value), most)
 	}
 	r.Limit = n
 	return nil

@@ -35,6 +35,10 @@ const (
 	Read RequestType = "read"
 	// Unread counts the messages that the member has not read.
 	Unread RequestType = "unread"
+	// Inbox lists the channels to which the member belongs.
+	Inbox RequestType = "inbox"
+	// Memberships lists the members that belong to a channel.
+	Memberships RequestType = "memberships"
 	// Ping requests a pong with the same payload.
 	Ping RequestType = "ping"
 	// Auth renews the connection's credentials.
@@ -44,7 +48,8 @@ const (
 // RequestTypes returns all request types in the order of the documentation.
 func RequestTypes() []RequestType {
 	return []RequestType{
-		Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Ping, Auth,
+		Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Inbox, Memberships,
+		Ping, Auth,
 	}
 }
 
@@ -94,7 +99,7 @@ type Request struct {
 	Type RequestType
 	// ID requests exactly one reply with this id. Without an id, only errors are reported.
 	ID ID
-	// Channel is a valid name, or empty for Unread, Ping and Auth.
+	// Channel is a valid name, or empty for Unread, Inbox, Ping and Auth.
 	Channel string
 	// Presence is a Join's mode.
 	Presence hub.PresenceMode
@@ -110,8 +115,10 @@ type Request struct {
 	// Deleted includes deleted messages in a History. Released clients don't set it, because apps
 	// expect a payload in each message.
 	Deleted bool
-	// Channels are the valid names in an Unread.
+	// Channels are the valid names in an Unread or Inbox.
 	Channels []string
+	// Cursor is where the page of an Inbox or Memberships begins, and Limit is its length.
+	Cursor Cursor
 	// Event is the event type of a Publish: a valid name that is not reserved.
 	Event string
 	// MID is the id of the message that an Edit, Delete or Stop changes, or up to which a Read marks

@@ -32,7 +32,7 @@ func (a *App) encodeEvent(e *hub.Event) []byte {
 	case hub.TypePresenceCount:
 		return countFrame(channel, memberCount(e.Payload))
 	case hub.TypePresenceUpdate, hub.TypeTyping, hub.TypeGap, hub.TypePosition,
-		hub.TypeEdited, hub.TypeDeleted, hub.TypeAppended:
+		hub.TypeEdited, hub.TypeDeleted, hub.TypeAppended, protocol.TypeSeen:
 		return []byte{}
 	}
 	name := eventName(e.Type)

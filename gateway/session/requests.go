@@ -46,6 +46,10 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 		return s.markRead(r)
 	case protocol.Unread:
 		return s.unread(r)
+	case protocol.Inbox:
+		return s.inbox(r)
+	case protocol.Memberships:
+		return s.memberships(r)
 	case protocol.Auth:
 		return s.renew(r)
 	case protocol.Ping:

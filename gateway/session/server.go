@@ -25,6 +25,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/limits"
 	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/rooms"
 	"github.com/starling-realtime/starling/gateway/telemetry"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -47,6 +48,7 @@ type Options struct {
 
 	Hub     *hub.Hub
 	Actions *actions.Actions
+	Rooms   *rooms.Rooms // nil without a database
 	Pool    *fanout.Pool
 	Drainer *drain.Drainer
 

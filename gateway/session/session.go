@@ -372,6 +372,7 @@ func (s *Session) renew(r *protocol.Request) *protocol.Error {
 	for _, lost := range s.client.Permit(may, identity.Info) {
 		s.refuse(lost)
 	}
+	s.server.opts.Rooms.Permit(s.member, s, s.client.InboxFilter())
 	s.server.metrics.renewed.Inc()
 	if r.ID != "" {
 		s.answer(protocol.AuthReplyFrame(r.ID, expires, nowMs()))

@@ -13,17 +13,19 @@ type Event struct {
 	ID      string                `json:"id"`
 	Type    settings.WebhookEvent `json:"type"`
 	Channel string                `json:"channel"`
-	// Member is the member that joined, left, published the message or changed it. It is empty if a
-	// backend changed the message.
+	// Member is the member that joined, left, published the message, changed it or has not read it. It is
+	// empty if a backend changed the message.
 	Member string `json:"member,omitempty"`
 	// MID is the ID of the message that was edited or deleted, and Rev the number of its edits.
 	MID string `json:"mid,omitempty"`
 	Rev uint64 `json:"rev,omitempty"`
 	// About is the about of that message, if it has one.
 	About string `json:"about,omitempty"`
+	// From is the publisher of an unread message, whose ID is MID and whose time is TS.
+	From string `json:"from,omitempty"`
 	// TS is when the event happened, in milliseconds since 1970.
 	TS int64 `json:"ts"`
-	// Message is only set for a client event and for an edit.
+	// Message is only set for a client event, an edit and an unread message.
 	Message *Message `json:"message,omitempty"`
 }
 

@@ -46,6 +46,8 @@ type Target struct {
 	Format Format
 	// Private permits addresses that are not public.
 	Private bool
+	// Notices is set for the one webhook that gets [Notices].
+	Notices bool
 }
 
 // A sender delivers events to one endpoint, one request at a time, so that they stay in order.
@@ -137,9 +139,14 @@ func (s *sender) run(ctx context.Context) {
 		}
 		// Send single events: one of them may be the cause, or the endpoint may be too slow for a batch.
 		most = 1
-		sleep.For(ctx, max(pause/2+time.Duration(s.opts.Random()*float64(pause)), pauseAfter(err, s.opts.Now())))
+		sleep.For(ctx, s.backoff(pause, err))
 		pause = min(2*pause, lastRetry)
 	}
+}
+
+// backoff returns a random time around a pause, or the longer one that the endpoint has asked for.
+func (s *sender) backoff(pause time.Duration, err error) time.Duration {
+	return max(pause/2+time.Duration(s.opts.Random()*float64(pause)), pauseAfter(err, s.opts.Now()))
 }
 
 // acceptsOther reports whether the endpoint accepts an event from another channel than b, which has
@@ -193,13 +200,17 @@ func pauseAfter(err error, now time.Time) time.Duration {
 
 // send makes one request.
 func (s *sender) send(ctx context.Context, events []Event) error {
+	// The ID depends only on the events, so that endpoints recognize retries by any gateway.
+	return s.post(ctx, events[0].ID+"."+strconv.Itoa(len(events)), events)
+}
+
+// post makes a request with an ID.
+func (s *sender) post(ctx context.Context, id string, events []Event) error {
 	now := s.opts.Now()
 	body, err := s.target.Format.encode(events, now)
 	if err != nil {
 		return fmt.Errorf("encode events: %w", err)
 	}
-	// The ID depends only on the events, so that endpoints recognize retries by any gateway.
-	id := events[0].ID + "." + strconv.Itoa(len(events))
 	response, err := s.target.Format.Post(ctx, s.client, s.target.URL, id, now, body)
 	if err != nil {
 		return err

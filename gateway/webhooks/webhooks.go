@@ -68,6 +68,7 @@ type Webhooks struct {
 	opts    Options
 	journal *journal
 	senders []*sender
+	notices *Notices // nil if no webhook gets them
 	// hub is nil while this gateway is starting or stopping. Requests from other gateways then fail.
 	hub  atomic.Pointer[hub.Hub]
 	wake chan struct{}
@@ -85,6 +86,9 @@ func New(opts Options) *Webhooks {
 	for i := range opts.Targets {
 		s := newSender(&w.opts, &opts.Targets[i])
 		w.senders, hooks = append(w.senders, s), append(hooks, s.hook)
+		if s.target.Notices {
+			w.notices = &Notices{sender: newSender(&w.opts, s.target), queue: s}
+		}
 	}
 	w.journal = newJournal(opts.Boot, hooks, opts.NextID, opts.Now)
 	for _, s := range w.senders {
@@ -138,12 +142,12 @@ func (w *Webhooks) Forget(mid string) { w.journal.forget(mid) }
 // Failing returns the webhooks whose latest request has failed, if this gateway sends them.
 func (w *Webhooks) Failing() []Failure {
 	var list []Failure
-	if !w.journal.leads() {
-		return nil
-	}
+	leads := w.journal.leads()
 	for _, s := range w.senders {
-		if f := s.failure(); f.Error != "" {
+		if f := s.failure(); f.Error != "" && leads {
 			list = append(list, f)
+		} else if n := w.notices; n != nil && n.queue == s && n.sender.failure().Error != "" {
+			list = append(list, n.sender.failure())
 		}
 	}
 	return list

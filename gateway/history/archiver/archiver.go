@@ -51,8 +51,9 @@ type Config struct {
 	Bytes     int
 	Reads     *marks.Table[marks.Read]
 	Deletions *marks.Table[marks.Deletion]
-	// Send is that of [StateConfig].
-	Send func(to hub.Boot, s *Status) bool
+	// Send and OnRewind are those of [StateConfig].
+	Send     func(to hub.Boot, s *Status) bool
+	OnRewind func()
 	// OnCaughtUp is called with the past, if it was loaded after the history had begun.
 	OnCaughtUp func(*log.Past)
 	Logger     *slog.Logger
@@ -93,7 +94,7 @@ type Failure struct {
 func New(cfg Config) *Archiver {
 	a := &Archiver{cfg: cfg, wake: make(chan struct{}, 1), chores: chores{turn: make(chan struct{}, 1)}}
 	a.State = NewState(StateConfig{
-		Self: cfg.Self, Log: cfg.Log, Rules: cfg.Rules, Now: time.Now, Send: cfg.Send, Wake: a.Wake,
+		Self: cfg.Self, Log: cfg.Log, Rules: cfg.Rules, Now: time.Now, Send: cfg.Send, Wake: a.Wake, OnRewind: cfg.OnRewind,
 	})
 	var registerer prometheus.Registerer
 	if cfg.Log.Keeps() && cfg.Registerer != nil {

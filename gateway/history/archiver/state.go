@@ -43,7 +43,7 @@ type Past struct {
 	Token [16]byte
 }
 
-// StateConfig configures a [State]. All fields are required.
+// StateConfig configures a [State]. All fields except OnRewind are required.
 type StateConfig struct {
 	Self  hub.Boot
 	Log   *log.Log
@@ -53,6 +53,8 @@ type StateConfig struct {
 	Send func(to hub.Boot, s *Status) bool
 	// Wake makes the owner call [State.NextBatch] soon.
 	Wake func()
+	// OnRewind is called when the archive has lost messages. It must not block. Optional.
+	OnRewind func()
 }
 
 // A State decides who writes to the archive and what, and answers the publishes that wait for it.
@@ -250,7 +252,9 @@ func (s *State) Rewind(has *Status) {
 
 func (s *State) rewind(epoch uint64, token [16]byte, logs []log.Progress) {
 	s.status.Epoch, s.status.Token, s.loaded = epoch, token, true
-	s.cfg.Log.Rewind(logs)
+	if s.cfg.Log.Rewind(logs); s.cfg.OnRewind != nil {
+		s.cfg.OnRewind()
+	}
 	s.cfg.Wake()
 }
 

@@ -16,6 +16,8 @@ type Rule struct {
 	Bytes    int
 	// Keep is how long the archive keeps the messages, or 0 if it does not.
 	Keep time.Duration
+	// ShareReads lets members see how far the others have read.
+	ShareReads bool
 }
 
 // rules are this gateway's rules, and how the other gateways differ.

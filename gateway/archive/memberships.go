@@ -1,0 +1,190 @@
+package archive
+
+import (
+	"context"
+	"errors"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// membershipTables create the memberships, and the functions with which backends change them.
+//
+// Changes only say what to look at again, so they need no order, except that removals come first.
+// The lock is only taken near the limit: otherwise, transactions that add the same members in
+// different orders would deadlock, and large imports would run out of locks.
+//
+//nolint:dupword // types repeat
+const membershipTables = `
+	CREATE TABLE IF NOT EXISTS starling.memberships (
+		channel text COLLATE "C" NOT NULL,
+		member text COLLATE "C" NOT NULL,
+		since timestamptz(3) NOT NULL DEFAULT date_trunc('milliseconds', clock_timestamp()),
+		PRIMARY KEY (channel, member)
+	);
+	CREATE INDEX IF NOT EXISTS memberships_member ON starling.memberships (member, channel);
+	CREATE TABLE IF NOT EXISTS starling.membership_changes (
+		added boolean NOT NULL,
+		id uuid NOT NULL DEFAULT gen_random_uuid(),
+		channel text COLLATE "C" NOT NULL,
+		member text COLLATE "C" NOT NULL,
+		PRIMARY KEY (added, id)
+	);
+	CREATE TABLE IF NOT EXISTS starling.membership_progress (
+		changes bigint NOT NULL DEFAULT 0, notices timestamptz(3), one boolean PRIMARY KEY DEFAULT true CHECK (one)
+	);
+	CREATE OR REPLACE FUNCTION starling.check_name(kind text, name text) RETURNS void
+	LANGUAGE plpgsql SET search_path = pg_catalog, pg_temp AS $function$
+	BEGIN
+		IF coalesce(octet_length(name), 0) = 0 THEN
+			RAISE invalid_parameter_value USING MESSAGE = kind || ' is empty';
+		ELSIF octet_length(name) > 200 THEN
+			RAISE invalid_parameter_value USING
+				MESSAGE = format('%s has %s bytes, over the limit of 200', kind, octet_length(name));
+		ELSIF name COLLATE "C" ~ E'[\\u0001-\\u001F\\u007F-\\u009F]' THEN
+			RAISE invalid_parameter_value USING MESSAGE = kind || ' has a control character';
+		END IF;
+	END $function$;
+	CREATE OR REPLACE FUNCTION starling.add_member(channel text, member text) RETURNS boolean
+	LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $function$
+	DECLARE
+		who CONSTANT text COLLATE "C" := member;
+		rooms bigint;
+	BEGIN
+		PERFORM starling.check_name('channel', channel), starling.check_name('member', member);
+		INSERT INTO starling.memberships (channel, member) VALUES ($1, $2) ON CONFLICT DO NOTHING;
+		IF NOT FOUND THEN
+			RETURN false;
+		END IF;
+		SELECT count(*) INTO rooms FROM starling.memberships m WHERE m.member = who;
+		IF rooms > 4900 THEN
+			PERFORM pg_advisory_xact_lock(hashtextextended(who, 7236832785617907811));
+			SELECT count(*) INTO rooms FROM starling.memberships m WHERE m.member = who;
+		END IF;
+		IF rooms > 5000 THEN
+			RAISE program_limit_exceeded USING
+				MESSAGE = format('member %s has reached the limit of 5000 memberships: remove one first', to_json(who));
+		END IF;
+		INSERT INTO starling.membership_changes (added, channel, member) VALUES (true, $1, $2);
+		RETURN true;
+	END $function$;
+	CREATE OR REPLACE FUNCTION starling.remove_member(channel text, member text) RETURNS boolean
+	LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $function$
+	BEGIN
+		PERFORM starling.check_name('channel', channel), starling.check_name('member', member);
+		DELETE FROM starling.memberships m WHERE m.channel = $1 COLLATE "C" AND m.member = $2 COLLATE "C";
+		IF NOT FOUND THEN
+			RETURN false;
+		END IF;
+		INSERT INTO starling.membership_changes (added, channel, member) VALUES (false, $1, $2);
+		RETURN true;
+	END $function$;
+	REVOKE ALL ON FUNCTION starling.add_member, starling.remove_member FROM PUBLIC;
+	COMMENT ON TABLE starling.memberships IS 'Members of channels. Change it with add_member and remove_member';
+	COMMENT ON TABLE starling.membership_changes IS 'Memberships that gateways are about to check again';
+	COMMENT ON TABLE starling.membership_progress IS 'How far gateways have handled changes and unread notices';`
+
+// ErrTooManyMemberships means that a member cannot be added to another channel.
+const ErrTooManyMemberships Error = "too_many_memberships"
+
+// A Membership says that a member belongs to a channel.
+type Membership struct {
+	Channel string `json:"channel"`
+	Member  string `json:"member"`
+}
+
+// AddMember adds a membership, and reports whether it is new. The error can be
+// [ErrTooManyMemberships].
+func (a *Archive) AddMember(ctx context.Context, m Membership) (added bool, err error) {
+	return a.changeMembership(ctx, `SELECT starling.add_member($1, $2)`, m)
+}
+
+// RemoveMember removes a membership, and reports whether it existed.
+func (a *Archive) RemoveMember(ctx context.Context, m Membership) (removed bool, err error) {
+	return a.changeMembership(ctx, `SELECT starling.remove_member($1, $2)`, m)
+}
+
+func (a *Archive) changeMembership(ctx context.Context, sql string, m Membership) (changed bool, err error) {
+	err = a.rooms.use(ctx, "changing a membership", func(c *conn) error {
+		err := c.readCommitted(ctx, statement{sql: sql, args: []any{m.Channel, m.Member}, into: []any{&changed}})
+		if answer, ok := errors.AsType[*pgconn.PgError](err); ok && answer.Code == "54000" {
+			return failf(ErrTooManyMemberships, "%s", answer.Message)
+		}
+		return err
+	})
+	return changed, err
+}
+
+// HasMemberships reports for each membership whether it exists.
+func (a *Archive) HasMemberships(ctx context.Context, list []Membership) (exists []bool, err error) {
+	const find = `SELECT n FROM unnest($1::text[], $2::text[]) WITH ORDINALITY wanted (channel, member, n)
+		WHERE (SELECT true FROM starling.memberships m WHERE m.channel = wanted.channel AND m.member = wanted.member)`
+	channels, members := make([]string, len(list)), make([]string, len(list))
+	for i, m := range list {
+		channels[i], members[i] = m.Channel, m.Member
+	}
+	exists, n := make([]bool, len(list)), 0
+	err = a.access.use(ctx, "looking up memberships", func(c *conn) error {
+		return c.query(ctx, find, []any{channels, members}, []any{&n}, func() { exists[n-1] = true })
+	})
+	return exists, err
+}
+
+// Members returns up to limit members of a channel whose IDs are greater than after, in order, and
+// how far they have read it.
+func (a *Archive) Members(ctx context.Context, channel, after string, limit int) (list []Read, err error) {
+	const members = `SELECT ` + readColumns + `, s.member FROM starling.memberships s
+		LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
+		WHERE s.channel = ANY (ARRAY[$1]) AND s.member > $2 ORDER BY s.channel, s.member LIMIT $3`
+	r := Read{Channel: channel}
+	err = a.readers.use(ctx, "listing memberships", func(c *conn) error {
+		return c.query(ctx, members, []any{channel, after, limit}, append(r.into(), &r.Member),
+			func() { list = append(list, r) })
+	})
+	return list, err
+}
+
+const (
+	// readOfMembership finds the read position of a membership s. With the limit, PostgreSQL cannot
+	// prefer to read all positions.
+	readOfMembership = `SELECT * FROM starling.reads r WHERE r.member = s.member AND r.channel = s.channel LIMIT 1`
+	// readColumns are those of a read position r, which may be missing.
+	readColumns = `r.at, r.boot, coalesce(r.number, 0), coalesce(r.mid, '')`
+)
+
+// into returns where to scan [readColumns].
+func (r *Read) into() []any { return append(intoPosition(&r.Position), &r.MID) }
+
+// Changes are memberships that were added or removed, and that gateways have yet to check again.
+type Changes struct {
+	// After is a random number that identifies the changes that were deleted so far.
+	After int64
+	List  []Membership
+	ids   [][16]byte
+}
+
+// Changes returns up to limit changes of committed transactions, removals first.
+func (a *Archive) Changes(ctx context.Context, limit int) (changes Changes, err error) {
+	const read = `SELECT coalesce((SELECT changes FROM starling.membership_progress), 0),
+			array_agg(id), array_agg(channel), array_agg(member)
+		FROM (SELECT * FROM starling.membership_changes ORDER BY added, id LIMIT $1) c`
+	var channels, members []string
+	err = a.access.use(ctx, "reading changes of memberships", func(c *conn) error {
+		return c.query(ctx, read, []any{limit}, []any{&changes.After, &changes.ids, &channels, &members}, nil)
+	})
+	for i, member := range members {
+		changes.List = append(changes.List, Membership{channels[i], member})
+	}
+	return changes, err
+}
+
+// DeleteChanges deletes changes, and makes next the [Changes.After] of later ones. If another
+// gateway has deleted some in the meantime, that becomes a number that no gateway knows.
+func (a *Archive) DeleteChanges(ctx context.Context, changes Changes, next int64) error {
+	const remove = `WITH gone AS (
+			DELETE FROM starling.membership_changes WHERE added = ANY ('{f,t}') AND id = ANY ($1::uuid[])
+		) INSERT INTO starling.membership_progress AS p (changes) VALUES ($3)
+		ON CONFLICT (one) DO UPDATE SET changes = CASE WHEN p.changes IN ($2, $3) THEN $3 ELSE ~$3 END`
+	return a.access.use(ctx, "deleting changes of memberships", func(c *conn) error {
+		return c.readCommitted(ctx, statement{sql: remove, args: []any{changes.ids, changes.After, next}})
+	})
+}

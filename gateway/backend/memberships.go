@@ -1,0 +1,35 @@
+package backend
+
+import (
+	"context"
+
+	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/rooms"
+)
+
+// SetMembership implements [httpapi.Backend].
+func (b *Backend) SetMembership(ctx context.Context, channel, memberID string, exists bool) (bool, error) {
+	if b.opts.Rooms == nil {
+		return false, problemOf(rooms.NoDatabase())
+	}
+	changed, err := b.opts.Rooms.Set(ctx, archive.Membership{Channel: channel, Member: memberID}, exists)
+	if err != nil {
+		return false, problemOf(err)
+	}
+	return changed, nil
+}
+
+// Memberships implements [httpapi.Backend].
+func (b *Backend) Memberships(
+	ctx context.Context, channel, after string, limit int,
+) (list []protocol.Membership, last string, _ error) {
+	if b.opts.Rooms == nil {
+		return nil, "", problemOf(rooms.NoDatabase())
+	}
+	list, last, err := b.opts.Rooms.List(ctx, rooms.ListQuery{Channel: channel, After: after, Limit: limit, AllPositions: true})
+	if err != nil {
+		return nil, "", problemOf(err)
+	}
+	return list, last, nil
+}

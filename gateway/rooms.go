@@ -1,0 +1,42 @@
+package gateway
+
+import (
+	"math/rand/v2"
+
+	"github.com/starling-realtime/starling/gateway/marks"
+	"github.com/starling-realtime/starling/gateway/rooms"
+)
+
+// watchedPerEntry is how many channels of inboxes a gateway watches for each presence entry that it
+// may have. They take much less memory.
+const watchedPerEntry = 5
+
+// newRooms returns nil if there is no database.
+func (b *builder) newRooms() *rooms.Rooms {
+	if b.archive == nil {
+		return nil
+	}
+	c := &b.cfg.Capacity
+	opts := rooms.Options{
+		Archive: b.archive, Hub: b.hub, History: b.history, Cluster: b.cluster, Answers: b.answers,
+		Notices: b.webhooks.Notices(), MaxWatched: watchedPerEntry * *c.PresenceEntries, ReplyBytes: *c.SendQueueBytes / 2,
+		OnLimit: b.metrics.hit, Random: rand.Int64, Logger: b.clientLog, Registerer: b.registry,
+	}
+	for _, hook := range b.cfg.Webhooks {
+		opts.UnreadAfter += hook.UnreadAfter.Duration() // only one has it
+	}
+	return rooms.New(b.ctx, opts)
+}
+
+// runRooms follows changes of memberships and sends notices, if there is a database.
+func (g *Gateway) runRooms() {
+	if g.rooms != nil {
+		g.rooms.Run(g.ctx)
+	}
+}
+
+// memberRead reports that a member has read more of a channel, on any gateway.
+func (g *Gateway) memberRead(m marks.Mark[marks.Read]) {
+	g.sessions.NotifyRead(m.Name, m.Channel, m.Value.MID)
+	g.rooms.Read(m)
+}

@@ -1,0 +1,206 @@
+// Package rooms implements what follows from memberships: who may enter a channel, a member's
+// inbox, who has seen a message, and notices about unread ones.
+//
+// The database is the only source. Gateways keep no memberships, counts or previews, only which
+// connection watches which channel.
+//
+// Files: rooms.go changes and lists memberships, changes.go applies changes to connections,
+// inbox.go reads an inbox, watch.go says when to read it again, and notices.go sends notices.
+package rooms
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/history"
+	"github.com/starling-realtime/starling/gateway/marks"
+	"github.com/starling-realtime/starling/gateway/mesh"
+	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/webhooks"
+	"github.com/starling-realtime/starling/hub"
+)
+
+const (
+	// timeout limits an operation of the database, and retryPause is the time between two attempts.
+	timeout, retryPause = 3 * time.Second, 500 * time.Millisecond
+	// maxSeenMembers is the number of present members up to which they hear of each other's reads.
+	maxSeenMembers = 100
+)
+
+// A Cluster sends requests to the other gateways: see [mesh.Mesh].
+type Cluster interface {
+	Ask(ctx context.Context, kind string, body []byte, to ...hub.Boot) ([]mesh.Reply, error)
+}
+
+// Options configure [Rooms]. All fields are required, unless they say otherwise.
+type Options struct {
+	Archive *archive.Archive
+	Hub     *hub.Hub
+	// History is nil if no channel has history.
+	History *history.History
+	// Cluster is nil for a standalone gateway.
+	Cluster Cluster
+	// Answers has the handlers for requests from other gateways, by kind. [New] adds its own.
+	Answers map[string]mesh.AnswerFunc
+	// Grants is nil if no rule depends on memberships.
+	Grants Grants
+	// Notices is nil if no webhook gets them. UnreadAfter is the age of their messages.
+	Notices     *webhooks.Notices
+	UnreadAfter time.Duration
+	// MaxWatched limits the channels of all members' inboxes together. ReplyBytes limits replies.
+	MaxWatched, ReplyBytes int
+	// OnLimit is called with the name of the limit whenever a request is refused because of one.
+	OnLimit func(limit string)
+	// Random returns a random number that is not negative.
+	Random func() int64
+	// Logger is for messages that clients can trigger at any rate.
+	Logger     *slog.Logger
+	Registerer prometheus.Registerer
+}
+
+// Rooms are the channels with members. All methods are safe for concurrent use.
+type Rooms struct {
+	opts    Options
+	errors  *prometheus.CounterVec
+	changes *follower
+	inboxes *inboxes
+	notices *notifier
+}
+
+// New returns the rooms. They follow no changes before [Rooms.Run]. All waits end when ctx is done.
+func New(ctx context.Context, opts Options) *Rooms {
+	auto := promauto.With(opts.Registerer)
+	r := &Rooms{opts: opts, errors: auto.NewCounterVec(prometheus.CounterOpts{
+		Name: "starling_rooms_errors_total", Help: "Failed database operations for memberships, inboxes and notices.",
+	}, []string{"operation"})}
+	r.inboxes = newInboxes(ctx, &r.opts, r.failed, auto)
+	r.changes = newFollower(&r.opts, r.inboxes, r.failed, auto)
+	r.notices = &notifier{opts: &r.opts, failed: r.failed, started: time.Now()}
+	return r
+}
+
+// Run works until ctx is done.
+func (r *Rooms) Run(ctx context.Context) {
+	var running sync.WaitGroup
+	running.Go(func() { r.changes.run(ctx) })
+	running.Go(func() { r.inboxes.run(ctx) })
+	running.Go(func() { r.notices.run(ctx) })
+	running.Wait()
+}
+
+// failed counts and logs an error of the database, and reports whether there is one.
+func (r *Rooms) failed(operation string, err error) bool {
+	if err != nil && !errors.Is(err, context.Canceled) {
+		r.errors.WithLabelValues(operation).Inc()
+		r.opts.Logger.Debug("rooms operation failed", "operation", operation, "error", err)
+	}
+	return err != nil
+}
+
+// NoDatabase returns the error for a request to a gateway that has no rooms.
+func NoDatabase() *protocol.Error {
+	return protocol.Errorf(protocol.CodeBadRequest, "no memberships: they require spec.storage.postgres")
+}
+
+func unavailable(what string) *protocol.Error {
+	err := protocol.Errorf(protocol.CodeUnavailable, "%s now: try again later", what)
+	err.RetryAfterMs = 2 * time.Second.Milliseconds()
+	return err
+}
+
+// Set adds or removes a membership, and reports whether that has changed anything.
+func (r *Rooms) Set(ctx context.Context, m archive.Membership, exists bool) (changed bool, _ *protocol.Error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	change := r.opts.Archive.RemoveMember
+	if exists {
+		change = r.opts.Archive.AddMember
+	}
+	changed, err := change(ctx, m)
+	if errors.Is(err, archive.ErrTooManyMemberships) {
+		r.opts.OnLimit("membershipsPerMember")
+		_, message, _ := strings.Cut(err.Error(), ": ")
+		return false, protocol.Errorf(protocol.CodeBadRequest, "%s", message)
+	}
+	if r.failed("change", err) {
+		return false, unavailable("memberships cannot be changed")
+	}
+	return changed, nil
+}
+
+// A ListQuery selects up to Limit members of a channel, after the one with an ID.
+type ListQuery struct {
+	Channel, After string
+	Limit          int
+	// AllPositions includes read positions even if the channel's rule does not share them.
+	AllPositions bool
+}
+
+// List returns members of a channel in order. If more follow, it also returns the last one's ID.
+func (r *Rooms) List(ctx context.Context, q ListQuery) (list []protocol.Membership, last string, _ *protocol.Error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	found, err := r.opts.Archive.Members(ctx, q.Channel, q.After, q.Limit+1)
+	if r.failed("list", err) {
+		return nil, "", unavailable("memberships cannot be read")
+	}
+	h, size := r.opts.History, 0
+	withPositions := h.SharesReads(q.Channel) || q.AllPositions && h.Keeps(q.Channel)
+	list = make([]protocol.Membership, 0, len(found))
+	for i, read := range found {
+		m := protocol.Membership{Member: read.Member}
+		if withPositions {
+			read = h.LatestRead(read)
+			m.Read, m.At = read.MID, read.At
+		}
+		const punctuation = 48
+		if size += punctuation + len(m.Member) + len(m.Read); i == q.Limit || i > 0 && size > r.opts.ReplyBytes {
+			return list, list[i-1].Member, nil
+		}
+		list = append(list, m)
+	}
+	return list, "", nil
+}
+
+// Read reports that a member has read more of a channel, on any gateway. It does not block. r may
+// be nil.
+func (r *Rooms) Read(m marks.Mark[marks.Read]) {
+	if r == nil {
+		return
+	}
+	r.inboxes.read(m.Name, m.Channel)
+	if r.opts.History.SharesReads(m.Channel) {
+		r.opts.Hub.DeliverToOthers(m.Channel, m.Name, maxSeenMembers, func() *hub.Event {
+			seen := protocol.Membership{Member: m.Name, Read: m.Value.MID, At: m.Value.At}
+			return protocol.SeenEvent(m.Channel, seen, time.Now().UnixMilli())
+		})
+	}
+}
+
+// A signal wakes a goroutine.
+type signal chan struct{}
+
+func (s signal) raise() {
+	select {
+	case s <- struct{}{}:
+	default:
+	}
+}
+
+// await returns false if ctx is done first.
+func (s signal) await(ctx context.Context) bool {
+	select {
+	case <-s:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

@@ -1,0 +1,411 @@
+package rooms
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/sleep"
+)
+
+const (
+	// eventEvery is the least time between two events to a connection.
+	eventEvery = time.Second
+	// workPause is the time between two looks for due events, while any are waiting.
+	workPause = 50 * time.Millisecond
+	// maxLoad limits the members whose channels are read together.
+	maxLoad = 100
+	// everything stands for all channels.
+	everything = ""
+)
+
+// A Conn is a client's connection. Its methods must not block.
+type Conn interface {
+	Send(frame []byte)
+	OnClose(fn func())
+}
+
+// A Watcher is a connection that has requested its inbox.
+type Watcher struct {
+	all   *inboxes
+	inbox *inbox
+	conn  Conn
+	// may reports whether the connection may read a channel to which its member belongs. notified is
+	// when it got its last event. inboxes.mu protects both.
+	may      func(channel string) bool
+	notified time.Time
+}
+
+// An inbox belongs to a member with watchers.
+type inbox struct {
+	member   string
+	watchers []*Watcher
+	// rooms are the member's kept channels in order, once isLoaded is set.
+	rooms    []*room
+	isLoaded bool
+}
+
+// A room is a channel that is in an inbox.
+type room struct {
+	name    string
+	inboxes []*inbox
+}
+
+// inboxes tell connections which entries to request again. A change passes through touched, storing
+// and due.
+type inboxes struct {
+	ctx    context.Context //nolint:containedctx // ends all waits when the gateway closes
+	opts   *Options
+	failed func(operation string, err error) bool
+	// turn is raised while nobody uses the database for inboxes. It also keeps an older list of a
+	// member's channels from replacing a newer one.
+	turn, wake signal
+	// watchers and watched count the connections, and the channels of all inboxes.
+	watchers, watched atomic.Int64
+	events            prometheus.Counter
+	// storing has the channels whose changes are on their way to the database, and for each a function
+	// that reports whether they have arrived. Only [inboxes.run] uses it.
+	storing map[string]func() bool
+
+	// mu is taken while the hub and the read positions are locked, so neither may be called with it.
+	mu       sync.Mutex
+	byMember map[string]*inbox
+	rooms    map[string]*room
+	// touched has the channels whose messages have changed, and stale the inboxes whose memberships
+	// have.
+	touched map[string]bool
+	stale   map[*inbox]bool
+	// due has the channels for each watcher's next event.
+	due map[*Watcher]map[string]bool
+}
+
+func newInboxes(ctx context.Context, opts *Options, failed func(string, error) bool, auto promauto.Factory) *inboxes {
+	in := &inboxes{
+		ctx: ctx, opts: opts, failed: failed, turn: make(signal, 1), wake: make(signal, 1),
+		storing: make(map[string]func() bool), byMember: make(map[string]*inbox), rooms: make(map[string]*room),
+		touched: make(map[string]bool), stale: make(map[*inbox]bool), due: make(map[*Watcher]map[string]bool),
+		events: auto.NewCounter(prometheus.CounterOpts{
+			Name: "starling_inbox_events_total", Help: "Events that asked a connection to request entries of its inbox again.",
+		}),
+	}
+	in.turn.raise()
+	auto.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "starling_inbox_connections", Help: "Connections that have requested their inbox.",
+	}, func() float64 { return float64(in.watchers.Load()) })
+	auto.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "starling_inbox_channels", Help: "Channels in the inboxes of this gateway's members, once for each member.",
+	}, func() float64 { return float64(in.watched.Load()) })
+	return in
+}
+
+// Watch makes a connection watch its member's inbox until it closes, unless it does so already.
+// may reports whether the connection may read a channel to which the member belongs.
+func (r *Rooms) Watch(member string, conn Conn, may func(channel string) bool) *Watcher {
+	in := r.inboxes
+	in.mu.Lock()
+	if w := in.find(member, conn); w != nil {
+		in.mu.Unlock()
+		return w
+	}
+	if in.byMember[member] == nil {
+		in.byMember[member] = &inbox{member: member}
+	}
+	w := &Watcher{all: in, inbox: in.byMember[member], conn: conn, may: may}
+	w.inbox.watchers = append(w.inbox.watchers, w)
+	in.watchers.Add(1)
+	in.mu.Unlock()
+	conn.OnClose(w.close)
+	return w
+}
+
+// Permit replaces the last argument of [Rooms.Watch], if the connection watches. r may be nil.
+func (r *Rooms) Permit(member string, conn Conn, may func(channel string) bool) {
+	if r == nil {
+		return
+	}
+	in := r.inboxes
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if w := in.find(member, conn); w != nil {
+		for _, room := range w.inbox.rooms {
+			if may(room.name) != w.may(room.name) {
+				in.name(w, room.name)
+			}
+		}
+		w.may = may
+	}
+}
+
+func (in *inboxes) find(member string, conn Conn) *Watcher {
+	if box := in.byMember[member]; box != nil {
+		if i := slices.IndexFunc(box.watchers, func(w *Watcher) bool { return w.conn == conn }); i >= 0 {
+			return box.watchers[i]
+		}
+	}
+	return nil
+}
+
+func (w *Watcher) close() {
+	in, box := w.all, w.inbox
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.watchers.Add(-1)
+	delete(in.due, w)
+	if box.watchers = without(box.watchers, w); len(box.watchers) == 0 {
+		in.setRooms(box, nil)
+		delete(in.byMember, box.member)
+		delete(in.stale, box)
+	}
+}
+
+// without removes an element that is in a list, and changes the order of the others.
+func without[T any](list []*T, element *T) []*T {
+	last := len(list) - 1
+	list[slices.Index(list, element)], list[last] = list[last], nil
+	return list[:last]
+}
+
+func (in *inboxes) isUsed() bool { return in.watchers.Load() > 0 }
+
+func (in *inboxes) isLoaded(box *inbox) bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return box.isLoaded
+}
+
+// load reads the kept channels of members, watches them, and returns them. An inbox that is not
+// loaded yet stays so if too many channels are watched. The caller has the turn.
+func (in *inboxes) load(ctx context.Context, boxes ...*inbox) (channels [][]string, err error) {
+	members, wasStale := make([]string, len(boxes)), make([]bool, len(boxes))
+	in.mu.Lock()
+	for i, box := range boxes {
+		members[i], wasStale[i] = box.member, in.stale[box]
+		delete(in.stale, box)
+	}
+	in.mu.Unlock()
+	channels, err = in.opts.Archive.ChannelsOf(ctx, members)
+	for i := range channels {
+		channels[i] = slices.DeleteFunc(channels[i], func(c string) bool { return !in.opts.History.Archives(c) })
+	}
+	var created []string
+	in.mu.Lock()
+	for i, box := range boxes {
+		switch {
+		case len(box.watchers) == 0:
+		case err != nil && wasStale[i]:
+			in.stale[box] = true
+			in.wake.raise()
+		case err == nil && (box.isLoaded || int(in.watched.Load())+len(channels[i]) <= in.opts.MaxWatched):
+			created, box.isLoaded = append(created, in.setRooms(box, channels[i])...), true
+		}
+	}
+	in.mu.Unlock()
+	for _, channel := range created { // messages that the database lacks came before anybody watched
+		if !in.opts.History.Archived(channel)() {
+			in.touch(channel)
+		}
+	}
+	return channels, err
+}
+
+// setRooms replaces the channels of an inbox with others, which are in order, and returns those
+// that nobody watched before.
+func (in *inboxes) setRooms(box *inbox, channels []string) (created []string) {
+	old, rooms := box.rooms, make([]*room, 0, len(channels))
+	for len(old) > 0 || len(channels) > 0 {
+		var r *room
+		switch {
+		case len(old) > 0 && len(channels) > 0 && old[0].name == channels[0]:
+			rooms, old, channels = append(rooms, old[0]), old[1:], channels[1:]
+			continue
+		case len(channels) == 0 || len(old) > 0 && old[0].name < channels[0]:
+			r, old = old[0], old[1:]
+			if r.inboxes = without(r.inboxes, box); len(r.inboxes) == 0 {
+				delete(in.rooms, r.name)
+			}
+		default:
+			if r = in.rooms[channels[0]]; r == nil {
+				r = &room{name: channels[0]}
+				in.rooms[r.name], created = r, append(created, r.name)
+			}
+			r.inboxes, rooms, channels = append(r.inboxes, box), append(rooms, r), channels[1:]
+		}
+		in.tell(box, r.name)
+	}
+	in.watched.Add(int64(len(rooms) - len(box.rooms)))
+	box.rooms = rooms
+	return created
+}
+
+// Touch reports that the messages of a channel have changed in the history, or those of all if it
+// is empty. It does not block. r may be nil.
+func (r *Rooms) Touch(channel string) {
+	if r != nil && r.inboxes.isUsed() {
+		r.inboxes.touch(channel)
+	}
+}
+
+func (in *inboxes) touch(channel string) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if channel == everything || in.rooms[channel] != nil {
+		in.touched[channel] = true
+		in.wake.raise()
+	}
+}
+
+// read reports a member's new read position.
+func (in *inboxes) read(member, channel string) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if box := in.byMember[member]; box != nil && slices.Contains(box.rooms, in.rooms[channel]) {
+		in.tell(box, channel)
+	}
+}
+
+// changed reports memberships that were added or removed.
+func (in *inboxes) changed(list []archive.Membership) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	for _, m := range list {
+		if box := in.byMember[m.Member]; box != nil && in.opts.History.Archives(m.Channel) {
+			in.stale[box] = true
+			in.tell(box, m.Channel)
+			in.wake.raise()
+		}
+	}
+}
+
+// again makes a watcher request an entry again.
+func (in *inboxes) again(w *Watcher, channel string) {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.name(w, channel)
+}
+
+// tell names a channel to the watchers of an inbox that may read it.
+func (in *inboxes) tell(box *inbox, channel string) {
+	for _, w := range box.watchers {
+		if box.isLoaded && (channel == everything || w.may(channel)) {
+			in.name(w, channel)
+		}
+	}
+}
+
+// name adds a channel to a watcher's next event.
+func (in *inboxes) name(w *Watcher, channel string) {
+	switch due := in.due[w]; {
+	case due == nil:
+		in.due[w] = map[string]bool{channel: true}
+		in.wake.raise()
+	case len(due) < protocol.MaxInbox || due[channel]:
+		due[channel] = true
+	default:
+		due[everything] = true
+	}
+}
+
+// run sends events until ctx is done.
+func (in *inboxes) run(ctx context.Context) {
+	for in.wake.await(ctx) {
+		in.awaitArchive()
+		more, err := in.refresh(ctx)
+		if waiting := in.notify(); waiting || len(in.storing) > 0 {
+			in.wake.raise()
+		}
+		if in.failed("inbox", err) {
+			sleep.For(ctx, retryPause)
+		} else if !more {
+			sleep.For(ctx, workPause)
+		}
+	}
+}
+
+// awaitArchive makes the channels due whose changes the database has. Changes that come while a
+// channel waits have to wait for the next round, so that a busy channel gets its turn, too.
+func (in *inboxes) awaitArchive() {
+	var begun, stored []string
+	in.mu.Lock()
+	for channel := range in.touched {
+		if in.storing[channel] == nil {
+			begun = append(begun, channel)
+			delete(in.touched, channel)
+		}
+	}
+	in.mu.Unlock()
+	for _, channel := range begun {
+		in.storing[channel] = in.opts.History.Archived(channel)
+	}
+	for channel, isArchived := range in.storing {
+		if isArchived() {
+			stored = append(stored, channel)
+			delete(in.storing, channel)
+		}
+	}
+	for _, channel := range stored {
+		in.mu.Lock()
+		if r := in.rooms[channel]; r != nil {
+			for _, box := range r.inboxes {
+				in.tell(box, channel)
+			}
+		} else if channel == everything {
+			for _, box := range in.byMember {
+				in.stale[box] = true
+				in.tell(box, everything)
+			}
+		}
+		in.mu.Unlock()
+	}
+}
+
+// refresh loads some stale inboxes, and reports whether there are more.
+func (in *inboxes) refresh(ctx context.Context) (more bool, err error) {
+	var boxes []*inbox
+	in.mu.Lock()
+	for box := range in.stale {
+		if more = len(boxes) == maxLoad; more {
+			break
+		}
+		boxes = append(boxes, box)
+	}
+	in.mu.Unlock()
+	if len(boxes) == 0 || !in.turn.await(ctx) {
+		return false, nil
+	}
+	defer in.turn.raise()
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	_, err = in.load(ctx, boxes...)
+	return more, err
+}
+
+// notify sends the events that are due, and reports whether anything else is waiting. Stale inboxes
+// get none, because they may have channels to which the member no longer belongs.
+func (in *inboxes) notify() (waiting bool) {
+	now, events := time.Now(), make(map[*Watcher]map[string]bool)
+	in.mu.Lock()
+	for w, channels := range in.due {
+		if now.Sub(w.notified) >= eventEvery && !in.stale[w.inbox] {
+			w.notified, events[w] = now, channels
+			delete(in.due, w)
+		}
+	}
+	waiting = len(in.due)+len(in.touched)+len(in.stale) > 0
+	in.mu.Unlock()
+	for w, channels := range events {
+		if channels[everything] {
+			channels = nil
+		}
+		w.conn.Send(protocol.InboxFrame(slices.Sorted(maps.Keys(channels)), now.UnixMilli()))
+	}
+	in.events.Add(float64(len(events)))
+	return waiting
+}
