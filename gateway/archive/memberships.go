@@ -78,7 +78,7 @@ const membershipTables = `
 		INSERT INTO starling.membership_changes (added, channel, member) VALUES (false, $1, $2);
 		RETURN true;
 	END $function$;
-	REVOKE ALL ON FUNCTION starling.add_member, starling.remove_member FROM PUBLIC;
+	REVOKE ALL ON FUNCTION starling.check_name, starling.add_member, starling.remove_member FROM PUBLIC;
 	COMMENT ON TABLE starling.memberships IS 'Members of channels. Change it with add_member and remove_member';
 	COMMENT ON TABLE starling.membership_changes IS 'Memberships that gateways are about to check again';
 	COMMENT ON TABLE starling.membership_progress IS 'How far gateways have handled changes and unread notices';`

@@ -702,6 +702,11 @@ spec:
                           maximum: 86400
                           minimum: 1
                           type: integer
+                        shareReads:
+                          description: |-
+                            shareReads lets members with the permission presence see how far the others have read. It
+                            requires storage.postgres.
+                          type: boolean
                       required:
                       - channels
                       type: object
@@ -2728,8 +2733,9 @@ spec:
                     events:
                       description: |-
                         events lists what to report: member_added, member_removed, channel_occupied, channel_vacated,
-                        client_event, which is a message that a client has published, and message_edited and
-                        message_deleted, which need secretRef.
+                        client_event, which is a message that a client has published, and message_edited,
+                        message_deleted and messages_unread, which need secretRef. Only one webhook may have
+                        messages_unread.
                       items:
                         description: WebhookEvent is a kind of event that gateways
                           report.
@@ -2741,8 +2747,9 @@ spec:
                         - client_event
                         - message_edited
                         - message_deleted
+                        - messages_unread
                         type: string
-                      maxItems: 7
+                      maxItems: 8
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: set
@@ -2768,6 +2775,13 @@ spec:
                       - key
                       - name
                       type: object
+                    unreadAfter:
+                      description: |-
+                        unreadAfter is how long members have for reading a message before messages_unread reports them:
+                        5s to 15m. Defaults to 30s.
+                      maxLength: 24
+                      pattern: ^(([0-3]?[0-9]{1,3}(\.[0-9]{1,9})?s|(1h([0-5]m)?|([0-5]?[0-9]|60)m)([0-5]?[0-9](\.[0-9]{1,9})?s)?)([0-9]{1,3}ms)?|[0-3]?[0-9]{1,6}(\.[0-9]{1,6})?ms)$
+                      type: string
                     url:
                       description: url is the endpoint, such as https://shop.example.com/hooks.
                         Redirects are not followed.
@@ -2782,6 +2796,9 @@ spec:
                   x-kubernetes-validations:
                   - message: must have either secretRef or app
                     rule: has(self.app) != has(self.secretRef)
+                  - message: unreadAfter must be 5s to 15m
+                    rule: '!has(self.unreadAfter) || duration(self.unreadAfter) >=
+                      duration(''5s'') && duration(self.unreadAfter) <= duration(''15m'')'
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic

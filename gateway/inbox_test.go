@@ -1,0 +1,214 @@
+package gateway_test
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/golang-jwt/jwt/v5"
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/client"
+	"github.com/starling-realtime/starling/gateway/protocol"
+)
+
+type inboxPage struct {
+	Channels []struct {
+		Channel, Read string
+		Unread        int
+		TS            int64
+		Last          *frame
+	}
+	Next string
+}
+
+// lines returns each entry's channel, count and preview.
+func (p inboxPage) lines() (list []string) {
+	for _, e := range p.Channels {
+		line := fmt.Sprint(e.Channel, " ", e.Unread)
+		if e.Last != nil {
+			line += fmt.Sprintf(" %s %.8s", e.Last.From, e.Last.Payload)
+		}
+		list = append(list, line)
+	}
+	return list
+}
+
+func (p *peer) inbox(payload string, args ...any) inboxPage {
+	p.t.Helper()
+	return result[inboxPage](p.t, p.ask("inbox", payload, args...))
+}
+
+// awaitEntry waits until an event names a channel, and returns its entry, if there is one.
+func (p *peer) awaitEntry(channel string) []string {
+	p.t.Helper()
+	require.JSONEq(p.t, fmt.Sprintf(`{"channels":[%q]}`, channel), string(p.await(protocol.TypeInbox).Payload))
+	return p.inbox(`{"channels":[%q]}`, channel).lines()
+}
+
+func TestInboxLists(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, set("capacity.sendQueueBytes=65536", "capacity.messageBytes=32768"))
+	r.db.SQL(`INSERT INTO starling.memberships SELECT unnest('{chat:1,chat:2,chat:3,chat:4,chat:5,secret:1,brief:1}'::text[]),
+		'ann', now() - interval '1 hour'`)
+	r.db.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev, about)
+		SELECT 'old' || n, 'chat:3', now() - interval '2 hours', 0, n, 'chat', 'ben', to_json(n), 0, CASE WHEN n > 150 THEN 'old1' END
+		FROM generate_series(1, 650) n`)
+	first := r.post("chat:2", "ben", "one")
+	for _, text := range []string{"two", "three", "four", "five", "six", "seven"} {
+		r.post("chat:2", "ben", text)
+	}
+	r.gws[0].retried("DELETE", "/v1/channels/chat:2/messages/"+r.post("chat:2", "ben", "gone"), "").ok(new(any))
+	r.post("chat:1", "ann", "mine")
+	r.post("chat:9", "ben", "not hers")
+	ann := r.connect(0, "ann")
+	ann.ask("read", `{"channel":"chat:2","mid":%q}`, first)
+
+	want := []string{`chat:1 0 ann "mine"`, `chat:2 6 ben "seven"`, "chat:3 100 ben 150", "chat:4 0", "chat:5 0"}
+	all := ann.inbox(`{}`)
+	require.Equal(t, want, all.lines())
+	require.Equal(t, first, all.Channels[1].Read)
+	require.Equal(t, all.Channels[0].Last.TS, all.Channels[0].TS)
+	require.Equal(t, all.Channels[3].TS, all.Channels[2].TS, "the membership is later than the message")
+	var paged []string
+	for page := ann.inbox(`{"limit":1}`); ; page = ann.inbox(`{"limit":1,"cursor":%q}`, page.Next) {
+		if paged = append(paged, page.lines()...); page.Next == "" {
+			break
+		}
+	}
+	require.Equal(t, want, paged)
+	require.Equal(t, want[1:2], ann.inbox(`{"channels":["chat:2","chat:2","chat:9","secret:1","brief:1"]}`).lines())
+	require.Empty(t, r.connect(0, "ben").inbox(`{}`).Channels)
+	require.Zero(t, r.gws[0].Hub().Stats().LocalEntries, "the inbox joins nothing")
+
+	r.gws[0].retried("DELETE", "/v1/members/ann/messages", "").ok(new(any))
+	require.Equal(t, []string{"chat:1 0"}, ann.inbox(`{"channels":["chat:1"]}`).lines(), "erased text is gone")
+
+	r.post("chat:4", "ben", strings.Repeat("a", 20_000))
+	r.post("chat:5", "ben", strings.Repeat("b", 20_000))
+	large := ann.inbox(`{}`)
+	require.Len(t, large.Channels, 1, "pages end at their size limit")
+	require.Len(t, ann.inbox(`{"cursor":%q}`, large.Next).Channels, 4)
+	named := ann.inbox(`{"channels":["chat:4","chat:5"]}`)
+	require.Len(t, named.Channels, 2, "a missing entry would mean a removal")
+	require.Nil(t, named.Channels[1].Last)
+	require.Contains(t, string(ann.await(protocol.TypeInbox).Payload), named.Channels[1].Channel)
+}
+
+// Each kind of change names its entry, and the entry is current by then.
+func TestInboxNamesChangedEntries(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits a second for each event")
+	}
+	t.Parallel()
+	r := startRooms(t, 2)
+	r.add("chat:1", "ann")
+	r.awaitChanges()
+	ann := r.connect(1, "ann")
+	ann.inbox(`{"channels":["chat:7"]}`)
+
+	mid := r.post("chat:1", "ben", "hi")
+	require.Equal(t, []string{`chat:1 1 ben "hi"`}, ann.awaitEntry("chat:1"))
+	r.gws[0].retried("PUT", "/v1/channels/chat:1/messages/"+mid, `{"payload":"ho"}`).ok(new(any))
+	require.Equal(t, []string{`chat:1 1 ben "ho"`}, ann.awaitEntry("chat:1"))
+	r.connect(0, "ann").ask("read", `{"channel":"chat:1","mid":%q}`, mid)
+	require.Equal(t, []string{`chat:1 0 ben "ho"`}, ann.awaitEntry("chat:1"))
+	r.gws[1].retried("DELETE", "/v1/channels/chat:1/messages/"+mid, "").ok(new(any))
+	require.Equal(t, []string{"chat:1 0"}, ann.awaitEntry("chat:1"))
+	r.add("secret:1", "ann")
+	r.add("chat:2", "ann")
+	require.Equal(t, []string{"chat:2 0"}, ann.awaitEntry("chat:2"))
+	r.remove("chat:1", "ann")
+	require.Empty(t, ann.awaitEntry("chat:1"))
+
+	r.post("chat:1", "ben", "no longer hers")
+	r.post("secret:1", "ben", "not allowed")
+	r.db.SQL("ALTER TABLE starling.messages ADD CONSTRAINT refuse CHECK (false) NOT VALID")
+	r.post("chat:2", "ben", "late")
+	ann.settle()
+	r.db.SQL("ALTER TABLE starling.messages DROP CONSTRAINT refuse")
+	require.Equal(t, []string{`chat:2 1 ben "late"`}, ann.awaitEntry("chat:2"), "the event waits for the database")
+
+	token := r.sign(jwt.MapClaims{"sub": "ann", "channels": []string{"secret:*"}})
+	ann.say(`{"type":"auth","payload":{"token":%q}}`, token)
+	require.Equal(t, []string{`secret:1 1 ben "not all`}, ann.awaitEntry("secret:1"))
+}
+
+// After random publishes, deletions, reads, removals and stops of gateways and the database, the
+// live inbox equals a fresh one.
+func TestLiveInboxEqualsAFreshOne(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 3)
+	var gateway atomic.Int32
+	gateway.Store(2)
+	c, err := client.Connect(t.Context(), "ws://gateway", client.Options{
+		Token: r.sign(jwt.MapClaims{"sub": "ann"}),
+		DialContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
+			return new(net.Dialer).DialContext(ctx, network, r.gws[gateway.Load()].Address())
+		},
+	})
+	require.NoError(t, err)
+	var following sync.WaitGroup
+	defer following.Wait()
+	defer func() { _ = c.Close() }()
+	live := map[int]*atomic.Pointer[[]client.InboxEntry]{0: {}, 3: {}}
+	for limit, latest := range live {
+		following.Go(func() {
+			for entries := range c.Inbox(t.Context(), limit) {
+				latest.Store(&entries)
+			}
+		})
+	}
+
+	seed := rand.Uint64()
+	t.Log("seed", seed)
+	random, reader, mids := rand.New(rand.NewPCG(seed, 0)), r.connect(0, "ann"), map[string][]string{}
+	faults := []func(){func() {}}
+	if !testing.Short() {
+		faults = append(faults, func() { gateway.Store(1); r.gws[2].Stop() }, func() { r.db.Kill(); r.db.Start() }, func() {})
+	}
+	for _, fault := range faults {
+		for step := range 60 {
+			channel := fmt.Sprint("chat:", random.IntN(8))
+			switch kind, sent := random.IntN(10), mids[channel]; {
+			case step == 30:
+				fault()
+			case kind < 2:
+				r.add(channel, "ann")
+			case kind < 3:
+				r.remove(channel, "ann")
+			case kind < 7 || len(sent) == 0:
+				mids[channel] = append(sent, r.post(channel, []string{"ann", "ben"}[random.IntN(2)], fmt.Sprint(step)))
+			case kind < 8:
+				r.gws[0].retried("DELETE", "/v1/channels/"+channel+"/messages/"+sent[random.IntN(len(sent))], "")
+			default:
+				reader.ask("read", `{"channel":%q,"mid":%q}`, channel, sent[random.IntN(len(sent))])
+			}
+		}
+		var fresh []client.InboxEntry
+		eventually(t, func() bool {
+			for fresh, err = range c.Inbox(t.Context(), 0) {
+				break
+			}
+			require.NoError(t, err)
+			all, first := live[0].Load(), live[3].Load()
+			same := func(a, b client.InboxEntry) bool { return reflect.DeepEqual(a, b) }
+			return all != nil && first != nil && slices.EqualFunc(*all, fresh, same) &&
+				slices.EqualFunc(*first, fresh[:min(3, len(fresh))], same)
+		}, "the live inbox equals a fresh one")
+		require.Equal(t, fmt.Sprint(len(fresh)), r.db.SQL("SELECT count(*) FROM starling.memberships")[0])
+		for _, e := range fresh {
+			unread, err := c.Unread(t.Context(), []string{e.Channel})
+			require.NoError(t, err)
+			require.Equal(t, unread[e.Channel], e.Unread)
+			require.Zero(t, r.gws[0].Hub().MemberCount(e.Channel))
+		}
+	}
+}

@@ -1,0 +1,124 @@
+package gateway_test
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/webhooks"
+)
+
+// notify makes gateways send notices about the channels "chat:*" to the endpoint.
+func (e *endpoint) notify(c *gateway.Config, _ *gateway.Options) {
+	configure(c, fmt.Sprintf(`webhooks=[{url: %q, secretRef: %s, allowPrivateNetworks: true, channels: ["chat:*"], `+
+		"events: [messages_unread], unreadAfter: 5s}]", e.URL, secretWith(e.t, c, webhookSecret)))
+}
+
+// take returns the events so far, and forgets them.
+func (e *endpoint) take() (events []webhooks.Event) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	events, e.events = e.events, nil
+	return events
+}
+
+// awaitNoticed waits until the passes have covered all messages so far.
+func (r *roomsTest) awaitNoticed() {
+	r.t.Helper()
+	const done = "SELECT count(*) FROM starling.membership_progress WHERE notices >= (SELECT max(at) FROM starling.messages)"
+	eventually(r.t, func() bool { return r.db.SQL(done)[0] == "1" }, "the pass")
+}
+
+// One pass over messages of the past, which an outage has delayed.
+func TestNoticesNameWhoHasNotRead(t *testing.T) {
+	t.Parallel()
+	e := newEndpoint(t)
+	var statuses []int
+	e.respond = func() (status int) {
+		if len(statuses) == 0 {
+			return http.StatusOK
+		}
+		status, statuses = statuses[0], statuses[1:]
+		return status
+	}
+	statuses = []int{http.StatusOK, http.StatusTooManyRequests, http.StatusOK, http.StatusUnprocessableEntity}
+	r := startRooms(t, 1, e.notify)
+	r.gws[0].Stop()
+	r.db.SQL(`INSERT INTO starling.memberships
+		SELECT c, m, now() - interval '1 day' FROM unnest('{chat:1,chat:2,chat:old,quiet:1}'::text[]) c, unnest('{ann,ben,cid}'::text[]) m
+		UNION ALL SELECT 'chat:1', 'new', now()
+		UNION ALL SELECT 'chat:big', 1000 + n || '', now() - interval '1 day' FROM generate_series(1, 1200) n;
+		INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev, about)
+		SELECT mid, channel, now() - age::interval, 0, 1, 'chat', 'ben', payload::json, 0, about FROM (VALUES
+			('earlier', 'chat:1', '64s', '1', NULL), ('newest', 'chat:1', '63s', '{"a": 2}', NULL),
+			('deleted', 'chat:1', '62s', NULL, NULL), ('like', 'chat:1', '61s', '4', 'newest'),
+			('read', 'chat:2', '60s', '5', NULL), ('muted', 'quiet:1', '60s', '6', NULL),
+			('late', 'chat:old', '90min', '7', NULL), ('before', 'chat:2', '3h', '8', NULL),
+			('big', 'chat:big', '60s', '9', NULL)) m (mid, channel, age, payload, about);
+		INSERT INTO starling.reads SELECT member, channel, mid, at, boot, number FROM starling.messages
+			JOIN (VALUES ('cid', 'earlier'), ('ann', 'read'), ('cid', 'read')) r (member, mid) USING (mid);
+		INSERT INTO starling.membership_progress (notices) VALUES (now() - interval '2 hours')
+			ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`)
+	r.start(1)
+	eventually(t, func() bool {
+		return r.db.SQL("SELECT notices > now() - interval '30s' FROM starling.membership_progress")[0] == "t"
+	}, "the passes")
+
+	events := e.take()
+	for i, member := range []string{"ann", "cid"} {
+		require.Equal(t, webhooks.Event{
+			ID: events[i].ID, Type: "messages_unread", Channel: "chat:1", Member: member, MID: "newest", From: "ben",
+			TS: events[0].TS, Message: &webhooks.Message{Type: "chat", Payload: []byte(`{"a":2}`)},
+		}, events[i])
+	}
+	require.Len(t, events, 1000, "the endpoint has refused the third batch")
+	for i, event := range events[2:] {
+		require.Equal(t, fmt.Sprint("big ", 1001+i, " 9"), fmt.Sprintf("%s %s %s", event.MID, event.Member, event.Message.Payload))
+	}
+	name := strings.TrimPrefix(e.URL, "http://")
+	r.gws[0].metric(fmt.Sprintf(`starling_webhook_events_total{result="dropped",webhook=%q} 204`, name))
+}
+
+// A burst causes at most two notices for each member, also if all gateways restart, and none for a
+// member who has read it. Presence does not count.
+func TestNoticesOfABurst(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for several passes")
+	}
+	t.Parallel()
+	e := newEndpoint(t)
+	r := startRooms(t, 2, e.notify)
+	r.add("chat:1", "ann", "ben", "cid")
+	r.add("chat:2", "ann")
+	for round := range 2 {
+		r.connect(1, "ann").ask("join", `{"channel":"chat:1"}`)
+		begin, last := time.Now(), ""
+		for range 50 {
+			last = r.post("chat:1", "ben", "hi")
+		}
+		result[any](t, r.connect(1, "cid").ask("read", `{"channel":"chat:1","mid":%q}`, last))
+		r.gws[0].retried("DELETE", "/v1/channels/chat:2/messages/"+r.post("chat:2", "ben", "gone"), "").ok(new(any))
+		if time.Since(begin) > 5*time.Second {
+			t.Skip("the machine is too slow for a burst")
+		}
+		if round == 1 {
+			for _, g := range r.gws {
+				g.Stop()
+			}
+			r.start(2)
+		}
+		r.awaitNoticed()
+		events := slices.CompactFunc(e.take(), func(a, b webhooks.Event) bool { return a.ID == b.ID })
+		require.Contains(t, []int{1, 2}, len(events), "%v", events)
+		require.Equal(t, last, events[len(events)-1].MID)
+		for _, event := range events {
+			require.Equal(t, "ann", event.Member)
+		}
+	}
+}
