@@ -126,6 +126,10 @@ func encoded(t *testing.T, typ string, id protocol.ID, payload json.RawMessage, 
 		var r struct{ WithinMs int64 }
 		read(&r)
 		return protocol.RenewFrame(r.WithinMs, ts)
+	case protocol.TypeInbox:
+		var r struct{ Channels []string }
+		read(&r)
+		return protocol.InboxFrame(r.Channels, ts)
 	case protocol.TypeRead:
 		var r struct{ Channel, MID string }
 		read(&r)
@@ -135,10 +139,32 @@ func encoded(t *testing.T, typ string, id protocol.ID, payload json.RawMessage, 
 		read(&e)
 		return e.Frame(ts)
 	case "reply":
+		if frame := encodedList(t, id, payload, ts); frame != nil {
+			return frame
+		}
 		return encodedReply(t, id, payload, ts)
 	default:
 		return protocol.EventFrame(event)
 	}
+}
+
+// encodedList returns nil unless the reply is an inbox or a list of memberships.
+func encodedList(t *testing.T, id protocol.ID, payload json.RawMessage, ts int64) []byte {
+	t.Helper()
+	var r struct {
+		protocol.MembershipsReply
+		Channels []protocol.InboxEntry
+	}
+	require.NoError(t, json.Unmarshal(payload, &r))
+	if r.Memberships != nil {
+		return r.MembershipsReply.Frame(id, ts)
+	}
+	if r.Channels == nil {
+		return nil
+	}
+	e := &r.Channels[0]
+	e.UnixMilli, e.Last.UnixMilli = ts, ts
+	return protocol.InboxReply{Entries: r.Channels, Next: protocol.Cursor{Name: e.Channel, UnixMilli: ts}}.Frame(id, ts)
 }
 
 func encodedReply(t *testing.T, id protocol.ID, payload json.RawMessage, ts int64) []byte {
