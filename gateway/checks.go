@@ -60,6 +60,9 @@ func (b *builder) grantSources() (sources [auth.Sources]actions.Source) {
 	if b.hasRuleFor(settings.AudienceBackend) {
 		sources[auth.FromBackend] = b.checks
 	}
+	if b.hasRuleFor(settings.AudienceMembership) {
+		sources[auth.FromMemberships] = b.rooms
+	}
 	return sources
 }
 

@@ -3,8 +3,10 @@ package gateway
 import (
 	"math/rand/v2"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/rooms"
+	"github.com/starling-realtime/starling/gateway/session"
 )
 
 // watchedPerEntry is how many channels of inboxes a gateway watches for each presence entry that it
@@ -21,6 +23,9 @@ func (b *builder) newRooms() *rooms.Rooms {
 		Archive: b.archive, Hub: b.hub, History: b.history, Cluster: b.cluster, Answers: b.answers,
 		Notices: b.webhooks.Notices(), MaxWatched: watchedPerEntry * *c.PresenceEntries, ReplyBytes: *c.SendQueueBytes / 2,
 		OnLimit: b.metrics.hit, Random: rand.Int64, Logger: b.clientLog, Registerer: b.registry,
+	}
+	if b.hasRuleFor(settings.AudienceMembership) {
+		opts.Grants = session.Memberships(func() *session.Server { return b.sessions })
 	}
 	for _, hook := range b.cfg.Webhooks {
 		opts.UnreadAfter += hook.UnreadAfter.Duration() // only one has it

@@ -35,7 +35,8 @@ func startRooms(t *testing.T, gateways int, edits ...func(*gateway.Config, *gate
 		useTokens(c)
 		configure(c, `history.rules=[{channels: ["chat:*"], messages: 5, keep: 720h, shareReads: true},
 			{channels: ["quiet:*", "secret:*"], keep: 720h}, {channels: ["brief:*"]}]`,
-			`auth.rules=[{channels: ["chat:*", "quiet:*", "brief:*"], allow: [join, publish, presence, history]}]`,
+			`auth.rules=[{channels: ["chat:*", "quiet:*", "brief:*"], allow: [join, publish, presence, history],
+				to: {type: Membership}}]`,
 			"rateLimits.perConnection.joinsPerSecond=1000")
 		for _, edit := range edits {
 			edit(c, o)
@@ -56,7 +57,7 @@ func (r *roomsTest) start(gateways int) {
 func (r *roomsTest) connect(gateway int, member string) *peer {
 	r.t.Helper()
 	p := r.gws[gateway].dialRaw("", bearer(r.sign(jwt.MapClaims{"sub": member})))
-	p.expect("welcome")
+	p.welcome = p.expect("welcome")
 	return p
 }
 
@@ -108,6 +109,100 @@ func result[T any](t *testing.T, f frame) (payload T) {
 	return payload
 }
 
+// awaitRemoval waits until the connection is told that it has lost a channel.
+func (p *peer) awaitRemoval(channel string) {
+	p.t.Helper()
+	f := p.await("error")
+	require.Equal(p.t, []any{"forbidden", "auth", channel}, []any{f.get(p.t, "code"), f.get(p.t, "request"), f.get(p.t, "channel")})
+}
+
+// A membership counts from its commit until its removal, on all gateways.
+func TestMembershipsGrantAccess(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2)
+	ann, phone, ben := r.connect(0, "ann"), r.connect(1, "ann"), r.connect(1, "ben")
+	requireForbidden := func(p *peer) {
+		t.Helper()
+		for _, request := range []string{"join", "history", "presence", "memberships"} {
+			require.Equal(t, "forbidden", p.ask(request, `{"channel":"chat:1"}`).get(t, "code"), request)
+		}
+	}
+	long := postgrestest.Connect(t, r.db.URL())
+	long.SQL("BEGIN; SELECT starling.add_member('chat:1', 'ann')")
+	requireForbidden(ann)
+	long.SQL("ROLLBACK")
+	requireForbidden(ann)
+
+	r.add("chat:1", "ann", "ben")
+	for _, p := range []*peer{ann, phone, ben} {
+		result[any](t, p.ask("join", `{"channel":"chat:1"}`))
+	}
+	ann.publish("chat:1", "hi")
+	ben.await("chat")
+
+	long.SQL("BEGIN; SELECT starling.remove_member('chat:1', 'ann')")
+	r.remove("chat:1", "ben")
+	ben.awaitRemoval("chat:1")
+	r.awaitChanges()
+	require.Equal(t, 1, r.gws[0].Hub().ConnectionCount("chat:1"), "until the commit")
+	long.SQL("COMMIT")
+	for _, p := range []*peer{ann, phone} {
+		p.awaitRemoval("chat:1")
+		requireForbidden(p)
+	}
+
+	for i := range 50 { // removals during joins
+		channel := fmt.Sprint("chat:race", i)
+		r.add(channel, "ben")
+		ben.say(`{"type":"join","id":1,"payload":{"channel":%q,"limit":5}}`, channel)
+		r.remove(channel, "ben")
+	}
+	ben.ask("memberships", `{"channel":"chat:1"}`)
+	eventually(t, func() bool { return len(r.gws[1].Hub().ChannelsOf(ben.id())) == 0 }, "ben has left all channels")
+}
+
+// id returns the connection's ID.
+func (p *peer) id() string { return p.welcome.get(p.t, "connId").(string) }
+
+// Removals apply even if a gateway on the other side of a partition has handled them. While the
+// database is away, members stay.
+func TestMembershipsDuringFaults(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the gateways' regular checks")
+	}
+	t.Parallel()
+	r := startRooms(t, 2)
+	r.add("chat:1", "ann", "ben")
+	anns, ben := []*peer{r.connect(0, "ann"), r.connect(1, "ann")}, r.connect(1, "ben")
+	for _, p := range append(anns, ben) {
+		result[any](t, p.ask("join", `{"channel":"chat:1"}`))
+	}
+	r.awaitChanges()
+	r.gws[1].metric("starling_membership_reloads_total 0")
+	r.db.SQL(`BEGIN; SELECT starling.remove_member('chat:1', 'ann'); DELETE FROM starling.membership_changes;
+		UPDATE starling.membership_progress SET changes = 42; COMMIT`)
+	for _, p := range anns {
+		p.awaitRemoval("chat:1")
+	}
+	ben.ask("history", `{"channel":"chat:2"}`) // after his own recheck
+
+	r.db.Kill()
+	for _, request := range []string{"join", "memberships", "inbox"} {
+		anns[0].say(`{"type":%q,"id":1,"payload":{"channel":"chat:1"}}`, request)
+		require.Equal(t, "unavailable", anns[0].reply().get(t, "code"), request)
+	}
+	r.gws[0].api("PUT", "/v1/channels/chat:1/memberships/ann", "").problem(http.StatusServiceUnavailable, "unavailable")
+	eventually(t, func() bool {
+		_, page := r.gws[1].get("/metrics")
+		return strings.Contains(page, `starling_rooms_errors_total{operation="poll"}`)
+	}, "a check without the database")
+	r.post("chat:1", "ann", "still there")
+	ben.await("chat")
+	r.db.Start()
+	r.remove("chat:1", "ben")
+	ben.awaitRemoval("chat:1")
+}
+
 func TestMembershipsOverHTTP(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 1)
@@ -128,7 +223,7 @@ func TestMembershipsOverHTTP(t *testing.T) {
 	require.JSONEq(t, `{"memberships":[]}`, string(s.retried("GET", "/v1/channels/other/memberships", "").Body))
 
 	mid := r.post("quiet:1", "ann", "hi")
-	r.connect(0, "ben").ask("read", `{"channel":"quiet:1","mid":%q}`, mid)
+	result[any](t, r.connect(0, "ben").ask("read", `{"channel":"quiet:1","mid":%q}`, mid))
 	var page protocol.MembershipsReply
 	s.retried("GET", path, "").ok(&page)
 	require.Equal(t, mid, page.Memberships[1].Read, "backends always get positions")

@@ -85,7 +85,7 @@ type ChannelRule struct {
 
 // AudienceType is the kind of members that a rule applies to.
 //
-// +kubebuilder:validation:Enum=Everyone;Member;Claim;Backend
+// +kubebuilder:validation:Enum=Everyone;Member;Claim;Backend;Membership
 type AudienceType string
 
 const (
@@ -97,6 +97,8 @@ const (
 	AudienceClaim AudienceType = "Claim"
 	// AudienceBackend lets the endpoint of Checks decide for each member and channel.
 	AudienceBackend AudienceType = "Backend"
+	// AudienceMembership selects the members that belong to the channel in the database.
+	AudienceMembership AudienceType = "Membership"
 )
 
 // RuleAudience selects the members that a rule applies to. The claim and values fields belong to
@@ -106,8 +108,9 @@ const (
 // +kubebuilder:validation:XValidation:rule="self.type == 'Claim' ? has(self.claim) && has(self.values) : !has(self.claim) && !has(self.values)",message="claim and values are required when type is Claim and forbidden otherwise"
 type RuleAudience struct {
 	// type is Everyone (everyone who may connect), Member (members identified by a token), Claim
-	// (members whose token has one of the values in the claim) or Backend (checks.url says which of the
-	// rule's actions a member gets).
+	// (members whose token has one of the values in the claim), Backend (checks.url says which of the
+	// rule's actions a member gets) or Membership (members that belong to the channel in
+	// storage.postgres).
 	// +required
 	// +unionDiscriminator
 	Type AudienceType `json:"type,omitempty"`

@@ -44,7 +44,7 @@ func (c *Client) state() *checked {
 func (c *Client) MayWait(r *protocol.Request) bool {
 	backend := c.actions.opts.Checks
 	switch r.Type {
-	case protocol.Typing, protocol.Leave, protocol.Ping, protocol.Auth:
+	case protocol.Typing, protocol.Leave, protocol.Inbox, protocol.Ping, protocol.Auth:
 		return false
 	case protocol.Publish:
 		return backend.Covers(checks.Message, r.Channel)

@@ -12,14 +12,7 @@ func (c *Client) AdmitInbox() *protocol.Error { return c.limitReads(1) }
 // history of a channel to which its member belongs. The function is safe for concurrent use.
 func (c *Client) InboxFilter() func(channel string) bool {
 	may := c.may
-	return func(channel string) bool { return may.Allow(auth.History, channel) }
-}
-
-// AdmitMemberships checks permissions and rates for a list of a channel's members, which counts as
-// a join.
-func (c *Client) AdmitMemberships(channel string) *protocol.Error {
-	if err := c.Allow(auth.Presence, channel); err != nil {
-		return err
+	return func(channel string) bool {
+		return may.Grantable(auth.FromMemberships, channel)&auth.History != 0 || may.Allow(auth.History, channel)
 	}
-	return c.limitReads(1)
 }

@@ -154,25 +154,34 @@ const (
 // into returns where to scan [readColumns].
 func (r *Read) into() []any { return append(intoPosition(&r.Position), &r.MID) }
 
-// Changes are memberships that were added or removed, and that gateways have yet to check again.
+// A Change says that a membership was added or removed. A later one may have undone that.
+type Change struct {
+	Membership
+	Added bool `json:"added,omitempty"`
+}
+
+// Changes are those that gateways have yet to apply.
 type Changes struct {
 	// After is a random number that identifies the changes that were deleted so far.
 	After int64
-	List  []Membership
+	List  []Change
 	ids   [][16]byte
 }
 
 // Changes returns up to limit changes of committed transactions, removals first.
 func (a *Archive) Changes(ctx context.Context, limit int) (changes Changes, err error) {
 	const read = `SELECT coalesce((SELECT changes FROM starling.membership_progress), 0),
-			array_agg(id), array_agg(channel), array_agg(member)
+			array_agg(id), array_agg(added), array_agg(channel), array_agg(member)
 		FROM (SELECT * FROM starling.membership_changes ORDER BY added, id LIMIT $1) c`
-	var channels, members []string
+	var (
+		channels, members []string
+		added             []bool
+	)
 	err = a.access.use(ctx, "reading changes of memberships", func(c *conn) error {
-		return c.query(ctx, read, []any{limit}, []any{&changes.After, &changes.ids, &channels, &members}, nil)
+		return c.query(ctx, read, []any{limit}, []any{&changes.After, &changes.ids, &added, &channels, &members}, nil)
 	})
 	for i, member := range members {
-		changes.List = append(changes.List, Membership{channels[i], member})
+		changes.List = append(changes.List, Change{Membership{channels[i], member}, added[i]})
 	}
 	return changes, err
 }

@@ -8,13 +8,17 @@ type Source uint8
 const (
 	// FromBackend is the app's backend, for rules of type Backend.
 	FromBackend Source = iota
+	// FromMemberships is the table of memberships, for rules of type Membership.
+	FromMemberships
 	// Sources is the number of sources.
 	Sources
 )
 
 // sourceOf returns the source that decides about an audience, if there is one.
 func sourceOf(audience settings.AudienceType) (source Source, found bool) {
-	source, found = map[settings.AudienceType]Source{settings.AudienceBackend: FromBackend}[audience]
+	source, found = map[settings.AudienceType]Source{
+		settings.AudienceBackend: FromBackend, settings.AudienceMembership: FromMemberships,
+	}[audience]
 	return source, found
 }
 

@@ -129,7 +129,7 @@ func (r *Rules) signedPrefix(channel string) string {
 // includes reports whether the rule is for the subject.
 func (r *rule) includes(who *Subject) bool {
 	switch r.to.Type {
-	case settings.AudienceMember, settings.AudienceBackend:
+	case settings.AudienceMember, settings.AudienceBackend, settings.AudienceMembership:
 		return who.verified
 	case settings.AudienceClaim:
 		return who.verified && who.hasClaim(r.to.Claim, r.to.Values)

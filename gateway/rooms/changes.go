@@ -28,20 +28,11 @@ const (
 	checkEvery = 5 * time.Second
 	// askTimeout is so short that a gateway that hangs does not delay the next changes for a second.
 	askTimeout = 500 * time.Millisecond
-	// maxChanges limits the changes that are handled together, and maxRechecks the members.
-	maxChanges, maxRechecks = 1000, 200
+	// maxChanges limits the changes that are handled together.
+	maxChanges = 1000
 	// maxVersions is how many versions a gateway remembers.
 	maxVersions = 256
 )
-
-// Grants are the permissions that this gateway's connections hold because of memberships.
-type Grants interface {
-	// Members returns the members that are connected.
-	Members() []string
-	// Recheck makes a member's connections look up their memberships again. It does not block, and
-	// calls done once the results apply.
-	Recheck(member string, done func())
-}
 
 // A follower applies changes of memberships to this gateway's connections.
 //
@@ -51,9 +42,10 @@ type Grants interface {
 // changes, and checks all of its members again. That needs no knowledge of the other gateways, which
 // a long partition would take away.
 type follower struct {
-	opts    *Options
-	inboxes *inboxes
-	failed  func(operation string, err error) bool
+	opts     *Options
+	inboxes  *inboxes
+	rechecks rechecks
+	failed   func(operation string, err error) bool
 
 	applied, reloads  prometheus.Counter
 	committed, missed signal
@@ -67,14 +59,15 @@ type follower struct {
 
 // A batch has the changes that lead from one version to another.
 type batch struct {
-	After   int64                `json:"after"`
-	Version int64                `json:"version"`
-	Changes []archive.Membership `json:"changes"`
+	After   int64            `json:"after"`
+	Version int64            `json:"version"`
+	Changes []archive.Change `json:"changes"`
 }
 
 func newFollower(opts *Options, in *inboxes, failed func(string, error) bool, auto promauto.Factory) *follower {
 	f := &follower{
 		opts: opts, inboxes: in, failed: failed, committed: make(signal, 1), missed: make(signal, 1),
+		rechecks: rechecks{grants: opts.Grants, wake: make(signal, 1)},
 		versions: []int64{0}, // nothing was deleted yet
 		applied: auto.NewCounter(prometheus.CounterOpts{
 			Name: "starling_membership_changes_total", Help: "Added and removed memberships that this gateway has applied.",
@@ -115,9 +108,10 @@ func (r *Rooms) Polled(snapshot string) {
 func (f *follower) run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
+	running.Go(func() { f.rechecks.run(ctx) })
 	running.Go(func() {
 		for f.missed.await(ctx) {
-			f.reload(ctx)
+			f.reload()
 		}
 	})
 	running.Go(func() {
@@ -210,20 +204,11 @@ func (f *follower) apply(b batch) {
 	f.mu.Unlock()
 	f.applied.Add(float64(len(b.Changes)))
 	f.inboxes.changed(b.Changes)
-	if f.opts.Grants == nil {
-		return
-	}
-	members := make(map[string]bool)
-	for _, m := range b.Changes {
-		if !members[m.Member] {
-			members[m.Member] = true
-			f.opts.Grants.Recheck(m.Member, func() {})
-		}
-	}
+	f.rechecks.add(b.Changes)
 }
 
-// reload checks the memberships of all members again, a few at a time, so that joins need not wait.
-func (f *follower) reload(ctx context.Context) {
+// reload checks the memberships of all members again.
+func (f *follower) reload() {
 	var members []string
 	if f.opts.Grants != nil {
 		members = f.opts.Grants.Members()
@@ -234,14 +219,10 @@ func (f *follower) reload(ctx context.Context) {
 	f.reloads.Inc()
 	f.inboxes.touch(everything)
 	for some := range slices.Chunk(members, maxRechecks) {
-		done := make(signal, len(some))
+		var running sync.WaitGroup
 		for _, member := range some {
-			f.opts.Grants.Recheck(member, done.raise)
+			running.Go(func() { f.opts.Grants.Recheck(member, true) })
 		}
-		for range some {
-			if !done.await(ctx) {
-				return
-			}
-		}
+		running.Wait()
 	}
 }

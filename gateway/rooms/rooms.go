@@ -4,8 +4,9 @@
 // The database is the only source. Gateways keep no memberships, counts or previews, only which
 // connection watches which channel.
 //
-// Files: rooms.go changes and lists memberships, changes.go applies changes to connections,
-// inbox.go reads an inbox, watch.go says when to read it again, and notices.go sends notices.
+// Files: rooms.go changes and lists memberships, access.go looks them up, changes.go passes changes
+// to all gateways, inbox.go reads an inbox, watch.go says when to read it again, and notices.go
+// sends notices.
 package rooms
 
 import (
@@ -20,6 +21,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/mesh"
@@ -70,6 +72,7 @@ type Options struct {
 type Rooms struct {
 	opts    Options
 	errors  *prometheus.CounterVec
+	lookups *checks.Batcher[archive.Membership, bool]
 	changes *follower
 	inboxes *inboxes
 	notices *notifier
@@ -81,6 +84,7 @@ func New(ctx context.Context, opts Options) *Rooms {
 	r := &Rooms{opts: opts, errors: auto.NewCounterVec(prometheus.CounterOpts{
 		Name: "starling_rooms_errors_total", Help: "Failed database operations for memberships, inboxes and notices.",
 	}, []string{"operation"})}
+	r.lookups = r.newLookups(ctx)
 	r.inboxes = newInboxes(ctx, &r.opts, r.failed, auto)
 	r.changes = newFollower(&r.opts, r.inboxes, r.failed, auto)
 	r.notices = &notifier{opts: &r.opts, failed: r.failed, started: time.Now()}
@@ -94,6 +98,7 @@ func (r *Rooms) Run(ctx context.Context) {
 	running.Go(func() { r.inboxes.run(ctx) })
 	running.Go(func() { r.notices.run(ctx) })
 	running.Wait()
+	r.lookups.Wait()
 }
 
 // failed counts and logs an error of the database, and reports whether there is one.

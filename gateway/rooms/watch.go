@@ -161,6 +161,7 @@ func (w *Watcher) close() {
 	delete(in.due, w)
 	if box.watchers = without(box.watchers, w); len(box.watchers) == 0 {
 		in.setRooms(box, nil)
+		box.isLoaded = true // for a request that is still running
 		delete(in.byMember, box.member)
 		delete(in.stale, box)
 	}
@@ -272,7 +273,7 @@ func (in *inboxes) read(member, channel string) {
 }
 
 // changed reports memberships that were added or removed.
-func (in *inboxes) changed(list []archive.Membership) {
+func (in *inboxes) changed(list []archive.Change) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	for _, m := range list {

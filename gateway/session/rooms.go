@@ -2,11 +2,39 @@ package session
 
 import (
 	"context"
+	"slices"
 
 	"github.com/starling-realtime/starling/gateway/actions"
+	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/rooms"
 )
+
+// Memberships returns the grants that connections hold because of memberships. sessions is called
+// for each use, because the server needs the rooms first.
+func Memberships(sessions func() *Server) rooms.Grants { return membershipGrants(sessions) }
+
+type membershipGrants func() *Server
+
+// Members implements [rooms.Grants].
+func (server membershipGrants) Members() (members []string) {
+	for _, s := range server().sessions.all() {
+		members = append(members, s.member)
+	}
+	slices.Sort(members)
+	return slices.Compact(members)
+}
+
+// Recheck implements [rooms.Grants].
+func (server membershipGrants) Recheck(member string, mayHaveLost bool) {
+	server().Recheck(auth.FromMemberships, member, func(s *Session) {
+		if mayHaveLost {
+			s.End(protocol.CloseAtCapacity, "memberships have changed and cannot be checked: reconnect later")
+		} else {
+			s.refreshIn(refreshRetry)
+		}
+	})
+}
 
 // inbox sends entries of the member's inbox. From then on, the connection hears when they change.
 func (s *Session) inbox(r *protocol.Request) *protocol.Error {
@@ -36,7 +64,7 @@ func (s *Session) memberships(r *protocol.Request) *protocol.Error {
 	if s.server.opts.Rooms == nil {
 		return rooms.NoDatabase()
 	}
-	if err := s.client.AdmitMemberships(r.Channel); err != nil {
+	if err := s.client.AdmitQuery(auth.Presence, r.Channel); err != nil {
 		return err
 	}
 	id, query := r.ID, rooms.ListQuery{Channel: r.Channel, After: r.Cursor.Name, Limit: r.Limit}

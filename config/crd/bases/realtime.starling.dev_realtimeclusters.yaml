@@ -284,13 +284,15 @@ spec:
                             type:
                               description: |-
                                 type is Everyone (everyone who may connect), Member (members identified by a token), Claim
-                                (members whose token has one of the values in the claim) or Backend (checks.url says which of the
-                                rule's actions a member gets).
+                                (members whose token has one of the values in the claim), Backend (checks.url says which of the
+                                rule's actions a member gets) or Membership (members that belong to the channel in
+                                storage.postgres).
                               enum:
                               - Everyone
                               - Member
                               - Claim
                               - Backend
+                              - Membership
                               type: string
                             values:
                               description: values are the accepted values of the claim,
