@@ -48,7 +48,7 @@ type Config struct {
 	// before.
 	OnChange func(e *hub.Event, isOwn bool)
 	// OnTouch is called after a channel has got a message or a change, from any gateway, except for
-	// those about other messages. The channel is empty if any may have. It must not block.
+	// pieces and those about other messages. The channel is empty if any may have. It must not block.
 	OnTouch func(channel string)
 	// OnRead is called whenever a member has read more of a channel, on any gateway. It must not
 	// block.
