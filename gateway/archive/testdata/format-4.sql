@@ -262,7 +262,7 @@ CREATE TABLE starling.reads (
 );
 COMMENT ON TABLE starling.reads IS 'How far members have read channels';
 COMMENT ON COLUMN starling.reads.mid IS 'The last message that the member has read';
-INSERT INTO starling.expiry VALUES (0, '2023-11-14 22:13:20+00', '2023-11-14 22:13:20.009+00', NULL, 'cafbd862-c0db-4035-97d9-43c9d497581a');
+INSERT INTO starling.expiry VALUES (0, '2023-11-14 22:13:20+00', '2023-11-14 22:13:20.009+00', NULL, '8c020e44-34fd-49e0-9fda-8dccdcbba2cf');
 INSERT INTO starling.format VALUES (4, 1, 'chat', true, 65536);
 INSERT INTO starling.gaps VALUES ('2023-11-14 22:13:20+00', '2023-11-14 22:13:20.002+00');
 INSERT INTO starling.messages VALUES ('c-0', 'c', '2023-11-14 22:13:20+00', -9223372036854775807, 0, 'message', 'ann', NULL, '{"n": 0}', 0, NULL, NULL);
@@ -276,7 +276,7 @@ INSERT INTO starling.messages VALUES ('c-7', 'c', '2023-11-14 22:13:20.007+00', 
 INSERT INTO starling.messages VALUES ('c-8', 'c', '2023-11-14 22:13:20.008+00', -9223372036854775807, 8, 'message', 'ann', NULL, '{"n": 8}', 0, NULL, NULL);
 INSERT INTO starling.messages VALUES ('c-9', 'c', '2023-11-14 22:13:20.009+00', -9223372036854775807, 9, 'message', 'ann', NULL, '{"n": 9}', 0, NULL, NULL);
 INSERT INTO starling.owner VALUES ('default', true);
-INSERT INTO starling.progress OVERRIDING SYSTEM VALUE VALUES (1, '00066380-ab4a-441d-e23b-e6f13d30ad73', '2026-12-26 03:02:20.998997+00', true, '\x6c6f6773');
+INSERT INTO starling.progress OVERRIDING SYSTEM VALUE VALUES (1, '00066380-b3aa-1653-b544-1302a8c8f4f1', '2026-12-26 03:04:41.496185+00', true, '\x6c6f6773');
 SELECT pg_catalog.setval('starling.outbox_id_seq', 1, false);
 SELECT pg_catalog.setval('starling.progress_n_seq', 1, true);
 ALTER TABLE ONLY starling.changes
@@ -317,6 +317,7 @@ CREATE TRIGGER inserted AFTER INSERT ON starling.messages REFERENCING NEW TABLE 
 ALTER TABLE starling.messages ENABLE ALWAYS TRIGGER inserted;
 CREATE TRIGGER moved AFTER UPDATE OF at, channel ON starling.messages FOR EACH STATEMENT EXECUTE FUNCTION starling.note_old_messages();
 REVOKE ALL ON FUNCTION starling.add_member(channel text, member text) FROM PUBLIC;
+REVOKE ALL ON FUNCTION starling.check_name(kind text, name text) FROM PUBLIC;
 REVOKE ALL ON FUNCTION starling.note_old_messages() FROM PUBLIC;
 REVOKE ALL ON FUNCTION starling.publish(channel text, type text, payload anyelement, sender text) FROM PUBLIC;
 REVOKE ALL ON FUNCTION starling.publish(channel text, type text, payload text, sender text) FROM PUBLIC;
