@@ -12,30 +12,10 @@ import (
 	"syscall"
 )
 
-// run starts the cluster, runs a command and stops the cluster. With KUBECONFIG set,
-// it only runs the command.
-func (c *cluster) run(args []string) error {
-	args, err := commandLine(args)
-	if err != nil {
-		return err
-	}
-	if c.foreign() != "" {
-		progress("KUBECONFIG is set: using that cluster")
-		return attached(exec.Command(args[0], args[1:]...))
-	}
-	if err := c.start(true); err != nil {
-		return err
-	}
-	cmd := exec.Command(args[0], args[1:]...)
-	cmd.Env = c.environment()
-	return errors.Join(attached(cmd), c.down())
-}
-
 // exec runs a command in the cluster's network namespace.
 func (c *cluster) exec(args []string) error {
-	args, err := commandLine(args)
-	if err != nil {
-		return err
+	if len(args) < 2 || args[0] != "--" {
+		return errUsage
 	}
 	if c.foreign() != "" {
 		return errors.New("KUBECONFIG is set to another cluster, whose network is not accessible")
@@ -44,19 +24,9 @@ func (c *cluster) exec(args []string) error {
 	if err != nil {
 		return err
 	}
-	cmd := exec.Command("nsenter", append([]string{fmt.Sprintf("--net=/proc/%d/ns/net", pid), "--"}, args...)...)
+	cmd := exec.Command("nsenter", append([]string{fmt.Sprintf("--net=/proc/%d/ns/net", pid)}, args...)...)
 	cmd.Env = c.environment()
 	return attached(cmd)
-}
-
-func commandLine(args []string) ([]string, error) {
-	if len(args) > 0 && args[0] == "--" {
-		args = args[1:]
-	}
-	if len(args) == 0 {
-		return nil, errUsage
-	}
-	return args, nil
 }
 
 // environment returns the environment for commands. PATH contains kubectl.

@@ -15,7 +15,6 @@ type control struct {
 	*node
 	port string // of the API server, the same in the namespace and on the host, so that one kubeconfig works in both
 	*workers
-	exposed exposed
 }
 
 // runControl starts everything, reports progress through the inherited pipe, and returns when one
@@ -30,7 +29,7 @@ func runControl(c *cluster, args []string) error {
 	}
 	report := inherited(progressFD, "progress")
 	n := &node{programs: newPrograms(c, c.path("logs"), report), number: controlNode, nodes: nodes}
-	k := &control{node: n, port: args[0], workers: newWorkers(n.programs, nodes), exposed: exposed{}}
+	k := &control{node: n, port: args[0], workers: newWorkers(n.programs, nodes)}
 	listener, err := net.FileListener(inherited(listenerFD, "listener"))
 	if err != nil {
 		return fmt.Errorf("opening the inherited listener: %w", err)

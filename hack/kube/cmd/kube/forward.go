@@ -7,14 +7,16 @@ import (
 	"net"
 	"os"
 	"os/exec"
+	"strconv"
 	"sync"
+	"syscall"
 	"time"
 )
 
-// forward listens on the host and connects to a target inside the cluster. A socket belongs
-// to the network namespace in which it was opened, so the listener is passed to a process
-// in the cluster's namespace.
-func (c *cluster) forward(args []string) error {
+// expose forwards an address of the host to a target in the cluster, until that stops. A socket
+// belongs to the network namespace in which it was opened, so the listener is passed to a process in
+// the cluster's namespaces. That reads its target from a file, which a later call can replace.
+func (c *cluster) expose(args []string) error {
 	if len(args) != 2 {
 		return errUsage
 	}
@@ -22,35 +24,36 @@ func (c *cluster) forward(args []string) error {
 	if err != nil {
 		return err
 	}
-	file, err := listenerFile(args[0])
+	target := c.path("exposed-" + args[0])
+	if exists(target) {
+		return os.WriteFile(target, []byte(args[1]), 0o600)
+	}
+	socket, _, err := listen(args[0])
 	if err != nil {
 		return err
 	}
+	defer func() { _ = socket.Close() }()
 	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	progress("Forwarding %s to %s", args[0], args[1])
-	cmd := exec.Command("nsenter", fmt.Sprintf("--net=/proc/%d/ns/net", pid), "--", self, "_forward", args[1])
-	cmd.ExtraFiles = []*os.File{file}
-	var exit *exec.ExitError
-	if err := attached(cmd); err != nil && (!errors.As(err, &exit) || exit.ExitCode() >= 0) {
-		return err
-	}
-	// It was ended by a signal, which is the normal way.
-	return nil
+	cmd := exec.Command("nsenter", "--target", strconv.Itoa(pid), "--net", "--pid", "--", self, "_forward", target)
+	cmd.ExtraFiles, cmd.SysProcAttr = []*os.File{socket}, &syscall.SysProcAttr{Setsid: true}
+	return errors.Join(os.WriteFile(target, []byte(args[1]), 0o600), cmd.Start())
 }
 
-// listenerFile listens on an address of the host and returns the socket for another process.
-func listenerFile(address string) (*os.File, error) {
+// listen listens on an address of the host, and returns the socket for another process.
+func listen(address string) (socket *os.File, port int, err error) {
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
-		return nil, fmt.Errorf("listening on the host: %w", err)
+		return nil, 0, fmt.Errorf("listening on the host: %w", err)
 	}
 	defer func() { _ = listener.Close() }()
-	return listener.(*net.TCPListener).File()
+	socket, err = listener.(*net.TCPListener).File()
+	return socket, listener.Addr().(*net.TCPAddr).Port, err
 }
 
+// forwardInside is the process that expose starts, with the file that has the target.
 func forwardInside(args []string) error {
 	if len(args) != 1 {
 		return errUsage
@@ -59,7 +62,10 @@ func forwardInside(args []string) error {
 	if err != nil {
 		return err
 	}
-	forwardAll(listener, func() string { return args[0] })
+	forwardAll(listener, func() string {
+		target, _ := os.ReadFile(args[0]) // without it, the client is disconnected
+		return string(target)
+	})
 	return nil
 }
 

@@ -49,12 +49,3 @@ func (c *cluster) importImage(node, tarball string) error {
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = file, os.Stderr, os.Stderr
 	return cmd.Run()
 }
-
-// ctr runs ctr on the first node.
-func (c *cluster) ctr(args []string) error {
-	cmd, err := c.ctrCommand(nodeName(controlNode), args...)
-	if err != nil {
-		return err
-	}
-	return attached(cmd)
-}

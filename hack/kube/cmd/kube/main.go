@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"os/signal"
 	"runtime"
-	"slices"
 	"syscall"
 )
 
@@ -17,10 +16,9 @@ const usage = `usage: hack/kube/kube.sh COMMAND
   check                    check that this machine can run a cluster
   down                     stop the cluster and remove everything
   status                   show the nodes and pods
-  run -- COMMAND...        start the cluster, run a command with KUBECONFIG set, and stop the cluster
   exec -- COMMAND...       run a command in the cluster's network, where pods and Services are reachable
-  forward ADDRESS TARGET   forward an ADDRESS on the host to a TARGET in the cluster's network
-  expose ADDRESS TARGET    the same in the background; run it again to change the target
+  expose ADDRESS TARGET    forward an ADDRESS on the host to a TARGET in the cluster's network; run it again to
+                           change the target
   load TARBALL...          load images from docker or OCI archives on all nodes
   image TARBALL REF FILE[:PATH]...
                            write an image that contains only these files; the first is the entry point
@@ -28,11 +26,10 @@ const usage = `usage: hack/kube/kube.sh COMMAND
   node stop|start NAME     power a node off or on; it keeps its disk
   node cut|heal NAME       disconnect or reconnect a node's network
   node ctr NAME ARGS...    run ctr, the containerd client, on a node: tasks kill -s SIGKILL ID
-  ctr ARGS...              the same on node-1
   logs [NAME]              print the logs of all programs, or of one
 
 KUBE_NAME is the name of the cluster (default: "default"), and KUBE_NODES its number of nodes (default: 1).
-If KUBECONFIG is set, up and run use that cluster.
+If KUBECONFIG is set, up uses that cluster.
 `
 
 // errUsage is returned for invalid arguments.
@@ -56,8 +53,7 @@ func main() {
 	case errors.Is(err, errUsage):
 		fmt.Fprint(os.Stderr, usage)
 		os.Exit(2)
-	case errors.As(err, &exit) && exit.ExitCode() > 0 &&
-		slices.Contains([]string{"run", "exec", "ctr", "node"}, os.Args[1]):
+	case errors.As(err, &exit) && exit.ExitCode() > 0 && (os.Args[1] == "exec" || os.Args[1] == "node"):
 		os.Exit(exit.ExitCode())
 	default:
 		fmt.Fprintln(os.Stderr, "error:", err)
@@ -89,18 +85,12 @@ func command(name string, args []string) error {
 		return c.down()
 	case "status":
 		return c.status()
-	case "run":
-		return c.run(args)
 	case "exec":
 		return c.exec(args)
-	case "forward":
-		return c.forward(args)
 	case "expose":
 		return c.expose(args)
 	case "load":
 		return c.load(args)
-	case "ctr":
-		return c.ctr(args)
 	case "node":
 		return c.nodeCommand(args)
 	case "image":

@@ -19,18 +19,13 @@ const commandSocket = "/run/kube/commands.sock"
 const commandTimeout = 5 * time.Minute
 
 type request struct {
-	Command string `json:"command"` // list, stop, start, cut, heal or expose
+	Command string `json:"command"` // list, stop, start, cut or heal
 	Node    string `json:"node,omitempty"`
-	// Address and Target are only used by "expose".
-	Address string `json:"address,omitempty"`
-	Target  string `json:"target,omitempty"`
 }
 
 type response struct {
 	Error string       `json:"error,omitempty"`
 	Nodes []nodeStatus `json:"nodes"`
-	// NeedsListener asks for a socket, because only a process on the host's network can open it.
-	NeedsListener bool `json:"needsListener,omitempty"`
 }
 
 // nodeStatus is a line of "node list".
@@ -54,26 +49,24 @@ func (k *control) listen(context.Context) error {
 				k.fail(fmt.Errorf("accepting commands: %w", err))
 				return
 			}
-			go k.serve(conn.(*net.UnixConn))
+			go k.serve(conn)
 		}
 	}()
 	return nil
 }
 
-// serve handles one request. A socket may be attached to it.
-func (k *control) serve(conn *net.UnixConn) {
+// serve handles one request.
+func (k *control) serve(conn net.Conn) {
 	defer func() { _ = conn.Close() }()
 	_ = conn.SetDeadline(time.Now().Add(2 * commandTimeout))
-	asked, listener, err := receive(conn)
-	if err != nil {
+	var asked request
+	if json.NewDecoder(conn).Decode(&asked) != nil {
 		return
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	var answer response
-	if asked.Command == "expose" {
-		answer.NeedsListener = !k.exposed.set(asked.Address, asked.Target, listener)
-	} else if err := k.do(asked); err != nil {
+	if err := k.do(asked); err != nil {
 		answer.Error = err.Error()
 	}
 	answer.Nodes = k.statuses()
@@ -123,8 +116,8 @@ func (k *control) do(asked request) error {
 	return nil
 }
 
-// ask sends a command and an optional file to the running cluster.
-func (c *cluster) ask(asked request, file *os.File) (response, error) {
+// ask sends a command to the running cluster.
+func (c *cluster) ask(asked request) (response, error) {
 	if c.foreign() != "" {
 		return response{}, errors.New("KUBECONFIG is set to another cluster, whose nodes are not accessible")
 	}
@@ -138,7 +131,7 @@ func (c *cluster) ask(asked request, file *os.File) (response, error) {
 	}
 	defer func() { _ = conn.Close() }()
 	var answer response
-	if err := errors.Join(send(conn.(*net.UnixConn), asked, file), json.NewDecoder(conn).Decode(&answer)); err != nil {
+	if err := errors.Join(json.NewEncoder(conn).Encode(asked), json.NewDecoder(conn).Decode(&answer)); err != nil {
 		return response{}, fmt.Errorf("sending a command to the cluster: %w", err)
 	}
 	if answer.Error != "" {
@@ -149,7 +142,7 @@ func (c *cluster) ask(asked request, file *os.File) (response, error) {
 
 // allNodes returns the state of every node.
 func (c *cluster) allNodes() ([]nodeStatus, error) {
-	answer, err := c.ask(request{Command: "list"}, nil)
+	answer, err := c.ask(request{Command: "list"})
 	return answer.Nodes, err
 }
 
@@ -169,7 +162,7 @@ func (c *cluster) nodeCommand(args []string) error {
 		}
 		return attached(cmd)
 	case len(args) == 2 && slices.Contains([]string{"stop", "start", "cut", "heal"}, args[0]):
-		_, err := c.ask(request{Command: args[0], Node: args[1]}, nil)
+		_, err := c.ask(request{Command: args[0], Node: args[1]})
 		return err
 	}
 	return errUsage

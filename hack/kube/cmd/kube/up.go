@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -26,7 +25,7 @@ func (c *cluster) up() error {
 		fmt.Println(foreign)
 		return nil
 	}
-	if err := c.start(false); err != nil {
+	if err := c.start(); err != nil {
 		return err
 	}
 	fmt.Println(c.kubeconfig())
@@ -41,8 +40,8 @@ func (c *cluster) foreign() string {
 	return ""
 }
 
-// start starts the cluster. If it is tied, it ends with this process, even after a SIGKILL.
-func (c *cluster) start(tied bool) error {
+// start starts the cluster.
+func (c *cluster) start() error {
 	wanted, err := nodesWanted(os.Getenv("KUBE_NODES"))
 	if err != nil {
 		return err
@@ -56,10 +55,6 @@ func (c *cluster) start(tied bool) error {
 	}
 	defer func() { _ = lock.Close() }()
 	if c.init() != 0 && c.ready() {
-		if tied {
-			return fmt.Errorf("cluster %q is already running: "+
-				"stop it with \"down\", or set KUBE_NAME to start another one", c.name)
-		}
 		if has := c.nodes(); wanted != 0 && wanted != has {
 			return fmt.Errorf("cluster %q is already running with %d nodes, not %d: "+
 				"stop it with \"down\", or set KUBE_NAME to start another one", c.name, has, wanted)
@@ -76,7 +71,7 @@ func (c *cluster) start(tied bool) error {
 	if err := c.install(); err != nil {
 		return err
 	}
-	if err := c.launch(tied, max(wanted, 1)); err != nil {
+	if err := c.launch(max(wanted, 1)); err != nil {
 		c.dump()
 		kept := c.keepLogs()
 		return errors.Join(fmt.Errorf("starting the cluster: %w (see the logs in %s)", err, kept), c.reap())
@@ -85,13 +80,8 @@ func (c *cluster) start(tied bool) error {
 }
 
 // launch starts the first process of the namespaces and waits until the cluster is ready.
-func (c *cluster) launch(tied bool, nodes int) error {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return fmt.Errorf("listening for clients of the API server: %w", err)
-	}
-	defer func() { _ = listener.Close() }()
-	socket, err := listener.(*net.TCPListener).File()
+func (c *cluster) launch(nodes int) error {
+	socket, port, err := listen("127.0.0.1:0") // for clients of the API server
 	if err != nil {
 		return err
 	}
@@ -107,15 +97,12 @@ func (c *cluster) launch(tied bool, nodes int) error {
 	}
 	defer func() { _ = log.Close() }()
 
-	port := strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
-	cmd := exec.Command("/proc/self/exe", "_init", "2", nodeName(controlNode), "_control", port, strconv.Itoa(nodes))
+	cmd := exec.Command("/proc/self/exe",
+		"_init", "2", nodeName(controlNode), "_control", strconv.Itoa(port), strconv.Itoa(nodes))
 	cmd.Dir = "/"
 	cmd.Stdout, cmd.Stderr = log, log
 	cmd.ExtraFiles = []*os.File{write, socket}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Cloneflags: namespaces}
-	if tied {
-		cmd.SysProcAttr.Pdeathsig = syscall.SIGKILL
-	}
 	err = cmd.Start()
 	_ = write.Close()
 	if err != nil {
