@@ -211,7 +211,8 @@ expose() {
   local service
   service=$("$kubectl" get service chat-gateway -o 'jsonpath={.spec.clusterIP}')
   $kube expose "127.0.0.1:$port" "$service:80"
-  await_page
+  curl --silent --fail --noproxy '*' --retry 60 --retry-delay 1 --retry-all-errors --output /dev/null \
+    "http://127.0.0.1:$port" || die "the page on 127.0.0.1:$port does not respond"
   say "Ready: http://127.0.0.1:$port
 
 Open it in two windows and chat. Then try these commands. Nobody will see you leave:
@@ -222,24 +223,6 @@ Open it in two windows and chat. Then try these commands. Nobody will see you le
     kubectl delete pod --wait=false \"\$(kubectl get pods -o name | head -n 1)\"
 
 To remove everything, run make demo-down."
-}
-
-await_page() {
-  local line="" i
-  for ((i = 0; i < 60; i++)); do
-    line=$(page || true)
-    case $line in *" 200 "*) return 0 ;; esac
-    sleep 1
-  done
-  die "the page on 127.0.0.1:$port does not respond: ${line:-no response}"
-}
-
-# page requests the page and prints the status line of the response.
-page() {
-  exec 3<>"/dev/tcp/127.0.0.1/$port" || return 1
-  printf 'GET / HTTP/1.1\r\nHost: 127.0.0.1:%s\r\nConnection: close\r\n\r\n' "$port" >&3
-  head -n 1 <&3
-  exec 3>&-
 }
 
 # remove_objects deletes the demo's objects from a cluster that it has not started. Its operator stays

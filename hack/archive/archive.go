@@ -18,10 +18,10 @@ import (
 
 // An archive contains a program for one platform.
 type archive struct {
-	os, arch string
-	// file is the name of the archive, program the program's name in it, and sum the
+	OS, Arch string
+	// File is the name of the archive, Program the program's name in it, and Sum the
 	// archive's SHA-256.
-	file, program, sum string
+	File, Program, Sum string
 }
 
 // A member is a file in an archive.
@@ -42,21 +42,21 @@ func pack(path string, license []byte, folder string) (archive, error) {
 	if err != nil {
 		return archive{}, fmt.Errorf("reading a program: %w", err)
 	}
-	a := archive{os: system, arch: arch, program: filepath.Base(path)}
-	a.file = strings.TrimSuffix(a.program, ".exe") + "-" + platform
+	a := archive{OS: system, Arch: arch, Program: filepath.Base(path)}
+	a.File = strings.TrimSuffix(a.Program, ".exe") + "-" + platform
 	compress, packed := tarball, new(bytes.Buffer)
 	if system == "windows" {
-		a.file += ".zip"
+		a.File += ".zip"
 		compress = zipped
 	} else {
-		a.file += ".tar.gz"
+		a.File += ".tar.gz"
 	}
-	if err := compress(packed, []member{{a.program, 0o755, content}, {"LICENSE", 0o644, license}}); err != nil {
-		return archive{}, fmt.Errorf("packing %s: %w", a.file, err)
+	if err := compress(packed, []member{{a.Program, 0o755, content}, {"LICENSE", 0o644, license}}); err != nil {
+		return archive{}, fmt.Errorf("packing %s: %w", a.File, err)
 	}
 	sum := sha256.Sum256(packed.Bytes())
-	a.sum = hex.EncodeToString(sum[:])
-	return a, write(folder, a.file, packed.Bytes())
+	a.Sum = hex.EncodeToString(sum[:])
+	return a, write(folder, a.File, packed.Bytes())
 }
 
 func tarball(w io.Writer, members []member) error {

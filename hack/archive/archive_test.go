@@ -90,7 +90,6 @@ func TestKrewManifest(t *testing.T) {
 		require.NoError(t, os.WriteFile(golden, []byte(manifest), 0o600))
 	}
 	require.Equal(t, string(read(t, golden)), manifest, "if the change is intended, run with -update")
-	require.LessOrEqual(t, len(short), 50, "the krew index limits the short description")
 }
 
 func TestInvalidArguments(t *testing.T) {

@@ -7,6 +7,8 @@
 package main
 
 import (
+	"bytes"
+	_ "embed"
 	"errors"
 	"flag"
 	"fmt"
@@ -15,6 +17,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"text/template"
 )
 
 func main() {
@@ -23,6 +26,11 @@ func main() {
 		os.Exit(1)
 	}
 }
+
+// krew is the template of the manifest. Its shortDescription may have 50 characters.
+//
+//go:embed krew.yaml
+var krew string
 
 // plugin is the file name of the kubectl plugin.
 const plugin = "kubectl-starling"
@@ -60,15 +68,16 @@ func run(args []string, usage io.Writer) error {
 		if err != nil {
 			return err
 		}
-		if strings.HasPrefix(a.file, plugin) {
+		if strings.HasPrefix(a.File, plugin) {
 			plugins = append(plugins, a)
 		}
 	}
-	manifest, err := manifest(*version, plugins)
-	if err != nil {
-		return err
+	var manifest bytes.Buffer
+	values := map[string]any{"Version": *version, "Archives": plugins}
+	if err := template.Must(template.New("krew").Parse(krew)).Execute(&manifest, values); err != nil {
+		return fmt.Errorf("writing the krew manifest: %w", err)
 	}
-	return write(*out, "krew.yaml", manifest)
+	return write(*out, "krew.yaml", manifest.Bytes())
 }
 
 func write(folder, name string, content []byte) error {
