@@ -3,11 +3,11 @@ package gateway
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
+	"math/rand/v2"
 	"os"
 	"strconv"
 	"sync/atomic"
@@ -443,16 +443,8 @@ func nodeName(cfg Config) string {
 	return "gateway"
 }
 
-func randomBoot() hub.Boot {
-	var b [8]byte
-	for {
-		// crypto/rand.Read never returns an error.
-		_, _ = rand.Read(b[:])
-		if boot := hub.Boot(binary.BigEndian.Uint64(b[:])); boot != 0 {
-			return boot
-		}
-	}
-}
+// randomBoot never returns 0.
+func randomBoot() hub.Boot { return hub.Boot(1 + rand.Uint64N(math.MaxUint64)) }
 
 // An idSource creates short IDs for connections and messages. They start with the boot ID, so they
 // are unique across all gateways and restarts.

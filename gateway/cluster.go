@@ -2,11 +2,13 @@ package gateway
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
 	"net/netip"
 	"strconv"
+	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -142,14 +144,10 @@ func meshConfig(host ClusterHost) (mesh.Config, error) {
 
 // parseBind parses the listen address. Without a host, it means all addresses.
 func parseBind(s string) (netip.AddrPort, error) {
-	host, port, err := splitPort(s)
-	if err != nil {
-		return netip.AddrPort{}, err
+	if strings.HasPrefix(s, ":") {
+		s = "0.0.0.0" + s
 	}
-	if host == "" {
-		return netip.AddrPortFrom(netip.IPv4Unspecified(), port), nil
-	}
-	return lookupOne(host, port)
+	return resolve(s)
 }
 
 // parseAdvertise parses a host or host:port. It may be empty.
@@ -157,36 +155,20 @@ func parseAdvertise(s string, port uint16) (netip.AddrPort, error) {
 	if s == "" {
 		return netip.AddrPort{}, nil
 	}
-	if host, ownPort, err := splitPort(s); err == nil {
-		return lookupOne(host, ownPort)
+	if _, _, err := net.SplitHostPort(s); err != nil {
+		s = net.JoinHostPort(s, strconv.Itoa(int(port)))
 	}
-	return lookupOne(s, port)
+	return resolve(s)
 }
 
-func splitPort(s string) (host string, port uint16, err error) {
-	host, text, err := net.SplitHostPort(s)
+// resolve resolves host:port to a single address.
+func resolve(s string) (netip.AddrPort, error) {
+	found, err := net.ResolveTCPAddr("tcp", s)
+	if err == nil && found.IP == nil {
+		err = errors.New("must have a host")
+	}
 	if err != nil {
-		return "", 0, fmt.Errorf("parse %q: %w", s, err)
+		return netip.AddrPort{}, fmt.Errorf("resolve %q: %w", s, err)
 	}
-	n, err := strconv.ParseUint(text, 10, 16)
-	if err != nil {
-		return "", 0, fmt.Errorf("parse port of %q: %w", s, err)
-	}
-	return host, uint16(n), nil
-}
-
-// lookupOne resolves a host to a single address.
-func lookupOne(host string, port uint16) (netip.AddrPort, error) {
-	if a, err := netip.ParseAddr(host); err == nil {
-		return netip.AddrPortFrom(a.Unmap(), port), nil
-	}
-	found, err := net.ResolveIPAddr("ip", host)
-	if err != nil {
-		return netip.AddrPort{}, fmt.Errorf("resolve %q: %w", host, err)
-	}
-	a, ok := netip.AddrFromSlice(found.IP)
-	if !ok {
-		return netip.AddrPort{}, fmt.Errorf("resolve %q: invalid address %v", host, found)
-	}
-	return netip.AddrPortFrom(a.Unmap(), port), nil
+	return netip.AddrPortFrom(found.AddrPort().Addr().Unmap(), uint16(found.Port)), nil
 }

@@ -182,7 +182,7 @@ func TestRunRefusesBadSettings(t *testing.T) {
 func TestNewMeshRefusesBadSettings(t *testing.T) {
 	for want, edit := range map[string]func(*gateway.Config){
 		"--mesh-listen: ":                      func(c *gateway.Config) { c.MeshListen = "7946" },
-		`--mesh-advertise: resolve "no..host"`: func(c *gateway.Config) { c.MeshAdvertise = "no..host" },
+		`--mesh-advertise: resolve "no..host:`: func(c *gateway.Config) { c.MeshAdvertise = "no..host" },
 		"create mesh: ":                        func(*gateway.Config) {}, // without keys
 	} {
 		c := valid()

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"bytes"
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -90,11 +89,7 @@ func (a *Admin) postUIDrain(w http.ResponseWriter, r *http.Request) {
 
 // handleDrain handles [askDrain]. Like drains started with POST /drain, the drain cancels itself
 // unless it is renewed.
-func (a *Admin) handleDrain(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q drainRequest
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, fmt.Errorf("decode request: %w", err)
-	}
+func (a *Admin) handleDrain(q drainRequest) drainReply {
 	var answer drainReply
 	switch {
 	case q.Boot != a.opts.Boot.String():
@@ -106,10 +101,10 @@ func (a *Admin) handleDrain(_ context.Context, _ string, body []byte) ([]byte, e
 		}
 	default:
 		request := drain.Request{Reason: dashboardReason, Lease: defaultLease}
-		a.opts.Drainer.Start(a.ctx, request) //nolint:contextcheck // the drain outlives the request
+		a.opts.Drainer.Start(a.ctx, request)
 		answer.Done = true
 	}
-	return json.Marshal(answer)
+	return answer
 }
 
 // postUIDisconnect closes a member's connections on all gateways.

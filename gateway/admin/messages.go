@@ -3,8 +3,6 @@ package admin
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"fmt"
 	"net/http"
 	"slices"
 
@@ -27,12 +25,8 @@ type messagesReply struct {
 }
 
 // handleMessages handles [askMessages].
-func (a *Admin) handleMessages(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q messagesRequest
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, fmt.Errorf("decode request: %w", err)
-	}
-	return json.Marshal(messagesReply{Messages: a.opts.Recent.Watch(q.Channel)})
+func (a *Admin) handleMessages(q messagesRequest) messagesReply {
+	return messagesReply{Messages: a.opts.Recent.Watch(q.Channel)}
 }
 
 // messages returns the latest messages of a channel from its history and all gateways, oldest

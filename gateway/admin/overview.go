@@ -23,12 +23,8 @@ type overviewRequest struct {
 }
 
 // handleOverview handles [askOverview].
-func (a *Admin) handleOverview(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q overviewRequest
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, fmt.Errorf("decode request: %w", err)
-	}
-	return json.Marshal(a.opts.Describe(q.Since))
+func (a *Admin) handleOverview(q overviewRequest) overview.Gateway {
+	return a.opts.Describe(q.Since)
 }
 
 // overview collects the state of all gateways, for up to [overviewWait].

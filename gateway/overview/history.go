@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
@@ -11,50 +12,31 @@ const HistorySteps = 120
 // A History stores the latest steps. The zero value is empty. It is safe for concurrent use.
 type History struct {
 	mu    sync.Mutex
-	steps [HistorySteps]Step
-	next  int
-	full  bool
+	steps []Step
 }
 
 // Add adds a step. A full history drops the oldest one.
 func (h *History) Add(s Step) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.steps[h.next] = s
-	h.next++
-	if h.next == HistorySteps {
-		h.next, h.full = 0, true
-	}
+	h.steps = append(h.steps[max(0, len(h.steps)+1-HistorySteps):], s)
 }
 
 // Since returns the steps that ended after a time in Unix seconds, oldest first.
 func (h *History) Since(at int64) []Step {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	var out []Step
-	take := func(steps []Step) {
-		for _, s := range steps {
-			if s.At > at {
-				out = append(out, s)
-			}
-		}
-	}
-	if h.full {
-		take(h.steps[h.next:])
-	}
-	take(h.steps[:h.next])
-	return out
+	return slices.DeleteFunc(slices.Clone(h.steps), func(s Step) bool { return s.At <= at })
 }
 
 // Last returns the latest step, or nil.
 func (h *History) Last() *Step {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.next == 0 && !h.full {
+	if len(h.steps) == 0 {
 		return nil
 	}
-	last := h.steps[(h.next+HistorySteps-1)%HistorySteps]
-	return &last
+	return new(h.steps[len(h.steps)-1])
 }
 
 // Quantile returns the quantile q of a histogram, interpolated linearly within a bucket, and false

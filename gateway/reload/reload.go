@@ -15,6 +15,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 const (
@@ -107,15 +109,8 @@ func (f *Files[T]) Run(ctx context.Context, logger *slog.Logger) {
 	if len(f.paths) == 0 {
 		return
 	}
-	ticker := time.NewTicker(Interval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-			f.checkAndLog(logger)
-		}
+	for sleep.For(ctx, Interval) {
+		f.checkAndLog(logger)
 	}
 }
 

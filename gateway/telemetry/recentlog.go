@@ -1,12 +1,13 @@
 package telemetry
 
 import (
-	"context"
-	"fmt"
 	"log/slog"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/clip"
 	"github.com/starling-realtime/starling/gateway/overview"
@@ -54,73 +55,25 @@ func (r *RecentLogs) add(e overview.Entry) {
 
 // Handler returns a handler that passes everything to next and keeps warnings and errors.
 func (r *RecentLogs) Handler(next slog.Handler) slog.Handler {
-	return &recentHandler{logs: r, next: next}
+	return slog.NewMultiHandler(next, slog.NewTextHandler((*recentWriter)(r), &slog.HandlerOptions{Level: slog.LevelWarn}))
 }
 
-type recentHandler struct {
-	logs   *RecentLogs
-	next   slog.Handler
-	attrs  string // from WithAttrs, as text
-	groups string // from WithGroup, as a prefix of names
-}
+// A recentWriter makes an entry of each line of a [slog.TextHandler].
+type recentWriter RecentLogs
 
-// Enabled implements [slog.Handler].
-func (h *recentHandler) Enabled(ctx context.Context, level slog.Level) bool {
-	return level >= slog.LevelWarn || h.next.Enabled(ctx, level)
-}
+var logLine = regexp.MustCompile(`^(?:time=\S+ )?level=(\S+) msg=("(?:[^"\\]|\\.)*"|\S*) ?`)
 
-// Handle implements [slog.Handler].
-func (h *recentHandler) Handle(ctx context.Context, record slog.Record) error {
-	if record.Level >= slog.LevelWarn {
-		var detail strings.Builder
-		detail.WriteString(h.attrs)
-		record.Attrs(func(a slog.Attr) bool {
-			writeAttr(&detail, h.groups, a)
-			return detail.Len() < maxLogText
-		})
-		h.logs.add(overview.Entry{
-			At: record.Time.UTC(), Level: strings.ToLower(record.Level.String()), Count: 1,
-			Message: clip.Text(record.Message, maxLogText),
-			Detail:  clip.Text(strings.TrimSpace(detail.String()), maxLogText),
-		})
-	}
-	if !h.next.Enabled(ctx, record.Level) {
-		return nil
-	}
-	return h.next.Handle(ctx, record)
-}
-
-// WithAttrs implements [slog.Handler].
-func (h *recentHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	var text strings.Builder
-	text.WriteString(h.attrs)
-	for _, a := range attrs {
-		writeAttr(&text, h.groups, a)
-	}
-	return &recentHandler{logs: h.logs, next: h.next.WithAttrs(attrs), attrs: text.String(), groups: h.groups}
-}
-
-// WithGroup implements [slog.Handler].
-func (h *recentHandler) WithGroup(name string) slog.Handler {
-	groups := h.groups
-	if name != "" {
-		groups += name + "."
-	}
-	return &recentHandler{logs: h.logs, next: h.next.WithGroup(name), attrs: h.attrs, groups: groups}
-}
-
-// writeAttr appends " name=value". It quotes values with spaces.
-func writeAttr(out *strings.Builder, groups string, a slog.Attr) {
-	value := a.Value.Resolve()
-	if value.Kind() == slog.KindGroup {
-		for _, inner := range value.Group() {
-			writeAttr(out, groups+a.Key+".", inner)
+// Write implements [io.Writer].
+func (w *recentWriter) Write(line []byte) (int, error) {
+	if m := logLine.FindSubmatch(line); m != nil {
+		message, err := strconv.Unquote(string(m[2]))
+		if err != nil { // a single word has no quotes
+			message = string(m[2])
 		}
-		return
+		(*RecentLogs)(w).add(overview.Entry{
+			At: time.Now().UTC(), Level: strings.ToLower(string(m[1])), Count: 1, Message: clip.Text(message, maxLogText),
+			Detail: clip.Text(strings.TrimSpace(string(line[len(m[0]):])), maxLogText),
+		})
 	}
-	text := value.String()
-	if strings.ContainsAny(text, " \"\n\t") {
-		text = fmt.Sprintf("%q", text)
-	}
-	fmt.Fprintf(out, " %s%s=%s", groups, a.Key, text)
+	return len(line), nil
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/transport"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // Config configures a [Discovery]. All fields except Join and Registerer are required.
@@ -121,7 +122,7 @@ func New(cfg Config) (*Discovery, error) {
 	}
 	d.gossipKeys = ring
 	if cfg.Registerer != nil {
-		cfg.Registerer.MustRegister((*collector)(d))
+		cfg.Registerer.MustRegister(meter.Reader(d.scrape))
 	}
 	return d, nil
 }

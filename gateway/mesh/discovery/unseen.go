@@ -6,10 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/starling-realtime/starling/gateway/codec"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/meter"
 )
 
 // LocalState implements [memberlist.Delegate]. It returns this boot and those that it hears, 16
@@ -81,30 +80,15 @@ func (d *Discovery) unseenBy(known []Gateway) map[hub.Boot][]hub.Boot {
 	return maps.Clone(d.unseen)
 }
 
-var (
-	unseenDesc = prometheus.NewDesc("starling_mesh_unseen_peers",
-		"Gateways that a peer is connected to and this gateway is not. The maximum over all peers.", nil, nil)
-	refusedDesc = prometheus.NewDesc("starling_mesh_refused_gateways",
-		"Gateways that answer but that this one cannot connect to, by reason, such as bad_key for other mesh keys.",
-		[]string{"reason"}, nil)
-)
-
-// A collector reads the gauges.
-type collector Discovery
-
-// Describe implements [prometheus.Collector].
-func (c *collector) Describe(ch chan<- *prometheus.Desc) {
-	ch <- unseenDesc
-	ch <- refusedDesc
-}
-
-// Collect implements [prometheus.Collector].
-func (c *collector) Collect(ch chan<- prometheus.Metric) {
-	d, most := (*Discovery)(c), 0
+func (d *Discovery) scrape(s meter.Scrape) {
+	most := 0
 	for _, boots := range d.unseenBy(d.cfg.Host.Gateways()) {
 		most = max(most, len(boots))
 	}
-	ch <- prometheus.MustNewConstMetric(unseenDesc, prometheus.GaugeValue, float64(most))
+	s.Gauge("starling_mesh_unseen_peers",
+		"Gateways that a peer is connected to and this gateway is not. The maximum over all peers.", float64(most))
+	refused := s.Gauges("starling_mesh_refused_gateways",
+		"Gateways that answer but that this one cannot connect to, by reason, such as bad_key for other mesh keys.", "reason")
 	reasons := make(map[string]int)
 	for _, r := range d.Refusals() {
 		if r.Reason != "" {
@@ -112,6 +96,6 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 		}
 	}
 	for reason, n := range reasons {
-		ch <- prometheus.MustNewConstMetric(refusedDesc, prometheus.GaugeValue, float64(n), reason)
+		refused(float64(n), reason)
 	}
 }

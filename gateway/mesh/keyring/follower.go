@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/gateway/reload"
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 const defaultInterval = 2 * time.Second
@@ -78,15 +79,8 @@ func NewFollower(cfg FollowerConfig) *Follower {
 
 // Run follows the file until ctx is done. It must not run more than once at a time.
 func (f *Follower) Run(ctx context.Context) {
-	ticker := time.NewTicker(f.cfg.Interval)
-	defer ticker.Stop()
-	for {
+	for f.update(); sleep.For(ctx, f.cfg.Interval); {
 		f.update()
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return
-		}
 	}
 }
 

@@ -33,11 +33,11 @@ const (
 	DropTooMany DropReason = "too_many"
 )
 
-// accept serves incoming streams until inner has shut down.
+// accept serves incoming streams until the NetTransport has shut down.
 func (t *Transport) accept() {
 	for {
 		select {
-		case conn := <-t.inner.StreamCh():
+		case conn := <-t.NetTransport.StreamCh():
 			t.running.Go(func() { t.Serve(conn) })
 		case <-t.innerDone:
 			return

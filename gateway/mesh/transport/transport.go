@@ -62,8 +62,8 @@ func (c *Config) complete() error {
 
 // A Transport is a [memberlist.NodeAwareTransport]. All methods are safe for concurrent use.
 type Transport struct {
+	*memberlist.NetTransport
 	cfg     Config
-	inner   *memberlist.NetTransport
 	pending *pending.Set
 	// streams passes memberlist its streams.
 	streams chan net.Conn
@@ -72,7 +72,7 @@ type Transport struct {
 	cancel context.CancelFunc
 	// running counts the accept loop and the goroutine of each stream.
 	running sync.WaitGroup
-	// innerDone is closed when inner has shut down.
+	// innerDone is closed when the NetTransport has shut down.
 	innerDone chan struct{}
 	shutdown  sync.Once
 }
@@ -89,11 +89,11 @@ func New(cfg Config) (*Transport, error) {
 		return nil, err
 	}
 	t := &Transport{
-		cfg:       cfg,
-		inner:     inner,
-		pending:   pending.NewSet(cfg.MaxPending),
-		streams:   make(chan net.Conn),
-		innerDone: make(chan struct{}),
+		cfg:          cfg,
+		NetTransport: inner,
+		pending:      pending.NewSet(cfg.MaxPending),
+		streams:      make(chan net.Conn),
+		innerDone:    make(chan struct{}),
 	}
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	t.running.Go(t.accept)
@@ -135,7 +135,7 @@ func (t *Transport) Shutdown() error {
 		t.pending.Close()
 		var drain sync.WaitGroup
 		drain.Go(t.discardPackets)
-		err = t.inner.Shutdown()
+		err = t.NetTransport.Shutdown()
 		close(t.innerDone)
 		drain.Wait()
 	})
@@ -143,11 +143,11 @@ func (t *Transport) Shutdown() error {
 	return err
 }
 
-// discardPackets unblocks inner's packet listener, which cannot end while it delivers a packet.
+// discardPackets unblocks the NetTransport's packet listener, which cannot end while it delivers a packet.
 func (t *Transport) discardPackets() {
 	for {
 		select {
-		case <-t.inner.PacketCh():
+		case <-t.PacketCh():
 		case <-t.innerDone:
 			return
 		}
@@ -161,7 +161,7 @@ func (t *Transport) Addr() netip.AddrPort {
 	if !addr.IsValid() {
 		addr = netip.IPv6Unspecified()
 	}
-	return netip.AddrPortFrom(addr, uint16(t.inner.GetAutoBindPort()))
+	return netip.AddrPortFrom(addr, uint16(t.GetAutoBindPort()))
 }
 
 // FinalAdvertiseAddr implements [memberlist.Transport]. Without an ip, it returns the bound
@@ -174,7 +174,7 @@ func (t *Transport) FinalAdvertiseAddr(ip string, port int) (net.IP, int, error)
 			return nil, 0, fmt.Errorf("advertise address %q must be an IP address: %w", ip, err)
 		}
 		if port == 0 {
-			port = t.inner.GetAutoBindPort()
+			port = t.GetAutoBindPort()
 		}
 		return addr.Unmap().AsSlice(), port, nil
 	}
@@ -189,7 +189,7 @@ func (t *Transport) FinalAdvertiseAddr(ip string, port int) (net.IP, int, error)
 	if err != nil {
 		return nil, 0, err
 	}
-	return best.AsSlice(), t.inner.GetAutoBindPort(), nil
+	return best.AsSlice(), t.GetAutoBindPort(), nil
 }
 
 // pickAdvertise returns the first address with the highest rank.
@@ -223,29 +223,6 @@ func advertiseRank(addr netip.Addr) int {
 	default:
 		return 1
 	}
-}
-
-// WriteTo implements [memberlist.Transport].
-func (t *Transport) WriteTo(b []byte, addr string) (time.Time, error) {
-	return t.inner.WriteTo(b, addr)
-}
-
-// WriteToAddress implements [memberlist.NodeAwareTransport].
-func (t *Transport) WriteToAddress(b []byte, addr memberlist.Address) (time.Time, error) {
-	return t.inner.WriteToAddress(b, addr)
-}
-
-// PacketCh implements [memberlist.Transport].
-func (t *Transport) PacketCh() <-chan *memberlist.Packet { return t.inner.PacketCh() }
-
-// DialTimeout implements [memberlist.Transport].
-func (t *Transport) DialTimeout(addr string, timeout time.Duration) (net.Conn, error) {
-	return t.inner.DialTimeout(addr, timeout)
-}
-
-// DialAddressTimeout implements [memberlist.NodeAwareTransport].
-func (t *Transport) DialAddressTimeout(addr memberlist.Address, timeout time.Duration) (net.Conn, error) {
-	return t.inner.DialAddressTimeout(addr, timeout)
 }
 
 // StreamCh implements [memberlist.Transport]. It yields memberlist's streams only.
