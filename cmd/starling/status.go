@@ -15,6 +15,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/starling-realtime/starling/gateway/reload"
+	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/internal/statusview"
 )
 
@@ -118,9 +119,7 @@ func (f *statusFlags) refresh(ctx context.Context, std streams, show func(io.Wri
 	if out, ok := std.out.(*os.File); ok && term.IsTerminal(int(out.Fd())) {
 		before, after = "\x1b[H\x1b[J", ""
 	}
-	ticker := time.NewTicker(f.every)
-	defer ticker.Stop()
-	for {
+	for pause := time.Duration(0); sleep.For(ctx, pause); pause = f.every {
 		var text bytes.Buffer
 		if err := show(&text); err != nil && ctx.Err() == nil {
 			fmt.Fprintf(&text, "starling: %v\n", err)
@@ -131,12 +130,8 @@ func (f *statusFlags) refresh(ctx context.Context, std streams, show func(io.Wri
 		if _, err := fmt.Fprint(std.out, before, text.String(), after); err != nil {
 			return err
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return nil
-		}
 	}
+	return nil
 }
 
 // readAPIKey returns the key from the file or, without a path, from the environment.

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -110,27 +111,26 @@ func gateways(
 	}
 	o := &overview.Overview{Cluster: cluster.Name, At: time.Now().UTC()}
 	var mu sync.Mutex
-	var asking sync.WaitGroup
-	room := make(chan struct{}, atOnce)
+	var asking errgroup.Group
+	asking.SetLimit(atOnce)
 	for i := range pods.Items {
 		pod := &pods.Items[i]
 		if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
 			continue
 		}
-		asking.Go(func() {
-			room <- struct{}{}
-			defer func() { <-room }()
+		asking.Go(func() error {
 			g, err := ask(ctx, k, pod)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
 				o.Missing = append(o.Missing, overview.Missing{Node: pod.Name, Reason: err.Error()})
-				return
+			} else {
+				o.Gateways = append(o.Gateways, *g)
 			}
-			o.Gateways = append(o.Gateways, *g)
+			return nil
 		})
 	}
-	asking.Wait()
+	_ = asking.Wait() // failures are in o.Missing
 	o.Complete()
 	return o, nil
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // A slot runs one of the cluster's gateways and restarts it when it exits.
@@ -114,12 +116,7 @@ func (s *slot) waitForRestart(ctx context.Context, last outcome, restarts int) e
 	wait := pause(restarts)
 	s.cluster.event("%s exited (%s), restarting in %s", s.name, last.exit, wait.Round(time.Millisecond))
 	s.update(func(g *Gateway) { *g = Gateway{Name: g.Name, Address: g.Address, State: StateRestarting} })
-	select {
-	case <-ctx.Done():
-		return nil
-	case <-time.After(wait):
-	}
-	if last.wasReady {
+	if !sleep.For(ctx, wait) || last.wasReady {
 		return nil
 	}
 	return s.move()

@@ -3,6 +3,8 @@ package localcluster
 import (
 	"context"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // slowStart is how long a gateway may take to become ready before an event explains the delay.
@@ -12,16 +14,12 @@ const slowStart = 8 * time.Second
 // whether the gateway was ever ready.
 func (s *slot) poll(ctx context.Context, at addresses) (wasReady bool) {
 	w := watch{slot: s, at: at, since: time.Now()}
-	ticker := time.NewTicker(readyInterval)
-	defer ticker.Stop()
 	for n := 0; ; n++ {
 		if w.readiness(ctx) || n%statusEvery == 0 {
 			w.status(ctx)
 		}
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, readyInterval) {
 			return w.wasReady
-		case <-ticker.C:
 		}
 	}
 }

@@ -2,8 +2,10 @@ package statusview
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/starling-realtime/starling/gateway/overview"
 )
@@ -14,32 +16,35 @@ type row struct {
 	at time.Time
 }
 
-// A column of the table. Numbers are right-aligned.
-type column struct {
-	title  string
-	number bool
-	wide   bool
-	text   func(row) string
+// A Column is a column of a [Table]. Numbers are right-aligned.
+type Column[R any] struct {
+	Title  string
+	Number bool
+	Text   func(R) string
 }
 
-func columns() []column {
-	return []column{
-		{title: "GATEWAY", text: func(r row) string { return r.Node }},
-		{title: "READY", text: func(r row) string { return ready(r.Gateway) }},
-		{title: "CONNECTIONS", number: true, text: func(r row) string { return count(r.Connections) }},
-		{title: "MEMBERS", number: true, text: func(r row) string { return count(r.Members) }},
-		{title: "CHANNELS", number: true, text: func(r row) string { return count(r.Channels) }},
-		{title: "IN/S", number: true, text: figure(func(s *overview.Step) string { return rate(s.In) })},
-		{title: "OUT/S", number: true, text: figure(func(s *overview.Step) string { return rate(s.Out) })},
-		{title: "P99", number: true, text: figure(func(s *overview.Step) string { return millis(s.P99Ms) })},
-		{title: "SLOW", number: true, wide: true, text: func(r row) string { return count(r.SlowTotal) }},
-		{title: "LIMIT", number: true, wide: true, text: func(r row) string { return count(r.MaxConnections) }},
-		{title: "DRAIN", text: func(r row) string { return drain(r.Drain) }},
-		{title: "UP", number: true, wide: true, text: func(r row) string { return age(r.at.Sub(r.StartedAt)) }},
-		{title: "VERSION", text: func(r row) string { return r.Version }},
-		{title: "BOOT", wide: true, text: func(r row) string { return r.Boot }},
-		{title: "NOT CONNECTED TO", text: func(r row) string { return orDash(strings.Join(r.Unseen, ", ")) }},
+// columns returns the columns, with or without those of [FormatWide].
+func columns(wide bool) []Column[row] {
+	all := []Column[row]{
+		{Title: "GATEWAY", Text: func(r row) string { return r.Node }},
+		{Title: "READY", Text: func(r row) string { return ready(r.Gateway) }},
+		{Title: "CONNECTIONS", Number: true, Text: func(r row) string { return count(r.Connections) }},
+		{Title: "MEMBERS", Number: true, Text: func(r row) string { return count(r.Members) }},
+		{Title: "CHANNELS", Number: true, Text: func(r row) string { return count(r.Channels) }},
+		{Title: "IN/S", Number: true, Text: figure(func(s *overview.Step) string { return rate(s.In) })},
+		{Title: "OUT/S", Number: true, Text: figure(func(s *overview.Step) string { return rate(s.Out) })},
+		{Title: "P99", Number: true, Text: figure(func(s *overview.Step) string { return millis(s.P99Ms) })},
+		{Title: "SLOW", Number: true, Text: func(r row) string { return count(r.SlowTotal) }},
+		{Title: "LIMIT", Number: true, Text: func(r row) string { return count(r.MaxConnections) }},
+		{Title: "DRAIN", Text: func(r row) string { return drain(r.Drain) }},
+		{Title: "UP", Number: true, Text: func(r row) string { return age(r.at.Sub(r.StartedAt)) }},
+		{Title: "VERSION", Text: func(r row) string { return r.Version }},
+		{Title: "BOOT", Text: func(r row) string { return r.Boot }},
+		{Title: "NOT CONNECTED TO", Text: func(r row) string { return orDash(strings.Join(r.Unseen, ", ")) }},
 	}
+	return slices.DeleteFunc(all, func(c Column[row]) bool {
+		return !wide && slices.Contains([]string{"SLOW", "LIMIT", "UP", "BOOT"}, c.Title)
+	})
 }
 
 // Lines returns the summary, one line per gateway, and any problems.
@@ -49,28 +54,28 @@ func Lines(o *overview.Overview, wide bool) []string {
 	for i := range o.Gateways {
 		rows[i] = row{&o.Gateways[i], o.At}
 	}
-	lines = append(lines, table(rows, wide)...)
+	lines = append(lines, Table(columns(wide), rows)...)
 	if trouble := troubles(o); len(trouble) > 0 {
 		lines = append(append(lines, ""), trouble...)
 	}
 	return lines
 }
 
-// table returns the header and one line per row.
-func table(rows []row, wide bool) []string {
+// Table returns the header and one line per row, without control characters.
+func Table[R any](columns []Column[R], rows []R) []string {
 	lines := make([]string, len(rows)+1)
-	for _, c := range columns() {
-		if c.wide && !wide {
-			continue
-		}
-		cells, widest := []string{c.title}, len(c.title)
+	for _, c := range columns {
+		cells, widest := []string{c.Title}, len(c.Title)
 		for _, r := range rows {
-			cell := clean(c.text(r))
+			cell := clean(c.Text(r))
 			cells = append(cells, cell)
-			widest = max(widest, columnsOf(cell))
+			widest = max(widest, utf8.RuneCountInString(cell))
+		}
+		if !c.Number {
+			widest = -widest // aligns to the left
 		}
 		for i, cell := range cells {
-			lines[i] += pad(cell, widest, c.number) + "  "
+			lines[i] += fmt.Sprintf("%*s  ", widest, cell)
 		}
 	}
 	for i, line := range lines {

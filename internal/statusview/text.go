@@ -119,15 +119,3 @@ func clean(text string) string {
 		return r
 	}, text)
 }
-
-// columnsOf returns the width of text, assuming one column per rune.
-func columnsOf(text string) int { return utf8.RuneCountInString(text) }
-
-// pad pads text with spaces to a number of columns.
-func pad(text string, columns int, right bool) string {
-	space := strings.Repeat(" ", max(columns-columnsOf(text), 0))
-	if right {
-		return space + text
-	}
-	return text + space
-}

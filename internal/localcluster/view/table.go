@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/internal/localcluster"
+	"github.com/starling-realtime/starling/internal/statusview"
 )
 
 // recentEvents is the number of events shown below the table.
@@ -112,22 +113,16 @@ func (t *Table) lines(width, height int) []string {
 	return lines[:min(len(lines), max(height-1, 0))]
 }
 
-// A column of the table. Numbers are right-aligned.
-type column struct {
-	title  string
-	number bool
-	text   func(localcluster.Gateway) string
-}
-
-func columns() []column {
-	return []column{
-		{"GATEWAY", false, func(g localcluster.Gateway) string { return g.Name }},
-		{"STATE", false, func(g localcluster.Gateway) string { return string(g.State) }},
-		{"CONNECTIONS", true, func(g localcluster.Gateway) string { return orDash(g.Connections, g.PID != 0) }},
-		{"MEMBERS", true, func(g localcluster.Gateway) string { return orDash(g.Members, g.PID != 0) }},
-		{"PEERS", true, func(g localcluster.Gateway) string { return orDash(g.Peers, g.PID != 0) }},
-		{"PID", true, func(g localcluster.Gateway) string { return orDash(g.PID, g.PID != 0) }},
-		{"ADDRESS", false, func(g localcluster.Gateway) string { return g.Address }},
+func columns() []statusview.Column[localcluster.Gateway] {
+	type gateway = localcluster.Gateway
+	return []statusview.Column[gateway]{
+		{Title: "GATEWAY", Text: func(g gateway) string { return g.Name }},
+		{Title: "STATE", Text: func(g gateway) string { return string(g.State) }},
+		{Title: "CONNECTIONS", Number: true, Text: func(g gateway) string { return orDash(g.Connections, g.PID != 0) }},
+		{Title: "MEMBERS", Number: true, Text: func(g gateway) string { return orDash(g.Members, g.PID != 0) }},
+		{Title: "PEERS", Number: true, Text: func(g gateway) string { return orDash(g.Peers, g.PID != 0) }},
+		{Title: "PID", Number: true, Text: func(g gateway) string { return orDash(g.PID, g.PID != 0) }},
+		{Title: "ADDRESS", Text: func(g gateway) string { return g.Address }},
 	}
 }
 
@@ -140,20 +135,9 @@ func orDash(n int, known bool) string {
 
 // rows returns the header and one line per gateway.
 func (t *Table) rows(width int) []string {
-	lines := make([]string, len(t.gateways)+1)
-	for _, c := range columns() {
-		cells := []string{c.title}
-		widest := len(c.title)
-		for _, g := range t.gateways {
-			cells = append(cells, c.text(g))
-			widest = max(widest, len(cells[len(cells)-1]))
-		}
-		for i, cell := range cells {
-			lines[i] += pad(cell, widest, c.number) + "  "
-		}
-	}
+	lines := statusview.Table(columns(), t.gateways)
 	for i, line := range lines {
-		line = cut(strings.TrimRight(line, " "), width)
+		line = cut(line, width)
 		if i > 0 {
 			line = t.paint(line, color(t.gateways[i-1].State))
 		}

@@ -28,12 +28,3 @@ func cut(text string, columns int) string {
 	}
 	return string(runes[:columns-1]) + "…"
 }
-
-// pad pads text with spaces to a number of columns.
-func pad(text string, columns int, right bool) string {
-	space := strings.Repeat(" ", max(columns-utf8.RuneCountInString(text), 0))
-	if right {
-		return space + text
-	}
-	return text + space
-}
