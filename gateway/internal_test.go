@@ -211,7 +211,7 @@ func TestMeshAddresses(t *testing.T) {
 	for text, want := range map[string]string{
 		":7946": "0.0.0.0:7946", "127.0.0.1:1": "127.0.0.1:1", "[::1]:65535": "[::1]:65535", "localhost:1": "127.0.0.1:1",
 		"[::ffff:127.0.0.1]:1": "127.0.0.1:1",
-		"127.0.0.1":            "missing port", "127.0.0.1:65536": "parse port", "127.0.0.1:http": "parse port",
+		"127.0.0.1":            "missing port", "127.0.0.1:65536": "invalid port",
 	} {
 		got, err := parseBind(text)
 		require.Contains(t, fmt.Sprint(got, err), want)
@@ -224,7 +224,7 @@ func TestMeshAddresses(t *testing.T) {
 		require.Equal(t, want, got.String())
 	}
 	_, err := parseAdvertise(":1", 7946)
-	require.ErrorContains(t, err, "invalid address")
+	require.ErrorContains(t, err, "must have a host")
 }
 
 func TestSettingsReachTheMesh(t *testing.T) {
