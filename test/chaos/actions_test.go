@@ -28,6 +28,7 @@ var actions = []action{
 	{24, (*member).page},
 	{12, (*member).pageRelated},
 	{6, (*member).pageAround},
+	{6, (*member).write},
 	{10, (*member).leaveAndReturn},
 	{20, func(m *member, _ *room) { m.fill(m.gateway(), 3) }},
 }

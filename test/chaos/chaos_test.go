@@ -67,6 +67,7 @@ type episode struct {
 	rooms    []*room
 	members  []*member
 	erasures []*op
+	answers  []*answer
 	stopping atomic.Bool
 }
 
@@ -135,6 +136,9 @@ func (e *episode) play(next func() fault, until moment) {
 	e.calm()
 	for _, r := range e.rooms {
 		e.audit(r)
+	}
+	for _, a := range e.answers {
+		e.auditAnswer(a)
 	}
 	for _, m := range e.members {
 		e.await(m.name+" gets unread counts", m.countUnread)

@@ -34,6 +34,8 @@ type reply struct {
 	Messages                        []event
 	Unread                          map[string]int
 	Read                            map[string]string
+	State                           string
+	Length                          int
 }
 
 func (r reply) outcome() outcome {

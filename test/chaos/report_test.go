@@ -96,7 +96,9 @@ func (j judge) story(x *message) string {
 
 // summarize prints the numbers, so that a promise that is never checked gets noticed.
 func (r *report) summarize() {
-	all := []string{validRequests, answersOrder, liveMessages, bulkOnce, countsOfEvents, healing}
+	all := []string{
+		validRequests, answersOrder, liveMessages, bulkOnce, countsOfEvents, answersEnd, answersLast, healing,
+	}
 	for _, p := range promises {
 		all = append(all, p.words)
 	}
