@@ -48,6 +48,22 @@ func TestBench(t *testing.T) {
 	require.Contains(t, string(text), "no-such-flag", "the error must include the gateway's log")
 }
 
+func TestBenchAnswers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for a lease")
+	}
+	t.Parallel()
+	text, err := exec.CommandContext(t.Context(), program(t), "bench", "answers", "--answers=2", "--tokens=20", "-o", "json").Output()
+	require.NoError(t, err)
+	var report bench.Report
+	require.NoError(t, json.Unmarshal(text, &report))
+	require.Len(t, report.Answers.Ways, 3)
+	for _, way := range report.Answers.Ways {
+		require.Positive(t, way.Open, way.Name)
+	}
+	require.Greater(t, report.Answers.Lost, 1.0)
+}
+
 func TestBenchMeasuresARunningGateway(t *testing.T) {
 	t.Parallel()
 	code, out, errs := call(t, "bench", "idle", "--connections=3", "--settle=0", "--warm-up=1ms", "--duration=2ms",

@@ -39,6 +39,8 @@ func (f *benchFlags) run(ctx context.Context, std streams, scenario bench.Scenar
 		opts.Server.Dialect = dialectReplies
 	}
 	switch {
+	case scenario.Answers != nil && (len(f.addresses) > 0 || f.auth != authAnonymous):
+		return usageError{errors.New("answers starts its own gateways: omit --address and --auth")}
 	case len(f.addresses) == 0:
 		var stop func() error
 		if stop, err = f.start(ctx, program, &opts, gatewayFlags); err != nil {
@@ -75,6 +77,9 @@ func (f *benchFlags) start(
 	}
 	removeKey := func() error { return os.RemoveAll(dir) }
 	auth, err := f.authFlags(dir, &opts.Server)
+	if err == nil && opts.Scenario.Answers != nil {
+		auth, err = apiFlags(dir, &opts.Server)
+	}
 	if err != nil {
 		return nil, errors.Join(err, removeKey())
 	}
@@ -130,6 +135,14 @@ func (f *benchFlags) authFlags(dir string, server *bench.Server) ([]string, erro
 	}, nil
 }
 
+// apiFlags returns the flags for anonymous gateways with the HTTP API. It creates a key in dir.
+func apiFlags(dir string, server *bench.Server) ([]string, error) {
+	server.APIKey = rand.Text() + rand.Text()
+	err := errors.Join(os.Mkdir(filepath.Join(dir, "api"), 0o700),
+		os.WriteFile(filepath.Join(dir, "api", "keys"), []byte("bench "+server.APIKey), 0o600))
+	return []string{"--anonymous", "--secrets=" + dir, "--set=auth.apiKeysSecretRef={name: api, key: keys}"}, err
+}
+
 func pemOf(kind string, key any, marshal func(any) ([]byte, error)) ([]byte, error) {
 	der, err := marshal(key)
 	if err != nil {
@@ -160,7 +173,7 @@ func roomyFlags(s *bench.Scenario) []string {
 	case s.Replies || s.Cold:
 		flags = append(flags, `--set=history.rules=[{channels: ["*"], messages: 1000, keep: 24h}]`,
 			"--set=drain.deregister=0s", "--set=drain.window=1s", "--set=drain.close=1s")
-	case s.Missed() > 0:
+	case s.Missed() > 0 || s.Answers != nil:
 		flags = append(flags, gateways.KeepHistory)
 	}
 	return flags

@@ -20,7 +20,7 @@ type benchScenario struct {
 func benchScenarios() []benchScenario {
 	return []benchScenario{
 		benchFanout(), benchRooms(), benchKeep(), benchIdle(), benchJoinStorm(), benchReconnectStorm(), benchRecovery(),
-		benchPresence(), benchMesh(),
+		benchAnswers(), benchPresence(), benchMesh(),
 	}
 }
 
@@ -87,6 +87,22 @@ func benchKeep() benchScenario {
 		},
 		make: func() (bench.Scenario, error) {
 			return bench.Keep(channels, rate, payload), first(atLeast("channels", channels, 1), traffic(rate, payload))
+		},
+	}
+}
+
+func benchAnswers() benchScenario {
+	a := bench.Answers{Count: 50, Tokens: 1000, Rate: 100}
+	return benchScenario{
+		name: "answers", short: "AI answers as open messages, beside a publish per token",
+		bind: func(fs *pflag.FlagSet) {
+			fs.IntVar(&a.Count, "answers", a.Count, "number of answers at the same time")
+			fs.IntVar(&a.Tokens, "tokens", a.Tokens, "number of tokens per answer")
+			fs.Float64Var(&a.Rate, "rate", a.Rate, "tokens per second of each answer")
+		},
+		make: func() (bench.Scenario, error) {
+			return bench.Streaming(a), first(
+				between("answers", a.Count, 1, 1000), between("tokens", a.Tokens, 1, 10_000), between("rate", int(a.Rate), 1, 10_000))
 		},
 	}
 }

@@ -105,6 +105,11 @@ func (r *run) afterGC(ctx context.Context) error {
 
 // collections returns the gateway's number of garbage collections, as text.
 func collections(ctx context.Context, admin string) string {
+	return metric(ctx, admin, "go_gc_duration_seconds_count")
+}
+
+// metric returns the value of a gateway's metric without labels, or "".
+func metric(ctx context.Context, admin, name string) string {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+admin+"/metrics", nil)
 	if err != nil {
 		return ""
@@ -116,7 +121,7 @@ func collections(ctx context.Context, admin string) string {
 	defer func() { _ = response.Body.Close() }()
 	lines := bufio.NewScanner(response.Body)
 	for lines.Scan() {
-		if n, ok := strings.CutPrefix(lines.Text(), "go_gc_duration_seconds_count "); ok {
+		if n, ok := strings.CutPrefix(lines.Text(), name+" "); ok {
 			return n
 		}
 	}

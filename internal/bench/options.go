@@ -29,6 +29,8 @@ type Server struct {
 	Restart func(ctx context.Context) (pids []int, err error)
 	// TokenKey signs the members' tokens, as in [load.Plan]. If it is empty, members are anonymous.
 	TokenKey []byte
+	// APIKey is for scenarios that use the HTTP API.
+	APIKey string
 }
 
 // Options configure [Run].

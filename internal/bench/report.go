@@ -34,6 +34,8 @@ type Report struct {
 	// Probe is the latency of other connections' messages while the scenario's connections were
 	// opened.
 	Probe *Quantiles `json:"probe,omitempty"`
+	// Answers is only set by [Streaming], which has no other results.
+	Answers *AnswerReport `json:"answers,omitempty"`
 
 	// Faults are guarantees that were broken.
 	Faults []string `json:"faults,omitempty"`

@@ -28,6 +28,9 @@ func Run(ctx context.Context, opts Options) (_ *Report, err error) {
 	}
 	r := &run{Options: &opts, clock: load.NewClock()}
 	r.begin()
+	if opts.Scenario.Answers != nil {
+		return &r.report, r.answers(ctx)
+	}
 	if r.load, err = startLoaders(ctx, opts.Loader, opts.plan(&opts.Scenario)); err != nil {
 		return nil, err
 	}

@@ -19,6 +19,9 @@ type Scenario struct {
 	// Probe is a second load that publishes while the first one opens its connections. Optional.
 	Probe *Scenario
 
+	// Answers replaces the groups: see [Streaming]. Optional.
+	Answers *Answers
+
 	Opening load.Opening
 	// Storm closes all connections once they are open and reopens them as described. If it has Missed
 	// messages, they are published in between. Optional.
@@ -252,6 +255,9 @@ func (s *Scenario) MostChannels() int {
 
 // Gateways returns the number of gateways that the scenario needs.
 func (s *Scenario) Gateways() int {
+	if s.Answers != nil {
+		return 3
+	}
 	for i := range s.Groups {
 		if s.Groups[i].Side != Everywhere && s.Name != "fanout" {
 			return 2

@@ -11,6 +11,18 @@ func WriteTable(w io.Writer, r *Report) error {
 	t := &table{tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)}
 	t.row("scenario", "%s on %s %s", r.Scenario, r.System, r.Version)
 	t.row("machine", "%s", r.Machine)
+	if a := r.Answers; a != nil {
+		for _, way := range a.Ways {
+			t.row(way.Name, "%.1f kB of history per answer, %.1f kB after its end", float64(way.Open)/1e3, float64(way.Ended)/1e3)
+			if way.CPU > 0 {
+				t.row("  server CPU", "%.2f s", way.CPU)
+			}
+		}
+		t.row("a stop reaches the writer", "within %.0f ms, or %.0f ms while it is silent", a.Stop*1e3, a.SilentStop*1e3)
+		t.row("a killed writer is shown", "after %.2f s, with a lease of %.0f s", a.Lost, a.Lease)
+		t.row("checked", "every subscriber received every token once and in order")
+		return t.w.Flush()
+	}
 	t.row("connections", "%d, opened in %.2f s (%.0f/s)", r.Connections, r.Opening.Seconds, r.Opening.PerSecond)
 	t.quantiles("  time to join", r.Opening.Latency)
 	if r.Missed > 0 {
