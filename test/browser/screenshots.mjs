@@ -96,7 +96,7 @@ async function chat(browser) {
 }
 
 async function dashboard(browser) {
-  const page = await newPage(browser, { viewport: { width: 1180, height: 625 } });
+  const page = await newPage(browser, { viewport: { width: 1180, height: 640 } });
   await page.goto(`${admin}/ui/`);
   await page.getByText('are connected').waitFor();
   await sleep(5_000);
