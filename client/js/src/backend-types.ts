@@ -25,7 +25,7 @@ export interface DirectMessage extends Pick<Message, "type" | "payload" | "from"
 }
 
 /** The start of an open message. */
-export interface Opening extends Pick<Message, "type" | "from" | "info"> {
+export interface Opening extends Pick<Message, "type" | "from" | "info" | "about"> {
   /** Starling adds the fields `state` and `items`. */
   payload?: object;
   /** How long the message stays open if your backend dies: 5 to 600, default 15. */

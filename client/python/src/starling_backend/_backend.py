@@ -283,11 +283,12 @@ class Backend(_Api):
         *,
         member: str | None = None,
         info: Mapping[str, object] | None = None,
+        about: str | None = None,
         lease_seconds: int | None = None,
         idempotency_key: str | None = None,
     ) -> Writer:
         """Opens a message that grows, such as an AI answer. Use the result in a with statement."""
-        fields = {"type": type, "payload": payload, "from": member, "info": info}
+        fields = {"type": type, "payload": payload, "from": member, "info": info, "about": about}
         return Writer(self._http.run(self._open(channel, fields, lease_seconds, idempotency_key)))
 
     def close(self) -> None:
@@ -329,11 +330,12 @@ class AsyncBackend(_Api):
         *,
         member: str | None = None,
         info: Mapping[str, object] | None = None,
+        about: str | None = None,
         lease_seconds: int | None = None,
         idempotency_key: str | None = None,
     ) -> _Opening:
         """Opens a message that grows, such as an AI answer. Use the result with async with, or await it."""
-        fields = {"type": type, "payload": payload, "from": member, "info": info}
+        fields = {"type": type, "payload": payload, "from": member, "info": info, "about": about}
         return _Opening(self._http.run_async(self._open(channel, fields, lease_seconds, idempotency_key)))
 
     async def aclose(self) -> None:
