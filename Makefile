@@ -70,6 +70,10 @@ test-examples: ## Run every program in examples/
 test-js: ## Test the JavaScript client (needs node)
 	@hack/test.sh js
 
+.PHONY: test-python
+test-python: ## Test the Python package (needs micromamba)
+	@client/python/run.sh
+
 .PHONY: test-browser
 test-browser: ## Test the web pages and the quick start in headless Chromium (needs chromium and node)
 	@hack/test.sh browser

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the files of a release in bin/release: programs, the container image, Helm charts, the
-# JavaScript client, the kubectl plugin, SBOMs, checksums and release notes. The same commit always
-# results in the same files.
+# JavaScript client, the Python package, the kubectl plugin, SBOMs, checksums and release notes. The
+# same commit always results in the same files.
 #
 #   VERSION    the release, for example v1.2.3
 #   PLATFORMS  build only these, including one for Linux, for example "linux/amd64"
@@ -17,6 +17,7 @@ work=$PWD/bin/release-work
 
 [[ $VERSION =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$ ]] || die "VERSION is \"$VERSION\": must be like v1.2.3"
 has npm || die "npm is missing: install node 20 or later"
+has micromamba || die "micromamba is missing: it installs the tools that build the Python package"
 rm -rf "$out" "$work"
 mkdir -p "$out" "$work"
 
@@ -60,6 +61,9 @@ cp -R client/js/{package.json,README.md,LICENSE,dist} "$work/npm"
   npm pack --silent --ignore-scripts --pack-destination "$out"
 )
 
+say "Python package"
+client/python/build.sh "$number" "$out"
+
 say "release notes and checksums"
 previous=$(git describe --tags --abbrev=0 --match 'v*' --exclude "$VERSION" 2>/dev/null || true)
 {
@@ -77,6 +81,7 @@ previous=$(git describe --tags --abbrev=0 --match 'v*' --exclude "$VERSION" 2>/d
     helm install starling oci://ghcr.io/starling-realtime/charts/starling --version $number \\
       --namespace starling-system --create-namespace
     npm install @starling/client@$number
+    pip install "git+https://github.com/starling-realtime/starling@$VERSION#subdirectory=client/python"
 
 [How to verify the files](https://github.com/starling-realtime/starling/blob/$VERSION/SECURITY.md#verify-a-release)
 END

@@ -32,6 +32,7 @@ jobs:
           node-version: 24 # trusted publishing needs npm 11.5.1
           registry-url: https://registry.npmjs.org
           package-manager-cache: false
+      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
       - uses: sigstore/cosign-installer@faadad0cce49287aee09b3a48701e75088a2c6ad # v4.0.0
         with:
           cosign-release: v3.0.4

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
@@ -58,6 +59,38 @@ for (const [name, file, load] of [
     }
   });
 }
+
+const BACKEND = `import { Backend, signToken } from "@starling/client/backend";
+  const backend = new Backend({ url: "https://example.com", key: "k", fetch: async () => Response.json({ mid: "m" }) });
+  const token = await signToken("s".repeat(32), { sub: "ann" });
+  console.log((await backend.publish("room", { type: "message" })).mid, token.split(".").length);`;
+
+test("the entry for backends works, and imports nothing from Node", () => {
+  assert.equal(run(process.execPath, ["--input-type=module", "--eval", BACKEND]), "m 3\n");
+  assert.equal(run(process.execPath, ["--print", 'typeof require("@starling/client/backend").Backend']), "function\n");
+  const code = readFileSync(join(project, "node_modules/@starling/client/dist/esm/backend.js"), "utf8");
+  assert.doesNotMatch(code, /^import |\b(Buffer|process|require)\b/m);
+});
+
+test("it works when installed from a git URL", (t) => {
+  const dir = mkdtempSync(join(tmpdir(), "starling-git-"));
+  t.after(() => rmSync(dir, { recursive: true, force: true }));
+  const repository = join(dir, "repository");
+  cpSync(ROOT, join(repository, "client/js"), { recursive: true, filter: (path) => !path.endsWith("node_modules") });
+  cpSync(join(ROOT, "../../package.json"), join(repository, "package.json"));
+  const git = (...args) => run("git", ["-c", "user.name=test", "-c", "user.email=test@example.com", ...args], repository);
+  git("init");
+  git("add", ".");
+  git("commit", "--no-gpg-sign", "--no-verify", "--message", "test");
+  writeFileSync(join(dir, "package.json"), "{}");
+  run("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", `git+file://${repository}`], dir);
+  assert.equal(run(process.execPath, ["--input-type=module", "--eval", BACKEND], dir), "m 3\n");
+  // The package.json at the top of the repository must lead to every entry.
+  const { resolve } = createRequire(join(dir, "package.json"));
+  for (const entry of Object.keys(JSON.parse(readFileSync(join(ROOT, "package.json"))).exports)) {
+    assert.match(resolve(`@starling/client${entry.slice(1)}`), /client\/js\/dist\//);
+  }
+});
 
 test("only the React entry needs React", () => {
   const use = `import("@starling/client/react")

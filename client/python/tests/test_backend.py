@@ -1,0 +1,131 @@
+"""The requests of the HTTP API, in blocking and async code."""
+
+import json
+import pickle
+import re
+import uuid
+from pathlib import Path
+
+import httpx2
+import pytest
+
+from cluster import KEY, TOKEN_SECRET, client, free_ports
+from starling_backend import Backend, BackendError, sign_token, types
+
+
+def test_it_makes_every_request_of_the_openapi_document_with_every_field(cluster, proxy, connect):
+    api, run = connect(proxy.url), uuid.uuid4().hex
+    channel, ann = f"{run}/b?ü%", f"ann/#{run}"
+
+    def mids(**query):
+        return [message["mid"] for message in api.history(channel, **query)["messages"]]
+
+    mid = api.publish(channel, "message", 1, member="ben", info={"name": "Ben"})["mid"]
+    like = api.publish(channel, "like", about=mid, except_member="ben", except_connection="c")["mid"]
+    api.publish(channel, "cursor", store=False, latest="ben")
+    second = api.publish_batch([{"channel": channel, "type": "message", "from": run}])["results"][0]["mid"]
+    assert mids(cursor=like, limit=1) == [mid]
+    assert mids(about=mid) == [like]
+    assert mids(after_mid=like) == [second]
+    page = api.history(channel, around=mid, related=0)
+    assert page["messages"][0]["counts"] == {"like": 1}
+    assert api.unread(ann, [channel])["unread"] == {channel: 2}
+    assert api.edit_message(channel, mid, None)["rev"] == 1
+    api.delete_message(channel, mid)
+    assert mids(after=page["offset"], deleted=True) == [mid]
+    assert api.delete_member_messages(run) == {"deleted": 1}
+
+    answer = api.open(channel, "turn", {}, member="ben", info={}, about=mid, lease_seconds=60)
+    assert api.append(channel, answer.mid, at=0, items=["a"], end="failed")["state"] == "failed"
+    assert answer.end() == "failed"
+
+    assert api.add_membership(channel, ann) == {"added": True}
+    assert api.memberships(channel, limit=1, cursor="")["memberships"] == [{"member": ann}]
+    assert api.remove_membership(channel, ann) == {"removed": True}
+
+    with client(cluster.urls[1], sign_token(TOKEN_SECRET + "\n", ann, info={"name": "Änn"}, channels=[channel])) as ask:
+        assert ask("join", channel="other")["code"] == "forbidden"
+        ask("join", channel=channel)
+        assert api.channels(prefix=run, limit=1, cursor="")["channels"][0]["name"] == channel
+        assert api.channel(channel)["memberCount"] == 1
+        assert api.members(channel, limit=1, cursor="")["data"] == {ann: {"name": "Änn"}}
+        assert api.member(ann)["connections"][0]["channels"] == [channel]
+        assert api.send(ann, "notice", 1, member="ben", channel=channel)["connections"] == 1
+        assert api.recheck(ann)["connections"] == 1
+        assert api.remove_from_channel(channel, ann)["removed"] == 1
+        assert api.disconnect(ann, reason="signed out")["disconnected"] == 1
+    assert api.renew(42)["connections"] == 0
+
+    assert list(forgotten(httpx2.get(f"{cluster.urls[0]}/v1/openapi.json").json(), proxy.requests)) == []
+
+
+def forgotten(document, requests):
+    """Yields the fields that no request has, and those of responses that no type has."""
+    typed = {"more", *re.findall(r"(\w+):", Path(types.__file__).read_text())}
+
+    def follow(node):
+        return document["components"][(ref := node["$ref"].split("/"))[2]][ref[3]] if "$ref" in node else node
+
+    def properties(body):
+        return set(follow(body["content"]["application/json"]["schema"])["properties"]) if body else set()
+
+    for path, methods in document["paths"].items():
+        for method, operation in methods.items():
+            if "security" in operation:  # not for API keys
+                continue
+            wanted = {"Authorization", *properties(operation.get("requestBody"))}
+            wanted |= {each["name"] for each in map(follow, operation.get("parameters", [])) if each["in"] != "path"}
+            for request in requests:
+                target = request.url.raw_path.decode().partition("?")[0]
+                if request.method == method.upper() and re.fullmatch(re.sub(r"{\w+}", "[^/]+", path), target):
+                    wanted -= {
+                        *request.url.params,
+                        *map(str.title, request.headers),
+                        *json.loads(request.content or "{}"),
+                    }
+            for name in wanted | (properties(operation["responses"]["200"]) - typed):
+                yield operation["operationId"], name
+
+
+def test_requests_apply_once_although_a_gateway_is_away_and_responses_are_lost(proxy, connect):
+    api, channel = connect([proxy.url, f"http://127.0.0.1:{free_ports(1)[0]}"]), uuid.uuid4().hex
+    replacements = iter([None, httpx2.Response(502, text="<h1>Bad gateway</h1>")])
+    proxy.answer = lambda response: next(replacements, response)
+    assert api.publish(channel, "paid")["duplicate"]
+    [message] = api.history(channel)["messages"]
+    replacements = iter([None])
+    assert api.delete_message(channel, message["mid"])["mid"] == message["mid"]
+
+
+def test_errors_say_what_is_wrong_and_only_temporary_ones_are_repeated(proxy, connect):
+    api = connect(proxy.url, retries=1)
+    with pytest.raises(BackendError, match="is reserved") as caught:
+        api.publish("a", "typing")
+    # Job queues pickle exceptions.
+    error = pickle.loads(pickle.dumps(caught.value))
+    assert (error.status, error.code, error.pointer, len(proxy.requests)) == (400, "reserved_type", "/type", 1)
+
+    missing = {"connections": 0, "missing": [{"gateway": "gw-2", "reason": "timeout"}]}
+    for response, says, attempts in [
+        (None, "no response from", 2),
+        (httpx2.Response(200, json=missing), "except gw-2", 2),
+        (httpx2.Response(200, text="<html>"), "is url a gateway", 1),
+        (httpx2.Response(429, headers={"Retry-After": "3600"}), "429", 1),
+    ]:
+        proxy.answer, proxy.requests = lambda _, response=response: response, []
+        with pytest.raises(BackendError, match=says):
+            api.recheck("ann")
+        assert len(proxy.requests) == attempts
+
+    for name in ("..", "", None):
+        with pytest.raises(ValueError, match="must not be"):
+            api.remove_membership("a", name)
+
+
+def test_wrong_options_are_refused():
+    with pytest.raises(ValueError, match="must be an http"):
+        Backend("ws://example.com/ws", KEY)
+    with pytest.raises(ValueError, match=r"^key must be an API key, without its name$"):
+        Backend("https://example.com", f"name {KEY}")
+    with pytest.raises(ValueError, match="at least 32 bytes"):
+        sign_token("short", "ann")

@@ -1,0 +1,131 @@
+"""Open messages."""
+
+import asyncio
+import itertools
+import signal
+import time
+
+import pytest
+
+from cluster import KEY, TOKEN_SECRET, Cluster, Proxy, client, until
+from starling_backend import AsyncBackend, Backend, BackendError, sign_token
+
+
+@pytest.fixture
+def backend(cluster):
+    with Backend(cluster.urls, KEY) as backend:
+        yield backend
+
+
+def stored(backend, channel):
+    return backend.history(channel)["messages"][-1]["payload"]
+
+
+def test_the_text_is_exact_with_rotating_gateways_and_lost_responses_and_while_gateways_fail():
+    text = 'Grüße 👩‍👩‍👧 <"你好"> 🙂\n' * 40
+    with (
+        Cluster(3, 'history.rules=[{channels: ["*"]}]') as cluster,
+        Proxy(cluster.urls) as proxy,
+        Backend(proxy.url, KEY) as backend,
+    ):
+        faults = {200: (1, signal.SIGSTOP), 500: (1, signal.SIGCONT), 700: (2, signal.SIGKILL)}
+        with backend.open("ai", "turn") as answer:
+            proxy.answer = lambda response: None if len(proxy.requests) % 10 < 3 else response
+            for i, delta in enumerate(text):
+                answer.add({"type": "text-delta", "delta": delta})
+                time.sleep(0.005)
+                if fault := faults.pop(i, None):
+                    cluster.processes[fault[0]].send_signal(fault[1])
+            answer.add({"type": "finish"})
+        assert (answer.state, faults) == ("done", {})
+        for url in cluster.urls[:2]:
+            with Backend(url, KEY) as gateway:
+                until(lambda: stored(gateway, "ai")["state"] != "open")
+                assert stored(gateway, "ai")["items"] == [{"type": "text-delta", "delta": ""}, text, {"type": "finish"}]
+
+
+def test_a_writer_repeats_everything_after_all_gateways_restart(postgres):
+    settings = "storage.postgres.urlSecretRef={name: app, key: db}", 'history.rules=[{channels: ["*"], keep: 1h}]'
+    with (
+        Cluster(1, *settings, db=postgres.replace("/postgres?", "/template1?")) as cluster,
+        Backend(cluster.urls, KEY, retries=20) as backend,
+    ):
+        with backend.open("ai", "turn", lease_seconds=120) as answer:
+            answer.add("Before, ")
+            until(lambda: stored(backend, "ai")["items"])
+            cluster.processes[0].kill()
+            cluster.processes[0].wait()
+            answer.add("during ")
+            cluster.start()
+            answer.add("and after.")
+        assert stored(backend, "ai") == {"state": "done", "items": ["Before, during and after."]}
+
+
+def test_a_silent_minute_in_a_tool_loses_nothing_even_if_it_blocks_the_event_loop(cluster, backend):
+    async def write():
+        async with AsyncBackend(cluster.urls, KEY) as other, other.open("silent:async", "turn") as answer:
+            answer.add("Let me look. ")
+            time.sleep(60)  # noqa: ASYNC251
+            answer.add("Found it.")
+
+    with backend.open("silent:blocking", "turn") as answer:
+        answer.add("Let me look. ")
+        asyncio.run(write())
+        answer.add("Found it.")
+    for channel in ("silent:async", "silent:blocking"):
+        assert stored(backend, channel) == {"state": "done", "items": ["Let me look. Found it."]}
+
+
+def test_a_clients_stop_leaves_the_block(cluster, backend):
+    with client(cluster.urls[1], sign_token(TOKEN_SECRET, "ann")) as ask:
+        ask("join", channel="stop")
+        with backend.open("stop", "turn") as answer:
+            assert ask("stop", channel="stop", mid=answer.mid)["state"] == "stopped"
+            until(lambda: answer.add("more"))
+    assert answer.state == stored(backend, "stop")["state"] == "stopped"
+
+
+def test_a_stop_cancels_a_silent_async_model_but_not_its_task(cluster):
+    async def write():
+        async with AsyncBackend(cluster.urls, KEY) as backend:
+            async with backend.open("cancel", "turn") as answer:
+                await backend.append("cancel", answer.mid, end="stopped")
+                await asyncio.sleep(60)
+                pytest.fail("the model was not cancelled")
+            await asyncio.sleep(0)
+            return answer.state, asyncio.current_task().cancelling()
+
+    assert asyncio.run(write()) == ("stopped", 0)
+
+
+def test_a_cancelled_task_ends_the_message_as_failed(cluster, backend):
+    async def model():
+        yield "So"
+        asyncio.current_task().cancel()
+        await asyncio.sleep(60)
+
+    async def write():
+        async with AsyncBackend(cluster.urls, KEY) as other:
+            await (await other.open("cancelled", "turn")).pipe(model())
+
+    with pytest.raises(asyncio.CancelledError):
+        asyncio.run(write())
+    assert stored(backend, "cancelled") == {"state": "failed", "items": ["So"]}
+
+
+def test_an_exception_or_too_much_text_ends_the_message_as_failed(backend):
+    with pytest.raises(TypeError, match="not JSON serializable"):
+        backend.open("broken", "turn").pipe(["So", b"bytes"])
+    assert stored(backend, "broken") == {"state": "failed", "items": ["So"]}
+
+    with pytest.raises(BackendError) as caught:
+        backend.open("endless", "turn").pipe(itertools.repeat("x" * 10_000))
+    assert (caught.value.code, stored(backend, "endless")["state"]) == ("too_large", "failed")
+
+
+def test_a_writer_gives_up_after_one_lease(proxy, connect):
+    answer = connect(proxy.url).open("away", "turn", lease_seconds=5)
+    proxy.answer = lambda _: None
+    until(lambda: answer.state == "failed")
+    with pytest.raises(BackendError, match="no response"):
+        answer.end()
