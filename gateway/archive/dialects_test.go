@@ -17,7 +17,8 @@ func target(url string) (string, error) {
 	}
 	c := cfg.ConnConfig
 	parts := []string{c.Database}
-	for _, h := range append([]*pgconn.FallbackConfig{{Host: c.Host, Port: c.Port, TLSConfig: c.TLSConfig}}, c.Fallbacks...) {
+	first := []*pgconn.FallbackConfig{{Host: c.Host, Port: c.Port, TLSConfig: c.TLSConfig}}
+	for _, h := range append(first, c.Fallbacks...) {
 		mode := "verified"
 		if h.TLSConfig == nil {
 			mode = "plain"

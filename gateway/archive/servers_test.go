@@ -117,10 +117,10 @@ func (s *store) hold(t *testing.T, tables, mode string) (release func()) {
 
 // Work that takes longer than the server's timeouts succeeds, directly and with a pool of one.
 func TestServerTimeouts(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("waits for timeouts")
 	}
-	t.Parallel()
 	for _, name := range []string{"direct", "pool of one"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
