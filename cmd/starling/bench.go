@@ -131,7 +131,7 @@ func (f *benchFlags) bind(fs *pflag.FlagSet) {
 	fs.StringSliceVar(&f.admin, "admin", f.admin,
 		"admin address of a gateway, host:port, required for idle --after-gc; repeatable")
 	fs.IntVar(&f.gateways, "gateways", f.gateways,
-		"number of gateways to start (default: 2 for mesh and presence, otherwise 1)")
+		"number of gateways to start (default: 3 for chat, 2 for mesh and presence, otherwise 1)")
 	fs.StringVar(&f.auth, "auth", f.auth, "client authentication on started gateways: anonymous, hs256 or es256")
 	fs.StringVar(&f.keyFile, "jwt-key-file", f.keyFile,
 		"file with the HS256 key or ES256 private key to sign client tokens with (default: anonymous clients)")
@@ -151,8 +151,8 @@ func (f *benchFlags) validate() error {
 		return errors.New("--gateways and --address are mutually exclusive")
 	case len(f.addresses) == 0 && (len(f.pids) > 0 || len(f.admin) > 0 || f.keyFile != ""):
 		return errors.New("--pid, --admin and --jwt-key-file require --address")
-	case f.gateways < 0 || f.gateways > 20:
-		return fmt.Errorf("--gateways is %d, must be 1 to 20", f.gateways)
+	case f.gateways < 0 || f.gateways > 100:
+		return fmt.Errorf("--gateways is %d, must be 1 to 100", f.gateways)
 	case f.loaders < 1 || f.loaders > 64:
 		return fmt.Errorf("--loaders is %d, must be 1 to 64", f.loaders)
 	case f.warmUp < 0:

@@ -137,6 +137,7 @@ func TestBenchScenarios(t *testing.T) {
 		// The defaults.
 		"fanout":          bench.Fanout(1000, 1, 0, 30, 200),
 		"rooms":           bench.Rooms(10_000, 10, 10_000, 5000, 200),
+		"chat":            bench.Chat(1000, 1000, 200),
 		"keep":            bench.Keep(1000, 1000, 200),
 		"idle":            bench.Idle(20_000, 2000, 10*time.Second, false),
 		"join-storm":      bench.JoinStorm(10_000, 1000, 128, 0),
@@ -159,8 +160,8 @@ func TestBenchFlagErrors(t *testing.T) {
 		"idle --admin=a":                needsAddress,
 		"idle --jwt-key-file=a":         needsAddress,
 		"idle --address=a --gateways=2": "--gateways and --address are mutually exclusive",
-		"idle --gateways=-1":            "--gateways is -1, must be 1 to 20",
-		"idle --gateways=21":            "--gateways is 21, must be 1 to 20",
+		"idle --gateways=-1":            "--gateways is -1, must be 1 to 100",
+		"idle --gateways=101":           "--gateways is 101, must be 1 to 100",
 		"idle --loaders=0":              "--loaders is 0, must be 1 to 64",
 		"idle --loaders=65":             "--loaders is 65, must be 1 to 64",
 		"idle --warm-up=-1s":            "--warm-up is -1s, must be at least 0s",
@@ -200,6 +201,7 @@ func TestBenchGatewaysFitTheScenario(t *testing.T) {
 		"presence --entries=150000 --connections=50": "--set=capacity.channelsPerConnection=3000",
 
 		"keep": "keep: 24h", "recovery --cold": "keep: 24h", "recovery": "messages: 100000",
+		"chat": `[{channels: ["*"]}]`,
 	} {
 		scenario, err := parseBench(t, line)
 		require.NoError(t, err)

@@ -170,6 +170,8 @@ func roomyFlags(s *bench.Scenario) []string {
 		flags = append(flags, fmt.Sprintf("--set=%s=%d", path, n))
 	}
 	switch {
+	case s.History:
+		flags = append(flags, gateways.DefaultHistory)
 	case s.Replies || s.Cold:
 		flags = append(flags, `--set=history.rules=[{channels: ["*"], messages: 1000, keep: 24h}]`,
 			"--set=drain.deregister=0s", "--set=drain.window=1s", "--set=drain.close=1s")

@@ -19,8 +19,8 @@ type benchScenario struct {
 
 func benchScenarios() []benchScenario {
 	return []benchScenario{
-		benchFanout(), benchRooms(), benchKeep(), benchIdle(), benchJoinStorm(), benchReconnectStorm(), benchRecovery(),
-		benchAnswers(), benchPresence(), benchMesh(),
+		benchFanout(), benchRooms(), benchChat(), benchKeep(), benchIdle(), benchJoinStorm(), benchReconnectStorm(),
+		benchRecovery(), benchAnswers(), benchPresence(), benchMesh(),
 	}
 }
 
@@ -72,6 +72,24 @@ func benchRooms() benchScenario {
 				return bench.Scenario{}, err
 			}
 			return bench.Rooms(channels, members, connections, rate, payload), nil
+		},
+	}
+}
+
+func benchChat() benchScenario {
+	rooms, rate, payload := 1000, 1000.0, 200
+	return benchScenario{
+		name: "chat", short: "Rooms of two with history, spread over a cluster, without and with traffic",
+		bind: func(fs *pflag.FlagSet) {
+			fs.IntVar(&rooms, "rooms", rooms, "number of rooms")
+			fs.Float64Var(&rate, "rate", rate, rateUsage)
+			fs.IntVar(&payload, "payload", payload, payloadUsage)
+		},
+		make: func() (bench.Scenario, error) {
+			if err := first(atLeast("rooms", rooms, 1), traffic(rate, payload)); err != nil {
+				return bench.Scenario{}, err
+			}
+			return bench.Chat(rooms, rate, payload), nil
 		},
 	}
 }

@@ -29,6 +29,8 @@ type Report struct {
 	// that did not receive all of them count as NotOpened.
 	Missed int     `json:"missed,omitempty"`
 	Memory *Memory `json:"memory,omitempty"`
+	// RestingCores is the server's CPU while the connections are open but nothing is published.
+	RestingCores float64 `json:"restingCores,omitempty"`
 	// Traffic is nil if nothing was published.
 	Traffic *Traffic `json:"traffic,omitempty"`
 	// Probe is the latency of other connections' messages while the scenario's connections were

@@ -62,6 +62,11 @@ func (r *run) steps(ctx context.Context) error {
 	if err := r.memory(ctx, s); err != nil {
 		return err
 	}
+	if s.Rest {
+		if err := r.rest(ctx); err != nil {
+			return err
+		}
+	}
 	switch {
 	case s.Missed() > 0:
 		return r.drain(ctx)
@@ -94,6 +99,21 @@ func (r *run) open(ctx context.Context, doing string, o load.Opening) error {
 	if known {
 		r.report.Opening.CPU = seconds(after.Since(before).CPU)
 	}
+	return nil
+}
+
+// rest measures the server's CPU time without traffic.
+func (r *run) rest(ctx context.Context) error {
+	r.say("measuring without traffic")
+	before, known := r.usage()
+	if !known {
+		return nil
+	}
+	if err := pause(ctx, r.Duration); err != nil {
+		return err
+	}
+	after, _ := r.usage()
+	r.report.RestingCores = newCost(after.Since(before), r.Duration).Cores
 	return nil
 }
 

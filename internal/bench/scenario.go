@@ -14,8 +14,10 @@ type Scenario struct {
 	Groups   []Group
 	Channels int
 	Streams  int
-	// Replies requests a reply to each publish.
+	// Replies requests a reply to each publish, which then has an idempotency key.
 	Replies bool
+	// History gives the channels a history in memory.
+	History bool
 	// Probe is a second load that publishes while the first one opens its connections. Optional.
 	Probe *Scenario
 
@@ -33,6 +35,8 @@ type Scenario struct {
 	Pacing *load.Pacing
 	// Settle is how long to wait before measuring memory.
 	Settle time.Duration
+	// Rest measures the server's CPU without traffic, before the publishes and for as long.
+	Rest bool
 	// AfterGC also measures memory after the gateways have collected garbage, which takes up to two
 	// minutes.
 	AfterGC bool
@@ -117,6 +121,15 @@ func Rooms(channels, members, connections int, rate float64, payload int) Scenar
 func Keep(channels int, rate float64, payload int) Scenario {
 	s := Rooms(channels, 1, channels, rate, payload)
 	s.Name, s.Replies = "keep", true
+	return s
+}
+
+// Chat has rooms of two with history, whose members are on random gateways. One of them publishes as
+// the client libraries do: with a key, and waiting for a reply.
+func Chat(rooms int, rate float64, payload int) Scenario {
+	s := Rooms(rooms, 2, 2*rooms, rate, payload)
+	s.Name, s.Replies, s.History, s.Rest, s.Settle = "chat", true, true, true, 3*time.Second
+	s.Groups[0].Scattered = true
 	return s
 }
 
@@ -255,7 +268,7 @@ func (s *Scenario) MostChannels() int {
 
 // Gateways returns the number of gateways that the scenario needs.
 func (s *Scenario) Gateways() int {
-	if s.Answers != nil {
+	if s.Answers != nil || s.Rest {
 		return 3
 	}
 	for i := range s.Groups {

@@ -33,6 +33,9 @@ func WriteTable(w io.Writer, r *Report) error {
 		t.row("  opened per server CPU-second", "%.0f", r.Opening.PerCPUSecond)
 	}
 	t.memory(r.Memory)
+	if r.RestingCores > 0 {
+		t.row("server CPU without traffic", "%.3f cores", r.RestingCores)
+	}
 	t.traffic(r.Traffic, r.Server)
 	t.quantiles("latency while opening", r.Probe)
 	for _, f := range r.Faults {
@@ -83,10 +86,10 @@ func (t *table) traffic(x *Traffic, c *Cost) {
 	}
 	offered := "as fast as possible"
 	if x.Offered > 0 {
-		offered = fmt.Sprintf("%.0f/s", x.Offered)
+		offered = perSecond(x.Offered)
 	}
-	t.row("offered", "%s; sent %.0f/s", offered, x.SentPerSecond)
-	t.row("deliveries", "%d (%.0f/s); %d of %d missing", x.Deliveries, x.DeliveriesPerSecond, x.Missing, x.Expected)
+	t.row("offered", "%s; sent %s", offered, perSecond(x.SentPerSecond))
+	t.row("deliveries", "%d (%s); %d of %d missing", x.Deliveries, perSecond(x.DeliveriesPerSecond), x.Missing, x.Expected)
 	t.quantiles("  latency", x.Latency)
 	t.quantiles("  stored after", x.Replies)
 	t.quantiles("  generator lateness", x.Lateness)
@@ -94,4 +97,12 @@ func (t *table) traffic(x *Traffic, c *Cost) {
 		t.row("server CPU", "%.2f cores, %.3f µs per delivery", c.Cores, c.CPUPerDelivery)
 		t.row("  system calls per delivery", "%.3f writes, %.3f reads", c.WritesPerDelivery, c.ReadsPerDelivery)
 	}
+}
+
+// perSecond formats a rate. Low ones keep three digits.
+func perSecond(rate float64) string {
+	if rate < 100 {
+		return fmt.Sprintf("%.3g/s", rate)
+	}
+	return fmt.Sprintf("%.0f/s", rate)
 }

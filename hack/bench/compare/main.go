@@ -7,7 +7,9 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"strings"
 	"syscall"
 	"time"
@@ -19,10 +21,10 @@ import (
 
 // options are the command-line flags.
 type options struct {
-	work, systems, starling, centrifugo, socketio, jsonFile string
-	rounds, nodes, size                                     int
-	rate, share                                             float64
-	duration                                                time.Duration
+	work, systems, starling, baseline, centrifugo, socketio, jsonFile string
+	rounds, nodes, size                                               int
+	rate, share                                                       float64
+	duration                                                          time.Duration
 }
 
 func main() {
@@ -33,17 +35,18 @@ func main() {
 		exit(serveBare(context.Background(), os.Args[2]))
 	}
 	var o options
-	flag.StringVar(&o.work, "work", "fanout", "workload: fanout, rooms, idle or recovery")
+	flag.StringVar(&o.work, "work", "fanout", "workload: fanout, rooms, chat, idle or recovery")
 	flag.StringVar(&o.systems, "systems", "starling,centrifugo,socketio",
-		"comma-separated systems to measure, in this order; also centrifugo+redis and bare")
+		"comma-separated systems to measure, in this order; also centrifugo+redis, baseline and bare")
 	flag.StringVar(&o.starling, "starling", "bin/starling", "path of starling")
-	flag.StringVar(&o.centrifugo, "centrifugo", "", "path of centrifugo")
+	flag.StringVar(&o.baseline, "baseline", "", "path of another build of starling, for the system baseline")
+	flag.StringVar(&o.centrifugo, "centrifugo", "centrifugo", "path of centrifugo")
 	flag.StringVar(&o.socketio, "socketio", "", "folder with server.mjs and node_modules for Socket.IO")
 	flag.StringVar(&o.jsonFile, "json", "", "write all reports to this file")
 	flag.IntVar(&o.rounds, "rounds", 5, "number of rounds")
 	flag.IntVar(&o.nodes, "nodes", 1, "nodes of each system")
-	flag.IntVar(&o.size, "size", 0, "subscribers, channels or connections (default: 1000, 10000, 20000, 1000)")
-	flag.Float64Var(&o.rate, "rate", 0, "publishes per second (default: 300, 5000); negative: the maximum")
+	flag.IntVar(&o.size, "size", 0, "subscribers, channels or connections (default: 1000, 10000, 1000, 20000, 1000)")
+	flag.Float64Var(&o.rate, "rate", 0, "publishes per second (default: 300, 5000, 1000); negative: the maximum")
 	flag.Float64Var(&o.share, "share", 0,
 		"publish at this share of the system's maximum rate, measured first; 0: use --rate")
 	flag.DurationVar(&o.duration, "duration", 10*time.Second, "duration of each measurement")
@@ -64,15 +67,15 @@ func exit(err error) {
 func dialects() map[string]dialect.Dialect {
 	return map[string]dialect.Dialect{
 		"starling": dialect.Starling{}, "centrifugo": centrifugo{}, redisName: centrifugo{}, "socketio": socketio{},
-		bareName: dialect.Starling{},
+		bareName: dialect.Starling{}, baselineName: dialect.Starling{}, repliesName: dialect.Starling{Replies: true},
 	}
 }
 
 func compare(ctx context.Context, o *options) error {
 	systems := strings.Split(o.systems, ",")
 	for _, name := range systems {
-		if dialects()[name] == nil {
-			return fmt.Errorf("--systems: unknown system %q", name)
+		if err := o.check(name); err != nil {
+			return err
 		}
 	}
 	scenario, err := o.scenario()
@@ -100,6 +103,28 @@ func compare(ctx context.Context, o *options) error {
 	text, err := json.MarshalIndent(all, "", " ")
 	return errors.Join(err, os.WriteFile(o.jsonFile, text, 0o600))
 }
+
+// check returns an error if a system cannot be measured.
+func (o *options) check(name string) error {
+	switch {
+	case dialects()[name] == nil || name == repliesName:
+		return fmt.Errorf("--systems: unknown system %q", name)
+	case name == baselineName && o.baseline == "":
+		return errors.New("--baseline: must be the path of another build of starling")
+	case o.work == "chat" && (name == "socketio" || name == bareName):
+		return fmt.Errorf("--systems: %s has no history, which --work chat needs", name)
+	case name == "centrifugo" || name == redisName:
+		path, err := exec.LookPath(o.centrifugo)
+		if err != nil {
+			return fmt.Errorf("--centrifugo: must be the path of a program from %s: %w", centrifugoReleases, err)
+		}
+		o.centrifugo, err = filepath.Abs(path) // it runs in another folder
+		return err
+	}
+	return nil
+}
+
+const centrifugoReleases = "https://github.com/centrifugal/centrifugo/releases"
 
 // once measures a system at --rate, or at --share of its maximum rate.
 func (o *options) once(ctx context.Context, name string, s bench.Scenario) (*bench.Report, error) {
@@ -140,6 +165,9 @@ func (o *options) scenario() (bench.Scenario, error) {
 	case "rooms":
 		n, rate := pick(10_000, 5000)
 		return bench.Rooms(n, 10, n, rate, payload), nil
+	case "chat":
+		n, rate := pick(1000, 1000)
+		return bench.Chat(n, rate, payload), nil
 	case "idle":
 		n, _ := pick(20_000, 0)
 		return bench.Idle(n, n/10, 10*time.Second, false), nil
@@ -147,7 +175,7 @@ func (o *options) scenario() (bench.Scenario, error) {
 		n, _ := pick(1000, 0)
 		return bench.Recovery(n, 100, payload), nil
 	default:
-		return bench.Scenario{}, fmt.Errorf("--work is %q, must be fanout, rooms, idle or recovery", o.work)
+		return bench.Scenario{}, fmt.Errorf("--work is %q, must be fanout, rooms, chat, idle or recovery", o.work)
 	}
 }
 

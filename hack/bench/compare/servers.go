@@ -19,15 +19,15 @@ import (
 
 // start starts the nodes of a system on 127.0.0.1.
 func (o *options) start(ctx context.Context, name string, s *bench.Scenario) (bench.Server, func() error, error) {
-	if name == "starling" {
-		return o.startStarling(ctx, s)
+	if name == "starling" || name == baselineName {
+		return o.startStarling(ctx, name, s)
 	}
 	dir, err := os.MkdirTemp("", "starling-compare-")
 	if err != nil {
 		return bench.Server{}, nil, err
 	}
 	group := &processes{dir: dir}
-	server := bench.Server{Name: name, Dialect: name, Version: versions[name]}
+	server := bench.Server{Name: name, Dialect: name, Version: o.version(ctx, name)}
 	redis := ""
 	if o.nodes > 1 || name == redisName {
 		if redis, err = group.redis(ctx); err != nil {
@@ -46,13 +46,30 @@ func (o *options) start(ctx context.Context, name string, s *bench.Scenario) (be
 	return server, group.close, nil
 }
 
-// versions are installed by hack/bench/compare.sh.
-var versions = map[string]string{"centrifugo": "v6.9.1", redisName: "v6.9.1", "socketio": "4.8.4", bareName: ""}
+// version returns the version of another system, or "" if it is unknown.
+func (o *options) version(ctx context.Context, name string) string {
+	switch name {
+	case "socketio":
+		return "4.8.4" // installed by hack/bench/compare.sh
+	case "centrifugo", redisName:
+		text, _ := exec.CommandContext(ctx, o.centrifugo, "version").Output()
+		return string(bytes.TrimSpace(text))
+	}
+	return ""
+}
 
-// redisName is Centrifugo with Redis, even on one node.
-const redisName = "centrifugo+redis"
+const (
+	// redisName is Centrifugo with Redis, even on one node.
+	redisName = "centrifugo+redis"
+	// baselineName is another build of Starling.
+	baselineName = "baseline"
+	// repliesName is Starling's dialect with replies to publishes.
+	repliesName = "starling-replies"
+)
 
-func (o *options) startStarling(ctx context.Context, s *bench.Scenario) (bench.Server, func() error, error) {
+func (o *options) startStarling(
+	ctx context.Context, name string, s *bench.Scenario,
+) (bench.Server, func() error, error) {
 	flags := []string{
 		"--anonymous", fmt.Sprintf("--set=capacity={connections: %d, joinsPerSecond: 1000000, acceptPerSecond: 1000000, "+
 			"acceptQueue: 100000}", s.Connections()+1000),
@@ -60,11 +77,21 @@ func (o *options) startStarling(ctx context.Context, s *bench.Scenario) (bench.S
 	if s.Missed() > 0 {
 		flags = append(flags, gateways.KeepHistory)
 	}
-	set, err := gateways.Start(ctx, o.nodes, []string{o.starling, "gateway"}, flags)
+	if s.History {
+		flags = append(flags, gateways.DefaultHistory)
+	}
+	program := o.starling
+	if name == baselineName {
+		program = o.baseline
+	}
+	set, err := gateways.Start(ctx, o.nodes, []string{program, "gateway"}, flags)
 	if err != nil {
 		return bench.Server{}, nil, err
 	}
-	server := bench.Server{Name: "starling", Dialect: "starling"}
+	server := bench.Server{Name: name, Dialect: name}
+	if s.Replies {
+		server.Dialect = repliesName
+	}
 	for _, g := range set.All {
 		server.Addresses = append(server.Addresses, g.Address)
 		server.PIDs = append(server.PIDs, g.PID)
@@ -91,8 +118,8 @@ func (o *options) startNode(
 	if o.work == "idle" {
 		channels["presence"], channels["join_leave"], channels["force_push_join_leave"] = true, true, true
 	}
-	if s.Missed() > 0 {
-		channels["history_size"], channels["history_ttl"], channels["force_recovery"] = s.Missed(), "5m", true
+	if s.Missed() > 0 || s.History {
+		channels["history_size"], channels["history_ttl"], channels["force_recovery"] = max(100, s.Missed()), "5m", true
 	}
 	if redis != "" {
 		engine["type"], engine["redis"] = "redis", map[string]any{"address": []string{redis}}
@@ -103,6 +130,8 @@ func (o *options) startNode(
 		},
 		"http_server": map[string]any{"address": "127.0.0.1", "port": port}, "log": map[string]any{"level": "error"},
 		"channel": map[string]any{"without_namespace": channels}, "engine": engine,
+		"websocket":   map[string]any{"use_write_buffer_pool": true, "read_buffer_size": 1024},
+		"usage_stats": map[string]any{"disabled": true},
 	}
 	text, err := json.Marshal(config)
 	if err != nil {

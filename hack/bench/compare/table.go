@@ -23,6 +23,19 @@ func columns() []column {
 			}
 			return r.Server.CPUPerDelivery, true
 		}},
+		{"CPU µs/message", func(r *bench.Report) (float64, bool) {
+			if r.Server == nil || r.Traffic == nil || r.RestingCores == 0 {
+				return 0, false
+			}
+			return r.Server.Cores * 1e6 / r.Traffic.SentPerSecond, true
+		}},
+		{"writes/delivery", func(r *bench.Report) (float64, bool) {
+			if r.Server == nil || r.Traffic == nil {
+				return 0, false
+			}
+			return r.Server.WritesPerDelivery, true
+		}},
+		{"cores without traffic", func(r *bench.Report) (float64, bool) { return r.RestingCores, r.RestingCores > 0 }},
 		{"deliveries/s", func(r *bench.Report) (float64, bool) {
 			if r.Traffic == nil {
 				return 0, false

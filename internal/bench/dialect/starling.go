@@ -11,7 +11,7 @@ import (
 
 // Starling implements starling.v1.
 type Starling struct {
-	// Replies requests replies to publishes: see [Stored].
+	// Replies requests replies to publishes, see [Stored], and gives them idempotency keys.
 	Replies bool
 }
 
@@ -54,10 +54,14 @@ func (Starling) Leave(dst []byte, _ int, channel string) []byte {
 // Publish implements [Dialect].
 func (s Starling) Publish(dst []byte, _ int, channel string, payload []byte, echo bool) []byte {
 	id := 0
-	if m, _, ok := FindMark(payload); ok && s.Replies {
+	m, _, ok := FindMark(payload)
+	if ok && s.Replies {
 		id = int(m.At / 1000) // the reply then says when the publish was due, in microseconds
 	}
 	dst = begin(dst, "publish", id, channel)
+	if id > 0 {
+		dst = append(strconv.AppendUint(append(dst, `,"key":"`...), uint64(m.Seq), 10), '"')
+	}
 	if echo {
 		dst = append(dst, `,"except":"none"`...)
 	}

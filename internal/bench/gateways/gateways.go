@@ -43,6 +43,9 @@ type Set struct {
 // KeepHistory is a flag for gateways that keep the history of all channels.
 const KeepHistory = `--set=history.rules=[{channels: ["*"], messages: 100000, bytes: 67108864}]`
 
+// DefaultHistory is a flag for gateways that keep the latest 100 messages of all channels.
+const DefaultHistory = `--set=history.rules=[{channels: ["*"]}]`
+
 // Start starts n gateways with additional flags and waits until all are ready. command is the
 // program and its arguments before the flags.
 func Start(ctx context.Context, n int, command, flags []string) (s *Set, err error) {

@@ -62,7 +62,7 @@ func newEngine(plan *Plan, d dialect.Dialect) (*engine, error) {
 			return nil, fmt.Errorf("group %s: toggling requires a single process", g.Name)
 		}
 		for i := plan.Part; i < g.Count; i += plan.Parts {
-			name := g.Targets[i%len(g.Targets)]
+			name := g.target(i)
 			if targets[name] == nil {
 				t, err := resolve(name)
 				if err != nil {

@@ -1,6 +1,9 @@
 package load
 
-import "strconv"
+import (
+	"math/rand/v2"
+	"strconv"
+)
 
 // A Plan describes the connections of a load. With several processes (Parts), each runs the
 // connections whose number modulo Parts is its Part.
@@ -31,6 +34,8 @@ type Group struct {
 	// Targets are ws:// or wss:// addresses without a path. The connections use them in turn.
 	Targets       []string `json:"targets"`
 	PerConnection int      `json:"perConnection"`
+	// Scattered makes each connection choose its target at random, but the same in every run.
+	Scattered bool `json:"scattered,omitempty"`
 	// Presence is the presence mode for joins. By default, the server chooses.
 	Presence string `json:"presence,omitempty"`
 	// Publishes makes connection i publish the streams from i*PerConnection to
@@ -48,6 +53,14 @@ type Group struct {
 
 // channel returns the number of the jth channel of connection i.
 func (p *Plan) channel(g *Group, i, j int) int { return (i*g.PerConnection + j) % max(1, p.Channels) }
+
+// target returns the address of connection i.
+func (g *Group) target(i int) string {
+	if g.Scattered {
+		i = rand.New(rand.NewPCG(uint64(i), 0)).Int()
+	}
+	return g.Targets[i%len(g.Targets)]
+}
 
 // ChannelName returns the name of channel n.
 func ChannelName(n int) string { return "c" + strconv.Itoa(n) }

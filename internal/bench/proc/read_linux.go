@@ -6,19 +6,14 @@ import (
 	"os"
 	"strconv"
 	"time"
-)
 
-// tick is the unit of times in /proc/PID/stat. It is the same on all architectures that Go
-// supports.
-const tick = 10 * time.Millisecond
+	"golang.org/x/sys/unix"
+)
 
 // Read returns the resource usage of a process. It fails if the process has exited or belongs to
 // another user.
 func Read(pid int) (Usage, error) {
 	var u Usage
-	if err := u.readStat(pid); err != nil {
-		return Usage{}, fmt.Errorf("usage of process %d: %w", pid, err)
-	}
 	for file, fields := range map[string]map[string]*int64{
 		"status": {"VmRSS:": &u.RSS},
 		"io":     {"syscr:": &u.Reads, "syscw:": &u.Writes},
@@ -27,30 +22,21 @@ func Read(pid int) (Usage, error) {
 			return Usage{}, fmt.Errorf("usage of process %d: %w", pid, err)
 		}
 	}
+	if err := u.readCPU(pid); err != nil {
+		return Usage{}, fmt.Errorf("usage of process %d: %w", pid, err)
+	}
 	u.RSS *= 1024
 	return u, nil
 }
 
-// readStat reads fields 14 and 15 of the stat file. They follow a name in parentheses, which may
-// contain any characters.
-func (u *Usage) readStat(pid int) error {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-	if err != nil {
-		return err
-	}
-	const user, system = 11, 12 // counted from the field after the name
-	fields := bytes.Fields(stat[bytes.LastIndexByte(stat, ')')+1:])
-	if len(fields) <= system {
-		return fmt.Errorf("/proc/%d/stat: only %d fields after the name", pid, len(fields))
-	}
-	for _, i := range []int{user, system} {
-		n, err := strconv.ParseInt(string(fields[i]), 10, 64)
-		if err != nil {
-			return fmt.Errorf("/proc/%d/stat: %w", pid, err)
-		}
-		u.CPU += time.Duration(n) * tick
-	}
-	return nil
+// readCPU reads the process's CPU clock. /proc only counts hundredths of a second, which is too
+// coarse for an idle server.
+func (u *Usage) readCPU(pid int) error {
+	const scheduled = 2 // CPUCLOCK_SCHED: the ID is that of clock_getcpuclockid(3)
+	var t unix.Timespec
+	err := unix.ClockGettime(int32(^pid<<3|scheduled), &t)
+	u.CPU = time.Duration(t.Nano())
+	return err
 }
 
 // readFields reads numbers by the name at the start of their line. Missing names are ignored.
