@@ -39,6 +39,11 @@ type Cluster interface {
 	// gateway: see [hub.JoinResult]. It returns false if ctx is done first.
 	AwaitInterest(ctx context.Context, channel string, seq uint64) (complete bool)
 
+	// CatchUp waits until this gateway has the messages of some channels that wait for a batch at its
+	// peers. IsCurrent reports whether there are none, because it has subscribers in the channel.
+	CatchUp(ctx context.Context, channels ...string)
+	IsCurrent(channel string) bool
+
 	// AwaitRoom waits while the publish queue to a peer is full, for a second at most. It is called
 	// before every publish, so it must be cheap when there is room.
 	AwaitRoom(ctx context.Context)

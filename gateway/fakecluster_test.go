@@ -75,6 +75,10 @@ func (c *fakeCluster) Ask(ctx context.Context, kind string, body []byte, _ ...hu
 
 func (c *fakeCluster) Close(context.Context) error { c.note("close"); return c.closeErr }
 
+func (*fakeCluster) CatchUp(context.Context, ...string) {}
+
+func (*fakeCluster) IsCurrent(string) bool { return true }
+
 func (c *fakeCluster) AwaitInterest(ctx context.Context, channel string, seq uint64) bool {
 	return c.interest == nil || c.interest(ctx, channel, seq)
 }

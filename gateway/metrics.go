@@ -13,6 +13,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/drain/rebalance"
 	"github.com/starling-realtime/starling/gateway/fanout"
 	"github.com/starling-realtime/starling/gateway/overview"
+	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/internal/meter"
 )
 
@@ -111,7 +112,7 @@ func (g *Gateway) takeSample() sample {
 
 // sample extends the history and flushes the log sampler periodically, until the gateway closes.
 func (g *Gateway) sample() {
-	ticker, flush := time.NewTicker(sampleEvery), time.NewTicker(time.Second)
+	ticker, flush := time.NewTicker(sampleEvery), time.NewTimer(sleep.ToBeat(time.Second))
 	defer ticker.Stop()
 	defer flush.Stop()
 	for {
@@ -121,6 +122,7 @@ func (g *Gateway) sample() {
 			g.sampler.history.Add(stepBetween(g.sampler.last, now, g.sessions.Len()))
 			g.sampler.last = now
 		case <-flush.C:
+			flush.Reset(sleep.ToBeat(time.Second))
 			g.logSampler.Flush()
 		case <-g.ctx.Done():
 			return

@@ -60,6 +60,22 @@ func (h *Hub) MemberCount(channelName string) int {
 	return 0
 }
 
+// Interest returns [JoinResult.InterestSeq] if this hub has connections in the channel. Otherwise,
+// it returns 0 and the boots that have some.
+func (h *Hub) Interest(channelName string) (seq uint64, others []Boot) {
+	s := h.shardOf(channelName)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	switch c := s.channels[channelName]; {
+	case c == nil:
+		return 0, nil
+	case len(c.subscriptions) > 0:
+		return c.interestSeq, nil
+	default:
+		return 0, slices.Clone(c.interested)
+	}
+}
+
 // ConnectionCount returns the number of this hub's connections in the channel.
 func (h *Hub) ConnectionCount(channelName string) int {
 	s := h.shardOf(channelName)

@@ -33,6 +33,10 @@ type Peers interface {
 	// AwaitInterest waits until all peers forward the channel's messages to this gateway: see
 	// [hub.JoinResult]. It returns false if ctx is done first.
 	AwaitInterest(ctx context.Context, channel string, seq uint64) (complete bool)
+	// CatchUp waits until this gateway has the messages of some channels that wait for a batch at its
+	// peers. IsCurrent reports whether there are none, because it has subscribers in the channel.
+	CatchUp(ctx context.Context, channels ...string)
+	IsCurrent(channel string) bool
 	// AwaitRoom waits while the queue to a peer is full.
 	AwaitRoom(ctx context.Context)
 }
@@ -207,6 +211,14 @@ func (a *Actions) AwaitComplete(ctx context.Context, channel string, joined hub.
 	}
 	a.metrics.partial.Inc()
 	return false
+}
+
+// CatchUp waits until this gateway has the latest messages and keys of some channels, so that a
+// publish comes after them. It is free in channels with local subscribers.
+func (a *Actions) CatchUp(ctx context.Context, channels ...string) {
+	if a.opts.Peers != nil && len(channels) > 0 {
+		a.opts.Peers.CatchUp(ctx, channels...)
+	}
 }
 
 // AllowJoin takes a token from the gateway's join rate limit.

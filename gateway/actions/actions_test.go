@@ -57,6 +57,10 @@ type fakePeers struct {
 	waits    int
 }
 
+func (*fakePeers) CatchUp(context.Context, ...string) {}
+
+func (*fakePeers) IsCurrent(string) bool { return true }
+
 func (p *fakePeers) AwaitInterest(ctx context.Context, channel string, seq uint64) bool {
 	deadline, _ := ctx.Deadline()
 	p.limit.Store(time.Until(deadline))

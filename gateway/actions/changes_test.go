@@ -2,6 +2,7 @@ package actions
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"strings"
 	"testing"
@@ -95,6 +96,7 @@ func TestBackendsChangeMessages(t *testing.T) {
 type nobody struct{ replica.Peers }
 
 func (nobody) ForwardStored(string, []byte, []hub.Boot) {}
+func (nobody) CatchUp(context.Context, ...string)       {}
 func (nobody) AllLeave() bool                           { return false }
 
 // If others may lack a change, an edit is partial, but a deletion fails: the text could come back.

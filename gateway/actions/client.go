@@ -229,6 +229,9 @@ func (c *Client) allowMessage(action auth.Action, channel string) *protocol.Erro
 	if !c.channels.has(channel) {
 		return notJoined(channel)
 	}
+	if peers := c.actions.opts.Peers; action == auth.Publish && peers != nil && !peers.IsCurrent(channel) {
+		peers.CatchUp(c.actions.ctx, channel) // the client has just joined, and this may be a retry
+	}
 	return nil
 }
 
@@ -256,6 +259,9 @@ func (c *Client) Publish(m Message, except protocol.Except) (mid string, _ *prot
 	m.Scope = hub.PublishOptions{
 		From: c.memberIn(m.Channel), Info: c.info, Key: m.Scope.Key, NotStored: m.Scope.NotStored, Signal: m.Scope.Signal,
 		About: m.Scope.About,
+	}
+	if a := c.actions; a.opts.Peers != nil && (m.Scope.Key != "" || a.HasHistory(m.Channel)) {
+		m.Scope.MayWait = a.opts.Peers.IsCurrent(m.Channel)
 	}
 	switch except {
 	case protocol.ExceptConnection:

@@ -91,15 +91,16 @@ func (c *Client) BeginJoin(j Join, r Resume) (*Joining, *protocol.Error) {
 	if j.Signed != "" || c.has(auth.History, j.Channel) {
 		p.wanted.After, p.wanted.Limit = r.After, r.Limit
 	}
-	if p.held == nil {
+	isFirst := p.held == nil
+	if isFirst {
 		p.held = &heldConn{Conn: c.conn}
-		if p.wanted.Limit == 0 { // needs no archive, and must get everything from now on
-			p.open()
-		}
 	}
 	var err *protocol.Error
 	if p.result, err = c.enter(j, p.held); err != nil {
 		return nil, err
+	}
+	if isFirst && p.wanted.Limit == 0 { // needs no archive, and must get everything from now on
+		p.open()
 	}
 	if c.held == nil {
 		c.held = make(map[string]*heldConn)

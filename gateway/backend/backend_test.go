@@ -59,6 +59,10 @@ type verifier struct {
 	auth.TokenVerifier
 }
 
+func (*cluster) CatchUp(context.Context, ...string) {}
+
+func (*cluster) IsCurrent(string) bool { return true }
+
 func (c *cluster) AwaitInterest(context.Context, string, uint64) bool { return true }
 
 func (c *cluster) Ask(ctx context.Context, _ string, _ []byte, _ ...hub.Boot) ([]mesh.Reply, error) {

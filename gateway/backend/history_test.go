@@ -25,6 +25,7 @@ import (
 type nobody struct{ replica.Peers }
 
 func (nobody) ForwardStored(string, []byte, []hub.Boot) {}
+func (nobody) CatchUp(context.Context, ...string)       {}
 func (nobody) AllLeave() bool                           { return false }
 
 // withHistory returns a backend with history in "chat". others can be nil. It requires

@@ -48,6 +48,13 @@ func (b *Backend) Publish(
 	if err != nil {
 		return nil, err
 	}
+	var stored []string
+	for _, m := range messages {
+		if m.Signal() == nil && b.opts.Actions.HasHistory(m.Channel) {
+			stored = append(stored, m.Channel)
+		}
+	}
+	b.opts.Actions.CatchUp(ctx, stored...)
 	results, partial := make([]httpapi.Published, len(messages)), make([]chan bool, len(messages))
 	for i, m := range messages {
 		p := apiPublish{Message: m, key: keys[i], alone: len(messages) == 1, span: b.tracePublish(ctx, caller, m)}

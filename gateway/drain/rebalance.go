@@ -10,6 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/gateway/drain/rebalance"
+	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/internal/meter"
 )
 
@@ -87,13 +88,14 @@ func NewRebalancer(opts RebalanceOptions) *Rebalancer {
 
 // Run rebalances until ctx is done.
 func (r *Rebalancer) Run(ctx context.Context) {
-	ticker := time.NewTicker(r.opts.Tuning.Every)
+	ticker := time.NewTimer(sleep.ToBeat(r.opts.Tuning.Every))
 	defer ticker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case now := <-ticker.C:
+			ticker.Reset(sleep.ToBeat(r.opts.Tuning.Every))
 			asked := 0
 			if due := r.planner.Next(now, r.view()); due > 0 {
 				asked = r.ask(due)

@@ -32,6 +32,10 @@ var (
 // is no longer in memory.
 func (h *History) Find(ctx context.Context, channel, mid string) (*message.Message, error) {
 	m, found := h.log.Find(channel, mid)
+	if !found {
+		h.CatchUp(ctx, channel)
+		m, found = h.log.Find(channel, mid)
+	}
 	if found {
 		return &m, nil
 	}
@@ -106,6 +110,9 @@ func (h *History) Change(
 		return ErrArchive
 	case c.Kind != message.Edit && h.mayBeDraft(m) && h.cfg.Archive.DropDraft(ctx, m.MID) != nil:
 		return ErrArchive
+	}
+	if m.Key != "" { // for the retries below
+		h.CatchUp(ctx, m.Channel)
 	}
 	if err := h.apply(m, c, payload); err != nil {
 		return err

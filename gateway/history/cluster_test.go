@@ -237,6 +237,17 @@ func (n *node) Send(to hub.Boot, kind link.Kind, body []byte) (seq uint64, ok bo
 	return seq, true
 }
 
+// SendStored implements [replica.Peers].
+func (n *node) SendStored(to hub.Boot, _ string, body []byte, _ link.Pace) (seq uint64, ok bool) {
+	return n.Send(to, wire.KindStored, body)
+}
+
+// Hurry implements [replica.Peers].
+func (*node) Hurry(hub.Boot) {}
+
+// CatchUp implements [replica.Peers].
+func (*node) CatchUp(context.Context, ...string) {}
+
 // HasRoom implements [replica.Peers].
 func (n *node) HasRoom(to hub.Boot) bool { return n.cluster.nodes[to-1] != n }
 

@@ -70,6 +70,7 @@ func (h *History) awaitMessages(ctx context.Context, member string) (arrived boo
 	if h.archiver != nil && h.cfg.Archive.AwaitDrafts(ctx, member) != nil {
 		return false
 	}
+	h.CatchUp(ctx) // Sync does not wait if any gateway is of an earlier release
 	return await(ctx, h.log.Sync())
 }
 

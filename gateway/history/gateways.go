@@ -110,6 +110,14 @@ func (h *History) Receive(from *roster.Gateway, kind link.Kind, body []byte) err
 	}
 }
 
+// CatchUp waits until this gateway has the answered messages of some channels, or of all. Call it
+// before reading the log for a client: see [replica.Peers].
+func (h *History) CatchUp(ctx context.Context, channels ...string) {
+	if h != nil && h.others != nil {
+		h.others.CatchUp(ctx, channels...)
+	}
+}
+
 func (h *History) sendStatus(to hub.Boot, s *archiver.Status) bool {
 	_, ok := h.others.Send(to, wire.KindArchived, s.Encode())
 	return ok
@@ -181,15 +189,23 @@ func (h *host) Archive() { h.archiver.Wake() }
 
 // Send implements [log.Host].
 func (h *host) Send(to hub.Boot, frame any) (seq uint64, ok bool) {
-	switch f := frame.(type) {
-	case message.Record:
-		return h.others.Send(to, wire.KindStored, f)
-	case *log.Records:
-		return h.others.Send(to, wire.KindRecords, f.Encode())
-	default:
-		return h.others.Send(to, wire.KindInventory, frame.(*log.Inventory).Encode())
+	if r, ok := frame.(*log.Records); ok {
+		return h.others.Send(to, wire.KindRecords, r.Encode())
 	}
+	return h.others.Send(to, wire.KindInventory, frame.(*log.Inventory).Encode())
 }
+
+// Forward implements [log.Host].
+func (h *host) Forward(to hub.Boot, channel string, r message.Record, u log.Urgency) (seq uint64, ok bool) {
+	pace := link.Pace{Unawaited: u != log.Awaited}
+	if u == log.Batched {
+		pace.Batch = wire.Batch
+	}
+	return h.others.SendStored(to, channel, r, pace)
+}
+
+// Hurry implements [log.Host].
+func (h *host) Hurry(to hub.Boot) { h.others.Hurry(to) }
 
 // HasRoom implements [log.Host].
 func (h *host) HasRoom(to hub.Boot) bool { return h.others.HasRoom(to) }

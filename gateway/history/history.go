@@ -10,6 +10,7 @@ package history
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -21,6 +22,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/gateway/telemetry"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -88,8 +90,8 @@ const (
 	// Read positions, deletions and keys may take these parts of [Config.Bytes] in addition. A cluster
 	// that starts fills a part of it from the archive.
 	readsShare, deletionsShare, keysShare, loadShare = 4, 16, 8, 2
-	// workPause is the longest time between two calls of [log.Log.Work].
-	workPause = 100 * time.Millisecond
+	// workPause is the longest time between two calls of [log.Log.Work], or idlePause if it rests.
+	workPause, idlePause = 100 * time.Millisecond, time.Second
 )
 
 // New returns an empty history, or nil if there are no rules.
@@ -141,21 +143,30 @@ func (h *History) Run(ctx context.Context) {
 	if h.archiver != nil {
 		archiving.Go(func() { h.archiver.Run(ctx) })
 	}
-	ticker := time.NewTicker(workPause)
-	defer ticker.Stop()
+	timer, pause := time.NewTimer(sleep.ToBeat(workPause)), workPause
+	defer timer.Stop()
 	offsets := offsetRounds{sent: time.Now()}
 	for {
 		if h.log.Work(); h.log.Keeps() {
 			h.archiver.Work()
+			h.archiver.Wake()
 		}
-		h.endLost()
+		anyOpen := h.endLost()
 		select {
 		case <-ctx.Done():
 			return
 		case <-h.wake:
-		case <-ticker.C:
+			if pause == workPause {
+				continue
+			}
+			pause = workPause
+		case <-timer.C:
 			offsets.send(h.hub, h.log)
+			if pause = workPause; h.log.Rest() && !anyOpen {
+				pause = idlePause
+			}
 		}
+		timer.Reset(sleep.ToBeat(pause))
 	}
 }
 
@@ -213,7 +224,8 @@ func (h *History) Append(e *hub.Event, opts hub.PublishOptions, to []hub.Boot) b
 			h.answer(answer, begin, entries, partial)
 		}
 	}
-	record, offset := h.log.Append(&m, copied)
+	needs := func(boot hub.Boot) bool { return !opts.MayWait || slices.Contains(to, boot) }
+	record, offset := h.log.AppendFor(&m, copied, needs)
 	if record == nil {
 		if copied != nil {
 			copied(0, true)

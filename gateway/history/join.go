@@ -55,6 +55,7 @@ type Replay struct {
 // Resume waits until this gateway has everything that the client may have missed, or until ctx is
 // done, and returns a replay.
 func (h *History) Resume(ctx context.Context, client Resumption) *Replay {
+	h.CatchUp(ctx, client.Channel)
 	r := &Replay{history: h, client: client, Partial: !h.log.Covered(client.Channel)}
 	if client.After != "" {
 		r.log = h.resume(ctx, client.Channel, client.After)

@@ -64,6 +64,7 @@ func (s *span) keep(first, last int) {
 // none; for the other IDs of positions, the error is [ErrNotFound]. Pages continue in the archive
 // where the memory ends. It returns an error if the archive cannot be read.
 func (h *History) Page(ctx context.Context, q Query) (page Page, err error) {
+	h.CatchUp(ctx, q.Channel)
 	p := &pager{History: h, all: archive.Query{Channel: q.Channel, Deleted: q.Deleted}}
 	p.current = h.log.Latest(q.Channel, 0)
 	if page.Offset = p.current.Offset(); q.About != "" || q.Related != nil {
@@ -283,6 +284,7 @@ func (h *History) archived(
 // It returns these messages, oldest first, and the offset after the last one. If some of them may
 // be missing, recovered is false, and there are none.
 func (h *History) After(ctx context.Context, q Query) (list []*hub.Event, offset string, recovered bool) {
+	h.CatchUp(ctx, q.Channel)
 	replay := h.resume(ctx, q.Channel, q.After)
 	if replay == nil {
 		return nil, "", false

@@ -71,6 +71,13 @@ func (h *History) Unread(
 func (h *History) CountUnread(
 	ctx context.Context, member string, positions []archive.Read,
 ) (unread map[string]int, scanned int, err error) {
+	channels := make([]string, len(positions))
+	for i := range positions {
+		channels[i] = positions[i].Channel
+	}
+	if len(channels) > 0 {
+		h.CatchUp(ctx, channels...)
+	}
 	unread = make(map[string]int, len(positions))
 	var older []archive.Range
 	for _, position := range positions {

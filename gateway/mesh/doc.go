@@ -22,6 +22,17 @@
 // gateway can accept clients (ready.go), leaves in order (leave.go), and connects gateways of which
 // only one can reach the other (dial.go).
 //
+// # Batches
+//
+// All gateways need the keys and the history of all channels, but only those with subscribers need
+// them at once. So a client's message waits up to 100 ms for the others (batches.go). Three rules
+// hide that from clients:
+//
+//   - Messages only wait at a gateway of which all know that it has subscribers in the channel.
+//   - Before a gateway acknowledges another one's interest, it hands over what waits in the channel.
+//   - A gateway without subscribers asks those that have some, or just had, before it reads the
+//     channel or adds to its history: [Mesh.CatchUp].
+//
 // # Guarantees
 //
 //   - A publish reaches every connection on every gateway whose interest the publishing gateway has

@@ -5,12 +5,12 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
-	"time"
 
 	"github.com/starling-realtime/starling/gateway/codec"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/gateway/overview"
+	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -57,15 +57,8 @@ type sentLoad struct {
 // sendLoad regularly sends this gateway's load to the linked peers. If a queue is full, it tries
 // again at the next interval.
 func (m *Mesh) sendLoad(ctx context.Context) {
-	ticker := time.NewTicker(m.cfg.Tuning.Load)
-	defer ticker.Stop()
 	sent := make(map[hub.Boot]sentLoad)
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
+	for sleep.For(ctx, sleep.ToBeat(m.cfg.Tuning.Load)) {
 		load := m.cfg.Load()
 		body := encodeLoad(load)
 		peers := m.peers.all()
@@ -84,7 +77,8 @@ func (m *Mesh) sendLoad(ctx context.Context) {
 				sent[boot] = last
 				continue
 			}
-			if _, err := p.lanes[wire.Presence].sender.Enqueue(link.ClassState, wire.KindLoad, body); err == nil {
+			sender := p.lanes[wire.Presence].sender
+			if _, err := sender.EnqueuePaced(link.ClassState, wire.KindLoad, body, link.Pace{Unawaited: true}); err == nil {
 				sent[boot] = sentLoad{load: load}
 			}
 		}

@@ -74,15 +74,17 @@ func newMesh(cfg Config) (*Mesh, error) {
 		// A gateway that is cut off may accept members until it reconnects, or counts as gone.
 		WitnessAge: cfg.NodeGrace + cfg.Timing.Dial + cfg.Timing.BackoffMax,
 		Query:      func(boot hub.Boot, n uint64) { m.receivers[wire.Presence].Query(boot, n) },
-		Changed:    m.ready.poke, Context: m.tasks.ctx, Logger: cfg.Logger, Registerer: cfg.Registerer,
+		OnInterest: m.handOver,
+		Changed:    m.ready.pokeUntilReady, Context: m.tasks.ctx, Logger: cfg.Logger, Registerer: cfg.Registerer,
 	})
 	m.messages = messages.New(messages.Config{
 		Local: cfg.Local, Pause: cfg.Tuning.Pause, LagPause: cfg.Timing.Silence / 4,
+		Query:   func(boot hub.Boot, n uint64) { m.receivers[wire.Messages].Query(boot, n) },
 		Answers: cfg.Answers, Context: m.tasks.ctx, Go: m.tasks.Go,
 		Tracer: cfg.Tracer, Logger: cfg.Logger, Registerer: cfg.Registerer,
 	})
 	for _, s := range cfg.States {
-		s.Connect(m.messages)
+		s.Connect(replicaPeers{m.messages, m})
 	}
 	return m, nil
 }
@@ -142,7 +144,7 @@ func (m *Mesh) advertised() (netip.AddrPort, error) {
 func (m *Mesh) introduce(advertise netip.AddrPort) error {
 	m.self = link.Self{
 		Cluster: m.cfg.Cluster, Boot: m.cfg.Boot, Node: m.cfg.Node, Advertise: advertise.String(),
-		AppVersion: m.cfg.AppVersion, Features: wire.FeatureAsk,
+		AppVersion: m.cfg.AppVersion, Features: wire.FeatureAsk | wire.FeatureBatches,
 	}
 	for _, s := range m.cfg.States {
 		m.self.Features |= s.Features()

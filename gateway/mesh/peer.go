@@ -51,10 +51,11 @@ type lane struct {
 func (m *Mesh) newPeer(boot hub.Boot, node, address string) (*peer, error) {
 	p := &peer{mesh: m, Gateway: roster.New(m.cfg.roster(), boot, node, time.Now())}
 	p.address.Store(&address)
-	onQuery := func(n uint64) { p.presence.Queried(n) } // p.presence is set below
+	// p.presence and p.messages are set below.
+	onQuery, onFetch := func(n uint64) { p.presence.Queried(n) }, func(n uint64) { p.messages.Queried(n) }
 	for l, events := range [wire.Lanes]link.SenderEvents{
 		wire.Presence: {OnAck: p.onPresenceAck, OnReset: p.onPresenceReset, OnQuery: onQuery},
-		wire.Messages: {OnAck: p.onMessagesAck, OnReset: p.onMessagesReset},
+		wire.Messages: {OnAck: p.onMessagesAck, OnReset: p.onMessagesReset, OnQuery: onFetch},
 	} {
 		events.OnLinked, events.OnGone = p.onLinked, p.onGone
 		p.lanes[l].offers = make(chan net.Conn)

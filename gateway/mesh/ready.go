@@ -37,6 +37,13 @@ func (r *readiness) poke() {
 	}
 }
 
+// pokeUntilReady is poke for changes that only matter to a gateway that starts.
+func (r *readiness) pokeUntilReady() {
+	if !r.isReached() {
+		r.poke()
+	}
+}
+
 func (r *readiness) wait() <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()

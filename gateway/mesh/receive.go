@@ -163,6 +163,7 @@ func (in messagesHandler) OnStream(lp *link.Peer, s link.Stream) {
 		return
 	}
 	p.noteLinked()
+	p.messages.RepeatQuery()
 	if s.Replaces {
 		p.messages.LoseQuestions() // their answers may have been lost with the old stream
 	}

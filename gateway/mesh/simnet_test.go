@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/memberlist"
@@ -22,6 +23,8 @@ type simNet struct {
 	conns   map[*simConn]struct{}
 	nodes   map[string]*simNode
 	serving sync.WaitGroup
+	// writes counts the writes of all connections. Each stands for two system calls and a wake-up.
+	writes atomic.Int64
 }
 
 func newSimNet() *simNet {
@@ -193,6 +196,7 @@ func (c *simConn) Write(b []byte) (int, error) {
 	if c.closed {
 		return 0, net.ErrClosed
 	}
+	c.net.writes.Add(1)
 	c.peer.arrive(append([]byte{}, b...))
 	return len(b), nil
 }

@@ -7,23 +7,45 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
-// watch regularly checks the state of all peers.
+// watch regularly checks the state of all peers. While all are connected and heard, nothing can
+// change before the next heartbeat unless a link or memberlist reports it.
 func (m *Mesh) watch(ctx context.Context) {
-	ticker := time.NewTicker(m.cfg.Tuning.Watch)
-	defer ticker.Stop()
-	last := time.Now()
+	timer := time.NewTimer(sleep.ToBeat(m.cfg.Tuning.Watch))
+	defer timer.Stop()
+	last, changed := time.Now(), (<-chan struct{})(nil)
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
+		case <-changed:
+			changed = nil
+			timer.Reset(sleep.ToBeat(m.cfg.Tuning.Watch))
+			continue
+		case <-timer.C:
 		}
-		now := time.Now()
+		now, pause := time.Now(), m.cfg.Tuning.Watch
 		m.checkPeers(last, now)
-		last = now
+		if last, changed = now, m.ready.wait(); m.isSettled(now) {
+			pause = max(pause, m.cfg.Timing.Silence/3)
+		} else {
+			changed = nil
+		}
+		timer.Reset(sleep.ToBeat(pause))
 	}
+}
+
+// isSettled reports whether all peers are connected, and were heard recently.
+func (m *Mesh) isSettled(now time.Time) bool {
+	for _, p := range m.peers.all() {
+		if p.State() != roster.Live || !p.IsLinkedIn(wire.Presence, wire.Messages) ||
+			now.Sub(p.HeardAt()) > m.cfg.Timing.Silence/2 {
+			return false
+		}
+	}
+	return true
 }
 
 // checkPeers applies the time that has passed to all peers. last is the time of the previous check.

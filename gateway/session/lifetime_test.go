@@ -146,12 +146,13 @@ func TestSweep(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			srv := newOffline(t, func(o *Options, _ *actions.Options) { o.Heartbeat = heartbeat })
+			srv.sessions.count.Add(sweepSessions) // enough for two steps
+			defer srv.sessions.count.Add(-sweepSessions)
 			go srv.Run()
 			for i := range 2 * setShards {
 				_, s := piped(t, srv, &srv.webSocket, strconv.Itoa(i))
 				s.expires.Store(nowMs())
 			}
-			require.Equal(t, 2*setShards, srv.Len())
 			time.Sleep(period / 2)
 			synctest.Wait()
 			require.InDelta(t, setShards, value(t, srv.metrics.expired), 0, "not all at once")

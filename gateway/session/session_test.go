@@ -3,6 +3,7 @@ package session
 import (
 	"bufio"
 	"bytes"
+	"context"
 	"fmt"
 	"io"
 	"log/slog"
@@ -499,6 +500,7 @@ func TestAnsweredRequestsFreeTheirPlace(t *testing.T) {
 type nobody struct{ replica.Peers }
 
 func (nobody) ForwardStored(string, []byte, []hub.Boot) {}
+func (nobody) CatchUp(context.Context, ...string)       {}
 func (nobody) AllLeave() bool                           { return false }
 
 // Requests keep their place until they are answered. Without a confirmation, publishes and edits

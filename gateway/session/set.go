@@ -2,11 +2,13 @@ package session
 
 import (
 	"hash/maphash"
+	"math/bits"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // setShards is the number of locks that the sessions are spread over, so that a sweep blocks few of
@@ -134,30 +136,33 @@ func (m *memberSessions) of(member string) []*Session {
 	return list
 }
 
-// sweepPeriod is the longest time between two checks of the same session.
-const sweepPeriod = time.Second
+const (
+	// sweepPeriod is the longest time between two checks of the same session.
+	sweepPeriod = time.Second
+	// sweepSessions is how many sessions are worth a step of their own.
+	sweepSessions = 500
+)
 
 // Run pings all sessions, and closes those that are silent or whose credentials have expired, until
 // the server's context is done. It uses one goroutine for all sessions, because a timer per
-// connection would take more memory.
+// connection would take more memory. The more sessions there are, the more steps a sweep has.
 func (srv *Server) Run() {
 	period := min(sweepPeriod, srv.opts.Heartbeat/4)
-	ticker := time.NewTicker(period / setShards)
-	defer ticker.Stop()
 	defer srv.refreshes.Wait()
 	var batch []*Session
-	for i := 0; ; i = (i + 1) % setShards {
-		select {
-		case <-srv.ctx.Done():
-			return
-		case <-ticker.C:
+	for {
+		steps := min(setShards, 1<<bits.Len(uint(srv.sessions.len()/sweepSessions)))
+		for i := range setShards {
+			if i%(setShards/steps) == 0 && !sleep.For(srv.ctx, sleep.ToBeat(period/time.Duration(steps))) {
+				return
+			}
+			batch = srv.sessions.copyShard(i, batch[:0])
+			now, wall := srv.opts.Clock(), nowMs()
+			for _, s := range batch {
+				s.check(now, wall)
+			}
+			clear(batch)
 		}
-		batch = srv.sessions.copyShard(i, batch[:0])
-		now, wall := srv.opts.Clock(), nowMs()
-		for _, s := range batch {
-			s.check(now, wall)
-		}
-		clear(batch)
 	}
 }
 

@@ -366,6 +366,10 @@ type slowPeers struct{}
 
 func (slowPeers) AwaitRoom(context.Context) {}
 
+func (slowPeers) CatchUp(context.Context, ...string) {}
+
+func (slowPeers) IsCurrent(string) bool { return true }
+
 func (slowPeers) AwaitInterest(ctx context.Context, channel string, _ uint64) bool {
 	return channel == "late" && sleep.For(ctx, actions.MaxWait-time.Millisecond)
 }

@@ -25,3 +25,9 @@ func AtMost(ctx context.Context, d time.Duration, operation func(ctx context.Con
 	defer cancel()
 	return operation(ctx)
 }
+
+// ToBeat returns the time until the wall clock's next multiple of a period. Periodic work that
+// waits for it wakes the process once, together with that of all gateways whose clocks agree.
+func ToBeat(period time.Duration) time.Duration {
+	return period - time.Duration(time.Now().UnixNano())%period //nolint:forbidigo // only the phase matters
+}

@@ -34,7 +34,7 @@ import (
 const (
 	// timeout limits an operation of the archive, and retryPause is the time between two attempts.
 	timeout, retryPause = 5 * time.Second, 500 * time.Millisecond
-	// workPause is the longest time between two looks for work.
+	// workPause is the time between two steps of a long chore.
 	workPause = 100 * time.Millisecond
 	// checkEvery is the time between two checks whether the archive still has the last batch, and
 	// writeEvery the longest time between two batches.
@@ -120,7 +120,7 @@ func (a *Archiver) Wake() {
 // Failure returns why the archive fails, or nil.
 func (a *Archiver) Failure() *Failure { return a.failure.Load() }
 
-// Run works until ctx is done.
+// Run works until ctx is done. Call [Archiver.Wake] at least every second.
 func (a *Archiver) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -128,8 +128,6 @@ func (a *Archiver) Run(ctx context.Context) {
 	if !a.cfg.Log.Keeps() {
 		return
 	}
-	ticker := time.NewTicker(workPause)
-	defer ticker.Stop()
 	for {
 		if err := a.step(ctx); err != nil && ctx.Err() == nil {
 			a.failed(err)
@@ -139,7 +137,6 @@ func (a *Archiver) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-ticker.C:
 		case <-a.wake:
 		}
 	}
@@ -192,7 +189,7 @@ func (a *Archiver) prepare(ctx context.Context) error {
 // check regularly makes sure that the archive has not lost anything. Read positions and deletions
 // have no tokens, so they are repeated for each server.
 func (a *Archiver) check(ctx context.Context) error {
-	if time.Since(a.checked) < checkEvery || !a.IsArchiver() {
+	if time.Since(a.checked) < checkEvery-workPause || !a.IsArchiver() {
 		return nil
 	}
 	a.checked = time.Now()

@@ -83,6 +83,8 @@ type peer struct {
 	// informed is the last version that it was told, and links its [log.Peer.Links] at that time.
 	informed uint64
 	links    int
+	// written is how much of its log the archive had then.
+	written uint64
 }
 
 type awaited struct {
@@ -137,6 +139,7 @@ func (s *State) Reached(reaches bool) {
 	defer s.mu.Unlock()
 	if s.status.Reaches != reaches {
 		s.status.Reaches = reaches
+		s.cfg.Log.Reaches(s.cfg.Self, reaches)
 		s.announce()
 	}
 }
@@ -201,14 +204,16 @@ func (s *State) Token() [16]byte {
 	return s.status.Token
 }
 
-// Written records that the archive has a batch, and tells the other gateways.
+// Written records that the archive has a batch, and tells the gateways that have entries in it. The
+// others hear of it in [State.Work].
 func (s *State) Written(b *Batch, token [16]byte) {
 	s.mu.Lock()
 	defer s.unlockAndAnswer()
 	if b.Epoch == s.status.Epoch {
 		s.advance(b.Logs)
 		s.status.Token, s.writes = token, true
-		s.announce()
+		s.version++
+		s.tell(func(to hub.Boot) bool { return numberOf(to, b.Logs) != s.peers[to].written })
 	}
 }
 
@@ -225,6 +230,7 @@ func (s *State) Receive(from hub.Boot, a *Status) {
 	p := s.peers[from]
 	p.reaches = a.Reaches && a.Kept == s.status.Kept
 	s.peers[from] = p
+	s.cfg.Log.Reaches(from, p.reaches)
 	if a.Kept != s.status.Kept || a.Epoch < s.status.Epoch {
 		return
 	}
@@ -261,22 +267,30 @@ func (s *State) rewind(epoch uint64, token [16]byte, logs []log.Progress) {
 // announce tells all gateways how far the archive is.
 func (s *State) announce() {
 	s.version++
-	s.tell()
+	s.tell(nil)
 }
 
-// tell sends the status to the gateways that may lack it.
-func (s *State) tell() {
+// numberOf returns how much of a gateway's log the archive has.
+func numberOf(boot hub.Boot, logs []log.Progress) uint64 {
+	if i := slices.IndexFunc(logs, func(p log.Progress) bool { return p.Boot == boot }); i >= 0 {
+		return logs[i].Number
+	}
+	return 0
+}
+
+// tell sends the status to the gateways that may lack it. only selects some of them. Optional.
+func (s *State) tell(only func(hub.Boot) bool) {
 	status := s.status
 	for _, to := range s.cfg.Log.View().Peers {
 		p := s.peers[to.Boot]
-		if s.version == 0 || p.informed == s.version && p.links == to.Links {
+		if s.version == 0 || p.informed == s.version && p.links == to.Links || only != nil && !only(to.Boot) {
 			continue
 		}
 		if status.Logs == nil {
 			status.Logs = s.cfg.Log.Progress()
 		}
 		if s.cfg.Send(to.Boot, &status) {
-			s.peers[to.Boot] = peer{p.reaches, s.version, to.Links}
+			s.peers[to.Boot] = peer{p.reaches, s.version, to.Links, numberOf(to.Boot, status.Logs)}
 		}
 	}
 }
@@ -292,7 +306,7 @@ func (s *State) Removed(boot hub.Boot) {
 func (s *State) Work() {
 	s.mu.Lock()
 	defer s.unlockAndAnswer()
-	s.tell()
+	s.tell(nil)
 	if s.late && len(s.cfg.Log.Waiting("")) == 0 {
 		s.late = false
 	}
@@ -312,6 +326,7 @@ func (s *State) Stop() {
 	s.mu.Lock()
 	defer s.unlockAndAnswer()
 	s.stopped = true
+	s.tell(nil)
 }
 
 // unlockAndAnswer releases the lock and then answers the publishes that need not wait any longer.

@@ -129,6 +129,11 @@ func (h host) Send(to hub.Boot, frame any) (uint64, bool) {
 	return seq, true
 }
 
+func (h host) Forward(to hub.Boot, _ string, r message.Record, _ log.Urgency) (uint64, bool) {
+	return h.Send(to, r)
+}
+
+func (host) Hurry(hub.Boot)                                          {}
 func (host) Deliver(_ *message.Message, store func() (string, bool)) { store() }
 func (host) Gap(_ string, apply func() bool)                         { apply() }
 func (host) HasRoom(hub.Boot) bool                                   { return true }

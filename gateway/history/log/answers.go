@@ -42,11 +42,8 @@ func (l *Log) WhenEverywhere(copied func(number uint64, partial bool)) {
 
 // accepted stands for everything that this gateway has accepted so far.
 func (l *Log) accepted(copied func(number uint64, partial bool)) unconfirmed {
-	for _, p := range l.list {
-		if n := len(p.sent); n > 0 {
-			p.sent[n-1].awaited = true
-		}
-	}
+	l.stir()
+	l.hurry()
 	return unconfirmed{number: l.self.has, copied: copied}
 }
 

@@ -217,7 +217,10 @@ func (g *simGateway) append(m *simMessage, stored *message.Message, answered fun
 			g.answer([]message.Position{{Boot: g.boot, Number: number}}, partial, answered)
 		}
 	}
-	record, offset := g.store.Append(stored, copied)
+	needs := func(boot hub.Boot) bool { // some gateways stand for those with subscribers
+		return stored.IsChange || (uint64(boot)>>8+uint64(m.channel))%3 == 0
+	}
+	record, offset := g.store.AppendFor(stored, copied, needs)
 	if record == nil {
 		return "", false
 	}

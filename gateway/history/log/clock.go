@@ -87,8 +87,9 @@ func (l *Log) isPast(at int64) bool { return at <= l.clock.watermark && at < l.c
 
 // hearWatermark applies the watermark of an inventory, once the messages before it are here.
 func (l *Log) hearWatermark(p *gateway, h *Inventory) {
-	if h.Watermark < l.cfg.Now().Add(maxSkew).UnixMilli() {
-		l.clock.promised = max(l.clock.promised, h.Watermark)
+	if h.Watermark > l.clock.promised && h.Watermark < l.cfg.Now().Add(maxSkew).UnixMilli() {
+		l.clock.promised = h.Watermark
+		l.cfg.Host.Wake()
 	}
 	if h.Watermark > p.watermark && p.has >= h.Logs[0].Has {
 		p.watermark = h.Watermark

@@ -186,6 +186,11 @@ func (n *node) receive(from hub.Boot, frame any, isOld bool) {
 	}
 }
 
+func (n *node) Forward(to hub.Boot, _ string, r message.Record, _ Urgency) (uint64, bool) {
+	return n.Send(to, r)
+}
+
+func (*node) Hurry(hub.Boot)                                          {}
 func (*node) Deliver(_ *message.Message, store func() (string, bool)) { store() }
 func (*node) Gap(_ string, apply func() bool)                         { apply() }
 func (*node) HasRoom(hub.Boot) bool                                   { return true }

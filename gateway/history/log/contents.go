@@ -136,6 +136,7 @@ func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, 
 		channel: c, origin: o, number: p.Number, at: p.At, record: r, mid: hashOf(m.MID),
 		hidden: hidden, change: m.IsChange, deleted: m.IsDeleted(), piece: m.IsPiece(),
 	}
+	l.stir()
 	k := c.share(o)
 	k.last, k.at = max(k.last, e.number), max(k.at, e.at)
 	if o.has = e.number; c.rule.Keep > 0 && !e.piece {

@@ -3,6 +3,7 @@ package log_test
 import (
 	"container/heap"
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -22,6 +23,8 @@ const (
 	// silence is how long a link is down until its gateways notice, and linkGrace until its queue is
 	// lost.
 	silence, linkGrace = 3 * time.Second, 10 * time.Second
+	// batch and heartbeat are the periods at which links send what can wait.
+	batch, heartbeat = 100 * ms, time.Second
 )
 
 var simulationStart = time.UnixMilli(1767225600_000).Add(1000 * time.Hour)
@@ -60,6 +63,12 @@ type wire struct {
 	applied uint64
 	queue   []frame
 	last    time.Duration
+	// held counts the frames at the end of the queue that wait for a batch. awaited is the last frame
+	// that must be acknowledged at once.
+	held    int
+	awaited uint64
+	// ackDue is set while an acknowledgement waits for the next heartbeat.
+	ackDue bool
 }
 
 type frame struct {
@@ -192,22 +201,41 @@ func (s *simulation) delay() time.Duration {
 }
 
 // send makes fn happen at b, in the order of the calls, if the wire brings it there.
-func (s *simulation) send(a, b *simGateway, fn func()) (seq uint64, ok bool) {
+func (s *simulation) send(a, b *simGateway, u log.Urgency, fn func()) (seq uint64, ok bool) {
 	w := s.wire(a, b)
 	if len(w.queue) >= s.capacity {
 		return 0, false
 	}
-	w.last = max(w.last, s.now+s.delay())
 	w.sent++
-	w.queue = append(w.queue, frame{w.last, w.sent, fn})
-	if !s.isCut(a, b) {
-		s.at(w.last, func() { s.pump(a, b) })
+	w.queue, w.held = append(w.queue, frame{math.MaxInt64, w.sent, fn}), w.held+1
+	if u == log.Awaited {
+		w.awaited = w.sent
+	}
+	if u != log.Batched || len(w.queue) > s.capacity/8 {
+		s.write(a, b)
+	} else if w.held == 1 {
+		s.after(batch-s.now%batch, func() { s.write(a, b) })
 	}
 	return w.sent, true
 }
 
+// write sends the frames that wait for a batch.
+func (s *simulation) write(a, b *simGateway) {
+	w := s.wire(a, b)
+	if w.held == 0 {
+		return
+	}
+	for w.last = max(w.last, s.now+s.delay()); w.held > 0; w.held-- {
+		w.queue[len(w.queue)-w.held].at = w.last
+	}
+	if !s.isCut(a, b) {
+		s.at(w.last, func() { s.pump(a, b) })
+	}
+}
+
 func (s *simulation) pump(a, b *simGateway) {
 	w := s.wire(a, b)
+	isAwaited := w.awaited > w.applied || len(w.queue) > s.capacity/8
 	for !s.isCut(a, b) && len(w.queue) > 0 && w.queue[0].at <= s.now {
 		f := w.queue[0]
 		w.queue = w.queue[1:]
@@ -216,7 +244,16 @@ func (s *simulation) pump(a, b *simGateway) {
 			w.applied = f.seq
 		}
 	}
-	s.acknowledge(a, b)
+	if isAwaited {
+		s.acknowledge(a, b)
+	} else if !w.ackDue {
+		w.ackDue = true
+		s.after(heartbeat-s.now%heartbeat, func() {
+			if w.ackDue = false; b.up {
+				s.acknowledge(a, b)
+			}
+		})
+	}
 }
 
 // acknowledge tells a what b has applied.
@@ -266,6 +303,7 @@ func (s *simulation) heal(a, b *simGateway) {
 				p[0].store.Dropped(p[1].boot)
 			}
 		}
+		w.held = 0
 		for i := range w.queue {
 			w.last = max(w.last, s.now+s.delay())
 			w.queue[i].at = w.last
@@ -313,10 +351,10 @@ func (s *simulation) kill(g *simGateway, machine bool) {
 		w := s.wire(g, p)
 		keep := 0
 		if !s.isCut(g, p) && len(w.queue) > 0 {
-			keep = s.r.IntN(len(w.queue) + 1)
+			keep = s.r.IntN(len(w.queue) - w.held + 1)
 		}
-		w.queue = w.queue[:keep:keep]
-		s.wire(p, g).queue = nil
+		w.queue, w.held = w.queue[:keep:keep], 0
+		s.wire(p, g).queue, s.wire(p, g).held = nil, 0
 		switch {
 		case !p.up:
 		case machine:
@@ -518,7 +556,24 @@ func (s *simulation) find(boot hub.Boot) *simGateway {
 }
 
 // Send implements [log.Host].
-func (g *simGateway) Send(to hub.Boot, f any) (uint64, bool) {
+func (g *simGateway) Send(to hub.Boot, f any) (uint64, bool) { return g.send(to, f, log.Awaited) }
+
+// Forward implements [log.Host].
+func (g *simGateway) Forward(to hub.Boot, _ string, r message.Record, u log.Urgency) (uint64, bool) {
+	return g.send(to, r, u)
+}
+
+// Hurry implements [log.Host].
+func (g *simGateway) Hurry(to hub.Boot) {
+	p := g.s.find(to)
+	w := g.s.wire(g, p)
+	if w.awaited = w.sent; len(w.queue) == 0 && p.up {
+		g.s.acknowledge(g, p)
+	}
+	g.s.write(g, p)
+}
+
+func (g *simGateway) send(to hub.Boot, f any, u log.Urgency) (uint64, bool) {
 	if g.s.now > g.s.end+30*time.Second && !g.s.wasDisturbed() {
 		g.s.fail("gateway %d sends %T, although nothing happens", g.id, f)
 	}
@@ -528,22 +583,22 @@ func (g *simGateway) Send(to hub.Boot, f any) (uint64, bool) {
 	}
 	switch f := f.(type) {
 	case message.Record:
-		return g.s.send(g, p, func() {
+		return g.s.send(g, p, u, func() {
 			_ = p.store.Receive(new(must(f.Decode(g.boot))), f) // it may have given up on the sender
 		})
 	case *log.Inventory:
 		body := f.Encode()
-		return g.s.send(g, p, func() { p.store.ReceiveInventory(g.boot, must(log.DecodeInventory(body))) })
+		return g.s.send(g, p, u, func() { p.store.ReceiveInventory(g.boot, must(log.DecodeInventory(body))) })
 	case *log.Records:
 		body := f.Encode()
-		return g.s.send(g, p, func() {
+		return g.s.send(g, p, u, func() {
 			if err := p.store.ReceiveRecords(g.boot, must(log.DecodeRecords(body))); err != nil {
 				g.s.fail("gateway %d refuses records: %v", p.id, err)
 			}
 		})
 	default:
 		body := f.(*archiver.Status).Encode()
-		return g.s.send(g, p, func() { p.archiver.Receive(g.boot, must(archiver.DecodeStatus(body))) })
+		return g.s.send(g, p, u, func() { p.archiver.Receive(g.boot, must(archiver.DecodeStatus(body))) })
 	}
 }
 
@@ -702,8 +757,9 @@ func (g *simGateway) tryLeave() {
 	for _, p := range g.s.gateways {
 		if p != g && p.up {
 			if g.s.isCut(p, g) {
-				g.s.wire(g, p).queue = nil
+				g.s.wire(g, p).queue, g.s.wire(g, p).held = nil, 0
 			}
+			g.s.write(g, p)
 			g.s.refused(p, g)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-// A feed is what this gateway sends to another one. Messages that this gateway accepts are sent
+// A feed is what this gateway sends to another one. Messages that this gateway accepts are queued
 // at once, unless earlier ones are still missing.
 type feed struct {
 	// behind is set while the other gateway lacks messages that are not queued for it yet.

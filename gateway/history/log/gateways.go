@@ -45,8 +45,9 @@ type gateway struct {
 	// links counts the connections, and lacks is what its release does not know.
 	links int
 	lacks Feature
-	// replica is set when the gateway is a replica: see Log.replica.
-	replica bool
+	// replica is set when the gateway is a replica: see Log.replica. reaches is set while it reaches
+	// the archive.
+	replica, reaches bool
 	// covers reports whether it keeps a channel's history. It is nil if all gateways have the same
 	// rules.
 	covers func(channel string) bool
@@ -102,6 +103,7 @@ func (l *Log) set(o *gateway, state State) {
 		for _, p := range l.list {
 			p.askPause, p.askAt = 0, time.Time{}
 		}
+		l.hurry() // it may have been the only other one with the last entries
 		l.compareRules()
 		l.cfg.Host.Wake()
 	}

@@ -2,6 +2,7 @@ package log
 
 import (
 	"errors"
+	"slices"
 	"sync"
 	"time"
 
@@ -15,10 +16,13 @@ var ErrGivenUp = errors.New("gateway was silent for too long and must restart")
 // A Host connects a log to the other gateways and to this gateway's clients. Only Deliver, Gap,
 // GapAll and OffsetAll may call the log.
 type Host interface {
-	// Send queues a frame for a gateway: a [message.Record], an [Inventory] or [Records]. Frames
-	// arrive in order, unless [Log.Dropped] is called. Send returns the number that [Log.Acked]
-	// reports, or false if there is no room.
+	// Send queues a frame for a gateway: an [Inventory] or [Records]. Frames arrive in order, unless
+	// [Log.Dropped] is called. Send returns the number that [Log.Acked] reports, or false if there is
+	// no room.
 	Send(to hub.Boot, frame any) (seq uint64, ok bool)
+	// Forward is like Send for a new entry of a channel. Hurry makes all earlier ones [Awaited].
+	Forward(to hub.Boot, channel string, r message.Record, u Urgency) (seq uint64, ok bool)
+	Hurry(to hub.Boot)
 	// HasRoom reports whether it makes sense to send more missing messages to a gateway.
 	HasRoom(to hub.Boot) bool
 	// IsRetry reports whether another gateway's message repeats one that is here already, which hides
@@ -85,6 +89,10 @@ type Log struct {
 	// waiting holds the publishes that wait for another gateway, and spreading those that wait for all
 	// first, in order.
 	waiting, spreading []unconfirmed
+	// hurried is the last entry that all gateways were asked to acknowledge.
+	hurried uint64
+	// calm counts the calls of [Log.Rest] since something happened.
+	calm int
 
 	rules   rules
 	clock   clock
@@ -118,6 +126,15 @@ func New(cfg Config) *Log {
 // copied is called with the entry's number once another gateway has it, or with partial if that
 // takes too long. It must not call the hub. Nil if nobody waits.
 func (l *Log) Append(m *message.Message, copied func(number uint64, partial bool)) (r message.Record, offset string) {
+	return l.AppendFor(m, copied, nil)
+}
+
+// AppendFor is like Append, but only sends the entry at once to the gateways that need it, to the
+// one that writes the archive, and to at least one. The others get it with the next batch. If needs
+// is nil, all need it.
+func (l *Log) AppendFor(
+	m *message.Message, copied func(number uint64, partial bool), needs func(hub.Boot) bool,
+) (r message.Record, offset string) {
 	r = m.Record()
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
@@ -128,26 +145,11 @@ func (l *Log) Append(m *message.Message, copied func(number uint64, partial bool
 	c, n := l.channelOf(m.Channel), l.self.has+1
 	m.Place(message.Position{At: l.stamp(c, m), Boot: l.self.boot, Number: n}, r)
 	l.add(c, l.self, m, r, false)
-	for _, p := range l.list {
-		if p.state == live && !p.behind {
-			l.forward(p, n, r, copied != nil || c.rule.Keep > 0)
-		}
-	}
+	l.spread(c, r, copied != nil || c.rule.Keep > 0, needs)
 	if copied != nil {
 		l.await(unconfirmed{number: n, copied: copied})
 	}
 	return r, l.offset(m.Channel, l.cfg.Now())
-}
-
-// forward sends a message to a gateway that has all earlier ones.
-func (l *Log) forward(p *gateway, n uint64, r message.Record, awaited bool) {
-	seq, ok := l.cfg.Host.Send(p.boot, r)
-	if !ok {
-		p.fallBehind(l.self, n-1)
-		l.cfg.Host.Wake()
-		return
-	}
-	p.note(sentMessage{seq, n, awaited})
 }
 
 // Receive stores a message that arrived directly from the gateway that accepted it, and retains its
@@ -189,11 +191,13 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 	})
 }
 
-// Work does everything that is due. Call it at least every 100 ms, and after [Host.Wake].
+// Work does everything that is due. Call it after [Host.Wake], and every 100 ms unless [Log.Rest]
+// allows a longer pause.
 func (l *Log) Work() {
 	l.mu.Lock()
 	now := l.cfg.Now()
 	l.raiseWatermark()
+	l.hurryIfLate(now)
 	l.completeLogs(now)
 	for _, p := range l.list {
 		l.catchUp(p)
@@ -210,6 +214,29 @@ func (l *Log) Work() {
 	} else if offsets {
 		l.cfg.Host.OffsetAll()
 	}
+}
+
+// calmTicks is how often [Log.Rest] is called after the last activity until the log is idle.
+const calmTicks = 20
+
+// Rest reports whether the log is idle, so that [Log.Work] can wait a second or until [Host.Wake].
+// Call it once for each pause.
+func (l *Log) Rest() (isIdle bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	isBehind := slices.ContainsFunc(l.list, func(p *gateway) bool { return p.state == live && p.behind })
+	if l.calm++; isBehind || !l.replica || !l.whole() {
+		l.calm = 0
+	}
+	return l.calm > calmTicks
+}
+
+// stir records that the log is not idle.
+func (l *Log) stir() {
+	if l.calm > calmTicks {
+		l.cfg.Host.Wake()
+	}
+	l.calm = 0
 }
 
 // Stats are totals of a log.

@@ -47,6 +47,12 @@ func (h *fakeHost) Send(to hub.Boot, frame any) (uint64, bool) {
 	return h.seq, true
 }
 
+func (h *fakeHost) Forward(to hub.Boot, _ string, r message.Record, _ Urgency) (uint64, bool) {
+	return h.Send(to, r)
+}
+
+func (*fakeHost) Hurry(hub.Boot) {}
+
 func (h *fakeHost) Deliver(m *message.Message, store func() (string, bool)) {
 	if h.whileLocking != nil {
 		h.whileLocking()

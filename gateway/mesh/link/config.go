@@ -97,7 +97,7 @@ type Peer struct {
 
 // Timing has the intervals and timeouts of a link. Zero fields get their defaults.
 type Timing struct {
-	// Heartbeat is the longest time between two writes, in either direction. Default 500 ms.
+	// Heartbeat is the longest time between two writes, in either direction. Default 1 s.
 	Heartbeat time.Duration
 	// Silence is how long a connection may receive nothing before it is closed. Default 3 s.
 	Silence time.Duration
@@ -117,7 +117,7 @@ type Timing struct {
 // WithDefaults returns t with defaults for its zero fields.
 func (t Timing) WithDefaults() Timing {
 	return Timing{
-		Heartbeat:  cmp.Or(t.Heartbeat, 500*time.Millisecond),
+		Heartbeat:  cmp.Or(t.Heartbeat, time.Second),
 		Silence:    cmp.Or(t.Silence, 3*time.Second),
 		Dial:       cmp.Or(t.Dial, 2*time.Second),
 		Handshake:  cmp.Or(t.Handshake, 5*time.Second),

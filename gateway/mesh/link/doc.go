@@ -9,6 +9,9 @@
 // applied the frame. After a broken connection the sender dials again and resumes after the last
 // applied frame.
 //
+// Waking a process costs far more than a frame. So heartbeats follow the wall clock, and a frame's
+// [Pace] lets it wait for a batch, or its acknowledgement for the next heartbeat.
+//
 // Each stream has a random id. If the receiver does not know a stream that has already started, the
 // sender discards the stream, starts a new one and calls [SenderEvents.OnReset]. Its owner must
 // then send the full state again.

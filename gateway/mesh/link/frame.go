@@ -38,6 +38,8 @@ const (
 	kindError = 0x03 | Optional
 	// kindQuery carries the number of a [Receiver.Query].
 	kindQuery = 0x04 | Optional
+	// kindUnawaited says that the frames before it can be acknowledged with the next heartbeat.
+	kindUnawaited = 0x05 | Optional
 
 	// firstStreamKind is the lowest kind that is not a control frame.
 	firstStreamKind = KindRequest
@@ -159,14 +161,16 @@ func (r *frameReader) peek(n int) ([]byte, error) {
 type frameWriter struct {
 	bw   *bufio.Writer
 	head [headerBytes]byte
-	// quiet says that nothing was written since the last tick: see [senderConn.awaitFrames].
-	quiet bool
+	// unflushed says that frames were written since the last flush, and unawaited that this flush
+	// ended with kindUnawaited.
+	unflushed, unawaited bool
 }
 
 // frames writes a batch of frames, numbered from seq.
 func (w *frameWriter) frames(batch []entry, seq uint64) error {
 	for i := range batch {
 		e := &batch[i]
+		w.unflushed = true
 		if err := w.frame(header{length: len(e.body), kind: e.kind, seq: seq + uint64(i)}, e.body); err != nil {
 			return err
 		}
@@ -183,9 +187,21 @@ func (w *frameWriter) frame(h header, body []byte) error {
 	return err
 }
 
-func (w *frameWriter) heartbeat() error {
-	if err := w.frame(header{kind: kindHeartbeat}, nil); err != nil {
-		return err
+// flush ends a series of frames, which may be empty. The receiver acknowledges all frames at once
+// unless the last one is kindUnawaited, so a heartbeat takes that back.
+func (w *frameWriter) flush(isAwaited, isHeartbeatDue bool) error {
+	var last Kind
+	switch {
+	case w.unflushed && !isAwaited:
+		last = kindUnawaited
+	case w.unflushed:
+	case isHeartbeatDue || isAwaited && w.unawaited:
+		last = kindHeartbeat
+	default:
+		return nil
+	}
+	if w.unflushed, w.unawaited = false, last == kindUnawaited; last != 0 {
+		_ = w.frame(header{kind: last}, nil) // Flush repeats the error
 	}
 	return w.bw.Flush()
 }

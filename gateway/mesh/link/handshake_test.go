@@ -434,7 +434,7 @@ func TestRefusalLogIsBounded(t *testing.T) {
 
 func TestDefaults(t *testing.T) {
 	require.Equal(t, Timing{
-		Heartbeat: 500 * time.Millisecond, Silence: 3 * time.Second, Dial: 2 * time.Second, Handshake: 5 * time.Second,
+		Heartbeat: time.Second, Silence: 3 * time.Second, Dial: 2 * time.Second, Handshake: 5 * time.Second,
 		BackoffMin: 20 * time.Millisecond, BackoffMax: 500 * time.Millisecond, Replace: 2 * time.Second,
 	}, Timing{}.WithDefaults())
 	own := Timing{1, 2, 3, 4, 5, 6, 7}

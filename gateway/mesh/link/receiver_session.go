@@ -9,6 +9,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // A streamState is what the receiver knows about a stream. It survives broken connections.
@@ -46,6 +48,8 @@ type session struct {
 	// done is closed after the last call of the handler.
 	done chan struct{}
 
+	// isReading is set while the session waits for frames.
+	isReading atomic.Bool
 	// query is the number of the last [Receiver.Query].
 	query atomic.Uint64
 	// ackNow wakes writeAcks, and acking waits for it.
@@ -138,9 +142,20 @@ func (s *session) end(err error) {
 
 // apply passes frames to the handler until there is an error.
 func (s *session) apply() error {
-	frames := newFrameReader(s.tls, bufferBytes, s.wakeAcks)
+	// seen is the last frame for which writeAcks was woken.
+	last, seen := Kind(0), s.stream.applied.Load()
+	frames := newFrameReader(s.tls, bufferBytes, func() {
+		s.isReading.Store(true)
+		if applied := s.stream.applied.Load(); applied != seen && last != kindUnawaited {
+			seen = applied
+			s.wakeAcks()
+		}
+	})
 	for {
 		h, body, err := frames.next()
+		if last = h.kind; s.isReading.Load() {
+			s.isReading.Store(false)
+		}
 		switch {
 		case err != nil:
 			return readError(err, s.r.cfg.Timing.Silence)
@@ -214,14 +229,13 @@ func (s *session) wakeAcks() {
 	}
 }
 
-// writeAcks acknowledges frames whenever the session has to wait for more, and at each heartbeat.
+// writeAcks acknowledges awaited frames when the session waits for more, and all at each heartbeat.
 // It has its own goroutine, so that writing never delays frames, and so that a slow handler does
 // not look like a dead connection. acked is the last frame that the reply to hello acknowledged.
 func (s *session) writeAcks(acked uint64) {
-	tick := time.NewTicker(s.r.cfg.Timing.Heartbeat/2 + 1)
+	tick := time.NewTimer(sleep.ToBeat(s.r.cfg.Timing.Heartbeat))
 	defer tick.Stop()
 	seen, queried := acked, uint64(0)
-	quiet := false // nothing was written since the last tick
 	for {
 		heartbeat := false
 		select {
@@ -229,18 +243,20 @@ func (s *session) writeAcks(acked uint64) {
 		case <-s.ctx.Done():
 			return
 		case <-tick.C:
-			heartbeat, quiet = quiet, true
+			tick.Reset(sleep.ToBeat(s.r.cfg.Timing.Heartbeat))
+			heartbeat = true
 			// While the handler is busy the session may not read anything, but it is still active.
 			if applied := s.stream.applied.Load(); applied != seen {
-				seen = applied
-				s.active()
+				if seen = applied; !s.isReading.Load() {
+					s.active()
+				}
 			}
 		}
 		if query := s.query.Load(); query != queried {
 			if s.writeControl(kindQuery, query) != nil {
 				return
 			}
-			queried, heartbeat, quiet = query, false, false
+			queried, heartbeat = query, false
 		}
 		applied := s.stream.applied.Load()
 		if applied == acked && !heartbeat {
@@ -249,7 +265,7 @@ func (s *session) writeAcks(acked uint64) {
 		if s.writeControl(kindAck, applied) != nil {
 			return // but frames that have arrived are still applied
 		}
-		acked, quiet = applied, false
+		acked = applied
 	}
 }
 

@@ -549,7 +549,7 @@ func (c *countingConn) Write(b []byte) (int, error) {
 	return c.Conn.Write(b)
 }
 
-// Heartbeats are only sent when nothing else is.
+// Frames and acknowledgements that can wait share their system calls.
 func TestLinksWriteLittle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		conn := &countingConn{}
@@ -561,21 +561,53 @@ func TestLinksWriteLittle(t *testing.T) {
 		})
 		s.Start()
 		time.Sleep(time.Second + 10*time.Millisecond) // between two ticks
-		// tenTimes returns the writes of both sides.
-		tenTimes := func(pause time.Duration, do func()) []int32 {
-			reads, writes := conn.reads.Load(), conn.writes.Load()
-			for range 10 {
-				do()
-				time.Sleep(pause)
+		// inOneSecond returns the writes of both sides while a frame is queued every 25 ms.
+		inOneSecond := func(frames int, pace Pace) []int32 {
+			reads, writes, end := conn.reads.Load(), conn.writes.Load(), time.Now().Add(time.Second)
+			for range frames {
+				_, err := s.EnqueuePaced(ClassState, FirstKind, nil, pace)
+				require.NoError(t, err)
+				time.Sleep(25 * time.Millisecond)
 			}
+			time.Sleep(time.Until(end))
 			return []int32{conn.writes.Load() - writes, conn.reads.Load() - reads}
 		}
-		require.Equal(t, []int32{20, 10}, tenTimes(500*time.Millisecond, func() {}), "an idle sender writes at each tick")
-		require.Equal(t, []int32{10, 10}, tenTimes(250*time.Millisecond, func() {
-			_, err := s.Enqueue(ClassState, FirstKind, nil)
-			require.NoError(t, err)
-		}))
+		const batch = 100 * time.Millisecond
+		require.Equal(t, []int32{1, 1}, inOneSecond(0, Pace{}), "heartbeats")
+		require.Equal(t, []int32{21, 21}, inOneSecond(20, Pace{}))
+		require.Equal(t, []int32{21, 1}, inOneSecond(20, Pace{Unawaited: true}))
+		require.Equal(t, []int32{6, 6}, inOneSecond(20, Pace{Batch: batch}))
+		require.Equal(t, []int32{6, 1}, inOneSecond(20, Pace{Batch: batch, Unawaited: true}))
+		require.Zero(t, s.Pending(ClassState), "the heartbeat acknowledges everything")
 	})
+}
+
+// Frames that could wait do not once somebody needs them, or once there are many.
+func TestWaitingFramesCanBeHurried(t *testing.T) {
+	slow := Pace{Batch: time.Second, Unawaited: true}
+	for name, hurry := range map[string]func(s *Sender){
+		"Hurry":         (*Sender).Hurry,
+		"Flush":         func(s *Sender) { _ = s.Flush(context.Background()) },
+		"another frame": func(s *Sender) { _, _ = s.Enqueue(ClassState, FirstKind, nil) },
+		"many bytes":    func(s *Sender) { _, _ = s.EnqueuePaced(ClassState, FirstKind, make([]byte, bufferBytes), slow) },
+	} {
+		for _, pace := range []Pace{slow, {Unawaited: true}} {
+			synctest.Test(t, func(t *testing.T) {
+				s := newInMemory(t, newRecorder(), func(*SenderConfig, *Receiver) {})
+				s.Start()
+				time.Sleep(10 * time.Millisecond)
+				_, err := s.EnqueuePaced(ClassState, FirstKind, nil, pace)
+				require.NoError(t, err)
+				synctest.Wait()
+				require.Positive(t, s.Pending(ClassState), name)
+				begin := time.Now()
+				hurry(s)
+				synctest.Wait()
+				require.Zero(t, s.Pending(ClassState), name)
+				require.Zero(t, time.Since(begin), name)
+			})
+		}
+	}
 }
 
 // Frames that exceed one batch do not wait for a tick.

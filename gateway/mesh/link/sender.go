@@ -21,8 +21,9 @@ type Sender struct {
 	cfg SenderConfig
 	// instance is a random id for the receiver: see [hello].
 	instance uint64
-	// wake wakes the writer.
-	wake chan struct{}
+	// wake wakes the writer at once, and batchDue when frames have waited for their batch.
+	wake     chan struct{}
+	batchDue *time.Timer
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -52,11 +53,13 @@ func NewSender(cfg SenderConfig) (*Sender, error) {
 		cfg:      cfg,
 		instance: randomID(),
 		wake:     wake,
+		batchDue: time.NewTimer(time.Hour),
 		done:     make(chan struct{}),
 		budgets:  [numClasses]int{ClassState: cfg.StateBudget, ClassPublish: cfg.PublishBudget},
 		stream:   newStream(wake),
 		status:   Status{State: StateConnecting, Since: time.Now()},
 	}
+	s.batchDue.Stop()
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	return s, nil
 }

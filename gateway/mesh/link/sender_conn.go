@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // errUnknownStream means that the sender has to start a new stream.
@@ -216,53 +217,56 @@ func (s *Sender) unlinked() {
 	s.conn = nil
 }
 
-// write writes frames, and heartbeats when there are none, until the connection breaks.
+// write writes frames and heartbeats until the connection breaks.
 func (c *senderConn) write() {
-	w := &frameWriter{bw: bufio.NewWriterSize(c.tls, bufferBytes)}
-	// Tick twice per heartbeat, because a tick after a write does not send one.
-	tick := time.NewTicker(c.s.cfg.Timing.Heartbeat/2 + 1)
-	defer tick.Stop()
+	s, w := c.s, &frameWriter{bw: bufio.NewWriterSize(c.tls, bufferBytes)}
+	heartbeat := time.NewTimer(sleep.ToBeat(s.cfg.Timing.Heartbeat))
+	defer heartbeat.Stop()
 	batch := make([]entry, 0, 256)
-	for {
-		taken, seq := c.s.take(batch)
-		err := w.frames(taken, seq)
-		if err == nil && len(taken) == 0 {
-			err = c.awaitFrames(w, tick.C)
-		}
-		if err != nil {
+	for isHeartbeatDue := false; ; {
+		if err := c.writeQueued(w, batch, isHeartbeatDue); err != nil {
 			c.cancel(fmt.Errorf("writing: %w", err))
 			return
+		}
+		isHeartbeatDue = false
+		select {
+		case <-s.wake:
+		case <-s.batchDue.C:
+		case <-heartbeat.C:
+			heartbeat.Reset(sleep.ToBeat(s.cfg.Timing.Heartbeat))
+			isHeartbeatDue = true
+		case <-c.ctx.Done():
+			return
+		}
+	}
+}
+
+// writeQueued writes all queued frames, including those that could wait for a batch.
+func (c *senderConn) writeQueued(w *frameWriter, batch []entry, isHeartbeatDue bool) error {
+	for {
+		taken, seq, isAwaited := c.s.take(batch)
+		if len(taken) == 0 {
+			return w.flush(isAwaited, isHeartbeatDue)
+		}
+		if err := w.frames(taken, seq); err != nil {
+			return err
 		}
 		clear(taken) // lets the garbage collector free the bodies
 	}
 }
 
-// awaitFrames flushes the buffer and waits for frames or for the next tick. It writes a heartbeat
-// if nothing else was written since the last tick.
-func (c *senderConn) awaitFrames(w *frameWriter, tick <-chan time.Time) error {
-	w.quiet = w.quiet && w.bw.Buffered() == 0
-	if err := w.bw.Flush(); err != nil {
-		return err
-	}
-	select {
-	case <-c.s.wake:
-	case <-c.ctx.Done():
-		return net.ErrClosed
-	case <-tick:
-		if w.quiet {
-			return w.heartbeat()
-		}
-		w.quiet = true
-	}
-	return nil
-}
-
-// take returns the next frames to write, and the number of the first one.
-func (s *Sender) take(batch []entry) ([]entry, uint64) {
+// take returns the next frames to write, the number of the first one, and whether anybody waits for
+// an acknowledgement.
+func (s *Sender) take(batch []entry) (taken []entry, seq uint64, isAwaited bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	seq := s.stream.taken + 1
-	return s.stream.take(batch, bufferBytes), seq
+	t := &s.stream
+	if t.holding {
+		t.holding = false
+		s.batchDue.Stop()
+	}
+	seq = t.taken + 1
+	return t.take(batch, bufferBytes), seq, t.awaited >= t.first
 }
 
 // read handles the receiver's control frames until the connection breaks, and returns why. acked

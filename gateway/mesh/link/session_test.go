@@ -59,9 +59,11 @@ func TestBothSidesDetectSilence(t *testing.T) {
 		s.Start()
 		silence := Timing{}.WithDefaults().Silence
 		for _, body := range []string{"one", "two"} {
-			_, err := s.Enqueue(ClassState, FirstKind, []byte(body))
+			time.Sleep(1100 * time.Millisecond)
+			// The receiver hears something after the last heartbeat, so the sender gives up first.
+			_, err := s.EnqueuePaced(ClassState, FirstKind, []byte(body), Pace{Unawaited: true})
 			require.NoError(t, err)
-			time.Sleep(time.Second)
+			synctest.Wait()
 			conn.Load().broken.Store(true)
 			time.Sleep(silence - time.Second)
 			require.Len(t, handler.eofList(), count(e, &e.downs))
@@ -88,7 +90,7 @@ func TestIdleLinkStaysOpen(t *testing.T) {
 		s.Recheck() // there is no connection yet
 		s.Start()
 		time.Sleep(10 * time.Second)
-		require.GreaterOrEqual(t, get(handler, func() int { return handler.activity }), 19)
+		require.GreaterOrEqual(t, get(handler, func() int { return handler.activity }), 9)
 		for n := range uint64(2) {
 			_, err := s.Enqueue(ClassState, FirstKind, nil)
 			require.NoError(t, err)
@@ -155,7 +157,7 @@ func TestSlowHandlerIsNotSilence(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		handler := newRecorder()
 		handler.onFrame = func(*Peer, Frame) error {
-			time.Sleep(time.Second)
+			time.Sleep(1100 * time.Millisecond)
 			return nil
 		}
 		s := newInMemory(t, handler, func(*SenderConfig, *Receiver) {})

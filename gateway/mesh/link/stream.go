@@ -5,6 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // A Class selects the budget that a frame counts towards.
@@ -35,19 +38,33 @@ var (
 	ErrClosed = errors.New("link is closed")
 )
 
+// A Pace says how long a frame can wait. With the zero value, it is written and acknowledged at
+// once. Frames never overtake each other: one that is written takes all earlier ones along.
+type Pace struct {
+	// Batch lets the frame wait until the clock's next multiple of it: see [sleep.ToBeat].
+	Batch time.Duration
+	// Unawaited lets the receiver acknowledge the frame with its next heartbeat.
+	Unawaited bool
+}
+
 // Enqueue queues a frame and returns its number in the current stream. It never blocks. The link
 // keeps the body, so do not modify it. Several senders may share a body.
 func (s *Sender) Enqueue(class Class, kind Kind, body []byte) (seq uint64, err error) {
-	return s.enqueue(class, kind, body, false)
+	return s.enqueue(class, kind, body, Pace{}, false)
+}
+
+// EnqueuePaced is like Enqueue for a frame that can wait.
+func (s *Sender) EnqueuePaced(class Class, kind Kind, body []byte, pace Pace) (seq uint64, err error) {
+	return s.enqueue(class, kind, body, pace, false)
 }
 
 // EnqueueForced is like Enqueue, but ignores the budget and never returns [ErrReset]. It is for
 // frames that cannot be dropped, such as full syncs. Its frames still count towards the budget.
 func (s *Sender) EnqueueForced(class Class, kind Kind, body []byte) (seq uint64, err error) {
-	return s.enqueue(class, kind, body, true)
+	return s.enqueue(class, kind, body, Pace{}, true)
 }
 
-func (s *Sender) enqueue(class Class, kind Kind, body []byte, forced bool) (uint64, error) {
+func (s *Sender) enqueue(class Class, kind Kind, body []byte, pace Pace, forced bool) (uint64, error) {
 	if class >= numClasses {
 		return 0, fmt.Errorf("frame class %d must be 0 or 1", class)
 	}
@@ -73,8 +90,28 @@ func (s *Sender) enqueue(class Class, kind Kind, body []byte, forced bool) (uint
 	t.queue.push(e)
 	t.used[class] += e.cost()
 	t.count[class]++
-	t.wakeWriter()
+	t.unawaitedBytes += e.cost()
+	switch {
+	case t.unawaitedBytes > min(bufferBytes, s.budgets[class]/8): // waiting must not use up the budget
+		t.hurry()
+		return t.next() - 1, nil
+	case pace.Batch == 0:
+		t.wakeWriter()
+	case !t.holding:
+		t.holding = true
+		s.batchDue.Reset(sleep.ToBeat(pace.Batch))
+	}
+	if !pace.Unawaited {
+		t.await()
+	}
 	return t.next() - 1, nil
+}
+
+// Hurry has all queued frames written and acknowledged at once, whatever their [Pace].
+func (s *Sender) Hurry() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.stream.hurry()
 }
 
 // SetBudget changes the budget of a class, in bytes. Frames that are already queued stay.
@@ -99,6 +136,7 @@ func (s *Sender) Pending(class Class) int {
 func (s *Sender) Flush(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.stream.hurry()
 	id, target := s.stream.id, s.stream.next()-1
 	for {
 		t := &s.stream
@@ -141,9 +179,13 @@ type stream struct {
 	// taken is the last frame that the current connection has taken to write, and sent the last one
 	// that any connection has taken.
 	taken, sent uint64
-	// idle says that the writer is waiting for wake.
-	idle bool
-	wake chan struct{}
+	// awaited is the last frame whose acknowledgement somebody waits for, and unawaitedBytes the cost
+	// of the later ones.
+	awaited        uint64
+	unawaitedBytes int
+	// idle says that the writer is waiting for wake, and holding that frames wait for a batch.
+	idle, holding bool
+	wake          chan struct{}
 	// progress is closed at the next acknowledgement or when the stream ends. It is nil if nobody
 	// waits.
 	progress chan struct{}
@@ -164,6 +206,15 @@ func randomID() uint64 {
 
 // next returns the number of the next frame to be queued.
 func (t *stream) next() uint64 { return t.first + uint64(t.queue.n) }
+
+// await records that somebody waits for all queued frames.
+func (t *stream) await() { t.awaited, t.unawaitedBytes = t.next()-1, 0 }
+
+func (t *stream) hurry() {
+	if t.await(); t.queue.n > 0 {
+		t.wakeWriter()
+	}
+}
 
 // wakeWriter wakes the writer if it is idle. If wake is full, the writer wakes up anyway.
 func (t *stream) wakeWriter() {
@@ -204,6 +255,7 @@ func (t *stream) acknowledge(seq uint64) bool {
 		t.used[e.class] -= e.cost()
 		t.count[e.class]--
 	}
+	t.unawaitedBytes = min(t.unawaitedBytes, t.used[ClassState]+t.used[ClassPublish])
 	t.queue.shrink()
 	t.signalProgress()
 	return true

@@ -23,6 +23,8 @@ func (p *Peer) Apply(f link.Frame) error {
 		return p.applyGap(f.Body)
 	case wire.KindKey:
 		return p.applyKey(f.Body)
+	case wire.KindCaughtUp:
+		return p.applyCaughtUp(f.Body)
 	case link.KindRequest:
 		return p.applyRequest(f.Body)
 	default: // link.KindAnswer

@@ -2,13 +2,14 @@
 // other gateways. It also carries questions and answers between gateways, in order with publishes.
 //
 // Files: messages.go sends, with queue.go and pause.go for backpressure. deliver.go receives.
-// ask.go and answer.go have the questions.
+// batches.go gets what waits for a batch. ask.go and answer.go have the questions.
 package messages
 
 import (
 	"context"
 	"log/slog"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -18,7 +19,6 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/latest"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
-	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/gateway/message"
@@ -43,6 +43,8 @@ type Config struct {
 	// Pause limits how long publishers wait for a gateway whose queue is nearly full, and LagPause how
 	// long other gateways wait for local connections.
 	Pause, LagPause time.Duration
+	// Query asks a gateway to echo a number after all messages that it has queued so far.
+	Query func(boot hub.Boot, n uint64)
 	// Answers handle the questions of other gateways, by kind.
 	Answers map[string]AnswerFunc
 	// Context is done when the mesh closes. Go runs a task that ends soon afterwards.
@@ -84,7 +86,10 @@ func (m *Messages) Start(h *hub.Hub) { m.hub = h }
 // A Sender sends frames to a gateway. It is a [link.Sender].
 type Sender interface {
 	Enqueue(class link.Class, kind link.Kind, body []byte) (seq uint64, err error)
+	EnqueuePaced(class link.Class, kind link.Kind, body []byte, pace link.Pace) (seq uint64, err error)
 	EnqueueForced(class link.Class, kind link.Kind, body []byte) (seq uint64, err error)
+	Hurry()
+	Flush(ctx context.Context) error
 	Pending(class link.Class) int
 }
 
@@ -94,6 +99,7 @@ type Peer struct {
 	gateway  *roster.Gateway
 	sender   Sender
 	queue    publishQueue
+	batches  batches
 	// answering is the number of the gateway's questions being answered.
 	answering atomic.Int32
 	// questionBytes limits the questions and answers that are queued for the gateway.
@@ -173,11 +179,15 @@ func (m *Messages) Forward(e *hub.Event, opts hub.PublishOptions, to []hub.Boot)
 // the key is dropped; a retry through that gateway may then be delivered twice.
 func (m *Messages) spreadKey(e *hub.Event, opts hub.PublishOptions, reached []hub.Boot, peers map[hub.Boot]*Peer) {
 	body := keyFrame{member: opts.From, channel: e.Channel, key: opts.Key, mid: opts.MID}.encode()
+	pace := link.Pace{Unawaited: true}
+	if opts.MayWait {
+		pace.Batch = wire.Batch
+	}
 	for boot, p := range peers {
 		if slices.Contains(reached, boot) {
 			continue
 		}
-		if _, err := p.sender.Enqueue(link.ClassPublish, wire.KindKey, body); err != nil {
+		if _, err := p.enqueue(wire.KindKey, e.Channel, body, pace); err != nil {
 			m.metrics.keysDropped.Inc()
 		}
 	}
@@ -210,14 +220,22 @@ func (p *Peer) SetBudget(publishes, questions int) {
 func (p *Peer) PublishedBefore() bool { return p.publishedBefore.Load() }
 
 // Linked records that a lane to the gateway works.
-func (p *Peer) Linked() { p.queue.drained() }
+func (p *Peer) Linked() {
+	has, _ := p.gateway.Has(wire.FeatureBatches)
+	p.batches.isEnabled.Store(has)
+	p.queue.drained()
+}
 
 // Acked records that the gateway has applied all frames up to seq.
-func (p *Peer) Acked(seq uint64) { p.queue.acked(seq) }
+func (p *Peer) Acked(seq uint64) {
+	p.batches.acked(seq)
+	p.queue.acked(seq)
+}
 
 // Reset records that the gateway may have missed messages.
 func (p *Peer) Reset() {
 	p.queue.reset()
+	p.batches.acked(math.MaxUint64)
 	// Set this after the queue has cleared its gaps. A publish dropped now is then covered either by a
 	// gap or by this flag.
 	p.publishedBefore.Store(p.messages.published.Load())
@@ -235,9 +253,18 @@ func (p *Peer) SendGapIfPublished() {
 // LoseQuestions fails all unanswered questions to the gateway.
 func (p *Peer) LoseQuestions() { p.messages.questions.lose(p) }
 
-var _ replica.Peers = (*Messages)(nil)
+// SendStored queues a stored message. It counts as a publish.
+func (m *Messages) SendStored(to hub.Boot, channel string, body []byte, pace link.Pace) (seq uint64, ok bool) {
+	p := (*m.peers.Load())[to]
+	if p == nil {
+		return 0, false
+	}
+	seq, err := p.enqueue(wire.KindStored, channel, body, pace)
+	p.queue.stored(len(body), err == nil)
+	return seq, err == nil
+}
 
-// Send implements [replica.Peers]. Inventories are sent even if there is no room.
+// Send queues a frame of replicated state. Inventories are sent even if there is no room.
 func (m *Messages) Send(to hub.Boot, kind link.Kind, body []byte) (seq uint64, ok bool) {
 	p := (*m.peers.Load())[to]
 	if p == nil {
@@ -245,14 +272,12 @@ func (m *Messages) Send(to hub.Boot, kind link.Kind, body []byte) (seq uint64, o
 	}
 	var err error
 	switch kind {
-	case wire.KindStored: // it counts as a publish
-		return p.queue.store(body)
 	case wire.KindInventory:
 		seq, err = p.sender.EnqueueForced(link.ClassState, kind, body)
 	case wire.KindArchived:
-		seq, err = p.sender.Enqueue(link.ClassState, kind, body)
+		seq, err = p.sender.EnqueuePaced(link.ClassState, kind, body, link.Pace{Unawaited: true})
 	default:
-		seq, err = p.sender.Enqueue(link.ClassPublish, kind, body)
+		seq, err = p.sender.EnqueuePaced(link.ClassPublish, kind, body, link.Pace{Unawaited: kind != wire.KindRecords})
 	}
 	return seq, err == nil
 }

@@ -48,7 +48,7 @@ func TestWhoGetsAPublish(t *testing.T) {
 	keyed, plain := message.New(e, &hub.PublishOptions{Key: "k"}), message.New(signal, &hub.PublishOptions{})
 	require.Equal(t, []linktest.Frame{
 		{Class: link.ClassPublish, Kind: wire.KindPublish, Seq: 1, Body: keyed.Encode()},
-		{Class: link.ClassPublish, Kind: wire.KindPublish, Seq: 2, Body: plain.Encode()},
+		{Class: link.ClassPublish, Kind: wire.KindPublish, Seq: 2, Body: plain.Encode(), Pace: link.Pace{Unawaited: true}},
 	}, p.sent.Take(-1))
 	requireCount(t, 2, p.metrics.publishesOut)
 	keys := idle.Take(-1)
@@ -85,7 +85,7 @@ func TestHistoryFrames(t *testing.T) {
 	require.Equal(t, []string{"full"}, takeGap(t, without.Take(-1)))
 
 	send := func(boot hub.Boot) (sent []bool) {
-		seq, ok := p.Send(boot, wire.KindStored, []byte("body"))
+		seq, ok := p.SendStored(boot, "room", []byte("body"), link.Pace{})
 		require.Equal(t, ok, seq == p.sent.Seq)
 		sent = append(sent, ok)
 		for _, kind := range []link.Kind{wire.KindRecords, wire.KindArchived, wire.KindInventory} {
@@ -99,7 +99,7 @@ func TestHistoryFrames(t *testing.T) {
 	require.Equal(t, []linktest.Frame{
 		{Class: link.ClassPublish, Kind: wire.KindStored, Seq: 1, Body: []byte("body")},
 		{Class: link.ClassPublish, Kind: wire.KindRecords, Seq: 2, Body: []byte("body")},
-		{Class: link.ClassState, Kind: wire.KindArchived, Seq: 3, Body: []byte("body")},
+		{Class: link.ClassState, Kind: wire.KindArchived, Seq: 3, Body: []byte("body"), Pace: link.Pace{Unawaited: true}},
 		{Class: link.ClassState, Kind: wire.KindInventory, Seq: 4, Body: []byte("body")},
 	}, p.sent.Take(-1))
 	requireCount(t, 2, p.metrics.publishesOut)
@@ -110,7 +110,7 @@ func TestHistoryFrames(t *testing.T) {
 	require.Equal(t, []bool{false, false, false, false}, send(9), "an unknown gateway")
 	require.True(t, p.HasRoom(7))
 	require.False(t, p.HasRoom(9))
-	_, _ = p.Send(7, wire.KindStored, make([]byte, recordsAhead))
+	_, _ = p.SendStored(7, "room", make([]byte, recordsAhead), link.Pace{})
 	require.False(t, p.HasRoom(7))
 	paused, _ := p.pauses.current()
 	require.NotNil(t, paused, "publishers wait")

@@ -46,6 +46,9 @@ type timedPublish struct {
 	trace string
 }
 
+// timedPause is the time between two such publishes, each of which costs an acknowledgement.
+const timedPause = 100 * time.Millisecond
+
 func (q *publishQueue) init(s Sender, pauses *pauseGate, m *metrics) {
 	q.sender, q.metrics, q.pauses = s, m, pauses
 }
@@ -67,13 +70,14 @@ func (q *publishQueue) send(channel string, body []byte, trace string) {
 		q.drop(channel)
 		return
 	}
-	seq, err := q.sender.Enqueue(link.ClassPublish, wire.KindPublish, body)
+	isTimed := q.timed.seq == 0 && (trace != "" || time.Since(q.timed.at) >= timedPause)
+	seq, err := q.sender.EnqueuePaced(link.ClassPublish, wire.KindPublish, body, link.Pace{Unawaited: !isTimed})
 	if err != nil {
 		q.drop(channel)
 		return
 	}
 	q.metrics.publishesOut.Inc()
-	if q.timed.seq == 0 {
+	if isTimed {
 		q.timed = timedPublish{seq, time.Now(), trace}
 	}
 	q.checkCongestion(pending + len(body))
@@ -103,7 +107,7 @@ func (q *publishQueue) sendSignal(body []byte) bool {
 	if q.sender.Pending(link.ClassPublish) > min(q.low, signalsAhead) {
 		return false
 	}
-	if _, err := q.sender.Enqueue(link.ClassPublish, wire.KindPublish, body); err != nil {
+	if _, err := q.sender.EnqueuePaced(link.ClassPublish, wire.KindPublish, body, link.Pace{Unawaited: true}); err != nil {
 		return false
 	}
 	q.metrics.publishesOut.Inc()
@@ -120,19 +124,16 @@ func (q *publishQueue) sendSignals() {
 	}
 }
 
-// store queues a publish to a channel with history. If there is no room, the history sends it
-// later.
-func (q *publishQueue) store(body []byte) (seq uint64, ok bool) {
+// stored records that a publish to a channel with history was queued, or that there was no room.
+// Then the history sends it later.
+func (q *publishQueue) stored(bytes int, isQueued bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	pending := q.sender.Pending(link.ClassPublish)
-	seq, err := q.sender.Enqueue(link.ClassPublish, wire.KindStored, body)
-	q.checkCongestion(pending + len(body))
-	if err != nil {
-		return 0, false
+	if isQueued {
+		bytes = 0
+		q.metrics.publishesOut.Inc()
 	}
-	q.metrics.publishesOut.Inc()
-	return seq, true
+	q.checkCongestion(q.sender.Pending(link.ClassPublish) + bytes)
 }
 
 // checkCongestion makes publishers pause if too much is queued. The lock is held.
@@ -197,7 +198,7 @@ func (q *publishQueue) acked(acked uint64) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if t := q.timed; t.seq != 0 && acked >= t.seq {
-		q.timed = timedPublish{}
+		q.timed.seq = 0
 		telemetry.Observe(q.metrics.publishAck, time.Since(t.at).Seconds(), t.trace)
 	}
 	q.relieve()

@@ -2,12 +2,15 @@ package presence
 
 import (
 	"github.com/starling-realtime/starling/gateway/mesh/link"
+	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
+	"time"
 )
 
 // A Sender sends frames to a gateway. It is a [link.Sender].
 type Sender interface {
 	Enqueue(class link.Class, kind link.Kind, body []byte) (seq uint64, err error)
+	EnqueuePaced(class link.Class, kind link.Kind, body []byte, pace link.Pace) (seq uint64, err error)
 	EnqueueForced(class link.Class, kind link.Kind, body []byte) (seq uint64, err error)
 	Pending(class link.Class) int
 	Status() link.Status
@@ -28,7 +31,9 @@ type follower struct {
 	// acknowledgements are ignored.
 	stale bool
 	// sent holds the log positions of unacknowledged changes and their link sequence numbers.
-	sent []sentDelta
+	// since is when the wait for the first of them began.
+	sent  []sentDelta
+	since time.Time
 	// ackedLink and ackedLog are the last frame and the last change that the peer has applied.
 	ackedLink, ackedLog uint64
 	// skipped is set when a join was answered without waiting for the peer, which was gone.
@@ -67,8 +72,8 @@ func (f *follower) queried(n uint64) {
 
 // sendDelta sends a change. If it does not fit into the queue, the whole bucket is sent later. The
 // lock is held.
-func (f *follower) sendDelta(bucket int, seq uint64, kind link.Kind, body []byte) {
-	linkSeq, err := f.sender.Enqueue(link.ClassState, kind, body)
+func (f *follower) sendDelta(bucket int, seq uint64, kind link.Kind, body []byte, pace link.Pace) {
+	linkSeq, err := f.sender.EnqueuePaced(link.ClassState, kind, body, pace)
 	if err != nil {
 		f.buckets[bucket].inSync = false
 		f.outOfSync++
@@ -77,6 +82,9 @@ func (f *follower) sendDelta(bucket int, seq uint64, kind link.Kind, body []byte
 		return
 	}
 	f.lastLink = linkSeq
+	if len(f.sent) == 0 {
+		f.since = time.Now()
+	}
 	f.sent = append(f.sent, sentDelta{linkSeq, seq})
 }
 
@@ -137,12 +145,17 @@ func (f *follower) acked(linkSeq uint64) (caughtUp bool) {
 		f.ackedLog = f.sent[n].logSeq
 		n++
 	}
-	f.sent = f.sent[n:]
-	if len(f.sent) == 0 {
+	if f.sent = f.sent[n:]; len(f.sent) == 0 {
 		f.sent = nil
+	} else {
+		f.since = time.Now()
 	}
-	f.log.wakeWaiters()
-	f.wake()
+	if !f.log.isStillAwaited() {
+		f.log.wakeWaiters()
+	}
+	if f.outOfSync > 0 || f.inSyncAt == 0 || f.query != 0 { // they may have waited for room
+		f.wake()
+	}
 	if !f.skipped || !f.holds(f.skippedAt) {
 		return false
 	}
@@ -196,6 +209,12 @@ func (f *follower) nextOutOfSync(after int) int {
 func (f *follower) hasApplied(bucket int, seq uint64) bool {
 	b := f.buckets[bucket]
 	return b.inSync && b.linkSeq <= f.ackedLink && (b.logSeq >= seq || f.ackedLog >= seq)
+}
+
+// isApplying reports whether the peer lacks a change that it was sent, and can be expected to
+// acknowledge it soon. The lock is held.
+func (f *follower) isApplying(seq uint64) bool {
+	return len(f.sent) > 0 && f.sent[0].logSeq <= seq && !f.peer.gateway.IsGone() && time.Since(f.since) < wire.Patience
 }
 
 // isSyncSent reports whether an in-sync frame was sent in this stream and nothing has fallen out of

@@ -3,6 +3,7 @@ package presence
 import (
 	"encoding/binary"
 	"sync"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
@@ -20,7 +21,32 @@ type changeLog struct {
 	// pastResyncs counts the resyncs of removed followers.
 	pastResyncs uint64
 	// applied is closed when a follower has applied something. It is nil if nobody is waiting.
+	// awaited is the earliest change that they wait for.
 	applied chan struct{}
+	awaited uint64
+	// busyUntil measures the rate of changes: each one moves it by calmPause.
+	busyUntil time.Time
+}
+
+const (
+	// A gateway sends calmBurst changes at once, and then one per calmPause. More of them are a storm.
+	calmBurst, calmPause = 256, 10 * time.Millisecond
+	// In a storm, changes wait for a batch: stormStep for each peer beyond two, at most stormBatch.
+	stormStep, stormBatch = 2500 * time.Microsecond, 50 * time.Millisecond
+)
+
+// pace counts a change, and returns how long it may wait. The lock is held.
+func (l *changeLog) pace() link.Pace {
+	batch := min(stormBatch, time.Duration(len(l.followers)-2)*stormStep)
+	if batch <= 0 {
+		return link.Pace{}
+	}
+	now := time.Now()
+	busy := min(max(0, l.busyUntil.Sub(now))+calmPause, calmBurst*calmPause+2*stormBatch)
+	if l.busyUntil = now.Add(busy); busy <= calmBurst*calmPause {
+		return link.Pace{}
+	}
+	return link.Pace{Batch: batch}
 }
 
 func newChangeLog() *changeLog {
@@ -35,6 +61,7 @@ func (l *changeLog) append(d hub.Delta) uint64 {
 	l.seq++
 	l.digest = l.digest.Toggle(d)
 	var body []byte
+	pace := l.pace()
 	for f := range l.followers {
 		if !f.buckets[bucket].inSync {
 			continue
@@ -42,7 +69,7 @@ func (l *changeLog) append(d hub.Delta) uint64 {
 		if body == nil {
 			body = encodeDelta(l.seq, d)
 		}
-		f.sendDelta(bucket, l.seq, deltaKind(d), body)
+		f.sendDelta(bucket, l.seq, deltaKind(d), body, pace)
 	}
 	return l.seq
 }
@@ -126,7 +153,7 @@ func (l *changeLog) sendCheckpoint(f *follower) {
 	}
 	// If there is no room, skip this checkpoint and wait for the next one.
 	body := checkpoint{l.seq, l.digest}.encode()
-	if seq, err := f.sender.Enqueue(link.ClassState, wire.KindCheckpoint, body); err == nil {
+	if seq, err := f.sender.EnqueuePaced(link.ClassState, wire.KindCheckpoint, body, link.Pace{Unawaited: true}); err == nil {
 		f.lastLink = seq
 	}
 }
@@ -139,7 +166,8 @@ func (l *changeLog) answerQuery(f *follower) {
 	if f.query == 0 || f.stale || f.outOfSync > 0 {
 		return
 	}
-	if seq, err := f.sender.Enqueue(link.ClassState, wire.KindEcho, binary.AppendUvarint(nil, f.query)); err == nil {
+	body := binary.AppendUvarint(nil, f.query)
+	if seq, err := f.sender.EnqueuePaced(link.ClassState, wire.KindEcho, body, link.Pace{Unawaited: true}); err == nil {
 		f.lastLink, f.query = seq, 0
 	}
 }
@@ -152,13 +180,24 @@ func (l *changeLog) wakeWaiters() {
 	}
 }
 
-// waitChannel returns a channel that is closed when a follower next applies something. The lock is
-// held.
-func (l *changeLog) waitChannel() <-chan struct{} {
+// waitChannel returns a channel that is closed when all followers may have applied a change. The
+// lock is held.
+func (l *changeLog) waitChannel(seq uint64) <-chan struct{} {
 	if l.applied == nil {
-		l.applied = make(chan struct{})
+		l.applied, l.awaited = make(chan struct{}), seq
 	}
+	l.awaited = min(l.awaited, seq)
 	return l.applied
+}
+
+// isStillAwaited reports whether all waiters need another acknowledgement. The lock is held.
+func (l *changeLog) isStillAwaited() bool {
+	for f := range l.followers {
+		if l.applied == nil || f.isApplying(l.awaited) {
+			return true
+		}
+	}
+	return false
 }
 
 // resyncs returns how many buckets fell out of sync because a change did not fit into the queue.

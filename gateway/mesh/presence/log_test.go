@@ -101,7 +101,7 @@ func TestOverflowFallsOutOfSyncAndIsSentAgain(t *testing.T) {
 	s.Take(-1)
 	require.True(t, f.inSync(), "later frames do not matter")
 
-	<-f.work
+	f.work = make(chan struct{}, 1)
 	s.Budget[link.ClassState] = 1
 	seq := l.append(interest(a))
 	require.Len(t, f.work, 1, "the feeder is woken")
@@ -202,7 +202,7 @@ func TestResetBeginsAnew(t *testing.T) {
 	f.acked(s.AckAll())
 	require.True(t, f.hasApplied(3, seq))
 	require.True(t, f.inSync())
-	<-f.work
+	f.work = make(chan struct{}, 1)
 
 	s.BeginReset()
 	f.reset()
@@ -256,7 +256,7 @@ func TestResyncSendsEverythingAgain(t *testing.T) {
 	l, f, s := newFollowedLog()
 	bringInSync(t, l, f)
 	f.acked(s.AckAll())
-	<-f.work
+	f.work = make(chan struct{}, 1)
 	f.resync()
 	require.Len(t, f.work, 1)
 	require.Equal(t, hub.Buckets, f.outOfSync)
@@ -305,7 +305,7 @@ func TestWaitersAreWoken(t *testing.T) {
 	wait := func() <-chan struct{} {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return l.waitChannel()
+		return l.waitChannel(0)
 	}
 	for name, wake := range map[string]func(){
 		"applied": func() { f.acked(s.AckAll()) },

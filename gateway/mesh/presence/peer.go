@@ -10,6 +10,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -29,6 +30,10 @@ type Peer struct {
 	// inSync is set once a full sync has completed in the gateway's current stream.
 	inSync atomic.Bool
 
+	// justLeft has the end of [Peer.HasJustLeft] for each bucket, as a time after began.
+	justLeft [hub.Buckets]atomic.Int64
+	began    time.Time
+
 	// The following fields belong to Begin, Apply and Drop.
 
 	// known is set once a full sync has completed since the last Drop.
@@ -42,7 +47,7 @@ type Peer struct {
 // Add adds a gateway. s is the presence lane to it. onKnown is called when the gateway's entries
 // are here for the first time.
 func (p *Presence) Add(g *roster.Gateway, s Sender, onKnown func()) *Peer {
-	peer := &Peer{presence: p, gateway: g, sender: s, onKnown: onKnown}
+	peer := &Peer{presence: p, gateway: g, sender: s, onKnown: onKnown, began: time.Now()}
 	peer.theirs = newFollower(p.log, peer, s)
 	p.log.follow(peer.theirs)
 	return peer
@@ -59,7 +64,7 @@ const maxBucketsAhead = 1 << 20
 // of sync, limited by the bytes in flight, answers queries and sends regular checkpoints.
 func (p *Peer) Run(ctx context.Context) {
 	log := p.presence.log
-	checkpoints := time.NewTicker(p.presence.cfg.Checkpoint)
+	checkpoints := time.NewTimer(sleep.ToBeat(p.presence.cfg.Checkpoint))
 	defer checkpoints.Stop()
 	synced := false
 	bucket := -1
@@ -88,6 +93,7 @@ func (p *Peer) Run(ctx context.Context) {
 		case <-p.theirs.work:
 			synced = synced && p.theirs.isSyncSent()
 		case <-checkpoints.C:
+			checkpoints.Reset(sleep.ToBeat(p.presence.cfg.Checkpoint))
 			log.sendCheckpoint(p.theirs)
 		}
 	}
@@ -169,8 +175,14 @@ func (p *Peer) applyDelta(body []byte) error {
 	if err != nil {
 		return err
 	}
+	if d.Op == hub.OpDisinterest {
+		p.noteLeft(hub.Bucket(d.Channel))
+	}
 	p.presence.hub.ApplyRemote(p.gateway.Boot, d)
 	p.presence.deltasIn.Inc()
+	if d.Op == hub.OpInterest {
+		p.noteInterest(d.Channel)
+	}
 	return nil
 }
 
@@ -198,7 +210,10 @@ func (p *Peer) applyBucket(body []byte) error {
 		return nil
 	}
 	delete(p.parts, part.bucket)
-	p.presence.hub.ReplaceRemote(p.gateway.Boot, part.bucket, state)
+	p.noteLeft(part.bucket)
+	if p.presence.hub.ReplaceRemote(p.gateway.Boot, part.bucket, state); len(state.Interest) > 0 {
+		p.noteInterest("")
+	}
 	p.presence.leaves.repeat()
 	p.presence.bucketsIn.Inc()
 	return nil

@@ -7,7 +7,7 @@
 // checkpoints verify that both sides hold the same entries.
 //
 // Files: log.go and follower.go send this gateway's changes, peer.go applies those of another one,
-// and leaves.go decides when a member has really left.
+// leaves.go decides when a member has really left, and interest.go tells who knows of a channel.
 package presence
 
 import (
@@ -17,7 +17,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/meter"
 )
@@ -34,6 +33,9 @@ type Config struct {
 	// Query asks a gateway to echo a number after all changes that it has sent so far. It goes back on
 	// the connection from that gateway.
 	Query func(boot hub.Boot, n uint64)
+	// OnInterest is called when a gateway's interest in a channel has been applied, or in several if the
+	// name is empty. The gateway gets its acknowledgement afterwards. Optional.
+	OnInterest func(boot hub.Boot, channel string)
 	// Changed is called when a gateway has applied something, or is in sync.
 	Changed func()
 	// Context is done when the mesh closes.
@@ -127,70 +129,4 @@ func (p *Presence) witnesses() (list []witness) {
 		}
 	}
 	return list
-}
-
-// AwaitInterest waits until every connected gateway has applied this gateway's interest in the
-// channel, recorded at seq. From then on, the channel's connections receive every publish accepted
-// by any gateway, or a gap event.
-//
-// It returns false if this takes longer than [Config.InterestTimeout] or ctx is done, and
-// immediately if a gateway has been unreachable for longer than that timeout. Gateways that have
-// stopped are skipped. If one returns, local connections get a gap event once it has caught up.
-func (p *Presence) AwaitInterest(ctx context.Context, channel string, seq uint64) bool {
-	complete := p.awaitInterest(ctx, hub.Bucket(channel), seq)
-	if !complete {
-		p.partialJoins.Inc()
-	}
-	return complete
-}
-
-func (p *Presence) awaitInterest(ctx context.Context, bucket int, seq uint64) bool {
-	if p.cfg.Context.Err() != nil {
-		return false
-	}
-	complete, reachable, wait := p.interestApplied(bucket, seq)
-	if complete || !reachable {
-		return complete
-	}
-	timer := time.NewTimer(p.cfg.InterestTimeout)
-	defer timer.Stop()
-	for !complete && reachable {
-		select {
-		case <-wait:
-		case <-timer.C:
-			return false
-		case <-ctx.Done():
-			return false
-		case <-p.cfg.Context.Done():
-			return false
-		}
-		complete, reachable, wait = p.interestApplied(bucket, seq)
-	}
-	return complete
-}
-
-// interestApplied reports whether all peers have applied an interest. If not, reachable reports
-// whether waiting makes sense, and wait is closed when it is time to check again.
-func (p *Presence) interestApplied(bucket int, seq uint64) (complete, reachable bool, wait <-chan struct{}) {
-	l := p.log
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	complete = true
-	for f := range l.followers {
-		if f.hasApplied(bucket, seq) {
-			continue
-		}
-		if f.peer.gateway.IsGone() {
-			f.skip()
-			continue
-		}
-		complete = false
-		if s := f.sender.Status(); s.State != link.StateLinked && time.Since(s.Since) > p.cfg.InterestTimeout {
-			return false, false, nil
-		}
-	}
-	if complete {
-		return true, true, nil
-	}
-	return false, true, l.waitChannel()
 }

@@ -60,6 +60,13 @@ const (
 type Peers interface {
 	// Send queues a frame and retains its body. It returns false if there is no room.
 	Send(to hub.Boot, kind link.Kind, body []byte) (seq uint64, ok bool)
+	// SendStored is like Send for a message of a channel, which need not be written or acknowledged at
+	// once. Hurry ends that wait for all frames to a gateway.
+	SendStored(to hub.Boot, channel string, body []byte, pace link.Pace) (seq uint64, ok bool)
+	Hurry(to hub.Boot)
+	// CatchUp waits until this gateway has the messages of some channels, or of all, that wait for a
+	// batch at other gateways.
+	CatchUp(ctx context.Context, channels ...string)
 	// HasRoom reports whether it makes sense to send a gateway more of what it lacks.
 	HasRoom(to hub.Boot) bool
 	// ForwardStored sends an encoded message to those of the gateways that keep no history.

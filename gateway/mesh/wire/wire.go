@@ -3,7 +3,11 @@
 // remove anything here.
 package wire
 
-import "github.com/starling-realtime/starling/gateway/mesh/link"
+import (
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/mesh/link"
+)
 
 // A Lane is one of the two streams from a gateway to each other one. Each uses its own connection.
 type Lane uint8
@@ -43,6 +47,16 @@ const (
 	FeatureAbout
 	// FeaturePieces means that the gateway stores the pieces of open messages.
 	FeaturePieces = 1 << 11
+)
+
+// FeatureBatches means that the gateway asks for frames that wait for a batch when it needs them.
+const FeatureBatches = 1 << 10
+
+const (
+	// Batch is the longest time that a client's message waits for gateways without subscribers.
+	Batch = 100 * time.Millisecond
+	// Patience limits how long a request waits for a gateway's batch. By then, the batch is overdue.
+	Patience = 250 * time.Millisecond
 )
 
 // The kinds of frames, besides those of the links themselves.
@@ -88,6 +102,8 @@ const (
 	KindDeletions = link.FirstKind + 0x17 | link.Optional
 	// KindPublishes carries the keys of recent messages that have left the history.
 	KindPublishes = link.FirstKind + 0x18 | link.Optional
+	// KindCaughtUp is KindEcho for the messages lane. It takes the frames along that wait for a batch.
+	KindCaughtUp = link.FirstKind + 0x20 | link.Optional
 )
 
 // LaneOf returns the lane that carries a kind, or false if this release does not know the kind.
@@ -95,7 +111,7 @@ func LaneOf(k link.Kind) (l Lane, known bool) {
 	switch k {
 	case KindDelta, KindData, KindBucket, KindInSync, KindCheckpoint, KindResync, KindEcho, KindLoad:
 		return Presence, true
-	case KindPublish, KindGap, KindCloseNotice, KindKey, link.KindRequest, link.KindAnswer:
+	case KindPublish, KindGap, KindCloseNotice, KindKey, KindCaughtUp, link.KindRequest, link.KindAnswer:
 		return Messages, true
 	default:
 		return Messages, IsReplicated(k)

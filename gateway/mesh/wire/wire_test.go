@@ -20,11 +20,13 @@ func TestWireFormat(t *testing.T) {
 		byte(wire.KindKey), byte(wire.KindLoad), byte(wire.KindData), byte(wire.KindArchived),
 		byte(wire.KindReads), byte(wire.KindRenewals), byte(wire.KindDeletions), byte(wire.KindPublishes),
 	}))
+	require.Equal(t, []int{0xc0, 1024}, []int{int(wire.KindCaughtUp), wire.FeatureBatches})
 	require.True(t, wire.KindKey.IsOptional())
 	require.True(t, wire.KindLoad.IsOptional())
 	require.True(t, wire.KindData.IsOptional())
 	for k := range 256 {
 		want := k == 0x10 || k == 0x11 || k >= 0x20 && k <= 0x2b || k >= 0xb0 && k <= 0xb4 || k >= 0xb6 && k <= 0xb8
+		want = want || k == 0xc0
 		lane, known := wire.LaneOf(link.Kind(k))
 		presence := slices.Contains([]int{0x20, 0x21, 0x22, 0x23, 0x27, 0x28, 0xb1, 0xb2}, k)
 		require.Equal(t, presence, known && lane == wire.Presence, "kind %#x", k)

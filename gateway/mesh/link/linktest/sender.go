@@ -2,6 +2,7 @@
 package linktest
 
 import (
+	"context"
 	"sync"
 
 	"github.com/starling-realtime/starling/gateway/mesh/link"
@@ -13,6 +14,7 @@ type Frame struct {
 	Kind  link.Kind
 	Seq   uint64
 	Body  []byte
+	Pace  link.Pace
 }
 
 // A Sender is a link without a connection. The test takes the sent frames and acknowledges
@@ -34,6 +36,11 @@ type Sender struct {
 
 // Enqueue is [link.Sender.Enqueue].
 func (s *Sender) Enqueue(class link.Class, kind link.Kind, body []byte) (uint64, error) {
+	return s.EnqueuePaced(class, kind, body, link.Pace{})
+}
+
+// EnqueuePaced is [link.Sender.EnqueuePaced].
+func (s *Sender) EnqueuePaced(class link.Class, kind link.Kind, body []byte, pace link.Pace) (uint64, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
@@ -44,7 +51,7 @@ func (s *Sender) Enqueue(class link.Class, kind link.Kind, body []byte) (uint64,
 	case s.Budget[class] > 0 && s.pending[class]+len(body)+link.FrameOverhead > s.Budget[class]:
 		return 0, link.ErrOverBudget
 	}
-	return s.add(class, kind, body), nil
+	return s.add(class, kind, body, pace), nil
 }
 
 // EnqueueForced is [link.Sender.EnqueueForced].
@@ -54,15 +61,21 @@ func (s *Sender) EnqueueForced(class link.Class, kind link.Kind, body []byte) (u
 	if s.Closed {
 		return 0, link.ErrClosed
 	}
-	return s.add(class, kind, body), nil
+	return s.add(class, kind, body, link.Pace{}), nil
 }
 
-func (s *Sender) add(class link.Class, kind link.Kind, body []byte) uint64 {
+func (s *Sender) add(class link.Class, kind link.Kind, body []byte, pace link.Pace) uint64 {
 	s.Seq++
 	s.pending[class] += len(body) + link.FrameOverhead
-	s.unacked = append(s.unacked, Frame{class, kind, s.Seq, body})
+	s.unacked = append(s.unacked, Frame{class, kind, s.Seq, body, pace})
 	return s.Seq
 }
+
+// Hurry is [link.Sender.Hurry]. The test decides when frames arrive.
+func (*Sender) Hurry() {}
+
+// Flush is [link.Sender.Flush]. It does not wait.
+func (*Sender) Flush(context.Context) error { return nil }
 
 // Pending is [link.Sender.Pending].
 func (s *Sender) Pending(class link.Class) int {

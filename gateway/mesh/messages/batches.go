@@ -1,0 +1,180 @@
+package messages
+
+import (
+	"context"
+	"encoding/binary"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/codec"
+	"github.com/starling-realtime/starling/gateway/mesh/link"
+	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/hub"
+)
+
+const (
+	// handOverWait limits how long [Peer.HandOver] holds up the gateway's presence.
+	handOverWait = 100 * time.Millisecond
+	// backlogBytes is the size of a queue in which frames wait for the network, not for a batch.
+	backlogBytes = 256 << 10
+)
+
+// batches tracks the frames that wait for a batch, in both directions.
+type batches struct {
+	// isEnabled is set if the gateway has [wire.FeatureBatches].
+	isEnabled atomic.Bool
+
+	mu sync.Mutex
+	// held has this gateway's frames that have waited for a batch, until they are acknowledged.
+	// isStuck is set if the last wait for that has timed out.
+	held    []heldFrame
+	isStuck bool
+	// asked is the number of the last query for the other gateway's frames, and answered that of its
+	// last echo. since is when the wait for the next echo began, which closes echoed.
+	asked, answered uint64
+	since           time.Time
+	echoed          chan struct{}
+}
+
+type heldFrame struct {
+	seq     uint64
+	channel string
+}
+
+// enqueue queues a frame about a channel.
+func (p *Peer) enqueue(kind link.Kind, channel string, body []byte, pace link.Pace) (seq uint64, err error) {
+	b := &p.batches
+	if pace.Batch == 0 || !b.isEnabled.Load() || p.sender.Pending(link.ClassPublish) > backlogBytes {
+		pace.Batch = 0
+		return p.sender.EnqueuePaced(link.ClassPublish, kind, body, pace)
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if seq, err = p.sender.EnqueuePaced(link.ClassPublish, kind, body, pace); err == nil {
+		b.held = append(b.held, heldFrame{seq, channel})
+	}
+	return seq, err
+}
+
+func (b *batches) acked(seq uint64) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.held, b.isStuck = slices.DeleteFunc(b.held, func(f heldFrame) bool { return f.seq <= seq }), false
+}
+
+// Hurry has all frames to a gateway written and acknowledged at once.
+func (m *Messages) Hurry(to hub.Boot) {
+	if p := (*m.peers.Load())[to]; p != nil {
+		p.sender.Hurry()
+	}
+}
+
+// HandOver waits until the gateway has the frames about a channel, or about any if that is empty,
+// that have waited for a batch. Call it before its new interest in the channel is acknowledged.
+func (p *Peer) HandOver(channel string) {
+	b := &p.batches
+	b.mu.Lock()
+	isHeld := !b.isStuck && slices.ContainsFunc(b.held, func(f heldFrame) bool { return f.channel == channel || channel == "" })
+	b.mu.Unlock()
+	if !isHeld {
+		return
+	}
+	ctx, cancel := context.WithTimeout(p.messages.cfg.Context, handOverWait)
+	defer cancel()
+	if p.sender.Flush(ctx) != nil {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.held, b.isStuck = nil, true
+	}
+}
+
+// Queried echoes the gateway's query. If there is no room, the gateway stops waiting soon.
+func (p *Peer) Queried(n uint64) {
+	_, _ = p.sender.EnqueuePaced(link.ClassState, wire.KindCaughtUp, binary.AppendUvarint(nil, n), link.Pace{Unawaited: true})
+}
+
+// Fetch asks some gateways for the frames that wait for a batch, and waits until they are applied
+// or ctx is done. A gateway that has not answered for [wire.Patience] delays nobody any longer.
+func (m *Messages) Fetch(ctx context.Context, from func(hub.Boot) bool) {
+	type query struct {
+		*batches
+		n uint64
+	}
+	var queries []query
+	for boot, p := range *m.peers.Load() {
+		if b := &p.batches; from(boot) && b.isEnabled.Load() && p.gateway.IsLinkedIn(wire.Messages) {
+			n := b.ask()
+			m.cfg.Query(boot, n)
+			queries = append(queries, query{b, n})
+		}
+	}
+	if len(queries) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, wire.Patience)
+	defer cancel()
+	for _, q := range queries {
+		for echoed := q.pending(q.n); echoed != nil; echoed = q.pending(q.n) {
+			select {
+			case <-echoed:
+			case <-ctx.Done():
+				return
+			}
+		}
+	}
+}
+
+// ask returns the number of a new query.
+func (b *batches) ask() uint64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.answered >= b.asked {
+		b.since = time.Now()
+	}
+	b.asked++
+	return b.asked
+}
+
+// pending returns a channel that is closed at the next echo, or nil if a query needs no more waiting.
+func (b *batches) pending(n uint64) <-chan struct{} {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.answered >= n || time.Since(b.since) >= wire.Patience {
+		return nil
+	}
+	if b.echoed == nil {
+		b.echoed = make(chan struct{})
+	}
+	return b.echoed
+}
+
+// RepeatQuery repeats the last query, which may have been lost with the gateway's connection.
+func (p *Peer) RepeatQuery() {
+	b := &p.batches
+	b.mu.Lock()
+	n, isOpen := b.asked, b.answered < b.asked
+	b.mu.Unlock()
+	if isOpen {
+		p.messages.cfg.Query(p.gateway.Boot, n)
+	}
+}
+
+func (p *Peer) applyCaughtUp(body []byte) error {
+	r := codec.NewReader(body)
+	n := r.Uvarint()
+	if r.Err != nil {
+		return fmt.Errorf("reading an echo: %w", r.Err)
+	}
+	b := &p.batches
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.answered, b.since = max(b.answered, min(n, b.asked)), time.Now()
+	if b.echoed != nil {
+		close(b.echoed)
+		b.echoed = nil
+	}
+	return nil
+}
