@@ -14,7 +14,7 @@ import (
 // docs/metrics.md, which is generated.
 func TestPagesNameOnlyRealMetrics(t *testing.T) {
 	name := regexp.MustCompile(`starling_[a-z_]+[a-z]`)
-	known := map[string]bool{}
+	known := map[string]bool{"starling_backend": true} // the Python package
 	for _, metric := range name.FindAllString(read(t, filepath.Join("..", "..", "docs", "metrics.md")), -1) {
 		known[metric] = true
 	}

@@ -120,3 +120,11 @@ func TestSignatures(t *testing.T) {
 	require.Contains(t, output, `"bomFormat": "CycloneDX"`)
 	require.Contains(t, output, "starling-image.tar: OK")
 }
+
+// The tests in client/python install and use these files.
+func TestPythonPackage(t *testing.T) {
+	name := "starling_backend-" + strings.TrimPrefix(os.Getenv("VERSION"), "v")
+	for _, archive := range []string{name + "-py3-none-any.whl", name + ".tar.gz"} {
+		require.FileExists(t, file(t, archive))
+	}
+}
