@@ -49,6 +49,7 @@ const (
 	ReasonGatewayLost     = "GatewayLost"
 	ReasonFull            = "ClusterFull"
 	ReasonClientsRefused  = "ClientsRefused"
+	ReasonChecksFailing   = "ChecksFailing"
 	ReasonMeshRefused     = "MeshRefused"
 	ReasonArchiveFailing  = "ArchiveFailing"
 	ReasonGatewayNotReady = "GatewayNotReady"
@@ -83,7 +84,7 @@ var severity = []string{
 	ReasonPodsRefused,
 	ReasonMissingSecret, ReasonMountFailed, ReasonImagePull, ReasonContainerConfig, ReasonOOMKilled, ReasonEvicted,
 	ReasonCrashLoop, ReasonUnschedulable, ReasonGatewayLost, ReasonFull, ReasonClientsRefused, ReasonMeshRefused,
-	ReasonArchiveFailing, ReasonGatewayNotReady,
+	ReasonChecksFailing, ReasonArchiveFailing, ReasonGatewayNotReady,
 	ReasonRolloutStuck, ReasonRolloutHeld, ReasonMissingKind, ReasonRouteNotAccepted, ReasonMeshBroken,
 	ReasonServiceConflict,
 }

@@ -1,15 +1,17 @@
 package controllers
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/starling-realtime/starling/controllers/gateways"
 )
 
-// diagnoseRefused returns faults for gateways that refuse most clients or each other.
+// diagnoseRefused returns faults for gateways that refuse most clients or each other, or whose
+// checks fail.
 func diagnoseRefused(all []gateways.Observation) []Fault {
 	var faults []Fault
-	count, why := 0, ""
+	count, why, unchecked := 0, "", ""
 	for _, o := range all {
 		if o.Reading == nil || o.Terminating {
 			continue
@@ -22,6 +24,10 @@ func diagnoseRefused(all []gateways.Observation) []Fault {
 		if r := o.Reading.RefusedClients; r != nil {
 			count, why = count+r.Count, r.Error
 		}
+		unchecked = cmp.Or(unchecked, o.Reading.Checks.Problem())
+	}
+	if unchecked != "" {
+		faults = append(faults, Fault{ReasonChecksFailing, "checks by spec.checks.url fail: " + unchecked})
 	}
 	if count > 0 {
 		// No count in the message: each change would be an event.

@@ -89,7 +89,6 @@ type builder struct {
 	keys      *dedupe.Cache
 	rates     rates
 	proxies   limits.Proxies
-	backend   *backend.Backend
 	watched   *overview.Recent
 	// answers has the handlers for requests from other gateways, by kind. It must be complete
 	// before the cluster starts.

@@ -1,6 +1,8 @@
 package gateway
 
 import (
+	"context"
+	"fmt"
 	"net/url"
 	"slices"
 
@@ -9,6 +11,16 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/checks"
 )
+
+// Recheck makes all gateways check again what a member may do in its channels, and returns when the
+// answers apply. After an error, call it again.
+func (g *Gateway) Recheck(ctx context.Context, member string) error {
+	result, err := g.backend.Recheck(ctx, member)
+	if err == nil && len(result.Missing) > 0 {
+		return fmt.Errorf("recheck: gateway %s did not respond: %s", result.Missing[0].Gateway, result.Missing[0].Reason)
+	}
+	return err
+}
 
 // completeWith is like complete, but does not require the settings that options replace.
 func (c Config) completeWith(opts Options) (Config, error) {

@@ -612,6 +612,7 @@ func (proven) Authenticate(r *http.Request) (auth.Identity, error) {
 
 func TestProgramsAnswerChecksWithAFunction(t *testing.T) {
 	t.Parallel()
+	var banned atomic.Bool
 	s := serve(t, func(c *gateway.Config, o *gateway.Options) {
 		c.Auth.Rules = []settings.ChannelRule{{
 			Channels: []string{"*"}, Allow: []string{"join", "publish"},
@@ -621,7 +622,7 @@ func TestProgramsAnswerChecksWithAFunction(t *testing.T) {
 		o.Check = func(_ context.Context, _ checks.Kind, list []checks.Check) ([]checks.Result, error) {
 			results := make([]checks.Result, len(list))
 			for i, check := range list {
-				if check.Channel == check.Member {
+				if check.Channel == check.Member && !banned.Load() {
 					results[i] = checks.Result{Allow: auth.Join | auth.Publish, Accept: string(check.Payload) == "1"}
 				}
 			}
@@ -633,4 +634,7 @@ func TestProgramsAnswerChecksWithAFunction(t *testing.T) {
 	ann.request("publish", `"channel":"ann","type":"a"`)
 	require.Equal(t, "rejected by the application", ann.expectError(protocol.CodeRejected))
 	ann.request("join", `"channel":"bob"`).expectError(protocol.CodeForbidden)
+	banned.Store(true)
+	require.NoError(t, s.Recheck(t.Context(), "ann"))
+	require.Zero(t, s.Hub().ConnectionCount("ann"))
 }

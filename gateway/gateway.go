@@ -12,6 +12,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/admin"
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/backend"
 	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/drain"
 	"github.com/starling-realtime/starling/gateway/fanout"
@@ -50,6 +51,7 @@ type Gateway struct {
 	pending  *limits.Pending
 	slots    *limits.Slots
 	queue    *limits.AcceptQueue
+	backend  *backend.Backend
 	api      *httpapi.API
 	pusher   *pusher.Server // nil without apps
 	apiKeys  *auth.APIKeys  // nil turns the HTTP API off

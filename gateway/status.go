@@ -6,7 +6,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/buildinfo"
-	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/drain"
 	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/hub"
@@ -42,8 +41,8 @@ type Status struct {
 	// Webhooks has the webhooks to which this gateway cannot deliver events.
 	Webhooks []overview.Webhook `json:"webhooks,omitempty"`
 	// Checks is set while the backend's checks fail.
-	Checks *checks.Failure `json:"checks,omitempty"`
-	Peers  []PeerStatus    `json:"peers"`
+	Checks *overview.Checks `json:"checks,omitempty"`
+	Peers  []PeerStatus     `json:"peers"`
 	// Refusals has the gateways that answer, but that this one cannot connect to.
 	Refusals []Refusal `json:"refusals,omitempty"`
 	// RefusedClients is set if most clients were refused in the last minute because of their tokens.
@@ -79,7 +78,7 @@ func (g *Gateway) Status() Status {
 			s.Webhooks = append(s.Webhooks, overview.Webhook(f))
 		}
 	}
-	s.RefusedClients, s.Checks = g.refusedClients(), g.checks.Failing()
+	s.RefusedClients, s.Checks = g.refusedClients(), (*overview.Checks)(g.checks.Failing())
 	if g.meshKeys != nil {
 		s.MeshKeys = g.meshKeys.IDs()
 	}
@@ -156,7 +155,7 @@ func (g *Gateway) describe(since int64) overview.Gateway {
 		Draining: s.Draining, Drain: s.Drain, StartedAt: s.StartedAt,
 		Connections: s.Connections, MaxConnections: s.MaxConnections,
 		Channels: s.Channels, LocalChannels: s.LocalChannels, Members: s.Members,
-		Stored: s.Stored, Webhooks: s.Webhooks, Peers: s.Peers, Figures: s.Figures,
+		Stored: s.Stored, Webhooks: s.Webhooks, Checks: s.Checks, Peers: s.Peers, Figures: s.Figures,
 		History: g.sampler.history.Since(since), SlowCloses: pool.SlowCloses, Errors: g.recent.Latest(maxErrors),
 	}
 	if pool.Behind > 0 {

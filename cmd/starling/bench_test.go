@@ -64,6 +64,18 @@ func TestBenchAnswers(t *testing.T) {
 	require.Greater(t, report.Answers.Lost, 1.0)
 }
 
+func TestBenchCountsChecks(t *testing.T) {
+	t.Parallel()
+	text, err := exec.CommandContext(t.Context(), program(t), "bench", "checks", "--connections=10", "--joins=3",
+		"--delay=1ms", "--rate=50", "--warm-up=0s", "--duration=200ms", "-o", "json").Output()
+	require.NoError(t, err)
+	var report bench.Report
+	require.NoError(t, json.Unmarshal(text, &report))
+	require.Empty(t, report.Faults)
+	require.Equal(t, 10*3, report.Opening.Asked.Checks)
+	require.EqualValues(t, report.Traffic.Expected/5, report.Traffic.Asked.Checks)
+}
+
 func TestBenchMeasuresARunningGateway(t *testing.T) {
 	t.Parallel()
 	code, out, errs := call(t, "bench", "idle", "--connections=3", "--settle=0", "--warm-up=1ms", "--duration=2ms",

@@ -49,6 +49,8 @@ func (f *benchFlags) run(ctx context.Context, std streams, scenario bench.Scenar
 		defer func() { err = errors.Join(err, stop()) }()
 	case scenario.Cold:
 		return usageError{errors.New("--cold and --address are mutually exclusive")}
+	case scenario.Checking != nil:
+		return usageError{errors.New("the scenario checks starts its own gateways: remove --address")}
 	case f.keyFile != "":
 		if opts.Server.TokenKey, err = os.ReadFile(f.keyFile); err != nil {
 			return fmt.Errorf("--jwt-key-file: %w", err)
@@ -75,17 +77,25 @@ func (f *benchFlags) start(
 	if err != nil {
 		return nil, fmt.Errorf("creating a directory for the key: %w", err)
 	}
-	removeKey := func() error { return os.RemoveAll(dir) }
+	cleanUp := func() error { return errors.Join(opts.Server.Backend.Close(), os.RemoveAll(dir)) }
+	if opts.Scenario.Checking != nil && f.auth == authAnonymous {
+		f.auth = authHS256 // Backend rules require tokens
+	}
 	auth, err := f.authFlags(dir, &opts.Server)
 	if err == nil && opts.Scenario.Answers != nil {
 		auth, err = apiFlags(dir, &opts.Server)
 	}
+	if err == nil && opts.Scenario.Checking != nil {
+		var checks []string
+		checks, err = startBackend(ctx, dir, opts)
+		auth = append(auth, checks...)
+	}
 	if err != nil {
-		return nil, errors.Join(err, removeKey())
+		return nil, errors.Join(err, cleanUp())
 	}
 	set, err := gateways.Start(ctx, n, []string{program, "gateway"}, slices.Concat(args, auth, extra))
 	if err != nil {
-		return nil, errors.Join(err, removeKey())
+		return nil, errors.Join(err, cleanUp())
 	}
 	opts.Server.Version = buildinfo.Version()
 	for _, g := range set.All {
@@ -94,7 +104,7 @@ func (f *benchFlags) start(
 		opts.Server.PIDs = append(opts.Server.PIDs, g.PID)
 	}
 	opts.Server.Restart = set.Restart
-	return func() error { return errors.Join(set.Close(), removeKey()) }, nil
+	return func() error { return errors.Join(set.Close(), cleanUp()) }, nil
 }
 
 // authFlags returns the gateways' flags for --auth. It creates a key in dir if needed.

@@ -20,7 +20,7 @@ type benchScenario struct {
 func benchScenarios() []benchScenario {
 	return []benchScenario{
 		benchFanout(), benchRooms(), benchChat(), benchKeep(), benchIdle(), benchJoinStorm(), benchReconnectStorm(),
-		benchRecovery(), benchAnswers(), benchPresence(), benchMesh(),
+		benchRecovery(), benchAnswers(), benchPresence(), benchMesh(), benchChecks(),
 	}
 }
 

@@ -259,6 +259,7 @@ func TestPollPublishesCountsRarelyAndOtherChangesImmediately(t *testing.T) {
 		"draining": func() { r.Draining = true }, "phase": func() { r.Drain = &Drain{Phase: "moving"} },
 		"refusal":         func() { r.Refusals = []Refusal{{Error: "bad key"}} },
 		"refused clients": func() { r.RefusedClients = &RefusedClients{Error: "expired"} },
+		"checks":          func() { r.Checks = &Checks{FailingSeconds: 20, Error: "status 502"} },
 		"rebalance":       func() { r.Rebalance = &Rebalance{State: "shedding"} },
 		"new pod":         func() { targets[0].Pod = "c" },
 	} {

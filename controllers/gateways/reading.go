@@ -42,6 +42,8 @@ type Reading struct {
 	Refusals []Refusal `json:"refusals"`
 	// RefusedClients is set while most clients are refused because of their tokens.
 	RefusedClients *RefusedClients `json:"refusedClients"`
+	// Checks is set while the app's backend fails to answer checks.
+	Checks *Checks `json:"checks"`
 	// Stored is the message history.
 	Stored struct {
 		// Archive is nil if no messages are kept in a database.
@@ -59,6 +61,23 @@ type Refusal struct {
 type RefusedClients struct {
 	Count int    `json:"count"`
 	Error string `json:"error"`
+}
+
+// Checks describes the failure of the endpoint in spec.checks.
+type Checks struct {
+	FailingSeconds float64 `json:"failingSeconds"`
+	Error          string  `json:"error"`
+}
+
+// checksPatience is how long checks may fail, because the backend may be restarting.
+const checksPatience = 20 * time.Second
+
+// Problem explains why checks keep failing. It returns an empty string if they don't.
+func (c *Checks) Problem() string {
+	if c == nil || c.FailingSeconds < checksPatience.Seconds() {
+		return ""
+	}
+	return c.Error
 }
 
 // An Archive is a gateway's view of the database in which messages are kept.
@@ -111,6 +130,9 @@ func (r *Reading) refused() string {
 	}
 	if r.RefusedClients != nil {
 		text.WriteString(r.RefusedClients.Error)
+	}
+	if r.Checks.Problem() != "" { // its text can change with each check
+		text.WriteString("checks")
 	}
 	return text.String()
 }

@@ -10,11 +10,10 @@ import (
 // A Failure says that checks of one kind keep failing.
 type Failure struct {
 	// Name is that of [Options].
-	Name  string    `json:"name"`
-	Kind  Kind      `json:"kind"`
-	Since time.Time `json:"since"`
+	Name, Kind     string
+	FailingSeconds float64
 	// Error describes the latest failure. It does not contain the URL.
-	Error string `json:"error"`
+	Error string
 }
 
 const (
@@ -60,8 +59,9 @@ func (c *Checker) Failing() (oldest *Failure) {
 	for kind, a := range c.kinds {
 		h := &a.health
 		h.mu.Lock()
-		if h.isFailing() && (oldest == nil || h.since.Before(oldest.Since)) {
-			oldest = &Failure{Name: c.opts.Name, Kind: kind, Since: h.since, Error: clip.Text(h.err.Error(), maxErrorBytes)}
+		seconds := time.Since(h.since).Round(time.Millisecond).Seconds()
+		if h.isFailing() && (oldest == nil || seconds > oldest.FailingSeconds) {
+			oldest = &Failure{c.opts.Name, string(kind), seconds, clip.Text(h.err.Error(), maxErrorBytes)}
 		}
 		h.mu.Unlock()
 	}

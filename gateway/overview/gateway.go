@@ -26,6 +26,8 @@ type Gateway struct {
 	Stored *Stored `json:"stored,omitempty"`
 	// Webhooks has the webhooks to which this gateway cannot deliver events.
 	Webhooks []Webhook `json:"webhooks,omitempty"`
+	// Checks is set while the checks of this gateway fail.
+	Checks *Checks `json:"checks,omitempty"`
 	// Peers are the other gateways, including those that recently disconnected.
 	Peers []Peer `json:"peers"`
 	// Figures is the latest step, or nil in the first seconds.
@@ -80,6 +82,15 @@ type Webhook struct {
 	Name  string    `json:"name"`
 	Since time.Time `json:"since"`
 	Error string    `json:"error"`
+}
+
+// Checks describes a backend whose latest checks of one kind have failed.
+type Checks struct {
+	// Name is the endpoint's host. Kind is access, message or data.
+	Name           string  `json:"name"`
+	Kind           string  `json:"kind"`
+	FailingSeconds float64 `json:"failingSeconds"`
+	Error          string  `json:"error"`
 }
 
 // A Step has the figures of a few seconds.

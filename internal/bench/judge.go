@@ -41,7 +41,7 @@ func (r *run) traffic(rate float64) {
 		Offered: rate, SentPerSecond: float64(res.SentInWindow) / rep.Duration,
 		Deliveries: res.InWindow, DeliveriesPerSecond: float64(res.InWindow) / rep.Duration,
 		Latency: quantiles(res.Latency), Lateness: quantiles(res.Lateness),
-		Replies: quantiles(res.Replies),
+		Replies: quantiles(res.Replies), Asked: r.Server.Backend.asked(),
 	}
 	rep.Traffic = t
 	if rep.Server != nil {

@@ -27,6 +27,8 @@ type Server struct {
 	Admin []string
 	// Restart stops all servers, starts them again and returns their new PIDs: see [Scenario].Cold.
 	Restart func(ctx context.Context) (pids []int, err error)
+	// Backend answers the server's checks. Optional.
+	Backend *Backend
 	// TokenKey signs the members' tokens, as in [load.Plan]. If it is empty, members are anonymous.
 	TokenKey []byte
 	// APIKey is for scenarios that use the HTTP API.

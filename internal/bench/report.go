@@ -57,6 +57,8 @@ type Opening struct {
 	PerCPUSecond float64 `json:"perCpuSecond,omitempty"`
 	// Latency is the time from when a connection was due until it had joined its channels.
 	Latency *Quantiles `json:"latency"`
+	// Asked is nil without a backend.
+	Asked *Asked `json:"asked,omitempty"`
 }
 
 // Memory is the server's resident memory.
@@ -86,6 +88,8 @@ type Traffic struct {
 	Replies *Quantiles `json:"replies,omitempty"`
 	// Lateness is how late the load generators sent messages. It is included in Latency.
 	Lateness *Quantiles `json:"lateness"`
+	// Asked includes the warm-up. It is nil without a backend.
+	Asked *Asked `json:"asked,omitempty"`
 }
 
 // Quantiles summarize a distribution of times in milliseconds.

@@ -92,6 +92,7 @@ func (r *run) open(ctx context.Context, doing string, o load.Opening) error {
 	}
 	after, _ := r.usage()
 	r.report.Connections, r.report.NotOpened = counts.Opened, counts.Failed
+	r.report.Opening.Asked = r.Server.Backend.asked()
 	if counts.Opened == 0 && o.Missed == 0 {
 		result, err := r.load.measure()
 		return errors.Join(err, fmt.Errorf("no connection could be opened: %v", result.Failures))

@@ -18,6 +18,8 @@ type Scenario struct {
 	Replies bool
 	// History gives the channels a history in memory.
 	History bool
+	// Checking is set if the gateways ask a backend: see [Server].Backend.
+	Checking *Checking
 	// Probe is a second load that publishes while the first one opens its connections. Optional.
 	Probe *Scenario
 

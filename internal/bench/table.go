@@ -25,6 +25,7 @@ func WriteTable(w io.Writer, r *Report) error {
 	}
 	t.row("connections", "%d, opened in %.2f s (%.0f/s)", r.Connections, r.Opening.Seconds, r.Opening.PerSecond)
 	t.quantiles("  time to join", r.Opening.Latency)
+	t.asked(r.Opening.Asked)
 	if r.Missed > 0 {
 		t.row("recovered", "%d of %d connections received all %d missed messages; server CPU %.2f s",
 			r.Connections, r.Connections+r.NotOpened, r.Missed, r.Opening.CPU)
@@ -93,6 +94,7 @@ func (t *table) traffic(x *Traffic, c *Cost) {
 	t.quantiles("  latency", x.Latency)
 	t.quantiles("  stored after", x.Replies)
 	t.quantiles("  generator lateness", x.Lateness)
+	t.asked(x.Asked)
 	if c != nil {
 		t.row("server CPU", "%.2f cores, %.3f µs per delivery", c.Cores, c.CPUPerDelivery)
 		t.row("  system calls per delivery", "%.3f writes, %.3f reads", c.WritesPerDelivery, c.ReadsPerDelivery)

@@ -141,6 +141,17 @@ func TestParseRefuses(t *testing.T) {
 			head + "spec: {webhooks: [{url: 'https://a', events: [member_added], app: a}], auth: {type: Anonymous}}",
 			`spec.webhooks[0].app: not found in pusher.apps: "a"`,
 		},
+		"Backend rule without checks": {
+			head + "spec: {auth: {type: JWT, jwt: {jwksURL: 'https://a'}, rules: [{channels: [a], allow: [join], to: {type: Backend}}]}}",
+			"spec.auth.rules[0].to: type Backend requires checks.url",
+		},
+		"Backend rule without tokens": {
+			head + "spec: {checks: {url: 'https://a', secretRef: {name: a, key: b}}, auth: {type: Anonymous, rules: [{channels: [a], allow: [join], to: {type: Backend}}]}}",
+			"spec.auth.rules[0].to: type Backend requires auth.type JWT",
+		},
+		"checks without a secret": {
+			head + "spec: {checks: {url: 'https://a'}, auth: {type: Anonymous}}", "spec.checks.secretRef: is required",
+		},
 		"webhook twice": {
 			head + "spec: {webhooks: [" + strings.Repeat("{url: 'https://a', events: [member_added], secretRef: {name: a, key: b}},", 2) + "], auth: {type: Anonymous}}",
 			"spec.webhooks[1]: must differ from other webhooks in url or app",

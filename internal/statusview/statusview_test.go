@@ -56,6 +56,7 @@ func troubled() *overview.Overview {
 				Webhooks: []overview.Webhook{
 					{Name: "shop.example", Since: started.Add(74 * time.Hour), Error: "endpoint returned 503 Service Unavailable"},
 				},
+				Checks:    &overview.Checks{Name: "app.example", Kind: "access", FailingSeconds: 45, Error: "no answer within 2s"},
 				SlowTotal: 1, Slow: []overview.Slow{
 					{Conn: "c-1", Member: "ann", Address: "10.1.2.3", QueuedBytes: 70_000, BehindMs: 1200},
 				},
@@ -91,7 +92,7 @@ func TestFormats(t *testing.T) {
 	healthy.Gateways, healthy.Missing = healthy.Gateways[:1], nil
 	healthy.Gateways[0].Peers, healthy.Gateways[0].SlowTotal, healthy.Gateways[0].Slow = nil, 0, nil
 	healthy.Gateways[0].Stored, healthy.Gateways[0].Webhooks = &overview.Stored{Complete: true, MaxBytes: 64 << 20}, nil
-	healthy.Gateways[0].Reason = "in sync"
+	healthy.Gateways[0].Reason, healthy.Gateways[0].Checks = "in sync", nil
 	for name, test := range map[string]struct {
 		format  Format
 		cluster *overview.Overview

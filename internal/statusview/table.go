@@ -131,6 +131,10 @@ func troubles(o *overview.Overview) []string {
 			lines = append(lines, fmt.Sprintf("%s has failed to deliver webhooks to %s for %s: %s",
 				clean(g.Node), clean(w.Name), age(o.At.Sub(w.Since)), clean(w.Error)))
 		}
+		if c := g.Checks; c != nil {
+			lines = append(lines, fmt.Sprintf("%s has failed to get %s checks answered by %s for %s: %s",
+				clean(g.Node), clean(c.Kind), clean(c.Name), age(seconds(c.FailingSeconds)), clean(c.Error)))
+		}
 		if g.SlowTotal > 0 {
 			lines = append(lines, fmt.Sprintf("%s has %s", clean(g.Node), plural(g.SlowTotal, "slow connection")))
 		}

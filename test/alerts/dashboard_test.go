@@ -5,6 +5,7 @@ package alerts
 import (
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"os"
 	"regexp"
 	"strings"
@@ -19,9 +20,10 @@ import (
 
 // busyCluster has a bit of everything that the dashboard shows.
 func busyCluster(t *testing.T, w *world) {
+	checks, key := checksSpec(t, http.StatusOK)
 	c := w.cluster(t, "busy", "{auth: {type: Anonymous}, capacity: {acceptPerSecond: 20, connectionsPerMember: 5}, "+
-		archiveSpec+"}")
-	c.start(2, secretFile(t, "db", "no URL"))
+		archiveSpec+", "+checks+"}")
+	c.start(2, secretFile(t, "db", "no URL", "hook", key))
 	c.awaitReady(2)
 	c.patch(`{"spec":{"replicas":3}}`)
 	channel := join(t, connect(t, c.gateways[0], "ann"))

@@ -35,12 +35,14 @@ import (
 
 const room = "room"
 
-// secretFile writes a Secret for --secrets.
-func secretFile(t *testing.T, name, value string) (flag string) {
+// secretFile writes Secrets for --secrets, from alternating names and values.
+func secretFile(t *testing.T, secrets ...string) (flag string) {
 	t.Helper()
 	folder := t.TempDir()
-	require.NoError(t, os.Mkdir(filepath.Join(folder, name), 0o700))
-	require.NoError(t, os.WriteFile(filepath.Join(folder, name, "key"), []byte(value), 0o600))
+	for ; len(secrets) > 0; secrets = secrets[2:] {
+		require.NoError(t, os.Mkdir(filepath.Join(folder, secrets[0]), 0o700))
+		require.NoError(t, os.WriteFile(filepath.Join(folder, secrets[0], "key"), []byte(secrets[1]), 0o600))
+	}
 	return "--secrets=" + folder
 }
 
@@ -260,6 +262,42 @@ func stuckWebhook(t *testing.T, w *world) {
 	c.awaitReady(1)
 	join(t, connect(t, c.gateways[0], "ann"))
 	w.returns(t, "StarlingWebhookDelayed", []string{"namespace=webhook", "pod=chat-gateway-1"}, "> 60", "> 5")
+}
+
+// checksSpec lets an endpoint check all messages. It responds with a status, and accepts one message.
+// The key belongs into the Secret hook.
+func checksSpec(t *testing.T, status int) (spec, key string) {
+	endpoint := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, _ *http.Request) {
+		response.WriteHeader(status)
+		_, _ = response.Write([]byte(`{"results":[{"accept":true}]}`))
+	}))
+	t.Cleanup(endpoint.Close)
+	return fmt.Sprintf(`checks: {url: %q, secretRef: {name: hook, key: key}, allowPrivateNetworks: true, messages: ["*"]}`,
+		endpoint.URL), "whsec_" + base64.StdEncoding.EncodeToString(make([]byte, 32))
+}
+
+func failingChecks(t *testing.T, w *world) {
+	spec, key := checksSpec(t, http.StatusBadGateway)
+	c := w.cluster(t, "checks", "{auth: {type: Anonymous}, "+spec+"}")
+	c.start(1, secretFile(t, "hook", key))
+	c.awaitReady(1)
+	channel := join(t, connect(t, c.gateways[0], "ann"))
+	background(t, func(ctx context.Context) {
+		for ctx.Err() == nil {
+			_, _ = channel.Publish(ctx, "text", "hello", client.PublishOptions{}) // retries until it gives up
+			time.Sleep(100 * time.Millisecond)
+		}
+	})
+	w.fires(t, "StarlingChecksFailing", "namespace=checks", "kind=message")
+	eventually(t, func() error {
+		var events corev1.EventList
+		err := w.api.List(t.Context(), &events, kube.InNamespace("checks"),
+			kube.MatchingFields{"reason": controllers.ReasonChecksFailing})
+		if err == nil && len(events.Items) == 0 {
+			err = fmt.Errorf("no event %s", controllers.ReasonChecksFailing)
+		}
+		return err
+	})
 }
 
 // Clients join a channel and never read.

@@ -73,6 +73,7 @@ test('all problems of a cluster are shown', async () => {
     'chat-gateway-3 cannot keep messages in the database\n'
       + 'for 3 min: preparing the database: password authentication failed for user "chat" (28P01)',
     'Webhooks to shop.example fail\nfor 2 h: endpoint returned 503 Service Unavailable',
+    'Checks by app.example fail on chat-gateway-3\nfor 3 min: no answer within 2s',
   ]);
   assert.equal(await text(page, '#t-gateways'), '2 of 4');
   assert.equal(await text(page, '#t-members'), '9,214');

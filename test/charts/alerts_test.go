@@ -52,6 +52,8 @@ starling_mesh_peers{G,state="live"} 0`}, // the only gateway
 	{"StarlingReconcileErrors", 100, errorsMetric + ` 0+0x9 13+0x32 14+0x32 15+0x32 16+0x32 17+0x32 18+0`},
 	{"StarlingGatewaysNotScraped", 11, `starling_ready{namespace="other"} 1`},
 	{"StarlingClientsRefused", 1, `starling_clients_refused{G,error="token has expired"} 5`},
+	{"StarlingChecksFailing", 1, `starling_checks_total{G,kind="access",result="failed"} 0+30
+starling_checks_total{G,kind="access",result="allowed"} 0+70`},
 	{"StarlingMeshRefused", 1, `starling_mesh_refused_gateways{G,reason="bad_key"} 1`},
 	{"StarlingGatewayIsolated", 1, `starling_ready_fallback_total{G} 1
 starling_mesh_peers{G,state="live"} 0

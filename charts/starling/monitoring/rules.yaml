@@ -119,6 +119,19 @@ groups:
           summary: "Gateway {{ $labels.pod }} refuses most clients: {{ $labels.error }}."
           description: >-
             Check that your backend signs tokens with a key that the gateways have, and that the tokens are current.
+      - alert: StarlingChecksFailing
+        expr: >-
+          sum by (namespace, realtime_starling_dev_cluster, kind) (rate(starling_checks_total{result="failed"}[2m]))
+          / sum by (namespace, realtime_starling_dev_cluster, kind) (rate(starling_checks_total[2m])) > 0.2
+        for: 15s
+        labels: {severity: critical}
+        annotations:
+          summary: >-
+            Over 20% of the {{ $labels.kind }} checks in {{ $labels.namespace }}/{{ $labels.realtime_starling_dev_cluster }}
+            fail.
+          description: >-
+            Clients cannot join or publish where your backend must agree. The condition Degraded and GET /status on
+            a gateway's admin port show the error.
       - alert: StarlingMeshRefused
         expr: starling_mesh_refused_gateways > 0
         for: 15s

@@ -21,6 +21,9 @@ function showNotices({ gateways, missing = [], at }) {
     ...gateways.flatMap((g) => (g.webhooks ?? []).map((w) => ({
       id: `webhook ${w.name}`, bad: true, title: `Webhooks to ${w.name} fail`, text: `for ${age((Date.parse(at) - Date.parse(w.since)) / 1000)}: ${w.error}`,
     }))),
+    ...gateways.filter((g) => g.checks).map(({ boot, node, checks }) => ({
+      id: `checks ${boot}`, bad: true, title: `Checks by ${checks.name} fail on ${node}`, text: `for ${age(checks.failingSeconds)}: ${checks.error}`,
+    })),
   ];
   reconcile($('notices'), notices, (n) => n.id, (n) => element('p', n.bad ? 'notice bad' : 'notice', element('strong', ''), element('span', '')),
     (node, n) => { setText(node.children[0], n.title); setText(node.children[1], n.text); });

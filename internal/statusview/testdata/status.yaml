@@ -5,6 +5,11 @@ cluster: chat
 gateways:
 - boot: 00000000000000a1
   channels: 1204
+  checks:
+    error: no answer within 2s
+    failingSeconds: 45
+    kind: access
+    name: app.example
   cluster: chat
   connections: 12345
   drain:

@@ -70,6 +70,7 @@ export function troubled(fake) {
           },
         },
         webhooks: [{ name: 'shop.example', since: ago(7_300), error: 'endpoint returned 503 Service Unavailable' }],
+        checks: { name: 'app.example', kind: 'access', failingSeconds: 200, error: 'no answer within 2s' },
       }),
     ],
     missing: [{ node: 'chat-gateway-4', boot: 'boot-4', reason: 'no answer within 2 s' }],

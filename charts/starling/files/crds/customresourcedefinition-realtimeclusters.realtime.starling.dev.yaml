@@ -284,12 +284,16 @@ spec:
                               type: string
                             type:
                               description: |-
-                                type is Everyone (everyone who may connect), Member (members identified by a token) or Claim
-                                (members whose token has one of the values in the claim).
+                                type is Everyone (everyone who may connect), Member (members identified by a token), Claim
+                                (members whose token has one of the values in the claim), Backend (checks.url says which of the
+                                rule's actions a member gets) or Membership (members that belong to the channel in
+                                storage.postgres).
                               enum:
                               - Everyone
                               - Member
                               - Claim
+                              - Backend
+                              - Membership
                               type: string
                             values:
                               description: values are the accepted values of the claim,
@@ -531,6 +535,72 @@ spec:
                     minimum: 1024
                     type: integer
                 type: object
+              checks:
+                description: checks lets your backend decide what members may do,
+                  and refuse their messages and data.
+                properties:
+                  allowPrivateNetworks:
+                    description: |-
+                      allowPrivateNetworks also permits private, loopback and link-local addresses, such as those of
+                      services in the same Kubernetes cluster.
+                    type: boolean
+                  data:
+                    description: |-
+                      data are patterns, like those of messages, for the channels in which the endpoint must accept the
+                      data that members set.
+                    items:
+                      maxLength: 200
+                      minLength: 1
+                      pattern: ^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: set
+                  messages:
+                    description: |-
+                      messages are patterns for the channels in which the endpoint must accept what clients publish and
+                      edit: 1 to 200 characters without braces and with at most four *, which must not be adjacent.
+                    items:
+                      maxLength: 200
+                      minLength: 1
+                      pattern: ^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: set
+                  secretRef:
+                    description: |-
+                      secretRef refers to the key that signs the requests, as for webhooks: whsec_ followed by 24 to 64
+                      random bytes in base64. Changes to the Secret apply without a restart.
+                    properties:
+                      key:
+                        description: key is the key in the Secret's data.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[-._a-zA-Z0-9]+$
+                        type: string
+                      name:
+                        description: name is the Secret's name.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                    required:
+                    - key
+                    - name
+                    type: object
+                  url:
+                    description: |-
+                      url is the endpoint that answers checks, such as https://app.example.com/starling. Redirects are
+                      not followed.
+                    maxLength: 2048
+                    minLength: 1
+                    pattern: ^https?://([a-zA-Z0-9._-]+|\[[0-9a-fA-F:.]+\])(:[0-9]{1,5})?([/?][^\s#]*)?$
+                    type: string
+                required:
+                - secretRef
+                - url
+                type: object
               connection:
                 description: connection configures the connections of clients.
                 properties:
@@ -635,6 +705,11 @@ spec:
                           maximum: 86400
                           minimum: 1
                           type: integer
+                        shareReads:
+                          description: |-
+                            shareReads lets members with the permission presence see how far the others have read. It
+                            requires storage.postgres.
+                          type: boolean
                       required:
                       - channels
                       type: object
@@ -2661,8 +2736,9 @@ spec:
                     events:
                       description: |-
                         events lists what to report: member_added, member_removed, channel_occupied, channel_vacated,
-                        client_event, which is a message that a client has published, and message_edited and
-                        message_deleted, which need secretRef.
+                        client_event, which is a message that a client has published, and message_edited,
+                        message_deleted and messages_unread, which need secretRef. Only one webhook may have
+                        messages_unread.
                       items:
                         description: WebhookEvent is a kind of event that gateways
                           report.
@@ -2674,8 +2750,9 @@ spec:
                         - client_event
                         - message_edited
                         - message_deleted
+                        - messages_unread
                         type: string
-                      maxItems: 7
+                      maxItems: 8
                       minItems: 1
                       type: array
                       x-kubernetes-list-type: set
@@ -2701,6 +2778,13 @@ spec:
                       - key
                       - name
                       type: object
+                    unreadAfter:
+                      description: |-
+                        unreadAfter is how long members have for reading a message before messages_unread reports them:
+                        5s to 15m. Defaults to 30s.
+                      maxLength: 24
+                      pattern: ^(([0-3]?[0-9]{1,3}(\.[0-9]{1,9})?s|(1h([0-5]m)?|([0-5]?[0-9]|60)m)([0-5]?[0-9](\.[0-9]{1,9})?s)?)([0-9]{1,3}ms)?|[0-3]?[0-9]{1,6}(\.[0-9]{1,6})?ms)$
+                      type: string
                     url:
                       description: url is the endpoint, such as https://shop.example.com/hooks.
                         Redirects are not followed.
@@ -2715,6 +2799,9 @@ spec:
                   x-kubernetes-validations:
                   - message: must have either secretRef or app
                     rule: has(self.app) != has(self.secretRef)
+                  - message: unreadAfter must be 5s to 15m
+                    rule: '!has(self.unreadAfter) || duration(self.unreadAfter) >=
+                      duration(''5s'') && duration(self.unreadAfter) <= duration(''15m'')'
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic

@@ -1,0 +1,197 @@
+package checks
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/sleep"
+)
+
+const delay = 20 * time.Millisecond
+
+// A backend takes delay for each request. Its reason is the check's channel, and checks in the
+// channel "bad" fail.
+type backend struct {
+	*Checker
+	mu             sync.Mutex
+	open, mostOpen int
+	batches        [][]Check
+	hangs          bool
+}
+
+func newBackend(t *testing.T) *backend {
+	b := new(backend)
+	b.Checker = New(t.Context(), Options{
+		Name: "app", Answer: b.answer, Logger: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(),
+	})
+	t.Cleanup(b.Wait)
+	return b
+}
+
+func (b *backend) answer(ctx context.Context, _ Kind, list []Check) ([]Result, error) {
+	b.mu.Lock()
+	b.open++
+	b.mostOpen, b.batches = max(b.mostOpen, b.open), append(b.batches, list)
+	wait := delay
+	if b.hangs {
+		wait = time.Hour
+	}
+	b.mu.Unlock()
+	sleep.For(ctx, wait)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.open--
+	results := make([]Result, len(list))
+	for i, c := range list {
+		if results[i] = (Result{Allow: auth.Join, Reason: c.Channel}); c.Channel == "bad" {
+			results[i].Err = errors.New("bad channel")
+		}
+	}
+	return results, ctx.Err()
+}
+
+func TestAStormArrivesInBatches(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBackend(t)
+		var all sync.WaitGroup
+		for i := range 2000 {
+			all.Go(func() {
+				channel := strconv.Itoa(i)
+				if r := b.Ask(t.Context(), Access, Check{Channel: channel})[0]; r.Err != nil || r.Reason != channel {
+					t.Errorf("%s got %+v", channel, r)
+				}
+			})
+		}
+		all.Wait()
+		require.Equal(t, 8, b.mostOpen)
+		require.Len(t, b.batches, 8+20, "the first ones do not wait for others")
+	})
+}
+
+func TestRequestsHaveAtMostOneMebibyte(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBackend(t)
+		text := func(n int) json.RawMessage { return json.RawMessage(strconv.Quote(strings.Repeat("a", n))) }
+		list := slices.Repeat([]Check{{Member: strings.Repeat("\u2028", 66), Payload: text(20_000)}}, 150)
+		for _, r := range b.Ask(t.Context(), Message, append(list, Check{Payload: text(2 << 20)})...) {
+			require.NoError(t, r.Err)
+		}
+		for _, batch := range b.batches {
+			body, err := json.Marshal(map[string]any{"kind": Message, "checks": batch})
+			require.NoError(t, err)
+			require.True(t, len(body) <= 1<<20 || len(batch) == 1, "%d checks have %d bytes", len(batch), len(body))
+		}
+		require.LessOrEqual(t, len(b.batches), 5)
+	})
+}
+
+func TestManyChecksOfOneClientDoNotDelayOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBackend(t)
+		var greedy sync.WaitGroup
+		for range 20 {
+			greedy.Go(func() { b.Ask(t.Context(), Access, make([]Check, 1000)...) })
+		}
+		synctest.Wait()
+		begin := time.Now()
+		require.NoError(t, b.Ask(t.Context(), Access, Check{})[0].Err)
+		require.LessOrEqual(t, time.Since(begin), 2*delay)
+		greedy.Wait()
+	})
+}
+
+func TestChecksEndAfterTwoSecondsEvenIfTheyWaitForARequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBackend(t)
+		b.hangs = true
+		var all sync.WaitGroup
+		for range 30 {
+			time.Sleep(100 * time.Millisecond)
+			all.Go(func() {
+				begin := time.Now()
+				if r := b.Ask(t.Context(), Data, Check{})[0]; r.Err == nil || time.Since(begin) != Timeout {
+					t.Errorf("got %+v after %s", r, time.Since(begin))
+				}
+			})
+		}
+		all.Wait()
+		require.Equal(t, &Failure{"app", "data", 4.9, "no answer within 2s"}, b.Failing())
+		time.Sleep(time.Minute)
+		require.Nil(t, b.Failing(), "nothing has failed lately")
+	})
+}
+
+func TestOnlyMostlyFailingChecksAreReported(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBackend(t)
+		ask := func(channels ...string) {
+			for range 20 {
+				for _, channel := range channels {
+					time.Sleep(time.Second)
+					_, _ = b.Access(t.Context(), "ann", []string{channel})
+				}
+			}
+		}
+		ask("bad", "good", "good")
+		require.Nil(t, b.Failing())
+		ask("bad", "bad", "good")
+		require.Greater(t, b.Failing().FailingSeconds, 59.0)
+
+		allowed, err := b.Access(t.Context(), "ann", []string{"bad", "good"})
+		require.EqualError(t, err, "bad channel")
+		require.Equal(t, map[string]auth.Action{"good": auth.Join}, allowed)
+	})
+}
+
+// FuzzAnswer compares with a plain reading of the JSON: no answer allows more than it says.
+func FuzzAnswer(f *testing.F) {
+	for _, results := range []string{
+		`{"allow":["join","edit"]},{"allow":null},{"allow":["members"]},{"allow":"join"},{"allow":[null]}`,
+		`{"accept":true},{"accept":false,"reason":"no"},{"accept":"true"},{"accept":true,"reason":1}`,
+		`null,{},[],true`, strings.Repeat("0,", 200) + "0", "",
+	} {
+		f.Add([]byte(`{"results":[` + results + `]}`))
+	}
+	f.Add([]byte(`{"results":{"accept":true}}`))
+	f.Fuzz(func(t *testing.T, answer []byte) {
+		for _, kind := range []Kind{Access, Message} {
+			results, err := parseAnswer(kind, answer)
+			if err != nil {
+				require.Empty(t, results)
+				continue
+			}
+			require.LessOrEqual(t, len(results), maxChecks+1)
+			var plain struct{ Results []json.RawMessage }
+			require.NoError(t, json.Unmarshal(answer, &plain))
+			for i, r := range results[:min(len(results), len(plain.Results))] {
+				var said struct{ Accept, Allow any }
+				if _ = json.Unmarshal(plain.Results[i], &said); r.Err != nil {
+					require.Equal(t, Result{Err: r.Err}, r)
+					continue
+				}
+				var allow auth.Action
+				names, _ := said.Allow.([]any)
+				for _, name := range names {
+					text, _ := name.(string)
+					action, _ := auth.ParseAction(text)
+					allow |= action
+				}
+				require.Equal(t, kind == Message && said.Accept == true, r.Accept)
+				require.True(t, r.Allow == allow || kind == Message && r.Allow == 0)
+			}
+		}
+	})
+}

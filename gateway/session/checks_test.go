@@ -1,0 +1,188 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/gorilla/websocket"
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/actions"
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/sleep"
+	"github.com/starling-realtime/starling/hub"
+)
+
+// shortTokens accepts every token as one of ann that is valid for 20 seconds.
+type shortTokens struct{}
+
+func (a shortTokens) Authenticate(r *http.Request) (auth.Identity, error) {
+	return a.Renew(r.Context(), "")
+}
+
+func (shortTokens) Renew(context.Context, string) (auth.Identity, error) {
+	subject, err := auth.NewSubject("ann", nil)
+	return auth.Identity{MemberID: "ann", Subject: subject, Expires: time.Now().Add(20 * time.Second)}, err
+}
+
+// A granter is a source of grants for all channels. Its client, ann, has joined the channel r.
+type granter struct {
+	srv    *Server
+	conn   *websocket.Conn
+	frames chan string
+
+	mu    sync.Mutex
+	allow auth.Action
+	delay time.Duration
+	asked []time.Time
+}
+
+func newGranter(t *testing.T) *granter {
+	t.Helper()
+	g := &granter{allow: auth.Join, frames: make(chan string, 10_000)}
+	rules, err := auth.NewRules([]settings.ChannelRule{{
+		Channels: []string{"*"}, Allow: []string{"join"}, To: &settings.RuleAudience{Type: settings.AudienceBackend},
+	}})
+	require.NoError(t, err)
+	g.srv = newOffline(t, func(o *Options, a *actions.Options) {
+		o.Auth, o.Rules, o.Heartbeat, a.Sources[auth.FromBackend] = shortTokens{}, rules, 4*time.Second, g
+	})
+	g.conn, _ = piped(t, g.srv, &g.srv.webSocket, "ann")
+	go g.srv.Run()
+	go func() {
+		for {
+			_, frame, err := g.conn.ReadMessage()
+			if err != nil {
+				return
+			}
+			g.frames <- string(frame)
+		}
+	}()
+	g.join(t, "r")
+	require.Contains(t, <-g.frames, `"reply"`)
+	return g
+}
+
+func (g *granter) Access(ctx context.Context, _ string, channels []string) (map[string]auth.Action, error) {
+	g.mu.Lock()
+	allow, delay := g.allow, g.delay
+	g.asked = append(g.asked, time.Now())
+	g.mu.Unlock()
+	ctx, cancel := context.WithTimeout(ctx, checks.Timeout)
+	defer cancel()
+	if delay > 0 && !sleep.For(ctx, delay) {
+		return nil, errors.New("timeout")
+	}
+	answers := make(map[string]auth.Action)
+	for _, channel := range channels {
+		answers[channel] = allow
+	}
+	return answers, nil
+}
+
+// set changes the answers, and returns the times of the questions since the last call.
+func (g *granter) set(allow auth.Action, delay time.Duration) (asked []time.Time) {
+	synctest.Wait()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.allow, g.delay, asked, g.asked = allow, delay, g.asked, nil
+	return asked
+}
+
+func (g *granter) join(t *testing.T, channel any) {
+	t.Helper()
+	request(t, g.conn, `{"type":"join","id":1,"payload":{"channel":"%v","presence":"none"}}`, channel)
+}
+
+// stay renews the token for a time.
+func (g *granter) stay(t *testing.T, d time.Duration) {
+	t.Helper()
+	for ; d > 0; d -= 10 * time.Second {
+		request(t, g.conn, `{"type":"auth","payload":{"token":"new"}}`)
+		time.Sleep(min(d, 10*time.Second))
+	}
+}
+
+func (g *granter) isJoined(channel string) bool {
+	synctest.Wait()
+	return g.srv.opts.Hub.ConnectionCount(channel) > 0
+}
+
+func TestGrantsAreRefreshed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newGranter(t)
+		g.stay(t, 15*time.Minute)
+		asked := g.set(0, time.Hour)
+		require.Len(t, asked, 4)
+		for i := range 3 {
+			require.WithinRange(t, asked[i+1], asked[i].Add(4*time.Minute), asked[i].Add(5*time.Minute))
+		}
+
+		g.stay(t, 7*time.Minute)
+		require.True(t, g.isJoined("r"), "grants stay while refreshes fail")
+		asked = g.set(0, 0)
+		require.WithinDuration(t, asked[0].Add(30*time.Second), asked[1], 3*time.Second)
+		g.stay(t, 35*time.Second)
+		require.False(t, g.isJoined("r"))
+		require.Contains(t, <-g.frames, `"forbidden"`)
+	})
+}
+
+func TestALateRefreshDoesNotUndoARecheck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newGranter(t)
+		g.set(0, time.Second)
+		go func() { _ = g.srv.MemberSessions("ann")[0].Refresh(auth.FromBackend) }()
+		g.set(auth.Join, 0)
+		require.Equal(t, 1, g.srv.Recheck(auth.FromBackend, "ann", func(*Session) { t.Error("the recheck failed") }))
+		time.Sleep(2 * time.Second)
+		require.True(t, g.isJoined("r"))
+	})
+}
+
+func TestClientsOutlastAHangingBackend(t *testing.T) {
+	for name, delay := range map[string]time.Duration{"hanging": time.Hour, "slow": 1900 * time.Millisecond} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				g := newGranter(t)
+				g.set(auth.Join, delay)
+				for range 12 {
+					for channel := range 50 {
+						g.join(t, channel)
+					}
+					g.stay(t, 5*time.Second)
+				}
+				_, err := g.srv.opts.Hub.Publish("r", "news", 1, hub.PublishOptions{})
+				require.NoError(t, err)
+				synctest.Wait()
+				for len(g.frames) > 1 {
+					require.NotContains(t, <-g.frames, "forbidden")
+				}
+				require.Contains(t, <-g.frames, `"news"`)
+			})
+		})
+	}
+}
+
+// The client repeats them on another connection, where they must not meet themselves.
+func TestWaitingRequestsEndWithALostConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newGranter(t)
+		g.set(auth.Join, time.Second)
+		for channel := range 50 {
+			g.join(t, channel)
+		}
+		require.NoError(t, g.conn.Close())
+		time.Sleep(time.Second)
+		require.Len(t, g.set(0, 0), 1)
+		require.Zero(t, g.srv.Len())
+		require.False(t, g.isJoined("0"))
+	})
+}
