@@ -22,6 +22,7 @@ import (
 
 // Every command on the page works as shown, in order, and returns the fields shown.
 func TestAPIPageCommands(t *testing.T) {
+	t.Parallel()
 	curl, err := exec.LookPath("curl")
 	require.NoError(t, err, "this test runs curl: install it")
 	bash, err := exec.LookPath("sh")

@@ -263,6 +263,7 @@ func TestPublishersArePaced(t *testing.T) {
 }
 
 func TestLimitsOfTheAPI(t *testing.T) {
+	t.Parallel()
 	s := serveCluster(t, 1, set("capacity={apiBatch: 2, messageBytes: 2000, apiRequestBytes: 9000}"))[0]
 	publish := func(count, size int) answer {
 		message := fmt.Sprintf(`,{"channel":"r","type":"m","payload":"%0*d"}`, size-len(`""`), 0)

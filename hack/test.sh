@@ -13,7 +13,7 @@ set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
 # The slowest packages come first, so that none of them runs alone at the end.
-PKG=${PKG:-./gateway/mesh ./gateway ./cmd/starling ./...}
+PKG=${PKG:-./gateway ./cmd/starling ./controllers ./gateway/archive ./gateway/history/log ./gateway/mesh ./...}
 results=""
 status=0
 
@@ -48,7 +48,7 @@ left_out='^$'
 
 # go_tests runs the Go tests.
 go_tests() {
-  local packages with_race
+  local packages with_race cores
   export CGO_ENABLED=0 # as in `make run`, whose compiled packages are used again
   # PKG may name several packages.
   # shellcheck disable=SC2086
@@ -67,8 +67,9 @@ go_tests() {
       some_tests "$packages"
       ;;
     off)
-      # Many tests mostly wait.
-      some_tests "$(grep -Ev "$left_out" <<<"$packages" || true)" -short -p $((2 * $(getconf _NPROCESSORS_ONLN)))
+      # Many tests mostly wait, so more run at a time than there are cores. `make lint` runs vet.
+      cores=$(getconf _NPROCESSORS_ONLN)
+      some_tests "$(grep -Ev "$left_out" <<<"$packages" || true)" -short -vet=off -p $((3 * cores)) -parallel $((4 * cores))
       ;;
     *) die "RACE=$RACE: must be on or off" ;;
   esac
@@ -188,7 +189,8 @@ trap 'rm -f "$log" "$node_log" "$other_log"' EXIT
 case ${1:-} in
   quick)
     RACE=${RACE:-off}
-    left_out='/(hack|internal/bench)/|/test/drain$' # development tools, and load tests
+    # Development tools, helpers of tests, and load tests.
+    left_out='/(hack|internal/(bench|freeport|postgrestest)|test/(charts|demo|drain|e2e))(/|$)'
     beside web go_tests
     ;;
   web)

@@ -29,4 +29,4 @@ build_client .
 if [ -n "${SHORT:-}" ]; then GLOBIGNORE=test/package.test.mjs; fi
 if [ $# -eq 0 ]; then set -- test/*.test.mjs; fi
 # Many tests mostly wait.
-node_test --test-concurrency=$((2 * $(getconf _NPROCESSORS_ONLN))) "$@"
+node_test --test-concurrency=$((4 * $(getconf _NPROCESSORS_ONLN))) "$@"

@@ -21,6 +21,7 @@ import (
 )
 
 func TestMessages(t *testing.T) {
+	t.Parallel()
 	runPooled(t, map[string]func(t *testing.T, s *store){
 		"round trip": testRoundTrip,
 		"versions":   testVersions,
@@ -36,6 +37,7 @@ func TestMessages(t *testing.T) {
 }
 
 func TestManyRows(t *testing.T) {
+	t.Parallel()
 	runPooled(t, map[string]func(t *testing.T, s *store){
 		"expire":         testExpire,
 		"expire later":   testExpireLater,

@@ -16,6 +16,7 @@ import (
 
 // The work for a request is bounded by its answer, with and without statistics.
 func TestCostsInBlocks(t *testing.T) {
+	t.Parallel()
 	channels := 200_000
 	if testing.Short() {
 		channels = 20_000

@@ -27,6 +27,7 @@ import (
 const patience = 60 * time.Second
 
 func TestServerFaults(t *testing.T) {
+	t.Parallel()
 	server := postgrestest.Start(t)
 	for name, test := range map[string]func(t *testing.T, s *store){
 		"crash during a batch": testCrash,
@@ -254,6 +255,7 @@ func proxy(t *testing.T, server *postgrestest.Server, rewrite func(sql string) s
 
 // Whichever of its statements fails, a call returns that error, and can be repeated.
 func TestFailedStatements(t *testing.T) {
+	t.Parallel()
 	var countdown atomic.Int64
 	server := postgrestest.Start(t)
 	cfg := archive.Config{Cluster: "chat", Schema: "s", URL: fixed(proxy(t, server, func(sql string) string {

@@ -17,6 +17,7 @@ import (
 )
 
 func TestOutbox(t *testing.T) {
+	t.Parallel()
 	runPooled(t, map[string]func(t *testing.T, s *store){
 		"order":          testOutbox,
 		"lock":           testOutboxLock,

@@ -25,6 +25,7 @@ import (
 var update = flag.Bool("update", false, "write the dump of the newest format")
 
 func TestPrepare(t *testing.T) {
+	t.Parallel()
 	server := postgrestest.Start(t)
 	server.SQL(`CREATE DATABASE moved TEMPLATE postgres`)
 	t.Run("errors", func(t *testing.T) { testErrors(t, server) })

@@ -14,6 +14,7 @@ import (
 
 // The recipes of docs/messages.md work as printed, with the roles that it describes.
 func TestRecipes(t *testing.T) {
+	t.Parallel()
 	page, err := os.ReadFile("../../docs/messages.md")
 	require.NoError(t, err)
 	blocks := func(title string) (list []string) {
