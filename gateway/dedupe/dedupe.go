@@ -105,8 +105,8 @@ func (c *Cache) Remember(member, channel, key, mid string) (firstMID string, dup
 	now := time.Since(c.start)
 	c.expire(now)
 	first := list.find(e.digest)
-	if first == nil && now < c.erasedUntil {
-		first = c.entries.find(c.digest("", channel, ErasedKey(member, key)))
+	if now < c.erasedUntil { // this entry wins, because the first message here may have been a retry
+		first = cmp.Or(c.entries.find(c.digest("", channel, ErasedKey(member, key))), first)
 	}
 	if first != nil {
 		c.duplicates++

@@ -335,3 +335,11 @@ func BenchmarkRemember(b *testing.B) {
 		})
 	})
 }
+
+func TestKeyOfAnErasedRetryLeadsToTheOriginal(t *testing.T) {
+	c := New(Options{})
+	c.Remember("ann", "room", "key", "retry")
+	c.Remember("", "room", ErasedKey("ann", "key"), "original")
+	mid, _ := c.Remember("ann", "room", "key", "another retry")
+	require.Equal(t, "original", mid)
+}

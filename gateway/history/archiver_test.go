@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
@@ -41,6 +42,7 @@ func TestDatabase(t *testing.T) {
 		{"restarts", testRestarts},
 		{"answers", testAnswersWaitForTheDatabase},
 		{"erase", testEraseInTheDatabase},
+		{"erase before a failover", testErasureOutlivesAFailover},
 		{"pending deletion", testJoinDuringDeletion},
 		{"partial join", testJoinWithoutTheDatabase},
 		{"late database", testDatabaseReturnsAfterTheStart},
@@ -541,6 +543,8 @@ func testDatabaseReturnsAfterTheStart(t *testing.T, server *postgrestest.Conn) {
 	mid, isKnown := k.keys.remember("ann", "r", "key of m0", "another retry")
 	require.True(t, isKnown)
 	require.Equal(t, "m0", mid)
+	mid, _ = k.keys.remember("", "r", dedupe.ErasedKey("ann", "key of m1"), "third attempt")
+	require.Equal(t, "m1", mid, "the key of an erased retry leads to the original")
 	require.Equal(t, []string{"m0", "m1", "m2"},
 		server.SQL("SELECT mid FROM starling.messages WHERE payload IS NOT NULL ORDER BY 1"))
 	k.isDown.Store(true) // they are in memory now

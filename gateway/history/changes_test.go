@@ -284,3 +284,21 @@ func testEraseInTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	_, _, err = erase(t.Context(), k.History, "ann")
 	require.ErrorContains(t, err, "deleting the member's messages")
 }
+
+func testErasureOutlivesAFailover(t *testing.T, server *postgrestest.Conn) {
+	k := startKeeper(t, server, 1)
+	run(t, k.History)
+	k.publish(0, 2)
+	k.markRead("bob", "r", "m1")
+	k.markRead("eve", "r", "m1")
+	pass(saveEvery)
+	server.SQL("CREATE TABLE starling.replica AS TABLE starling.reads")
+	_, _, err := k.Erase(t.Context(), Erasure{
+		Member: "bob", Pace: func(string, int) {}, ForgetReads: func() { require.NoError(t, k.ForgetReads(t.Context(), "bob")) },
+	})
+	require.NoError(t, err)
+	pass(2 * saveEvery)
+	server.SQL("DELETE FROM starling.reads; INSERT INTO starling.reads TABLE starling.replica; DELETE FROM starling.progress")
+	pass(checkEvery + 3*saveEvery)
+	require.Equal(t, []string{"eve"}, server.SQL("SELECT member FROM starling.reads"))
+}

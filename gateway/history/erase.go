@@ -7,6 +7,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/history/log"
+	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/message"
 )
 
@@ -146,7 +147,7 @@ func (h *History) ForgetReads(ctx context.Context, member string) error {
 	if h.reads.Forget(member); h.archiver == nil {
 		return nil
 	}
-	return h.archiver.AwaitSaving(ctx)
+	return h.archiver.Forget(ctx, member)
 }
 
 // eraseRetries erases the messages that repeat those of the past. Gateways that have started
@@ -173,6 +174,8 @@ func (h *History) eraseRetries(past *log.Past) {
 			if m := byKey[dedupe.ErasedKey(x.From, x.Key)]; m != nil && x.MID != m.MID && x.At > past.Newest && x.At-m.At < ttl {
 				x.Key = ""
 				_ = h.apply(&x, &message.Change{Kind: message.Erase}, nil) // only fails if this gateway stops
+				// On all gateways, the key leads to the original again.
+				h.keys.Move(dedupe.ErasedKey(m.From, m.Key), channel, marks.Publish{MID: m.MID, Position: m.Position})
 			}
 		}
 	}

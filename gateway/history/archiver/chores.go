@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -19,6 +20,8 @@ const (
 	// expireEvery and expireReadsEvery are the times between two passes over messages and over read
 	// positions.
 	expireEvery, expireReadsEvery = time.Minute, time.Hour
+	// erasedFor is how long erased members are remembered, and maxErased how many.
+	erasedFor, maxErased = 10 * time.Minute, 1000
 )
 
 // chores are done apart from batches, so that messages never wait for them. Each gateway saves the
@@ -35,7 +38,17 @@ type chores struct {
 	turn     chan struct{}
 	own, all moves
 	doubtful uint64
+	// erased has the latest members that were erased, oldest first.
+	erased []erasure
 }
+
+type erasure struct {
+	member     string
+	at         time.Time
+	isDoubtful bool
+}
+
+func (e erasure) isOld() bool { return time.Since(e.at) > erasedFor }
 
 type moves struct{ reads, deletions uint64 }
 
@@ -112,9 +125,28 @@ func (a *Archiver) HasRoomForReads() bool {
 	return a.IsWorking() || !a.cfg.Reads.IsFullSince(a.chores.safe.Load())
 }
 
-// AwaitSaving waits until the marks that are on their way to the archive have arrived.
-func (a *Archiver) AwaitSaving(ctx context.Context) error {
-	return a.inTurn(ctx, func() error { return nil })
+// Forget waits until the marks that are on their way to the archive have arrived. For a while, the
+// member's read positions are deleted again if the archive may have lost that.
+func (a *Archiver) Forget(ctx context.Context, member string) error {
+	return a.inTurn(ctx, func() error {
+		erased := slices.DeleteFunc(a.chores.erased, func(e erasure) bool { return e.member == member || e.isOld() })
+		a.chores.erased = append(erased[max(0, len(erased)+1-maxErased):], erasure{member: member, at: time.Now()})
+		return nil
+	})
+}
+
+// eraseAgain repeats the next erasure that the archive may have lost, and reports whether there was
+// one. What the member has read since then is in memory, and is saved afterwards.
+func (a *Archiver) eraseAgain(ctx context.Context) (found bool, err error) {
+	i := slices.IndexFunc(a.chores.erased, func(e erasure) bool { return e.isDoubtful && !e.isOld() })
+	if i < 0 {
+		return false, nil
+	}
+	e := &a.chores.erased[i]
+	err = sleep.AtMost(ctx, timeout, func(ctx context.Context) error { return a.cfg.Archive.Erase(ctx, e.member, nil) })
+	a.Count(err)
+	e.isDoubtful = err != nil
+	return true, err
 }
 
 // inTurn calls fn while nobody else saves marks, unless ctx is done first.
@@ -146,6 +178,13 @@ func (a *Archiver) saveAll(ctx context.Context) (more bool) {
 	err := a.inTurn(ctx, func() error {
 		if c.repeat.Swap(false) {
 			c.all, c.doubtful = moves{}, last.deletions
+			for i := range c.erased {
+				c.erased[i].isDoubtful = true
+			}
+		}
+		if found, err := a.eraseAgain(ctx); found {
+			more = true
+			return err
 		}
 		err := a.save(ctx, &c.all, false)
 		more = c.all.reads < last.reads || c.all.deletions < last.deletions
