@@ -120,20 +120,18 @@ func (c *conn) transaction(ctx context.Context, mode string, fn func() error) er
 // neither, but one message must not keep the others from being stored.
 func cleanAll(args []any) []any {
 	clean := func(s string) string { return strings.ReplaceAll(strings.ToValidUTF8(s, "\uFFFD"), "\x00", "\uFFFD") }
-	out := make([]any, len(args))
+	isDirty := func(s string) bool { return clean(s) != s }
+	args = slices.Clone(args)
 	for i, arg := range args {
-		switch arg := arg.(type) {
-		case string:
-			out[i] = clean(arg)
-		case []string:
-			list := make([]string, len(arg))
-			for j, s := range arg {
+		if s, ok := arg.(string); ok && isDirty(s) {
+			args[i] = clean(s)
+		} else if list, ok := arg.([]string); ok && slices.ContainsFunc(list, isDirty) {
+			list = slices.Clone(list)
+			for j, s := range list {
 				list[j] = clean(s)
 			}
-			out[i] = list
-		default:
-			out[i] = arg
+			args[i] = list
 		}
 	}
-	return out
+	return args
 }

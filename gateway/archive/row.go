@@ -49,15 +49,15 @@ func intoPosition(p *message.Position) []any {
 	return []any{(*millis)(&p.At), (*boot)(&p.Boot), &p.Number}
 }
 
-// positions are the same columns as arrays.
+// positions are the same columns as arrays, of types that pgx encodes without reflection.
 type positions struct {
-	at     []millis
-	boot   []boot
-	number []int64
+	at           []time.Time
+	boot, number []int64
 }
 
 func (a *positions) add(p message.Position) {
-	a.at, a.boot, a.number = append(a.at, millis(p.At)), append(a.boot, boot(p.Boot)), append(a.number, int64(p.Number))
+	a.at, a.number = append(a.at, time.UnixMilli(p.At)), append(a.number, int64(p.Number))
+	a.boot = append(a.boot, int64(p.Boot^1<<63))
 }
 
 // columns are the columns of a [row] except the last one, which is the payload.

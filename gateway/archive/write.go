@@ -8,6 +8,9 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"slices"
+	"unicode/utf8"
+
+	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/starling-realtime/starling/gateway/message"
 )
@@ -150,7 +153,7 @@ func fold(list []message.Message) []*message.Message {
 func messageArgs(list []*message.Message) []any {
 	var (
 		mid, channel, typ, sender, erased []string
-		info, payload, extra              [][]byte
+		info, payload, extra              pgtype.FlatArray[[]byte] // needs no reflection
 		rev                               []int64
 		p                                 positions
 	)
@@ -198,5 +201,8 @@ func validJSON(b []byte) []byte {
 			b = text
 		}
 	}
-	return bytes.ToValidUTF8(b, []byte("\uFFFD"))
+	if !utf8.Valid(b) {
+		b = bytes.ToValidUTF8(b, []byte("\uFFFD"))
+	}
+	return b
 }
