@@ -226,6 +226,7 @@ func (ch *Channel) leave(why error) (answers <-chan error, n int) {
 	results := make(chan error, len(ch.subs))
 	for _, s := range ch.subs {
 		s.conn.request("leave", channelPayload(ch.quoted), func(a answer) {
+			delete(s.conn.offsets, ch.name)
 			var refused *Error
 			if errors.As(a.err, &refused) && refused.Code == CodeNotJoined || errors.Is(a.err, errLost) {
 				a.err = nil // not in the channel, as intended

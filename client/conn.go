@@ -50,6 +50,7 @@ type conn struct {
 	// The client's lock protects the following fields.
 	lastID       uint64
 	pending      map[uint64]answerFunc // requests without an answer, by id
+	offsets      map[string]string     // the last one of each channel
 	lastProgress time.Time             // when the last answer came, or the first pending request was sent
 	expires      time.Time             // of the token; zero if unknown or without TokenFunc
 	renewalDue   *timer
@@ -77,7 +78,7 @@ func newConn(c *Client, ws *websocket.Conn, f *frame) *conn {
 		c: c, ws: ws, id: welcome.ConnID, member: welcome.MemberID, gateway: welcome.Gateway, since: time.Now(),
 		heartbeat: millis(welcome.HeartbeatMs, time.Hour), maxBytes: welcome.MaxMessageBytes,
 		ended: make(chan struct{}), ready: make(chan struct{}), moveRequested: make(chan struct{}),
-		pending: map[uint64]answerFunc{},
+		offsets: make(map[string]string), pending: map[uint64]answerFunc{},
 	}
 	// A clock that nobody has set starts in 1970.
 	if now := time.UnixMilli(f.TS); now.Year() > 1970 {

@@ -74,6 +74,7 @@ func (c *Client) dial(ctx context.Context) (*conn, error) {
 	if header == nil {
 		header = http.Header{}
 	}
+	header.Set("Starling-Offsets", "short")
 	if token != "" {
 		header.Set("Authorization", "Bearer "+token)
 	}

@@ -26,6 +26,7 @@ func TestHandshakeRequest(t *testing.T) {
 		s.welcome("a")
 		r := s.request(0)
 		require.Equal(t, "/ws?session=s", r.RequestURI)
+		require.Equal(t, "short", r.Header.Get("Starling-Offsets"))
 		require.Equal(t, "Bearer t", r.Header.Get("Authorization"))
 		require.Equal(t, "a=b", r.Header.Get("Cookie"))
 		require.Equal(t, []string{"starling.v1"}, websocket.Subprotocols(r))

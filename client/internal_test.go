@@ -398,3 +398,12 @@ func TestFieldsCountTowardsTheQueueLimit(t *testing.T) {
 		require.Equal(t, eventBytes+want, e.size(), "%T", e)
 	}
 }
+
+func FuzzWholeOffset(f *testing.F) {
+	for _, offset := range []string{"abc", "1.x.2", "9.x.9", "-1..0", "1.", "65535..1"} {
+		f.Add("abcdef", offset)
+	}
+	f.Fuzz(func(t *testing.T, previous, offset string) {
+		require.LessOrEqual(t, len(wholeOffset(previous, offset)), len(previous)+len(offset))
+	})
+}

@@ -12,6 +12,7 @@ import (
 func (c *Client) handle(cn *conn, f *frame) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	cn.expandOffset(f)
 	isAnswer := f.id != 0 && f.Channel == ""
 	switch {
 	case c.closing && !isAnswer:
@@ -41,6 +42,7 @@ func (c *Client) handle(cn *conn, f *frame) {
 func (c *Client) badFrame(cn *conn, err error) {
 	c.mu.Lock()
 	c.stats.BadFrames++
+	clear(cn.offsets) // it may have changed one
 	c.mu.Unlock()
 	c.opts.Logger.Warn("frame skipped", "gateway", cn.gateway, "conn", cn.id, "error", err)
 }

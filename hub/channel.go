@@ -44,6 +44,10 @@ type subscription struct {
 	index   int // in channel.subscriptions
 	member  internID
 	mode    PresenceMode
+	// wantsShort is set for a [ShortOffsetConn]. offset is the last one that it got, if that was long.
+	// All subscriptions of a channel that have one share it.
+	wantsShort bool
+	offset     *string
 }
 
 // A localMember is a member with local connections in a channel, or in its grace period after them.

@@ -156,6 +156,9 @@ func newEvent(typ, channel string, payload any) *Event {
 
 // deliver passes an event to one connection and reports whether the connection accepted it.
 func (h *Hub) deliver(s *subscription, e *Event) bool {
+	if s.offset != nil && e.Offset != "" {
+		s.offset = nil
+	}
 	if err := s.conn.Deliver(e); err != nil {
 		h.counts.deliveryErrors.Add(1)
 		return false

@@ -106,7 +106,7 @@ func (h *Hub) join(c *channel, memberID string, conn Conn, opts JoinOptions) (ne
 		if err != nil {
 			return false, err
 		}
-		sub.conn = conn
+		sub.setConn(conn)
 		c.setMode(sub, opts.Presence)
 		h.changeData(c, sub.member, d, sub.id)
 		return false, nil
@@ -121,7 +121,8 @@ func (h *Hub) join(c *channel, memberID string, conn Conn, opts JoinOptions) (ne
 		h.ids.release(id)
 		return false, err
 	}
-	sub := &subscription{conn: conn, id: conn.ID(), channel: c, member: id, session: opts.Session, mode: opts.Presence}
+	sub := &subscription{id: conn.ID(), channel: c, member: id, session: opts.Session, mode: opts.Presence}
+	sub.setConn(conn)
 	c.subscribe(sub)
 	h.connections.add(sub)
 	if len(c.subscriptions) == 1 {

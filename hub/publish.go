@@ -131,6 +131,9 @@ func encodePayload(payload any) (json.RawMessage, error) {
 // only get the offset, because theirs becomes useless once the event is removed from the history.
 func (h *Hub) fanOut(c *channel, e *Event, opts PublishOptions) (delivered int) {
 	skip := h.exclusion(opts)
+	if len(e.Offset) > longOffset {
+		return h.fanOutShort(c, e, skip)
+	}
 	var position *Event
 	for _, s := range c.subscriptions {
 		if skip.any && skip.matches(s) {

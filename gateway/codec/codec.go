@@ -62,6 +62,14 @@ func (r *Reader) Uint64s() (list []uint64) {
 	return list
 }
 
+// Uint32 reads four bytes, the highest first.
+func (r *Reader) Uint32() (v uint32) {
+	for range 4 {
+		v = v<<8 | uint32(r.Byte())
+	}
+	return v
+}
+
 // Uint64 returns the next number of eight bytes.
 func (r *Reader) Uint64() uint64 {
 	if len(r.Rest) < 8 {

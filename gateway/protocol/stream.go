@@ -78,6 +78,9 @@ func StreamStart(id string, retryMs int64) []byte {
 	return append([]byte("id: "+id+"\n"), StreamRetry(retryMs)...)
 }
 
+// StreamID returns an id without an event.
+func StreamID(id string) []byte { return []byte("id: " + id + "\n\n") }
+
 // StreamRetry returns the field that sets the clients' reconnect delay.
 func StreamRetry(ms int64) []byte {
 	return append(strconv.AppendInt([]byte("retry: "), ms, 10), "\n\n"...)

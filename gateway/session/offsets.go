@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/fanout"
+	"github.com/starling-realtime/starling/gateway/history/log"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -21,41 +21,57 @@ const (
 	streamIDPause = time.Second
 	// unknownOffset stands for a lost offset. A client that resumes with it gets the latest messages.
 	unknownOffset = "-"
+	// packedID begins an id with packed offsets.
+	packedID = "~"
 )
 
 // streamOffsets has the client's offset in each channel of an event stream. Together, they are the
 // ids of the events, so that a browser sends them when it reconnects.
 type streamOffsets struct {
 	names []string
+	send  func(frame []byte) error
 
+	// mu keeps the ids in order, as events of several channels can arrive at the same time.
 	mu      sync.Mutex
 	offsets []string
-	// pauseUntil is when the next id is due. Until then, events have none.
+	// joining counts the channels with history that are not joined yet.
+	joining int
+	// pauseUntil is when the next id is due. Until then, events have none, and set late.
 	pauseUntil time.Time
+	late       *time.Timer
 }
 
-func newStreamOffsets(q streamQuery) *streamOffsets {
-	o := &streamOffsets{offsets: make([]string, len(q.channels))}
+// newStreamOffsets returns nil if no channel has history.
+func newStreamOffsets(q streamQuery, hasHistory func(channel string) bool, send func([]byte) error) *streamOffsets {
+	o := &streamOffsets{send: send, offsets: make([]string, len(q.channels))}
 	for i, c := range q.channels {
 		o.names = append(o.names, c.name)
 		o.offsets[i] = cmp.Or(c.after, unknownOffset)
+		if hasHistory(c.name) {
+			o.joining++
+		}
+	}
+	if o.joining == 0 {
+		return nil
 	}
 	return o
 }
 
-// deliver queues an event with the offsets after it. Events of several channels can arrive at the
-// same time, so the lock keeps the ids in order.
-func (o *streamOffsets) deliver(socket *fanout.Socket, e *hub.Event) error {
+// deliver queues an event with the offsets after it.
+func (o *streamOffsets) deliver(e *hub.Event) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return socket.Enqueue(protocol.StreamEventWithID(e, o.next(e.Channel, e.Offset)))
+	return o.send(protocol.StreamEventWithID(e, o.next(e.Channel, e.Offset)))
 }
 
-// joined returns the frame that confirms a join.
-func (o *streamOffsets) joined(j protocol.JoinReply) []byte {
+// joined confirms a join. The last one always has an id.
+func (o *streamOffsets) joined(j protocol.JoinReply) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	return protocol.StreamFrame(protocol.StreamJoinedFrame(j, nowMs()), o.next(j.Channel, j.Offset))
+	if o.joining--; o.joining == 0 {
+		o.pauseUntil = time.Time{}
+	}
+	_ = o.send(protocol.StreamFrame(protocol.StreamJoinedFrame(j, nowMs()), o.next(j.Channel, j.Offset)))
 }
 
 // next records a channel's offset and returns the id, or "" if the client keeps the previous one.
@@ -64,30 +80,67 @@ func (o *streamOffsets) next(channel, offset string) string {
 		return ""
 	}
 	o.offsets[slices.Index(o.names, channel)] = offset
-	now := time.Now()
-	if now.Before(o.pauseUntil) {
-		return ""
+	pause := time.Until(o.pauseUntil)
+	if pause <= 0 {
+		return o.issue()
 	}
-	id := o.id()
+	if o.late == nil {
+		o.late = time.AfterFunc(pause, o.sendLate)
+	}
+	return ""
+}
+
+// sendLate sends an id without an event, unless one has brought it. Otherwise, a quiet stream would
+// repeat its last events after a reconnect, or lose its offsets when they expire.
+func (o *streamOffsets) sendLate() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.late != nil {
+		_ = o.send(protocol.StreamID(o.issue())) // the stream may have ended
+	}
+}
+
+// issue returns the id that is about to be sent.
+func (o *streamOffsets) issue() string {
+	if o.late != nil {
+		o.late.Stop()
+		o.late = nil
+	}
+	id := idOf(o.offsets)
 	if len(id) > longStreamID {
-		o.pauseUntil = now.Add(streamIDPause)
+		o.pauseUntil = time.Now().Add(streamIDPause)
 	}
 	return id
 }
 
-// id joins the offsets. If there is not enough room, it leaves out those of some channels.
-func (o *streamOffsets) id() string {
-	var id strings.Builder
-	room := maxStreamID - len(o.offsets)*len(unknownOffset+",")
-	for i, offset := range o.offsets {
-		if i > 0 {
-			id.WriteByte(',')
-		}
-		if len(offset) > room {
-			offset = unknownOffset
-		}
-		room -= len(offset)
-		id.WriteString(offset)
+// idOf joins offsets, or packs them if they are too long. If there is still not enough room, it
+// leaves out those of some channels.
+func idOf(offsets []string) string {
+	if id := strings.Join(offsets, ","); len(id) <= maxStreamID {
+		return id
 	}
-	return id.String()
+	if packed, ok := log.PackOffsets(offsets, maxStreamID-len(packedID)); ok {
+		return packedID + packed
+	}
+	offsets, room := slices.Clone(offsets), maxStreamID-len(offsets)*len(unknownOffset+",")
+	for i := range offsets {
+		if len(offsets[i]) > room {
+			offsets[i] = unknownOffset
+		}
+		room -= len(offsets[i])
+	}
+	return strings.Join(offsets, ",")
+}
+
+// offsetsOf is the inverse of idOf.
+func offsetsOf(id string) []string {
+	packed, isPacked := strings.CutPrefix(id, packedID)
+	if !isPacked || len(id) > maxStreamID {
+		return strings.Split(id, ",")
+	}
+	offsets := log.UnpackOffsets(packed)
+	for i := range offsets {
+		offsets[i] = cmp.Or(offsets[i], unknownOffset)
+	}
+	return offsets
 }

@@ -68,6 +68,8 @@ type Session struct {
 
 	setIndex int
 	setShard uint8
+	// shortOffsets is set if the client has asked for them.
+	shortOffsets bool
 	// newer and older link the member's sessions: see memberSessions.
 	newer, older *Session
 
@@ -124,6 +126,7 @@ func (srv *Server) accept(
 		return
 	}
 	s.conn, s.socket = conn, socket
+	s.shortOffsets = r.Header.Get("Starling-Offsets") == "short" || r.URL.Query().Get("offsets") == "short"
 	s.upgradeAccepted(telemetry.SpanFromContext(r.Context()), identity)
 	if !srv.start(s, held) {
 		return
@@ -217,7 +220,7 @@ func (s *Session) Deliver(e *hub.Event) error {
 		return s.deliverSignal(e)
 	}
 	if s.stream != nil && s.stream.offsets != nil {
-		return s.stream.offsets.deliver(s.socket, e)
+		return s.stream.offsets.deliver(e)
 	}
 	return s.socket.Enqueue(s.wire.Event(e))
 }
@@ -231,6 +234,9 @@ func (s *Session) deliverSignal(e *hub.Event) error {
 	}
 	return s.socket.EnqueueSignal(frame, latest.Key{Channel: e.Channel, From: e.From, Name: e.Signal.Latest})
 }
+
+// WantsShortOffsets implements [hub.ShortOffsetConn].
+func (s *Session) WantsShortOffsets() bool { return s.shortOffsets }
 
 // OnClose implements [hub.Conn].
 func (s *Session) OnClose(fn func()) {

@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -95,9 +94,7 @@ func (srv *Server) beginStream(w http.ResponseWriter, r *http.Request, query str
 		return refused
 	}
 	s.socket = socket
-	if slices.ContainsFunc(query.channels, func(c streamChannel) bool { return srv.opts.Actions.HasHistory(c.name) }) {
-		s.stream.offsets = newStreamOffsets(query)
-	}
+	s.stream.offsets = newStreamOffsets(query, srv.opts.Actions.HasHistory, socket.Enqueue)
 	s.upgradeAccepted(telemetry.SpanFromContext(r.Context()), identity)
 	_ = socket.Enqueue([]byte(streamHead + corsHead(r) + "\r\n"))
 	_ = socket.Enqueue(protocol.StreamStart(cmp.Or(query.lastID, s.id), spreadRetry(shortRetry).Milliseconds()))
@@ -227,9 +224,7 @@ func (s *Session) joinOne(c streamChannel, q streamQuery, span *telemetry.Span) 
 		return s.client.Join(join)
 	}
 	join.Snapshot = s.snapshotSender(c.presence)
-	return s.client.JoinAndResume(join, s.resume(c.after, q.limit, func(j protocol.JoinReply) {
-		_ = s.socket.Enqueue(s.stream.offsets.joined(j))
-	}))
+	return s.client.JoinAndResume(join, s.resume(c.after, q.limit, s.stream.offsets.joined))
 }
 
 // streamSnapshot is like snapshotSender. On a resumed stream it also reports a possible gap,
@@ -354,7 +349,7 @@ func parseStreamQuery(r *http.Request, maxChannels int) (streamQuery, error) {
 		q.channels = append(q.channels, c)
 	}
 	if q.lastID != "" {
-		q.setOffsets(strings.Split(q.lastID, ","))
+		q.setOffsets(offsetsOf(q.lastID))
 	}
 	return q, nil
 }

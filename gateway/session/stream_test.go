@@ -161,13 +161,26 @@ func TestStreamIDsAreLimited(t *testing.T) {
 			return q
 		}
 		offset := func(channel int) string { return fmt.Sprintf("%0100d", channel) }
-		o := newStreamOffsets(parse(""))
-		require.NotEmpty(t, o.next("0", offset(0)))
-		for i := 1; i < channels; i++ {
-			require.Empty(t, o.next(strconv.Itoa(i), offset(i)), "long ids are sent once a second")
+		var ids []string
+		o := newStreamOffsets(parse(""), func(string) bool { return true }, func(frame []byte) error {
+			if id, ok := strings.CutPrefix(strings.Split(string(frame), "\n")[0], "id: "); ok {
+				ids = append(ids, id)
+			}
+			return nil
+		})
+		for i := range channels {
+			o.joined(protocol.JoinReply{Channel: strconv.Itoa(i), Offset: offset(i + 1)})
 		}
-		time.Sleep(streamIDPause)
-		id := o.next("0", offset(0))
+		require.Len(t, ids, 2, "long ids are sent once a second, and with the last join")
+		for i := range channels {
+			require.NoError(t, o.deliver(&hub.Event{Type: "m", Channel: strconv.Itoa(i), Offset: offset(i)}))
+		}
+		require.Len(t, ids, 2)
+		time.Sleep(10 * streamIDPause)
+		o.mu.Lock()
+		require.Len(t, ids, 3, "the last id needs no event")
+		id := ids[2]
+		o.mu.Unlock()
 		require.Less(t, len("Last-Event-ID: \r\n")+len(id), 8<<10)
 		kept := 0
 		for i, c := range parse(id).channels {
@@ -201,11 +214,12 @@ func TestStreamsResumeEveryChannel(t *testing.T) {
 	require.Equal(t, []streamChannel{
 		{name: "x", presence: hub.PresenceCount}, {name: "y", presence: hub.PresenceNone, data: []byte("1")},
 	}, q.channels)
-	o := newStreamOffsets(streamQuery{channels: []streamChannel{{name: "x"}, {name: "y", after: "b"}}})
+	all := func(string) bool { return true }
+	o := newStreamOffsets(streamQuery{channels: []streamChannel{{name: "x"}, {name: "y", after: "b"}}}, all, nil)
 	require.Equal(t, "a,b", o.next("x", "a"))
 	require.Empty(t, o.next("y", ""), "who joins, for example, changes no offset")
 	require.Equal(t, "c,b", o.next("x", "c"))
-	o = newStreamOffsets(streamQuery{channels: []streamChannel{{name: "x"}, {name: "y"}}})
+	o = newStreamOffsets(streamQuery{channels: []streamChannel{{name: "x"}, {name: "y"}}}, all, nil)
 	require.Equal(t, "a,-", o.next("x", "a"))
 }
 

@@ -1,8 +1,10 @@
 package chaos
 
 import (
+	"cmp"
 	"encoding/json"
 	"net/http"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -98,13 +100,16 @@ func (c *cluster) connect(g *gateway, member string, onEvent func(event)) *conn 
 	}).SignedString([]byte(secret))
 	n := &conn{cluster: c, gateway: g, id: c.ids.Add(1), closed: make(chan struct{}), waiting: map[int64]request{}}
 	dialer := websocket.Dialer{HandshakeTimeout: timeout}
-	n.socket, _, _ = dialer.Dial("ws://"+g.address+"/ws", http.Header{"Authorization": {"Bearer " + token}})
+	n.socket, _, _ = dialer.Dial("ws://"+g.address+"/ws", http.Header{
+		"Authorization": {"Bearer " + token}, "Starling-Offsets": {[]string{"whole", "short"}[n.id%2]},
+	})
 	go n.read(onEvent)
 	return n
 }
 
 func (n *conn) read(onEvent func(event)) {
 	defer close(n.closed)
+	offsets := map[string]string{} // the last one of each channel
 	for n.socket != nil {
 		var e event
 		if n.socket.ReadJSON(&e) != nil || e.Type == "reconnect" {
@@ -120,6 +125,13 @@ func (n *conn) read(onEvent func(event)) {
 			_ = json.Unmarshal(frame.Payload, &e)
 			e.Type = frame.Type
 		}
+		if parts := strings.Split(e.Offset, "."); len(parts) == 3 {
+			head, _ := strconv.Atoi(parts[0])
+			tail, _ := strconv.Atoi(parts[2])
+			last := offsets[e.Channel]
+			e.Offset = last[:head] + parts[1] + last[len(last)-tail:]
+		}
+		offsets[e.Channel] = cmp.Or(e.Offset, offsets[e.Channel])
 		e.received = n.cluster.now()
 		onEvent(e)
 	}

@@ -76,7 +76,8 @@ func tables(db *postgrestest.Server) []string {
 	if len(db.SQL("SELECT 1 FROM pg_namespace WHERE nspname = 'starling'")) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(strings.Split(string(db.Dump("starling")), "\n"),
+	dump := strings.ReplaceAll(string(db.Dump("starling")), `"starling".`, "starling.") // in the text of functions
+	return slices.DeleteFunc(strings.Split(dump, "\n"),
 		regexp.MustCompile(`^(INSERT INTO |SELECT pg_catalog.setval)`).MatchString)
 }
 

@@ -34,6 +34,8 @@ export class Connection {
   #listener: ConnectionListener;
   #requests = new Map<number, [type: string, Resolve, Reject]>();
   #lastId = 0;
+  /** The last offset of each channel. */
+  #offsets = new Map<string, string>();
   #timers = new Set<ReturnType<typeof setTimeout>>();
   #receivedAt = 0;
   #refusal: Refusal | undefined;
@@ -116,6 +118,7 @@ export class Connection {
     const frame = parse(text);
     if (!frame) return;
     const { type, payload } = frame;
+    this.#expand(isEvent(frame) ? frame : payload);
     if (frame.id !== undefined && (type === "reply" || type === "error")) {
       this.#answer(frame);
     } else if (type === "welcome") {
@@ -137,6 +140,16 @@ export class Connection {
     }
   }
 
+  /** Makes an offset whole. "HEAD.TEXT.TAIL" keeps so many characters of the last one at each end. */
+  #expand(fields: { channel?: string; offset?: string }): void {
+    const { channel = "", offset } = fields;
+    if (typeof offset !== "string") return;
+    const [head, text, tail] = offset.split(".");
+    const last = this.#offsets.get(channel) ?? "";
+    if (tail) fields.offset = last.slice(0, Number(head)) + text + last.slice(last.length - Number(tail));
+    this.#offsets.set(channel, fields.offset!);
+  }
+
   #welcomed({ payload, ts }: Frame): void {
     this._welcome = { ...NO_WELCOME, ...payload };
     this._open = true;
@@ -152,6 +165,7 @@ export class Connection {
   #answer({ type, id, payload }: Frame): void {
     const [request, resolve, reject] = this.#requests.get(id!) ?? [];
     this.#requests.delete(id!);
+    if (request === "leave") this.#offsets.delete(payload.channel);
     if (type === "reply") resolve?.(payload);
     else reject?.(new RefusedError({ request, ...payload }));
   }

@@ -42,7 +42,9 @@ const OPEN = 1;
 export function webSocketDial(Impl: WebSocketConstructor): Dial {
   return ({ _address, member, token, session }, message, closed) => {
     // Browsers hide the HTTP status, so the gateway must send errors as a frame.
-    const to = withQuery(_address, [["member", member], ["session", session], ["handshake", "close"]]);
+    const to = withQuery(_address, [
+      ["member", member], ["session", session], ["handshake", "close"], ["offsets", "short"],
+    ]);
     const protocols = token === undefined ? [] : ["starling.v1", `starling.token.${token}`];
     const socket = new Impl(to.replace("http", "ws"), protocols);
     socket.addEventListener("message", ({ data }) => message(data));

@@ -35,6 +35,22 @@ function together(conn, send) {
   conn.socket._socket.uncork();
 }
 
+test("short offsets are made whole, for apps and for the next join", async () => {
+  const { channel, conn } = await joined();
+  assert.equal(conn.query.get("offsets"), "short");
+  const offsets = [];
+  channel.on("message", (_, { offset }) => offsets.push(offset));
+  conn.event("m-1", 1, { offset: "abcdef" });
+  conn.event("m-1", 1, { offset: "2.XY.3" }); // a duplicate
+  conn.send("starling:position", { channel: "room", offset: "0.Z.6" });
+  conn.send("starling:position", { channel: "other", offset: "unrelated" });
+  conn.event("m-2", 2, { offset: "6.G.0" });
+  await until(() => offsets.length === 2, "both messages");
+  assert.deepEqual(offsets, ["abcdef", "ZbXYdeG"]);
+  const { join } = await reconnected(conn);
+  assert.equal(join.payload.after, "ZbXYdeG");
+});
+
 test("a recovered reconnect delivers what was missed, without a gap", async () => {
   const { channel, lines, conn } = await joined();
   conn.event("m-1", 1, { offset: "o-1" });
