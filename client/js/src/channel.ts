@@ -4,13 +4,14 @@ import { type Connection, isEvent } from "./connection.js";
 import type { Connector } from "./connector.js";
 import { Receiver } from "./emitter.js";
 import { type RefusedError, StarlingError } from "./errors.js";
+import { Pieces } from "./pieces.js";
 import { now, randomId } from "./platform.js";
 import { Presence } from "./presence.js";
 import { NEEDS_NO_JOIN, type Request } from "./queue.js";
 import { Subscription } from "./subscription.js";
 import type {
-  ChannelEvents, ChannelState, Frame, HistoryOptions, JoinOptions, MembershipPage, Page, PageOptions, PresenceMode,
-  Published, PublishedOf, PublishOptions,
+  ChannelEvents, ChannelState, Frame, HistoryOptions, JoinOptions, MembershipPage, OpenState, Page, PageOptions,
+  PresenceMode, Published, PublishedOf, PublishOptions,
 } from "./types.js";
 import { Typing } from "./typing.js";
 
@@ -57,6 +58,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   #current: Subscription | undefined;
   /** The last such subscription, also while there is no connection. */
   #last: Subscription | undefined;
+  #pieces = new Pieces((piece) => this._emit("starling:appended", piece));
 
   /** @internal */
   constructor(name: string, client: Owner, connector: Connector) {
@@ -65,6 +67,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     Object.assign(this, { client });
     this.#owner = client;
     this.#connector = connector;
+    this.on("gap", () => this.#pieces._clear());
     this.typing = new Typing((typing) => {
       // During a move, both gateways have the flag.
       for (const [connection, { _reply }] of this.#subscriptions) {
@@ -152,6 +155,11 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     return this.#request("delete", { mid }, { _slot: mid });
   }
 
+  /** Ends an open message for everybody. Resolves to its final state. Otherwise like `edit`. */
+  stop(mid: string): Promise<{ mid: string; state: OpenState }> {
+    return this.#request("stop", { mid });
+  }
+
   /**
    * Marks the messages up to this one as read, on all of this member's devices. Resolves to the
    * member's position, which may be further. Otherwise like `edit`.
@@ -177,9 +185,11 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
    * Loads messages from the history: the latest, or those before, after or around a message.
    * Rejects like `publish`.
    */
-  history(options: HistoryOptions = {}): Promise<Page<E>> {
+  async history(options: HistoryOptions = {}): Promise<Page<E>> {
     this._emit("starling:history", options.before);
-    return this.#request("history", options);
+    const page: Page<E> = await this.#request("history", options);
+    for (const message of page.messages) for (const event of [message, ...(message.related ?? [])]) this.#note(event);
+    return page;
   }
 
   /**
@@ -276,6 +286,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     this.#owner._left(this, err);
     this.#current = this.#last = this.#history = this.#after = this.#data = undefined;
     this._mids.clear();
+    this.#pieces._clear();
     this.#lostAt = 0;
     this.typing._reset();
     this.presence._clear();
@@ -304,6 +315,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     if (!subscription) return;
     if (isEvent(frame)) {
       if (subscription._reply?.offset && !offset) frame.signal = true;
+      if (!this._mids.has(frame.mid!)) this.#note(frame);
       this._event(frame, connection === this.#connector._current);
     } else if (type === "gap") {
       this.#gap(subscription, payload);
@@ -361,8 +373,17 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     }, (err) => answered(err, renew), () => this.#join(subscription, latest, answered));
   }
 
-  /** Handles an edit, a deletion or a read position. */
+  /** Notes a message that may be open. */
+  #note(message: Frame | Published): void {
+    if (!this._mids.has(`ended ${message.mid}`)) this.#pieces._note(message);
+  }
+
+  /** Handles a piece, an edit, a deletion or a read position. */
   #changed({ type, payload }: Frame): void {
+    // During a move, the other connection can be behind.
+    const ended = `ended ${payload.mid}`;
+    if (type === "starling:appended") return this._mids.has(ended) ? undefined : this.#pieces._add(payload);
+    if (type !== "starling:read" && this.#pieces._end(payload.mid)) this._isNew(ended);
     // Simultaneous edits at two gateways differ only in their payload, which is too large to remember.
     let hash = 0;
     for (const char of JSON.stringify([payload.payload])) hash = (hash * 65599 + char.codePointAt(0)!) | 0;

@@ -4,6 +4,7 @@ import type { Channel } from "./channel.js";
 import { hold } from "./hold.js";
 import { remember } from "./item.js";
 import { insert, isBefore } from "./order.js";
+import { grow } from "./pieces.js";
 import type { Starling } from "./starling.js";
 import type { Published } from "./types.js";
 
@@ -118,6 +119,9 @@ export function followLatest(channel: Channel, limit: number, shown: (events: re
       show(others);
     }),
     channel.on("starling:edited", ({ mid, rev, payload }) => change(mid, { rev, payload })),
+    channel.on("starling:appended", (piece) => {
+      show(all.map((event) => (event.mid === piece.mid ? grow(event, piece) : event)));
+    }),
     channel.on("starling:deleted", ({ mid }) => change(mid, { deleted: true })),
     channel.on("gap", load),
     channel.on("starling:history", (before) => {

@@ -19,6 +19,7 @@ export { Presence, type PresenceChange, type PresenceEvents } from "./presence.j
 export { Starling } from "./starling.js";
 export type { Dial, Target, Transport, WebSocketConstructor, WebSocketLike } from "./transport.js";
 export type {
+  Appended,
   ChannelEvents,
   ChannelState,
   ClientEvents,
@@ -36,6 +37,8 @@ export type {
   JoinOptions,
   Membership,
   MembershipPage,
+  OpenPayload,
+  OpenState,
   Options,
   Page,
   PageOptions,

@@ -5,10 +5,11 @@ import { Emitter } from "./emitter.js";
 import type { StarlingError } from "./errors.js";
 import { apply, type Change, type Item, type ItemOf, NONE, remember } from "./item.js";
 import { insert } from "./order.js";
+import { grow } from "./pieces.js";
 import { randomId } from "./platform.js";
 import { isHidden, onVisibility, Reading } from "./reading.js";
 import { Related } from "./related.js";
-import type { Deleted, Gap, HistoryOptions, Page, Published } from "./types.js";
+import type { Appended, Deleted, Gap, HistoryOptions, Page, Published } from "./types.js";
 import { memberOf, type Reply, Unsent } from "./unsent.js";
 
 export type { Item, ItemOf };
@@ -117,6 +118,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       channel.on("*", (_, event) => this.#received(event)),
       channel.on("gap", (gap) => void this.#load(gap)),
       channel.on("starling:edited", ({ mid, rev, payload }) => this.#change(mid, { rev, payload })),
+      channel.on("starling:appended", (piece) => this.#appended(piece)),
       channel.on("starling:deleted", (event) => this.#deleted(event)),
       channel.on("starling:read", ({ mid }) => this.#reading._elsewhere(mid, [...this.#events.keys()])),
       channel.onState((state) => {
@@ -450,6 +452,14 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     }
     const known = this.#changes.get(mid);
     if (!known?.deleted && !((known?.rev ?? 0) > (change.rev ?? 0))) remember(this.#changes, mid, change);
+  }
+
+  #appended(piece: Appended): void {
+    const [item, ahead] = [this.#get(piece.mid), this.#ahead.get(piece.mid)];
+    if (ahead) this.#ahead.set(piece.mid, grow(ahead, piece));
+    if (!item) return;
+    this.#set(grow(item, piece));
+    this.#changed();
   }
 
   /** After a reconnect, deletions also take the place of messages that this client has not received. */

@@ -10,7 +10,7 @@ const MAX_MS = 110_000;
 // The envelope around the payload, with type and id.
 const ENVELOPE_BYTES = 64;
 /** The types of requests that need a connection, but no join. */
-export const NEEDS_NO_JOIN = /edit|delete|read|memberships/;
+export const NEEDS_NO_JOIN = /edit|delete|stop|read|memberships/;
 
 export interface Request {
   /** Undefined if the request is about several channels. */

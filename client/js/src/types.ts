@@ -138,6 +138,7 @@ export interface ChannelEvents {
   error: RefusedError;
   "starling:edited": Edited;
   "starling:deleted": Deleted;
+  "starling:appended": Appended;
   "starling:read": Read;
   "starling:seen": Seen;
 }
@@ -150,6 +151,27 @@ export interface Edited {
   readonly payload: any;
   /** The member who edited it; undefined if a backend did. */
   readonly by?: string;
+}
+
+/** Whether a message that a backend has opened still grows, or how it has ended. `lost`: the backend has gone. */
+export type OpenState = "open" | "done" | "failed" | "stopped" | "lost";
+
+/** The fields that Starling adds to the payload of a message that a backend opens. */
+export interface OpenPayload<I = unknown> {
+  readonly state: OpenState;
+  /** The items so far. Once the message has ended, neighboring strings are one. */
+  readonly items: readonly I[];
+}
+
+/**
+ * The next items of an open message, each once and in order. It ends with `starling:edited`, which has all
+ * items. After a gap, load it again.
+ */
+export interface Appended {
+  readonly mid: string;
+  /** The index of the first item. */
+  readonly at: number;
+  readonly items: readonly unknown[];
 }
 
 /** A message was deleted. */
