@@ -18,11 +18,22 @@ need_node() {
   command -v npm >/dev/null || missing "npm"
 }
 
+has_node_22() { node -e 'process.exit(parseInt(process.versions.node, 10) < 22 ? 1 : 0)' 2>/dev/null; }
+
+# need_node_22 WHAT is like need_node for Node 22. Otherwise, it puts the one of conda-forge into PATH.
+need_node_22() {
+  what=$1
+  has_node_22 && return
+  command -v micromamba >/dev/null || missing "node 22 or later, or micromamba"
+  # shellcheck disable=SC2016 # the other shell expands it
+  PATH=$(bash -c '. "$1/lib.sh" && conda node22 nodejs=22' "$0" "$(dirname "${BASH_SOURCE[0]}")"):$PATH
+}
+
 # npm_install FOLDER installs the packages in its package-lock.json, unless they are up to date.
 npm_install() {
   if [ ! -e "$1/node_modules/.package-lock.json" ] ||
     [ "$1/package-lock.json" -nt "$1/node_modules/.package-lock.json" ]; then
-    (cd "$1" && npm ci --ignore-scripts --no-audit --no-fund)
+    (cd "$1" && npm ci --ignore-scripts --no-audit --no-fund --loglevel error)
   fi
 }
 

@@ -28,5 +28,9 @@ build_starling
 build_client .
 if [ -n "${SHORT:-}" ]; then GLOBIGNORE=test/package.test.mjs; fi
 if [ $# -eq 0 ]; then set -- test/*.test.mjs; fi
+# The package "ai" needs Node 22. With an older one, its tests skip themselves, and run here.
+if [ -z "${SHORT:-}" ] && [[ " $* " == *" test/ai.test.mjs "* ]] && ! has_node_22; then
+  (need_node_22 "the tests of the AI chat" && node_test test/ai.test.mjs)
+fi
 # Many tests mostly wait.
 node_test --test-concurrency=$((4 * $(getconf _NPROCESSORS_ONLN))) "$@"

@@ -9,7 +9,7 @@ import { build } from "esbuild";
 
 /** The minified bundles, and their largest sizes when gzipped. */
 const MINIFIED = {
-  "starling.min.js": { from: "index.ts", max: 9_000 },
+  "starling.min.js": { from: "index.ts", max: 10_000 },
   "starling-messages.min.js": { from: "messages.ts", max: 6_000 },
 };
 const root = new URL("../", import.meta.url);
@@ -18,8 +18,10 @@ const DEMO = "../../gateway/demo/assets/";
 
 const common = { target: "es2022", logLevel: "warning", absWorkingDir: path(".") };
 const bundled = {
-  ...common, bundle: true, sourcemap: true, external: ["react", "vue"],
-  entryPoints: ["backend", "inbox", "index", "memberships", "messages", "react", "sse", "vue"]
+  ...common, bundle: true, sourcemap: true,
+  // ai-sdk must share the context of the hooks.
+  external: ["ai", "react", "vue", "./react.js"],
+  entryPoints: ["ai", "ai-sdk", "backend", "inbox", "index", "memberships", "messages", "react", "sse", "vue"]
     .map((name) => `src/${name}.ts`),
 };
 const modules = readdirSync(path("src")).map((name) => `src/${name}`);

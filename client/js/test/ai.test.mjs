@@ -1,0 +1,267 @@
+// The AI chat with the real package "ai", its mock model, and real gateways.
+
+import assert from "node:assert/strict";
+import { after, afterEach, before, describe, test } from "node:test";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Starling } from "@starling/client";
+import { Backend } from "@starling/client/backend";
+import { WebSocket } from "ws";
+import { Gateways, KEY, withKey } from "./lib/gateways.mjs";
+import { until } from "./lib/until.mjs";
+
+const skip = parseInt(process.versions.node, 10) < 22 && "needs Node 22";
+const ai = skip || await import("ai");
+const { MockLanguageModelV4 } = skip || await import("ai/test");
+const { StarlingChat } = skip || await import("@starling/client/ai");
+const { z } = await import("zod");
+
+const usage = { inputTokens: { total: 1 }, outputTokens: { total: 1 } };
+const finish = (unified) => ({ type: "finish", finishReason: { unified }, usage });
+const WORDS = "one two 🐦 four five";
+
+describe("an AI chat", { skip }, () => {
+  let gateways, backend;
+  let chats = 0;
+  const ends = [];
+  before(async () => {
+    gateways = await Gateways.start(2, ["--set", 'history.rules=[{channels: ["ai:*"]}]'], withKey);
+    backend = new Backend({ url: gateways.url.replace("ws:", "http:").replace("/ws", ""), key: KEY });
+  });
+  afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
+  after(() => gateways.stop());
+
+  /**
+   * Returns a chat's backend. Its model calls the tool that a question names, and otherwise says WORDS.
+   * While `held`, it pauses after the second word.
+   */
+  function app() {
+    const it = { name: `ai:${++chats}`, calls: 0, aborts: 0, deletions: 0, held: false };
+    const model = new MockLanguageModelV4({
+      doStream: async ({ prompt, abortSignal }) => {
+        it.calls += 1;
+        abortSignal.addEventListener("abort", () => { it.aborts += 1; });
+        const { role, content } = prompt.at(-1);
+        const toolName = role === "user" && /^(locate|remove)$/.exec(content[0].text)?.[0];
+        return { stream: ReadableStream.from((async function* () {
+          if (toolName) yield { type: "tool-call", toolCallId: `call-${it.calls}`, toolName, input: "{}" };
+          yield { type: "text-start", id: "t" };
+          for (const [i, delta] of WORDS.split(/(?= )/).entries()) {
+            if (i === 2) await until(() => !it.held || abortSignal.aborted, "the model to go on");
+            if (content[0].text === "break") throw new Error("no credit");
+            yield { type: "text-delta", id: "t", delta };
+          }
+          yield { type: "text-end", id: "t" };
+          yield finish(toolName ? "tool-calls" : "stop");
+        })()) };
+      },
+    });
+    const tools = {
+      locate: { inputSchema: z.object({}) },
+      remove: { inputSchema: z.object({}), execute: () => ++it.deletions },
+    };
+    it.route = async (_, { body }) => {
+      const { messages, turn } = JSON.parse(body);
+      it.prompt = messages;
+      await until(() => !it.slow, "the route to go on");
+      if (it.down) return new Response("route is down", { status: 500 });
+      const answer = await backend.open(it.name, { type: "turn", payload: turn });
+      const { stream } = ai.streamText({
+        model, tools, toolApproval: { remove: "user-approval" }, abortSignal: answer.signal, onError: () => {},
+        messages: await ai.convertToModelMessages(messages),
+      });
+      const piped = answer.pipe(ai.toUIMessageStream({ stream })).catch(() => {});
+      ends.push(() => {
+        it.held = false;
+        return piped;
+      });
+      return Response.json({ mid: answer.mid });
+    };
+    return it;
+  }
+
+  /** Opens a page. Tabs share one storage here, so only one of them should reload. */
+  function tab(it, options = {}) {
+    const client = new Starling(gateways.url, { member: "ada", WebSocket });
+    const channel = client.channel(it.name);
+    void channel.join({ presence: "none" });
+    const stored = options.storage ?? new Map();
+    globalThis.sessionStorage = {
+      getItem: (key) => stored.get(key), setItem: (key, value) => stored.set(key, value), removeItem: (key) => stored.delete(key),
+    };
+    const chat = new StarlingChat(channel, { transport: new ai.DefaultChatTransport({ fetch: it.route }), ...options });
+    const close = () => {
+      chat.close();
+      return client.close();
+    };
+    ends.push(close);
+    const shows = (want) => until(() => describeChat(chat) === want, want, 20_000)
+      .catch(() => assert.equal(describeChat(chat), want));
+    return { chat, close, shows, stored };
+  }
+
+  const describePart = (part) => (part.type === "text" ? part.text : part.toolCallId ? `<${part.state}>` : "");
+  const describeChat = ({ messages, status }) => [...messages.map(({ parts, metadata }) =>
+    parts.map(describePart).join("") + (metadata?.state ? ` (${metadata.state})` : "")), status].join(" | ");
+  const answered = `${WORDS} (done)`;
+
+  test("appears on all devices, and survives a reload", async () => {
+    const it = app();
+    const other = tab(it);
+    let finishes = 0;
+    const onFinish = () => { finishes += 1; };
+    const first = tab(it, { onFinish });
+    it.held = true;
+    void first.chat.sendMessage({ text: "hi" });
+    for (const page of [first, other]) await page.shows("hi | one two (open) | streaming");
+    await first.close();
+    const reloaded = tab(it, { storage: first.stored, onFinish });
+    await reloaded.shows("hi | one two (open) | streaming");
+    it.held = false;
+    for (const page of [reloaded, other]) await page.shows(`hi | ${answered} | ready`);
+    assert.deepEqual([it.calls, it.aborts, finishes], [1, 0, 1]);
+
+    const late = tab(it);
+    await late.chat.sendMessage({ text: "and?" }); // before it has loaded anything
+    assert.equal(it.prompt.length, 3);
+    for (const page of [reloaded, other, late]) await page.shows(`hi | ${answered} | and? | ${answered} | ready`);
+    assert.deepEqual(other.chat.messages.map(({ id }) => id), late.chat.messages.map(({ id }) => id));
+  });
+
+  test("is stopped by any device, also before it has opened", async () => {
+    const it = app();
+    const [other, asker] = [tab(it), tab(it, { sendAutomaticallyWhen: () => true })];
+    it.held = true;
+    void asker.chat.sendMessage({ text: "hi" });
+    await other.shows("hi | one two (open) | streaming");
+    await other.chat.stop();
+    for (const page of [asker, other]) await page.shows("hi | one two (stopped) | ready");
+    await until(() => it.aborts === 1, "the model to be aborted");
+
+    it.slow = true;
+    void asker.chat.sendMessage({ text: "again" });
+    await asker.shows("hi | one two (stopped) | again | submitted");
+    const stopped = asker.chat.stop();
+    await sleep(100);
+    it.slow = false;
+    await stopped;
+    await until(() => it.aborts === 2 && other.chat.messages[3]?.metadata.state === "stopped", "the early stop");
+    assert.equal(it.calls, 2);
+  });
+
+  test("regenerates and edits on all devices, and loads older turns", async () => {
+    const it = app();
+    const [a, b] = [tab(it), tab(it)];
+    for (const text of ["1", "2", "3"]) await a.chat.sendMessage({ text });
+    await b.shows(`1 | ${answered} | 2 | ${answered} | 3 | ${answered} | ready`);
+    await b.chat.regenerate({ messageId: b.chat.messages[3].id });
+    await a.shows(`1 | ${answered} | 2 | ${answered} | ready`);
+    await a.chat.sendMessage({ text: "two", messageId: a.chat.messages[2].id });
+    const short = tab(it, { limit: 2 });
+    await short.shows(`two | ${answered} | ready`);
+    while (short.chat.more) await short.chat.loadOlder();
+    for (const page of [a, b, short]) await page.shows(`1 | ${answered} | two | ${answered} | ready`);
+    assert.equal(it.calls, 5);
+  });
+
+  test("runs a tool once, in the tab that has asked, although that reloads", async () => {
+    const it = app();
+    const runs = [];
+    const withTool = (name, more) => {
+      const page = tab(it, {
+        ...more, sendAutomaticallyWhen: ai.lastAssistantMessageIsCompleteWithToolCalls,
+        onToolCall: ({ toolCall: { toolCallId } }) => {
+          runs.push(name);
+          void page.chat.addToolOutput({ tool: "locate", toolCallId, output: "Oslo" });
+        },
+      });
+      return page;
+    };
+    const [other, first] = [withTool("other"), withTool("first")];
+    it.held = true;
+    void first.chat.sendMessage({ text: "locate" });
+    await first.shows("locate | <output-available>one two (open) | streaming");
+    await first.close();
+    it.held = false;
+    await other.shows(`locate | <input-available>${answered} | ready`);
+    const reloaded = withTool("reloaded", { storage: first.stored });
+    for (const page of [reloaded, other]) await page.shows(`locate | <output-available>${WORDS}${answered} | ready`);
+    await withTool("again", { storage: first.stored }).shows(`locate | <output-available>${WORDS}${answered} | ready`);
+    assert.deepEqual([runs, it.calls], [["first"], 2]);
+  });
+
+  test("takes an approval from any device", async () => {
+    const it = app();
+    const options = { sendAutomaticallyWhen: ai.lastAssistantMessageIsCompleteWithApprovalResponses };
+    const [other, asker] = [tab(it, options), tab(it, options)];
+    await asker.chat.sendMessage({ text: "remove" });
+    await other.shows(`remove | <approval-requested>${answered} | ready`);
+    const { approval } = other.chat.messages[1].parts.find((part) => part.approval);
+    await other.chat.addToolApprovalResponse({ id: approval.id, approved: true });
+    for (const page of [asker, other, tab(it)]) await page.shows(`remove | <output-available>${WORDS}${answered} | ready`);
+    assert.deepEqual([it.deletions, it.calls], [1, 2]);
+  });
+
+  test("shows failures, and goes on after them", async () => {
+    const it = app();
+    const [other, asker] = [tab(it), tab(it)];
+    await asker.chat.sendMessage({ text: "1" });
+    it.down = true;
+    await asker.chat.sendMessage({ text: "2" });
+    await asker.shows(`1 | ${answered} | 2 | error`);
+    assert.match(asker.chat.error.message, /route is down/);
+    it.down = false;
+    await asker.chat.sendMessage({ text: "break" });
+    for (const page of [asker, other]) {
+      await until(() => page.chat.status === "error" && page.chat.messages.length === 4, "the model's error");
+      page.chat.clearError();
+      await until(() => page.chat.status === "ready", "the error to be cleared");
+    }
+
+    // A backend in another language writes plain text, and is killed.
+    const message = { id: "q", role: "user", parts: [{ type: "text", text: "3" }] };
+    await backend.publish(it.name, { type: "turn", payload: { message: { ...message, parts: [null] }, state: "done" } });
+    const post = async (path, body) => (await fetch(`http://127.0.0.1:${gateways.list[0].client}/v1/channels/${it.name}${path}`, {
+      method: "POST", headers: { authorization: `Bearer ${KEY}`, "content-type": "application/json" }, body: JSON.stringify(body),
+    })).json();
+    const payload = { message, after: other.chat.messages[1].id, request: "r" };
+    const { mid } = await post("/open", { type: "turn", payload, leaseSeconds: 5 });
+    await post(`/messages/${mid}/append`, { at: 0, items: ["so", " far", { type: "text-delta" }] });
+    for (const page of [asker, other]) await page.shows(`1 | ${answered} | 3 | so far (lost) | error`);
+    assert.match(asker.chat.error.message, /interrupted/);
+    await other.chat.regenerate();
+    for (const page of [asker, other]) await page.shows(`1 | ${answered} | 3 | ${answered} | ready`);
+  });
+
+  test("is a hook, whose answer goes on when it unmounts", async () => {
+    const { Window } = await import("happy-dom");
+    globalThis.window = new Window();
+    globalThis.document = globalThis.window.document;
+    ends.push(() => globalThis.window.close());
+    const { createElement: h, StrictMode } = await import("react");
+    const { createRoot } = await import("react-dom/client");
+    const { StarlingProvider } = await import("@starling/client/react");
+    const { useStarlingChat } = await import("@starling/client/ai-sdk");
+    const it = app();
+    const client = new Starling(gateways.url, { member: "ada", WebSocket });
+    ends.push(() => client.close());
+    let used;
+    const Page = (props) => describeChat(used = useStarlingChat({
+      channel: it.name, transport: new ai.DefaultChatTransport({ fetch: it.route }), ...props,
+    }));
+    const place = document.createElement("div");
+    const root = createRoot(place);
+    const shows = (want) => until(() => place.textContent === want, want);
+    root.render(h(StrictMode, null, h(StarlingProvider, { client }, h(Page))));
+    await shows("ready");
+    it.held = true;
+    void used.sendMessage({ text: "hi" });
+    await shows("hi | one two (open) | streaming");
+    root.render(null);
+    await until(() => client.channel(it.name).state === "left", "the channel to be left");
+    it.held = false;
+    root.render(h(StrictMode, null, h(Page, { client })));
+    await shows(`hi | ${answered} | ready`);
+    root.unmount();
+    assert.deepEqual([it.calls, it.aborts], [1, 0]);
+  });
+});
