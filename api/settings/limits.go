@@ -149,14 +149,15 @@ type RateLimits struct {
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.messageBurst) || has(self.messagesPerSecond)",message="messageBurst requires messagesPerSecond"
 type ConnectionRates struct {
-	// messagesPerSecond is the maximum number of publish, typing and update requests per second.
+	// messagesPerSecond is the maximum number of publish, edit, delete, typing and update requests per
+	// second.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
 	MessagesPerSecond *int `json:"messagesPerSecond,omitempty"`
 
-	// messageBurst is the maximum number of publish, typing and update requests at once. Defaults to
-	// messagesPerSecond.
+	// messageBurst is the maximum number of publish, edit, delete, typing and update requests at once.
+	// Defaults to messagesPerSecond.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
@@ -184,16 +185,17 @@ type ConnectionRates struct {
 	BadFrames *int `json:"badFrames,omitempty"`
 }
 
-// MessageRate limits publish, typing and update requests.
+// MessageRate limits publish, edit, delete, typing and update requests.
 type MessageRate struct {
-	// messagesPerSecond is the maximum number of publish, typing and update requests per second.
+	// messagesPerSecond is the maximum number of publish, edit, delete, typing and update requests per
+	// second.
 	// +required
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
 	MessagesPerSecond *int `json:"messagesPerSecond,omitempty"`
 
-	// messageBurst is the maximum number of publish, typing and update requests at once. Defaults to
-	// messagesPerSecond.
+	// messageBurst is the maximum number of publish, edit, delete, typing and update requests at once.
+	// Defaults to messagesPerSecond.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000

@@ -2400,14 +2400,15 @@ spec:
                     properties:
                       messageBurst:
                         description: |-
-                          messageBurst is the maximum number of publish, typing and update requests at once. Defaults to
-                          messagesPerSecond.
+                          messageBurst is the maximum number of publish, edit, delete, typing and update requests at once.
+                          Defaults to messagesPerSecond.
                         maximum: 1000000
                         minimum: 1
                         type: integer
                       messagesPerSecond:
-                        description: messagesPerSecond is the maximum number of publish,
-                          typing and update requests per second.
+                        description: |-
+                          messagesPerSecond is the maximum number of publish, edit, delete, typing and update requests per
+                          second.
                         maximum: 1000000
                         minimum: 1
                         type: integer
@@ -2440,14 +2441,15 @@ spec:
                         type: integer
                       messageBurst:
                         description: |-
-                          messageBurst is the maximum number of publish, typing and update requests at once. Defaults to
-                          messagesPerSecond.
+                          messageBurst is the maximum number of publish, edit, delete, typing and update requests at once.
+                          Defaults to messagesPerSecond.
                         maximum: 1000000
                         minimum: 1
                         type: integer
                       messagesPerSecond:
-                        description: messagesPerSecond is the maximum number of publish,
-                          typing and update requests per second.
+                        description: |-
+                          messagesPerSecond is the maximum number of publish, edit, delete, typing and update requests per
+                          second.
                         maximum: 1000000
                         minimum: 1
                         type: integer
@@ -2461,14 +2463,15 @@ spec:
                     properties:
                       messageBurst:
                         description: |-
-                          messageBurst is the maximum number of publish, typing and update requests at once. Defaults to
-                          messagesPerSecond.
+                          messageBurst is the maximum number of publish, edit, delete, typing and update requests at once.
+                          Defaults to messagesPerSecond.
                         maximum: 1000000
                         minimum: 1
                         type: integer
                       messagesPerSecond:
-                        description: messagesPerSecond is the maximum number of publish,
-                          typing and update requests per second.
+                        description: |-
+                          messagesPerSecond is the maximum number of publish, edit, delete, typing and update requests per
+                          second.
                         maximum: 1000000
                         minimum: 1
                         type: integer

@@ -2401,14 +2401,15 @@ spec:
                     properties:
                       messageBurst:
                         description: |-
-                          messageBurst is the maximum number of publish, typing and update requests at once. Defaults to
-                          messagesPerSecond.
+                          messageBurst is the maximum number of publish, edit, delete, typing and update requests at once.
+                          Defaults to messagesPerSecond.
                         maximum: 1000000
                         minimum: 1
                         type: integer
                       messagesPerSecond:
-                        description: messagesPerSecond is the maximum number of publish,
-                          typing and update requests per second.
+                        description: |-
+                          messagesPerSecond is the maximum number of publish, edit, delete, typing and update requests per
+                          second.
                         maximum: 1000000
                         minimum: 1
                         type: integer
@@ -2441,14 +2442,15 @@ spec:
                         type: integer
                       messageBurst:
                         description: |-
-                          messageBurst is the maximum number of publish, typing and update requests at once. Defaults to
-                          messagesPerSecond.
+                          messageBurst is the maximum number of publish, edit, delete, typing and update requests at once.
+                          Defaults to messagesPerSecond.
                         maximum: 1000000
                         minimum: 1
                         type: integer
                       messagesPerSecond:
-                        description: messagesPerSecond is the maximum number of publish,
-                          typing and update requests per second.
+                        description: |-
+                          messagesPerSecond is the maximum number of publish, edit, delete, typing and update requests per
+                          second.
                         maximum: 1000000
                         minimum: 1
                         type: integer
@@ -2462,14 +2464,15 @@ spec:
                     properties:
                       messageBurst:
                         description: |-
-                          messageBurst is the maximum number of publish, typing and update requests at once. Defaults to
-                          messagesPerSecond.
+                          messageBurst is the maximum number of publish, edit, delete, typing and update requests at once.
+                          Defaults to messagesPerSecond.
                         maximum: 1000000
                         minimum: 1
                         type: integer
                       messagesPerSecond:
-                        description: messagesPerSecond is the maximum number of publish,
-                          typing and update requests per second.
+                        description: |-
+                          messagesPerSecond is the maximum number of publish, edit, delete, typing and update requests per
+                          second.
                         maximum: 1000000
                         minimum: 1
                         type: integer
