@@ -9,6 +9,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -42,18 +43,12 @@ func (k *OptionalKinds) missing(kind schema.GroupVersionKind) bool {
 
 // Start implements manager.Runnable.
 func (k *OptionalKinds) Start(ctx context.Context) error {
-	ticker := time.NewTicker(k.every)
-	defer ticker.Stop()
-	for {
+	wait.UntilWithContext(ctx, func(ctx context.Context) {
 		for _, kind := range resources.OptionalKinds {
 			k.check(ctx, kind)
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-		}
-	}
+	}, k.every)
+	return nil
 }
 
 func (k *OptionalKinds) check(ctx context.Context, kind schema.GroupVersionKind) {

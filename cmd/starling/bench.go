@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -50,25 +51,18 @@ func newBench(std streams) *cobra.Command {
 }
 
 func newBenchScenario(std streams, flags *benchFlags, s benchScenario) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   s.name + " [-- GATEWAY-FLAG...]",
-		Short: s.short,
-		Args:  usage(gatewayFlagsOnly),
-		RunE: func(cmd *cobra.Command, args []string) error {
-			scenario, err := s.make()
-			if err == nil {
-				err = flags.validate()
-			}
-			if err != nil {
-				return usageError{err}
-			}
-			ctx, stop := untilSignal(cmd.Context())
-			defer stop()
-			return flags.run(ctx, std, scenario, args)
-		},
-	}
+	cmd := &cobra.Command{Use: s.name + " [-- GATEWAY-FLAG...]", Short: s.short, Args: usage(gatewayFlagsOnly)}
 	cmd.Flags().SortFlags = false
-	s.bind(cmd.Flags())
+	build := s.bind(cmd.Flags())
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		scenario, err := build()
+		if err = cmp.Or(err, flags.validate()); err != nil {
+			return usageError{err}
+		}
+		ctx, stop := untilSignal(cmd.Context())
+		defer stop()
+		return flags.run(ctx, std, scenario, args)
+	}
 	return cmd
 }
 

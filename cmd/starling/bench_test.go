@@ -118,9 +118,9 @@ func parseBench(t *testing.T, line string) (bench.Scenario, error) {
 	s := all[slices.IndexFunc(all, func(s benchScenario) bool { return s.name == args[0] })]
 	flags, fs := defaultBenchFlags(), pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.bind(fs)
-	s.bind(fs)
+	build := s.bind(fs)
 	require.NoError(t, fs.Parse(args[1:]))
-	scenario, err := s.make()
+	scenario, err := build()
 	return scenario, errors.Join(err, flags.validate())
 }
 

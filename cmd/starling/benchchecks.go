@@ -9,31 +9,21 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/spf13/pflag"
-
 	"github.com/starling-realtime/starling/internal/bench"
 )
 
-func benchChecks() benchScenario {
-	connections, each, rate, payload := 5000, 20, 200.0, 200
-	checking := bench.Checking{Delay: 20 * time.Millisecond}
-	return benchScenario{
-		name: "checks", short: "A reconnect storm and messages that a backend must approve",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&connections, "connections", connections, "number of connections")
-			fs.IntVar(&each, "joins", each, "number of channels that each connection joins")
-			fs.DurationVar(&checking.Delay, "delay", checking.Delay, "time that the backend takes for each request")
-			fs.Float64Var(&rate, "rate", rate, "total number of publishes per second after the storm; 0 means none")
-			fs.IntVar(&payload, "payload", payload, payloadUsage)
-			fs.BoolVar(&checking.Elsewhere, "unchecked", false, "configure the checks for other channels only")
-		},
-		make: func() (bench.Scenario, error) {
-			err := first(atLeast("connections", connections, 1), between("joins", each, 1, 1000), traffic(rate, payload))
-			if err == nil && (checking.Delay < 0 || checking.Delay > time.Second) {
-				err = fmt.Errorf("--delay is %s, must be 0s to 1s", checking.Delay)
-			}
-			return bench.Checks(connections, each, rate, payload, checking), err
-		},
+func benchChecks(f *scenarioFlags) scenarioFunc {
+	connections := f.count("connections", 5000, "number of connections")
+	each := f.between("joins", 20, 1, 1000, "number of channels that each connection joins")
+	delay := f.Duration("delay", 20*time.Millisecond, "time that the backend takes for each request")
+	rate := f.rate("rate", 200, "total number of publishes per second after the storm; 0 means none")
+	payload := f.payload()
+	unchecked := f.Bool("unchecked", false, "configure the checks for other channels only")
+	return func() (_ bench.Scenario, err error) {
+		if *delay < 0 || *delay > time.Second {
+			err = fmt.Errorf("--delay is %s, must be 0s to 1s", *delay)
+		}
+		return bench.Checks(*connections, *each, *rate, *payload, bench.Checking{Delay: *delay, Elsewhere: *unchecked}), err
 	}
 }
 

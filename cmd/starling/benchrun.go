@@ -6,7 +6,6 @@ import (
 	"crypto/elliptic"
 	"crypto/rand"
 	"crypto/x509"
-	"encoding/base64"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -113,9 +112,7 @@ func (f *benchFlags) authFlags(dir string, server *bench.Server) ([]string, erro
 	algorithm := strings.ToUpper(f.auth)
 	switch f.auth {
 	case authHS256:
-		key := make([]byte, 32)
-		_, _ = rand.Read(key) // never fails
-		secret = []byte(base64.RawURLEncoding.EncodeToString(key))
+		secret = []byte(rand.Text() + rand.Text())
 		public = secret
 	case authES256:
 		key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

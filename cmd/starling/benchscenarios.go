@@ -10,273 +10,207 @@ import (
 	"github.com/starling-realtime/starling/internal/bench/dialect"
 )
 
-// A benchScenario is a subcommand of `starling bench`. make validates its flags.
+// A benchScenario is a subcommand of `starling bench`.
 type benchScenario struct {
 	name, short string
-	bind        func(*pflag.FlagSet)
-	make        func() (bench.Scenario, error)
+	// define defines the flags. Its result is called once their values are in range.
+	define func(f *scenarioFlags) scenarioFunc
 }
+
+// A scenarioFunc returns a scenario, or an error if its flags do not fit together.
+type scenarioFunc func() (bench.Scenario, error)
 
 func benchScenarios() []benchScenario {
 	return []benchScenario{
-		benchFanout(), benchRooms(), benchChat(), benchKeep(), benchIdle(), benchJoinStorm(), benchReconnectStorm(),
-		benchRecovery(), benchAnswers(), benchPresence(), benchMesh(), benchChecks(),
+		{"fanout", "One channel with many subscribers", benchFanout},
+		{"rooms", "Many small channels whose members publish", benchRooms},
+		{"chat", "Rooms of two with history, spread over a cluster, without and with traffic", benchChat},
+		{"keep", "Publishes that are kept in a database, whose gateway flags must follow --", benchKeep},
+		{"idle", "Idle connections that only receive presence events", benchIdle},
+		{"join-storm", "Many clients that connect at once", benchJoinStorm},
+		{"reconnect-storm", "Many clients that lose their connection at once and reconnect", benchReconnectStorm},
+		{"recovery", "Subscribers that reconnect at once and receive what they missed", benchRecovery},
+		{"answers", "AI answers as open messages, beside a publish per token", benchAnswers},
+		{"presence", "Many presence entries on one gateway, and their cost for the others", benchPresence},
+		{"mesh", "Publishes or joins on one gateway, received on the others", benchMesh},
+		{"checks", "A reconnect storm and messages that a backend must approve", benchChecks},
 	}
 }
 
-const (
-	rateUsage    = "total number of publishes per second; 0 means as fast as possible"
-	payloadUsage = "payload size in bytes"
-)
-
-func benchFanout() benchScenario {
-	subscribers, publishers, stalled, rate, payload := 1000, 1, 0, 30.0, 200
-	return benchScenario{
-		name: "fanout", short: "One channel with many subscribers",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&subscribers, "subscribers", subscribers, "number of subscribers")
-			fs.IntVar(&publishers, "publishers", publishers, "number of publishers")
-			fs.IntVar(&stalled, "stalled", stalled, "number of subscribers that stop reading")
-			fs.Float64Var(&rate, "rate", rate, rateUsage)
-			fs.IntVar(&payload, "payload", payload, payloadUsage)
-		},
-		make: func() (bench.Scenario, error) {
-			return bench.Fanout(subscribers, publishers, stalled, rate, payload), first(
-				atLeast("subscribers", subscribers, 1), atLeast("publishers", publishers, 1),
-				between("stalled", stalled, 0, subscribers-1), traffic(rate, payload))
-		},
-	}
-}
-
-func benchRooms() benchScenario {
-	channels, members, connections, rate, payload := 10_000, 10, 10_000, 5000.0, 200
-	return benchScenario{
-		name: "rooms", short: "Many small channels whose members publish",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&channels, "channels", channels, "number of channels")
-			fs.IntVar(&members, "members", members, "number of connections per channel")
-			fs.IntVar(&connections, "connections", connections,
-				"number of connections; each joins channels x members / connections channels")
-			fs.Float64Var(&rate, "rate", rate, rateUsage)
-			fs.IntVar(&payload, "payload", payload, payloadUsage)
-		},
-		make: func() (bench.Scenario, error) {
-			err := first(
-				atLeast("channels", channels, 1), atLeast("members", members, 1),
-				atLeast("connections", connections, members), traffic(rate, payload))
-			if err == nil && (channels*members%connections != 0 || channels*members < connections) {
-				err = fmt.Errorf("--channels x --members is %d, must be a multiple of --connections (%d)",
-					channels*members, connections)
-			}
-			if err != nil {
+// bind adds the scenario's flags to fs. Its result validates them.
+func (s benchScenario) bind(fs *pflag.FlagSet) scenarioFunc {
+	f := &scenarioFlags{FlagSet: fs}
+	build := s.define(f)
+	return func() (bench.Scenario, error) {
+		for _, check := range f.checks {
+			if err := check(); err != nil {
 				return bench.Scenario{}, err
 			}
-			return bench.Rooms(channels, members, connections, rate, payload), nil
-		},
-	}
-}
-
-func benchChat() benchScenario {
-	rooms, rate, payload := 1000, 1000.0, 200
-	return benchScenario{
-		name: "chat", short: "Rooms of two with history, spread over a cluster, without and with traffic",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&rooms, "rooms", rooms, "number of rooms")
-			fs.Float64Var(&rate, "rate", rate, rateUsage)
-			fs.IntVar(&payload, "payload", payload, payloadUsage)
-		},
-		make: func() (bench.Scenario, error) {
-			if err := first(atLeast("rooms", rooms, 1), traffic(rate, payload)); err != nil {
-				return bench.Scenario{}, err
-			}
-			return bench.Chat(rooms, rate, payload), nil
-		},
-	}
-}
-
-func benchKeep() benchScenario {
-	channels, rate, payload := 1000, 1000.0, 200
-	return benchScenario{
-		name: "keep", short: "Publishes that are kept in a database, whose gateway flags must follow --",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&channels, "channels", channels, "number of channels, with one member each")
-			fs.Float64Var(&rate, "rate", rate, rateUsage)
-			fs.IntVar(&payload, "payload", payload, payloadUsage)
-		},
-		make: func() (bench.Scenario, error) {
-			return bench.Keep(channels, rate, payload), first(atLeast("channels", channels, 1), traffic(rate, payload))
-		},
-	}
-}
-
-func benchAnswers() benchScenario {
-	a := bench.Answers{Count: 50, Tokens: 1000, Rate: 100}
-	return benchScenario{
-		name: "answers", short: "AI answers as open messages, beside a publish per token",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&a.Count, "answers", a.Count, "number of answers at the same time")
-			fs.IntVar(&a.Tokens, "tokens", a.Tokens, "number of tokens per answer")
-			fs.Float64Var(&a.Rate, "rate", a.Rate, "tokens per second of each answer")
-		},
-		make: func() (bench.Scenario, error) {
-			return bench.Streaming(a), first(
-				between("answers", a.Count, 1, 1000), between("tokens", a.Tokens, 1, 10_000), between("rate", int(a.Rate), 1, 10_000))
-		},
-	}
-}
-
-func benchIdle() benchScenario {
-	connections, channels, settle, afterGC := 20_000, 2000, 10*time.Second, false
-	return benchScenario{
-		name: "idle", short: "Idle connections that only receive presence events",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&connections, "connections", connections, "number of connections")
-			fs.IntVar(&channels, "channels", channels, "number of channels; each connection joins one")
-			fs.DurationVar(&settle, "settle", settle, "delay before measuring memory")
-			fs.BoolVar(&afterGC, "after-gc", afterGC, "also measure memory after a garbage collection, which takes up to 150 s")
-		},
-		make: func() (bench.Scenario, error) {
-			return bench.Idle(connections, channels, settle, afterGC), first(
-				atLeast("connections", connections, 1), atLeast("channels", channels, 1))
-		},
-	}
-}
-
-func benchJoinStorm() benchScenario {
-	connections, channels, atOnce, rate := 10_000, 1000, 128, 0.0
-	return benchScenario{
-		name: "join-storm", short: "Many clients that connect at once",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&connections, "connections", connections, "number of connections")
-			fs.IntVar(&channels, "channels", channels, "number of channels; each connection joins one")
-			fs.Float64Var(&rate, "rate", rate, "connections per second; 0 means as fast as --at-once allows")
-			fs.IntVar(&atOnce, "at-once", atOnce, "maximum number of concurrent attempts; ignored with --rate")
-		},
-		make: func() (bench.Scenario, error) {
-			return bench.JoinStorm(connections, channels, atOnce, rate), first(
-				atLeast("connections", connections, 1), atLeast("channels", channels, 1),
-				atLeast("at-once", atOnce, 1), notNegative("rate", rate))
-		},
-	}
-}
-
-func benchReconnectStorm() benchScenario {
-	connections, channels, spread := 5000, 500, 2*time.Second
-	return benchScenario{
-		name: "reconnect-storm", short: "Many clients that lose their connection at once and reconnect",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&connections, "connections", connections, "number of connections")
-			fs.IntVar(&channels, "channels", channels, "number of channels; each connection joins one")
-			fs.DurationVar(&spread, "spread", spread, "time within which the clients reconnect")
-		},
-		make: func() (bench.Scenario, error) {
-			err := first(atLeast("connections", connections, 1), atLeast("channels", channels, 1))
-			if err == nil && (spread <= 0 || spread > time.Minute) {
-				err = fmt.Errorf("--spread is %s, must be more than 0s and at most %s", spread, time.Minute)
-			}
-			return bench.ReconnectStorm(connections, channels, spread), err
-		},
-	}
-}
-
-func benchRecovery() benchScenario {
-	subscribers, messages, payload, cold := 1000, 100, 200, false
-	return benchScenario{
-		name: "recovery", short: "Subscribers that reconnect at once and receive what they missed",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&subscribers, "subscribers", subscribers, "number of subscribers")
-			fs.IntVar(&messages, "messages", messages, "number of messages published while they are disconnected")
-			fs.IntVar(&payload, "payload", payload, payloadUsage)
-			fs.BoolVar(&cold, "cold", cold,
-				"restart all gateways before the subscribers reconnect; the gateway flags must name a database")
-		},
-		make: func() (bench.Scenario, error) {
-			s := bench.Recovery(subscribers, messages, payload)
-			s.Cold = cold
-			return s, first(
-				atLeast("subscribers", subscribers, 1), between("messages", messages, 1, 100_000), traffic(0, payload))
-		},
-	}
-}
-
-func benchPresence() benchScenario {
-	entries, channels, connections := 200_000, 20_000, 4000
-	return benchScenario{
-		name: "presence", short: "Many presence entries on one gateway, and their cost for the others",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&entries, "entries", entries, "number of presence entries: one per member and channel")
-			fs.IntVar(&channels, "channels", channels, "number of channels")
-			fs.IntVar(&connections, "connections", connections,
-				"number of connections; each joins entries / connections channels")
-		},
-		make: func() (bench.Scenario, error) {
-			err := first(
-				atLeast("entries", entries, 1), atLeast("channels", channels, 1), atLeast("connections", connections, 1))
-			if err == nil && entries%connections != 0 {
-				err = fmt.Errorf("--entries is %d, must be a multiple of --connections (%d)", entries, connections)
-			}
-			if err == nil && entries/connections > channels {
-				err = fmt.Errorf("--channels is %d, must be at least --entries / --connections (%d)",
-					channels, entries/connections)
-			}
-			if err != nil {
-				return bench.Scenario{}, err
-			}
-			return bench.Presence(entries, channels, connections), nil
-		},
-	}
-}
-
-func benchMesh() benchScenario {
-	channels, subscribers, rate, payload, joins := 100, 10, 1000.0, 200, 0.0
-	return benchScenario{
-		name: "mesh", short: "Publishes or joins on one gateway, received on the others",
-		bind: func(fs *pflag.FlagSet) {
-			fs.IntVar(&channels, "channels", channels, "number of channels")
-			fs.IntVar(&subscribers, "subscribers", subscribers, "number of subscribers per channel, on the other gateways")
-			fs.Float64Var(&rate, "rate", rate, rateUsage)
-			fs.IntVar(&payload, "payload", payload, payloadUsage)
-			fs.Float64Var(&joins, "joins", joins,
-				"joins per second, measured instead of publishes; each channel has one member and one observer")
-		},
-		make: func() (bench.Scenario, error) {
-			err := first(
-				atLeast("channels", channels, 1), atLeast("subscribers", subscribers, 1),
-				traffic(rate, payload), notNegative("joins", joins))
-			if joins > 0 {
-				return bench.Joins(channels, joins), err
-			}
-			return bench.Mesh(channels, subscribers, rate, payload), err
-		},
-	}
-}
-
-func atLeast(flag string, n, least int) error { return between(flag, n, least, 10_000_000) }
-
-func between(flag string, n, least, most int) error {
-	if n < least || n > most {
-		return fmt.Errorf("--%s is %d, must be %d to %d", flag, n, least, most)
-	}
-	return nil
-}
-
-func traffic(rate float64, payload int) error {
-	return first(notNegative("rate", rate), between("payload", payload, dialect.LeastPayload, 1<<20))
-}
-
-func notNegative(flag string, rate float64) error {
-	if rate < 0 || rate > 10_000_000 {
-		return fmt.Errorf("--%s is %g, must be 0 to 10000000", flag, rate)
-	}
-	return nil
-}
-
-// first returns the first error.
-func first(errs ...error) error {
-	for _, err := range errs {
-		if err != nil {
-			return err
 		}
+		return build()
+	}
+}
+
+// scenarioFlags define numbers together with their ranges.
+type scenarioFlags struct {
+	*pflag.FlagSet
+	checks []func() error
+}
+
+// most is the largest count and rate.
+const most = 10_000_000
+
+func (f *scenarioFlags) between(name string, value, least, most int, usage string) *int {
+	n := f.Int(name, value, usage)
+	f.checks = append(f.checks, func() error { return between(name, *n, least, most) })
+	return n
+}
+
+func (f *scenarioFlags) count(name string, value int, usage string) *int {
+	return f.between(name, value, 1, most, usage)
+}
+
+func (f *scenarioFlags) rate(name string, value float64, usage string) *float64 {
+	n := f.Float64(name, value, usage)
+	f.checks = append(f.checks, func() error { return between(name, *n, 0, most) })
+	return n
+}
+
+func (f *scenarioFlags) payload() *int {
+	return f.between("payload", 200, dialect.LeastPayload, 1<<20, "payload size in bytes")
+}
+
+func (f *scenarioFlags) traffic(perSecond float64) (rate *float64, payload *int) {
+	return f.rate("rate", perSecond, "total number of publishes per second; 0 means as fast as possible"), f.payload()
+}
+
+// spread defines connections that join one channel each.
+func (f *scenarioFlags) spread(n int) (connections, channels *int) {
+	return f.count("connections", n, "number of connections"),
+		f.count("channels", n/10, "number of channels; each connection joins one")
+}
+
+func between[N int | float64](flag string, n N, least, most int) error {
+	if n < N(least) || n > N(most) {
+		return fmt.Errorf("--%s is %v, must be %d to %d", flag, n, least, most)
 	}
 	return nil
+}
+
+func benchFanout(f *scenarioFlags) scenarioFunc {
+	subscribers := f.count("subscribers", 1000, "number of subscribers")
+	publishers := f.count("publishers", 1, "number of publishers")
+	stalled := f.Int("stalled", 0, "number of subscribers that stop reading")
+	rate, payload := f.traffic(30)
+	return func() (bench.Scenario, error) {
+		return bench.Fanout(*subscribers, *publishers, *stalled, *rate, *payload),
+			between("stalled", *stalled, 0, *subscribers-1)
+	}
+}
+
+func benchRooms(f *scenarioFlags) scenarioFunc {
+	channels := f.count("channels", 10_000, "number of channels")
+	members := f.count("members", 10, "number of connections per channel")
+	connections := f.Int("connections", 10_000,
+		"number of connections; each joins channels x members / connections channels")
+	rate, payload := f.traffic(5000)
+	return func() (bench.Scenario, error) {
+		if err := between("connections", *connections, *members, most); err != nil {
+			return bench.Scenario{}, err
+		}
+		if seats := *channels * *members; seats%*connections != 0 {
+			return bench.Scenario{}, fmt.Errorf("--channels x --members is %d, must be a multiple of --connections (%d)",
+				seats, *connections)
+		}
+		return bench.Rooms(*channels, *members, *connections, *rate, *payload), nil
+	}
+}
+
+func benchChat(f *scenarioFlags) scenarioFunc {
+	rooms := f.count("rooms", 1000, "number of rooms")
+	rate, payload := f.traffic(1000)
+	return func() (bench.Scenario, error) { return bench.Chat(*rooms, *rate, *payload), nil }
+}
+
+func benchKeep(f *scenarioFlags) scenarioFunc {
+	channels := f.count("channels", 1000, "number of channels, with one member each")
+	rate, payload := f.traffic(1000)
+	return func() (bench.Scenario, error) { return bench.Keep(*channels, *rate, *payload), nil }
+}
+
+func benchIdle(f *scenarioFlags) scenarioFunc {
+	connections, channels := f.spread(20_000)
+	settle := f.Duration("settle", 10*time.Second, "delay before measuring memory")
+	afterGC := f.Bool("after-gc", false, "also measure memory after a garbage collection, which takes up to 150 s")
+	return func() (bench.Scenario, error) { return bench.Idle(*connections, *channels, *settle, *afterGC), nil }
+}
+
+func benchJoinStorm(f *scenarioFlags) scenarioFunc {
+	connections, channels := f.spread(10_000)
+	rate := f.rate("rate", 0, "connections per second; 0 means as fast as --at-once allows")
+	atOnce := f.count("at-once", 128, "maximum number of concurrent attempts; ignored with --rate")
+	return func() (bench.Scenario, error) { return bench.JoinStorm(*connections, *channels, *atOnce, *rate), nil }
+}
+
+func benchReconnectStorm(f *scenarioFlags) scenarioFunc {
+	connections, channels := f.spread(5000)
+	spread := f.Duration("spread", 2*time.Second, "time within which the clients reconnect")
+	return func() (_ bench.Scenario, err error) {
+		if *spread <= 0 || *spread > time.Minute {
+			err = fmt.Errorf("--spread is %s, must be more than 0s and at most %s", *spread, time.Minute)
+		}
+		return bench.ReconnectStorm(*connections, *channels, *spread), err
+	}
+}
+
+func benchRecovery(f *scenarioFlags) scenarioFunc {
+	subscribers := f.count("subscribers", 1000, "number of subscribers")
+	messages := f.between("messages", 100, 1, 100_000, "number of messages published while they are disconnected")
+	payload := f.payload()
+	cold := f.Bool("cold", false,
+		"restart all gateways before the subscribers reconnect; the gateway flags must name a database")
+	return func() (bench.Scenario, error) {
+		s := bench.Recovery(*subscribers, *messages, *payload)
+		s.Cold = *cold
+		return s, nil
+	}
+}
+
+func benchAnswers(f *scenarioFlags) scenarioFunc {
+	answers := f.between("answers", 50, 1, 1000, "number of answers at the same time")
+	tokens := f.between("tokens", 1000, 1, 10_000, "number of tokens per answer")
+	rate := f.Float64("rate", 100, "tokens per second of each answer")
+	return func() (bench.Scenario, error) {
+		return bench.Streaming(bench.Answers{Count: *answers, Tokens: *tokens, Rate: *rate}),
+			between("rate", *rate, 1, 10_000)
+	}
+}
+
+func benchPresence(f *scenarioFlags) scenarioFunc {
+	entries := f.count("entries", 200_000, "number of presence entries: one per member and channel")
+	channels := f.count("channels", 20_000, "number of channels")
+	connections := f.count("connections", 4000, "number of connections; each joins entries / connections channels")
+	return func() (s bench.Scenario, err error) {
+		switch each := *entries / *connections; {
+		case *entries%*connections != 0:
+			return s, fmt.Errorf("--entries is %d, must be a multiple of --connections (%d)", *entries, *connections)
+		case each > *channels:
+			return s, fmt.Errorf("--channels is %d, must be at least --entries / --connections (%d)", *channels, each)
+		}
+		return bench.Presence(*entries, *channels, *connections), nil
+	}
+}
+
+func benchMesh(f *scenarioFlags) scenarioFunc {
+	channels := f.count("channels", 100, "number of channels")
+	subscribers := f.count("subscribers", 10, "number of subscribers per channel, on the other gateways")
+	rate, payload := f.traffic(1000)
+	joins := f.rate("joins", 0,
+		"joins per second, measured instead of publishes; each channel has one member and one observer")
+	return func() (bench.Scenario, error) {
+		if *joins > 0 {
+			return bench.Joins(*channels, *joins), nil
+		}
+		return bench.Mesh(*channels, *subscribers, *rate, *payload), nil
+	}
 }
