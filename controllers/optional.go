@@ -9,7 +9,6 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -43,12 +42,18 @@ func (k *OptionalKinds) missing(kind schema.GroupVersionKind) bool {
 
 // Start implements manager.Runnable.
 func (k *OptionalKinds) Start(ctx context.Context) error {
-	wait.UntilWithContext(ctx, func(ctx context.Context) {
+	ticker := time.NewTicker(k.every)
+	defer ticker.Stop()
+	for {
 		for _, kind := range resources.OptionalKinds {
 			k.check(ctx, kind)
 		}
-	}, k.every)
-	return nil
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-ticker.C:
+		}
+	}
 }
 
 func (k *OptionalKinds) check(ctx context.Context, kind schema.GroupVersionKind) {

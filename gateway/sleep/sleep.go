@@ -1,4 +1,4 @@
-// Package sleep waits for a duration, or limits an operation to one, unless a context is done first.
+// Package sleep waits for a duration, or limits an operation to one.
 package sleep
 
 import (

@@ -143,7 +143,7 @@ func (t *Transport) Shutdown() error {
 	return err
 }
 
-// discardPackets unblocks the NetTransport's packet listener, which cannot end while it delivers a packet.
+// discardPackets unblocks the packet listener, which cannot end while it delivers a packet.
 func (t *Transport) discardPackets() {
 	for {
 		select {

@@ -14,8 +14,8 @@ import (
 )
 
 // expose forwards an address of the host to a target in the cluster, until that stops. A socket
-// belongs to the network namespace in which it was opened, so the listener is passed to a process in
-// the cluster's namespaces. That reads its target from a file, which a later call can replace.
+// belongs to the network namespace in which it was opened, so the listener is passed to a process
+// in the cluster's namespaces. That reads its target from a file, which a later call can replace.
 func (c *cluster) expose(args []string) error {
 	if len(args) != 2 {
 		return errUsage
