@@ -20,7 +20,7 @@ import (
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-func TestMessages(t *testing.T) {
+func TestMessages(t *testing.T) { //nolint:tparallel // the subtests share a server
 	t.Parallel()
 	runPooled(t, map[string]func(t *testing.T, s *store){
 		"round trip": testRoundTrip,
@@ -36,7 +36,7 @@ func TestMessages(t *testing.T) {
 	})
 }
 
-func TestManyRows(t *testing.T) {
+func TestManyRows(t *testing.T) { //nolint:tparallel // the subtests share a server
 	t.Parallel()
 	runPooled(t, map[string]func(t *testing.T, s *store){
 		"expire":         testExpire,

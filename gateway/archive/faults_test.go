@@ -26,7 +26,7 @@ import (
 // patience is the timeout of every wait. Only failing tests reach it.
 const patience = 60 * time.Second
 
-func TestServerFaults(t *testing.T) {
+func TestServerFaults(t *testing.T) { //nolint:tparallel // the subtests share a server
 	t.Parallel()
 	server := postgrestest.Start(t)
 	for name, test := range map[string]func(t *testing.T, s *store){

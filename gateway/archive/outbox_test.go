@@ -16,7 +16,7 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-func TestOutbox(t *testing.T) {
+func TestOutbox(t *testing.T) { //nolint:tparallel // the subtests share a server
 	t.Parallel()
 	runPooled(t, map[string]func(t *testing.T, s *store){
 		"order":          testOutbox,

@@ -24,7 +24,7 @@ import (
 
 var update = flag.Bool("update", false, "write the dump of the newest format")
 
-func TestPrepare(t *testing.T) {
+func TestPrepare(t *testing.T) { //nolint:tparallel // the subtests share a server
 	t.Parallel()
 	server := postgrestest.Start(t)
 	server.SQL(`CREATE DATABASE moved TEMPLATE postgres`)
