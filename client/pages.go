@@ -27,8 +27,8 @@ type PageOptions struct {
 type Page struct {
 	// Messages are sorted by time, the oldest first.
 	Messages []Item
-	// More reports whether there are older messages. Newer reports whether there are later ones, unless
-	// the options only have Before and Limit.
+	// More reports whether there are older messages. Newer reports whether there are later ones,
+	// unless the options only have Before and Limit.
 	More, Newer bool
 }
 

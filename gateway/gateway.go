@@ -84,8 +84,8 @@ type Gateway struct {
 type Options struct {
 	// Authenticator identifies clients. By default it follows the config.
 	Authenticator auth.Authenticator
-	// Check answers checks instead of Config.Checks.URL. Config.Checks still selects the channels whose
-	// messages and data are checked.
+	// Check answers checks instead of Config.Checks.URL. Config.Checks still selects the channels
+	// whose messages and data are checked.
 	Check checks.Func
 	// Logger receives the gateway's log. By default nothing is logged.
 	Logger *slog.Logger

@@ -86,7 +86,8 @@ func (r *reader) read(p *peer) string {
 	}
 }
 
-// Whenever a client joins, resumes or loads a page, it has the text so far. No rule removes any of it.
+// Whenever a client joins, resumes or loads a page, it has the text so far. No rule removes any of
+// it.
 func TestOpenMessageIsWholeAtAnyTime(t *testing.T) {
 	t.Parallel()
 	gws := serveCluster(t, 3, set(`history.rules=[{channels: ["ai"], messages: 3, bytes: 1024}]`,
@@ -120,7 +121,8 @@ func TestOpenMessageIsWholeAtAnyTime(t *testing.T) {
 	for i := range 8 {
 		check("open")
 		words = append(words, fmt.Sprint("word ", i, "🐦"))
-		known, _ := json.Marshal(words[max(0, i-1):])
+		known, err := json.Marshal(words[max(0, i-1):])
+		require.NoError(t, err)
 		require.Equal(t, fmt.Sprint("open ", i), gws[i%3].append("ai", mid, fmt.Sprintf(`{"at":%d,"items":["x"],"end":"done"}`, i+1)))
 		require.Equal(t, fmt.Sprint("open ", i+1), gws[i%3].append("ai", mid, fmt.Sprintf(`{"at":%d,"items":%s}`, max(0, i-1), known)))
 		require.Equal(t, fmt.Sprint("open ", i+1), gws[i%3].append("ai", mid, fmt.Sprintf(`{"at":%d}`, i+1)))
@@ -137,7 +139,8 @@ func TestOpenMessageIsWholeAtAnyTime(t *testing.T) {
 		live.page("ai")[0].(map[string]any)["payload"])
 }
 
-// Anybody who may publish can stop a message. The writer learns of that, and of edits and deletions.
+// Anybody who may publish can stop a message. The writer learns of that, and of edits and
+// deletions.
 func TestOpenMessagesAreStopped(t *testing.T) {
 	t.Parallel()
 	gws := serveCluster(t, 2, set(`history.rules=[{channels: ["ai*"]}]`,
@@ -233,6 +236,6 @@ func TestOpenMessageOutlivesAllGateways(t *testing.T) {
 	require.Equal(t, "open 0", s.append("chat", mid, `{"at":2,"items":["c"]}`))
 	require.Equal(t, "done 3", s.append("chat", mid, `{"at":0,"items":["a","b","c"],"end":"done"}`))
 	eventually(t, func() bool { return strings.HasSuffix(db.SQL(version)[0], `{"state":"done","items":["abc"]}`) }, "ended")
-	require.Equal(t, `{"state":"lost","items":[]}`, s.history("chat2", "").payloads(t))
+	require.JSONEq(t, `{"state":"lost","items":[]}`, s.history("chat2", "").payloads(t))
 	require.Equal(t, "lost 0", s.append("chat2", old, `{"at":0}`))
 }

@@ -134,7 +134,7 @@ func (r *room) attach(p *post, limit int) {
 }
 
 // Pages are the same whether their messages are in memory, in the database or in both.
-func TestThreads(t *testing.T) {
+func TestThreads(t *testing.T) { //nolint:tparallel // the subtests share a gateway
 	t.Parallel()
 	db := postgrestest.Start(t)
 	s := serveCluster(t, 1, func(cfg *gateway.Config, opts *gateway.Options) {

@@ -125,7 +125,7 @@ func (f *statusFlags) refresh(ctx context.Context, std streams, show func(io.Wri
 			fmt.Fprintf(&text, "starling: %v\n", err)
 		}
 		if ctx.Err() != nil {
-			break
+			break //nolint:nilerr // Ctrl-C is no error
 		}
 		if _, err := fmt.Fprint(std.out, before, text.String(), after); err != nil {
 			return err

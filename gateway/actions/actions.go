@@ -144,8 +144,8 @@ type Message struct {
 	// Span is nil if the publish is not traced.
 	Span *telemetry.Span
 
-	// repeats is the ID of the message whose key this one has, if that has saved it a check. It must not
-	// be published, even if the key is forgotten meanwhile.
+	// repeats is the ID of the message whose key this one has, if that has saved it a check. It must
+	// not be published, even if the key is forgotten meanwhile.
 	repeats string
 }
 

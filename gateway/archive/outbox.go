@@ -190,7 +190,8 @@ type DraftID struct {
 // [Outbox.Delete] may be called concurrently with others.
 type Outbox struct {
 	*Archive
-	// OnPoll gets the database's snapshot at each poll, also if another gateway has the lock. Optional.
+	// OnPoll gets the database's snapshot at each poll, also if another gateway has the lock.
+	// Optional.
 	OnPoll func(snapshot string)
 
 	messageBytes int

@@ -144,9 +144,9 @@ func (w *world) heal() {
 	}
 }
 
-// The opening, pieces, a stop, an expiry and a deletion reach three gateways in any order, while one
-// crashes or is cut off. The message ends in the same way for everybody, and no confirmed item is
-// lost unless it crosses a stop.
+// The opening, pieces, a stop, an expiry and a deletion reach three gateways in any order, while
+// one crashes or is cut off. The message ends in the same way for everybody, and no confirmed item
+// is lost unless it crosses a stop.
 func TestOpenMessagesEndTheSameEverywhere(t *testing.T) {
 	endings := make(map[message.State]int)
 	for seed := range uint64(150) {
@@ -173,7 +173,8 @@ func simulateOpen(t *testing.T, r *rand.Rand) message.State {
 		faultAt       = r.IntN(200)
 		isDeleted     bool
 	)
-	for step := 0; step < 400 || fate == 0 && (writing == nil || !writing.isDone || writing.State != message.Done); step++ {
+	isWritten := func() bool { return writing != nil && writing.isDone && writing.State == message.Done }
+	for step := 0; step < 400 || fate == 0 && !isWritten(); step++ {
 		require.Less(t, step, 20_000, "the writer never finishes")
 		if writing != nil && writing.isDone && writing.err == nil && writing.State == message.Open {
 			if !writing.Partial && writing.Length > at {

@@ -70,8 +70,8 @@ type operation struct {
 
 // operations returns all operations that require a key.
 func operations() []operation {
-	return slices.Concat(publishOperations(), channelOperations(), changeOperations(), openOperations(), memberOperations(),
-		membershipOperations())
+	return slices.Concat(publishOperations(), channelOperations(), changeOperations(), openOperations(),
+		memberOperations(), membershipOperations())
 }
 
 // An API handles requests. It is safe for concurrent use.

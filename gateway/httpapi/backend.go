@@ -49,7 +49,8 @@ type Backend interface {
 	Remove(ctx context.Context, channel, memberID string) (Removed, error)
 	// Renew refuses a member's tokens, and asks its clients for new ones.
 	Renew(ctx context.Context, memberID string) (Renewed, error)
-	// Recheck asks the app's backend again what a member's connections may do, and applies the answers.
+	// Recheck asks the app's backend again what a member's connections may do, and applies the
+	// answers.
 	Recheck(ctx context.Context, memberID string) (Renewed, error)
 	// Disconnect closes a member's connections with a reason that clients see.
 	Disconnect(ctx context.Context, memberID, reason string) (Disconnected, error)

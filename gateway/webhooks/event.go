@@ -13,8 +13,8 @@ type Event struct {
 	ID      string                `json:"id"`
 	Type    settings.WebhookEvent `json:"type"`
 	Channel string                `json:"channel"`
-	// Member is the member that joined, left, published the message, changed it or has not read it. It is
-	// empty if a backend changed the message.
+	// Member is the member that joined, left, published the message, changed it or has not read it. It
+	// is empty if a backend changed the message.
 	Member string `json:"member,omitempty"`
 	// MID is the ID of the message that was edited or deleted, and Rev the number of its edits.
 	MID string `json:"mid,omitempty"`

@@ -96,7 +96,9 @@ func (r *answerRun) close() {
 	r.transport.CloseIdleConnections()
 }
 
-func (r *answerRun) join(ctx context.Context, gateway int, name string, on func(client.Event)) (*client.Channel, error) {
+func (r *answerRun) join(
+	ctx context.Context, gateway int, name string, on func(client.Event),
+) (*client.Channel, error) {
 	address := r.Server.Addresses[gateway%len(r.Server.Addresses)]
 	c, err := client.Connect(ctx, fmt.Sprintf("%s/ws?member=m%d", address, len(r.clients)), client.Options{})
 	if err != nil {

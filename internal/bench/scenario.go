@@ -126,8 +126,8 @@ func Keep(channels int, rate float64, payload int) Scenario {
 	return s
 }
 
-// Chat has rooms of two with history, whose members are on random gateways. One of them publishes as
-// the client libraries do: with a key, and waiting for a reply.
+// Chat has rooms of two with history, whose members are on random gateways. One of them publishes
+// as the client libraries do: with a key, and waiting for a reply.
 func Chat(rooms int, rate float64, payload int) Scenario {
 	s := Rooms(rooms, 2, 2*rooms, rate, payload)
 	s.Name, s.Replies, s.History, s.Rest, s.Settle = "chat", true, true, true, 3*time.Second

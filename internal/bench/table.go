@@ -13,7 +13,8 @@ func WriteTable(w io.Writer, r *Report) error {
 	t.row("machine", "%s", r.Machine)
 	if a := r.Answers; a != nil {
 		for _, way := range a.Ways {
-			t.row(way.Name, "%.1f kB of history per answer, %.1f kB after its end", float64(way.Open)/1e3, float64(way.Ended)/1e3)
+			t.row(way.Name, "%.1f kB of history per answer, %.1f kB after its end",
+				float64(way.Open)/1e3, float64(way.Ended)/1e3)
 			if way.CPU > 0 {
 				t.row("  server CPU", "%.2f s", way.CPU)
 			}

@@ -264,8 +264,8 @@ func stuckWebhook(t *testing.T, w *world) {
 	w.returns(t, "StarlingWebhookDelayed", []string{"namespace=webhook", "pod=chat-gateway-1"}, "> 60", "> 5")
 }
 
-// checksSpec lets an endpoint check all messages. It responds with a status, and accepts one message.
-// The key belongs into the Secret hook.
+// checksSpec lets an endpoint check all messages. It responds with a status, and accepts one
+// message. The key belongs into the Secret hook.
 func checksSpec(t *testing.T, status int) (spec, key string) {
 	endpoint := httptest.NewServer(http.HandlerFunc(func(response http.ResponseWriter, _ *http.Request) {
 		response.WriteHeader(status)

@@ -125,7 +125,8 @@ func (e *episode) auditAnswer(a *answer) {
 		j.that(word == strconv.Itoa(i), nil, "%s has %q", a.channel, got.Items)
 	}
 	// A stop does not wait long for a gateway that fails.
-	if !mayBeForgotten && !(a.stops && m.harmed(split|crashed, a.sent, a.answered)) && m.fits(a.sent, a.answered) {
+	isCut := a.stops && m.harmed(split|crashed, a.sent, a.answered)
+	if !mayBeForgotten && !isCut && m.fits(a.sent, a.answered) {
 		j.that(len(words) >= a.confirmed, nil, "%s, written at %s, has %d items as %s, but %d were confirmed",
 			a.channel, a.span, len(words), got.State, a.confirmed)
 		j.that(a.end == "" || a.end == got.State, nil, "%s is %s, but was confirmed as %s", a.channel, got.State, a.end)

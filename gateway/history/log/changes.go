@@ -53,7 +53,8 @@ func (l *Log) rewrite(e *entry, change *message.Message) {
 	e.record, e.deleted = r, m.IsDeleted()
 }
 
-// supersede removes a change or an empty piece to make room for a newer one. Clients that lack it get that one.
+// supersede removes a change or an empty piece to make room for a newer one. Clients that lack it
+// get that one.
 func (l *Log) supersede(e *entry) {
 	c := e.channel
 	if i, found := slices.BinarySearchFunc(c.entries, e, (*entry).compare); found {

@@ -128,8 +128,8 @@ func (c *channel) find(o *gateway) int {
 	return slices.IndexFunc(c.shares, func(k share) bool { return k.origin == o })
 }
 
-// add stores the next entry of a gateway's log. It returns false if subscribers don't need it: for a
-// change that is older than another one, and for a piece that is late or empty.
+// add stores the next entry of a gateway's log. It returns false if subscribers don't need it: for
+// a change that is older than another one, and for a piece that is late or empty.
 func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, hidden bool) bool {
 	p := m.Logged()
 	e := &entry{

@@ -42,7 +42,8 @@ type growing struct {
 	appends int
 	lease   time.Duration
 	renewed time.Time
-	// syncAt is set once the lease has run out. Until the watermark is there, a piece may be on its way.
+	// syncAt is set once the lease has run out. Until the watermark is there, a piece may be on its
+	// way.
 	syncAt int64
 }
 

@@ -7,8 +7,8 @@
 // ratio to each of the others.
 //
 // The others run with their defaults, plus: WebSocket only for Socket.IO, and presence and join
-// events where presence is measured. Centrifugo runs in insecure mode, without usage statistics, and
-// with the two free options of https://centrifugal.dev/blog/2026/08/17/tuning-idle-connections.
+// events where presence is measured. Centrifugo runs in insecure mode, without usage statistics,
+// and with the two free options of https://centrifugal.dev/blog/2026/08/17/tuning-idle-connections.
 // With --nodes above 1, they share a Redis server, while Starling's gateways use their mesh. The
 // system "centrifugo+redis" uses Redis even on one node, and "baseline" is another Starling.
 //
