@@ -45,7 +45,8 @@ type judge struct {
 	mu     sync.Mutex
 	grants map[string]string // by "member channel"
 	asked  []string
-	// before is called once the results of a request are decided. If it has responded, it returns true.
+	// before is called once the results of a request are decided. If it has responded, it returns
+	// true.
 	before func(w http.ResponseWriter, r *http.Request, body string) bool
 }
 
@@ -247,7 +248,7 @@ func TestRejectedContentReachesNobody(t *testing.T) {
 	bob.join("chat:1")
 	mid := ann.post("chat:1", `"hello"`)
 	for _, request := range [][2]string{
-		{"publish", `"type":"message","payload":"555"`},
+		{"publish", `"type":"message","payload":"555","about":"m1"`},
 		{"publish", `"type":"cursor","payload":555,"store":false`},
 		{"edit", `"mid":"` + mid + `","payload":"555"`},
 		{"update", `"data":{"status":555}`},
@@ -263,7 +264,7 @@ func TestRejectedContentReachesNobody(t *testing.T) {
 	const from = `{"member":"ann","channel":"chat:1",`
 	require.Equal(t, []string{
 		`message ` + from + `"type":"message","payload":"hello"}`,
-		`message ` + from + `"type":"message","payload":"555"}`,
+		`message ` + from + `"type":"message","payload":"555","about":"m1"}`,
 		`message ` + from + `"type":"cursor","payload":555}`,
 		`message ` + from + `"type":"message","payload":"555","mid":"` + mid + `"}`,
 		`data ` + from + `"data":{"status":555}}`,
@@ -384,7 +385,7 @@ func TestNothingIsRevealedWithoutAGrant(t *testing.T) {
 	mid := j.connect(0, "ann").enter("doc:1").post("doc:1", "1")
 	eve := j.connect(0, "eve")
 	requests := []string{"history", "presence", "read"}
-	for _, request := range append(requests, "join", "edit", "delete") {
+	for _, request := range append(requests, "join", "edit", "delete", "stop") {
 		eve.request(request, `"channel":"doc:1","mid":%q,"payload":1`, mid).expectError(protocol.CodeForbidden)
 	}
 	unread := func() any { return eve.request("unread", `"channels":["doc:1"]`).expect("reply").get(t, "unread") }
@@ -507,7 +508,7 @@ func TestPendingMessagesSurviveAClose(t *testing.T) {
 func TestRateLimitsProtectTheBackend(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 1, set("capacity.channelsPerConnection=5", "rateLimits.perConnection.joinsPerSecond=1"))
-	for _, request := range []string{"join", "presence", "history", "read", "delete"} {
+	for _, request := range []string{"join", "presence", "history", "read", "delete", "stop"} {
 		eve, codes := j.connect(0, "eve"), map[any]int{}
 		for range 50 {
 			eve.request(request, `"channel":"doc:1","mid":"m"`)

@@ -15,8 +15,8 @@ type Checks struct {
 	// +kubebuilder:validation:Pattern=`^https?://([a-zA-Z0-9._-]+|\[[0-9a-fA-F:.]+\])(:[0-9]{1,5})?([/?][^\s#]*)?$`
 	URL string `json:"url,omitempty"`
 
-	// secretRef refers to the key that signs the requests, as for webhooks: whsec_ followed by 24 to 64
-	// random bytes in base64. Changes to the Secret apply without a restart.
+	// secretRef refers to the key that signs the requests, as for webhooks: whsec_ followed by 24 to
+	// 64 random bytes in base64. Changes to the Secret apply without a restart.
 	// +required
 	SecretRef *SecretKeyReference `json:"secretRef,omitempty"`
 
@@ -25,8 +25,9 @@ type Checks struct {
 	// +optional
 	AllowPrivateNetworks bool `json:"allowPrivateNetworks,omitempty"`
 
-	// messages are patterns for the channels in which the endpoint must accept what clients publish and
-	// edit: 1 to 200 characters without braces and with at most four *, which must not be adjacent.
+	// messages are patterns for the channels in which the endpoint must accept what clients publish
+	// and edit: 1 to 200 characters without braces and with at most four *, which must not be
+	// adjacent.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=16
@@ -35,8 +36,8 @@ type Checks struct {
 	// +kubebuilder:validation:items:Pattern=`^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$`
 	Messages []string `json:"messages,omitempty"`
 
-	// data are patterns, like those of messages, for the channels in which the endpoint must accept the
-	// data that members set.
+	// data are patterns, like those of messages, for the channels in which the endpoint must accept
+	// the data that members set.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=16

@@ -66,13 +66,13 @@ func TestBenchAnswers(t *testing.T) {
 
 func TestBenchCountsChecks(t *testing.T) {
 	t.Parallel()
-	text, err := exec.CommandContext(t.Context(), program(t), "bench", "checks", "--connections=10", "--joins=3",
+	text, err := exec.CommandContext(t.Context(), program(t), "bench", "checks", "--connections=10", "--joins=101",
 		"--delay=1ms", "--rate=50", "--warm-up=0s", "--duration=200ms", "-o", "json").Output()
 	require.NoError(t, err)
 	var report bench.Report
 	require.NoError(t, json.Unmarshal(text, &report))
 	require.Empty(t, report.Faults)
-	require.Equal(t, 10*3, report.Opening.Asked.Checks)
+	require.Equal(t, 10*101, report.Opening.Asked.Checks)
 	require.EqualValues(t, report.Traffic.Expected/5, report.Traffic.Asked.Checks)
 }
 

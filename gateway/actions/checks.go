@@ -121,8 +121,8 @@ func (c *Client) needsCheck(j Join) bool {
 	return c.needsGrant(anyAction, j.Channel) || c.checksData(j)
 }
 
-// AdmitJoins decides whether the client may join all of the channels, and may wait for checks. limit
-// applies the caller's rates, before any check. Afterwards, call [Client.Join] with Checked.
+// AdmitJoins decides whether the client may join all of the channels, and may wait for checks.
+// limit applies the caller's rates, before any check. Afterwards, call [Client.Join] with Checked.
 func (c *Client) AdmitJoins(limit func() *protocol.Error, joins ...Join) *protocol.Error {
 	var data []checks.Check
 	for _, j := range joins {
@@ -210,8 +210,9 @@ func (c *Client) checkUpdate(channel string, data json.RawMessage) *protocol.Err
 	return c.allowMessage(auth.Presence, channel)
 }
 
-// CheckEdit waits until the backend has accepted an edit, if its channel is checked. Call it between
-// [Client.AdmitChange] and [Client.Change]. The backend only sees edits that the member may make.
+// CheckEdit waits until the backend has accepted an edit, if its channel is checked. Call it
+// between [Client.AdmitChange] and [Client.Change]. The backend only sees edits that the member may
+// make.
 func (c *Client) CheckEdit(change ChangeRequest) *protocol.Error {
 	a := c.actions
 	if change.Payload == nil || !a.opts.Checks.Covers(checks.Message, change.Channel) {

@@ -48,7 +48,7 @@ func (a *Actions) Grow(ctx context.Context, add *history.Addition) (history.Grow
 
 // AdmitStop checks permissions and rates, and returns the addition that stops an open message.
 func (c *Client) AdmitStop(channel, mid string) (*history.Addition, *protocol.Error) {
-	if err := c.Allow(auth.Publish, channel); err != nil {
+	if err := c.Require(auth.Publish, channel); err != nil {
 		return nil, err
 	}
 	return &history.Addition{Channel: channel, MID: mid, End: message.Stopped, By: c.memberIn(channel)},

@@ -17,8 +17,8 @@ type Failure struct {
 }
 
 const (
-	// forgetAfter ends a failure that no check has confirmed since. It is longer than the pause after a
-	// failed refresh.
+	// forgetAfter ends a failure that no check has confirmed since. It is longer than the pause after
+	// a failed refresh.
 	forgetAfter   = time.Minute
 	maxErrorBytes = 300
 )

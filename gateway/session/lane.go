@@ -7,8 +7,8 @@ import (
 	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
-// A lane has a connection's requests that wait for a check, or for an earlier request that does. Its
-// own goroutine handles them in order, so that the read goroutine keeps reading. Requests that
+// A lane has a connection's requests that wait for a check, or for an earlier request that does.
+// Its own goroutine handles them in order, so that the read goroutine keeps reading. Requests that
 // cannot depend on them take effect at once, and only their answers wait in the lane.
 //
 // A lane exists only while it has entries. Session.turn protects it.

@@ -91,11 +91,9 @@ func (e *engine) newConn(g *Group, number int, t *target) *conn {
 	if g.Deaf || e.plan.Streams == 0 || c.stalled() {
 		return c
 	}
-	each := e.plan.Streams / e.plan.Channels
-	c.subs = make([]subscription, 0, g.PerConnection*each)
+	c.subs = make([]subscription, 0, g.PerConnection*(e.plan.Streams/e.plan.Channels))
 	for j := range g.PerConnection {
-		for p := range each {
-			stream := e.plan.channel(g, number, j) + p*e.plan.Channels
+		for stream := e.plan.channel(g, number, j); stream < e.plan.Streams; stream += e.plan.Channels {
 			c.subs = append(c.subs, subscription{stream: uint32(stream)})
 		}
 	}
