@@ -169,9 +169,9 @@ func (j *judge) token(member string, claims ...jwt.MapClaims) string {
 	return j.sign(all)
 }
 
-func (j *judge) connect(gateway int, member string, claims ...jwt.MapClaims) *peer {
+func (j *judge) connect(to int, member string, claims ...jwt.MapClaims) *peer {
 	j.t.Helper()
-	p := j.gateways[gateway].dialRaw("", bearer(j.token(member, claims...)))
+	p := j.gateways[to].dialRaw("", bearer(j.token(member, claims...)))
 	p.ignored = "starling:position"
 	p.expect("welcome")
 	return p
@@ -398,7 +398,7 @@ func TestNothingIsRevealedWithoutAGrant(t *testing.T) {
 	require.Len(t, unread(), 1)
 	for _, request := range requests {
 		eve.request(request, `"channel":"doc:1","mid":%q`, mid)
-		for eve.next().Type != "reply" { //nolint:revive // a read also causes an event
+		for eve.next().Type != "reply" { // a read also causes an event
 		}
 	}
 	require.Len(t, j.questions(), 4, "only joins keep grants")

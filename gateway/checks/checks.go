@@ -151,7 +151,7 @@ func (c *Checker) Ask(ctx context.Context, kind Kind, list ...Check) []Result {
 	results, errs := a.batcher.Do(ctx, own)
 	a.seconds.Observe(time.Since(begin).Seconds())
 	var failure error
-	for i := range results {
+	for i, check := range list {
 		r := &results[i]
 		if errs[i] != nil {
 			r.Err = errs[i]
@@ -165,8 +165,8 @@ func (c *Checker) Ask(ctx context.Context, kind Kind, list ...Check) []Result {
 			a.failed.Inc()
 			if failure == nil {
 				failure = r.Err
-				c.opts.Logger.Warn("check failed", "endpoint", c.opts.Name, "kind", kind, "member", list[i].Member,
-					"channel", list[i].Channel, "error", failure)
+				c.opts.Logger.Warn("check failed", "endpoint", c.opts.Name, "kind", kind, "member", check.Member,
+					"channel", check.Channel, "error", failure)
 			}
 		case kind == Access && r.Allow != 0, kind != Access && r.Accept:
 			a.allowed.Inc()
@@ -187,11 +187,12 @@ func (c *Checker) Access(ctx context.Context, member string, channels []string) 
 	}
 	var err error
 	allowed := make(map[string]auth.Action, len(channels))
-	for i, r := range c.Ask(ctx, Access, list...) {
-		if r.Err != nil {
+	results := c.Ask(ctx, Access, list...)
+	for i, channel := range channels {
+		if r := results[i]; r.Err != nil {
 			err = r.Err
 		} else {
-			allowed[channels[i]] = r.Allow
+			allowed[channel] = r.Allow
 		}
 	}
 	return allowed, err

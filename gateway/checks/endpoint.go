@@ -76,7 +76,7 @@ func parseAnswer(kind Kind, answer []byte) ([]Result, error) {
 		return nil, errors.New(`response must be JSON like {"results":[…]}`)
 	}
 	var results []Result
-	for _, text := range body.Results {
+	for _, text := range &body.Results {
 		if text != nil {
 			results = append(results, parseResult(kind, text))
 		}

@@ -55,7 +55,7 @@ const (
 
 // refreshIn sets the time of the next refresh.
 func (s *Session) refreshIn(d time.Duration) {
-	s.refreshAt.Store(uint32((s.server.opts.Clock() + d.Milliseconds()) / 1000)) //nolint:gosec // enough for 136 years
+	s.refreshAt.Store(uint32((s.server.opts.Clock() + d.Milliseconds()) / 1000))
 }
 
 // scheduleRefresh plans the next regular refresh, if the client can have grants.

@@ -35,10 +35,10 @@ type laneEntry struct {
 // errMustWait is returned by a request that has found out that it belongs in the lane.
 var errMustWait = &protocol.Error{Code: protocol.CodeUnavailable}
 
-// dispatch handles a request of a number of bytes now, or in the lane.
-func (s *Session) dispatch(r *protocol.Request, bytes int) {
+// dispatch handles a request with a size in bytes now, or in the lane.
+func (s *Session) dispatch(r *protocol.Request, size int) {
 	if s.client.MayWait(r) || s.lane != nil && !s.lane.mayPass(r) || !s.execute(r) {
-		s.hold(r, bytes)
+		s.hold(r, size)
 	}
 }
 

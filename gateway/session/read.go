@@ -190,7 +190,7 @@ func (s *Session) handleFrame(kind int, data []byte) protocol.RequestType {
 // request belongs in the lane.
 func (s *Session) execute(r *protocol.Request) (done bool) {
 	err := s.handle(r)
-	if err == errMustWait { //nolint:errorlint // never wrapped
+	if err == errMustWait {
 		return false
 	}
 	if err != nil {

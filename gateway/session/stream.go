@@ -143,14 +143,6 @@ func (s *Session) limitJoins(query streamQuery) *refusal {
 	return nil
 }
 
-func (q *streamQuery) joins() []actions.Join {
-	joins := make([]actions.Join, len(q.channels))
-	for i, c := range q.channels {
-		joins[i] = actions.Join{Channel: c.name, Presence: c.presence, Data: c.data}
-	}
-	return joins
-}
-
 // hijack hands the request's connection to the pool. If the pool is closed, it returns neither a
 // socket nor a refusal, because it is too late for a response.
 func (srv *Server) hijack(w http.ResponseWriter, s *Session) (*fanout.Socket, *refusal) {
@@ -352,6 +344,14 @@ func parseStreamQuery(r *http.Request, maxChannels int) (streamQuery, error) {
 		q.setOffsets(offsetsOf(q.lastID))
 	}
 	return q, nil
+}
+
+func (q *streamQuery) joins() []actions.Join {
+	joins := make([]actions.Join, len(q.channels))
+	for i, c := range q.channels {
+		joins[i] = actions.Join{Channel: c.name, Presence: c.presence, Data: c.data}
+	}
+	return joins
 }
 
 // setOffsets sets the offsets from an earlier stream's id. Without them, messages may be missing.
