@@ -1,4 +1,4 @@
-# The gateways of the chat. The same file works on Kubernetes.
+# The gateways of the chat. The same file works on Kubernetes, with your backend's address.
 apiVersion: realtime.starling.dev/v1alpha1
 kind: RealtimeCluster
 metadata:
@@ -13,12 +13,32 @@ spec:
           secretRef: {name: chat-jwt, key: key}
     # Your backend's keys for the HTTP API.
     apiKeysSecretRef: {name: chat-api, key: keys}
-    # What signed-in people may do. They can always edit and delete their own messages.
+    # Only a room's members may use it. They can always edit and delete their own messages.
     rules:
       - channels: ["chat:*"]
         allow: [join, publish, presence, typing, history]
+        to: {type: Membership}
+  storage:
+    postgres:
+      urlSecretRef: {name: chat-db, key: uri}
   history:
     rules:
-      - {channels: ["chat:*"], messages: 5000, seconds: 86400, bytes: 4194304}
+      # Keep messages for a year, and show who has seen them.
+      - {channels: ["chat:*"], keep: 8760h, shareReads: true}
+  # The backend approves each message and edit before anybody sees it.
+  checks:
+    url: http://127.0.0.1:3001/starling/checks
+    secretRef: {name: chat-hooks, key: secret}
+    allowPrivateNetworks: true
+    messages: ["chat:*"]
+  # It also learns who has missed a message. In production, wait a few minutes.
+  webhooks:
+    - url: http://127.0.0.1:3001/starling/events
+      secretRef: {name: chat-hooks, key: secret}
+      allowPrivateNetworks: true
+      events: [messages_unread]
+      unreadAfter: 10s
+  rateLimits:
+    perMember: {messagesPerSecond: 10, messageBurst: 100}
   observability:
     logLevel: Warn

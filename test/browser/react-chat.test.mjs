@@ -1,8 +1,11 @@
 // The chat in examples/chat, with its backend and gateways, as `make chat` starts them.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { after, afterEach, before, test } from 'node:test';
+import { WebSocket } from 'ws';
+import { Starling } from '../../client/js/dist/esm/index.js';
 import { PATIENCE_MS, launch, newPage, screenshot, until } from './lib/browser.mjs';
 import { lowContrast, sticksOut } from './lib/layout.mjs';
 import { HOST } from './lib/page.mjs';
@@ -11,6 +14,8 @@ import { Program } from './lib/program.mjs';
 
 const EXAMPLE = new URL('../../examples/chat/', import.meta.url);
 const ORIGIN = `http://${HOST}:5173`;
+const DATA = mkdtempSync(`${tmpdir()}/starling-chat-`);
+const PASSWORD = 'correct horse';
 const PHONE = { viewport: { width: 390, height: 760 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
 
 let browser;
@@ -20,14 +25,16 @@ const pages = [];
 before(async () => {
   browser = await launch();
   program = new Program('node', ['start.mjs'], {
-    cwd: EXAMPLE, env: { ...process.env, HOST },
+    cwd: EXAMPLE, env: { ...process.env, HOST, DATA },
   });
-  const answers = () => fetch(ORIGIN).then(({ ok }) => ok, () => false);
+  const answers = () => (program.exited ? assert.fail('it has exited') : fetch(ORIGIN).then(({ ok }) => ok, () => false));
   await until(answers, Boolean, 'page', 4 * PATIENCE_MS).catch((err) => { throw new Error(`${err.message}\n${program.output}`); });
 });
 after(async () => {
   await browser?.close();
-  assert.deepEqual(await program?.stop(), { code: 0, signal: null }, program?.output);
+  const exited = await program?.stop();
+  rmSync(DATA, { recursive: true, force: true });
+  assert.deepEqual(exited, { code: 0, signal: null }, program?.output);
 });
 afterEach(async () => {
   const problems = pages.flatMap((page) => page.problems);
@@ -35,19 +42,42 @@ afterEach(async () => {
   assert.deepEqual(problems, [], 'the browser reported problems');
 });
 
-/** Signs in with a name and opens a room, which each test has for itself. */
-async function join(name, room, options) {
+/** Calls the backend with a page's session. */
+const call = (page, path, data) => page.request[data ? 'post' : 'get'](`${ORIGIN}/api/${path}`, { data });
+const get = async (...args) => (await call(...args)).json();
+
+/** Opens a page that is signed in, and still empty. */
+async function signIn(name, options) {
   const page = await newPage(browser, options);
   pages.push(page);
   // The gateway's first frame has its name.
   page.on('websocket', (socket) => socket.on('framereceived', ({ payload }) => {
     page.gateway = JSON.parse(payload).payload?.gateway ?? page.gateway;
   }));
-  await page.goto(`${ORIGIN}/#chat:${room}`);
-  await page.getByLabel('Your name').fill(name);
-  await page.getByRole('button', { name: 'Join' }).click();
-  await page.locator('.people li', { hasText: name }).waitFor({ state: 'attached' });
+  page.id = (await get(page, 'session', { name, password: PASSWORD, avatar: name.length })).id;
   return page;
+}
+
+/** Creates a room of the first person, with the others, and returns its channel. */
+async function createRoom(name, owner, ...others) {
+  const channel = await get(owner, 'rooms', { name });
+  for (const { id } of others) assert.ok((await call(owner, 'members', { channel, person: id })).ok());
+  return channel;
+}
+
+async function visit(page, channel) {
+  await page.goto(`${ORIGIN}/#${channel}`);
+  await page.getByText(/[1-9] here/).waitFor();
+}
+
+/** Shows a new room, which each test has for itself, to people. Returns its channel and their pages. */
+async function meet(name, ...names) {
+  const people = [];
+  for (const person of names) people.push(await signIn(...[person].flat()));
+  const channel = await createRoom(name, ...people);
+  for (const page of people) await visit(page, channel);
+  for (const page of people) await page.getByText(`${people.length} here`).waitFor();
+  return [channel, ...people];
 }
 
 async function say(page, text) {
@@ -56,18 +86,37 @@ async function say(page, text) {
 }
 
 /** Publishes as a backend. */
-async function publish(room, message) {
+async function publish(channel, message) {
   const key = readFileSync(new URL('secrets/chat-api/keys', EXAMPLE), 'utf8').trim().split(' ')[1];
-  const { ok } = await fetch(`http://${HOST}:8080/v1/channels/chat:${room}/publish`, {
+  const response = await fetch(`http://${HOST}:8080/v1/channels/${channel}/publish`, {
     method: 'POST', headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' },
     body: JSON.stringify({ type: 'message', ...message }),
   });
-  assert.ok(ok);
+  assert.ok(response.ok);
+  return (await response.json()).mid;
 }
 
 const field = (page) => page.getByLabel('Message', { exact: true });
-const texts = (page) => page.locator('.message .text').allTextContents();
-const people = (page) => page.locator('.people li').allTextContents();
+const texts = (page) => page.locator('main .message .text').allTextContents();
+const message = (page, text) => page.locator('main .message', { hasText: text });
+const link = (page, name) => page.getByRole('navigation').getByRole('link', { name });
+const button = (within, name) => within.getByRole('button', { name, exact: true });
+
+async function open(page, name) {
+  await link(page, name).click();
+  await page.getByRole('heading', { name }).waitFor();
+}
+
+/** Presses one of a message's buttons. */
+async function act(row, label) {
+  await row.hover();
+  await row.getByLabel(label, { exact: true }).click();
+}
+
+async function looksGood(page, name) {
+  await screenshot(page, `react-chat-${name}`, { animations: 'disabled' });
+  assert.deepEqual([await sticksOut(page, 'aside'), await page.evaluate(lowContrast)], [[], []], name);
+}
 
 /** Waits until all pages show exactly these messages. */
 async function all(shown, expected) {
@@ -78,19 +127,16 @@ async function all(shown, expected) {
 
 /** Opens the editor of a message, and writes another text. */
 async function edit(page, from, to) {
-  const message = page.locator('.message', { hasText: from });
-  await message.hover();
-  await message.getByRole('button', { name: 'Edit' }).click();
+  await act(message(page, from), 'Edit');
   await page.getByLabel('Edit the message').fill(to);
   await page.getByLabel('Edit the message').press('Enter');
 }
 
 test('two people chat, edit and delete', async () => {
-  const [ada, ben] = [await join('Ada', 'general'), await join('Ben', 'general')];
-  await until(() => people(ada), (list) => list.join() === 'Ada,Ben', 'both people');
-  await ben.getByLabel('Message', { exact: true }).pressSequentially('Hello');
+  const [, ada, ben] = await meet('Basics', 'Ada', 'Ben');
+  await field(ben).pressSequentially('Hello');
   await ada.getByText('Ben is typing').waitFor();
-  await ben.getByLabel('Message', { exact: true }).press('Enter');
+  await field(ben).press('Enter');
   await all([ada, ben], ['Hello']);
   await say(ada, 'Two\nlines');
   await all([ada, ben], ['Hello', 'Two\nlines']);
@@ -98,151 +144,358 @@ test('two people chat, edit and delete', async () => {
   await edit(ada, 'Two', 'One line');
   await all([ada, ben], ['Hello', 'One line (edited)']);
   ben.on('dialog', (dialog) => dialog.accept());
-  await ben.locator('.message', { hasText: 'Hello' }).hover();
-  await ben.getByRole('button', { name: 'Delete' }).click();
+  await act(message(ben, 'Hello'), 'Delete');
   await all([ada, ben], ['This message was deleted.', 'One line (edited)']);
 });
 
-test('unread messages are counted until they are seen', async () => {
-  const [ada, ben] = [await join('Ada', 'general'), await join('Ben', 'music')];
-  const badge = ada.getByRole('link', { name: 'Music' }).locator('.badge');
-  const open = (name) => ada.getByRole('link', { name }).click();
-  await say(ben, 'One');
-  await badge.getByText('1').waitFor();
-  await open('Music');
-  await ada.getByText('One').waitFor();
-  await open('General');
-  await badge.waitFor({ state: 'detached' });
-  await say(ben, 'Two');
-  await badge.getByText('1').waitFor();
-  await open('Music');
-  await ada.locator('.unread + .message', { hasText: 'Two' }).waitFor();
+test('three people: a private room appears with an invitation, and disappears with a removal', async () => {
+  const [ada, ben, cleo] = [await signIn('Ada'), await signIn('Ben'), await signIn('Cleo')];
+  for (const page of [ada, ben, cleo]) await visit(page, 'chat:general');
+  await button(ada, 'New chat').click();
+  await ada.getByLabel('Name of the room').fill('Surprise');
+  await looksGood(ada, 'new');
+  await button(ada, 'Create').click();
+  await ada.getByRole('heading', { name: 'Surprise' }).waitFor();
+  await say(ada, 'A party');
+  await cleo.goto(ada.url());
+  await cleo.getByText('This room is private').waitFor();
+
+  await button(ada, 'Invite').click();
+  const change = (name, action) => button(ada.getByRole('dialog').locator('li', { hasText: name }), action).click();
+  await change('Ben', 'Invite');
+  await open(ben, 'Surprise');
+  await all([ben], ['A party']);
+  await change('Cleo', 'Invite');
+  await all([cleo], ['A party']);
+  await ben.getByText('3 here').waitFor();
+  await looksGood(ada, 'members');
+  await change('Cleo', 'Remove');
+  await cleo.getByText('This room is private').waitFor();
+  await link(cleo, 'Surprise').waitFor({ state: 'detached' });
+  await ben.locator('.notice', { hasText: /Ada. removed .Cleo/ }).waitFor();
+  await ben.getByTitle('Members').click();
+  await button(ben, 'Leave').click();
+  await ben.getByRole('heading', { name: 'General' }).waitFor();
+  await link(ben, 'Surprise').waitFor({ state: 'detached' });
 });
 
-test('a gateway is killed: nobody leaves, and every message arrives', async () => {
-  const [ada, ben] = [await join('Ada', 'design'), await join('Ben', 'design')];
-  await until(() => people(ben), (list) => list.join() === 'Ada,Ben', 'both people');
+test('a direct message is counted in the sidebar and mailed, until it is seen', async () => {
+  const [ben, dan] = [await signIn('Ben'), await signIn('Dan')];
+  for (const page of [ben, dan]) await visit(page, 'chat:general');
+  await button(ben, 'New chat').click();
+  await button(ben, 'Dan').click();
+  await ben.getByRole('heading', { name: 'Dan' }).waitFor();
+  await say(ben, 'One');
+  const entry = link(dan, /^Ben/);
+  await entry.getByLabel('1 unread').waitFor();
+  assert.match(await entry.textContent(), /One/);
+  assert.deepEqual([await dan.title(), await ben.getByText('1 here').count()], ['(1) Starling chat', 1]);
+  const mail = () => program.output.match(/E-mail to Dan: you have missed "One" (\S+)/)?.[1];
+  await dan.goto(ORIGIN + await until(mail, Boolean, 'the e-mail', 2 * PATIENCE_MS));
+  await ben.getByText('Seen by Dan').waitFor();
+  await open(dan, 'General');
+  await entry.locator('.badge').waitFor({ state: 'detached' });
+  await say(ben, 'Two');
+  await entry.getByLabel('1 unread').waitFor();
+  assert.equal(await ben.getByText('Seen by').count(), 0);
+  await entry.click();
+  await dan.locator('.unread + .message', { hasText: 'Two' }).waitFor();
+});
+
+test('reactions and replies belong to their message, also after a reload, and can be searched', async () => {
+  const [channel, ada, ben, cleo] = await meet('Lunch', 'Ada', ['Ben', { colorScheme: 'dark' }], 'Cleo');
+  await say(ada, 'Pizza at noon?');
+  for (const page of [ben, cleo]) {
+    await act(message(page, 'Pizza'), 'React');
+    await button(page, '👍').click();
+  }
+  await button(ada, '👍 2').waitFor();
+  await button(cleo, '👍 2').click();
+  await button(ada, '👍 1').waitFor();
+  await ada.getByText(/Seen by (Ben and Cleo|Cleo and Ben)/).waitFor();
+  await open(cleo, 'General');
+
+  await act(message(ben, 'Pizza'), 'Reply in a thread');
+  await ben.getByLabel('Reply', { exact: true }).fill('With anchovies');
+  await ben.getByLabel('Reply', { exact: true }).press('Enter');
+  await ada.getByRole('link', { name: '1 reply' }).click();
+  await act(ada.locator('.thread .message', { hasText: 'anchovies' }), 'React');
+  await button(ada, '👀').click();
+  await ben.reload();
+  await button(ben.locator('.thread'), '👀 1').waitFor();
+  assert.equal(await button(ben.locator('main'), '👍 1').getAttribute('aria-pressed'), 'true');
+  await all([ada, ben], ['Pizza at noon?']);
+  for (const [page, name] of [[ada, 'thread'], [ben, 'thread-dark']]) await looksGood(page, name);
+  assert.match(await link(cleo, 'Lunch').textContent(), /Pizza at noon\?$/, 'they are neither unread nor the last message');
+
+  await button(cleo, 'Search').click();
+  await cleo.getByLabel('Words to search for').fill('Anchovies');
+  await cleo.locator('.results a').waitFor();
+  await looksGood(cleo, 'search');
+  await cleo.locator('.results a').click();
+  await cleo.locator('.thread [data-target=true]', { hasText: 'With anchovies' }).waitFor();
+  assert.ok(cleo.url().includes(channel));
+});
+
+test('the word filter refuses messages and edits, and says why', async () => {
+  const [, ada, ben] = await meet('Manners', 'Ada', 'Ben');
+  await say(ada, 'What the he\u200bck');
+  await ada.getByText('Not sent: Please mind your language.').waitFor();
+  await looksGood(ada, 'rejected');
+  await button(ada, 'Edit').click();
+  await ada.getByLabel('Edit the message').fill('What a surprise');
+  await button(ada, 'Save').click();
+  await all([ada, ben], ['What a surprise']);
+  await edit(ada, 'surprise', 'Darn');
+  await ada.getByText('Not changed: Please mind your language.').waitFor();
+  await all([ada, ben], ['What a surprise']);
+});
+
+test('a modified client gains nothing', async (t) => {
+  const [ada, ben, eve, nobody] = [await signIn('Ada'), await signIn('Ben'), await signIn('Eve'), await newPage(browser)];
+  pages.push(nobody);
+  const [secret, shared] = [await createRoom('Secret', ada, ben), await createRoom('Shared', ada, ben, eve)];
+  const [direct, own] = [await get(ada, 'direct', { person: ben.id }), await get(eve, 'direct', { person: ada.id })];
+  const mid = await publish(shared, { from: ada.id, payload: { text: 'Mine' } });
+  await publish(secret, { payload: { text: 'The treasure' } });
+
+  for (const [channel, person, remove] of [
+    [secret, eve], [direct, eve], [own, ben], [shared, ben, true], [secret, ben, true], ['chat:general', ada, true],
+  ]) {
+    assert.equal((await call(eve, 'members', { channel, person: person.id, remove })).status(), 403, channel);
+  }
+  await until(() => get(ben, 'search?q=treasure'), (found) => found.length === 1, "a member's search");
+  assert.deepEqual([await get(eve, 'search?q=treasure'), await get(eve, 'search?q=%00&q=a')], [[], []]);
+  assert.ok(!JSON.stringify(await get(eve, 'directory')).includes('Secret'));
+  assert.deepEqual(await get(nobody, 'directory'), { people: [], rooms: [] });
+  assert.equal((await call(nobody, 'session', { name: 'A\u200bDA', password: 'only a guess' })).status(), 403);
+  for (const path of ['token', 'search?q=treasure']) assert.equal((await call(nobody, path)).status(), 401);
+  for (const path of ['checks', 'events']) {
+    assert.equal((await fetch(`http://${HOST}:3001/starling/${path}`, { method: 'POST', body: '{}' })).status, 401);
+  }
+
+  const client = new Starling(`ws://${HOST}:8080/ws`, { WebSocket, token: await get(eve, 'token') });
+  client.on('error', () => {});
+  t.after(() => client.close());
+  for (const name of [secret, direct, 'elsewhere']) {
+    await assert.rejects(client.channel(name).join(), { code: 'forbidden' });
+    await assert.rejects(client.channel(name).memberships(), { code: 'forbidden' });
+  }
+  const room = client.channel(shared);
+  await room.join({ data: { name: 'Ada' } });
+  for (const [type, payload, options] of [
+    ['notice', { text: 'Ada left' }], ['message', { text: 'darn' }, { store: false }], ['message', { text: 'x'.repeat(4_001) }],
+    ['message', { text: 'fine', hidden: 'darn' }], ['reaction', { text: 'darn' }, { about: mid }], ['reaction', { text: '👍' }],
+    ...ODD.map((odd) => ['message', odd]),
+  ]) {
+    await assert.rejects(room.publish(type, payload, options), { code: 'rejected' }, JSON.stringify(payload).slice(0, 80));
+  }
+  await assert.rejects(room.edit(mid, { text: 'Yours' }), { code: 'forbidden' });
+  await assert.rejects(room.delete(mid), { code: 'forbidden' });
+  for (const _ of [1, 2, 3]) await room.publish('reaction', { text: '👍' }, { about: mid });
+  await visit(ben, shared);
+  await button(ben, '👍 1').waitFor();
+  room.typing.start(60_000);
+  await ben.getByText('Eve is typing').waitFor();
+});
+
+test('a gateway is killed: nobody leaves, every message arrives, and the sidebar stays live', async () => {
+  const [, ada, ben, cleo] = await meet('Crash', 'Ada', 'Ben', 'Cleo');
+  const other = await createRoom('Aftermath', ada);
   await ben.evaluate(() => {
     globalThis.changes = 0;
     new MutationObserver((list) => { globalThis.changes += list.length; })
-      .observe(document.querySelector('.people ul'), { childList: true });
+      .observe(document.querySelector('.here'), { childList: true, characterData: true, subtree: true });
   });
   const killed = ada.gateway;
   const pid = [...program.output.matchAll(new RegExp(`${killed} started, pid (\\d+)`, 'g'))].at(-1)[1];
   process.kill(Number(pid), 'SIGKILL');
   await say(ben, 'Are you there?');
-  await all([ada, ben], ['Are you there?']);
+  await all([ada, ben, cleo], ['Are you there?']);
   await say(ada, 'Yes');
-  await all([ada, ben], ['Are you there?', 'Yes']);
-  assert.equal(await ben.evaluate(() => globalThis.changes), 0, 'the list of people must not change');
+  await all([ada, ben, cleo], ['Are you there?', 'Yes']);
+  await ada.getByText(/Seen by \w+ and \w+/).waitFor();
+  await publish(other, { payload: { text: 'All is well' } });
+  await link(ada, 'Aftermath').getByLabel('1 unread').waitFor();
+  assert.equal(await ben.evaluate(() => globalThis.changes), 0, 'the people in the room must not change');
 });
 
-test('older messages load while scrolling, and the others stay in place', async () => {
-  for (let i = 1; i <= 220; i += 1) await publish('design', { payload: { text: `Message ${i}.` } });
-  const page = await join('Ada', 'design');
-  await page.getByText('Message 220.').waitFor();
-  assert.ok(await inView(page.getByText('Message 220.')));
-  // From near the top, and from the very top.
-  for (const [first, scroll] of [[171, 'near'], [121, 'top'], [71, 'top']]) {
-    const message = page.getByText(`Message ${first + 3}.`);
-    const before = await message.evaluate((node, to) => {
+test('older and newer messages load while scrolling, and the others stay in place', async () => {
+  const page = await signIn('Ada');
+  const channel = await createRoom('Long', page);
+  const mids = [];
+  for (let i = 1; i <= 220; i += 1) mids[i] = await publish(channel, { payload: { text: `Message ${i}.` } });
+  const numbered = (n) => page.locator('main').getByText(`Message ${n}.`);
+  /** Scrolls, waits for another message, and checks that message n is where it was. */
+  const staysInPlace = async (n, to, next) => {
+    const before = await numbered(n).evaluate((node, where) => {
       const frame = node.closest('.messages');
-      frame.scrollTop = frame.clientHeight - frame.scrollHeight + (to === 'near' ? 100 : 0);
+      const top = frame.clientHeight - frame.scrollHeight;
+      frame.scrollTop = { near: top + 100, top, end: 0 }[where];
       return node.getBoundingClientRect().top;
-    }, scroll);
-    await page.getByText(`Message ${first - 50}.`).waitFor({ state: 'attached' });
-    const after = await message.evaluate((node) => node.getBoundingClientRect().top);
-    assert.ok(Math.abs(after - before) < 5, `the message moved from ${before} to ${after}`);
-  }
+    }, to);
+    await numbered(next).waitFor({ state: 'attached' });
+    const after = await numbered(n).evaluate((node) => node.getBoundingClientRect().top);
+    assert.ok(Math.abs(after - before) < 5, `message ${n} moved from ${before} to ${after}`);
+  };
+  await visit(page, channel);
+  await numbered(220).waitFor();
+  assert.ok(await inView(numbered(220)));
+  for (const [first, to] of [[171, 'near'], [121, 'top'], [71, 'top']]) await staysInPlace(first + 3, to, first - 50);
   await say(page, 'About that one');
-  await until(() => inView(page.getByText('About that one')), Boolean, 'the own message in view');
+  await until(() => inView(message(page, 'About that one')), Boolean, 'the own message in view');
+
+  await page.goto(`${ORIGIN}/#${channel}?message=${mids[60]}`);
+  await page.locator('[data-target=true]', { hasText: 'Message 60.' }).waitFor();
+  assert.deepEqual([await inView(numbered(60)), await numbered(100).count()], [true, 0]);
+  await looksGood(page, 'link');
+  for (const last of [84, 134]) await staysInPlace(last - 3, 'end', last + 50);
+  assert.equal(await numbered(220).count(), 0);
+  await page.getByRole('link', { name: 'Latest messages' }).click();
+  await until(() => inView(message(page, 'About that one')), Boolean, 'the latest message in view');
+  await page.goBack();
+  await numbered(60).waitFor();
+  await say(page, 'From the past');
+  await numbered(220).waitFor();
+  await until(() => inView(message(page, 'From the past')), Boolean, 'the own message in view');
 });
 
-test('a phone: the rooms are behind a button, and a reload keeps everything', async () => {
-  const page = await join('Ada', 'music', { ...PHONE, colorScheme: 'dark' });
-  await say(page, 'A long word: '.padEnd(200, 'x'));
+test('a phone: the rooms are behind a button, a thread fills the screen, and a reload keeps everything', async () => {
+  const [, page] = await meet('Pocket', ['Ada', { ...PHONE, colorScheme: 'dark' }]);
+  const long = 'A long word: '.padEnd(200, 'x');
+  await say(page, long);
+  await page.locator('.message[data-status=sent]').waitFor();
   await page.reload();
-  await all([page], ['One', 'Two', 'A long word: '.padEnd(200, 'x')]);
-  await screenshot(page, 'react-chat-phone');
-  assert.deepEqual(await sticksOut(page, 'aside'), []);
-  assert.deepEqual(await page.evaluate(lowContrast), []);
-  await page.getByRole('button', { name: 'Rooms' }).click();
-  await page.getByRole('link', { name: 'General' }).click();
-  await page.getByRole('heading', { name: 'General' }).waitFor();
+  await all([page], [long]);
+  await message(page, long).tap();
+  await looksGood(page, 'phone');
+  await page.getByLabel('Reply in a thread').tap();
+  await page.getByLabel('Reply', { exact: true }).fill('Short');
+  await button(page, 'Send').tap();
+  await page.locator('.thread .message[data-status=sent]', { hasText: 'Short' }).waitFor();
+  await looksGood(page, 'phone-thread');
+  await button(page, 'Close the thread').tap();
+  await button(page, 'Rooms').tap();
+  await looksGood(page, 'phone-rooms');
+  await open(page, 'General');
 });
 
-test('an edit while offline is shown at once, and sent later', async () => {
-  const [ada, ben] = [await join('Ada', 'music'), await join('Ben', 'music')];
+test('a keyboard reaches messages, reactions, threads and dialogs, and keeps its place', async () => {
+  const [, page] = await meet('Keys', 'Ada');
+  const press = async (...keys) => { for (const key of keys) await page.keyboard.press(key); };
+  const focused = (selector) => page.locator(`${selector}:focus`).waitFor();
+  for (const text of ['First', 'Second']) {
+    await page.keyboard.type(`${text}\n`);
+    await page.locator('.message[data-status=sent]', { hasText: text }).waitFor();
+  }
+  await press('Shift+Tab', 'ArrowUp', 'Tab', 'Enter', 'Tab', 'Enter');
+  await button(message(page, 'First'), '👍 1').waitFor();
+  await press('Tab', 'Tab', 'Tab', 'Enter');
+  await focused('.thread textarea');
+  await page.keyboard.type('A reply\n');
+  await page.getByRole('link', { name: '1 reply' }).waitFor();
+  await press('Escape');
+  await focused('.message:has-text("First")');
+  await press('Shift+Tab', 'Enter');
+  await page.getByRole('dialog', { name: 'Members' }).waitFor();
+  await press('Escape');
+  await focused('.here');
+});
+
+test('a phone without network: what it writes is shown at once, and it catches up later', async () => {
+  const [, ada, ben] = await meet('Tunnel', ['Ada', PHONE], 'Ben');
+  const other = await createRoom('Meanwhile', ben, ada);
   await say(ada, 'helo');
-  await ben.getByText('helo').waitFor();
+  await message(ben, 'helo').waitFor();
   await ada.context().setOffline(true);
   await ada.getByText('You are offline').waitFor();
+  await message(ada, 'helo').tap();
   await edit(ada, 'helo', 'hello');
-  await ada.getByText('hello').waitFor();
-  assert.equal(await ben.getByText('hello').count(), 0);
+  await say(ada, 'In a tunnel');
+  await say(ben, 'Where are you?');
+  await publish(other, { payload: { text: 'You have missed this' } });
+  await all([ada], ['hello', 'In a tunnel']);
+  await all([ben], ['helo', 'Where are you?']);
+  await looksGood(ada, 'offline');
   await ada.context().setOffline(false);
-  await ben.getByText('hello (edited)').waitFor();
+  await all([ada, ben], ['hello (edited)', 'Where are you?', 'In a tunnel']);
+  await button(ada, 'Rooms').tap();
+  await link(ada, /Meanwhile.*You have missed this/).waitFor();
 });
 
-test('a message that is written offline is sent from another room, and drafts stay', async () => {
-  const [ada, ben] = [await join('Ada', 'general'), await join('Ben', 'general')];
-  const open = async (name) => {
-    await ada.getByRole('link', { name }).click();
-    await ada.getByRole('heading', { name }).waitFor();
-  };
+test('a message that is written offline is sent from another room, or after a reload, and drafts stay', async () => {
+  const [, ada, ben] = await meet('Later', 'Ada', 'Ben');
+  await link(ada, 'General').waitFor();
   await ada.context().setOffline(true);
   await ada.getByText('You are offline').waitFor();
   await say(ada, 'See you');
   await field(ada).fill('東京');
   await confirmLikeSafari(field(ada));
-  await open('Music');
+  await open(ada, 'General');
   assert.equal(await field(ada).inputValue(), '');
-  await open('General');
+  await open(ada, 'Later');
   await ada.locator('.message[data-status=sending]', { hasText: 'See you' }).waitFor();
-  await open('Music');
+  await open(ada, 'General');
   await ada.context().setOffline(false);
-  await ben.getByText('See you').waitFor();
-  await open('General');
+  await message(ben, 'See you').waitFor();
+  await open(ada, 'Later');
   await ada.reload();
   assert.equal(await field(ada).inputValue(), '東京');
 
-  await ada.locator('.message', { hasText: 'See you' }).hover();
-  await ada.locator('.message', { hasText: 'See you' }).getByRole('button', { name: 'Edit' }).click();
+  await act(message(ada, 'See you'), 'Edit');
   for (const key of ['Enter', 'Escape']) await confirmLikeSafari(ada.getByLabel('Edit the message'), key);
   assert.equal(await ada.getByLabel('Edit the message').inputValue(), 'See you');
+
+  await ada.evaluate(() => { WebSocket.prototype.send = () => {}; });
+  await say(ada, 'Not lost');
+  await ada.reload();
+  await all([ada, ben], ['See you', 'Not lost']);
 });
 
 test('no payload breaks the page', async () => {
-  const page = await join('Ada', 'general');
-  for (const payload of ODD) for (const type of ['message', 'other']) await publish('general', { type, payload, from: 'eve' });
-  await publish('general', { payload: { text: 'Still here' } });
-  await page.getByText('Still here').waitFor();
+  const [channel, page] = await meet('Odd', 'Ada');
+  const about = await publish(channel, { payload: { text: 'The first' } });
+  for (const payload of ODD) {
+    const info = payload?.name ? payload : undefined;
+    for (const type of ['message', 'notice', 'other']) await publish(channel, { type, payload, from: 'eve', info });
+    for (const type of ['message', 'reaction']) await publish(channel, { type, payload, from: 'eve', about });
+  }
+  await link(page, /Odd.*Someone/).waitFor();
+  await publish(channel, { payload: { text: 'Still here' } });
+  await message(page, 'Still here').waitFor();
+  await page.goto(`${ORIGIN}/#${channel}?thread=${about}&message=unknown`);
   await page.reload();
-  await page.getByText('Still here').waitFor();
+  await message(page, 'Still here').waitFor();
+  await page.locator('.thread').getByText('a reply').waitFor();
 });
 
 test('people sign in with their names, in any script, and get tokens that can be renewed', async () => {
-  const page = await newPage(browser);
-  pages.push(page);
-  const signIn = (name) => page.request.post(`${ORIGIN}/api/session`, { data: { name, avatar: 2 } });
-  for (const name of ['', ' ', '\u200b', 'a\0', 'x'.repeat(101), 7]) assert.equal((await signIn(name)).status(), 400, `${name}`);
+  const page = await signIn('Ada');
+  const signUp = (name) => call(page, 'session', { name, password: PASSWORD, avatar: 2 });
+  for (const name of ['', ' ', '\u200b', 'a\x01', 'x'.repeat(101), 7]) assert.equal((await signUp(name)).status(), 400, `${name}`);
   for (const [name, text] of [['漢'.repeat(100), 'The longest name.'], ...PEOPLE]) {
-    assert.equal((await (await signIn(` ${name} `)).json()).name, name);
+    assert.equal((await (await signUp(` ${name} `)).json()).name, name);
     await page.goto('about:blank');
-    await page.goto(`${ORIGIN}/#chat:music`);
+    await page.goto(ORIGIN);
     await say(page, text);
     await page.locator('.message[data-status=sent]', { hasText: name }).waitFor();
   }
-  const token = await (await page.request.get(`${ORIGIN}/api/token`)).text();
+  const token = await get(page, 'token');
   assert.equal(typeof JSON.parse(Buffer.from(token.split('.')[1], 'base64url')).iat, 'number');
   await field(page).fill('שלום!');
-  for (const node of [field(page), page.getByText('مرحبا')]) {
+  for (const node of [field(page), page.locator('main').getByText('مرحبا')]) {
     assert.equal(await node.evaluate((shown) => getComputedStyle(shown).direction), 'rtl');
   }
-  for (const width of [1180, 390]) {
+  for (const width of [390, 1180]) {
     await page.setViewportSize({ width, height: 760 });
-    await page.getByText('A long name').hover();
-    await screenshot(page, `react-chat-scripts-${width}`, { animations: 'disabled' });
-    assert.deepEqual(await sticksOut(page, 'aside'), []);
+    await message(page, 'A long name').hover();
+    await looksGood(page, `scripts-${width}`);
   }
+  await button(page, 'Sign out').click();
+  await page.getByLabel('Your name').fill('Ada');
+  await page.getByLabel('Password').fill('another one');
+  await button(page, 'Join').click();
+  await page.getByText('This name is taken').waitFor();
+  await looksGood(page, 'sign-in');
+  page.problems = page.problems.filter((text) => !text.includes('status of 403'));
 });

@@ -40,4 +40,13 @@ case " $* " in
     npm_install ../../examples/chat
     ;;
 esac
+case " $* " in
+  *quickstart*)
+    # Without it, the guide's page in Vue is tested with its backend in Node.
+    if command -v micromamba >/dev/null; then
+      PYTHON=$(bash -c '. ../../hack/lib.sh && python_tools')/python
+      export PYTHON
+    fi
+    ;;
+esac
 node_test --test-concurrency=2 "$@"

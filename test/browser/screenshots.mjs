@@ -2,7 +2,7 @@
 //
 //   test/browser/run.sh units.test.mjs   # installs the dependencies
 //
-// Of the chat, while `make chat` runs in another terminal, without earlier messages:
+// Of the chat, while `DATA=$(mktemp -d) make chat` runs in another terminal:
 //
 //   node test/browser/screenshots.mjs chat
 //
@@ -16,8 +16,8 @@ import { launch, newPage } from './lib/browser.mjs';
 
 const [what, origin = 'http://127.0.0.1:5173', admin, minutes = '10'] = process.argv.slice(2);
 const IMAGES = new URL('../../docs/images/', import.meta.url).pathname;
-const DESKTOP = { width: 860, height: 560 };
-const PHONE = { width: 290, height: 560 };
+const DESKTOP = { width: 980, height: 640 };
+const PHONE = { width: 320, height: 640 };
 const NAMES = ['Amara', 'Ben', 'Chiara', 'Dmitri', 'Elif', 'Femi', 'Hana', 'Ines', 'Jonas', 'Kofi', 'Lena', 'Mateo',
   'Noor',
   'Oskar', 'Priya', 'Rosa'];
@@ -52,31 +52,56 @@ async function publishConstantly({ names, sizes }) {
 
 /** Takes a screenshot of the chat on a desktop and on a phone, side by side. */
 async function chat(browser) {
+  const call = async (page, path, data) => (await page.request.post(`${origin}/api/${path}`, { data })).json();
   const pages = {};
-  for (const [i, name] of ['Ada', 'Edsger', 'Grace'].entries()) {
-    const page = await newPage(browser, { viewport: name === 'Grace' ? PHONE : DESKTOP, deviceScaleFactor: 2 });
-    await page.goto(origin);
-    await page.getByLabel('Your name').fill(name);
-    await page.getByLabel(`Picture ${[2, 4, 5][i]}`).check({ force: true });
-    await page.getByRole('button', { name: 'Join' }).click();
-    await page.getByRole('heading', { name: 'General' }).waitFor();
-    pages[name] = page;
+  for (const [name, avatar] of [['Ada', 2], ['Edsger', 4], ['Grace', 5]]) {
+    pages[name] = await newPage(browser, { viewport: name === 'Grace' ? PHONE : DESKTOP, deviceScaleFactor: 2 });
+    pages[name].id = (await call(pages[name], 'session', { name, avatar, password: 'screenshot' })).id;
   }
   const { Ada, Edsger, Grace } = pages;
-  const say = async (page, text) => {
-    await page.getByLabel('Message', { exact: true }).fill(text);
-    await page.getByLabel('Message', { exact: true }).press('Enter');
-    for (const other of Object.values(pages)) await other.locator('.message', { hasText: text }).waitFor();
+  const show = async (page, channel) => {
+    await page.goto('about:blank');
+    await page.goto(`${origin}/#${channel}`);
   };
-  for (const [name, text] of TALK) await say(pages[name], text);
-  await Edsger.goto(`${origin}/#chat:design`);
-  for (const text of ['New avatars!', 'Do you like them?']) {
-    await Edsger.getByRole('heading', { name: 'Design' }).waitFor();
-    await Edsger.getByLabel('Message', { exact: true }).fill(text);
-    await Edsger.getByLabel('Message', { exact: true }).press('Enter');
+  const say = async (page, text, label = 'Message') => {
+    await page.getByLabel(label, { exact: true }).fill(text);
+    await page.getByLabel(label, { exact: true }).press('Enter');
+    await page.locator('.message[data-status=sent]', { hasText: text }).waitFor();
+  };
+  const act = async (page, text, label) => {
+    const message = page.locator('main .message', { hasText: text });
+    await message.hover();
+    await message.getByLabel(label, { exact: true }).click();
+  };
+  const [design, launchRoom] = [await call(Edsger, 'rooms', { name: 'Design' }), await call(Ada, 'rooms', { name: 'Launch' })];
+  await call(Edsger, 'members', { channel: design, person: Ada.id });
+  for (const { id } of [Edsger, Grace]) await call(Ada, 'members', { channel: launchRoom, person: id });
+  for (const [page, channel, text] of [
+    [Ada, 'chat:general', 'Lunch is at noon.'],
+    [Edsger, design, 'Do you like the new icons?'],
+    [Grace, await call(Grace, 'direct', { person: Ada.id }), 'Got a minute later?'],
+  ]) {
+    await show(page, channel);
+    await say(page, text);
   }
-  await Ada.locator('.badge', { hasText: '2' }).waitFor();
-  await Grace.getByLabel('Message', { exact: true }).pressSequentially('Welcome back');
+  for (const page of [Ada, Edsger, Grace]) await show(page, launchRoom);
+  for (const [name, text] of TALK) await say(pages[name], text);
+  for (const [page, text, emoji] of [[Ada, 'Halfway', '🎉'], [Edsger, 'Halfway', '🎉'], [Edsger, 'Nothing', '🙏']]) {
+    await act(page, text, 'React');
+    await page.locator('.actions').getByRole('button', { name: emoji }).click();
+  }
+  await act(Grace, 'never saw', 'Reply in a thread');
+  await say(Grace, 'Neither did anybody else.', 'Reply');
+  await act(Edsger, 'never saw', 'Reply in a thread');
+  await say(Edsger, 'How long did it take?', 'Reply');
+  await say(Grace, 'I did not even notice it.', 'Reply');
+  await Ada.getByText('3 replies').waitFor();
+  await Ada.getByText('Seen by Edsger').waitFor();
+  await Ada.getByLabel('Message', { exact: true }).focus();
+  for (const page of [Ada, Grace]) await page.mouse.move(0, 0);
+  await Edsger.getByLabel('Message', { exact: true }).pressSequentially('Thanks');
+  await Edsger.evaluate(() => setInterval(() => document.querySelector('main textarea')
+    .dispatchEvent(new Event('input', { bubbles: true })), 1_000));
   await Ada.getByText('is typing').waitFor();
 
   const both = await newPage(browser, {

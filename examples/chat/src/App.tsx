@@ -1,50 +1,64 @@
-import { useStatus } from "@starling/client/react";
-import { useEffect, useState } from "react";
-import { me, rooms, starling } from "./chat";
-import { People } from "./People";
+import { useInbox, useStatus } from "@starling/client/react";
+import { useEffect, useRef, useState } from "react";
+import { api, starling } from "./chat";
+import type { Person } from "./directory";
+import type { Chat } from "./events";
+import { NewChat } from "./NewChat";
+import { Avatar, Icon, IconButton } from "./parts";
+import { usePlace } from "./place";
 import { Room } from "./Room";
 import { Rooms } from "./Rooms";
+import { Search } from "./Search";
 
-export function App() {
-  const room = useOpenRoom();
+export function App({ me }: { me: Person }) {
+  const place = usePlace();
+  const inbox = useInbox<Chat>();
   const { phase } = useStatus();
   // On a phone, the rooms are behind a button.
   const [menu, setMenu] = useState(false);
-  useEffect(() => setMenu(false), [room]);
+  const [dialog, setDialog] = useState<"search" | "new">();
+  const aside = useRef<HTMLElement>(null);
 
-  async function signOut() {
-    await starling.close();
-    sessionStorage.clear(); // the drafts
-    await fetch("/api/session", { method: "DELETE" });
-    location.reload();
+  useEffect(() => {
+    if (menu) aside.current?.querySelector<HTMLElement>("[aria-current], button")?.focus();
+  }, [menu]);
+
+  function close() {
+    setMenu(false);
+    setDialog(undefined);
   }
 
+  async function signOut() {
+    await api("session", undefined, "DELETE");
+    await starling.close();
+    sessionStorage.clear(); // drafts and unsent messages
+    location.replace("/");
+  }
+
+  const unread = inbox.entries.filter((entry) => entry.unread > 0 && entry.channel !== place.channel).length;
   return (
     <div className="app" data-menu={menu}>
-      <aside>
-        <h1>Starling chat</h1>
-        <Rooms open={room} />
-        <People channel={room.channel} />
+      <title>{unread > 0 ? `(${unread}) Starling chat` : "Starling chat"}</title>
+      <aside ref={aside} onKeyDown={({ key }) => key === "Escape" && setMenu(false)}>
+        <header>
+          <h1>Starling chat</h1>
+          <IconButton icon="plus" label="New chat" onClick={() => setDialog("new")} />
+        </header>
+        <button className="search" onClick={() => setDialog("search")}><Icon name="search" /> Search</button>
+        <Rooms inbox={inbox} open={place.channel} onOpen={close} />
         <footer>
-          <img className="avatar" src={me?.avatar} alt="" />
-          <span className="name"><bdi>{me?.name}</bdi></span>
-          <button onClick={signOut}>Sign out</button>
+          <Avatar person={me} />
+          <span className="name"><bdi>{me.name}</bdi></span>
+          <IconButton icon="out" label="Sign out" onClick={() => void signOut().catch(alert)} />
         </footer>
       </aside>
-      <button className="backdrop" aria-label="Close the menu" onClick={() => setMenu(false)} />
-      <Room key={room.channel} room={room} onMenu={() => setMenu(true)} />
+      <button className="backdrop" aria-label="Close the menu" onClick={close} />
+      <Room key={place.channel} place={place} isListed={inbox.entries.some(({ channel }) => channel === place.channel)}>
+        <IconButton className="menu" icon="menu" label="Rooms" data-unread={unread > 0} onClick={() => setMenu(true)} />
+      </Room>
+      {dialog === "search" && <Search onClose={close} />}
+      {dialog === "new" && <NewChat onClose={close} />}
       {phase === "waiting" && <p className="offline" role="status">You are offline. Messages are sent later.</p>}
     </div>
   );
-}
-
-/** Returns the room in the page's address, such as /#chat:design. */
-function useOpenRoom() {
-  const [hash, setHash] = useState(location.hash);
-  useEffect(() => {
-    const update = () => setHash(location.hash);
-    addEventListener("hashchange", update);
-    return () => removeEventListener("hashchange", update);
-  }, []);
-  return rooms.find(({ channel }) => hash === `#${channel}`) ?? rooms[0]!;
 }

@@ -1,47 +1,51 @@
-import { useTyping, usePresence } from "@starling/client/react";
+import { type UsedMessages, useTyping } from "@starling/client/react";
 import { type KeyboardEvent, type SyntheticEvent, useEffect, useState } from "react";
-import { profile, type rooms } from "./chat";
+import { me, useDirectory } from "./directory";
+import { type Chat, MAX_TEXT } from "./events";
 import { isComposing } from "./keys";
+import { IconButton, Names } from "./parts";
 
-/** The form to write a message. It shows who else is typing. */
-export function Composer({ room, onSend }: { room: (typeof rooms)[number]; onSend: (text: string) => void }) {
-  const typing = useTyping(room.channel);
+interface Props {
+  channel: string;
+  thread?: string;
+  label: string;
+  placeholder: string;
+  list: UsedMessages<Chat>;
+}
+
+/** The form to write a message. In a room, it shows who else is typing. */
+export function Composer({ channel, thread, label, placeholder, list }: Props) {
+  const typing = useTyping(thread ? null : channel);
+  const { person } = useDirectory(typing.members);
+  const others = typing.members.filter((id) => id !== me?.id).map((id) => person(id));
   // The draft stays while the user is in another room, and after a reload.
-  const [draft, setDraft] = useState(() => sessionStorage.getItem(`draft ${room.channel}`) ?? "");
-  useEffect(() => sessionStorage.setItem(`draft ${room.channel}`, draft), [room.channel, draft]);
+  const name = `draft ${thread ?? channel}`;
+  const [draft, setDraft] = useState(() => sessionStorage.getItem(name) ?? "");
+  useEffect(() => sessionStorage.setItem(name, draft), [name, draft]);
 
   function onKeyDown(event: KeyboardEvent<HTMLTextAreaElement>) {
     if (event.key !== "Enter" || event.shiftKey || isComposing(event)) return;
     event.preventDefault();
-    event.currentTarget.form!.requestSubmit();
+    event.currentTarget.form?.requestSubmit();
   }
 
   function send(event: SyntheticEvent) {
     event.preventDefault();
-    if (draft.trim()) onSend(draft.trim());
+    if (draft.trim()) list.send("message", { text: draft.trim() });
     setDraft("");
   }
 
   return (
     <form className="composer" onSubmit={send}>
-      <Typing channel={room.channel} members={typing.members} />
+      <p className="typing" aria-live="polite">
+        {others.length > 0 && <><Names people={others} /> {others.length > 1 ? "are" : "is"} typing</>}
+      </p>
       <textarea
-        rows={1} dir="auto" placeholder={`Message to ${room.name}`} aria-label="Message" maxLength={4000} autoFocus
+        rows={1} dir="auto" placeholder={placeholder} aria-label={label} maxLength={MAX_TEXT} autoFocus
         value={draft} onChange={({ target }) => setDraft(target.value)} onInput={() => typing.start()}
         onKeyDown={onKeyDown}
       />
-      <button>Send</button>
+      <IconButton type="submit" className="primary" icon="send" label="Send" />
     </form>
-  );
-}
-
-function Typing({ channel, members }: { channel: string; members: readonly string[] }) {
-  const { data } = usePresence(channel);
-  const names = new Intl.ListFormat("en").formatToParts(members.map((id) => profile(id, data.get(id)).name));
-  return (
-    <p className="typing" aria-live="polite">
-      {names.map(({ type, value }, i) => type === "element" ? <bdi key={i}>{value}</bdi> : value)}
-      {members.length > 0 && ` ${members.length > 1 ? "are" : "is"} typing`}
-    </p>
   );
 }

@@ -1,37 +1,41 @@
-import { useState } from "react";
+import { type SyntheticEvent, useState } from "react";
+import { api } from "./chat";
 
 const AVATARS = [1, 2, 3, 4, 5, 6, 7, 8];
+const SUGGESTED = 1 + Math.floor(Math.random() * AVATARS.length);
 
 export function SignIn() {
   const [error, setError] = useState("");
 
-  async function signIn(form: FormData) {
-    const body = JSON.stringify(Object.fromEntries(form));
-    const response = await fetch("/api/session", {
-      method: "POST", headers: { "Content-Type": "application/json" }, body,
-    });
-    if (response.ok) location.reload();
-    else setError(await response.text());
+  function signIn(event: SyntheticEvent<HTMLFormElement>) {
+    event.preventDefault();
+    api("session", Object.fromEntries(new FormData(event.currentTarget)))
+      .then(() => location.reload(), ({ message }: Error) => setError(message));
   }
 
   return (
-    <form className="sign-in" action={signIn}>
+    <form className="sign-in" onSubmit={signIn}>
       <h1>Join the chat</h1>
       <label>
         Your name
-        <input name="name" dir="auto" required maxLength={100} autoComplete="nickname" autoFocus />
+        <input name="name" dir="auto" required maxLength={100} autoComplete="username" autoFocus />
+      </label>
+      <label>
+        Password
+        <input name="password" type="password" required minLength={8} autoComplete="current-password" />
+        <small>If you are new, choose one with 8 characters or more.</small>
       </label>
       <fieldset>
         <legend>Your picture</legend>
         {AVATARS.map((n) => (
           <label key={n}>
-            <input type="radio" name="avatar" value={n} defaultChecked={n === 1} aria-label={`Picture ${n}`} />
+            <input type="radio" name="avatar" value={n} defaultChecked={n === SUGGESTED} aria-label={`Picture ${n}`} />
             <img src={`/avatars/${n}.svg`} alt="" />
           </label>
         ))}
       </fieldset>
       {error && <p role="alert">{error}</p>}
-      <button>Join</button>
+      <button className="primary">Join</button>
     </form>
   );
 }

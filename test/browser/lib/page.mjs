@@ -67,10 +67,9 @@ export class Page {
     return printed;
   }
 
-  /** Starts the next block, or the last one again, which runs until stop. */
-  start({ again = false } = {}) {
-    if (!again) this.#turn++;
-    this.#shell.stdin.write(`{\n${this.#blocks[this.#turn - 1]}} &\n`);
+  /** Starts the next block, or an earlier one again, which runs until stop. */
+  start({ block = this.#turn++ } = {}) {
+    this.#shell.stdin.write(`{\n${this.#blocks[block]}} &\n`);
   }
 
   /** Stops what start has started, like Ctrl-C. */
