@@ -73,8 +73,9 @@ test("it makes every request of the OpenAPI document, with every field", async (
   });
   const [channel, ann] = ["chat:a/b?ü%", "ann/#1"];
   const client = connect(ann);
-  for (const emitter of [client, client.channel(channel)]) emitter.on("error", () => {});
-  await client.channel(channel).join();
+  const room = client.channel(channel);
+  for (const emitter of [client, room]) emitter.on("error", () => {});
+  await room.join();
 
   const { mid } = await api.publish(channel, { type: "message", payload: 1, from: "ben", info: { name: "Ben" } });
   const like = await api.publish(channel, { type: "like", about: mid, exceptMember: "ben", exceptConnection: "c" });
@@ -227,8 +228,9 @@ test("the code in docs/backends.md works", async () => {
 
   const ann = connect("ann", { getToken: () => token });
   await ann.channel("doc:ann").join({ presence: "none" });
-  ann.channel("doc:ben").on("error", () => {});
-  await assert.rejects(ann.channel("doc:ben").join({ presence: "none" }), { code: "forbidden" });
+  const others = ann.channel("doc:ben");
+  others.on("error", () => {});
+  await assert.rejects(others.join({ presence: "none" }), { code: "forbidden" });
   const room = ann.channel("chat:9");
   await room.join();
   await assert.rejects(room.publish("message", { text: "SPAM" }), { code: "rejected", message: "No spam" });
