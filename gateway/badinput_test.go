@@ -32,13 +32,13 @@ func TestBadInputIsAnswered(t *testing.T) {
 			Code: bad, Message: `frame must be a JSON object like {"type": …, "payload": …}`,
 		}},
 		"no type": {`{}`, protocol.Error{
-			Code: bad, Message: "type is missing: must be one of join, leave, publish, edit, delete, typing, update, " +
-				"presence, history, read, unread, ping, auth",
+			Code: bad, Message: "type is missing: must be one of join, leave, publish, edit, delete, stop, typing, " +
+				"update, presence, history, read, unread, inbox, memberships, ping, auth",
 		}},
 		"unknown type": {`{"type":"subscribe"}`, protocol.Error{
 			Code: protocol.CodeUnknownType,
-			Message: `type is "subscribe": must be one of join, leave, publish, edit, delete, typing, update, ` +
-				`presence, history, read, unread, ping, auth`,
+			Message: `type is "subscribe": must be one of join, leave, publish, edit, delete, stop, typing, ` +
+				`update, presence, history, read, unread, inbox, memberships, ping, auth`,
 		}},
 		"bad id": {`{"type":"ping","id":1.5}`, protocol.Error{
 			Code: bad, Request: protocol.Ping,

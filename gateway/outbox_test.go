@@ -176,7 +176,9 @@ func TestOutboxMovesToAnotherServer(t *testing.T) {
 		withoutHistory(cfg, opts)
 		configure(cfg, "storage.postgres.urlSecretRef="+secret(cfg, file))
 	}, "order:42")
-	o.await("SELECT count(*) FROM pg_stat_activity WHERE application_name = 'starling' AND pid <> pg_backend_pid()", "1")
+	// Only one of the three gateways keeps connections: for the outbox, and for changed memberships.
+	o.await(`SELECT count(*) BETWEEN 1 AND 2 FROM pg_stat_activity
+		WHERE application_name = 'starling' AND pid <> pg_backend_pid()`, "t")
 	o.publish("1", "1")
 	o.awaitEmpty()
 
