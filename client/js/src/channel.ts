@@ -188,7 +188,9 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   async history(options: HistoryOptions = {}): Promise<Page<E>> {
     this._emit("starling:history", options.before);
     const page: Page<E> = await this.#request("history", options);
-    for (const message of page.messages) for (const event of [message, ...(message.related ?? [])]) this.#note(event);
+    for (const message of page.messages ?? []) {
+      for (const event of [message, ...(message.related ?? [])]) this.#note(event);
+    }
     return page;
   }
 
