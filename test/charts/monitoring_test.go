@@ -71,7 +71,8 @@ func defined(sources, name string) bool {
 		name = strings.TrimSuffix(name, suffix)
 	}
 	for _, prefix := range []string{
-		"", "starling_archive_", "starling_fanout_", "starling_history_", "starling_mesh_", "starling_",
+		"", "starling_archive_", "starling_fanout_", "starling_history_", "starling_mesh_", "starling_operator_",
+		"starling_",
 	} {
 		if rest, ok := strings.CutPrefix(name, prefix); ok && strings.Contains(sources, `"`+rest+`"`) {
 			return true
