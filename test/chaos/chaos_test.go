@@ -58,6 +58,7 @@ func TestStoredMessagesKeepTheirPromises(t *testing.T) {
 		e.play(next, min(end, c.now()+episodeTime))
 		e.check()
 	}
+	c.checkNotices()
 }
 
 // An episode has its own rooms and members, so that the record stays small in a long run.
@@ -66,6 +67,7 @@ type episode struct {
 	rand     *rand.Rand // for the test's goroutine
 	rooms    []*room
 	members  []*member
+	guests   []*guest
 	erasures []*op
 	answers  []*answer
 	stopping atomic.Bool
@@ -92,6 +94,9 @@ func newEpisode(c *cluster, n int, random *rand.Rand) *episode {
 			m.end(x.publish, reply{MID: fmt.Sprint("old-", x.number)})
 		}
 	}
+	for i := range c.gateways {
+		e.guests = append(e.guests, newGuest(e, n, i))
+	}
 	return e
 }
 
@@ -104,6 +109,9 @@ func (e *episode) play(next func() fault, until moment) {
 	}
 	defer func() {
 		stop()
+		for _, g := range e.guests {
+			g.close()
+		}
 		for _, m := range e.members {
 			if m.sql.close(); m.conn != nil {
 				m.conn.close()
@@ -118,15 +126,30 @@ func (e *episode) play(next func() fault, until moment) {
 			}
 		})
 	}
+	for _, g := range e.guests {
+		acting.Go(func() {
+			for !e.stopping.Load() {
+				g.act()
+			}
+		})
+	}
 	for e.now() < until {
+		e.leaveUnread(e.gateways[0])
 		time.Sleep(500 * time.Millisecond)
 		f, g, begin := next(), e.gateways[e.rand.IntN(len(e.gateways))], e.now()
 		e.t.Logf("%s %s (%s)", seconds(begin), f.name, g.name)
+		if f.harm&lostCommits != 0 {
+			e.failedOver.Store(int64(never))
+		}
 		f.do(e, g)
+		e.failedOver.CompareAndSwap(int64(never), int64(e.now()))
 		e.note(func() {
 			e.troubles = append(e.troubles, trouble{span{begin, e.now()}, f.name + " (" + g.name + ")", f.harm})
 		})
 		e.calm()
+		for _, g := range e.guests {
+			g.checkRemovals()
+		}
 		e.fillUp()
 	}
 	stop()
@@ -142,6 +165,9 @@ func (e *episode) play(next func() fault, until moment) {
 	}
 	for _, m := range e.members {
 		e.await(m.name+" gets unread counts", m.countUnread)
+	}
+	for _, g := range e.guests {
+		g.checkInbox()
 	}
 }
 

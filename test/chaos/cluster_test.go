@@ -46,7 +46,10 @@ type cluster struct {
 	pooler       *postgrestest.Pooler
 	sql          database // for the test's goroutine
 	http         *http.Client
+	endpoint     *endpoint
 	ids          atomic.Int64
+	// failedOver is when the last failover ended, or never during one.
+	failedOver atomic.Int64
 }
 
 // A gateway keeps its name and addresses when its process is replaced.
@@ -63,6 +66,8 @@ func startCluster(t *testing.T, r *report) *cluster {
 		t: t, report: r, program: *program, dir: t.TempDir(), logs: t.ArtifactDir(), db: postgrestest.Start(t),
 		http: &http.Client{Timeout: timeout, Transport: &http.Transport{MaxIdleConnsPerHost: 16}},
 	}
+	c.endpoint = newEndpoint()
+	t.Cleanup(c.endpoint.Close)
 	c.pooler, c.sql.url = c.db.StartPooler(20), c.db.URL()
 	if c.program == "" {
 		c.program = filepath.Join(c.dir, "starling")
@@ -79,8 +84,8 @@ func startCluster(t *testing.T, r *report) *cluster {
 	}
 	require.NoError(t, os.Mkdir(filepath.Join(c.dir, "s"), 0o700))
 	for name, text := range map[string]string{
-		"s/url": c.pooler.URL, "s/jwt": secret, "s/keys": "test " + secret,
-		"cluster.yaml": fmt.Sprintf(manifest, historyBytes, marshal(rules)),
+		"s/url": c.pooler.URL, "s/jwt": secret, "s/keys": "test " + secret, "s/hook": "whsec_" + secret,
+		"cluster.yaml": fmt.Sprintf(manifest, historyBytes, marshal(rules), c.endpoint.URL),
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(c.dir, name), []byte(text), 0o600))
 	}
@@ -115,9 +120,13 @@ spec:
     type: JWT
     jwt: {keys: [{name: k, secretRef: {name: s, key: jwt}}]}
     apiKeysSecretRef: {name: s, key: keys}
+    rules: [{channels: ["kept*"], allow: [join, history], to: {type: Membership}}]
   storage: {postgres: {urlSecretRef: {name: s, key: url}}}
   capacity: {historyBytes: %d, sendQueueBytes: 16777216}
   history: {rules: %s}
+  webhooks:
+    - {url: %q, secretRef: {name: s, key: hook}, allowPrivateNetworks: true,
+      channels: ["kept:notice-*"], events: [messages_unread], unreadAfter: 5s}
   rateLimits: {perAPIKey: {requestsPerSecond: 1000000}, perConnection: {joinsPerSecond: 1000000}}
   drain: {deregister: 100ms, window: 300ms, close: 2s}
   rebalance: {policy: "Off"}

@@ -34,6 +34,7 @@ type reply struct {
 	MID, Offset, Next               string
 	Partial, More, Newer, Recovered bool
 	Messages                        []event
+	Channels                        []inboxEntry
 	Unread                          map[string]int
 	Read                            map[string]string
 	State                           string
@@ -63,6 +64,7 @@ type event struct {
 	About                            string
 	Counts                           map[string]int
 	Related                          []event
+	Channels                         []string
 	received                         moment
 }
 
@@ -78,6 +80,7 @@ func (e event) sight() sight {
 type conn struct {
 	cluster *cluster
 	gateway *gateway
+	member  string
 	id      int64
 	socket  *websocket.Conn // nil if the gateway has refused it
 	closed  chan struct{}
@@ -94,11 +97,17 @@ type request struct {
 
 // connect opens a connection. If that fails, the connection is closed.
 func (c *cluster) connect(g *gateway, member string, onEvent func(event)) *conn {
-	token, _ := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
+	claims := jwt.MapClaims{
 		"sub": member, "iat": time.Now().Unix(), "exp": time.Now().Add(time.Hour).Unix(),
 		"channels": object{"*": []string{"join", "publish", "history", "edit"}},
-	}).SignedString([]byte(secret))
-	n := &conn{cluster: c, gateway: g, id: c.ids.Add(1), closed: make(chan struct{}), waiting: map[int64]request{}}
+	}
+	if isGuest(member) {
+		delete(claims, "channels")
+	}
+	token, _ := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(secret))
+	n := &conn{
+		cluster: c, gateway: g, member: member, id: c.ids.Add(1), closed: make(chan struct{}), waiting: map[int64]request{},
+	}
 	dialer := websocket.Dialer{HandshakeTimeout: timeout}
 	n.socket, _, _ = dialer.Dial("ws://"+g.address+"/ws", http.Header{
 		"Authorization": {"Bearer " + token}, "Starling-Offsets": {[]string{"whole", "short"}[n.id%2]},
@@ -153,7 +162,9 @@ func (n *conn) answer(e event) {
 	if ok {
 		var r reply
 		_ = json.Unmarshal(e.Payload, &r)
-		n.cluster.checkCode(q.verb, r)
+		if r.Code != "forbidden" || !isGuest(n.member) {
+			n.cluster.checkCode(q.verb, r)
+		}
 		q.answered(r)
 	}
 }

@@ -43,6 +43,7 @@ type room struct {
 	targets  []*op // the publishes that were answered
 	reads    []*op
 	lists    []*view
+	previews []*view // of inboxes
 	counts   []*count
 	feeds    []*feed
 
@@ -383,7 +384,7 @@ func (m *model) shown(f *feed) *view {
 
 // views returns a room's lists, and what each connection has received.
 func (r *room) views() []*view {
-	list := slices.Clone(r.lists)
+	list := slices.Concat(r.lists, r.previews)
 	for _, f := range r.feeds {
 		for _, j := range f.joins {
 			list = append(list, &j.view)

@@ -98,6 +98,7 @@ func (j judge) story(x *message) string {
 func (r *report) summarize() {
 	all := []string{
 		validRequests, answersOrder, liveMessages, bulkOnce, countsOfEvents, answersEnd, answersLast, healing,
+		onlyMembers, removalsApply, inboxIsLive, noticesArrive,
 	}
 	for _, p := range promises {
 		all = append(all, p.words)
