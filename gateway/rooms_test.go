@@ -4,12 +4,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/internal/postgrestest"
@@ -288,4 +291,22 @@ func TestSeenBy(t *testing.T) {
 	require.JSONEq(t, `{"memberships":[{"member":"cid"}]}`,
 		string(ann.ask("memberships", `{"channel":"chat:1","cursor":%q}`, page.Next).Payload))
 	require.Equal(t, "forbidden", ann.ask("memberships", `{"channel":"secret:1"}`).get(t, "code"))
+
+	c, err := client.Connect(t.Context(), r.gws[0].client.URL, client.Options{Token: r.sign(jwt.MapClaims{"sub": "ann"})})
+	require.NoError(t, err)
+	defer func() { _ = c.Close() }()
+	events := make(chan client.Seen, 1)
+	room, err := c.Join(t.Context(), "chat:1", client.JoinOptions{OnEvent: func(e client.Event) {
+		if seen, ok := e.(client.Seen); ok {
+			events <- seen
+		}
+	}})
+	require.NoError(t, err)
+	cid.ask("read", `{"channel":"chat:1","mid":%q}`, sent.MID)
+	want := client.Membership{Member: "cid", Read: sent.MID, Time: time.UnixMilli(sent.TS)}
+	require.Equal(t, client.Seen{Channel: "chat:1", Membership: want}, <-events)
+	eventually(t, func() bool {
+		list, _, err := room.Memberships(t.Context(), page.Next, 0)
+		return err == nil && slices.Equal(list, []client.Membership{want})
+	}, "the Go client's list")
 }

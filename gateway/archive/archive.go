@@ -102,7 +102,7 @@ func Open(cfg Config) (*Archive, error) {
 	a.writers, a.chores = a.newLane(2, timeouts), a.newLane(1, timeouts+byIndex)
 	a.readers, a.outbox = a.newLane(2, timeouts+byIndex), a.newLane(2, timeouts+outboxSettings)
 	a.builder = a.newLane(1, timeouts)
-	a.access, a.inbox = a.newLane(1, timeouts+byIndex), a.newLane(1, timeouts+byIndex)
+	a.access, a.inbox = a.newLane(2, timeouts+byIndex), a.newLane(1, timeouts+byIndex)
 	a.rooms = a.newLane(2, timeouts+byIndex)
 	a.registerLosses()
 	return a, nil

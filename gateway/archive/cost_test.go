@@ -53,9 +53,10 @@ func TestCostsInBlocks(t *testing.T) {
 	}
 	count := func(r archive.Range, want int) func() {
 		return func() {
-			counts, _, err := s.Count(ctx, "ann", []archive.Range{r})
+			r.Member = "ann"
+			counts, err := s.Count(ctx, []archive.Range{r})
 			require.NoError(t, err)
-			require.Equal(t, []int{want}, counts)
+			require.Equal(t, want, counts[0].Unread)
 		}
 	}
 	relate := func(mid string, want int) func() {

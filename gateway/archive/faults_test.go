@@ -294,7 +294,7 @@ func TestFailedStatements(t *testing.T) {
 	failEach(func() error { return a.Erase(ctx, "ann", nil) })
 	failEach(func() error { return a.SaveReads(ctx, []archive.Read{{Member: "ann", Channel: "c", MID: "c-1"}}) })
 	failEach(func() error { _, err := a.Reads(ctx, "ann", nil); return err })
-	failEach(func() error { _, _, err := a.Count(ctx, "ann", nil); return err })
+	failEach(func() error { _, err := a.Count(ctx, nil); return err })
 	failEach(func() error { _, err := a.ExpireReads(ctx, archive.Read{}, keep); return err })
 	outbox := a.Outbox(1, func() []string { return nil })
 	failEach(func() error { _, _, err := outbox.Look(ctx); return err })

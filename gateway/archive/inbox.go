@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"slices"
 
 	"github.com/starling-realtime/starling/gateway/message"
 )
@@ -29,9 +30,8 @@ type InboxQuery struct {
 	// AfterAt and AfterChannel are those of the entry before the first one. Optional.
 	AfterAt      int64
 	AfterChannel string
-	// Limit is the maximum number of entries. Once their messages have Bytes, the others lack the
-	// payload.
-	Limit, Bytes int
+	// Limit is the maximum number of entries.
+	Limit int
 }
 
 // An Entry is a membership with the state of its channel.
@@ -62,35 +62,57 @@ func preview(m message.Message, channel string) message.Message {
 	return m
 }
 
-// Inbox returns entries of a member's inbox. It looks at the last message of each given channel.
-func (a *Archive) Inbox(ctx context.Context, q InboxQuery) (list []Entry, err error) {
+// Inboxes returns the entries for each query. It looks at the last message of each given channel.
+// Once the messages for a query have some bytes, the others lack their payload.
+func (a *Archive) Inboxes(ctx context.Context, queries []InboxQuery, bytes int) (found [][]Entry, err error) {
 	// For the condition on the channel, see [Archive.Count].
-	const inbox = `SELECT ` + readColumns + `, m.channel, m.ts, ` + previewColumns + `,
-			CASE WHEN sum(pg_column_size(m.payload)) OVER (ROWS UNBOUNDED PRECEDING) - pg_column_size(m.payload) < $6
-				THEN m.payload END
-		FROM (
-			SELECT s.member, s.channel, greatest(s.since, m.at) AS ts, m.* FROM starling.memberships s LEFT JOIN LATERAL (
-				SELECT at, boot, number, mid, type, sender, info, rev, payload FROM (
-					SELECT * FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND m.payload IS NOT NULL
-					ORDER BY m.channel DESC, m.at DESC, m.boot DESC, m.number + 0 DESC LIMIT $7
-				) m WHERE about IS NULL LIMIT 1
-			) m ON true
-			WHERE s.member = $1 AND s.channel = ANY ($2::text[])
-				AND (greatest(s.since, m.at), $4::text) < ($3::timestamptz, s.channel)
-			ORDER BY ts DESC, s.channel LIMIT $5
+	const inboxes = `SELECT q.n, ` + readColumns + `, m.channel, m.ts, ` + previewColumns + `, CASE WHEN fits THEN payload END
+		FROM unnest($1::text[], $2::int[], $3::int[], $4::timestamptz[], $5::text[], $6::int[]) WITH ORDINALITY
+			q (member, first, last, at, channel, most, n), LATERAL (
+			SELECT *, sum(pg_column_size(payload)) OVER (ROWS UNBOUNDED PRECEDING) - pg_column_size(payload) < $8 AS fits FROM (
+				SELECT s.channel, greatest(s.since, m.at) AS ts, m.*
+				FROM unnest(($7::text[])[q.first:q.last]) c (channel), LATERAL (
+					SELECT channel, since FROM starling.memberships s WHERE s.member = q.member AND s.channel = c.channel LIMIT 1
+				) s LEFT JOIN LATERAL (
+					SELECT at, boot, number, mid, type, sender, info, rev, payload FROM (
+						SELECT * FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND m.payload IS NOT NULL
+						ORDER BY m.channel DESC, m.at DESC, m.boot DESC, m.number + 0 DESC LIMIT $9
+					) m WHERE about IS NULL LIMIT 1
+				) m ON true
+				WHERE (greatest(s.since, m.at), q.channel) < (q.at, s.channel)
+				ORDER BY ts DESC, s.channel LIMIT q.most
+			) m
 		) m LEFT JOIN LATERAL (
-			SELECT * FROM starling.reads r WHERE r.member = m.member AND r.channel = m.channel LIMIT 1
+			SELECT * FROM starling.reads r WHERE r.member = q.member AND r.channel = m.channel LIMIT 1
 		) r ON true`
-	if q.AfterChannel == "" {
-		q.AfterAt = never
+	var (
+		members, afterChannels, channels []string
+		first, last, limits              []int
+		afterAt                          []millis
+	)
+	for _, q := range queries {
+		if q.AfterChannel == "" {
+			q.AfterAt = never
+		}
+		members, limits = append(members, q.Member), append(limits, q.Limit)
+		afterAt, afterChannels = append(afterAt, millis(q.AfterAt)), append(afterChannels, q.AfterChannel)
+		first, channels = append(first, len(channels)+1), append(channels, q.Channels...)
+		last = append(last, len(channels))
 	}
-	e := Entry{Read: Read{Member: q.Member}}
-	args := []any{q.Member, q.Channels, millis(q.AfterAt), q.AfterChannel, q.Limit, q.Bytes, countScan}
-	into := append(append(e.Read.into(), &e.Read.Channel, (*millis)(&e.At)), intoPreview(&e.Last)...)
-	err = a.inbox.use(ctx, "reading an inbox", func(c *conn) error {
-		return c.query(ctx, inbox, args, into, func() {
-			list = append(list, Entry{e.Read, e.At, preview(e.Last, e.Read.Channel)})
+	if found = make([][]Entry, len(queries)); len(channels) == 0 {
+		return found, nil
+	}
+	var (
+		e Entry
+		n int
+	)
+	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, countScan}
+	into := slices.Concat([]any{&n}, e.Read.into(), []any{&e.Read.Channel, (*millis)(&e.At)}, intoPreview(&e.Last))
+	err = a.inbox.use(ctx, "reading inboxes", func(c *conn) error {
+		return c.query(ctx, inboxes, args, into, func() {
+			e.Read.Member = members[n-1]
+			found[n-1] = append(found[n-1], Entry{e.Read, e.At, preview(e.Last, e.Read.Channel)})
 		})
 	})
-	return list, err
+	return found, err
 }

@@ -12,8 +12,6 @@ import (
 // Changes only say what to look at again, so they need no order, except that removals come first.
 // The lock is only taken near the limit: otherwise, transactions that add the same members in
 // different orders would deadlock, and large imports would run out of locks.
-//
-//nolint:dupword // types repeat
 const membershipTables = `
 	CREATE TABLE IF NOT EXISTS starling.memberships (
 		channel text COLLATE "C" NOT NULL,

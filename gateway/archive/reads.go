@@ -73,24 +73,28 @@ func (a *Archive) Reads(ctx context.Context, member string, channels []string) (
 // A Range selects messages of a channel between two positions, without those at its ends. Zero
 // means the channel's start or end.
 type Range struct {
-	Channel     string
-	After, From message.Position
+	// Member is the one whose own messages do not count.
+	Member, Channel string
+	After, From     message.Position
 	// Limit is where counting stops.
 	Limit int
 }
 
+// Counted is the result for a [Range]. Scanned is the number of messages that were looked at.
+type Counted struct{ Unread, Scanned int }
+
 // countScan is how many messages of a channel are read to find those of other members.
 const countScan = 1000
 
-// Count returns the number of messages in each range that a member has not sent itself, and that
+// Count returns the number of messages in each range that its member has not sent, and that
 // are neither deleted nor about another one. It only looks at the latest 1,000 undeleted ones of
-// all kinds, and returns how many it looked at in all.
-func (a *Archive) Count(ctx context.Context, member string, ranges []Range) (counts []int, scanned int, err error) {
+// all kinds.
+func (a *Archive) Count(ctx context.Context, ranges []Range) (counts []Counted, err error) {
 	// A comparison of rows starts a scan, but only its first column ends one: hence the condition on
 	// the time. With = instead of ANY, PostgreSQL could use the index on the time.
 	const count = `SELECT counted, scanned
 		FROM unnest($2::text[], $3::timestamptz[], $4::bigint[], $5::bigint[], $6::timestamptz[], $7::bigint[], $8::bigint[],
-			$9::bigint[]) r(channel, at, boot, number, until, until_boot, until_number, most),
+			$9::bigint[], $1::text[]) r(channel, at, boot, number, until, until_boot, until_number, most, member),
 		LATERAL (
 			WITH latest AS MATERIALIZED (
 				SELECT sender, about, row_number() OVER (ROWS UNBOUNDED PRECEDING) n FROM (
@@ -102,22 +106,22 @@ func (a *Archive) Count(ctx context.Context, member string, ranges []Range) (cou
 				) m)
 			SELECT count(*) counted,
 				CASE WHEN count(*) < r.most THEN (SELECT count(*) FROM latest) ELSE coalesce(max(n), 0) END scanned
-			FROM (SELECT n FROM latest WHERE sender IS DISTINCT FROM $1 AND about IS NULL LIMIT r.most) found
+			FROM (SELECT n FROM latest WHERE sender IS DISTINCT FROM r.member AND about IS NULL LIMIT r.most) found
 		) c`
 	var (
-		channel     []string
-		after, from positions
-		most        []int
+		member, channel []string
+		after, from     positions
+		most            []int
 	)
 	for _, r := range ranges {
-		channel, most = append(channel, r.Channel), append(most, max(0, r.Limit))
+		member, channel, most = append(member, r.Member), append(channel, r.Channel), append(most, max(0, r.Limit))
 		after.add(cmp.Or(r.After, message.Position{At: -never}))
 		from.add(cmp.Or(r.From, message.Position{At: never}))
 	}
 	args := []any{member, channel, after.at, after.boot, after.number, from.at, from.boot, from.number, most, countScan}
-	var n, looked int
+	var n Counted
 	err = a.readers.use(ctx, "counting messages", func(c *conn) error {
-		return c.query(ctx, count, args, []any{&n, &looked}, func() { counts, scanned = append(counts, n), scanned+looked })
+		return c.query(ctx, count, args, []any{&n.Unread, &n.Scanned}, func() { counts = append(counts, n) })
 	})
-	return counts, scanned, err
+	return counts, err
 }

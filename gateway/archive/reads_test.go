@@ -45,7 +45,7 @@ func testReads(t *testing.T, s *store) {
 	require.NoError(t, s.SaveReads(t.Context(), append(others, read(3), next)))
 	require.Equal(t, versions, s.sql("SELECT xmin::text || xmax FROM $.reads"), "neither written nor locked again")
 
-	counts, scanned, err := s.Count(t.Context(), "bob", []archive.Range{
+	ranges := []archive.Range{
 		{Channel: "c", After: list[195].Position, Limit: 100},
 		{Channel: "none", Limit: 100},
 		{Channel: "c", Limit: 100},
@@ -53,10 +53,14 @@ func testReads(t *testing.T, s *store) {
 		{Channel: "c", After: list[10].Position, From: list[50].Position, Limit: 100},
 		{Channel: "d", Limit: 100},
 		{Channel: "d", After: list[200].Position, Limit: 100},
-	})
+	}
+	for i := range ranges {
+		ranges[i].Member = "bob"
+	}
+	counts, err := s.Count(t.Context(), ranges)
 	require.NoError(t, err)
-	require.Equal(t, []int{2, 0, 100, 50, 39, 3, 2}, counts)
-	require.Equal(t, 3+101+50+39+3+2, scanned, "the member's own messages are looked at too")
+	require.Equal(t, []archive.Counted{{2, 3}, {0, 0}, {100, 101}, {50, 50}, {39, 39}, {3, 3}, {2, 2}}, counts,
+		"the member's own messages are looked at too")
 }
 
 // Positions are deleted some time after the messages that they mark as read.

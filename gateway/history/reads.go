@@ -63,14 +63,17 @@ func (h *History) Unread(
 			read[channel] = positions[i].MID
 		}
 	}
-	unread, scanned, err = h.CountUnread(ctx, member, positions)
+	counts, err := h.CountUnread(ctx, positions)
+	unread = make(map[string]int, len(channels))
+	for i, n := range counts {
+		unread[channels[i]], scanned = n.Unread, scanned+n.Scanned
+	}
 	return unread, read, scanned, err
 }
 
-// CountUnread is like [History.Unread] for a member's positions, one for each channel.
-func (h *History) CountUnread(
-	ctx context.Context, member string, positions []archive.Read,
-) (unread map[string]int, scanned int, err error) {
+// CountUnread is like [History.Unread] for positions of any members. It returns a count for each,
+// even with an error.
+func (h *History) CountUnread(ctx context.Context, positions []archive.Read) ([]archive.Counted, error) {
 	channels := make([]string, len(positions))
 	for i := range positions {
 		channels[i] = positions[i].Channel
@@ -78,11 +81,14 @@ func (h *History) CountUnread(
 	if len(channels) > 0 {
 		h.CatchUp(ctx, channels...)
 	}
-	unread = make(map[string]int, len(positions))
-	var older []archive.Range
-	for _, position := range positions {
-		channel := position.Channel
-		rest := archive.Range{Channel: channel, After: position.Position, Limit: MaxUnread}
+	counts := make([]archive.Counted, len(positions))
+	var (
+		older   []archive.Range
+		partial []*archive.Counted
+	)
+	for i, position := range positions {
+		member, channel := position.Member, position.Channel
+		rest := archive.Range{Member: member, Channel: channel, After: position.Position, Limit: MaxUnread}
 		reached, looked := false, 0
 		h.log.Backwards(channel, message.Position{}, func(s log.Stored) bool {
 			rest.From = s.Position
@@ -95,20 +101,20 @@ func (h *History) CountUnread(
 			}
 			return rest.Limit > 0
 		})
-		scanned += looked
-		unread[channel] = MaxUnread - rest.Limit
+		counts[i] = archive.Counted{Unread: MaxUnread - rest.Limit, Scanned: looked}
 		if !reached && rest.Limit > 0 && h.Archives(channel) {
-			older = append(older, rest)
+			older, partial = append(older, rest), append(partial, &counts[i])
 		}
 	}
 	if len(older) == 0 {
-		return unread, scanned, nil
+		return counts, nil
 	}
-	counts, archived, err := h.cfg.Archive.Count(ctx, member, older)
-	for i, n := range counts {
-		unread[older[i].Channel] += n
+	archived, err := h.cfg.Archive.Count(ctx, older)
+	for i, n := range archived {
+		partial[i].Unread += n.Unread
+		partial[i].Scanned += n.Scanned
 	}
-	return unread, scanned + archived, err
+	return counts, err
 }
 
 // learnReads loads the member's positions that are not in memory.

@@ -122,8 +122,12 @@ func (c conn) await(typ string) string {
 	}
 }
 
-func (c conn) ask(typ, payload string) string {
+func (c conn) send(typ, payload string) {
 	require.NoError(c.b, c.WriteMessage(websocket.TextMessage, []byte(`{"type":"`+typ+`","id":1,"payload":`+payload+`}`)))
+}
+
+func (c conn) ask(typ, payload string) string {
+	c.send(typ, payload)
 	return c.await("reply")
 }
 
@@ -166,8 +170,9 @@ func BenchmarkRooms(b *testing.B) {
 			w := newWorld(b, rows)
 			b.Run("first page of 1000", func(b *testing.B) { w.firstPage(b, 1000) })
 			b.Run("first page of 5000", func(b *testing.B) { w.firstPage(b, 5000) })
-			b.Run("entry unread", func(b *testing.B) { w.entries(b, false) })
-			b.Run("entry read", func(b *testing.B) { w.entries(b, true) })
+			b.Run("entries of 1 client", func(b *testing.B) { w.entries(b, 1) })
+			b.Run("entries of 10 clients", func(b *testing.B) { w.entries(b, 10) })
+			b.Run("entries of 100 clients", func(b *testing.B) { w.entries(b, 100) })
 			b.Run("notices", w.pass)
 			b.Run("update", w.update)
 			b.Run("removal", w.removal)
@@ -184,31 +189,39 @@ func (w *world) firstPage(b *testing.B, rooms int) {
 	})
 }
 
-// entries requests single entries of rooms whose messages are not in the gateway's memory.
-func (w *world) entries(b *testing.B, isRead bool) {
+// entries requests single entries of rooms whose messages are not in the gateway's memory. Each
+// client has one request open at a time.
+func (w *world) entries(b *testing.B, clients int) {
 	b.Helper()
-	const rooms = 200
+	const requests = 400
 	var cpu, took time.Duration
 	for b.Loop() {
-		c, member := w.connect(b, rooms)
-		if isRead { // up to the message before the last one
-			w.db.SQL(`INSERT INTO starling.reads SELECT member, s.channel, mid, at, boot, number FROM starling.memberships s,
-				LATERAL (SELECT * FROM starling.messages m WHERE m.channel = s.channel ORDER BY at DESC OFFSET 1 LIMIT 1) m
-				WHERE member = '` + member + "'")
+		rooms, conns := requests/clients, make(map[string]conn)
+		for range clients {
+			c, member := w.connect(b, rooms)
+			c.ask("inbox", `{"channels":["chat:0"]}`)
+			conns[member] = c
 		}
 		before, _ := w.cpu(b)
 		begin := time.Now()
 		for n := range rooms {
-			require.Contains(b, c.ask("inbox", fmt.Sprintf(`{"channels":["chat:%d"]}`, n)), `"last"`)
+			for _, c := range conns {
+				c.send("inbox", fmt.Sprintf(`{"channels":["chat:%d"]}`, n))
+			}
+			for _, c := range conns {
+				require.Contains(b, c.await("reply"), `"last"`)
+			}
 		}
 		took += time.Since(begin)
 		after, _ := w.cpu(b)
 		cpu += after - before
-		w.leave(c, member)
+		for member, c := range conns {
+			w.leave(c, member)
+		}
 	}
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(float64(b.N*rooms)/cpu.Seconds(), "requests/database-core-s")
-	b.ReportMetric(float64(b.N*rooms)/took.Seconds(), "requests/s")
+	b.ReportMetric(float64(b.N*requests)/cpu.Seconds(), "requests/database-core-s")
+	b.ReportMetric(float64(b.N*requests)/took.Seconds(), "requests/s")
 }
 
 // pass sends the notices for 30 s with 100 messages a second, each in another room.

@@ -22,8 +22,8 @@ const (
 )
 
 const (
-	// pollPause is the least time between two looks for changes, unless more are waiting.
-	pollPause = 100 * time.Millisecond
+	// pollPause and maxPollPause limit the time between two looks for changes, unless more are waiting.
+	pollPause, maxPollPause = 100 * time.Millisecond, 250 * time.Millisecond
 	// checkEvery is the time between two checks whether this gateway has missed changes.
 	checkEvery = 5 * time.Second
 	// askTimeout is so short that a gateway that hangs does not delay the next changes for a second.
@@ -122,6 +122,7 @@ func (f *follower) run(ctx context.Context) {
 		}
 	})
 	for f.committed.await(ctx) {
+		begin := time.Now()
 		more, err := f.poll(ctx)
 		switch {
 		case f.failed("poll", err):
@@ -132,7 +133,8 @@ func (f *follower) run(ctx context.Context) {
 		case more:
 			f.committed.raise()
 		default:
-			sleep.For(ctx, pollPause)
+			// Deleted rows make a poll slow for as long as an old transaction can see them.
+			sleep.For(ctx, min(max(pollPause, 4*time.Since(begin)), maxPollPause))
 		}
 	}
 }

@@ -6,11 +6,17 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
-// roomCost is the cost of finding a channel's last message: see [actions.Budget].
-const roomCost = 128
+const (
+	// roomCost is the cost of finding a channel's last message: see [actions.Budget].
+	roomCost = 128
+	// Requests share statements, because planning one takes longer than finding an entry. maxRequests
+	// and maxWork limit a batch. Work is measured in channels to sort; an entry counts as entryWork.
+	maxRequests, maxWork, entryWork = 100, 1000, 5
+)
 
 // An InboxQuery selects the entries with some Channels, or else up to Limit entries after a cursor.
 type InboxQuery struct {
@@ -19,101 +25,141 @@ type InboxQuery struct {
 	Limit    int
 }
 
-// Read returns entries of the inbox. It also returns the cost of that, even if it fails. ctx limits
-// the wait for other inboxes.
-func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxReply, cost int, _ *protocol.Error) {
-	in := w.all
-	if ctx.Err() != nil || !in.turn.await(ctx) {
-		return reply, 0, unavailable("the inbox cannot be read")
-	}
-	defer in.turn.raise()
-	// A statement that is canceled costs a connection, so a request that has waited gets its full time.
-	ctx, cancel := context.WithTimeout(in.ctx, timeout)
-	defer cancel()
-	channels := q.Channels
-	if channels == nil || !in.isLoaded(w.inbox) {
-		all, err := in.load(ctx, w.inbox)
-		if in.failed("inbox", err) {
-			return reply, 0, unavailable("the inbox cannot be read")
-		}
-		if !in.isLoaded(w.inbox) {
-			in.opts.OnLimit("inboxChannels")
-			return reply, 0, unavailable("this gateway cannot watch more inboxes")
-		}
-		if channels == nil {
-			channels = all[0]
-		}
-	}
-	channels = w.listed(channels)
-	reply, cost, err := w.read(ctx, q, channels) //nolint:contextcheck // see above
-	if cost += roomCost * len(channels); in.failed("inbox", err) {
-		return reply, cost, unavailable("the inbox cannot be read")
-	}
-	return reply, cost, nil
+// A request reads entries for a watcher. Without one, it only loads the inbox's channels.
+type request struct {
+	InboxQuery
+	inbox   *inbox
+	watcher *Watcher
+	work    int
 }
 
-// listed returns those of the channels that belong in this connection's inbox.
+func (r *request) isPage() bool { return r.Channels == nil }
+
+type response struct {
+	protocol.InboxReply
+	cost int
+	// isOverLimit is set if the gateway cannot watch the inbox.
+	isOverLimit bool
+}
+
+// newBatcher returns what all requests pass through. As it makes one call at a time, inboxes use one
+// connection, and an older list of a member's channels cannot replace a newer one.
+func (in *inboxes) newBatcher() *checks.Batcher[*request, response] {
+	return checks.NewBatcher(in.ctx, checks.BatchOptions[*request, response]{
+		Open: 1, Items: maxRequests, Bytes: maxWork, Size: func(r *request) int { return r.work },
+		Call: func(_ context.Context, list []*request) ([]response, error) {
+			// A canceled statement costs a connection, so requests that have waited get the full time.
+			ctx, cancel := context.WithTimeout(in.ctx, timeout)
+			defer cancel()
+			responses, err := in.answer(ctx, list) //nolint:contextcheck // see above
+			in.failed("inbox", err)
+			return responses, err
+		},
+	})
+}
+
+// Read returns entries of the inbox. It also returns the cost of that, even if it fails. Unless
+// ctx is done already, it waits for up to [checks.Timeout].
+func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxReply, cost int, _ *protocol.Error) {
+	if ctx.Err() != nil {
+		return reply, 0, unavailable("the inbox cannot be read")
+	}
+	in, r := w.all, &request{InboxQuery: q, inbox: w.inbox, watcher: w}
+	if r.work = entryWork * (len(q.Channels) + q.Limit); r.isPage() {
+		r.work += in.size(w.inbox)
+	}
+	responses, errs := in.requests.Do(in.ctx, []*request{r}) //nolint:contextcheck // large inboxes need the time
+	switch {
+	case errs[0] != nil:
+		return reply, roomCost * r.work, unavailable("the inbox cannot be read")
+	case responses[0].isOverLimit:
+		in.opts.OnLimit("inboxChannels")
+		return reply, responses[0].cost, unavailable("this gateway cannot watch more inboxes")
+	}
+	return responses[0].InboxReply, responses[0].cost, nil
+}
+
+// answer answers requests with up to three statements: for channels, entries and counts.
+func (in *inboxes) answer(ctx context.Context, list []*request) ([]response, error) {
+	var boxes []*inbox
+	for _, r := range list {
+		if (r.isPage() || !in.isLoaded(r.inbox)) && !slices.Contains(boxes, r.inbox) {
+			boxes = append(boxes, r.inbox)
+		}
+	}
+	loaded, err := in.load(ctx, boxes)
+	if err != nil {
+		return nil, err
+	}
+	responses, queries := make([]response, len(list)), make([]archive.InboxQuery, len(list))
+	for i, r := range list {
+		channels, limit := r.Channels, len(r.Channels)
+		if r.isPage() {
+			channels, limit = loaded[slices.Index(boxes, r.inbox)], r.Limit+1
+		}
+		responses[i] = response{cost: roomCost * len(channels), isOverLimit: !in.isLoaded(r.inbox)}
+		if r.watcher != nil && !responses[i].isOverLimit {
+			queries[i] = archive.InboxQuery{
+				Member: r.inbox.member, Channels: r.watcher.listed(channels), AfterAt: r.After.UnixMilli,
+				AfterChannel: r.After.Name, Limit: limit,
+			}
+		}
+	}
+	found, err := in.opts.Archive.Inboxes(ctx, queries, in.opts.ReplyBytes)
+	if err != nil {
+		return nil, err
+	}
+	var reads []archive.Read
+	for i, r := range list {
+		reads = append(reads, in.fill(&responses[i], r, found[i])...)
+	}
+	counts, err := in.opts.History.CountUnread(ctx, reads)
+	for i := range responses {
+		for j := range responses[i].Entries {
+			responses[i].Entries[j].Unread = counts[0].Unread
+			responses[i].cost += actions.CostOfUnread(1, counts[0].Scanned)
+			counts = counts[1:]
+		}
+	}
+	return responses, err
+}
+
+// listed returns those of the channels that belong in this connection's inbox, each once.
 func (w *Watcher) listed(channels []string) []string {
 	w.all.mu.Lock()
 	may := w.may
 	w.all.mu.Unlock()
-	return slices.DeleteFunc(slices.Clone(channels), func(c string) bool {
+	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(channels))), func(c string) bool {
 		return !w.all.opts.History.Archives(c) || !may(c)
 	})
 }
 
-func (w *Watcher) read(
-	ctx context.Context, q InboxQuery, channels []string,
-) (reply protocol.InboxReply, cost int, err error) {
-	if len(channels) == 0 {
-		return reply, 0, nil
-	}
-	opts, isPage := w.all.opts, q.Channels == nil
-	if !isPage {
-		q.Limit = len(channels)
-	}
-	found, err := opts.Archive.Inbox(ctx, archive.InboxQuery{
-		Member: w.inbox.member, Channels: channels, AfterAt: q.After.UnixMilli, AfterChannel: q.After.Name,
-		Limit: q.Limit + 1, Bytes: opts.ReplyBytes,
-	})
-	if err != nil {
-		return reply, 0, err
-	}
-	var reads []archive.Read
-	for i := range found[:min(len(found), q.Limit)] {
+// fill adds the entries that fit to a response, without counts, and returns their read positions.
+func (in *inboxes) fill(out *response, r *request, found []archive.Entry) (reads []archive.Read) {
+	size := 0
+	for i := range found {
 		e := &found[i]
-		read := opts.History.LatestRead(e.Read)
-		entry, isWhole := w.entry(e, read.MID)
-		if !isWhole || i > 0 && cost+entry.Size() > opts.ReplyBytes {
-			if isPage {
-				break
+		read := in.opts.History.LatestRead(e.Read)
+		entry := protocol.InboxEntry{Channel: read.Channel, Read: read.MID, UnixMilli: e.At}
+		isCut := e.Last.MID != "" && e.Last.Payload == nil
+		if e.Last.Payload != nil {
+			if in.opts.History.Update(&e.Last); !e.Last.IsDeleted() { // else, an event follows
+				entry.Last = e.Last.Item()
+				entry.Last.Channel = ""
 			}
-			// Clients would take a missing entry for a removal.
-			entry.Last = nil
-			w.all.again(w, entry.Channel)
 		}
-		cost += entry.Size()
-		reply.Entries, reads = append(reply.Entries, entry), append(reads, read)
+		fits := i == 0 || !isCut && size+entry.Size() <= in.opts.ReplyBytes
+		if r.isPage() && (!fits || i == r.Limit) {
+			out.Next = protocol.Cursor{Name: found[i-1].Read.Channel, UnixMilli: found[i-1].At}
+			break
+		}
+		if !fits { // clients would take a missing entry for a removal
+			entry.Last = nil
+			in.again(r.watcher, entry.Channel)
+		}
+		size += entry.Size()
+		out.Entries, reads = append(out.Entries, entry), append(reads, read)
 	}
-	if n := len(reply.Entries); n < len(found) {
-		reply.Next = protocol.Cursor{Name: reply.Entries[n-1].Channel, UnixMilli: reply.Entries[n-1].UnixMilli}
-	}
-	unread, scanned, err := opts.History.CountUnread(ctx, w.inbox.member, reads)
-	for i := range reply.Entries {
-		reply.Entries[i].Unread = unread[reply.Entries[i].Channel]
-	}
-	return reply, cost + actions.CostOfUnread(len(reads), scanned), err
-}
-
-// entry returns an entry without its count. isWhole is false if its message was too large to read.
-func (w *Watcher) entry(e *archive.Entry, read string) (entry protocol.InboxEntry, isWhole bool) {
-	entry = protocol.InboxEntry{Channel: e.Read.Channel, Read: read, UnixMilli: e.At}
-	if e.Last.MID == "" || e.Last.Payload == nil {
-		return entry, e.Last.MID == ""
-	}
-	if w.all.opts.History.Update(&e.Last); !e.Last.IsDeleted() { // else, an event follows with the database
-		entry.Last = e.Last.Item()
-		entry.Last.Channel = ""
-	}
-	return entry, true
+	out.cost += size
+	return reads
 }

@@ -2,6 +2,7 @@ package rooms
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/sleep"
 )
@@ -21,8 +23,6 @@ const (
 	eventEvery = time.Second
 	// workPause is the time between two looks for due events, while any are waiting.
 	workPause = 50 * time.Millisecond
-	// maxLoad limits the members whose channels are read together.
-	maxLoad = 100
 	// everything stands for all channels.
 	everything = ""
 )
@@ -62,12 +62,11 @@ type room struct {
 // inboxes tell connections which entries to request again. A change passes through touched, storing
 // and due.
 type inboxes struct {
-	ctx    context.Context //nolint:containedctx // ends all waits when the gateway closes
-	opts   *Options
-	failed func(operation string, err error) bool
-	// turn is raised while nobody uses the database for inboxes. It also keeps an older list of a
-	// member's channels from replacing a newer one.
-	turn, wake signal
+	ctx      context.Context //nolint:containedctx // ends all waits when the gateway closes
+	opts     *Options
+	failed   func(operation string, err error) bool
+	requests *checks.Batcher[*request, response]
+	wake     signal
 	// watchers and watched count the connections, and the channels of all inboxes.
 	watchers, watched atomic.Int64
 	events            prometheus.Counter
@@ -89,14 +88,14 @@ type inboxes struct {
 
 func newInboxes(ctx context.Context, opts *Options, failed func(string, error) bool, auto promauto.Factory) *inboxes {
 	in := &inboxes{
-		ctx: ctx, opts: opts, failed: failed, turn: make(signal, 1), wake: make(signal, 1),
+		ctx: ctx, opts: opts, failed: failed, wake: make(signal, 1),
 		storing: make(map[string]func() bool), byMember: make(map[string]*inbox), rooms: make(map[string]*room),
 		touched: make(map[string]bool), stale: make(map[*inbox]bool), due: make(map[*Watcher]map[string]bool),
 		events: auto.NewCounter(prometheus.CounterOpts{
 			Name: "starling_inbox_events_total", Help: "Events that asked a connection to request entries of its inbox again.",
 		}),
 	}
-	in.turn.raise()
+	in.requests = in.newBatcher()
 	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "starling_inbox_connections", Help: "Connections that have requested their inbox.",
 	}, func() float64 { return float64(in.watchers.Load()) })
@@ -182,9 +181,19 @@ func (in *inboxes) isLoaded(box *inbox) bool {
 	return box.isLoaded
 }
 
+// size returns the number of an inbox's channels, as far as they are known.
+func (in *inboxes) size(box *inbox) int {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	return len(box.rooms)
+}
+
 // load reads the kept channels of members, watches them, and returns them. An inbox that is not
-// loaded yet stays so if too many channels are watched. The caller has the turn.
-func (in *inboxes) load(ctx context.Context, boxes ...*inbox) (channels [][]string, err error) {
+// loaded yet stays so if too many channels are watched.
+func (in *inboxes) load(ctx context.Context, boxes []*inbox) (channels [][]string, err error) {
+	if len(boxes) == 0 {
+		return nil, nil
+	}
 	members, wasStale := make([]string, len(boxes)), make([]bool, len(boxes))
 	in.mu.Lock()
 	for i, box := range boxes {
@@ -316,13 +325,14 @@ func (in *inboxes) name(w *Watcher, channel string) {
 
 // run sends events until ctx is done.
 func (in *inboxes) run(ctx context.Context) {
+	defer in.requests.Wait()
 	for in.wake.await(ctx) {
 		in.awaitArchive()
 		more, err := in.refresh(ctx)
 		if waiting := in.notify(); waiting || len(in.storing) > 0 {
 			in.wake.raise()
 		}
-		if in.failed("inbox", err) {
+		if err != nil {
 			sleep.For(ctx, retryPause)
 		} else if !more {
 			sleep.For(ctx, workPause)
@@ -367,25 +377,19 @@ func (in *inboxes) awaitArchive() {
 	}
 }
 
-// refresh loads some stale inboxes, and reports whether there are more.
+// refresh loads some stale inboxes. more reports whether there are others.
 func (in *inboxes) refresh(ctx context.Context) (more bool, err error) {
-	var boxes []*inbox
+	var list []*request
 	in.mu.Lock()
 	for box := range in.stale {
-		if more = len(boxes) == maxLoad; more {
+		if more = len(list) == maxRequests; more {
 			break
 		}
-		boxes = append(boxes, box)
+		list = append(list, &request{inbox: box, work: len(box.rooms) / entryWork})
 	}
 	in.mu.Unlock()
-	if len(boxes) == 0 || !in.turn.await(ctx) {
-		return false, nil
-	}
-	defer in.turn.raise()
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	_, err = in.load(ctx, boxes...)
-	return more, err
+	_, errs := in.requests.Do(ctx, list)
+	return more, errors.Join(errs...)
 }
 
 // notify sends the events that are due, and reports whether anything else is waiting. Stale inboxes
