@@ -166,7 +166,7 @@ type inbox struct {
 	entries []InboxEntry
 	more    bool
 
-	// stale has the channels to request again, unless allStale is set. The client's lock protects both.
+	// stale has the channels to request again, unless allStale is set. Client.mu protects both.
 	stale    []string
 	allStale bool
 	wake     chan struct{}

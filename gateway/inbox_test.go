@@ -59,7 +59,8 @@ func TestInboxLists(t *testing.T) {
 	r.db.SQL(`INSERT INTO starling.memberships SELECT unnest('{chat:1,chat:2,chat:3,chat:4,chat:5,secret:1,brief:1}'::text[]),
 		'ann', now() - interval '1 hour'`)
 	r.db.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev, about)
-		SELECT 'old' || n, 'chat:3', now() - interval '2 hours', 0, n, 'chat', 'ben', to_json(n), 0, CASE WHEN n > 150 THEN 'old1' END
+		SELECT 'old' || n, 'chat:3', now() - interval '2 hours', 0, n, 'chat', 'ben', to_json(n), 0,
+			CASE WHEN n > 150 THEN 'old1' END
 		FROM generate_series(1, 650) n`)
 	first := r.post("chat:2", "ben", "one")
 	for _, text := range []string{"two", "three", "four", "five", "six", "seven"} {
@@ -146,12 +147,12 @@ func TestInboxNamesChangedEntries(t *testing.T) {
 func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 3)
-	var gateway atomic.Int32
-	gateway.Store(2)
+	var serving atomic.Int32
+	serving.Store(2)
 	c, err := client.Connect(t.Context(), "ws://gateway", client.Options{
 		Token: r.sign(jwt.MapClaims{"sub": "ann"}),
 		DialContext: func(ctx context.Context, network, _ string) (net.Conn, error) {
-			return new(net.Dialer).DialContext(ctx, network, r.gws[gateway.Load()].Address())
+			return new(net.Dialer).DialContext(ctx, network, r.gws[serving.Load()].Address())
 		},
 	})
 	require.NoError(t, err)
@@ -172,7 +173,7 @@ func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 	random, reader, mids := rand.New(rand.NewPCG(seed, 0)), r.connect(0, "ann"), map[string][]string{}
 	faults := []func(){func() {}}
 	if !testing.Short() {
-		faults = append(faults, func() { gateway.Store(1); r.gws[2].Stop() }, func() { r.db.Kill(); r.db.Start() }, func() {})
+		faults = append(faults, func() { serving.Store(1); r.gws[2].Stop() }, func() { r.db.Kill(); r.db.Start() }, func() {})
 	}
 	for _, fault := range faults {
 		for step := range 60 {

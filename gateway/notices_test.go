@@ -51,7 +51,8 @@ func TestNoticesNameWhoHasNotRead(t *testing.T) {
 	r := startRooms(t, 1, e.notify)
 	r.gws[0].Stop()
 	r.db.SQL(`INSERT INTO starling.memberships
-		SELECT c, m, now() - interval '1 day' FROM unnest('{chat:1,chat:2,chat:old,quiet:1}'::text[]) c, unnest('{ann,ben,cid}'::text[]) m
+		SELECT c, m, now() - interval '1 day'
+		FROM unnest('{chat:1,chat:2,chat:old,quiet:1}'::text[]) c, unnest('{ann,ben,cid}'::text[]) m
 		UNION ALL SELECT 'chat:1', 'new', now()
 		UNION ALL SELECT 'chat:big', 1000 + n || '', now() - interval '1 day' FROM generate_series(1, 1200) n;
 		INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev, about)

@@ -57,9 +57,9 @@ func (r *roomsTest) start(gateways int) {
 }
 
 // connect connects a member to a gateway.
-func (r *roomsTest) connect(gateway int, member string) *peer {
+func (r *roomsTest) connect(index int, member string) *peer {
 	r.t.Helper()
-	p := r.gws[gateway].dialRaw("", bearer(r.sign(jwt.MapClaims{"sub": member})))
+	p := r.gws[index].dialRaw("", bearer(r.sign(jwt.MapClaims{"sub": member})))
 	p.welcome = p.expect("welcome")
 	return p
 }

@@ -45,6 +45,10 @@ func TestContradictions(t *testing.T) {
 		return `pusher: {apps: [{id: a, key: k, channelPrefix: "a:"}` + others + `]}`
 	}
 	hook := func(fields string) string { return `{url: "https://a", events: [message_edited], ` + fields + `}` }
+	notices := func(fields string) string {
+		return `storage: {postgres: {schema: a}}, history: {rules: [{keep: 1h}]}, ` +
+			`webhooks: [{url: "https://a", secretRef: {name: s}, events: [messages_unread], ` + fields + `}]`
+	}
 	for _, test := range []struct{ spec, want string }{
 		{`auth: {type: JWT}`, "spec.auth: jwt is required when type is JWT"},
 		{`auth: {type: Anonymous, jwt: {jwksURL: "https://a"}}`, "spec.auth: jwt is required when type is JWT"},
@@ -87,6 +91,15 @@ func TestContradictions(t *testing.T) {
 			apps(``) + `, webhooks: [` + hook(`app: a`) + `]`,
 			"spec.webhooks[0].events: must not contain message_edited with app",
 		},
+		{to(`type: Membership`), "spec.auth.rules[0].to: type Membership requires auth.type JWT"},
+		{to(`type: Membership`), "type Membership requires storage.postgres"},
+		{`history: {rules: [{shareReads: true}]}`, "spec.history.rules[0].shareReads: requires storage.postgres"},
+		{notices(``), ""},
+		{notices(`unreadAfter: 15m`), ""},
+		{notices(`unreadAfter: 4s`), "spec.webhooks[0]: unreadAfter must be 5s to 15m"},
+		{notices(`}, {url: "https://b", secretRef: {name: s}, events: [messages_unread]`), "only one may have it"},
+		{`webhooks: [{url: "https://a", events: [messages_unread]}]`, "requires a rule in history.rules with keep"},
+		{`webhooks: [` + hook(`unreadAfter: 5s`) + `]`, "unreadAfter: requires the event messages_unread"},
 		{`webhooks: [{url: "https://[a", secretRef: {name: s}}]`, "spec.webhooks[0].url: must be a valid URL"},
 		{`rateLimits: {perConnection: {messageBurst: 2, messagesPerSecond: 1}}`, ""},
 		{`rateLimits: {perConnection: {messageBurst: 2}}`, "messageBurst requires messagesPerSecond"},

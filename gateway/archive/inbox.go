@@ -66,7 +66,8 @@ func preview(m message.Message, channel string) message.Message {
 // Once the messages for a query have some bytes, the others lack their payload.
 func (a *Archive) Inboxes(ctx context.Context, queries []InboxQuery, bytes int) (found [][]Entry, err error) {
 	// For the condition on the channel, see [Archive.Count].
-	const inboxes = `SELECT q.n, ` + readColumns + `, m.channel, m.ts, ` + previewColumns + `, CASE WHEN fits THEN payload END
+	const inboxes = `SELECT q.n, ` + readColumns + `, m.channel, m.ts, ` + previewColumns + `,
+			CASE WHEN fits THEN payload END
 		FROM unnest($1::text[], $2::int[], $3::int[], $4::timestamptz[], $5::text[], $6::int[]) WITH ORDINALITY
 			q (member, first, last, at, channel, most, n), LATERAL (
 			SELECT *, sum(pg_column_size(payload)) OVER (ROWS UNBOUNDED PRECEDING) - pg_column_size(payload) < $8 AS fits FROM (

@@ -27,7 +27,8 @@ func (b *Backend) Memberships(
 	if b.opts.Rooms == nil {
 		return nil, "", problemOf(rooms.NoDatabase())
 	}
-	list, last, err := b.opts.Rooms.List(ctx, rooms.ListQuery{Channel: channel, After: after, Limit: limit, AllPositions: true})
+	query := rooms.ListQuery{Channel: channel, After: after, Limit: limit, AllPositions: true}
+	list, last, err := b.opts.Rooms.List(ctx, query)
 	if err != nil {
 		return nil, "", problemOf(err)
 	}

@@ -134,7 +134,9 @@ func (b *backend) SetMembership(_ context.Context, channel, member string, exist
 	return b.err == nil, b.err
 }
 
-func (b *backend) Memberships(_ context.Context, channel, after string, limit int) ([]protocol.Membership, string, error) {
+func (b *backend) Memberships(
+	_ context.Context, channel, after string, limit int,
+) ([]protocol.Membership, string, error) {
 	b.note("memberships of %s after %q, %d", channel, after, limit)
 	return []protocol.Membership{{Member: "ann", Read: "m1", At: 1}, {Member: "ben"}}, "ben", b.err
 }

@@ -24,6 +24,7 @@ func FuzzParseRequest(f *testing.F) {
 		` { "type" : "ping" , "payload" : "\u00e9\\" } `,
 		`{"\u0074ype":"leave","payload":{"channel":"\ud800"}}`,
 		`{"type":"auth","payload":{"token":"t"}}`, `{"type":"unread","id":1,"payload":{"channels":["r"]}}`,
+		`{"type":"inbox","id":1,"payload":{"cursor":"eyJOYW1lIjoiciJ9"}}`,
 		`[]`, `{}`, `{"":{}}`, "{\"type\":\"\xff\"}", `{"type":"ping","id":-0}`,
 	} {
 		f.Add([]byte(seed))

@@ -18,8 +18,10 @@ const (
 const (
 	// MaxInbox limits the entries of an Inbox, and the channels of a [TypeInbox].
 	MaxInbox = 100
-	// MaxMemberships and DefaultMemberships are the maximum and default limit of a Memberships.
-	MaxMemberships, DefaultMemberships = 1000, 100
+	// MaxMemberships limits the members of a Memberships.
+	MaxMemberships = 1000
+	// DefaultMemberships is the number of members that a Memberships requests by default.
+	DefaultMemberships = 100
 )
 
 // A Cursor is the place in a list after which a page begins. The zero value is the list's start.

@@ -34,7 +34,8 @@ auth.rules=[{channels: ["chat:*"], allow: [join, publish, history], to: {type: M
 storage.postgres.urlSecretRef={name: s, key: url}
 history.rules=[{channels: ["chat:*"], keep: 8760h}]
 rateLimits.perConnection.joinsPerSecond=1000000
-webhooks=[{url: %q, secretRef: {name: s, key: hook}, allowPrivateNetworks: true, events: [messages_unread], unreadAfter: 5s}]`
+webhooks=[{url: %q, secretRef: {name: s, key: hook}, allowPrivateNetworks: true, ` +
+		`events: [messages_unread], unreadAfter: 5s}]`
 	// insert adds messages of 250 bytes, 10 ms apart, which end some time ago.
 	insert = `INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
 		SELECT concat('%[1]s-', n), concat('chat:', %[2]s), now() - interval '%[3]s' - (%[4]d - n) * interval '10 ms', 1, n,

@@ -22,7 +22,7 @@ const (
 )
 
 const (
-	// pollPause and maxPollPause limit the time between two looks for changes, unless more are waiting.
+	// pollPause and maxPollPause limit the time between two polls, unless more changes are waiting.
 	pollPause, maxPollPause = 100 * time.Millisecond, 250 * time.Millisecond
 	// checkEvery is the time between two checks whether this gateway has missed changes.
 	checkEvery = 5 * time.Second
@@ -39,8 +39,8 @@ const (
 // The gateway that polls the outbox passes the changes to all others and deletes them, whether or
 // not all have answered. Each deletion gives the table a new version, a random number that the
 // gateways get with the changes. A gateway that finds an unknown version in the database has missed
-// changes, and checks all of its members again. That needs no knowledge of the other gateways, which
-// a long partition would take away.
+// changes, and checks all of its members again. That needs no knowledge of the other gateways,
+// which a long partition would take away.
 type follower struct {
 	opts     *Options
 	inboxes  *inboxes

@@ -42,8 +42,8 @@ type response struct {
 	isOverLimit bool
 }
 
-// newBatcher returns what all requests pass through. As it makes one call at a time, inboxes use one
-// connection, and an older list of a member's channels cannot replace a newer one.
+// newBatcher returns what all requests pass through. As it makes one call at a time, inboxes use
+// one connection, and an older list of a member's channels cannot replace a newer one.
 func (in *inboxes) newBatcher() *checks.Batcher[*request, response] {
 	return checks.NewBatcher(in.ctx, checks.BatchOptions[*request, response]{
 		Open: 1, Items: maxRequests, Bytes: maxWork, Size: func(r *request) int { return r.work },

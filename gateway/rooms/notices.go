@@ -80,8 +80,8 @@ func (n *notifier) pause(ctx context.Context, d time.Duration) bool {
 	return sleep.For(ctx, d) && n.opts.History.IsArchiver()
 }
 
-// pass sends the notices of a period, and reports whether it has finished. After a failure, it reads
-// the rest again, because members may have read or deleted messages in the meantime.
+// pass sends the notices of a period, and reports whether it has finished. After a failure, it
+// reads the rest again, because members may have read or deleted messages in the meantime.
 func (n *notifier) pass(ctx context.Context, p archive.Period) (finished bool) {
 	searching, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
@@ -112,7 +112,9 @@ func (n *notifier) pass(ctx context.Context, p archive.Period) (finished bool) {
 	return true
 }
 
-func (n *notifier) find(ctx context.Context, p archive.Period, channels []string, after string) ([]archive.Notice, error) {
+func (n *notifier) find(
+	ctx context.Context, p archive.Period, channels []string, after string,
+) ([]archive.Notice, error) {
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
 	return n.opts.Archive.Notices(ctx, p, channels, after, maxNotices)

@@ -74,7 +74,8 @@ func (n *Notices) Send(ctx context.Context, b *Batch) (pause time.Duration) {
 		for i := range b.events {
 			ids.Write([]byte(b.events[i].ID))
 		}
-		if err = s.post(ctx, base64.RawURLEncoding.EncodeToString(ids.Sum(nil)[:18]), b.events); ctx.Err() != nil {
+		err = s.post(ctx, base64.RawURLEncoding.EncodeToString(ids.Sum(nil)[:18]), b.events)
+		if ctx.Err() != nil {
 			return firstRetry
 		}
 		s.note(err)

@@ -5,8 +5,8 @@
 // in new rooms while one fault follows another. They only record what they send and get. At the end
 // of the episode, each promise is checked against this record.
 //
-// Guests get into these rooms through memberships, and follow their inboxes. rooms_test.go has them,
-// and checks the promises of docs/rooms.md.
+// Guests get into these rooms through memberships, and follow their inboxes. rooms_test.go has
+// them, and checks the promises of docs/rooms.md.
 //
 // To extend it, add a row to one of these tables:
 //
