@@ -42,7 +42,9 @@ export interface Live {
 }
 
 /** The methods that components get of a message list. */
-export const LIST_ACTIONS = ["send", "retry", "discard", "edit", "delete", "loadOlder", "loadNewer", "markRead"] as const;
+export const LIST_ACTIONS = [
+  "send", "retry", "discard", "edit", "delete", "loadOlder", "loadNewer", "markRead",
+] as const;
 export type ListAction = (typeof LIST_ACTIONS)[number];
 
 /** The methods that components get of an inbox, or of memberships. */

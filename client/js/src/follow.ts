@@ -68,7 +68,9 @@ export function followUnread(
  * Calls shown with a channel's latest events, as edited and without deleted ones. Loads them again after a
  * gap, and after joining anew. Returns a function that stops it.
  */
-export function followLatest(channel: Channel, limit: number, shown: (events: readonly Published[]) => void): () => void {
+export function followLatest(
+  channel: Channel, limit: number, shown: (events: readonly Published[]) => void,
+): () => void {
   let all: readonly Published[] = [];
   // Whether the program shows older events before these.
   let continued = false;

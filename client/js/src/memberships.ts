@@ -24,8 +24,10 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
   #self = "";
   /** The furthest positions from events, by member. A page may be older. */
   #seen = new Map<string, Seen>();
-  /** The members who have caused a reload. Some need no membership to join. */
+  /** The members who have joined or read. Each causes one reload at most: some need no membership. */
   #noticed = new Set<string>();
+  /** Those of them that have not been looked for in the list yet. */
+  #unchecked: string[] = [];
 
   /** limit is how many members to load at once, up to 1000. Default: 100. */
   constructor(channel: Channel<E>, { limit = LIMIT }: { limit?: number } = {}) {
@@ -74,6 +76,12 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
     return seen && seen.at >= (entry.at ?? 0) ? seen : entry;
   }
 
+  /** @internal */
+  override _update(): undefined {
+    // Not earlier, because a page that was on its way may have had them.
+    if (this.#unchecked.splice(0).some((member) => !this._loaded.has(member)) && !this.more) this.reload();
+  }
+
   #read({ member, read, at }: Seen): void {
     if (at < (this.#seen.get(member)?.at ?? 0)) return;
     this.#seen.set(member, { member, read, at });
@@ -84,8 +92,9 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
   }
 
   #notice(member: string): void {
-    if (this.more || !this._isReady() || this._loaded.has(member) || this.#noticed.has(member)) return;
+    if (!this._isReady() || this._loaded.has(member) || this.#noticed.has(member)) return;
     this.#noticed.add(member);
-    this.reload();
+    this.#unchecked.push(member);
+    this._run();
   }
 }

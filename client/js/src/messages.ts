@@ -566,7 +566,9 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       this.#reading._skip(event.mid!, page.at(-1)?.mid);
       if (this.#isRelated(event)) this.#related._set(this.#item(event));
     }
-    if (this.#query.related !== undefined) this.#related._replace(messages, (event) => this.#item(event), relatedBefore);
+    if (this.#query.related !== undefined) {
+      this.#related._replace(messages, (event) => this.#item(event), relatedBefore);
+    }
     return page;
   }
 

@@ -152,7 +152,9 @@ export function usePresence(name: Name): Refs<UsedPresence> {
  * Joins a channel and returns who is typing. Call `start` for each keystroke, and `stop` when the text is
  * sent, unless `useMessages` sends it.
  */
-export function useTyping(name: Name): Refs<{ members: readonly string[] }> & Pick<Channel["typing"], "start" | "stop"> {
+export function useTyping(
+  name: Name,
+): Refs<{ members: readonly string[] }> & Pick<Channel["typing"], "start" | "stop"> {
   const { channel } = useJoined(name);
   const typing = useChanging(() => channel.value?.typing);
   follow(() => channel.value, undefined, (current) => () => current?.typing.stop());
@@ -265,7 +267,8 @@ function useJoined(name: Name, presence: () => PresenceMode = () => "full"): Ref
     return typeof current === "string" ? client.channel(current) : null;
   });
   const mode = computed(presence);
-  const state = follow(() => [channel.value, mode.value] as const, "left" as ChannelState, ([current, wanted], show) => {
+  const source = () => [channel.value, mode.value] as const;
+  const state = follow(source, "left" as ChannelState, ([current, wanted], show) => {
     if (!current) return undefined;
     const ends = [current.onState(show), hold(current, wanted)];
     show(current.state);

@@ -114,19 +114,16 @@ test("memberships keep the furthest positions, and load again for a new member a
   seen("ben", 5);
   const all = [{ member: "ada", read: "m-9", at: 9 }, { member: "ben", read: "m-2", at: 2 }, { member: "cleo" }];
   answer(all);
-  await tick();
-  answer(all);
   assert.deepEqual([await readers(5), await readers(6)], ["ben", ""]);
   for (const at of [7, 3]) seen("cleo", at);
   assert.deepEqual([await readers(5), await readers(5, "ben"), await readers(7)], ["ben,cleo", "cleo", "cleo"]);
   assert.deepEqual(live.seenBy({ ts: 1 }), [], "an unsent message has the time of this device");
 
-  const { length } = conn.all("memberships");
   conn.send("presence:join", { channel: "room", memberId: "dan", memberCount: 2 });
   await tick();
   answer([...all, { member: "dan" }]);
   await tick();
-  assert.deepEqual([conn.all("memberships").length, live.entries.at(-1)], [length + 1, { member: "dan" }]);
+  assert.deepEqual([conn.all("memberships").length, live.entries.at(-1)], [2, { member: "dan" }]);
   conn.socket.terminate();
   await tick(1_000);
   assert.equal(conns[1].all("memberships").length, 1);
