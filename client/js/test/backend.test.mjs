@@ -229,7 +229,7 @@ test("the code in docs/backends.md works", async () => {
   const ann = connect("ann", { getToken: () => token });
   await ann.channel("doc:ann").join({ presence: "none" });
   const others = ann.channel("doc:ben");
-  others.on("error", () => {});
+  for (const emitter of [ann, others]) emitter.on("error", () => {});
   await assert.rejects(others.join({ presence: "none" }), { code: "forbidden" });
   const room = ann.channel("chat:9");
   await room.join();

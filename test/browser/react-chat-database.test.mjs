@@ -1,0 +1,88 @@
+// The database that `make chat` starts without DATABASE_URL.
+
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Gateways, KEY, withTokens } from '../../client/js/test/lib/gateways.mjs';
+import { PATIENCE_MS, until } from './lib/browser.mjs';
+import { Program } from './lib/program.mjs';
+
+const EXAMPLE = new URL('../../examples/chat/', import.meta.url);
+const require = createRequire(EXAMPLE);
+const { Backend } = require('@starling/client/backend');
+const { Pool } = require('pg');
+
+const folder = mkdtempSync(join(tmpdir(), 'starling-pglite-'));
+const SERVE = `import { startDatabase } from './database.mjs';
+  console.log((await startDatabase(${JSON.stringify(folder)})).url);`;
+const serve = () => new Program('node', ['--input-type=module', '--eval', SERVE], { cwd: EXAMPLE });
+let server;
+let url;
+let pool;
+
+async function start() {
+  server = serve();
+  [url] = await until(() => /^postgres:\S+$/m.exec(server.output), Boolean, 'the database', 4 * PATIENCE_MS);
+  pool = new Pool({ connectionString: url }).on('error', () => {});
+}
+
+before(start);
+after(async () => {
+  await pool?.end();
+  await server?.stop();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test("each connection gets its own results, also beside others' errors", async () => {
+  const results = await Promise.all(Array.from({ length: 200 }, (_, i) => (
+    pool.query('SELECT $1::int / $2::int AS n', [i, i % 2]).then(({ rows }) => rows[0].n, ({ message }) => message))));
+  assert.deepEqual(results, results.map((_, i) => i % 2 ? i : 'division by zero'));
+});
+
+test('a transaction that is idle for too long, and then abandoned, harms nobody', async () => {
+  await pool.query('CREATE TABLE notes (n int)');
+  const client = await pool.connect();
+  await client.query("BEGIN; SELECT set_config('idle_in_transaction_session_timeout', '10ms', true)");
+  const count = pool.query('SELECT count(*) FROM notes');
+  await sleep(200);
+  await client.query('INSERT INTO notes VALUES (1)');
+  client.release(true);
+  assert.equal((await count).rows[0].count, '0');
+});
+
+test('a second process cannot open the folder', async () => {
+  const second = serve();
+  await until(() => second.output, (text) => text.includes(`already running as process ${server.process.pid}`), 'the refusal');
+});
+
+test('gateways keep messages and memberships in it, also when everything is killed', async (t) => {
+  const backend = async () => {
+    const gateways = await Gateways.start(2, ['--set', 'history.rules=[{channels: ["*"], keep: 1h}]'], (dir) => {
+      mkdirSync(join(dir, 'db'));
+      writeFileSync(join(dir, 'db/uri'), url);
+      return [...withTokens(dir), '--set', 'storage.postgres.urlSecretRef={name: db, key: uri}'];
+    });
+    t.after(() => gateways.stop());
+    return [new Backend({ url: `http://127.0.0.1:${gateways.list[0].client}`, key: KEY, retries: 30 }), gateways];
+  };
+  const [first, gateways] = await backend();
+  const payloads = async (api) => (await api.history('chat')).messages.map(({ payload }) => payload);
+  await first.publish('chat', { type: 'message', payload: 'HTTP' });
+  await pool.query(`SELECT starling.publish('chat', 'message', '"SQL"'::text)`);
+  await until(() => payloads(first), (all) => all.length === 2, 'the message from the outbox');
+  for (const member of ['ann', 'ben']) assert.deepEqual(await first.addMembership('chat', member), { added: true });
+  assert.deepEqual(await first.removeMembership('chat', 'ben'), { removed: true });
+
+  await gateways.stop();
+  await pool.end();
+  server.process.kill('SIGKILL');
+  await server.stop();
+  await start();
+  const [second] = await backend();
+  await until(() => payloads(second), (all) => all.join() === 'HTTP,SQL', 'the messages');
+  assert.deepEqual((await second.memberships('chat')).memberships, [{ member: 'ann' }]);
+});
