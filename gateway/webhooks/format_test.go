@@ -1,15 +1,9 @@
 package webhooks
 
 import (
-	"bytes"
-	"context"
 	"encoding/base64"
 	"encoding/json"
-	"net"
 	"net/http"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -89,51 +83,4 @@ func TestPusherFormat(t *testing.T) {
 	require.False(t, InPusher(app, settings.MessageDeleted, "shop:r"))
 	require.False(t, InPusher(app, settings.ChannelOccupied, "other:r"))
 	require.False(t, InPusher(app, settings.ChannelOccupied, "shop:#server-to-user-ann"))
-}
-
-// The receiver in the documentation accepts requests while the key is replaced.
-func TestDocumentedReceiver(t *testing.T) {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		t.Skip("needs node")
-	}
-	page, err := os.ReadFile("../../docs/webhooks.md")
-	require.NoError(t, err)
-	_, rest, found := strings.Cut(string(page), "```js receiver\n")
-	require.True(t, found)
-	code, _, _ := strings.Cut(rest, "```")
-	socket := filepath.Join(t.TempDir(), "socket") // node accepts a path instead of a port
-	dial := func(context.Context, string, string) (net.Conn, error) { return net.Dial("unix", socket) }
-	client := &http.Client{Transport: &http.Transport{DialContext: dial}}
-	defer client.CloseIdleConnections()
-	const old, current = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw", "whsec_c3VwZXJjYWxpZnJhZ2lsaXN0aWNleHBpYWxpZG9jaW91cw=="
-	receiver := exec.CommandContext(t.Context(), node, "--input-type=module", "--eval", code)
-	receiver.Env = append(os.Environ(), "WEBHOOK_SECRET="+old, "PORT="+socket)
-	require.NoError(t, receiver.Start())
-	defer func() { _ = receiver.Process.Kill(); _ = receiver.Wait() }()
-
-	for _, tt := range []struct {
-		secret string
-		age    time.Duration
-		status int
-	}{
-		{old, 0, 204}, {current + "\n" + old, 0, 204}, {old + "\n" + current, 0, 204}, {current, 0, 401}, {old, 10 * time.Minute, 401},
-	} {
-		keys, err := ParseSecret([]byte(tt.secret))
-		require.NoError(t, err)
-		body := []byte(`{"events":[{"id":"1","type":"member_added","channel":"r","member":"ann"}]}`)
-		send := func() (status int) {
-			request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://receiver", bytes.NewReader(body))
-			require.NoError(t, err)
-			Native(func() [][]byte { return keys }).sign(request.Header, "1.1", time.Now().Add(-tt.age), body)
-			response, err := client.Do(request)
-			if err != nil {
-				return 0 // not started yet
-			}
-			require.NoError(t, response.Body.Close())
-			return response.StatusCode
-		}
-		require.Eventually(t, func() bool { return send() != 0 }, time.Minute, 50*time.Millisecond)
-		require.Equal(t, tt.status, send(), tt.secret)
-	}
 }

@@ -27,7 +27,8 @@ test("the receiver accepts signed events only", async () => {
 
   const gateways = await Gateways.start(1, [], (dir) => {
     mkdirSync(join(dir, "hooks"));
-    writeFileSync(join(dir, "hooks", "secret"), secret);
+    // The key is being replaced, so requests have two signatures.
+    writeFileSync(join(dir, "hooks", "secret"), `whsec_${randomBytes(32).toString("base64")}\n${secret}\n`);
     const webhook = `{url: "${url}", secretRef: {name: hooks, key: secret}, events: [member_added], allowPrivateNetworks: true}`;
     return ["--anonymous", "--secrets", dir, "--set", `webhooks=[${webhook}]`];
   });
