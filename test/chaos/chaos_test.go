@@ -14,10 +14,11 @@ import (
 )
 
 var (
-	duration = flag.Duration("time", 0, "how long faults happen; without it, the test is skipped")
-	seed     = flag.Uint64("seed", 1, "selects the faults and actions; 0 is a random one")
-	program  = flag.String("program", "", "the starling to test, instead of one built from this checkout")
-	only     = flag.String("faults", "", "only faults whose name contains this")
+	duration     = flag.Duration("time", 0, "how long faults happen; without it, the test is skipped")
+	seed         = flag.Uint64("seed", 1, "selects the faults and actions; 0 is a random one")
+	program      = flag.String("program", "", "the starling to test, instead of one built from this checkout")
+	gatewayCount = flag.Int("gateways", 3, "number of gateways, at least 3")
+	only         = flag.String("faults", "", "only faults whose name contains this")
 )
 
 const (

@@ -89,9 +89,9 @@ func startCluster(t *testing.T, r *report) *cluster {
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(c.dir, name), []byte(text), 0o600))
 	}
-	addresses, err := freeport.PickForTest(9)
+	addresses, err := freeport.PickForTest(3 * *gatewayCount)
 	require.NoError(t, err)
-	for i := range 3 {
+	for i := range *gatewayCount {
 		a := addresses[3*i:]
 		c.gateways = append(c.gateways, &gateway{name: fmt.Sprint("gw", i), address: a[0], admin: a[1], mesh: a[2]})
 	}

@@ -30,9 +30,10 @@ type changeLog struct {
 
 const (
 	// A gateway sends calmBurst changes at once, and then one per calmPause. More of them are a storm.
-	calmBurst, calmPause = 256, 10 * time.Millisecond
+	// While a join waits, a change counts overlap times, because a batch would serve several clients.
+	calmBurst, calmPause, overlap = 256, 10 * time.Millisecond, 5
 	// In a storm, changes wait for a batch: stormStep for each peer beyond two, at most stormBatch.
-	stormStep, stormBatch = 2500 * time.Microsecond, 50 * time.Millisecond
+	stormStep, stormBatch = 5 * time.Millisecond, 50 * time.Millisecond
 )
 
 // pace counts a change, and returns how long it may wait. The lock is held.
@@ -41,8 +42,11 @@ func (l *changeLog) pace() link.Pace {
 	if batch <= 0 {
 		return link.Pace{}
 	}
-	now := time.Now()
-	busy := min(max(0, l.busyUntil.Sub(now))+calmPause, calmBurst*calmPause+2*stormBatch)
+	now, cost := time.Now(), calmPause
+	if l.applied != nil {
+		cost *= overlap
+	}
+	busy := min(max(0, l.busyUntil.Sub(now))+cost, calmBurst*calmPause+2*stormBatch)
 	if l.busyUntil = now.Add(busy); busy <= calmBurst*calmPause {
 		return link.Pace{}
 	}
