@@ -45,7 +45,7 @@ func TestAnsweredMessageIsKnownAtEveryGateway(t *testing.T) {
 			},
 			"r:answer": func(channel, mid string) {
 				var later struct{ MID string }
-				other.api(http.MethodPost, "/v1/channels/"+channel+"/messages", `{"type":"m"}`).ok(&later)
+				other.api(http.MethodPost, "/v1/channels/"+channel+"/publish", `{"type":"m"}`).ok(&later)
 				require.Equal(t, []string{mid, later.MID}, page(channel))
 			},
 		} {
