@@ -193,6 +193,8 @@ type Outbox struct {
 	// OnPoll gets the database's snapshot at each poll, also if another gateway has the lock.
 	// Optional.
 	OnPoll func(snapshot string)
+	// OnRest is called before connections are closed, and must end their use. Optional.
+	OnRest func()
 
 	messageBytes int
 	known        func() []string
@@ -284,6 +286,9 @@ func (o *Outbox) locked(ctx context.Context, list ...statement) (snapshot string
 
 // Rest closes the archive's unused connections, when another gateway has taken over.
 func (o *Outbox) Rest() {
+	if o.OnRest != nil {
+		o.OnRest()
+	}
 	o.seen = ""
 	o.pool.mu.Lock()
 	defer o.pool.mu.Unlock()

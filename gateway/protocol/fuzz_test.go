@@ -61,7 +61,8 @@ func checkError(t *testing.T, err *protocol.Error) {
 
 func checkRequest(t *testing.T, req protocol.Request) {
 	t.Helper()
-	hasChannel := req.Type != protocol.Ping && req.Type != protocol.Auth && req.Type != protocol.Unread && req.Type != protocol.Inbox
+	hasChannel := req.Type != protocol.Ping && req.Type != protocol.Auth && req.Type != protocol.Unread &&
+		req.Type != protocol.Inbox
 	if hasChannel && hub.CheckName("channel", req.Channel) != nil {
 		t.Fatalf("accepted channel %q", req.Channel)
 	}

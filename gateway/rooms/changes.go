@@ -50,8 +50,11 @@ type follower struct {
 	applied, reloads  prometheus.Counter
 	committed, missed signal
 
+	// polling is held during a poll.
+	polling sync.Mutex
+
 	mu sync.Mutex
-	// snapshot is the database's at the last poll of the outbox.
+	// snapshot is the database's at the last poll of the outbox. Without one, nothing is polled.
 	snapshot string
 	// versions are those up to which this gateway has applied all changes, oldest first.
 	versions []int64
@@ -105,6 +108,21 @@ func (r *Rooms) Polled(snapshot string) {
 	}
 }
 
+// Rest reports that another gateway polls the outbox. It waits for the current poll.
+func (r *Rooms) Rest() {
+	f := r.changes
+	f.polling.Lock()
+	defer f.polling.Unlock()
+	f.forgetSnapshot()
+}
+
+// forgetSnapshot pauses polls until the outbox's next one.
+func (f *follower) forgetSnapshot() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.snapshot = ""
+}
+
 func (f *follower) run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -126,9 +144,7 @@ func (f *follower) run(ctx context.Context) {
 		more, err := f.poll(ctx)
 		switch {
 		case f.failed("poll", err):
-			f.mu.Lock()
-			f.snapshot = "" // so that the outbox's next poll counts as a commit
-			f.mu.Unlock()
+			f.forgetSnapshot()
 			sleep.For(ctx, retryPause)
 		case more:
 			f.committed.raise()
@@ -141,6 +157,14 @@ func (f *follower) run(ctx context.Context) {
 
 // poll passes the next changes to all gateways, and reports whether there may be more.
 func (f *follower) poll(ctx context.Context) (more bool, err error) {
+	f.polling.Lock()
+	defer f.polling.Unlock()
+	f.mu.Lock()
+	rests := f.snapshot == ""
+	f.mu.Unlock()
+	if rests {
+		return false, nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	changes, err := f.opts.Archive.Changes(ctx, maxChanges)

@@ -3,6 +3,7 @@
 # what must not change.
 49e675d:
   CustomResourceDefinition:
+    "*.webhooks.items.x-kubernetes-validations: added !has(self.unreadAfter)*": only checks a new field
     "*.status.default: changed from *": adds conditions which say that no operator has seen the cluster
   Go API:
     "gateway: ClusterHost.*": only Starling implements clusters
