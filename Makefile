@@ -15,6 +15,10 @@ run: build-starling ## Start a cluster on this machine and print the address to 
 chat: build-starling ## Start the chat of examples/chat (needs node; DATABASE_URL=postgres://... replaces its own database)
 	@hack/chat.sh
 
+.PHONY: ai-chat
+ai-chat: build-starling ## Start the AI chat of examples/ai-chat (needs node 22)
+	@hack/ai-chat.sh
+
 # See hack/demo.sh for variables such as DEMO_PORT and KUBE_NODES.
 .PHONY: demo
 demo: ## Run the demo on Kubernetes (needs KUBECONFIG, or docker, kind and kubectl, or root on Linux)

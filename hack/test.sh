@@ -114,8 +114,8 @@ examples() {
     example=${main%/main.go}
     check=""
     case $example in
-      # They run until Ctrl-C. Their Go tests start them.
-      */ai-stream | */embedded) continue ;;
+      # It runs until Ctrl-C. Its Go test starts it.
+      */embedded) continue ;;
       */cursors)
         check=-check
         if ! has_node; then

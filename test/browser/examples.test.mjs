@@ -1,7 +1,6 @@
 // The pages of examples/, each in two browsers. It also takes screenshots, for manual review.
 
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
 import { launch, newPage, screenshot, until } from './lib/browser.mjs';
 import { lowContrast, sticksOut } from './lib/layout.mjs';
@@ -26,10 +25,10 @@ afterEach(async () => {
   assert.deepEqual(exited, { code: 0, signal: null }, 'the example must exit cleanly');
 });
 
-async function open(options, url = program.origin) {
+async function open(options) {
   const page = await newPage(browser, options);
   pages.push(page);
-  await page.goto(url);
+  await page.goto(program.origin);
   return page;
 }
 
@@ -78,29 +77,4 @@ test('cursors: no payload breaks the page', async () => {
     for (const payload of [...odd, odd, [0.5, 0.5]]) await room.publish('cursor', payload);
   }, ODD);
   await page.locator('.cursor[style*="50vw"]', { hasText: 'eve' }).waitFor({ state: 'attached' });
-});
-
-test('ai stream: the answer is complete after a reload and the crash of a gateway', async () => {
-  const answer = readFileSync(new URL('../../examples/ai-stream/answer.txt', import.meta.url), 'utf8');
-  program = await Program.start('ai-stream');
-  const page = await open();
-  const text = () => page.locator('#answer').textContent();
-  const reaches = (share) => until(text, ({ length }) => length > share * answer.length, `${100 * share}% of the answer`);
-  const complete = (on) => on.locator('#answer[data-state="complete"]').waitFor();
-
-  await page.getByRole('button', { name: 'Ask' }).click();
-  await reaches(0.2);
-  await page.reload();
-  await reaches(0.4);
-  const gateway = (await page.locator('#state').textContent()).split(' ').at(-1);
-  const [, pid] = program.output.match(new RegExp(`${gateway} runs as process (\\d+)`));
-  assert.ok((await text()).length < answer.length, 'the gateway must be killed before the end');
-  process.kill(Number(pid), 'SIGKILL');
-  await complete(page);
-  assert.equal(await text(), answer);
-
-  const later = await open({}, page.url());
-  await complete(later);
-  assert.equal(await later.locator('#answer').textContent(), answer);
-  await checkLayout(later, 'ai-stream');
 });

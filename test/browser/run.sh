@@ -29,7 +29,7 @@ build_starling
 
 if [ $# -eq 0 ]; then set -- *.test.mjs; fi
 case " $* " in
-  *examples*) (cd ../.. && CGO_ENABLED=0 go build -o test/browser/out/ ./examples/{ai-stream,cursors}) ;;
+  *examples*) (cd ../.. && CGO_ENABLED=0 go build -o test/browser/out/ ./examples/cursors) ;;
 esac
 case " $* " in
   *echo*) npm_install ../../examples/laravel-echo ;;
@@ -47,6 +47,14 @@ case " $* " in
       PYTHON=$(bash -c '. ../../hack/lib.sh && python_tools')/python
       export PYTHON
     fi
+    ;;
+esac
+case " $* " in
+  *ai-chat*)
+    AI_CHAT_PATH=$(need_node_22 "the tests of the AI chat" >&2 && printf '%s' "$PATH")
+    export AI_CHAT_PATH
+    build_client ../../client/js
+    npm_install ../../examples/ai-chat
     ;;
 esac
 node_test --test-concurrency=2 "$@"

@@ -1,0 +1,25 @@
+# The gateways of the AI chat. The same file works on Kubernetes.
+apiVersion: realtime.starling.dev/v1alpha1
+kind: RealtimeCluster
+metadata:
+  name: ai-chat
+spec:
+  replicas: 3
+  auth:
+    type: JWT
+    jwt:
+      keys:
+        - name: primary
+          secretRef: {name: ai-chat, key: jwt}
+    apiKeysSecretRef: {name: ai-chat, key: api}
+    # Members only reach their own chats, and the list of them. Stopping needs `publish`.
+    rules:
+      - {channels: ["ai:{sub}:*"], allow: [join, history, publish]}
+      - {channels: ["chats:{sub}"], allow: [join, history]}
+  # For answers over 64 KiB.
+  capacity: {messageBytes: 524288, sendQueueBytes: 2097152}
+  history:
+    rules:
+      - {channels: ["ai:*", "chats:*"], messages: 1000, seconds: 86400, bytes: 4194304}
+  observability:
+    logLevel: Warn

@@ -1,0 +1,12 @@
+#!/usr/bin/env bash
+# Starts the chat in examples/ai-chat with bin/starling and this repository's JavaScript client.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+. hack/node.sh
+
+CI=true need_node_22 "the AI chat's page and backend"
+build_client client/js
+npm_install examples/ai-chat
+cd examples/ai-chat
+exec node start.mjs
