@@ -82,8 +82,12 @@ func TestJavaScriptClients(t *testing.T) {
 	starling := build(t, root, "starling")
 	eachRelease(t, func(t *testing.T, r release) {
 		t.Parallel()
-		client := r.extract(t) + "/client/js"
+		folder := r.extract(t)
+		client := folder + "/client/js"
 		buildJavaScript(t, client)
+		if r == firstWithStorage {
+			t.Run("open messages", func(t *testing.T) { testOpenMessages(t, folder, starling) })
+		}
 		old := published(t, client+"/dist/esm")
 		require.Greater(t, len(old), 100)
 		r.check(t, "TypeScript", missing(old, published(t, root+"/client/js/dist/esm")))

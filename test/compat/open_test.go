@@ -1,0 +1,153 @@
+package compat
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// These programs use a release's clients. They print the events of the channel "kept:ai", and take
+// a gateway's address and a token.
+const (
+	goReader = `package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/starling-realtime/starling/client"
+)
+
+func main() {
+	c, err := client.Connect(context.Background(), os.Args[1], client.Options{Token: os.Args[2]})
+	if err != nil {
+		panic(err)
+	}
+	if _, err := c.Join(context.Background(), "kept:ai", client.JoinOptions{OnEvent: func(e client.Event) {
+		switch e := e.(type) {
+		case client.Message:
+			fmt.Printf("%s %s\n", e.Type, e.Payload)
+		case client.Edited:
+			fmt.Printf("edited %s\n", e.Payload)
+		case client.Gap:
+			fmt.Println("gap")
+		}
+	}}); err != nil {
+		panic(err)
+	}
+	fmt.Println("joined")
+	<-c.Done()
+}`
+	jsReader = `import { WebSocket } from "ws";
+import { Starling } from "./dist/esm/index.js";
+
+const channel = new Starling(process.argv[2], { getToken: () => process.argv[3], WebSocket }).channel("kept:ai");
+channel.on("*", (payload, { type }) => console.log(type, JSON.stringify(payload)));
+channel.on("starling:edited", ({ payload }) => console.log("edited", JSON.stringify(payload)));
+channel.on("gap", () => console.log("gap"));
+await channel.join();
+console.log("joined");`
+)
+
+// startReader starts a program, and returns a function that expects its next line.
+func startReader(t *testing.T, g *gateway, command ...string) (expect func(string)) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), command[0], append(command[1:], "ws://"+g.client+"/ws", token("ann", ""))...)
+	output, input, err := os.Pipe()
+	require.NoError(t, err)
+	defer input.Close()
+	cmd.Stdout, cmd.Stderr = input, input
+	require.NoError(t, cmd.Start())
+	t.Cleanup(func() {
+		_ = cmd.Wait() // the test's context has ended
+		_ = output.Close()
+	})
+	lines := bufio.NewScanner(output)
+	expect = func(want string) {
+		t.Helper()
+		require.NoError(t, output.SetReadDeadline(time.Now().Add(patience)))
+		lines.Scan()
+		require.Equal(t, want, lines.Text(), "%s at %s: %v", command[0], g.name, lines.Err())
+	}
+	expect("joined")
+	return expect
+}
+
+// testOpenMessages writes open messages while a gateway of the release comes and goes. Its clients
+// get the opening and the end. folder has the release, with its JavaScript client built.
+func testOpenMessages(t *testing.T, folder, now string) {
+	t.Parallel()
+	write(t, folder+"/cmd/reader/main.go", goReader)
+	write(t, folder+"/client/js/reader.mjs", jsReader)
+	readers := [][]string{{build(t, folder, "reader")}, {"node", folder + "/client/js/reader.mjs"}}
+	before := build(t, folder, "starling")
+	c := newCluster(t, postgrestest.Start(t))
+	c.start(t, "new-1", now)
+	c.start(t, "new-2", now)
+	writer := c.gateways[0]
+	var expects []func(string)
+	for _, command := range readers {
+		expects = append(expects, startReader(t, c.gateways[1], command...))
+	}
+	var rows []string
+	open := func(lease int) (path string) {
+		t.Helper()
+		var opened struct{ MID string }
+		writer.api(t, http.MethodPost, "/channels/kept:ai/open", object{"type": "turn", "leaseSeconds": lease}, &opened)
+		path = "/channels/kept:ai/messages/" + opened.MID + "/append"
+		writer.api(t, http.MethodPost, path, object{"at": 0, "items": []string{"a", "🐦"}}, nil)
+		return path
+	}
+	ended := func(state, text string) {
+		t.Helper()
+		rows = append(rows, fmt.Sprintf(`{"state":%q,"items":["%s"]}`, state, text))
+		for _, expect := range expects {
+			expect(`turn {"state":"open","items":[]}`)
+			expect("edited " + rows[len(rows)-1])
+		}
+		eventually(t, func() error {
+			return differ("rows", rows, c.db.SQL("SELECT payload FROM starling.messages ORDER BY at"))
+		})
+	}
+	end := object{"at": 2, "items": []string{"b"}, "end": "done"}
+	writer.api(t, http.MethodPost, open(600), end, nil)
+	ended("done", "a🐦b")
+
+	// A message goes on if the release leaves within its lease.
+	path := open(600)
+	c.start(t, "old-1", before)
+	for path, body := range map[string]object{path: end, "/channels/kept:ai/open": {"type": "turn"}} {
+		require.ErrorContains(t, call(t, http.MethodPost, "http://"+writer.client+"/v1"+path, body, nil), "503")
+	}
+	c.stop(t, "old-1")
+	writer.api(t, http.MethodPost, path, end, nil)
+	ended("done", "a🐦b")
+
+	// Otherwise it is lost, also on the release's gateway.
+	open(5)
+	c.start(t, "old-2", before)
+	ended("lost", "a🐦")
+	for _, g := range c.gateways {
+		eventually(t, func() error {
+			var page struct {
+				Messages []struct{ Payload json.RawMessage }
+			}
+			g.api(t, http.MethodGet, "/channels/kept:ai/history", nil, &page)
+			var payloads []string
+			for _, m := range page.Messages {
+				payloads = append(payloads, string(m.Payload))
+			}
+			return differ("messages at "+g.name, rows, payloads)
+		})
+	}
+}
