@@ -233,9 +233,10 @@ func testFormats(t *testing.T, server *postgrestest.Server) {
 			require.NoError(t, err)
 			s.sql("DROP SCHEMA $ CASCADE")
 			server.SQL(string(dump))
-			require.NoError(t, a.Prepare(t.Context()))
+			// An archive whose build of an index has met the next DROP would pause for minutes.
+			s := &store{open(t, archive.Config{URL: fixed(server.URL())}), server, s.cfg}
 			require.Equal(t, reversed(list), s.all(t, "c"))
-			p, err := a.Progress(t.Context())
+			p, err := s.Progress(t.Context())
 			require.NoError(t, err)
 			require.Equal(t, "logs", string(p.Logs))
 			s.write(t, archive.Batch{After: p.Token, Messages: messages("c", 20)})

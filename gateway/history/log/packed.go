@@ -18,7 +18,7 @@ import (
 //   - for each gateway, its id (4 bytes) and its highest number;
 //   - for each channel, 0 if it has no offset. Otherwise, its number of parts plus 1, its checksum
 //     (4 bytes), and how far its minute and watermark are below the latest;
-//   - for each of its parts, in the order of the gateways, twice the distance to the highest number.
+//   - for each of its parts, sorted by gateway, twice the distance to the highest number.
 //     If that is odd, the number of gateways to skip follows.
 const packedVersion = 1
 
