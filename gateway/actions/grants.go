@@ -244,10 +244,12 @@ func (c *Client) question(source auth.Source, channels []string, wanted func(aut
 }
 
 // Refresh returns the question that renews a source's grants in the client's channels, or nil if
-// the source has no say there.
+// the source has no say there. It includes grants that the current token makes needless, because
+// the next one may rely on them again.
 func (c *Client) Refresh(source auth.Source) *Question {
 	return c.question(source, c.channels.names(), func(source auth.Source, channel string) bool {
-		return c.couldAdd(source, anyAction, channel)
+		isHeld := c.checked != nil && c.checked.byChannel[channel][source].question != 0
+		return isHeld || c.couldAdd(source, anyAction, channel)
 	})
 }
 
