@@ -37,7 +37,8 @@ interface Item extends Request {
   /** The request's payload, encoded at once because the program may modify its object. */
   _json: string;
   _timer: ReturnType<typeof setTimeout>;
-  _inFlight?: boolean;
+  /** The connection on which it waits for an answer. */
+  _inFlight?: Connection | false;
   /** Not sent before this time. */
   _notBefore: number;
   _resolve(reply: any): void;
@@ -103,9 +104,15 @@ export class Queue {
       return;
     }
     let next = Infinity;
+    /** The channels with a message on a connection that has been replaced. Later ones must not overtake it. */
+    const moving = new Set<string | undefined>();
     for (const item of this.#items) {
       if (this.#inFlight + 1 > this.#window) return;
       const connection = item._via();
+      if (item._type === "publish" && !item._once && item._slot === undefined) {
+        if (item._inFlight && item._inFlight !== connection) moving.add(item._channel);
+        if (moving.has(item._channel)) continue;
+      }
       if (item._notBefore > now()) next = Math.min(next, item._notBefore);
       else if (connection?._open && !item._inFlight) this.#send(item, connection);
     }
@@ -129,7 +136,7 @@ export class Queue {
       this.#fail(item, new StarlingError("too_large", `${bytes} bytes are over the limit of ${limit}`));
       return;
     }
-    item._inFlight = true;
+    item._inFlight = connection;
     this.#inFlight++;
     connection
       ._request(item._type, item._json)

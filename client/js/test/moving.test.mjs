@@ -34,6 +34,22 @@ test("a move connects first", async () => {
   assert.equal(conn.all("leave").length, 0, "the client does not leave");
 });
 
+test("messages do not overtake one that waits for its answer on the old connection", async () => {
+  const { client, channel, other, conn, next, joins } = await moving({ overlapMs: 60_000 });
+  it.fake.answers.delete("publish");
+  const first = channel.publish("message", "first");
+  const waiting = await conn.received("publish");
+  it.fake.answers.add("publish");
+  for (const join of joins) next.joined(join);
+  await until(() => client.status.gateway === "gateway-b", "move");
+  const second = channel.publish("message", "second");
+  await channel.publish("cursor", "signal", { store: false });
+  await other.publish("message", "elsewhere");
+  conn.reply(waiting, { mid: "m-1" });
+  await Promise.all([first, second]);
+  assert.deepEqual(next.all("publish").map(({ payload }) => payload.payload), ["signal", "elsewhere", "second"]);
+});
+
 test("events of both connections arrive once, and presence does not flicker", async () => {
   const { client, channel, conn, next, joins } = await moving();
   const lines = record(channel);
