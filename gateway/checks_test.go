@@ -451,6 +451,11 @@ func TestNewTokensAskBeforeTheyTakeAway(t *testing.T) {
 	ann.request("auth", `"token":%q`, j.token("ann")).expect("reply")
 	ann.post("doc:1", "1")
 	require.Empty(t, j.questions(), "grants survive")
+
+	ann.request("auth", `"token":%q`, j.token("ann", jwt.MapClaims{"channels": []string{"doc:*"}})).expect("reply")
+	j.grant("ann", "doc:1", "")
+	j.recheck("ann") // while the token hides the grant
+	ann.request("auth", `"token":%q`, j.token("ann")).expectError(protocol.CodeForbidden)
 }
 
 func TestAHangingBackendDelaysOnlyWhatItChecks(t *testing.T) {
@@ -502,6 +507,40 @@ func TestPendingMessagesSurviveAClose(t *testing.T) {
 	})()
 	for i := range 12 {
 		require.Equal(t, strconv.Itoa(i), string(bob.expect("message").Payload))
+	}
+}
+
+func TestPendingMessagesOfAClosedConnectionCanBeStopped(t *testing.T) {
+	t.Parallel()
+	for name, stop := range map[string]func(j *judge){
+		"recheck":    func(j *judge) { j.recheck("ann") },
+		"disconnect": func(j *judge) { j.gateways[0].api("POST", "/v1/members/ann/disconnect", "{}") },
+		"move":       nil, // the client repeats them on its new connection
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			j := newJudge(t, 2, set("drain.deregister=0s", "drain.window=1m"))
+			j.grant("ann", "doc:chat", "join publish")
+			s, ann := j.gateways[0], j.connect(0, "ann").enter("doc:chat")
+			if stop == nil {
+				s.StartDrain(gateway.DrainRequest{Reason: "test", Lease: time.Hour})
+				ann.expect("reconnect")
+			}
+			release := j.hold("message", func() {
+				for range 2 {
+					ann.request("publish", `"channel":"doc:chat","type":"message"`)
+				}
+			})
+			require.NoError(t, ann.WriteMessage(websocket.CloseMessage, nil))
+			ann.expectClose(protocol.CloseNormal)
+			if j.grant("ann", "doc:chat", ""); stop != nil {
+				stop(j)
+			}
+			release()
+			eventually(t, func() bool { return s.Status().Connections == 0 }, "the session has ended")
+			page := j.gateways[1].api("GET", "/v1/channels/doc:chat/history", "")
+			require.Contains(t, string(page.Body), `"messages":[]`)
+		})
 	}
 }
 

@@ -20,6 +20,8 @@ type Waiter interface {
 	// Await calls wait, and lets others use the client meanwhile. They must not make requests that
 	// wait, too. It returns an error if the current request must not continue.
 	Await(wait func()) *protocol.Error
+	// ReadAt returns when the current request was read, by the clock.
+	ReadAt() int64
 	// Notify tells the client what it has lost with a grant.
 	Notify(lost *protocol.Error)
 }
@@ -30,6 +32,9 @@ type checked struct {
 	// failedUntil is when the client may need a check again after one has failed, by the clock.
 	// retryAfterMs is the delay that it got.
 	failedUntil, retryAfterMs int64
+	// heldUntil is like failedUntil, for publishes. It is later if the first one was refused just
+	// before failedUntil, because the client sends more until it hears of that.
+	heldUntil int64
 }
 
 func (c *Client) state() *checked {
@@ -75,13 +80,23 @@ func (c *Client) await(check func() error) *protocol.Error {
 		state.retryAfterMs = (checkRetry + rand.N(checkRetry)).Milliseconds()
 		state.failedUntil = c.actions.opts.Clock() + state.retryAfterMs
 	}
+	return state.refusal()
+}
+
+func (state *checked) refusal() *protocol.Error {
 	err := protocol.Errorf(protocol.CodeUnavailable, "the request cannot be checked right now: try again later")
 	err.RetryAfterMs = state.retryAfterMs
 	return err
 }
 
+// isFailing reports whether the current request was read too soon after a failed check.
 func (c *Client) isFailing() bool {
-	return c.checked != nil && c.actions.opts.Clock() < c.checked.failedUntil
+	return c.checked != nil && c.conn.(Waiter).ReadAt() < c.checked.failedUntil
+}
+
+// isHeld reports whether the current request was read too soon after a failed publish.
+func (c *Client) isHeld() bool {
+	return c.checked != nil && c.conn.(Waiter).ReadAt() < c.checked.heldUntil
 }
 
 // maxReasonBytes limits the reason that a client gets for a rejection.
@@ -195,7 +210,13 @@ func (c *Client) CheckPublish(m *Message) *protocol.Error {
 	if len(check.Payload) == 0 {
 		check.Payload = json.RawMessage("null")
 	}
+	if c.isHeld() {
+		return c.checked.refusal()
+	}
 	if err := c.submit(a.ctx, checks.Message, check); err != nil {
+		if c.isFailing() {
+			c.checked.heldUntil = max(c.checked.failedUntil, a.opts.Clock()+checkRetry.Milliseconds())
+		}
 		return err
 	}
 	return c.allowMessage(auth.Publish, m.Channel)

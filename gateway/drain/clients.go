@@ -44,6 +44,9 @@ type Moves struct {
 // Settle records when the client connected or was asked to move.
 func (m *Moves) Settle(nowMs int64) { m.settled.Store(nowMs) }
 
+// WasAsked reports whether the client was ever asked to move.
+func (m *Moves) WasAsked() bool { return m.round.Load() != 0 || m.rebalanced.Load() }
+
 // shuffled returns the matching clients in random order.
 func shuffled(clients Clients, match func(Client) bool) []Client {
 	var list []Client

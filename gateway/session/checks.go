@@ -41,6 +41,14 @@ func (s *Session) expectSilence() {
 	s.heard.Store(s.server.opts.Clock() + checks.Timeout.Milliseconds())
 }
 
+// ReadAt implements [actions.Waiter].
+func (s *Session) ReadAt() int64 {
+	if s.lane == nil || s.lane.overtaking {
+		return s.server.opts.Clock()
+	}
+	return s.lane.entries[0].readAt
+}
+
 // Notify implements [actions.Waiter].
 func (s *Session) Notify(lost *protocol.Error) { s.refuse(lost) }
 
@@ -99,11 +107,11 @@ func (s *Session) Refresh(source auth.Source) error {
 }
 
 // doAndWait is like do, but waits for fn. If ctx is done first, fn still runs later. It is not
-// called if the connection is closing.
+// called if the connection is closing, unless requests from before the close can still take effect.
 func (s *Session) doAndWait(ctx context.Context, fn func()) error {
 	done := make(chan struct{})
 	s.do(func() {
-		if !s.IsClosing() {
+		if !s.IsClosing() || s.lane != nil {
 			fn()
 		}
 		close(done)

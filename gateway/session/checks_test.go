@@ -2,7 +2,9 @@ package session
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
+	"log/slog"
 	"net/http"
 	"sync"
 	"testing"
@@ -10,6 +12,7 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/api/settings"
@@ -32,7 +35,8 @@ func (shortTokens) Renew(context.Context, string) (auth.Identity, error) {
 	return auth.Identity{MemberID: "ann", Subject: subject, Expires: time.Now().Add(20 * time.Second)}, err
 }
 
-// A granter is a source of grants for all channels. Its client, ann, has joined the channel r.
+// A granter is a source of grants for all channels, and accepts all messages. Its client, ann, has
+// joined the channel r.
 type granter struct {
 	srv    *Server
 	conn   *websocket.Conn
@@ -46,13 +50,21 @@ type granter struct {
 
 func newGranter(t *testing.T) *granter {
 	t.Helper()
-	g := &granter{allow: auth.Join, frames: make(chan string, 10_000)}
+	g := &granter{allow: auth.Join | auth.Publish, frames: make(chan string, 10_000)}
 	rules, err := auth.NewRules([]settings.ChannelRule{{
-		Channels: []string{"*"}, Allow: []string{"join"}, To: &settings.RuleAudience{Type: settings.AudienceBackend},
+		Channels: []string{"*"}, Allow: []string{"join", "publish"},
+		To: &settings.RuleAudience{Type: settings.AudienceBackend},
 	}})
 	require.NoError(t, err)
 	g.srv = newOffline(t, func(o *Options, a *actions.Options) {
 		o.Auth, o.Rules, o.Heartbeat, a.Sources[auth.FromBackend] = shortTokens{}, rules, 4*time.Second, g
+		a.Checks = checks.New(t.Context(), checks.Options{
+			Answer: func(context.Context, checks.Kind, []checks.Check) ([]checks.Result, error) {
+				return []checks.Result{{Accept: true}}, nil
+			},
+			Messages: func(string) bool { return true }, Logger: slog.New(slog.DiscardHandler),
+			Registerer: prometheus.NewRegistry(),
+		})
 	})
 	g.conn, _ = piped(t, g.srv, &g.srv.webSocket, "ann")
 	go g.srv.Run()
@@ -169,6 +181,29 @@ func TestClientsOutlastAHangingBackend(t *testing.T) {
 			})
 		})
 	}
+}
+
+// A client sends more messages until it hears that one was refused.
+func TestMessagesDoNotOvertakeOneThatWasRefusedForAFailedJoin(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newGranter(t)
+		g.set(auth.Join, time.Hour)
+		g.join(t, "other")
+		var failed struct{ Payload struct{ RetryAfterMs int64 } }
+		require.NoError(t, json.Unmarshal([]byte(<-g.frames), &failed))
+		retryAfter := time.Duration(failed.Payload.RetryAfterMs) * time.Millisecond
+		g.set(auth.Join, 0)
+		publishAfter := func(d time.Duration) string {
+			time.Sleep(d)
+			request(t, g.conn, `{"type":"publish","id":1,"payload":{"channel":"r","type":"message"}}`)
+			return <-g.frames
+		}
+		require.Contains(t, publishAfter(retryAfter-10*time.Millisecond), `"unavailable"`)
+		require.Contains(t, publishAfter(100*time.Millisecond), `"unavailable"`)
+		g.join(t, "other")
+		require.Contains(t, <-g.frames, `"reply"`)
+		require.Contains(t, publishAfter(time.Second), `"reply"`)
+	})
 }
 
 // The client repeats them on another connection, where they must not meet themselves.

@@ -30,6 +30,8 @@ type laneEntry struct {
 	request *protocol.Request
 	answer  *job
 	bytes   int
+	// readAt is when the request was read, by the gateway's clock.
+	readAt int64
 }
 
 // errMustWait is returned by a request that has found out that it belongs in the lane.
@@ -68,7 +70,7 @@ func (s *Session) hold(r *protocol.Request, size int) {
 	own := *r
 	own.Payload, own.Data = bytes.Clone(r.Payload), bytes.Clone(r.Data)
 	s.lane.count(r, 1)
-	s.lane.add(laneEntry{request: &own, bytes: size + len(r.Channels)*stringBytes})
+	s.lane.add(laneEntry{request: &own, bytes: size + len(r.Channels)*stringBytes, readAt: s.server.opts.Clock()})
 }
 
 func (l *lane) add(e laneEntry) {
@@ -119,11 +121,15 @@ func (s *Session) runLane(l *lane) {
 	close(l.shrunk)
 }
 
-// isAbandoned reports whether requests that have waited must be dropped. A client that has lost its
-// connection repeats them elsewhere, but one that has closed it expects them to take effect.
+// isAbandoned reports whether the current request, which has waited, must be dropped. A client that
+// has lost its connection repeats it elsewhere, and so does one that moves and lacks the answer.
+// Others that have closed the connection expect it to take effect.
 func (s *Session) isAbandoned() bool {
 	closing := s.closing.Load()
-	return closing != 0 && closing != closedByClient || s.lane != nil && s.lane.lost
+	if closing == closedByClient {
+		return s.lane != nil && s.moves.WasAsked() && s.lane.entries[0].request.ID != ""
+	}
+	return closing != 0 || s.lane != nil && s.lane.lost
 }
 
 // fullLane returns the lane if reading must pause. The caller holds turn.

@@ -69,7 +69,7 @@ func (m *metrics) ended(closing uint32) {
 	switch closing {
 	case 0:
 		m.closed.WithLabelValues("none").Inc()
-	case closedByClient:
+	case closedByClient, closedByBoth:
 		m.closed.WithLabelValues("client").Inc()
 	default:
 		m.close(protocol.CloseCode(closing))

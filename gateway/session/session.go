@@ -59,7 +59,7 @@ type Session struct {
 	// endsAt is when the gateway will close a connection that it has asked to move, by the gateway's
 	// clock. It is 0 if no time is set, and moved once the gateway has closed the connection.
 	endsAt atomic.Int64
-	// closing is the close code, once the session is closing. It is set only once.
+	// closing is the close code, once the session is closing. See also closedByClient.
 	closing atomic.Uint32
 	// refreshAt is when the grants are refreshed, in seconds of the gateway's clock, or 0 for never.
 	refreshAt atomic.Uint32
@@ -107,8 +107,9 @@ type Session struct {
 	tasks   []func()
 }
 
-// closedByClient is the value of Session.closing when the client started the close.
-const closedByClient = 1
+// closedByClient is the value of Session.closing when the client started the close. It becomes
+// closedByBoth if the gateway ends the session before its waiting requests are done.
+const closedByClient, closedByBoth = 1, 2
 
 // accept upgrades a connection and starts its session. It does not wait for the session to end, so
 // that the memory of the HTTP request can be freed.
@@ -289,6 +290,7 @@ func (s *Session) mustMove(now int64) bool {
 // first call has an effect and returns true.
 func (s *Session) End(code protocol.CloseCode, reason string) bool {
 	if !s.closing.CompareAndSwap(0, uint32(code)) {
+		s.closing.CompareAndSwap(closedByClient, closedByBoth)
 		return false
 	}
 	s.socket.CloseWith(s.wire.CloseNotice(code, reason), time.Now().Add(CloseTimeout))
@@ -331,7 +333,7 @@ func (s *Session) finish() {
 	s.server.members.remove(s)
 	s.server.sessions.remove(s)
 	closing := s.closing.Load()
-	if closing == 0 || closing == closedByClient || s.endsAt.Load() == moved {
+	if closing <= closedByBoth || s.endsAt.Load() == moved {
 		s.server.opts.Drainer.Left(s)
 	}
 	s.server.metrics.ended(s.closing.Load())
