@@ -15,7 +15,8 @@ import (
 func (m *Mesh) watch(ctx context.Context) {
 	timer := time.NewTimer(sleep.ToBeat(m.cfg.Tuning.Watch))
 	defer timer.Stop()
-	last, changed := time.Now(), (<-chan struct{})(nil)
+	var changed <-chan struct{} // nil unless all peers are settled
+	last := time.Now()
 	for {
 		select {
 		case <-ctx.Done():

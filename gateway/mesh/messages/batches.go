@@ -77,7 +77,8 @@ func (m *Messages) Hurry(to hub.Boot) {
 func (p *Peer) HandOver(channel string) {
 	b := &p.batches
 	b.mu.Lock()
-	isHeld := !b.isStuck && slices.ContainsFunc(b.held, func(f heldFrame) bool { return f.channel == channel || channel == "" })
+	matches := func(f heldFrame) bool { return f.channel == channel || channel == "" }
+	isHeld := !b.isStuck && slices.ContainsFunc(b.held, matches)
 	b.mu.Unlock()
 	if !isHeld {
 		return
@@ -93,7 +94,8 @@ func (p *Peer) HandOver(channel string) {
 
 // Queried echoes the gateway's query. If there is no room, the gateway stops waiting soon.
 func (p *Peer) Queried(n uint64) {
-	_, _ = p.sender.EnqueuePaced(link.ClassState, wire.KindCaughtUp, binary.AppendUvarint(nil, n), link.Pace{Unawaited: true})
+	body := binary.AppendUvarint(nil, n)
+	_, _ = p.sender.EnqueuePaced(link.ClassState, wire.KindCaughtUp, body, link.Pace{Unawaited: true})
 }
 
 // Fetch asks some gateways for the frames that wait for a batch, and waits until they are applied

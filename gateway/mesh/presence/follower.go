@@ -1,10 +1,11 @@
 package presence
 
 import (
+	"time"
+
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/hub"
-	"time"
 )
 
 // A Sender sends frames to a gateway. It is a [link.Sender].
@@ -31,7 +32,7 @@ type follower struct {
 	// acknowledgements are ignored.
 	stale bool
 	// sent holds the log positions of unacknowledged changes and their link sequence numbers.
-	// since is when the wait for the first of them began.
+	// The wait for the first of them began at since.
 	sent  []sentDelta
 	since time.Time
 	// ackedLink and ackedLog are the last frame and the last change that the peer has applied.

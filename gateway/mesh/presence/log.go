@@ -21,7 +21,7 @@ type changeLog struct {
 	// pastResyncs counts the resyncs of removed followers.
 	pastResyncs uint64
 	// applied is closed when a follower has applied something. It is nil if nobody is waiting.
-	// awaited is the earliest change that they wait for.
+	// awaited is the earliest change that anybody waits for.
 	applied chan struct{}
 	awaited uint64
 	// busyUntil measures the rate of changes: each one moves it by calmPause.
@@ -156,8 +156,8 @@ func (l *changeLog) sendCheckpoint(f *follower) {
 		return
 	}
 	// If there is no room, skip this checkpoint and wait for the next one.
-	body := checkpoint{l.seq, l.digest}.encode()
-	if seq, err := f.sender.EnqueuePaced(link.ClassState, wire.KindCheckpoint, body, link.Pace{Unawaited: true}); err == nil {
+	body, pace := checkpoint{l.seq, l.digest}.encode(), link.Pace{Unawaited: true}
+	if seq, err := f.sender.EnqueuePaced(link.ClassState, wire.KindCheckpoint, body, pace); err == nil {
 		f.lastLink = seq
 	}
 }
