@@ -29,7 +29,7 @@
 // hide that from clients:
 //
 //   - Messages only wait at a gateway of which all know that it has subscribers in the channel.
-//   - Before a gateway acknowledges another one's interest, it hands over what waits in the channel.
+//   - A gateway hands over what waits in a channel before it acknowledges an interest in it.
 //   - A gateway without subscribers asks those that have some, or just had, before it reads the
 //     channel or adds to its history: [Mesh.CatchUp].
 //

@@ -140,7 +140,7 @@ func (b *batches) ask() uint64 {
 	return b.asked
 }
 
-// pending returns a channel that is closed at the next echo, or nil if a query needs no more waiting.
+// pending returns a channel that is closed at the next echo, or nil if the wait is over.
 func (b *batches) pending(n uint64) <-chan struct{} {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -33,8 +33,8 @@ type Config struct {
 	// Query asks a gateway to echo a number after all changes that it has sent so far. It goes back on
 	// the connection from that gateway.
 	Query func(boot hub.Boot, n uint64)
-	// OnInterest is called when a gateway's interest in a channel has been applied, or in several if the
-	// name is empty. The gateway gets its acknowledgement afterwards. Optional.
+	// OnInterest is called when a gateway's interest in a channel was applied, or in several if
+	// the name is empty. The gateway gets its acknowledgement afterwards. Optional.
 	OnInterest func(boot hub.Boot, channel string)
 	// Changed is called when a gateway has applied something, or is in sync.
 	Changed func()
