@@ -22,6 +22,8 @@ type Waiter interface {
 	Await(wait func()) *protocol.Error
 	// ReadAt returns when the current request was read, by the clock.
 	ReadAt() int64
+	// IsOverdue reports whether the current request has waited for too long to start a check.
+	IsOverdue() bool
 	// Notify tells the client what it has lost with a grant.
 	Notify(lost *protocol.Error)
 }
@@ -73,9 +75,11 @@ const checkRetry = time.Second
 func (c *Client) await(check func() error) *protocol.Error {
 	state := c.state()
 	if !c.isFailing() {
-		var failure error
-		if err := c.conn.(Waiter).Await(func() { failure = check() }); err != nil || failure == nil {
-			return err
+		if waiter := c.conn.(Waiter); !waiter.IsOverdue() {
+			var failure error
+			if err := waiter.Await(func() { failure = check() }); err != nil || failure == nil {
+				return err
+			}
 		}
 		state.retryAfterMs = (checkRetry + rand.N(checkRetry)).Milliseconds()
 		state.failedUntil = c.actions.opts.Clock() + state.retryAfterMs

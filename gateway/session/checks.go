@@ -49,6 +49,14 @@ func (s *Session) ReadAt() int64 {
 	return s.lane.entries[0].readAt
 }
 
+// IsOverdue implements [actions.Waiter]. Clients plan their next token only after the reply to the
+// last one, so a slow backend must not hold that back until the token expires.
+func (s *Session) IsOverdue() bool {
+	const patience = 2 * checks.Timeout
+	l := s.lane
+	return l != nil && l.beforeRenewal > 0 && s.server.opts.Clock()-l.renewedAt >= patience.Milliseconds()
+}
+
 // Notify implements [actions.Waiter].
 func (s *Session) Notify(lost *protocol.Error) { s.refuse(lost) }
 

@@ -183,6 +183,25 @@ func TestClientsOutlastAHangingBackend(t *testing.T) {
 	}
 }
 
+func TestASlowBackendDoesNotHoldBackTheReplyToANewToken(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newGranter(t)
+		g.set(auth.Join, 700*time.Millisecond)
+		for channel := range 50 {
+			g.join(t, channel)
+		}
+		request(t, g.conn, `{"type":"auth","id":2,"payload":{"token":"new"}}`)
+		time.Sleep(5 * time.Second)
+		require.Len(t, g.frames, 51)
+		require.Contains(t, <-g.frames, `"reply"`)
+		for range 48 {
+			<-g.frames
+		}
+		require.Contains(t, <-g.frames, `"unavailable"`)
+		require.Contains(t, <-g.frames, `"expiresAt"`)
+	})
+}
+
 // A client sends more messages until it hears that one was refused.
 func TestMessagesDoNotOvertakeOneThatWasRefusedForAFailedJoin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

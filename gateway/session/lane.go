@@ -18,6 +18,10 @@ type lane struct {
 	// channels counts the requests in each channel, and renewals the auth requests.
 	channels map[string]int
 	renewals int
+	// beforeRenewal counts the entries before the reply to an auth request that has passed the lane at
+	// renewedAt, by the gateway's clock.
+	beforeRenewal int
+	renewedAt     int64
 	// overtaking is set while a request passes the lane. lost is set once the client has gone
 	// without a close frame.
 	overtaking, lost bool
@@ -105,6 +109,7 @@ func (s *Session) runLane(l *lane) {
 		}
 		l.entries[0], l.entries = laneEntry{}, l.entries[1:]
 		l.bytes -= e.bytes
+		l.beforeRenewal = max(0, l.beforeRenewal-1)
 		if more = len(l.entries) > 0; !more {
 			s.lane = nil
 		}

@@ -383,6 +383,9 @@ func (s *Session) renew(r *protocol.Request) *protocol.Error {
 	s.server.opts.Rooms.Permit(s.member, s, s.client.InboxFilter())
 	s.server.metrics.renewed.Inc()
 	if r.ID != "" {
+		if l := s.lane; s.isOvertaking() && l.beforeRenewal == 0 {
+			l.beforeRenewal, l.renewedAt = len(l.entries), s.server.opts.Clock()
+		}
 		s.answer(protocol.AuthReplyFrame(r.ID, expires, nowMs()))
 	}
 	return nil
