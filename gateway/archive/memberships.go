@@ -11,7 +11,8 @@ import (
 //
 // Changes only say what to look at again, so they need no order, except that removals come first.
 // The lock is only taken near the limit: otherwise, transactions that add the same members in
-// different orders would deadlock, and large imports would run out of locks.
+// different orders would deadlock, and large imports would run out of locks. Without
+// enable_seqscan, an import into a small table would keep a plan that reads all rows for each one.
 const membershipTables = `
 	CREATE TABLE IF NOT EXISTS starling.memberships (
 		channel text COLLATE "C" NOT NULL,
@@ -43,7 +44,7 @@ const membershipTables = `
 		END IF;
 	END $function$;
 	CREATE OR REPLACE FUNCTION starling.add_member(channel text, member text) RETURNS boolean
-	LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $function$
+	LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off AS $function$
 	DECLARE
 		who CONSTANT text COLLATE "C" := member;
 		rooms bigint;
@@ -66,7 +67,7 @@ const membershipTables = `
 		RETURN true;
 	END $function$;
 	CREATE OR REPLACE FUNCTION starling.remove_member(channel text, member text) RETURNS boolean
-	LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $function$
+	LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off AS $function$
 	BEGIN
 		PERFORM starling.check_name('channel', channel), starling.check_name('member', member);
 		DELETE FROM starling.memberships m WHERE m.channel = $1 COLLATE "C" AND m.member = $2 COLLATE "C";

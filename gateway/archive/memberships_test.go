@@ -53,6 +53,15 @@ func TestMembershipFunctions(t *testing.T) {
 	require.Empty(t, changes.List)
 	require.NotContains(t, []int64{0, 1, 2}, changes.After)
 
+	// An import begins with a table that is small enough to be read whole.
+	const scans = "SELECT seq_scan FROM pg_stat_xact_user_tables WHERE relname = 'memberships'"
+	server.SQL("SELECT starling.add_member('c', 'eve'); ANALYZE starling.memberships")
+	importer := postgrestest.Connect(t, server.URL())
+	importer.SQL(`BEGIN; SELECT starling.add_member('c', n::text), starling.remove_member('d', 'eve')
+		FROM generate_series(1, 20) n`)
+	require.Equal(t, []string{"0"}, importer.SQL(scans))
+	importer.SQL("ROLLBACK")
+
 	server.SQL("INSERT INTO starling.memberships SELECT n, 'ben' FROM generate_series(1, 4998) n")
 	var adding sync.WaitGroup
 	var added atomic.Int32

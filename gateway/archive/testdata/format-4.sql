@@ -3,6 +3,7 @@ CREATE SCHEMA starling;
 CREATE FUNCTION starling.add_member(channel text, member text) RETURNS boolean
     LANGUAGE plpgsql SECURITY DEFINER
     SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
     AS $_$
 	DECLARE
 		who CONSTANT text COLLATE "C" := member;
@@ -120,6 +121,7 @@ CREATE FUNCTION starling.publish(channel text, type text, payload text, sender t
 CREATE FUNCTION starling.remove_member(channel text, member text) RETURNS boolean
     LANGUAGE plpgsql SECURITY DEFINER
     SET search_path TO 'pg_catalog', 'pg_temp'
+    SET enable_seqscan TO 'off'
     AS $_$
 	BEGIN
 		PERFORM starling.check_name('channel', channel), starling.check_name('member', member);
