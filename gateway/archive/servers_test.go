@@ -223,6 +223,10 @@ func TestTablesOfAnotherRole(t *testing.T) {
 		require.NoError(t, call(), name)
 	}
 	s.take(t, s.outbox(1000), 1)
+	for _, change := range []func(context.Context, archive.Membership) (bool, error){s.AddMember, s.RemoveMember} {
+		_, err := change(t.Context(), archive.Membership{Channel: "c", Member: "ann"})
+		require.NoError(t, err)
+	}
 
 	// Logical replication copies rows, but no sequences.
 	s.write(t, archive.Batch{})
