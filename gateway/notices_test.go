@@ -123,3 +123,28 @@ func TestNoticesOfABurst(t *testing.T) {
 		}
 	}
 }
+
+// Notices show an open message as pages do. The inbox has its opening, unless it must have ended.
+func TestOpenMessagesInNoticesAndPreviews(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for a pass")
+	}
+	t.Parallel()
+	e := newEndpoint(t)
+	r := startRooms(t, 1, e.notify)
+	r.add("chat:1", "ann")
+	r.add("quiet:1", "ann")
+	mid := r.gws[0].open("chat:1", `,"leaseSeconds":600`)
+	require.Equal(t, "open 1", r.gws[0].append("chat:1", mid, `{"at":0,"items":["so far"]}`))
+	r.awaitNoticed()
+	events := e.take()
+	require.NotEmpty(t, events)
+	require.JSONEq(t, `{"state":"open","items":["so far"]}`, string(events[0].Message.Payload))
+
+	r.db.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev, extra)
+		SELECT 'forgotten', 'quiet:1', now() - interval '2 hours', 0, 1, type, payload, 0, extra
+		FROM starling.messages WHERE channel = 'chat:1'`)
+	entries := r.connect(0, "ann").inbox(`{}`).Channels
+	require.JSONEq(t, `{"state":"open","items":[]}`, string(entries[0].Last.Payload))
+	require.JSONEq(t, `{"state":"lost","items":[]}`, string(entries[1].Last.Payload))
+}

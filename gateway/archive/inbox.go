@@ -47,19 +47,13 @@ type Entry struct {
 
 // previewColumns are those of an undeleted message m, which may be missing, except its payload.
 const previewColumns = `m.at, m.boot, coalesce(m.number, 0), coalesce(m.mid, ''), coalesce(m.type, ''),
-	coalesce(m.sender, ''), coalesce(m.info::text, ''), coalesce(m.rev, 0)`
+	coalesce(m.sender, ''), coalesce(m.info::text, ''), coalesce(m.rev, 0), m.extra`
 
 // intoPreview returns where to scan [previewColumns] and the payload.
-func intoPreview(m *message.Message) []any {
-	return append(intoPosition(&m.Position), &m.MID, &m.Type, &m.From, &m.Info, &m.Change.Rev, (*[]byte)(&m.Payload))
-}
-
-// preview completes a message that was scanned with [intoPreview].
-func preview(m message.Message, channel string) message.Message {
-	if m.Channel = channel; m.Change.Rev > 0 {
-		m.Change.Kind = message.Edit
-	}
-	return m
+func (r *row) intoPreview() []any {
+	m := &r.m
+	return append(intoPosition(&m.Position), &m.MID, &m.Type, &m.From, &m.Info, &m.Change.Rev, &r.extra,
+		(*[]byte)(&m.Payload))
 }
 
 // Inboxes returns the entries for each query. It looks at the last message of each given channel.
@@ -75,7 +69,7 @@ func (a *Archive) Inboxes(ctx context.Context, queries []InboxQuery, bytes int) 
 				FROM unnest(($7::text[])[q.first:q.last]) c (channel), LATERAL (
 					SELECT channel, since FROM starling.memberships s WHERE s.member = q.member AND s.channel = c.channel LIMIT 1
 				) s LEFT JOIN LATERAL (
-					SELECT at, boot, number, mid, type, sender, info, rev, payload FROM (
+					SELECT at, boot, number, mid, type, sender, info, rev, extra, payload FROM (
 						SELECT * FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND m.payload IS NOT NULL
 						ORDER BY m.channel DESC, m.at DESC, m.boot DESC, m.number + 0 DESC LIMIT $9
 					) m WHERE about IS NULL LIMIT 1
@@ -104,15 +98,16 @@ func (a *Archive) Inboxes(ctx context.Context, queries []InboxQuery, bytes int) 
 		return found, nil
 	}
 	var (
-		e Entry
-		n int
+		e       Entry
+		preview row
+		n       int
 	)
 	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, countScan}
-	into := slices.Concat([]any{&n}, e.Read.into(), []any{&e.Read.Channel, (*millis)(&e.At)}, intoPreview(&e.Last))
+	into := slices.Concat([]any{&n}, e.Read.into(), []any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview())
 	err = a.inbox.use(ctx, "reading inboxes", func(c *conn) error {
 		return c.query(ctx, inboxes, args, into, func() {
-			e.Read.Member = members[n-1]
-			found[n-1] = append(found[n-1], Entry{e.Read, e.At, preview(e.Last, e.Read.Channel)})
+			e.Read.Member, preview.m.Channel = members[n-1], e.Read.Channel
+			found[n-1] = append(found[n-1], Entry{e.Read, e.At, preview.message()})
 		})
 	})
 	return found, err

@@ -72,15 +72,15 @@ func (a *Archive) Notices(
 			) s
 		) s LIMIT $5`
 	var (
-		channel, member string
-		scanned         message.Message
-		shared          *message.Message
+		member  string
+		scanned row
+		shared  *message.Message
 	)
 	args := []any{channels, millis(p.After), millis(p.Until), afterMember, limit}
 	err = a.rooms.use(ctx, "looking for unread messages", func(c *conn) error {
-		return c.query(ctx, unread, args, append([]any{&channel, &member}, intoPreview(&scanned)...), func() {
-			if shared == nil || shared.Channel != channel {
-				shared = new(preview(scanned, channel))
+		return c.query(ctx, unread, args, append([]any{&scanned.m.Channel, &member}, scanned.intoPreview()...), func() {
+			if shared == nil || shared.Channel != scanned.m.Channel {
+				shared = new(scanned.message())
 			}
 			list = append(list, Notice{member, shared})
 		})

@@ -2,6 +2,7 @@ package history
 
 import (
 	"slices"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/message"
@@ -27,8 +28,19 @@ func (h *History) LatestRead(r archive.Read) archive.Read {
 	return r
 }
 
-// Update applies the changes that the archive may lack to one of its messages.
-func (h *History) Update(m *message.Message) { h.update(m) }
+// Update applies the changes that the archive may lack to one of its messages. An open one gets no
+// items, unless it should have ended by now.
+func (h *History) Update(m *message.Message) {
+	if h.update(m); time.Since(time.UnixMilli(m.At)) > MaxOpen {
+		h.assembled(m)
+	}
+}
+
+// Current returns a message of the archive as pages list it.
+func (h *History) Current(m message.Message) *message.Message {
+	h.update(&m)
+	return h.assembled(&m)
+}
 
 // Archived returns a function that reports whether the archive has everything that this gateway has
 // of a channel now, or of all channels if it is empty.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/gateway/webhooks"
 )
@@ -126,11 +127,12 @@ func (n *notifier) send(ctx context.Context, list []archive.Notice) (done int, p
 	h := n.opts.History
 	for done < len(list) {
 		var batch webhooks.Batch
+		var m *message.Message
 		end := done
 		for ; end < len(list) && !batch.IsFull(); end++ {
-			member, m := list[end].Member, list[end].Message
-			if end == done || m != list[end-1].Message {
-				h.Update(m)
+			member := list[end].Member
+			if end == done || list[end].Message != list[end-1].Message {
+				m = h.Current(*list[end].Message)
 			}
 			switch read := h.LatestRead(archive.Read{Member: member, Channel: m.Channel}); {
 			case m.IsDeleted() || read.Compare(m.Position) >= 0: // the database does not know yet
