@@ -120,7 +120,10 @@ func New(ctx context.Context, opts Options) *Actions {
 		opts: opts, ctx: ctx, metrics: newMetrics(opts.Registerer),
 		joins: rate.NewLimiter(rate.Limit(opts.Limits.JoinsPerSecond), 2*opts.Limits.JoinsPerSecond),
 	}
-	a.budget = Budget{actions: a, readers: make(map[string]account), large: make(chan struct{}, 1)}
+	a.budget = Budget{
+		actions: a, readers: make(map[string]account), alone: make(map[string]chan struct{}),
+		large: make(chan struct{}, 1),
+	}
 	a.discards.seed = maphash.MakeSeed()
 	return a
 }

@@ -43,6 +43,8 @@ type Budget struct {
 
 	mu      sync.Mutex
 	readers map[string]account
+	// alone has the readers that are between [Budget.Enter] and its leave, which closes the channel.
+	alone map[string]chan struct{}
 	// sweepAt is the number of readers at which those without debt are forgotten.
 	sweepAt int
 	// next is when the next turn begins.
@@ -97,6 +99,40 @@ func (b *Budget) reserve(reader string, patience time.Duration) (wait time.Durat
 	}
 	b.next = now.Add(wait + timeFor(account.last, heavyPerSecond))
 	return wait, true
+}
+
+// Enter lets a reader make one request at a time. It is for requests that can keep the database busy
+// for long: with many connections, one member would fill the queue for it before any cost is known.
+// Unless ok is false because patience has run out or ctx is done, the caller must call leave.
+func (b *Budget) Enter(ctx context.Context, reader string, patience time.Duration) (leave func(), ok bool) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	own := make(chan struct{})
+	for {
+		b.mu.Lock()
+		other := b.alone[reader]
+		if other == nil {
+			b.alone[reader] = own
+		}
+		b.mu.Unlock()
+		if other == nil {
+			break
+		}
+		begin := time.Now()
+		select {
+		case <-other:
+		case <-ctx.Done():
+		}
+		if b.actions.metrics.readsDelayed.Add(time.Since(begin).Seconds()); ctx.Err() != nil {
+			return nil, false
+		}
+	}
+	return func() {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		delete(b.alone, reader)
+		close(own)
+	}, true
 }
 
 // Refuse returns the error for a heavy reader's request that cannot wait for its turn.

@@ -55,11 +55,14 @@ func (d *discards) of(member string) *atomic.Uint32 {
 // permissions have changed, before [Client.Refresh].
 func (a *Actions) Discard(member string) { a.discards.of(member).Add(1) }
 
+// Discards returns a number that changes whenever [Actions.Discard] is called for a member.
+func (a *Actions) Discards(member string) uint32 { return a.discards.of(member).Load() }
+
 // HasSource reports whether rules use a source.
 func (a *Actions) HasSource(source auth.Source) bool { return a.opts.Sources[source] != nil }
 
 // version changes when pending answers become outdated.
-func (c *Client) version() uint32 { return c.actions.discards.of(c.member).Load() + c.state().tokens }
+func (c *Client) version() uint32 { return c.actions.Discards(c.member) + c.state().tokens }
 
 // allowed returns those of the actions that the token, the rules and the grants allow in a channel.
 func (c *Client) allowed(may *auth.Permissions, actions auth.Action, channel string) auth.Action {

@@ -29,6 +29,9 @@ type job struct {
 	// slow is set if run may wait for the database, or wait must be called. writes is set if it must
 	// run even after the client has gone.
 	slow, writes bool
+	// alone is set for a read that must wait for the same kind of read of the member's other
+	// connections: see [actions.Budget.Enter].
+	alone bool
 	// bytes is the memory that the job holds, without jobBytes.
 	bytes int
 
@@ -140,13 +143,33 @@ func (s *Session) push(j *job) {
 // budgeted is like inOrder for a request that reads stored messages. If the member reads many, the
 // request waits for its turn or is refused.
 func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
-	budget := s.server.opts.Actions.Budget()
+	a, budget := s.server.opts.Actions, s.server.opts.Actions.Budget()
 	j.slow = j.slow || budget.IsHeavy(s.member)
+	run, leave, discards := j.run, func() {}, a.Discards(s.member)
 	j.wait = func() *protocol.Error {
-		if !budget.Await(s.server.ctx, s.member, actions.MaxReadDelay-time.Since(j.queued)) {
+		patience := func() time.Duration { return actions.MaxReadDelay - time.Since(j.queued) }
+		if j.alone {
+			var ok bool
+			if leave, ok = budget.Enter(s.server.ctx, string(j.request)+" "+s.member, patience()); !ok {
+				return budget.Refuse()
+			}
+		}
+		if !budget.Await(s.server.ctx, s.member, patience()) {
+			leave()
 			return budget.Refuse()
 		}
+		// A removed member could otherwise read later messages with requests that it has queued up.
+		if time.Since(j.queued) > actions.MaxWait && a.Discards(s.member) != discards {
+			leave()
+			err := protocol.Errorf(protocol.CodeUnavailable, "permissions may have changed: try again")
+			err.RetryAfterMs = actions.MaxWait.Milliseconds()
+			return err
+		}
 		return nil
+	}
+	j.run = func(ctx context.Context) ([]byte, *protocol.Error) {
+		defer leave()
+		return run(ctx)
 	}
 	return s.inOrder(r, j)
 }

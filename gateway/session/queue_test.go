@@ -352,3 +352,43 @@ func TestHeavyReadersTakeTurns(t *testing.T) {
 		}
 	}
 }
+
+// However many connections a member has, it cannot occupy the database with pages that skip events.
+func TestMembersReadOneRelatedPageAtATime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv, freeze, thaw := withFrozenArchive(t)
+		store(t, srv, "kept", "first", 10)
+		store(t, srv, "kept", "second", 10)
+		const inMemory = `"related":0,"limit":1`
+		first, second, third := newCaller(t, srv, "eve"), newCaller(t, srv, "eve"), newCaller(t, srv, "eve")
+		ann := newCaller(t, srv, "ann")
+		time.Sleep(10 * time.Millisecond)
+		freeze()
+		first.ask("history", "kept", `"related":0`)
+		second.ask("history", "kept", inMemory)
+		ann.ask("history", "kept", inMemory)
+		require.Equal(t, []string{"", "", "1"}, []string{first.got(), second.got(), ann.got()})
+		time.Sleep(actions.MaxReadDelay)
+		require.Equal(t, "1:rate_limited", second.got())
+		third.ask("history", "kept", inMemory)
+		thaw()
+		require.Equal(t, []string{"1", "1"}, []string{first.got(), third.got()})
+	})
+}
+
+func TestQueuedReadsDoNotOutlastARecheck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv, freeze, thaw := withFrozenArchive(t)
+		store(t, srv, "kept", "first", 10)
+		eve := newCaller(t, srv, "eve")
+		time.Sleep(10 * time.Millisecond)
+		freeze()
+		eve.ask("history", "kept")
+		eve.ask("history", "mem")
+		srv.Recheck(auth.FromMemberships, "eve", nil)
+		eve.ask("history", "mem")
+		time.Sleep(2 * actions.MaxWait)
+		thaw()
+		require.Equal(t, "1 2:unavailable 3", eve.got())
+	})
+}

@@ -154,7 +154,8 @@ func (s *Session) history(r *protocol.Request) *protocol.Error {
 		a.Budget().Spend(s.member, actions.CostOfPage(&page.Page))
 		return page.Frame(id, query.Channel, nowMs()), nil
 	}
-	return s.budgeted(r, &job{run: run, slow: a.IsKept(r.Channel)})
+	isKept := a.IsKept(r.Channel)
+	return s.budgeted(r, &job{run: run, slow: isKept, alone: isKept && r.Selection.Related != nil})
 }
 
 func (s *Session) markRead(r *protocol.Request) *protocol.Error {

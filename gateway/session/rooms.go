@@ -53,6 +53,7 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}}
+	j.alone = r.Channels == nil
 	for _, channel := range r.Channels {
 		j.bytes += stringBytes + len(channel)
 	}
