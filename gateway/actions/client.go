@@ -240,7 +240,8 @@ func (c *Client) admit(action auth.Action, channel string, bytes int) *protocol.
 	if err := c.limitMessages(channel); err != nil {
 		return err
 	}
-	if action == auth.Publish && (c.isFailing() || c.isHeld()) && c.actions.opts.Checks.Covers(checks.Message, channel) {
+	if action == auth.Publish && (c.isFailing() || c.isHeld()) &&
+		c.actions.opts.Checks.Covers(checks.Message, channel) {
 		return nil // it must be refused before the client retries
 	}
 	// Without this limit, a burst would fill the send queues of the channel's other clients, which

@@ -18,8 +18,8 @@ type lane struct {
 	// channels counts the requests in each channel, and renewals the auth requests.
 	channels map[string]int
 	renewals int
-	// beforeRenewal counts the entries before the reply to an auth request that has passed the lane at
-	// renewedAt, by the gateway's clock.
+	// beforeRenewal counts the entries before the reply to an auth request that has passed the lane
+	// at renewedAt, by the gateway's clock.
 	beforeRenewal int
 	renewedAt     int64
 	// overtaking is set while a request passes the lane. lost is set once the client has gone
