@@ -101,8 +101,8 @@ func (b *Budget) reserve(reader string, patience time.Duration) (wait time.Durat
 	return wait, true
 }
 
-// Enter lets a reader make one request at a time. It is for requests that can keep the database busy
-// for long: with many connections, one member would fill the queue for it before any cost is known.
+// Enter lets a reader make one request at a time. It is for requests that can keep the database
+// busy for long: with many connections, one member would fill its queue before any cost is known.
 // Unless ok is false because patience has run out or ctx is done, the caller must call leave.
 func (b *Budget) Enter(ctx context.Context, reader string, patience time.Duration) (leave func(), ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, patience)

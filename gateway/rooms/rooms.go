@@ -105,11 +105,11 @@ func (r *Rooms) Run(ctx context.Context) {
 func (r *Rooms) failed(operation string, err error) bool {
 	if err != nil && !errors.Is(err, context.Canceled) {
 		r.errors.WithLabelValues(operation).Inc()
-		level := slog.LevelDebug // the outbox reports faults of the whole database
+		log := r.opts.Logger.Debug // the outbox reports faults of the whole database
 		if reason := archive.Reason(err); reason == archive.ErrDenied || reason == archive.ErrOther {
-			level = slog.LevelWarn
+			log = r.opts.Logger.Warn
 		}
-		r.opts.Logger.Log(context.Background(), level, "rooms operation failed", "operation", operation, "error", err)
+		log("rooms operation failed", "operation", operation, "error", err)
 	}
 	return err != nil
 }
