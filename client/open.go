@@ -73,15 +73,15 @@ func (ch *Channel) noteOpen(m *Message, isPage bool) {
 	if m.Rev > 0 || !bytes.HasSuffix(m.Payload, []byte("]}")) || ch.hasEnded(m.MID) {
 		return
 	}
-	var payload struct {
-		State MessageState      `json:"state"`
-		Items []json.RawMessage `json:"items"`
-	}
-	if json.Unmarshal(m.Payload, &payload) != nil || payload.State != MessageOpen {
+	// A struct would also match the payload's own fields, such as "State".
+	var fields map[string]json.RawMessage
+	var items []json.RawMessage
+	if json.Unmarshal(m.Payload, &fields) != nil || string(fields["state"]) != `"open"` ||
+		json.Unmarshal(fields["items"], &items) != nil {
 		return
 	}
 	if o := ch.open[m.MID]; !isPage || o == nil || o.waiting != nil {
-		ch.continueAt(ch.openMessage(m.MID), len(payload.Items))
+		ch.continueAt(ch.openMessage(m.MID), len(items))
 	}
 }
 

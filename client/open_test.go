@@ -42,7 +42,7 @@ func TestPiecesArriveOnceAndInOrder(t *testing.T) {
 		piece("a", 3, "3,4")
 		piece("a", 0, "0")
 		require.Empty(t, appended(events, "a"), "the message comes first")
-		p.say(`{"type":"turn","channel":"r","mid":"a","payload":{"state":"open","items":[]},"ts":1}`)
+		p.say(`{"type":"turn","channel":"r","mid":"a","payload":{"State":1,"state":"open","items":[]},"ts":1}`)
 		piece("a", 0, "0,1")
 		piece("a", 1, "1,2,3")
 		piece("a", 0, "0")

@@ -76,11 +76,12 @@ func (m *Message) State() State {
 	if m.IsOpen() {
 		return Open
 	}
-	var end struct {
-		State State `json:"state"`
-	}
-	if json.Unmarshal(m.Payload, &end) == nil && slices.Contains([]State{Done, Failed, Lost}, end.State) {
-		return end.State
+	// A struct would also match the payload's own fields, such as "State".
+	var fields map[string]json.RawMessage
+	var state State
+	if json.Unmarshal(m.Payload, &fields) == nil && json.Unmarshal(fields["state"], &state) == nil &&
+		slices.Contains([]State{Done, Failed, Lost}, state) {
+		return state
 	}
 	return Stopped
 }
