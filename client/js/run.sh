@@ -32,5 +32,11 @@ if [ $# -eq 0 ]; then set -- test/*.test.mjs; fi
 if [ -z "${SHORT:-}" ] && [[ " $* " == *" test/ai.test.mjs "* ]] && ! has_node_22; then
   (need_node_22 "the tests of the AI chat" && node_test test/ai.test.mjs)
 fi
+if [ -z "${SHORT:-}" ] && [[ " $* " == *" test/answers.test.mjs "* ]]; then
+  what="the tests of open messages"
+  command -v micromamba >/dev/null || [ "${CI:-}" != true ] || missing micromamba
+  NGINX_PROGRAM=$(command -v nginx || bash -c '. ../../hack/lib.sh && has micromamba && echo "$(conda nginx nginx)/nginx"' || true)
+  export NGINX_PROGRAM
+fi
 # Many tests mostly wait.
 node_test --test-concurrency=$((4 * $(getconf _NPROCESSORS_ONLN))) "$@"

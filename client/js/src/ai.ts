@@ -55,6 +55,9 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** Calls that wait until the turns are loaded, or have changed. */
   #waiting: (() => void)[] = [];
+  /** The last call that starts a turn, and the stops that such calls wait for. */
+  #queue: Promise<void> = Promise.resolve();
+  #stops = 0;
   #asked: Asked<M> | undefined;
   /** The request that the SDK is reading. */
   #own: { request: string; feed: Feed; turn?: Turn<M> } | undefined;
@@ -116,13 +119,13 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
     return this.#list.loading || this.#channel.state === "left" || (this.#isStale && this.messages.length === 0);
   }
 
-  /** Like that of the SDK. It waits until the earlier turns are loaded. */
-  async sendMessage(...args: Parameters<AbstractChat<M>["sendMessage"]>): Promise<void> {
-    if (await this.#loaded()) await this.#sdk.sendMessage(...args);
+  /** Like that of the SDK. It waits for the earlier turns, and for the end of this tab's last request. */
+  sendMessage(...args: Parameters<AbstractChat<M>["sendMessage"]>): Promise<void> {
+    return this.#enqueue(() => this.#sdk.sendMessage(...args));
   }
 
-  async regenerate(...args: Parameters<AbstractChat<M>["regenerate"]>): Promise<void> {
-    if (await this.#loaded()) await this.#sdk.regenerate(...args);
+  regenerate(...args: Parameters<AbstractChat<M>["regenerate"]>): Promise<void> {
+    return this.#enqueue(() => this.#sdk.regenerate(...args));
   }
 
   async addToolOutput(output: ToolOutput<M>): Promise<void> {
@@ -138,6 +141,7 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
   /** Stops all open turns, on all devices. If the own one is not open yet, it waits for that. */
   async stop(): Promise<void> {
     const pending = this.#own?.turn ? undefined : this.#own?.request;
+    this.#stops += 1;
     this.#remember(undefined);
     void this.#sdk.stop();
     const until = Date.now() + OPENING_MS;
@@ -145,8 +149,9 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
     const mids = [...this.#turns].filter(([, turn]) => turn?.payload.state === "open").map(([mid]) => mid);
     await Promise.all(mids.map((mid) => this.#channel.stop(mid))).catch((error: Error) => {
       this.#state.error = error;
-      this._emit("change");
     });
+    this.#stops -= 1;
+    this.#show();
   }
 
   /** Replaces the messages on this device. The next turn makes all devices drop those after its last one. */
@@ -294,6 +299,7 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
       // After a gap, ended turns are loaded again.
       if (known?.payload === payload || (payload.state !== "open" && known?.payload.state === payload.state)) continue;
       if (payload.state === "lost" || payload.state === "failed") turn.error = new Error(FAILURES[payload.state]);
+      else if (turn.payload.state !== "open") turn.error = undefined; // Another end has won.
       turn.update(payload, payload.request !== this.#own?.request);
       this.#isStale = true;
     }
@@ -353,12 +359,16 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
     });
   }
 
-  /** Waits until `messages` is complete, because a new turn replaces all that it does not follow. */
-  async #loaded(): Promise<boolean> {
-    while (!this.#isClosed && !this.#channel.error && (this.loading || (this.#isStale && !this.#isBusy))) {
-      await this.#change(1_000);
-    }
-    return !this.#isClosed && !this.#channel.error;
+  /** Starts a turn once `messages` is complete, because it replaces all turns that it does not follow. */
+  #enqueue(start: () => Promise<void>): Promise<void> {
+    const done = this.#queue.then(async () => {
+      while (!this.#isClosed && !this.#channel.error) {
+        if (!this.loading && !this.#isStale && !this.#isBusy && this.#stops === 0) return start();
+        await this.#change(1_000);
+      }
+    });
+    this.#queue = done.catch(() => {});
+    return done;
   }
 
   get #key(): string {

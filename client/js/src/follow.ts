@@ -4,7 +4,7 @@ import type { Channel } from "./channel.js";
 import { hold } from "./hold.js";
 import { remember } from "./item.js";
 import { insert, isBefore } from "./order.js";
-import { grow } from "./pieces.js";
+import { abandon, grow } from "./pieces.js";
 import type { Starling } from "./starling.js";
 import type { Published } from "./types.js";
 
@@ -98,7 +98,7 @@ export function followLatest(
   let old: Set<Published> | undefined;
   const load = () => {
     const before = (old = new Set(all));
-    channel.history({ limit, deleted: true }).then(({ messages }) => {
+    channel.history({ limit, deleted: true }).then(({ messages, more }) => {
       if (before !== old) return;
       // Keep the events that gateways no longer have, for example because all have restarted.
       const known = new Set(messages.map(({ mid }) => mid));
@@ -107,7 +107,7 @@ export function followLatest(
       const page: Published[] = [...messages];
       for (const event of later) if (!known.has(event.mid)) insert(page, event);
       hasHistory = true;
-      show([...kept, ...page]);
+      show([...kept.map((event) => (more ? event : abandon(event))), ...page]);
     }, () => {}); // The channel has no history, or this member may not read it.
   };
   let wasLeft = false;

@@ -5,7 +5,7 @@ import { Emitter } from "./emitter.js";
 import type { StarlingError } from "./errors.js";
 import { apply, type Change, type Item, type ItemOf, NONE, remember } from "./item.js";
 import { insert } from "./order.js";
-import { grow } from "./pieces.js";
+import { abandon, grow } from "./pieces.js";
 import { randomId } from "./platform.js";
 import { isHidden, onVisibility, Reading } from "./reading.js";
 import { Related } from "./related.js";
@@ -530,12 +530,14 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     const events = [...this.#events.values()];
     const found = events.findIndex(({ mid }) => known.has(mid) || !before.has(mid!));
     const start = found < 0 ? events.length : found;
+    // An open message before the page may have ended in the meantime.
+    if (more && events.slice(0, start).some((item) => abandon(item) !== item)) connected = false;
     if (!connected || start === 0) {
       this.#more = more;
       this.#oldest = messages[0]?.mid;
       if (!before.has(page[0]?.mid!)) this.#keepUntil = 0;
     }
-    const older = connected ? events.slice(0, start) : [];
+    const older = connected ? events.slice(0, start).map(abandon) : [];
     for (const item of events.slice(start)) {
       if (!known.has(item.mid) && (connected || !before.has(item.mid!))) insert(page, item);
     }

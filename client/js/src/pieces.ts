@@ -30,6 +30,12 @@ export function grow<M extends { readonly payload: unknown; readonly rev?: numbe
   return more.length > 0 ? { ...message, payload: { ...payload, items: [...payload.items, ...more] } } : message;
 }
 
+/** Ends a message that gateways no longer have as lost, if it is open. Otherwise returns the same one. */
+export function abandon<M extends { readonly payload: unknown; readonly rev?: number }>(message: M): M {
+  const { payload, rev } = message;
+  return rev || !isOpen(payload) ? message : { ...message, payload: { ...payload, state: "lost" } };
+}
+
 export class Pieces {
   #open = new Map<string, Open>();
   #emit: (piece: Appended) => void;

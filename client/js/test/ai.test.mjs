@@ -1,6 +1,8 @@
 // The AI chat with the real package "ai", its mock model, and real gateways.
 
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { after, afterEach, before, describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Starling } from "@starling/client";
@@ -24,7 +26,8 @@ describe("an AI chat", { skip }, () => {
   let chats = 0;
   const ends = [];
   before(async () => {
-    gateways = await Gateways.start(2, ["--set", 'history.rules=[{channels: ["ai:*"]}]'], withKey);
+    gateways = await Gateways.start(2, ["--set", 'history.rules=[{channels: ["*"]}]', "--set", `auth.rules=[
+      {channels: ["ai:*"], allow: [join, history, publish]}, {channels: [unstoppable], allow: [join, history]}]`], withKey);
     backend = new Backend({ url: gateways.url.replace("ws:", "http:").replace("/ws", ""), key: KEY });
   });
   afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
@@ -36,7 +39,7 @@ describe("an AI chat", { skip }, () => {
    */
   function app() {
     const it = { name: `ai:${++chats}`, calls: 0, aborts: 0, deletions: 0, held: false };
-    const model = new MockLanguageModelV4({
+    const model = it.model = new MockLanguageModelV4({
       doStream: async ({ prompt, abortSignal }) => {
         it.calls += 1;
         abortSignal.addEventListener("abort", () => { it.aborts += 1; });
@@ -64,7 +67,7 @@ describe("an AI chat", { skip }, () => {
       it.prompt = messages;
       await until(() => !it.slow, "the route to go on");
       if (it.down) return new Response("route is down", { status: 500 });
-      const answer = await backend.open(it.name, { type: "turn", payload: turn });
+      const answer = await backend.open(it.name, { type: "turn", payload: turn, leaseSeconds: it.lease });
       const { stream } = ai.streamText({
         model, tools, toolApproval: { remove: "user-approval" }, abortSignal: answer.signal, onError: () => {},
         messages: await ai.convertToModelMessages(messages),
@@ -83,6 +86,7 @@ describe("an AI chat", { skip }, () => {
   function tab(it, options = {}) {
     const client = new Starling(gateways.url, { member: "ada", WebSocket });
     const channel = client.channel(it.name);
+    for (const source of [client, channel]) source.on("error", () => {});
     void channel.join({ presence: "none" });
     const stored = options.storage ?? new Map();
     globalThis.sessionStorage = {
@@ -146,6 +150,28 @@ describe("an AI chat", { skip }, () => {
     await stopped;
     await until(() => it.aborts === 2 && other.chat.messages[3]?.metadata.state === "stopped", "the early stop");
     assert.equal(it.calls, 2);
+  });
+
+  test("takes the next question during an answer, and right after a stop", async () => {
+    const it = app();
+    let finishes = 0;
+    const [other, asker] = [tab(it), tab(it, { onFinish: () => { finishes += 1; } })];
+    for (const text of ["1", "2", "3"]) void asker.chat.sendMessage({ text });
+    let shown = `1 | ${answered} | 2 | ${answered} | 3 | ${answered}`;
+    for (const page of [asker, other]) await page.shows(`${shown} | ready`);
+    assert.equal(finishes, 3);
+
+    it.held = true;
+    void asker.chat.sendMessage({ text: "4" });
+    for (const [stopper, question, next] of [[asker, "4", "5"], [other, "5", "6"]]) {
+      for (const page of [asker, other]) await page.shows(`${shown} | ${question} | one two (open) | streaming`);
+      void stopper.chat.stop();
+      void stopper.chat.sendMessage({ text: next });
+      shown += ` | ${question} | one two (stopped)`;
+    }
+    await asker.shows(`${shown} | 6 | one two (open) | streaming`);
+    it.held = false;
+    for (const page of [asker, other]) await page.shows(`${shown} | 6 | ${answered} | ready`);
   });
 
   test("regenerates and edits on all devices, and loads older turns", async () => {
@@ -232,6 +258,48 @@ describe("an AI chat", { skip }, () => {
     for (const page of [asker, other]) await page.shows(`1 | ${answered} | 3 | ${answered} | ready`);
   });
 
+  test("works as in docs/answers.md, with at most five changed lines of a page", async (t) => {
+    const text = readFileSync(new URL("../../../docs/answers.md", import.meta.url), "utf8");
+    const [[, diff], [, route]] = text.matchAll(/^```(?:diff|js)\n(.*?)^```/gms);
+    assert.ok(diff.match(/^\+/gm).length <= 5 && diff.match(/^-/gm).length <= 5);
+    const { transformSync } = await import("esbuild");
+    const require = createRequire(import.meta.url);
+    const run = (source, scope, modules = {}) => {
+      const { code } = transformSync(source, { loader: "jsx", jsx: "automatic", format: "cjs" });
+      const module = {};
+      new Function("module", "require", ...Object.keys(scope), code)(
+        module, (name) => modules[name] ?? require(name), ...Object.values(scope),
+      );
+      return module.exports;
+    };
+    const it = app();
+    const { POST } = run(route, {
+      process: { env: { STARLING_URL: `http://127.0.0.1:${gateways.list[0].client}`, STARLING_KEY: KEY } },
+      signedInUser: () => "ada", model: it.model,
+    }, { ai, "next/server": { after: () => {} } });
+    const { fetch: real } = globalThis;
+    t.mock.method(globalThis, "fetch", (url, init) =>
+      (url === "/api/chat" ? POST(new Request("http://127.0.0.1/", init)) : real(url, init)));
+    const client = new Starling(gateways.url, { member: "ada", WebSocket });
+    ends.push(() => client.close());
+    const { Chat } = run(diff.replace(/^-.*\n|^[+ ]/gm, ""), {}, { "@starling/client": { Starling: function () { return client; } } });
+
+    const { Window } = await import("happy-dom");
+    globalThis.window = new Window();
+    globalThis.document = globalThis.window.document;
+    ends.push(() => globalThis.window.close());
+    const place = globalThis.document.createElement("div");
+    const root = require("react-dom/client").createRoot(place);
+    root.render(require("react").createElement(Chat, { id: "1", user: "ada" }));
+    it.held = true;
+    for (const shown of ["Ask", "Why?one twoStop"]) {
+      await until(() => place.textContent === shown, shown);
+      place.querySelector("button").click();
+    }
+    await until(() => place.textContent === "Why?one twoAsk" && it.aborts === 1, "the stop");
+    root.unmount();
+  });
+
   test("is a hook, whose answer goes on when it unmounts", async () => {
     const { Window } = await import("happy-dom");
     globalThis.window = new Window();
@@ -263,5 +331,43 @@ describe("an AI chat", { skip }, () => {
     await shows(`hi | ${answered} | ready`);
     root.unmount();
     assert.deepEqual([it.calls, it.aborts], [1, 0]);
+  });
+
+  test("says which permission is missing", async () => {
+    const it = Object.assign(app(), { name: "unstoppable", held: true });
+    const page = tab(it);
+    void page.chat.sendMessage({ text: "hi" });
+    await page.shows("hi | one two (open) | streaming");
+    await page.chat.stop();
+    assert.equal(page.chat.error.code, "forbidden");
+    it.held = false;
+    await page.shows(`hi | ${answered} | error`);
+
+    const refused = Object.assign(app(), { name: "private" });
+    const { chat } = tab(refused);
+    await chat.sendMessage({ text: "hi" });
+    assert.deepEqual([chat.status, chat.error?.code, refused.calls], ["error", "forbidden", 0]);
+  });
+
+  test("goes on after its open turn was deleted, and after all gateways have forgotten one", async () => {
+    const it = Object.assign(app(), { lease: 5 });
+    const pages = [tab(it), tab(it)];
+    const ask = async () => {
+      it.held = true;
+      void pages[1].chat.sendMessage({ text: "hi" });
+      for (const page of pages) await page.shows("hi | one two (open) | streaming");
+    };
+    await ask();
+    await backend.deleteMessage(it.name, (await backend.history(it.name)).messages[0].mid);
+    for (const page of pages) await page.shows("ready");
+
+    await ask();
+    await Promise.all(gateways.list.map((gateway) => gateways.end(gateway, "SIGKILL")));
+    for (const gateway of gateways.list) gateways.run(gateway);
+    for (const gateway of gateways.list) await gateways.ready(gateway);
+    for (const page of pages) await page.shows("hi | one two (lost) | error");
+    it.held = false;
+    await pages[1].chat.regenerate();
+    for (const page of pages) await page.shows(`hi | ${answered} | ready`);
   });
 });
