@@ -5,13 +5,18 @@ import { generateId, type InferUITools, type LanguageModel, tool, type UIDataTyp
 import { MockLanguageModelV4 } from "ai/test";
 import { z } from "zod";
 
+const sent = new Set<string>();
+
 export const tools = {
   // Without `execute`, it runs in the tab that has asked.
   localTime: tool({ description: "Returns the user's local time.", inputSchema: z.object({}), outputSchema: z.string() }),
   sendEmail: tool({
     description: "Sends the user an email.",
     inputSchema: z.object({ subject: z.string() }),
-    execute: ({ subject }) => {
+    execute: ({ subject }, { toolCallId }) => {
+      // Two devices can approve the same call.
+      if (sent.has(toolCallId)) return "sent";
+      sent.add(toolCallId);
       console.log(`email (not really sent): ${JSON.stringify(subject)}`);
       return "sent";
     },
@@ -27,7 +32,7 @@ This answer comes from a simulated model, which is slow on purpose. Reload the p
 this chat in a second browser, and it appears there, too. Either browser can stop it.
 
 You can also kill a gateway: the terminal shows their PIDs. Not a word goes missing. If you kill the backend, the \
-answer ends after five seconds, and keeps the text that it had.`;
+answer ends after 15 seconds, and keeps the text that it had.`;
 
 type Call = Parameters<MockLanguageModelV4["doStream"]>[0];
 type Chunk = Awaited<ReturnType<MockLanguageModelV4["doStream"]>>["stream"] extends ReadableStream<infer C> ? C : never;
@@ -42,7 +47,7 @@ function reply({ role, content }: Call["prompt"][number]): [text: string, tool?:
   const question = role === "user" ? content.find((part) => part.type === "text")?.text ?? "" : "";
   if (/\btime\b/i.test(question)) return ["Let me ask your browser.", "localTime", {}];
   if (/mail/i.test(question)) return ["I need your approval for that.", "sendEmail", { subject: "About starlings" }];
-  return [ESSAY];
+  return [/\blong\b/i.test(question) ? `${ESSAY}\n\n`.repeat(20) : ESSAY];
 }
 
 async function simulate({ prompt, abortSignal: signal }: Call, send: (chunk: Chunk) => void): Promise<void> {

@@ -52,7 +52,7 @@ app.post("/api/chat", async (req, res) => {
   }
 
   // The channel has the user's id, so nobody can write into the chats of others.
-  const answer = await backend.open(`ai:${user}:${id}`, { type: "turn", from: user, payload: turn, leaseSeconds: 5 });
+  const answer = await backend.open(`ai:${user}:${id}`, { type: "turn", from: user, payload: turn });
   const { stream } = streamText({
     model, messages, tools, stopWhen: isStepCount(5), abortSignal: answer.signal,
     toolApproval: { sendEmail: "user-approval" }, experimental_toolApprovalSecret: env.SECRET,

@@ -88,7 +88,7 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
   test('a second browser stops an answer, and regenerates it', async () => {
     const page = await signIn('bob');
     const other = await signIn('bob', page.url());
-    await press(page, 'How do starlings flock?');
+    await page.getByLabel('Message').pressSequentially('A long one\n');
     await reaches(other, 'Starlings');
     await press(other, 'Stop');
     for (const on of [page, other]) await on.getByText('Stopped').waitFor();
@@ -139,7 +139,7 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
 
   test('the answer of a killed backend keeps its text, and the chat goes on', async () => {
     const page = await signIn('dan', ORIGIN, { colorScheme: 'dark' });
-    await press(page, 'How do starlings flock?');
+    await page.getByLabel('Message').pressSequentially('A long one\n');
     await reaches(page, 'Starlings fly');
     process.kill(pidOf('backend'), 'SIGKILL');
     await settles(page, 'error');
