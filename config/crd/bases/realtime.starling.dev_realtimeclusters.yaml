@@ -545,8 +545,8 @@ spec:
                     type: boolean
                   data:
                     description: |-
-                      data are patterns, like those of messages, for the channels in which the endpoint must accept the
-                      data that members set.
+                      data are patterns, like those of messages, for the channels in which the endpoint must accept
+                      the data that members set.
                     items:
                       maxLength: 200
                       minLength: 1
@@ -557,8 +557,9 @@ spec:
                     x-kubernetes-list-type: set
                   messages:
                     description: |-
-                      messages are patterns for the channels in which the endpoint must accept what clients publish and
-                      edit: 1 to 200 characters without braces and with at most four *, which must not be adjacent.
+                      messages are patterns for the channels in which the endpoint must accept what clients publish
+                      and edit: 1 to 200 characters without braces and with at most four *, which must not be
+                      adjacent.
                     items:
                       maxLength: 200
                       minLength: 1
@@ -569,8 +570,8 @@ spec:
                     x-kubernetes-list-type: set
                   secretRef:
                     description: |-
-                      secretRef refers to the key that signs the requests, as for webhooks: whsec_ followed by 24 to 64
-                      random bytes in base64. Changes to the Secret apply without a restart.
+                      secretRef refers to the key that signs the requests, as for webhooks: whsec_ followed by 24 to
+                      64 random bytes in base64. Changes to the Secret apply without a restart.
                     properties:
                       key:
                         description: key is the key in the Secret's data.
