@@ -35,7 +35,7 @@ type PublishOptions struct {
 	OnCopied func()
 	// Trace continues a sampled trace, for the [Replicator] only. Optional.
 	Trace *Trace
-	// MayWait lets the event reach the hubs without connections in the channel a moment later.
+	// MayWait lets a stored event reach the hubs without connections in the channel a moment later.
 	MayWait bool
 	// OthersOnly sends the event to the other hubs only, because it was already published here.
 	OthersOnly bool

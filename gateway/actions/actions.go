@@ -216,7 +216,7 @@ func (a *Actions) AwaitComplete(ctx context.Context, channel string, joined hub.
 	return false
 }
 
-// CatchUp waits until this gateway has the latest messages and keys of some channels, so that a
+// CatchUp waits until this gateway has the latest messages of some channels, so that a
 // publish comes after them. It is free in channels with local subscribers.
 func (a *Actions) CatchUp(ctx context.Context, channels ...string) {
 	if a.opts.Peers != nil && len(channels) > 0 {

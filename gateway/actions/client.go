@@ -261,7 +261,7 @@ func (c *Client) Publish(m Message, except protocol.Except) (mid string, _ *prot
 		From: c.memberIn(m.Channel), Info: c.info, Key: m.Scope.Key, NotStored: m.Scope.NotStored, Signal: m.Scope.Signal,
 		About: m.Scope.About,
 	}
-	if a := c.actions; a.opts.Peers != nil && (m.Scope.Key != "" || a.HasHistory(m.Channel)) {
+	if a := c.actions; a.opts.Peers != nil && a.HasHistory(m.Channel) {
 		m.Scope.MayWait = a.opts.Peers.IsCurrent(m.Channel)
 	}
 	switch except {

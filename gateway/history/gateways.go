@@ -118,6 +118,9 @@ func (h *History) CatchUp(ctx context.Context, channels ...string) {
 	}
 }
 
+// Borrow implements [replica.Borrower].
+func (h *History) Borrow(ctx context.Context, late []hub.Boot) { await(ctx, h.log.Borrow(late)) }
+
 func (h *History) sendStatus(to hub.Boot, s *archiver.Status) bool {
 	_, ok := h.others.Send(to, wire.KindArchived, s.Encode())
 	return ok

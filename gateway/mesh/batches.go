@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/mesh/messages"
+	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -15,19 +16,20 @@ func (m *Mesh) IsCurrent(channel string) bool {
 	return seq > 0 && m.presence.IsApplied(channel, seq)
 }
 
-// CatchUp waits until this gateway has the messages and keys that wait for a batch at other
+// CatchUp waits until this gateway has the messages that wait for a batch at other
 // gateways, in some channels or else in all. It takes a round trip unless [Mesh.IsCurrent] or
-// nobody has subscribers there, and gives up after [wire.Patience] or when ctx is done.
+// nobody has subscribers there. After [wire.Patience], it asks the others instead of a gateway that
+// does not answer. It gives up when ctx is done.
 func (m *Mesh) CatchUp(ctx context.Context, channels ...string) {
 	peers := m.peers.all()
 	if len(peers) == 0 {
 		return
 	}
-	var holders []hub.Boot
+	var holders, late []hub.Boot
 	for _, channel := range channels {
 		seq, others := m.hub.Interest(channel)
 		if seq > 0 {
-			m.presence.AwaitApplied(ctx, channel, seq)
+			late = append(late, m.presence.AwaitApplied(ctx, channel, seq)...)
 			continue
 		}
 		for boot, p := range peers {
@@ -37,7 +39,13 @@ func (m *Mesh) CatchUp(ctx context.Context, channels ...string) {
 		}
 	}
 	if len(channels) == 0 || len(holders) > 0 {
-		m.messages.Fetch(ctx, func(boot hub.Boot) bool { return len(channels) == 0 || slices.Contains(holders, boot) })
+		isHolder := func(boot hub.Boot) bool { return len(channels) == 0 || slices.Contains(holders, boot) }
+		late = append(late, m.messages.Fetch(ctx, isHolder)...)
+	}
+	for _, s := range m.cfg.States {
+		if b, ok := s.(replica.Borrower); ok && len(late) > 0 {
+			b.Borrow(ctx, late)
+		}
 	}
 }
 

@@ -101,9 +101,21 @@ func TestBatchesAreInvisible(t *testing.T) {
 			_, err := n.hub.Join(channel, "bob", newClient("d", "bob"), hub.JoinOptions{})
 			require.False(t, n.IsCurrent(channel))
 			n.CatchUp(t.Context(), channel)
-			return err == nil && n.IsCurrent(channel) && historyOf(n.cfg).Count(channel) == 1
+			return err == nil && historyOf(n.cfg).Count(channel) == 1
 		},
 	} {
+		if name != "resume" && name != "join" { // these wait for a silent gateway
+			t.Run(name+", the publisher's gateway hangs", func(t *testing.T) {
+				withChat(t, 4, func(t *testing.T, w *world, nodes []*simNode) {
+					nodes[0].subscribe(t, channel)
+					nodes[0].say(t, channel, "m")
+					n, begin := lagging(t, nodes, channel), time.Now()
+					w.isolate(nodes[0])
+					require.True(t, sees(t, n, ""))
+					require.Less(t, time.Since(begin), 2*wire.Patience)
+				})
+			})
+		}
 		for _, leaves := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, ", the publisher leaves: ", leaves), func(t *testing.T) {
 				withChat(t, 3, func(t *testing.T, _ *world, nodes []*simNode) {
@@ -124,15 +136,26 @@ func TestBatchesAreInvisible(t *testing.T) {
 	}
 }
 
-// In a channel without history, only the key waits for a batch.
-func TestRetryAfterAJoinIsRecognized(t *testing.T) {
-	withChat(t, 3, func(t *testing.T, _ *world, nodes []*simNode) {
+// A key that waited for a batch would be lost with its gateway, whose clients then retry.
+func TestRetryAfterACrashIsRecognized(t *testing.T) {
+	withChat(t, 3, func(t *testing.T, w *world, nodes []*simNode) {
 		nodes[0].subscribe(t, "plain")
 		nodes[0].say(t, "plain", "m")
-		nodes[1].subscribe(t, "plain")
+		time.Sleep(15 * time.Millisecond)
+		w.isolate(nodes[0])
+		nodes[1].CatchUp(t.Context(), "plain")
 		first, _ := nodes[1].local.Remember("ann", "plain", "m", "retry")
 		require.Equal(t, "m", first)
 	})
+}
+
+// isolate makes a gateway vanish, as when it hangs or its machine fails.
+func (w *world) isolate(a *simNode) {
+	for _, n := range w.running() {
+		if n != a {
+			w.net.cut(a.name, n.name, time.Hour)
+		}
+	}
 }
 
 // Until its silence is noticed, an unreachable gateway delays only the first answer and page.

@@ -24,14 +24,15 @@
 //
 // # Batches
 //
-// All gateways need the keys and the history of all channels, but only those with subscribers need
-// them at once. So a client's message waits up to 100 ms for the others (batches.go). Three rules
-// hide that from clients:
+// All gateways need the history of all channels, but only those with subscribers need it at once.
+// So a client's message waits up to 100 ms for the others (batches.go). Four rules hide that from
+// clients:
 //
 //   - Messages only wait at a gateway of which all know that it has subscribers in the channel.
 //   - A gateway hands over what waits in a channel before it acknowledges an interest in it.
 //   - A gateway without subscribers asks those that have some, or just had, before it reads the
 //     channel or adds to its history: [Mesh.CatchUp].
+//   - If one of them does not answer, it asks all others, of which one has confirmed the message.
 //
 // # Guarantees
 //

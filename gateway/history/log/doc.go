@@ -6,7 +6,8 @@
 //
 // Each gateway numbers the messages and changes that it accepts. This is its log, which it sends to
 // all other gateways in order: at once to those that need an entry, and in batches to the others. A
-// publish is answered once another gateway has it.
+// publish is answered once another gateway has it. If a batch is overdue, a gateway borrows its
+// entries from the others.
 //
 // When a gateway stops, its log is incomplete until the others have asked each other what they have
 // of it. If two gateways stop before that, messages may be lost, and their logs are broken.

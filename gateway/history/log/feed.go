@@ -16,6 +16,8 @@ type feed struct {
 	// theirs has the number of the last message that it has, or that is queued for it, by log. It is
 	// nil until it has asked.
 	theirs map[hub.Boot]uint64
+	// unheard has the gateways that were silent or had just stopped when it asked.
+	unheard []hub.Boot
 	// owed is set until the end of the answer to its question was sent.
 	owed bool
 	// backlog is what it lacks.
@@ -98,9 +100,11 @@ const (
 
 // request records a question.
 func (o *gateway) request(h *Inventory) {
-	o.theirs = make(map[hub.Boot]uint64, len(h.Logs))
+	o.theirs, o.unheard = make(map[hub.Boot]uint64, len(h.Logs)), nil
 	for _, x := range h.Logs {
-		o.theirs[x.Boot] = x.Has
+		if o.theirs[x.Boot] = x.Has; h.Replica && (x.State == silent || x.State == incomplete) {
+			o.unheard = append(o.unheard, x.Boot)
+		}
 	}
 	o.behind, o.owed, o.backlog = true, true, nil
 }
@@ -124,6 +128,7 @@ func (l *Log) catchUp(p *gateway) {
 	for p.behind && p.theirs != nil && !p.away && l.cfg.Host.HasRoom(p.boot) {
 		if len(p.backlog) == 0 {
 			p.backlog = l.missing(p)
+			p.unheard = nil // their logs may go on growing
 		}
 		if len(p.backlog) == 0 {
 			if p.owed {
@@ -194,13 +199,13 @@ func (l *Log) sendBacklog(p *gateway, b *backlog) bool {
 	return true
 }
 
-// missing returns what another gateway lacks of this one's log, and of the logs of all gateways
-// that have stopped.
+// missing returns what another gateway lacks of this one's log, of the logs of all gateways that
+// have stopped, and of the last batches of those that it does not hear.
 func (l *Log) missing(p *gateway) (list []*backlog) {
 	cut := false
 	lacks := make(map[*gateway]*backlog)
 	for _, o := range l.logs() {
-		if from := p.theirs[o.boot]; (o == l.self || o.state >= incomplete) && o.has > from {
+		if from := p.theirs[o.boot]; (o == l.self || o.state >= incomplete || o.isLentTo(p)) && o.has > from {
 			lacks[o] = &backlog{origin: o, from: from, last: o.has, messages: slices.Clone(o.log[o.after(from):])}
 			list = append(list, lacks[o])
 			cut = cut || o.cut > from
@@ -261,10 +266,10 @@ func (l *Log) beginRecords(from hub.Boot, r *Records) *gateway {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	o, p := l.gateway(r.Origin), l.gateway(from)
-	accept := o.has >= r.From && o != l.self
+	accept, isHeard := o.has >= r.From && o != l.self, o.state == live && !o.isDoubted(l.cfg.Now())
 	if r.Origin == from {
 		accept = accept && o.state < incomplete
-	} else if accept = accept && o.state != live && o.state != complete && !p.ignored[r.Origin]; !accept {
+	} else if accept = accept && !isHeard && o.state != complete && !p.ignored[r.Origin]; !accept {
 		if p.ignored == nil {
 			p.ignored = make(map[hub.Boot]bool)
 		}

@@ -57,6 +57,9 @@ type gateway struct {
 	asking   bool
 	askAt    time.Time
 	askPause time.Duration
+	// doubted is when [Log.Borrow] last asked for its log, and owes counts the answers that it needs.
+	doubted time.Time
+	owes    int
 	// ignored has the logs of which a part of its answer was ignored. The rest must be, too: without
 	// the cuts at the beginning, messages would be missing without notice.
 	ignored map[hub.Boot]bool

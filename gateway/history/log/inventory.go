@@ -64,7 +64,7 @@ func (l *Log) tellAll(leaves bool) {
 }
 
 // ask requests what this gateway lacks of o's log, and of the logs of all gateways that have
-// stopped.
+// stopped or are silent.
 func (l *Log) ask(o *gateway) {
 	now := l.cfg.Now()
 	if o.asking || o.away || now.Before(o.askAt) {
@@ -74,6 +74,11 @@ func (l *Log) ask(o *gateway) {
 	o.askAt = now.Add(o.askPause)
 	h := l.inventory()
 	h.Asks = true
+	for i, p := range l.list {
+		if p.state == live && p.isDoubted(now) {
+			h.Logs[i+1].State = silent
+		}
+	}
 	_, o.asking = l.cfg.Host.Send(o.boot, &h)
 }
 
@@ -160,7 +165,7 @@ func (l *Log) giveUp() {
 
 // answered applies the end of an answer. All missing messages have arrived before it.
 func (l *Log) answered(p *gateway, h *Inventory) {
-	p.asking, p.ignored = false, nil
+	p.asking, p.ignored, p.owes = false, nil, max(0, p.owes-1)
 	if p.state != live {
 		return // it is about to restart
 	}

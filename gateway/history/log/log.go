@@ -91,6 +91,8 @@ type Log struct {
 	waiting, spreading []unconfirmed
 	// hurried is the last entry that all gateways were asked to acknowledge.
 	hurried uint64
+	// borrowed is when [Log.Borrow] last asked.
+	borrowed time.Time
 	// calm counts the calls of [Log.Rest] since something happened.
 	calm int
 
@@ -199,6 +201,7 @@ func (l *Log) Work() {
 	l.raiseWatermark()
 	l.hurryIfLate(now)
 	l.completeLogs(now)
+	l.askLenders(now)
 	for _, p := range l.list {
 		l.catchUp(p)
 		l.tellWatermark(p)

@@ -44,16 +44,16 @@ type heldFrame struct {
 	channel string
 }
 
-// enqueue queues a frame about a channel.
-func (p *Peer) enqueue(kind link.Kind, channel string, body []byte, pace link.Pace) (seq uint64, err error) {
+// store queues a stored message.
+func (p *Peer) store(channel string, body []byte, pace link.Pace) (seq uint64, err error) {
 	b := &p.batches
 	if pace.Batch == 0 || !b.isEnabled.Load() || p.sender.Pending(link.ClassPublish) > backlogBytes {
 		pace.Batch = 0
-		return p.sender.EnqueuePaced(link.ClassPublish, kind, body, pace)
+		return p.sender.EnqueuePaced(link.ClassPublish, wire.KindStored, body, pace)
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if seq, err = p.sender.EnqueuePaced(link.ClassPublish, kind, body, pace); err == nil {
+	if seq, err = p.sender.EnqueuePaced(link.ClassPublish, wire.KindStored, body, pace); err == nil {
 		b.held = append(b.held, heldFrame{seq, channel})
 	}
 	return seq, err
@@ -98,35 +98,37 @@ func (p *Peer) Queried(n uint64) {
 	_, _ = p.sender.EnqueuePaced(link.ClassState, wire.KindCaughtUp, body, link.Pace{Unawaited: true})
 }
 
-// Fetch asks some gateways for the frames that wait for a batch, and waits until they are applied
-// or ctx is done. A gateway that has not answered for [wire.Patience] delays nobody any longer.
-func (m *Messages) Fetch(ctx context.Context, from func(hub.Boot) bool) {
+// Fetch asks some gateways for the frames that wait for a batch, waits until they are applied or
+// ctx is done, and returns the gateways that have not answered. One that has not for
+// [wire.Patience] delays nobody any longer.
+func (m *Messages) Fetch(ctx context.Context, from func(hub.Boot) bool) (late []hub.Boot) {
 	type query struct {
-		*batches
+		*Peer
 		n uint64
 	}
 	var queries []query
 	for boot, p := range *m.peers.Load() {
-		if b := &p.batches; from(boot) && b.isEnabled.Load() && p.gateway.IsLinkedIn(wire.Messages) {
-			n := b.ask()
+		switch {
+		case !from(boot) || !p.batches.isEnabled.Load():
+		case p.gateway.IsLinkedIn(wire.Messages):
+			n := p.batches.ask()
 			m.cfg.Query(boot, n)
-			queries = append(queries, query{b, n})
+			queries = append(queries, query{p, n})
+		default:
+			late = append(late, boot)
 		}
 	}
 	if len(queries) == 0 {
-		return
+		return late
 	}
 	ctx, cancel := context.WithTimeout(ctx, wire.Patience)
 	defer cancel()
 	for _, q := range queries {
-		for echoed := q.pending(q.n); echoed != nil; echoed = q.pending(q.n) {
-			select {
-			case <-echoed:
-			case <-ctx.Done():
-				return
-			}
+		if !q.batches.await(ctx, q.n) {
+			late = append(late, q.gateway.Boot)
 		}
 	}
+	return late
 }
 
 // ask returns the number of a new query.
@@ -140,17 +142,23 @@ func (b *batches) ask() uint64 {
 	return b.asked
 }
 
-// pending returns a channel that is closed at the next echo, or nil if the wait is over.
-func (b *batches) pending(n uint64) <-chan struct{} {
+// await reports whether a query is answered in time.
+func (b *batches) await(ctx context.Context, n uint64) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.answered >= n || time.Since(b.since) >= wire.Patience {
-		return nil
+	for b.answered < n && time.Since(b.since) < wire.Patience && ctx.Err() == nil {
+		if b.echoed == nil {
+			b.echoed = make(chan struct{})
+		}
+		echoed := b.echoed
+		b.mu.Unlock()
+		select {
+		case <-echoed:
+		case <-ctx.Done():
+		}
+		b.mu.Lock()
 	}
-	if b.echoed == nil {
-		b.echoed = make(chan struct{})
-	}
-	return b.echoed
+	return b.answered >= n
 }
 
 // RepeatQuery repeats the last query, which may have been lost with the gateway's connection.

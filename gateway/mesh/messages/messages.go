@@ -176,18 +176,15 @@ func (m *Messages) Forward(e *hub.Event, opts hub.PublishOptions, to []hub.Boot)
 }
 
 // spreadKey sends a publish's key to the gateways that did not get the publish. If a queue is full,
-// the key is dropped; a retry through that gateway may then be delivered twice.
+// the key is dropped; a retry through that gateway may then be delivered twice. Keys never
+// wait for a batch: a crash would lose them, just when clients retry.
 func (m *Messages) spreadKey(e *hub.Event, opts hub.PublishOptions, reached []hub.Boot, peers map[hub.Boot]*Peer) {
 	body := keyFrame{member: opts.From, channel: e.Channel, key: opts.Key, mid: opts.MID}.encode()
-	pace := link.Pace{Unawaited: true}
-	if opts.MayWait {
-		pace.Batch = wire.Batch
-	}
 	for boot, p := range peers {
 		if slices.Contains(reached, boot) {
 			continue
 		}
-		if _, err := p.enqueue(wire.KindKey, e.Channel, body, pace); err != nil {
+		if _, err := p.sender.EnqueuePaced(link.ClassPublish, wire.KindKey, body, link.Pace{Unawaited: true}); err != nil {
 			m.metrics.keysDropped.Inc()
 		}
 	}
@@ -259,7 +256,7 @@ func (m *Messages) SendStored(to hub.Boot, channel string, body []byte, pace lin
 	if p == nil {
 		return 0, false
 	}
-	seq, err := p.enqueue(wire.KindStored, channel, body, pace)
+	seq, err := p.store(channel, body, pace)
 	p.queue.stored(len(body), err == nil)
 	return seq, err == nil
 }

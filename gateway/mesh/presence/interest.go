@@ -83,22 +83,28 @@ func (p *Presence) IsApplied(channel string, seq uint64) bool {
 }
 
 // AwaitApplied waits until [Presence.IsApplied], at most for [wire.Patience] or until ctx is done.
-// A gateway that has not acknowledged anything for that long delays nobody any longer.
-func (p *Presence) AwaitApplied(ctx context.Context, channel string, seq uint64) {
-	bucket := hub.Bucket(channel)
-	_, wait := p.log.lacking(bucket, seq)
-	if wait == nil {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, wire.Patience)
-	defer cancel()
-	for ; wait != nil; _, wait = p.log.lacking(bucket, seq) {
-		select {
-		case <-wait:
-		case <-ctx.Done():
-			return
+// A gateway that has not acknowledged anything for that long delays nobody any longer. It returns
+// the gateways that lack the interest, including those that are gone.
+func (p *Presence) AwaitApplied(ctx context.Context, channel string, seq uint64) (late []hub.Boot) {
+	bucket, l := hub.Bucket(channel), p.log
+	if _, wait := l.lacking(bucket, seq); wait != nil {
+		ctx, cancel := context.WithTimeout(ctx, wire.Patience)
+		defer cancel()
+		for ; wait != nil && ctx.Err() == nil; _, wait = l.lacking(bucket, seq) {
+			select {
+			case <-wait:
+			case <-ctx.Done():
+			}
 		}
 	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for f := range l.followers {
+		if !f.hasApplied(bucket, seq) {
+			late = append(late, f.peer.gateway.Boot)
+		}
+	}
+	return late
 }
 
 // lacking reports whether all followers have applied a change. If one is about to, wait is closed

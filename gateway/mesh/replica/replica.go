@@ -56,6 +56,13 @@ const (
 	Removed
 )
 
+// A Borrower is a [State] whose frames can wait for a batch.
+type Borrower interface {
+	// Borrow gets the last frames of gateways that do not answer from the others, and waits for them
+	// briefly or until ctx is done.
+	Borrow(ctx context.Context, late []hub.Boot)
+}
+
 // Peers sends to the other gateways, in order with everything else on the messages lane.
 type Peers interface {
 	// Send queues a frame and retains its body. It returns false if there is no room.
