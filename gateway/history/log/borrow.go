@@ -30,18 +30,18 @@ func (l *Log) Borrow(late []hub.Boot) (isDone func() bool) {
 	if isNew {
 		l.borrowed = now
 		for _, p := range l.in(live) {
-			if p.owes, p.askAt, p.askPause = 1, (time.Time{}), 0; p.asking {
+			if p.owes = 1; p.asking {
 				p.owes++ // the open question came too early
 			}
 		}
 		l.cfg.Host.Wake()
 	}
+	until := l.borrowed.Add(lendWait)
 	return func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		now := l.cfg.Now()
-		return now.Sub(l.borrowed) >= lendWait ||
-			!slices.ContainsFunc(l.list, func(p *gateway) bool { return p.isLender(now) })
+		return !now.Before(until) || !slices.ContainsFunc(l.list, func(p *gateway) bool { return p.isLender(now) })
 	}
 }
 
