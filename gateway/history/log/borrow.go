@@ -11,8 +11,8 @@ const (
 	// doubtFor is the time between two questions for the log of a gateway that does not answer, and
 	// lendWait how long anybody waits for the replies.
 	doubtFor, lendWait = time.Second, 250 * time.Millisecond
-	// maxLent is the most entries that a gateway sends of a log whose gateway may still run. It is more
-	// than a batch holds.
+	// maxLent is the most entries that a gateway sends of a log whose gateway may still run. It is
+	// more than a batch holds.
 	maxLent = 1024
 )
 

@@ -184,7 +184,8 @@ func (m *Messages) spreadKey(e *hub.Event, opts hub.PublishOptions, reached []hu
 		if slices.Contains(reached, boot) {
 			continue
 		}
-		if _, err := p.sender.EnqueuePaced(link.ClassPublish, wire.KindKey, body, link.Pace{Unawaited: true}); err != nil {
+		_, err := p.sender.EnqueuePaced(link.ClassPublish, wire.KindKey, body, link.Pace{Unawaited: true})
+		if err != nil {
 			m.metrics.keysDropped.Inc()
 		}
 	}
