@@ -220,8 +220,8 @@ func (g *simGateway) append(m *simMessage, stored *message.Message, answered fun
 	needs := func(boot hub.Boot) bool { // some gateways stand for those with subscribers
 		return stored.IsChange || (uint64(boot)>>8+uint64(m.channel))%3 == 0
 	}
-	if all := g.s.gateways; now%8 == 0 { // a gateway seems to hang, mostly wrongly
-		g.store.Borrow([]hub.Boot{all[int(now/8)%len(all)].boot})
+	if all := g.s.gateways; g.s.r.IntN(8) == 0 { // a gateway seems to hang, mostly wrongly
+		g.store.Borrow([]hub.Boot{all[g.s.r.IntN(len(all))].boot})
 	}
 	record, offset := g.store.AppendFor(stored, copied, needs)
 	if record == nil {
