@@ -294,6 +294,9 @@ func parseStreamQuery(r *http.Request, maxChannels int) (streamQuery, error) {
 		return streamQuery{}, fmt.Errorf("invalid query: percent-encode its values")
 	}
 	q := streamQuery{lastID: cmp.Or(r.Header.Get("Last-Event-ID"), query.Get("lastEventId"))}
+	if query.Has("moreOffsets") {
+		q.lastID += "," + query.Get("moreOffsets")
+	}
 	if !utf8.ValidString(q.lastID) || strings.ContainsFunc(q.lastID, unicode.IsControl) {
 		return streamQuery{}, errors.New("lastEventId must be the id of an event")
 	}

@@ -208,6 +208,12 @@ func TestStreamsResumeEveryChannel(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, "d", q.channels[0].after)
 	}
+	split := httptest.NewRequest(http.MethodGet, "/v1/events?channel=x&channel=y&channel=z&moreOffsets=c", nil)
+	split.Header.Set("Last-Event-ID", "a,b")
+	whole, err := parseStreamQuery(split, 3)
+	require.NoError(t, err)
+	require.Equal(t, "abc", whole.channels[0].after+whole.channels[1].after+whole.channels[2].after)
+
 	r := httptest.NewRequest(http.MethodGet, "/v1/events?channel=x&channel=y&presence=count&presence=none&data=&data=1", nil)
 	q, err := parseStreamQuery(r, 2)
 	require.NoError(t, err)

@@ -14,6 +14,8 @@ const BATCH_MS = 5;
 const MAX_ATTEMPTS = 5;
 const RETRY_MS = 100;
 const OVERLAP_MS = 1_000;
+// Proxies such as nginx refuse a URL or a header of over 8 KiB.
+const MAX_LINE = 8_000;
 const CLOSE_CODES: Record<number, number> = { 401: 4001, 429: 1013 };
 
 interface Wanted {
@@ -115,11 +117,28 @@ class Receiver {
       to.searchParams.append("presence", presence);
       if (hasData) to.searchParams.append("data", JSON.stringify(data) ?? "");
     }
-    if (wanted.some(({ after }) => after)) to.searchParams.set("lastEventId", wanted.map(({ after }) => after).join());
     // One limit applies to all channels.
     const limit = Math.max(...wanted.map(({ limit = 0 }) => limit));
     if (limit > 0) to.searchParams.set("limit", `${limit}`);
     return to;
+  }
+
+  /** Adds the offsets to the URL or, if that gets too long, the first ones to a header. */
+  #addOffsets(url: URL, headers: Record<string, string>): void {
+    const offsets = [...this.#wanted.values()].map(({ after = "" }) => after);
+    if (!offsets.some(Boolean)) return;
+    // A comma takes 3 characters in a URL, and "-" stands for a lost offset.
+    let room = MAX_LINE - url.href.length - 4 * offsets.length;
+    if (offsets.join("").length <= room) {
+      url.searchParams.set("lastEventId", offsets.join());
+      return;
+    }
+    let first = offsets.shift()!;
+    while (offsets.length > 0 && first.length + offsets[0]!.length < MAX_LINE) first += `,${offsets.shift()}`;
+    headers["Last-Event-ID"] = first;
+    room = MAX_LINE - url.href.length - 4 * offsets.length;
+    const rest = offsets.map((offset) => (offset && (room -= offset.length) < 0 ? "-" : offset));
+    if (rest.length > 0) url.searchParams.set("moreOffsets", rest.join());
   }
 
   async #open(): Promise<void> {
@@ -127,8 +146,10 @@ class Receiver {
     const stream = (this.#next = new Stream(new Map(this.#wanted)));
     const { token } = this.#target;
     try {
-      const headers: HeadersInit = token === undefined ? {} : { Authorization: `Bearer ${token}` };
-      const response = await this.#fetch(this.#url(), { headers, cache: "no-store", signal: stream.signal });
+      const headers: Record<string, string> = token === undefined ? {} : { Authorization: `Bearer ${token}` };
+      const url = this.#url();
+      this.#addOffsets(url, headers);
+      const response = await this.#fetch(url, { headers, cache: "no-store", signal: stream.signal });
       if (!response.ok) await this.#refused(stream, response);
       else if (response.body) await this.#read(stream, response.body);
     } catch {

@@ -266,6 +266,21 @@ test("a change of the presence mode continues after the channel's last offset", 
   assert.deepEqual((await change("join", 4, { channel: "room" })).query("lastEventId"), ["o-2"]);
 });
 
+test("the offsets of many channels fit through proxies", async (t) => {
+  const { send, change } = await joined(t);
+  const offsets = Array.from({ length: 200 }, (_, i) => `${i}`.padEnd(95, "x"));
+  const resume = async (from, to) => {
+    for (let i = from; i < to - 1; i += 1) send("join", 2 + i, { channel: `chat:${i}`, after: offsets[i] });
+    const stream = await change("join", 1 + to, { channel: `chat:${to - 1}`, after: offsets[to - 1] });
+    const header = stream.headers["Last-Event-ID"];
+    assert.ok(stream.url.href.length < 8_100 && header.length < 8_100);
+    return `${header},${stream.query("moreOffsets")}`.split(",");
+  };
+  assert.deepEqual(await resume(0, 99), ["", ...offsets.slice(0, 99)]);
+  const some = await resume(99, 150);
+  assert.deepEqual([some.length, some[99], some.at(-1)], [151, offsets[98], "-"]);
+});
+
 test("close() aborts all streams, and nothing follows", async (t) => {
   const { transport, streams, send, change, closed, timers, tick, got } = await joined(t);
   (await change("join", 2, { channel: "a" })).accept();
