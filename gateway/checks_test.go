@@ -559,6 +559,19 @@ func TestRateLimitsProtectTheBackend(t *testing.T) {
 		require.Equal(t, 50, codes["rate_limited"]+codes["forbidden"], request)
 		require.Len(t, j.questions(), codes["forbidden"], request)
 	}
+
+	// Each smaller token makes the gateway ask about the channel that the larger one has joined.
+	j.grant("eve", "doc:1", "join")
+	large := jwt.MapClaims{"channels": []string{"doc:*"}}
+	eve := j.connect(0, "eve", large).enter("doc:1")
+	eventually(t, func() bool {
+		eve.request("auth", `"token":%q`, j.token("eve", large)).reply()
+		answer := eve.request("auth", `"token":%q`, j.token("eve")).reply()
+		if answer.get(t, "code") == "forbidden" { // it has lost an action, and the reply follows
+			answer = eve.reply()
+		}
+		return answer.get(t, "code") == "rate_limited"
+	}, "the rate limit")
 }
 
 func TestBadAnswersFailTheCheck(t *testing.T) {

@@ -211,8 +211,13 @@ func (c *Client) NeedsGrantsFor(may *auth.Permissions) bool {
 	return false
 }
 
-// AskBeforePermit gets grants for what the client would lose with new permissions.
+// AskBeforePermit gets grants for what the client would lose with new permissions. That counts as
+// joins, or a client could keep the backend busy by alternating between two tokens.
 func (c *Client) AskBeforePermit(may *auth.Permissions) *protocol.Error {
+	const channelsPerJoin = 10
+	if err := c.limitReads(1 + c.channels.len()/channelsPerJoin); err != nil {
+		return err
+	}
 	ctx, cancel := context.WithTimeout(c.actions.ctx, checks.Timeout)
 	defer cancel()
 	return c.obtain(ctx, c.channels.names(), func(source auth.Source, channel string) bool {
