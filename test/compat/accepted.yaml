@@ -6,7 +6,13 @@
     "*.webhooks.items.x-kubernetes-validations: added !has(self.unreadAfter)*": only checks a new field
     "*.status.default: changed from *": adds conditions which say that no operator has seen the cluster
   Go API:
+    "gateway: Cluster.*": only Starling implements clusters
     "gateway: ClusterHost.*": only Starling implements clusters
+  TypeScript:
+    "UsedPresence: data: *": names the same type as that of Presence
+    "export interface UsedMessages<*": also has newer and loadNewer
+    "export type Item<*": also has the optional fields about and counts
+    "export type ServerErrorCode*": has another code, and new ones can follow
 63557ec:
   CustomResourceDefinition:
     "*.pattern: changed from ^([0-3]?[0-9]{1,6}ms|*": durations can also be written as 5m0s
@@ -30,7 +36,6 @@
     "Options: backoff*": also accepts mostMs
     "TokenRequest: reason*": has another reason, and new ones can follow
     "export type ClientErrorCode*": has another code, and new ones can follow
-    "export type ServerErrorCode*": has another code, and new ones can follow
   defaults:
     "replicas: changed from `2` to 2 for new clusters; others keep their number": removing it scaled clusters down
   defaults of Helm values:
