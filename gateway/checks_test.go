@@ -289,6 +289,30 @@ func TestRejectedContentReachesNobody(t *testing.T) {
 	require.Empty(t, j.questions(), "deletions and backends are not checked")
 }
 
+func TestBackendsOnlyGetJSONThatTheyReadWhole(t *testing.T) {
+	t.Parallel()
+	j := newJudge(t, 1)
+	ann := j.connect(0, "ann").enter("chat:1")
+	nested := func(levels int) string { return strings.Repeat("[", levels) + strings.Repeat("]", levels) }
+	ann.post("chat:1", nested(50))
+	mid := ann.post("chat:1", `{"a":{"a":"a"},"b":[{"a":1e999},{"a":"b"},"a","a"]}`)
+	require.Len(t, j.questions(), 2)
+	for value, reason := range map[string]string{
+		`{"text":"hidden","text":"fine"}`: "must not repeat a key",
+		`[{"a":{},"\u0061":2}]`:           "must not repeat a key",
+		nested(51):                        "at most 50 levels",
+		strings.Repeat("1", 101):          "at most 100 characters",
+	} {
+		for typ, field := range map[string]string{
+			"publish": `"type":"message","payload"`, "edit": `"mid":"` + mid + `","payload"`, "update": `"data"`,
+		} {
+			ann.request(typ, `"channel":"chat:1",%s:%s`, field, value)
+			require.Contains(t, ann.expectError(protocol.CodeRejected), reason, typ)
+		}
+	}
+	require.Empty(t, j.questions())
+}
+
 func TestOnlyPublishedKeysSkipTheCheck(t *testing.T) {
 	t.Parallel()
 	j := newJudge(t, 2)

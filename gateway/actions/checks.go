@@ -111,6 +111,11 @@ func (c *Client) submit(ctx context.Context, kind checks.Kind, list ...checks.Ch
 	if len(list) == 0 {
 		return nil
 	}
+	for _, check := range list {
+		if err := check.Validate(); err != nil {
+			return &protocol.Error{Code: protocol.CodeRejected, Message: err.Error(), Channel: check.Channel}
+		}
+	}
 	err := c.await(func() error {
 		for i, r := range c.actions.opts.Checks.Ask(ctx, kind, list...) {
 			if r.Err != nil {
