@@ -6,6 +6,7 @@ import { Backend, checkHandler, type MessageCheck, signToken, webhookHandler } f
 import session from "cookie-session";
 import express from "express";
 import pg from "pg";
+import unhomoglyph from "unhomoglyph";
 import { EMOJIS, GENERAL, MAX_TEXT, textOf } from "./src/events";
 
 const { DATABASE_URL, STARLING_URL = "", STARLING_KEY = "", TOKEN_SECRET = "", WEBHOOK_SECRET = "" } = process.env;
@@ -20,12 +21,18 @@ await sql("INSERT INTO chat_rooms VALUES ($1, 'General') ON CONFLICT DO NOTHING"
 
 /** Returns a field of a request as a line of text, whatever the client has sent. */
 const line = (value: unknown) => (typeof value === "string" ? value : "").normalize().replace(/[\s\0]+/g, " ").trim();
-/** Returns a text for comparisons: without case, invisible characters and stylized letters. */
-const plain = (text: string) => line(text.normalize("NFKC").replace(/\p{DI}/gu, "")).toLowerCase();
-const isRude = (text: string) => /\b(darn|heck)\b/.test(plain(text));
-// Any script will do, as long as something is visible.
-const isName = (name: string) =>
-  name.length <= 100 && !/[\p{Cc}\p{Cs}]/u.test(name) && /[^\p{C}\p{M}\p{Z}\p{DI}]/u.test(name) && !isRude(name);
+/** Returns a text for comparisons: without case and invisible characters, and with Latin letters for look-alikes. */
+const plain = (text: string) =>
+  line(text.normalize("NFKC").replace(/(?!\s)\p{Cc}|\p{DI}/gu, "").replaceAll("\u2800", " "))
+    .replace(/\P{ASCII}/gu, unhomoglyph).toLowerCase();
+/** Returns what must differ between two people's names. */
+const loginOf = (name: string) => plain(name).replace(/[i1|]/g, "l").replaceAll("0", "o").replaceAll("rn", "m");
+// U+202E shows the letters after it in reverse.
+const isRude = (text: string) =>
+  text.includes("\u202e") || /(?<![a-z])(darn|heck)(?![a-z])/.test(plain(text.normalize("NFD").replace(/\p{M}/gu, "")));
+// Any script will do, as long as something is visible, and nothing turns the text around it.
+const isName = (name: string) => name.length <= 100 && !/[\p{Cc}\p{Cs}\u202a-\u202e\u2066-\u2069]/u.test(name)
+  && /[^\p{C}\p{M}\p{Z}]/u.test(plain(name)) && !isRude(name);
 
 /** Returns why a message or an edit is not allowed, if so. A modified client can send any JSON. */
 function objection({ type, payload, about }: MessageCheck): string | undefined {
@@ -61,12 +68,13 @@ app.use(express.json(), session({ name: "chat", secret: TOKEN_SECRET, sameSite: 
 app.post("/api/session", async (req, res) => {
   const [name, password] = [line(req.body?.name), req.body?.password];
   if (!isName(name)) return res.status(400).send("Enter a polite name of up to 100 characters.");
+  if (/^(you|server|someone)$/.test(loginOf(name))) return res.status(400).send("The page uses this name itself.");
   if (typeof password !== "string" || password.length < 8) return res.status(400).send("Use 8 characters or more.");
-  const [{ id } = { id: randomUUID() }] = await sql("SELECT id FROM chat_people WHERE login = $1", plain(name));
+  const [{ id } = { id: randomUUID() }] = await sql("SELECT id FROM chat_people WHERE login = $1", loginOf(name));
   const [person] = await sql(
     `INSERT INTO chat_people AS known VALUES ($1, $2, $3, $4, $5) ON CONFLICT (login) DO UPDATE SET id = known.id
      WHERE known.password = excluded.password RETURNING id, name, avatar, starling.add_member($6, id)`,
-    id, plain(name), await promisify(scrypt)(password, id, 32), name,
+    id, loginOf(name), await promisify(scrypt)(password, id, 32), name,
     `/avatars/${Math.min(8, Math.max(1, req.body.avatar | 0))}.svg`, GENERAL);
   if (!person) return res.status(403).send("This name is taken, and has another password.");
   req.session = { id: person.id, name: person.name, avatar: person.avatar };
@@ -134,7 +142,7 @@ app.get("/api/search", async ({ session: me, query }, res) => {
     `SELECT channel, mid, about, sender, info, at, payload
      FROM starling.memberships JOIN starling.messages USING (channel)
      WHERE member = $1 AND type = 'message' AND starling.words(payload) @@ websearch_to_tsquery('simple', $2)
-     ORDER BY at DESC LIMIT 50`, me?.id, line(query.q)));
+     ORDER BY at DESC LIMIT 50`, me?.id, line(query.q).slice(0, 200)));
 });
 
 app.listen(3001, process.env.HOST ?? "127.0.0.1");

@@ -85,7 +85,8 @@ async function run(databaseUrl) {
   start(process.execPath, ["node_modules/vite/bin/vite.js", "--host", HOST], env);
 }
 
-process.on("SIGINT", stop).on("SIGTERM", stop);
+// If the database crashes this process, the others must not keep their ports.
+process.on("SIGINT", stop).on("SIGTERM", stop).on("exit", stop);
 let database;
 try {
   if (!DATABASE_URL) {

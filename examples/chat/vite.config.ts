@@ -9,5 +9,10 @@ export default defineConfig({
   cacheDir: `node_modules/.vite/${host}`,
   // @starling/client is a link into this repository, where it has a React of its own for its tests.
   resolve: { dedupe: ["react", "react-dom"] },
-  server: { strictPort: true, proxy: { "/api": `http://${host}:3001` } },
+  server: {
+    strictPort: true,
+    proxy: { "/api": `http://${host}:3001` },
+    // By default, Vite serves this whole folder to everybody, with the secrets and the database.
+    fs: { allow: ["index.html", "src", "node_modules"] },
+  },
 });

@@ -268,7 +268,19 @@ test('a modified client gains nothing', async (t) => {
   assert.deepEqual([await get(eve, 'search?q=treasure'), await get(eve, 'search?q=%00&q=a')], [[], []]);
   assert.ok(!JSON.stringify(await get(eve, 'directory')).includes('Secret'));
   assert.deepEqual(await get(nobody, 'directory'), { people: [], rooms: [] });
-  assert.equal((await call(nobody, 'session', { name: 'A\u200bDA', password: 'only a guess' })).status(), 403);
+  await signIn('Cleo');
+  for (const [status, ...names] of [
+    [403, 'A\u200bDA', '\u0410da', 'Ada\u2800', 'CIe0'], [400, '\u202eoelC', 'Eve\u2069', 'Server', 'Y0u', '_darn_'],
+  ]) {
+    for (const name of names) assert.equal((await call(nobody, 'session', { name, password: 'only a guess' })).status(), status, name);
+  }
+  for (const file of ['secrets/chat-jwt/key', `@fs${EXAMPLE.pathname}secrets/chat-api/keys`, 'src/..%2fsecrets/chat-jwt/key', 'cluster.yaml']) {
+    for (const query of ['', '?raw', '?import&raw']) {
+      const response = await fetch(`${ORIGIN}/${file}${query}`);
+      assert.ok(!response.ok || (await response.text()).startsWith('<!doctype html>'), file + query);
+    }
+  }
+  assert.deepEqual(await get(eve, `search?q=${'a+'.repeat(7_000)}`), []);
   for (const path of ['token', 'search?q=treasure']) assert.equal((await call(nobody, path)).status(), 401);
   for (const path of ['checks', 'events']) {
     assert.equal((await fetch(`http://${HOST}:3001/starling/${path}`, { method: 'POST', body: '{}' })).status, 401);
@@ -287,6 +299,7 @@ test('a modified client gains nothing', async (t) => {
     ['notice', { text: 'Ada left' }], ['message', { text: 'darn' }, { store: false }], ['message', { text: 'x'.repeat(4_001) }],
     ['message', { text: 'fine', hidden: 'darn' }], ['reaction', { text: 'darn' }, { about: mid }], ['reaction', { text: '👍' }],
     ...ODD.map((odd) => ['message', odd]),
+    ...['\u202enrad', 'd\u0430rn', '_darn_', 'da\0rn', 'da\u0307rn'].map((text) => ['message', { text }, { about: mid }]),
   ]) {
     await assert.rejects(room.publish(type, payload, options), { code: 'rejected' }, JSON.stringify(payload).slice(0, 80));
   }
@@ -450,6 +463,24 @@ test('a message that is written offline is sent from another room, or after a re
   await say(ada, 'Not lost');
   await ada.reload();
   await all([ada, ben], ['See you', 'Not lost']);
+});
+
+test('in a narrow window, Escape closes emojis, a thread and the menu, and returns the focus', async () => {
+  const [, ada] = await meet('Narrow', ['Ada', { viewport: PHONE.viewport }]);
+  const escapeTo = async (selector) => {
+    await ada.keyboard.press('Escape');
+    await ada.locator(`${selector}:focus`).waitFor();
+  };
+  await say(ada, 'Hello');
+  await ada.locator('.message[data-mid]').focus();
+  await button(ada, 'React').press('Enter');
+  await escapeTo('main .message');
+  await ada.getByLabel('Reply in a thread').press('Enter');
+  await ada.locator('.thread textarea:focus').waitFor();
+  await escapeTo('main .message');
+  await button(ada, 'Rooms').press('Enter');
+  await ada.locator('aside :focus').waitFor();
+  await escapeTo('.menu');
 });
 
 test('no payload breaks the page', async () => {

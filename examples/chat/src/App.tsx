@@ -20,7 +20,11 @@ export function App({ me }: { me: Person }) {
   const aside = useRef<HTMLElement>(null);
 
   useEffect(() => {
-    if (menu) aside.current?.querySelector<HTMLElement>("[aria-current], button")?.focus();
+    if (!menu) return undefined;
+    aside.current?.querySelector<HTMLElement>("[aria-current], button")?.focus();
+    return () => {
+      if (!document.activeElement?.closest("main")) document.querySelector<HTMLElement>(".menu")?.focus();
+    };
   }, [menu]);
 
   function close() {

@@ -35,6 +35,12 @@ export function Message({ item, list, place, grouped, inThread, isTarget, isTabS
     row.current?.focus();
   }
 
+  function closeEmojis(event: KeyboardEvent) {
+    if (mode !== "react" || event.key !== "Escape") return;
+    event.stopPropagation(); // Escape would also close the thread.
+    end();
+  }
+
   function save(changed: string) {
     setNote("");
     if (item.mid) {
@@ -89,7 +95,7 @@ export function Message({ item, list, place, grouped, inThread, isTarget, isTabS
         )}
       </div>
       {item.mid && !item.deleted && mode !== "edit" && (
-        <p className="actions">
+        <p className="actions" onKeyDown={closeEmojis}>
           <IconButton
             icon="react" label="React" aria-expanded={mode === "react"}
             onClick={() => setMode(mode ? undefined : "react")}

@@ -16,7 +16,8 @@ export function Thread({ place, room }: { place: Place; room: UsedMessages<Chat>
   function close() {
     location.hash = linkTo({ channel, message });
     // On a phone, the room is hidden until then.
-    requestAnimationFrame(() => document.querySelector<HTMLElement>(`main [data-mid="${first?.mid}"]`)?.focus());
+    const focus = () => document.querySelector<HTMLElement>(`main [data-mid="${first?.mid}"]`)?.focus();
+    addEventListener("hashchange", () => requestAnimationFrame(focus), { once: true });
   }
 
   return (
