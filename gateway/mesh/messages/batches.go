@@ -28,7 +28,7 @@ type batches struct {
 	isEnabled atomic.Bool
 
 	mu sync.Mutex
-	// held has this gateway's frames that have waited for a batch, until they are acknowledged.
+	// held has this gateway's keys and batched frames, until they are acknowledged.
 	// isStuck is set if the last wait for that has timed out.
 	held    []heldFrame
 	isStuck bool
@@ -51,9 +51,15 @@ func (p *Peer) store(channel string, body []byte, pace link.Pace) (seq uint64, e
 		pace.Batch = 0
 		return p.sender.EnqueuePaced(link.ClassPublish, wire.KindStored, body, pace)
 	}
+	return p.hold(wire.KindStored, channel, body, pace)
+}
+
+// hold queues a frame that [Peer.HandOver] waits for.
+func (p *Peer) hold(kind link.Kind, channel string, body []byte, pace link.Pace) (seq uint64, err error) {
+	b := &p.batches
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if seq, err = p.sender.EnqueuePaced(link.ClassPublish, wire.KindStored, body, pace); err == nil {
+	if seq, err = p.sender.EnqueuePaced(link.ClassPublish, kind, body, pace); err == nil {
 		b.held = append(b.held, heldFrame{seq, channel})
 	}
 	return seq, err

@@ -184,8 +184,7 @@ func (m *Messages) spreadKey(e *hub.Event, opts hub.PublishOptions, reached []hu
 		if slices.Contains(reached, boot) {
 			continue
 		}
-		_, err := p.sender.EnqueuePaced(link.ClassPublish, wire.KindKey, body, link.Pace{Unawaited: true})
-		if err != nil {
+		if _, err := p.hold(wire.KindKey, e.Channel, body, link.Pace{Unawaited: true}); err != nil {
 			m.metrics.keysDropped.Inc()
 		}
 	}
