@@ -26,10 +26,14 @@ func busyCluster(t *testing.T, w *world) {
 	c.start(2, secretFile(t, "db", "no URL", "hook", key))
 	c.awaitReady(2)
 	c.patch(`{"spec":{"replicas":3}}`)
-	channel := join(t, connect(t, c.gateways[0], "ann"))
+	ann := connect(t, c.gateways[0], "ann")
+	channel := join(t, ann)
 	for _, expression := range dashboardExpressions(t) {
 		eventually(t, func() error {
 			c.visit()
+			if other, err := ann.Join(t.Context(), "other", client.JoinOptions{}); err == nil { // rates need recent joins
+				_ = other.Leave(t.Context())
+			}
 			if _, err := channel.Publish(t.Context(), "text", "hello", client.PublishOptions{}); err != nil {
 				return err
 			}
