@@ -130,6 +130,8 @@ func TestOpenMessageIsWholeAtAnyTime(t *testing.T) {
 	check("open")
 	tooMuch := fmt.Sprintf(`{"at":8,"items":[%q]}`, strings.Repeat("x", 900))
 	require.Contains(t, gws[0].api("POST", "/v1/channels/ai/messages/"+mid+"/append", tooMuch).problem(413, "too_large").Detail, "1024")
+	tooMuch = `{"at":8,"items":[` + strings.Repeat("0,", 600) + "0]}"
+	gws[0].api("POST", "/v1/channels/ai/messages/"+mid+"/append", tooMuch).problem(413, "too_large")
 	words = append(words, ".")
 	for _, s := range gws { // the response may be lost
 		require.Equal(t, "done 9", s.append("ai", mid, `{"at":8,"items":["."],"end":"done"}`))

@@ -63,6 +63,9 @@ func (h *History) Grow(ctx context.Context, a *Addition) (Grown, error) {
 	if a.End == message.Stopped && a.At == 0 && len(a.Items) == 0 {
 		return h.stop(ctx, a)
 	}
+	if len(a.Items) > a.Bytes/len("0,") { // counting their bytes would lock the channel for long
+		return Grown{}, fmt.Errorf("%w: %d items do not fit into %d bytes", ErrTooLarge, len(a.Items), a.Bytes)
+	}
 	var (
 		grown  Grown
 		piece  message.Message
