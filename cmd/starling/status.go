@@ -125,13 +125,13 @@ func (f *statusFlags) refresh(ctx context.Context, std streams, show func(io.Wri
 			fmt.Fprintf(&text, "starling: %v\n", err)
 		}
 		if ctx.Err() != nil {
-			break //nolint:nilerr // Ctrl-C is no error
+			break
 		}
 		if _, err := fmt.Fprint(std.out, before, text.String(), after); err != nil {
 			return err
 		}
 	}
-	return nil
+	return nil //nolint:nilerr // Ctrl-C is no error
 }
 
 // readAPIKey returns the key from the file or, without a path, from the environment.

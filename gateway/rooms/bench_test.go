@@ -237,7 +237,8 @@ func (w *world) pass(b *testing.B) {
 				WHERE notices > now() - interval '9 s' RETURNING true`)) > 0
 		}, "the last pass")
 		databaseBefore, ownBefore := w.cpu(b)
-		require.Eventually(b, func() bool { return w.notices.Load() >= 10*messages }, gatewaytest.Patience, 100*time.Millisecond)
+		require.Eventually(b, func() bool { return w.notices.Load() >= 10*messages },
+			gatewaytest.Patience, 100*time.Millisecond)
 		databaseAfter, ownAfter := w.cpu(b)
 		database, own = database+databaseAfter-databaseBefore, own+ownAfter-ownBefore
 		w.db.SQL("DELETE FROM starling.messages WHERE at > now() - interval '10 min'")

@@ -98,7 +98,8 @@ func (g *guest) change(channel string, add bool) {
 	if add {
 		method, function = "PUT", "add_member"
 	}
-	call, ok := fmt.Sprintf("SELECT starling.%s('%s', '%s')", function, channel, g.name), false
+	call := fmt.Sprintf("SELECT starling.%s('%s', '%s')", function, channel, g.name)
+	var ok bool
 	switch g.rand.IntN(3) {
 	case 0:
 		g.sql.try("BEGIN; " + call + "; ROLLBACK")

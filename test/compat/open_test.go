@@ -110,7 +110,7 @@ func testOpenMessages(t *testing.T, folder, now string) {
 	}
 	ended := func(state, text string) {
 		t.Helper()
-		rows = append(rows, fmt.Sprintf(`{"state":%q,"items":["%s"]}`, state, text))
+		rows = append(rows, fmt.Sprintf(`{"state":%q,"items":[%q]}`, state, text))
 		for _, expect := range expects {
 			expect(`turn {"state":"open","items":[]}`)
 			expect("edited " + rows[len(rows)-1])
