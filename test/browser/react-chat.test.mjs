@@ -37,7 +37,8 @@ after(async () => {
   assert.deepEqual(exited, { code: 0, signal: null }, program?.output);
 });
 afterEach(async () => {
-  const problems = pages.flatMap((page) => page.problems);
+  // A page that goes offline may still be loading avatars.
+  const problems = pages.flatMap((page) => page.problems).filter((text) => !text.endsWith('ERR_INTERNET_DISCONNECTED'));
   for (const page of pages.splice(0)) await page.context().close();
   assert.deepEqual(problems, [], 'the browser reported problems');
 });
