@@ -168,19 +168,22 @@ func TestStreamIDsAreLimited(t *testing.T) {
 			}
 			return nil
 		})
+		sent := func() []string {
+			o.mu.Lock()
+			defer o.mu.Unlock()
+			return ids
+		}
 		for i := range channels {
 			o.joined(protocol.JoinReply{Channel: strconv.Itoa(i), Offset: offset(i + 1)})
 		}
-		require.Len(t, ids, 2, "long ids are sent once a second, and with the last join")
+		require.Len(t, sent(), 2, "long ids are sent once a second, and with the last join")
 		for i := range channels {
 			require.NoError(t, o.deliver(&hub.Event{Type: "m", Channel: strconv.Itoa(i), Offset: offset(i)}))
 		}
-		require.Len(t, ids, 2)
+		require.Len(t, sent(), 2)
 		time.Sleep(10 * streamIDPause)
-		o.mu.Lock()
-		require.Len(t, ids, 3, "the last id needs no event")
-		id := ids[2]
-		o.mu.Unlock()
+		require.Len(t, sent(), 3, "the last id needs no event")
+		id := sent()[2]
 		require.Less(t, len("Last-Event-ID: \r\n")+len(id), 8<<10)
 		kept := 0
 		for i, c := range parse(id).channels {
