@@ -38,6 +38,11 @@ func TestCostsInBlocks(t *testing.T) {
 		INSERT INTO $.messages SELECT 'l' || n, 'large', now(), 1, n, 'm', 'ann', NULL, to_json(repeat('x', 60000)), 0
 			FROM generate_series(1, 200) n`)
 	s.sql("UPDATE $.messages SET about = 'hot' WHERE channel = 'long' AND number BETWEEN 1000 AND 19000")
+	s.insert(3, "'voted'", "now() - interval '31 days' + n * interval '1 day'")
+	s.sql(`UPDATE $.messages SET payload = NULL WHERE channel = 'voted' AND number = 2;
+		INSERT INTO $.messages (mid, channel, at, boot, number, type, payload, rev, about)
+		SELECT 'v' || n, 'voted', ` + month + `, 2, n, 'm', CASE WHEN n % 2 = 0 THEN '1'::json END, 0, 'poll'
+		FROM generate_series(1, 20000) n`)
 	s.sql("VACUUM $.messages")
 	k := keeps{"hour": time.Hour, "week": 7 * 24 * time.Hour, "year": 8760 * time.Hour}
 	s.expire(t, k)
@@ -73,6 +78,10 @@ func TestCostsInBlocks(t *testing.T) {
 		"page with deleted":   page(archive.Query{Channel: "deleted", Limit: 5, Bytes: 1000, Deleted: true}, 5),
 		"quiet channel":       page(archive.Query{Channel: "year:2", Limit: 50, Bytes: 1000}, 1),
 		"first messages":      page(archive.Query{Channel: "long", Limit: 5, Bytes: 1000, Forward: true, About: new("")}, 5),
+		"past votes":          page(archive.Query{Channel: "voted", Limit: 5, Bytes: 1000, About: new("")}, 2),
+		"past votes, deleted": page(archive.Query{Channel: "voted", Limit: 5, Bytes: 1000, Deleted: true, About: new("")}, 3),
+		"past votes, forward": page(archive.Query{Channel: "voted", Limit: 5, Bytes: 1000, Deleted: true, Forward: true, About: new("")}, 3),
+		"past deleted":        page(archive.Query{Channel: "deleted", Limit: 5, Bytes: 1000, About: new("")}, 5),
 		"long thread":         page(archive.Query{Channel: "long", Limit: 5, Bytes: 1000, About: new("hot")}, 5),
 		"start of a thread":   page(archive.Query{Channel: "long", Limit: 5, Bytes: 1000, Forward: true, About: new("hot")}, 5),
 		"empty thread":        page(archive.Query{Channel: "long", Limit: 5, Bytes: 1000, Deleted: true, About: new("cold")}, 0),

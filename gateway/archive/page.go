@@ -67,11 +67,20 @@ func (q *Query) next() (sql string, args []any) {
 		return fmt.Sprintf(`about = ANY (ARRAY[$7]) AND channel = $6 AND (at, boot, number) %s (p.at, p.boot, p.number)
 			AND %s ORDER BY about %[3]s, at %[3]s, boot %[3]s, number %[3]s`, beyond, filter, order), []any{q.Channel, *q.About}
 	}
-	if q.About != nil {
-		filter += " AND about IS NULL"
+	inChannel := func(number, filter string) string {
+		return fmt.Sprintf(`(channel, at, boot, %[1]s) %s ($6, p.at, p.boot, p.number) AND channel %s $6 AND %s
+			ORDER BY channel %[5]s, at %[5]s, boot %[5]s, %[1]s %[5]s`, number, beyond, within, filter, order)
 	}
-	return fmt.Sprintf(`(channel, at, boot, %[1]s) %s ($6, p.at, p.boot, p.number) AND channel %s $6 AND %s
-		ORDER BY channel %[5]s, at %[5]s, boot %[5]s, %[1]s %[5]s`, number, beyond, within, filter, order), []any{q.Channel}
+	if q.About == nil {
+		return inChannel(number, filter), []any{q.Channel}
+	}
+	sql = inChannel("number - 0", "about IS NULL AND payload IS NOT NULL")
+	if q.Deleted { // the nearer one of two indexes
+		sql = fmt.Sprintf(`mid = ANY (ARRAY[(SELECT mid FROM starling.messages WHERE %s LIMIT 1),
+			(SELECT mid FROM starling.messages WHERE %s LIMIT 1)]) ORDER BY (at, boot, number) %s`,
+			sql, inChannel("number - 0", "about IS NULL AND payload IS NULL"), order)
+	}
+	return sql, []any{q.Channel}
 }
 
 // Page returns a part of a channel. It is as fast for old messages as for new ones. If
