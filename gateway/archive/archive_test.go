@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -142,6 +143,22 @@ func reversed(list []message.Message) []message.Message {
 	return list
 }
 
+func nested(levels int) []byte {
+	return []byte(strings.Repeat(`{"a":`, levels) + "1" + strings.Repeat("}", levels))
+}
+
+func TestPayloadsThatAreTooDeepForTheServerBlockNothing(t *testing.T) {
+	t.Parallel()
+	server := postgrestest.Start(t, "max_stack_depth=200kB")
+	cfg := archive.Config{URL: fixed(server.URL()), Schema: "starling"}
+	s, list := &store{open(t, cfg), server, cfg}, messages("c", 3)
+	list[0].Payload, list[1].Payload = nested(100), nested(10_000)
+	list[2].Payload = []byte(`["` + strings.Repeat("[", 200) + `",` + strings.Repeat("[],", 200) + "1e400]")
+	s.write(t, archive.Batch{Messages: list})
+	list[1].Payload = []byte(strconv.Quote(string(list[1].Payload)))
+	require.Equal(t, reversed(list), s.all(t, "c"))
+}
+
 func testRoundTrip(t *testing.T, s *store) {
 	at := func(n int64) message.Position { return message.Position{At: start + n} }
 	want := []message.Message{
@@ -156,7 +173,7 @@ func testRoundTrip(t *testing.T, s *store) {
 		{MID: "erased", Channel: "everything", Type: "t", Position: at(3), Change: message.Change{Kind: message.Erase}},
 		{
 			MID: "deep", Channel: "everything", Type: "t", Position: at(4),
-			Payload: []byte(strings.Repeat("[", 10_000) + strings.Repeat("]", 10_000)), // as deep as Go allows
+			Payload: nested(10_000), // as deep as Go allows
 		},
 	}
 	s.write(t, archive.Batch{Messages: want, Logs: []byte("logs\x00"), Clean: true})

@@ -7,9 +7,11 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"slices"
 	"unicode/utf8"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/starling-realtime/starling/gateway/message"
@@ -109,6 +111,13 @@ func (a *Archive) Write(ctx context.Context, b *Batch) (Token, error) {
 		args[0] = token.param()
 		written := false
 		err := c.query(ctx, write, args, []any{nil}, func() { written = true })
+		if answer, ok := errors.AsType[*pgconn.PgError](err); ok && answer.Code == "54001" { // max_stack_depth
+			for _, m := range versions {
+				m.Payload = shallowJSON(m.Payload)
+			}
+			copy(args[4:], messageArgs(versions))
+			err = c.query(ctx, write, args, []any{nil}, func() { written = true })
+		}
 		if err == nil && !written {
 			return failf(ErrLost, "the database has lost the batch before")
 		}
@@ -205,4 +214,23 @@ func validJSON(b []byte) []byte {
 		b = bytes.ToValidUTF8(b, []byte("\uFFFD"))
 	}
 	return b
+}
+
+// shallowJSON returns a string for JSON that a server with the lowest max_stack_depth may refuse.
+func shallowJSON(b []byte) []byte {
+	const maxLevels = 100
+	d := json.NewDecoder(bytes.NewReader(b))
+	d.UseNumber()
+	for levels := 0; levels <= maxLevels; {
+		switch token, err := d.Token(); {
+		case err != nil:
+			return b
+		case token == json.Delim('[') || token == json.Delim('{'):
+			levels++
+		case token == json.Delim(']') || token == json.Delim('}'):
+			levels--
+		}
+	}
+	text, _ := json.Marshal(string(b)) // never fails
+	return text
 }
