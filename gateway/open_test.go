@@ -216,6 +216,19 @@ func TestAppendsDontCountForTheKey(t *testing.T) {
 	}
 }
 
+func TestAppendsThatAskTheDatabaseCountForTheKey(t *testing.T) {
+	t.Parallel()
+	s := startRooms(t, 1, set("rateLimits.perAPIKey.requestsPerSecond=1")).gws[0]
+	mid, limited := s.open("chat:1", `,"leaseSeconds":600`), false
+	for i := 0; i < 1000 && !limited; i++ {
+		limited = s.api("POST", "/v1/channels/chat:1/messages/unknown/append", `{"at":0}`).Status == http.StatusTooManyRequests
+	}
+	require.True(t, limited)
+	for _, body := range []string{`{"at":0,"items":[1]}`, `{"at":1,"end":"done"}`, `{"at":1}`} {
+		require.Equal(t, http.StatusOK, s.api("POST", "/v1/channels/chat:1/messages/"+mid+"/append", body).Status, body)
+	}
+}
+
 // The database gets the opening and the end. After all gateways have stopped, the writer repeats
 // from 0.
 func TestOpenMessageOutlivesAllGateways(t *testing.T) {

@@ -22,6 +22,11 @@ func (b *Backend) Open(ctx context.Context, caller httpapi.Caller, m httpapi.Mes
 
 // Append implements [httpapi.Backend]. Items are paced like publishes.
 func (b *Backend) Append(ctx context.Context, caller httpapi.Caller, a *httpapi.Addition) (httpapi.Grown, error) {
+	if b.opts.Actions.NeedsArchive(a.Channel, a.MID) {
+		if err := a.Admit(); err != nil {
+			return httpapi.Grown{}, err
+		}
+	}
 	size := actions.MessageOverhead
 	for _, item := range a.Items {
 		size += len(item) + len(",")

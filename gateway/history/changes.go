@@ -58,6 +58,9 @@ func (h *History) NeedsArchive(channel, mid string) bool {
 	if h.archiver == nil {
 		return false
 	}
+	if _, isOpen := h.log.Opened(channel, mid, true); isOpen { // Find would read all its pieces
+		return false
+	}
 	if m, found := h.log.Find(channel, mid); found {
 		return h.mayBeDraft(&m)
 	}

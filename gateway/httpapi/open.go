@@ -12,7 +12,8 @@ import (
 	"github.com/starling-realtime/starling/gateway/message"
 )
 
-// opAppend does not count for [Limits.RequestsPerSecond], because each writer needs 20 a second.
+// opAppend only counts for [Limits.RequestsPerSecond] through [Addition.Admit], because each writer
+// needs 20 a second.
 const opAppend = "appendToMessage"
 
 func openOperations() []operation {
@@ -35,6 +36,8 @@ type Addition struct {
 	End message.State
 	// Bytes limits the final payload.
 	Bytes int
+	// Admit applies the key's rate limit. The backend calls it before it asks the database.
+	Admit func() error
 }
 
 // Grown is the result of an [Addition].
@@ -104,6 +107,7 @@ func (a *API) append(c *call) (any, error) {
 		return nil, err
 	}
 	add := &Addition{Channel: channel, MID: mid, Items: body.Items, End: body.End, Bytes: c.limits.PayloadBytes}
+	add.Admit = func() error { return a.Admit(c.caller.Key, 1) }
 	switch {
 	case !slices.Contains([]message.State{"", message.Done, message.Failed, message.Stopped}, body.End):
 		return nil, &Problem{
