@@ -213,3 +213,17 @@ func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 		}
 	}
 }
+
+func TestErasedReadPositionsReachTheInbox(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2)
+	r.add("chat:1", "ann")
+	r.awaitChanges()
+	ann := r.connect(1, "ann")
+	ann.ask("read", `{"channel":"chat:1","mid":%q}`, r.post("chat:1", "ben", "hi"))
+	require.Equal(t, []string{`chat:1 0 ben "hi"`}, ann.inbox(`{}`).lines())
+
+	r.gws[0].retried("DELETE", "/v1/members/ann/messages", "").ok(new(any))
+	eventually(t, func() bool { return string(ann.await(protocol.TypeInbox).Payload) == "{}" }, "an event for all entries")
+	require.Equal(t, []string{`chat:1 1 ben "hi"`}, ann.inbox(`{}`).lines())
+}

@@ -62,6 +62,7 @@ func (b *Backend) handleForget(ctx context.Context, _ string, body []byte) ([]by
 	if err := json.Unmarshal(body, &q); err != nil {
 		return nil, err
 	}
+	defer b.opts.Rooms.Forget(q.Member)
 	return []byte("{}"), b.opts.Actions.ForgetReads(ctx, q.Member)
 }
 

@@ -54,7 +54,9 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	if err == nil && !e.more && h.archiver != nil {
 		e.confirm(ctx)        // so that the archive has everything that mentions the member
 		request.ForgetReads() // again, for those that were on their way between gateways
-		err = e.inArchive(ctx)
+		if err = e.inArchive(ctx); err == nil {
+			request.ForgetReads() // for inboxes, and for those that were loaded in the meantime
+		}
 	}
 	// Even if nothing has changed: this may be a retry, and other gateways may still have the texts.
 	if err == nil && (!e.confirm(ctx) || !arrived) {

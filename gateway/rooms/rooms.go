@@ -194,6 +194,13 @@ func (r *Rooms) Read(m marks.Mark[marks.Read]) {
 	}
 }
 
+// Forget reports that a member's read positions were erased. It does not block. r may be nil.
+func (r *Rooms) Forget(member string) {
+	if r != nil {
+		r.inboxes.read(member, everything)
+	}
+}
+
 // A signal wakes a goroutine.
 type signal chan struct{}
 

@@ -272,11 +272,12 @@ func (in *inboxes) touch(channel string) {
 	}
 }
 
-// read reports a member's new read position.
+// read reports a member's new read position in a channel, or in everything.
 func (in *inboxes) read(member, channel string) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
-	if box := in.byMember[member]; box != nil && slices.Contains(box.rooms, in.rooms[channel]) {
+	box := in.byMember[member]
+	if box != nil && (channel == everything || slices.Contains(box.rooms, in.rooms[channel])) {
 		in.tell(box, channel)
 	}
 }
