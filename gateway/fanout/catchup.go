@@ -4,6 +4,8 @@ import (
 	"errors"
 	"os"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/nonblock"
 )
 
 // catchUpBytes limits one write of a socket that is catching up.
@@ -95,7 +97,7 @@ func (w *blockingWriter) try(fd uintptr) bool {
 		return true
 	}
 	s.mu.Unlock()
-	n, err := tryWrite(fd, buf)
+	n, err := nonblock.Write(fd, buf)
 	s.mu.Lock()
 	w.err = err
 	w.wrote(n)

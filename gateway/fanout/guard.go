@@ -5,11 +5,14 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"math"
 	"net"
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/nonblock"
 )
 
 // A GuardedConn is a net.Conn for a WebSocket library. It keeps the library's writes from mixing
@@ -24,6 +27,7 @@ import (
 // [Socket.Enqueue] must not come between those.
 type GuardedConn struct {
 	net.Conn
+	reader io.Reader
 
 	mu      sync.Mutex
 	socket  *Socket
@@ -31,7 +35,9 @@ type GuardedConn struct {
 }
 
 // Guard wraps a connection.
-func Guard(conn net.Conn) *GuardedConn { return &GuardedConn{Conn: conn} }
+func Guard(conn net.Conn) *GuardedConn {
+	return &GuardedConn{Conn: conn, reader: nonblock.NewReader(conn)}
+}
 
 // GuardHijack returns a ResponseWriter whose Hijack method returns a [GuardedConn], and a function
 // that returns the same GuardedConn, or nil before Hijack.
@@ -46,6 +52,9 @@ func (c *GuardedConn) Bind(s *Socket) {
 	defer c.mu.Unlock()
 	c.socket = s
 }
+
+// Read implements [net.Conn] for a single reader.
+func (c *GuardedConn) Read(b []byte) (int, error) { return c.reader.Read(b) }
 
 // Write writes to the connection or, after Bind, queues copies of the frames that b completes. It
 // then fails like [Socket.Enqueue], or if b isn't an unmasked WebSocket frame.

@@ -1,13 +1,13 @@
 package fanout
 
 import (
-	"errors"
-	"os"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"syscall"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/nonblock"
 )
 
 const (
@@ -312,7 +312,7 @@ type tryWriter struct {
 func newTryWriter() *tryWriter {
 	w := new(tryWriter)
 	w.callback = func(fd uintptr) bool {
-		w.n, w.err = tryWrite(fd, w.buf)
+		w.n, w.err = nonblock.Write(fd, w.buf)
 		return true // don't wait until the socket is writable
 	}
 	return w
@@ -327,21 +327,4 @@ func (w *tryWriter) write(raw syscall.RawConn, buf []byte) (int, error) {
 		return 0, err
 	}
 	return w.n, w.err
-}
-
-// tryWrite writes what the kernel accepts without waiting. A full send buffer isn't an error.
-func tryWrite(fd uintptr, buf []byte) (int, error) {
-	for {
-		n, err := write(fd, buf)
-		switch {
-		case err == nil:
-			return n, nil
-		case errors.Is(err, syscall.EINTR):
-			continue
-		case errors.Is(err, syscall.EAGAIN):
-			return 0, nil
-		default:
-			return 0, os.NewSyscallError("write", err)
-		}
-	}
 }

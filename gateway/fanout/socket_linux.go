@@ -5,7 +5,6 @@ import (
 	"net"
 	"syscall"
 	"time"
-	"unsafe"
 
 	"golang.org/x/sys/unix"
 )
@@ -62,16 +61,4 @@ func isCongested(conn syscall.RawConn) (congested bool) {
 func showsCongestion(info *unix.TCPInfo) bool {
 	delay := time.Duration(info.Rtt-min(info.Rtt, info.Min_rtt)) * time.Microsecond
 	return delay > lateAfter && info.Unacked*info.Snd_mss+info.Notsent_bytes > lateBytes
-}
-
-// write makes the system call without telling the scheduler, which is safe because it can't block.
-// Otherwise the runtime often takes the processor away from the goroutine, which costs 10% of the
-// CPU time when many sockets get few frames each.
-func write(fd uintptr, buf []byte) (int, error) {
-	start := unsafe.Pointer(unsafe.SliceData(buf)) //nolint:gosec // as package syscall does it
-	n, _, errno := syscall.RawSyscall(syscall.SYS_WRITE, fd, uintptr(start), uintptr(len(buf)))
-	if errno != 0 {
-		return 0, errno
-	}
-	return int(n), nil
 }

@@ -9,6 +9,8 @@ import (
 	"net"
 	"os"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/nonblock"
 )
 
 // A Kind says what a frame contains. Kinds are part of the wire format: never renumber them.
@@ -218,6 +220,8 @@ func readError(err error, silence time.Duration) error {
 // time during reads counts, so a connection does not fail because its reader was busy.
 type watchedConn struct {
 	net.Conn
+	reader io.Reader
+	writer io.Writer
 	// silence limits each read. During the handshake it is 0, and the caller sets deadlines.
 	silence time.Duration
 	// onRead is called when data has arrived, at most once per interval. Optional.
@@ -226,16 +230,23 @@ type watchedConn struct {
 	lastCall time.Time
 }
 
+func newWatchedConn(conn net.Conn) *watchedConn {
+	return &watchedConn{Conn: conn, reader: nonblock.NewReader(conn), writer: nonblock.NewWriter(conn)}
+}
+
+// Write implements [net.Conn] for a single writer.
+func (c *watchedConn) Write(b []byte) (int, error) { return c.writer.Write(b) }
+
 // Read implements [net.Conn] for a single reader.
 func (c *watchedConn) Read(b []byte) (int, error) {
 	if c.silence <= 0 {
-		return c.Conn.Read(b)
+		return c.reader.Read(b)
 	}
 	now := time.Now()
 	if err := c.SetReadDeadline(now.Add(c.silence)); err != nil {
 		return 0, err
 	}
-	n, err := c.Conn.Read(b)
+	n, err := c.reader.Read(b)
 	if n > 0 && c.onRead != nil {
 		if now = time.Now(); now.Sub(c.lastCall) >= c.interval {
 			c.lastCall = now

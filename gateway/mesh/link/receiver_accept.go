@@ -77,7 +77,7 @@ func (r *Receiver) serve(ctx context.Context, raw net.Conn) {
 	context.AfterFunc(ctx, func() { _ = raw.Close() })
 	waiting := r.pending.Add(raw)
 	defer waiting.Remove()
-	watched := &watchedConn{Conn: raw}
+	watched := newWatchedConn(raw)
 	secure := tls.Server(watched, r.cfg.TLS)
 	s, err := r.accept(ctx, raw, watched, secure)
 	switch {

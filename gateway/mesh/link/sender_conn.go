@@ -57,7 +57,7 @@ func (c *senderConn) handshake() error {
 	if _, err := c.raw.Write([]byte{cfg.FirstByte}); err != nil {
 		return fmt.Errorf("writing the first byte: %w", err)
 	}
-	watched := &watchedConn{Conn: c.raw}
+	watched := newWatchedConn(c.raw)
 	// Another boot at the address is normal after a restart. A TLS alert would look like a wrong key
 	// there, so it gets the hello, which names the boot.
 	var wrongBoot error

@@ -138,7 +138,8 @@ func TestActivityIsLimited(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		near, far := net.Pipe()
 		calls := 0
-		c := &watchedConn{Conn: near, silence: time.Second, interval: 100 * time.Millisecond, onRead: func() { calls++ }}
+		c := newWatchedConn(near)
+		c.silence, c.interval, c.onRead = time.Second, 100*time.Millisecond, func() { calls++ }
 		go func() {
 			for range 100 {
 				_, _ = far.Write([]byte{1})
