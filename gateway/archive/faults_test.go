@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -311,4 +312,34 @@ func TestReadOnlyHostIsSkipped(t *testing.T) {
 	s := &store{open(t, cfg), writable, cfg}
 	s.write(t, archive.Batch{Messages: messages("c", 3)})
 	require.Equal(t, []string{"3"}, s.sql("SELECT count(*) FROM $.messages"))
+}
+
+// Twice as many reads as a slow database can answer must not make all of them fail.
+func TestOverloadLeavesReadsEnoughTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const takes = 100 * time.Millisecond
+		slow := func() (string, error) { time.Sleep(takes); return "", errors.New("done") }
+		a, err := archive.Open(archive.Config{URL: slow, Schema: "s", Cluster: "chat"})
+		require.NoError(t, err)
+		defer a.Close()
+		var inTime, tooLate atomic.Int64
+		var reading sync.WaitGroup
+		for range 400 {
+			time.Sleep(takes / 4)
+			reading.Go(func() {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				defer cancel()
+				switch _, err := a.Page(ctx, archive.Query{Channel: "c", Limit: 1}); {
+				case !errors.Is(err, archive.ErrURL): // it never began
+				case ctx.Err() == nil:
+					inTime.Add(1)
+				default:
+					tooLate.Add(1)
+				}
+			})
+		}
+		reading.Wait()
+		require.Zero(t, tooLate.Load())
+		require.GreaterOrEqual(t, inTime.Load(), int64(200))
+	})
 }

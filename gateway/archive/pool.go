@@ -167,20 +167,35 @@ func (l lane) use(ctx context.Context, what string, fn func(c *conn) error) erro
 
 // useAny does the same, but the tables may be missing. If the server has closed a connection while
 // it was idle, fn is called again: its first statement must be safe to repeat.
-func (l lane) useAny(ctx context.Context, what string, fn func(c *conn) error) (err error) {
-	select {
-	case l.slots <- struct{}{}:
+func (l lane) useAny(ctx context.Context, what string, fn func(c *conn) error) error {
+	err := l.enter(ctx)
+	if err == nil {
 		defer func() { <-l.slots }()
 		for again := true; again; {
 			again, err = l.try(ctx, fn)
 		}
-	case <-ctx.Done():
-		err = explain(ctx, ctx.Err())
 	}
 	if err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
 	return nil
+}
+
+// enter takes a slot, but not in the last quarter of the context's time. Otherwise each operation
+// of a long queue would begin just before its deadline, fail, and take its connection along.
+func (l lane) enter(ctx context.Context) error {
+	var tooLate <-chan time.Time
+	if deadline, ok := ctx.Deadline(); ok && len(l.slots) == cap(l.slots) {
+		tooLate = time.After(time.Until(deadline) / 4 * 3)
+	}
+	select {
+	case l.slots <- struct{}{}:
+		return nil
+	case <-tooLate:
+		<-ctx.Done() // callers recognize a slow database by their deadline
+	case <-ctx.Done():
+	}
+	return explain(ctx, ctx.Err())
 }
 
 func (l lane) try(ctx context.Context, fn func(c *conn) error) (again bool, err error) {
