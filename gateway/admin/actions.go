@@ -90,21 +90,17 @@ func (a *Admin) postUIDrain(w http.ResponseWriter, r *http.Request) {
 // handleDrain handles [askDrain]. Like drains started with POST /drain, the drain cancels itself
 // unless it is renewed.
 func (a *Admin) handleDrain(q drainRequest) drainReply {
-	var answer drainReply
 	switch {
 	case q.Boot != a.opts.Boot.String():
-	case q.Cancel:
-		if err := a.opts.Drainer.Cancel(); err != nil {
-			answer.Error = err.Error()
-		} else {
-			answer.Done = true
-		}
+		return drainReply{}
+	case !q.Cancel:
+		a.opts.Drainer.Start(a.ctx, drain.Request{Reason: dashboardReason, Lease: defaultLease})
 	default:
-		request := drain.Request{Reason: dashboardReason, Lease: defaultLease}
-		a.opts.Drainer.Start(a.ctx, request)
-		answer.Done = true
+		if err := a.opts.Drainer.Cancel(); err != nil {
+			return drainReply{Error: err.Error()}
+		}
 	}
-	return answer
+	return drainReply{Done: true}
 }
 
 // postUIDisconnect closes a member's connections on all gateways.

@@ -4,7 +4,6 @@ package admin
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"io"
 	"log/slog"
 	"maps"
@@ -75,7 +74,8 @@ type Admin struct {
 func New(ctx context.Context, opts Options) *Admin {
 	a := &Admin{ctx: ctx, opts: opts, secretToken: isSecret(opts.MeshKeys, opts.Cluster)}
 	maps.Copy(opts.Answers, map[string]mesh.AnswerFunc{
-		askOverview: inJSON(a.handleOverview), askDrain: inJSON(a.handleDrain), askMessages: inJSON(a.handleMessages),
+		askOverview: backend.InJSON(a.handleOverview), askDrain: backend.InJSON(a.handleDrain),
+		askMessages: backend.InJSON(a.handleMessages),
 	})
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(a.opts.Gatherer, promhttp.HandlerOpts{EnableOpenMetrics: true}))
@@ -90,17 +90,6 @@ func New(ctx context.Context, opts Options) *Admin {
 	a.dashboard(mux)
 	a.Handler = mux
 	return a
-}
-
-// inJSON returns a handler for requests from other gateways whose body and reply are JSON.
-func inJSON[Q, A any](handle func(Q) A) mesh.AnswerFunc {
-	return func(_ context.Context, _ string, body []byte) ([]byte, error) {
-		var q Q
-		if err := json.Unmarshal(body, &q); err != nil {
-			return nil, fmt.Errorf("decode request: %w", err)
-		}
-		return json.Marshal(handle(q))
-	}
 }
 
 func (a *Admin) serveReady(w http.ResponseWriter, _ *http.Request) {

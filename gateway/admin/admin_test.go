@@ -393,7 +393,7 @@ func TestRequestsOfOtherGateways(t *testing.T) {
 	p := newPort(t, nil)
 	for _, kind := range []string{askOverview, askDrain, askMessages} {
 		_, err := p.opts.Answers[kind](t.Context(), "gw-1", []byte("{"))
-		require.ErrorContains(t, err, "decode request", kind)
+		require.ErrorContains(t, err, "unexpected end of JSON input", kind)
 		_, err = p.opts.Answers[kind](t.Context(), "gw-1", []byte("{}"))
 		require.NoError(t, err, kind)
 	}

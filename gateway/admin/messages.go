@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/backend"
+	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/httpapi"
 	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/hub"
@@ -33,7 +34,7 @@ func (a *Admin) handleMessages(q messagesRequest) messagesReply {
 // first. Gateways that don't answer are in the overview.
 func (a *Admin) messages(ctx context.Context, channel string) []overview.Message {
 	list := []overview.Message{}
-	query := httpapi.HistoryQuery{Channel: channel, Limit: overview.RecentMessages}
+	query := history.Query{Channel: channel, Limit: overview.RecentMessages}
 	if page, err := a.opts.Backend.History(ctx, query); err == nil { // fails without history
 		for _, m := range page.Messages {
 			list = append(list, overview.NewMessage(m.MID, m.Type, m.From, m.Payload, m.UnixMilli))

@@ -90,11 +90,22 @@ var _ httpapi.Backend = (*Backend)(nil)
 func New(opts Options) *Backend {
 	b := &Backend{opts: opts, published: make(map[string]*limits.Bucket)}
 	maps.Copy(opts.Answers, map[string]mesh.AnswerFunc{
-		askConnections: b.handleConnections, askMember: b.handleMember, askDisconnect: b.handleDisconnect,
-		askSend: b.handleSend, askRemove: b.handleRemove, askRenew: b.handleRenew, askForget: b.handleForget,
-		askRecheck: b.handleRecheck,
+		askConnections: InJSON(b.handleConnections), askMember: InJSON(b.handleMember), askSend: InJSON(b.handleSend),
+		askRemove: InJSON(b.handleRemove), askRenew: InJSON(b.handleRenew), askRecheck: InJSON(b.handleRecheck),
+		askDisconnect: b.handleDisconnect, askForget: b.handleForget,
 	})
 	return b
+}
+
+// InJSON returns a handler for the requests that [Each] sends.
+func InJSON[Q, A any](handle func(Q) A) mesh.AnswerFunc {
+	return func(_ context.Context, _ string, body []byte) ([]byte, error) {
+		var q Q
+		if err := json.Unmarshal(body, &q); err != nil {
+			return nil, err
+		}
+		return json.Marshal(handle(q))
+	}
 }
 
 // Ask sends a request to all gateways, including this one, whose reply comes first. If the others

@@ -321,11 +321,11 @@ func TestConnectionsAreCounted(t *testing.T) {
 		require.NoError(t, json.Unmarshal(body, &reply))
 		return reply.Connections
 	}
-	require.Equal(t, 3, count(b.handleSend, `{"member":"ann","type":"m","mid":"1","key":"k"}`))
-	require.Zero(t, count(b.handleSend, `{"member":"ann","type":"m","mid":"2","key":"k"}`), "it is a retry")
-	require.Equal(t, 1, count(b.handleSend, `{"member":"ann","type":"m","mid":"3","channel":"r"}`))
+	require.Equal(t, 3, count(b.opts.Answers[askSend], `{"member":"ann","type":"m","mid":"1","key":"k"}`))
+	require.Zero(t, count(b.opts.Answers[askSend], `{"member":"ann","type":"m","mid":"2","key":"k"}`), "it is a retry")
+	require.Equal(t, 1, count(b.opts.Answers[askSend], `{"member":"ann","type":"m","mid":"3","channel":"r"}`))
 	b.opts.Renewals = marks.New[marks.Renewal](1<<20, nil)
-	require.Zero(t, count(b.handleRenew, `{"member":"ann","issuedFrom":1}`), "they have no tokens")
+	require.Zero(t, count(b.opts.Answers[askRenew], `{"member":"ann","issuedFrom":1}`), "they have no tokens")
 	for _, want := range []int{1, 0} {
 		removed, err := b.Remove(t.Context(), "r", "ann")
 		require.NoError(t, err)
@@ -339,8 +339,8 @@ func TestConnectionsAreCounted(t *testing.T) {
 		_, _, err = conns[0].ReadMessage()
 	}
 	require.ErrorContains(t, err, "disconnected by the application: fraud")
-	require.Zero(t, count(b.handleDisconnect, `{"member":"ann"}`))
-	require.Zero(t, count(b.handleSend, `{"member":"ann","type":"m","mid":"4"}`))
+	require.Zero(t, count(b.opts.Answers[askDisconnect], `{"member":"ann"}`))
+	require.Zero(t, count(b.opts.Answers[askSend], `{"member":"ann","type":"m","mid":"4"}`))
 }
 
 // Replies between gateways have a maximum size, so a gateway may not list all connections.
@@ -348,7 +348,7 @@ func TestLongListsOfConnectionsAreCut(t *testing.T) {
 	b := newBackend(t, nil)
 	connect(t, b, 3)
 	list := func() (reply memberReply) {
-		body, err := b.handleMember(t.Context(), "gw-1", []byte(`{"member":"ann"}`))
+		body, err := b.opts.Answers[askMember](t.Context(), "gw-1", []byte(`{"member":"ann"}`))
 		require.NoError(t, err)
 		require.NoError(t, json.Unmarshal(body, &reply))
 		return reply
@@ -495,7 +495,7 @@ func TestRenewedConnectionsAreCounted(t *testing.T) {
 	b.opts.Renewals = marks.New[marks.Renewal](1<<20, nil)
 	connectToShop(t, b)
 	request := fmt.Appendf(nil, `{"member":"ann","issuedFrom":%d}`, time.Now().Add(time.Second).UnixMilli())
-	reply, err := b.handleRenew(t.Context(), "gw-1", request)
+	reply, err := b.opts.Answers[askRenew](t.Context(), "gw-1", request)
 	require.NoError(t, err)
 	require.JSONEq(t, `{"connections":1}`, string(reply))
 }

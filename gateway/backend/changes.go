@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/actions"
+	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/httpapi"
 	"github.com/starling-realtime/starling/gateway/protocol"
 )
@@ -14,9 +15,26 @@ import (
 func (b *Backend) Edit(
 	ctx context.Context, caller httpapi.Caller, channel, mid string, payload json.RawMessage,
 ) (httpapi.Edited, error) {
-	b.opts.Actions.Pause(b.pause(caller.Key, len(payload)+actions.MessageOverhead))
-	b.opts.Actions.AwaitRoom()
+	b.pace(caller, len(payload))
 	return b.change(ctx, actions.ChangeRequest{Channel: channel, MID: mid, Payload: payload})
+}
+
+// Append implements [httpapi.Backend]. Items are paced like publishes.
+func (b *Backend) Append(
+	ctx context.Context, caller httpapi.Caller, a *history.Addition, admit func() error,
+) (httpapi.Grown, error) {
+	if b.opts.Actions.NeedsArchive(a.Channel, a.MID) {
+		if err := admit(); err != nil {
+			return httpapi.Grown{}, err
+		}
+	}
+	size := 0
+	for _, item := range a.Items {
+		size += len(item) + len(",")
+	}
+	b.pace(caller, size)
+	grown, err := b.opts.Actions.Grow(ctx, a)
+	return httpapi.Grown(grown), problemOf(err)
 }
 
 // Delete implements [httpapi.Backend].
@@ -38,10 +56,7 @@ func (b *Backend) change(ctx context.Context, c actions.ChangeRequest) (httpapi.
 		return httpapi.Edited{}, problemOf(err)
 	}
 	done := <-stored // after two seconds at most
-	if done.refused != nil {
-		return httpapi.Edited{}, problemOf(done.refused)
-	}
-	return done.edited, nil
+	return done.edited, problemOf(done.refused)
 }
 
 // Erase implements [httpapi.Backend].
@@ -50,10 +65,7 @@ func (b *Backend) Erase(ctx context.Context, member string) (httpapi.Erased, err
 		// If a gateway does not answer, the erasure is not confirmed either.
 		_, _, _ = b.count(ctx, askForget, memberRequest{Member: member})
 	})
-	if err != nil {
-		return httpapi.Erased{}, problemOf(err)
-	}
-	return httpapi.Erased{Deleted: deleted, More: more}, nil
+	return httpapi.Erased{Deleted: deleted, More: more}, problemOf(err)
 }
 
 // handleForget removes a member's read positions from this gateway.
@@ -66,9 +78,11 @@ func (b *Backend) handleForget(ctx context.Context, _ string, body []byte) ([]by
 	return []byte("{}"), b.opts.Actions.ForgetReads(ctx, q.Member)
 }
 
-// problemOf converts an error of the protocol, whose codes are a part of the API's.
-func problemOf(err *protocol.Error) *httpapi.Problem {
-	problem := httpapi.Problemf(httpapi.Code(err.Code), "%s", err.Message)
-	problem.RetryAfter = time.Duration(err.RetryAfterMs) * time.Millisecond
-	return problem
+// problemOf converts an error of the protocol, whose codes are a part of the API's. It may be nil.
+func problemOf(err *protocol.Error) error {
+	if err == nil {
+		return nil
+	}
+	retryAfter := time.Duration(err.RetryAfterMs) * time.Millisecond
+	return &httpapi.Problem{Code: httpapi.Code(err.Code), Detail: err.Message, RetryAfter: retryAfter}
 }

@@ -91,16 +91,12 @@ type connectionsReply struct {
 }
 
 // handleConnections counts this gateway's connections.
-func (b *Backend) handleConnections(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q connectionsRequest
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, err
-	}
+func (b *Backend) handleConnections(q connectionsRequest) connectionsReply {
 	counts := make([]int, len(q.Channels))
 	for i, name := range q.Channels {
 		counts[i] = b.opts.Hub.ConnectionCount(name)
 	}
-	return json.Marshal(connectionsReply{counts})
+	return connectionsReply{counts}
 }
 
 // countConnections counts the connections on all gateways.

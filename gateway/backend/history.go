@@ -14,26 +14,22 @@ import (
 // backends read many pages of the channel.
 const maxHistoryBytes, heavyHistoryBytes = 1 << 20, 128 << 10
 
-// History implements [httpapi.Backend]. Every gateway has the whole history.
-func (b *Backend) History(ctx context.Context, q httpapi.HistoryQuery) (httpapi.HistoryPage, error) {
+// History implements [httpapi.Backend]. Every gateway has the whole history. It sets q.Bytes.
+func (b *Backend) History(ctx context.Context, q history.Query) (httpapi.HistoryPage, error) {
 	if !b.opts.Actions.HasHistory(q.Channel) {
 		problem := httpapi.Problemf(httpapi.CodeBadRequest,
 			"channel %q has no history: no rule in spec.history matches", q.Channel)
 		problem.Parameter = "channel"
 		return httpapi.HistoryPage{}, problem
 	}
-	query := history.Query{
-		Channel: q.Channel, Before: q.Before, After: q.After, Limit: q.Limit, Bytes: maxHistoryBytes, Deleted: q.Deleted,
-		Selection: q.Selection,
-	}
 	// The name is not a valid member ID.
 	budget, reader := b.opts.Actions.Budget(), "\x00"+q.Channel
-	if budget.IsHeavy(reader) {
-		query.Bytes = heavyHistoryBytes
+	if q.Bytes = maxHistoryBytes; budget.IsHeavy(reader) {
+		q.Bytes = heavyHistoryBytes
 	}
 	var page httpapi.HistoryPage
 	if q.After != "" {
-		messages, offset, recovered := b.opts.Actions.After(ctx, query)
+		messages, offset, recovered := b.opts.Actions.After(ctx, q)
 		page.Recovered = &recovered
 		if recovered {
 			page.Messages, page.Offset = storedMessages(messages), offset
@@ -43,7 +39,7 @@ func (b *Backend) History(ctx context.Context, q httpapi.HistoryQuery) (httpapi.
 	if !budget.Await(ctx, reader, actions.MaxReadDelay) {
 		return httpapi.HistoryPage{}, problemOf(budget.Refuse())
 	}
-	stored, err := b.opts.Actions.Page(ctx, query)
+	stored, err := b.opts.Actions.Page(ctx, q)
 	if err != nil {
 		return httpapi.HistoryPage{}, problemOf(err)
 	}

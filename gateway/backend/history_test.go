@@ -102,7 +102,7 @@ func TestCanceledRequestsDoNotWait(t *testing.T) {
 func TestHistoryPages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := withHistory(t, nil)
-		get := func(q httpapi.HistoryQuery) (httpapi.HistoryPage, string) {
+		get := func(q history.Query) (httpapi.HistoryPage, string) {
 			q.Channel, q.Limit = "chat", 2
 			page, err := b.History(t.Context(), q)
 			require.NoError(t, err)
@@ -112,36 +112,36 @@ func TestHistoryPages(t *testing.T) {
 			}
 			return page, ids
 		}
-		empty, _ := get(httpapi.HistoryQuery{})
+		empty, _ := get(history.Query{})
 		for range 4 {
 			_, err := b.Publish(t.Context(), httpapi.Caller{}, []httpapi.Message{{Channel: "chat", Type: "m", From: "ann"}})
 			require.NoError(t, err)
 		}
-		page, ids := get(httpapi.HistoryQuery{})
+		page, ids := get(history.Query{})
 		require.Equal(t, []string{"34", "3"}, []string{ids, page.Next})
 		require.Nil(t, page.Recovered)
 		require.Equal(t, httpapi.Stored{
 			Type: "m", Channel: "chat", From: "ann", MID: "3", Info: json.RawMessage{}, Payload: json.RawMessage("null"),
 			UnixMilli: time.Now().UnixMilli(),
 		}, page.Messages[0])
-		page, ids = get(httpapi.HistoryQuery{Before: page.Next})
+		page, ids = get(history.Query{Before: page.Next})
 		require.Equal(t, []string{"12", ""}, []string{ids, page.Next})
-		page, ids = get(httpapi.HistoryQuery{After: empty.Offset})
+		page, ids = get(history.Query{After: empty.Offset})
 		require.Equal(t, []any{"12", true}, []any{ids, *page.Recovered})
-		page, ids = get(httpapi.HistoryQuery{After: page.Offset})
+		page, ids = get(history.Query{After: page.Offset})
 		require.Equal(t, []any{"34", true}, []any{ids, *page.Recovered})
-		page, ids = get(httpapi.HistoryQuery{After: "useless"})
+		page, ids = get(history.Query{After: "useless"})
 		require.Equal(t, []any{"34", false, "3"}, []any{ids, *page.Recovered, page.Next})
 
 		_, err := b.Edit(t.Context(), httpapi.Caller{}, "chat", "3", json.RawMessage("5"))
 		require.NoError(t, err)
-		page, _ = get(httpapi.HistoryQuery{})
+		page, _ = get(history.Query{})
 		require.Equal(t, []any{uint64(1), "5"}, []any{page.Messages[0].Rev, string(page.Messages[0].Payload)})
 		_, err = b.Delete(t.Context(), "chat", "4")
 		require.NoError(t, err)
-		_, ids = get(httpapi.HistoryQuery{})
+		_, ids = get(history.Query{})
 		require.Equal(t, "23", ids)
-		page, ids = get(httpapi.HistoryQuery{Deleted: true})
+		page, ids = get(history.Query{Deleted: true})
 		require.Equal(t, "34", ids)
 		require.True(t, page.Messages[1].Deleted)
 		require.Equal(t, "null", string(page.Messages[1].Payload))
@@ -150,10 +150,10 @@ func TestHistoryPages(t *testing.T) {
 		require.Equal(t, httpapi.Erased{Deleted: 3}, erased)
 		_, err = b.opts.Hub.Publish("chat", "m", 1, hub.PublishOptions{MID: "5", From: "bob", Info: `{"name":"Bob"}`})
 		require.NoError(t, err)
-		page, _ = get(httpapi.HistoryQuery{})
+		page, _ = get(history.Query{})
 		require.JSONEq(t, `{"name":"Bob"}`, string(page.Messages[0].Info))
 
-		_, err = b.History(t.Context(), httpapi.HistoryQuery{Channel: "other"})
+		_, err = b.History(t.Context(), history.Query{Channel: "other"})
 		require.Equal(t, "channel", requireCode(t, httpapi.CodeBadRequest, err).Parameter)
 		_, err = b.Unread(t.Context(), "ann", []string{"other"})
 		requireCode(t, httpapi.CodeBadRequest, err)
@@ -175,7 +175,7 @@ func TestUnavailableDatabase(t *testing.T) {
 			Boot: 1, Bytes: 1 << 20, Compile: auth.MatchChannels, Archive: db,
 			Rules: []history.Rule{{Channels: []string{"chat"}, Messages: 1, Age: time.Hour, Bytes: 1 << 10, Keep: time.Hour}},
 		}), nil)
-		_, err = b.History(t.Context(), httpapi.HistoryQuery{Channel: "chat", Limit: 1})
+		_, err = b.History(t.Context(), history.Query{Channel: "chat", Limit: 1})
 		require.Equal(t, 5*time.Second, requireCode(t, httpapi.CodeUnavailable, err).RetryAfter)
 		_, err = b.Erase(t.Context(), "ann")
 		requireCode(t, httpapi.CodeUnavailable, err)
@@ -194,7 +194,7 @@ func TestLargePagesTakeTurns(t *testing.T) {
 		read := func(times, limit int) (messages int, took time.Duration) {
 			begin := time.Now()
 			for range times {
-				page, err := b.History(t.Context(), httpapi.HistoryQuery{Channel: "chat", Limit: limit})
+				page, err := b.History(t.Context(), history.Query{Channel: "chat", Limit: limit})
 				require.NoError(t, err)
 				require.NotEmpty(t, page.Next)
 				messages = len(page.Messages)

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/httpapi"
 	"github.com/starling-realtime/starling/gateway/protocol"
@@ -17,12 +16,17 @@ import (
 // maxListed is how many connections of a member each gateway lists.
 const maxListed = 1000
 
+// A memberRequest is about a member's connections.
 type memberRequest struct {
 	Member string `json:"member"`
 	// Reason is only for disconnects.
 	Reason string `json:"reason,omitempty"`
 	// App limits a disconnect to the connections to one Pusher app.
 	App string `json:"app,omitempty"`
+	// Channel is the one from which to remove the connections.
+	Channel string `json:"channel,omitempty"`
+	// IssuedFrom is from when on their tokens must have been issued, in Unix milliseconds.
+	IssuedFrom int64 `json:"issuedFrom,omitempty"`
 }
 
 type memberReply struct {
@@ -45,11 +49,7 @@ func (b *Backend) Member(ctx context.Context, memberID string) (httpapi.Member, 
 }
 
 // handleMember lists a member's connections on this gateway.
-func (b *Backend) handleMember(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q memberRequest
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, err
-	}
+func (b *Backend) handleMember(q memberRequest) memberReply {
 	sessions := b.opts.Sessions.MemberSessions(q.Member)
 	var answer memberReply
 	if answer.Truncated = len(sessions) > maxListed; answer.Truncated {
@@ -70,7 +70,7 @@ func (b *Backend) handleMember(_ context.Context, _ string, body []byte) ([]byte
 		}
 		answer.Connections = append(answer.Connections, c)
 	}
-	return json.Marshal(answer)
+	return answer
 }
 
 // maxListedBytes is the approximate maximum size of a reply.
@@ -163,8 +163,7 @@ func (b *Backend) Send(
 			return httpapi.Sent{}, keyReused("the event")
 		}
 	}
-	b.opts.Actions.Pause(b.pause(caller.Key, len(event.Payload)+actions.MessageOverhead))
-	b.opts.Actions.AwaitRoom()
+	b.pace(caller, len(event.Payload))
 	sent := httpapi.Sent{MID: q.MID}
 	var err error
 	sent.Missing, err = Each(ctx, b, askSend, q, func(_ string, answer countReply) {
@@ -175,15 +174,9 @@ func (b *Backend) Send(
 }
 
 // handleSend delivers an event to a member's connections on this gateway.
-func (b *Backend) handleSend(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q sendRequest
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, err
-	}
-	var answer countReply
+func (b *Backend) handleSend(q sendRequest) (answer countReply) {
 	if first, duplicate := b.opts.Keys.Remember("", q.Channel, q.Key, q.MID); duplicate {
-		answer.MID = first
-		return json.Marshal(answer)
+		return countReply{MID: first}
 	}
 	event := &hub.Event{
 		Type: q.Type, Channel: q.Channel, From: q.From, MID: q.MID, Payload: q.Payload, UnixMilli: q.UnixMilli,
@@ -193,5 +186,5 @@ func (b *Backend) handleSend(_ context.Context, _ string, body []byte) ([]byte, 
 			answer.Connections++
 		}
 	}
-	return json.Marshal(answer)
+	return answer
 }

@@ -14,10 +14,7 @@ func (b *Backend) SetMembership(ctx context.Context, channel, memberID string, e
 		return false, problemOf(rooms.NoDatabase())
 	}
 	changed, err := b.opts.Rooms.Set(ctx, archive.Membership{Channel: channel, Member: memberID}, exists)
-	if err != nil {
-		return false, problemOf(err)
-	}
-	return changed, nil
+	return changed, problemOf(err)
 }
 
 // Memberships implements [httpapi.Backend].
@@ -29,8 +26,5 @@ func (b *Backend) Memberships(
 	}
 	query := rooms.ListQuery{Channel: channel, After: after, Limit: limit, AllPositions: true}
 	list, last, err := b.opts.Rooms.List(ctx, query)
-	if err != nil {
-		return nil, "", problemOf(err)
-	}
-	return list, last, nil
+	return list, last, problemOf(err)
 }

@@ -2,7 +2,6 @@ package backend
 
 import (
 	"context"
-	"encoding/json"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
@@ -13,28 +12,15 @@ import (
 	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
-// A moderateRequest is about a member's connections.
-type moderateRequest struct {
-	Member string `json:"member"`
-	// Channel is the one from which to remove them.
-	Channel string `json:"channel,omitempty"`
-	// IssuedFrom is from when on their tokens must have been issued, in Unix milliseconds.
-	IssuedFrom int64 `json:"issuedFrom,omitempty"`
-}
-
 // Remove implements [httpapi.Backend].
 func (b *Backend) Remove(ctx context.Context, channel, memberID string) (httpapi.Removed, error) {
-	n, missing, err := b.count(ctx, askRemove, moderateRequest{Member: memberID, Channel: channel})
+	n, missing, err := b.count(ctx, askRemove, memberRequest{Member: memberID, Channel: channel})
 	return httpapi.Removed{Removed: n, Missing: missing}, err
 }
 
 // handleRemove removes a member's connections on this gateway from a channel.
-func (b *Backend) handleRemove(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q moderateRequest
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, err
-	}
-	return json.Marshal(countReply{Connections: b.opts.Sessions.Remove(q.Channel, q.Member)})
+func (b *Backend) handleRemove(q memberRequest) countReply {
+	return countReply{Connections: b.opts.Sessions.Remove(q.Channel, q.Member)}
 }
 
 // Renew implements [httpapi.Backend].
@@ -47,36 +33,28 @@ func (b *Backend) Renew(ctx context.Context, memberID string) (httpapi.Renewed, 
 	if !sleep.For(ctx, time.Until(from)) {
 		return httpapi.Renewed{}, ctx.Err()
 	}
-	n, missing, err := b.count(ctx, askRenew, moderateRequest{Member: memberID, IssuedFrom: from.UnixMilli()})
+	n, missing, err := b.count(ctx, askRenew, memberRequest{Member: memberID, IssuedFrom: from.UnixMilli()})
 	return httpapi.Renewed{Connections: n, Missing: missing}, err
 }
 
 // handleRenew asks a member's clients on this gateway for new tokens, and refuses earlier ones.
-func (b *Backend) handleRenew(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q moderateRequest
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, err
-	}
+func (b *Backend) handleRenew(q memberRequest) countReply {
 	connections := b.opts.Sessions.Renew(q.Member, q.IssuedFrom)
 	// This asks those that have connected in the meantime.
 	b.opts.Renewals.Move(q.Member, "", marks.Renewal(q.IssuedFrom))
 	b.recheck(q.Member)
-	return json.Marshal(countReply{Connections: connections})
+	return countReply{Connections: connections}
 }
 
 // Recheck implements [httpapi.Backend].
 func (b *Backend) Recheck(ctx context.Context, memberID string) (httpapi.Renewed, error) {
-	n, missing, err := b.count(ctx, askRecheck, moderateRequest{Member: memberID})
+	n, missing, err := b.count(ctx, askRecheck, memberRequest{Member: memberID})
 	return httpapi.Renewed{Connections: n, Missing: missing}, err
 }
 
 // handleRecheck asks the app's backend again about a member's connections on this gateway.
-func (b *Backend) handleRecheck(_ context.Context, _ string, body []byte) ([]byte, error) {
-	var q moderateRequest
-	if err := json.Unmarshal(body, &q); err != nil {
-		return nil, err
-	}
-	return json.Marshal(countReply{Connections: b.recheck(q.Member)})
+func (b *Backend) handleRecheck(q memberRequest) countReply {
+	return countReply{Connections: b.recheck(q.Member)}
 }
 
 // recheck continues even if the caller stops waiting, because the permissions have changed anyway.
@@ -89,8 +67,5 @@ func (b *Backend) recheck(member string) (connections int) {
 // Unread implements [httpapi.Backend].
 func (b *Backend) Unread(ctx context.Context, memberID string, channels []string) (protocol.UnreadReply, error) {
 	reply, _, err := b.opts.Actions.Unread(ctx, memberID, channels)
-	if err != nil {
-		return reply, problemOf(err)
-	}
-	return reply, nil
+	return reply, problemOf(err)
 }

@@ -29,9 +29,7 @@ func (b *Backend) Refuses() *httpapi.Problem {
 	if message == "" {
 		return nil
 	}
-	problem := httpapi.Problemf(httpapi.CodeUnavailable, "%s", message)
-	problem.RetryAfter = retryAfter
-	return problem
+	return &httpapi.Problem{Code: httpapi.CodeUnavailable, Detail: message, RetryAfter: retryAfter}
 }
 
 // Publish implements [httpapi.Backend]. It applies the same backpressure as for publishes from
@@ -41,7 +39,7 @@ func (b *Backend) Publish(
 	ctx context.Context, caller httpapi.Caller, messages []httpapi.Message,
 ) ([]httpapi.Published, error) {
 	begin, traced := time.Now(), (*telemetry.Span)(nil)
-	if err := b.checkAbout(messages); err != nil {
+	if err := b.admit(messages); err != nil {
 		return nil, err
 	}
 	keys, err := b.publishKeys(caller, messages)
@@ -90,9 +88,14 @@ func (b *Backend) Publish(
 	return results, nil
 }
 
-// checkAbout refuses the whole request if a message cannot have its about.
-func (b *Backend) checkAbout(messages []httpapi.Message) error {
+// admit refuses the whole request if a message cannot be opened, or cannot have its about.
+func (b *Backend) admit(messages []httpapi.Message) error {
 	for i, m := range messages {
+		if m.Lease() > 0 {
+			if err := b.opts.Actions.AdmitOpen(m.Channel); err != nil {
+				return problemOf(err)
+			}
+		}
 		if err := b.opts.Actions.CheckAbout(m.Channel, &hub.PublishOptions{About: m.About, Signal: m.Signal()}); err != nil {
 			if len(messages) > 1 {
 				err.Message = fmt.Sprintf("message %d of %d: %s", i+1, len(messages), err.Message)
@@ -184,13 +187,9 @@ func payloadOf(payload json.RawMessage) json.RawMessage {
 	return payload
 }
 
-// dedupeKey returns the key that identifies retries on all gateways, or "" if the request has none.
-// It is longer than clients' keys may be, so it cannot collide with them, and it is hashed to hide
-// the caller's key.
+// dedupeKey returns the key that identifies retries on all gateways. It is longer than clients'
+// keys may be, so it cannot collide with them, and it is hashed to hide the caller's key.
 func dedupeKey(caller httpapi.Caller, operation string, index int) string {
-	if caller.IdempotencyKey == "" {
-		return ""
-	}
 	text := caller.Key + "\n" + operation + "\n" + strconv.Itoa(index) + "\n" + caller.IdempotencyKey
 	hash := sha512.Sum512([]byte(text))
 	return "api:" + hex.EncodeToString(hash[:])
@@ -209,6 +208,12 @@ func (b *Backend) tracePublish(ctx context.Context, caller httpapi.Caller, m htt
 // keyBursts is how many times faster than a connection an API key may publish, because a backend
 // publishes for many members.
 const keyBursts = 8
+
+// pace delays a caller that sends payloads faster than clients can read them.
+func (b *Backend) pace(caller httpapi.Caller, payloadBytes int) {
+	b.opts.Actions.Pause(b.pause(caller.Key, payloadBytes+actions.MessageOverhead))
+	b.opts.Actions.AwaitRoom()
+}
 
 // pause returns how many milliseconds a key must wait because it publishes faster than clients can
 // read. [actions.Client.AdmitMessage] does the same for connections.

@@ -10,12 +10,12 @@
 package httpapi
 
 import (
+	"cmp"
 	_ "embed"
 	"errors"
 	"log/slog"
 	"net/http"
 	"path"
-	"slices"
 	"strings"
 	"time"
 
@@ -66,19 +66,48 @@ type operation struct {
 	// needs is the action that the key must allow.
 	needs auth.Action
 	serve func(*API, *call) (any, error)
+	// parameters are those that the query may have.
+	parameters []string
 }
 
 // operations returns all operations that require a key.
 func operations() []operation {
-	return slices.Concat(publishOperations(), channelOperations(), changeOperations(), openOperations(),
-		memberOperations(), membershipOperations())
+	const (
+		get, post, put, remove = http.MethodGet, http.MethodPost, http.MethodPut, http.MethodDelete
+
+		channel, member     = "/v1/channels/{channel}", "/v1/members/{member}"
+		message, membership = channel + "/messages/{mid}", channel + "/memberships/{member}"
+	)
+	paged := []string{"limit", "cursor"}
+	selected := append(paged, "after", "deleted", "related", "about", "afterMid", "around")
+	return []operation{
+		{"publish", post, channel + "/publish", auth.Publish, (*API).publish, nil},
+		{"publishBatch", post, "/v1/publish", auth.Publish, (*API).publishBatch, nil},
+		{"listChannels", get, "/v1/channels", auth.Presence, (*API).listChannels, []string{"prefix", "limit", "cursor"}},
+		{"getChannel", get, channel, auth.Presence, (*API).getChannel, nil},
+		{"listMembers", get, channel + "/members", auth.Presence, (*API).listMembers, paged},
+		{"getHistory", get, channel + "/history", auth.History, (*API).getHistory, selected},
+		{"editMessage", put, message, auth.Edit, (*API).editMessage, nil},
+		{"deleteMessage", remove, message, auth.Edit, (*API).deleteMessage, nil},
+		{"deleteMemberMessages", remove, member + "/messages", auth.Edit, (*API).eraseMember, nil},
+		{"openMessage", post, channel + "/open", auth.Publish, (*API).open, nil},
+		{opAppend, post, message + "/append", auth.Publish, (*API).append, nil},
+		{"getMember", get, member, auth.Members, (*API).getMember, nil},
+		{"disconnectMember", post, member + "/disconnect", auth.Members, (*API).disconnect, nil},
+		{"countUnread", post, member + "/unread", auth.History, (*API).unread, nil},
+		{"removeMember", post, channel + "/members/{member}/remove", auth.Members, (*API).remove, nil},
+		{"renewMember", post, member + "/renew", auth.Members, (*API).renew, nil},
+		{"recheckMember", post, member + "/recheck", auth.Members, (*API).recheck, nil},
+		{"sendToMember", post, member + "/send", auth.Members, (*API).send, nil},
+		{"listMemberships", get, channel + "/memberships", auth.Members, (*API).listMemberships, paged},
+		{"addMembership", put, membership, auth.Members, (*API).addMembership, nil},
+		{"removeMembership", remove, membership, auth.Members, (*API).removeMembership, nil},
+	}
 }
 
 // An API handles requests. It is safe for concurrent use.
 type API struct {
 	opts    Options
-	logger  *slog.Logger
-	clients *slog.Logger
 	metrics *metrics
 	rates   rates
 	mux     *http.ServeMux
@@ -86,13 +115,9 @@ type API struct {
 
 // New returns the handler for /v1 and everything below.
 func New(opts Options) *API {
-	a := &API{opts: opts, logger: opts.Logger, metrics: newMetrics(opts.Registerer), mux: http.NewServeMux()}
-	if a.logger == nil {
-		a.logger = slog.New(slog.DiscardHandler)
-	}
-	if a.clients = opts.ClientLogger; a.clients == nil {
-		a.clients = a.logger
-	}
+	opts.Logger = cmp.Or(opts.Logger, slog.New(slog.DiscardHandler))
+	opts.ClientLogger = cmp.Or(opts.ClientLogger, opts.Logger)
+	a := &API{opts: opts, metrics: newMetrics(opts.Registerer), mux: http.NewServeMux()}
 	a.rates.init(opts.Limits)
 	for _, op := range operations() {
 		a.mux.HandleFunc(op.method+" "+op.path, func(w http.ResponseWriter, r *http.Request) { a.serve(w, r, op) })
@@ -132,6 +157,8 @@ type call struct {
 	key    *auth.APIKey
 	caller Caller
 	limits Limits
+	// channel, member and mid are the valid names in the path, if it has them.
+	channel, member, mid string
 }
 
 func (a *API) serve(w http.ResponseWriter, r *http.Request, op operation) {
@@ -160,9 +187,9 @@ func (a *API) Record(r *http.Request, operation, key string, err error, took tim
 		level = slog.LevelInfo
 	default:
 	}
-	a.clients.LogAttrs(r.Context(), level, "api request", slog.String("operation", operation), slog.String("key", key),
-		slog.Int("status", status), slog.String("code", code), slog.String("address", r.RemoteAddr),
-		slog.Duration("took", took))
+	a.opts.ClientLogger.LogAttrs(r.Context(), level, "api request", slog.String("operation", operation),
+		slog.String("key", key), slog.Int("status", status), slog.String("code", code),
+		slog.String("address", r.RemoteAddr), slog.Duration("took", took))
 	return problem
 }
 
@@ -179,7 +206,7 @@ func (a *API) handle(c *call, op operation) (any, error) {
 	}
 	c.caller.Key = c.key.Name
 	if c.key.Use() {
-		a.logger.Info("audit", "action", "first use of API key", "by", "API key "+c.key.Name, "address", c.RemoteAddr)
+		a.audit(c, "first use of API key")
 	}
 	if !c.key.Allows(op.needs, "") {
 		return nil, Problemf(CodeForbidden, "the API key %q does not allow %s", c.key.Name, op.id)
@@ -192,7 +219,16 @@ func (a *API) handle(c *call, op operation) (any, error) {
 			return nil, err
 		}
 	}
+	if err := cmp.Or(c.readPath(), c.onlyParameters(op.parameters)); err != nil {
+		return nil, err
+	}
 	return op.serve(a, c)
+}
+
+// audit logs an action and who requested it.
+func (a *API) audit(c *call, action string, details ...any) {
+	who := []any{"action", action, "by", "API key " + c.key.Name, "address", c.RemoteAddr}
+	a.opts.Logger.Info("audit", append(who, details...)...)
 }
 
 // problemOf returns the problem to report for an error. Clients do not see internal errors.
@@ -203,7 +239,7 @@ func (a *API) problemOf(err error, operation string) *Problem {
 	if problem, ok := errors.AsType[*Problem](err); ok {
 		return problem
 	}
-	a.clients.Error("api request failed", "operation", operation, "error", err)
+	a.opts.ClientLogger.Error("api request failed", "operation", operation, "error", err)
 	return Problemf(CodeInternal, "internal error: see the gateway's log")
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -32,13 +33,13 @@ type Backend interface {
 	// SetMembership adds or removes a membership, and reports whether that has changed anything.
 	SetMembership(ctx context.Context, channel, memberID string, exists bool) (changed bool, _ error)
 	// History returns stored messages of a channel. Channels without history are a [*Problem].
-	History(ctx context.Context, q HistoryQuery) (HistoryPage, error)
+	History(ctx context.Context, q history.Query) (HistoryPage, error)
 	// Edit replaces the payload of a stored message, and Delete removes it.
 	Edit(ctx context.Context, caller Caller, channel, mid string, payload json.RawMessage) (Edited, error)
 	Delete(ctx context.Context, channel, mid string) (Edited, error)
-	// Open publishes a message with a lease, and Append adds to it or ends it.
-	Open(ctx context.Context, caller Caller, m Message) (Published, error)
-	Append(ctx context.Context, caller Caller, a *Addition) (Grown, error)
+	// Append adds to a message that was published with a lease, or ends it. Before it asks the
+	// database, it calls admit, which applies the key's rate limit.
+	Append(ctx context.Context, caller Caller, a *history.Addition, admit func() error) (Grown, error)
 	// Erase deletes all messages of a member.
 	Erase(ctx context.Context, memberID string) (Erased, error)
 	// Member returns a member's connections.
@@ -189,16 +190,6 @@ type MemberPage struct {
 	MemberCount int                        `json:"memberCount"`
 	More        bool                       `json:"-"`
 	Next        string                     `json:"next,omitempty"`
-}
-
-// A HistoryQuery selects the latest messages of a channel, those before the one with an ID, or
-// those after an offset.
-type HistoryQuery struct {
-	Channel, Before, After string
-	protocol.Selection
-	Limit int
-	// Deleted includes deleted messages and, with After, earlier ones that have changed since.
-	Deleted bool
 }
 
 // A HistoryPage is a part of a channel's history, oldest message first.

@@ -1,41 +1,23 @@
 package httpapi
 
 import (
-	"errors"
-	"fmt"
-	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
 
-	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
 
-func channelOperations() []operation {
-	return []operation{
-		{"listChannels", http.MethodGet, "/v1/channels", auth.Presence, (*API).listChannels},
-		{"getChannel", http.MethodGet, "/v1/channels/{channel}", auth.Presence, (*API).getChannel},
-		{"listMembers", http.MethodGet, "/v1/channels/{channel}/members", auth.Presence, (*API).listMembers},
-		{"getHistory", http.MethodGet, "/v1/channels/{channel}/history", auth.History, (*API).getHistory},
-	}
-}
-
 func (a *API) listChannels(c *call) (any, error) {
-	if err := c.onlyParameters("prefix", "limit", "cursor"); err != nil {
-		return nil, err
-	}
 	after, limit, err := c.page()
 	if err != nil {
 		return nil, err
 	}
 	prefix := c.URL.Query().Get("prefix")
 	if len(prefix) > hub.MaxNameBytes {
-		return nil, &Problem{
-			Code: CodeBadRequest, Parameter: "prefix",
-			Detail: fmt.Sprintf("prefix has %d bytes, over the limit of %d", len(prefix), hub.MaxNameBytes),
-		}
+		return nil, badParameter("prefix", "prefix has %d bytes, over the limit of %d", len(prefix), hub.MaxNameBytes)
 	}
 	// Other keys' channels must not count for the page: its cursor or its length would reveal them.
 	match := func(name string) bool { return strings.HasPrefix(name, prefix) && c.key.AllowsChannel(name) }
@@ -50,23 +32,15 @@ func (a *API) listChannels(c *call) (any, error) {
 }
 
 func (a *API) getChannel(c *call) (any, error) {
-	name, err := c.channel()
-	if err := errors.Join(err, c.onlyParameters()); err != nil {
-		return nil, err
-	}
-	return a.opts.Backend.Channel(c.Context(), name)
+	return a.opts.Backend.Channel(c.Context(), c.channel)
 }
 
 func (a *API) listMembers(c *call) (any, error) {
-	name, err := c.channel()
-	if err := errors.Join(err, c.onlyParameters("limit", "cursor")); err != nil {
-		return nil, err
-	}
 	after, limit, err := c.page()
 	if err != nil {
 		return nil, err
 	}
-	list, err := a.opts.Backend.Members(c.Context(), name, after, limit)
+	list, err := a.opts.Backend.Members(c.Context(), c.channel, after, limit)
 	if err != nil {
 		return nil, err
 	}
@@ -80,63 +54,51 @@ func (a *API) listMembers(c *call) (any, error) {
 const defaultHistory = 50
 
 func (a *API) getHistory(c *call) (any, error) {
-	name, err := c.channel()
-	unknown := c.onlyParameters("limit", "cursor", "after", "deleted", "related", "about", "afterMid", "around")
-	if err := errors.Join(err, unknown); err != nil {
-		return nil, err
-	}
 	limit, err := c.limit(0, defaultHistory)
 	if err != nil {
 		return nil, err
 	}
 	query := c.URL.Query()
-	q := HistoryQuery{Channel: name, Before: query.Get("cursor"), After: query.Get("after"), Limit: limit}
+	q := history.Query{Channel: c.channel, Before: query.Get("cursor"), After: query.Get("after"), Limit: limit}
 	switch deleted := query.Get("deleted"); deleted {
 	case "", "false":
 	case "true":
 		q.Deleted = true
 	default:
-		return nil, &Problem{
-			Code: CodeBadRequest, Parameter: "deleted", Detail: fmt.Sprintf("deleted is %.20q: must be true or false", deleted),
-		}
+		return nil, badParameter("deleted", "deleted is %.20q: must be true or false", deleted)
 	}
 	if q.Before != "" && q.After != "" {
-		return nil, &Problem{
-			Code: CodeBadRequest, Parameter: "after", Detail: "after and cursor cannot be used together",
-		}
+		return nil, badParameter("after", "after and cursor cannot be used together")
 	}
-	if err := q.setSelection(query); err != nil {
+	if err := setSelection(&q, query); err != nil {
 		return nil, err
 	}
 	return a.opts.Backend.History(c.Context(), q)
 }
 
 // setSelection reads the parameters for threads and links.
-func (q *HistoryQuery) setSelection(query url.Values) error {
-	refuse := func(parameter, detail string) error {
-		return &Problem{Code: CodeBadRequest, Parameter: parameter, Detail: detail}
-	}
+func setSelection(q *history.Query, query url.Values) error {
 	for _, name := range []string{"about", "afterMid", "around"} {
 		if err := protocol.CheckMID(name, query.Get(name)); err != nil {
-			return refuse(name, err.Error())
+			return badParameter(name, "%v", err)
 		}
 	}
 	q.About, q.AfterMID, q.Around = query.Get("about"), query.Get("afterMid"), query.Get("around")
 	if text := query.Get("related"); text != "" {
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 0 || n > protocol.MaxRelated {
-			return refuse("related", fmt.Sprintf("related is %.20q: must be 0 to %d", text, protocol.MaxRelated))
+			return badParameter("related", "related is %.20q: must be 0 to %d", text, protocol.MaxRelated)
 		}
 		q.Related = &n
 	}
 	const onlyOne = "only one of cursor, afterMid and around can be used"
 	switch {
 	case q.After != "" && q.Selection != protocol.Selection{}:
-		return refuse("after", "after is an offset, and cannot be used with related, about, afterMid or around")
+		return badParameter("after", "after is an offset, and cannot be used with related, about, afterMid or around")
 	case q.Around != "" && q.Before+q.AfterMID != "":
-		return refuse("around", onlyOne)
+		return badParameter("around", onlyOne)
 	case q.AfterMID != "" && q.Before != "":
-		return refuse("afterMid", onlyOne)
+		return badParameter("afterMid", onlyOne)
 	}
 	return nil
 }

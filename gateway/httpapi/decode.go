@@ -2,10 +2,10 @@ package httpapi
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"mime"
 	"net/http"
@@ -43,10 +43,7 @@ func (c *call) decode(into any) error {
 	if _, err := decoder.Token(); !errors.Is(err, io.EOF) {
 		return Problemf(CodeBadRequest, "body must be a single JSON object")
 	}
-	if p := checkNames(body, into); p != nil {
-		return p
-	}
-	return nil
+	return checkNames(body, reflect.TypeOf(into).Elem(), "")
 }
 
 // checkEncoding rejects bodies that are not uncompressed JSON.
@@ -97,22 +94,37 @@ func jsonKind(kind string) string {
 	}
 }
 
-// pathName returns a name from the path.
-func (c *call) pathName(parameter, what string) (string, error) {
-	name := c.PathValue(parameter)
-	if err := hub.CheckName(what, name); err != nil {
-		return "", &Problem{Code: CodeBadRequest, Detail: err.Error(), Parameter: parameter}
+// maxMID limits message ids, in bytes.
+const maxMID = 128
+
+// readPath sets the names from the path.
+func (c *call) readPath() error {
+	c.channel, c.member, c.mid = c.PathValue("channel"), c.PathValue("member"), c.PathValue("mid")
+	if c.channel != "" {
+		if err := hub.CheckName("channel", c.channel); err != nil {
+			return badParameter("channel", "%v", err)
+		}
+		if err := c.checkChannel(c.channel); err != nil {
+			return err
+		}
 	}
-	return name, nil
+	if c.member != "" {
+		if err := hub.CheckName("member id", c.member); err != nil {
+			return badParameter("member", "%v", err)
+		}
+	}
+	if len(c.mid) > maxMID {
+		return badParameter("mid", "mid has %d bytes, over the limit of %d", len(c.mid), maxMID)
+	}
+	return nil
 }
 
-// channel returns the channel from the path.
-func (c *call) channel() (string, error) {
-	name, err := c.pathName("channel", "channel")
-	if err != nil {
-		return "", err
+// checkChannelAt validates a channel in the body, at a JSON pointer.
+func (c *call) checkChannelAt(pointer, name string) error {
+	if err := hub.CheckName("channel", name); err != nil {
+		return badField(pointer, "%v", err)
 	}
-	return name, c.checkChannel(name)
+	return c.checkChannel(name)
 }
 
 // checkChannel returns a problem if the API key is not valid for the channel.
@@ -124,7 +136,7 @@ func (c *call) checkChannel(name string) error {
 }
 
 // onlyParameters rejects unknown and duplicate query parameters.
-func (c *call) onlyParameters(known ...string) error {
+func (c *call) onlyParameters(known []string) error {
 	query, err := url.ParseQuery(c.URL.RawQuery)
 	if err != nil {
 		return Problemf(CodeBadRequest, "invalid query string: percent-encode special characters")
@@ -132,24 +144,12 @@ func (c *call) onlyParameters(known ...string) error {
 	for name, values := range query {
 		switch {
 		case !slices.Contains(known, name):
-			return &Problem{
-				Code: CodeBadRequest, Parameter: name,
-				Detail: fmt.Sprintf("unknown parameter %.80q (allowed: %s)", name, orNone(known)),
-			}
+			return badParameter(name, "unknown parameter %.80q (allowed: %s)", name, cmp.Or(strings.Join(known, ", "), "none"))
 		case len(values) > 1:
-			return &Problem{
-				Code: CodeBadRequest, Parameter: name, Detail: "duplicate parameter: " + name,
-			}
+			return badParameter(name, "duplicate parameter: %s", name)
 		}
 	}
 	return nil
-}
-
-func orNone(list []string) string {
-	if len(list) == 0 {
-		return "none"
-	}
-	return strings.Join(list, ", ")
 }
 
 // limit reads the maximum number of entries, which must be at least least.
@@ -160,10 +160,7 @@ func (c *call) limit(least, byDefault int) (int, error) {
 	}
 	n, err := strconv.Atoi(text)
 	if err != nil || n < least || n > MaxPage {
-		return 0, &Problem{
-			Code: CodeBadRequest, Parameter: "limit",
-			Detail: fmt.Sprintf("limit is %.20q: must be %d to %d", text, least, MaxPage),
-		}
+		return 0, badParameter("limit", "limit is %.20q: must be %d to %d", text, least, MaxPage)
 	}
 	return n, nil
 }
@@ -179,9 +176,7 @@ func (c *call) page() (after string, limit int, err error) {
 	}
 	last, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil || hub.CheckName("cursor", string(last)) != nil {
-		return "", 0, &Problem{
-			Code: CodeBadRequest, Parameter: "cursor", Detail: "cursor must be the next value of an earlier page",
-		}
+		return "", 0, badParameter("cursor", "cursor must be the next value of an earlier page")
 	}
 	return string(last), limit, nil
 }
@@ -189,14 +184,10 @@ func (c *call) page() (after string, limit int, err error) {
 // cursor returns the cursor for the page after a name.
 func cursor(last string) string { return base64.RawURLEncoding.EncodeToString([]byte(last)) }
 
-// checkNames rejects unknown and duplicate fields in a body that was decoded into a struct. The
+// checkNames rejects unknown and duplicate fields in a text that was decoded into a type. The
 // decoder ignores case and accepts duplicates, so a proxy that inspects requests could see
 // different values than the API does.
-func checkNames(body []byte, into any) *Problem {
-	return checkValue(body, reflect.TypeOf(into).Elem(), "")
-}
-
-func checkValue(text []byte, t reflect.Type, at string) *Problem {
+func checkNames(text []byte, t reflect.Type, at string) error {
 	switch {
 	case t.Kind() == reflect.Struct:
 		return checkObject(text, t, at)
@@ -204,15 +195,15 @@ func checkValue(text []byte, t reflect.Type, at string) *Problem {
 		var list []json.RawMessage
 		_ = json.Unmarshal(text, &list) // cannot fail: the body is valid
 		for i, entry := range list {
-			if p := checkObject(entry, t.Elem(), at+"/"+strconv.Itoa(i)); p != nil {
-				return p
+			if err := checkObject(entry, t.Elem(), at+"/"+strconv.Itoa(i)); err != nil {
+				return err
 			}
 		}
 	}
 	return nil
 }
 
-func checkObject(text []byte, t reflect.Type, at string) *Problem {
+func checkObject(text []byte, t reflect.Type, at string) error {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	if begin, _ := decoder.Token(); begin != json.Delim('{') {
 		return nil // null
@@ -226,13 +217,13 @@ func checkObject(text []byte, t reflect.Type, at string) *Problem {
 		field, known := fieldNamed(t, name)
 		switch {
 		case !known:
-			return &Problem{Code: CodeBadRequest, Pointer: at, Detail: fmt.Sprintf("unknown field %.80q", name)}
+			return badField(at, "unknown field %.80q", name)
 		case seen[name]:
-			return &Problem{Code: CodeBadRequest, Pointer: at + "/" + name, Detail: "duplicate field: " + name}
+			return badField(at+"/"+name, "duplicate field: %s", name)
 		}
 		seen[name] = true
-		if p := checkValue(value, field.Type, at+"/"+name); p != nil {
-			return p
+		if err := checkNames(value, field.Type, at+"/"+name); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -45,10 +45,10 @@ func TestOperations(t *testing.T) {
 		{"PUT /v1/channels/r%2F1/messages/m1", `{"payload":{"n": 1}}`, `edit shop r/1 m1 {"n": 1}`},
 		{"DELETE /v1/channels/r%2F1/messages/m1", "", "delete r/1 m1"},
 		{"DELETE /v1/members/ann/messages", "", "erase ann"},
-		{"POST /v1/channels/r/open", `{"type":"m"}`, `open by shop k1: r m {"state":"open","items":[]} from  for 15s`},
+		{"POST /v1/channels/r/open", `{"type":"m"}`, `publish by shop k1: r m {"state":"open","items":[]} from  except  and  for 15s`},
 		{
 			"POST /v1/channels/r/open", `{"type":"m","payload":{ "q": 1 },"from":"ann","leaseSeconds":600}`,
-			`open by shop k1: r m {"q":1,"state":"open","items":[]} from ann for 10m0s`,
+			`publish by shop k1: r m {"q":1,"state":"open","items":[]} from ann except  and  for 10m0s`,
 		},
 		{"POST /v1/channels/r/messages/m1/append", `{"at":2,"items":["a",null],"end":"done"}`, `append to r m1 at 2: ["a" null] done`},
 		{"POST /v1/channels/r/messages/m1/append", `{"end":"stopped"}`, `append to r m1 at 0: [] stopped`},

@@ -119,6 +119,16 @@ func Problemf(code Code, format string, args ...any) *Problem {
 	return &Problem{Code: code, Detail: fmt.Sprintf(format, args...)}
 }
 
+// badParameter returns the problem of an invalid part of the path, the query or the header.
+func badParameter(name, format string, args ...any) error {
+	return &Problem{Code: CodeBadRequest, Parameter: name, Detail: fmt.Sprintf(format, args...)}
+}
+
+// badField returns the problem of an invalid part of the body.
+func badField(pointer, format string, args ...any) error {
+	return &Problem{Code: CodeBadRequest, Pointer: pointer, Detail: fmt.Sprintf(format, args...)}
+}
+
 // Error implements [error].
 func (p *Problem) Error() string { return p.Detail }
 

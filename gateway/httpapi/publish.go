@@ -1,22 +1,15 @@
 package httpapi
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
+	"strings"
 
-	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 )
-
-func publishOperations() []operation {
-	return []operation{
-		{"publish", http.MethodPost, "/v1/channels/{channel}/publish", auth.Publish, (*API).publish},
-		{"publishBatch", http.MethodPost, "/v1/publish", auth.Publish, (*API).publishBatch},
-	}
-}
 
 // MaxIdempotencyKeyBytes limits the Idempotency-Key header.
 const MaxIdempotencyKeyBytes = 128
@@ -37,18 +30,17 @@ type publishRequest struct {
 }
 
 func (a *API) publish(c *call) (any, error) {
-	channel, err := c.channel()
-	if err != nil {
-		return nil, err
-	}
 	var body publishRequest
-	if err := errors.Join(c.onlyParameters(), c.readKey(), c.decode(&body)); err != nil {
+	if err := cmp.Or(c.readKey(), c.decode(&body)); err != nil {
 		return nil, err
 	}
-	m := Message{
-		Channel: channel, Type: body.Type, Payload: body.Payload, From: body.From, Info: body.Info, About: body.About,
+	return a.publishOne(c, Message{
+		Channel: c.channel, Type: body.Type, Payload: body.Payload, From: body.From, Info: body.Info, About: body.About,
 		ExceptConnection: body.ExceptConnection, ExceptMember: body.ExceptMember, Store: body.Store, Latest: body.Latest,
-	}
+	})
+}
+
+func (a *API) publishOne(c *call, m Message) (any, error) {
 	if err := c.check(m, ""); err != nil {
 		return nil, err
 	}
@@ -70,23 +62,15 @@ type batchResponse struct {
 // publishBatch publishes all messages, or none if one is invalid.
 func (a *API) publishBatch(c *call) (any, error) {
 	var body batchRequest
-	if err := errors.Join(c.onlyParameters(), c.readKey(), c.decode(&body)); err != nil {
+	if err := cmp.Or(c.readKey(), c.decode(&body)); err != nil {
 		return nil, err
 	}
 	if n, most := len(body.Messages), c.limits.BatchMessages; n < 1 || n > most {
-		return nil, &Problem{
-			Code: CodeBadRequest, Pointer: "/messages",
-			Detail: fmt.Sprintf("messages has %d entries: must have 1 to %d", n, most),
-		}
+		return nil, badField("/messages", "messages has %d entries: must have 1 to %d", n, most)
 	}
 	for i, m := range body.Messages {
-		if err := hub.CheckName("channel", m.Channel); err != nil {
-			return nil, &Problem{Code: CodeBadRequest, Pointer: fmt.Sprintf("/messages/%d/channel", i), Detail: err.Error()}
-		}
-		if err := c.checkChannel(m.Channel); err != nil {
-			return nil, err
-		}
-		if err := c.check(m, fmt.Sprintf("/messages/%d", i)); err != nil {
+		at := fmt.Sprint("/messages/", i)
+		if err := cmp.Or(c.checkChannelAt(at+"/channel", m.Channel), c.check(m, at)); err != nil {
 			return nil, err
 		}
 	}
@@ -106,56 +90,43 @@ func (c *call) readKey() error {
 	if len(values) == 0 {
 		return nil
 	}
-	key := values[0]
-	if len(values) > 1 || key == "" || len(key) > MaxIdempotencyKeyBytes || !isVisible(key) {
-		return &Problem{
-			Code: CodeBadRequest, Parameter: "Idempotency-Key",
-			Detail: fmt.Sprintf("Idempotency-Key must be a single value of 1 to %d visible ASCII characters",
-				MaxIdempotencyKeyBytes),
-		}
+	key, isInvisible := values[0], func(r rune) bool { return r < 0x21 || r > 0x7e }
+	if len(values) > 1 || key == "" || len(key) > MaxIdempotencyKeyBytes || strings.ContainsFunc(key, isInvisible) {
+		return badParameter("Idempotency-Key", "Idempotency-Key must be a single value of 1 to %d visible ASCII characters",
+			MaxIdempotencyKeyBytes)
 	}
 	c.caller.IdempotencyKey = key
 	return nil
 }
 
-func isVisible(s string) bool {
-	for i := range len(s) {
-		if s[i] < 0x21 || s[i] > 0x7e {
-			return false
-		}
-	}
-	return true
-}
-
 // check validates a message except for its channel. at is the JSON pointer to the message.
 func (c *call) check(m Message, at string) error {
-	if err := c.checkEvent(m.Type, m.Payload, m.From, at); err != nil {
-		return err
-	}
-	if err := checkInfo(m, at+"/info"); err != nil {
+	if err := cmp.Or(c.checkEvent(m.Type, m.Payload, m.From, at), checkInfo(m, at+"/info")); err != nil {
 		return err
 	}
 	if err := protocol.CheckMID("about", m.About); err != nil {
-		return &Problem{Code: CodeBadRequest, Pointer: at + "/about", Detail: err.Error()}
+		return badField(at+"/about", "%v", err)
 	}
-	if m.ExceptMember != "" {
-		if err := hub.CheckName("member id", m.ExceptMember); err != nil {
-			return &Problem{Code: CodeBadRequest, Pointer: at + "/exceptMember", Detail: err.Error()}
-		}
+	err := cmp.Or(checkName("member id", m.ExceptMember, at, "/exceptMember"),
+		checkName("latest", m.Latest, at, "/latest"))
+	switch n := len(m.ExceptConnection); {
+	case err != nil:
+		return err
+	case m.Latest != "" && m.Signal() == nil:
+		return badField(at+"/latest", `latest requires "store": false`)
+	case n > maxConnectionID:
+		return badField(at+"/exceptConnection", "exceptConnection has %d bytes, over the limit of %d", n, maxConnectionID)
 	}
-	if m.Latest != "" {
-		if err := hub.CheckName("latest", m.Latest); err != nil {
-			return &Problem{Code: CodeBadRequest, Pointer: at + "/latest", Detail: err.Error()}
-		}
-		if m.Signal() == nil {
-			return &Problem{Code: CodeBadRequest, Pointer: at + "/latest", Detail: `latest requires "store": false`}
-		}
+	return nil
+}
+
+// checkName validates an optional name in a field.
+func checkName(what, name, at, field string) error {
+	if name == "" {
+		return nil
 	}
-	if len(m.ExceptConnection) > maxConnectionID {
-		return &Problem{
-			Code: CodeBadRequest, Pointer: at + "/exceptConnection",
-			Detail: fmt.Sprintf("exceptConnection has %d bytes, over the limit of %d", len(m.ExceptConnection), maxConnectionID),
-		}
+	if err := hub.CheckName(what, name); err != nil {
+		return badField(at+field, "%v", err)
 	}
 	return nil
 }
@@ -164,9 +135,9 @@ func checkInfo(m Message, at string) error {
 	switch info := m.CompactInfo(); {
 	case info == "":
 	case info[0] != '{':
-		return &Problem{Code: CodeBadRequest, Pointer: at, Detail: "info must be an object"}
+		return badField(at, "info must be an object")
 	case m.From == "":
-		return &Problem{Code: CodeBadRequest, Pointer: at, Detail: "info requires from"}
+		return badField(at, "info requires from")
 	case len(info) > hub.MaxDataBytes:
 		return &Problem{
 			Code: CodeTooLarge, Pointer: at,
@@ -195,13 +166,5 @@ func (c *call) checkEvent(typ string, payload json.RawMessage, from, at string) 
 		}
 		return &Problem{Code: code, Pointer: at + "/type", Detail: err.Error()}
 	}
-	if err := c.checkPayload(payload, at); err != nil {
-		return err
-	}
-	if from != "" {
-		if err := hub.CheckName("member id", from); err != nil {
-			return &Problem{Code: CodeBadRequest, Pointer: at + "/from", Detail: err.Error()}
-		}
-	}
-	return nil
+	return cmp.Or(c.checkPayload(payload, at), checkName("member id", from, at, "/from"))
 }

@@ -14,6 +14,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/history"
+
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/auth"
@@ -59,6 +61,9 @@ func (b *backend) Publish(
 		if s := m.Signal(); s != nil {
 			text[i] += " signal " + s.Latest
 		}
+		if m.Lease() > 0 {
+			text[i] += fmt.Sprint(" for ", m.Lease())
+		}
 	}
 	b.note("publish by %s %s: %s", caller.Key, caller.IdempotencyKey, strings.Join(text, ", "))
 	return results, b.err
@@ -96,7 +101,7 @@ func (b *backend) Members(_ context.Context, channel, after string, limit int) (
 	return httpapi.MemberPage{Members: list, More: more}, b.err
 }
 
-func (b *backend) History(_ context.Context, q httpapi.HistoryQuery) (httpapi.HistoryPage, error) {
+func (b *backend) History(_ context.Context, q history.Query) (httpapi.HistoryPage, error) {
 	b.note("history of %s before %s after %s: %d", q.Channel, q.Before, q.After, q.Limit)
 	if q.Deleted {
 		b.called += " with deleted ones"
@@ -158,12 +163,9 @@ func (b *backend) Delete(_ context.Context, channel, mid string) (httpapi.Edited
 	return httpapi.Edited{MID: mid}, b.err
 }
 
-func (b *backend) Open(_ context.Context, caller httpapi.Caller, m httpapi.Message) (httpapi.Published, error) {
-	b.note("open by %s %s: %s %s %s from %s for %s", caller.Key, caller.IdempotencyKey, m.Channel, m.Type, m.Payload, m.From, m.Lease())
-	return httpapi.Published{Channel: m.Channel, MID: "m1"}, b.err
-}
-
-func (b *backend) Append(_ context.Context, _ httpapi.Caller, a *httpapi.Addition) (httpapi.Grown, error) {
+func (b *backend) Append(
+	_ context.Context, _ httpapi.Caller, a *history.Addition, _ func() error,
+) (httpapi.Grown, error) {
 	b.note("append to %s %s at %d: %s %s", a.Channel, a.MID, a.At, a.Items, a.End)
 	return httpapi.Grown{State: "open"}, b.err
 }
