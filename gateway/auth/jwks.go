@@ -105,15 +105,10 @@ func (r *remoteKeys) awaitFetch(ctx context.Context) {
 	if tooSoon {
 		return
 	}
-	select {
-	case r.refresh <- struct{}{}:
-	default:
-	}
-	timer := time.NewTimer(jwksWait)
-	defer timer.Stop()
+	sleep.Wake(r.refresh)
 	select {
 	case <-fetched:
-	case <-timer.C:
+	case <-time.After(jwksWait):
 	case <-ctx.Done():
 	}
 }
@@ -121,15 +116,12 @@ func (r *remoteKeys) awaitFetch(ctx context.Context) {
 // run fetches the keys until ctx ends.
 func (r *remoteKeys) run(ctx context.Context) {
 	for {
-		timer := time.NewTimer(r.update(ctx))
 		select {
-		case <-ctx.Done():
-			timer.Stop()
-			return
-		case <-timer.C:
+		case <-time.After(r.update(ctx)):
 			continue
+		case <-ctx.Done():
+			return
 		case <-r.refresh:
-			timer.Stop()
 		}
 		r.mu.Lock()
 		wait := jwksMinInterval - time.Since(r.started)

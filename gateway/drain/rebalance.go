@@ -88,21 +88,13 @@ func NewRebalancer(opts RebalanceOptions) *Rebalancer {
 
 // Run rebalances until ctx is done.
 func (r *Rebalancer) Run(ctx context.Context) {
-	ticker := time.NewTimer(sleep.ToBeat(r.opts.Tuning.Every))
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case now := <-ticker.C:
-			ticker.Reset(sleep.ToBeat(r.opts.Tuning.Every))
-			asked := 0
-			if due := r.planner.Next(now, r.view()); due > 0 {
-				asked = r.ask(due)
-				r.asked.Add(float64(asked))
-			}
-			r.note(now, r.planner.Status(), asked)
+	for sleep.For(ctx, sleep.ToBeat(r.opts.Tuning.Every)) {
+		now, asked := time.Now(), 0
+		if due := r.planner.Next(now, r.view()); due > 0 {
+			asked = r.ask(due)
+			r.asked.Add(float64(asked))
 		}
+		r.note(now, r.planner.Status(), asked)
 	}
 }
 

@@ -180,12 +180,7 @@ func (h *History) Leave(ctx context.Context) {
 type host History
 
 // Wake implements [log.Host].
-func (h *host) Wake() {
-	select {
-	case h.wake <- struct{}{}:
-	default:
-	}
-}
+func (h *host) Wake() { sleep.Wake(h.wake) }
 
 // Archive implements [log.Host].
 func (h *host) Archive() { h.archiver.Wake() }

@@ -63,7 +63,7 @@ func (t *Table[V]) LinkChanged(g *roster.Gateway, e replica.Event) {
 	switch isKnown := t.peers[g.Boot] != nil; {
 	case e == replica.Linked && isShared && !isKnown, e == replica.Dropped && isKnown:
 		t.peers[g.Boot] = &peer{all: t.last}
-		t.poke()
+		sleep.Wake(t.wake)
 	case e == replica.Removed:
 		delete(t.peers, g.Boot)
 		delete(t.whole, g.Boot)
@@ -87,18 +87,11 @@ func (*Table[V]) Begin() {}
 // AwaitReady implements [replica.State].
 func (*Table[V]) AwaitReady(context.Context) {}
 
-func (t *Table[V]) poke() {
-	select {
-	case t.wake <- struct{}{}:
-	default:
-	}
-}
-
 // Run implements [replica.State]. It sends moves to the other gateways.
 func (t *Table[V]) Run(ctx context.Context) {
 	for {
 		if t.Send() {
-			t.poke()
+			sleep.Wake(t.wake)
 		}
 		if !sleep.For(ctx, pause) {
 			return

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
+	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -92,7 +93,7 @@ func (t *Table[V]) Move(name, channel string, v V) V {
 	e, moved := t.merge(Mark[V]{Key{name, channel}, v}, true)
 	if moved {
 		t.notify(e.Mark)
-		t.poke()
+		sleep.Wake(t.wake)
 	}
 	return e.Value
 }

@@ -320,10 +320,7 @@ func (o *Outbox) publish(d *archive.Draft) {
 	o.mu.Lock()
 	o.pending = append(o.pending, r)
 	o.mu.Unlock()
-	select {
-	case o.published <- struct{}{}:
-	default:
-	}
+	sleep.Wake(o.published)
 }
 
 func (o *Outbox) send(d *archive.Draft) error {

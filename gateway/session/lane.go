@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // A lane has a connection's requests that wait for a check, or for an earlier request that does.
@@ -117,10 +118,7 @@ func (s *Session) runLane(l *lane) {
 		s.runTasks()
 		if more {
 			s.awaitQueue()
-			select {
-			case l.shrunk <- struct{}{}:
-			default:
-			}
+			sleep.Wake(l.shrunk)
 		}
 	}
 	close(l.shrunk)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/gateway/telemetry"
 )
 
@@ -209,10 +210,7 @@ func (s *Session) work(q *queue) {
 		s.mu.Lock()
 		q.jobs[0], q.jobs = nil, q.jobs[1:]
 		q.bytes -= jobBytes + j.bytes
-		select {
-		case q.shrunk <- struct{}{}:
-		default:
-		}
+		sleep.Wake(q.shrunk)
 	}
 	s.queue.Store(nil)
 	close(q.shrunk)

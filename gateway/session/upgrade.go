@@ -199,10 +199,8 @@ func (srv *Server) awaitAccept(ctx context.Context) *refusal {
 	}
 	defer srv.opts.Queue.Done()
 	telemetry.Observe(srv.metrics.acceptWait, verdict.Wait.Seconds(), telemetry.SpanFromContext(ctx).TraceID())
-	timer := time.NewTimer(verdict.Wait)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(verdict.Wait):
 		return srv.refuseWhileDraining()
 	case <-ctx.Done():
 		return unavailable("gone", "the client disconnected", time.Second) // only for logs and metrics

@@ -1,4 +1,4 @@
-// Package sleep waits for a duration, or limits an operation to one.
+// Package sleep waits for a duration, limits an operation to one, and wakes goroutines that wait.
 package sleep
 
 import (
@@ -30,4 +30,12 @@ func AtMost(ctx context.Context, d time.Duration, operation func(ctx context.Con
 // waits for it wakes the process once, together with that of all gateways whose clocks agree.
 func ToBeat(period time.Duration) time.Duration {
 	return period - time.Duration(time.Now().UnixNano())%period //nolint:forbidigo // only the phase matters
+}
+
+// Wake sends to a channel with room for one value, unless a value is waiting there already.
+func Wake(ch chan<- struct{}) {
+	select {
+	case ch <- struct{}{}:
+	default:
+	}
 }

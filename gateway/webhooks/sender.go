@@ -91,13 +91,6 @@ func (s *sender) failure() Failure {
 	return s.failing
 }
 
-func (s *sender) poke() {
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
-}
-
 // run delivers events while this gateway leads, until ctx is done.
 func (s *sender) run(ctx context.Context) {
 	defer s.client.CloseIdleConnections()

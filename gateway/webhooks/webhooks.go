@@ -106,12 +106,7 @@ func (w *Webhooks) Observe(channel, member string, present bool) {
 	}
 }
 
-func (w *Webhooks) poke() {
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
-}
+func (w *Webhooks) poke() { sleep.Wake(w.wake) }
 
 // Wants reports whether any webhook gets a kind of event in a channel.
 func (w *Webhooks) Wants(event settings.WebhookEvent, channel string) bool {
@@ -216,7 +211,7 @@ func (w *Webhooks) replicate(ctx context.Context) {
 	pushing.Wait()
 	if w.journal.release() {
 		for _, s := range w.senders {
-			s.poke()
+			sleep.Wake(s.wake)
 		}
 	}
 }

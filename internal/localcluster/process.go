@@ -13,15 +13,14 @@ import (
 
 // A process is a running gateway process.
 type process struct {
-	cmd      *exec.Cmd
-	lifeline *os.File // the write end: see package lifeline
-	done     chan struct{}
-	err      error // valid after done is closed
+	cmd  *exec.Cmd
+	done chan struct{}
+	err  error // valid after done is closed
 }
 
 // startProcess starts a gateway that writes its output to output.
 func startProcess(ctx context.Context, argv, env []string, output io.Writer) (*process, error) {
-	stdin, lifeline, err := os.Pipe()
+	stdin, lifeline, err := os.Pipe() // see package lifeline
 	if err != nil {
 		return nil, fmt.Errorf("creating a pipe: %w", err)
 	}
@@ -38,7 +37,7 @@ func startProcess(ctx context.Context, argv, env []string, output io.Writer) (*p
 		_ = lifeline.Close()
 		return nil, err
 	}
-	p := &process{cmd: cmd, lifeline: lifeline, done: make(chan struct{})}
+	p := &process{cmd: cmd, done: make(chan struct{})}
 	go func() {
 		defer close(p.done)
 		p.err = cmd.Wait()
@@ -62,12 +61,10 @@ func (p *process) exit() string {
 // returns true.
 func (p *process) stop(timeout time.Duration) (killed bool) {
 	_ = p.cmd.Process.Signal(syscall.SIGTERM)
-	timer := time.NewTimer(timeout)
-	defer timer.Stop()
 	select {
 	case <-p.done:
 		return false
-	case <-timer.C:
+	case <-time.After(timeout):
 		_ = p.cmd.Process.Kill()
 		<-p.done
 		return true

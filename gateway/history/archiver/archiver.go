@@ -110,12 +110,7 @@ func New(cfg Config) *Archiver {
 }
 
 // Wake makes the archiver look for work soon.
-func (a *Archiver) Wake() {
-	select {
-	case a.wake <- struct{}{}:
-	default:
-	}
-}
+func (a *Archiver) Wake() { sleep.Wake(a.wake) }
 
 // Failure returns why the archive fails, or nil.
 func (a *Archiver) Failure() *Failure { return a.failure.Load() }
