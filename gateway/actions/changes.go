@@ -42,13 +42,18 @@ func (c *Client) AdmitChange(channel string, bytes int) *protocol.Error {
 	return c.admit(auth.Publish, channel, bytes)
 }
 
+// ErrMustWait means that a change has had no effect, because it would wait for the archive.
+var ErrMustWait = &protocol.Error{Code: protocol.CodeUnavailable}
+
 // Change returns a function that changes a message, after AdmitChange has succeeded. Any goroutine
 // may call it. Authors may change their own messages where they may publish. The messages of others
-// need the permission [auth.Edit].
-func (c *Client) Change(change ChangeRequest) func(context.Context) *protocol.Error {
+// need the permission [auth.Edit]. Without mayWait, the error can be [ErrMustWait].
+func (c *Client) Change(change ChangeRequest) func(ctx context.Context, mayWait bool) *protocol.Error {
 	change.By = c.memberIn(change.Channel)
 	check := c.mayChange(change.Channel)
-	return func(ctx context.Context) *protocol.Error { return c.actions.change(ctx, change, check) }
+	return func(ctx context.Context, mayWait bool) *protocol.Error {
+		return c.actions.change(ctx, change, mayWait, check)
+	}
 }
 
 // mayChange returns a function that tests whether the member may change an author's message, with
@@ -69,21 +74,30 @@ func (c *Client) mayChange(channel string) func(author string) *protocol.Error {
 
 // NeedsArchive reports whether a change of a message would wait for the archive.
 func (a *Actions) NeedsArchive(channel, mid string) bool {
-	return a.HasHistory(channel) && a.opts.History.NeedsArchive(channel, mid)
+	_, needsArchive := a.opts.History.Peek(channel, mid)
+	return needsArchive
 }
 
 // Change changes a message on behalf of a backend. It waits for the archive for up to [MaxWait].
 func (a *Actions) Change(ctx context.Context, change ChangeRequest) *protocol.Error {
-	return a.change(ctx, change, func(string) *protocol.Error { return nil })
+	return a.change(ctx, change, true, func(string) *protocol.Error { return nil })
 }
 
 // findTarget returns the message that a request changes, if check accepts its author.
 func (a *Actions) findTarget(
-	ctx context.Context, change ChangeRequest, check func(author string) *protocol.Error,
+	ctx context.Context, change ChangeRequest, mayWait bool, check func(author string) *protocol.Error,
 ) (*message.Message, *protocol.Error) {
 	if !a.HasHistory(change.Channel) {
 		return nil, protocol.Errorf(protocol.CodeBadRequest, "no history in channel %q: its messages cannot be changed",
 			change.Channel)
+	}
+	if !mayWait {
+		switch target, needsArchive := a.opts.History.Peek(change.Channel, change.MID); {
+		case needsArchive:
+			return nil, ErrMustWait
+		case target != nil:
+			return target, check(target.From)
+		}
 	}
 	target, err := a.opts.History.Find(ctx, change.Channel, change.MID)
 	if err != nil {
@@ -93,11 +107,11 @@ func (a *Actions) findTarget(
 }
 
 func (a *Actions) change(
-	ctx context.Context, change ChangeRequest, check func(author string) *protocol.Error,
+	ctx context.Context, change ChangeRequest, mayWait bool, check func(author string) *protocol.Error,
 ) *protocol.Error {
 	ctx, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()
-	target, refused := a.findTarget(ctx, change, check)
+	target, refused := a.findTarget(ctx, change, mayWait, check)
 	if refused != nil {
 		return refused
 	}

@@ -51,7 +51,7 @@ func TestWhoMayChangeMessages(t *testing.T) {
 		require.Equal(t, tt.admitted, conn.client.AdmitChange("r", 1) == nil, "%+v", tt)
 		require.Equal(t, tt.admitted, f.peers.waits == 1, "for room in the queues to other gateways")
 		for i, payload := range []json.RawMessage{json.RawMessage("2"), nil} {
-			refused = conn.client.Change(ChangeRequest{Channel: "r", MID: mid, Payload: payload})(t.Context())
+			refused = conn.client.Change(ChangeRequest{Channel: "r", MID: mid, Payload: payload})(t.Context(), true)
 			require.Equal(t, tt.may, refused == nil, "%+v: %v", tt, refused)
 			if tt.may {
 				require.Equal(t, cmp.Or(tt.signed, tt.member), conn.events[i].Change.By)

@@ -256,7 +256,7 @@ func (c *Client) CheckEdit(change ChangeRequest) *protocol.Error {
 	err := c.await(func() error {
 		ctx, cancel := context.WithTimeout(a.ctx, MaxWait)
 		defer cancel()
-		target, err := a.findTarget(ctx, change, mayChange)
+		target, err := a.findTarget(ctx, change, true, mayChange)
 		if refused = err; err == nil {
 			check.Type = target.Type
 		}

@@ -37,11 +37,6 @@ type Resume struct {
 	AwaitRoom func()
 }
 
-// AdmitHistory checks permissions and rates for [Actions.Page]. Each request counts as a join.
-func (c *Client) AdmitHistory(channel string) *protocol.Error {
-	return c.AdmitQuery(auth.History, channel)
-}
-
 // HasHistory reports whether a channel keeps its latest messages.
 func (a *Actions) HasHistory(channel string) bool { return a.opts.History.Keeps(channel) }
 

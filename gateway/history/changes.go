@@ -53,18 +53,19 @@ func (h *History) Find(ctx context.Context, channel, mid string) (*message.Messa
 	return &m, nil
 }
 
-// NeedsArchive reports whether finding or changing a message may wait for the archive.
-func (h *History) NeedsArchive(channel, mid string) bool {
-	if h.archiver == nil {
-		return false
+// Peek reports whether finding or changing a message may wait for the archive. If it comes across
+// the message, it returns that, too, which saves a call of [History.Find].
+func (h *History) Peek(channel, mid string) (_ *message.Message, needsArchive bool) {
+	if h == nil || h.archiver == nil {
+		return nil, false
 	}
 	if _, isOpen := h.log.Opened(channel, mid, true); isOpen { // Find would read all its pieces
-		return false
+		return nil, false
 	}
 	if m, found := h.log.Find(channel, mid); found {
-		return h.mayBeDraft(&m)
+		return &m, h.mayBeDraft(&m)
 	}
-	return h.Archives(channel)
+	return nil, h.Archives(channel)
 }
 
 // mayBeDraft reports whether the outbox could publish a message again after all gateways have

@@ -194,7 +194,7 @@ func encodedReply(t *testing.T, id protocol.ID, payload json.RawMessage, ts int6
 	case r.State != "":
 		return protocol.StopReplyFrame(id, r.MID, r.State, ts)
 	case r.Rev > 0:
-		return protocol.EditReplyFrame(id, r.MID, r.Rev, r.Partial, ts)
+		return protocol.ChangeReplyFrame(id, r.MID, r.Rev, r.Partial, ts)
 	case r.MID != "":
 		return protocol.PublishReplyFrame(id, r.MID, r.Partial, ts)
 	case r.Messages != nil:

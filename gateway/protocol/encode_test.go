@@ -47,8 +47,8 @@ func frames() map[string][]byte {
 		"reply to leave":               protocol.LeaveReply{Channel: "room:1", NowAbsent: true}.Frame("2", now),
 		"reply to publish":             protocol.PublishReplyFrame("3", "m1", false, now),
 		"reply to publish, partial":    protocol.PublishReplyFrame("3", "m1", true, now),
-		"reply to edit":                protocol.EditReplyFrame("3", "m1", 2, false, now),
-		"reply to edit, partial":       protocol.EditReplyFrame("3", "m1", 2, true, now),
+		"reply to edit":                protocol.ChangeReplyFrame("3", "m1", 2, false, now),
+		"reply to edit, partial":       protocol.ChangeReplyFrame("3", "m1", 2, true, now),
 		"reply to history": (&protocol.Page{More: true, Messages: []*hub.Event{
 			{Type: "message", Channel: "room:1", From: "ann", MID: "m1", Offset: "ATAq", Payload: []byte("1"), UnixMilli: now - 2},
 			{Type: "message", Channel: "room:1", MID: "m2", Payload: []byte("2"), UnixMilli: now - 1},

@@ -111,17 +111,10 @@ func Errorf(code ErrorCode, format string, args ...any) *Error {
 // Frame returns the error as a text frame.
 func (e *Error) Frame(unixMilli int64) []byte {
 	b := append(begin("error", e.ID, 128+len(e.Message)+len(e.Channel)), `{"code":`...)
-	b = appendString(b, string(e.Code))
-	b = append(b, `,"message":`...)
-	b = appendString(b, e.Message)
-	if e.Channel != "" {
-		b = append(b, `,"channel":`...)
-		b = appendString(b, e.Channel)
-	}
-	if e.Request != "" {
-		b = append(b, `,"request":`...)
-		b = appendString(b, string(e.Request))
-	}
+	b = AppendString(b, string(e.Code))
+	b = appendField(b, `,"message":`, e.Message)
+	b = appendOptional(b, `,"channel":`, e.Channel)
+	b = appendOptional(b, `,"request":`, string(e.Request))
 	if e.RetryAfterMs > 0 {
 		b = append(b, `,"retryAfterMs":`...)
 		b = strconv.AppendInt(b, e.RetryAfterMs, 10)

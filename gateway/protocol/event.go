@@ -32,33 +32,20 @@ func eventSize(e *hub.Event) int {
 
 // appendEvent omits the channel of the hub's own events because their payload has it.
 func appendEvent(b []byte, e *hub.Event, offset string) []byte {
-	b = append(b, `{"type":`...)
-	b = appendString(b, e.Type)
+	b = appendField(b, `{"type":`, e.Type)
 	if e.Type == hub.TypeEdited || e.Type == hub.TypeDeleted || e.Type == hub.TypeAppended {
 		return appendTime(appendChange(append(b, `,"payload":`...), e), e.UnixMilli)
 	}
 	if !hubOwn(e.Type) {
-		if e.Channel != "" {
-			b = append(b, `,"channel":`...)
-			b = appendString(b, e.Channel)
-		}
-		if e.From != "" {
-			b = append(b, `,"from":`...)
-			b = appendString(b, e.From)
-		}
+		b = appendOptional(b, `,"channel":`, e.Channel)
+		b = appendOptional(b, `,"from":`, e.From)
 		if e.Info != "" {
 			b = append(b, `,"info":`...)
 			b = append(b, e.Info...)
 		}
-		if e.MID != "" {
-			b = append(b, `,"mid":`...)
-			b = appendString(b, e.MID)
-		}
-		b = appendAbout(b, e)
-		if offset != "" {
-			b = append(b, `,"offset":`...)
-			b = appendString(b, offset)
-		}
+		b = appendOptional(b, `,"mid":`, e.MID)
+		b = appendOptional(b, `,"about":`, e.About)
+		b = appendOptional(b, `,"offset":`, offset)
 		if c := e.Change; c != nil && c.Deleted {
 			b = append(b, `,"deleted":true`...)
 		} else if c != nil {
@@ -71,18 +58,12 @@ func appendEvent(b []byte, e *hub.Event, offset string) []byte {
 	return appendTime(b, e.UnixMilli)
 }
 
-func appendAbout(b []byte, e *hub.Event) []byte {
-	if e.About == "" {
-		return b
-	}
-	return appendString(append(b, `,"about":`...), e.About)
-}
-
 // appendChange appends the payload of a change. It has all fields, because clients of earlier
 // releases take a frame with a channel of its own for an application's event.
 func appendChange(b []byte, e *hub.Event) []byte {
-	b = appendString(append(b, `{"channel":`...), e.Channel)
-	b = appendAbout(appendString(append(b, `,"mid":`...), e.MID), e)
+	b = appendField(b, `{"channel":`, e.Channel)
+	b = appendField(b, `,"mid":`, e.MID)
+	b = appendOptional(b, `,"about":`, e.About)
 	switch e.Type {
 	case hub.TypeAppended:
 		b = strconv.AppendInt(append(b, `,"at":`...), int64(e.Change.Index), 10)
@@ -91,18 +72,12 @@ func appendChange(b []byte, e *hub.Event) []byte {
 		b = strconv.AppendUint(append(b, `,"rev":`...), e.Change.Rev, 10)
 		b = append(append(b, `,"payload":`...), orNull(e.Payload)...)
 	default:
-		b = appendString(append(b, `,"type":`...), e.Change.Type)
-		if e.From != "" {
-			b = appendString(append(b, `,"from":`...), e.From)
-		}
+		b = appendField(b, `,"type":`, e.Change.Type)
+		b = appendOptional(b, `,"from":`, e.From)
 		b = strconv.AppendInt(append(b, `,"at":`...), e.Change.At, 10)
 	}
-	if e.Change.By != "" {
-		b = appendString(append(b, `,"by":`...), e.Change.By)
-	}
-	if e.Offset != "" {
-		b = appendString(append(b, `,"offset":`...), e.Offset)
-	}
+	b = appendOptional(b, `,"by":`, e.Change.By)
+	b = appendOptional(b, `,"offset":`, e.Offset)
 	return append(b, '}')
 }
 
@@ -127,8 +102,7 @@ func PresenceReplyFrame(id ID, s hub.Snapshot, unixMilli int64) []byte {
 }
 
 func appendSnapshot(b []byte, s hub.Snapshot) []byte {
-	b = append(b, `{"channel":`...)
-	b = appendString(b, s.Channel)
+	b = appendField(b, `{"channel":`, s.Channel)
 	b = append(b, `,"members":`...)
 	b = appendStrings(b, s.Members)
 	b = append(b, `,"memberCount":`...)
@@ -150,7 +124,7 @@ func appendMemberData(b []byte, s hub.Snapshot) []byte {
 	b = append(b, `,"data":{`...)
 	for _, m := range s.Members {
 		if value := s.Data[m]; value != "" {
-			b = appendString(b, m)
+			b = AppendString(b, m)
 			b = append(b, ':')
 			b = append(b, value...)
 			b = append(b, ',')

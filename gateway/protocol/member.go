@@ -20,9 +20,9 @@ func ReadReplyFrame(id ID, channel, mid string, unixMilli int64) []byte {
 
 func readFrame(typ string, id ID, channel, mid string, unixMilli int64) []byte {
 	b := append(begin(typ, id, 32+len(channel)+len(mid)), `{"channel":`...)
-	b = appendString(b, channel)
+	b = AppendString(b, channel)
 	b = append(b, `,"mid":`...)
-	return end(append(appendString(b, mid), '}'), unixMilli)
+	return end(append(AppendString(b, mid), '}'), unixMilli)
 }
 
 // An UnreadReply answers an unread request.

@@ -112,12 +112,9 @@ func kindOf(value []byte) string {
 
 const hexDigits = "0123456789abcdef"
 
-// AppendString is appendString for other protocols.
-func AppendString(dst []byte, s string) []byte { return appendString(dst, s) }
-
-// appendString appends s as a JSON string. Unlike encoding/json, it does not escape <, > and &, and
+// AppendString appends s as a JSON string. Unlike encoding/json, it does not escape <, > and &, and
 // it does not allocate. Invalid UTF-8 becomes U+FFFD.
-func appendString(dst []byte, s string) []byte {
+func AppendString(dst []byte, s string) []byte {
 	dst = append(dst, '"')
 	start := 0
 	for i := 0; i < len(s); {
@@ -140,6 +137,20 @@ func appendString(dst []byte, s string) []byte {
 	}
 	dst = append(dst, s[start:]...)
 	return append(dst, '"')
+}
+
+// appendOptional appends the start of a field, such as `,"from":`, and its value, unless that is
+// empty.
+func appendOptional(dst []byte, start, value string) []byte {
+	if value == "" {
+		return dst
+	}
+	return appendField(dst, start, value)
+}
+
+// appendField appends the start of a field and its value.
+func appendField(dst []byte, start, value string) []byte {
+	return AppendString(append(dst, start...), value)
 }
 
 func appendEscaped(dst []byte, c byte) []byte {
@@ -166,7 +177,7 @@ func appendStrings(dst []byte, list []string) []byte {
 		if i > 0 {
 			dst = append(dst, ',')
 		}
-		dst = appendString(dst, s)
+		dst = AppendString(dst, s)
 	}
 	return append(dst, ']')
 }

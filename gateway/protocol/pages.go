@@ -103,7 +103,7 @@ func (p *Page) Frame(id ID, channel string, unixMilli int64) []byte {
 			size += eventSize(e)
 		}
 	}
-	b := appendString(append(begin("reply", id, size), `{"channel":`...), channel)
+	b := AppendString(append(begin("reply", id, size), `{"channel":`...), channel)
 	b = appendMessages(append(b, `,"messages":`...), p.Messages, p.Related)
 	b = strconv.AppendBool(append(b, `,"more":`...), p.More)
 	if p.Newer != nil {
@@ -131,7 +131,7 @@ func (r Related) appendFields(b []byte) []byte {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = strconv.AppendInt(append(appendString(b, typ), ':'), int64(r.Counts[typ]), 10)
+		b = strconv.AppendInt(append(AppendString(b, typ), ':'), int64(r.Counts[typ]), 10)
 	}
 	return appendMessages(append(b, `},"related":`...), r.Events, nil)
 }

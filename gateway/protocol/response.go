@@ -26,12 +26,9 @@ type Welcome struct {
 // Frame methods of this package.
 func (w Welcome) Frame(unixMilli int64) []byte {
 	b := begin("welcome", "", 160+len(w.ConnID)+len(w.MemberID)+len(w.Gateway))
-	b = append(b, `{"connId":`...)
-	b = appendString(b, w.ConnID)
-	b = append(b, `,"memberId":`...)
-	b = appendString(b, w.MemberID)
-	b = append(b, `,"gateway":`...)
-	b = appendString(b, w.Gateway)
+	b = appendField(b, `{"connId":`, w.ConnID)
+	b = appendField(b, `,"memberId":`, w.MemberID)
+	b = appendField(b, `,"gateway":`, w.Gateway)
 	b = append(b, `,"heartbeatMs":`...)
 	b = strconv.AppendInt(b, w.HeartbeatMs, 10)
 	b = append(b, `,"maxMessageBytes":`...)
@@ -59,7 +56,7 @@ func (r JoinReply) Frame(id ID, unixMilli int64) []byte { return r.frame("reply"
 
 func (r JoinReply) frame(typ string, id ID, unixMilli int64) []byte {
 	b := append(begin(typ, id, 128+len(r.Channel)+len(r.Offset)), `{"channel":`...)
-	b = appendString(b, r.Channel)
+	b = AppendString(b, r.Channel)
 	b = append(b, `,"newlyPresent":`...)
 	b = strconv.AppendBool(b, r.NewlyPresent)
 	if r.Partial {
@@ -69,10 +66,7 @@ func (r JoinReply) frame(typ string, id ID, unixMilli int64) []byte {
 		b = append(b, `,"recovered":`...)
 		b = strconv.AppendBool(b, r.Recovered)
 	}
-	if r.Offset != "" {
-		b = append(b, `,"offset":`...)
-		b = appendString(b, r.Offset)
-	}
+	b = appendOptional(b, `,"offset":`, r.Offset)
 	return end(append(b, '}'), unixMilli)
 }
 
@@ -86,7 +80,7 @@ type LeaveReply struct {
 // Frame returns the reply as a text frame.
 func (r LeaveReply) Frame(id ID, unixMilli int64) []byte {
 	b := append(begin("reply", id, 80+len(r.Channel)), `{"channel":`...)
-	b = appendString(b, r.Channel)
+	b = AppendString(b, r.Channel)
 	b = append(b, `,"nowAbsent":`...)
 	b = strconv.AppendBool(b, r.NowAbsent)
 	return end(append(b, '}'), unixMilli)
@@ -95,21 +89,17 @@ func (r LeaveReply) Frame(id ID, unixMilli int64) []byte {
 // PublishReplyFrame replies to a publish with the id of its event. partial means that no other
 // gateway has confirmed the event, so a crash may remove it from the history.
 func PublishReplyFrame(id ID, mid string, partial bool, unixMilli int64) []byte {
-	b := append(begin("reply", id, 64+len(mid)), `{"mid":`...)
-	b = appendString(b, mid)
-	if partial {
-		b = append(b, `,"partial":true`...)
-	}
-	return end(append(b, '}'), unixMilli)
+	return ChangeReplyFrame(id, mid, 0, partial, unixMilli)
 }
 
-// EditReplyFrame replies to an edit with the number of edits of the message. For partial, see
-// [PublishReplyFrame].
-func EditReplyFrame(id ID, mid string, rev uint64, partial bool, unixMilli int64) []byte {
+// ChangeReplyFrame replies to an edit with the number of edits of the message, or to a deletion
+// with rev 0. For partial, see [PublishReplyFrame].
+func ChangeReplyFrame(id ID, mid string, rev uint64, partial bool, unixMilli int64) []byte {
 	b := append(begin("reply", id, 64+len(mid)), `{"mid":`...)
-	b = appendString(b, mid)
-	b = append(b, `,"rev":`...)
-	b = strconv.AppendUint(b, rev, 10)
+	b = AppendString(b, mid)
+	if rev > 0 {
+		b = strconv.AppendUint(append(b, `,"rev":`...), rev, 10)
+	}
 	if partial {
 		b = append(b, `,"partial":true`...)
 	}
@@ -118,8 +108,8 @@ func EditReplyFrame(id ID, mid string, rev uint64, partial bool, unixMilli int64
 
 // StopReplyFrame replies to a stop with the state in which the message has ended.
 func StopReplyFrame(id ID, mid, state string, unixMilli int64) []byte {
-	b := appendString(append(begin("reply", id, 32+len(mid)), `{"mid":`...), mid)
-	return end(append(appendString(append(b, `,"state":`...), state), '}'), unixMilli)
+	b := AppendString(append(begin("reply", id, 32+len(mid)), `{"mid":`...), mid)
+	return end(append(appendField(b, `,"state":`, state), '}'), unixMilli)
 }
 
 // UpdateReplyFrame replies to an update with the member's new data, which is empty if it was
@@ -160,7 +150,7 @@ type Reconnect struct {
 // Frame returns the request as a text frame.
 func (r Reconnect) Frame(unixMilli int64) []byte {
 	b := append(begin("reconnect", "", 128), `{"reason":`...)
-	b = appendString(b, r.Reason)
+	b = AppendString(b, r.Reason)
 	b = append(b, `,"afterMs":`...)
 	b = strconv.AppendInt(b, r.AfterMs, 10)
 	b = append(b, `,"overlapMs":`...)

@@ -118,20 +118,16 @@ func (r InboxReply) Frame(id ID, unixMilli int64) []byte {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = appendString(append(b, `{"channel":`...), e.Channel)
+		b = appendField(b, `{"channel":`, e.Channel)
 		b = strconv.AppendInt(append(b, `,"unread":`...), int64(e.Unread), 10)
-		if e.Read != "" {
-			b = appendString(append(b, `,"read":`...), e.Read)
-		}
+		b = appendOptional(b, `,"read":`, e.Read)
 		if e.Last != nil {
 			b = appendEvent(append(b, `,"last":`...), e.Last, "")
 		}
 		b = appendTime(b, e.UnixMilli)
 	}
 	b = append(b, ']')
-	if next := r.Next.String(); next != "" {
-		b = appendString(append(b, `,"next":`...), next)
-	}
+	b = appendOptional(b, `,"next":`, r.Next.String())
 	return end(append(b, '}'), unixMilli)
 }
 

@@ -95,8 +95,7 @@ func StreamJoinedFrame(r JoinReply, unixMilli int64) []byte {
 func StreamCloseFrame(code CloseCode, reason string, unixMilli int64) []byte {
 	b := append(begin(StreamClose, "", 64+len(reason)), `{"code":`...)
 	b = strconv.AppendUint(b, uint64(code), 10)
-	b = append(b, `,"reason":`...)
-	b = appendString(b, reason)
+	b = appendField(b, `,"reason":`, reason)
 	return end(append(b, '}'), unixMilli)
 }
 
@@ -104,7 +103,7 @@ func StreamCloseFrame(code CloseCode, reason string, unixMilli int64) []byte {
 // missing.
 func StreamGapFrame(channel string, unixMilli int64) []byte {
 	b := append(begin(hub.TypeGap, "", 64+len(channel)), `{"channel":`...)
-	b = appendString(b, channel)
+	b = AppendString(b, channel)
 	return end(append(b, `,"gateway":"*"}`...), unixMilli)
 }
 

@@ -22,8 +22,7 @@ func (s *Session) Await(wait func()) *protocol.Error {
 	if s.receiver != nil { // its read goroutine waits
 		s.expectSilence()
 	}
-	s.turn.Unlock()
-	s.runTasks()
+	s.endTurn()
 	wait()
 	s.turn.Lock()
 	s.span, s.backToBack = span, backToBack

@@ -114,8 +114,7 @@ func (s *Session) runLane(l *lane) {
 		if more = len(l.entries) > 0; !more {
 			s.lane = nil
 		}
-		s.turn.Unlock()
-		s.runTasks()
+		s.endTurn()
 		if more {
 			s.awaitQueue()
 			sleep.Wake(l.shrunk)
@@ -153,8 +152,7 @@ func (s *Session) awaitRoomIn(l *lane) {
 		s.server.metrics.answersPaused.Add(time.Since(begin).Seconds())
 		s.turn.Lock()
 		l = s.fullLane()
-		s.turn.Unlock()
-		s.runTasks()
+		s.endTurn()
 	}
 }
 
@@ -165,8 +163,7 @@ func (s *Session) awaitLane() {
 	if l != nil {
 		l.lost = s.closing.Load() == 0
 	}
-	s.turn.Unlock()
-	s.runTasks()
+	s.endTurn()
 	for open := l != nil; open; {
 		_, open = <-l.shrunk
 	}

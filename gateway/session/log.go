@@ -15,8 +15,9 @@ import (
 // All messages use the same field names: connection, member, channel, address, reason, code,
 // detail.
 
-// logRefused logs a refused handshake.
-func (srv *Server) logRefused(r *http.Request, transport string, why *refusal) {
+// noteRefused counts, logs and traces a refused handshake.
+func (srv *Server) noteRefused(r *http.Request, transport string, why *refusal) {
+	srv.opts.OnRefused(why.label)
 	span := telemetry.SpanFromContext(r.Context())
 	srv.opts.Logger.LogAttrs(r.Context(), slog.LevelInfo, "connection refused",
 		slog.String("address", text(srv.opts.Proxies.Client(r))), slog.String("transport", transport),

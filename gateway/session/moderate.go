@@ -16,7 +16,12 @@ func (s *Session) do(fn func()) {
 	s.runTasks()
 }
 
-// runTasks must follow each unlock of turn, so that no task is left behind.
+// endTurn unlocks turn, and runs the tasks that have waited for that.
+func (s *Session) endTurn() {
+	s.turn.Unlock()
+	s.runTasks()
+}
+
 func (s *Session) runTasks() {
 	for s.hasTasks() && s.turn.TryLock() {
 		s.mu.Lock()

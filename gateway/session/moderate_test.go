@@ -70,8 +70,7 @@ func TestRemovedMembers(t *testing.T) {
 		r.Channel, r.Typing = "r", true
 		require.Equal(t, protocol.CodeNotJoined, s.handle(&r).Code)
 	}
-	s.turn.Unlock()
-	s.runTasks()
+	s.endTurn()
 	hears(t, conn, "removed from the channel by the application")
 	require.Contains(t, say(t, conn, ping), `"pong"`)
 	require.Contains(t, say(t, elsewhere, ping), `"pong"`)
@@ -80,8 +79,7 @@ func TestRemovedMembers(t *testing.T) {
 	s.turn.Lock()
 	require.Equal(t, 1, srv.Remove("r", "ann"))
 	require.Equal(t, protocol.CodeNotJoined, s.handle(&protocol.Request{Type: protocol.Leave, Channel: "r"}).Code)
-	s.turn.Unlock()
-	s.runTasks()
+	s.endTurn()
 	require.Contains(t, say(t, conn, ping), `"pong"`, "it was leaving anyway")
 
 	var isDone atomic.Bool

@@ -250,8 +250,7 @@ func (s *Session) complete(j *job, timedOut time.Time) time.Time {
 		if !s.IsClosing() {
 			j.then()
 		}
-		s.turn.Unlock()
-		s.runTasks()
+		s.endTurn()
 	}
 	return timedOut
 }

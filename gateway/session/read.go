@@ -150,8 +150,7 @@ func (s *Session) frame(kind int, data []byte, backToBack bool) protocol.Request
 	request := s.handleFrame(kind, data)
 	s.lane.setOvertaking(false)
 	full := s.fullLane()
-	s.turn.Unlock()
-	s.runTasks()
+	s.endTurn()
 	s.awaitQueue()
 	s.awaitRoomIn(full)
 	return request

@@ -135,7 +135,7 @@ func (s *Session) presence(r *protocol.Request) *protocol.Error {
 // history sends earlier messages of a channel.
 func (s *Session) history(r *protocol.Request) *protocol.Error {
 	a := s.server.opts.Actions
-	if err := s.client.AdmitHistory(r.Channel); err != nil {
+	if err := s.client.AdmitQuery(auth.History, r.Channel); err != nil {
 		return err
 	}
 	if !a.HasHistory(r.Channel) {
@@ -308,36 +308,34 @@ func (s *Session) change(r *protocol.Request) *protocol.Error {
 		place := s.reserve()
 		change.OnCopied = s.answered
 		change.OnStored = func(rev uint64, partial bool, err *protocol.Error) {
-			switch {
-			case err != nil:
+			if err != nil {
 				err.ID, err.Request, err.Channel = id, request, change.Channel
 				s.answerAt(place, s.errorFrame(err))
-			case request == protocol.Delete:
-				s.answerAt(place, protocol.PublishReplyFrame(id, change.MID, false, nowMs()))
-			default:
-				s.answerAt(place, protocol.EditReplyFrame(id, change.MID, rev, partial, nowMs()))
+			} else {
+				s.answerAt(place, protocol.ChangeReplyFrame(id, change.MID, rev, partial, nowMs()))
 			}
 		}
 		s.expectAnswers()
 	}
 	apply := s.client.Change(change)
-	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+	try := func(ctx context.Context, mayWait bool) *protocol.Error {
 		if id == "" {
-			return nil, apply(ctx)
+			return apply(ctx, mayWait)
 		}
 		s.awaitAnswers()
-		err := apply(ctx)
+		err := apply(ctx, mayWait)
 		if err != nil {
 			s.answered()
 		}
-		return nil, err
+		return err
 	}
-	a := s.server.opts.Actions
-	if s.isChanging(r.MID) || a.NeedsArchive(r.Channel, r.MID) {
-		return s.inOrder(r, &job{run: run, slow: true, writes: true, bytes: len(change.Payload)})
+	if !s.isChanging(r.MID) {
+		if err := try(s.server.ctx, false); err != actions.ErrMustWait {
+			return err
+		}
 	}
-	_, err := run(s.server.ctx)
-	return err
+	run := func(ctx context.Context) ([]byte, *protocol.Error) { return nil, try(ctx, true) }
+	return s.inOrder(r, &job{run: run, slow: true, writes: true, bytes: len(change.Payload)})
 }
 
 // stop ends an open message.

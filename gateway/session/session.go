@@ -145,14 +145,11 @@ func (srv *Server) newSession(r *http.Request, identity auth.Identity, addr neti
 		// a substring would keep the whole request in memory
 		clientSession: strings.Clone(r.URL.Query().Get("session")),
 	}
-	if _, ok := w.(Dialect); ok {
-		s.id, s.clientSession = s.member, ""
-	}
-	s.client = srv.opts.Actions.Client(s, s.member, s.clientSession, srv.opts.Rules.For(identity.Subject), identity.Info)
 	s.issued = identity.Issued.UnixMilli()
 	if _, ok := w.(Dialect); ok {
-		s.issued = s.since
+		s.id, s.clientSession, s.issued = s.member, "", s.since
 	}
+	s.client = srv.opts.Actions.Client(s, s.member, s.clientSession, srv.opts.Rules.For(identity.Subject), identity.Info)
 	if !identity.Expires.IsZero() {
 		s.expires.Store(identity.Expires.UnixMilli())
 	}
@@ -327,8 +324,7 @@ func (s *Session) finish() {
 	for _, fn := range callbacks {
 		fn()
 	}
-	s.turn.Unlock()
-	s.runTasks()
+	s.endTurn()
 	s.awaitWorker()
 	s.server.members.remove(s)
 	s.server.sessions.remove(s)

@@ -171,8 +171,7 @@ func (s *Session) serveStream(query streamQuery) {
 	s.turn.Lock()
 	joined := s.joinAll(query)
 	s.client.EndRequest()
-	s.turn.Unlock()
-	s.runTasks()
+	s.endTurn()
 	if joined {
 		s.awaitJoined()
 	}
@@ -419,8 +418,7 @@ func badStreamRequest(status int, code protocol.ErrorCode, message string) *refu
 // error status, so with handshake=close, clients that should retry get a short stream with the
 // reason instead.
 func (srv *Server) refuseStream(w http.ResponseWriter, r *http.Request, why *refusal) {
-	srv.opts.OnRefused(why.label)
-	srv.logRefused(r, transportEvents, why)
+	srv.noteRefused(r, transportEvents, why)
 	srv.allowOrigin(w, r)
 	if why.retryAfter > 0 && r.URL.Query().Get("handshake") == "close" {
 		refuseInStream(w, why)

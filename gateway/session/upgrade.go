@@ -37,8 +37,7 @@ func (srv *Server) newUpgrader() websocket.Upgrader {
 		Subprotocols:     []string{protocol.Version},
 		CheckOrigin:      func(*http.Request) bool { return true }, // identify checks it and says why it refuses
 		Error: func(w http.ResponseWriter, r *http.Request, status int, reason error) {
-			srv.opts.OnRefused("handshake")
-			srv.logRefused(r, transportWebSocket, &refusal{status: status, message: reason.Error(), label: "handshake"})
+			srv.noteRefused(r, transportWebSocket, &refusal{status: status, message: reason.Error(), label: "handshake"})
 			http.Error(w, reason.Error(), status)
 		},
 	}
@@ -54,8 +53,7 @@ func (srv *Server) serve(w http.ResponseWriter, r *http.Request, wire Wire) {
 		w.Header().Set("Upgrade", "websocket")
 		w.Header().Set("Connection", "Upgrade")
 		const message = "this endpoint accepts only WebSocket connections"
-		srv.opts.OnRefused("not_websocket")
-		srv.logRefused(r, transportWebSocket, &refusal{
+		srv.noteRefused(r, transportWebSocket, &refusal{
 			status: http.StatusUpgradeRequired, message: message, label: "not_websocket",
 		})
 		http.Error(w, message, http.StatusUpgradeRequired)
@@ -272,8 +270,7 @@ const (
 // refuse answers with an HTTP status. Browsers hide that from scripts, so clients can ask for a
 // close notice over a short-lived connection instead.
 func (srv *Server) refuse(w http.ResponseWriter, r *http.Request, why *refusal, wire Wire) {
-	srv.opts.OnRefused(why.label)
-	srv.logRefused(r, transportWebSocket, why)
+	srv.noteRefused(r, transportWebSocket, why)
 	_, wanted := wire.(Dialect)
 	wanted = wanted || r.URL.Query().Get("handshake") == "close"
 	if wanted && srv.closeNotices.Load() < maxCloseNotices && srv.closeNoticeRate.Allow() {
