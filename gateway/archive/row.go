@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"math"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgtype"
@@ -85,7 +86,7 @@ func (r *row) message() message.Message {
 		m.Key = extra.Text()
 		m.Except = message.Except{ConnID: extra.Text(), Session: extra.Text(), Member: extra.Text()}
 		if len(extra.Rest) > 0 {
-			m.Growth = &message.Growth{Lease: time.Duration(extra.Uvarint()) * time.Second}
+			m.Growth = &message.Growth{Lease: time.Duration(min(extra.Uvarint(), math.MaxInt32)) * time.Second}
 		}
 	}
 	switch {

@@ -25,6 +25,9 @@ func FuzzParseRequest(f *testing.F) {
 		`{"\u0074ype":"leave","payload":{"channel":"\ud800"}}`,
 		`{"type":"auth","payload":{"token":"t"}}`, `{"type":"unread","id":1,"payload":{"channels":["r"]}}`,
 		`{"type":"inbox","id":1,"payload":{"cursor":"eyJOYW1lIjoiciJ9"}}`,
+		`{"type":"inbox","id":1,"payload":{"channels":["r","s"]}}`, `{"type":"stop","id":1,"payload":{"channel":"r","mid":"m"}}`,
+		`{"type":"memberships","id":1,"payload":{"channel":"r","limit":5,"cursor":"eyJOYW1lIjoiciJ9"}}`,
+		`{"type":"publish","payload":{"channel":"r","type":"like","about":"m"}}`,
 		`[]`, `{}`, `{"":{}}`, "{\"type\":\"\xff\"}", `{"type":"ping","id":-0}`,
 	} {
 		f.Add([]byte(seed))
@@ -68,6 +71,9 @@ func checkRequest(t *testing.T, req protocol.Request) {
 	}
 	if req.Type == protocol.Publish && hub.CheckEventType(req.Event) != nil {
 		t.Fatalf("accepted event type %q", req.Event)
+	}
+	if req.Cursor != (protocol.Cursor{}) && hub.CheckName("cursor", req.Cursor.Name) != nil {
+		t.Fatalf("accepted cursor %+v", req.Cursor)
 	}
 	if req.Payload != nil && !json.Valid(req.Payload) {
 		t.Fatalf("payload is not JSON: %q", req.Payload)
