@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // BatchOptions configure a [Batcher] for questions of type Q and answers of type A.
@@ -18,6 +20,9 @@ type BatchOptions[Q, A any] struct {
 	// Bytes limits the sum of Size in a batch of several questions. Both are optional.
 	Bytes int
 	Size  func(Q) int
+	// Hold is how long a call counts as open at least, so that more questions share the next one. It
+	// does not delay the call's answers. Optional.
+	Hold time.Duration
 }
 
 // A Batcher lets concurrent questions share calls. A question waits only while all calls are open.
@@ -115,7 +120,17 @@ func (b *Batcher[Q, A]) start() {
 			return
 		}
 		b.open++
-		b.calls.Go(func() { b.call(questions, slots, deadline) })
+		b.calls.Go(func() {
+			begin := time.Now()
+			b.call(questions, slots, deadline)
+			if left := b.opts.Hold - time.Since(begin); left > 0 {
+				sleep.For(b.ctx, left)
+			}
+			b.mu.Lock()
+			defer b.mu.Unlock()
+			b.open--
+			b.start()
+		})
 	}
 }
 
@@ -162,6 +177,4 @@ func (b *Batcher[Q, A]) call(questions []Q, slots []slot[Q, A], deadline time.Ti
 			close(o.done)
 		}
 	}
-	b.open--
-	b.start()
 }

@@ -1,10 +1,13 @@
 package checks
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -81,6 +84,31 @@ func TestAStormArrivesInBatches(t *testing.T) {
 	})
 }
 
+func TestHeldCallsCollectQuestionsButDelayNoAnswer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var sizes []int
+		b := NewBatcher(t.Context(), BatchOptions[int, int]{
+			Open: 1, Items: 100, Hold: delay,
+			Call: func(_ context.Context, list []int) ([]int, error) {
+				sizes = append(sizes, len(list))
+				return list, nil
+			},
+		})
+		t.Cleanup(b.Wait)
+		begin := time.Now()
+		b.Do(t.Context(), []int{0})
+		require.Zero(t, time.Since(begin))
+		var all sync.WaitGroup
+		for i := range 5 {
+			time.Sleep(time.Millisecond)
+			all.Go(func() { b.Do(t.Context(), []int{i}) })
+		}
+		all.Wait()
+		require.Equal(t, delay, time.Since(begin))
+		require.Equal(t, []int{1, 5}, sizes)
+	})
+}
+
 func TestRequestsHaveAtMostOneMebibyte(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBackend(t)
@@ -154,6 +182,52 @@ func TestOnlyMostlyFailingChecksAreReported(t *testing.T) {
 		require.EqualError(t, err, "bad channel")
 		require.Equal(t, map[string]auth.Action{"good": auth.Join}, allowed)
 	})
+}
+
+// FuzzValidate compares with a plain reading of the JSON, which drops repeated keys.
+func FuzzValidate(f *testing.F) {
+	for _, seed := range []string{
+		`{"a":1,"b":{"a":[{"a":"a"},{"a":":"}]}}`, `{"a":1,"\u0061":2}`, `[{"a":{},"a":"\":"}]`, `["a","a"]`, `1e400`,
+		strings.Repeat("1", 100), "[-" + strings.Repeat("1", 100) + "]", `{"a"`,
+		strings.Repeat("[", 50) + strings.Repeat("]", 50), strings.Repeat(`{"":`, 50) + "[]" + strings.Repeat("}", 50),
+	} {
+		f.Add([]byte(seed))
+	}
+	quoted := regexp.MustCompile(`"(\\.|[^"\\])*"`)
+	f.Fuzz(func(t *testing.T, value []byte) {
+		err := Check{Payload: value}.Validate()
+		require.Equal(t, err, Check{Payload: []byte("1"), Data: value}.Validate())
+		if !json.Valid(value) { // the protocol has refused it
+			return
+		}
+		var plain any
+		d := json.NewDecoder(bytes.NewReader(value))
+		d.UseNumber()
+		require.NoError(t, d.Decode(&plain))
+		keys, levels, longest := measure(plain)
+		allKeys := bytes.Count(quoted.ReplaceAll(value, nil), []byte(":"))
+		require.Equal(t, keys == allKeys && levels <= 50 && longest <= 100, err == nil, "%v", err)
+	})
+}
+
+// measure returns the number of keys in decoded JSON, its levels, and the length of its longest number.
+func measure(value any) (keys, levels, longest int) {
+	var children []any
+	switch v := value.(type) {
+	case json.Number:
+		return 0, 0, len(v)
+	case []any:
+		children = v
+	case map[string]any:
+		keys, children = len(v), slices.Collect(maps.Values(v))
+	default:
+		return 0, 0, 0
+	}
+	for _, child := range children {
+		k, l, n := measure(child)
+		keys, levels, longest = keys+k, max(levels, l), max(longest, n)
+	}
+	return keys, levels + 1, longest
 }
 
 // FuzzAnswer compares with a plain reading of the JSON: no answer allows more than it says.

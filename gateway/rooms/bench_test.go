@@ -171,9 +171,9 @@ func BenchmarkRooms(b *testing.B) {
 			w := newWorld(b, rows)
 			b.Run("first page of 1000", func(b *testing.B) { w.firstPage(b, 1000) })
 			b.Run("first page of 5000", func(b *testing.B) { w.firstPage(b, 5000) })
-			b.Run("entries of 1 client", func(b *testing.B) { w.entries(b, 1) })
-			b.Run("entries of 10 clients", func(b *testing.B) { w.entries(b, 10) })
-			b.Run("entries of 100 clients", func(b *testing.B) { w.entries(b, 100) })
+			for _, rate := range []int{50, 300, 1000} {
+				b.Run(fmt.Sprint("entries/s=", rate), func(b *testing.B) { w.entries(b, rate) })
+			}
 			b.Run("notices", w.pass)
 			b.Run("update", w.update)
 			b.Run("removal", w.removal)
@@ -190,39 +190,32 @@ func (w *world) firstPage(b *testing.B, rooms int) {
 	})
 }
 
-// entries requests single entries of rooms whose messages are not in the gateway's memory. Each
-// client has one request open at a time.
-func (w *world) entries(b *testing.B, clients int) {
+// entries requests single entries of rooms whose messages are not in the gateway's memory, for a
+// second. The requests are evenly spaced, which is the worst case for sharing statements.
+func (w *world) entries(b *testing.B, rate int) {
 	b.Helper()
-	const requests = 400
-	var cpu, took time.Duration
+	conns := make([]conn, 50)
+	for i := range conns {
+		c, member := w.connect(b, rate/len(conns))
+		b.Cleanup(func() { w.leave(c, member) })
+		c.ask("inbox", `{"channels":["chat:0"]}`)
+		conns[i] = c
+	}
+	before, _ := w.cpu(b)
 	for b.Loop() {
-		rooms, conns := requests/clients, make(map[string]conn)
-		for range clients {
-			c, member := w.connect(b, rooms)
-			c.ask("inbox", `{"channels":["chat:0"]}`)
-			conns[member] = c
-		}
-		before, _ := w.cpu(b)
 		begin := time.Now()
-		for n := range rooms {
-			for _, c := range conns {
-				c.send("inbox", fmt.Sprintf(`{"channels":["chat:%d"]}`, n))
-			}
-			for _, c := range conns {
-				require.Contains(b, c.await("reply"), `"last"`)
-			}
+		for n := range rate {
+			time.Sleep(time.Until(begin.Add(time.Duration(n) * time.Second / time.Duration(rate))))
+			conns[n%len(conns)].send("inbox", fmt.Sprintf(`{"channels":["chat:%d"]}`, n/len(conns)))
 		}
-		took += time.Since(begin)
-		after, _ := w.cpu(b)
-		cpu += after - before
-		for member, c := range conns {
-			w.leave(c, member)
+		for n := range rate {
+			require.Contains(b, conns[n%len(conns)].await("reply"), `"last"`)
 		}
 	}
+	after, _ := w.cpu(b)
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(float64(b.N*requests)/cpu.Seconds(), "requests/database-core-s")
-	b.ReportMetric(float64(b.N*requests)/took.Seconds(), "requests/s")
+	b.ReportMetric(100*(after-before).Seconds()/float64(b.N), "database-core-%")
+	b.ReportMetric(float64(b.N*rate)/b.Elapsed().Seconds(), "requests/s")
 }
 
 // pass sends the notices for 30 s with 100 messages a second, each in another room.

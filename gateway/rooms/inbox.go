@@ -3,6 +3,7 @@ package rooms
 import (
 	"context"
 	"slices"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/archive"
@@ -16,6 +17,8 @@ const (
 	// Requests share statements, because planning one takes longer than finding an entry. maxRequests
 	// and maxWork limit a batch. Work is measured in channels to sort; an entry counts as entryWork.
 	maxRequests, maxWork, entryWork = 100, 1000, 5
+	// batchEvery is the least time between two batches.
+	batchEvery = 25 * time.Millisecond
 )
 
 // An InboxQuery selects the entries with some Channels, or else up to Limit entries after a cursor.
@@ -46,7 +49,7 @@ type response struct {
 // one connection, and an older list of a member's channels cannot replace a newer one.
 func (in *inboxes) newBatcher() *checks.Batcher[*request, response] {
 	return checks.NewBatcher(in.ctx, checks.BatchOptions[*request, response]{
-		Open: 1, Items: maxRequests, Bytes: maxWork, Size: func(r *request) int { return r.work },
+		Open: 1, Hold: batchEvery, Items: maxRequests, Bytes: maxWork, Size: func(r *request) int { return r.work },
 		Call: func(_ context.Context, list []*request) ([]response, error) {
 			// A canceled statement costs a connection, so requests that have waited get the full time.
 			ctx, cancel := context.WithTimeout(in.ctx, timeout)
