@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
+import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 import { PGlite } from "@electric-sql/pglite";
 
 /** How long a connection may keep the others waiting, in the middle of a transaction. */
@@ -17,6 +18,26 @@ const CANCEL_REQUEST = 80877102;
 /** Serves the database in a folder on a free local port, without a password. */
 export async function startDatabase(folder) {
   const unlock = lock(folder);
+  // PGlite crashes if it overflows the stack, and that of the main thread is too small for deep JSON.
+  const worker = new Worker(new URL(import.meta.url), {
+    workerData: folder, execArgv: [], resourceLimits: { stackSizeMb: 64 },
+  });
+  const [url] = await once(worker, "message");
+  return {
+    url,
+    async close() {
+      worker.postMessage("close");
+      await once(worker, "message");
+      await worker.terminate();
+      unlock();
+    },
+  };
+}
+
+if (!isMainThread) await run(workerData);
+
+/** Runs in the worker. It posts its URL, and answers a message once the database is closed. */
+async function run(folder) {
   const db = await PGlite.create(join(folder, "postgres"));
 
   let last = Promise.resolve();
@@ -61,15 +82,12 @@ export async function startDatabase(folder) {
     void serve(socket);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  return {
-    url: `postgres://postgres@127.0.0.1:${server.address().port}/postgres?sslmode=disable`,
-    async close() {
-      server.close().unref();
-      await turn();
-      await db.close();
-      unlock();
-    },
-  };
+  parentPort.postMessage(`postgres://postgres@127.0.0.1:${server.address().port}/postgres?sslmode=disable`);
+  await once(parentPort, "message");
+  server.close();
+  await turn();
+  await db.close();
+  parentPort.postMessage("closed");
 }
 
 /**

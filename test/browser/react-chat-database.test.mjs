@@ -54,6 +54,12 @@ test('a transaction that is idle for too long, and then abandoned, harms nobody'
   assert.equal((await count).rows[0].count, '0');
 });
 
+test('it reads the deepest JSON that fits into a message', async () => {
+  const json = `${'['.repeat(32_000)}"deep"${']'.repeat(32_000)}`;
+  const { rows } = await pool.query("SELECT to_tsvector('simple', $1::json) AS words", [json]);
+  assert.deepEqual(rows, [{ words: "'deep':1" }]);
+});
+
 test('a second process cannot open the folder', async () => {
   const second = serve();
   await until(() => second.output, (text) => text.includes(`already running as process ${server.process.pid}`), 'the refusal');
