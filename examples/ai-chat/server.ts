@@ -35,7 +35,7 @@ app.get("/api/token", async (req, res) => res.json(await signToken(env.SECRET, {
 const Ask = z.object({
   id: z.string().regex(/^\w{1,40}$/),
   messages: z.array(z.unknown()),
-  turn: z.object({ message: z.unknown(), after: z.string().nullable(), request: z.string() }),
+  turn: z.object({ message: z.unknown(), after: z.string().nullable(), request: z.string(), key: z.string() }),
 });
 
 app.post("/api/chat", async (req, res) => {
@@ -52,7 +52,8 @@ app.post("/api/chat", async (req, res) => {
   }
 
   // The channel has the user's id, so nobody can write into the chats of others.
-  const answer = await backend.open(`ai:${user}:${id}`, { type: "turn", from: user, payload: turn });
+  const channel = `ai:${user}:${id}`;
+  const answer = await backend.open(channel, { type: "turn", from: user, payload: turn }, { idempotencyKey: turn.key });
   const { stream } = streamText({
     model, messages, tools, stopWhen: isStepCount(5), abortSignal: answer.signal,
     toolApproval: { sendEmail: "user-approval" }, experimental_toolApprovalSecret: env.SECRET,

@@ -169,7 +169,7 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
       assert.match(events, /forbidden/);
     }
     assert.equal((await fetch(`${ORIGIN}/api/chat`, { method: 'POST' })).status, 401);
-    for (const data of [{}, { id: 'a:b' }, { id: 'a', messages: [1], turn: { message: 1, after: null, request: 'r' } }]) {
+    for (const data of [{}, { id: 'a:b' }, { id: 'a', messages: [1], turn: { message: 1, after: null, request: 'r', key: 'r' } }]) {
       assert.equal((await other.request.post(`${ORIGIN}/api/chat`, { data })).status(), 400);
     }
   });

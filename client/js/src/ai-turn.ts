@@ -12,6 +12,8 @@ export interface TurnRequest<M extends UIMessage = UIMessage> {
   readonly after: string | null;
   /** Tells the tab that has asked which turn is its own. */
   readonly request: string;
+  /** The idempotency key for opening it. Devices that continue the same answer at once have the same. */
+  readonly key: string;
 }
 
 const STATES: readonly unknown[] = ["open", "done", "failed", "stopped", "lost"] satisfies OpenState[];

@@ -13,6 +13,7 @@ import { conversation, Feed, isTurn, Turn, type TurnRequest } from "./ai-turn.js
 import type { Channel } from "./channel.js";
 import { Emitter } from "./emitter.js";
 import { MessageList } from "./messages.js";
+import { errorTextOf } from "./pack.js";
 import { randomId } from "./platform.js";
 
 export type { TurnRequest };
@@ -60,7 +61,7 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
   #stops = 0;
   #asked: Asked<M> | undefined;
   /** The request that the SDK is reading. */
-  #own: { request: string; feed: Feed; turn?: Turn<M> } | undefined;
+  #own: { request: string; key: string; feed: Feed; turn?: Turn<M> } | undefined;
   /** A request from before a reload, which the SDK is about to read again. */
   #adopted: string | undefined;
   /** The last request that the SDK has finished reading. */
@@ -196,6 +197,11 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
     return [...this.#turns.values()].find((turn) => turn?.payload.request === request);
   }
 
+  /** Whether a turn has a key. Another request with it is refused. */
+  #isTaken(key: string): boolean {
+    return [...this.#turns.values()].some((turn) => turn?.payload.key === key);
+  }
+
   /** Returns the SDK's state. Its changes of answers also go to their turns, so that they last. */
   #newState(): ChatState<M> {
     let [status, messages]: [ChatStatus, M[]] = ["ready", this.#options.messages ?? []];
@@ -228,7 +234,10 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
   /** Asks the backend to open a turn, and returns the stream of its answer. */
   #send(options: Parameters<ChatTransport<M>["sendMessages"]>[0]): ReadableStream<UIMessageChunk> {
     const isAdopted = this.#adopted !== undefined;
-    const own = (this.#own = { request: this.#adopted ?? randomId(), feed: new Feed() });
+    const [message, request] = [options.messages.at(-1)!, this.#adopted ?? randomId()];
+    // Devices that continue the same answer have the same key, so that only one of them opens a turn.
+    const key = message.role === "assistant" && this.#last ? `after-${[...this.#turns.keys()].at(-1)}` : request;
+    const own = (this.#own = { request, key, feed: new Feed() });
     this.#adopted = undefined;
     if (isAdopted) {
       this.#feedOwn();
@@ -238,7 +247,7 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
     // A question whose request has failed is only on this device.
     const known = new Set(this.#conversation().map(({ id }) => id));
     const after = options.messages.slice(0, -1).findLast(({ id }) => known.has(id))?.id ?? null;
-    const turn: TurnRequest<M> = { message: options.messages.at(-1)!, after, request: own.request };
+    const turn: TurnRequest<M> = { message, after, request, key };
     const ask = async () => {
       // Without a signal: an early stop needs the opening.
       const response = await (this.#options.transport ?? new DefaultChatTransport<M>())
@@ -251,7 +260,9 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
         if (waited > OPENING_MS) throw new Error(`no turn in ${this.#channel.name}: the backend must open one there`);
       }
     };
-    ask().catch((error: Error) => {
+    ask().catch(async (error: Error) => {
+      // The refusal can overtake the turn of another device.
+      if (key !== request && this.#own === own) await this.#change(1_000);
       if (!this.#find(own.request)) own.feed.close(error);
     });
     return own.feed.stream;
@@ -261,7 +272,7 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
   #feedOwn(): void {
     const own = this.#own;
     const turn = own && this.#find(own.request);
-    if (!own || (!turn && !own.turn)) return;
+    if (!own || (!turn && !own.turn && !this.#isTaken(own.key))) return;
     if (turn && !own.turn) turn.close();
     own.turn ??= turn;
     if (!turn || turn.payload.state === "stopped") void this.#sdk.stop();
@@ -298,8 +309,11 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
       this.#turns.set(mid, turn);
       // After a gap, ended turns are loaded again.
       if (known?.payload === payload || (payload.state !== "open" && known?.payload.state === payload.state)) continue;
-      if (payload.state === "lost" || payload.state === "failed") turn.error = new Error(FAILURES[payload.state]);
-      else if (turn.payload.state !== "open") turn.error = undefined; // Another end has won.
+      if (payload.state === "lost" || payload.state === "failed") {
+        turn.error = new Error(payload.items.map(errorTextOf).find(Boolean) ?? FAILURES[payload.state]);
+      } else if (turn.payload.state !== "open") {
+        turn.error = undefined; // Another end has won.
+      }
       turn.update(payload, payload.request !== this.#own?.request);
       this.#isStale = true;
     }

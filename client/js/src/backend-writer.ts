@@ -2,7 +2,7 @@
 
 import { BackendError, invalid, sleep } from "./backend-http.js";
 import type { Appended, Piece, State } from "./backend-types.js";
-import { packer } from "./pack.js";
+import { errorTextOf, packer } from "./pack.js";
 import { now } from "./platform.js";
 
 const INTERVAL_MS = 50;
@@ -28,6 +28,7 @@ export class Writer {
   /** The first half of an emoji waits for the second, because gateways replace lone surrogates. */
   #half = "";
   #end: Piece["end"];
+  #hasErrorChunk = false;
   #error: BackendError | undefined;
   #wake = (): void => {};
   readonly #finished: Promise<State>;
@@ -43,6 +44,7 @@ export class Writer {
   add(chunk: unknown): boolean {
     if (this.#end || this.signal.aborted) return false;
     if (ArrayBuffer.isView(chunk)) throw invalid("a chunk must be JSON, not bytes: decode them first");
+    this.#hasErrorChunk ||= errorTextOf(chunk) !== undefined;
     for (const item of this.#pack(chunk)) {
       if (typeof item === "string") {
         const text = this.#half + item;
@@ -59,9 +61,10 @@ export class Writer {
 
   /**
    * Sends the remaining items and ends the message. Returns its final state, which is "stopped" if
-   * somebody was faster. Rejects if the message could not be written.
+   * somebody was faster. Rejects if the message could not be written. The default state is "done", or
+   * "failed" after an `error` chunk of the AI SDK.
    */
-  end(state: NonNullable<Piece["end"]> = "done"): Promise<State> {
+  end(state: NonNullable<Piece["end"]> = this.#hasErrorChunk ? "failed" : "done"): Promise<State> {
     this.#flush();
     this.#end ??= state;
     this.#wake();

@@ -14,6 +14,12 @@ function split(chunk: unknown): { text: string; field: string; head: object } | 
   return undefined;
 }
 
+/** Returns the text of a chunk with which the AI SDK reports an error, instead of throwing it. */
+export function errorTextOf(chunk: unknown): string | undefined {
+  const { type, errorText } = (chunk ?? {}) as Record<string, unknown>;
+  return type === "error" && typeof errorText === "string" ? errorText : undefined;
+}
+
 /** Returns a function that turns each chunk of one message, in order, into its items. */
 export function packer(): (chunk: unknown) => unknown[] {
   let current: string | undefined;

@@ -38,7 +38,7 @@ describe("an AI chat", { skip }, () => {
    * While `held`, it pauses after the second word.
    */
   function app() {
-    const it = { name: `ai:${++chats}`, calls: 0, aborts: 0, deletions: 0, held: false };
+    const it = { name: `ai:${++chats}`, requests: 0, calls: 0, aborts: 0, deletions: 0, held: false };
     const model = it.model = new MockLanguageModelV4({
       doStream: async ({ prompt, abortSignal }) => {
         it.calls += 1;
@@ -51,6 +51,7 @@ describe("an AI chat", { skip }, () => {
           for (const [i, delta] of WORDS.split(/(?= )/).entries()) {
             if (i === 2) await until(() => !it.held || abortSignal.aborted, "the model to go on");
             if (content[0].text === "break") throw new Error("no credit");
+            if (content[0].text === "report" && i === 2) yield { type: "error", error: new Error("overloaded") };
             yield { type: "text-delta", id: "t", delta };
           }
           yield { type: "text-end", id: "t" };
@@ -65,14 +66,17 @@ describe("an AI chat", { skip }, () => {
     it.route = async (_, { body }) => {
       const { messages, turn } = JSON.parse(body);
       it.prompt = messages;
+      it.requests += 1;
       await until(() => !it.slow, "the route to go on");
       if (it.down) return new Response("route is down", { status: 500 });
-      const answer = await backend.open(it.name, { type: "turn", payload: turn, leaseSeconds: it.lease });
+      const opening = { type: "turn", payload: turn, leaseSeconds: it.lease };
+      const answer = await backend.open(it.name, opening, { idempotencyKey: turn.key }).catch((error) => error);
+      if (answer instanceof Error) return new Response(answer.message, { status: 500 });
       const { stream } = ai.streamText({
         model, tools, toolApproval: { remove: "user-approval" }, abortSignal: answer.signal, onError: () => {},
         messages: await ai.convertToModelMessages(messages),
       });
-      const piped = answer.pipe(ai.toUIMessageStream({ stream })).catch(() => {});
+      const piped = answer.pipe(ai.toUIMessageStream({ stream, onError: ({ message }) => message })).catch(() => {});
       ends.push(() => {
         it.held = false;
         return piped;
@@ -225,6 +229,43 @@ describe("an AI chat", { skip }, () => {
     await other.chat.addToolApprovalResponse({ id: approval.id, approved: true });
     for (const page of [asker, other, tab(it)]) await page.shows(`remove | <output-available>${WORDS}${answered} | ready`);
     assert.deepEqual([it.deletions, it.calls], [1, 2]);
+  });
+
+  test("starts one turn if two devices approve at once", async () => {
+    const it = app();
+    const errors = [];
+    const options = {
+      sendAutomaticallyWhen: ai.lastAssistantMessageIsCompleteWithApprovalResponses, onError: (error) => errors.push(error),
+    };
+    const pages = [tab(it, options), tab(it, options)];
+    await pages[0].chat.sendMessage({ text: "remove" });
+    for (const page of pages) await page.shows(`remove | <approval-requested>${answered} | ready`);
+    const { approval } = pages[0].chat.messages[1].parts.find((part) => part.approval);
+    it.slow = true;
+    for (const { chat } of pages) await chat.addToolApprovalResponse({ id: approval.id, approved: true });
+    await until(() => it.requests === 3, "both requests");
+    it.slow = false;
+    const shown = `remove | <output-available>${WORDS}${answered}`;
+    for (const page of [...pages, tab(it)]) await page.shows(`${shown} | ready`);
+    assert.deepEqual([it.deletions, it.calls, it.requests, errors], [1, 2, 3, []]);
+    for (const { chat } of pages) await chat.sendMessage({ text: "hi" });
+    await until(() => it.calls === 4, "both devices to go on");
+  });
+
+  test("ends as failed after an error chunk, and shows its text", async () => {
+    const it = Object.assign(app(), { held: true });
+    const errors = [];
+    const [other, asker] = [tab(it), tab(it, { onError: ({ message }) => errors.push(message) })];
+    void asker.chat.sendMessage({ text: "report" });
+    await other.shows("report | one two (open) | streaming");
+    it.held = false;
+    for (const page of [asker, other, tab(it)]) {
+      await page.shows(`report | ${WORDS} (failed) | error`);
+      assert.equal(page.chat.error.message, "overloaded");
+    }
+    assert.deepEqual(errors, ["overloaded"]);
+    await other.chat.sendMessage({ text: "hi" });
+    for (const page of [asker, other]) await page.shows(`report | ${WORDS} (failed) | hi | ${answered} | ready`);
   });
 
   test("shows failures, and goes on after them", async () => {

@@ -118,6 +118,10 @@ def test_an_exception_or_too_much_text_ends_the_message_as_failed(backend):
         backend.open("broken", "turn").pipe(["So", b"bytes"])
     assert stored(backend, "broken") == {"state": "failed", "items": ["So"]}
 
+    chunks = ["So", {"type": "error", "errorText": "no credit"}, {"type": "finish"}]
+    assert backend.open("reported", "turn").pipe(chunks) == "failed"
+    assert stored(backend, "reported") == {"state": "failed", "items": chunks}
+
     with pytest.raises(BackendError) as caught:
         backend.open("endless", "turn").pipe(itertools.repeat("x" * 10_000))
     assert (caught.value.code, stored(backend, "endless")["state"]) == ("too_large", "failed")

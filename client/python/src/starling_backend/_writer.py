@@ -40,6 +40,7 @@ class Sender:
         self._size = 0
         self._head: bytes | None = None
         self._end: End | None = None
+        self._default_end: End = "done"
         self._error: BackendError | None = None
         threading.Thread(target=self._run, name="starling-writer", daemon=True).start()
 
@@ -59,11 +60,13 @@ class Sender:
                 self._fail(error, len(self._items))
                 raise error
             self._items += items
+            if isinstance(chunk, dict) and chunk.get("type") == "error" and isinstance(chunk.get("errorText"), str):
+                self._default_end = "failed"
             self._changed.notify()
 
-    def end(self, state: End) -> Future[State]:
+    def end(self, state: End | None) -> Future[State]:
         with self._changed:
-            self._end = self._end or state
+            self._end = self._end or state or self._default_end
             self._changed.notify()
         return self.finished
 
@@ -164,9 +167,9 @@ class _Base:
 
 
 class Writer(_Base):
-    """An open message. Its with statement ends it as done, or as failed after an exception."""
+    """An open message. It ends as done, or as failed after an exception or an error chunk of the AI SDK."""
 
-    def end(self, state: End = "done") -> State:
+    def end(self, state: End | None = None) -> State:
         """Sends the remaining items, and returns the final state: "stopped" if somebody was faster."""
         return self._sender.end(state).result()
 
@@ -195,7 +198,7 @@ class AsyncWriter(_Base):
     _scope: asyncio.Timeout | None = None
     _ending = False
 
-    async def end(self, state: End = "done") -> State:
+    async def end(self, state: End | None = None) -> State:
         """Sends the remaining items, and returns the final state: "stopped" if somebody was faster."""
         self._ending = True
         return await asyncio.wrap_future(self._sender.end(state))
