@@ -92,6 +92,7 @@ func TestInboxLists(t *testing.T) {
 	r.gws[0].retried("DELETE", "/v1/members/ann/messages", "").ok(new(any))
 	require.Equal(t, []string{"chat:1 0"}, ann.inbox(`{"channels":["chat:1"]}`).lines(), "erased text is gone")
 
+	ann = r.connect(0, "ann") // without the erasure's event
 	r.post("chat:4", "ben", strings.Repeat("a", 20_000))
 	r.post("chat:5", "ben", strings.Repeat("b", 20_000))
 	large := ann.inbox(`{}`)
