@@ -354,6 +354,12 @@ func TestRecheckDiscardsPendingAnswers(t *testing.T) {
 	require.Equal(t, "auth", ann.expect("error").get(t, "request"))
 	ann.expectError(protocol.CodeNotJoined)
 
+	j.grant("ann", "doc:chat", "join publish")
+	mid := ann.enter("doc:chat").post("doc:chat", "1")
+	revoke("doc:chat", j.hold("message", func() { ann.request("edit", `"channel":"doc:chat","mid":%q,"payload":2`, mid) }))
+	require.Equal(t, "auth", ann.expect("error").get(t, "request"))
+	require.Equal(t, "edit", ann.expect("error").get(t, "request"))
+
 	j.grant("ann", "doc:1", "join presence")
 	opened := make(chan *eventStream, 1)
 	revoke("doc:1", j.hold("access", func() {

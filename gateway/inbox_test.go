@@ -228,3 +228,52 @@ func TestErasedReadPositionsReachTheInbox(t *testing.T) {
 	eventually(t, func() bool { return string(ann.await(protocol.TypeInbox).Payload) == "{}" }, "an event for all entries")
 	require.Equal(t, []string{`chat:1 1 ben "hi"`}, ann.inbox(`{}`).lines())
 }
+
+// An event has no channels if there are too many, or if the gateway has missed a change.
+func TestInboxIsToldToReload(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the gateway's regular check")
+	}
+	t.Parallel()
+	r := startRooms(t, 1)
+	ann, last := r.connect(0, "ann"), int64(0)
+	ann.inbox(`{}`)
+	await := func(payload string) {
+		t.Helper()
+		eventually(t, func() bool {
+			f := ann.await(protocol.TypeInbox)
+			require.GreaterOrEqual(t, f.TS-last, int64(990), "at most one event a second")
+			last = f.TS
+			return string(f.Payload) == payload
+		}, payload)
+	}
+	r.db.SQL("SELECT starling.add_member('chat:' || n, 'ann') FROM generate_series(1, 101) n")
+	await("{}")
+	r.awaitChanges()
+	r.db.SQL(`BEGIN; SELECT starling.add_member('chat:new', 'ann'); DELETE FROM starling.membership_changes;
+		UPDATE starling.membership_progress SET changes = 42; COMMIT`)
+	await("{}")
+	r.post("chat:new", "ben", "hi")
+	await(`{"channels":["chat:new"]}`)
+}
+
+func TestListsAreRefusedOverALimit(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, set("capacity.presenceEntries=100", "capacity.channelsPerConnection=5",
+		"rateLimits.perConnection.joinsPerSecond=1"))
+	r.db.SQL(`INSERT INTO starling.memberships
+		SELECT 'chat:' || n, m FROM generate_series(1, 300) n, unnest('{ann,ben}'::text[]) m`)
+	for _, request := range []string{"inbox", "memberships"} {
+		ann := r.connect(0, "ann")
+		eventually(t, func() bool {
+			f := ann.ask(request, `{"channel":"chat:1","limit":1}`)
+			return f.Type == "error" && f.get(t, "code") == "rate_limited"
+		}, request+" counts as a join")
+	}
+	ben := r.connect(0, "ben")
+	eventually(t, func() bool {
+		f := ben.request("inbox", "").reply()
+		require.Equal(t, "error", f.Type)
+		return strings.Contains(string(f.Payload), "cannot watch more inboxes")
+	}, "the limit of watched channels")
+}

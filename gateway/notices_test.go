@@ -86,6 +86,42 @@ func TestNoticesNameWhoHasNotRead(t *testing.T) {
 	r.gws[0].metric(fmt.Sprintf(`starling_webhook_events_total{result="dropped",webhook=%q} 204`, name))
 }
 
+// Notices begin when they are enabled, also for the second time. A repeated pass has the same IDs.
+func TestNoticesReportNothingOlder(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for a pass")
+	}
+	t.Parallel()
+	e := newEndpoint(t)
+	r := startRooms(t, 1)
+	r.add("chat:1", "ann")
+	r.add("chat:2", "ann", "cid")
+	r.post("chat:1", "ben", "old")
+	r.gws[0].Stop()
+	const rewind = `INSERT INTO starling.membership_progress (notices) VALUES (%s)
+		ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`
+	r.db.SQL(fmt.Sprintf(rewind, "now() - interval '1 min'"))
+	r.start(1)
+	eventually(t, func() bool { return r.db.SQL("SELECT count(notices) FROM starling.membership_progress")[0] == "0" },
+		"the earlier progress is forgotten")
+	r.gws[0].Stop()
+
+	without := r.edit
+	r.edit = func(c *gateway.Config, o *gateway.Options) { without(c, o); e.notify(c, o) }
+	r.start(1)
+	r.post("chat:2", "ben", "new")
+	r.awaitNoticed()
+	r.gws[0].Stop()
+	e.expect("messages_unread chat:2 ann", "messages_unread chat:2 cid")
+	first := e.take()
+	require.NotEqual(t, first[0].ID, first[1].ID)
+
+	r.db.SQL(fmt.Sprintf(rewind, "(SELECT at - interval '1 ms' FROM starling.messages WHERE channel = 'chat:2')"))
+	r.start(1)
+	r.awaitNoticed()
+	require.Equal(t, first, e.take())
+}
+
 // A burst causes at most two notices for each member, also if all gateways restart, and none for a
 // member who has read it. Presence does not count.
 func TestNoticesOfABurst(t *testing.T) {

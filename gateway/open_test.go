@@ -206,6 +206,22 @@ func TestPagesOfOpenMessagesFitTheSendQueue(t *testing.T) {
 }
 
 // Writers send 20 appends a second each.
+// A retry gets the same message, and another opening with its key is refused, at any gateway.
+func TestAKeyOpensOneMessage(t *testing.T) {
+	t.Parallel()
+	gws := serveCluster(t, 2, set(`history.rules=[{channels: ["ai"]}]`))
+	open := func(s *server, request int) answer {
+		body := fmt.Sprintf(`{"type":"turn","payload":{"request":%d}}`, request)
+		return s.api("POST", "/v1/channels/ai/open", body, "Idempotency-Key", "k")
+	}
+	var first, again httpapi.Published
+	open(gws[0], 1).ok(&first)
+	open(gws[1], 2).problem(http.StatusUnprocessableEntity, "idempotency_key_reused")
+	open(gws[1], 1).ok(&again)
+	require.Equal(t, first.MID, again.MID)
+	require.Len(t, gws[1].history("ai", "").Messages, 1)
+}
+
 func TestAppendsDontCountForTheKey(t *testing.T) {
 	t.Parallel()
 	s := serveCluster(t, 1, set(`history.rules=[{channels: ["ai"]}]`, "rateLimits.perAPIKey.requestsPerSecond=1"))[0]

@@ -310,3 +310,41 @@ func TestSeenBy(t *testing.T) {
 		return err == nil && slices.Equal(list, []client.Membership{want})
 	}, "the Go client's list")
 }
+
+func TestReadsAreOnlySharedAmongAHundredPresentMembers(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, set(`auth.rules=[{channels: ["chat:*"], allow: [join, presence, history]}]`))
+	ann, ben := r.connect(0, "ann"), r.connect(0, "ben")
+	ann.ask("join", `{"channel":"chat:1"}`)
+	var last *peer
+	for i := range 100 {
+		last = r.connect(0, fmt.Sprint("guest", i))
+		result[any](t, last.ask("join", `{"channel":"chat:1","presence":"count"}`))
+	}
+	result[any](t, ben.ask("read", `{"channel":"chat:1","mid":%q}`, r.post("chat:1", "ann", "one")))
+	last.ask("leave", `{"channel":"chat:1"}`)
+	eventually(t, func() bool { return r.gws[0].Hub().MemberCount("chat:1") == 100 }, "the leave")
+	mid := r.post("chat:1", "ann", "two")
+	result[any](t, ben.ask("read", `{"channel":"chat:1","mid":%q}`, mid))
+	require.Equal(t, mid, ann.await(protocol.TypeSeen).get(t, "read"))
+}
+
+// Event streams need a membership, too. If a gateway hears of a removal but cannot read the table,
+// it closes the member's connections.
+func TestRemovalsReachStreamsAndNeedNoTable(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1)
+	r.add("chat:1", "ann", "ben")
+	r.awaitChanges()
+	token := bearer(r.sign(jwt.MapClaims{"sub": "ann"}))
+	r.gws[0].events("channel=chat:2", token).problem(http.StatusForbidden, protocol.CodeForbidden)
+	stream := r.gws[0].follow("channel=chat:1&presence=none", token)
+	stream.expect(protocol.StreamJoined)
+	r.remove("chat:1", "ann")
+	require.Equal(t, "forbidden", stream.expect("error").get(t, "code"))
+
+	ben := r.connect(0, "ben")
+	result[any](t, ben.ask("join", `{"channel":"chat:1","presence":"none"}`))
+	r.db.SQL("BEGIN; SELECT starling.remove_member('chat:1', 'ben'); ALTER TABLE starling.memberships RENAME TO gone; COMMIT")
+	ben.expectClose(protocol.CloseAtCapacity)
+}
