@@ -154,8 +154,12 @@ func TestWriterLearnsWhyItsMessageEnds(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, client.MessageStopped, state)
 
+	opts.IdempotencyKey = "k"
 	large, err := client.Open(within(t), "ai", opts)
 	require.NoError(t, err)
+	opts.Payload = map[string]int{"request": 2}
+	_, err = client.Open(within(t), "ai", opts)
+	require.ErrorContains(t, err, "differs from an earlier request")
 	require.NoError(t, large.Add(strings.Repeat("x", 100_000)))
 	state, err = large.End(client.MessageDone)
 	require.ErrorContains(t, err, "messageBytes")

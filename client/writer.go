@@ -29,6 +29,8 @@ type OpenOptions struct {
 	// Lease is how long the message stays open if this program is killed: 5 s to 10 minutes. Requests
 	// are retried for as long. Default: 15 s.
 	Lease time.Duration
+	// IdempotencyKey makes gateways refuse other openings with this key for two minutes. Optional.
+	IdempotencyKey string
 	// HTTPClient sends the requests. Default: [http.DefaultClient].
 	HTTPClient *http.Client
 }
@@ -78,7 +80,7 @@ func Open(ctx context.Context, channel string, opts OpenOptions) (*Writer, error
 		Payload      any    `json:"payload,omitempty"`
 		LeaseSeconds int    `json:"leaseSeconds"`
 	}{opts.Type, opts.From, opts.Payload, int(opts.Lease / time.Second)}
-	opened, err := w.post(ctx, path+"/open", rand.Text(), request)
+	opened, err := w.post(ctx, path+"/open", cmp.Or(opts.IdempotencyKey, rand.Text()), request)
 	if err != nil {
 		return nil, fmt.Errorf("opening a message in %q: %w", channel, err)
 	}
