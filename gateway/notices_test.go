@@ -2,9 +2,12 @@ package gateway_test
 
 import (
 	"fmt"
+	"io"
 	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -120,6 +123,32 @@ func TestNoticesReportNothingOlder(t *testing.T) {
 	r.start(1)
 	r.awaitNoticed()
 	require.Equal(t, first, e.take())
+}
+
+func TestNoticesDoNotWaitForOtherEvents(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for a pass")
+	}
+	t.Parallel()
+	var refused, noticed atomic.Bool
+	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), "channel_occupied") {
+			refused.Store(true)
+			w.WriteHeader(http.StatusInternalServerError)
+		} else if strings.Contains(string(body), "messages_unread") {
+			noticed.Store(true)
+		}
+	}))
+	t.Cleanup(endpoint.Close)
+	r := startRooms(t, 1, func(c *gateway.Config, _ *gateway.Options) {
+		configure(c, fmt.Sprintf("webhooks=[{url: %q, secretRef: %s, allowPrivateNetworks: true, "+
+			"events: [channel_occupied, messages_unread], unreadAfter: 5s}]", endpoint.URL, secretWith(t, c, webhookSecret)))
+	})
+	r.add("chat:1", "ann")
+	r.connect(0, "ann").ask("join", `{"channel":"chat:1"}`)
+	eventually(t, refused.Load, "the queue is stuck")
+	r.post("chat:1", "ben", "hi")
+	eventually(t, noticed.Load, "the notice")
 }
 
 // A burst causes at most two notices for each member, also if all gateways restart, and none for a

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -204,6 +206,37 @@ func TestMembershipsDuringFaults(t *testing.T) {
 	r.db.Start()
 	r.remove("chat:1", "ben")
 	ben.awaitRemoval("chat:1")
+}
+
+func TestAGatewayWithoutTheDatabaseLearnsOfMissedRemovalsFromItsPeers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the gateways' regular checks")
+	}
+	t.Parallel()
+	r := startRooms(t, 1)
+	r.add("chat:1", "ann")
+	r.awaitChanges()
+	r.gws[0].Stop()
+	var files []string
+	shared := r.edit
+	r.edit = func(c *gateway.Config, o *gateway.Options) {
+		shared(c, o)
+		file := filepath.Join(t.TempDir(), "uri")
+		require.NoError(t, os.WriteFile(file, []byte(r.db.URL()), 0o600))
+		configure(c, "storage.postgres.urlSecretRef="+secret(c, file))
+		files = append(files, file)
+	}
+	r.start(2)
+	ann := r.connect(1, "ann")
+	result[any](t, ann.ask("join", `{"channel":"chat:1","presence":"none"}`))
+
+	require.NoError(t, os.WriteFile(files[1], []byte(strings.Replace(r.db.URL(), "/postgres?", "/missing?", 1)), 0o600))
+	eventually(t, func() bool {
+		return r.gws[1].api("GET", "/v1/channels/chat:1/memberships", "").Status == http.StatusServiceUnavailable
+	}, "the gateway has lost the database")
+	r.db.SQL(`BEGIN; SELECT starling.remove_member('chat:1', 'ann'); DELETE FROM starling.membership_changes;
+		UPDATE starling.membership_progress SET changes = 42; COMMIT`)
+	ann.expectClose(protocol.CloseAtCapacity)
 }
 
 func TestMembershipsOverHTTP(t *testing.T) {

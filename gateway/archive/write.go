@@ -231,6 +231,6 @@ func shallowJSON(b []byte) []byte {
 			levels--
 		}
 	}
-	text, _ := json.Marshal(string(b)) // never fails
+	text, _ := json.Marshal(string(b)) //nolint:errchkjson // cannot fail for a string
 	return text
 }
