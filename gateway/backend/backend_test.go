@@ -192,6 +192,10 @@ func TestPayloadsCountForThePace(t *testing.T) {
 		"edit": func(ctx context.Context, b *Backend, payload json.RawMessage) {
 			_, _ = b.Edit(ctx, shop, "r", "m", payload)
 		},
+		"append": func(ctx context.Context, b *Backend, payload json.RawMessage) {
+			item := json.RawMessage(strings.Replace(string(payload), "x", "", 1)) // its comma counts, too
+			_, _ = b.Append(ctx, shop, &history.Addition{Channel: "r", MID: "m", Items: []json.RawMessage{item}}, nil)
+		},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			b, begin := newBackend(t, nil), time.Now()
