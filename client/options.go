@@ -113,9 +113,7 @@ func (o Options) complete() (Options, error) {
 	if o.DialContext == nil {
 		o.DialContext = new(net.Dialer).DialContext
 	}
-	if o.Logger == nil {
-		o.Logger = slog.New(slog.DiscardHandler)
-	}
+	o.Logger = cmp.Or(o.Logger, slog.New(slog.DiscardHandler))
 	o.DialTimeout = cmp.Or(o.DialTimeout, defaultDialTimeout)
 	o.HandshakeTimeout = cmp.Or(o.HandshakeTimeout, defaultHandshakeTimeout)
 	o.Backoff.First = cmp.Or(o.Backoff.First, defaultBackoffFirst)

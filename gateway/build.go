@@ -103,10 +103,7 @@ const renewalBytes = 16 << 20
 
 // assemble creates everything that does not depend on the cluster.
 func assemble(cfg Config, opts Options) (*builder, error) {
-	logger := opts.Logger
-	if logger == nil {
-		logger = slog.New(slog.DiscardHandler)
-	}
+	logger := cmp.Or(opts.Logger, slog.New(slog.DiscardHandler))
 	node, recent := nodeName(cfg), new(telemetry.RecentLogs)
 	logger = slog.New(recent.Handler(logger.With("gateway", node).Handler()))
 	access, err := openCredentials(cfg, logger)
@@ -125,8 +122,8 @@ func assemble(cfg Config, opts Options) (*builder, error) {
 		return nil, fmt.Errorf("start writers: %w", err)
 	}
 	g := &Gateway{
-		givenUp: make(chan struct{}),
-		cfg:     cfg, node: node, boot: opts.Boot, started: time.Now(), recent: recent, registry: opts.Registry,
+		cfg: cfg, node: node, boot: cmp.Or(opts.Boot, randomBoot()), started: time.Now(), givenUp: make(chan struct{}),
+		logger: logger, recent: recent, registry: cmp.Or(opts.Registry, prometheus.NewRegistry()),
 		pool: pool, apiKeys: access.apiKeys, tokens: access.watch, meshKeys: opts.Keys,
 		slots: limits.NewSlots(limits.SlotOptions{
 			Connections: *cfg.Capacity.Connections, PerAddress: orZero(cfg.Capacity.ConnectionsPerAddress),
@@ -142,15 +139,12 @@ func assemble(cfg Config, opts Options) (*builder, error) {
 		answers: make(map[string]mesh.AnswerFunc), watched: new(overview.Recent),
 	}
 	b.renewals = marks.New(renewalBytes, func(m marks.Mark[marks.Renewal]) { b.sessions.Renew(m.Name, int64(m.Value)) })
-	if b.boot == 0 {
-		b.boot = randomBoot()
-	}
-	if b.registry == nil {
-		b.registry = prometheus.NewRegistry()
-	}
 	b.ids.init(b.boot)
 	b.metrics = newMetrics(b.registry, cfg.Settings)
-	b.newLoggers(logger.Handler())
+	b.logSampler = telemetry.NewLogSampler(logger.Handler(), telemetry.LogSamplerOptions{
+		PerSecond: *cfg.Observability.LogLinesPerSecond, OnSuppressed: b.metrics.logLeftOut.Inc,
+	})
+	b.clientLog = slog.New(b.logSampler.Handler())
 	if b.tracer, err = b.openTracer(); err != nil {
 		b.pool.Close()
 		return nil, err
@@ -176,7 +170,7 @@ func (b *builder) connect(opts Options) error {
 	}
 	b.history = b.newHistory()
 	if opts.NewCluster != nil {
-		cluster, err := opts.NewCluster(b.clusterHost(opts))
+		cluster, err := opts.NewCluster(b.clusterHost())
 		if err != nil {
 			return fmt.Errorf("create mesh: %w", err)
 		}
@@ -193,10 +187,7 @@ func (b *builder) connect(opts Options) error {
 		MaxChannels: *c.Channels, MaxChannelsPerMember: memberShare(*c.Channels), MaxPresenceEntries: *c.PresenceEntries,
 		MaxClusterChannels: clusterShares * *c.Channels, MaxClusterEntries: clusterShares * *c.PresenceEntries,
 		MaxClusterData: dataPerEntry * clusterShares * *c.PresenceEntries,
-		SnapshotLimit:  *c.SnapshotMembers, Logger: b.logger,
-	}
-	if b.cluster != nil {
-		hubOptions.Replicator = b.cluster
+		SnapshotLimit:  *c.SnapshotMembers, Replicator: b.cluster, Logger: b.logger,
 	}
 	if b.history != nil {
 		hubOptions.History = b.history
@@ -225,12 +216,12 @@ func (b *builder) connect(opts Options) error {
 	b.pusher = b.newPusher(watchlists)
 	b.admin = b.newAdmin()
 	b.outbox = b.newOutbox()
-	if b.cluster == nil && b.history != nil {
-		b.history.Begin()
-		b.tasks.start(func() { b.history.Run(b.ctx) })
-		b.history.AwaitReady(b.ctx)
-	}
 	if b.cluster == nil {
+		if b.history != nil {
+			b.history.Begin()
+			b.tasks.start(func() { b.history.Run(b.ctx) })
+			b.history.AwaitReady(b.ctx)
+		}
 		b.ready.reached.Store(true)
 		b.tasks.start(b.runWebhooks)
 		b.tasks.start(b.runOutbox)
@@ -308,7 +299,7 @@ func (b *builder) newActions() *actions.Actions {
 	opts := actions.Options{
 		Hub: b.hub, Output: b.pool, Keys: b.keys, NextID: b.ids.next, Clock: b.clock, OnLimit: b.metrics.hit,
 		Registerer: b.registry, History: b.history, Checks: b.checks, Sources: b.grantSources(),
-		Members: b.rates.members, Channels: b.rates.channels,
+		Peers: b.cluster, Members: b.rates.members, Channels: b.rates.channels,
 		OnPublished: func(mid string, m actions.Message) {
 			watched.Add(m.Channel, mid, m.Type, m.Scope.From, m.Payload)
 		},
@@ -324,9 +315,6 @@ func (b *builder) newActions() *actions.Actions {
 	}
 	if b.webhooks != nil {
 		opts.OnClientMessage = b.reportMessage
-	}
-	if b.cluster != nil {
-		opts.Peers = b.cluster
 	}
 	return actions.New(b.ctx, opts)
 }
@@ -354,15 +342,11 @@ func (b *builder) newSessions() *session.Server {
 }
 
 func (b *builder) newBackend() *backend.Backend {
-	opts := backend.Options{
+	return backend.New(backend.Options{
 		Node: b.node, Hub: b.hub, Actions: b.actions, Sessions: b.sessions, Pool: b.pool, Keys: b.keys, Rooms: b.rooms,
-		Answers: b.answers, Renewals: b.renewals, HasApps: len(b.access.apps) > 0,
+		Cluster: b.cluster, Answers: b.answers, Renewals: b.renewals, HasApps: len(b.access.apps) > 0,
 		NextID: b.ids.next, Clock: b.clock, Logger: b.clientLog, Tracer: b.tracer,
-	}
-	if b.cluster != nil {
-		opts.Cluster = b.cluster
-	}
-	return backend.New(opts)
+	})
 }
 
 func (b *builder) newAPI() *httpapi.API {
@@ -405,9 +389,9 @@ func (b *builder) newAdmin() *admin.Admin {
 	})
 }
 
-func (b *builder) clusterHost(opts Options) ClusterHost {
+func (b *builder) clusterHost() ClusterHost {
 	return ClusterHost{
-		Config: b.cfg, Boot: b.boot, NodeName: b.node, Keys: opts.Keys, Logger: b.clientLog, Registry: b.registry,
+		Config: b.cfg, Boot: b.boot, NodeName: b.node, Keys: b.meshKeys, Logger: b.clientLog, Registry: b.registry,
 		Tracer:    b.tracer,
 		AwaitRoom: func(ctx context.Context) { b.actions.AwaitOutput(ctx) }, Load: b.load,
 		Remember: b.keys.Remember, Lagging: b.pool.Lagging, Answers: b.answers,

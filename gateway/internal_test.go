@@ -175,7 +175,7 @@ func TestAcceptQueueFitsTheHandshakeTimeout(t *testing.T) {
 	for range 10 {
 		g.queue.Arrive(now)
 	}
-	require.Equal(t, 3, g.read().waiting)
+	require.Equal(t, 3, g.queue.Waiting())
 }
 
 func TestConnectionsAreLimitedToOpenFiles(t *testing.T) {

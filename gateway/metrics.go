@@ -59,30 +59,31 @@ func (m *metrics) refuse(reason string) { m.refused.WithLabelValues(reason).Inc(
 
 // scrape reads all gauges at once, so that they are consistent.
 func (g *Gateway) scrape(s meter.Scrape) {
-	r := g.read()
-	s.Gauge("starling_connections", "Client connections that count towards spec.capacity.connections.",
-		float64(r.connections))
-	s.Gauge("starling_pending_connections", "Connections that have not authenticated yet.", float64(r.pending))
-	s.Gauge("starling_channels", "Active channels on all gateways.", float64(r.hub.Channels))
-	s.Gauge("starling_local_channels", "Channels with connections on this gateway.", float64(r.hub.LocalChannels))
-	s.Gauge("starling_members", "Distinct members present on all gateways.", float64(r.hub.Members))
+	counts, load, balance := g.hub.Stats(), g.load(), g.rebalancer.Status()
+	connections, draining := float64(g.slots.Open()), meter.OneIf(g.drainer.IsDraining())
+	ready, _ := g.Ready()
+	s.Gauge("starling_connections", "Client connections that count towards spec.capacity.connections.", connections)
+	s.Gauge("starling_pending_connections", "Connections that have not authenticated yet.", float64(g.pending.Len()))
+	s.Gauge("starling_channels", "Active channels on all gateways.", float64(counts.Channels))
+	s.Gauge("starling_local_channels", "Channels with connections on this gateway.", float64(counts.LocalChannels))
+	s.Gauge("starling_members", "Distinct members present on all gateways.", float64(counts.Members))
 	s.Gauge("starling_presence_entries", "Presence entries (channel, member, gateway) of all gateways.",
-		float64(r.hub.PresenceEntries))
-	s.Gauge("starling_local_presence_entries", "Presence entries of this gateway.", float64(r.hub.LocalEntries))
-	s.Gauge("starling_joined_connections", "Connections in at least one channel.", float64(r.hub.Connections))
-	s.Gauge("starling_ready", "1 while this gateway accepts clients.", meter.OneIf(r.ready))
-	s.Gauge("starling_draining", "1 while this gateway is draining.", meter.OneIf(r.draining))
+		float64(counts.PresenceEntries))
+	s.Gauge("starling_local_presence_entries", "Presence entries of this gateway.", float64(counts.LocalEntries))
+	s.Gauge("starling_joined_connections", "Connections in at least one channel.", float64(counts.Connections))
+	s.Gauge("starling_ready", "1 while this gateway accepts clients.", meter.OneIf(ready))
+	s.Gauge("starling_draining", "1 while this gateway is draining.", draining)
 	s.Gauge("starling_drain_connections", "Open connections while this gateway is draining, otherwise 0.",
-		meter.OneIf(r.draining)*float64(r.connections))
-	s.Gauge("starling_accept_waiting", "New connections waiting in the accept queue.", float64(r.waiting))
+		draining*connections)
+	s.Gauge("starling_accept_waiting", "New connections waiting in the accept queue.", float64(g.queue.Waiting()))
 	s.Gauge("starling_accept_spare", "New connections per second that this gateway announces it can accept.",
-		float64(r.load.AcceptPerSecond))
+		float64(load.AcceptPerSecond))
 	s.Gauge("starling_headroom", "Additional connections that this gateway announces it can hold.",
-		float64(r.load.Headroom))
+		float64(load.Headroom))
 	s.Gauge("starling_rebalance_excess", "Open connections above the mean of all gateways, if rebalancing is on.",
-		float64(r.rebalance.Excess))
+		float64(balance.Excess))
 	s.Gauge("starling_rebalance_stopped", "1 while rebalancing is stopped because moving clients did not help.",
-		meter.OneIf(r.rebalance.State == string(rebalance.StateStopped)))
+		meter.OneIf(balance.State == string(rebalance.StateStopped)))
 	refused := s.Gauges("starling_clients_refused", "Clients refused because of their tokens in the last minute, "+
 		"with the latest error. Only present while most clients are refused.", "error")
 	if clients := g.refusedClients(); clients != nil {

@@ -53,8 +53,12 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 	if err != nil {
 		return err
 	}
-	stopFollowing := followKeys(cfg, keys, g)
-	defer stopFollowing()
+	if cfg.MeshKeyFile != "" { // reload the file when it changes
+		follower := keyring.NewFollower(keyring.FollowerConfig{
+			Path: cfg.MeshKeyFile, Keys: keys, Logger: g.logger, Registerer: g.registry,
+		})
+		g.tasks.start(func() { follower.Run(g.ctx) })
+	}
 	g.logger.Info("gateway started", "version", buildinfo.Version(), "boot", boot.String(), "cluster", cfg.Cluster,
 		"clients", clients.Addr().String(), "admin", admin.Addr().String())
 	return g.serve(ctx, clients, admin)
@@ -96,24 +100,6 @@ func loadKeys(cfg Config, boot hub.Boot) (*keyring.Keyring, error) {
 	return ring, nil
 }
 
-// followKeys reloads the key file when it changes, until stop is called. stop waits until that has
-// ended.
-func followKeys(cfg Config, keys *keyring.Keyring, g *Gateway) (stop func()) {
-	if cfg.MeshKeyFile == "" {
-		return func() {}
-	}
-	follower := keyring.NewFollower(keyring.FollowerConfig{
-		Path: cfg.MeshKeyFile, Keys: keys, Logger: g.logger, Registerer: g.registry,
-	})
-	ctx, cancel := context.WithCancel(context.Background())
-	var following sync.WaitGroup
-	following.Go(func() { follower.Run(ctx) })
-	return func() {
-		cancel()
-		following.Wait()
-	}
-}
-
 // ownFiles is an upper bound for the files that a gateway opens besides client connections.
 const ownFiles = 256
 
@@ -140,9 +126,7 @@ func (g *Gateway) serve(ctx context.Context, clients, admin net.Listener) error 
 	adminServer := g.newServer(g.AdminHandler())
 	group, failed := errgroup.WithContext(ctx)
 	group.Go(func() error { return serveOn(g.pending, clientServer, clients, "clients") })
-	group.Go(func() error {
-		return serveOn(g.adminConns(), adminServer, admin, "admin port")
-	})
+	group.Go(func() error { return serveOn(g.adminConns(), adminServer, admin, "admin port") })
 	group.Go(func() error {
 		select {
 		case <-failed.Done():

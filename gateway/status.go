@@ -8,7 +8,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/buildinfo"
 	"github.com/starling-realtime/starling/gateway/drain"
 	"github.com/starling-realtime/starling/gateway/overview"
-	"github.com/starling-realtime/starling/hub"
 )
 
 // Status is the response of GET /status. Channels, members and presence entries cover the whole
@@ -55,15 +54,16 @@ type Status struct {
 
 // Status returns the response of GET /status.
 func (g *Gateway) Status() Status {
-	r, progress := g.read(), g.DrainStatus()
+	counts, progress := g.hub.Stats(), g.DrainStatus()
+	ready, reason := g.Ready()
 	s := Status{
 		Node: g.node, Boot: g.boot.String(), Version: buildinfo.Version(), Cluster: g.cfg.Cluster,
-		Ready: r.ready, Reason: r.reason, Draining: r.draining, Phase: progress.Phase, Drain: progress,
+		Ready: ready, Reason: reason, Draining: g.drainer.IsDraining(), Phase: progress.Phase, Drain: progress,
 		StartedAt:   g.started.UTC(),
-		Connections: r.connections, MaxConnections: *g.cfg.Capacity.Connections,
+		Connections: g.slots.Open(), MaxConnections: *g.cfg.Capacity.Connections,
 		AcceptPerSecond: *g.cfg.Capacity.AcceptPerSecond,
-		Channels:        r.hub.Channels, LocalChannels: r.hub.LocalChannels, Members: r.hub.Members,
-		PresenceEntries: r.hub.PresenceEntries, LocalEntries: r.hub.LocalEntries,
+		Channels:        counts.Channels, LocalChannels: counts.LocalChannels, Members: counts.Members,
+		PresenceEntries: counts.PresenceEntries, LocalEntries: counts.LocalEntries,
 		Peers: []PeerStatus{}, Figures: g.sampler.history.Last(), Rebalance: g.rebalancer.Status(),
 	}
 	if g.history != nil || g.archive != nil {
@@ -74,9 +74,7 @@ func (g *Gateway) Status() Status {
 		s.Stored.Messages, s.Stored.Bytes, s.Stored.Complete = h.Messages, h.Bytes, h.Complete
 	}
 	if g.webhooks != nil {
-		for _, f := range g.webhooks.Failing() {
-			s.Webhooks = append(s.Webhooks, overview.Webhook(f))
-		}
+		s.Webhooks = g.webhooks.Failing()
 	}
 	s.RefusedClients, s.Checks = g.refusedClients(), (*overview.Checks)(g.checks.Failing())
 	if g.meshKeys != nil {
@@ -113,28 +111,6 @@ func (g *Gateway) refusedClients() *auth.Refusals {
 		return nil
 	}
 	return g.tokens.Refusals()
-}
-
-// A reading has the numbers that /status and /metrics share.
-type reading struct {
-	ready       bool
-	reason      string
-	draining    bool
-	connections int // as counted towards spec.capacity.connections
-	pending     int
-	waiting     int
-	load        Load
-	rebalance   drain.RebalanceStatus
-	hub         hub.Stats
-}
-
-func (g *Gateway) read() reading {
-	r := reading{
-		draining: g.drainer.IsDraining(), connections: g.slots.Open(), pending: g.pending.Len(), hub: g.hub.Stats(),
-	}
-	r.ready, r.reason = g.ready.state()
-	r.waiting, r.load, r.rebalance = g.queue.Waiting(), g.load(), g.rebalancer.Status()
-	return r
 }
 
 // Ready reports whether the gateway accepts clients, and if not, why.

@@ -2,7 +2,6 @@ package gateway
 
 import (
 	"fmt"
-	"log/slog"
 	"net/http"
 	"os"
 	"strconv"
@@ -13,15 +12,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/reload"
 	"github.com/starling-realtime/starling/gateway/telemetry"
 )
-
-// newLoggers creates the gateway's logger and the sampled one.
-func (b *builder) newLoggers(handler slog.Handler) {
-	b.logger = slog.New(handler)
-	b.logSampler = telemetry.NewLogSampler(handler, telemetry.LogSamplerOptions{
-		PerSecond: *b.cfg.Observability.LogLinesPerSecond, OnSuppressed: func() { b.metrics.logLeftOut.Inc() },
-	})
-	b.clientLog = slog.New(b.logSampler.Handler())
-}
 
 // openTracer returns nil if tracing is off.
 func (b *builder) openTracer() (*telemetry.Tracer, error) {

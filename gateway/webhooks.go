@@ -26,14 +26,10 @@ func (b *builder) newWebhooks() *webhooks.Webhooks {
 			targets[i].Name += fmt.Sprintf("#%d", i)
 		}
 	}
-	opts := webhooks.Options{
-		Boot: b.boot, Targets: targets, Answers: b.answers, NextID: b.ids.next,
+	return webhooks.New(webhooks.Options{
+		Boot: b.boot, Cluster: b.cluster, Targets: targets, Answers: b.answers, NextID: b.ids.next,
 		Now: time.Now, Random: rand.Float64, Logger: b.logger, Registerer: b.registry,
-	}
-	if b.cluster != nil {
-		opts.Cluster = b.cluster
-	}
-	return webhooks.New(opts)
+	})
 }
 
 // webhookTarget returns the target of a webhook. keys is nil if the webhook belongs to a Pusher

@@ -92,9 +92,7 @@ func Open(cfg Config) (*Archive, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	a := &Archive{cfg: cfg, schema: pgx.Identifier{cfg.Schema}.Sanitize()}
 	a.pool.ctx, a.pool.cancel = context.WithCancel(context.Background()) //nolint:fatcontext // only once
 	// A write needs one connection. The other one is for its repetition, while a database that does

@@ -3,6 +3,7 @@ package auth
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"crypto/subtle"
@@ -77,9 +78,7 @@ func (k *APIKey) Use() (first bool) { return !k.used.Load() && !k.used.Swap(true
 // channels, as comma-separated lists. Empty lines and those that start with # are ignored. A name
 // may have several keys, for rotation. It fails if there are no keys. The logger is optional.
 func OpenAPIKeys(paths []string, logger *slog.Logger) (*APIKeys, error) {
-	if logger == nil {
-		logger = slog.New(slog.DiscardHandler)
-	}
+	logger = cmp.Or(logger, slog.New(slog.DiscardHandler))
 	files, err := reload.Open("API keys", paths, func(contents [][]byte) (apiKeySet, error) {
 		return parseAPIKeyFiles(paths, contents)
 	})

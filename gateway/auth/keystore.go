@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -47,10 +48,7 @@ func OpenKeyStore(opts KeyStoreOptions) (*KeyStore, error) {
 	if len(opts.Files) == 0 && opts.JWKSURL == "" {
 		return nil, errors.New("auth: Files or JWKSURL must be set")
 	}
-	s := &KeyStore{logger: opts.Logger}
-	if s.logger == nil {
-		s.logger = slog.New(slog.DiscardHandler)
-	}
+	s := &KeyStore{logger: cmp.Or(opts.Logger, slog.New(slog.DiscardHandler))}
 	paths := make([]string, len(opts.Files))
 	for i, file := range opts.Files {
 		paths[i] = file.Path

@@ -12,7 +12,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/webpage"
 )
 
-//go:embed assets/*.html assets/*.css assets/*.js assets/*.svg
+//go:embed assets/*.html assets/*.css assets/*.js
 var embedded embed.FS
 
 // Handler returns a handler for the page at "/" and its files below "/demo/". Mount it at "/".

@@ -8,6 +8,7 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"slices"
@@ -99,9 +100,7 @@ func New(cfg Config) *History {
 	if len(cfg.Rules) == 0 {
 		return nil
 	}
-	if cfg.Logger == nil {
-		cfg.Logger = slog.New(slog.DiscardHandler)
-	}
+	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	h := &History{cfg: cfg, wake: make(chan struct{}, 1), reads: marks.New(cfg.Bytes/readsShare, cfg.OnRead)}
 	h.log = log.New(log.Config{
 		Self: cfg.Boot, Host: (*host)(h), Now: time.Now, Rules: cfg.Rules, Compile: cfg.Compile, Bytes: cfg.Bytes,

@@ -1,7 +1,6 @@
 package limits
 
 import (
-	"fmt"
 	"net"
 	"net/http"
 	"net/netip"
@@ -12,26 +11,14 @@ import (
 // Proxies are the networks of the proxies whose X-Forwarded-For header is trusted.
 type Proxies []netip.Prefix
 
-// ParseProxies parses a list of CIDR networks and single addresses.
+// ParseProxies parses a list of CIDR networks.
 func ParseProxies(list []string) (Proxies, error) {
-	var trusted Proxies
-	for _, text := range list {
-		prefix, err := netip.ParsePrefix(text)
-		if err != nil {
-			addr, err := netip.ParseAddr(text)
-			if err != nil || addr.Zone() != "" {
-				return nil, fmt.Errorf("%.60q must be a network such as 10.0.0.0/8 "+
-					"or an address such as 10.1.2.3", text)
-			}
-			prefix = netip.PrefixFrom(addr, addr.BitLen())
+	trusted := make(Proxies, len(list))
+	for i, text := range list {
+		var err error
+		if trusted[i], err = netip.ParsePrefix(text); err != nil {
+			return nil, err
 		}
-		if addr := prefix.Addr(); addr.Is4In6() {
-			if prefix.Bits() < 96 {
-				return nil, fmt.Errorf("%.60q: IPv4 networks must be in IPv4 notation", text)
-			}
-			prefix = netip.PrefixFrom(addr.Unmap(), prefix.Bits()-96)
-		}
-		trusted = append(trusted, prefix.Masked())
 	}
 	return trusted, nil
 }
@@ -43,15 +30,11 @@ func (p Proxies) trust(addr netip.Addr) bool {
 // Client returns the client's address, to which limits apply: the TCP peer or, if that is a trusted
 // proxy, the address that it forwards for. IPv6 addresses are reduced to their /64 network.
 func (p Proxies) Client(r *http.Request) netip.Addr {
-	host, _, err := net.SplitHostPort(r.RemoteAddr)
+	peer, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil {
 		return netip.Addr{}
 	}
-	addr, err := netip.ParseAddr(host)
-	if err != nil {
-		return netip.Addr{}
-	}
-	addr = plain(addr)
+	addr := plain(peer.Addr())
 	if p.trust(addr) {
 		addr = p.forwardedFor(r.Header.Values("X-Forwarded-For"), addr)
 	}

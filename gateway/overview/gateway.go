@@ -81,7 +81,8 @@ type Webhook struct {
 	// Name is the endpoint's host.
 	Name  string    `json:"name"`
 	Since time.Time `json:"since"`
-	Error string    `json:"error"`
+	// Error describes the latest failure. It does not contain the URL.
+	Error string `json:"error"`
 }
 
 // Checks describes a backend whose latest checks of one kind have failed.

@@ -1,6 +1,7 @@
 package telemetry
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,9 +64,7 @@ func NewTracer(cfg TracerConfig, logger *slog.Logger, registerer prometheus.Regi
 	if err != nil {
 		return nil, fmt.Errorf("headers: %w", err)
 	}
-	if logger == nil {
-		logger = slog.New(slog.DiscardHandler)
-	}
+	logger = cmp.Or(logger, slog.New(slog.DiscardHandler))
 	if err := checkEnvironment(); err != nil {
 		return nil, err
 	}

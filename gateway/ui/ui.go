@@ -14,7 +14,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/webpage"
 )
 
-//go:embed assets/*.html assets/*.css assets/*.js assets/*.svg
+//go:embed assets/*.html assets/*.css assets/*.js
 var embedded embed.FS
 
 // Handler returns a handler for /ui/ and the page's files below.

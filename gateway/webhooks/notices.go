@@ -8,6 +8,7 @@ import (
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/overview"
 )
 
 // Notices deliver the event messages_unread, beside the webhook's other events. They have no queue,
@@ -35,7 +36,7 @@ func (n *Notices) Rest() {
 	n.sender.client.CloseIdleConnections()
 	n.sender.mu.Lock()
 	defer n.sender.mu.Unlock()
-	n.sender.failing = Failure{}
+	n.sender.failing = overview.Webhook{}
 }
 
 // Wants reports whether the webhook gets notices about a channel.

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
@@ -64,16 +65,7 @@ type sender struct {
 	wake        chan struct{}
 
 	mu      sync.Mutex
-	failing Failure
-}
-
-// A Failure says that the latest requests to a webhook have failed.
-type Failure struct {
-	// Name is the [Target]'s name.
-	Name  string
-	Since time.Time
-	// Error describes the latest failure. It does not contain the URL.
-	Error string
+	failing overview.Webhook
 }
 
 func newSender(opts *Options, t *Target) *sender {
@@ -85,7 +77,7 @@ func newSender(opts *Options, t *Target) *sender {
 }
 
 // failure returns the zero value if the latest request succeeded.
-func (s *sender) failure() Failure {
+func (s *sender) failure() overview.Webhook {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.failing
@@ -249,13 +241,13 @@ func (s *sender) note(err error) {
 	case err != nil:
 		s.failed.Add(1)
 		if s.failing.Error == "" {
-			s.failing = Failure{Name: s.target.Name, Since: s.opts.Now()}
+			s.failing = overview.Webhook{Name: s.target.Name, Since: s.opts.Now()}
 			s.opts.Logger.Warn("webhook failed", "webhook", s.target.Name, "error", err)
 		}
 		s.failing.Error = err.Error()
 	case s.failing.Error != "":
 		after := s.opts.Now().Sub(s.failing.Since)
 		s.opts.Logger.Info("webhook works again", "webhook", s.target.Name, "after", after)
-		s.failing = Failure{}
+		s.failing = overview.Webhook{}
 	}
 }

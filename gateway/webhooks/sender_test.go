@@ -16,6 +16,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/overview"
+
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 	"github.com/stretchr/testify/require"
@@ -97,7 +99,8 @@ func TestEventsAreRetriedForFiveMinutes(t *testing.T) {
 		time.Sleep(4 * time.Minute)
 		synctest.Wait()
 		w.Publish("late", "r", "ann", Message{Type: "m", Payload: json.RawMessage("2")})
-		require.Equal(t, Failure{"shop.example", begin.Add(gather), "connection refused"}, w.Failing()[0], "without the URL")
+		want := overview.Webhook{Name: "shop.example", Since: begin.Add(gather), Error: "connection refused"}
+		require.Equal(t, want, w.Failing()[0], "without the URL")
 		require.Equal(t, map[string]float64{
 			"delivered": 0, "dropped": 0, "failures": float64(len(attempts)), "delay": 240,
 		}, metricsOf(w))

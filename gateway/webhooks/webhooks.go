@@ -11,6 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/overview"
+
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/api/settings"
@@ -135,8 +137,8 @@ func (w *Webhooks) Change(e Event) {
 func (w *Webhooks) Forget(mid string) { w.journal.forget(mid) }
 
 // Failing returns the webhooks whose latest request has failed, if this gateway sends them.
-func (w *Webhooks) Failing() []Failure {
-	var list []Failure
+func (w *Webhooks) Failing() []overview.Webhook {
+	var list []overview.Webhook
 	leads := w.journal.leads()
 	for _, s := range w.senders {
 		if f := s.failure(); f.Error != "" && leads {

@@ -20,7 +20,7 @@ const folder = "assets"
 
 // shared has the files that all pages can use, such as the theme switch.
 //
-//go:embed assets/*.js
+//go:embed assets/*.js assets/*.svg
 var shared embed.FS
 
 // Handler returns a handler that serves assets/index.html at the path page, and the other embedded
