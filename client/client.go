@@ -146,6 +146,14 @@ func (c *Client) newest() *conn {
 	return c.conns[len(c.conns)-1]
 }
 
+// without removes an item from a list.
+func without[T comparable](list []T, item T) []T {
+	if i := slices.Index(list, item); i >= 0 {
+		return slices.Delete(list, i, i+1)
+	}
+	return list
+}
+
 // Close ends the client and waits for its goroutines, which takes up to 2 s if a gateway does not
 // respond, and as long as a running callback. It does not leave channels, so the member stays
 // present for the gateway's grace period. Queued publishes fail with [ErrClosed]: see

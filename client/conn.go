@@ -84,7 +84,7 @@ func newConn(c *Client, ws *websocket.Conn, f *frame) *conn {
 	if now := time.UnixMilli(f.TS); now.Year() > 1970 {
 		cn.clockAhead = time.Until(now)
 	}
-	cn.out.init()
+	cn.out.wake = make(chan struct{}, 1)
 	ws.SetPingHandler(func(data string) error {
 		cn.extendDeadline()
 		cn.out.pong([]byte(data))
@@ -227,11 +227,10 @@ type frameQueue struct {
 	wake       chan struct{}
 }
 
-func (o *frameQueue) init() { o.wake = make(chan struct{}, 1) }
-
-func (o *frameQueue) signal() {
+// signal wakes the goroutine that waits for a channel with room for one signal.
+func signal(wake chan<- struct{}) {
 	select {
-	case o.wake <- struct{}{}:
+	case wake <- struct{}{}:
 	default:
 	}
 }
@@ -242,14 +241,14 @@ func (o *frameQueue) send(frame []byte) {
 		o.frames = append(o.frames, frame)
 	}
 	o.mu.Unlock()
-	o.signal()
+	signal(o.wake)
 }
 
 func (o *frameQueue) pong(data []byte) {
 	o.mu.Lock()
 	o.ping = append([]byte{}, data...)
 	o.mu.Unlock()
-	o.signal()
+	signal(o.wake)
 }
 
 // close queues a close frame as the last one.
@@ -259,7 +258,7 @@ func (o *frameQueue) close(payload []byte) {
 		o.closed, o.closeFrame = true, payload
 	}
 	o.mu.Unlock()
-	o.signal()
+	signal(o.wake)
 }
 
 // fail records the first error.
@@ -277,7 +276,7 @@ func (o *frameQueue) stop() error {
 	o.closed, o.frames, o.ping, o.closeFrame = true, nil, nil, nil
 	err := o.err
 	o.mu.Unlock()
-	o.signal()
+	signal(o.wake)
 	return err
 }
 

@@ -47,7 +47,7 @@ func (ch *Channel) Update(ctx context.Context, data any) error {
 		case <-ctx.Done():
 			err = context.Cause(ctx)
 			ch.c.mu.Lock()
-			ch.forgetUpdate(u)
+			ch.updates = without(ch.updates, u)
 			ch.c.mu.Unlock()
 		}
 	}
@@ -55,10 +55,6 @@ func (ch *Channel) Update(ctx context.Context, data any) error {
 		return fmt.Errorf("updating data in %q: %w", ch.name, err)
 	}
 	return nil
-}
-
-func (ch *Channel) forgetUpdate(u *update) {
-	ch.updates = slices.DeleteFunc(ch.updates, func(other *update) bool { return other == u })
 }
 
 // sendUpdates sends the pending updates on the newest connection that has joined the channel, if
@@ -70,9 +66,8 @@ func (ch *Channel) sendUpdates() {
 			continue
 		}
 		u.sent = true
-		b := append([]byte(`{"channel":`), ch.quoted...)
-		b = append(append(b, `,"data":`...), u.data...)
-		cn.request("update", append(b, '}'), func(a answer) { ch.updateAnswered(cn, u, a) })
+		payload := fmt.Appendf(nil, `{"channel":%s,"data":%s}`, ch.quoted, u.data)
+		cn.request("update", payload, func(a answer) { ch.updateAnswered(cn, u, a) })
 	}
 }
 
@@ -98,7 +93,7 @@ func (ch *Channel) updateAnswered(cn *conn, u *update, a answer) {
 		}
 		ch.memberUpdated(cn.member, a.body.Data)
 	}
-	ch.forgetUpdate(u)
+	ch.updates = without(ch.updates, u)
 	u.done <- a.err
 }
 

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -92,7 +91,7 @@ func (c *Client) dial(ctx context.Context) (*conn, error) {
 	}
 	const readBuffer = 4 << 10
 	dialer := websocket.Dialer{
-		NetDialContext: dialNetwork, Proxy: c.opts.Proxy, TLSClientConfig: c.tlsConfig(),
+		NetDialContext: dialNetwork, Proxy: c.opts.Proxy, TLSClientConfig: c.opts.TLSConfig.Clone(),
 		Subprotocols: []string{protocolVersion}, ReadBufferSize: readBuffer, WriteBufferPool: &writeBuffers,
 	}
 	ws, response, err := dialer.DialContext(ctx, c.url, header)
@@ -121,13 +120,6 @@ func (c *Client) dialNetwork(ctx context.Context, network, addr string) (net.Con
 	return conn, err
 }
 
-func (c *Client) tlsConfig() *tls.Config {
-	if c.opts.TLSConfig == nil {
-		return nil
-	}
-	return c.opts.TLSConfig.Clone()
-}
-
 func (c *Client) handshakeError(response *http.Response, err error) error {
 	if response == nil || !errors.Is(err, websocket.ErrBadHandshake) {
 		return fmt.Errorf("connecting to %s: %w", c.publicURL(), err)
@@ -148,7 +140,7 @@ const maxRetryAfter = 5 * time.Minute
 func retryAfter(h http.Header, now time.Time) time.Duration {
 	value := h.Get("Retry-After")
 	if seconds, err := strconv.ParseInt(value, 10, 64); err == nil {
-		return min(time.Duration(min(max(seconds, 0), int64(maxRetryAfter/time.Second)))*time.Second, maxRetryAfter)
+		return time.Duration(min(max(seconds, 0), int64(maxRetryAfter/time.Second))) * time.Second
 	}
 	if at, err := http.ParseTime(value); err == nil {
 		return min(max(at.Sub(now), 0), maxRetryAfter)

@@ -3,6 +3,7 @@ package client
 import (
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 	"unicode"
 	"unicode/utf8"
@@ -104,11 +105,8 @@ func checkName(what, name string) error {
 		return fmt.Errorf("%s has %d bytes, over the limit of %d", what, len(name), maxNameBytes)
 	case !utf8.ValidString(name):
 		return fmt.Errorf("%s is not UTF-8", what)
-	}
-	for _, r := range name {
-		if unicode.IsControl(r) {
-			return fmt.Errorf("%s has a control character", what)
-		}
+	case strings.ContainsFunc(name, unicode.IsControl):
+		return fmt.Errorf("%s has a control character", what)
 	}
 	return nil
 }

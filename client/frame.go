@@ -198,9 +198,14 @@ func encode(typ string, id uint64, payload []byte) []byte {
 }
 
 // channelPayload returns a payload with a quoted channel name and nothing else.
-func channelPayload(quoted []byte) []byte {
-	b := append([]byte(`{"channel":`), quoted...)
-	return append(b, '}')
+func channelPayload(quoted []byte) []byte { return fmt.Appendf(nil, `{"channel":%s}`, quoted) }
+
+// appendOptional appends the start of a field, such as `,"key":`, and a string, unless it is empty.
+func appendOptional(b []byte, field, value string) []byte {
+	if value == "" {
+		return b
+	}
+	return append(append(b, field...), quote(value)...)
 }
 
 // quote returns a string as JSON.

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -122,14 +123,8 @@ func (r *Receipt) await(ctx context.Context) error {
 // [ErrQueueFull], [ErrLeft] or [ErrClosed], or is about the arguments. The receipt, which can be
 // ignored, has the outcome.
 func (ch *Channel) PublishAsync(typ string, payload any, opts PublishOptions) (*Receipt, error) {
-	if err := checkName("event type", typ); err != nil {
-		return nil, fmt.Errorf("publishing to %q: %w", ch.name, err)
-	}
-	if err := opts.check(); err != nil {
-		return nil, fmt.Errorf("publishing to %q: %w", ch.name, err)
-	}
 	data, err := toJSON(payload)
-	if err != nil {
+	if err := cmp.Or(checkName("event type", typ), opts.check(), err); err != nil {
 		return nil, fmt.Errorf("publishing to %q: %w", ch.name, err)
 	}
 	r := &Receipt{ch: ch, typ: "publish", slot: opts.Latest, once: opts.NotStored && opts.Latest == ""}
@@ -190,21 +185,12 @@ func (ch *Channel) publishPayload(typ string, payload []byte, opts PublishOption
 		b = append(b, opts.Except...)
 		b = append(b, '"')
 	}
-	if opts.Key != "" {
-		b = append(b, `,"key":`...)
-		b = append(b, quote(opts.Key)...)
-	}
-	if opts.About != "" {
-		b = append(b, `,"about":`...)
-		b = append(b, quote(opts.About)...)
-	}
+	b = appendOptional(b, `,"key":`, opts.Key)
+	b = appendOptional(b, `,"about":`, opts.About)
 	if opts.NotStored {
 		b = append(b, `,"store":false`...)
 	}
-	if opts.Latest != "" {
-		b = append(b, `,"latest":`...)
-		b = append(b, quote(opts.Latest)...)
-	}
+	b = appendOptional(b, `,"latest":`, opts.Latest)
 	return append(b, '}')
 }
 

@@ -150,9 +150,7 @@ func (ch *Channel) send(i int, cn *conn) {
 }
 
 func (ch *Channel) publishAnswered(r *Receipt, a answer) {
-	if i := slices.Index(ch.inFlight, r); i >= 0 {
-		ch.inFlight = slices.Delete(ch.inFlight, i, i+1)
-	}
+	ch.inFlight = without(ch.inFlight, r)
 	wasLimiting := ch.c.throttle.isLimiting()
 	ch.c.throttle.inFlight--
 	var refused *Error
@@ -320,10 +318,7 @@ func (t *throttle) grow() { t.window = min(t.window+windowGrowth, maxInFlight) }
 // pausePublishing pauses all publishes at a gateway's request.
 func (c *Client) pausePublishing(pause time.Duration) {
 	t := &c.throttle
-	if pause == 0 {
-		pause = defaultPause
-	}
-	pause = min(pause, retryWindow) // no publish can wait longer
+	pause = min(cmp.Or(pause, defaultPause), retryWindow) // no publish can wait longer
 	t.window, t.engaged = 1, true
 	if until := time.Now().Add(pause); until.After(t.until) {
 		t.until = until

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -86,10 +85,8 @@ func (c *Client) backOff(err error, retry *retrier, s Status) error {
 
 // sleep waits for d or until wake is closed. It fails if the client is closed.
 func (c *Client) sleep(d time.Duration, wake <-chan struct{}) error {
-	timer := time.NewTimer(d)
-	defer timer.Stop()
 	select {
-	case <-timer.C:
+	case <-time.After(d):
 	case <-wake:
 	case <-c.ctx.Done():
 		return errStopped
@@ -124,9 +121,7 @@ func (c *Client) use(cn *conn) bool {
 	for q := range c.queries {
 		c.send(q)
 	}
-	select {
-	case <-c.firstConnected:
-	default:
+	if c.stats.Connects == 1 {
 		close(c.firstConnected)
 	}
 	return true
@@ -149,31 +144,24 @@ func (c *Client) awaitNext(cn *conn, retry *retrier) error {
 		c.tokenRefused = false
 		c.mu.Unlock()
 	}
-	select {
-	case <-cn.ended:
-		return c.backOff(cn.err, retry, Status{Gateway: cn.gateway, ConnID: cn.id})
-	default:
+	if !cn.hasEnded() {
 		return nil // a move: keep using this connection until the next one is ready
 	}
+	return c.backOff(cn.err, retry, Status{Gateway: cn.gateway, ConnID: cn.id})
 }
 
 // retire closes a connection once the next one has joined all channels and the overlap is over. If
 // the next one ends first, its own successor retires the old one.
 func (c *Client) retire(old, next *conn) {
-	if !awaitBoth(c.ctx, next.ready, old, next) {
-		return
-	}
-	timer := time.NewTimer(old.overlap)
-	defer timer.Stop()
-	if awaitBoth(c.ctx, timer.C, old, next) {
+	if awaitBoth(c.ctx, next.ready, old, next) && awaitBoth(c.ctx, time.After(old.overlap), old, next) {
 		old.close()
 	}
 }
 
-// awaitBoth waits for a signal. It returns false if a connection or the client ends first.
-func awaitBoth[T any](ctx context.Context, signal <-chan T, a, b *conn) bool {
+// awaitBoth waits for an event. It returns false if a connection or the client ends first.
+func awaitBoth[T any](ctx context.Context, event <-chan T, a, b *conn) bool {
 	select {
-	case <-signal:
+	case <-event:
 		return true
 	case <-a.ended:
 	case <-b.ended:
@@ -186,9 +174,7 @@ func awaitBoth[T any](ctx context.Context, signal <-chan T, a, b *conn) bool {
 func (c *Client) connEnded(cn *conn, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if i := slices.Index(c.conns, cn); i >= 0 {
-		c.conns = slices.Delete(c.conns, i, i+1)
-	}
+	c.conns = without(c.conns, cn)
 	var closed *CloseError
 	if errors.As(err, &closed) {
 		closed.RetryAfter = cn.retryAfter

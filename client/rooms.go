@@ -144,7 +144,7 @@ func (c *Client) Inbox(ctx context.Context, limit int) iter.Seq2[[]InboxEntry, e
 		defer func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			c.inboxes = slices.DeleteFunc(c.inboxes, func(other *inbox) bool { return other == in })
+			c.inboxes = without(c.inboxes, in)
 		}()
 		for {
 			if err := in.update(ctx); err != nil {
@@ -191,10 +191,7 @@ func (in *inbox) invalidate(channels []string) {
 	if in.allStale = in.allStale || len(channels) == 0 || len(in.stale) > maxInboxPage; in.allStale {
 		in.stale = nil
 	}
-	select {
-	case in.wake <- struct{}{}:
-	default:
-	}
+	signal(in.wake)
 }
 
 // update waits until entries are stale, and requests them.
@@ -263,7 +260,7 @@ func (in *inbox) merge(list []inboxEntry, removed []string) {
 	for i := range list {
 		old[list[i].Channel] = struct{}{}
 	}
-	in.entries = slices.DeleteFunc(in.entries, func(e InboxEntry) bool { _, ok := old[e.Channel]; return ok })
+	in.entries = slices.DeleteFunc(in.entries, func(e InboxEntry) bool { return old.has(e.Channel) })
 	for i := range list {
 		in.entries = append(in.entries, list[i].parsed())
 	}
@@ -275,7 +272,7 @@ func (in *inbox) request(ctx context.Context, r listRequest) (body, error) {
 	for {
 		b, err := in.c.list(ctx, "inbox", r)
 		refused, ok := errors.AsType[*Error](err)
-		if !ok || refused.Code != CodeUnavailable && refused.Code != CodeRateLimited {
+		if !ok || !refused.temporary() {
 			return b, err
 		}
 		select {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"hash/maphash"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -35,12 +36,8 @@ const minJoinRetry = 20 * time.Millisecond
 
 // joinAll joins all channels on a new connection. The caller holds the client's lock.
 func (c *Client) joinAll(cn *conn) {
-	list := make([]*Channel, 0, len(c.channels))
-	for _, ch := range c.channels {
-		list = append(list, ch)
-	}
-	slices.SortFunc(list, func(a, b *Channel) int { return cmp.Compare(a.seq, b.seq) })
-	for _, ch := range list {
+	bySeq := func(a, b *Channel) int { return cmp.Compare(a.seq, b.seq) }
+	for _, ch := range slices.SortedFunc(maps.Values(c.channels), bySeq) {
 		ch.subscribe(cn)
 	}
 	cn.checkReady()
@@ -74,18 +71,13 @@ func (ch *Channel) subscribe(cn *conn) {
 func (ch *Channel) sendJoin(s *subscription) {
 	b := append([]byte(`{"channel":`), ch.quoted...)
 	if ch.mode != PresenceFull {
-		b = append(b, `,"presence":"`...)
-		b = append(b, ch.mode...)
-		b = append(b, '"')
+		b = appendOptional(b, `,"presence":`, string(ch.mode))
 	}
 	if ch.ownData != nil && ch.firstJoined() == nil { // otherwise the gateways still have it
 		b = append(append(b, `,"data":`...), ch.ownData...)
 	}
 	s.after = ch.offset
-	if s.after != "" {
-		b = append(b, `,"after":`...)
-		b = append(b, quote(s.after)...)
-	}
+	b = appendOptional(b, `,"after":`, s.after)
 	s.latest = ch.latest > 0 && (ch.gap != nil || ch.firstJoined() == nil)
 	if s.latest { // during a move, the old connection delivers them
 		b = append(b, `,"limit":`...)
@@ -163,7 +155,7 @@ func (ch *Channel) joinConfirmed(s *subscription, b *body) {
 		close(ch.answered)
 	}
 	if ch.ownTyping.active {
-		ch.sendTyping(s, true)
+		ch.sendTyping(s.conn, true)
 	}
 	ch.sendQueued()
 	ch.sendUpdates()
@@ -212,7 +204,7 @@ func (ch *Channel) connEnded(cn *conn) {
 func (ch *Channel) removeSubscription(s *subscription) {
 	s.retry.stop()
 	s.setAnswered()
-	ch.subs = slices.DeleteFunc(ch.subs, func(other *subscription) bool { return other == s })
+	ch.subs = without(ch.subs, s)
 	ch.endViews(s)
 }
 

@@ -2,8 +2,6 @@ package client
 
 import (
 	"fmt"
-	"slices"
-	"strconv"
 	"time"
 )
 
@@ -56,11 +54,8 @@ func (ch *Channel) refreshTyping() {
 		return
 	}
 	// During a move the newest connection is enough, since the flag expires on the old one.
-	for _, s := range slices.Backward(ch.subs) {
-		if s.joined {
-			ch.sendTyping(s, true)
-			break
-		}
+	if cn := ch.newestJoined(); cn != nil {
+		ch.sendTyping(cn, true)
 	}
 	ch.ownTyping.next = ch.c.after(min(left, ch.c.opts.TypingRefresh), ch.refreshTyping)
 }
@@ -69,15 +64,12 @@ func (ch *Channel) sendTypingStopped() {
 	ch.ownTyping.stop()
 	for _, s := range ch.subs {
 		if s.joined {
-			ch.sendTyping(s, false)
+			ch.sendTyping(s.conn, false)
 		}
 	}
 }
 
 // sendTyping sends the flag without asking for an answer.
-func (ch *Channel) sendTyping(s *subscription, typing bool) {
-	b := append([]byte(`{"channel":`), ch.quoted...)
-	b = append(b, `,"typing":`...)
-	b = strconv.AppendBool(b, typing)
-	s.conn.out.send(encode("typing", 0, append(b, '}')))
+func (ch *Channel) sendTyping(cn *conn, typing bool) {
+	cn.out.send(encode("typing", 0, fmt.Appendf(nil, `{"channel":%s,"typing":%t}`, ch.quoted, typing)))
 }

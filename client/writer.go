@@ -109,7 +109,7 @@ func (w *Writer) Add(chunk any) error {
 		w.fail(ErrTooLarge)
 	default:
 		w.items = w.packer.pack(w.items, bytes.Clone(bytes.TrimSpace(data)))
-		w.signal()
+		signal(w.wake)
 	}
 	return w.err
 }
@@ -120,24 +120,17 @@ func (w *Writer) Add(chunk any) error {
 func (w *Writer) End(state MessageState) (MessageState, error) {
 	w.mu.Lock()
 	w.end = cmp.Or(w.end, state, MessageDone)
-	w.signal()
+	signal(w.wake)
 	w.mu.Unlock()
 	<-w.done
 	return w.state, w.err
-}
-
-func (w *Writer) signal() {
-	select {
-	case w.wake <- struct{}{}:
-	default:
-	}
 }
 
 // fail ends the message as failed. The caller holds the lock.
 func (w *Writer) fail(err error) {
 	w.end, w.err = MessageFailed, cmp.Or(w.err, err)
 	w.cancel(err)
-	w.signal()
+	signal(w.wake)
 }
 
 type appendRequest struct {
