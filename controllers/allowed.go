@@ -57,15 +57,10 @@ func notAllowed(field, value, flag string, allowed []string) error {
 }
 
 func allows(entries []string, name string) bool {
-	if entries == nil {
-		return true
-	}
-	for _, entry := range entries {
-		if prefix, ok := strings.CutSuffix(entry, "*"); entry == name || ok && strings.HasPrefix(name, prefix) {
-			return true
-		}
-	}
-	return false
+	return entries == nil || slices.ContainsFunc(entries, func(entry string) bool {
+		prefix, ok := strings.CutSuffix(entry, "*")
+		return entry == name || ok && strings.HasPrefix(name, prefix)
+	})
 }
 
 // A secretRef is the name of a Secret and the field that refers to it.

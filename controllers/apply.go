@@ -2,10 +2,13 @@ package controllers
 
 import (
 	"context"
-	"errors"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/types"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -46,7 +49,7 @@ func (r *Reconciler) reconcileObject(ctx context.Context, s *scope, d resources.
 	} else {
 		err = r.apply(ctx, d.Config)
 	}
-	if (noMatch(err) || apierrors.IsNotFound(err)) && slices.Contains(resources.OptionalKinds, d.Kind) {
+	if (meta.IsNoMatchError(err) || apierrors.IsNotFound(err)) && slices.Contains(resources.OptionalKinds, d.Kind) {
 		return nil // the kind was just uninstalled
 	}
 	return applyError(d, err)
@@ -59,6 +62,12 @@ func (r *Reconciler) apply(ctx context.Context, config runtime.ApplyConfiguratio
 	return r.Client.Apply(ctx, config, client.FieldOwner(FieldOwner), client.ForceOwnership)
 }
 
+// jsonPatch returns a patch that sets these fields.
+func jsonPatch(kind types.PatchType, fields map[string]any) client.Patch {
+	text, _ := json.Marshal(fields) //nolint:errchkjson // strings and times always encode
+	return client.RawPatch(kind, text)
+}
+
 // ownedObject returns the existing object if this cluster controls it, or nil if there is none. If
 // someone else controls it, it returns a fault, because an apply would take it over. It reads from
 // the API server: the caches hold only objects with the operator's label.
@@ -69,7 +78,7 @@ func (r *Reconciler) ownedObject(
 	existing.SetGroupVersionKind(d.Kind)
 	err := r.Reader.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: d.Name}, existing)
 	switch {
-	case apierrors.IsNotFound(err) || noMatch(err):
+	case apierrors.IsNotFound(err) || meta.IsNoMatchError(err):
 		return nil, nil //nolint:nilnil // nil means that there is none
 	case err != nil:
 		return nil, fmt.Errorf("reading %s %s: %w", d.Kind.Kind, d.Name, err)
@@ -96,12 +105,8 @@ func (r *Reconciler) remove(ctx context.Context, existing *metav1.PartialObjectM
 	if existing == nil || existing.DeletionTimestamp != nil {
 		return nil
 	}
-	uid := existing.UID
-	err := r.Client.Delete(ctx, existing, client.Preconditions{UID: &uid})
-	if err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("deleting %s %s: %w", existing.Kind, existing.Name, err)
-	}
-	return nil
+	err := r.Client.Delete(ctx, existing, client.Preconditions{UID: new(existing.UID)})
+	return wrap(client.IgnoreNotFound(err), "deleting "+existing.Kind+" "+existing.Name)
 }
 
 // applyError returns a fault for errors that a retry cannot fix, such as an exceeded quota.
@@ -115,10 +120,4 @@ func applyError(d resources.Desired, err error) error {
 		return faultError{Fault{ReasonApplyRefused, fmt.Sprintf("%s %s was rejected: %v", d.Kind.Kind, d.Name, err)}}
 	}
 	return fmt.Errorf("applying %s %s: %w", d.Kind.Kind, d.Name, err)
-}
-
-// asFault returns the fault in an error, if there is one.
-func asFault(err error) (Fault, bool) {
-	fault, ok := errors.AsType[faultError](err)
-	return fault.Fault, ok
 }

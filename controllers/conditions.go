@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/starling-realtime/starling/controllers/gateways"
+
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -153,7 +155,7 @@ func converged(o *observation) metav1.Condition {
 func draining(o *observation) metav1.Condition {
 	var names []string
 	for i := range o.pods {
-		r := o.snapshot.Reading(o.pods[i].Name)
+		r := gateways.ReadingOf(o.snapshot.Gateways, o.pods[i].Name)
 		switch draining := r != nil && r.Draining; {
 		case draining && r.Drain != nil:
 			names = append(names, fmt.Sprintf("%s (%s, %d connections left)", o.pods[i].Name, r.Drain.Phase, r.Connections))
@@ -169,12 +171,12 @@ func draining(o *observation) metav1.Condition {
 		"draining %s", strings.Join(names, ", "))
 }
 
-// clip shortens a message to what a condition may hold.
-func clip(message string) string {
-	if runes := []rune(message); len(runes) > maxMessage {
-		return string(runes[:maxMessage]) + "…"
+// clip shortens a text to a number of characters.
+func clip(text string, limit int) string {
+	if runes := []rune(text); len(runes) > limit {
+		return string(runes[:limit]) + "…"
 	}
-	return message
+	return text
 }
 
 // rolledOut returns the condition RolledOut: whether all gateways run the latest spec. Before is

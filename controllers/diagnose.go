@@ -8,7 +8,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/starling-realtime/starling/controllers/gateways"
 )
@@ -137,33 +136,23 @@ func exitReason(t *corev1.ContainerStateTerminated) string {
 
 func firstLine(text string) string {
 	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
-	return short(line)
+	return clip(line, maxLine)
 }
 
 func lastLine(text string) string {
 	text = strings.TrimSpace(text)
-	return short(text[strings.LastIndexByte(text, '\n')+1:])
+	return clip(text[strings.LastIndexByte(text, '\n')+1:], maxLine)
 }
 
-// short truncates the text about one pod, to leave room for others in the condition.
-func short(line string) string {
-	const limit = 300
-	if runes := []rune(line); len(runes) > limit {
-		return string(runes[:limit]) + "…"
-	}
-	return line
-}
+// maxLine limits the text about one pod, to leave room for others in the condition.
+const maxLine = 300
 
 // diagnoseGateways returns faults for gateways that are running but refuse clients.
 func diagnoseGateways(pods []corev1.Pod, all []gateways.Observation, now time.Time) []Fault {
 	var faults []Fault
-	readings := map[string]*gateways.Reading{}
-	for _, o := range all {
-		readings[o.Pod] = o.Reading
-	}
 	serving, full := 0, 0
 	for i := range pods {
-		pod, r := &pods[i], readings[pods[i].Name]
+		pod, r := &pods[i], gateways.ReadingOf(all, pods[i].Name)
 		if pod.DeletionTimestamp != nil || !started(pod) || r != nil && r.Draining {
 			continue
 		}
@@ -277,14 +266,14 @@ func diagnoseEvents(pod *corev1.Pod, events []corev1.Event) (Fault, bool) {
 		pod.Name, firstLine(last.Message))}, true
 }
 
-func podReady(pod *corev1.Pod) bool {
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodReady {
-			return c.Status == corev1.ConditionTrue
+func podReady(pod *corev1.Pod) bool { return trueCondition(pod, corev1.PodReady) != nil }
+
+// trueCondition returns a condition of a pod if it is true, or else nil.
+func trueCondition(pod *corev1.Pod, kind corev1.PodConditionType) *corev1.PodCondition {
+	for i, c := range pod.Status.Conditions {
+		if c.Type == kind && c.Status == corev1.ConditionTrue {
+			return &pod.Status.Conditions[i]
 		}
 	}
-	return false
+	return nil
 }
-
-// noMatch reports whether an error means that a kind is not installed.
-func noMatch(err error) bool { return meta.IsNoMatchError(err) }

@@ -113,39 +113,24 @@ func (r *Reconciler) recordLosses(cluster *v1alpha1.RealtimeCluster, losses gate
 // longDrain is how long cluster autoscalers wait for a pod by default, in seconds.
 const longDrain = 600
 
-// warnOfLongDrain warns, once per change of the spec, that a node may be removed
-// before a gateway has drained.
-func (r *Reconciler) warnOfLongDrain(cluster *v1alpha1.RealtimeCluster) {
-	if grace := resources.TimesOf(&cluster.Spec).TerminationGrace; grace > longDrain {
+// warnOfSpec warns of settings that may not work as intended. Call it once per change of the spec.
+func (r *Reconciler) warnOfSpec(cluster *v1alpha1.RealtimeCluster, desired int32) {
+	spec := &cluster.Spec
+	if grace := resources.TimesOf(spec).TerminationGrace; grace > longDrain {
 		r.Recorder.Eventf(cluster, nil, corev1.EventTypeWarning, ReasonLongDrain, "Reconcile",
 			"a gateway may take %d s to terminate, but cluster autoscalers wait for %d s only: "+
 				"lower spec.drain.window, or raise their limit", grace, longDrain)
 	}
-}
-
-// warnOfShortDrain warns, once per change of the spec, that a full gateway could
-// not move all of its clients.
-func (r *Reconciler) warnOfShortDrain(cluster *v1alpha1.RealtimeCluster) {
-	if warning := resources.DrainWarning(&cluster.Spec); warning != "" {
+	if warning := resources.DrainWarning(spec); warning != "" {
 		r.Recorder.Eventf(cluster, nil, corev1.EventTypeWarning, ReasonShortDrain, "Reconcile", "%s", warning)
 	}
-}
-
-// warnOfReplicas warns, once per change of the spec, that spec.replicas is ignored. It does not
-// warn about the default value, because the field may have been omitted.
-func (r *Reconciler) warnOfReplicas(cluster *v1alpha1.RealtimeCluster, desired int32) {
-	n := *cluster.Spec.Replicas
-	if cluster.Spec.Autoscaling == nil || n == desired || n == v1alpha1.DefaultReplicas {
-		return
+	// The default is no reason to warn, because the field may have been omitted.
+	if n := *spec.Replicas; spec.Autoscaling != nil && n != desired && n != v1alpha1.DefaultReplicas {
+		r.Recorder.Eventf(cluster, nil, corev1.EventTypeWarning, ReasonReplicasIgnored, "Reconcile",
+			"spec.replicas (%d) is ignored because spec.autoscaling wants %d gateways: remove one of the two", n, desired)
 	}
-	r.Recorder.Eventf(cluster, nil, corev1.EventTypeWarning, ReasonReplicasIgnored, "Reconcile",
-		"spec.replicas (%d) is ignored because spec.autoscaling wants %d gateways: remove one of the two", n, desired)
 }
 
 func (r *Reconciler) event(cluster *v1alpha1.RealtimeCluster, kind string, c metav1.Condition) {
-	note := c.Message
-	if len(note) > maxNote {
-		note = note[:maxNote]
-	}
-	r.Recorder.Eventf(cluster, nil, kind, c.Reason, "Reconcile", "%s", note)
+	r.Recorder.Eventf(cluster, nil, kind, c.Reason, "Reconcile", "%s", c.Message[:min(len(c.Message), maxNote)])
 }

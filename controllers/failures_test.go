@@ -106,7 +106,7 @@ func TestRejectedObjectsAreFaults(t *testing.T) {
 	for _, err := range []error{
 		apierrors.NewForbidden(schema.GroupResource{}, "", nil), apierrors.NewInvalid(schema.GroupKind{}, "", nil),
 	} {
-		fault, _ := asFault(applyError(resources.Desired{}, err))
+		fault, _ := errors.AsType[faultError](applyError(resources.Desired{}, err))
 		require.Equal(t, ReasonApplyRefused, fault.Reason)
 	}
 }

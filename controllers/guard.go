@@ -49,7 +49,7 @@ func newCannotStore(o *observation) string {
 	problem, oldCan := "", held(o.deployment)
 	for i := range o.pods {
 		pod := &o.pods[i]
-		r := o.snapshot.Reading(pod.Name)
+		r := gateways.ReadingOf(o.snapshot.Gateways, pod.Name)
 		switch {
 		case pod.DeletionTimestamp != nil:
 		case !isNew(o, pod):
@@ -150,10 +150,8 @@ func startsGateways(o *observation, now time.Time) bool {
 
 // readySince returns when a pod became ready, or now if it is not ready.
 func readySince(pod *corev1.Pod, now time.Time) time.Time {
-	for _, c := range pod.Status.Conditions {
-		if c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue {
-			return c.LastTransitionTime.Time
-		}
+	if c := trueCondition(pod, corev1.PodReady); c != nil {
+		return c.LastTransitionTime.Time
 	}
 	return now
 }

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"encoding/json"
 	"maps"
 	"reflect"
 	"slices"
@@ -59,14 +58,11 @@ func (f *fieldRecorder) write(ctx context.Context, value string) error {
 		return nil // the operator runs outside Kubernetes, without a chart
 	}
 	namespace, name, _ := strings.Cut(account, ":")
-	patch, err := json.Marshal(map[string]any{
+	patch := jsonPatch(types.MergePatchType, map[string]any{
 		"metadata": map[string]any{"annotations": map[string]string{annotationFieldsInUse: value}},
 	})
-	if err == nil {
-		err = f.client.Patch(ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}},
-			client.RawPatch(types.MergePatchType, patch), client.FieldOwner(FieldOwner))
-	}
-	return wrap(err, "annotating ServiceAccount "+name)
+	own := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	return wrap(f.client.Patch(ctx, own, patch, client.FieldOwner(FieldOwner)), "annotating ServiceAccount "+name)
 }
 
 // fieldsInUse returns each field that differs from its default in a cluster, with one of these

@@ -1,6 +1,8 @@
 package controllers
 
 import (
+	"cmp"
+	"maps"
 	"sync"
 	"time"
 
@@ -48,20 +50,12 @@ func (l *Loads) decide(
 ) scaling.Decision {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	h := l.clusters[cluster]
-	if h == nil {
-		h = &scaling.History{}
-	}
-	return scaling.Decide(a, h, current, ready, now)
+	return scaling.Decide(a, cmp.Or(l.clusters[cluster], &scaling.History{}), current, ready, now)
 }
 
 // keep drops every cluster that is not listed.
 func (l *Loads) keep(clusters map[types.NamespacedName]bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for key := range l.clusters {
-		if !clusters[key] {
-			delete(l.clusters, key)
-		}
-	}
+	maps.DeleteFunc(l.clusters, func(key types.NamespacedName, _ *scaling.History) bool { return !clusters[key] })
 }

@@ -2,7 +2,6 @@ package controllers
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -20,11 +19,7 @@ const conditionLost corev1.PodConditionType = "realtime.starling.dev/Lost"
 
 // markedLost reports whether a pod was removed from its Service, even if its
 // kubelet has added it again.
-func markedLost(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
-		return c.Type == conditionLost && c.Status == corev1.ConditionTrue
-	})
-}
+func markedLost(pod *corev1.Pod) bool { return trueCondition(pod, conditionLost) != nil }
 
 // markLost removes lost gateways from their Service by setting their pods' Ready condition to
 // False. Kubernetes does the same, but only 40 to 50 s after a node has failed, and sends clients
@@ -60,14 +55,10 @@ func (r *Reconciler) patchLost(ctx context.Context, pod *corev1.Pod, lost bool) 
 	if !lost {
 		conditions = []any{map[string]any{"type": conditionLost, "$patch": "delete"}}
 	}
-	patch, err := json.Marshal(map[string]any{
+	patch := jsonPatch(types.StrategicMergePatchType, map[string]any{
 		"metadata": map[string]any{"uid": pod.UID}, "status": map[string]any{"conditions": conditions},
 	})
-	if err != nil {
-		return fmt.Errorf("marking pod %s as lost: %w", pod.Name, err)
-	}
-	err = r.Client.Status().Patch(ctx, pod.DeepCopy(), client.RawPatch(types.StrategicMergePatchType, patch),
-		client.FieldOwner(FieldOwner))
+	err := r.Client.Status().Patch(ctx, pod.DeepCopy(), patch, client.FieldOwner(FieldOwner))
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 		return fmt.Errorf("marking pod %s as lost: %w", pod.Name, err)
 	}

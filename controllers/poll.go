@@ -133,10 +133,6 @@ func crashed(pod corev1.Pod) bool {
 
 // started reports whether a pod's containers are running. They are not during a crash loop.
 func started(pod *corev1.Pod) bool {
-	for i := range pod.Status.ContainerStatuses {
-		if pod.Status.ContainerStatuses[i].State.Running == nil {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(pod.Status.ContainerStatuses,
+		func(s corev1.ContainerStatus) bool { return s.State.Running == nil })
 }

@@ -612,7 +612,7 @@ func TestEventsOfANewSpec(t *testing.T) {
 		`drain: {window: 1s}, replicas: 5, ` + auto: {"RolloutStarted", "ShortDrain", "ReplicasIgnored"},
 	} {
 		f := newFakeAPI(t, `{auth: {type: Anonymous}, `+fields+`}`)
-		f.r.Loads, f.r.Kinds = nil, &OptionalKinds{} // neither is needed
+		f.r.Kinds = &OptionalKinds{} // none is needed
 		f.settle()
 		state, _ := f.condition(v1alpha1.ConditionReady)
 		require.Equal(t, "False/NoneReady", state)

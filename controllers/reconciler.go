@@ -42,9 +42,8 @@ type Reconciler struct {
 	Reader   client.Reader
 	Recorder events.EventRecorder
 	Poller   *gateways.Poller
-	// Loads may be nil; autoscaling then keeps the current number of gateways.
-	Loads   *Loads
-	Metrics *Metrics
+	Loads    *Loads
+	Metrics  *Metrics
 	// Kinds tracks the optional kinds. If nil, all count as installed.
 	Kinds *OptionalKinds
 	// DefaultImage is for clusters without spec.pod.image.
@@ -80,9 +79,9 @@ func (s *scope) requeue(after time.Duration) {
 
 // note records a fault for the status and returns any other error.
 func (s *scope) note(err error) error {
-	if fault, ok := asFault(err); ok {
-		s.seen.faults = append(s.seen.faults, fault)
-		s.seen.unapplied = append(s.seen.unapplied, fault)
+	if e, ok := errors.AsType[faultError](err); ok {
+		s.seen.faults = append(s.seen.faults, e.Fault)
+		s.seen.unapplied = append(s.seen.unapplied, e.Fault)
 		s.requeue(faultWait)
 		return nil
 	}
@@ -127,9 +126,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (resul
 	for _, phase := range []func(context.Context, *scope) error{
 		r.settleReplicas, r.markLost, r.plan, r.ensureObjects, r.diagnose,
 	} {
-		if err := phase(ctx, s); err != nil {
-			errs = append(errs, err)
-		}
+		errs = append(errs, phase(ctx, s))
 	}
 	if err := errors.Join(errs...); err != nil {
 		s.seen.failed = true
@@ -146,7 +143,7 @@ func (r *Reconciler) newScope(stored *v1alpha1.RealtimeCluster) *scope {
 	in := resources.Input{
 		Cluster: cluster, DefaultImage: r.DefaultImage, OperatorNamespace: r.Namespace, Monitoring: r.Monitoring,
 	}
-	s.seen = observation{cluster: cluster, input: in, image: in.Image(), now: r.Now()}
+	s.seen = observation{cluster: cluster, input: in, now: r.Now()}
 	return s
 }
 
@@ -301,9 +298,7 @@ func (r *Reconciler) patchStatus(ctx context.Context, s *scope) error {
 	}
 	r.recordChanges(s.stored, s.stored.Status.Conditions, status.Conditions)
 	if old := s.stored.Status.ObservedGeneration; old == nil || *old != s.cluster.Generation {
-		r.warnOfLongDrain(s.cluster)
-		r.warnOfShortDrain(s.cluster)
-		r.warnOfReplicas(s.cluster, s.seen.replicas)
+		r.warnOfSpec(s.cluster, s.seen.replicas)
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package controllers
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -30,11 +29,7 @@ func (r *Reconciler) plan(ctx context.Context, s *scope) error {
 	if s.paused() {
 		return nil
 	}
-	hash, err := resources.TemplateHash(s.seen.input)
-	if err != nil {
-		return err
-	}
-	s.seen.input.HoldRollout = holdRollout(&s.seen, hash, r.Now())
+	s.seen.input.HoldRollout = holdRollout(&s.seen, resources.TemplateHash(s.seen.input), r.Now())
 	s.step = scaling.Plan(r.scaleState(s, s.seen.pods))
 	s.seen.scaleWait = s.step.Wait
 	if s.step.Wait != "" {
@@ -55,10 +50,7 @@ func (r *Reconciler) decide(s *scope) {
 		return
 	}
 	current := *s.seen.deployment.Spec.Replicas
-	decision := scaling.Decision{Replicas: current}
-	if r.Loads != nil {
-		decision = r.Loads.decide(client.ObjectKeyFromObject(s.cluster), a, current, r.serving(s), r.Now())
-	}
+	decision := r.Loads.decide(client.ObjectKeyFromObject(s.cluster), a, current, r.serving(s), r.Now())
 	s.seen.replicas, s.seen.decision = decision.Replicas, &decision
 }
 
@@ -75,13 +67,10 @@ func firstReplicas(cluster *v1alpha1.RealtimeCluster, a *v1alpha1.AutoscalingSpe
 // serving counts the gateways that accept clients: the ready ones that are not draining.
 func (r *Reconciler) serving(s *scope) int32 {
 	latest, _ := r.Poller.Latest(client.ObjectKeyFromObject(s.cluster))
-	draining := map[string]bool{}
-	for _, o := range latest {
-		draining[o.Pod] = o.Reading != nil && o.Reading.Draining
-	}
 	n := int32(0)
 	for i := range s.seen.pods {
-		if pod := &s.seen.pods[i]; pod.DeletionTimestamp == nil && podReady(pod) && !draining[pod.Name] {
+		pod, reading := &s.seen.pods[i], gateways.ReadingOf(latest, s.seen.pods[i].Name)
+		if pod.DeletionTimestamp == nil && podReady(pod) && (reading == nil || !reading.Draining) {
 			n++
 		}
 	}
@@ -116,10 +105,8 @@ func gatewayOf(in resources.Input, pod *corev1.Pod, latest []gateways.Observatio
 		Outdated: resources.Outdated(in, pod), Revision: pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey],
 		Marked: pod.Annotations[resources.AnnotationDeletionCost] == resources.LowestCost, Connections: -1,
 	}
-	for _, o := range latest {
-		if o.Pod == pod.Name && o.Reading != nil {
-			g.Connections = o.Reading.Connections
-		}
+	if r := gateways.ReadingOf(latest, pod.Name); r != nil {
+		g.Connections = r.Connections
 	}
 	return g
 }
@@ -135,13 +122,10 @@ func (r *Reconciler) markPods(ctx context.Context, s *scope) error {
 		case !slices.Contains(s.step.Unmark, pod.Name):
 			continue
 		}
-		patch, err := json.Marshal(map[string]any{"metadata": map[string]any{
+		patch := jsonPatch(types.MergePatchType, map[string]any{"metadata": map[string]any{
 			"uid": pod.UID, "annotations": map[string]any{resources.AnnotationDeletionCost: cost},
 		}})
-		if err != nil {
-			return fmt.Errorf("marking pod %s: %w", pod.Name, err)
-		}
-		err = r.Client.Patch(ctx, pod.DeepCopy(), client.RawPatch(types.MergePatchType, patch), client.FieldOwner(FieldOwner))
+		err := r.Client.Patch(ctx, pod.DeepCopy(), patch, client.FieldOwner(FieldOwner))
 		if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
 			return fmt.Errorf("marking pod %s: %w", pod.Name, err)
 		}

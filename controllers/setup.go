@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,15 +64,9 @@ func (o *Options) setDefaults() {
 	if o.Fetch == nil {
 		o.Fetch = gateways.NewFetch(resources.AdminPort)
 	}
-	if o.PollEvery == 0 {
-		o.PollEvery = 2 * time.Second
-	}
-	if o.DiscoverEvery == 0 {
-		o.DiscoverEvery = 30 * time.Second
-	}
-	if o.Concurrency == 0 {
-		o.Concurrency = 4
-	}
+	o.PollEvery = cmp.Or(o.PollEvery, 2*time.Second)
+	o.DiscoverEvery = cmp.Or(o.DiscoverEvery, 30*time.Second)
+	o.Concurrency = cmp.Or(o.Concurrency, 4)
 }
 
 // NewScheme returns a scheme with the kinds of Kubernetes and of this project.
@@ -128,12 +123,7 @@ func Setup(mgr manager.Manager, options Options) error {
 	watches := optionalWatches{manager: mgr, controller: c, reconciler: r, woken: woken}
 	kinds.appeared, kinds.removed = watches.add, watches.drop
 	polling := &pollLoop{reconciler: r, every: options.PollEvery, changed: woken, fields: &fieldRecorder{client: r.Client}}
-	for _, runnable := range []manager.Runnable{kinds, polling} {
-		if err := mgr.Add(runnable); err != nil {
-			return fmt.Errorf("adding to the manager: %w", err)
-		}
-	}
-	return nil
+	return wrap(errors.Join(mgr.Add(kinds), mgr.Add(polling)), "adding to the manager")
 }
 
 func newController(
@@ -156,10 +146,7 @@ func newController(
 			MaxConcurrentReconciles: options.Concurrency, SkipNameValidation: &options.SkipNameValidation,
 		}).
 		Build(r)
-	if err != nil {
-		return nil, fmt.Errorf("creating the controller: %w", err)
-	}
-	return c, nil
+	return c, wrap(err, "creating the controller")
 }
 
 // clusterOfPod finds a gateway's cluster by label, because the owner of a pod is a ReplicaSet.

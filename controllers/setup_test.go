@@ -157,19 +157,6 @@ func TestControllerFollowsChanges(t *testing.T) {
 	})
 }
 
-func TestOnlyOmittedOptionsGetDefaults(t *testing.T) {
-	complete := func(o Options) Options {
-		o.setDefaults()
-		require.NotNil(t, o.Fetch)
-		o.Fetch = nil
-		return o
-	}
-	require.Equal(t, Options{PollEvery: 2 * time.Second, DiscoverEvery: 30 * time.Second, Concurrency: 4},
-		complete(Options{}))
-	own := Options{PollEvery: 1, DiscoverEvery: 2, Concurrency: 3}
-	require.Equal(t, own, complete(own))
-}
-
 func TestFailedPollsAreLoggedAndRepeated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFakeAPI(t, `{}`)

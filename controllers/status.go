@@ -29,7 +29,6 @@ const (
 type observation struct {
 	cluster    *v1alpha1.RealtimeCluster // with defaults
 	input      resources.Input
-	image      string
 	replicas   int32             // desired
 	requested  *int32            // see [requestedReplicas]; nil if not considered yet
 	decision   *scaling.Decision // nil without autoscaling
@@ -55,7 +54,7 @@ func buildStatus(old *v1alpha1.RealtimeClusterStatus, o *observation) v1alpha1.R
 	s := *old.DeepCopy()
 	s.ObservedGeneration = &o.cluster.Generation
 	s.Selector = labels.Set(resources.Selector(o.cluster.Name)).String()
-	s.Image = o.image
+	s.Image = o.input.Image()
 	s.Replicas, s.ReadyReplicas = new(int32(0)), new(int32(0))
 	if o.deployment != nil {
 		s.Replicas, s.ReadyReplicas = &o.deployment.Status.Replicas, &o.deployment.Status.ReadyReplicas
@@ -81,20 +80,18 @@ func buildStatus(old *v1alpha1.RealtimeClusterStatus, o *observation) v1alpha1.R
 // same.
 func setCondition(all *[]metav1.Condition, c metav1.Condition, o *observation) {
 	c.ObservedGeneration, c.LastTransitionTime = o.cluster.Generation, metav1.NewTime(o.now.Truncate(time.Second))
-	c.Message = clip(c.Message)
+	c.Message = clip(c.Message, maxMessage)
 	meta.SetStatusCondition(all, c)
 }
 
 // addCounts fills in what the gateways reported. Unknown values are omitted, not zero.
 func addCounts(s *v1alpha1.RealtimeClusterStatus, o *observation) {
-	byPod := map[string]*gateways.Reading{}
 	var total int64
 	var versions []string
 	for _, g := range o.snapshot.Gateways {
 		if g.Reading == nil {
 			continue
 		}
-		byPod[g.Pod] = g.Reading
 		total += int64(g.Reading.Connections)
 		versions = append(versions, g.Reading.Version)
 	}
@@ -106,10 +103,8 @@ func addCounts(s *v1alpha1.RealtimeClusterStatus, o *observation) {
 	s.Version = strings.Join(slices.DeleteFunc(slices.Compact(versions), func(v string) bool { return v == "" }), ", ")
 	s.Version = s.Version[:min(len(s.Version), maxVersion)]
 	s.Gateways = nil
-	for i := range o.pods {
-		if len(s.Gateways) < maxGateways {
-			s.Gateways = append(s.Gateways, gatewayStatus(&o.pods[i], byPod[o.pods[i].Name]))
-		}
+	for i := range min(len(o.pods), maxGateways) {
+		s.Gateways = append(s.Gateways, gatewayStatus(&o.pods[i], gateways.ReadingOf(o.snapshot.Gateways, o.pods[i].Name)))
 	}
 	slices.SortFunc(s.Gateways, func(a, b v1alpha1.GatewayStatus) int { return cmp.Compare(a.Name, b.Name) })
 }

@@ -26,7 +26,7 @@ func observed(replicas int32, status appsv1.DeploymentStatus) *observation {
 	v1alpha1.SetDefaults(cluster)
 	return &observation{
 		input:   resources.Input{Cluster: cluster, DefaultImage: "starling:v1"},
-		cluster: cluster, replicas: replicas, image: "starling:v1",
+		cluster: cluster, replicas: replicas,
 		deployment: &appsv1.Deployment{Spec: appsv1.DeploymentSpec{ProgressDeadlineSeconds: new(int32(345))}, Status: status},
 	}
 }
@@ -212,7 +212,7 @@ func TestLongMessagesAreShortened(t *testing.T) {
 	all := buildStatus(&v1alpha1.RealtimeClusterStatus{}, o).Conditions
 	require.Equal(t, long+"…", meta.FindStatusCondition(all, v1alpha1.ConditionDegraded).Message)
 	require.Len(t, []rune(meta.FindStatusCondition(all, v1alpha1.ConditionBalanced).Message), maxMessage+1)
-	require.Equal(t, long, clip(long))
+	require.Equal(t, long, clip(long, maxMessage))
 	require.Equal(t, long[:600]+"…", firstLine(long))
 	require.Equal(t, long[:600], lastLine(long[:600]))
 
@@ -493,10 +493,10 @@ func TestWarningAboutLongDrains(t *testing.T) {
 	recorder := events.NewFakeRecorder(10)
 	r := &Reconciler{Recorder: recorder}
 	o := observed(2, appsv1.DeploymentStatus{})
-	r.warnOfLongDrain(o.cluster)
+	r.warnOfSpec(o.cluster, o.replicas)
 	require.Empty(t, recorder.Events)
 	o.cluster.Spec.Drain.Window = "581s"
-	r.warnOfLongDrain(o.cluster)
+	r.warnOfSpec(o.cluster, o.replicas)
 	require.Contains(t, <-recorder.Events, "Warning LongDrain a gateway may take 601 s to terminate")
 }
 
@@ -505,10 +505,10 @@ func TestWarningAboutShortDrains(t *testing.T) {
 	r := &Reconciler{Recorder: recorder}
 	o := observed(3, appsv1.DeploymentStatus{})
 	o.cluster.Spec.Capacity.Connections = new(60000)
-	r.warnOfShortDrain(o.cluster)
+	r.warnOfSpec(o.cluster, o.replicas)
 	require.Empty(t, recorder.Events)
 	o.cluster.Spec.Replicas = new(int32(2)) // for example by a HorizontalPodAutoscaler
-	r.warnOfShortDrain(o.cluster)
+	r.warnOfSpec(o.cluster, o.replicas)
 	require.Contains(t, <-recorder.Events, "Warning ShortDrain a full gateway has 60000 clients, but only 30000 can move")
 }
 
@@ -516,15 +516,15 @@ func TestWarningAboutIgnoredReplicas(t *testing.T) {
 	recorder := events.NewFakeRecorder(10)
 	r := &Reconciler{Recorder: recorder}
 	o := observed(5, appsv1.DeploymentStatus{})
-	r.warnOfReplicas(o.cluster, 3)
+	r.warnOfSpec(o.cluster, 3)
 	require.Empty(t, recorder.Events, "not ignored without autoscaling")
-	o.cluster.Spec.Autoscaling = &v1alpha1.AutoscalingSpec{}
-	r.warnOfReplicas(o.cluster, 3)
+	o.cluster.Spec.Autoscaling = &v1alpha1.AutoscalingSpec{MinReplicas: new(int32(2))}
+	r.warnOfSpec(o.cluster, 3)
 	require.Equal(t, "Warning ReplicasIgnored spec.replicas (5) is ignored because spec.autoscaling wants 3 gateways: "+
 		"remove one of the two", <-recorder.Events)
-	r.warnOfReplicas(o.cluster, 5)
+	r.warnOfSpec(o.cluster, 5)
 	*o.cluster.Spec.Replicas = v1alpha1.DefaultReplicas
-	r.warnOfReplicas(o.cluster, 3)
+	r.warnOfSpec(o.cluster, 3)
 	require.Empty(t, recorder.Events)
 }
 

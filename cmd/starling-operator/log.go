@@ -21,10 +21,7 @@ func parseLevel(text string) (slog.Level, error) {
 
 // newLogHandler returns a handler for a valid config.
 func newLogHandler(w io.Writer, c *config) slog.Handler {
-	level, err := parseLevel(c.logLevel)
-	if err != nil {
-		level = slog.LevelInfo
-	}
+	level, _ := parseLevel(c.logLevel)
 	options := &slog.HandlerOptions{Level: level}
 	if c.logFormat == logConsole {
 		return slog.NewTextHandler(w, options)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"syscall"
@@ -29,9 +30,9 @@ type Snapshot struct {
 	Lost []string
 }
 
-// Reading returns the status of a pod's gateway, or nil if it is unknown.
-func (s *Snapshot) Reading(pod string) *Reading {
-	for _, o := range s.Gateways {
+// ReadingOf returns the status of a pod's gateway, or nil if it is unknown.
+func ReadingOf(all []Observation, pod string) *Reading {
+	for _, o := range all {
 		if o.Pod == pod {
 			return o.Reading
 		}
@@ -178,11 +179,7 @@ func (p *Poller) Latest(cluster types.NamespacedName) ([]Observation, time.Time)
 func (p *Poller) Keep(clusters map[types.NamespacedName]bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for key := range p.clusters {
-		if !clusters[key] {
-			delete(p.clusters, key)
-		}
-	}
+	maps.DeleteFunc(p.clusters, func(key types.NamespacedName, _ *polled) bool { return !clusters[key] })
 }
 
 // sameGateway compares what is published immediately.

@@ -1,6 +1,7 @@
 package resources
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -60,12 +61,7 @@ type Monitoring struct {
 }
 
 // Image returns the image of new gateways.
-func (in *Input) Image() string {
-	if image := in.Cluster.Spec.Pod.Image; image != "" {
-		return image
-	}
-	return in.DefaultImage
-}
+func (in *Input) Image() string { return cmp.Or(in.Cluster.Spec.Pod.Image, in.DefaultImage) }
 
 // Desired is the desired state of an object.
 type Desired struct {
@@ -81,23 +77,19 @@ func Build(in Input) ([]Desired, error) {
 	if _, err := in.Cluster.Spec.Complete(); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrSpec, err)
 	}
-	b := builder{in: in, cluster: in.Cluster, spec: &in.Cluster.Spec}
+	b := newBuilder(in)
 	if n := len(b.settings()); n > maxSettingsBytes {
 		return nil, fmt.Errorf("%w: the gateways' settings have %d bytes, over the limit of %d: "+
 			"use fewer or shorter auth.rules", ErrSpec, n, maxSettingsBytes)
 	}
 	name := GatewayName(in.Cluster.Name)
-	deployment, err := b.deployment()
-	if err != nil {
-		return nil, err
-	}
 	return []Desired{
 		{KindServiceAccount, name, b.serviceAccount()},
 		{KindService, MeshServiceName(in.Cluster.Name), b.meshService()},
 		{KindService, name, b.clientService()},
 		{KindNetworkPolicy, name, orNone(b.networkPolicy())},
 		{KindPodDisruptionBudget, name, b.disruptionBudget()},
-		{KindDeployment, name, deployment},
+		{KindDeployment, name, b.deployment()},
 		{KindIngress, name, orNone(b.ingress())},
 		{KindHTTPRoute, name, orNone(b.httpRoute())},
 		{KindPodMonitor, name, b.podMonitor()},
@@ -123,6 +115,10 @@ type builder struct {
 	in      Input
 	cluster *v1alpha1.RealtimeCluster
 	spec    *v1alpha1.RealtimeClusterSpec
+}
+
+func newBuilder(in Input) *builder {
+	return &builder{in: in, cluster: in.Cluster, spec: &in.Cluster.Spec}
 }
 
 // owner makes Kubernetes delete an object when its cluster is deleted.
@@ -151,8 +147,7 @@ func plain[V ~string](values map[string]V) map[string]string {
 
 // SameSettings reports whether a gateway's pod has the flags and settings of new pods.
 func SameSettings(in Input, pod *corev1.Pod) bool {
-	b := builder{in: in, cluster: in.Cluster, spec: &in.Cluster.Spec}
-	return pod.Annotations[AnnotationConfigHash] == b.configHash()
+	return pod.Annotations[AnnotationConfigHash] == newBuilder(in).configHash()
 }
 
 // Outdated reports whether a gateway's pod has different settings or a different image than new

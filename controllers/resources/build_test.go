@@ -125,8 +125,7 @@ func TestSharedSecretIsMountedOnce(t *testing.T) {
 
 func TestHeldRolloutNamesItsTemplate(t *testing.T) {
 	in := input(t, `{auth: {type: Anonymous}}`)
-	template, err := TemplateHash(in)
-	require.NoError(t, err)
+	template := TemplateHash(in)
 	in.HoldRollout = true
 	d := applied(t, in, nil)
 	require.True(t, d.Spec.Paused)
@@ -296,9 +295,7 @@ func render(t *testing.T, in Input) string {
 // Another form of the same duration restarts no gateways.
 func TestDurationsAreComparedByMeaning(t *testing.T) {
 	hash := func(ttl string) string {
-		text, err := TemplateHash(input(t, "{auth: {type: Anonymous}, typing: {ttl: "+ttl+"}}"))
-		require.NoError(t, err)
-		return text
+		return TemplateHash(input(t, "{auth: {type: Anonymous}, typing: {ttl: "+ttl+"}}"))
 	}
 	require.Equal(t, hash("5m"), hash("5m0s"))
 	require.NotEqual(t, hash("5m"), hash("5m1s"))

@@ -3,7 +3,6 @@ package resources
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"math"
 	"strconv"
@@ -55,35 +54,27 @@ func (b *builder) settings() string {
 	own := b.spec.Settings
 	complete, _ := own.Complete() // see [Build]
 	own.Drain = complete.Drain
-	text, err := json.Marshal(own.SimpleDurations())
-	if err != nil {
-		panic("encoding settings: " + err.Error()) // structs of strings, numbers and lists always encode
-	}
-	return string(text)
+	return toJSON(own.SimpleDurations())
 }
 
 // configHash returns a short hash of everything that configures a gateway.
-func (b *builder) configHash() string { return hash(append(b.args(), b.settings())) }
+func (b *builder) configHash() string { return hash(append(b.args(), b.settings())...) }
 
 // hash is short, because it only has to tell configurations apart.
-func hash(args []string) string {
+func hash(args ...string) string {
 	sum := sha256.Sum256([]byte(strings.Join(args, "\x00")))
 	return hex.EncodeToString(sum[:6])
 }
 
-func (b *builder) container() (*corev1ac.ContainerApplyConfiguration, error) {
+func (b *builder) container() *corev1ac.ContainerApplyConfiguration {
 	resources := b.resources()
-	applied, err := convert[corev1ac.ResourceRequirementsApplyConfiguration](resources)
-	if err != nil {
-		return nil, err
-	}
 	c := corev1ac.Container().WithName(gatewayContainer).WithImage(b.in.Image()).
 		WithCommand(Program).WithArgs(b.args()...).
 		// Kubernetes replaces $(NAME) in values.
 		WithEnv(corev1ac.EnvVar().WithName("STARLING_SPEC").WithValue(strings.ReplaceAll(b.settings(), "$", "$$"))).
 		WithEnv(environment(resources)...).
 		WithEnv(b.tracingEnvironment()...).
-		WithResources(applied).
+		WithResources(convert[corev1ac.ResourceRequirementsApplyConfiguration](resources)).
 		WithPorts(
 			corev1ac.ContainerPort().WithName("client").WithContainerPort(ClientPort).WithProtocol(corev1.ProtocolTCP),
 			corev1ac.ContainerPort().WithName("admin").WithContainerPort(AdminPort).WithProtocol(corev1.ProtocolTCP),
@@ -107,7 +98,7 @@ func (b *builder) container() (*corev1ac.ContainerApplyConfiguration, error) {
 		c.WithVolumeMounts(corev1ac.VolumeMount().WithName(oldMeshKeysVolume).WithMountPath(oldMeshKeysFolder).
 			WithReadOnly(true))
 	}
-	return c, nil
+	return c
 }
 
 func adminProbe(path string) *corev1ac.ProbeApplyConfiguration {

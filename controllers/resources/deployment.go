@@ -1,9 +1,6 @@
 package resources
 
 import (
-	"encoding/json"
-	"fmt"
-
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
@@ -19,19 +16,11 @@ const revisionHistory = 3
 
 // deployment replaces one gateway at a time and starts the new one first. It always sets replicas,
 // because omitting a field that the operator owns would reset it.
-func (b *builder) deployment() (*appsv1ac.DeploymentApplyConfiguration, error) {
+func (b *builder) deployment() *appsv1ac.DeploymentApplyConfiguration {
 	times := TimesOf(b.spec)
-	template, err := b.podTemplate(times)
-	if err != nil {
-		return nil, err
-	}
 	d := appsv1ac.Deployment(b.name(), b.cluster.Namespace).WithLabels(b.labels()).WithOwnerReferences(b.owner())
 	if b.in.HoldRollout {
-		held, err := hashOf(template)
-		if err != nil {
-			return nil, err
-		}
-		d.WithAnnotations(map[string]string{AnnotationHeld: held})
+		d.WithAnnotations(map[string]string{AnnotationHeld: TemplateHash(b.in)})
 	}
 	return d.
 		WithSpec(appsv1ac.DeploymentSpec().
@@ -44,57 +33,36 @@ func (b *builder) deployment() (*appsv1ac.DeploymentApplyConfiguration, error) {
 				WithRollingUpdate(appsv1ac.RollingUpdateDeployment().
 					WithMaxSurge(intstr.FromInt32(1)).WithMaxUnavailable(intstr.FromInt32(0)))).
 			WithSelector(metav1ac.LabelSelector().WithMatchLabels(b.selector())).
-			WithTemplate(template)), nil
+			WithTemplate(b.podTemplate()))
 }
 
 // TemplateHash returns a short hash of the pod template. It changes when a rollout is needed.
-func TemplateHash(in Input) (string, error) {
-	b := builder{in: in, cluster: in.Cluster, spec: &in.Cluster.Spec}
-	template, err := b.podTemplate(TimesOf(b.spec))
-	if err != nil {
-		return "", err
-	}
-	return hashOf(template)
-}
+func TemplateHash(in Input) string { return hash(toJSON(newBuilder(in).podTemplate())) }
 
-func hashOf(template *corev1ac.PodTemplateSpecApplyConfiguration) (string, error) {
-	text, err := json.Marshal(template)
-	if err != nil {
-		return "", fmt.Errorf("hashing the template: %w", err)
-	}
-	return hash([]string{string(text)}), nil
-}
-
-func (b *builder) podTemplate(times Times) (*corev1ac.PodTemplateSpecApplyConfiguration, error) {
+func (b *builder) podTemplate() *corev1ac.PodTemplateSpecApplyConfiguration {
 	pod := &b.spec.Pod
-	container, err := b.container()
-	if err != nil {
-		return nil, err
-	}
 	spec := corev1ac.PodSpec().
 		WithServiceAccountName(b.name()).
 		WithAutomountServiceAccountToken(false).
 		WithEnableServiceLinks(false). // a Service's variables could look like STARLING_ variables
-		WithTerminationGracePeriodSeconds(int64(times.TerminationGrace)).
+		WithTerminationGracePeriodSeconds(int64(TimesOf(b.spec).TerminationGrace)).
 		WithSecurityContext(corev1ac.PodSecurityContext().WithRunAsNonRoot(true).
 			WithSeccompProfile(corev1ac.SeccompProfile().WithType(corev1.SeccompProfileTypeRuntimeDefault))).
 		WithNodeSelector(plain(pod.NodeSelector)).
 		WithVolumes(b.volumes()...).
-		WithContainers(container)
+		WithContainers(b.container())
 	if pod.PriorityClassName != "" {
 		spec.WithPriorityClassName(pod.PriorityClassName)
 	}
 	for _, secret := range pod.ImagePullSecrets {
 		spec.WithImagePullSecrets(corev1ac.LocalObjectReference().WithName(secret.Name))
 	}
-	if err := b.place(spec); err != nil {
-		return nil, err
-	}
+	b.place(spec)
 	// The operator's labels take precedence, because selectors depend on them.
 	return corev1ac.PodTemplateSpec().
 		WithLabels(plain(pod.Labels)).WithLabels(b.labels()).
 		WithAnnotations(plain(pod.Annotations)).WithAnnotations(map[string]string{AnnotationConfigHash: b.configHash()}).
-		WithSpec(spec), nil
+		WithSpec(spec)
 }
 
 // volumes mount whole folders, so that changes of a Secret reach running gateways.

@@ -19,11 +19,8 @@ func (b *builder) networkPolicy() *networkingv1ac.NetworkPolicyApplyConfiguratio
 	}
 	gateways := networkingv1ac.NetworkPolicyPeer().
 		WithPodSelector(metav1ac.LabelSelector().WithMatchLabels(b.selector()))
-	admins := []*networkingv1ac.NetworkPolicyPeerApplyConfiguration{
-		networkingv1ac.NetworkPolicyPeer().WithNamespaceSelector(metav1ac.LabelSelector().
-			WithMatchLabels(map[string]string{corev1.LabelMetadataName: b.in.OperatorNamespace})),
-	}
-	for _, namespace := range b.in.Monitoring.Namespaces {
+	var admins []*networkingv1ac.NetworkPolicyPeerApplyConfiguration
+	for _, namespace := range append([]string{b.in.OperatorNamespace}, b.in.Monitoring.Namespaces...) {
 		admins = append(admins, networkingv1ac.NetworkPolicyPeer().WithNamespaceSelector(metav1ac.LabelSelector().
 			WithMatchLabels(map[string]string{corev1.LabelMetadataName: namespace})))
 	}

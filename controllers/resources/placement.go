@@ -1,6 +1,7 @@
 package resources
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 
@@ -11,33 +12,19 @@ import (
 )
 
 // place determines where the pods run. By default, they are spread if possible.
-func (b *builder) place(spec *corev1ac.PodSpecApplyConfiguration) error {
-	pod := &b.spec.Pod
-	if wanted := b.affinity(); wanted != nil {
-		affinity, err := convert[corev1ac.AffinityApplyConfiguration](wanted)
-		if err != nil {
-			return err
-		}
-		spec.WithAffinity(affinity)
+func (b *builder) place(spec *corev1ac.PodSpecApplyConfiguration) {
+	if affinity := b.affinity(); affinity != nil {
+		spec.WithAffinity(convert[corev1ac.AffinityApplyConfiguration](affinity))
 	}
-	for i := range pod.Tolerations {
-		toleration, err := convert[corev1ac.TolerationApplyConfiguration](&pod.Tolerations[i])
-		if err != nil {
-			return err
-		}
-		spec.WithTolerations(toleration)
+	for _, toleration := range b.spec.Pod.Tolerations {
+		spec.WithTolerations(convert[corev1ac.TolerationApplyConfiguration](toleration))
 	}
 	for _, constraint := range b.spread() {
 		if constraint.LabelSelector == nil {
 			constraint.LabelSelector = &metav1.LabelSelector{MatchLabels: b.selector()}
 		}
-		applied, err := convert[corev1ac.TopologySpreadConstraintApplyConfiguration](&constraint)
-		if err != nil {
-			return err
-		}
-		spec.WithTopologySpreadConstraints(applied)
+		spec.WithTopologySpreadConstraints(convert[corev1ac.TopologySpreadConstraintApplyConfiguration](constraint))
 	}
-	return nil
 }
 
 // byRevision counts only pods of the same revision, so that a rollout ends as evenly spread as it
@@ -62,10 +49,7 @@ func (b *builder) affinity() *corev1.Affinity {
 	if len(pod.TopologySpreadConstraints) > 0 || pod.Affinity != nil && pod.Affinity.PodAntiAffinity != nil {
 		return pod.Affinity
 	}
-	affinity := pod.Affinity.DeepCopy()
-	if affinity == nil {
-		affinity = &corev1.Affinity{}
-	}
+	affinity := cmp.Or(pod.Affinity.DeepCopy(), &corev1.Affinity{})
 	// The node's weight keeps a free node in a busy zone ahead of a used node elsewhere.
 	affinity.PodAntiAffinity = &corev1.PodAntiAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{
@@ -84,14 +68,19 @@ func (b *builder) others(topology string) corev1.PodAffinityTerm {
 }
 
 // convert converts a Kubernetes type to its apply configuration, which has the same JSON.
-func convert[T any](value any) (*T, error) {
+func convert[T any](value any) *T {
+	out := new(T)
+	if err := json.Unmarshal([]byte(toJSON(value)), out); err != nil {
+		panic(fmt.Sprintf("converting %T: %v", value, err))
+	}
+	return out
+}
+
+// toJSON encodes a part of a spec or of an object, which cannot fail.
+func toJSON(value any) string {
 	text, err := json.Marshal(value)
 	if err != nil {
-		return nil, fmt.Errorf("converting %T: %w", value, err)
+		panic(fmt.Sprintf("encoding %T: %v", value, err))
 	}
-	out := new(T)
-	if err := json.Unmarshal(text, out); err != nil {
-		return nil, fmt.Errorf("converting %T: %w", value, err)
-	}
-	return out, nil
+	return string(text)
 }

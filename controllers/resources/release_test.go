@@ -60,9 +60,7 @@ func rolls(t *testing.T, name string) string {
 	require.NoError(t, err)
 	in := input(t, string(spec))
 	in.Cluster.Spec.Pod.Image, in.DefaultImage = "registry.example.com/gateway:v1", "registry.example.com/starling:next"
-	b := builder{in: in, cluster: in.Cluster, spec: &in.Cluster.Spec}
-	d, err := b.deployment()
-	require.NoError(t, err)
+	d := newBuilder(in).deployment()
 	text, err := yaml.Marshal(map[string]any{"selector": d.Spec.Selector, "template": d.Spec.Template})
 	require.NoError(t, err)
 	require.NotContains(t, string(text), in.DefaultImage)
