@@ -135,7 +135,7 @@ func assemble(cfg Config, opts Options) (*builder, error) {
 		}),
 	}
 	b := &builder{
-		Gateway: g, access: access, proxies: trusted, keys: dedupe.New(dedupe.Options{}),
+		Gateway: g, access: access, proxies: trusted, keys: dedupe.New(),
 		answers: make(map[string]mesh.AnswerFunc), watched: new(overview.Recent),
 	}
 	b.renewals = marks.New(renewalBytes, func(m marks.Mark[marks.Renewal]) { b.sessions.Renew(m.Name, int64(m.Value)) })

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
@@ -67,11 +68,7 @@ func (f *benchFlags) run(ctx context.Context, std streams, scenario bench.Scenar
 func (f *benchFlags) start(
 	ctx context.Context, program string, opts *bench.Options, extra []string,
 ) (stop func() error, err error) {
-	n := f.gateways
-	if n == 0 {
-		n = opts.Scenario.Gateways()
-	}
-	args := roomyFlags(&opts.Scenario)
+	n, args := cmp.Or(f.gateways, opts.Scenario.Gateways()), roomyFlags(&opts.Scenario)
 	dir, err := os.MkdirTemp("", "starling-bench-")
 	if err != nil {
 		return nil, fmt.Errorf("creating a directory for the key: %w", err)
@@ -129,25 +126,23 @@ func (f *benchFlags) authFlags(dir string, server *bench.Server) ([]string, erro
 		return []string{"--anonymous"}, nil
 	}
 	server.TokenKey = secret
-	const name, key = "bench", "key"
-	if err := os.Mkdir(filepath.Join(dir, name), 0o700); err != nil {
-		return nil, fmt.Errorf("creating a directory for the key: %w", err)
-	}
-	if err := os.WriteFile(filepath.Join(dir, name, key), public, 0o600); err != nil {
-		return nil, fmt.Errorf("writing the key: %w", err)
-	}
 	return []string{
-		"--secrets=" + dir, "--set=auth.type=JWT", fmt.Sprintf(
-			"--set=auth.jwt.keys=[{name: bench, algorithm: %s, secretRef: {name: %s, key: %s}}]", algorithm, name, key),
-	}, nil
+		"--secrets=" + dir, "--set=auth.type=JWT",
+		"--set=auth.jwt.keys=[{name: bench, algorithm: " + algorithm + ", secretRef: {name: bench, key: key}}]",
+	}, writeSecret(dir, "key", public)
 }
 
 // apiFlags returns the flags for anonymous gateways with the HTTP API. It creates a key in dir.
 func apiFlags(dir string, server *bench.Server) ([]string, error) {
 	server.APIKey = rand.Text() + rand.Text()
-	err := errors.Join(os.Mkdir(filepath.Join(dir, "api"), 0o700),
-		os.WriteFile(filepath.Join(dir, "api", "keys"), []byte("bench "+server.APIKey), 0o600))
-	return []string{"--anonymous", "--secrets=" + dir, "--set=auth.apiKeysSecretRef={name: api, key: keys}"}, err
+	err := writeSecret(dir, "api", []byte("bench "+server.APIKey))
+	return []string{"--anonymous", "--secrets=" + dir, "--set=auth.apiKeysSecretRef={name: bench, key: api}"}, err
+}
+
+// writeSecret writes a key of the Secret named bench.
+func writeSecret(dir, key string, content []byte) error {
+	return cmp.Or(os.MkdirAll(filepath.Join(dir, "bench"), 0o700),
+		os.WriteFile(filepath.Join(dir, "bench", key), content, 0o600))
 }
 
 func pemOf(kind string, key any, marshal func(any) ([]byte, error)) ([]byte, error) {

@@ -126,10 +126,7 @@ func publicFlags(fs *pflag.FlagSet) *pflag.FlagSet {
 
 // newLogger returns the logger for a valid config.
 func newLogger(std streams, cfg gateway.Config) *slog.Logger {
-	name := cfg.Observability.LogLevel
-	if name == "" {
-		name = settings.Default().Observability.LogLevel
-	}
+	name := cmp.Or(cfg.Observability.LogLevel, settings.Default().Observability.LogLevel)
 	var level slog.Level
 	if err := level.UnmarshalText([]byte(name)); err != nil {
 		panic(fmt.Sprintf("log level %q passed validation", name))

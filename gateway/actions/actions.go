@@ -309,7 +309,5 @@ func (a *Actions) refused(err error) *protocol.Error {
 
 // unavailable returns an error for a request that may succeed later.
 func unavailable(format string, args ...any) *protocol.Error {
-	err := protocol.Errorf(protocol.CodeUnavailable, format, args...)
-	err.RetryAfterMs = retryLater.Milliseconds()
-	return err
+	return protocol.Errorf(protocol.CodeUnavailable, format, args...).WithRetryAfter(retryLater.Milliseconds())
 }

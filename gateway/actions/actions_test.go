@@ -99,7 +99,7 @@ func newFixture(t *testing.T, change func(*Options)) *fixture {
 	t.Cleanup(h.Close)
 	started, ids := time.Now(), atomic.Int64{}
 	opts := Options{
-		Hub: h, Peers: &f.peers, Output: &f.output, Keys: dedupe.New(dedupe.Options{}),
+		Hub: h, Peers: &f.peers, Output: &f.output, Keys: dedupe.New(),
 		Limits: Limits{ChannelsPerConnection: high, JoinsPerSecond: high, JoinsPerConnection: high},
 		NextID: func() string { return fmt.Sprint("m", ids.Add(1)) },
 		Clock:  func() int64 { return time.Since(started).Milliseconds() }, Registerer: prometheus.NewRegistry(),

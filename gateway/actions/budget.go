@@ -138,9 +138,8 @@ func (b *Budget) Enter(ctx context.Context, reader string, patience time.Duratio
 // Refuse returns the error for a heavy reader's request that cannot wait for its turn.
 func (b *Budget) Refuse() *protocol.Error {
 	b.actions.opts.OnLimit("storedReads")
-	err := protocol.Errorf(protocol.CodeRateLimited, "too many stored messages were requested: try again later")
-	err.RetryAfterMs = spread(time.Second)
-	return err
+	return protocol.Errorf(protocol.CodeRateLimited, "too many stored messages were requested: try again later").
+		WithRetryAfter(spread(time.Second))
 }
 
 // Spend records the cost of a read.

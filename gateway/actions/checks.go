@@ -88,9 +88,8 @@ func (c *Client) await(check func() error) *protocol.Error {
 }
 
 func (state *checked) refusal() *protocol.Error {
-	err := protocol.Errorf(protocol.CodeUnavailable, "the request cannot be checked right now: try again later")
-	err.RetryAfterMs = state.retryAfterMs
-	return err
+	return protocol.Errorf(protocol.CodeUnavailable, "the request cannot be checked right now: try again later").
+		WithRetryAfter(state.retryAfterMs)
 }
 
 // isFailing reports whether the current request was read too soon after a failed check.

@@ -414,9 +414,8 @@ func (c *Client) EarlyRetry() bool {
 
 func (a *Actions) rateLimited(limit, who string, waitMs int64) *protocol.Error {
 	a.opts.OnLimit(limit)
-	err := protocol.Errorf(protocol.CodeRateLimited, "%s more often than spec.%s allows: try again later", who, limit)
-	err.RetryAfterMs = waitMs
-	return err
+	return protocol.Errorf(protocol.CodeRateLimited, "%s more often than spec.%s allows: try again later", who, limit).
+		WithRetryAfter(waitMs)
 }
 
 // minSpread is the shortest period over which the retries of clients that share a limit are spread.

@@ -41,7 +41,7 @@ func withArchive(t *testing.T, messages int, others replica.Peers, db *archive.A
 	if db != nil {
 		rule.Keep = time.Hour
 	}
-	keys := dedupe.New(dedupe.Options{})
+	keys := dedupe.New()
 	h := history.New(history.Config{
 		Boot: 7, Rules: []history.Rule{rule}, Bytes: 1 << 30, Archive: db,
 		Compile:  func([]string) func(string) bool { return regexp.MustCompile("r").MatchString },

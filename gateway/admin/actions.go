@@ -2,6 +2,7 @@ package admin
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -109,10 +110,7 @@ func (a *Admin) postUIDisconnect(w http.ResponseWriter, r *http.Request) {
 		Member string `json:"member"`
 	}
 	err := readAction(w, r, &body)
-	if err == nil {
-		err = hub.CheckName("member id", body.Member)
-	}
-	if err != nil {
+	if err := cmp.Or(err, hub.CheckName("member id", body.Member)); err != nil {
 		writeProblem(w, http.StatusBadRequest, `body must be {"member": "ID"}: `+err.Error())
 		return
 	}

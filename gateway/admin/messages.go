@@ -56,13 +56,7 @@ func (a *Admin) messages(ctx context.Context, channel string) []overview.Message
 func (a *Admin) postUIPublish(w http.ResponseWriter, r *http.Request) {
 	var m httpapi.Message
 	err := readAction(w, r, &m)
-	if err == nil {
-		err = hub.CheckName("channel", m.Channel)
-	}
-	if err == nil {
-		err = hub.CheckEventType(m.Type)
-	}
-	if err != nil {
+	if err := cmp.Or(err, hub.CheckName("channel", m.Channel), hub.CheckEventType(m.Type)); err != nil {
 		writeProblem(w, http.StatusBadRequest, err.Error())
 		return
 	}

@@ -2,6 +2,7 @@ package auth
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/ecdsa"
 	"crypto/ed25519"
@@ -154,9 +155,7 @@ func parseKeys(content []byte, algorithm string) (keySet, error) {
 		err = errPublicSecret
 	default:
 		var key tokenKey
-		if algorithm == "" {
-			algorithm = hs256
-		}
+		algorithm = cmp.Or(algorithm, hs256)
 		key, err = newSecretKey(algorithm, bytes.TrimRight(text, "\r\n"))
 		keys = keySet{key}
 		if err == nil && len(text) != len(content) { // backends may use the file's bytes as they are

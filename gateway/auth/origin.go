@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -76,10 +77,7 @@ func parseOrigin(s string) (origin, error) {
 		return origin{}, errOrigin
 	}
 	scheme := strings.ToLower(u.Scheme)
-	port := u.Port()
-	if port == "" {
-		port = defaultPort(scheme)
-	}
+	port := cmp.Or(u.Port(), defaultPort(scheme))
 	// Browsers send hosts in other scripts as "xn--…".
 	invalid := func(c rune) bool {
 		letter := 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9'

@@ -94,7 +94,7 @@ func newBackendWith(t *testing.T, others *cluster, stored *history.History) *Bac
 	if stored != nil {
 		hubOptions.History = stored
 	}
-	h, keys := hub.New(hubOptions), dedupe.New(dedupe.Options{})
+	h, keys := hub.New(hubOptions), dedupe.New()
 	t.Cleanup(func() { h.Close(); pool.Close() })
 	limited := actions.Options{
 		Hub: h, Output: pool, Keys: keys, NextID: nextID, Clock: clock, Registerer: registry,

@@ -1,7 +1,7 @@
 // Package dedupe remembers the keys of recent publishes, so that a retry isn't published again but
 // gets the message ID of the first attempt.
 //
-// A [Cache] remembers each key for its TTL. If it is full, it forgets the oldest keys early and
+// A [Cache] remembers each key for the [TTL]. If it is full, it forgets the oldest keys early and
 // counts them. If a single member uses more than its share, only that member's keys are forgotten.
 //
 // The IDs of the outbox's messages are kept apart from other keys, and never expire: the outbox
@@ -24,8 +24,8 @@ import (
 	"github.com/starling-realtime/starling/internal/meter"
 )
 
-// DefaultTTL is how long a key is remembered after its first use.
-const DefaultTTL = 2 * time.Minute
+// TTL is how long a key is remembered after its first use.
+const TTL = 2 * time.Minute
 
 // MaxDrafts is how many of the latest IDs from the outbox are remembered for each publisher. A
 // history arrives in no order between its gateways, so their IDs must not replace each other.
@@ -35,24 +35,14 @@ const (
 	// draftPublishers is how many publishers can use all of MaxDrafts.
 	draftPublishers = 4
 
-	defaultMaxEntries = 100_000
+	// maxEntries limits the number of keys. One member may have a tenth of them.
+	maxEntries = 100_000
 	// maxMemberKey is the longest key of a member. The HTTP API uses longer ones.
 	maxMemberKey = 128
 )
 
-// Options configure a [Cache]. Zero fields select the defaults.
-type Options struct {
-	// TTL is how long a key is remembered after its first use. Default: 2 minutes.
-	TTL time.Duration
-	// MaxEntries limits the number of keys. Default: 100,000.
-	MaxEntries int
-	// MaxShare limits the keys of one member. Default: a tenth of MaxEntries.
-	MaxShare int
-}
-
 // A Cache remembers publish keys. It is safe for concurrent use and has no goroutine.
 type Cache struct {
-	ttl        time.Duration
 	maxEntries int
 	maxShare   int
 	start      time.Time
@@ -68,14 +58,10 @@ type Cache struct {
 }
 
 // New returns an empty cache.
-func New(opts Options) *Cache {
-	maxEntries := min(cmp.Or(max(0, opts.MaxEntries), defaultMaxEntries), maxRefs)
+func New() *Cache {
 	return &Cache{
-		ttl:        cmp.Or(max(0, opts.TTL), DefaultTTL),
-		maxEntries: maxEntries,
-		maxShare:   cmp.Or(max(0, opts.MaxShare), max(1, maxEntries/10)),
-		start:      time.Now(),
-		seeds:      [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()},
+		maxEntries: maxEntries, maxShare: maxEntries / 10,
+		start: time.Now(), seeds: [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()},
 	}
 }
 
@@ -112,7 +98,7 @@ func (c *Cache) Remember(member, channel, key, mid string) (firstMID string, dup
 		c.duplicates++
 		return first.mid, true
 	}
-	if e.expires = now + c.ttl; erased {
+	if e.expires = now + TTL; erased {
 		c.erasedUntil = e.expires
 	}
 	if draft {

@@ -17,7 +17,7 @@ import (
 
 func TestRemember(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := New(Options{})
+		c := New()
 		remember := func(mid, wantMID string, wantDuplicate bool) {
 			t.Helper()
 			got, duplicate := c.Remember("ada", "room", "k", mid)
@@ -39,7 +39,7 @@ func TestRemember(t *testing.T) {
 
 func TestRetryOfAnErasedMessageIsADuplicate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, api := New(Options{MaxShare: 1}), strings.Repeat("k", maxMemberKey+1)
+		c, api := limited(maxEntries, 1), strings.Repeat("k", maxMemberKey+1)
 		for i, key := range []string{"k", WithBody(api, "text"), uuid(1)} {
 			erased := ErasedKey("ada", key)
 			require.Regexp(t, "^erased:[0-9a-f]{32}$", erased)
@@ -59,7 +59,7 @@ func TestRetryOfAnErasedMessageIsADuplicate(t *testing.T) {
 			_, duplicate := c.Remember(k[0], k[1], k[2], "new")
 			require.False(t, duplicate, "%q", k)
 		}
-		time.Sleep(DefaultTTL)
+		time.Sleep(TTL)
 		_, duplicate := c.Remember("ada", "room", "k", "new")
 		require.False(t, duplicate)
 	})
@@ -69,7 +69,7 @@ func uuid(n int) string { return fmt.Sprintf("00000000-0000-4000-8000-%012d", n)
 
 func TestLatestIDsOfTheOutboxAreNeverForgotten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := New(Options{MaxEntries: 10})
+		c := limited(10, 1)
 		for i := range MaxDrafts + 1 {
 			c.Remember("", "room", uuid(i), uuid(i)+" a")
 		}
@@ -89,7 +89,7 @@ func TestLatestIDsOfTheOutboxAreNeverForgotten(t *testing.T) {
 }
 
 func TestKeysDependOnMemberAndChannel(t *testing.T) {
-	c := New(Options{})
+	c := New()
 	for i, k := range [][3]string{
 		{"ada", "room", "k"},
 		{"bob", "room", "k"},
@@ -106,7 +106,7 @@ func TestKeysDependOnMemberAndChannel(t *testing.T) {
 }
 
 func TestEmptyKeysAreNeverDuplicates(t *testing.T) {
-	c := New(Options{})
+	c := New()
 	for range 2 {
 		mid, duplicate := c.Remember("ada", "room", "", "m")
 		require.Equal(t, "m", mid)
@@ -116,7 +116,7 @@ func TestEmptyKeysAreNeverDuplicates(t *testing.T) {
 }
 
 func TestFullCacheForgetsTheOldestKey(t *testing.T) {
-	c := New(Options{MaxEntries: 3, MaxShare: 3})
+	c := limited(3, 3)
 	for i := range 4 {
 		c.Remember("ada", "room", fmt.Sprint(i), fmt.Sprint("m", i))
 	}
@@ -151,7 +151,7 @@ func gather(t *testing.T, c *Cache) map[string]float64 {
 
 func TestMemoryIsReleasedWhenAllKeysHaveExpired(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c := New(Options{})
+		c := New()
 		for i := range 10_000 {
 			c.Remember(fmt.Sprint("ada", i%10), "room", fmt.Sprint(i), "m")
 		}
@@ -165,7 +165,7 @@ func TestMemoryIsReleasedWhenAllKeysHaveExpired(t *testing.T) {
 }
 
 func TestConcurrentRetriesAreDuplicates(t *testing.T) {
-	c := New(Options{})
+	c := New()
 	var firsts atomic.Int64
 	var wg sync.WaitGroup
 	for g := range 8 {
@@ -182,7 +182,7 @@ func TestConcurrentRetriesAreDuplicates(t *testing.T) {
 }
 
 func TestMemberShare(t *testing.T) {
-	c := New(Options{MaxEntries: 20})
+	c := limited(20, 2)
 	c.Remember("ada", "room", "k", "m1")
 	api := func(i int) string { return fmt.Sprintf("%0*d", maxMemberKey+1, i) }
 	c.Remember("mallory", "room", api(0), "m2") // of the API, in the name of the same member
@@ -215,7 +215,7 @@ func TestMemberShare(t *testing.T) {
 }
 
 func TestConflicts(t *testing.T) {
-	c := New(Options{})
+	c := New()
 	key := strings.Repeat("k", maxMemberKey+1)
 	require.False(t, c.Conflicts("", "room", WithBody(key, "a", "b")))
 	c.Remember("", "room", WithBody(key, "a", "b"), "m1")
@@ -240,9 +240,9 @@ func TestConflicts(t *testing.T) {
 
 func TestConflictsExpire(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, key := New(Options{}), strings.Repeat("k", maxMemberKey+1)
+		c, key := New(), strings.Repeat("k", maxMemberKey+1)
 		c.Remember("", "room", WithBody(key, "a"), "m1")
-		time.Sleep(DefaultTTL - time.Nanosecond)
+		time.Sleep(TTL - time.Nanosecond)
 		require.True(t, c.Conflicts("", "room", WithBody(key, "b")))
 		time.Sleep(time.Nanosecond)
 		require.False(t, c.Conflicts("", "room", WithBody(key, "b")))
@@ -256,22 +256,21 @@ func TestCacheMatchesItsModel(t *testing.T) {
 		at               time.Time
 	}
 	rapid.Check(t, func(rt *rapid.T) {
-		const ttl = time.Minute
 		bound, share := rapid.IntRange(1, 100).Draw(rt, "bound"), rapid.SampledFrom([]int{1, 2, 5, 50}).Draw(rt, "share")
 		steps := rapid.SliceOfN(rapid.IntRange(0, 200), 100, 400).Draw(rt, "steps")
 		synctest.Test(t, func(t *testing.T) {
-			c := New(Options{TTL: ttl, MaxEntries: bound, MaxShare: share})
+			c := limited(bound, share)
 			var model []remembered
 			most := 0
 			for i, step := range steps {
 				if step > 150 {
-					time.Sleep(time.Duration(step) * 100 * time.Millisecond)
+					time.Sleep(time.Duration(step) * 200 * time.Millisecond)
 				}
 				member, key, mid := []string{"api", "ada", "bob"}[step%3], fmt.Sprint(step), fmt.Sprint("m", i)
 				if member == "api" {
 					key = strings.Repeat("k", maxMemberKey) + key
 				}
-				for len(model) > 0 && time.Since(model[0].at) >= ttl {
+				for len(model) > 0 && time.Since(model[0].at) >= TTL {
 					model = model[1:]
 				}
 				want, wantDuplicate := mid, false
@@ -318,14 +317,14 @@ func BenchmarkRemember(b *testing.B) {
 		keys[i] = fmt.Sprintf("retry-%d", i)
 	}
 	b.Run("one publisher", func(b *testing.B) {
-		c := New(Options{})
+		c := New()
 		b.ReportAllocs()
 		for i := 0; b.Loop(); i++ {
 			c.Remember("ada", "room", keys[i%len(keys)], "m")
 		}
 	})
 	b.Run("parallel", func(b *testing.B) {
-		c := New(Options{})
+		c := New()
 		var next atomic.Int64
 		b.ReportAllocs()
 		b.RunParallel(func(pb *testing.PB) {
@@ -337,9 +336,16 @@ func BenchmarkRemember(b *testing.B) {
 }
 
 func TestKeyOfAnErasedRetryLeadsToTheOriginal(t *testing.T) {
-	c := New(Options{})
+	c := New()
 	c.Remember("ann", "room", "key", "retry")
 	c.Remember("", "room", ErasedKey("ann", "key"), "original")
 	mid, _ := c.Remember("ann", "room", "key", "another retry")
 	require.Equal(t, "original", mid)
+}
+
+// limited returns a cache with lower limits.
+func limited(entries, share int) *Cache {
+	c := New()
+	c.maxEntries, c.maxShare = entries, share
+	return c
 }

@@ -17,10 +17,7 @@ type entry struct {
 // A ref is the index of an entry's slot. 0 means none.
 type ref uint32
 
-const (
-	minSlots = 64
-	maxRefs  = 1 << 31
-)
+const minSlots = 64
 
 // queues holds all entries in the order of arrival, and also those of each owner. It reuses the
 // slots of removed entries.

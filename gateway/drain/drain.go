@@ -1,6 +1,7 @@
 package drain
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -152,9 +153,7 @@ func (d *Drainer) Start(ctx context.Context, req Request) bool {
 	now := time.Now()
 	d.stop, d.done = stop, done
 	d.round++
-	if d.window = req.Window; d.window == 0 {
-		d.window = d.opts.Window
-	}
+	d.window = cmp.Or(req.Window, d.opts.Window)
 	d.status = Status{
 		Phase: PhaseAnnounced, Reason: req.Reason, StartedAt: &now, AtStart: d.opts.Clients.Len(),
 		WindowSeconds: d.window.Seconds(),
@@ -228,9 +227,7 @@ func (d *Drainer) Status() Status {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	status := d.status
-	if status.Phase == "" {
-		status.Phase = PhaseServing
-	}
+	status.Phase = cmp.Or(status.Phase, PhaseServing)
 	status.Connections = d.opts.Clients.Len()
 	return status
 }

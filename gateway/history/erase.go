@@ -155,7 +155,7 @@ func (h *History) ForgetReads(ctx context.Context, member string) error {
 // eraseRetries erases the messages that repeat those of the past. Gateways that have started
 // without the archive could not know their keys. Keys are compared as erased messages keep them.
 func (h *History) eraseRetries(past *log.Past) {
-	ttl := dedupe.DefaultTTL.Milliseconds()
+	ttl := dedupe.TTL.Milliseconds()
 	recent := make(map[string]map[string]*message.Message) // by channel and key
 	for i := range past.Messages {
 		if m := &past.Messages[i]; m.Key != "" && past.Newest-m.At < ttl {

@@ -214,7 +214,7 @@ func (h *host) IsRetry(m *message.Message) bool {
 	id := m.MID
 	if m.Key == m.MID {
 		id += " " + m.Boot.String()
-	} else if m.Key == "" || time.Since(time.UnixMilli(m.At)) >= dedupe.DefaultTTL {
+	} else if m.Key == "" || time.Since(time.UnixMilli(m.At)) >= dedupe.TTL {
 		return false
 	}
 	first, duplicate := h.cfg.Remember(m.From, m.Channel, m.Key, id)
@@ -223,7 +223,7 @@ func (h *host) IsRetry(m *message.Message) bool {
 
 // saveKey saves the key of a recent message that leaves the memory.
 func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isRestored bool) {
-	if age >= dedupe.DefaultTTL || h.others == nil {
+	if age >= dedupe.TTL || h.others == nil {
 		return
 	}
 	from, mid, key := s.Record.Skim()
@@ -240,7 +240,7 @@ func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isRes
 
 // learnKey remembers a key that another gateway has saved.
 func (h *History) learnKey(m marks.Mark[marks.Publish]) {
-	if time.Since(time.UnixMilli(m.Value.At)) < dedupe.DefaultTTL {
+	if time.Since(time.UnixMilli(m.Value.At)) < dedupe.TTL {
 		h.cfg.Remember("", m.Channel, m.Name, m.Value.MID)
 	}
 }

@@ -1,6 +1,7 @@
 package limits
 
 import (
+	"cmp"
 	"container/list"
 	"hash/maphash"
 	"sync"
@@ -53,9 +54,7 @@ func NewKeyed[K comparable](opts KeyedOptions) *Keyed[K] {
 	if opts.PerSecond <= 0 {
 		return nil
 	}
-	if opts.Burst == 0 {
-		opts.Burst = opts.PerSecond
-	}
+	opts.Burst = cmp.Or(opts.Burst, opts.PerSecond)
 	l := &Keyed[K]{
 		opts: opts, seed: maphash.MakeSeed(),
 		refill: time.Duration(float64(opts.Burst) / float64(opts.PerSecond) * float64(time.Second)),

@@ -59,7 +59,7 @@ type gateway struct {
 
 func start(t *testing.T, gateways int, change func(*world)) *world {
 	t.Helper()
-	w := &world{keys: dedupe.New(dedupe.Options{})}
+	w := &world{keys: dedupe.New()}
 	for i := range gateways {
 		g := &gateway{world: w, boot: hub.Boot(i + 1), answers: map[string]mesh.AnswerFunc{}, state: "live"}
 		g.Outbox = New(Options{
@@ -271,7 +271,7 @@ func TestLargeOutboxIsPublishedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := start(t, 3, func(w *world) { w.deleteFails = true; w.add(slices.Repeat([]string{"plain"}, 30_000)...) })
 		for _, g := range w.gateways[:2] {
-			w.after(2 * dedupe.DefaultTTL)
+			w.after(2 * dedupe.TTL)
 			g.stop()
 		}
 		require.Contains(t, w.after(time.Second), fmt.Sprintf("got %d, 30000 rows", maxPending))

@@ -2,6 +2,7 @@ package overview
 
 import (
 	"encoding/json"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -105,10 +106,6 @@ func (r *Recent) Watch(channel string) []Message {
 
 // forget removes the channels that nobody watches any longer.
 func (r *Recent) forget(now time.Time) {
-	for name, w := range r.channels {
-		if now.After(w.until) {
-			delete(r.channels, name)
-		}
-	}
+	maps.DeleteFunc(r.channels, func(_ string, w *watched) bool { return now.After(w.until) })
 	r.watching.Store(len(r.channels) > 0)
 }

@@ -108,6 +108,12 @@ func Errorf(code ErrorCode, format string, args ...any) *Error {
 	return &Error{Code: code, Message: fmt.Sprintf(format, args...)}
 }
 
+// WithRetryAfter sets RetryAfterMs, and returns e.
+func (e *Error) WithRetryAfter(ms int64) *Error {
+	e.RetryAfterMs = ms
+	return e
+}
+
 // Frame returns the error as a text frame.
 func (e *Error) Frame(unixMilli int64) []byte {
 	b := append(begin("error", e.ID, 128+len(e.Message)+len(e.Channel)), `{"code":`...)

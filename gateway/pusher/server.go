@@ -1,6 +1,7 @@
 package pusher
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 	"time"
@@ -59,9 +60,6 @@ func New(opts Options) *Server {
 
 // ServeWebSocket handles requests to [ClientPath].
 func (s *Server) ServeWebSocket(w http.ResponseWriter, r *http.Request) {
-	app := s.byKey[strings.TrimPrefix(r.URL.Path, ClientPath)]
-	if app == nil {
-		app = s.unknown
-	}
+	app := cmp.Or(s.byKey[strings.TrimPrefix(r.URL.Path, ClientPath)], s.unknown)
 	s.opts.Sessions.ServeDialect(w, r, app)
 }

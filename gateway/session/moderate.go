@@ -113,9 +113,8 @@ func (s *Session) renewFirst(r protocol.RequestType) *protocol.Error {
 	if s.renewFrom == 0 || r == protocol.Auth || r == protocol.Leave || r == protocol.Ping {
 		return nil
 	}
-	err := protocol.Errorf(protocol.CodeUnavailable, "the token must be renewed first: send a new one")
-	err.RetryAfterMs = shortRetry.Milliseconds()
-	return err
+	return protocol.Errorf(protocol.CodeUnavailable, "the token must be renewed first: send a new one").
+		WithRetryAfter(shortRetry.Milliseconds())
 }
 
 // checkIssued returns an error if a member had to renew its tokens after this one was issued.

@@ -162,9 +162,8 @@ func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 		// A removed member could otherwise read later messages with requests that it has queued up.
 		if time.Since(j.queued) > actions.MaxWait && a.Discards(s.member) != discards {
 			leave()
-			err := protocol.Errorf(protocol.CodeUnavailable, "permissions may have changed: try again")
-			err.RetryAfterMs = actions.MaxWait.Milliseconds()
-			return err
+			return protocol.Errorf(protocol.CodeUnavailable, "permissions may have changed: try again").
+				WithRetryAfter(actions.MaxWait.Milliseconds())
 		}
 		return nil
 	}

@@ -2,6 +2,7 @@ package session
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"strings"
@@ -227,9 +228,7 @@ func (s *Session) failed(
 ) []byte {
 	requestRefused(span, err.Code)
 	err.ID, err.Request = id, request
-	if err.Channel == "" {
-		err.Channel = channel
-	}
+	err.Channel = cmp.Or(err.Channel, channel)
 	s.logError(err, span)
 	return s.errorFrame(err)
 }

@@ -106,7 +106,7 @@ func newOffline(t *testing.T, change func(*Options, *actions.Options)) (srv *Ser
 	clients := new(openClients)
 	opts.Drainer = drain.New(drain.Options{Clients: clients, Logger: opts.Logger, Registerer: registry})
 	requests := actions.Options{
-		Hub: h, Output: pool, Keys: dedupe.New(dedupe.Options{}), NextID: nextID, Clock: clock, Registerer: registry,
+		Hub: h, Output: pool, Keys: dedupe.New(), NextID: nextID, Clock: clock, Registerer: registry,
 		OnLimit: func(string) {},
 		Limits: actions.Limits{
 			ChannelsPerConnection: enough, MemberChannels: enough, JoinsPerSecond: enough, JoinsPerConnection: enough,

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -40,15 +41,8 @@ func checkPublic(address string) error {
 }
 
 func isPublic(ip netip.Addr) bool {
-	if !ip.IsGlobalUnicast() || ip.IsPrivate() {
-		return false
-	}
-	for _, special := range specialNetworks {
-		if special.Contains(ip) {
-			return false
-		}
-	}
-	return true
+	return ip.IsGlobalUnicast() && !ip.IsPrivate() &&
+		!slices.ContainsFunc(specialNetworks, func(special netip.Prefix) bool { return special.Contains(ip) })
 }
 
 // specialNetworks are not public, although Go treats them as global unicast. Most of the IPv6

@@ -1,6 +1,7 @@
 package localcluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -41,9 +42,7 @@ type cluster struct {
 // returns, all processes have exited and all files are deleted, except logs in [Options].LogDir.
 // Call [Options.Validate] first.
 func Run(ctx context.Context, opts Options) (err error) {
-	if opts.KillMargin == 0 {
-		opts.KillMargin = defaultKillMargin
-	}
+	opts.KillMargin = cmp.Or(opts.KillMargin, defaultKillMargin)
 	listener, err := listen(opts.Listen)
 	if err != nil {
 		return err
@@ -89,10 +88,7 @@ func listen(address string) (net.Listener, error) {
 }
 
 func (c *cluster) makeSlots(hasStatusAddress bool) error {
-	logs := c.opts.LogDir
-	if logs == "" {
-		logs = filepath.Join(c.dir.path, "logs")
-	}
+	logs := cmp.Or(c.opts.LogDir, filepath.Join(c.dir.path, "logs"))
 	if err := os.MkdirAll(logs, 0o700); err != nil {
 		return fmt.Errorf("creating the log directory: %w", err)
 	}

@@ -1,6 +1,7 @@
 package statusview
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -40,7 +41,7 @@ func columns(wide bool) []Column[row] {
 		{Title: "UP", Number: true, Text: func(r row) string { return age(r.at.Sub(r.StartedAt)) }},
 		{Title: "VERSION", Text: func(r row) string { return r.Version }},
 		{Title: "BOOT", Text: func(r row) string { return r.Boot }},
-		{Title: "NOT CONNECTED TO", Text: func(r row) string { return orDash(strings.Join(r.Unseen, ", ")) }},
+		{Title: "NOT CONNECTED TO", Text: func(r row) string { return cmp.Or(strings.Join(r.Unseen, ", "), "-") }},
 	}
 	return slices.DeleteFunc(all, func(c Column[row]) bool {
 		return !wide && slices.Contains([]string{"SLOW", "LIMIT", "UP", "BOOT"}, c.Title)

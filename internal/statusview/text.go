@@ -103,13 +103,6 @@ func plural(n int, what string) string {
 	return count(n) + " " + what + "s"
 }
 
-func orDash(text string) string {
-	if text == "" {
-		return "-"
-	}
-	return text
-}
-
 // clean replaces control characters, which could control the terminal.
 func clean(text string) string {
 	return strings.Map(func(r rune) rune {
