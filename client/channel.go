@@ -165,7 +165,7 @@ func eventHandler(opts JoinOptions) func(context.Context, Event) {
 func (c *Client) addChannel(ch *Channel) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closing {
+	if c.err != nil {
 		return c.err
 	}
 	if c.channels[ch.name] != nil {

@@ -33,8 +33,7 @@ type Client struct {
 	tokenLimiter *rate.Limiter // for TokenFunc
 
 	mu           sync.Mutex
-	err          error // why the client has ended
-	closing      bool
+	err          error   // why the client has ended
 	conns        []*conn // in use, oldest first
 	channels     map[string]*Channel
 	seen         recentIDs
@@ -168,11 +167,11 @@ func (c *Client) Close() error {
 // stop ends the client and its channels with an error.
 func (c *Client) stop(err error) {
 	c.mu.Lock()
-	if c.closing {
+	if c.err != nil {
 		c.mu.Unlock()
 		return
 	}
-	c.closing, c.err = true, err
+	c.err = err
 	for t := range c.timers {
 		t.stop()
 	}

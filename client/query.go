@@ -56,7 +56,7 @@ type query struct {
 func (c *Client) query(ctx context.Context, typ string, payload []byte) (body, error) {
 	q := &query{typ: typ, payload: payload, done: make(chan answer, 1)}
 	c.mu.Lock()
-	if c.closing {
+	if c.err != nil {
 		c.mu.Unlock()
 		return body{}, c.err
 	}

@@ -15,7 +15,7 @@ func (c *Client) handle(cn *conn, f *frame) {
 	cn.expandOffset(f)
 	isAnswer := f.id != 0 && f.Channel == ""
 	switch {
-	case c.closing && !isAnswer:
+	case c.err != nil && !isAnswer:
 	case f.Channel != "", f.MID != "":
 		c.handleMessage(cn, f)
 	case f.Type == "reply", f.Type == "pong" && f.id != 0:

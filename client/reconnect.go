@@ -61,7 +61,7 @@ func (c *Client) backOff(err error, retry *retrier, s Status) error {
 	d := decide(err, c.opts.TokenFunc != nil)
 	c.mu.Lock()
 	c.lastErr = err
-	closing, refusedBefore := c.closing, c.tokenRefused
+	closing, refusedBefore := c.err != nil, c.tokenRefused
 	if d.newToken {
 		c.token, c.tokenRefused = "", true
 	}
@@ -99,7 +99,7 @@ func (c *Client) sleep(d time.Duration, wake <-chan struct{}) error {
 func (c *Client) use(cn *conn) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.closing {
+	if c.err != nil {
 		_ = cn.ws.Close()
 		return false
 	}
@@ -180,7 +180,7 @@ func (c *Client) connEnded(cn *conn, err error) {
 		closed.RetryAfter = cn.retryAfter
 	}
 	switch {
-	case cn.closing && !c.closing:
+	case cn.closing && c.err == nil:
 		c.stats.Moves++
 	case !cn.closing:
 		c.stats.Breaks++

@@ -67,7 +67,7 @@ type renewal struct {
 // lock.
 func (cn *conn) planRenewal() {
 	cn.renewalDue.stop()
-	if !cn.expires.IsZero() && !cn.c.closing && !cn.hasEnded() {
+	if !cn.expires.IsZero() && cn.c.err == nil && !cn.hasEnded() {
 		wait := max(time.Duration(float64(time.Until(cn.expires))*renewAfter), tokenInterval)
 		cn.renewalDue = cn.c.after(wait, cn.renew)
 	}
@@ -104,7 +104,7 @@ func (c *Client) sendNewToken(cn *conn) error {
 	}
 	answered := make(chan answer, 1)
 	c.mu.Lock()
-	if cn.hasEnded() || c.closing {
+	if cn.hasEnded() || c.err != nil {
 		c.mu.Unlock()
 		return errLost
 	}

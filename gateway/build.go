@@ -62,7 +62,9 @@ func New(cfg Config, opts Options) (*Gateway, error) {
 	g.sampler.last = g.takeSample()
 	g.tasks.start(g.sessions.Run)
 	g.tasks.start(g.sample)
-	g.tasks.start(g.runRooms)
+	if g.rooms != nil {
+		g.tasks.start(func() { g.rooms.Run(g.ctx) })
+	}
 	if keys := b.access.tokenKeys; keys != nil {
 		g.tasks.start(func() { keys.Run(g.ctx) })
 	}

@@ -1,6 +1,7 @@
 package gateway
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"sync/atomic"
@@ -57,8 +58,5 @@ func (r *readiness) state() (ready bool, reason string) {
 	if r.reached.Load() {
 		return true, ""
 	}
-	if reason := r.waiting(); reason != "" {
-		return false, reason
-	}
-	return false, "starting"
+	return false, cmp.Or(r.waiting(), "starting")
 }

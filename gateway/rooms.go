@@ -33,13 +33,6 @@ func (b *builder) newRooms() *rooms.Rooms {
 	return rooms.New(b.ctx, opts)
 }
 
-// runRooms follows changes of memberships and sends notices, if there is a database.
-func (g *Gateway) runRooms() {
-	if g.rooms != nil {
-		g.rooms.Run(g.ctx)
-	}
-}
-
 // memberRead reports that a member has read more of a channel, on any gateway.
 func (g *Gateway) memberRead(m marks.Mark[marks.Read]) {
 	g.sessions.NotifyRead(m.Name, m.Channel, m.Value.MID)

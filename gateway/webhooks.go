@@ -5,7 +5,6 @@ import (
 	"math/rand/v2"
 	"net/url"
 	"slices"
-	"time"
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/actions"
@@ -28,7 +27,7 @@ func (b *builder) newWebhooks() *webhooks.Webhooks {
 	}
 	return webhooks.New(webhooks.Options{
 		Boot: b.boot, Cluster: b.cluster, Targets: targets, Answers: b.answers, NextID: b.ids.next,
-		Now: time.Now, Random: rand.Float64, Logger: b.logger, Registerer: b.registry,
+		Random: rand.Float64, Logger: b.logger, Registerer: b.registry,
 	})
 }
 

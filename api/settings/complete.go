@@ -62,9 +62,7 @@ func (s Settings) Complete() (Settings, error) {
 	if err := json.Unmarshal(text, &out); err != nil {
 		return Settings{}, err
 	}
-	if out.Capacity.ConnectionsPerMember == nil {
-		out.Capacity.ConnectionsPerMember = new(max(10, *out.Capacity.Connections/10))
-	}
+	setDefault(&out.Capacity.ConnectionsPerMember, max(10, *out.Capacity.Connections/10))
 	for i := range out.History.Rules {
 		out.History.Rules[i].complete()
 	}

@@ -19,10 +19,7 @@ func Milliseconds(d time.Duration) Duration { return Duration(fmt.Sprintf("%dms"
 
 // Duration converts d. It returns 0 if d is empty or invalid.
 func (d Duration) Duration() time.Duration {
-	value, err := time.ParseDuration(string(d))
-	if err != nil {
-		return 0
-	}
+	value, _ := time.ParseDuration(string(d))
 	return value
 }
 

@@ -56,7 +56,7 @@ func (s *LogSampler) Handler() slog.Handler {
 	if s.opts.PerSecond <= 0 {
 		return s.next
 	}
-	return &sampledHandler{sampler: s, next: s.next}
+	return &sampledHandler{s.next, s}
 }
 
 // Flush logs how many lines were suppressed more than a second ago. Call it about once per second.
@@ -125,13 +125,8 @@ func (s *LogSampler) logSuppressed(kind lineKind, n int) {
 }
 
 type sampledHandler struct {
+	slog.Handler
 	sampler *LogSampler
-	next    slog.Handler
-}
-
-// Enabled implements [slog.Handler].
-func (h *sampledHandler) Enabled(ctx context.Context, level slog.Level) bool {
-	return h.next.Enabled(ctx, level)
 }
 
 // Handle implements [slog.Handler].
@@ -154,15 +149,15 @@ func (h *sampledHandler) Handle(ctx context.Context, record slog.Record) error {
 		h.sampler.opts.OnSuppressed()
 		return nil
 	}
-	return h.next.Handle(ctx, record)
+	return h.Handler.Handle(ctx, record)
 }
 
 // WithAttrs implements [slog.Handler]. The attributes don't affect which lines are similar.
 func (h *sampledHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	return &sampledHandler{sampler: h.sampler, next: h.next.WithAttrs(attrs)}
+	return &sampledHandler{h.Handler.WithAttrs(attrs), h.sampler}
 }
 
 // WithGroup implements [slog.Handler].
 func (h *sampledHandler) WithGroup(name string) slog.Handler {
-	return &sampledHandler{sampler: h.sampler, next: h.next.WithGroup(name)}
+	return &sampledHandler{h.Handler.WithGroup(name), h.sampler}
 }

@@ -56,7 +56,7 @@ func (net *network) start(t *testing.T, endpoint transport) *node {
 	n := &node{net: net}
 	boot := hub.Boot(len(net.nodes) + 1)
 	opts := Options{
-		Boot: boot, Answers: make(map[string]mesh.AnswerFunc), Now: time.Now, Random: func() float64 { return 0.5 },
+		Boot: boot, Answers: make(map[string]mesh.AnswerFunc), Random: func() float64 { return 0.5 },
 		NextID: net.id, Logger: slog.New(slog.NewTextHandler(&n.log, nil)), Registerer: prometheus.NewPedanticRegistry(),
 		Targets: []Target{{
 			URL: "http://shop.example/hooks?token=abc", Name: "shop.example", Key: "a",

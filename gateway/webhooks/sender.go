@@ -131,7 +131,7 @@ func (s *sender) run(ctx context.Context) {
 
 // backoff returns a random time around a pause, or the longer one that the endpoint has asked for.
 func (s *sender) backoff(pause time.Duration, err error) time.Duration {
-	return max(pause/2+time.Duration(s.opts.Random()*float64(pause)), pauseAfter(err, s.opts.Now()))
+	return max(pause/2+time.Duration(s.opts.Random()*float64(pause)), pauseAfter(err, time.Now()))
 }
 
 // acceptsOther reports whether the endpoint accepts an event from another channel than b, which has
@@ -191,7 +191,7 @@ func (s *sender) send(ctx context.Context, events []Event) error {
 
 // post makes a request with an ID.
 func (s *sender) post(ctx context.Context, id string, events []Event) error {
-	now := s.opts.Now()
+	now := time.Now()
 	body, err := s.target.Format.encode(events, now)
 	if err != nil {
 		return fmt.Errorf("encode events: %w", err)
@@ -241,13 +241,12 @@ func (s *sender) note(err error) {
 	case err != nil:
 		s.failed.Add(1)
 		if s.failing.Error == "" {
-			s.failing = overview.Webhook{Name: s.target.Name, Since: s.opts.Now()}
+			s.failing = overview.Webhook{Name: s.target.Name, Since: time.Now()}
 			s.opts.Logger.Warn("webhook failed", "webhook", s.target.Name, "error", err)
 		}
 		s.failing.Error = err.Error()
 	case s.failing.Error != "":
-		after := s.opts.Now().Sub(s.failing.Since)
-		s.opts.Logger.Info("webhook works again", "webhook", s.target.Name, "after", after)
+		s.opts.Logger.Info("webhook works again", "webhook", s.target.Name, "after", time.Since(s.failing.Since))
 		s.failing = overview.Webhook{}
 	}
 }

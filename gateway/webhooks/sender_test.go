@@ -423,7 +423,7 @@ func TestTargetsAreChecked(t *testing.T) {
 		"invalid URL escape":    {URL: server.URL + "/s3cret%zz"},
 	} {
 		target.Format = Native(func() [][]byte { return nil })
-		err := newSender(&Options{Now: time.Now}, &target).send(t.Context(), make([]Event, 1))
+		err := newSender(&Options{}, &target).send(t.Context(), make([]Event, 1))
 		require.ErrorContains(t, err, want)
 		require.NotContains(t, err.Error(), "s3cret")
 	}

@@ -58,8 +58,7 @@ type Options struct {
 	Answers map[string]mesh.AnswerFunc
 	// NextID returns a new ID for an event.
 	NextID func() string
-	// Now returns the time. Random returns a number from 0 up to 1.
-	Now        func() time.Time
+	// Random returns a number from 0 up to 1.
 	Random     func() float64
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -92,7 +91,7 @@ func New(opts Options) *Webhooks {
 			w.notices = &Notices{sender: newSender(&w.opts, s.target), queue: s}
 		}
 	}
-	w.journal = newJournal(opts.Boot, hooks, opts.NextID, opts.Now)
+	w.journal = newJournal(opts.Boot, hooks, opts.NextID, time.Now)
 	for _, s := range w.senders {
 		s.journal, s.onDelivered = w.journal, w.poke
 	}
@@ -118,7 +117,7 @@ func (w *Webhooks) Wants(event settings.WebhookEvent, channel string) bool {
 // Publish reports a message of one of this gateway's clients. mid is the message's ID.
 func (w *Webhooks) Publish(mid, channel, member string, m Message) {
 	w.journal.publish(Event{
-		ID: mid, Type: settings.ClientEvent, Channel: channel, Member: member, TS: w.opts.Now().UnixMilli(), Message: &m,
+		ID: mid, Type: settings.ClientEvent, Channel: channel, Member: member, TS: time.Now().UnixMilli(), Message: &m,
 	})
 	w.poke()
 }
@@ -127,7 +126,7 @@ func (w *Webhooks) Publish(mid, channel, member string, m Message) {
 // change. It sets the event's ID and time.
 func (w *Webhooks) Change(e Event) {
 	if w.Wants(e.Type, e.Channel) {
-		e.ID, e.TS = w.opts.NextID(), w.opts.Now().UnixMilli()
+		e.ID, e.TS = w.opts.NextID(), time.Now().UnixMilli()
 		w.journal.publish(e)
 		w.poke()
 	}

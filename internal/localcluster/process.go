@@ -15,7 +15,6 @@ import (
 type process struct {
 	cmd  *exec.Cmd
 	done chan struct{}
-	err  error // valid after done is closed
 }
 
 // startProcess starts a gateway that writes its output to output.
@@ -40,7 +39,7 @@ func startProcess(ctx context.Context, argv, env []string, output io.Writer) (*p
 	p := &process{cmd: cmd, done: make(chan struct{})}
 	go func() {
 		defer close(p.done)
-		p.err = cmd.Wait()
+		_ = cmd.Wait() // see exit
 		_ = lifeline.Close()
 	}()
 	return p, nil
@@ -51,10 +50,7 @@ func (p *process) pid() int { return p.cmd.Process.Pid }
 // exit waits for the process to exit and describes how it did.
 func (p *process) exit() string {
 	<-p.done
-	if p.err == nil {
-		return "exit status 0"
-	}
-	return p.err.Error()
+	return p.cmd.ProcessState.String()
 }
 
 // stop asks the process to exit and waits for it. After the timeout, it kills the process and

@@ -277,12 +277,9 @@ func ignored(spec any) []string {
 	return paths
 }
 
-// list combines errors into one, with a line for each if there are several.
+// list combines one or more errors into one, with a line for each if there are several.
 func list(problems []error) error {
-	switch len(problems) {
-	case 0:
-		return nil
-	case 1:
+	if len(problems) == 1 {
 		return problems[0]
 	}
 	var text strings.Builder

@@ -39,9 +39,8 @@ func Write(out io.Writer, format Format, o *overview.Overview) error {
 	var err error
 	switch format {
 	case FormatJSON:
-		if text, err = json.MarshalIndent(o, "", "  "); err == nil {
-			text = append(text, '\n')
-		}
+		text, err = json.MarshalIndent(o, "", "  ")
+		text = append(text, '\n')
 	case FormatYAML:
 		text, err = yaml.Marshal(o)
 	default:

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -26,10 +27,7 @@ type process struct {
 }
 
 func newCluster() (*cluster, error) {
-	name := os.Getenv("KUBE_NAME")
-	if name == "" {
-		name = "default"
-	}
+	name := cmp.Or(os.Getenv("KUBE_NAME"), "default")
 	if !regexp.MustCompile(`^[a-z0-9][a-z0-9-]{0,30}$`).MatchString(name) {
 		return nil, fmt.Errorf("KUBE_NAME=%q: must be at most 31 lower-case letters, digits and hyphens", name)
 	}
@@ -125,10 +123,7 @@ func (c *cluster) running() (int, error) {
 	return 0, err
 }
 
-func (c *cluster) ready() bool {
-	_, err := os.Stat(c.path("ready"))
-	return err == nil
-}
+func (c *cluster) ready() bool { return exists(c.path("ready")) }
 
 // startOf returns when a running process started, in clock ticks since boot.
 func startOf(pid int) (string, error) {

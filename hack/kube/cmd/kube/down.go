@@ -51,7 +51,7 @@ func (c *cluster) reap() error {
 // retries, because the kernel refuses for a moment after the last process has exited.
 func (c *cluster) removeCgroups() error {
 	var last error
-	removed := eventually(30*time.Second, func() bool {
+	eventually(30*time.Second, func() bool {
 		last = nil
 		for _, top := range c.cgroupFolders() {
 			var folders []string
@@ -69,10 +69,7 @@ func (c *cluster) removeCgroups() error {
 		}
 		return last == nil
 	})
-	if !removed {
-		return last
-	}
-	return nil
+	return last
 }
 
 // cgroupFolders returns the cluster's cgroup in each hierarchy.

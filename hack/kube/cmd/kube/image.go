@@ -3,6 +3,7 @@ package main
 import (
 	"archive/tar"
 	"bytes"
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -82,9 +83,7 @@ func layerOf(files []string) ([]byte, string, error) {
 			target = filepath.Base(source)
 		}
 		target = path.Join("/", target)
-		if entry == "" {
-			entry = target
-		}
+		entry = cmp.Or(entry, target)
 		if err := copyFile(layer, source, strings.TrimPrefix(target, "/")); err != nil {
 			return nil, "", err
 		}
