@@ -5,6 +5,8 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"fmt"
+	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/starling-realtime/starling/internal/bench"
@@ -31,8 +33,8 @@ func startBackend(ctx context.Context, dir string, opts *bench.Options) (flags [
 	key := make([]byte, 32)
 	_, _ = rand.Read(key) // never fails
 	secret := "whsec_" + base64.StdEncoding.EncodeToString(key)
-	if err := writeSecret(dir, "checks", []byte(secret)); err != nil {
-		return nil, err
+	if err := os.WriteFile(filepath.Join(dir, "bench", "checks"), []byte(secret), 0o600); err != nil {
+		return nil, fmt.Errorf("writing the key: %w", err)
 	}
 	checking := opts.Scenario.Checking
 	if opts.Server.Backend, err = bench.StartBackend(ctx, checking.Delay); err != nil {

@@ -129,20 +129,22 @@ func (f *benchFlags) authFlags(dir string, server *bench.Server) ([]string, erro
 	return []string{
 		"--secrets=" + dir, "--set=auth.type=JWT",
 		"--set=auth.jwt.keys=[{name: bench, algorithm: " + algorithm + ", secretRef: {name: bench, key: key}}]",
-	}, writeSecret(dir, "key", public)
+	}, createSecret(dir, "key", public)
 }
 
 // apiFlags returns the flags for anonymous gateways with the HTTP API. It creates a key in dir.
 func apiFlags(dir string, server *bench.Server) ([]string, error) {
 	server.APIKey = rand.Text() + rand.Text()
-	err := writeSecret(dir, "api", []byte("bench "+server.APIKey))
+	err := createSecret(dir, "api", []byte("bench "+server.APIKey))
 	return []string{"--anonymous", "--secrets=" + dir, "--set=auth.apiKeysSecretRef={name: bench, key: api}"}, err
 }
 
-// writeSecret writes a key of the Secret named bench.
-func writeSecret(dir, key string, content []byte) error {
-	return cmp.Or(os.MkdirAll(filepath.Join(dir, "bench"), 0o700),
-		os.WriteFile(filepath.Join(dir, "bench", key), content, 0o600))
+// createSecret creates the Secret named bench, with one key.
+func createSecret(dir, key string, content []byte) error {
+	if err := os.Mkdir(filepath.Join(dir, "bench"), 0o700); err != nil {
+		return fmt.Errorf("creating a directory for the key: %w", err)
+	}
+	return os.WriteFile(filepath.Join(dir, "bench", key), content, 0o600)
 }
 
 func pemOf(kind string, key any, marshal func(any) ([]byte, error)) ([]byte, error) {
