@@ -42,7 +42,7 @@ func newTracerMetrics(r prometheus.Registerer) *tracerMetrics {
 // An exporter counts and logs failures instead of returning them, because OpenTelemetry would print
 // them.
 type exporter struct {
-	next     sdktrace.SpanExporter
+	sdktrace.SpanExporter
 	endpoint string
 	logger   *slog.Logger
 	metrics  *tracerMetrics
@@ -56,10 +56,8 @@ type exporter struct {
 	logged  time.Time
 }
 
-var _ sdktrace.SpanExporter = (*exporter)(nil)
-
 func newExporter(next sdktrace.SpanExporter, endpoint string, logger *slog.Logger, m *tracerMetrics) *exporter {
-	e := &exporter{next: next, endpoint: endpoint, logger: logger, metrics: m}
+	e := &exporter{SpanExporter: next, endpoint: endpoint, logger: logger, metrics: m}
 	e.ctx, e.cancel = context.WithCancel(context.Background())
 	return e
 }
@@ -71,7 +69,7 @@ func (e *exporter) ExportSpans(ctx context.Context, spans []sdktrace.ReadOnlySpa
 	defer cancel()
 	stop := context.AfterFunc(e.ctx, cancel)
 	defer stop()
-	err := e.next.ExportSpans(ctx, spans)
+	err := e.SpanExporter.ExportSpans(ctx, spans)
 	if err == nil {
 		e.metrics.sent.Add(float64(len(spans)))
 	} else {
@@ -94,9 +92,6 @@ func (e *exporter) log(err error, spans int) {
 	}
 	e.failing = err != nil
 }
-
-// Shutdown implements [sdktrace.SpanExporter].
-func (e *exporter) Shutdown(ctx context.Context) error { return e.next.Shutdown(ctx) }
 
 // A processor drops and counts spans that don't fit into the queue. OpenTelemetry would drop them
 // silently.
