@@ -55,8 +55,10 @@ func (r *Reconciler) patchLost(ctx context.Context, pod *corev1.Pod, lost bool) 
 	if !lost {
 		conditions = []any{map[string]any{"type": conditionLost, "$patch": "delete"}}
 	}
+	// An outdated pod from the cache must not repeat the change. The newer one causes a reconcile.
 	patch := jsonPatch(types.StrategicMergePatchType, map[string]any{
-		"metadata": map[string]any{"uid": pod.UID}, "status": map[string]any{"conditions": conditions},
+		"metadata": map[string]any{"resourceVersion": pod.ResourceVersion},
+		"status":   map[string]any{"conditions": conditions},
 	})
 	err := r.Client.Status().Patch(ctx, pod.DeepCopy(), patch, client.FieldOwner(FieldOwner))
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsConflict(err) {
