@@ -112,7 +112,7 @@ func TestRandomSpecs(t *testing.T) {
 		Metrics: controllers.NewMetrics(nil),
 		Client:  api, Reader: api, Recorder: &events.FakeRecorder{}, Now: time.Now,
 		DefaultImage: "starling:test", Namespace: "starling-system",
-		Poller: gateways.NewPoller(fleet.fetch, time.Now),
+		Poller: gateways.NewPoller(fleet.fetch, time.Now), Loads: controllers.NewLoads(),
 	}
 	accepted, n := 0, 0
 	rapid.Check(t, func(rt *rapid.T) {
