@@ -25,6 +25,8 @@ export interface ChatOptions<M extends UIMessage = UIMessage> extends Omit<ChatI
 
 /** How long a turn may take to arrive after the backend has answered. */
 const OPENING_MS = 15_000;
+/** How long a refusal waits for the turn of another device that may have caused it. */
+const OVERTAKING_MS = 2_000;
 const FAILURES = { lost: "the answer was interrupted: its backend has gone", failed: "the answer has failed" };
 
 type ToolOutput<M extends UIMessage> = Parameters<AbstractChat<M>["addToolOutput"]>[0];
@@ -261,8 +263,8 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
       }
     };
     ask().catch(async (error: Error) => {
-      // The refusal can overtake the turn of another device.
-      if (key !== request && this.#own === own) await this.#change(1_000);
+      const until = Date.now() + OVERTAKING_MS;
+      while (key !== request && this.#own === own && Date.now() < until) await this.#change(until - Date.now());
       if (!this.#find(own.request)) own.feed.close(error);
     });
     return own.feed.stream;

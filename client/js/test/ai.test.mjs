@@ -70,7 +70,9 @@ describe("an AI chat", { skip }, () => {
       await until(() => !it.slow, "the route to go on");
       if (it.down) return new Response("route is down", { status: 500 });
       const opening = { type: "turn", payload: turn, leaseSeconds: it.lease };
-      const answer = await backend.open(it.name, opening, { idempotencyKey: turn.key }).catch((error) => error);
+      // One at a time: two gateways that get the same key within milliseconds both accept it.
+      const open = () => backend.open(it.name, opening, { idempotencyKey: turn.key }).catch((error) => error);
+      const answer = await (it.opened = Promise.resolve(it.opened).then(open));
       if (answer instanceof Error) return new Response(answer.message, { status: 500 });
       const { stream } = ai.streamText({
         model, tools, toolApproval: { remove: "user-approval" }, abortSignal: answer.signal, onError: () => {},
