@@ -192,7 +192,8 @@ func TestPagesOfOpenMessagesFitTheSendQueue(t *testing.T) {
 	t.Parallel()
 	s := serveCluster(t, 1, set(`history.rules=[{channels: ["ai"]}]`))[0]
 	for range 20 {
-		s.append("ai", s.open("ai", ""), fmt.Sprintf(`{"at":0,"items":[%q]}`, strings.Repeat("x", 60_000)))
+		mid := s.open("ai", `,"leaseSeconds":600`) // the rule would remove ended ones
+		s.append("ai", mid, fmt.Sprintf(`{"at":0,"items":[%q]}`, strings.Repeat("x", 60_000)))
 	}
 	p, found := s.member("ann"), 0
 	for before, more := "null", true; more; {
@@ -205,7 +206,6 @@ func TestPagesOfOpenMessagesFitTheSendQueue(t *testing.T) {
 	require.Equal(t, 20, found)
 }
 
-// Writers send 20 appends a second each.
 // A retry gets the same message, and another opening with its key is refused, at any gateway.
 func TestAKeyOpensOneMessage(t *testing.T) {
 	t.Parallel()
@@ -222,6 +222,7 @@ func TestAKeyOpensOneMessage(t *testing.T) {
 	require.Len(t, gws[1].history("ai", "").Messages, 1)
 }
 
+// Writers send 20 appends a second each.
 func TestAppendsDontCountForTheKey(t *testing.T) {
 	t.Parallel()
 	s := serveCluster(t, 1, set(`history.rules=[{channels: ["ai"]}]`, "rateLimits.perAPIKey.requestsPerSecond=1"))[0]

@@ -210,7 +210,7 @@ func FuzzValidate(f *testing.F) {
 	})
 }
 
-// measure returns the number of keys in decoded JSON, its levels, and the length of its longest number.
+// measure returns the number of keys in decoded JSON, its levels, and its longest number's length.
 func measure(value any) (keys, levels, longest int) {
 	var children []any
 	switch v := value.(type) {

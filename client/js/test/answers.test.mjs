@@ -210,8 +210,9 @@ describe("an open message", { skip: Boolean(process.env.SHORT) }, () => {
     const answer = await backend.open("victim", { type: "turn" });
     answer.add("so far");
     for (const page of pages) await page.shows("open so far");
-    for (let i = 0; i < 200; i++) {
-      await backend.append(`greedy:${i}`, await open(`greedy:${i}`), { at: 0, items: ["x".repeat(60_000)] });
+    // Much more would remove its end, too.
+    for (let i = 0; i < 170; i++) {
+      await backend.append(`greedy:${i}`, await open(`greedy:${i}`), { at: 0, items: ["x".repeat(60_000)], end: "done" });
     }
     for (const page of pages) await page.shows("lost so far");
     assert.equal(await answer.end(), "lost");
