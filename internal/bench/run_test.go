@@ -235,7 +235,7 @@ func TestRunErrors(t *testing.T) {
 		"no server address":      func(o *Options) { o.Server.Addresses = nil },
 		"0 load generators":      func(o *Options) { o.Loaders = 0 },
 		"not 0s and 0s":          func(o *Options) { o.Duration = 0 },
-		"must be ws://host:port": func(o *Options) { o.Server.Addresses = []string{"here"} },
+		"must be ws://host:port": func(o *Options) { o.Server.Addresses = []string{"127.0.0.1:8080"} },
 		"starting a load":        func(o *Options) { o.Loader = []string{"/no/such/program"} },
 		"no connection could be": func(o *Options) { o.Scenario.Opening = load.Opening{Timeout: 1} },
 	} {

@@ -18,13 +18,10 @@ type target struct {
 // resolve parses a ws:// or wss:// address and looks up its host.
 func resolve(address string) (*target, error) {
 	u, err := url.Parse(address)
-	if err != nil {
-		return nil, fmt.Errorf("address %q: %w", address, err)
-	}
-	t := &target{host: u.Host, secure: u.Scheme == "wss"}
-	if u.Hostname() == "" || !t.secure && u.Scheme != "ws" {
+	if err != nil || u.Hostname() == "" || u.Scheme != "ws" && u.Scheme != "wss" {
 		return nil, fmt.Errorf("address %q: must be ws://host:port or wss://host:port", address)
 	}
+	t := &target{host: u.Host, secure: u.Scheme == "wss"}
 	port := u.Port()
 	if port == "" {
 		port = map[bool]string{false: "80", true: "443"}[t.secure]
