@@ -152,6 +152,26 @@ func TestThreads(t *testing.T) { //nolint:tparallel // the subtests share a gate
 	}
 	t.Run("publishers", func(t *testing.T) { testAboutAndInfo(t, newServer(t, s.Server), db) })
 	t.Run("refusals", func(t *testing.T) { testThreadRefusals(t, newServer(t, s.Server)) })
+	t.Run("early events", func(t *testing.T) { testEarlyEvents(t, newServer(t, s.Server), db) })
+}
+
+// A backend knows the ID of a message in a transaction before it is published, so an event about it
+// can come first, and leave the memory first. This test stops the database.
+func testEarlyEvents(t *testing.T, s *server, db *postgrestest.Server) {
+	t.Helper()
+	r, tx, ann := &room{server: s, name: "both-early"}, postgrestest.Connect(t, db.URL()), s.member("ann")
+	ann.join(r.name)
+	tx.SQL("BEGIN")
+	mid := tx.SQL(`SELECT starling.publish('both-early', 'message', NULL)`)[0]
+	r.add(1, post{Type: "like", About: mid})
+	tx.SQL("COMMIT")
+	ann.expect("like")
+	ann.expect("message")
+	r.add(24, post{Type: "vote", About: mid})
+	require.Equal(t, map[string]int{"like": 1, "vote": 24}, r.page("related=1").Messages[0].Counts)
+
+	db.Kill()
+	require.Equal(t, 24, r.page("related=1").Messages[0].Counts["vote"], "the memory answers alone")
 }
 
 func testRandomPages(t *testing.T, r *room) {

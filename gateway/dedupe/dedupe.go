@@ -77,7 +77,7 @@ func (c *Cache) Remember(member, channel, key, mid string) (firstMID string, dup
 	}
 	plain, body := c.splitBody(key)
 	e := entry{digest: c.digest(member, channel, plain), mid: mid, body: body}
-	erased, draft := isErased(member, key), isUUID(key) && strings.HasPrefix(mid, key)
+	erased, draft := isErased(member, key), IsDraftID(key) && strings.HasPrefix(mid, key)
 	list := &c.entries
 	switch {
 	case draft:
@@ -114,8 +114,8 @@ func (c *Cache) Remember(member, channel, key, mid string) (firstMID string, dup
 
 const uuidBytes = 36
 
-// isUUID tells the IDs of the outbox from those that gateways give to clients' messages.
-func isUUID(id string) bool { return len(id) == uuidBytes && strings.Count(id, "-") == 4 }
+// IsDraftID tells the IDs of the outbox from those that gateways give to clients' messages.
+func IsDraftID(id string) bool { return len(id) == uuidBytes && strings.Count(id, "-") == 4 }
 
 // Drafts returns the IDs from the outbox that are remembered.
 func (c *Cache) Drafts() []string {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/history/log"
 	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/protocol"
@@ -44,17 +45,20 @@ func (p *pager) relate(ctx context.Context, s *span, limit, bytes int) ([]*archi
 fill:
 	for part := range slices.Chunk(order, relateAtOnce) {
 		var older []*archive.Related
+		needsArchive := false
 		for _, i := range part {
 			m := &s.messages[i]
 			related[i] = relatedOf(m.MID, recent[m.MID], limit)
-			// The events about a message come after it, so the memory has all if it has the message.
-			if related[i].Count > 0 && p.Archives(m.Channel) && (oldest == message.Position{} || m.Compare(oldest) < 0) {
-				older = append(older, related[i])
+			// The memory has all events about its messages, unless one has overtaken the outbox. That is
+			// too rare to refuse a page for.
+			isOld := oldest == message.Position{} || m.Compare(oldest) < 0
+			if related[i].Count > 0 && p.Archives(m.Channel) && (isOld || dedupe.IsDraftID(m.MID)) {
+				older, needsArchive = append(older, related[i]), needsArchive || isOld
 			}
 		}
 		if len(older) > 0 {
 			p.hasWaited = true
-			if err := p.cfg.Archive.Relate(ctx, p.all.Channel, oldest, older, bytes); err != nil {
+			if err := p.cfg.Archive.Relate(ctx, p.all.Channel, oldest, older, bytes); err != nil && needsArchive {
 				return nil, fmt.Errorf("reading related events: %w", err)
 			}
 		}
