@@ -178,6 +178,8 @@ func recovers(j judge, r *room) {
 		}
 		since, got, missed := j.calmBefore(reach(f)), f.has(), 0
 		isExcused := j.harmed(r.forgetting(), reach(f), at.answered) || !j.fits(since, at.answered)
+		// A failover can leave a gap in the archive, and new gateways only continue the history after it.
+		isExcused = isExcused || j.harmed(emptied, reach(f), at.answered) && j.harmed(lostCommits, reach(f), at.answered)
 		for _, o := range r.writes {
 			if !isExcused && o.sent <= at.answered && o.answered > since && (o.verb != "publish" || !got[o.message]) {
 				missed++
