@@ -29,6 +29,9 @@ func (a *Archiver) restore(ctx context.Context) error {
 		}
 		return err
 	})
+	if !a.cfg.Log.NeedsPast() {
+		return nil // another gateway has begun the history
+	}
 	if err != nil && left > 0 {
 		return err
 	}

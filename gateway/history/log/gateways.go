@@ -259,7 +259,7 @@ func (l *Log) completeLogs(now time.Time) {
 			l.addBreak(^uint64(l.self.boot)) // the history begins here
 		}
 	}
-	l.replica = true
+	l.replica, l.start.loading = true, false // another gateway may have begun the history meanwhile
 	if !was || ended {
 		l.tellAll(false)
 	}

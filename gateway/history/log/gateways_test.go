@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -156,4 +157,35 @@ func TestGatewayThatStarts(t *testing.T) {
 	s.Work()
 	require.True(t, stored && s.View().Decides && s.View().IsLast)
 	require.Equal(t, []uint64{uint64(other), ^uint64(self)}, s.Breaks(), "nobody knows what the other one had")
+}
+
+// A gateway that waits for the archive can get the history from one that it has met since. What the
+// archive has must then be added to that history, instead of beginning one.
+func TestAnotherGatewayBeginsTheHistory(t *testing.T) {
+	s := newStartingStore(func(r *Rule) { r.Keep = time.Hour })
+	s.Begin()
+	s.Work()
+	require.True(t, s.NeedsPast())
+	s.Up(other)
+	s.answer(other)
+	s.Work()
+	require.True(t, s.IsReplica())
+	require.False(t, s.NeedsPast())
+
+	original := message.Message{
+		Position: message.Position{At: s.now.UnixMilli() - 1000, Boot: stopped, Number: 1},
+		Channel:  "r", Type: "m", Payload: []byte("1"), MID: "original", Key: "retry",
+	}
+	s.Restore(&Past{
+		Logs:     []Progress{{Boot: stopped, Number: 1, Seen: original.At}},
+		Messages: []message.Message{original}, Breaks: []uint64{7}, Newest: original.At,
+	})
+	s.Work()
+	require.Zero(t, s.host.gaps)
+	var shown []string
+	s.Backwards("r", message.Position{}, func(x Stored) bool {
+		shown = append(shown, x.Message().MID)
+		return true
+	})
+	require.Equal(t, []string{"original"}, shown)
 }

@@ -90,11 +90,15 @@ type testStore struct {
 }
 
 // newStartingStore returns a gateway that has not heard of any other.
-func newStartingStore() *testStore {
+func newStartingStore(changes ...func(*Rule)) *testStore {
+	rule := Rule{Messages: 100_000, Age: time.Hour, Bytes: 1 << 30}
+	for _, change := range changes {
+		change(&rule)
+	}
 	s := &testStore{now: simulationStart, host: fakeHost{told: make(map[hub.Boot]*Inventory)}}
 	s.Log = New(Config{
 		Self: self, Host: &s.host, Now: func() time.Time { return s.now }, Bytes: 1 << 30,
-		Rules:   []Rule{{Messages: 100_000, Age: time.Hour, Bytes: 1 << 30}},
+		Rules:   []Rule{rule},
 		Compile: func([]string) func(string) bool { return func(string) bool { return true } },
 	})
 	return s
