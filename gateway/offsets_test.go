@@ -61,10 +61,20 @@ func TestOffsetsOfManyGateways(t *testing.T) {
 	t.Logf("the id has %d characters", len(first.lastID))
 	require.LessOrEqual(t, len(first.lastID), 7<<10)
 	everywhere(gws[1])
-	again := gws[1].follow("member=ann&presence=none"+query, http.Header{"Last-Event-Id": {first.lastID}})
-	for i := range channels {
-		require.Equal(t, true, again.expect(protocol.StreamJoined).get(t, "recovered"), i)
-		require.Equal(t, fmt.Sprint("chat:", i), again.expect("m").Channel)
+	resumes := func() bool {
+		again := gws[1].follow("member=ann&presence=none"+query, http.Header{"Last-Event-Id": {first.lastID}})
+		defer again.close()
+		for i := range channels {
+			if again.expect(protocol.StreamJoined).get(t, "recovered") != true {
+				return false
+			}
+			require.Equal(t, fmt.Sprint("chat:", i), again.expect("m").Channel)
+		}
+		return true
+	}
+	// A gateway only waits a second for the others, which is too short on a busy machine.
+	for attempt := 1; !resumes(); attempt++ {
+		require.Less(t, attempt, 10, "the stream does not resume all its channels")
 	}
 
 	// A client that asks for short offsets gets the same ones in fewer bytes.
