@@ -29,8 +29,8 @@ type OpenOptions struct {
 	// Lease is how long the message stays open if this program is killed: 5 s to 10 minutes. Requests
 	// are retried for as long. Default: 15 s.
 	Lease time.Duration
-	// IdempotencyKey makes gateways refuse different openings with this key for two minutes. An equal
-	// one gets the same message, so it must write the same items. Optional.
+	// IdempotencyKey identifies this call for two minutes. Reusing it with other content fails.
+	// Repeating the call returns the same message, so you must write the same items. Optional.
 	IdempotencyKey string
 	// HTTPClient sends the requests. Default: [http.DefaultClient].
 	HTTPClient *http.Client

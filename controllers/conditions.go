@@ -6,12 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/starling-realtime/starling/controllers/gateways"
-
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
+	"github.com/starling-realtime/starling/controllers/gateways"
 	"github.com/starling-realtime/starling/controllers/scaling"
 )
 

@@ -114,7 +114,7 @@ func (c *Cache) Remember(member, channel, key, mid string) (firstMID string, dup
 
 const uuidBytes = 36
 
-// IsDraftID tells the IDs of the outbox from those that gateways give to clients' messages.
+// IsDraftID reports whether a message ID comes from the outbox instead of a gateway.
 func IsDraftID(id string) bool { return len(id) == uuidBytes && strings.Count(id, "-") == 4 }
 
 // Drafts returns the IDs from the outbox that are remembered.

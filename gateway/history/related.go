@@ -49,8 +49,8 @@ fill:
 		for _, i := range part {
 			m := &s.messages[i]
 			related[i] = relatedOf(m.MID, recent[m.MID], limit)
-			// The memory has all events about its messages, unless one has overtaken the outbox. That is
-			// too rare to refuse a page for.
+			// Events follow their message, so the memory has them all if it has the message. Only a message
+			// from the outbox can be overtaken, which is too rare to fail the page if the archive is away.
 			isOld := oldest == message.Position{} || m.Compare(oldest) < 0
 			if related[i].Count > 0 && p.Archives(m.Channel) && (isOld || dedupe.IsDraftID(m.MID)) {
 				older, needsArchive = append(older, related[i]), needsArchive || isOld

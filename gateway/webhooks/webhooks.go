@@ -11,12 +11,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/overview"
-
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/mesh"
+	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/meter"
