@@ -94,6 +94,7 @@ func Open(cfg Config) (*Archive, error) {
 	}
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	a := &Archive{cfg: cfg, schema: pgx.Identifier{cfg.Schema}.Sanitize()}
+	a.pool.caFile = cfg.CAFile
 	a.pool.ctx, a.pool.cancel = context.WithCancel(context.Background()) //nolint:fatcontext // only once
 	// A write needs one connection. The other one is for its repetition, while a database that does
 	// not answer keeps the first one busy.

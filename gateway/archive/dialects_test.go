@@ -11,11 +11,10 @@ import (
 
 // target describes where a URL leads: the database, and each attempt with its use of TLS.
 func target(url string) (string, error) {
-	cfg, err := parseURL(url, "")
+	c, err := parseURL(url, "")
 	if err != nil {
 		return "", err
 	}
-	c := cfg.ConnConfig
 	parts := []string{c.Database}
 	first := []*pgconn.FallbackConfig{{Host: c.Host, Port: c.Port, TLSConfig: c.TLSConfig}}
 	for _, h := range append(first, c.Fallbacks...) {

@@ -290,9 +290,7 @@ func (o *Outbox) Rest() {
 		o.OnRest()
 	}
 	o.seen = ""
-	o.pool.mu.Lock()
-	defer o.pool.mu.Unlock()
-	o.pool.retire()
+	o.pool.reset()
 }
 
 // Delete deletes drafts that were published. Those in keep are moved to the table messages, unless

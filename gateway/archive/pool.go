@@ -3,46 +3,79 @@ package archive
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 const (
-	// idleFor is how long an unused connection is kept.
-	idleFor = time.Minute
-	// formatEvery is how long a connection relies on what it has read about the tables.
-	formatEvery = time.Second
-	// crowdedPause is the time between two looks for a free connection, if the server allows no more.
-	crowdedPause = 2 * time.Millisecond
+	// idleFor is how long an unused connection is kept, and lifetime how long any is.
+	idleFor, lifetime = time.Minute, time.Hour
+	// After a failed login, the next one waits pauseFactor times as long as that took, up to maxPause.
+	pauseFactor, maxPause = 4, time.Second
 )
 
 // A pool has the connections to the current URL. All lanes share them, so that one is enough.
+//
+// A login costs a database or a pooler more than hundreds of queries. So the pool makes one at a
+// time, and finishes it also if nobody waits any more. Unlike with pgxpool, an operation takes
+// whichever connection is free first, and writers come before all others.
 type pool struct {
-	size int
+	// size limits the connections.
+	size   int
+	caFile string
 	// ctx ends all connections.
 	ctx    context.Context
 	cancel context.CancelFunc
-	// running waits for work in the background, and for the connections to earlier URLs.
+	// running waits for work in the background, and for all connections.
 	running sync.WaitGroup
 
-	mu      sync.Mutex
-	url     string
-	current *pgxpool.Pool // nil before the first use
+	mu  sync.Mutex
+	url string
+	// generation increases when all connections are replaced, and open counts those of the latest.
+	generation, open int
+	// idle ends with the connection that was used last, so that those which are not needed expire.
+	idle    []*link
+	waiting []*waiter
+	// stopLogins is set while a goroutine makes the logins of this generation.
+	stopLogins context.CancelFunc
+}
+
+// A link is a connection of the pool.
+type link struct {
+	*pgx.Conn
+	generation int
+	opened     time.Time
+	// released is when it last became free, and expiry runs while it is idle.
+	released time.Time
+	expiry   *time.Timer
+	// checked is when it last read the tables' format.
+	checked time.Time
+	// described has the statements whose types pgx knows.
+	described map[string]bool
+}
+
+// A waiter is an operation that needs a connection. done is closed once link or err is set.
+type waiter struct {
+	isWriter bool
+	// isTried is set once a login has begun after the operation.
+	isTried bool
+	done    chan struct{}
+	link    *link
+	err     error
 }
 
 func (p *pool) close() {
 	p.mu.Lock()
 	p.cancel()
-	p.retire()
 	p.mu.Unlock()
+	p.reset()
 	p.running.Wait()
 }
 
@@ -55,43 +88,208 @@ func (p *pool) background(fn func(ctx context.Context)) {
 	}
 }
 
-// retire closes the current connections, each after its operation.
-func (p *pool) retire() {
-	if p.current != nil {
-		p.running.Go(p.current.Close)
-		p.current = nil
+// acquire returns a connection, which the caller must release.
+func (p *pool) acquire(ctx context.Context, url string, isWriter bool) (*link, error) {
+	w := &waiter{isWriter: isWriter, done: make(chan struct{})}
+	p.enqueue(w, url)
+	select {
+	case <-w.done:
+		return w.link, w.err
+	case <-ctx.Done():
+	}
+	p.mu.Lock()
+	p.waiting = slices.DeleteFunc(p.waiting, func(x *waiter) bool { return x == w })
+	p.mu.Unlock()
+	if w.link != nil {
+		p.release(w.link)
+	}
+	return nil, ctx.Err()
+}
+
+func (p *pool) enqueue(w *waiter, url string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if url != p.url {
+		p.url = url
+		p.nextGeneration()
+	}
+	at := len(p.waiting)
+	for w.isWriter && at > 0 && !p.waiting[at-1].isWriter {
+		at--
+	}
+	p.waiting = slices.Insert(p.waiting, at, w)
+	p.serve()
+}
+
+// release returns a connection to the pool, or closes it if it is of no more use.
+func (p *pool) release(l *link) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	l.released = time.Now()
+	p.keep(l)
+}
+
+func (p *pool) keep(l *link) {
+	if l.generation != p.generation || l.IsClosed() || l.PgConn().IsBusy() || l.PgConn().TxStatus() != 'I' ||
+		time.Since(l.opened) > lifetime {
+		p.discard(l)
+	} else {
+		p.idle = append(p.idle, l)
+		l.expiry.Reset(idleFor)
+	}
+	p.serve()
+}
+
+// serve gives the idle connections to those who wait, and opens more if these are not enough.
+func (p *pool) serve() {
+	if p.ctx.Err() != nil {
+		p.refuse(failf(ErrUnavailable, "the archive is closed"), func(*waiter) bool { return true })
+	}
+	for len(p.waiting) > 0 && len(p.idle) > 0 {
+		w, last := p.waiting[0], len(p.idle)-1
+		w.link = p.idle[last]
+		p.waiting, p.idle = slices.Delete(p.waiting, 0, 1), slices.Delete(p.idle, last, last+1)
+		close(w.done)
+	}
+	if p.needsMore() && p.stopLogins == nil {
+		ctx, cancel := context.WithCancel(p.ctx)
+		url := p.url
+		p.stopLogins = cancel
+		p.running.Go(func() { p.logIn(ctx, url) })
 	}
 }
 
-// to returns the connections to a URL.
-func (p *pool) to(url, caFile string) (*pgxpool.Pool, error) {
+func (p *pool) needsMore() bool { return len(p.waiting) > 0 && p.open < p.size }
+
+// refuse ends the wait of some operations with an error.
+func (p *pool) refuse(err error, isConcerned func(*waiter) bool) {
+	p.waiting = slices.DeleteFunc(p.waiting, func(w *waiter) bool {
+		if !isConcerned(w) {
+			return false
+		}
+		w.err = err
+		close(w.done)
+		return true
+	})
+}
+
+// logIn opens connections, one after the other, while operations wait for them.
+func (p *pool) logIn(ctx context.Context, url string) {
+	for p.beginLogin(ctx) {
+		begin := time.Now()
+		c, err := p.connect(ctx, url)
+		if err == nil {
+			p.add(ctx, c)
+		} else {
+			sleep.For(ctx, p.failLogin(ctx, err, time.Since(begin)))
+		}
+	}
+}
+
+// beginLogin reports whether another connection is needed.
+func (p *pool) beginLogin(ctx context.Context) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.ctx.Err() != nil {
-		return nil, failf(ErrUnavailable, "the archive is closed")
+	if ctx.Err() != nil {
+		return false
 	}
-	if p.current != nil && p.url == url {
-		return p.current, nil
+	if !p.needsMore() {
+		p.endLogins()
+		return false
 	}
-	p.retire()
-	cfg, err := parseURL(url, caFile)
+	for _, w := range p.waiting {
+		w.isTried = true
+	}
+	return true
+}
+
+func (p *pool) endLogins() {
+	if p.stopLogins != nil {
+		p.stopLogins()
+		p.stopLogins = nil
+	}
+}
+
+func (p *pool) connect(ctx context.Context, url string) (*pgx.Conn, error) {
+	cfg, err := parseURL(url, p.caFile) // certificates that it names may have changed
 	if err != nil {
 		return nil, err
 	}
-	cfg.MaxConns, cfg.MinConns, cfg.MinIdleConns = int32(p.size), 0, 0
-	cfg.MaxConnIdleTime, cfg.HealthCheckPeriod = idleFor, idleFor/6
-	cfg.ShouldPing = func(context.Context, pgxpool.ShouldPingParams) bool { return false } // see lane.useAny
-	cfg.BeforeConnect = func(_ context.Context, c *pgx.ConnConfig) error {
-		again, err := parseURL(url, caFile) // certificates that it names may have changed
-		if err == nil {
-			*c = *again.ConnConfig
-			c.DialFunc = p.ending(c.DialFunc)
-		}
-		return err
+	cfg.DialFunc = p.ending(cfg.DialFunc)
+	return pgx.ConnectConfig(ctx, cfg)
+}
+
+// add takes a new connection, unless its login was stopped.
+func (p *pool) add(ctx context.Context, c *pgx.Conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	l := &link{Conn: c, generation: -1, opened: time.Now(), described: make(map[string]bool)}
+	if ctx.Err() == nil {
+		l.generation = p.generation
+		p.open++
 	}
-	p.url = url
-	p.current, err = pgxpool.NewWithConfig(p.ctx, cfg)
-	return p.current, err
+	if len(p.waiting) == 0 {
+		l.released = l.opened
+	}
+	l.expiry = time.AfterFunc(idleFor, func() { p.closeIdle(func(x *link) bool { return x == l }) })
+	p.running.Add(1)
+	p.keep(l)
+}
+
+// failLogin tells those who have waited for a login, and returns the pause before the next one. If
+// the server allows no more connections, they wait for one of the pool's instead.
+func (p *pool) failLogin(ctx context.Context, err error, took time.Duration) time.Duration {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	answer, isAnswer := errors.AsType[*pgconn.PgError](err)
+	if ctx.Err() != nil || isAnswer && isCrowded(answer) && p.open > 0 {
+		return maxPause
+	}
+	p.refuse(err, func(w *waiter) bool { return w.isTried })
+	return min(pauseFactor*took, maxPause)
+}
+
+// reset closes all connections, each after its operation.
+func (p *pool) reset() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.nextGeneration()
+	p.serve()
+}
+
+func (p *pool) nextGeneration() {
+	p.endLogins()
+	for _, l := range p.idle {
+		p.discard(l)
+	}
+	p.generation, p.open, p.idle = p.generation+1, 0, nil
+}
+
+// closeIdle closes some of the unused connections.
+func (p *pool) closeIdle(isConcerned func(*link) bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.idle = slices.DeleteFunc(p.idle, func(l *link) bool {
+		if !isConcerned(l) {
+			return false
+		}
+		p.discard(l)
+		return true
+	})
+}
+
+func (p *pool) discard(l *link) {
+	l.expiry.Stop()
+	if l.generation == p.generation {
+		p.open--
+	}
+	go func() {
+		defer p.running.Done()
+		ctx, cancel := context.WithTimeout(p.ctx, connectTimeout)
+		defer cancel()
+		_ = l.Close(ctx)
+		<-l.PgConn().CleanupDone() // pgx may still be canceling a statement
+	}()
 }
 
 // ending returns a function whose connections are closed with the pool, even if they are in use.
@@ -117,113 +315,4 @@ type endingConn struct {
 func (c *endingConn) Close() error {
 	c.stop()
 	return c.Conn.Close()
-}
-
-// acquire returns a connection. If the server allows no more, it waits for one of the pool's.
-func acquire(ctx context.Context, p *pgxpool.Pool) (*pgxpool.Conn, error) {
-	for {
-		c, err := p.Acquire(ctx)
-		if answer, ok := errors.AsType[*pgconn.PgError](err); !ok || !isCrowded(answer) {
-			return c, err
-		}
-		for s := p.Stat(); s.IdleConns() == 0; s = p.Stat() {
-			if s.TotalConns() == 0 || !sleep.For(ctx, crowdedPause) {
-				return nil, err
-			}
-		}
-	}
-}
-
-// A lane is a share of the connections.
-type lane struct {
-	archive *Archive
-	slots   chan struct{}
-	// settings is the statement that begins each transaction.
-	settings string
-}
-
-func (a *Archive) newLane(connections int, settings string) lane {
-	a.pool.size += connections
-	return lane{a, make(chan struct{}, connections), settings}
-}
-
-// use calls fn with a connection to a prepared database. what describes the operation in errors.
-func (l lane) use(ctx context.Context, what string, fn func(c *conn) error) error {
-	return l.useAny(ctx, what, func(c *conn) error {
-		data := c.PgConn().CustomData()
-		if checked, _ := data["checked"].(time.Time); time.Since(checked) >= formatEvery {
-			f, err := c.format(ctx)
-			if err == nil {
-				err = f.check(l.archive)
-			}
-			if err != nil {
-				return err
-			}
-			data["checked"] = time.Now()
-		}
-		return fn(c)
-	})
-}
-
-// useAny does the same, but the tables may be missing. If the server has closed a connection while
-// it was idle, fn is called again: its first statement must be safe to repeat.
-func (l lane) useAny(ctx context.Context, what string, fn func(c *conn) error) error {
-	err := l.enter(ctx)
-	if err == nil {
-		defer func() { <-l.slots }()
-		for again := true; again; {
-			again, err = l.try(ctx, fn)
-		}
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w", what, err)
-	}
-	return nil
-}
-
-// enter takes a slot, but not in the last quarter of the context's time. Otherwise each operation
-// of a long queue would begin just before its deadline, fail, and take its connection along.
-func (l lane) enter(ctx context.Context) error {
-	var tooLate <-chan time.Time
-	if deadline, ok := ctx.Deadline(); ok && len(l.slots) == cap(l.slots) {
-		tooLate = time.After(time.Until(deadline) / 4 * 3)
-	}
-	select {
-	case l.slots <- struct{}{}:
-		return nil
-	case <-tooLate:
-		<-ctx.Done() // callers recognize a slow database by their deadline
-	case <-ctx.Done():
-	}
-	return explain(ctx, ctx.Err())
-}
-
-func (l lane) try(ctx context.Context, fn func(c *conn) error) (again bool, err error) {
-	url, err := l.archive.cfg.URL()
-	if err != nil {
-		return false, failf(ErrURL, "reading the database URL: %v", err)
-	}
-	p, err := l.archive.pool.to(url, l.archive.cfg.CAFile)
-	if err != nil {
-		return false, err
-	}
-	acquired, err := acquire(ctx, p)
-	if err != nil {
-		return false, explain(ctx, err)
-	}
-	defer acquired.Release()
-	c := &conn{Conn: acquired.Conn(), lane: l}
-	_, wasIdle := c.PgConn().CustomData()["used"]
-	c.PgConn().CustomData()["used"] = true
-	if err = fn(c); err == nil {
-		return false, nil
-	}
-	err = explain(ctx, err)
-	// The other connections lead to the same server, while new ones may reach its successor. A session
-	// also stays read-only after its database was.
-	isSilent := errors.Is(err, context.DeadlineExceeded) && l.slots == l.archive.writers.slots
-	if isSilent || errors.Is(err, ErrReadOnly) {
-		p.Reset()
-	}
-	return wasIdle && c.IsClosed() && !c.answered && ctx.Err() == nil, err
 }

@@ -200,7 +200,7 @@ func (c *conn) build(ctx context.Context, i index) error {
 	// everything is sent at once, PgBouncer keeps the server connection until they are reset.
 	const setTimeouts = `SELECT set_config(name, %s, false) FROM pg_settings
 		WHERE name IN ('statement_timeout', 'lock_timeout', 'transaction_timeout')`
-	p := c.PgConn().StartPipeline(ctx)
+	p := c.link.PgConn().StartPipeline(ctx)
 	statements := [...]string{
 		fmt.Sprintf(setTimeouts, "'0'"), "DROP INDEX CONCURRENTLY IF EXISTS " + name,
 		c.archive.sql(i.create(" CONCURRENTLY")), fmt.Sprintf(setTimeouts, "NULL"),

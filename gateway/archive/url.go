@@ -11,7 +11,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgxpool"
 )
 
 // connectTimeout limits an attempt to connect, and hostTimeout one to each of several hosts, unless
@@ -176,7 +175,7 @@ func withCA(text, file string) string {
 }
 
 // parseURL returns how to connect to a primary server. caFile is optional.
-func parseURL(original, caFile string) (*pgxpool.Config, error) {
+func parseURL(original, caFile string) (*pgx.ConnConfig, error) {
 	text, err := normalize(original)
 	if err != nil {
 		return nil, err
@@ -184,11 +183,11 @@ func parseURL(original, caFile string) (*pgxpool.Config, error) {
 	if caFile != "" {
 		text = withCA(text, caFile)
 	}
-	cfg, err := pgxpool.ParseConfig(text)
+	c, err := pgx.ParseConfig(text)
 	if err != nil {
 		return nil, explainURL(err)
 	}
-	c, several := cfg.ConnConfig, false
+	several := false
 	if c.Database == "" && anyDatabase.MatchString(original) { // the tables would land in the default one
 		return nil, invalidURL("the database must be in the path, or in the parameter dbname")
 	}
@@ -218,7 +217,7 @@ func parseURL(original, caFile string) (*pgxpool.Config, error) {
 	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, connectTimeout)
 	// Of several hosts, the first one that accepts writes is used. A single one may still be read.
 	c.ValidateConnect = func(ctx context.Context, c *pgconn.PgConn) error { return checkServer(ctx, c, several) }
-	return cfg, nil
+	return c, nil
 }
 
 // checkServer returns an error if the archive cannot use the server.

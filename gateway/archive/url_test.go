@@ -33,15 +33,14 @@ func FuzzURL(f *testing.F) {
 				`host=db port=5 dbname=app user=ann password='`+strings.NewReplacer(`\`, `\\`, `'`, `\'`).Replace(password)+`'`)
 		}
 		for _, form := range forms {
-			cfg, err := parseURL(form, "")
+			c, err := parseURL(form, "")
 			require.NoError(t, err, form)
-			c := cfg.ConnConfig
 			require.Equal(t, []any{"db", uint16(5), "app", "ann", password}, []any{c.Host, c.Port, c.Database, c.User, c.Password})
 		}
 		if cfg, err := parseURL("postgres://ann:"+password+"@db:5/app", ""); err != nil {
 			require.NotContains(t, err.Error(), "s3cret")
 		} else {
-			require.NotContains(t, cfg.ConnConfig.Host+cfg.ConnConfig.Database, "s3cret")
+			require.NotContains(t, cfg.Host+cfg.Database, "s3cret")
 		}
 	})
 }
@@ -68,9 +67,9 @@ func TestACAIsAlwaysChecked(t *testing.T) {
 	for _, url := range []string{"postgres://db/app", "postgres://db?sslmode=verify-full", "host=db", "Host=db"} {
 		cfg, err := parseURL(url, file)
 		require.NoError(t, err, url)
-		require.Empty(t, cfg.ConnConfig.Fallbacks)
-		require.False(t, cfg.ConnConfig.TLSConfig.InsecureSkipVerify)
-		require.NotNil(t, cfg.ConnConfig.TLSConfig.RootCAs)
+		require.Empty(t, cfg.Fallbacks)
+		require.False(t, cfg.TLSConfig.InsecureSkipVerify)
+		require.NotNil(t, cfg.TLSConfig.RootCAs)
 	}
 	_, err := parseURL("postgres://db/app?sslmode=prefer", file)
 	require.ErrorContains(t, err, "sslmode must be verify-full")

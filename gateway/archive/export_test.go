@@ -1,0 +1,8 @@
+package archive
+
+// Waiting returns how many operations wait for a connection.
+func (a *Archive) Waiting() int {
+	a.pool.mu.Lock()
+	defer a.pool.mu.Unlock()
+	return len(a.pool.waiting)
+}

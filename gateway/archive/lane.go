@@ -1,0 +1,116 @@
+package archive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+)
+
+// formatEvery is how long a connection relies on what it has read about the tables.
+const formatEvery = time.Second
+
+// A lane is a share of the connections.
+type lane struct {
+	archive *Archive
+	slots   chan struct{}
+	// settings is the statement that begins each transaction.
+	settings string
+}
+
+func (a *Archive) newLane(connections int, settings string) lane {
+	a.pool.size += connections
+	return lane{a, make(chan struct{}, connections), settings}
+}
+
+// use calls fn with a connection to a prepared database. what describes the operation in errors.
+func (l lane) use(ctx context.Context, what string, fn func(c *conn) error) error {
+	return l.useAny(ctx, what, func(c *conn) error {
+		if time.Since(c.link.checked) >= formatEvery {
+			f, err := c.format(ctx)
+			if err == nil {
+				err = f.check(l.archive)
+			}
+			if err != nil {
+				return err
+			}
+			c.link.checked = time.Now()
+		}
+		return fn(c)
+	})
+}
+
+// useAny does the same, but the tables may be missing. If the server has closed a connection while
+// it was idle, fn is called again: its first statement must be safe to repeat.
+func (l lane) useAny(ctx context.Context, what string, fn func(c *conn) error) error {
+	err := l.enter(ctx)
+	if err == nil {
+		err = l.run(ctx, fn)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", what, explain(ctx, err))
+	}
+	return nil
+}
+
+// enter takes a slot, but not in the last quarter of the context's time. Otherwise each operation
+// of a long queue would begin just before its deadline, and the database would work for nobody.
+func (l lane) enter(ctx context.Context) error {
+	var tooLate <-chan time.Time
+	if deadline, ok := ctx.Deadline(); ok && len(l.slots) == cap(l.slots) {
+		tooLate = time.After(time.Until(deadline) / 4 * 3)
+	}
+	select {
+	case l.slots <- struct{}{}:
+		return nil
+	case <-tooLate:
+		<-ctx.Done() // callers recognize a slow database by their deadline
+	case <-ctx.Done():
+	}
+	return ctx.Err()
+}
+
+func (l lane) leave() { <-l.slots }
+
+// run calls fn with a connection, and leaves the lane once the database is done. That can be after
+// run has returned, so a slow database never gets more statements than the lane has slots.
+func (l lane) run(ctx context.Context, fn func(c *conn) error) error {
+	p := &l.archive.pool
+	for {
+		c, err := l.connect(ctx)
+		if err != nil {
+			l.leave()
+			return err
+		}
+		wasIdle := !c.link.released.IsZero()
+		err = fn(c)
+		if c.late != nil {
+			p.running.Go(func() {
+				defer l.leave()
+				c.finish()
+			})
+			return err
+		}
+		if err != nil && errors.Is(explain(ctx, err), ErrReadOnly) {
+			p.reset() // new connections may reach a successor, and a session stays read-only
+		}
+		isStale := err != nil && wasIdle && c.link.IsClosed() && !c.answered && ctx.Err() == nil
+		p.release(c.link)
+		if !isStale {
+			l.leave()
+			return err
+		}
+	}
+}
+
+func (l lane) connect(ctx context.Context) (*conn, error) {
+	url, err := l.archive.cfg.URL()
+	if err != nil {
+		return nil, failf(ErrURL, "reading the database URL: %v", err)
+	}
+	acquired, err := l.archive.pool.acquire(ctx, url, l.slots == l.archive.writers.slots)
+	if err != nil {
+		return nil, err
+	}
+	return &conn{link: acquired, lane: l}, nil
+}
