@@ -275,7 +275,7 @@ func (b *builder) newHistory() *history.History {
 	}
 	return history.New(history.Config{
 		Boot: b.boot, Rules: rules, Compile: auth.MatchChannels, Bytes: *b.cfg.Capacity.HistoryBytes,
-		Remember: b.keys.Remember, OnGivenUp: b.restart, Logger: b.logger, Registerer: b.registry, Archive: b.archive,
+		Remember: b.keys.Learn, OnGivenUp: b.restart, Logger: b.logger, Registerer: b.registry, Archive: b.archive,
 		OnChange: b.messageChanged, Tracer: b.tracer,
 		OnRead: b.memberRead, OnTouch: func(channel string) { b.rooms.Touch(channel) },
 	})
@@ -396,7 +396,7 @@ func (b *builder) clusterHost() ClusterHost {
 		Config: b.cfg, Boot: b.boot, NodeName: b.node, Keys: b.meshKeys, Logger: b.clientLog, Registry: b.registry,
 		Tracer:    b.tracer,
 		AwaitRoom: func(ctx context.Context) { b.actions.AwaitOutput(ctx) }, Load: b.load,
-		Remember: b.keys.Remember, Lagging: b.pool.Lagging, Answers: b.answers,
+		Remember: b.keys.LearnNow, Lagging: b.pool.Lagging, Answers: b.answers,
 		States: append([]replica.State{b.renewals}, b.history.States()...),
 	}
 }

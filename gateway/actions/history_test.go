@@ -45,7 +45,7 @@ func withArchive(t *testing.T, messages int, others replica.Peers, db *archive.A
 	h := history.New(history.Config{
 		Boot: 7, Rules: []history.Rule{rule}, Bytes: 1 << 30, Archive: db,
 		Compile:  func([]string) func(string) bool { return regexp.MustCompile("r").MatchString },
-		Remember: keys.Remember, Registerer: prometheus.NewRegistry(),
+		Remember: keys.Learn, Registerer: prometheus.NewRegistry(),
 	})
 	f := newFixture(t, func(o *Options) {
 		o.Hub = hub.New(hub.Options{History: h})

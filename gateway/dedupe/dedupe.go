@@ -27,6 +27,11 @@ import (
 // TTL is how long a key is remembered after its first use.
 const TTL = 2 * time.Minute
 
+// CopyWindow is the time within which two messages with one key, from different gateways, are
+// copies of each other. It is shorter than the TTL, because clocks and delays differ: a gateway may
+// accept a key again while others still remember it.
+const CopyWindow = TTL - 30*time.Second
+
 // MaxDrafts is how many of the latest IDs from the outbox are remembered for each publisher. A
 // history arrives in no order between its gateways, so their IDs must not replace each other.
 const MaxDrafts = 1 << 14
@@ -72,6 +77,22 @@ func New() *Cache {
 // A message from the outbox has its UUID as key. Its mid is the same, optionally followed by a name
 // for the gateway that has published it.
 func (c *Cache) Remember(member, channel, key, mid string) (firstMID string, duplicate bool) {
+	return c.remember(member, channel, key, mid, 0, TTL)
+}
+
+// Learn is like Remember for a message that another gateway has accepted at some time. The key
+// expires a TTL after that time. Another message is only a duplicate within the [CopyWindow];
+// otherwise, the later one keeps the key.
+func (c *Cache) Learn(member, channel, key, mid string, at time.Time) (firstMID string, duplicate bool) {
+	return c.remember(member, channel, key, mid, max(0, time.Since(at)), CopyWindow)
+}
+
+// LearnNow is [Cache.Learn] for a message that has just been accepted.
+func (c *Cache) LearnNow(member, channel, key, mid string) (firstMID string, duplicate bool) {
+	return c.remember(member, channel, key, mid, 0, CopyWindow)
+}
+
+func (c *Cache) remember(member, channel, key, mid string, age, window time.Duration) (string, bool) {
 	if key == "" {
 		return mid, false
 	}
@@ -90,16 +111,21 @@ func (c *Cache) Remember(member, channel, key, mid string) (firstMID string, dup
 	defer c.mu.Unlock()
 	now := time.Since(c.start)
 	c.expire(now)
-	first := list.find(e.digest)
-	if now < c.erasedUntil { // this entry wins, because the first message here may have been a retry
-		first = cmp.Or(c.entries.find(c.digest("", channel, ErasedKey(member, key))), first)
-	}
-	if first != nil {
+	known := list.find(e.digest)
+	// An erased key wins, because the first message here may have been a retry.
+	first := cmp.Or(c.findErased(member, channel, key, now), known)
+	e.expires = now - age + TTL
+	switch {
+	case first != nil && (draft || first.expires > now && (first.expires-e.expires).Abs() < window):
 		c.duplicates++
 		return first.mid, true
+	case !draft && (e.expires <= now || known != nil && known.expires > e.expires):
+		return mid, false
+	case known != nil:
+		list.remove(list.index[e.digest])
 	}
-	if e.expires = now + TTL; erased {
-		c.erasedUntil = e.expires
+	if erased {
+		c.erasedUntil = max(c.erasedUntil, e.expires)
 	}
 	if draft {
 		list.makeRoom(e.owner, MaxDrafts, draftPublishers*MaxDrafts)
@@ -110,6 +136,22 @@ func (c *Cache) Remember(member, channel, key, mid string) (firstMID string, dup
 	}
 	list.push(e)
 	return mid, false
+}
+
+// find returns the entry of a key that has not expired, or nil.
+func (c *Cache) find(d digest, now time.Duration) *entry {
+	if e := c.entries.find(d); e != nil && e.expires > now {
+		return e
+	}
+	return nil
+}
+
+// findErased is like find for the [ErasedKey] of a key.
+func (c *Cache) findErased(member, channel, key string, now time.Duration) *entry {
+	if now >= c.erasedUntil {
+		return nil
+	}
+	return c.find(c.digest("", channel, ErasedKey(member, key)), now)
 }
 
 const uuidBytes = 36
@@ -153,8 +195,7 @@ func (c *Cache) Conflicts(member, channel, key string) bool {
 	d := c.digest(member, channel, plain)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.expire(time.Since(c.start))
-	first := c.entries.find(d)
+	first := c.find(d, time.Since(c.start))
 	return first != nil && first.body != 0 && first.body != body
 }
 
@@ -167,11 +208,7 @@ func (c *Cache) First(member, channel, key string) (mid string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Since(c.start)
-	c.expire(now)
-	first := c.entries.find(d)
-	if first == nil && now < c.erasedUntil {
-		first = c.entries.find(c.digest("", channel, ErasedKey(member, key)))
-	}
+	first := cmp.Or(c.find(d, now), c.findErased(member, channel, key, now))
 	if first == nil {
 		return ""
 	}
@@ -187,7 +224,8 @@ func (c *Cache) Len() int {
 	return c.entries.len()
 }
 
-// expire forgets entries after their TTL. All have the same, so the oldest expires first.
+// expire frees entries in the order of arrival. One that was learned late stays until those before
+// it have expired, but no longer counts.
 func (c *Cache) expire(now time.Duration) {
 	for c.entries.len() > 0 && c.entries.at(c.entries.oldest).expires <= now {
 		c.entries.remove(c.entries.oldest)

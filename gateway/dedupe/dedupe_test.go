@@ -37,6 +37,47 @@ func TestRemember(t *testing.T) {
 	})
 }
 
+// A gateway that learns of a key late must forget it together with the others.
+func TestExpiredKeyHidesNothing(t *testing.T) {
+	const api = maxMemberKey + 1
+	for _, key := range []string{"k", WithBody(strings.Repeat("k", api), "first")} {
+		for _, learned := range [][2]string{{"ada", key}, {"", ErasedKey("ada", key)}} {
+			synctest.Test(t, func(t *testing.T) {
+				c := New()
+				c.Remember("ada", "room", "before", "m0") // these expire later
+				c.Learn(learned[0], "room", learned[1], "m1", time.Now().Add(time.Second-TTL))
+				c.Remember("ada", "room", "after", "m0")
+				first, _ := c.Remember("ada", "room", key, "m2")
+				require.Equal(t, "m1", first)
+
+				time.Sleep(time.Second)
+				require.Empty(t, c.First("ada", "room", key))
+				require.False(t, c.Conflicts("ada", "room", WithBody(strings.Repeat("k", api), "other")))
+				for _, mid := range []string{"m3", "m4"} {
+					first, _ = c.Remember("ada", "room", key, mid)
+					require.Equal(t, "m3", first)
+				}
+				time.Sleep(TTL)
+				require.Zero(t, c.Len())
+			})
+		}
+	}
+}
+
+// A key has expired at the gateway that accepts it again, but not yet at one that got it late.
+func TestReusedKeyOfAnotherGatewayIsNoCopy(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, begin := New(), time.Now()
+		c.LearnNow("ada", "room", "k", "m1")
+		time.Sleep(TTL - 5*time.Second)
+		_, duplicate := c.LearnNow("ada", "room", "k", "m2")
+		require.False(t, duplicate)
+		_, duplicate = c.Learn("ada", "room", "k", "m1", begin) // logs are copied in any order
+		require.False(t, duplicate)
+		require.Equal(t, "m2", c.First("ada", "room", "k"))
+	})
+}
+
 func TestRetryOfAnErasedMessageIsADuplicate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, api := limited(maxEntries, 1), strings.Repeat("k", maxMemberKey+1)

@@ -11,7 +11,7 @@ type entry struct {
 	expires time.Duration // since the cache's start
 
 	older, newer ref // neighbors in the order of arrival
-	next         ref // the owner's next newer entry, or the next free slot
+	prev, next   ref // the same among the owner's entries; next is also the next free slot
 }
 
 // A ref is the index of an entry's slot. 0 means none.
@@ -64,7 +64,8 @@ func (q *queues) push(e entry) {
 	if q.owners == nil {
 		q.index, q.owners, q.slots = make(map[digest]ref), make(map[uint64]ownerQueue), make([]entry, 1, minSlots)
 	}
-	e.older, e.newer, e.next = q.newest, 0, 0
+	own := q.owners[e.owner]
+	e.older, e.newer, e.prev, e.next = q.newest, 0, own.newest, 0
 	r := q.free
 	if r != 0 {
 		q.free = q.at(r).next
@@ -79,7 +80,6 @@ func (q *queues) push(e entry) {
 		q.oldest = r
 	}
 	q.newest = r
-	own := q.owners[e.owner]
 	if own.len > 0 {
 		q.at(own.newest).next = r
 	} else {
@@ -89,7 +89,7 @@ func (q *queues) push(e entry) {
 	q.owners[e.owner], q.index[e.digest] = own, r
 }
 
-// remove removes an entry, which must be its owner's oldest.
+// remove removes an entry.
 func (q *queues) remove(r ref) {
 	e := *q.at(r)
 	delete(q.index, e.digest)
@@ -104,7 +104,18 @@ func (q *queues) remove(r ref) {
 		q.newest = e.older
 	}
 	own := q.owners[e.owner]
-	if own.oldest, own.len = e.next, own.len-1; own.len == 0 {
+	if e.prev != 0 {
+		q.at(e.prev).next = e.next
+	} else {
+		own.oldest = e.next
+	}
+	if e.next != 0 {
+		q.at(e.next).prev = e.prev
+	} else {
+		own.newest = e.prev
+	}
+	own.len--
+	if own.len == 0 {
 		delete(q.owners, e.owner)
 	} else {
 		q.owners[e.owner] = own

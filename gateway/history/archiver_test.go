@@ -98,7 +98,7 @@ func newKeeper(t *testing.T, server *postgrestest.Conn, boot hub.Boot) *keeper {
 	require.NoError(t, err)
 	t.Cleanup(db.Close)
 	k.History = New(Config{
-		Boot: boot, Bytes: 2 << 20, Archive: db, Remember: k.keys.remember, Registerer: k.registry,
+		Boot: boot, Bytes: 2 << 20, Archive: db, Remember: k.keys.learn, Registerer: k.registry,
 		Logger: slog.New(slog.NewTextHandler(&k.output, nil)),
 		Rules: []Rule{
 			{Channels: []string{"memory"}, Messages: 2, Age: 5 * time.Second, Bytes: 1000},

@@ -28,7 +28,7 @@ func BenchmarkArchive(b *testing.B) {
 		Boot: 1, Bytes: 64 << 20, Archive: db,
 		Rules:    []Rule{{Channels: []string{"*"}, Messages: 100, Age: time.Hour, Bytes: 1 << 20, Keep: time.Hour}},
 		Compile:  func([]string) func(string) bool { return func(string) bool { return true } },
-		Remember: func(_, _, _, mid string) (string, bool) { return mid, false },
+		Remember: func(_, _, _, mid string, _ time.Time) (string, bool) { return mid, false },
 	})
 	u := hub.New(hub.Options{History: h})
 	h.Start(u)
@@ -80,7 +80,7 @@ func BenchmarkUnread(b *testing.B) {
 	cfg := Config{
 		Boot: 1, Bytes: 1 << 30, Rules: []Rule{{Channels: []string{"*"}, Messages: each, Age: time.Hour, Bytes: 1 << 20}},
 		Compile:  func([]string) func(string) bool { return func(string) bool { return true } },
-		Remember: func(_, _, _, mid string) (string, bool) { return mid, false },
+		Remember: func(_, _, _, mid string, _ time.Time) (string, bool) { return mid, false },
 	}
 	b.Run("memory", func(b *testing.B) {
 		h := New(cfg)

@@ -136,7 +136,7 @@ func (h *History) applyToCopies(m *message.Message, c *message.Change, payload j
 	}
 	for _, x := range h.log.From(m.Channel, m.From, m.Key) {
 		// A key that was used again later, after it had expired, is no retry.
-		if x.Boot != m.Boot && (x.MID == m.MID || (time.Duration(x.At-m.At)*time.Millisecond).Abs() < dedupe.TTL/2) {
+		if x.Boot != m.Boot && (x.MID == m.MID || (time.Duration(x.At-m.At)*time.Millisecond).Abs() < dedupe.CopyWindow) {
 			_ = h.apply(&x, &message.Change{Kind: c.Kind, By: c.By}, payload) // it may be deleted already
 		}
 	}

@@ -94,6 +94,10 @@ type node struct {
 // keys are the idempotency keys that a gateway remembers, with their first message.
 type keys map[string]string
 
+func (k keys) learn(member, channel, key, mid string, _ time.Time) (first string, duplicate bool) {
+	return k.remember(member, channel, key, mid)
+}
+
 func (k keys) remember(member, channel, key, mid string) (first string, duplicate bool) {
 	key = strings.Join([]string{member, channel, key}, " ")
 	if first, duplicate = k[key]; !duplicate {
@@ -123,7 +127,7 @@ func (c *cluster) start() *node {
 		Compile: func(patterns []string) func(string) bool {
 			return func(channel string) bool { return patterns == nil || slices.Contains(patterns, channel) }
 		},
-		Remember: n.keys.remember, OnGivenUp: func() { n.givenUp = true },
+		Remember: n.keys.learn, OnGivenUp: func() { n.givenUp = true },
 		Archive: c.archive, Registerer: n.registry, Logger: slog.New(slog.NewTextHandler(&n.output, nil)),
 		OnRead: func(m marks.Mark[marks.Read]) { n.read = append(n.read, m) },
 		OnChange: func(e *hub.Event, isOwn bool) {

@@ -217,7 +217,7 @@ func (h *host) IsRetry(m *message.Message) bool {
 	} else if m.Key == "" || time.Since(time.UnixMilli(m.At)) >= dedupe.TTL {
 		return false
 	}
-	first, duplicate := h.cfg.Remember(m.From, m.Channel, m.Key, id)
+	first, duplicate := h.cfg.Remember(m.From, m.Channel, m.Key, id, time.UnixMilli(m.At))
 	return duplicate && first != id && !m.IsChange
 }
 
@@ -240,9 +240,7 @@ func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isRes
 
 // learnKey remembers a key that another gateway has saved.
 func (h *History) learnKey(m marks.Mark[marks.Publish]) {
-	if time.Since(time.UnixMilli(m.Value.At)) < dedupe.TTL {
-		h.cfg.Remember("", m.Channel, m.Name, m.Value.MID)
-	}
+	h.cfg.Remember("", m.Channel, m.Name, m.Value.MID, time.UnixMilli(m.Value.At))
 }
 
 // Deliver implements [log.Host].

@@ -38,9 +38,9 @@ type Config struct {
 	Compile func(patterns []string) func(channel string) bool
 	// Bytes limits the memory for all messages.
 	Bytes int
-	// Remember records the key of a member's publish. If the key is already known, it returns the
-	// message id of the first publish and true.
-	Remember func(member, channel, key, mid string) (first string, duplicate bool)
+	// Remember records the key of a member's publish at some time. If it repeats another one, it
+	// returns that one's message id and true.
+	Remember func(member, channel, key, mid string, at time.Time) (first string, duplicate bool)
 	// Archive is the database, which rules with Keep need. Nil if there is none.
 	Archive *archive.Archive
 	// OnGivenUp is called when the other gateways have treated this one as stopped, because they did

@@ -6,11 +6,13 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/history/log"
 	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/hub"
@@ -22,7 +24,7 @@ func newTestHistory() *History {
 	return New(Config{
 		Boot: 1, Rules: []Rule{{Messages: 100_000, Age: time.Hour, Bytes: 64 << 20}}, Bytes: 64 << 20,
 		Compile:  func([]string) func(string) bool { return func(string) bool { return true } },
-		Remember: make(keys).remember,
+		Remember: make(keys).learn,
 	})
 }
 
@@ -84,15 +86,22 @@ func TestReplayCache(t *testing.T) {
 // A retry is not replayed, but a key can be used again once it has expired. Then gateways that copy
 // the history must not take the newer message for a retry.
 func TestOnlyRecentKeysAreRetries(t *testing.T) {
-	for age, hidden := range map[time.Duration]bool{0: true, time.Hour: false} {
+	synctest.Test(t, func(t *testing.T) {
 		h := newTestHistory()
-		h.cfg.Remember("", "chat:1", "k", "m1") // a message is not its own retry
-		for i, mid := range []string{"m1", "m2"} {
+		h.cfg.Remember = dedupe.New().Learn
+		isRetry := func(mid string, age time.Duration) bool {
 			m := &message.Message{Channel: "chat:1", MID: mid, Key: "k"}
 			m.At = time.Now().Add(-age).UnixMilli()
-			require.Equal(t, hidden && i == 1, (*host)(h).IsRetry(m), "%s after %s", mid, age)
+			return (*host)(h).IsRetry(m)
 		}
-	}
+		require.False(t, isRetry("expired", time.Hour))
+		require.False(t, isRetry("first", 100*time.Second), "it is copied or loaded late")
+		require.False(t, isRetry("first", 100*time.Second), "a message is not its own retry")
+		require.True(t, isRetry("copy", 99*time.Second))
+		time.Sleep(19 * time.Second)
+		require.False(t, isRetry("second", 0), "the clock of its gateway is a second ahead")
+		require.True(t, isRetry("copy of the second", 0))
+	})
 }
 
 // Two gateways can publish the same message from the outbox. One of both is hidden, however often

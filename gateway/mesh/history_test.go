@@ -13,6 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
@@ -26,7 +27,7 @@ func keepHistory(rule history.Rule, edits ...func(*history.Config)) func(*Config
 	rule.Channels = []string{"chat:"}
 	return func(cfg *Config) {
 		kept := history.Config{
-			Boot: cfg.Boot, Rules: []history.Rule{rule}, Bytes: rule.Bytes, Remember: newFakeLocal().Remember,
+			Boot: cfg.Boot, Rules: []history.Rule{rule}, Bytes: rule.Bytes, Remember: dedupe.New().Learn,
 			Compile: func(prefixes []string) func(string) bool {
 				return func(channel string) bool {
 					for _, p := range prefixes {
