@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -15,35 +16,58 @@ type action struct {
 	do     func(m *member, r *room)
 }
 
-var actions = []action{
+// roomActions only concern one room, and need no outbox.
+var roomActions = []action{
 	{40, (*member).publishOnSocket},
 	{24, func(m *member, r *room) { m.publishOverHTTP(r) }},
+	{8, (*member).publishTwice},
 	{30, (*member).repeat},
-	{16, (*member).publishInSQL},
 	{30, func(m *member, r *room) { m.change(r, "edit") }},
 	{14, func(m *member, r *room) { m.change(r, "delete") }},
-	{1, (*member).erase},
 	{16, (*member).markRead},
 	{12, func(m *member, _ *room) { m.countUnread() }},
 	{24, (*member).page},
 	{12, (*member).pageRelated},
 	{6, (*member).pageAround},
-	{6, (*member).write},
 	{10, (*member).leaveAndReturn},
-	{20, func(m *member, _ *room) { m.fill(m.gateway(), 3) }},
 }
 
-// A member is a user with one connection, which is in all rooms of the episode.
+var allActions = append([]action{
+	{16, (*member).publishInSQL},
+	{1, (*member).erase},
+	{6, func(m *member, _ *room) { m.write(0) }},
+	{20, func(m *member, _ *room) { m.fill(m.gateway(), 3) }},
+}, roomActions...)
+
+// A member is a user with one connection, which is in all of its rooms.
 type member struct {
 	*episode
-	name string
-	rand *rand.Rand
-	conn *conn
-	sql  database
-	keys map[*room]int
+	name     string
+	rooms    []*room
+	gateways []*gateway
+	actions  []action
+	rand     *rand.Rand
+	conn     *conn
+	sql      database
+	keys     map[*room]int
 
 	mu    sync.Mutex
 	feeds map[string]*feed // by channel
+}
+
+// newMember returns a member who does everything, in all rooms and at all gateways of the mesh.
+func (e *episode) newMember(name string) *member {
+	return &member{
+		episode: e, name: name, rooms: e.rooms, gateways: e.gateways, actions: allActions, sql: database{url: e.sql.url},
+		rand: rand.New(rand.NewPCG(e.rand.Uint64(), 0)), keys: map[*room]int{}, feeds: map[string]*feed{},
+	}
+}
+
+func (m *member) close() {
+	m.sql.close()
+	if m.conn != nil {
+		m.conn.close()
+	}
 }
 
 func choose[T any](random *rand.Rand, list []T, weight func(T) int) T {
@@ -61,14 +85,18 @@ func (m *member) act() {
 	time.Sleep(time.Duration(m.rand.IntN(200)) * time.Millisecond)
 	if m.enter() {
 		r := choose(m.rand, m.rooms, func(r *room) int { return r.weight })
-		choose(m.rand, actions, func(a action) int { return a.weight }).do(m, r)
+		choose(m.rand, m.actions, func(a action) int { return a.weight }).do(m, r)
 	}
 }
 
-// gateway returns one that is ready, if there is any, as a load balancer does.
-func (m *member) gateway() (g *gateway) {
+// gateway returns one that works, if there is any, as a load balancer does.
+func (m *member) gateway() *gateway { return m.pick(func(g *gateway) bool { return !g.paused.Load() }) }
+
+// pick returns a gateway that is ready and suits, if there is any.
+func (m *member) pick(suits func(*gateway) bool) (g *gateway) {
 	for _, i := range m.rand.Perm(len(m.gateways)) {
-		if g = m.gateways[i]; g.ready.Load() {
+		g = m.gateways[i]
+		if g.serves() && suits(g) {
 			break
 		}
 	}
@@ -92,7 +120,7 @@ func (m *member) enter() bool {
 	g, joins := m.gateway(), map[string]*join{}
 	m.conn = m.connect(g, m.name, func(e event) { m.receive(joins[e.Channel], e) })
 	for _, r := range m.rooms {
-		j := &join{limit: 1 + m.rand.IntN(60)}
+		j := &join{view: view{source: fromJoin}, limit: 1 + m.rand.IntN(60)}
 		j.who, j.sent, j.born = fmt.Sprintf("the connection of %s to %s", m.name, g.name), m.now(), moment(g.born.Load())
 		request := object{"channel": r.channel, "presence": "none", "limit": j.limit}
 		m.mu.Lock()
@@ -107,26 +135,39 @@ func (m *member) enter() bool {
 			}
 			m.mu.Lock()
 			defer m.mu.Unlock()
+			if request["after"] != nil && !answer.Recovered && f.waitsAgain(span{j.sent, m.now()}) {
+				return
+			}
 			j.answered, j.partial, joins[r.channel] = m.now(), answer.Partial, j
 			if !answer.Recovered {
 				if request["after"] != nil {
-					f.refusal = &j.span
+					f.refusal = &span{cmp.Or(f.firstTry, j.sent), j.answered}
 				}
 				f = &feed{member: m.name}
 				m.feeds[r.channel] = f
 				add(r, &r.feeds, f)
 			}
-			f.joins, f.offset = append(f.joins, j), answer.Offset
+			f.joins, f.offset, f.firstTry = append(f.joins, j), answer.Offset, 0
 			if len(f.offset) > len(f.longest) {
 				f.longest = f.offset
 			}
 		})()
-		if answer.Code != "" {
+		if answer.Code != "" || j.answered == 0 {
 			m.conn.close()
 			return false
 		}
 	}
 	return true
+}
+
+// waitsAgain reports whether to try the same offset again after a refusal. A gateway only waits a
+// second for what it lacks, which a busy machine can exceed, but not several times in a row.
+func (f *feed) waitsAgain(refusal span) bool {
+	if refusal.answered-refusal.sent < time.Second {
+		return false
+	}
+	f.firstTry = cmp.Or(f.firstTry, refusal.sent)
+	return refusal.sent-f.firstTry < 2*time.Second
 }
 
 func (m *member) receive(j *join, e event) {
@@ -158,7 +199,7 @@ func (m *member) begin(verb, via string, x *message) *op {
 }
 
 func (m *member) end(o *op, answer reply) {
-	o.answered, o.outcome = m.now(), answer.outcome()
+	o.answered, o.outcome, o.code = m.now(), answer.outcome(), answer.Code
 	m.loaded(o.sent, writeBytes)
 	if o.verb == "publish" || o.verb == "repeat" {
 		o.mid = answer.MID
@@ -207,6 +248,9 @@ func (m *member) publishOnSocket(r *room) {
 	for o, wait := range waits {
 		m.end(o, wait())
 	}
+	for o := range waits {
+		m.witness(o)
+	}
 }
 
 func (m *member) publishOverHTTP(r *room) *message {
@@ -224,7 +268,27 @@ func (m *member) publishOverHTTP(r *room) *message {
 	})
 	x.publish.via += " to " + strings.Join(tried[max(0, len(tried)-3):], ",")
 	m.end(x.publish, answer)
+	m.witness(x.publish)
 	return x
+}
+
+// publishTwice sends one request to two gateways, as a backend does whose timeout is too short.
+func (m *member) publishTwice(r *room) {
+	first, second := m.pick(func(*gateway) bool { return true }), m.gateway()
+	x := m.newMessage(r, "HTTP to "+first.name, 0)
+	x.key = "key-" + x.text
+	retry := m.begin("repeat", "HTTP to "+second.name, x)
+	add(r, &x.repeats, retry)
+	together(func() { m.end(x.publish, m.post(first, x)) }, func() { m.end(retry, m.post(second, x)) })
+	m.witness(retry)
+}
+
+func together(tasks ...func()) {
+	var running sync.WaitGroup
+	for _, task := range tasks {
+		running.Go(task)
+	}
+	running.Wait()
 }
 
 func (m *member) post(g *gateway, x *message) reply {
@@ -235,16 +299,19 @@ func (m *member) post(g *gateway, x *message) reply {
 	return m.api(g, "POST", "channels/"+x.room.channel+"/publish", x.key, body)
 }
 
-// repeat sends a request again, as a backend does that has lost the response.
+// repeat sends a request again, as a backend does that has lost the response, or got partial.
 func (m *member) repeat(r *room) {
-	first := m.target(r)
-	if first == nil || first.message.key == "" || first.outcome != done || m.now()-first.sent > time.Minute {
-		return // keys last for two minutes
+	if first := m.target(r); first != nil && first.message.key != "" && m.now()-first.sent < time.Minute {
+		m.retry(first.message)
 	}
-	g, x := m.gateway(), first.message
+}
+
+func (m *member) retry(x *message) {
+	g := m.gateway()
 	o := m.begin("repeat", "HTTP to "+g.name, x)
-	add(r, &x.repeats, o)
+	add(x.room, &x.repeats, o)
 	m.end(o, m.post(g, x))
+	m.witness(o)
 }
 
 func (m *member) publishInSQL(r *room) {
@@ -280,27 +347,34 @@ func (m *member) publishInSQL(r *room) {
 	}
 }
 
-// change edits or deletes a message, as a moderator or as a backend.
+// change edits or deletes a message, often several times.
 func (m *member) change(r *room, verb string) {
 	target := m.target(r)
 	for again := target != nil; again; again = m.oneIn(2) {
-		o := m.begin(verb, m.conn.gateway.name, target.message)
-		o.mid = target.mid
-		add(r, &o.message.changes, o)
-		method, request := "DELETE", object{"channel": r.channel, "mid": o.mid}
-		var body any
-		if verb == "edit" {
-			// The letter keeps a later edit from winning only because its text sorts last.
-			o.text = fmt.Sprintf("%s/%c%d", o.message.text, 'a'+m.rand.IntN(26), m.ids.Add(1))
-			method, request["payload"], body = "PUT", o.text, object{"payload": o.text}
-		}
-		if g := m.gateway(); m.oneIn(2) {
-			o.via = "HTTP to " + g.name
-			m.end(o, m.api(g, method, "channels/"+r.channel+"/messages/"+o.mid, "", body))
-		} else {
-			m.end(o, m.conn.ask(verb, request))
-		}
+		m.changeOnce(target, verb)
 	}
+}
+
+// changeOnce acts as a moderator or as a backend.
+func (m *member) changeOnce(target *op, verb string) {
+	r, g := target.message.room, m.gateway()
+	o := m.begin(verb, "HTTP to "+g.name, target.message)
+	o.mid = target.mid
+	add(r, &o.message.changes, o)
+	method, request := "DELETE", object{"channel": r.channel, "mid": o.mid}
+	var body any
+	if verb == "edit" {
+		// The letter keeps a later edit from winning only because its text sorts last.
+		o.text = fmt.Sprintf("%s/%c%d", o.message.text, 'a'+m.rand.IntN(26), m.ids.Add(1))
+		method, request["payload"], body = "PUT", o.text, object{"payload": o.text}
+	}
+	if m.conn == nil || m.oneIn(2) {
+		m.end(o, m.api(g, method, "channels/"+r.channel+"/messages/"+o.mid, "", body))
+	} else {
+		o.via = m.conn.gateway.name
+		m.end(o, m.conn.ask(verb, request))
+	}
+	m.witness(o)
 }
 
 // erase deletes the messages of one of two members, while that member goes on writing.
@@ -321,20 +395,28 @@ func (m *member) markRead(r *room) {
 		o := m.begin("read", m.conn.gateway.name, target.message)
 		add(r, &r.reads, o)
 		m.end(o, m.conn.ask("read", object{"channel": r.channel, "mid": target.mid}))
+		m.witness(o)
 	}
 }
 
 func (m *member) countUnread() bool {
+	if m.oneIn(2) {
+		return m.count(m.conn.gateway, m.conn)
+	}
+	return m.count(m.gateway(), nil)
+}
+
+// count asks over a connection, or over HTTP if that is nil.
+func (m *member) count(g *gateway, n *conn) bool {
 	var channels []string
 	for _, r := range m.rooms {
 		channels = append(channels, r.channel)
 	}
-	g, sent, request := m.conn.gateway, m.now(), object{"channels": channels}
+	sent, request := m.now(), object{"channels": channels}
 	var answer reply
-	if m.oneIn(2) {
-		answer = m.conn.ask("unread", request)
+	if n != nil {
+		answer = n.ask("unread", request)
 	} else {
-		g = m.gateway()
 		answer = m.api(g, "POST", "members/"+m.name+"/unread", "", request)
 	}
 	v := view{span: span{sent, m.now()}, who: "the count of " + m.name + " at " + g.name, born: moment(g.born.Load())}

@@ -3,6 +3,7 @@ package chaos
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -11,9 +12,13 @@ import (
 
 // The promises of docs/open-messages.md.
 const (
+	oneOpening  = "Of two different openings with one key, only one is confirmed"
+	oneEnd      = "Webhooks report one end of an open message"
 	answersEnd  = "An open message ends, in the same way in pages, in the table and for subscribers"
 	answersLast = "An open message keeps its confirmed items, each once and in order"
 )
+
+const lease = 5 * time.Second
 
 // An answer is an open message in a kept channel of its own. Its items are the numbers from 0.
 type answer struct {
@@ -32,8 +37,8 @@ type answer struct {
 }
 
 // write streams an answer through any gateways. Then it ends it, has it stopped or deleted, or goes
-// away as a killed backend does.
-func (m *member) write(*room) {
+// away as a killed backend does. With padding, it is long, and always left open.
+func (m *member) write(padding int) {
 	a := &answer{channel: fmt.Sprint("kept:answer-", m.ids.Add(1)), span: span{sent: m.now()}}
 	a.watcher = m.connect(m.gateway(), m.name, func(e event) {
 		a.mu.Lock()
@@ -43,56 +48,79 @@ func (m *member) write(*room) {
 		}
 	})
 	joined := a.watcher.ask("join", object{"channel": a.channel, "presence": "none"})
-	opened := m.api(m.gateway(), "POST", "channels/"+a.channel+"/open", "", object{"type": "answer", "leaseSeconds": 5})
-	if a.mid = opened.MID; joined.outcome() != done || opened.outcome() != done {
+	a.mid = m.open(a.channel)
+	if joined.outcome() != done || a.mid == "" {
 		a.watcher.close()
 		return
 	}
 	path, total, at := "channels/"+a.channel+"/messages/"+a.mid, 2+m.rand.IntN(20), 0
 	send := func(body object) reply {
-		defer m.loaded(m.now(), writeBytes)
+		defer m.loaded(m.now(), writeBytes+padding)
 		r := m.api(m.gateway(), "POST", path+"/append", "", body)
 		if r.outcome() == done && r.State != "open" && body["end"] != nil {
 			a.end = r.State
 		}
 		return r
 	}
+	if padding > 0 {
+		total = 2
+	}
 	for state := "open"; at < total && state == "open" && m.now()-a.sent < timeout; time.Sleep(30 * time.Millisecond) {
-		if r := send(object{"at": at, "items": []string{fmt.Sprint(at, " "), fmt.Sprint(at+1, " ")}}); r.Code == "" {
+		r := send(object{"at": at, "items": []string{fmt.Sprint(at, " "), fmt.Sprintf("%-*d ", padding, at+1)}})
+		if r.Code == "" {
 			if state = r.State; r.outcome() == done && state == "open" && r.Length >= at+2 {
 				a.confirmed = max(a.confirmed, at+2)
 			}
 			at = r.Length
 		}
 	}
-	switch m.rand.IntN(5) {
-	case 0:
-	case 1:
+	stop := func() { a.watcher.ask("stop", object{"channel": a.channel, "mid": a.mid}) }
+	finish := func() { send(object{"at": at, "end": "done"}) }
+	switch n := m.rand.IntN(6); {
+	case n == 0 || padding > 0:
+	case n == 1:
 		a.stops = true
-		a.watcher.ask("stop", object{"channel": a.channel, "mid": a.mid})
-	case 2:
+		stop()
+	case n == 2:
+		a.stops = true
+		together(stop, finish)
+	case n == 3:
 		a.deletes = true
 		m.api(m.gateway(), "DELETE", path, "", nil)
 	default:
-		send(object{"at": at, "end": "done"})
+		finish()
 	}
 	a.answered = m.now()
 	m.note(func() { m.answers = append(m.answers, a) })
 }
 
+// open sends two different openings with one key, as two devices do that act at once. It returns
+// the mid of the one that has succeeded, or nothing.
+func (m *member) open(channel string) (mid string) {
+	var replies [2]reply
+	device := func(i int) func() {
+		g, body := m.gateway(), object{"type": "answer", "payload": object{"device": i}, "leaseSeconds": lease.Seconds()}
+		return func() { replies[i] = m.api(g, "POST", "channels/"+channel+"/open", channel, body) }
+	}
+	sent := m.now()
+	together(device(0), device(1))
+	m.loaded(sent, 2*writeBytes)
+	m.judge(oneOpening).that(replies[0].outcome() != done || replies[1].outcome() != done, nil,
+		"at %s, %s and %s were opened in %s", span{sent, m.now()}, replies[0].MID, replies[1].MID, channel)
+	for i, r := range replies {
+		if r.outcome() == done && replies[1-i].outcome() == refused {
+			return r.MID
+		}
+	}
+	return ""
+}
+
 // auditAnswer checks an answer once the cluster is calm.
 func (e *episode) auditAnswer(a *answer) {
 	defer a.watcher.close()
-	var m model
-	e.note(func() { m = model{troubles: e.troubles, calms: e.calms, loads: e.loads} })
-	// A cold start may not load it, and a failover may lose what has left the memory.
-	mayBeForgotten := m.harmed(emptied|lostCommits, a.sent, e.now())
-	limit := patience
-	if mayBeForgotten {
-		limit = 8 * time.Second
-	}
+	m := e.snapshot()
 	var versions []string
-	agree := eventually(limit, func() bool {
+	agree := func() bool {
 		rows, _ := e.sql.query("SELECT coalesce(payload::text, 'null') FROM starling.messages WHERE mid = '" + a.mid + "'")
 		versions = []string{fmt.Sprint(rows)}
 		for _, g := range e.gateways {
@@ -107,11 +135,17 @@ func (e *episode) auditAnswer(a *answer) {
 		}
 		return len(versions) > len(e.gateways) && strings.Join(versions, "") == strings.Repeat(versions[0], len(versions)) &&
 			!strings.Contains(versions[0], `"open"`)
-	})
-	if !agree && mayBeForgotten {
+	}
+	if m.leftOpen(a, e.now()) && !agree() {
 		return
 	}
-	e.judge(answersEnd).that(agree, nil, "%s, written at %s, is %q", a.channel, a.span, versions)
+	e.judge(answersEnd).that(persist(agree), nil, "%s, written at %s, is %.200q", a.channel, a.span, versions)
+	if !m.reportedAgain(a) {
+		e.endpoint.mu.Lock()
+		ends := slices.Compact(slices.Clone(e.endpoint.ends[a.channel]))
+		e.endpoint.mu.Unlock()
+		e.judge(oneEnd).that(len(ends) <= 1, nil, "%s, written at %s, has ended as %.200q", a.channel, a.span, ends)
+	}
 	var final [][]*struct {
 		State string
 		Items []string
@@ -122,11 +156,9 @@ func (e *episode) auditAnswer(a *answer) {
 	got, j := final[0][0], e.judge(answersLast)
 	words := strings.Fields(strings.Join(got.Items, ""))
 	for i, word := range words {
-		j.that(word == strconv.Itoa(i), nil, "%s has %q", a.channel, got.Items)
+		j.that(word == strconv.Itoa(i), nil, "%s has %q", a.channel, words)
 	}
-	// A stop does not wait long for a gateway that fails.
-	isCut := a.stops && m.harmed(split|crashed, a.sent, a.answered)
-	if !mayBeForgotten && !isCut && m.fits(a.sent, a.answered) {
+	if !m.itemsLost(a) {
 		j.that(len(words) >= a.confirmed, nil, "%s, written at %s, has %d items as %s, but %d were confirmed",
 			a.channel, a.span, len(words), got.State, a.confirmed)
 		j.that(a.end == "" || a.end == got.State, nil, "%s is %s, but was confirmed as %s", a.channel, got.State, a.end)

@@ -4,21 +4,22 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 var (
 	duration     = flag.Duration("time", 0, "how long faults happen; without it, the test is skipped")
 	seed         = flag.Uint64("seed", 1, "selects the faults and actions; 0 is a random one")
 	program      = flag.String("program", "", "the starling to test, instead of one built from this checkout")
-	gatewayCount = flag.Int("gateways", 3, "number of gateways, at least 3")
-	only         = flag.String("faults", "", "only faults whose name contains this")
+	gatewayCount = flag.Int("gateways", 3, "number of gateways, at least 2")
+	only         = flag.String("faults", "", "only faults whose name matches this regular expression")
 )
 
 const (
@@ -35,10 +36,14 @@ func TestStoredMessagesKeepTheirPromises(t *testing.T) {
 		r.seed = 1 + rand.Uint64N(1e9)
 	}
 	t.Logf("SEED=%d", r.seed)
-	chosen := slices.DeleteFunc(slices.Clone(faults), func(f fault) bool { return !strings.Contains(f.name, *only) })
+	names, err := regexp.Compile(*only)
+	require.NoError(t, err, "FAULTS")
+	chosen := slices.DeleteFunc(slices.Clone(faults), func(f fault) bool { return !names.MatchString(f.name) })
 	if len(chosen) == 0 {
-		t.Fatalf("FAULTS=%s: must be part of a name in faults_test.go", *only)
+		t.Fatalf("FAULTS=%s: must match a name in faults_test.go", *only)
 	}
+	require.FileExists(t, socketTable, "the faults of the network need Linux")
+	require.GreaterOrEqual(t, *gatewayCount, 2, "GATEWAYS")
 	defer r.summarize()
 	c := startCluster(t, r)
 	c.calm()
@@ -67,6 +72,7 @@ type episode struct {
 	*cluster
 	rand     *rand.Rand // for the test's goroutine
 	rooms    []*room
+	shared   []*room // with the outsider
 	members  []*member
 	guests   []*guest
 	erasures []*op
@@ -76,17 +82,14 @@ type episode struct {
 
 func newEpisode(c *cluster, n int, random *rand.Rand) *episode {
 	e := &episode{cluster: c, rand: random}
-	for i := range memberCount {
-		e.members = append(e.members, &member{
-			episode: e, name: fmt.Sprintf("%c%d", 'a'+i, n), sql: database{url: c.sql.url},
-			rand: rand.New(rand.NewPCG(c.report.seed, uint64(n*memberCount+i))),
-			keys: map[*room]int{}, feeds: map[string]*feed{},
-		})
-	}
 	for _, kind := range roomKinds {
-		r := &room{roomKind: kind, channel: fmt.Sprint(kind.name, ":", n)}
-		e.rooms = append(e.rooms, r)
-		for i := range kind.oldRows {
+		e.rooms = append(e.rooms, &room{roomKind: kind, channel: fmt.Sprint(kind.name, ":", n)})
+	}
+	for i := range memberCount {
+		e.members = append(e.members, e.newMember(fmt.Sprintf("%c%d", 'a'+i, n)))
+	}
+	for _, r := range e.rooms {
+		for i := range r.oldRows {
 			m := e.members[i%memberCount]
 			x := m.newMessage(r, "an old row", 0)
 			c.db.SQL(fmt.Sprintf(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
@@ -114,9 +117,7 @@ func (e *episode) play(next func() fault, until moment) {
 			g.close()
 		}
 		for _, m := range e.members {
-			if m.sql.close(); m.conn != nil {
-				m.conn.close()
-			}
+			m.close()
 		}
 	}()
 	e.calm()
@@ -144,9 +145,7 @@ func (e *episode) play(next func() fault, until moment) {
 		}
 		f.do(e, g)
 		e.failedOver.CompareAndSwap(int64(never), int64(e.now()))
-		e.note(func() {
-			e.troubles = append(e.troubles, trouble{span{begin, e.now()}, f.name + " (" + g.name + ")", f.harm})
-		})
+		e.trouble(trouble{span{begin, e.now()}, f.name + " (" + g.name + ")", f.harm, ""})
 		e.calm()
 		for _, g := range e.guests {
 			g.checkRemovals()
@@ -159,6 +158,9 @@ func (e *episode) play(next func() fault, until moment) {
 	}
 	e.calm()
 	for _, r := range e.rooms {
+		e.awaitFeeds(r)
+	}
+	for _, r := range slices.Concat(e.rooms, e.shared) {
 		e.audit(r)
 	}
 	for _, a := range e.answers {
@@ -172,8 +174,8 @@ func (e *episode) play(next func() fault, until moment) {
 	}
 }
 
-// audit records what the members, all gateways and the table have of a room in the end.
-func (e *episode) audit(r *room) {
+// awaitFeeds waits until the members have received everything in a room.
+func (e *episode) awaitFeeds(r *room) {
 	last := e.members[0].publishOverHTTP(r)
 	for _, m := range e.members {
 		e.await(m.name+" receives "+last.text+" in "+r.channel, func() bool {
@@ -184,6 +186,10 @@ func (e *episode) audit(r *room) {
 				slices.ContainsFunc(f.joins[len(f.joins)-1].sights, func(s sight) bool { return s.text == last.text })
 		})
 	}
+}
+
+// audit records what all gateways and the table have of a room in the end.
+func (e *episode) audit(r *room) {
 	var final *view
 	for _, g := range e.gateways {
 		e.await(g.name+" returns all pages of "+r.channel, func() bool {
@@ -192,21 +198,10 @@ func (e *episode) audit(r *room) {
 		})
 	}
 	if r.kept {
-		final = &view{who: "the table", span: span{sent: e.now()}, whole: true}
-		var rows [][]string
-		e.await("the table can be read", func() (ok bool) {
-			rows, ok = e.sql.query(`SELECT mid, sender, payload, rev, (extract(epoch FROM at) * 1000)::bigint, about
-				FROM starling.messages WHERE channel = '` + r.channel + "' ORDER BY at, boot, number")
-			return ok
+		e.await("the table can be read", func() bool {
+			final = e.readTable(&e.sql, r, "true", nil)
+			return final != nil
 		})
-		for _, row := range rows {
-			x := event{Type: messageType, MID: row[0], From: row[1], Payload: []byte(row[2]), About: row[5]}
-			x.Rev, _ = strconv.Atoi(row[3])
-			x.TS, _ = strconv.ParseInt(row[4], 10, 64)
-			final.sights = append(final.sights, x.sight())
-		}
-		final.answered = e.now()
-		add(r, &r.lists, final)
 	}
 	final.final = true
 }
@@ -218,7 +213,8 @@ func (e *episode) check() {
 		m = model{e.erasures, e.troubles, e.calms, e.loads}
 		e.troubles, e.calms, e.loads = nil, nil, nil
 	})
-	for _, r := range e.rooms {
+	rooms := slices.Concat(e.rooms, e.shared)
+	for _, r := range rooms {
 		m.resolve(r)
 		for _, o := range r.writes {
 			// These can take memory long after their request.
@@ -227,7 +223,7 @@ func (e *episode) check() {
 			}
 		}
 	}
-	for _, r := range e.rooms {
+	for _, r := range rooms {
 		for _, p := range promises {
 			p.check(judge{&m, e.report, p.words}, r)
 		}

@@ -5,13 +5,13 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
+	"net"
 	"net/http"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
-	"strconv"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -34,7 +34,7 @@ const (
 	patience, timeout = 3 * time.Minute, 20 * time.Second
 )
 
-// A cluster has three gateways, which reach PostgreSQL through PgBouncer.
+// A cluster has gateways, which reach each other and PgBouncer through a network.
 type cluster struct {
 	record
 	t            *testing.T
@@ -42,6 +42,8 @@ type cluster struct {
 	program, dir string
 	logs         string
 	gateways     []*gateway
+	outsider     *gateway // only runs during its fault
+	net          network
 	db           *postgrestest.Server
 	pooler       *postgrestest.Pooler
 	sql          database // for the test's goroutine
@@ -50,15 +52,6 @@ type cluster struct {
 	ids          atomic.Int64
 	// failedOver is when the last failover ended, or never during one.
 	failedOver atomic.Int64
-}
-
-// A gateway keeps its name and addresses when its process is replaced.
-type gateway struct {
-	name, address, admin, mesh string
-	process                    *os.Process
-	running                    sync.WaitGroup
-	born                       atomic.Int64 // a moment
-	ready                      atomic.Bool
 }
 
 func startCluster(t *testing.T, r *report) *cluster {
@@ -82,22 +75,18 @@ func startCluster(t *testing.T, r *report) *cluster {
 		}
 		rules = append(rules, rule)
 	}
+	c.start = time.Now()
+	databaseURL := c.wire()
 	require.NoError(t, os.Mkdir(filepath.Join(c.dir, "s"), 0o700))
 	for name, text := range map[string]string{
-		"s/url": c.pooler.URL, "s/jwt": secret, "s/keys": "test " + secret, "s/hook": "whsec_" + secret,
+		"s/url": databaseURL, "s/jwt": secret, "s/keys": "test " + secret, "s/hook": "whsec_" + secret,
 		"cluster.yaml": fmt.Sprintf(manifest, historyBytes, marshal(rules), c.endpoint.URL),
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(c.dir, name), []byte(text), 0o600))
 	}
-	addresses, err := freeport.PickForTest(3 * *gatewayCount)
-	require.NoError(t, err)
-	for i := range *gatewayCount {
-		a := addresses[3*i:]
-		c.gateways = append(c.gateways, &gateway{name: fmt.Sprint("gw", i), address: a[0], admin: a[1], mesh: a[2]})
-	}
-	c.start = time.Now()
 	t.Cleanup(func() {
-		c.stop(syscall.SIGKILL, c.gateways...)
+		c.net.delay.Store(nil)
+		c.stop(syscall.SIGKILL, c.net.nodes...)
 		c.sql.close()
 	})
 	c.run(c.gateways...)
@@ -109,6 +98,36 @@ func startCluster(t *testing.T, r *report) *cluster {
 			'member-' || n %% 1000, to_json(repeat('x', 100)), 0
 		FROM generate_series(1, %d) n; ANALYZE starling.messages`, tableRows))
 	return c
+}
+
+// wire creates the gateways and their network. It returns their URL of the database.
+func (c *cluster) wire() string {
+	addresses, err := freeport.PickForTest(4 * (*gatewayCount + 1))
+	require.NoError(c.t, err)
+	for i := range *gatewayCount + 1 {
+		a := addresses[4*i:]
+		g := &gateway{name: fmt.Sprint("gw", i), address: a[0], admin: a[1], mesh: a[2], advertised: a[3]}
+		c.net.nodes = append(c.net.nodes, g)
+	}
+	c.gateways, c.outsider = c.net.nodes[:*gatewayCount], c.net.nodes[*gatewayCount]
+	spare := c.outsider.advertised
+	c.outsider.name, c.outsider.advertised = "outsider", ""
+
+	var gossiping sync.WaitGroup
+	c.t.Cleanup(gossiping.Wait)
+	for _, g := range c.gateways {
+		socket, err := net.ListenPacket("udp", g.advertised)
+		require.NoError(c.t, err)
+		c.t.Cleanup(func() { _ = socket.Close() })
+		gossiping.Go(func() { c.net.gossip(socket, g) })
+	}
+	pooler, err := url.Parse(c.pooler.URL)
+	require.NoError(c.t, err)
+	stop, err := c.net.proxy(spare, theDatabase, pooler.Host)
+	require.NoError(c.t, err)
+	c.t.Cleanup(stop)
+	pooler.Host = spare
+	return pooler.String()
 }
 
 const manifest = `
@@ -125,7 +144,9 @@ spec:
   capacity: {historyBytes: %d, sendQueueBytes: 16777216}
   history: {rules: %s}
   webhooks:
-    - {url: %q, secretRef: {name: s, key: hook}, allowPrivateNetworks: true,
+    - {url: "%[3]s/ends", secretRef: {name: s, key: hook}, allowPrivateNetworks: true,
+      channels: ["kept:answer-*"], events: [message_edited]}
+    - {url: "%[3]s/notices", secretRef: {name: s, key: hook}, allowPrivateNetworks: true,
       channels: ["kept:notice-*"], events: [messages_unread], unreadAfter: 5s}
   rateLimits: {perAPIKey: {requestsPerSecond: 1000000}, perConnection: {joinsPerSecond: 1000000}}
   drain: {deregister: 100ms, window: 300ms, close: 2s}
@@ -137,7 +158,10 @@ func (c *cluster) judge(promise string) judge { return judge{report: c.report, p
 
 // await waits for something that must happen. Only the test's goroutine may call it.
 func (c *cluster) await(what string, happened func() bool) {
-	ok := eventually(patience, happened)
+	ok := eventually(patience, func() bool {
+		c.revive()
+		return happened()
+	})
 	c.judge(healing).that(ok, nil, "at %s, the test has waited %s until %s", seconds(c.now()), patience, what)
 	if !ok {
 		c.t.FailNow()
@@ -151,101 +175,6 @@ func eventually(limit time.Duration, happened func() bool) bool {
 		}
 	}
 	return true
-}
-
-// slow records that the machine has caused a fault, if something has taken longer than the docs
-// allow.
-func (c *cluster) slow(name string, h harm, since moment, limit time.Duration) {
-	if now := c.now(); now-since > limit {
-		c.t.Logf("%s %s", span{since, now}, name)
-		c.note(func() { c.troubles = append(c.troubles, trouble{span{since, now}, name, h}) })
-	}
-}
-
-// run starts gateways, and waits until they are ready.
-func (c *cluster) run(gateways ...*gateway) {
-	var peers []string
-	for _, g := range c.gateways {
-		peers = append(peers, g.mesh)
-	}
-	begin := c.now()
-	for _, g := range gateways {
-		log, err := os.OpenFile(filepath.Join(c.logs, g.name+".log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-		require.NoError(c.t, err)
-		fmt.Fprintf(log, "--- started at %s\n", seconds(c.now()))
-		cmd := exec.Command(c.program, "gateway", "-f", filepath.Join(c.dir, "cluster.yaml"), "--secrets", c.dir,
-			"--node-name", g.name, "--listen", g.address, "--admin-listen", g.admin, "--mesh-listen", g.mesh,
-			"--join", strings.Join(peers, ","))
-		cmd.Stdout, cmd.Stderr = log, log
-		g.born.Store(int64(c.now()))
-		require.NoError(c.t, cmd.Start())
-		g.process = cmd.Process
-		var exited atomic.Bool
-		g.running.Go(func() {
-			_ = cmd.Wait()
-			_ = log.Close()
-			exited.Store(true)
-		})
-		// Gateways give up on one that is silent for 10 seconds.
-		g.running.Go(func() {
-			for !exited.Load() {
-				since := c.now()
-				time.Sleep(200 * time.Millisecond)
-				c.get(g, "/healthz")
-				c.slow(g.name+" is stalled", crashed|split|emptied|broken, since, 6*time.Second)
-			}
-		})
-	}
-	for _, g := range gateways {
-		c.await(g.name+" is ready", func() bool { return c.get(g, "/readyz") != "" })
-		g.ready.Store(true)
-	}
-	c.slow("gateways start without waiting for the database or each other", broken, begin, 4*time.Second)
-}
-
-// stop signals gateways, and waits until they have exited.
-func (c *cluster) stop(signal syscall.Signal, gateways ...*gateway) {
-	begin := c.now()
-	for _, g := range gateways {
-		if g.ready.Store(false); g.process != nil {
-			_ = g.process.Signal(signal)
-		}
-	}
-	for _, g := range gateways {
-		if g.process != nil {
-			timer := time.AfterFunc(patience, func() {
-				c.judge(healing).that(false, nil, "%s does not stop", g.name)
-				_ = g.process.Kill()
-			})
-			g.running.Wait()
-			timer.Stop()
-		}
-	}
-	c.slow("gateways stop without waiting for the database or each other", crashed|broken, begin, 5*time.Second)
-}
-
-// get returns a page of the admin port, or nothing if it fails.
-func (c *cluster) get(g *gateway, path string) string {
-	response, err := c.http.Get("http://" + g.admin + path)
-	if err != nil {
-		return ""
-	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	if err != nil || response.StatusCode != http.StatusOK {
-		return ""
-	}
-	return string(body) + "\n"
-}
-
-// metric returns the highest value of a metric, or -1.
-func metric(page, name string) float64 {
-	highest := -1.0
-	for _, match := range regexp.MustCompile(`\nstarling_`+name+`(?:\{.*\})? (.*)`).FindAllStringSubmatch(page, -1) {
-		value, _ := strconv.ParseFloat(match[1], 64)
-		highest = max(highest, value)
-	}
-	return highest
 }
 
 // api sends a request to the HTTP API. key is an Idempotency-Key, or empty.
@@ -273,8 +202,8 @@ func (c *cluster) api(g *gateway, method, path, key string, body any) (r reply) 
 }
 
 func (c *cluster) checkCode(request string, r reply) {
-	c.judge(validRequests).that(r.Code == "" || r.Code == "unavailable" || r.Code == "not_found" || r.Code == "not_joined",
-		nil, "%s got %s: %s%s", request, r.Code, r.Detail, r.Message)
+	expected := []string{"", "unavailable", notFound, "not_joined", keyReused}
+	c.judge(validRequests).that(slices.Contains(expected, r.Code), nil, "%s got %s: %s%s", request, r.Code, r.Detail, r.Message)
 }
 
 // fill publishes to n new channels, half of which are kept.

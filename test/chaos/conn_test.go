@@ -16,6 +16,8 @@ import (
 const (
 	messageType = "m"
 	noAnswer    = "no answer"
+	notFound    = "not_found"
+	keyReused   = "idempotency_key_reused"
 )
 
 type object = map[string]any

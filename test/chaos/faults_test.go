@@ -3,6 +3,7 @@ package chaos
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strconv"
 	"sync/atomic"
 	"syscall"
@@ -19,16 +20,44 @@ type fault struct {
 }
 
 var faults = []fault{
-	{"a gateway is killed", crashed, func(e *episode, g *gateway) { e.restart(syscall.SIGKILL, g) }},
+	{"a gateway is killed", 0, func(e *episode, g *gateway) { e.restart(syscall.SIGKILL, g) }},
 	{"a gateway is replaced", 0, func(e *episode, g *gateway) { e.restart(syscall.SIGTERM, g) }},
-	{"a gateway is paused", split, func(e *episode, g *gateway) {
-		e.stutter(func() { _ = g.process.Signal(syscall.SIGSTOP) }, func() { _ = g.process.Signal(syscall.SIGCONT) })
+	{"a gateway starts slowly", 0, (*episode).startSlowly},
+	{"a gateway stutters", split, func(e *episode, g *gateway) { e.stutter(g.pause, g.resume) }},
+	{"a gateway is paused for seconds", split, func(e *episode, g *gateway) {
+		g.pause()
+		defer g.resume()
+		e.outlast(3, 12, e.other(g))
 	}},
+	{"one link is slow", split, func(e *episode, g *gateway) {
+		other, lag := e.other(g), time.Duration(300+e.rand.IntN(1200))*time.Millisecond
+		defer e.disturb(lag, func(from, to string) bool { return from == other.name && to == g.name })()
+		e.outlast(3, 5, g)
+	}},
+	{"a gateway hears the others late", split, func(e *episode, g *gateway) {
+		defer e.disturb(600*time.Millisecond, func(from, to string) bool { return from != theDatabase && to == g.name })()
+		e.outlast(3, 5, g)
+	}},
+	{"the network splits", split, func(e *episode, g *gateway) {
+		side := []string{g.name}
+		for range e.rand.IntN(len(e.gateways) / 2) {
+			side = append(side, e.other(g).name)
+		}
+		defer e.disturb(never, func(from, to string) bool {
+			return from != theDatabase && to != theDatabase && slices.Contains(side, from) != slices.Contains(side, to)
+		})()
+		e.outlast(3, 15, g, e.other(g))
+	}},
+	{"a gateway is cut off from the others and the database", split, func(e *episode, g *gateway) {
+		defer e.disturb(never, func(from, to string) bool { return from == g.name || to == g.name })()
+		e.outlast(3, 15, e.other(g))
+	}},
+	{"an instance runs outside the mesh", outside, (*episode).overlap},
 	{"all gateways restart", emptied, func(e *episode, _ *gateway) { e.restart(syscall.SIGTERM, e.gateways...) }},
-	{"all gateways are killed", crashed | emptied | broken, func(e *episode, _ *gateway) {
+	{"all gateways are killed", emptied | broken, func(e *episode, _ *gateway) {
 		e.restart(syscall.SIGKILL, e.gateways...)
 	}},
-	{"everything is killed, and the gateways start first", crashed | emptied | broken, func(e *episode, _ *gateway) {
+	{"everything is killed, and the gateways start first", emptied | broken, func(e *episode, _ *gateway) {
 		e.holdOutbox(func() bool { return true })
 		e.stop(syscall.SIGKILL, e.gateways...)
 		e.db.Kill()
@@ -49,6 +78,13 @@ var faults = []fault{
 	}},
 	{"the database is slow", 0, func(e *episode, _ *gateway) { e.stutter(e.db.Pause, e.db.Resume) }},
 	{"the database hangs", 0, (*episode).hang},
+	{"the table is locked", 0, func(e *episode, _ *gateway) {
+		defer e.lockTable([]string{"SHARE", "ACCESS EXCLUSIVE"}[e.rand.IntN(2)])()
+		e.linger()
+		e.linger()
+		e.linger()
+	}},
+	{"the memory overflows while the table is locked", 0, (*episode).overflow},
 	{"the database fails over and loses commits", lostCommits, func(e *episode, _ *gateway) {
 		e.db.Stop()
 		replica := e.db.Backup()
@@ -65,11 +101,160 @@ var faults = []fault{
 		e.linger()
 		e.pooler.Start()
 	}},
-	{"a gateway and the database crash with a full outbox", crashed, (*episode).crashInBulk},
+	{"PgBouncer restarts, and logins are slow", 0, (*episode).storm},
+	{"a gateway and the database crash with a full outbox", 0, (*episode).crashInBulk},
 }
 
 // linger lets the members act for a random time.
 func (e *episode) linger() { time.Sleep(time.Duration(500+e.rand.IntN(1200)) * time.Millisecond) }
+
+func (e *episode) other(g *gateway) *gateway {
+	return choose(e.rand, e.gateways, func(other *gateway) int {
+		if other == g {
+			return 0
+		}
+		return 100
+	})
+}
+
+func (g *gateway) pause() {
+	g.paused.Store(true)
+	_ = g.process.Signal(syscall.SIGSTOP)
+}
+
+func (g *gateway) resume() {
+	_ = g.process.Signal(syscall.SIGCONT)
+	g.paused.Store(false)
+}
+
+// disturb delays some links, until the returned function is called.
+func (e *episode) disturb(lag time.Duration, affects func(from, to string) bool) (heal func()) {
+	e.net.delay.Store(new(delay(func(from, to string) time.Duration {
+		if affects(from, to) {
+			return lag
+		}
+		return 0
+	})))
+	return func() { e.net.delay.Store(nil) }
+}
+
+// persist tries something until it works. The limit is on tries, which a slow machine stretches.
+func persist(try func() bool) bool {
+	for range 40 {
+		if try() {
+			return true
+		}
+		time.Sleep(500 * time.Millisecond)
+	}
+	return false
+}
+
+// outlast lets a fault last for some seconds, and until gateways have stored a message despite it.
+func (e *episode) outlast(least, most int, survivors ...*gateway) {
+	begin := e.now()
+	time.Sleep(time.Duration(least+e.rand.IntN(most-least+1)) * time.Second)
+	for _, g := range survivors {
+		channel := fmt.Sprint("kept:survivor-", e.ids.Add(1))
+		isStored := persist(func() bool {
+			defer e.loaded(e.now(), writeBytes)
+			e.api(g, "POST", "channels/"+channel+"/publish", "", object{"type": messageType})
+			rows, _ := e.sql.query("SELECT FROM starling.messages WHERE channel = '" + channel + "'")
+			return len(rows) > 0 || g.exited.Load()
+		})
+		e.judge(survivorStores).that(isStored, nil, "%s has stored none of its messages in %s", g.name, span{begin, e.now()})
+	}
+}
+
+// startSlowly replaces a gateway with one that is late. That does no harm until it is ready.
+func (e *episode) startSlowly(g *gateway) {
+	e.stop(syscall.SIGTERM, g)
+	heal := e.disturb(600*time.Millisecond, func(from, to string) bool { return from != theDatabase && to == g.name })
+	e.launch(g)
+	eventually(6*time.Second, g.serves)
+	heal()
+	e.await(g.name+" is ready", g.serves)
+}
+
+// overlap runs an instance beside the mesh, as hosting platforms do during a deployment. Two more
+// members use both, in a room of their own.
+func (e *episode) overlap(g *gateway) {
+	r := &room{roomKind: roomKinds[0], channel: fmt.Sprint("kept:shared-", e.ids.Add(1))}
+	r.shared, e.shared = true, append(e.shared, r)
+	visit := func(name string) func() {
+		m := e.newMember(name + r.channel)
+		m.rooms, m.gateways, m.actions = []*room{r}, []*gateway{g, e.outsider}, roomActions
+		return func() {
+			defer m.close()
+			for begin := e.now(); e.now()-begin < 4*time.Second; {
+				m.act()
+			}
+		}
+	}
+	e.run(e.outsider)
+	together(visit("y-"), visit("z-"))
+	e.stop(syscall.SIGTERM, e.outsider)
+}
+
+// lockTable locks the table of messages, as an index or a migration does.
+func (e *episode) lockTable(mode string) (unlock func()) {
+	locker := database{url: e.sql.url}
+	e.await("the table is locked", func() bool { return locker.try("BEGIN; LOCK starling.messages IN " + mode + " MODE") })
+	return locker.close
+}
+
+// overflow pushes long open messages out of the memory, and a publish and a deletion that wait for
+// the table. Then it repeats these two.
+func (e *episode) overflow(g *gateway) {
+	var writers []func()
+	for range 8 {
+		writer := e.newMember("writer")
+		writers = append(writers, func() { writer.write(50_000) })
+	}
+	m := e.newMember("backend")
+	defer m.close()
+	old := m.publishOverHTTP(e.rooms[0])
+	if !old.publish.isAnswered() {
+		return
+	}
+	together(writers...)
+	unlock := e.lockTable("SHARE")
+	waiting := m.publishOverHTTP(e.rooms[0])
+	m.changeOnce(old.publish, "delete")
+	for range historyBytes / 100_000 {
+		e.fill(g, 100)
+	}
+	unlock()
+	e.calm()
+	m.retry(waiting)
+	m.changeOnce(old.publish, "delete")
+}
+
+// storm makes all gateways log in again, at a pooler that has little time for it.
+func (e *episode) storm(g *gateway) {
+	e.net.loginTime.Store(int64(900*time.Millisecond) / int64(len(e.gateways)))
+	defer e.net.loginTime.Store(0)
+	e.pooler.Kill()
+	e.pooler.Start()
+	var isOver atomic.Bool
+	tasks := []func(){func() {
+		defer isOver.Store(true)
+		time.Sleep(2 * time.Second)
+		begin := e.now()
+		e.judge(overloadEnds).that(persist(func() bool {
+			defer e.loaded(e.now(), writeBytes)
+			return e.api(g, "POST", "channels/kept:storm/publish", "", object{"type": messageType}).outcome() == done
+		}), nil, "all publishes in %s were partial", span{begin, e.now()})
+	}}
+	for i, reader := range slices.Repeat(e.gateways, 3) {
+		tasks = append(tasks, func() {
+			for !isOver.Load() {
+				e.api(reader, "GET", fmt.Sprintf("channels/kept:large-%d/history", i), "", nil)
+				time.Sleep(100 * time.Millisecond)
+			}
+		})
+	}
+	together(tasks...)
+}
 
 // stutter pauses a process several times, sometimes for longer than a publish waits.
 func (e *episode) stutter(pause, resume func()) {

@@ -20,9 +20,10 @@ type span struct{ sent, answered moment }
 type roomKind struct {
 	name     string
 	kept     bool
-	capacity int // messages of the rule
-	oldRows  int // in the table before the episode
-	weight   int // of the room when a member chooses one
+	capacity int  // messages of the rule
+	oldRows  int  // in the table before the episode
+	weight   int  // of the room when a member chooses one
+	shared   bool // with a gateway outside the mesh
 }
 
 var roomKinds = []roomKind{
@@ -42,6 +43,7 @@ type room struct {
 	messages []*message
 	targets  []*op // the publishes that were answered
 	reads    []*op
+	lookups  []*op // of pages around a message
 	lists    []*view
 	previews []*view // of inboxes
 	counts   []*count
@@ -70,16 +72,18 @@ const (
 // An op is a request that changes something.
 type op struct {
 	span
-	verb     string // publish, repeat, edit, delete, erase or read
+	verb     string // publish, repeat, edit, delete, erase, read or look up
 	who, via string
 	message  *message
 	text     string // of a publish or edit
 	mid      string
 	outcome  outcome
+	code     string // of an error
 }
 
 func (o *op) isAnswered() bool { return o.outcome == done || o.outcome == partial }
 func (o *op) deletes() bool    { return o.verb == "delete" || o.verb == "erase" }
+func (o *op) isInSQL() bool    { return o.verb == "publish" && o.message.inSQL }
 
 // A message has a unique text, such as "m7". Its edits have texts such as "m7/c12".
 type message struct {
@@ -106,15 +110,28 @@ type sight struct {
 	of   *message
 }
 
+// A source is where the docs say that a view comes from.
+type source int
+
+const (
+	fromPages  source = iota // the table and what waits for it; also read positions
+	fromTable                // directly, in SQL
+	fromJoin                 // the latest messages, and then events
+	fromMemory               // counts of unread messages and reactions, and previews
+	fromEvents               // a client's screen
+)
+
 // A view is what somebody saw of a room.
 type view struct {
 	span
 	who    string
+	source source
 	born   moment // when the gateway started
 	sights []sight
-	whole  bool    // it goes back to the first message
-	about  *string // it only has the messages with this about
-	final  bool    // it defines the room's order
+	whole  bool     // it goes back to the first message
+	about  *string  // it only has the messages with this about
+	only   *message // it only has this one
+	final  bool     // it defines the room's order
 }
 
 // A count is an answer to `unread`.
@@ -133,30 +150,21 @@ type join struct {
 
 // A feed is what a member received in a room without a gap: a join, and those that recovered.
 type feed struct {
-	member  string
-	joins   []*join
-	offset  string
-	longest string // of its offsets
-	gap     bool
-	refusal *span // of the join that did not recover
+	member   string
+	joins    []*join
+	offset   string
+	longest  string // of its offsets
+	gap      bool
+	refusal  *span  // of the joins that did not recover
+	firstTry moment // of these
 }
-
-// A harm is what the docs allow a fault to do.
-type harm int
-
-const (
-	crashed     harm = 1 << iota // a gateway loses what only it has
-	split                        // gateways cannot reach each other
-	emptied                      // all gateways lose their memory
-	broken                       // the history does not continue, even in kept rooms
-	lostCommits                  // the database loses what it has answered
-)
 
 // A trouble is a fault. Its harm lasts until the next calm.
 type trouble struct {
 	span
-	name string
-	harm harm
+	name   string
+	harm   harm
+	victim string // the name of the gateway that has crashed; empty for all
 }
 
 // A record is what has happened to the whole cluster.
@@ -182,6 +190,14 @@ func (r *record) note(use func()) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	use()
+}
+
+func (r *record) trouble(t trouble) { r.note(func() { r.troubles = append(r.troubles, t) }) }
+
+// snapshot returns a model of what has happened so far.
+func (r *record) snapshot() (m *model) {
+	r.note(func() { m = &model{troubles: r.troubles, calms: r.calms, loads: r.loads} })
+	return m
 }
 
 // A model says what follows from the record of an episode.
@@ -210,32 +226,9 @@ func (m *model) calmBefore(t moment) moment {
 	return 0
 }
 
-// horizon returns the moment up to which a view must show everything. A new gateway may lag.
-func (m *model) horizon(v *view) moment {
-	if t := m.calmBefore(v.sent); t >= v.born && !m.harmed(broken, v.sent, v.answered) {
-		return t
-	}
-	return 0
-}
-
-// harmed reports whether one of the harms was possible between two moments.
-func (m *model) harmed(h harm, from, to moment) bool {
-	return slices.ContainsFunc(m.troubles, func(t trouble) bool {
-		return t.harm&h != 0 && t.sent <= to && from <= m.calmAfter(t.answered)
-	})
-}
-
-// forgetting returns the harm after which gateways do not know what a room had in memory.
-func (r *room) forgetting() harm {
-	if r.kept {
-		return broken
-	}
-	return emptied
-}
-
 // landed returns when an op has had its effect, if it ever has one.
 func (m *model) landed(o *op) moment {
-	if o.outcome == done && o.verb != "read" && (o.verb != "publish" || !o.message.inSQL) {
+	if o.outcome == done && o.verb != "read" && !o.isInSQL() {
 		return o.answered
 	}
 	return m.calmAfter(o.answered)
@@ -264,63 +257,31 @@ func (m *model) fits(from, to moment) bool {
 	return bytes < historyBytes*2/5
 }
 
-// inMemory reports whether no limit and no fault can have removed a write from memory until t.
-func (m *model) inMemory(o *op, t moment) bool {
-	r := o.message.room
-	return !m.harmed(r.forgetting(), o.sent, t) && m.fits(o.sent, t) && m.rivals(o, t) <= r.capacity
-}
-
-// happened reports whether an op must have reached all gateways by the next calm.
+// happened reports whether a write must have reached all gateways by the next calm.
 func (m *model) happened(o *op) bool {
-	switch landed := m.landed(o); {
-	case !o.isAnswered():
-		return false
-	case o.verb == "publish" && o.message.inSQL:
-		return !m.harmed(lostCommits, o.sent, o.answered)
-	case o.verb == "read":
-		return !m.harmed(crashed|o.message.room.forgetting(), o.sent, landed)
-	case o.outcome == partial:
-		return !m.harmed(crashed|o.message.room.forgetting(), o.sent, landed) && m.fits(o.sent, landed)
-	}
-	return true
-}
-
-// failedOver reports whether a failover may have destroyed a write: gateways only store again what
-// they have in memory.
-func (m *model) failedOver(o *op) bool {
-	return o.message.room.kept && slices.ContainsFunc(m.troubles, func(t trouble) bool {
-		end := m.calmAfter(t.answered)
-		return t.harm&lostCommits != 0 && t.sent <= m.landed(o) && o.sent <= end && !m.inMemory(o, end)
-	})
+	return o.isAnswered() && !m.unconfirmed(o) && (!o.isInSQL() || !m.failedOver(o, nil))
 }
 
 // isStored reports whether a write must last until t.
 func (m *model) isStored(o *op, t moment) bool {
-	if o.message.room.kept {
-		return m.happened(o) && !m.failedOver(o)
-	}
-	return m.happened(o) && m.inMemory(o, t)
+	return m.happened(o) && !m.failedOver(o, nil) && !m.forgotten(o, t)
 }
 
 // due reports whether a view must show the effect of a write.
 func (m *model) due(o *op, v *view) bool {
-	return o.answered <= m.horizon(v) && m.isStored(o, v.answered)
+	return o.answered < v.sent && !m.onItsWay(o, v) && !m.elsewhere(o.message, v) && !m.failedOver(o, v) &&
+		m.isStored(o, v.answered)
 }
 
-// reborn reports whether a retry may have reached gateways that could not know its key. It is then
-// a second message with the same text.
-func (m *model) reborn(x *message) bool {
-	last := x.publish.answered
-	for _, o := range x.repeats {
-		last = max(last, o.answered)
-	}
-	return x.key != "" && m.harmed(x.room.forgetting(), x.publish.sent, last)
+// dueMessage reports whether a view must have a message, because of its publish or of a retry.
+func (m *model) dueMessage(x *message, v *view) bool {
+	return m.due(x.publish, v) ||
+		x.room.kept && slices.ContainsFunc(x.repeats, func(o *op) bool { return o.outcome == done && m.due(o, v) })
 }
 
 // placed reports whether a message has had one place in its room's order all along.
 func (m *model) placed(x *message) bool {
-	return x != nil && x.rank > 0 && len(x.copies) == 1 && !m.reborn(x) &&
-		(!x.inSQL || !m.harmed(x.room.forgetting()|lostCommits, x.publish.sent, m.landed(x.publish)))
+	return x != nil && x.rank > 0 && len(x.copies) == 1 && !m.keyForgotten(x)
 }
 
 // maybeDeleted reports whether anybody has tried to delete a message until t.
@@ -336,13 +297,13 @@ func (m *model) maybeErased(member string, from, to moment) bool {
 	})
 }
 
-// deletions returns those that were answered before t, and must last.
-func (m *model) deletions(x *message, t moment) (list []*op) {
+// deletions returns those that a view must show.
+func (m *model) deletions(x *message, v *view) (list []*op) {
 	for _, o := range x.changes {
-		if o.deletes() && o.outcome != refused && m.failedOver(o) { // later ones may have changed nothing
+		if o.deletes() && o.outcome != refused && m.failedOver(o, v) { // later ones may have changed nothing
 			return nil
 		}
-		if o.deletes() && o.outcome == done && o.answered < t && !m.reborn(x) {
+		if o.deletes() && o.outcome == done && m.due(o, v) && !m.keyForgotten(x) {
 			list = append(list, o)
 		}
 	}
@@ -365,7 +326,7 @@ func reach(f *feed) moment {
 // shown returns what a client shows at the end of a feed, if it follows docs/protocol.md.
 func (m *model) shown(f *feed) *view {
 	last := f.joins[len(f.joins)-1]
-	v := &view{who: "the screen of " + f.member, span: span{reach(f), max(reach(f), last.answered)}}
+	v := &view{who: "the screen of " + f.member, source: fromEvents, span: span{reach(f), max(reach(f), last.answered)}}
 	index := map[*message]int{}
 	for _, j := range f.joins {
 		for _, s := range j.sights {

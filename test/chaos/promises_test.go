@@ -2,8 +2,6 @@ package chaos
 
 import (
 	"slices"
-	"strings"
-	"time"
 )
 
 // A promise is checked for each room at the end of an episode.
@@ -14,8 +12,9 @@ type promise struct {
 
 var promises = []promise{
 	{"Clients only see what was sent, and a change hits one message", nothingInvented},
-	{"A message appears once", once},
-	{"A stored message stays in pages and in the table", listsAreComplete},
+	{"A message appears once, and one key is one message", once},
+	{"An answered message is in the table and in pages, at once and from then on", listsAreComplete},
+	{"No gateway answers not_found for an answered message", isFound},
 	{"A subscriber gets every message, or a gap", feedsAreComplete},
 	{"A join returns the latest messages, or says that it cannot", joinsAreComplete},
 	{"A client recovers whenever what it missed is still in memory", recovers},
@@ -25,7 +24,7 @@ var promises = []promise{
 	{"Pages and the table have one order", oneOrder},
 	{"Messages of one connection or transaction stay in order", sendersOrder},
 	{"Unread counts agree with pages and read positions", countsAgree},
-	{"A read position that was answered lasts", positionsLast},
+	{"An answered read position is in the table and on all gateways", positionsLast},
 	{"An event keeps its about, and is only attached to that message", aboutLasts},
 	{"An exceptMember does not get the text", exceptions},
 }
@@ -37,6 +36,8 @@ const (
 	liveMessages   = "Live messages never wait for the database"
 	bulkOnce       = "Each client gets the messages of a large transaction once and in order, or a gap"
 	countsOfEvents = "Counts agree with the attached events"
+	survivorStores = "A gateway that reaches the database stores its messages"
+	overloadEnds   = "Slow logins do not keep gateways from the database"
 	healing        = "The cluster works again after a fault"
 )
 
@@ -47,8 +48,8 @@ func nothingInvented(j judge, r *room) {
 			switch {
 			case x == nil: // an erasure can delete a message whose mid nobody knows
 				j.that(s.text == "", nil, "%s has %q, which nobody sent to %s", v, s.text, r.channel)
-			case s.text == "": // gateways delete a second copy once the database shows them the first
-				j.that(maybeDeleted(x, never) || j.reborn(x) && len(x.copies) > 1, x, "%s has it as deleted", v)
+			case s.text == "":
+				j.that(maybeDeleted(x, never), x, "%s has it as deleted", v)
 			default:
 				wrote := func(o *op) bool { return o.text == s.text && o.outcome != refused }
 				j.that(wrote(x.publish) || slices.ContainsFunc(x.changes, wrote), x, "%s has the text %q", v, s.text)
@@ -61,11 +62,10 @@ func nothingInvented(j judge, r *room) {
 func once(j judge, r *room) {
 	check := func(v *view, earlier map[*message]*view) {
 		for _, s := range v.sights {
-			if x := s.of; x != nil && s.Type == messageType && !j.reborn(x) {
-				// On another connection, clients must ignore a mid from the outbox that they have seen. And
-				// two gateways can have accepted a retry.
+			if x := s.of; x != nil && s.Type == messageType && !j.keyForgotten(x) {
+				// Another connection may get the copy that its own gateway has accepted.
 				first := earlier[x]
-				j.that(first == nil || first != v && (x.inSQL || len(x.copies) > 1), x, "%s has it again", v)
+				j.that(first == nil || first != v && (j.republished(x) || len(x.copies) > 1), x, "%s has it again", v)
 				earlier[x] = v
 			}
 		}
@@ -81,9 +81,7 @@ func once(j judge, r *room) {
 	}
 	for _, x := range r.messages {
 		for _, o := range x.repeats {
-			// If the first answer needed several attempts, there may be two copies.
-			if o.isAnswered() && !j.reborn(x) && j.calmAfter(x.publish.answered) < o.sent && !j.failedOver(x.publish) &&
-				!strings.Contains(x.publish.via, ",") && len(x.repeats) == 1 {
+			if o.outcome == done && len(x.copies) == 1 && !j.keyForgotten(x) && j.due(x.publish, &view{span: o.span}) {
 				j.that(o.mid == x.publish.mid, x, "a retry was published again")
 			}
 		}
@@ -119,16 +117,34 @@ func listsAreComplete(j judge, r *room) {
 			from = v.sights[0].of.rank
 		}
 		// A failover can take the message at which the next page starts.
-		if slices.ContainsFunc(v.sights, func(s sight) bool { return r.kept && s.of != nil && s.of.rank == 0 }) &&
-			j.harmed(lostCommits, v.sent, v.answered) {
+		if slices.ContainsFunc(v.sights, func(s sight) bool { return s.of != nil && j.failedOver(s.of.publish, nil) }) {
 			continue
 		}
 		got := has(v)
 		for _, x := range r.messages {
 			inRange := v.whole || j.placed(x) && x.rank > from
-			if inRange && j.selects(v, x) && x.except == "" && !maybeDeleted(x, v.answered) && (got[x] || j.due(x.publish, v)) {
+			if inRange && j.selects(v, x) && !maybeDeleted(x, v.answered) && (got[x] || j.dueMessage(x, v)) {
 				j.that(got[x], x, "%s lacks it", v)
 			}
+		}
+	}
+}
+
+func isFound(j judge, r *room) {
+	check := func(o *op) {
+		x, v := o.message, &view{span: o.span}
+		// In a room without keep, a gateway asks the others before it says that it has nothing.
+		isKnown := j.dueMessage(x, v) || x.publish.outcome == done && !x.inSQL && j.isStored(x.publish, o.answered)
+		if o.verb != "erase" && isKnown && !maybeDeleted(x, o.answered) && !j.keyForgotten(x) {
+			j.that(o.code != notFound, x, "%s via %s got not_found at %s", o.verb, o.via, o.span)
+		}
+	}
+	for _, o := range slices.Concat(r.reads, r.lookups) {
+		check(o)
+	}
+	for _, x := range r.messages {
+		for _, o := range x.changes {
+			check(o)
 		}
 	}
 }
@@ -138,11 +154,11 @@ func feedsAreComplete(j judge, r *room) {
 		got, until := f.has(), j.calmBefore(reach(f))
 		for _, x := range r.messages {
 			o := x.publish
-			isExcused := slices.ContainsFunc(f.joins, func(part *join) bool {
+			wasWarned := slices.ContainsFunc(f.joins, func(part *join) bool {
 				return part.partial && j.landed(o) >= part.sent && o.sent <= j.calmAfter(part.answered)
 			})
-			if o.sent > f.joins[0].answered && o.answered <= until && j.happened(o) && !isExcused &&
-				x.except != f.member && !maybeDeleted(x, never) {
+			if o.sent > f.joins[0].answered && o.answered <= until && j.happened(o) && !wasWarned &&
+				!j.elsewhere(x, nil) && x.except != f.member && !maybeDeleted(x, never) {
 				j.that(got[x], x, "%s and its %d recoveries lack it", &f.joins[0].view, len(f.joins)-1)
 			}
 		}
@@ -156,10 +172,11 @@ func joinsAreComplete(j judge, r *room) {
 		if first.partial || reach(&feed{joins: f.joins[:1]}) <= first.answered {
 			continue
 		}
-		got := has(&first.view)
+		// What is still on its way to the gateway may follow as a new message.
+		got, until := f.has(), j.calmBefore(reach(f))
 		for _, x := range r.messages {
-			if x.except != f.member && !maybeDeleted(x, never) && j.due(x.publish, &first.view) &&
-				j.rivals(x.publish, first.answered) <= first.limit {
+			if x.except != f.member && !maybeDeleted(x, never) && x.publish.answered <= until &&
+				j.due(x.publish, &first.view) && j.rivals(x.publish, first.answered) <= first.limit {
 				j.that(got[x], x, "%s lacks it, with limit %d", &first.view, first.limit)
 			}
 		}
@@ -171,24 +188,9 @@ func recovers(j judge, r *room) {
 		for range f.joins[1:] {
 			j.that(true, nil, "")
 		}
-		// A gateway waits a second for messages that it lacks. The machine may be too slow for that.
-		at := f.refusal
-		if at == nil || at.answered-at.sent > 900*time.Millisecond || j.harmed(split, at.sent, at.answered) {
-			continue
-		}
-		since, got, missed := j.calmBefore(reach(f)), f.has(), 0
-		isExcused := j.harmed(r.forgetting(), reach(f), at.answered) || !j.fits(since, at.answered)
-		// A failover can leave a gap in the archive, and new gateways only continue the history after it.
-		isExcused = isExcused || j.harmed(emptied, reach(f), at.answered) && j.harmed(lostCommits, reach(f), at.answered)
-		for _, o := range r.writes {
-			if !isExcused && o.sent <= at.answered && o.answered > since && (o.verb != "publish" || !got[o.message]) {
-				missed++
-				isExcused = !j.inMemory(o, at.answered)
-			}
-		}
-		if !isExcused {
-			j.that(false, nil, "%s did not recover in %s at %s; it had missed at most %d writes since %s",
-				f.member, r.channel, at, missed, seconds(since))
+		if f.refusal != nil && !j.mayGap(r, f) {
+			j.that(false, nil, "%s did not recover in %s at %s; it had everything until %s",
+				f.member, r.channel, f.refusal, seconds(reach(f)))
 		}
 	}
 }
@@ -215,7 +217,7 @@ func deletionsLast(j judge, r *room) {
 			if s.of == nil {
 				continue
 			}
-			for _, o := range j.deletions(s.of, v.sent) {
+			for _, o := range j.deletions(s.of, v) {
 				j.that(s.text == "", s.of, "%s has the text %q", v, s.text)
 				j.that(o.verb != "erase" || s.From == "", s.of, "%s has the erased author", v)
 			}
@@ -224,7 +226,7 @@ func deletionsLast(j judge, r *room) {
 	for _, f := range r.feeds {
 		v := j.shown(f)
 		for _, s := range v.sights {
-			for _, o := range j.deletions(s.of, j.horizon(v)) {
+			for _, o := range j.deletions(s.of, v) {
 				// An erasure only tells subscribers about messages that are still stored.
 				if x := s.of; x.except != f.member && (o.verb == "delete" || j.isStored(x.publish, o.answered)) {
 					j.that(s.text == "", x, "%s still has the text %q", v, s.text)
@@ -238,18 +240,18 @@ func editsLast(j judge, r *room) {
 	check := func(v *view, member string) {
 		for _, s := range v.sights {
 			x := s.of
-			if x == nil || s.text == "" || len(x.copies) > 1 || j.reborn(x) || member != "" && x.except == member {
+			if x == nil || s.text == "" || j.keyForgotten(x) || member != "" && x.except == member {
 				continue
 			}
 			for _, o := range x.changes {
 				// A client that misses an edit because of a deletion gets the deletion, later.
 				if o.verb != "edit" || !j.due(o, v) || member != "" && slices.ContainsFunc(x.changes, func(c *op) bool {
-					return c.outcome != refused && c.answered > j.horizon(v)
+					return c.outcome != refused && c.answered > j.calmBefore(v.sent)
 				}) {
 					continue
 				}
 				isOlder := s.text == x.text || o.outcome == done && slices.ContainsFunc(x.changes, func(c *op) bool {
-					return c.text == s.text && c.outcome == done && c.answered < o.sent && !j.failedOver(c)
+					return c.text == s.text && c.outcome == done && c.answered < o.sent && !j.failedOver(c, nil)
 				})
 				j.that(!isOlder, x, "%s has %q instead of %q", v, s.text, o.text)
 			}
@@ -295,22 +297,24 @@ func sendersOrder(j judge, r *room) {
 
 func countsAgree(j judge, r *room) {
 	for _, c := range r.counts {
-		position := r.byMID[c.position]
-		if c.position != "" && !j.placed(position) || len(r.messages) > 1000 {
+		position, v := r.byMID[c.position], c.view
+		if c.position != "" && !j.placed(position) || len(r.messages) > 1000 || c.source == fromTable {
 			continue
 		}
+		v.source = fromMemory
 		least, most := 0, 0
 		for _, x := range r.messages {
 			isRead := position != nil && j.placed(x) && x.rank <= position.rank
 			if isRead || x.from == c.member || x.about != "" || x.publish.outcome == refused || x.publish.sent > c.answered ||
-				len(j.deletions(x, c.sent)) > 0 {
+				len(j.deletions(x, &v)) > 0 {
 				continue
 			}
-			if most++; j.reborn(x) {
+			most++
+			if j.keyForgotten(x) {
 				most += 1 + len(x.repeats)
 			}
 			if (position == nil || j.placed(x)) && x.except != c.member && !maybeDeleted(x, c.answered) &&
-				j.due(x.publish, &c.view) {
+				j.due(x.publish, &v) {
 				least++
 			}
 		}
@@ -323,21 +327,15 @@ func countsAgree(j judge, r *room) {
 func positionsLast(j judge, r *room) {
 	for _, c := range r.counts {
 		position := r.byMID[c.position]
-		// set is when the member last asked for this position.
-		set := moment(-1)
-		for _, o := range r.reads {
-			if o.who == c.member && o.message == position && o.sent <= c.answered {
-				set = max(set, o.answered)
-			}
+		isSet := slices.ContainsFunc(r.reads, func(o *op) bool {
+			return o.who == c.member && o.message == position && o.sent <= c.answered
+		})
+		j.that(c.position == "" || isSet, position, "%s has a position that the member has not set", &c.view)
+		if c.position != "" && !j.placed(position) {
+			continue
 		}
-		j.that(c.position == "" || set >= 0, position, "%s has a position that the member has not set", &c.view)
 		for _, o := range r.reads {
-			if o.who != c.member || o.answered > j.horizon(&c.view) || !j.happened(o) || !j.placed(o.message) ||
-				c.position != "" && !j.placed(position) || j.maybeErased(c.member, o.sent, c.answered) {
-				continue
-			}
-			// A position that only the database has can move back while the database is slow.
-			if r.kept && (set < o.sent || !j.harmed(emptied, o.sent, set)) || !j.harmed(emptied, o.sent, c.answered) {
+			if o.who == c.member && j.due(o, &c.view) && j.placed(o.message) && !j.maybeErased(c.member, o.sent, c.answered) {
 				j.that(position != nil && position.rank >= o.message.rank, o.message,
 					"%s has the earlier position %q", &c.view, c.position)
 			}

@@ -55,10 +55,10 @@ func (j judge) story(x *message) string {
 		text string
 	}
 	var lines []line
-	for _, o := range slices.Concat([]*op{x.publish}, x.repeats, x.changes, x.room.reads) {
+	for _, o := range slices.Concat([]*op{x.publish}, x.repeats, x.changes, x.room.reads, x.room.lookups) {
 		if o.message == x {
-			lines = append(lines, line{o.sent, fmt.Sprintf("%s %s %s by %q via %s: %s %s",
-				o.span, o.verb, o.text, o.who, o.via, o.outcome, o.mid)})
+			lines = append(lines, line{o.sent, fmt.Sprintf("%s %s %s by %q via %s: %s %s %s",
+				o.span, o.verb, o.text, o.who, o.via, o.outcome, o.code, o.mid)})
 		}
 	}
 	// Of those who saw the same, only the first and the last are listed.
@@ -97,8 +97,8 @@ func (j judge) story(x *message) string {
 // summarize prints the numbers, so that a promise that is never checked gets noticed.
 func (r *report) summarize() {
 	all := []string{
-		validRequests, answersOrder, liveMessages, bulkOnce, countsOfEvents, answersEnd, answersLast, healing,
-		onlyMembers, removalsApply, inboxIsLive, noticesArrive,
+		validRequests, answersOrder, liveMessages, bulkOnce, countsOfEvents, oneOpening, answersEnd, oneEnd, answersLast,
+		survivorStores, overloadEnds, healing, onlyMembers, removalsApply, inboxIsLive, noticesArrive,
 	}
 	for _, p := range promises {
 		all = append(all, p.words)

@@ -189,7 +189,7 @@ func (g *guest) readInbox(n *conn, request object) (entries map[string]inboxEntr
 		if r := g.rooms[slices.IndexFunc(g.rooms, func(r *room) bool { return r.channel == e.Channel })]; e.Last != nil {
 			add(r, &r.previews, &view{
 				who: "the inbox of " + g.name, span: span{sent, g.now()}, born: moment(g.gateway.born.Load()),
-				sights: []sight{e.Last.sight()}, about: new(""),
+				sights: []sight{e.Last.sight()}, about: new(""), source: fromMemory,
 			})
 		}
 	}
@@ -243,22 +243,26 @@ func (g *guest) checkInbox() {
 	g.judge(inboxIsLive).that(isCurrent, nil, "%s has\n%s instead of\n%s", g.name, marshal(g.inbox), marshal(fresh))
 }
 
-// An endpoint receives notices about the channels "kept:notice-*".
+// An endpoint receives notices about the channels "kept:notice-*", and the ends of answers.
 type endpoint struct {
 	*httptest.Server
 	// unread has the mids of the messages that "away" has not read, and gone
 	// those that were read or deleted in time.
 	unread, gone []string
 
-	mu  sync.Mutex
-	ids map[[2]string]map[string]bool // by member and mid
+	mu   sync.Mutex
+	ids  map[[2]string]map[string]bool // by member and mid
+	ends map[string][]string           // payloads, by channel
 }
 
 func newEndpoint() *endpoint {
-	p := &endpoint{ids: map[[2]string]map[string]bool{}}
+	p := &endpoint{ids: map[[2]string]map[string]bool{}, ends: map[string][]string{}}
 	p.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var body struct {
-			Events []struct{ ID, Member, MID string }
+			Events []struct {
+				ID, Member, MID, Channel string
+				Message                  struct{ Payload json.RawMessage }
+			}
 		}
 		if json.NewDecoder(r.Body).Decode(&body) != nil || rand.IntN(4) == 0 {
 			defer w.WriteHeader(http.StatusServiceUnavailable)
@@ -266,6 +270,10 @@ func newEndpoint() *endpoint {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		for _, e := range body.Events {
+			if r.URL.Path == "/ends" {
+				p.ends[e.Channel] = append(p.ends[e.Channel], string(e.Message.Payload))
+				continue
+			}
 			key := [2]string{e.Member, e.MID}
 			if p.ids[key] == nil {
 				p.ids[key] = map[string]bool{}

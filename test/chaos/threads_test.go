@@ -30,6 +30,7 @@ func (m *member) pageRelated(r *room) {
 	v.about = &about
 	for _, e := range messages {
 		events := &view{who: "the events of " + e.MID + " in " + v.who, span: v.span, born: v.born, about: &e.MID}
+		events.source = fromMemory
 		events.whole = e.Counts[messageType] == len(e.Related)
 		for _, related := range e.Related {
 			events.sights = append(events.sights, related.sight())
@@ -69,6 +70,9 @@ func (m *member) pageAround(r *room) {
 // selects reports whether a message belongs into a list. The events of a message that has moved may
 // precede it, and then be left out.
 func (j judge) selects(v *view, x *message) bool {
+	if v.only != nil {
+		return v.only == x
+	}
 	return v.about == nil || *v.about == x.about && (x.about == "" || j.placed(x.room.byMID[x.about]))
 }
 

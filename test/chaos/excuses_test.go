@@ -1,0 +1,186 @@
+package chaos
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// excuses are the only cases in which a promise need not hold, each with the sentence of the docs
+// that tells users so. No other file asks which faults have happened.
+var excuses = []struct {
+	applies        any
+	page, sentence string
+}{
+	{(*model).unconfirmed, "history.md", "it is missing in the history if the gateway then crashes"},
+	{(*model).failedOver, "messages.md", "The rest is lost; synchronous replication prevents that"},
+	{(*model).forgotten, "history.md", "When all gateways stop, the history is gone, unless you keep it in a database"},
+	{(*model).onItsWay, "architecture.md", "It answers a publish when one of them has the message"},
+	{(*model).keyForgotten, "http-api.md", "For two minutes, no gateway publishes it again"},
+	{(*model).republished, "transactions.md", "must ignore a `mid` that they have seen"},
+	{(*model).elsewhere, "architecture.md", "two gateways that can't reach each other stay disconnected"},
+	{(*model).mayGap, "history.md", "get a `gap` until it heals"},
+	{(*model).leftOpen, "open-messages.md", "Treat a row that is still `open` after an hour as `lost`"},
+	{(*model).itemsLost, "open-messages.md", "While a gateway survives each failure, items that were confirmed"},
+	{(*model).reportedAgain, "webhooks.md", "events can arrive again with another `id`"},
+}
+
+func TestEachExcuseIsDocumented(t *testing.T) {
+	link := regexp.MustCompile(`\[([^]]*)\]\([^)]*\)`)
+	for _, e := range excuses {
+		page, err := os.ReadFile("../../docs/" + e.page)
+		require.NoError(t, err)
+		text := strings.Join(strings.Fields(link.ReplaceAllString(string(page), "$1")), " ")
+		isThere := strings.Contains(text, e.sentence)
+		assert.True(t, isThere, "docs/%s must say %q: quote the new words, or remove the excuse", e.page, e.sentence)
+	}
+}
+
+// A harm is what a fault does, as far as it excuses anything.
+type harm int
+
+const (
+	crashed     harm = 1 << iota // a gateway loses what only it has
+	split                        // gateways cannot reach each other in time
+	givenUp                      // that has lasted so long that some must restart
+	emptied                      // all gateways lose their memory
+	broken                       // the history does not continue, even in kept rooms
+	lostCommits                  // the database loses what it has answered
+	outside                      // a gateway outside the mesh uses the database
+)
+
+// harmed reports whether one of the harms was possible between two moments.
+func (m *model) harmed(h harm, from, to moment) bool {
+	return slices.ContainsFunc(m.troubles, func(t trouble) bool { return t.harm&h != 0 && m.overlaps(t, from, to) })
+}
+
+func (m *model) overlaps(t trouble, from, to moment) bool {
+	return t.sent <= to && from <= m.calmAfter(t.answered)
+}
+
+// forgetting returns the harms after which gateways may not know what a room had in memory.
+func (r *room) forgetting() harm {
+	if r.kept {
+		return broken | givenUp
+	}
+	return emptied | givenUp
+}
+
+// inMemory reports whether no limit and no fault can have removed a write from memory until t.
+func (m *model) inMemory(o *op, t moment) bool {
+	r := o.message.room
+	return !m.harmed(r.forgetting(), o.sent, t) && m.fits(o.sent, t) && m.rivals(o, t) <= r.capacity
+}
+
+// unconfirmed: a partial write, or a read position without a table, may only have been in the
+// memory of the gateway that answered.
+func (m *model) unconfirmed(o *op) bool {
+	r, landed := o.message.room, m.landed(o)
+	if o.outcome != partial && (o.verb != "read" || r.kept) {
+		return false
+	}
+	return m.harmed(r.forgetting(), o.sent, landed) || !m.fits(o.sent, landed) ||
+		slices.ContainsFunc(m.troubles, func(t trouble) bool {
+			return t.harm&crashed != 0 && strings.Contains(o.via, t.victim) && m.overlaps(t, o.sent, landed)
+		})
+}
+
+// failedOver: gateways only store again what they have in memory, and the table lacks it until
+// then. v is nil for the final state.
+func (m *model) failedOver(o *op, v *view) bool {
+	first := o
+	if o.verb == "repeat" {
+		first = o.message.publish
+	}
+	if o.isInSQL() && m.harmed(lostCommits, o.sent, o.answered) {
+		return true
+	}
+	return o.message.room.kept && slices.ContainsFunc(m.troubles, func(t trouble) bool {
+		end := m.calmAfter(t.answered)
+		return t.harm&lostCommits != 0 && t.sent <= m.landed(o) && o.sent <= end &&
+			(v != nil && v.source == fromTable && v.sent <= end || o.verb != "read" && !m.inMemory(first, end))
+	})
+}
+
+// forgotten: without keep, a write only lasts as long as the memory has it.
+func (m *model) forgotten(o *op, t moment) bool {
+	r := o.message.room
+	if o.verb == "read" || o.deletes() { // these are remembered apart from the messages
+		return !r.kept && m.harmed(r.forgetting(), o.sent, t)
+	}
+	return !r.kept && !m.inMemory(o, t)
+}
+
+// onItsWay: until the next calm, a write may not have reached the memory of every gateway. That
+// excuses nothing that comes from the table, and no change: its answer waits for all gateways.
+func (m *model) onItsWay(o *op, v *view) bool {
+	switch isChange := o.verb == "edit" || o.deletes(); {
+	case o.outcome != done || o.isInSQL() || v.source == fromEvents:
+	case isChange || o.message.room.kept && v.source != fromMemory:
+		return false
+	}
+	calm := m.calmBefore(v.sent)
+	return o.answered > calm || v.born > calm || m.harmed(broken, v.sent, v.answered)
+}
+
+// keyForgotten: a retry is a second message after two minutes, or if no table and no gateway has
+// the key.
+func (m *model) keyForgotten(x *message) bool {
+	last := x.publish.answered
+	for _, o := range x.repeats {
+		last = max(last, o.answered)
+	}
+	return x.key != "" && (last-x.publish.sent > 2*time.Minute ||
+		!x.room.kept && m.harmed(x.room.forgetting(), x.publish.sent, last))
+}
+
+// republished: a gateway that takes over the outbox may publish a message again, with a later time.
+func (m *model) republished(x *message) bool {
+	return x.inSQL && m.harmed(crashed|split|emptied|lostCommits|outside, x.publish.sent, m.landed(x.publish))
+}
+
+// elsewhere: what a gateway outside the mesh accepts, or takes from the outbox, only reaches the
+// others through the table. v is nil for anything that they answer from memory.
+func (m *model) elsewhere(x *message, v *view) bool {
+	if v != nil && x.room.kept && (v.source == fromPages || v.source == fromTable) {
+		return false
+	}
+	return x.room.shared || x.inSQL && m.harmed(outside, x.publish.sent, m.landed(x.publish))
+}
+
+// mayGap: a feed cannot recover while gateways lack each other, or if the memory lacks what it has
+// missed.
+func (m *model) mayGap(r *room, f *feed) bool {
+	at, since, got := f.refusal, m.calmBefore(reach(f)), f.has()
+	return r.shared || m.harmed(split, at.sent, at.answered) || m.harmed(r.forgetting(), reach(f), at.answered) ||
+		// A failover can leave a gap in the table, and new gateways only continue the history after it.
+		m.harmed(emptied, reach(f), at.answered) && m.harmed(lostCommits|outside, reach(f), at.answered) ||
+		!m.fits(since, at.answered) ||
+		slices.ContainsFunc(r.writes, func(o *op) bool {
+			isMissed := o.sent <= at.answered && o.answered > since && (o.verb != "publish" || !got[o.message])
+			return isMissed && !m.inMemory(o, at.answered)
+		})
+}
+
+// leftOpen: new gateways may not load an open message, and a failover may lose its end.
+func (m *model) leftOpen(a *answer, t moment) bool {
+	return m.harmed(emptied|lostCommits, a.sent, min(t, m.calmAfter(a.answered+lease)+lease))
+}
+
+// itemsLost: only the memory has the items of an open message, and a stop does not wait long for a
+// gateway that fails.
+func (m *model) itemsLost(a *answer) bool {
+	return m.harmed(emptied|lostCommits|givenUp|outside, a.sent, a.answered+lease) || !m.fits(a.sent, a.answered) ||
+		a.stops && m.harmed(split|crashed, a.sent, a.answered)
+}
+
+// reportedAgain: each side of a split has its own webhooks.
+func (m *model) reportedAgain(a *answer) bool {
+	return m.harmed(split|emptied|outside, a.sent, a.answered+lease)
+}
