@@ -107,7 +107,7 @@ stress: ## Repeat `make test` shuffled, with shifted clocks, on busy cores (RUNS
 	@hack/stress.sh
 
 .PHONY: chaos
-chaos: ## Check the promises about stored messages during random faults (TIME=1m SEED=1; needs PostgreSQL and PgBouncer)
+chaos: ## Check the promises about stored messages during random faults (TIME=1m SEED=1 GATEWAYS=3 FAULTS= PROGRAM=; needs Linux, PostgreSQL and PgBouncer)
 	@mkdir -p bin
 	go test ./test/chaos -count=1 -v -timeout 0 -artifacts -outputdir '$(CURDIR)/bin' \
 	  -time $(or $(TIME),1m) -seed $(or $(SEED),1) -program '$(abspath $(PROGRAM))' -faults '$(FAULTS)' \

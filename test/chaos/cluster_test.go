@@ -158,10 +158,14 @@ func (c *cluster) judge(promise string) judge { return judge{report: c.report, p
 
 // await waits for something that must happen. Only the test's goroutine may call it.
 func (c *cluster) await(what string, happened func() bool) {
+	begin := c.now()
 	ok := eventually(patience, func() bool {
 		c.revive()
 		return happened()
 	})
+	if c.now()-begin > timeout {
+		c.t.Logf("%s waited until %s", span{begin, c.now()}, what)
+	}
 	c.judge(healing).that(ok, nil, "at %s, the test has waited %s until %s", seconds(c.now()), patience, what)
 	if !ok {
 		c.t.FailNow()

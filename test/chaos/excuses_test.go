@@ -158,9 +158,10 @@ func (m *model) elsewhere(x *message, v *view) bool {
 // missed.
 func (m *model) mayGap(r *room, f *feed) bool {
 	at, since, got := f.refusal, m.calmBefore(reach(f)), f.has()
-	return r.shared || m.harmed(split, at.sent, at.answered) || m.harmed(r.forgetting(), reach(f), at.answered) ||
+	return r.shared || m.harmed(split, at.sent, at.answered) ||
+		m.harmed(r.forgetting()|outside, reach(f), at.answered) ||
 		// A failover can leave a gap in the table, and new gateways only continue the history after it.
-		m.harmed(emptied, reach(f), at.answered) && m.harmed(lostCommits|outside, reach(f), at.answered) ||
+		m.harmed(emptied, reach(f), at.answered) && m.harmed(lostCommits, reach(f), at.answered) ||
 		!m.fits(since, at.answered) ||
 		slices.ContainsFunc(r.writes, func(o *op) bool {
 			isMissed := o.sent <= at.answered && o.answered > since && (o.verb != "publish" || !got[o.message])

@@ -144,7 +144,6 @@ func (c *cluster) revive() {
 // allow.
 func (c *cluster) slow(name string, h harm, since moment, limit time.Duration) {
 	if now := c.now(); now-since > limit {
-		c.t.Logf("%s %s", span{since, now}, name)
 		c.trouble(trouble{span{since, now}, name, h, ""})
 	}
 }

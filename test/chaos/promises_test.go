@@ -81,7 +81,8 @@ func once(j judge, r *room) {
 	}
 	for _, x := range r.messages {
 		for _, o := range x.repeats {
-			if o.outcome == done && len(x.copies) == 1 && !j.keyForgotten(x) && j.due(x.publish, &view{span: o.span}) {
+			keys := &view{span: o.span, source: fromMemory}
+			if o.outcome == done && len(x.copies) == 1 && !j.keyForgotten(x) && j.due(x.publish, keys) {
 				j.that(o.mid == x.publish.mid, x, "a retry was published again")
 			}
 		}
