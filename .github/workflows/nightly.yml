@@ -20,7 +20,10 @@ jobs:
           - make fuzz FUZZTIME=2m
           - make test-envtest CHECKS=500 RAPID_SEED=0
           - make stress
-          - make chaos TIME=1h SEED=0
+          - make chaos TIME=20m SEED=0 GATEWAYS=2
+          - make chaos TIME=20m SEED=0 GATEWAYS=3
+          - make chaos TIME=20m SEED=0 GATEWAYS=6
+          - make check-compat RELEASES=all
           - go test ./gateway/mesh -run TestPresenceInTroubledClusters -simulate 30m -timeout 1h
           - go test -race -timeout 2h ./...
           - make e2e-full

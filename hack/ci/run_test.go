@@ -1,0 +1,72 @@
+// Package ci tests .ci/run, with programs that only pretend to do their work.
+package ci
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// fakeMake records its targets, and fails the first time that it gets the one in $FAILS.
+// The last part in the background only ends after the last one beside it.
+const fakeMake = `
+if [ "$1" = test-charts ]; then
+  until grep -qsx test-release "$HOME/targets"; do sleep 0.01; done
+  sleep 0.1
+fi
+echo "$1" >>"$HOME/targets"
+if [ "$1" = "$FAILS" ] && mkdir "$HOME/failed"; then
+  echo "--- FAIL: TestSomething (0.01s)"
+  exit 1
+fi`
+
+// runCI runs a copy of .ci/run in which a target fails once. It returns the targets as they have
+// ended, and the output from the results on.
+func runCI(t *testing.T, fails string) (targets []string, results string, err error) {
+	t.Helper()
+	home := t.TempDir()
+	scripts := map[string]string{
+		"bin/make": fakeMake, "bin/micromamba": `mkdir -p "$5"`, "bin/id": "echo 0", "bin/uname": "echo Linux",
+		"bin/go": "", "bin/apt-get": "", "bin/chromium": "", "test/pusher/run.sh": "",
+	}
+	for _, path := range []string{".ci/run", "hack/lib.sh"} {
+		text, err := os.ReadFile("../../" + path)
+		require.NoError(t, err)
+		scripts[path] = string(text)
+	}
+	for path, text := range scripts {
+		path = filepath.Join(home, path)
+		require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o700))
+		require.NoError(t, os.WriteFile(path, []byte("#!/usr/bin/env bash\n"+text+"\n"), 0o700))
+	}
+	cmd := exec.CommandContext(t.Context(), "bash", home+"/.ci/run")
+	cmd.Env = []string{"PATH=" + home + "/bin:" + os.Getenv("PATH"), "HOME=" + home, "FAILS=" + fails}
+	out, err := cmd.CombinedOutput()
+	_, results, found := strings.Cut(string(out), "==> CI: results\n")
+	require.True(t, found, "%s", out)
+	text, missing := os.ReadFile(home + "/targets")
+	require.NoError(t, missing)
+	return strings.Fields(string(text)), results, err
+}
+
+func TestChaosSimulationsAndRacesAreNeverRepeated(t *testing.T) {
+	for _, target := range []string{"chaos", "test", "test-go"} {
+		targets, results, err := runCI(t, target)
+		require.Error(t, err, target)
+		require.Regexp(t, `CI failed after \d+ s:\nmake `+target+`\b.*: TestSomething\n$`, results)
+		require.NotContains(t, results, "repeated")
+		require.Equal(t, "chaos", targets[len(targets)-1], "it runs when all other parts have ended")
+	}
+}
+
+func TestOtherPartsAreRepeatedAndReported(t *testing.T) {
+	targets, results, err := runCI(t, "e2e")
+	require.NoError(t, err, results)
+	require.Equal(t, []string{"chaos", "e2e"}, targets[len(targets)-2:])
+	require.Contains(t, results, "repeated: with_containers make e2e, because of: TestSomething")
+	require.Contains(t, results, "but has flaky tests")
+}
