@@ -76,5 +76,5 @@ compile() {
 # is the newest commit that test/compat counts as released.
 previous_release() {
   local commit=${PREVIOUS:-$(git describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null)}
-  echo "${commit:-49e675dda7e3341a04fff2ca7bd535d23f5a0ddf}"
+  echo "${commit:-ba286212062e54081acfd3615f80dcc96a73abbd}"
 }

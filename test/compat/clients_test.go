@@ -5,21 +5,21 @@ import (
 	"errors"
 	"io/fs"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
 // TestGoClients runs the tests of each release's Go client and examples with today's gateway. It
-// also runs those of the newest release with its own gateway and today's client.
+// also runs those of the latest release with its own gateway and today's client.
 func TestGoClients(t *testing.T) { //nolint:tparallel // each subtest keeps all cores busy
 	needsCompat(t)
 	t.Parallel()
-	eachRelease(t, func(t *testing.T, r release) {
+	eachBuilt(t, func(t *testing.T, r release) {
 		folder := r.extract(t)
 		// The tests keep their own helpers.
 		update(t, folder, `^(go\.(mod|sum)$|(api|config|gateway|hub|internal)/)`,
@@ -27,7 +27,7 @@ func TestGoClients(t *testing.T) { //nolint:tparallel // each subtest keeps all 
 		run(t, folder, "go", "test", "-vet=off", "-timeout=10m", "./client", "./examples/...")
 	})
 	t.Run("released gateway", func(t *testing.T) {
-		folder := releases()[0].extract(t)
+		folder := latest.extract(t)
 		update(t, folder, `^client/[^/]*\.go$`, `_test\.go$`)
 		tests, err := filepath.Glob(folder + "/client/*_test.go")
 		require.NoError(t, err)
@@ -75,12 +75,9 @@ func update(t *testing.T, folder, paths, except string) {
 func TestJavaScriptClients(t *testing.T) {
 	t.Parallel()
 	needsCompat(t)
-	if _, err := exec.LookPath("npm"); err != nil && os.Getenv("CI") == "" {
-		t.Skip("needs node and npm")
-	}
-	run(t, root, "client/js/run.sh", "build")
+	node := needsJavaScript(t)
 	starling := build(t, root, "starling")
-	eachRelease(t, func(t *testing.T, r release) {
+	eachBuilt(t, func(t *testing.T, r release) {
 		t.Parallel()
 		folder := r.extract(t)
 		client := folder + "/client/js"
@@ -91,41 +88,53 @@ func TestJavaScriptClients(t *testing.T) {
 		old := published(t, client+"/dist/esm")
 		require.Greater(t, len(old), 100)
 		r.check(t, "TypeScript", missing(old, published(t, root+"/client/js/dist/esm")))
-		testJavaScript(t, client, starling)
+		testJavaScript(t, node, client, starling)
 	})
 	t.Run(string(oldest), func(t *testing.T) {
+		needsAll(t)
 		t.Parallel()
 		client := oldest.extract(t) + "/clients/js"
 		buildJavaScript(t, client)
-		testJavaScript(t, client, starling)
+		testJavaScript(t, node, client, starling)
 	})
 	t.Run("released gateway", func(t *testing.T) {
 		t.Parallel()
-		folder := releases()[0].extract(t)
-		linkModules(t, folder+"/client/js")
-		require.NoError(t, os.CopyFS(folder+"/client/js/dist", os.DirFS(root+"/client/js/dist")))
-		testJavaScript(t, folder+"/client/js", build(t, folder, "starling"))
+		folder := latest.extract(t)
+		client := folder + "/client/js"
+		buildJavaScript(t, client) // some tests import its private modules
+		require.NoError(t, os.RemoveAll(client+"/dist"))
+		require.NoError(t, os.CopyFS(client+"/dist", os.DirFS(root+"/client/js/dist")))
+		testJavaScript(t, node, client, build(t, folder, "starling"))
 	})
 }
 
-// linkModules gives an earlier client the tools of today's.
-func linkModules(t *testing.T, client string) {
+// needsJavaScript builds today's client unless it is up to date, and returns a Node.js that can run
+// AI chats.
+func needsJavaScript(t *testing.T) (node string) {
+	t.Helper()
+	needsProgram(t, "npm")
+	needsProgram(t, "micromamba")
+	buildingClient.Lock()
+	defer buildingClient.Unlock()
+	return locate(t, `. hack/node.sh; build_client client/js; need_node_22 "AI chats"; command -v node`)
+}
+
+// buildingClient keeps tests from building today's client at the same time.
+var buildingClient sync.Mutex
+
+// buildJavaScript builds an earlier client with the tools of today's.
+func buildJavaScript(t *testing.T, client string) {
 	t.Helper()
 	modules, err := filepath.Abs(root + "/client/js/node_modules")
 	require.NoError(t, err)
 	require.NoError(t, os.Symlink(modules, client+"/node_modules"))
-}
-
-func buildJavaScript(t *testing.T, client string) {
-	t.Helper()
-	linkModules(t, client)
 	run(t, client, "node", "scripts/build.mjs")
 }
 
 // testJavaScript runs those tests of an earlier client that use real gateways.
-func testJavaScript(t *testing.T, client, starling string) {
+func testJavaScript(t *testing.T, node, client, starling string) {
 	t.Helper()
-	args := []string{"STARLING=" + starling, "node", "--test", "--test-reporter=spec"}
+	args := []string{"STARLING=" + starling, node, "--test", "--test-reporter=spec"}
 	tests, err := filepath.Glob(client + "/test/*.test.mjs")
 	require.NoError(t, err)
 	for _, path := range tests {

@@ -50,7 +50,6 @@ type gateway struct {
 	client, admin, mesh string // addresses
 	cmd                 *exec.Cmd
 	exited              chan struct{}
-	hasInfo             bool // whether tokens have the claim info, which came with storage
 }
 
 // newCluster returns a cluster without gateways. All channels have history. With a database, those
@@ -67,13 +66,13 @@ func newCluster(t *testing.T, db *postgrestest.Server, flags ...string) *cluster
 		flags = append(flags, "--set=storage.postgres.urlSecretRef={name: test, key: db}")
 		rules = `{channels: ["kept:*"], seconds: 3600, keep: 876000h}, ` + rules
 	}
-	c.flags = slices.Concat(flags, []string{
+	c.flags = slices.Concat([]string{
 		"--cluster=chat", "--secrets=" + c.folder, "--mesh-key-file=" + c.folder + "/mesh",
 		"--set=auth={type: JWT, jwt: {keys: [{name: a, secretRef: {name: test, key: jwt}}]}}",
 		"--set=auth.apiKeysSecretRef={name: test, key: api}",
 		"--set=history.rules=[" + rules + "]",
 		"--set=drain={deregister: 0s, window: 1s}", "--set=rebalance.policy=\"Off\"",
-	})
+	}, flags)
 	return c
 }
 
@@ -83,7 +82,6 @@ func (c *cluster) start(t *testing.T, name, program string) {
 	addresses, err := freeport.PickForTest(3)
 	require.NoError(t, err)
 	g := &gateway{name: name, client: addresses[0], admin: addresses[1], mesh: addresses[2], exited: make(chan struct{})}
-	g.hasInfo = c.db != nil
 	args := []string{"gateway", "--node-name=" + name, "--listen=" + g.client, "--admin-listen=" + g.admin, "--mesh-listen=" + g.mesh}
 	for _, other := range c.gateways {
 		args = append(args, "--join="+other.mesh)

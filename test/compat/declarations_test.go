@@ -127,7 +127,8 @@ func published(t *testing.T, folder string) map[string]string {
 		text, err := os.ReadFile(file)
 		require.NoError(t, err)
 		switch filepath.Base(file) {
-		case "index.d.ts", "react.d.ts", "sse.d.ts":
+		case "ai.d.ts", "ai-sdk.d.ts", "backend.d.ts", "inbox.d.ts", "index.d.ts", "memberships.d.ts", "messages.d.ts",
+			"react.d.ts", "sse.d.ts", "vue.d.ts":
 			found = append(found, declarations(string(text))...)
 		default:
 			inner = append(inner, declarations(string(text))...)

@@ -2,5 +2,6 @@
 // if something that users rely on is gone or different. See docs/compatibility.md.
 //
 // The differences that were accepted are in accepted.yaml, each with a reason. Comparisons that
-// compile or run programs only run with `make check-compat`.
+// compile or run programs only run with `make check-compat`, and those of earlier releases than the
+// latest only with RELEASES=all.
 package compat

@@ -17,41 +17,60 @@ import (
 
 var rewrite = flag.Bool("update", false, "let the release write the files in testdata again")
 
-const (
-	// The tables that gateways of the first release with storage have written, and their answers.
-	format1Dump    = "testdata/format-1.sql"
-	format1Answers = "testdata/format-1.json"
-)
+// A dump has tables that a release has written, in testdata/NAME.sql. NAME.json has what the
+// release has answered about them.
+type dump struct {
+	name    string
+	release release
+	// fill lets the release, in a folder, store everything that it can.
+	fill    func(t *testing.T, folder string, c *cluster)
+	answers func(t *testing.T, folder string, g *gateway) object
+}
 
-// testFormat1 checks that a database of format 1 opens whole, and that its migration is unchanged.
-func testFormat1(t *testing.T, before, now string) {
+// TestFormats checks that the databases of the releases open whole, and that their migrations are
+// unchanged.
+func TestFormats(t *testing.T) {
+	needsCompat(t)
 	t.Parallel()
-	if *rewrite {
-		writeFormat1(t, before)
+	now := build(t, root, "starling")
+	for _, d := range []dump{
+		{"format-1", firstWithStorage, fillMessages, messageAnswers},
+		{"format-4", firstWithRooms, fillRooms, roomAnswers},
+	} {
+		t.Run(d.name, func(t *testing.T) {
+			t.Parallel()
+			if *rewrite {
+				d.write(t)
+			}
+			d.test(t, now)
+		})
 	}
-	dump, err := os.ReadFile(format1Dump)
+}
+
+func (d dump) test(t *testing.T, now string) {
+	statements, err := os.ReadFile("testdata/" + d.name + ".sql")
 	require.NoError(t, err)
-	text, err := os.ReadFile(format1Answers)
+	answers, err := os.ReadFile("testdata/" + d.name + ".json")
 	require.NoError(t, err)
 
 	db := postgrestest.Start(t)
-	db.SQL(string(dump))
-	const rows = `SELECT (mid, channel, at, boot, number, type, sender, info, payload, rev)::text
-		FROM starling.messages WHERE channel <> 'kept:outbox' ORDER BY mid`
-	stored := db.SQL(rows)
+	db.SQL(string(statements))
+	rows := watchRows(db)
+	stored := rows()
+	require.Greater(t, len(stored), 100)
 	waiting := db.SQL("SELECT mid FROM starling.outbox ORDER BY id")
 	require.Len(t, waiting, 2)
 
 	c := newCluster(t, db)
 	c.start(t, "new", now)
 	g := c.gateways[0]
-	want := parse(t, text)
-	require.NoError(t, differ("answers", want, without(answers(t, g), want)))
+	want := parse(t, answers)
+	require.NoError(t, differ("answers", want, without(d.answers(t, root, g), want)))
 	eventually(t, func() error {
 		return differ("messages from the outbox", waiting,
 			db.SQL("SELECT mid FROM starling.messages WHERE channel = 'kept:outbox' ORDER BY at, boot, number"))
 	})
-	require.Equal(t, stored, db.SQL(rows))
+	require.Equal(t, stored, rows())
 
 	// An author can go on editing a message that only the database has.
 	long := g.pages(t, "kept:long")
@@ -63,26 +82,63 @@ func testFormat1(t *testing.T, before, now string) {
 	long.edit(first.MID, rev, "again")
 	require.Equal(t, long.messages, g.pages(t, long.channel).messages)
 
-	// Whatever changes in migration 1 only reaches new databases.
-	empty := postgrestest.Start(t)
-	newCluster(t, empty).start(t, "new", now)
+	// Whatever changes in a released migration only reaches new databases.
+	fresh := tables(newDatabase(t, now))
 	eventually(t, func() error {
-		return differ("never change a released migration, add one: updated and new tables", tables(db), tables(empty))
+		return differ("never change a released migration, add one: updated and new tables", tables(db), fresh)
 	})
+}
+
+// write replaces the files of the dump.
+func (d dump) write(t *testing.T) {
+	t.Helper()
+	folder, db := d.release.extract(t), postgrestest.Start(t)
+	c := newCluster(t, db)
+	c.start(t, "old", build(t, folder, "starling"))
+	d.fill(t, folder, c)
+	answers := string(encode(d.answers(t, folder, c.gateways[0])))
+	write(t, "testdata/"+d.name+".json", regexp.MustCompile(`{"(channel|id)"`).ReplaceAllString(answers, "\n$0")+"\n")
+	c.stop(t, "old")
+	db.SQL(`SELECT starling.publish('kept:outbox', 'message', to_json('row ' || n), 'shop') FROM generate_series(1, 2) n`)
+	write(t, "testdata/"+d.name+".sql", string(db.Dump("starling")))
+}
+
+// watchRows returns a function that reads the users' data, in the columns that exist now.
+func watchRows(db *postgrestest.Server) func() []string {
+	queries := db.SQL(`
+		SELECT format('SELECT (%s)::text FROM starling.%I WHERE channel <> %L ORDER BY 1',
+			string_agg(quote_ident(column_name), ', '), table_name, 'kept:outbox')
+		FROM information_schema.columns
+		WHERE table_schema = 'starling' AND table_name IN ('messages', 'reads', 'memberships') GROUP BY table_name`)
+	return func() (rows []string) {
+		for _, query := range queries {
+			rows = append(rows, db.SQL(query)...)
+		}
+		return rows
+	}
+}
+
+// newDatabase returns a database with the tables that a program creates.
+func newDatabase(t *testing.T, program string) *postgrestest.Server {
+	t.Helper()
+	c := newCluster(t, postgrestest.Start(t))
+	c.start(t, "first", program)
+	eventually(t, func() error {
+		return differ("tables", []string{"t"}, c.db.SQL("SELECT to_regclass('starling.format') IS NOT NULL"))
+	})
+	c.stop(t, "first")
+	return c.db
 }
 
 // tables returns the statements that create the schema, without its rows.
 func tables(db *postgrestest.Server) []string {
-	if len(db.SQL("SELECT 1 FROM pg_namespace WHERE nspname = 'starling'")) == 0 {
-		return nil
-	}
-	dump := strings.ReplaceAll(string(db.Dump("starling")), `"starling".`, "starling.") // in the text of functions
-	return slices.DeleteFunc(strings.Split(dump, "\n"),
+	text := strings.ReplaceAll(string(db.Dump("starling")), `"starling".`, "starling.") // in the text of functions
+	return slices.DeleteFunc(strings.Split(text, "\n"),
 		regexp.MustCompile(`^(INSERT INTO |SELECT pg_catalog.setval)`).MatchString)
 }
 
-// answers returns what the HTTP API says about the channels of the dump.
-func answers(t *testing.T, g *gateway) any {
+// messageAnswers returns what the HTTP API says about the channels of fillMessages.
+func messageAnswers(t *testing.T, _ string, g *gateway) object {
 	t.Helper()
 	all, channels := object{}, []string{"kept:short", "kept:long"}
 	for _, channel := range channels {
@@ -120,12 +176,9 @@ func without(got, want any) any {
 	return got
 }
 
-// writeFormat1 lets a gateway of the release store everything that it can.
-func writeFormat1(t *testing.T, before string) {
+// fillMessages stores messages, edits, deletions and read positions.
+func fillMessages(t *testing.T, _ string, c *cluster) {
 	t.Helper()
-	db := postgrestest.Start(t)
-	c := newCluster(t, db)
-	c.start(t, "old", before)
 	g := c.gateways[0]
 	// A gateway only loads the latest 100 messages of a channel.
 	for channel, more := range map[string]int{"kept:short": 0, "kept:long": 100} {
@@ -152,11 +205,6 @@ func writeFormat1(t *testing.T, before string) {
 	}
 	g.api(t, http.MethodDelete, "/members/eve/messages", nil, nil)
 	eventually(t, func() error {
-		return differ("read positions", []string{"2"}, db.SQL("SELECT count(*) FROM starling.reads"))
+		return differ("read positions", []string{"2"}, c.db.SQL("SELECT count(*) FROM starling.reads"))
 	})
-	// One message per line.
-	write(t, format1Answers, strings.ReplaceAll(string(encode(answers(t, g))), `{"channel"`, "\n"+`{"channel"`)+"\n")
-	c.stop(t, "old")
-	db.SQL(`SELECT starling.publish('kept:outbox', 'message', to_json('row ' || n), 'shop') FROM generate_series(1, 2) n`)
-	write(t, format1Dump, string(db.Dump("starling")))
 }

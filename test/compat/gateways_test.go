@@ -14,34 +14,42 @@ import (
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-// TestGateways runs today's gateways together with those of the releases, and on their tables.
+// TestGateways runs today's gateways together with those of the latest release.
 func TestGateways(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
-	now := build(t, root, "starling")
-	for _, r := range releases() {
-		t.Run(string(r), func(t *testing.T) {
-			t.Parallel()
-			before := build(t, r.extract(t), "starling")
-			t.Run("upgrade and rollback", func(t *testing.T) { testUpgrade(t, r, before, now) })
-			t.Run("full memory", func(t *testing.T) { testFullMemory(t, before, now) })
-			if r == firstWithStorage {
-				t.Run("format 1", func(t *testing.T) { testFormat1(t, before, now) })
-				t.Run("migration", func(t *testing.T) { testMigration(t, before, now) })
-			}
-		})
+	before, now := build(t, latest.extract(t), "starling"), build(t, root, "starling")
+	t.Run("upgrade and rollback", func(t *testing.T) { testUpgrade(t, before, now) })
+	t.Run("rooms and open messages", func(t *testing.T) { testRooms(t, before, now) })
+	t.Run("full memory", func(t *testing.T) { testFullMemory(t, before, now) })
+	t.Run("migration", func(t *testing.T) { testMigration(t, before, now) })
+}
+
+// TestOffsetsOfVersion1 stops a cluster of the last release that has issued them, and returns with
+// them to one of today.
+func TestOffsetsOfVersion1(t *testing.T) {
+	needsCompat(t)
+	t.Parallel()
+	before, now := build(t, firstWithStorage.extract(t), "starling"), build(t, root, "starling")
+	u := &upgrade{cluster: newCluster(t, postgrestest.Start(t))}
+	u.start(t, "old-1", before)
+	u.start(t, "old-2", before)
+	u.use(t)
+	u.restart(t, "new", now)
+	require.NotEmpty(t, u.saved)
+	for _, s := range u.saved {
+		offset, err := base64.RawURLEncoding.DecodeString(s.offset)
+		require.NoError(t, err)
+		require.EqualValues(t, 1, offset[0])
 	}
+	u.use(t)
 }
 
 // testUpgrade replaces all gateways, one at a time, and then goes back. Each release is in turn
 // the one that has run longest, which decides who writes to the database.
-func testUpgrade(t *testing.T, r release, before, now string) {
+func testUpgrade(t *testing.T, before, now string) {
 	t.Parallel()
-	var db *postgrestest.Server
-	if r.hasStorage() {
-		db = postgrestest.Start(t)
-	}
-	u := &upgrade{cluster: newCluster(t, db)}
+	u := &upgrade{cluster: newCluster(t, postgrestest.Start(t))}
 	u.start(t, "old-1", before)
 	u.start(t, "old-2", before)
 	u.use(t)
@@ -51,7 +59,6 @@ func testUpgrade(t *testing.T, r release, before, now string) {
 	u.start(t, "new-2", now)
 	u.stop(t, "old-2")
 	u.use(t)
-	u.excuseLatest()
 
 	u.start(t, "old-3", before)
 	u.stop(t, "new-1")
@@ -59,14 +66,10 @@ func testUpgrade(t *testing.T, r release, before, now string) {
 	u.start(t, "old-4", before)
 	u.stop(t, "new-2")
 	u.use(t)
-	if db == nil {
-		return
-	}
 
 	// Each release starts from the tables that the other one has left.
 	u.restart(t, "cold-new", now)
 	u.use(t)
-	u.excuseLatest()
 	u.restart(t, "cold-old", before)
 	u.use(t)
 }
@@ -75,7 +78,7 @@ func testUpgrade(t *testing.T, r release, before, now string) {
 type upgrade struct {
 	*cluster
 	rooms []*room
-	saved [][]saved // by call of use
+	saved []saved
 }
 
 // A room is a channel as everybody must see it.
@@ -88,17 +91,6 @@ type room struct {
 type saved struct {
 	view
 	of *room
-	// only has the gateways that must recover. Empty means all.
-	only []*gateway
-}
-
-// excuseLatest accepts a gap after the latest offsets at gateways that start later. They were
-// issued while the release was not connected, so it need not understand them.
-func (u *upgrade) excuseLatest() {
-	latest := u.saved[len(u.saved)-1]
-	for i := range latest {
-		latest[i].only = slices.Clone(u.gateways)
-	}
 }
 
 // restart stops both gateways and starts new ones. Only kept channels remain.
@@ -109,9 +101,7 @@ func (u *upgrade) restart(t *testing.T, name, program string) {
 	u.start(t, name+"-2", program)
 	isGone := func(r *room) bool { return !strings.HasPrefix(r.channel, "kept:") }
 	u.rooms = slices.DeleteFunc(u.rooms, isGone)
-	for i := range u.saved {
-		u.saved[i] = slices.DeleteFunc(u.saved[i], func(s saved) bool { return isGone(s.of) })
-	}
+	u.saved = slices.DeleteFunc(u.saved, func(s saved) bool { return isGone(s.of) })
 }
 
 // use does everything in both directions between the two gateways, in new channels. Then it checks
@@ -119,12 +109,7 @@ func (u *upgrade) restart(t *testing.T, name, program string) {
 func (u *upgrade) use(t *testing.T) {
 	t.Helper()
 	t.Logf("gateways: %s and %s", u.gateways[0].name, u.gateways[1].name)
-	u.saved = append(u.saved, nil)
-	kinds := []string{"memory"}
-	if u.db != nil {
-		kinds = append(kinds, "kept")
-	}
-	for _, kind := range kinds {
+	for _, kind := range []string{"memory", "kept"} {
 		for i, g := range u.gateways {
 			r := &room{view: view{channel: fmt.Sprint(kind, ":", len(u.rooms), ":", g.name)}}
 			u.rooms = append(u.rooms, r)
@@ -135,9 +120,9 @@ func (u *upgrade) use(t *testing.T) {
 		for _, r := range u.rooms {
 			eventually(t, func() error { return u.compare(t, r, g) })
 		}
-		for _, s := range slices.Concat(u.saved...) {
+		for _, s := range u.saved {
 			eventually(t, func() error {
-				if !g.resume(t, s.view, s.of.view) && (len(s.only) == 0 || slices.Contains(s.only, g)) {
+				if !g.resume(t, s.view, s.of.view) {
 					return fmt.Errorf("%s does not recover %s after %s", g.name, s.channel, s.offset)
 				}
 				return nil
@@ -161,10 +146,7 @@ func (u *upgrade) chat(t *testing.T, r *room, here, there *gateway) {
 		bob.await(t, r.view)
 		time.Sleep(2 * time.Millisecond) // messages of the same millisecond can be stored in any order
 	}
-	save := func(v view) {
-		last := &u.saved[len(u.saved)-1]
-		*last = append(*last, saved{view: v.clone(), of: r})
-	}
+	save := func(v view) { u.saved = append(u.saved, saved{view: v.clone(), of: r}) }
 	save(ann.view) // the offset of a reply
 	for _, m := range []*member{ann, ann, ann, bob, ann} {
 		r.messages = append(r.messages, m.publish(t, fmt.Sprint("text ", len(r.messages))))
@@ -174,9 +156,6 @@ func (u *upgrade) chat(t *testing.T, r *room, here, there *gateway) {
 		}
 	}
 	save(here.pages(t, r.channel))
-	if u.db == nil {
-		return
-	}
 
 	// The gateways take turns, so each one edits an edit of the other one.
 	annThere := there.connect(t, "ann")
@@ -217,7 +196,7 @@ func (u *upgrade) chat(t *testing.T, r *room, here, there *gateway) {
 func (u *upgrade) compare(t *testing.T, r *room, g *gateway) error {
 	t.Helper()
 	what := r.channel + " at " + g.name
-	if err := differ(what, r.messages, g.pages(t, r.channel).messages); err != nil || u.db == nil {
+	if err := differ(what, r.messages, g.pages(t, r.channel).messages); err != nil {
 		return err
 	}
 	var got struct {
@@ -250,8 +229,8 @@ func (u *upgrade) compare(t *testing.T, r *room, g *gateway) error {
 		of(`SELECT 'still in the outbox: ' || mid FROM starling.outbox WHERE channel = '%s'`)))
 }
 
-// testFullMemory carries offsets between the releases while both evict messages. The release often
-// reports a gap then, but nobody may miss a message without one.
+// testFullMemory carries offsets between the releases while both evict messages. Nobody may miss a
+// message without a gap.
 func testFullMemory(t *testing.T, before, now string) {
 	t.Parallel()
 	c := newCluster(t, nil, "--set=capacity.historyBytes=1048576")
@@ -288,9 +267,6 @@ func testFullMemory(t *testing.T, before, now string) {
 		ann.close()
 		fill(channels)
 		for _, v := range views {
-			text, invalid := base64.RawURLEncoding.DecodeString(v.offset)
-			require.NoError(t, invalid)
-			require.EqualValues(t, 1, text[0], "%s must issue offsets of version 1 beside a released gateway", from.name)
 			for _, to := range c.gateways {
 				if !to.resume(t, v, all) {
 					err = fmt.Errorf("%s does not recover after an offset of %s", to.name, from.name)

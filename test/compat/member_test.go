@@ -49,6 +49,7 @@ type body struct {
 	Payload           string
 	Rev               int
 	Recovered         bool
+	Channels          any // of an inbox
 }
 
 // A member speaks the protocol, because the clients hide offsets and repeated messages. It joins at
@@ -63,10 +64,7 @@ type member struct {
 // connect connects a member. Call close when done.
 func (g *gateway) connect(t *testing.T, name string) *member {
 	t.Helper()
-	info := ""
-	if g.hasInfo {
-		info = "name of " + name
-	}
+	info := "name of " + name
 	header := http.Header{"Authorization": {"Bearer " + token(name, info)}}
 	conn, response, err := websocket.DefaultDialer.DialContext(t.Context(), "ws://"+g.client+"/ws", header)
 	require.NoError(t, err, g.name)
@@ -136,7 +134,7 @@ func (m *member) receive(t *testing.T, awaited string) (typ string, b body) {
 		got := message{MID: event.MID, From: event.From, Info: event.Info, Rev: event.Rev}
 		require.NoError(t, json.Unmarshal(event.Payload, &got.Payload))
 		m.messages, b.Offset = append(m.messages, got), event.Offset
-	} else {
+	} else if event.Type != "like" {
 		require.NoError(t, json.Unmarshal(event.Payload, &b))
 	}
 	switch event.Type {

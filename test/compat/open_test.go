@@ -2,8 +2,6 @@ package compat
 
 import (
 	"bufio"
-	"encoding/json"
-	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
@@ -83,71 +81,43 @@ func startReader(t *testing.T, g *gateway, command ...string) (expect func(strin
 	return expect
 }
 
-// testOpenMessages writes open messages while a gateway of the release comes and goes. Its clients
-// get the opening and the end. folder has the release, with its JavaScript client built.
+// testOpenMessages checks that clients that don't know open messages get the opening and the end.
+// folder has their release, with its JavaScript client built.
 func testOpenMessages(t *testing.T, folder, now string) {
 	t.Parallel()
 	write(t, folder+"/cmd/reader/main.go", goReader)
 	write(t, folder+"/client/js/reader.mjs", jsReader)
 	readers := [][]string{{build(t, folder, "reader")}, {"node", folder + "/client/js/reader.mjs"}}
-	before := build(t, folder, "starling")
 	c := newCluster(t, postgrestest.Start(t))
 	c.start(t, "new-1", now)
 	c.start(t, "new-2", now)
-	writer := c.gateways[0]
 	var expects []func(string)
 	for _, command := range readers {
 		expects = append(expects, startReader(t, c.gateways[1], command...))
 	}
-	var rows []string
-	open := func(lease int) (path string) {
-		t.Helper()
-		var opened struct{ MID string }
-		writer.api(t, http.MethodPost, "/channels/kept:ai/open", object{"type": "turn", "leaseSeconds": lease}, &opened)
-		path = "/channels/kept:ai/messages/" + opened.MID + "/append"
-		writer.api(t, http.MethodPost, path, object{"at": 0, "items": []string{"a", "🐦"}}, nil)
-		return path
+	writer := c.gateways[0]
+	writer.end(t, writer.open(t, "kept:ai"))
+	for _, expect := range expects {
+		expect(`turn {"state":"open","items":[]}`)
+		expect("edited " + endedPayload)
 	}
-	ended := func(state, text string) {
-		t.Helper()
-		rows = append(rows, fmt.Sprintf(`{"state":%q,"items":[%q]}`, state, text))
-		for _, expect := range expects {
-			expect(`turn {"state":"open","items":[]}`)
-			expect("edited " + rows[len(rows)-1])
-		}
-		eventually(t, func() error {
-			return differ("rows", rows, c.db.SQL("SELECT payload FROM starling.messages ORDER BY at"))
-		})
-	}
-	end := object{"at": 2, "items": []string{"b"}, "end": "done"}
-	writer.api(t, http.MethodPost, open(600), end, nil)
-	ended("done", "a🐦b")
+}
 
-	// A message goes on if the release leaves within its lease.
-	path := open(600)
-	c.start(t, "old-1", before)
-	for path, body := range map[string]object{path: end, "/channels/kept:ai/open": {"type": "turn"}} {
-		require.ErrorContains(t, call(t, http.MethodPost, "http://"+writer.client+"/v1"+path, body, nil), "503")
-	}
-	c.stop(t, "old-1")
-	writer.api(t, http.MethodPost, path, end, nil)
-	ended("done", "a🐦b")
+// endedPayload is that of a message after open and end.
+const endedPayload = `{"state":"done","items":["a🐦b"]}`
 
-	// Otherwise it is lost, also on the release's gateway.
-	open(5)
-	c.start(t, "old-2", before)
-	ended("lost", "a🐦")
-	for _, g := range c.gateways {
-		eventually(t, func() error {
-			var page struct {
-				Messages []struct{ Payload json.RawMessage }
-			}
-			g.api(t, http.MethodGet, "/channels/kept:ai/history", nil, &page)
-			var payloads []string
-			for _, m := range page.Messages {
-				payloads = append(payloads, string(m.Payload))
-			}
-			return differ("messages at "+g.name, rows, payloads)
-		})
-	}
+// open opens a message with two items, and returns the path for more.
+func (g *gateway) open(t *testing.T, channel string) (path string) {
+	t.Helper()
+	var opened struct{ MID string }
+	g.api(t, http.MethodPost, "/channels/"+channel+"/open", object{"type": "turn", "leaseSeconds": 600}, &opened)
+	path = "/channels/" + channel + "/messages/" + opened.MID + "/append"
+	g.api(t, http.MethodPost, path, object{"at": 0, "items": []string{"a", "🐦"}}, nil)
+	return path
+}
+
+// end adds a third item, and ends the message.
+func (g *gateway) end(t *testing.T, path string) {
+	t.Helper()
+	g.api(t, http.MethodPost, path, object{"at": 2, "items": []string{"b"}, "end": "done"}, nil)
 }

@@ -21,11 +21,22 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-func needsCompat(t *testing.T) {
+// needsProgram skips a test if a program is missing, except in CI.
+func needsProgram(t *testing.T, name string) {
 	t.Helper()
-	if os.Getenv("CHECK_COMPAT") == "" {
-		t.Skip("run `make check-compat`")
+	_, err := exec.LookPath(name)
+	if err != nil && os.Getenv("CI") == "" {
+		t.Skip("needs " + name)
 	}
+}
+
+// locate runs a script that may install a program, and returns the path that it prints last.
+func locate(t *testing.T, script string) string {
+	t.Helper()
+	lines := strings.Split(strings.TrimSpace(run(t, root, "bash", "-ec", script)), "\n")
+	path := lines[len(lines)-1]
+	require.FileExists(t, path)
+	return path
 }
 
 // build compiles a program in a folder with Starling's code, and returns its path.
@@ -36,7 +47,7 @@ func build(t *testing.T, folder, program string) string {
 	return path
 }
 
-// TestPrograms compares what the compilers see, the commands and their variables.
+// TestPrograms compares what the compilers see, and the commands.
 func TestPrograms(t *testing.T) { //nolint:tparallel // each subtest keeps all cores busy
 	needsCompat(t)
 	t.Parallel()
@@ -55,7 +66,7 @@ func TestPrograms(t *testing.T) { //nolint:tparallel // each subtest keeps all c
 	}
 	require.Contains(t, commandBreaks(t, programs["starling"], programs["starling-operator"]), "starling-operator up: removed")
 
-	eachRelease(t, func(t *testing.T, r release) {
+	eachBuilt(t, func(t *testing.T, r release) {
 		before := r.extract(t)
 		t.Run("Go API", func(t *testing.T) {
 			paths := []string{"client", "hub", "gateway", "gateway/mesh/keyring", "api/settings", "api/v1alpha1"}
@@ -75,7 +86,14 @@ func TestPrograms(t *testing.T) { //nolint:tparallel // each subtest keeps all c
 			}
 			r.check(t, "commands", found)
 		})
-		t.Run("variables", func(t *testing.T) { r.check(t, "variables", missing(variables(t, before), variables(t, root))) })
+	})
+}
+
+func TestVariables(t *testing.T) {
+	needsCompat(t)
+	t.Parallel()
+	eachRelease(t, func(t *testing.T, r release) {
+		r.check(t, "variables", missing(variables(t, r.extract(t)), variables(t, root)))
 	})
 }
 

@@ -17,24 +17,51 @@ import (
 // A release is a commit that counts as released.
 type release string
 
-// firstWithStorage is the first release with PostgreSQL, edits and read positions.
-const firstWithStorage release = "49e675d"
+const (
+	// latest is the only release whose gateways must work together with today's. hack/lib.sh names
+	// it, too.
+	latest = firstWithRooms
+	// firstWithRooms is the first release with tables of format 4, AI chats and the Python package.
+	firstWithRooms release = "ba286212"
+	// firstWithStorage has tables of format 1, and offsets of version 1.
+	firstWithStorage release = "49e675d"
+	// oldest is a commit before the releases whose clients still work.
+	oldest release = "8129dfc"
+)
 
-// oldest is a commit before the releases whose clients still work.
-const oldest release = "8129dfc"
-
-// releases returns the releases to compare with, newest first. hack/lib.sh names the newest, too.
-func releases() []release { return []release{firstWithStorage, "63557ec"} }
-
-func (r release) hasStorage() bool {
-	return slices.Index(releases(), r) <= slices.Index(releases(), firstWithStorage)
-}
+// releases returns the releases to compare with, newest first.
+func releases() []release { return []release{firstWithRooms, firstWithStorage, "63557ec"} }
 
 // eachRelease runs a test for each release.
 func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	t.Helper()
 	for _, r := range releases() {
 		t.Run(string(r), func(t *testing.T) { test(t, r) })
+	}
+}
+
+// eachBuilt is like eachRelease, for tests that build the release's programs or clients.
+func eachBuilt(t *testing.T, test func(*testing.T, release)) {
+	t.Helper()
+	eachRelease(t, func(t *testing.T, r release) {
+		if r != latest {
+			needsAll(t)
+		}
+		test(t, r)
+	})
+}
+
+func needsCompat(t *testing.T) {
+	t.Helper()
+	if os.Getenv("CHECK_COMPAT") == "" {
+		t.Skip("run `make check-compat`")
+	}
+}
+
+func needsAll(t *testing.T) {
+	t.Helper()
+	if os.Getenv("CHECK_COMPAT") != "all" {
+		t.Skip("run `make check-compat RELEASES=all`")
 	}
 }
 

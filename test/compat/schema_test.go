@@ -190,7 +190,7 @@ func TestRemovals(t *testing.T) {
 	for _, path := range []string{
 		"config/crd/bases/realtime.starling.dev_realtimeclusters.yaml", "gateway/httpapi/openapi.json",
 	} {
-		_, text := releases()[0].both(t, path)
+		_, text := latest.both(t, path)
 		before, after, removed := parse(t, text), parse(t, text), 0
 		var walk func(node any)
 		walk = func(node any) {

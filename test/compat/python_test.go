@@ -1,0 +1,55 @@
+package compat
+
+import (
+	"encoding/json"
+	"os"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// TestPythonPackage compares the names and parameters of the package. It runs the tests of the
+// latest release with today's gateway, and with its own gateway and today's package.
+func TestPythonPackage(t *testing.T) {
+	needsCompat(t)
+	t.Parallel()
+	python := needsPython(t)
+	t.Run("API", func(t *testing.T) {
+		t.Parallel()
+		before := pythonAPI(t, python, latest.extract(t))
+		require.Contains(t, before, "Backend.publish(channel)")
+		latest.check(t, "Python", missing(before, pythonAPI(t, python, root)))
+	})
+	t.Run("released package", func(t *testing.T) {
+		t.Parallel()
+		testPython(t, python, latest.extract(t), build(t, root, "starling"))
+	})
+	t.Run("released gateway", func(t *testing.T) {
+		t.Parallel()
+		folder := latest.extract(t)
+		update(t, folder, `^client/python/src/`, `^$`)
+		testPython(t, python, folder, build(t, folder, "starling"))
+	})
+}
+
+// needsPython returns a Python with the package's libraries.
+func needsPython(t *testing.T) string {
+	t.Helper()
+	needsProgram(t, "micromamba")
+	return locate(t, `. hack/lib.sh; echo "$(python_tools)/python"`)
+}
+
+func pythonAPI(t *testing.T, python, folder string) (api map[string]string) {
+	t.Helper()
+	script, err := os.ReadFile("testdata/api.py")
+	require.NoError(t, err)
+	out := run(t, folder+"/client/python/src", python, "-B", "-c", string(script))
+	require.NoError(t, json.Unmarshal([]byte(out), &api))
+	return api
+}
+
+// testPython runs the tests in a folder, except for those of how the package is built.
+func testPython(t *testing.T, python, folder, starling string) {
+	t.Helper()
+	run(t, folder+"/client/python", "env", "STARLING="+starling, python, "-m", "pytest", "--ignore=tests/test_package.py")
+}
