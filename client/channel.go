@@ -253,12 +253,17 @@ func (ch *Channel) endLocally(err error) {
 	} else {
 		ch.emit(Ended{Channel: ch.name, Err: err})
 	}
-	ch.ownTyping.stop()
 	ch.settling.stop()
 	ch.forgetOpen()
 	for _, s := range slices.Clone(ch.subs) {
 		ch.removeSubscription(s)
 	}
+	ch.dropRequests(err)
+}
+
+// dropRequests ends the member's typing, and fails what has not been sent.
+func (ch *Channel) dropRequests(err error) {
+	ch.ownTyping.stop()
 	ch.failQueued(err)
 	for _, u := range ch.updates {
 		u.done <- err

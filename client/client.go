@@ -45,6 +45,7 @@ type Client struct {
 	lastSeq      uint64        // of channels and publishes
 	queued       int           // bytes of publishes without an answer
 	flushed      chan struct{} // closed when queued becomes 0
+	member       string        // of the last connection
 	token        string        // the last one, unless it was refused
 	tokenRefused bool          // since the last stable connection
 	lastErr      error

@@ -57,6 +57,7 @@ type conn struct {
 	renewal      *renewal // the last one, or nil
 	joining      int      // channels that ready waits for
 	isReady      bool
+	replacing    bool          // it is the first connection of another member
 	moving       bool          // moveRequested is closed
 	closing      bool          // the client is closing the connection
 	broken       bool          // writing has failed

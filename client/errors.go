@@ -14,6 +14,9 @@ var (
 	ErrClosed = errors.New("client is closed")
 	// ErrLeft means that [Channel.Leave] was called.
 	ErrLeft = errors.New("channel was left")
+	// ErrMemberChanged means that [Options.TokenFunc] has returned a token for another member while a
+	// request of the previous one was waiting.
+	ErrMemberChanged = errors.New("the token is that of another member")
 	// ErrAlreadyJoined means that this client already has a [Channel] with that name.
 	ErrAlreadyJoined = errors.New("channel is already joined")
 	// ErrQueueFull means that a publish would exceed [Options.PublishQueueBytes].
@@ -64,6 +67,11 @@ func (e *Error) Error() string {
 
 // temporary reports whether the same request may succeed later.
 func (e *Error) temporary() bool { return e.Code == CodeRateLimited || e.Code == CodeUnavailable }
+
+// isAboutChannel reports whether a temporary refusal leaves the client's other channels unaffected.
+func (e *Error) isAboutChannel() bool {
+	return e.Channel != "" && (e.Code == CodeUnavailable || strings.Contains(e.Message, "perChannel"))
+}
 
 // A HandshakeError means that a gateway or proxy refused the connection.
 type HandshakeError struct {

@@ -99,7 +99,12 @@ type body struct {
 // parseFrame parses a frame.
 func parseFrame(data []byte) (frame, error) {
 	var f frame
-	if err := json.Unmarshal(data, &f); err != nil {
+	err := json.Unmarshal(data, &f)
+	if err != nil {
+		f = frame{}
+		err = json.Unmarshal(flatten(data), &f)
+	}
+	if err != nil {
 		return f, fmt.Errorf("parsing a frame: %w", err)
 	}
 	if n, err := strconv.ParseUint(string(f.ID), 10, 64); err == nil {
@@ -117,6 +122,36 @@ func parseFrame(data []byte) (frame, error) {
 		}
 	}
 	return f, f.body.parseTyping()
+}
+
+// maxDepth is below the 10,000 levels that encoding/json reads. Gateways accept payloads with
+// almost that many, and a page of messages adds its own.
+const maxDepth = 9_000
+
+// flatten replaces the lists and objects below maxDepth by strings with their JSON.
+func flatten(data []byte) []byte {
+	var flat []byte
+	depth, from, inString := 0, 0, false
+	for i := 0; i < len(data); i++ {
+		switch c := data[i]; {
+		case inString && c == '\\':
+			i++
+		case c == '"':
+			inString = !inString
+		case inString:
+		case c == '[', c == '{':
+			depth++
+			if depth == maxDepth+1 {
+				flat, from = append(flat, data[from:i]...), i
+			}
+		case c == ']', c == '}':
+			depth--
+			if depth == maxDepth {
+				flat, from = append(flat, quote(string(data[from:i+1]))...), i+1
+			}
+		}
+	}
+	return append(flat, data[from:]...)
 }
 
 // hasBody reports whether the protocol defines the payload of a frame type.

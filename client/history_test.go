@@ -3,6 +3,7 @@ package client_test
 import (
 	"fmt"
 	"strconv"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -484,5 +485,18 @@ func TestGapDuringMoveIsNotLost(t *testing.T) {
 		next.reply(join, `{"offset":"o4"}`)
 		synctest.Wait()
 		require.Len(t, of[client.Gap](r), 1)
+	})
+}
+
+func TestPageWithTheDeepestPayloadCanBeRead(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		_, p, ch, _ := s.start()
+		wait := async(func() (client.Page, error) { return ch.Page(t.Context(), client.PageOptions{}) })
+		deep := strings.Repeat("[", 9_998) + `"]\"["` + strings.Repeat("]", 9_998)
+		p.reply(p.expect("history"), `{"messages":[{"mid":"a","payload":`+deep+`},{"mid":"b","payload":1}],"newer":false}`)
+		page, err := wait()
+		require.NoError(t, err)
+		require.Len(t, page.Messages, 2)
+		require.Contains(t, string(page.Messages[0].Payload), `["[[`)
 	})
 }

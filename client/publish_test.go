@@ -351,3 +351,37 @@ func TestPauseIsLimited(t *testing.T) {
 		require.Equal(t, 5*time.Second, time.Since(begin))
 	})
 }
+
+func TestWaitingChannelHoldsUpNoOther(t *testing.T) {
+	for code, message := range map[client.Code]string{
+		client.CodeUnavailable: "the request cannot be checked right now",
+		client.CodeRateLimited: "more often than spec.rateLimits.perChannel.messagesPerSecond allows",
+	} {
+		t.Run(string(code), func(t *testing.T) {
+			play(t, func(t *testing.T, s *script) {
+				c := s.client(client.Options{PublishQueueBytes: 800})
+				p := s.welcome("a")
+				r, _ := s.room(c, p)
+				wait := async(func() (*client.Channel, error) { return c.Join(t.Context(), "other", client.JoinOptions{}) })
+				p.joined()
+				other, err := wait()
+				require.NoError(t, err)
+
+				begin := time.Now()
+				publishAsync(t, r, 1, client.PublishOptions{})
+				const refusal = `{"type":"error","id":%s,"payload":{"code":%q,"message":%q,"channel":"r"},"ts":1}`
+				p.say(refusal, p.expect("publish").ID, code, message)
+				synctest.Wait()
+				publishAsync(t, r, 2, client.PublishOptions{})
+				_, err = r.PublishAsync("m", 3, client.PublishOptions{})
+				require.ErrorIs(t, err, client.ErrQueueFull)
+				publishAsync(t, other, 4, client.PublishOptions{})
+				p.accept("4")
+				require.Zero(t, time.Since(begin))
+				p.accept("1")
+				p.accept("2")
+				require.Equal(t, time.Second, time.Since(begin))
+			})
+		})
+	}
+}

@@ -25,6 +25,10 @@ type publishQueue struct {
 	queued     []*Receipt
 	inFlight   []*Receipt
 	inFlightOn *conn
+	// After a refusal that concerns only this channel, it pauses until pausedUntil, and then has a
+	// window like that of a [throttle]. The window is 0 again once the queue has been empty.
+	pausedUntil time.Time
+	window      float64
 }
 
 func (r *Receipt) size() int { return receiptBytes + len(r.payload) }
@@ -34,8 +38,11 @@ func (ch *Channel) enqueue(r *Receipt) error {
 	if ch.endErr != nil {
 		return ch.endErr
 	}
-	if limit := ch.c.opts.PublishQueueBytes; ch.c.queued > 0 && ch.c.queued+r.size() > limit {
-		return fmt.Errorf("%w: the limit is %d bytes", ErrQueueFull, limit)
+	if !ch.hasRoom(r.size()) {
+		return fmt.Errorf("%w: the limit is %d bytes", ErrQueueFull, ch.c.opts.PublishQueueBytes)
+	}
+	if len(ch.queued)+len(ch.inFlight) == 0 && !ch.isPaused() {
+		ch.window = 0
 	}
 	if r.slot != "" {
 		ch.replaceOlder(r)
@@ -50,6 +57,27 @@ func (ch *Channel) enqueue(r *Receipt) error {
 	}
 	return nil
 }
+
+// hasRoom reports whether a request fits into the client's queue. Requests that wait for a reason
+// of their own channel take no room from other channels.
+func (ch *Channel) hasRoom(size int) bool {
+	used := ch.c.queued
+	fits := func() bool { return used == 0 || used+size <= ch.c.opts.PublishQueueBytes }
+	if fits() {
+		return true
+	}
+	isJoined := ch.newestJoined() != nil
+	for _, other := range ch.c.channels {
+		if other != ch && (other.window > 0 || isJoined && other.newestJoined() == nil) {
+			for _, r := range slices.Concat(other.queued, other.inFlight) {
+				used -= r.size()
+			}
+		}
+	}
+	return fits()
+}
+
+func (q *publishQueue) isPaused() bool { return time.Now().Before(q.pausedUntil) }
 
 // replaceOlder lets r replace older requests of the same type and slot. Those in flight are not
 // sent again, so that they cannot overwrite r.
@@ -102,6 +130,9 @@ func (ch *Channel) sendQueued() {
 
 // next returns the index of the first queued request that may be sent now, or -1.
 func (ch *Channel) next() int {
+	if ch.window > 0 && (ch.isPaused() || float64(len(ch.inFlight)+1) > ch.window) {
+		return -1
+	}
 	return slices.IndexFunc(ch.queued, func(r *Receipt) bool {
 		return r.notBefore.IsZero() || !time.Now().Before(r.notBefore)
 	})
@@ -167,6 +198,9 @@ func (ch *Channel) publishAnswered(r *Receipt, a answer) {
 	default:
 		if a.err == nil {
 			ch.c.throttle.grow()
+			if ch.window > 0 {
+				ch.window += windowGrowth
+			}
 		}
 		r.rev = a.body.Rev
 		r.resolve(a.body.MID, a.err)
@@ -174,7 +208,7 @@ func (ch *Channel) publishAnswered(r *Receipt, a answer) {
 	switch {
 	case wasLimiting, ch.c.throttle.engaged:
 		ch.c.sendAllQueued()
-	case len(ch.inFlight) == 0:
+	case len(ch.inFlight) == 0, ch.window > 0:
 		ch.sendQueued()
 	}
 }
@@ -208,6 +242,8 @@ func (ch *Channel) retryRefused(r *Receipt, refused *Error) {
 		pause := cmp.Or(refused.RetryAfter, defaultPause)
 		r.notBefore = time.Now().Add(pause)
 		ch.c.after(pause, ch.sendQueued)
+	case refused.isAboutChannel():
+		ch.pause(refused.RetryAfter)
 	default:
 		ch.c.pausePublishing(refused.RetryAfter)
 	}
@@ -220,6 +256,16 @@ func (ch *Channel) retryRefused(r *Receipt, refused *Error) {
 		r.resolve("", fmt.Errorf("%w: %w", ErrUnknownOutcome, refused))
 	default:
 		r.resolve("", refused)
+	}
+}
+
+// pause pauses the channel's requests at a gateway's request.
+func (ch *Channel) pause(pause time.Duration) {
+	pause = min(cmp.Or(pause, defaultPause), retryWindow)
+	ch.window = 1
+	if until := time.Now().Add(pause); until.After(ch.pausedUntil) {
+		ch.pausedUntil = until
+		ch.c.after(pause, ch.sendQueued)
 	}
 }
 
@@ -291,10 +337,9 @@ const (
 	maxInFlight = 256
 )
 
-// A throttle slows down the publishes of all channels after a gateway has refused one for now. The
-// limit may be that of the connection, the member or the channel, and the refusal does not say
-// which. The throttle pauses for as long as the gateway asks, then allows one publish in flight,
-// and slowly more with each success. The caller of its methods holds the client's lock.
+// A throttle slows down the publishes of all channels after one has exceeded a limit of the
+// connection or the member. It pauses for as long as the gateway asks, then allows one publish in
+// flight, and slowly more with each success. The caller of its methods holds the client's lock.
 type throttle struct {
 	inFlight int
 	window   float64 // the limit for inFlight

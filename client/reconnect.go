@@ -97,6 +97,7 @@ func (c *Client) sleep(d time.Duration, wake <-chan struct{}) error {
 // use makes a connection the current one and joins all channels on it. Older connections are closed
 // after that.
 func (c *Client) use(cn *conn) bool {
+	c.adoptMember(cn)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.err != nil {

@@ -151,7 +151,10 @@ func (c *Client) Inbox(ctx context.Context, limit int) iter.Seq2[[]InboxEntry, e
 				yield(nil, fmt.Errorf("reading the inbox: %w", err))
 				return
 			}
-			if !yield(slices.Clone(in.entries), nil) {
+			c.mu.Lock()
+			outdated := in.outdated
+			c.mu.Unlock()
+			if !outdated && !yield(slices.Clone(in.entries), nil) {
 				return
 			}
 		}
@@ -166,9 +169,11 @@ type inbox struct {
 	entries []InboxEntry
 	more    bool
 
-	// stale has the channels to request again, unless allStale is set. Client.mu protects both.
+	// stale has the channels to request again, unless allStale is set. outdated means that entries
+	// may be those of the previous member. Client.mu protects all three.
 	stale    []string
 	allStale bool
+	outdated bool
 	wake     chan struct{}
 }
 
@@ -206,7 +211,7 @@ func (in *inbox) update(ctx context.Context) error {
 		}
 		in.c.mu.Lock()
 		stale, all := in.stale, in.allStale
-		in.stale, in.allStale = nil, false
+		in.stale, in.allStale, in.outdated = nil, false, false
 		in.c.mu.Unlock()
 		if all {
 			return in.load(ctx)

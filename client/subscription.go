@@ -62,7 +62,8 @@ func (ch *Channel) subscription(cn *conn) *subscription {
 
 // subscribe joins the channel on a connection.
 func (ch *Channel) subscribe(cn *conn) {
-	s := &subscription{conn: cn, pending: true}
+	// If each token names another member, asking for a new one would never end.
+	s := &subscription{conn: cn, pending: true, renewed: cn.replacing && !cn.isReady}
 	ch.subs = append(ch.subs, s)
 	cn.joining++
 	ch.sendJoin(s)
@@ -121,6 +122,7 @@ func (ch *Channel) joinWithNewToken(s *subscription, forbidden answer) {
 		ch.c.mu.Lock()
 		defer ch.c.mu.Unlock()
 		switch {
+		case errors.Is(r.err, ErrMemberChanged): // the next connection joins again
 		case r.err != nil:
 			ch.joinAnswered(s, forbidden)
 		case slices.Contains(ch.subs, s):

@@ -112,6 +112,10 @@ func (c *Client) sendNewToken(cn *conn) error {
 	c.mu.Unlock()
 	select {
 	case a := <-answered:
+		if isOtherMember(a.err) {
+			c.reconnectWith(token, cn)
+			return ErrMemberChanged
+		}
 		if a.err != nil {
 			return fmt.Errorf("sending a token: %w", a.err)
 		}

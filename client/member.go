@@ -1,0 +1,51 @@
+package client
+
+import (
+	"errors"
+	"hash/maphash"
+	"slices"
+	"strings"
+)
+
+// isOtherMember reports whether a gateway has refused a new token because it names another member.
+func isOtherMember(err error) bool {
+	refused, ok := errors.AsType[*Error](err)
+	return ok && refused.Code == CodeForbidden && strings.Contains(refused.Message, "another member")
+}
+
+// reconnectWith ends a connection, so that the next one has another member's token.
+func (c *Client) reconnectWith(token string, cn *conn) {
+	c.mu.Lock()
+	c.token = token
+	c.mu.Unlock()
+	cn.close()
+}
+
+// adoptMember must be called before a connection is used. If it is that of another member, it ends
+// the older connections, and drops what they have left behind. Channels stay, and begin anew.
+func (c *Client) adoptMember(cn *conn) {
+	c.mu.Lock()
+	cn.replacing = c.member != "" && c.member != cn.member
+	c.member = cn.member
+	older := slices.Clone(c.conns)
+	c.mu.Unlock()
+	if !cn.replacing {
+		return
+	}
+	for _, old := range older {
+		old.close()
+	}
+	for _, old := range older {
+		<-old.ended // only then are its unanswered publishes back in their queues
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, ch := range c.channels {
+		ch.dropRequests(ErrMemberChanged)
+		ch.offset, ch.ownData, ch.seed = "", nil, maphash.MakeSeed()
+	}
+	for _, in := range c.inboxes {
+		in.invalidate(nil)
+		in.outdated = true
+	}
+}
