@@ -1,7 +1,7 @@
 // Answers the webhooks and checks of gateways.
 
 import { invalid } from "./backend-http.js";
-import { keysOf, type RequestHeaders, verify } from "./backend-signing.js";
+import { concat, keysOf, type RequestHeaders, verify } from "./backend-signing.js";
 import type { Action } from "./backend-types.js";
 import { StarlingError } from "./errors.js";
 
@@ -25,8 +25,8 @@ export type WebhookEvent =
   | Happened<"channel_occupied" | "channel_vacated">
   | Happened<"member_added" | "member_removed"> & { member: string }
   | Happened<"client_event"> & { member: string; message: Content & { connection?: string } }
-  | Happened<"message_edited"> & { member?: string; mid: string; rev: number; message: Content }
-  | Happened<"message_deleted"> & { member?: string; mid: string }
+  | Happened<"message_edited"> & { member?: string; mid: string; about?: string; rev: number; message: Content }
+  | Happened<"message_deleted"> & { member?: string; mid: string; about?: string }
   | Happened<"messages_unread"> & { member: string; mid: string; from?: string; message: Content };
 
 export interface AccessCheck {
@@ -73,15 +73,23 @@ export interface NodeResponse {
   writeHead(status: number, headers: Record<string, string>): { end(body: string): unknown };
 }
 
-/** An endpoint for Next.js, Hono, Deno, Bun, Workers and others that have `Request` and `Response`. */
+/** An endpoint for Next.js, Hono, SvelteKit and others that have `Request` and `Response`. */
 export interface Handler {
+  /** For Hono's context, and SvelteKit's event. */
+  (context: { req: { raw: Request } } | { request: Request }): Promise<Response>;
+  // Next.js checks the type of the last signature.
   (request: Request): Promise<Response>;
-  /** The same endpoint for Express and `node:http`. Add it before `express.json()`. */
-  node(this: void, request: NodeRequest, response: NodeResponse): Promise<void>;
+  /** The same endpoint for Express, Fastify and `node:http`. The body must be unread, or kept as text or bytes. */
+  node(
+    this: void,
+    request: NodeRequest | { raw: NodeRequest; body?: unknown; rawBody?: unknown },
+    response: NodeResponse | { raw: NodeResponse; hijack(): unknown },
+  ): Promise<void>;
 }
 
 /** Twice the highest `messageBytes`. Anybody can send a body, so it needs a limit. */
 const MAX_BODY_BYTES = 32 * 1024 * 1024;
+const ALREADY_READ = "the body is already parsed, so its signature is lost";
 
 /** Returns an endpoint that calls `handle` for each event, in order. If it throws, gateways send them again. */
 export function webhookHandler(
@@ -123,7 +131,7 @@ export function checkHandler(secret: string, answers: Checks, options: HandlerOp
 
 function handler(secret: string, onError: (err: unknown) => void, answer: (body: unknown) => Promise<object>): Handler {
   keysOf(secret);
-  const respond = async (headers: RequestHeaders, read: () => Promise<string>): Promise<[number, object]> => {
+  const respond = async (headers: RequestHeaders, read: () => Promise<Uint8Array>): Promise<[number, object]> => {
     let verified = false;
     try {
       const body = await verify(secret, headers, await read());
@@ -137,31 +145,37 @@ function handler(secret: string, onError: (err: unknown) => void, answer: (body:
       return [500, { error: "see the backend's log" }];
     }
   };
-  const web = async (request: Request): Promise<Response> => {
-    const chunks = request.body as AsyncIterable<Uint8Array> | null;
-    const [status, body] = await respond(request.headers, () => textOf(chunks ?? []));
+  const web = async (given: Request | { req: { raw: Request } } | { request: Request }): Promise<Response> => {
+    const request = "req" in given ? given.req.raw : "request" in given ? given.request : given;
+    const [status, body] = await respond(request.headers, async () => {
+      if (request.bodyUsed) throw invalid(`${ALREADY_READ}: add this route before the middleware that reads it`);
+      return bytesOf(request.body as AsyncIterable<Uint8Array> | null ?? []);
+    });
     return Response.json(body, { status });
   };
-  const node = async (request: NodeRequest, response: NodeResponse): Promise<void> => {
+  const node: Handler["node"] = async (given, reply) => {
+    const request = "readableEnded" in given ? given : given.raw;
     const [status, body] = await respond(request.headers, async () => {
-      if (!request.readableEnded) return textOf(request);
-      const raw = request.rawBody ?? request.body;
-      if (raw instanceof Uint8Array) return textOf([raw]);
-      throw invalid("the body is already parsed, so its signature is lost: add this route before express.json()");
+      if (!request.readableEnded) return bytesOf(request);
+      const kept = given.rawBody ?? given.body;
+      if (typeof kept === "string") return bytesOf([new TextEncoder().encode(kept)]);
+      if (kept instanceof Uint8Array) return bytesOf([kept]);
+      throw invalid(`${ALREADY_READ}: add this route before express.json(), or turn off your framework's parser`);
     });
+    if ("hijack" in reply) reply.hijack();
+    const response = "hijack" in reply ? reply.raw : reply;
     response.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify(body));
   };
   return Object.assign(web, { node });
 }
 
-async function textOf(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<string> {
-  const decoder = new TextDecoder();
-  let text = "";
+async function bytesOf(chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>): Promise<Uint8Array> {
+  const all: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of chunks) {
     size += chunk.length;
     if (size > MAX_BODY_BYTES) throw new StarlingError("too_large", `the body is over ${MAX_BODY_BYTES} bytes`);
-    text += decoder.decode(chunk, { stream: true });
+    all.push(chunk);
   }
-  return text + decoder.decode();
+  return concat(all);
 }

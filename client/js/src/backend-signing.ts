@@ -22,7 +22,7 @@ export interface TokenOptions {
   keyId?: string;
 }
 
-/** The headers of a request, from `fetch` or from Node. */
+/** The headers of a request, from `fetch` or from Node. The case of their names does not matter. */
 export type RequestHeaders = Headers | Record<string, string | string[] | undefined>;
 
 const TOLERANCE_SECONDS = 300;
@@ -33,6 +33,16 @@ const base64url = (bytes: Uint8Array): string => btoa(Array.from(bytes, (byte) =
 const fromBase64 = (text: string): Uint8Array<ArrayBuffer> => Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
 const hmacKey = (secret: Uint8Array<ArrayBuffer>): Promise<CryptoKey> =>
   crypto.subtle.importKey("raw", secret, { name: "HMAC", hash: "SHA-256" }, false, ["sign", "verify"]);
+
+export function concat(parts: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const all = new Uint8Array(parts.reduce((size, part) => size + part.length, 0));
+  let at = 0;
+  for (const part of parts) {
+    all.set(part, at);
+    at += part.length;
+  }
+  return all;
+}
 
 /** Returns a token for a client, signed with the shared secret in `auth.jwt.keys` (HS256). */
 export async function signToken(secret: string, claims: Claims, options: TokenOptions = {}): Promise<string> {
@@ -64,21 +74,28 @@ export function keysOf(secret: string): Uint8Array<ArrayBuffer>[] {
  */
 export async function verify(secret: string, headers: RequestHeaders, body: string | Uint8Array): Promise<unknown> {
   const keys = keysOf(secret);
-  const header = (name: string): string => String((isHeaders(headers) ? headers.get(name) : headers[name]) ?? "");
+  const header = (name: string): string => String(headerOf(headers, name) ?? "");
   const time = header("webhook-timestamp");
   if (!(Math.abs(Date.now() / 1_000 - Number(time)) <= TOLERANCE_SECONDS)) {
     throw new StarlingError("unauthorized", "webhook-timestamp must be within five minutes of this machine's clock");
   }
-  const text = typeof body === "string" ? body : new TextDecoder().decode(body);
-  const signed = utf8(`${header("webhook-id")}.${time}.${text}`);
+  // Payloads can have bytes that are not UTF-8, so decoding comes last.
+  const bytes = typeof body === "string" ? utf8(body) : body;
+  const signed = concat([utf8(`${header("webhook-id")}.${time}.`), bytes]);
   // Each signature costs a pass over the body.
   const signatures = header("webhook-signature").match(/(?<=^v1,| v1,)[A-Za-z0-9+/]{43}=/g)?.slice(0, 8) ?? [];
   for (const key of await Promise.all(keys.map(hmacKey))) {
     for (const signature of signatures) {
-      if (await crypto.subtle.verify("HMAC", key, fromBase64(signature), signed)) return JSON.parse(text) as unknown;
+      const matches = await crypto.subtle.verify("HMAC", key, fromBase64(signature), signed);
+      if (matches) return JSON.parse(new TextDecoder().decode(bytes)) as unknown;
     }
   }
   throw new StarlingError("unauthorized", "webhook-signature does not match the secret");
 }
 
 const isHeaders = (headers: RequestHeaders): headers is Headers => typeof headers.get === "function";
+
+function headerOf(headers: RequestHeaders, name: string): string | string[] | null | undefined {
+  if (isHeaders(headers)) return headers.get(name);
+  return Object.entries(headers).find(([each]) => each.toLowerCase() === name)?.[1];
+}

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,6 +12,7 @@ const ROOT = new URL("../", import.meta.url).pathname;
 const MODULES = join(ROOT, "node_modules");
 let project;
 let files;
+let archive;
 
 const run = (command, args, cwd = project) => execFileSync(
   command, args, { cwd, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"] },
@@ -21,9 +22,10 @@ before(() => {
   project = mkdtempSync(join(tmpdir(), "starling-pack-"));
   const [packed] = JSON.parse(run("npm", ["pack", "--json", "--ignore-scripts", "--pack-destination", project], ROOT));
   files = packed.files.map(({ path }) => path);
+  archive = join(project, packed.filename);
   writeFileSync(join(project, "package.json"), "{}");
   // It has no dependencies, so this works offline.
-  run("npm", ["install", "--offline", "--no-audit", "--no-fund", "--ignore-scripts", join(project, packed.filename)]);
+  run("npm", ["install", "--offline", "--no-audit", "--no-fund", "--ignore-scripts", archive]);
 });
 after(() => rmSync(project, { recursive: true, force: true }));
 
@@ -39,6 +41,20 @@ test("it contains the right files", () => {
 
 test("it has no dependencies", () => {
   assert.deepEqual(Object.keys(JSON.parse(readFileSync(join(ROOT, "package.json"))).dependencies ?? {}), []);
+});
+
+test("it installs beside any version of the libraries that its entries use", () => {
+  const app = join(project, "app");
+  const libraries = Object.entries({ ai: "6.0.0", react: "17.0.2", vue: "2.7.16" }).map(([name, version]) => {
+    mkdirSync(join(app, name), { recursive: true });
+    writeFileSync(join(app, name, "package.json"), JSON.stringify({ name, version }));
+    return `./${name}`;
+  });
+  writeFileSync(join(app, "package.json"), "{}");
+  for (const packages of [libraries, [archive]]) {
+    run("npm", ["install", "--offline", "--no-audit", "--no-fund", "--no-legacy-peer-deps", ...packages], app);
+  }
+  assert.ok(existsSync(join(app, "node_modules/@starling/client/dist")));
 });
 
 const USE = `
