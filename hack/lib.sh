@@ -55,7 +55,7 @@ conda() {
 # and tools that check, test and build it.
 python_tools() {
   conda python python=3.11 httpx2=2.13.1 pyjwt=2.15.1 flit-core=4.0.2 python-build=1.6.1 pip \
-    mypy=2.3.0 ruff=0.16.9 pytest=9.1.1 websockets fastapi uvicorn flask
+    mypy=2.3.0 ruff=0.16.9 pytest=9.1.1 websockets fastapi uvicorn flask django
 }
 
 # compile FOLDER OS/ARCH PROGRAM... builds static programs in FOLDER/OS-ARCH. With VERSION, they

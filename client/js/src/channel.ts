@@ -19,6 +19,16 @@ import { Typing } from "./typing.js";
 const copy = (data: unknown) => JSON.parse(JSON.stringify(data));
 const notJoined = (name: string) => new StarlingError("not_joined", `not in channel ${name}: join it first`);
 
+function hashOf(data: unknown): number {
+  let hash = 0;
+  try {
+    for (const char of JSON.stringify([data])) hash = (hash * 65599 + char.codePointAt(0)!) | 0;
+  } catch {
+    // Gateways accept JSON that is too deep for stringify.
+  }
+  return hash;
+}
+
 /** What a channel needs from its client. @internal */
 interface Owner {
   /** Sends a request as soon as possible, and repeats it if necessary: see Queue. */
@@ -286,16 +296,28 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     });
     this.#subscriptions.clear();
     this.#owner._left(this, err);
-    this.#current = this.#last = this.#history = this.#after = this.#data = undefined;
-    this._mids.clear();
-    this.#pieces._clear();
+    this.#history = undefined;
     this.#lostAt = 0;
-    this.typing._reset();
-    this.presence._clear();
+    this.#forget();
     this.#setState(refused ? "refused" : "left", refused);
     for (const [, reject] of this.#joins.splice(0)) reject(err);
     if (refused) this._emit("error", refused);
     return Promise.all(leaves);
+  }
+
+  /** Forgets the previous member. There is no connection. A channel that was joined begins anew. @internal */
+  _reset(): void {
+    this.#forget();
+    this._emit("starling:reset");
+    if (this.#state === "refused") this.#setState("left");
+  }
+
+  #forget(): void {
+    this.#current = this.#last = this.#after = this.#data = undefined;
+    this._mids.clear();
+    this.#pieces._clear();
+    this.typing._reset();
+    this.presence._clear();
   }
 
   /** Handles an error that answers no request. @internal */
@@ -348,6 +370,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     const plain = { type, payload, except, key, store, latest };
     const reply = await this.#request("publish", { ...plain, about }, {
       _slot: signal ? latest : undefined, _once: signal && latest === undefined, _timeoutMs: timeoutMs,
+      _withdrawn: options.withdrawn,
       _withoutAbout: options.aboutIsOptional ? JSON.stringify({ channel: this.name, ...plain }) : undefined,
     });
     // During a move, a gateway may not know that this client is excluded.
@@ -387,9 +410,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     if (type === "starling:appended") return this._mids.has(ended) ? undefined : this.#pieces._add(payload);
     if (type !== "starling:read" && this.#pieces._end(payload.mid)) this._isNew(ended);
     // Simultaneous edits at two gateways differ only in their payload, which is too large to remember.
-    let hash = 0;
-    for (const char of JSON.stringify([payload.payload])) hash = (hash * 65599 + char.codePointAt(0)!) | 0;
-    if (this._isNew(`${type} ${payload.mid} ${payload.rev} ${hash}`)) this._emit(type, payload);
+    if (this._isNew(`${type} ${payload.mid} ${payload.rev} ${hashOf(payload.payload)}`)) this._emit(type, payload);
   }
 
   #gap(subscription: Subscription, { gateway, offset }: { gateway: string; offset?: string }): void {

@@ -51,15 +51,26 @@ export type ListAction = (typeof LIST_ACTIONS)[number];
 export const PAGED_ACTIONS = ["loadMore", "reload"] as const;
 export type PagedAction = (typeof PAGED_ACTIONS)[number];
 
-/** Returns functions that call the methods of the current object, if there is one. */
-export function delegate<T, K extends keyof T & string>(
-  current: () => T | null | undefined, methods: readonly K[],
+/** The methods of a message list that must not be lost while the component has no list yet. */
+const WRITES = new Set(["send", "edit", "delete"]);
+
+/**
+ * Returns functions that call the methods of the current object, if there is one. Otherwise they write
+ * with a spare list, whose unsent messages the channel's next list takes over.
+ */
+export function delegate<T extends Live, K extends keyof T & string>(
+  current: () => T | null | undefined, methods: readonly K[], openSpare?: () => T | null | undefined,
 ): Pick<T, K> {
   return Object.fromEntries(methods.map((method) => [method, (...args: unknown[]) => {
-    const target = current();
+    const open = current();
+    const target = open ?? (WRITES.has(method) ? openSpare?.() : undefined);
     // Components may call the others before there is anything to show.
-    if (!target && method === "send") throw new Error("no channel: its name is null");
-    return (target?.[method] as ((...args: unknown[]) => unknown) | undefined)?.(...args);
+    if (!target && method === "send") throw new Error("no channel: its name is null, or the component is unmounted");
+    try {
+      return (target?.[method] as ((...args: unknown[]) => unknown) | undefined)?.(...args);
+    } finally {
+      if (!open) target?.close();
+    }
   }])) as Pick<T, K>;
 }
 

@@ -23,6 +23,10 @@ const MAX_TIMER_MS = 2 ** 31 - 1;
 const ATTEMPTS_BEFORE_FALLBACK = 3;
 
 export interface ConnectorListener {
+  /** The member of the earlier connections, or "". */
+  readonly member: string;
+  /** The token is that of another member, and the connections of the previous one are closed. */
+  _replaced(): void;
   /** The status may have changed. */
   _changed(): void;
   /** A connection is open and can join channels. Call _takeOver when it has. */
@@ -61,6 +65,8 @@ export class Connector {
   /** The index of the dial in use. */
   #dialIndex = 0;
   #running = false;
+  /** Whether the next connection is the first of another member. */
+  #isReplacing = false;
   #retryTimer: ReturnType<typeof setTimeout> | undefined;
   #renewalTimer: ReturnType<typeof setTimeout> | undefined;
 
@@ -84,6 +90,11 @@ export class Connector {
 
   /** Connects at once. If there is a connection, the new one replaces it. */
   _connect(): void {
+    if (!this.#running) {
+      // Somebody else may have signed in.
+      this.#tokens = new Tokens(this.#options);
+      this.#route = undefined;
+    }
     this.#running = true;
     this.#cancelRetry();
     if (this._next) return;
@@ -118,13 +129,27 @@ export class Connector {
     this.#cancelRetry();
     clearTimeout(this.#renewalTimer);
     this.#tokens._stop();
-    this._current = this._next = undefined;
-    for (const connection of this.#connections) {
+    this.#closeExcept();
+    if (this.#running) this.#listener._changed();
+  }
+
+  /** Closes all connections, except for the next one if it is given. */
+  #closeExcept(next?: Connection): void {
+    this._current = undefined;
+    this._next = next;
+    for (const connection of [...this.#connections]) {
+      if (connection === next) continue;
+      this.#connections.delete(connection);
       connection._close();
       this.#listener._ended(connection);
     }
-    this.#connections.clear();
-    if (this.#running) this.#listener._changed();
+  }
+
+  /** Ends everything of the previous member. next is the connection of the new one, if there is one yet. */
+  #replaceMember(next?: Connection): void {
+    this.#isReplacing = true;
+    this.#closeExcept(next);
+    this.#listener._replaced();
   }
 
   /** Makes the next connection the current one if it is open, and closes the old one after the overlap. */
@@ -134,6 +159,7 @@ export class Connector {
     this._current?._retire();
     this._current = connection;
     this._next = undefined;
+    this.#isReplacing = false;
     this.#since = now();
     this.#planRenewal(connection);
     this.#listener._activated(connection);
@@ -146,6 +172,7 @@ export class Connector {
     try {
       // The program may still add listeners for errors.
       await undefined;
+      if (this._next !== connection) return;
       this.#route ??= route(this.#url, this.#options);
       retry = true;
       const token = await this.#tokens._current();
@@ -177,6 +204,8 @@ export class Connector {
   #welcomed(connection: Connection, gatewayNow: number): void {
     this.#attempts = 0;
     this.#tokens._sync(gatewayNow);
+    const { member } = this.#listener;
+    if (member && member !== connection._welcome.memberId) this.#replaceMember(connection);
     this.#listener._welcomed(connection);
     if (!this._current) this._takeOver();
   }
@@ -263,9 +292,16 @@ export class Connector {
 
   /** Gets a new token and sends it to the gateway, one at a time so that the newest one counts. */
   #renew(connection: Connection, reason: TokenRequest["reason"]): Promise<void> {
+    const tokens = this.#tokens;
     const renew = async (): Promise<void> => {
-      const token = await this.#tokens._renew(reason);
-      await connection._request("auth", JSON.stringify({ token }));
+      const token = await tokens._renew(reason);
+      try {
+        await connection._request("auth", JSON.stringify({ token }));
+      } catch (err) {
+        if (!/another member/.test((err as Error).message) || !this._usable.includes(connection)) throw err;
+        this.#replaceMember();
+        if (this.#running) this._connect();
+      }
       if (connection === this._current) this.#planRenewal(connection);
     };
     const renewal = (this.#renewals.get(connection) ?? Promise.resolve()).then(renew, renew);
@@ -279,8 +315,10 @@ export class Connector {
    */
   _renewer(connection: Connection): () => Promise<boolean> {
     const before = this.#renewals.get(connection);
+    // If each token names another member, asking again would never end.
+    const canRenew = this.#options.getToken && !this.#isReplacing;
     return async () => {
-      if (!this.#options.getToken) return false;
+      if (!canRenew) return false;
       const last = this.#renewals.get(connection);
       return (last && last !== before ? last : this.#renew(connection, "forbidden")).then(() => true, () => false);
     };

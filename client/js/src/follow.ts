@@ -56,6 +56,10 @@ export function followUnread(
     channel.on("starling:deleted", load),
     hold(channel, "none"),
   ]);
+  ends.push(client.on("reset", () => {
+    latest.clear();
+    show(() => ({}));
+  }));
   load();
   return () => {
     ends.forEach((end) => end());
@@ -126,6 +130,12 @@ export function followLatest(
     }),
     channel.on("starling:deleted", ({ mid }) => change(mid, { deleted: true })),
     channel.on("gap", load),
+    channel.client.on("reset", () => {
+      if (channel.client.member) return; // Nobody else can sign in.
+      [old, continued, wasLeft] = [undefined, false, true];
+      changes.clear();
+      show([]);
+    }),
     channel.on("starling:history", (before) => {
       continued ||= all.some(({ mid }) => mid === before);
     }),

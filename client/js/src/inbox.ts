@@ -14,6 +14,13 @@ const LIMIT = 50;
 // The most entries that a request may ask for.
 const MAX_LIMIT = 100;
 
+export interface InboxListOptions {
+  /** How many entries to load at once, up to 100. Default: 50. */
+  limit?: number;
+  /** Whether to stay up to date while the page is hidden, such as for a count in its title. Default: false. */
+  whileHidden?: boolean;
+}
+
 /**
  * The channels in which this member has a membership, latest first. It connects the client, joins nothing,
  * and stays up to date until `close`.
@@ -26,12 +33,12 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   /** The time at which the last page ends. */
   #until = 0;
 
-  /** limit is how many entries to load at once, up to 100. Default: 50. */
-  constructor(client: Starling<E>, { limit = LIMIT }: { limit?: number } = {}) {
-    super(limit, MAX_LIMIT);
+  constructor(client: Starling<E>, { limit = LIMIT, whileHidden }: InboxListOptions = {}) {
+    super(limit, MAX_LIMIT, whileHidden);
     this.#client = client;
     this._ends.push(
       client.on("status", (status) => this.#follow(status)),
+      client.on("reset", () => this._clear()),
       client.on("starling:inbox", ({ channels }) => {
         for (const channel of channels ?? []) this.#stale.add(channel);
         if (channels) this._run();
@@ -74,7 +81,7 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   }
 
   #follow({ phase, connId, error }: Status): void {
-    if (phase === "failed" || phase === "closed") {
+    if (phase === "failed") {
       // The client may connect again as another member.
       this._clear();
       if (error) this._fail(error);

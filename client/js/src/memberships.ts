@@ -20,8 +20,6 @@ const MAX_LIMIT = 1_000;
  */
 export class Memberships<E extends object = Record<string, unknown>> extends Paged<Membership> {
   #channel: Channel<E>;
-  /** This member's id, also while there is no connection. */
-  #self = "";
   /** The furthest positions from events, by member. A page may be older. */
   #seen = new Map<string, Seen>();
   /** The members who have joined or read. Each causes one reload at most: some need no membership. */
@@ -38,6 +36,10 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
       this.reload();
     };
     this._ends.push(
+      channel.client.on("reset", () => {
+        this.#seen.clear();
+        this._clear();
+      }),
       channel.on("join", reload),
       channel.on("gap", ({ reason }) => reason === "lost" && reload()),
       channel.on("starling:seen", (seen) => this.#read(seen)),
@@ -55,7 +57,7 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
     return this.entries
       .filter(({ read, at = 0 }) => read === message.mid || at >= message.ts)
       .map(({ member }) => member)
-      .filter((member) => member !== message.from && member !== this.#self);
+      .filter((member) => member !== message.from && member !== this.#channel.client.member);
   }
 
   /** @internal */
@@ -66,7 +68,6 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
   /** @internal */
   async _page(options: PageOptions): Promise<[[string, Membership][], string | undefined]> {
     const { memberships, next } = await this.#channel.memberships(options);
-    this.#self = this.#channel.client.status.memberId;
     return [memberships.map((entry) => [entry.member, entry]), next];
   }
 

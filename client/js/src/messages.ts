@@ -69,6 +69,8 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   /** The own messages that are not accepted yet, by key. */
   #outgoing = new Map<string, Item>();
   #unsent: Unsent;
+  /** The keys of own messages that were taken back before they were sent, until they are deleted. */
+  #withdrawn = new Set<string>();
   /**
    * The mids of own messages whose events have arrived before the reply, by key. They may be those of the
    * same text from another device.
@@ -112,9 +114,10 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#thread = thread;
     this.#query = { limit, deleted: true, related, about: thread };
     this.#newest = around;
-    this.#unsent = Unsent._of(this.#channel);
+    this.#unsent = Unsent.of(this.#channel);
     this.#reading = new Reading(channel, () => this.#changed());
     this.#ends = [
+      this.#channel.on("starling:reset", () => this.#reset(around)),
       channel.on("*", (_, event) => this.#received(event)),
       channel.on("gap", (gap) => void this.#load(gap)),
       channel.on("starling:edited", ({ mid, rev, payload }) => this.#change(mid, { rev, payload })),
@@ -216,11 +219,30 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     });
   }
 
-  /** Deletes a message, like `edit`. Its place stays in the list. Removes a message that has failed. */
+  /**
+   * Deletes a message, like `edit`. Its place stays in the list. Takes back a message that is not sent yet,
+   * or has failed: if a gateway has accepted it in the meantime, it is deleted.
+   */
   async delete(item: Item): Promise<void> {
-    if (item.status === "failed") return this.discard(item);
+    if (item.mid) return this.#delete(item);
+    const { key } = item;
+    if (this.#outgoing.get(key)?.status === "failed") return this.discard(item);
+    if (this.#withdrawn.has(key)) return;
+    this.#withdrawn.add(key);
+    this.#changed();
+    try {
+      const reply = await this.#unsent.withdraw(key)?.catch(() => undefined);
+      const mid = reply?.mid ?? [...this.#events.values(), ...this.#related._all].find((sent) => sent.key === key)?.mid;
+      if (mid) await this.#delete({ ...item, mid });
+    } finally {
+      this.#withdrawn.delete(key);
+      this.#changed();
+    }
+  }
+
+  #delete(item: Item): Promise<void> {
     const deleted = { payload: null, deleted: true } as const;
-    await this.#attempt(item, deleted, async (mid) => {
+    return this.#attempt(item, deleted, async (mid) => {
       await this.#channel.delete(mid);
       return deleted;
     });
@@ -263,6 +285,22 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#reading._close();
   }
 
+  /** Forgets everything of the previous member. */
+  #reset(around: string | undefined): void {
+    for (const map of [this.#events, this.#outgoing, this.#arrived, this.#changing, this.#changes, this.#ahead]) {
+      map.clear();
+    }
+    this.#related = new Related((item) => this.#aboutOf(item));
+    this.#reading._close(false);
+    this.#reading = new Reading(this.#channel, () => this.#changed());
+    this.#info = this.#oldest = this.#latest = this.#seenLater = undefined;
+    this.#newest = around;
+    this.#more = false;
+    this.#stale = true;
+    this.#keepUntil = 0;
+    this.#changed();
+  }
+
   #changed(): void {
     this.#items = undefined;
     if (this.#ends.length > 0) this._emit("change");
@@ -270,10 +308,11 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
 
   #build(): readonly Item[] {
     const changed = (item: Item) => this.#changing.get(item.mid!) ?? item;
-    const outgoing = [...this.#outgoing.values()];
-    const rows = [...[...this.#events.values()].map(changed), ...outgoing.filter((item) => !this.#isRelated(item))];
+    const shown = (items: Iterable<Item>) => [...items].filter(({ key }) => !this.#withdrawn.has(key)).map(changed);
+    const outgoing = shown(this.#outgoing.values());
+    const rows = [...shown(this.#events.values()), ...outgoing.filter((item) => !this.#isRelated(item))];
     this.#firstUnread = rows.slice(this.#readCount(rows)).find(({ own, deleted }) => !own && !deleted)?.mid;
-    const related = [...this.#related._all.map(changed), ...outgoing.filter((item) => this.#isRelated(item))];
+    const related = [...shown(this.#related._all), ...outgoing.filter((item) => this.#isRelated(item))];
     // A deleted message still leads to its thread.
     return this.#related._attach(rows, related, this.#query.related !== undefined);
   }
@@ -389,17 +428,17 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
 
   #forget(key: string): void {
     this.#outgoing.delete(key);
-    this.#unsent._delete(key);
+    this.#unsent.delete(key);
   }
 
   #publish(item: Item): void {
-    const reply = this.#unsent._publish(item, this.#hasHistory ? this.#aboutOf(item) : undefined);
+    const reply = this.#unsent.publish(item, this.#hasHistory ? this.#aboutOf(item) : undefined);
     this.#follow(item, reply);
   }
 
   /** Shows the messages that earlier lists, or this page before a reload, have not sent. */
   #adopt(): void {
-    for (const [item, reply] of this.#unsent._all()) {
+    for (const [item, reply] of this.#unsent.all()) {
       if (!this.#outgoing.has(item.key) && (this.#isListed(item) || this.#isRelated(item))) this.#follow(item, reply);
     }
   }
@@ -421,9 +460,15 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       const arrived = this.#arrived.delete(key);
       // Without an answer, the event was probably that of this message.
       if (arrived && error.name !== "RefusedError") return;
+      // The member has taken it back, or has signed out.
+      if (!this.#unsent.has(key) && !arrived) {
+        this.#outgoing.delete(key);
+        this.#changed();
+        return;
+      }
       const failed = { ...item, key: arrived ? randomId() : key, status: "failed", error } as const;
       this.#outgoing.set(failed.key, failed);
-      this.#unsent._set({ ...item, key: failed.key }, reply, error);
+      this.#unsent.set({ ...item, key: failed.key }, reply, error);
       this.#changed();
     });
   }

@@ -11,7 +11,7 @@ export interface PagedEvents {
   change: void;
 }
 
-/** A list of T that is loaded in pages, and stays up to date until `close`. Hidden pages send no requests. */
+/** A list of T that is loaded in pages, and stays up to date until `close`. */
 export abstract class Paged<T> extends Emitter<PagedEvents> {
   /** The entries by their key. @internal */
   _loaded = new Map<string, T>();
@@ -26,10 +26,14 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
   #isStale = true;
   #wantsMore = false;
   #isBusy = false;
+  /** Whether the current request is from before `_clear`. */
+  #isOutdated = false;
+  #whileHidden: boolean;
 
-  /** @internal */
-  constructor(limit: number, maxLimit: number) {
+  /** A hidden page sends no requests, except with whileHidden. @internal */
+  constructor(limit: number, maxLimit: number, whileHidden = false) {
     super();
+    this.#whileHidden = whileHidden;
     this.#limit = limit;
     this.#maxLimit = maxLimit;
   }
@@ -110,21 +114,24 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
   /** Forgets all entries. @internal */
   _clear(): void {
     this._loaded = new Map();
-    this.#next = undefined;
-    this.#isFirst = this.#isStale = true;
+    this.#next = this.#error = undefined;
+    this.#wantsMore = false;
+    this.#isFirst = this.#isStale = this.#isOutdated = true;
     this._changed();
   }
 
   /** Sends the next request that is due. @internal */
   _run(): void {
-    if (this.#isBusy || this.#error || this._ends.length === 0 || isHidden() || !this._isReady()) return;
+    const isPaused = isHidden() && !this.#whileHidden;
+    if (this.#isBusy || this.#error || this._ends.length === 0 || isPaused || !this._isReady()) return;
     const request = this.#isStale ? this.#loadAll() : this.#wantsMore ? this.#loadMore() : this._update();
     if (!request) return;
     this.#isBusy = true;
+    this.#isOutdated = false;
     void request.catch((error: StarlingError) => {
       this.#isStale = true;
       // The client has already waited, and repeated the request.
-      if (error.code !== "timeout") this.#error = error;
+      if (error.code !== "timeout" && !this.#isOutdated) this.#error = error;
     }).then(() => {
       this.#isBusy = false;
       this._changed();

@@ -11,6 +11,8 @@ const MAX_MS = 110_000;
 const ENVELOPE_BYTES = 64;
 /** The types of requests that need a connection, but no join. */
 export const NEEDS_NO_JOIN = /edit|delete|stop|read|memberships/;
+/** The types of requests that need no order, and so never wait for a channel's messages. */
+const OVERTAKES = /history|unread|inbox|memberships|stop/;
 
 export interface Request {
   /** Undefined if the request is about several channels. */
@@ -22,6 +24,8 @@ export interface Request {
   _slot?: string;
   /** Whether it is sent now or never. */
   _once?: boolean;
+  /** Once it is aborted, the request is only repeated to learn the outcome of a lost attempt. */
+  _withdrawn?: AbortSignal;
   _timeoutMs?: number;
   /** The payload to send instead if the gateways are too old for `about`. */
   _withoutAbout?: string;
@@ -32,7 +36,7 @@ interface Item extends Request {
   _newer?: Promise<unknown>;
   /** Why the last attempt was refused, if it was. */
   _failure?: RefusedError;
-  /** Whether a failed attempt may have taken effect: its answer was lost, or was `unavailable`. */
+  /** Whether a failed attempt may have taken effect: its answer was lost, or a deletion was `unavailable`. */
   _maybeDone?: boolean;
   /** The request's payload, encoded at once because the program may modify its object. */
   _json: string;
@@ -45,11 +49,19 @@ interface Item extends Request {
   _reject(err: StarlingError): void;
 }
 
+/** Slows requests down after a gateway has refused one for now. */
+interface Throttle {
+  _pausedUntil: number;
+  /** How many requests may be in flight. It begins at one, and grows slowly. */
+  _window: number;
+}
+
 export class Queue {
   #items = new Set<Item>();
-  #pausedUntil = 0;
-  /** The limit for #inFlight. After a refusal it is one, and then grows slowly. */
-  #window = Infinity;
+  /** For the rate limits of the connection and the member. */
+  #throttle: Throttle = { _pausedUntil: 0, _window: Infinity };
+  /** For refusals that concern one channel, until it has no more requests. */
+  #byChannel = new Map<string | undefined, Throttle>();
   #inFlight = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #limit: number;
@@ -73,13 +85,14 @@ export class Queue {
         this.#end(old);
       }
     }
-    if (this.#items.size >= this.#limit) {
+    if (this.#isFull(request)) {
       reject(new QueueFullError("queue_full", `${this.#limit} publishes are queued (maxQueued)`));
       return reply;
     }
     const timedOut = () => {
       const options = item._failure ? { cause: item._failure } : undefined;
       this.#fail(item, new TimeoutError("timeout", `not accepted within ${timeoutMs} ms`, options));
+      this._flush();
     };
     const item: Item = {
       ...request,
@@ -89,6 +102,7 @@ export class Queue {
       _resolve: resolve,
       _reject: reject,
     };
+    request._withdrawn?.addEventListener("abort", () => this.#end(item));
     this.#items.add(item);
     this._flush();
     this.#end(item);
@@ -97,8 +111,9 @@ export class Queue {
 
   /** Sends everything that can be sent now. */
   _flush(): void {
-    const wait = this.#pausedUntil - now();
+    const wait = this.#throttle._pausedUntil - now();
     clearTimeout(this.#timer);
+    if (this.#items.size === 0) return;
     if (wait > 0) {
       this.#timer = setTimeout(() => this._flush(), wait);
       return;
@@ -106,8 +121,18 @@ export class Queue {
     let next = Infinity;
     /** The channels with a message on a connection that has been replaced. Later ones must not overtake it. */
     const moving = new Set<string | undefined>();
+    /** How many requests of each channel are in flight or waiting, up to the current one. */
+    const counts = new Map<string | undefined, number>();
     for (const item of this.#items) {
-      if (this.#inFlight + 1 > this.#window) return;
+      if (this.#inFlight + 1 > this.#throttle._window) return;
+      const throttle = OVERTAKES.test(item._type) ? undefined : this.#byChannel.get(item._channel);
+      if (throttle && item._notBefore <= now()) {
+        const count = (counts.get(item._channel) ?? 0) + 1;
+        counts.set(item._channel, count);
+        const isPaused = throttle._pausedUntil > now();
+        if (isPaused) next = Math.min(next, throttle._pausedUntil);
+        if (isPaused || count > throttle._window) continue;
+      }
       const connection = item._via();
       if (item._type === "publish" && !item._once && item._slot === undefined) {
         if (item._inFlight && item._inFlight !== connection) moving.add(item._channel);
@@ -121,11 +146,21 @@ export class Queue {
 
   /** Fails all requests, or those that need to be in a channel and are not in flight. */
   _clear(err: StarlingError, channel?: string): void {
-    if (channel === undefined) clearTimeout(this.#timer);
+    if (channel === undefined) {
+      clearTimeout(this.#timer);
+      this.#byChannel.clear();
+    }
     for (const item of this.#items) {
       const ended = item._channel === channel && !item._inFlight && !NEEDS_NO_JOIN.test(item._type);
       if (channel === undefined || ended) this.#fail(item, err);
     }
+  }
+
+  /** Requests that wait for a reason of their own channel take no room from other channels. */
+  #isFull({ _channel: channel, _via: via }: Request): boolean {
+    if (this.#items.size < this.#limit) return false;
+    const isStuck = (item: Item) => item._failure || this.#byChannel.has(item._channel) || (via() && !item._via());
+    return [...this.#items].filter((item) => item._channel === channel || !isStuck(item)).length >= this.#limit;
   }
 
   #send(item: Item, connection: Connection): void {
@@ -143,7 +178,9 @@ export class Queue {
       .then(
         (reply) => {
           item._inFlight = false;
-          this.#window += 0.1;
+          for (const throttle of [this.#throttle, this.#byChannel.get(item._channel)]) {
+            if (throttle) throttle._window += 0.1;
+          }
           if (reply) this.#answer(item, reply);
           else {
             item._failure = undefined;
@@ -163,15 +200,18 @@ export class Queue {
           }
           item._failure = err;
           const isUnavailable = err.code === "unavailable";
-          item._maybeDone ||= isUnavailable;
+          item._maybeDone ||= isUnavailable && type === "delete";
           if (isUnavailable && item._withoutAbout && /\babout\b/.test(err.message)) {
             item._json = item._withoutAbout;
             item._withoutAbout = undefined;
           } else if (/history|unread|inbox|memberships/.test(type) || (isUnavailable && !/publish|update/.test(type))) {
             item._notBefore = until; // publishes do not wait for the database
           } else {
-            this.#window = 1;
-            this.#pausedUntil = Math.max(this.#pausedUntil, until);
+            const isLocal = isUnavailable || /perChannel/.test(err.message);
+            const old = isLocal ? this.#byChannel.get(item._channel) : this.#throttle;
+            const throttle = { _pausedUntil: Math.max(old?._pausedUntil ?? 0, until), _window: 1 };
+            if (isLocal) this.#byChannel.set(item._channel, throttle);
+            else this.#throttle = throttle;
           }
           this.#end(item);
         },
@@ -187,6 +227,7 @@ export class Queue {
     if (item._inFlight) return;
     if (item._newer) this.#answer(item, item._newer);
     else if (item._once) this.#fail(item, new StarlingError("dropped", "a signal could not be sent in time"));
+    else if (item._withdrawn?.aborted && !item._maybeDone) this.#fail(item, new StarlingError("dropped", "taken back"));
   }
 
   #answer(item: Item, reply: unknown): void {
@@ -202,5 +243,8 @@ export class Queue {
   #forget(item: Item): void {
     clearTimeout(item._timer);
     this.#items.delete(item);
+    const { _channel: channel } = item;
+    const isOver = (this.#byChannel.get(channel)?._pausedUntil ?? Infinity) <= now();
+    if (isOver && ![...this.#items].some((other) => other._channel === channel)) this.#byChannel.delete(channel);
   }
 }

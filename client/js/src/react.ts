@@ -15,6 +15,7 @@ import {
   useCallback,
   useContext,
   useEffect,
+  useInsertionEffect,
   useLayoutEffect,
   useRef,
   useState,
@@ -26,9 +27,9 @@ import {
   type PagedAction, type UsedPresence,
 } from "./components.js";
 import type { RefusedError } from "./errors.js";
-import { followLatest, followUnread } from "./follow.js";
+import { type Counts, followLatest, followUnread } from "./follow.js";
 import { hold } from "./hold.js";
-import { Inbox } from "./inbox.js";
+import { Inbox, type InboxListOptions } from "./inbox.js";
 import { Memberships } from "./memberships.js";
 import { type ListOptions, MessageList } from "./messages.js";
 import type { Starling } from "./starling.js";
@@ -75,7 +76,7 @@ export interface UsedChannel<E extends object> {
    * none are dropped, so that the two stay connected.
    */
   messages: readonly Published<E[keyof E]>[];
-  /** Like `Channel.publish`. It does not change between renders. */
+  /** Like `Channel.publish`, in the component's current channel. It changes only with the channel. */
   publish<K extends keyof E & string>(type: K, payload: E[K], options?: PublishOptions): Promise<{ mid: string }>;
 }
 
@@ -84,16 +85,12 @@ export function useChannel<E extends object = Record<string, any>>(
   name: string | null,
   { presence = "full", on, history = 0 }: ChannelOptions<E> = {},
 ): Omit<UsedChannel<E>, "messages"> & { messages: readonly PublishedOf<E>[] } {
-  const channel = useJoined<E>(name, presence);
+  const [channel, enter] = useJoined<E>(name, presence);
   useHandlers(channel, on);
   const messages = useLatest(channel, history) as readonly PublishedOf<E>[];
-  const state = useSyncExternalStore(
-    useCallback((changed) => channel?.onState(changed) ?? nothing, [channel]),
-    () => channel?.state ?? "left",
-    () => "left" as const,
-  );
+  const state = useChannelState(channel);
   const publish = useCallback<UsedChannel<E>["publish"]>(
-    (...args) => channel?.publish(...args) ?? Promise.reject(new Error("no channel: its name is null")),
+    (...args) => enter(channel)?.publish(...args) ?? Promise.reject(new Error("no channel: its name is null")),
     [channel],
   );
   return { channel, state, error: channel?.error, messages, publish };
@@ -112,22 +109,25 @@ export function useMessages<E extends object = Record<string, any>>(
   name: string | null,
   { presence, ...options }: ListOptions<E> & Pick<ChannelOptions<E>, "presence"> = {},
 ): UsedMessages<E> {
-  const { channel, state, error } = useChannel<E>(name, { presence });
+  const [channel, enter] = useJoined<E>(name, presence ?? "full");
+  const state = useChannelState(channel);
   // Programs create the options for each rendering.
   const json = JSON.stringify(options);
   const open = useCallback(() => channel && new MessageList<E>(channel, JSON.parse(json)), [channel, json]);
-  const [list, actions] = useLive(open, LIST_ACTIONS, (live) => live.items);
+  const [list, actions] = useLive(open, LIST_ACTIONS, (live) => live.items, enter);
   const { items = NOTHING, more = false, newer = false, loading = channel !== null, firstUnread } = list ?? {};
-  return { channel, state, error, items, more, newer, loading, firstUnread, ...actions };
+  return { channel, state, error: channel?.error, items, more, newer, loading, firstUnread, ...actions };
 }
 
 /** A member's rooms. The functions do not change between renders. */
 export type UsedInbox<E extends object> = Pick<Inbox<E>, "entries" | "more" | "loading" | "error" | PagedAction>;
 
 /** Returns this member's rooms, with their last messages and unread counts, without joining them. */
-export function useInbox<E extends object = Record<string, any>>({ limit }: { limit?: number } = {}): UsedInbox<E> {
+export function useInbox<E extends object = Record<string, any>>(
+  { limit, whileHidden }: InboxListOptions = {},
+): UsedInbox<E> {
   const client = useStarling<E>();
-  const open = useCallback(() => new Inbox<E>(client, { limit }), [client, limit]);
+  const open = useCallback(() => new Inbox<E>(client, { limit, whileHidden }), [client, limit, whileHidden]);
   const [inbox, actions] = useLive(open, PAGED_ACTIONS, (live) => live.entries);
   const { entries = NOTHING, more = false, loading = true, error } = inbox ?? {};
   return { entries, more, loading, error, ...actions };
@@ -138,7 +138,7 @@ export type UsedMemberships = Pick<Memberships, "entries" | "more" | "loading" |
 
 /** Joins a channel and returns its members, present or not, with what they have read. */
 export function useMemberships(name: string | null, { limit }: { limit?: number } = {}): UsedMemberships {
-  const channel = useJoined(name, "full");
+  const [channel] = useJoined(name, "full");
   const open = useCallback(() => channel && new Memberships(channel, { limit }), [channel, limit]);
   const [live, actions] = useLive(open, PAGED_ACTIONS, ({ entries }) => entries);
   const { entries = NOTHING, more = false, loading = channel !== null, error } = live ?? {};
@@ -165,7 +165,7 @@ export function useDirect<E extends object = any>(
 
 /** Joins a channel and returns its members. */
 export function usePresence(name: string | null): UsedPresence {
-  const channel = useJoined(name, "full");
+  const [channel] = useJoined(name, "full");
   const subscribe = useCallback((changed: () => void) => channel?.presence.on("change", changed) ?? nothing, [channel]);
   const members = useSyncExternalStore(subscribe, () => channel?.presence.members ?? NOBODY, () => NOBODY);
   const data = useSyncExternalStore(subscribe, () => channel?.presence.data ?? NO_DATA, () => NO_DATA);
@@ -180,15 +180,15 @@ export function usePresence(name: string | null): UsedPresence {
 export function useTyping(
   name: string | null,
 ): { members: readonly string[]; start(idleMs?: number): void; stop(): void } {
-  const channel = useJoined(name, "full");
+  const [channel, enter] = useJoined(name, "full");
   const members = useSyncExternalStore(
     useCallback((changed) => channel?.typing.on("change", changed) ?? nothing, [channel]),
     () => channel?.typing.members ?? NOBODY,
     () => NOBODY,
   );
-  const start = useCallback((idleMs?: number) => channel?.typing.start(idleMs), [channel]);
-  const stop = useCallback(() => channel?.typing.stop(), [channel]);
-  useEffect(() => stop, [stop]);
+  const start = useCallback((idleMs?: number) => enter(channel)?.typing.start(idleMs), [channel]);
+  const stop = useCallback(() => enter(channel)?.typing.stop(), [channel]);
+  useEffect(() => () => channel?.typing.stop(), [channel]);
   return { members, start, stop };
 }
 
@@ -198,15 +198,18 @@ export function useTyping(
  */
 export function useUnread(names: readonly string[]): Readonly<Record<string, number>> {
   const client = useStarling<any>();
-  const [counts, setCounts] = useState<Readonly<Record<string, number>>>({});
+  const [shown, setShown] = useState({ of: client, counts: NO_COUNTS });
   // Programs create the list for each rendering.
   const json = JSON.stringify(names);
-  useEffect(() => followUnread(client, JSON.parse(json), setCounts), [client, json]);
-  return counts;
+  useEffect(() => followUnread(client, JSON.parse(json), (change) => {
+    setShown(({ of, counts }) => ({ of: client, counts: change(of === client ? counts : NO_COUNTS) }));
+  }), [client, json]);
+  return shown.of === client ? shown.counts : NO_COUNTS;
 }
 
 const NOBODY: readonly string[] = [];
 const NO_DATA: ReadonlyMap<string, any> = new Map();
+const NO_COUNTS: Counts = {};
 const NOTHING: readonly any[] = [];
 const nothing = () => {};
 // React warns about layout effects on servers, where effects do not run.
@@ -227,19 +230,21 @@ function useLatest(channel: Channel<any> | null, limit: number): readonly Publis
 
 /**
  * Keeps an object open until `open` changes, and renders when its snapshot does. Also returns functions
- * that call its methods, and do not change.
+ * that call its methods, and do not change. enter joins the channel for a call that comes before the effects.
  */
 function useLive<T extends Live, K extends keyof T & string>(
-  open: () => T | null, methods: readonly K[], snapshot: (live: T) => unknown,
+  open: () => T | null, methods: readonly K[], snapshot: (live: T) => unknown, enter?: () => unknown,
 ): [T | undefined, Pick<T, K>] {
   const [made, setMade] = useState<{ by: typeof open; live: T }>();
-  const current = useRef<T>(null);
+  const committed = useCommitted(open);
+  const opened = useRef<typeof made>(undefined);
   useEffect(() => {
-    const live = (current.current = open());
+    const live = open();
     if (!live) return undefined;
-    setMade({ by: open, live });
+    opened.current = { by: open, live };
+    setMade(opened.current);
     return () => {
-      current.current = null;
+      opened.current = undefined;
       live.close();
     };
   }, [open]);
@@ -249,7 +254,12 @@ function useLive<T extends Live, K extends keyof T & string>(
     () => live && snapshot(live),
     nothing,
   );
-  const [actions] = useState(() => delegate(() => current.current, methods));
+  const [actions] = useState(() => delegate(
+    // While a component unmounts, its children can still use the object.
+    () => ((committed.current ?? opened.current?.by) === opened.current?.by ? opened.current?.live : undefined),
+    methods,
+    () => (enter?.() ? committed.current?.() : undefined),
+  ));
   return [live, actions];
 }
 
@@ -269,9 +279,55 @@ function useHandlers(source: { on(type: any, listener: any): () => void } | null
   }, [source, types]);
 }
 
-function useJoined<E extends object>(name: string | null, presence: PresenceMode): Channel<E> | null {
+function useChannelState(channel: Channel<any> | null): ChannelState {
+  return useSyncExternalStore(
+    useCallback((changed) => channel?.onState(changed) ?? nothing, [channel]),
+    () => channel?.state ?? "left",
+    () => "left" as const,
+  );
+}
+
+/**
+ * Returns a ref with the value of the last committed rendering, or undefined once the component is unmounted.
+ * It is set before all other effects, including those of children, and StrictMode does not reset it.
+ */
+function useCommitted<T>(value: T): { readonly current: T | undefined } {
+  const ref = useRef<T>(undefined);
+  useInsertionEffect(() => {
+    ref.current = value;
+    return () => {
+      ref.current = undefined;
+    };
+  }, [value]);
+  return ref;
+}
+
+/**
+ * Joins a channel while the component is mounted. Also returns a function for calls, which returns the
+ * current channel, and joins it if the effect has not done so yet. own is the channel of the caller's rendering.
+ */
+function useJoined<E extends object>(
+  name: string | null, presence: PresenceMode,
+): [Channel<E> | null, (own?: Channel<E> | null) => Channel<E> | null] {
   const client = useStarling<any>();
   const channel = name === null ? null : (client.channel(name) as Channel<any>);
-  useEffect(() => (channel ? hold(channel, presence) : undefined), [channel, presence]);
-  return channel;
+  const [committed, mode] = [useCommitted(channel), useCommitted(presence)];
+  const joined = useRef({ channel: null as Channel<E> | null, isHeld: false });
+  useEffect(() => {
+    const release = channel && hold(channel, presence);
+    joined.current = { channel, isHeld: true };
+    return () => {
+      joined.current.isHeld = false;
+      release?.();
+    };
+  }, [channel, presence]);
+  const enter = (own?: Channel<E> | null) => {
+    const { current } = committed;
+    const { channel: last, isHeld } = joined.current;
+    // The cleanups of effects still belong to the previous channel.
+    if (current === undefined || (own && own === last && own !== current)) return own ?? null;
+    if (current && !(isHeld && current === last)) hold(current, mode.current!)();
+    return current;
+  };
+  return [channel, enter];
 }

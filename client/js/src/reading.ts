@@ -125,8 +125,10 @@ export class Reading {
     this.#flush();
   }
 
-  _close(): void {
+  /** Stops. With report, it reports the rest first. */
+  _close(report = true): void {
     clearTimeout(this.#glance);
+    if (!report) this.#seen = [];
     this._hurry();
     clearTimeout(this.#reports);
   }

@@ -47,6 +47,7 @@ class Receiver {
   #wanted = new Map<string, Wanted>();
   #current: Stream | undefined;
   #next: Stream | undefined;
+  #member: unknown;
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** Replaced streams, until their overlap is over. */
   #retired = new Map<Stream, ReturnType<typeof setTimeout>>();
@@ -217,8 +218,11 @@ class Receiver {
       if (!this.#current) {
         this.#silenceMs = 2 * payload.heartbeatMs;
         this.#current = stream;
+        this.#member = payload.memberId;
         this.#message(text);
       }
+      // A cookie can change between two streams.
+      if (payload.memberId !== this.#member) return this.#end(1000, "another member has signed in");
       if (stream.wanted.size === 0) this.#replace(stream);
     } else if (type === "starling:joined") {
       this.#joined(stream, payload);

@@ -26,6 +26,10 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   #error: StarlingError | null = null;
   #status!: Status;
   #stopWatching: (() => void) | undefined;
+  /** Whether the options name the member, so that nobody else can sign in. */
+  #hasFixedMember: boolean;
+  /** The member whose data the client has, also while there is no connection, or "". @internal */
+  member = "";
 
   /**
    * url is the address of /ws: ws, wss, http or https, or relative to the page. The client needs
@@ -33,6 +37,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
    */
   constructor(url: string | URL, options: Options = {}) {
     super();
+    this.#hasFixedMember = Boolean(options.member) && !options.getToken;
     this.#queue = new Queue(options.maxQueued, options.publishTimeoutMs ?? undefined);
     this.#connector = new Connector(`${url}`, options, this);
     this._changed();
@@ -53,6 +58,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** Connects, also after `close` or a failure. An online client moves to a new connection. */
   connect(): void {
     if (this.#phase !== "on") {
+      // `close` may still be waiting, with the connection of the previous member.
+      this.#connector._stop();
       this.#phase = "on";
       this.#error = null;
       this.#stopWatching = onWake((online) => this.#connector._check(online), () => this.#connector._pause());
@@ -61,8 +68,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   }
 
   /**
-   * Leaves all channels and closes the connection. Pending publishes fail with a ClosedError.
-   * Resolves when the gateway has confirmed it, or after a second.
+   * Leaves all channels, closes the connection, and forgets the member and its token. Pending publishes
+   * fail with a ClosedError. Resolves when the gateway has confirmed it, or after a second.
    */
   async close(): Promise<void> {
     const left = this._stopped("closed");
@@ -127,8 +134,21 @@ export class Starling<E extends object = Record<string, any>, D extends object =
 
   /** @internal */
   _welcomed(connection: Connection): void {
+    this.member = connection._welcome.memberId;
     for (const channel of this.#wanted) channel._subscribe(connection);
     this.#finishMove();
+  }
+
+  /** @internal */
+  _replaced(): void {
+    this.#queue._clear(new ClosedError("the token is that of another member"));
+    this.#reset("");
+  }
+
+  #reset(member: string): void {
+    this.member = member;
+    for (const channel of this.#channels.values()) channel._reset();
+    this._emit("reset");
   }
 
   /** @internal */
@@ -140,6 +160,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
 
   /** @internal */
   _received(connection: Connection, frame: Frame): void {
+    if (this.#phase !== "on") return;
     const { type, payload } = frame;
     const channel = this.#channels.get(isEvent(frame) ? frame.channel : payload.channel);
     if (isEvent(frame) && frame.channel === undefined) {
@@ -175,6 +196,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     const why = err ?? new ClosedError("client is closed");
     const left = [...this.#wanted].map((channel) => channel._leave(why));
     this.#queue._clear(why);
+    if (phase === "closed") this.#reset(this.#hasFixedMember ? this.member : "");
     this._changed();
     if (err) this._failed(err);
     return Promise.all(left);

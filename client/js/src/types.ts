@@ -102,6 +102,8 @@ export interface ClientEvents {
   status: Status;
   /** An error of the connection or a channel. The client goes on unless `phase` is `failed`. */
   error: StarlingError;
+  /** The client was closed, or has got a token for another member. Forget what you show of the previous one. */
+  reset: void;
   /** These entries of the inbox have changed, or any. It follows this connection's first `inbox` request. */
   "starling:inbox": { readonly channels?: string[] };
 }
@@ -361,6 +363,8 @@ export interface PublishOptions {
   about?: string;
   /** Publishes without `about` while the gateways are too old for it. @internal */
   aboutIsOptional?: boolean;
+  /** Drops the publish, unless a gateway may have accepted it already. @internal */
+  withdrawn?: AbortSignal;
 }
 
 /** A frame from a gateway. */

@@ -1,27 +1,24 @@
 // The own messages of a channel that no gateway has accepted yet. They outlive a message list, and in
-// browsers a reload.
+// browsers a reload. The lists of all bundles share one object, so its methods have no underscore, which
+// would be minified.
 
 import type { Channel } from "./channel.js";
 import type { StarlingError } from "./errors.js";
 import { type Item, NONE } from "./item.js";
+import { shared } from "./shared.js";
 
 // Gateways recognize a repeated publish for two minutes.
 const RESEND_MS = 100_000;
 const RELOADED = { name: "TimeoutError", code: "timeout", message: "not accepted before the page was reloaded" };
+const CLOSED = { name: "ClosedError", code: "closed", message: "not accepted before the client was closed" };
 
 /** The outcome of an attempt to publish. */
 export type Reply = Promise<{ mid: string }>;
 type Failure = Pick<StarlingError, "name" | "code" | "message">;
 type Attempt = [item: Item, reply: Reply, failure?: Failure];
 
-const byChannel = new WeakMap<object, Unsent>();
-const members = new WeakMap<object, string>();
-
-/** Returns this member's id, also while there is no connection, or "" if it is not known yet. */
-export function memberOf({ client }: Channel): string {
-  if (client.status.memberId) members.set(client, client.status.memberId);
-  return members.get(client) ?? "";
-}
+/** Returns this member's id, also while there is no connection, or "" if it is not known. */
+export const memberOf = ({ client }: Channel): string => client.member ?? client.status.memberId;
 
 export class Unsent {
   #channel: Channel;
@@ -29,69 +26,99 @@ export class Unsent {
   #attempts = new Map<string, Attempt>();
   /** The name in sessionStorage, once the member is known. */
   #name: string | undefined;
-  /** The messages from before a reload, until the channel is joined. */
+  /** The messages from before a reload or a sign-out, until the channel is joined. */
   #waiting: { item: Item; failure?: Failure }[] = [];
+  /** They take back the attempts that have no reply yet, by key. */
+  #pending = new Map<string, AbortController>();
 
-  static _of(channel: Channel): Unsent {
-    const unsent = byChannel.get(channel) ?? new Unsent(channel);
-    byChannel.set(channel, unsent);
-    return unsent;
+  static of(channel: Channel): Unsent {
+    return shared(channel, "unsent", () => new Unsent(channel));
   }
 
   constructor(channel: Channel) {
     this.#channel = channel;
+    channel.on("starling:reset", () => this.#putAside());
   }
 
   /** Returns all attempts. Once the channel is joined, they include those from before a reload. */
-  _all(): Attempt[] {
-    if (this.#channel.state === "joined") this.#store(() => this.#restore());
+  all(): Attempt[] {
+    this.#load();
+    if (this.#channel.state === "joined" && memberOf(this.#channel)) this.#restore();
     this.#save();
     return [...this.#attempts.values()];
   }
 
   /** Publishes an item. about is the mid in its payload, which is sent as a field if gateways accept that. */
-  _publish(item: Item, about?: string): Reply {
+  publish(item: Item, about?: string): Reply {
+    const controller = new AbortController();
+    this.#pending.set(item.key, controller);
     // After a failure, nobody knows whether the message was accepted, so each attempt has the same key.
     const reply = this.#channel.publish(item.type, item.payload, {
       except: "none", key: item.key, about: item.about ?? about, aboutIsOptional: !item.about && about !== undefined,
+      withdrawn: controller.signal,
     });
-    this._set(item, reply);
+    this.set(item, reply);
     // After a reload, there may be no list that shows it.
-    reply.then(() => this._delete(item.key), () => {});
+    reply.then(() => this.delete(item.key), () => {});
     return reply;
   }
 
-  _set(item: Item, reply: Reply, error?: Failure): void {
+  /** Forgets an attempt, and cancels it unless a gateway may have accepted it. Returns its reply. */
+  withdraw(key: string): Reply | undefined {
+    const reply = this.#attempts.get(key)?.[1];
+    this.#pending.get(key)?.abort();
+    this.delete(key);
+    return reply;
+  }
+
+  has(key: string): boolean {
+    return this.#attempts.has(key);
+  }
+
+  set(item: Item, reply: Reply, error?: Failure): void {
     const failure = error && { name: error.name, code: error.code, message: error.message };
     this.#attempts.set(item.key, [item, reply, failure]);
     this.#save();
   }
 
-  _delete(key: string): void {
+  delete(key: string): void {
+    this.#pending.delete(key);
     if (this.#attempts.delete(key)) this.#save();
   }
 
-  #save(): void {
-    const saved = [...this.#attempts.values()].map(([item, , failure]) => ({ item, failure }));
-    this.#store((name) => {
-      if (this.#waiting.length + saved.length === 0) sessionStorage.removeItem(name);
-      else sessionStorage.setItem(name, JSON.stringify([...this.#waiting, ...saved]));
-    });
+  /** Keeps the attempts as failed ones, which only their author gets back. */
+  #putAside(): void {
+    for (const [item, , failure = CLOSED] of this.#attempts.values()) this.#waiting.push({ item, failure });
+    this.#attempts.clear();
+    this.#pending.clear();
+    this.#write();
   }
 
-  /** Calls use with the name in sessionStorage, if the member is known. Reads what it has first. */
-  #store(use: (name: string) => void): void {
-    const member = memberOf(this.#channel);
-    if (!member) return;
-    const name = `starling ${JSON.stringify([member, this.#channel.name])}`;
+  #save(): void {
+    this.#load();
+    if (memberOf(this.#channel)) this.#write();
+  }
+
+  #write(): void {
+    const saved = [...this.#waiting, ...[...this.#attempts.values()].map(([item, , failure]) => ({ item, failure }))];
     try {
-      if (name !== this.#name) {
-        [this.#name, this.#waiting] = [name, []];
-        this.#waiting = [...JSON.parse(sessionStorage.getItem(name) ?? "[]")];
-      }
-      use(name);
+      if (this.#name && saved.length > 0) sessionStorage.setItem(this.#name, JSON.stringify(saved));
+      else if (this.#name) sessionStorage.removeItem(this.#name);
     } catch {
-      // There is no storage, it is full, or something else has written to it.
+      // There is no storage, or it is full.
+    }
+  }
+
+  /** Reads the member's messages from sessionStorage, once it is known or has changed. */
+  #load(): void {
+    const member = memberOf(this.#channel);
+    const name = `starling ${JSON.stringify([member, this.#channel.name])}`;
+    if (!member || name === this.#name) return;
+    [this.#name, this.#waiting] = [name, []];
+    try {
+      this.#waiting = [...JSON.parse(sessionStorage.getItem(name) ?? "[]")].filter((saved) => saved?.item);
+    } catch {
+      // There is no storage, or something else has written to it.
     }
   }
 
@@ -101,13 +128,13 @@ export class Unsent {
       const item = { ...saved.item, related: NONE };
       if (this.#attempts.has(item.key)) continue;
       if (!saved.failure && Date.now() - item.ts < RESEND_MS) {
-        void this._publish(item);
+        void this.publish(item);
         continue;
       }
       const error = Object.assign(new Error(), saved.failure ?? RELOADED);
       const reply = Promise.reject(error);
       reply.catch(() => {});
-      this._set(item, reply, error);
+      this.set(item, reply, error);
     }
   }
 }

@@ -17,7 +17,7 @@ import {
 import type { RefusedError } from "./errors.js";
 import { type Counts, followLatest, followUnread } from "./follow.js";
 import { hold } from "./hold.js";
-import { Inbox } from "./inbox.js";
+import { Inbox, type InboxListOptions } from "./inbox.js";
 import { Memberships } from "./memberships.js";
 import { type ListOptions, MessageList } from "./messages.js";
 import type { Paged } from "./paged.js";
@@ -53,7 +53,7 @@ export function useStarling<E extends object = Untyped>(): Starling<E> {
 /** Returns the state of the connection. */
 export function useStatus(): Readonly<ShallowRef<Status>> {
   const client = useStarling();
-  return follow(() => null, IDLE, (_, show) => {
+  return follow(() => [], IDLE, (_, show) => {
     show(client.status);
     return client.on("status", show);
   });
@@ -77,13 +77,13 @@ export type UsedChannel<E extends object> = Pick<Channel<E>, "publish"> & Refs<J
 export function useChannel<E extends object = Untyped>(
   name: Name, { presence = "full", on = {}, history = 0 }: ChannelOptions<E> = {},
 ): UsedChannel<E> {
-  const joining = useJoined(name, () => presence);
+  const { enter, ...joining } = useJoined(name, () => presence);
   const { channel } = joining;
-  follow(() => channel.value, undefined, (current) => (current ? listen(current, on) : undefined));
-  const messages = follow(() => channel.value, [] as readonly unknown[], (current, show) => (
+  follow(() => [channel.value], undefined, ([current]) => (current ? listen(current, on) : undefined));
+  const messages = follow(() => [channel.value], [] as readonly unknown[], ([current], show) => (
     current && history ? followLatest(current, history, show) : undefined));
   const publish: Channel["publish"] = (...args) => (
-    channel.value?.publish(...args) ?? Promise.reject(new Error("no channel: its name is null")));
+    enter()?.publish(...args) ?? Promise.reject(new Error("no channel: its name is null")));
   return { ...joining, messages: computed(() => messages.value), publish } as unknown as UsedChannel<E>;
 }
 
@@ -96,14 +96,13 @@ export type UsedMessages<E extends object> = Refs<Joining<E> & ListState<E>> & P
 export function useMessages<E extends object = Untyped>(
   name: Name, options: MaybeRefOrGetter<ListOptions<E> & Pick<ChannelOptions<E>, "presence">> = {},
 ): UsedMessages<E> {
-  const joining = useJoined(name, () => toValue(options).presence ?? "full") as unknown as Refs<Joining<E>>;
+  const { enter, ...untyped } = useJoined(name, () => toValue(options).presence ?? "full");
+  const joining = untyped as unknown as Refs<Joining<E>>;
   const { channel } = joining;
   // A getter creates new options each time.
   const json = computed(() => JSON.stringify(toValue(options)));
-  const list = useLive(
-    () => [channel.value, json.value] as const,
-    ([current, text]) => current && new MessageList<E>(current, JSON.parse(text)),
-  );
+  const open = () => channel.value && new MessageList<E>(channel.value, JSON.parse(json.value));
+  const list = useLive(() => [channel.value, json.value], open);
   return {
     ...joining,
     items: computed(() => list()?.items ?? NOTHING),
@@ -111,7 +110,7 @@ export function useMessages<E extends object = Untyped>(
     newer: computed(() => list()?.newer ?? false),
     loading: computed(() => list()?.loading ?? channel.value !== null),
     firstUnread: computed(() => list()?.firstUnread),
-    ...delegate(list, LIST_ACTIONS),
+    ...delegate(list, LIST_ACTIONS, () => enter() && open()),
   };
 }
 
@@ -121,9 +120,9 @@ type UsedPaged<T> = Refs<Pick<Paged<T>, "entries" | "more" | "loading" | "error"
 export type UsedInbox<E extends object> = UsedPaged<InboxEntry<E>>;
 
 /** Returns this member's rooms, with their last messages and unread counts, without joining them. */
-export function useInbox<E extends object = Untyped>(options: { limit?: number } = {}): UsedInbox<E> {
+export function useInbox<E extends object = Untyped>(options: InboxListOptions = {}): UsedInbox<E> {
   const client = useStarling<E>();
-  return usePaged(useLive(() => null, () => new Inbox<E>(client, options)), () => true);
+  return usePaged(useLive(() => [], () => new Inbox<E>(client, options)), () => true);
 }
 
 /** A room's members. */
@@ -132,7 +131,7 @@ export type UsedMemberships = UsedPaged<Membership> & Pick<Memberships, "seenBy"
 /** Joins a channel and returns its members, present or not, with what they have read. */
 export function useMemberships(name: Name, options: { limit?: number } = {}): UsedMemberships {
   const { channel } = useJoined(name);
-  const live = useLive(() => channel.value, (current) => current && new Memberships(current, options));
+  const live = useLive(() => [channel.value], () => channel.value && new Memberships(channel.value, options));
   return { ...usePaged(live, () => channel.value !== null), seenBy: (message) => live()?.seenBy(message) ?? [] };
 }
 
@@ -155,14 +154,14 @@ export function usePresence(name: Name): Refs<UsedPresence> {
 export function useTyping(
   name: Name,
 ): Refs<{ members: readonly string[] }> & Pick<Channel["typing"], "start" | "stop"> {
-  const { channel } = useJoined(name);
+  const { channel, enter } = useJoined(name);
   const typing = useChanging(() => channel.value?.typing);
-  follow(() => channel.value, undefined, (current) => () => current?.typing.stop());
+  follow(() => [channel.value], undefined, ([current]) => () => current?.typing.stop());
   return {
     members: computed(() => typing()?.members ?? NOTHING),
     // `@input="start"` passes an event.
-    start: (idleMs) => typing()?.start(typeof idleMs === "number" ? idleMs : undefined),
-    stop: () => typing()?.stop(),
+    start: (idleMs) => enter()?.typing.start(typeof idleMs === "number" ? idleMs : undefined),
+    stop: () => channel.value?.typing.stop(),
   };
 }
 
@@ -173,7 +172,8 @@ export function useTyping(
 export function useUnread(names: MaybeRefOrGetter<readonly string[]>): Readonly<ShallowRef<Counts>> {
   const client = useStarling();
   const counts = shallowRef<Counts>({});
-  follow(() => JSON.stringify(toValue(names)), undefined, (json) => followUnread(client, JSON.parse(json), (change) => {
+  const json = computed(() => JSON.stringify(toValue(names)));
+  follow(() => [json.value], undefined, ([text]) => followUnread(client, JSON.parse(text), (change) => {
     counts.value = change(counts.value);
   }));
   return counts;
@@ -184,7 +184,7 @@ export function useDirect<E extends object = Untyped>(
   on: { [K in keyof E & string]?: (payload: E[K], event: Sent<E[K], K>) => void },
 ): void {
   const { direct } = useStarling();
-  follow(() => null, undefined, () => listen(direct, on));
+  follow(() => [], undefined, () => listen(direct, on));
 }
 
 /**
@@ -207,21 +207,30 @@ export function useSeen(onSeen: () => unknown): ShallowRef<Element | null> {
 const NOTHING: readonly never[] = [];
 const NO_DATA: UsedPresence["data"] = new Map();
 
+const isSame = (a: readonly unknown[], b: readonly unknown[]) => a.every((value, i) => value === b[i]);
+
 /**
- * Calls start once the component is mounted, and again for each new value of source. Returns what start has
+ * Calls start once the component is mounted, and again when one of the keys changes. Returns what start has
  * shown since then. On a server, that stays the initial value.
  */
-function follow<K, T>(
-  source: () => K, initial: T, start: (key: K, show: (value: T) => void) => End | undefined,
+function follow<const K extends readonly unknown[], T>(
+  keys: () => K, initial: T, start: (keys: K, show: (value: T) => void) => End | undefined,
 ): ShallowRef<T> {
   const shown = shallowRef(initial) as ShallowRef<T>;
   const isMounted = shallowRef(false);
   watchPostEffect(() => {
     isMounted.value = true;
   });
-  watch([isMounted, computed(source)], ([mounted, key], _, onCleanup) => {
+  // Vue compares arrays by identity, and before 3.4 it runs getters again although nothing has changed.
+  let last: K | undefined;
+  const stableKeys = () => {
+    const next = keys();
+    if (!last || !isSame(last, next)) last = next;
+    return last;
+  };
+  watch([isMounted, stableKeys], ([mounted, current], _, onCleanup) => {
     shown.value = initial;
-    const end = mounted && start(key as K, (value) => {
+    const end = mounted && start(current as K, (value) => {
       shown.value = value;
     });
     if (end) onCleanup(end);
@@ -231,23 +240,26 @@ function follow<K, T>(
 
 /** Returns a getter for the current object, which is reactive to its changes. */
 function useChanging<T extends Pick<Live, "on">>(source: () => T | undefined): () => T | undefined {
-  const box = follow<T | undefined, { current?: T }>(source, {}, (current, show) => {
+  const box = follow<[T | undefined], { current?: T }>(() => [source()], {}, ([current], show) => {
     show({ current });
     return current?.on("change", () => show({ current }));
   });
   return () => box.value.current;
 }
 
-/** Like useChanging, for an object that is opened for each value of source, and closed afterwards. */
-function useLive<K, T extends Live>(source: () => K, open: (key: K) => T | null): () => T | undefined {
-  const box = follow<K, { current?: T }>(source, {}, (key, show) => {
-    const current = open(key);
+/**
+ * Like useChanging, for an object that is opened whenever the keys change, and closed afterwards. Watchers
+ * run a little later, and until then the getter returns undefined.
+ */
+function useLive<T extends Live>(keys: () => unknown[], open: () => T | null): () => T | undefined {
+  const box = follow<unknown[], { current?: T; of?: unknown[] }>(keys, {}, (of, show) => {
+    const current = open();
     if (!current) return undefined;
-    show({ current });
-    current.on("change", () => show({ current }));
+    show({ current, of });
+    current.on("change", () => show({ current, of }));
     return () => current.close();
   });
-  return () => box.value.current;
+  return () => (isSame(box.value.of ?? [], keys()) ? box.value.current : undefined);
 }
 
 function usePaged<T>(live: () => Paged<T> | undefined, willOpen: () => boolean): UsedPaged<T> {
@@ -260,22 +272,33 @@ function usePaged<T>(live: () => Paged<T> | undefined, willOpen: () => boolean):
   };
 }
 
-function useJoined(name: Name, presence: () => PresenceMode = () => "full"): Refs<Joining<Untyped>> {
+/** Joins a channel. enter returns the current one for a call, and joins it if the watcher has not done so yet. */
+function useJoined(
+  name: Name, presence: () => PresenceMode = () => "full",
+): Refs<Joining<Untyped>> & { enter: () => Channel | null } {
   const client = useStarling();
   const channel = computed(() => {
     const current = toValue(name);
     return typeof current === "string" ? client.channel(current) : null;
   });
-  const mode = computed(presence);
-  const source = () => [channel.value, mode.value] as const;
-  const state = follow(source, "left" as ChannelState, ([current, wanted], show) => {
+  let held: Channel | null = null;
+  const state = follow(() => [channel.value, presence()], "left" as ChannelState, ([current, wanted], show) => {
+    held = current;
     if (!current) return undefined;
     const ends = [current.onState(show), hold(current, wanted)];
     show(current.state);
     return () => ends.forEach((end) => end());
   });
+  let isDisposed = false;
+  onScopeDispose(() => {
+    isDisposed = true;
+  });
+  const enter = () => {
+    if (!isDisposed && channel.value && channel.value !== held) hold(channel.value, presence())();
+    return channel.value;
+  };
   const error = computed(() => (state.value === "refused" ? channel.value?.error : undefined));
-  return { channel, state: computed(() => state.value), error };
+  return { channel, state: computed(() => state.value), error, enter };
 }
 
 /** Adds handlers by event type, and returns a function that removes them. */

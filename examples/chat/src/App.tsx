@@ -12,7 +12,7 @@ import { Search } from "./Search";
 
 export function App({ me }: { me: Person }) {
   const place = usePlace();
-  const inbox = useInbox<Chat>();
+  const inbox = useInbox<Chat>({ whileHidden: true }); // for the count in the title
   const { phase } = useStatus();
   // On a phone, the rooms are behind a button.
   const [menu, setMenu] = useState(false);

@@ -1,0 +1,170 @@
+// Components act in their current channel, as their current member, and accept a refusal.
+
+import assert from "node:assert/strict";
+import { createRequire } from "node:module";
+import { after, test } from "node:test";
+import { Window } from "happy-dom";
+
+const window = new Window();
+const { document, Element, SVGElement } = window;
+Object.assign(globalThis, { window, document, Element, SVGElement });
+Object.defineProperty(globalThis, "navigator", { value: window.navigator, configurable: true });
+after(() => window.close());
+
+const { createElement: h, StrictMode, useEffect, useLayoutEffect } = await import("react");
+const { flushSync } = await import("react-dom");
+const { createRoot } = await import("react-dom/client");
+const { createApp, onMounted, ref } = await import("vue");
+const react = await import("@starling/client/react");
+const vue = await import("@starling/client/vue");
+const { MessageList } = await import("@starling/client/messages");
+const { suite } = await import("./lib/suite.mjs");
+const { until } = await import("./lib/until.mjs");
+
+const it = suite();
+const frames = (type) => it.fake.conns.flatMap((conn) => conn.all(type)).map(({ payload }) => payload);
+const published = () => [...new Set(frames("publish").map(({ channel, payload }) => `${payload} in ${channel}`))].sort();
+const untilPublished = (want) => until(() => published().length >= want.length, "the messages")
+  .finally(() => assert.deepEqual(published(), want));
+/** Resolves after the delay with which hooks leave their channels. */
+const afterLeaving = () => new Promise((resume) => setTimeout(resume, 150));
+
+function renderer(t, client) {
+  const place = document.createElement("div");
+  const root = createRoot(place);
+  t.after(() => root.unmount());
+  const show = (element) => flushSync(() => (
+    root.render(h(StrictMode, null, h(react.StarlingProvider, { client }, element)))));
+  return { show, text: (want) => until(() => place.textContent === want, `the text ${want}`) };
+}
+
+function mount(t, client, setup) {
+  const app = createApp({ setup, render: () => "" }).use(vue.StarlingPlugin, client);
+  app.mount(document.createElement("div"));
+  t.after(() => app.unmount());
+}
+
+for (const useSomeEffect of [useEffect, useLayoutEffect]) {
+  const which = useSomeEffect === useEffect ? "effect" : "layout effect";
+  test(`in React, a child's first ${which} sends to the current channel`, async (t) => {
+    const Greeter = ({ name, send, publish }) => useSomeEffect(() => {
+      send("message", `send ${name}`);
+      void publish("message", `publish ${name}`);
+    }, [name]);
+    let first;
+    function Room({ name }) {
+      const { send, items } = react.useMessages(name);
+      const { publish } = react.useChannel(name);
+      first ??= publish;
+      return [h(Greeter, { key: "greeter", name, send, publish }), items.at(-1)?.payload];
+    }
+    const { show, text } = renderer(t, it.client());
+    for (const name of ["a", "b"]) {
+      show(h(Room, { name }));
+      await text(`send ${name}`);
+    }
+    await first("message", "late");
+    await untilPublished(["late in b", "publish a in a", "publish b in b", "send a in a", "send b in b"]);
+  });
+}
+
+test("in React, the cleanup of an effect publishes to the channel that it belongs to", async (t) => {
+  function Room({ name }) {
+    const { publish, state } = react.useChannel(name);
+    useEffect(() => () => void publish("message", `bye ${name}`).catch(() => {}), [publish]);
+    return `${name} ${state}`;
+  }
+  const { show, text } = renderer(t, it.client());
+  for (const name of ["a", "b"]) {
+    show(h(Room, { name }));
+    await text(`${name} joined`);
+  }
+  await untilPublished(["bye a in a"]);
+});
+
+test("in Vue, calls go to the current channel in onMounted, and right after a switch", async (t) => {
+  const name = ref("a");
+  let list, greet;
+  mount(t, it.client(), () => {
+    list = vue.useMessages(name);
+    const { publish } = vue.useChannel(() => `${name.value}2`);
+    const { start } = vue.useTyping(name);
+    greet = () => {
+      start();
+      list.send("message", `send ${name.value}`);
+      void publish("message", `publish ${name.value}`);
+    };
+    onMounted(greet);
+  });
+  await until(() => list.items.value[0]?.status === "sent", "the first message");
+  name.value = "b";
+  greet();
+  await untilPublished(["publish a in a2", "publish b in b2", "send a in a", "send b in b"]);
+  assert.deepEqual(list.items.value.map(({ payload }) => payload), ["send b"]);
+});
+
+test("all entry points, in both formats, share their joins and unsent messages", async (t) => {
+  const client = it.client();
+  const room = client.channel("room");
+  const commonJS = createRequire(import.meta.url)("@starling/client/vue");
+  const app = createApp({ setup: () => void commonJS.useChannel("room", { presence: "none" }), render: () => "" });
+  app.use(commonJS.StarlingPlugin, client).mount(document.createElement("div"));
+  await until(() => room.state === "joined", "the join");
+  it.fake.answers.delete("publish");
+  const list = new MessageList(room);
+  list.send("message", "unsent");
+  list.close();
+  const Room = () => `${react.usePresence("room").members} ${react.useMessages("room").items[0]?.payload}`;
+  await renderer(t, client).show(h(Room));
+  app.unmount();
+  await until(() => room.presence.has("ada"), "the presence");
+  await afterLeaving();
+  assert.deepEqual([room.state, new MessageList(room).items.length], ["joined", 1]);
+});
+
+test("a refusal ends, although components unmount because of it", async (t) => {
+  let tokens = 0;
+  const client = it.client({ getToken: () => `a.b.${++tokens}` });
+  client.on("error", () => {});
+  const Composer = () => void react.useTyping("room");
+  function Room() {
+    const { state } = react.useMessages("room");
+    return [state, state === "refused" ? null : h(Composer, { key: "composer" })];
+  }
+  const { show, text } = renderer(t, client);
+  show(h(Room));
+  await text("joined");
+  const joins = frames("join").length;
+  it.current(client).error(null, { code: "forbidden", channel: "room", request: "auth" });
+  await text("refused");
+  await afterLeaving();
+  assert.deepEqual([client.channel("room").state, frames("join").length, tokens], ["refused", joins, 1]);
+  await client.channel("room").join();
+  await text("joined");
+});
+
+test("after close(), hooks show nothing of the member, and unmounting one does not connect again", async (t) => {
+  const client = it.client({ getToken: () => "a.b.c" });
+  const Composer = () => void react.useTyping("room");
+  function Room({ composer }) {
+    const { items } = react.useMessages("room");
+    const { messages } = react.useChannel("room", { history: 5 });
+    const { room: unread = 0 } = react.useUnread(["room"]);
+    const lengths = [items, messages, react.useInbox().entries, react.useMemberships("room").entries]
+      .map(({ length }) => length);
+    return [`${lengths} ${unread}`, composer && h(Composer, { key: "composer" })];
+  }
+  const { show, text } = renderer(t, client);
+  show(h(Room, { composer: true }));
+  await until(() => frames("inbox").length > 0 && frames("memberships").length > 0, "the requests");
+  const conn = it.current(client);
+  conn.reply(conn.last("inbox"), { channels: [{ channel: "room", unread: 0, ts: 1 }] });
+  conn.reply(conn.last("memberships"), { memberships: [{ member: "ada" }] });
+  conn.event("m-1", 1);
+  await text("1,1,1,1 1");
+  await client.close();
+  await text("0,0,0,0 0");
+  show(h(Room));
+  await afterLeaving();
+  assert.equal(client.status.phase, "closed");
+});

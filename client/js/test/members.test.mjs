@@ -1,0 +1,111 @@
+// Nothing of one member reaches the next one, with a real gateway.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+import { Starling } from "@starling/client";
+import { Backend } from "@starling/client/backend";
+import { MessageList } from "@starling/client/messages";
+import { WebSocket } from "ws";
+import { Gateways, KEY, sign, withTokens } from "./lib/gateways.mjs";
+import { until } from "./lib/until.mjs";
+
+let gateways, backend, count = 0;
+before(async () => {
+  gateways = await Gateways.start(1, ["--set", 'history.rules=[{channels: ["*"]}]'], withTokens);
+  backend = new Backend({ url: `http://127.0.0.1:${gateways.list[0].client}`, key: KEY });
+});
+after(() => gateways.stop());
+
+/** Ann has written in a room that only she may read, and in an open one. */
+async function signedIn(t) {
+  const [ann, ben, secret, open] = ["ann", "ben", "secret", "open"].map((name) => `${name}-${++count}`);
+  const it = { ann, ben, user: ann, tokens: 0, resets: 0, sockets: [] };
+  const getToken = () => {
+    it.tokens += 1;
+    return sign(it.user, 600, { channels: it.user === ann ? [secret, open] : [open] });
+  };
+  class Socket extends WebSocket {
+    constructor(...args) {
+      super(...args);
+      it.sockets.push(this);
+    }
+  }
+  const client = new Starling(gateways.url, { getToken, WebSocket: Socket, backoff: { firstMs: 20, maxMs: 50 } });
+  t.after(() => client.close());
+  client.on("error", () => {});
+  client.on("reset", () => { it.resets += 1; });
+  const rooms = [secret, open].map((name) => client.channel(name));
+  const lists = rooms.map((room) => new MessageList(room));
+  await Promise.all(rooms.map((room) => room.join({ data: "Ann's status" })));
+  for (const list of lists) list.send("message", "by ann");
+  await until(() => lists.every(({ items }) => items[0]?.status === "sent"), "Ann's messages");
+  const stored = async () => (await backend.history(open)).messages
+    .map(({ from, payload }) => `${from.slice(0, 3)}: ${payload}`);
+  return Object.assign(it, { client, rooms, lists, stored });
+}
+
+for (const waits of [true, false]) {
+  test(`after close(), the client is whoever is signed in, ${waits ? "a second later" : "at once"}`, async (t) => {
+    const it = await signedIn(t);
+    const { client, rooms: [, room], lists } = it;
+    const closed = client.close();
+    assert.deepEqual([lists[0].items, lists[1].items, it.resets], [[], [], 1]);
+    if (waits) await closed;
+    it.user = it.ben;
+    void room.join();
+    await room.publish("message", "by ben");
+    assert.deepEqual(await it.stored(), ["ann: by ann", "ben: by ben"]);
+    await until(() => lists[1].items.length === 2, "the history");
+    assert.deepEqual([lists[1].items.map(({ own }) => own), lists[0].items], [[false, true], []]);
+  });
+}
+
+for (const [how, change] of [
+  ["on the open connection", (it) => backend.renew(it.ann)],
+  ["after a refusal", (it) => {
+    const socket = it.sockets.at(-1);
+    socket.emit("close", 4001, Buffer.from("expired"));
+    socket.terminate();
+    it.lists[1].send("message", "queued by ann");
+  }],
+]) {
+  test(`a token for another member ${how} ends everything of the previous one`, async (t) => {
+    const it = await signedIn(t);
+    const { client, rooms: [secret, room], lists } = it;
+    it.user = it.ben;
+    await change(it);
+    await until(() => client.status.memberId === it.ben && secret.state === "refused", "Ben's connection");
+    await room.publish("message", "by ben", { except: "none" });
+    assert.deepEqual(await it.stored(), ["ann: by ann", "ben: by ben"]);
+    await until(() => !lists[1].loading && lists[1].items.length === 2, "the history");
+    assert.deepEqual(lists[1].items.map(({ own }) => own), [false, true]);
+    assert.deepEqual([lists[0].items, room.presence.data.get(it.ben)], [[], undefined]);
+    assert.deepEqual([it.resets, it.tokens], [1, 2]);
+  });
+}
+
+test("messages that were not sent before close() come back only to their author, as failed", async (t) => {
+  const it = await signedIn(t);
+  const { client, rooms: [, room], lists: [, list] } = it;
+  it.sockets.at(-1).terminate();
+  list.send("message", "late");
+  await client.close();
+  await room.join();
+  await until(() => !list.loading, "the history");
+  assert.deepEqual(list.items.map(({ payload, status }) => `${payload} ${status}`), ["by ann sent", "late failed"]);
+  await client.close();
+  it.user = it.ben;
+  await room.join();
+  await until(() => !list.loading, "the history");
+  assert.deepEqual(list.items.map(({ payload }) => payload), ["by ann"]);
+});
+
+test("a forbidden join ends although each token names another member", async (t) => {
+  let tokens = 0;
+  const getToken = () => sign(`visitor-${++tokens}`, 600, { channels: ["lobby"] });
+  const client = new Starling(gateways.url, { getToken, WebSocket });
+  t.after(() => client.close());
+  client.on("error", () => {});
+  await assert.rejects(client.channel("private").join(), { code: "forbidden" });
+  assert.equal(tokens, 2);
+});

@@ -1,0 +1,109 @@
+// Requests that wait: they hold up no other channel, and can be taken back.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Inbox } from "@starling/client/inbox";
+import { MessageList } from "@starling/client/messages";
+import { outcome, simulateJoined } from "./lib/simulation.mjs";
+
+const published = (conn) => conn.all("publish").map(({ payload }) => payload.payload);
+
+for (const refusal of [
+  { code: "unavailable" }, { code: "rate_limited", message: "more often than spec.rateLimits.perChannel allows" },
+]) {
+  test(`${refusal.code} in one channel holds up only its messages, which stay in order`, async (t) => {
+    const { fake, client, room, conn, tick } = await simulateJoined(t, { maxQueued: 5 });
+    const other = client.channel("other");
+    await other.join();
+    fake.answers.delete("publish");
+    const waiting = [outcome(room.publish("n", 1))];
+    conn.error(conn.last("publish"), refusal);
+    await tick();
+    fake.answers.add("publish");
+    waiting.push(outcome(room.publish("n", 2)), outcome(room.publish("n", 3)));
+    for (const request of [room.history(), room.stop("m-1")]) outcome(request);
+    assert.equal(conn.all("history").length + conn.all("stop").length, 2);
+    await assert.rejects(room.publish("n", 4), { code: "queue_full" });
+    await other.publish("n", "message");
+    await other.publish("n", "cursor", { store: false });
+    await tick(1_000);
+    assert.deepEqual(published(conn), [1, "message", "cursor", 1, 2, 3]);
+    assert.deepEqual(waiting.map(({ is }) => is), Array(3).fill("resolved"));
+  });
+}
+
+test("messages that wait for a join take no room from other channels", async (t) => {
+  const { fake, client, room } = await simulateJoined(t, { maxQueued: 1 });
+  fake.answers.delete("join");
+  const other = client.channel("other");
+  outcome(other.join());
+  outcome(other.publish("n", 1));
+  assert.ok((await room.publish("n", 2)).mid);
+});
+
+/** A list with one message. */
+async function listed(t) {
+  const it = await simulateJoined(t);
+  const list = new MessageList(it.room);
+  it.conn.reply(it.conn.last("history"), { messages: [{ type: "message", mid: "m-1", payload: 1, ts: 1 }] });
+  await it.tick();
+  it.fake.answers.delete("publish");
+  const shown = () => list.items.flatMap((item) => [item, ...item.related]).map(({ payload }) => payload);
+  return { ...it, list, shown };
+}
+
+test("a message and a reaction that are taken back while offline are never sent", async (t) => {
+  const { list, conn, conns, tick, shown } = await listed(t);
+  conn.socket.terminate();
+  await tick();
+  list.send("reaction", "like", { about: "m-1" });
+  list.send("message", "oops");
+  list.send("message", "stays");
+  const deleted = [list.items[0].related[0], list.items[1]].map((item) => list.delete(item));
+  assert.deepEqual(shown(), [1, "stays"]);
+  await Promise.all(deleted);
+  await tick(1_000);
+  assert.deepEqual([shown(), published(conns[1]), conns[1].all("delete")], [[1, "stays"], ["stays"], []]);
+});
+
+test("a message that is taken back on its way is not repeated after a refusal", async (t) => {
+  const { list, conn, tick, shown } = await listed(t);
+  list.send("message", "oops");
+  const deleted = list.delete(list.items[1]);
+  conn.error(conn.last("publish"), { code: "unavailable" });
+  await deleted;
+  await tick(5_000);
+  assert.deepEqual([shown(), published(conn)], [[1], ["oops"]]);
+});
+
+test("a reaction that is taken back is deleted if it has arrived, also if the reply was lost", async (t) => {
+  const { fake, list, conn, conns, tick, shown } = await listed(t);
+  list.send("reaction", "like", { about: "m-1" });
+  conn.socket.terminate();
+  await tick();
+  const deleted = list.delete(list.items[0].related[0]);
+  assert.deepEqual(shown(), [1]);
+  fake.answers.add("publish");
+  await tick(1_000);
+  await deleted;
+  assert.deepEqual([shown(), conns[1].last("delete").payload.mid], [[1], `m-${conn.last("publish").payload.key}`]);
+});
+
+test("only an inbox with whileHidden stays up to date in a hidden page", async (t) => {
+  const { client, conn } = await simulateJoined(t);
+  globalThis.document = { hidden: true };
+  t.after(() => delete globalThis.document);
+  const inboxes = [new Inbox(client, { limit: 1 }), new Inbox(client, { limit: 2, whileHidden: true })];
+  assert.deepEqual(conn.all("inbox").map(({ payload }) => payload.limit), [2]);
+  for (const inbox of inboxes) inbox.close();
+});
+
+test("an edit that is too deep for JSON.stringify is delivered", async (t) => {
+  const { room, conn, tick } = await simulateJoined(t);
+  const revisions = [];
+  room.on("starling:edited", ({ rev }) => revisions.push(rev));
+  const deep = "[".repeat(9_990) + "]".repeat(9_990);
+  conn.socket.send(`{"type":"starling:edited","payload":{"channel":"room","mid":"m-1","rev":1,"payload":${deep}}}`);
+  await tick();
+  assert.deepEqual(revisions, [1]);
+});
