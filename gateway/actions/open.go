@@ -18,6 +18,10 @@ func (a *Actions) AdmitOpen(channel string) *protocol.Error {
 	if !a.opts.History.CanOpen(channel) {
 		return unavailable("messages cannot be opened now: %v: try again later", history.ErrOutdated)
 	}
+	if !a.opts.History.HasRoomToOpen() {
+		a.opts.OnLimit("capacity.historyBytes")
+		return unavailable("messages cannot be opened now: the memory is full (spec.capacity.historyBytes): try again later")
+	}
 	return nil
 }
 

@@ -57,6 +57,9 @@ type Grown struct {
 // CanOpen reports whether all gateways know open messages, and keep the channel's history.
 func (h *History) CanOpen(channel string) bool { return h.log.Supports(log.Pieces, channel) }
 
+// HasRoomToOpen is false while too many open messages were evicted, and have yet to end.
+func (h *History) HasRoomToOpen() bool { return h.log.HasRoomToOpen() }
+
 // Grow applies an addition, and waits until it is stored. It skips known items. Nothing happens if
 // earlier ones are missing, or if the message has ended. ctx only limits reading the archive.
 func (h *History) Grow(ctx context.Context, a *Addition) (Grown, error) {

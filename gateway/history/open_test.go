@@ -321,6 +321,102 @@ func TestFullMemoryEndsOpenMessagesWithTheirText(t *testing.T) {
 	})
 }
 
+// flood publishes messages of some size.
+func (n *node) flood(channel string, count, bytes int) {
+	for range count {
+		_, err := n.hub.Publish(channel, "x", strings.Repeat("x", bytes), hub.PublishOptions{})
+		require.NoError(n.cluster.t, err)
+	}
+}
+
+// More is evicted at once than may be saved. Each message still ends, and new ones wait for that.
+func TestFullMemoryEndsAllOpenMessages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 2)
+		n, item := w.nodes[0], json.RawMessage(strconv.Quote(strings.Repeat("x", 100<<10)))
+		for i := range 30 {
+			mid := fmt.Sprint("m", i)
+			n.open(mid)
+			go n.Grow(t.Context(), &Addition{Channel: "r", MID: mid, Items: []json.RawMessage{item}, Bytes: 1 << 20})
+			w.run(50 * time.Millisecond)
+		}
+		for i := range 20 {
+			n.flood(fmt.Sprint("other", i), 1, 512<<10)
+		}
+		require.False(t, n.HasRoomToOpen())
+		w.run(time.Second)
+		for _, n := range w.nodes {
+			require.True(t, n.HasRoomToOpen())
+			require.Contains(t, n.client.view["m0"].text, string(item))
+			for i := range 30 {
+				require.Contains(t, n.client.view[fmt.Sprint("m", i)].text, `"state":"lost"`)
+			}
+		}
+	})
+}
+
+// The gateway that ends leases first may have started after the opening was evicted.
+func TestOthersEndWhatTheLowestGatewayLacks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 3)
+		w.isolate(w.nodes[0])
+		w.nodes[1].open("m")
+		w.nodes[1].grow("m", 0, 2, "")
+		for i := range 20 {
+			w.nodes[1].flood(fmt.Sprint("other", i), 1, 512<<10)
+		}
+		w.run(time.Second)
+		w.heal()
+		w.run(lease + 2*time.Second)
+		for _, n := range w.nodes {
+			require.JSONEq(t, `{"state":"lost","items":["0 1 "]}`, n.client.view["m"].text)
+		}
+	})
+}
+
+// An open message keeps the later ones from its channel's rule, but not at the cost of others.
+func TestOpenMessageDoesNotFlushOtherChannels(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 1)
+		n := w.nodes[0]
+		n.flood("other", 1, 10)
+		n.open("m")
+		n.grow("m", 0, 2, "")
+		n.flood("r", 200, 64<<10)
+		w.run(time.Second)
+		require.Equal(t, 1, n.Count("other"))
+		require.JSONEq(t, `{"state":"lost","items":["0 1 "]}`, n.client.view["m"].text)
+	})
+}
+
+// New gateways copy one log after the other. They keep an open message whichever comes first, also
+// if a gateway has removed later messages before it knew of it.
+func TestRolloutKeepsOpenMessages(t *testing.T) {
+	const later = 1100 // more than the rule keeps
+	for opener := range 2 {
+		for _, isLate := range []bool{false, true} {
+			synctest.Test(t, func(t *testing.T) {
+				w := newWorld(t, 2)
+				w.nodes[opener].open("m")
+				w.nodes[opener].grow("m", 0, 2, "")
+				time.Sleep(time.Second)
+				if !isLate {
+					w.settle()
+				}
+				w.nodes[1-opener].flood("r", later, 1)
+				w.settle()
+				for range 2 {
+					n := w.start()
+					require.Equal(t, Grown{State: message.Open, Length: 2}, n.grow("m", 3, 3, "").Grown)
+					if !isLate {
+						require.Equal(t, 1+later, n.Count("r"))
+					}
+				}
+			})
+		}
+	}
+}
+
 // A gateway is cut off while a message ends, and a rule removes the end before it returns.
 func TestMissedEndIsNotReplaced(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -83,27 +83,27 @@ func (l *Log) settle(queue *[]unconfirmed, now time.Time, isConfirmed func(numbe
 // isEverywhere reports whether all gateways have a message that this one has accepted.
 func (l *Log) isEverywhere(number uint64) bool {
 	return !slices.ContainsFunc(l.list, func(p *gateway) bool {
-		return p.state == silent || p.state == live && p.acked < number
+		willCopy := l.isStarting(p) && !p.isInformed
+		return !willCopy && (p.state == silent || p.state == live && p.acked < number)
 	})
 }
 
 // isStored reports whether a message that this gateway has accepted survives its crash.
 func (l *Log) isStored(number uint64) bool {
 	reached, unreached := l.sides()
-	if !l.replica && l.cfg.without != ruleReplica || reached <= unreached && l.cfg.without != ruleMajority {
-		return false
-	}
 	stored := reached+unreached == 1 || l.cfg.without == ruleAck
 	for _, p := range l.list {
-		if p.state != live {
-			continue
-		}
-		if !p.synced {
+		switch {
+		case p.state != live:
+		case l.isStarting(p):
+			reached-- // it has no say yet
+		case !p.synced:
 			return false // it may be about to say that this gateway must restart
+		default:
+			stored = stored || p.replica && p.acked >= number
 		}
-		stored = stored || p.replica && p.acked >= number
 	}
-	return stored
+	return stored && (l.replica || l.cfg.without == ruleReplica) && (reached > unreached || l.cfg.without == ruleMajority)
 }
 
 // Acked records that a gateway has received all frames up to seq.

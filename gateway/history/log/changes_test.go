@@ -91,6 +91,7 @@ func TestGatewaysWithoutChanges(t *testing.T) {
 	s.Outsider(4, true)
 	require.False(t, s.CanChange("a"), "a gateway without history is connected")
 	s.Outsider(4, false)
+	s.now = s.now.Add(time.Millisecond)
 	s.Lacks(stopped, Changes)
 	require.False(t, s.CanChange("a"), "an earlier release is connected")
 	require.False(t, s.accept(changeOf(target, 1, self, 0), nil))

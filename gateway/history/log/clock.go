@@ -133,6 +133,20 @@ func (l *Log) mergeWatermarks() {
 	}
 }
 
+// answeredUntil is like the watermark, but does not wait for gateways that are starting.
+func (l *Log) answeredUntil() int64 {
+	if !l.replica {
+		return l.clock.watermark
+	}
+	lowest := l.self.watermark
+	for _, o := range l.list {
+		if o.state > unknown && o.state < complete && !l.isStarting(o) {
+			lowest = min(lowest, o.watermark)
+		}
+	}
+	return max(l.clock.watermark, lowest)
+}
+
 // Watermark returns the time up to which this gateway has all messages, and the time of the latest
 // message in a channel that it has forgotten. Subscribers need a new offset before the second
 // passes the watermark of their last one.
@@ -143,7 +157,8 @@ func (l *Log) Watermark() (watermark, forgotten int64) {
 }
 
 // Sync asks all gateways for a new watermark. The result reports whether everything that they have
-// accepted until now is here. It does not wait for gateways of earlier releases.
+// accepted until now is here. It does not wait for gateways that are starting, nor for those of
+// earlier releases.
 func (l *Log) Sync() (isSynced func() bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -162,5 +177,5 @@ func (l *Log) sync() (at int64) {
 }
 
 func (l *Log) isSynced(at int64) bool {
-	return l.clock.watermark >= at || l.rules.lacking&Watermarks != 0
+	return l.answeredUntil() >= at || l.rules.lacking&Watermarks != 0
 }

@@ -34,6 +34,8 @@
 //     earlier ones no longer match.
 //   - A reset is a break only for channels that the archive does not keep. It is recorded when all
 //     gateways have stopped cleanly and continue from the archive.
+//   - A lapse is a time in which a gateway kept no history of some channels, as when a change of
+//     the rules is reverted. Their offsets from before its end are refused.
 //   - The horizon is the time before which offsets of version 1 are refused after such a start,
 //     because only later messages fit into memory. Version 2 treats earlier ones as forgotten.
 //
@@ -42,8 +44,9 @@
 //   - [Log.Resume] only returns [Recovered] if all answered publishes since the offset follow.
 //   - Each publisher's messages stay in order, and none is delivered or replayed twice.
 //   - A message comes after all that its gateway had before, whatever the clocks say.
-//   - Memory is bounded by [Config.Bytes], and an eighth more for evicted open messages.
-//     Whenever something is removed, offsets that would need it are refused.
+//   - Memory is bounded by [Config.Bytes]. Evicted openings stay until they have ended, and new
+//     ones are refused while they take an eighth more. Whenever something is removed, offsets that
+//     would need it are refused.
 //
 // # Limitations
 //
@@ -61,7 +64,6 @@
 // If a client's replay of the latest messages is interrupted, it resumes without those of broken
 // logs. Gateways have different parts of these, so it could otherwise get some twice.
 //
-// If a gateway that keeps no history of a channel joins the others and leaves again, as when a
-// change of the rules is reverted, clients that were disconnected meanwhile can miss its messages
-// without notice.
+// Lapses are only in memory. If all gateways stop within a day after one, or run with other rules
+// between two such stops, an offset from before is accepted in a channel that the archive keeps.
 package log

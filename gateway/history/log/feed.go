@@ -68,6 +68,9 @@ type Records struct {
 	Messages []message.Record
 	// Times is nil if the sender lacks [Watermarks].
 	Times *Times
+	// Open has the IDs of messages that are still open, although later entries were removed. It needs
+	// Times.
+	Open []string
 }
 
 // A Cut reports that some messages of a gateway's log are no longer stored anywhere.
@@ -137,7 +140,7 @@ func (l *Log) catchUp(p *gateway) {
 				if _, ok := l.cfg.Host.Send(p.boot, &h); !ok {
 					return
 				}
-				p.toldWatermark = h.Watermark
+				p.toldWatermark, p.isInformed = h.Watermark, true
 			}
 			p.behind, p.owed = false, false
 			return
@@ -160,6 +163,9 @@ func (l *Log) sendBacklog(p *gateway, b *backlog) bool {
 	}
 	r := Records{Origin: b.origin.boot, From: p.theirs[b.origin.boot], Floor: b.origin.floor, Times: times}
 	r.To = r.From
+	if len(b.cuts) > 0 || r.Floor > r.From {
+		r.Open = l.overtaken()
+	}
 	for _, k := range b.cuts[:min(len(b.cuts), recordsCuts)] {
 		r.Cuts, times.Cuts = append(r.Cuts, Cut{k.channel.name, k.cut, k.at}), append(times.Cuts, k.cutAt)
 		vouch(k.channel)
@@ -241,7 +247,7 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 		if r.Times != nil {
 			at = r.Times.Cuts[i]
 		}
-		l.applyCut(o, cut, at, r.Times != nil)
+		l.applyCut(o, cut, at, r)
 		channels = append(channels, cut.Channel)
 	}
 	for i := range messages {
@@ -296,7 +302,7 @@ func (l *Log) applyFloor(o *gateway, r *Records) {
 	l.clock.follow(times.Floor, now)
 	l.cfg.Host.Wake()
 	if l.replica { // it has fallen behind, and the lost messages may include deletions
-		l.dropOpen(nil, times.Edge)
+		l.dropOpen("", times.Edge, r.Open)
 		for _, c := range l.memory.all {
 			c.vouched, c.cutAt = false, max(c.cutAt, times.Edge)
 		}
@@ -304,8 +310,8 @@ func (l *Log) applyFloor(o *gateway, r *Records) {
 }
 
 // applyCut records that messages which this gateway has not received are lost. at is the time of
-// the last one if isExact is set, and otherwise not before it.
-func (l *Log) applyCut(o *gateway, cut Cut, at int64, isExact bool) {
+// the last one if the records have times, and otherwise not before it.
+func (l *Log) applyCut(o *gateway, cut Cut, at int64, r *Records) {
 	l.cfg.Host.Gap(cut.Channel, func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -321,9 +327,9 @@ func (l *Log) applyCut(o *gateway, cut Cut, at int64, isExact bool) {
 		isPast := l.observe(o, at, l.cfg.Now())
 		k.last, k.at, k.cut, k.cutAt = max(k.last, cut.Last), max(k.at, cut.At), max(k.cut, cut.Last), at
 		o.cut = max(o.cut, k.cut)
-		if isExact {
+		if r.Times != nil {
 			c.cutAt = max(c.cutAt, at)
-			l.dropOpen(c, at)
+			l.dropOpen(c.name, at, r.Open)
 			l.trim(c)
 		}
 		return !isPast && o.state != broken // subscribers get a gap for the break

@@ -34,8 +34,26 @@ func (r *Records) Encode() []byte {
 				b = binary.AppendVarint(b, at)
 			}
 		}
+		if len(r.Open) > 0 {
+			b = appendTexts(b, r.Open)
+		}
 	}
 	return b
+}
+
+func appendTexts(b []byte, list []string) []byte {
+	b = binary.AppendUvarint(b, uint64(len(list)))
+	for _, text := range list {
+		b = codec.AppendText(b, text)
+	}
+	return b
+}
+
+func readTexts(r *codec.Reader) (list []string) {
+	for n := r.Count(); n > 0 && r.Err == nil; n-- {
+		list = append(list, r.Text())
+	}
+	return list
 }
 
 // DecodeRecords is the inverse of [Records.Encode]. It copies the messages, because a part of the
@@ -63,6 +81,9 @@ func DecodeRecords(body []byte) (*Records, error) {
 		cuts := len(out.Cuts)
 		out.Times = &Times{Floor: r.Varint(), Edge: r.Varint(), Cuts: times(cuts), Vouched: times(cuts + len(out.Messages))}
 	}
+	if len(r.Rest) > 0 {
+		out.Open = readTexts(r)
+	}
 	if r.Err != nil {
 		return nil, fmt.Errorf("reading records: %w", r.Err)
 	}
@@ -83,17 +104,21 @@ func (i *Inventory) Encode() []byte {
 		codec.Flag(i.Asks, flagAsks) | codec.Flag(i.Answers, flagAnswers) | codec.Flag(i.Leaves, flagLeaves) |
 			codec.Flag(i.Replica, flagReplica),
 	}
-	b = binary.AppendUvarint(b, uint64(len(i.Patterns)))
-	for _, p := range i.Patterns {
-		b = codec.AppendText(b, p)
-	}
+	b = appendTexts(b, i.Patterns)
 	b = binary.AppendUvarint(b, uint64(len(i.Logs)))
 	for _, x := range i.Logs {
 		b = append(binary.BigEndian.AppendUint64(b, uint64(x.Boot)), byte(x.State))
 		b = codec.AppendUvarints(b, x.Has, x.Floor, uint64(max(0, x.Age)/time.Millisecond))
 	}
 	b = codec.AppendUint64s(codec.AppendUint64s(b, i.Breaks), i.Resets)
-	return codec.AppendUvarints(b, uint64(i.Horizon), uint64(i.Watermark))
+	b = codec.AppendUvarints(b, uint64(i.Horizon), uint64(i.Watermark))
+	if len(i.Lapses) > 0 {
+		b = binary.AppendUvarint(b, uint64(len(i.Lapses)))
+	}
+	for _, x := range i.Lapses {
+		b = binary.AppendUvarint(appendTexts(b, x.Patterns), uint64(x.Until))
+	}
+	return b
 }
 
 // DecodeInventory is the inverse of [Inventory.Encode].
@@ -104,9 +129,7 @@ func DecodeInventory(body []byte) (*Inventory, error) {
 		Asks: flags&flagAsks != 0, Answers: flags&flagAnswers != 0, Leaves: flags&flagLeaves != 0,
 		Replica: flags&flagReplica != 0,
 	}
-	for n := r.Count(); n > 0 && r.Err == nil; n-- {
-		i.Patterns = append(i.Patterns, r.Text())
-	}
+	i.Patterns = readTexts(r)
 	for n := r.Count(); n > 0 && r.Err == nil; n-- {
 		x := Extent{Boot: hub.Boot(r.Uint64()), State: State(r.Byte()), Has: r.Uvarint(), Floor: r.Uvarint()}
 		x.Age = time.Duration(min(r.Uvarint(), 1<<40)) * time.Millisecond
@@ -117,6 +140,11 @@ func DecodeInventory(body []byte) (*Inventory, error) {
 	}
 	if len(r.Rest) > 0 {
 		i.Watermark = int64(r.Uvarint())
+	}
+	if len(r.Rest) > 0 {
+		for n := r.Count(); n > 0 && r.Err == nil; n-- {
+			i.Lapses = append(i.Lapses, Lapse{Patterns: readTexts(r), Until: int64(r.Uvarint())})
+		}
 	}
 	if r.Err != nil || len(i.Logs) == 0 {
 		return nil, fmt.Errorf("reading what a gateway has: %w", codec.ErrTruncated)

@@ -49,6 +49,8 @@ func TestFormatOfRecords(t *testing.T) {
 
 	r.Times = &log.Times{Floor: 1, Edge: 2, Cuts: []int64{3}, Vouched: []int64{4, -1}}
 	requireFormat(t, log.DecodeRecords, r, earlier+"0204"+"06"+"0801", "")
+	r.Open = []string{"m0"}
+	requireFormat(t, log.DecodeRecords, r, earlier+"0204"+"06"+"0801"+"01026d30", "")
 	got, err := log.DecodeRecords(append(r.Encode(), 1, 2, 3))
 	require.NoError(t, err)
 	require.Equal(t, r, got, "later releases can add fields")
@@ -65,6 +67,8 @@ func TestFormatOfInventories(t *testing.T) {
 	requireFormat(t, log.DecodeInventory, i, earlier, "00")
 	i.Watermark = 1000
 	requireFormat(t, log.DecodeInventory, i, earlier+"e807", "")
+	i.Lapses = []log.Lapse{{Patterns: []string{"a"}, Until: 1000}}
+	requireFormat(t, log.DecodeInventory, i, earlier+"e807"+"01"+"010161"+"e807", "")
 	got, err := log.DecodeInventory(append(i.Encode(), 1, 2, 3))
 	require.NoError(t, err)
 	require.Equal(t, i, got, "later releases can add fields")
@@ -90,6 +94,7 @@ func FuzzDecodeRecords(f *testing.F) {
 	m := message.Message{Type: "chat", Channel: "room", Payload: []byte(`1`)}
 	for _, times := range []*log.Times{nil, {Floor: 1, Edge: 2, Cuts: []int64{3}, Vouched: []int64{4, -1}}} {
 		f.Add((&log.Records{
+			Open:   []string{"m0"},
 			Origin: 7, From: 5, To: 8, Floor: 1, Cuts: []log.Cut{{Channel: "a", Last: 6, At: 1000}},
 			Messages: []message.Record{m.Record()}, Times: times,
 		}).Encode())
@@ -117,6 +122,7 @@ func FuzzDecodeInventory(f *testing.F) {
 	f.Add((&log.Inventory{
 		Answers: true, Patterns: []string{"a", "b"}, Logs: []log.Extent{{Boot: 7, State: 1, Has: 8}},
 		Breaks: []uint64{1}, Resets: []uint64{2, 3}, Horizon: 4, Watermark: 5,
+		Lapses: []log.Lapse{{Patterns: []string{"a"}, Until: 6}},
 	}).Encode())
 	f.Fuzz(func(t *testing.T, body []byte) {
 		i, err := log.DecodeInventory(body)

@@ -48,9 +48,12 @@ type gateway struct {
 	// replica is set when the gateway is a replica: see Log.replica. reaches is set while it reaches
 	// the archive.
 	replica, reaches bool
-	// covers reports whether it keeps a channel's history. It is nil if all gateways have the same
+	// isInformed is set once it was sent an answer. It cannot become a replica before.
+	isInformed bool
+	// covers reports whether its patterns match a channel. It is nil if all gateways have the same
 	// rules.
-	covers func(channel string) bool
+	covers   func(channel string) bool
+	patterns []string
 	// synced is set while its whole log is here and continues with the messages that it sends.
 	synced bool
 	// asking is set while a question to it is open. The next one waits until askAt; askPause doubles.
@@ -96,6 +99,9 @@ func (l *Log) in(state State) (list []*gateway) {
 func (l *Log) set(o *gateway, state State) {
 	if was := o.state; was != state {
 		o.state, o.since = state, l.cfg.Now()
+		if was == live && o.covers != nil {
+			l.endLapse(o.patterns)
+		}
 		if state >= incomplete {
 			o.feed = feed{} // frees the messages that were not sent, and forgets its question
 			if (was == live || was == silent) && !o.away {
@@ -167,13 +173,22 @@ func (l *Log) Died(boot hub.Boot) {
 }
 
 // whole reports whether this gateway has everything that any gateway has accepted.
-func (l *Log) whole() bool {
-	for _, o := range l.list {
-		if o.state == silent || o.state == incomplete || o.state == live && !o.synced {
-			return false
-		}
-	}
-	return l.began
+func (l *Log) whole() bool { return l.began && !slices.ContainsFunc(l.list, (*gateway).isMissing) }
+
+// hasAnswered is like whole for the publishes that were answered. It does not wait for gateways
+// that are starting.
+func (l *Log) hasAnswered() bool {
+	return l.began && !slices.ContainsFunc(l.list, func(o *gateway) bool { return o.isMissing() && !l.isStarting(o) })
+}
+
+func (o *gateway) isMissing() bool {
+	return o.state == silent || o.state == incomplete || o.state == live && !o.synced
+}
+
+// isStarting reports whether a gateway is not ready and has no messages, as far as anybody knows.
+// Only replicas answer publishes. If it becomes one, it says so first, which needs a connection.
+func (l *Log) isStarting(o *gateway) bool {
+	return l.replica && !o.replica && o.has == 0 && o.least == 0 && o.isMissing() && (o.state == live || !o.isInformed)
 }
 
 // sides returns how many gateways this one can reach, including itself, and how many it cannot.

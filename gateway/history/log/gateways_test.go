@@ -21,7 +21,7 @@ func TestEndOfALog(t *testing.T) {
 	}
 	up, silence, dies := on((*Log).Up, stopped), on((*Log).Silent, stopped), on((*Log).Died, stopped)
 	leaves := func(s *testStore) {
-		s.ReceiveInventory(stopped, &Inventory{Leaves: true, Logs: []Extent{{Boot: stopped}}})
+		s.ReceiveInventory(stopped, &Inventory{Leaves: true, Replica: true, Logs: []Extent{{Boot: stopped}}})
 	}
 	wait := func(s *testStore) { s.wait(forgetAfter) }
 	joins := on((*Log).Up, 4)
@@ -60,6 +60,42 @@ func TestEndOfALog(t *testing.T) {
 			want = Recovered
 		}
 		require.Equal(t, want, s.result("a", offset), name)
+	}
+}
+
+// A gateway that is starting has no answered messages, so nobody waits for it.
+func TestStartingGatewayCausesNoGaps(t *testing.T) {
+	const fresh hub.Boot = 4
+	asks := func(s *testStore, isReplica bool) {
+		s.host.room = 100
+		s.ReceiveInventory(fresh, &Inventory{Asks: true, Replica: isReplica, Logs: []Extent{{Boot: fresh, State: live}}})
+		s.Work()
+	}
+	for name, tt := range map[string]struct {
+		happens func(s *testStore)
+		want    Result
+	}{
+		"found":                       {func(*testStore) {}, Recovered},
+		"connected":                   {func(s *testStore) { s.Up(fresh) }, Recovered},
+		"vanished":                    {func(s *testStore) { s.Up(fresh); s.Silent(fresh) }, Recovered},
+		"has the history":             {func(s *testStore) { s.Up(fresh); asks(s, false) }, Recovered},
+		"ready":                       {func(s *testStore) { s.Up(fresh); asks(s, true) }, Incomplete},
+		"may be ready, and is silent": {func(s *testStore) { s.Up(fresh); asks(s, false); s.Silent(fresh) }, Incomplete},
+		"another one has a message":   {func(s *testStore) { s.answer(other, Extent{Boot: fresh, State: live, Has: 1}) }, Incomplete},
+	} {
+		s := newTestStore(t)
+		s.Meet(fresh)
+		tt.happens(s)
+		isSynced := s.Sync()
+		s.Work()
+		for _, p := range []hub.Boot{other, stopped} {
+			s.ReceiveInventory(p, &Inventory{Replica: true, Watermark: s.self.watermark, Logs: []Extent{{Boot: p, State: live}}})
+		}
+		require.Equal(t, tt.want == Recovered, isSynced(), name)
+		offset := s.end("a", s.now, s.self.watermark, nil) // from a gateway that has not found it yet
+		require.Equal(t, tt.want, s.result("a", offset.encode()), name)
+		offset.set(s.gateway(fresh), 1, 0)
+		require.Equal(t, Incomplete, s.result("a", offset.encode()), "%s: the client has one of its messages", name)
 	}
 }
 

@@ -25,6 +25,8 @@ type Inventory struct {
 	Horizon int64
 	// Watermark is that of the sender, or 0 if it lacks [Watermarks].
 	Watermark int64
+	// Lapses are those of the last day.
+	Lapses []Lapse
 }
 
 // An Extent describes what a gateway has of a log.
@@ -51,6 +53,9 @@ func (l *Log) inventory() Inventory {
 		h.Logs = append(h.Logs, Extent{o.boot, o.state, o.has, o.floor, now.Sub(o.since)})
 	}
 	h.Breaks, h.Resets, h.Horizon = l.losses.breaks.ids, l.losses.resets.ids, l.losses.horizon
+	for _, x := range l.rules.lapses {
+		h.Lapses = append(h.Lapses, x.Lapse)
+	}
 	return h
 }
 
@@ -110,7 +115,7 @@ func (l *Log) hear(p *gateway, h *Inventory) bool {
 	if slices.Equal(h.Patterns, l.rules.patterns) {
 		p.covers = nil
 	} else {
-		p.covers = l.cfg.Compile(h.Patterns)
+		p.covers, p.patterns = l.cfg.Compile(h.Patterns), h.Patterns
 	}
 	l.compareRules()
 	for _, x := range h.Logs {
@@ -134,6 +139,9 @@ func (l *Log) hear(p *gateway, h *Inventory) bool {
 	}
 	for _, b := range h.Resets {
 		l.addReset(b)
+	}
+	for _, x := range h.Lapses {
+		l.addLapse(x)
 	}
 	l.losses.horizon = max(l.losses.horizon, h.Horizon)
 	l.hearWatermark(p, h)

@@ -110,7 +110,8 @@ func (l *ledger) checkPage(g *simGateway, channel int) (page []*simMessage) {
 		}
 		page, has[m] = append(page, m), true
 	}
-	if len(page) > s.limits.Messages && s.db == nil { // those that wait for the archive stay
+	// Messages stay while they wait for the archive, or the gateway for other logs.
+	if len(page) > s.limits.Messages && s.db == nil && g.store.IsReplica() {
 		s.fail("gateway %d returns %d messages of channel %d, the limit is %d", g.id, len(page), channel, s.limits.Messages)
 	}
 	if s.wasDisturbed() {

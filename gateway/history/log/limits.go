@@ -52,15 +52,25 @@ func (l *Log) since(c *channel) int64 {
 func (l *Log) trim(c *channel) {
 	// Changes have as much room as messages, so that they don't remove any. Nothing stays that is
 	// older than a removed entry: pages would have a hole, and a message could outlive its deletion.
+	hasRule := !l.isCopying()
 	for len(c.entries) > 0 && !l.isHeld(c.entries[0]) &&
-		(len(c.entries)-c.pieces-min(c.changes, c.rule.Messages) > c.rule.Messages || c.entries[0].at < c.cutAt) {
+		(hasRule && c.counted() > c.rule.Messages || c.entries[0].at < c.cutAt) {
 		l.remove(c, &l.stats.EvictedMessages)
 	}
-	for c.bytes > c.rule.Bytes && !l.isHeld(c.entries[0]) {
+	for hasRule && c.bytes > c.rule.Bytes && (!l.isHeld(c.entries[0]) || l.isFlooded(c)) {
 		l.remove(c, &l.stats.EvictedBytes)
 	}
 	for l.memory.bytes > l.cfg.Bytes && l.makeRoom() {
 	}
+}
+
+// counted returns the number of entries that count for the rule's messages.
+func (c *channel) counted() int { return len(c.entries) - c.pieces - min(c.changes, c.rule.Messages) }
+
+// isCopying reports whether this gateway has started, and still copies the logs of others. Rules
+// remove nothing meanwhile, because an open message that holds the entries may be in the next log.
+func (l *Log) isCopying() bool {
+	return !l.replica && len(l.list) > 0 && !l.whole() && l.cfg.Now().UnixMilli()-l.clock.started < Arrival.Milliseconds()
 }
 
 // makeRoom removes the oldest message or channel without messages. It returns false if there is
@@ -73,7 +83,6 @@ func (l *Log) makeRoom() bool {
 	case e != nil:
 		l.floors.evicted = max(l.floors.evicted, e.at)
 		c := e.channel
-		l.noteEvicted(c.entries[0])
 		if l.removeFirst(c, &l.stats.EvictedTotal); len(c.entries) == 0 {
 			l.forgetChannel(c)
 		}
@@ -104,6 +113,7 @@ func (l *Log) remove(c *channel, counter *uint64) {
 
 func (l *Log) removeFirst(c *channel, counter *uint64) {
 	e := c.entries[0]
+	l.noteEvicted(e)
 	if e.isWaiting() {
 		e.origin.archive.miss(e.number, Gap{Since: e.at, Until: e.at})
 	}
@@ -245,7 +255,7 @@ func (l *Log) sweep(now time.Time) {
 // expire removes the channel's messages that are too old.
 func (l *Log) expire(c *channel, now time.Time) {
 	limit := now.Add(-c.rule.Age).UnixMilli()
-	for len(c.entries) > 0 && c.entries[0].at < limit && !l.isHeld(c.entries[0]) {
+	for len(c.entries) > 0 && c.entries[0].at < limit && !l.isHeld(c.entries[0]) && !l.isCopying() {
 		l.remove(c, &l.stats.EvictedAge)
 	}
 }

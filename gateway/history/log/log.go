@@ -115,7 +115,7 @@ func New(cfg Config) *Log {
 		rules: newRules(&cfg), clock: clock{started: now, promised: now - 1},
 		memory:  memory{channels: make(map[string]*channel)},
 		changes: changes{latest: make(map[message.Position]*entry), targets: make(map[*entry]message.Position)},
-		open:    openMessages{byMID: make(map[string]*growing), evicted: make(map[string]evicted)},
+		open:    openMessages{byMID: make(map[string]*growing)},
 	}
 }
 
@@ -207,6 +207,7 @@ func (l *Log) Work() {
 		l.tellWatermark(p)
 	}
 	l.mergeWatermarks()
+	l.passLapses(now)
 	l.sweep(now)
 	gap, offsets := l.newGap, l.newOffsets
 	l.newGap, l.newOffsets = false, false

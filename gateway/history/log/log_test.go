@@ -491,6 +491,7 @@ func TestGatewaysWithOtherRules(t *testing.T) {
 		}
 		set()
 		s.Work()
+		s.echo()
 		s.Work()
 		require.Equal(t, 1, s.host.offsets, name)
 		require.Equal(t, Broken, s.result("a", during), name)
@@ -503,9 +504,31 @@ func TestGatewaysWithOtherRules(t *testing.T) {
 	s.Silent(other)
 	s.Work()
 	require.True(t, s.Covered("a"))
-	require.Equal(t, 1, s.host.offsets)
+	require.Zero(t, s.host.offsets, "it may still publish")
 	s.ReceiveInventory(stopped, &Inventory{Patterns: []string{"a"}})
 	require.True(t, s.Covered("a"), "only connected gateways count")
+}
+
+// A change of the rules is reverted while a client is away. It gets a gap in the channels that had
+// no history meanwhile, also at a gateway that has started later.
+func TestRevertedRulesCauseAGap(t *testing.T) {
+	c := newCluster(t, 2)
+	before, shared := c.nodes[0].publish("a", "m1"), c.nodes[0].publish("short", "m2")
+	c.nodes[0].Up(9) // the other one never meets it
+	c.nodes[0].ReceiveInventory(9, &Inventory{Answers: true, Patterns: []string{"short"}, Logs: []Extent{{Boot: 9}}})
+	c.nodes[0].ReceiveInventory(9, &Inventory{Leaves: true, Patterns: []string{"short"}, Logs: []Extent{{Boot: 9}}})
+	c.pass(time.Second)
+	c.pass(time.Second)
+	after := c.nodes[1].Offset("a")
+	c.join(false)
+	for _, n := range c.nodes {
+		_, result := n.Resume("a", before)
+		require.Equal(t, Broken, result, "gateway %d", n.boot)
+	}
+	c.requireMissed("short", shared)
+	c.requireMissed("a", after)
+	c.pass(OffsetAge + time.Hour)
+	require.Empty(t, c.nodes[0].inventory().Lapses)
 }
 
 // A gateway that was cut off does not treat another one as stopped just because it reaches a third

@@ -12,24 +12,19 @@ import (
 // message removes them, and clients that lack them get the change instead.
 type openMessages struct {
 	byMID map[string]*growing
-	// evicted were removed because the memory was full. They keep their items until they have ended.
-	evicted      map[string]evicted
-	evictedBytes int
+	// savedBytes is the size of the entries that evicted messages keep.
+	savedBytes int
 }
 
-type evicted struct {
-	Opened
-	channel string
-	bytes   int
-}
-
-// evictedShare is the part of [Config.Bytes] that evicted messages may take in addition.
-const evictedShare = 8
-
-func (o *openMessages) forgetEvicted(mid string) {
-	o.evictedBytes -= o.evicted[mid].bytes
-	delete(o.evicted, mid)
-}
+const (
+	// savedShare is the part of [Config.Bytes] beyond which evicted messages keep no pieces, and no
+	// message is opened.
+	savedShare = 8
+	// heldShare is the part of [Config.Bytes] by which open messages let a channel exceed its rule.
+	heldShare = 16
+	// turnAfter is how much longer a gateway waits for a lease than the one with the next lower boot.
+	turnAfter = time.Second
+)
 
 // growing is what this gateway has of an open message.
 type growing struct {
@@ -45,6 +40,10 @@ type growing struct {
 	// syncAt is set once the lease has run out. Until the watermark is there, a piece may be on its
 	// way.
 	syncAt int64
+	// isEvicted is set once the opening has left the log to make room. It stays here until the message
+	// has ended, and so do the pieces that follow it. savedBytes is their size.
+	isEvicted  bool
+	savedBytes int
 }
 
 type piece struct {
@@ -76,10 +75,7 @@ func (l *Log) grow(e *entry, m *message.Message) bool {
 	g := l.open.byMID[m.MID]
 	if !m.IsOpen() && !m.IsPiece() {
 		if g != nil && g.position == m.Position {
-			l.removePieces(m.MID, e.channel)
-		}
-		if m.Change.Kind != message.Original {
-			l.open.forgetEvicted(m.MID)
+			l.removePieces(m.MID, e.channel.name)
 		}
 		return true
 	}
@@ -111,13 +107,16 @@ func (l *Log) grow(e *entry, m *message.Message) bool {
 }
 
 // removePieces removes the pieces of a message that has ended.
-func (l *Log) removePieces(mid string, c *channel) {
+func (l *Log) removePieces(mid, channel string) {
 	g := l.open.byMID[mid]
-	c.moved++
-	c.entries = slices.DeleteFunc(c.entries, func(e *entry) bool { return e.piece && l.growingOf(e) == g })
+	if c := l.memory.channels[channel]; c != nil {
+		c.moved++
+		c.entries = slices.DeleteFunc(c.entries, func(e *entry) bool { return e.piece && l.growingOf(e) == g })
+	}
 	delete(l.open.byMID, mid)
+	l.open.savedBytes -= g.savedBytes
 	for _, p := range append(g.pieces, piece{entry: g.empty}) {
-		if p.entry != nil {
+		if p.entry != nil && l.at(p.position()) == p.entry {
 			l.forget(p.entry)
 			p.record = nil // other gateways may still wait for the entry
 		}
@@ -130,6 +129,9 @@ func (l *Log) forgetOpen(e *entry) {
 	switch {
 	case g == nil:
 		return
+	case g.isEvicted && (e == g.opening || e.piece && !e.hidden && l.hasRoomToSave()):
+		g.savedBytes += e.size()
+		l.open.savedBytes += e.size()
 	case e == g.opening:
 		g.opening = nil
 	case e == g.empty:
@@ -154,34 +156,49 @@ func (l *Log) isHeld(e *entry) bool {
 	return o == nil && !l.whole() || o != nil && o.state < complete && o.has < g.position.Number
 }
 
-// noteEvicted saves an entry that is about to be removed for [Log.Lost], if it is an open message.
-func (l *Log) noteEvicted(e *entry) {
-	g := l.growingOf(e)
-	if g == nil || g.opening != e || l.open.evictedBytes > l.cfg.Bytes/evictedShare {
-		return
-	}
-	x := evicted{g.opened(len(g.pieces)), e.channel.name, e.size()}
-	for _, p := range x.Pieces {
-		x.bytes += entryBytes + len(p.Record)
-	}
-	_, mid, _ := e.record.Skim()
-	l.open.evicted[string(mid)] = x
-	l.open.evictedBytes += x.bytes
-	l.cfg.Host.Wake()
+// isFlooded reports whether an open message holds so much of its channel that it must end.
+// Otherwise, one channel could take the memory of all others.
+func (l *Log) isFlooded(c *channel) bool {
+	return c.bytes > c.rule.Bytes+l.cfg.Bytes/heldShare && !c.entries[0].isWaiting() && l.growingOf(c.entries[0]) != nil
 }
 
-// dropOpen forgets the open messages up to a time, in a channel or, if that is nil, in all, because
-// another gateway has removed later entries. So they have ended, and the end may be among those
-// entries. Ending them again as lost would replace it.
-func (l *Log) dropOpen(c *channel, at int64) {
+// noteEvicted keeps an entry that is about to be removed for [Log.Lost], if it is an open message.
+func (l *Log) noteEvicted(e *entry) {
+	if g := l.growingOf(e); g != nil && g.opening == e {
+		g.isEvicted = true
+		l.cfg.Host.Wake()
+	}
+}
+
+func (l *Log) hasRoomToSave() bool { return l.open.savedBytes <= l.cfg.Bytes/savedShare }
+
+// HasRoomToOpen reports whether to accept new open messages. It is false while too many were
+// evicted and have yet to end.
+func (l *Log) HasRoomToOpen() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.hasRoomToSave()
+}
+
+// overtaken returns the IDs of the open messages that are older than a removed entry, sorted.
+func (l *Log) overtaken() (mids []string) {
 	for mid, g := range l.open.byMID {
-		if g.opening != nil && g.position.At < at && (c == nil || c == g.opening.channel) {
-			l.removePieces(mid, g.opening.channel)
+		if g.opening != nil && (g.isEvicted || g.position.At < max(g.opening.channel.cutAt, l.floors.evicted, l.floors.edge)) {
+			mids = append(mids, mid)
 		}
 	}
-	for mid, x := range l.open.evicted {
-		if x.Position.At < at && (c == nil || c.name == x.channel) {
-			l.open.forgetEvicted(mid)
+	slices.Sort(mids)
+	return mids
+}
+
+// dropOpen forgets the open messages up to a time, in a channel or, if that is empty, in all,
+// because another gateway has removed later entries. Unless they are still open there, they have
+// ended, and the end may be among those entries. Ending them again as lost would replace it.
+func (l *Log) dropOpen(channel string, at int64, stillOpen []string) {
+	for mid, g := range l.open.byMID {
+		if g.opening != nil && g.position.At < at && (channel == "" || channel == g.opening.channel.name) &&
+			!slices.Contains(stillOpen, mid) {
+			l.removePieces(mid, g.opening.channel.name)
 		}
 	}
 }
@@ -204,7 +221,7 @@ func (g *growing) opened(limit int) Opened {
 	return o
 }
 
-// Opened returns a message that is open and in memory. With onlyLast, it has at most one piece.
+// Opened returns a message that is open and here. With onlyLast, it has at most one piece.
 func (l *Log) Opened(channel, mid string, onlyLast bool) (_ Opened, found bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -220,20 +237,21 @@ func (l *Log) Opened(channel, mid string, onlyLast bool) (_ Opened, found bool) 
 }
 
 // Lost returns the open messages that this gateway must end now, because their lease has run out or
-// they were evicted, and whether it has any that are open. Only one gateway gets them.
+// they were evicted, and whether it has any that are open. The gateway with the lowest boot gets
+// them first. The others follow one by one, because it may have started after an eviction.
 func (l *Log) Lost() (lost []Opened, anyOpen bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if anyOpen = len(l.open.byMID)+len(l.open.evicted) > 0; !anyOpen || !l.endsLeases() {
+	anyOpen = len(l.open.byMID) > 0
+	if !anyOpen || !l.replica || l.givenUp || !l.whole() {
 		return nil, anyOpen
 	}
-	for _, x := range l.open.evicted {
-		lost = append(lost, x.Opened)
-	}
-	now, syncAt := l.cfg.Now(), int64(0)
+	now, wait, syncAt := l.cfg.Now(), l.turn(), int64(0)
 	for _, g := range l.open.byMID {
 		switch {
-		case g.opening == nil || now.Sub(g.renewed) <= g.lease:
+		case g.isEvicted && wait == 0:
+			lost = append(lost, g.opened(len(g.pieces)))
+		case g.opening == nil || now.Sub(g.renewed) <= g.lease+wait:
 		case g.syncAt == 0:
 			if syncAt == 0 {
 				syncAt = l.sync()
@@ -247,10 +265,12 @@ func (l *Log) Lost() (lost []Opened, anyOpen bool) {
 	return lost, anyOpen
 }
 
-// endsLeases reports whether this gateway has the whole history, and the lowest boot of those that
-// know pieces.
-func (l *Log) endsLeases() bool {
-	return l.replica && !l.givenUp && l.whole() && !slices.ContainsFunc(l.list, func(p *gateway) bool {
-		return p.state == live && p.replica && p.lacks&Pieces == 0 && p.boot < l.self.boot
-	})
+// turn returns how long this gateway leaves the end of a lease to those with lower boots.
+func (l *Log) turn() (wait time.Duration) {
+	for _, p := range l.list {
+		if p.state == live && p.replica && p.lacks&Pieces == 0 && p.boot < l.self.boot {
+			wait += turnAfter
+		}
+	}
+	return wait
 }

@@ -37,16 +37,16 @@ func (l *Log) check(name string, p *offset) Result {
 	switch age := l.cfg.Now().Sub(p.time()); {
 	case age > OffsetAge || age < -futureOffset:
 		return Expired
-	case p.sum != l.sum(name) || !l.covered(name):
+	case p.sum != l.sum(name) || !l.covered(name) || l.hasLapsed(name, p):
 		return Broken
-	case waits && (!l.whole() || p.version > 1 && p.watermark > l.clock.watermark):
+	case waits && (!l.hasAnswered() || p.version > 1 && p.watermark > l.answeredUntil()):
 		return Incomplete
 	}
 	known := 0
 	for _, o := range l.list {
 		if i := p.find(o.id()); i >= 0 {
 			known++
-			if o.state == live && o.has < p.parts[i].number {
+			if (o.state == live || o.isMissing()) && o.has < p.parts[i].number {
 				return Incomplete // the client has seen more than what has come here
 			}
 		}

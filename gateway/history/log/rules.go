@@ -1,6 +1,7 @@
 package log
 
 import (
+	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/hub"
@@ -33,6 +34,23 @@ type rules struct {
 	differs   bool
 	// lacking is what the release of any gateway lacks that is connected, or may return.
 	lacking Feature
+	// lapses has the latest one for each list of patterns. offsetsAt is a time, or 0. Subscribers need
+	// new offsets once the watermark is there.
+	lapses    []lapse
+	offsetsAt int64
+}
+
+// A Lapse is a time in which a gateway with other rules was connected. The history lacks what it
+// has published outside of its patterns, so earlier offsets of such channels cannot be used.
+type Lapse struct {
+	Patterns []string
+	// Until is in Unix milliseconds.
+	Until int64
+}
+
+type lapse struct {
+	Lapse
+	covers func(channel string) bool
 }
 
 func newRules(cfg *Config) rules {
@@ -127,8 +145,9 @@ func (l *Log) Outsider(boot hub.Boot, connected bool) {
 	defer l.unlockAndConfirm()
 	if connected {
 		l.rules.outsiders[boot] = true
-	} else {
+	} else if l.rules.outsiders[boot] {
 		delete(l.rules.outsiders, boot)
+		l.endLapse(nil)
 	}
 	l.compareRules()
 }
@@ -143,7 +162,7 @@ func (l *Log) compareRules() {
 			lacking |= p.lacks
 		}
 	}
-	if l.rules.differs && !differs || (lacking^l.rules.lacking)&Watermarks != 0 {
+	if l.rules.differs && !differs && l.rules.offsetsAt == 0 || (lacking^l.rules.lacking)&Watermarks != 0 {
 		l.newOffsets = true
 		l.cfg.Host.Wake()
 	}
@@ -172,4 +191,50 @@ func (l *Log) Covered(channel string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.covered(channel)
+}
+
+// endLapse records that a gateway with other patterns is no longer connected.
+func (l *Log) endLapse(patterns []string) {
+	l.addLapse(Lapse{Patterns: patterns, Until: l.sync()})
+	l.tellAll(false) // others may never have met it
+}
+
+func (l *Log) addLapse(x Lapse) {
+	r, now := &l.rules, l.cfg.Now()
+	i := slices.IndexFunc(r.lapses, func(y lapse) bool { return slices.Equal(x.Patterns, y.Patterns) })
+	switch {
+	case x.isOver(now) || x.Until > now.Add(maxSkew).UnixMilli() || i >= 0 && r.lapses[i].Until >= x.Until:
+		return
+	case i >= 0:
+		r.lapses[i].Until = x.Until
+	case len(x.Patterns) == 0:
+		r.lapses = append(r.lapses, lapse{x, func(string) bool { return false }})
+	default:
+		r.lapses = append(r.lapses, lapse{x, l.cfg.Compile(x.Patterns)})
+	}
+	l.clock.promised, r.offsetsAt = max(l.clock.promised, x.Until), max(r.offsetsAt, x.Until)
+	l.cfg.Host.Wake()
+}
+
+// isOver reports whether all offsets from before the lapse have expired.
+func (x Lapse) isOver(now time.Time) bool {
+	return now.Sub(time.UnixMilli(x.Until)) > OffsetAge+futureOffset
+}
+
+// passLapses renews the offsets after a lapse, and forgets old lapses.
+func (l *Log) passLapses(now time.Time) {
+	r := &l.rules
+	if r.offsetsAt > 0 && l.clock.watermark >= r.offsetsAt {
+		r.offsetsAt, l.newOffsets = 0, true
+	}
+	r.lapses = slices.DeleteFunc(r.lapses, func(x lapse) bool { return x.isOver(now) })
+}
+
+// hasLapsed reports whether a channel may have had messages after an offset that nobody stored.
+func (l *Log) hasLapsed(channel string, p *offset) bool {
+	at := p.watermark
+	if p.version == 1 {
+		at = p.time().UnixMilli()
+	}
+	return slices.ContainsFunc(l.rules.lapses, func(x lapse) bool { return at < x.Until && !x.covers(channel) })
 }

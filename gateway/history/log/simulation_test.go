@@ -217,15 +217,24 @@ var scenarios = map[string]func(*simulation){
 		s.begin(0)
 		s.after(s.between(8*time.Second, 12*time.Second), func() {
 			g := s.start(log.Rule{Channels: []string{name(0)}, Messages: 1, Age: time.Hour, Bytes: 1 << 20})
-			s.after(1500*ms, func() { // from now on, everybody's offset is from this time
-				for channel := range channels {
-					s.gateways[0].accept(s.newMessage(s.gateways[0], channel))
-				}
-			})
+			s.clients[5].disconnect(s.between(13*time.Second, 15*time.Second)) // it misses all of this
 			for range 10 {
 				s.after(s.between(2*time.Second, 11*time.Second), func() { s.publishUnstored(g) })
 			}
 			s.after(12*time.Second, g.leave)
+		})
+	},
+	// New gateways take seconds to connect.
+	"slow": func(s *simulation) {
+		s.begin(0)
+		s.every(8*time.Second, 12*time.Second, func() {
+			old := s.alive()
+			g := s.start()
+			for _, p := range old {
+				p.store.Meet(g.boot)
+				s.cut(g, p)
+				s.after(s.between(time.Second, 2900*ms), func() { s.heal(g, p) })
+			}
 		})
 	},
 	// New gateways crash again and again before they are ready.
@@ -445,6 +454,9 @@ func TestSimulation(t *testing.T) {
 			if name == "bursts" {
 				most = r.publishes / 50 // the network can delay all messages of a burst for over a second
 			}
+			if name == "slow" {
+				most = r.publishes / 200 // retries also reach the gateways that are not connected yet
+			}
 			if r.kills == 0 { // otherwise, the only other gateway may just have crashed
 				require.LessOrEqual(t, r.partial, most, name)
 			}
@@ -485,7 +497,7 @@ func TestEveryRuleIsNeeded(t *testing.T) {
 }
 
 // undisturbed are the scenarios in which everybody recovers.
-var undisturbed = []string{"bursts", "calm", "clocks", "crash", "loop", "rollout", "scale"}
+var undisturbed = []string{"bursts", "calm", "clocks", "crash", "loop", "rollout", "scale", "slow"}
 
 func (r *result) add(x *result) {
 	r.publishes += x.publishes
