@@ -12,6 +12,6 @@ version=$1
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-cp -R client/python/{LICENSE,README.md,src} "$work"
+cp -R client/python/{LICENSE,README.md,src,versioned.py} "$work"
 sed "s/^version = .*/version = \"$version\"/" client/python/pyproject.toml >"$work/pyproject.toml"
 SOURCE_DATE_EPOCH=946684800 "$(python_tools)/python" -m build --no-isolation --outdir "$2" "$work"

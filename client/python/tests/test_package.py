@@ -1,6 +1,7 @@
 """The package, installed outside the checkout."""
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -61,3 +62,17 @@ def test_it_works_and_has_types_when_installed(source, sources, cluster, tmp_pat
     assert run(sys.executable, "use.py", cluster.urls[0], **options) == "hello True\n"
     if source.endswith(".whl"):
         run(sys.executable, "-m", "mypy", "--strict", "use.py", **options)
+
+
+def test_pip_upgrades_to_each_new_tag_and_commit(sources, tmp_path):
+    repository = shutil.copytree(sources / "repository", tmp_path / "repository")
+    git = ["git", "-C", repository, "-c", "user.name=test", "-c", "user.email=test@example.com"]
+    run(sys.executable, "-m", "venv", "--without-pip", "--system-site-packages", tmp_path / "venv")
+    python = tmp_path / "venv/bin/python"
+    for tag, version in [("v0.1.0", r"0\.1\.0"), ("v0.2.0-rc.1", r"0\.2\.0rc1"), ("other", r"0\.2\.0rc1\+g\w+")]:
+        run(*git, "commit", "--no-gpg-sign", "--no-verify", "--allow-empty", "--message", tag)
+        run(*git, "tag", "--no-sign", tag)
+        source = f"git+file://{repository}@{tag}#subdirectory=client/python"
+        run(python, "-m", "pip", "install", "--no-index", "--no-build-isolation", source)
+        installed = run(python, "-c", "from importlib.metadata import version; print(version('starling-backend'))")
+        assert re.fullmatch(version, installed.strip())

@@ -10,7 +10,12 @@ import subprocess
 import sys
 import threading
 import time
+from types import ModuleType
 
+import django.conf
+import django.test
+import django.urls
+import fastapi
 import flask
 import httpx2
 import pytest
@@ -21,7 +26,7 @@ from starling_backend import Backend, Checks, Webhooks, sign_token
 
 
 def signed(value, secret=WEBHOOK_SECRET, age=0):
-    stamp, body = int(time.time()) - age, json.dumps(value).encode()
+    stamp, body = int(time.time()) - age, value if isinstance(value, bytes) else json.dumps(value).encode()
     digest = hmac.digest(base64.b64decode(secret[6:]), b"1.%d.%b" % (stamp, body), "sha256")
     signature = f"v1,ü v1,{base64.b64encode(digest).decode()}"
     return {"Webhook-Id": "1", "Webhook-Timestamp": str(stamp), "Webhook-Signature": signature}, body
@@ -62,6 +67,52 @@ def test_an_exception_fails_only_its_own_check(respond, caplog):
 def test_an_async_function_is_not_skipped_silently():
     with pytest.raises(TypeError, match="needs respond_async"):
         Webhooks(WEBHOOK_SECRET, asyncio.sleep).respond(*signed({"events": [0]}))
+
+
+def printed(framework):
+    """Returns the code that the docs have for a framework."""
+    text = (ROOT / "docs/backends.md").read_text()
+    return re.search(rf"^```py\w*\n(# {framework}\n.*?)^```", text, re.M | re.S)[1]
+
+
+def post_to_fastapi(scope, headers, body):
+    async def post():
+        async with httpx2.AsyncClient(transport=httpx2.ASGITransport(scope["app"]), base_url="http://app") as http:
+            return await http.post("/starling/checks", headers=headers, content=body)
+
+    scope["app"] = fastapi.FastAPI()
+    exec(printed("FastAPI"), scope)
+    response = asyncio.run(post())
+    return response.status_code, response.json()
+
+
+def post_to_django(scope, headers, body):
+    if not django.conf.settings.configured:
+        django.conf.settings.configure(MIDDLEWARE=["django.middleware.csrf.CsrfViewMiddleware"], ALLOWED_HOSTS=["*"])
+    scope["__name__"] = "views"
+    exec(printed("Django"), scope)
+    urls = ModuleType("urls")
+    urls.urlpatterns = [django.urls.path("starling/checks", scope["answer_checks"])]
+    with django.test.override_settings(ROOT_URLCONF=urls):
+        http = django.test.Client(enforce_csrf_checks=True)
+        response = http.post("/starling/checks", body, "application/json", headers=headers)
+    return response.status_code, response.json()
+
+
+def post_to_flask(scope, headers, body):
+    scope["app"] = flask.Flask("docs")
+    exec(printed("Flask"), scope)
+    response = scope["app"].test_client().post("/starling/checks", headers=headers, data=body)
+    return response.status_code, response.json
+
+
+@pytest.mark.parametrize("post", [post_to_fastapi, post_to_django, post_to_flask])
+def test_handlers_work_as_printed_in_each_framework(post):
+    scope = {"checks": Checks(WEBHOOK_SECRET, message=lambda check: {"accept": False, "reason": check["payload"]})}
+    headers, body = signed('{"kind": "message", "checks": [{"payload": "é\\ud800"}]}'.encode())
+    headers["Webhook-Signature"] = headers["Webhook-Signature"].split()[1]
+    assert post(scope, headers, body) == (200, {"results": [{"accept": False, "reason": "é?"}]})
+    assert post(scope, headers, b"{}")[0] == 401
 
 
 @pytest.fixture

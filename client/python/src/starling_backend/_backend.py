@@ -8,13 +8,15 @@ from types import MethodType
 from typing import Concatenate, Generic, ParamSpec, Self, TypeVar, cast, overload
 
 from . import types as t
-from ._http import Call, Http, Steps, encode, path
+from ._http import Call, Http, Steps, path
+from ._json import encode, text_of
 from ._writer import AsyncWriter, Sender, Writer
 
 P = ParamSpec("P")
 R = TypeVar("R")
 
 _DEFAULT_LEASE = 15
+_IDS = ("channel", "from", "exceptMember", "latest")
 
 
 class _Request(Generic[P, R]):
@@ -45,11 +47,15 @@ def _send(_: type[R], call: Call) -> Steps[R]:
 
 
 def _body(fields: Mapping[str, object]) -> bytes:
-    return encode({name: value for name, value in fields.items() if value is not None})
+    return encode({name: value for name, value in _with_ids(fields).items() if value is not None})
 
 
-def _keyed(to: str, fields: Mapping[str, object], key: str | None) -> Call:
-    return Call("POST", to, _body(fields), idempotency_key=uuid.uuid4().hex if key is None else key)
+def _with_ids(fields: Mapping[str, object]) -> dict[str, object]:
+    return {name: text_of(value) if name in _IDS else value for name, value in fields.items()}
+
+
+def _keyed(to: str, fields: Mapping[str, object], key: t.Id | None) -> Call:
+    return Call("POST", to, _body(fields), idempotency_key=uuid.uuid4().hex if key is None else str(key))
 
 
 class _Api:
@@ -68,7 +74,7 @@ class _Api:
             url: The address of the gateways. With several, a failure selects the next.
             key: An API key.
             retries: How often to repeat a request that may succeed later.
-            timeout: The seconds that an attempt waits for a gateway.
+            timeout: The seconds that each attempt may take.
             tls: The certificates to trust, instead of the system's.
         """
         self._http = Http(url, key, retries, timeout, tls)
@@ -76,18 +82,18 @@ class _Api:
     @_Request
     def publish(
         self,
-        channel: str,
+        channel: t.Id,
         type: str,
         payload: object = None,
         *,
-        member: str | None = None,
+        member: t.Id | None = None,
         info: Mapping[str, object] | None = None,
         about: str | None = None,
         except_connection: str | None = None,
-        except_member: str | None = None,
+        except_member: t.Id | None = None,
         store: bool | None = None,
-        latest: str | None = None,
-        idempotency_key: str | None = None,
+        latest: t.Id | None = None,
+        idempotency_key: t.Id | None = None,
     ) -> Steps[t.Published]:
         """Publishes an event. Receivers see member as its sender.
 
@@ -108,21 +114,21 @@ class _Api:
 
     @_Request
     def publish_batch(
-        self, messages: Sequence[t.BatchMessage], *, idempotency_key: str | None = None
+        self, messages: Sequence[t.BatchMessage], *, idempotency_key: t.Id | None = None
     ) -> Steps[t.Batch]:
         """Publishes up to 100 events, in order. If one is invalid, none is published."""
-        return _send(t.Batch, _keyed("publish", {"messages": messages}, idempotency_key))
+        return _send(t.Batch, _keyed("publish", {"messages": list(map(_with_ids, messages))}, idempotency_key))
 
     @_Request
     def send(
         self,
-        to: str,
+        to: t.Id,
         type: str,
         payload: object = None,
         *,
-        member: str | None = None,
-        channel: str | None = None,
-        idempotency_key: str | None = None,
+        member: t.Id | None = None,
+        channel: t.Id | None = None,
+        idempotency_key: t.Id | None = None,
     ) -> Steps[t.Sent]:
         """Sends an event from member to all devices of another. Nothing is stored if it is offline."""
         fields = {"type": type, "payload": payload, "from": member, "channel": channel}
@@ -131,7 +137,7 @@ class _Api:
     @_Request
     def append(
         self,
-        channel: str,
+        channel: t.Id,
         mid: str,
         *,
         at: int | None = None,
@@ -145,7 +151,7 @@ class _Api:
     @_Request
     def history(
         self,
-        channel: str,
+        channel: t.Id,
         *,
         limit: int | None = None,
         cursor: str | None = None,
@@ -170,23 +176,24 @@ class _Api:
         return _send(t.HistoryPage, Call("GET", path("channels/{}/history", channel), query=query))
 
     @_Request
-    def unread(self, member: str, channels: Sequence[str]) -> Steps[t.Unread]:
+    def unread(self, member: t.Id, channels: Sequence[t.Id]) -> Steps[t.Unread]:
         """Counts a member's unread messages, up to 100, in up to 1,000 channels."""
-        return _send(t.Unread, Call("POST", path("members/{}/unread", member), encode({"channels": channels})))
+        body = encode({"channels": channels if isinstance(channels, str) else list(map(text_of, channels))})
+        return _send(t.Unread, Call("POST", path("members/{}/unread", member), body))
 
     @_Request
-    def edit_message(self, channel: str, mid: str, payload: object) -> Steps[t.Changed]:
+    def edit_message(self, channel: t.Id, mid: str, payload: object) -> Steps[t.Changed]:
         """Replaces the payload of a stored message."""
         body = encode({"payload": payload})
         return _send(t.Changed, Call("PUT", path("channels/{}/messages/{}", channel, mid), body))
 
     @_Request
-    def delete_message(self, channel: str, mid: str) -> Steps[t.Changed]:
+    def delete_message(self, channel: t.Id, mid: str) -> Steps[t.Changed]:
         """Deletes a stored message."""
         return _send(t.Changed, Call("DELETE", path("channels/{}/messages/{}", channel, mid)))
 
     @_Request
-    def delete_member_messages(self, member: str) -> Steps[t.Erased]:
+    def delete_member_messages(self, member: t.Id) -> Steps[t.Erased]:
         """Deletes all stored messages of a member, with as many requests as that takes."""
         deleted = 0
         while True:
@@ -203,61 +210,61 @@ class _Api:
         return _send(t.ChannelPage, Call("GET", "channels", query={"prefix": prefix, "limit": limit, "cursor": cursor}))
 
     @_Request
-    def channel(self, channel: str) -> Steps[t.ChannelInfo]:
+    def channel(self, channel: t.Id) -> Steps[t.ChannelInfo]:
         """Returns how many members are present in a channel, and who is typing."""
         return _send(t.ChannelInfo, Call("GET", path("channels/{}", channel)))
 
     @_Request
-    def members(self, channel: str, *, limit: int | None = None, cursor: str | None = None) -> Steps[t.MemberPage]:
+    def members(self, channel: t.Id, *, limit: int | None = None, cursor: str | None = None) -> Steps[t.MemberPage]:
         """Lists the members who are present in a channel."""
         query = {"limit": limit, "cursor": cursor}
         return _send(t.MemberPage, Call("GET", path("channels/{}/members", channel), query=query))
 
     @_Request
-    def member(self, member: str) -> Steps[t.MemberInfo]:
+    def member(self, member: t.Id) -> Steps[t.MemberInfo]:
         """Lists a member's connections."""
         return _send(t.MemberInfo, Call("GET", path("members/{}", member)))
 
     @_Request
     def memberships(
-        self, channel: str, *, limit: int | None = None, cursor: str | None = None
+        self, channel: t.Id, *, limit: int | None = None, cursor: str | None = None
     ) -> Steps[t.MembershipPage]:
         """Lists the members who belong to a channel, present or not, and how far they have read."""
         query = {"limit": limit, "cursor": cursor}
         return _send(t.MembershipPage, Call("GET", path("channels/{}/memberships", channel), query=query))
 
     @_Request
-    def add_membership(self, channel: str, member: str) -> Steps[t.MembershipAdded]:
+    def add_membership(self, channel: t.Id, member: t.Id) -> Steps[t.MembershipAdded]:
         """Stores that a member belongs to a channel."""
         return _send(t.MembershipAdded, Call("PUT", path("channels/{}/memberships/{}", channel, member)))
 
     @_Request
-    def remove_membership(self, channel: str, member: str) -> Steps[t.MembershipRemoved]:
+    def remove_membership(self, channel: t.Id, member: t.Id) -> Steps[t.MembershipRemoved]:
         """Deletes a membership, and with it the member's access."""
         return _send(t.MembershipRemoved, Call("DELETE", path("channels/{}/memberships/{}", channel, member)))
 
     @_Request
-    def recheck(self, member: str) -> Steps[t.Reached]:
+    def recheck(self, member: t.Id) -> Steps[t.Reached]:
         """Makes gateways repeat their access checks for a member. Call it after you change permissions."""
         return _send(t.Reached, Call("POST", path("members/{}/recheck", member), everywhere=True))
 
     @_Request
-    def renew(self, member: str) -> Steps[t.Reached]:
+    def renew(self, member: t.Id) -> Steps[t.Reached]:
         """Refuses the tokens that a member has. Its clients get new ones."""
         return _send(t.Reached, Call("POST", path("members/{}/renew", member), everywhere=True))
 
     @_Request
-    def remove_from_channel(self, channel: str, member: str) -> Steps[t.Removed]:
+    def remove_from_channel(self, channel: t.Id, member: t.Id) -> Steps[t.Removed]:
         """Takes a member's connections out of a channel. It can join again if it is allowed to."""
         return _send(t.Removed, Call("POST", path("channels/{}/members/{}/remove", channel, member), everywhere=True))
 
     @_Request
-    def disconnect(self, member: str, *, reason: str | None = None) -> Steps[t.Disconnected]:
+    def disconnect(self, member: t.Id, *, reason: str | None = None) -> Steps[t.Disconnected]:
         """Closes a member's connections. It can connect again with a valid token."""
         body = _body({"reason": reason})
         return _send(t.Disconnected, Call("POST", path("members/{}/disconnect", member), body, everywhere=True))
 
-    def _open(self, channel: str, fields: Mapping[str, object], lease: int | None, key: str | None) -> Steps[Sender]:
+    def _open(self, channel: t.Id, fields: Mapping[str, object], lease: int | None, key: t.Id | None) -> Steps[Sender]:
         reply = yield _keyed(path("channels/{}/open", channel), {**fields, "leaseSeconds": lease}, key)
         mid = str(reply["mid"])
         append = path("channels/{}/messages/{}/append", channel, mid)
@@ -269,7 +276,7 @@ class _Api:
 
 
 class Backend(_Api):
-    """The HTTP API for blocking code. Threads can share it.
+    """The HTTP API for blocking code. Threads and forked processes can share it.
 
     Requests that may succeed later are repeated, without publishing twice. All methods raise
     BackendError if the request fails.
@@ -277,15 +284,15 @@ class Backend(_Api):
 
     def open(
         self,
-        channel: str,
+        channel: t.Id,
         type: str,
         payload: Mapping[str, object] | None = None,
         *,
-        member: str | None = None,
+        member: t.Id | None = None,
         info: Mapping[str, object] | None = None,
         about: str | None = None,
         lease_seconds: int | None = None,
-        idempotency_key: str | None = None,
+        idempotency_key: t.Id | None = None,
     ) -> Writer:
         """Opens a message that grows, such as an AI answer. Use the result in a with statement."""
         fields = {"type": type, "payload": payload, "from": member, "info": info, "about": about}
@@ -293,7 +300,7 @@ class Backend(_Api):
 
     def close(self) -> None:
         """Closes the connections. End all writers first."""
-        self._http.client.close()
+        self._http.connections.close()
 
     def __enter__(self) -> Self:
         return self
@@ -320,19 +327,19 @@ class _Opening:
 
 
 class AsyncBackend(_Api):
-    """Backend for asyncio. Use it in one event loop only."""
+    """Backend for asyncio. Threads, event loops and forked processes can share it."""
 
     def open(
         self,
-        channel: str,
+        channel: t.Id,
         type: str,
         payload: Mapping[str, object] | None = None,
         *,
-        member: str | None = None,
+        member: t.Id | None = None,
         info: Mapping[str, object] | None = None,
         about: str | None = None,
         lease_seconds: int | None = None,
-        idempotency_key: str | None = None,
+        idempotency_key: t.Id | None = None,
     ) -> _Opening:
         """Opens a message that grows, such as an AI answer. Use the result with async with, or await it."""
         fields = {"type": type, "payload": payload, "from": member, "info": info, "about": about}
@@ -340,8 +347,7 @@ class AsyncBackend(_Api):
 
     async def aclose(self) -> None:
         """Closes the connections. End all writers first."""
-        self._http.client.close()
-        await self._http.async_client.aclose()
+        await self._http.connections.aclose()
 
     async def __aenter__(self) -> Self:
         return self

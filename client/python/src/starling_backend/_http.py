@@ -4,7 +4,6 @@ Requests are written once, as generators of steps. Blocking and async code each 
 """
 
 import asyncio
-import json
 import random
 import re
 import ssl
@@ -15,6 +14,10 @@ from typing import TypeAlias, TypeVar, cast
 from urllib.parse import quote
 
 import httpx2
+
+from ._connections import Connections
+from ._json import decode
+from .types import Id
 
 R = TypeVar("R")
 
@@ -69,13 +72,7 @@ Steps: TypeAlias = Generator[Call, Reply, R]
 """Yields requests, gets their responses, and returns the result."""
 
 
-def encode(value: object) -> bytes:
-    """Returns compact JSON. Half of a surrogate pair becomes an escape sequence."""
-    text = json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
-    return text.encode(errors="backslashreplace")
-
-
-def path(template: str, *names: str) -> str:
+def path(template: str, *names: Id) -> str:
     """Puts each name into the template as one segment."""
     for name in names:
         # URLs resolve dots, which would make this another request.
@@ -101,11 +98,7 @@ class Http:
         if timeout <= 0:
             raise ValueError(f"timeout must be over 0, not {timeout}")
         self._retries, self._timeout, self._current = retries, timeout, 0
-        context = tls or httpx2.create_ssl_context()
-        # Each writer needs a connection, and must not wait for one.
-        limits = httpx2.Limits(max_connections=None, max_keepalive_connections=100)
-        self.client = httpx2.Client(verify=context, limits=limits)
-        self.async_client = httpx2.AsyncClient(verify=context, limits=limits)
+        self.connections = Connections(self._urls, tls)
 
     def run(self, steps: Steps[R]) -> R:
         try:
@@ -127,7 +120,7 @@ class Http:
         """Makes one attempt."""
         index = self._current
         try:
-            response = self.client.send(self._request(index, call, timeout))
+            response = self.connections.send(self._request(index, call), timeout)
         except httpx2.RequestError as error:
             raise self._unreachable(index, error) from error
         return self._reply(index, call, response)
@@ -135,7 +128,7 @@ class Http:
     async def _once_async(self, call: Call) -> Reply:
         index = self._current
         try:
-            response = await self.async_client.send(self._request(index, call, self._timeout))
+            response = await self.connections.send_async(self._request(index, call), self._timeout)
         except httpx2.RequestError as error:
             raise self._unreachable(index, error) from error
         return self._reply(index, call, response)
@@ -165,8 +158,8 @@ class Http:
             raise error
         return wait
 
-    def _request(self, index: int, call: Call, timeout: float) -> httpx2.Request:
-        headers = {"Authorization": f"Bearer {self._key}"}
+    def _request(self, index: int, call: Call) -> httpx2.Request:
+        headers = {"Authorization": f"Bearer {self._key}", "User-Agent": "starling-backend"}
         if call.body is not None:
             headers["Content-Type"] = "application/json"
         if call.idempotency_key is not None:
@@ -175,13 +168,11 @@ class Http:
             headers["Idempotency-Key"] = call.idempotency_key
         query = {name: value for name, value in call.query.items() if value is not None}
         url = f"{self._urls[index]}/v1/{call.path}"
-        return self.client.build_request(
-            call.method, url, params=query, headers=headers, content=call.body, timeout=timeout
-        )
+        return httpx2.Request(call.method, url, params=query, headers=headers, content=call.body)
 
     def _reply(self, index: int, call: Call, response: httpx2.Response) -> Reply:
         try:
-            body: object = response.json()
+            body = decode(response.content)
         except ValueError:  # proxies answer with other things
             body = None
         if response.is_success and isinstance(body, dict):

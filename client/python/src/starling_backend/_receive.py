@@ -41,7 +41,7 @@ class Webhooks:
         keys_of(secret)
         self._secret, self._handle = secret, handle
 
-    def respond(self, headers: Headers, body: bytes) -> Response:
+    def respond(self, headers: Headers, body: bytes | str) -> Response:
         """Handles a request, given its body as it was sent."""
         try:
             request = verify(self._secret, headers, body)
@@ -51,7 +51,7 @@ class Webhooks:
             _blocking(self._handle(event))
         return Response({}, 200)
 
-    async def respond_async(self, headers: Headers, body: bytes) -> Response:
+    async def respond_async(self, headers: Headers, body: bytes | str) -> Response:
         """The same, for a function that may be async."""
         try:
             request = verify(self._secret, headers, body)
@@ -82,7 +82,7 @@ class Checks:
         self._secret = secret
         self._functions = {"access": access, "message": message, "data": data}
 
-    def respond(self, headers: Headers, body: bytes) -> Response:
+    def respond(self, headers: Headers, body: bytes | str) -> Response:
         """Answers a request, given its body as it was sent. Its checks run one after the other."""
         try:
             request = verify(self._secret, headers, body)
@@ -99,7 +99,7 @@ class Checks:
 
         return Response({"results": [answer(check) for check in cast("list[Json]", request["checks"])]}, 200)
 
-    async def respond_async(self, headers: Headers, body: bytes) -> Response:
+    async def respond_async(self, headers: Headers, body: bytes | str) -> Response:
         """The same, for functions that may be async. These run concurrently."""
         try:
             request = verify(self._secret, headers, body)
@@ -132,4 +132,5 @@ def _result(kind: str, answer: object) -> Json:
         return {"accept": answer}
     if not isinstance(answer, dict) or not isinstance(answer.get("accept"), bool):
         raise TypeError(f'{kind} must return True, False or {{"accept": False, "reason": "..."}}')
-    return {"accept": answer["accept"], "reason": str(answer.get("reason", ""))}
+    # A reason may quote the payload, and frameworks can't encode half of a surrogate pair.
+    return {"accept": answer["accept"], "reason": str(answer.get("reason", "")).encode(errors="replace").decode()}

@@ -2,15 +2,17 @@
 
 import base64
 import hmac
-import json
 import re
 import time
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Protocol, cast
+from typing import Protocol, TypeVar, cast
 
 import jwt
 
-from .types import Action, Json
+from ._json import decode, plain, text_of
+from .types import Action, Id, Json
+
+_K = TypeVar("_K", bound=Id)
 
 _TOLERANCE = 300
 _SECRET = re.compile(r"whsec_((?:[A-Za-z0-9+/]{4}){8,}(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?)")
@@ -29,10 +31,10 @@ class SignatureError(Exception):
 
 def sign_token(
     secret: str,
-    member: str | int,
+    member: Id,
     *,
     info: Mapping[str, object] | None = None,
-    channels: Sequence[str] | Mapping[str, Sequence[Action]] | None = None,
+    channels: Sequence[Id] | Mapping[_K, Sequence[Action]] | None = None,
     claims: Mapping[str, object] | None = None,
     seconds: int = 600,
     key_id: str | None = None,
@@ -58,7 +60,10 @@ def sign_token(
         raise ValueError(f"seconds must be over 0, not {seconds}")
     now = int(time.time())
     content = {"iat": now, "exp": now + seconds, **(claims or {}), "sub": str(member)}
-    content |= {name: value for name, value in (("info", info), ("channels", channels)) if value is not None}
+    patterns = list(map(text_of, channels)) if isinstance(channels, list | tuple) else channels
+    content |= {name: value for name, value in (("info", info), ("channels", patterns)) if value is not None}
+    # PyJWT turns these into numbers.
+    content = {name: value if name in ("exp", "iat", "nbf") else plain(value) for name, value in content.items()}
     return jwt.encode(content, key, "HS256", {"kid": key_id} if key_id else None)
 
 
@@ -72,12 +77,14 @@ def keys_of(secret: str) -> list[bytes]:
     return keys
 
 
-def verify(secret: str, headers: Headers, body: bytes) -> dict[str, Json]:
+def verify(secret: str, headers: Headers, body: bytes | str) -> dict[str, Json]:
     """Returns the JSON of a webhook or check, given its body as it was sent.
 
     Raises SignatureError unless a gateway has signed it within five minutes.
     """
     keys = keys_of(secret)
+    if isinstance(body, str):
+        body = body.encode(errors="replace")
     if not isinstance(body, bytes | bytearray):
         raise TypeError(f"body must be the bytes of the request, not {type(body).__name__}")
     found = {name.lower(): headers[name] for name in headers.keys()}  # noqa: SIM118 - not all are mappings
@@ -89,5 +96,5 @@ def verify(secret: str, headers: Headers, body: bytes) -> dict[str, Json]:
     for key in keys:
         expected = b"v1," + base64.b64encode(hmac.digest(key, signed, "sha256"))
         if any(hmac.compare_digest(expected, signature) for signature in signatures):
-            return cast("dict[str, Json]", json.loads(body))
+            return cast("dict[str, Json]", decode(body))
     raise SignatureError("webhook-signature does not match the secret")

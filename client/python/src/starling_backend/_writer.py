@@ -12,7 +12,8 @@ from collections.abc import AsyncIterable, Callable, Iterable
 from concurrent.futures import Future
 from typing import Self
 
-from ._http import BackendError, backoff, encode
+from ._http import BackendError, backoff
+from ._json import encode
 from .types import Appended, End, State
 
 _INTERVAL = 0.05

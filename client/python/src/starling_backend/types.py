@@ -1,25 +1,29 @@
 """Responses, webhooks and checks. They are dictionaries with the field names of the HTTP API."""
 
 from typing import Literal, NotRequired, TypeAlias, TypedDict
+from uuid import UUID
 
 Json: TypeAlias = "dict[str, Json] | list[Json] | str | int | float | bool | None"
+Id: TypeAlias = str | int | UUID
+"""Names a member or a channel. Responses, webhooks and checks have it as a string."""
 Action: TypeAlias = Literal["join", "publish", "presence", "typing", "history", "edit"]
 End: TypeAlias = Literal["done", "failed", "stopped"]
 State: TypeAlias = Literal["open", "done", "failed", "stopped", "lost"]
 
 _From = TypedDict("_From", {"from": NotRequired[str]})
+_FromId = TypedDict("_FromId", {"from": NotRequired[Id]})
 
 
-class BatchMessage(_From):
-    channel: str
+class BatchMessage(_FromId):
+    channel: Id
     type: str
     payload: NotRequired[object]
     info: NotRequired[object]
     about: NotRequired[str]
     exceptConnection: NotRequired[str]
-    exceptMember: NotRequired[str]
+    exceptMember: NotRequired[Id]
     store: NotRequired[bool]
-    latest: NotRequired[str]
+    latest: NotRequired[Id]
 
 
 class Published(TypedDict):
@@ -173,6 +177,7 @@ class WebhookEvent(_From):
     ts: int
     member: NotRequired[str]
     mid: NotRequired[str]
+    about: NotRequired[str]
     rev: NotRequired[int]
     message: NotRequired[Content]
 
