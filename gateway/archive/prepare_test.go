@@ -277,6 +277,7 @@ func testNamespaces(t *testing.T, server *postgrestest.Server) {
 func testAdoption(t *testing.T, server *postgrestest.Server) {
 	server.SQL(archive.SQL("printed"))
 	server.SQL("SELECT printed.publish('c', 't', '1')")
+	server.SQL(archive.SQL("printed")) // as in a script that runs before each test
 	cfg := archive.Config{URL: fixed(server.URL()), Schema: "printed"}
 	s := &store{open(t, cfg), server, cfg}
 	gaps := archive.Batch{Gaps: []archive.Gap{{1, 2}}}

@@ -113,10 +113,13 @@ func (i index) create(mode string) string {
 }
 
 // SQL returns the statements that create a schema with everything in it, but without rows. The
-// first cluster that uses the tables adopts them. name must match ^[a-z_][a-z0-9_]*$.
+// first cluster that uses the tables adopts them. If the tables exist, the statements change
+// nothing: only gateways update them. name must match ^[a-z_][a-z0-9_]*$.
 func SQL(name string) string {
 	schema := pgx.Identifier{name}.Sanitize()
-	return regexp.MustCompile(`(?m)^\t\t?`).ReplaceAllString(inSchema(schema, creation(schema)), "")
+	sql := "DO $all$ BEGIN\nIF to_regclass('starling.format') IS NOT NULL THEN RETURN; END IF;\nEXECUTE $sql$\n" +
+		creation(schema) + "$sql$;\nEND $all$;\n"
+	return regexp.MustCompile(`(?m)^\t\t?`).ReplaceAllString(inSchema(schema, sql), "")
 }
 
 // inSchema inserts a quoted schema into statements.
