@@ -7,7 +7,7 @@
 
 import {
   type App, computed, type ComputedRef, inject, type InjectionKey, type MaybeRefOrGetter, onScopeDispose, onUpdated,
-  type ShallowRef, shallowRef, toValue, watch, watchPostEffect,
+  ref, type ShallowRef, shallowRef, toValue, watch, watchPostEffect,
 } from "vue";
 import type { Channel } from "./channel.js";
 import {
@@ -217,7 +217,8 @@ function follow<const K extends readonly unknown[], T>(
   keys: () => K, initial: T, start: (keys: K, show: (value: T) => void) => End | undefined,
 ): ShallowRef<T> {
   const shown = shallowRef(initial) as ShallowRef<T>;
-  const isMounted = shallowRef(false);
+  // With a shallow ref among its sources, a watcher would run although no source has changed.
+  const isMounted = ref(false);
   watchPostEffect(() => {
     isMounted.value = true;
   });

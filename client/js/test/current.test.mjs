@@ -14,7 +14,7 @@ after(() => window.close());
 const { createElement: h, StrictMode, useEffect, useLayoutEffect } = await import("react");
 const { flushSync } = await import("react-dom");
 const { createRoot } = await import("react-dom/client");
-const { createApp, onMounted, ref } = await import("vue");
+const { createApp, nextTick, onMounted, ref } = await import("vue");
 const react = await import("@starling/client/react");
 const vue = await import("@starling/client/vue");
 const { MessageList } = await import("@starling/client/messages");
@@ -101,6 +101,20 @@ test("in Vue, calls go to the current channel in onMounted, and right after a sw
   greet();
   await untilPublished(["publish a in a2", "publish b in b2", "send a in a", "send b in b"]);
   assert.deepEqual(list.items.value.map(({ payload }) => payload), ["send b"]);
+});
+
+test("in Vue, a list stays when its getters run again with the same result", async (t) => {
+  const { client, conn } = await it.joined();
+  const props = ref({ room: "room" });
+  let list;
+  mount(t, client, () => {
+    list = vue.useMessages(() => props.value.room, () => ({ presence: props.value.presence }));
+  });
+  conn.reply(await conn.received("history"), { messages: [{ type: "message", mid: "m-1", ts: 1 }] });
+  await until(() => list.items.value.length === 1, "the message");
+  props.value = { room: "room" };
+  await nextTick();
+  assert.equal(list.items.value.length, 1);
 });
 
 test("all entry points, in both formats, share their joins and unsent messages", async (t) => {
