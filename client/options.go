@@ -47,7 +47,8 @@ type Options struct {
 	// Backoff is the wait between attempts to connect.
 	Backoff Backoff
 
-	// PublishQueueBytes limits the publishes without an answer, in all channels. Default: 1 MiB.
+	// PublishQueueBytes limits the publishes without an answer, in all channels. Those of a channel
+	// that has to wait don't count for other channels. Default: 1 MiB.
 	PublishQueueBytes int
 	// EventQueueBytes limits the events that wait for the program, for each channel and for
 	// OnDirect: see [JoinOptions]. After a reconnect, a channel's whole history may arrive at once.
