@@ -32,6 +32,9 @@ const (
 	TypeAppended = "starling:appended"
 )
 
+// TypeTurn is the type of the open messages that AI chats consist of.
+const TypeTurn = "turn"
+
 // An Event is what connections receive. All receivers share it, so it must not be modified once the
 // hub has it.
 type Event struct {
@@ -64,6 +67,9 @@ type Event struct {
 	UnixMilli int64
 	// Change is set if the message was edited or deleted. Nil for most events.
 	Change *Change
+	// Unopened marks a stored message of [TypeTurn] that was published, not opened. Only backends can
+	// open messages, so any member may have written this one.
+	Unopened bool
 
 	encodings [MaxFormats]atomic.Pointer[[]byte]
 }

@@ -77,6 +77,6 @@ func shortOffset(previous, offset string) string {
 func (e *Event) withOffset(offset string) *Event {
 	return &Event{
 		Type: e.Type, Channel: e.Channel, From: e.From, MID: e.MID, Info: e.Info, About: e.About, Offset: offset,
-		Payload: e.Payload, Signal: e.Signal, Seq: e.Seq, UnixMilli: e.UnixMilli, Change: e.Change,
+		Payload: e.Payload, Signal: e.Signal, Seq: e.Seq, UnixMilli: e.UnixMilli, Change: e.Change, Unopened: e.Unopened,
 	}
 }

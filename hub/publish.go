@@ -100,6 +100,7 @@ func (h *Hub) forward(c *channel, e *Event, opts PublishOptions) {
 	isStored := !opts.NotStored && opts.Signal == nil
 	if isStored && (c != nil && c.hasHistory || c == nil && h.hasHistory(e.Channel)) {
 		e.Info, e.About = opts.Info, opts.About
+		e.Unopened = e.Type == TypeTurn && opts.Lease == 0
 		if h.opts.History.Append(e, opts, to) {
 			return
 		}

@@ -68,14 +68,14 @@ type ChannelRule struct {
 	// +kubebuilder:validation:items:Pattern=`^([^*{}\x00-\x1f\x7f-\x9f]|\{[A-Za-z0-9_:./~-]+\})*((\*([^*{}\x00-\x1f\x7f-\x9f]|\{[A-Za-z0-9_:./~-]+\})+){0,3}\*?|(\*([^*{}\x00-\x1f\x7f-\x9f]|\{[A-Za-z0-9_:./~-]+\})+){4})$`
 	Channels []string `json:"channels,omitempty"`
 
-	// allow lists the allowed actions: join, publish, presence (see who is present and who is
-	// typing), typing (show others that you are typing), history (read earlier messages) and edit
-	// (edit and delete the messages of others).
+	// allow lists the allowed actions: join, publish, stop (end open messages, which publish
+	// includes), presence (see who is present and who is typing), typing (show others that you are
+	// typing), history (read earlier messages) and edit (edit and delete the messages of others).
 	// +required
 	// +listType=set
 	// +kubebuilder:validation:MinItems=1
-	// +kubebuilder:validation:MaxItems=6
-	// +kubebuilder:validation:items:Enum=join;publish;presence;typing;history;edit
+	// +kubebuilder:validation:MaxItems=7
+	// +kubebuilder:validation:items:Enum=join;publish;presence;typing;history;edit;stop
 	Allow []string `json:"allow,omitempty"`
 
 	// to selects the members that the rule applies to. Defaults to everyone who may connect.

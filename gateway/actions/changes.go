@@ -50,19 +50,28 @@ var ErrMustWait = &protocol.Error{Code: protocol.CodeUnavailable}
 // need the permission [auth.Edit]. Without mayWait, the error can be [ErrMustWait].
 func (c *Client) Change(change ChangeRequest) func(ctx context.Context, mayWait bool) *protocol.Error {
 	change.By = c.memberIn(change.Channel)
-	check := c.mayChange(change.Channel)
+	check := c.mayChange(change)
 	return func(ctx context.Context, mayWait bool) *protocol.Error {
 		return c.actions.change(ctx, change, mayWait, check)
 	}
 }
 
-// mayChange returns a function that tests whether the member may change an author's message, with
+// A changeCheck returns why a message must not be changed, or nil.
+type changeCheck func(target *message.Message) *protocol.Error
+
+// mayChange returns a function that tests whether the member may make a change to a message, with
 // the current permissions.
-func (c *Client) mayChange(channel string) func(author string) *protocol.Error {
-	member := c.memberIn(channel)
+func (c *Client) mayChange(change ChangeRequest) changeCheck {
+	channel, member := change.Channel, c.memberIn(change.Channel)
 	mayOwn, mayAll := c.may.IsVerified() && c.has(auth.Publish, channel), c.has(auth.Edit, channel)
-	return func(author string) *protocol.Error {
-		if mayAll || mayOwn && author == member {
+	return func(target *message.Message) *protocol.Error {
+		switch {
+		case mayAll:
+			return nil
+		case target.IsTurn() && change.Payload != nil: // its author has only written the question
+			return protocol.Errorf(protocol.CodeForbidden,
+				`permission denied in channel %q: only members with the permission "edit" can edit a turn`, channel)
+		case mayOwn && target.From == member:
 			return nil
 		}
 		return protocol.Errorf(protocol.CodeForbidden,
@@ -80,12 +89,12 @@ func (a *Actions) NeedsArchive(channel, mid string) bool {
 
 // Change changes a message on behalf of a backend. It waits for the archive for up to [MaxWait].
 func (a *Actions) Change(ctx context.Context, change ChangeRequest) *protocol.Error {
-	return a.change(ctx, change, true, func(string) *protocol.Error { return nil })
+	return a.change(ctx, change, true, func(*message.Message) *protocol.Error { return nil })
 }
 
-// findTarget returns the message that a request changes, if check accepts its author.
+// findTarget returns the message that a request changes, if check accepts it.
 func (a *Actions) findTarget(
-	ctx context.Context, change ChangeRequest, mayWait bool, check func(author string) *protocol.Error,
+	ctx context.Context, change ChangeRequest, mayWait bool, check changeCheck,
 ) (*message.Message, *protocol.Error) {
 	if !a.HasHistory(change.Channel) {
 		return nil, protocol.Errorf(protocol.CodeBadRequest, "no history in channel %q: its messages cannot be changed",
@@ -96,18 +105,18 @@ func (a *Actions) findTarget(
 		case needsArchive:
 			return nil, ErrMustWait
 		case target != nil:
-			return target, check(target.From)
+			return target, check(target)
 		}
 	}
 	target, err := a.opts.History.Find(ctx, change.Channel, change.MID)
 	if err != nil {
 		return nil, changeRefused(change, err)
 	}
-	return target, check(target.From)
+	return target, check(target)
 }
 
 func (a *Actions) change(
-	ctx context.Context, change ChangeRequest, mayWait bool, check func(author string) *protocol.Error,
+	ctx context.Context, change ChangeRequest, mayWait bool, check changeCheck,
 ) *protocol.Error {
 	ctx, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()

@@ -250,7 +250,7 @@ func (c *Client) CheckEdit(change ChangeRequest) *protocol.Error {
 	check := checks.Check{
 		Member: c.memberIn(change.Channel), Channel: change.Channel, MID: change.MID, Payload: change.Payload,
 	}
-	mayChange, wasJoined := c.mayChange(change.Channel), c.channels.has(change.Channel)
+	mayChange, wasJoined := c.mayChange(change), c.channels.has(change.Channel)
 	var refused *protocol.Error
 	err := c.await(func() error {
 		ctx, cancel := context.WithTimeout(a.ctx, MaxWait)

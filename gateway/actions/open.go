@@ -52,9 +52,28 @@ func (a *Actions) Grow(ctx context.Context, add *history.Addition) (history.Grow
 
 // AdmitStop checks permissions and rates, and returns the addition that stops an open message.
 func (c *Client) AdmitStop(channel, mid string) (*history.Addition, *protocol.Error) {
-	if err := c.Require(auth.Publish, channel); err != nil {
+	if err := c.requireStop(channel); err != nil {
 		return nil, err
 	}
 	return &history.Addition{Channel: channel, MID: mid, End: message.Stopped, By: c.memberIn(channel)},
 		c.limitMessages(channel)
+}
+
+// requireStop is like [Client.Require] for [auth.Stop], which [auth.Publish] includes.
+func (c *Client) requireStop(channel string) *protocol.Error {
+	const either = auth.Stop | auth.Publish
+	if c.allowed(&c.may, either, channel) == 0 {
+		if err := c.borrowIfNeeded(either, channel); err != nil {
+			return err
+		}
+	}
+	if c.has(auth.Publish, channel) {
+		return nil
+	}
+	return c.Allow(auth.Stop, channel)
+}
+
+// RepeatsTurn is [history.History.RepeatsTurn], after [Actions.AdmitOpen] has succeeded.
+func (a *Actions) RepeatsTurn(channel, from, key string) bool {
+	return a.opts.History.RepeatsTurn(channel, from, key)
 }

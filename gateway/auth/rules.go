@@ -24,6 +24,8 @@ const (
 	History
 	// Edit allows editing and deleting the messages of others. It must be granted by name.
 	Edit
+	// Stop allows ending open messages. [Publish] allows that, too.
+	Stop
 
 	// allActions are those of a token's pattern without a list of actions.
 	allActions = Join | Publish | Presence | Typing | History
@@ -44,8 +46,10 @@ func ParseAction(name string) (Action, error) {
 		return History, nil
 	case "edit":
 		return Edit, nil
+	case "stop":
+		return Stop, nil
 	}
-	return 0, fmt.Errorf(`must be "join", "publish", "presence", "typing", "history" or "edit", got %.40q`, name)
+	return 0, fmt.Errorf(`must be "join", "publish", "stop", "presence", "typing", "history" or "edit", got %.40q`, name)
 }
 
 // Rules say who may do what in which channel. Nil allows everything. Otherwise, anything that no
@@ -87,6 +91,9 @@ func NewRules(list []settings.ChannelRule) (*Rules, error) {
 				return nil, fmt.Errorf("rules[%d].allow[%d]: %w", i, j, err)
 			}
 			to.allow |= action
+		}
+		if to.allow&Publish != 0 {
+			to.allow |= Stop // a source may grant it alone
 		}
 		if source, found := sourceOf(to.to.Type); found {
 			to.grantable[source], to.allow = to.allow, 0

@@ -156,7 +156,13 @@ func (b *Backend) publishKeys(caller httpapi.Caller, messages []httpapi.Message)
 		if m.About != "" { // otherwise, earlier releases must get the same key
 			body = append(body, m.About)
 		}
+		if caller.Writer != "" {
+			body = append(body, "writer", caller.Writer)
+		}
 		keys[i] = dedupe.WithBody(dedupeKey(caller, "publish", i), body...)
+		if m.Lease() > 0 && m.Type == hub.TypeTurn && b.opts.Actions.RepeatsTurn(m.Channel, m.From, keys[i]) {
+			return nil, httpapi.Problemf(httpapi.CodeKeyReused, "already opened: another request has a turn with this key")
+		}
 		if b.opts.Keys.Conflicts(m.From, m.Channel, keys[i]) {
 			return nil, keyReused(fmt.Sprintf("message %d of %d", i+1, len(messages)))
 		}

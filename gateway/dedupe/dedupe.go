@@ -262,6 +262,13 @@ const bodySeparator = "\x00body="
 // identifies the same publish as the key alone.
 func WithBody(key string, parts ...string) string { return key + bodySeparator + hash(parts...) }
 
+// IsSameKey reports whether two keys from [WithBody] differ at most in their bodies.
+func IsSameKey(a, b string) bool {
+	plainA, _ := cutBody(a)
+	plainB, _ := cutBody(b)
+	return plainA == plainB
+}
+
 // hash returns 32 hexadecimal digits that are the same on all gateways.
 func hash(parts ...string) string {
 	all := sha256.New()

@@ -38,6 +38,9 @@ type Addition struct {
 	Items []json.RawMessage
 	// End is the final state. Optional.
 	End message.State
+	// Final replaces all items if this addition ends the message. It also does so once after a stop,
+	// if End is that state and At the number of items. Optional.
+	Final []json.RawMessage
 	// By is the member who ends the message, or empty for a backend.
 	By string
 	// Bytes limits the final payload.
@@ -138,7 +141,7 @@ func (h *History) stop(ctx context.Context, a *Addition) (Grown, error) {
 // be another state, if another gateway has ended it at the same time.
 func (h *History) finish(ctx context.Context, a *Addition, state message.State) (grown Grown, _ error) {
 	if o, isOpen := h.log.Opened(a.Channel, a.MID, false); isOpen && state != "" {
-		if err := h.end(o, state, a.By); err != nil && !errors.Is(err, ErrNotFound) {
+		if err := h.end(o, state, a); err != nil && !errors.Is(err, ErrNotFound) {
 			return Grown{}, err
 		}
 	}
@@ -153,6 +156,9 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 	case m.IsOpen(): // it was not in memory, or has only just arrived
 		return Grown{}, ErrNotFound
 	}
+	if err := h.replaceStopped(m, a); err != nil {
+		return Grown{}, err
+	}
 	// A writer must learn of a stop quickly. Those who end the message also wait if they repeat that.
 	if a.End != "" {
 		stored := make(chan bool, 1)
@@ -165,14 +171,20 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 }
 
 // end makes an open message an edited one, or returns [ErrNotFound] if it has just ended.
-func (h *History) end(o log.Opened, state message.State, by string) error {
+func (h *History) end(o log.Opened, state message.State, a *Addition) error {
 	m := o.Message()
 	if !h.log.CanChange(m.Channel) {
 		return ErrOutdated
 	}
 	payload, length := assemble(&m, o, state)
+	if state == a.End && a.Final != nil {
+		var err error
+		if payload, err = a.final(payload); err != nil {
+			return err
+		}
+	}
 	m.Growth = &message.Growth{Lease: m.Growth.Lease, Length: length}
-	c := message.Change{Kind: message.Edit, Rev: 1, By: by}
+	c := message.Change{Kind: message.Edit, Rev: 1, By: a.By}
 	if err := h.apply(&m, &c, payload); err != nil || state == message.Lost {
 		return err // a copy that nobody writes to must not end the other one
 	}
@@ -192,7 +204,7 @@ func assemble(m *message.Message, o log.Opened, state message.State) (payload js
 func (h *History) endLost() (anyOpen bool) {
 	lost, anyOpen := h.log.Lost()
 	for _, o := range lost {
-		if h.end(o, message.Lost, "") == nil {
+		if h.end(o, message.Lost, &Addition{}) == nil {
 			h.metrics.lost.Inc()
 		}
 	}

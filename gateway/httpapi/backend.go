@@ -63,6 +63,8 @@ type Caller struct {
 	Key string
 	// IdempotencyKey identifies retries of the same request. Optional.
 	IdempotencyKey string
+	// Writer tells the retries of an opening from the same request of another program. Optional.
+	Writer string
 }
 
 // A Message is an event to publish.

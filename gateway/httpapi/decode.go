@@ -22,20 +22,33 @@ import (
 
 // decode decodes the body, a JSON object without unknown fields, into a struct.
 func (c *call) decode(into any) error {
-	if err := c.checkEncoding(); err != nil {
+	body, err := c.readBody()
+	if err != nil {
 		return err
+	}
+	protocol.RepairSurrogates(body)
+	return decodeObject(body, into)
+}
+
+// readBody returns the body, which is valid UTF-8.
+func (c *call) readBody() ([]byte, error) {
+	if err := c.checkEncoding(); err != nil {
+		return nil, err
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(c.w, c.Body, int64(c.limits.RequestBytes)))
 	if err != nil {
 		if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
-			return Problemf(CodeTooLarge, "body is over the limit of %d bytes", c.limits.RequestBytes)
+			return nil, Problemf(CodeTooLarge, "body is over the limit of %d bytes", c.limits.RequestBytes)
 		}
-		return Problemf(CodeBadRequest, "body is incomplete or was sent too slowly")
+		return nil, Problemf(CodeBadRequest, "body is incomplete or was sent too slowly")
 	}
 	if !utf8.Valid(body) {
-		return Problemf(CodeBadRequest, "body is not valid UTF-8")
+		return nil, Problemf(CodeBadRequest, "body is not valid UTF-8")
 	}
-	protocol.RepairSurrogates(body)
+	return body, nil
+}
+
+func decodeObject(body []byte, into any) error {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	if err := decoder.Decode(into); err != nil {
 		return malformed(err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
 // opAppend only counts for [Limits.RequestsPerSecond] if it asks the database, because each writer
@@ -52,6 +53,7 @@ func (a *API) open(c *call) (any, error) {
 		return nil, badField("/payload", "%v", err)
 	}
 	c.limits.PayloadBytes -= message.EndBytes
+	c.caller.Writer = c.Header.Get("Starling-Writer")
 	return a.publishOne(c, Message{
 		Channel: c.channel, Type: body.Type, Payload: payload, From: body.From, Info: body.Info, About: body.About,
 		lease: time.Duration(seconds) * time.Second,
@@ -62,19 +64,30 @@ type appendRequest struct {
 	At    *int              `json:"at"`
 	Items []json.RawMessage `json:"items"`
 	End   message.State     `json:"end"`
+	Final []json.RawMessage `json:"final"`
 }
 
 func (a *API) append(c *call) (any, error) {
-	var body appendRequest
-	if err := c.decode(&body); err != nil {
+	text, err := c.readBody()
+	if err != nil {
 		return nil, err
 	}
+	var body appendRequest
+	if err := decodeObject(text, &body); err != nil {
+		return nil, err
+	}
+	isCut := protocol.RepairItems(body.Items)
+	protocol.RepairItems(body.Final)
 	add := &history.Addition{
-		Channel: c.channel, MID: c.mid, Items: body.Items, End: body.End, Bytes: c.limits.PayloadBytes,
+		Channel: c.channel, MID: c.mid, Items: body.Items, End: body.End, Final: body.Final, Bytes: c.limits.PayloadBytes,
 	}
 	switch {
 	case !slices.Contains([]message.State{"", message.Done, message.Failed, message.Stopped}, body.End):
 		return nil, badField("/end", `end is %.20q: must be "done", "failed" or "stopped"`, body.End)
+	case body.End == "" && body.Final != nil:
+		return nil, badField("/final", "final requires end")
+	case body.End == "" && isCut:
+		return nil, badField("/items", "the last item ends with half a surrogate pair: send it with the next item")
 	case body.At != nil && *body.At >= 0:
 		add.At = *body.At
 	case body.At != nil || body.End != message.Stopped || len(body.Items) > 0:

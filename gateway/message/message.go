@@ -141,6 +141,7 @@ func (m *Message) Item() *hub.Event {
 func (m *Message) setItem(e *hub.Event) {
 	e.Type, e.Channel, e.From, e.MID, e.Info, e.About = m.Type, m.Channel, m.From, m.MID, m.Info, m.About
 	e.Payload, e.Signal, e.Seq, e.UnixMilli = m.Payload, m.Signal, m.Seq, m.At
+	e.Unopened = m.Type == hub.TypeTurn && m.Growth == nil
 	if m.Change.Kind != Original {
 		e.Change = &hub.Change{Rev: m.Change.Rev, Deleted: m.IsDeleted(), By: m.Change.By}
 	}

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"github.com/starling-realtime/starling/hub"
 )
 
 // An open message grows until it ends, and is then an ordinary edited message. Its payload is an
@@ -67,6 +69,9 @@ func compact(value json.RawMessage) []byte {
 
 // IsOpen reports whether the message was opened and has not ended.
 func (m *Message) IsOpen() bool { return m.Growth != nil && !m.IsChange && m.Change.Kind == Original }
+
+// IsTurn reports whether a backend has opened the message as a turn of an AI chat.
+func (m *Message) IsTurn() bool { return m.Type == hub.TypeTurn && m.Growth != nil }
 
 // IsPiece reports whether this adds items to an open message.
 func (m *Message) IsPiece() bool { return m.IsChange && m.Change.Kind == Original }
@@ -148,4 +153,20 @@ func (m *Message) Assemble(state State, pieces []Message) (payload json.RawMessa
 	}
 	payload = slices.Concat(start, []byte(`"state":"`+state+`","items":`))
 	return append(appendItems(payload, items, state != Open), '}'), len(items)
+}
+
+// WithItems returns an ended payload from [Message.Assemble] with other items, which must be valid
+// JSON. It returns any other payload as it is.
+func WithItems(payload json.RawMessage, items []json.RawMessage) json.RawMessage {
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal(payload, &fields) // otherwise, the suffix is missing
+	start, ok := bytes.CutSuffix(payload, slices.Concat([]byte(`"items":`), fields["items"], []byte("}")))
+	if !ok {
+		return payload
+	}
+	list := make([]json.RawMessage, len(items))
+	for i, item := range items {
+		list[i] = compact(item)
+	}
+	return append(appendItems(slices.Concat(start, []byte(`"items":`)), list, true), '}')
 }

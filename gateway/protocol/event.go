@@ -24,6 +24,9 @@ func eventSize(e *hub.Event) int {
 	if e.About != "" {
 		size += len(`,"about":""`) + len(e.About)
 	}
+	if e.Unopened {
+		size += len(`,"opened":false`)
+	}
 	if e.Change != nil {
 		size += punctuation + len(e.Change.By) + len(e.Change.Type)
 	}
@@ -46,6 +49,9 @@ func appendEvent(b []byte, e *hub.Event, offset string) []byte {
 		b = appendOptional(b, `,"mid":`, e.MID)
 		b = appendOptional(b, `,"about":`, e.About)
 		b = appendOptional(b, `,"offset":`, offset)
+		if e.Unopened {
+			b = append(b, `,"opened":false`...)
+		}
 		if c := e.Change; c != nil && c.Deleted {
 			b = append(b, `,"deleted":true`...)
 		} else if c != nil {

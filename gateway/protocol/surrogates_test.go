@@ -38,3 +38,19 @@ func TestRepairSurrogates(t *testing.T) {
 		require.Equal(t, b, again)
 	})
 }
+
+// However a text is split, it is the same once its items are repaired and joined.
+func FuzzRepairItems(f *testing.F) {
+	f.Add(`a\ud83d`, `\ude42b`)
+	f.Add(`\\ud83d`, `\ude42\ud83d`)
+	f.Fuzz(func(t *testing.T, a, b string) {
+		items := []json.RawMessage{[]byte(`"` + a + `"`), []byte(`"` + b + `"`)}
+		if !json.Valid(items[0]) || !json.Valid(items[1]) {
+			return
+		}
+		want := []byte(a + b)
+		RepairSurrogates(want)
+		RepairItems(items)
+		require.Equal(t, `"`+string(want)+`"`, string(items[0][:len(items[0])-1])+string(items[1][1:]))
+	})
+}

@@ -40,6 +40,8 @@ export interface Piece {
   at?: number;
   items?: unknown[];
   end?: "done" | "failed" | "stopped";
+  /** With `end`: the items of the ended message, instead of the appended ones. */
+  final?: unknown[];
 }
 
 export interface Appended {
@@ -155,4 +157,4 @@ export interface Unread {
 }
 
 /** What a member may do in a channel. */
-export type Action = "join" | "publish" | "presence" | "typing" | "history" | "edit";
+export type Action = "join" | "publish" | "presence" | "typing" | "history" | "edit" | "stop";

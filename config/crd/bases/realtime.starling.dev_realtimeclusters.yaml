@@ -239,9 +239,9 @@ spec:
                       properties:
                         allow:
                           description: |-
-                            allow lists the allowed actions: join, publish, presence (see who is present and who is
-                            typing), typing (show others that you are typing), history (read earlier messages) and edit
-                            (edit and delete the messages of others).
+                            allow lists the allowed actions: join, publish, stop (end open messages, which publish
+                            includes), presence (see who is present and who is typing), typing (show others that you are
+                            typing), history (read earlier messages) and edit (edit and delete the messages of others).
                           items:
                             enum:
                             - join
@@ -250,8 +250,9 @@ spec:
                             - typing
                             - history
                             - edit
+                            - stop
                             type: string
-                          maxItems: 6
+                          maxItems: 7
                           minItems: 1
                           type: array
                           x-kubernetes-list-type: set

@@ -6,7 +6,7 @@ from uuid import UUID
 Json: TypeAlias = "dict[str, Json] | list[Json] | str | int | float | bool | None"
 Id: TypeAlias = str | int | UUID
 """Names a member or a channel. Responses, webhooks and checks have it as a string."""
-Action: TypeAlias = Literal["join", "publish", "presence", "typing", "history", "edit"]
+Action: TypeAlias = Literal["join", "publish", "presence", "typing", "history", "edit", "stop"]
 End: TypeAlias = Literal["done", "failed", "stopped"]
 State: TypeAlias = Literal["open", "done", "failed", "stopped", "lost"]
 

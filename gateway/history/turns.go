@@ -1,0 +1,50 @@
+package history
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/dedupe"
+	"github.com/starling-realtime/starling/gateway/message"
+)
+
+// RepeatsTurn reports whether memory has a turn that was opened with this key, unless the key is
+// that of a retry. Its tools must not run again, although the key has expired.
+func (h *History) RepeatsTurn(channel, from, key string) bool {
+	return slices.ContainsFunc(h.log.From(channel, from, ""), func(m message.Message) bool {
+		isRetry := m.Key == key && time.Since(time.UnixMilli(m.At)) < dedupe.TTL
+		return m.IsTurn() && dedupe.IsSameKey(m.Key, key) && !isRetry
+	})
+}
+
+// final returns an ended payload with the items of [Addition.Final].
+func (a *Addition) final(payload json.RawMessage) (json.RawMessage, error) {
+	payload = message.WithItems(payload, a.Final)
+	if len(payload) > a.Bytes {
+		return nil, fmt.Errorf("%w: it would have %d bytes, over the limit of %d", ErrTooLarge, len(payload), a.Bytes)
+	}
+	return payload, nil
+}
+
+// replaceStopped applies [Addition.Final] to a message that was stopped before its writer could end
+// it. It never overwrites an edit: that has a later revision or, if it has ended the message, no
+// length.
+func (h *History) replaceStopped(m *message.Message, a *Addition) error {
+	isAsked := a.Final != nil && a.End == message.Stopped && a.At > 0 && a.At == m.Growth.Length
+	if !isAsked || m.IsDeleted() || m.Change.Rev != 1 || m.State() != message.Stopped {
+		return nil
+	}
+	payload, err := a.final(m.Payload)
+	if err != nil || bytes.Equal(payload, m.Payload) {
+		return err
+	}
+	err = h.apply(m, &message.Change{Kind: message.Edit, Rev: 2, By: m.Change.By}, payload)
+	if errors.Is(err, ErrNotFound) { // another change was faster
+		return nil
+	}
+	return err
+}
