@@ -234,6 +234,7 @@ func (g *Gateway) shutDown(ctx context.Context) error {
 	g.sessions.Each(func(s drain.Client) { s.End(protocol.CloseGoingAway, "this gateway is shutting down") })
 	g.drainer.AwaitEmpty(ctx, session.CloseTimeout+session.CloseTimeout/2)
 	g.sessions.Abort()
+	g.history.FlushEnds()
 	g.cancel(errClosed)
 	g.tasks.wait()
 	var err error

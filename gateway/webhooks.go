@@ -73,6 +73,9 @@ func (g *Gateway) reportMessage(mid, connection string, m actions.Message) {
 // reportChange passes an edit or deletion that this gateway has accepted to the webhooks that
 // report it.
 func (b *builder) reportChange(e *hub.Event) {
+	if b.webhooks == nil {
+		return
+	}
 	report := webhooks.Event{
 		Type: settings.MessageDeleted, Channel: e.Channel, Member: e.Change.By, MID: e.MID, Rev: e.Change.Rev,
 		About: e.About,

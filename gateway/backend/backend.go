@@ -36,6 +36,7 @@ const (
 	askRenew       = "member.renew"
 	askForget      = "member.forget"
 	askRecheck     = "member.recheck"
+	askClaim       = "opening.claim"
 )
 
 // askTimeout is how long to wait for the other gateways.
@@ -78,7 +79,8 @@ type Cluster interface {
 
 // A Backend implements [httpapi.Backend] across all gateways.
 type Backend struct {
-	opts Options
+	opts   Options
+	claims claims
 
 	mu        sync.Mutex
 	published map[string]*limits.Bucket // bytes published, by the API key's name
@@ -89,10 +91,11 @@ var _ httpapi.Backend = (*Backend)(nil)
 // New returns a backend and adds its handlers to opts.Answers.
 func New(opts Options) *Backend {
 	b := &Backend{opts: opts, published: make(map[string]*limits.Bucket)}
+	b.claims.byKey = make(map[[2]string][]claim)
 	maps.Copy(opts.Answers, map[string]mesh.AnswerFunc{
 		askConnections: InJSON(b.handleConnections), askMember: InJSON(b.handleMember), askSend: InJSON(b.handleSend),
 		askRemove: InJSON(b.handleRemove), askRenew: InJSON(b.handleRenew), askRecheck: InJSON(b.handleRecheck),
-		askDisconnect: b.handleDisconnect, askForget: b.handleForget,
+		askDisconnect: b.handleDisconnect, askForget: b.handleForget, askClaim: InJSON(b.handleClaim),
 	})
 	return b
 }

@@ -65,7 +65,11 @@ func (b *Backend) Publish(
 			b.opts.Actions.Pause(wait)
 			b.opts.Actions.AwaitRoom()
 		}
-		results[i], err = b.publishOne(ctx, p)
+		if m.Lease() > 0 && p.key != "" {
+			results[i], err = b.openOnce(ctx, caller, p)
+		} else {
+			results[i], err = b.publishOne(ctx, p)
+		}
 		if p.span != nil {
 			traced = p.span
 			p.span.End()
@@ -80,7 +84,8 @@ func (b *Backend) Publish(
 			continue
 		}
 		select {
-		case results[i].Partial = <-partial[i]: // after a second at most
+		case isPartial := <-partial[i]: // after a second at most
+			results[i].Partial = results[i].Partial || isPartial
 		case <-ctx.Done():
 			results[i].Partial = true
 		}

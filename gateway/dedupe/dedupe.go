@@ -199,6 +199,16 @@ func (c *Cache) Conflicts(member, channel, key string) bool {
 	return first != nil && first.body != 0 && first.body != body
 }
 
+// Has reports whether [Cache.Remember] would find a key. It counts no duplicate.
+func (c *Cache) Has(member, channel, key string) bool {
+	plain, _ := cutBody(key)
+	d := c.digest(member, channel, plain)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	now := time.Since(c.start)
+	return c.find(d, now) != nil || c.findErased(member, channel, key, now) != nil
+}
+
 // First returns the message ID that [Cache.Remember] has for a client's key, or "".
 func (c *Cache) First(member, channel, key string) (mid string) {
 	if key == "" {

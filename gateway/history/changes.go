@@ -197,7 +197,12 @@ func (h *History) apply(m *message.Message, c *message.Change, payload json.RawM
 
 // changed reports a change to the parts of the gateway that have copies of messages.
 func (h *History) changed(change *message.Message, e *hub.Event, isOwn bool) {
+	if isOwn && isEnd(change) {
+		h.holdEnd(change)
+		isOwn = false
+	}
 	if change.IsDeleted() {
+		h.ends.compare(change)
 		h.replayed.clear()
 	}
 	if change.IsDeleted() && h.deletions != nil {

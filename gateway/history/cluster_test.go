@@ -83,6 +83,8 @@ type node struct {
 	// reported has the changes that were reported to OnChange, and own counts those with isOwn.
 	reported []string
 	own      int
+	// ended has the payloads that were reported to OnEnd.
+	ended []string
 	// read has the read positions that were reported to OnRead.
 	read []marks.Mark[marks.Read]
 	// forwarded has the publishes for gateways without history.
@@ -130,6 +132,7 @@ func (c *cluster) start() *node {
 		Remember: n.keys.learn, OnGivenUp: func() { n.givenUp = true },
 		Archive: c.archive, Registerer: n.registry, Logger: slog.New(slog.NewTextHandler(&n.output, nil)),
 		OnRead: func(m marks.Mark[marks.Read]) { n.read = append(n.read, m) },
+		OnEnd:  func(e *hub.Event) { n.ended = append(n.ended, string(e.Payload)) },
 		OnChange: func(e *hub.Event, isOwn bool) {
 			if isOwn {
 				n.own++

@@ -248,6 +248,7 @@ func (h *host) Deliver(m *message.Message, store func() (string, bool)) {
 	e := &hub.Event{Channel: m.Channel}
 	h.hub.DeliverStored(e, m.Recipients(), func() bool {
 		offset, ok := store()
+		h.ends.compare(m)
 		if m.About == "" && !m.IsPiece() {
 			(*History)(h).touch(m.Channel)
 		}

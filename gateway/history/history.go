@@ -48,8 +48,11 @@ type Config struct {
 	OnGivenUp func()
 	// OnChange is called with the events of edits and deletions, on each gateway, while the channel is
 	// locked. isOwn is set on the gateway that has accepted the change, unless the message was deleted
-	// before.
+	// before, or the change ends an open message.
 	OnChange func(e *hub.Event, isOwn bool)
+	// OnEnd is called with the end of an open message, later, on the gateway whose end wins. It must
+	// not block.
+	OnEnd func(e *hub.Event)
 	// OnTouch is called after a channel has got a message or a change, from any gateway, except for
 	// pieces and those about other messages. The channel is empty if any may have. It must not block.
 	OnTouch func(channel string)
@@ -74,6 +77,7 @@ type History struct {
 	// archiver and deletions are nil without an archive.
 	archiver  *archiver.Archiver
 	deletions *marks.Table[marks.Deletion]
+	ends      ends
 	// replayed caches the messages that were replayed last.
 	replayed replayCache
 	// hub is set by Start. others is set by Connect, unless the gateway is standalone.
@@ -107,6 +111,7 @@ func New(cfg Config) *History {
 		OnRemove: h.saveKey,
 	})
 	h.keys = marks.New(cfg.Bytes/keysShare, h.learnKey)
+	h.ends.byMID = make(map[string]ownEnd)
 	h.metrics = newMetrics(h.log, cfg.Registerer)
 	if cfg.Archive != nil {
 		h.deletions = marks.New[marks.Deletion](cfg.Bytes/deletionsShare, nil)

@@ -163,7 +163,10 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 	if a.End != "" {
 		stored := make(chan bool, 1)
 		h.log.WhenEverywhere(h.answerFor(a.Channel, Answer{Stored: func(partial bool) { stored <- partial }}))
-		grown.Partial = <-stored // after two seconds at most
+		wait, cancel := context.WithTimeout(context.WithoutCancel(ctx), log.AnswerAfter)
+		defer cancel()
+		isDecided := h.awaitEnd(wait, a.MID)
+		grown.Partial = <-stored || !isDecided // after two seconds at most
 		h.update(m)
 	}
 	grown.State, grown.Length = m.State(), m.Growth.Length
@@ -200,7 +203,8 @@ func assemble(m *message.Message, o log.Opened, state message.State) (payload js
 	return m.Assemble(state, pieces)
 }
 
-// endLost ends the messages that nobody writes to any more. It reports whether any are open.
+// endLost ends the messages that nobody writes to any more. It reports whether any are open, or
+// have an end that is not reported yet.
 func (h *History) endLost() (anyOpen bool) {
 	lost, anyOpen := h.log.Lost()
 	for _, o := range lost {
@@ -208,7 +212,7 @@ func (h *History) endLost() (anyOpen bool) {
 			h.metrics.lost.Inc()
 		}
 	}
-	return anyOpen
+	return h.reportEnds() || anyOpen
 }
 
 // assembled gives an open message its items so far, as pages list it, and returns it.

@@ -127,6 +127,13 @@ func (w *world) eachOther(n *node, fn func(other *node)) {
 	}
 }
 
+func (w *world) reportedEnds() (payloads []string) {
+	for _, n := range w.nodes {
+		payloads = append(payloads, n.ended...)
+	}
+	return payloads
+}
+
 func (w *world) crash(n *node) {
 	w.crashed = n
 	w.eachOther(n, func(other *node) { other.LinkChanged(n.gateway, replica.Ended) })
@@ -227,6 +234,9 @@ func simulateOpen(t *testing.T, r *rand.Rand) message.State {
 		return "deleted"
 	}
 	require.False(t, isDeleted)
+	if w.crashed == nil {
+		require.Equal(t, []string{final.text}, w.reportedEnds())
+	}
 	state, length := ending(t, final.text)
 	switch state {
 	case message.Done:
@@ -283,7 +293,51 @@ func TestLeaseRunsOut(t *testing.T) {
 		for _, n := range w.nodes {
 			require.JSONEq(t, `{"state":"lost","items":["0 1 "]}`, n.client.view["m"].text)
 		}
-		require.Equal(t, 1, w.nodes[0].own+w.nodes[1].own+w.nodes[2].own, "webhooks get one edit")
+		require.Len(t, w.reportedEnds(), 1, "webhooks get one edit")
+	})
+}
+
+// Of simultaneous ends, webhooks get the one that everybody shows, and so do all responses.
+func TestOneEndIsReported(t *testing.T) {
+	for seed := range uint64(40) {
+		synctest.Test(t, func(t *testing.T) {
+			r, w := rand.New(rand.NewPCG(seed, 0)), newWorld(t, 3)
+			w.nodes[0].open("m")
+			w.run(time.Second)
+			var ends []*growth
+			for _, n := range w.nodes {
+				ends = append(ends, n.grow("m", 0, 1, []message.State{message.Done, message.Failed}[r.IntN(2)]))
+			}
+			for range 100 {
+				w.deliver(w.links[r.IntN(len(w.links))])
+				w.work()
+				time.Sleep(time.Millisecond)
+			}
+			w.run(time.Second)
+			final := w.nodes[0].page(true)["m"].text
+			require.Equal(t, []string{final}, w.reportedEnds(), "seed %d", seed)
+			require.Zero(t, w.nodes[0].own+w.nodes[1].own+w.nodes[2].own)
+			state, _ := ending(t, final)
+			for _, end := range ends {
+				require.Equal(t, growth{Grown: Grown{State: state, Length: 1}, isDone: true}, *end, "seed %d", seed)
+			}
+		})
+	}
+}
+
+// An end is also reported if a gateway does not answer, but never after its message was deleted.
+func TestEndWhileAGatewayIsCutOff(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 3)
+		n := w.nodes[0]
+		w.isolate(w.nodes[2])
+		for i, mid := range []string{"deleted", "m"} {
+			n.open(mid)
+			n.grow(mid, 0, i, message.Done)
+		}
+		require.NoError(t, submit(n.History, n.find("deleted"), change{}))
+		w.run(endPatience + time.Second)
+		require.Equal(t, []string{`{"state":"done","items":["0 "]}`}, w.reportedEnds())
 	})
 }
 

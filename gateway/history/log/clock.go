@@ -1,6 +1,7 @@
 package log
 
 import (
+	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/message"
@@ -167,6 +168,26 @@ func (l *Log) Sync() (isSynced func() bool) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		return l.isSynced(at)
+	}
+}
+
+// Settle is like Sync, but first waits until all gateways have what this one has accepted so far.
+// Then everything that they have done without knowing of it is here.
+func (l *Log) Settle() (isSettled func() bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	number, at := l.self.has, int64(0)
+	l.hurry()
+	return func() bool {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if !slices.ContainsFunc(l.list, func(p *gateway) bool { return p.state > unknown && p.state < complete }) {
+			return true
+		}
+		if at == 0 && l.isEverywhere(number) {
+			at = l.sync()
+		}
+		return at > 0 && l.isSynced(at)
 	}
 }
 
