@@ -188,7 +188,7 @@ func (a *Actions) Publish(m Message) (mid string, duplicate bool, err error) {
 		mid := scope.MID
 		scope.OnStored = func(partial bool) { m.OnStored(mid, partial) }
 		if duplicate {
-			a.opts.History.WhenStored(m.Channel, scope.OnStored, m.OnCopied)
+			a.opts.History.WhenWritten(m.Channel, mid, history.Answer{Stored: scope.OnStored, Copied: m.OnCopied})
 		}
 	}
 	scope.OthersOnly = duplicate

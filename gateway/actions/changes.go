@@ -42,7 +42,7 @@ func (c *Client) AdmitChange(channel string, bytes int) *protocol.Error {
 	return c.admit(auth.Publish, channel, bytes)
 }
 
-// ErrMustWait means that a change has had no effect, because it would wait for the archive.
+// ErrMustWait means that a change has had no effect, because it would have to wait.
 var ErrMustWait = &protocol.Error{Code: protocol.CodeUnavailable}
 
 // Change returns a function that changes a message, after AdmitChange has succeeded. Any goroutine
@@ -81,10 +81,11 @@ func (c *Client) mayChange(change ChangeRequest) changeCheck {
 	}
 }
 
-// NeedsArchive reports whether a change of a message would wait for the archive.
+// NeedsArchive reports whether a change of a message would wait for the archive, or for other
+// gateways because the message is not here.
 func (a *Actions) NeedsArchive(channel, mid string) bool {
-	_, needsArchive := a.opts.History.Peek(channel, mid)
-	return needsArchive
+	_, mayWait := a.opts.History.Peek(channel, mid)
+	return mayWait
 }
 
 // Change changes a message on behalf of a backend. It waits for the archive for up to [MaxWait].
@@ -101,8 +102,8 @@ func (a *Actions) findTarget(
 			change.Channel)
 	}
 	if !mayWait {
-		switch target, needsArchive := a.opts.History.Peek(change.Channel, change.MID); {
-		case needsArchive:
+		switch target, mustWait := a.opts.History.Peek(change.Channel, change.MID); {
+		case mustWait:
 			return nil, ErrMustWait
 		case target != nil:
 			return target, check(target)

@@ -46,7 +46,7 @@ func (a *Actions) IsKept(channel string) bool { return a.opts.History.Archives(c
 // WhenStored calls answered once all messages of a channel with history are safe: see
 // [history.History.WhenStored].
 func (a *Actions) WhenStored(channel string, answered func(partial bool)) {
-	a.opts.History.WhenStored(channel, answered, nil)
+	a.opts.History.WhenStored(channel, answered)
 }
 
 // JoinAndResume joins a channel with history. The client gets the reply, the messages that it

@@ -456,7 +456,7 @@ func TestReadPositions(t *testing.T) {
 		require.Equal(t, map[string]int{"r": 2}, reply.Unread)
 		require.Empty(t, reply.Read)
 		require.Nil(t, c.AdmitRead("r"))
-		read, err := f.MarkRead(t.Context(), "bob", "r", first)
+		read, _, err := f.MarkRead(t.Context(), "bob", "r", first)
 		require.Nil(t, err)
 		require.Equal(t, first, read)
 		reply, _, err = f.Unread(t.Context(), "bob", []string{"r"})
@@ -466,7 +466,7 @@ func TestReadPositions(t *testing.T) {
 		codeOf := func(channel, mid string) protocol.ErrorCode {
 			err := c.AdmitRead(channel)
 			if err == nil {
-				_, err = f.MarkRead(t.Context(), "bob", channel, mid)
+				_, _, err = f.MarkRead(t.Context(), "bob", channel, mid)
 			}
 			require.NotNil(t, err)
 			return err.Code
@@ -477,12 +477,12 @@ func TestReadPositions(t *testing.T) {
 		require.Equal(t, protocol.CodeRateLimited, codeOf("r", first))
 		_, _, err = f.Unread(t.Context(), "bob", []string{"r", "plain"})
 		require.Equal(t, []any{protocol.CodeBadRequest, "plain"}, []any{err.Code, err.Channel})
-		_, err = f.MarkRead(t.Context(), "bob", "plain", first)
+		_, _, err = f.MarkRead(t.Context(), "bob", "plain", first)
 		require.Equal(t, protocol.CodeBadRequest, err.Code)
 
 		last := f.send(t, 4, hub.PublishOptions{From: "ann"})
 		for _, mid := range []string{last, first} {
-			read, err = f.MarkRead(t.Context(), "bob", "r", mid)
+			read, _, err = f.MarkRead(t.Context(), "bob", "r", mid)
 			require.Nil(t, err)
 			require.Equal(t, last, read, "the position never moves back")
 		}
@@ -582,7 +582,7 @@ func TestRequestsFailWhileTheArchiveIsDown(t *testing.T) {
 		require.True(t, f.IsKept("r"))
 		require.False(t, withHistory(t, 10).IsKept("r"))
 		_, page := f.Page(t.Context(), history.Query{Channel: "r", Limit: 1, Bytes: 1})
-		_, read := f.MarkRead(t.Context(), "ann", "r", "old")
+		_, _, read := f.MarkRead(t.Context(), "ann", "r", "old")
 		_, _, unread := f.Unread(t.Context(), "ann", []string{"r"})
 		change := f.Change(t.Context(), ChangeRequest{Channel: "r", MID: "old"})
 		for i, err := range []*protocol.Error{page, read, unread, change} {

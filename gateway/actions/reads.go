@@ -19,21 +19,23 @@ func (c *Client) AdmitRead(channel string) *protocol.Error {
 }
 
 // MarkRead records that a member has read a channel up to a message. It returns the message up to
-// which the member has read, which can be a later one.
-func (a *Actions) MarkRead(ctx context.Context, member, channel, mid string) (read string, _ *protocol.Error) {
+// which the member has read, which can be a later one. partial is set if the archive lacks it.
+func (a *Actions) MarkRead(
+	ctx context.Context, member, channel, mid string,
+) (read string, partial bool, _ *protocol.Error) {
 	if err := a.checkHistory(channel); err != nil {
-		return "", err
+		return "", false, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()
-	position, err := a.opts.History.MarkRead(ctx, member, channel, mid)
+	position, partial, err := a.opts.History.MarkRead(ctx, member, channel, mid)
 	switch {
 	case errors.Is(err, history.ErrNotFound):
-		return "", protocol.Errorf(protocol.CodeNotFound, "no message %.80q in channel %q", mid, channel)
+		return "", false, protocol.Errorf(protocol.CodeNotFound, "no message %.80q in channel %q", mid, channel)
 	case err != nil:
-		return "", unavailable("the message cannot be found now: try again later")
+		return "", false, unavailable("the message cannot be found now: try again later")
 	}
-	return position.MID, nil
+	return position.MID, partial, nil
 }
 
 // AdmitUnread checks rates for [Actions.Unread]. It leaves out the channels whose history the

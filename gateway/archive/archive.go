@@ -3,6 +3,7 @@ package archive
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -13,7 +14,6 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgtype"
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -68,7 +68,9 @@ func URLFile(path string) func() (string, error) {
 type Archive struct {
 	cfg    Config
 	schema string // quoted
-	pool   pool
+	// id tells this gateway's batches from those of others.
+	id   [4]byte
+	pool pool
 	// Each kind of work has its own share of the connections, so that it never waits for another.
 	writers, chores, readers, outbox, builder lane
 	// access is for permissions, and rooms for notices and for backends that change memberships.
@@ -103,6 +105,7 @@ func Open(cfg Config) (*Archive, error) {
 	a.builder = a.newLane(1, timeouts)
 	a.access, a.inbox = a.newLane(2, timeouts+byIndex), a.newLane(1, timeouts+byIndex)
 	a.rooms = a.newLane(2, timeouts+byIndex)
+	_, _ = rand.Read(a.id[:]) // never fails
 	a.registerLosses()
 	return a, nil
 }
@@ -121,54 +124,3 @@ func (a *Archive) sql(text string) string {
 // A Gap is a time in which messages of any channel may be missing, in Unix milliseconds. Both ends
 // belong to it.
 type Gap struct{ Since, Until int64 }
-
-// A Token identifies a batch. Later ones are greater. Zero is none.
-type Token [16]byte
-
-func (t Token) param() pgtype.UUID { return pgtype.UUID{Bytes: t, Valid: t != Token{}} }
-
-// Progress is what the last batch said about the archive.
-type Progress struct {
-	// Token is the batch's token. It is zero if there is none: the archive is empty.
-	Token Token
-	// Logs and Clean are those of the [Batch].
-	Logs  []byte
-	Clean bool
-}
-
-// Progress returns what the last batch said. After [ErrLost], it shows what the database still has.
-func (a *Archive) Progress(ctx context.Context) (Progress, error) {
-	var p Progress
-	err := a.writers.use(ctx, "reading the progress", func(c *conn) error { return c.progress(ctx, &p) })
-	return p, err
-}
-
-func (c *conn) progress(ctx context.Context, p *Progress) error {
-	const last = `SELECT token, logs, clean FROM starling.progress ORDER BY n DESC LIMIT 1`
-	err := c.query(ctx, last, nil, []any{(*[16]byte)(&p.Token), &p.Logs, &p.Clean}, nil)
-	if err == nil {
-		c.archive.found(p.Token)
-	}
-	return err
-}
-
-// Check returns [ErrLost] if the database no longer has a batch, unless the token is zero. server
-// changes when another server answers, or the same one after a restart. It is one cheap read.
-func (a *Archive) Check(ctx context.Context, t Token) (server string, err error) {
-	const check = `SELECT extract(epoch FROM pg_postmaster_start_time())::text, pg_is_in_recovery(),
-		$1::uuid IS NULL OR EXISTS (SELECT FROM starling.progress WHERE token = $1)`
-	a.expect(t)
-	err = a.writers.use(ctx, "checking the archive", func(c *conn) error {
-		var replica, found bool
-		switch err := c.query(ctx, check, []any{t.param()}, []any{&server, &replica, &found}, nil); {
-		case err != nil:
-			return err
-		case replica: // behind a pooler, connections outlive a failover
-			return errReplica()
-		case !found:
-			return failf(ErrLost, "the database has lost the last batch")
-		}
-		return nil
-	})
-	return server, err
-}

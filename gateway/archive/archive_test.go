@@ -449,15 +449,13 @@ func testPage(t *testing.T, s *store) {
 		"newest":            {archive.Query{Limit: 10}, reversed(list[90:]), true},
 		"with deleted":      {archive.Query{Limit: 2, Deleted: true}, []message.Message{gone, list[99]}, true},
 		"before a position": {archive.Query{Limit: 10, From: list[90].Position}, reversed(list[80:90]), true},
-		"before a message":  {archive.Query{Limit: 10, FromMID: "c-90"}, reversed(list[80:90]), true},
-		"before a deleted":  {archive.Query{Limit: 10, FromMID: "c-200"}, reversed(list[90:]), true},
-		"last":              {archive.Query{Limit: 10, FromMID: "c-10"}, reversed(list[:10]), false},
-		"before the first":  {archive.Query{Limit: 10, FromMID: "c-0"}, nil, false},
+		"last":              {archive.Query{Limit: 10, From: list[10].Position}, reversed(list[:10]), false},
+		"before the first":  {archive.Query{Limit: 10, From: list[0].Position}, nil, false},
 		"few bytes":         {archive.Query{Limit: 10, Bytes: 20}, reversed(list[97:]), true},
 		"one byte":          {archive.Query{Limit: 10, Bytes: 1}, reversed(list[99:]), true},
 		"no bytes":          {archive.Query{Limit: 10, Bytes: -1}, nil, true},
 		"no messages":       {archive.Query{}, nil, true},
-		"nothing, no more":  {archive.Query{FromMID: "c-0"}, nil, false},
+		"nothing, no more":  {archive.Query{From: list[0].Position}, nil, false},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -467,7 +465,8 @@ func testPage(t *testing.T, s *store) {
 			}
 			p, err := s.Page(t.Context(), tt.query)
 			require.NoError(t, err)
-			require.Equal(t, archive.Page{Messages: tt.want, More: tt.more}, p)
+			require.Equal(t, tt.want, p.Messages)
+			require.Equal(t, tt.more, p.More)
 		})
 	}
 	found, err := s.Find(t.Context(), "c", "c-7")
@@ -475,8 +474,6 @@ func testPage(t *testing.T, s *store) {
 	require.Equal(t, list[7], found)
 	for _, elsewhere := range []string{"b-1", "d-1"} {
 		_, err = s.Find(t.Context(), "c", elsewhere)
-		require.ErrorIs(t, err, archive.ErrUnknown)
-		_, err = s.Page(t.Context(), archive.Query{Channel: "c", FromMID: elsewhere, Limit: 1})
 		require.ErrorIs(t, err, archive.ErrUnknown)
 	}
 }
@@ -575,7 +572,7 @@ func testPageAndWrite(t *testing.T, s *store) {
 			next--
 			require.EqualValues(t, next, m.Number)
 		}
-		q.From, q.FromMID, more = message.Position{}, p.Messages[len(p.Messages)-1].MID, p.More
+		q.From, more = p.Messages[len(p.Messages)-1].Position, p.More
 	}
 	require.Zero(t, next)
 	cancel()

@@ -99,7 +99,7 @@ func testNoAnswer(t *testing.T, s *store) {
 			return err
 		},
 		"page before": func(ctx context.Context) error {
-			_, err := s.Page(ctx, archive.Query{Channel: "c", FromMID: "c-1", Limit: 1})
+			_, err := s.Page(ctx, archive.Query{Channel: "c", Limit: 1})
 			return err
 		},
 		"find":  func(ctx context.Context) error { _, err := s.Find(ctx, "c", "c-1"); return err },
@@ -289,7 +289,7 @@ func TestFailedStatements(t *testing.T) {
 	failEach(func() error { _, err := a.Progress(ctx); return err })
 	testServerErrors(t, &store{a, server, cfg})
 	failEach(func() error { _, err := a.Load(ctx, archive.Limits{}, nil); return err })
-	failEach(func() error { _, err := a.Page(ctx, archive.Query{Channel: "c", FromMID: "c-1"}); return err })
+	failEach(func() error { _, err := a.Page(ctx, archive.Query{Channel: "c"}); return err })
 	failEach(func() error { _, err := a.Find(ctx, "c", "c-1"); return err })
 	failEach(func() error { _, err := a.By(ctx, "ann", 1); return err })
 	failEach(func() error { return a.Erase(ctx, "ann", nil) })

@@ -11,11 +11,9 @@ import (
 // A Query selects a page of a channel's messages.
 type Query struct {
 	Channel string
-	// From is the position at which the page begins, without the message there. If FromMID is set,
-	// that message's position is used. If both are zero, the page begins at the channel's end, or at
-	// its start if Forward is set.
-	From    message.Position
-	FromMID string
+	// From is the position at which the page begins, without the message there. If it is zero, the
+	// page begins at the channel's end, or at its start if Forward is set.
+	From message.Position
 	// Forward selects later messages instead of earlier ones.
 	Forward bool
 	// Limit is the maximum number of messages. The page also ends with the message that reaches Bytes.
@@ -25,6 +23,7 @@ type Query struct {
 	Deleted bool
 	// About selects the messages with this [message.Message.About], which may be empty. Nil means all.
 	About *string
+	Tail  Tail
 }
 
 // A Page is a part of a channel.
@@ -33,6 +32,8 @@ type Page struct {
 	Messages []message.Message
 	// More reports whether others follow.
 	More bool
+	// Written has the messages of [Query.Tail] that the table had before the page was read.
+	Written []string
 }
 
 // steps goes from message to message, so that it only unpacks the payloads that it returns. Its
@@ -83,60 +84,49 @@ func (q *Query) next() (sql string, args []any) {
 	return sql, []any{q.Channel}
 }
 
-// Page returns a part of a channel. It is as fast for old messages as for new ones. If
-// [Query.FromMID] is not stored, the error is [ErrUnknown].
+// Page returns a part of a channel. It is as fast for old messages as for new ones.
 func (a *Archive) Page(ctx context.Context, q Query) (p Page, err error) {
+	from := cmp.Or(q.From, message.Position{At: never})
+	if q.Forward {
+		from = cmp.Or(q.From, message.Position{At: -never})
+	}
+	next, args := q.next()
 	err = a.readers.use(ctx, "reading a page", func(c *conn) error {
-		from := cmp.Or(q.From, message.Position{At: never})
-		if q.Forward {
-			from = cmp.Or(q.From, message.Position{At: -never})
-		}
-		if q.FromMID != "" {
-			if err := c.find(ctx, "at, boot, number", q.Channel, q.FromMID, intoPosition(&from)); err != nil {
-				return err
-			}
-		}
-		next, args := q.next()
-		p, err = c.walk(ctx, from, q.Limit, q.Bytes, next, args...)
+		p = Page{}
+		p.Written, err = c.readWith(ctx, q.Tail, p.walk(from, q.Limit, q.Bytes, next, args...))
 		return err
 	})
 	return p, err
 }
 
-// walk runs [steps].
-func (c *conn) walk(
-	ctx context.Context, from message.Position, limit, bytes int, next string, args ...any,
-) (p Page, err error) {
+// walk returns the statement that fills a page with [steps].
+func (p *Page) walk(from message.Position, limit, bytes int, next string, args ...any) statement {
 	var (
 		r    row
 		fits bool
 	)
 	args = append([]any{millis(from.At), boot(from.Boot), int64(from.Number), limit, bytes}, args...)
-	err = c.query(ctx, fmt.Sprintf(steps, next), args, r.into(&fits), func() {
-		if p.More = !fits; fits {
+	return statement{fmt.Sprintf(steps, next), args, r.into(&fits), func() {
+		p.More = !fits
+		if fits {
 			p.Messages = append(p.Messages, r.message())
 		}
-	})
-	return p, err
+	}}
 }
 
 // Find returns a message of a channel, also if it was deleted. If it is not stored, the error is
 // [ErrUnknown].
 func (a *Archive) Find(ctx context.Context, channel, mid string) (message.Message, error) {
+	// With IS true, only the primary key is used.
+	const find = `SELECT ` + columns + `, payload FROM starling.messages m WHERE mid = $1 AND (channel = $2) IS true`
 	var r row
 	err := a.readers.use(ctx, "reading a message", func(c *conn) error {
-		return c.find(ctx, columns+", payload", channel, mid, r.into())
+		found := false
+		err := c.query(ctx, find, []any{mid, channel}, r.into(), func() { found = true })
+		if err == nil && !found {
+			return failf(ErrUnknown, "message %q is not stored in channel %q", mid, channel)
+		}
+		return err
 	})
 	return r.message(), err
-}
-
-func (c *conn) find(ctx context.Context, columns, channel, mid string, into []any) error {
-	// With IS true, only the primary key is used.
-	sql := `SELECT ` + columns + ` FROM starling.messages m WHERE mid = $1 AND (channel = $2) IS true`
-	found := false
-	err := c.query(ctx, sql, []any{mid, channel}, into, func() { found = true })
-	if err == nil && !found {
-		return failf(ErrUnknown, "message %q is not stored in channel %q", mid, channel)
-	}
-	return err
 }

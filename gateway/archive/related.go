@@ -1,7 +1,6 @@
 package archive
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/starling-realtime/starling/gateway/message"
@@ -19,16 +18,14 @@ type Related struct {
 	Cut    bool
 }
 
-// Relate adds the events of a channel before a position to the list's entries. Zero means the
-// channel's end. The last event is the one that reaches bytes; earlier entries get theirs first.
-func (a *Archive) Relate(
-	ctx context.Context, channel string, before message.Position, list []*Related, bytes int,
-) error {
+// Relate adds the events of a channel to the list's entries, except some. The last event is the one
+// that reaches bytes; earlier entries get theirs first.
+func (a *Archive) Relate(ctx context.Context, channel string, except []string, list []*Related, bytes int) error {
 	// For ANY, see [Query.next].
-	const count = `SELECT counts, mids FROM unnest($5::text[], $6::bigint[], $7::bigint[]) r (mid, most, wanted), LATERAL (
+	const count = `SELECT counts, mids FROM unnest($3::text[], $4::bigint[], $5::bigint[]) r (mid, most, wanted), LATERAL (
 			WITH latest AS MATERIALIZED (
 				SELECT m.mid, type FROM starling.messages m
-				WHERE about = ANY (ARRAY[r.mid]) AND channel = $4 AND (at, boot, number) < ($1, $2, $3) AND payload IS NOT NULL
+				WHERE about = ANY (ARRAY[r.mid]) AND channel = $1 AND m.mid <> ALL ($2::text[]) AND payload IS NOT NULL
 				ORDER BY about DESC, at DESC, boot DESC, number DESC LIMIT r.most)
 			SELECT (SELECT json_object_agg(type, n) FROM (SELECT type, count(*) n FROM latest GROUP BY type) types) counts,
 				ARRAY(SELECT mid FROM latest LIMIT r.wanted) mids
@@ -40,8 +37,7 @@ func (a *Archive) Relate(
 	for _, r := range list {
 		about, most, wanted = append(about, r.MID), append(most, r.Count), append(wanted, r.Limit)
 	}
-	before = cmp.Or(before, message.Position{At: never})
-	args := []any{millis(before.At), boot(before.Boot), int64(before.Number), channel, about, most, wanted}
+	args := []any{channel, append([]string{}, except...), about, most, wanted}
 	return a.readers.use(ctx, "reading related events", func(c *conn) error {
 		var (
 			counts    map[string]int
@@ -61,7 +57,9 @@ func (a *Archive) Relate(
 		if err != nil || len(all) == 0 {
 			return err
 		}
-		page, err := c.walk(ctx, before, len(all), bytes, `mid = ($6::text[])[p.n + 1]`, all)
+		var page Page
+		events := page.walk(message.Position{}, len(all), bytes, `mid = ($6::text[])[p.n + 1]`, all)
+		err = c.readCommitted(ctx, events)
 		for i, r := range owners {
 			if r.Cut = i >= len(page.Messages); !r.Cut {
 				r.Events = append(r.Events, page.Messages[i])

@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -32,15 +30,16 @@ type Batch struct {
 	Clean bool
 }
 
-// write inserts the progress only if the batch before is there, and everything else only if the
-// progress was inserted. As it is one statement, it needs no BEGIN, and the server has received all
+// writeSQL inserts the progress only if the batch before is there, and everything else only if the
+// progress was inserted or has no token. As it is one statement, it needs no BEGIN, and the server has received all
 // of it before it locks a row. Old progress is deleted in steps whose cost does not depend on how
 // much was deleted before. Logical replication copies its rows, but not its sequence.
 //
 // ON CONFLICT is [message.Apply] in SQL. $16 lists the erasures, because a deleted message without
 // a sender looks like one. A change is only recorded if its version of the message remains. That
 // includes a version that is stored already, because a changed message can precede its change.
-const write = `
+func writeSQL() string {
+	return `
 WITH counter AS (
 	SELECT CASE WHEN NOT has_sequence_privilege(s, 'UPDATE') THEN 0
 		WHEN last > coalesce(pg_sequence_last_value(s), 0) THEN setval(s, last) END
@@ -48,12 +47,14 @@ WITH counter AS (
 		(SELECT max(n) FROM starling.progress) p (last)
 ), progress AS (
 	INSERT INTO starling.progress (token, logs, clean) SELECT $1, $2, $3 FROM counter
-	WHERE $4::uuid IS NULL OR EXISTS (SELECT FROM starling.progress WHERE token = $4)
+	WHERE $1::uuid IS NOT NULL AND ` + hasBatch("$4") + `
 	RETURNING n
+), allowed AS (
+	SELECT FROM progress UNION ALL SELECT WHERE $1 IS NULL
 ), messages AS (
 	INSERT INTO starling.messages AS m (mid, channel, at, boot, number, type, sender, info, payload, rev, extra, about)
 	SELECT mid, channel, at, boot, number, type, nullif(sender, ''), info, payload, rev, extra, nullif(about, '')
-	FROM progress, unnest($5::text[], $6::text[], $7::timestamptz[], $8::bigint[], $9::bigint[], $10::text[],
+	FROM allowed, unnest($5::text[], $6::text[], $7::timestamptz[], $8::bigint[], $9::bigint[], $10::text[],
 		$11::text[], $12::json[], $13::json[], $14::bigint[], $15::bytea[], $24::text[])
 		new (mid, channel, at, boot, number, type, sender, info, payload, rev, extra, about)
 	ON CONFLICT (mid) DO UPDATE SET payload = excluded.payload,
@@ -86,12 +87,35 @@ WITH counter AS (
 	DELETE FROM starling.progress o USING progress p
 	WHERE p.n % 256 = 0 AND o.n BETWEEN p.n - 2048 AND p.n - 1024
 )
-SELECT set_config('synchronous_commit', 'on', true) FROM progress`
+SELECT set_config('synchronous_commit', 'on', true) FROM allowed`
+}
 
 // Write stores a batch and returns its token. Once it returns, the batch survives a crash of the
 // server. After any error except [ErrLost], it may or may not be stored: write it again with the
 // same After.
 func (a *Archive) Write(ctx context.Context, b *Batch) (Token, error) {
+	a.expect(b.After)
+	var token Token
+	err := a.writers.use(ctx, "writing to the archive", func(c *conn) error {
+		token = a.newToken()
+		return c.write(ctx, b, token)
+	})
+	if err != nil {
+		return Token{}, err
+	}
+	a.found(token)
+	a.recorded(b.Gaps)
+	return token, nil
+}
+
+// Rewrite stores versions of messages without recording a batch.
+func (a *Archive) Rewrite(ctx context.Context, versions []message.Message) error {
+	return a.chores.use(ctx, "writing changes again", func(c *conn) error {
+		return c.write(ctx, &Batch{Messages: versions}, Token{})
+	})
+}
+
+func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 	var since, until []millis
 	for _, g := range b.Gaps {
 		since, until = append(since, millis(g.Since)), append(until, millis(g.Until))
@@ -101,34 +125,23 @@ func (a *Archive) Write(ctx context.Context, b *Batch) (Token, error) {
 	for i, m := range versions {
 		about[i] = m.About
 	}
-	args := slices.Concat([]any{nil, b.Logs, b.Clean, b.After.param()}, messageArgs(versions), changeArgs(versions),
-		[]any{since, until, about})
-	a.expect(b.After)
-	var token Token
-	err := a.writers.use(ctx, "writing to the archive", func(c *conn) error {
-		_, _ = rand.Read(token[:]) // never fails
-		binary.BigEndian.PutUint64(token[:], uint64(a.cfg.Now().UnixMicro()))
-		args[0] = token.param()
-		written := false
-		err := c.query(ctx, write, args, []any{nil}, func() { written = true })
-		if answer, ok := errors.AsType[*pgconn.PgError](err); ok && answer.Code == "54001" { // max_stack_depth
-			for _, m := range versions {
-				m.Payload = shallowJSON(m.Payload)
-			}
-			copy(args[4:], messageArgs(versions))
-			err = c.query(ctx, write, args, []any{nil}, func() { written = true })
-		}
-		if err == nil && !written {
-			return failf(ErrLost, "the database has lost the batch before")
-		}
-		return err
-	})
-	if err != nil {
-		return Token{}, err
+	written := false
+	try := func() error {
+		args := slices.Concat([]any{token.param(), b.Logs, b.Clean, b.After.param()}, messageArgs(versions),
+			changeArgs(versions), []any{since, until, about})
+		return c.query(ctx, writeSQL(), args, []any{nil}, func() { written = true })
 	}
-	a.found(token)
-	a.recorded(b.Gaps)
-	return token, nil
+	err := try()
+	if answer, ok := errors.AsType[*pgconn.PgError](err); ok && answer.Code == "54001" { // max_stack_depth
+		for _, m := range versions {
+			m.Payload = shallowJSON(m.Payload)
+		}
+		err = try()
+	}
+	if err == nil && !written {
+		return failf(ErrLost, "the database has lost the batch before")
+	}
+	return err
 }
 
 // fold returns the version of each message that remains, as a statement may only change a row once.

@@ -46,6 +46,14 @@ func TestDatabase(t *testing.T) {
 		{"pending deletion", testJoinDuringDeletion},
 		{"partial join", testJoinWithoutTheDatabase},
 		{"late database", testDatabaseReturnsAfterTheStart},
+		{"late gateway", testLateGateway},
+		{"gateway that is cut off", testCutOffGateway},
+		{"instance outside the mesh", testInstanceOutsideTheMesh},
+		{"lost commits", testPagesHaveNoHoles},
+		{"repeated requests", testRepeatsAreConfirmedByTheRow},
+		{"read positions", testReadPositionsComeFromTheTable},
+		{"crowd", testCrowdSharesQueries},
+		{"unwritten messages", testPagesIncludeUnwrittenMessages},
 	} {
 		server.SQL("DROP SCHEMA IF EXISTS starling CASCADE")
 		t.Run(tt.name, func(t *testing.T) {
@@ -76,12 +84,14 @@ type keeper struct {
 	isDown   atomic.Bool
 	requests atomic.Int32
 	output   bytes.Buffer
+	// moves counts the read positions that it has reported.
+	moves atomic.Int32
 	// onRequest runs before each of these operations. Optional.
 	onRequest func()
 }
 
 // newKeeper returns a gateway that has not asked the database yet.
-func newKeeper(t *testing.T, server *postgrestest.Conn, boot hub.Boot) *keeper {
+func newKeeper(t *testing.T, server *postgrestest.Conn, boot hub.Boot, prepare ...func(*keeper)) *keeper {
 	t.Helper()
 	time.Sleep(time.Second)
 	k := &keeper{t: t, db: server, keys: make(keys), registry: prometheus.NewRegistry()}
@@ -99,7 +109,7 @@ func newKeeper(t *testing.T, server *postgrestest.Conn, boot hub.Boot) *keeper {
 	t.Cleanup(db.Close)
 	k.History = New(Config{
 		Boot: boot, Bytes: 2 << 20, Archive: db, Remember: k.keys.learn, Registerer: k.registry,
-		Logger: slog.New(slog.NewTextHandler(&k.output, nil)),
+		Logger: slog.New(slog.NewTextHandler(&k.output, nil)), OnRead: func(marks.Mark[marks.Read]) { k.moves.Add(1) },
 		Rules: []Rule{
 			{Channels: []string{"memory"}, Messages: 2, Age: 5 * time.Second, Bytes: 1000},
 			{Channels: []string{"r", "s"}, Messages: 5, Age: 30 * time.Minute, Bytes: 1 << 20, Keep: time.Hour},
@@ -113,6 +123,9 @@ func newKeeper(t *testing.T, server *postgrestest.Conn, boot hub.Boot) *keeper {
 	k.hub = hub.New(hub.Options{History: k.History})
 	t.Cleanup(k.hub.Close)
 	k.Start(k.hub)
+	for _, fn := range prepare {
+		fn(k)
+	}
 	k.Begin()
 	return k
 }
@@ -188,7 +201,7 @@ func (k *keeper) insert(channel string, n int) {
 
 func (k *keeper) markRead(member, channel, mid string) {
 	k.t.Helper()
-	m, err := k.MarkRead(k.t.Context(), member, channel, mid)
+	m, _, err := k.MarkRead(k.t.Context(), member, channel, mid)
 	require.NoError(k.t, err)
 	require.Equal(k.t, mid, m.MID)
 }
@@ -256,7 +269,7 @@ func testKeptMessages(t *testing.T, server *postgrestest.Conn) {
 
 	// The database fails. Each reason is reported once.
 	first.isDown.Store(true)
-	_, err := first.MarkRead(t.Context(), "eve", "r", "m3")
+	_, _, err := first.MarkRead(t.Context(), "eve", "r", "m3")
 	require.NoError(t, err)
 	first.publish(8, 9)
 	first.work(0)
@@ -312,7 +325,7 @@ func testKeptMessages(t *testing.T, server *postgrestest.Conn) {
 	first.archiver.Reached(false) // the database has just returned
 	first.stop()
 	second := startKeeper(t, server, 2)
-	read, err := second.MarkRead(t.Context(), "eve", "r", "m2")
+	read, _, err := second.MarkRead(t.Context(), "eve", "r", "m2")
 	require.NoError(t, err)
 	require.Equal(t, "m3", read.MID, "a position in the database does not move back")
 	check(second)
@@ -404,7 +417,7 @@ func testAnswersWaitForTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	require.NoError(t, err)
 	var got answers
 	require.NoError(t, submit(k.History, target, change{OnStored: func(_ uint64, partial bool) { got.stored(partial) }}))
-	k.WhenStored("r", got.stored, nil)
+	k.WhenStored("r", got.stored)
 	erased := make(chan error, 1)
 	go func() {
 		_, _, err := erase(t.Context(), k.History, "ann")
@@ -436,9 +449,10 @@ func testOnlyTheWriterWorks(t *testing.T, server *postgrestest.Conn) {
 	pass(2 * time.Second)
 	require.ErrorIs(t, k.change("m0", nil), ErrArchive)
 	k.isDown.Store(false)
-	k.requests.Store(0)
+	k.insert("'r'", 1)
+	server.SQL("UPDATE starling.messages SET at = at - interval '1 day'")
 	pass(expireEvery)
-	require.EqualValues(t, 1, k.requests.Load(), "it only checks that it reaches the database")
+	require.Equal(t, "1 0", k.rows())
 	_, failure := k.Archive()
 	require.NotNil(t, failure)
 	k.archiver.Receive(2, &written)

@@ -29,14 +29,26 @@ var (
 )
 
 // Find returns a message of a channel, also if it was deleted. It reads the archive if the message
-// is no longer in memory.
+// is not in memory. Before it returns [ErrNotFound], it waits for the other gateways.
 func (h *History) Find(ctx context.Context, channel, mid string) (*message.Message, error) {
-	m, found := h.log.Find(channel, mid)
-	if !found {
-		h.CatchUp(ctx, channel)
-		m, found = h.log.Find(channel, mid)
+	if m, found := h.log.Find(channel, mid); found {
+		h.verify(ctx, &m)
+		return &m, nil
 	}
-	if found {
+	h.CatchUp(ctx, channel)
+	m, err := h.lookUp(ctx, channel, mid)
+	if !errors.Is(err, ErrNotFound) {
+		return m, err
+	}
+	if err := h.sync(ctx); err != nil {
+		return nil, err
+	}
+	return h.lookUp(ctx, channel, mid)
+}
+
+// lookUp returns a message from the memory or the archive, without waiting for other gateways.
+func (h *History) lookUp(ctx context.Context, channel, mid string) (*message.Message, error) {
+	if m, found := h.log.Find(channel, mid); found {
 		return &m, nil
 	}
 	if !h.Archives(channel) {
@@ -53,19 +65,41 @@ func (h *History) Find(ctx context.Context, channel, mid string) (*message.Messa
 	return &m, nil
 }
 
-// Peek reports whether finding or changing a message may wait for the archive. If it comes across
-// the message, it returns that, too, which saves a call of [History.Find].
-func (h *History) Peek(channel, mid string) (_ *message.Message, needsArchive bool) {
-	if h == nil || h.archiver == nil {
+// isDoubtful reports whether the row of a message may have changes that never reach the memory.
+func (h *History) isDoubtful(m *message.Message) bool {
+	return h.Archives(m.Channel) && (h.log.IsDoubtful(m.Position) || h.archiver.IsShared())
+}
+
+// verify applies the row of a doubtful message to it, if the archive answers soon.
+func (h *History) verify(ctx context.Context, m *message.Message) {
+	if !h.isDoubtful(m) {
+		return
+	}
+	_ = h.tryRead(ctx, func(ctx context.Context) error { // changes never wait for the archive
+		row, err := h.cfg.Archive.Find(ctx, m.Channel, m.MID)
+		if errors.Is(err, archive.ErrUnknown) {
+			return nil
+		}
+		if err == nil {
+			message.Apply(m, &row)
+		}
+		return err
+	})
+}
+
+// Peek reports whether finding or changing a message may wait for the archive or other gateways. If
+// it comes across the message, it returns that, too, which saves a call of [History.Find].
+func (h *History) Peek(channel, mid string) (_ *message.Message, mayWait bool) {
+	if h == nil {
 		return nil, false
 	}
 	if _, isOpen := h.log.Opened(channel, mid, true); isOpen { // Find would read all its pieces
 		return nil, false
 	}
 	if m, found := h.log.Find(channel, mid); found {
-		return &m, h.mayBeDraft(&m)
+		return &m, h.mayBeDraft(&m) || h.isDoubtful(&m)
 	}
-	return nil, h.Archives(channel)
+	return nil, true
 }
 
 // mayBeDraft reports whether the outbox could publish a message again after all gateways have
@@ -122,9 +156,13 @@ func (h *History) Change(
 		return err
 	}
 	h.applyToCopies(m, c, payload)
-	if answer.Stored != nil {
-		h.log.WhenEverywhere(h.answerFor(m.Channel, answer))
+	if answer.Stored == nil {
+		return nil
 	}
+	if m.IsDeleted() { // already before this request
+		answer = h.confirmed(m, answer)
+	}
+	h.log.WhenEverywhere(h.answerFor(m.Channel, answer))
 	return nil
 }
 
@@ -135,11 +173,16 @@ func (h *History) applyToCopies(m *message.Message, c *message.Change, payload j
 		return
 	}
 	for _, x := range h.log.From(m.Channel, m.From, m.Key) {
-		// A key that was used again later, after it had expired, is no retry.
-		if x.Boot != m.Boot && (x.MID == m.MID || (time.Duration(x.At-m.At)*time.Millisecond).Abs() < dedupe.CopyWindow) {
+		if x.Boot != m.Boot && isCopy(m, &x) {
 			_ = h.apply(&x, &message.Change{Kind: c.Kind, By: c.By}, payload) // it may be deleted already
 		}
 	}
+}
+
+// isCopy reports whether two messages with the same key are one publish. A key that was used again
+// after it had expired is no retry.
+func isCopy(m, x *message.Message) bool {
+	return m.MID == x.MID || (time.Duration(m.At-x.At)*time.Millisecond).Abs() < dedupe.CopyWindow
 }
 
 // apply stores and delivers a change. It first updates m to the latest stored version. If c.Rev is

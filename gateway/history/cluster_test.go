@@ -410,11 +410,11 @@ func testChanges(t *testing.T, r *rand.Rand, name string) {
 			return
 		}
 		mid := mids[max(0, len(mids)-1-r.IntN(4))]
-		target, err := n.Find(t.Context(), "r", mid)
-		if err != nil {
-			require.ErrorIs(t, err, ErrNotFound) // it has not arrived yet
-			return
+		target, _ := n.Peek("r", mid)
+		if target == nil {
+			return // it has not arrived yet
 		}
+		var err error
 		f := fates[mid]
 		switch r.IntN(5) {
 		case 0:
@@ -621,7 +621,7 @@ func TestStoppingGatewayAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newCluster(t).start()
 		var got answers
-		a.WhenStored("r", got.stored, nil)
+		a.WhenStored("r", got.stored)
 		require.Equal(t, answers{"partial false"}, got)
 		got = nil
 		publish(t, a.hub, "r", "ann", "m")
@@ -756,7 +756,7 @@ func TestPublishReachesAllGateways(t *testing.T) {
 		var got answers
 		e := &hub.Event{Type: "chat", Channel: "r", MID: "m2", From: "ann", Payload: []byte("2"), UnixMilli: 5}
 		require.True(t, a.Append(e, hub.PublishOptions{OnStored: got.stored, OnCopied: got.copied}, []hub.Boot{9}))
-		a.WhenStored("r", got.stored, got.copied)
+		a.WhenWritten("r", "m", Answer{got.stored, got.copied})
 		require.Empty(t, got)
 		require.Equal(t, time.Now().UnixMilli()+1, e.UnixMilli, "after the message before")
 		require.Equal(t, a.Offset("r"), e.Offset)
@@ -812,7 +812,7 @@ func TestLeave(t *testing.T) {
 			if !tt.unconfirmed {
 				c.settle()
 			}
-			read, err := a.MarkRead(t.Context(), "eve", "r", "m")
+			read, _, err := a.MarkRead(t.Context(), "eve", "r", "m")
 			require.NoError(t, err)
 			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 			defer cancel()

@@ -3,8 +3,9 @@
 // gateways to the [log], which has the messages in memory, and to the [archiver], which copies them
 // to the database.
 //
-// Files: history.go stores publishes, changes.go, open.go and erase.go change them, join.go,
-// pages.go, related.go and reads.go read them, and gateways.go talks to the other gateways.
+// Files: history.go stores publishes, changes.go, open.go and erase.go change them, and confirm.go
+// answers repeated requests. join.go, pages.go, related.go and reads.go read messages, in kept
+// channels through table.go. gateways.go talks to the other gateways.
 package history
 
 import (
@@ -80,6 +81,11 @@ type History struct {
 	ends      ends
 	// replayed caches the messages that were replayed last.
 	replayed replayCache
+	repeats  repeats
+	// A crowd shares its pages, the latest messages for its joins, and its waits for other gateways.
+	pages  shared[pageKey, Page]
+	latest shared[latestKey, []message.Message]
+	syncs  shared[struct{}, struct{}]
 	// hub is set by Start. others is set by Connect, unless the gateway is standalone.
 	hub    *hub.Hub
 	others replica.Peers
@@ -112,6 +118,7 @@ func New(cfg Config) *History {
 	})
 	h.keys = marks.New(cfg.Bytes/keysShare, h.learnKey)
 	h.ends.byMID = make(map[string]ownEnd)
+	h.repeats.wake = make(chan struct{}, 1)
 	h.metrics = newMetrics(h.log, cfg.Registerer)
 	if cfg.Archive != nil {
 		h.deletions = marks.New[marks.Deletion](cfg.Bytes/deletionsShare, nil)
@@ -146,6 +153,7 @@ func (h *History) Run(ctx context.Context) {
 	defer archiving.Wait()
 	if h.archiver != nil {
 		archiving.Go(func() { h.archiver.Run(ctx) })
+		archiving.Go(func() { h.confirmRepeats(ctx) })
 	}
 	timer, pause := time.NewTimer(sleep.ToBeat(workPause)), workPause
 	defer timer.Stop()
@@ -278,8 +286,8 @@ func (h *History) answerFor(channel string, a Answer) func(uint64, bool) {
 }
 
 // WhenStored calls answered once everything in a channel so far is stored: see [Answer].
-func (h *History) WhenStored(channel string, answered func(partial bool), copied func()) {
-	h.log.WhenCopied(h.answerFor(channel, Answer{answered, copied}))
+func (h *History) WhenStored(channel string, answered func(partial bool)) {
+	h.log.WhenCopied(h.answerFor(channel, Answer{Stored: answered}))
 }
 
 // Stats returns the history's totals.

@@ -228,7 +228,7 @@ func TestUnreadLooksAtTheLatestMessages(t *testing.T) {
 	}
 	publish("joe")
 	for mid, want := range map[string]error{"by joe": nil, "by": ErrNotFound, "by eve": ErrNotFound} {
-		_, err := h.MarkRead(t.Context(), "eve", "r", mid)
+		_, _, err := h.MarkRead(t.Context(), "eve", "r", mid)
 		require.ErrorIs(t, err, want, mid)
 	}
 	empty := &hub.Event{Type: "m", Channel: "r", UnixMilli: time.Now().UnixMilli()} // which is not deleted
@@ -267,7 +267,8 @@ func TestNoHistory(t *testing.T) {
 	require.NoError(t, err)
 }
 
-// Counts of unread messages continue in the database, which is only asked if necessary.
+// Counts of unread messages continue in the database, which is only asked for read positions
+// if the memory has enough messages.
 func testUnreadInTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 10)
@@ -280,9 +281,9 @@ func testUnreadInTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	k.markRead("eve", "memory", "a")
 	k.archive()
 	require.Equal(t, []string{"m1", "m7"}, server.SQL("SELECT mid FROM starling.reads ORDER BY mid"))
-	_, err := k.MarkRead(t.Context(), "eve", "r", "new")
+	_, _, err := k.MarkRead(t.Context(), "eve", "r", "new")
 	require.ErrorIs(t, err, ErrNotFound, "it is in another channel")
-	m, err := k.MarkRead(t.Context(), "bob", "r", "m0")
+	m, _, err := k.MarkRead(t.Context(), "bob", "r", "m0")
 	require.NoError(t, err)
 	require.Equal(t, "m7", m.MID, "positions only move forward")
 
@@ -296,7 +297,8 @@ func testUnreadInTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	}
 	requireUnread("eve", "r memory r s", "map[memory:1 r:8 s:100] map[memory:a r:m1]", 2)
 	requireUnread("ann", "memory r s", "map[memory:2 r:0 s:1] map[]", 2)
-	requireUnread("bob", "memory r", "map[memory:0 r:2] map[r:m7]", 0)
+	requireUnread("bob", "memory r", "map[memory:0 r:2] map[r:m7]", 1)
 	k.publish(10, 20+MaxUnread)
-	requireUnread("eve", "r", "map[r:100] map[r:m1]", 0)
+	requireUnread("eve", "r", "map[r:100] map[r:m1]", 1)
+	requireUnread("eve", "memory", "map[memory:1] map[memory:a]", 0)
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/history/log"
+	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -16,9 +17,7 @@ import (
 const (
 	// resumePause is the longest time until a join checks again whether this gateway has everything.
 	resumePause = 50 * time.Millisecond
-	// tryTimeout limits a read of the archive that a client can do without.
-	tryTimeout = 200 * time.Millisecond
-	// olderBytes limits the messages of the archive that a join gets.
+	// olderBytes limits the messages that a join gets from the table, beyond the size of those in memory.
 	olderBytes = 256 << 10
 	// eventBytes is the approximate size of an event without its payload.
 	eventBytes = 200
@@ -44,8 +43,8 @@ type Replay struct {
 	history *History
 	client  Resumption
 	log     *log.Replay
-	// older has the messages of the archive that come first, and recent those that were in memory when
-	// the archive was read.
+	// older has the rows from before the memory begins, and recent the messages after them, up to the
+	// moment when the table was read.
 	older  []*hub.Event
 	recent []log.Replayed
 	// generation is that of the replayCache when recent was read.
@@ -64,7 +63,7 @@ func (h *History) Resume(ctx context.Context, client Resumption) *Replay {
 		r.log = h.log.Latest(client.Channel, client.Limit)
 	}
 	r.Offset = r.log.Offset()
-	if !r.Recovered && client.Limit > 0 && h.Archives(client.Channel) && !r.readOlder(ctx) {
+	if !r.Recovered && client.Limit > 0 && h.Archives(client.Channel) && !r.readTable(ctx) {
 		r.Partial = true
 	}
 	return r
@@ -82,9 +81,15 @@ func (h *History) resume(ctx context.Context, channel, after string) *log.Replay
 	return replay
 }
 
-// readOlder adds messages of the archive if there are too few in memory. It returns false if the
-// archive does not answer soon.
-func (r *Replay) readOlder(ctx context.Context) bool {
+// A latestKey is the query of a join.
+type latestKey struct {
+	channel      string
+	limit, bytes int
+}
+
+// readTable takes the latest messages from the table, unless the memory is sure to have them. It
+// returns false if some may be missing.
+func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 	h := r.history
 	r.generation = h.replayed.generation()
 	var cut bool
@@ -95,35 +100,91 @@ func (r *Replay) readOlder(ctx context.Context) bool {
 			return false
 		}
 	}
-	q := archive.Query{Channel: r.client.Channel, Limit: r.client.Limit, Bytes: olderBytes}
+	key, inMemory := latestKey{r.client.Channel, r.client.Limit, olderBytes}, 0
 	for _, s := range r.recent {
+		key.bytes += len(s.Record)
 		if !s.IsChange {
-			q.Limit--
+			inMemory++
+		}
+		if !s.IsChange && s.IsDeleted { // it counts, but the table leaves it out
+			key.limit--
 		}
 	}
-	if len(r.recent) > 0 {
-		q.From = r.recent[0].Position
+	key.bytes += olderBytes - 1 - (key.bytes-1)%olderBytes // rounded up, so that a crowd has the same key
+	isEnough := inMemory >= r.client.Limit
+	if isEnough && !r.log.HasCopies && h.trustsMemory() {
+		return true
 	}
-	return q.Limit <= 0 || h.tryRead(ctx, func(ctx context.Context) error {
-		older, _, err := h.archived(ctx, q, r.log)
-		for _, m := range slices.Backward(older) {
-			r.older = append(r.older, h.assembled(&m).Item())
-		}
+	var rows []message.Message
+	err := h.tryRead(ctx, func(ctx context.Context) (err error) {
+		rows, err = h.latest.do(ctx, key, func(ctx context.Context) ([]message.Message, error) {
+			rows, _, err := h.fromTable(ctx, archive.Query{Channel: key.channel, Limit: key.limit, Bytes: key.bytes})
+			slices.Reverse(rows)
+			return rows, err
+		})
 		return err
 	})
-}
-
-// tryRead runs a read that a client can do without, so a slow archive hardly delays the client, and
-// one that fails not at all. It ignores the deadline of ctx, which others may have used up.
-func (h *History) tryRead(ctx context.Context, read func(ctx context.Context) error) (ok bool) {
-	if f := h.archiver.Failure(); f != nil && !h.archiver.Reaches() && archive.Reason(f.Err) == archive.ErrUnavailable {
+	switch {
+	case err == nil:
+		return r.useRows(slices.Clone(rows)) && h.IsReplica()
+	case h.log.IsCutOff(): // the others may have deleted some
+		r.recent = nil
 		return false
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tryTimeout)
-	defer cancel()
-	err := read(ctx)
-	h.archiver.Count(err)
-	return err == nil
+	return isEnough && !h.archiver.IsShared()
+}
+
+// useRows makes rows, oldest first, the messages of the replay. Those that are in memory keep their
+// offsets, and pieces and deleted messages their places. It leaves out the rows that the client
+// will get live, and returns false if that may take long.
+func (r *Replay) useRows(rows []message.Message) (isComplete bool) {
+	h, index := r.history, indexOf(rows)
+	isUsed := make([]bool, len(rows))
+	var list []log.Replayed
+	for _, s := range r.recent {
+		m := s.Message()
+		i, isRow := index.find(&m)
+		switch {
+		case s.IsChange && (isRow || !m.IsPiece()):
+		case isRow && !isUsed[i]:
+			isUsed[i] = true
+			h.update(&rows[i])
+			if rows[i].MID != m.MID || message.Apply(&m, &rows[i]) {
+				s.Record, s.Position.Boot = rows[i].Record(), rows[i].Boot
+			}
+		case !s.IsDeleted:
+			s.Record = nil // the table has no such message, but the client needs its offset
+		}
+		list = append(list, s)
+	}
+	r.recent, isComplete = list, true
+	for i := range rows {
+		m := &rows[i]
+		if isUsed[i] {
+			continue
+		}
+		h.update(m)
+		if r.log.Follows(m.Position) {
+			isComplete = isComplete && !h.log.IsSilent(m.Boot)
+		} else if !m.IsDeleted() {
+			r.insert(h.assembled(m))
+		}
+	}
+	return isComplete
+}
+
+// insert adds a row that is not in memory, with the offset of the message before it.
+func (r *Replay) insert(m *message.Message) {
+	i := slices.IndexFunc(r.recent, func(s log.Replayed) bool { return s.Position.Compare(m.Position) > 0 })
+	if i < 0 {
+		i = len(r.recent)
+	}
+	if i == 0 {
+		r.older = append(r.older, m.Item())
+		return
+	}
+	row := log.Replayed{Stored: log.Stored{Position: m.Position, Record: m.Record()}, Offset: r.recent[i-1].Offset}
+	r.recent = slices.Insert(r.recent, i, row)
 }
 
 // Next returns the next events, except those that were not meant for the client: see
@@ -140,18 +201,19 @@ func (r *Replay) Next(size int) (list []*hub.Event, more, cut bool) {
 	if cut {
 		r.Offset = r.log.Offset()
 	}
-	var skipped *hub.Event // the last event, if it was not meant for the client
+	skipped := "" // the offset of the last event, if it was not meant for the client
 	for _, m := range stored {
-		e := r.history.replayed.decode(m, r.generation)
-		if skipped = nil; r.isExcepted(e) {
-			skipped = e.Event
-		} else {
-			list = append(list, e.Event)
+		skipped = m.Offset
+		if m.Record == nil {
+			continue
+		}
+		if e := r.history.replayed.decode(m, r.generation); !r.isExcepted(e) {
+			list, skipped = append(list, e.Event), ""
 		}
 	}
 	r.history.metrics.replayed.Add(float64(len(list)))
-	if skipped != nil {
-		list = append(list, hub.NewPosition(skipped.Channel, skipped.Offset))
+	if skipped != "" {
+		list = append(list, hub.NewPosition(r.client.Channel, skipped))
 	}
 	return list, more, cut
 }

@@ -140,7 +140,9 @@ func (h *History) stop(ctx context.Context, a *Addition) (Grown, error) {
 // finish ends a message if it is open and there is a state, and returns how it has ended. That can
 // be another state, if another gateway has ended it at the same time.
 func (h *History) finish(ctx context.Context, a *Addition, state message.State) (grown Grown, _ error) {
+	isRepeated := true
 	if o, isOpen := h.log.Opened(a.Channel, a.MID, false); isOpen && state != "" {
+		isRepeated = false
 		if err := h.end(o, state, a); err != nil && !errors.Is(err, ErrNotFound) {
 			return Grown{}, err
 		}
@@ -162,11 +164,15 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 	// A writer must learn of a stop quickly. Those who end the message also wait if they repeat that.
 	if a.End != "" {
 		stored := make(chan bool, 1)
-		h.log.WhenEverywhere(h.answerFor(a.Channel, Answer{Stored: func(partial bool) { stored <- partial }}))
+		answer := Answer{Stored: func(partial bool) { stored <- partial }}
+		if isRepeated {
+			answer = h.confirmed(m, answer)
+		}
+		h.log.WhenEverywhere(h.answerFor(a.Channel, answer))
 		wait, cancel := context.WithTimeout(context.WithoutCancel(ctx), log.AnswerAfter)
 		defer cancel()
 		isDecided := h.awaitEnd(wait, a.MID)
-		grown.Partial = <-stored || !isDecided // after two seconds at most
+		grown.Partial = <-stored || !isDecided // after a few seconds at most
 		h.update(m)
 	}
 	grown.State, grown.Length = m.State(), m.Growth.Length
@@ -232,10 +238,10 @@ func (h *History) assembled(m *message.Message) *message.Message {
 }
 
 // assembleOpen assembles the open messages of a span from its center outwards, and shortens it once
-// they exceed a size.
-func (h *History) assembleOpen(s *span, bytes int) {
+// they exceed a size. It reports whether there were any.
+func (h *History) assembleOpen(s *span, bytes int) (hasOpen bool) {
 	if !slices.ContainsFunc(s.messages, func(m message.Message) bool { return m.IsOpen() }) {
-		return
+		return false
 	}
 	center := min(max(s.center, 0), len(s.messages)-1)
 	first, last := center, center
@@ -249,7 +255,7 @@ func (h *History) assembleOpen(s *span, bytes int) {
 			i = last
 		default:
 			s.keep(first, last)
-			return
+			return true
 		}
 	}
 }

@@ -3,7 +3,6 @@ package history
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/archive"
@@ -35,15 +34,25 @@ type Query struct {
 	Deleted bool
 }
 
-// A pager reads one page. The memory has a channel's latest messages, and the archive the others.
+// A pager reads one page, either from the memory or from the table.
 type pager struct {
 	*History
 	// all selects the channel's messages, from anywhere and without limits.
 	all archive.Query
-	// current hides what arrives while the page is read.
-	current *log.Replay
-	// hasWaited is set once the archive was asked. Messages may have been changed in the meantime.
-	hasWaited bool
+	// current is the channel's end at the start. It hides what arrives in memory afterwards.
+	current   *log.Replay
+	usesTable bool
+	// isShort is set if the page ends early, because the memory of a kept channel does.
+	isShort bool
+}
+
+// errNotInMemory means that only the table can answer.
+var errNotInMemory = errors.New("not in memory")
+
+// A pageKey is a [Query] that can be compared.
+type pageKey struct {
+	Query
+	related int
 }
 
 // A span is a part of a channel, oldest first, and whether there are messages on either side.
@@ -61,22 +70,71 @@ func (s *span) keep(first, last int) {
 }
 
 // Page returns a page of messages. If the message [Query.Before] is no longer stored, there are
-// none; for the other IDs of positions, the error is [ErrNotFound]. Pages continue in the archive
-// where the memory ends. It returns an error if the archive cannot be read.
-func (h *History) Page(ctx context.Context, q Query) (page Page, err error) {
+// none; for the other IDs of positions, the error is [ErrNotFound]. Other errors mean that this
+// gateway cannot know the page now. Callers must not modify the result.
+func (h *History) Page(ctx context.Context, q Query) (Page, error) {
+	if !h.Archives(q.Channel) {
+		return h.readPage(ctx, &q)
+	}
+	key := pageKey{q, -1}
+	if q.Related != nil {
+		key.Related, key.related = nil, *q.Related
+	}
+	return h.pages.do(ctx, key, func(ctx context.Context) (Page, error) { return h.readPage(ctx, &q) })
+}
+
+// readPage reads a kept channel from the table. If that fails, the memory stands in for it, once it
+// has everything that the other gateways have.
+func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error) {
 	h.CatchUp(ctx, q.Channel)
-	p := &pager{History: h, all: archive.Query{Channel: q.Channel, Deleted: q.Deleted}}
-	p.current = h.log.Latest(q.Channel, 0)
-	if page.Offset = p.current.Offset(); q.About != "" || q.Related != nil {
+	var anchor *message.Message
+	if mid := q.Before + q.AfterMID + q.Around; mid != "" {
+		anchor, err = h.Find(ctx, q.Channel, mid)
+		if err != nil && (q.Before == "" || !errors.Is(err, ErrNotFound)) {
+			return Page{}, err
+		}
+	}
+	memory := h.newPager(q, false)
+	page, err = memory.read(ctx, q, anchor)
+	if !h.Archives(q.Channel) {
+		return page, err
+	}
+	fromTable := func(ctx context.Context) error {
+		page, err = h.newPager(q, true).read(ctx, q, anchor)
+		return err
+	}
+	if err == nil && !memory.isShort && h.trustsMemory() {
+		err = h.tryRead(ctx, fromTable)
+	} else {
+		err = fromTable(ctx)
+	}
+	if err == nil || h.archiver.IsShared() || h.sync(ctx) != nil {
+		return page, err
+	}
+	if page, inMemory := h.newPager(q, false).read(ctx, q, anchor); inMemory == nil {
+		return page, nil
+	}
+	return Page{}, err
+}
+
+func (h *History) newPager(q *Query, usesTable bool) *pager {
+	p := &pager{History: h, usesTable: usesTable, current: h.log.Latest(q.Channel, 0)}
+	p.all = archive.Query{Channel: q.Channel, Deleted: q.Deleted}
+	if q.About != "" || q.Related != nil {
 		p.all.About = &q.About
 	}
+	return p
+}
+
+// read returns the page. anchor is the message that the query names, or nil if there is none.
+func (p *pager) read(ctx context.Context, q *Query, anchor *message.Message) (page Page, err error) {
 	var s span
 	if q.AfterMID != "" || q.Around != "" {
-		s, err = p.around(ctx, &q)
+		s, err = p.around(ctx, q, anchor)
 	} else {
-		s, err = p.before(ctx, &q)
+		s, err = p.before(ctx, q, anchor)
 	}
-	p.assembleOpen(&s, q.Bytes)
+	hasOpen := p.assembleOpen(&s, q.Bytes)
 	var related []*archive.Related
 	if err == nil && q.Related != nil {
 		related, err = p.relate(ctx, &s, *q.Related, q.Bytes)
@@ -85,79 +143,79 @@ func (h *History) Page(ctx context.Context, q Query) (page Page, err error) {
 		return Page{}, err
 	}
 	for i := range s.messages {
-		if m := &s.messages[i]; p.refresh(m) || q.Deleted {
-			if page.Messages = append(page.Messages, m.Item()); related != nil {
-				page.Related = append(page.Related, p.attachment(related[i]))
-			}
+		m := &s.messages[i]
+		if !p.refresh(m) && !q.Deleted {
+			continue
+		}
+		page.Messages = append(page.Messages, m.Item())
+		if related != nil {
+			page.Related = append(page.Related, p.attachment(related[i]))
+		}
+		// The table can be ahead of this gateway. It has no pieces, so the offset must not skip any.
+		if p.usesTable && !hasOpen {
+			p.current.Include(m.Position)
 		}
 	}
-	if page.More = s.older; q.Selection != (protocol.Selection{}) {
+	page.Offset, page.More = p.current.Offset(), s.older
+	if q.Selection != (protocol.Selection{}) {
 		page.Newer = &s.newer
 	}
 	return page, nil
 }
 
-// refresh applies recent changes to a message, and reports whether it is undeleted.
+// refresh applies the changes that came while the table was read, and reports whether a message is
+// undeleted.
 func (p *pager) refresh(m *message.Message) bool {
-	if p.hasWaited {
+	if p.usesTable {
 		p.update(m)
 	}
 	return !m.IsDeleted()
 }
 
 // before returns the latest messages, or those before [Query.Before].
-func (p *pager) before(ctx context.Context, q *Query) (s span, err error) {
-	rest := p.from(message.Position{}, q.Limit, q.Bytes)
-	if q.Before != "" {
-		if m, found := p.log.Find(q.Channel, q.Before); found {
-			rest.From = m.Position
-		} else {
-			rest.FromMID = q.Before
-		}
-	}
-	if s.messages, s.older, err = p.older(ctx, rest); err != nil {
-		return s, err
+func (p *pager) before(ctx context.Context, q *Query, anchor *message.Message) (s span, err error) {
+	switch {
+	case q.Before == "":
+		s.messages, s.older, err = p.older(ctx, p.from(message.Position{}, q.Limit, q.Bytes))
+	case anchor != nil:
+		s.messages, s.older, err = p.older(ctx, p.from(anchor.Position, q.Limit, q.Bytes))
 	}
 	s.center = len(s.messages) - 1
-	if q.Before != "" && q.Selection != (protocol.Selection{}) {
-		var last message.Position
-		if len(s.messages) > 0 {
-			last = s.messages[s.center].Position
-		}
-		_, s.newer, err = p.newer(ctx, p.from(last, 0, 0))
-		s.newer = s.newer || err != nil // the client's next request will tell
+	if err != nil || q.Before == "" || q.Selection == (protocol.Selection{}) {
+		return s, err
 	}
-	return s, nil
+	var last message.Position
+	if len(s.messages) > 0 {
+		last = s.messages[s.center].Position
+	}
+	_, s.newer, err = p.newer(ctx, p.from(last, 0, 0))
+	return s, err
 }
 
 // around returns the messages after [protocol.Selection.AfterMID], or around the other ID.
-func (p *pager) around(ctx context.Context, q *Query) (s span, err error) {
-	m, err := p.Find(ctx, q.Channel, q.AfterMID+q.Around)
-	if err != nil {
-		return s, err
-	}
+func (p *pager) around(ctx context.Context, q *Query, m *message.Message) (s span, err error) {
 	through := p.from(m.Position, 0, q.Bytes/2)
 	through.From.Number++
-	isShown := q.Around != "" && p.selects([]byte(m.About), m.IsDeleted())
+	isShown := q.Around != "" && selects(&p.all, m.About, m.IsDeleted())
 	if q.Around != "" {
 		through.Limit = q.Limit / 2
 	}
 	if isShown {
 		through.Limit = min(through.Limit+1, q.Limit)
 	}
-	if s.messages, s.older, err = p.older(ctx, through); err != nil && through.Limit > 0 {
+	if s.messages, s.older, err = p.older(ctx, through); err != nil {
 		return s, err
 	}
-	s.older = s.older || err != nil
 	// Only a change is left of the message, and the following ones may be gone, too.
-	if oldest := p.oldest(); !p.Archives(q.Channel) && (oldest == message.Position{} || m.Compare(oldest) < 0) {
+	if !p.Archives(q.Channel) && !p.isInMemory(m.Position) {
 		return s, ErrNotFound
 	}
 	rest := p.from(m.Position, q.Limit-len(s.messages), q.Bytes)
 	for i := range s.messages {
 		rest.Bytes -= s.messages[i].Size()
 	}
-	if s.center = len(s.messages); isShown {
+	s.center = len(s.messages)
+	if isShown {
 		s.center--
 	}
 	later, more, err := p.newer(ctx, rest)
@@ -165,13 +223,13 @@ func (p *pager) around(ctx context.Context, q *Query) (s span, err error) {
 	return s, err
 }
 
-// oldest returns the position of the first message in memory, or zero.
-func (p *pager) oldest() (first message.Position) {
+// isInMemory reports whether the memory has all messages from a position on.
+func (p *pager) isInMemory(from message.Position) (reached bool) {
 	p.current.Backwards(message.Position{}, func(s log.Stored) bool {
-		first = s.Position
-		return true
+		reached = s.Position.Compare(from) <= 0
+		return !reached
 	})
-	return first
+	return reached
 }
 
 func (p *pager) from(position message.Position, limit, bytes int) archive.Query {
@@ -180,35 +238,31 @@ func (p *pager) from(position message.Position, limit, bytes int) archive.Query 
 	return q
 }
 
-// selects reports whether pages like this one have a message.
-func (p *pager) selects(about []byte, isDeleted bool) bool {
-	return (p.all.Deleted || !isDeleted) && (p.all.About == nil || *p.all.About == string(about))
-}
-
-// older returns the messages before a position, oldest first, and whether there are more. If the
-// archive fails, the error is only returned if the memory has none.
+// older returns the messages before a position, oldest first, and whether there are more.
 func (p *pager) older(ctx context.Context, rest archive.Query) (list []message.Message, more bool, err error) {
-	var stored []log.Stored
-	if rest.FromMID == "" {
-		p.current.Backwards(rest.From, func(s log.Stored) bool {
-			if rest.From = s.Position; !p.selects(s.Record.About(), s.IsDeleted) {
-				return true
-			}
-			if more = rest.Limit <= 0 || rest.Bytes <= 0; !more {
-				stored, rest.Limit, rest.Bytes = append(stored, s), rest.Limit-1, rest.Bytes-len(s.Record)
-			}
-			return !more
-		})
-	}
-	if !more && p.Archives(rest.Channel) {
-		p.hasWaited = true
-		if list, more, err = p.archived(ctx, rest, p.current); err != nil && len(stored) == 0 {
-			return nil, false, err
-		}
+	if p.usesTable {
+		list, more, err = p.fromTable(ctx, rest)
 		slices.Reverse(list)
-		more = more || err != nil // the client's next request will tell
+		return list, more, err
 	}
-	list = slices.Grow(list, len(stored))
+	var stored []log.Stored
+	p.current.Backwards(rest.From, func(s log.Stored) bool {
+		if !selects(&rest, string(s.Record.About()), s.IsDeleted) {
+			return true
+		}
+		more = rest.Limit <= 0 || rest.Bytes <= 0
+		if !more {
+			stored, rest.Limit, rest.Bytes = append(stored, s), rest.Limit-1, rest.Bytes-len(s.Record)
+		}
+		return !more
+	})
+	if !more && p.Archives(rest.Channel) {
+		p.isShort, more = true, true // the client's next request will tell
+		if len(stored) == 0 && rest.Limit > 0 {
+			return nil, false, errNotInMemory
+		}
+	}
+	list = make([]message.Message, 0, len(stored))
 	for _, s := range slices.Backward(stored) {
 		list = append(list, s.Message())
 	}
@@ -217,33 +271,23 @@ func (p *pager) older(ctx context.Context, rest archive.Query) (list []message.M
 
 // newer returns the messages after a position, oldest first, and whether there are more.
 func (p *pager) newer(ctx context.Context, rest archive.Query) (list []message.Message, more bool, err error) {
-	// The memory is read first, because messages leave it while the archive is read.
+	if p.usesTable {
+		rest.Forward = true
+		return p.fromTable(ctx, rest)
+	}
 	var (
 		stored  []log.Stored
-		oldest  message.Position
 		reached bool
 	)
 	p.current.Backwards(message.Position{}, func(s log.Stored) bool {
-		oldest, reached = s.Position, s.Position.Compare(rest.From) <= 0
-		if !reached && p.selects(s.Record.About(), s.IsDeleted) {
+		reached = s.Position.Compare(rest.From) <= 0
+		if !reached && selects(&rest, string(s.Record.About()), s.IsDeleted) {
 			stored = append(stored, s)
 		}
 		return !reached
 	})
 	if !reached && p.Archives(rest.Channel) && (rest.Limit > 0 || len(stored) == 0) {
-		p.hasWaited, rest.Forward = true, true
-		if list, more, err = p.archived(ctx, rest, p.current); err != nil {
-			return nil, false, err
-		}
-		isInMemory := func(m message.Message) bool { return oldest != message.Position{} && m.Compare(oldest) >= 0 }
-		if i := slices.IndexFunc(list, isInMemory); i >= 0 {
-			list = list[:i]
-		} else if more {
-			return list, true, nil
-		}
-		for i := range list {
-			rest.Limit, rest.Bytes = rest.Limit-1, rest.Bytes-len(list[i].Payload)
-		}
+		return nil, false, errNotInMemory
 	}
 	for _, s := range slices.Backward(stored) {
 		if rest.Limit <= 0 || rest.Bytes <= 0 {
@@ -252,32 +296,6 @@ func (p *pager) newer(ctx context.Context, rest archive.Query) (list []message.M
 		list, rest.Limit, rest.Bytes = append(list, s.Message()), rest.Limit-1, rest.Bytes-len(s.Record)
 	}
 	return list, false, nil
-}
-
-// archived returns messages of the archive in its order, and whether more follow. Those that have
-// arrived in the meantime, after the current ones, are left out.
-func (h *History) archived(
-	ctx context.Context, q archive.Query, current *log.Replay,
-) (list []message.Message, more bool, err error) {
-	for {
-		page, err := h.cfg.Archive.Page(ctx, q)
-		if errors.Is(err, archive.ErrUnknown) {
-			return nil, false, nil
-		}
-		if err != nil {
-			return nil, false, fmt.Errorf("reading older messages: %w", err)
-		}
-		for _, m := range page.Messages {
-			if h.update(&m); (q.Deleted || !m.IsDeleted()) && !current.Follows(m.Position) {
-				list = append(list, m)
-			}
-		}
-		if len(list) > 0 || len(page.Messages) == 0 || !page.More {
-			return list, page.More, nil
-		}
-		// A page without messages would be taken for the last one.
-		q.From, q.FromMID = page.Messages[len(page.Messages)-1].Position, ""
-	}
 }
 
 // After waits until this gateway has everything in a channel after an offset, or until ctx is done.

@@ -19,30 +19,38 @@ const (
 )
 
 // MarkRead records that a member has read a channel up to a message. It returns the member's
-// position, which only moves forward. In a kept channel, it waits until the archive has it, unless
-// that fails: then the gateways save it later. The error is [ErrNotFound] if the message is not
-// stored, or that of the archive.
-func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (read marks.Read, err error) {
+// position, which only moves forward. In a kept channel, it waits until the table has it. If that
+// fails, partial is set: the gateways save it later, and the table may have a further one. The
+// error is one of [History.Find], or [ErrArchive].
+func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (read marks.Read, partial bool, _ error) {
 	m, err := h.Find(ctx, channel, mid)
 	if err != nil {
-		return read, err
+		return read, false, err
 	}
-	read = marks.Read{MID: mid, Position: m.Position}
+	read = marks.Read{MID: m.MID, Position: m.Position}
 	if !h.Archives(channel) {
-		return h.reads.Move(member, channel, read), nil
+		return h.reads.Move(member, channel, read), false, nil
 	}
 	if !h.archiver.HasRoomForReads() {
-		return marks.Read{}, ErrArchive
+		return marks.Read{}, false, ErrArchive
 	}
-	isWorking := h.archiver.IsWorking()
-	if isWorking { // the archive may have a later position
-		isWorking = h.tryRead(ctx, func(ctx context.Context) error { return h.learnReads(ctx, member, []string{channel}) })
+	var rows []archive.Read
+	err = ErrArchive
+	if h.archiver.IsWorking() {
+		rows, err = h.cfg.Archive.Reads(ctx, member, []string{channel})
+		h.archiver.Count(err)
 	}
-	read = h.reads.Move(member, channel, read)
-	if !isWorking || h.archiver.SaveOwn(ctx) != nil {
+	if len(rows) > 0 && rows[0].Compare(read.Position) >= 0 && h.LatestRead(rows[0]) == rows[0] {
+		return marks.Read{MID: rows[0].MID, Position: rows[0].Position}, false, nil
+	}
+	read = h.reads.Adopt(member, channel, read)
+	if err == nil {
+		err = h.archiver.SaveOwn(ctx)
+	}
+	if err != nil {
 		h.reads.Send()
 	}
-	return read, nil
+	return read, err != nil, nil
 }
 
 // Unread returns the number of messages that a member has not read, without its own and at most
@@ -54,12 +62,16 @@ func (h *History) Unread(
 	ctx context.Context, member string, channels []string,
 ) (unread map[string]int, read map[string]string, scanned int, err error) {
 	channels = slices.Compact(slices.Sorted(slices.Values(channels)))
-	if err := h.learnReads(ctx, member, channels); err != nil {
+	rows, err := h.storedReads(ctx, member, channels)
+	if err != nil {
 		return nil, nil, 0, err
 	}
 	read, positions := make(map[string]string), make([]archive.Read, len(channels))
 	for i, channel := range channels {
-		if positions[i] = h.LatestRead(archive.Read{Member: member, Channel: channel}); positions[i].MID != "" {
+		row := rows[channel]
+		row.Member, row.Channel = member, channel
+		positions[i] = h.LatestRead(row)
+		if positions[i].MID != "" {
 			read[channel] = positions[i].MID
 		}
 	}
@@ -81,7 +93,7 @@ func (h *History) CountUnread(ctx context.Context, positions []archive.Read) ([]
 	if len(channels) > 0 {
 		h.CatchUp(ctx, channels...)
 	}
-	counts := make([]archive.Counted, len(positions))
+	counts, needsTable := make([]archive.Counted, len(positions)), h.KeepsAny() && !h.trustsMemory()
 	var (
 		older   []archive.Range
 		partial []*archive.Counted
@@ -91,6 +103,9 @@ func (h *History) CountUnread(ctx context.Context, positions []archive.Read) ([]
 		rest := archive.Range{Member: member, Channel: channel, After: position.Position, Limit: MaxUnread}
 		reached, looked := false, 0
 		h.log.Backwards(channel, message.Position{}, func(s log.Stored) bool {
+			if needsTable && h.Archives(channel) {
+				return false
+			}
 			rest.From = s.Position
 			looked++
 			if reached = s.Position.Compare(position.Position) <= 0 || looked > unreadScan; reached {
@@ -117,20 +132,25 @@ func (h *History) CountUnread(ctx context.Context, positions []archive.Read) ([]
 	return counts, err
 }
 
-// learnReads loads the member's positions that are not in memory.
-func (h *History) learnReads(ctx context.Context, member string, channels []string) error {
-	var unknown []string
-	for _, channel := range channels {
-		if _, ok := h.reads.Get(member, channel); !ok && h.Archives(channel) {
-			unknown = append(unknown, channel)
-		}
+// storedReads returns a member's positions in the table, by channel. While the database is away, it
+// is enough if the memory has a position for each channel.
+func (h *History) storedReads(ctx context.Context, member string, channels []string) (map[string]archive.Read, error) {
+	kept := slices.DeleteFunc(slices.Clone(channels), func(channel string) bool { return !h.Archives(channel) })
+	rows := make(map[string]archive.Read, len(kept))
+	if len(kept) == 0 {
+		return rows, nil
 	}
-	if len(unknown) == 0 {
-		return nil
+	isMissing := func(channel string) bool {
+		_, ok := h.reads.Get(member, channel)
+		return !ok
 	}
-	found, err := h.cfg.Archive.Reads(ctx, member, unknown)
-	for _, r := range found {
-		h.reads.Learn(member, r.Channel, marks.Read{MID: r.MID, Position: r.Position})
+	isInMemory := h.trustsMemory() && !slices.ContainsFunc(kept, isMissing)
+	if isInMemory && h.isAway() {
+		return rows, nil
 	}
-	return err
+	list, err := h.cfg.Archive.Reads(ctx, member, kept)
+	for _, r := range list {
+		rows[r.Channel] = r
+	}
+	return rows, err
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/archive"
-	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/history/log"
 	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/protocol"
@@ -32,7 +31,10 @@ func (p *pager) relate(ctx context.Context, s *span, limit, bytes int) ([]*archi
 	if len(s.messages) == 0 {
 		return nil, nil
 	}
-	recent, oldest := p.recentEvents(s.messages)
+	recent, except, err := p.recentEvents(ctx, s.messages)
+	if err != nil {
+		return nil, fmt.Errorf("reading related events: %w", err)
+	}
 	// Messages are added from the center outwards.
 	center, order := min(max(s.center, 0), len(s.messages)-1), make([]int, len(s.messages))
 	for i := range order {
@@ -44,26 +46,22 @@ func (p *pager) relate(ctx context.Context, s *span, limit, bytes int) ([]*archi
 	related, first, last := make([]*archive.Related, len(s.messages)), center, center
 fill:
 	for part := range slices.Chunk(order, relateAtOnce) {
-		var older []*archive.Related
-		needsArchive := false
-		for _, i := range part {
-			m := &s.messages[i]
-			related[i] = relatedOf(m.MID, recent[m.MID], limit)
-			// Events follow their message, so the memory has them all if it has the message. Only a message
-			// from the outbox can be overtaken, which is too rare to fail the page if the archive is away.
-			isOld := oldest == message.Position{} || m.Compare(oldest) < 0
-			if related[i].Count > 0 && p.Archives(m.Channel) && (isOld || dedupe.IsDraftID(m.MID)) {
-				older, needsArchive = append(older, related[i]), needsArchive || isOld
+		list := make([]*archive.Related, len(part))
+		for j, i := range part {
+			mid := s.messages[i].MID
+			related[i] = &archive.Related{
+				MID: mid, Count: maxCounted - len(recent[mid]), Limit: limit, Counts: make(map[string]int),
 			}
+			list[j] = related[i]
 		}
-		if len(older) > 0 {
-			p.hasWaited = true
-			if err := p.cfg.Archive.Relate(ctx, p.all.Channel, oldest, older, bytes); err != nil && needsArchive {
+		if p.usesTable {
+			if err := p.cfg.Archive.Relate(ctx, p.all.Channel, except, list, bytes); err != nil {
 				return nil, fmt.Errorf("reading related events: %w", err)
 			}
 		}
 		for _, i := range part {
 			r := related[i]
+			addRecent(r, recent[r.MID])
 			bytes = fit(r, bytes-fieldBytes-s.messages[i].Size())
 			if r.Cut && i != center {
 				break fill
@@ -77,35 +75,61 @@ fill:
 	return related[first : last+1], nil
 }
 
-// recentEvents returns the events in memory about some messages, newest first, and the position of
-// the first message in memory, or zero.
-func (p *pager) recentEvents(messages []message.Message) (events map[string][]log.Stored, oldest message.Position) {
+// recentEvents returns the events about some messages that come from the memory, newest first. With
+// the table, these are the ones that it lacks, and except has the events that its rows must omit.
+func (p *pager) recentEvents(
+	ctx context.Context, messages []message.Message,
+) (events map[string][]log.Stored, except []string, err error) {
 	events = make(map[string][]log.Stored, len(messages))
 	for i := range messages {
 		events[messages[i].MID] = nil
 	}
-	p.current.Backwards(message.Position{}, func(s log.Stored) bool {
-		oldest = s.Position
-		if about := s.Record.About(); about != nil && !s.IsDeleted {
-			if list, isWanted := events[string(about)]; isWanted && len(list) < maxCounted {
-				events[string(about)] = append(list, s)
-			}
+	add := func(s log.Stored) bool {
+		about := s.Record.About()
+		if list, isWanted := events[string(about)]; isWanted && !s.IsDeleted && !s.IsChange && len(list) < maxCounted {
+			events[string(about)] = append(list, s)
 		}
 		return true
+	}
+	if !p.usesTable {
+		p.current.Backwards(message.Position{}, add)
+		return events, nil, nil
+	}
+	entries, _ := p.archiver.Unwritten(p.all.Channel)
+	entries = slices.DeleteFunc(entries, func(s log.Stored) bool {
+		_, isWanted := events[string(s.Record.About())]
+		return !isWanted || s.IsChange && !s.IsDeleted
 	})
-	return events, oldest
-}
-
-// relatedOf returns the events in memory, and how many the archive may add.
-func relatedOf(mid string, recent []log.Stored, limit int) *archive.Related {
-	r := &archive.Related{MID: mid, Count: maxCounted - len(recent), Limit: limit, Counts: make(map[string]int)}
-	for _, s := range recent {
-		m := s.Message()
-		if r.Counts[m.Type]++; r.Limit > 0 {
-			r.Events, r.Limit = append(r.Events, m), r.Limit-1
+	if len(entries) == 0 {
+		return events, nil, nil
+	}
+	mids := make([]string, len(entries))
+	for i, s := range entries {
+		_, mid, _ := s.Record.Skim()
+		mids[i] = string(mid)
+	}
+	written, err := p.cfg.Archive.Written(ctx, archive.Tail{MIDs: mids})
+	slices.Sort(written)
+	for i, s := range entries {
+		if _, isWritten := slices.BinarySearch(written, mids[i]); !isWritten || s.IsDeleted {
+			except = append(except, mids[i])
+			add(s)
 		}
 	}
-	return r
+	return events, except, err
+}
+
+// addRecent adds events from the memory, newest first, to those from the table.
+func addRecent(r *archive.Related, recent []log.Stored) {
+	for i, s := range recent {
+		m := s.Message()
+		r.Counts[m.Type]++
+		if i < r.Limit {
+			r.Events = append(r.Events, m)
+		}
+	}
+	slices.SortFunc(r.Events, func(m, x message.Message) int { return x.Compare(m.Position) })
+	r.Events = r.Events[:min(len(r.Events), r.Limit)]
 }
 
 // fit removes the events after the one that reaches a size, and returns what is left of the size.

@@ -14,7 +14,7 @@ import (
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-// Joins and pages continue in the database where the memory ends.
+// Joins and pages have the messages that only the database has.
 func testOlderMessages(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 10)
@@ -55,11 +55,6 @@ func testOlderMessages(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, latest, list, "another client's deadline is not a failure of the database")
 	require.Equal(t, latest, textsOf(eventsOf(t, replay)), "it only limits the wait for other gateways")
 
-	k.requests.Store(0)
-	_, err := k.Page(t.Context(), Query{Channel: "r", Limit: 2, Bytes: 1000})
-	require.NoError(t, err)
-	require.Zero(t, k.requests.Load(), "the memory has enough")
-
 	replay = k.Resume(t.Context(), Resumption{Channel: "r", Limit: 7})
 	part, _, _ := replay.Next(eventBytes + 1)
 	require.Equal(t, latest[:1], textsOf(part), "payloads count")
@@ -71,7 +66,8 @@ func testOlderMessages(t *testing.T, server *postgrestest.Conn) {
 	}
 	p, err := k.Page(t.Context(), Query{Channel: "s", Limit: 5, Bytes: 1000})
 	require.NoError(t, err)
-	require.Equal(t, []string{"s1=1", "s2=1"}, textsOf(p.Messages), "the new message comes after the page's offset")
+	require.Equal(t, []string{"s1=1", "s2=1", "new=1"}, textsOf(p.Messages))
+	require.Equal(t, k.Offset("s"), p.Offset, "it is after the message that came while the table was read")
 
 	server.SQL("DELETE FROM starling.messages WHERE mid < 'm5'")
 	p, err = k.Page(t.Context(), Query{Channel: "r", Limit: 5, Bytes: 1000})

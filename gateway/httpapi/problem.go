@@ -92,7 +92,8 @@ func Kinds() []Kind {
 		},
 		{
 			CodeUnavailable, http.StatusServiceUnavailable, "Gateway unavailable",
-			"The gateway is starting or draining. Wait for `Retry-After` and retry on a new connection, " +
+			"The gateway is starting or draining, or cannot reach the database or another gateway. " +
+				"Wait for `Retry-After` and retry on a new connection, " +
 				"so that a load balancer can choose another gateway.",
 		},
 	}

@@ -98,6 +98,20 @@ func (t *Table[V]) Move(name, channel string, v V) V {
 	return e.Value
 }
 
+// Adopt is like Move. If another gateway has moved the mark as far or further, it now counts as this
+// gateway's move, too.
+func (t *Table[V]) Adopt(name, channel string, v V) V {
+	v = t.Move(name, channel, v)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if e := t.marks[Key{name, channel}]; e != nil && !e.own {
+		t.last++
+		e.move, e.own = t.last, true
+		t.log = append(t.log, logged[V]{t.last, e})
+	}
+	return v
+}
+
 // Learn merges a mark that is not news, and that the other gateways can find themselves.
 func (t *Table[V]) Learn(name, channel string, v V) {
 	t.mu.Lock()

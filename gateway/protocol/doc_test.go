@@ -188,7 +188,7 @@ func encodedReply(t *testing.T, id protocol.ID, payload json.RawMessage, ts int6
 	case r.Unread != nil:
 		return r.UnreadReply.Frame(id, ts)
 	case r.Channel != "" && r.MID != "":
-		return protocol.ReadReplyFrame(id, r.Channel, r.MID, ts)
+		return protocol.ReadReplyFrame(id, r.Channel, r.MID, false, ts)
 	case r.Members != nil:
 		return protocol.PresenceReplyFrame(id, snapshotOf(t, payload), ts)
 	case r.State != "":

@@ -64,7 +64,7 @@ func frames() map[string][]byte {
 		"reply to update, removed": protocol.UpdateReplyFrame("9", "", now),
 		"reply to presence":        protocol.PresenceReplyFrame("5", snapshot, now),
 		"reply to auth":            protocol.AuthReplyFrame("7", 1767229205000, now),
-		"reply to read":            protocol.ReadReplyFrame("11", "room:1", "m1", now),
+		"reply to read":            protocol.ReadReplyFrame("11", "room:1", "m1", false, now),
 		"reply to unread": protocol.UnreadReply{
 			Unread: map[string]int{"room:1": 3, "<room>": 100}, Read: map[string]string{"room:1": "m1"},
 		}.Frame("12", now),

@@ -10,19 +10,23 @@ const TypeRead = "starling:read"
 
 // ReadFrame returns a [TypeRead] as a text frame.
 func ReadFrame(channel, mid string, unixMilli int64) []byte {
-	return readFrame(TypeRead, "", channel, mid, unixMilli)
+	return readFrame(TypeRead, "", channel, mid, false, unixMilli)
 }
 
 // ReadReplyFrame replies to a read request with the member's position, which can be further.
-func ReadReplyFrame(id ID, channel, mid string, unixMilli int64) []byte {
-	return readFrame("reply", id, channel, mid, unixMilli)
+// partial means that the database does not have it yet.
+func ReadReplyFrame(id ID, channel, mid string, partial bool, unixMilli int64) []byte {
+	return readFrame("reply", id, channel, mid, partial, unixMilli)
 }
 
-func readFrame(typ string, id ID, channel, mid string, unixMilli int64) []byte {
+func readFrame(typ string, id ID, channel, mid string, partial bool, unixMilli int64) []byte {
 	b := append(begin(typ, id, 32+len(channel)+len(mid)), `{"channel":`...)
 	b = AppendString(b, channel)
-	b = append(b, `,"mid":`...)
-	return end(append(AppendString(b, mid), '}'), unixMilli)
+	b = AppendString(append(b, `,"mid":`...), mid)
+	if partial {
+		b = append(b, `,"partial":true`...)
+	}
+	return end(append(b, '}'), unixMilli)
 }
 
 // An UnreadReply answers an unread request.

@@ -164,11 +164,11 @@ func (s *Session) markRead(r *protocol.Request) *protocol.Error {
 	}
 	a, id, channel, mid := s.server.opts.Actions, r.ID, r.Channel, r.MID
 	run := func(ctx context.Context) ([]byte, *protocol.Error) {
-		read, err := a.MarkRead(ctx, s.member, channel, mid)
+		read, partial, err := a.MarkRead(ctx, s.member, channel, mid)
 		if err != nil || id == "" {
 			return nil, err
 		}
-		return protocol.ReadReplyFrame(id, channel, read, nowMs()), nil
+		return protocol.ReadReplyFrame(id, channel, read, partial, nowMs()), nil
 	}
 	return s.inOrder(r, &job{run: run, slow: a.IsKept(channel), writes: true})
 }

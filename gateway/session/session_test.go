@@ -515,8 +515,9 @@ func TestUnconfirmedRequests(t *testing.T) {
 		hears(t, conn, `"id":1,"payload":{"mid":"2","partial":true}`)
 		request(t, conn, `{"type":"leave","payload":{"channel":"r"}}`)
 		request(t, conn, `{"type":"edit","payload":{"channel":"r","mid":"2","payload":1}}`)
+		require.Contains(t, say(t, conn, `{"type":"delete","payload":{"channel":"r","mid":"unknown"}}`), `"unavailable"`)
 		request(t, conn, `{"type":"edit","id":2,"payload":{"channel":"r","mid":"2","payload":2}}`)
-		require.Contains(t, say(t, conn, `{"type":"delete","payload":{"channel":"r","mid":"unknown"}}`), `"not_found"`)
+		synctest.Wait()
 		require.Len(t, s.unanswered, 1)
 		hears(t, conn, `"id":2,"payload":{"mid":"2","rev":2,"partial":true}`)
 		require.Regexp(t, `"id":3,"payload":\{"code":"unavailable",.*"channel":"r","request":"delete"`,

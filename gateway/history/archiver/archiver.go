@@ -82,6 +82,8 @@ type Archiver struct {
 	// answered it.
 	wrote, checked time.Time
 	server         string
+	// isFinished is set once the last batch has marked the archive as complete.
+	isFinished bool
 }
 
 // A Failure is why the archive fails, and since when.
@@ -141,6 +143,9 @@ func (a *Archiver) Run(ctx context.Context) {
 func (a *Archiver) step(ctx context.Context) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if a.isFinished {
+		return nil
+	}
 	if err := a.prepare(ctx); err != nil {
 		return err
 	}
@@ -181,26 +186,35 @@ func (a *Archiver) prepare(ctx context.Context) error {
 	return nil
 }
 
-// check regularly makes sure that the archive has not lost anything. Read positions and deletions
-// have no tokens, so they are repeated for each server.
+// check regularly makes sure that the archive has not lost anything, and looks for a [stranger].
+// Read positions and deletions have no tokens, so they are repeated for each server.
 func (a *Archiver) check(ctx context.Context) error {
-	if time.Since(a.checked) < checkEvery-workPause || !a.IsArchiver() {
+	if time.Since(a.checked) < checkEvery-workPause || !a.IsArchiver() && !a.cfg.Log.IsCutOff() {
 		return nil
 	}
 	a.checked = time.Now()
-	var server string
+	var checked archive.Checked
 	err := sleep.AtMost(ctx, timeout, func(ctx context.Context) (err error) {
-		server, err = a.cfg.Archive.Check(ctx, a.Token())
+		checked, err = a.cfg.Archive.Check(ctx, a.Token())
 		return err
 	})
 	if errors.Is(err, archive.ErrLost) {
 		return a.rewind(ctx)
 	}
-	if err == nil && server != a.server {
-		a.server = server
+	if err != nil {
+		return err
+	}
+	if checked.Server != a.server {
+		a.server = checked.Server
 		a.chores.repeat.Store(true)
 	}
-	return err
+	if other, _, err := decodeProgress(checked.Other); err == nil {
+		a.Examine(other, checked.Other.Clean)
+	}
+	if a.IsShared() {
+		a.wrote = time.Time{} // a batch shows the stranger that this cluster runs
+	}
+	return nil
 }
 
 // write writes a batch, unless the archive has lost earlier ones. clean says that nothing is
@@ -227,6 +241,9 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 		return false, err
 	}
 	a.wrote = begin
+	if len(b.Gaps) > 0 { // deletions may be among the missing entries
+		a.chores.repeat.Store(true)
+	}
 	a.written.Add(float64(len(b.Messages)))
 	a.seconds.Observe(time.Since(begin).Seconds())
 	a.Written(b, token)
@@ -312,6 +329,7 @@ func (a *Archiver) Finish(ctx context.Context) {
 		a.cfg.Logger.Error("archive may lack the last messages", "error", err)
 		return
 	}
+	a.isFinished = true
 	for a.saveAll(ctx) {
 	}
 }

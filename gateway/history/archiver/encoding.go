@@ -12,14 +12,15 @@ import (
 
 // Encode returns the status as a frame for other gateways.
 func (s *Status) Encode() []byte {
-	b := append([]byte{codec.Flag(s.Reaches, 1)}, s.Token[:]...)
+	b := append([]byte{codec.Flag(s.Reaches, 1) | codec.Flag(s.IsShared, 2)}, s.Token[:]...)
 	return appendLogs(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, s.Kept), s.Epoch), s.Logs)
 }
 
 // DecodeStatus is the inverse of [Status.Encode].
 func DecodeStatus(body []byte) (*Status, error) {
 	r := codec.NewReader(body)
-	s := &Status{Reaches: r.Byte()&1 != 0}
+	flags := r.Byte()
+	s := &Status{Reaches: flags&1 != 0, IsShared: flags&2 != 0}
 	for i := range s.Token {
 		s.Token[i] = r.Byte()
 	}

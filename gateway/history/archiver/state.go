@@ -17,6 +17,8 @@ import (
 type Status struct {
 	// Reaches reports whether the sender reaches the archive.
 	Reaches bool
+	// IsShared reports whether the sender sees batches of a gateway outside the cluster.
+	IsShared bool
 	// Kept identifies the sender's rules. A gateway with others writes what it keeps itself.
 	Kept uint64
 	// Epoch increases when the archive has lost messages. What was true in an earlier one no longer
@@ -75,11 +77,13 @@ type State struct {
 	// in vain: then nobody waits until the archive makes progress. stopped ends all waits.
 	waiting       []awaited
 	late, stopped bool
+	stranger      stranger
 }
 
 // A peer is another gateway.
 type peer struct {
-	reaches bool
+	// reaches and isShared are from its last status.
+	reaches, isShared bool
 	// informed is the last version that it was told, and links its [log.Peer.Links] at that time.
 	informed uint64
 	links    int
@@ -204,6 +208,14 @@ func (s *State) Token() [16]byte {
 	return s.status.Token
 }
 
+// Unwritten returns the entries of a channel that the archive may lack, newest first. It has all
+// others, unless it has lost the batch of the token.
+func (s *State) Unwritten(channel string) (entries []log.Stored, token [16]byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.cfg.Log.Unwritten(channel), s.status.Token
+}
+
 // Written records that the archive has a batch, and tells the gateways that have entries in it. The
 // others hear of it in [State.Work].
 func (s *State) Written(b *Batch, token [16]byte) {
@@ -228,7 +240,7 @@ func (s *State) Receive(from hub.Boot, a *Status) {
 	s.mu.Lock()
 	defer s.unlockAndAnswer()
 	p := s.peers[from]
-	p.reaches = a.Reaches && a.Kept == s.status.Kept
+	p.reaches, p.isShared = a.Reaches && a.Kept == s.status.Kept, a.IsShared
 	s.peers[from] = p
 	s.cfg.Log.Reaches(from, p.reaches)
 	if a.Kept != s.status.Kept || a.Epoch < s.status.Epoch {
@@ -290,7 +302,7 @@ func (s *State) tell(only func(hub.Boot) bool) {
 			status.Logs = s.cfg.Log.Progress()
 		}
 		if s.cfg.Send(to.Boot, &status) {
-			s.peers[to.Boot] = peer{p.reaches, s.version, to.Links, numberOf(to.Boot, status.Logs)}
+			s.peers[to.Boot] = peer{p.reaches, p.isShared, s.version, to.Links, numberOf(to.Boot, status.Logs)}
 		}
 	}
 }
@@ -306,6 +318,7 @@ func (s *State) Removed(boot hub.Boot) {
 func (s *State) Work() {
 	s.mu.Lock()
 	defer s.unlockAndAnswer()
+	s.followStranger()
 	s.tell(nil)
 	if s.late && len(s.cfg.Log.Waiting("")) == 0 {
 		s.late = false

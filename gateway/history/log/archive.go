@@ -1,7 +1,6 @@
 package log
 
 import (
-	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/message"
@@ -220,13 +219,7 @@ func (l *Log) Behind() time.Duration {
 	now := max(l.cfg.Now().UnixMilli(), l.clock.newest)
 	oldest := now
 	for _, o := range l.logs() {
-		if o.archive.kept <= o.archive.has {
-			continue
-		}
-		rest := o.log[o.after(o.archive.has):]
-		if i := slices.IndexFunc(rest, func(x logged) bool { return x.entry != nil && x.isWaiting() }); i >= 0 {
-			oldest = min(oldest, rest[i].at)
-		}
+		oldest = min(oldest, o.waitingSince())
 	}
 	return time.Duration(now-oldest) * time.Millisecond
 }

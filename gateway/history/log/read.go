@@ -1,7 +1,6 @@
 package log
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -101,18 +100,4 @@ func (l *Log) backwards(channel string, before message.Position, fn func(*entry)
 			return
 		}
 	}
-}
-
-// solid returns the first message after which the memory has all that the archive has. Messages
-// from before a break may be incomplete, and so may those that are still being copied.
-func (l *Log) solid(c *channel) int {
-	doubtful := max(l.losses.brokenAt, l.start.copying)
-	if doubtful == 0 || c.rule.Keep == 0 {
-		return 0
-	}
-	i, _ := slices.BinarySearchFunc(c.entries, doubtful+1, func(e *entry, t int64) int { return cmp.Compare(e.at, t) })
-	for i > 0 && c.entries[i-1].isWaiting() {
-		i--
-	}
-	return i
 }

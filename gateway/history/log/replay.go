@@ -95,6 +95,10 @@ func (l *Log) isForgotten(c *channel, p *offset) bool {
 
 // A Replay sends a client what it lacks of a channel. It is not safe for concurrent use.
 type Replay struct {
+	// HasCopies reports whether two gateways have accepted one of the latest messages. The archive may
+	// have chosen the other copy.
+	HasCopies bool
+
 	log     *Log
 	channel string
 	at      offset
@@ -153,6 +157,7 @@ func (l *Log) Latest(channel string, limit int) *Replay {
 			if limit <= 0 {
 				break
 			}
+			r.HasCopies = r.HasCopies || e.hidden && !e.piece
 			if !e.hidden && e.piece {
 				latest = append(latest, e)
 			} else if !e.hidden && !e.change {
@@ -261,12 +266,4 @@ func (r *Replay) Backwards(before message.Position, fn func(Stored) bool) {
 	r.log.backwards(r.channel, before, func(e *entry) bool {
 		return !r.at.has(e.origin, e.number, e.at) || fn(e.stored())
 	})
-}
-
-// Follows reports whether Next has yet to return the message at a position.
-func (r *Replay) Follows(p message.Position) bool {
-	r.log.mu.Lock()
-	defer r.log.mu.Unlock()
-	e := r.log.at(p)
-	return e != nil && !r.at.has(e.origin, e.number, e.at)
 }

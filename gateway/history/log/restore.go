@@ -71,7 +71,10 @@ func (l *Log) Restore(p *Past) {
 	restored := l.restoreLogs(p, isFirst)
 	for i := range p.Messages {
 		m := &p.Messages[i]
-		if o := l.others[m.Logged().Boot]; restored[o] != nil && m.Logged().Number > o.has {
+		switch o := l.known(m.Logged().Boot); {
+		case o == nil: // an instance outside the mesh has stored it
+			l.floors.edge = max(l.floors.edge, m.Logged().At)
+		case restored[o] != nil && m.Logged().Number > o.has:
 			l.add(l.channelOf(m.Channel), o, m, m.Record(), hidden[i] && isFirst) // otherwise, the other one is the retry
 		}
 	}

@@ -1,0 +1,129 @@
+package archive
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/binary"
+	"encoding/hex"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgtype"
+)
+
+// A Token identifies a batch. Later ones are greater. Zero is none. It consists of the time, a
+// random number and the id of the [Archive] that wrote the batch.
+type Token [16]byte
+
+func (t Token) param() pgtype.UUID { return pgtype.UUID{Bytes: t, Valid: t != Token{}} }
+
+func (a *Archive) newToken() (t Token) {
+	binary.BigEndian.PutUint64(t[:], uint64(a.cfg.Now().UnixMicro()))
+	_, _ = rand.Read(t[8:12]) // never fails
+	copy(t[12:], a.id[:])
+	return t
+}
+
+// hasBatch returns the condition that the database has not lost the batch of a token, which may be
+// NULL. If the token is older than hundreds of others and than all that are left, it was deleted
+// because of its age.
+func hasBatch(token string) string {
+	const has = `(?::uuid IS NULL OR coalesce(
+		(SELECT token = ? FROM starling.progress WHERE token <= ? ORDER BY token DESC LIMIT 1),
+		EXISTS (SELECT FROM starling.progress ORDER BY n OFFSET 512)))`
+	return strings.ReplaceAll(has, "?", token)
+}
+
+// Progress is what a batch said about the archive.
+type Progress struct {
+	// Token is the batch's token. It is zero if there is none.
+	Token Token
+	// Logs and Clean are those of the [Batch].
+	Logs  []byte
+	Clean bool
+}
+
+// Progress returns what the last batch said. After [ErrLost], it shows what the database still has.
+func (a *Archive) Progress(ctx context.Context) (Progress, error) {
+	var p Progress
+	err := a.writers.use(ctx, "reading the progress", func(c *conn) error { return c.progress(ctx, &p) })
+	return p, err
+}
+
+func (c *conn) progress(ctx context.Context, p *Progress) error {
+	const last = `SELECT token, logs, clean FROM starling.progress ORDER BY n DESC LIMIT 1`
+	err := c.query(ctx, last, nil, []any{(*[16]byte)(&p.Token), &p.Logs, &p.Clean}, nil)
+	if err == nil {
+		c.archive.found(p.Token)
+	}
+	return err
+}
+
+// Checked is the result of [Archive.Check].
+type Checked struct {
+	// Server changes when another server answers, or the same one after a restart.
+	Server string
+	// Other is the last batch of any other gateway.
+	Other Progress
+}
+
+// Check returns [ErrLost] if the database no longer has a batch, unless the token is zero. It is
+// one cheap read.
+func (a *Archive) Check(ctx context.Context, t Token) (checked Checked, err error) {
+	check := `SELECT extract(epoch FROM pg_postmaster_start_time())::text, pg_is_in_recovery(), ` + hasBatch("$1") + `,
+			other.token, other.logs, other.clean IS true
+		FROM (SELECT) one LEFT JOIN (
+			SELECT * FROM starling.progress WHERE right(token::text, 8) <> $2 ORDER BY n DESC LIMIT 1
+		) other ON true`
+	a.expect(t)
+	err = a.writers.use(ctx, "checking the archive", func(c *conn) error {
+		var (
+			replica, found bool
+			other          pgtype.UUID
+		)
+		into := []any{&checked.Server, &replica, &found, &other, &checked.Other.Logs, &checked.Other.Clean}
+		err := c.query(ctx, check, []any{t.param(), hex.EncodeToString(a.id[:])}, into, nil)
+		checked.Other.Token = other.Bytes
+		switch {
+		case err != nil:
+			return err
+		case replica: // behind a pooler, connections outlive a failover
+			return errReplica()
+		case !found:
+			return errLost()
+		}
+		return nil
+	})
+	return checked, err
+}
+
+func errLost() error { return failf(ErrLost, "the database has lost the last batch") }
+
+// A Tail is what a gateway knows beyond the table.
+type Tail struct {
+	// After is the last batch that it has heard of. If the database has lost that, reads fail with
+	// [ErrLost]. Optional.
+	After Token
+	// MIDs are the messages that may not have been written yet.
+	MIDs []string
+}
+
+// Written returns those messages of a tail that the table has.
+func (a *Archive) Written(ctx context.Context, t Tail) (mids []string, err error) {
+	err = a.readers.use(ctx, "looking for messages", func(c *conn) error {
+		mids, err = c.readWith(ctx, t)
+		return err
+	})
+	return mids, err
+}
+
+// readWith is [Archive.Written], followed by other statements in the same round trip.
+func (c *conn) readWith(ctx context.Context, t Tail, list ...statement) (written []string, err error) {
+	find := `SELECT ` + hasBatch("$1") + `, ARRAY(SELECT mid FROM starling.messages WHERE mid = ANY ($2::text[]))`
+	found := false
+	first := statement{sql: find, args: []any{t.After.param(), t.MIDs}, into: []any{&found, &written}}
+	err = c.readCommitted(ctx, append([]statement{first}, list...)...)
+	if err == nil && !found {
+		return nil, errLost()
+	}
+	return written, err
+}

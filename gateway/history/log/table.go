@@ -1,0 +1,152 @@
+package log
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/hub"
+)
+
+// In kept channels, the archive's table decides what is stored. This file says what readers must
+// add to its rows, and when they can rely on the memory instead.
+
+// Unwritten returns the messages and changes of a channel that the archive may lack, newest first.
+func (l *Log) Unwritten(channel string) (list []Stored) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	c := l.memory.channels[channel]
+	if c == nil {
+		return nil
+	}
+	oldest := int64(math.MaxInt64)
+	for _, k := range c.shares {
+		if k.last > k.origin.archive.has {
+			oldest = min(oldest, k.origin.waitingSince())
+		}
+	}
+	for _, e := range slices.Backward(c.entries) {
+		if e.at < oldest {
+			break
+		}
+		if e.isWaiting() && !e.hidden {
+			list = append(list, e.stored())
+		}
+	}
+	return list
+}
+
+// waitingSince returns the time of the log's first entry that the archive lacks, or the greatest
+// time if there is none.
+func (o *gateway) waitingSince() int64 {
+	if o.archive.kept > o.archive.has {
+		for _, x := range o.log[o.after(o.archive.has):] {
+			if x.entry != nil && x.isWaiting() {
+				return x.at
+			}
+		}
+	}
+	return math.MaxInt64
+}
+
+// HasAll reports whether this gateway is in step with all others, as far as it knows.
+func (l *Log) HasAll() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.replica && !l.givenUp && l.whole()
+}
+
+// IsCutOff reports whether the other gateways may have gone on without this one.
+func (l *Log) IsCutOff() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	reached, unreached := l.sides()
+	return l.givenUp || reached <= unreached
+}
+
+// IsDoubtful reports whether the archive may have a later version of a message than the memory.
+func (l *Log) IsDoubtful(p message.Position) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return p.At <= l.losses.brokenAt
+}
+
+// doubtful returns the time up to which the archive may have messages that the memory lacks.
+func (l *Log) doubtful() int64 { return max(l.losses.brokenAt, l.start.copying, l.floors.edge) }
+
+// solid returns the index of a channel's first entry from which on the memory has everything that
+// the archive has.
+func (l *Log) solid(c *channel) int {
+	doubtful := l.doubtful()
+	if c.rule.Keep == 0 || doubtful == 0 {
+		return 0
+	}
+	i, _ := slices.BinarySearchFunc(c.entries, doubtful+1, func(e *entry, t int64) int { return cmp.Compare(e.at, t) })
+	for i > 0 && c.entries[i-1].isWaiting() {
+		i--
+	}
+	return i
+}
+
+// Foreign examines the progress of a batch that another gateway has written. isStranger reports
+// whether that gateway is outside this cluster: it was never connected, or counts as stopped.
+// missed identifies entries of the batch that will never arrive here, or is 0 if there are none.
+func (l *Log) Foreign(logs []Progress) (isStranger bool, missed uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for i, p := range logs {
+		o := l.known(p.Boot)
+		isLost := o == nil && p.Number > 0 || o != nil && o.state >= complete && p.Number > o.has
+		if isLost && p.Seen > l.clock.started {
+			missed ^= scramble(uint64(p.Boot) + p.Number)
+		}
+		if isWriter := i == len(logs)-1; isWriter { // see [Log.logs]
+			isStranger = o == nil || o.state >= complete && (!o.met || isLost)
+		}
+	}
+	return isStranger, missed
+}
+
+// Miss records that the archive has messages which no gateway of this cluster has. All subscribers
+// get a gap, and earlier messages are read from the archive. Repeating an id has no effect.
+func (l *Log) Miss(id uint64) {
+	l.mu.Lock()
+	defer l.unlockAndConfirm()
+	l.gateway(hub.Boot(id)) // to all gateways, it looks like a broken log
+	l.addBreak(id)
+	l.tellAll(false)
+}
+
+// IsSilent reports whether a gateway cannot be reached, but does not count as stopped.
+func (l *Log) IsSilent(boot hub.Boot) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	o := l.others[boot]
+	return o != nil && o.state == silent
+}
+
+// Follows reports whether the client gets the message at a position later: from Next, or live,
+// because it is still on its way to this gateway.
+func (r *Replay) Follows(p message.Position) bool {
+	r.log.mu.Lock()
+	defer r.log.mu.Unlock()
+	return r.follows(p)
+}
+
+func (r *Replay) follows(p message.Position) bool {
+	if e := r.log.at(p); e != nil {
+		return !r.at.has(e.origin, e.number, e.at)
+	}
+	o := r.log.others[p.Boot]
+	return o != nil && o.state != unknown && o.state < complete && p.Number > o.has && !r.at.has(o, p.Number, p.At)
+}
+
+// Include moves the offset past a message that the client gets from the archive.
+func (r *Replay) Include(p message.Position) {
+	r.log.mu.Lock()
+	defer r.log.mu.Unlock()
+	if r.follows(p) {
+		r.at.set(r.log.known(p.Boot), p.Number, p.At)
+	}
+}

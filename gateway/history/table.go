@@ -1,0 +1,185 @@
+package history
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/history/log"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/sleep"
+)
+
+// The table decides what a kept channel has. Readers add its tail: the messages in memory that are
+// not written yet. They read the tail first, so whatever has left it is among the rows.
+
+const (
+	// tryTimeout limits a read of the table that a client can do without.
+	tryTimeout = 200 * time.Millisecond
+	// syncTimeout limits [History.sync], and syncPause is the longest time between two of its looks.
+	syncTimeout, syncPause = time.Second, 20 * time.Millisecond
+)
+
+// ErrBehind means that this gateway may lack messages of other gateways.
+var ErrBehind = errors.New("other gateways do not answer")
+
+// sync waits until this gateway has everything that any gateway has accepted so far, or returns
+// [ErrBehind]. It ignores the deadline of ctx, which others may have used up.
+func (h *History) sync(ctx context.Context) error {
+	if h.others == nil {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), syncTimeout)
+	defer cancel()
+	_, err := h.syncs.do(ctx, struct{}{}, func(ctx context.Context) (none struct{}, _ error) {
+		isSynced := h.log.Sync()
+		for pause := time.Millisecond; !isSynced(); pause = min(2*pause, syncPause) {
+			if h.log.IsCutOff() || !sleep.For(ctx, pause) {
+				return none, ErrBehind
+			}
+		}
+		return none, nil
+	})
+	if err != nil {
+		return ErrBehind
+	}
+	return nil
+}
+
+// trustsMemory reports whether all new rows reach this gateway's memory, as far as it knows.
+func (h *History) trustsMemory() bool { return h.log.HasAll() && !h.archiver.IsShared() }
+
+// isAway reports whether this gateway cannot connect to the database.
+func (h *History) isAway() bool {
+	f := h.archiver.Failure()
+	return f != nil && !h.archiver.Reaches() && archive.Reason(f.Err) == archive.ErrUnavailable
+}
+
+// tryRead runs a read of the table that a client can do without. A slow database hardly delays the
+// client, and one that is away not at all. It ignores the deadline of ctx, which others may have
+// used up.
+func (h *History) tryRead(ctx context.Context, read func(ctx context.Context) error) error {
+	if h.isAway() {
+		return ErrArchive
+	}
+	err := sleep.AtMost(context.WithoutCancel(ctx), tryTimeout, read)
+	h.archiver.Count(err)
+	return err
+}
+
+// fromTable returns messages of a kept channel in the order of a query, and whether more follow.
+func (h *History) fromTable(ctx context.Context, q archive.Query) (list []message.Message, more bool, err error) {
+	for {
+		part, end, err := h.readPart(ctx, q)
+		if err != nil {
+			return nil, false, fmt.Errorf("reading messages: %w", err)
+		}
+		for i := range part {
+			m := &part[i]
+			h.update(m)
+			if m.IsDeleted() && !q.Deleted {
+				continue
+			}
+			if q.Limit <= 0 || q.Bytes <= 0 {
+				return list, true, nil
+			}
+			list, q.Limit, q.Bytes = append(list, *m), q.Limit-1, q.Bytes-len(m.Payload)-len(m.Info)
+		}
+		if end == nil || q.Limit <= 0 || q.Bytes <= 0 {
+			return list, end != nil, nil
+		}
+		q.From = *end // some were deleted a moment ago
+	}
+}
+
+// readPart returns the next rows together with the next messages of the tail. If either has more,
+// end is the position up to which the result has all.
+func (h *History) readPart(
+	ctx context.Context, q archive.Query,
+) (list []message.Message, end *message.Position, err error) {
+	order := func(p, x message.Position) int { return x.Compare(p) }
+	var entries []log.Stored
+	entries, q.Tail.After = h.archiver.Unwritten(q.Channel)
+	if q.Forward {
+		order = message.Position.Compare
+		slices.Reverse(entries)
+	}
+	var tail []message.Message
+	for _, s := range entries {
+		isBeyond := q.From == message.Position{} || order(s.Position, q.From) > 0
+		if s.IsChange || !isBeyond || !selects(&q, string(s.Record.About()), s.IsDeleted) {
+			continue
+		}
+		if len(tail) > max(q.Limit, 0) {
+			end = &tail[len(tail)-1].Position
+			break
+		}
+		m := s.Message()
+		tail, q.Tail.MIDs = append(tail, m), append(q.Tail.MIDs, m.MID)
+	}
+	page, err := h.cfg.Archive.Page(ctx, q)
+	if err != nil {
+		return nil, nil, err
+	}
+	if page.More && len(page.Messages) == 0 { // the query only asks whether there are any
+		return nil, &q.From, nil
+	}
+	if page.More {
+		last := page.Messages[len(page.Messages)-1].Position
+		if end == nil || order(last, *end) < 0 {
+			end = &last
+		}
+	}
+	list = withTail(page.Messages, tail, page.Written)
+	slices.SortFunc(list, func(m, x message.Message) int { return order(m.Position, x.Position) })
+	isPastEnd := func(m message.Message) bool { return end != nil && order(m.Position, *end) > 0 }
+	return slices.DeleteFunc(list, isPastEnd), end, nil
+}
+
+// withTail appends to rows the messages of a tail that are neither written nor among them.
+func withTail(rows, tail []message.Message, written []string) []message.Message {
+	if len(tail) == 0 {
+		return rows
+	}
+	index := indexOf(rows)
+	for i := range tail {
+		if _, isRow := index.find(&tail[i]); !isRow && !slices.Contains(written, tail[i].MID) {
+			rows = append(rows, tail[i])
+		}
+	}
+	return rows
+}
+
+// A rowIndex finds the row of a message in memory. If two gateways have accepted one publish, the
+// row can have another ID, but it has the same key.
+type rowIndex struct {
+	rows         []message.Message
+	byMID, byKey map[string]int
+}
+
+func indexOf(rows []message.Message) rowIndex {
+	index := rowIndex{rows, make(map[string]int, len(rows)), make(map[string]int)}
+	for i := range rows {
+		index.byMID[rows[i].MID] = i
+		if rows[i].Key != "" {
+			index.byKey[rows[i].From+" "+rows[i].Key] = i
+		}
+	}
+	return index
+}
+
+func (x rowIndex) find(m *message.Message) (i int, found bool) {
+	if i, found = x.byMID[m.MID]; found || m.Key == "" {
+		return i, found
+	}
+	i, found = x.byKey[m.From+" "+m.Key]
+	return i, found && isCopy(m, &x.rows[i])
+}
+
+// selects reports whether a query asks for a message, wherever it begins.
+func selects(q *archive.Query, about string, isDeleted bool) bool {
+	return (q.Deleted || !isDeleted) && (q.About == nil || *q.About == about)
+}

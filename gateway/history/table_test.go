@@ -1,0 +1,308 @@
+package history
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// A gateway that hears the others half a second late has each answered message in its pages, and
+// finds it. Its joins get each message once.
+func testLateGateway(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, late := mesh[0], mesh[2]
+	late.delay.Store(int64(500 * time.Millisecond))
+	first.mustStore("a")
+	require.False(t, first.store("like", hub.PublishOptions{About: "a"}))
+
+	q := Query{Channel: "r", Limit: 10, Bytes: 1000, Selection: protocol.Selection{Related: new(5)}}
+	page, err := late.Page(t.Context(), q)
+	require.NoError(t, err)
+	require.Equal(t, []string{"a"}, payloadsOf(page.Messages))
+	require.Equal(t, []string{"like"}, payloadsOf(page.Related[0].Events))
+	page, err = late.Page(t.Context(), Query{Channel: "r", Limit: 10, Bytes: 1000})
+	require.NoError(t, err)
+	joined, replay := late.join(10)
+	require.False(t, replay.Partial)
+	pass(time.Second)
+	require.Equal(t, []string{"a", "like"}, append(joined, drain(t, replay)...))
+	missed, _, recovered := late.After(t.Context(), Query{Channel: "r", After: page.Offset, Limit: 10, Bytes: 1000})
+	require.True(t, recovered)
+	require.Empty(t, missed, "the page has them already")
+
+	publish(t, first.hub, "memory", "ann", "not kept")
+	_, err = late.Find(t.Context(), "memory", "not kept")
+	require.NoError(t, err)
+	_, err = late.Find(t.Context(), "memory", "unknown")
+	require.ErrorIs(t, err, ErrNotFound)
+
+	first.mustStore("b")
+	late.isDown.Store(true)
+	page, err = late.Page(t.Context(), Query{Channel: "r", Limit: 2, Bytes: 1000})
+	require.NoError(t, err)
+	require.Equal(t, []string{"like", "b"}, payloadsOf(page.Messages), "without the table, it waits for the others")
+}
+
+// A gateway that has lost the others shows what the table has, or says that it cannot know.
+func testCutOffGateway(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, alone := mesh[0], mesh[2]
+	first.mustStore("a", "secret", "b")
+	pass(time.Second)
+	alone.cutOff()
+	pass(10 * time.Second)
+	require.False(t, first.alter("secret", ""))
+	require.False(t, first.alter("a", "edited"))
+
+	require.Equal(t, []string{"edited", "b"}, alone.page())
+	joined, replay := alone.join(2)
+	require.Equal(t, []string{"edited", "b"}, joined)
+	require.False(t, replay.Partial)
+	first.mustStore("c")
+	require.Equal(t, []string{"edited", "b", "c"}, alone.page())
+	unread, _, _, err := alone.Unread(t.Context(), "eve", []string{"r"})
+	require.NoError(t, err)
+	require.Equal(t, 3, unread["r"])
+	_, replay = alone.join(3)
+	require.True(t, replay.Partial, "the last one may never arrive")
+	_, err = alone.Find(t.Context(), "memory", "unknown")
+	require.ErrorIs(t, err, ErrBehind)
+
+	alone.isDown.Store(true)
+	_, err = alone.Page(t.Context(), Query{Channel: "r", Limit: 2, Bytes: 1000})
+	require.Error(t, err)
+	joined, replay = alone.join(2)
+	require.Empty(t, joined)
+	require.True(t, replay.Partial)
+}
+
+// During a deployment without a mesh, two instances use the same tables. Each shows the other's
+// messages and changes, and its subscribers get a gap, but not for each message.
+func testInstanceOutsideTheMesh(t *testing.T, server *postgrestest.Conn) {
+	old := startMesh(t, server, 0, 1)[0]
+	old.mustStore("a", "b")
+	next := startMesh(t, server, 10, 2)
+	subscriber := next[1].subscribe()
+	pass(time.Minute)
+	require.Empty(t, subscriber.told, "nothing is missing yet")
+
+	old.mustStore("during")
+	require.False(t, old.alter("a", "x"))
+	require.False(t, old.alter("a", "y"))
+	for _, p := range next {
+		require.Equal(t, []string{"y", "b", "during"}, p.page())
+		joined, _ := p.join(2)
+		require.Equal(t, []string{"b", "during"}, joined)
+	}
+	require.False(t, next[1].alter("a", "later"))
+	require.Equal(t, []string{"later", "b", "during"}, old.page(), "an edit builds on the row")
+	pass(2 * checkEvery)
+	require.Contains(t, subscriber.told, hub.TypeGap)
+
+	for i := range 60 {
+		require.False(t, old.store(fmt.Sprint("like ", i), hub.PublishOptions{About: "a"}))
+		pass(time.Second)
+	}
+	require.Less(t, len(subscriber.told), 10)
+	subscriber.told = nil
+	old.mustStore("last")
+	old.Leave(t.Context())
+	pass(2 * checkEvery)
+	require.Contains(t, subscriber.told, hub.TypeGap)
+	next[0].mustStore("c")
+	joined, _ := next[1].join(2)
+	require.Equal(t, []string{"last", "c"}, joined)
+
+	next[0].mustStore("d")
+	pass(time.Second)
+	next[1].requests.Store(0)
+	joined, _ = next[1].join(2)
+	require.Equal(t, []string{"c", "d"}, joined)
+	require.Zero(t, next[1].requests.Load(), "the memory has enough again")
+}
+
+// After a failover has lost commits, no page lacks them without an error.
+func testPagesHaveNoHoles(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 2)
+	mesh[0].mustStore("a", "b", "c")
+	server.SQL(`DELETE FROM starling.messages WHERE mid = 'c';
+		DELETE FROM starling.progress WHERE n = (SELECT max(n) FROM starling.progress)`)
+	for _, p := range mesh {
+		page, err := p.Page(t.Context(), Query{Channel: "r", Limit: 2, Bytes: 1000})
+		require.NoError(t, err)
+		require.Equal(t, []string{"b", "c"}, payloadsOf(page.Messages))
+	}
+	pass(2 * checkEvery)
+	require.Equal(t, []string{"a", "b", "c"}, mesh[1].page())
+}
+
+// The first attempt of a request has left the full memory before it was written. Its repetition is
+// only confirmed if the row agrees.
+func testRepeatsAreConfirmedByTheRow(t *testing.T, server *postgrestest.Conn) {
+	p := startMesh(t, server, 0, 1)[0]
+	p.mustStore("secret", "stored")
+	server.SQL("ALTER TABLE starling.progress ADD CONSTRAINT broken CHECK (false) NOT VALID")
+	require.True(t, p.alter("secret", ""))
+	require.True(t, p.store("lost", hub.PublishOptions{}))
+	for range 10 {
+		_, err := p.hub.Publish("s", "chat", strings.Repeat("x", 300_000), hub.PublishOptions{MID: "large"})
+		require.NoError(t, err)
+	}
+	server.SQL("ALTER TABLE starling.progress DROP CONSTRAINT broken")
+	pass(5 * time.Second)
+	server.SQL(`UPDATE starling.messages SET payload = '"secret"' WHERE mid = 'secret'`) // if it was repeated already
+
+	require.False(t, p.alter("secret", ""))
+	require.Equal(t, []string{"stored"}, server.SQL("SELECT mid FROM starling.messages WHERE channel = 'r' AND payload IS NOT NULL"))
+	for mid, want := range map[string]bool{"stored": false, "lost": true} {
+		partial := make(chan bool, 1)
+		p.WhenWritten("r", mid, Answer{Stored: func(is bool) { partial <- is }})
+		require.Equal(t, want, <-partial, mid)
+	}
+}
+
+// A position in memory never hides a further one in the table, and reading the table swallows no
+// event.
+func testReadPositionsComeFromTheTable(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, late := mesh[0], mesh[2]
+	first.mustStore("a", "b", "c")
+	first.markRead("eve", "r", "a")
+	pass(time.Second)
+	late.delay.Store(int64(500 * time.Millisecond))
+	first.markRead("eve", "r", "c")
+	_, read, _, err := late.Unread(t.Context(), "eve", []string{"r"})
+	require.NoError(t, err)
+	require.Equal(t, "c", read["r"])
+	position, partial, err := late.MarkRead(t.Context(), "eve", "r", "b")
+	require.NoError(t, err)
+	require.False(t, partial)
+	require.Equal(t, "c", position.MID)
+	pass(time.Second)
+	require.EqualValues(t, 2, late.moves.Load())
+
+	// A gateway without the database passes a position on. Repeating it at another one stores it.
+	late.delay.Store(0)
+	late.isDown.Store(true)
+	_, partial, err = late.MarkRead(t.Context(), "bob", "r", "b")
+	require.NoError(t, err)
+	require.True(t, partial)
+	synctest.Wait()
+	_, partial, err = mesh[1].MarkRead(t.Context(), "bob", "r", "b")
+	require.NoError(t, err)
+	require.False(t, partial)
+	require.Equal(t, []string{"b"}, server.SQL("SELECT mid FROM starling.reads WHERE member = 'bob'"))
+}
+
+// A thousand clients open a room within a second.
+func testCrowdSharesQueries(t *testing.T, server *postgrestest.Conn) {
+	k := startKeeper(t, server, 1)
+	k.publish(0, 20)
+	k.archive()
+	k.requests.Store(0)
+	k.onRequest = func() { time.Sleep(3 * time.Millisecond) }
+	var crowd sync.WaitGroup
+	for range 1000 {
+		crowd.Go(func() {
+			assert.False(t, k.Resume(t.Context(), Resumption{Channel: "r", Limit: 50}).Partial)
+			page, err := k.Page(t.Context(), Query{Channel: "r", Before: "m16", Limit: 10, Bytes: 1000})
+			assert.NoError(t, err)
+			assert.Len(t, page.Messages, 10)
+		})
+		time.Sleep(time.Millisecond)
+	}
+	crowd.Wait()
+	require.Less(t, k.requests.Load(), int32(40))
+	pass(maxSharePause)
+}
+
+// Pages of any size and direction have each message once, whether it is written or not.
+func testPagesIncludeUnwrittenMessages(t *testing.T, server *postgrestest.Conn) {
+	k := startKeeper(t, server, 1)
+	k.publish(0, 8)
+	k.archive()
+	k.publish(8, 20)
+	var want []string
+	for i := range 20 {
+		if mid := fmt.Sprint("m", i); i%7 < 3 {
+			require.NoError(t, k.change(mid, nil))
+		} else {
+			want = append(want, fmt.Sprint(i))
+		}
+	}
+	for limit := 1; limit < 13; limit++ {
+		var back, forward []string
+		for q, more := (Query{Channel: "r", Limit: limit, Bytes: 1000}), true; more; {
+			page, err := k.Page(t.Context(), q)
+			require.NoError(t, err)
+			require.Len(t, page.Messages, min(limit, len(want)-len(back)))
+			if back = append(payloadsOf(page.Messages), back...); len(back) == len(want) {
+				break
+			}
+			q.Before, more = page.Messages[0].MID, page.More
+		}
+		for q, more := (Query{Channel: "r", Limit: limit, Bytes: 1000}), true; more; {
+			if q.AfterMID == "" {
+				q.AfterMID = "m0"
+			}
+			page, err := k.Page(t.Context(), q)
+			require.NoError(t, err)
+			forward = append(forward, payloadsOf(page.Messages)...)
+			q.AfterMID, more = page.Messages[len(page.Messages)-1].MID, *page.Newer
+		}
+		require.Equal(t, want, back, limit)
+		require.Equal(t, want, forward, limit)
+	}
+}
+
+// Callers share reads, but never one that has begun before their call. One that gives up takes no
+// other along.
+func TestSharedReadsAreFresh(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var (
+			s       shared[int, time.Time]
+			reads   atomic.Int32
+			callers sync.WaitGroup
+		)
+		read := func(ctx context.Context) (time.Time, error) {
+			begin := time.Now()
+			reads.Add(1)
+			select {
+			case <-time.After(10 * time.Millisecond):
+				return begin, nil
+			case <-ctx.Done():
+				return begin, ctx.Err()
+			}
+		}
+		for i := range 2000 {
+			callers.Go(func() {
+				begin, isHasty := time.Now(), i%3 == 0
+				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+				if isHasty {
+					time.AfterFunc(time.Duration(i%100)*time.Millisecond, cancel)
+				}
+				defer cancel()
+				at, err := s.do(ctx, i%2, read)
+				assert.True(t, err == nil && !at.Before(begin) || isHasty && errors.Is(err, context.Canceled), err)
+			})
+			time.Sleep(time.Duration(i%3) * time.Millisecond)
+		}
+		callers.Wait()
+		pass(maxSharePause)
+		require.Less(t, reads.Load(), int32(100))
+		require.Empty(t, s.lines)
+	})
+}
