@@ -8,6 +8,8 @@ import (
 	"log/slog"
 	"maps"
 	"net/http"
+	"os"
+	"strconv"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
@@ -82,6 +84,7 @@ func New(ctx context.Context, opts Options) *Admin {
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok\n") })
 	mux.HandleFunc("GET /readyz", a.serveReady)
 	mux.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
+		identify(w)
 		writeJSON(w, http.StatusOK, a.opts.Status())
 	})
 	mux.HandleFunc("GET /drain", a.getDrain)
@@ -92,7 +95,10 @@ func New(ctx context.Context, opts Options) *Admin {
 	return a
 }
 
+func identify(w http.ResponseWriter) { w.Header().Set(overview.PIDHeader, strconv.Itoa(os.Getpid())) }
+
 func (a *Admin) serveReady(w http.ResponseWriter, _ *http.Request) {
+	identify(w)
 	ready, reason := a.opts.Ready()
 	if !ready {
 		http.Error(w, reason, http.StatusServiceUnavailable)

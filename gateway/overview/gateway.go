@@ -2,6 +2,10 @@ package overview
 
 import "time"
 
+// PIDHeader has the gateway's process ID in the responses to /readyz and /status. A program that
+// starts a gateway must check it, because another process can have taken the admin port.
+const PIDHeader = "Starling-Pid"
+
 // A Gateway is the state of a gateway.
 type Gateway struct {
 	Node    string `json:"node"`

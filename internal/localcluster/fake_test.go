@@ -17,6 +17,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/internal/localcluster/lifeline"
 	"github.com/starling-realtime/starling/internal/manifest"
 )
@@ -35,7 +36,7 @@ func TestMain(m *testing.M) {
 }
 
 // behaviorDir names the directory whose files control fake gateways: <node>.crash,
-// <node>.fail-once, <node>.unready, <node>.silent, <node>.draining and <node>.deaf.
+// <node>.fail-once, <node>.late, <node>.unready, <node>.silent, <node>.draining and <node>.deaf.
 const behaviorDir = "FAKE_GATEWAY_BEHAVIOR"
 
 func behaves(node, how string) bool {
@@ -62,6 +63,10 @@ func fakeGateway(args []string) int {
 		_ = os.Remove(filepath.Join(os.Getenv(behaviorDir), *node+".fail-once"))
 		return 4
 	}
+	if behaves(*node, "late") {
+		fmt.Println("admin", *admin)
+		waitFor(func() bool { return !behaves(*node, "late") })
+	}
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	terminated := make(chan os.Signal, 1)
@@ -70,6 +75,7 @@ func fakeGateway(args []string) int {
 	go serveFake(*listen, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, *node) })
 	var polls atomic.Int32
 	go serveFake(*admin, func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set(overview.PIDHeader, fmt.Sprint(os.Getpid()))
 		switch {
 		case behaves(*node, "silent"):
 			panic(http.ErrAbortHandler)

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/overview"
@@ -38,8 +39,8 @@ func (c adminClient) close() { c.http.CloseIdleConnections() }
 
 // ready reports whether the gateway accepts clients. It returns an error if the gateway does not
 // respond.
-func (c adminClient) ready(ctx context.Context, address string) (bool, error) {
-	response, err := c.get(ctx, address, "/readyz")
+func (c adminClient) ready(ctx context.Context, address string, pid int) (bool, error) {
+	response, err := c.get(ctx, address, pid, "/readyz")
 	if err != nil {
 		return false, err
 	}
@@ -48,8 +49,8 @@ func (c adminClient) ready(ctx context.Context, address string) (bool, error) {
 	return response.StatusCode == http.StatusOK, err
 }
 
-func (c adminClient) status(ctx context.Context, address string) (*overview.Gateway, error) {
-	response, err := c.get(ctx, address, "/status")
+func (c adminClient) status(ctx context.Context, address string, pid int) (*overview.Gateway, error) {
+	response, err := c.get(ctx, address, pid, "/status")
 	if err != nil {
 		return nil, err
 	}
@@ -62,10 +63,19 @@ func (c adminClient) status(ctx context.Context, address string) (*overview.Gate
 	return g, err
 }
 
-func (c adminClient) get(ctx context.Context, address, path string) (*http.Response, error) {
+// get only returns responses of the process with this ID.
+func (c adminClient) get(ctx context.Context, address string, pid int, path string) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+path, nil)
 	if err != nil {
 		return nil, err
 	}
-	return c.http.Do(request)
+	response, err := c.http.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	if response.Header.Get(overview.PIDHeader) != strconv.Itoa(pid) {
+		_ = response.Body.Close()
+		return nil, fmt.Errorf("another process listens at %s", address)
+	}
+	return response, nil
 }

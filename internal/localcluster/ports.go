@@ -13,8 +13,8 @@ import (
 const statusAddress = "127.0.0.1:9090"
 
 // claim reports whether a TCP address is free, and keeps other clusters from claiming it until
-// release is called. Otherwise they could take this cluster's gateway for their own. The UDP port
-// with the same number is the lock.
+// release is called. Otherwise they could take it while this cluster's gateway starts or restarts.
+// The UDP port with the same number is the lock.
 func claim(address string) (release func(), ok bool) {
 	lock, err := net.ListenPacket("udp", address)
 	if err != nil {

@@ -14,11 +14,14 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/overview"
 )
 
 const patience = time.Minute
@@ -284,6 +287,36 @@ func TestRunRetriesOnOtherPorts(t *testing.T) {
 	require.Equal(t, lastWord(started[len(started)-1]), gateways[0].Address)
 	require.NotEqual(t, lastWord(started[0]), lastWord(started[1]))
 	require.False(t, run.saw(StateStopped))
+}
+
+func TestRunNeverTakesAnotherProcessForItsGateway(t *testing.T) {
+	run := startFakes(t, 2, "gateway-2.late")
+	var admin string
+	run.eventually("the gateway has got its ports", func() bool {
+		run.record(func() { _, admin, _ = strings.Cut(strings.Join(run.logs, "\n"), "gateway-2: admin ") })
+		return admin != ""
+	})
+	admin = strings.Fields(admin)[0]
+	var polls atomic.Int32
+	other := &http.Server{Addr: admin, ReadHeaderTimeout: patience}
+	other.Handler = http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		polls.Add(1)
+		w.Header().Set(overview.PIDHeader, strconv.Itoa(os.Getpid()))
+		_, _ = io.WriteString(w, `{"connections":99}`)
+	})
+	var serving sync.WaitGroup
+	defer serving.Wait()
+	defer other.Close()
+	serving.Go(func() { _ = other.ListenAndServe() })
+	run.eventually("the other process responds", func() bool { return polls.Load() > statusEvery+1 })
+	gateways, events := run.look()
+	require.NotContains(t, events, "gateway-2 is ready")
+	require.Equal(t, StateStarting, gateways[1].State)
+	require.Zero(t, gateways[1].Connections)
+
+	require.NoError(t, os.Remove(filepath.Join(run.behavior, "gateway-2.late")))
+	run.eventually("the gateway starts again with other ports", run.allReady)
+	require.Equal(t, []string{"gateway-1", "gateway-2"}, run.whoAnswers(6))
 }
 
 func lastWord(text string) string { return text[strings.LastIndexByte(text, ' ')+1:] }

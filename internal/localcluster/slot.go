@@ -82,7 +82,7 @@ func (s *slot) runOnce(ctx context.Context) (outcome, error) {
 	polled := make(chan struct{})
 	go func() {
 		defer close(polled)
-		wasReady = s.poll(alive, at)
+		wasReady = s.poll(alive, at, p.pid())
 	}()
 	select {
 	case <-p.done:

@@ -12,8 +12,8 @@ const slowStart = 8 * time.Second
 
 // poll watches a gateway until ctx ends and tells the proxy whether it accepts clients. It reports
 // whether the gateway was ever ready.
-func (s *slot) poll(ctx context.Context, at addresses) (wasReady bool) {
-	w := watch{slot: s, at: at, since: time.Now()}
+func (s *slot) poll(ctx context.Context, at addresses, pid int) (wasReady bool) {
+	w := watch{slot: s, at: at, pid: pid, since: time.Now()}
 	for n := 0; ; n++ {
 		if w.readiness(ctx) || n%statusEvery == 0 {
 			w.status(ctx)
@@ -28,6 +28,7 @@ func (s *slot) poll(ctx context.Context, at addresses) (wasReady bool) {
 type watch struct {
 	slot     *slot
 	at       addresses
+	pid      int
 	ready    bool
 	wasReady bool
 	misses   int
@@ -38,7 +39,7 @@ type watch struct {
 
 // readiness polls whether the gateway accepts clients and reports whether that changed.
 func (w *watch) readiness(ctx context.Context) (changed bool) {
-	ready, err := w.slot.cluster.admin.ready(ctx, w.at.admin)
+	ready, err := w.slot.cluster.admin.ready(ctx, w.at.admin, w.pid)
 	if ctx.Err() != nil {
 		return false
 	}
@@ -77,7 +78,7 @@ func (w *watch) state() State {
 
 // status polls the gateway's counters. If the gateway does not respond, the last ones are kept.
 func (w *watch) status(ctx context.Context) {
-	s, err := w.slot.cluster.admin.status(ctx, w.at.admin)
+	s, err := w.slot.cluster.admin.status(ctx, w.at.admin, w.pid)
 	if err != nil || ctx.Err() != nil {
 		return
 	}

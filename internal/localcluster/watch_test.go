@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/internal/localcluster/front"
 )
 
@@ -29,7 +30,7 @@ func startWatch(t *testing.T) *watched {
 	}
 	c.opts.Cluster.Settings.Demo = false
 	c.slots = []*slot{{name: "a", cluster: c, at: addresses{admin: "admin"}}, {name: "b", cluster: c}}
-	go c.slots[0].poll(t.Context(), c.slots[0].at)
+	go c.slots[0].poll(t.Context(), c.slots[0].at, 7)
 	synctest.Wait()
 	return w
 }
@@ -41,7 +42,8 @@ func (w *watched) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, io.EOF
 	}
 	w.open++
-	response := &http.Response{StatusCode: w.code, Body: body{strings.NewReader(w.status), w}}
+	header := http.Header{overview.PIDHeader: {"7"}}
+	response := &http.Response{StatusCode: w.code, Header: header, Body: body{strings.NewReader(w.status), w}}
 	if r.URL.Path == "/status" && w.code == http.StatusServiceUnavailable {
 		response.StatusCode = http.StatusOK
 	}

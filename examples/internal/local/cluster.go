@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/starling-realtime/starling/api/settings"
@@ -41,11 +43,18 @@ type Cluster struct {
 
 // Start starts the gateways and waits until they are connected.
 func Start(ctx context.Context, opts Options) (*Cluster, error) {
-	c := &Cluster{}
-	if err := c.start(ctx, opts); err != nil {
-		return nil, c.Stop(err)
+	for attempt := 1; ; attempt++ {
+		c := &Cluster{}
+		err := c.start(ctx, opts)
+		if err == nil {
+			return c, nil
+		}
+		err = c.Stop(err)
+		// Another program can take a port before its gateway listens.
+		if attempt == 3 || !strings.Contains(err.Error(), syscall.EADDRINUSE.Error()) {
+			return nil, err
+		}
 	}
-	return c, nil
 }
 
 func (c *Cluster) start(ctx context.Context, opts Options) error {

@@ -12,11 +12,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
+	"github.com/starling-realtime/starling/gateway/overview"
 	"github.com/starling-realtime/starling/internal/freeport"
 	"github.com/starling-realtime/starling/internal/localcluster/lifeline"
 )
@@ -146,7 +148,10 @@ func (g *Gateway) await(ctx context.Context) error {
 	}
 }
 
+// ready ignores another process that has taken the admin port, and does not wait long for it.
 func (g *Gateway) ready(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+g.Admin+"/readyz", nil)
 	if err != nil {
 		return false
@@ -156,7 +161,7 @@ func (g *Gateway) ready(ctx context.Context) bool {
 		return false
 	}
 	_ = response.Body.Close()
-	return response.StatusCode == http.StatusOK
+	return response.StatusCode == http.StatusOK && response.Header.Get(overview.PIDHeader) == strconv.Itoa(g.PID)
 }
 
 // lastLog returns the end of the gateway's log.
