@@ -11,13 +11,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/gorilla/websocket"
 	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/internal/freeport"
 )
 
 // upTimeout is for a busy machine; usually, it takes a minute.
@@ -55,10 +56,11 @@ func run(t *testing.T, port, command string) string {
 
 func freePort(t *testing.T) string {
 	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	addresses, err := freeport.Pick(1) // not one that an outgoing connection could take meanwhile
 	require.NoError(t, err)
-	defer func() { require.NoError(t, listener.Close()) }()
-	return strconv.Itoa(listener.Addr().(*net.TCPAddr).Port)
+	_, port, err := net.SplitHostPort(addresses[0])
+	require.NoError(t, err)
+	return port
 }
 
 func requirePage(t *testing.T, address string) {

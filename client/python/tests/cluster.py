@@ -1,5 +1,6 @@
 """Real gateways, a proxy in front of them, and a client."""
 
+import atexit
 import base64
 import contextlib
 import itertools
@@ -35,12 +36,18 @@ def until(condition):
 
 
 def free_ports(count):
-    """Returns ports below those that the kernel gives to other programs."""
-    ports = set()
+    """Returns ports below those that the kernel and `starling up` choose.
+
+    Other tests don't take them: until it exits, this process listens 4,000 ports higher.
+    """
+    ports = []
     while len(ports) < count:
-        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", random.randrange(20000, 30000))) as s:
-            ports.add(s.getsockname()[1])
-    return list(ports)
+        port = random.randrange(11000, 15000)
+        with contextlib.suppress(OSError):
+            atexit.register(socket.create_server(("127.0.0.1", port + 4000)).close)
+            socket.create_server(("127.0.0.1", port)).close()
+            ports.append(port)
+    return ports
 
 
 class Cluster(contextlib.ExitStack):

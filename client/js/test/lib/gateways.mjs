@@ -150,14 +150,19 @@ export class Gateways {
   }
 }
 
-/** Returns free ports below those that the kernel gives to other programs. */
+/**
+ * Returns free ports below those that the kernel and `starling up` choose. Other tests don't take
+ * them, even while a gateway restarts: until it exits, this process listens 4,000 ports higher.
+ */
 export async function freePorts(count) {
-  const ports = new Set();
-  while (ports.size < count) {
-    const port = 20_000 + Math.floor(Math.random() * 10_000);
+  const listens = (server) => once(server, "listening").then(() => true, () => false);
+  const ports = [];
+  while (ports.length < count) {
+    const port = 11_000 + Math.floor(Math.random() * 4_000);
+    if (!await listens(createServer().listen(port + 4_000, HOST).unref())) continue;
     const server = createServer().listen(port, HOST);
-    if (await once(server, "listening").then(() => true, () => false)) ports.add(port);
+    if (await listens(server)) ports.push(port);
     await new Promise((done) => server.close(done));
   }
-  return [...ports];
+  return ports;
 }
