@@ -27,6 +27,7 @@ func TestOffsetsOfManyGateways(t *testing.T) {
 		keepHistory(cfg, opts)
 		configure(cfg, "capacity.channelsPerConnection=200", "rateLimits.perAPIKey.requestsPerSecond=100000")
 		opts.Logger = slog.New(slog.DiscardHandler)
+		opts.NewCluster = gateway.NewPatientMesh
 	})
 	var query string
 	var batch []string
@@ -61,20 +62,14 @@ func TestOffsetsOfManyGateways(t *testing.T) {
 	t.Logf("the id has %d characters", len(first.lastID))
 	require.LessOrEqual(t, len(first.lastID), 7<<10)
 	everywhere(gws[1])
-	resumes := func() bool {
-		again := gws[1].follow("member=ann&presence=none"+query, http.Header{"Last-Event-Id": {first.lastID}})
-		defer again.close()
-		for i := range channels {
-			if again.expect(protocol.StreamJoined).get(t, "recovered") != true {
-				return false
-			}
-			require.Equal(t, fmt.Sprint("chat:", i), again.expect("m").Channel)
-		}
-		return true
-	}
-	// A gateway only waits a second for the others, which is too short on a busy machine.
-	for attempt := 1; !resumes(); attempt++ {
-		require.Less(t, attempt, 10, "the stream does not resume all its channels")
+	eventually(t, func() bool {
+		stored := gws[1].Status().Stored
+		return stored.Complete && stored.Messages == (gateways+1)*channels
+	}, "the other gateway has all messages")
+	again := gws[1].follow("member=ann&presence=none"+query, http.Header{"Last-Event-Id": {first.lastID}})
+	for i := range channels {
+		require.Equal(t, true, again.expect(protocol.StreamJoined).get(t, "recovered"), i)
+		require.Equal(t, fmt.Sprint("chat:", i), again.expect("m").Channel)
 	}
 
 	// A client that asks for short offsets gets the same ones in fewer bytes.
