@@ -134,7 +134,7 @@ func buildJavaScript(t *testing.T, client string) {
 // testJavaScript runs those tests of an earlier client that use real gateways.
 func testJavaScript(t *testing.T, node, client, starling string) {
 	t.Helper()
-	args := []string{"STARLING=" + starling, node, "--test", "--test-reporter=spec"}
+	args := []string{"STARLING=" + starling, node, "--test", "--test-reporter=spec", "--test-concurrency=4"}
 	tests, err := filepath.Glob(client + "/test/*.test.mjs")
 	require.NoError(t, err)
 	for _, path := range tests {
@@ -145,6 +145,6 @@ func testJavaScript(t *testing.T, node, client, starling string) {
 			args = append(args, path)
 		}
 	}
-	require.Greater(t, len(args), 6)
+	require.Greater(t, len(args), 7)
 	run(t, client, "env", args...)
 }
