@@ -1,5 +1,6 @@
 // Sends requests to the HTTP API, and repeats those that may succeed later.
 
+import { parseJson } from "./backend-json.js";
 import { StarlingError } from "./errors.js";
 import { now } from "./platform.js";
 
@@ -159,7 +160,7 @@ export class Http {
 /** Returns the object in a response. Proxies answer with other things. */
 function parse(text: string): object | undefined {
   try {
-    return text.trimStart().startsWith("{") ? JSON.parse(text) as object : undefined;
+    return text.trimStart().startsWith("{") ? parseJson(text) as object : undefined;
   } catch {
     return undefined;
   }

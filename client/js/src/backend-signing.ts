@@ -1,6 +1,7 @@
 // Signs tokens, and verifies the signatures of gateways.
 
 import { invalid } from "./backend-http.js";
+import { parseJson } from "./backend-json.js";
 import type { Action } from "./backend-types.js";
 import { StarlingError } from "./errors.js";
 
@@ -87,7 +88,7 @@ export async function verify(secret: string, headers: RequestHeaders, body: stri
   for (const key of await Promise.all(keys.map(hmacKey))) {
     for (const signature of signatures) {
       const matches = await crypto.subtle.verify("HMAC", key, fromBase64(signature), signed);
-      if (matches) return JSON.parse(new TextDecoder().decode(bytes)) as unknown;
+      if (matches) return parseJson(new TextDecoder().decode(bytes));
     }
   }
   throw new StarlingError("unauthorized", "webhook-signature does not match the secret");

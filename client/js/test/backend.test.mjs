@@ -15,7 +15,7 @@ import { packer, unpacker } from "../build/pack.js";
 import { Gateways, KEY, withTokens } from "./lib/gateways.mjs";
 import { until } from "./lib/until.mjs";
 
-const { Backend, checkHandler, signToken, webhookHandler } = exported;
+const { Backend, checkHandler, signToken, verify, webhookHandler } = exported;
 const WEBHOOK_SECRET = `whsec_${randomBytes(32).toString("base64")}`;
 const long = { skip: Boolean(process.env.SHORT) };
 
@@ -197,6 +197,19 @@ test("handlers accept only recent requests with one of their keys", async () => 
   await handle.node({ headers: {}, readableEnded: true, body: {} }, { writeHead: () => ({ end() {} }) });
   assert.match(errors[1].message, /before express\.json/);
   assert.throws(() => webhookHandler("secret", () => {}), /must be whsec_/);
+});
+
+test("no payload that a gateway accepts breaks a handler or a page of the history", async () => {
+  const deep = `${"[".repeat(9_000)}"]\\"spam"${"]".repeat(9_000)}`;
+  const body = Buffer.from(`{"type":"m","payload":[${deep},"\xff"]}`, "latin1");
+  const headers = { Authorization: `Bearer ${KEY}`, "Content-Type": "application/json" };
+  await fetch(`${urls[0]}/v1/channels/odd/publish`, { method: "POST", headers, body: `${body}` });
+  assert.match(JSON.stringify(await backend.history("odd")), /spam/);
+
+  const time = `${Math.floor(Date.now() / 1_000)}`;
+  const hmac = createHmac("sha256", Buffer.from(WEBHOOK_SECRET.slice(6), "base64")).update(`1.${time}.`).update(body);
+  const signature = { "Webhook-Id": "1", "WEBHOOK-TIMESTAMP": time, "Webhook-Signature": `v1,${hmac.digest("base64")}` };
+  assert.match(JSON.stringify(await verify(WEBHOOK_SECRET, signature, body)), /spam.*\ufffd/);
 });
 
 test("an exception fails only its own check", async () => {
