@@ -308,7 +308,6 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   /** Forgets the previous member. There is no connection. A channel that was joined begins anew. @internal */
   _reset(): void {
     this.#forget();
-    this._emit("starling:reset");
     if (this.#state === "refused") this.#setState("left");
   }
 

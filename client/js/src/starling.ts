@@ -60,8 +60,11 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     if (this.#phase !== "on") {
       // `close` may still be waiting, with the connection of the previous member.
       this.#connector._stop();
+      const stopped = this.#phase;
       this.#phase = "on";
       this.#error = null;
+      // Nobody knows yet who is signed in now, or who has written while the client was stopped.
+      if (stopped !== "idle" && !this.#hasFixedMember) this.#forget("", stopped === "failed");
       this.#stopWatching = onWake((online) => this.#connector._check(online), () => this.#connector._pause());
     }
     this.#connector._connect();
@@ -146,9 +149,15 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   }
 
   #reset(member: string): void {
-    this.member = member;
     for (const channel of this.#channels.values()) channel._reset();
-    this._emit("reset");
+    this.#forget(member, true);
+  }
+
+  /** Empties the message lists. With tellAll, the program and its other lists forget the member, too. */
+  #forget(member: string, tellAll: boolean): void {
+    this.member = member;
+    for (const channel of this.#channels.values()) channel._emit("starling:reset");
+    if (tellAll) this._emit("reset");
   }
 
   /** @internal */

@@ -102,7 +102,7 @@ export interface ClientEvents {
   status: Status;
   /** An error of the connection or a channel. The client goes on unless `phase` is `failed`. */
   error: StarlingError;
-  /** The client was closed, or has got a token for another member. Forget what you show of the previous one. */
+  /** Another member may follow, for example after `close`. Forget what you show of the previous one. */
   reset: void;
   /** These entries of the inbox have changed, or any. It follows this connection's first `inbox` request. */
   "starling:inbox": { readonly channels?: string[] };

@@ -100,6 +100,22 @@ test("messages that were not sent before close() come back only to their author,
   assert.deepEqual(list.items.map(({ payload }) => payload), ["by ann"]);
 });
 
+for (const [how, stop] of [["closed", (it) => it.client.close()], ["failed", (it) => backend.disconnect(it.ann)]]) {
+  test(`what is written while the client is ${how} is not shown to the next member`, async (t) => {
+    const it = await signedIn(t);
+    const { client, rooms: [, room], lists: [, list] } = it;
+    await stop(it);
+    await until(() => client.status.phase === how, how);
+    list.send("message", "late");
+    await until(() => list.items.at(-1).status === "failed", "the failure");
+    it.user = it.ben;
+    void room.join();
+    list.send("message", "by ben");
+    await until(() => list.items.length === 2 && list.items[1].status === "sent", "the messages");
+    assert.deepEqual([await it.stored(), it.resets], [["ann: by ann", "ben: by ben"], 1]);
+  });
+}
+
 test("a forbidden join ends although each token names another member", async (t) => {
   let tokens = 0;
   const getToken = () => sign(`visitor-${++tokens}`, 600, { channels: ["lobby"] });
