@@ -255,6 +255,9 @@ func (*node) Hurry(hub.Boot) {}
 // CatchUp implements [replica.Peers].
 func (*node) CatchUp(context.Context, ...string) {}
 
+// Fetch implements [replica.Peers].
+func (*node) Fetch(context.Context, func(hub.Boot) bool) []hub.Boot { return nil }
+
 // HasRoom implements [replica.Peers].
 func (n *node) HasRoom(to hub.Boot) bool { return n.cluster.nodes[to-1] != n }
 

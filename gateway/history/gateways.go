@@ -118,6 +118,30 @@ func (h *History) CatchUp(ctx context.Context, channels ...string) {
 	}
 }
 
+// gather waits until this gateway has every answered message, also those of a gateway that hangs,
+// or returns [ErrBehind]. It takes a round trip.
+func (h *History) gather(ctx context.Context) error {
+	all := func(hub.Boot) bool { return true }
+	if h.others == nil || len(h.others.Fetch(ctx, all)) == 0 && h.log.HasAll() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), syncTimeout)
+	defer cancel()
+	_, err := h.gathers.do(ctx, struct{}{}, func(ctx context.Context) (none struct{}, _ error) {
+		isDone := h.log.Gather(h.others.Fetch(ctx, all))
+		for pause := time.Millisecond; !isDone(); pause = min(2*pause, syncPause) {
+			if !sleep.For(ctx, pause) {
+				return none, ErrBehind
+			}
+		}
+		return none, nil
+	})
+	if err != nil {
+		return ErrBehind
+	}
+	return nil
+}
+
 // Borrow implements [replica.Borrower].
 func (h *History) Borrow(ctx context.Context, late []hub.Boot) { await(ctx, h.log.Borrow(late)) }
 

@@ -83,9 +83,10 @@ type History struct {
 	replayed replayCache
 	repeats  repeats
 	// A crowd shares its pages, the latest messages for its joins, and its waits for other gateways.
-	pages  shared[pageKey, Page]
-	latest shared[latestKey, []message.Message]
-	syncs  shared[struct{}, struct{}]
+	pages   shared[pageKey, Page]
+	latest  shared[latestKey, []message.Message]
+	syncs   shared[struct{}, struct{}]
+	gathers shared[struct{}, struct{}]
 	// hub is set by Start. others is set by Connect, unless the gateway is standalone.
 	hub    *hub.Hub
 	others replica.Peers

@@ -144,6 +144,8 @@ func (*peer) HasRoom(hub.Boot) bool                    { return true }
 func (*peer) ForwardStored(string, []byte, []hub.Boot) {}
 func (*peer) AllLeave() bool                           { return false }
 
+func (*peer) Fetch(context.Context, func(hub.Boot) bool) []hub.Boot { return nil }
+
 // store publishes a message of ann in the channel "r" with its ID as text, and waits for the answer.
 func (p *peer) store(mid string, opts hub.PublishOptions) (partial bool) {
 	p.t.Helper()

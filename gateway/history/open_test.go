@@ -267,8 +267,7 @@ func TestIsolatedGatewayDeclaresNothingLost(t *testing.T) {
 				w.run(time.Second)
 			}
 			for _, n := range w.nodes {
-				state, _ := ending(t, n.page(true)["m"].text)
-				require.Equal(t, message.Open, state)
+				require.True(t, n.find("m").IsOpen())
 			}
 		})
 	}

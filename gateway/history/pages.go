@@ -86,7 +86,14 @@ func (h *History) Page(ctx context.Context, q Query) (Page, error) {
 // readPage reads a kept channel from the table. If that fails, the memory stands in for it, once it
 // has everything that the other gateways have.
 func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error) {
-	h.CatchUp(ctx, q.Channel)
+	if h.Archives(q.Channel) || q.Limit == 0 {
+		h.CatchUp(ctx, q.Channel)
+	} else {
+		err = h.gather(ctx)
+	}
+	if err != nil {
+		return Page{}, err
+	}
 	var anchor *message.Message
 	if mid := q.Before + q.AfterMID + q.Around; mid != "" {
 		anchor, err = h.Find(ctx, q.Channel, mid)

@@ -33,7 +33,8 @@ func (m *Mesh) CatchUp(ctx context.Context, channels ...string) {
 			continue
 		}
 		for boot, p := range peers {
-			if !slices.Contains(holders, boot) && (slices.Contains(others, boot) || p.presence.HasJustLeft(channel)) {
+			mayHold := slices.Contains(others, boot) || p.presence.HasJustLeft(channel, p.messages.Fetched())
+			if mayHold && !slices.Contains(holders, boot) {
 				holders = append(holders, boot)
 			}
 		}

@@ -115,6 +115,19 @@ func TestBatchesAreInvisible(t *testing.T) {
 					require.Less(t, time.Since(begin), 2*wire.Patience)
 				})
 			})
+			t.Run(name+", the publisher leaves, and its gateway hangs", func(t *testing.T) {
+				withChat(t, 4, func(t *testing.T, w *world, nodes []*simNode) {
+					ann := nodes[0].subscribe(t, channel)
+					nodes[0].say(t, channel, "m")
+					_, err := nodes[0].hub.Leave(channel, "ann", ann)
+					require.NoError(t, err)
+					time.Sleep(15 * time.Millisecond)
+					n := lagging(t, nodes, channel)
+					w.isolate(nodes[0])
+					time.Sleep(time.Second)
+					require.True(t, sees(t, n, ""))
+				})
+			})
 		}
 		for _, leaves := range []bool{false, true} {
 			t.Run(fmt.Sprint(name, ", the publisher leaves: ", leaves), func(t *testing.T) {
@@ -134,6 +147,29 @@ func TestBatchesAreInvisible(t *testing.T) {
 			})
 		}
 	}
+}
+
+// A gateway is cut off from one or from both others, and has not noticed yet. Its pages have every
+// answered message, or are refused.
+func TestPagesLackNoAnsweredMessage(t *testing.T) {
+	query := history.Query{Channel: "chat:1", Limit: 100, Bytes: 1 << 20}
+	withChat(t, 3, func(t *testing.T, w *world, nodes []*simNode) {
+		writer, reader := nodes[0], nodes[2]
+		writer.subscribe(t, "chat:1")
+		reader.subscribe(t, "chat:1")
+		w.net.cut(writer.name, reader.name, time.Hour)
+		for i := range 30 {
+			writer.say(t, "chat:1", fmt.Sprint(i))
+			page, err := historyOf(reader.cfg).Page(t.Context(), query)
+			require.NoError(t, err)
+			require.Len(t, page.Messages, i+1)
+			time.Sleep(150 * time.Millisecond)
+		}
+		w.isolate(reader)
+		writer.say(t, "chat:1", "last")
+		_, err := historyOf(reader.cfg).Page(t.Context(), query)
+		require.Error(t, err)
+	})
 }
 
 // A key that waited for a batch would be lost with its gateway, whose clients then retry.

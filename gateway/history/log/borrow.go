@@ -1,6 +1,7 @@
 package log
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -42,6 +43,79 @@ func (l *Log) Borrow(late []hub.Boot) (isDone func() bool) {
 		defer l.mu.Unlock()
 		now := l.cfg.Now()
 		return !now.Before(until) || !slices.ContainsFunc(l.list, func(p *gateway) bool { return p.isLender(now) })
+	}
+}
+
+// Gather gets all publishes that any gateway has answered so far. late are the gateways whose
+// frames may not be here. Call the result until it returns true, which it never does while this
+// gateway lacks two others: one may have confirmed what only the other has.
+func (l *Log) Gather(late []hub.Boot) (isDone func() bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	g := &gathering{log: l}
+	for _, o := range l.list {
+		if (o.isMissing() || o.state == live && slices.Contains(late, o.boot)) && !l.isStarting(o) {
+			g.lacked = append(g.lacked, o)
+		}
+	}
+	if len(g.lacked) == 0 {
+		return func() bool { return true }
+	}
+	g.syncAt = l.sync() // they may only be slow
+	return g.isDone
+}
+
+// A gathering is a call of [Log.Gather].
+type gathering struct {
+	log    *Log
+	lacked []*gateway
+	syncAt int64
+	// lenders has the number of answers that each of the other gateways must reach. target is the most
+	// that they had of the lacked log at their first ones, or 0 before.
+	lenders map[*gateway]int
+	target  uint64
+}
+
+func (g *gathering) isDone() bool {
+	l := g.log
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.answeredUntil() >= g.syncAt {
+		return true
+	}
+	if len(g.lacked) > 1 {
+		return false
+	}
+	o := g.lacked[0]
+	o.doubted = l.cfg.Now()
+	if g.lenders == nil {
+		g.begin(o)
+	}
+	isAnswered := true
+	for p, due := range g.lenders {
+		if p.answers < due && p.state != complete {
+			isAnswered, p.askAt = false, time.Time{}
+			l.ask(p)
+		}
+	}
+	if !isAnswered {
+		return false
+	}
+	g.target, g.lenders = cmp.Or(g.target, o.least), nil // more can arrive at a lender while it answers
+	return o.has >= g.target
+}
+
+// begin selects the gateways that may have confirmed the publishes of o.
+func (g *gathering) begin(o *gateway) {
+	g.lenders = make(map[*gateway]int)
+	for _, p := range g.log.in(live) {
+		switch {
+		case p == o || g.log.isStarting(p):
+		case p.asking:
+			g.lenders[p] = p.answers + 2 // the open question came too early
+		default:
+			g.lenders[p] = p.answers + 1
+		}
 	}
 }
 

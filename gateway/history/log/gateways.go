@@ -61,8 +61,9 @@ type gateway struct {
 	askAt    time.Time
 	askPause time.Duration
 	// doubted is when [Log.Borrow] last asked for its log, and owes counts the answers that it needs.
-	doubted time.Time
-	owes    int
+	// answers counts all of them.
+	doubted       time.Time
+	owes, answers int
 	// ignored has the logs of which a part of its answer was ignored. The rest must be, too: without
 	// the cuts at the beginning, messages would be missing without notice.
 	ignored map[hub.Boot]bool

@@ -174,6 +174,7 @@ func (l *Log) giveUp() {
 // answered applies the end of an answer. All missing messages have arrived before it.
 func (l *Log) answered(p *gateway, h *Inventory) {
 	p.asking, p.ignored, p.owes = false, nil, max(0, p.owes-1)
+	p.answers++
 	if p.state != live {
 		return // it is about to restart
 	}

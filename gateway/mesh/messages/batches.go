@@ -37,6 +37,10 @@ type batches struct {
 	asked, answered uint64
 	since           time.Time
 	echoed          chan struct{}
+	// timed is the number of an open query, and timedAt its time. fetched is the time of the last such
+	// query that was answered.
+	timed            uint64
+	timedAt, fetched time.Time
 }
 
 type heldFrame struct {
@@ -145,7 +149,17 @@ func (b *batches) ask() uint64 {
 		b.since = time.Now()
 	}
 	b.asked++
+	if b.answered >= b.timed {
+		b.timed, b.timedAt = b.asked, time.Now()
+	}
 	return b.asked
+}
+
+// Fetched returns a time before which none of the gateway's frames waits for a batch any more.
+func (p *Peer) Fetched() time.Time {
+	p.batches.mu.Lock()
+	defer p.batches.mu.Unlock()
+	return p.batches.fetched
 }
 
 // await reports whether a query is answered in time.
@@ -188,6 +202,9 @@ func (p *Peer) applyCaughtUp(body []byte) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.answered, b.since = max(b.answered, min(n, b.asked)), time.Now()
+	if b.answered >= b.timed {
+		b.fetched = b.timedAt
+	}
 	if b.echoed != nil {
 		close(b.echoed)
 		b.echoed = nil

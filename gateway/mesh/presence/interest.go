@@ -124,14 +124,19 @@ func (l *changeLog) lacking(bucket int, seq uint64) (complete bool, wait <-chan 
 	return complete, nil
 }
 
-// HasJustLeft reports whether the gateway may have lost its interest in a channel so recently that
-// its messages there still wait for a batch.
-func (p *Peer) HasJustLeft(channel string) bool {
-	return time.Since(p.began) < time.Duration(p.justLeft[hub.Bucket(channel)].Load())
+// leftFor is how long a gateway that has lost its interest in a channel may hold a batch of it. If
+// it hangs for longer, it counts as silent, and the log asks the others.
+const leftFor = 5 * time.Second
+
+// HasJustLeft reports whether the gateway may have lost its interest in a channel recently, and not
+// before a time. Then its messages there may still wait for a batch.
+func (p *Peer) HasJustLeft(channel string, notBefore time.Time) bool {
+	until := time.Duration(p.justLeft[hub.Bucket(channel)].Load())
+	return time.Since(p.began) < until && !p.began.Add(until-leftFor).Before(notBefore)
 }
 
 func (p *Peer) noteLeft(bucket int) {
-	p.justLeft[bucket].Store(int64(time.Since(p.began) + wire.Patience))
+	p.justLeft[bucket].Store(int64(time.Since(p.began) + leftFor))
 }
 
 func (p *Peer) noteInterest(channel string) {

@@ -74,6 +74,9 @@ type Peers interface {
 	// CatchUp waits until this gateway has the messages of some channels, or of all, that wait for a
 	// batch at other gateways.
 	CatchUp(ctx context.Context, channels ...string)
+	// Fetch waits until this gateway has all frames that some gateways have queued so far, and returns
+	// those that do not answer soon.
+	Fetch(ctx context.Context, from func(hub.Boot) bool) (late []hub.Boot)
 	// HasRoom reports whether it makes sense to send a gateway more of what it lacks.
 	HasRoom(to hub.Boot) bool
 	// ForwardStored sends an encoded message to those of the gateways that keep no history.
