@@ -9,7 +9,8 @@
 //   - rows are deleted in the order of publishing, and at most maxPending are waiting for that;
 //   - every gateway remembers more IDs than that, for any time: see [dedupe.MaxDrafts];
 //   - the next gateway begins with the rows whose IDs it remembers;
-//   - a row whose message is in the archive is only deleted.
+//   - a row whose message is in the archive is only deleted;
+//   - a gateway that was paused asks the others, and reads its rows again.
 package outbox
 
 import (
@@ -103,10 +104,11 @@ type Outbox struct {
 	refused prometheus.Counter
 	turn    turn
 	// queue has the rows to publish next, patience limits the look for more, and unixMilli is that of
-	// the last row. Only [Outbox.poll] uses them.
+	// the last row. isLate is set if the last rows were stale at once. Only [Outbox.poll] uses them.
 	queue     []archive.DraftID
 	patience  time.Duration
 	unixMilli int64
+	isLate    bool
 	// published wakes [Outbox.confirm].
 	published chan struct{}
 
@@ -251,11 +253,23 @@ func (o *Outbox) step(ctx context.Context) (busy bool, err error) {
 		o.queue = nil
 		return false, err
 	}
+	if len(drafts) > 0 {
+		o.opts.Actions.AwaitRoom()
+	}
 	o.turn.hold(ctx)
+	// One late result can mean that this process was paused, so the rows are read again. If that is
+	// late, too, the database or the clients are slow, and hold has just asked the other gateways.
+	wasLate := o.isLate
+	o.isLate = time.Since(begin) > staleAfter
+	if o.isLate && wasLate {
+		begin = time.Now()
+	}
 	done := len(batch)
 	for i, d := range drafts {
-		o.opts.Actions.AwaitRoom()
-		if ctx.Err() != nil || o.turn.challenged.Load() || i > 0 && time.Since(begin) > staleAfter {
+		if i > 0 {
+			o.opts.Actions.AwaitRoom()
+		}
+		if ctx.Err() != nil || o.turn.challenged.Load() || time.Since(begin) > staleAfter {
 			done = slices.Index(batch, d.DraftID)
 			break
 		}

@@ -55,6 +55,9 @@ type gateway struct {
 
 	state             string
 	isDown, connected bool
+	// afterRead is called before rows are returned, and published counts the calls of Publish.
+	afterRead func()
+	published int
 }
 
 func start(t *testing.T, gateways int, change func(*world)) *world {
@@ -161,6 +164,9 @@ func (g *gateway) Read(_ context.Context, ids []archive.DraftID) (drafts []archi
 			}
 		}
 	})
+	if g.afterRead != nil {
+		g.afterRead()
+	}
 	return drafts, mine, err
 }
 
@@ -190,6 +196,7 @@ func (g *gateway) Publish(m actions.Message) (id string, duplicate bool, err err
 	if m.Type == "refused" {
 		return "", false, errors.New("refused")
 	}
+	g.set(func() { g.published++ })
 	if _, duplicate = g.keys.Remember(m.Scope.From, m.Channel, m.Scope.Key, m.MID); !duplicate {
 		g.set(func() { g.got = append(g.got, m.Type) })
 	}
@@ -224,7 +231,9 @@ func (g *gateway) Status() (s mesh.Status) {
 
 func (g *gateway) Ask(ctx context.Context, kind string, body []byte, _ ...hub.Boot) ([]mesh.Reply, error) {
 	for _, p := range g.gateways {
-		if p != g {
+		var isLinked bool
+		g.set(func() { isLinked = p != g && max(g.state, p.state) == "live" })
+		if isLinked {
 			_, _ = p.answers[kind](ctx, "", body)
 		}
 	}
@@ -318,6 +327,32 @@ func TestAnotherGatewayContinuesWithinASecond(t *testing.T) {
 		w.gateways[0].Rest()
 		w.add("plain")
 		require.Equal(t, "got [0], 0 rows, connected [2]", w.after(time.Second))
+	})
+}
+
+// A gateway is paused with rows in its hands, and wakes before it hears of its successor.
+func TestPausedGatewayPublishesNoRowAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := start(t, 3, func(w *world) {
+			paused := w.gateways[0]
+			paused.afterRead = sync.OnceFunc(func() {
+				w.set(func() { paused.state = "orphaned" })
+				time.Sleep(4 * time.Second)
+			})
+			w.add("plain", "plain")
+		})
+		require.Contains(t, w.after(time.Minute), "got [0 1], 0 rows")
+		require.Zero(t, w.gateways[0].published)
+	})
+}
+
+func TestSlowDatabaseStillPublishes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := start(t, 2, func(w *world) {
+			w.gateways[0].afterRead = func() { time.Sleep(2 * time.Second) }
+			w.add("plain", "plain")
+		})
+		require.Equal(t, "got [0 1], 0 rows, connected [1]", w.after(5*time.Second))
 	})
 }
 

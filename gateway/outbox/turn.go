@@ -98,16 +98,23 @@ func (t *turn) check() (mine, taken bool, others int) {
 	return eager || time.Since(t.waiting) >= wait, false, others
 }
 
-// hold records that this gateway has reached the outbox. The first time, it waits until the others
-// know: by then, it has what they have published.
+// hold records that this gateway has reached the outbox. The first time, and after a pause in which
+// another one may have taken over, it waits until the others know: by then, it has their claims and
+// what they have published.
 func (t *turn) hold(ctx context.Context) {
-	t.mu.Lock()
-	isNew := time.Since(t.polled) >= lease
-	t.polled = time.Now()
-	t.mu.Unlock()
-	if isNew {
+	if t.notePoll() > staleAfter {
 		t.announce(ctx, t.own())
+		t.notePoll()
 	}
+}
+
+// notePoll returns the time since the last poll.
+func (t *turn) notePoll() time.Duration {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	pause := time.Since(t.polled)
+	t.polled = time.Now()
+	return pause
 }
 
 // giveUp lets another gateway take over.
