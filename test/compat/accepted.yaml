@@ -1,6 +1,10 @@
 # Differences from a release that were accepted, with the reason. They are also accepted for earlier
 # releases. * stands for any text. `make check-compat` finds differences. docs/compatibility.md says
 # what must not change.
+ba286212:
+  TypeScript:
+    "Inbox: constructor(*": has another optional option
+    "export declare function useInbox<*": has another optional option
 49e675d:
   CustomResourceDefinition:
     "*.webhooks.items.x-kubernetes-validations: added !has(self.unreadAfter)*": only checks a new field
@@ -9,6 +13,8 @@
     "gateway: Cluster.*": only Starling implements clusters
     "gateway: ClusterHost.*": only Starling implements clusters
   TypeScript:
+    "MessageList: constructor(*": has more optional options
+    "MessageList: send<*": has another optional parameter
     "UsedPresence: data: *": names the same type as that of Presence
     "export interface UsedMessages<*": also has newer and loadNewer
     "export type Item<*": also has the optional fields about and counts
