@@ -240,6 +240,35 @@ func TestAFailedCheckLosesAndReordersNothing(t *testing.T) {
 	j.gateways[0].metric(`starling_checks_total{kind="message",result="refused"} 1`)
 }
 
+func TestAFailingRoomGetsNoMessagesRefusedInOthers(t *testing.T) {
+	t.Parallel()
+	j := newJudge(t, 1)
+	ann := j.connect(0, "ann").enter("chat:1", "chat:broken")
+	j.intercept(func(w http.ResponseWriter, _ *http.Request, body string) bool {
+		fail := strings.Contains(body, "broken")
+		if fail {
+			w.WriteHeader(http.StatusInternalServerError)
+		}
+		return fail
+	})
+	ann.request("join", `"channel":"doc:broken"`).expectError(protocol.CodeUnavailable)
+	ann.request("publish", `"channel":"chat:broken","type":"message"`).expectError(protocol.CodeUnavailable)
+	ann.post("chat:1", "1")
+}
+
+func TestRemoveCancelsAJoinThatWaitsForItsCheck(t *testing.T) {
+	t.Parallel()
+	j := newJudge(t, 1)
+	j.grant("ann", "doc:1", "join")
+	ann := j.connect(0, "ann")
+	release := j.hold("doc:1", func() { ann.request("join", `"channel":"doc:1","presence":"none"`) })
+	j.gateways[0].api("POST", "/v1/channels/doc:1/members/ann/remove", "").ok(new(any))
+	release()
+	require.Contains(t, ann.expectError(protocol.CodeForbidden), "removed from the channel")
+	require.Zero(t, j.gateways[0].Hub().ConnectionCount("doc:1"))
+	ann.enter("doc:1")
+}
+
 func TestRejectedContentReachesNobody(t *testing.T) {
 	t.Parallel()
 	hooks, db := newEndpoint(t), postgrestest.Start(t)
@@ -295,13 +324,14 @@ func TestBackendsOnlyGetJSONThatTheyReadWhole(t *testing.T) {
 	ann := j.connect(0, "ann").enter("chat:1")
 	nested := func(levels int) string { return strings.Repeat("[", levels) + strings.Repeat("]", levels) }
 	ann.post("chat:1", nested(50))
-	mid := ann.post("chat:1", `{"a":{"a":"a"},"b":[{"a":1e999},{"a":"b"},"a","a"]}`)
+	mid := ann.post("chat:1", `{"a":{"a":"a"},"b":[{"a":1e308},{"a":"b"},"a","a"]}`)
 	require.Len(t, j.questions(), 2)
 	for value, reason := range map[string]string{
 		`{"text":"hidden","text":"fine"}`: "must not repeat a key",
 		`[{"a":{},"\u0061":2}]`:           "must not repeat a key",
 		nested(51):                        "at most 50 levels",
 		strings.Repeat("1", 101):          "at most 100 characters",
+		"[-1e999]":                        "between -1.79e308 and 1.79e308",
 	} {
 		for typ, field := range map[string]string{
 			"publish": `"type":"message","payload"`, "edit": `"mid":"` + mid + `","payload"`, "update": `"data"`,
@@ -497,11 +527,13 @@ func TestAHangingBackendDelaysOnlyWhatItChecks(t *testing.T) {
 	bob := j.gateways[0].follow("channel=doc:mine&presence=none", bearer(j.token("bob")))
 	bob.expect(protocol.StreamJoined)
 	j.questions()
-	defer j.hold("doc:0", func() {
-		for i := range 50 {
-			ann.say(`{"type":"join","id":%d,"payload":{"channel":"doc:%d"}}`, i, i)
-		}
-	})()
+	j.intercept(func(_ http.ResponseWriter, r *http.Request, _ string) bool {
+		<-r.Context().Done()
+		return true
+	})
+	for i := range 50 {
+		ann.say(`{"type":"join","id":%d,"payload":{"channel":"doc:%d"}}`, i, i)
+	}
 	ann.say(`{"type":"auth","id":50,"payload":{"token":%q}}`, j.token("ann", jwt.MapClaims{"channels": []string{"doc:mine"}}))
 	ann.say(`{"type":"publish","id":51,"payload":{"channel":"doc:mine","type":"cursor","store":false}}`)
 	bob.expect("cursor")
@@ -521,7 +553,7 @@ func TestAHangingBackendDelaysOnlyWhatItChecks(t *testing.T) {
 		require.Equal(t, "unavailable", f.get(t, "code"))
 		require.InDelta(t, 1500, f.get(t, "retryAfterMs"), 500)
 	}
-	require.Len(t, j.questions(), 1, "the others fail at once")
+	require.Len(t, j.questions(), 2, "after two channels, the others fail at once")
 	require.Equal(t, "no answer within 2s", j.gateways[0].Status().Checks.Error)
 }
 

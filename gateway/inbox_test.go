@@ -17,6 +17,7 @@ import (
 
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 type inboxPage struct {
@@ -102,6 +103,109 @@ func TestInboxLists(t *testing.T) {
 	require.Len(t, named.Channels, 2, "a missing entry would mean a removal")
 	require.Nil(t, named.Channels[1].Last)
 	require.Contains(t, string(ann.await(protocol.TypeInbox).Payload), named.Channels[1].Channel)
+}
+
+// Later pages rely on the order of the first one, but not for entries that have changed since.
+func TestPagesOfALargeInbox(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1)
+	r.db.SQL(`INSERT INTO starling.memberships SELECT kind || n, 'ann', now() - interval '1 day' - n / 2 * interval '1 s'
+		FROM generate_series(100, 349) n, unnest('{chat:,secret:}'::text[]) kind`)
+	mid := r.post("chat:300", "ben", "brief")
+	ann := r.connect(0, "ann")
+	var got []string
+	for page := ann.inbox(`{"limit":30}`); ; page = ann.inbox(`{"limit":30,"cursor":%q}`, page.Next) {
+		for _, e := range page.Channels {
+			got = append(got, e.Channel)
+		}
+		if len(got) == 30 {
+			r.gws[0].retried("DELETE", "/v1/channels/chat:300/messages/"+mid, "").ok(new(any))
+			ann.await(protocol.TypeInbox)
+			r.remove("chat:130", "ann")
+		}
+		if page.Next == "" {
+			break
+		}
+	}
+	want := []string{"chat:300"}
+	for n := 100; n < 350; n++ {
+		want = append(want, fmt.Sprint("chat:", n))
+	}
+	require.Equal(t, slices.DeleteFunc(want, func(channel string) bool { return channel == "chat:130" }), got)
+}
+
+func TestACrowdGetsItsInboxes(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1)
+	crowd := make([]*peer, 600)
+	r.db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships
+		SELECT 'chat:' || m + n, m FROM generate_series(0, %d) m, generate_series(1, 3) n`, len(crowd)))
+	for i := range crowd {
+		crowd[i] = r.connect(0, fmt.Sprint(i))
+	}
+	for _, p := range crowd {
+		p.say(`{"type":"inbox","id":1,"payload":{}}`)
+	}
+	for _, p := range crowd {
+		require.Len(t, result[inboxPage](t, p.reply()).Channels, 3)
+	}
+}
+
+func TestReactionsChangeNoEntryOrCount(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, set(`history.rules=[{channels: ["chat:*", "quiet:*"], messages: 2000, keep: 720h},
+		{channels: ["brief:*"], messages: 2000}]`, "rateLimits.perAPIKey.requestsPerSecond=10000"))
+	ann := r.connect(0, "ann")
+	for _, channel := range []string{"chat:1", "brief:1"} {
+		r.add(channel, "ann")
+		like := fmt.Sprintf(`{"channel":%q,"type":"like","about":%q}`, channel, r.post(channel, "ben", "news"))
+		for range 11 {
+			r.gws[0].retried("POST", "/v1/publish", `{"messages":[`+strings.Repeat(like+",", 99)+like+`]}`).ok(new(any))
+		}
+		unread := result[protocol.UnreadReply](t, ann.ask("unread", `{"channels":[%q]}`, channel))
+		require.Equal(t, 1, unread.Unread[channel], channel)
+	}
+	require.Equal(t, []string{`chat:1 1 ben "news"`}, ann.inbox(`{}`).lines())
+}
+
+func TestCountsListTheMostFrequentTypes(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1)
+	r.add("chat:1", "ann")
+	r.db.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev, about)
+		SELECT n, 'chat:1', now() - interval '1 hour', 1, n, CASE WHEN n < 3 THEN 'like' ELSE n || repeat('"', 196) END, '1', 0,
+			CASE WHEN n > 0 THEN '0' END
+		FROM generate_series(0, 1000) n`)
+	reply := r.connect(0, "ann").ask("history", `{"channel":"chat:1","related":0}`)
+	counts := result[struct {
+		Messages []struct{ Counts map[string]int }
+	}](t, reply).Messages[0].Counts
+	require.Equal(t, []int{100, 2}, []int{len(counts), counts["like"]})
+	require.Less(t, len(reply.Payload), 64<<10)
+}
+
+func TestAnInboxHearsOfExpiredMessages(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2)
+	r.db.SQL(`INSERT INTO starling.memberships VALUES ('chat:1', 'ann')`)
+	r.gws[0].Stop()
+	r.gws[1].Stop()
+	r.db.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
+		VALUES ('old', 'chat:1', now() - interval '721 hours', 1, 1, 'chat', 'ben', '1', 0)`)
+	held := postgrestest.Connect(t, r.db.URL())
+	held.SQL("BEGIN; SELECT mid FROM starling.messages WHERE mid = 'old' FOR KEY SHARE")
+	r.start(2)
+	anns := []*peer{r.connect(0, "ann"), r.connect(1, "ann")}
+	for _, ann := range anns {
+		require.Equal(t, []string{"chat:1 1 ben 1"}, ann.inbox(`{}`).lines())
+	}
+	held.SQL("COMMIT")
+	for _, ann := range anns {
+		eventually(t, func() bool {
+			ann.await(protocol.TypeInbox)
+			return slices.Equal(ann.inbox(`{}`).lines(), []string{"chat:1 0"})
+		}, "an event after the deletion")
+	}
 }
 
 // Each kind of change names its entry, and the entry is current by then.

@@ -1,12 +1,15 @@
 package gateway_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -31,10 +34,11 @@ func (e *endpoint) take() (events []webhooks.Event) {
 	return events
 }
 
-// awaitNoticed waits until the passes have covered all messages so far.
+// awaitNoticed waits until the notices about all messages so far are delivered or given up.
 func (r *roomsTest) awaitNoticed() {
 	r.t.Helper()
-	const done = "SELECT count(*) FROM starling.membership_progress WHERE notices >= (SELECT max(at) FROM starling.messages)"
+	const done = `SELECT count(*) FROM starling.membership_progress
+		WHERE notices >= (SELECT max(at) FROM starling.messages) AND NOT EXISTS (SELECT FROM starling.notices)`
 	eventually(r.t, func() bool { return r.db.SQL(done)[0] == "1" }, "the pass")
 }
 
@@ -50,7 +54,7 @@ func TestNoticesNameWhoHasNotRead(t *testing.T) {
 		status, statuses = statuses[0], statuses[1:]
 		return status
 	}
-	statuses = []int{http.StatusOK, http.StatusTooManyRequests, http.StatusOK, http.StatusUnprocessableEntity}
+	statuses = []int{http.StatusOK, http.StatusTooManyRequests, http.StatusOK, http.StatusRequestEntityTooLarge, http.StatusBadGateway}
 	r := startRooms(t, 1, e.notify)
 	r.gws[0].Stop()
 	r.db.SQL(`INSERT INTO starling.memberships
@@ -70,23 +74,136 @@ func TestNoticesNameWhoHasNotRead(t *testing.T) {
 		INSERT INTO starling.membership_progress (notices) VALUES (now() - interval '2 hours')
 			ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`)
 	r.start(1)
-	eventually(t, func() bool {
-		return r.db.SQL("SELECT notices > now() - interval '30s' FROM starling.membership_progress")[0] == "t"
-	}, "the passes")
+	r.db.SQL("DELETE FROM starling.messages WHERE channel = 'quiet:start'")
+	r.awaitNoticed()
 
 	events := e.take()
+	slices.SortFunc(events, func(a, b webhooks.Event) int { return strings.Compare(a.Channel+a.Member, b.Channel+b.Member) })
+	newest := webhooks.Message{Type: "chat", Payload: []byte(`{"a":2}`)}
+	firsts := []*webhooks.Missed{
+		{MID: "earlier", From: "ben", TS: events[0].TS - 1000, Message: webhooks.Message{Type: "chat", Payload: []byte("1")}},
+		{MID: "newest", From: "ben", TS: events[0].TS, Message: newest},
+	}
 	for i, member := range []string{"ann", "cid"} {
 		require.Equal(t, webhooks.Event{
 			ID: events[i].ID, Type: "messages_unread", Channel: "chat:1", Member: member, MID: "newest", From: "ben",
-			TS: events[0].TS, Message: &webhooks.Message{Type: "chat", Payload: []byte(`{"a":2}`)},
+			TS: events[0].TS, Message: &newest, Unread: 2 - i, First: firsts[i],
 		}, events[i])
 	}
-	require.Len(t, events, 1000, "the endpoint has refused the third batch")
+	require.Len(t, events, 1202, "each once, whatever has failed in between")
 	for i, event := range events[2:] {
 		require.Equal(t, fmt.Sprint("big ", 1001+i, " 9"), fmt.Sprintf("%s %s %s", event.MID, event.Member, event.Message.Payload))
 	}
 	name := strings.TrimPrefix(e.URL, "http://")
-	r.gws[0].metric(fmt.Sprintf(`starling_webhook_events_total{result="dropped",webhook=%q} 204`, name))
+	r.gws[0].metric(fmt.Sprintf(`starling_webhook_events_total{result="dropped",webhook=%q} 2`, name))
+}
+
+// A mailer is an endpoint that sends an e-mail for each notice, in order.
+type mailer struct {
+	mu   sync.Mutex
+	sent []string
+}
+
+func (m *mailer) members() []string {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return slices.Clone(m.sent)
+}
+
+// startMailer starts a gateway whose database has an unread message in each room of some
+// memberships. send returns the status for an e-mail. If names is set, the endpoint goes on after
+// a failure, and names the notices that have failed.
+func startMailer(t *testing.T, memberships string, names bool, send func(member string) int) (*roomsTest, *mailer) {
+	t.Helper()
+	m := new(mailer)
+	e := &endpoint{t: t, Server: httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		var request struct{ Events []webhooks.Event }
+		_ = json.NewDecoder(r.Body).Decode(&request)
+		status, failed := http.StatusOK, []string{}
+		for _, event := range request.Events {
+			result := send(event.Member)
+			if result == http.StatusOK {
+				m.mu.Lock()
+				m.sent = append(m.sent, event.Member)
+				m.mu.Unlock()
+				continue
+			}
+			status = result
+			if !names {
+				break
+			}
+			failed = append(failed, event.ID)
+		}
+		w.WriteHeader(status)
+		_ = json.NewEncoder(w).Encode(map[string][]string{"failed": failed})
+	}))}
+	t.Cleanup(e.Close)
+	r := startRooms(t, 1, e.notify)
+	r.gws[0].Stop()
+	r.db.SQL(`INSERT INTO starling.memberships SELECT *, now() - interval '1 day' FROM (` + memberships + `) m;
+		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
+		SELECT channel, channel, now() - interval '1 min', 0, 1, 'chat', '1', 0 FROM starling.memberships GROUP BY channel;
+		INSERT INTO starling.membership_progress (notices) VALUES (now() - interval '2 min')
+			ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`)
+	r.start(1)
+	return r, m
+}
+
+func TestAFailingRecipientHoldsUpNobody(t *testing.T) {
+	t.Parallel()
+	// Eve is in the middle of each room.
+	const rooms = `SELECT 'chat:' || n, coalesce(name || n, 'eve')
+		FROM generate_series(1, 40) n, unnest('{ann,NULL,zoe}'::text[]) name`
+	for _, names := range []bool{true, false} {
+		t.Run(fmt.Sprint("names=", names), func(t *testing.T) {
+			t.Parallel()
+			_, m := startMailer(t, rooms, names, func(member string) int {
+				if member == "eve" {
+					return http.StatusInternalServerError
+				}
+				return http.StatusOK
+			})
+			eventually(t, func() bool { return len(slices.Compact(slices.Sorted(slices.Values(m.members())))) == 80 }, "the others")
+			if names {
+				require.Len(t, m.members(), 80, "nobody gets an e-mail twice")
+			}
+		})
+	}
+}
+
+func TestARefusedNoticeIsGivenUpAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for several attempts")
+	}
+	t.Parallel()
+	r, m := startMailer(t, `SELECT 'chat:1', unnest('{ann,eve,zoe}'::text[])`, false, func(member string) int {
+		if member == "eve" {
+			return http.StatusUnprocessableEntity
+		}
+		return http.StatusOK
+	})
+	eventually(t, func() bool {
+		_, page := r.gws[0].get("/metrics")
+		return regexp.MustCompile(`starling_webhook_events_total{result="dropped".*} 1\n`).MatchString(page)
+	}, "a notice is given up")
+	require.Equal(t, []string{"ann", "ann", "zoe"}, m.members(), "only the first request is repeated")
+}
+
+// A large room takes turns with the others, and a restart in its middle repeats nothing.
+func TestNoticesOfALargeRoomSurviveARestart(t *testing.T) {
+	t.Parallel()
+	const rooms = `SELECT 'chat:all', n::text FROM generate_series(1, 450) n UNION ALL SELECT 'chat:direct', 'zoe'`
+	r, m := startMailer(t, rooms, false, func(string) int {
+		time.Sleep(2 * time.Millisecond)
+		return http.StatusOK
+	})
+	eventually(t, func() bool { return len(m.members()) > 20 }, "the first e-mails")
+	r.gws[0].Stop()
+	require.Contains(t, m.members()[:20], "zoe")
+	r.start(1)
+	eventually(t, func() bool { return r.db.SQL("SELECT count(*) FROM starling.notices")[0] == "0" }, "the rest")
+	require.Len(t, m.members(), 451)
+	require.Len(t, slices.Compact(slices.Sorted(slices.Values(m.members()))), 451)
 }
 
 // Notices begin when they are enabled, also for the second time. A repeated pass has the same IDs.

@@ -1,17 +1,34 @@
 package gateway
 
 import (
+	"cmp"
+	"context"
+	"errors"
 	"math/rand/v2"
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/rooms"
 	"github.com/starling-realtime/starling/gateway/session"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // watchedPerEntry is how many channels of inboxes a gateway watches for each presence entry that it
 // may have. They take much less memory.
 const watchedPerEntry = 5
+
+// MarkRead records that a member has read a channel up to a message, or up to the newest one if mid
+// is empty. After an error, call it again.
+func (g *Gateway) MarkRead(ctx context.Context, member, channel, mid string) error {
+	if err := cmp.Or(hub.CheckName("member", member), hub.CheckName("channel", channel)); err != nil {
+		return err
+	}
+	result, err := g.backend.MarkRead(ctx, member, channel, mid)
+	if err == nil && result.Partial {
+		return errors.New("mark as read: the database has not confirmed the position")
+	}
+	return err
+}
 
 // newRooms returns nil if there is no database.
 func (b *builder) newRooms() *rooms.Rooms {

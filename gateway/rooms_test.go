@@ -166,6 +166,83 @@ func TestMembershipsGrantAccess(t *testing.T) {
 	eventually(t, func() bool { return len(r.gws[1].Hub().ChannelsOf(ben.id())) == 0 }, "ben has left all channels")
 }
 
+func TestANewMemberCanPublishAtOnce(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2, set(`auth.rules=[{channels: ["chat:*"], allow: [join, presence]},
+		{channels: ["chat:*"], allow: [publish], to: {type: Membership}}]`))
+	ann := r.connect(1, "ann")
+	for i := range 10 {
+		channel := fmt.Sprint("chat:", i)
+		publish := func() frame { return ann.ask("publish", `{"channel":%q,"type":"chat"}`, channel) }
+		result[any](t, ann.ask("join", `{"channel":%q}`, channel))
+		require.Contains(t, publish().get(t, "message"), `member "ann" has no membership there`)
+		if i%2 == 0 {
+			r.add(channel, "ann")
+		} else {
+			r.gws[0].retried("PUT", "/v1/channels/"+channel+"/memberships/ann", "").ok(new(any))
+		}
+		result[any](t, publish())
+	}
+}
+
+func TestNoMessageAfterARemovalReachesTheMember(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2)
+	r.db.SQL("SELECT starling.add_member('chat:1', n::text) FROM generate_series(1, 3000) n")
+	for i := range 8 {
+		r.add("chat:1", "ann", "ben")
+		ann, ben := r.connect(i%2, "ann"), r.connect(i%2, "ben")
+		for _, p := range []*peer{ann, ben} {
+			result[any](t, p.ask("join", `{"channel":"chat:1","presence":"none"}`))
+		}
+		if i < 4 {
+			var answer struct{ Partial bool }
+			eventually(t, func() bool {
+				answer.Partial = false
+				r.gws[0].retried("DELETE", "/v1/channels/chat:1/memberships/ben", "").ok(&answer)
+				return !answer.Partial
+			}, "a confirmed removal")
+			r.post("chat:1", "ann", "secret")
+		} else { // the first time, with thousands of others
+			r.db.SQL(`BEGIN; SELECT starling.remove_member(channel, member) FROM starling.memberships WHERE member <> 'ann';
+				SELECT starling.publish('chat:1', 'chat', '"secret"'); COMMIT`)
+		}
+		ann.await("chat")
+		ben.say(`{"type":"ping"}`)
+		for f := ben.next(); f.Type != "pong"; f = ben.next() {
+			require.NotEqual(t, "chat", f.Type, "round %d", i)
+		}
+	}
+}
+
+func TestBackendsMarkRoomsAsRead(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2)
+	mark := func(body string) string { return string(r.gws[1].retried("POST", "/v1/members/ann/read", body).Body) }
+	require.JSONEq(t, `{}`, mark(`{"channel":"chat:1"}`))
+	r.add("chat:1", "ann")
+	first := r.post("chat:1", "ben", "one")
+	r.post("chat:1", "ben", "two")
+	last := r.post("chat:1", "ben", "three")
+	r.gws[0].api("POST", "/v1/channels/chat:1/publish", fmt.Sprintf(`{"type":"like","about":%q}`, last)).ok(new(any))
+	ann := r.connect(0, "ann")
+	awaitUnread := func(n int) {
+		eventually(t, func() bool { return ann.inbox(`{}`).Channels[0].Unread == n }, fmt.Sprint(n, " unread"))
+	}
+
+	require.Contains(t, mark(fmt.Sprintf(`{"channel":"chat:1","mid":%q}`, first)), first)
+	awaitUnread(2)
+	require.Contains(t, mark(`{"channel":"chat:1"}`), last)
+	awaitUnread(0)
+	require.Contains(t, mark(fmt.Sprintf(`{"channel":"chat:1","mid":%q}`, first)), last, "positions only move forward")
+	require.Contains(t, mark(`{"channel":"chat:1","mid":"unknown"}`), "not_found")
+	require.Contains(t, mark(`{"channel":"live"}`), "no history")
+
+	r.post("chat:1", "ben", "four")
+	eventually(t, func() bool { return r.gws[0].MarkRead(t.Context(), "ann", "chat:1", "") == nil }, "the function")
+	awaitUnread(0)
+}
+
 // id returns the connection's ID.
 func (p *peer) id() string { return p.welcome.get(p.t, "connId").(string) }
 

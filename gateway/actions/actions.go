@@ -14,6 +14,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/checks"
 	"github.com/starling-realtime/starling/gateway/dedupe"
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/limits"
 	"github.com/starling-realtime/starling/gateway/protocol"
@@ -122,7 +123,7 @@ func New(ctx context.Context, opts Options) *Actions {
 	}
 	a.budget = Budget{
 		actions: a, readers: make(map[string]account), alone: make(map[string]chan struct{}),
-		large: make(chan struct{}, 1),
+		large: fair.NewGate(1),
 	}
 	a.discards.seed = maphash.MakeSeed()
 	return a

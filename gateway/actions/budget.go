@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
@@ -38,8 +39,8 @@ const (
 // A reader is any name, such as a member's ID. All methods are safe for concurrent use.
 type Budget struct {
 	actions *Actions
-	// large has a value while a large request reads the archive.
-	large chan struct{}
+	// large admits the large requests to the archive.
+	large *fair.Gate
 
 	mu      sync.Mutex
 	readers map[string]account
@@ -172,12 +173,10 @@ func (b *Budget) enterArchive(ctx context.Context, expected int) (leave func()) 
 	}
 	begin := time.Now()
 	defer func() { b.actions.metrics.readsDelayed.Add(time.Since(begin).Seconds()) }()
-	select {
-	case b.large <- struct{}{}:
-		return func() { <-b.large }
-	case <-ctx.Done():
+	if !b.large.Enter(ctx) {
 		return func() {}
 	}
+	return b.large.Leave
 }
 
 // CostOfLimit returns the expected cost of reading a number of messages. It stands in for the real

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
@@ -30,12 +32,25 @@ type Waiter interface {
 
 // checked is the state of a client that has needed a check.
 type checked struct {
-	grants
-	// failedUntil is when the client may need a check again after one has failed, by the clock.
-	// retryAfterMs is the delay that it got.
-	failedUntil, retryAfterMs int64
-	// heldUntil is like failedUntil, for publishes. It is later if the first one was refused just
-	// before failedUntil, because the client sends more until it hears of that.
+	// lent has the channels that the current request has asked about, perhaps without joining them.
+	lent []string
+	// tokens counts the new tokens. version is [Client.version] at the time of the current request's
+	// grants.
+	tokens, version uint32
+	// failures has the latest failed check of each channel. The empty name is for those of several.
+	failures map[string]failure
+	// timedOut has the channel of the latest check if that has timed out. outage applies to all
+	// channels, once the checks of two have timed out in a row.
+	timedOut *string
+	outage   failure
+}
+
+// A failure keeps a client from needing another check before it retries.
+type failure struct {
+	// until is when that ends, by the clock. retryAfterMs is the delay that the client got.
+	until, retryAfterMs int64
+	// heldUntil is like until, for publishes. It is later if the first one was refused just before
+	// until, because the client sends more until it hears of that.
 	heldUntil int64
 }
 
@@ -51,12 +66,14 @@ func (c *Client) state() *checked {
 func (c *Client) MayWait(r *protocol.Request) bool {
 	backend := c.actions.opts.Checks
 	switch r.Type {
-	case protocol.Typing, protocol.Leave, protocol.Inbox, protocol.Ping, protocol.Auth:
+	case protocol.Leave, protocol.Inbox, protocol.Ping, protocol.Auth:
 		return false
+	case protocol.Typing:
+		return c.doubtsRefusal(auth.Typing, r.Channel)
 	case protocol.Publish:
-		return backend.Covers(checks.Message, r.Channel)
+		return backend.Covers(checks.Message, r.Channel) || c.doubtsRefusal(auth.Publish, r.Channel)
 	case protocol.Update:
-		return backend.Covers(checks.Data, r.Channel)
+		return backend.Covers(checks.Data, r.Channel) || c.doubtsRefusal(auth.Presence, r.Channel)
 	case protocol.Join:
 		return c.needsCheck(Join{Channel: r.Channel, Data: r.Data})
 	case protocol.Edit:
@@ -70,36 +87,71 @@ func (c *Client) MayWait(r *protocol.Request) bool {
 // checkRetry is the shortest delay after a failed check. The longest is twice that.
 const checkRetry = time.Second
 
-// await makes the current request wait for a check. After a failure, it refuses all checks until
-// the client retries, so that later messages cannot overtake the failed one.
-func (c *Client) await(check func() error) *protocol.Error {
-	state := c.state()
-	if !c.isFailing() {
-		if waiter := c.conn.(Waiter); !waiter.IsOverdue() {
-			var failure error
-			if err := waiter.Await(func() { failure = check() }); err != nil || failure == nil {
-				return err
-			}
-		}
-		state.retryAfterMs = (checkRetry + rand.N(checkRetry)).Milliseconds()
-		state.failedUntil = c.actions.opts.Clock() + state.retryAfterMs
+// await makes the current request wait for a check. After a failure, it refuses all checks of the
+// channel until the client retries, so that later messages cannot overtake the failed one.
+func (c *Client) await(channel string, check func() error) *protocol.Error {
+	f := c.failureIn(channel)
+	if c.isBefore(f.until) {
+		return f.refusal()
 	}
-	return state.refusal()
+	var failed error
+	begin := c.actions.opts.Clock()
+	if waiter := c.conn.(Waiter); !waiter.IsOverdue() {
+		err := waiter.Await(func() { failed = check() })
+		if err != nil || failed == nil {
+			c.state().timedOut = nil
+			return err
+		}
+	}
+	f.retryAfterMs = (checkRetry + rand.N(checkRetry)).Milliseconds()
+	f.until = c.actions.opts.Clock() + f.retryAfterMs
+	c.remember(channel, f)
+	state := c.state()
+	if c.actions.opts.Clock()-begin < checks.Timeout.Milliseconds()/2 {
+		state.timedOut = nil
+		return f.refusal()
+	}
+	if state.timedOut != nil && *state.timedOut != channel {
+		state.outage = f
+	}
+	state.timedOut = &channel
+	return f.refusal()
 }
 
-func (state *checked) refusal() *protocol.Error {
+func (f failure) refusal() *protocol.Error {
 	return protocol.Errorf(protocol.CodeUnavailable, "the request cannot be checked right now: try again later").
-		WithRetryAfter(state.retryAfterMs)
+		WithRetryAfter(f.retryAfterMs)
 }
 
-// isFailing reports whether the current request was read too soon after a failed check.
-func (c *Client) isFailing() bool {
-	return c.checked != nil && c.conn.(Waiter).ReadAt() < c.checked.failedUntil
+// failureIn returns the latest failure that applies to a channel. It may be over, or zero.
+func (c *Client) failureIn(channel string) failure {
+	if c.checked == nil {
+		return failure{}
+	}
+	f, outage := c.checked.failures[channel], c.checked.outage
+	if outage.until > f.until {
+		f.until, f.retryAfterMs = outage.until, outage.retryAfterMs
+	}
+	return f
 }
 
-// isHeld reports whether the current request was read too soon after a failed publish.
-func (c *Client) isHeld() bool {
-	return c.checked != nil && c.conn.(Waiter).ReadAt() < c.checked.heldUntil
+// remember records a channel's failure, and forgets those that are over.
+func (c *Client) remember(channel string, f failure) {
+	state := c.state()
+	maps.DeleteFunc(state.failures, func(_ string, f failure) bool { return !c.isBefore(max(f.until, f.heldUntil)) })
+	if state.failures == nil {
+		state.failures = make(map[string]failure)
+	}
+	state.failures[channel] = f
+}
+
+// isBefore reports whether the current request was read before a time of a [failure].
+func (c *Client) isBefore(at int64) bool { return at > 0 && c.conn.(Waiter).ReadAt() < at }
+
+// isHeld reports whether a publish was read too soon after a failed check.
+func (c *Client) isHeld(channel string) bool {
+	f := c.failureIn(channel)
+	return c.isBefore(max(f.until, f.heldUntil))
 }
 
 // maxReasonBytes limits the reason that a client gets for a rejection.
@@ -115,7 +167,7 @@ func (c *Client) submit(ctx context.Context, kind checks.Kind, list ...checks.Ch
 			return &protocol.Error{Code: protocol.CodeRejected, Message: err.Error(), Channel: check.Channel}
 		}
 	}
-	err := c.await(func() error {
+	err := c.await(list[0].Channel, func() error {
 		for i, r := range c.actions.opts.Checks.Ask(ctx, kind, list...) {
 			if r.Err != nil {
 				return r.Err
@@ -218,12 +270,13 @@ func (c *Client) CheckPublish(m *Message) *protocol.Error {
 	if len(check.Payload) == 0 {
 		check.Payload = json.RawMessage("null")
 	}
-	if c.isHeld() {
-		return c.checked.refusal()
+	if f := c.failureIn(m.Channel); c.isBefore(f.heldUntil) {
+		return f.refusal()
 	}
 	if err := c.submit(a.ctx, checks.Message, check); err != nil {
-		if c.isFailing() {
-			c.checked.heldUntil = max(c.checked.failedUntil, a.opts.Clock()+checkRetry.Milliseconds())
+		if f := c.failureIn(m.Channel); c.isBefore(f.until) {
+			f.heldUntil = max(f.until, a.opts.Clock()+checkRetry.Milliseconds())
+			c.remember(m.Channel, f)
 		}
 		return err
 	}
@@ -252,8 +305,8 @@ func (c *Client) CheckEdit(change ChangeRequest) *protocol.Error {
 	}
 	mayChange, wasJoined := c.mayChange(change), c.channels.has(change.Channel)
 	var refused *protocol.Error
-	err := c.await(func() error {
-		ctx, cancel := context.WithTimeout(a.ctx, MaxWait)
+	err := c.await(change.Channel, func() error {
+		ctx, cancel := context.WithTimeout(fair.For(a.ctx, c.member), MaxWait)
 		defer cancel()
 		target, err := a.findTarget(ctx, change, true, mayChange)
 		if refused = err; err == nil {

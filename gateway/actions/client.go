@@ -42,7 +42,8 @@ type Client struct {
 	// resumeBy is when the current joins stop waiting for messages of other gateways.
 	resumeBy time.Time
 	// held has the channels with a [Joining] that is not finished. It is nil if there are none.
-	held map[string]*heldConn
+	held   map[string]*heldConn
+	grants grants
 	// checked is nil until a request needs a check.
 	checked *checked
 }
@@ -56,6 +57,14 @@ func (a *Actions) Client(conn hub.Conn, member, session string, may auth.Permiss
 func (c *Client) Allow(actions auth.Action, channel string) *protocol.Error {
 	if _, signed := c.signed[channel]; signed || c.has(actions, channel) {
 		return nil
+	}
+	return c.denied(channel, c.couldAdd(auth.FromMemberships, actions, channel))
+}
+
+func (c *Client) denied(channel string, lacksMembership bool) *protocol.Error {
+	if lacksMembership {
+		return protocol.Errorf(protocol.CodeForbidden,
+			"permission denied in channel %q: member %q has no membership there", channel, c.member)
 	}
 	return protocol.Errorf(protocol.CodeForbidden,
 		"permission denied in channel %q: no gateway rule or token claim allows it", channel)
@@ -204,7 +213,12 @@ func (c *Client) Remove(channel string) *protocol.Error {
 		return nil
 	}
 	_, _ = c.Leave(channel)
-	// It is the same as when a new token no longer allows the channel.
+	return Removed(channel)
+}
+
+// Removed returns the error for a client that the application has taken out of a channel. It is the
+// same as when a new token no longer allows the channel.
+func Removed(channel string) *protocol.Error {
 	return &protocol.Error{
 		Code: protocol.CodeForbidden, Message: "removed from the channel by the application", Channel: channel,
 		Request: protocol.Auth,
@@ -215,15 +229,25 @@ func (c *Client) Remove(channel string) *protocol.Error {
 // clients that send faster than others can read. Call it before [Client.Publish],
 // [Client.SetTyping] and [Client.Update].
 func (c *Client) AdmitMessage(action auth.Action, channel string, bytes int) *protocol.Error {
+	if c.doubtsRefusal(action, channel) {
+		if err := c.borrowIfNeeded(action, channel); err != nil {
+			return err
+		}
+	}
 	if err := c.allowMessage(action, channel); err != nil {
 		return err
 	}
 	return c.admit(action, channel, bytes)
 }
 
+// doubtsRefusal reports whether a message has to look for a new membership before it is refused.
+func (c *Client) doubtsRefusal(action auth.Action, channel string) bool {
+	return c.mustAskSource(auth.FromMemberships, action, channel) && c.channels.has(channel)
+}
+
 // allowMessage returns an error unless the client is in the channel and has the permission there.
 func (c *Client) allowMessage(action auth.Action, channel string) *protocol.Error {
-	if err := c.Allow(action, channel); err != nil && !c.mustAsk(action, channel) {
+	if err := c.Allow(action, channel); err != nil && (c.channels.has(channel) || !c.mustAsk(action, channel)) {
 		return err
 	}
 	if !c.channels.has(channel) {
@@ -240,8 +264,7 @@ func (c *Client) admit(action auth.Action, channel string, bytes int) *protocol.
 	if err := c.limitMessages(channel); err != nil {
 		return err
 	}
-	if action == auth.Publish && (c.isFailing() || c.isHeld()) &&
-		c.actions.opts.Checks.Covers(checks.Message, channel) {
+	if action == auth.Publish && c.isHeld(channel) && c.actions.opts.Checks.Covers(checks.Message, channel) {
 		return nil // it must be refused before the client retries
 	}
 	// Without this limit, a burst would fill the send queues of the channel's other clients, which
@@ -297,7 +320,9 @@ func (c *Client) SetTyping(channel string, typing bool) *protocol.Error {
 // each affected channel. Its Request is Auth if the client has left, and Presence otherwise.
 func (c *Client) Permit(may auth.Permissions, info string) (lost []*protocol.Error) {
 	before, newInfo := c.may, info != c.info
+	c.grants.mu.Lock()
 	c.may, c.info = may, info
+	c.grants.mu.Unlock()
 	if c.checked != nil {
 		c.checked.tokens++
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"hash/maphash"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/starling-realtime/starling/gateway/auth"
@@ -29,15 +30,39 @@ type grant struct {
 	question uint32
 }
 
-// grants are the grants of one connection.
+// grants are the grants of one connection. A refresh replaces them while the client is in use, so
+// that a loss never waits for the client's requests.
 type grants struct {
+	// mu also protects changes of Client.may.
+	mu        sync.Mutex
 	byChannel map[string][auth.Sources]grant
-	// lent has the channels that the current request has asked about without having joined them.
-	lent []string
-	// questions counts the questions, and tokens the new tokens.
-	questions, tokens uint32
-	// version is [Client.version] at the time of the current request's grants.
-	version uint32
+	// questions counts the questions, and losses the answers that have taken something away.
+	questions, losses uint32
+}
+
+func (g *grants) in(channel string) [auth.Sources]grant {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.byChannel[channel]
+}
+
+func (g *grants) drop(channel string) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	delete(g.byChannel, channel)
+	if len(g.byChannel) == 0 {
+		g.byChannel = nil // maps never shrink
+	}
+}
+
+// granted returns what the rules allow of the grants in a channel.
+func granted(may *auth.Permissions, held [auth.Sources]grant, channel string) (allowed auth.Action) {
+	for source, g := range held {
+		if g.allow != 0 {
+			allowed |= g.allow & may.Grantable(auth.Source(source), channel)
+		}
+	}
+	return allowed
 }
 
 // discards counts the calls of [Actions.Discard], by a hash of the member. If members share a
@@ -67,12 +92,8 @@ func (c *Client) version() uint32 { return c.actions.Discards(c.member) + c.stat
 // allowed returns those of the actions that the token, the rules and the grants allow in a channel.
 func (c *Client) allowed(may *auth.Permissions, actions auth.Action, channel string) auth.Action {
 	allowed := may.Among(actions, channel)
-	if allowed != actions && c.checked != nil {
-		for source, g := range c.checked.byChannel[channel] {
-			if g.allow&actions != 0 {
-				allowed |= g.allow & actions & may.Grantable(auth.Source(source), channel)
-			}
-		}
+	if allowed != actions {
+		allowed |= actions & granted(may, c.grants.in(channel), channel)
 	}
 	return allowed
 }
@@ -104,7 +125,25 @@ func (c *Client) needsGrant(actions auth.Action, channel string) bool {
 
 // mustAsk reports whether a request other than a join has to ask for one of the actions.
 func (c *Client) mustAsk(actions auth.Action, channel string) bool {
-	return c.needsGrant(actions, channel) && !c.channels.has(channel)
+	for source := range auth.Sources {
+		if c.mustAskSource(source, actions, channel) {
+			return true
+		}
+	}
+	return false
+}
+
+// mustAskSource is like mustAsk for one source. In joined channels, the client relies on its
+// grants, except on a missing membership: it counts from its commit, before gateways hear of it.
+func (c *Client) mustAskSource(source auth.Source, actions auth.Action, channel string) bool {
+	switch {
+	case !c.couldAdd(source, actions, channel):
+		return false
+	case !c.channels.has(channel):
+		return true
+	default:
+		return source == auth.FromMemberships && c.grants.in(channel)[source].allow == 0 && !c.has(actions, channel)
+	}
 }
 
 // AdmitQuery checks the permission and the rates for a request that counts as a join. In a channel
@@ -138,7 +177,7 @@ func (c *Client) borrowIfNeeded(actions auth.Action, channel string) *protocol.E
 	return c.borrow(actions, channel)
 }
 
-// borrow gets grants for the current request in those channels that the client has not joined.
+// borrow gets the grants that the current request lacks: see mustAsk.
 func (c *Client) borrow(actions auth.Action, channels ...string) *protocol.Error {
 	if !slices.ContainsFunc(channels, func(channel string) bool { return c.mustAsk(actions, channel) }) {
 		return nil
@@ -146,7 +185,7 @@ func (c *Client) borrow(actions auth.Action, channels ...string) *protocol.Error
 	ctx, cancel := context.WithTimeout(c.actions.ctx, checks.Timeout)
 	defer cancel()
 	return c.obtain(ctx, channels, func(source auth.Source, channel string) bool {
-		return c.couldAdd(source, actions, channel) && !c.channels.has(channel)
+		return c.mustAskSource(source, actions, channel)
 	})
 }
 
@@ -156,20 +195,26 @@ func (c *Client) obtain(ctx context.Context, channels []string, wanted func(auth
 		version := c.version()
 		var questions []*Question
 		for source := range auth.Sources {
-			if q := c.question(source, channels, wanted); q != nil {
+			asked := slices.DeleteFunc(slices.Clone(channels), func(channel string) bool { return !wanted(source, channel) })
+			if q := c.question(source, asked); q != nil {
 				questions = append(questions, q)
 			}
 		}
 		for _, q := range questions {
-			if err := c.await(func() error { return q.Ask(ctx) }); err != nil {
+			if err := c.await(q.topic(), func() error { return q.Ask(ctx) }); err != nil {
 				return err
 			}
 		}
-		if version == c.version() {
+		if version != c.version() {
+			continue
+		}
+		for _, q := range questions {
+			q.Store()
+			c.checked.lent = append(c.checked.lent, q.channels...)
+			q.Enforce()
+		}
+		if version == c.version() { // otherwise, a refresh may have missed these grants
 			c.checked.version = version
-			for _, q := range questions {
-				q.apply(true)
-			}
 			return nil
 		}
 	}
@@ -183,21 +228,17 @@ func (c *Client) EndRequest() {
 	}
 	for _, channel := range c.checked.lent {
 		if !c.channels.has(channel) {
-			delete(c.checked.byChannel, channel)
+			c.grants.drop(channel)
 		}
 	}
-	if c.checked.lent = nil; len(c.checked.byChannel) == 0 {
-		c.checked.byChannel = nil // maps never shrink
-	}
+	c.checked.lent = nil
 }
 
 // forget removes what the client holds for a channel that it has left.
 func (c *Client) forget(channel string) {
 	c.channels.remove(channel)
 	c.release(channel)
-	if c.checked != nil {
-		delete(c.checked.byChannel, channel)
-	}
+	c.grants.drop(channel)
 }
 
 // NeedsGrantsFor reports whether [Client.AskBeforePermit] would wait.
@@ -229,69 +270,4 @@ func (c *Client) AskBeforePermit(may *auth.Permissions) *protocol.Error {
 func (c *Client) couldKeep(may *auth.Permissions, source auth.Source, channel string) bool {
 	had := c.allowed(&c.may, may.Grantable(source, channel), channel)
 	return c.actions.HasSource(source) && c.allowed(may, had, channel) != had
-}
-
-// A Question asks one source about some channels of a client.
-type Question struct {
-	client   *Client
-	source   auth.Source
-	number   uint32
-	channels []string
-	answers  map[string]auth.Action
-	failed   bool
-}
-
-// question returns nil if wanted selects none of the channels.
-func (c *Client) question(source auth.Source, channels []string, wanted func(auth.Source, string) bool) *Question {
-	channels = slices.DeleteFunc(slices.Clone(channels), func(channel string) bool { return !wanted(source, channel) })
-	if len(channels) == 0 {
-		return nil
-	}
-	c.state().questions++
-	return &Question{client: c, source: source, number: c.checked.questions, channels: channels}
-}
-
-// Refresh returns the question that renews a source's grants in the client's channels, or nil if
-// the source has no say there. It includes grants that the current token makes needless, because
-// the next one may rely on them again.
-func (c *Client) Refresh(source auth.Source) *Question {
-	return c.question(source, c.channels.names(), func(source auth.Source, channel string) bool {
-		isHeld := c.checked != nil && c.checked.byChannel[channel][source].question != 0
-		return isHeld || c.couldAdd(source, anyAction, channel)
-	})
-}
-
-// Ask waits for the source. It may run while the client is in use.
-func (q *Question) Ask(ctx context.Context) (err error) {
-	q.answers, err = q.client.actions.opts.Sources[q.source].Access(ctx, q.client.member, q.channels)
-	q.failed = err != nil
-	return err
-}
-
-// Apply replaces the grants for which Ask has an answer. The client loses what they no longer
-// allow, as with [Client.Permit]. Like the client's methods, it must not run concurrently with
-// them.
-func (q *Question) Apply() { q.apply(false) }
-
-// apply keeps grants for channels that the client has not joined only with lend.
-func (q *Question) apply(lend bool) {
-	c, held := q.client, q.client.checked
-	for _, channel := range q.channels {
-		allow, answered := q.answers[channel]
-		entry, joined := held.byChannel[channel], c.channels.has(channel)
-		if q.failed && !answered || !joined && !lend || entry[q.source].question > q.number {
-			continue
-		}
-		sawPresence := c.has(auth.Presence, channel)
-		if held.byChannel == nil {
-			held.byChannel = make(map[string][auth.Sources]grant)
-		}
-		entry[q.source] = grant{allow: allow, question: q.number}
-		held.byChannel[channel] = entry
-		if !joined {
-			held.lent = append(held.lent, channel)
-		} else if lost := c.enforce(channel, sawPresence); lost != nil {
-			c.conn.(Waiter).Notify(lost)
-		}
-	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/sleep"
@@ -109,14 +110,14 @@ func (c *Client) BeginJoin(j Join, r Resume) (*Joining, *protocol.Error) {
 func (p *Joining) open() {
 	a, wanted := p.client.actions, p.wanted
 	if wanted.Limit > 0 && a.IsKept(wanted.Channel) {
-		ctx, cancel := context.WithTimeout(a.ctx, MaxWait)
+		ctx, cancel := context.WithTimeout(fair.For(a.ctx, wanted.Member), MaxWait)
 		defer cancel()
 		defer a.budget.enterArchive(ctx, CostOfLimit(wanted.Limit))()
 	}
 	if wanted.Limit > 0 { // what the client has published since its join is not among the earlier messages
 		wanted.Limit += int(p.held.publishes.Load())
 	}
-	ctx, cancel := context.WithDeadline(a.ctx, p.deadline)
+	ctx, cancel := context.WithDeadline(fair.For(a.ctx, wanted.Member), p.deadline)
 	defer cancel()
 	p.replay = a.opts.History.Resume(ctx, wanted)
 }

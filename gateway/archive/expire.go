@@ -62,8 +62,9 @@ type Retention struct {
 // short step: call it again soon if more is set. The database remembers what was checked. Only one
 // gateway should call it. It also starts to build the indexes that are missing.
 func (a *Archive) ExpireMessages(ctx context.Context, r Retention) (more bool, err error) {
+	var channels []string
 	err = a.chores.use(ctx, "deleting old messages", func(c *conn) error {
-		e := expiry{c, r.Keep, a.cfg.Now(), slices.Compact(slices.Sorted(slices.Values(r.Keeps)))}
+		e := expiry{c, r.Keep, a.cfg.Now(), slices.Compact(slices.Sorted(slices.Values(r.Keeps))), &channels}
 		e.keeps = slices.DeleteFunc(e.keeps, func(keep time.Duration) bool { return keep <= 0 })
 		return c.transaction(ctx, "ISOLATION LEVEL READ COMMITTED", func() (err error) {
 			if more, err = e.follow(ctx, r.Rules); err != nil || more {
@@ -76,6 +77,9 @@ func (a *Archive) ExpireMessages(ctx context.Context, r Retention) (more bool, e
 			return err
 		})
 	})
+	if len(channels) > 0 && a.OnExpired != nil { // also after an error: the commit may have succeeded
+		a.OnExpired(channels)
+	}
 	if err == nil && !more {
 		a.buildIndexes()
 	}
@@ -88,6 +92,8 @@ type expiry struct {
 	keep  func(channel string) time.Duration
 	now   time.Time
 	keeps []time.Duration // ascending
+	// channels gets those whose messages are deleted.
+	channels *[]string
 }
 
 func (e expiry) ago(d time.Duration) millis { return millis(e.now.Add(-d).UnixMilli()) }
@@ -166,7 +172,7 @@ func (e expiry) sweep(ctx context.Context, since, until millis) (next millis, mo
 		some = `SELECT channel, min(at), max(at), count(*) FROM (
 				SELECT channel, at FROM starling.messages WHERE at >= $1 AND at < $2 ORDER BY at FETCH FIRST $3 ROWS WITH TIES
 			) m GROUP BY channel`
-		// For the condition on the channel, see [Archive.Count].
+		// For the condition on the channel, see [newestMain].
 		remove = `WITH removed AS (
 				DELETE FROM starling.messages WHERE mid = ANY (ARRAY(
 					SELECT old.mid FROM unnest($1::text[], $2::timestamptz[]) e(channel, before), LATERAL (
@@ -191,6 +197,7 @@ func (e expiry) sweep(ctx context.Context, since, until millis) (next millis, mo
 		}
 	})
 	if err == nil && len(channels) > 0 {
+		*e.channels = append(*e.channels, channels...)
 		err = e.query(ctx, remove, []any{channels, limits, since, 2 * expireRows}, []any{&removed}, nil)
 	}
 	if checked > 2*expireRows && removed > 0 { // so many have the same time that some may be left

@@ -23,6 +23,25 @@ func (a *Archive) ChannelsOf(ctx context.Context, members []string) (channels []
 	return channels, err
 }
 
+// A Rank is a membership's place in an inbox: see [Entry.At].
+type Rank struct {
+	Channel string
+	At      int64
+}
+
+// Ranks returns those of all memberships of a member, in any order.
+func (a *Archive) Ranks(ctx context.Context, member string) (list []Rank, err error) {
+	const ranks = `SELECT s.channel, greatest(s.since, (
+			SELECT m.at FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND ` + newestMain + ` LIMIT 1
+		)) FROM starling.memberships s WHERE s.member = ANY (ARRAY[$1]) ORDER BY s.member, s.channel LIMIT $2`
+	var r Rank
+	err = a.inbox.use(ctx, "sorting an inbox", func(c *conn) error {
+		into := []any{&r.Channel, (*millis)(&r.At)}
+		return c.query(ctx, ranks, []any{member, maxRooms}, into, func() { list = append(list, r) })
+	})
+	return list, err
+}
+
 // An InboxQuery selects memberships of a member, highest [Entry.At] first, and then by channel.
 type InboxQuery struct {
 	Member   string
@@ -40,9 +59,11 @@ type Entry struct {
 	Read Read
 	// At is the time of the last message, or of the membership if that is later, in Unix milliseconds.
 	At int64
-	// Last is the newest undeleted message that is not about another one, if it is among the latest
-	// 1,000 undeleted ones. Otherwise, its MID is empty.
+	// Last is the newest undeleted message that is not about another one. Its MID is empty if there is
+	// none.
 	Last message.Message
+	// Counted has the messages after Read.
+	Counted
 }
 
 // previewColumns are those of an undeleted message m, which may be missing, except its payload.
@@ -57,11 +78,10 @@ func (r *row) intoPreview() []any {
 }
 
 // Inboxes returns the entries for each query. It looks at the last message of each given channel.
-// Once the messages for a query have some bytes, the others lack their payload.
-func (a *Archive) Inboxes(ctx context.Context, queries []InboxQuery, bytes int) (found [][]Entry, err error) {
-	// For the condition on the channel, see [Archive.Count].
+// Once the messages for a query have some bytes, the others lack their payload. Counts stop at most.
+func (a *Archive) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int) (found [][]Entry, err error) {
 	const inboxes = `SELECT q.n, ` + readColumns + `, m.channel, m.ts, ` + previewColumns + `,
-			CASE WHEN fits THEN payload END
+			CASE WHEN fits THEN payload END, counted, scanned
 		FROM unnest($1::text[], $2::int[], $3::int[], $4::timestamptz[], $5::text[], $6::int[]) WITH ORDINALITY
 			q (member, first, last, at, channel, most, n), LATERAL (
 			SELECT *, sum(pg_column_size(payload)) OVER (ROWS UNBOUNDED PRECEDING) - pg_column_size(payload) < $8 AS fits FROM (
@@ -69,17 +89,20 @@ func (a *Archive) Inboxes(ctx context.Context, queries []InboxQuery, bytes int) 
 				FROM unnest(($7::text[])[q.first:q.last]) c (channel), LATERAL (
 					SELECT channel, since FROM starling.memberships s WHERE s.member = q.member AND s.channel = c.channel LIMIT 1
 				) s LEFT JOIN LATERAL (
-					SELECT at, boot, number, mid, type, sender, info, rev, extra, payload FROM (
-						SELECT * FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND m.payload IS NOT NULL
-						ORDER BY m.channel DESC, m.at DESC, m.boot DESC, m.number + 0 DESC LIMIT $9
-					) m WHERE about IS NULL LIMIT 1
+					SELECT at, boot, number, mid, type, sender, info, rev, extra, payload FROM starling.messages m
+					WHERE m.channel = ANY (ARRAY[s.channel]) AND ` + newestMain + ` LIMIT 1
 				) m ON true
 				WHERE (greatest(s.since, m.at), q.channel) < (q.at, s.channel)
 				ORDER BY ts DESC, s.channel LIMIT q.most
 			) m
 		) m LEFT JOIN LATERAL (
 			SELECT * FROM starling.reads r WHERE r.member = q.member AND r.channel = m.channel LIMIT 1
-		) r ON true`
+		) r ON true, LATERAL (
+			SELECT c.* FROM (VALUES (
+				m.channel, coalesce(r.at, '-infinity'), r.boot, r.number,
+				CASE WHEN r.mid IS DISTINCT FROM m.mid THEN m.at END, m.boot, m.number + 1, $9::bigint, q.member
+			)) r (channel, at, boot, number, until, until_boot, until_number, most, member), LATERAL (` + countRange + `) c
+		) c`
 	var (
 		members, afterChannels, channels []string
 		first, last, limits              []int
@@ -102,12 +125,13 @@ func (a *Archive) Inboxes(ctx context.Context, queries []InboxQuery, bytes int) 
 		preview row
 		n       int
 	)
-	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, countScan}
-	into := slices.Concat([]any{&n}, e.Read.into(), []any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview())
+	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, most}
+	into := slices.Concat([]any{&n}, e.Read.into(), []any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(),
+		[]any{&e.Unread, &e.Scanned})
 	err = a.inbox.use(ctx, "reading inboxes", func(c *conn) error {
 		return c.query(ctx, inboxes, args, into, func() {
 			e.Read.Member, preview.m.Channel = members[n-1], e.Read.Channel
-			found[n-1] = append(found[n-1], Entry{e.Read, e.At, preview.message()})
+			found[n-1] = append(found[n-1], Entry{e.Read, e.At, preview.message(), e.Counted})
 		})
 	})
 	return found, err

@@ -5,22 +5,24 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/fair"
 )
 
 // formatEvery is how long a connection relies on what it has read about the tables.
 const formatEvery = time.Second
 
-// A lane is a share of the connections.
+// A lane is a share of the connections. Those who wait for one take turns: see [fair.For].
 type lane struct {
 	archive *Archive
-	slots   chan struct{}
+	slots   *fair.Gate
 	// settings is the statement that begins each transaction.
 	settings string
 }
 
 func (a *Archive) newLane(connections int, settings string) lane {
 	a.pool.size += connections
-	return lane{a, make(chan struct{}, connections), settings}
+	return lane{a, fair.NewGate(connections), settings}
 }
 
 // use calls fn with a connection to a prepared database. what describes the operation in errors.
@@ -56,21 +58,20 @@ func (l lane) useAny(ctx context.Context, what string, fn func(c *conn) error) e
 // enter takes a slot, but not in the last quarter of the context's time. Otherwise each operation
 // of a long queue would begin just before its deadline, and the database would work for nobody.
 func (l lane) enter(ctx context.Context) error {
-	var tooLate <-chan time.Time
-	if deadline, ok := ctx.Deadline(); ok && len(l.slots) == cap(l.slots) {
-		tooLate = time.After(time.Until(deadline) / 4 * 3)
+	waiting := ctx
+	if deadline, ok := ctx.Deadline(); ok {
+		var cancel context.CancelFunc
+		waiting, cancel = context.WithTimeout(ctx, time.Until(deadline)/4*3)
+		defer cancel()
 	}
-	select {
-	case l.slots <- struct{}{}:
+	if l.slots.Enter(waiting) {
 		return nil
-	case <-tooLate:
-		<-ctx.Done() // callers recognize a slow database by their deadline
-	case <-ctx.Done():
 	}
+	<-ctx.Done() // callers recognize a slow database by their deadline
 	return ctx.Err()
 }
 
-func (l lane) leave() { <-l.slots }
+func (l lane) leave() { l.slots.Leave() }
 
 // run calls fn with a connection, and leaves the lane once the database is done. That can be after
 // run has returned, so a slow database never gets more statements than the lane has slots.

@@ -3,8 +3,11 @@ package archive
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // membershipTables create the memberships, and the functions with which backends change them.
@@ -91,6 +94,14 @@ type Membership struct {
 	Member  string `json:"member"`
 }
 
+func columnsOf(list []Membership) (channels, members []string) {
+	channels, members = make([]string, len(list)), make([]string, len(list))
+	for i, m := range list {
+		channels[i], members[i] = m.Channel, m.Member
+	}
+	return channels, members
+}
+
 // AddMember adds a membership, and reports whether it is new. The error can be
 // [ErrTooManyMemberships].
 func (a *Archive) AddMember(ctx context.Context, m Membership) (added bool, err error) {
@@ -102,25 +113,33 @@ func (a *Archive) RemoveMember(ctx context.Context, m Membership) (removed bool,
 	return a.changeMembership(ctx, `SELECT starling.remove_member($1, $2)`, m)
 }
 
+// changeMembership holds no connection while a backend's transaction has locked the membership, so
+// that other changes need not wait.
 func (a *Archive) changeMembership(ctx context.Context, sql string, m Membership) (changed bool, err error) {
-	err = a.rooms.use(ctx, "changing a membership", func(c *conn) error {
-		err := c.readCommitted(ctx, statement{sql: sql, args: []any{m.Channel, m.Member}, into: []any{&changed}})
-		if answer, ok := errors.AsType[*pgconn.PgError](err); ok && answer.Code == "54000" {
-			return failf(ErrTooManyMemberships, "%s", answer.Message)
+	const impatient, pause = `SELECT set_config('lock_timeout', '10ms', true)`, 100 * time.Millisecond
+	change := statement{sql: sql, args: []any{m.Channel, m.Member}, into: []any{&changed}}
+	for {
+		isLocked := false
+		err = a.rooms.use(ctx, "changing a membership", func(c *conn) error {
+			err := c.readCommitted(ctx, statement{sql: impatient}, change)
+			answer, ok := errors.AsType[*pgconn.PgError](err)
+			if ok && answer.Code == "54000" {
+				return failf(ErrTooManyMemberships, "%s", answer.Message)
+			}
+			isLocked = ok && answer.Code == "55P03"
+			return err
+		})
+		if !isLocked || !sleep.For(ctx, pause) {
+			return changed, err
 		}
-		return err
-	})
-	return changed, err
+	}
 }
 
 // HasMemberships reports for each membership whether it exists.
 func (a *Archive) HasMemberships(ctx context.Context, list []Membership) (exists []bool, err error) {
 	const find = `SELECT n FROM unnest($1::text[], $2::text[]) WITH ORDINALITY wanted (channel, member, n)
 		WHERE (SELECT true FROM starling.memberships m WHERE m.channel = wanted.channel AND m.member = wanted.member)`
-	channels, members := make([]string, len(list)), make([]string, len(list))
-	for i, m := range list {
-		channels[i], members[i] = m.Channel, m.Member
-	}
+	channels, members := columnsOf(list)
 	exists, n := make([]bool, len(list)), 0
 	err = a.access.use(ctx, "looking up memberships", func(c *conn) error {
 		return c.query(ctx, find, []any{channels, members}, []any{&n}, func() { exists[n-1] = true })
@@ -152,47 +171,3 @@ const (
 
 // into returns where to scan [readColumns].
 func (r *Read) into() []any { return append(intoPosition(&r.Position), &r.MID) }
-
-// A Change says that a membership was added or removed. A later one may have undone that.
-type Change struct {
-	Membership
-	Added bool `json:"added,omitempty"`
-}
-
-// Changes are those that gateways have yet to apply.
-type Changes struct {
-	// After is a random number that identifies the changes that were deleted so far.
-	After int64
-	List  []Change
-	ids   [][16]byte
-}
-
-// Changes returns up to limit changes of committed transactions, removals first.
-func (a *Archive) Changes(ctx context.Context, limit int) (changes Changes, err error) {
-	const read = `SELECT coalesce((SELECT changes FROM starling.membership_progress), 0),
-			array_agg(id), array_agg(added), array_agg(channel), array_agg(member)
-		FROM (SELECT * FROM starling.membership_changes ORDER BY added, id LIMIT $1) c`
-	var (
-		channels, members []string
-		added             []bool
-	)
-	err = a.access.use(ctx, "reading changes of memberships", func(c *conn) error {
-		return c.query(ctx, read, []any{limit}, []any{&changes.After, &changes.ids, &added, &channels, &members}, nil)
-	})
-	for i, member := range members {
-		changes.List = append(changes.List, Change{Membership{channels[i], member}, added[i]})
-	}
-	return changes, err
-}
-
-// DeleteChanges deletes changes, and makes next the [Changes.After] of later ones. If another
-// gateway has deleted some in the meantime, that becomes a number that no gateway knows.
-func (a *Archive) DeleteChanges(ctx context.Context, changes Changes, next int64) error {
-	const remove = `WITH gone AS (
-			DELETE FROM starling.membership_changes WHERE added = ANY ('{f,t}') AND id = ANY ($1::uuid[])
-		) INSERT INTO starling.membership_progress AS p (changes) VALUES ($3)
-		ON CONFLICT (one) DO UPDATE SET changes = CASE WHEN p.changes IN ($2, $3) THEN $3 ELSE ~$3 END`
-	return a.access.use(ctx, "deleting changes of memberships", func(c *conn) error {
-		return c.readCommitted(ctx, statement{sql: remove, args: []any{changes.ids, changes.After, next}})
-	})
-}

@@ -2,6 +2,9 @@ package archive_test
 
 import (
 	"fmt"
+	"maps"
+	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -12,6 +15,15 @@ import (
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
+
+// poll returns the next changes.
+func poll(t *testing.T, feed *archive.ChangeFeed) archive.Changes {
+	t.Helper()
+	require.NoError(t, feed.Look(t.Context()))
+	changes, err := feed.Read(t.Context(), 1000)
+	require.NoError(t, err)
+	return changes
+}
 
 func TestMembershipFunctions(t *testing.T) {
 	t.Parallel()
@@ -40,16 +52,14 @@ func TestMembershipFunctions(t *testing.T) {
 		}
 	}
 	require.ErrorContains(t, try("TABLE starling.memberships"), "permission denied")
-	changes, err := a.Changes(t.Context(), 10)
-	require.NoError(t, err)
+	changes := poll(t, a.ChangeFeed())
 	m := archive.Membership{Channel: "c", Member: "ann"}
 	require.Equal(t, []archive.Change{{Membership: m}, {Membership: m, Added: true}}, changes.List, "removals come first")
 
 	// Two gateways have read the same changes, and neither may take the other's for its own.
 	require.NoError(t, a.DeleteChanges(t.Context(), changes, 1))
 	require.NoError(t, a.DeleteChanges(t.Context(), changes, 2))
-	changes, err = a.Changes(t.Context(), 10)
-	require.NoError(t, err)
+	changes = poll(t, a.ChangeFeed())
 	require.Empty(t, changes.List)
 	require.NotContains(t, []int64{0, 1, 2}, changes.After)
 
@@ -75,4 +85,140 @@ func TestMembershipFunctions(t *testing.T) {
 	}
 	adding.Wait()
 	require.EqualValues(t, 2, added.Load(), "concurrent transactions keep the limit")
+}
+
+// A costs measures the blocks that statements read.
+type costs struct {
+	*store
+	t *testing.T
+}
+
+func startCosts(t *testing.T) costs {
+	t.Helper()
+	server := postgrestest.Start(t, "fsync=off", "autovacuum=off", "shared_preload_libraries=pg_stat_statements")
+	server.SQL("CREATE EXTENSION pg_stat_statements")
+	cfg := archive.Config{URL: fixed(server.URL()), Schema: "starling"}
+	return costs{&store{open(t, cfg), server, cfg}, t}
+}
+
+func (c costs) blocks(call func()) int {
+	c.t.Helper()
+	c.sql("SELECT pg_stat_statements_reset()")
+	call()
+	n, err := strconv.Atoi(c.sql(`SELECT sum(shared_blks_hit + shared_blks_read) FROM pg_stat_statements
+		WHERE query ~ 'starling[".]'`)[0])
+	require.NoError(c.t, err)
+	return n
+}
+
+// Neither a backup, nor earlier changes, nor an import that is running or waiting delay a change.
+func TestChangesAreReadAtTheirOwnCost(t *testing.T) {
+	t.Parallel()
+	c := startCosts(t)
+	feed := c.ChangeFeed()
+	next := func() []archive.Change {
+		changes := poll(t, feed)
+		require.NoError(t, c.DeleteChanges(t.Context(), changes, changes.After))
+		return changes.List
+	}
+	removal := func(member string) (blocks int) {
+		c.sql("SELECT $.remove_member('room', '" + member + "')")
+		return c.blocks(func() {
+			require.Contains(t, poll(t, feed).List, archive.Change{Membership: archive.Membership{Channel: "room", Member: member}})
+		})
+	}
+	c.begin(t, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM $.memberships")
+	c.sql("SELECT count($.add_member('room', n::text)) FROM generate_series(1, 5000) n")
+	seen := make(map[archive.Change]int)
+	for more := true; more; more = feed.HasMore() {
+		for _, change := range next() {
+			seen[change]++
+		}
+	}
+	require.Len(t, seen, 5000)
+	require.Equal(t, 1, slices.Max(slices.Collect(maps.Values(seen))))
+	require.Less(t, removal("1"), 50, "after an import")
+
+	closing := c.begin(t, "SELECT count($.remove_member('room', n::text)) FROM generate_series(10, 5000) n")
+	require.Less(t, removal("2"), 50, "beside a large transaction")
+	require.NoError(t, closing("COMMIT"))
+	require.NotEmpty(t, next())
+	removal("3")
+	require.True(t, feed.HasMore(), "it has not waited for the large one")
+
+	c.sql("INSERT INTO $.membership_changes (added, channel, member) VALUES (true, 'old', 'format 4')")
+	require.Contains(t, next(), archive.Change{Membership: archive.Membership{Channel: "old", Member: "format 4"}, Added: true})
+}
+
+func TestAddingAMemberToManyRoomsIsLinear(t *testing.T) {
+	t.Parallel()
+	c := startCosts(t)
+	// The rows of memberships and of their estimates, which indexes have returned.
+	const read = `SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid)) FROM pg_index
+		WHERE indrelid IN ('starling.memberships'::regclass, 'starling.membership_counts'::regclass)`
+	rows := func(member string, rooms int) int {
+		backend := postgrestest.Connect(t, c.server.URL())
+		backend.SQL(fmt.Sprintf("BEGIN; SELECT count(starling.add_member(n::text, '%s')) FROM generate_series(1, %d) n",
+			member, rooms))
+		n, err := strconv.Atoi(backend.SQL(read)[0])
+		require.NoError(t, err)
+		backend.SQL("COMMIT")
+		return n
+	}
+	few, many := rows("ann", 500), rows("ben", 5000)
+	t.Log(few, many)
+	require.Less(t, many, 10*few)
+
+	ben := func(channel string) error {
+		_, err := c.AddMember(t.Context(), archive.Membership{Channel: channel, Member: "ben"})
+		return err
+	}
+	require.ErrorIs(t, ben("one"), archive.ErrTooManyMemberships)
+	c.sql("SELECT $.remove_member('1', 'ben')")
+	require.NoError(t, ben("one"))
+	require.ErrorIs(t, ben("two"), archive.ErrTooManyMemberships)
+}
+
+func TestLockedMembershipsDoNotHoldUpOthers(t *testing.T) {
+	t.Parallel()
+	c := startCosts(t)
+	backend := c.begin(t, "SELECT $.add_member('locked', n::text) FROM generate_series(0, 3) n")
+	var waiting sync.WaitGroup
+	for i := range 4 {
+		waiting.Go(func() {
+			added, err := c.AddMember(t.Context(), archive.Membership{Channel: "locked", Member: strconv.Itoa(i)})
+			if err != nil || added {
+				t.Errorf("added: %t, error: %v", added, err)
+			}
+		})
+	}
+	eventually(t, func() bool { return len(c.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
+	_, err := c.AddMember(t.Context(), archive.Membership{Channel: "free", Member: "ann"})
+	require.NoError(t, err)
+	require.NoError(t, backend("COMMIT"))
+	waiting.Wait()
+}
+
+func TestReactionsCostAnInboxNothing(t *testing.T) {
+	t.Parallel()
+	c := startCosts(t)
+	c.sql("INSERT INTO $.memberships VALUES ('all', 'cid', now() - interval '1 day')")
+	c.insert(3, "'all'", "now() - interval '1 hour'")
+	c.sql(`INSERT INTO $.messages (mid, channel, at, boot, number, type, payload, rev, about)
+		SELECT 'like' || n, 'all', now(), 2, n, 'like', '1', 0, 'news' FROM generate_series(1, 10000) n`)
+	for _, statistics := range []string{"SELECT 1", "ANALYZE"} {
+		c.sql(statistics)
+		read := func() {
+			found, err := c.Inboxes(t.Context(), []archive.InboxQuery{{Member: "cid", Channels: []string{"all"}, Limit: 1}}, 1000, 100)
+			require.NoError(t, err)
+			require.Equal(t, []any{"m", 3}, []any{found[0][0].Last.Type, found[0][0].Unread})
+			ranks, err := c.Ranks(t.Context(), "cid")
+			require.NoError(t, err)
+			require.Equal(t, []archive.Rank{{Channel: "all", At: found[0][0].Last.At}}, ranks)
+			counts, err := c.Count(t.Context(), []archive.Range{{Member: "cid", Channel: "all", Limit: 100}})
+			require.NoError(t, err)
+			require.Equal(t, 3, counts[0].Unread)
+		}
+		require.Less(t, min(c.blocks(read), c.blocks(read)), 40, statistics)
+	}
 }

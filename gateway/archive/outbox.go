@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/sleep"
@@ -195,6 +196,9 @@ type Outbox struct {
 	OnPoll func(snapshot string)
 	// OnRest is called before connections are closed, and must end their use. Optional.
 	OnRest func()
+	// MayPublish gets the transactions of the drafts that were read. It can wait for what must come
+	// first, or return false to have all drafts looked at again. Optional.
+	MayPublish func(ctx context.Context, xids []uint64) (bool, error)
 
 	messageBytes int
 	known        func() []string
@@ -261,10 +265,21 @@ func (o *Outbox) Read(ctx context.Context, ids []DraftID) (drafts []Draft, mine 
 		d.DraftID = ids[n-1]
 		drafts = append(drafts, d)
 	}})
+	if err == nil && mine && len(drafts) > 0 && o.MayPublish != nil {
+		mine, err = o.MayPublish(ctx, transactionsOf(drafts))
+	}
 	if err != nil || !mine {
+		o.seen = ""
 		return nil, false, err
 	}
 	return drafts, true, nil
+}
+
+func transactionsOf(drafts []Draft) (xids []uint64) {
+	for i := range drafts {
+		xids = append(xids, drafts[i].XID)
+	}
+	return slices.Compact(xids)
 }
 
 // locked tries to take the lock of the outbox, and runs statements in the same round trip. Their

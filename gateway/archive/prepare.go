@@ -126,7 +126,8 @@ func (c *conn) guessVersion(ctx context.Context) (version int64, err error) {
 	// The list has a column that each migration adds.
 	const shown = `SELECT count(*) FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
 		JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1
-		AND relname || '.' || attname IN ('format.version', 'owner.namespace', 'messages.about', 'memberships.member')`
+		AND relname || '.' || attname IN ('format.version', 'owner.namespace', 'messages.about', 'memberships.member',
+			'notices.member')`
 	err = c.query(ctx, shown, []any{c.archive.cfg.Schema}, []any{&version}, nil)
 	return version, err
 }

@@ -84,30 +84,35 @@ type Range struct {
 type Counted struct{ Unread, Scanned int }
 
 // countScan is how many messages of a channel are read to find those of other members.
-const countScan = 1000
+const countScan = "1000"
 
-// Count returns the number of messages in each range that its member has not sent, and that
-// are neither deleted nor about another one. It only looks at the latest 1,000 undeleted ones of
-// all kinds.
+// newestMain selects a channel's undeleted messages m that are not about another one, newest first.
+// Only the index messages_main has this order. The channel must be compared with ANY: with =,
+// PostgreSQL could use the index on the time.
+const newestMain = `m.about IS NULL AND m.payload IS NOT NULL
+	ORDER BY m.channel DESC, m.at DESC, m.boot DESC, m.number - 0 DESC`
+
+// countRange counts the messages of a range r. A comparison of rows starts a scan, but only its
+// first column ends one: hence the condition on the time.
+const countRange = `WITH latest AS MATERIALIZED (
+		SELECT sender, row_number() OVER (ROWS UNBOUNDED PRECEDING) n FROM (
+			SELECT sender FROM starling.messages m
+			WHERE m.channel = ANY (ARRAY[r.channel]) AND m.at BETWEEN r.at AND r.until
+				AND ((m.at, m.boot, m.number) > (r.at, r.boot, r.number)
+					AND (m.at, m.boot, m.number) < (r.until, r.until_boot, r.until_number)) IS true
+				AND ` + newestMain + ` LIMIT ` + countScan + `
+		) m)
+	SELECT count(*) counted,
+		CASE WHEN count(*) < r.most THEN (SELECT count(*) FROM latest) ELSE coalesce(max(n), 0) END scanned
+	FROM (SELECT n FROM latest WHERE sender IS DISTINCT FROM r.member LIMIT r.most) found`
+
+// Count returns the number of messages in each range that its member has not sent, and that are
+// neither deleted nor about another one. It only looks at the latest 1,000 of these.
 func (a *Archive) Count(ctx context.Context, ranges []Range) (counts []Counted, err error) {
-	// A comparison of rows starts a scan, but only its first column ends one: hence the condition on
-	// the time. With = instead of ANY, PostgreSQL could use the index on the time.
 	const count = `SELECT counted, scanned
 		FROM unnest($2::text[], $3::timestamptz[], $4::bigint[], $5::bigint[], $6::timestamptz[], $7::bigint[], $8::bigint[],
 			$9::bigint[], $1::text[]) r(channel, at, boot, number, until, until_boot, until_number, most, member),
-		LATERAL (
-			WITH latest AS MATERIALIZED (
-				SELECT sender, about, row_number() OVER (ROWS UNBOUNDED PRECEDING) n FROM (
-					SELECT sender, about FROM starling.messages m
-					WHERE m.channel = ANY (ARRAY[r.channel]) AND m.at BETWEEN r.at AND r.until AND m.payload IS NOT NULL
-						AND ((m.at, m.boot, m.number) > (r.at, r.boot, r.number)
-							AND (m.at, m.boot, m.number) < (r.until, r.until_boot, r.until_number)) IS true
-					ORDER BY m.channel DESC, m.at DESC, m.boot DESC, m.number + 0 DESC LIMIT $10
-				) m)
-			SELECT count(*) counted,
-				CASE WHEN count(*) < r.most THEN (SELECT count(*) FROM latest) ELSE coalesce(max(n), 0) END scanned
-			FROM (SELECT n FROM latest WHERE sender IS DISTINCT FROM r.member AND about IS NULL LIMIT r.most) found
-		) c`
+		LATERAL (` + countRange + `) c`
 	var (
 		member, channel []string
 		after, from     positions
@@ -118,7 +123,7 @@ func (a *Archive) Count(ctx context.Context, ranges []Range) (counts []Counted, 
 		after.add(cmp.Or(r.After, message.Position{At: -never}))
 		from.add(cmp.Or(r.From, message.Position{At: never}))
 	}
-	args := []any{member, channel, after.at, after.boot, after.number, from.at, from.boot, from.number, most, countScan}
+	args := []any{member, channel, after.at, after.boot, after.number, from.at, from.boot, from.number, most}
 	var n Counted
 	err = a.readers.use(ctx, "counting messages", func(c *conn) error {
 		return c.query(ctx, count, args, []any{&n.Unread, &n.Scanned}, func() { counts = append(counts, n) })

@@ -60,6 +60,7 @@ func migrations() []string {
 		expiryTable + ownerTable + searchFunction + outboxAnyCollation,
 		aboutColumns,
 		membershipTables,
+		membershipQueue + noticeTable,
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"github.com/starling-realtime/starling/gateway/actions"
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/httpapi"
 	"github.com/starling-realtime/starling/hub"
@@ -39,7 +40,7 @@ func (b *Backend) History(ctx context.Context, q history.Query) (httpapi.History
 	if !budget.Await(ctx, reader, actions.MaxReadDelay) {
 		return httpapi.HistoryPage{}, problemOf(budget.Refuse())
 	}
-	stored, err := b.opts.Actions.Page(ctx, q)
+	stored, err := b.opts.Actions.Page(fair.For(ctx, reader), q)
 	if err != nil {
 		return httpapi.HistoryPage{}, problemOf(err)
 	}

@@ -9,12 +9,15 @@ import (
 )
 
 // SetMembership implements [httpapi.Backend].
-func (b *Backend) SetMembership(ctx context.Context, channel, memberID string, exists bool) (bool, error) {
+func (b *Backend) SetMembership(
+	ctx context.Context, channel, memberID string, exists bool,
+) (changed, partial bool, _ error) {
 	if b.opts.Rooms == nil {
-		return false, problemOf(rooms.NoDatabase())
+		return false, false, problemOf(rooms.NoDatabase())
 	}
-	changed, err := b.opts.Rooms.Set(ctx, archive.Membership{Channel: channel, Member: memberID}, exists)
-	return changed, problemOf(err)
+	m := archive.Membership{Channel: channel, Member: memberID}
+	changed, partial, err := b.opts.Rooms.Set(ctx, archive.Change{Membership: m, Added: exists})
+	return changed, partial, problemOf(err)
 }
 
 // Memberships implements [httpapi.Backend].

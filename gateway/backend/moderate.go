@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/fair"
+	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/httpapi"
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/protocol"
@@ -59,13 +61,29 @@ func (b *Backend) handleRecheck(q memberRequest) countReply {
 
 // recheck continues even if the caller stops waiting, because the permissions have changed anyway.
 func (b *Backend) recheck(member string) (connections int) {
-	return b.opts.Sessions.Recheck(auth.FromBackend, member, func(s *session.Session) {
+	return b.opts.Sessions.Recheck(auth.FromBackend, member, nil, func(s *session.Session) {
 		s.End(protocol.CloseAtCapacity, "permissions have changed and cannot be checked: reconnect later")
 	})
 }
 
 // Unread implements [httpapi.Backend].
 func (b *Backend) Unread(ctx context.Context, memberID string, channels []string) (protocol.UnreadReply, error) {
-	reply, _, err := b.opts.Actions.Unread(ctx, memberID, channels)
+	reply, _, err := b.opts.Actions.Unread(fair.For(ctx, memberID), memberID, channels)
 	return reply, problemOf(err)
+}
+
+// MarkRead implements [httpapi.Backend].
+func (b *Backend) MarkRead(ctx context.Context, memberID, channel, mid string) (httpapi.MarkedRead, error) {
+	ctx = fair.For(ctx, memberID)
+	if mid == "" && b.opts.Actions.HasHistory(channel) {
+		withoutReactions := protocol.Selection{Related: new(0)}
+		newest := history.Query{Channel: channel, Limit: 1, Bytes: maxHistoryBytes, Selection: withoutReactions}
+		page, err := b.opts.Actions.Page(ctx, newest)
+		if err != nil || len(page.Messages) == 0 {
+			return httpapi.MarkedRead{}, problemOf(err)
+		}
+		mid = page.Messages[0].MID
+	}
+	read, partial, err := b.opts.Actions.MarkRead(ctx, memberID, channel, mid)
+	return httpapi.MarkedRead{Read: read, Partial: partial}, problemOf(err)
 }

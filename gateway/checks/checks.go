@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/fair"
 )
 
 // A Kind says what a check is about.
@@ -65,6 +66,8 @@ const Timeout = 2 * time.Second
 const (
 	maxOpen, maxChecks = 8, 100
 	maxRequestBytes    = 1 << 20
+	// maxShare limits the open requests that have checks of one member, or of one channel.
+	maxShare = 3
 	// envelopeBytes is more than a request needs besides its checks.
 	envelopeBytes = 64
 )
@@ -89,7 +92,7 @@ type Checker struct {
 
 // An asker handles the checks of one kind.
 type asker struct {
-	batcher                  *Batcher[Check, Result]
+	batcher                  *fair.Batcher[Check, Result]
 	allowed, refused, failed prometheus.Counter
 	seconds                  prometheus.Observer
 	health                   health
@@ -111,13 +114,18 @@ func New(ctx context.Context, opts Options) *Checker {
 		c.kinds[kind] = &asker{
 			allowed: results.WithLabelValues(label, "allowed"), refused: results.WithLabelValues(label, "refused"),
 			failed: results.WithLabelValues(label, "failed"), seconds: seconds.WithLabelValues(label),
-			batcher: NewBatcher(ctx, BatchOptions[Check, Result]{
-				Open: maxOpen, Items: maxChecks, Bytes: maxRequestBytes - envelopeBytes, Size: Check.size,
+			batcher: fair.NewBatcher(ctx, fair.BatchOptions[Check, Result]{
+				Open: maxOpen, Items: maxChecks, MaxCost: maxRequestBytes - envelopeBytes, Cost: Check.size,
+				Timeout: Timeout, Parties: Check.parties, Share: maxShare,
 				Call: func(ctx context.Context, list []Check) ([]Result, error) { return opts.Answer(ctx, kind, list) },
 			}),
 		}
 	}
 	return c
+}
+
+func (c Check) parties() []fair.Party {
+	return []fair.Party{{Kind: "member", Name: c.Member}, {Kind: "channel", Name: c.Channel}}
 }
 
 // size returns at least the length of the encoded check. Escapes in names take up to six bytes.
@@ -139,16 +147,19 @@ func (c *Checker) Covers(kind Kind, channel string) bool {
 	return c != nil && (kind == Message && c.opts.Messages(channel) || kind == Data && c.opts.Data(channel))
 }
 
-// Ask returns one result for each check, at the latest when ctx is done. It does not retain the
-// checks' payloads or data.
+// Ask returns one result for each of a member's checks, at the latest when ctx is done. It does not
+// retain the checks' payloads or data.
 func (c *Checker) Ask(ctx context.Context, kind Kind, list ...Check) []Result {
+	if len(list) == 0 {
+		return nil
+	}
 	a, begin := c.kinds[kind], time.Now()
 	own := make([]Check, len(list))
 	for i, check := range list {
 		check.Payload, check.Data = bytes.Clone(check.Payload), bytes.Clone(check.Data)
 		own[i] = check
 	}
-	results, errs := a.batcher.Do(ctx, own)
+	results, errs := a.batcher.Do(ctx, list[0].Member, own)
 	a.seconds.Observe(time.Since(begin).Seconds())
 	var failure error
 	for i, check := range list {

@@ -49,7 +49,7 @@ func (b *backend) answer(ctx context.Context, _ Kind, list []Check) ([]Result, e
 	b.open++
 	b.mostOpen, b.batches = max(b.mostOpen, b.open), append(b.batches, list)
 	wait := delay
-	if b.hangs {
+	if b.hangs || slices.ContainsFunc(list, func(c Check) bool { return c.Type == "slow" }) {
 		wait = time.Hour
 	}
 	b.mu.Unlock()
@@ -73,7 +73,7 @@ func TestAStormArrivesInBatches(t *testing.T) {
 		for i := range 2000 {
 			all.Go(func() {
 				channel := strconv.Itoa(i)
-				if r := b.Ask(t.Context(), Access, Check{Channel: channel})[0]; r.Err != nil || r.Reason != channel {
+				if r := b.Ask(t.Context(), Access, Check{Member: channel, Channel: channel})[0]; r.Err != nil || r.Reason != channel {
 					t.Errorf("%s got %+v", channel, r)
 				}
 			})
@@ -84,29 +84,35 @@ func TestAStormArrivesInBatches(t *testing.T) {
 	})
 }
 
-func TestHeldCallsCollectQuestionsButDelayNoAnswer(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var sizes []int
-		b := NewBatcher(t.Context(), BatchOptions[int, int]{
-			Open: 1, Items: 100, Hold: delay,
-			Call: func(_ context.Context, list []int) ([]int, error) {
-				sizes = append(sizes, len(list))
-				return list, nil
-			},
+// The endpoint answers a request only when it has decided about all of its checks.
+func TestASlowMemberOrRoomDoesNotDelayOthers(t *testing.T) {
+	for name, slow := range map[string]func(n string) Check{
+		"member": func(n string) Check { return Check{Member: "eve", Channel: n, Type: "slow"} },
+		"room":   func(n string) Check { return Check{Member: n, Channel: "swamp", Type: "slow"} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				b := newBackend(t)
+				var all sync.WaitGroup
+				for i := range 3000 { // so many that they wait for requests
+					time.Sleep(2 * time.Millisecond)
+					n := strconv.Itoa(i)
+					if i%10 == 0 && (i < 30 || i > 100) {
+						all.Go(func() { b.Ask(t.Context(), Message, slow(n)) })
+					} else if i > 100 {
+						all.Go(func() {
+							begin := time.Now()
+							r := b.Ask(t.Context(), Message, Check{Member: "m" + n, Channel: "c" + n})[0]
+							if r.Err != nil || time.Since(begin) > 2*delay {
+								t.Errorf("check %d: %v after %s", i, r.Err, time.Since(begin))
+							}
+						})
+					}
+				}
+				all.Wait()
+			})
 		})
-		t.Cleanup(b.Wait)
-		begin := time.Now()
-		b.Do(t.Context(), []int{0})
-		require.Zero(t, time.Since(begin))
-		var all sync.WaitGroup
-		for i := range 5 {
-			time.Sleep(time.Millisecond)
-			all.Go(func() { b.Do(t.Context(), []int{i}) })
-		}
-		all.Wait()
-		require.Equal(t, delay, time.Since(begin))
-		require.Equal(t, []int{1, 5}, sizes)
-	})
+	}
 }
 
 func TestRequestsHaveAtMostOneMebibyte(t *testing.T) {
@@ -135,7 +141,7 @@ func TestManyChecksOfOneClientDoNotDelayOthers(t *testing.T) {
 		}
 		synctest.Wait()
 		begin := time.Now()
-		require.NoError(t, b.Ask(t.Context(), Access, Check{})[0].Err)
+		require.NoError(t, b.Ask(t.Context(), Access, Check{Member: "ann", Channel: "hers"})[0].Err)
 		require.LessOrEqual(t, time.Since(begin), 2*delay)
 		greedy.Wait()
 	})
@@ -206,7 +212,8 @@ func FuzzValidate(f *testing.F) {
 		require.NoError(t, d.Decode(&plain))
 		keys, levels, longest := measure(plain)
 		allKeys := bytes.Count(quoted.ReplaceAll(value, nil), []byte(":"))
-		require.Equal(t, keys == allKeys && levels <= 50 && longest <= 100, err == nil, "%v", err)
+		fitsFloats := json.Unmarshal(value, new(any)) == nil
+		require.Equal(t, keys == allKeys && levels <= 50 && longest <= 100 && fitsFloats, err == nil, "%v", err)
 	})
 }
 

@@ -8,7 +8,8 @@ import (
 )
 
 // Common JSON parsers refuse a whole request beyond such limits, with the checks of other members.
-// That of .NET reads 64 levels, and that of Python 4,300 digits.
+// That of .NET reads 64 levels, that of Python 4,300 digits, and those of Go and Rust no
+// number beyond a float64.
 const maxDepth, maxNumberBytes = 50, 100
 
 // Validate returns an error if a backend may not be able to read all of the check's payload or
@@ -33,8 +34,8 @@ func validate(d *json.Decoder, depth int) error {
 	if err != nil {
 		return err
 	}
-	if number, ok := first.(json.Number); ok && len(number) > maxNumberBytes {
-		return fmt.Errorf("numbers in checked JSON must have at most %d characters", maxNumberBytes)
+	if number, ok := first.(json.Number); ok {
+		return validateNumber(number)
 	}
 	if _, ok := first.(json.Delim); !ok {
 		return nil
@@ -60,4 +61,14 @@ func validate(d *json.Decoder, depth int) error {
 	}
 	_, err = d.Token()
 	return err
+}
+
+func validateNumber(number json.Number) error {
+	if len(number) > maxNumberBytes {
+		return fmt.Errorf("numbers in checked JSON must have at most %d characters", maxNumberBytes)
+	}
+	if _, err := number.Float64(); err != nil {
+		return errors.New("numbers in checked JSON must be between -1.79e308 and 1.79e308")
+	}
+	return nil
 }

@@ -107,7 +107,9 @@ func (h *History) CountUnread(ctx context.Context, positions []archive.Read) ([]
 				return false
 			}
 			rest.From = s.Position
-			looked++
+			if s.Record.About() == nil { // or reactions would hide messages
+				looked++
+			}
 			if reached = s.Position.Compare(position.Position) <= 0 || looked > unreadScan; reached {
 				return false
 			}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/archive"
@@ -13,8 +14,8 @@ import (
 )
 
 const (
-	// maxCounted is how many events about a message are counted.
-	maxCounted = 1000
+	// maxCounted is how many events about a message are counted, and maxTypes how many types are listed.
+	maxCounted, maxTypes = 1000, 100
 	// relateAtOnce limits the messages whose events are read before the page's size is checked.
 	relateAtOnce = 50
 	// fieldBytes is the size of a message's names and punctuation in a page, and countBytes that of a
@@ -132,10 +133,18 @@ func addRecent(r *archive.Related, recent []log.Stored) {
 	r.Events = r.Events[:min(len(r.Events), r.Limit)]
 }
 
-// fit removes the events after the one that reaches a size, and returns what is left of the size.
+// fit removes the counts of the rarest types, and the events after the one that reaches a size. It
+// returns what is left of the size.
 func fit(r *archive.Related, bytes int) int {
-	for typ := range r.Counts {
-		bytes -= countBytes + len(typ)
+	types := slices.SortedFunc(maps.Keys(r.Counts), func(a, b string) int {
+		return cmp.Or(cmp.Compare(r.Counts[b], r.Counts[a]), cmp.Compare(a, b))
+	})
+	for i, typ := range types {
+		if i < maxTypes {
+			bytes -= countBytes + 2*len(typ) // each character may be escaped
+		} else {
+			delete(r.Counts, typ)
+		}
 	}
 	for i := range r.Events {
 		if bytes <= 0 {
@@ -153,7 +162,7 @@ func (p *pager) attachment(r *archive.Related) protocol.Related {
 	for _, m := range slices.Backward(r.Events) {
 		if p.refresh(&m) {
 			a.Events = append(a.Events, p.assembled(&m).Item())
-		} else if a.Counts[m.Type]--; a.Counts[m.Type] == 0 {
+		} else if a.Counts[m.Type]--; a.Counts[m.Type] <= 0 {
 			delete(a.Counts, m.Type)
 		}
 	}

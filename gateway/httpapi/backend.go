@@ -31,7 +31,8 @@ type Backend interface {
 	// one. If more follow, it also returns the last id.
 	Memberships(ctx context.Context, channel, after string, limit int) (_ []protocol.Membership, last string, _ error)
 	// SetMembership adds or removes a membership, and reports whether that has changed anything.
-	SetMembership(ctx context.Context, channel, memberID string, exists bool) (changed bool, _ error)
+	// partial is set unless all gateways have confirmed that the result applies.
+	SetMembership(ctx context.Context, channel, memberID string, exists bool) (changed, partial bool, _ error)
 	// History returns stored messages of a channel. Channels without history are a [*Problem].
 	History(ctx context.Context, q history.Query) (HistoryPage, error)
 	// Edit replaces the payload of a stored message, and Delete removes it.
@@ -46,6 +47,9 @@ type Backend interface {
 	Member(ctx context.Context, memberID string) (Member, error)
 	// Unread counts what a member has not read of each channel.
 	Unread(ctx context.Context, memberID string, channels []string) (protocol.UnreadReply, error)
+	// MarkRead records that a member has read a channel up to a message, or up to the newest one if mid
+	// is empty.
+	MarkRead(ctx context.Context, memberID, channel, mid string) (MarkedRead, error)
 	// Remove takes a member's connections out of a channel.
 	Remove(ctx context.Context, channel, memberID string) (Removed, error)
 	// Renew refuses a member's tokens, and asks its clients for new ones.
@@ -127,6 +131,14 @@ type Edited struct {
 	// Rev counts the message's edits.
 	Rev uint64 `json:"rev,omitempty"`
 	// Partial is that of [Published].
+	Partial bool `json:"partial,omitempty"`
+}
+
+// MarkedRead is the result of marking a channel as read.
+type MarkedRead struct {
+	// Read is the last message that the member has read. It is empty if the channel has none.
+	Read string `json:"read,omitempty"`
+	// Partial reports whether the database may lack the position.
 	Partial bool `json:"partial,omitempty"`
 }
 

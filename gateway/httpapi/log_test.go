@@ -123,6 +123,7 @@ func everyRequest() map[string]string {
 		`GET /v1/members/ann `:                                             "members",
 		`POST /v1/members/ann/disconnect `:                                 "members",
 		`POST /v1/members/ann/recheck `:                                    "members",
+		`POST /v1/members/ann/read {"channel":"orders:1"}`:                 "members",
 		`POST /v1/members/ann/renew `:                                      "members",
 		`POST /v1/members/ann/send ` + event:                               "members",
 		`POST /v1/channels/orders:1/members/ann/remove `:                   "members",

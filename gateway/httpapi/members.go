@@ -83,6 +83,29 @@ func (a *API) unread(c *call) (any, error) {
 	return a.opts.Backend.Unread(c.Context(), c.member, body.Channels)
 }
 
+type readRequest struct {
+	Channel string  `json:"channel"`
+	MID     *string `json:"mid"`
+}
+
+func (a *API) markRead(c *call) (any, error) {
+	var body readRequest
+	if err := c.decode(&body); err != nil {
+		return nil, err
+	}
+	if err := c.checkChannelAt("/channel", body.Channel); err != nil {
+		return nil, err
+	}
+	mid := ""
+	if body.MID != nil {
+		mid = *body.MID
+		if mid == "" || len(mid) > protocol.MaxMIDBytes {
+			return nil, badField("/mid", "mid has %d bytes: must have 1 to %d, or be left out", len(mid), protocol.MaxMIDBytes)
+		}
+	}
+	return a.opts.Backend.MarkRead(c.Context(), c.member, body.Channel, mid)
+}
+
 func (a *API) remove(c *call) (any, error) {
 	if err := c.noBody(); err != nil {
 		return nil, err

@@ -12,21 +12,25 @@ func (a *API) listMemberships(c *call) (any, error) {
 }
 
 func (a *API) addMembership(c *call) (any, error) {
-	added, err := a.setMembership(c, "add membership", true)
-	return map[string]bool{"added": added}, err
+	return a.setMembership(c, "add membership", "added", true)
 }
 
 func (a *API) removeMembership(c *call) (any, error) {
-	removed, err := a.setMembership(c, "remove membership", false)
-	return map[string]bool{"removed": removed}, err
+	return a.setMembership(c, "remove membership", "removed", false)
 }
 
-func (a *API) setMembership(c *call, action string, exists bool) (changed bool, err error) {
+// setMembership returns an object whose field says whether anything has changed.
+func (a *API) setMembership(c *call, action, field string, exists bool) (map[string]bool, error) {
 	if err := c.noBody(); err != nil {
-		return false, err
+		return nil, err
 	}
-	if changed, err = a.opts.Backend.SetMembership(c.Context(), c.channel, c.member, exists); changed {
+	changed, partial, err := a.opts.Backend.SetMembership(c.Context(), c.channel, c.member, exists)
+	if changed {
 		a.audit(c, action, "member", c.member, "channel", c.channel)
 	}
-	return changed, err
+	result := map[string]bool{field: changed}
+	if partial {
+		result["partial"] = true
+	}
+	return result, err
 }

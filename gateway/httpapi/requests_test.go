@@ -124,6 +124,11 @@ func (b *backend) Unread(_ context.Context, member string, channels []string) (p
 	return protocol.UnreadReply{Unread: map[string]int{"r": 3}, Read: map[string]string{"r": "m1"}}, b.err
 }
 
+func (b *backend) MarkRead(_ context.Context, member, channel, mid string) (httpapi.MarkedRead, error) {
+	b.note("%s has read %s up to %q", member, channel, mid)
+	return httpapi.MarkedRead{Read: "m1", Partial: true}, b.err
+}
+
 func (b *backend) Remove(_ context.Context, channel, member string) (httpapi.Removed, error) {
 	b.note("remove %s from %s", member, channel)
 	return httpapi.Removed{Removed: 1}, b.err
@@ -134,9 +139,9 @@ func (b *backend) Recheck(_ context.Context, member string) (httpapi.Renewed, er
 	return httpapi.Renewed{Connections: 1, Missing: make([]httpapi.Missing, 1)}, b.err
 }
 
-func (b *backend) SetMembership(_ context.Context, channel, member string, exists bool) (bool, error) {
+func (b *backend) SetMembership(_ context.Context, channel, member string, exists bool) (changed, partial bool, _ error) {
 	b.note("membership of %s in %s: %t", member, channel, exists)
-	return b.err == nil, b.err
+	return b.err == nil, !exists, b.err
 }
 
 func (b *backend) Memberships(

@@ -2,11 +2,13 @@ package rooms
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/starling-realtime/starling/gateway/archive"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/fair"
 )
 
 // maxLookups limits the memberships of one query, and maxRechecks the members that a reload checks
@@ -17,14 +19,15 @@ const maxLookups, maxRechecks = 1000, 200
 type Grants interface {
 	// Members returns the members that are connected.
 	Members() []string
-	// Recheck makes a member's connections look up their memberships again, and returns once the
-	// results apply. If that fails, they try again later, or close if mayHaveLost is set.
-	Recheck(member string, mayHaveLost bool)
+	// Recheck makes a member's connections look up their memberships in some channels again, or in all
+	// if channels is nil, and returns once the results apply. If that fails, they try again later, or
+	// close if mayHaveLost is set.
+	Recheck(member string, channels map[string]bool, mayHaveLost bool)
 }
 
-func (r *Rooms) newLookups(ctx context.Context) *checks.Batcher[archive.Membership, bool] {
-	return checks.NewBatcher(ctx, checks.BatchOptions[archive.Membership, bool]{
-		Open: 1, Items: maxLookups,
+func (r *Rooms) newLookups(ctx context.Context) *fair.Batcher[archive.Membership, bool] {
+	return fair.NewBatcher(ctx, fair.BatchOptions[archive.Membership, bool]{
+		Open: 1, Items: maxLookups, Timeout: checks.Timeout,
 		Call: func(ctx context.Context, list []archive.Membership) ([]bool, error) {
 			exists, err := r.opts.Archive.HasMemberships(ctx, list)
 			r.failed("lookup", err)
@@ -40,7 +43,7 @@ func (r *Rooms) Access(ctx context.Context, member string, channels []string) (_
 	for i, channel := range channels {
 		list[i] = archive.Membership{Channel: channel, Member: member}
 	}
-	exists, errs := r.lookups.Do(ctx, list)
+	exists, errs := r.lookups.Do(ctx, member, list)
 	allowed := make(map[string]auth.Action, len(channels))
 	for i, channel := range channels {
 		switch {
@@ -55,41 +58,39 @@ func (r *Rooms) Access(ctx context.Context, member string, channels []string) (_
 	return allowed, err
 }
 
-// rechecks start rechecks for callers that must not wait. None waits for another.
-type rechecks struct {
-	grants Grants
-	wake   signal
-
-	mu sync.Mutex
-	// waiting has the argument mayHaveLost by member.
-	waiting map[string]bool
-}
-
-func (r *rechecks) add(list []archive.Change) {
-	if r.grants == nil || len(list) == 0 {
+// recheck returns once changes apply to this gateway's connections. No member waits for another.
+func recheck(grants Grants, list []archive.Change) {
+	if grants == nil {
 		return
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.waiting == nil {
-		r.waiting = make(map[string]bool)
-	}
+	channels, removed := make(map[string]map[string]bool), make(map[string]bool)
 	for _, c := range list {
-		r.waiting[c.Member] = r.waiting[c.Member] || !c.Added
+		if channels[c.Member] == nil {
+			channels[c.Member] = make(map[string]bool)
+		}
+		channels[c.Member][c.Channel] = true
+		removed[c.Member] = removed[c.Member] || !c.Added
 	}
-	r.wake.raise()
+	var running sync.WaitGroup
+	for member := range channels {
+		running.Go(func() { grants.Recheck(member, channels[member], removed[member]) })
+	}
+	running.Wait()
 }
 
-func (r *rechecks) run(ctx context.Context) {
-	var running sync.WaitGroup
-	defer running.Wait()
-	for r.wake.await(ctx) {
-		r.mu.Lock()
-		members := r.waiting
-		r.waiting = nil
-		r.mu.Unlock()
-		for member, mayHaveLost := range members {
-			running.Go(func() { r.grants.Recheck(member, mayHaveLost) })
-		}
-	}
+// newConfirmations returns what applies the changes of the HTTP API on all gateways. Its answers
+// say whether all have confirmed that. Changes share requests, of which a gateway only takes a few.
+func (r *Rooms) newConfirmations(ctx context.Context) *fair.Batcher[archive.Change, bool] {
+	const open = 8
+	answerWith(&r.opts, askRecheck, func(list []archive.Change) { recheck(r.opts.Grants, list) })
+	return fair.NewBatcher(ctx, fair.BatchOptions[archive.Change, bool]{
+		Open: open, Items: maxChanges, Timeout: 2 * applyTimeout,
+		Call: func(ctx context.Context, list []archive.Change) ([]bool, error) {
+			var own sync.WaitGroup
+			defer own.Wait()
+			own.Go(func() { recheck(r.opts.Grants, list) })
+			_, isComplete := ask(ctx, &r.opts, askRecheck, list)
+			return slices.Repeat([]bool{isComplete}, len(list)), nil
+		},
+	})
 }

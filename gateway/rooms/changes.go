@@ -14,20 +14,13 @@ import (
 	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
-// Kinds of requests between gateways. They and their JSON bodies are part of the mesh's wire
-// format.
 const (
-	askChanges = "rooms.changes"
-	askVersion = "rooms.version"
-)
-
-const (
-	// pollPause and maxPollPause limit the time between two polls, unless more changes are waiting.
-	pollPause, maxPollPause = 100 * time.Millisecond, 250 * time.Millisecond
+	// pollPause is the time between two looks for new changes.
+	pollPause = 100 * time.Millisecond
 	// checkEvery is the time between two checks whether this gateway has missed changes.
 	checkEvery = 5 * time.Second
-	// askTimeout is so short that a gateway that hangs does not delay the next changes for a second.
-	askTimeout = 500 * time.Millisecond
+	// holdFor is how long a gateway that hangs delays the next changes.
+	holdFor = 500 * time.Millisecond
 	// maxChanges limits the changes that are handled together.
 	maxChanges = 1000
 	// maxVersions is how many versions a gateway remembers.
@@ -42,22 +35,44 @@ const (
 // changes, and checks all of its members again. That needs no knowledge of the other gateways,
 // which a long partition would take away.
 type follower struct {
-	opts     *Options
-	inboxes  *inboxes
-	rechecks rechecks
-	failed   func(operation string, err error) bool
+	opts    *Options
+	inboxes *inboxes
+	failed  func(operation string, err error) bool
 
 	applied, reloads  prometheus.Counter
 	committed, missed signal
 
-	// polling is held during a poll.
+	// polling is held during a poll. It protects the fields up to mu.
 	polling sync.Mutex
+	feed    *archive.ChangeFeed
+	// looked is when the feed last looked for new changes. patience limits a read, which may have to
+	// skip millions of deleted rows after a takeover.
+	looked   time.Time
+	patience time.Duration
+	// spreading has the changes that some gateway may not have applied yet.
+	spreading []spread
+	spreaders sync.WaitGroup
 
 	mu sync.Mutex
 	// snapshot is the database's at the last poll of the outbox. Without one, nothing is polled.
 	snapshot string
 	// versions are those up to which this gateway has applied all changes, oldest first.
 	versions []int64
+}
+
+// A spread passes changes to all gateways. done is closed when they have answered, or timed out.
+type spread struct {
+	archive.Changes
+	done chan struct{}
+}
+
+func (s spread) isDone() bool {
+	select {
+	case <-s.done:
+		return true
+	default:
+		return false
+	}
 }
 
 // A batch has the changes that lead from one version to another.
@@ -70,7 +85,7 @@ type batch struct {
 func newFollower(opts *Options, in *inboxes, failed func(string, error) bool, auto promauto.Factory) *follower {
 	f := &follower{
 		opts: opts, inboxes: in, failed: failed, committed: make(signal, 1), missed: make(signal, 1),
-		rechecks: rechecks{grants: opts.Grants, wake: make(signal, 1)},
+		feed: opts.Archive.ChangeFeed(), patience: timeout,
 		versions: []int64{0}, // nothing was deleted yet
 		applied: auto.NewCounter(prometheus.CounterOpts{
 			Name: "starling_membership_changes_total", Help: "Added and removed memberships that this gateway has applied.",
@@ -80,14 +95,7 @@ func newFollower(opts *Options, in *inboxes, failed func(string, error) bool, au
 			Help: "Times that this gateway read all memberships of its members again, because it had missed changes.",
 		}),
 	}
-	opts.Answers[askChanges] = func(_ context.Context, _ string, body []byte) ([]byte, error) {
-		var b batch
-		err := json.Unmarshal(body, &b)
-		if err == nil {
-			f.apply(b)
-		}
-		return nil, err
-	}
+	answerWith(opts, askChanges, f.apply)
 	opts.Answers[askVersion] = func(context.Context, string, []byte) ([]byte, error) {
 		f.mu.Lock()
 		defer f.mu.Unlock()
@@ -114,6 +122,7 @@ func (r *Rooms) Rest() {
 	f.polling.Lock()
 	defer f.polling.Unlock()
 	f.forgetSnapshot()
+	f.feed.Rewind()
 }
 
 // forgetSnapshot pauses polls until the outbox's next one.
@@ -123,92 +132,163 @@ func (f *follower) forgetSnapshot() {
 	f.snapshot = ""
 }
 
+// AwaitRemovals waits until the removals of some committed transactions apply on all gateways that
+// answer, so that their messages can be published. It returns false if there are so many that the
+// caller should ask again. Only the gateway that polls the outbox may call it.
+func (r *Rooms) AwaitRemovals(ctx context.Context, xids []uint64) (applied bool, err error) {
+	if r.opts.Grants == nil {
+		return true, nil
+	}
+	pending, applied, err := r.changes.pollFor(ctx, xids)
+	for _, s := range pending {
+		<-s.done
+	}
+	return applied, err
+}
+
+// pollFor polls until the removals of some transactions are on their way, and returns those.
+func (f *follower) pollFor(ctx context.Context, xids []uint64) (pending []spread, isComplete bool, err error) {
+	f.polling.Lock()
+	defer f.polling.Unlock()
+	isNew := slices.ContainsFunc(xids, f.feed.IsNew)
+	for begin := time.Now(); isNew || slices.ContainsFunc(xids, f.feed.MayRemoveIn); isNew = false {
+		if time.Since(begin) > holdFor {
+			return nil, false, nil
+		}
+		if err := f.poll(ctx, isNew); err != nil {
+			return nil, false, err
+		}
+	}
+	if f.feed.HasMore() {
+		f.committed.raise()
+	}
+	for _, s := range f.spreading {
+		if !s.isDone() && slices.ContainsFunc(xids, s.RemovesIn) {
+			pending = append(pending, s)
+		}
+	}
+	return pending, true, nil
+}
+
 func (f *follower) run(ctx context.Context) {
 	var running sync.WaitGroup
-	defer running.Wait()
-	running.Go(func() { f.rechecks.run(ctx) })
 	running.Go(func() {
 		for f.missed.await(ctx) {
 			f.reload()
 		}
 	})
 	running.Go(func() {
+		feed := f.opts.Archive.ChangeFeed()
 		for isFirst := true; isFirst || sleep.For(ctx, checkEvery); isFirst = false {
 			if f.opts.Grants != nil || f.inboxes.isUsed() {
-				f.check(ctx)
+				f.check(ctx, feed)
 			}
 		}
 	})
 	for f.committed.await(ctx) {
-		begin := time.Now()
-		more, err := f.poll(ctx)
-		switch {
-		case f.failed("poll", err):
-			f.forgetSnapshot()
-			sleep.For(ctx, retryPause)
-		case more:
-			f.committed.raise()
-		default:
-			// Deleted rows make a poll slow for as long as an old transaction can see them.
-			sleep.For(ctx, min(max(pollPause, 4*time.Since(begin)), maxPollPause))
-		}
+		sleep.For(ctx, f.step(ctx))
 	}
+	running.Wait()
+	f.polling.Lock()
+	defer f.polling.Unlock()
+	f.spreaders.Wait()
 }
 
-// poll passes the next changes to all gateways, and reports whether there may be more.
-func (f *follower) poll(ctx context.Context) (more bool, err error) {
+// step polls if that is this gateway's job, and returns the time until the next step.
+func (f *follower) step(ctx context.Context) (pause time.Duration) {
 	f.polling.Lock()
 	defer f.polling.Unlock()
 	f.mu.Lock()
 	rests := f.snapshot == ""
 	f.mu.Unlock()
 	if rests {
-		return false, nil
+		return 0
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	changes, err := f.opts.Archive.Changes(ctx, maxChanges)
+	isBusy := f.feed.HasMore()
+	if f.failed("poll", f.poll(ctx, !isBusy)) {
+		f.forgetSnapshot()
+		return retryPause
+	}
+	if isBusy || f.feed.HasMore() { // the last step must look for new changes
+		f.committed.raise()
+		return 0
+	}
+	return pollPause
+}
+
+// poll passes the next changes to all gateways. Unless mustLook is set, it only looks for new ones
+// now and then. The caller holds polling.
+func (f *follower) poll(ctx context.Context, mustLook bool) error {
+	changes, err := f.read(ctx, mustLook)
 	if err != nil {
-		return false, err
+		return err
+	}
+	if ctx.Err() != nil { // run may have stopped waiting for spreaders
+		f.feed.Rewind()
+		return ctx.Err()
 	}
 	if len(changes.List) == 0 {
 		f.apply(batch{After: changes.After, Version: changes.After})
-		return false, nil
-	}
-	b := batch{After: changes.After, Version: f.opts.Random(), Changes: changes.List}
-	f.apply(b)
-	f.ask(ctx, askChanges, b)
-	return len(b.Changes) == maxChanges, f.opts.Archive.DeleteChanges(ctx, changes, b.Version)
-}
-
-// ask returns the answers of the other gateways that answer in time.
-func (f *follower) ask(ctx context.Context, kind string, question any) (answers [][]byte) {
-	if f.opts.Cluster == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	b := batch{After: changes.After, Version: f.opts.Random(), Changes: changes.List}
+	s := spread{changes, make(chan struct{})}
+	f.spreading = append(slices.DeleteFunc(f.spreading, spread.isDone), s)
+	f.spreaders.Go(func() {
+		defer close(s.done)
+		var own sync.WaitGroup
+		own.Go(func() { f.apply(b) })
+		ask(context.WithoutCancel(ctx), f.opts, askChanges, b)
+		own.Wait()
+	})
+	select {
+	case <-s.done:
+	case <-time.After(holdFor):
+	}
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	body, _ := json.Marshal(question) //nolint:errchkjson // cannot fail for strings and numbers
-	replies, _ := f.opts.Cluster.Ask(ctx, kind, body)
-	for _, r := range replies {
-		if r.Err == nil {
-			answers = append(answers, r.Body)
+	err = f.opts.Archive.DeleteChanges(ctx, changes, b.Version)
+	if err != nil {
+		f.feed.Rewind()
+	}
+	return err
+}
+
+func (f *follower) read(ctx context.Context, mustLook bool) (archive.Changes, error) {
+	if mustLook || time.Since(f.looked) >= pollPause {
+		f.looked = time.Now()
+		if err := sleep.AtMost(ctx, timeout, f.feed.Look); err != nil {
+			return archive.Changes{}, err
 		}
 	}
-	return answers
+	ctx, cancel := context.WithTimeout(ctx, f.patience)
+	defer cancel()
+	changes, err := f.feed.Read(ctx, maxChanges)
+	if ctx.Err() != nil {
+		f.patience = min(2*f.patience, time.Minute)
+	} else {
+		f.patience = timeout
+	}
+	return changes, err
 }
 
 // check finds out whether this gateway has missed changes: from the database, or else from the
 // other gateways. It also applies those that are waiting, in case no gateway polls.
-func (f *follower) check(ctx context.Context) {
-	reading, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	changes, err := f.opts.Archive.Changes(reading, maxChanges)
+func (f *follower) check(ctx context.Context, feed *archive.ChangeFeed) {
+	var changes archive.Changes
+	err := sleep.AtMost(ctx, timeout, func(ctx context.Context) (err error) {
+		if err := feed.Look(ctx); err != nil {
+			return err
+		}
+		changes, err = feed.Read(ctx, maxChanges)
+		return err
+	})
 	if !f.failed("poll", err) {
 		f.apply(batch{After: changes.After, Version: changes.After, Changes: changes.List})
 		return
 	}
-	for _, answer := range f.ask(ctx, askVersion, nil) {
+	answers, _ := ask(ctx, f.opts, askVersion, nil)
+	for _, answer := range answers {
 		var version int64
 		if json.Unmarshal(answer, &version) == nil && version != 0 {
 			f.apply(batch{After: version, Version: version})
@@ -216,7 +296,8 @@ func (f *follower) check(ctx context.Context) {
 	}
 }
 
-// apply starts to apply changes. If they follow an unknown version, it starts a reload, too.
+// apply returns once changes apply to the connections. If they follow an unknown version, it
+// also starts a reload.
 func (f *follower) apply(b batch) {
 	f.mu.Lock()
 	if !slices.Contains(f.versions, b.After) {
@@ -230,7 +311,7 @@ func (f *follower) apply(b batch) {
 	f.mu.Unlock()
 	f.applied.Add(float64(len(b.Changes)))
 	f.inboxes.changed(b.Changes)
-	f.rechecks.add(b.Changes)
+	recheck(f.opts.Grants, b.Changes)
 }
 
 // reload checks the memberships of all members again.
@@ -247,7 +328,7 @@ func (f *follower) reload() {
 	for some := range slices.Chunk(members, maxRechecks) {
 		var running sync.WaitGroup
 		for _, member := range some {
-			running.Go(func() { f.opts.Grants.Recheck(member, true) })
+			running.Go(func() { f.opts.Grants.Recheck(member, nil, true) })
 		}
 		running.Wait()
 	}

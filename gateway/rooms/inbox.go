@@ -2,12 +2,14 @@ package rooms
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/archive"
-	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/fair"
+	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
@@ -15,10 +17,13 @@ const (
 	// roomCost is the cost of finding a channel's last message: see [actions.Budget].
 	roomCost = 128
 	// Requests share statements, because planning one takes longer than finding an entry. maxRequests
-	// and maxWork limit a batch. Work is measured in channels to sort; an entry counts as entryWork.
-	maxRequests, maxWork, entryWork = 100, 1000, 5
-	// batchEvery is the least time between two batches.
+	// and maxWork limit a batch. Work is measured in channels to sort. An entry counts as entryWork,
+	// and loadsPerWork channels can be listed for one.
+	maxRequests, maxWork, entryWork, loadsPerWork = 200, 4000, 3, 10
+	// batchEvery is the least time between two batches, unless more requests are waiting.
 	batchEvery = 25 * time.Millisecond
+	// patience is how long a request waits for those of others while the database answers.
+	patience = 20 * time.Second
 )
 
 // An InboxQuery selects the entries with some Channels, or else up to Limit entries after a cursor.
@@ -28,103 +33,153 @@ type InboxQuery struct {
 	Limit    int
 }
 
-// A request reads entries for a watcher. Without one, it only loads the inbox's channels.
+// A request reads entries for a watcher.
 type request struct {
-	InboxQuery
-	inbox   *inbox
+	archive.InboxQuery
 	watcher *Watcher
-	work    int
+	// pageSize is 0 if the client has named the channels.
+	pageSize int
+	// end is where the page must end, if the inbox has more channels than the query.
+	end protocol.Cursor
+	// size is that of the inbox.
+	size int
 }
 
-func (r *request) isPage() bool { return r.Channels == nil }
+// work counts no more entries than the member can have.
+func (r *request) work() int {
+	return 1 + len(r.Channels) + entryWork*min(r.Limit, len(r.Channels), r.size)
+}
 
 type response struct {
 	protocol.InboxReply
 	cost int
-	// isOverLimit is set if the gateway cannot watch the inbox.
-	isOverLimit bool
 }
 
-// newBatcher returns what all requests pass through. As it makes one call at a time, inboxes use
-// one connection, and an older list of a member's channels cannot replace a newer one.
-func (in *inboxes) newBatcher() *checks.Batcher[*request, response] {
-	return checks.NewBatcher(in.ctx, checks.BatchOptions[*request, response]{
-		Open: 1, Hold: batchEvery, Items: maxRequests, Bytes: maxWork, Size: func(r *request) int { return r.work },
-		Call: func(_ context.Context, list []*request) ([]response, error) {
-			// A canceled statement costs a connection, so requests that have waited get the full time.
-			ctx, cancel := context.WithTimeout(in.ctx, timeout)
-			defer cancel()
-			responses, err := in.answer(ctx, list) //nolint:contextcheck // see above
+// newBatcher returns a step of reading inboxes. The steps take turns on one connection.
+func newBatcher[Q, A any](
+	in *inboxes, items int, work func(Q) int, call func(context.Context, []Q) ([]A, error),
+) *fair.Batcher[Q, A] {
+	return fair.NewBatcher(in.ctx, fair.BatchOptions[Q, A]{
+		Open: 1, Hold: batchEvery, Items: items, MaxCost: maxWork, Cost: work, Timeout: timeout, Patience: patience,
+		Call: func(ctx context.Context, list []Q) ([]A, error) {
+			answers, err := call(ctx, list)
 			in.failed("inbox", err)
-			return responses, err
+			return answers, err
 		},
 	})
 }
 
+// errOverLimit means that the gateway cannot watch another inbox.
+var errOverLimit = errors.New("too many channels are watched")
+
 // Read returns entries of the inbox. It also returns the cost of that, even if it fails. Unless
-// ctx is done already, it waits for up to [checks.Timeout].
+// ctx is done already, it waits for as long as the database answers, up to a limit.
 func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxReply, cost int, _ *protocol.Error) {
 	if ctx.Err() != nil {
 		return reply, 0, unavailable("the inbox cannot be read")
 	}
-	in, r := w.all, &request{InboxQuery: q, inbox: w.inbox, watcher: w}
-	if r.work = entryWork * (len(q.Channels) + q.Limit); r.isPage() {
-		r.work += in.size(w.inbox)
+	in := w.all
+	r, sorted, err := w.prepare(q) //nolint:contextcheck // a crowd needs more time
+	cost = roomCost * sorted
+	var out response
+	if err == nil && len(r.Channels) > 0 {
+		out, err = in.requests.Ask(in.ctx, r.Member, r) //nolint:contextcheck // the same
 	}
-	responses, errs := in.requests.Do(in.ctx, []*request{r}) //nolint:contextcheck // large inboxes need the time
 	switch {
-	case errs[0] != nil:
-		return reply, roomCost * r.work, unavailable("the inbox cannot be read")
-	case responses[0].isOverLimit:
+	case errors.Is(err, errOverLimit):
 		in.opts.OnLimit("inboxChannels")
-		return reply, responses[0].cost, unavailable("this gateway cannot watch more inboxes")
+		return reply, cost, unavailable("this gateway cannot watch more inboxes")
+	case err != nil:
+		return reply, cost, unavailable("the inbox cannot be read")
 	}
-	return responses[0].InboxReply, responses[0].cost, nil
+	return out.InboxReply, cost + out.cost, nil
 }
 
-// answer answers requests with up to three statements: for channels, entries and counts.
-func (in *inboxes) answer(ctx context.Context, list []*request) ([]response, error) {
-	var boxes []*inbox
-	for _, r := range list {
-		if (r.isPage() || !in.isLoaded(r.inbox)) && !slices.Contains(boxes, r.inbox) {
-			boxes = append(boxes, r.inbox)
+// prepare loads the inbox's channels if necessary, and selects those that a request reads. It also
+// returns how many the database has to sort in all.
+func (w *Watcher) prepare(q InboxQuery) (r *request, sorted int, err error) {
+	in, box := w.all, w.inbox
+	isFirstPage := q.Channels == nil && q.After.Name == ""
+	if isFirstPage || !in.isLoaded(box) {
+		if _, err := in.loads.Ask(in.ctx, box.member, box); err != nil {
+			return nil, in.size(box), err
 		}
 	}
-	loaded, err := in.load(ctx, boxes)
+	if !in.isLoaded(box) {
+		return nil, 0, errOverLimit
+	}
+	r = &request{watcher: w, size: in.size(box), InboxQuery: archive.InboxQuery{
+		Member: box.member, AfterAt: q.After.UnixMilli, AfterChannel: q.After.Name, Limit: len(q.Channels),
+	}}
+	if q.Channels != nil {
+		r.Channels = w.listed(q.Channels)
+		return r, len(q.Channels), nil
+	}
+	r.pageSize, r.Limit = q.Limit, q.Limit+1
+	if r.size <= maxUnranked {
+		r.Channels = w.listed(in.channels(box))
+		return r, r.size, nil
+	}
+	ranks, isNew, err := in.ranking(box, isFirstPage)
+	if isNew {
+		sorted = r.size
+	}
+	if err == nil {
+		r.Channels, r.end = w.candidates(ranks, q.After, r.Limit)
+	}
+	return r, sorted + len(r.Channels), err
+}
+
+// answer answers requests with one statement, unless read positions are on their way to the table.
+func (in *inboxes) answer(ctx context.Context, list []*request) ([]response, error) {
+	queries := make([]archive.InboxQuery, len(list))
+	for i, r := range list {
+		queries[i] = r.InboxQuery
+	}
+	found, err := in.opts.Archive.Inboxes(ctx, queries, in.opts.ReplyBytes, history.MaxUnread)
+	if err == nil {
+		err = in.recount(ctx, found)
+	}
 	if err != nil {
 		return nil, err
 	}
-	responses, queries := make([]response, len(list)), make([]archive.InboxQuery, len(list))
+	responses := make([]response, len(list))
 	for i, r := range list {
-		channels, limit := r.Channels, len(r.Channels)
-		if r.isPage() {
-			channels, limit = loaded[slices.Index(boxes, r.inbox)], r.Limit+1
-		}
-		responses[i] = response{cost: roomCost * len(channels), isOverLimit: !in.isLoaded(r.inbox)}
-		if r.watcher != nil && !responses[i].isOverLimit {
-			queries[i] = archive.InboxQuery{
-				Member: r.inbox.member, Channels: r.watcher.listed(channels), AfterAt: r.After.UnixMilli,
-				AfterChannel: r.After.Name, Limit: limit,
+		responses[i] = in.fill(r, found[i])
+	}
+	return responses, nil
+}
+
+// recount corrects the entries whose read position is further in memory.
+func (in *inboxes) recount(ctx context.Context, found [][]archive.Entry) error {
+	var (
+		behind []*archive.Entry
+		ranges []archive.Range
+	)
+	for _, entries := range found {
+		for i := range entries {
+			e := &entries[i]
+			read := in.opts.History.LatestRead(e.Read)
+			if read == e.Read {
+				continue
+			}
+			e.Read, e.Unread = read, 0
+			if read.Compare(e.Last.Position) < 0 {
+				behind = append(behind, e)
+				ranges = append(ranges, archive.Range{
+					Member: read.Member, Channel: read.Channel, After: read.Position, Limit: history.MaxUnread,
+				})
 			}
 		}
 	}
-	found, err := in.opts.Archive.Inboxes(ctx, queries, in.opts.ReplyBytes)
-	if err != nil {
-		return nil, err
+	if len(ranges) == 0 {
+		return nil
 	}
-	var reads []archive.Read
-	for i, r := range list {
-		reads = append(reads, in.fill(&responses[i], r, found[i])...)
+	counts, err := in.opts.Archive.Count(ctx, ranges)
+	for i, n := range counts {
+		behind[i].Counted = n
 	}
-	counts, err := in.opts.History.CountUnread(ctx, reads)
-	for i := range responses {
-		for j := range responses[i].Entries {
-			responses[i].Entries[j].Unread = counts[0].Unread
-			responses[i].cost += actions.CostOfUnread(1, counts[0].Scanned)
-			counts = counts[1:]
-		}
-	}
-	return responses, err
+	return err
 }
 
 // listed returns those of the channels that belong in this connection's inbox, each once.
@@ -137,13 +192,16 @@ func (w *Watcher) listed(channels []string) []string {
 	})
 }
 
-// fill adds the entries that fit to a response, without counts, and returns their read positions.
-func (in *inboxes) fill(out *response, r *request, found []archive.Entry) (reads []archive.Read) {
+// fill returns the entries that fit.
+func (in *inboxes) fill(r *request, found []archive.Entry) (out response) {
+	out.Next = r.end
 	size := 0
 	for i := range found {
 		e := &found[i]
-		read := in.opts.History.LatestRead(e.Read)
-		entry := protocol.InboxEntry{Channel: read.Channel, Read: read.MID, UnixMilli: e.At}
+		if r.end.Name != "" && compareRanks(archive.Rank{Channel: e.Read.Channel, At: e.At}, rankOf(r.end)) > 0 {
+			break // channels that the request lacks may come first
+		}
+		entry := protocol.InboxEntry{Channel: e.Read.Channel, Read: e.Read.MID, UnixMilli: e.At, Unread: e.Unread}
 		isCut := e.Last.MID != "" && e.Last.Payload == nil
 		if e.Last.Payload != nil {
 			if in.opts.History.Update(&e.Last); !e.Last.IsDeleted() { // else, an event follows
@@ -152,7 +210,7 @@ func (in *inboxes) fill(out *response, r *request, found []archive.Entry) (reads
 			}
 		}
 		fits := i == 0 || !isCut && size+entry.Size() <= in.opts.ReplyBytes
-		if r.isPage() && (!fits || i == r.Limit) {
+		if r.pageSize > 0 && (!fits || i == r.pageSize) {
 			out.Next = protocol.Cursor{Name: found[i-1].Read.Channel, UnixMilli: found[i-1].At}
 			break
 		}
@@ -161,8 +219,8 @@ func (in *inboxes) fill(out *response, r *request, found []archive.Entry) (reads
 			in.again(r.watcher, entry.Channel)
 		}
 		size += entry.Size()
-		out.Entries, reads = append(out.Entries, entry), append(reads, read)
+		out.Entries = append(out.Entries, entry)
+		out.cost += entry.Size() + actions.CostOfUnread(1, e.Scanned)
 	}
-	out.cost += size
-	return reads
+	return out
 }

@@ -2,17 +2,18 @@
 // inbox, who has seen a message, and notices about unread ones.
 //
 // The database is the only source. Gateways keep no memberships, counts or previews, only which
-// connection watches which channel.
+// connection watches which channel, and the order of a large inbox while its pages are read.
 //
 // Files: rooms.go changes and lists memberships, access.go looks them up, changes.go passes changes
-// to all gateways, inbox.go reads an inbox, watch.go says when to read it again, and notices.go
-// sends notices.
+// to all gateways, inbox.go reads an inbox, ranking.go sorts a large one, watch.go says when to read
+// it again, notices.go finds notices, and courier.go sends them.
 package rooms
 
 import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -21,7 +22,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/archive"
-	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/mesh"
@@ -70,12 +71,13 @@ type Options struct {
 
 // Rooms are the channels with members. All methods are safe for concurrent use.
 type Rooms struct {
-	opts    Options
-	errors  *prometheus.CounterVec
-	lookups *checks.Batcher[archive.Membership, bool]
-	changes *follower
-	inboxes *inboxes
-	notices *notifier
+	opts          Options
+	errors        *prometheus.CounterVec
+	lookups       *fair.Batcher[archive.Membership, bool]
+	confirmations *fair.Batcher[archive.Change, bool]
+	changes       *follower
+	inboxes       *inboxes
+	notices       *notifier
 }
 
 // New returns the rooms. They follow no changes before [Rooms.Run]. All waits end when ctx is done.
@@ -84,10 +86,17 @@ func New(ctx context.Context, opts Options) *Rooms {
 	r := &Rooms{opts: opts, errors: auto.NewCounterVec(prometheus.CounterOpts{
 		Name: "starling_rooms_errors_total", Help: "Failed database operations for memberships, inboxes and notices.",
 	}, []string{"operation"})}
-	r.lookups = r.newLookups(ctx)
+	r.lookups, r.confirmations = r.newLookups(ctx), r.newConfirmations(ctx)
 	r.inboxes = newInboxes(ctx, &r.opts, r.failed, auto)
 	r.changes = newFollower(&r.opts, r.inboxes, r.failed, auto)
 	r.notices = &notifier{opts: &r.opts, failed: r.failed, started: time.Now()}
+	answerWith(&r.opts, askExpired, r.inboxes.expired)
+	opts.Archive.OnExpired = func(channels []string) {
+		r.inboxes.expired(channels)
+		for some := range slices.Chunk(channels, maxChanges) {
+			ask(ctx, &r.opts, askExpired, some)
+		}
+	}
 	return r
 }
 
@@ -98,6 +107,7 @@ func (r *Rooms) Run(ctx context.Context) {
 	running.Go(func() { r.inboxes.run(ctx) })
 	running.Go(func() { r.notices.run(ctx) })
 	running.Wait()
+	r.confirmations.Wait()
 	r.lookups.Wait()
 }
 
@@ -125,24 +135,30 @@ func unavailable(what string) *protocol.Error {
 	return err
 }
 
-// Set adds or removes a membership, and reports whether that has changed anything.
-func (r *Rooms) Set(ctx context.Context, m archive.Membership, exists bool) (changed bool, _ *protocol.Error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+// Set adds or removes a membership, and reports whether that has changed anything. It returns once
+// the result applies on all gateways, unless partial is set.
+func (r *Rooms) Set(ctx context.Context, c archive.Change) (changed, partial bool, _ *protocol.Error) {
+	writing, cancel := context.WithTimeout(fair.For(ctx, c.Channel), timeout)
 	defer cancel()
 	change := r.opts.Archive.RemoveMember
-	if exists {
+	if c.Added {
 		change = r.opts.Archive.AddMember
 	}
-	changed, err := change(ctx, m)
+	changed, err := change(writing, c.Membership)
 	if errors.Is(err, archive.ErrTooManyMemberships) {
 		r.opts.OnLimit("membershipsPerMember")
 		_, message, _ := strings.Cut(err.Error(), ": ")
-		return false, protocol.Errorf(protocol.CodeBadRequest, "%s", message)
+		return false, false, protocol.Errorf(protocol.CodeBadRequest, "%s", message)
 	}
 	if r.failed("change", err) {
-		return false, unavailable("memberships cannot be changed")
+		return false, false, unavailable("memberships cannot be changed")
 	}
-	return changed, nil
+	if r.opts.Grants == nil {
+		return changed, false, nil
+	}
+	// Even if nothing has changed: an earlier request may not have applied yet.
+	isComplete, _ := r.confirmations.Ask(ctx, c.Channel, c)
+	return changed, !isComplete, nil
 }
 
 // A ListQuery selects up to Limit members of a channel, after the one with an ID.

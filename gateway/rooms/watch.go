@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,7 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/archive"
-	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/sleep"
 )
@@ -49,8 +50,38 @@ type inbox struct {
 	member   string
 	watchers []*Watcher
 	// rooms are the member's kept channels in order, once isLoaded is set.
-	rooms    []*room
+	rooms    []seat
 	isLoaded bool
+	// isLoading is set while they are read.
+	isLoading bool
+	// ranking is nil unless the pages of a large inbox are being read.
+	ranking *ranking
+}
+
+// A seat is an inbox's place in room.inboxes, so that leaving a large room needs no search.
+type seat struct {
+	*room
+	index int
+}
+
+// seatIn returns nil if the inbox lacks the channel.
+func (box *inbox) seatIn(channel string) *seat {
+	i, isFound := slices.BinarySearchFunc(box.rooms, channel, func(s seat, name string) int {
+		return strings.Compare(s.name, name)
+	})
+	if !isFound {
+		return nil
+	}
+	return &box.rooms[i]
+}
+
+// leave removes an inbox from its room.
+func (s seat) leave() {
+	last := len(s.inboxes) - 1
+	moved := s.inboxes[last]
+	moved.seatIn(s.name).index = s.index
+	s.inboxes[s.index], s.inboxes[last] = moved, nil
+	s.inboxes = s.inboxes[:last]
 }
 
 // A room is a channel that is in an inbox.
@@ -62,11 +93,15 @@ type room struct {
 // inboxes tell connections which entries to request again. A change passes through touched, storing
 // and due.
 type inboxes struct {
-	ctx      context.Context //nolint:containedctx // ends all waits when the gateway closes
-	opts     *Options
-	failed   func(operation string, err error) bool
-	requests *checks.Batcher[*request, response]
-	wake     signal
+	ctx    context.Context //nolint:containedctx // ends all waits when the gateway closes
+	opts   *Options
+	failed func(operation string, err error) bool
+	// loads makes one call at a time, so an older list of a member's channels cannot replace a newer one.
+	loads    *fair.Batcher[*inbox, struct{}]
+	rankings *fair.Batcher[*inbox, *ranking]
+	requests *fair.Batcher[*request, response]
+	// wake is for the events, and wakeStale for loading stale inboxes.
+	wake, wakeStale signal
 	// watchers and watched count the connections, and the channels of all inboxes.
 	watchers, watched atomic.Int64
 	events            prometheus.Counter
@@ -88,14 +123,16 @@ type inboxes struct {
 
 func newInboxes(ctx context.Context, opts *Options, failed func(string, error) bool, auto promauto.Factory) *inboxes {
 	in := &inboxes{
-		ctx: ctx, opts: opts, failed: failed, wake: make(signal, 1),
+		ctx: ctx, opts: opts, failed: failed, wake: make(signal, 1), wakeStale: make(signal, 1),
 		storing: make(map[string]func() bool), byMember: make(map[string]*inbox), rooms: make(map[string]*room),
 		touched: make(map[string]bool), stale: make(map[*inbox]bool), due: make(map[*Watcher]map[string]bool),
 		events: auto.NewCounter(prometheus.CounterOpts{
 			Name: "starling_inbox_events_total", Help: "Events that asked a connection to request entries of its inbox again.",
 		}),
 	}
-	in.requests = in.newBatcher()
+	in.loads = newBatcher(in, maxRequests, func(box *inbox) int { return in.size(box) / loadsPerWork }, in.load)
+	in.rankings = newBatcher(in, maxRequests, in.size, in.rank)
+	in.requests = newBatcher(in, maxRequests, (*request).work, in.answer)
 	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "starling_inbox_connections", Help: "Connections that have requested their inbox.",
 	}, func() float64 { return float64(in.watchers.Load()) })
@@ -188,31 +225,41 @@ func (in *inboxes) size(box *inbox) int {
 	return len(box.rooms)
 }
 
-// load reads the kept channels of members, watches them, and returns them. An inbox that is not
-// loaded yet stays so if too many channels are watched.
-func (in *inboxes) load(ctx context.Context, boxes []*inbox) (channels [][]string, err error) {
-	if len(boxes) == 0 {
-		return nil, nil
+func (in *inboxes) channels(box *inbox) []string {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	names := make([]string, len(box.rooms))
+	for i, s := range box.rooms {
+		names[i] = s.name
 	}
+	return names
+}
+
+// load reads the kept channels of members, and watches them. An inbox that is not loaded yet stays
+// so if too many channels are watched.
+func (in *inboxes) load(ctx context.Context, requested []*inbox) ([]struct{}, error) {
+	boxes := slices.Compact(slices.SortedFunc(slices.Values(requested), func(a, b *inbox) int {
+		return strings.Compare(a.member, b.member)
+	}))
 	members, wasStale := make([]string, len(boxes)), make([]bool, len(boxes))
 	in.mu.Lock()
 	for i, box := range boxes {
-		members[i], wasStale[i] = box.member, in.stale[box]
+		members[i], wasStale[i], box.isLoading = box.member, in.stale[box], true
 		delete(in.stale, box)
 	}
 	in.mu.Unlock()
-	channels, err = in.opts.Archive.ChannelsOf(ctx, members)
+	channels, err := in.opts.Archive.ChannelsOf(ctx, members)
 	for i := range channels {
 		channels[i] = slices.DeleteFunc(channels[i], func(c string) bool { return !in.opts.History.Archives(c) })
 	}
 	var created []string
 	in.mu.Lock()
 	for i, box := range boxes {
+		box.isLoading = false
 		switch {
 		case len(box.watchers) == 0:
 		case err != nil && wasStale[i]:
-			in.stale[box] = true
-			in.wake.raise()
+			in.markStale(box)
 		case err == nil && (box.isLoaded || int(in.watched.Load())+len(channels[i]) <= in.opts.MaxWatched):
 			created, box.isLoaded = append(created, in.setRooms(box, channels[i])...), true
 		}
@@ -223,13 +270,13 @@ func (in *inboxes) load(ctx context.Context, boxes []*inbox) (channels [][]strin
 			in.touch(channel)
 		}
 	}
-	return channels, err
+	return make([]struct{}, len(requested)), err
 }
 
 // setRooms replaces the channels of an inbox with others, which are in order, and returns those
 // that nobody watched before.
 func (in *inboxes) setRooms(box *inbox, channels []string) (created []string) {
-	old, rooms := box.rooms, make([]*room, 0, len(channels))
+	old, rooms := box.rooms, make([]seat, 0, len(channels))
 	for len(old) > 0 || len(channels) > 0 {
 		var r *room
 		switch {
@@ -237,8 +284,9 @@ func (in *inboxes) setRooms(box *inbox, channels []string) (created []string) {
 			rooms, old, channels = append(rooms, old[0]), old[1:], channels[1:]
 			continue
 		case len(channels) == 0 || len(old) > 0 && old[0].name < channels[0]:
-			r, old = old[0], old[1:]
-			if r.inboxes = without(r.inboxes, box); len(r.inboxes) == 0 {
+			old[0].leave()
+			r, old = old[0].room, old[1:]
+			if len(r.inboxes) == 0 {
 				delete(in.rooms, r.name)
 			}
 		default:
@@ -246,7 +294,8 @@ func (in *inboxes) setRooms(box *inbox, channels []string) (created []string) {
 				r = &room{name: channels[0]}
 				in.rooms[r.name], created = r, append(created, r.name)
 			}
-			r.inboxes, rooms, channels = append(r.inboxes, box), append(rooms, r), channels[1:]
+			rooms, channels = append(rooms, seat{r, len(r.inboxes)}), channels[1:]
+			r.inboxes = append(r.inboxes, box)
 		}
 		in.tell(box, r.name)
 	}
@@ -272,12 +321,19 @@ func (in *inboxes) touch(channel string) {
 	}
 }
 
+// expired reports channels whose oldest messages were deleted.
+func (in *inboxes) expired(channels []string) {
+	for _, channel := range channels {
+		in.touch(channel)
+	}
+}
+
 // read reports a member's new read position in a channel, or in everything.
 func (in *inboxes) read(member, channel string) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	box := in.byMember[member]
-	if box != nil && (channel == everything || slices.Contains(box.rooms, in.rooms[channel])) {
+	if box != nil && (channel == everything || box.seatIn(channel) != nil) {
 		in.tell(box, channel)
 	}
 }
@@ -288,11 +344,15 @@ func (in *inboxes) changed(list []archive.Change) {
 	defer in.mu.Unlock()
 	for _, m := range list {
 		if box := in.byMember[m.Member]; box != nil && in.opts.History.Archives(m.Channel) {
-			in.stale[box] = true
+			in.markStale(box)
 			in.tell(box, m.Channel)
-			in.wake.raise()
 		}
 	}
+}
+
+func (in *inboxes) markStale(box *inbox) {
+	in.stale[box] = true
+	in.wakeStale.raise()
 }
 
 // again makes a watcher request an entry again.
@@ -304,6 +364,7 @@ func (in *inboxes) again(w *Watcher, channel string) {
 
 // tell names a channel to the watchers of an inbox that may read it.
 func (in *inboxes) tell(box *inbox, channel string) {
+	box.move(channel)
 	for _, w := range box.watchers {
 		if box.isLoaded && (channel == everything || w.may(channel)) {
 			in.name(w, channel)
@@ -326,19 +387,19 @@ func (in *inboxes) name(w *Watcher, channel string) {
 
 // run sends events until ctx is done.
 func (in *inboxes) run(ctx context.Context) {
-	defer in.requests.Wait()
+	var refreshing sync.WaitGroup
+	refreshing.Go(func() { in.refresh(ctx) })
 	for in.wake.await(ctx) {
 		in.awaitArchive()
-		more, err := in.refresh(ctx)
 		if waiting := in.notify(); waiting || len(in.storing) > 0 {
 			in.wake.raise()
 		}
-		if err != nil {
-			sleep.For(ctx, retryPause)
-		} else if !more {
-			sleep.For(ctx, workPause)
-		}
+		sleep.For(ctx, workPause)
 	}
+	refreshing.Wait()
+	in.loads.Wait()
+	in.rankings.Wait()
+	in.requests.Wait()
 }
 
 // awaitArchive makes the channels due whose changes the database has. Changes that come while a
@@ -370,7 +431,7 @@ func (in *inboxes) awaitArchive() {
 			}
 		} else if channel == everything {
 			for _, box := range in.byMember {
-				in.stale[box] = true
+				in.markStale(box)
 				in.tell(box, everything)
 			}
 		}
@@ -378,19 +439,23 @@ func (in *inboxes) awaitArchive() {
 	}
 }
 
-// refresh loads some stale inboxes. more reports whether there are others.
-func (in *inboxes) refresh(ctx context.Context) (more bool, err error) {
-	var list []*request
-	in.mu.Lock()
-	for box := range in.stale {
-		if more = len(list) == maxRequests; more {
-			break
+// refresh loads the stale inboxes until ctx is done. The events of others don't wait for that.
+func (in *inboxes) refresh(ctx context.Context) {
+	for in.wakeStale.await(ctx) {
+		in.mu.Lock()
+		boxes := slices.Collect(maps.Keys(in.stale))
+		in.mu.Unlock()
+		pause := workPause
+		for some := range slices.Chunk(boxes, maxRequests) {
+			_, errs := in.loads.Do(ctx, "", some)
+			if errors.Join(errs...) != nil {
+				pause = retryPause
+				in.wakeStale.raise()
+				break
+			}
 		}
-		list = append(list, &request{inbox: box, work: len(box.rooms) / entryWork})
+		sleep.For(ctx, pause)
 	}
-	in.mu.Unlock()
-	_, errs := in.requests.Do(ctx, list)
-	return more, errors.Join(errs...)
 }
 
 // notify sends the events that are due, and reports whether anything else is waiting. Stale inboxes
@@ -399,12 +464,12 @@ func (in *inboxes) notify() (waiting bool) {
 	now, events := time.Now(), make(map[*Watcher]map[string]bool)
 	in.mu.Lock()
 	for w, channels := range in.due {
-		if now.Sub(w.notified) >= eventEvery && !in.stale[w.inbox] {
+		if now.Sub(w.notified) >= eventEvery && !in.stale[w.inbox] && !w.inbox.isLoading {
 			w.notified, events[w] = now, channels
 			delete(in.due, w)
 		}
 	}
-	waiting = len(in.due)+len(in.touched)+len(in.stale) > 0
+	waiting = len(in.due)+len(in.touched) > 0
 	in.mu.Unlock()
 	for w, channels := range events {
 		if channels[everything] {

@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"errors"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -17,6 +16,9 @@ var _ actions.Waiter = (*Session)(nil)
 
 // Await implements [actions.Waiter]. The caller holds turn.
 func (s *Session) Await(wait func()) *protocol.Error {
+	if s.conn != nil && s.receiver == nil && (s.lane == nil || s.lane.overtaking) {
+		return errMustWait // it has lost a grant since dispatch
+	}
 	span, backToBack, renewFrom := s.span, s.backToBack, s.renewFrom
 	s.span = nil
 	if s.receiver != nil { // its read goroutine waits
@@ -32,7 +34,7 @@ func (s *Session) Await(wait func()) *protocol.Error {
 	case s.renewFrom != renewFrom:
 		return s.renewFirst(protocol.Publish)
 	}
-	return nil
+	return s.lane.canceled()
 }
 
 // expectSilence keeps the connection alive while it is not read because of a check.
@@ -63,9 +65,6 @@ const (
 	// Grants are refreshed after refreshAfter plus up to refreshSpread, and after refreshRetry if that
 	// has failed.
 	refreshAfter, refreshSpread, refreshRetry = 4 * time.Minute, 58 * time.Second, 30 * time.Second
-	// refreshTimeout includes the waits for the connection's current request. It is shorter than the
-	// time that other gateways wait for a recheck.
-	refreshTimeout = checks.Timeout + 500*time.Millisecond
 )
 
 // refreshIn sets the time of the next refresh.
@@ -90,51 +89,41 @@ func (s *Session) refreshIfDue(now int64) {
 	s.scheduleRefresh()
 	for source := range auth.Sources {
 		s.server.refreshes.Go(func() {
-			if s.Refresh(source) != nil {
+			if s.Refresh(source, nil) != nil {
 				s.refreshIn(refreshRetry)
 			}
 		})
 	}
 }
 
-// Refresh asks a source again about the connection's channels, and returns when the answers apply.
-// After an error, grants without an answer stay. The caller must not hold turn.
-func (s *Session) Refresh(source auth.Source) error {
+// Refresh asks a source again about the connection's channels, or only about some, and returns when
+// the answers apply. It never waits for the client's requests. After an error, grants without an
+// answer stay.
+func (s *Session) Refresh(source auth.Source, only map[string]bool) error {
 	if !s.server.opts.Actions.HasSource(source) {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(s.server.ctx, refreshTimeout)
-	defer cancel()
-	var q *actions.Question
-	if err := s.doAndWait(ctx, func() { q = s.client.Refresh(source) }); err != nil || q == nil {
-		return err
-	}
-	err := q.Ask(ctx)
-	return errors.Join(err, s.doAndWait(ctx, q.Apply))
-}
-
-// doAndWait is like do, but waits for fn. If ctx is done first, fn still runs later. It is not
-// called if the connection is closing, unless requests from before the close can still take effect.
-func (s *Session) doAndWait(ctx context.Context, fn func()) error {
-	done := make(chan struct{})
-	s.do(func() {
-		if !s.IsClosing() || s.lane != nil {
-			fn()
-		}
-		close(done)
-	})
-	select {
-	case <-done:
+	q := s.client.Refresh(source, only)
+	if q == nil {
 		return nil
-	case <-ctx.Done():
-		return ctx.Err()
 	}
+	ctx, cancel := context.WithTimeout(s.server.ctx, checks.Timeout)
+	defer cancel()
+	err := q.Ask(ctx)
+	s.expel(q.Store(), func() {
+		if !s.IsClosing() || s.lane != nil { // requests from before the close can still take effect
+			q.Enforce()
+		}
+	})
+	return err
 }
 
-// Recheck discards a member's pending grants, and refreshes those of a source in all its
-// connections. It calls failed, concurrently, for each connection whose grants may be outdated, and
-// returns the number of connections. Clients of other protocols have no grants.
-func (srv *Server) Recheck(source auth.Source, member string, failed func(*Session)) (connections int) {
+// Recheck discards a member's pending grants, and calls [Session.Refresh] for all its connections.
+// It calls failed, concurrently, for each connection whose grants may be outdated, and returns the
+// number of connections. Clients of other protocols have no grants.
+func (srv *Server) Recheck(
+	source auth.Source, member string, only map[string]bool, failed func(*Session),
+) (connections int) {
 	srv.opts.Actions.Discard(member)
 	var all sync.WaitGroup
 	for _, s := range srv.MemberSessions(member) {
@@ -143,7 +132,7 @@ func (srv *Server) Recheck(source auth.Source, member string, failed func(*Sessi
 		}
 		connections++
 		all.Go(func() {
-			if s.Refresh(source) != nil {
+			if s.Refresh(source, only) != nil {
 				failed(s)
 			}
 		})

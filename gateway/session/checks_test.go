@@ -151,11 +151,35 @@ func TestALateRefreshDoesNotUndoARecheck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := newGranter(t)
 		g.set(0, time.Second)
-		go func() { _ = g.srv.MemberSessions("ann")[0].Refresh(auth.FromBackend) }()
+		go func() { _ = g.srv.MemberSessions("ann")[0].Refresh(auth.FromBackend, nil) }()
 		g.set(auth.Join, 0)
-		require.Equal(t, 1, g.srv.Recheck(auth.FromBackend, "ann", func(*Session) { t.Error("the recheck failed") }))
+		require.Equal(t, 1, g.srv.Recheck(auth.FromBackend, "ann", nil, func(*Session) { t.Error("the recheck failed") }))
 		time.Sleep(2 * time.Second)
 		require.True(t, g.isJoined("r"))
+	})
+}
+
+// A request of the client can take long, such as a join that sends many messages over a slow line.
+func TestALostGrantDoesNotWaitForTheClientsRequest(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newGranter(t)
+		g.set(0, 0)
+		s := g.srv.MemberSessions("ann")[0]
+		s.turn.Lock()
+		begin := time.Now()
+		g.srv.Recheck(auth.FromBackend, "ann", nil, func(*Session) { t.Error("the recheck failed") })
+		require.Zero(t, time.Since(begin))
+		require.False(t, g.isJoined("r"))
+		require.NoError(t, s.Deliver(&hub.Event{Channel: "r", Type: "replayed"}))
+		s.endTurn()
+		require.Contains(t, <-g.frames, `"forbidden"`)
+
+		g.set(auth.Join, 0)
+		g.join(t, "r")
+		<-g.frames
+		_, err := g.srv.opts.Hub.Publish("r", "news", 1, hub.PublishOptions{})
+		require.NoError(t, err)
+		require.Contains(t, <-g.frames, `"news"`)
 	})
 }
 
@@ -208,6 +232,8 @@ func TestMessagesDoNotOvertakeOneThatWasRefusedForAFailedJoin(t *testing.T) {
 		g := newGranter(t)
 		g.set(auth.Join, time.Hour)
 		g.join(t, "other")
+		g.join(t, "third") // after two channels, it is an outage
+		<-g.frames
 		var failed struct{ Payload struct{ RetryAfterMs int64 } }
 		require.NoError(t, json.Unmarshal([]byte(<-g.frames), &failed))
 		retryAfter := time.Duration(failed.Payload.RetryAfterMs) * time.Millisecond

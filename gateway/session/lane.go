@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/sleep"
 )
@@ -37,6 +38,8 @@ type laneEntry struct {
 	bytes   int
 	// readAt is when the request was read, by the gateway's clock.
 	readAt int64
+	// isCanceled is set for a join of a channel from which the member was removed since.
+	isCanceled bool
 }
 
 // errMustWait is returned by a request that has found out that it belongs in the lane.
@@ -61,6 +64,26 @@ func (l *lane) setOvertaking(overtaking bool) {
 func (l *lane) mayPass(r *protocol.Request) bool {
 	isUrgent := r.Type == protocol.Publish || r.Type == protocol.Typing || r.Type == protocol.Auth
 	return isUrgent && l.renewals == 0 && (r.Channel == "" || l.channels[r.Channel] == 0)
+}
+
+// cancelJoins makes the waiting joins of a channel fail. l may be nil.
+func (l *lane) cancelJoins(channel string) {
+	if l == nil {
+		return
+	}
+	for i, e := range l.entries {
+		if e.request != nil && e.request.Type == protocol.Join && e.request.Channel == channel {
+			l.entries[i].isCanceled = true
+		}
+	}
+}
+
+// canceled returns an error if the current request is a canceled join. l may be nil.
+func (l *lane) canceled() *protocol.Error {
+	if l == nil || l.overtaking || !l.entries[0].isCanceled {
+		return nil
+	}
+	return actions.Removed(l.entries[0].request.Channel)
 }
 
 // isOvertaking reports whether the current request's answer must wait for the lane.

@@ -2,6 +2,7 @@ package session
 
 import (
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
@@ -41,15 +42,53 @@ func (s *Session) hasTasks() bool {
 	return len(s.tasks) > 0
 }
 
-// Remove takes a member's connections out of a channel, and returns their number.
+// expel keeps all events of some channels from the client at once, even if one of its requests
+// takes long. leave must take the client out of them, and is called as by do.
+func (s *Session) expel(channels []string, leave func()) {
+	s.mute(func(muted []string) []string { return append(muted, channels...) })
+	for _, channel := range channels {
+		_, _ = s.server.opts.Hub.Leave(channel, s.Member(), s)
+	}
+	s.do(func() {
+		leave()
+		if slices.ContainsFunc(channels, s.client.IsIn) { // allowed again, but it has missed events
+			s.End(protocol.CloseAtCapacity, "permissions have changed: reconnect")
+		}
+		s.mute(func(muted []string) []string {
+			for _, channel := range channels {
+				i := slices.Index(muted, channel)
+				muted = slices.Delete(muted, i, i+1)
+			}
+			return muted
+		})
+	})
+}
+
+// mute changes a copy of the muted channels, and replaces them with that.
+func (s *Session) mute(change func(muted []string) []string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var muted []string
+	if old := s.muted.Load(); old != nil {
+		muted = slices.Clone(*old)
+	}
+	muted = change(muted)
+	if len(muted) == 0 {
+		s.muted.Store(nil)
+	} else {
+		s.muted.Store(&muted)
+	}
+}
+
+// Remove takes a member's connections out of a channel, and returns their number. It also refuses
+// their joins of the channel that wait for a check.
 func (srv *Server) Remove(channel, member string) (connections int) {
 	for _, s := range srv.MemberSessions(member) {
-		if !srv.opts.Hub.IsJoined(channel, s.id) {
-			continue
+		if srv.opts.Hub.IsJoined(channel, s.id) {
+			connections++
 		}
-		connections++
-		_, _ = srv.opts.Hub.Leave(channel, member, s) // at once, even if a request of the client takes long
-		s.do(func() {
+		s.expel([]string{channel}, func() {
+			s.lane.cancelJoins(channel)
 			if err := s.client.Remove(channel); err != nil {
 				s.refuse(err)
 			}

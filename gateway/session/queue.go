@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/actions"
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/gateway/telemetry"
@@ -233,10 +234,12 @@ func (s *Session) complete(j *job, timedOut time.Time) time.Time {
 	if j.queued.Before(timedOut) {
 		timeout = 0
 	}
-	ctx, cancel := context.WithTimeout(s.server.ctx, timeout)
+	ctx, cancel := context.WithTimeout(fair.For(s.server.ctx, s.member), timeout)
 	defer cancel()
 	frame, err := j.run(ctx)
-	if timeout > 0 && ctx.Err() != nil && j.request != protocol.Join { // joins also wait for other gateways
+	// Joins also wait for other gateways, and inboxes for those of other members.
+	mayTakeLong := j.request == protocol.Join || j.request == protocol.Inbox && err == nil
+	if timeout > 0 && ctx.Err() != nil && !mayTakeLong {
 		timedOut = time.Now()
 	}
 	if err != nil {

@@ -385,7 +385,7 @@ func TestQueuedReadsDoNotOutlastARecheck(t *testing.T) {
 		freeze()
 		eve.ask("history", "kept")
 		eve.ask("history", "mem")
-		srv.Recheck(auth.FromMemberships, "eve", nil)
+		srv.Recheck(auth.FromMemberships, "eve", nil, nil)
 		eve.ask("history", "mem")
 		time.Sleep(2 * actions.MaxWait)
 		thaw()

@@ -60,6 +60,9 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 
 func (s *Session) join(r *protocol.Request) *protocol.Error {
 	begin, span := time.Now(), s.trace("join")
+	if err := s.lane.canceled(); err != nil {
+		return err
+	}
 	join := actions.Join{
 		Channel: r.Channel, Presence: r.Presence, Data: r.Data, Snapshot: s.snapshotSender(r.Presence), Span: span,
 	}
@@ -134,7 +137,7 @@ func (s *Session) presence(r *protocol.Request) *protocol.Error {
 
 // history sends earlier messages of a channel.
 func (s *Session) history(r *protocol.Request) *protocol.Error {
-	a := s.server.opts.Actions
+	a, guard := s.server.opts.Actions, s.client.Guard(r.Channel)
 	if err := s.client.AdmitQuery(auth.History, r.Channel); err != nil {
 		return err
 	}
@@ -152,6 +155,9 @@ func (s *Session) history(r *protocol.Request) *protocol.Error {
 			return nil, err
 		}
 		a.Budget().Spend(s.member, actions.CostOfPage(&page.Page))
+		if err := guard(); err != nil {
+			return nil, err
+		}
 		return page.Frame(id, query.Channel, nowMs()), nil
 	}
 	isKept := a.IsKept(r.Channel)

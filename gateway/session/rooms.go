@@ -26,8 +26,12 @@ func (server membershipGrants) Members() (members []string) {
 }
 
 // Recheck implements [rooms.Grants].
-func (server membershipGrants) Recheck(member string, mayHaveLost bool) {
-	server().Recheck(auth.FromMemberships, member, func(s *Session) {
+func (server membershipGrants) Recheck(member string, channels map[string]bool, mayHaveLost bool) {
+	srv := server()
+	if !mayHaveLost && len(srv.MemberSessions(member)) == 0 {
+		return // or an import would make everybody's joins ask again: see [actions.Actions.Discard]
+	}
+	srv.Recheck(auth.FromMemberships, member, channels, func(s *Session) {
 		if mayHaveLost {
 			s.End(protocol.CloseAtCapacity, "memberships have changed and cannot be checked: reconnect later")
 		} else {
@@ -53,7 +57,6 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}}
-	j.alone = r.Channels == nil
 	for _, channel := range r.Channels {
 		j.bytes += stringBytes + len(channel)
 	}

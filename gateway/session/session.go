@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/netip"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -63,6 +64,9 @@ type Session struct {
 	closing atomic.Uint32
 	// refreshAt is when the grants are refreshed, in seconds of the gateway's clock, or 0 for never.
 	refreshAt atomic.Uint32
+
+	// muted has the channels from which the client is being removed: see expel. It may be nil.
+	muted atomic.Pointer[[]string]
 
 	moves drain.Moves
 
@@ -214,6 +218,9 @@ func (s *Session) ID() string { return s.id }
 
 // Deliver implements [hub.Conn].
 func (s *Session) Deliver(e *hub.Event) error {
+	if muted := s.muted.Load(); muted != nil && slices.Contains(*muted, e.Channel) {
+		return nil
+	}
 	if e.Signal != nil {
 		return s.deliverSignal(e)
 	}

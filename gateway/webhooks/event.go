@@ -27,6 +27,17 @@ type Event struct {
 	TS int64 `json:"ts"`
 	// Message is only set for a client event, an edit and an unread message.
 	Message *Message `json:"message,omitempty"`
+	// Unread is the number of the member's unread messages up to that one, and First the oldest.
+	Unread int     `json:"unread,omitempty"`
+	First  *Missed `json:"first,omitempty"`
+}
+
+// Missed is an unread message, with the same fields as in an [Event].
+type Missed struct {
+	MID     string  `json:"mid"`
+	From    string  `json:"from,omitempty"`
+	TS      int64   `json:"ts"`
+	Message Message `json:"message"`
 }
 
 // A Message is the content of a message that a client has published, or the new content after an
@@ -45,6 +56,9 @@ func (e *Event) size() int {
 	n := 256 + len(e.ID) + len(e.Channel) + len(e.Member) + len(e.About)
 	if e.Message != nil {
 		n += len(e.Message.Payload) + len(e.Message.Type) + len(e.Message.About)
+	}
+	if e.First != nil {
+		n += 128 + len(e.First.From) + len(e.First.Message.Payload) + len(e.First.Message.Type)
 	}
 	return n
 }

@@ -4,6 +4,12 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"math"
+	"net/http"
+	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/starling-realtime/starling/api/settings"
@@ -11,12 +17,17 @@ import (
 	"github.com/starling-realtime/starling/gateway/overview"
 )
 
-// Notices deliver the event messages_unread, beside the webhook's other events. They have no queue,
-// because the caller can find them again in the database. Only one goroutine may send.
+// firstNotices limits the first request, and noticeTime is how long a request should take. After a
+// timeout, an endpoint may have sent e-mails that it is asked for again.
+const firstNotices, noticeTime = 8, 3 * time.Second
+
+// Notices deliver the event messages_unread, beside the webhook's other events. The caller has the
+// queue. All methods are safe for concurrent use.
 type Notices struct {
-	// sender has the notices' own connection and failure. queue counts for both.
+	// sender has the notices' own connections and failure. queue counts for both.
 	sender, queue *sender
-	pause         time.Duration
+	// notBefore is the end of the pause that the endpoint has asked for, in Unix milliseconds.
+	notBefore atomic.Int64
 }
 
 // Notices returns nil if no webhook gets notices. w may be nil.
@@ -42,54 +53,138 @@ func (n *Notices) Rest() {
 // Wants reports whether the webhook gets notices about a channel.
 func (n *Notices) Wants(channel string) bool { return n.sender.wants(settings.MessagesUnread, channel) }
 
+// Drop counts a notice that is given up.
+func (n *Notices) Drop() { n.queue.dropped.Add(1) }
+
 // A Batch has the notices of one request.
 type Batch struct {
-	events         []Event
-	bytes, dropped int
+	events []Event
+	bytes  int
 }
 
-// Add adds the notice that a member has not read a message.
-func (b *Batch) Add(member string, m *message.Message) {
-	id := sha256.Sum256([]byte(member + "\x00" + m.MID))
+// Add adds the notice that a member has not read a number of messages, from first to last.
+func (b *Batch) Add(member string, unread int, first, last *message.Message) {
+	id := sha256.Sum256([]byte(member + "\x00" + last.MID))
 	e := Event{
-		ID: base64.RawURLEncoding.EncodeToString(id[:18]), Type: settings.MessagesUnread, Channel: m.Channel,
-		Member: member, MID: m.MID, From: m.From, TS: m.At, Message: &Message{Type: m.Type, Payload: m.Payload},
+		ID: base64.RawURLEncoding.EncodeToString(id[:18]), Type: settings.MessagesUnread, Channel: last.Channel,
+		Member: member, MID: last.MID, From: last.From, TS: last.At, Unread: unread,
+		Message: &Message{Type: last.Type, Payload: last.Payload},
+		First:   &Missed{first.MID, first.From, first.At, Message{Type: first.Type, Payload: first.Payload}},
 	}
 	b.events, b.bytes = append(b.events, e), b.bytes+e.size()
 }
 
-// Drop counts a notice that is not sent.
-func (b *Batch) Drop() { b.dropped++ }
-
 // IsFull reports whether the batch has no room for another notice.
-func (b *Batch) IsFull() bool { return len(b.events) >= maxBatch || b.bytes >= maxBatchBytes }
+func (b *Batch) IsFull() bool { return b.bytes >= maxBatchBytes }
 
-// Send makes one request. If the notices have to be sent again, it returns how long to wait first.
-// It returns 0 if they were delivered, or dropped because the endpoint refuses them.
-func (n *Notices) Send(ctx context.Context, b *Batch) (pause time.Duration) {
-	s := n.sender
-	var err error
-	if len(b.events) > 0 {
-		// A repetition can have other notices, which the endpoint must not take for the same.
-		ids := sha256.New()
-		for i := range b.events {
-			ids.Write([]byte(b.events[i].ID))
-		}
-		err = s.post(ctx, base64.RawURLEncoding.EncodeToString(ids.Sum(nil)[:18]), b.events)
-		if ctx.Err() != nil {
-			return firstRetry
-		}
-		s.note(err)
+// An Outcome is what has become of a notice.
+type Outcome int
+
+const (
+	// Delivered means that the endpoint has handled it.
+	Delivered Outcome = iota
+	// Postponed means that the request has failed for a reason that has nothing to do with it.
+	Postponed
+	// Suspected means that it, or another notice of the request, may have caused a failure.
+	Suspected
+	// Failed means that it has failed alone. Refused also means that the endpoint will never accept it.
+	Failed
+	Refused
+)
+
+// A Line sends one request at a time. It is not safe for concurrent use.
+type Line struct {
+	notices *Notices
+	pace    pace
+	// notBefore is the end of its own pause.
+	notBefore time.Time
+}
+
+// Line returns a new line.
+func (n *Notices) Line() *Line { return &Line{notices: n, pace: pace{most: firstNotices}} }
+
+// Most returns how many notices the next request may have.
+func (l *Line) Most() int { return l.pace.most }
+
+// Pause returns how long to wait before the next request, if anything.
+func (l *Line) Pause() time.Duration {
+	return max(time.Until(l.notBefore), time.Until(time.UnixMilli(l.notices.notBefore.Load())))
+}
+
+// BackOff begins a pause, which grows until a request succeeds.
+func (l *Line) BackOff() {
+	l.notBefore = time.Now().Add(l.notices.sender.backoff(l.pace.nextPause(), nil))
+}
+
+// Send makes one request, and returns the outcome of each notice.
+func (l *Line) Send(ctx context.Context, b *Batch) []Outcome {
+	n, begin := l.notices, time.Now()
+	// A repetition can have other notices, which the endpoint must not take for the same.
+	ids := sha256.New()
+	for i := range b.events {
+		ids.Write([]byte(b.events[i].ID))
 	}
-	if err == nil {
-		n.queue.delivered.Add(uint64(len(b.events)))
-	} else if n.queue.failed.Add(1); refuses(err) {
-		b.dropped += len(b.events)
-	} else {
-		n.pause = min(max(2*n.pause, firstRetry), lastRetry)
-		return s.backoff(n.pause, err)
+	err := n.sender.post(ctx, base64.RawURLEncoding.EncodeToString(ids.Sum(nil)[:18]), b.events)
+	if err != nil && ctx.Err() != nil {
+		return slices.Repeat([]Outcome{Postponed}, len(b.events))
 	}
-	n.queue.dropped.Add(uint64(b.dropped))
-	n.pause = 0
-	return 0
+	n.sender.note(err)
+	if err != nil {
+		n.queue.failed.Add(1)
+	}
+	if pause := pauseAfter(err, time.Now()); pause > 0 {
+		n.notBefore.Store(time.Now().Add(pause).UnixMilli())
+	}
+	outcomes := outcomesOf(b.events, err)
+	for _, outcome := range outcomes {
+		if outcome == Delivered {
+			n.queue.delivered.Add(1)
+		}
+	}
+	if !slices.Contains(outcomes, Delivered) {
+		l.pace.shrink()
+		return outcomes
+	}
+	if b.IsFull() {
+		l.pace.most = len(b.events)
+	}
+	l.pace.succeeded()
+	inTime := math.Ceil(float64(len(b.events)) * float64(noticeTime) / float64(time.Since(begin)+1))
+	l.pace.most = int(min(float64(l.pace.most), inTime))
+	return outcomes
+}
+
+// outcomesOf interprets the result of a request. An endpoint can name the notices that have failed.
+func outcomesOf(events []Event, err error) []Outcome {
+	all := func(o Outcome) []Outcome { return slices.Repeat([]Outcome{o}, len(events)) }
+	status, _ := errors.AsType[*statusError](err)
+	if status == nil {
+		status = new(statusError)
+	}
+	failed := Failed
+	if refuses(err) {
+		failed = Refused
+	}
+	var named struct {
+		Failed []string `json:"failed"`
+	}
+	_ = json.Unmarshal(status.body, &named) // any other body names none
+	outcomes := all(Delivered)
+	for i := range events {
+		if slices.Contains(named.Failed, events[i].ID) {
+			outcomes[i] = failed
+		}
+	}
+	switch {
+	case err == nil || slices.Contains(outcomes, failed):
+		return outcomes
+	case pauseAfter(err, time.Now()) > 0, status.code == http.StatusTooManyRequests:
+		return all(Postponed)
+	case len(events) == 1:
+		return all(failed)
+	case status.code == http.StatusRequestEntityTooLarge:
+		return all(Postponed)
+	default:
+		return all(Suspected)
+	}
 }

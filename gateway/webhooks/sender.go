@@ -71,7 +71,7 @@ type sender struct {
 func newSender(opts *Options, t *Target) *sender {
 	return &sender{
 		hook:   &hook{key: t.Key, wants: t.Wants},
-		target: t, opts: opts, client: NewClient(t.Private, 1),
+		target: t, opts: opts, client: NewClient(t.Private, 2),
 		wake: make(chan struct{}, 1),
 	}
 }
@@ -86,9 +86,9 @@ func (s *sender) failure() overview.Webhook {
 // run delivers events while this gateway leads, until ctx is done.
 func (s *sender) run(ctx context.Context) {
 	defer s.client.CloseIdleConnections()
-	most, pause, refused := maxBatch, firstRetry, 0
+	pace, refused := pace{most: maxBatch}, 0
 	for ctx.Err() == nil {
-		b := s.journal.next(s.hook, most)
+		b := s.journal.next(s.hook, pace.most)
 		if len(b.events) == 0 {
 			select {
 			case <-s.wake:
@@ -112,7 +112,8 @@ func (s *sender) run(ctx context.Context) {
 			s.delivered.Add(uint64(len(b.events)))
 			s.journal.confirm(s.hook, b)
 			s.onDelivered()
-			most, pause, refused = min(2*most, maxBatch), firstRetry, 0
+			pace.succeeded()
+			refused = 0
 			continue
 		}
 		if isBad {
@@ -122,11 +123,31 @@ func (s *sender) run(ctx context.Context) {
 			refused = 0
 			continue
 		}
-		// Send single events: one of them may be the cause, or the endpoint may be too slow for a batch.
-		most = 1
-		sleep.For(ctx, s.backoff(pause, err))
-		pause = min(2*pause, lastRetry)
+		pace.shrink()
+		sleep.For(ctx, s.backoff(pace.nextPause(), err))
 	}
+}
+
+// A pace adapts requests to what an endpoint can take.
+type pace struct {
+	// most limits the events of the next request. failures counts the pauses since the last success.
+	most, failures int
+}
+
+func (p *pace) succeeded() { p.most, p.failures = min(2*p.most, maxBatch), 0 }
+
+// shrink follows a failure. One event may be the cause, or the endpoint may be too slow for a batch.
+func (p *pace) shrink() { p.most = 1 }
+
+func (p *pace) nextPause() time.Duration {
+	p.failures++
+	return Pause(p.failures)
+}
+
+// Pause returns the time to wait after a number of failures in a row, which is at least 1.
+func Pause(failures int) time.Duration {
+	const enough = 10 // doublings to pass lastRetry
+	return min(firstRetry<<min(failures-1, enough), lastRetry)
 }
 
 // backoff returns a random time around a pause, or the longer one that the endpoint has asked for.
@@ -147,6 +168,7 @@ type statusError struct {
 	status     string
 	code       int
 	retryAfter string // the header
+	body       []byte
 }
 
 func (e *statusError) Error() string { return "endpoint returned " + e.status }
@@ -201,9 +223,9 @@ func (s *sender) post(ctx context.Context, id string, events []Event) error {
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
-	_, _ = io.CopyN(io.Discard, response.Body, 64<<10) // allows reusing the connection
+	answer, _ := io.ReadAll(io.LimitReader(response.Body, 64<<10)) // also allows reusing the connection
 	if response.StatusCode/100 != 2 {
-		return &statusError{response.Status, response.StatusCode, response.Header.Get("Retry-After")}
+		return &statusError{response.Status, response.StatusCode, response.Header.Get("Retry-After"), answer}
 	}
 	return nil
 }

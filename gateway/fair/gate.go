@@ -1,0 +1,77 @@
+package fair
+
+import (
+	"context"
+	"sync"
+)
+
+type ownerKey struct{}
+
+// For returns a context whose operations wait in an owner's line at each [Gate]. Other operations
+// share one line.
+func For(ctx context.Context, owner string) context.Context {
+	return context.WithValue(ctx, ownerKey{}, owner)
+}
+
+// A Gate limits concurrent operations. It is safe for concurrent use.
+type Gate struct {
+	mu      sync.Mutex
+	free    int
+	waiting Queue[*waiter]
+}
+
+// A waiter is an operation that waits at a gate. Gate.mu protects it.
+type waiter struct {
+	admitted          chan struct{}
+	isInside, hasGone bool
+}
+
+// NewGate returns a gate for a number of concurrent operations.
+func NewGate(size int) *Gate { return &Gate{free: size} }
+
+// Enter waits for a turn of the context's owner: see [For]. It returns false if ctx is done first.
+// Otherwise, the caller must call [Gate.Leave].
+func (g *Gate) Enter(ctx context.Context) bool {
+	g.mu.Lock()
+	if g.free > 0 {
+		g.free--
+		g.mu.Unlock()
+		return true
+	}
+	owner, _ := ctx.Value(ownerKey{}).(string)
+	w := &waiter{admitted: make(chan struct{})}
+	g.waiting.Offer(func(first *waiter) Verdict { // in case nobody leaves for a long time
+		if first.hasGone {
+			return Take
+		}
+		return Stop
+	})
+	g.waiting.Push(owner, w)
+	g.mu.Unlock()
+	select {
+	case <-w.admitted:
+	case <-ctx.Done():
+	}
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	w.hasGone = true
+	return w.isInside
+}
+
+// Leave ends an operation.
+func (g *Gate) Leave() {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.free++
+	g.waiting.Offer(func(w *waiter) Verdict {
+		if g.free == 0 {
+			return Stop
+		}
+		if !w.hasGone {
+			g.free--
+			w.isInside = true
+			close(w.admitted)
+		}
+		return Take
+	})
+}

@@ -1,0 +1,51 @@
+package rooms
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/checks"
+)
+
+// Kinds of requests between gateways. They and their JSON bodies are part of the mesh's wire
+// format.
+const (
+	askChanges = "rooms.changes"
+	askVersion = "rooms.version"
+	askRecheck = "rooms.recheck"
+	askExpired = "rooms.expired"
+)
+
+// applyTimeout is how long a gateway may take to answer. By then, it has looked up the memberships,
+// or has closed the connections that may have lost one.
+const applyTimeout = checks.Timeout + 500*time.Millisecond
+
+// ask returns the answers of the other gateways that answer in time, and whether all have.
+func ask(ctx context.Context, opts *Options, kind string, question any) (answers [][]byte, isComplete bool) {
+	if opts.Cluster == nil {
+		return nil, true
+	}
+	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
+	defer cancel()
+	body, _ := json.Marshal(question) //nolint:errchkjson // cannot fail for strings and numbers
+	replies, err := opts.Cluster.Ask(ctx, kind, body)
+	for _, r := range replies {
+		if r.Err == nil {
+			answers = append(answers, r.Body)
+		}
+	}
+	return answers, err == nil && len(answers) == len(replies)
+}
+
+// answerWith handles a kind of request whose answer is empty.
+func answerWith[Q any](opts *Options, kind string, handle func(Q)) {
+	opts.Answers[kind] = func(_ context.Context, _ string, body []byte) ([]byte, error) {
+		var question Q
+		err := json.Unmarshal(body, &question)
+		if err == nil {
+			handle(question)
+		}
+		return nil, err
+	}
+}
