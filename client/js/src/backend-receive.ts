@@ -27,7 +27,11 @@ export type WebhookEvent =
   | Happened<"client_event"> & { member: string; message: Content & { connection?: string } }
   | Happened<"message_edited"> & { member?: string; mid: string; about?: string; rev: number; message: Content }
   | Happened<"message_deleted"> & { member?: string; mid: string; about?: string }
-  | Happened<"messages_unread"> & { member: string; mid: string; from?: string; message: Content };
+  | Happened<"messages_unread"> & {
+    member: string; mid: string; from?: string; message: Content;
+    /** The number of unread messages up to this one, at most 100, and the oldest of them. */
+    unread?: number; first?: { mid: string; from?: string; ts: number; message: Content };
+  };
 
 export interface AccessCheck {
   member: string;
@@ -91,13 +95,26 @@ export interface Handler {
 const MAX_BODY_BYTES = 32 * 1024 * 1024;
 const ALREADY_READ = "the body is already parsed, so its signature is lost";
 
-/** Returns an endpoint that calls `handle` for each event, in order. If it throws, gateways send them again. */
+/**
+ * Returns an endpoint that calls `handle` for each event, in order. If it throws, gateways send them again. Of
+ * `messages_unread`, they only repeat those for which it has thrown.
+ */
 export function webhookHandler(
   secret: string, handle: (event: WebhookEvent) => unknown, options: HandlerOptions = {},
 ): Handler {
-  return handler(secret, options.onError ?? console.error, async (body) => {
-    for (const event of (body as { events: WebhookEvent[] }).events) await handle(event);
-    return {};
+  const { onError = console.error } = options;
+  return handler(secret, onError, async (body) => {
+    const failed: string[] = [];
+    for (const event of (body as { events: WebhookEvent[] }).events) {
+      try {
+        await handle(event);
+      } catch (err) {
+        if (event.type !== "messages_unread") throw err; // later events must not overtake it
+        onError(err);
+        failed.push(event.id);
+      }
+    }
+    return failed.length > 0 ? [500, { failed }] : [200, {}];
   });
 }
 
@@ -125,18 +142,20 @@ export function checkHandler(secret: string, answers: Checks, options: HandlerOp
       onError(err);
       return null;
     }));
-    return { results: await Promise.all(results) };
+    return [200, { results: await Promise.all(results) }];
   });
 }
 
-function handler(secret: string, onError: (err: unknown) => void, answer: (body: unknown) => Promise<object>): Handler {
+function handler(
+  secret: string, onError: (err: unknown) => void, answer: (body: unknown) => Promise<[number, object]>,
+): Handler {
   keysOf(secret);
   const respond = async (headers: RequestHeaders, read: () => Promise<Uint8Array>): Promise<[number, object]> => {
     let verified = false;
     try {
       const body = await verify(secret, headers, await read());
       verified = true;
-      return [200, await answer(body)];
+      return await answer(body);
     } catch (err) {
       if (!verified && err instanceof StarlingError && err.code !== "invalid_options") {
         return [err.code === "too_large" ? 413 : 401, { error: err.message }];

@@ -78,6 +78,11 @@ export class Backend {
     return this.#change("POST", path`members/${member}/unread`, { channels });
   }
 
+  /** Marks a channel as read for a member, up to a message or else the newest one. */
+  async markRead(member: string, channel: string, mid?: string): Promise<{ read?: string; partial?: boolean }> {
+    return this.#change("POST", path`members/${member}/read`, { channel, mid });
+  }
+
   /** Replaces the payload of a stored message. */
   async editMessage(channel: string, mid: string, payload: unknown): Promise<Changed> {
     return this.#change("PUT", path`channels/${channel}/messages/${mid}`, { payload });
@@ -123,12 +128,12 @@ export class Backend {
   }
 
   /** Stores that a member belongs to a channel. */
-  async addMembership(channel: string, member: string): Promise<{ added: boolean }> {
+  async addMembership(channel: string, member: string): Promise<{ added: boolean; partial?: boolean }> {
     return this.#change("PUT", path`channels/${channel}/memberships/${member}`);
   }
 
-  /** Deletes a membership, and with it the member's access. */
-  async removeMembership(channel: string, member: string): Promise<{ removed: boolean }> {
+  /** Deletes a membership, and with it the member's access. After `partial`, a gateway may not know yet. */
+  async removeMembership(channel: string, member: string): Promise<{ removed: boolean; partial?: boolean }> {
     return this.#change("DELETE", path`channels/${channel}/memberships/${member}`);
   }
 

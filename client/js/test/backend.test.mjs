@@ -88,6 +88,8 @@ test("it makes every request of the OpenAPI document, with every field", async (
   const { messages: [first], offset } = await api.history(channel, { around: mid, related: 0 });
   assert.deepEqual([first.info, first.counts], [{ name: "Ben" }, { like: 1 }]);
   assert.deepEqual((await api.unread(ann, [channel])).unread, { [channel]: 2 });
+  assert.equal((await api.markRead(ann, channel, mid)).read, mid);
+  assert.equal((await api.markRead(ann, channel)).read, second.mid);
   assert.equal((await api.editMessage(channel, mid, null)).rev, 1);
   await api.deleteMessage(channel, mid);
   assert.deepEqual(await mids({ after: offset, deleted: true }), [mid]);
@@ -210,6 +212,16 @@ test("no payload that a gateway accepts breaks a handler or a page of the histor
   const hmac = createHmac("sha256", Buffer.from(WEBHOOK_SECRET.slice(6), "base64")).update(`1.${time}.`).update(body);
   const signature = { "Webhook-Id": "1", "WEBHOOK-TIMESTAMP": time, "Webhook-Signature": `v1,${hmac.digest("base64")}` };
   assert.match(JSON.stringify(await verify(WEBHOOK_SECRET, signature, body)), /spam.*\ufffd/);
+});
+
+test("a notice fails alone", async () => {
+  const sent = [];
+  const handle = webhookHandler(WEBHOOK_SECRET, ({ member }) => sent.push(member.toString()), { onError() {} });
+  const respond = (type) => handle(signed(JSON.stringify({ events: [{ id: "1", type }, { id: "2", type, member: "zoe" }] })));
+  const response = await respond("messages_unread");
+  assert.deepEqual([response.status, await response.json()], [500, { failed: ["1"] }]);
+  assert.equal((await respond("member_added")).status, 500);
+  assert.deepEqual(sent, ["zoe"]);
 });
 
 test("an exception fails only its own check", async () => {

@@ -64,6 +64,16 @@ def test_an_exception_fails_only_its_own_check(respond, caplog):
     assert len(caplog.records) == 2
 
 
+def test_a_notice_fails_alone(respond):
+    sent = []
+    webhooks = Webhooks(WEBHOOK_SECRET, lambda event: sent.append(event["member"]))
+    events = [{"id": "1", "type": "messages_unread"}, {"id": "2", "type": "messages_unread", "member": "zoe"}]
+    assert respond(webhooks, *signed({"events": events})) == ({"failed": ["1"]}, 500)
+    with pytest.raises(KeyError):
+        respond(webhooks, *signed({"events": [event | {"type": "member_added"} for event in events]}))
+    assert sent == ["zoe"]
+
+
 def test_an_async_function_is_not_skipped_silently():
     with pytest.raises(TypeError, match="needs respond_async"):
         Webhooks(WEBHOOK_SECRET, asyncio.sleep).respond(*signed({"events": [0]}))

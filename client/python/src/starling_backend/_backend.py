@@ -182,6 +182,12 @@ class _Api:
         return _send(t.Unread, Call("POST", path("members/{}/unread", member), body))
 
     @_Request
+    def mark_read(self, member: t.Id, channel: t.Id, mid: str | None = None) -> Steps[t.MarkedRead]:
+        """Marks a channel as read for a member, up to a message or else the newest one."""
+        body = encode({"channel": text_of(channel)} | ({} if mid is None else {"mid": mid}))
+        return _send(t.MarkedRead, Call("POST", path("members/{}/read", member), body))
+
+    @_Request
     def edit_message(self, channel: t.Id, mid: str, payload: object) -> Steps[t.Changed]:
         """Replaces the payload of a stored message."""
         body = encode({"payload": payload})
@@ -240,7 +246,7 @@ class _Api:
 
     @_Request
     def remove_membership(self, channel: t.Id, member: t.Id) -> Steps[t.MembershipRemoved]:
-        """Deletes a membership, and with it the member's access."""
+        """Deletes a membership, and with it the member's access. After partial, a gateway may not know yet."""
         return _send(t.MembershipRemoved, Call("DELETE", path("channels/{}/memberships/{}", channel, member)))
 
     @_Request

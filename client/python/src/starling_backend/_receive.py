@@ -3,7 +3,8 @@
 import asyncio
 import inspect
 import logging
-from collections.abc import Awaitable, Callable, Collection
+from collections.abc import Awaitable, Callable, Collection, Generator
+from contextlib import contextmanager
 from typing import NamedTuple, TypeAlias, TypeVar, cast
 
 from ._signing import Headers, SignatureError, keys_of, verify
@@ -34,8 +35,23 @@ async def _awaited(result: object) -> object:
     return await result if inspect.isawaitable(result) else result
 
 
+@contextmanager
+def _alone(event: WebhookEvent, failed: list[Json]) -> Generator[None, None, None]:
+    """Lets a notice fail without the others. Later events of other types must not overtake a failed one."""
+    try:
+        yield
+    except Exception:
+        if event["type"] != "messages_unread":
+            raise
+        _log.exception("notice failed")
+        failed.append(event["id"])
+
+
 class Webhooks:
-    """Calls handle for each event, in order. If it raises, so does respond, and gateways send them again."""
+    """Calls handle for each event, in order. If it raises, so does respond, and gateways send them again.
+
+    For messages_unread, the exception is logged instead, and gateways repeat only that event.
+    """
 
     def __init__(self, secret: str, handle: _Function[WebhookEvent, object]) -> None:
         keys_of(secret)
@@ -47,9 +63,11 @@ class Webhooks:
             request = verify(self._secret, headers, body)
         except SignatureError as error:
             return Response({"error": str(error)}, 401)
+        failed: list[Json] = []
         for event in cast("list[WebhookEvent]", request["events"]):
-            _blocking(self._handle(event))
-        return Response({}, 200)
+            with _alone(event, failed):
+                _blocking(self._handle(event))
+        return Response({"failed": failed}, 500) if failed else Response({}, 200)
 
     async def respond_async(self, headers: Headers, body: bytes | str) -> Response:
         """The same, for a function that may be async."""
@@ -57,9 +75,11 @@ class Webhooks:
             request = verify(self._secret, headers, body)
         except SignatureError as error:
             return Response({"error": str(error)}, 401)
+        failed: list[Json] = []
         for event in cast("list[WebhookEvent]", request["events"]):
-            await _awaited(self._handle(event))
-        return Response({}, 200)
+            with _alone(event, failed):
+                await _awaited(self._handle(event))
+        return Response({"failed": failed}, 500) if failed else Response({}, 200)
 
 
 class Checks:

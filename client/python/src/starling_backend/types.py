@@ -94,6 +94,11 @@ class Unread(TypedDict):
     read: dict[str, str]
 
 
+class MarkedRead(TypedDict):
+    read: NotRequired[str]
+    partial: NotRequired[bool]
+
+
 class ChannelCount(TypedDict):
     name: str
     memberCount: int
@@ -143,10 +148,12 @@ class MembershipPage(TypedDict):
 
 class MembershipAdded(TypedDict):
     added: bool
+    partial: NotRequired[bool]
 
 
 class MembershipRemoved(TypedDict):
     removed: bool
+    partial: NotRequired[bool]
 
 
 class Reached(TypedDict):
@@ -168,6 +175,14 @@ class Content(TypedDict):
     connection: NotRequired[str]
 
 
+class Missed(_From):
+    """The oldest unread message of a notice."""
+
+    mid: str
+    ts: int
+    message: Content
+
+
 class WebhookEvent(_From):
     """An event can arrive again, with the same id. Its type decides which fields it has."""
 
@@ -180,6 +195,8 @@ class WebhookEvent(_From):
     about: NotRequired[str]
     rev: NotRequired[int]
     message: NotRequired[Content]
+    unread: NotRequired[int]
+    first: NotRequired[Missed]
 
 
 class AccessCheck(TypedDict):
