@@ -141,7 +141,7 @@ func (m *member) enter() bool {
 			j.answered, j.partial, joins[r.channel] = m.now(), answer.Partial, j
 			if !answer.Recovered {
 				if request["after"] != nil {
-					f.refusal = &span{cmp.Or(f.firstTry, j.sent), j.answered}
+					f.refusal = &view{who: j.who, span: span{cmp.Or(f.firstTry, j.sent), j.answered}}
 				}
 				f = &feed{member: m.name}
 				m.feeds[r.channel] = f

@@ -218,6 +218,7 @@ func (e *episode) overflow(g *gateway) {
 	}
 	together(writers...)
 	unlock := e.lockTable("SHARE")
+	m.publishOverHTTP(e.rooms[0]) // occupies the writer
 	waiting := m.publishOverHTTP(e.rooms[0])
 	m.changeOnce(old.publish, "delete")
 	for range historyBytes / 100_000 {

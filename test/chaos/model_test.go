@@ -155,7 +155,7 @@ type feed struct {
 	offset   string
 	longest  string // of its offsets
 	gap      bool
-	refusal  *span  // of the joins that did not recover
+	refusal  *view  // of the joins that did not recover
 	firstTry moment // of these
 }
 

@@ -190,8 +190,8 @@ func recovers(j judge, r *room) {
 			j.that(true, nil, "")
 		}
 		if f.refusal != nil && !j.mayGap(r, f) {
-			j.that(false, nil, "%s did not recover in %s at %s; it had everything until %s",
-				f.member, r.channel, f.refusal, seconds(reach(f)))
+			j.that(false, nil, "%s did not recover in %s; it had everything until %s, from %s",
+				f.refusal, r.channel, seconds(reach(f)), &f.joins[len(f.joins)-1].view)
 		}
 	}
 }
