@@ -393,6 +393,7 @@ func (m *member) erase(*room) {
 func (m *member) markRead(r *room) {
 	if target := m.target(r); target != nil {
 		o := m.begin("read", m.conn.gateway.name, target.message)
+		o.mid = target.mid
 		add(r, &r.reads, o)
 		m.end(o, m.conn.ask("read", object{"channel": r.channel, "mid": target.mid}))
 		m.witness(o)

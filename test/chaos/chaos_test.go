@@ -227,6 +227,9 @@ func (e *episode) check() {
 		for _, p := range promises {
 			p.check(judge{&m, e.report, p.words}, r)
 		}
+		if e.t.Failed() {
+			require.NoError(e.t, r.dump(e.logs))
+		}
 	}
 	clear(e.report.known)
 }

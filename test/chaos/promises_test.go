@@ -134,9 +134,13 @@ func listsAreComplete(j judge, r *room) {
 func isFound(j judge, r *room) {
 	check := func(o *op) {
 		x, v := o.message, &view{span: o.span}
+		confirms := func(p *op) bool { return p.outcome == done && p.mid == o.mid && p.answered < o.sent }
+		if !confirms(x.publish) && !slices.ContainsFunc(x.repeats, confirms) {
+			return
+		}
 		// In a room without keep, a gateway asks the others before it says that it has nothing.
-		isKnown := j.dueMessage(x, v) || x.publish.outcome == done && !x.inSQL && j.isStored(x.publish, o.answered)
-		if o.verb != "erase" && isKnown && !maybeDeleted(x, o.answered) && !j.keyForgotten(x) {
+		isKnown := j.dueMessage(x, v) || confirms(x.publish) && !x.inSQL && j.isStored(x.publish, o.answered)
+		if isKnown && !maybeDeleted(x, o.answered) && !j.keyForgotten(x) {
 			j.that(o.code != notFound, x, "%s via %s got not_found at %s", o.verb, o.via, o.span)
 		}
 	}

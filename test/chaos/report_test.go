@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -92,6 +94,19 @@ func (j judge) story(x *message) string {
 		b.WriteString("\n  " + l.text)
 	}
 	return b.String()
+}
+
+// dump writes down all that was seen of a room, for failures that one message does not explain.
+func (r *room) dump(dir string) error {
+	var b strings.Builder
+	for _, v := range r.views() {
+		fmt.Fprintf(&b, "%s:", v)
+		for _, s := range v.sights {
+			fmt.Fprintf(&b, " %q@%d", s.text, s.TS)
+		}
+		b.WriteString("\n")
+	}
+	return os.WriteFile(filepath.Join(dir, strings.ReplaceAll(r.channel, ":", "-")+".txt"), []byte(b.String()), 0o600)
 }
 
 // summarize prints the numbers, so that a promise that is never checked gets noticed.
