@@ -286,18 +286,16 @@ func (c *cluster) probe(g *gateway, begin moment) bool {
 			return false
 		}
 	}
-	for _, other := range c.gateways {
-		if channel := "memory:" + member; !eventually(timeout, func() bool {
-			return len(c.api(other, "GET", "channels/"+channel+"/history", "", nil).Messages) > 0 &&
-				len(c.api(other, "POST", "members/"+member+"/unread", "", object{"channels": []string{channel}}).Read) > 0
-		}) {
-			return false
-		}
-	}
-	return eventually(timeout, func() bool {
+	channel, unread := "memory:"+member, object{"channels": []string{"memory:" + member}}
+	hasArrived := func() bool {
 		rows, _ := sql.query("SELECT 1 FROM starling.reads WHERE member = '" + member + "'")
-		return len(rows) > 0
-	}) && metric(c.get(g, "/metrics"), "archive_behind_seconds") < (c.now()-begin).Seconds()
+		return len(rows) > 0 && !slices.ContainsFunc(c.gateways, func(other *gateway) bool {
+			return len(c.api(other, "GET", "channels/"+channel+"/history", "", nil).Messages) == 0 ||
+				len(c.api(other, "POST", "members/"+member+"/unread", "", unread).Read) == 0
+		})
+	}
+	return eventually(3*time.Second, hasArrived) &&
+		metric(c.get(g, "/metrics"), "archive_behind_seconds") < (c.now()-begin).Seconds()
 }
 
 // A database is a direct connection to PostgreSQL, which is opened again after an error.

@@ -77,10 +77,11 @@ func (j judge) selects(v *view, x *message) bool {
 }
 
 func aboutLasts(j judge, r *room) {
+	same := func(mid, other string) bool { return mid == other || r.byMID[mid] != nil && r.byMID[mid] == r.byMID[other] }
 	for _, v := range r.views() {
 		for _, s := range slices.DeleteFunc(slices.Clone(v.sights), func(s sight) bool { return s.of == nil }) {
-			j.that(s.About == s.of.about, s.of, "%s has it about %q instead of %q", v, s.About, s.of.about)
-			j.that(v.about == nil || s.About == *v.about, s.of, "%s has it, but it is about %q", v, s.About)
+			j.that(same(s.About, s.of.about), s.of, "%s has it about %q instead of %q", v, s.About, s.of.about)
+			j.that(v.about == nil || same(s.About, *v.about), s.of, "%s has it, but it is about %q", v, s.About)
 		}
 	}
 }
