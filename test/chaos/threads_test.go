@@ -77,7 +77,9 @@ func (j judge) selects(v *view, x *message) bool {
 }
 
 func aboutLasts(j judge, r *room) {
-	same := func(mid, other string) bool { return mid == other || r.byMID[mid] != nil && r.byMID[mid] == r.byMID[other] }
+	same := func(mid, other string) bool {
+		return mid == other || r.byMID[mid] != nil && r.byMID[mid] == r.byMID[other]
+	}
 	for _, v := range r.views() {
 		for _, s := range slices.DeleteFunc(slices.Clone(v.sights), func(s sight) bool { return s.of == nil }) {
 			j.that(same(s.About, s.of.about), s.of, "%s has it about %q instead of %q", v, s.About, s.of.about)
