@@ -21,10 +21,10 @@ var excuses = []struct {
 	{(*model).unconfirmed, "history.md", "it is missing in the history if the gateway then crashes"},
 	{(*model).failedOver, "messages.md", "The rest is lost; synchronous replication prevents that"},
 	{(*model).forgotten, "history.md", "When all gateways stop, the history is gone, unless you keep it in a database"},
-	{(*model).onItsWay, "architecture.md", "It answers a publish when one of them has the message"},
+	{(*model).onItsWay, "history.md", "A gateway that hears the others late counts a message when it arrives there"},
 	{(*model).keyForgotten, "http-api.md", "For two minutes, no gateway publishes it again"},
 	{(*model).republished, "transactions.md", "must ignore a `mid` that they have seen"},
-	{(*model).elsewhere, "architecture.md", "two gateways that can't reach each other stay disconnected"},
+	{(*model).elsewhere, "messages.md", "Each has the other's messages in its pages, but does not deliver them live"},
 	{(*model).mayGap, "history.md", "get a `gap` until it heals"},
 	{(*model).leftOpen, "open-messages.md", "Treat a row that is still `open` after an hour as `lost`"},
 	{(*model).itemsLost, "open-messages.md", "While a gateway survives each failure, items that were confirmed"},
@@ -32,11 +32,11 @@ var excuses = []struct {
 }
 
 func TestEachExcuseIsDocumented(t *testing.T) {
-	link := regexp.MustCompile(`\[([^]]*)\]\([^)]*\)`)
+	markup := regexp.MustCompile(`\*\*|\[([^]]*)\]\([^)]*\)`)
 	for _, e := range excuses {
 		page, err := os.ReadFile("../../docs/" + e.page)
 		require.NoError(t, err)
-		text := strings.Join(strings.Fields(link.ReplaceAllString(string(page), "$1")), " ")
+		text := strings.Join(strings.Fields(markup.ReplaceAllString(string(page), "$1")), " ")
 		isThere := strings.Contains(text, e.sentence)
 		assert.True(t, isThere, "docs/%s must say %q: quote the new words, or remove the excuse", e.page, e.sentence)
 	}

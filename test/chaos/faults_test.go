@@ -192,7 +192,22 @@ func (e *episode) overlap(g *gateway) {
 	}
 	e.run(e.outsider)
 	together(visit("y-"), visit("z-"))
+	e.missOutsider(g)
 	e.stop(syscall.SIGTERM, e.outsider)
+}
+
+// missOutsider has a subscriber in the mesh miss a message, which only the table can tell it.
+func (e *episode) missOutsider(g *gateway) {
+	var hasGap atomic.Bool
+	channel := fmt.Sprint("kept:missed-", e.ids.Add(1))
+	conn := e.connect(g, "subscriber", func(x event) { hasGap.CompareAndSwap(false, x.Type == "gap") })
+	defer conn.close()
+	if conn.ask("join", object{"channel": channel, "presence": "none"}).outcome() != done ||
+		e.api(e.outsider, "POST", "channels/"+channel+"/publish", "", object{"type": messageType}).outcome() != done {
+		return
+	}
+	e.judge(outsiderGap).that(persist(func() bool { return hasGap.Load() || !conn.isOpen() }), nil,
+		"at %s, a subscriber of %s on %s has got none", seconds(e.now()), channel, g.name)
 }
 
 // lockTable locks the table of messages, as an index or a migration does.

@@ -133,9 +133,12 @@ func (c *cluster) revive() {
 		if !bytes.Contains(log, []byte("restarting: the other gateways did not hear from this one")) {
 			c.t.Fatalf("%s has crashed:\n%s", g.name, log[max(0, len(log)-8000):])
 		}
-		m := c.snapshot()
+		var since moment
+		if calms := c.snapshot().calms; len(calms) > 0 {
+			since = calms[len(calms)-1].answered
+		}
 		c.t.Logf("%s %s was given up", seconds(c.now()), g.name)
-		c.trouble(trouble{span{m.calmBefore(c.now()), c.now()}, g.name + " is given up", split | givenUp, ""})
+		c.trouble(trouble{span{since, c.now()}, g.name + " is given up", split | givenUp, ""})
 		c.launch(g)
 	}
 }

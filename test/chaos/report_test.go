@@ -113,7 +113,7 @@ func (r *room) dump(dir string) error {
 func (r *report) summarize() {
 	all := []string{
 		validRequests, answersOrder, liveMessages, bulkOnce, countsOfEvents, oneOpening, answersEnd, oneEnd, answersLast,
-		survivorStores, overloadEnds, healing, onlyMembers, removalsApply, inboxIsLive, noticesArrive,
+		survivorStores, outsiderGap, overloadEnds, healing, onlyMembers, removalsApply, inboxIsLive, noticesArrive,
 	}
 	for _, p := range promises {
 		all = append(all, p.words)
