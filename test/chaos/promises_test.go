@@ -37,7 +37,7 @@ const (
 	bulkOnce       = "Each client gets the messages of a large transaction once and in order, or a gap"
 	countsOfEvents = "Counts agree with the attached events"
 	survivorStores = "A gateway that reaches the database stores its messages"
-	outsiderGap = "Subscribers get a gap for the messages of an instance outside the mesh"
+	outsiderGap    = "Subscribers get a gap for the messages of an instance outside the mesh"
 	overloadEnds   = "Slow logins do not keep gateways from the database"
 	healing        = "The cluster works again after a fault"
 )
