@@ -81,7 +81,7 @@ func (c *conn) roundTrip(ctx context.Context, fn func(ctx context.Context) error
 func (c *conn) finish() {
 	t, p := c.late, &c.archive.pool
 	timeout := time.AfterFunc(silentAfter-time.Since(t.begin), t.cancel)
-	<-t.done
+	<-t.done //nolint:errcheck // nobody waits for the result
 	timeout.Stop()
 	t.cancel()
 	if c.link.IsClosed() {

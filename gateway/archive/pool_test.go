@@ -27,7 +27,8 @@ func newGate(t *testing.T, server *postgrestest.Server) *gate {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
-	g := &gate{url: strings.Replace(server.URL(), server.Address, listener.Addr().String(), 1), permits: make(chan struct{})}
+	url := strings.Replace(server.URL(), server.Address, listener.Addr().String(), 1)
+	g := &gate{url: url, permits: make(chan struct{})}
 	var running sync.WaitGroup
 	t.Cleanup(func() { _ = listener.Close(); running.Wait() })
 	forward := func(client net.Conn) {

@@ -67,7 +67,9 @@ func (b *Backend) handleClaim(c claim) (answer rivals) {
 		maps.DeleteFunc(table.byKey, func(_ [2]string, list []claim) bool { return isOver(list[len(list)-1]) })
 	}
 	key := [2]string{c.Channel, dedupe.ErasedKey(c.From, c.Key)} // the same for all bodies
-	list := slices.DeleteFunc(table.byKey[key], func(x claim) bool { return isOver(x) || x.ID == c.ID && x.Round < c.Round })
+	list := slices.DeleteFunc(table.byKey[key], func(x claim) bool {
+		return isOver(x) || x.ID == c.ID && x.Round < c.Round
+	})
 	if !slices.ContainsFunc(list, func(x claim) bool { return x.ID == c.ID }) {
 		c.expires = now.Add(claimLease)
 		list = append(list, c)

@@ -111,6 +111,7 @@ func (l *Log) Unarchived(repeatFrom time.Time) (b Batch) {
 			}
 			to = max(to, o.log[i].number)
 		}
+		b.Messages = append(b.Messages, l.savedEnds(o, last)...)
 		p := l.progress(o, last)
 		if a.missed > a.has && last > a.has {
 			b.Gaps = append(b.Gaps, a.gap)

@@ -2,6 +2,7 @@ package log
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -346,4 +347,32 @@ func TestRemovedMessagesLeaveNothing(t *testing.T) {
 	s.Work()
 	require.Equal(t, []string{"new"}, s.Channels())
 	require.Empty(t, s.memory.idle)
+}
+
+// The memory overflows while the archive is away. Its row of an open message still gets the end.
+func TestEvictedEndIsArchived(t *testing.T) {
+	s := newTestStore(t)
+	s.keepAll()
+	s.cfg.Bytes = 10_000
+	m := sized("a", 10, s.now)
+	m.MID, m.Growth = "m", &message.Growth{Lease: time.Minute}
+	require.True(t, s.accept(m, nil))
+	s.Archived([]Progress{{Boot: self, Number: 1}})
+	end := changeOf(m, 1, self, 0)
+	end.Payload = make([]byte, 2000)
+	require.True(t, s.accept(end, nil))
+	for range 20 {
+		require.True(t, s.accept(sized("b", 1000, s.now.Add(time.Second)), nil))
+	}
+	_, found := s.Find("a", "m")
+	require.False(t, found)
+
+	s.answer(other, Extent{Boot: self, State: live, Has: 22})
+	b := s.Unarchived(time.Time{})
+	require.True(t, slices.ContainsFunc(b.Messages, func(x Stored) bool { return x.Position == end.Logged() }))
+	require.False(t, s.HasRoomToOpen())
+	s.Archived(b.Logs)
+	s.Work()
+	require.Empty(t, s.Unarchived(time.Time{}).Messages)
+	require.True(t, s.HasRoomToOpen())
 }

@@ -12,7 +12,9 @@ import (
 // message removes them, and clients that lack them get the change instead.
 type openMessages struct {
 	byMID map[string]*growing
-	// savedBytes is the size of the entries that evicted messages keep.
+	// ends were evicted before the archive had them. Without them, its rows would stay open.
+	ends []*entry
+	// savedBytes is the size of the ends, and of the entries that evicted messages keep.
 	savedBytes int
 }
 
@@ -162,12 +164,44 @@ func (l *Log) isFlooded(c *channel) bool {
 	return c.bytes > c.rule.Bytes+l.cfg.Bytes/heldShare && !c.entries[0].isWaiting() && l.growingOf(c.entries[0]) != nil
 }
 
-// noteEvicted keeps an entry that is about to be removed for [Log.Lost], if it is an open message.
+// noteEvicted keeps an entry that is about to be removed: an open message for [Log.Lost], and an
+// end for the archive.
 func (l *Log) noteEvicted(e *entry) {
 	if g := l.growingOf(e); g != nil && g.opening == e {
 		g.isEvicted = true
 		l.cfg.Host.Wake()
 	}
+	if !e.change || !e.isWaiting() || e.stored().Message().Growth == nil {
+		return
+	}
+	// Only so many rows can be open already. Other openings may be in the batch that is being written.
+	opening := l.changes.targets[e]
+	o := l.known(opening.Boot)
+	if o != nil && opening.Number <= o.archive.has || l.open.savedBytes+e.size() <= l.cfg.Bytes/savedShare/2 {
+		l.open.ends = append(l.open.ends, e)
+		l.open.savedBytes += e.size()
+	}
+}
+
+// savedEnds returns the evicted ends of a log that the archive lacks, up to a number.
+func (l *Log) savedEnds(o *gateway, last uint64) (list []Stored) {
+	for _, e := range l.open.ends {
+		if e.origin == o && e.number <= last && e.isWaiting() {
+			list = append(list, e.stored())
+		}
+	}
+	return list
+}
+
+// forgetSavedEnds forgets those that the archive has, or will never get.
+func (l *Log) forgetSavedEnds() {
+	l.open.ends = slices.DeleteFunc(l.open.ends, func(e *entry) bool {
+		isDone := !e.isWaiting() || e.number > e.origin.has
+		if isDone {
+			l.open.savedBytes -= e.size()
+		}
+		return isDone
+	})
 }
 
 func (l *Log) hasRoomToSave() bool { return l.open.savedBytes <= l.cfg.Bytes/savedShare }
@@ -183,7 +217,10 @@ func (l *Log) HasRoomToOpen() bool {
 // overtaken returns the IDs of the open messages that are older than a removed entry, sorted.
 func (l *Log) overtaken() (mids []string) {
 	for mid, g := range l.open.byMID {
-		if g.opening != nil && (g.isEvicted || g.position.At < max(g.opening.channel.cutAt, l.floors.evicted, l.floors.edge)) {
+		if g.opening == nil {
+			continue
+		}
+		if g.isEvicted || g.position.At < max(g.opening.channel.cutAt, l.floors.evicted, l.floors.edge) {
 			mids = append(mids, mid)
 		}
 	}
