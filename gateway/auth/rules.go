@@ -31,6 +31,14 @@ const (
 	allActions = Join | Publish | Presence | Typing | History
 )
 
+// withIncluded adds [Stop] to [Publish].
+func (a Action) withIncluded() Action {
+	if a&Publish != 0 {
+		return a | Stop
+	}
+	return a
+}
+
 // ParseAction parses the name of the request that the action allows.
 func ParseAction(name string) (Action, error) {
 	switch name {
@@ -92,9 +100,7 @@ func NewRules(list []settings.ChannelRule) (*Rules, error) {
 			}
 			to.allow |= action
 		}
-		if to.allow&Publish != 0 {
-			to.allow |= Stop // a source may grant it alone
-		}
+		to.allow = to.allow.withIncluded()
 		if source, found := sourceOf(to.to.Type); found {
 			to.grantable[source], to.allow = to.allow, 0
 		}

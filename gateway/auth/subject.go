@@ -54,7 +54,7 @@ var errGrants = errors.New(`must be a list of patterns, or an object like {"room
 func (s *Subject) addGrants(channels any) error {
 	add := func(text string, allow Action) error {
 		p, err := parsePattern(text)
-		s.grants = append(s.grants, grant{p, allow})
+		s.grants = append(s.grants, grant{p, allow.withIncluded()})
 		return err
 	}
 	switch channels := channels.(type) {

@@ -166,7 +166,7 @@ func (b *Backend) publishKeys(caller httpapi.Caller, messages []httpapi.Message)
 		}
 		keys[i] = dedupe.WithBody(dedupeKey(caller, "publish", i), body...)
 		if m.Lease() > 0 && m.Type == hub.TypeTurn && b.opts.Actions.RepeatsTurn(m.Channel, m.From, keys[i]) {
-			return nil, httpapi.Problemf(httpapi.CodeKeyReused, "already opened: another request has a turn with this key")
+			return nil, keyReused("the turn or its writer")
 		}
 		if b.opts.Keys.Conflicts(m.From, m.Channel, keys[i]) {
 			return nil, keyReused(fmt.Sprintf("message %d of %d", i+1, len(messages)))
