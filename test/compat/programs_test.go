@@ -48,7 +48,7 @@ func build(t *testing.T, folder, program string) string {
 }
 
 // TestPrograms compares what the compilers see, and the commands.
-func TestPrograms(t *testing.T) { //nolint:tparallel // each subtest keeps all cores busy
+func TestPrograms(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
 	apidiff := filepath.Join(t.TempDir(), "apidiff")
@@ -89,7 +89,7 @@ func TestPrograms(t *testing.T) { //nolint:tparallel // each subtest keeps all c
 	})
 }
 
-func TestVariables(t *testing.T) {
+func TestVariables(t *testing.T) { //nolint:tparallel // they are quick
 	needsCompat(t)
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, r release) {
