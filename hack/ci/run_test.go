@@ -31,7 +31,7 @@ func runCI(t *testing.T, fails string) (targets []string, results string, err er
 	home := t.TempDir()
 	scripts := map[string]string{
 		"bin/make": fakeMake, "bin/micromamba": `mkdir -p "$5"`, "bin/id": "echo 0", "bin/uname": "echo Linux",
-		"bin/go": "", "bin/apt-get": "", "bin/chromium": "", "test/pusher/run.sh": "",
+		"bin/go": "", "bin/apt-get": "", "bin/chromium": "", "test/pusher/run.sh": "", "test/frameworks/run.sh": "",
 	}
 	for _, path := range []string{".ci/run", "hack/lib.sh"} {
 		text, err := os.ReadFile("../../" + path)
