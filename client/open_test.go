@@ -171,3 +171,95 @@ func TestWriterLearnsWhyItsMessageEnds(t *testing.T) {
 	_, err = client.Open(within(t), "ai", opts)
 	require.ErrorContains(t, err, "URL must be")
 }
+
+// addAll adds chunks, which are JSON.
+func addAll(t *testing.T, w *client.Writer, chunks ...string) {
+	t.Helper()
+	for _, chunk := range chunks {
+		require.NoError(t, w.Add(json.RawMessage(chunk)))
+	}
+}
+
+func TestWriterStoresWhatTheAISDKKeeps(t *testing.T) {
+	t.Parallel()
+	gws, opts := serveAnswers(t, 1)
+	ch, events := join(t, connect(t, (&server{gws[0]}).url()+"?member=ann", client.Options{}), "ai", client.PresenceNone)
+	version := func(i int) string {
+		return fmt.Sprintf(`{"type":"data-d","id":"1","data":"%s%d"}`, strings.Repeat("x", 5000), i)
+	}
+	const output = `{"type":"tool-output-available","toolCallId":"c","output":2}`
+	for _, state := range []client.MessageState{client.MessageDone, client.MessageStopped} {
+		w, err := client.Open(within(t), "ai", opts)
+		require.NoError(t, err)
+		addAll(t, w, version(0), `{"type":"tool-output-available","toolCallId":"c","output":1,"preliminary":true}`, output)
+		for i := 1; i <= 250; i++ {
+			addAll(t, w, `{"delta":"a"}`, version(i), `{"type":"data-secret","data":4711,"transient":true}`)
+		}
+		addAll(t, w, `{"delta":"\ud83d"}`)
+		has := func(text string) func() bool {
+			return func() bool { return strings.Contains(fmt.Sprintf("%s", appended(events, w.MID)), text) }
+		}
+		eventually(t, func() bool { return len(appended(events, w.MID)) > 250 }, "the text before the emoji")
+		addAll(t, w, `{"delta":"\ude42"}`)
+		eventually(t, has(`ude42`), "the emoji")
+		if state == client.MessageStopped {
+			_, err = ch.Stop(within(t), w.MID)
+			require.NoError(t, err)
+		}
+		got, err := w.End(client.MessageDone)
+		require.NoError(t, err)
+		require.Equal(t, state, got)
+		page, _, err := ch.History(within(t), "", 1)
+		require.NoError(t, err)
+		require.JSONEq(t, fmt.Sprintf(`{"state":%q,"items":[%s,%s,{"delta":""},"%s🙂"]}`,
+			state, version(250), output, strings.Repeat("a", 250)), string(page[0].Payload))
+	}
+	passed := ""
+	for _, m := range of[client.Message](events) {
+		passed += string(m.Payload)
+	}
+	require.Equal(t, 500, strings.Count(passed, `"data":4711`))
+	require.Contains(t, passed, `x250"`)
+}
+
+func TestAnAnswerThatWasCutOffIsNotDone(t *testing.T) {
+	t.Parallel()
+	_, opts := serveAnswers(t, 1)
+	for chunks, want := range map[string]client.MessageState{
+		`{"type":"text-end"} {"type":"finish"}`:              client.MessageDone,
+		`{"type":"text-delta"}`:                              client.MessageStopped,
+		`{"type":"text-end"} {"type":"abort"}`:               client.MessageStopped,
+		`{"type":"finish","finishReason":"interrupted"}`:     client.MessageStopped,
+		`{"type":"error","errorText":"no"} {"type":"abort"}`: client.MessageFailed,
+	} {
+		w, err := client.Open(within(t), "ai", opts)
+		require.NoError(t, err)
+		addAll(t, w, strings.Fields(`{"type":"start"} {"type":"text-start"} `+chunks)...)
+		state, err := w.End(client.MessageDone)
+		require.NoError(t, err)
+		require.Equal(t, want, state, chunks)
+	}
+}
+
+func TestOnlyOneCallGetsAWriter(t *testing.T) {
+	t.Parallel()
+	_, opts := serveAnswers(t, 1)
+	direct, isLost := opts.HTTPClient.Transport, true
+	lossy := opts
+	lossy.HTTPClient = &http.Client{Transport: roundTripper(func(r *http.Request) (*http.Response, error) {
+		response, err := direct.RoundTrip(r)
+		if err == nil && isLost {
+			isLost = false
+			return nil, errors.Join(errors.New("response lost"), response.Body.Close())
+		}
+		return response, err
+	})}
+	opts.IdempotencyKey, lossy.IdempotencyKey = "k", "k"
+	w, err := client.Open(within(t), "ai", lossy)
+	require.NoError(t, err)
+	_, err = client.Open(within(t), "ai", opts)
+	require.ErrorContains(t, err, "differs from an earlier request")
+	state, err := w.End(client.MessageDone)
+	require.NoError(t, err)
+	require.Equal(t, client.MessageDone, state)
+}

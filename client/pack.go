@@ -24,6 +24,17 @@ func splitChunk(chunk json.RawMessage) (fields map[string]json.RawMessage, name 
 
 func isText(value json.RawMessage) bool { return len(value) > 0 && value[0] == '"' }
 
+// endsWithHalf reports whether an item ends with the first half of a surrogate pair, which must go
+// into the same request as the second.
+func endsWithHalf(item json.RawMessage) bool {
+	at := len(item) - len(`\ud83d"`)
+	if !isText(item) || at < 1 || !bytes.EqualFold(item[at:at+3], []byte(`\ud`)) {
+		return false
+	}
+	backslashes := at - len(bytes.TrimRight(item[:at], `\`))
+	return backslashes%2 == 0 && bytes.ContainsAny(item[at+3:at+4], "89abAB")
+}
+
 // A packer turns the chunks of one message into items.
 type packer struct{ head json.RawMessage }
 

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"strings"
@@ -29,8 +30,8 @@ type OpenOptions struct {
 	// Lease is how long the message stays open if this program is killed: 5 s to 10 minutes. Requests
 	// are retried for as long. Default: 15 s.
 	Lease time.Duration
-	// IdempotencyKey identifies this call for two minutes. Reusing it with other content fails.
-	// Repeating the call returns the same message, so you must write the same items. Optional.
+	// IdempotencyKey lets only one call with this key open a message. The others fail with the code
+	// "idempotency_key_reused". Optional.
 	IdempotencyKey string
 	// HTTPClient sends the requests. Default: [http.DefaultClient].
 	HTTPClient *http.Client
@@ -40,13 +41,12 @@ const (
 	defaultLease = 15 * time.Second
 	// A writer sends items every writeInterval, and an empty append after writeSilence.
 	writeInterval, writeSilence = 50 * time.Millisecond, time.Second
-	// writeBatch limits the bytes of a request's items, unless it has only one. maxWritten is the
-	// highest capacity.messageBytes.
-	writeBatch, maxWritten = 256 << 10, 16 << 20
+	// maxWritten is the highest capacity.messageBytes.
+	maxWritten = 16 << 20
 )
 
-// A Writer appends to an open message through the HTTP API. It keeps all items, because gateways
-// that have restarted need them again. All methods are safe for concurrent use.
+// A Writer appends to an open message through the HTTP API. All methods are safe for concurrent
+// use.
 type Writer struct {
 	// MID is the message's id.
 	MID string
@@ -58,10 +58,8 @@ type Writer struct {
 	// done is closed after state and err are set.
 	done chan struct{}
 
-	mu     sync.Mutex
-	packer packer
-	items  []json.RawMessage
-	bytes  int
+	mu       sync.Mutex
+	contents contents
 	// end is the state that was requested.
 	end, state MessageState
 	err        error
@@ -81,13 +79,14 @@ func Open(ctx context.Context, channel string, opts OpenOptions) (*Writer, error
 		Payload      any    `json:"payload,omitempty"`
 		LeaseSeconds int    `json:"leaseSeconds"`
 	}{opts.Type, opts.From, opts.Payload, int(opts.Lease / time.Second)}
-	opened, err := w.post(ctx, path+"/open", cmp.Or(opts.IdempotencyKey, rand.Text()), request)
+	header := http.Header{"Idempotency-Key": {cmp.Or(opts.IdempotencyKey, rand.Text())}, "Starling-Writer": {rand.Text()}}
+	opened, err := w.post(ctx, path+"/open", header, request)
 	if err != nil {
 		return nil, fmt.Errorf("opening a message in %q: %w", channel, err)
 	}
 	w.MID, ctx = opened.MID, context.WithoutCancel(ctx)
 	w.ctx, w.cancel = context.WithCancelCause(ctx)
-	go w.run(ctx, path+"/messages/"+url.PathEscape(w.MID)+"/append") // End waits for it
+	go w.run(ctx, path) // End waits for it
 	return w, nil
 }
 
@@ -101,15 +100,15 @@ func (w *Writer) Add(chunk any) error {
 	data, err := toJSON(chunk)
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	switch w.bytes += len(data); {
+	switch {
 	case w.end != "" || w.ctx.Err() != nil:
 		return cmp.Or(context.Cause(w.ctx), ErrEnded)
 	case err != nil:
 		w.fail(fmt.Errorf("encoding a chunk: %w", err))
-	case w.bytes > maxWritten:
+	case w.contents.bytes+len(data) > maxWritten:
 		w.fail(ErrTooLarge)
 	default:
-		w.items = w.packer.pack(w.items, bytes.Clone(bytes.TrimSpace(data)))
+		w.contents.add(bytes.Clone(bytes.TrimSpace(data)))
 		signal(w.wake)
 	}
 	return w.err
@@ -118,9 +117,14 @@ func (w *Writer) Add(chunk any) error {
 // End sends the remaining items and ends the message as [MessageDone], [MessageFailed] or
 // [MessageStopped]. It returns the final state, which is another one if the message had ended
 // before. Only the first call's state counts, so you can defer one with MessageFailed.
+// MessageDone becomes MessageFailed if chunks of the AI SDK have reported an error, and
+// MessageStopped if they were cut off.
 func (w *Writer) End(state MessageState) (MessageState, error) {
 	w.mu.Lock()
-	w.end = cmp.Or(w.end, state, MessageDone)
+	if state == "" || state == MessageDone {
+		state = w.contents.outcome.state()
+	}
+	w.end = cmp.Or(w.end, state)
 	signal(w.wake)
 	w.mu.Unlock()
 	<-w.done
@@ -138,43 +142,83 @@ type appendRequest struct {
 	At    int               `json:"at"`
 	Items []json.RawMessage `json:"items,omitempty"`
 	End   MessageState      `json:"end,omitempty"`
+	Final []json.RawMessage `json:"final,omitzero"`
 }
 
-// run sends one request at a time until the message has ended.
-func (w *Writer) run(ctx context.Context, path string) {
+// run sends one request at a time until the message has ended. channel is the path of its channel.
+func (w *Writer) run(ctx context.Context, channel string) {
 	defer close(w.done)
+	path, repeated := channel+"/messages/"+url.PathEscape(w.MID)+"/append", time.Now()
 	for at, isOver := 0, false; !isOver; {
-		r := w.next(at)
-		if len(r.Items) == 0 && r.End == "" {
+		if w.isIdle(at) {
 			select {
 			case <-w.wake:
 			case <-time.After(writeSilence - writeInterval):
 			}
-			r = w.next(at)
 		}
-		pause := time.After(writeInterval)
-		got, err := w.post(ctx, path, "", r)
+		pause, repeats := time.After(writeInterval), time.Since(repeated) >= writeSilence
+		if repeats {
+			repeated = time.Now()
+		}
+		if !w.sendSignal(ctx, channel, repeats) {
+			return
+		}
+		r := w.next(at)
+		got, err := w.post(ctx, path, nil, r)
 		if at, isOver = w.apply(r, got, err); !isOver {
 			<-pause
+		} else if err == nil && got.State == MessageStopped && got.Length > 0 {
+			w.replaceStopped(ctx, path, got.Length)
 		}
 	}
+}
+
+// isIdle reports whether there is nothing to send after a number of items.
+func (w *Writer) isIdle(at int) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	select {
+	case <-w.wake: // the result covers what it was for
+	default:
+	}
+	return at == len(w.contents.items) && len(w.contents.queue) == 0 && w.end == ""
+}
+
+// sendSignal publishes chunks that are no items, and reports whether the writer can go on. If they
+// are too large, readers only miss a passing state.
+func (w *Writer) sendSignal(ctx context.Context, channel string, repeats bool) bool {
+	w.mu.Lock()
+	if repeats && w.end == "" {
+		w.contents.repeat()
+	}
+	chunks := w.contents.takeSignal()
+	w.mu.Unlock()
+	if len(chunks) == 0 {
+		return true
+	}
+	payload := map[string]any{"mid": w.MID, "chunks": chunks}
+	request := map[string]any{"type": "turn:chunks", "store": false, "payload": payload}
+	_, err := w.post(ctx, channel+"/publish", nil, request)
+	if err == nil || !isRetryable(err) {
+		return true
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.fail(fmt.Errorf("publishing chunks of a message: %w", err))
+	return false
 }
 
 // next returns the request for the items from an index on.
 func (w *Writer) next(at int) appendRequest {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	select {
-	case <-w.wake: // this request has what it was for
-	default:
+	c := &w.contents
+	r := appendRequest{At: at, Items: c.batch(at)}
+	if w.end != "" && at+len(r.Items) == len(c.items) && len(c.queue) == 0 {
+		r.End, r.Final = w.end, c.final(len(c.items))
 	}
-	to := at
-	for size := 0; to < len(w.items) && (to == at || size+len(w.items[to]) < writeBatch); to++ {
-		size += len(w.items[to]) + len(",")
-	}
-	r := appendRequest{At: at, Items: w.items[at:to]}
-	if to == len(w.items) {
-		r.End = w.end
+	if n := len(r.Items); r.End == "" && n > 0 && endsWithHalf(r.Items[n-1]) {
+		r.Items = r.Items[:n-1]
 	}
 	return r
 }
@@ -183,17 +227,32 @@ func (w *Writer) next(at int) appendRequest {
 func (w *Writer) apply(r appendRequest, got written, err error) (at int, isOver bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	c := &w.contents
 	switch {
+	case err != nil && r.Final != nil && !isRetryable(err):
+		c.forgoFinal()
+		return r.At, false
 	case err != nil:
-		w.items = w.items[:r.At]
+		c.items, c.queue = c.items[:r.At], nil
 		w.fail(fmt.Errorf("appending to a message: %w", err))
 		return r.At, isRetryable(err) || r.End == MessageFailed && len(r.Items) == 0
 	case got.State == MessageOpen:
-		return min(max(got.Length, 0), len(w.items)), false
+		return min(max(got.Length, 0), len(c.items)), false
 	}
 	w.state = got.State
 	w.cancel(fmt.Errorf("%w as %s", ErrEnded, got.State))
 	return 0, true
+}
+
+// replaceStopped sends the final items of a message that was stopped with a number of items.
+func (w *Writer) replaceStopped(ctx context.Context, path string, length int) {
+	w.mu.Lock()
+	final := w.contents.final(length)
+	w.mu.Unlock()
+	if final != nil {
+		// If this fails, the message keeps the items that it was stopped with.
+		_, _ = w.post(ctx, path, nil, appendRequest{At: length, End: MessageStopped, Final: final})
+	}
 }
 
 // written has the fields of the responses to a writer.
@@ -213,8 +272,8 @@ func isRetryable(err error) bool {
 	return !ok || refused.temporary() || refused.Code == CodeNotFound
 }
 
-// post sends a request, and retries it for one lease. key is optional.
-func (w *Writer) post(ctx context.Context, path, key string, request any) (written, error) {
+// post sends a request, and retries it for one lease. header is optional.
+func (w *Writer) post(ctx context.Context, path string, header http.Header, request any) (written, error) {
 	const longestPause = 500 * time.Millisecond
 	body, err := toJSON(request)
 	if err != nil {
@@ -225,9 +284,7 @@ func (w *Writer) post(ctx context.Context, path, key string, request any) (writt
 		return written{}, errors.New("URL must be like https://chat.example.com")
 	}
 	r.Header = http.Header{"Authorization": {"Bearer " + w.opts.Key}, "Content-Type": {"application/json"}}
-	if key != "" {
-		r.Header.Set("Idempotency-Key", key)
-	}
+	maps.Copy(r.Header, header)
 	until := time.Now().Add(w.opts.Lease)
 	for pause := writeInterval; ; pause = min(2*pause, longestPause) {
 		got, err := w.attempt(r, body)

@@ -5,6 +5,9 @@ ba286212:
   TypeScript:
     "Inbox: constructor(*": has another optional option
     "export declare function useInbox<*": has another optional option
+    "Backend: open(*": has another optional option
+    "export type Action*": has another action
+    "export type Item<*": also has the optional field opened
 49e675d:
   CustomResourceDefinition:
     "*.webhooks.items.x-kubernetes-validations: added !has(self.unreadAfter)*": only checks a new field

@@ -60,6 +60,8 @@ export interface Call {
   /** JSON. */
   body?: string;
   idempotencyKey?: string;
+  /** Tells the retries of an opening from other calls with the same key. */
+  writer?: string;
 }
 
 /** Gateways remember idempotency keys for two minutes, so a later retry could publish twice. */
@@ -135,6 +137,7 @@ export class Http {
     const headers = new Headers({ Authorization: `Bearer ${this.#key}` });
     if (call.body !== undefined) headers.set("Content-Type", "application/json");
     if (call.idempotencyKey !== undefined) headers.set("Idempotency-Key", call.idempotencyKey);
+    if (call.writer !== undefined) headers.set("Starling-Writer", call.writer);
 
     const limit = new AbortController();
     const timer = setTimeout(() => limit.abort(new Error(`timed out after ${timeoutMs} ms`)), timeoutMs);

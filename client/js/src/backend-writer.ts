@@ -1,18 +1,27 @@
 // Writes an open message with short requests, one at a time.
 
+import { Contents } from "./backend-contents.js";
 import { BackendError, invalid, sleep } from "./backend-http.js";
 import type { Appended, Piece, State } from "./backend-types.js";
-import { errorTextOf, packer } from "./pack.js";
+import { PASSING } from "./pack.js";
 import { now } from "./platform.js";
 
-const INTERVAL_MS = 50;
+/** @internal */
+export const INTERVAL_MS = 50;
 const SILENCE_MS = 1_000;
-/** The characters in a request: even at three bytes each, they fit the default `apiRequestBytes`. */
-const BATCH_SIZE = 256 * 1024;
 /** The highest `messageBytes`. It bounds the memory of a source that is faster than the gateways. */
 const MAX_SIZE = 16 * 1024 * 1024;
 
-type Append = (body: string, timeoutMs: number) => Promise<Appended>;
+/** What a writer needs from its backend. Each function makes one attempt. @internal */
+interface Link {
+  leaseMs: number;
+  intervalMs: number;
+  append(body: string, timeoutMs: number): Promise<Appended>;
+  publish(body: string, timeoutMs: number): Promise<unknown>;
+}
+
+/** A gateway answers 404 until it has heard of the message. */
+const isRefusal = (err: unknown) => err instanceof BackendError && !err.temporary && err.status !== 404;
 
 /** An open message, from `Backend.open`. Finish it with `pipe` or `end`. */
 export class Writer {
@@ -21,22 +30,20 @@ export class Writer {
   /** Aborts when somebody stops the message, or it can't be written. Pass it to your model. */
   readonly signal: AbortSignal = this.#abort.signal;
 
-  readonly #pack = packer();
-  /** All items as JSON: gateways that have restarted need them again. */
-  readonly #items: string[] = [];
-  #size = 0;
-  /** The first half of an emoji waits for the second, because gateways replace lone surrogates. */
-  #half = "";
+  readonly #link: Link;
+  readonly #contents = new Contents();
   #end: Piece["end"];
-  #hasErrorChunk = false;
   #error: BackendError | undefined;
+  /** When a gateway has last renewed the lease. */
+  #accepted = now();
   #wake = (): void => {};
   readonly #finished: Promise<State>;
 
   /** @internal */
-  constructor(mid: string, leaseMs: number, append: Append) {
+  constructor(mid: string, link: Link) {
     this.mid = mid;
-    this.#finished = this.#run(leaseMs, append);
+    this.#link = link;
+    this.#finished = this.#run();
     this.#finished.catch((err: unknown) => this.#abort.abort(err));
   }
 
@@ -44,16 +51,9 @@ export class Writer {
   add(chunk: unknown): boolean {
     if (this.#end || this.signal.aborted) return false;
     if (ArrayBuffer.isView(chunk)) throw invalid("a chunk must be JSON, not bytes: decode them first");
-    this.#hasErrorChunk ||= errorTextOf(chunk) !== undefined;
-    for (const item of this.#pack(chunk)) {
-      if (typeof item === "string") {
-        const text = this.#half + item;
-        this.#half = /[\ud800-\udbff]/.test(text.slice(-1)) ? text.slice(-1) : "";
-        this.#push(text.slice(0, text.length - this.#half.length));
-      } else {
-        this.#flush();
-        this.#push(item);
-      }
+    this.#contents.add(chunk);
+    if (this.#contents.size > MAX_SIZE) {
+      this.#fail(new BackendError(413, { code: "too_large", detail: `the message is over ${MAX_SIZE} bytes` }));
     }
     this.#wake();
     return !this.#end;
@@ -61,11 +61,11 @@ export class Writer {
 
   /**
    * Sends the remaining items and ends the message. Returns its final state, which is "stopped" if
-   * somebody was faster. Rejects if the message could not be written. The default state is "done", or
-   * "failed" after an `error` chunk of the AI SDK.
+   * somebody was faster. Rejects if the message could not be written. The default state is "done",
+   * unless chunks of the AI SDK report an error ("failed") or were cut off ("stopped").
    */
-  end(state: NonNullable<Piece["end"]> = this.#hasErrorChunk ? "failed" : "done"): Promise<State> {
-    this.#flush();
+  end(state: NonNullable<Piece["end"]> = this.#contents.outcome): Promise<State> {
+    if (!this.#end) this.#contents.flush();
     this.#end ??= state;
     this.#wake();
     return this.#finished;
@@ -90,19 +90,6 @@ export class Writer {
     return this.end();
   }
 
-  #flush(): void {
-    if (this.#half) this.#push(this.#half);
-    this.#half = "";
-  }
-
-  #push(item: unknown): void {
-    if (this.#end) return;
-    const json = JSON.stringify(item) ?? "null";
-    this.#size += typeof item === "string" ? item.length : json.length;
-    if (this.#size <= MAX_SIZE) this.#items.push(json);
-    else this.#fail(new BackendError(413, { code: "too_large", detail: `the message is over ${MAX_SIZE} bytes` }));
-  }
-
   #fail(err: BackendError): void {
     this.#error ??= err;
     this.#end = "failed";
@@ -110,62 +97,92 @@ export class Writer {
     this.#wake();
   }
 
-  async #run(leaseMs: number, append: Append): Promise<State> {
+  async #run(): Promise<State> {
+    const contents = this.#contents;
     let at = 0;
-    let failures = 0;
-    let accepted = now();
+    let repeated = now();
     for (;;) {
-      if (at === this.#items.length && !this.#end && failures === 0) await this.#idle(accepted + SILENCE_MS - now());
-      const items = this.#batch(at);
-      const end = at + items.length === this.#items.length ? this.#end : undefined;
+      await this.#wait(this.#accepted + SILENCE_MS, () => at < contents.items.length || contents.hasSignal);
       const started = now();
+      if (started - repeated >= SILENCE_MS && !this.#end) {
+        contents.repeat();
+        repeated = started;
+      }
+      if (contents.hasSignal) await this.#signal(contents.takeSignal());
+      const items = contents.batch(at);
+      const end = at + items.length === contents.items.length && !contents.hasSignal ? this.#end : undefined;
+      const final = end && contents.final(contents.items.length);
       try {
-        // A gateway that hangs must leave time to try others.
-        const { state, length } = await append(
-          `{"at":${at},"items":[${items.join()}]${end ? `,"end":"${end}"` : ""}}`, Math.min(leaseMs / 3, 5_000),
-        );
-        if (state !== "open") return this.#finish(state, end);
-        at = Math.min(length, this.#items.length);
-        failures = 0;
-        accepted = now();
+        const appended = await this.#append(at, items, end, final);
+        if (appended.state !== "open") return await this.#finish(appended, end);
+        at = Math.min(appended.length, contents.items.length);
+        this.#accepted = now();
         await sleep(Math.max(0, started + INTERVAL_MS - now()));
+        await this.#wait(started + this.#link.intervalMs);
       } catch (err) {
-        if (!(err instanceof BackendError)) throw err;
-        // A gateway answers 404 until it has heard of the message.
-        if (err.temporary || err.status === 404) {
-          const left = accepted + leaseMs - now();
-          if (left <= 0) throw this.#error ?? err;
-          await sleep(Math.min(left, Math.max(err.retryAfterMs ?? 0, Math.min(INTERVAL_MS * 2 ** failures++, 500))));
+        if (!isRefusal(err) || err === this.#error || (end === "failed" && items.length === 0 && !final)) {
+          throw this.#error ?? err;
+        }
+        if (final) {
+          contents.forgoFinal();
         } else {
-          if (end === "failed" && items.length === 0) throw this.#error ?? err;
-          this.#items.length = at;
-          this.#fail(err);
+          contents.cut(at);
+          this.#fail(err as BackendError);
         }
       }
     }
   }
 
-  #finish(state: State, requested: Piece["end"]): State {
+  /** Publishes chunks that are no items. If they are too large, readers only miss a passing state. */
+  async #signal(chunks: readonly string[]): Promise<void> {
+    const payload = `{"mid":${JSON.stringify(this.mid)},"chunks":[${chunks.join()}]}`;
+    const body = `{"type":"${PASSING}","store":false,"payload":${payload}}`;
+    try {
+      await this.#retry((timeoutMs) => this.#link.publish(body, timeoutMs));
+    } catch (err) {
+      if (!isRefusal(err)) throw this.#error ?? err;
+    }
+  }
+
+  #append(at: number, items: readonly string[], end: Piece["end"], final?: readonly string[]): Promise<Appended> {
+    const ending = `${end ? `,"end":"${end}"` : ""}${final ? `,"final":[${final.join()}]` : ""}`;
+    const body = `{"at":${at},"items":[${items.join()}]${ending}}`;
+    return this.#retry((timeoutMs) => this.#link.append(body, timeoutMs));
+  }
+
+  /** Repeats a request until it is answered, or the lease has expired. */
+  async #retry<T>(attempt: (timeoutMs: number) => Promise<T>): Promise<T> {
+    const { leaseMs } = this.#link;
+    for (let failures = 0; ; failures++) {
+      try {
+        // A gateway that hangs must leave time to try others.
+        return await attempt(Math.min(leaseMs / 3, 5_000));
+      } catch (err) {
+        const left = this.#accepted + leaseMs - now();
+        if (!(err instanceof BackendError) || isRefusal(err) || left <= 0) throw err;
+        await sleep(Math.min(left, Math.max(err.retryAfterMs ?? 0, Math.min(INTERVAL_MS * 2 ** failures, 500))));
+      }
+    }
+  }
+
+  async #finish({ state, length }: Appended, requested: Piece["end"]): Promise<State> {
     if (this.#error) throw this.#error;
+    const final = state === "stopped" && length > 0 ? this.#contents.final(length) : undefined;
     if (state !== requested) this.#abort.abort(new DOMException(`the message has ended as ${state}`, "AbortError"));
+    // If this fails, the message keeps the items that it was stopped with.
+    if (final) await this.#append(length, [], "stopped", final).catch(() => {});
     return state;
   }
 
-  /** Returns the items for the next request: at least one, if there are any. */
-  #batch(at: number): string[] {
-    let size = 0;
-    const rest = this.#items.slice(at);
-    const over = rest.findIndex((item) => (size += item.length + 1) > BATCH_SIZE);
-    return over < 0 ? rest : rest.slice(0, Math.max(over, 1));
-  }
-
-  /** Waits until there is something to send, for at most `ms`. */
-  async #idle(ms: number): Promise<void> {
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    await new Promise<void>((resume) => {
-      this.#wake = resume;
-      timer = setTimeout(resume, Math.max(0, ms));
-    });
+  /** Waits until a time, a condition, or the end. */
+  async #wait(until: number, isReady = () => false): Promise<void> {
+    let isOver = until <= now();
+    const timer = setTimeout(() => {
+      isOver = true;
+      this.#wake();
+    }, Math.max(0, until - now()));
+    const isDone = () => isOver || Boolean(this.#end) || isReady();
+    while (!isDone()) await new Promise<void>((resume) => { this.#wake = resume; });
     clearTimeout(timer);
   }
 }

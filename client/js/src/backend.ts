@@ -1,12 +1,12 @@
 // @starling/client/backend: tokens, the HTTP API, webhooks and checks. It needs only fetch and Web
 // Crypto. Never import it in a page: it holds your secrets.
 
-import { BackendError, type BackendOptions, type Call, Http, path } from "./backend-http.js";
+import { BackendError, type BackendOptions, type Call, Http, invalid, path } from "./backend-http.js";
 import type {
   Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, Gathered, HistoryPage, HistoryQuery, MemberInfo,
   MemberPage, MembershipPage, Message, Opening, PageQuery, Piece, Published, Unread,
 } from "./backend-types.js";
-import { Writer } from "./backend-writer.js";
+import { INTERVAL_MS, Writer } from "./backend-writer.js";
 import { randomId } from "./platform.js";
 
 export { BackendError, type BackendOptions } from "./backend-http.js";
@@ -19,6 +19,13 @@ export { StarlingError } from "./errors.js";
 export interface Once {
   /** Pass your own key if you repeat the call yourself, as job queues do. Default: a random one. */
   idempotencyKey?: string;
+}
+
+export interface WriterOptions {
+  /** Only one call with this key gets a writer. Others reject with `idempotency_key_reused`. */
+  idempotencyKey?: string;
+  /** The shortest time between two appends: 50 to a third of the lease. Default: 50. */
+  intervalMs?: number;
 }
 
 const DEFAULT_LEASE_SECONDS = 15;
@@ -54,13 +61,20 @@ export class Backend {
   }
 
   /** Opens a message that grows, such as an AI answer, in a channel with history. */
-  async open(channel: string, opening: Opening, options?: Once): Promise<Writer> {
-    const { mid } = await this.#keyed<Published>(path`channels/${channel}/open`, opening, options);
-    const append = path`channels/${channel}/messages/${mid}/append`;
-    return new Writer(
-      mid, 1_000 * (opening.leaseSeconds ?? DEFAULT_LEASE_SECONDS),
-      (body, timeoutMs) => this.#http.once({ method: "POST", path: append, body }, timeoutMs),
-    );
+  async open(channel: string, opening: Opening, options: WriterOptions = {}): Promise<Writer> {
+    const { idempotencyKey = randomId(), intervalMs = INTERVAL_MS } = options;
+    const leaseMs = 1_000 * (opening.leaseSeconds ?? DEFAULT_LEASE_SECONDS);
+    if (options.intervalMs !== undefined && !(intervalMs >= INTERVAL_MS && intervalMs <= leaseMs / 3)) {
+      throw invalid(`intervalMs must be ${INTERVAL_MS} to ${Math.floor(leaseMs / 3)}, not ${intervalMs}`);
+    }
+    const base = path`channels/${channel}`;
+    const { mid } = await this.#http.send<Published>({
+      method: "POST", path: `${base}/open`, body: JSON.stringify(opening), idempotencyKey, writer: randomId(),
+    });
+    const post = (to: string) => <T>(body: string, timeoutMs: number) =>
+      this.#http.once<T>({ method: "POST", path: `${base}/${to}`, body }, timeoutMs);
+    const append = post(path`messages/${mid}/append`);
+    return new Writer(mid, { leaseMs, intervalMs, append, publish: post("publish") });
   }
 
   /** Appends to an open message without its writer. `{ end: "stopped" }` stops it. */

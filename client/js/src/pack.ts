@@ -14,9 +14,31 @@ function split(chunk: unknown): { text: string; field: string; head: object } | 
   return undefined;
 }
 
+/** The type of the signals that carry the chunks which are no items. */
+export const PASSING = "turn:chunks";
+
+/** Returns the fields of a chunk, which may be any JSON. */
+export const fieldsOf = (chunk: unknown): Record<string, unknown> => (chunk ?? {}) as Record<string, unknown>;
+
+const isData = (type: unknown): type is string => typeof type === "string" && type.startsWith("data-");
+
+/** Whether the AI SDK passes a chunk to `onData` without keeping it. */
+export function isTransient(chunk: unknown): boolean {
+  const { type, transient } = fieldsOf(chunk);
+  return isData(type) && transient === true;
+}
+
+/** Returns a name that the chunks share which replace each other in the AI SDK, if this is one. */
+export function slotOf(chunk: unknown): string | undefined {
+  const { type, id, toolCallId } = fieldsOf(chunk);
+  if (isData(type) && typeof id === "string" && !isTransient(chunk)) return JSON.stringify([type, id]);
+  const isOutput = type === "tool-output-available" || type === "tool-output-error";
+  return isOutput && typeof toolCallId === "string" ? JSON.stringify(toolCallId) : undefined;
+}
+
 /** Returns the text of a chunk with which the AI SDK reports an error, instead of throwing it. */
 export function errorTextOf(chunk: unknown): string | undefined {
-  const { type, errorText } = (chunk ?? {}) as Record<string, unknown>;
+  const { type, errorText } = fieldsOf(chunk);
   return type === "error" && typeof errorText === "string" ? errorText : undefined;
 }
 

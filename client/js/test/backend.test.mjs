@@ -97,7 +97,7 @@ test("it makes every request of the OpenAPI document, with every field", async (
 
   const opening = { type: "turn", from: "ben", info: {}, about: mid, payload: {}, leaseSeconds: 60 };
   const answer = await api.open(channel, opening);
-  assert.equal((await api.append(channel, answer.mid, { at: 0, items: ["a"], end: "failed" })).state, "failed");
+  assert.equal((await api.append(channel, answer.mid, { at: 0, items: ["a"], end: "failed", final: [] })).state, "failed");
   assert.equal(await answer.end(), "failed");
 
   const page = { limit: 1, cursor: "" };
@@ -301,6 +301,65 @@ test("an exception, or too much text, ends the message as failed", async () => {
   })()), { code: "too_large" });
   assert.ok(endless.signal.aborted);
   assert.equal((await stored("ai:endless")).state, "failed");
+});
+
+test("a writer stores what the AI SDK keeps, also after a stop", async () => {
+  const version = (i) => ({ type: "data-document", id: "1", data: `${"x".repeat(5_000)}${i}` });
+  const output = { type: "tool-output-available", toolCallId: "c", output: 2 };
+  for (const state of ["done", "stopped"]) {
+    const answer = await backend.open(`ai:${state}`, { type: "turn" });
+    for (const chunk of [version(0), { ...output, output: 1, preliminary: true }, output]) answer.add(chunk);
+    for (let i = 1; i <= 250; i++) {
+      for (const chunk of [{ delta: "a" }, version(i), { type: "data-secret", data: 4711, transient: true }]) answer.add(chunk);
+    }
+    await until(async () => (await stored(`ai:${state}`)).items.filter((item) => item === "a").length === 250, "the text");
+    if (state === "stopped") await backend.append(`ai:${state}`, answer.mid, { end: "stopped" });
+    assert.equal(await answer.end(), state);
+    assert.deepEqual(await stored(`ai:${state}`), { state, items: [version(250), output, { delta: "" }, "a".repeat(250)] });
+  }
+});
+
+test("a writer ends with the latest versions at a gateway that knows no final items", async () => {
+  const refusal = () => Response.json({ code: "bad_request", detail: "unknown field: final" }, { status: 400 });
+  const api = through(async (url, init) => (init.body.includes('"final"') ? refusal() : fetch(url, init)));
+  const versions = Array.from({ length: 30 }, (_, i) => ({ type: "data-document", id: "1", data: `${i}`.repeat(3_000) }));
+  assert.equal(await (await api.open("ai:earlier", { type: "turn" })).pipe(versions), "done");
+  assert.deepEqual((await stored("ai:earlier")).items.at(-1), versions.at(-1));
+});
+
+test("an answer that was cut off is not done", async () => {
+  for (const [state, ...chunks] of [
+    ["done", { type: "text-end" }, { type: "finish" }], ["stopped"], ["stopped", { type: "text-end" }, { type: "abort" }],
+    ["stopped", { type: "finish", finishReason: "interrupted" }],
+  ]) {
+    const answer = await backend.open("ai:cut", { type: "turn" });
+    assert.equal(await answer.pipe([{ type: "start" }, { type: "text-start" }, ...chunks]), state);
+  }
+});
+
+test("only one call gets a writer, even if its response is lost", async () => {
+  let attempts = 0;
+  const lossy = through(async (url, init) => {
+    const response = await fetch(url, init);
+    return ++attempts === 1 ? new Response("", { status: 502 }) : response;
+  });
+  const open = (api) => api.open("ai:once", { type: "turn" }, { idempotencyKey: "k" });
+  const answer = await open(lossy);
+  await assert.rejects(open(backend), { code: "idempotency_key_reused" });
+  assert.equal(await answer.pipe(["Mine."]), "done");
+});
+
+test("intervalMs limits the requests of a writer, but does not delay its end", async () => {
+  let requests = 0;
+  const api = through((url, init) => {
+    requests += 1;
+    return fetch(url, init);
+  });
+  await assert.rejects(api.open("ai:slow", { type: "turn" }, { intervalMs: 6_000 }), /50 to 5000, not 6000/);
+  const answer = await api.open("ai:slow", { type: "turn", leaseSeconds: 600 }, { intervalMs: 200_000 });
+  for (let i = 0; i < 30; i++) answer.add(await sleep(10, "a"));
+  assert.equal(await answer.end(), "done");
+  assert.deepEqual([requests, (await stored("ai:slow")).items], [3, ["a".repeat(30)]]);
 });
 
 test("a writer gives up after one lease", long, async () => {

@@ -133,3 +133,50 @@ def test_a_writer_gives_up_after_one_lease(proxy, connect):
     until(lambda: answer.state == "failed")
     with pytest.raises(BackendError, match="no response"):
         answer.end()
+
+
+@pytest.mark.parametrize("state", ["done", "stopped"])
+def test_it_stores_what_the_ai_sdk_keeps(proxy, backend, state):
+    def version(i):
+        return {"type": "data-document", "id": "1", "data": f"{'x' * 5000}{i}"}
+
+    output = {"type": "tool-output-available", "toolCallId": "c", "output": 2}
+    with Backend(proxy.url, KEY) as api, api.open(f"kept:{state}", "turn") as answer:
+        for chunk in (version(0), {**output, "output": 1, "preliminary": True}, output):
+            answer.add(chunk)
+        for i in range(1, 251):
+            for chunk in ({"delta": "a"}, version(i), {"type": "data-secret", "data": 4711, "transient": True}):
+                answer.add(chunk)
+        answer.add({"delta": "\ud83d"})
+        until(lambda: stored(backend, f"kept:{state}")["items"].count("a") == 250)
+        answer.add({"delta": "\ude42"})
+        until(lambda: "🙂" in stored(backend, f"kept:{state}")["items"])
+        if state == "stopped":
+            backend.append(f"kept:{state}", answer.mid, end="stopped")
+    items = [version(250), output, {"delta": ""}, "a" * 250 + "🙂"]
+    assert stored(backend, f"kept:{state}") == {"state": state, "items": items}
+    passed = b"".join(request.content for request in proxy.requests if request.url.path.endswith("/publish"))
+    assert (passed.count(b'"data":4711'), b'x250"' in passed) == (250, True)
+
+
+@pytest.mark.parametrize(
+    ("chunks", "state"),
+    [
+        ([{"type": "text-end"}, {"type": "finish"}], "done"),
+        ([], "stopped"),
+        ([{"type": "text-end"}, {"type": "abort"}], "stopped"),
+        ([{"type": "finish", "finishReason": "interrupted"}], "stopped"),
+    ],
+)
+def test_an_answer_that_was_cut_off_is_not_done(backend, chunks, state):
+    assert backend.open("cut", "turn").pipe([{"type": "start"}, {"type": "text-start"}, *chunks]) == state
+
+
+def test_only_one_call_gets_a_writer_even_if_its_response_is_lost(proxy, backend):
+    proxy.answer = lambda response: response if len(proxy.requests) > 1 else None
+    with Backend(proxy.url, KEY) as api, api.open("once", "turn", idempotency_key="k") as answer:
+        with pytest.raises(BackendError) as caught:
+            backend.open("once", "turn", idempotency_key="k")
+        answer.add("Mine.")
+    assert caught.value.code == "idempotency_key_reused"
+    assert stored(backend, "once") == {"state": "done", "items": ["Mine."]}

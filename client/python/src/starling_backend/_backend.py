@@ -4,6 +4,7 @@ import functools
 import ssl
 import uuid
 from collections.abc import Callable, Coroutine, Generator, Mapping, Sequence
+from dataclasses import replace
 from types import MethodType
 from typing import Concatenate, Generic, ParamSpec, Self, TypeVar, cast, overload
 
@@ -143,9 +144,10 @@ class _Api:
         at: int | None = None,
         items: Sequence[object] | None = None,
         end: t.End | None = None,
+        final: Sequence[object] | None = None,
     ) -> Steps[t.Appended]:
         """Appends to an open message without its writer. end="stopped" stops it."""
-        body = _body({"at": at, "items": items, "end": end})
+        body = _body({"at": at, "items": items, "end": end, "final": final})
         return _send(t.Appended, Call("POST", path("channels/{}/messages/{}/append", channel, mid), body))
 
     @_Request
@@ -271,14 +273,13 @@ class _Api:
         return _send(t.Disconnected, Call("POST", path("members/{}/disconnect", member), body, everywhere=True))
 
     def _open(self, channel: t.Id, fields: Mapping[str, object], lease: int | None, key: t.Id | None) -> Steps[Sender]:
-        reply = yield _keyed(path("channels/{}/open", channel), {**fields, "leaseSeconds": lease}, key)
-        mid = str(reply["mid"])
-        append = path("channels/{}/messages/{}/append", channel, mid)
+        base = path("channels/{}", channel)
+        reply = yield replace(_keyed(f"{base}/open", {**fields, "leaseSeconds": lease}, key), writer=uuid.uuid4().hex)
 
-        def send(body: bytes, timeout: float) -> t.Appended:
-            return cast("t.Appended", self._http.once(Call("POST", append, body), timeout))
+        def post(to: str, body: bytes, timeout: float) -> object:
+            return self._http.once(Call("POST", f"{base}/{to}", body), timeout)
 
-        return Sender(mid, lease or _DEFAULT_LEASE, send)
+        return Sender(str(reply["mid"]), lease or _DEFAULT_LEASE, post)
 
 
 class Backend(_Api):

@@ -65,6 +65,8 @@ class Call:
     idempotency_key: str | None = None
     everywhere: bool = False
     """Whether to repeat the request until no gateway is missing."""
+    writer: str | None = None
+    """Tells the retries of an opening from other calls with the same key."""
 
 
 Reply: TypeAlias = dict[str, object]
@@ -166,6 +168,8 @@ class Http:
             if not re.fullmatch(r"[!-~]{1,128}", call.idempotency_key):
                 raise ValueError("idempotency_key must be 1 to 128 ASCII characters, without spaces")
             headers["Idempotency-Key"] = call.idempotency_key
+        if call.writer is not None:
+            headers["Starling-Writer"] = call.writer
         query = {name: value for name, value in call.query.items() if value is not None}
         url = f"{self._urls[index]}/v1/{call.path}"
         return httpx2.Request(call.method, url, params=query, headers=headers, content=call.body)

@@ -10,17 +10,25 @@ import threading
 import time
 from collections.abc import AsyncIterable, Callable, Iterable
 from concurrent.futures import Future
-from typing import Self
+from typing import Self, TypeAlias, cast
 
-from ._http import BackendError, backoff
+from ._contents import Contents
+from ._http import BackendError, backoff, path
 from ._json import encode
 from .types import Appended, End, State
 
 _INTERVAL = 0.05
 _SILENCE = 1.0
-_BATCH_BYTES = 256 * 1024
 # The highest messageBytes. It bounds the memory of a source that is faster than the gateways.
 _MAX_BYTES = 16 * 1024 * 1024
+
+Post: TypeAlias = Callable[[str, bytes, float], object]
+"""Makes one request to a path below the channel, with a body and a timeout."""
+
+
+def _is_refusal(error: BackendError) -> bool:
+    # A gateway answers 404 until it has heard of the message.
+    return not error.temporary and error.status != 404
 
 
 class Stopped(Exception):
@@ -30,19 +38,19 @@ class Stopped(Exception):
 class Sender:
     """The state of a writer, and the thread that sends it."""
 
-    def __init__(self, mid: str, lease: float, append: Callable[[bytes, float], Appended]) -> None:
+    def __init__(self, mid: str, lease: float, post: Post) -> None:
         self.mid = mid
         self.finished: Future[State] = Future()
         self.finished.set_running_or_notify_cancel()
-        self._lease, self._append = lease, append
+        self._lease, self._post = lease, post
         self._changed = threading.Condition()
-        # Gateways that have restarted need all items again.
-        self._items: list[bytes] = []
-        self._size = 0
-        self._head: bytes | None = None
+        self._contents = Contents()
         self._end: End | None = None
-        self._default_end: End = "done"
         self._error: BackendError | None = None
+        # When a gateway has last renewed the lease.
+        self._accepted = time.monotonic()
+        # Set before finished, which waits for the final items.
+        self._state: State | None = None
         threading.Thread(target=self._run, name="starling-writer", daemon=True).start()
 
     def add(self, chunk: object) -> None:
@@ -51,43 +59,27 @@ class Sender:
                 raise self._error
             if self.finished.done():
                 raise Stopped(self.mid, self.finished.result())
-            if self._end:
-                raise Stopped(self.mid, self._end)
-            items = self._pack(chunk)
-            # Strings become one, without their quotes.
-            self._size += sum(len(item) - 2 * item.startswith(b'"') for item in items)
-            if self._size > _MAX_BYTES:
+            if state := self._state or self._end:
+                raise Stopped(self.mid, state)
+            self._contents.add(chunk)
+            if self._contents.size > _MAX_BYTES:
                 error = BackendError(413, {"code": "too_large", "detail": f"the message is over {_MAX_BYTES} bytes"})
-                self._fail(error, len(self._items))
+                self._fail(error)
                 raise error
-            self._items += items
-            if isinstance(chunk, dict) and chunk.get("type") == "error" and isinstance(chunk.get("errorText"), str):
-                self._default_end = "failed"
             self._changed.notify()
 
     def end(self, state: End | None) -> Future[State]:
         with self._changed:
-            self._end = self._end or state or self._default_end
+            self._contents.flush()
+            self._end = self._end or state or self._contents.outcome
             self._changed.notify()
         return self.finished
 
-    def _pack(self, chunk: object) -> list[bytes]:
-        """Turns chunks that differ only in their text into one without it, followed by strings."""
-        if isinstance(chunk, dict):
-            for field in ("delta", "inputTextDelta"):
-                if isinstance(text := chunk.get(field), str):
-                    previous, self._head = self._head, encode({**chunk, field: ""})
-                    return [encode(text)] if self._head == previous else [self._head, encode(text)]
-        item = encode(chunk)
-        self._head = None
-        return [item]
-
-    def _fail(self, error: BackendError, keep: int) -> None:
-        with self._changed:
-            self._error = self._error or error
-            self._end = "failed"
-            del self._items[keep:]
-            self._changed.notify()
+    def _fail(self, error: BackendError) -> None:
+        """The caller holds the lock."""
+        self._error = self._error or error
+        self._end = "failed"
+        self._changed.notify()
 
     def _run(self) -> None:
         try:
@@ -101,46 +93,88 @@ class Sender:
                 self.finished.set_result(state)
 
     def _send_all(self) -> State:
-        at, failures, accepted = 0, 0, time.monotonic()
+        contents, at, repeated = self._contents, 0, time.monotonic()
         while True:
-            items, end = self._next(at, 0 if failures else accepted + _SILENCE - time.monotonic())
-            ending = f',"end":"{end}"'.encode() if end else b""
-            started = time.monotonic()
+            with self._changed:
+                self._wait(at)
+                started = time.monotonic()
+                if started - repeated >= _SILENCE and not self._end:
+                    contents.repeat()
+                    repeated = started
+                chunks = contents.take_signal()
+            if chunks:
+                self._signal(chunks)
+            reply = self._send_items(at)
+            if reply and reply["state"] != "open":
+                return self._finish(reply)
+            if reply:
+                at, self._accepted = min(reply["length"], len(contents.items)), time.monotonic()
+                time.sleep(max(0, started + _INTERVAL - self._accepted))
+
+    def _wait(self, at: int) -> None:
+        """Waits until there is something to send, or the lease needs an empty append."""
+        wait = self._accepted + _SILENCE - time.monotonic()
+        self._changed.wait_for(lambda: len(self._contents.items) > at or self._contents.has_signal or self._end, wait)
+
+    def _send_items(self, at: int) -> Appended | None:
+        """Returns None after a refusal, which has changed what is left to send."""
+        contents = self._contents
+        with self._changed:
+            items = contents.batch(at)
+            end = self._end if at + len(items) == len(contents.items) and not contents.has_signal else None
+            final = contents.final(len(contents.items)) if end else None
+        try:
+            return self._append(at, items, end, final)
+        except BackendError as error:
+            if not _is_refusal(error) or (end == "failed" and not items and final is None):
+                raise
+            with self._changed:
+                if final is None:
+                    contents.cut(at)
+                    self._fail(error)
+                else:
+                    contents.forgo_final()
+        return None
+
+    def _signal(self, chunks: list[bytes]) -> None:
+        """Publishes chunks that are no items. If they are too large, readers only miss a passing state."""
+        payload = b'{"mid":%b,"chunks":[%b]}' % (encode(self.mid), b",".join(chunks))
+        try:
+            self._retry("publish", b'{"type":"turn:chunks","store":false,"payload":%b}' % payload)
+        except BackendError as error:
+            if not _is_refusal(error):
+                raise
+
+    def _append(self, at: int, items: list[bytes], end: End | None, final: list[bytes] | None) -> Appended:
+        ending = b',"end":%b' % encode(end) if end else b""
+        if final is not None:
+            ending += b',"final":[%b]' % b",".join(final)
+        body = b'{"at":%d,"items":[%b]%b}' % (at, b",".join(items), ending)
+        return cast("Appended", self._retry(path("messages/{}/append", self.mid), body))
+
+    def _retry(self, to: str, body: bytes) -> object:
+        """Repeats a request until it is answered, or the lease has expired."""
+        failures = 0
+        while True:
             try:
                 # A gateway that hangs must leave time to try others.
-                reply = self._append(
-                    b'{"at":%d,"items":[%b]%b}' % (at, b",".join(items), ending), min(self._lease / 3, 5)
-                )
+                return self._post(to, body, min(self._lease / 3, 5))
             except BackendError as error:
-                # A gateway answers 404 until it has heard of the message.
-                if error.temporary or error.status == 404:
-                    left = accepted + self._lease - time.monotonic()
-                    if left <= 0:
-                        raise
-                    time.sleep(min(left, max(error.retry_after, backoff(_INTERVAL, failures, 0.5))))
-                    failures += 1
-                elif end == "failed" and not items:
+                left = self._accepted + self._lease - time.monotonic()
+                if _is_refusal(error) or left <= 0:
                     raise
-                else:
-                    self._fail(error, at)
-                continue
-            if reply["state"] != "open":
-                return reply["state"]
-            at, failures, accepted = min(reply["length"], len(self._items)), 0, time.monotonic()
-            time.sleep(max(0, started + _INTERVAL - accepted))
+                time.sleep(min(left, max(error.retry_after, backoff(_INTERVAL, failures, 0.5))))
+                failures += 1
 
-    def _next(self, at: int, wait: float) -> tuple[list[bytes], End | None]:
-        """Returns the content of the next request, as soon as there is any, or after wait."""
+    def _finish(self, reply: Appended) -> State:
         with self._changed:
-            self._changed.wait_for(lambda: len(self._items) > at or self._end, wait)
-            items: list[bytes] = []
-            size = 0
-            for item in self._items[at:]:
-                size += len(item) + 1
-                if items and size > _BATCH_BYTES:
-                    return items, None
-                items.append(item)
-            return items, self._end
+            self._state, length = reply["state"], reply["length"]
+            final = self._contents.final(length) if self._state == "stopped" and length else None
+        if final is not None:
+            # If this fails, the message keeps the items that it was stopped with.
+            with contextlib.suppress(BackendError):
+                self._append(length, [], "stopped", final)
+        return reply["state"]
 
 
 class _Base:
@@ -168,7 +202,10 @@ class _Base:
 
 
 class Writer(_Base):
-    """An open message. It ends as done, or as failed after an exception or an error chunk of the AI SDK."""
+    """An open message. It ends as done, or as failed after an exception.
+
+    Chunks of the AI SDK end it as failed if they report an error, and as stopped if they were cut off.
+    """
 
     def end(self, state: End | None = None) -> State:
         """Sends the remaining items, and returns the final state: "stopped" if somebody was faster."""
