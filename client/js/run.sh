@@ -29,8 +29,10 @@ build_client .
 if [ -n "${SHORT:-}" ]; then GLOBIGNORE=test/package.test.mjs; fi
 if [ $# -eq 0 ]; then set -- test/*.test.mjs; fi
 # The package "ai" needs Node 22. With an older one, its tests skip themselves, and run here.
-if [ -z "${SHORT:-}" ] && [[ " $* " == *" test/ai.test.mjs "* ]] && ! has_node_22; then
-  (need_node_22 "the tests of the AI chat" && node_test test/ai.test.mjs)
+ai_tests=()
+for file; do if [[ $file == test/ai*.test.mjs ]]; then ai_tests+=("$file"); fi; done
+if [ -z "${SHORT:-}" ] && [ ${#ai_tests[@]} -gt 0 ] && ! has_node_22; then
+  (need_node_22 "the tests of the AI chat" && node_test "${ai_tests[@]}")
 fi
 if [ -z "${SHORT:-}" ] && [[ " $* " == *" test/answers.test.mjs "* ]]; then
   what="the tests of open messages"

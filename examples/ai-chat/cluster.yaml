@@ -12,9 +12,9 @@ spec:
         - name: primary
           secretRef: {name: ai-chat, key: jwt}
     apiKeysSecretRef: {name: ai-chat, key: api}
-    # Members only reach their own chats, and the list of them. Stopping needs `publish`.
+    # Members only reach their own chats, and the list of them.
     rules:
-      - {channels: ["ai:{sub}:*"], allow: [join, history, publish]}
+      - {channels: ["ai:{sub}:*"], allow: [join, history, stop]}
       - {channels: ["chats:{sub}"], allow: [join, history]}
   # For answers over 64 KiB.
   capacity: {messageBytes: 524288, sendQueueBytes: 2097152}

@@ -35,7 +35,8 @@ app.get("/api/token", async (req, res) => res.json(await signToken(env.SECRET, {
 const Ask = z.object({
   id: z.string().regex(/^\w{1,40}$/),
   messages: z.array(z.unknown()),
-  turn: z.object({ message: z.unknown(), after: z.string().nullable(), request: z.string(), key: z.string() }),
+  // All of its fields go into the channel.
+  turn: z.looseObject({ after: z.string().nullable(), key: z.string(), replaces: z.array(z.string()) }),
 });
 
 app.post("/api/chat", async (req, res) => {

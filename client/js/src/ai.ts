@@ -6,14 +6,16 @@
  */
 
 import {
-  AbstractChat, type ChatInit, type ChatState, type ChatStatus, type ChatTransport, DefaultChatTransport, isToolUIPart,
+  type AbstractChat, type ChatInit, type ChatState, type ChatStatus, convertFileListToFileUIParts, isToolUIPart,
   type UIMessage, type UIMessageChunk,
 } from "ai";
-import { conversation, Feed, isTurn, Turn, type TurnRequest } from "./ai-turn.js";
+import type { ToolResult, TurnRequest } from "./ai-payload.js";
+import { type Call, NEWS_MS, OPENING_MS, Request } from "./ai-request.js";
+import type { SendOptions } from "./ai-route.js";
+import { Chat, chatState, type Turn } from "./ai-turn.js";
+import { View } from "./ai-view.js";
 import type { Channel } from "./channel.js";
 import { Emitter } from "./emitter.js";
-import { MessageList } from "./messages.js";
-import { errorTextOf } from "./pack.js";
 import { randomId } from "./platform.js";
 
 export type { TurnRequest };
@@ -23,385 +25,360 @@ export interface ChatOptions<M extends UIMessage = UIMessage> extends Omit<ChatI
   limit?: number;
 }
 
-/** How long a turn may take to arrive after the backend has answered. */
-const OPENING_MS = 15_000;
-/** How long a refusal waits for the turn of another device that may have caused it. */
-const OVERTAKING_MS = 2_000;
-const FAILURES = { lost: "the answer was interrupted: its backend has gone", failed: "the answer has failed" };
-
 type ToolOutput<M extends UIMessage> = Parameters<AbstractChat<M>["addToolOutput"]>[0];
+type Callback<M extends UIMessage, K extends keyof ChatInit<M>> = Extract<ChatInit<M>[K], (event: never) => unknown>;
+type ToolMatch = (part: { toolCallId: string; approval?: { id: string } }) => boolean;
 
-/** The last request of this tab, which outlives a reload. */
-interface Asked<M extends UIMessage> {
-  request: string;
-  /** The results of its tools, by call, so that none runs twice. */
-  outputs: Record<string, ToolOutput<M>>;
-  isFinished?: boolean;
+/** A call of the user that has not made its request yet. */
+interface Waiting<M extends UIMessage> {
+  isStopped: boolean;
+  /** The turns that the user had in front of them, unless the chat was loading. */
+  seen: ReadonlySet<Turn<M> | undefined> | undefined;
 }
 
-class Chat<M extends UIMessage> extends AbstractChat<M> {}
+const toolOf = ({ parts }: UIMessage, matches: ToolMatch) => parts.filter(isToolUIPart).findLast(matches);
 
 /**
  * The SDK's chat on a channel, which you must join. It has the same methods, and emits `change`.
- * The tab that has asked reads its answer through the SDK, so only there do tools run.
+ * `messages` come from the channel. The tab that has asked also reads its answer through a chat of the
+ * SDK, so only there do callbacks and tools run.
  */
 export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ change: void }> {
-  #channel: Channel;
   #options: ChatOptions<M>;
-  #list: MessageList;
+  #view: View<M>;
   #sdk: Chat<M>;
   #state: ChatState<M>;
-  /** By mid and in order. Deleted ones are undefined. */
-  #turns = new Map<string, Turn<M> | undefined>();
-  /** Whether `messages` lacks a change of the turns. */
-  #isStale = true;
-  #timer: ReturnType<typeof setTimeout> | undefined;
-  /** Calls that wait until the turns are loaded, or have changed. */
-  #waiting: (() => void)[] = [];
-  /** The last call that starts a turn, and the stops that such calls wait for. */
+  #ends: (() => void)[];
+  /** The request that the SDK is making or reading, and the ids of all that it has made or read. */
+  #own: Request<M> | undefined;
+  #requests = new Set<string>();
+  /** A turn that the SDK is about to read without asking for it, and the messages before its answer. */
+  #adopted: { turn: Turn<M>; messages: M[] } | undefined;
+  /** The last call that starts a turn, those that have not done so, and the one that the SDK is at. */
   #queue: Promise<void> = Promise.resolve();
-  #stops = 0;
-  #asked: Asked<M> | undefined;
-  /** The request that the SDK is reading. */
-  #own: { request: string; key: string; feed: Feed; turn?: Turn<M> } | undefined;
-  /** A request from before a reload, which the SDK is about to read again. */
-  #adopted: string | undefined;
-  /** The last request that the SDK has finished reading. */
-  #handled: string | undefined;
-  /** The turn whose error was cleared or reported by the SDK. */
-  #reported: Turn<M> | undefined;
-  #isClosed = false;
+  #calls = new Set<Waiting<M>>();
+  #current: Waiting<M> | undefined;
+  /** The stops, and the decisions to send automatically, that calls wait for. */
+  #pending = 0;
+  /** Why a stop has failed, and the error of a turn that the user has cleared. */
+  #failure: Error | undefined;
+  #cleared: Error | undefined;
+  #notSent = new Error("the last question was not sent");
 
   constructor(channel: Channel, options: ChatOptions<M> = {}) {
     super();
-    this.#channel = channel;
     this.#options = options;
-    this.#state = this.#newState();
+    const view = (this.#view = new View(channel, options, {
+      received: (isNew) => this.#received(isNew),
+      passed: (turn, chunks) => {
+        turn.pass(chunks);
+        this.#own?.pass(turn, chunks);
+      },
+      changed: () => {
+        this.#adopt();
+        this._emit("change");
+      },
+    }));
+    this.#state = chatState<M>([], () => view.showSoon());
     this.#sdk = new Chat({
       ...options, state: this.#state,
-      transport: { sendMessages: async (request) => this.#send(request), reconnectToStream: async () => null },
-      onToolCall: (call) => {
-        const output = this.#asked?.outputs[call.toolCall.toolCallId];
-        if (output) void this.#sdk.addToolOutput(output);
-        return output ? undefined : options.onToolCall?.(call);
-      },
+      transport: { sendMessages: (request) => this.#send(request), reconnectToStream: async () => null },
+      onToolCall: (call) => this.#toolCalled(call),
+      onData: (part) => (view.draft.isFinished ? undefined : options.onData?.(part)),
       onFinish: (event) => this.#finished(event),
-      // Another device may have continued the chat in the meantime.
-      sendAutomaticallyWhen: (event) => this.#open.length === 0 && (options.sendAutomaticallyWhen?.(event) ?? false),
+      sendAutomaticallyWhen: (event) => this.#decide(event),
     });
-    this.#asked = this.#stored(() => JSON.parse(sessionStorage.getItem(this.#key) ?? "") as Asked<M>);
-    this.#list = new MessageList(channel, { types: ["turn"], limit: options.limit });
-    this.#list.on("change", () => this.#listChanged());
+    this.#ends = [channel.client.on("status", () => view.showSoon()), channel.client.on("reset", () => this.#reset())];
   }
 
   get messages(): M[] {
-    return this.#state.messages;
+    return this.#view.current.messages;
   }
 
   /** Like that of the SDK, but for the turns of all devices. */
   get status(): ChatStatus {
+    const open = this.#view.turns.all.filter((turn) => turn?.isOpen || (turn?.isBehind && turn.isLive));
+    if (open.length > 0) return open.some((turn) => turn?.hasBegun) ? "streaming" : "submitted";
     if (this.#isBusy) return this.#state.status;
-    const open = this.#open.at(-1) ?? [...this.#turns.values()].find((turn) => turn?.isBehind && turn.answer);
-    if (open) return open.answer?.parts.length ? "streaming" : "submitted";
+    if (this.#calls.size > 0) return "submitted";
     return this.error ? "error" : "ready";
   }
 
   /** Why the last request or answer has failed, or why the channel cannot be joined. */
   get error(): Error | undefined {
-    const last = this.#isBusy || this.#last === this.#reported ? undefined : this.#last;
-    return this.#channel.error ?? this.#state.error ?? last?.error;
+    const { channel, turns, draft: { questions, isAccepted } } = this.#view;
+    const last = questions.length > 0 ? this.#notSent : turns.all.at(-1)?.error;
+    const isOver = this.#isBusy || (questions.length > 0 ? isAccepted : last === this.#cleared);
+    return channel.error ?? this.#failure ?? this.#state.error ?? (isOver ? undefined : last);
   }
 
   /** Whether `loadOlder` can load more. */
   get more(): boolean {
-    return this.#list.more;
+    return this.#view.turns.more;
   }
 
   /** Whether turns are being loaded. */
   get loading(): boolean {
-    return this.#list.loading || this.#channel.state === "left" || (this.#isStale && this.messages.length === 0);
+    return this.#view.current.loading;
   }
 
-  /** Like that of the SDK. It waits for the earlier turns, and for the end of this tab's last request. */
+  /** Whether something is not in the channel yet, so that `close` would make it fail. @internal */
+  get _isSending(): boolean {
+    return this.#calls.size > 0 || this.#pending > 0 || Boolean(this.#own && !this.#own.turn);
+  }
+
+  /** Like that of the SDK. A question is shown at once, and waits for the connection and this tab's last answer. */
   sendMessage(...args: Parameters<AbstractChat<M>["sendMessage"]>): Promise<void> {
-    return this.#enqueue(() => this.#sdk.sendMessage(...args));
+    const [message, options] = args;
+    if (!message || message.messageId !== undefined) return this.#enqueue(() => this.#sdk.sendMessage(...args));
+    const { text, files, ...rest } = message as Partial<M> & { text?: string; files?: FileList | M["parts"] };
+    const texts = text === undefined ? [] : [{ type: "text", text }];
+    const parts = rest.parts ?? [...(Array.isArray(files) ? files : []), ...texts];
+    let question = { ...rest, id: rest.id ?? this.#sdk.generateId(), role: rest.role ?? "user", parts } as M;
+    // A file input may be cleared right after this call.
+    const reading = convertFileListToFileUIParts(Array.isArray(files) ? undefined : files).then((read) => {
+      question = { ...question, parts: [...read, ...parts] };
+    });
+    const view = this.#view;
+    view.change({ queued: [...view.draft.queued, question] });
+    return this.#enqueue(() => this.#sdk.sendMessage(question as typeof message, options), reading).finally(() => {
+      view.change({ queued: view.draft.queued.filter(({ id }) => id !== question.id) });
+    });
   }
 
   regenerate(...args: Parameters<AbstractChat<M>["regenerate"]>): Promise<void> {
-    return this.#enqueue(() => this.#sdk.regenerate(...args));
+    return this.#enqueue(() => {
+      const unseen = this.#view.current.lines.filter(({ turn }) => this.#isUnseen(this.#current, turn));
+      const all = this.#view.withBlanks;
+      const seen = all.filter((message) => !unseen.some((line) => line.message === message));
+      this.#state.messages = args[0]?.messageId === undefined && seen.length > 0 ? seen : all;
+      return this.#sdk.regenerate(...args);
+    });
   }
 
   async addToolOutput(output: ToolOutput<M>): Promise<void> {
-    const asked = this.#asked;
-    if (asked) this.#remember({ ...asked, outputs: { ...asked.outputs, [output.toolCallId]: output } });
-    await this.#sdk.addToolOutput(output);
+    const result = { state: output.state ?? "output-available", output: output.output, errorText: output.errorText };
+    const matches: ToolMatch = (part) => part.toolCallId === output.toolCallId;
+    await this.#addResult(matches, result, () => this.#sdk.addToolOutput(output));
   }
 
   async addToolApprovalResponse(...args: Parameters<AbstractChat<M>["addToolApprovalResponse"]>): Promise<void> {
-    await this.#sdk.addToolApprovalResponse(...args);
+    const [{ id, approved, reason }] = args;
+    const result = { state: "approval-responded", approval: { approved, reason } };
+    await this.#addResult((part) => part.approval?.id === id, result, () => this.#sdk.addToolApprovalResponse(...args));
   }
 
   /** Stops all open turns, on all devices. If the own one is not open yet, it waits for that. */
   async stop(): Promise<void> {
-    const pending = this.#own?.turn ? undefined : this.#own?.request;
-    this.#stops += 1;
-    this.#remember(undefined);
+    const [view, calls] = [this.#view, [...this.#calls]];
+    // A question that is just being sent must reach the other devices.
+    if ((calls.length > 0 || this.#own) && !this.#own?.opening) await new Promise((resume) => { setTimeout(resume); });
+    const [own, { open }] = [this.#own, view.turns];
+    // Calls behind an answer go on, so that a stop can interrupt it for the next question.
+    if (!own?.opening && open.length === 0) for (const call of calls) call.isStopped = true;
+    this.#pending += 1;
     void this.#sdk.stop();
-    const until = Date.now() + OPENING_MS;
-    while (pending && !this.#find(pending) && Date.now() < until && !this.#isClosed) await this.#change(OPENING_MS);
-    const mids = [...this.#turns].filter(([, turn]) => turn?.payload.state === "open").map(([mid]) => mid);
-    await Promise.all(mids.map((mid) => this.#channel.stop(mid))).catch((error: Error) => {
-      this.#state.error = error;
-    });
-    this.#stops -= 1;
-    this.#show();
+    view.change({ isStopped: true, isAccepted: true });
+    const early = own?.turn ? undefined : own?.opening?.then((turn) => turn && this.#stopTurn(turn), () => {});
+    const stopping = open.map((turn) => this.#stopTurn(turn));
+    await Promise.all([...stopping, early && view.race(early, () => false, OPENING_MS)]);
+    await view.until(() => !own || this.#own !== own, NEWS_MS);
+    this.#pending -= 1;
+    view.show();
   }
 
-  /** Replaces the messages on this device. The next turn makes all devices drop those after its last one. */
+  /** Replaces the messages on this device, and in its next request. It removes no turn. */
   setMessages(messages: M[] | ((messages: M[]) => M[])): void {
-    this.#state.messages = typeof messages === "function" ? messages(this.messages) : messages;
+    const view = this.#view;
+    const next = typeof messages === "function" ? messages(this.messages) : messages;
+    const { questions, queued } = view.draft;
+    view.override = next.filter((message) => !queued.includes(message));
+    const remain = questions.some(({ id }) => next.some((message) => message.id === id));
+    view.change(remain || this.#isBusy ? {} : { questions: [], replaces: [] });
+    view.show();
   }
 
   clearError(): void {
-    [this.#reported, this.#state.error] = [this.#last, undefined];
+    [this.#cleared, this.#failure] = [this.#view.turns.all.at(-1)?.error, undefined];
     this.#sdk.clearError();
-    this._emit("change");
+    this.#view.change({ isAccepted: true });
+    this.#view.show();
   }
 
   /** Loads older turns, if there are any. */
-  loadOlder(): Promise<void> {
-    return this.#list.loadOlder();
+  async loadOlder(): Promise<void> {
+    const view = this.#view;
+    await view.turns.loadOlder();
+    await view.until(() => view.isClosed || view.turns.loading || view.isBuilt);
   }
 
-  /** Stops following the channel. Answers go on, and a new chat in this tab continues with their tools. */
+  /**
+   * Stops following the channel. Answers go on, and a new chat in this tab continues with their tools.
+   * Questions that are still waiting fail, and that chat shows them.
+   */
   close(): void {
-    this.#isClosed = true;
-    this.#list.close();
-    clearTimeout(this.#timer);
-    for (const turn of this.#turns.values()) turn?.close();
-    for (const resume of this.#waiting.splice(0)) resume();
-    void this.#sdk.stop();
+    for (const end of this.#ends.splice(0)) end();
+    this.#view.close();
+    if (this.#own?.opening) void this.#sdk.stop();
   }
 
   get #isBusy(): boolean {
     return this.#state.status === "submitted" || this.#state.status === "streaming";
   }
 
-  get #open(): Turn<M>[] {
-    return [...this.#turns.values()].filter((turn): turn is Turn<M> => turn?.payload.state === "open");
-  }
-
-  get #last(): Turn<M> | undefined {
-    return [...this.#turns.values()].at(-1);
-  }
-
-  #find(request: string): Turn<M> | undefined {
-    return [...this.#turns.values()].find((turn) => turn?.payload.request === request);
-  }
-
-  /** Whether a turn has a key. Another request with it is refused. */
-  #isTaken(key: string): boolean {
-    return [...this.#turns.values()].some((turn) => turn?.payload.key === key);
-  }
-
-  /** Returns the SDK's state. Its changes of answers also go to their turns, so that they last. */
-  #newState(): ChatState<M> {
-    let [status, messages]: [ChatStatus, M[]] = ["ready", this.#options.messages ?? []];
-    // The SDK changes its message and that one's parts in place.
-    const snapshot = <T>(value: T): T => {
-      const { parts } = (value ?? {}) as Partial<M>;
-      return parts ? { ...value, parts: parts.map((part) => ({ ...part })) } : value;
+  /** Runs a call after the earlier ones. A new question passes its `reading`; other calls need the turns. */
+  #enqueue(start: () => Promise<void>, reading?: Promise<void>): Promise<void> {
+    const view = this.#view;
+    const call: Waiting<M> = { isStopped: false, seen: this.loading ? undefined : new Set(view.turns.all) };
+    const mayStart = () => !this.#isBusy && this.#pending === 0 && (reading ?? (call.isStopped || view.isBuilt));
+    const run = async () => {
+      await reading;
+      do await view.until(() => mayStart() || (view.problem && !this.#isBusy)); while (this.#isBusy);
+      if (!this.#calls.has(call) || (call.isStopped && !reading)) return;
+      [this.#current, this.#state.messages] = [call, view.plain];
+      await start();
+      // The SDK stops reading at an error or a stop, before the turn has ended.
+      const isOpen = () => view.turns.open.some((turn) => this.#requests.has(turn.payload.request));
+      await view.until(() => view.problem ?? this.#failure ?? !(isOpen() || view.turns.isBehind));
     };
-    const put = (index: number, message: M) => {
-      const isAnswer = message.role === "assistant";
-      const has = (other: Turn<M> | undefined) => (other?.answer ?? other?.payload.message)?.id === message.id;
-      const turn = [...this.#turns.values()].findLast(has) ?? this.#own?.turn;
-      if (isAnswer && turn) turn.answer = snapshot(message);
-      state.messages = messages.toSpliced(index, 1, (isAnswer && turn?.answer) || snapshot(message));
-    };
-    // The SDK sets the error after the status.
-    const changed = () => queueMicrotask(() => this._emit("change"));
-    const state: ChatState<M> = {
-      get status() { return status; },
-      set status(next) { status = next; changed(); },
-      get messages() { return messages; },
-      set messages(next) { messages = next; changed(); },
-      error: undefined, snapshot, replaceMessage: put,
-      pushMessage: (message) => put(messages.length, message),
-      popMessage: () => { state.messages = messages.slice(0, -1); },
-    };
-    return state;
-  }
-
-  /** Asks the backend to open a turn, and returns the stream of its answer. */
-  #send(options: Parameters<ChatTransport<M>["sendMessages"]>[0]): ReadableStream<UIMessageChunk> {
-    const isAdopted = this.#adopted !== undefined;
-    const [message, request] = [options.messages.at(-1)!, this.#adopted ?? randomId()];
-    // Devices that continue the same answer have the same key, so that only one of them opens a turn.
-    const key = message.role === "assistant" && this.#last ? `after-${[...this.#turns.keys()].at(-1)}` : request;
-    const own = (this.#own = { request, key, feed: new Feed() });
-    this.#adopted = undefined;
-    if (isAdopted) {
-      this.#feedOwn();
-      return own.feed.stream;
-    }
-    this.#remember({ request: own.request, outputs: {} });
-    // A question whose request has failed is only on this device.
-    const known = new Set(this.#conversation().map(({ id }) => id));
-    const after = options.messages.slice(0, -1).findLast(({ id }) => known.has(id))?.id ?? null;
-    const turn: TurnRequest<M> = { message, after, request, key };
-    const ask = async () => {
-      // Without a signal: an early stop needs the opening.
-      const response = await (this.#options.transport ?? new DefaultChatTransport<M>())
-        .sendMessages({ ...options, abortSignal: undefined, body: { ...options.body, turn } });
-      await response.cancel();
-      for (let waited = 0; this.#own === own && !this.#find(own.request) && !this.#isClosed;) {
-        const since = Date.now();
-        await this.#change(1_000);
-        if (this.#channel.state === "joined" && !this.#list.loading) waited += Math.min(Date.now() - since, 1_000);
-        if (waited > OPENING_MS) throw new Error(`no turn in ${this.#channel.name}: the backend must open one there`);
-      }
-    };
-    ask().catch(async (error: Error) => {
-      const until = Date.now() + OVERTAKING_MS;
-      while (key !== request && this.#own === own && Date.now() < until) await this.#change(until - Date.now());
-      if (!this.#find(own.request)) own.feed.close(error);
-    });
-    return own.feed.stream;
-  }
-
-  /** Passes the own turn on to the SDK. */
-  #feedOwn(): void {
-    const own = this.#own;
-    const turn = own && this.#find(own.request);
-    if (!own || (!turn && !own.turn && !this.#isTaken(own.key))) return;
-    if (turn && !own.turn) turn.close();
-    own.turn ??= turn;
-    if (!turn || turn.payload.state === "stopped") void this.#sdk.stop();
-    else if (turn.payload.state === "lost" || turn.payload.state === "failed") own.feed.close(turn.error);
-    else own.feed.update(turn.payload);
-  }
-
-  #finished(event: Parameters<NonNullable<ChatOptions<M>["onFinish"]>>[0]): void {
-    const [own, asked] = [this.#own, this.#asked];
-    this.#own = undefined;
-    if (this.#isClosed) return;
-    const isComplete = !event.isAbort && !event.isError;
-    if (own?.turn && event.isError) this.#reported = own.turn;
-    if (own?.turn && !isComplete) own.turn.update(own.turn.payload, true);
-    // If the request has failed, its turn may still arrive. After a reload, tools may have to go on.
-    if (own?.turn && asked) {
-      const hasTools = event.message.parts.some((part) => isToolUIPart(part) && part.state === "input-available");
-      const goesOn = isComplete && (hasTools || Object.keys(asked.outputs).length > 0);
-      this.#remember(goesOn ? { ...asked, isFinished: true } : undefined);
-      this.#handled = asked.request;
-    }
-    this.#show();
-    if (!asked?.isFinished) this.#options.onFinish?.(event);
-  }
-
-  #listChanged(): void {
-    const before = this.#turns;
-    this.#turns = new Map();
-    for (const { mid = "", payload } of this.#list.items) {
-      this.#turns.set(mid, undefined);
-      if (!isTurn<M>(payload)) continue;
-      const known = before.get(mid);
-      const turn = known ?? new Turn(payload, () => this.#showSoon());
-      this.#turns.set(mid, turn);
-      // After a gap, ended turns are loaded again.
-      if (known?.payload === payload || (payload.state !== "open" && known?.payload.state === payload.state)) continue;
-      if (payload.state === "lost" || payload.state === "failed") {
-        turn.error = new Error(payload.items.map(errorTextOf).find(Boolean) ?? FAILURES[payload.state]);
-      } else if (turn.payload.state !== "open") {
-        turn.error = undefined; // Another end has won.
-      }
-      turn.update(payload, payload.request !== this.#own?.request);
-      this.#isStale = true;
-    }
-    for (const [mid, turn] of before) {
-      if (!turn || this.#turns.get(mid)) continue;
-      turn.close();
-      this.#isStale = true;
-    }
-    this.#feedOwn();
-    this.#show();
-  }
-
-  #showSoon(): void {
-    this.#isStale = true;
-    this.#timer ??= setTimeout(() => this.#show());
-  }
-
-  #conversation(turns = [...this.#turns.values()]): M[] {
-    return conversation(this.#options.messages ?? [], turns, this.#list.more);
-  }
-
-  /** Builds the messages from the turns, unless the SDK is changing them. */
-  #show(): void {
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
-    const turns = [...this.#turns.values()];
-    if (this.#isStale && !this.#isBusy && !this.#own && !turns.some((turn) => turn?.isBehind)) {
-      this.#isStale = false;
-      const last = turns.at(-1);
-      const request = last?.payload.request;
-      const adopts = last && request === this.#asked?.request && request !== this.#handled && !this.#list.loading
-        && (last.payload.state === "open" || last.payload.state === "done");
-      const messages = this.#conversation();
-      if (!adopts) {
-        // An error belongs to the turn before.
-        if (last && last !== this.#reported && last.payload.state === "open") this.#sdk.clearError();
-        this.#state.messages = messages;
-      } else {
-        const index = messages.findLastIndex(({ id }) => id === last.payload.message.id);
-        this.#state.messages = [...messages.slice(0, index), last.payload.message];
-        this.#adopted = request;
-        void this.#sdk.sendMessage();
-      }
-    }
-    for (const resume of this.#waiting.splice(0)) resume();
-    this._emit("change");
-  }
-
-  /** Waits for the next change, or for some time. */
-  #change(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, ms);
-      this.#waiting.push(() => {
-        clearTimeout(timer);
-        resolve();
-      });
-    });
-  }
-
-  /** Starts a turn once `messages` is complete, because it replaces all turns that it does not follow. */
-  #enqueue(start: () => Promise<void>): Promise<void> {
-    const done = this.#queue.then(async () => {
-      while (!this.#isClosed && !this.#channel.error) {
-        if (!this.loading && !this.#isStale && !this.#isBusy && this.#stops === 0) return start();
-        await this.#change(1_000);
-      }
+    reading?.catch(() => {}); // run reports it
+    this.#calls.add(call);
+    const done = this.#queue.then(run).finally(() => {
+      this.#calls.delete(call);
+      this.#current = undefined;
+      view.show();
     });
     this.#queue = done.catch(() => {});
+    view.show();
     return done;
   }
 
-  get #key(): string {
-    return `starling turn ${this.#channel.name}`;
+  #isUnseen(call: Waiting<M> | undefined, turn: Turn<M> | undefined): boolean {
+    return Boolean(call?.seen && turn && !call.seen.has(turn) && !this.#requests.has(turn.payload.request));
   }
 
-  #remember(asked: Asked<M> | undefined): void {
-    this.#asked = asked;
-    if (asked) this.#stored(() => sessionStorage.setItem(this.#key, JSON.stringify(asked)));
-    else this.#stored(() => sessionStorage.removeItem(this.#key));
-  }
-
-  #stored<T>(use: () => T): T | undefined {
-    try {
-      return use();
-    } catch {
-      return undefined; // There is no storage, it is full, or it has nothing.
+  /** Notes the result of a tool, so that it lasts until a turn has it, and passes it to the SDK. */
+  async #addResult(matches: ToolMatch, result: Omit<ToolResult, "messageId" | "toolCallId">, pass: () => unknown) {
+    const view = this.#view;
+    // The SDK would continue an answer that is still being written for another device.
+    const isForeign = () => view.current.lines.some(({ message, turn }) =>
+      turn?.isOpen && !this.#requests.has(turn.payload.request) && toolOf(message, matches));
+    const mustWait = () => !view.problem && (isForeign() || (view.turns.isBehind && !this.#isBusy));
+    if (mustWait()) await view.until(() => !mustWait());
+    if (!this.#isBusy && this.#pending === 0) this.#state.messages = view.plain;
+    const message = this.#state.messages.findLast((each) => toolOf(each, matches));
+    const toolCallId = message && toolOf(message, matches)?.toolCallId;
+    if (message && toolCallId) {
+      const isOutdated = (other: ToolResult) => other.toolCallId === toolCallId && other.messageId === message.id
+        && !other.approval && !result.approval;
+      const others = view.draft.results.filter((other) => !isOutdated(other));
+      view.change({ results: [...others, { ...result, messageId: message.id, toolCallId }] });
     }
+    await pass();
+  }
+
+  #toolCalled(call: Parameters<Callback<M, "onToolCall">>[0]): void | PromiseLike<void> {
+    const { toolCallId } = call.toolCall;
+    const answer = this.#state.messages.findLast((each) => toolOf(each, (part) => part.toolCallId === toolCallId));
+    const result = this.#view.draft.results.find((each) =>
+      each.toolCallId === toolCallId && each.messageId === answer?.id && !each.approval);
+    if (!result) return this.#options.onToolCall?.(call);
+    // The tool has run before a reload.
+    return void this.#sdk.addToolOutput(result as unknown as ToolOutput<M>);
+  }
+
+  /** Asks `sendAutomaticallyWhen`, and keeps waiting calls from starting at the same time as the SDK. */
+  async #decide(event: Parameters<Callback<M, "sendAutomaticallyWhen">>[0]): Promise<boolean> {
+    if (!this.#options.sendAutomaticallyWhen) return false;
+    this.#pending += 1;
+    try {
+      return await this.#options.sendAutomaticallyWhen(event) && !this.#isBusy;
+    } finally {
+      setTimeout(() => {
+        this.#pending -= 1;
+        this.#view.show();
+      });
+    }
+  }
+
+  /** The SDK's transport: asks the backend to open a turn, and returns the stream of its answer. */
+  async #send(options: SendOptions<M>): Promise<ReadableStream<UIMessageChunk>> {
+    const [waiting, adopted] = [this.#current, this.#adopted];
+    const own = new Request(this.#view, adopted?.turn.payload.request ?? randomId());
+    [this.#own, this.#current, this.#adopted, this.#failure] = [own, undefined, undefined, undefined];
+    this.#requests.add(own.id);
+    if (waiting) this.#calls.delete(waiting);
+    const call: Call<M> = {
+      isStopped: () => Boolean(waiting?.isStopped || options.abortSignal?.aborted),
+      isUnseen: (turn) => this.#isUnseen(waiting, turn),
+    };
+    if (adopted) own.opening = Promise.resolve(adopted.turn);
+    this.#state.messages = adopted?.messages ?? await own.send(options, call, () => this.#options.transport);
+    if (!own.update()) void this.#sdk.stop();
+    return own.stream;
+  }
+
+  #finished(event: Parameters<Callback<M, "onFinish">>[0]): void {
+    const [view, own] = [this.#view, this.#own];
+    const { isFinished, results, questions } = view.draft;
+    this.#own = undefined;
+    if (view.isClosed) return;
+    if (own?.turn) {
+      // After a reload, tools may have to go on.
+      const hasTools = event.message.parts.some((part) => isToolUIPart(part) && part.state === "input-available");
+      const goesOn = !event.isAbort && !event.isError && (hasTools || results.length > 0);
+      view.change({ request: goesOn ? own.id : undefined, isFinished: goesOn });
+    } else if (own && event.isError) {
+      this.#requests.delete(own.id); // its turn may still arrive
+    } else if (questions.length > 0) {
+      view.change({ isAccepted: true });
+    }
+    if (!isFinished) this.#options.onFinish?.(event);
+  }
+
+  async #stopTurn(turn: Turn<M>): Promise<void> {
+    const view = this.#view;
+    try {
+      await view.channel.stop(turn.mid);
+      await view.until(() => view.isClosed || (!view.turns.open.includes(turn) && view.isBuilt), NEWS_MS);
+    } catch (error) {
+      this.#failure = error as Error;
+    }
+  }
+
+  #received(isNew: boolean): void {
+    // An error belongs to the turn before, unless it is that of a question which is still not sent.
+    if (isNew && this.#view.draft.questions.length === 0) this.#sdk.clearError();
+    if (this.#own?.update() === false) void this.#sdk.stop();
+  }
+
+  /** Lets the SDK read this tab's last turn if it has not, as after a reload. */
+  #adopt(): void {
+    const view = this.#view;
+    const { request = "", isFinished, isStopped } = view.draft;
+    const turn = view.turns.find(request);
+    if (!turn || this.#requests.has(request) || this.#isBusy || view.isClosed || !view.isBuilt) return;
+    this.#requests.add(request);
+    const { lines } = view.current;
+    const index = lines.findLastIndex((line) => line.turn === turn);
+    if (isStopped && turn.isOpen) void this.#stopTurn(turn); // the reload came between the stop and the turn
+    const isOver = isStopped || !["open", "done"].includes(turn.state) || (isFinished && index < lines.length - 1);
+    if (isOver || index < 0) return;
+    const start = turn.base ?? turn.payload.message;
+    const before = lines.slice(0, index).map(({ message }) => message).filter(({ id }) => id !== start.id);
+    this.#adopted = { turn, messages: [...before, start] };
+    // With other messages, the SDK might continue an earlier answer.
+    this.#state.messages = [start];
+    void this.#sdk.sendMessage();
+  }
+
+  /** Forgets everything of the previous member. */
+  #reset(): void {
+    [this.#failure, this.#cleared] = [undefined, undefined];
+    for (const call of this.#calls) call.isStopped = true;
+    this.#calls.clear();
+    void this.#sdk.stop();
+    this.#sdk.clearError();
+    this.#view.reset();
   }
 }

@@ -24,6 +24,8 @@ export type Item<P = any, T extends string = string> = {
   readonly error: StarlingError | undefined;
   /** The mid of the message that it is about, if it was published with `about`. */
   readonly about?: string;
+  /** False if a message of the type `turn` was published, which members can do, instead of opened. */
+  readonly opened?: false;
   /** The events about this message, such as reactions and replies: see the options `related` and `about`. */
   readonly related: readonly Item[];
   /** Their number by type, including those that are not in `related`. Undefined if there are none. */

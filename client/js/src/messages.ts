@@ -349,13 +349,13 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   }
 
   /** Returns an event as an item. A mid is missing only if the gateway is older than all releases. */
-  #item({ mid = randomId(), type, from, info, payload, ts, rev = 0, deleted = false, about }: any): Item {
+  #item({ mid = randomId(), type, from, info, payload, ts, rev = 0, deleted = false, about, opened }: any): Item {
     const known = this.#get(mid);
     const own = this.#isOwn(from);
     if (own) this.#info = info ?? this.#info;
     const item: Item = {
       key: known?.key ?? mid, mid, type, from, own, info, ts, rev, status: "sent", error: undefined,
-      related: NONE, deleted, payload, ...(about && { about }),
+      related: NONE, deleted, payload, ...(about && { about }), ...(opened === false && { opened }),
     };
     return apply(apply(item, known, false), this.#changes.get(mid));
   }

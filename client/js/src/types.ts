@@ -274,6 +274,8 @@ export interface Published<P = unknown, T extends string = string> {
   readonly signal?: boolean;
   /** The mid of the message that it is about, if any: see PublishOptions. */
   readonly about?: string;
+  /** False if a message of the type `turn` was published, which members can do, instead of opened. */
+  readonly opened?: false;
   /** In pages with the option `related`: the latest events about it, if any, oldest first. */
   readonly related?: Published<any>[];
   /** In those pages: the number of events about it, by type, among the latest 1000. */

@@ -27,7 +27,7 @@ describe("an AI chat", { skip }, () => {
   const ends = [];
   before(async () => {
     gateways = await Gateways.start(2, ["--set", 'history.rules=[{channels: ["*"]}]', "--set", `auth.rules=[
-      {channels: ["ai:*"], allow: [join, history, publish]}, {channels: [unstoppable], allow: [join, history]}]`], withKey);
+      {channels: ["ai:*"], allow: [join, history, stop]}, {channels: [unstoppable], allow: [join, history]}]`], withKey);
     backend = new Backend({ url: gateways.url.replace("ws:", "http:").replace("/ws", ""), key: KEY });
   });
   afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
@@ -70,9 +70,7 @@ describe("an AI chat", { skip }, () => {
       await until(() => !it.slow, "the route to go on");
       if (it.down) return new Response("route is down", { status: 500 });
       const opening = { type: "turn", payload: turn, leaseSeconds: it.lease };
-      // One at a time: two gateways that get the same key within milliseconds both accept it.
-      const open = () => backend.open(it.name, opening, { idempotencyKey: turn.key }).catch((error) => error);
-      const answer = await (it.opened = Promise.resolve(it.opened).then(open));
+      const answer = await backend.open(it.name, opening, { idempotencyKey: turn.key }).catch((error) => error);
       if (answer instanceof Error) return new Response(answer.message, { status: 500 });
       const { stream } = ai.streamText({
         model, tools, toolApproval: { remove: "user-approval" }, abortSignal: answer.signal, onError: () => {},
@@ -281,7 +279,7 @@ describe("an AI chat", { skip }, () => {
     it.down = false;
     await asker.chat.sendMessage({ text: "break" });
     for (const page of [asker, other]) {
-      await until(() => page.chat.status === "error" && page.chat.messages.length === 4, "the model's error");
+      await until(() => page.chat.status === "error" && page.chat.messages.length === 5, "the model's error");
       page.chat.clearError();
       await until(() => page.chat.status === "ready", "the error to be cleared");
     }

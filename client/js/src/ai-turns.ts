@@ -1,0 +1,156 @@
+// Follows the turns in a chat's channel.
+
+import type { UIMessage } from "ai";
+import type { Passing } from "./ai-feed.js";
+import { isListOf, isTurn } from "./ai-payload.js";
+import { Turn } from "./ai-turn.js";
+import type { Channel } from "./channel.js";
+import { type Item, MessageList } from "./messages.js";
+import { fieldsOf, PASSING } from "./pack.js";
+import type { Published } from "./types.js";
+
+const LIMIT = 50;
+/** How many signals are kept for turns that they have overtaken. */
+const MAX_EARLY = 20;
+
+interface Listeners<M extends UIMessage> {
+  /** The turns, or the channel's state, have changed. */
+  changed(): void;
+  /** An answer has grown. It can be called very often. */
+  grown(): void;
+  passed(turn: Turn<M>, chunks: readonly Passing[]): void;
+}
+
+/** Only backends can open a message, or publish one without a member. */
+const isForged = ({ opened, from }: Item) => opened === false && from !== undefined;
+
+export class Turns<M extends UIMessage> {
+  /** In the channel's order. Deleted ones are undefined. */
+  all: (Turn<M> | undefined)[] = [];
+  #channel: Channel;
+  #limit: number;
+  #listeners: Listeners<M>;
+  #list: MessageList;
+  #ends: (() => void)[];
+  #early: { mid: unknown; chunks: Passing[] }[] = [];
+  #isFilling = false;
+
+  constructor(channel: Channel, limit = LIMIT, listeners: Listeners<M>) {
+    this.#channel = channel;
+    this.#limit = limit;
+    this.#listeners = listeners;
+    this.#list = new MessageList(channel, { types: ["turn"], limit });
+    this.#ends = [
+      this.#list.on("change", () => this.#listChanged()),
+      channel.on(PASSING, (_, event) => this.#signalled(event)),
+      channel.onState(() => this.#listChanged()),
+    ];
+  }
+
+  get more(): boolean {
+    return this.#list.more;
+  }
+
+  get loading(): boolean {
+    return this.#list.loading || this.#isFilling || this.#channel.state === "left";
+  }
+
+  /** Whether an answer is still being built from a turn that is new, has ended, or was edited. */
+  get isBehind(): boolean {
+    return this.all.some((turn) => turn?.isBehind);
+  }
+
+  get open(): Turn<M>[] {
+    return this.all.filter((turn): turn is Turn<M> => Boolean(turn?.isOpen));
+  }
+
+  find(request: string | undefined): Turn<M> | undefined {
+    return this.all.find((turn) => turn && turn.payload.request === request);
+  }
+
+  has(mid: string): boolean {
+    return this.#list.items.some((item) => item.mid === mid);
+  }
+
+  /** Asks a gateway for the latest turn that is still on its way here. A refusal counts as an answer. */
+  async missing(): Promise<{ mid?: string; isAnswered: boolean }> {
+    const isRefusal = (error: unknown) => fieldsOf(error).name === "RefusedError";
+    const afterMid = this.#list.items.at(-1)?.mid;
+    try {
+      const { messages } = await this.#channel.history({ afterMid, limit: this.#limit }).catch((error: unknown) => {
+        if (!isRefusal(error)) throw error;
+        return this.#channel.history({ limit: 1 }); // the channel no longer has that turn
+      });
+      const latest = messages.findLast(({ type, about }) => type === "turn" && !about)?.mid;
+      return { mid: latest && !this.has(latest) ? latest : undefined, isAnswered: true };
+    } catch (error) {
+      return { isAnswered: fieldsOf(error).name !== "TimeoutError" };
+    }
+  }
+
+  loadOlder(): Promise<void> {
+    return this.#list.loadOlder();
+  }
+
+  close(): void {
+    for (const end of this.#ends.splice(0)) end();
+    this.#list.close();
+    for (const turn of this.all) turn?.close();
+  }
+
+  #listChanged(): void {
+    const before = new Map(this.all.map((turn) => [turn?.mid, turn]));
+    const requests = new Set<string>();
+    this.all = [];
+    for (const item of this.#list.items.filter((each) => !isForged(each) && each.status === "sent")) {
+      const { mid = "", rev } = item;
+      const payload: unknown = item.payload;
+      if (!isTurn<M>(payload)) {
+        this.all.push(undefined);
+        continue;
+      }
+      // A route that ignores the key opens a second turn if a proxy repeats the request.
+      if (payload.replaces && requests.has(payload.request)) continue;
+      requests.add(payload.request);
+      const known = before.get(mid);
+      const turn = known ?? new Turn(mid, payload, () => this.#listeners.grown());
+      if (known?.payload !== payload) turn.update(payload, rev > 0);
+      before.delete(mid);
+      this.all.push(turn);
+    }
+    for (const turn of before.values()) turn?.close();
+    void this.#fill();
+    this.#listeners.changed();
+    this.#passEarly();
+  }
+
+  /** Loads pages until there are enough turns, because a page of large ones is shorter. */
+  async #fill(): Promise<void> {
+    const needsMore = () => this.#ends.length > 0 && this.#channel.state === "joined" && this.more
+      && !this.#list.loading && this.all.filter(Boolean).length < this.#limit;
+    if (this.#isFilling || !needsMore()) return;
+    this.#isFilling = true;
+    // If a page fails, the next change tries again.
+    for (let count = -1; needsMore() && count < this.#list.items.length;) {
+      count = this.#list.items.length;
+      await this.#list.loadOlder();
+    }
+    this.#isFilling = false;
+    this.#listeners.changed();
+  }
+
+  #signalled({ from, payload }: Published): void {
+    const { mid, chunks } = fieldsOf(payload);
+    if (from !== undefined || !isListOf(chunks, (chunk) => typeof fieldsOf(chunk).at === "number")) return;
+    this.#early = [...this.#early.slice(1 - MAX_EARLY), { mid, chunks: chunks as Passing[] }];
+    this.#passEarly();
+  }
+
+  #passEarly(): void {
+    for (const signal of this.#early.splice(0)) {
+      const turn = this.all.find((each) => each && each.mid === signal.mid);
+      if (turn) this.#listeners.passed(turn, signal.chunks);
+      else this.#early.push(signal);
+    }
+  }
+}

@@ -1,0 +1,208 @@
+// What one device knows of a chat: the messages of the turns, and then what it has not sent yet.
+
+import type { UIMessage } from "ai";
+import { Conversation, Derived, type Line } from "./ai-conversation.js";
+import { type Draft, DraftStore, EMPTY } from "./ai-draft.js";
+import type { Passing } from "./ai-feed.js";
+import { isBlank, type Turn } from "./ai-turn.js";
+import { Turns } from "./ai-turns.js";
+import type { Channel } from "./channel.js";
+import { StarlingError } from "./errors.js";
+import type { OpenState } from "./types.js";
+
+interface Listeners<M extends UIMessage> {
+  /** The channel has changed. `isNew` says whether it has another last turn. */
+  received(isNew: boolean): void;
+  passed(turn: Turn<M>, chunks: readonly Passing[]): void;
+  /** Anything may have changed. */
+  changed(): void;
+}
+
+interface Snapshot<M extends UIMessage> {
+  /** The lines of the channel, and the same with the draft. */
+  stored: readonly Line<M>[];
+  lines: readonly Line<M>[];
+  /** What the app sees. Answers have `metadata.state`. */
+  messages: M[];
+  loading: boolean;
+}
+
+export class View<M extends UIMessage> {
+  readonly channel: Channel;
+  readonly turns: Turns<M>;
+  draft: Draft<M>;
+  /** The messages that the app has set instead, until the next turn. */
+  override: M[] | undefined;
+  /** Whether the channel may have had turns while this device was not connected. */
+  wasAway = false;
+  isClosed = false;
+  #listeners: Listeners<M>;
+  #earlier: readonly M[];
+  #store: DraftStore<M>;
+  #snapshot: Snapshot<M> = { stored: [], lines: [], messages: [], loading: true };
+  #isStale = true;
+  #last: Turn<M> | undefined;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #waiting = new Set<() => void>();
+  #derived = new Derived<M>();
+  #labelled = new WeakMap<M, { state: OpenState; message: M }>();
+  /** The app's own metadata, by the object that has replaced it. */
+  #originals = new WeakMap<object, unknown>();
+
+  constructor(channel: Channel, { messages = [], limit }: { messages?: M[]; limit?: number }, listeners: Listeners<M>) {
+    this.channel = channel;
+    this.#listeners = listeners;
+    this.#earlier = messages;
+    this.#store = new DraftStore(channel.name);
+    const draft = this.#store.load();
+    // Queued questions count as failed, because the options of their calls are gone.
+    this.draft = { ...draft, questions: [...draft.questions, ...draft.queued], queued: [] };
+    if (draft.queued.length > 0) this.draft = { ...this.draft, isAccepted: false };
+    this.turns = new Turns(channel, limit, {
+      changed: () => this.#received(), grown: () => this.showSoon(), passed: (...args) => listeners.passed(...args),
+    });
+  }
+
+  get current(): Snapshot<M> {
+    if (this.#isStale && !this.isClosed) this.#update();
+    return this.#snapshot;
+  }
+
+  /** The messages for the SDK and the route, which must only get the metadata that it has written. */
+  get plain(): M[] {
+    return this.withBlanks.filter((message) => !isBlank(message));
+  }
+
+  /** The same with the answers that have ended before they began. They are only there for their state. */
+  get withBlanks(): M[] {
+    return this.override?.map((message) => this.#unlabel(message)) ?? this.current.lines.map(({ message }) => message);
+  }
+
+  /** Whether the messages show all turns. */
+  get isBuilt(): boolean {
+    return !this.current.loading && !this.turns.isBehind;
+  }
+
+  /** Why waiting for the channel has no use, if so. */
+  get problem(): Error | undefined {
+    if (this.isClosed) return new StarlingError("closed", "the chat was closed before the question was sent");
+    const { phase, error } = this.channel.client.status;
+    return this.channel.error ?? (phase === "failed" ? error ?? undefined : undefined);
+  }
+
+  change(changes: Partial<Draft<M>>): void {
+    this.draft = { ...this.draft, ...changes };
+    if (!this.isClosed) this.#store.save(this.draft);
+    this.showSoon();
+  }
+
+  /** Reports a change together with the next ones. */
+  showSoon(): void {
+    this.#isStale = true;
+    this.#timer ??= setTimeout(() => this.show());
+  }
+
+  show(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    if (!this.isClosed) this.#update();
+    for (const check of this.#waiting) check();
+    this.#listeners.changed();
+  }
+
+  /** Waits for a condition, which is tested after each change. Returns false if the time is over before. */
+  async until(isMet: () => unknown, ms?: number): Promise<boolean> {
+    return Boolean(isMet()) || new Promise((resolve) => {
+      const end = (result: boolean) => {
+        clearTimeout(timer);
+        this.#waiting.delete(check);
+        resolve(result);
+      };
+      const check = () => isMet() && end(true);
+      const timer = ms === undefined ? undefined : setTimeout(() => end(false), ms);
+      this.#waiting.add(check);
+    });
+  }
+
+  /** Returns the result of a promise, or nothing if a condition is met or the time is over before. */
+  async race<T>(promise: Promise<T>, isOver: () => unknown, ms?: number): Promise<T | undefined> {
+    let isSettled = false;
+    const settle = () => {
+      isSettled = true;
+      this.show();
+    };
+    promise.then(settle, settle);
+    await this.until(() => isSettled || isOver(), ms);
+    return isSettled ? promise : undefined;
+  }
+
+  /** Forgets everything of the previous member. */
+  reset(): void {
+    [this.#earlier, this.override, this.draft] = [[], undefined, EMPTY];
+    this.change({});
+  }
+
+  close(): void {
+    this.#snapshot = this.current;
+    this.isClosed = true;
+    this.turns.close();
+    this.showSoon();
+  }
+
+  #received(): void {
+    const { state, client: { status: { memberId } } } = this.channel;
+    const { member } = this.draft;
+    if (state !== "joined" && !this.#snapshot.loading) this.wasAway = true;
+    if (state === "joined" && member !== memberId) {
+      if (member !== undefined) this.draft = EMPTY; // somebody else has used this tab before
+      this.change({ member: memberId });
+    }
+    const { request, questions, sent } = this.draft;
+    const own = this.turns.find(request)?.payload.message;
+    const count = questions.findLastIndex(({ id }) => id === own?.id) + 1;
+    if (own && sent.length > 0) this.change({ sent: [] });
+    if (count > 0) this.change({ questions: questions.slice(count), replaces: [] });
+    const last = this.turns.all.at(-1);
+    const isNew = last !== this.#last;
+    if (isNew) this.override = undefined;
+    this.#last = last;
+    this.#isStale = true;
+    this.#listeners.received(isNew);
+    this.show();
+  }
+
+  #update(): void {
+    this.#isStale = false;
+    const { turns, draft } = this;
+    const conversation = new Conversation(this.#earlier, turns.all, turns.more, this.#derived);
+    // Otherwise, questions would appear before their answers. Building those takes only a moment.
+    if (turns.all.some((turn) => turn?.isBehind && !turn.isLive && !turn.answer)) return;
+    const stored = [...conversation.lines];
+    conversation.change({ ...draft, results: [...draft.results, ...draft.sent] });
+    const { lines } = conversation;
+    const [before, messages] = [this.#snapshot.messages, this.override ?? lines.map((line) => this.#label(line))];
+    const all = [...messages, ...draft.queued];
+    const isSame = all.length === before.length && all.every((message, index) => message === before[index]);
+    this.#snapshot = { stored, lines, messages: isSame ? before : all, loading: turns.loading };
+  }
+
+  /** Adds the turn's state to an answer, unless the app's metadata leaves no room for it. */
+  #label({ message, turn }: Line<M>): M {
+    const metadata = message.metadata ?? {};
+    const hasRoom = typeof metadata === "object" && !Array.isArray(metadata) && !("state" in metadata);
+    if (!turn || message.role !== "assistant" || !hasRoom) return message;
+    const known = this.#labelled.get(message);
+    // The answer of a turn that has just ended is still that of the open one.
+    const state = turn.isBehind ? known?.state ?? "open" : turn.state;
+    if (known?.state === state) return known.message;
+    const labelled = { ...message, metadata: { ...metadata, state } };
+    this.#originals.set(labelled.metadata, message.metadata);
+    this.#labelled.set(message, { state, message: labelled });
+    return labelled;
+  }
+
+  #unlabel(message: M): M {
+    const metadata = message.metadata as object;
+    return this.#originals.has(metadata) ? { ...message, metadata: this.#originals.get(metadata) } : message;
+  }
+}

@@ -1,0 +1,265 @@
+// AI chats lose nothing: with several devices, bad networks, and members who don't follow the rules.
+
+import assert from "node:assert/strict";
+import { after, afterEach, before, describe, test } from "node:test";
+import { Backend } from "@starling/client/backend";
+import { ai, device, network, says, skip } from "./lib/ai.mjs";
+import { Gateways, KEY, withKey } from "./lib/gateways.mjs";
+import { until } from "./lib/until.mjs";
+
+const question = (text) => ({ id: text, role: "user", parts: [{ type: "text", text }] });
+const call = { type: "tool-input-available", toolCallId: "c", toolName: "mail", input: {} };
+const approval = [call, { type: "tool-approval-request", toolCallId: "c", approvalId: "a" }];
+const textOf = ({ parts }) => parts.map((part) => part.text ?? part.output ?? part.data?.at(-1) ?? part.state).join("+");
+const describeChat = ({ messages, status }) => [...messages.map(textOf), status].join(" ");
+
+describe("an AI chat", { skip }, () => {
+  let gateways, backend;
+  let chats = 0;
+  const ends = [];
+  before(async () => {
+    gateways = await Gateways.start(1, ["--set", 'history.rules=[{channels: ["*"], bytes: 4194304}]'], withKey);
+    backend = new Backend({ url: `http://127.0.0.1:${gateways.list[0].client}`, key: KEY });
+  });
+  afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
+  after(() => gateways.stop());
+
+  /** Returns a backend whose answers are "A1", "A2" and so on, unless `answer` returns other chunks. */
+  function app(answer = () => {}) {
+    const it = { name: `ai:${++chats}`, bodies: [] };
+    it.route = async (_, request) => {
+      const body = JSON.parse(request.body);
+      const opening = { type: "turn", from: "ada", payload: body.turn };
+      const writer = await backend.open(it.name, opening, { idempotencyKey: body.turn.key }).catch(() => {});
+      if (!writer) return new Response("refused", { status: 500 });
+      const count = it.bodies.push(body);
+      ends.push(() => writer.end());
+      void writer.pipe(answer(body, count) ?? says(`A${count}`));
+      return new Response(null, { status: 204 });
+    };
+    it.store = async (payload, items) => (await backend.open(it.name, { type: "turn", from: "ada", payload })).pipe(items);
+    it.tab = ({ transport, ...options } = {}) => {
+      const page = device(gateways.url, it.name, { transport: new ai.DefaultChatTransport({ fetch: it.route, ...transport }), ...options });
+      ends.push(page.close);
+      page.ask = (text) => page.chat.sendMessage(question(text));
+      page.shows = (want) => until(() => describeChat(page.chat) === want, want).catch(() => assert.equal(describeChat(page.chat), want));
+      return page;
+    };
+    it.allShow = async (want, ...pages) => {
+      for (const page of [...pages, it.tab()]) await page.shows(want);
+    };
+    return it;
+  }
+
+  test("keeps the turns that a device has not seen, whatever that does", async () => {
+    for (const [act, want] of [
+      [(page) => page.ask("3"), "1 A1 2 A2 3 A3"],
+      [({ chat }) => chat.regenerate(), "1 A3 2 A2"],
+      [({ chat }) => chat.sendMessage({ text: "one", messageId: "1" }), "one A3 2 A2"],
+      [(page) => (page.chat.setMessages([]), page.ask("3")), "1 A1 2 A2 3 A3"],
+    ]) {
+      const it = app();
+      const [phone, laptop] = [it.tab(), it.tab()];
+      await phone.ask("1");
+      await laptop.shows("1 A1 ready");
+      laptop.net.set("silent");
+      await phone.ask("2");
+      void act(laptop);
+      await until(() => it.bodies.length === 3, "the request");
+      laptop.net.set("up");
+      await it.allShow(`${want} ready`, phone, laptop);
+    }
+  });
+
+  test("keeps both of two simultaneous questions, regenerations and edits", async () => {
+    for (const [act, want] of [
+      [(page, i) => page.ask(`${i + 2}`), "1 A1 2 A2 3 A3"],
+      [({ chat }) => chat.regenerate(), "1 A2 A3"],
+      [({ chat }, i) => chat.sendMessage({ text: `edit${i}`, messageId: "1" }), "edit0 A2 edit1 A3"],
+    ]) {
+      const it = app();
+      const pages = [it.tab(), it.tab()];
+      await pages[0].ask("1");
+      await pages[1].shows("1 A1 ready");
+      pages[1].net.set("silent");
+      await act(pages[0], 0);
+      void act(pages[1], 1);
+      await until(() => it.bodies.length === 3, "the request");
+      pages[1].net.set("up");
+      await it.allShow(`${want} ready`, ...pages);
+      assert.equal(new Set(pages[0].chat.messages.map(({ id }) => id)).size, want.split(" ").length);
+    }
+  });
+
+  test("keeps the turns that are not loaded, and loads enough large ones", async () => {
+    const it = app((_, count) => says("x".repeat(60_000), `${count}`));
+    const laptop = it.tab();
+    for (let i = 1; i <= 12; i++) await laptop.ask(`${i}`);
+    const phone = it.tab({ limit: 3 });
+    await until(() => !phone.chat.loading, "the turns");
+    await phone.chat.regenerate({ messageId: phone.chat.messages[1].id });
+    await it.tab().ask("last");
+    const asked = it.bodies.at(-1).messages.filter(({ role }) => role === "user").map(textOf);
+    assert.equal(asked.join(), "1,2,3,4,5,6,7,8,9,10,last");
+  });
+
+  test("reads the turns of earlier releases as they did, and continues them", async () => {
+    const it = app();
+    const earlier = (message, previous, request) => ({ message, after: previous, request, key: request });
+    await it.store(earlier(question("1"), null, "a"), ["gone"]);
+    await it.store(earlier(question("2"), "answer-a", "b"), ["gone"]);
+    await it.store(earlier(question("1"), null, "c"), [{ type: "data-x", data: 1, transient: true }, { type: "start", messageId: "m" }, call]);
+    const parts = [{ type: "tool-mail", toolCallId: "c", input: {}, state: "output-available", output: "sent" }];
+    await it.store(earlier({ id: "answer-c", role: "assistant", metadata: { state: "done" }, parts }, "1", "d"), ["old"]);
+    await it.tab().ask("2");
+    await it.allShow("1 sent+old 2 A1 ready");
+    assert.deepEqual(it.bodies[0].messages.map(({ id, metadata }) => metadata ?? id), ["1", "answer-c", "2"]);
+  });
+
+  test("runs a tool once, although a device that was offline approves it, too, and a proxy repeats requests", async () => {
+    for (const state of ["down", "silent"]) {
+      const it = app((_, count) => (count === 1 ? approval : [{ type: "tool-output-available", toolCallId: "c", output: "sent" }]));
+      let requests = 0;
+      const errors = [];
+      const fetch = async (...request) => {
+        requests += 1;
+        await it.route(...request);
+        return it.route(...request);
+      };
+      const [phone, laptop] = [0, 1].map(() => it.tab({
+        transport: { fetch }, onError: (error) => errors.push(error),
+        sendAutomaticallyWhen: ai.lastAssistantMessageIsCompleteWithApprovalResponses,
+      }));
+      await phone.ask("1");
+      await laptop.shows("1 approval-requested ready");
+      laptop.net.set(state);
+      await phone.chat.addToolApprovalResponse({ id: "a", approved: true });
+      await phone.shows("1 sent ready");
+      await laptop.chat.addToolApprovalResponse({ id: "a", approved: true });
+      await laptop.shows("1 approval-responded submitted");
+      laptop.net.set("up");
+      await it.allShow("1 sent ready", phone, laptop);
+      assert.deepEqual([requests, it.bodies.length, errors], [2, 2, []]);
+    }
+  });
+
+  test("shows a question as waiting, and as failed after a reload, until it is sent", async () => {
+    const [it, net, errors] = [app(), network(), []];
+    net.set("down");
+    const first = it.tab({ net, onError: ({ code }) => errors.push(code) });
+    const asked = [first.ask("1"), first.ask("2")];
+    assert.equal(describeChat(first.chat), "1 2 submitted");
+    await until(() => first.chat.status === "submitted" && first.stored.size > 0, "the draft");
+    first.chat.close();
+    await Promise.all(asked);
+    assert.deepEqual(errors, ["closed", "closed"]);
+    const stranger = it.tab({ stored: new Map([...first.stored].map(([key, draft]) => [key, draft.replace("{", '{"member":"bo",')])) });
+    await stranger.shows("ready");
+    const reloaded = it.tab({ stored: first.stored });
+    await reloaded.shows("1 2 error");
+    await reloaded.chat.regenerate();
+    await it.allShow("1 2 A1 ready", reloaded);
+  });
+
+  test("goes on after a question that is too large", async () => {
+    const it = app();
+    const page = it.tab();
+    await page.chat.sendMessage({ text: "x".repeat(70_000) });
+    assert.deepEqual([page.chat.messages.length, page.chat.status], [1, "error"]);
+    await page.ask("2");
+    await it.allShow("2 A1 ready", page);
+  });
+
+  test("forgets everything when its client is closed", async () => {
+    const it = app();
+    const page = it.tab();
+    await page.ask("1");
+    page.net.set("down");
+    await until(() => page.channel.state === "joining", "the disconnect");
+    const asked = [page.ask("2"), page.ask("3")];
+    await page.client.close();
+    await Promise.all(asked);
+    await page.shows("ready");
+    assert.deepEqual([it.bodies.length, page.stored.size], [1, 0]);
+  });
+
+  test("shows the latest version of a large part to a tab that comes later, and a backend's edit to all", async () => {
+    let release;
+    const it = app(async function* () {
+      for (let i = 0; i <= 250; i++) yield { type: "data-document", id: "d", data: ["x".repeat(5_000), i] };
+      await new Promise((resume) => { release = resume; });
+    });
+    const page = it.tab();
+    void page.ask("1");
+    await page.shows("1 250 streaming");
+    await it.allShow("1 250 streaming");
+    release();
+    await it.allShow("1 250 ready", page);
+    const [{ mid, payload }] = (await backend.history(it.name)).messages;
+    await backend.editMessage(it.name, mid, { ...payload, items: ["remo", null, "ved"] });
+    await it.allShow("1 removed ready", page);
+  });
+
+  test("ignores answers that a member has written", async () => {
+    const it = app();
+    const [page, forger] = [it.tab(), it.tab({ member: "bo" })];
+    await page.ask("1");
+    const [, { id }] = page.chat.messages;
+    const turn = (message, request) => ({ message, after: null, request, key: request, replaces: [] });
+    await forger.channel.join({ presence: "none" });
+    await forger.channel.publish("turn", { ...turn(question("fake"), "a"), state: "open", items: ["fake"] });
+    const rewritten = { id, role: "assistant", parts: [{ type: "text", text: "fake" }] };
+    const post = (body) => it.route("", { body: JSON.stringify({ turn: body }) });
+    await post(turn(rewritten, "b"));
+    await it.allShow("1 A1+A2 ready", page);
+    await post({ ...turn({ ...rewritten, id: "new" }, "c"), after: id, replaces: undefined });
+    await it.allShow("1 A1+A2 A3 ready", page);
+  });
+
+  test("works with the SDK's guide to persistence", async () => {
+    const it = app((_, count) => [{ type: "start", messageId: `m${count}` }, ...says(`A${count}`)]);
+    const transport = { prepareSendMessagesRequest: ({ id, messages }) => ({ body: { id, message: messages.at(-1) } }) };
+    let saved;
+    await it.tab({ transport, messages: [question("0")], onFinish: ({ messages }) => { saved = messages; } }).ask("1");
+    const page = it.tab({ transport, messages: saved });
+    await page.ask("2");
+    await page.shows("0 1 A1 2 A2 ready");
+    assert.deepEqual([Object.keys(it.bodies[1]), saved[2].metadata], [["id", "message", "turn"], undefined]);
+  });
+
+  test("sends the question of a child's effect once, to the current channel, also after unmounting", async () => {
+    const { Window } = await import("happy-dom");
+    globalThis.window = new Window();
+    globalThis.document = globalThis.window.document;
+    ends.push(() => globalThis.window.close());
+    const { createElement: h, StrictMode, useLayoutEffect, useRef } = await import("react");
+    const { createRoot } = await import("react-dom/client");
+    const { useStarlingChat } = await import("@starling/client/ai-sdk");
+    const apps = [app(), app()];
+    const { client, net } = app().tab();
+    net.set("down");
+    function Child({ name, sendMessage }) {
+      const asked = useRef(undefined);
+      useLayoutEffect(() => {
+        if (asked.current !== name) void sendMessage({ text: name });
+        asked.current = name;
+      }, [name, sendMessage]);
+    }
+    function Page({ it }) {
+      const chat = useStarlingChat({ client, channel: it.name, transport: new ai.DefaultChatTransport({ fetch: it.route }) });
+      return h("p", null, describeChat(chat), h(Child, { name: it.name, sendMessage: chat.sendMessage }));
+    }
+    const place = globalThis.document.createElement("div");
+    const root = createRoot(place);
+    for (const it of apps) {
+      root.render(h(StrictMode, null, h(Page, { it })));
+      await until(() => place.textContent === `${it.name} submitted`, "the waiting question");
+    }
+    root.unmount();
+    net.set("up");
+    for (const it of apps) {
+      await it.allShow(`${it.name} A1 ready`);
+      await until(() => client.channel(it.name).state === "left", "the channel to be left");
+    }
+  });
+});
