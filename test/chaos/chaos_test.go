@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -42,7 +43,7 @@ func TestStoredMessagesKeepTheirPromises(t *testing.T) {
 	if len(chosen) == 0 {
 		t.Fatalf("FAULTS=%s: must match a name in faults_test.go", *only)
 	}
-	require.FileExists(t, socketTable, "the faults of the network need Linux")
+	require.Equal(t, "linux", runtime.GOOS, "the faults of the network need Linux")
 	require.GreaterOrEqual(t, *gatewayCount, 2, "GATEWAYS")
 	defer r.summarize()
 	c := startCluster(t, r)
@@ -144,6 +145,7 @@ func (e *episode) play(next func() fault, until moment) {
 			e.failedOver.Store(int64(never))
 		}
 		f.do(e, g)
+		e.net.heal()
 		e.failedOver.CompareAndSwap(int64(never), int64(e.now()))
 		e.trouble(trouble{span{begin, e.now()}, f.name + " (" + g.name + ")", f.harm, ""})
 		e.calm()

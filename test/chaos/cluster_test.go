@@ -85,7 +85,7 @@ func startCluster(t *testing.T, r *report) *cluster {
 		require.NoError(t, os.WriteFile(filepath.Join(c.dir, name), []byte(text), 0o600))
 	}
 	t.Cleanup(func() {
-		c.net.delay.Store(nil)
+		c.net.heal()
 		c.stop(syscall.SIGKILL, c.net.nodes...)
 		c.sql.close()
 	})

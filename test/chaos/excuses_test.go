@@ -117,12 +117,12 @@ func (m *model) forgotten(o *op, t moment) bool {
 	return !r.kept && !m.inMemory(o, t)
 }
 
-// onItsWay: until the next calm, a write may not have reached the memory of every gateway. That
-// excuses nothing that comes from the table, and no change: its answer waits for all gateways.
+// onItsWay: until the next calm, counts and screens may lack a write, and so may everything else
+// if it was not confirmed. A change is only confirmed once all gateways have it.
 func (m *model) onItsWay(o *op, v *view) bool {
 	switch isChange := o.verb == "edit" || o.deletes(); {
 	case o.outcome != done || o.isInSQL() || v.source == fromEvents:
-	case isChange || o.message.room.kept && v.source != fromMemory:
+	case isChange || v.source != fromMemory && (o.message.room.kept || v.source == fromPages && o.verb != "read"):
 		return false
 	}
 	calm := m.calmBefore(v.sent)

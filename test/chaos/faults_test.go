@@ -12,7 +12,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A fault happens to a calm cluster, and ends with everything running again. g is a random gateway.
+// A fault happens to a calm cluster, and ends with everything running again. Then the network heals.
+// g is a random gateway.
 type fault struct {
 	name string
 	harm harm // no more than the docs allow
@@ -31,11 +32,11 @@ var faults = []fault{
 	}},
 	{"one link is slow", split, func(e *episode, g *gateway) {
 		other, lag := e.other(g), time.Duration(300+e.rand.IntN(1200))*time.Millisecond
-		defer e.disturb(lag, func(from, to string) bool { return from == other.name && to == g.name })()
+		e.net.disturb(lag, func(from, to string) bool { return from == other.name && to == g.name })
 		e.outlast(3, 5, g)
 	}},
 	{"a gateway hears the others late", split, func(e *episode, g *gateway) {
-		defer e.disturb(600*time.Millisecond, func(from, to string) bool { return from != theDatabase && to == g.name })()
+		e.net.disturb(600*time.Millisecond, func(from, to string) bool { return from != theDatabase && to == g.name })
 		e.outlast(3, 5, g)
 	}},
 	{"the network splits", split, func(e *episode, g *gateway) {
@@ -43,13 +44,13 @@ var faults = []fault{
 		for range e.rand.IntN(len(e.gateways) / 2) {
 			side = append(side, e.other(g).name)
 		}
-		defer e.disturb(never, func(from, to string) bool {
+		e.net.disturb(never, func(from, to string) bool {
 			return from != theDatabase && to != theDatabase && slices.Contains(side, from) != slices.Contains(side, to)
-		})()
+		})
 		e.outlast(3, 15, g, e.other(g))
 	}},
 	{"a gateway is cut off from the others and the database", split, func(e *episode, g *gateway) {
-		defer e.disturb(never, func(from, to string) bool { return from == g.name || to == g.name })()
+		e.net.disturb(never, func(from, to string) bool { return from == g.name || to == g.name })
 		e.outlast(3, 15, e.other(g))
 	}},
 	{"an instance runs outside the mesh", outside, (*episode).overlap},
@@ -127,17 +128,6 @@ func (g *gateway) resume() {
 	g.paused.Store(false)
 }
 
-// disturb delays some links, until the returned function is called.
-func (e *episode) disturb(lag time.Duration, affects func(from, to string) bool) (heal func()) {
-	e.net.delay.Store(new(delay(func(from, to string) time.Duration {
-		if affects(from, to) {
-			return lag
-		}
-		return 0
-	})))
-	return func() { e.net.delay.Store(nil) }
-}
-
 // persist tries something until it works. The limit is on tries, which a slow machine stretches.
 func persist(try func() bool) bool {
 	for range 40 {
@@ -168,10 +158,10 @@ func (e *episode) outlast(least, most int, survivors ...*gateway) {
 // startSlowly replaces a gateway with one that is late. That does no harm until it is ready.
 func (e *episode) startSlowly(g *gateway) {
 	e.stop(syscall.SIGTERM, g)
-	heal := e.disturb(600*time.Millisecond, func(from, to string) bool { return from != theDatabase && to == g.name })
+	e.net.disturb(600*time.Millisecond, func(from, to string) bool { return from != theDatabase && to == g.name })
 	e.launch(g)
 	eventually(6*time.Second, g.serves)
-	heal()
+	e.net.heal()
 	e.await(g.name+" is ready", g.serves)
 }
 

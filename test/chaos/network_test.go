@@ -3,31 +3,52 @@ package chaos
 import (
 	"bufio"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
+	"runtime"
 	"sync"
 	"sync/atomic"
+	"syscall"
+	"testing"
 	"time"
+
+	"github.com/stretchr/testify/require"
 )
 
 // theDatabase is the name of PgBouncer in the network. Gateways have their own names.
 const theDatabase = "database"
 
-// A delay says how long data takes from one name to another. A link that is cut takes never.
-type delay func(from, to string) time.Duration
+// A disturbance delays the data from some names to others. On a link that is cut, lag is never.
+type disturbance struct {
+	lag     time.Duration
+	affects func(from, to string) bool
+	healed  chan struct{}
+}
 
 // A network has a proxy in front of each gateway's mesh port, and one in front of the database.
 type network struct {
 	nodes []*gateway
-	delay atomic.Pointer[delay] // nil while all links work
+	disturbance atomic.Pointer[disturbance] // nil while all links work
 	// loginTime is how long a login occupies the pooler, which has only one thread.
 	loginTime atomic.Int64
 	thread    sync.Mutex
+}
+
+// disturb delays some links until heal is called.
+func (n *network) disturb(lag time.Duration, affects func(from, to string) bool) {
+	n.disturbance.Store(&disturbance{lag, affects, make(chan struct{})})
+}
+
+func (n *network) heal() {
+	if d := n.disturbance.Swap(nil); d != nil {
+		close(d.healed)
+	}
 }
 
 // proxy forwards connections from an address to a target, until the returned function is called.
@@ -57,11 +78,12 @@ func (n *network) proxy(address, name, target string) (stop func(), err error) {
 func (n *network) forward(ctx context.Context, client net.Conn, name, target string) {
 	defer client.Close()
 	sender, requests := sync.OnceValue(func() string { return n.dialer(client) }), bufio.NewReader(client)
-	there := func() { n.travel(ctx, func(d delay) time.Duration { return d(sender(), name) }) }
-	back := func() { n.travel(ctx, func(d delay) time.Duration { return d(name, sender()) }) }
+	there := func() { n.travel(ctx, func(d *disturbance) bool { return d.affects(sender(), name) }) }
+	back := func() { n.travel(ctx, func(d *disturbance) bool { return d.affects(name, sender()) }) }
 	if name == theDatabase {
 		n.login(client, requests)
 	}
+	n.travel(ctx, func(d *disturbance) bool { return d.lag == never && d.affects(sender(), name) })
 	server, err := net.Dial("tcp", target)
 	for err != nil && name != theDatabase && ctx.Err() == nil { // the gateway is about to listen
 		time.Sleep(10 * time.Millisecond)
@@ -86,7 +108,7 @@ func (n *network) forward(ctx context.Context, client net.Conn, name, target str
 // pipe copies data and its end, each after a wait.
 func pipe(to io.WriteCloser, from io.Reader, wait func()) {
 	defer to.Close()
-	buffer := make([]byte, 128<<10)
+	buffer := make([]byte, 64<<10)
 	for {
 		size, readErr := from.Read(buffer)
 		wait()
@@ -97,12 +119,13 @@ func pipe(to io.WriteCloser, from io.Reader, wait func()) {
 	}
 }
 
-// travel waits for a link's delay, or until the network heals. So a cut loses no data, as in TCP.
-func (n *network) travel(ctx context.Context, takes func(delay) time.Duration) {
-	for begin := time.Now(); ctx.Err() == nil; time.Sleep(20 * time.Millisecond) {
-		d := n.delay.Load()
-		if d == nil || time.Since(begin) >= takes(*d) {
-			return
+// travel waits for a link's lag, or until the network heals. So a cut loses no data, as in TCP.
+func (n *network) travel(ctx context.Context, isAffected func(*disturbance) bool) {
+	if d := n.disturbance.Load(); d != nil && isAffected(d) {
+		select {
+		case <-time.After(d.lag):
+		case <-d.healed:
+		case <-ctx.Done():
 		}
 	}
 }
@@ -138,38 +161,80 @@ func (n *network) gossip(socket net.PacketConn, to *gateway) {
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
-		d := n.delay.Load()
+		d := n.disturbance.Load()
 		for _, from := range n.nodes {
-			if err == nil && from.mesh == source.String() && (d == nil || (*d)(from.name, to.name) != never) {
+			if err == nil && from.mesh == source.String() && (d == nil || d.lag != never || !d.affects(from.name, to.name)) {
 				_, _ = socket.WriteTo(buffer[:size], target)
 			}
 		}
 	}
 }
 
-const socketTable = "/proc/net/tcp"
-
 // dialer returns the name of the gateway that has opened a connection, or "" if it has closed it.
 // All connections on loopback come from the same address, so only the kernel knows.
 func (n *network) dialer(conn net.Conn) string {
-	port := func(a net.Addr) int { return a.(*net.TCPAddr).Port }
-	row := regexp.MustCompile(fmt.Sprintf(`:%04X \w+:%04X(?: +\S+){6} +(\d+)`,
-		port(conn.RemoteAddr()), port(conn.LocalAddr())))
-	for range 3 { // a table that changes while it is read can lack rows
-		table, _ := os.ReadFile(socketTable)
-		inode := row.FindSubmatch(table)
-		if inode == nil {
-			continue
-		}
-		for _, g := range n.nodes {
-			files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", g.pid.Load()))
-			for _, file := range files {
-				link, _ := os.Readlink(file)
-				if link == fmt.Sprintf("socket:[%s]", inode[1]) {
-					return g.name
-				}
+	inode, err := inodeOf(conn.RemoteAddr().(*net.TCPAddr), conn.LocalAddr().(*net.TCPAddr))
+	if err != nil {
+		return ""
+	}
+	socket := fmt.Sprintf("socket:[%d]", inode)
+	for _, g := range n.nodes {
+		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", g.pid.Load()))
+		for _, file := range files {
+			if link, _ := os.Readlink(file); link == socket {
+				return g.name
 			}
 		}
 	}
 	return ""
+}
+
+// inodeOf asks Linux for a TCP socket, as in sock_diag(7). Reading /proc/net/tcp takes so long on a
+// busy machine that gateways give up and dial again.
+func inodeOf(from, to *net.TCPAddr) (uint32, error) {
+	const netlink, sockDiag, byFamily, isRequest, inodeAt = 16, 4, 20, 1, 84
+	fd, err := syscall.Socket(netlink, syscall.SOCK_DGRAM, sockDiag)
+	if err != nil {
+		return 0, err
+	}
+	defer syscall.Close(fd)
+	request, answer := make([]byte, 72), make([]byte, 1024)
+	binary.NativeEndian.PutUint32(request, uint32(len(request)))
+	binary.NativeEndian.PutUint16(request[4:], byFamily)
+	binary.NativeEndian.PutUint16(request[6:], isRequest)
+	request[16], request[17] = syscall.AF_INET, syscall.IPPROTO_TCP
+	binary.BigEndian.PutUint16(request[24:], uint16(from.Port))
+	binary.BigEndian.PutUint16(request[26:], uint16(to.Port))
+	copy(request[28:], from.IP.To4())
+	copy(request[44:], to.IP.To4())
+	binary.NativeEndian.PutUint64(request[64:], math.MaxUint64) // no cookie
+	if _, err := syscall.Write(fd, request); err != nil {
+		return 0, err
+	}
+	if _, err := syscall.Read(fd, answer); err != nil {
+		return 0, err
+	}
+	if binary.NativeEndian.Uint16(answer[4:]) != byFamily {
+		return 0, fmt.Errorf("no socket from %s to %s", from, to)
+	}
+	return binary.NativeEndian.Uint32(answer[inodeAt:]), nil
+}
+
+// Without this, the faults of the network would silently leave links alone.
+func TestTheNetworkKnowsWhoDials(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("make chaos needs Linux")
+	}
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer listener.Close()
+	client, err := net.Dial("tcp", listener.Addr().String())
+	require.NoError(t, err)
+	defer client.Close()
+	conn, err := listener.Accept()
+	require.NoError(t, err)
+	defer conn.Close()
+	n := network{nodes: []*gateway{{name: "another"}, {name: "this"}}}
+	n.nodes[1].pid.Store(int64(os.Getpid()))
+	require.Equal(t, "this", n.dialer(conn))
 }
