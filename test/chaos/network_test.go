@@ -33,7 +33,7 @@ type disturbance struct {
 
 // A network has a proxy in front of each gateway's mesh port, and one in front of the database.
 type network struct {
-	nodes []*gateway
+	nodes       []*gateway
 	disturbance atomic.Pointer[disturbance] // nil while all links work
 	// loginTime is how long a login occupies the pooler, which has only one thread.
 	loginTime atomic.Int64
