@@ -88,8 +88,8 @@ test("it makes every request of the OpenAPI document, with every field", async (
   const { messages: [first], offset } = await api.history(channel, { around: mid, related: 0 });
   assert.deepEqual([first.info, first.counts], [{ name: "Ben" }, { like: 1 }]);
   assert.deepEqual((await api.unread(ann, [channel])).unread, { [channel]: 2 });
-  assert.equal((await api.markRead(ann, channel, mid)).read, mid);
-  assert.equal((await api.markRead(ann, channel)).read, second.mid);
+  assert.equal((await api.markRead("dan", channel, mid)).read, mid);
+  assert.equal((await api.markRead("dan", channel)).read, second.mid);
   assert.equal((await api.editMessage(channel, mid, null)).rev, 1);
   await api.deleteMessage(channel, mid);
   assert.deepEqual(await mids({ after: offset, deleted: true }), [mid]);

@@ -30,8 +30,8 @@ def test_it_makes_every_request_of_the_openapi_document_with_every_field(cluster
     page = api.history(channel, around=mid, related=0)
     assert page["messages"][0]["counts"] == {"like": 1}
     assert api.unread(ann, [channel])["unread"] == {channel: 2}
-    assert api.mark_read(ann, channel, mid)["read"] == mid
-    assert api.mark_read(ann, channel)["read"] == second
+    assert api.mark_read("dan", channel, mid)["read"] == mid
+    assert api.mark_read("dan", channel)["read"] == second
     assert api.edit_message(channel, mid, None)["rev"] == 1
     api.delete_message(channel, mid)
     assert mids(after=page["offset"], deleted=True) == [mid]
