@@ -275,11 +275,19 @@ func (f *ChangeFeed) resume(s span, after [16]byte) {
 // DeleteChanges deletes changes, and makes next the [Changes.After] of later ones. If another
 // gateway has deleted some in the meantime, that becomes a number that no gateway knows.
 func (a *Archive) DeleteChanges(ctx context.Context, changes Changes, next int64) error {
+	// With = ANY on the key, PostgreSQL can prefer to read all changes.
 	const remove = `WITH gone AS (
-			DELETE FROM starling.membership_changes WHERE added = ANY ('{f,t}') AND id = ANY ($1::uuid[])
+			DELETE FROM starling.membership_changes WHERE ctid = ANY (ARRAY(
+				SELECT (SELECT ctid FROM starling.membership_changes c WHERE c.added = given.added AND c.id = given.id)
+				FROM unnest($1::uuid[], $4::boolean[]) given (id, added)
+			))
 		) INSERT INTO starling.membership_progress AS p (changes) VALUES ($3)
 		ON CONFLICT (one) DO UPDATE SET changes = CASE WHEN p.changes IN ($2, $3) THEN $3 ELSE ~$3 END`
+	added := make([]bool, len(changes.List))
+	for i, c := range changes.List {
+		added[i] = c.Added
+	}
 	return a.access.use(ctx, "deleting changes of memberships", func(c *conn) error {
-		return c.readCommitted(ctx, statement{sql: remove, args: []any{changes.ids, changes.After, next}})
+		return c.readCommitted(ctx, statement{sql: remove, args: []any{changes.ids, changes.After, next, added}})
 	})
 }

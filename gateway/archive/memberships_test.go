@@ -118,7 +118,8 @@ func TestChangesAreReadAtTheirOwnCost(t *testing.T) {
 	feed := c.ChangeFeed()
 	next := func() []archive.Change {
 		changes := poll(t, feed)
-		require.NoError(t, c.DeleteChanges(t.Context(), changes, changes.After))
+		blocks := c.blocks(func() { require.NoError(t, c.DeleteChanges(t.Context(), changes, changes.After)) })
+		require.Less(t, blocks, 50+8*len(changes.List))
 		return changes.List
 	}
 	removal := func(member string) (blocks int) {

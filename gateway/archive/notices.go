@@ -159,7 +159,7 @@ func (a *Archive) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice
 				SELECT n.ctid FROM unnest($1::text[], $2::text[]) c (channel, member), LATERAL (
 					SELECT ctid FROM starling.notices n
 					WHERE n.channel = ANY (ARRAY[c.channel]) AND n.member > c.member AND (attempts > 0) = $4 AND due <= $5
-					ORDER BY n.channel, n.member LIMIT $3 FOR UPDATE SKIP LOCKED
+					ORDER BY n.channel, n.member LIMIT $3
 				) n
 			)) RETURNING *
 		) SELECT p.channel, p.member, p.until, p.attempts, coalesce(u.unread, 0), coalesce(u.first, ''), coalesce(u.last, '')

@@ -145,12 +145,10 @@ func (l *Line) Send(ctx context.Context, b *Batch) []Outcome {
 		l.pace.shrink()
 		return outcomes
 	}
-	if b.IsFull() {
-		l.pace.most = len(b.events)
-	}
 	l.pace.succeeded()
 	inTime := math.Ceil(float64(len(b.events)) * float64(noticeTime) / float64(time.Since(begin)+1))
-	l.pace.most = int(min(float64(l.pace.most), inTime))
+	inBytes := max(1, len(b.events)*maxBatchBytes/b.bytes)
+	l.pace.most = int(min(float64(min(l.pace.most, inBytes)), inTime))
 	return outcomes
 }
 
