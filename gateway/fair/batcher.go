@@ -1,6 +1,7 @@
 package fair
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -96,7 +97,7 @@ func (b *Batcher[Q, A]) Ask(ctx context.Context, owner string, question Q) (A, e
 }
 
 // Do returns an answer or an error for each of an owner's questions, at the latest when ctx is
-// done. It retains the questions.
+// done. [For] replaces the owner. It retains the questions.
 func (b *Batcher[Q, A]) Do(ctx context.Context, owner string, questions []Q) ([]A, []error) {
 	ctx, cancel := context.WithTimeout(ctx, max(b.opts.Timeout, b.opts.Patience))
 	defer cancel()
@@ -109,7 +110,7 @@ func (b *Batcher[Q, A]) Do(ctx context.Context, owner string, questions []Q) ([]
 		left: n, done: done,
 	}
 	o.deadline, _ = ctx.Deadline()
-	b.add(owner, o)
+	b.add(cmp.Or(ownerOf(ctx), owner), o)
 	b.await(ctx, done)
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -3,6 +3,7 @@ package fair_test
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -98,6 +99,20 @@ func TestHeldCallsCollectQuestionsButDelayNoAnswer(t *testing.T) {
 		all.Wait()
 		require.Equal(t, delay, time.Since(begin))
 		require.Equal(t, []int{3, 3, 3}, sizes)
+	})
+}
+
+func TestAContextCanGiveAQuestionItsOwnLine(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBatcher(t, fair.BatchOptions[time.Duration, int]{Items: 1})
+		var greedy sync.WaitGroup
+		greedy.Go(func() { b.Do(t.Context(), "eve", slices.Repeat([]time.Duration{delay}, 40)) })
+		synctest.Wait()
+		begin := time.Now()
+		_, err := b.Ask(fair.For(t.Context(), "removal"), "eve", 0)
+		require.NoError(t, err)
+		require.Equal(t, 2*delay, time.Since(begin))
+		greedy.Wait()
 	})
 }
 

@@ -7,10 +7,15 @@ import (
 
 type ownerKey struct{}
 
-// For returns a context whose operations wait in an owner's line at each [Gate]. Other operations
-// share one line.
+// For returns a context whose operations wait in an owner's line at each [Gate] and [Batcher]. At a
+// gate, other operations share one line.
 func For(ctx context.Context, owner string) context.Context {
 	return context.WithValue(ctx, ownerKey{}, owner)
+}
+
+func ownerOf(ctx context.Context) string {
+	owner, _ := ctx.Value(ownerKey{}).(string)
+	return owner
 }
 
 // A Gate limits concurrent operations. It is safe for concurrent use.
@@ -38,7 +43,6 @@ func (g *Gate) Enter(ctx context.Context) bool {
 		g.mu.Unlock()
 		return true
 	}
-	owner, _ := ctx.Value(ownerKey{}).(string)
 	w := &waiter{admitted: make(chan struct{})}
 	g.waiting.Offer(func(first *waiter) Verdict { // in case nobody leaves for a long time
 		if first.hasGone {
@@ -46,7 +50,7 @@ func (g *Gate) Enter(ctx context.Context) bool {
 		}
 		return Stop
 	})
-	g.waiting.Push(owner, w)
+	g.waiting.Push(ownerOf(ctx), w)
 	g.mu.Unlock()
 	select {
 	case <-w.admitted:

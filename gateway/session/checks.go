@@ -9,6 +9,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/protocol"
 )
 
@@ -107,7 +108,8 @@ func (s *Session) Refresh(source auth.Source, only map[string]bool) error {
 	if q == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(s.server.ctx, checks.Timeout)
+	// This is no valid member ID, so the question does not wait behind the member's own.
+	ctx, cancel := context.WithTimeout(fair.For(s.server.ctx, "\x00"+s.member), checks.Timeout)
 	defer cancel()
 	err := q.Ask(ctx)
 	s.expel(q.Store(), func() {
