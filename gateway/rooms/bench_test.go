@@ -34,6 +34,8 @@ auth.rules=[{channels: ["chat:*"], allow: [join, publish, history], to: {type: M
 storage.postgres.urlSecretRef={name: s, key: url}
 history.rules=[{channels: ["chat:*"], keep: 8760h}]
 rateLimits.perConnection.joinsPerSecond=1000000
+capacity.acceptPerSecond=100000
+connection.heartbeat=5m
 webhooks=[{url: %q, secretRef: {name: s, key: hook}, allowPrivateNetworks: true, ` +
 		`events: [messages_unread], unreadAfter: 5s}]`
 	// insert adds messages of 250 bytes, 10 ms apart, which end some time ago.
@@ -42,25 +44,26 @@ webhooks=[{url: %q, secretRef: {name: s, key: hook}, allowPrivateNetworks: true,
 			'message', 'ben', to_json(repeat('x', 248)), 0 FROM generate_series(1, %[4]d) n`
 )
 
-// A world is a gateway whose database has as many messages as memberships. Rooms have ten members,
+// A world has gateways whose database has as many messages as memberships. Rooms have ten members,
 // who have read nothing. Half of the messages are in the first 1,000 rooms.
 type world struct {
-	db      *postgrestest.Server
-	gateway *gatewaytest.Server
-	rooms   int
-	notices atomic.Int64
-	members int
+	db       *postgrestest.Server
+	gateways []*gatewaytest.Server
+	rooms    int
+	notices  atomic.Int64
+	members  int
 }
 
-func newWorld(b *testing.B, rows int) *world {
+func newWorld(b *testing.B, rows, gateways int) *world {
 	b.Helper()
-	w := &world{db: postgrestest.Start(b, "shared_buffers=128MB"), rooms: rows / 10}
+	w := &world{db: postgrestest.Start(b, "shared_buffers=128MB", "shared_preload_libraries=pg_stat_statements"), rooms: rows / 10}
 	endpoint := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		w.notices.Add(int64(strings.Count(string(body), "messages_unread")))
 	}))
 	b.Cleanup(endpoint.Close)
-	w.gateway = gatewaytest.Start(b, func(cfg *gateway.Config, opts *gateway.Options) {
+	w.db.SQL("CREATE EXTENSION pg_stat_statements")
+	w.gateways = gatewaytest.StartMesh(b, gateways, func(cfg *gateway.Config, opts *gateway.Options) {
 		var err error
 		cfg.Settings, err = manifest.Settings([]byte("{}"), strings.Split(fmt.Sprintf(settings, endpoint.URL), "\n")...)
 		require.NoError(b, err)
@@ -69,7 +72,7 @@ func newWorld(b *testing.B, rows int) *world {
 		for name, text := range map[string]string{"url": w.db.URL(), "jwt": secret, "hook": "whsec_" + secret} {
 			require.NoError(b, os.WriteFile(filepath.Join(cfg.Secrets, "s", name), []byte(text), 0o600))
 		}
-	})
+	}).Servers
 	gatewaytest.Eventually(b, func() bool { return w.db.SQL("SELECT to_regclass('starling.memberships')")[0] != "" }, "tables")
 	const step = 50_000
 	for first := 0; first < rows; first += step {
@@ -90,13 +93,18 @@ func (w *world) connect(b *testing.B, rooms int) (conn, string) {
 	member := fmt.Sprint("ann-", w.members)
 	w.db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships
 		SELECT concat('chat:', n), '%s', now() - interval '1 day' FROM generate_series(0, %d) n`, member, rooms-1))
+	return w.dial(b, 0, member), member
+}
+
+func (w *world) dial(b *testing.B, gateway int, member string) conn {
+	b.Helper()
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
 		"sub": member, "exp": time.Now().Add(time.Hour).Unix(),
 	}).SignedString([]byte(secret))
 	require.NoError(b, err)
-	c, _, err := websocket.DefaultDialer.Dial("ws://"+w.gateway.Address()+"/ws", http.Header{"Authorization": {"Bearer " + token}})
+	c, _, err := websocket.DefaultDialer.Dial("ws://"+w.gateways[gateway].Address()+"/ws", http.Header{"Authorization": {"Bearer " + token}})
 	require.NoError(b, err)
-	return conn{c, b}, member
+	return conn{c, b}
 }
 
 // leave closes a connection, and removes its member.
@@ -168,7 +176,7 @@ func measure(b *testing.B, step func() func()) {
 func BenchmarkRooms(b *testing.B) {
 	for _, rows := range []int{100_000, 1_000_000} {
 		b.Run(fmt.Sprint("rows=", rows), func(b *testing.B) {
-			w := newWorld(b, rows)
+			w := newWorld(b, rows, 1)
 			b.Run("first page of 1000", func(b *testing.B) { w.firstPage(b, 1000) })
 			b.Run("first page of 5000", func(b *testing.B) { w.firstPage(b, 5000) })
 			for _, rate := range []int{50, 300, 1000} {
@@ -177,13 +185,25 @@ func BenchmarkRooms(b *testing.B) {
 			b.Run("notices", w.pass)
 			b.Run("update", w.update)
 			b.Run("removal", w.removal)
+			b.Run("pages of 5000", w.pages)
+			b.Run("entry under 100000 reactions", w.reactions)
+			for _, rooms := range []int{500, 5000} {
+				b.Run(fmt.Sprint("add to rooms=", rooms), func(b *testing.B) { w.addToRooms(b, rooms) })
+			}
+			b.Run("during a backup", func(b *testing.B) {
+				backup := postgrestest.Connect(b, w.db.URL())
+				backup.SQL("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM starling.format")
+				defer backup.SQL("ROLLBACK")
+				b.Run("close a room of 50000", w.closeRoom)
+				b.Run("removal", w.removal)
+			})
 		})
 	}
 }
 
 func (w *world) firstPage(b *testing.B, rooms int) {
 	b.Helper()
-	measure(b, func() func() {
+	w.measureWork(b, func() func() {
 		c, member := w.connect(b, rooms)
 		b.Cleanup(func() { w.leave(c, member) })
 		return func() { require.Equal(b, 50, strings.Count(c.ask("inbox", `{}`), `"last"`)) }
@@ -259,7 +279,7 @@ func (w *world) update(b *testing.B) {
 func (w *world) removal(b *testing.B) {
 	c, member := w.connect(b, 0)
 	defer w.leave(c, member)
-	measure(b, func() func() {
+	w.measureWork(b, func() func() {
 		w.db.SQL("SELECT starling.add_member('chat:7', '" + member + "')")
 		c.ask("join", `{"channel":"chat:7","presence":"none"}`)
 		w.db.SQL("SELECT starling.remove_member('chat:7', '" + member + "')")
