@@ -215,6 +215,8 @@ func (e *episode) check() {
 		m = model{e.erasures, e.troubles, e.calms, e.loads}
 		e.troubles, e.calms, e.loads = nil, nil, nil
 	})
+	past := &e.endpoint.past
+	past.troubles, past.calms = append(past.troubles, m.troubles...), append(past.calms, m.calms...)
 	rooms := slices.Concat(e.rooms, e.shared)
 	for _, r := range rooms {
 		m.resolve(r)

@@ -29,6 +29,8 @@ var excuses = []struct {
 	{(*model).leftOpen, "open-messages.md", "Treat a row that is still `open` after an hour as `lost`"},
 	{(*model).itemsLost, "open-messages.md", "While a gateway survives each failure, items that were confirmed"},
 	{(*model).reportedAgain, "webhooks.md", "events can arrive again with another `id`"},
+	{(*model).noticedAgain, "rooms.md", "the notices of its last request can arrive again"},
+	{(*model).removedLate, "rooms.md", "The message waits for each gateway for up to 2.5 seconds"},
 }
 
 func TestEachExcuseIsDocumented(t *testing.T) {
@@ -185,3 +187,12 @@ func (m *model) itemsLost(a *answer) bool {
 func (m *model) reportedAgain(a *answer) bool {
 	return m.harmed(split|emptied|outside, a.sent, a.answered+lease)
 }
+
+// noticedAgain: the table does not know of an answer if its gateway crashes or is cut off, or if a
+// failover loses that.
+func (m *model) noticedAgain(s span) bool {
+	return m.harmed(crashed|split|lostCommits|outside, s.sent, s.answered)
+}
+
+// removedLate: the outbox does not wait long for a gateway that does not answer.
+func (m *model) removedLate(s span) bool { return m.harmed(split|outside, s.sent, s.answered) }

@@ -114,6 +114,7 @@ func (r *report) summarize() {
 	all := []string{
 		validRequests, answersOrder, liveMessages, bulkOnce, countsOfEvents, oneOpening, answersEnd, oneEnd, answersLast,
 		survivorStores, outsiderGap, overloadEnds, healing, onlyMembers, removalsApply, inboxIsLive, noticesArrive,
+		noticesOnce, noLateMessage,
 	}
 	for _, p := range promises {
 		all = append(all, p.words)

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -21,6 +22,8 @@ const (
 	removalsApply = "A removed member leaves the channel"
 	inboxIsLive   = "A live inbox equals a fresh one and the table"
 	noticesArrive = "Only members who have not read a message get its notice, always with one id"
+	noticesOnce   = "A notice that was answered with 2xx is not sent again"
+	noLateMessage = "A message after a confirmed removal does not reach the member"
 )
 
 // guestPrefix begins the names of members whose tokens allow nothing.
@@ -90,6 +93,44 @@ func (g *guest) act() {
 		}
 	default:
 		g.join(r.channel)
+	}
+	if g.rand.IntN(10) == 0 {
+		g.probeRemoval(g.gateways[g.rand.IntN(len(g.gateways))])
+	}
+}
+
+// probeRemoval removes a member of a new room, and at once publishes there: through a gateway, or
+// in the same transaction if via is nil.
+func (g *guest) probeRemoval(via *gateway) {
+	begin, member, channel := g.now(), g.name+"-probe", fmt.Sprint("kept:secret-", g.ids.Add(1))
+	var leaked, witnessed atomic.Bool
+	enter := func(member string, got *atomic.Bool) (*conn, bool) {
+		n := g.connect(g.gateway, member, func(e event) { got.CompareAndSwap(false, e.Type == messageType) })
+		return n, n.ask("join", object{"channel": channel, "presence": "none"}).Code == ""
+	}
+	isAdded := g.sql.try(fmt.Sprintf("SELECT starling.add_member('%s', '%s')", channel, member))
+	removed, isIn := enter(member, &leaked)
+	defer removed.close()
+	witness, isWatching := enter("witness", &witnessed)
+	defer witness.close()
+	switch {
+	case !isAdded || !isIn || !isWatching:
+		return
+	case via == nil:
+		g.sql.try(fmt.Sprintf("BEGIN; SELECT starling.remove_member('%s', '%s'); SELECT starling.publish('%[1]s', '%[3]s', '1'); COMMIT",
+			channel, member, messageType))
+		g.loaded(begin, writeBytes)
+	case g.api(via, "DELETE", "channels/"+channel+"/memberships/"+member, "", nil).outcome() == done:
+		g.api(via, "POST", "channels/"+channel+"/publish", "", object{"type": messageType, "store": false})
+	default:
+		return
+	}
+	if !eventually(time.Second, witnessed.Load) {
+		return
+	}
+	removed.ask("leave", object{"channel": channel}) // its answer follows the message
+	if !g.mayHaveLostCommits(begin) && (via != nil || !g.snapshot().removedLate(span{begin, g.now()})) {
+		g.judge(noLateMessage).that(!leaked.Load(), nil, "at %s, %s got a message in %s", seconds(g.now()), member, channel)
 	}
 }
 
@@ -213,6 +254,7 @@ func (g *guest) table() (last map[string]string, ok bool) {
 func (g *guest) checkRemovals() {
 	g.acting.Lock()
 	defer g.acting.Unlock()
+	g.probeRemoval(nil)
 	if g.conn == nil || g.mayHaveLostCommits(g.since) {
 		return
 	}
@@ -249,14 +291,18 @@ type endpoint struct {
 	// unread has the mids of the messages that "away" has not read, and gone
 	// those that were read or deleted in time.
 	unread, gone []string
+	// past has the troubles of all episodes so far.
+	past model
 
 	mu   sync.Mutex
 	ids  map[[2]string]map[string]bool // by member and mid
 	ends map[string][]string           // payloads, by channel
+	// accepted says when the notices of each mid were answered with 200.
+	accepted map[string][]time.Time
 }
 
 func newEndpoint() *endpoint {
-	p := &endpoint{ids: map[[2]string]map[string]bool{}, ends: map[string][]string{}}
+	p := &endpoint{ids: map[[2]string]map[string]bool{}, ends: map[string][]string{}, accepted: map[string][]time.Time{}}
 	p.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var body struct {
 			Events []struct {
@@ -264,7 +310,11 @@ func newEndpoint() *endpoint {
 				Message                  struct{ Payload json.RawMessage }
 			}
 		}
-		if json.NewDecoder(r.Body).Decode(&body) != nil || rand.IntN(4) == 0 {
+		fails := json.NewDecoder(r.Body).Decode(&body) != nil || rand.IntN(4) == 0
+		for _, e := range body.Events {
+			fails = fails || e.Member == "bounces"
+		}
+		if fails {
 			defer w.WriteHeader(http.StatusServiceUnavailable)
 		}
 		p.mu.Lock()
@@ -273,6 +323,12 @@ func newEndpoint() *endpoint {
 			if r.URL.Path == "/ends" {
 				p.ends[e.Channel] = append(p.ends[e.Channel], string(e.Message.Payload))
 				continue
+			}
+			if e.Member == "bounces" {
+				continue
+			}
+			if !fails {
+				p.accepted[e.MID] = append(p.accepted[e.MID], time.Now())
 			}
 			key := [2]string{e.Member, e.MID}
 			if p.ids[key] == nil {
@@ -285,12 +341,13 @@ func newEndpoint() *endpoint {
 }
 
 // leaveUnread stores three messages before a fault: one stays unread, one is read, and one deleted.
+// The notices of "bounces" always fail.
 func (c *cluster) leaveUnread(g *gateway) {
 	reader := c.connect(g, "away", func(event) {})
 	defer reader.close()
 	for _, verb := range []string{"", "read", "delete"} {
 		channel, sent := fmt.Sprint("kept:notice-", c.ids.Add(1)), c.now()
-		isAdded := c.sql.try("SELECT starling.add_member('" + channel + "', unnest('{away,sender}'::text[]))")
+		isAdded := c.sql.try("SELECT starling.add_member('" + channel + "', unnest('{away,bounces,sender}'::text[]))")
 		m := c.api(g, "POST", "channels/"+channel+"/publish", "", object{"type": messageType, "from": "sender"})
 		switch p := c.endpoint; {
 		case !isAdded || m.outcome() != done:
@@ -311,11 +368,22 @@ func (c *cluster) checkNotices() {
 		return ok && len(rows) == 0
 	})
 	p, j := c.endpoint, c.judge(noticesArrive)
+	eventually(patience, func() bool {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		return !slices.ContainsFunc(p.unread, func(mid string) bool { return p.accepted[mid] == nil })
+	})
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	for mid, times := range p.accepted {
+		sent := span{times[0].Sub(c.start), times[len(times)-1].Sub(c.start)}
+		c.judge(noticesOnce).that(len(times) == 1 || p.past.noticedAgain(sent), nil, "the notice of %s came at %s and %s",
+			mid, seconds(sent.sent), seconds(sent.answered))
+	}
 	for _, mid := range p.unread {
 		ids := p.ids[[2]string{"away", mid}]
-		j.that(len(ids) == 1, nil, "the notice of %s has the ids %v", mid, ids)
+		j.that(len(ids) == 1 && p.accepted[mid] != nil, nil, "the notice of %s has the ids %v, and was accepted at %v",
+			mid, ids, p.accepted[mid])
 	}
 	for key := range p.ids {
 		j.that(key[0] == "away" && !slices.Contains(p.gone, key[1]), nil, "%s got a notice of %s", key[0], key[1])
