@@ -44,6 +44,7 @@ func TestManyRows(t *testing.T) { //nolint:tparallel // the subtests share a ser
 		"expire later":   testExpireLater,
 		"expire reads":   testExpireReads,
 		"two writers":    testTwoWriters,
+		"keys":           testKeysOfTwoWriters,
 		"page and write": testPageAndWrite,
 		"progress":       testProgress,
 	})
@@ -204,7 +205,7 @@ func changed(m message.Message, kind message.Kind, rev uint64, payload string, n
 	at := message.Position{At: start + int64(n), Boot: 2, Number: uint64(n)}
 	m.Change = message.Change{Kind: kind, Rev: rev, Position: at}
 	if kind == message.Erase {
-		m.From, m.Key = "", "digest"
+		m.From, m.Key = "", "digest of "+m.MID
 	}
 	return m
 }
@@ -233,7 +234,7 @@ func testVersions(t *testing.T, s *store) {
 		for j := range versions {
 			for _, in := range [...][2]int{{0, 0}, {1, 1}, {1, 2}} {
 				m := nth("c", len(want))
-				m.Info, m.Key, m.Except.Member, m.Payload = `{"name":"Ann"}`, "key", "bob", []byte("9")
+				m.Info, m.Key, m.Except.Member, m.Payload = `{"name":"Ann"}`, m.MID+" key", "bob", []byte("9")
 				version := func(n int) message.Message {
 					if v := versions[n]; n > 0 {
 						return changed(m, v.kind, v.rev, v.payload, 100-n)
@@ -278,7 +279,7 @@ func testDelete(t *testing.T, s *store) {
 	} {
 		list := messages(name, 4)
 		for i := range list {
-			list[i].Key, list[i].Except.ConnID = "key", "c"
+			list[i].Key, list[i].Except.ConnID = fmt.Sprint("key ", i), "c"
 		}
 		list[1].From = "" // from a backend
 		s.write(t, archive.Batch{Messages: list})
@@ -403,7 +404,8 @@ func testChanges(t *testing.T, s *store) {
 	}
 	list := messages("c", 10)
 	for i := range list {
-		list[i].Key, list[i].Except = "key", message.Except{ConnID: "c", Member: []string{"ann", "cy"}[i%2]}
+		list[i].Key = fmt.Sprint("key ", i)
+		list[i].Except = message.Except{ConnID: "c", Member: []string{"ann", "cy"}[i%2]}
 	}
 	s.write(t, archive.Batch{Messages: list, Gaps: []archive.Gap{{start + 20, start + 30}}})
 	var want []message.Message
@@ -483,7 +485,7 @@ func testPage(t *testing.T, s *store) {
 func testErase(t *testing.T, s *store) {
 	list := messages("c", 4)
 	for i := range list {
-		list[i].Info, list[i].Key = `{"name":"Ann"}`, "key"
+		list[i].Info, list[i].Key = `{"name":"Ann"}`, fmt.Sprint("key ", i)
 	}
 	list[0].Change.Kind = message.Delete
 	list[3].From = "bob"

@@ -23,6 +23,15 @@ func (a *Archive) Delete(ctx context.Context, list []message.Message) error {
 	return a.chores.use(ctx, "deleting messages", func(c *conn) error { return c.delete(ctx, list, "") })
 }
 
+// NoteErasure records that a sender's messages up to now are about to be erased: see [Batch.IsOwn].
+func (a *Archive) NoteErasure(ctx context.Context, sender string) error {
+	const note = `INSERT INTO starling.erasures AS e VALUES (sha256(convert_to($1, 'UTF8')), $2)
+		ON CONFLICT (hash) DO UPDATE SET at = greatest(e.at, excluded.at)`
+	return a.chores.use(ctx, "noting an erasure", func(c *conn) error {
+		return c.exec(ctx, note, sender, millis(a.cfg.Now().UnixMilli()))
+	})
+}
+
 // Erase deletes messages of a sender, and removes the sender from them and from all changes. It
 // also deletes how far the sender has read. Messages lose their key, unless the list has their
 // erased version.
@@ -45,10 +54,11 @@ func (a *Archive) Erase(ctx context.Context, sender string, list []message.Messa
 // delete only changes the messages of a sender, unless that is empty. It locks rows in the same
 // order as a write.
 func (c *conn) delete(ctx context.Context, list []message.Message, sender string) error {
-	const update = `UPDATE starling.messages m SET payload = NULL, info = NULL, rev = greatest(m.rev, d.rev),
+	update := `UPDATE starling.messages m SET payload = NULL, info = NULL, rev = greatest(m.rev, d.rev),
 			sender = CASE WHEN NOT d.erases THEN m.sender END, extra = CASE WHEN d.erases THEN d.extra ELSE m.extra END
 		FROM unnest($1::text[], $2::text[], $3::bigint[], $4::boolean[], $5::bytea[]) d (mid, channel, rev, erases, extra)
-		WHERE m.mid = d.mid AND (m.channel = d.channel AND (m.payload IS NOT NULL OR d.erases AND m.sender IS NOT NULL)
+		WHERE m.mid = ` + rowID("d.mid") + `
+			AND (m.channel = d.channel AND (m.payload IS NOT NULL OR d.erases AND m.sender IS NOT NULL)
 			AND $6 IN ('', m.sender)) IS true -- so that only the primary key is used`
 	var (
 		mid, channel []string

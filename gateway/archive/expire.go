@@ -42,7 +42,8 @@ const expiryTable = `
 const (
 	// expireRows is how many messages a step checks, and about how many it deletes.
 	expireRows = 5000
-	// changesAge is how long the places of changes are kept. Only clients that resume need them.
+	// changesAge is how long the places of changes are kept, which only clients that resume need, and
+	// erasures.
 	changesAge = 48 * time.Hour
 	// expireReads is how many read positions a call of [Archive.ExpireReads] checks. They are kept
 	// readsDelay longer than messages, so that no message counts as unread just before its deletion.
@@ -206,15 +207,22 @@ func (e expiry) sweep(ctx context.Context, since, until millis) (next millis, mo
 	return next, checked >= expireRows, err
 }
 
-// tidy deletes old changes and gaps.
+// tidy deletes what is too old in the other tables.
 func (e expiry) tidy(ctx context.Context) (more bool, err error) {
 	const remove = `WITH gaps AS (
 			DELETE FROM starling.gaps WHERE since < $3 AND until < (SELECT min(at) FROM starling.messages)
+		), copies AS (
+			DELETE FROM starling.copies WHERE at < (SELECT min(at) - interval '1 hour' FROM starling.messages)
+		), erasures AS (
+			DELETE FROM starling.erasures WHERE at < $1
 		), changes AS (
 			DELETE FROM starling.changes
 			WHERE ctid = ANY (ARRAY(SELECT ctid FROM starling.changes WHERE at < $1 ORDER BY at LIMIT $2)) RETURNING true
-		) SELECT count(*) = $2 FROM changes`
-	err = e.query(ctx, remove, []any{e.ago(changesAge), expireRows, e.now}, []any{&more}, nil)
+		), keys AS (
+			DELETE FROM starling.keys WHERE ctid = ANY (ARRAY(
+				SELECT ctid FROM starling.keys WHERE at < $4 ORDER BY at LIMIT $2 FOR UPDATE SKIP LOCKED)) RETURNING true
+		) SELECT $2 IN ((SELECT count(*) FROM changes), (SELECT count(*) FROM keys))`
+	err = e.query(ctx, remove, []any{e.ago(changesAge), expireRows, e.now, e.ago(keysAge)}, []any{&more}, nil)
 	return more, err
 }
 

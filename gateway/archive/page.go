@@ -65,7 +65,8 @@ func (q *Query) next() (sql string, args []any) {
 		number, filter = "number + 0", "payload IS NOT NULL"
 	}
 	if q.About != nil && *q.About != "" {
-		return fmt.Sprintf(`about = ANY (ARRAY[$7]) AND channel = $6 AND (at, boot, number) %s (p.at, p.boot, p.number)
+		return fmt.Sprintf(`about = ANY (ARRAY[`+rowID("$7")+`]) AND channel = $6
+			AND (at, boot, number) %s (p.at, p.boot, p.number)
 			AND %s ORDER BY about %[3]s, at %[3]s, boot %[3]s, number %[3]s`, beyond, filter, order), []any{q.Channel, *q.About}
 	}
 	inChannel := func(number, filter string) string {
@@ -114,11 +115,12 @@ func (p *Page) walk(from message.Position, limit, bytes int, next string, args .
 	}}
 }
 
-// Find returns a message of a channel, also if it was deleted. If it is not stored, the error is
-// [ErrUnknown].
+// Find returns a message of a channel, also if it was deleted. For a copy, it returns the original.
+// If it is not stored, the error is [ErrUnknown].
 func (a *Archive) Find(ctx context.Context, channel, mid string) (message.Message, error) {
 	// With IS true, only the primary key is used.
-	const find = `SELECT ` + columns + `, payload FROM starling.messages m WHERE mid = $1 AND (channel = $2) IS true`
+	find := `SELECT ` + columns + `, payload FROM starling.messages m
+		WHERE mid = ` + rowID("$1") + ` AND (channel = $2) IS true`
 	var r row
 	err := a.readers.use(ctx, "reading a message", func(c *conn) error {
 		found := false

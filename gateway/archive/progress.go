@@ -107,7 +107,7 @@ type Tail struct {
 	MIDs []string
 }
 
-// Written returns those messages of a tail that the table has.
+// Written returns those messages of a tail that the table has, also as a copy.
 func (a *Archive) Written(ctx context.Context, t Tail) (mids []string, err error) {
 	err = a.readers.use(ctx, "looking for messages", func(c *conn) error {
 		mids, err = c.readWith(ctx, t)
@@ -118,7 +118,8 @@ func (a *Archive) Written(ctx context.Context, t Tail) (mids []string, err error
 
 // readWith is [Archive.Written], followed by other statements in the same round trip.
 func (c *conn) readWith(ctx context.Context, t Tail, list ...statement) (written []string, err error) {
-	find := `SELECT ` + hasBatch("$1") + `, ARRAY(SELECT mid FROM starling.messages WHERE mid = ANY ($2::text[]))`
+	find := `SELECT ` + hasBatch("$1") + `, ARRAY(SELECT mid FROM starling.messages WHERE mid = ANY ($2::text[])
+		UNION ALL SELECT mid FROM starling.copies WHERE mid = ANY ($2))`
 	found := false
 	first := statement{sql: find, args: []any{t.After.param(), t.MIDs}, into: []any{&found, &written}}
 	err = c.readCommitted(ctx, append([]statement{first}, list...)...)

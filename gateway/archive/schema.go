@@ -61,6 +61,7 @@ func migrations() []string {
 		aboutColumns,
 		membershipTables,
 		membershipQueue + noticeTable,
+		keyTables,
 	}
 }
 

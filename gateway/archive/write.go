@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgtype"
 
+	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/message"
 )
 
@@ -28,12 +29,19 @@ type Batch struct {
 	Logs []byte
 	// Clean says that no gateway has anything that is not stored.
 	Clean bool
+	// IsOwn is set if the writer may be cut off from the other gateways. Its messages are then left
+	// out if their sender was erased in the meantime.
+	IsOwn bool
 }
 
-// writeSQL inserts the progress only if the batch before is there, and everything else only if the
-// progress was inserted or has no token. As it is one statement, it needs no BEGIN, and the server has received all
-// of it before it locks a row. Old progress is deleted in steps whose cost does not depend on how
-// much was deleted before. Logical replication copies its rows, but not its sequence.
+// writeSQL inserts the progress only if the batch before is there. It writes everything else only
+// if the progress was inserted, or if there is no token. As it is one statement, it needs no BEGIN,
+// and the server has received all of it before it locks a row. Old progress is deleted in steps
+// whose cost does not depend on how much was deleted before. Logical replication copies its rows,
+// but not its sequence.
+//
+// claims has the owner of each key after the batch. It updates keys that stay as they are, too: only
+// then does it see those that another writer has just committed. The statement returns the copies.
 //
 // ON CONFLICT is [message.Apply] in SQL. $16 lists the erasures, because a deleted message without
 // a sender looks like one. A change is only recorded if its version of the message remains. That
@@ -51,12 +59,32 @@ WITH counter AS (
 	RETURNING n
 ), allowed AS (
 	SELECT FROM progress UNION ALL SELECT WHERE $1 IS NULL
+), claims AS (
+	INSERT INTO starling.keys AS k (hash, mid, at)
+	SELECT DISTINCT ON (hash) hash, mid, at
+	FROM allowed, unnest($25::bytea[], $5::text[], $7::timestamptz[]) new (hash, mid, at)
+	WHERE hash IS NOT NULL ORDER BY hash, at, mid
+	ON CONFLICT (hash) DO UPDATE SET mid = CASE WHEN excluded.at >= k.at + $26::interval THEN excluded.mid ELSE k.mid END,
+		at = CASE WHEN excluded.at >= k.at + $26 THEN excluded.at ELSE k.at END
+	RETURNING hash, mid, at
+), copies AS MATERIALIZED (
+	SELECT DISTINCT ON (mid) * FROM (
+		SELECT new.mid, k.mid AS original, new.at FROM unnest($25, $5, $7) new (hash, mid, at) JOIN claims k USING (hash)
+		WHERE new.mid <> k.mid AND new.at > k.at - $26 AND new.at < k.at + $26
+		UNION ALL SELECT * FROM starling.copies WHERE mid = ANY ($5 || $24::text[])
+	) c WHERE (SELECT true FROM starling.messages m WHERE m.mid = c.mid) IS NULL
+), noted AS (
+	INSERT INTO starling.copies SELECT * FROM copies ON CONFLICT DO NOTHING
 ), messages AS (
 	INSERT INTO starling.messages AS m (mid, channel, at, boot, number, type, sender, info, payload, rev, extra, about)
-	SELECT mid, channel, at, boot, number, type, nullif(sender, ''), info, payload, rev, extra, nullif(about, '')
-	FROM allowed, unnest($5::text[], $6::text[], $7::timestamptz[], $8::bigint[], $9::bigint[], $10::text[],
-		$11::text[], $12::json[], $13::json[], $14::bigint[], $15::bytea[], $24::text[])
+	SELECT mid, channel, at, boot, number, type, nullif(sender, ''), info, payload, rev, extra,
+		CASE WHEN about IN (SELECT mid FROM copies) THEN (SELECT original FROM copies c WHERE c.mid = about)
+			ELSE nullif(about, '') END
+	FROM allowed, unnest($5, $6::text[], $7, $8::bigint[], $9::bigint[], $10::text[],
+		$11::text[], $12::json[], $13::json[], $14::bigint[], $15::bytea[], $24)
 		new (mid, channel, at, boot, number, type, sender, info, payload, rev, extra, about)
+	WHERE mid NOT IN (SELECT mid FROM copies) AND NOT ($27 AND (
+		SELECT e.at >= new.at FROM starling.erasures e WHERE hash = sha256(convert_to(sender, 'UTF8'))) IS true)
 	ON CONFLICT (mid) DO UPDATE SET payload = excluded.payload,
 		rev = CASE WHEN m.payload IS NOT NULL OR m.sender IS NOT NULL AND m.mid = ANY ($16::text[])
 			THEN excluded.rev ELSE m.rev END,
@@ -69,6 +97,9 @@ WITH counter AS (
 		ELSE m.payload IS NOT NULL AND excluded.rev > 0
 			AND (excluded.rev, excluded.payload::text COLLATE "C") >= (m.rev, m.payload::text COLLATE "C") END
 	RETURNING mid
+), openings AS (
+	INSERT INTO starling.openings SELECT mid FROM unnest($28::text[]) mid WHERE mid IN (SELECT mid FROM messages)
+	ON CONFLICT DO NOTHING
 ), changes AS (
 	INSERT INTO starling.changes AS c (mid, at, boot, number, member)
 	SELECT mid, at, boot, number, nullif(member, '')
@@ -87,7 +118,8 @@ WITH counter AS (
 	DELETE FROM starling.progress o USING progress p
 	WHERE p.n % 256 = 0 AND o.n BETWEEN p.n - 2048 AND p.n - 1024
 )
-SELECT set_config('synchronous_commit', 'on', true) FROM allowed`
+SELECT set_config('synchronous_commit', 'on', true), (SELECT json_object_agg(mid, original) FROM copies)
+FROM allowed`
 }
 
 // Write stores a batch and returns its token. Once it returns, the batch survives a crash of the
@@ -115,23 +147,48 @@ func (a *Archive) Rewrite(ctx context.Context, versions []message.Message) error
 	})
 }
 
+// write stores a batch, and then applies the changes of copies to their rows.
 func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
+	versions := fold(b.Messages)
+	originals, err := c.upsert(ctx, b, token, versions)
+	var changed []message.Message
+	for _, m := range versions {
+		// A copy that nobody writes to must not end the other one.
+		isAbandoned := m.Growth != nil && m.Change.Kind == message.Edit && m.State() == message.Lost
+		if original := originals[m.MID]; original != "" && m.Change.Kind != message.Original && !isAbandoned {
+			m.MID = original
+			changed = append(changed, *m)
+		}
+	}
+	if err == nil && len(changed) > 0 {
+		_, err = c.upsert(ctx, &Batch{IsOwn: b.IsOwn}, Token{}, fold(changed))
+	}
+	return err
+}
+
+// upsert runs [writeSQL]. It returns the IDs of rows, by the IDs of their copies.
+func (c *conn) upsert(
+	ctx context.Context, b *Batch, token Token, versions []*message.Message,
+) (originals map[string]string, err error) {
 	var since, until []millis
 	for _, g := range b.Gaps {
 		since, until = append(since, millis(g.Since)), append(until, millis(g.Until))
 	}
-	versions := fold(b.Messages)
-	about := make([]string, len(versions))
+	var open []string
+	about, keys := make([]string, len(versions)), make(pgtype.FlatArray[[]byte], len(versions))
 	for i, m := range versions {
-		about[i] = m.About
+		about[i], keys[i] = m.About, keyHash(m)
+		if m.IsOpen() {
+			open = append(open, m.MID)
+		}
 	}
 	written := false
 	try := func() error {
 		args := slices.Concat([]any{token.param(), b.Logs, b.Clean, b.After.param()}, messageArgs(versions),
-			changeArgs(versions), []any{since, until, about})
-		return c.query(ctx, writeSQL(), args, []any{nil}, func() { written = true })
+			changeArgs(versions), []any{since, until, about, keys, dedupe.CopyWindow, b.IsOwn, open})
+		return c.query(ctx, writeSQL(), args, []any{nil, &originals}, func() { written = true })
 	}
-	err := try()
+	err = try()
 	if answer, ok := errors.AsType[*pgconn.PgError](err); ok && answer.Code == "54001" { // max_stack_depth
 		for _, m := range versions {
 			m.Payload = shallowJSON(m.Payload)
@@ -139,9 +196,9 @@ func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 		err = try()
 	}
 	if err == nil && !written {
-		return failf(ErrLost, "the database has lost the batch before")
+		return nil, failf(ErrLost, "the database has lost the batch before")
 	}
-	return err
+	return originals, err
 }
 
 // fold returns the version of each message that remains, as a statement may only change a row once.

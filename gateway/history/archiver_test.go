@@ -52,6 +52,11 @@ func TestDatabase(t *testing.T) {
 		{"lost commits", testPagesHaveNoHoles},
 		{"repeated requests", testRepeatsAreConfirmedByTheRow},
 		{"read positions", testReadPositionsComeFromTheTable},
+		{"copies", testOneKeyIsOneRow},
+		{"late copy", testLateCopyGetsTheChanges},
+		{"survivor", testSurvivorStoresItsMessages},
+		{"erasure during a split", testOwnWritesUndoNoErasure},
+		{"open row", testOpenRowOfAnotherInstanceEnds},
 		{"crowd", testCrowdSharesQueries},
 		{"unwritten messages", testPagesIncludeUnwrittenMessages},
 	} {
@@ -437,11 +442,10 @@ func testAnswersWaitForTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, "2 1500", k.rows())
 }
 
-// A gateway that does not write deletes nothing. Its failure ends once another one has caught up.
+// A gateway that is not the archiver writes its own messages, and deletes no old ones.
 func testOnlyTheWriterWorks(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 1)
-	written := k.archiver.NextBatch(false).Status
 	k.log.Meet(2) // now it is not on the larger side
 	k.archiver.Reached(false)
 	k.isDown.Store(true)
@@ -452,12 +456,8 @@ func testOnlyTheWriterWorks(t *testing.T, server *postgrestest.Conn) {
 	k.insert("'r'", 1)
 	server.SQL("UPDATE starling.messages SET at = at - interval '1 day'")
 	pass(expireEvery)
-	require.Equal(t, "1 0", k.rows())
+	require.Equal(t, "2 0", k.rows())
 	_, failure := k.Archive()
-	require.NotNil(t, failure)
-	k.archiver.Receive(2, &written)
-	pass(workPause)
-	_, failure = k.Archive()
 	require.Nil(t, failure)
 }
 
@@ -534,8 +534,8 @@ func testRestarts(t *testing.T, server *postgrestest.Conn) {
 	require.Contains(t, k.output.String(), "unknown version of the archive's progress: 9")
 }
 
-// A cluster that has started without the database knows earlier keys and messages once it returns.
-// A retry that it could not recognize until then is removed.
+// A cluster that has started without the database knows earlier keys once it returns. A retry that
+// it could not recognize until then gets no second row, and causes a gap.
 func testDatabaseReturnsAfterTheStart(t *testing.T, server *postgrestest.Conn) {
 	first := startKeeper(t, server, 1)
 	first.publish(0, 2)
@@ -552,19 +552,23 @@ func testDatabaseReturnsAfterTheStart(t *testing.T, server *postgrestest.Conn) {
 	list, _ := k.texts(Resumption{Limit: 10})
 	require.Equal(t, []string{"m2=2", "retry=1"}, list)
 
+	pass(time.Second)
+	subscriber := k.subscribe()
 	k.isDown.Store(false)
 	pass(2 * archiveRetry)
+	require.Equal(t, []string{hub.TypeGap}, subscriber.told)
 	mid, isKnown := k.keys.remember("ann", "r", "key of m0", "another retry")
 	require.True(t, isKnown)
 	require.Equal(t, "m0", mid)
 	mid, _ = k.keys.remember("", "r", dedupe.ErasedKey("ann", "key of m1"), "third attempt")
-	require.Equal(t, "m1", mid, "the key of an erased retry leads to the original")
+	require.Equal(t, "m1", mid, "the key of a retry leads to the original")
 	require.Equal(t, []string{"m0", "m1", "m2"},
 		server.SQL("SELECT mid FROM starling.messages WHERE payload IS NOT NULL ORDER BY 1"))
-	k.isDown.Store(true) // they are in memory now
-	p, err := k.Page(t.Context(), Query{Channel: "r", Limit: 10, Bytes: 1 << 20})
-	require.NoError(t, err)
-	require.Equal(t, []string{"m0=0", "m1=1", "m2=2"}, textsOf(p.Messages))
+	require.Equal(t, []string{"0", "1", "2"}, k.page())
+	list, _ = k.texts(Resumption{Limit: 2})
+	require.Equal(t, []string{"m1=1", "m2=2"}, list)
+	require.False(t, k.alter("retry", ""))
+	require.Equal(t, []string{"0", "2"}, k.page())
 }
 
 // While the database is away, a gateway starts after a few seconds, and clients get what is in

@@ -166,25 +166,6 @@ func (h *History) Change(
 	return nil
 }
 
-// applyToCopies repeats a change for the copies of a message. A retry may have been published at
-// another gateway before the first attempt arrived there, and each of them shows its own copy.
-func (h *History) applyToCopies(m *message.Message, c *message.Change, payload json.RawMessage) {
-	if m.Key == "" {
-		return
-	}
-	for _, x := range h.log.From(m.Channel, m.From, m.Key) {
-		if x.Boot != m.Boot && isCopy(m, &x) {
-			_ = h.apply(&x, &message.Change{Kind: c.Kind, By: c.By}, payload) // it may be deleted already
-		}
-	}
-}
-
-// isCopy reports whether two messages with the same key are one publish. A key that was used again
-// after it had expired is no retry.
-func isCopy(m, x *message.Message) bool {
-	return m.MID == x.MID || (time.Duration(m.At-x.At)*time.Millisecond).Abs() < dedupe.CopyWindow
-}
-
 // apply stores and delivers a change. It first updates m to the latest stored version. If c.Rev is
 // set, the change must be that revision.
 func (h *History) apply(m *message.Message, c *message.Change, payload json.RawMessage) (err error) {
@@ -192,15 +173,17 @@ func (h *History) apply(m *message.Message, c *message.Change, payload json.RawM
 		Position: m.Position, Channel: m.Channel, Type: m.Type, MID: m.MID, From: m.From, Change: *c, IsChange: true,
 		About: m.About, Growth: m.Growth,
 	}
+	if time.Since(time.UnixMilli(m.At)) < dedupe.TTL { // the change may be written before its message
+		change.Key = m.Key
+	}
 	switch c.Kind {
 	case message.Edit:
-		if change.Payload, change.Info = payload, m.Info; m.Except.Member != m.From {
+		change.Payload, change.Info = payload, m.Info
+		if m.Except.Member != m.From {
 			change.Except.Member = m.Except.Member
 		}
 	case message.Erase:
-		if change.From = ""; time.Since(time.UnixMilli(m.At)) < dedupe.TTL {
-			change.Key = dedupe.ErasedKey(m.From, m.Key)
-		}
+		change.From, change.Key = "", dedupe.ErasedKey(m.From, change.Key)
 	}
 	e := &hub.Event{Channel: m.Channel}
 	h.hub.DeliverStored(e, change.Recipients(), func() bool {

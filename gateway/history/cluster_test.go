@@ -518,9 +518,10 @@ func TestRetriesAreDeletedToo(t *testing.T) {
 		require.Len(t, a.page(false), 3)
 		a.change("m1", change{Payload: json.RawMessage("2"), By: "mod"})
 		for mid, n := range map[string]*node{"m1": a, "m2": b} {
-			m := n.page(false)[mid]
+			m := n.client.view[mid]
 			require.Equal(t, version(1, "2"), version(m.rev, m.text), "both copies are edited once")
 			require.Equal(t, "mod", n.client.last.Change.By)
+			require.Equal(t, a.page(false), n.page(false), "pages have the same copy")
 		}
 		a.change("m1", change{})
 		late := c.start()

@@ -5,9 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/starling-realtime/starling/gateway/dedupe"
-	"github.com/starling-realtime/starling/gateway/history/log"
-	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/message"
 )
 
@@ -66,12 +63,14 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 }
 
 // awaitMessages waits until this gateway has all messages that a member has sent so far, also to
-// other gateways and to the outbox.
+// other gateways and to the outbox. A gateway that is cut off no longer stores its own.
 func (h *History) awaitMessages(ctx context.Context, member string) (arrived bool) {
 	ctx, cancel := context.WithTimeout(ctx, eraseWait)
 	defer cancel()
-	if h.archiver != nil && h.cfg.Archive.AwaitDrafts(ctx, member) != nil {
-		return false
+	if h.archiver != nil {
+		if h.cfg.Archive.NoteErasure(ctx, member) != nil || h.cfg.Archive.AwaitDrafts(ctx, member) != nil {
+			return false
+		}
 	}
 	h.CatchUp(ctx) // Sync does not wait if any gateway is of an earlier release
 	return await(ctx, h.log.Sync())
@@ -91,7 +90,7 @@ func (e *eraser) confirm(ctx context.Context) bool {
 
 func (e *eraser) inMemory(ctx context.Context) error {
 	for _, name := range e.log.Channels() {
-		if _, err := e.erase(ctx, e.log.From(name, e.Member, "")); err != nil || e.more {
+		if _, err := e.erase(ctx, e.log.From(name, e.Member, nil)); err != nil || e.more {
 			return err
 		}
 	}
@@ -150,35 +149,4 @@ func (h *History) ForgetReads(ctx context.Context, member string) error {
 		return nil
 	}
 	return h.archiver.Forget(ctx, member)
-}
-
-// eraseRetries erases the messages that repeat those of the past. Gateways that have started
-// without the archive could not know their keys. Keys are compared as erased messages keep them.
-func (h *History) eraseRetries(past *log.Past) {
-	ttl := dedupe.TTL.Milliseconds()
-	recent := make(map[string]map[string]*message.Message) // by channel and key
-	for i := range past.Messages {
-		if m := &past.Messages[i]; m.Key != "" && past.Newest-m.At < ttl {
-			if recent[m.Channel] == nil {
-				recent[m.Channel] = make(map[string]*message.Message)
-			}
-			recent[m.Channel][dedupe.ErasedKey(m.From, m.Key)] = m
-		}
-	}
-	for channel, byKey := range recent {
-		var later []log.Stored
-		h.log.Backwards(channel, message.Position{}, func(s log.Stored) bool {
-			later = append(later, s)
-			return s.Position.At > past.Newest
-		})
-		for _, s := range later {
-			x := s.Message()
-			if m := byKey[dedupe.ErasedKey(x.From, x.Key)]; m != nil && x.MID != m.MID && x.At > past.Newest && x.At-m.At < ttl {
-				x.Key = ""
-				_ = h.apply(&x, &message.Change{Kind: message.Erase}, nil) // only fails if this gateway stops
-				// On all gateways, the key leads to the original again.
-				h.keys.Move(dedupe.ErasedKey(m.From, m.Key), channel, marks.Publish{MID: m.MID, Position: m.Position})
-			}
-		}
-	}
 }

@@ -254,6 +254,9 @@ func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isRes
 	if len(key) == 0 || bytes.Equal(key, mid) { // the outbox knows what it has published
 		return
 	}
+	if s.IsChange && len(from) > 0 { // only an erasure changes the key
+		return
+	}
 	name, v := dedupe.ErasedKey(string(from), string(key)), marks.Publish{MID: string(mid), Position: s.Position}
 	if isRestored {
 		h.keys.Move(name, channel, v)
@@ -269,9 +272,10 @@ func (h *History) learnKey(m marks.Mark[marks.Publish]) {
 
 // Deliver implements [log.Host].
 func (h *host) Deliver(m *message.Message, store func() (string, bool)) {
-	e := &hub.Event{Channel: m.Channel}
+	e, isHidden := &hub.Event{Channel: m.Channel}, false
 	h.hub.DeliverStored(e, m.Recipients(), func() bool {
 		offset, ok := store()
+		isHidden = !ok && offset != "" && !m.IsChange
 		h.ends.compare(m)
 		if m.About == "" && !m.IsPiece() {
 			(*History)(h).touch(m.Channel)
@@ -282,6 +286,9 @@ func (h *host) Deliver(m *message.Message, store func() (string, bool)) {
 		}
 		return ok
 	})
+	if isHidden {
+		(*History)(h).reconcile(m)
+	}
 }
 
 // Gap implements [log.Host].

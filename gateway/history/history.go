@@ -5,7 +5,8 @@
 //
 // Files: history.go stores publishes, changes.go, open.go and erase.go change them, and confirm.go
 // answers repeated requests. join.go, pages.go, related.go and reads.go read messages, in kept
-// channels through table.go. gateways.go talks to the other gateways.
+// channels through table.go. gateways.go talks to the other gateways, and copies.go handles a
+// publish that two of them have accepted.
 package history
 
 import (
@@ -79,6 +80,8 @@ type History struct {
 	archiver  *archiver.Archiver
 	deletions *marks.Table[marks.Deletion]
 	ends      ends
+	// orphans has the IDs of the open rows that were not in memory at the last look.
+	orphans map[string]bool
 	// replayed caches the messages that were replayed last.
 	replayed replayCache
 	repeats  repeats
@@ -125,9 +128,9 @@ func New(cfg Config) *History {
 		h.deletions = marks.New[marks.Deletion](cfg.Bytes/deletionsShare, nil)
 		h.archiver = archiver.New(archiver.Config{
 			Self: cfg.Boot, Log: h.log, Rules: cfg.Rules, Archive: cfg.Archive, Bytes: cfg.Bytes / loadShare,
-			Reads: h.reads, Deletions: h.deletions, Send: h.sendStatus, OnCaughtUp: h.eraseRetries,
-			OnRewind: func() { h.touch("") },
-			Logger:   cfg.Logger, Registerer: cfg.Registerer,
+			Reads: h.reads, Deletions: h.deletions, Send: h.sendStatus, OnKeys: h.learnPastKeys,
+			OnRewind: func() { h.touch("") }, OnOpenRows: h.endOrphans,
+			Logger: cfg.Logger, Registerer: cfg.Registerer,
 		})
 	}
 	return h

@@ -221,6 +221,26 @@ func (h *History) endLost() (anyOpen bool) {
 	return h.reportEnds() || anyOpen
 }
 
+// endOrphans ends the open rows that no gateway has had in memory for two looks in a row. Their
+// gateway was cut off or outside the mesh, or a failover has lost their end.
+func (h *History) endOrphans(rows []message.Message) {
+	before := h.orphans
+	h.orphans = make(map[string]bool)
+	for i := range rows {
+		m := &rows[i]
+		_, isInMemory := h.log.Opened(m.Channel, m.MID, true)
+		h.update(m)
+		if isInMemory || !m.IsOpen() || !h.Archives(m.Channel) || !h.trustsMemory() {
+			continue
+		}
+		h.orphans[m.MID] = true
+		row := log.Opened{Stored: log.Stored{Position: m.Position, Record: m.Record()}}
+		if before[m.MID] && h.end(row, message.Lost, &Addition{}) == nil {
+			h.metrics.lost.Inc()
+		}
+	}
+}
+
 // assembled gives an open message its items so far, as pages list it, and returns it.
 func (h *History) assembled(m *message.Message) *message.Message {
 	if !m.IsOpen() {

@@ -186,6 +186,11 @@ func (p *pager) before(ctx context.Context, q *Query, anchor *message.Message) (
 		s.messages, s.older, err = p.older(ctx, p.from(message.Position{}, q.Limit, q.Bytes))
 	case anchor != nil:
 		s.messages, s.older, err = p.older(ctx, p.from(anchor.Position, q.Limit, q.Bytes))
+		// The client has the anchor already, even if its row has another ID. An empty page would be
+		// taken for the last one.
+		if i, isCopy := indexOf(s.messages).find(anchor); isCopy && (len(s.messages) > 1 || !s.older) {
+			s.messages = slices.Delete(s.messages, i, i+1)
+		}
 	}
 	s.center = len(s.messages) - 1
 	if err != nil || q.Before == "" || q.Selection == (protocol.Selection{}) {

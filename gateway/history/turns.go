@@ -15,7 +15,7 @@ import (
 // RepeatsTurn reports whether memory has a turn that was opened with this key, unless the key is
 // that of a retry. Its tools must not run again, although the key has expired.
 func (h *History) RepeatsTurn(channel, from, key string) bool {
-	return slices.ContainsFunc(h.log.From(channel, from, ""), func(m message.Message) bool {
+	return slices.ContainsFunc(h.log.From(channel, from, nil), func(m message.Message) bool {
 		isRetry := m.Key == key && time.Since(time.UnixMilli(m.At)) < dedupe.TTL
 		return m.IsTurn() && dedupe.IsSameKey(m.Key, key) && !isRetry
 	})

@@ -26,7 +26,7 @@ var excuses = []struct {
 	{(*model).republished, "transactions.md", "must ignore a `mid` that they have seen"},
 	{(*model).elsewhere, "messages.md", "Each has the other's messages in its pages, but does not deliver them live"},
 	{(*model).mayGap, "history.md", "get a `gap` until it heals"},
-	{(*model).leftOpen, "open-messages.md", "Treat a row that is still `open` after an hour as `lost`"},
+	{(*model).leftOpen, "open-messages.md", "`lost` within a minute, without text"},
 	{(*model).itemsLost, "open-messages.md", "While a gateway survives each failure, items that were confirmed"},
 	{(*model).reportedAgain, "webhooks.md", "events can arrive again with another `id`"},
 	{(*model).noticedAgain, "rooms.md", "the notices of its last request can arrive again"},

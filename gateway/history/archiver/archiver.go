@@ -1,9 +1,9 @@
 // Package archiver copies the history to the archive, and back when a cluster starts.
 //
 // One gateway writes for all: the one with the lowest boot of those that reach the database, on the
-// larger side of a partition. If each one wrote its own log, the database could have messages that
-// the others have discarded. It writes an entry once another gateway has it, and tells the others
-// how far it is. Only then are publishes to kept channels answered.
+// larger side of a partition. It writes an entry once another gateway has it, and tells the others
+// how far it is. Only then are publishes to kept channels answered. A gateway whose entries have
+// waited for a second writes them itself.
 //
 // If the database loses commits, it refuses the next batch, and the gateways write again what they
 // still have: entries in memory, read positions and recent deletions.
@@ -54,8 +54,10 @@ type Config struct {
 	// Send and OnRewind are those of [StateConfig].
 	Send     func(to hub.Boot, s *Status) bool
 	OnRewind func()
-	// OnCaughtUp is called with the past, if it was loaded after the history had begun.
-	OnCaughtUp func(*log.Past)
+	// OnKeys is called with the messages whose keys still count, if the history has begun without them.
+	OnKeys func([]message.Message)
+	// OnOpenRows is called regularly on the archiver with the messages whose row is still open.
+	OnOpenRows func([]message.Message)
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
 }
@@ -76,7 +78,7 @@ type Archiver struct {
 
 	// mu is held while the archiver writes, so that Finish does not do so beside Run.
 	mu sync.Mutex
-	// loading is when the past was first needed.
+	// loading is when a gateway that starts began to wait for the database.
 	loading time.Time
 	// wrote is when the last batch began, and checked when the last check did. server is the one that
 	// answered it.
@@ -168,21 +170,38 @@ func (a *Archiver) step(ctx context.Context) error {
 
 // prepare connects at the start and after a failure, and loads the past if it is needed.
 func (a *Archiver) prepare(ctx context.Context) error {
+	if !a.Reaches() && !a.cfg.Log.NeedsPast() {
+		if err := a.connect(ctx); err != nil && !a.cfg.Log.NeedsPast() {
+			return err
+		}
+	}
 	if a.cfg.Log.NeedsPast() {
 		if err := a.restore(ctx); err != nil {
 			return err
 		}
+		return a.prepare(ctx)
 	}
-	if !a.Reaches() {
-		if err := sleep.AtMost(ctx, timeout, a.cfg.Archive.Prepare); err != nil {
-			return err
+	if a.NeedsPast() {
+		return a.loadKeys(ctx)
+	}
+	return nil
+}
+
+// connect prepares the database. If that hangs while the gateway starts, the time counts towards
+// loadPatience, because the gateway may have to begin the history.
+func (a *Archiver) connect(ctx context.Context) error {
+	begin, isStarting, patience := time.Now(), !a.cfg.Log.IsReplica(), timeout
+	if isStarting && a.loading.IsZero() {
+		patience = loadPatience - retryPause
+	}
+	if err := sleep.AtMost(ctx, patience, a.cfg.Archive.Prepare); err != nil {
+		if isStarting && a.loading.IsZero() {
+			a.loading = begin
 		}
-		a.wrote, a.checked = time.Time{}, time.Time{}
-		a.Reached(true)
+		return err
 	}
-	if a.NeedsPast() && !a.cfg.Log.NeedsPast() {
-		return a.catchUp(ctx)
-	}
+	a.loading, a.wrote, a.checked = time.Time{}, time.Time{}, time.Time{}
+	a.Reached(true)
 	return nil
 }
 
@@ -221,7 +240,9 @@ func (a *Archiver) check(ctx context.Context) error {
 // missing afterwards.
 func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written bool, err error) {
 	begin := time.Now()
-	out := archive.Batch{After: b.Token, Logs: encodeProgress(&b.Status, a.cfg.Log.Breaks()), Clean: clean}
+	out := archive.Batch{
+		After: b.Token, Logs: encodeProgress(&b.Status, a.cfg.Log.Breaks()), Clean: clean, IsOwn: b.IsOwn,
+	}
 	out.Messages = make([]message.Message, len(b.Messages))
 	for i, m := range b.Messages {
 		out.Messages[i] = m.Message()
@@ -307,19 +328,22 @@ func (a *Archiver) recovered() {
 	}
 }
 
-// Finish writes the rest and marks the archive as complete, if this is the last gateway to stop.
+// Finish writes the rest and marks the archive as complete, if this is the last gateway to stop. A
+// gateway that is cut off writes its own entries.
 func (a *Archiver) Finish(ctx context.Context) {
 	a.Stop()
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if !a.cfg.Log.Keeps() || !a.cfg.Log.View().IsLast {
+	_, isWaiting := a.cfg.Log.OwnProgress()
+	isLast := a.cfg.Log.View().IsLast
+	if !a.cfg.Log.Keeps() || !isLast && (!isWaiting || !a.cfg.Log.IsCutOff()) {
 		return
 	}
 	err := a.prepare(ctx)
 	for isDone := false; err == nil && !isDone; {
-		b := a.NextBatch(true)
+		b := a.NextBatch(isLast)
 		if b == nil {
-			return // another gateway has just connected
+			return // it is cut off and done, or another gateway has just connected
 		}
 		last := len(b.Messages)+len(b.Gaps) == 0
 		isDone, err = a.write(ctx, b, last)

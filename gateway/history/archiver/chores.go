@@ -20,6 +20,8 @@ const (
 	// expireEvery and expireReadsEvery are the times between two passes over messages and over read
 	// positions.
 	expireEvery, expireReadsEvery = time.Minute, time.Hour
+	// openEvery is the time between two looks for open rows, and openRows limits each.
+	openEvery, openRows = 15 * time.Second, 1000
 	// erasedFor is how long erased members are remembered, and maxErased how many.
 	erasedFor, maxErased = 10 * time.Minute, 1000
 )
@@ -70,6 +72,11 @@ func (a *Archiver) runChores(ctx context.Context) {
 	expiries := []expiry{
 		{every: expireEvery, step: func(ctx context.Context) (more bool, err error) {
 			return a.cfg.Archive.ExpireMessages(ctx, retention)
+		}},
+		{every: openEvery, step: func(ctx context.Context) (more bool, err error) {
+			rows, err := a.cfg.Archive.OpenRows(ctx, openRows)
+			a.cfg.OnOpenRows(rows)
+			return false, err
 		}},
 		{every: expireReadsEvery, step: func(ctx context.Context) (more bool, err error) {
 			read, err = a.cfg.Archive.ExpireReads(ctx, read, a.keep)

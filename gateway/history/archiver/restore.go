@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/history/log"
 	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
 // loadPatience is how long the clients of a cluster that starts wait for the messages of an earlier
-// one. If these are loaded later, new ones wait for up to catchUpPatience to be written.
-const loadPatience, catchUpPatience = 4 * time.Second, 30 * time.Second
+// one. If it starts without them, new messages later wait for up to keysPatience to be written.
+const loadPatience, keysPatience = 4 * time.Second, 30 * time.Second
 
 // restore continues the history of an earlier cluster. It returns an error if it should be tried
 // again.
@@ -25,14 +26,14 @@ func (a *Archiver) restore(ctx context.Context) error {
 	var past *Past
 	err := sleep.AtMost(ctx, max(left, retryPause), func(ctx context.Context) (err error) {
 		if err = a.cfg.Archive.Prepare(ctx); err == nil {
-			past, err = a.load(ctx)
+			past, err = a.load(ctx, log.OffsetAge)
 		}
 		return err
 	})
 	if !a.cfg.Log.NeedsPast() {
 		return nil // another gateway has begun the history
 	}
-	if err != nil && left > 0 {
+	if err != nil && time.Since(a.loading) < loadPatience {
 		return err
 	}
 	if err != nil {
@@ -43,39 +44,31 @@ func (a *Archiver) restore(ctx context.Context) error {
 	return nil
 }
 
-// catchUp loads the history of an earlier cluster, after this one has begun without it.
-func (a *Archiver) catchUp(ctx context.Context) error {
-	has, err := a.progress(ctx)
-	if err != nil {
-		return err
-	}
-	if a.cfg.Log.Knows(has.Logs) { // other gateways have written them
-		a.Restore(&Past{Token: has.Token})
-		return nil
-	}
+// loadKeys learns the recent keys of an earlier cluster, after this one has begun without them. Its
+// messages stay in the table.
+func (a *Archiver) loadKeys(ctx context.Context) error {
 	var past *Past
-	err = sleep.AtMost(ctx, catchUpPatience, func(ctx context.Context) (err error) {
-		past, err = a.load(ctx)
+	err := sleep.AtMost(ctx, keysPatience, func(ctx context.Context) (err error) {
+		past, err = a.load(ctx, dedupe.TTL)
 		return err
 	})
-	if errors.Is(err, context.DeadlineExceeded) {
-		a.cfg.Logger.Error("continuing without the archive's latest messages", "error", err)
-		a.Restore(&Past{Token: has.Token})
+	if errors.Is(err, context.DeadlineExceeded) { // the table still refuses a second row
+		a.cfg.Logger.Error("continuing without the archive's latest keys", "error", err)
+		a.Restore(&Past{})
 	}
 	if err != nil {
 		return err
 	}
-	a.Restore(past)
-	a.cfg.OnCaughtUp(&past.Past)
-	a.cfg.Logger.Info("archive's latest messages loaded", "messages", len(past.Messages))
+	a.cfg.OnKeys(past.Messages)
+	a.Restore(&Past{Past: log.Past{Newest: past.Newest}, Token: past.Token})
 	return nil
 }
 
-// load returns the history of an earlier cluster, which is empty if there was none.
-func (a *Archiver) load(ctx context.Context) (*Past, error) {
+// load returns the history of an earlier cluster up to an age. It is empty if there was none.
+func (a *Archiver) load(ctx context.Context, age time.Duration) (*Past, error) {
 	past := &Past{}
 	loaded, err := a.cfg.Archive.Load(ctx, archive.Limits{
-		Since: time.Now().Add(-log.OffsetAge).UnixMilli(), Bytes: a.cfg.Bytes, Keeps: a.cfg.Log.IsKept,
+		Since: time.Now().Add(-age).UnixMilli(), Bytes: a.cfg.Bytes, Keeps: a.cfg.Log.IsKept,
 	}, func(m *message.Message) { past.Messages = append(past.Messages, *m) })
 	if err != nil {
 		return nil, err

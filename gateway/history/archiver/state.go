@@ -33,6 +33,8 @@ type Status struct {
 type Batch struct {
 	Messages []log.Stored
 	Gaps     []log.Gap
+	// IsOwn is set if it only has this gateway's entries, because no archiver has written them.
+	IsOwn bool
 	// Status is that after the batch, with the token of the batch before.
 	Status
 }
@@ -77,7 +79,11 @@ type State struct {
 	// in vain: then nobody waits until the archive makes progress. stopped ends all waits.
 	waiting       []awaited
 	late, stopped bool
-	stranger      stranger
+	// stalled is since when this gateway's entries have waited without any of them being written, or
+	// zero. ownWritten is how much of its log the archive had then.
+	stalled    time.Time
+	ownWritten uint64
+	stranger   stranger
 }
 
 // A peer is another gateway.
@@ -143,6 +149,7 @@ func (s *State) Reached(reaches bool) {
 	defer s.mu.Unlock()
 	if s.status.Reaches != reaches {
 		s.status.Reaches = reaches
+		s.stalled = time.Time{} // after an outage, the archiver goes first
 		s.cfg.Log.Reaches(s.cfg.Self, reaches)
 		s.announce()
 	}
@@ -153,7 +160,7 @@ func (s *State) Reached(reaches bool) {
 func (s *State) NeedsPast() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.cfg.Log.NeedsPast() || s.lacksPast() && s.isArchiver()
+	return s.cfg.Log.NeedsPast() || s.lacksPast() && (s.isArchiver() || s.mustWriteOwn())
 }
 
 func (s *State) lacksPast() bool { return !s.loaded && s.status.Token == [16]byte{} }
@@ -178,27 +185,54 @@ func (s *State) Restore(p *Past) {
 func (s *State) NextBatch(always bool) *Batch {
 	s.mu.Lock()
 	defer s.unlockAndAnswer()
-	if !s.isArchiver() || s.lacksPast() {
-		s.writes = false
+	if s.lacksPast() {
 		return nil
 	}
-	// A gateway that begins to write repeats the latest messages. If a publish was repeated at another
-	// gateway at the same moment, the previous writer may have taken the other one for the retry.
-	var repeatFrom time.Time
-	if !s.writes {
-		repeatFrom = s.cfg.Now().Add(-log.Arrival)
+	var next log.Batch
+	if s.isArchiver() {
+		// A gateway that begins to write repeats the latest messages. An archiver of ba286212 has left
+		// out the retries that it had hidden.
+		var repeatFrom time.Time
+		if !s.writes {
+			repeatFrom = s.cfg.Now().Add(-log.Arrival)
+		}
+		next = s.cfg.Log.Unarchived(repeatFrom)
+	} else {
+		s.writes, always = false, false
 	}
-	next := s.cfg.Log.Unarchived(repeatFrom)
+	isOwn := len(next.Messages)+len(next.Gaps) == 0 && !next.Awaited && s.mustWriteOwn()
+	if isOwn {
+		next = s.cfg.Log.OwnUnarchived()
+	}
 	if len(next.Messages)+len(next.Gaps) == 0 && !always {
-		if s.cfg.Log.Archived(next.Logs); next.Awaited {
+		s.cfg.Log.Archived(next.Logs)
+		if next.Awaited {
 			s.late = false
 			s.announce()
 		}
 		return nil
 	}
-	b := &Batch{Messages: next.Messages, Gaps: next.Gaps, Status: s.status}
+	b := &Batch{Messages: next.Messages, Gaps: next.Gaps, IsOwn: isOwn, Status: s.status}
 	b.Logs = next.Logs
 	return b
+}
+
+// mustWriteOwn reports whether this gateway writes its own entries, because nobody else does: the
+// archiver hangs, or the gateway is cut off. Their answers stay partial until the others have them.
+func (s *State) mustWriteOwn() bool {
+	written, isWaiting := s.cfg.Log.OwnProgress()
+	switch now := s.cfg.Now(); {
+	case !isWaiting:
+		s.stalled = time.Time{}
+		return false
+	case s.stopped && s.cfg.Log.IsCutOff():
+		return s.status.Reaches
+	case s.stalled.IsZero() || written != s.ownWritten:
+		s.stalled, s.ownWritten = now, written
+		return false
+	default:
+		return s.status.Reaches && now.Sub(s.stalled) >= log.AnswerAfter
+	}
 }
 
 // Token returns the token of the last batch, by any gateway.
@@ -223,7 +257,10 @@ func (s *State) Written(b *Batch, token [16]byte) {
 	defer s.unlockAndAnswer()
 	if b.Epoch == s.status.Epoch {
 		s.advance(b.Logs)
-		s.status.Token, s.writes = token, true
+		if b.IsOwn { // the rest of a backlog follows at once
+			s.ownWritten = numberOf(s.cfg.Self, b.Logs)
+		}
+		s.status.Token, s.writes = token, !b.IsOwn
 		s.version++
 		s.tell(func(to hub.Boot) bool { return numberOf(to, b.Logs) != s.peers[to].written })
 	}

@@ -480,7 +480,7 @@ func TestStartWithoutTheArchive(t *testing.T) {
 	require.Len(t, b.Messages, 1)
 	require.Equal(t, m.MID, b.Messages[0].Message().MID)
 	_, found := other.log.Find("k", old.MID)
-	require.True(t, found)
+	require.False(t, found, "it stays in the archive")
 }
 
 // Each gateway keeps only one of two deletions of a message, but both are answered, and nobody goes

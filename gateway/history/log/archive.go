@@ -42,7 +42,7 @@ type Batch struct {
 	// Logs is the progress after the batch.
 	Logs []Progress
 	// Awaited reports whether the batch passes entries of kept channels. It may have none of them,
-	// because they were replaced or hidden here, but other gateways can still wait for them.
+	// because they were replaced here, but other gateways can still wait for them.
 	Awaited bool
 }
 
@@ -54,8 +54,9 @@ const (
 	Arrival = 30 * time.Second
 )
 
-// keeps reports whether an entry belongs in the archive.
-func (e *entry) keeps() bool { return e.channel.rule.Keep > 0 && !e.hidden && !e.piece }
+// keeps reports whether an entry belongs in the archive. A hidden retry does, too: the archive
+// decides which of two copies gets the row.
+func (e *entry) keeps() bool { return e.channel.rule.Keep > 0 && !e.piece }
 
 // isWaiting reports whether an entry still has to be written to the archive.
 func (e *entry) isWaiting() bool { return e.keeps() && e.number > e.origin.archive.has }
@@ -90,13 +91,33 @@ func (l *Log) confirmed(o *gateway) (n uint64) {
 
 // Unarchived returns the next confirmed entries that the archive lacks. It also repeats those from
 // a time on.
-func (l *Log) Unarchived(repeatFrom time.Time) (b Batch) {
+func (l *Log) Unarchived(repeatFrom time.Time) Batch { return l.unarchived(repeatFrom, l.confirmed) }
+
+// OwnUnarchived returns the next entries of this gateway that the archive lacks, confirmed or not.
+func (l *Log) OwnUnarchived() Batch {
+	return l.unarchived(time.Time{}, func(o *gateway) uint64 {
+		if o == l.self {
+			return o.has
+		}
+		return 0
+	})
+}
+
+// OwnProgress returns how much of this gateway's log the archive has, and whether more is waiting.
+func (l *Log) OwnProgress() (number uint64, isWaiting bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.self.archive.has, l.self.archive.kept > l.self.archive.has
+}
+
+// unarchived returns a batch with the entries of each log up to a number.
+func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Batch) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	size := 0
 	for _, o := range l.logs() {
 		a := &o.archive
-		i, last, to := o.after(a.has), max(a.has, l.confirmed(o)), a.has
+		i, last, to := o.after(a.has), max(a.has, upTo(o)), a.has
 		for !repeatFrom.IsZero() && i > 0 && (o.log[i-1].entry == nil || o.log[i-1].at >= repeatFrom.UnixMilli()) {
 			i--
 		}

@@ -29,8 +29,8 @@ type database struct {
 	batches, lost int
 	// since is the latest time from which on a cluster has loaded the messages.
 	since int64
-	// caughtUp is when a cluster last loaded them after it had begun.
-	caughtUp time.Duration
+	// own has the messages that their gateway has written itself.
+	own map[int]bool
 }
 
 // records is what the database has.
@@ -52,7 +52,7 @@ type version struct {
 
 func newDatabase(s *simulation) *database {
 	return &database{
-		s: s, delay: 5 * ms,
+		s: s, delay: 5 * ms, own: make(map[int]bool),
 		records: records{
 			rows: make(map[int]*message.Message), changes: make(map[int]*message.Message),
 			tokens: map[[16]byte]bool{{}: true},
@@ -77,6 +77,9 @@ func (d *database) write(b *archiver.Batch, breaks []uint64, clean bool) bool {
 	d.batches++
 	for _, m := range b.Messages {
 		d.upsert(m.Message())
+		if b.IsOwn {
+			d.own[d.s.message(new(m.Message())).id] = true
+		}
 	}
 	d.gaps = append(d.gaps, b.Gaps...)
 	d.last = b.Status
@@ -90,6 +93,11 @@ func (d *database) upsert(m message.Message) {
 	x := d.s.message(&m)
 	if m.IsChange {
 		x = x.target
+	}
+	if x.twin != nil && !d.has(x) && d.has(x.twin) {
+		return // it is a copy. Clients of a simulation change both
+	}
+	if m.IsChange {
 		if last := d.changes[x.id]; last == nil || message.Apply(new(*last), &m) {
 			d.changes[x.id] = new(m)
 		}
@@ -111,12 +119,6 @@ func (d *database) failOver() {
 			return
 		}
 	}
-}
-
-// showsTwins reports whether the gateways may show a message and its twin. The archive can have
-// both after a change of the writer, and a cluster that catches up hides nothing that it loads.
-func (d *database) showsTwins(m *simMessage) bool {
-	return d != nil && m.at < d.caughtUp && d.has(m) && d.has(m.twin)
 }
 
 // load returns what a new cluster loads. Sometimes only the latest messages fit into memory.
@@ -169,7 +171,7 @@ func (g *simGateway) archive() {
 	case !a.Reaches():
 		g.request(func() { a.Reached(true) }, unreached)
 	case a.NeedsPast():
-		g.request(g.catchUp, unreached)
+		g.request(g.loadKeys, unreached)
 	case s.now > g.checked+time.Second && a.IsArchiver():
 		g.checked = s.now
 		token := a.Token()
@@ -185,15 +187,10 @@ func (g *simGateway) archive() {
 	}
 }
 
-// catchUp loads the history of an earlier cluster, after this one has begun without it.
-func (g *simGateway) catchUp() {
-	if d := g.s.db; g.store.Knows(d.last.Logs) {
-		g.archiver.Restore(&archiver.Past{Token: d.last.Token})
-	} else {
-		g.s.log("%d catches up", g.id)
-		d.caughtUp = g.s.now
-		g.archiver.Restore(d.load())
-	}
+// loadKeys continues the archive of an earlier cluster, after this one has begun without it.
+func (g *simGateway) loadKeys() {
+	past := g.s.db.load()
+	g.archiver.Restore(&archiver.Past{Past: log.Past{Newest: past.Newest}, Token: past.Token})
 }
 
 func (g *simGateway) write(b *archiver.Batch) {
@@ -251,7 +248,7 @@ func (g *simGateway) finishArchive() {
 		return
 	}
 	if a.Reached(true); a.NeedsPast() {
-		g.catchUp()
+		g.loadKeys()
 	}
 	for b := a.NextBatch(true); b != nil; b = a.NextBatch(true) {
 		last := len(b.Messages)+len(b.Gaps) == 0
@@ -317,7 +314,7 @@ var archiveTroubles = map[string]func(s *simulation, d *database){
 }
 
 // Whatever happens to the gateways and the database, the archive has all answered messages, and
-// none that the gateways have discarded.
+// none that the gateways have discarded, unless their own gateway has written them.
 func TestArchive(t *testing.T) {
 	names := slices.Sorted(maps.Keys(archiveTroubles))
 	scenarios, seed := []string{"crash", "partition", "wild"}, uint64(0)
@@ -359,7 +356,7 @@ func (d *database) check(t *testing.T) {
 		case m.answered && missing(m) && (m.twin == nil || missing(m.twin)) && len(d.gaps) == 0:
 			t.Errorf("%s was answered, and is not in the archive", m)
 			return
-		case !missing(m) && isKnown && m.number > n:
+		case !missing(m) && isKnown && m.number > n && !d.own[m.id]:
 			t.Errorf("%s is in the archive, but the gateways have discarded it", m)
 			return
 		}

@@ -42,6 +42,8 @@ type channel struct {
 	shares []share
 	// cutAt is the time of the latest entry that is no longer stored.
 	cutAt int64
+	// copiedAt is the time of the latest entry when a retry was last hidden.
+	copiedAt int64
 	// since is the time up to which the channel may have had messages that were forgotten. vouched is
 	// set if that also holds for the gateways whose logs were copied: see floors.
 	since   int64
@@ -153,6 +155,9 @@ func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, 
 		c.moved++
 	}
 	c.entries = slices.Insert(c.entries, at, e)
+	if hidden {
+		c.copiedAt = c.entries[len(c.entries)-1].at
+	}
 	l.memory.messages++
 	l.memory.bytes += e.size()
 	c.bytes += e.ruleSize()

@@ -218,10 +218,5 @@ func TestAnotherGatewayBeginsTheHistory(t *testing.T) {
 	})
 	s.Work()
 	require.Zero(t, s.host.gaps)
-	var shown []string
-	s.Backwards("r", message.Position{}, func(x Stored) bool {
-		shown = append(shown, x.Message().MID)
-		return true
-	})
-	require.Equal(t, []string{"original"}, shown)
+	require.Empty(t, s.places("r"), "it stays in the archive")
 }

@@ -102,7 +102,7 @@ func (l *ledger) checkPage(g *simGateway, channel int) (page []*simMessage) {
 		if len(page) > 0 && page[len(page)-1].compare(m) >= 0 {
 			s.fail("gateway %d returns %s out of order", g.id, m)
 		}
-		if m.twin != nil && has[m.twin] && !s.db.showsTwins(m) {
+		if m.twin != nil && has[m.twin] {
 			s.fail("gateway %d returns %s twice", g.id, m)
 		}
 		if m.deletedAt > l.lossAt && !stored.IsDeleted() && !s.wasDisturbed() {

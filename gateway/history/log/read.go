@@ -36,13 +36,22 @@ func (l *Log) Find(channel, mid string) (m message.Message, found bool) {
 	return m, false
 }
 
-// From returns the latest versions of a member's messages in a channel, as [Log.Find] does. A key
-// selects those that were published with it. Optional.
-func (l *Log) From(channel, member, key string) []message.Message {
+// From returns the latest versions of a member's messages in a channel, as [Log.Find] does. hasKey
+// selects them by their idempotency key. Optional.
+func (l *Log) From(channel, member string, hasKey func(key []byte) bool) []message.Message {
 	return l.search(channel, func(e *entry) bool {
-		from, _, k := e.record.Skim()
-		return string(from) == member && (key == "" || string(k) == key)
+		from, _, key := e.record.Skim()
+		return string(from) == member && (hasKey == nil || hasKey(key))
 	})
+}
+
+// Prefer shows a hidden retry instead of its copy. Subscribers get neither again.
+func (l *Log) Prefer(hidden, shown message.Position) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if e, x := l.at(hidden), l.at(shown); e != nil && x != nil && e.hidden && !x.hidden {
+		e.hidden, x.hidden = false, true
+	}
 }
 
 // search returns the messages whose entry matches, oldest first. A change stands for its message if

@@ -95,8 +95,8 @@ func (l *Log) isForgotten(c *channel, p *offset) bool {
 
 // A Replay sends a client what it lacks of a channel. It is not safe for concurrent use.
 type Replay struct {
-	// HasCopies reports whether two gateways have accepted one of the latest messages. The archive may
-	// have chosen the other copy.
+	// HasCopies reports whether two gateways may have accepted one of the latest messages. The archive
+	// may have chosen the other copy.
 	HasCopies bool
 
 	log     *Log
@@ -157,7 +157,7 @@ func (l *Log) Latest(channel string, limit int) *Replay {
 			if limit <= 0 {
 				break
 			}
-			r.HasCopies = r.HasCopies || e.hidden && !e.piece
+			r.HasCopies = e.at <= c.copiedAt
 			if !e.hidden && e.piece {
 				latest = append(latest, e)
 			} else if !e.hidden && !e.change {

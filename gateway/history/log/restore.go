@@ -12,7 +12,8 @@ type start struct {
 	// loading is set while this gateway needs to know what the archive has of it, and restored
 	// afterwards. continued is set if the archive had everything.
 	loading, restored, continued bool
-	// copying is the time of its latest message, while another gateway that has loaded it sends it.
+	// copying is the time of its latest message, while a gateway of ba286212 that has loaded it
+	// late sends it.
 	copying int64
 }
 
@@ -36,19 +37,9 @@ func (l *Log) NeedsPast() bool {
 	return l.start.loading
 }
 
-// Knows reports whether this gateway has heard of all logs that still matter.
-func (l *Log) Knows(logs []Progress) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return !slices.ContainsFunc(logs, func(p Progress) bool { return l.known(p.Boot) == nil && l.matters(p) })
-}
-
-func (l *Log) matters(p Progress) bool { return l.cfg.Now().Sub(time.UnixMilli(p.Seen)) < 2*OffsetAge }
-
-// Restore continues the history that the archive has. If [Log.NeedsPast] is true, an empty past
-// begins a new one. If the history has already begun without the archive, Restore adds the earlier
-// messages, also on the other gateways, but subscribers don't get them and old offsets stay
-// invalid.
+// Restore continues the history that the archive has, if [Log.NeedsPast] is true. An empty past
+// begins a new one. If the history has begun already, the past stays in the archive, and new
+// messages only come after it.
 func (l *Log) Restore(p *Past) {
 	slices.SortFunc(p.Messages, func(m, x message.Message) int { return m.Logged().Compare(x.Logged()) })
 	hidden := make([]bool, len(p.Messages))
@@ -57,25 +48,24 @@ func (l *Log) Restore(p *Past) {
 	}
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	now, isFirst := l.cfg.Now(), l.start.loading
+	now := l.cfg.Now()
 	l.cfg.Host.Wake()
 	l.clock.follow(p.Newest+1, now)
-	if isFirst {
-		l.start = start{restored: true, continued: p.Clean}
-		if p.Since > now.Add(-OffsetAge).UnixMilli() {
-			l.losses.horizon, l.floors.edge = min(p.Since+Arrival.Milliseconds(), now.UnixMilli()), p.Since-1
-		}
-	} else if !l.replica || l.rules.lacking&Watermarks != 0 {
-		return // earlier releases would deliver the messages as new ones
+	if !l.start.loading {
+		return
 	}
-	restored := l.restoreLogs(p, isFirst)
+	l.start = start{restored: true, continued: p.Clean}
+	if p.Since > now.Add(-OffsetAge).UnixMilli() {
+		l.losses.horizon, l.floors.edge = min(p.Since+Arrival.Milliseconds(), now.UnixMilli()), p.Since-1
+	}
+	restored := l.restoreLogs(p)
 	for i := range p.Messages {
 		m := &p.Messages[i]
 		switch o := l.known(m.Logged().Boot); {
 		case o == nil: // an instance outside the mesh has stored it
 			l.floors.edge = max(l.floors.edge, m.Logged().At)
 		case restored[o] != nil && m.Logged().Number > o.has:
-			l.add(l.channelOf(m.Channel), o, m, m.Record(), hidden[i] && isFirst) // otherwise, the other one is the retry
+			l.add(l.channelOf(m.Channel), o, m, m.Record(), hidden[i])
 		}
 	}
 	for _, o := range l.list {
@@ -85,10 +75,6 @@ func (l *Log) Restore(p *Past) {
 			o.since = time.UnixMilli(x.Seen)
 		}
 	}
-	if !isFirst {
-		l.tellAll(false)
-		return
-	}
 	for _, b := range p.Breaks {
 		l.addBreak(b)
 	}
@@ -96,12 +82,9 @@ func (l *Log) Restore(p *Past) {
 
 // restoreLogs returns the logs that end with what the archive has. The watermark passes theirs, so
 // that saved offsets don't claim new messages.
-func (l *Log) restoreLogs(p *Past, isFirst bool) map[*gateway]*Progress {
+func (l *Log) restoreLogs(p *Past) map[*gateway]*Progress {
 	restored := make(map[*gateway]*Progress)
 	for i, x := range p.Logs {
-		if !isFirst && (l.known(x.Boot) != nil || !l.matters(x)) {
-			continue
-		}
 		l.clock.follow(x.Seen, l.cfg.Now())
 		o := l.gateway(x.Boot)
 		if o.state != unknown && (o.state != incomplete || o.met || o.least > x.Number) {

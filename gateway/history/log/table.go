@@ -118,6 +118,13 @@ func (l *Log) Miss(id uint64) {
 	l.tellAll(false)
 }
 
+// Knows reports whether this gateway has heard of another one.
+func (l *Log) Knows(boot hub.Boot) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.known(boot) != nil
+}
+
 // IsSilent reports whether a gateway cannot be reached, but does not count as stopped.
 func (l *Log) IsSilent(boot hub.Boot) bool {
 	l.mu.Lock()

@@ -1,0 +1,87 @@
+package history
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/dedupe"
+	"github.com/starling-realtime/starling/gateway/marks"
+	"github.com/starling-realtime/starling/gateway/message"
+)
+
+// A retry can reach a gateway that has not heard of the first attempt yet. Both are then published,
+// each with its own ID, and are copies of each other. A gateway delivers the one that arrives first
+// and hides the other. In a kept channel, the first one that is written gets the row.
+
+// isCopy reports whether two messages with the same key are one publish. A key that was used again
+// after it had expired is no retry.
+func isCopy(m, x *message.Message) bool {
+	return m.MID == x.MID || (time.Duration(m.At-x.At)*time.Millisecond).Abs() < dedupe.CopyWindow
+}
+
+// copiesOf returns the other copies of a message that are in memory.
+func (h *History) copiesOf(m *message.Message) []message.Message {
+	if m.Key == "" {
+		return nil
+	}
+	hasKey := func(key []byte) bool { return dedupe.IsSameKey(string(key), m.Key) }
+	return slices.DeleteFunc(h.log.From(m.Channel, m.From, hasKey), func(x message.Message) bool {
+		return x.Boot == m.Boot || !isCopy(m, &x)
+	})
+}
+
+// applyToCopies repeats a change for the copies of a message, because subscribers may know those.
+func (h *History) applyToCopies(m *message.Message, c *message.Change, payload json.RawMessage) {
+	for _, x := range h.copiesOf(m) {
+		h.applyToCopy(x, c, payload)
+	}
+}
+
+// applyToCopy gives a copy the same revision as the change has, if it has missed earlier ones.
+func (h *History) applyToCopy(x message.Message, c *message.Change, payload json.RawMessage) {
+	if c.Kind == message.Edit && !x.IsDeleted() && c.Rev > x.Change.Rev+1 {
+		x.Change.Kind, x.Change.Rev = message.Edit, c.Rev-1
+	}
+	_ = h.apply(&x, &message.Change{Kind: c.Kind, By: c.By}, payload) // it may be deleted already
+}
+
+// reconcile handles a message that was hidden when it arrived. It gets the changes of the copy that
+// was here first. Without a table, all gateways list the earlier copy from then on.
+func (h *History) reconcile(m *message.Message) {
+	if m.Growth != nil { // only one of two openings gets items
+		return
+	}
+	for _, x := range h.copiesOf(m) {
+		if !h.Archives(m.Channel) && m.Compare(x.Position) < 0 {
+			h.log.Prefer(m.Position, x.Position)
+		}
+		isNewer := x.Change.Kind != message.Original && !bytes.Equal(x.Payload, m.Payload) && message.Apply(new(*m), &x)
+		if isNewer && h.IsReplica() { // a new gateway gets the change from the others
+			h.applyToCopy(*m, &x.Change, x.Payload)
+		}
+	}
+}
+
+// learnPastKeys takes the recent messages of an earlier cluster, after this one has begun without
+// them. From now on, all gateways recognize their retries. If they may have published one already,
+// subscribers get a gap, and then the table's version.
+func (h *History) learnPastKeys(recent []message.Message) {
+	var repeated *message.Message
+	for i := range recent {
+		m := &recent[i]
+		if m.Key == "" || m.Key == m.MID {
+			continue
+		}
+		first, isKnown := h.cfg.Remember(m.From, m.Channel, m.Key, m.MID, time.UnixMilli(m.At))
+		isRetried := isKnown && first != m.MID || m.Change.Kind == message.Erase // its key cannot be compared
+		if isRetried && !h.log.Knows(m.Boot) {
+			repeated = m
+		}
+		h.keys.Move(dedupe.ErasedKey(m.From, m.Key), m.Channel, marks.Publish{MID: m.MID, Position: m.Position})
+	}
+	if repeated != nil {
+		h.log.Miss(^uint64(repeated.Boot) + repeated.Number)
+	}
+}

@@ -1,0 +1,128 @@
+package history
+
+import (
+	"context"
+	"encoding/json"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/dedupe"
+	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// A retry reaches a gateway that has not heard of the first attempt. All gateways then show one
+// message, and both IDs lead to it, also after it has left the memory.
+func testOneKeyIsOneRow(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, late := mesh[0], mesh[2]
+	late.delay.Store(int64(300 * time.Millisecond))
+	key := hub.PublishOptions{Key: "1"}
+	require.False(t, first.store("original", key))
+	require.False(t, late.store("copy", key))
+	require.False(t, late.store("like", hub.PublishOptions{About: "copy"}))
+	for _, p := range mesh {
+		require.Equal(t, []string{"original", "like"}, p.page())
+		joined, _ := p.join(2)
+		require.Equal(t, []string{"original", "like"}, joined)
+	}
+	older, err := late.Page(t.Context(), Query{Channel: "r", Before: "copy", Limit: 10, Bytes: 1000})
+	require.NoError(t, err)
+	require.Empty(t, older.Messages)
+	require.False(t, late.alter("copy", "edited"))
+	const rows = "SELECT concat_ws(' ', mid, payload, about) FROM starling.messages WHERE mid NOT LIKE '_' ORDER BY at"
+	require.Equal(t, []string{`original "edited"`, `like "like" original`}, server.SQL(rows))
+
+	first.mustStore("a", "b", "c", "d", "e", "f", "g", "h")
+	pass(dedupe.TTL)
+	require.False(t, late.alter("copy", ""))
+	require.False(t, late.store("reused", key))
+	require.Equal(t, []string{"original", `like "like" original`, `reused "reused"`}, server.SQL(rows))
+	pass(10 * time.Minute)
+	require.Empty(t, server.SQL("SELECT mid FROM starling.keys"))
+}
+
+// The first attempt arrives after its retry was deleted. Its subscribers learn of that, too.
+func testLateCopyGetsTheChanges(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	slow, other := mesh[2], mesh[1]
+	subscriber := slow.subscribe()
+	other.delay.Store(int64(500 * time.Millisecond))
+	key := hub.PublishOptions{Key: "1"}
+	require.False(t, slow.store("original", key))
+	other.cache.Remember("ann", "r", "1", "copy")
+	_, err := other.hub.Publish("r", "chat", "copy", hub.PublishOptions{MID: "copy", From: "ann", Key: "1"})
+	require.NoError(t, err)
+	require.False(t, other.alter("copy", ""))
+	require.Empty(t, slow.page())
+	pass(time.Second)
+	require.True(t, subscriber.view["original"].deleted)
+}
+
+// Of two gateways, one hangs. The other one stores its messages and changes, also the last ones
+// before it stops, but cannot confirm that the first one has them.
+func testSurvivorStoresItsMessages(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 2)
+	hung, survivor := mesh[0], mesh[1]
+	survivor.mustStore("old")
+	hung.cutOff()
+	hung.isDown.Store(true)
+	survivor.isDown.Store(true)
+	require.True(t, survivor.store("during an outage", hub.PublishOptions{}))
+	pass(time.Minute)
+	survivor.isDown.Store(false)
+	require.True(t, survivor.store("new", hub.PublishOptions{}))
+	require.True(t, survivor.alter("old", "edited"))
+	pass(2 * time.Second)
+	behind, failure := survivor.Archive()
+	require.Zero(t, behind)
+	require.Nil(t, failure)
+	publish(t, survivor.hub, "r", "ann", "last")
+	stopping, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+	survivor.Leave(stopping)
+	require.Equal(t, []string{`"edited"`, `"during an outage"`, `"new"`, "1"},
+		server.SQL("SELECT payload FROM starling.messages ORDER BY at"))
+	require.Empty(t, server.SQL("SELECT since FROM starling.gaps"))
+}
+
+// A gateway that was given up stores its messages late. The others' subscribers get a gap, and the
+// messages of a member who was erased meanwhile stay away.
+func testOwnWritesUndoNoErasure(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, alone := mesh[0], mesh[2]
+	alone.cutOff()
+	alone.isDown.Store(true)
+	publish(t, alone.hub, "r", "ann", "erased")
+	publish(t, alone.hub, "r", "bob", "kept")
+	pass(10 * time.Second)
+	_, _, err := erase(t.Context(), first.History, "ann")
+	require.NoError(t, err)
+	subscriber := first.subscribe()
+	pass(time.Second)
+	publish(t, alone.hub, "r", "ann", "afterwards")
+	alone.isDown.Store(false)
+	pass(5 * time.Second)
+	require.Equal(t, []string{"kept", "afterwards"}, server.SQL("SELECT mid FROM starling.messages ORDER BY at"))
+	require.Equal(t, []string{hub.TypeGap}, subscriber.told)
+}
+
+// A message stays open while its instance runs, even outside the mesh. Afterwards, it ends.
+func testOpenRowOfAnotherInstanceEnds(t *testing.T, server *postgrestest.Conn) {
+	next, old := startMesh(t, server, 0, 1)[0], startMesh(t, server, 10, 1)[0]
+	for mid, p := range map[string]*peer{"old": old, "next": next} {
+		opts := hub.PublishOptions{MID: mid, Lease: time.Hour}
+		_, err := p.hub.Publish("r", "answer", json.RawMessage(`{"state":"open"}`), opts)
+		require.NoError(t, err)
+	}
+	const states = "SELECT payload->>'state' FROM starling.messages ORDER BY mid"
+	pass(time.Minute)
+	require.Equal(t, []string{"open", "open"}, server.SQL(states))
+	old.Leave(t.Context())
+	old.isDown.Store(true)
+	pass(time.Minute)
+	require.Equal(t, []string{"open", "lost"}, server.SQL(states))
+	require.Equal(t, []string{"next"}, server.SQL("SELECT mid FROM starling.openings"))
+}
