@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"math/rand/v2"
+	"sync/atomic"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/auth"
@@ -39,8 +40,8 @@ type Client struct {
 	// the current request ignored that.
 	retryAt int64
 	early   bool
-	// resumeBy is when the current joins stop waiting for messages of other gateways.
-	resumeBy time.Time
+	// gaveUp is when a join last stopped waiting for other gateways, or nil.
+	gaveUp atomic.Pointer[time.Time]
 	// held has the channels with a [Joining] that is not finished. It is nil if there are none.
 	held   map[string]*heldConn
 	grants grants

@@ -82,7 +82,7 @@ func (c *Client) BeginJoin(j Join, r Resume) (*Joining, *protocol.Error) {
 	if err := c.admitJoin(j); err != nil {
 		return nil, err
 	}
-	p := &Joining{client: c, resume: r, deadline: c.resumeDeadline(), held: c.held[j.Channel]}
+	p := &Joining{client: c, resume: r, held: c.held[j.Channel]}
 	p.wanted = history.Resumption{Channel: j.Channel, Member: cmp.Or(j.Signed, c.memberIn(j.Channel)), Session: c.session}
 	if j.Signed != "" || c.has(auth.History, j.Channel) {
 		p.wanted.After, p.wanted.Limit = r.After, r.Limit
@@ -117,9 +117,7 @@ func (p *Joining) open() {
 	if wanted.Limit > 0 { // what the client has published since its join is not among the earlier messages
 		wanted.Limit += int(p.held.publishes.Load())
 	}
-	ctx, cancel := context.WithDeadline(fair.For(a.ctx, wanted.Member), p.deadline)
-	defer cancel()
-	p.replay = a.opts.History.Resume(ctx, wanted)
+	p.await(func(ctx context.Context) { p.replay = a.opts.History.Resume(fair.For(ctx, wanted.Member), wanted) })
 }
 
 // AwaitTurn waits for the [Budget] if the client wants the latest messages. A join that has begun
@@ -137,9 +135,8 @@ func (p *Joining) Load() {
 	if p.replay == nil {
 		p.open()
 	}
-	ctx, cancel := context.WithDeadline(a.ctx, p.deadline)
-	defer cancel()
-	a.AwaitComplete(ctx, p.wanted.Channel, p.result) // for signals, which are not stored
+	// This is for signals, which are not stored.
+	p.await(func(ctx context.Context) { a.AwaitComplete(ctx, p.wanted.Channel, p.result) })
 }
 
 // Finish sends the reply and, unless the client has left since, the messages. Like the methods of
@@ -174,13 +171,22 @@ func (c *Client) release(channel string) {
 	}
 }
 
-// resumeDeadline returns when to stop waiting for other gateways. Joins that follow each other
-// share the deadline, so that a client with many channels doesn't wait for each of them.
-func (c *Client) resumeDeadline() time.Time {
-	if now := time.Now(); now.Sub(c.resumeBy) > resumeWait {
-		c.resumeBy = now.Add(resumeWait)
+// await waits for other gateways until the join's deadline. After one join has waited in vain, the
+// next ones don't wait, so that a client with many channels is not delayed by each of them.
+func (p *Joining) await(wait func(context.Context)) {
+	c, now := p.client, time.Now()
+	if p.deadline.IsZero() {
+		p.deadline = now
+		if last := c.gaveUp.Load(); last == nil || now.Sub(*last) > resumeWait {
+			p.deadline = now.Add(resumeWait)
+		}
 	}
-	return c.resumeBy
+	ctx, cancel := context.WithDeadline(c.actions.ctx, p.deadline)
+	defer cancel()
+	wait(ctx)
+	if p.deadline.After(now) && ctx.Err() != nil {
+		c.gaveUp.Store(new(p.deadline))
+	}
 }
 
 // replay sends stored messages until there are no more, and returns their cost.

@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"regexp"
@@ -19,6 +20,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/gateway/sleep"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -489,16 +491,22 @@ func TestReadPositions(t *testing.T) {
 	})
 }
 
-// Joins that follow each other wait for other gateways together.
+// Joins that follow each other wait in vain only once. Those that succeed take no time from others.
 func TestJoinsShareTheirWait(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		c, begin := newFixture(t, nil).client("ann"), time.Now()
-		for _, tt := range []struct{ at, want time.Duration }{
-			{0, resumeWait}, {time.Second, resumeWait}, {2 * resumeWait, resumeWait}, {time.Minute, time.Minute + resumeWait},
-		} {
-			time.Sleep(tt.at - time.Since(begin))
-			require.Equal(t, tt.want, c.resumeDeadline().Sub(begin))
+		c := newFixture(t, nil).client("ann")
+		waits := func(needs time.Duration) time.Duration {
+			begin := time.Now()
+			(&Joining{client: c}).await(func(ctx context.Context) { sleep.For(ctx, needs) })
+			return time.Since(begin)
 		}
+		for range 5 {
+			require.Equal(t, time.Second, waits(time.Second))
+		}
+		require.Equal(t, resumeWait, waits(time.Hour))
+		require.Zero(t, waits(time.Hour))
+		time.Sleep(2 * resumeWait)
+		require.Equal(t, resumeWait, waits(time.Hour))
 	})
 }
 
