@@ -179,6 +179,18 @@ func (b *Budget) enterArchive(ctx context.Context, expected int) (leave func()) 
 	return b.large.Leave
 }
 
+// admit returns [Budget.enterArchive] for a [history.Query], or nil if the request is not large.
+func (b *Budget) admit(expected int) func(context.Context) (leave func()) {
+	if expected <= largeRequest {
+		return nil
+	}
+	return func(ctx context.Context) (leave func()) {
+		ctx, cancel := context.WithTimeout(ctx, MaxWait)
+		defer cancel()
+		return b.enterArchive(ctx, expected)
+	}
+}
+
 // CostOfLimit returns the expected cost of reading a number of messages. It stands in for the real
 // one if a read fails, because the database may have done the work anyway.
 func CostOfLimit(messages int) int { return min(messages*messageCost, maxExpected) }

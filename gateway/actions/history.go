@@ -109,11 +109,7 @@ func (c *Client) BeginJoin(j Join, r Resume) (*Joining, *protocol.Error) {
 // open finds the messages that the client gets.
 func (p *Joining) open() {
 	a, wanted := p.client.actions, p.wanted
-	if wanted.Limit > 0 && a.IsKept(wanted.Channel) {
-		ctx, cancel := context.WithTimeout(fair.For(a.ctx, wanted.Member), MaxWait)
-		defer cancel()
-		defer a.budget.enterArchive(ctx, CostOfLimit(wanted.Limit))()
-	}
+	wanted.Admit = a.budget.admit(CostOfLimit(wanted.Limit))
 	if wanted.Limit > 0 { // what the client has published since its join is not among the earlier messages
 		wanted.Limit += int(p.held.publishes.Load())
 	}
@@ -268,9 +264,7 @@ func (c *heldConn) Deliver(e *hub.Event) error {
 func (a *Actions) Page(ctx context.Context, q history.Query) (history.Page, *protocol.Error) {
 	ctx, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()
-	if a.IsKept(q.Channel) {
-		defer a.budget.enterArchive(ctx, CostOfLimit(q.Limit))()
-	}
+	q.Admit = a.budget.admit(CostOfLimit(q.Limit))
 	page, err := a.opts.History.Page(ctx, q)
 	if errors.Is(err, history.ErrNotFound) {
 		return history.Page{}, protocol.Errorf(protocol.CodeNotFound, "not found: message %q in channel %q",

@@ -104,11 +104,11 @@ func Open(cfg Config) (*Archive, error) {
 	a.pool.ctx, a.pool.cancel = context.WithCancel(context.Background()) //nolint:fatcontext // only once
 	// A write needs one connection. The other one is for its repetition, while a database that does
 	// not answer keeps the first one busy.
-	a.writers, a.chores = a.newLane(2, timeouts), a.newLane(1, timeouts+byIndex)
+	a.writers, a.chores = a.newLane(2, timeouts), a.newLane(1, timeouts+byIndex+durable)
 	a.readers, a.outbox = a.newLane(2, timeouts+byIndex), a.newLane(2, timeouts+outboxSettings)
 	a.builder = a.newLane(1, timeouts)
 	a.access, a.inbox = a.newLane(2, timeouts+byIndex), a.newLane(1, timeouts+byIndex)
-	a.rooms = a.newLane(2, timeouts+byIndex)
+	a.rooms = a.newLane(2, timeouts+byIndex+durable)
 	_, _ = rand.Read(a.id[:]) // never fails
 	a.registerLosses()
 	return a, nil

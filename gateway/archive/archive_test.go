@@ -320,7 +320,7 @@ func testLockOrder(t *testing.T, s *store) {
 	for _, name := range []string{"by", "ax", "bx", "az", "ay"} {
 		reads = append(reads, archive.Read{Member: name[:1], Channel: name[1:], MID: "m"})
 	}
-	require.NoError(t, s.SaveReads(t.Context(), reads))
+	s.saveReads(t, reads)
 	require.Equal(t, []string{"ax", "ay", "az", "bx", "by"}, s.sql("SELECT member || channel FROM $.reads ORDER BY ctid"))
 }
 
@@ -495,7 +495,7 @@ func testErase(t *testing.T, s *store) {
 	read := archive.Read{Member: "ann", Channel: "c", MID: "c-1", Position: list[1].Position}
 	other := read
 	other.Member = "bob"
-	require.NoError(t, s.SaveReads(t.Context(), []archive.Read{read, other}))
+	s.saveReads(t, []archive.Read{read, other})
 
 	found, err := s.By(t.Context(), "ann", 2)
 	require.NoError(t, err)

@@ -17,6 +17,8 @@ const (
 	timeouts = `SELECT set_config('statement_timeout', '1min', true), set_config('lock_timeout', '0', true),
 		set_config('idle_in_transaction_session_timeout', '10s', true), set_config('jit', 'off', true),
 		CASE WHEN current_setting('transaction_timeout', true) <> '0' THEN set_config('transaction_timeout', '0', true) END`
+	// durable makes a commit survive a crash of the server, whatever its default is.
+	durable = `, set_config('synchronous_commit', 'on', true)`
 	// byIndex makes statements follow an index and stop at their limit, whatever the statistics say.
 	byIndex = `, set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
 		set_config('enable_sort', 'off', true), set_config('enable_hashjoin', 'off', true),

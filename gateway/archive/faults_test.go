@@ -293,7 +293,10 @@ func TestFailedStatements(t *testing.T) {
 	failEach(func() error { _, err := a.Find(ctx, "c", "c-1"); return err })
 	failEach(func() error { _, err := a.By(ctx, "ann", 1); return err })
 	failEach(func() error { return a.Erase(ctx, "ann", nil) })
-	failEach(func() error { return a.SaveReads(ctx, []archive.Read{{Member: "ann", Channel: "c", MID: "c-1"}}) })
+	failEach(func() error {
+		_, err := a.SaveReads(ctx, []archive.Read{{Member: "ann", Channel: "c", MID: "c-1"}})
+		return err
+	})
 	failEach(func() error { _, err := a.Reads(ctx, "ann", nil); return err })
 	failEach(func() error { _, err := a.Count(ctx, nil); return err })
 	failEach(func() error { _, err := a.ExpireReads(ctx, archive.Read{}, keep); return err })

@@ -178,7 +178,7 @@ func testOneConnection(t *testing.T, server *postgrestest.Server) {
 	for range 3 {
 		group.Go(func() error { _, err := a.Write(t.Context(), &archive.Batch{}); return err })
 		group.Go(func() error { _, err := a.Page(t.Context(), archive.Query{Channel: "c"}); return err })
-		group.Go(func() error { return a.SaveReads(t.Context(), nil) })
+		group.Go(func() error { _, err := a.SaveReads(t.Context(), nil); return err })
 	}
 	require.NoError(t, group.Wait())
 }

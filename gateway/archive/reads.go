@@ -31,15 +31,22 @@ type Read struct {
 
 // SaveReads stores how far members have read. Positions only move forward, so several gateways can
 // save them in any order. Those that are stored already cost neither a write nor a lock.
-func (a *Archive) SaveReads(ctx context.Context, list []Read) error {
-	const save = `INSERT INTO starling.reads AS r (member, channel, mid, at, boot, number)
-		SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::timestamptz[], $5::bigint[], $6::bigint[])
-			new (member, channel, mid, at, boot, number)
-		WHERE (SELECT (r.at, r.boot, r.number) < (new.at, new.boot, new.number) FROM starling.reads r
-			WHERE r.member = new.member AND r.channel = new.channel) IS NOT false
-		ON CONFLICT (member, channel) DO UPDATE
-		SET mid = excluded.mid, at = excluded.at, boot = excluded.boot, number = excluded.number
-		WHERE (r.at, r.boot, r.number) < (excluded.at, excluded.boot, excluded.number)`
+// It returns the stored positions that are further than those of the list.
+func (a *Archive) SaveReads(ctx context.Context, list []Read) (further []Read, err error) {
+	const save = `WITH new AS MATERIALIZED (
+			SELECT *, (SELECT r FROM starling.reads r WHERE r.member = new.member AND r.channel = new.channel) AS stored
+			FROM unnest($1::text[], $2::text[], $3::text[], $4::timestamptz[], $5::bigint[], $6::bigint[])
+				new (member, channel, mid, at, boot, number)
+		), saved AS (
+			INSERT INTO starling.reads AS r (member, channel, mid, at, boot, number)
+			SELECT member, channel, mid, at, boot, number FROM new
+			WHERE (((stored).at, (stored).boot, (stored).number) < (at, boot, number)) IS NOT false
+			ON CONFLICT (member, channel) DO UPDATE
+			SET mid = excluded.mid, at = excluded.at, boot = excluded.boot, number = excluded.number
+			WHERE (r.at, r.boot, r.number) < (excluded.at, excluded.boot, excluded.number)
+		)
+		SELECT (stored).at, (stored).boot, (stored).number, member, channel, (stored).mid FROM new
+		WHERE ((stored).at, (stored).boot, (stored).number) > (at, boot, number)`
 	list = slices.Clone(list)
 	slices.SortFunc(list, func(r, x Read) int { // so that two gateways lock rows in the same order
 		return cmp.Or(cmp.Compare(r.Member, x.Member), cmp.Compare(r.Channel, x.Channel), x.Compare(r.Position))
@@ -53,9 +60,13 @@ func (a *Archive) SaveReads(ctx context.Context, list []Read) error {
 		member, channel, mid = append(member, r.Member), append(channel, r.Channel), append(mid, r.MID)
 		p.add(r.Position)
 	}
-	return a.chores.use(ctx, "saving read positions", func(c *conn) error {
-		return c.exec(ctx, save, member, channel, mid, p.at, p.boot, p.number)
+	var r Read
+	args := []any{member, channel, mid, p.at, p.boot, p.number}
+	err = a.chores.use(ctx, "saving read positions", func(c *conn) error {
+		into := append(intoPosition(&r.Position), &r.Member, &r.Channel, &r.MID)
+		return c.query(ctx, save, args, into, func() { further = append(further, r) })
 	})
+	return further, err
 }
 
 // Reads returns how far a member has read channels, without those that it has not read.

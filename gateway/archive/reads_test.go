@@ -27,22 +27,22 @@ func testReads(t *testing.T, s *store) {
 		return archive.Read{Member: "bob", Channel: "c", MID: list[i].MID, Position: list[i].Position}
 	}
 	for _, i := range []int{3, 195, 7} {
-		require.NoError(t, s.SaveReads(t.Context(), []archive.Read{read(i)}))
+		s.saveReads(t, []archive.Read{read(i)})
 	}
 	others := []archive.Read{{Member: "bob", Channel: "e", MID: "m"}, {Member: "ann", Channel: "d", MID: "m"}}
-	require.NoError(t, s.SaveReads(t.Context(), others))
+	s.saveReads(t, others)
 	require.Equal(t, "bob", others[0].Member, "the caller's list keeps its order")
 	stored, err := s.Reads(t.Context(), "bob", []string{"c", "d"})
 	require.NoError(t, err)
 	require.Equal(t, []archive.Read{read(195)}, stored)
 	next := read(195)
 	next.Number++ // in the same millisecond
-	require.NoError(t, s.SaveReads(t.Context(), []archive.Read{next}))
+	s.saveReads(t, []archive.Read{next})
 	stored, err = s.Reads(t.Context(), "bob", []string{"c"})
 	require.NoError(t, err)
 	require.Equal(t, []archive.Read{next}, stored)
 	versions := s.sql("SELECT xmin::text || xmax FROM $.reads")
-	require.NoError(t, s.SaveReads(t.Context(), append(others, read(3), next)))
+	s.saveReads(t, append(others, read(3), next))
 	require.Equal(t, versions, s.sql("SELECT xmin::text || xmax FROM $.reads"), "neither written nor locked again")
 
 	ranges := []archive.Range{
@@ -75,7 +75,7 @@ func testExpireReads(t *testing.T, s *store) {
 	recent := message.Position{At: s.cfg.Now().Add(-time.Second - time.Hour).UnixMilli(), Boot: 1, Number: 2}
 	list = append(list, archive.Read{Member: "u1", Channel: "d", MID: "m", Position: recent},
 		archive.Read{Member: "u1", Channel: "unlimited", MID: "m", Position: old})
-	require.NoError(t, s.SaveReads(t.Context(), list))
+	s.saveReads(t, list)
 	keep := func(channel string) time.Duration {
 		if channel == "unlimited" {
 			return 0
@@ -94,4 +94,10 @@ func testExpireReads(t *testing.T, s *store) {
 	require.Equal(t, 3, steps)
 	left := s.sql("SELECT channel || ' ' || count(*) FROM $.reads GROUP BY channel ORDER BY 1")
 	require.Equal(t, []string{"d 1", "unlimited 1251"}, left)
+}
+
+func (s *store) saveReads(t *testing.T, list []archive.Read) {
+	t.Helper()
+	_, err := s.SaveReads(t.Context(), list)
+	require.NoError(t, err)
 }

@@ -86,10 +86,13 @@ func TestPrivateCA(t *testing.T) {
 func (s *store) work(ctx context.Context) map[string]func() error {
 	outbox := s.outbox(1000)
 	return map[string]func() error{
-		"write":  func() error { _, err := s.Write(ctx, &archive.Batch{Messages: messages("c", 3)}); return err },
-		"page":   func() error { _, err := s.Page(ctx, archive.Query{Channel: "c", Limit: 1}); return err },
-		"erase":  func() error { return s.Erase(ctx, "eve", nil) },
-		"reads":  func() error { return s.SaveReads(ctx, []archive.Read{{Member: "ann", Channel: "c", MID: "c-1"}}) },
+		"write": func() error { _, err := s.Write(ctx, &archive.Batch{Messages: messages("c", 3)}); return err },
+		"page":  func() error { _, err := s.Page(ctx, archive.Query{Channel: "c", Limit: 1}); return err },
+		"erase": func() error { return s.Erase(ctx, "eve", nil) },
+		"reads": func() error {
+			_, err := s.SaveReads(ctx, []archive.Read{{Member: "ann", Channel: "c", MID: "c-1"}})
+			return err
+		},
 		"expire": func() error { _, err := s.ExpireMessages(ctx, archive.Retention{}); return err },
 		"outbox": func() error { _, _, err := outbox.Look(ctx); return err },
 		"load": func() error {

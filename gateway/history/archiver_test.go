@@ -57,6 +57,7 @@ func TestDatabase(t *testing.T) {
 		{"survivor", testSurvivorStoresItsMessages},
 		{"erasure during a split", testOwnWritesUndoNoErasure},
 		{"open row", testOpenRowOfAnotherInstanceEnds},
+		{"paused gateway", testPausedGateway},
 		{"crowd", testCrowdSharesQueries},
 		{"unwritten messages", testPagesIncludeUnwrittenMessages},
 	} {

@@ -20,7 +20,7 @@ var (
 	ErrNotFound = errors.New("message not found")
 	// ErrOutdated means that a gateway of an earlier release, or with other rules, is connected.
 	ErrOutdated = errors.New("a gateway that cannot change this channel's messages is connected")
-	// ErrArchive means that the archive cannot store a deletion or a read position now.
+	// ErrArchive means that the archive cannot store a change or a read position now.
 	ErrArchive = errors.New("the database is not available")
 	// ErrUnconfirmed means that a deletion may not have reached all gateways and the archive.
 	ErrUnconfirmed = errors.New("other gateways or the database have not confirmed the deletion")
@@ -32,7 +32,6 @@ var (
 // is not in memory. Before it returns [ErrNotFound], it waits for the other gateways.
 func (h *History) Find(ctx context.Context, channel, mid string) (*message.Message, error) {
 	if m, found := h.log.Find(channel, mid); found {
-		h.verify(ctx, &m)
 		return &m, nil
 	}
 	h.CatchUp(ctx, channel)
@@ -67,15 +66,13 @@ func (h *History) lookUp(ctx context.Context, channel, mid string) (*message.Mes
 
 // isDoubtful reports whether the row of a message may have changes that never reach the memory.
 func (h *History) isDoubtful(m *message.Message) bool {
-	return h.Archives(m.Channel) && (h.log.IsDoubtful(m.Position) || h.archiver.IsShared())
+	return h.Archives(m.Channel) && (h.log.IsDoubtful(m.Position) || h.archiver.MayBeShared())
 }
 
-// verify applies the row of a doubtful message to it, if the archive answers soon.
-func (h *History) verify(ctx context.Context, m *message.Message) {
-	if !h.isDoubtful(m) {
-		return
-	}
-	_ = h.tryRead(ctx, func(ctx context.Context) error { // changes never wait for the archive
+// verify applies the row of a message to it. It only waits long for the archive while an instance
+// outside the mesh writes to it.
+func (h *History) verify(ctx context.Context, m *message.Message) error {
+	read := func(ctx context.Context) error {
 		row, err := h.cfg.Archive.Find(ctx, m.Channel, m.MID)
 		if errors.Is(err, archive.ErrUnknown) {
 			return nil
@@ -84,7 +81,11 @@ func (h *History) verify(ctx context.Context, m *message.Message) {
 			message.Apply(m, &row)
 		}
 		return err
-	})
+	}
+	if h.archiver.IsShared() {
+		return read(ctx)
+	}
+	return h.tryRead(ctx, read)
 }
 
 // Peek reports whether finding or changing a message may wait for the archive or other gateways. If
@@ -148,6 +149,14 @@ func (h *History) Change(
 		return ErrArchive
 	case c.Kind != message.Edit && h.mayBeDraft(m) && h.cfg.Archive.DropDraft(ctx, m.MID) != nil:
 		return ErrArchive
+	}
+	if c.Kind == message.Edit && h.isDoubtful(m) && h.verify(ctx, m) != nil {
+		if h.archiver.IsShared() {
+			return ErrArchive
+		}
+		if stored := answer.Stored; stored != nil { // the row may win over it
+			answer.Stored = func(bool) { stored(true) }
+		}
 	}
 	if m.Key != "" { // for the retries below
 		h.CatchUp(ctx, m.Channel)

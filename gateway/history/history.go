@@ -15,6 +15,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -85,6 +86,9 @@ type History struct {
 	// replayed caches the messages that were replayed last.
 	replayed replayCache
 	repeats  repeats
+	pulse    pulse
+	// answered is when the table last returned a page, or nil.
+	answered atomic.Pointer[time.Time]
 	// A crowd shares its pages, the latest messages for its joins, and its waits for other gateways.
 	pages   shared[pageKey, Page]
 	latest  shared[latestKey, []message.Message]
@@ -163,7 +167,11 @@ func (h *History) Run(ctx context.Context) {
 	defer timer.Stop()
 	offsets := offsetRounds{sent: time.Now()}
 	for {
-		if h.log.Work(); h.log.Keeps() {
+		if h.others != nil {
+			h.pulse.beat(h.log)
+		}
+		h.log.Work()
+		if h.log.Keeps() {
 			h.archiver.Work()
 			h.archiver.Wake()
 		}

@@ -30,6 +30,8 @@ type Resumption struct {
 	// empty, the client gets the latest ones, at most Limit.
 	After string
 	Limit int
+	// Admit is that of [Query].
+	Admit func(context.Context) (leave func())
 }
 
 // A Replay sends a client what it lacks of a channel: see [log.Replay].
@@ -72,13 +74,23 @@ func (h *History) Resume(ctx context.Context, client Resumption) *Replay {
 // resume returns nil if messages after the offset may be missing.
 func (h *History) resume(ctx context.Context, channel, after string) *log.Replay {
 	begin := time.Now()
-	replay, result := h.log.Resume(channel, after)
+	replay, result := h.tryResume(channel, after)
 	for pause := time.Millisecond; result == log.Incomplete && sleep.For(ctx, pause); pause = min(2*pause, resumePause) {
-		replay, result = h.log.Resume(channel, after)
+		replay, result = h.tryResume(channel, after)
 	}
 	h.metrics.joinWait.Observe(time.Since(begin).Seconds())
 	h.metrics.recoveries.WithLabelValues(result.String()).Inc()
 	return replay
+}
+
+func (h *History) tryResume(channel, after string) (*log.Replay, log.Result) {
+	switch {
+	case h.pulse.wasPaused():
+		return nil, log.Incomplete
+	case h.Archives(channel) && h.archiver.IsShared():
+		return nil, log.Broken
+	}
+	return h.log.Resume(channel, after)
 }
 
 // A latestKey is the query of a join.
@@ -115,23 +127,24 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 	if isEnough && !r.log.HasCopies && h.trustsMemory() {
 		return true
 	}
-	var rows []message.Message
-	err := h.tryRead(ctx, func(ctx context.Context) (err error) {
-		rows, err = h.latest.do(ctx, key, func(ctx context.Context) ([]message.Message, error) {
-			rows, _, err := h.fromTable(ctx, archive.Query{Channel: key.channel, Limit: key.limit, Bytes: key.bytes})
-			slices.Reverse(rows)
-			return rows, err
+	// The wait for a turn and the read end by themselves.
+	rows, err := h.latest.do(context.WithoutCancel(ctx), key, func(ctx context.Context) (rows []message.Message, _ error) {
+		defer admit(ctx, r.client.Admit)()
+		err := h.tryRead(ctx, func(ctx context.Context) (err error) {
+			rows, _, err = h.fromTable(ctx, archive.Query{Channel: key.channel, Limit: key.limit, Bytes: key.bytes})
+			return err
 		})
-		return err
+		slices.Reverse(rows)
+		return rows, err
 	})
 	switch {
 	case err == nil:
 		return r.useRows(slices.Clone(rows)) && h.IsReplica()
-	case h.log.IsCutOff(): // the others may have deleted some
+	case h.log.IsCutOff() || h.pulse.wasPaused() || h.archiver.IsShared(): // the others may have deleted some
 		r.recent = nil
 		return false
 	}
-	return isEnough && !h.archiver.IsShared()
+	return isEnough
 }
 
 // useRows makes rows, oldest first, the messages of the replay. Those that are in memory keep their

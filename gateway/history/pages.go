@@ -32,6 +32,16 @@ type Query struct {
 	// Deleted includes deleted messages and, for [History.After], earlier ones that have changed
 	// since.
 	Deleted bool
+	// Admit may wait before the table is read, and leave is called afterwards. Requests that share
+	// a read only call one of theirs. Optional.
+	Admit func(context.Context) (leave func())
+}
+
+func admit(ctx context.Context, fn func(context.Context) (leave func())) (leave func()) {
+	if fn == nil {
+		return func() {}
+	}
+	return fn(ctx)
 }
 
 // A pager reads one page, either from the memory or from the table.
@@ -42,8 +52,8 @@ type pager struct {
 	// current is the channel's end at the start. It hides what arrives in memory afterwards.
 	current   *log.Replay
 	usesTable bool
-	// isShort is set if the page ends early, because the memory of a kept channel does.
-	isShort bool
+	// isAhead is set if the page has rows from after its offset. With omitsAhead, it leaves them out.
+	isAhead, omitsAhead bool
 }
 
 // errNotInMemory means that only the table can answer.
@@ -51,8 +61,9 @@ var errNotInMemory = errors.New("not in memory")
 
 // A pageKey is a [Query] that can be compared.
 type pageKey struct {
-	Query
-	related int
+	channel, before, about, afterMID, around string
+	limit, bytes, related                    int
+	deleted                                  bool
 }
 
 // A span is a part of a channel, oldest first, and whether there are messages on either side.
@@ -76,20 +87,26 @@ func (h *History) Page(ctx context.Context, q Query) (Page, error) {
 	if !h.Archives(q.Channel) {
 		return h.readPage(ctx, &q)
 	}
-	key := pageKey{q, -1}
+	key := pageKey{q.Channel, q.Before, q.About, q.AfterMID, q.Around, q.Limit, q.Bytes, -1, q.Deleted}
 	if q.Related != nil {
-		key.Related, key.related = nil, *q.Related
+		key.related = *q.Related
 	}
-	return h.pages.do(ctx, key, func(ctx context.Context) (Page, error) { return h.readPage(ctx, &q) })
+	return h.pages.do(ctx, key, func(ctx context.Context) (Page, error) {
+		defer admit(ctx, q.Admit)()
+		return h.readPage(ctx, &q)
+	})
 }
 
 // readPage reads a kept channel from the table. If that fails, the memory stands in for it, once it
 // has everything that the other gateways have.
 func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error) {
-	if h.Archives(q.Channel) || q.Limit == 0 {
-		h.CatchUp(ctx, q.Channel)
-	} else {
+	switch {
+	case !h.Archives(q.Channel) && q.Limit > 0:
 		err = h.gather(ctx)
+	case q.Related != nil && *q.Related == 0: // counts don't show whether they are ahead of the offset
+		_ = h.gather(ctx)
+	default:
+		h.CatchUp(ctx, q.Channel)
 	}
 	if err != nil {
 		return Page{}, err
@@ -101,19 +118,30 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 			return Page{}, err
 		}
 	}
-	memory := h.newPager(q, false)
-	page, err = memory.read(ctx, q, anchor)
+	page, err = h.newPager(q, false).read(ctx, q, anchor)
 	if !h.Archives(q.Channel) {
 		return page, err
 	}
-	fromTable := func(ctx context.Context) error {
-		page, err = h.newPager(q, true).read(ctx, q, anchor)
-		return err
+	canDoWithout := err == nil && h.trustsMemory()
+	readTable := func(p *pager) (page Page, err error) {
+		if !canDoWithout {
+			return p.read(ctx, q, anchor)
+		}
+		err = h.tryRead(ctx, func(ctx context.Context) (err error) {
+			page, err = p.read(ctx, q, anchor)
+			return err
+		})
+		return page, err
 	}
-	if err == nil && !memory.isShort && h.trustsMemory() {
-		err = h.tryRead(ctx, fromTable)
-	} else {
-		err = fromTable(ctx)
+	first := h.newPager(q, true)
+	page, err = readTable(first)
+	// After a sync, only rows that are newer than the request can be ahead.
+	if err == nil && first.isAhead && h.sync(ctx) == nil {
+		second := h.newPager(q, true)
+		second.omitsAhead = true
+		if exact, err := readTable(second); err == nil {
+			page = exact
+		}
 	}
 	if err == nil || h.archiver.IsShared() || h.sync(ctx) != nil {
 		return page, err
@@ -149,18 +177,19 @@ func (p *pager) read(ctx context.Context, q *Query, anchor *message.Message) (pa
 	if err != nil {
 		return Page{}, err
 	}
+	// The table can be ahead of this gateway. It has no pieces, so the offset must not skip any.
+	for i := 0; i < len(s.messages) && p.usesTable && !hasOpen; i++ {
+		p.current.Include(s.messages[i].Position)
+	}
 	for i := range s.messages {
 		m := &s.messages[i]
-		if !p.refresh(m) && !q.Deleted {
+		// An empty page would be taken for the last one.
+		if !p.refresh(m) && !q.Deleted || p.omits(m) && i > 0 {
 			continue
 		}
 		page.Messages = append(page.Messages, m.Item())
 		if related != nil {
 			page.Related = append(page.Related, p.attachment(related[i]))
-		}
-		// The table can be ahead of this gateway. It has no pieces, so the offset must not skip any.
-		if p.usesTable && !hasOpen {
-			p.current.Include(m.Position)
 		}
 	}
 	page.Offset, page.More = p.current.Offset(), s.older
@@ -168,6 +197,13 @@ func (p *pager) read(ctx context.Context, q *Query, anchor *message.Message) (pa
 		page.Newer = &s.newer
 	}
 	return page, nil
+}
+
+// omits reports whether the page leaves out a row, because it comes after the page's offset.
+func (p *pager) omits(m *message.Message) bool {
+	follows := p.usesTable && p.current.Follows(m.Position)
+	p.isAhead = p.isAhead || follows
+	return follows && p.omitsAhead
 }
 
 // refresh applies the changes that came while the table was read, and reports whether a message is
@@ -269,7 +305,7 @@ func (p *pager) older(ctx context.Context, rest archive.Query) (list []message.M
 		return !more
 	})
 	if !more && p.Archives(rest.Channel) {
-		p.isShort, more = true, true // the client's next request will tell
+		more = true // the client's next request will tell
 		if len(stored) == 0 && rest.Limit > 0 {
 			return nil, false, errNotInMemory
 		}

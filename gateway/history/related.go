@@ -160,7 +160,7 @@ func fit(r *archive.Related, bytes int) int {
 func (p *pager) attachment(r *archive.Related) protocol.Related {
 	a := protocol.Related{Counts: r.Counts}
 	for _, m := range slices.Backward(r.Events) {
-		if p.refresh(&m) {
+		if p.refresh(&m) && !p.omits(&m) {
 			a.Events = append(a.Events, p.assembled(&m).Item())
 		} else if a.Counts[m.Type]--; a.Counts[m.Type] <= 0 {
 			delete(a.Counts, m.Type)

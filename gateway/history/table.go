@@ -17,8 +17,9 @@ import (
 // not written yet. They read the tail first, so whatever has left it is among the rows.
 
 const (
-	// tryTimeout limits a read of the table that a client can do without.
-	tryTimeout = 200 * time.Millisecond
+	// A read that a client can do without ends once the table has answered nobody for tryTimeout, and
+	// after tryLongest in any case.
+	tryTimeout, tryLongest = 200 * time.Millisecond, time.Second
 	// syncTimeout limits [History.sync], and syncPause is the longest time between two of its looks.
 	syncTimeout, syncPause = time.Second, 20 * time.Millisecond
 )
@@ -50,7 +51,9 @@ func (h *History) sync(ctx context.Context) error {
 }
 
 // trustsMemory reports whether all new rows reach this gateway's memory, as far as it knows.
-func (h *History) trustsMemory() bool { return h.log.HasAll() && !h.archiver.IsShared() }
+func (h *History) trustsMemory() bool {
+	return h.log.HasAll() && !h.pulse.wasPaused() && !h.archiver.MayBeShared()
+}
 
 // isAway reports whether this gateway cannot connect to the database.
 func (h *History) isAway() bool {
@@ -58,14 +61,25 @@ func (h *History) isAway() bool {
 	return f != nil && !h.archiver.Reaches() && archive.Reason(f.Err) == archive.ErrUnavailable
 }
 
-// tryRead runs a read of the table that a client can do without. A slow database hardly delays the
-// client, and one that is away not at all. It ignores the deadline of ctx, which others may have
+// tryRead runs a read of the table that a client can do without. A database that hangs hardly delays
+// the client, and one that is away not at all. It ignores the deadline of ctx, which others may have
 // used up.
 func (h *History) tryRead(ctx context.Context, read func(ctx context.Context) error) error {
 	if h.isAway() {
 		return ErrArchive
 	}
-	err := sleep.AtMost(context.WithoutCancel(ctx), tryTimeout, read)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tryLongest)
+	defer cancel()
+	var giveUp func()
+	giveUp = func() {
+		if last := h.answered.Load(); ctx.Err() == nil && last != nil && time.Since(*last) < tryTimeout {
+			time.AfterFunc(tryTimeout-time.Since(*last), giveUp)
+		} else {
+			cancel()
+		}
+	}
+	defer time.AfterFunc(tryTimeout, giveUp).Stop()
+	err := read(ctx)
 	h.archiver.Count(err)
 	return err
 }
@@ -124,6 +138,7 @@ func (h *History) readPart(
 	if err != nil {
 		return nil, nil, err
 	}
+	h.answered.Store(new(time.Now()))
 	if page.More && len(page.Messages) == 0 { // the query only asks whether there are any
 		return nil, &q.From, nil
 	}

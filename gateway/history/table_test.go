@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
@@ -33,15 +34,19 @@ func testLateGateway(t *testing.T, server *postgrestest.Conn) {
 	require.NoError(t, err)
 	require.Equal(t, []string{"a"}, payloadsOf(page.Messages))
 	require.Equal(t, []string{"like"}, payloadsOf(page.Related[0].Events))
-	page, err = late.Page(t.Context(), Query{Channel: "r", Limit: 10, Bytes: 1000})
+	first.mustStore("ahead")
+	plain, err := late.Page(t.Context(), Query{Channel: "r", Limit: 10, Bytes: 1000})
 	require.NoError(t, err)
+	require.Equal(t, []string{"a", "like", "ahead"}, payloadsOf(plain.Messages))
 	joined, replay := late.join(10)
 	require.False(t, replay.Partial)
 	pass(time.Second)
-	require.Equal(t, []string{"a", "like"}, append(joined, drain(t, replay)...))
-	missed, _, recovered := late.After(t.Context(), Query{Channel: "r", After: page.Offset, Limit: 10, Bytes: 1000})
-	require.True(t, recovered)
-	require.Empty(t, missed, "the page has them already")
+	require.Equal(t, []string{"a", "like", "ahead"}, append(joined, drain(t, replay)...))
+	for offset, want := range map[string][]string{page.Offset: {"ahead"}, plain.Offset: nil} {
+		missed, _, recovered := late.After(t.Context(), Query{Channel: "r", After: offset, Limit: 10, Bytes: 1000})
+		require.True(t, recovered)
+		require.Equal(t, want, payloadsOf(missed), "an offset is right after its page")
+	}
 
 	publish(t, first.hub, "memory", "ann", "not kept")
 	_, err = late.Find(t.Context(), "memory", "not kept")
@@ -53,7 +58,7 @@ func testLateGateway(t *testing.T, server *postgrestest.Conn) {
 	late.isDown.Store(true)
 	page, err = late.Page(t.Context(), Query{Channel: "r", Limit: 2, Bytes: 1000})
 	require.NoError(t, err)
-	require.Equal(t, []string{"like", "b"}, payloadsOf(page.Messages), "without the table, it waits for the others")
+	require.Equal(t, []string{"ahead", "b"}, payloadsOf(page.Messages), "without the table, it waits for the others")
 }
 
 // A gateway that has lost the others shows what the table has, or says that it cannot know.
@@ -89,6 +94,31 @@ func testCutOffGateway(t *testing.T, server *postgrestest.Conn) {
 	require.True(t, replay.Partial)
 }
 
+// A gateway that wakes from a pause has not noticed yet that the others have given it up.
+func testPausedGateway(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, paused := mesh[0], mesh[2]
+	offset := paused.Offset("r")
+	first.mustStore("a", "secret")
+	pass(time.Second)
+	paused.isCut.Store(true)
+	for _, p := range paused.others() {
+		p.tell(paused, replica.Silent, replica.Dropped)
+	}
+	pass(10 * time.Second)
+	require.False(t, first.alter("secret", ""))
+	paused.pulse.mu.Lock()
+	paused.pulse.last = time.Now().Add(-10 * time.Second)
+	paused.pulse.mu.Unlock()
+	for range 2 {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		replay := paused.Resume(ctx, Resumption{Channel: "r", After: offset, Limit: 1})
+		cancel()
+		require.False(t, replay.Recovered)
+		require.Equal(t, []string{"a"}, drain(t, replay))
+	}
+}
+
 // During a deployment without a mesh, two instances use the same tables. Each shows the other's
 // messages and changes, and its subscribers get a gap, but not for each message.
 func testInstanceOutsideTheMesh(t *testing.T, server *postgrestest.Conn) {
@@ -111,6 +141,22 @@ func testInstanceOutsideTheMesh(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, []string{"later", "b", "during"}, old.page(), "an edit builds on the row")
 	pass(2 * checkEvery)
 	require.Contains(t, subscriber.told, hub.TypeGap)
+	replay := next[1].Resume(t.Context(), Resumption{Channel: "r", After: next[1].Offset("r")})
+	require.False(t, replay.Recovered, "the other instance may have stored more")
+
+	// Without the database, they don't conclude that it has stopped.
+	next[0].mustStore("like")
+	for _, p := range next {
+		p.isDown.Store(true)
+	}
+	pass(time.Minute)
+	for _, p := range next {
+		_, err := p.Page(t.Context(), Query{Channel: "r", Limit: 1, Bytes: 1000})
+		require.Error(t, err)
+		target, _ := p.Peek("r", "like")
+		require.ErrorIs(t, submit(p.History, target, change{Payload: []byte("1")}), ErrArchive)
+		p.isDown.Store(false)
+	}
 
 	for i := range 60 {
 		require.False(t, old.store(fmt.Sprint("like ", i), hub.PublishOptions{About: "a"}))
@@ -166,7 +212,8 @@ func testRepeatsAreConfirmedByTheRow(t *testing.T, server *postgrestest.Conn) {
 	server.SQL(`UPDATE starling.messages SET payload = '"secret"' WHERE mid = 'secret'`) // if it was repeated already
 
 	require.False(t, p.alter("secret", ""))
-	require.Equal(t, []string{"stored"}, server.SQL("SELECT mid FROM starling.messages WHERE channel = 'r' AND payload IS NOT NULL"))
+	require.Equal(t, []string{"stored"},
+		server.SQL("SELECT mid FROM starling.messages WHERE channel = 'r' AND payload IS NOT NULL"))
 	for mid, want := range map[string]bool{"stored": false, "lost": true} {
 		partial := make(chan bool, 1)
 		p.WhenWritten("r", mid, Answer{Stored: func(is bool) { partial <- is }})
@@ -205,15 +252,24 @@ func testReadPositionsComeFromTheTable(t *testing.T, server *postgrestest.Conn) 
 	require.NoError(t, err)
 	require.False(t, partial)
 	require.Equal(t, []string{"b"}, server.SQL("SELECT mid FROM starling.reads WHERE member = 'bob'"))
+
+	// If the table turns out to be further, the member's devices learn that.
+	server.SQL(`INSERT INTO starling.reads
+		SELECT 'cy', channel, mid, at, boot, number FROM starling.messages WHERE mid = 'c'`)
+	_, _, err = late.MarkRead(t.Context(), "cy", "r", "a")
+	require.NoError(t, err)
+	pass(5 * time.Second)
+	position, _ = late.reads.Get("cy", "r")
+	require.Equal(t, "c", position.MID)
 }
 
-// A thousand clients open a room within a second.
+// A thousand clients open a room within a second, with a database that is far away.
 func testCrowdSharesQueries(t *testing.T, server *postgrestest.Conn) {
 	k := startKeeper(t, server, 1)
 	k.publish(0, 20)
 	k.archive()
 	k.requests.Store(0)
-	k.onRequest = func() { time.Sleep(3 * time.Millisecond) }
+	k.onRequest = func() { time.Sleep(90 * time.Millisecond) }
 	var crowd sync.WaitGroup
 	for range 1000 {
 		crowd.Go(func() {

@@ -211,12 +211,24 @@ func (a *Archiver) save(ctx context.Context, after *moves, own bool) error {
 				return message.Message{MID: m.Name, Channel: m.Channel, Change: message.Change{Kind: message.Kind(m.Value)}},
 					isDoubtful || !a.cfg.Log.IsKept(m.Channel)
 			}),
-		saveBatch(ctx, a.cfg.Reads, &after.reads, own, a.cfg.Archive.SaveReads,
+		saveBatch(ctx, a.cfg.Reads, &after.reads, own, a.saveReads,
 			func(m marks.Mark[marks.Read]) (archive.Read, bool) {
 				return archive.Read{Member: m.Name, Channel: m.Channel, MID: m.Value.MID, Position: m.Value.Position},
 					a.cfg.Log.IsKept(m.Channel)
 			}))
 	a.Count(err)
+	return err
+}
+
+// saveReads saves read positions. One that was set while the database was away can be behind the
+// stored one, which the member's devices then learn.
+func (a *Archiver) saveReads(ctx context.Context, list []archive.Read) error {
+	further, err := a.cfg.Archive.SaveReads(ctx, list)
+	for _, r := range further {
+		if _, isKnown := a.cfg.Reads.Get(r.Member, r.Channel); isKnown { // otherwise, it was erased
+			a.cfg.Reads.Move(r.Member, r.Channel, marks.Read{MID: r.MID, Position: r.Position})
+		}
+	}
 	return err
 }
 

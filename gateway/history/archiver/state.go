@@ -172,11 +172,15 @@ func (s *State) Restore(p *Past) {
 		s.cfg.Log.Restore(&log.Past{})
 		return
 	}
+	isAbandoned := !p.Clean && p.Token != [16]byte{} && s.cfg.Log.NeedsPast()
 	p.Clean = p.Clean && p.Kept == s.status.Kept // which never changes
 	s.cfg.Log.Restore(&p.Past)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.status.Token, s.loaded = p.Token, true
+	if isAbandoned {
+		s.stranger.suspected = s.cfg.Now()
+	}
 	s.announce()
 }
 
@@ -355,7 +359,7 @@ func (s *State) Removed(boot hub.Boot) {
 func (s *State) Work() {
 	s.mu.Lock()
 	defer s.unlockAndAnswer()
-	s.followStranger()
+	s.handOverStranger()
 	s.tell(nil)
 	if s.late && len(s.cfg.Log.Waiting("")) == 0 {
 		s.late = false

@@ -90,7 +90,8 @@ func (l *Log) solid(c *channel) int {
 }
 
 // Foreign examines the progress of a batch that another gateway has written. isStranger reports
-// whether that gateway is outside this cluster: it was never connected, or counts as stopped.
+// whether that gateway has run outside this cluster since this one started: it was never connected,
+// or counts as stopped.
 // missed identifies entries of the batch that will never arrive here, or is 0 if there are none.
 func (l *Log) Foreign(logs []Progress) (isStranger bool, missed uint64) {
 	l.mu.Lock()
@@ -98,11 +99,12 @@ func (l *Log) Foreign(logs []Progress) (isStranger bool, missed uint64) {
 	for i, p := range logs {
 		o := l.known(p.Boot)
 		isLost := o == nil && p.Number > 0 || o != nil && o.state >= complete && p.Number > o.has
-		if isLost && p.Seen > l.clock.started {
+		isRecent := p.Seen > l.clock.started
+		if isLost && isRecent {
 			missed ^= scramble(uint64(p.Boot) + p.Number)
 		}
 		if isWriter := i == len(logs)-1; isWriter { // see [Log.logs]
-			isStranger = o == nil || o.state >= complete && (!o.met || isLost)
+			isStranger = isRecent && (o == nil || o.state >= complete && (!o.met || isLost))
 		}
 	}
 	return isStranger, missed

@@ -1,0 +1,43 @@
+package history
+
+import (
+	"sync"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/history/log"
+)
+
+// longPause is a time without work after which the other gateways may have given this one up.
+const longPause = 5 * time.Second
+
+// A pulse notices that the process was paused. The gateway then believes that it is in step with
+// the others, although they may have deleted messages without it.
+type pulse struct {
+	mu sync.Mutex
+	// last is when [History.Run] last worked, or zero unless it runs.
+	last time.Time
+	// isSynced reports whether the others have answered since a pause. It is nil if there was none.
+	isSynced func() bool
+}
+
+// beat records that the gateway works.
+func (p *pulse) beat(l *log.Log) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.isOverdue() {
+		p.isSynced = l.Sync()
+	}
+	p.last = time.Now()
+}
+
+func (p *pulse) isOverdue() bool { return !p.last.IsZero() && time.Since(p.last) > longPause }
+
+// wasPaused reports whether the gateway has not heard from all others since a pause.
+func (p *pulse) wasPaused() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.isSynced != nil && p.isSynced() {
+		p.isSynced = nil
+	}
+	return p.isSynced != nil || p.isOverdue()
+}
