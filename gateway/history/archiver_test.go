@@ -58,6 +58,7 @@ func TestDatabase(t *testing.T) {
 		{"erasure during a split", testOwnWritesUndoNoErasure},
 		{"open row", testOpenRowOfAnotherInstanceEnds},
 		{"paused gateway", testPausedGateway},
+		{"outbox row", testOutboxRowHasOnePlace},
 		{"crowd", testCrowdSharesQueries},
 		{"unwritten messages", testPagesIncludeUnwrittenMessages},
 	} {

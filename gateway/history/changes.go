@@ -73,19 +73,23 @@ func (h *History) isDoubtful(m *message.Message) bool {
 // outside the mesh writes to it.
 func (h *History) verify(ctx context.Context, m *message.Message) error {
 	read := func(ctx context.Context) error {
-		row, err := h.cfg.Archive.Find(ctx, m.Channel, m.MID)
-		if errors.Is(err, archive.ErrUnknown) {
-			return nil
-		}
-		if err == nil {
-			message.Apply(m, &row)
-		}
-		return err
+		return h.withRow(ctx, m, func(row *message.Message) { message.Apply(m, row) })
 	}
 	if h.archiver.IsShared() {
 		return read(ctx)
 	}
 	return h.tryRead(ctx, read)
+}
+
+// withRow calls use with the row of a message, if it has one.
+func (h *History) withRow(ctx context.Context, m *message.Message, use func(row *message.Message)) error {
+	row, err := h.cfg.Archive.Find(ctx, m.Channel, m.MID)
+	if err == nil {
+		use(&row)
+	} else if !errors.Is(err, archive.ErrUnknown) {
+		return err
+	}
+	return nil
 }
 
 // Peek reports whether finding or changing a message may wait for the archive or other gateways. If

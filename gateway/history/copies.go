@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"slices"
 	"time"
@@ -30,6 +31,20 @@ func (h *History) copiesOf(m *message.Message) []message.Message {
 	return slices.DeleteFunc(h.log.From(m.Channel, m.From, hasKey), func(x message.Message) bool {
 		return x.Boot == m.Boot || !isCopy(m, &x)
 	})
+}
+
+// place is like [History.Find], but returns a message from the outbox at the position of its row.
+// Two gateways can publish it at different times, with the same ID.
+func (h *History) place(ctx context.Context, channel, mid string) (*message.Message, error) {
+	m, err := h.Find(ctx, channel, mid)
+	if err != nil || !dedupe.IsDraftID(mid) || !h.Archives(channel) {
+		return m, err
+	}
+	// Without the table, pages come from the memory, too.
+	_ = h.tryRead(ctx, func(ctx context.Context) error {
+		return h.withRow(ctx, m, func(row *message.Message) { m.Position = row.Position })
+	})
+	return m, nil
 }
 
 // applyToCopies repeats a change for the copies of a message, because subscribers may know those.

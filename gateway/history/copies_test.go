@@ -21,6 +21,7 @@ func testOneKeyIsOneRow(t *testing.T, server *postgrestest.Conn) {
 	late.delay.Store(int64(300 * time.Millisecond))
 	key := hub.PublishOptions{Key: "1"}
 	require.False(t, first.store("original", key))
+	time.Sleep(time.Millisecond)
 	require.False(t, late.store("copy", key))
 	require.False(t, late.store("like", hub.PublishOptions{About: "copy"}))
 	for _, p := range mesh {
@@ -28,6 +29,10 @@ func testOneKeyIsOneRow(t *testing.T, server *postgrestest.Conn) {
 		joined, _ := p.join(2)
 		require.Equal(t, []string{"original", "like"}, joined)
 	}
+	late.markRead("eve", "r", "original")
+	unread, _, _, err := late.Unread(t.Context(), "eve", []string{"r"})
+	require.NoError(t, err)
+	require.Zero(t, unread["r"])
 	older, err := late.Page(t.Context(), Query{Channel: "r", Before: "copy", Limit: 10, Bytes: 1000})
 	require.NoError(t, err)
 	require.Empty(t, older.Messages)
@@ -42,6 +47,20 @@ func testOneKeyIsOneRow(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, []string{"original", `like "like" original`, `reused "reused"`}, server.SQL(rows))
 	pass(10 * time.Minute)
 	require.Empty(t, server.SQL("SELECT mid FROM starling.keys"))
+}
+
+// Two instances publish one row of the outbox at different times. Pages have it once.
+func testOutboxRowHasOnePlace(t *testing.T, server *postgrestest.Conn) {
+	const mid = "00000000-0000-4000-8000-000000000001"
+	one, other := startMesh(t, server, 0, 1)[0], startMesh(t, server, 10, 1)[0]
+	one.mustStore("a")
+	require.False(t, one.store(mid, hub.PublishOptions{Key: mid}))
+	one.mustStore("b")
+	pass(time.Second)
+	require.False(t, other.store(mid, hub.PublishOptions{Key: mid}))
+	page, err := other.Page(t.Context(), Query{Channel: "r", Before: mid, Limit: 10, Bytes: 1000})
+	require.NoError(t, err)
+	require.Equal(t, []string{"a"}, payloadsOf(page.Messages))
 }
 
 // The first attempt arrives after its retry was deleted. Its subscribers learn of that, too.

@@ -124,7 +124,7 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 	}
 	key.bytes += olderBytes - 1 - (key.bytes-1)%olderBytes // rounded up, so that a crowd has the same key
 	isEnough := inMemory >= r.client.Limit
-	if isEnough && !r.log.HasCopies && h.trustsMemory() {
+	if isEnough && h.trustsMemory() && !h.log.HasCopies(key.channel, r.recent[0].Position.At) {
 		return true
 	}
 	// The wait for a turn and the read end by themselves.

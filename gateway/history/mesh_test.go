@@ -198,9 +198,9 @@ func (k *keeper) join(limit int) ([]string, *Replay) {
 func drain(t *testing.T, replay *Replay) []string {
 	t.Helper()
 	var list []*hub.Event
-	for more, cut := true, false; more; {
-		var events []*hub.Event
-		events, more, cut = replay.Next(1 << 20)
+	for more := true; more; {
+		events, rest, cut := replay.Next(1 << 20)
+		more = rest
 		require.False(t, cut)
 		list = append(list, events...)
 	}

@@ -113,7 +113,7 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 	}
 	var anchor *message.Message
 	if mid := q.Before + q.AfterMID + q.Around; mid != "" {
-		anchor, err = h.Find(ctx, q.Channel, mid)
+		anchor, err = h.place(ctx, q.Channel, mid)
 		if err != nil && (q.Before == "" || !errors.Is(err, ErrNotFound)) {
 			return Page{}, err
 		}

@@ -23,7 +23,7 @@ const (
 // fails, partial is set: the gateways save it later, and the table may have a further one. The
 // error is one of [History.Find], or [ErrArchive].
 func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (read marks.Read, partial bool, _ error) {
-	m, err := h.Find(ctx, channel, mid)
+	m, err := h.place(ctx, channel, mid)
 	if err != nil {
 		return read, false, err
 	}
@@ -93,7 +93,7 @@ func (h *History) CountUnread(ctx context.Context, positions []archive.Read) ([]
 	if len(channels) > 0 {
 		h.CatchUp(ctx, channels...)
 	}
-	counts, needsTable := make([]archive.Counted, len(positions)), h.KeepsAny() && !h.trustsMemory()
+	counts, isTrusted := make([]archive.Counted, len(positions)), h.KeepsAny() && h.trustsMemory()
 	var (
 		older   []archive.Range
 		partial []*archive.Counted
@@ -102,8 +102,9 @@ func (h *History) CountUnread(ctx context.Context, positions []archive.Read) ([]
 		member, channel := position.Member, position.Channel
 		rest := archive.Range{Member: member, Channel: channel, After: position.Position, Limit: MaxUnread}
 		reached, looked := false, 0
+		skipsMemory := h.Archives(channel) && (!isTrusted || h.log.HasCopies(channel, position.At))
 		h.log.Backwards(channel, message.Position{}, func(s log.Stored) bool {
-			if needsTable && h.Archives(channel) {
+			if skipsMemory {
 				return false
 			}
 			rest.From = s.Position

@@ -105,10 +105,10 @@ func (s *State) isShared() bool {
 	return s.status.IsShared
 }
 
-// MayBeShared is like IsShared, but is also true until the writer of an earlier cluster has had
-// time to show that it still runs.
+// MayBeShared is like IsShared, but is also true until this cluster has read the archive, and the
+// writer of an earlier one has had time to show that it still runs.
 func (s *State) MayBeShared() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.isShared() || s.cfg.Now().Sub(s.stranger.suspected) < strangerFor
+	return s.isShared() || s.lacksPast() || s.cfg.Now().Sub(s.stranger.suspected) < strangerFor
 }

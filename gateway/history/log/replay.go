@@ -95,10 +95,6 @@ func (l *Log) isForgotten(c *channel, p *offset) bool {
 
 // A Replay sends a client what it lacks of a channel. It is not safe for concurrent use.
 type Replay struct {
-	// HasCopies reports whether two gateways may have accepted one of the latest messages. The archive
-	// may have chosen the other copy.
-	HasCopies bool
-
 	log     *Log
 	channel string
 	at      offset
@@ -157,7 +153,6 @@ func (l *Log) Latest(channel string, limit int) *Replay {
 			if limit <= 0 {
 				break
 			}
-			r.HasCopies = e.at <= c.copiedAt
 			if !e.hidden && e.piece {
 				latest = append(latest, e)
 			} else if !e.hidden && !e.change {

@@ -72,6 +72,15 @@ func (l *Log) IsDoubtful(p message.Position) bool {
 	return p.At <= l.losses.brokenAt
 }
 
+// HasCopies reports whether two gateways may have accepted one of a channel's messages from a time
+// on. The archive may have chosen the other copy.
+func (l *Log) HasCopies(channel string, since int64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	c := l.memory.channels[channel]
+	return c != nil && len(c.entries) > 0 && c.copiedAt >= max(since, c.entries[0].at)
+}
+
 // doubtful returns the time up to which the archive may have messages that the memory lacks.
 func (l *Log) doubtful() int64 { return max(l.losses.brokenAt, l.start.copying, l.floors.edge) }
 
