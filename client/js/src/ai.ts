@@ -60,6 +60,8 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
   #current: Waiting<M> | undefined;
   /** The stops, and the decisions to send automatically, that calls wait for. */
   #pending = 0;
+  /** The id of the answer in which this tab has last responded to an approval. */
+  #approved: string | undefined;
   /** Why a stop has failed, and the error of a turn that the user has cleared. */
   #failure: Error | undefined;
   #cleared: Error | undefined;
@@ -80,14 +82,7 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
       },
     }));
     this.#state = chatState<M>([], () => view.showSoon());
-    this.#sdk = new Chat({
-      ...options, state: this.#state,
-      transport: { sendMessages: (request) => this.#send(request), reconnectToStream: async () => null },
-      onToolCall: (call) => this.#toolCalled(call),
-      onData: (part) => (view.draft.isFinished ? undefined : options.onData?.(part)),
-      onFinish: (event) => this.#finished(event),
-      sendAutomaticallyWhen: (event) => this.#decide(event),
-    });
+    this.#sdk = this.#newSdk();
     this.#ends = [channel.client.on("status", () => view.showSoon()), channel.client.on("reset", () => this.#reset())];
   }
 
@@ -130,7 +125,12 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
   /** Like that of the SDK. A question is shown at once, and waits for the connection and this tab's last answer. */
   sendMessage(...args: Parameters<AbstractChat<M>["sendMessage"]>): Promise<void> {
     const [message, options] = args;
-    if (!message || message.messageId !== undefined) return this.#enqueue(() => this.#sdk.sendMessage(...args));
+    if (!message || message.messageId !== undefined) {
+      return this.#enqueue(() => {
+        if (!message) this.#forgetUsedApproval();
+        return this.#sdk.sendMessage(...args);
+      });
+    }
     const { text, files, ...rest } = message as Partial<M> & { text?: string; files?: FileList | M["parts"] };
     const texts = text === undefined ? [] : [{ type: "text", text }];
     const parts = rest.parts ?? [...(Array.isArray(files) ? files : []), ...texts];
@@ -226,6 +226,25 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
     return this.#state.status === "submitted" || this.#state.status === "streaming";
   }
 
+  #newSdk(id = this.#options.id): Chat<M> {
+    const options = this.#options;
+    return new Chat({
+      ...options, id, state: this.#state,
+      transport: { sendMessages: (request) => this.#send(request), reconnectToStream: async () => null },
+      onToolCall: (call) => this.#toolCalled(call),
+      onData: (part) => (this.#view.draft.isFinished ? undefined : options.onData?.(part)),
+      onFinish: (event) => this.#finished(event),
+      sendAutomaticallyWhen: (event) => this.#decide(event),
+    });
+  }
+
+  /** The SDK continues the answer of its last approval, although another device may have done that. */
+  #forgetUsedApproval(): void {
+    const answer = this.#state.messages.find(({ id }) => id === this.#approved);
+    if (!answer || answer.parts.some((part) => isToolUIPart(part) && part.state === "approval-responded")) return;
+    [this.#sdk, this.#approved] = [this.#newSdk(this.#sdk.id), undefined];
+  }
+
   /** Runs a call after the earlier ones. A new question passes its `reading`; other calls need the turns. */
   #enqueue(start: () => Promise<void>, reading?: Promise<void>): Promise<void> {
     const view = this.#view;
@@ -272,6 +291,7 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
       const isOutdated = (other: ToolResult) => other.toolCallId === toolCallId && other.messageId === message.id
         && !other.approval && !result.approval;
       const others = view.draft.results.filter((other) => !isOutdated(other));
+      if (result.approval) this.#approved = message.id;
       view.change({ results: [...others, { ...result, messageId: message.id, toolCallId }] });
     }
     await pass();

@@ -104,6 +104,8 @@ export interface StoredMessage {
   about?: string;
   rev?: number;
   deleted?: boolean;
+  /** False if a message of the type `turn` was published, which members can do, instead of opened. */
+  opened?: false;
   related?: StoredMessage[];
   counts?: Record<string, number>;
 }

@@ -10,7 +10,9 @@ import { Gateways, KEY, withKey } from "./lib/gateways.mjs";
 import { answer, dice } from "./lib/script.mjs";
 import { PATIENCE_MS, until } from "./lib/until.mjs";
 
-const { SEED, SEEDS = 6, PATIENCE = PATIENCE_MS } = process.env;
+const { SEED, SEEDS, PATIENCE = PATIENCE_MS } = process.env;
+/** Scripts 13 and 21 have found differences that the first ones miss. */
+const USUAL = [0, 1, 2, 3, 13, 21];
 const STEPS = 14;
 const STATES = ["open", "done", "stopped", "failed", "lost"];
 
@@ -19,6 +21,7 @@ const ALLOWED = {
   "`metadata.state` of an answer": withoutStates,
   "an answer that ends before it has begun": withoutBlanks,
   "`id` of an answer": withoutIds,
+  "a step that only updates earlier parts": withoutEmptySteps,
 };
 /** In this state, other devices are not compared. */
 const UNSENT = "what is not sent yet";
@@ -32,6 +35,11 @@ function withoutStates(messages) {
 
 function withoutBlanks(messages) {
   return messages.filter(({ id, parts, metadata }) => id.startsWith("given") || parts.length > 0 || metadata);
+}
+
+function withoutEmptySteps(messages) {
+  const isStart = (part) => (part?.type ?? "step-start") === "step-start";
+  return messages.map(({ parts, ...rest }) => ({ ...rest, parts: parts.filter((part, i) => !isStart(part) || !isStart(parts[i + 1])) }));
 }
 
 function withoutIds(messages) {
@@ -50,7 +58,7 @@ function route(seed, write) {
     const request = JSON.parse(body);
     const { messages, messageId, trigger } = request;
     const named = messages.find(({ id }) => id === messageId) ?? messages.at(-1);
-    const d = dice(1_000 * seed + it.requests.push({ trigger, messages: withoutIds(messages) }));
+    const d = dice(1_000 * seed + it.requests.push({ trigger, messages: withoutEmptySteps(withoutIds(messages)) }));
     const chunks = answer(`r${it.requests.length}`, trigger === "submit-message" && named.role === "assistant" && named, d);
     const first = chunks.splice(0, d.below(chunks.length));
     return write(request, (async function* () {
@@ -97,7 +105,7 @@ describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
     assert.deepEqual([...Object.keys(ALLOWED), UNSENT].filter((row) => !page.includes(`\n| ${row} | `)), []);
   });
 
-  for (const seed of SEED ? [Number(SEED)] : Array(Number(SEEDS)).keys()) {
+  for (const seed of SEED ? [Number(SEED)] : SEEDS ? Array(Number(SEEDS)).keys() : USUAL) {
     test(`agree after each step of script ${seed}`, (t) => compare(seed, t));
   }
 
@@ -121,7 +129,7 @@ describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
         onToolCall: ({ toolCall }) => void it.calls.push(toolCall.toolCallId),
         onData: ({ transient, data }) => transient && it.calls.push(data),
         onError: ({ message }) => it.calls.push(message),
-        onFinish: ({ isAbort, isError, message }) => it.calls.push(isAbort || { isError, message: withoutIds([message]) }),
+        onFinish: ({ isAbort, isError, message }) => it.calls.push(isAbort || { isError, message: withoutEmptySteps(withoutIds([message])) }),
       };
     };
     const sdk = sdkChat(optionsFor(theirs));

@@ -77,6 +77,7 @@ class StoredMessage(_From):
     about: NotRequired[str]
     rev: NotRequired[int]
     deleted: NotRequired[bool]
+    opened: NotRequired[bool]
     related: NotRequired[list["StoredMessage"]]
     counts: NotRequired[dict[str, int]]
 
