@@ -11,8 +11,8 @@ import { answer, dice } from "./lib/script.mjs";
 import { PATIENCE_MS, until } from "./lib/until.mjs";
 
 const { SEED, SEEDS, PATIENCE = PATIENCE_MS } = process.env;
-/** Scripts 13 and 21 have found differences that the first ones miss. */
-const USUAL = [0, 1, 2, 3, 13, 21];
+/** Scripts 13, 21 and 35 have found differences that the first ones miss. */
+const USUAL = [0, 1, 2, 13, 21, 35];
 const STEPS = 14;
 const STATES = ["open", "done", "stopped", "failed", "lost"];
 
@@ -25,6 +25,8 @@ const ALLOWED = {
 };
 /** In this state, other devices are not compared. */
 const UNSENT = "what is not sent yet";
+/** The script avoids this after the continuation of an earlier answer has failed. */
+const RETRY = "`sendMessage()` without a message";
 
 function withoutStates(messages) {
   return messages.map((message) => {
@@ -58,6 +60,7 @@ function route(seed, write) {
     const request = JSON.parse(body);
     const { messages, messageId, trigger } = request;
     const named = messages.find(({ id }) => id === messageId) ?? messages.at(-1);
+    it.isEarlier = trigger === "submit-message" && named !== messages.at(-1);
     const d = dice(1_000 * seed + it.requests.push({ trigger, messages: withoutEmptySteps(withoutIds(messages)) }));
     const chunks = answer(`r${it.requests.length}`, trigger === "submit-message" && named.role === "assistant" && named, d);
     const first = chunks.splice(0, d.below(chunks.length));
@@ -71,7 +74,7 @@ function route(seed, write) {
 }
 
 /** Returns a random action for the SDK's messages. It takes a chat, and its own messages in the same order. */
-function choose(messages, name, d, mustAsk) {
+function choose(messages, name, d, { mustAsk, mayContinue }) {
   const indexes = (role) => messages.flatMap((message, index) => (message.role === role ? [index] : []));
   const inState = (wanted) => messages.flatMap(({ parts }) => parts).filter(({ state }) => state === wanted);
   const [question, reply] = [d.pick(indexes("user")), d.pick(indexes("assistant"))];
@@ -87,7 +90,7 @@ function choose(messages, name, d, mustAsk) {
     question >= 0 && ["edit", (chat, own) => chat.sendMessage({ text: name, messageId: own[question].id })],
     reply >= 0 && ["regenerate one", (chat, own) => chat.regenerate({ messageId: own[reply].id })],
     question >= 0 && ["regenerate", (chat) => chat.regenerate()],
-    question >= 0 && !mustAsk && ["continue", (chat) => chat.sendMessage()],
+    question >= 0 && !mustAsk && mayContinue && ["continue", (chat) => chat.sendMessage()],
   ].filter(Boolean));
 }
 
@@ -102,7 +105,7 @@ describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
 
   test("only differ as docs/answers.md says", () => {
     const page = readFileSync(new URL("../../../docs/answers.md", import.meta.url), "utf8");
-    assert.deepEqual([...Object.keys(ALLOWED), UNSENT].filter((row) => !page.includes(`\n| ${row} | `)), []);
+    assert.deepEqual([...Object.keys(ALLOWED), UNSENT, RETRY].filter((row) => !page.includes(`\n| ${row} | `)), []);
   });
 
   for (const seed of SEED ? [Number(SEED)] : SEEDS ? Array(Number(SEEDS)).keys() : USUAL) {
@@ -137,6 +140,7 @@ describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
     t.after(() => Promise.all([...devices.map(({ close }) => close()), ...writers.map((writer) => writer.end().catch(() => {}))]));
     /** The device that has something which is not sent yet. */
     let unsent;
+    let hasFailedEarlier = false;
 
     const agree = async (what, get, want) => {
       await until(() => isDeepStrictEqual(get(), want()), what, Number(PATIENCE))
@@ -162,7 +166,9 @@ describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
     };
 
     for (let step = 0; step < STEPS; step++) {
-      const [kind, act] = choose(sdk.messages, `q${step}`, d, unsent && sdk.messages.at(-1).role === "user");
+      const [kind, act] = choose(sdk.messages, `q${step}`, d, {
+        mustAsk: unsent && sdk.messages.at(-1).role === "user", mayContinue: !hasFailedEarlier,
+      });
       const [first, second] = devices;
       const actor = unsent ?? (second.net.isUp || kind === "ask" ? d.pick(devices) : first);
       const count = theirs.requests.length;
@@ -187,6 +193,7 @@ describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
       void Promise.all(done).then(() => { isDone = true; });
       await agree("the call", () => ({ isDone }), () => ({ isDone: true }));
       await check(actor);
+      hasFailedEarlier ||= theirs.isEarlier && sdk.status === "error";
       if (actor !== second && d.oneIn(3)) second.net.set(second.net.isUp ? "down" : "up");
       await until(() => second.net.isUp === (second.channel.state === "joined"), "the second device");
       if (second.net.isUp && !unsent) await check(actor);
