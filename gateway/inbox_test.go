@@ -173,8 +173,8 @@ func TestCountsListTheMostFrequentTypes(t *testing.T) {
 	r := startRooms(t, 1)
 	r.add("chat:1", "ann")
 	r.db.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev, about)
-		SELECT n, 'chat:1', now() - interval '1 hour', 1, n, CASE WHEN n < 3 THEN 'like' ELSE n || repeat('"', 196) END, '1', 0,
-			CASE WHEN n > 0 THEN '0' END
+		SELECT n, 'chat:1', now() - interval '1 hour', 1, n, CASE WHEN n < 3 THEN 'like' ELSE n || repeat('"', 196) END,
+			'1', 0, CASE WHEN n > 0 THEN '0' END
 		FROM generate_series(0, 1000) n`)
 	reply := r.connect(0, "ann").ask("history", `{"channel":"chat:1","related":0}`)
 	counts := result[struct {

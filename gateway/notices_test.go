@@ -54,7 +54,9 @@ func TestNoticesNameWhoHasNotRead(t *testing.T) {
 		status, statuses = statuses[0], statuses[1:]
 		return status
 	}
-	statuses = []int{http.StatusOK, http.StatusTooManyRequests, http.StatusOK, http.StatusRequestEntityTooLarge, http.StatusBadGateway}
+	statuses = []int{
+		http.StatusOK, http.StatusTooManyRequests, http.StatusOK, http.StatusRequestEntityTooLarge, http.StatusBadGateway,
+	}
 	r := startRooms(t, 1, e.notify)
 	r.gws[0].Stop()
 	r.db.SQL(`INSERT INTO starling.memberships
@@ -78,7 +80,9 @@ func TestNoticesNameWhoHasNotRead(t *testing.T) {
 	r.awaitNoticed()
 
 	events := e.take()
-	slices.SortFunc(events, func(a, b webhooks.Event) int { return strings.Compare(a.Channel+a.Member, b.Channel+b.Member) })
+	slices.SortFunc(events, func(a, b webhooks.Event) int {
+		return strings.Compare(a.Channel+a.Member, b.Channel+b.Member)
+	})
 	newest := webhooks.Message{Type: "chat", Payload: []byte(`{"a":2}`)}
 	firsts := []*webhooks.Missed{
 		{MID: "earlier", From: "ben", TS: events[0].TS - 1000, Message: webhooks.Message{Type: "chat", Payload: []byte("1")}},
@@ -108,6 +112,10 @@ func (m *mailer) members() []string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return slices.Clone(m.sent)
+}
+
+func (m *mailer) distinct() int {
+	return len(slices.Compact(slices.Sorted(slices.Values(m.members()))))
 }
 
 // startMailer starts a gateway whose database has an unread message in each room of some
@@ -142,7 +150,8 @@ func startMailer(t *testing.T, memberships string, names bool, send func(member 
 	r.gws[0].Stop()
 	r.db.SQL(`INSERT INTO starling.memberships SELECT *, now() - interval '1 day' FROM (` + memberships + `) m;
 		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
-		SELECT channel, channel, now() - interval '1 min', 0, 1, 'chat', '1', 0 FROM starling.memberships GROUP BY channel;
+		SELECT 'm' || channel, channel, now() - interval '1 min', 0, 1, 'chat', '1', 0
+		FROM starling.memberships GROUP BY channel;
 		INSERT INTO starling.membership_progress (notices) VALUES (now() - interval '2 min')
 			ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`)
 	r.start(1)
@@ -163,7 +172,7 @@ func TestAFailingRecipientHoldsUpNobody(t *testing.T) {
 				}
 				return http.StatusOK
 			})
-			eventually(t, func() bool { return len(slices.Compact(slices.Sorted(slices.Values(m.members())))) == 80 }, "the others")
+			eventually(t, func() bool { return m.distinct() == 80 }, "the others")
 			if names {
 				require.Len(t, m.members(), 80, "nobody gets an e-mail twice")
 			}
@@ -203,7 +212,7 @@ func TestNoticesOfALargeRoomSurviveARestart(t *testing.T) {
 	r.start(1)
 	eventually(t, func() bool { return r.db.SQL("SELECT count(*) FROM starling.notices")[0] == "0" }, "the rest")
 	require.Len(t, m.members(), 451)
-	require.Len(t, slices.Compact(slices.Sorted(slices.Values(m.members()))), 451)
+	require.Equal(t, 451, m.distinct())
 }
 
 // Notices begin when they are enabled, also for the second time. A repeated pass has the same IDs.

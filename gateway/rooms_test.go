@@ -215,6 +215,21 @@ func TestNoMessageAfterARemovalReachesTheMember(t *testing.T) {
 	}
 }
 
+func TestAChangeIsPartialUnlessAllGatewaysConfirmIt(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2, func(_ *gateway.Config, o *gateway.Options) {
+		connect := o.NewCluster
+		o.NewCluster = func(host gateway.ClusterHost) (gateway.Cluster, error) {
+			host.Answers = nil // so that it confirms nothing
+			return connect(host)
+		}
+	})
+	const path = "/v1/channels/chat:1/memberships/ann"
+	require.JSONEq(t, `{"added":true,"partial":true}`, string(r.gws[0].retried("PUT", path, "").Body))
+	require.JSONEq(t, `{"added":false,"partial":true}`, string(r.gws[0].retried("PUT", path, "").Body))
+	require.JSONEq(t, `{"removed":true,"partial":true}`, string(r.gws[0].retried("DELETE", path, "").Body))
+}
+
 func TestBackendsMarkRoomsAsRead(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 2)

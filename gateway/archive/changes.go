@@ -12,11 +12,11 @@ import (
 //
 // The ID of a change now begins with the number of its transaction: see [ChangeFeed].
 //
-// Counting a member's rooms for each new one would be quadratic. So from 100 rooms on, each addition
-// leaves a row in membership_counts, and every eighth replaces the latest rows with their sum. Rows
-// are never updated, so transactions do not wait for each other. The sum ignores removals, and can
-// miss concurrent additions. So the rooms are counted again when it has doubled, or has come half
-// the way to the limit.
+// Counting a member's rooms for each new one would be quadratic. So from 100 rooms on, each
+// addition leaves a row in membership_counts, and every eighth replaces the latest rows with their
+// sum. Rows are never updated, so transactions do not wait for each other. The sum ignores
+// removals, and can miss concurrent additions. So the rooms are counted again when it has doubled,
+// or has come half the way to the limit.
 const membershipQueue = `
 	CREATE TABLE IF NOT EXISTS starling.membership_counts (
 		member text COLLATE "C" NOT NULL,
@@ -93,8 +93,8 @@ const (
 	// foreignAhead is the distance from the newest transaction at which IDs cannot be this server's.
 	// Those of format 4 are random.
 	foreignAhead = 1 << 32
-	// sweepChangesEvery is the least time between two looks at all changes. Slow ones are rarer, by the
-	// factor sweepChangesShare.
+	// sweepChangesEvery is the least time between two looks at all changes. Slow ones are rarer, by
+	// the factor sweepChangesShare.
 	sweepChangesEvery, sweepChangesShare = time.Minute, 1000
 )
 

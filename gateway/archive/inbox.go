@@ -78,7 +78,8 @@ func (r *row) intoPreview() []any {
 }
 
 // Inboxes returns the entries for each query. It looks at the last message of each given channel.
-// Once the messages for a query have some bytes, the others lack their payload. Counts stop at most.
+// Once the messages for a query have some bytes, the others lack their payload. Counts stop at
+// most.
 func (a *Archive) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int) (found [][]Entry, err error) {
 	const inboxes = `SELECT q.n, ` + readColumns + `, m.channel, m.ts, ` + previewColumns + `,
 			CASE WHEN fits THEN payload END, counted, scanned

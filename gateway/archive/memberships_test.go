@@ -124,9 +124,8 @@ func TestChangesAreReadAtTheirOwnCost(t *testing.T) {
 	}
 	removal := func(member string) (blocks int) {
 		c.sql("SELECT $.remove_member('room', '" + member + "')")
-		return c.blocks(func() {
-			require.Contains(t, poll(t, feed).List, archive.Change{Membership: archive.Membership{Channel: "room", Member: member}})
-		})
+		want := archive.Change{Membership: archive.Membership{Channel: "room", Member: member}}
+		return c.blocks(func() { require.Contains(t, poll(t, feed).List, want) })
 	}
 	c.begin(t, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM $.memberships")
 	c.sql("SELECT count($.add_member('room', n::text)) FROM generate_series(1, 5000) n")
@@ -148,7 +147,8 @@ func TestChangesAreReadAtTheirOwnCost(t *testing.T) {
 	require.True(t, feed.HasMore(), "it has not waited for the large one")
 
 	c.sql("INSERT INTO $.membership_changes (added, channel, member) VALUES (true, 'old', 'format 4')")
-	require.Contains(t, next(), archive.Change{Membership: archive.Membership{Channel: "old", Member: "format 4"}, Added: true})
+	old := archive.Membership{Channel: "old", Member: "format 4"}
+	require.Contains(t, next(), archive.Change{Membership: old, Added: true})
 }
 
 func TestAddingAMemberToManyRoomsIsLinear(t *testing.T) {
@@ -210,7 +210,8 @@ func TestReactionsCostAnInboxNothing(t *testing.T) {
 	for _, statistics := range []string{"SELECT 1", "ANALYZE"} {
 		c.sql(statistics)
 		read := func() {
-			found, err := c.Inboxes(t.Context(), []archive.InboxQuery{{Member: "cid", Channels: []string{"all"}, Limit: 1}}, 1000, 100)
+			query := archive.InboxQuery{Member: "cid", Channels: []string{"all"}, Limit: 1}
+			found, err := c.Inboxes(t.Context(), []archive.InboxQuery{query}, 1000, 100)
 			require.NoError(t, err)
 			require.Equal(t, []any{"m", 3}, []any{found[0][0].Last.Type, found[0][0].Unread})
 			ranks, err := c.Ranks(t.Context(), "cid")

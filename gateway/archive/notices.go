@@ -85,17 +85,20 @@ func (a *Archive) Pass(ctx context.Context, p Period, wanted func(channel string
 				isFirst  bool
 			)
 			into := []any{&channel}
-			if err := c.query(ctx, active, []any{after, until}, into, func() { channels = append(channels, channel) }); err != nil {
+			err := c.query(ctx, active, []any{after, until}, into, func() { channels = append(channels, channel) })
+			if err != nil {
 				return err
 			}
 			channels = slices.DeleteFunc(channels, func(channel string) bool { return !wanted(channel) })
 			slices.Sort(channels)
 			for some := range slices.Chunk(channels, someChannels) {
-				if err := c.query(ctx, queue, []any{after, until, some}, into, func() { queued = append(queued, channel) }); err != nil {
+				err = c.query(ctx, queue, []any{after, until, some}, into, func() { queued = append(queued, channel) })
+				if err != nil {
 					return err
 				}
 			}
-			if err := c.query(ctx, advance, []any{after, until}, []any{&isFirst}, nil); err != nil || isFirst {
+			err = c.query(ctx, advance, []any{after, until}, []any{&isFirst}, nil)
+			if err != nil || isFirst {
 				return err
 			}
 			return failf(ErrUnavailable, "another gateway has made the pass")
@@ -116,7 +119,8 @@ type Waiting struct {
 func (a *Archive) WaitingNotices(ctx context.Context, channels []string) (list []Waiting, err error) {
 	const waiting, group = `SELECT channel, attempts > 0, min(due) FROM starling.notices `, ` GROUP BY 1, 2`
 	var w Waiting
-	s := statement{waiting + group, nil, []any{&w.Channel, &w.IsRetry, (*millis)(&w.Due)}, func() { list = append(list, w) }}
+	into := []any{&w.Channel, &w.IsRetry, (*millis)(&w.Due)}
+	s := statement{waiting + group, nil, into, func() { list = append(list, w) }}
 	if channels != nil {
 		s.sql, s.args = waiting+`WHERE channel = ANY ($1::text[])`+group, []any{channels}
 	}
@@ -165,7 +169,8 @@ func (a *Archive) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice
 		) SELECT p.channel, p.member, p.until, p.attempts, coalesce(u.unread, 0), coalesce(u.first, ''), coalesce(u.last, '')
 		FROM claimed p LEFT JOIN LATERAL (
 			SELECT u.*, m.mid AS last FROM (` + newestInPeriod + `) m, LATERAL (
-				SELECT * FROM starling.memberships s WHERE s.channel = p.channel AND s.member = p.member AND ` + hasMissed + ` LIMIT 1
+				SELECT * FROM starling.memberships s WHERE s.channel = p.channel AND s.member = p.member
+					AND ` + hasMissed + ` LIMIT 1
 			) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, LATERAL (
 				SELECT count(*) unread, (array_agg(mid))[1] AS first FROM (
 					SELECT mid FROM (

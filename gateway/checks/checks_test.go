@@ -73,7 +73,8 @@ func TestAStormArrivesInBatches(t *testing.T) {
 		for i := range 2000 {
 			all.Go(func() {
 				channel := strconv.Itoa(i)
-				if r := b.Ask(t.Context(), Access, Check{Member: channel, Channel: channel})[0]; r.Err != nil || r.Reason != channel {
+				r := b.Ask(t.Context(), Access, Check{Member: channel, Channel: channel})[0]
+				if r.Err != nil || r.Reason != channel {
 					t.Errorf("%s got %+v", channel, r)
 				}
 			})

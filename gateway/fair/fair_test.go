@@ -63,7 +63,9 @@ func TestOneOwnerDoesNotHoldUpAGate(t *testing.T) {
 		require.True(t, pass("ann"))
 		require.Equal(t, 2*delay, time.Since(begin))
 		greedy.Wait()
-		require.True(t, gate.Enter(t.Context()) && gate.Enter(t.Context()), "those who gave up hold no place")
+		for range 2 {
+			require.True(t, gate.Enter(t.Context()), "those who gave up hold no place")
+		}
 	})
 }
 

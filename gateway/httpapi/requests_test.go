@@ -139,7 +139,7 @@ func (b *backend) Recheck(_ context.Context, member string) (httpapi.Renewed, er
 	return httpapi.Renewed{Connections: 1, Missing: make([]httpapi.Missing, 1)}, b.err
 }
 
-func (b *backend) SetMembership(_ context.Context, channel, member string, exists bool) (changed, partial bool, _ error) {
+func (b *backend) SetMembership(_ context.Context, channel, member string, exists bool) (_, partial bool, _ error) {
 	b.note("membership of %s in %s: %t", member, channel, exists)
 	return b.err == nil, !exists, b.err
 }

@@ -56,7 +56,8 @@ type world struct {
 
 func newWorld(b *testing.B, rows, gateways int) *world {
 	b.Helper()
-	w := &world{db: postgrestest.Start(b, "shared_buffers=128MB", "shared_preload_libraries=pg_stat_statements"), rooms: rows / 10}
+	db := postgrestest.Start(b, "shared_buffers=128MB", "shared_preload_libraries=pg_stat_statements")
+	w := &world{db: db, rooms: rows / 10}
 	endpoint := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		w.notices.Add(int64(strings.Count(string(body), "messages_unread")))
@@ -96,13 +97,14 @@ func (w *world) connect(b *testing.B, rooms int) (conn, string) {
 	return w.dial(b, 0, member), member
 }
 
-func (w *world) dial(b *testing.B, gateway int, member string) conn {
+func (w *world) dial(b *testing.B, index int, member string) conn {
 	b.Helper()
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, jwt.MapClaims{
 		"sub": member, "exp": time.Now().Add(time.Hour).Unix(),
 	}).SignedString([]byte(secret))
 	require.NoError(b, err)
-	c, _, err := websocket.DefaultDialer.Dial("ws://"+w.gateways[gateway].Address()+"/ws", http.Header{"Authorization": {"Bearer " + token}})
+	url := "ws://" + w.gateways[index].Address() + "/ws"
+	c, _, err := websocket.DefaultDialer.Dial(url, http.Header{"Authorization": {"Bearer " + token}})
 	require.NoError(b, err)
 	return conn{c, b}
 }

@@ -90,8 +90,8 @@ func (w *world) pages(b *testing.B) {
 
 func (w *world) reactions(b *testing.B) {
 	w.db.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev, about)
-		SELECT 'like-' || n, 'chat:0', now() - interval '20 min', 2, n, 'like', '1', 0, 'news' FROM generate_series(1, 100000) n
-		ON CONFLICT DO NOTHING`)
+		SELECT 'like-' || n, 'chat:0', now() - interval '20 min', 2, n, 'like', '1', 0, 'news'
+		FROM generate_series(1, 100000) n ON CONFLICT DO NOTHING`)
 	c, member := w.connect(b, 1)
 	defer w.leave(c, member)
 	w.measureWork(b, func() func() {

@@ -39,7 +39,8 @@ type courier struct {
 type stop struct {
 	// Member is the one after which its next turn begins.
 	archive.Membership
-	// due is when a notice may be due, and heldUntil the end of the pause after some failures in a row.
+	// due is when a notice may be due, and heldUntil the end of the pause after some failures in a
+	// row.
 	due, heldUntil time.Time
 	failures       int
 }

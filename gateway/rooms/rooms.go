@@ -5,8 +5,8 @@
 // connection watches which channel, and the order of a large inbox while its pages are read.
 //
 // Files: rooms.go changes and lists memberships, access.go looks them up, changes.go passes changes
-// to all gateways, inbox.go reads an inbox, ranking.go sorts a large one, watch.go says when to read
-// it again, notices.go finds notices, and courier.go sends them.
+// to all gateways, inbox.go reads an inbox, ranking.go sorts a large one, watch.go says when to
+// read it again, notices.go finds notices, and courier.go sends them.
 package rooms
 
 import (

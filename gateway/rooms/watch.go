@@ -96,7 +96,8 @@ type inboxes struct {
 	ctx    context.Context //nolint:containedctx // ends all waits when the gateway closes
 	opts   *Options
 	failed func(operation string, err error) bool
-	// loads makes one call at a time, so an older list of a member's channels cannot replace a newer one.
+	// loads makes one call at a time, so an older list of a member's channels cannot replace a newer
+	// one.
 	loads    *fair.Batcher[*inbox, struct{}]
 	rankings *fair.Batcher[*inbox, *ranking]
 	requests *fair.Batcher[*request, response]

@@ -52,7 +52,7 @@ func newGranter(t *testing.T) *granter {
 	t.Helper()
 	g := &granter{allow: auth.Join | auth.Publish, frames: make(chan string, 10_000)}
 	rules, err := auth.NewRules([]settings.ChannelRule{{
-		Channels: []string{"*"}, Allow: []string{"join", "publish"},
+		Channels: []string{"*"}, Allow: []string{"join", "publish", "history"},
 		To: &settings.RuleAudience{Type: settings.AudienceBackend},
 	}})
 	require.NoError(t, err)
@@ -180,6 +180,21 @@ func TestALostGrantDoesNotWaitForTheClientsRequest(t *testing.T) {
 		_, err := g.srv.opts.Hub.Publish("r", "news", 1, hub.PublishOptions{})
 		require.NoError(t, err)
 		require.Contains(t, <-g.frames, `"news"`)
+	})
+}
+
+// A page can wait for long between its admission and the database.
+func TestAPageIsWithheldAfterALostGrant(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newGranter(t)
+		g.set(auth.Join|auth.History, 0)
+		guard := g.srv.MemberSessions("ann")[0].client.Guard("not joined")
+		require.Nil(t, guard())
+		require.Empty(t, g.set(auth.Join|auth.History, 0), "nothing has changed")
+		g.srv.Recheck(auth.FromBackend, "ann", nil, nil)
+		require.Nil(t, guard())
+		g.set(auth.Join, 0)
+		require.EqualValues(t, "forbidden", guard().Code)
 	})
 }
 

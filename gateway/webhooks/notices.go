@@ -87,8 +87,9 @@ const (
 	Postponed
 	// Suspected means that it, or another notice of the request, may have caused a failure.
 	Suspected
-	// Failed means that it has failed alone. Refused also means that the endpoint will never accept it.
+	// Failed means that it has failed alone.
 	Failed
+	// Refused also means that the endpoint will never accept it.
 	Refused
 )
 
@@ -148,7 +149,8 @@ func (l *Line) Send(ctx context.Context, b *Batch) []Outcome {
 	l.pace.succeeded()
 	inTime := math.Ceil(float64(len(b.events)) * float64(noticeTime) / float64(time.Since(begin)+1))
 	inBytes := max(1, len(b.events)*maxBatchBytes/b.bytes)
-	l.pace.most = int(min(float64(min(l.pace.most, inBytes)), inTime))
+	// Small requests say little about large ones.
+	l.pace.most = int(min(float64(min(l.pace.most, inBytes, firstNotices*len(b.events))), inTime))
 	return outcomes
 }
 

@@ -136,7 +136,8 @@ type pace struct {
 
 func (p *pace) succeeded() { p.most, p.failures = min(2*p.most, maxBatch), 0 }
 
-// shrink follows a failure. One event may be the cause, or the endpoint may be too slow for a batch.
+// shrink follows a failure. One event may be the cause, or the endpoint may be too slow for a
+// batch.
 func (p *pace) shrink() { p.most = 1 }
 
 func (p *pace) nextPause() time.Duration {

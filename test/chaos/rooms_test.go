@@ -117,8 +117,8 @@ func (g *guest) probeRemoval(via *gateway) {
 	case !isAdded || !isIn || !isWatching:
 		return
 	case via == nil:
-		g.sql.try(fmt.Sprintf("BEGIN; SELECT starling.remove_member('%s', '%s'); SELECT starling.publish('%[1]s', '%[3]s', '1'); COMMIT",
-			channel, member, messageType))
+		g.sql.try(fmt.Sprintf(`BEGIN; SELECT starling.remove_member('%s', '%s');
+			SELECT starling.publish('%[1]s', '%[3]s', '1'); COMMIT`, channel, member, messageType))
 		g.loaded(begin, writeBytes)
 	case g.api(via, "DELETE", "channels/"+channel+"/memberships/"+member, "", nil).outcome() == done:
 		g.api(via, "POST", "channels/"+channel+"/publish", "", object{"type": messageType, "store": false})
