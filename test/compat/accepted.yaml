@@ -6,7 +6,6 @@ ba286212:
     "Inbox: constructor(*": has another optional option
     "export declare function useInbox<*": has another optional option
     "Backend: open(*": has another optional option
-    "export type Action*": has another action
     "export type Item<*": also has the optional field opened
 49e675d:
   CustomResourceDefinition:
