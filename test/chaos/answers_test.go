@@ -136,10 +136,10 @@ func (e *episode) auditAnswer(a *answer) {
 		return len(versions) > len(e.gateways) && strings.Join(versions, "") == strings.Repeat(versions[0], len(versions)) &&
 			!strings.Contains(versions[0], `"open"`)
 	}
-	if m.leftOpen(a, e.now()) && !agree() {
+	if m.answerFailedOver(a) {
 		return
 	}
-	e.judge(answersEnd).that(persist(agree), nil, "%s, written at %s, is %.200q", a.channel, a.span, versions)
+	e.judge(answersEnd).that(eventually(patience, agree), nil, "%s, written at %s, is %.200q", a.channel, a.span, versions)
 	if !m.reportedAgain(a) {
 		e.endpoint.mu.Lock()
 		ends := slices.Compact(slices.Clone(e.endpoint.ends[a.channel]))

@@ -26,7 +26,7 @@ var excuses = []struct {
 	{(*model).republished, "transactions.md", "must ignore a `mid` that they have seen"},
 	{(*model).elsewhere, "messages.md", "Each has the other's messages in its pages, but does not deliver them live"},
 	{(*model).mayGap, "history.md", "get a `gap` until it heals"},
-	{(*model).leftOpen, "open-messages.md", "`lost` within a minute, without text"},
+	{(*model).answerFailedOver, "messages.md", "The rest is lost; synchronous replication prevents that"},
 	{(*model).itemsLost, "open-messages.md", "While a gateway survives each failure, items that were confirmed"},
 	{(*model).reportedAgain, "webhooks.md", "events can arrive again with another `id`"},
 	{(*model).noticedAgain, "rooms.md", "the notices of its last request can arrive again"},
@@ -171,9 +171,10 @@ func (m *model) mayGap(r *room, f *feed) bool {
 		})
 }
 
-// leftOpen: new gateways may not load an open message, and a failover may lose its end.
-func (m *model) leftOpen(a *answer, t moment) bool {
-	return m.harmed(emptied|lostCommits, a.sent, min(t, m.calmAfter(a.answered+lease)+lease))
+// answerFailedOver: a failover can lose an opening or an end that has left the memory.
+func (m *model) answerFailedOver(a *answer) bool {
+	end := a.answered + lease
+	return m.harmed(lostCommits, a.sent, end) && !m.fits(a.sent, m.calmAfter(end))
 }
 
 // itemsLost: only the memory has the items of an open message, and a stop does not wait long for a

@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -139,20 +140,26 @@ func persist(try func() bool) bool {
 	return false
 }
 
-// outlast lets a fault last for some seconds, and until gateways have stored a message despite it.
+// outlast lets a fault last for some seconds, and until gateways have stored the first message that
+// they have accepted during it.
 func (e *episode) outlast(least, most int, survivors ...*gateway) {
-	begin := e.now()
-	time.Sleep(time.Duration(least+e.rand.IntN(most-least+1)) * time.Second)
+	begin, length := e.now(), time.Duration(least+e.rand.IntN(most-least+1))*time.Second
 	for _, g := range survivors {
-		channel := fmt.Sprint("kept:survivor-", e.ids.Add(1))
+		var first string
 		isStored := persist(func() bool {
-			defer e.loaded(e.now(), writeBytes)
-			e.api(g, "POST", "channels/"+channel+"/publish", "", object{"type": messageType})
-			rows, _ := e.sql.query("SELECT FROM starling.messages WHERE channel = '" + channel + "'")
+			first = cmp.Or(first, e.publishKept(g).MID)
+			rows, _ := e.sql.query("SELECT FROM starling.messages WHERE channel = 'kept:clock' AND mid = '" + first + "'")
 			return len(rows) > 0 || g.exited.Load()
 		})
-		e.judge(survivorStores).that(isStored, nil, "%s has stored none of its messages in %s", g.name, span{begin, e.now()})
+		e.judge(survivorStores).that(isStored, nil, "%s has not stored %q in %s", g.name, first, span{begin, e.now()})
 	}
+	time.Sleep(begin + length - e.now())
+}
+
+// publishKept sends a message that nobody receives. Its answer takes as long as the cluster needs.
+func (e *episode) publishKept(g *gateway) reply {
+	defer e.loaded(e.now(), writeBytes)
+	return e.api(g, "POST", "channels/kept:clock/publish", "", object{"type": messageType})
 }
 
 // startSlowly replaces a gateway with one that is late. That does no harm until it is ready.
@@ -196,7 +203,11 @@ func (e *episode) missOutsider(g *gateway) {
 		e.api(e.outsider, "POST", "channels/"+channel+"/publish", "", object{"type": messageType}).outcome() != done {
 		return
 	}
-	e.judge(outsiderGap).that(persist(func() bool { return hasGap.Load() || !conn.isOpen() }), nil,
+	isTold := persist(func() bool {
+		e.publishKept(g)
+		return hasGap.Load() || !conn.isOpen()
+	})
+	e.judge(outsiderGap).that(isTold, nil,
 		"at %s, a subscriber of %s on %s has got none", seconds(e.now()), channel, g.name)
 }
 
@@ -246,10 +257,8 @@ func (e *episode) storm(g *gateway) {
 		defer isOver.Store(true)
 		time.Sleep(2 * time.Second)
 		begin := e.now()
-		e.judge(overloadEnds).that(persist(func() bool {
-			defer e.loaded(e.now(), writeBytes)
-			return e.api(g, "POST", "channels/kept:storm/publish", "", object{"type": messageType}).outcome() == done
-		}), nil, "all publishes in %s were partial", span{begin, e.now()})
+		isConfirmed := persist(func() bool { return e.publishKept(g).outcome() == done })
+		e.judge(overloadEnds).that(isConfirmed, nil, "all publishes in %s were partial", span{begin, e.now()})
 	}}
 	for i, reader := range slices.Repeat(e.gateways, 3) {
 		tasks = append(tasks, func() {
