@@ -82,6 +82,7 @@ type Archive struct {
 	// building is set while indexes are built.
 	building atomic.Bool
 	losses   losses
+	lookups  lookups
 }
 
 // Open returns an archive. It does not connect yet.
@@ -110,12 +111,17 @@ func Open(cfg Config) (*Archive, error) {
 	a.access, a.inbox = a.newLane(2, timeouts+byIndex), a.newLane(1, timeouts+byIndex)
 	a.rooms = a.newLane(2, timeouts+byIndex+durable)
 	_, _ = rand.Read(a.id[:]) // never fails
+	a.lookups = a.newLookups()
 	a.registerLosses()
 	return a, nil
 }
 
 // Close ends all operations and connections.
-func (a *Archive) Close() { a.pool.close() }
+func (a *Archive) Close() {
+	a.pool.close()
+	a.lookups.reads.Wait()
+	a.lookups.counts.Wait()
+}
 
 // sql inserts the schema into a statement.
 func (a *Archive) sql(text string) string {

@@ -297,7 +297,7 @@ func TestFailedStatements(t *testing.T) {
 		_, err := a.SaveReads(ctx, []archive.Read{{Member: "ann", Channel: "c", MID: "c-1"}})
 		return err
 	})
-	failEach(func() error { _, err := a.Reads(ctx, "ann", nil); return err })
+	failEach(func() error { _, err := a.Reads(ctx, "ann", []string{"c"}); return err })
 	failEach(func() error { _, err := a.Count(ctx, nil); return err })
 	failEach(func() error { _, err := a.ExpireReads(ctx, archive.Read{}, keep); return err })
 	outbox := a.Outbox(1, func() []string { return nil })

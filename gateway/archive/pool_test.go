@@ -113,7 +113,7 @@ func testOneLoginServesTheWriterFirst(t *testing.T, s *store, g *gate) {
 	var calls sync.WaitGroup
 	defer calls.Wait()
 	defer other.SQL("COMMIT")
-	calls.Go(func() { _, _ = s.Reads(t.Context(), "ann", nil) })
+	calls.Go(func() { _, _ = s.Reads(t.Context(), "ann", []string{"c"}) })
 	eventually(t, func() bool { return s.Waiting() == 1 })
 	written := make(chan error, 1)
 	calls.Go(func() {

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"time"
 
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/message"
 )
 
@@ -69,16 +71,71 @@ func (a *Archive) SaveReads(ctx context.Context, list []Read) (further []Read, e
 	return further, err
 }
 
-// Reads returns how far a member has read channels, without those that it has not read.
-func (a *Archive) Reads(ctx context.Context, member string, channels []string) (list []Read, err error) {
-	const find = `SELECT at, boot, number, channel, mid FROM starling.reads
-		WHERE member = $1 AND channel = ANY ($2::text[])`
-	r := Read{Member: member}
-	err = a.readers.use(ctx, "loading read positions", func(c *conn) error {
-		into := append(intoPosition(&r.Position), &r.Channel, &r.MID)
-		return c.query(ctx, find, []any{member, channels}, into, func() { list = append(list, r) })
+// lookups let a crowd share the queries for its read positions and counts.
+type lookups struct {
+	reads  *fair.Batcher[Membership, Read]
+	counts *fair.Batcher[Range, Counted]
+}
+
+func (a *Archive) newLookups() lookups {
+	const reads, counts, timeout = 1000, 200, time.Minute // callers have shorter ones
+	return lookups{
+		fair.NewBatcher(a.pool.ctx, fair.BatchOptions[Membership, Read]{
+			Open: 1, Items: reads, Timeout: timeout, Call: a.findReads,
+		}),
+		fair.NewBatcher(a.pool.ctx, fair.BatchOptions[Range, Counted]{
+			Open: 1, Items: counts, Timeout: timeout, Call: a.Count,
+		}),
+	}
+}
+
+// lookUp asks a batcher on behalf of a member.
+func lookUp[Q, A any](ctx context.Context, b *fair.Batcher[Q, A], member string, questions []Q) ([]A, error) {
+	answers, errs := b.Do(ctx, member, questions)
+	switch err := cmp.Or(errs...); {
+	case err == nil:
+		return answers, nil
+	case Reason(err) == ErrOther: // the context has ended
+		return nil, explain(ctx, err)
+	default:
+		return nil, err
+	}
+}
+
+// Reads returns how far a member has read channels, without those that it has not read. Concurrent
+// calls share a query.
+func (a *Archive) Reads(ctx context.Context, member string, channels []string) ([]Read, error) {
+	questions := make([]Membership, len(channels))
+	for i, channel := range channels {
+		questions[i] = Membership{Channel: channel, Member: member}
+	}
+	list, err := lookUp(ctx, a.lookups.reads, member, questions)
+	return slices.DeleteFunc(list, func(r Read) bool { return r.MID == "" }), err
+}
+
+func (a *Archive) findReads(ctx context.Context, questions []Membership) ([]Read, error) {
+	const find = `SELECT at, boot, number, member, channel, mid, n
+		FROM unnest($1::text[], $2::text[]) WITH ORDINALITY q (who, place, n), LATERAL (
+			SELECT * FROM starling.reads WHERE member = who AND channel = place LIMIT 1) r`
+	var (
+		members, channels []string
+		r                 Read
+		n                 int
+	)
+	for _, q := range questions {
+		members, channels = append(members, q.Member), append(channels, q.Channel)
+	}
+	list := make([]Read, len(questions))
+	err := a.readers.use(ctx, "loading read positions", func(c *conn) error {
+		into := append(intoPosition(&r.Position), &r.Member, &r.Channel, &r.MID, &n)
+		return c.query(ctx, find, []any{members, channels}, into, func() { list[n-1] = r })
 	})
 	return list, err
+}
+
+// CountFor is [Archive.Count] for the ranges of one member. Concurrent calls share a query.
+func (a *Archive) CountFor(ctx context.Context, member string, ranges []Range) ([]Counted, error) {
+	return lookUp(ctx, a.lookups.counts, member, ranges)
 }
 
 // A Range selects messages of a channel between two positions, without those at its ends. Zero

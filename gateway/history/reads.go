@@ -75,7 +75,10 @@ func (h *History) Unread(
 			read[channel] = positions[i].MID
 		}
 	}
-	counts, err := h.CountUnread(ctx, positions)
+	if len(channels) > 0 {
+		h.CatchUp(ctx, channels...)
+	}
+	counts, err := h.countAfter(ctx, member, positions)
 	unread = make(map[string]int, len(channels))
 	for i, n := range counts {
 		unread[channels[i]], scanned = n.Unread, scanned+n.Scanned
@@ -83,23 +86,16 @@ func (h *History) Unread(
 	return unread, read, scanned, err
 }
 
-// CountUnread is like [History.Unread] for positions of any members. It returns a count for each,
-// even with an error.
-func (h *History) CountUnread(ctx context.Context, positions []archive.Read) ([]archive.Counted, error) {
-	channels := make([]string, len(positions))
-	for i := range positions {
-		channels[i] = positions[i].Channel
-	}
-	if len(channels) > 0 {
-		h.CatchUp(ctx, channels...)
-	}
+// countAfter counts the messages after a member's positions. It returns a count for each, even with
+// an error.
+func (h *History) countAfter(ctx context.Context, member string, positions []archive.Read) ([]archive.Counted, error) {
 	counts, isTrusted := make([]archive.Counted, len(positions)), h.KeepsAny() && h.trustsMemory()
 	var (
 		older   []archive.Range
 		partial []*archive.Counted
 	)
 	for i, position := range positions {
-		member, channel := position.Member, position.Channel
+		channel := position.Channel
 		rest := archive.Range{Member: member, Channel: channel, After: position.Position, Limit: MaxUnread}
 		reached, looked := false, 0
 		skipsMemory := h.Archives(channel) && (!isTrusted || h.log.HasCopies(channel, position.At))
@@ -127,7 +123,7 @@ func (h *History) CountUnread(ctx context.Context, positions []archive.Read) ([]
 	if len(older) == 0 {
 		return counts, nil
 	}
-	archived, err := h.cfg.Archive.Count(ctx, older)
+	archived, err := h.cfg.Archive.CountFor(ctx, member, older)
 	for i, n := range archived {
 		partial[i].Unread += n.Unread
 		partial[i].Scanned += n.Scanned
@@ -136,17 +132,14 @@ func (h *History) CountUnread(ctx context.Context, positions []archive.Read) ([]
 }
 
 // storedReads returns a member's positions in the table, by channel. While the database is away, it
-// is enough if the memory has a position for each channel.
+// is enough if the memory has had a position for each channel since before that.
 func (h *History) storedReads(ctx context.Context, member string, channels []string) (map[string]archive.Read, error) {
 	kept := slices.DeleteFunc(slices.Clone(channels), func(channel string) bool { return !h.Archives(channel) })
 	rows := make(map[string]archive.Read, len(kept))
 	if len(kept) == 0 {
 		return rows, nil
 	}
-	isMissing := func(channel string) bool {
-		_, ok := h.reads.Get(member, channel)
-		return !ok
-	}
+	isMissing := func(channel string) bool { return !h.archiver.KnowsRead(member, channel) }
 	isInMemory := h.trustsMemory() && !slices.ContainsFunc(kept, isMissing)
 	if isInMemory && h.isAway() {
 		return rows, nil

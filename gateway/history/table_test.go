@@ -271,17 +271,20 @@ func testCrowdSharesQueries(t *testing.T, server *postgrestest.Conn) {
 	k.requests.Store(0)
 	k.onRequest = func() { time.Sleep(90 * time.Millisecond) }
 	var crowd sync.WaitGroup
-	for range 1000 {
+	for i := range 1000 {
 		crowd.Go(func() {
 			assert.False(t, k.Resume(t.Context(), Resumption{Channel: "r", Limit: 50}).Partial)
 			page, err := k.Page(t.Context(), Query{Channel: "r", Before: "m16", Limit: 10, Bytes: 1000})
 			assert.NoError(t, err)
 			assert.Len(t, page.Messages, 10)
+			unread, _, _, err := k.Unread(t.Context(), fmt.Sprint("member ", i), []string{"r"})
+			assert.NoError(t, err)
+			assert.Equal(t, 20, unread["r"])
 		})
 		time.Sleep(time.Millisecond)
 	}
 	crowd.Wait()
-	require.Less(t, k.requests.Load(), int32(40))
+	require.Less(t, k.requests.Load(), int32(60))
 	pass(maxSharePause)
 }
 

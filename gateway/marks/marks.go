@@ -47,8 +47,8 @@ type Table[V Value[V]] struct {
 
 type entry[V Value[V]] struct {
 	Mark[V]
-	// move is the number of the last move, or 0 if the mark was removed.
-	move uint64
+	// first and move are the numbers of its first and last move, or 0 if the mark was removed.
+	first, move uint64
 	// own is set if this gateway has made the last move.
 	own bool
 }
@@ -83,6 +83,14 @@ func (t *Table[V]) Get(name, channel string) (v V, ok bool) {
 		return e.Value, true
 	}
 	return v, false
+}
+
+// HasSince reports whether a mark has existed since a move.
+func (t *Table[V]) HasSince(name, channel string, move uint64) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	e := t.marks[Key{name, channel}]
+	return e != nil && e.first <= move
 }
 
 // Move moves a mark forward and tells the other gateways. It returns the mark's value, which stays
@@ -148,7 +156,7 @@ func (t *Table[V]) merge(m Mark[V], own bool) (e *entry[V], moved bool) {
 		t.bytes -= e.size()
 	}
 	t.last++
-	*e = entry[V]{m, t.last, own}
+	*e = entry[V]{m, cmp.Or(e.first, t.last), t.last, own}
 	t.log = append(t.log, logged[V]{t.last, e})
 	t.bytes += e.size()
 	t.trim()

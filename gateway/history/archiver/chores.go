@@ -132,6 +132,12 @@ func (a *Archiver) HasRoomForReads() bool {
 	return a.IsWorking() || !a.cfg.Reads.IsFullSince(a.chores.safe.Load())
 }
 
+// KnowsRead reports whether a read position has been in memory since the archive last worked. A
+// newer one can be behind the stored one.
+func (a *Archiver) KnowsRead(member, channel string) bool {
+	return a.cfg.Reads.HasSince(member, channel, a.chores.safe.Load())
+}
+
 // Forget waits until the marks that are on their way to the archive have arrived. For a while, the
 // member's read positions are deleted again if the archive may have lost that.
 func (a *Archiver) Forget(ctx context.Context, member string) error {
