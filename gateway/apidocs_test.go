@@ -76,7 +76,9 @@ func shape(value any) any {
 	case map[string]any:
 		out := make(map[string]any, len(v))
 		for name, field := range v {
-			if slices.Contains([]string{"mid", "id", "connectedAt", "detail", "ts", "offset", "next"}, name) {
+			_, isText := field.(string)
+			isPosition := name == "read" && isText
+			if isPosition || slices.Contains([]string{"mid", "id", "connectedAt", "detail", "ts", "offset", "next"}, name) {
 				field = fmt.Sprintf("a %T", field)
 			}
 			out[name] = shape(field)
