@@ -5,6 +5,8 @@ ba286212:
   TypeScript:
     "Inbox: constructor(*": has another optional option
     "export declare function useInbox<*": has another optional option
+    "Backend: addMembership(*": the result also has the optional field partial
+    "Backend: removeMembership(*": the result also has the optional field partial
     "Backend: open(*": has another optional option
     "export type Item<*": also has the optional field opened
 49e675d:
