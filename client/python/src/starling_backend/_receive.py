@@ -41,7 +41,7 @@ def _alone(event: WebhookEvent, failed: list[Json]) -> Generator[None, None, Non
     try:
         yield
     except Exception:
-        if event["type"] != "messages_unread":
+        if not isinstance(event, dict) or event.get("type") != "messages_unread":
             raise
         _log.exception("notice failed")
         failed.append(event["id"])
