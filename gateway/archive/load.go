@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/message"
 )
 
@@ -16,6 +17,8 @@ type Limits struct {
 	Bytes int
 	// Keeps selects channels. Nil means all.
 	Keeps func(channel string) bool
+	// Keys limits [Loaded.Keyed].
+	Keys int
 }
 
 // Loaded describes what [Archive.Load] has returned.
@@ -29,6 +32,8 @@ type Loaded struct {
 	// Newest is the time of the latest message or change in any channel, or 0. Times more than a day
 	// from now are ignored.
 	Newest int64
+	// Keyed has the latest messages before Since whose keys still count, without their content.
+	Keyed []message.Message
 }
 
 // Load calls add with the newest messages of all channels, and with those that have changed since
@@ -43,6 +48,8 @@ func (a *Archive) Load(ctx context.Context, l Limits, add func(m *message.Messag
 		changes = `SELECT ` + columns + `, payload, c.at, c.boot, c.number, coalesce(c.member, '')
 			FROM starling.changes c JOIN starling.messages m USING (mid)
 			WHERE c.at >= $1 AND (m.rev > 0 OR m.payload IS NULL) ORDER BY c.at DESC`
+		keyed = `SELECT ` + columns + `, NULL::json FROM starling.messages m
+			WHERE at >= $1 AND at < $2 AND extra IS NOT NULL ORDER BY at DESC LIMIT $3`
 	)
 	loaded := Loaded{Since: l.Since}
 	err := a.chores.use(ctx, "loading the newest messages", func(c *conn) error {
@@ -61,9 +68,15 @@ func (a *Archive) Load(ctx context.Context, l Limits, add func(m *message.Messag
 			}
 			l.Bytes /= 8
 			into := append(r.into(intoPosition(&r.m.Change.Position)...), &r.m.Change.By)
-			err := c.load(ctx, "changes", changes, &l, into, r.change, add)
-			loaded.Since = l.Since
-			return err
+			if err := c.load(ctx, "changes", changes, &l, into, r.change, add); err != nil {
+				return err
+			}
+			loaded.Since, r = l.Since, row{}
+			args = []any{a.cfg.Now().Add(-dedupe.TTL), millis(l.Since), l.Keys}
+			return c.query(ctx, keyed, args, r.into(), func() {
+				r.m.Info = ""
+				loaded.Keyed = append(loaded.Keyed, r.message())
+			})
 		})
 	})
 	return loaded, err

@@ -32,6 +32,8 @@ type Batch struct {
 	// IsOwn is set if the writer may be cut off from the other gateways. Its messages are then left
 	// out if their sender was erased in the meantime.
 	IsOwn bool
+	// OnCopy is called for each message that gets no row, because another one has its key. Optional.
+	OnCopy func(m *message.Message, original string)
 }
 
 // writeSQL inserts the progress only if the batch before is there. It writes everything else only
@@ -151,6 +153,11 @@ func (a *Archive) Rewrite(ctx context.Context, versions []message.Message) error
 func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 	versions := fold(b.Messages)
 	originals, err := c.upsert(ctx, b, token, versions)
+	for i := 0; i < len(b.Messages) && len(originals) > 0 && b.OnCopy != nil; i++ {
+		if m := &b.Messages[i]; !m.IsChange && originals[m.MID] != "" {
+			b.OnCopy(m, originals[m.MID])
+		}
+	}
 	var changed []message.Message
 	for _, m := range versions {
 		// A copy that nobody writes to must not end the other one.

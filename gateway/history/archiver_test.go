@@ -59,6 +59,7 @@ func TestDatabase(t *testing.T) {
 		{"open row", testOpenRowOfAnotherInstanceEnds},
 		{"paused gateway", testPausedGateway},
 		{"outbox row", testOutboxRowHasOnePlace},
+		{"keys after a restart", testKeysOutliveTheMemory},
 		{"crowd", testCrowdSharesQueries},
 		{"unwritten messages", testPagesIncludeUnwrittenMessages},
 	} {
@@ -559,7 +560,7 @@ func testDatabaseReturnsAfterTheStart(t *testing.T, server *postgrestest.Conn) {
 	k.isDown.Store(false)
 	pass(2 * archiveRetry)
 	require.Equal(t, []string{hub.TypeGap}, subscriber.told)
-	mid, isKnown := k.keys.remember("ann", "r", "key of m0", "another retry")
+	mid, isKnown := k.keys.remember("", "r", dedupe.ErasedKey("ann", "key of m0"), "another retry")
 	require.True(t, isKnown)
 	require.Equal(t, "m0", mid)
 	mid, _ = k.keys.remember("", "r", dedupe.ErasedKey("ann", "key of m1"), "third attempt")

@@ -79,24 +79,20 @@ func (h *History) reconcile(m *message.Message) {
 	}
 }
 
-// learnPastKeys takes the recent messages of an earlier cluster, after this one has begun without
-// them. From now on, all gateways recognize their retries. If they may have published one already,
-// subscribers get a gap, and then the table's version.
-func (h *History) learnPastKeys(recent []message.Message) {
-	var repeated *message.Message
-	for i := range recent {
-		m := &recent[i]
-		if m.Key == "" || m.Key == m.MID {
-			continue
+// learnPastKeys lets all gateways recognize the retries of messages that only the table has. The
+// list is newest first.
+func (h *History) learnPastKeys(list []message.Message) {
+	for _, m := range slices.Backward(list) {
+		if m.Key != "" && m.Key != m.MID {
+			h.keys.Move(dedupe.ErasedKey(m.From, m.Key), m.Channel, marks.Publish{MID: m.MID, Position: m.Position})
 		}
-		first, isKnown := h.cfg.Remember(m.From, m.Channel, m.Key, m.MID, time.UnixMilli(m.At))
-		isRetried := isKnown && first != m.MID || m.Change.Kind == message.Erase // its key cannot be compared
-		if isRetried && !h.log.Knows(m.Boot) {
-			repeated = m
-		}
-		h.keys.Move(dedupe.ErasedKey(m.From, m.Key), m.Channel, marks.Publish{MID: m.MID, Position: m.Position})
 	}
-	if repeated != nil {
-		h.log.Miss(^uint64(repeated.Boot) + repeated.Number)
+}
+
+// distrust gives the subscribers of some channels a gap, because they have got a message twice.
+// They then load the table's version.
+func (h *History) distrust(channels []string) {
+	for _, channel := range channels {
+		(*host)(h).Gap(channel, func() bool { return h.log.Distrust(channel) })
 	}
 }

@@ -3,6 +3,8 @@ package history
 import (
 	"context"
 	"encoding/json"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -47,6 +49,35 @@ func testOneKeyIsOneRow(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, []string{"original", `like "like" original`, `reused "reused"`}, server.SQL(rows))
 	pass(10 * time.Minute)
 	require.Empty(t, server.SQL("SELECT mid FROM starling.keys"))
+}
+
+// New gateways know the keys of messages that don't fit into their memory. If they publish a retry
+// all the same, only that channel gets a gap, and nobody gets the retry afterwards.
+func testKeysOutliveTheMemory(t *testing.T, server *postgrestest.Conn) {
+	old := startMesh(t, server, 0, 1)[0]
+	require.False(t, old.store("original", hub.PublishOptions{Key: "1"}))
+	require.False(t, old.alter("original", "edited"))
+	for i := range 5 {
+		pass(time.Second)
+		_, err := old.hub.Publish("s", "chat", strings.Repeat("x", 300_000), hub.PublishOptions{MID: strconv.Itoa(i)})
+		require.NoError(t, err)
+	}
+	old.Leave(t.Context())
+	mesh := startMesh(t, server, 10, 2)
+	other := mesh[1]
+	require.Equal(t, "original", other.cache.First("ann", "r", "1"))
+
+	subscriber, offset, elsewhere := other.subscribe(), other.Offset("r"), other.Offset("s")
+	require.False(t, other.store("retry", hub.PublishOptions{Key: "1"})) // as if it had forgotten the key
+	pass(time.Second)
+	require.Equal(t, []string{hub.TypeGap}, subscriber.told)
+	for _, p := range mesh {
+		replay := p.Resume(t.Context(), Resumption{Channel: "r", After: offset, Limit: 1})
+		require.False(t, replay.Recovered)
+		require.Equal(t, []string{"edited"}, drain(t, replay))
+		require.True(t, p.Resume(t.Context(), Resumption{Channel: "r", After: other.Offset("r")}).Recovered)
+		require.True(t, p.Resume(t.Context(), Resumption{Channel: "s", After: elsewhere}).Recovered)
+	}
 }
 
 // Two instances publish one row of the outbox at different times. Pages have it once.

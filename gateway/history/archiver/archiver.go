@@ -16,6 +16,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -54,8 +55,10 @@ type Config struct {
 	// Send and OnRewind are those of [StateConfig].
 	Send     func(to hub.Boot, s *Status) bool
 	OnRewind func()
-	// OnKeys is called with the messages whose keys still count, if the history has begun without them.
+	// OnKeys is called with the messages that are not loaded, but whose keys still count, newest first.
 	OnKeys func([]message.Message)
+	// OnDoubled is called with [Status.Doubled] after a batch.
+	OnDoubled func(channels []string)
 	// OnOpenRows is called regularly on the archiver with the messages whose row is still open.
 	OnOpenRows func([]message.Message)
 	Logger     *slog.Logger
@@ -243,6 +246,11 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 	out := archive.Batch{
 		After: b.Token, Logs: encodeProgress(&b.Status, a.cfg.Log.Breaks()), Clean: clean, IsOwn: b.IsOwn,
 	}
+	out.OnCopy = func(m *message.Message, original string) {
+		if _, found := a.cfg.Log.Find(m.Channel, original); !found && !slices.Contains(b.Doubled, m.Channel) {
+			b.Doubled = append(b.Doubled, m.Channel)
+		}
+	}
 	out.Messages = make([]message.Message, len(b.Messages))
 	for i, m := range b.Messages {
 		out.Messages[i] = m.Message()
@@ -267,6 +275,7 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 	}
 	a.written.Add(float64(len(b.Messages)))
 	a.seconds.Observe(time.Since(begin).Seconds())
+	a.cfg.OnDoubled(b.Doubled)
 	a.Written(b, token)
 	return true, nil
 }

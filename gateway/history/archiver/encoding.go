@@ -12,8 +12,16 @@ import (
 
 // Encode returns the status as a frame for other gateways.
 func (s *Status) Encode() []byte {
-	b := append([]byte{codec.Flag(s.Reaches, 1) | codec.Flag(s.IsShared, 2)}, s.Token[:]...)
-	return appendLogs(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, s.Kept), s.Epoch), s.Logs)
+	flags := codec.Flag(s.Reaches, 1) | codec.Flag(s.IsShared, 2) | codec.Flag(len(s.Doubled) > 0, 4)
+	b := append([]byte{flags}, s.Token[:]...)
+	b = appendLogs(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, s.Kept), s.Epoch), s.Logs)
+	if len(s.Doubled) > 0 { // gateways of ba286212 ignore the rest
+		b = binary.AppendUvarint(b, uint64(len(s.Doubled)))
+	}
+	for _, channel := range s.Doubled {
+		b = codec.AppendText(b, channel)
+	}
+	return b
 }
 
 // DecodeStatus is the inverse of [Status.Encode].
@@ -25,7 +33,13 @@ func DecodeStatus(body []byte) (*Status, error) {
 		s.Token[i] = r.Byte()
 	}
 	s.Kept, s.Epoch = r.Uint64(), r.Uint64()
-	if s.Logs = readLogs(r); r.Err != nil {
+	s.Logs = readLogs(r)
+	if flags&4 != 0 {
+		for n := r.Count(); n > 0 && r.Err == nil; n-- {
+			s.Doubled = append(s.Doubled, r.Text())
+		}
+	}
+	if r.Err != nil {
 		return nil, fmt.Errorf("reading what the archive has: %w", r.Err)
 	}
 	return s, nil

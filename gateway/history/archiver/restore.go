@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/archive"
-	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/history/log"
 	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/sleep"
@@ -15,6 +14,9 @@ import (
 // loadPatience is how long the clients of a cluster that starts wait for the messages of an earlier
 // one. If it starts without them, new messages later wait for up to keysPatience to be written.
 const loadPatience, keysPatience = 4 * time.Second, 30 * time.Second
+
+// maxKeys limits the keys that are loaded without their messages.
+const maxKeys = 50_000
 
 // restore continues the history of an earlier cluster. It returns an error if it should be tried
 // again.
@@ -26,7 +28,7 @@ func (a *Archiver) restore(ctx context.Context) error {
 	var past *Past
 	err := sleep.AtMost(ctx, max(left, retryPause), func(ctx context.Context) (err error) {
 		if err = a.cfg.Archive.Prepare(ctx); err == nil {
-			past, err = a.load(ctx, log.OffsetAge)
+			past, err = a.load(ctx, time.Now().Add(-log.OffsetAge))
 		}
 		return err
 	})
@@ -49,7 +51,7 @@ func (a *Archiver) restore(ctx context.Context) error {
 func (a *Archiver) loadKeys(ctx context.Context) error {
 	var past *Past
 	err := sleep.AtMost(ctx, keysPatience, func(ctx context.Context) (err error) {
-		past, err = a.load(ctx, dedupe.TTL)
+		past, err = a.load(ctx, time.Now().Add(log.OffsetAge)) // no messages
 		return err
 	})
 	if errors.Is(err, context.DeadlineExceeded) { // the table still refuses a second row
@@ -59,16 +61,16 @@ func (a *Archiver) loadKeys(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	a.cfg.OnKeys(past.Messages)
 	a.Restore(&Past{Past: log.Past{Newest: past.Newest}, Token: past.Token})
 	return nil
 }
 
-// load returns the history of an earlier cluster up to an age. It is empty if there was none.
-func (a *Archiver) load(ctx context.Context, age time.Duration) (*Past, error) {
+// load returns the history of an earlier cluster from a time on, and learns the keys of recent
+// messages before it. It is empty if there was none.
+func (a *Archiver) load(ctx context.Context, since time.Time) (*Past, error) {
 	past := &Past{}
 	loaded, err := a.cfg.Archive.Load(ctx, archive.Limits{
-		Since: time.Now().Add(-age).UnixMilli(), Bytes: a.cfg.Bytes, Keeps: a.cfg.Log.IsKept,
+		Since: since.UnixMilli(), Bytes: a.cfg.Bytes, Keeps: a.cfg.Log.IsKept, Keys: maxKeys,
 	}, func(m *message.Message) { past.Messages = append(past.Messages, *m) })
 	if err != nil {
 		return nil, err
@@ -77,6 +79,7 @@ func (a *Archiver) load(ctx context.Context, age time.Duration) (*Past, error) {
 	if err != nil {
 		return nil, err
 	}
+	a.cfg.OnKeys(loaded.Keyed)
 	past.Logs, past.Breaks, past.Kept, past.Token = has.Logs, breaks, has.Kept, has.Token
 	past.Since, past.Newest, past.Clean = max(loaded.Since, loaded.GapUntil+1), loaded.Newest, loaded.Clean
 	return past, nil

@@ -27,6 +27,9 @@ type Status struct {
 	// Token identifies the last batch, by any gateway. It is zero if there is none.
 	Token [16]byte
 	Logs  []log.Progress
+	// Doubled are the channels in which the last batch had the retry of a message that is no longer in
+	// memory. Nobody has hidden it, although it has no row.
+	Doubled []string
 }
 
 // A Batch is what the archive lacks.
@@ -266,7 +269,9 @@ func (s *State) Written(b *Batch, token [16]byte) {
 		}
 		s.status.Token, s.writes = token, !b.IsOwn
 		s.version++
-		s.tell(func(to hub.Boot) bool { return numberOf(to, b.Logs) != s.peers[to].written })
+		s.status.Doubled = b.Doubled
+		s.tell(func(to hub.Boot) bool { return len(b.Doubled) > 0 || numberOf(to, b.Logs) != s.peers[to].written })
+		s.status.Doubled = nil
 	}
 }
 

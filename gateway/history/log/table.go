@@ -87,7 +87,7 @@ func (l *Log) doubtful() int64 { return max(l.losses.brokenAt, l.start.copying, 
 // solid returns the index of a channel's first entry from which on the memory has everything that
 // the archive has.
 func (l *Log) solid(c *channel) int {
-	doubtful := l.doubtful()
+	doubtful := max(l.doubtful(), c.since)
 	if c.rule.Keep == 0 || doubtful == 0 {
 		return 0
 	}
@@ -129,11 +129,19 @@ func (l *Log) Miss(id uint64) {
 	l.tellAll(false)
 }
 
-// Knows reports whether this gateway has heard of another one.
-func (l *Log) Knows(boot hub.Boot) bool {
+// Distrust records that the archive differs from what the memory has of a channel so far. Earlier
+// messages are then read from the archive, and earlier offsets get a gap. It returns false if the
+// memory has nothing of the channel.
+func (l *Log) Distrust(channel string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.known(boot) != nil
+	c := l.memory.channels[channel]
+	if c == nil {
+		return false
+	}
+	c.since = max(c.since, c.lastAt())
+	l.sync() // so that new offsets pass that time
+	return true
 }
 
 // IsSilent reports whether a gateway cannot be reached, but does not count as stopped.
