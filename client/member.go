@@ -44,6 +44,12 @@ func (c *Client) adoptMember(cn *conn) {
 		ch.dropRequests(ErrMemberChanged)
 		ch.offset, ch.ownData, ch.seed = "", nil, maphash.MakeSeed()
 	}
+	for q := range c.queries {
+		if q.typ != "ping" && q.typ != "inbox" { // inboxes begin anew
+			delete(c.queries, q)
+			q.done <- answer{err: ErrMemberChanged}
+		}
+	}
 	for _, in := range c.inboxes {
 		in.invalidate(nil)
 		in.outdated = true

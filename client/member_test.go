@@ -44,6 +44,8 @@ func TestAnotherMemberInheritsNothing(t *testing.T) {
 				ch := s.roomWith(c, p, client.JoinOptions{Data: "Ann's status", After: "offset"})
 				receipt := publishAsync(t, ch, 1, client.PublishOptions{})
 				p.expect("publish")
+				read := async(func() (any, error) { return nil, ch.MarkRead(t.Context(), "m1") })
+				p.expect("read")
 				change(p)
 
 				p = s.welcomeAs("ben")
@@ -51,6 +53,8 @@ func TestAnotherMemberInheritsNothing(t *testing.T) {
 				require.JSONEq(t, `{"type":"join","id":1,"payload":{"channel":"r"}}`, join.text)
 				p.reply(join, `{}`)
 				_, err := receipt.Wait(t.Context())
+				require.ErrorIs(t, err, client.ErrMemberChanged)
+				_, err = read()
 				require.ErrorIs(t, err, client.ErrMemberChanged)
 				publishAsync(t, ch, 2, client.PublishOptions{})
 				p.accept("2")

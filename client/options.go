@@ -48,7 +48,8 @@ type Options struct {
 	Backoff Backoff
 
 	// PublishQueueBytes limits the publishes without an answer, in all channels. Those of a channel
-	// that has to wait don't count for other channels. Default: 1 MiB.
+	// that has to wait don't count for other channels, and those of one that waits for answers count
+	// half. Default: 1 MiB.
 	PublishQueueBytes int
 	// EventQueueBytes limits the events that wait for the program, for each channel and for
 	// OnDirect: see [JoinOptions]. After a reconnect, a channel's whole history may arrive at once.

@@ -385,3 +385,35 @@ func TestWaitingChannelHoldsUpNoOther(t *testing.T) {
 		})
 	}
 }
+
+func TestSlowChannelHoldsUpNoOther(t *testing.T) {
+	for name, inFlight := range map[string]int{"at first": 256, "after a rate limit": 1} {
+		t.Run(name, func(t *testing.T) {
+			play(t, func(t *testing.T, s *script) {
+				c, p, slow, _ := s.start()
+				wait := async(func() (*client.Channel, error) { return c.Join(t.Context(), "other", client.JoinOptions{}) })
+				p.joined()
+				other, err := wait()
+				require.NoError(t, err)
+				if inFlight == 1 {
+					publishAsync(t, other, 0, client.PublishOptions{})
+					p.delay(p.expect("publish"), 10)
+					p.accept("0")
+					time.Sleep(time.Second)
+				}
+
+				for err == nil {
+					_, err = slow.PublishAsync("m", 1, client.PublishOptions{})
+				}
+				require.ErrorIs(t, err, client.ErrQueueFull)
+				for range inFlight {
+					p.expect("publish")
+				}
+				p.quiet()
+				publishAsync(t, other, 2222, client.PublishOptions{})
+				p.accept("2222")
+				p.quiet()
+			})
+		})
+	}
+}

@@ -59,7 +59,8 @@ func (ch *Channel) enqueue(r *Receipt) error {
 }
 
 // hasRoom reports whether a request fits into the client's queue. Requests that wait for a reason
-// of their own channel take no room from other channels.
+// of their own channel take no room from other channels. Those of a channel that waits for answers
+// count half, because it may have a slow check.
 func (ch *Channel) hasRoom(size int) bool {
 	used := ch.c.queued
 	fits := func() bool { return used == 0 || used+size <= ch.c.opts.PublishQueueBytes }
@@ -68,13 +69,22 @@ func (ch *Channel) hasRoom(size int) bool {
 	}
 	isJoined := ch.newestJoined() != nil
 	for _, other := range ch.c.channels {
-		if other != ch && (other.window > 0 || isJoined && other.newestJoined() == nil) {
-			for _, r := range slices.Concat(other.queued, other.inFlight) {
-				used -= r.size()
-			}
+		switch {
+		case other == ch:
+		case other.window > 0, isJoined && other.newestJoined() == nil:
+			used -= other.bytes()
+		case len(other.inFlight) > 0:
+			used -= other.bytes() / 2
 		}
 	}
 	return fits()
+}
+
+func (q *publishQueue) bytes() (n int) {
+	for _, r := range slices.Concat(q.queued, q.inFlight) {
+		n += r.size()
+	}
+	return n
 }
 
 func (q *publishQueue) isPaused() bool { return time.Now().Before(q.pausedUntil) }
@@ -119,7 +129,7 @@ func (ch *Channel) sendQueued() {
 		ch.c.sendAllQueued() // other channels may have older publishes
 		return
 	}
-	for target := ch.target(); target != nil && ch.c.throttle.allows(); {
+	for target := ch.target(); target != nil && ch.c.throttle.allows(len(ch.inFlight)); {
 		i := ch.next()
 		if i < 0 {
 			return
@@ -331,10 +341,12 @@ const (
 	defaultPause = time.Second
 	// windowGrowth is how much the throttle's window grows with each accepted publish.
 	windowGrowth = 0.1
-	// maxInFlight limits the publishes in flight, in all channels. A gateway with a rate limit
-	// refuses everything after the first publish that is too fast, and disconnects clients after
-	// 1,000 such requests.
+	// maxInFlight limits a channel's publishes in flight. All channels together have at most twice
+	// as many. A gateway with a rate limit refuses everything after the first publish that is too
+	// fast, and disconnects clients after 1,000 such requests.
 	maxInFlight = 256
+	// calmAfter is how long after a pause the rate limit is no longer what publishes wait for.
+	calmAfter = 500 * time.Millisecond
 )
 
 // A throttle slows down the publishes of all channels after one has exceeded a limit of the
@@ -350,9 +362,15 @@ type throttle struct {
 
 func newThrottle() throttle { return throttle{window: maxInFlight} }
 
-// allows reports whether a publish may be sent now.
-func (t *throttle) allows() bool {
-	return float64(t.inFlight+1) <= t.window && !time.Now().Before(t.until)
+// allows reports whether a channel that has own publishes in flight may send another now. A slow
+// channel may have taken the whole window, so each further one gets half as much in addition.
+func (t *throttle) allows(own int) bool {
+	now := time.Now()
+	if float64(t.inFlight+1) <= t.window {
+		return !now.Before(t.until)
+	}
+	hasShare := float64(own+1) <= t.window && float64(own+t.inFlight) < 2*t.window
+	return hasShare && now.After(t.until.Add(calmAfter))
 }
 
 // isLimiting reports whether publishes of different channels may compete for the window.
@@ -375,11 +393,11 @@ func (c *Client) pausePublishing(pause time.Duration) {
 // sendAllQueued sends the queued publishes of all channels, oldest first, as far as the throttle
 // allows.
 func (c *Client) sendAllQueued() {
-	for c.throttle.allows() {
+	for c.throttle.allows(0) {
 		var first *Channel
 		var at int
 		for _, ch := range c.channels {
-			if ch.target() == nil {
+			if len(ch.queued) == 0 || ch.target() == nil || !c.throttle.allows(len(ch.inFlight)) {
 				continue
 			}
 			if i := ch.next(); i >= 0 && (first == nil || ch.queued[i].seq < first.queued[at].seq) {
