@@ -2,10 +2,13 @@
 
 import asyncio
 import contextlib
+import copy
 import datetime
 import decimal
+import enum
 import json
 import os
+import pickle
 import socket
 import subprocess
 import sys
@@ -15,6 +18,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import httpx2
 import jwt
+import pydantic
 import pytest
 
 from cluster import KEY, ROOT, TOKEN_SECRET, WEBHOOK_SECRET, free_ports
@@ -69,6 +73,18 @@ def test_ids_can_be_numbers_and_uuids_and_payloads_can_have_dates_and_decimals(c
     assert claims["exp"] == until.timestamp()
 
 
+def test_an_enum_stands_for_its_value_and_bytes_are_no_id(cluster, connect):
+    api, name = connect(cluster.urls[0]), uuid.uuid4().hex
+    room, ann = enum.Enum("Room", {"ONE": name}, type=str).ONE, enum.Enum("User", {"ANN": 7}, type=int).ANN
+    api.publish(room, "m", member=ann)
+    assert [each["from"] for each in api.history(name)["messages"]] == ["7"]
+    claims = jwt.decode(sign_token(TOKEN_SECRET, ann, channels={room}), TOKEN_SECRET, ["HS256"])
+    assert (claims["sub"], claims["channels"]) == ("7", [name])
+    for call in (lambda: sign_token(TOKEN_SECRET, b"7"), lambda: api.disconnect(b"7")):
+        with pytest.raises(TypeError, match="not bytes"):
+            call()
+
+
 @pytest.mark.parametrize("odd", ["[" * 9_000 + '"]\\"spam"' + "]" * 9_000, "9" * 5_000, "1e999"], ids=len)
 def test_every_payload_that_a_gateway_accepts_can_be_read_and_written_again(odd, cluster, connect):
     channel = uuid.uuid4().hex
@@ -77,6 +93,9 @@ def test_every_payload_that_a_gateway_accepts_can_be_read_and_written_again(odd,
     httpx2.post(url, headers=headers, content=f'{{"type":"m","payload":{odd}}}').raise_for_status()
     [message] = connect(cluster.urls[0]).history(channel)["messages"]
     assert odd.strip('[]"\\') in json.dumps(message, allow_nan=False)
+    assert pickle.dumps(copy.deepcopy(message))
+    assert pydantic.TypeAdapter(dict).dump_json(message)
+    connect(cluster.urls[0]).publish(channel, "m", [datetime.date(2030, 1, 2), message])
 
     checks = Checks(WEBHOOK_SECRET, message=lambda check: bool(str(check["payload"])))
     request = signed(f'{{"kind":"message","checks":[{{"payload":{odd}}},{{"payload":1}}]}}'.encode())

@@ -10,7 +10,7 @@ from typing import Concatenate, Generic, ParamSpec, Self, TypeVar, cast, overloa
 
 from . import types as t
 from ._http import Call, Http, Steps, path
-from ._json import encode, text_of
+from ._json import encode, id_of, text_of
 from ._writer import AsyncWriter, Sender, Writer
 
 P = ParamSpec("P")
@@ -56,7 +56,7 @@ def _with_ids(fields: Mapping[str, object]) -> dict[str, object]:
 
 
 def _keyed(to: str, fields: Mapping[str, object], key: t.Id | None) -> Call:
-    return Call("POST", to, _body(fields), idempotency_key=uuid.uuid4().hex if key is None else str(key))
+    return Call("POST", to, _body(fields), idempotency_key=uuid.uuid4().hex if key is None else id_of(key))
 
 
 class _Api:
@@ -215,7 +215,8 @@ class _Api:
         self, *, prefix: str | None = None, limit: int | None = None, cursor: str | None = None
     ) -> Steps[t.ChannelPage]:
         """Lists the channels in which somebody is present."""
-        return _send(t.ChannelPage, Call("GET", "channels", query={"prefix": prefix, "limit": limit, "cursor": cursor}))
+        query = {"prefix": None if prefix is None else id_of(prefix), "limit": limit, "cursor": cursor}
+        return _send(t.ChannelPage, Call("GET", "channels", query=query))
 
     @_Request
     def channel(self, channel: t.Id) -> Steps[t.ChannelInfo]:

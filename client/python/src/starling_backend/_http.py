@@ -16,7 +16,7 @@ from urllib.parse import quote
 import httpx2
 
 from ._connections import Connections
-from ._json import decode
+from ._json import decode, id_of
 from .types import Id
 
 R = TypeVar("R")
@@ -80,7 +80,7 @@ def path(template: str, *names: Id) -> str:
         # URLs resolve dots, which would make this another request.
         if name in (None, "", ".", ".."):
             raise ValueError(f"a name in a path must not be {name!r}")
-    return template.format(*(quote(str(name), safe="") for name in names))
+    return template.format(*(quote(id_of(name), safe="") for name in names))
 
 
 class Http:

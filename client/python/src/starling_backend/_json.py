@@ -2,15 +2,15 @@
 
 import datetime
 import decimal
+import enum
 import json
 import math
 import re
 import uuid
 from collections.abc import Mapping
 
-# Python's own functions, such as json.dumps and repr, fail at about 1,000 levels. Gateways accept
-# 10,000.
-_MAX_DEPTH = 512
+# Gateways accept 10,000 levels. Pydantic fails at 255, and pickle and deepcopy at under 500.
+_MAX_DEPTH = 200
 _STRING_OR_BRACKET = re.compile(r'"(?:[^"\\]++|\\.)*+"?|[\[\]{}]', re.DOTALL)
 
 
@@ -43,8 +43,17 @@ def plain(value: object) -> object:
 
 
 def text_of(name: object) -> object:
-    """Returns a number or a UUID as the string that is its id. Gateways refuse other values."""
+    """Returns a number, a UUID or an Enum's value as the string that is its id. Gateways refuse other values."""
+    if isinstance(name, enum.Enum):
+        name = name.value
     return str(name) if isinstance(name, int | uuid.UUID) and not isinstance(name, bool) else name
+
+
+def id_of(name: object) -> str:
+    """Like text_of, where only a string is possible."""
+    if isinstance(name, bytes | bytearray):  # str() would name somebody else: "b'42'"
+        raise TypeError("an id must be a string, a number or a UUID, not bytes")
+    return str(text_of(name))
 
 
 def decode(data: bytes) -> object:

@@ -7,6 +7,7 @@ from collections.abc import Awaitable, Callable, Collection, Generator
 from contextlib import contextmanager
 from typing import NamedTuple, TypeAlias, TypeVar, cast
 
+from ._json import id_of
 from ._signing import Headers, SignatureError, keys_of, verify
 from .types import AccessCheck, Action, DataCheck, Json, MessageCheck, Verdict, WebhookEvent
 
@@ -147,7 +148,7 @@ def _result(kind: str, answer: object) -> Json:
     if kind == "access":
         if not isinstance(answer, Collection) or isinstance(answer, str | dict):
             raise TypeError(f"access must return a list of actions, not {type(answer).__name__}")
-        return {"allow": [str(action) for action in answer]}
+        return {"allow": [id_of(action) for action in answer]}
     if isinstance(answer, bool):
         return {"accept": answer}
     if not isinstance(answer, dict) or not isinstance(answer.get("accept"), bool):

@@ -9,7 +9,7 @@ from typing import Protocol, TypeVar, cast
 
 import jwt
 
-from ._json import decode, plain, text_of
+from ._json import decode, id_of, plain, text_of
 from .types import Action, Id, Json
 
 _K = TypeVar("_K", bound=Id)
@@ -59,8 +59,8 @@ def sign_token(
     if seconds <= 0:
         raise ValueError(f"seconds must be over 0, not {seconds}")
     now = int(time.time())
-    content = {"iat": now, "exp": now + seconds, **(claims or {}), "sub": str(member)}
-    patterns = list(map(text_of, channels)) if isinstance(channels, list | tuple) else channels
+    content = {"iat": now, "exp": now + seconds, **(claims or {}), "sub": id_of(member)}
+    patterns = list(map(text_of, channels)) if isinstance(channels, list | tuple | set | frozenset) else channels
     content |= {name: value for name, value in (("info", info), ("channels", patterns)) if value is not None}
     # PyJWT turns these into numbers.
     content = {name: value if name in ("exp", "iat", "nbf") else plain(value) for name, value in content.items()}
