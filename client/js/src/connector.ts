@@ -88,14 +88,20 @@ export class Connector {
     return [this._current, this._next].filter((connection) => connection?._open) as Connection[];
   }
 
-  /** Connects at once. If there is a connection, the new one replaces it. */
-  _connect(): void {
+  /** Like #connect, also if it was stopped. */
+  _start(withNewToken: boolean): void {
     if (!this.#running) {
       // Somebody else may have signed in.
       this.#tokens = new Tokens(this.#options);
       this.#route = undefined;
     }
     this.#running = true;
+    if (withNewToken) this.#tokens._isReusable = false;
+    this.#connect();
+  }
+
+  /** Connects at once. If there is a connection, the new one replaces it. */
+  #connect(): void {
     this.#cancelRetry();
     if (this._next) return;
     const connection: Connection = (this._next = new Connection({
@@ -115,7 +121,7 @@ export class Connector {
     if (!this.#running) return;
     if (online) this.#backoff._reset();
     if (this._current && this.#retryTimer === undefined) this._current._probe(PROBE_MS);
-    else this._connect();
+    else this.#connect();
   }
 
   /** Closes all connections for good. */
@@ -219,7 +225,7 @@ export class Connector {
   #move(connection: Connection): void {
     if (connection !== this._current || this._next || this.#retryTimer !== undefined) return;
     // Back off if gateways keep sending the client away.
-    if (this.#wasStable()) this._connect();
+    if (this.#wasStable()) this.#connect();
     else this.#retryLater();
   }
 
@@ -272,7 +278,7 @@ export class Connector {
   #retryLater(minMs?: number): void {
     const ms = this.#backoff._next(minMs);
     this._retryAt = Date.now() + ms;
-    this.#retryTimer = setTimeout(() => this._connect(), ms);
+    this.#retryTimer = setTimeout(() => this.#connect(), ms);
     this.#listener._changed();
   }
 
@@ -300,7 +306,7 @@ export class Connector {
       } catch (err) {
         if (!/another member/.test((err as Error).message) || !this._usable.includes(connection)) throw err;
         this.#replaceMember();
-        if (this.#running) this._connect();
+        if (this.#running) this.#connect();
       }
       if (connection === this._current) this.#planRenewal(connection);
     };
@@ -331,7 +337,7 @@ export class Connector {
     } catch (err) {
       if (connection !== this._current) return;
       if ((err as StarlingError).code === "unknown_type") {
-        this._connect();
+        this.#connect();
       } else {
         this.#listener._failed(err as StarlingError);
         this.#planRenewal(connection, RENEW_RETRY_MS);

@@ -114,7 +114,7 @@ export function followLatest(
       show([...kept.map((event) => (more ? event : abandon(event))), ...page]);
     }, () => {}); // The channel has no history, or this member may not read it.
   };
-  let wasLeft = false;
+  let wasLeft = channel.state === "left" || channel.state === "refused";
   const ends = [
     // After a gap, the latest events may arrive again.
     channel.on("*", (_, event) => {

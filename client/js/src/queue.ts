@@ -6,6 +6,8 @@ import { QueueFullError, type RefusedError, StarlingError, TimeoutError } from "
 import { now, sizeOf } from "./platform.js";
 
 const DEFAULT_PAUSE_MS = 1_000;
+// This long after a pause, the rate limit is no longer what requests wait for.
+const CALM_MS = 500;
 const MAX_MS = 110_000;
 // The envelope around the payload, with type and id.
 const ENVELOPE_BYTES = 64;
@@ -34,6 +36,8 @@ export interface Request {
 interface Item extends Request {
   /** The reply to a later edit or deletion that has replaced this one. */
   _newer?: Promise<unknown>;
+  /** Why it must not be sent again: its channel was left. */
+  _left?: StarlingError;
   /** Why the last attempt was refused, if it was. */
   _failure?: RefusedError;
   /** Whether a failed attempt may have taken effect: its answer was lost, or a deletion was `unavailable`. */
@@ -123,8 +127,14 @@ export class Queue {
     const moving = new Set<string | undefined>();
     /** How many requests of each channel are in flight or waiting, up to the current one. */
     const counts = new Map<string | undefined, number>();
+    /** How many of them are in flight. */
+    const sent = new Map<string | undefined, number>();
     for (const item of this.#items) {
-      if (this.#inFlight + 1 > this.#throttle._window) return;
+      const own = sent.get(item._channel) ?? 0;
+      const { _window: window } = this.#throttle;
+      // A slow channel may have taken the whole window. Each further one gets half as much.
+      const hasShare = wait < -CALM_MS && own + 1 <= window && own + this.#inFlight < 2 * window;
+      if (this.#inFlight + 1 > window && !hasShare) continue;
       const throttle = OVERTAKES.test(item._type) ? undefined : this.#byChannel.get(item._channel);
       if (throttle && item._notBefore <= now()) {
         const count = (counts.get(item._channel) ?? 0) + 1;
@@ -140,27 +150,40 @@ export class Queue {
       }
       if (item._notBefore > now()) next = Math.min(next, item._notBefore);
       else if (connection?._open && !item._inFlight) this.#send(item, connection);
+      if (item._inFlight) sent.set(item._channel, own + 1);
     }
     if (next < Infinity) this.#timer = setTimeout(() => this._flush(), next - now());
   }
 
-  /** Fails all requests, or those that need to be in a channel and are not in flight. */
+  /** Fails all requests, or those that need to be in a channel, unless they are in flight and succeed. */
   _clear(err: StarlingError, channel?: string): void {
     if (channel === undefined) {
       clearTimeout(this.#timer);
       this.#byChannel.clear();
     }
     for (const item of this.#items) {
-      const ended = item._channel === channel && !item._inFlight && !NEEDS_NO_JOIN.test(item._type);
-      if (channel === undefined || ended) this.#fail(item, err);
+      if (channel === undefined) this.#fail(item, err);
+      else if (item._channel === channel && !NEEDS_NO_JOIN.test(item._type)) {
+        item._left = err;
+        this.#end(item);
+      }
     }
   }
 
-  /** Requests that wait for a reason of their own channel take no room from other channels. */
-  #isFull({ _channel: channel, _via: via }: Request): boolean {
+  /**
+   * Requests that wait for a reason of their own channel take no room from other channels. While there
+   * is a connection, others count half, because they may wait for a slow check. Reads have their own room.
+   */
+  #isFull({ _channel: channel, _type: type, _via: via }: Request): boolean {
     if (this.#items.size < this.#limit) return false;
-    const isStuck = (item: Item) => item._failure || this.#byChannel.has(item._channel) || (via() && !item._via());
-    return [...this.#items].filter((item) => item._channel === channel || !isStuck(item)).length >= this.#limit;
+    let used = 0;
+    for (const item of this.#items) {
+      if (OVERTAKES.test(item._type) !== OVERTAKES.test(type)) continue;
+      const isStuck = item._failure || this.#byChannel.has(item._channel) || (via() && !item._via());
+      if (item._channel === channel) used++;
+      else if (!isStuck) used += via() ? 0.5 : 1;
+    }
+    return used >= this.#limit;
   }
 
   #send(item: Item, connection: Connection): void {
@@ -226,6 +249,7 @@ export class Queue {
   #end(item: Item): void {
     if (item._inFlight) return;
     if (item._newer) this.#answer(item, item._newer);
+    else if (item._left) this.#fail(item, item._left);
     else if (item._once) this.#fail(item, new StarlingError("dropped", "a signal could not be sent in time"));
     else if (item._withdrawn?.aborted && !item._maybeDone) this.#fail(item, new StarlingError("dropped", "taken back"));
   }

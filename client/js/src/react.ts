@@ -204,6 +204,7 @@ export function useUnread(names: readonly string[]): Readonly<Record<string, num
   useEffect(() => followUnread(client, JSON.parse(json), (change) => {
     setShown(({ of, counts }) => ({ of: client, counts: change(of === client ? counts : NO_COUNTS) }));
   }), [client, json]);
+  useEffect(() => () => setShown({ of: client, counts: NO_COUNTS }), [client]);
   return shown.of === client ? shown.counts : NO_COUNTS;
 }
 
@@ -225,6 +226,8 @@ function useLatest(channel: Channel<any> | null, limit: number): readonly Publis
     if (!channel || !limit) return undefined;
     return followLatest(channel, limit, (messages) => setShown({ of: channel, messages }));
   }, [channel, limit]);
+  // Without the effect above, nothing would notice a sign-out.
+  useEffect(() => () => setShown({ of: null, messages: NOTHING }), [channel, !limit]);
   return shown.of === channel && limit ? shown.messages : NOTHING;
 }
 
@@ -245,6 +248,8 @@ function useLive<T extends Live, K extends keyof T & string>(
     setMade(opened.current);
     return () => {
       opened.current = undefined;
+      // A hidden Activity keeps its state, and the member may change before it is shown again.
+      setMade(undefined);
       live.close();
     };
   }, [open]);

@@ -28,6 +28,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   #stopWatching: (() => void) | undefined;
   /** Whether the options name the member, so that nobody else can sign in. */
   #hasFixedMember: boolean;
+  /** After `close`, a join may have connected again before the next member has signed in. */
+  #wasClosed = false;
   /** The member whose data the client has, also while there is no connection, or "". @internal */
   member = "";
 
@@ -67,7 +69,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
       if (stopped !== "idle" && !this.#hasFixedMember) this.#forget("", stopped === "failed");
       this.#stopWatching = onWake((online) => this.#connector._check(online), () => this.#connector._pause());
     }
-    this.#connector._connect();
+    this.#connector._start(this.#wasClosed);
   }
 
   /**
@@ -75,6 +77,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
    * fail with a ClosedError. Resolves when the gateway has confirmed it, or after a second.
    */
   async close(): Promise<void> {
+    this.#wasClosed = true;
     const left = this._stopped("closed");
     await Promise.race([left, new Promise((resolve) => setTimeout(resolve, LEAVE_MS))]);
     if (this.#phase !== "closed") return;
@@ -156,7 +159,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** Empties the message lists. With tellAll, the program and its other lists forget the member, too. */
   #forget(member: string, tellAll: boolean): void {
     this.member = member;
-    for (const channel of this.#channels.values()) channel._emit("starling:reset");
+    for (const channel of this.#channels.values()) channel._emit("starling:reset", this.#phase === "on");
     if (tellAll) this._emit("reset");
   }
 

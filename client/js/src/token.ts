@@ -22,6 +22,8 @@ export class Tokens {
   /** When getToken may be called next, as of now(). */
   #nextAt = -Infinity;
   #timers = new Set<ReturnType<typeof setTimeout>>();
+  /** Whether the next connection may use the last token. */
+  _isReusable = false;
 
   constructor({ token, getToken }: Options) {
     this.#fixed = token;
@@ -31,7 +33,7 @@ export class Tokens {
   /** Returns the token to connect with, and renews it if it was refused or is about to expire. */
   async _current(): Promise<string | undefined> {
     if (!this.#get) return this.#fixed;
-    if (this.#token && (this.#left() ?? Infinity) > SOON_MS) return this.#token;
+    if (this._isReusable && (this.#left() ?? Infinity) > SOON_MS) return this.#token;
     return this._renew(this.#reason);
   }
 
@@ -56,6 +58,7 @@ export class Tokens {
         throw new TypeError("it must return the token as text, not JSON, HTML or nothing");
       }
       this.#reason = "connect";
+      this._isReusable = true;
       return (this.#token = token.trim());
     } catch (err) {
       throw new TokenError("token", `getToken failed: ${(err as Error)?.message ?? err}`, { cause: err });
@@ -67,6 +70,7 @@ export class Tokens {
   /** Drops a token that a gateway refused. Returns whether there can be another one. */
   _refused(): boolean {
     this.#token = undefined;
+    this._isReusable = false;
     this.#reason = "refused";
     return this.#get !== undefined;
   }

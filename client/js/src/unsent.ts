@@ -26,6 +26,8 @@ export class Unsent {
   #attempts = new Map<string, Attempt>();
   /** The name in sessionStorage, once the member is known. */
   #name: string | undefined;
+  /** Whether the client has connected anew since then, and has not learned for whom. */
+  #isAuthorUnknown = false;
   /** The messages from before a reload or a sign-out, until the channel is joined. */
   #waiting: { item: Item; failure?: Failure }[] = [];
   /** They take back the attempts that have no reply yet, by key. */
@@ -37,7 +39,10 @@ export class Unsent {
 
   constructor(channel: Channel) {
     this.#channel = channel;
-    channel.on("starling:reset", () => this.#putAside());
+    channel.on("starling:reset", (isConnecting: boolean) => {
+      this.#putAside();
+      this.#isAuthorUnknown ||= isConnecting;
+    });
   }
 
   /** Returns all attempts. Once the channel is joined, they include those from before a reload. */
@@ -88,6 +93,7 @@ export class Unsent {
 
   /** Keeps the attempts as failed ones, which only their author gets back. */
   #putAside(): void {
+    if (this.#isAuthorUnknown) this.#attempts.clear();
     for (const [item, , failure = CLOSED] of this.#attempts.values()) this.#waiting.push({ item, failure });
     this.#attempts.clear();
     this.#pending.clear();
@@ -113,6 +119,7 @@ export class Unsent {
   #load(): void {
     const member = memberOf(this.#channel);
     const name = `starling ${JSON.stringify([member, this.#channel.name])}`;
+    if (member) this.#isAuthorUnknown = false;
     if (!member || name === this.#name) return;
     [this.#name, this.#waiting] = [name, []];
     try {

@@ -11,7 +11,7 @@ Object.assign(globalThis, { window, document, Element, SVGElement });
 Object.defineProperty(globalThis, "navigator", { value: window.navigator, configurable: true });
 after(() => window.close());
 
-const { createElement: h, StrictMode, useEffect, useLayoutEffect } = await import("react");
+const { Activity, createElement: h, StrictMode, useEffect, useLayoutEffect } = await import("react");
 const { flushSync } = await import("react-dom");
 const { createRoot } = await import("react-dom/client");
 const { createApp, nextTick, onMounted, ref } = await import("vue");
@@ -181,4 +181,46 @@ test("after close(), hooks show nothing of the member, and unmounting one does n
   show(h(Room));
   await afterLeaving();
   assert.equal(client.status.phase, "closed");
+});
+
+for (const how of ["has no channel", "is hidden"]) {
+  test(`a component that ${how} during a sign-out shows nothing of the member afterwards`, async (t) => {
+    const client = it.client({ getToken: () => "a.b.c" });
+    const shown = new Set();
+    function Room({ name }) {
+      const { messages } = react.useChannel(name, { history: 5 });
+      const { room: unread = 0 } = react.useUnread(name ? [name] : []);
+      const counts = `${messages.length} ${react.useMessages(name).items.length} ${unread}`;
+      useLayoutEffect(() => void shown.add(counts));
+      return counts;
+    }
+    const app = (isOn) => (how === "is hidden"
+      ? h(Activity, { mode: isOn ? "visible" : "hidden" }, h(Room, { name: "room" }))
+      : h(Room, { name: isOn ? "room" : null }));
+    const { show, text } = renderer(t, client);
+    show(app(true));
+    await until(() => client.channel("room").state === "joined", "the join");
+    it.current(client).event("m-1", 1);
+    await text("1 1 1");
+    show(app(false));
+    await until(() => client.channel("room").state === "left", "the leave");
+    await client.close();
+    shown.clear();
+    show(app(true));
+    await until(() => client.channel("room").state === "joined", "the next join");
+    assert.deepEqual([...shown], ["0 0 0"]);
+  });
+}
+
+test("a component that is mounted in a refused channel loads its messages after a join", async (t) => {
+  const { client, channel, conn } = await it.joined();
+  client.on("error", () => {});
+  conn.error(null, { code: "forbidden", channel: "room", request: "auth" });
+  await until(() => channel.state === "refused", "the refusal");
+  const Room = () => `${react.useChannel("room", { history: 5 }).messages.length}`;
+  const { show, text } = renderer(t, client);
+  show(h(Room));
+  await channel.join();
+  conn.reply(await conn.received("history"), { messages: [{ type: "message", mid: "m-1", ts: 1 }] });
+  await text("1");
 });

@@ -116,6 +116,32 @@ for (const [how, stop] of [["closed", (it) => it.client.close()], ["failed", (it
   });
 }
 
+test("connect() asks who is signed in, although a join has connected again after close()", async (t) => {
+  const it = await signedIn(t);
+  const { client, rooms: [, room] } = it;
+  await client.close();
+  await room.join();
+  it.user = it.ben;
+  client.connect();
+  await until(() => client.status.memberId === it.ben, "Ben's connection");
+  await room.publish("message", "by ben");
+  assert.deepEqual(await it.stored(), ["ann: by ann", "ben: by ben"]);
+});
+
+test("what is written before the next member is known does not come back to the previous one", async (t) => {
+  const it = await signedIn(t);
+  const { client, rooms: [, room], lists: [, list] } = it;
+  await client.close();
+  it.user = it.ben;
+  void room.join();
+  list.send("message", "by ben");
+  await client.close();
+  it.user = it.ann;
+  await room.join();
+  await until(() => !list.loading, "the history");
+  assert.deepEqual(list.items.map(({ payload }) => payload), ["by ann"]);
+});
+
 test("a forbidden join ends although each token names another member", async (t) => {
   let tokens = 0;
   const getToken = () => sign(`visitor-${++tokens}`, 600, { channels: ["lobby"] });

@@ -12,7 +12,7 @@ for (const refusal of [
   { code: "unavailable" }, { code: "rate_limited", message: "more often than spec.rateLimits.perChannel allows" },
 ]) {
   test(`${refusal.code} in one channel holds up only its messages, which stay in order`, async (t) => {
-    const { fake, client, room, conn, tick } = await simulateJoined(t, { maxQueued: 5 });
+    const { fake, client, room, conn, tick } = await simulateJoined(t, { maxQueued: 3 });
     const other = client.channel("other");
     await other.join();
     fake.answers.delete("publish");
@@ -39,6 +39,45 @@ test("messages that wait for a join take no room from other channels", async (t)
   outcome(other.join());
   outcome(other.publish("n", 1));
   assert.ok((await room.publish("n", 2)).mid);
+});
+
+for (const wasLimited of [false, true]) {
+  test(`a channel with slow answers holds up no other${wasLimited ? ", also after a rate limit" : ""}`, async (t) => {
+    const { fake, client, room, conn, tick } = await simulateJoined(t, { maxQueued: 4 });
+    const other = client.channel("other");
+    await other.join();
+    fake.answers.delete("publish");
+    if (wasLimited) {
+      outcome(other.publish("n", 0));
+      conn.error(conn.last("publish"), { code: "rate_limited", retryAfterMs: 10 });
+      await tick();
+      await tick(10);
+      conn.reply(conn.last("publish"), { mid: "m-0" });
+      await tick(1_000);
+    }
+    for (const n of [1, 2, 3, 4]) outcome(room.publish("n", n));
+    await assert.rejects(room.publish("n", 5), { code: "queue_full" });
+    outcome(other.publish("n", "other"));
+    assert.deepEqual(published(conn), wasLimited ? [0, 0, 1, "other"] : [1, 2, 3, 4, "other"]);
+  });
+}
+
+test("a list loads its messages although the queue is full", async (t) => {
+  const { fake, room, conn } = await simulateJoined(t, { maxQueued: 2 });
+  fake.answers.delete("publish");
+  for (const n of [1, 2]) outcome(room.publish("n", n));
+  new MessageList(room).close();
+  assert.equal(conn.all("history").length, 1);
+});
+
+test("a message that was on its way at leave() fails when its connection ends", async (t) => {
+  const { fake, room, conn, tick } = await simulateJoined(t);
+  fake.answers.delete("publish");
+  const message = outcome(room.publish("n", 1));
+  await room.leave();
+  conn.socket.terminate();
+  await tick();
+  assert.equal(message.is, "not_joined");
 });
 
 /** A list with one message. */
