@@ -76,7 +76,7 @@ def test_a_notice_fails_alone(respond):
 
 def test_an_async_function_is_not_skipped_silently():
     with pytest.raises(TypeError, match="needs respond_async"):
-        Webhooks(WEBHOOK_SECRET, asyncio.sleep).respond(*signed({"events": [0]}))
+        Webhooks(WEBHOOK_SECRET, asyncio.sleep).respond(*signed({"events": [{"type": "member_added"}]}))
 
 
 def printed(framework):
