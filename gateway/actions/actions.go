@@ -160,6 +160,9 @@ var ErrKeyReused = errors.New("idempotency key already used for a different mess
 // message, is not published again and gets the earlier ID.
 func (a *Actions) Publish(m Message) (mid string, duplicate bool, err error) {
 	scope := m.Scope
+	if m.MID == "" && scope.Signal == nil && a.opts.History.Refuses(m.Channel) { // the outbox keeps its rows
+		return "", false, history.ErrStopping
+	}
 	scope.Trace, scope.OnCopied = m.Span.Trace(), m.OnCopied
 	if scope.MID = m.MID; scope.MID == "" {
 		scope.MID = a.opts.NextID()

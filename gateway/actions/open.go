@@ -77,3 +77,10 @@ func (c *Client) requireStop(channel string) *protocol.Error {
 func (a *Actions) RepeatsTurn(channel, from, key string) bool {
 	return a.opts.History.RepeatsTurn(channel, from, key)
 }
+
+// KeyOwner is [history.History.KeyOwner]. It waits for the archive for up to [MaxWait].
+func (a *Actions) KeyOwner(ctx context.Context, channel, mid string) (owner, key string, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, MaxWait)
+	defer cancel()
+	return a.opts.History.KeyOwner(ctx, channel, mid)
+}

@@ -6,8 +6,12 @@ import (
 	"encoding/binary"
 	"encoding/hex"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/starling-realtime/starling/gateway/dedupe"
+	"github.com/starling-realtime/starling/gateway/message"
 )
 
 // A Token identifies a batch. Later ones are greater. Zero is none. It consists of the time, a
@@ -103,11 +107,11 @@ type Tail struct {
 	// After is the last batch that it has heard of. If the database has lost that, reads fail with
 	// [ErrLost]. Optional.
 	After Token
-	// MIDs are the messages that may not have been written yet.
-	MIDs []string
+	// Messages may not have been written yet. Only their IDs, keys and times matter.
+	Messages []message.Message
 }
 
-// Written returns those messages of a tail that the table has, also as a copy.
+// Written returns the IDs of those messages of a tail that the table has, or another copy of them.
 func (a *Archive) Written(ctx context.Context, t Tail) (mids []string, err error) {
 	err = a.readers.use(ctx, "looking for messages", func(c *conn) error {
 		mids, err = c.readWith(ctx, t)
@@ -118,10 +122,23 @@ func (a *Archive) Written(ctx context.Context, t Tail) (mids []string, err error
 
 // readWith is [Archive.Written], followed by other statements in the same round trip.
 func (c *conn) readWith(ctx context.Context, t Tail, list ...statement) (written []string, err error) {
-	find := `SELECT ` + hasBatch("$1") + `, ARRAY(SELECT mid FROM starling.messages WHERE mid = ANY ($2::text[])
-		UNION ALL SELECT mid FROM starling.copies WHERE mid = ANY ($2))`
-	found := false
-	first := statement{sql: find, args: []any{t.After.param(), t.MIDs}, into: []any{&found, &written}}
+	find := `SELECT ` + hasBatch("$1") + `, ARRAY(
+		SELECT mid FROM unnest($2::text[], $3::bytea[], $4::timestamptz[]) t (mid, hash, at) WHERE coalesce(
+			(SELECT true FROM starling.messages m WHERE m.mid = t.mid),
+			(SELECT true FROM starling.copies c WHERE c.mid = t.mid),
+			(SELECT k.at > t.at - $5::interval AND k.at < t.at + $5 FROM starling.keys k WHERE k.hash = t.hash)))`
+	var (
+		mids   []string
+		hashes pgtype.FlatArray[[]byte]
+		times  []time.Time
+		found  bool
+	)
+	for i := range t.Messages {
+		m := &t.Messages[i]
+		mids, hashes, times = append(mids, m.MID), append(hashes, keyHash(m)), append(times, time.UnixMilli(m.At))
+	}
+	args := []any{t.After.param(), mids, hashes, times, dedupe.CopyWindow}
+	first := statement{sql: find, args: args, into: []any{&found, &written}}
 	err = c.readCommitted(ctx, append([]statement{first}, list...)...)
 	if err == nil && !found {
 		return nil, errLost()

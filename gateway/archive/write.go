@@ -160,12 +160,22 @@ func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 	}
 	var changed []message.Message
 	for _, m := range versions {
-		// A copy that nobody writes to must not end the other one.
-		isAbandoned := m.Growth != nil && m.Change.Kind == message.Edit && m.State() == message.Lost
-		if original := originals[m.MID]; original != "" && m.Change.Kind != message.Original && !isAbandoned {
-			m.MID = original
-			changed = append(changed, *m)
+		original := originals[m.MID]
+		if original == "" || m.Change.Kind == message.Original {
+			continue
 		}
+		m.MID = original
+		if m.Growth != nil && m.Change.Kind == message.Edit && m.Change.Rev == 1 {
+			// Only one copy of an open message has a writer. Its end wins over the other one's.
+			switch m.State() {
+			case message.Lost:
+				continue
+			case message.Done, message.Failed:
+				m.Change.Rev++
+			default:
+			}
+		}
+		changed = append(changed, *m)
 	}
 	if err == nil && len(changed) > 0 {
 		_, err = c.upsert(ctx, &Batch{IsOwn: b.IsOwn}, Token{}, fold(changed))

@@ -143,3 +143,22 @@ func (b *Backend) announce(ctx context.Context, c claim) (all rivals, isMajority
 	}
 	return all, 2*answered > len(replies)
 }
+
+// confirmOpening asks the table whether an opening was the first with its key. An instance outside
+// the mesh takes no part in claims.
+func (b *Backend) confirmOpening(ctx context.Context, key string, result *httpapi.Published) error {
+	if !b.opts.Actions.IsKept(result.Channel) {
+		return nil
+	}
+	owner, ownersKey, err := b.opts.Actions.KeyOwner(ctx, result.Channel, result.MID)
+	switch {
+	case err != nil:
+		result.Partial = true
+	case owner == result.MID:
+	case ownersKey != key:
+		return keyReused("what was sent")
+	default:
+		result.Duplicate = true
+	}
+	return nil
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/actions"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/dedupe"
+	"github.com/starling-realtime/starling/gateway/history"
 	"github.com/starling-realtime/starling/gateway/httpapi"
 	"github.com/starling-realtime/starling/gateway/limits"
 	"github.com/starling-realtime/starling/gateway/telemetry"
@@ -89,6 +90,11 @@ func (b *Backend) Publish(
 		case <-ctx.Done():
 			results[i].Partial = true
 		}
+		if messages[i].Lease() > 0 && keys[i] != "" && !results[i].Partial {
+			if err := b.confirmOpening(ctx, keys[i], &results[i]); err != nil {
+				return nil, err
+			}
+		}
 	}
 	return results, nil
 }
@@ -142,6 +148,11 @@ func (b *Backend) publishOne(ctx context.Context, p apiPublish) (httpapi.Publish
 	case errors.Is(err, actions.ErrKeyReused):
 		p.span.Refuse(string(httpapi.CodeKeyReused), false)
 		return httpapi.Published{}, keyReused("what was sent")
+	case errors.Is(err, history.ErrStopping):
+		p.span.Refuse(string(httpapi.CodeUnavailable), false)
+		return httpapi.Published{}, &httpapi.Problem{
+			Code: httpapi.CodeUnavailable, Detail: err.Error(), RetryAfter: time.Second,
+		}
 	case err != nil:
 		p.span.Refuse("internal", true)
 		return httpapi.Published{}, err

@@ -60,6 +60,9 @@ func TestDatabase(t *testing.T) {
 		{"paused gateway", testPausedGateway},
 		{"outbox row", testOutboxRowHasOnePlace},
 		{"keys after a restart", testKeysOutliveTheMemory},
+		{"end of a copy", testTheWritersEndWins},
+		{"stop during a split", testLateStopReplacesNoEnd},
+		{"keys of another instance", testKeysOfAnotherInstance},
 		{"crowd", testCrowdSharesQueries},
 		{"unwritten messages", testPagesIncludeUnwrittenMessages},
 	} {

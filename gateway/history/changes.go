@@ -66,7 +66,12 @@ func (h *History) lookUp(ctx context.Context, channel, mid string) (*message.Mes
 
 // isDoubtful reports whether the row of a message may have changes that never reach the memory.
 func (h *History) isDoubtful(m *message.Message) bool {
-	return h.Archives(m.Channel) && (h.log.IsDoubtful(m.Position) || h.archiver.MayBeShared())
+	return h.Archives(m.Channel) && (h.log.IsDoubtful(m.Channel, m.Position) || h.archiver.MayBeShared() || h.isApart())
+}
+
+// isApart reports whether other gateways may change rows without this one.
+func (h *History) isApart() bool {
+	return h.archiver.IsShared() || h.log.IsCutOff() || h.pulse.wasPaused()
 }
 
 // verify applies the row of a message to it. It only waits long for the archive while an instance

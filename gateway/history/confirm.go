@@ -82,13 +82,13 @@ func (h *History) confirm(ctx context.Context, list []repeat) {
 	)
 	for _, r := range list {
 		if r.version.Change.Kind == message.Original {
-			tail.MIDs = append(tail.MIDs, r.version.MID)
+			tail.Messages = append(tail.Messages, r.version)
 		} else {
 			changes = append(changes, r.version)
 		}
 	}
 	var written []string
-	if len(tail.MIDs) > 0 {
+	if len(tail.Messages) > 0 {
 		var err error
 		written, err = h.cfg.Archive.Written(ctx, tail)
 		h.archiver.Count(err)

@@ -33,18 +33,17 @@ func (h *History) copiesOf(m *message.Message) []message.Message {
 	})
 }
 
-// place is like [History.Find], but returns a message from the outbox at the position of its row.
-// Two gateways can publish it at different times, with the same ID.
-func (h *History) place(ctx context.Context, channel, mid string) (*message.Message, error) {
-	m, err := h.Find(ctx, channel, mid)
-	if err != nil || !dedupe.IsDraftID(mid) || !h.Archives(channel) {
-		return m, err
-	}
-	// Without the table, pages come from the memory, too.
-	_ = h.tryRead(ctx, func(ctx context.Context) error {
-		return h.withRow(ctx, m, func(row *message.Message) { m.Position = row.Position })
-	})
-	return m, nil
+// placed returns a message at the position of its row, which may be that of another copy.
+func (h *History) placed(ctx context.Context, m *message.Message) (*message.Message, error) {
+	placed := *m
+	err := h.withRow(ctx, m, func(row *message.Message) { placed.Position = row.Position })
+	return &placed, err
+}
+
+// KeyOwner returns the ID and the key in the row of a message, which may be another copy.
+func (h *History) KeyOwner(ctx context.Context, channel, mid string) (owner, key string, _ error) {
+	row, err := h.cfg.Archive.Find(ctx, channel, mid)
+	return row.MID, row.Key, err
 }
 
 // applyToCopies repeats a change for the copies of a message, because subscribers may know those.

@@ -11,6 +11,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/dedupe"
+	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/gateway/protocol"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -38,6 +40,11 @@ func testOneKeyIsOneRow(t *testing.T, server *postgrestest.Conn) {
 	older, err := late.Page(t.Context(), Query{Channel: "r", Before: "copy", Limit: 10, Bytes: 1000})
 	require.NoError(t, err)
 	require.Empty(t, older.Messages)
+	around, err := late.Page(t.Context(), Query{
+		Channel: "r", Limit: 1, Bytes: 1000, Selection: protocol.Selection{Around: "copy"},
+	})
+	require.NoError(t, err)
+	require.Equal(t, []string{"original"}, payloadsOf(around.Messages))
 	require.False(t, late.alter("copy", "edited"))
 	const rows = "SELECT concat_ws(' ', mid, payload, about) FROM starling.messages WHERE mid NOT LIKE '_' ORDER BY at"
 	require.Equal(t, []string{`original "edited"`, `like "like" original`}, server.SQL(rows))
@@ -68,7 +75,13 @@ func testKeysOutliveTheMemory(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, "original", other.cache.First("ann", "r", "1"))
 
 	subscriber, offset, elsewhere := other.subscribe(), other.Offset("r"), other.Offset("s")
-	require.False(t, other.store("retry", hub.PublishOptions{Key: "1"})) // as if it had forgotten the key
+	server.SQL("ALTER TABLE starling.progress ADD CONSTRAINT broken CHECK (false) NOT VALID")
+	require.True(t, other.store("retry", hub.PublishOptions{Key: "1"})) // as if it had forgotten the key
+	page, err := other.Page(t.Context(), Query{Channel: "r", Limit: 1, Bytes: 1000})
+	require.NoError(t, err)
+	require.Equal(t, []string{"edited"}, payloadsOf(page.Messages))
+	server.SQL("ALTER TABLE starling.progress DROP CONSTRAINT broken")
+	pass(time.Second)
 	pass(time.Second)
 	require.Equal(t, []string{hub.TypeGap}, subscriber.told)
 	for _, p := range mesh {
@@ -163,9 +176,7 @@ func testOwnWritesUndoNoErasure(t *testing.T, server *postgrestest.Conn) {
 func testOpenRowOfAnotherInstanceEnds(t *testing.T, server *postgrestest.Conn) {
 	next, old := startMesh(t, server, 0, 1)[0], startMesh(t, server, 10, 1)[0]
 	for mid, p := range map[string]*peer{"old": old, "next": next} {
-		opts := hub.PublishOptions{MID: mid, Lease: time.Hour}
-		_, err := p.hub.Publish("r", "answer", json.RawMessage(`{"state":"open"}`), opts)
-		require.NoError(t, err)
+		p.open(mid, "", time.Hour)
 	}
 	const states = "SELECT payload->>'state' FROM starling.messages ORDER BY mid"
 	pass(time.Minute)
@@ -175,4 +186,74 @@ func testOpenRowOfAnotherInstanceEnds(t *testing.T, server *postgrestest.Conn) {
 	pass(time.Minute)
 	require.Equal(t, []string{"open", "lost"}, server.SQL(states))
 	require.Equal(t, []string{"next"}, server.SQL("SELECT mid FROM starling.openings"))
+}
+
+func (p *peer) open(mid, key string, lease time.Duration) {
+	p.t.Helper()
+	opts := hub.PublishOptions{MID: mid, Key: key, Lease: lease}
+	_, err := p.hub.Publish("r", "answer", json.RawMessage(`{"state":"open"}`), opts)
+	require.NoError(p.t, err)
+	pass(time.Second)
+}
+
+func (p *peer) finishWith(mid, text string, state message.State) (Grown, error) {
+	a := &Addition{Channel: "r", MID: mid, End: state, Bytes: 1000}
+	if text != "" {
+		a.Items = []json.RawMessage{json.RawMessage(strconv.Quote(text))}
+	}
+	return p.Grow(p.t.Context(), a)
+}
+
+const endOfRow = "SELECT concat(payload->>'state', payload->'items') FROM starling.messages"
+
+// An opening and its retry reach two instances. The first one is lost, but its row gets the end
+// from the writer of the second.
+func testTheWritersEndWins(t *testing.T, server *postgrestest.Conn) {
+	old, next := startMesh(t, server, 0, 1)[0], startMesh(t, server, 10, 1)[0]
+	old.open("original", "1", 5*time.Second)
+	next.open("copy", "1", time.Minute)
+	owner, _, err := next.KeyOwner(t.Context(), "r", "copy")
+	require.NoError(t, err)
+	require.Equal(t, "original", owner)
+	pass(10 * time.Second)
+	grown, err := next.finishWith("copy", "text", message.Done)
+	require.NoError(t, err)
+	require.Equal(t, Grown{State: message.Done, Length: 1}, grown)
+	require.Equal(t, []string{`done["text"]`}, server.SQL(endOfRow))
+}
+
+// A reader stops an answer at a gateway that is cut off, after it has ended at the others.
+func testLateStopReplacesNoEnd(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, alone := mesh[0], mesh[2]
+	first.open("m", "", time.Minute)
+	alone.cutOff()
+	pass(10 * time.Second)
+	grown, err := first.finishWith("m", "text", message.Done)
+	require.NoError(t, err)
+	require.False(t, grown.Partial)
+
+	alone.isDown.Store(true)
+	_, err = alone.finishWith("m", "", message.Stopped)
+	require.ErrorIs(t, err, ErrArchive)
+	alone.isDown.Store(false)
+	grown, err = alone.finishWith("m", "", message.Stopped)
+	require.NoError(t, err)
+	require.Equal(t, message.Done, grown.State)
+	pass(5 * time.Second)
+	require.Equal(t, []string{`done["text"]`}, server.SQL(endOfRow))
+
+	require.False(t, alone.Refuses("r"))
+	(*host)(alone.History).GivenUp()
+	require.True(t, alone.Refuses("r"), "it could store no more messages")
+}
+
+// After an overlapping deployment, the new gateways recognize retries of the old one's messages.
+func testKeysOfAnotherInstance(t *testing.T, server *postgrestest.Conn) {
+	old := startMesh(t, server, 0, 1)[0]
+	next := startMesh(t, server, 10, 2)
+	require.False(t, old.store("original", hub.PublishOptions{Key: "1"}))
+	old.Leave(t.Context())
+	pass(3 * time.Second)
+	require.Equal(t, "original", next[1].cache.First("ann", "r", "1"))
 }

@@ -315,6 +315,7 @@ func (h *host) OffsetAll() {
 
 // GivenUp implements [log.Host].
 func (h *host) GivenUp() {
+	h.isGivenUp.Store(true)
 	h.metrics.restarts.Inc()
 	if h.cfg.OnGivenUp != nil {
 		h.cfg.OnGivenUp()

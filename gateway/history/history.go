@@ -87,6 +87,8 @@ type History struct {
 	replayed replayCache
 	repeats  repeats
 	pulse    pulse
+	// isGivenUp is set once the other gateways treat this one as stopped.
+	isGivenUp atomic.Bool
 	// answered is when the table last returned a page, or nil.
 	answered atomic.Pointer[time.Time]
 	// A crowd shares its pages, the latest messages for its joins, and its waits for other gateways.
@@ -228,6 +230,12 @@ func (h *History) Keeps(channel string) bool { return h != nil && h.log.Rule(cha
 
 // Archives reports whether a channel's messages are kept in the archive.
 func (h *History) Archives(channel string) bool { return h != nil && h.log.IsKept(channel) }
+
+// Refuses reports whether a new message of a channel would be stored nowhere, because the other
+// gateways have given this one up.
+func (h *History) Refuses(channel string) bool {
+	return h != nil && h.isGivenUp.Load() && h.Keeps(channel)
+}
 
 // Offset implements [hub.History].
 func (h *History) Offset(channel string) string { return h.log.Offset(channel) }

@@ -143,6 +143,9 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 	isRepeated := true
 	if o, isOpen := h.log.Opened(a.Channel, a.MID, false); isOpen && state != "" {
 		isRepeated = false
+		if err := h.followRow(ctx, o); err != nil {
+			return Grown{}, err
+		}
 		if err := h.end(o, state, a); err != nil && !errors.Is(err, ErrNotFound) {
 			return Grown{}, err
 		}
@@ -177,6 +180,28 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 	}
 	grown.State, grown.Length = m.State(), m.Growth.Length
 	return grown, nil
+}
+
+// followRow ends an open message as its row has ended, if that can have happened without this
+// gateway. Otherwise, a second end could replace one that was confirmed.
+func (h *History) followRow(ctx context.Context, o log.Opened) error {
+	m := o.Message()
+	if !h.isDoubtful(&m) {
+		return nil
+	}
+	var row message.Message
+	err := h.tryRead(ctx, func(ctx context.Context) error {
+		return h.withRow(ctx, &m, func(stored *message.Message) { row = *stored })
+	})
+	switch {
+	case err != nil && h.isApart():
+		return ErrArchive
+	case err != nil || row.Change.Kind == message.Original:
+	case row.MID != m.MID && row.State() == message.Lost: // this copy has the writer
+	default:
+		h.applyToCopy(m, &row.Change, row.Payload)
+	}
+	return nil
 }
 
 // end makes an open message an edited one, or returns [ErrNotFound] if it has just ended.

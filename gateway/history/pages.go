@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/history/log"
 	"github.com/starling-realtime/starling/gateway/message"
 	"github.com/starling-realtime/starling/gateway/protocol"
@@ -113,7 +114,7 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 	}
 	var anchor *message.Message
 	if mid := q.Before + q.AfterMID + q.Around; mid != "" {
-		anchor, err = h.place(ctx, q.Channel, mid)
+		anchor, err = h.Find(ctx, q.Channel, mid)
 		if err != nil && (q.Before == "" || !errors.Is(err, ErrNotFound)) {
 			return Page{}, err
 		}
@@ -163,6 +164,12 @@ func (h *History) newPager(q *Query, usesTable bool) *pager {
 
 // read returns the page. anchor is the message that the query names, or nil if there is none.
 func (p *pager) read(ctx context.Context, q *Query, anchor *message.Message) (page Page, err error) {
+	// A client that pages on from a copy with an ID of its own has it at that copy's position.
+	if p.usesTable && anchor != nil && (dedupe.IsDraftID(anchor.MID) || q.Around != "" && anchor.Key != "") {
+		if anchor, err = p.placed(ctx, anchor); err != nil {
+			return Page{}, err
+		}
+	}
 	var s span
 	if q.AfterMID != "" || q.Around != "" {
 		s, err = p.around(ctx, q, anchor)
@@ -222,11 +229,7 @@ func (p *pager) before(ctx context.Context, q *Query, anchor *message.Message) (
 		s.messages, s.older, err = p.older(ctx, p.from(message.Position{}, q.Limit, q.Bytes))
 	case anchor != nil:
 		s.messages, s.older, err = p.older(ctx, p.from(anchor.Position, q.Limit, q.Bytes))
-		// The client has the anchor already, even if its row has another ID. An empty page would be
-		// taken for the last one.
-		if i, isCopy := indexOf(s.messages).find(anchor); isCopy && (len(s.messages) > 1 || !s.older) {
-			s.messages = slices.Delete(s.messages, i, i+1)
-		}
+		s.messages = without(s.messages, anchor, s.older)
 	}
 	s.center = len(s.messages) - 1
 	if err != nil || q.Before == "" || q.Selection == (protocol.Selection{}) {
@@ -267,8 +270,20 @@ func (p *pager) around(ctx context.Context, q *Query, m *message.Message) (s spa
 		s.center--
 	}
 	later, more, err := p.newer(ctx, rest)
-	s.messages, s.newer = append(s.messages, later...), more
+	s.messages, s.newer = append(s.messages, without(later, m, more)...), more
 	return s, err
+}
+
+// without removes the row of a message that the client has already with another ID, unless that
+// leaves none although there are more. An empty page would be taken for the last one.
+func without(list []message.Message, m *message.Message, more bool) []message.Message {
+	if m.Key == "" || len(list) == 1 && more {
+		return list
+	}
+	if i, found := indexOf(list).find(m); found {
+		return slices.Delete(list, i, i+1)
+	}
+	return list
 }
 
 // isInMemory reports whether the memory has all messages from a position on.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/archive"
+	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/history/log"
 	"github.com/starling-realtime/starling/gateway/marks"
 	"github.com/starling-realtime/starling/gateway/message"
@@ -23,7 +24,7 @@ const (
 // fails, partial is set: the gateways save it later, and the table may have a further one. The
 // error is one of [History.Find], or [ErrArchive].
 func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (read marks.Read, partial bool, _ error) {
-	m, err := h.place(ctx, channel, mid)
+	m, err := h.Find(ctx, channel, mid)
 	if err != nil {
 		return read, false, err
 	}
@@ -33,6 +34,15 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 	}
 	if !h.archiver.HasRoomForReads() {
 		return marks.Read{}, false, ErrArchive
+	}
+	if m.Key != "" && (dedupe.IsDraftID(m.MID) || h.isDoubtful(m)) { // its row may come later
+		_ = h.tryRead(ctx, func(ctx context.Context) error {
+			row, err := h.placed(ctx, m)
+			if row.Compare(read.Position) > 0 || dedupe.IsDraftID(m.MID) {
+				read.Position = row.Position
+			}
+			return err
+		})
 	}
 	var rows []archive.Read
 	err = ErrArchive

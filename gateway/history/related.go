@@ -104,16 +104,15 @@ func (p *pager) recentEvents(
 	if len(entries) == 0 {
 		return events, nil, nil
 	}
-	mids := make([]string, len(entries))
+	tail := make([]message.Message, len(entries))
 	for i, s := range entries {
-		_, mid, _ := s.Record.Skim()
-		mids[i] = string(mid)
+		tail[i] = s.Message()
 	}
-	written, err := p.cfg.Archive.Written(ctx, archive.Tail{MIDs: mids})
+	written, err := p.cfg.Archive.Written(ctx, archive.Tail{Messages: tail})
 	slices.Sort(written)
 	for i, s := range entries {
-		if _, isWritten := slices.BinarySearch(written, mids[i]); !isWritten || s.IsDeleted {
-			except = append(except, mids[i])
+		if _, isWritten := slices.BinarySearch(written, tail[i].MID); !isWritten || s.IsDeleted {
+			except = append(except, tail[i].MID)
 			add(s)
 		}
 	}

@@ -131,9 +131,9 @@ func (h *History) readPart(
 			end = &tail[len(tail)-1].Position
 			break
 		}
-		m := s.Message()
-		tail, q.Tail.MIDs = append(tail, m), append(q.Tail.MIDs, m.MID)
+		tail = append(tail, s.Message())
 	}
+	q.Tail.Messages = tail
 	page, err := h.cfg.Archive.Page(ctx, q)
 	if err != nil {
 		return nil, nil, err

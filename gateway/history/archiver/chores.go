@@ -92,6 +92,12 @@ func (a *Archiver) runChores(ctx context.Context) {
 		if pause = saveEvery; !a.IsArchiver() {
 			continue
 		}
+		if a.takeStrangersKeys() {
+			a.Count(sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
+				_, err := a.load(ctx, noMessages())
+				return err
+			}))
+		}
 		more := a.saveAll(ctx)
 		for i := range expiries {
 			more = a.expire(ctx, &expiries[i]) || more

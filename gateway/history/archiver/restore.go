@@ -51,7 +51,7 @@ func (a *Archiver) restore(ctx context.Context) error {
 func (a *Archiver) loadKeys(ctx context.Context) error {
 	var past *Past
 	err := sleep.AtMost(ctx, keysPatience, func(ctx context.Context) (err error) {
-		past, err = a.load(ctx, time.Now().Add(log.OffsetAge)) // no messages
+		past, err = a.load(ctx, noMessages())
 		return err
 	})
 	if errors.Is(err, context.DeadlineExceeded) { // the table still refuses a second row
@@ -64,6 +64,9 @@ func (a *Archiver) loadKeys(ctx context.Context) error {
 	a.Restore(&Past{Past: log.Past{Newest: past.Newest}, Token: past.Token})
 	return nil
 }
+
+// noMessages returns a time for which load only learns keys.
+func noMessages() time.Time { return time.Now().Add(log.OffsetAge) }
 
 // load returns the history of an earlier cluster from a time on, and learns the keys of recent
 // messages before it. It is empty if there was none.

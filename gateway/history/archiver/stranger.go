@@ -30,6 +30,8 @@ type stranger struct {
 	watched time.Time
 	// missed identifies its messages for which no gap was sent yet, or is 0.
 	missed uint64
+	// hasKeys is set from a gap until the keys of these messages are loaded.
+	hasKeys bool
 	// nextGap is the earliest time for the next gap, and pause the time between the last two.
 	nextGap time.Time
 	pause   time.Duration
@@ -78,7 +80,7 @@ func (s *State) followStranger(isRunning bool) {
 	if x.missed != 0 && (!isRunning || !now.Before(x.nextGap)) {
 		s.cfg.Log.Miss(x.missed)
 		x.pause = min(max(2*x.pause, firstGapPause), lastGapPause)
-		x.missed, x.nextGap = 0, now.Add(x.pause)
+		x.missed, x.nextGap, x.hasKeys = 0, now.Add(x.pause), true
 	}
 	if !isRunning {
 		x.pause, x.nextGap = 0, time.Time{}
@@ -111,4 +113,12 @@ func (s *State) MayBeShared() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.isShared() || s.lacksPast() || s.cfg.Now().Sub(s.stranger.suspected) < strangerFor
+}
+
+// takeStrangersKeys reports once after each gap that the archive has keys which no gateway knows.
+func (s *State) takeStrangersKeys() (has bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	has, s.stranger.hasKeys = s.stranger.hasKeys, false
+	return has
 }

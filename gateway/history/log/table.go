@@ -65,11 +65,13 @@ func (l *Log) IsCutOff() bool {
 	return l.givenUp || reached <= unreached
 }
 
-// IsDoubtful reports whether the archive may have a later version of a message than the memory.
-func (l *Log) IsDoubtful(p message.Position) bool {
+// IsDoubtful reports whether the archive may have a later version of a message than the memory, or
+// another copy of it.
+func (l *Log) IsDoubtful(channel string, p message.Position) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return p.At <= l.losses.brokenAt
+	c := l.memory.channels[channel]
+	return p.At <= l.losses.brokenAt || c != nil && p.At <= max(c.since, c.copiedAt)
 }
 
 // HasCopies reports whether two gateways may have accepted one of a channel's messages from a time
