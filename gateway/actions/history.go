@@ -268,7 +268,7 @@ func (a *Actions) Page(ctx context.Context, q history.Query) (history.Page, *pro
 	page, err := a.opts.History.Page(ctx, q)
 	if errors.Is(err, history.ErrNotFound) {
 		return history.Page{}, protocol.Errorf(protocol.CodeNotFound, "not found: message %q in channel %q",
-			q.AfterMID+q.Around, q.Channel)
+			q.Before+q.AfterMID+q.Around, q.Channel)
 	}
 	if err != nil {
 		return history.Page{}, unavailable("older messages cannot be read now: try again later")

@@ -81,9 +81,9 @@ func (s *span) keep(first, last int) {
 	s.messages, s.center = s.messages[first:last+1], s.center-first
 }
 
-// Page returns a page of messages. If the message [Query.Before] is no longer stored, there are
-// none; for the other IDs of positions, the error is [ErrNotFound]. Other errors mean that this
-// gateway cannot know the page now. Callers must not modify the result.
+// Page returns a page of messages. If the message [Query.Before] has expired, there are none. If
+// it may have been lost, and for the other IDs of positions, the error is [ErrNotFound]. Other
+// errors mean that this gateway cannot know the page now. Callers must not modify the result.
 func (h *History) Page(ctx context.Context, q Query) (Page, error) {
 	if !h.Archives(q.Channel) {
 		return h.readPage(ctx, &q)
@@ -115,7 +115,9 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 	var anchor *message.Message
 	if mid := q.Before + q.AfterMID + q.Around; mid != "" {
 		anchor, err = h.Find(ctx, q.Channel, mid)
-		if err != nil && (q.Before == "" || !errors.Is(err, ErrNotFound)) {
+		// A message that is gone was the oldest one, unless it was lost on its way to the table.
+		isEnd := q.Before != "" && errors.Is(err, ErrNotFound) && (!h.Archives(q.Channel) || !h.log.HasLost())
+		if err != nil && !isEnd {
 			return Page{}, err
 		}
 	}

@@ -219,6 +219,8 @@ func testRepeatsAreConfirmedByTheRow(t *testing.T, server *postgrestest.Conn) {
 		p.WhenWritten("r", mid, Answer{Stored: func(is bool) { partial <- is }})
 		require.Equal(t, want, <-partial, mid)
 	}
+	_, err := p.Page(t.Context(), Query{Channel: "r", Before: "lost", Limit: 10, Bytes: 1000})
+	require.ErrorIs(t, err, ErrNotFound, "an empty page would say that there are no older messages")
 }
 
 // A position in memory never hides a further one in the table, and reading the table swallows no

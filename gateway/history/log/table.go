@@ -146,6 +146,13 @@ func (l *Log) Distrust(channel string) bool {
 	return true
 }
 
+// HasLost reports whether messages of any known log have left the memory before they were written.
+func (l *Log) HasLost() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.logs(), func(o *gateway) bool { return o.archive.missed+o.archive.skipped > 0 })
+}
+
 // IsSilent reports whether a gateway cannot be reached, but does not count as stopped.
 func (l *Log) IsSilent(boot hub.Boot) bool {
 	l.mu.Lock()
