@@ -5,15 +5,17 @@
 //	err = a.Prepare(ctx)
 //	loaded, err := a.Load(ctx, archive.Limits{Bytes: 64 << 20}, func(m *message.Message) { … })
 //	token, err := a.Write(ctx, &archive.Batch{After: loaded.Token, Messages: …, Logs: …})
-//	page, err := a.Page(ctx, archive.Query{Channel: "chat:1", FromMID: oldest, Limit: 50, Bytes: 1 << 20})
+//	page, err := a.Page(ctx, archive.Query{Channel: "chat:1", From: oldest, Limit: 50, Bytes: 1 << 20})
 //
 // # Writing
 //
-// One gateway writes at a time. If two do by mistake, no harm is done: they write the same
-// messages, and repeating a batch changes nothing. Each batch names the one before. When a failover
-// has lost committed batches, the next one is refused with [ErrLost]. [Archive.Progress] then says
-// what the database still has, so that the gateway can write again what is missing, or record a
-// [Gap]. While there is nothing to write, [Archive.Check] shows whether the last batch is there.
+// Several gateways can write at once. Repeating a batch changes nothing, and messages with one key
+// share one row.
+//
+// Each batch names the one before. When a failover has lost committed batches, the next one is
+// refused with [ErrLost]. [Archive.Progress] then says what the database still has, so that the
+// gateway can write again what is missing, or record a [Gap]. While there is nothing to write,
+// [Archive.Check] shows whether the last batch is there.
 //
 // # The database
 //
