@@ -84,3 +84,8 @@ func (a *Actions) KeyOwner(ctx context.Context, channel, mid string) (owner, key
 	defer cancel()
 	return a.opts.History.KeyOwner(ctx, channel, mid)
 }
+
+// RepeatsStoredTurn is [history.History.RepeatsStoredTurn], after [Actions.AdmitOpen].
+func (a *Actions) RepeatsStoredTurn(ctx context.Context, channel, from, key string) (repeats, partial bool) {
+	return a.opts.History.RepeatsStoredTurn(ctx, channel, from, key)
+}

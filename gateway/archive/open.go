@@ -3,7 +3,9 @@ package archive
 import (
 	"context"
 
+	"github.com/starling-realtime/starling/gateway/dedupe"
 	"github.com/starling-realtime/starling/gateway/message"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // OpenRows returns the oldest messages whose row is still open, at most limit. A write notes each
@@ -19,6 +21,23 @@ func (a *Archive) OpenRows(ctx context.Context, limit int) (list []message.Messa
 	var r row
 	err = a.chores.use(ctx, "reading open messages", func(c *conn) error {
 		return c.query(ctx, find, []any{limit}, r.into(), func() { list = append(list, r.message()) })
+	})
+	return list, err
+}
+
+// turnRows is how many of a channel's latest rows [Archive.TurnsWithKey] searches.
+const turnRows = 1000
+
+// TurnsWithKey returns the messages of [hub.TypeTurn] that may have a key, with any body, among the
+// latest ones of a channel. Their payloads are left out.
+func (a *Archive) TurnsWithKey(ctx context.Context, channel, key string) (list []message.Message, err error) {
+	const find = `SELECT ` + columns + `, NULL::json FROM (
+			SELECT * FROM starling.messages WHERE channel = $1 ORDER BY at DESC, boot DESC, number DESC LIMIT $2
+		) m WHERE type = $3 AND position($4::bytea IN extra) > 0`
+	args := []any{channel, turnRows, hub.TypeTurn, []byte(dedupe.WithoutBody(key))}
+	var r row
+	err = a.readers.use(ctx, "reading the key of a turn", func(c *conn) error {
+		return c.query(ctx, find, args, r.into(), func() { list = append(list, r.message()) })
 	})
 	return list, err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/httpapi"
 	"github.com/starling-realtime/starling/gateway/mesh/messages"
 	"github.com/starling-realtime/starling/gateway/sleep"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // Backends use the key of an opening as a lock, so two gateways must not both accept it. A request
@@ -86,6 +87,14 @@ func (b *Backend) handleClaim(c claim) (answer rivals) {
 
 // openOnce publishes an opening with a key, unless another request does.
 func (b *Backend) openOnce(ctx context.Context, caller httpapi.Caller, p apiPublish) (httpapi.Published, error) {
+	var repeats, isUnchecked bool
+	if p.Type == hub.TypeTurn { // before the claim, which only lasts for a moment
+		repeats, isUnchecked = b.opts.Actions.RepeatsStoredTurn(ctx, p.Channel, p.From, p.key)
+	}
+	if repeats {
+		p.span.Refuse(string(httpapi.CodeKeyReused), false)
+		return httpapi.Published{}, keyReused("the turn or its writer")
+	}
 	partial, err := b.claim(ctx, p.Message, p.key)
 	if err != nil {
 		p.span.Refuse(string(httpapi.CodeUnavailable), false)
@@ -96,7 +105,7 @@ func (b *Backend) openOnce(ctx context.Context, caller httpapi.Caller, p apiPubl
 		return httpapi.Published{}, err
 	}
 	published, err := b.publishOne(ctx, p)
-	published.Partial = partial
+	published.Partial = partial || isUnchecked
 	return published, err
 }
 

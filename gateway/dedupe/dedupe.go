@@ -272,12 +272,14 @@ const bodySeparator = "\x00body="
 // identifies the same publish as the key alone.
 func WithBody(key string, parts ...string) string { return key + bodySeparator + hash(parts...) }
 
-// IsSameKey reports whether two keys from [WithBody] differ at most in their bodies.
-func IsSameKey(a, b string) bool {
-	plainA, _ := cutBody(a)
-	plainB, _ := cutBody(b)
-	return plainA == plainB
+// WithoutBody returns the key that was passed to [WithBody].
+func WithoutBody(key string) string {
+	plain, _ := cutBody(key)
+	return plain
 }
+
+// IsSameKey reports whether two keys from [WithBody] differ at most in their bodies.
+func IsSameKey(a, b string) bool { return WithoutBody(a) == WithoutBody(b) }
 
 // hash returns 32 hexadecimal digits that are the same on all gateways.
 func hash(parts ...string) string {

@@ -59,6 +59,7 @@ func TestDatabase(t *testing.T) {
 		{"open row", testOpenRowOfAnotherInstanceEnds},
 		{"paused gateway", testPausedGateway},
 		{"outbox row", testOutboxRowHasOnePlace},
+		{"keys of turns", testTheKeyOfATurnOutlastsTheMemory},
 		{"keys after a restart", testKeysOutliveTheMemory},
 		{"end of a copy", testTheWritersEndWins},
 		{"stop during a split", testLateStopReplacesNoEnd},

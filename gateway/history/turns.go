@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,9 +16,26 @@ import (
 // RepeatsTurn reports whether memory has a turn that was opened with this key, unless the key is
 // that of a retry. Its tools must not run again, although the key has expired.
 func (h *History) RepeatsTurn(channel, from, key string) bool {
-	return slices.ContainsFunc(h.log.From(channel, from, nil), func(m message.Message) bool {
+	return repeatsTurn(h.log.From(channel, from, nil), from, key)
+}
+
+// RepeatsStoredTurn is [History.RepeatsTurn] for the table. partial is set if that has not answered.
+func (h *History) RepeatsStoredTurn(ctx context.Context, channel, from, key string) (repeats, partial bool) {
+	if !h.Archives(channel) {
+		return false, false
+	}
+	err := h.tryRead(ctx, func(ctx context.Context) error {
+		rows, err := h.cfg.Archive.TurnsWithKey(ctx, channel, key)
+		repeats = repeatsTurn(rows, from, key)
+		return err
+	})
+	return repeats, err != nil
+}
+
+func repeatsTurn(list []message.Message, from, key string) bool {
+	return slices.ContainsFunc(list, func(m message.Message) bool {
 		isRetry := m.Key == key && time.Since(time.UnixMilli(m.At)) < dedupe.TTL
-		return m.IsTurn() && dedupe.IsSameKey(m.Key, key) && !isRetry
+		return m.IsTurn() && m.From == from && dedupe.IsSameKey(m.Key, key) && !isRetry
 	})
 }
 
