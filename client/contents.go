@@ -244,7 +244,9 @@ type outcome struct {
 	reported MessageState
 	// openTexts counts the texts that have not ended, from a start chunk until finish.
 	openTexts int
-	isStarted bool
+	// openInputs has the tool calls whose input has begun and not ended.
+	openInputs []string
+	isStarted  bool
 }
 
 func (o *outcome) note(kind string, fields chunkFields) {
@@ -258,7 +260,7 @@ func (o *outcome) note(kind string, fields chunkFields) {
 	case "start":
 		o.isStarted = true
 	case "finish":
-		o.isStarted, o.openTexts = false, 0
+		o.isStarted, o.openTexts, o.openInputs = false, 0, nil
 		if reason := fields.text("finishReason"); reason == "interrupted" || reason == "error" {
 			o.reported = cmp.Or(o.reported, MessageStopped)
 		}
@@ -266,14 +268,18 @@ func (o *outcome) note(kind string, fields chunkFields) {
 		o.openTexts++
 	case "text-end", "reasoning-end":
 		o.openTexts--
+	case "tool-input-start":
+		o.openInputs = append(o.openInputs, fields.text("toolCallId"))
+	case "tool-input-available", "tool-input-error":
+		o.openInputs = slices.DeleteFunc(o.openInputs, func(id string) bool { return id == fields.text("toolCallId") })
 	case "reset-step":
-		o.openTexts = 0
+		o.openTexts, o.openInputs = 0, nil
 	}
 }
 
 // state returns how the chunks so far end the message.
 func (o *outcome) state() MessageState {
-	if o.isStarted && o.openTexts > 0 {
+	if o.isStarted && (o.openTexts > 0 || len(o.openInputs) > 0) {
 		return cmp.Or(o.reported, MessageStopped)
 	}
 	return cmp.Or(o.reported, MessageDone)

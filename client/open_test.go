@@ -228,6 +228,7 @@ func TestAnAnswerThatWasCutOffIsNotDone(t *testing.T) {
 	for chunks, want := range map[string]client.MessageState{
 		`{"type":"text-end"} {"type":"finish"}`:              client.MessageDone,
 		`{"type":"text-delta"}`:                              client.MessageStopped,
+		`{"type":"text-end"} {"type":"tool-input-start"}`:    client.MessageStopped,
 		`{"type":"text-end"} {"type":"abort"}`:               client.MessageStopped,
 		`{"type":"finish","finishReason":"interrupted"}`:     client.MessageStopped,
 		`{"type":"error","errorText":"no"} {"type":"abort"}`: client.MessageFailed,

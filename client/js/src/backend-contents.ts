@@ -57,10 +57,13 @@ export class Contents {
   #reported: Piece["end"];
   /** The number of texts that have not ended, from a `start` chunk until `finish`. */
   #openTexts: number | undefined;
+  /** The tool calls whose input has begun and not ended. */
+  readonly #openInputs = new Set<unknown>();
 
   /** How the chunks so far end the message. */
   get outcome(): NonNullable<Piece["end"]> {
-    return this.#reported ?? (this.#openTexts ? "stopped" : "done");
+    const isCut = this.#openTexts !== undefined && (this.#openTexts > 0 || this.#openInputs.size > 0);
+    return this.#reported ?? (isCut ? "stopped" : "done");
   }
 
   get hasSignal(): boolean {
@@ -124,11 +127,14 @@ export class Contents {
   }
 
   #noteOutcome(chunk: unknown): void {
-    const { type, finishReason } = fieldsOf(chunk);
+    const { type, finishReason, toolCallId } = fieldsOf(chunk);
     if (errorTextOf(chunk) !== undefined) this.#reported = "failed";
     if (type === "abort" || (type === "finish" && (finishReason === "interrupted" || finishReason === "error"))) {
       this.#reported ??= "stopped";
     }
+    if (type === "tool-input-start") this.#openInputs.add(toolCallId);
+    if (type === "tool-input-available" || type === "tool-input-error") this.#openInputs.delete(toolCallId);
+    if (type === "finish" || type === "reset-step") this.#openInputs.clear();
     if (type === "start") this.#openTexts ??= 0;
     if (type === "finish") this.#openTexts = undefined;
     if (this.#openTexts === undefined) return;

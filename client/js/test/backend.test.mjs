@@ -330,7 +330,8 @@ test("a writer ends with the latest versions at a gateway that knows no final it
 test("an answer that was cut off is not done", async () => {
   for (const [state, ...chunks] of [
     ["done", { type: "text-end" }, { type: "finish" }], ["stopped"], ["stopped", { type: "text-end" }, { type: "abort" }],
-    ["stopped", { type: "finish", finishReason: "interrupted" }],
+    ["stopped", { type: "finish", finishReason: "interrupted" }], ["stopped", { type: "text-end" }, { type: "tool-input-start" }],
+    ["done", { type: "text-end" }, { type: "tool-input-start" }, { type: "tool-input-available" }],
   ]) {
     const answer = await backend.open("ai:cut", { type: "turn" });
     assert.equal(await answer.pipe([{ type: "start" }, { type: "text-start" }, ...chunks]), state);

@@ -164,6 +164,8 @@ def test_it_stores_what_the_ai_sdk_keeps(proxy, backend, state):
     [
         ([{"type": "text-end"}, {"type": "finish"}], "done"),
         ([], "stopped"),
+        ([{"type": "text-end"}, {"type": "tool-input-start"}], "stopped"),
+        ([{"type": "text-end"}, {"type": "tool-input-start"}, {"type": "tool-input-available"}], "done"),
         ([{"type": "text-end"}, {"type": "abort"}], "stopped"),
         ([{"type": "finish", "finishReason": "interrupted"}], "stopped"),
     ],

@@ -68,11 +68,14 @@ class Contents:
         self._reported: End | None = None
         # The number of texts that have not ended, from a start chunk until finish.
         self._open_texts: int | None = None
+        # The tool calls whose input has begun and not ended.
+        self._open_inputs: set[str] = set()
 
     @property
     def outcome(self) -> End:
         """How the chunks so far end the message."""
-        return self._reported or ("stopped" if self._open_texts else "done")
+        is_cut = self._open_texts is not None and (self._open_texts or self._open_inputs)
+        return self._reported or ("stopped" if is_cut else "done")
 
     @property
     def has_signal(self) -> bool:
@@ -143,6 +146,12 @@ class Contents:
             self._reported = "failed"
         elif kind == "abort" or (kind == "finish" and fields.get("finishReason") in ("interrupted", "error")):
             self._reported = self._reported or "stopped"
+        if kind == "tool-input-start":
+            self._open_inputs.add(str(fields.get("toolCallId")))
+        elif kind in ("tool-input-available", "tool-input-error"):
+            self._open_inputs.discard(str(fields.get("toolCallId")))
+        elif kind in ("finish", "reset-step"):
+            self._open_inputs.clear()
         if kind == "finish":
             self._open_texts = None
         elif self._open_texts is None:
