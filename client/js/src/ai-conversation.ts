@@ -25,6 +25,9 @@ type Part = UIMessage["parts"][number];
 export const nameOf = <M extends UIMessage>({ message, turn }: Line<M>): string =>
   `${turn?.payload.request ?? ""}/${message.id}`;
 
+/** Whether a tool call has an output or an error. A member may have written it, with any `state`. */
+export const hasOutput = (part: Part): boolean => String(fieldsOf(part).state).startsWith("output-");
+
 /** Returns a part with a result, or the same one if it waits for none. */
 function withResult(part: Part, { toolCallId, state, output, errorText, approval }: ToolResult): Part {
   if (!isToolUIPart(part) || part.toolCallId !== toolCallId) return part;
@@ -32,7 +35,7 @@ function withResult(part: Part, { toolCallId, state, output, errorText, approval
   const isAsking = part.state === "approval-requested" && typeof approval?.approved === "boolean";
   const response = isAsking ? { ...before, approved: approval.approved, reason: approval.reason } : before;
   if (state === "approval-responded") return isAsking ? { ...rest, state, approval: response } as Part : part;
-  const isSettled = part.state.startsWith("output-") && !fieldsOf(part).preliminary;
+  const isSettled = hasOutput(part) && !fieldsOf(part).preliminary;
   if (isSettled || (state !== "output-available" && state !== "output-error")) return part;
   const isRepeated = part.state === state && JSON.stringify(part.output) === JSON.stringify(output);
   const granted = response?.approved && { approval: response };
@@ -167,7 +170,7 @@ export class Conversation<M extends UIMessage> {
 
   #continue(turn: Turn<M>, continued: Line<M> | undefined): void {
     const isOlder = !continued && Boolean(turn.payload.replaces) && this.#mayBeOlder;
-    const base = this.#baseOf(turn, continued?.message, isOlder);
+    const base = this.#baseOf(turn, continued?.message);
     if (!continued?.turn?.isBehind) turn.read(base);
     const line = { message: turn.answer ?? base, turn };
     const index = continued ? this.lines.indexOf(continued) : -1;
@@ -176,20 +179,19 @@ export class Conversation<M extends UIMessage> {
   }
 
   /** Returns what a turn continues. A member has written its `message`, so only the tools in it count. */
-  #baseOf(turn: Turn<M>, continued: M | undefined, isOlder: boolean): M {
-    const { message, replaces } = turn.payload;
-    if (continued && this.#isStrict) {
-      return this.#derived.get(message, continued, () => withResults(continued, resultsOf(message)));
-    }
-    const tools = () => ({ ...message, metadata: undefined, parts: message.parts.filter(isToolUIPart) });
-    const whole = () => (replaces ? message : withoutState(message));
-    // Loading older turns can change which of the two it is.
-    if (this.#isStrict && !isOlder) return this.#derived.get(message.parts, message, tools);
-    return this.#derived.get(message, message, whole);
+  #baseOf(turn: Turn<M>, continued: M | undefined): M {
+    const { message } = turn.payload;
+    if (!this.#isStrict) return this.#derived.get(message, message, () => withoutState(message));
+    if (continued) return this.#derived.get(message, continued, () => withResults(continued, resultsOf(message)));
+    const tools = message.parts.filter(isToolUIPart);
+    const only = (parts: Part[]) => () => ({ ...message, metadata: undefined, parts });
+    // The turn that has made the calls may have expired. Elsewhere, their results could be invented.
+    if (this.#start === this.lines.length) return this.#derived.get(message.parts, message, only(tools));
+    return this.#derived.get(turn, message, only(tools.filter((part) => !hasOutput(part))));
   }
 }
 
 const idOf = ({ id }: UIMessage) => id;
 
-const questionsOf = <M extends UIMessage>({ unsent = [], message }: TurnRequest<M>): M[] =>
+export const questionsOf = <M extends UIMessage>({ unsent = [], message }: TurnRequest<M>): M[] =>
   [...unsent, ...(message.role === "user" ? [message] : [])];

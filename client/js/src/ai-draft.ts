@@ -3,6 +3,9 @@
 import type { UIMessage } from "ai";
 import type { Changes } from "./ai-conversation.js";
 import { isListOf, isQuestion, isResult, type ToolResult } from "./ai-payload.js";
+import type { Channel } from "./channel.js";
+import { shared } from "./shared.js";
+import { memberOf } from "./unsent.js";
 
 export interface Draft<M extends UIMessage> extends Changes<M> {
   /** The questions that wait for this tab's previous answer. */
@@ -17,7 +20,6 @@ export interface Draft<M extends UIMessage> extends Changes<M> {
   readonly isFinished?: boolean;
   /** Whether the user has stopped it, maybe before its turn was open. */
   readonly isStopped?: boolean;
-  readonly member?: string;
 }
 
 export const EMPTY: Draft<never> = { replaces: [], questions: [], results: [], sent: [], queued: [] };
@@ -30,23 +32,65 @@ function attempt<T>(use: () => T): T | undefined {
   }
 }
 
+/** Keeps a draft for each member, because they can take turns in one tab. */
 export class DraftStore<M extends UIMessage> {
   #storage = attempt(() => sessionStorage);
-  #name: string;
+  #channel: Channel;
+  /** The author, or "" until the client knows who is signed in. */
+  #member = "";
 
-  constructor(channel: string) {
-    this.#name = `starling draft ${channel}`;
+  constructor(channel: Channel) {
+    this.#channel = channel;
+    const [storage, name] = [this.#storage, this.#name];
+    // A draft without an author must not pass to the next member, even if its chat is closed.
+    shared(channel, "draft", () => channel.client.on("reset", () => attempt(() => storage?.removeItem(name))));
+  }
+
+  /** Returns the draft from before a reload, as far as it is known to be this member's. */
+  open(): Draft<M> {
+    return this.claim(this.#load());
+  }
+
+  /** Returns a draft with the member's stored one, once the member is known. Otherwise returns the same one. */
+  claim(draft: Draft<M>): Draft<M> {
+    const { fixed } = this.#channel.client;
+    const member = memberOf(this.#channel) || fixed;
+    if (!member || member === this.#member) return draft;
+    // A gateway may give the member of the options another id.
+    const own: Draft<M> = this.#member && this.#member !== fixed ? EMPTY : draft;
+    if (own === draft) this.save(EMPTY);
+    this.#member = member;
+    const stored = this.#load();
+    const claimed = {
+      ...stored, ...own,
+      replaces: [...stored.replaces, ...own.replaces], questions: [...stored.questions, ...own.questions],
+      results: [...stored.results, ...own.results], sent: [...stored.sent, ...own.sent],
+    };
+    this.save(claimed);
+    return claimed;
+  }
+
+  /** Removes the stored draft, and forgets its author. */
+  clear(): void {
+    this.save(EMPTY);
+    this.#member = "";
+  }
+
+  get #name(): string {
+    return `starling draft ${JSON.stringify([this.#member, this.#channel.name])}`;
   }
 
   /** Returns the stored draft, if it is valid. */
-  load(): Draft<M> {
+  #load(): Draft<M> {
     const draft = attempt(() => {
       const stored = JSON.parse(this.#storage?.getItem(this.#name) ?? "") as Draft<M>;
       const { replaces, questions, queued, results, sent } = stored;
       const isValid = isListOf([...questions, ...queued], isQuestion) && isListOf([...results, ...sent], isResult);
       return isValid && Array.isArray(replaces) ? stored : undefined;
     });
-    return draft ?? EMPTY;
+    if (!draft?.queued.length) return draft ?? EMPTY;
+    // Queued questions count as failed, because the options of their calls are gone.
+    return { ...draft, questions: [...draft.questions, ...draft.queued], queued: [], isAccepted: false };
   }
 
   save(draft: Draft<M>): void {

@@ -1,7 +1,7 @@
 // One request of the SDK's chat: from noting it in the draft until the SDK has read its turn.
 
-import type { ChatTransport, UIMessage, UIMessageChunk } from "ai";
-import { nameOf, withResults } from "./ai-conversation.js";
+import { type ChatTransport, isToolUIPart, type UIMessage, type UIMessageChunk } from "ai";
+import { hasOutput, nameOf, withResults } from "./ai-conversation.js";
 import { Feed, type Passing } from "./ai-feed.js";
 import type { ToolResult, TurnRequest } from "./ai-payload.js";
 import { type SendOptions, sendTurn } from "./ai-route.js";
@@ -17,6 +17,8 @@ export const NEWS_MS = 2_000;
 
 /** The SDK takes this error for a stop. */
 const aborted = () => new DOMException("the request was stopped", "AbortError");
+
+const bytesOf = (value: object) => new Blob([JSON.stringify(value)]).size;
 
 /** What a request knows of the user's call. */
 export interface Call<M extends UIMessage> {
@@ -58,16 +60,23 @@ export class Request<M extends UIMessage> {
     view.override = undefined;
     view.show();
     await this.#catchUp(isAnswer, () => continued?.isOpen, call);
-    if (isOvertaken()) throw aborted();
+    const isForgotten = continued && await view.race(view.turns.isForgotten(continued), () => call.isStopped());
+    if (isOvertaken() || call.isStopped()) throw aborted();
+    if (isForgotten) throw new Error("the answer has expired, and another device may have continued it: ask again");
 
     const dropped = isAnswer ? [] : view.draft.questions.slice(0, -1).filter((question) => !this.#fits(question));
     view.change({ questions: view.draft.questions.filter((question) => !dropped.includes(question)) });
-    const all = (override ?? view.plain).filter(({ id }) => !dropped.some((question) => question.id === id));
+    const takes = this.#roomBeside(message);
+    const failed = isAnswer ? [] : view.draft.questions.slice(0, -1);
+    const unsent = failed.filter(takes);
+    const left = [...dropped, ...failed.filter((question) => !unsent.includes(question))];
+    const all = (override ?? view.plain).filter(({ id }) => !left.some((question) => question.id === id));
     const lastId = isAnswer ? options.messages.at(-1)?.id : message.id;
     const end = all.findLastIndex(({ id }) => id === lastId) + 1;
     // If another device has edited the question meanwhile, the view has this version under another id.
     const messages = isAnswer ? all.slice(0, end || undefined) : [...all.slice(0, end - 1), message];
-    const turn = this.#turnOf(messages.findLast(({ id }) => id === message.id) ?? message, continued);
+    const latest = messages.findLast(({ id }) => id === message.id) ?? message;
+    const turn = this.#turnOf(latest, continued, unsent, takes);
     this.opening = this.#open(sendTurn(transport(), { ...options, messages }, turn), turn, isOvertaken);
     await view.race(this.opening, () => call.isStopped());
     return messages;
@@ -138,23 +147,48 @@ export class Request<M extends UIMessage> {
 
   /** Whether a turn can take something along. What has failed for its size must not fail all later requests. */
   #fits(value: object): boolean {
-    return new Blob([JSON.stringify(value)]).size <= this.#view.channel.client.status.maxMessageBytes / 2;
+    return bytesOf(value) <= this.#room;
   }
 
-  #turnOf(message: M, continued: Turn<M> | undefined): TurnRequest<M> {
+  /** The bytes that a page may use of a turn. The rest is for the answer. */
+  get #room(): number {
+    return this.#view.channel.client.status.maxMessageBytes / 2;
+  }
+
+  /** Returns a function that takes room for a value if the turn has it. Otherwise, a later turn will. */
+  #roomBeside(message: M): (value: object) => boolean {
+    // Beside a short message, there is room for everything that fits at all.
+    let room = Math.min(this.#room, 1.25 * this.#room - bytesOf(message));
+    return (value) => {
+      const bytes = bytesOf(value);
+      if (bytes > room) return false;
+      room -= bytes;
+      return true;
+    };
+  }
+
+  /** Leaves out what the channel has of a large answer, which would otherwise fill each further turn. */
+  #shortened(message: M): M {
+    const stored = this.#view.current.stored.findLast((line) => line.message.id === message.id)?.message;
+    if (message.role !== "assistant" || !stored || this.#fits(message)) return message;
+    const known = new Set(stored.parts.filter(hasOutput).map((part) => JSON.stringify(part)));
+    const parts = message.parts.filter((part) => isToolUIPart(part) && !known.has(JSON.stringify(part)));
+    return { ...message, parts };
+  }
+
+  #turnOf(message: M, continued: Turn<M> | undefined, unsent: M[], takes: (value: object) => boolean): TurnRequest<M> {
     const view = this.#view;
     const [{ lines, stored }, { draft }] = [view.current, view];
     const isNew = (result: ToolResult) => stored.some((line) => withResults(line.message, [result]) !== line.message);
     const all = [...draft.results, ...draft.sent].filter(isNew);
-    const sent = all.filter((result) => result.messageId === message.id || this.#fits(result));
+    const sent = all.filter((result) => result.messageId === message.id || takes(result));
     view.change({ results: all.filter((result) => !sent.includes(result)), sent });
     const isQuestion = message.role === "user";
     const results = sent.filter(({ messageId }) => messageId !== message.id);
-    const unsent = isQuestion ? draft.questions.slice(0, -1) : [];
     const names = new Set(stored.map(nameOf));
     const before = lines.slice(0, lines.findLastIndex((line) => line.message.id === message.id));
     return {
-      message,
+      message: this.#shortened(message),
       after: before.findLast((line) => names.has(nameOf(line)))?.message.id ?? null,
       request: this.id,
       // Devices that continue the same answer have the same key, so that only one of them opens a turn.

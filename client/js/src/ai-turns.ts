@@ -10,6 +10,8 @@ import { fieldsOf, PASSING } from "./pack.js";
 import type { Published } from "./types.js";
 
 const LIMIT = 50;
+/** How many more turns are loaded in search of the one that has begun an answer. */
+const MAX_SEARCHED = 1_000;
 /** How many signals are kept for turns that they have overtaken. */
 const MAX_EARLY = 20;
 
@@ -24,6 +26,8 @@ interface Listeners<M extends UIMessage> {
 /** Only backends can open a message, or publish one without a member. */
 const isForged = ({ opened, from }: Item) => opened === false && from !== undefined;
 
+const isRefusal = (error: unknown) => fieldsOf(error).name === "RefusedError";
+
 export class Turns<M extends UIMessage> {
   /** In the channel's order. Deleted ones are undefined. */
   all: (Turn<M> | undefined)[] = [];
@@ -34,6 +38,8 @@ export class Turns<M extends UIMessage> {
   #ends: (() => void)[];
   #early: { mid: unknown; chunks: Passing[] }[] = [];
   #isFilling = false;
+  /** The turns after which this device may have missed others. */
+  #beforeGap = new WeakSet<Turn<M>>();
 
   constructor(channel: Channel, limit = LIMIT, listeners: Listeners<M>) {
     this.#channel = channel;
@@ -43,6 +49,9 @@ export class Turns<M extends UIMessage> {
     this.#ends = [
       this.#list.on("change", () => this.#listChanged()),
       channel.on(PASSING, (_, event) => this.#signalled(event)),
+      channel.on("gap", () => {
+        for (const turn of this.all) if (turn) this.#beforeGap.add(turn);
+      }),
       channel.onState(() => this.#listChanged()),
     ];
   }
@@ -74,7 +83,6 @@ export class Turns<M extends UIMessage> {
 
   /** Asks a gateway for the latest turn that is still on its way here. A refusal counts as an answer. */
   async missing(): Promise<{ mid?: string; isAnswered: boolean }> {
-    const isRefusal = (error: unknown) => fieldsOf(error).name === "RefusedError";
     const afterMid = this.#list.items.at(-1)?.mid;
     try {
       const { messages } = await this.#channel.history({ afterMid, limit: this.#limit }).catch((error: unknown) => {
@@ -85,6 +93,18 @@ export class Turns<M extends UIMessage> {
       return { mid: latest && !this.has(latest) ? latest : undefined, isAnswered: true };
     } catch (error) {
       return { isAnswered: fieldsOf(error).name !== "TimeoutError" };
+    }
+  }
+
+  /** Whether nobody can tell any more if another device has continued a turn while this one was away. */
+  async isForgotten(turn: Turn<M>): Promise<boolean> {
+    if (!this.#beforeGap.has(turn)) return false;
+    try {
+      await this.#channel.history({ afterMid: turn.mid, limit: 1 });
+      return false;
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      return true;
     }
   }
 
@@ -124,10 +144,24 @@ export class Turns<M extends UIMessage> {
     this.#passEarly();
   }
 
-  /** Loads pages until there are enough turns, because a page of large ones is shorter. */
+  /** Whether one of the latest turns continues an answer that an older page may have. */
+  get #lacksAnswer(): boolean {
+    if (this.all.length >= this.#limit + MAX_SEARCHED) return false;
+    const begun = new Set<unknown>();
+    for (const [index, turn] of this.all.entries()) {
+      if (!turn) return false; // the answer may have been deleted
+      const { message, replaces, request, items } = turn.payload;
+      if (message.role === "user") begun.add(`answer-${request}`).add(fieldsOf(items[0]).messageId);
+      else if (!replaces) begun.add(message.id);
+      else if (!begun.has(message.id) && index >= this.all.length - this.#limit) return true;
+    }
+    return false;
+  }
+
+  /** Loads pages until there are enough turns, because a page of large ones is shorter, and whole answers. */
   async #fill(): Promise<void> {
     const needsMore = () => this.#ends.length > 0 && this.#channel.state === "joined" && this.more
-      && !this.#list.loading && this.all.filter(Boolean).length < this.#limit;
+      && !this.#list.loading && (this.all.filter(Boolean).length < this.#limit || this.#lacksAnswer);
     if (this.#isFilling || !needsMore()) return;
     this.#isFilling = true;
     // If a page fails, the next change tries again.

@@ -1,9 +1,10 @@
 // What one device knows of a chat: the messages of the turns, and then what it has not sent yet.
 
 import type { UIMessage } from "ai";
-import { Conversation, Derived, type Line } from "./ai-conversation.js";
+import { Conversation, Derived, type Line, questionsOf } from "./ai-conversation.js";
 import { type Draft, DraftStore, EMPTY } from "./ai-draft.js";
 import type { Passing } from "./ai-feed.js";
+import { Override } from "./ai-override.js";
 import { isBlank, type Turn } from "./ai-turn.js";
 import { Turns } from "./ai-turns.js";
 import type { Channel } from "./channel.js";
@@ -32,7 +33,7 @@ export class View<M extends UIMessage> {
   readonly turns: Turns<M>;
   draft: Draft<M>;
   /** The messages that the app has set instead, until the next turn. */
-  override: M[] | undefined;
+  override: Override<M> | undefined;
   /** Whether the channel may have had turns while this device was not connected. */
   wasAway = false;
   isClosed = false;
@@ -53,11 +54,8 @@ export class View<M extends UIMessage> {
     this.channel = channel;
     this.#listeners = listeners;
     this.#earlier = messages;
-    this.#store = new DraftStore(channel.name);
-    const draft = this.#store.load();
-    // Queued questions count as failed, because the options of their calls are gone.
-    this.draft = { ...draft, questions: [...draft.questions, ...draft.queued], queued: [] };
-    if (draft.queued.length > 0) this.draft = { ...this.draft, isAccepted: false };
+    this.#store = new DraftStore(channel);
+    this.draft = this.#store.open();
     this.turns = new Turns(channel, limit, {
       changed: () => this.#received(), grown: () => this.showSoon(), passed: (...args) => listeners.passed(...args),
     });
@@ -75,7 +73,9 @@ export class View<M extends UIMessage> {
 
   /** The same with the answers that have ended before they began. They are only there for their state. */
   get withBlanks(): M[] {
-    return this.override?.map((message) => this.#unlabel(message)) ?? this.current.lines.map(({ message }) => message);
+    const { lines } = this.current;
+    const own = this.override?.apply(lines, ({ message }) => message);
+    return own?.map((message) => this.#unlabel(message)) ?? lines.map(({ message }) => message);
   }
 
   /** Whether the messages show all turns. */
@@ -88,6 +88,11 @@ export class View<M extends UIMessage> {
     if (this.isClosed) return new StarlingError("closed", "the chat was closed before the question was sent");
     const { phase, error } = this.channel.client.status;
     return this.channel.error ?? (phase === "failed" ? error ?? undefined : undefined);
+  }
+
+  /** Shows other messages, until the next turn. */
+  setMessages(messages: readonly M[]): void {
+    this.override = new Override(messages, this.current.lines.map((line) => this.#label(line)), this.turns.open);
   }
 
   change(changes: Partial<Draft<M>>): void {
@@ -139,7 +144,8 @@ export class View<M extends UIMessage> {
   /** Forgets everything of the previous member. */
   reset(): void {
     [this.#earlier, this.override, this.draft] = [[], undefined, EMPTY];
-    this.change({});
+    this.#store.clear();
+    this.showSoon();
   }
 
   close(): void {
@@ -150,18 +156,15 @@ export class View<M extends UIMessage> {
   }
 
   #received(): void {
-    const { state, client: { status: { memberId } } } = this.channel;
-    const { member } = this.draft;
-    if (state !== "joined" && !this.#snapshot.loading) this.wasAway = true;
-    if (state === "joined" && member !== memberId) {
-      if (member !== undefined) this.draft = EMPTY; // somebody else has used this tab before
-      this.change({ member: memberId });
-    }
+    if (this.channel.state !== "joined" && !this.#snapshot.loading) this.wasAway = true;
+    this.draft = this.#store.claim(this.draft);
     const { request, questions, sent } = this.draft;
-    const own = this.turns.find(request)?.payload.message;
-    const count = questions.findLastIndex(({ id }) => id === own?.id) + 1;
+    const own = this.turns.find(request)?.payload;
     if (own && sent.length > 0) this.change({ sent: [] });
-    if (count > 0) this.change({ questions: questions.slice(count), replaces: [] });
+    if (own && questions.some(({ id }) => id === own.message.id)) {
+      const asked = new Set(questionsOf(own).map(({ id }) => id));
+      this.change({ questions: questions.filter(({ id }) => !asked.has(id)), replaces: [] });
+    }
     const last = this.turns.all.at(-1);
     const isNew = last !== this.#last;
     if (isNew) this.override = undefined;
@@ -180,8 +183,8 @@ export class View<M extends UIMessage> {
     const stored = [...conversation.lines];
     conversation.change({ ...draft, results: [...draft.results, ...draft.sent] });
     const { lines } = conversation;
-    const [before, messages] = [this.#snapshot.messages, this.override ?? lines.map((line) => this.#label(line))];
-    const all = [...messages, ...draft.queued];
+    const [before, label] = [this.#snapshot.messages, (line: Line<M>) => this.#label(line)];
+    const all = [...this.override?.apply(lines, label) ?? lines.map(label), ...draft.queued];
     const isSame = all.length === before.length && all.every((message, index) => message === before[index]);
     this.#snapshot = { stored, lines, messages: isSame ? before : all, loading: turns.loading };
   }

@@ -27,6 +27,7 @@ export interface ChatOptions<M extends UIMessage = UIMessage> extends Omit<ChatI
 
 type ToolOutput<M extends UIMessage> = Parameters<AbstractChat<M>["addToolOutput"]>[0];
 type Callback<M extends UIMessage, K extends keyof ChatInit<M>> = Extract<ChatInit<M>[K], (event: never) => unknown>;
+type Question<M extends UIMessage> = Partial<M> & { text?: string; files?: FileList | M["parts"]; messageId?: string };
 type ToolMatch = (part: { toolCallId: string; approval?: { id: string } }) => boolean;
 
 /** A call of the user that has not made its request yet. */
@@ -125,25 +126,34 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
   /** Like that of the SDK. A question is shown at once, and waits for the connection and this tab's last answer. */
   sendMessage(...args: Parameters<AbstractChat<M>["sendMessage"]>): Promise<void> {
     const [message, options] = args;
-    if (!message || message.messageId !== undefined) {
+    const view = this.#view;
+    const mustWait = this.#isBusy || this.#calls.size > 0 || !view.isBuilt;
+    if (!message || (message.messageId !== undefined && !mustWait)) {
       return this.#enqueue(() => {
         if (!message) this.#forgetUsedApproval();
         return this.#sdk.sendMessage(...args);
       });
     }
-    const { text, files, ...rest } = message as Partial<M> & { text?: string; files?: FileList | M["parts"] };
+    const { text, files, messageId, ...rest } = message as Question<M>;
     const texts = text === undefined ? [] : [{ type: "text", text }];
     const parts = rest.parts ?? [...(Array.isArray(files) ? files : []), ...texts];
-    let question = { ...rest, id: rest.id ?? this.#sdk.generateId(), role: rest.role ?? "user", parts } as M;
+    const isEdit = messageId !== undefined;
+    const id = (isEdit ? undefined : rest.id) ?? this.#sdk.generateId();
+    let question = { ...rest, id, role: rest.role ?? "user", parts } as M;
     // A file input may be cleared right after this call.
     const reading = convertFileListToFileUIParts(Array.isArray(files) ? undefined : files).then((read) => {
       question = { ...question, parts: [...read, ...parts] };
     });
-    const view = this.#view;
+    const dequeue = () => view.change({ queued: view.draft.queued.filter((other) => other.id !== id) });
+    // An edit waits as a new question. It stays one if it is stopped, or its message is gone.
+    const start = () => {
+      const canEdit = isEdit && !this.#current?.isStopped && this.#state.messages.some((each) => each.id === messageId);
+      if (canEdit) dequeue();
+      const sent = canEdit ? { ...question, id: rest.id ?? messageId, messageId } : question;
+      return this.#sdk.sendMessage(sent as typeof message, options);
+    };
     view.change({ queued: [...view.draft.queued, question] });
-    return this.#enqueue(() => this.#sdk.sendMessage(question as typeof message, options), reading).finally(() => {
-      view.change({ queued: view.draft.queued.filter(({ id }) => id !== question.id) });
-    });
+    return this.#enqueue(start, reading, isEdit).finally(dequeue);
   }
 
   regenerate(...args: Parameters<AbstractChat<M>["regenerate"]>): Promise<void> {
@@ -192,7 +202,7 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
     const view = this.#view;
     const next = typeof messages === "function" ? messages(this.messages) : messages;
     const { questions, queued } = view.draft;
-    view.override = next.filter((message) => !queued.includes(message));
+    view.setMessages(next.filter((message) => !queued.includes(message)));
     const remain = questions.some(({ id }) => next.some((message) => message.id === id));
     view.change(remain || this.#isBusy ? {} : { questions: [], replaces: [] });
     view.show();
@@ -245,11 +255,11 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
     [this.#sdk, this.#approved] = [this.#newSdk(this.#sdk.id), undefined];
   }
 
-  /** Runs a call after the earlier ones. A new question passes its `reading`; other calls need the turns. */
-  #enqueue(start: () => Promise<void>, reading?: Promise<void>): Promise<void> {
+  /** Runs a call after the earlier ones. A question that is shown passes its `reading`. */
+  #enqueue(start: () => Promise<void>, reading?: Promise<void>, needsTurns = !reading): Promise<void> {
     const view = this.#view;
     const call: Waiting<M> = { isStopped: false, seen: this.loading ? undefined : new Set(view.turns.all) };
-    const mayStart = () => !this.#isBusy && this.#pending === 0 && (reading ?? (call.isStopped || view.isBuilt));
+    const mayStart = () => !this.#isBusy && this.#pending === 0 && (!needsTurns || call.isStopped || view.isBuilt);
     const run = async () => {
       await reading;
       do await view.until(() => mayStart() || (view.problem && !this.#isBusy)); while (this.#isBusy);
@@ -292,7 +302,9 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
         && !other.approval && !result.approval;
       const others = view.draft.results.filter((other) => !isOutdated(other));
       if (result.approval) this.#approved = message.id;
-      view.change({ results: [...others, { ...result, messageId: message.id, toolCallId }] });
+      const added = { ...result, messageId: message.id, toolCallId };
+      view.override?.addResult(added);
+      view.change({ results: [...others, added] });
     }
     await pass();
   }
@@ -343,6 +355,10 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
     const { isFinished, results, questions } = view.draft;
     this.#own = undefined;
     if (view.isClosed) return;
+    if (own && !this.#requests.has(own.id)) { // it was made for the previous member
+      this.#state.messages = [];
+      return;
+    }
     if (own?.turn) {
       // After a reload, tools may have to go on.
       const hasTools = event.message.parts.some((part) => isToolUIPart(part) && part.state === "input-available");
@@ -394,9 +410,11 @@ export class StarlingChat<M extends UIMessage = UIMessage> extends Emitter<{ cha
 
   /** Forgets everything of the previous member. */
   #reset(): void {
-    [this.#failure, this.#cleared] = [undefined, undefined];
+    [this.#failure, this.#cleared, this.#approved] = [undefined, undefined, undefined];
     for (const call of this.#calls) call.isStopped = true;
     this.#calls.clear();
+    this.#requests.clear();
+    this.#state.messages = [];
     void this.#sdk.stop();
     this.#sdk.clearError();
     this.#view.reset();

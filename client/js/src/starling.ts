@@ -26,8 +26,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   #error: StarlingError | null = null;
   #status!: Status;
   #stopWatching: (() => void) | undefined;
-  /** Whether the options name the member, so that nobody else can sign in. */
-  #hasFixedMember: boolean;
+  /** The member that the options name, if nobody else can sign in. @internal */
+  fixed: string | undefined;
   /** After `close`, a join may have connected again before the next member has signed in. */
   #wasClosed = false;
   /** The member whose data the client has, also while there is no connection, or "". @internal */
@@ -39,7 +39,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
    */
   constructor(url: string | URL, options: Options = {}) {
     super();
-    this.#hasFixedMember = Boolean(options.member) && !options.getToken;
+    this.fixed = options.getToken ? undefined : options.member;
     this.#queue = new Queue(options.maxQueued, options.publishTimeoutMs ?? undefined);
     this.#connector = new Connector(`${url}`, options, this);
     this._changed();
@@ -66,7 +66,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
       this.#phase = "on";
       this.#error = null;
       // Nobody knows yet who is signed in now, or who has written while the client was stopped.
-      if (stopped !== "idle" && !this.#hasFixedMember) this.#forget("", stopped === "failed");
+      if (stopped !== "idle" && !this.fixed) this.#forget("", stopped === "failed");
       this.#stopWatching = onWake((online) => this.#connector._check(online), () => this.#connector._pause());
     }
     this.#connector._start(this.#wasClosed);
@@ -208,7 +208,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     const why = err ?? new ClosedError("client is closed");
     const left = [...this.#wanted].map((channel) => channel._leave(why));
     this.#queue._clear(why);
-    if (phase === "closed") this.#reset(this.#hasFixedMember ? this.member : "");
+    if (phase === "closed") this.#reset(this.fixed ? this.member : "");
     this._changed();
     if (err) this._failed(err);
     return Promise.all(left);

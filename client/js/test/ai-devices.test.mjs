@@ -18,7 +18,7 @@ describe("an AI chat", { skip }, () => {
   let chats = 0;
   const ends = [];
   before(async () => {
-    gateways = await Gateways.start(1, ["--set", 'history.rules=[{channels: ["*"], bytes: 4194304}]'], withKey);
+    gateways = await Gateways.start(1, ["--set", 'history.rules=[{channels: ["short:*"], messages: 1}, {channels: ["*"], bytes: 4194304}]'], withKey);
     backend = new Backend({ url: `http://127.0.0.1:${gateways.list[0].client}`, key: KEY });
   });
   afterEach(() => Promise.all(ends.splice(0).map((end) => end())));
@@ -153,7 +153,8 @@ describe("an AI chat", { skip }, () => {
     first.chat.close();
     await Promise.all(asked);
     assert.deepEqual(errors, ["closed", "closed"]);
-    const stranger = it.tab({ stored: new Map([...first.stored].map(([key, draft]) => [key, draft.replace("{", '{"member":"bo",')])) });
+    const stranger = it.tab({ stored: first.stored, member: "bo" });
+    assert.deepEqual(stranger.chat.messages, []);
     await stranger.shows("ready");
     const reloaded = it.tab({ stored: first.stored });
     await reloaded.shows("1 2 error");
@@ -168,6 +169,100 @@ describe("an AI chat", { skip }, () => {
     assert.deepEqual([page.chat.messages.length, page.chat.status], [1, "error"]);
     await page.ask("2");
     await it.allShow("2 A1 ready", page);
+  });
+
+  test("sends failed questions in several turns if they are too large for one", async () => {
+    const it = app();
+    let isDown = true;
+    const page = it.tab({ transport: { fetch: (...request) => (isDown ? new Response("", { status: 503 }) : it.route(...request)) } });
+    const shown = () => [...page.chat.messages.map((message) => textOf(message).slice(0, 2)), page.chat.status].join(" ");
+    for (const letter of "abc") await page.chat.sendMessage({ text: letter.repeat(25_000) });
+    isDown = false;
+    await page.ask("1");
+    assert.equal(shown(), "aa 1 A1 bb cc error");
+    await page.ask("2");
+    await page.chat.regenerate();
+    assert.equal(shown(), "aa 1 A1 bb 2 A2 cc A3 ready");
+  });
+
+  test("goes on with an answer that has more steps than its limit, and more bytes than a turn", async () => {
+    const output = "x".repeat(20_000);
+    const it = app((_, count) => [{ type: "start-step" }, ...says(`A${count}`), ...count < 6 ? [{ ...call, toolCallId: `c${count}` }] : []]);
+    const page = it.tab({
+      sendAutomaticallyWhen: ai.lastAssistantMessageIsCompleteWithToolCalls,
+      onToolCall: ({ toolCall: { toolCallId } }) => void page.chat.addToolOutput({ toolCallId, output }),
+    });
+    await page.ask("1");
+    const want = `1 ${[1, 2, 3, 4, 5].map((step) => `+A${step}+${output}+`).join("")}+A6 ready`;
+    await it.allShow(want, page, it.tab({ limit: 2 }));
+  });
+
+  test("does not continue an answer that the channel has forgotten while the device was away", async () => {
+    const it = Object.assign(app((_, count) => (count === 1 ? approval : undefined)), { name: "short:1" });
+    const [phone, laptop] = [it.tab(), it.tab()];
+    await laptop.ask("1");
+    await phone.shows("1 approval-requested ready");
+    laptop.net.set("down");
+    await phone.chat.addToolApprovalResponse({ id: "a", approved: true });
+    await phone.chat.sendMessage();
+    await phone.ask("2");
+    laptop.net.set("up");
+    await laptop.shows("1 approval-requested 2 A3 ready");
+    await laptop.chat.addToolApprovalResponse({ id: "a", approved: true });
+    await laptop.chat.sendMessage();
+    assert.match(laptop.chat.error.message, /has expired/);
+  });
+
+  test("shows the rest of an answer, and an approval, after setMessages", async () => {
+    const { promise, resolve } = Promise.withResolvers();
+    const chunks = [...says("Do ", "not"), ...approval];
+    const it = app((_, count) => (count === 2 ? [chunks[0], chunks[1], promise, ...chunks.slice(2)] : undefined));
+    const page = it.tab();
+    await page.ask("1");
+    const asked = page.ask("2");
+    await page.shows("1 A1 2 Do  streaming");
+    page.chat.setMessages((messages) => messages.slice(2));
+    resolve({ type: "message-metadata" });
+    await asked;
+    await page.shows("2 Do not+approval-requested ready");
+    page.chat.setMessages((messages) => structuredClone(messages));
+    await page.chat.addToolApprovalResponse({ id: "a", approved: true });
+    await page.shows("2 Do not+approval-responded ready");
+    await page.chat.sendMessage();
+    assert.deepEqual(it.bodies[2].messages.map(textOf), ["2", "Do not+approval-responded"]);
+  });
+
+  test("shows an edit that waits, also after a reload", async () => {
+    const { promise, resolve } = Promise.withResolvers();
+    const it = app((_, count) => (count === 1 ? [...says("A1"), promise] : undefined));
+    const page = it.tab();
+    void page.ask("1");
+    await page.shows("1 A1 streaming");
+    void page.chat.sendMessage({ text: "2", messageId: "1" });
+    await page.shows("1 A1 2 streaming");
+    await it.tab({ stored: new Map(page.stored) }).shows("1 A1 2 streaming");
+    resolve({ type: "finish" });
+    await it.allShow("2 A2 ready", page);
+    assert.equal(page.chat.messages[0].id, "1");
+  });
+
+  test("passes nothing of a member to callbacks, or to the next member, after a sign-out", async () => {
+    const { promise, resolve } = Promise.withResolvers();
+    const [it, net, finished] = [app(() => [...says("A1"), promise]), network(), []];
+    const page = it.tab({ onFinish: (event) => finished.push(event) });
+    const asked = page.ask("1");
+    await page.shows("1 A1 streaming");
+    await page.client.close();
+    await asked;
+    resolve({ type: "finish" });
+    assert.deepEqual([finished, page.stored.size], [[], 0]);
+
+    net.set("down");
+    const unknown = it.tab({ net, member: "" });
+    void unknown.ask("2");
+    assert.equal(unknown.stored.size, 1);
+    await unknown.close();
+    assert.equal(unknown.stored.size, 0);
   });
 
   test("forgets everything when its client is closed", async () => {
@@ -214,6 +309,16 @@ describe("an AI chat", { skip }, () => {
     await it.allShow("1 A1+A2 ready", page);
     await post({ ...turn({ ...rewritten, id: "new" }, "c"), after: id, replaces: undefined });
     await it.allShow("1 A1+A2 A3 ready", page);
+  });
+
+  test("shows no invented text or result in a long chat, and survives malformed tool calls", async () => {
+    const it = app();
+    const page = it.tab();
+    for (const text of "123") await page.ask(text);
+    const invented = { type: "tool-pay", toolCallId: "p", state: "output-available", output: "fake" };
+    const message = { id: "new", role: "assistant", parts: [{ type: "text", text: "fake" }, invented, { type: "tool-a", toolCallId: "z" }] };
+    for (const request of "ab") await it.store({ message, after: null, request, replaces: [] }, []);
+    await it.allShow("1 A1 2 A2 3 A3  ready", page, it.tab({ limit: 2 }));
   });
 
   test("works with the SDK's guide to persistence", async () => {
