@@ -45,7 +45,8 @@ type keptItem struct {
 	at   int
 }
 
-// A passingChunk is no item, and comes after At items. Number tells readers whether they have had it.
+// A passingChunk is no item, and comes after At items. Number tells readers whether they have had
+// it.
 type passingChunk struct {
 	Number int             `json:"number"`
 	At     int             `json:"at"`
@@ -53,7 +54,8 @@ type passingChunk struct {
 	slot   slotName
 }
 
-// A slot is a part that later chunks replace. passing is its latest version, unless that is an item.
+// A slot is a part that later chunks replace. passing is its latest version, unless that is an
+// item.
 type slot struct {
 	kept    int
 	passing *passingChunk
@@ -175,7 +177,8 @@ func (c *contents) dequeue(name slotName) {
 	}
 }
 
-// repeat queues the versions that only signals have carried again, for readers that have come since.
+// repeat queues the versions that only signals have carried again, for readers that have come
+// since.
 func (c *contents) repeat() {
 	for _, s := range c.slots {
 		if s.passing != nil {

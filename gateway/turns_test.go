@@ -13,7 +13,8 @@ import (
 	"github.com/starling-realtime/starling/gateway/httpapi"
 )
 
-// With the permission stop, members can do nothing else. With publish, readers can tell their turns.
+// With the permission stop, members can do nothing else. With publish, readers can tell their
+// turns.
 func TestMembersCannotForgeTurns(t *testing.T) {
 	t.Parallel()
 	edit, sign := tokens(t)

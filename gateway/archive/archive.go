@@ -66,8 +66,8 @@ func URLFile(path string) func() (string, error) {
 // An Archive stores messages in a PostgreSQL database. All methods are safe for concurrent use, and
 // return once their context is done. For errors, see [Error].
 type Archive struct {
-	// OnExpired gets the channels in which [Archive.ExpireMessages] has deleted messages. Optional. Set
-	// it before the first use.
+	// OnExpired gets the channels in which [Archive.ExpireMessages] has deleted messages. Optional.
+	// Set it before the first use.
 	OnExpired func(channels []string)
 
 	cfg    Config

@@ -42,8 +42,9 @@ type Batch struct {
 // whose cost does not depend on how much was deleted before. Logical replication copies its rows,
 // but not its sequence.
 //
-// claims has the owner of each key after the batch. It updates keys that stay as they are, too: only
-// then does it see those that another writer has just committed. The statement returns the copies.
+// claims has the owner of each key after the batch. It updates keys that stay as they are, too:
+// only then does it see those that another writer has just committed. The statement returns the
+// copies.
 //
 // ON CONFLICT is [message.Apply] in SQL. $16 lists the erasures, because a deleted message without
 // a sender looks like one. A change is only recorded if its version of the message remains. That

@@ -24,7 +24,8 @@ import (
 const (
 	// roundTime is how long a request waits for the gateways each time, and claimTime altogether.
 	roundTime, claimTime = time.Second, 6 * time.Second
-	// claimLease is how long a gateway remembers a claim. By then, it has the opening, if there is one.
+	// claimLease is how long a gateway remembers a claim. By then, it has the opening, if there is
+	// one.
 	claimLease = 3 * time.Second
 	// firstPause and lastPause are the shortest and the longest time between two rounds.
 	firstPause, lastPause = time.Millisecond, 100 * time.Millisecond

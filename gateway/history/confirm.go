@@ -108,8 +108,8 @@ func (h *History) confirm(ctx context.Context, list []repeat) {
 	}
 }
 
-// WhenWritten is like [History.WhenStored] for the retry of a message. In a kept channel, the answer
-// is partial unless the table has the message.
+// WhenWritten is like [History.WhenStored] for the retry of a message. In a kept channel, the
+// answer is partial unless the table has the message.
 func (h *History) WhenWritten(channel, mid string, a Answer) {
 	h.log.WhenCopied(h.answerFor(channel, h.confirmed(&message.Message{Channel: channel, MID: mid}, a)))
 }

@@ -17,7 +17,8 @@ import (
 const (
 	// resumePause is the longest time until a join checks again whether this gateway has everything.
 	resumePause = 50 * time.Millisecond
-	// olderBytes limits the messages that a join gets from the table, beyond the size of those in memory.
+	// olderBytes limits the messages that a join gets from the table, beyond the size of those in
+	// memory.
 	olderBytes = 256 << 10
 	// eventBytes is the approximate size of an event without its payload.
 	eventBytes = 200

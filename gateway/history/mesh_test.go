@@ -146,7 +146,8 @@ func (*peer) AllLeave() bool                           { return false }
 
 func (*peer) Fetch(context.Context, func(hub.Boot) bool) []hub.Boot { return nil }
 
-// store publishes a message of ann in the channel "r" with its ID as text, and waits for the answer.
+// store publishes a message of ann in the channel "r" with its ID as text, and waits for the
+// answer.
 func (p *peer) store(mid string, opts hub.PublishOptions) (partial bool) {
 	p.t.Helper()
 	answer := make(chan bool, 1)

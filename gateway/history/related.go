@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	// maxCounted is how many events about a message are counted, and maxTypes how many types are listed.
+	// maxCounted is how many events about a message are counted, and maxTypes how many types are
+	// listed.
 	maxCounted, maxTypes = 1000, 100
 	// relateAtOnce limits the messages whose events are read before the page's size is checked.
 	relateAtOnce = 50

@@ -61,9 +61,9 @@ func (h *History) isAway() bool {
 	return f != nil && !h.archiver.Reaches() && archive.Reason(f.Err) == archive.ErrUnavailable
 }
 
-// tryRead runs a read of the table that a client can do without. A database that hangs hardly delays
-// the client, and one that is away not at all. It ignores the deadline of ctx, which others may have
-// used up.
+// tryRead runs a read of the table that a client can do without. A database that hangs hardly
+// delays the client, and one that is away not at all. It ignores the deadline of ctx, which others
+// may have used up.
 func (h *History) tryRead(ctx context.Context, read func(ctx context.Context) error) error {
 	if h.isAway() {
 		return ErrArchive

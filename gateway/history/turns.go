@@ -19,7 +19,8 @@ func (h *History) RepeatsTurn(channel, from, key string) bool {
 	return repeatsTurn(h.log.From(channel, from, nil), from, key)
 }
 
-// RepeatsStoredTurn is [History.RepeatsTurn] for the table. partial is set if that has not answered.
+// RepeatsStoredTurn is [History.RepeatsTurn] for the table. partial is set if that has not
+// answered.
 func (h *History) RepeatsStoredTurn(ctx context.Context, channel, from, key string) (repeats, partial bool) {
 	if !h.Archives(channel) {
 		return false, false

@@ -47,8 +47,8 @@ type Backend interface {
 	Member(ctx context.Context, memberID string) (Member, error)
 	// Unread counts what a member has not read of each channel.
 	Unread(ctx context.Context, memberID string, channels []string) (protocol.UnreadReply, error)
-	// MarkRead records that a member has read a channel up to a message, or up to the newest one if mid
-	// is empty.
+	// MarkRead records that a member has read a channel up to a message, or up to the newest one if
+	// mid is empty.
 	MarkRead(ctx context.Context, memberID, channel, mid string) (MarkedRead, error)
 	// Remove takes a member's connections out of a channel.
 	Remove(ctx context.Context, channel, memberID string) (Removed, error)

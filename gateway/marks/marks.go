@@ -106,8 +106,8 @@ func (t *Table[V]) Move(name, channel string, v V) V {
 	return e.Value
 }
 
-// Adopt is like Move. If another gateway has moved the mark as far or further, it now counts as this
-// gateway's move, too.
+// Adopt is like Move. If another gateway has moved the mark as far or further, it now counts as
+// this gateway's move, too.
 func (t *Table[V]) Adopt(name, channel string, v V) V {
 	v = t.Move(name, channel, v)
 	t.mu.Lock()

@@ -13,7 +13,8 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// A fault happens to a calm cluster, and ends with everything running again. Then the network heals.
+// A fault happens to a calm cluster, and ends with everything running again. Then the network
+// heals.
 // g is a random gateway.
 type fault struct {
 	name string

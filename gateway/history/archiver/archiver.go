@@ -55,7 +55,8 @@ type Config struct {
 	// Send and OnRewind are those of [StateConfig].
 	Send     func(to hub.Boot, s *Status) bool
 	OnRewind func()
-	// OnKeys is called with the messages that are not loaded, but whose keys still count, newest first.
+	// OnKeys is called with the messages that are not loaded, but whose keys still count, newest
+	// first.
 	OnKeys func([]message.Message)
 	// OnDoubled is called with [Status.Doubled] after a batch.
 	OnDoubled func(channels []string)
