@@ -66,8 +66,11 @@ const Timeout = 2 * time.Second
 const (
 	maxOpen, maxChecks = 8, 100
 	maxRequestBytes    = 1 << 20
-	// maxShare limits the open requests that have checks of one member, or of one channel.
-	maxShare = 3
+	// These limit the open requests with checks of one member, and of one channel. The former must be
+	// lower, or a slow member would block its channel.
+	memberShare, channelShare = 2, 3
+	// reserved requests are not for members and channels that were slow.
+	reserved = 2
 	// envelopeBytes is more than a request needs besides its checks.
 	envelopeBytes = 64
 )
@@ -116,7 +119,7 @@ func New(ctx context.Context, opts Options) *Checker {
 			failed: results.WithLabelValues(label, "failed"), seconds: seconds.WithLabelValues(label),
 			batcher: fair.NewBatcher(ctx, fair.BatchOptions[Check, Result]{
 				Open: maxOpen, Items: maxChecks, MaxCost: maxRequestBytes - envelopeBytes, Cost: Check.size,
-				Timeout: Timeout, Parties: Check.parties, Share: maxShare,
+				Timeout: Timeout, Parties: Check.parties, Reserved: reserved,
 				Call: func(ctx context.Context, list []Check) ([]Result, error) { return opts.Answer(ctx, kind, list) },
 			}),
 		}
@@ -125,7 +128,9 @@ func New(ctx context.Context, opts Options) *Checker {
 }
 
 func (c Check) parties() []fair.Party {
-	return []fair.Party{{Kind: "member", Name: c.Member}, {Kind: "channel", Name: c.Channel}}
+	return []fair.Party{
+		{Kind: "member", Name: c.Member, Share: memberShare}, {Kind: "channel", Name: c.Channel, Share: channelShare},
+	}
 }
 
 // size returns at least the length of the encoded check. Escapes in names take up to six bytes.

@@ -116,6 +116,38 @@ func TestASlowMemberOrRoomDoesNotDelayOthers(t *testing.T) {
 	}
 }
 
+// Members are known to be slow after their first check, which takes two seconds.
+func TestSlowMembersLeaveRequestsToOthers(t *testing.T) {
+	for name, slow := range map[string]func(i int) Check{
+		"in the same room": func(int) Check { return Check{Member: "eve", Channel: "all", Type: "slow"} },
+		"many of them": func(i int) Check {
+			return Check{Member: strconv.Itoa(i % 7), Channel: strconv.Itoa(i % 7), Type: "slow"}
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				b := newBackend(t)
+				var all sync.WaitGroup
+				for i := range 2000 {
+					time.Sleep(5 * time.Millisecond)
+					all.Go(func() { b.Ask(t.Context(), Message, slow(i)) })
+					if i < 500 {
+						continue
+					}
+					all.Go(func() {
+						begin := time.Now()
+						r := b.Ask(t.Context(), Message, Check{Member: "m" + strconv.Itoa(i), Channel: "all"})[0]
+						if r.Err != nil || time.Since(begin) > 3*delay {
+							t.Errorf("check %d: %v after %s", i, r.Err, time.Since(begin))
+						}
+					})
+				}
+				all.Wait()
+			})
+		})
+	}
+}
+
 func TestRequestsHaveAtMostOneMebibyte(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBackend(t)

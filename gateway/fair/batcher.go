@@ -29,11 +29,12 @@ type BatchOptions[Q, A any] struct {
 	// Hold is how long a call that is not full counts as open at least, so that more questions share
 	// the next one. It does not delay the call's answers. Optional.
 	Hold time.Duration
-	// Parties returns who can make a question slow, such as its member and its room. Each party is in
-	// at most Share open calls. After a slow call, its parties share calls only with each other, until
-	// they are in a fast one. Optional.
+	// Parties returns who can make a question slow, such as its member and its room. After a slow or
+	// failed call, its parties count as slow until they are in a good one. Questions only share a call
+	// if the same kinds of their parties are slow. Optional.
 	Parties func(Q) []Party
-	Share   int
+	// Reserved is how many of the open calls are not for slow parties.
+	Reserved int
 }
 
 // A Batcher lets concurrent questions share calls. A question waits only while no call is free for
@@ -43,10 +44,11 @@ type Batcher[Q, A any] struct {
 	opts  BatchOptions[Q, A]
 	calls sync.WaitGroup
 
-	mu      sync.Mutex
-	open    int
-	waiting Queue[slot[Q, A]]
-	parties parties
+	mu sync.Mutex
+	// open counts the calls, and openSlow those with slow parties.
+	open, openSlow int
+	waiting        Queue[slot[Q, A]]
+	parties        parties
 	// succeeded is when a call last did.
 	succeeded time.Time
 }
@@ -71,12 +73,13 @@ type slot[Q, A any] struct {
 
 // A batch has the questions of one call.
 type batch[Q, A any] struct {
-	questions      []Q
-	slots          []slot[Q, A]
-	parties        map[Party]bool
-	deadline       time.Time
-	cost           int
-	isSlow, isFull bool
+	questions []Q
+	slots     []slot[Q, A]
+	parties   map[Party]bool
+	deadline  time.Time
+	cost      int
+	slowness  slowness
+	isFull    bool
 }
 
 // NewBatcher returns a batcher whose calls end when ctx is done.
@@ -87,7 +90,7 @@ func NewBatcher[Q, A any](ctx context.Context, opts BatchOptions[Q, A]) *Batcher
 	if opts.Parties == nil {
 		opts.Parties = func(Q) []Party { return nil }
 	}
-	return &Batcher[Q, A]{ctx: ctx, opts: opts, parties: parties{share: opts.Share}}
+	return &Batcher[Q, A]{ctx: ctx, opts: opts}
 }
 
 // Ask is [Batcher.Do] for one question.
@@ -164,9 +167,15 @@ func (b *Batcher[Q, A]) add(owner string, o *order[Q, A]) {
 		b.waiting.Push(owner, slot[Q, A]{o, i})
 	}
 	// If a call is free, the other questions wait for their parties, which need no second look.
-	if b.parties.haveRoom(b.opts.Parties(o.questions[0])) {
+	parties := b.opts.Parties(o.questions[0])
+	if b.hasRoom(parties, b.parties.slowness(parties, time.Now())) {
 		b.start()
 	}
+}
+
+// hasRoom reports whether some parties may be in another call. The caller holds mu.
+func (b *Batcher[Q, A]) hasRoom(parties []Party, slow slowness) bool {
+	return b.parties.haveRoom(parties) && (slow == 0 || b.openSlow < b.opts.Open-b.opts.Reserved)
 }
 
 // start makes as many calls as are needed and allowed. The caller holds mu.
@@ -179,6 +188,9 @@ func (b *Batcher[Q, A]) start() {
 			return
 		}
 		b.open++
+		if next.slowness != 0 {
+			b.openSlow++
+		}
 		b.parties.begin(next.parties)
 		b.calls.Go(func() { b.run(next) })
 	}
@@ -191,8 +203,8 @@ func (b *Batcher[Q, A]) place(to *batch[Q, A], s slot[Q, A], now time.Time) Verd
 	}
 	question, isFirst := s.order.questions[s.index], len(to.questions) == 0
 	cost, parties := b.opts.Cost(question), b.opts.Parties(question)
-	isSlow := b.parties.areSlow(parties, now)
-	if !b.parties.haveRoom(parties) || !isFirst && isSlow != to.isSlow {
+	slow := b.parties.slowness(parties, now)
+	if !b.hasRoom(parties, slow) || !isFirst && slow != to.slowness {
 		return Skip
 	}
 	to.isFull = len(to.questions) == b.opts.Items || !isFirst && to.cost+cost > b.opts.MaxCost
@@ -200,7 +212,7 @@ func (b *Batcher[Q, A]) place(to *batch[Q, A], s slot[Q, A], now time.Time) Verd
 		return Stop
 	}
 	to.questions, to.slots = append(to.questions, question), append(to.slots, s)
-	to.cost, to.isSlow = to.cost+cost, isSlow
+	to.cost, to.slowness = to.cost+cost, slow
 	for _, p := range parties {
 		to.parties[p] = true
 	}
@@ -216,7 +228,7 @@ func (b *Batcher[Q, A]) run(c *batch[Q, A]) {
 	if b.opts.Patience > 0 {
 		c.deadline = begin.Add(b.opts.Timeout)
 	}
-	b.call(c)
+	hasFailed := b.call(c)
 	took := time.Since(begin)
 	if !c.isFull {
 		sleep.For(b.ctx, b.opts.Hold-took)
@@ -225,11 +237,14 @@ func (b *Batcher[Q, A]) run(c *batch[Q, A]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.open--
-	b.parties.end(c.parties, took > b.opts.Timeout/slowShare)
+	if c.slowness != 0 {
+		b.openSlow--
+	}
+	b.parties.end(c.parties, hasFailed || took > b.opts.Timeout/slowShare)
 	b.start()
 }
 
-func (b *Batcher[Q, A]) call(c *batch[Q, A]) {
+func (b *Batcher[Q, A]) call(c *batch[Q, A]) (hasFailed bool) {
 	ctx, cancel := context.WithDeadline(b.ctx, c.deadline)
 	answers, err := b.opts.Call(ctx, c.questions)
 	cancel()
@@ -255,4 +270,5 @@ func (b *Batcher[Q, A]) call(c *batch[Q, A]) {
 			close(o.done)
 		}
 	}
+	return err != nil
 }

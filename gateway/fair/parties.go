@@ -10,11 +10,17 @@ import (
 const slowFor = time.Minute
 
 // A Party can make a call slow. Parties of different kinds can have the same name.
-type Party struct{ Kind, Name string }
+type Party struct {
+	Kind, Name string
+	// Share limits the open calls that it is in.
+	Share int
+}
+
+// A slowness has a bit for each party of a question that is slow.
+type slowness uint
 
 // parties keep a slow party from taking all calls, and from slowing down those of others.
 type parties struct {
-	share int
 	// open counts the open calls of each party. slow has the end of its last call, if that was slow.
 	open map[Party]int
 	slow map[Party]time.Time
@@ -23,11 +29,16 @@ type parties struct {
 }
 
 func (all *parties) haveRoom(list []Party) bool {
-	return !slices.ContainsFunc(list, func(p Party) bool { return all.open[p] >= all.share })
+	return !slices.ContainsFunc(list, func(p Party) bool { return all.open[p] >= p.Share })
 }
 
-func (all *parties) areSlow(list []Party, now time.Time) bool {
-	return slices.ContainsFunc(list, func(p Party) bool { return now.Sub(all.slow[p]) < slowFor })
+func (all *parties) slowness(list []Party, now time.Time) (s slowness) {
+	for i, p := range list {
+		if now.Sub(all.slow[p]) < slowFor {
+			s |= 1 << i
+		}
+	}
+	return s
 }
 
 func (all *parties) begin(call map[Party]bool) {
