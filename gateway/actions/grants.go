@@ -65,29 +65,40 @@ func granted(may *auth.Permissions, held [auth.Sources]grant, channel string) (a
 	return allowed
 }
 
-// discards counts the calls of [Actions.Discard], by a hash of the member. If members share a
-// counter, a check is repeated needlessly.
+// discards counts the calls of [Actions.Discard], by source and a hash of the member. If members
+// share a counter, a question is repeated needlessly.
 type discards struct {
 	seed   maphash.Seed
-	counts [4096]atomic.Uint32
+	counts [4096][auth.Sources]atomic.Uint32
 }
 
-func (d *discards) of(member string) *atomic.Uint32 {
+func (d *discards) of(member string) *[auth.Sources]atomic.Uint32 {
 	return &d.counts[maphash.String(d.seed, member)%uint64(len(d.counts))]
 }
 
-// Discard makes a member's requests that wait for grants ask again. Call it after the member's
-// permissions have changed, before [Client.Refresh].
-func (a *Actions) Discard(member string) { a.discards.of(member).Add(1) }
+// Discard makes a member's requests that wait for grants ask a source again. Call it after the
+// member's permissions have changed there, before [Client.Refresh].
+func (a *Actions) Discard(source auth.Source, member string) { a.discards.of(member)[source].Add(1) }
 
 // Discards returns a number that changes whenever [Actions.Discard] is called for a member.
-func (a *Actions) Discards(member string) uint32 { return a.discards.of(member).Load() }
+func (a *Actions) Discards(member string) (sum uint32) {
+	counts := a.discards.of(member)
+	for source := range counts {
+		sum += counts[source].Load()
+	}
+	return sum
+}
 
 // HasSource reports whether rules use a source.
 func (a *Actions) HasSource(source auth.Source) bool { return a.opts.Sources[source] != nil }
 
 // version changes when pending answers become outdated.
 func (c *Client) version() uint32 { return c.actions.Discards(c.member) + c.state().tokens }
+
+// versionOf is like version for the answers of one source.
+func (c *Client) versionOf(source auth.Source) uint32 {
+	return c.actions.discards.of(c.member)[source].Load() + c.state().tokens
+}
 
 // allowed returns those of the actions that the token, the rules and the grants allow in a channel.
 func (c *Client) allowed(may *auth.Permissions, actions auth.Action, channel string) auth.Action {
@@ -189,18 +200,26 @@ func (c *Client) borrow(actions auth.Action, channels ...string) *protocol.Error
 	})
 }
 
-// obtain asks each source about the channels that wanted selects, and waits for the grants.
+// obtain asks each source about the channels that wanted selects, and waits for the grants. It only
+// repeats outdated questions, or frequent changes of memberships would never let the backend finish.
 func (c *Client) obtain(ctx context.Context, channels []string, wanted func(auth.Source, string) bool) *protocol.Error {
+	var (
+		questions [auth.Sources]*Question
+		versions  [auth.Sources]uint32
+	)
 	for {
 		version := c.version()
-		var questions []*Question
 		for source := range auth.Sources {
 			asked := slices.DeleteFunc(slices.Clone(channels), func(channel string) bool { return !wanted(source, channel) })
-			if q := c.question(source, asked); q != nil {
-				questions = append(questions, q)
+			q := questions[source]
+			if q != nil && versions[source] == c.versionOf(source) && slices.Equal(asked, q.channels) {
+				continue
 			}
-		}
-		for _, q := range questions {
+			versions[source], q = c.versionOf(source), c.question(source, asked)
+			questions[source] = q
+			if q == nil {
+				continue
+			}
 			if err := c.await(q.topic(), func() error { return q.Ask(ctx) }); err != nil {
 				return err
 			}
@@ -209,6 +228,9 @@ func (c *Client) obtain(ctx context.Context, channels []string, wanted func(auth
 			continue
 		}
 		for _, q := range questions {
+			if q == nil {
+				continue
+			}
 			q.Store()
 			c.checked.lent = append(c.checked.lent, q.channels...)
 			q.Enforce()

@@ -120,13 +120,13 @@ func (s *Session) Refresh(source auth.Source, only map[string]bool) error {
 	return err
 }
 
-// Recheck discards a member's pending grants, and calls [Session.Refresh] for all its connections.
-// It calls failed, concurrently, for each connection whose grants may be outdated, and returns the
-// number of connections. Clients of other protocols have no grants.
+// Recheck discards a source's pending grants for a member, and calls [Session.Refresh] for all its
+// connections. It calls failed, concurrently, for each one whose grants may be outdated, and returns
+// the number of connections. Clients of other protocols have no grants.
 func (srv *Server) Recheck(
 	source auth.Source, member string, only map[string]bool, failed func(*Session),
 ) (connections int) {
-	srv.opts.Actions.Discard(member)
+	srv.opts.Actions.Discard(source, member)
 	var all sync.WaitGroup
 	for _, s := range srv.MemberSessions(member) {
 		if s.receiver != nil {

@@ -159,6 +159,20 @@ func TestALateRefreshDoesNotUndoARecheck(t *testing.T) {
 	})
 }
 
+func TestChangesOfMembershipsDoNotRepeatTheBackendsChecks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newGranter(t)
+		g.set(auth.Join, 300*time.Millisecond)
+		g.join(t, "doc")
+		for range 30 {
+			time.Sleep(100 * time.Millisecond)
+			g.srv.Recheck(auth.FromMemberships, "ann", nil, nil)
+		}
+		require.True(t, g.isJoined("doc"))
+		require.Len(t, g.set(0, 0), 1)
+	})
+}
+
 // A request of the client can take long, such as a join that sends many messages over a slow line.
 func TestALostGrantDoesNotWaitForTheClientsRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
