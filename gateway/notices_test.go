@@ -180,6 +180,36 @@ func TestAFailingRecipientHoldsUpNobody(t *testing.T) {
 	}
 }
 
+// With a growing pause after each guest, the last room would wait for over half an hour.
+func TestManyFailingRecipientsHoldUpNobody(t *testing.T) {
+	t.Parallel()
+	const rooms = `SELECT 'chat:' || n, 'guest' || n FROM generate_series(1, 80) n UNION ALL SELECT 'chat:z', 'zoe'`
+	_, m := startMailer(t, rooms, true, func(member string) int {
+		if member != "zoe" {
+			return http.StatusInternalServerError
+		}
+		return http.StatusOK
+	})
+	eventually(t, func() bool { return m.distinct() == 1 }, "the last room")
+}
+
+// Repetitions go one at a time. Eve's would take minutes before it is the turn of Zoe's room.
+func TestASlowRecipientDoesNotHoldUpRepetitions(t *testing.T) {
+	t.Parallel()
+	const rooms = `SELECT 'chat:' || n, 'eve' FROM generate_series(1, 100) n UNION ALL SELECT 'chat:z', 'zoe'`
+	var isSlow atomic.Bool
+	_, m := startMailer(t, rooms, true, func(member string) int {
+		if member == "zoe" && isSlow.Swap(true) {
+			return http.StatusOK
+		}
+		if isSlow.Load() && member == "eve" {
+			time.Sleep(time.Second)
+		}
+		return http.StatusInternalServerError
+	})
+	eventually(t, func() bool { return m.distinct() == 1 }, "the repetition")
+}
+
 func TestARefusedNoticeIsGivenUpAlone(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for several attempts")

@@ -2,7 +2,6 @@ package rooms
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/archive"
@@ -19,9 +18,6 @@ const (
 	// leastPerRoom is how many notices of a room fit into its turn at least, and claimBytes limits the
 	// messages that are read for a request.
 	leastPerRoom, claimBytes = 4, 1 << 20
-	// A notice is given up if those of its member have failed for failFor, or have been refused for
-	// refuseFor, while the endpoint has accepted others.
-	failFor, refuseFor = 30 * time.Second, 3 * time.Second
 )
 
 // A courier sends notices from the table. Rooms take turns. notifier.mu protects it.
@@ -173,10 +169,14 @@ func (c *courier) deliver(ctx context.Context, list []*archive.Notice) {
 	sent, done, again := c.pack(&batch, list)
 	if len(sent) > 0 {
 		c.mu.Unlock()
-		outcomes := c.line.Send(ctx, &batch)
-		c.mu.Lock()
+		begin := time.Now()
+		outcomes, isHandled := c.line.Send(ctx, &batch)
 		now := time.Now()
-		c.slowDown(sent, outcomes, now)
+		c.mu.Lock()
+		if !isHandled {
+			c.slowDown(sent, outcomes[0], now)
+		}
+		c.failures.note(sent, outcomes, begin, now)
 		for i, n := range sent {
 			if c.record(n, outcomes[i], now) {
 				done = append(done, n)
@@ -184,6 +184,9 @@ func (c *courier) deliver(ctx context.Context, list []*archive.Notice) {
 				again = append(again, n)
 			}
 		}
+	}
+	for _, n := range done {
+		delete(c.failures.since, n.Membership)
 	}
 	settle := func(ctx context.Context) error { return c.opts.Archive.SettleNotices(ctx, done, again) }
 	// Without this, delivered notices would be sent again.
@@ -207,7 +210,7 @@ func (c *courier) pack(batch *webhooks.Batch, list []*archive.Notice) (sent, don
 			continue
 		}
 		first, last := h.Current(*n.First), h.Current(*n.Last)
-		_, isFailing := c.failing[n.Member]
+		member, isFailing := c.failures.members[n.Member]
 		switch read := h.LatestRead(archive.Read{Member: n.Member, Channel: n.Channel}); {
 		case read.Compare(last.Position) >= 0: // the database does not know yet
 			done = append(done, n)
@@ -220,6 +223,9 @@ func (c *courier) pack(batch *webhooks.Batch, list []*archive.Notice) (sent, don
 		case isFailing && !c.isRetry:
 			n.Attempts++
 			again = append(again, n)
+		case time.Now().Before(member.heldUntil):
+			n.Due = member.heldUntil.UnixMilli()
+			again = append(again, n)
 		default:
 			batch.Add(n.Member, n.Unread, first, last)
 			sent = append(sent, n)
@@ -230,19 +236,11 @@ func (c *courier) pack(batch *webhooks.Batch, list []*archive.Notice) (sent, don
 
 // slowDown pauses whatever may have caused the failure of a whole request: a member or a room if it
 // has failed before, and otherwise all notices of this courier.
-func (c *courier) slowDown(sent []*archive.Notice, outcomes []webhooks.Outcome, now time.Time) {
-	for i, n := range sent {
-		if outcomes[i] == webhooks.Delivered {
-			c.delivered, c.stops[n.Channel].failures = now, 0
-		}
-	}
-	if slices.Contains(outcomes, webhooks.Delivered) {
-		return
-	}
+func (c *courier) slowDown(sent []*archive.Notice, outcome webhooks.Outcome, now time.Time) {
 	room := c.stops[sent[0].Channel]
-	_, isFailing := c.failing[sent[0].Member]
+	_, isFailing := c.failures.members[sent[0].Member]
 	switch {
-	case outcomes[0] == webhooks.Postponed, sent[len(sent)-1].Channel != room.Channel:
+	case outcome == webhooks.Postponed, sent[len(sent)-1].Channel != room.Channel:
 		c.line.BackOff()
 	case isFailing: // the notice has its own pause
 	case room.failures == 0:
@@ -256,29 +254,20 @@ func (c *courier) slowDown(sent []*archive.Notice, outcomes []webhooks.Outcome, 
 
 // record applies an outcome to a notice, and reports whether that is done.
 func (c *courier) record(n *archive.Notice, outcome webhooks.Outcome, now time.Time) (isDone bool) {
-	patience := failFor
 	switch outcome {
 	case webhooks.Delivered:
-		delete(c.failing, n.Member)
+		c.stops[n.Channel].failures = 0
 		return true
 	case webhooks.Postponed:
 		return false
 	case webhooks.Suspected:
 		n.Attempts++
 		return false
-	case webhooks.Refused:
-		patience = refuseFor
-	case webhooks.Failed:
+	case webhooks.Refused, webhooks.Failed:
 	}
-	f, isFailing := c.failing[n.Member]
-	if !isFailing {
-		f.first = now
-	}
-	f.latest = now
-	c.failing[n.Member] = f
 	n.Attempts++
 	n.Due = now.Add(webhooks.Pause(n.Attempts)).UnixMilli()
-	if now.Sub(f.first) < patience || c.delivered.Before(f.first) {
+	if !c.failures.isHopeless(n.Membership, outcome, now) {
 		return false
 	}
 	c.opts.Notices.Drop()

@@ -2,7 +2,6 @@ package rooms
 
 import (
 	"context"
-	"maps"
 	"sync"
 	"time"
 
@@ -34,22 +33,16 @@ type notifier struct {
 	first, retries *courier
 	// noticed is where this gateway's last pass has ended. If the database has another time, the table
 	// may have notices that the couriers don't know.
-	noticed int64
-	// failing has the members whose notices have failed since their last delivered one. delivered is
-	// when anybody last got one.
-	failing   map[string]failures
-	delivered time.Time
+	noticed  int64
+	failures failures
 }
-
-// failures are the times of a member's first and latest failed notice.
-type failures struct{ first, latest time.Time }
 
 func (n *notifier) run(ctx context.Context) {
 	var sending sync.WaitGroup
 	defer n.opts.Notices.Rest()
 	defer sending.Wait()
 	if n.opts.Notices != nil {
-		n.failing = make(map[string]failures)
+		n.failures = newFailures()
 		n.first, n.retries = newCourier(n, false), newCourier(n, true)
 		sending.Go(func() { n.first.run(ctx) })
 		sending.Go(func() { n.retries.run(ctx) })
@@ -95,7 +88,7 @@ func (n *notifier) step(ctx context.Context) (pause time.Duration) {
 	for _, channel := range channels {
 		n.schedule(archive.Waiting{Channel: channel})
 	}
-	maps.DeleteFunc(n.failing, func(_ string, f failures) bool { return time.Since(f.latest) > maxLate })
+	n.failures.sweep(time.Now())
 	return 0
 }
 
@@ -112,6 +105,7 @@ func (n *notifier) catchUp(ctx context.Context) error {
 	waiting, err := n.opts.Archive.WaitingNotices(ctx, nil)
 	if err == nil {
 		n.noticed = until
+		clear(n.failures.since) // another gateway may have settled these
 		n.schedule(waiting...)
 	}
 	return err

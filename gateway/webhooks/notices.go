@@ -117,8 +117,9 @@ func (l *Line) BackOff() {
 	l.notBefore = time.Now().Add(l.notices.sender.backoff(l.pace.nextPause(), nil))
 }
 
-// Send makes one request, and returns the outcome of each notice.
-func (l *Line) Send(ctx context.Context, b *Batch) []Outcome {
+// Send makes one request, and returns the outcome of each notice. isHandled reports whether the
+// endpoint has dealt with each of them, even if all have failed.
+func (l *Line) Send(ctx context.Context, b *Batch) (outcomes []Outcome, isHandled bool) {
 	n, begin := l.notices, time.Now()
 	// A repetition can have other notices, which the endpoint must not take for the same.
 	ids := sha256.New()
@@ -127,7 +128,7 @@ func (l *Line) Send(ctx context.Context, b *Batch) []Outcome {
 	}
 	err := n.sender.post(ctx, base64.RawURLEncoding.EncodeToString(ids.Sum(nil)[:18]), b.events)
 	if err != nil && ctx.Err() != nil {
-		return slices.Repeat([]Outcome{Postponed}, len(b.events))
+		return slices.Repeat([]Outcome{Postponed}, len(b.events)), false
 	}
 	n.sender.note(err)
 	if err != nil {
@@ -136,26 +137,26 @@ func (l *Line) Send(ctx context.Context, b *Batch) []Outcome {
 	if pause := pauseAfter(err, time.Now()); pause > 0 {
 		n.notBefore.Store(time.Now().Add(pause).UnixMilli())
 	}
-	outcomes := outcomesOf(b.events, err)
+	outcomes, isHandled = outcomesOf(b.events, err)
 	for _, outcome := range outcomes {
 		if outcome == Delivered {
 			n.queue.delivered.Add(1)
 		}
 	}
-	if !slices.Contains(outcomes, Delivered) {
+	if !isHandled {
 		l.pace.shrink()
-		return outcomes
+		return outcomes, false
 	}
 	l.pace.succeeded()
 	inTime := math.Ceil(float64(len(b.events)) * float64(noticeTime) / float64(time.Since(begin)+1))
 	inBytes := max(1, len(b.events)*maxBatchBytes/b.bytes)
 	// Small requests say little about large ones.
 	l.pace.most = int(min(float64(min(l.pace.most, inBytes, firstNotices*len(b.events))), inTime))
-	return outcomes
+	return outcomes, true
 }
 
 // outcomesOf interprets the result of a request. An endpoint can name the notices that have failed.
-func outcomesOf(events []Event, err error) []Outcome {
+func outcomesOf(events []Event, err error) (outcomes []Outcome, isHandled bool) {
 	all := func(o Outcome) []Outcome { return slices.Repeat([]Outcome{o}, len(events)) }
 	status, _ := errors.AsType[*statusError](err)
 	if status == nil {
@@ -169,7 +170,7 @@ func outcomesOf(events []Event, err error) []Outcome {
 		Failed []string `json:"failed"`
 	}
 	_ = json.Unmarshal(status.body, &named) // any other body names none
-	outcomes := all(Delivered)
+	outcomes = all(Delivered)
 	for i := range events {
 		if slices.Contains(named.Failed, events[i].ID) {
 			outcomes[i] = failed
@@ -177,14 +178,14 @@ func outcomesOf(events []Event, err error) []Outcome {
 	}
 	switch {
 	case err == nil || slices.Contains(outcomes, failed):
-		return outcomes
+		return outcomes, status.code != http.StatusTooManyRequests
 	case pauseAfter(err, time.Now()) > 0, status.code == http.StatusTooManyRequests:
-		return all(Postponed)
+		return all(Postponed), false
 	case len(events) == 1:
-		return all(failed)
+		return all(failed), false
 	case status.code == http.StatusRequestEntityTooLarge:
-		return all(Postponed)
+		return all(Postponed), false
 	default:
-		return all(Suspected)
+		return all(Suspected), false
 	}
 }

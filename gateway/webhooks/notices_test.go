@@ -43,7 +43,7 @@ func TestNoticesFitIntoWhatAnEndpointCanTake(t *testing.T) {
 					for i := range min(left, line.Most()) {
 						b.Add(strconv.Itoa(left-i), 1, m, m)
 					}
-					outcomes := line.Send(t.Context(), &b)
+					outcomes, _ := line.Send(t.Context(), &b)
 					left -= len(slices.DeleteFunc(outcomes, func(o Outcome) bool { return o != Delivered }))
 				}
 				require.Equal(t, 450, handled)
