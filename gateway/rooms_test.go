@@ -1,6 +1,7 @@
 package gateway_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -8,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -16,7 +18,9 @@ import (
 
 	"github.com/starling-realtime/starling/client"
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/mesh"
 	"github.com/starling-realtime/starling/gateway/protocol"
+	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
@@ -213,6 +217,59 @@ func TestNoMessageAfterARemovalReachesTheMember(t *testing.T) {
 			require.NotEqual(t, "chat", f.Type, "round %d", i)
 		}
 	}
+}
+
+// lateChanges passes changes of memberships to other gateways later than messages.
+type lateChanges struct{ gateway.Cluster }
+
+func (c lateChanges) Ask(ctx context.Context, kind string, body []byte, to ...hub.Boot) ([]mesh.Reply, error) {
+	if kind == "rooms.changes" {
+		time.Sleep(800 * time.Millisecond)
+	}
+	return c.Cluster.Ask(ctx, kind, body, to...)
+}
+
+// Ben is on both gateways, because only the one that does not poll is late.
+func TestMessagesWaitForTheRemovalsOfEarlierTransactions(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2, func(_ *gateway.Config, o *gateway.Options) {
+		connect := o.NewCluster
+		o.NewCluster = func(host gateway.ClusterHost) (gateway.Cluster, error) {
+			cluster, err := connect(host)
+			return lateChanges{cluster}, err
+		}
+	})
+	// The late news of an addition would make the gateway find the removal.
+	r.db.SQL("INSERT INTO starling.memberships VALUES ('chat:1', 'ann'), ('chat:1', 'ben')")
+	anns, bens := []*peer{r.connect(0, "ann"), r.connect(1, "ann")}, []*peer{r.connect(0, "ben"), r.connect(1, "ben")}
+	for _, p := range append(anns, bens...) {
+		result[any](t, p.ask("join", `{"channel":"chat:1","presence":"none"}`))
+	}
+	r.db.SQL(`BEGIN; SELECT starling.remove_member('chat:1', 'ben'); COMMIT;
+		BEGIN; SELECT starling.publish('chat:1', 'chat', '"secret"'); COMMIT`)
+	for i, ben := range bens {
+		anns[i].await("chat")
+		ben.say(`{"type":"ping"}`)
+		for f := ben.next(); f.Type != "pong"; f = ben.next() {
+			require.NotEqual(t, "chat", f.Type)
+		}
+	}
+}
+
+func TestABurstOfChangesWaitsWhileTheDatabaseAnswers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes longer than a change may")
+	}
+	t.Parallel()
+	r := startRooms(t, 1)
+	r.db.SQL(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.2); RETURN NEW; END';
+		CREATE TRIGGER slow BEFORE INSERT ON starling.memberships FOR EACH ROW EXECUTE FUNCTION slow()`)
+	var all sync.WaitGroup
+	for i := range 40 {
+		all.Go(func() { r.gws[0].api("PUT", fmt.Sprint("/v1/channels/chat:1/memberships/", i), "") })
+	}
+	all.Wait()
+	require.Equal(t, []string{"40"}, r.db.SQL("SELECT count(*) FROM starling.memberships"))
 }
 
 func TestAChangeIsPartialUnlessAllGatewaysConfirmIt(t *testing.T) {

@@ -121,6 +121,7 @@ func (a *Archive) Close() {
 	a.pool.close()
 	a.lookups.reads.Wait()
 	a.lookups.counts.Wait()
+	a.lookups.changes.Wait()
 }
 
 // sql inserts the schema into a statement.

@@ -112,14 +112,9 @@ type Changes struct {
 	ids   [][16]byte
 }
 
-// RemovesIn reports whether a transaction has made one of the removals.
-func (c *Changes) RemovesIn(xid uint64) bool {
-	for i, id := range c.ids {
-		if !c.List[i].Added && xidOf(id) == xid {
-			return true
-		}
-	}
-	return false
+// RemovesFrom reports whether a member is removed from one of some channels.
+func (c *Changes) RemovesFrom(channels map[string]bool) bool {
+	return slices.ContainsFunc(c.List, func(change Change) bool { return !change.Added && channels[change.Channel] })
 }
 
 func xidOf(id [16]byte) uint64 { return binary.BigEndian.Uint64(id[:]) }

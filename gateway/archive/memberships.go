@@ -7,6 +7,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/starling-realtime/starling/gateway/fair"
 	"github.com/starling-realtime/starling/gateway/sleep"
 )
 
@@ -105,34 +106,69 @@ func columnsOf(list []Membership) (channels, members []string) {
 // AddMember adds a membership, and reports whether it is new. The error can be
 // [ErrTooManyMemberships].
 func (a *Archive) AddMember(ctx context.Context, m Membership) (added bool, err error) {
-	return a.changeMembership(ctx, `SELECT starling.add_member($1, $2)`, m)
+	return a.changeMembership(ctx, Change{m, true})
 }
 
 // RemoveMember removes a membership, and reports whether it existed.
 func (a *Archive) RemoveMember(ctx context.Context, m Membership) (removed bool, err error) {
-	return a.changeMembership(ctx, `SELECT starling.remove_member($1, $2)`, m)
+	return a.changeMembership(ctx, Change{m, false})
+}
+
+// A change waits for changeTimeout, or for changePatience while the database makes those of others.
+const changeTimeout, changePatience = 3 * time.Second, 20 * time.Second
+
+// An attempt is what the database has answered to a change.
+type attempt struct {
+	changed, isLocked bool
+	refusal           error
+}
+
+// newChanges returns the queue of changes, in which channels take turns.
+func (a *Archive) newChanges() *fair.Batcher[Change, attempt] {
+	return fair.NewBatcher(a.pool.ctx, fair.BatchOptions[Change, attempt]{
+		Open: 2, Items: 1, Timeout: changeTimeout, Patience: changePatience, Call: a.tryChange,
+	})
 }
 
 // changeMembership holds no connection while a backend's transaction has locked the membership, so
 // that other changes need not wait.
-func (a *Archive) changeMembership(ctx context.Context, sql string, m Membership) (changed bool, err error) {
-	const impatient, pause = `SELECT set_config('lock_timeout', '10ms', true)`, 100 * time.Millisecond
-	change := statement{sql: sql, args: []any{m.Channel, m.Member}, into: []any{&changed}}
-	for {
-		isLocked := false
-		err = a.rooms.use(ctx, "changing a membership", func(c *conn) error {
-			err := c.readCommitted(ctx, statement{sql: impatient}, change)
-			answer, ok := errors.AsType[*pgconn.PgError](err)
-			if ok && answer.Code == "54000" {
-				return failf(ErrTooManyMemberships, "%s", answer.Message)
-			}
-			isLocked = ok && answer.Code == "55P03"
-			return err
-		})
-		if !isLocked || !sleep.For(ctx, pause) {
-			return changed, err
+func (a *Archive) changeMembership(ctx context.Context, c Change) (changed bool, err error) {
+	const pause = 100 * time.Millisecond
+	for begin := time.Now(); ; sleep.For(ctx, pause) {
+		answers, err := lookUp(ctx, a.lookups.changes, c.Channel, []Change{c})
+		if err != nil {
+			return false, err
+		}
+		if answer := answers[0]; !answer.isLocked || time.Since(begin) > changeTimeout {
+			return answer.changed, answer.refusal
 		}
 	}
+}
+
+// tryChange makes the only change of a list.
+func (a *Archive) tryChange(ctx context.Context, list []Change) ([]attempt, error) {
+	const impatient = `SELECT set_config('lock_timeout', '10ms', true)`
+	var result attempt
+	change := statement{
+		sql: `SELECT starling.remove_member($1, $2)`, args: []any{list[0].Channel, list[0].Member},
+		into: []any{&result.changed},
+	}
+	if list[0].Added {
+		change.sql = `SELECT starling.add_member($1, $2)`
+	}
+	err := a.rooms.use(ctx, "changing a membership", func(c *conn) error {
+		err := c.readCommitted(ctx, statement{sql: impatient}, change)
+		answer, ok := errors.AsType[*pgconn.PgError](err)
+		if ok && answer.Code == "54000" {
+			return failf(ErrTooManyMemberships, "%s", answer.Message)
+		}
+		result.isLocked = ok && answer.Code == "55P03"
+		return err
+	})
+	if result.isLocked || errors.Is(err, ErrTooManyMemberships) {
+		result.refusal, err = err, nil
+	}
+	return []attempt{result}, err
 }
 
 // HasMemberships reports for each membership whether it exists.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/sleep"
@@ -196,9 +195,9 @@ type Outbox struct {
 	OnPoll func(snapshot string)
 	// OnRest is called before connections are closed, and must end their use. Optional.
 	OnRest func()
-	// MayPublish gets the transactions of the drafts that were read. It can wait for what must come
-	// first, or return false to have all drafts looked at again. Optional.
-	MayPublish func(ctx context.Context, xids []uint64) (bool, error)
+	// MayPublish gets the drafts that were read. It can wait for what must come first, or return false
+	// to have all drafts looked at again. Optional.
+	MayPublish func(ctx context.Context, drafts []Draft) (bool, error)
 
 	messageBytes int
 	known        func() []string
@@ -266,20 +265,13 @@ func (o *Outbox) Read(ctx context.Context, ids []DraftID) (drafts []Draft, mine 
 		drafts = append(drafts, d)
 	}})
 	if err == nil && mine && len(drafts) > 0 && o.MayPublish != nil {
-		mine, err = o.MayPublish(ctx, transactionsOf(drafts))
+		mine, err = o.MayPublish(ctx, drafts)
 	}
 	if err != nil || !mine {
 		o.seen = ""
 		return nil, false, err
 	}
 	return drafts, true, nil
-}
-
-func transactionsOf(drafts []Draft) (xids []uint64) {
-	for i := range drafts {
-		xids = append(xids, drafts[i].XID)
-	}
-	return slices.Compact(xids)
 }
 
 // locked tries to take the lock of the outbox, and runs statements in the same round trip. Their

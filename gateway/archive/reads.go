@@ -71,10 +71,12 @@ func (a *Archive) SaveReads(ctx context.Context, list []Read) (further []Read, e
 	return further, err
 }
 
-// lookups let a crowd share the queries for its read positions and counts.
+// lookups let a crowd share the queries for its read positions and counts, and wait for its
+// changes of memberships.
 type lookups struct {
-	reads  *fair.Batcher[Membership, Read]
-	counts *fair.Batcher[Range, Counted]
+	reads   *fair.Batcher[Membership, Read]
+	counts  *fair.Batcher[Range, Counted]
+	changes *fair.Batcher[Change, attempt]
 }
 
 func (a *Archive) newLookups() lookups {
@@ -86,6 +88,7 @@ func (a *Archive) newLookups() lookups {
 		fair.NewBatcher(a.pool.ctx, fair.BatchOptions[Range, Counted]{
 			Open: 1, Items: counts, Timeout: timeout, Call: a.Count,
 		}),
+		a.newChanges(),
 	}
 }
 

@@ -132,22 +132,29 @@ func (f *follower) forgetSnapshot() {
 	f.snapshot = ""
 }
 
-// AwaitRemovals waits until the removals of some committed transactions apply on all gateways that
-// answer, so that their messages can be published. It returns false if there are so many that the
-// caller should ask again. Only the gateway that polls the outbox may call it.
-func (r *Rooms) AwaitRemovals(ctx context.Context, xids []uint64) (applied bool, err error) {
+// AwaitRemovals waits until the removals from the channels of some drafts apply on all gateways that
+// answer: those of the drafts' transactions, and earlier ones that were read. It returns false if
+// there are so many that the caller should ask again. Only the gateway that polls may call it.
+func (r *Rooms) AwaitRemovals(ctx context.Context, drafts []archive.Draft) (applied bool, err error) {
 	if r.opts.Grants == nil {
 		return true, nil
 	}
-	pending, applied, err := r.changes.pollFor(ctx, xids)
+	xids, channels := make([]uint64, len(drafts)), make(map[string]bool)
+	for i := range drafts {
+		xids[i], channels[drafts[i].Channel] = drafts[i].XID, true
+	}
+	pending, applied, err := r.changes.pollFor(ctx, slices.Compact(xids), channels)
 	for _, s := range pending {
 		<-s.done
 	}
 	return applied, err
 }
 
-// pollFor polls until the removals of some transactions are on their way, and returns those.
-func (f *follower) pollFor(ctx context.Context, xids []uint64) (pending []spread, isComplete bool, err error) {
+// pollFor polls until the removals of some transactions are on their way. It returns all that
+// are on their way in some channels.
+func (f *follower) pollFor(
+	ctx context.Context, xids []uint64, channels map[string]bool,
+) (pending []spread, isComplete bool, err error) {
 	f.polling.Lock()
 	defer f.polling.Unlock()
 	isNew := slices.ContainsFunc(xids, f.feed.IsNew)
@@ -163,7 +170,7 @@ func (f *follower) pollFor(ctx context.Context, xids []uint64) (pending []spread
 		f.committed.raise()
 	}
 	for _, s := range f.spreading {
-		if !s.isDone() && slices.ContainsFunc(xids, s.RemovesIn) {
+		if !s.isDone() && s.RemovesFrom(channels) {
 			pending = append(pending, s)
 		}
 	}

@@ -6,7 +6,7 @@
 //
 // Files: rooms.go changes and lists memberships, access.go looks them up, changes.go passes changes
 // to all gateways, inbox.go reads an inbox, ranking.go sorts a large one, watch.go says when to
-// read it again, notices.go finds notices, and courier.go sends them.
+// read it again, notices.go finds notices, courier.go sends them, and failures.go gives them up.
 package rooms
 
 import (
@@ -138,13 +138,11 @@ func unavailable(what string) *protocol.Error {
 // Set adds or removes a membership, and reports whether that has changed anything. It returns once
 // the result applies on all gateways, unless partial is set.
 func (r *Rooms) Set(ctx context.Context, c archive.Change) (changed, partial bool, _ *protocol.Error) {
-	writing, cancel := context.WithTimeout(fair.For(ctx, c.Channel), timeout)
-	defer cancel()
 	change := r.opts.Archive.RemoveMember
 	if c.Added {
 		change = r.opts.Archive.AddMember
 	}
-	changed, err := change(writing, c.Membership)
+	changed, err := change(ctx, c.Membership)
 	if errors.Is(err, archive.ErrTooManyMemberships) {
 		r.opts.OnLimit("membershipsPerMember")
 		_, message, _ := strings.Cut(err.Error(), ": ")
