@@ -201,7 +201,8 @@ func (c *Client) borrow(actions auth.Action, channels ...string) *protocol.Error
 }
 
 // obtain asks each source about the channels that wanted selects, and waits for the grants. It only
-// repeats outdated questions, or frequent changes of memberships would never let the backend finish.
+// repeats outdated questions, or frequent changes of memberships would never let the backend
+// finish.
 func (c *Client) obtain(ctx context.Context, channels []string, wanted func(auth.Source, string) bool) *protocol.Error {
 	var (
 		questions [auth.Sources]*Question

@@ -132,9 +132,9 @@ func (f *follower) forgetSnapshot() {
 	f.snapshot = ""
 }
 
-// AwaitRemovals waits until the removals from the channels of some drafts apply on all gateways that
-// answer: those of the drafts' transactions, and earlier ones that were read. It returns false if
-// there are so many that the caller should ask again. Only the gateway that polls may call it.
+// AwaitRemovals waits until the removals from the channels of some drafts apply on all gateways
+// that answer: those of the drafts' transactions, and earlier ones that were read. It returns false
+// if there are so many that the caller should ask again. Only the gateway that polls may call it.
 func (r *Rooms) AwaitRemovals(ctx context.Context, drafts []archive.Draft) (applied bool, err error) {
 	if r.opts.Grants == nil {
 		return true, nil

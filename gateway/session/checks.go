@@ -121,8 +121,8 @@ func (s *Session) Refresh(source auth.Source, only map[string]bool) error {
 }
 
 // Recheck discards a source's pending grants for a member, and calls [Session.Refresh] for all its
-// connections. It calls failed, concurrently, for each one whose grants may be outdated, and returns
-// the number of connections. Clients of other protocols have no grants.
+// connections. It calls failed, concurrently, for each one whose grants may be outdated, and
+// returns the number of connections. Clients of other protocols have no grants.
 func (srv *Server) Recheck(
 	source auth.Source, member string, only map[string]bool, failed func(*Session),
 ) (connections int) {
