@@ -84,6 +84,7 @@ test("in React, the cleanup of an effect publishes to the channel that it belong
 
 test("in Vue, calls go to the current channel in onMounted, and right after a switch", async (t) => {
   const name = ref("a");
+  const publishes = [];
   let list, greet;
   mount(t, it.client(), () => {
     list = vue.useMessages(name);
@@ -92,7 +93,7 @@ test("in Vue, calls go to the current channel in onMounted, and right after a sw
     greet = () => {
       start();
       list.send("message", `send ${name.value}`);
-      void publish("message", `publish ${name.value}`);
+      publishes.push(publish("message", `publish ${name.value}`));
     };
     onMounted(greet);
   });
@@ -100,6 +101,7 @@ test("in Vue, calls go to the current channel in onMounted, and right after a sw
   name.value = "b";
   greet();
   await untilPublished(["publish a in a2", "publish b in b2", "send a in a", "send b in b"]);
+  await Promise.all(publishes);
   assert.deepEqual(list.items.value.map(({ payload }) => payload), ["send b"]);
 });
 
