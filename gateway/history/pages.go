@@ -53,6 +53,8 @@ type pager struct {
 	// current is the channel's end at the start. It hides what arrives in memory afterwards.
 	current   *log.Replay
 	usesTable bool
+	// isShort is set if the page ends early, because the memory of a kept channel does.
+	isShort bool
 	// isAhead is set if the page has rows from after its offset. With omitsAhead, it leaves them out.
 	isAhead, omitsAhead bool
 }
@@ -121,11 +123,12 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 			return Page{}, err
 		}
 	}
-	page, err = h.newPager(q, false).read(ctx, q, anchor)
+	memory := h.newPager(q, false)
+	page, err = memory.read(ctx, q, anchor)
 	if !h.Archives(q.Channel) {
 		return page, err
 	}
-	canDoWithout := err == nil && h.trustsMemory()
+	canDoWithout := err == nil && !memory.isShort && h.trustsMemory()
 	readTable := func(p *pager) (page Page, err error) {
 		if !canDoWithout {
 			return p.read(ctx, q, anchor)
@@ -322,7 +325,7 @@ func (p *pager) older(ctx context.Context, rest archive.Query) (list []message.M
 		return !more
 	})
 	if !more && p.Archives(rest.Channel) {
-		more = true // the client's next request will tell
+		p.isShort, more = true, true // the client's next request will tell
 		if len(stored) == 0 && rest.Limit > 0 {
 			return nil, false, errNotInMemory
 		}
