@@ -92,8 +92,11 @@ func (l lane) run(ctx context.Context, fn func(c *conn) error) error {
 			})
 			return err
 		}
-		if err != nil && errors.Is(explain(ctx, err), ErrReadOnly) {
-			p.reset() // new connections may reach a successor, and a session stays read-only
+		// New connections may reach a successor. A session stays read-only, and a reader only notices
+		// that its server was replaced by the batches that it lacks.
+		isReplaced := errors.Is(err, ErrLost) && c.settings == l.archive.readers.settings
+		if isReplaced || err != nil && errors.Is(explain(ctx, err), ErrReadOnly) {
+			p.reset()
 		}
 		isStale := err != nil && wasIdle && c.link.IsClosed() && !c.answered && ctx.Err() == nil
 		p.release(c.link)
