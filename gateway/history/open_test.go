@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -33,7 +34,7 @@ func (n *node) open(mid string) {
 type growth struct {
 	Grown
 	err    error
-	isDone bool
+	isDone atomic.Bool
 }
 
 // grow starts an addition with the items from at up to length. Each is a string with its index.
@@ -44,7 +45,7 @@ func (n *node) grow(mid string, at, length int, end message.State) *growth {
 	}
 	go func() {
 		g.Grown, g.err = n.Grow(n.cluster.t.Context(), a)
-		g.isDone = true
+		g.isDone.Store(true)
 	}()
 	synctest.Wait()
 	return g
@@ -180,16 +181,16 @@ func simulateOpen(t *testing.T, r *rand.Rand) message.State {
 		faultAt       = r.IntN(200)
 		isDeleted     bool
 	)
-	isWritten := func() bool { return writing != nil && writing.isDone && writing.State == message.Done }
+	isWritten := func() bool { return writing != nil && writing.isDone.Load() && writing.State == message.Done }
 	for step := 0; step < 400 || fate == 0 && !isWritten(); step++ {
 		require.Less(t, step, 20_000, "the writer never finishes")
-		if writing != nil && writing.isDone && writing.err == nil && writing.State == message.Open {
+		if writing != nil && writing.isDone.Load() && writing.err == nil && writing.State == message.Open {
 			if !writing.Partial && writing.Length > at {
 				confirmed = max(confirmed, writing.Length)
 			}
 			at = writing.Length
 		}
-		if (writing == nil || writing.isDone) && (fate != 3 || step < fateAt) {
+		if (writing == nil || writing.isDone.Load()) && (fate != 3 || step < fateAt) {
 			length, end := min(items, at+r.IntN(3)), message.State("")
 			if fate == 0 && length == items {
 				end = message.Done
@@ -200,7 +201,7 @@ func simulateOpen(t *testing.T, r *rand.Rand) message.State {
 			writing = anyNode().grow("m", at, length, end)
 		}
 		switch {
-		case step >= fateAt && fate == 1 && (stop == nil || stop.isDone && (stop.err != nil || stop.Partial)):
+		case step >= fateAt && fate == 1 && (stop == nil || stop.isDone.Load() && (stop.err != nil || stop.Partial)):
 			stop = anyNode().grow("m", 0, 0, message.Stopped)
 		case step >= fateAt && fate == 2 && !isDeleted && w.isolated == nil && step > faultAt:
 			n := anyNode()
@@ -318,7 +319,9 @@ func TestOneEndIsReported(t *testing.T) {
 			require.Zero(t, w.nodes[0].own+w.nodes[1].own+w.nodes[2].own)
 			state, _ := ending(t, final)
 			for _, end := range ends {
-				require.Equal(t, growth{Grown: Grown{State: state, Length: 1}, isDone: true}, *end, "seed %d", seed)
+				require.True(t, end.isDone.Load(), "seed %d", seed)
+				require.NoError(t, end.err, "seed %d", seed)
+				require.Equal(t, Grown{State: state, Length: 1}, end.Grown, "seed %d", seed)
 			}
 		})
 	}
@@ -349,7 +352,9 @@ func TestStopKeepsConfirmedItems(t *testing.T) {
 		w.nodes[0].grow("m", 0, 3, "")
 		stop := w.nodes[2].grow("m", 0, 0, message.Stopped)
 		w.run(time.Second)
-		require.Equal(t, growth{Grown: Grown{State: message.Stopped, Length: 3}, isDone: true}, *stop)
+		require.True(t, stop.isDone.Load())
+		require.NoError(t, stop.err)
+		require.Equal(t, Grown{State: message.Stopped, Length: 3}, stop.Grown)
 	})
 }
 

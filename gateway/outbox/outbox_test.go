@@ -242,7 +242,7 @@ func (g *gateway) Ask(ctx context.Context, kind string, body []byte, _ ...hub.Bo
 
 func TestRowsStayUntilTheirMessagesAreSafe(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		w := start(t, 1, func(w *world) { w.isLonely = true; w.add("plain", "stored", "kept", "kept") })
+		w := start(t, 1, func(w *world) { w.isLonely = true; w.add("stored", "plain", "kept", "kept") })
 		g := w.gateways[0]
 		require.Equal(t, "got [0 1 2 3], 4 rows, connected [1]", w.after(10*time.Second))
 		require.Equal(t, 10*time.Second, g.Behind())

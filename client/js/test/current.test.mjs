@@ -49,7 +49,7 @@ for (const useSomeEffect of [useEffect, useLayoutEffect]) {
   test(`in React, a child's first ${which} sends to the current channel`, async (t) => {
     const Greeter = ({ name, send, publish }) => useSomeEffect(() => {
       send("message", `send ${name}`);
-      void publish("message", `publish ${name}`);
+      publish("message", `publish ${name}`).catch(() => {});
     }, [name]);
     let first;
     function Room({ name }) {
