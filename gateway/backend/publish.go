@@ -80,7 +80,7 @@ func (b *Backend) Publish(
 		}
 	}
 	b.opts.Actions.ObservePublish(begin, traced)
-	for i := range results {
+	for i, m := range messages {
 		if partial[i] == nil {
 			continue
 		}
@@ -90,7 +90,7 @@ func (b *Backend) Publish(
 		case <-ctx.Done():
 			results[i].Partial = true
 		}
-		if messages[i].Lease() > 0 && keys[i] != "" && !results[i].Partial {
+		if m.Lease() > 0 && keys[i] != "" && !results[i].Partial {
 			if err := b.confirmOpening(ctx, keys[i], &results[i]); err != nil {
 				return nil, err
 			}

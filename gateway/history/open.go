@@ -190,13 +190,13 @@ func (h *History) followRow(ctx context.Context, o log.Opened) error {
 		return nil
 	}
 	var row message.Message
-	err := h.tryRead(ctx, func(ctx context.Context) error {
+	isRead := h.tryRead(ctx, func(ctx context.Context) error {
 		return h.withRow(ctx, &m, func(stored *message.Message) { row = *stored })
-	})
+	}) == nil
 	switch {
-	case err != nil && h.isApart():
+	case !isRead && h.isApart():
 		return ErrArchive
-	case err != nil || row.Change.Kind == message.Original:
+	case !isRead || row.Change.Kind == message.Original:
 	case row.MID != m.MID && row.State() == message.Lost: // this copy has the writer
 	default:
 		h.applyToCopy(m, &row.Change, row.Payload)
