@@ -53,6 +53,8 @@ type cluster struct {
 	ids          atomic.Int64
 	// failedOver is when the last failover ended, or never during one.
 	failedOver atomic.Int64
+	// hadStranger is set if a gateway outside the mesh has run since the last calm.
+	hadStranger atomic.Bool
 }
 
 func startCluster(t *testing.T, r *report) *cluster {
@@ -278,7 +280,30 @@ func (c *cluster) calm() {
 		probes.Wait()
 		return !failed.Load()
 	})
+	hadStranger := c.hadStranger.Swap(false)
+	if hadStranger {
+		c.awaitLastGap()
+	}
 	c.note(func() { c.calms = append(c.calms, span{begin, c.now()}) })
+}
+
+// awaitLastGap waits until the mesh has noticed that a gateway outside of it no longer writes.
+func (c *cluster) awaitLastGap() {
+	time.Sleep(time.Second) // the archiver looks for other writers this often, before it writes
+	c.await("the archiver writes", func() bool { return c.probe(c.gateways[0], 0) })
+	for _, g := range c.gateways {
+		c.await(g.Name+" lets clients recover again", func() bool { return c.canRecover(g) })
+	}
+}
+
+// canRecover reports whether a client can resume a kept channel on a gateway.
+func (c *cluster) canRecover(g *gateway) bool {
+	conn := c.connect(g, "returner", func(event) {})
+	defer conn.close()
+	request := object{"channel": fmt.Sprint("kept:returned-", c.ids.Add(1)), "presence": "none"}
+	request["after"] = conn.ask("join", request).Offset
+	conn.ask("leave", object{"channel": request["channel"]})
+	return conn.ask("join", request).Recovered
 }
 
 func (c *cluster) probe(g *gateway, begin moment) bool {

@@ -25,8 +25,10 @@ var excuses = []struct {
 	{(*model).keyForgotten, "http-api.md", "For two minutes, no gateway publishes it again"},
 	{(*model).retriedBlindly, "failures.md", "A retry of an earlier message is delivered again, even if that was deleted"},
 	{(*model).republished, "transactions.md", "must ignore a `mid` that they have seen"},
+	{(*model).republishedOutside, "transactions.md", "After a crash or an overlap, it can be published again"},
 	{(*model).elsewhere, "failures.md", "in its history, but does not deliver them live"},
 	{(*model).mayGap, "failures.md", "get a gap until it heals"},
+	{(*model).retriedAcross, "failures.md", "and so do those of a kept channel in which both sides accept one retried message"},
 	{(*model).answerFailedOver, "failures.md", "that they have in memory. The rest is lost"},
 	{(*model).itemsLost, "failures.md", "As long as any one gateway survives, appends that were confirmed"},
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},
@@ -54,6 +56,7 @@ const (
 	givenUp                      // that has lasted so long that some must restart
 	emptied                      // all gateways lose their memory
 	broken                       // the history does not continue, even in kept rooms
+	blind                        // gateways start without the keys that the database has
 	lostCommits                  // the database loses what it has answered
 	outside                      // a gateway outside the mesh uses the database
 )
@@ -147,13 +150,20 @@ func (m *model) keyForgotten(x *message) bool {
 // next calm. Live messages do not wait for them.
 func (m *model) retriedBlindly(x *message, v *view) bool {
 	return v.source != fromTable && slices.ContainsFunc(x.repeats, func(o *op) bool {
-		return o.outcome != done && m.harmed(broken, o.sent, o.answered) && v.sent <= m.calmAfter(o.answered)
+		isBlind := m.harmed(blind, o.sent, o.answered) || o.outcome != done && m.harmed(broken, o.sent, o.answered)
+		return isBlind && v.sent <= m.calmAfter(o.answered)
 	})
 }
 
 // republished: a gateway that takes over the outbox may publish a message again, with a later time.
 func (m *model) republished(x *message) bool {
 	return x.inSQL && m.harmed(crashed|split|emptied|lostCommits|outside, x.publish.sent, m.landed(x.publish))
+}
+
+// republishedOutside: a join can list a message from the outbox that an instance outside the mesh
+// has published, before the mesh publishes it again.
+func (m *model) republishedOutside(x *message) bool {
+	return x.inSQL && m.harmed(outside, x.publish.sent, m.landed(x.publish))
 }
 
 // elsewhere: what a gateway outside the mesh accepts, or takes from the outbox, only reaches the
@@ -172,7 +182,7 @@ func (m *model) mayGap(r *room, f *feed) bool {
 	return r.shared || m.harmed(split, at.sent, at.answered) ||
 		m.harmed(r.forgetting()|outside, reach(f), at.answered) ||
 		// A failover can leave a gap in the table, and new gateways only continue the history after it.
-		m.harmed(emptied, reach(f), at.answered) && m.harmed(lostCommits, reach(f), at.answered) ||
+		m.harmed(emptied, reach(f), at.answered) && m.harmed(lostCommits, since, at.answered) ||
 		!m.fits(since, at.answered) ||
 		slices.ContainsFunc(r.writes, func(o *op) bool {
 			isMissed := o.sent <= at.answered && o.answered > since && (o.verb != "publish" || !got[o.message])
@@ -180,23 +190,33 @@ func (m *model) mayGap(r *room, f *feed) bool {
 		})
 }
 
+// retriedAcross: if both sides of a split accept one message, the table chooses a copy, and the
+// clients of its room load that.
+func (m *model) retriedAcross(r *room, f *feed) bool {
+	since, at := m.calmBefore(reach(f)), f.refusal
+	return r.kept && slices.ContainsFunc(r.writes, func(o *op) bool {
+		return len(o.message.copies) > 1 && o.sent <= at.answered && m.landed(o) >= since &&
+			(o.verb == "publish" || o.verb == "repeat") && m.harmed(split, o.sent, o.answered)
+	})
+}
+
 // answerFailedOver: a failover can lose an opening or an end that has left the memory.
 func (m *model) answerFailedOver(a *answer) bool {
-	end := a.answered + lease
+	end := a.endsBy()
 	return m.harmed(lostCommits, a.sent, end) && !m.fits(a.sent, m.calmAfter(end))
 }
 
 // itemsLost: only the memory has the items of an open message, and a stop does not wait long for a
 // gateway that fails.
 func (m *model) itemsLost(a *answer) bool {
-	end := a.answered + lease
+	end := a.endsBy()
 	return m.harmed(emptied|lostCommits|givenUp|outside, a.sent, end) || !m.fits(a.sent, end) ||
 		a.stops && m.harmed(split|crashed, a.sent, a.answered)
 }
 
 // reportedAgain: each side of a split has its own webhooks.
 func (m *model) reportedAgain(a *answer) bool {
-	return m.harmed(split|emptied|outside, a.sent, a.answered+lease)
+	return m.harmed(split|emptied|outside, a.sent, a.endsBy())
 }
 
 // noticedAgain: the table does not know of an answer if its gateway crashes or is cut off, or if a

@@ -60,7 +60,7 @@ var faults = []fault{
 	{"all gateways are killed", emptied | broken, func(e *episode, _ *gateway) {
 		e.restart(syscall.SIGKILL, e.gateways...)
 	}},
-	{"everything is killed, and the gateways start first", emptied | broken, func(e *episode, _ *gateway) {
+	{"everything is killed, and the gateways start first", emptied | broken | blind, func(e *episode, _ *gateway) {
 		e.holdOutbox(func() bool { return true })
 		e.stop(syscall.SIGKILL, e.gateways...)
 		e.db.Kill()
@@ -192,19 +192,7 @@ func (e *episode) overlap(g *gateway) {
 	together(visit("y-"), visit("z-"))
 	e.missOutsider(g)
 	e.stop(syscall.SIGTERM, e.outsider)
-	for _, g := range e.gateways { // the mesh sends its last gap once it notices the stop
-		e.await(g.Name+" lets clients recover again", func() bool { return e.canRecover(g) })
-	}
-}
-
-// canRecover reports whether a client can resume a kept channel on a gateway.
-func (e *episode) canRecover(g *gateway) bool {
-	conn := e.connect(g, "returner", func(event) {})
-	defer conn.close()
-	request := object{"channel": fmt.Sprint("kept:returned-", e.ids.Add(1)), "presence": "none"}
-	request["after"] = conn.ask("join", request).Offset
-	conn.ask("leave", object{"channel": request["channel"]})
-	return conn.ask("join", request).Recovered
+	e.hadStranger.Store(true)
 }
 
 // missOutsider has a subscriber in the mesh miss a message, which only the table can tell it.

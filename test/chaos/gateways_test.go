@@ -85,7 +85,7 @@ func (c *cluster) run(gateways ...*gateway) {
 		c.await(g.Name+" is ready", g.serves)
 	}
 	if len(gateways) > 1 {
-		c.slow("gateways start without waiting for the database or each other", broken, begin, 4*time.Second)
+		c.slow("gateways start without waiting for the database or each other", broken|blind, begin, 4*time.Second)
 	}
 }
 
@@ -130,6 +130,7 @@ func (c *cluster) revive() {
 		}
 		c.t.Logf("%s %s was given up", seconds(c.now()), g.Name)
 		c.trouble(trouble{span{since, c.now()}, g.Name + " is given up", split | givenUp, ""})
+		c.hadStranger.Store(true)
 		c.launch(g)
 	}
 }

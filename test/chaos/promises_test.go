@@ -61,23 +61,24 @@ func nothingInvented(j judge, r *room) {
 }
 
 func once(j judge, r *room) {
-	check := func(v *view, earlier map[*message]*view) {
+	check := func(v *view, earlier map[*message]*view, isFeed bool) {
 		for _, s := range v.sights {
 			if x := s.of; x != nil && s.Type == messageType && !j.keyForgotten(x) {
 				// Another connection may get the copy that its own gateway has accepted.
 				first := earlier[x]
-				j.that(first == nil || first != v && (j.republished(x) || len(x.copies) > 1), x, "%s has it again", v)
+				isElsewhere := first != v && (j.republished(x) || len(x.copies) > 1)
+				j.that(first == nil || isElsewhere || isFeed && j.republishedOutside(x), x, "%s has it again", v)
 				earlier[x] = v
 			}
 		}
 	}
 	for _, v := range r.lists {
-		check(v, map[*message]*view{})
+		check(v, map[*message]*view{}, false)
 	}
 	for _, f := range r.feeds {
 		earlier := map[*message]*view{}
 		for _, part := range f.joins {
-			check(&part.view, earlier)
+			check(&part.view, earlier, true)
 		}
 	}
 	for _, x := range r.messages {
@@ -137,7 +138,9 @@ func listsAreComplete(j judge, r *room) {
 func isFound(j judge, r *room) {
 	check := func(o *op) {
 		x, v := o.message, &view{span: o.span}
-		confirms := func(p *op) bool { return p.outcome == done && p.mid == o.mid && p.answered < o.sent }
+		confirms := func(p *op) bool {
+			return p.outcome == done && p.mid == o.mid && p.answered < o.sent && !j.failedOver(p, nil)
+		}
 		if !confirms(x.publish) && !slices.ContainsFunc(x.repeats, confirms) {
 			return
 		}
@@ -196,7 +199,7 @@ func recovers(j judge, r *room) {
 		for range f.joins[1:] {
 			j.that(true, nil, "")
 		}
-		if f.refusal != nil && !j.mayGap(r, f) {
+		if f.refusal != nil && !j.mayGap(r, f) && !j.retriedAcross(r, f) {
 			j.that(false, nil, "%s did not recover in %s; it had everything until %s, from %s",
 				f.refusal, r.channel, seconds(reach(f)), &f.joins[len(f.joins)-1].view)
 		}
@@ -310,15 +313,17 @@ func countsAgree(j judge, r *room) {
 			continue
 		}
 		v.source = fromMemory
+		rows := &view{span: v.span, source: fromTable} // a count continues there
 		least, most := 0, 0
 		for _, x := range r.messages {
 			isRead := position != nil && j.placed(x) && x.rank <= position.rank
-			if isRead || x.from == c.member || x.about != "" || x.publish.outcome == refused || x.publish.sent > c.answered ||
-				len(j.deletions(x, &v)) > 0 {
+			isDeleted := len(j.deletions(x, &v)) > 0 && len(j.deletions(x, rows)) > 0
+			if isRead || isDeleted || x.from == c.member || x.about != "" || x.publish.outcome == refused ||
+				x.publish.sent > c.answered {
 				continue
 			}
 			most++
-			if j.keyForgotten(x) {
+			if j.keyForgotten(x) || j.retriedBlindly(x, &v) {
 				most += 1 + len(x.repeats)
 			}
 			if (position == nil || j.placed(x)) && x.except != c.member && !maybeDeleted(x, c.answered) &&
