@@ -133,12 +133,9 @@ func (h *History) learnPastKeys(list []message.Message) {
 	}
 }
 
-// learnKeysOf remembers the keys of rows that may never reach the memory. A client that gets such a
-// row then does not get its retry as a second message.
+// learnKeysOf remembers the keys of rows that have not reached the memory. A client that gets such
+// a row then does not get its retry as a second message.
 func (h *History) learnKeysOf(rows []message.Message) {
-	if h.trustsMemory() {
-		return
-	}
 	for i := range rows {
 		m := &rows[i]
 		at := time.UnixMilli(m.At)

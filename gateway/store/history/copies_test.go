@@ -48,14 +48,8 @@ func testOneKeyIsOneRow(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, []string{"original"}, payloadsOf(around.Messages))
 	for _, p := range mesh {
 		p.isDown.Store(true)
-		for _, mid := range []string{"original", "copy"} {
-			around, err := p.Page(t.Context(), Query{
-				Channel: "r", Limit: 1, Bytes: 1000, Selection: protocol.Selection{Around: mid},
-			})
-			require.NoError(t, err)
-			require.Len(t, around.Messages, 1, "the memory lists one of the two")
-			require.NotEqual(t, "like", around.Messages[0].MID)
-		}
+		_, err := p.Page(t.Context(), Query{Channel: "r", Limit: 2, Bytes: 1000})
+		require.Error(t, err, "only the table knows the place of the message")
 		p.isDown.Store(false)
 	}
 	pass(time.Second)
@@ -70,6 +64,43 @@ func testOneKeyIsOneRow(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, []string{"original", `like "like" original`, `reused "reused"`}, server.SQL(rows))
 	pass(10 * time.Minute)
 	require.Empty(t, server.SQL("SELECT mid FROM starling.keys"))
+}
+
+// Without a table, both IDs of a message lead to the copy that the memory lists.
+func testPageAroundAHiddenCopy(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 2)
+	for i, mid := range []string{"original", "copy"} {
+		mesh[i].delay.Store(int64(300 * time.Millisecond))
+		mesh[i].cache.Remember("ann", "memory", "1", mid)
+	}
+	for i, mid := range []string{"original", "copy"} {
+		_, err := mesh[i].hub.Publish("memory", "chat", mid, hub.PublishOptions{MID: mid, From: "ann", Key: "1"})
+		require.NoError(t, err)
+		time.Sleep(time.Millisecond)
+	}
+	pass(time.Second)
+	for _, p := range mesh {
+		around, err := p.Page(t.Context(), Query{
+			Channel: "memory", Limit: 1, Bytes: 1000, Selection: protocol.Selection{Around: "copy"},
+		})
+		require.NoError(t, err)
+		require.Equal(t, []string{"original"}, payloadsOf(around.Messages))
+	}
+}
+
+// A join needs the row of a message that is on its way, if its gateway has accepted a retry. That
+// will hide the message when it arrives.
+func testJoinGetsARowWhoseCopyIsHere(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, late := mesh[0], mesh[2]
+	late.delay.Store(int64(4 * time.Second))
+	key := hub.PublishOptions{Key: "1"}
+	require.False(t, first.store("original", key))
+	require.True(t, late.store("copy", key))
+	pass(time.Second)
+	joined, replay := late.join(10)
+	pass(5 * time.Second)
+	require.Equal(t, []string{"original"}, append(joined, drain(t, replay)...))
 }
 
 // New gateways know the keys of messages that don't fit into their memory. If they publish a retry
@@ -385,6 +416,16 @@ func testRetryOfAListedRow(t *testing.T, server *postgrestest.Conn) {
 	joined, _ := next.join(10)
 	require.Equal(t, []string{"original"}, joined)
 	require.Equal(t, "original", next.cache.First("ann", "r", "1"))
+}
+
+// A row can also be ahead of the memory while a gateway has no reason to doubt that.
+func testRetryOfARowThatIsAhead(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, late := mesh[0], mesh[2]
+	late.delay.Store(int64(500 * time.Millisecond))
+	require.False(t, first.store("original", hub.PublishOptions{Key: "1"}))
+	late.join(10)
+	require.Equal(t, "original", late.cache.First("ann", "r", "1"))
 }
 
 // Gateways that are cut off store a deletion and a message before they are given up, and nothing

@@ -183,13 +183,24 @@ func (r *Replay) useRows(rows []message.Message) (isComplete bool) {
 			continue
 		}
 		h.update(m)
-		if r.log.Follows(m.Position) {
+		if r.getsLive(m) {
 			isComplete = isComplete && !h.log.IsSilent(m.Boot)
 		} else if !m.IsDeleted() {
 			r.insert(h.assembled(m))
 		}
 	}
 	return isComplete
+}
+
+// getsLive reports whether the client gets a row's message later. If this gateway shows a copy of
+// it, that copy decides, because it hides the message.
+func (r *Replay) getsLive(m *message.Message) bool {
+	for _, x := range r.history.copiesOf(m) {
+		if !r.history.log.IsHidden(x.Position) {
+			return r.log.Follows(x.Position)
+		}
+	}
+	return r.log.Follows(m.Position)
 }
 
 // insert adds a row that is not in memory, with the offset of the message before it.

@@ -26,9 +26,10 @@ type peer struct {
 	all     []*peer
 	gateway *roster.Gateway
 	cache   *dedupe.Cache
-	// delay is how late it hears the others, and isCut makes it lose all frames in both directions.
-	delay atomic.Int64
-	isCut atomic.Bool
+	// delay is how late it hears the others, and lag how late they hear it. isCut makes it lose all
+	// frames in both directions.
+	delay, lag atomic.Int64
+	isCut      atomic.Bool
 
 	mu    sync.Mutex
 	sent  uint64
@@ -115,7 +116,7 @@ func (p *peer) Send(boot hub.Boot, kind link.Kind, body []byte) (seq uint64, ok 
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.sent++
-	seq, body, due := p.sent, bytes.Clone(body), time.Now().Add(time.Duration(to.delay.Load()))
+	seq, body, due := p.sent, bytes.Clone(body), time.Now().Add(time.Duration(p.lag.Load()+to.delay.Load()))
 	p.links[boot] <- func() {
 		select {
 		case <-time.After(time.Until(due)):

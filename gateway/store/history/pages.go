@@ -212,6 +212,9 @@ func (p *pager) read(ctx context.Context, q *Query, anchor *message.Message) (pa
 	} else {
 		s, err = p.before(ctx, q, anchor)
 	}
+	if p.mayDifferFromTable(&s) {
+		return Page{}, errNotInMemory
+	}
 	hasOpen := p.assembleOpen(&s, q.Bytes)
 	var related []*postgres.Related
 	if err == nil && q.Related != nil {
@@ -244,6 +247,13 @@ func (p *pager) read(ctx context.Context, q *Query, anchor *message.Message) (pa
 		page.Newer = &s.newer
 	}
 	return page, nil
+}
+
+// mayDifferFromTable reports whether a span from the memory reaches back to a message with two
+// copies. The table may list the other one, so the next page could repeat or skip the message.
+func (p *pager) mayDifferFromTable(s *span) bool {
+	channel := p.all.Channel
+	return !p.usesTable && p.IsKept(channel) && len(s.messages) > 0 && p.log.HasCopies(channel, s.messages[0].At)
 }
 
 // omits reports whether the page leaves out a row, because it comes after the page's offset. It

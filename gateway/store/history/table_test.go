@@ -62,6 +62,22 @@ func testLateGateway(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, []string{"ahead", "b"}, payloadsOf(page.Messages), "without the table, it waits for the others")
 }
 
+// A message arrives after its edit or deletion has left the memory. Subscribers get a gap instead
+// of its old text.
+func testMessageArrivesAfterItsChangeHasGone(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, slow := mesh[0], mesh[2]
+	subscriber := first.subscribe()
+	slow.lag.Store(int64(6 * time.Second))
+	require.True(t, slow.store("old", hub.PublishOptions{}))
+	pass(time.Second)
+	first.alter("old", "new")
+	first.mustStore("a", "b", "c", "d", "e", "f", "g", "h")
+	pass(7 * time.Second)
+	require.NotEqual(t, `"old"`, subscriber.view["old"].text)
+	require.Contains(t, subscriber.told, hub.TypeGap)
+}
+
 // A gateway that has lost the others shows what the table has, or says that it cannot know.
 func testCutOffGateway(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 3)

@@ -129,6 +129,19 @@ func (l *Log) repeat() {
 	}
 }
 
+// noteOvertaken records that an entry leaves the memory, if it is the change of a message that has
+// yet to arrive. That message will have an outdated text: see [Log.deliver].
+func (l *Log) noteOvertaken(e *entry) {
+	to, isChange := l.changes.targets[e]
+	if !isChange {
+		return
+	}
+	if o := l.known(to.Boot); o != nil && o.has < to.Number {
+		stale := func(number uint64) bool { return number <= o.has || number == to.Number }
+		o.overtaken = append(slices.DeleteFunc(o.overtaken, stale), to.Number)
+	}
+}
+
 func (l *Log) forgetChange(e *entry) {
 	e.channel.changes--
 	if to := l.changes.targets[e]; l.changes.latest[to] == e {

@@ -389,6 +389,8 @@ type simGateway struct {
 	up, ready, leaving, vanished bool
 	// foreign is set if the gateway has other rules than the rest, and no clients.
 	foreign bool
+	// isWithheld is set if it has just stored a message for which its clients get a gap.
+	isWithheld bool
 	// skew is the error of its clock.
 	skew time.Duration
 	// keys has the first message that it got with each idempotency key.
@@ -627,8 +629,10 @@ func (g *simGateway) HasRoom(to hub.Boot) bool {
 // Deliver implements [log.Host].
 func (g *simGateway) Deliver(m *message.Message, store func() (string, bool)) {
 	x := g.s.message(m)
+	isNew := !g.store.Has(m.Logged())
 	offset, ok := store()
-	if offset != "" {
+	g.isWithheld = isNew && offset == "" && g.store.Has(m.Logged())
+	if offset != "" || g.isWithheld {
 		g.noteStored(x)
 	}
 	if ok {
@@ -649,12 +653,14 @@ func (g *simGateway) Gap(channel string, apply func() bool) {
 	if !apply() {
 		return
 	}
-	if g.store.Offset(channel) == before {
+	isWithheld := g.isWithheld
+	g.isWithheld = false
+	if g.store.Offset(channel) == before && !isWithheld {
 		g.s.fail("gateway %d reports a gap in %s again", g.id, channel)
 	}
 	for ch := range channels {
 		if name(ch) == channel {
-			if !g.s.scarce && !g.s.ledger.isEvicted(ch, g.positions[ch]) {
+			if !g.s.scarce && !isWithheld && !g.s.ledger.isEvicted(ch, g.positions[ch]) {
 				g.s.fail("gateway %d reports a gap in %s without need", g.id, channel)
 			}
 			g.s.result.cuts += g.sendOffsets(ch, true)

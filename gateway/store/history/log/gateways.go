@@ -54,6 +54,8 @@ type gateway struct {
 	// isOverdue is set if this gateway was cut off from B for so long that B may have given it up. It
 	// lasts until B answers: see [Log.deliver].
 	isOverdue bool
+	// overtaken has the numbers of B's messages whose change was removed here before they arrived.
+	overtaken []uint64
 	// asking is set while B has yet to answer a question. askAt is the earliest time for the next
 	// question, and askPause the pause before that one.
 	asking   bool

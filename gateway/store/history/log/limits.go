@@ -163,6 +163,7 @@ func (l *Log) remove(c *channel, counter *uint64) {
 func (l *Log) removeOldest(c *channel, counter *uint64) {
 	e := c.entries[0]
 	l.noteEvicted(e)
+	l.noteOvertaken(e)
 	if e.isWaiting() {
 		e.origin.archive.miss(e.number, Gap{Since: e.at, Until: e.at})
 	}

@@ -180,7 +180,7 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 //
 // After a long partition, old frames can arrive before the news that this gateway was given up.
 // Their messages may have been erased without it, so subscribers get a gap instead of the text and
-// the author.
+// the author. So they do for a message whose change has come and gone before it.
 func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 	hidden, isLate := l.cfg.Host.IsRetry(m), false
 	l.cfg.Host.Deliver(m, func() (string, bool) {
@@ -191,9 +191,10 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 			return "", false // another gateway was faster
 		}
 		isPast := l.observe(o, p.At, now)
+		isOvertaken := slices.Contains(o.overtaken, p.Number)
 		isNew := l.add(l.channelOf(m.Channel), o, m, r, hidden && !isPast)
 		isDue := isNew && !hidden && !isPast
-		isLate = isDue && o.isOverdue && o.state < incomplete
+		isLate = isDue && (isOvertaken || o.isOverdue && o.state < incomplete)
 		if isLate && !m.IsDeleted() {
 			return "", false
 		}
