@@ -79,7 +79,7 @@ func (c *conn) delete(ctx context.Context, list []message.Message, sender string
 	update := `UPDATE starling.messages m SET payload = NULL, info = NULL, rev = greatest(m.rev, d.rev),
 			sender = CASE WHEN NOT d.erases THEN m.sender END, extra = CASE WHEN d.erases THEN d.extra ELSE m.extra END
 		FROM unnest($1::text[], $2::text[], $3::bigint[], $4::boolean[], $5::bytea[]) d (mid, channel, rev, erases, extra)
-		WHERE m.mid = ` + rowID("d.mid") + `
+		WHERE m.mid = ANY (ARRAY[` + rowID("d.mid") + `])
 			AND (m.channel = d.channel AND (m.payload IS NOT NULL OR d.erases AND m.sender IS NOT NULL)
 			AND $6 IN ('', m.sender)) IS true -- so that only the primary key is used`
 	var (

@@ -241,7 +241,7 @@ func (db *DB) ExpireReads(ctx context.Context, after Read, r Retention) (next Re
 			ORDER BY member, channel LIMIT $3`
 		remove = `DELETE FROM starling.reads r
 			USING unnest($1::text[], $2::text[], $3::timestamptz[]) old(member, channel, before)
-			WHERE r.member = old.member AND r.channel = old.channel AND r.at < old.before`
+			WHERE r.member = ANY (ARRAY[old.member]) AND r.channel = old.channel AND r.at < old.before`
 	)
 	checked := 0
 	step := func(c *conn, p *policy) error {

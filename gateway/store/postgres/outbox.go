@@ -133,9 +133,10 @@ const (
 	allOutboxRows = outboxRefs + `WHERE xid >= '0' ORDER BY mid::text NOT IN (SELECT unnest($2::text[])), id <= (
 			SELECT last_value FROM pg_sequences WHERE schemaname = $3 AND sequencename = 'outbox_id_seq'
 		), id LIMIT $1`
-	// givenOutboxRows joins the outbox with [refArgs].
+	// givenOutboxRows joins the outbox with [refArgs]. ANY leaves only lookups by the key. With =,
+	// PostgreSQL reads the whole index if the table was empty when it was last analyzed.
 	givenOutboxRows = `unnest($1::xid8[], $2::bigint[], $3::text[]) WITH ORDINALITY d (xid, id, mid, n)
-		WHERE o.xid = d.xid AND o.id = d.id AND o.mid::text = d.mid`
+		WHERE o.xid = ANY (ARRAY[d.xid]) AND o.id = d.id AND o.mid::text = d.mid`
 	readOutboxRows = `SELECT n, channel, type, coalesce(sender, ''), payload, info, coalesce(about, ''),
 		(SELECT true FROM starling.messages m WHERE m.mid = d.mid) IS NOT NULL
 		FROM starling.outbox o, ` + givenOutboxRows + ` ORDER BY n`
