@@ -113,15 +113,16 @@ func (c *conn) script(sql string) func(context.Context) error {
 
 // query runs a [statement] in one round trip.
 func (c *conn) query(ctx context.Context, sql string, args, into []any, each func()) error {
-	s := statement{c.db.functions.shorten(sql), args, into, each}
-	switch {
-	case c.inTransaction():
+	s := statement{sql, args, into, each}
+	if c.inTransaction() { // a missing function would end it
 		return c.send(ctx, s)
-	case c.isNew(s):
-		return c.transaction(ctx, "", func() error { return c.send(ctx, s) })
-	default: // a batch is a transaction
-		return c.send(ctx, statement{sql: c.settings}, s)
 	}
+	return c.db.functions.run([]statement{s}, func(list ...statement) error {
+		if c.isNew(list[0]) {
+			return c.transaction(ctx, "", func() error { return c.send(ctx, list...) })
+		}
+		return c.send(ctx, statement{sql: c.settings}, list[0]) // a batch is a transaction
+	})
 }
 
 // isNew reports whether pgx has yet to learn a statement's types. It asks for them before it sends
@@ -129,19 +130,18 @@ func (c *conn) query(ctx context.Context, sql string, args, into []any, each fun
 func (c *conn) isNew(s statement) bool { return c.late == nil && !c.link.described[s.sql] }
 
 // readCommitted runs statements in one transaction and one round trip. Its isolation level keeps it
-// from making a backend's transaction fail to serialize.
+// from making a backend's transaction fail to serialize. Only the last statement may have an each.
 func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
 	const mode = "ISOLATION LEVEL READ COMMITTED"
-	for i := range list {
-		list[i].sql = c.db.functions.shorten(list[i].sql)
-	}
-	if slices.ContainsFunc(list, c.isNew) {
-		return c.transaction(ctx, mode, func() error { return c.send(ctx, list...) })
-	}
-	begin := []statement{{sql: "BEGIN " + mode}, {sql: c.settings}}
-	err := c.send(ctx, append(append(begin, list...), statement{sql: "COMMIT"})...)
-	c.rollBack(ctx)
-	return err
+	return c.db.functions.run(list, func(list ...statement) error {
+		if slices.ContainsFunc(list, c.isNew) {
+			return c.transaction(ctx, mode, func() error { return c.send(ctx, list...) })
+		}
+		begin := []statement{{sql: "BEGIN " + mode}, {sql: c.settings}}
+		err := c.send(ctx, append(append(begin, list...), statement{sql: "COMMIT"})...)
+		c.rollBack(ctx)
+		return err
+	})
 }
 
 func (c *conn) send(ctx context.Context, list ...statement) error {
@@ -164,7 +164,6 @@ func (c *conn) send(ctx context.Context, list ...statement) error {
 	return c.roundTrip(ctx, func(ctx context.Context) error {
 		err := c.link.SendBatch(ctx, &b).Close()
 		c.answered = c.answered || err == nil
-		c.db.functions.notice(err)
 		for _, s := range list {
 			c.link.described[s.sql] = err == nil // after an error, pgx forgets the types
 		}

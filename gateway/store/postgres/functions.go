@@ -100,20 +100,29 @@ func (fs *functions) define(schema string) {
 	}
 }
 
-// shorten returns the call of a statement's function, or the statement if it has none.
-func (fs *functions) shorten(sql string) string {
-	if call, ok := fs.calls[sql]; ok && fs.exist.Load() {
-		return call
+// run calls send with the statements, which use their functions if possible. If one turns out to be
+// missing, send is called again without any. So send must run a transaction of its own, and only
+// the last statement may have an each.
+func (fs *functions) run(list []statement, send func(list ...statement) error) error {
+	short, hasCalls := slices.Clone(list), false
+	for i, s := range list {
+		if call, ok := fs.calls[s.sql]; ok && fs.exist.Load() {
+			short[i].sql, hasCalls = call, true
+		}
 	}
-	return sql
+	err := send(short...)
+	if !hasCalls || !isUncallable(err) {
+		return err
+	}
+	fs.exist.Store(false)
+	return send(list...)
 }
 
-// notice stops the use of functions if an error shows that one is missing, or may not be called.
-func (fs *functions) notice(err error) {
+// isUncallable reports whether an error can mean that a function is missing, or may not be called.
+func isUncallable(err error) bool {
 	answer, ok := errors.AsType[*pgconn.PgError](err)
-	if ok && slices.Contains([]string{"42883", "3F000", "42501"}, answer.Code) {
-		fs.exist.Store(false)
-	}
+	return ok && (slices.Contains([]string{"42883", "3F000", "42501"}, answer.Code) ||
+		strings.HasPrefix(answer.Message, "cache lookup failed for function")) // dropped during the call
 }
 
 // findFunctions returns the names of the functions that this gateway cannot call.

@@ -108,9 +108,32 @@ func TestStatementsWorkWithoutTheirFunctions(t *testing.T) {
 	require.NoError(t, s.Prepare(t.Context()))
 	s.chat(t, 2)
 	s.sql("DROP FUNCTION " + strings.Join(s.sql(functions), ", "))
-	_, err := s.Find(t.Context(), "room", "room-1")
-	require.ErrorIs(t, err, postgres.ErrNotPrepared)
 	s.chat(t, 3)
+}
+
+func TestNoRequestFailsWhenFunctionsVanish(t *testing.T) {
+	t.Parallel()
+	server := postgrestest.Start(t, "fsync=off")
+	cfg := postgres.Config{URL: fixed(server.StartPooler(1).URL), Schema: "starling"}
+	s := &store{open(t, cfg), server, cfg}
+	s.sql("SELECT $.add_member('room', 'ann')")
+	// A page is the second statement of its round trip.
+	for n, topic := range []string{"write", "save_reads", "inboxes", "written", "page"} {
+		require.NoError(t, s.Prepare(t.Context()))
+		s.chat(t, 2*n+1)
+		names := s.sql("SELECT oid::regproc FROM pg_proc WHERE proname ~ '^gateway_" + topic + "_'")
+		s.sql("DROP FUNCTION " + strings.Join(names, ", "))
+		s.chat(t, 2*n+2)
+	}
+	page, err := s.Page(t.Context(), postgres.Query{Channel: "room", Limit: 50, Bytes: 10_000})
+	require.NoError(t, err)
+	require.Len(t, page.Messages, 10)
+
+	// This is the error if a function is dropped just after the server has found it.
+	require.NoError(t, s.Prepare(t.Context()))
+	s.sql(`UPDATE pg_proc SET prosrc = 'BEGIN RAISE internal_error USING MESSAGE = ''cache lookup failed for function 1''; END'
+		WHERE proname LIKE 'gateway%'`)
+	s.chat(t, 11)
 }
 
 func TestFunctionsOfARenamedSchemaAreNotUsed(t *testing.T) {
