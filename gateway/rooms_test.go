@@ -618,6 +618,21 @@ func TestAPublishIsAnsweredBeforeEarlierReads(t *testing.T) {
 	r.db.SQL(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(1); RETURN NEW; END';
 		CREATE TRIGGER slow BEFORE INSERT ON starling.reads FOR EACH ROW EXECUTE FUNCTION slow()`)
 	ann.say(`{"type":"read","id":1,"payload":{"channel":"chat:1","mid":%q}}`, mid)
-	ann.say(`{"type":"publish","id":2,"payload":{"channel":"brief:1","type":"chat"}}`)
-	require.Equal(t, "2", string(ann.reply().ID))
+	for _, between := range []string{
+		`"ping"`, `"typing","payload":{"channel":"brief:1","typing":true}`, `"presence","payload":{"channel":"brief:1"}`,
+		`"join","payload":{"channel":"brief:2"}`, `"leave","payload":{"channel":"chat:1"}`, `"unknown"`,
+	} {
+		ann.say(`{"id":2,"type":%s}`, between)
+	}
+	const publish = `{"type":"publish","id":%d,"payload":{"channel":"brief:1","type":%q}}`
+	ann.say(publish, 3, "chat")
+	require.Equal(t, "3", string(ann.reply().ID))
+
+	// It does not pass the refusal of an earlier publish in its channel.
+	ann.say(publish, 4, "join")
+	ann.say(publish, 5, "chat")
+	for id := ""; id != "4"; {
+		id = string(ann.reply().ID)
+		require.NotEqual(t, "5", id)
+	}
 }

@@ -45,11 +45,11 @@ type job struct {
 	queued       time.Time
 }
 
-// isQuery reports whether the job only answers a request that says nothing about publishes.
-func (j *job) isQuery() bool {
+// precedesPublish reports whether the reply to a later publish in a channel must wait for the job.
+func (j *job) precedesPublish(channel string) bool {
 	switch j.request {
-	case protocol.Read, protocol.Unread, protocol.Inbox, protocol.Memberships, protocol.History:
-		return true
+	case protocol.Join, protocol.Leave, protocol.Publish, protocol.Edit, protocol.Delete, protocol.Stop:
+		return j.channel == channel || j.channel == "" // an invalid request may have named it
 	default:
 		return false
 	}
@@ -59,9 +59,8 @@ func (j *job) isQuery() bool {
 // other requests can take effect at once. It exists only while it has jobs, and so does the
 // goroutine that works on them. Session.mu protects it.
 type queue struct {
-	jobs []*job // the first one is in progress
-	// queries counts the jobs for which [job.isQuery] is true.
-	bytes, queries int
+	jobs  []*job // the first one is in progress
+	bytes int
 	// shrunk gets a value when a job is done, and is closed after the last one.
 	shrunk chan struct{}
 }
@@ -79,45 +78,51 @@ const (
 func (s *Session) hasEarlier() bool { return s.queue.Load() != nil || s.isOvertaking() }
 
 // answer sends a frame after the answers to all earlier requests.
-func (s *Session) answer(frame []byte) {
+func (s *Session) answer(request protocol.RequestType, channel string, frame []byte) {
 	if !s.hasEarlier() {
 		s.Send(frame)
 		return
 	}
-	s.push(&job{frame: frame, bytes: len(frame)})
+	s.push(&job{frame: frame, bytes: len(frame) + len(channel), request: request, channel: channel})
 }
 
 // answerSoon is like answer, but sends the frame at once if the client accepts any order.
-func (s *Session) answerSoon(frame []byte) {
+func (s *Session) answerSoon(request protocol.RequestType, channel string, frame []byte) {
 	if s.unordered {
 		s.Send(frame)
 	} else {
-		s.answer(frame)
+		s.answer(request, channel, frame)
 	}
 }
 
 // reserve returns the place of an answer that is not known yet, for answerAt. Later answers don't
 // wait for it.
-func (s *Session) reserve() *job {
+func (s *Session) reserve(r *protocol.Request) *job {
 	if s.unordered || !s.hasEarlier() {
 		return nil
 	}
-	place := new(job)
+	place := &job{bytes: len(r.Channel), request: r.Type, channel: r.Channel}
 	s.push(place)
 	return place
 }
 
-// reserveForPublish is like reserve, but lets the answer pass those to queries.
-func (s *Session) reserveForPublish() *job {
-	if q := s.queue.Load(); q != nil && !s.isOvertaking() {
-		s.mu.Lock()
-		mayPass := q.queries == len(q.jobs)
-		s.mu.Unlock()
-		if mayPass {
-			return nil
-		}
+// reserveForPublish is like reserve, but only waits for some jobs: see [job.precedesPublish].
+func (s *Session) reserveForPublish(r *protocol.Request) *job {
+	if s.unordered || !s.hasEarlier() {
+		return nil
 	}
-	return s.reserve()
+	precedes := func(j *job) bool { return j.precedesPublish(r.Channel) }
+	holds := func(e *waiter) bool { return slices.ContainsFunc(e.answers, precedes) }
+	mustWait := s.isOvertaking() && slices.ContainsFunc(s.waitlist.entries, holds)
+	if q := s.queue.Load(); q != nil && !mustWait {
+		s.mu.Lock()
+		mustWait = slices.ContainsFunc(q.jobs, precedes)
+		s.mu.Unlock()
+	}
+	if !mustWait {
+		return nil
+	}
+	return s.reserve(r)
 }
 
 // answerAt sends a frame, but not before its place. It never blocks.
@@ -172,15 +177,7 @@ func (s *Session) push(j *job) {
 	}
 	j.queued = time.Now()
 	q.jobs = append(q.jobs, j)
-	q.count(j, 1)
-}
-
-// count adds a job to the totals if n is 1, and subtracts it if n is -1.
-func (q *queue) count(j *job, n int) {
-	q.bytes += n * (jobBytes + j.bytes)
-	if j.isQuery() {
-		q.queries += n
-	}
+	q.bytes += jobBytes + j.bytes
 }
 
 // budgeted is like inOrder for a request that reads stored messages. If the member reads many, the
@@ -250,7 +247,7 @@ func (s *Session) work(q *queue) {
 		j.span.End()
 		s.mu.Lock()
 		q.jobs[0], q.jobs = nil, q.jobs[1:]
-		q.count(j, -1)
+		q.bytes -= jobBytes + j.bytes
 		sleep.Wake(q.shrunk)
 	}
 	s.queue.Store(nil)

@@ -198,7 +198,7 @@ func (s *Session) execute(r *protocol.Request) (done bool) {
 		if r.Type == protocol.Publish { // or the client would send later ones before it retries
 			answer = s.answerSoon
 		}
-		answer(s.failed(err, r.Type, r.ID, r.Channel, s.span))
+		answer(r.Type, r.Channel, s.failed(err, r.Type, r.ID, r.Channel, s.span))
 		s.limitAbuse(err)
 	}
 	s.endTrace()
@@ -238,7 +238,7 @@ func (s *Session) failed(
 }
 
 // refuse sends an error after the answers to all earlier requests.
-func (s *Session) refuse(err *protocol.Error) { s.answer(s.errorFrame(err)) }
+func (s *Session) refuse(err *protocol.Error) { s.answer(err.Request, err.Channel, s.errorFrame(err)) }
 
 // errorFrame counts and encodes an error.
 func (s *Session) errorFrame(err *protocol.Error) []byte {

@@ -53,7 +53,7 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 	case protocol.Auth:
 		return s.renew(r)
 	case protocol.Ping:
-		s.answer(protocol.PongReplyFrame(r.ID, r.Payload, nowMs()))
+		s.answer(r.Type, r.Channel, protocol.PongReplyFrame(r.ID, r.Payload, nowMs()))
 	}
 	return nil
 }
@@ -79,7 +79,7 @@ func (s *Session) join(r *protocol.Request) *protocol.Error {
 		ctx, cancel := context.WithTimeout(s.server.ctx, actions.MaxWait)
 		defer cancel()
 		partial = !a.AwaitComplete(ctx, r.Channel, result)
-		s.answer(protocol.JoinReply{
+		s.answer(r.Type, r.Channel, protocol.JoinReply{
 			Channel: r.Channel, NewlyPresent: result.NewlyPresent, Partial: partial, Resumes: r.After != "",
 		}.Frame(r.ID, nowMs()))
 	}
@@ -232,7 +232,7 @@ func (s *Session) leave(r *protocol.Request) *protocol.Error {
 		return err
 	}
 	if r.ID != "" {
-		s.answer(protocol.LeaveReply{Channel: r.Channel, NowAbsent: nowAbsent}.Frame(r.ID, nowMs()))
+		s.answer(r.Type, r.Channel, protocol.LeaveReply{Channel: r.Channel, NowAbsent: nowAbsent}.Frame(r.ID, nowMs()))
 	}
 	return nil
 }
@@ -249,7 +249,7 @@ func (s *Session) typing(r *protocol.Request) *protocol.Error {
 		return err
 	}
 	if r.ID != "" {
-		s.answer(protocol.TypingReplyFrame(r.ID, nowMs()))
+		s.answer(r.Type, r.Channel, protocol.TypingReplyFrame(r.ID, nowMs()))
 	}
 	return nil
 }
@@ -263,7 +263,7 @@ func (s *Session) update(r *protocol.Request) *protocol.Error {
 		return err
 	}
 	if r.ID != "" {
-		s.answer(protocol.UpdateReplyFrame(r.ID, data, nowMs()))
+		s.answer(r.Type, r.Channel, protocol.UpdateReplyFrame(r.ID, data, nowMs()))
 	}
 	return nil
 }
@@ -286,7 +286,7 @@ func (s *Session) publish(r *protocol.Request) *protocol.Error {
 	if replyLater {
 		s.expectAnswers()
 		s.awaitAnswers()
-		m.OnStored, m.OnCopied = s.replyWhenStored(r.ID), s.answered
+		m.OnStored, m.OnCopied = s.replyWhenStored(r), s.answered
 	}
 	if !s.backToBack {
 		s.server.opts.Pool.Cork()
@@ -300,7 +300,7 @@ func (s *Session) publish(r *protocol.Request) *protocol.Error {
 		return err
 	}
 	if r.ID != "" && !replyLater {
-		s.answerSoon(protocol.PublishReplyFrame(r.ID, mid, false, nowMs()))
+		s.answerSoon(r.Type, r.Channel, protocol.PublishReplyFrame(r.ID, mid, false, nowMs()))
 	}
 	s.server.opts.Actions.ObservePublish(begin, span)
 	return nil
@@ -320,7 +320,7 @@ func (s *Session) change(r *protocol.Request) *protocol.Error {
 	}
 	id, request := r.ID, r.Type // capturing r would keep the frame
 	if id != "" {
-		place := s.reserve()
+		place := s.reserve(r)
 		change.OnCopied = s.answered
 		change.OnStored = func(rev uint64, partial bool, err *protocol.Error) {
 			if err != nil {
@@ -392,8 +392,8 @@ func (s *Session) awaitAnswers() {
 }
 
 // replyWhenStored returns a callback that replies to a publish.
-func (s *Session) replyWhenStored(id protocol.ID) func(mid string, partial bool) {
-	place := s.reserveForPublish()
+func (s *Session) replyWhenStored(r *protocol.Request) func(mid string, partial bool) {
+	id, place := r.ID, s.reserveForPublish(r)
 	return func(mid string, partial bool) {
 		s.answerAt(place, protocol.PublishReplyFrame(id, mid, partial, nowMs()))
 	}

@@ -391,7 +391,7 @@ func (s *Session) renew(r *protocol.Request) *protocol.Error {
 		if s.isOvertaking() {
 			s.waitlist.noteRenewal(s.server.opts.Clock())
 		}
-		s.answer(protocol.AuthReplyFrame(r.ID, expires, nowMs()))
+		s.answer(r.Type, "", protocol.AuthReplyFrame(r.ID, expires, nowMs()))
 	}
 	return nil
 }
