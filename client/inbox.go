@@ -63,6 +63,7 @@ func (c *Client) Inbox(ctx context.Context, limit int) iter.Seq2[[]InboxEntry, e
 		in := &inbox{
 			c: c, limit: cmp.Or(max(0, limit), maxMemberships), wake: make(chan struct{}, 1),
 			rooms: map[string]*openRoom{}, changed: map[string]InboxEntry{}, missed: names{},
+			tails: map[string]*openRoom{},
 		}
 		c.mu.Lock()
 		c.inboxes = append(c.inboxes, in)
@@ -115,7 +116,11 @@ type inbox struct {
 	rooms   map[string]*openRoom
 	changed map[string]InboxEntry
 	missed  names
-	wake    chan struct{}
+	// tails are those of joined channels whose answers have crossed events. latest is the latest time
+	// of any frame, in Unix milliseconds.
+	tails  map[string]*openRoom
+	latest int64
+	wake   chan struct{}
 }
 
 func (c *Client) handleInbox(cn *conn, f *frame) {
@@ -126,7 +131,7 @@ func (c *Client) handleInbox(cn *conn, f *frame) {
 	_ = json.Unmarshal(f.Payload, &event) // else, all entries are requested again
 	for _, in := range c.inboxes {
 		stale := slices.DeleteFunc(slices.Clone(event.Channels), func(channel string) bool {
-			return in.isCurrent(cn, channel, event.Since[channel])
+			return in.catchUp(cn, channel, event.Since[channel])
 		})
 		if len(stale) > 0 || len(event.Channels) == 0 {
 			in.invalidate(stale)
@@ -134,23 +139,41 @@ func (c *Client) handleInbox(cn *conn, f *frame) {
 	}
 }
 
-// isCurrent reports whether an entry has all changes that a connection has delivered since a time.
-func (in *inbox) isCurrent(cn *conn, channel string, since int64) bool {
-	room, ch := in.rooms[channel], in.c.channels[channel]
-	if room == nil || ch == nil || cn != in.c.newest() {
+// catchUp gives an entry the changes that a connection has delivered since a time. It returns false
+// if the entry needs a request.
+func (in *inbox) catchUp(cn *conn, channel string, since int64) bool {
+	room, tail, ch := in.rooms[channel], in.tails[channel], in.c.channels[channel]
+	delete(in.tails, channel)
+	if ch == nil || cn != in.c.newest() {
 		return false
 	}
-	s := ch.subscription(cn)
-	return s != nil && s.joined && max(s.joinedAt, room.at) < since
+	switch s := ch.subscription(cn); {
+	case s == nil || !s.joined || s.joinedAt >= since:
+		return false
+	case room != nil && room.at < since:
+		return true
+	case tail == nil:
+		tail = newTail(channel, cn.member, in.latest)
+	case tail.isAnswered && tail.at < since && tail.isKnown():
+		in.rooms[channel], in.changed[channel] = tail, tail.entry()
+		signal(in.wake)
+		return true
+	}
+	in.tails[channel] = tail
+	return false
 }
 
 // follow applies a frame of the newest connection. The caller holds the lock.
 func (in *inbox) follow(f *frame) {
+	in.latest = max(in.latest, f.TS)
 	channel := changedBy(f)
 	if channel == "" {
 		return
 	}
-	if room := in.rooms[channel]; room != nil && room.apply(f) {
+	if tail := in.tails[channel]; tail != nil && !tail.apply(f) {
+		delete(in.tails, channel)
+	}
+	if room := in.rooms[channel]; room != nil && room.apply(f) && room.isKnown() {
 		in.changed[channel] = room.entry()
 		signal(in.wake)
 		return
@@ -167,6 +190,7 @@ func (in *inbox) invalidate(channels []string) {
 	if in.allStale = in.allStale || len(channels) == 0 || len(in.stale) > maxInboxPage; in.allStale {
 		in.stale = nil
 		clear(in.rooms)
+		clear(in.tails)
 	}
 	signal(in.wake)
 }
@@ -215,10 +239,14 @@ func (in *inbox) forget(channels []string) {
 	if channels == nil {
 		clear(in.rooms)
 		clear(in.changed)
+		clear(in.tails)
 	}
 	for _, channel := range channels {
 		delete(in.rooms, channel)
 		delete(in.changed, channel)
+		if tail := in.tails[channel]; tail != nil {
+			tail.isAnswered = false
+		}
 	}
 	clear(in.missed)
 }
@@ -299,6 +327,9 @@ func (in *inbox) answered(entries []inboxEntry) (list []InboxEntry) {
 	cn := in.c.newest()
 	for i := range entries {
 		e := entries[i].parsed()
+		if tail := in.tails[e.Channel]; tail != nil {
+			tail.learn(e)
+		}
 		if room := in.rooms[e.Channel]; room != nil { // a later page may lack what an event has brought
 			e = room.entry()
 		} else if cn != nil && !in.allStale && !in.missed.has(e.Channel) {

@@ -30,6 +30,9 @@ func changedBy(f *frame) string {
 
 // An openRoom is an inbox entry that is made of a gateway's answer, and the events since then. See
 // "starling:inbox" in docs/protocol.md.
+//
+// In a busy room, each answer crosses events that it may or may not include. A tail has only the
+// messages after a time instead. They are enough once the member has read one, or 100 are unread.
 type openRoom struct {
 	// base is the entry without the added messages.
 	base InboxEntry
@@ -39,15 +42,40 @@ type openRoom struct {
 	// changed has the IDs of unknown messages that were changed. They are older, or on their way.
 	changed []string
 	member  string
-	// at is the gateway's time of the answer, in Unix milliseconds.
+	// at is the gateway's time of the answer, or after which a tail begins, in Unix milliseconds.
 	at int64
+	// lacksCount is set while the base of a tail lacks the unread messages before it, and isAnswered
+	// once the last request for its entry has been answered.
+	isTail, lacksCount, isAnswered bool
+}
+
+// newTail returns a tail. No frame so far may be later than at.
+func newTail(channel, member string, at int64) *openRoom {
+	return &openRoom{base: InboxEntry{Channel: channel}, member: member, at: at, isTail: true, lacksCount: true}
+}
+
+// isKnown reports whether the entry is known. It always is, except in a tail.
+func (r *openRoom) isKnown() bool {
+	if !r.isTail {
+		return true
+	}
+	e := r.entry()
+	return e.Last != nil && (!r.lacksCount || e.Unread.Count == maxUnread || r.find(r.read) != nil)
+}
+
+// learn gives a tail the read position of an answer, unless an event has brought one.
+func (r *openRoom) learn(answer InboxEntry) {
+	r.isAnswered = true
+	if r.read == "" {
+		r.base.Unread.Read = answer.Unread.Read
+	}
 }
 
 func (r *openRoom) entry() InboxEntry { return r.with(r.added) }
 
 func (r *openRoom) with(added []Message) InboxEntry {
 	e := r.base
-	e.Unread.Read = r.read
+	e.Unread.Read = cmp.Or(r.read, e.Unread.Read)
 	for _, m := range added {
 		if m.Payload != nil {
 			e.Last = &m
@@ -96,7 +124,7 @@ func (r *openRoom) add(m Message) bool {
 		return other.Time.Equal(m.Time) && (gatewayOf(other) == "") != (gatewayOf(m) == "")
 	}
 	switch {
-	case r.isLast(m.MID), r.find(m.MID) != nil:
+	case r.isLast(m.MID), r.find(m.MID) != nil, r.isTail && m.Time.UnixMilli() <= r.at:
 		return true
 	case last != nil && isRival(*last), slices.ContainsFunc(r.added, isRival):
 		return false
@@ -112,6 +140,7 @@ func (r *openRoom) add(m Message) bool {
 	}
 	isRead, isOwn := r.find(r.read) != nil, r.added[0].From == r.member
 	r.base = r.with(r.added[:1])
+	r.lacksCount = r.lacksCount && r.added[0].MID != r.read
 	r.added = slices.Delete(r.added, 0, 1)
 	// Gateways count only among the latest 1,000 messages, so own ones push unread ones out.
 	return isRead || r.base.Unread.Count == 0 || !isOwn
@@ -146,9 +175,12 @@ func (r *openRoom) remember(mid string) {
 }
 
 func (r *openRoom) markRead(mid string) bool {
-	if r.isLast(mid) {
-		r.base.Unread = Unread{Read: mid}
-	} else if mid != r.read && r.find(mid) == nil {
+	switch {
+	case r.isLast(mid):
+		r.base.Unread, r.lacksCount = Unread{Read: mid}, false
+	case mid == r.read, r.find(mid) != nil:
+	case r.lacksCount && r.base.Last == nil: // the message is before the tail, or on its way
+	default:
 		return false
 	}
 	r.read = mid

@@ -37,6 +37,10 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   #rooms = new Map<string, OpenRoom>();
   /** The channels with events that the current request may have missed. */
   #missed = new Set<string>();
+  /** The tails of joined channels whose answers have crossed events, and whether their last request is answered. */
+  #tails = new Map<string, { room: OpenRoom; isAnswered: boolean }>();
+  /** The latest time of any frame. */
+  #latest = 0;
 
   constructor(client: Starling<E>, { limit = LIMIT, whileHidden }: InboxListOptions = {}) {
     super(limit, MAX_LIMIT, whileHidden);
@@ -46,7 +50,7 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
       client.on("reset", () => this._clear()),
       client.on("starling:frame", (frame) => this.#received(frame)),
       client.on("starling:inbox", ({ channels, since }) => {
-        for (const channel of channels ?? []) if (!this.#isCurrent(channel, since?.[channel])) this.#stale.add(channel);
+        for (const channel of channels ?? []) if (!this.#catchUp(channel, since?.[channel])) this.#stale.add(channel);
         if (channels) this._run();
         else this.reload();
       }),
@@ -62,7 +66,9 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
 
   /** @internal */
   async _page(options: PageOptions): Promise<[[string, InboxEntry<E>][], string | undefined]> {
-    if (options.cursor === undefined) for (const names of [this.#stale, this.#rooms, this.#missed]) names.clear();
+    if (options.cursor === undefined) {
+      for (const names of [this.#stale, this.#rooms, this.#missed, this.#tails]) names.clear();
+    }
     const { channels, next } = await this.#client.inbox(options);
     this.#until = channels.at(-1)?.ts ?? this.#until;
     return [channels.map((entry) => [entry.channel, entry]), next];
@@ -77,6 +83,11 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   override _merged(entry: InboxEntry<E>): InboxEntry<E> {
     const { channel } = entry;
     const { member, answeredAt } = this.#client;
+    const tail = this.#tails.get(channel);
+    if (tail) {
+      tail.room._learn(entry as InboxEntry);
+      tail.isAnswered = true;
+    }
     // A later page may lack what an event has brought.
     const room = this.#rooms.get(channel);
     if (room) return room._entry as InboxEntry<E>;
@@ -89,6 +100,7 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   /** @internal */
   override _clear(): void {
     this.#rooms.clear();
+    this.#tails.clear();
     super._clear();
   }
 
@@ -102,6 +114,8 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
     for (const name of names) {
       this.#stale.delete(name);
       this.#rooms.delete(name);
+      const tail = this.#tails.get(name);
+      if (tail) tail.isAnswered = false;
     }
     const { channels } = await this.#client.inbox({ channels: names });
     for (const name of names) this._loaded.delete(name);
@@ -112,12 +126,13 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   }
 
   #received(frame: Frame): void {
+    if (frame.ts > this.#latest) this.#latest = frame.ts;
     const channel = changedBy(frame);
     if (channel === undefined) return;
+    if (!this.#tails.get(channel)?.room._apply(frame)) this.#tails.delete(channel);
     const room = this.#rooms.get(channel);
-    if (room?._apply(frame)) {
-      this._loaded.set(channel, room._entry as InboxEntry<E>);
-      this._changed();
+    if (room?._apply(frame) && room._isKnown) {
+      this.#show(channel, room);
     } else {
       // If the entry has changed, the gateway will name it.
       this.#rooms.delete(channel);
@@ -125,11 +140,26 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
     }
   }
 
-  /** Whether the entry has all changes that the gateway has sent as events since a time. */
-  #isCurrent(name: string, since: number | undefined): boolean {
-    if (!since || !this.#rooms.get(name)?._isBefore(since)) return false;
+  #show(name: string, room: OpenRoom): void {
+    this._loaded.set(name, room._entry as InboxEntry<E>);
+    this._changed();
+  }
+
+  /** Gives an entry the changes that the gateway has sent as events since a time. Returns false if it needs a request. */
+  #catchUp(name: string, since: number | undefined): boolean {
+    const tail = this.#tails.get(name);
+    this.#tails.delete(name);
+    if (!since) return false;
     const { state, joinedAt } = this.#client.channel(name);
-    return state === "joined" && joinedAt < since;
+    if (state !== "joined" || joinedAt >= since) return false;
+    if (this.#rooms.get(name)?._isBefore(since)) return true;
+    if (tail?.isAnswered && tail.room._isBefore(since) && tail.room._isKnown) {
+      this.#rooms.set(name, tail.room);
+      this.#show(name, tail.room);
+      return true;
+    }
+    this.#tails.set(name, tail ?? { room: OpenRoom._tail(name, this.#client.member, this.#latest), isAnswered: false });
+    return false;
   }
 
   #follow({ phase, connId, error }: Status): void {
@@ -141,6 +171,7 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
       // Each connection has to ask before it gets events.
       this.#connId = connId;
       this.#rooms.clear();
+      this.#tails.clear();
       this.reload();
     }
   }

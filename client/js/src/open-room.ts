@@ -17,7 +17,12 @@ export function changedBy({ type, channel, offset, about, payload }: Frame & Par
   return CHANGES.test(type) && !payload.about ? payload.channel : undefined;
 }
 
-/** A gateway's answer, and the events since then. */
+/**
+ * A gateway's answer, and the events since then.
+ *
+ * In a busy room, each answer crosses events that it may or may not include. A tail has only the messages after
+ * a time instead. They are enough once the member has read one of them, or 100 are unread.
+ */
 export class OpenRoom {
   /** The entry without the added messages. */
   #base: InboxEntry;
@@ -27,8 +32,11 @@ export class OpenRoom {
   /** The unknown messages that were changed. They are older, or still on their way. */
   #changed: Map<string | undefined, true> | undefined;
   #member: string;
-  /** The gateway's time of the answer. */
+  /** The gateway's time of the answer, or after which a tail begins. */
   #at: number;
+  #isTail = false;
+  /** Whether the base of a tail lacks the unread messages before it. */
+  #lacksCount = false;
 
   constructor(answer: InboxEntry, member: string, at: number) {
     this.#base = answer;
@@ -37,8 +45,27 @@ export class OpenRoom {
     this.#at = at;
   }
 
+  /** Returns a tail. No frame so far may be later than `at`. */
+  static _tail(channel: string, member: string, at: number): OpenRoom {
+    const tail = new OpenRoom({ channel, unread: 0, ts: 0 }, member, at);
+    tail.#isTail = tail.#lacksCount = true;
+    return tail;
+  }
+
   get _entry(): InboxEntry {
     return this.#with(this.#added);
+  }
+
+  /** Whether the entry is known. It always is, except in a tail. */
+  get _isKnown(): boolean {
+    if (!this.#isTail) return true;
+    const { last, unread } = this._entry;
+    return last !== undefined && (!this.#lacksCount || unread === MAX_UNREAD || this.#indexOf(this.#read) >= 0);
+  }
+
+  /** Gives a tail the read position of an answer, unless an event has brought one. */
+  _learn({ read }: InboxEntry): void {
+    if (read && !this.#read) this.#base = { ...this.#base, read };
   }
 
   /** Whether the answer was complete before a time of the gateway. */
@@ -75,6 +102,7 @@ export class OpenRoom {
   #add(message: Sent): boolean {
     const { last } = this.#base;
     if (message.mid === last?.mid || this.#indexOf(message.mid) >= 0) return true;
+    if (this.#isTail && message.ts <= this.#at) return true;
     // The answer may have counted it, or not.
     if (last && isBefore(message, last)) return this.#base.read === last.mid;
     if (message.ts <= this.#at || this.#changed?.has(message.mid)) return false;
@@ -89,6 +117,7 @@ export class OpenRoom {
     const isRead = this.#indexOf(this.#read) >= 0;
     const oldest = this.#added.splice(0, 1);
     this.#base = this.#with(oldest);
+    if (oldest[0]!.mid === this.#read) this.#lacksCount = false;
     // Gateways count only among the latest 1,000 messages, so own ones push unread ones out.
     return isRead || this.#base.unread === 0 || oldest[0]!.from !== this.#member;
   }
@@ -116,8 +145,14 @@ export class OpenRoom {
   }
 
   #markRead(mid: string): boolean {
-    if (mid === this.#base.last?.mid) this.#base = { ...this.#base, read: mid, unread: 0 };
-    else if (mid !== this.#read && this.#indexOf(mid) < 0) return false;
+    const { last } = this.#base;
+    if (mid === last?.mid) {
+      this.#base = { ...this.#base, read: mid, unread: 0 };
+      this.#lacksCount = false;
+    } else if (mid !== this.#read && this.#indexOf(mid) < 0) {
+      // The message is before the tail, or on its way, unless the tail has dropped some.
+      if (!this.#lacksCount || last) return false;
+    }
     this.#read = mid;
     return true;
   }

@@ -182,6 +182,61 @@ test("an event that crosses an answer is not lost", async (t) => {
   assert.equal(await name(), 2);
 });
 
+/** Ben writes ten messages a second, so each answer crosses some. second() returns the number of requests. */
+async function busyRoom(t, readsBehind) {
+  const it = await openRoom(t);
+  const { conn, tick, post, send, name, inbox } = it;
+  const state = { channel: "room", unread: 0, read: "m-1" };
+  let count = 1;
+  let read = 1;
+  let answered = 1;
+  const write = async () => {
+    await tick(100);
+    const [mid, ts] = [`m-${++count}`, Date.now()];
+    post(mid);
+    if (readsBehind && count - readsBehind > read) send("starling:read", { mid: `m-${read = count - readsBehind}` });
+    const last = { type: "message", payload: mid, from: "ben", mid, ts };
+    Object.assign(state, { last, ts, read: `m-${read}`, unread: Math.min(100, count - read) });
+    await tick();
+  };
+  let since = 0;
+  const second = async () => {
+    const next = Date.now() + 1;
+    await name(since);
+    since = next;
+    await write();
+    const stored = { ...state };
+    await write();
+    const requests = it.asked().length - answered;
+    answered += requests;
+    if (requests > 0) conn.reply(conn.last("inbox"), { channels: [stored] });
+    for (let i = 0; i < 8; i++) await write();
+    if (requests === 0) assert.deepEqual(inbox.entries, [state]);
+    return requests;
+  };
+  const seconds = async (n) => {
+    let requests = "";
+    while (requests.length < n) requests += await second();
+    return requests;
+  };
+  return { ...it, seconds, count: () => count };
+}
+
+test("a busy room that the member reads soon needs no more requests", async (t) => {
+  const { seconds, send } = await busyRoom(t, 3);
+  assert.match(await seconds(15), /^1{1,3}0+$/);
+  send("gap", { gateway: "*" });
+  assert.match(await seconds(6), /^1{1,3}0+$/);
+});
+
+test("a busy room needs no more requests once 100 messages are unread, until they are fewer", async (t) => {
+  const { seconds, send, name, count, inbox, asked } = await busyRoom(t, 0);
+  assert.match(await seconds(14), /^1{10,12}0+$/);
+  const before = asked().length - 1;
+  for (let n = count(); n > count() - 50; n--) send("starling:deleted", { mid: `m-${n}`, from: "ben" });
+  assert.deepEqual([await name(), inbox.entries[0].unread], [before + 1, 100]);
+});
+
 test("a new inbox connects a closed client", async (t) => {
   const { client, tick } = await simulateJoined(t);
   await client.close();

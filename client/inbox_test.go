@@ -1,0 +1,88 @@
+package client_test
+
+import (
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/client"
+)
+
+// A busyRoom has ten messages a second, so each answer to an inbox request crosses some.
+type busyRoom struct {
+	p     *peer
+	shown atomic.Pointer[client.InboxEntry]
+	// last and read are numbers of messages, and named is the last one before the latest event. The
+	// time of a message is 100 times its number.
+	last, read, named int
+	// readsBehind is the distance at which the member reads, or 0.
+	readsBehind int
+}
+
+func (r *busyRoom) write(count int) {
+	for range count {
+		r.last++
+		r.p.say(`{"type":"m","channel":"r","from":"bob","mid":"g-%d","offset":"o","payload":1,"ts":%d}`, r.last, 100*r.last)
+		if r.readsBehind > 0 && r.last-r.readsBehind > r.read {
+			r.read++
+			r.p.tell("starling:read", fmt.Sprintf(`"mid":"g-%d"`, r.read))
+		}
+	}
+}
+
+// seconds returns the number of requests in each of some seconds.
+func (r *busyRoom) seconds(t *testing.T, count int) (requests string) {
+	t.Helper()
+	for range count {
+		r.p.say(`{"type":"starling:inbox","payload":{"channels":["r"],"since":{"r":%d}},"ts":%d}`, 100*(r.named+1), 100*r.last)
+		r.named = r.last
+		r.write(1)
+		stored := fmt.Sprintf(`{"channel":"r","unread":%d,"read":"g-%d","last":{"mid":"g-%d","payload":1,"ts":%d},"ts":%[4]d}`,
+			min(r.last-r.read, 100), r.read, r.last, 100*r.last)
+		r.write(1)
+		synctest.Wait()
+		n := len(r.p.in)
+		if n > 0 {
+			r.p.say(`{"type":"reply","id":%s,"payload":{"channels":[%s]},"ts":%d}`, r.p.expect("inbox").ID, stored, 100*r.last)
+		}
+		r.write(8)
+		synctest.Wait()
+		if e := r.shown.Load(); n == 0 {
+			require.Equal(t, client.Unread{Count: min(r.last-r.read, 100), Read: fmt.Sprint("g-", r.read)}, e.Unread)
+			require.Equal(t, fmt.Sprint("g-", r.last), e.Last.MID)
+			require.Equal(t, e.Last.Time, e.Time)
+		}
+		requests += fmt.Sprint(n)
+	}
+	return requests
+}
+
+func TestABusyRoomStopsNeedingInboxRequests(t *testing.T) {
+	for readsBehind, want := range map[int]string{3: "^1{1,3}0+$", 0: "^1{10,12}0+$"} {
+		play(t, func(t *testing.T, s *script) {
+			c := s.client(numberedTokens())
+			r := &busyRoom{p: s.welcome("a"), readsBehind: readsBehind}
+			s.room(c, r.p)
+			stopped := async(func() (any, error) {
+				for entries := range c.Inbox(t.Context(), 0) {
+					if len(entries) > 0 {
+						r.shown.Store(&entries[0])
+					}
+				}
+				return nil, c.Err()
+			})
+			r.p.reply(r.p.expect("inbox"), `{"channels":[{"channel":"r","read":"g-0","ts":1}]}`)
+			synctest.Wait()
+			for range 2 {
+				r.p.tell("starling:position", `"offset":"o"`) // only the gateway knows the entry
+				require.Regexp(t, want, r.seconds(t, 15))
+			}
+			require.NoError(t, c.Close())
+			_, err := stopped()
+			require.ErrorIs(t, err, client.ErrClosed)
+		})
+	}
+}
