@@ -130,6 +130,25 @@ func TestBenchAppSaysWhatItNeeds(t *testing.T) {
 	}
 }
 
+func TestBenchAppSaysWhatTheDatabaseNeeds(t *testing.T) {
+	t.Parallel()
+	db, secrets := postgrestest.Start(t), filepath.Join(t.TempDir(), ".env")
+	db.SQL("CREATE ROLE chat LOGIN PASSWORD 'chat'")
+	require.NoError(t, os.WriteFile(secrets, []byte("DB=postgres://chat:chat@"+db.Address+"/postgres"), 0o600))
+	for rules, want := range map[string]string{
+		`[]`:                                  `history.rules do not keep the channel "c0": remove them, or`,
+		`[{channels: ["*"]}]`:                 `do not keep the channel "c0"`,
+		`[{channels: ["chat:*"], keep: 24h}]`: `do not keep the channel "c0"`,
+		`[{channels: [c599]}, {channels: ["*"], keep: 24h}]`: `do not keep the channel "c599"`,
+		`[{channels: ["c*"], keep: 24h}, {channels: ["*"]}]`: "user needs GRANT CREATE ON DATABASE",
+	} {
+		code, _, errs := call(t, "bench", "app", "--", "--secrets="+secrets,
+			"--set=storage.postgres.urlSecretRef={name: db, key: DB}", "--set=history.rules="+rules)
+		require.NotEqual(t, exitOK, code, rules)
+		require.Contains(t, errs, want)
+	}
+}
+
 func TestBenchMeasuresARunningGateway(t *testing.T) {
 	t.Parallel()
 	code, out, errs := call(t, "bench", "idle", "--connections=3", "--settle=0", "--warm-up=1ms", "--duration=2ms",

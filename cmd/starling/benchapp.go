@@ -12,11 +12,15 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/spf13/pflag"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/bench"
+	"github.com/starling-realtime/starling/internal/bench/gateways"
 	"github.com/starling-realtime/starling/internal/bench/load"
 )
 
@@ -35,12 +39,18 @@ func (f *benchFlags) startApp(
 	if f.auth != authAnonymous {
 		return nil, usageError{errors.New("the scenario app has anonymous members: remove --auth")}
 	}
-	db, err := findBenchDatabase(extra)
+	db, err := findBenchDatabase(&opts.Scenario, extra)
 	if err != nil {
 		return nil, usageError{err}
 	}
 	schema := "starling_bench_" + strings.ToLower(rand.Text()[:10])
-	if err := db.exec(ctx, "CREATE SCHEMA "+schema); err != nil {
+	err = db.exec(ctx, "CREATE SCHEMA "+schema)
+	const insufficientPrivilege = "42501"
+	if answer, ok := errors.AsType[*pgconn.PgError](err); ok && answer.Code == insufficientPrivilege {
+		return nil, fmt.Errorf("the scenario app creates a temporary schema, so the database's user needs "+
+			"GRANT CREATE ON DATABASE: %w", answer)
+	}
+	if err != nil {
 		return nil, err
 	}
 	drop := func() error {
@@ -62,16 +72,10 @@ func (f *benchFlags) startApp(
 // A benchDatabase is the database of a scenario's gateways.
 type benchDatabase struct{ postgres.Config }
 
-// findBenchDatabase returns the database that the flags for the gateways name.
-func findBenchDatabase(args []string) (db benchDatabase, err error) {
-	flags := gatewayFlags{cfg: gateway.DefaultConfig(), old: newOldFlags()}
-	fs := pflag.NewFlagSet("gateway", pflag.ContinueOnError)
-	fs.SetOutput(io.Discard)
-	flags.bind(fs)
-	if err := fs.Parse(append([]string{"--anonymous"}, args...)); err != nil {
-		return db, err
-	}
-	cfg, err := flags.config(fs, os.LookupEnv, streams{err: io.Discard})
+// findBenchDatabase returns the database that the flags for the gateways name. It must keep the
+// scenario's channels.
+func findBenchDatabase(s *bench.Scenario, args []string) (db benchDatabase, err error) {
+	cfg, err := benchConfig(args)
 	if err != nil {
 		return db, err
 	}
@@ -80,12 +84,48 @@ func findBenchDatabase(args []string) (db benchDatabase, err error) {
 		return db, errors.New("the scenario app needs a database: add gateway flags such as " +
 			"-- --secrets=secrets --set='storage.postgres.urlSecretRef={name: chat-db, key: uri}'")
 	}
+	cfg, err = benchConfig(append([]string{gateways.AppHistory}, args...)) // only valid with a database
+	if err != nil {
+		return db, err
+	}
+	if err := requireKept(cfg.History.Rules, s.Channels); err != nil {
+		return db, err
+	}
 	path, err := cfg.SecretFile(storage.URLSecretRef)
 	if err == nil && storage.CASecretRef != nil {
 		db.CAFile, err = cfg.SecretFile(*storage.CASecretRef)
 	}
 	db.URL = postgres.URLFile(path)
 	return db, err
+}
+
+// benchConfig returns the configuration of anonymous gateways with some flags.
+func benchConfig(args []string) (cfg gateway.Config, err error) {
+	flags := gatewayFlags{cfg: gateway.DefaultConfig(), old: newOldFlags()}
+	fs := pflag.NewFlagSet("gateway", pflag.ContinueOnError)
+	fs.SetOutput(io.Discard)
+	flags.bind(fs)
+	if err := fs.Parse(append([]string{"--anonymous"}, args...)); err != nil {
+		return cfg, err
+	}
+	return flags.config(fs, os.LookupEnv, streams{err: io.Discard})
+}
+
+// requireKept returns an error unless the rules keep all channels of a scenario.
+func requireKept(rules []settings.HistoryRule, channels int) error {
+	var matchers []func(string) bool
+	for _, rule := range rules {
+		matchers = append(matchers, auth.MatchChannels(rule.Channels))
+	}
+	for n := range channels {
+		name := load.ChannelName(n)
+		first := slices.IndexFunc(matchers, func(matches func(string) bool) bool { return matches(name) })
+		if first < 0 || rules[first].Keep == "" {
+			return fmt.Errorf("the scenario app stores its messages, but history.rules do not keep the channel %q: "+
+				`remove them, or begin them with {channels: ["c*"], keep: 24h}`, name)
+		}
+	}
+	return nil
 }
 
 // use calls do with a new connection.
