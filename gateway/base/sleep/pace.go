@@ -2,6 +2,7 @@ package sleep
 
 import (
 	"context"
+	"sync"
 	"time"
 )
 
@@ -12,11 +13,14 @@ const (
 	probeAfter = 16
 	// largeBatch is the number of items from which a shorter wait is enough to share a batch's cost.
 	largeBatch = 4
+	// A wait is idle if its second half gathers nothing. Once those outnumber the others by
+	// maxIdleWaits, no batch waits for hurryFor.
+	maxIdleWaits, hurryFor = 6, time.Second
 )
 
 // A Pace keeps batches apart, so that more items share each. It only waits while batches have
-// several items. One caller that awaits each item is hardly slowed down. Two such callers already
-// share batches, so both wait.
+// several items. One caller that awaits each item is hardly slowed down, and with [Pace.Arrive],
+// neither are several.
 type Pace struct {
 	// Every is the time from the start of one batch to that of the next. They follow the wall clock:
 	// see [ToBeat].
@@ -30,11 +34,28 @@ type Pace struct {
 	waits int
 	// unpaced counts the batches in a row that came early and did not wait.
 	unpaced int
+	// period is the one that nextStart was found with.
+	period time.Duration
+	// idleWaits and hurryUntil are about callers that wait for their answers: see maxIdleWaits.
+	idleWaits  int
+	hurryUntil time.Time
+
+	// mu protects arrived, the time of the latest item.
+	mu      sync.Mutex
+	arrived time.Time
+}
+
+// Arrive records that an item has come. It is optional, and the only method that is safe for
+// concurrent use.
+func (p *Pace) Arrive() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.arrived = time.Now()
 }
 
 // Wait returns once the next batch may start, or false if ctx is done before that.
 func (p *Pace) Wait(ctx context.Context) bool {
-	if p.waits == 0 {
+	if p.waits == 0 || time.Now().Before(p.hurryUntil) {
 		return ctx.Err() == nil
 	}
 	return For(ctx, time.Until(p.nextStart))
@@ -42,6 +63,7 @@ func (p *Pace) Wait(ctx context.Context) bool {
 
 // Begin records that a batch with some items starts now.
 func (p *Pace) Begin(items int) {
+	p.judgeWait(items)
 	switch {
 	case items > 1:
 		p.waits = min(p.waits+gainedWaits, maxWaits)
@@ -54,10 +76,27 @@ func (p *Pace) Begin(items int) {
 	default:
 		p.waits, p.unpaced = 1, 0
 	}
-	period := p.Every
+	p.period = p.Every
 	if items >= largeBatch && p.AfterLarge > 0 {
-		period = p.AfterLarge
+		p.period = p.AfterLarge
 	}
 	p.lastStart = time.Now()
-	p.nextStart = p.lastStart.Add(ToBeat(period))
+	p.nextStart = p.lastStart.Add(ToBeat(p.period))
+}
+
+// judgeWait notices callers that await each item. Theirs all come right after a batch, so the rest
+// of the wait only slows them down. Those of independent callers come at any time.
+func (p *Pace) judgeWait(items int) {
+	p.mu.Lock()
+	arrived := p.arrived
+	p.mu.Unlock()
+	switch {
+	case arrived.IsZero() || time.Since(arrived) < p.period/2:
+		p.idleWaits = max(0, p.idleWaits-1)
+	case items > 1:
+		p.idleWaits++
+	}
+	if p.idleWaits == maxIdleWaits {
+		p.idleWaits, p.hurryUntil = 0, time.Now().Add(hurryFor)
+	}
 }

@@ -187,7 +187,7 @@ type host History
 func (h *host) Wake() { sleep.Wake(h.wake) }
 
 // WakeArchiver implements [log.Host].
-func (h *host) WakeArchiver() { h.archiver.Wake() }
+func (h *host) WakeArchiver() { h.archiver.WakeForEntry() }
 
 // Send implements [log.Host].
 func (h *host) Send(to hub.Boot, frame any) (seq uint64, ok bool) {

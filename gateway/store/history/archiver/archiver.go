@@ -133,6 +133,12 @@ func New(cfg Config) *Archiver {
 // Wake makes the archiver look for work soon.
 func (a *Archiver) Wake() { sleep.Wake(a.wake) }
 
+// WakeForEntry is like Wake after the log has got a new entry.
+func (a *Archiver) WakeForEntry() {
+	a.pace.Arrive()
+	a.Wake()
+}
+
 // Failure returns why the archive fails, or nil.
 func (a *Archiver) Failure() *Failure {
 	since, err := a.failure.Get()
