@@ -95,6 +95,8 @@ type DB struct {
 	// expired counts the messages that were deleted because of their age.
 	expired    prometheus.Counter
 	shortening atomic.Pointer[Shortening]
+	// sawWait is set if a change of the rules was waiting at the last look.
+	sawWait atomic.Bool
 }
 
 // Open returns a DB. It does not connect yet.

@@ -38,8 +38,7 @@ const retentionTable = `
 const (
 	// keepWait is how long rules must stay the same before those from before them stop counting.
 	keepWait = 24 * time.Hour
-	// missedAfter is how late a gateway may find that a wait has ended. They look every minute. If it
-	// is later, none was running to warn, or a backup has undone the deletion: the wait starts again.
+	// missedAfter is how late a gateway may find that a wait has ended. They look every minute.
 	missedAfter = 5 * time.Minute
 )
 
@@ -152,8 +151,13 @@ func (p *policy) ago(d time.Duration) millis { return millis(p.now.Add(-d).UnixM
 
 // use makes a version the latest. If it has been that for a whole wait, use ends the wait. earlier
 // has the versions that an earlier release has used. It reports whether anything has changed.
-func (p *policy) use(own version, earlier []version, now time.Time) bool {
+//
+// Only a gateway that has just seen a wait may end it. Otherwise, none may have been running to
+// warn, or a backup has undone the deletion, so the wait starts again.
+func (p *policy) use(own version, earlier []version, now time.Time, sawWait bool) bool {
 	known, latest := len(p.versions), p.latest
+	isOver := p.isWaiting() && !now.Before(p.due)
+	isMissed := isOver && (!sawWait || now.Sub(p.due) > missedAfter)
 	for _, v := range append(earlier, own) {
 		if p.index(v.Hash) < 0 {
 			p.versions = append(p.versions, v)
@@ -161,9 +165,9 @@ func (p *policy) use(own version, earlier []version, now time.Time) bool {
 	}
 	p.versions[p.index(own.Hash)], p.latest = own, own.Hash
 	switch {
-	case len(p.versions) > known, p.latest != latest, p.isWaiting() && now.Sub(p.due) > missedAfter:
+	case len(p.versions) > known, p.latest != latest, isMissed:
 		p.due = now.Add(keepWait)
-	case p.isWaiting() && !now.Before(p.due):
+	case isOver:
 		p.versions = []version{own}
 	default:
 		return false
@@ -189,9 +193,9 @@ func (c *conn) withPolicy(ctx context.Context, r Retention, fn func(p *policy) e
 			UPDATE starling.retention SET versions = $1::text::jsonb, latest = $2, due = $3, spared = 0,
 				warned = warned AND $4`
 	)
-	return c.transaction(ctx, "ISOLATION LEVEL READ COMMITTED", func() error {
+	var p policy
+	err := c.transaction(ctx, "ISOLATION LEVEL READ COMMITTED", func() error {
 		var (
-			p        policy
 			due, now millis
 			earlier  []version
 		)
@@ -200,7 +204,8 @@ func (c *conn) withPolicy(ctx context.Context, r Retention, fn func(p *policy) e
 			return err
 		}
 		p.due, p.now = time.UnixMilli(int64(due)), time.UnixMilli(min(int64(now), c.db.cfg.Now().UnixMilli()))
-		isChanged := p.use(version{Hash: r.hash(), Rules: r.Rules}, earlier, time.UnixMilli(int64(now)))
+		own := version{Hash: r.hash(), Rules: r.Rules}
+		isChanged := p.use(own, earlier, time.UnixMilli(int64(now)), c.db.sawWait.Load())
 		if isChanged {
 			versions, _ := json.Marshal(p.versions) // never fails
 			if err := c.exec(ctx, save, string(versions), p.latest, p.due, p.isWaiting()); err != nil {
@@ -215,4 +220,8 @@ func (c *conn) withPolicy(ctx context.Context, r Retention, fn func(p *policy) e
 		}
 		return fn(&p)
 	})
+	if err == nil {
+		c.db.sawWait.Store(p.isWaiting())
+	}
+	return err
 }

@@ -37,10 +37,16 @@ func (s *store) deploy(t *testing.T, text string) string {
 	t.Helper()
 	gateway := &store{open(t, s.cfg), s.server, s.cfg}
 	defer gateway.Close()
-	gateway.pass(t, rules(text))
-	_, err := gateway.ReviewRules(t.Context(), rules(text))
+	return gateway.look(t, text)
+}
+
+// look lets a running gateway delete, and returns its warning.
+func (s *store) look(t *testing.T, text string) string {
+	t.Helper()
+	s.pass(t, rules(text))
+	_, err := s.ReviewRules(t.Context(), rules(text))
 	require.NoError(t, err)
-	if x := gateway.Shortening(); x != nil {
+	if x := s.Shortening(); x != nil {
 		return fmt.Sprintf("%d: %s", x.Messages, x.Change)
 	}
 	return ""
@@ -54,6 +60,9 @@ func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests sha
 		warning   = `20: keep of "chat:*" is shortened from 8760h to 87h`
 		removed   = `0: keep of "chat:*" is removed, so new messages are not stored`
 		fill      = "fill"
+		look      = "look"
+		backup    = "CREATE TABLE $.saved AS TABLE $.retention"
+		restore   = "DELETE FROM $.retention; INSERT INTO $.retention TABLE $.saved"
 		almost    = "UPDATE $.retention SET due = due - interval '23:50'"
 		aDay      = "UPDATE $.retention SET due = due - interval '24:00'"
 		rightNow  = "UPDATE $.retention SET due = now()"
@@ -61,7 +70,8 @@ func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests sha
 		busy      = "INSERT INTO $.messages SELECT n, 'news', now() - interval '1 min', 1, n, 'm', 'bob', NULL, '1', 0 " +
 			"FROM generate_series(1, 5000) n"
 	)
-	// Steps are rules or SQL. fill adds 10 messages each with an age of 2 hours, 30 days and 100 days.
+	// Steps are SQL, or the rules of a new gateway. With look, that gateway acts again. fill adds 10
+	// messages each with an age of 2 hours, 30 days and 100 days.
 	tests := map[string]struct {
 		steps   []string
 		left    int
@@ -69,19 +79,22 @@ func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests sha
 	}{
 		"typo":              {[]string{year, fill, typo}, 30, warning},
 		"restart":           {[]string{year, fill, typo, almost, typo}, 30, warning},
-		"a day":             {[]string{year, fill, typo, aDay, typo}, 10, ""},
+		"a day":             {[]string{year, fill, typo, aDay, look}, 10, ""},
 		"old backup":        {[]string{year, fill, typo, aDay, aDay, typo}, 30, warning},
-		"old backup, a day": {[]string{year, fill, typo, aDay, aDay, typo, aDay, typo}, 10, ""},
-		"restored at once":  {[]string{year, fill, typo, aDay, soonAfter, typo}, 30, warning},
+		"old backup, a day": {[]string{year, fill, typo, aDay, aDay, typo, aDay, look}, 10, ""},
+		"restored at once":  {[]string{year, fill, typo, aDay, typo}, 30, warning},
+		"restored, running": {[]string{year, typo, aDay, backup, look, restore, fill, look}, 30, warning},
+		"seen too late":     {[]string{year, fill, typo, aDay, soonAfter, look}, 30, warning},
+		"restart, a day":    {[]string{year, fill, typo, almost, typo, soonAfter, look}, 10, ""},
 		"quiet":             {[]string{year + " news=24", fill, busy, "chta:*=8760 news=24"}, 30, removed},
 		"no rules":          {[]string{year, fill, ""}, 30, removed},
 		"unmatched":         {[]string{year, fill, "chta:*=8760"}, 30, removed},
 		"hidden":            {[]string{year, fill, "*=0 " + year}, 30, removed},
 		"unused":            {[]string{"chta:*=8760", year, fill, year}, 30, ""},
-		"now":               {[]string{year, fill, typo, rightNow, typo}, 10, ""},
+		"now":               {[]string{year, fill, typo, rightNow, look}, 10, ""},
 		"now counts once":   {[]string{year, fill, rightNow, typo}, 30, warning},
 		"back":              {[]string{year, fill, typo, year}, 30, ""},
-		"back for good":     {[]string{year, fill, typo, year, aDay, year}, 30, ""},
+		"back for good":     {[]string{year, fill, typo, year, aDay, look}, 30, ""},
 		"back too late":     {[]string{year, fill, typo, aDay, year}, 30, ""},
 		"same typo again":   {[]string{year, fill, typo, almost, year, typo, almost, typo}, 30, warning},
 		"second typo":       {[]string{year, fill, "chat:*=8", almost, typo, almost, typo}, 30, warning},
@@ -110,15 +123,19 @@ func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests sha
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			cfg := postgres.Config{URL: fixed(server.URL()), Schema: name}
-			s, warning := &store{open(t, cfg), server, cfg}, ""
+			s, current, warning := &store{open(t, cfg), server, cfg}, "", ""
 			for _, step := range tt.steps {
 				switch {
 				case step == fill:
 					s.insert(30, "'chat:1'", "now() - (ARRAY['2 hours', '30 days', '100 days'])[1 + n % 3]::interval")
 				case strings.Contains(step, "$"):
 					s.sql(step)
+				case step == look:
+					warning = s.look(t, current)
 				default:
-					warning = s.deploy(t, step)
+					s.Close()
+					s, current = &store{open(t, cfg), server, cfg}, step
+					warning = s.look(t, current)
 				}
 			}
 			require.Equal(t, tt.warning, warning)
