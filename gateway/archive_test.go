@@ -96,14 +96,16 @@ func TestLosingTheLastKeepWarns(t *testing.T) {
 	before := serveCluster(t, 1, keep)[0]
 	before.publishNumbers("chat", 1, 1)
 	eventually(t, func() bool { return db.SQL("SELECT count(*) FROM starling.retention")[0] == "1" }, "rules are recorded")
+	before.awaitDependency("storage.postgres/keep", false)
 	before.Stop()
-	for _, rules := range []string{`history.rules=[{channels: ["chat*"]}]`, "history="} {
+	for _, rules := range []string{`history.rules=[{channels: ["chta*"], keep: 720h}]`, `history.rules=[{channels: ["chat*"]}]`, "history="} {
 		g := serveCluster(t, 1, func(cfg *gateway.Config, opts *gateway.Options) {
 			keep(cfg, opts)
 			configure(cfg, rules)
 		})[0]
 		eventually(t, func() bool { return g.Status().Stored.Archive.Shortening != nil }, rules)
 		require.Contains(t, g.Status().Stored.Archive.Shortening.String(), `fewer messages are kept: keep of "chat*" is removed`)
+		require.Contains(t, g.awaitDependency("storage.postgres/keep", true).Error, `"chat*" is removed`, "holds a rollout")
 		g.Stop()
 	}
 }

@@ -39,6 +39,11 @@ func (b *builder) watchDatabase() {
 	b.dependencies.Add(dependency.Dependency{
 		Name: "storage.postgres/speed", Reason: "ArchiveFailing", Problem: notKept, Failure: b.databaseDelay,
 	})
+	// It is optional, so that a removal that was meant can be rolled out.
+	b.dependencies.Add(dependency.Dependency{
+		Name: "storage.postgres/keep", Reason: "KeepShortened", Problem: "history.rules keep fewer channels",
+		Optional: true, Failure: b.db.RemovedKeep, IsKnown: b.db.IsReviewed,
+	})
 	b.dependencies.Add(dependency.Dependency{
 		Name: "storage.postgres/memberships", Reason: "MembershipsFailing", Problem: "memberships cannot be used",
 		Optional: !b.hasRuleFor(settings.AudienceMembership), Probe: b.db.ProbeMemberships, Every: every,

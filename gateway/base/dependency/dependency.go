@@ -38,6 +38,8 @@ type Dependency struct {
 	Optional              bool
 	// Failure returns why real use fails, and since when, or nil. It must not block.
 	Failure func() (since time.Time, err error)
+	// IsKnown reports whether Failure can tell yet. Optional.
+	IsKnown func() bool
 	// Probe tries the dependency without traffic. It runs when probing starts, when another gateway
 	// has started, and until it succeeds. Every also repeats it regularly, unless it is 0.
 	Probe func(ctx context.Context) error
@@ -140,7 +142,9 @@ func (w *watched) works() bool {
 	return err == nil && !w.isPending()
 }
 
-func (w *watched) isPending() bool { return w.Probe != nil && w.probed.IsZero() }
+func (w *watched) isPending() bool {
+	return w.Probe != nil && w.probed.IsZero() || w.IsKnown != nil && !w.IsKnown()
+}
 
 // failure prefers the error of real use to that of a probe, and the earlier of their times.
 func (w *watched) failure() (since time.Time, err error) {
@@ -165,11 +169,12 @@ func (m *Monitor) Report() (list []overview.Dependency) {
 			continue
 		}
 		d := overview.Dependency{Name: w.Name, Optional: w.Optional}
+		isPending := w.isPending() // first, or a result that arrives in between would count as a success
 		if since, err := w.failure(); err != nil {
 			d.Reason, d.Problem, d.Error = w.Reason, w.Problem, clip.Text(err.Error(), maxErrorBytes)
 			d.FailingSeconds, d.Unsure = time.Since(since).Round(time.Millisecond).Seconds(), errors.Is(err, ErrUnsure)
 		} else {
-			d.Pending = w.isPending()
+			d.Pending = isPending
 		}
 		list = append(list, d)
 	}

@@ -101,3 +101,13 @@ func TestAProbeThatHangsFails(t *testing.T) {
 		require.NotEmpty(t, m.Report()[0].Error)
 	})
 }
+
+// The operator ends a hold once nothing fails or is pending.
+func TestADependencyIsPendingUntilItsFailureIsKnown(t *testing.T) {
+	var m Monitor
+	isKnown := false
+	m.Add(Dependency{Name: "keep", IsKnown: func() bool { return isKnown }})
+	require.Equal(t, []overview.Dependency{{Name: "keep", Pending: true}}, m.Report())
+	isKnown = true
+	require.Equal(t, []overview.Dependency{{Name: "keep"}}, m.Report())
+}

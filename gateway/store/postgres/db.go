@@ -95,6 +95,8 @@ type DB struct {
 	// expired counts the messages that were deleted because of their age.
 	expired    prometheus.Counter
 	shortening atomic.Pointer[Shortening]
+	// removal is nil until the rules have been reviewed.
+	removal atomic.Pointer[removal]
 	// sawWait is set if a change of the rules was waiting at the last look.
 	sawWait atomic.Bool
 }

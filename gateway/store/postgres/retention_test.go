@@ -67,6 +67,7 @@ func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests sha
 		aDay      = "UPDATE $.retention SET due = due - interval '24:00'"
 		rightNow  = "UPDATE $.retention SET due = now()"
 		soonAfter = "UPDATE $.retention SET due = due - interval '00:10'"
+		first     = "INSERT INTO $.messages VALUES ('x', 'chat:0', now(), 1, 0, 'm', 'bob', NULL, '1', 0)"
 		busy      = "INSERT INTO $.messages SELECT n, 'news', now() - interval '1 min', 1, n, 'm', 'bob', NULL, '1', 0 " +
 			"FROM generate_series(1, 5000) n"
 	)
@@ -87,6 +88,7 @@ func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests sha
 		"seen too late":     {[]string{year, fill, typo, aDay, soonAfter, look}, 30, warning},
 		"restart, a day":    {[]string{year, fill, typo, almost, typo, soonAfter, look}, 10, ""},
 		"quiet":             {[]string{year + " news=24", fill, busy, "chta:*=8760 news=24"}, 30, removed},
+		"quiet, not first":  {[]string{"chat:0=24 " + year, first, fill, busy, "chat:0=24 chta:*=8760"}, 30, removed},
 		"no rules":          {[]string{year, fill, ""}, 30, removed},
 		"unmatched":         {[]string{year, fill, "chta:*=8760"}, 30, removed},
 		"hidden":            {[]string{year, fill, "*=0 " + year}, 30, removed},
@@ -140,6 +142,8 @@ func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests sha
 			}
 			require.Equal(t, tt.warning, warning)
 			require.Len(t, s.all(t, "chat:1"), tt.left)
+			_, err := s.RemovedKeep()
+			require.Equal(t, tt.warning == removed, err != nil, "only a removed keep holds a rollout")
 		})
 	}
 }

@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"math"
@@ -15,6 +16,8 @@ const (
 	samplePages = 2000
 	// recentRows is how many messages from before a change show which channels are in use.
 	recentRows = 5000
+	// namedChannels is how many more channels are found by the patterns' prefixes.
+	namedChannels = 5000
 	// maxChanges limits the changes that a [Shortening] names.
 	maxChanges = 3
 )
@@ -34,11 +37,44 @@ type Shortening struct {
 // Shortening returns what the last [DB.ReviewRules] has found, or nil.
 func (db *DB) Shortening() *Shortening { return db.shortening.Load() }
 
+// A removal says which channels in use have lost their keep, and since when that is known.
+type removal struct {
+	since time.Time
+	err   error
+}
+
+// RemovedKeep returns an error during the wait after channels in use have lost their keep, and when
+// [DB.ReviewRules] first found that.
+func (db *DB) RemovedKeep() (since time.Time, err error) {
+	if r := db.removal.Load(); r != nil {
+		return r.since, r.err
+	}
+	return since, nil
+}
+
+// IsReviewed reports whether [DB.ReviewRules] has succeeded once.
+func (db *DB) IsReviewed() bool { return db.removal.Load() != nil }
+
+func (db *DB) noteRemoval(removed []string) {
+	since, known := db.RemovedKeep()
+	if known == nil {
+		since = db.cfg.Now()
+	}
+	r := &removal{since: since}
+	if len(removed) > 0 {
+		r.err = errors.New(strings.Join(removed, ", "))
+	}
+	db.removal.Store(r)
+}
+
 // ReviewRules records a gateway's rules, so that no other deletes what they keep, and finds and
 // logs the [Shortening]. Call it at the start, and regularly while isWaiting is set.
 func (db *DB) ReviewRules(ctx context.Context, r Retention) (isWaiting bool, err error) {
 	const warn = `UPDATE starling.retention SET warned = true WHERE latest = $1 AND NOT warned`
-	var found *Shortening
+	var (
+		found   *Shortening
+		removed []string
+	)
 	err = db.chores.use(ctx, "reviewing the history rules", func(c *conn) error {
 		var p *policy
 		err := c.withPolicy(ctx, r, func(current *policy) error { p = current; return nil })
@@ -46,7 +82,10 @@ func (db *DB) ReviewRules(ctx context.Context, r Retention) (isWaiting bool, err
 			return err
 		}
 		isWaiting = true
-		if found, err = c.shortening(ctx, p); err != nil || found == nil {
+		if removed, err = c.removedKeeps(ctx, p); err != nil {
+			return err
+		}
+		if found, err = c.shortening(ctx, p, removed); err != nil || found == nil {
 			return err
 		}
 		return c.readCommitted(ctx, statement{sql: warn, args: []any{p.latest}})
@@ -54,6 +93,7 @@ func (db *DB) ReviewRules(ctx context.Context, r Retention) (isWaiting bool, err
 	if err != nil {
 		return false, err
 	}
+	db.noteRemoval(removed)
 	last := db.shortening.Swap(found)
 	switch {
 	case found != nil && (last == nil || last.Change != found.Change):
@@ -74,7 +114,7 @@ func (db *DB) warnOf(s *Shortening) {
 }
 
 // shortening describes what the end of the wait will change, or returns nil if it needs no warning.
-func (c *conn) shortening(ctx context.Context, p *policy) (*Shortening, error) {
+func (c *conn) shortening(ctx context.Context, p *policy, removed []string) (*Shortening, error) {
 	const (
 		size = `SELECT pg_relation_size($1::text::regclass) / current_setting('block_size')::bigint`
 		// The same pages each time are in the cache, and give a steady number.
@@ -86,16 +126,12 @@ func (c *conn) shortening(ctx context.Context, p *policy) (*Shortening, error) {
 		channel           string
 		at                millis
 	)
-	removed, err := c.removedKeeps(ctx, p)
-	if err != nil {
-		return nil, err
-	}
 	changes, edges := p.changes(), p.edges()
 	if err := c.query(ctx, size, []any{c.db.schema + ".messages"}, []any{&pages}, nil); err != nil {
 		return nil, err
 	}
 	share, found := samplePages/float64(max(pages, samplePages)), map[string]bool{}
-	err = c.query(ctx, count, []any{100 * share, slices.Max(edges), edges}, []any{&channel, &at, &n}, func() {
+	err := c.query(ctx, count, []any{100 * share, slices.Max(edges), edges}, []any{&channel, &at, &n}, func() {
 		if p.dooms(channel, at, at) {
 			sampled += n
 			rule := p.own(channel)
@@ -115,7 +151,7 @@ func (c *conn) shortening(ctx context.Context, p *policy) (*Shortening, error) {
 	default:
 		changes = slices.Sorted(maps.Keys(found))
 	}
-	changes = append(removed, changes...)
+	changes = slices.Concat(removed, changes)
 	if len(changes) == 0 {
 		return nil, nil //nolint:nilnil // no news
 	}
@@ -131,15 +167,20 @@ func (c *conn) shortening(ctx context.Context, p *policy) (*Shortening, error) {
 // removedKeeps describes the rules whose channels were in use and are no longer kept, as after a
 // typo in a pattern. Nothing else would show that their new messages are not stored.
 func (c *conn) removedKeeps(ctx context.Context, p *policy) ([]string, error) {
-	// Busy channels fill the recent messages, so it also takes one channel for each pattern's prefix.
-	const used = `(SELECT channel FROM starling.messages WHERE at <= $1 ORDER BY at DESC LIMIT $2)
-		UNION SELECT channel FROM unnest($3::text[]) prefix,
-			LATERAL (SELECT channel FROM starling.messages WHERE channel >= prefix ORDER BY channel LIMIT 1) m`
+	// Busy channels fill the recent messages, so it also takes the first channels with each prefix.
+	const used = `WITH RECURSIVE named (prefix, channel, n) AS (
+			SELECT prefix, (SELECT min(channel) FROM starling.messages WHERE channel >= prefix), 1
+			FROM unnest($3::text[]) prefix
+			UNION ALL SELECT prefix, (SELECT min(channel) FROM starling.messages m WHERE m.channel > named.channel), n + 1
+			FROM named WHERE starts_with(channel, prefix) AND n < $4
+		) (SELECT channel FROM starling.messages WHERE at <= $1 ORDER BY at DESC LIMIT $2)
+		UNION SELECT channel FROM named WHERE channel IS NOT NULL`
 	if p.isBack() {
 		return nil, nil
 	}
-	channel, found := "", map[string]bool{}
-	err := c.query(ctx, used, []any{p.beforeDue(keepWait), recentRows, p.prefixes()}, []any{&channel}, func() {
+	channel, found, prefixes := "", map[string]bool{}, p.prefixes()
+	args := []any{p.beforeDue(keepWait), recentRows, prefixes, namedChannels / max(len(prefixes), 1)}
+	err := c.query(ctx, used, args, []any{&channel}, func() {
 		for i := range p.versions {
 			rule := p.versions[i].rule(channel)
 			if rule.Keep > 0 && p.own(channel).Keep == 0 {
@@ -161,7 +202,8 @@ func (p *policy) prefixes() (prefixes []string) {
 			}
 		}
 	}
-	return prefixes
+	slices.Sort(prefixes)
+	return slices.Compact(prefixes)
 }
 
 func hours(d time.Duration) string { return fmt.Sprintf("%dh", d/time.Hour) }
