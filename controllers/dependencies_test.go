@@ -1,11 +1,15 @@
 package controllers
 
 import (
+	"context"
 	"errors"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/controllers/gateways"
@@ -166,7 +170,7 @@ func TestANewOperatorEndsRolledOutBeforeItLeads(t *testing.T) {
 	start := func(image string) {
 		next := *f.r
 		next.DefaultImage = image
-		require.NoError(t, next.announceImage(t.Context()))
+		require.NoError(t, next.announcer()(t.Context()))
 	}
 	require.Equal(t, "True/RolledOut", rolledOut())
 	start("starling:v1")
@@ -175,4 +179,29 @@ func TestANewOperatorEndsRolledOutBeforeItLeads(t *testing.T) {
 	require.Equal(t, "False/NotSettled", rolledOut())
 	f.now = f.now.Add(handoverWait)
 	require.Equal(t, "True/RolledOut", rolledOut(), "it has never taken over")
+}
+
+func TestAStatusThatCannotBeWrittenOnlyDelaysANewOperator(t *testing.T) {
+	f := running(t, "")
+	f.settle()
+	other := &v1alpha1.RealtimeCluster{}
+	other.Namespace, other.Name = "web", "news"
+	require.NoError(t, f.Create(t.Context(), other))
+	other.Status = f.cluster().Status
+	require.NoError(t, f.Status().Update(t.Context(), other))
+	f.r.Client = interceptor.NewClient(f.Client.(client.WithWatch), interceptor.Funcs{SubResourcePatch: func(
+		ctx context.Context, c client.Client, _ string, o client.Object, p client.Patch, _ ...client.SubResourcePatchOption,
+	) error {
+		if o.GetName() == "chat" {
+			return errors.New("denied by a policy")
+		}
+		return c.Status().Patch(ctx, o, p)
+	}})
+	f.r.DefaultImage = "starling:v2"
+	announce := f.r.announcer()
+	require.ErrorContains(t, announce(t.Context()), "web/chat: denied")
+	conditions := read[v1alpha1.RealtimeCluster](f, "news").Status.Conditions
+	require.True(t, meta.IsStatusConditionFalse(conditions, v1alpha1.ConditionRolledOut))
+	f.now = f.now.Add(announceFor)
+	require.NoError(t, announce(t.Context()))
 }

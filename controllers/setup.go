@@ -125,7 +125,7 @@ func Setup(mgr manager.Manager, options Options) error {
 	watches := optionalWatches{manager: mgr, controller: c, reconciler: r, woken: woken}
 	kinds.appeared, kinds.removed = watches.add, watches.drop
 	polling := &pollLoop{reconciler: r, every: options.PollEvery, changed: woken, fields: &fieldRecorder{client: r.Client}}
-	announced := mgr.AddReadyzCheck("image", untilDone(r.announceImage))
+	announced := mgr.AddReadyzCheck("image", untilDone(r.announcer()))
 	return wrap(errors.Join(mgr.Add(kinds), mgr.Add(polling), announced), "adding to the manager")
 }
 
