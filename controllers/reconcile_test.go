@@ -734,3 +734,14 @@ func TestAnUpgradeOfTheOperatorKeepsTheGateways(t *testing.T) {
 	f.settle()
 	require.Contains(t, join(), "--join=chat-gateway-mesh.$(POD_NAMESPACE).svc:7946")
 }
+
+// Without an operator, only its age shows that a status may be wrong.
+func TestTheStatusOfAQuietClusterStaysRecent(t *testing.T) {
+	f := running(t, "")
+	for range 3 {
+		wait := f.settle()
+		require.Equal(t, f.now.Unix(), f.cluster().Status.CheckedAt.Unix())
+		require.Equal(t, 5*time.Minute, wait)
+		f.now = f.now.Add(wait)
+	}
+}

@@ -12,6 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -25,13 +26,16 @@ import (
 
 // Requeue intervals.
 const (
-	// resync covers the Secret with the mesh key, which is not watched.
+	// resync covers the Secret with the mesh key, which is not watched, and renews status.checkedAt.
 	resync = 5 * time.Minute
 	// faultWait is for faults that can be fixed without changing a watched object.
 	faultWait = 30 * time.Second
 	// staleWait gives a cache time to catch up.
 	staleWait = 200 * time.Millisecond
 )
+
+// checkedFor is how long a status that has not changed is not written again.
+const checkedFor = time.Minute
 
 // A Reconciler applies the spec of RealtimeClusters. Set its fields before using it.
 type Reconciler struct {
@@ -287,15 +291,17 @@ func (r *Reconciler) diagnose(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// patchStatus writes the status if it has changed, and records events for the changes.
+// patchStatus writes the status if it has changed or is old, and records events for the changes.
 // It fails with a conflict if the cluster was read from a stale cache; otherwise,
 // events would be recorded twice.
 func (r *Reconciler) patchStatus(ctx context.Context, s *scope) error {
 	status := buildStatus(&s.stored.Status, &s.seen)
 	r.Metrics.set(client.ObjectKeyFromObject(s.cluster), &s.seen, &status)
-	if equality.Semantic.DeepEqual(status, s.stored.Status) {
+	isRecent := status.CheckedAt != nil && s.seen.now.Sub(status.CheckedAt.Time) < checkedFor
+	if isRecent && equality.Semantic.DeepEqual(status, s.stored.Status) {
 		return nil
 	}
+	status.CheckedAt = &metav1.Time{Time: s.seen.now.Truncate(time.Second)}
 	patched := s.stored.DeepCopy()
 	patched.Status = status
 	err := r.Client.Status().Patch(ctx, patched,

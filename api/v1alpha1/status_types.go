@@ -48,6 +48,11 @@ type RealtimeClusterStatus struct {
 	// +kubebuilder:validation:Minimum=-1
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 
+	// checkedAt is when the operator last confirmed this status, which it does about every five
+	// minutes. If it is much older, no operator is running, and the status may be wrong.
+	// +optional
+	CheckedAt *metav1.Time `json:"checkedAt,omitempty"`
+
 	// replicas is the number of existing gateways.
 	// +optional
 	// +kubebuilder:validation:Minimum=0

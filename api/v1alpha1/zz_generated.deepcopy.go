@@ -513,6 +513,10 @@ func (in *RealtimeClusterStatus) DeepCopyInto(out *RealtimeClusterStatus) {
 		*out = new(int64)
 		**out = **in
 	}
+	if in.CheckedAt != nil {
+		in, out := &in.CheckedAt, &out.CheckedAt
+		*out = (*in).DeepCopy()
+	}
 	if in.Replicas != nil {
 		in, out := &in.Replicas, &out.Replicas
 		*out = new(int32)

@@ -47,6 +47,9 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: Age
       type: date
+    - jsonPath: .status.checkedAt
+      name: Checked
+      type: date
     - jsonPath: .status.version
       name: Version
       priority: 1
@@ -2877,6 +2880,12 @@ spec:
                 format: int64
                 minimum: 0
                 type: integer
+              checkedAt:
+                description: |-
+                  checkedAt is when the operator last confirmed this status, which it does about every five
+                  minutes. If it is much older, no operator is running, and the status may be wrong.
+                format: date-time
+                type: string
               conditions:
                 description: conditions describe the state of the cluster, one per
                   type.
