@@ -10,7 +10,7 @@ import (
 )
 
 func newInit(std streams) *cobra.Command {
-	opts := setup.Options{Random: rand.Reader}
+	opts, check := setup.Options{Random: rand.Reader}, false
 	cmd := &cobra.Command{
 		Use:   "init [FILE]",
 		Short: "Write a manifest and its secrets",
@@ -21,15 +21,21 @@ func newInit(std streams) *cobra.Command {
 			"  starling init --database postgres://localhost/chat --origin http://localhost:5173",
 		Args: usage(cobra.MaximumNArgs(1)),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			path := "cluster.yaml"
+			if len(args) > 0 {
+				path = args[0]
+			}
 			switch {
+			case check && (cmd.Flags().NFlag() > 1 || path == "-"):
+				return usageError{errors.New("--check: must be used with a file, and without other flags")}
+			case check:
+				return setup.Check(path)
 			case cmd.Flags().Changed("database") && opts.Database == "": // such as "$DATABASE_URL"
 				return usageError{errors.New("--database: must not be empty")}
-			case len(args) == 0:
-				return setup.Run("cluster.yaml", opts, std.out)
-			case args[0] == "-":
+			case path == "-":
 				return setup.Print(std.in, opts, std.out)
 			default:
-				return setup.Run(args[0], opts, std.out)
+				return setup.Run(path, opts, std.out)
 			}
 		},
 	}
@@ -39,5 +45,6 @@ func newInit(std streams) *cobra.Command {
 	fs.StringSliceVar(&opts.Origins, "origin", nil, "origins of your pages, scheme://host[:port], comma-separated")
 	fs.StringVar(&opts.Checks, "checks", "", "URL at which your backend approves messages")
 	fs.StringVar(&opts.Name, "name", "", "name of the cluster (default: chat)")
+	fs.BoolVar(&check, "check", false, "write nothing, and fail if the manifest is invalid or a secret is missing")
 	return cmd
 }

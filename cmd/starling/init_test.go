@@ -152,3 +152,24 @@ func TestMissingVariablesAreAllNamed(t *testing.T) {
 		require.Regexp(t, want, errs)
 	}
 }
+
+func TestInitCheckFindsTyposAndWritesNothing(t *testing.T) {
+	t.Chdir(t.TempDir())
+	initialize(t, ".", "--database=postgres:///chat")
+	text, secrets := contentOf(t, "cluster.yaml"), contentOf(t, ".env")
+	code, _, errs := call(t, "init", "--check")
+	require.Equal(t, exitOK, code, errs)
+	for _, typo := range []struct{ from, to, want string }{
+		{"TOKEN_SECRET", "TOKEN_SECRT", "spec.auth.jwt.keys[0].secretRef: not found: TOKEN_SECRT in .env"},
+		{"DATABASE_URL", "DATABASE_URI", "not found: DATABASE_URI"},
+		{"STARLING_KEY", "STARLING_Key", "STARLING_Key"},
+		{"keep:", "kep:", "kep"},
+	} {
+		require.NoError(t, os.WriteFile("cluster.yaml", []byte(strings.Replace(text, typo.from, typo.to, 1)), 0o600))
+		code, _, errs := call(t, "init", "--check")
+		require.Equal(t, exitError, code, typo.to)
+		require.Contains(t, errs, typo.want)
+	}
+	require.Equal(t, secrets, contentOf(t, ".env"))
+	require.NoDirExists(t, "secrets")
+}

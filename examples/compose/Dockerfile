@@ -13,8 +13,11 @@ COPY internal internal
 RUN CGO_ENABLED=0 go build -trimpath -o /out/starling ./cmd/starling
 COPY examples/chat/cluster.yaml ./
 RUN sed 's|//127.0.0.1:3001/|//chat:3001/|' cluster.yaml > /out/cluster.yaml
-# A mistake in the settings stops the build, while the old gateway still serves.
-RUN /out/starling init - < /out/cluster.yaml > /dev/null
+# A mistake in the settings stops the build, while the old gateway still serves. So does a secret
+# that is not listed under x-secrets in compose.yaml. Only their names are needed here.
+COPY examples/compose/compose.yaml ./
+RUN sed -n '/^x-secrets:/,/^[a-z]/s/^  *\([A-Z][A-Z0-9_]*\):.*/\1=listed/p' compose.yaml > /out/.env
+RUN /out/starling init --check /out/cluster.yaml || { echo "Correct cluster.yaml, or x-secrets in compose.yaml"; exit 1; }
 
 FROM scratch AS gateway
 COPY --from=go-build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/

@@ -16,6 +16,7 @@ x-healthcheck: &healthcheck
   timeout: 10s
   start_period: 1m
 
+# Each secret that cluster.yaml names.
 x-secrets: &secrets
   DATABASE_URL: postgres://chat:${POSTGRES_PASSWORD:?}@postgres/chat
   STARLING_KEY: ${STARLING_KEY:?}

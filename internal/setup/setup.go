@@ -45,12 +45,9 @@ func Run(path string, opts Options, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	cluster, err := manifest.Parse(text)
-	if err == nil {
-		_, err = auth.NewOriginPolicy(cluster.Settings.Auth.AllowedOrigins)
-	}
+	cluster, err := parse(path, text)
 	if err != nil {
-		return fmt.Errorf("%s: %w", path, err)
+		return err
 	}
 	place := placeOf(cluster, filepath.Dir(path))
 	secrets, err := plan(cluster, place, opts)
@@ -67,6 +64,46 @@ func Run(path string, opts Options, out io.Writer) error {
 	}
 	_, err = io.WriteString(out, report(path, isNew, place, secrets))
 	return err
+}
+
+// Check returns an error if the manifest at path is invalid, or names a secret that is not beside
+// it. It writes nothing.
+func Check(path string) error {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	cluster, err := parse(path, text)
+	if err != nil {
+		return err
+	}
+	place := placeOf(cluster, filepath.Dir(path))
+	var problems []error
+	for _, ref := range cluster.Settings.SecretRefs() {
+		_, exists, err := place.read(ref)
+		switch {
+		case err != nil:
+			return err
+		case !exists:
+			problems = append(problems, fmt.Errorf("%s: not found: %s in %s", ref.Field, place.nameOf(ref), place.path))
+		}
+	}
+	return errors.Join(problems...)
+}
+
+// parse also makes the checks that a gateway only makes when it starts.
+func parse(path string, text []byte) (*manifest.Cluster, error) {
+	cluster, err := manifest.Parse(text)
+	if err == nil {
+		_, err = auth.NewOriginPolicy(cluster.Settings.Auth.AllowedOrigins)
+	}
+	if err == nil {
+		_, err = auth.NewRules(cluster.Settings.Auth.Rules)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return cluster, nil
 }
 
 // lock makes other runs in a folder wait, which would otherwise add other values for the same

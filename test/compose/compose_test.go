@@ -80,6 +80,8 @@ func TestOneServer(t *testing.T) {
 	s.step("a typo in the settings leaves the gateway running")
 	require.Contains(t, s.run(`sed -i s/keep:/kep:/ ../chat/cluster.yaml; ! docker compose up --build --wait 2>&1
 		git checkout ../chat/cluster.yaml`), "kep")
+	require.Contains(t, s.run(`sed -i s/TOKEN_SECRET/TOKEN_SECRT/ ../chat/cluster.yaml; ! docker compose up --build --wait 2>&1
+		git checkout ../chat/cluster.yaml`), "not found: TOKEN_SECRT")
 	s.run("docker compose exec gateway starling health")
 
 	s.step("a damaged backup changes nothing")
