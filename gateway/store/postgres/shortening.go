@@ -68,7 +68,7 @@ func (db *DB) noteRemoval(removed []string) {
 }
 
 // ReviewRules records a gateway's rules, so that no other deletes what they keep, and finds and
-// logs the [Shortening]. Call it at the start, and regularly while isWaiting is set.
+// logs the [Shortening]. Call it at the start, and then regularly: without rules, while isWaiting.
 func (db *DB) ReviewRules(ctx context.Context, r Retention) (isWaiting bool, err error) {
 	const warn = `UPDATE starling.retention SET warned = true WHERE latest = $1 AND NOT warned`
 	var (

@@ -63,22 +63,22 @@ func (a *Archiver) retention() postgres.Retention {
 	return retention
 }
 
-// reviewRules records the rules as soon as the archive is reached. The archiver repeats that
-// regularly, and the others only during the wait after a change, to keep their warning current.
+// reviewRules records the rules as soon as the archive is reached, and then regularly. All gateways
+// do, so that no wait ends while one of them still has other rules, as in a held rollout.
 func (a *Archiver) reviewRules(ctx context.Context) {
-	retention, isNeeded := a.retention(), true
+	retention := a.retention()
 	for pause := workPause; sleep.For(ctx, pause); {
-		if !a.Reaches() || !isNeeded && !a.IsArchiver() {
+		if !a.Reaches() {
 			continue
 		}
-		err := sleep.AtMost(ctx, timeout, func(ctx context.Context) (err error) {
-			isNeeded, err = a.cfg.DB.ReviewRules(ctx, retention)
+		err := sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
+			_, err := a.cfg.DB.ReviewRules(ctx, retention)
 			return err
 		})
 		a.Count(err)
 		pause = expireEvery
 		if err != nil {
-			isNeeded, pause = true, timeout
+			pause = timeout
 		}
 	}
 }
