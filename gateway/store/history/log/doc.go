@@ -6,8 +6,9 @@
 //
 // Each gateway numbers the messages and changes that it accepts. This is its log, which it sends to
 // all other gateways in order: at once to those with subscribers in the channel, and within 100 ms
-// to the others. A publish is answered once another gateway has it. If a gateway hangs, the others
-// borrow its last entries from each other.
+// to the others. A publish is safe once another gateway has it, or at once if there is no other. In
+// a kept channel, the package archiver also holds its answer until the database has it. If a
+// gateway hangs, the others borrow its last entries from each other.
 //
 // When a gateway stops, its log is incomplete until the others have asked each other what they have
 // of it. If two gateways stop before that, messages may be lost, and their logs are broken.
@@ -52,6 +53,9 @@
 //   - start.go starts a gateway, and stopped.go closes the log of one that has stopped.
 //   - feed.go and records.go copy logs to a gateway that lacks them.
 //   - offset.go, clock.go and replay.go let clients resume.
+//   - changes.go applies edits and deletions, and open.go collects the pieces of open messages.
+//   - archive.go hands out what the archive lacks. table.go says when readers must use the archive
+//     instead of the memory.
 //
 // # Guarantees
 //

@@ -197,8 +197,8 @@ func TestGatewayThatStarts(t *testing.T) {
 	require.Equal(t, []uint64{uint64(other), ^uint64(self)}, s.Breaks(), "nobody knows what the other one had")
 }
 
-// A gateway that waits for the archive can get the history from one that it has met since. What the
-// archive has must then be added to that history, instead of beginning one.
+// A gateway that waits for the archive can get the history from one that it has met since. It then
+// begins no history of its own, and the archive's messages stay out of the memory.
 func TestAnotherGatewayBeginsTheHistory(t *testing.T) {
 	s := newStartingStore(func(r *Rule) { r.Keep = time.Hour })
 	s.Begin()

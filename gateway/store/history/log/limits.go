@@ -7,12 +7,13 @@ import "time"
 // A channel always loses its oldest entry first. There are four limits:
 //
 //  1. [Rule.Messages] limits the number of a channel's messages.
-//  2. [Rule.Bytes] limits their size.
+//  2. [Rule.Bytes] limits their size together. A larger message empties the channel, and goes, too.
 //  3. [Config.Bytes] limits all channels together. It removes the oldest entry of any channel.
 //  4. [Rule.Age] limits the age of a channel's messages.
 //
 // The first three apply after each new entry, in that order. The age applies before each read. A
-// regular sweep applies all four. Besides, an entry goes if it arrives after a newer one has gone.
+// regular sweep applies all four. Besides, an entry that arrives late is removed if a newer one of
+// its channel was removed before: see [channel.beginsBeforeAHole].
 //
 // The three limits of a rule wait in these cases:
 //

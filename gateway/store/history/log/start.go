@@ -29,13 +29,17 @@ import (
 //   - Its last gateway has written everything and marked the archive as clean, and the same
 //     channels are kept now. Offsets of kept channels still work, as far back as messages were
 //     loaded. Those of other channels get a gap. This is a reset.
-//   - In all other cases, all offsets get a gap. This is a break. Either all gateways have crashed,
-//     or no channel is kept, or the database does not answer within 4 seconds. Earlier messages
-//     stay in the table, and clients can page through them once it answers.
+//   - In all other cases, all offsets get a gap. This is a break. For example, all gateways have
+//     crashed, no channel is kept, or the database does not answer within 4 seconds. Earlier
+//     messages then stay in the table, and clients can page through them once it answers.
 //
-// The gateway accepts clients once it has copied the others' presence and is a replica. It waits at
-// most 5 seconds for the latter: see History.AwaitReady. If it is no replica by then, each publish
-// waits a second for it to become one, and is otherwise answered as partial.
+// There is also a break if another gateway stops before the history has begun, and its log is not
+// in the archive: no replica is left that knows what it had.
+//
+// Before it accepts clients, the gateway first copies the others' presence, and then waits up to 5
+// seconds to become a replica: see History.AwaitReady. It gives up both after 30 seconds in all,
+// unless the others refuse it: see gateway/readiness.go. While it is no replica, each publish waits
+// a second for it to become one, and is otherwise answered as partial.
 
 // start is the state of loading the archive, which only a gateway that begins the history does.
 type start struct {
