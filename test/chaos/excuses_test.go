@@ -25,15 +25,15 @@ var excuses = []struct {
 	{(*model).keyForgotten, "http-api.md", "For two minutes, no gateway publishes it again"},
 	{(*model).retriedBlindly, "failures.md", "A retry of an earlier message is delivered again, even if that was deleted"},
 	{(*model).republished, "transactions.md", "must ignore a `mid` that they have seen"},
-	{(*model).republishedOutside, "transactions.md", "After a crash or an overlap, it can be published again"},
+	{(*model).republishedOutside, "transactions.md", "or while two instances overlap, it can be published again"},
 	{(*model).elsewhere, "failures.md", "in its history, but does not deliver them live"},
 	{(*model).mayGap, "failures.md", "get a gap until it heals"},
-	{(*model).retriedAcross, "failures.md", "and so do those of a kept channel in which both sides accept one retried message"},
+	{(*model).retriedAcross, "failures.md", "So do a kept channel's subscribers if a publish and its retry reach different sides"},
 	{(*model).answerFailedOver, "failures.md", "that they have in memory. The rest is lost"},
 	{(*model).itemsLost, "failures.md", "As long as any one gateway survives, appends that were confirmed"},
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},
 	{(*model).noticedAgain, "failures.md", "The notices of the last request can arrive again"},
-	{(*model).removedLate, "failures.md", "Later messages from SQL wait for it for only 2.5 s"},
+	{(*model).removedLate, "failures.md", "later messages from SQL, which wait only 2.5 s for it"},
 }
 
 func TestEachExcuseIsDocumented(t *testing.T) {
