@@ -155,8 +155,8 @@ export class Writer {
     const { leaseMs } = this.#link;
     for (let failures = 0; ; failures++) {
       try {
-        // A gateway that hangs must leave time to try others.
-        return await attempt(Math.min(leaseMs / 3, 5_000));
+        // A gateway that hangs must leave time to try others. One that lacks the others takes 2 s for an end.
+        return await attempt(Math.min(Math.max(leaseMs / 3, 2_500), 5_000));
       } catch (err) {
         const left = this.#accepted + leaseMs - now();
         if (!(err instanceof BackendError) || isRefusal(err) || left <= 0) throw err;

@@ -381,6 +381,13 @@ test("a writer gives up after one lease", long, async () => {
   await assert.rejects(answer.end(), { code: "unreachable" });
 });
 
+test("a writer with the shortest lease waits for a gateway that takes 2 s to answer", long, async () => {
+  const slow = through((url, init) => url.endsWith("/append")
+    ? sleep(2_000, Response.json({ state: "done", length: 0 }), { signal: init.signal }) : fetch(url, init));
+  const answer = await slow.open("ai:patient", { type: "turn", leaseSeconds: 5 });
+  assert.equal(await answer.end(), "done");
+});
+
 // It comes last, because it kills a gateway.
 test("the text is exact with rotating gateways and lost responses, and while gateways fail", async () => {
   let turn = 0;

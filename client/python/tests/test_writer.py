@@ -10,6 +10,7 @@ import pytest
 
 from cluster import KEY, TOKEN_SECRET, Cluster, Proxy, client, until
 from starling_backend import AsyncBackend, Backend, BackendError, sign_token
+from starling_backend._writer import Sender
 
 
 @pytest.fixture
@@ -139,6 +140,15 @@ def test_a_writer_gives_up_after_one_lease(proxy, connect):
     until(lambda: answer.state == "failed")
     with pytest.raises(BackendError, match="no response"):
         answer.end()
+
+
+def test_a_writer_with_the_shortest_lease_waits_for_a_gateway_that_takes_2_s_to_answer():
+    def post(_path, _body, timeout):
+        if timeout <= 2:
+            raise TimeoutError
+        return {"state": "done", "length": 0}
+
+    assert Sender("m", 5, post).end("done").result() == "done"
 
 
 @pytest.mark.parametrize("state", ["done", "stopped"])

@@ -157,8 +157,8 @@ class Sender:
         failures = 0
         while True:
             try:
-                # A gateway that hangs must leave time to try others.
-                return self._post(to, body, min(self._lease / 3, 5))
+                # A gateway that hangs must leave time to try others. One that lacks the others takes 2 s for an end.
+                return self._post(to, body, min(max(self._lease / 3, 2.5), 5))
             except BackendError as error:
                 left = self._accepted + self._lease - time.monotonic()
                 if _is_refusal(error) or left <= 0:
