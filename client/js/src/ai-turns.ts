@@ -40,6 +40,8 @@ export class Turns<M extends UIMessage> {
   #isFilling = false;
   /** The turns after which this device may have missed others. */
   #beforeGap = new WeakSet<Turn<M>>();
+  /** The mids of the openings that have lost against another one with their key. */
+  #outdone = new Set<unknown>();
 
   constructor(channel: Channel, limit = LIMIT, listeners: Listeners<M>) {
     this.#channel = channel;
@@ -126,17 +128,19 @@ export class Turns<M extends UIMessage> {
     const before = new Map(this.all.map((turn) => [turn?.mid, turn]));
     const requests = new Set<string>();
     this.all = [];
-    for (const item of this.#list.items.filter((each) => !isForged(each) && each.status === "sent")) {
+    const items = this.#list.items.filter((each) => !isForged(each) && each.status === "sent");
+    for (const item of items) {
       const { mid = "", rev } = item;
       const payload: unknown = item.payload;
       if (!isTurn<M>(payload)) {
         this.all.push(undefined);
         continue;
       }
+      const known = before.get(mid);
+      if (this.#isOutdone(item, known, items)) continue;
       // A route that ignores the key opens a second turn if a proxy repeats the request.
       if (payload.replaces && requests.has(payload.request)) continue;
       requests.add(payload.request);
-      const known = before.get(mid);
       const turn = known ?? new Turn(mid, payload, () => this.#listeners.grown());
       if (known?.payload !== payload) turn.update(payload, rev > 0);
       before.delete(mid);
@@ -146,6 +150,20 @@ export class Turns<M extends UIMessage> {
     void this.#fill();
     this.#listeners.changed();
     this.#passEarly();
+  }
+
+  /**
+   * Gateways that are cut apart can both open a turn, and only one of these gets a writer. The devices of the
+   * other gateway get a gap, and then have both. They must show the written one, also after both have its end.
+   */
+  #isOutdone({ mid, rev, payload }: Item, known: Turn<M> | undefined, items: readonly Item[]): boolean {
+    const isUnwritten = known && this.hasGapAfter(known) && rev === 0 && payload.items.length === 0;
+    if (!isUnwritten && !this.#outdone.has(mid)) return false;
+    const isBetter = (other: Item) => other.mid !== mid && !this.#outdone.has(other.mid) && isTurn(other.payload)
+      && other.payload.key === payload.key && (payload.state !== "open" || other.payload.items.length > 0);
+    const isOutdone = items.some(isBetter);
+    if (isOutdone) this.#outdone.add(mid);
+    return isOutdone;
   }
 
   /** Whether one of the latest turns continues an answer that an older page may have. */
