@@ -233,6 +233,32 @@ func TestAppendsDontCountForTheKey(t *testing.T) {
 	}
 }
 
+// A writer sends as many signals as appends if its answer has transient parts.
+func TestOnlyTheSignalsOfWritersDontCountForTheKey(t *testing.T) {
+	t.Parallel()
+	s := serveCluster(t, 1, set(`history.rules=[{channels: ["ai"]}]`, "rateLimits.perAPIKey.requestsPerSecond=1"))[0]
+	open, ended := s.open("ai", `,"leaseSeconds":600`), s.open("ai", "")
+	s.append("ai", ended, `{"at":0,"end":"done"}`)
+	isLimited := func(channel, fields, mid string) bool {
+		body := fmt.Sprintf(`{%s,"payload":{"mid":%q,"chunks":[]}}`, fields, mid)
+		for range 300 {
+			if s.api("POST", "/v1/channels/"+channel+"/publish", body).Status == http.StatusTooManyRequests {
+				return true
+			}
+		}
+		return false
+	}
+	const signal = `"type":"turn:chunks","store":false`
+	require.False(t, isLimited("ai", signal, open))
+	s.open("ai", "")
+	require.True(t, isLimited("ai", signal, ended))
+	require.True(t, isLimited("other", signal, open))
+	require.True(t, isLimited("ai", `"type":"other","store":false`, open))
+	require.True(t, isLimited("ai", `"type":"turn:chunks"`, open))
+	require.True(t, isLimited("ai", signal+`,"from":1`, open), "an invalid request")
+	require.False(t, isLimited("ai", signal, open), "other requests have used up the limit")
+}
+
 func TestAppendsThatAskTheDatabaseCountForTheKey(t *testing.T) {
 	t.Parallel()
 	s := startRooms(t, 1, set("rateLimits.perAPIKey.requestsPerSecond=1")).gws[0]

@@ -30,6 +30,11 @@ func cannotOpen(channel string) *protocol.Error {
 		"no history in channel %q: open messages need a rule in spec.history.rules", channel)
 }
 
+// IsOpen is [history.History.IsOpen], also in a channel without history.
+func (a *Actions) IsOpen(channel, mid string) bool {
+	return a.HasHistory(channel) && a.opts.History.IsOpen(channel, mid)
+}
+
 // Grow adds items to an open message or ends it: see [history.History.Grow].
 func (a *Actions) Grow(ctx context.Context, add *history.Addition) (history.Grown, *protocol.Error) {
 	if !a.HasHistory(add.Channel) {
@@ -88,6 +93,11 @@ func (a *Actions) KeyOwner(ctx context.Context, channel, mid string) (owner, key
 // RepeatsStoredTurn is [history.History.RepeatsStoredTurn], after [Actions.AdmitOpen].
 func (a *Actions) RepeatsStoredTurn(ctx context.Context, channel, from, key string) (repeats, partial bool) {
 	return a.opts.History.RepeatsStoredTurn(ctx, channel, from, key)
+}
+
+// IDsOf is [history.History.IDsOf], after [Actions.AdmitOpen].
+func (a *Actions) IDsOf(ctx context.Context, channel, mid string) (mids []string, partial bool) {
+	return a.opts.History.IDsOf(ctx, channel, mid)
 }
 
 // HasAllSince is [history.History.HasAllSince], after [Actions.AdmitOpen].

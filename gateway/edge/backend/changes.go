@@ -37,6 +37,9 @@ func (b *Backend) Append(
 	return httpapi.Grown(grown), problemOf(err)
 }
 
+// IsOpen implements [httpapi.Backend].
+func (b *Backend) IsOpen(channel, mid string) bool { return b.opts.Actions.IsOpen(channel, mid) }
+
 // Delete implements [httpapi.Backend].
 func (b *Backend) Delete(ctx context.Context, channel, mid string) (httpapi.Edited, error) {
 	return b.change(ctx, actions.ChangeRequest{Channel: channel, MID: mid})

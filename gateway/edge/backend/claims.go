@@ -34,7 +34,7 @@ const (
 type claim struct {
 	From    string `json:"from"`
 	Channel string `json:"channel"`
-	// Keys are the forms of the key: see [opening.findKeys].
+	// Keys are the forms of the key: see [opening.callers].
 	Keys []string `json:"keys"`
 	// IsTurn is set if the key is that of a turn, which all members of the channel share.
 	IsTurn bool `json:"turn"`
@@ -62,10 +62,10 @@ type claims struct {
 
 // handleClaim records a claim.
 func (b *Backend) handleClaim(c claim) rivals {
-	if len(c.Keys) == 0 {
-		return rivals{}
+	var others []string
+	for _, key := range c.Keys { // gateways that know different copies of a turn only share some
+		others = append(others, b.claims.record(c, key)...)
 	}
-	others := b.claims.record(c)
 	return rivals{IDs: others, Taken: b.isTaken(c)}
 }
 
@@ -76,8 +76,9 @@ func (b *Backend) isTaken(c claim) bool {
 	})
 }
 
-// record adds a claim, and returns the IDs of the other requests that want its key.
-func (table *claims) record(c claim) (others []string) {
+// record adds a claim for one form of its key, and returns the IDs of the other requests that want
+// that.
+func (table *claims) record(c claim, form string) (others []string) {
 	now, owner := time.Now(), c.From
 	if c.IsTurn {
 		owner = ""
@@ -89,7 +90,7 @@ func (table *claims) record(c claim) (others []string) {
 		table.swept = now
 		maps.DeleteFunc(table.byKey, func(_ [2]string, list []claim) bool { return isOver(list[len(list)-1]) })
 	}
-	key := [2]string{c.Channel, dedupe.ErasedKey(owner, c.Keys[0])} // the same for all bodies
+	key := [2]string{c.Channel, dedupe.ErasedKey(owner, form)} // the same for all bodies
 	list := slices.DeleteFunc(table.byKey[key], func(x claim) bool {
 		return isOver(x) || x.ID == c.ID && x.Round < c.Round
 	})

@@ -28,6 +28,8 @@ type opening struct {
 
 	b      *Backend
 	caller httpapi.Caller
+	// continued are the IDs of the turn that it continues, which has several if it has copies.
+	continued []string
 	// keys are the forms that its key can have in earlier openings. It is published with one of them.
 	keys []string
 	// isUnchecked is set if the database could not be checked for a turn with the key.
@@ -81,6 +83,10 @@ func (o *opening) needsTable() bool {
 
 // admit chooses the key to publish with, or returns why the opening must not be published.
 func (o *opening) admit(ctx context.Context) error {
+	mid, continues := strings.CutPrefix(o.caller.IdempotencyKey, continuing)
+	if continues && o.Type == hub.TypeTurn {
+		o.continued, o.isUnchecked = o.b.opts.Actions.IDsOf(ctx, o.Channel, mid)
+	}
 	if err := o.findKeys(); err != nil {
 		return err
 	}
@@ -115,16 +121,10 @@ func (o *opening) admit(ctx context.Context) error {
 	return nil
 }
 
-// findKeys sets keys, and returns an error if memory has another opening with one of them. All API
-// keys share the key of a turn. Earlier releases only know the form with the API key's name.
+// findKeys sets keys, and returns an error if memory has another opening with one of them.
 func (o *opening) findKeys() error {
-	callers := []httpapi.Caller{o.caller}
-	if o.Type == hub.TypeTurn {
-		callers = append(callers, o.caller)
-		callers[0].Key = ""
-	}
 	o.keys = nil
-	for _, caller := range callers {
+	for _, caller := range o.callers() {
 		keys, err := o.b.publishKeys(caller, []httpapi.Message{o.Message})
 		if err != nil {
 			return err
@@ -134,11 +134,33 @@ func (o *opening) findKeys() error {
 	return nil
 }
 
+// callers returns a caller for each form of the key, the preferred one first. All API keys share
+// the key of a turn, but earlier releases only know the form with the API key's name.
+func (o *opening) callers() (list []httpapi.Caller) {
+	if o.Type != hub.TypeTurn {
+		return []httpapi.Caller{o.caller}
+	}
+	add := func(key string) {
+		named := o.caller
+		named.IdempotencyKey = key
+		shared := named
+		shared.Key = ""
+		list = append(list, shared, named)
+	}
+	if len(o.continued) == 0 {
+		add(o.caller.IdempotencyKey)
+	}
+	for _, mid := range o.continued {
+		add(continuing + mid)
+	}
+	return list
+}
+
 func (o *opening) isUsed(key string) bool { return o.b.opts.Keys.Has(o.From, o.Channel, key) }
 
 // checkTable returns an error if the table has another turn with the key.
 func (o *opening) checkTable(ctx context.Context) error {
-	if o.Type != hub.TypeTurn {
+	if o.Type != hub.TypeTurn || o.isUnchecked {
 		return nil
 	}
 	for _, key := range o.keys {
@@ -157,8 +179,9 @@ func (o *opening) checkTable(ctx context.Context) error {
 // mayRepeatTools reports whether a turn continues an answer, and only the table can know if another
 // has done that.
 func (o *opening) mayRepeatTools() bool {
-	mid, continues := strings.CutPrefix(o.caller.IdempotencyKey, continuing)
-	return continues && !o.b.opts.Actions.HasAllSince(o.Channel, mid) && !slices.ContainsFunc(o.keys, o.isUsed)
+	hasAllSince := func(mid string) bool { return o.b.opts.Actions.HasAllSince(o.Channel, mid) }
+	isOld := len(o.continued) > 0 && !slices.ContainsFunc(o.continued, hasAllSince)
+	return isOld && !slices.ContainsFunc(o.keys, o.isUsed)
 }
 
 // confirm asks the table whether an opening was the first with its key. An instance outside

@@ -81,7 +81,7 @@ func operations() []operation {
 	paged := []string{"limit", "cursor"}
 	selected := append(paged, "after", "deleted", "related", "about", "afterMid", "around")
 	return []operation{
-		{"publish", post, channel + "/publish", auth.Publish, (*API).publish, nil},
+		{opPublish, post, channel + "/publish", auth.Publish, (*API).publish, nil},
 		{"publishBatch", post, "/v1/publish", auth.Publish, (*API).publishBatch, nil},
 		{"listChannels", get, "/v1/channels", auth.Presence, (*API).listChannels, []string{"prefix", "limit", "cursor"}},
 		{"getChannel", get, channel, auth.Presence, (*API).getChannel, nil},
@@ -215,7 +215,7 @@ func (a *API) handle(c *call, op operation) (any, error) {
 	if problem := a.opts.Backend.Refuses(); problem != nil {
 		return nil, problem
 	}
-	if op.id != opAppend {
+	if op.id != opAppend && op.id != opPublish {
 		if err := a.Admit(c.caller.Key, 1); err != nil {
 			return nil, err
 		}

@@ -41,6 +41,8 @@ type Backend interface {
 	// Append adds to a message that was published with a lease, or ends it. Before it asks the
 	// database, it calls admit, which applies the key's rate limit.
 	Append(ctx context.Context, caller Caller, a *history.Addition, admit func() error) (Grown, error)
+	// IsOpen reports whether this gateway has a message that is open. It never waits.
+	IsOpen(channel, mid string) bool
 	// Erase deletes all messages of a member.
 	Erase(ctx context.Context, memberID string) (Erased, error)
 	// Member returns a member's connections.

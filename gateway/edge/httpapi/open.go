@@ -16,6 +16,9 @@ import (
 // needs 20 a second.
 const opAppend = "appendToMessage"
 
+// typeChunks is the type of the signals in which writers send the chunks that are no items.
+const typeChunks = "turn:chunks"
+
 // The shortest, the default and the longest lease, in seconds.
 const minLease, defaultLease, maxLease = 5, 15, 600
 
@@ -63,6 +66,18 @@ func (a *API) open(c *call) (any, error) {
 		m.Payload, m.keyed = message.WithReplaces(payload), payload
 	}
 	return a.publishOne(c, m)
+}
+
+// isFromWriter reports whether a publish has the chunks of a message that is open.
+func (a *API) isFromWriter(m *Message) bool {
+	if m.Type != typeChunks || m.Signal() == nil {
+		return false
+	}
+	var payload struct {
+		MID string `json:"mid"`
+	}
+	err := json.Unmarshal(m.Payload, &payload)
+	return err == nil && a.opts.Backend.IsOpen(m.Channel, payload.MID)
 }
 
 type appendRequest struct {

@@ -17,6 +17,10 @@ const MaxIdempotencyKeyBytes = 128
 // maxConnectionID limits connection ids, in bytes.
 const maxConnectionID = 64
 
+// opPublish counts for [Limits.RequestsPerSecond] once its body is read. The signals of a writer
+// don't count, because it sends one with each append: see [opAppend].
+const opPublish = "publish"
+
 type publishRequest struct {
 	Type             string          `json:"type"`
 	Payload          json.RawMessage `json:"payload"`
@@ -31,13 +35,18 @@ type publishRequest struct {
 
 func (a *API) publish(c *call) (any, error) {
 	var body publishRequest
-	if err := cmp.Or(c.readKey(), c.decode(&body)); err != nil {
-		return nil, err
-	}
-	return a.publishOne(c, Message{
+	err := cmp.Or(c.readKey(), c.decode(&body))
+	m := Message{
 		Channel: c.channel, Type: body.Type, Payload: body.Payload, From: body.From, Info: body.Info, About: body.About,
 		ExceptConnection: body.ExceptConnection, ExceptMember: body.ExceptMember, Store: body.Store, Latest: body.Latest,
-	})
+	}
+	if err != nil || !a.isFromWriter(&m) {
+		err = cmp.Or(a.Admit(c.caller.Key, 1), err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return a.publishOne(c, m)
 }
 
 func (a *API) publishOne(c *call, m Message) (any, error) {

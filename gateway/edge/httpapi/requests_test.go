@@ -175,6 +175,8 @@ func (b *backend) Append(
 	return httpapi.Grown{State: "open"}, b.err
 }
 
+func (b *backend) IsOpen(_, _ string) bool { return false }
+
 func (b *backend) Erase(_ context.Context, member string) (httpapi.Erased, error) {
 	b.note("erase %s", member)
 	return httpapi.Erased{Deleted: 3}, b.err

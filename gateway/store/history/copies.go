@@ -60,6 +60,29 @@ func (h *History) KeyOwner(ctx context.Context, channel, mid string) (owner, key
 	return row.MID, row.Key, err
 }
 
+// IDsOf returns the IDs under which clients may know a message: mid and those of its copies. The
+// first is that of its row or, without one, the lowest. partial is set if the table has not
+// answered.
+func (h *History) IDsOf(ctx context.Context, channel, mid string) (mids []string, partial bool) {
+	mids = []string{mid}
+	if m, found := h.log.Find(channel, mid); found {
+		for _, x := range h.copiesOf(&m) {
+			mids = append(mids, x.MID)
+		}
+	}
+	slices.Sort(mids)
+	if !h.IsKept(channel) {
+		return mids, false
+	}
+	err := h.tryRead(ctx, func(ctx context.Context) error {
+		return h.withRow(ctx, &message.Message{Channel: channel, MID: mid}, func(row *message.Message) {
+			others := slices.DeleteFunc(mids, func(id string) bool { return id == row.MID })
+			mids = slices.Insert(others, 0, row.MID)
+		})
+	})
+	return mids, err != nil
+}
+
 // applyToCopies repeats a change for the copies of a message, because subscribers may know those.
 func (h *History) applyToCopies(m *message.Message, c *message.Change, payload json.RawMessage) {
 	for _, x := range h.copiesOf(m) {

@@ -60,6 +60,12 @@ type Grown struct {
 // HasRoomToOpen is false while too many open messages were evicted, and have yet to end.
 func (h *History) HasRoomToOpen() bool { return h.log.HasRoomToOpen() }
 
+// IsOpen reports whether memory has a message that is open.
+func (h *History) IsOpen(channel, mid string) bool {
+	_, isOpen := h.log.Opened(channel, mid, true)
+	return isOpen
+}
+
 // Grow applies an addition, and waits until it is stored. It skips known items. Nothing happens if
 // earlier ones are missing, or if the message has ended. ctx only limits reading the archive.
 func (h *History) Grow(ctx context.Context, a *Addition) (Grown, error) {
