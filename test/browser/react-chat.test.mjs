@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { PATIENCE_MS, newPage, until } from './lib/browser.mjs';
 import { HOST } from './lib/page.mjs';
 import { confirmLikeSafari, inView, ODD, PEOPLE } from './lib/people.mjs';
@@ -37,8 +38,14 @@ test('three people: a private room appears with an invitation, and disappears wi
   await button(ada, 'New chat').click();
   await ada.getByLabel('Name of the room').fill('Surprise');
   await looksGood(ada, 'new');
+  const held = [];
+  await ada.route('**/api/rooms', (route) => void held.push(route));
   await button(ada, 'Create').click();
+  await ada.getByLabel('Name of the room').press('Enter');
+  await until(() => held.length, Boolean, 'the request');
+  await held[0].continue();
   await ada.getByRole('heading', { name: 'Surprise' }).waitFor();
+  assert.equal(held.length, 1, 'a second Enter creates no second room');
   await say(ada, 'A party');
   await cleo.goto(ada.url());
   await cleo.getByText('This room is private').waitFor();
@@ -401,6 +408,14 @@ test('after minutes offline, a message is sent from another room, and one that h
   await all([ben], ['Boarding', 'In the air']);
 });
 
+test('a message that is written before the first connection has its author', async () => {
+  const ada = await signIn('Ada');
+  await ada.routeWebSocket(/:8080/, (route) => route.close());
+  await ada.goto(ORIGIN);
+  await say(ada, 'Too early');
+  assert.equal(await message(ada, 'Too early').locator('.author bdi').textContent(), 'Ada');
+});
+
 test('in a narrow window, Escape closes emojis, a thread and the menu, and returns the focus', async () => {
   const [, ada] = await meet('Narrow', ['Ada', { viewport: PHONE.viewport }]);
   const escapeTo = async (selector) => {
@@ -510,6 +525,19 @@ test('while scrolled up, a button, the sidebar and the title count new messages'
   await button(ada, '2 new messages').click();
   await until(() => inView(message(ada, 'Hello?')), Boolean, 'the new message in view');
   await until(() => ada.title(), (title) => title === 'Starling chat', 'the title');
+});
+
+test('a message that a gateway accepts just after its room was deleted is deleted, too', async () => {
+  const ada = await signIn('Ada');
+  const channel = await createRoom('Doomed', ada);
+  const started = Date.now();
+  await call(ada, 'rooms/delete', { channel });
+  await sleep(500); // Gateways take up to a second to learn of a removal.
+  await publish(channel, { payload: { text: 'Late' } });
+  const wasInTime = Date.now() - started < 3_000; // A busy machine can be later than any gateway.
+  await until(() => sql('SELECT FROM chat_deleted_rooms WHERE channel = $1', channel), (rows) => rows.length === 0, 'the clean-up');
+  const left = await sql('SELECT payload FROM starling.messages WHERE channel = $1 AND payload IS NOT NULL', channel);
+  if (wasInTime) assert.deepEqual(left, []);
 });
 
 test('an owner renames a room, leaves it to a member, and that one deletes it', async () => {
