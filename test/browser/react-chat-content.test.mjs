@@ -70,6 +70,8 @@ test('messages show Markdown, links, code and emojis, and nothing runs or loads 
     '<script>document.title = "ran"</script>', `<img src="${elsewhere}" onerror="document.title = 'ran'">`,
     '[INFO]: started', '42.', '20~25, 30~35', '| a |\n|-|\n| 1 | surplus |', '>'.repeat(4_000), `${'- '.repeat(1_000)}deep`,
     '![a'.repeat(500) + '](b)'.repeat(500), `${'*a '.repeat(600)}${' a*'.repeat(600)}`,
+    `${'- a\n'.repeat(999)}end`,
+    ...[' ```\n```\n', '```\n```a\n```\n'].map((fences) => fences + '![a'.repeat(500) + '](b)'.repeat(500)),
   ];
   for (const text of [...literal, `![pixel](${elsewhere}) [click](javascript:alert(1))`]) {
     await publish(channel, { payload: { text }, from: 'bot', info: { name: 'Bot', avatar: elsewhere } });
@@ -290,7 +292,10 @@ test('a reply reaches all whom its thread concerns, and only code and links hide
   await send(room, 'To nobody', await send(room, 'A note'));
   await send(room, 'To the mentioned', await send(room, '@Vic?'));
   for (const text of ['www.example.com/@Vic', '``a`b @Vic``', '````\n```\n@Vic', '> ~~~\n> @Vic']) await send(room, text);
-  const mentions = ['Use ``` for code, @Vic', 'Wow ~~~ @Vic', '```\ncode\n```\n@Vic'];
+  const mentions = [
+    'Use ``` for code, @Vic', 'Wow ~~~ @Vic', '```\ncode\n```\n@Vic', '1. ```\n   make\n   ```\n2. Ask @Vic', '> ```\n> quoted\n\n@Vic',
+    '`two\nlines` @Vic `more`', '\\` @Vic \\`', '[Plan](https://example.com),@Vic', '|a|b|\n|-|-|\n|https://example.com|@Vic|',
+  ];
   for (const text of mentions) await send(room, text);
   await hasActivity(vic, [
     'reply: To the other one', 'mention: @Vic?', 'reply: To the mentioned', ...mentions.map((text) => `mention: ${text}`),

@@ -1,12 +1,12 @@
 // Finds "@Ann Meyer" in a text. The page marks these names, and the backend notifies their people.
 
 import type { Person } from "./api";
+import { without } from "./markdown";
 
 /** A letter or digit of a script that puts spaces between its words. */
 const LETTER = /[[\p{L}\p{N}]--[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}]]/v;
-/** A fence only counts at the start of a line. Without a second one, the rest is code. */
-const CODE_BLOCK = /^[ \t>]*(`{3,}(?!.*`)|~{3,}(?!~))[^]*?(?:^[ \t>]*\1[`~]*[ \t]*$|(?![^]))/gm;
-const CODE_OR_LINK = /(?<!`)(`+)(?!`).+?(?<!`)\1(?!`)|(?:https?:\/\/|\bwww\.)[!-~]+/g;
+/** An address ends where the Markdown around it may go on. */
+const ADDRESS = /(?:https?:\/\/|\bwww\.)[[!-~]--[<>\|\)\]]]+/gv;
 
 /** Splits a text into parts, of which the mentions have a person. The longest name wins. */
 export function splitMentions(text: string, people: readonly Person[]): { text: string; person?: Person }[] {
@@ -26,7 +26,8 @@ export function splitMentions(text: string, people: readonly Person[]): { text: 
 
 /** Returns the people whom a message mentions outside of code and links. */
 export function mentionedIn(markdown: string, people: readonly Person[]): Person[] {
-  const parts = splitMentions(markdown.replace(CODE_BLOCK, " ").replace(CODE_OR_LINK, " "), people);
+  if (splitMentions(markdown, people).length === 1) return []; // Most texts need no parsing.
+  const parts = splitMentions(without(["code", "inlineCode"], markdown).replace(ADDRESS, " "), people);
   return [...new Set(parts.flatMap(({ person }) => person ?? []))];
 }
 

@@ -7,18 +7,11 @@ import ReactMarkdown, { type Components, type Options } from "react-markdown";
 import rehypeHighlight from "rehype-highlight";
 import remarkGemoji from "remark-gemoji";
 import remarkGfm, { type Options as GfmOptions } from "remark-gfm";
+import { isTooIntricate, UNWANTED } from "../shared/markdown";
 import "./styles/markdown.css";
-
-/** These would hide or distort ordinary lines, such as "[INFO]: started" or "<br>". */
-const UNWANTED = ["definition", "gfmFootnoteDefinition", "htmlFlow", "htmlText", "codeIndented", "setextUnderline"];
 
 /** One tilde is no mark, or "20~25, 30~35" would lose both. */
 const GFM: [typeof remarkGfm, GfmOptions] = [remarkGfm, { singleTilde: false }];
-
-/** The parser compares each of these with all before it, except in code. */
-const MARKS = /[[\]]|\*+|~+|(?<![a-z\d])_+|_+(?![a-z\d])/gi;
-const MAX_MARKS = 300;
-const CODE_BLOCK = /^(`{3,}|~{3,})[^`\n]*\n[^]*?(?:^ {0,3}\1|(?![^]))/gm;
 
 interface Props {
   text: string;
@@ -50,16 +43,6 @@ export function splitTexts(parent: Parents, split: (text: string) => PhrasingCon
     if ("children" in node && node.type !== "link") splitTexts(node, split);
     return [node];
   }) as typeof parent.children;
-}
-
-/**
- * Reports whether a text would freeze the page, with deep nesting or a table of countless cells.
- */
-function isTooIntricate(text: string): boolean {
-  if ((text.replace(CODE_BLOCK, "").match(MARKS)?.length ?? 0) > MAX_MARKS) return true;
-  const lines = text.split(/[\r\n]/);
-  const columns = lines.reduce((most, line) => Math.max(most, line.split("|").length), 0);
-  return columns * lines.length > 10_000 || /^(?:[ \t]*(?:>|[-+*][ \t]|\d+[.)][ \t])){17}|[*_~]{200}/m.test(text);
 }
 
 // Setting up the languages takes longer than highlighting a message, so all messages share them.
