@@ -5,7 +5,7 @@ import emojis from "emoji-picker-element-data/en/emojibase/data.json";
 import express from "express";
 import { activity } from "./backend/activity";
 import { checkMessage } from "./backend/checks";
-import { cleanUp } from "./backend/cleanup";
+import { startJobs } from "./backend/cleanup";
 import { files } from "./backend/files";
 import { answerError } from "./backend/http";
 import { people } from "./backend/people";
@@ -33,5 +33,4 @@ app.use(answerError);
 app.listen(3001, process.env.HOST ?? "127.0.0.1");
 process.on("SIGTERM", () => process.exit());
 
-cleanUp();
-setInterval(cleanUp, 3600_000);
+startJobs();

@@ -306,6 +306,28 @@ test('a reply reaches all whom its thread concerns, and only code and links hide
   await webhook([{ type: 'client_event', id: 'late', channel: room.name, member: uma.id, ts: Date.now() - 120_000, message }], 500);
 });
 
+test('a mention without a webhook arrives once, and mentions cause no second e-mail about their room', async () => {
+  const [yan, zoe] = [await signIn('Yan'), await signIn('Zoe')];
+  const channel = await createRoom('Crashed', yan, zoe);
+  const since = new Date();
+  const mids = [];
+  for (const text of ['@Zoe one', '@Zoe two', 'Three', 'Gone']) mids.push(await publish(channel, { from: yan.id, payload: { text } }));
+  await runInBackend(`const { catchUp } = await import("./backend/webhooks.ts");
+    for (const _ of [1, 2]) await catchUp(new Date(${since.getTime()}), new Date())`);
+  assert.deepEqual(await activity(zoe), ['mention: @Zoe two', 'mention: @Zoe one']);
+  const entries = () => sql('SELECT FROM starling.messages WHERE channel = $1', `chat:activity:${zoe.id}`);
+  await until(entries, (rows) => rows.length === 2, 'two entries');
+
+  // These times are ahead of the gateways' own notices, which then cause no further e-mail.
+  const notice = (first, last, mid = mids[last]) => ({
+    type: 'messages_unread', id: `n${last}`, channel, member: zoe.id, mid, ts: Date.now() + 60_000 + last,
+    unread: last - first + 1, first: { mid: mids[first] },
+  });
+  await webhook([notice(0, 1), notice(2, 3, 'deleted')]);
+  await until(() => mails('Zoe').join(), (all) => all.includes('"Three"'), 'the e-mail');
+  assert.deepEqual(mails('Zoe').filter((mail) => mail.includes('@Zoe') && !mail.includes('mentioned you')), []);
+});
+
 test('a mention that was seen is not unread, although an older one is', async (t) => {
   const [channel, wes] = await meet('Now', 'Wes');
   const xia = await signIn('Xia');
@@ -341,7 +363,7 @@ test('a message waits for its upload while its author is in another room, who le
   await until(() => sql('SELECT FROM chat_files WHERE channel = $1', channel), (rows) => rows.length === 1, 'the files');
 });
 
-test('search finds parts of words in every script, also among many messages, and marks them', async () => {
+test('search finds parts of words in every script, also among many messages, and marks them', async (t) => {
   const [channel, ada] = await meet('Babel', 'Seeker');
   const found = {
     'The Deployment has no objections': ['deploy', 'OBJECTION', 'ployment obj'], 'See https://shop.example/checkout?a=1': ['checkout', '?a=1'],
@@ -354,16 +376,38 @@ test('search finds parts of words in every script, also among many messages, and
   await publish(channel, { payload: { text: '', files: [{ id: '0'.repeat(36), name: 'Budget.xlsx', size: 1, type: '' }] } });
   const search = async (q) => (await get(ada, `search?${new URLSearchParams({ q })}`)).map(({ payload }) => payload.text);
   await until(() => search('budget'), (texts) => texts.length === 1, 'the name of a file');
-  for (const [text, queries] of Object.entries(found)) {
-    for (const query of queries) assert.deepEqual(await search(query), [text.toWellFormed()], query);
+  async function findsAll() {
+    for (const [text, queries] of Object.entries(found)) {
+      for (const query of queries) assert.deepEqual(await search(query), [text.toWellFormed()], query);
+    }
+    for (const query of ['text', 'd%t', 's_re', 'deploy 会議', 'ปรีชุม', '\u0301']) assert.deepEqual(await search(query), [], query);
   }
-  for (const query of ['text', 'd%t', 's_re', 'deploy 会議', 'ปรีชุม', '\u0301']) assert.deepEqual(await search(query), [], query);
-  await sql(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
-    SELECT 'old-' || n, $1, now() - n * interval '20 minutes', 1, n, 'message',
-      json_build_object('text', CASE n WHEN 20000 THEN 'A haystack needle' ELSE 'Filler ' || n END), 0
-    FROM generate_series(1, 20000) n`, channel);
-  assert.deepEqual(await search('stack need'), ['A haystack needle']);
-  assert.deepEqual(await search('filler'), Array.from({ length: 50 }, (_, i) => `Filler ${i + 1}`));
+  const addOld = (from, to) => sql(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
+    SELECT 'old-' || n, $1, now() - n * interval '2 hours', 1, n, 'message',
+      json_build_object('text', CASE n WHEN $3 THEN 'A haystack needle ' || n ELSE 'Filler ' || n END), 0
+    FROM generate_series($2::int, $3) n`, channel, from, to);
+  const fillers = Array.from({ length: 50 }, (_, i) => `Filler ${i + 1}`);
+  await addOld(1, 1_200);
+  await findsAll();
+  assert.deepEqual([await search('stack need'), await search('filler')], [['A haystack needle 1200'], fillers]);
+
+  await runInBackend('await (await import("./backend/search-index.ts")).updateIndex()');
+  await addOld(1_201, 1_300);
+  await findsAll();
+  assert.deepEqual(await search('stack need'), ['A haystack needle 1200', 'A haystack needle 1300']);
+  assert.deepEqual([await search('filler'), await search('hay ne')], [fillers, await search('ys')]);
+  // From here on, results can only come from the index.
+  await sql(`UPDATE chat_search_spans SET since = '-infinity', until = 'infinity' WHERE channel = $1`, channel);
+  assert.deepEqual(await search('stack need'), ['A haystack needle 1200']);
+  await findsAll();
+  const room = await join(t, ada, channel);
+  const { mid } = await room.publish('message', { text: 'A walrus' });
+  await room.edit(mid, { text: 'A zebra' });
+  await until(() => search('zebr'), (texts) => `${texts}` === 'A zebra', 'the edit');
+  await room.delete(mid);
+  assert.deepEqual(await search('zebr'), []);
+  await until(() => sql('SELECT FROM chat_search WHERE mid = $1', mid), (rows) => rows.length === 0, 'its pieces');
+  assert.deepEqual(await get(await signIn('Stranger'), 'search?q=haystack'), []);
 
   await button(ada, 'Search').click();
   for (const [query, marked] of [['deploy objection', 'Deploy,objection'], ['会議', '会議'], ['cafe strasse', 'Café,Straße'], ['اهلا', 'أَهْلاً']]) {

@@ -37,15 +37,19 @@ async function aboutActivity({ member, mid }: Unread): Promise<string | undefine
   return `${missed(message)} (${author?.name ?? "Someone"} ${REASONS[message.reason]})`;
 }
 
-async function aboutRoom({ member, channel, mid, unread = 1 }: Unread): Promise<string | undefined> {
-  // Since the event, the message may have been deleted, or the person removed.
-  const [message] = await sql<Stored & { isInActivity: boolean }>(
-    `SELECT channel, mid, payload, EXISTS (SELECT FROM chat_activity WHERE mid = $3 AND person = $1) AS "isInActivity"
-     FROM starling.messages JOIN starling.memberships USING (channel)
-     WHERE member = $1 AND channel = $2 AND mid = $3 AND type = 'message' AND payload IS NOT NULL
-       AND NOT EXISTS (SELECT FROM chat_mutes WHERE channel = $2 AND person = $1)`, member, channel, mid);
-  // A mention has an e-mail of its own.
-  return !message || (message.isInActivity && unread === 1) ? undefined : missed(message);
+async function aboutRoom({ member, channel, mid, unread = 1, first }: Unread): Promise<string | undefined> {
+  // Since the event, the newest message may have been deleted, or the person removed.
+  const [message] = await sql<Stored & { inActivity: number }>(
+    `SELECT channel, mid, payload, (
+       SELECT count(*)::int FROM starling.messages told JOIN chat_activity USING (mid, channel)
+       WHERE person = $1 AND channel = $2 AND about IS NULL
+         AND told.at BETWEEN (SELECT at FROM starling.messages WHERE mid = $4) AND message.at) AS "inActivity"
+     FROM starling.messages message JOIN starling.memberships USING (channel)
+     WHERE member = $1 AND channel = $2 AND mid IN ($3, $4) AND type = 'message' AND payload IS NOT NULL
+       AND NOT EXISTS (SELECT FROM chat_mutes WHERE channel = $2 AND person = $1)
+     ORDER BY mid = $3 DESC`, member, channel, mid, first?.mid ?? mid);
+  // Mentions have an e-mail of their own.
+  return !message || message.inActivity >= unread ? undefined : missed(message);
 }
 
 function missed(message: Stored): string {

@@ -30,6 +30,17 @@ const TABLES = `
     entry text, at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (mid, person));
   CREATE INDEX IF NOT EXISTS chat_activity_person ON chat_activity (person, at);
 
+  -- The index for search, and the time for which it has all messages of a room.
+  CREATE TABLE IF NOT EXISTS chat_search (
+    mid text COLLATE "C" PRIMARY KEY, channel text COLLATE "C" NOT NULL, at timestamptz NOT NULL, rev bigint NOT NULL,
+    pieces int[] NOT NULL);
+  CREATE INDEX IF NOT EXISTS chat_search_pieces ON chat_search USING gin (pieces) WITH (gin_pending_list_limit = 256);
+  CREATE INDEX IF NOT EXISTS chat_search_at ON chat_search (at, mid);
+  CREATE INDEX IF NOT EXISTS chat_search_channel ON chat_search (channel, at);
+  CREATE TABLE IF NOT EXISTS chat_search_spans (
+    channel text COLLATE "C" PRIMARY KEY REFERENCES chat_rooms ON DELETE CASCADE,
+    since timestamptz NOT NULL, until timestamptz NOT NULL);
+
   -- The message of each person's last e-mail about a channel.
   CREATE TABLE IF NOT EXISTS chat_mails (
     person text, channel text, mid text NOT NULL, ts bigint NOT NULL, PRIMARY KEY (person, channel));`;

@@ -1,28 +1,36 @@
 // Finds parts of words in a person's rooms. An index of words can't do that, least of all in
-// scripts without spaces. So this reads the messages themselves, newest first, until it has found
-// enough.
+// scripts without spaces. Results come from the messages themselves, with the person's rights at
+// that time, so an outdated index reveals nothing.
 
 import express from "express";
 import { MAX_RESULTS, type Stored } from "../shared/api";
-import { patternsOf } from "../shared/patterns";
+import { activityOf } from "../shared/events";
+import { patternsOf, piecesOf, wordsOf } from "../shared/patterns";
 import { line } from "./http";
+import { TEXT } from "./search-index";
 import { slowSql } from "./services";
 import { signedIn } from "./sign-in";
 
-/** Each statement covers this time, so that searches take turns, and an abandoned one ends soon. */
+// A statement covers this time, or this many suggestions of the index. So searches take turns, and
+// an abandoned one ends soon.
 const STEP_MS = 7 * 24 * 3600_000;
+const STEP_MESSAGES = 500;
 
-/**
- * The payload without \u0000 and halves of surrogate pairs, on which PostgreSQL's operators fail.
- */
-const PAYLOAD = String.raw`CASE WHEN strpos(payload::text, '\u') = 0 THEN payload ELSE regexp_replace(payload::text,
-  '(\\\\|\\ud[89ab]..\\ud[c-f]..)|\\u(?:0000|d[89a-f]..)', '\1', 'gi')::json END`;
-/** A message's text, and the names of its files. */
-const TEXT = `CASE WHEN strpos(payload::text, '"files"') = 0 THEN ${PAYLOAD}->>'text' ELSE
-  concat_ws(' ', ${PAYLOAD}->>'text', (SELECT string_agg(file->>'name', ' ') FROM json_array_elements(
-    CASE WHEN json_typeof(${PAYLOAD}->'files') = 'array' THEN ${PAYLOAD}->'files' END) file)) END`;
+const COLUMNS = "channel, mid, about, sender, info, at, payload";
 /** JSON without escapes has its texts as they are, so most payloads need no parsing. */
-const MATCHES = `CASE WHEN strpos(payload::text, chr(92)) > 0 OR payload::text ~ ALL($4) THEN ${TEXT} ~ ALL($4) END`;
+const MATCHES = `CASE WHEN strpos(payload::text, chr(92)) > 0 OR payload::text ~ ALL($2) THEN ${TEXT} ~ ALL($2) END`;
+/** The times before and after those that are indexed, in each of a person's rooms. */
+const UNINDEXED = `(SELECT channel, span.* FROM starling.memberships LEFT JOIN chat_search_spans indexed USING (channel),
+  LATERAL (VALUES ('-infinity', indexed.since), (coalesce(indexed.until, '-infinity'), 'infinity')) span (since, until)
+  WHERE member = $1 AND channel <> '${activityOf("")}' || member AND span.until IS NOT NULL) span`;
+
+type Found = Omit<Stored, "at"> & { at: Date };
+
+interface Search {
+  person: string;
+  query: string;
+  isWanted(this: void): boolean;
+}
 
 export const search = express.Router();
 
@@ -32,34 +40,65 @@ export const search = express.Router();
 const turns = new Map<string, Promise<unknown>>();
 
 search.get("/search", async (req, res) => {
-  const [me, patterns] = [signedIn(req), patternsOf(line(req.query.q))];
-  const found = Promise.resolve(turns.get(me.id)).then(() => find(me.id, patterns, () => !req.socket.destroyed));
-  turns.set(me.id, found.then(() => {}, () => {}));
+  const [person, query] = [signedIn(req).id, line(req.query.q)];
+  const found = Promise.resolve(turns.get(person))
+    .then(() => find({ person, query, isWanted: () => !req.socket.destroyed }));
+  turns.set(person, found.then(() => {}, () => {}));
   res.json(await found);
 });
 
-async function find(person: string, patterns: string[], isWanted: () => boolean): Promise<Stored[]> {
-  const found: Stored[] = [];
+async function find(wanted: Search): Promise<Found[]> {
+  if (wordsOf(wanted.query).length === 0) return [];
+  // In this order, a message that is indexed meanwhile is found twice instead of never.
+  const found = [...await findUnindexed(wanted), ...await findIndexed(wanted)];
+  const once = new Map(found.map((message) => [message.mid, message]));
+  return [...once.values()].sort((a, b) => b.at.getTime() - a.at.getTime()).slice(0, MAX_RESULTS);
+}
+
+/** Checks the messages that have all pieces of the query, newest first. */
+async function findIndexed({ person, query, isWanted }: Search): Promise<Found[]> {
+  const [patterns, pieces] = [patternsOf(query), piecesOf(wordsOf(query).join(" "))];
+  const found: Found[] = [];
+  let last: { at: Date | "infinity"; mid: string } | undefined = { at: "infinity", mid: "" };
+  while (last && found.length < MAX_RESULTS && isWanted()) {
+    const suggested: { at: Date; mid: string }[] = await slowSql(
+      `SELECT at, mid FROM chat_search
+       WHERE channel IN (SELECT channel FROM starling.memberships WHERE member = $1) AND pieces @> $2
+         AND (at, mid) < ($3, $4) ORDER BY at DESC, mid DESC LIMIT $5`,
+      person, pieces, last.at, last.mid, STEP_MESSAGES);
+    found.push(...await slowSql<Found>(
+      `SELECT ${COLUMNS} FROM starling.messages JOIN starling.memberships USING (channel)
+       WHERE member = $1 AND mid = ANY($3) AND ${MATCHES} ORDER BY at DESC LIMIT $4`,
+      person, patterns, suggested.map(({ mid }) => mid), MAX_RESULTS));
+    last = suggested[STEP_MESSAGES - 1];
+  }
+  return found;
+}
+
+/** Reads the messages that the index may lack, newest first. Usually, these are the latest ones. */
+async function findUnindexed({ person, query, isWanted }: Search): Promise<Found[]> {
+  const found: Found[] = [];
   let before: Date | "infinity" = "infinity";
-  while (patterns.length > 0 && found.length < MAX_RESULTS && isWanted()) {
+  while (found.length < MAX_RESULTS && isWanted()) {
     const newest = await newestTime(person, before);
     if (!newest) break;
     const since = new Date(newest.getTime() - STEP_MS);
-    found.push(...await slowSql<Stored>(
-      `SELECT message.* FROM starling.memberships mine CROSS JOIN LATERAL (
-         SELECT channel, mid, about, sender, info, at, payload FROM starling.messages
-         WHERE channel = mine.channel AND at >= $2 AND at < $3 AND type = 'message' AND ${MATCHES}
-         ORDER BY at DESC LIMIT $5) message
-       WHERE member = $1 ORDER BY at DESC LIMIT $5`, person, since, before, patterns, MAX_RESULTS - found.length));
+    found.push(...await slowSql<Found>(
+      `SELECT message.* FROM ${UNINDEXED} CROSS JOIN LATERAL (
+         SELECT ${COLUMNS} FROM starling.messages
+         WHERE channel = span.channel AND at >= greatest(span.since, $3) AND at < least(span.until, $4)
+           AND type = 'message' AND ${MATCHES} ORDER BY at DESC LIMIT $5) message
+       ORDER BY at DESC LIMIT $5`, person, patternsOf(query), since, before, MAX_RESULTS));
     before = since;
   }
   return found;
 }
 
-/** Returns when the last message before a time was sent in a person's rooms, if there is one. */
+/** Returns when the last unindexed message before a time was sent in a person's rooms. */
 async function newestTime(person: string, before: Date | "infinity"): Promise<Date | undefined> {
   const [row] = await slowSql<{ at: Date | null }>(
-    `SELECT max((SELECT max(at) FROM starling.messages WHERE channel = mine.channel AND at < $2)) AS at
-     FROM starling.memberships mine WHERE member = $1`, person, before);
+    `SELECT max((SELECT max(at) FROM starling.messages
+       WHERE channel = span.channel AND at >= span.since AND at < least(span.until, $2))) AS at
+     FROM ${UNINDEXED}`, person, before);
   return row?.at ?? undefined;
 }

@@ -8,7 +8,8 @@ import { filesOf, textOf } from "../shared/events";
 import { retractActivity, updateActivity } from "./activity";
 import { updateFiles } from "./files";
 import { mailUnread } from "./mail";
-import { sql } from "./services";
+import { indexMessage, unindexMessage } from "./search-index";
+import { slowSql, sql } from "./services";
 
 export async function handleEvent(event: WebhookEvent): Promise<void> {
   if (event.type === "messages_unread") {
@@ -16,13 +17,28 @@ export async function handleEvent(event: WebhookEvent): Promise<void> {
   } else if (event.type === "message_deleted") {
     await retractActivity(event.mid);
     await updateFiles(event.channel, event.mid, []);
+    await unindexMessage(event.mid);
   } else if (event.type === "message_edited" && event.message.type === "message") {
     await update(event.mid, event.rev);
+    await indexMessage(event.mid);
   } else if (event.type === "client_event" && event.message.type === "message") {
     const { message } = event;
     const isPlain = !message.about && !textOf(message)?.includes("@") && filesOf(message).length === 0;
     if (!isPlain) await update(event.id, 0);
   }
+}
+
+/**
+ * Handles the mentions and replies of a period that have reached nobody. A gateway that crashes
+ * loses its last events, and the messages of backends have none.
+ */
+export async function catchUp(since: Date, until: Date): Promise<void> {
+  const untold = await slowSql<{ mid: string }>(
+    `SELECT mid FROM starling.messages message JOIN chat_rooms USING (channel)
+     WHERE at BETWEEN $1 AND $2 AND type = 'message' AND payload IS NOT NULL
+       AND (about IS NOT NULL OR payload::text LIKE '%@%')
+       AND NOT EXISTS (SELECT FROM chat_activity WHERE mid = message.mid) ORDER BY at`, since, until);
+  for (const { mid } of untold) await update(mid, 0);
 }
 
 async function update(mid: string, rev: number): Promise<void> {

@@ -13,15 +13,36 @@ const ACCENTS = new RegExp(ACCENT, "g");
 /** Letters that people type for each other, although Unicode does not relate them. */
 const ALIKE: Record<string, string> = { ø: "o", ł: "l", đ: "d", ı: "i", ς: "σ", ى: "ي", ة: "ه", "’": "'" };
 
+/** Returns the words of a query, in lower case and without accents. */
+export function wordsOf(query: string): string[] {
+  const words = query.slice(0, MAX_QUERY).toWellFormed().normalize().replace(ACCENTS, "").split(/[\s\0]+/);
+  return [...new Set(words.map((word) => Array.from(word, baseOf).join("").replaceAll("ß", "ss")))].filter(Boolean);
+}
+
 /**
  * Returns a pattern for each word. It also matches inside of words, in any case, and with any
  * accents.
  */
 export function patternsOf(query: string): string[] {
-  const words = query.slice(0, MAX_QUERY).toWellFormed().normalize().replace(ACCENTS, "").split(/[\s\0]+/);
-  const plainWords = words.map((word) => Array.from(word, baseOf).join("").replaceAll("ß", "ss"));
-  return [...new Set(plainWords)].filter(Boolean).map((word) => word.replace(/ss|./gsu, (letter) => (
+  return wordsOf(query).map((word) => word.replace(/ss|./gsu, (letter) => (
     letter === "ss" ? `(?:${patternOf("s").repeat(2)}|[ßẞ])` : patternOf(letter))));
+}
+
+/**
+ * Returns a number for every three adjacent letters, and for each letter outside of ASCII, which can
+ * be a word. If a word's pattern matches a text, the text has all pieces of that word.
+ */
+export function piecesOf(text: string): number[] {
+  const plain = text.replace(/[A-Z]|\P{ASCII}/gu, (letter) => baseOf(letter).normalize("NFD"));
+  const pieces = new Set<number>();
+  for (const word of plain.replace(ACCENTS, "").replaceAll("ß", "ss").split(/\s+/)) {
+    for (let i = 0; i < word.length; i += 1) {
+      const code = word.charCodeAt(i);
+      if (code > 0x7f) pieces.add(code);
+      if (i >= 2) pieces.add((word.charCodeAt(i - 2) << 16) ^ (word.charCodeAt(i - 1) << 8) ^ code);
+    }
+  }
+  return [...pieces].sort((a, b) => a - b);
 }
 
 function patternOf(letter: string): string {
