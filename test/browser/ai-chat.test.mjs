@@ -227,10 +227,12 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     const asTyped = [
       '<script>window.ran=1</script>', '<img/src=/loaded/onerror=window.ran=1>', '<!--comment-->', '[INFO]: started',
       '[^1]: note', '42.', '20~25,30~35', '|a|\n|-|\n|1|surplus|', `${'>'.repeat(3_000)}deep`, 'x'.repeat(300),
+      '![a'.repeat(200) + '](b)'.repeat(200),
     ];
     const others = [
       `![picture](${ORIGIN}/loaded)`, '[click](javascript:window.ran=1)',
       '1. one\n\n   ```\n   a\n\n   b\n   ```\n\n1. two',
+      Array.from({ length: 160 }, () => '-\t**bold**').join('\n'),
       '````md\n```\n\n#\tinner\n```\n````', `|${'wide|'.repeat(20)}\n|${'-|'.repeat(20)}`,
       `\`\`\`\n${'y'.repeat(300)}\n\nEnd`,
     ];
@@ -241,7 +243,7 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     for (const typed of [...asTyped, 'click (javascript:window.ran=1)']) assert.ok(shown.includes(typed), typed);
     const links = await page.locator('.markdown a').evaluateAll((all) => all.map((a) => [a.text, a.href, a.rel]));
     assert.deepEqual(links, [['picture', `${ORIGIN}/loaded`, 'noreferrer']]);
-    assert.equal(await page.locator('.markdown ol').count(), 1);
+    assert.deepEqual([await page.locator('.markdown ol').count(), await page.locator('li strong').count()], [1, 160]);
     assert.deepEqual((await page.locator('pre').allTextContents()).slice(0, 2), ['a\n\nb\n', '```\n\n#\tinner\n```\n']);
     assert.deepEqual([requests, await page.evaluate(() => window.ran)], [[`${ORIGIN}/api/chat`], undefined]);
     await checkLayout(page, 'odd');

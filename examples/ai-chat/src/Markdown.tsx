@@ -13,6 +13,13 @@ import { CopyButton } from "./parts.tsx";
 /** These would hide or distort ordinary lines, such as "[INFO]: started" or "<br>". */
 const UNWANTED = ["definition", "gfmFootnoteDefinition", "htmlFlow", "htmlText", "codeIndented", "setextUnderline"];
 
+/** The parser compares each of these with all before it in a paragraph, an item or a table's row. */
+const MARKS = /[[\]]|\*+|~+|(?<![a-z\d])_+|_+(?![a-z\d])/gi;
+const MAX_MARKS = 300;
+const ITEM_OR_ROW = /\n[ \t>]*(?:[-+*]\s|\d+[.)]\s|\|)/;
+/** Code in a list, which is no block of its own. */
+const INNER_CODE = /^ +(`{3,})[^`\n]*\n[^]*?(?:^ +\1|(?![^]))/gm;
+
 interface Props {
   text: string;
   /** Whether the model is still writing the text. */
@@ -53,9 +60,11 @@ class Parsed extends PureComponent<{ text: string }, { failed: boolean }> {
   }
 }
 
-/** Reports whether a text would freeze the page, with deep nesting or countless cells. */
+/** Reports whether a text would freeze the page, with deep nesting, or countless marks or cells. */
 function isTooIntricate(text: string): boolean {
   if (isCode(text)) return false;
+  const parts = text.replace(INNER_CODE, "").split(ITEM_OR_ROW);
+  if (parts.some((part) => (part.match(MARKS)?.length ?? 0) > MAX_MARKS)) return true;
   const lines = text.split(/[\r\n]/);
   const columns = lines.reduce((most, line) => Math.max(most, line.split("|").length), 0);
   return columns * lines.length > 10_000 || /^(?:[ \t]*(?:>|[-+*][ \t]|\d+[.)][ \t])){17}|[*_~]{200}/m.test(text);
