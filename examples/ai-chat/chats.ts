@@ -13,33 +13,37 @@ export interface Entry {
 export const channelOf = (user: string, id: string) => `ai:${user}:${id}`;
 const listOf = (user: string) => `chats:${user}`;
 
-/** Adds a chat to the list if it is missing. The first question also renames it, after an edit. */
+/**
+ * Adds a chat to the list if it is missing. The first question also renames it, after an edit. A
+ * pointer `about` the chat's id has the entry's mid, so that this need not read the whole list.
+ */
 export async function listChat(user: string, id: string, question: string, isFirst: boolean): Promise<void> {
   const title = question.trim().replace(/\s+/g, " ").replace(/^(.{80}).+/u, "$1…");
-  const payload: Entry = { id, title };
-  const entries = await entriesOf(user, id);
-  if (entries.length === 0) await backend.publish(listOf(user), { type: "chat", payload });
-  if (isFirst) for (const { mid } of entries) await backend.editMessage(listOf(user), mid, payload);
+  const [list, payload] = [listOf(user), { id, title } satisfies Entry];
+  const { messages: pointers } = await backend.history(list, { about: id });
+  if (pointers.length === 0) {
+    const { mid } = await backend.publish(list, { type: "chat", payload });
+    await backend.publish(list, { type: "pointer", about: id, payload: mid });
+  } else if (isFirst) {
+    for (const pointer of pointers) await backend.editMessage(list, pointer.payload as string, payload);
+  }
 }
 
 /** Deletes all turns, also replaced ones, which stops an open answer. */
 export async function deleteChat(user: string, id: string): Promise<void> {
-  const channel = channelOf(user, id);
+  const [channel, list] = [channelOf(user, id), listOf(user)];
   for await (const { mid } of messagesOf(channel)) await backend.deleteMessage(channel, mid);
-  // The entry goes last, so that the user can try again after a failure.
-  for (const { mid } of await entriesOf(user, id)) await backend.deleteMessage(listOf(user), mid);
+  for await (const { mid } of messagesOf(list, id)) await backend.deleteMessage(list, mid);
+  // The entry goes last, so that the user can try again after a failure. It may lack its pointer.
+  for await (const { mid, payload } of messagesOf(list)) {
+    if ((payload as Entry).id === id) await backend.deleteMessage(list, mid);
+  }
 }
 
-async function entriesOf(user: string, id: string): Promise<StoredMessage[]> {
-  const entries = [];
-  for await (const entry of messagesOf(listOf(user))) if ((entry.payload as Entry).id === id) entries.push(entry);
-  return entries;
-}
-
-async function* messagesOf(channel: string): AsyncGenerator<StoredMessage> {
+async function* messagesOf(channel: string, about?: string): AsyncGenerator<StoredMessage> {
   let cursor: string | undefined;
   do {
-    const page = await backend.history(channel, { cursor });
+    const page = await backend.history(channel, { cursor, about });
     yield* page.messages;
     cursor = page.next;
   } while (cursor);

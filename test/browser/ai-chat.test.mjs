@@ -1,14 +1,17 @@
 // The chat in examples/ai-chat, with its backend and gateways, as `make ai-chat` starts them.
 
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { after, afterEach, before, describe, test } from 'node:test';
-import { isDeepStrictEqual } from 'node:util';
+import { isDeepStrictEqual, promisify } from 'node:util';
 import WebSocket from 'ws';
 import { PATIENCE_MS, launch, newPage, screenshot, until } from './lib/browser.mjs';
 import { lowContrast, sticksOut } from './lib/layout.mjs';
 import { HOST } from './lib/page.mjs';
+import { confirmLikeSafari } from './lib/people.mjs';
 import { Program } from './lib/program.mjs';
 
+const EXAMPLE = new URL('../../examples/ai-chat/', import.meta.url);
 const ORIGIN = `http://${HOST}:3000`;
 const PASSWORD = 'a long password';
 const PHONE = { viewport: { width: 360, height: 700 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
@@ -21,7 +24,7 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
 
   before(async () => {
     program = new Program('node', ['start.mjs'], {
-      cwd: new URL('../../examples/ai-chat/', import.meta.url),
+      cwd: EXAMPLE,
       env: { ...process.env, HOST, PATH: process.env.AI_CHAT_PATH, AI_GATEWAY_API_KEY: '' },
     });
     ({ Starling } = await import('../../client/js/dist/esm/index.js'));
@@ -311,6 +314,41 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     assert.doesNotMatch(await stored(page, id), /secret|Starlings/);
     await until(() => page.url(), (url) => !url.includes(id), 'a new chat');
     assert.doesNotMatch(await page.evaluate(() => JSON.stringify(sessionStorage)), /secret/);
+  });
+
+  test('the Enter that confirms a word in Safari sends nothing, and a draft belongs to its user', async () => {
+    const page = await signIn('quin');
+    await page.locator('.welcome button').first().waitFor();
+    await page.getByLabel('Message').fill('東京');
+    await confirmLikeSafari(page.getByLabel('Message'));
+    await page.reload();
+    assert.deepEqual([await page.getByLabel('Message').inputValue(), await questions(page)], ['東京', []]);
+    await page.request.post(`${ORIGIN}/api/session`, { data: { name: 'rex', password: PASSWORD } });
+    await page.reload();
+    assert.equal(await page.getByLabel('Message').inputValue(), '');
+  });
+
+  test('a chat is listed once, also after its deletion, without reading the other chats', async () => {
+    const page = await signIn('sue');
+    const url = page.url();
+    for (const word of ['one', 'two']) {
+      await ask(page, `Repeat: ${word}`);
+      await reaches(page, word);
+      await settles(page);
+    }
+    assert.equal((await stored(page)).split('"title"').length - 1, 1);
+    await page.request.delete(`${ORIGIN}/api/chat/${url.split('#')[1]}`);
+    await page.locator('.welcome').waitFor();
+    await ask(page, 'Repeat: again');
+    await becomes(() => titles(page), ['Repeat: again']);
+
+    const code = `const [{ backend }, { listChat }] = [await import("./services.ts"), await import("./chats.ts")];
+      backend.history = async (_, query) => (console.log(query.about), { messages: [{ payload: "mid" }], next: "more" });
+      await listChat("sue", "this", "Why?", false)`;
+    const env = { PATH: process.env.AI_CHAT_PATH, HOST, STARLING_URL: `http://${HOST}:8080`, STARLING_KEY: 'k'.repeat(32), SECRET: '' };
+    const args = ['--experimental-strip-types', '--input-type=module', '--eval', code];
+    const { stdout } = await promisify(execFile)('node', args, { cwd: EXAMPLE, env });
+    assert.equal(stdout, 'this\n');
   });
 
   test('a question is sent once the gateways and the backend can be reached, also after a reload', async () => {

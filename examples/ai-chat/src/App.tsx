@@ -9,8 +9,8 @@ import { interrupted, useChat } from "./useChat.ts";
 
 export function App({ user, name }: { user: string; name: string }) {
   const id = useSyncExternalStore(onNavigation, chatId);
-  const list = useMessages<{ chat: Entry }>(`chats:${user}`, { presence: "none" });
-  const entries = list.items.flatMap(({ payload }) => payload ?? []).reverse();
+  const list = useMessages<{ chat: Entry }>(`chats:${user}`, { presence: "none", related: 0 });
+  const entries = list.items.flatMap(({ payload }) => payload ?? []);
   const titles = new Map(entries.map((entry) => [entry.id, entry.title]));
   const [error, setError] = useState("");
   // On a phone, the chats are behind a button.
@@ -35,7 +35,7 @@ export function App({ user, name }: { user: string; name: string }) {
         <header><h1>AI chat</h1></header>
         <a className="button" href="#" onClick={closeMenu}><Icon name="plus" /> New chat</a>
         <nav aria-label="Chats">
-          {[...titles].map(([to, title]) => (
+          {[...titles].reverse().map(([to, title]) => (
             <a key={to} href={`#${to}`} title={title} aria-current={to === id} dir="auto" onClick={closeMenu}>
               {title}
             </a>

@@ -73,7 +73,7 @@ export function Chat({ id, user }: { id: string; user: string }) {
         </div>
       </div>
       <Composer
-        ref={field} id={id} onSend={ask} onStop={isBusy ? () => act(chat.stop()) : undefined}
+        ref={field} id={`${user} ${id}`} onSend={ask} onStop={isBusy ? () => act(chat.stop()) : undefined}
         onEditLast={() => setEditing(messages.findLast(({ role }) => role === "user")?.id)}
       />
     </>

@@ -3,7 +3,7 @@ import { hasKeyboard, IconButton, keyOf } from "./parts.tsx";
 
 interface Props {
   ref: Ref<HTMLTextAreaElement>;
-  /** The chat's id. Each chat has its own draft, which survives a reload. */
+  /** Names the user and the chat. Each has its own draft, which survives a reload. */
   id: string;
   onSend: (text: string) => void;
   /** Set while an answer is on its way. */
