@@ -309,15 +309,22 @@ test('a reply reaches all whom its thread concerns, and only code and links hide
 test('a mention without a webhook arrives once, and mentions cause no second e-mail about their room', async () => {
   const [yan, zoe] = [await signIn('Yan'), await signIn('Zoe')];
   const channel = await createRoom('Crashed', yan, zoe);
+  // Until the mentions are known, a gateway's own notice would cause an e-mail.
+  await call(zoe, 'rooms/mute', { channel, muted: true });
   const since = new Date();
   const mids = [];
   for (const text of ['@Zoe one', '@Zoe two', 'Three', 'Gone']) mids.push(await publish(channel, { from: yan.id, payload: { text } }));
+  await publish(channel, { about: mids[2], from: yan.id, payload: { text: '@Latecomer' } });
+  const late = await signIn('Latecomer');
+  await call(yan, 'members', { channel, person: late.id });
   await runInBackend(`const { catchUp } = await import("./backend/webhooks.ts");
     for (const _ of [1, 2]) await catchUp(new Date(${since.getTime()}), new Date())`);
   assert.deepEqual(await activity(zoe), ['mention: @Zoe two', 'mention: @Zoe one']);
+  assert.deepEqual(await activity(late), [], 'a new member gets no earlier mentions');
   const entries = () => sql('SELECT FROM starling.messages WHERE channel = $1', `chat:activity:${zoe.id}`);
   await until(entries, (rows) => rows.length === 2, 'two entries');
 
+  await call(zoe, 'rooms/mute', { channel, muted: false });
   // These times are ahead of the gateways' own notices, which then cause no further e-mail.
   const notice = (first, last, mid = mids[last]) => ({
     type: 'messages_unread', id: `n${last}`, channel, member: zoe.id, mid, ts: Date.now() + 60_000 + last,

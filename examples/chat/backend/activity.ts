@@ -43,8 +43,11 @@ export function activityFor(person: string): Promise<ActivityItem[]> {
      AND person = $1 ORDER BY activity.at DESC LIMIT $2`, person, MAX_ACTIVITY);
 }
 
-/** Makes the entries for a message match its current text. Calling it again changes nothing. */
-export async function updateActivity(message: Stored): Promise<void> {
+/**
+ * Makes the entries for a message match its current text. Calling it again changes nothing. People
+ * who joined the room after `joinedBy` get none.
+ */
+export async function updateActivity(message: Stored, joinedBy = "infinity"): Promise<void> {
   const { channel, mid, sender } = message;
   const reasons = await whomToTell(message);
   await retractActivity(mid, [...reasons.keys()]);
@@ -53,9 +56,10 @@ export async function updateActivity(message: Stored): Promise<void> {
   await transaction(async (sql) => {
     await sql(
       `INSERT INTO chat_activity (mid, person, channel, reason)
-       SELECT $1, member, channel, $3::json->>member FROM starling.memberships WHERE channel = $2 AND member = ANY($4)
+       SELECT $1, member, channel, $3::json->>member FROM starling.memberships
+       WHERE channel = $2 AND member = ANY($4) AND since <= $5
        ON CONFLICT (mid, person) DO UPDATE SET reason = excluded.reason`,
-      mid, channel, Object.fromEntries(reasons), [...reasons.keys()]);
+      mid, channel, Object.fromEntries(reasons), [...reasons.keys()], joinedBy);
     await sql(
       `UPDATE chat_activity SET entry = starling.publish($2 || person, 'activity', $3::text, $4::text)
        WHERE mid = $1 AND entry IS NULL`, mid, activityOf(""), { mid }, sender);

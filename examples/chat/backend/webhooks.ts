@@ -38,7 +38,10 @@ export async function catchUp(since: Date, until: Date): Promise<void> {
      WHERE at BETWEEN $1 AND $2 AND type = 'message' AND payload IS NOT NULL
        AND (about IS NOT NULL OR payload::text LIKE '%@%')
        AND NOT EXISTS (SELECT FROM chat_activity WHERE mid = message.mid) ORDER BY at`, since, until);
-  for (const { mid } of untold) await update(mid, 0);
+  for (const { mid } of untold) {
+    const message = await waitForMessage(mid, 0);
+    if (message?.payload) await updateActivity(message, message.at);
+  }
 }
 
 async function update(mid: string, rev: number): Promise<void> {
