@@ -13,7 +13,7 @@ import { CopyButton } from "./parts.tsx";
 /** These would hide or distort ordinary lines, such as "[INFO]: started" or "<br>". */
 const UNWANTED = ["definition", "gfmFootnoteDefinition", "htmlFlow", "htmlText", "codeIndented", "setextUnderline"];
 
-/** The parser compares each of these with all before it in a paragraph, an item or a table's row. */
+/** The parser compares each of these with all before it in a paragraph, an item or a row. */
 const MARKS = /[[\]]|\*+|~+|(?<![a-z\d])_+|_+(?![a-z\d])/gi;
 const MAX_MARKS = 300;
 const ITEM_OR_ROW = /\n[ \t>]*(?:[-+*]\s|\d+[.)]\s|\|)/;

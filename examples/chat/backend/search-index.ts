@@ -5,7 +5,7 @@
 import { piecesOf } from "../shared/patterns";
 import { slowSql, sql } from "./services";
 
-/** How late gateways may store a message. One that is later can't be found until the next update. */
+/** How late gateways may store a message. A later one is only found after the next update. */
 const LATE_MS = 3600_000;
 const BATCH = 200;
 

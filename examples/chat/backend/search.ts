@@ -20,7 +20,8 @@ const COLUMNS = "channel, mid, about, sender, info, at, payload";
 /** JSON without escapes has its texts as they are, so most payloads need no parsing. */
 const MATCHES = `CASE WHEN strpos(payload::text, chr(92)) > 0 OR payload::text ~ ALL($2) THEN ${TEXT} ~ ALL($2) END`;
 /** The times before and after those that are indexed, in each of a person's rooms. */
-const UNINDEXED = `(SELECT channel, span.* FROM starling.memberships LEFT JOIN chat_search_spans indexed USING (channel),
+const UNINDEXED = `(SELECT channel, span.*
+  FROM starling.memberships LEFT JOIN chat_search_spans indexed USING (channel),
   LATERAL (VALUES ('-infinity', indexed.since), (coalesce(indexed.until, '-infinity'), 'infinity')) span (since, until)
   WHERE member = $1 AND channel <> '${activityOf("")}' || member AND span.until IS NOT NULL) span`;
 

@@ -29,8 +29,8 @@ export function patternsOf(query: string): string[] {
 }
 
 /**
- * Returns a number for every three adjacent letters, and for each letter outside of ASCII, which can
- * be a word. If a word's pattern matches a text, the text has all pieces of that word.
+ * Returns a number for every three adjacent letters, and for each letter outside of ASCII, which
+ * can be a word. If a word's pattern matches a text, the text has all pieces of that word.
  */
 export function piecesOf(text: string): number[] {
   const plain = text.replace(/[A-Z]|\P{ASCII}/gu, (letter) => baseOf(letter).normalize("NFD"));

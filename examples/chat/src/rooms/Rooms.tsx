@@ -42,7 +42,7 @@ export function Rooms({ inbox, open, watched, onOpen }: Props) {
           </a>
         );
       })}
-      {inbox.error && <p role="alert">Your rooms can't be loaded: {inbox.error.message}</p>}
+      {inbox.error && <p role="alert">Your rooms can't be loaded right now.</p>}
       <div ref={end} className="edge" />
     </>
   );
