@@ -423,6 +423,19 @@ test('search finds parts of words in every script, also among many messages, and
   }
 });
 
+test('search results show no Markdown, unless the match is in it', async () => {
+  const [channel, ada] = await meet('Marks', 'Marker');
+  const text = 'A **quokka** in [the plan](https://example.com/wombat)\n```js\nhop()\n```';
+  await publish(channel, { payload: { text } });
+  await until(() => get(ada, 'search?q=quokka'), (found) => found.length === 1, 'the message');
+  await button(ada, 'Search').click();
+  for (const [query, shown] of [['quokka', 'A quokka in the plan hop()'], ['example.com/wombat', text]]) {
+    await ada.getByLabel('Words to search for').fill(query);
+    await ada.locator('.results mark', { hasText: query }).waitFor();
+    assert.equal(await ada.locator('.results .text').textContent(), shown);
+  }
+});
+
 test('the recipes for guests and bots work as they are', async (t) => {
   const [channel, ada] = await meet('Help', 'Helper');
   const guest = JSON.parse(await runInBackend(`

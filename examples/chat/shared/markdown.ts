@@ -45,3 +45,13 @@ export function without(types: ("code" | "inlineCode")[], text: string): string 
   visit(fromMarkdown(text, { extensions: [ONLY_CODE] }));
   return kept + text.slice(from);
 }
+
+/** Returns a text without its marks, and without the addresses of labelled links. */
+export function plainOf(text: string): string {
+  if (isTooIntricate(text)) return text;
+  function wordsIn(node: Nodes): string {
+    if (!("children" in node)) return "value" in node ? node.value : " ";
+    return node.children.map(wordsIn).join(["root", "blockquote", "list", "listItem"].includes(node.type) ? " " : "");
+  }
+  return wordsIn(fromMarkdown(text, { extensions: [{ disable: { null: UNWANTED } }] }));
+}

@@ -1,6 +1,7 @@
-import { useEffect, useState } from "react";
+import { memo, useEffect, useState } from "react";
 import { MAX_QUERY, MAX_RESULTS, type Stored } from "../shared/api";
 import { filesOf, textOf } from "../shared/events";
+import { plainOf } from "../shared/markdown";
 import { patternsOf } from "../shared/patterns";
 import { Dialog } from "./Dialog";
 import { MessageLink } from "./messages/MessageLink";
@@ -34,7 +35,6 @@ export function Search({ onClose }: { onClose: () => void }) {
     };
   }, [query]);
 
-  const pattern = new RegExp(`(${patternsOf(result.query).join("|")})`);
   return (
     <Dialog title="Search" className="finder" onClose={onClose}>
       <input
@@ -44,7 +44,7 @@ export function Search({ onClose }: { onClose: () => void }) {
       <ul className="results" aria-busy={result.query !== query}>
         {result.found.map((message) => (
           <li key={message.mid} onClick={onClose}>
-            <MessageLink message={message}><Excerpt message={message} pattern={pattern} /></MessageLink>
+            <MessageLink message={message}><Excerpt message={message} query={result.query} /></MessageLink>
           </li>
         ))}
       </ul>
@@ -67,9 +67,13 @@ async function find(query: string, signal: AbortSignal): Promise<Result> {
 }
 
 /** Shows a message from shortly before its first match, and marks all matches. */
-function Excerpt({ message, pattern }: { message: Stored; pattern: RegExp }) {
-  const text = [textOf(message), ...filesOf(message).map(({ name }) => `📎 ${name}`)].join(" ").trim();
-  const [before = "", ...parts] = text.split(pattern);
+const Excerpt = memo(function Excerpt({ message, query }: { message: Stored; query: string }) {
+  const [typed, patterns] = [textOf(message) ?? "", patternsOf(query)];
+  const plain = plainOf(typed);
+  // A match can be in the Markdown itself, such as in a link's address.
+  const hidesMatch = patterns.some((pattern) => new RegExp(pattern).test(typed) && !new RegExp(pattern).test(plain));
+  const text = [hidesMatch ? typed : plain, ...filesOf(message).map(({ name }) => `📎 ${name}`)].join(" ").trim();
+  const [before = "", ...parts] = text.split(new RegExp(`(${patterns.join("|")})`));
   const letters = Array.from(new Intl.Segmenter().segment(before), ({ segment }) => segment);
   return (
     <>
@@ -77,4 +81,4 @@ function Excerpt({ message, pattern }: { message: Stored; pattern: RegExp }) {
       {parts.map((part, i) => (i % 2 === 0 ? <mark key={i}>{part}</mark> : part))}
     </>
   );
-}
+});
