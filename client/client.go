@@ -48,6 +48,7 @@ type Client struct {
 	member       string        // of the last connection
 	token        string        // the last one, unless it was refused
 	tokenRefused bool          // since the last stable connection
+	renewalLost  bool          // a new token has missed its connection
 	lastErr      error
 	stats        Stats
 }

@@ -63,6 +63,33 @@ func TestAnotherMemberInheritsNothing(t *testing.T) {
 	}
 }
 
+func TestTokenOfAnotherMemberCountsAlthoughItsConnectionEnds(t *testing.T) {
+	for _, when := range []string{"before the token", "before the answer"} {
+		t.Run(when, func(t *testing.T) {
+			play(t, func(t *testing.T, s *script) {
+				tokens, get := tokenQueue(t)
+				s.client(client.Options{TokenFunc: get})
+				p := s.welcome("a")
+				p.say(askToRenew)
+				synctest.Wait()
+				if when == "before the answer" {
+					tokens <- "ben"
+					p.expect("auth")
+				}
+				p.cut()
+				p = s.welcome("b")
+				if when == "before the token" {
+					tokens <- "ben"
+				}
+				tokens <- "ben"
+				p.say(otherMember, p.expect("auth").ID)
+				s.welcomeAs("ben")
+				require.Equal(t, "Bearer ben", s.request(2).Header.Get("Authorization"))
+			})
+		})
+	}
+}
+
 func TestAnotherMemberSeesNoWaitingEventOrInboxEntry(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		c := s.client(numberedTokens())

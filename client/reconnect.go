@@ -120,6 +120,7 @@ func (c *Client) use(cn *conn) bool {
 	c.tasks.Go(cn.read)
 	c.tasks.Go(cn.write)
 	cn.planRenewal()
+	c.repeatLostRenewal()
 	c.joinAll(cn)
 	for q := range c.queries {
 		c.send(q)

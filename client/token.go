@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -89,7 +90,19 @@ func (cn *conn) renew() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		cn.planRenewal()
+		c.renewalLost = c.renewalLost || errors.Is(r.err, errLost)
+		c.repeatLostRenewal()
 	})
+}
+
+// repeatLostRenewal renews the token of the newest connection, which has an older one than TokenFunc
+// has returned. The lost one may have been of another member. The caller holds the lock.
+func (c *Client) repeatLostRenewal() {
+	cn := c.newest()
+	if c.renewalLost && cn != nil && c.err == nil {
+		c.renewalLost = false
+		cn.renew()
+	}
 }
 
 // sendNewToken gets a token and sends it to the gateway.
