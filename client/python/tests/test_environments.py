@@ -115,6 +115,17 @@ def test_ordinary_json_is_read_unchanged():
     assert decode(b'"\xff"') == "\ufffd"
 
 
+def test_timeout_ends_an_attempt_whose_name_is_not_resolved(connect, monkeypatch):
+    done = threading.Event()
+    url = f"http://localhost:{free_ports(1)[0]}"
+    monkeypatch.setattr(socket, "getaddrinfo", lambda *_, **__: done.wait(30) and [])
+    try:
+        with pytest.raises(BackendError, match="Timeout"):
+            connect(url, timeout=0.3, retries=0).channels()
+    finally:
+        done.set()
+
+
 @pytest.mark.parametrize("start", [b"HTTP/1.1 200 OK\r\nX: ", b"HTTP/1.1 200 OK\r\nContent-Length: 99999\r\n\r\n"])
 def test_timeout_ends_an_attempt_whose_response_trickles_in(start, connect):
     done = threading.Event()

@@ -6,9 +6,11 @@ import ipaddress
 import os
 import socket
 import ssl
+import threading
 import time
 import urllib.request
 from collections.abc import AsyncGenerator, Iterable, Mapping
+from concurrent.futures import Future
 from contextvars import ContextVar
 from urllib.parse import urlsplit
 
@@ -139,10 +141,32 @@ def _left() -> float:
     return seconds
 
 
+def _addresses(host: str, port: int) -> list[str]:
+    """Resolves a name before the deadline, or raises OSError. A thread does it, because getaddrinfo has no timeout."""
+    with contextlib.suppress(ValueError):
+        return [str(ipaddress.ip_address(host))]
+    addresses: Future[list[str]] = Future()
+
+    def resolve() -> None:
+        try:
+            found = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+            addresses.set_result([str(each[4][0]) for each in found])
+        except Exception as error:
+            addresses.set_exception(error)
+
+    try:
+        threading.Thread(target=resolve, daemon=True).start()
+    except RuntimeError:  # Python is exiting, or has no threads left
+        resolve()
+    return addresses.result(_left())
+
+
 class _Network(httpcore2.NetworkBackend):
     def connect_tcp(self, host: str, port: int, *_: object, **__: object) -> httpcore2.NetworkStream:
         try:
-            *others, last = (str(found[4][0]) for found in socket.getaddrinfo(host, port, type=socket.SOCK_STREAM))
+            *others, last = _addresses(host, port)
+        except TimeoutError as error:
+            raise httpcore2.ConnectTimeout("timed out resolving the name") from error
         except OSError as error:
             raise httpcore2.ConnectError(error) from error
         # An address that does not answer must leave time for the next.
