@@ -53,6 +53,8 @@ class Receiver {
   #retired = new Map<Stream, ReturnType<typeof setTimeout>>();
   #receivedAt = 0;
   #attempts = 0;
+  /** How many channels the next stream may add. A gateway refuses a whole stream because of one. */
+  #batch = Infinity;
   #silenceMs = Infinity;
   #ended = false;
 
@@ -105,15 +107,27 @@ class Receiver {
     if (!this.#ended) this.#timer = setTimeout(() => void this.#open(), ms);
   }
 
-  #url(): URL {
+  /** Returns those of the channels that the current stream lacks. */
+  #added(channels: Map<string, Wanted>): string[] {
+    return [...channels.keys()].filter((channel) => !this.#current?.wanted.has(channel));
+  }
+
+  /** Adds the channels that had to wait for this stream. */
+  #continue(stream: Stream): void {
+    this.#attempts = 0;
+    this.#batch = Infinity;
+    if ([...this.#wanted.keys()].some((channel) => !stream.wanted.has(channel))) this.#plan();
+  }
+
+  #url(channels: Map<string, Wanted>): URL {
     const { url, member, session } = this.#target;
     const to = new URL(url);
     to.pathname = `${to.pathname.replace(/\/(ws\/?)?$/, "")}/v1/events`;
     if (member !== undefined) to.searchParams.set("member", member);
     to.searchParams.set("session", session);
-    const wanted = [...this.#wanted.values()];
+    const wanted = [...channels.values()];
     const hasData = wanted.some(({ data }) => data !== undefined);
-    for (const [channel, { presence, data }] of this.#wanted) {
+    for (const [channel, { presence, data }] of channels) {
       to.searchParams.append("channel", channel);
       to.searchParams.append("presence", presence);
       if (hasData) to.searchParams.append("data", JSON.stringify(data) ?? "");
@@ -125,8 +139,8 @@ class Receiver {
   }
 
   /** Adds the offsets to the URL or, if that gets too long, the first ones to a header. */
-  #addOffsets(url: URL, headers: Record<string, string>): void {
-    const offsets = [...this.#wanted.values()].map(({ after = "" }) => after);
+  #addOffsets(channels: Map<string, Wanted>, url: URL, headers: Record<string, string>): void {
+    const offsets = [...channels.values()].map(({ after = "" }) => after);
     if (!offsets.some(Boolean)) return;
     // A comma takes 3 characters in a URL, and "-" stands for a lost offset.
     let room = MAX_LINE - url.href.length - 4 * offsets.length;
@@ -144,12 +158,14 @@ class Receiver {
 
   async #open(): Promise<void> {
     this.#next?.abort();
-    const stream = (this.#next = new Stream(new Map(this.#wanted)));
+    const channels = new Map(this.#wanted);
+    for (const channel of this.#added(channels).slice(this.#batch)) channels.delete(channel);
+    const stream = (this.#next = new Stream(channels));
     const { token } = this.#target;
     try {
       const headers: Record<string, string> = token === undefined ? {} : { Authorization: `Bearer ${token}` };
-      const url = this.#url();
-      this.#addOffsets(url, headers);
+      const url = this.#url(channels);
+      this.#addOffsets(channels, url, headers);
       const response = await this.#fetch(url, { headers, cache: "no-store", signal: stream.signal });
       if (!response.ok) await this.#refused(stream, response);
       else if (response.body) await this.#read(stream, response.body);
@@ -183,12 +199,18 @@ class Receiver {
       this.#plan(RETRY_MS * (1 + Math.random()));
       return;
     }
-    this.#attempts = 0;
+    const added = this.#added(stream.wanted).length;
+    if (added > 1 && response.status < 500 && response.status !== 429) {
+      this.#batch = Math.ceil(added / 2);
+      this.#plan();
+      return;
+    }
     for (const [channel, { id }] of stream.wanted) {
       if (id === undefined || this.#wanted.get(channel)?.id !== id) continue;
       this.#wanted.delete(channel);
       this.#message(JSON.stringify({ type: "error", id, payload: { ...payload, channel } }));
     }
+    this.#continue(stream);
   }
 
   async #read(stream: Stream, body: ReadableStream<Uint8Array>): Promise<void> {
@@ -254,7 +276,7 @@ class Receiver {
   /** Makes the new stream the current one, once it has joined all channels. */
   #replace(stream: Stream): void {
     if (stream !== this.#next) return;
-    this.#attempts = 0;
+    this.#continue(stream);
     const old = this.#current;
     [this.#current, this.#next] = [stream, undefined];
     // Earlier publishes may still arrive on the old stream.

@@ -3,9 +3,10 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, test } from "node:test";
 import { Starling } from "@starling/client";
+import { Backend } from "@starling/client/backend";
 import { sse } from "@starling/client/sse";
 import { WebSocket } from "ws";
-import { Gateways, KEY, withKey } from "./lib/gateways.mjs";
+import { Gateways, KEY, sign, withKey, withTokens } from "./lib/gateways.mjs";
 import { record } from "./lib/suite.mjs";
 import { until } from "./lib/until.mjs";
 
@@ -176,4 +177,22 @@ test("a null payload does not break a stream that is being replaced", async () =
   await until(() => lines.filter((line) => line === "n null").length === n, "all");
   assert.equal(ada.status.connId, connId);
   assert.deepEqual(lines.filter((line) => line.startsWith("gap")), []);
+});
+
+test("a forbidden channel refuses no other, at first or after a reconnect", async (t) => {
+  const guarded = await Gateways.start(1, [], withTokens);
+  t.after(() => guarded.stop());
+  let allowed = ["a", "c", "d"];
+  const getToken = () => sign("ada", 600, { channels: allowed });
+  const ada = new Starling(guarded.url, { getToken, WebSocket: Blocked, fallback: sse(), backoff: { firstMs: 1, maxMs: 1 } });
+  clients.push(ada);
+  ada.on("error", () => {});
+  const rooms = ["a", "b", "c", "d", "e"].map((name) => ada.channel(name));
+  const joined = () => rooms.filter(({ state }) => state === "joined").map(({ name }) => name);
+  await Promise.allSettled(rooms.map((room) => room.join()));
+  assert.deepEqual(joined(), allowed);
+  allowed = ["a", "d"];
+  await new Backend({ url: `http://127.0.0.1:${guarded.list[0].client}`, key: KEY }).renew("ada");
+  await until(() => rooms[2].state === "refused" && rooms.every(({ state }) => state !== "joining"), "the refusal");
+  assert.deepEqual(joined(), allowed);
 });
