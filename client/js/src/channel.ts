@@ -361,6 +361,8 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
 
   #request(type: string, payload: object, options?: Partial<Request>): Promise<any> {
     const needsJoin = !NEEDS_NO_JOIN.test(type);
+    // Hooks may be about to join it again.
+    this._emit("starling:request");
     if (needsJoin && this.#problem) return Promise.reject(this.#problem);
     const via = () => !needsJoin && this.#problem ? this.#connector._current : this.#current?._connection;
     return this.#owner._request({ _channel: this.name, _type: type, _via: via, ...options }, payload);

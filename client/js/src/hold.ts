@@ -59,21 +59,28 @@ const modeOf = ({ counts }: Users) => (["full", "count", "none"] as const).find(
 function watch(channel: Channel, users: Users): () => void {
   const { client } = channel;
   const isStopped = () => client.status.phase === "failed" || client.status.phase === "closed";
-  // The program may join the channel itself, right after connect().
-  const joinSoon = () => void Promise.resolve().then(() => {
+  let hasRestarted = false;
+  const join = () => {
+    hasRestarted = false;
     if (!users.end || isStopped()) return;
     users.ours ||= channel.state === "left";
     if (users.ours && channel.state === "refused") void channel.leave();
     update(channel, users, true);
-  });
+  };
+  // The program may join the channel itself, right after connect().
+  const joinSoon = () => void Promise.resolve().then(join);
   let wasStopped = isStopped();
   users.ours = channel.state === "left";
   const ends = [
     client.on("status", () => {
-      if (wasStopped && !isStopped()) joinSoon();
+      if (wasStopped && !isStopped()) {
+        hasRestarted = true;
+        joinSoon();
+      }
       wasStopped = isStopped();
     }),
     client.on("reset", joinSoon),
+    channel.on("starling:request", () => hasRestarted && join()),
     channel.on("starling:publish", (published: Promise<unknown>) => {
       users.sending += 1;
       const ended = () => {

@@ -208,6 +208,25 @@ test("hooks find a client that the other format provides, and count only the roo
   await text("{}");
 });
 
+for (const stopped of ["closed", "failed"]) {
+  test(`mounted components can send right after the connect() of a ${stopped} client`, async (t) => {
+    const client = it.client({ getToken: () => "a.b.c" });
+    client.on("error", () => {});
+    let inReact, inVue;
+    mount(t, client, () => { inVue = vue.useChannel("vue"); });
+    const { show, text } = renderer(t, client);
+    show(h(() => (inReact = react.useMessages("react")).state));
+    await text("joined");
+    if (stopped === "closed") await client.close();
+    else it.current(client).socket.close(1008);
+    await until(() => client.status.phase === stopped, stopped);
+    client.connect();
+    inReact.send("message", "sent");
+    await inVue.publish("message", "published");
+    await untilPublished(["published in vue", "sent in react"]);
+  });
+}
+
 test("with whileHidden, the inboxes of React and Vue load in a hidden page", async (t) => {
   const { client } = await it.joined();
   Object.defineProperty(document, "hidden", { value: true, configurable: true });
