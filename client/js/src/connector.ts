@@ -84,6 +84,10 @@ export class Connector {
     return this._current?._welcome ?? NO_WELCOME;
   }
 
+  get _subject(): unknown {
+    return this.#running ? this.#tokens._subject : undefined;
+  }
+
   /** The connections that can join channels: the open ones that have not been replaced. */
   get _usable(): Connection[] {
     return [this._current, this._next].filter((connection) => connection?._open) as Connection[];
@@ -92,6 +96,11 @@ export class Connector {
   /** Asks getToken who is signed in, if there is one. Resolves to whether it has answered. */
   _identify(): Promise<boolean> | undefined {
     return this.#options.getToken && this.#tokens._identify();
+  }
+
+  /** Notes that the answer to the latest `_identify` tells who has written a message. */
+  _rely(): void {
+    this.#tokens._rely();
   }
 
   /** Like #connect, also if it was stopped. */
@@ -195,9 +204,10 @@ export class Connector {
       if (this._next !== connection) return;
       this.#route ??= route(this.#url, this.#options);
       retry = true;
-      const token = await this.#tokens._current();
+      await this.#tokens._current();
       retry = false;
-      if (this._next === connection) this.#dial(connection, this.#route, token);
+      // The token of another member may have followed at once.
+      if (this._next === connection) this.#dial(connection, this.#route, this.#tokens._token);
     } catch (err) {
       if (this._next !== connection) return;
       this.#connections.delete(connection);

@@ -27,6 +27,8 @@ export interface Request {
   _slot?: string;
   /** Whether it is sent now or never. */
   _once?: boolean;
+  /** How long it may wait despite `_once`. */
+  _waitMs?: number;
   _progress?: Progress;
   /** `Starling.asked`, if it belongs to whoever turns out to be signed in. */
   _author?: number;
@@ -100,20 +102,21 @@ export class Queue {
       this.#fail(item, new TimeoutError("timeout", `not accepted within ${timeoutMs} ms`, options));
       this._flush();
     };
+    const cancel = () => {
+      item._once = true;
+      this.#end(item);
+    };
+    const { _waitMs: waitMs } = request;
     const item: Item = {
       ...request,
+      _once: request._once && !waitMs,
       _json: json,
-      _timer: setTimeout(timedOut, Math.min(MAX_MS, timeoutMs)),
+      _timer: setTimeout(waitMs ? cancel : timedOut, Math.min(waitMs || MAX_MS, timeoutMs)),
       _notBefore: 0,
       _resolve: resolve,
       _reject: reject,
     };
-    if (request._progress) {
-      request._progress.cancel = () => {
-        item._once = true;
-        this.#end(item);
-      };
-    }
+    if (request._progress) request._progress.cancel = cancel;
     this.#items.add(item);
     this._flush();
     this.#end(item);

@@ -9,6 +9,8 @@ import { Queue, type Request } from "./queue.js";
 import type { ClientEvents, Direct, Frame, InboxOptions, InboxPage, Options, Status, Unread } from "./types.js";
 
 const LEAVE_MS = 1_000;
+// How long a signal waits until it is known who is signed in.
+const SIGNAL_MS = 2_000;
 /** The types of requests about a message that the member has seen. The next member never takes them over. */
 const NAMES_MESSAGE = /^(edit|delete|stop|read)/;
 
@@ -62,6 +64,11 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** `asked` while it is unknown who is signed in, and 0 otherwise. @internal */
   get asking(): number {
     return this.#phase === "on" && this.asked > this.known ? this.asked : 0;
+  }
+
+  /** The `sub` of the latest token, which is known before a gateway answers. @internal */
+  get subject(): unknown {
+    return this.#connector._subject;
   }
 
   /** The gateway's time in its latest answer, if there is a connection. @internal */
@@ -163,10 +170,10 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     else if (this.#phase !== "on") throw this.#error ?? new ClosedError("client is closed");
     const asked = this.#question();
     const via = () => (asked > this.known ? undefined : request._via());
-    // A signal is only dropped for lack of a connection.
-    const once = request._once && via() === request._via();
-    const author = NAMES_MESSAGE.test(request._type) ? 0 : asked;
-    return this.#queue._add({ ...request, _via: via, _once: once, _author: author }, payload);
+    const waitMs = request._once && via() !== request._via() ? SIGNAL_MS : 0;
+    const author = NAMES_MESSAGE.test(request._type) ? 0 : (request._progress?.author ?? asked);
+    if (author > this.known && request._type === "publish" && !request._once) this.#connector._rely();
+    return this.#queue._add({ ...request, _via: via, _waitMs: waitMs, _author: author }, payload);
   }
 
   /** @internal */
@@ -209,13 +216,13 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   _replaced(asked = this.asked): void {
     const kept = this.asking ? Math.max(asked, this.known + 1) : Infinity;
     this.#queue._clear(new ClosedError("the token is of another member"), undefined, kept);
-    this.#reset("", kept);
+    this.#reset("", true, kept);
   }
 
   /** Forgets the previous member, but not the joins since a question. */
-  #reset(member: string, kept = Infinity): void {
+  #reset(member: string, tellAll: boolean, kept = Infinity): void {
     for (const channel of this.#channels.values()) if ((this.#wanted.get(channel) ?? 0) < kept) channel._reset();
-    this.#forget(member, true, kept);
+    this.#forget(member, tellAll, kept);
   }
 
   /** Empties the message lists. With tellAll, the program and its other lists forget the member, too. */
@@ -266,7 +273,10 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   }
 
   /** Leaves all channels. Resolves when the gateway has confirmed it. @internal */
-  _stopped(phase: "failed" | "closed", err: StarlingError | null = null): Promise<unknown> {
+  _stopped(phase: "failed" | "closed", err: StarlingError | null = null): Promise<unknown> | undefined {
+    const wasClosed = this.#phase === "closed";
+    // At a sign-out, the backend may disconnect the member while `close` waits.
+    if (wasClosed && err) return undefined;
     this.#phase = phase;
     this.#error = err;
     this.#isInDoubt = false;
@@ -274,7 +284,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     const why = err ?? new ClosedError("client is closed");
     const left = [...this.#wanted].map(([channel]) => channel._leave(why));
     this.#queue._clear(why);
-    if (phase === "closed") this.#reset(this.fixed ? this.member : "");
+    if (phase === "closed") this.#reset(this.fixed ? this.member : "", !wasClosed);
     this._changed();
     if (err) this._failed(err);
     return Promise.all(left);
@@ -291,6 +301,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
       retryAt: _retryAt,
       error: this.#error,
     };
+    for (const channel of this.#channels.values()) channel._emit("starling:status");
     this._emit("status", this.#status);
   }
 }

@@ -11,11 +11,14 @@ const TIMEOUT_MS = 30_000;
 // The average time between two calls of getToken, whatever it returns. Two may follow each other at
 // once, because the first token may be old.
 const INTERVAL_MS = 3_000;
+// `connect` may be this far ahead of that. If two of its calls share an answer, nobody knows which
+// one was the sign-in.
+const ADVANCE_MS = 4 * INTERVAL_MS;
 
 export class Tokens {
-  #fixed: string | undefined;
   #get: Options["getToken"];
-  #token: string | undefined;
+  /** The token to connect with. */
+  _token: string | undefined;
   #reason: TokenRequest["reason"] = "connect";
   /** The gateway's clock minus ours, which may be wrong. */
   #aheadMs = 0;
@@ -24,17 +27,23 @@ export class Tokens {
   #timers = new Set<ReturnType<typeof setTimeout>>();
   /** The call of getToken that has not begun yet. */
   #due: Promise<string> | undefined;
+  /** The reason for the next call. A renewal's reason counts, because the program may cache tokens. */
+  #dueReason!: TokenRequest["reason"];
+  /** The answer to the latest `_identify`. */
+  #identified: Promise<string> | undefined;
+  /** The latest answer that tells who has written a message. Later ones must not overtake it. */
+  #decisive: Promise<string> | undefined;
   #calls = 0;
   /** The answer to the latest call that has one. A slow answer may be of the previous member. */
   #newest = { _call: 0, _token: "" };
   /** The `sub` of the latest token that has one. */
-  #subject: unknown;
+  _subject: unknown;
   #client: { readonly asked: number };
   #replaced: (asked: number) => void;
 
   /** Calls replaced as soon as getToken has returned a token of another member, with `asked` as of that call. */
   constructor({ token, getToken }: Options, replaced: (asked: number) => void, client = { asked: 0 }) {
-    this.#fixed = token;
+    this._token = getToken ? undefined : token;
     this.#get = getToken;
     this.#client = client;
     this.#replaced = replaced;
@@ -42,21 +51,29 @@ export class Tokens {
 
   /** Returns the token to connect with, and renews it if it was refused or is about to expire. */
   async _current(): Promise<string | undefined> {
-    if (!this.#get) return this.#fixed;
-    if (this.#token && (this.#left() ?? Infinity) > SOON_MS) return this.#token;
+    if (!this.#get || (this._token && (this.#left() ?? Infinity) > SOON_MS)) return this._token;
     return this._renew(this.#reason);
   }
 
   /** Gets a new token for a connection. Rejects with a TokenError, or never settles after _stop. */
   async _renew(reason: TokenRequest["reason"]): Promise<string> {
-    const token = await this.#ask(reason);
+    const answer = this.#ask(reason);
+    // Messages may be waiting for the first member.
+    if (!this.#newest._call) this.#decisive = answer;
+    await answer;
     this.#reason = "connect";
-    return (this.#token = token);
+    return (this._token = this.#newest._token);
   }
 
   /** Asks who is signed in. Resolves to false if getToken has failed, or has returned an error's text. */
   _identify(): Promise<boolean> {
-    return this.#ask(this.#reason, true).then((token) => claim(token, "sub") === this.#subject, () => false);
+    this.#identified = this.#ask(this.#reason, true);
+    return this.#identified.then((token) => claim(token, "sub") === this._subject, () => false);
+  }
+
+  /** Notes that the answer to the latest `_identify` tells who has written a message. */
+  _rely(): void {
+    this.#decisive = this.#identified;
   }
 
   /**
@@ -64,44 +81,54 @@ export class Tokens {
    * shares the call. It keeps the token only if it is of another member.
    */
   #ask(reason: TokenRequest["reason"], isLazy?: boolean): Promise<string> {
+    if (!this.#due || !isLazy) this.#dueReason = reason;
     if (this.#due) return this.#due;
-    const waitMs = this.#nextAt - now();
+    const earlier = this.#decisive;
+    const waitMs = Math.min(INTERVAL_MS, this.#nextAt - now() - (isLazy ? ADVANCE_MS : 0));
     this.#nextAt = Math.max(this.#nextAt, now() - INTERVAL_MS) + INTERVAL_MS;
-    if (waitMs <= 0 && !isLazy) return this.#call(reason);
+    if (waitMs <= 0 && !isLazy) return this.#call(earlier);
     return (this.#due = new Promise((resolve) => this.#later(Math.max(0, waitMs), () => {
       this.#due = undefined;
-      resolve(this.#call(reason));
+      resolve(this.#call(earlier));
     })));
   }
 
-  async #call(reason: TokenRequest["reason"]): Promise<string> {
+  /** Calls getToken. Its answer or failure counts only after the earlier one. */
+  async #call(earlier: Promise<string> | undefined): Promise<string> {
     const call = ++this.#calls;
     const { asked } = this.#client;
     const controller = new AbortController();
     let cancel: (() => void) | undefined;
+    let answer: string;
     try {
-      const token = await new Promise<string>((resolve, reject) => {
+      answer = await new Promise<string>((resolve, reject) => {
         cancel = this.#later(TIMEOUT_MS, () => {
           reject(new Error(`no answer within ${TIMEOUT_MS} ms`));
           controller.abort();
         });
-        Promise.resolve(this.#get!({ reason, signal: controller.signal })).then(resolve, reject);
+        Promise.resolve(this.#get!({ reason: this.#dueReason, signal: controller.signal })).then(resolve, reject);
       });
       // Responses often end with a newline. Other text, such as an error page, is no token.
-      if (typeof token !== "string" || !/^[\w!#$%&'*+.^`|~-]+\s*$/.test(token)) {
+      if (typeof answer !== "string" || !/^[\w!#$%&'*+.^`|~-]+\s*$/.test(answer)) {
         throw new TypeError("it must return the token as text, not JSON, HTML or nothing");
       }
-      if (call > this.#newest._call) this.#newest = { _call: call, _token: token.trim() };
     } catch (err) {
       throw new TokenError("token", `getToken failed: ${(err as Error)?.message ?? err}`, { cause: err });
     } finally {
       cancel?.();
+      try {
+        // Without a further step, so that another member is known before that failure releases messages.
+        if (earlier) await earlier;
+      } catch {
+        // Its caller reports it.
+      }
     }
+    if (call > this.#newest._call) this.#newest = { _call: call, _token: answer.trim() };
     const { _token: token } = this.#newest;
-    const before = this.#subject;
-    this.#subject = claim(token, "sub") ?? before;
-    if (before !== undefined && `${before}` !== `${this.#subject}`) {
-      this.#token = token;
+    const before = this._subject;
+    this._subject = claim(token, "sub") ?? before;
+    if (before !== undefined && `${before}` !== `${this._subject}`) {
+      this._token = token;
       this.#replaced(asked);
     }
     return token;
@@ -109,9 +136,10 @@ export class Tokens {
 
   /** Drops a token that a gateway refused. Returns whether there can be another one. */
   _refused(): boolean {
-    this.#token = undefined;
+    if (!this.#get) return false;
+    this._token = undefined;
     this.#reason = "refused";
-    return this.#get !== undefined;
+    return true;
   }
 
   /** Compares our clock with the time of a gateway, if it is known. */
@@ -136,7 +164,7 @@ export class Tokens {
 
   /** Returns how long the token is valid, in milliseconds, or undefined if that is unknown. */
   #left(gatewayNow = Date.now() + this.#aheadMs): number | undefined {
-    const end = Number(claim(this.#token, "exp")) * 1000;
+    const end = Number(claim(this._token, "exp")) * 1000;
     return end ? end - gatewayNow : undefined;
   }
 

@@ -381,6 +381,8 @@ export interface Progress {
   cancel?(): void;
   /** Whether it has failed, although a gateway may have accepted it. */
   isInDoubt?: boolean;
+  /** The client's `asked` when the message was written. A repetition must not pass to the next member. */
+  author?: number;
 }
 
 /** A frame from a gateway. */

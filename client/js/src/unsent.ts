@@ -22,13 +22,12 @@ const CLOSED = { name: "ClosedError", code: "closed", message: "not accepted bef
 export type Reply = Promise<{ mid: string }>;
 type Failure = Pick<StarlingError, "name" | "code" | "message">;
 type Attempt = [item: Item, reply: Reply, failure?: Failure];
+type Saved = { item: Item; failure?: Failure };
 
 /** What is known about all attempts to publish a message. */
 interface Trail extends Progress {
   /** No gateway has accepted it before this time. */
   since: number;
-  /** The client's `asked` at the last attempt. */
-  author?: number;
 }
 
 /** Returns this member's id, also while there is no connection, or "" if it is not known. */
@@ -43,7 +42,7 @@ export class Unsent {
   /** Whether the client has connected anew since then, and has not learned for whom. */
   #isAuthorUnknown = false;
   /** The messages from before a reload or a sign-out, until the channel is joined. */
-  #waiting: { item: Item; failure?: Failure }[] = [];
+  #waiting: Saved[] = [];
   /** By key. */
   #progress = new Map<string, Trail>();
   /** The keys of the latest accepted messages, by mid. */
@@ -59,6 +58,8 @@ export class Unsent {
       this.#putAside();
       this.#isAuthorUnknown ||= isConnecting;
     });
+    // The client may have learned who has written them.
+    channel.on("starling:status", () => this.#attempts.size > 0 && this.#save());
   }
 
   /** Returns all attempts. Once the channel is joined, they include those from before a reload. */
@@ -72,14 +73,15 @@ export class Unsent {
   /** Publishes an item. about is the mid in its payload, which is sent as a field if gateways accept that. */
   publish(item: Item, about?: string): Reply {
     const { answeredAt = item.ts - SKEW_MS } = this.#channel.client;
-    const progress: Trail = { since: answeredAt, ...this.#progress.get(item.key) };
+    const author = this.has(item.key) ? 0 : undefined;
+    const progress: Trail = { since: answeredAt, author, ...this.#progress.get(item.key) };
     this.#progress.set(item.key, progress);
     // After a failure, nobody knows whether the message was accepted, so each attempt has the same key.
     const reply = this.#channel.publish(item.type, item.payload, {
       except: "none", key: item.key, about: item.about ?? about, aboutIsOptional: !item.about && about !== undefined,
       progress,
     });
-    progress.author = this.#channel.client.asked;
+    progress.author ??= this.#channel.client.asked;
     this.set(item, reply);
     // After a reload, there may be no list that shows it.
     reply.then(({ mid }) => {
@@ -96,11 +98,12 @@ export class Unsent {
   async withdraw(key: string): Promise<string | undefined> {
     const [item, reply] = this.#attempts.get(key) ?? [];
     const progress = this.#progress.get(key);
+    const member = memberOf(this.#channel);
     progress?.cancel?.();
     this.delete(key);
     const accepted = await reply?.catch(() => undefined);
     if (accepted || !item || !progress?.isInDoubt) return accepted?.mid;
-    return this.#find(item, progress.since).catch((cause) => {
+    return this.#find(item, member, progress.since).catch((cause) => {
       throw Object.assign(new Error(), TOO_LATE, { cause });
     });
   }
@@ -109,15 +112,14 @@ export class Unsent {
    * Resolves to the mid of a message whose answer was lost, if the history has it. If it arrives later, it is
    * deleted. Only a publish with its key can tell the mid, so that waits until the same text is public.
    */
-  async #find({ key, type, payload, about, ts }: Item, since: number): Promise<string | undefined> {
+  async #find({ key, type, payload, about, ts }: Item, member: string, since: number): Promise<string | undefined> {
     const channel = this.#channel;
-    const member = memberOf(channel);
     const isRecent = () => Date.now() - ts < RESEND_MS && memberOf(channel) === member;
     const text = JSON.stringify([type, payload]);
     const isSame = (other: Item | Published) => JSON.stringify([other.type, other.payload]) === text;
     const isCopy = (event: Published) => (
       event.from === member && event.ts >= since && !this.#accepted.has(event.mid) && isSame(event));
-    const identify = async () => (await channel.publish(type, payload, { key, about })).mid;
+    const identify = async () => (await channel.publish(type, payload, { key, about, progress: { author: 0 } })).mid;
     let [isFound, isLate] = [false, false];
     const end = channel.on("*", (_, event) => {
       if (!isRecent()) end();
@@ -131,6 +133,7 @@ export class Unsent {
     const { messages, more } = await channel.history({ limit: SEARCHED }).finally(() => {
       isLate = true;
     });
+    if (memberOf(channel) !== member) throw new Error("another member has signed in");
     isFound ||= messages.some(isCopy);
     if (isFound ? !isRecent() : more && messages[0]!.ts >= since) throw new Error("too old");
     if (!isFound) return undefined;
@@ -164,7 +167,7 @@ export class Unsent {
       this.#attempts.delete(key);
       this.#progress.delete(key);
     }
-    this.#write();
+    this.#write([]);
   }
 
   /** Whether a message was written after `connect`, and it is not known yet by whom. */
@@ -172,14 +175,22 @@ export class Unsent {
     return (this.#progress.get(key)?.author ?? 0) > this.#channel.client.known;
   }
 
-  #save(): void {
-    this.#load();
-    if (memberOf(this.#channel)) this.#write();
+  /** The member whose messages these are, also if no gateway can be reached, or "". */
+  get #owner(): string {
+    const { subject, fixed } = this.#channel.client;
+    return memberOf(this.#channel) || `${subject ?? fixed ?? ""}`;
   }
 
-  #write(): void {
-    const own = [...this.#attempts.values()].filter(([{ key }]) => !this.#isHeld(key));
-    const saved = [...this.#waiting, ...own.map(([item, , failure]) => ({ item, failure }))];
+  /** Stores the attempts. Those with an unknown author come back as failed: they may be of the next member. */
+  #save(): void {
+    this.#load();
+    if (!this.#owner) return;
+    this.#write([...this.#attempts.values()].map(([item, , failure]) => (
+      { item, failure: failure ?? (this.#isHeld(item.key) ? RELOADED : undefined) })));
+  }
+
+  #write(attempts: Saved[]): void {
+    const saved = [...this.#waiting, ...attempts];
     try {
       if (this.#name && saved.length > 0) sessionStorage.setItem(this.#name, JSON.stringify(saved));
       else if (this.#name) sessionStorage.removeItem(this.#name);
@@ -190,7 +201,7 @@ export class Unsent {
 
   /** Reads the member's messages from sessionStorage, once it is known or has changed. */
   #load(): void {
-    const member = memberOf(this.#channel);
+    const member = this.#owner;
     const name = `starling ${JSON.stringify([member, this.#channel.name])}`;
     if (member) this.#isAuthorUnknown = false;
     if (!member || name === this.#name) return;
@@ -207,7 +218,8 @@ export class Unsent {
     for (let saved; (saved = this.#waiting.shift());) {
       const item = { ...saved.item, related: NONE };
       if (this.#attempts.has(item.key)) continue;
-      this.#progress.set(item.key, { since: item.ts - SKEW_MS, isInDoubt: saved.failure?.name !== "RefusedError" });
+      const isInDoubt = saved.failure?.name !== "RefusedError";
+      this.#progress.set(item.key, { since: item.ts - SKEW_MS, author: 0, isInDoubt });
       if (!saved.failure && Date.now() - item.ts < RESEND_MS) {
         void this.publish(item);
         continue;

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { MessageList } from "@starling/client/messages";
 import { outcome, simulate, simulateJoined } from "./lib/simulation.mjs";
 
 const token = (claims) => `e30.${Buffer.from(JSON.stringify({ sub: "ada", ...claims })).toString("base64url")}.x`;
@@ -17,7 +18,7 @@ test("a client connects and publishes although connect() comes more often than t
     await tick(500);
   }
   assert.deepEqual(results.slice(0, 45).filter(({ is }) => is !== "resolved"), []);
-  assert.ok(getToken.mock.callCount() <= 12, `${getToken.mock.callCount()} calls in 30 s`);
+  assert.ok(getToken.mock.callCount() <= 16, `${getToken.mock.callCount()} calls in 30 s`);
 });
 
 test("a publish after connect() is sent when getToken has not answered for 30 seconds", async (t) => {
@@ -37,3 +38,147 @@ test("connect() does not postpone the renewal of the token that is in use", asyn
   }
   await takes(340_000, () => conns.at(-1).last("auth"));
 });
+
+test("signals wait for the token for two seconds, and leave room for messages", async (t) => {
+  const tokens = [token()];
+  const { client, room, tick } = await simulateJoined(t, { getToken: () => tokens.pop() ?? new Promise(() => {}) });
+  client.connect();
+  const signals = [];
+  for (let n = 0; n < 300; n++) {
+    signals.push(outcome(room.publish("cursor", n, { store: false })));
+    await tick(20);
+  }
+  const message = outcome(room.publish("n", 1));
+  await tick(25_000);
+  assert.deepEqual([message.is, new Set(signals.map(({ is }) => is))], ["resolved", new Set(["dropped"])]);
+});
+
+test("getToken learns of a forbidden join although connect() shares the call", async (t) => {
+  const reasons = [];
+  const getToken = ({ reason }) => {
+    reasons.push(reason);
+    return token();
+  };
+  const { client, fake, conn, tick } = await simulateJoined(t, { getToken });
+  fake.answers.delete("join");
+  void client.channel("new").join();
+  client.connect();
+  conn.error(conn.last("join"), { code: "forbidden" });
+  await tick(10);
+  assert.deepEqual(reasons, ["connect", "forbidden"]);
+});
+
+/** Returns a client whose getToken takes it.ms, and fails with it.fails. sent lists who has published what. */
+function signingIn(t) {
+  const it = { sub: "ann", ms: 100 };
+  const getToken = async () => {
+    const { sub, ms, fails } = it;
+    await new Promise((resolve) => setTimeout(resolve, ms));
+    if (fails) throw new Error("offline");
+    return token({ sub });
+  };
+  const simulation = simulate(t, { getToken });
+  const sent = [];
+  const accept = simulation.fake.accept.bind(simulation.fake);
+  simulation.fake.accept = (socket, request) => {
+    const sub = ["ann", "ben"].find((sub) => request.headers["sec-websocket-protocol"].includes(token({ sub })));
+    socket.on("message", (text) => {
+      const { type, payload } = JSON.parse(text);
+      if (type === "publish") sent.push(`${sub}: ${payload.payload}`);
+    });
+    accept(socket, request);
+  };
+  void simulation.room.join();
+  /** Calls connect() after the changes, and writes the text, if there is one. */
+  const step = async (changes, text) => {
+    Object.assign(it, changes);
+    simulation.client.connect();
+    if (text) outcome(simulation.room.publish("message", text));
+    await simulation.tick(200);
+  };
+  return { ...simulation, sent, step };
+}
+
+for (const [when, steps, expected] of [
+  ["a focus comes before and after the sign-in", [[], [], [], [{ sub: "ben" }, "by ben"], []], ["ben: by ben"]],
+  ["the token of a focus overtakes that of the sign-in",
+    [[], [{ sub: "ben", ms: 2_000 }, "by ben"], [{ ms: 100 }]], ["ben: by ben"]],
+  ["the token of a focus fails before that of the sign-in comes",
+    [[], [{ sub: "ben", ms: 2_000 }, "by ben"], [{ ms: 100, fails: true }]], ["ben: by ben"]],
+  ["the next member's token overtakes the very first one",
+    [[{ ms: 2_000 }, "by ann"], [{ sub: "ben", ms: 100 }, "by ben"]], ["ben: by ben"]],
+  ["the previous member's token overtakes that of the sign-in",
+    [[], [{ sub: "ben", ms: 2_000 }, "by ben"], [{ sub: "ann", ms: 100 }, "by ann"]], ["ann: by ann"]],
+  ["the token of the sign-in fails after that of a focus has come",
+    [[], [{ sub: "ben", ms: 2_000, fails: true }, "unknown"], [{ ms: 100, fails: false }, "by ben"]], ["ben: by ben"]],
+]) {
+  test(`messages stay those of their authors if ${when}`, async (t) => {
+    const { step, tick, sent } = signingIn(t);
+    for (const [changes, text] of steps) await step(changes, text);
+    await tick(10_000);
+    assert.deepEqual(sent, expected);
+  });
+}
+
+const ROUTES = { answers: () => token(), fails: () => Promise.reject(new Error("offline")), hangs: () => new Promise(() => {}) };
+
+/** Gives the tab a sessionStorage. Returns a function that loads the page anew, and joins "room". */
+function tab(t) {
+  const stored = new Map();
+  globalThis.sessionStorage = {
+    getItem: (name) => stored.get(name) ?? null, setItem: stored.set.bind(stored), removeItem: stored.delete.bind(stored),
+  };
+  t.after(() => delete globalThis.sessionStorage);
+  return (options) => {
+    t.mock.restoreAll();
+    return simulateJoined(t, options);
+  };
+}
+
+async function shownAfter(reload) {
+  const { room, tick } = await reload();
+  const list = new MessageList(room);
+  await tick();
+  return list.items.map(({ payload, status }) => `${payload} ${status}`);
+}
+
+for (const [how, status] of [["answers", "sent"], ["fails", "sent"], ["hangs", "failed"]]) {
+  test(`a message that follows connect() survives a reload if getToken ${how}`, async (t) => {
+    const reload = tab(t);
+    let route = ROUTES.answers;
+    const { client, room, fake, tick } = await reload({ getToken: () => route() });
+    fake.answers.delete("publish");
+    route = ROUTES[how];
+    client.connect();
+    new MessageList(room).send("message", "hello");
+    await tick(5_000);
+    assert.deepEqual(await shownAfter(reload), [`hello ${status}`]);
+  });
+}
+
+for (const [who, options] of [["token", { getToken: ROUTES.answers }], ["member", {}]]) {
+  test(`a message survives a reload although no gateway has ever answered a client with a ${who}`, async (t) => {
+    const reload = tab(t);
+    const { room, fake, tick } = simulate(t, options);
+    fake.answers.delete("welcome");
+    void room.join();
+    new MessageList(room).send("message", "hello");
+    await tick(5_000);
+    assert.deepEqual(await shownAfter(reload), ["hello sent"]);
+  });
+}
+
+for (const [how, end] of [["another member's token", () => {}], ["close()", (client) => void client.close()]]) {
+  test(`after ${how}, a reload does not give the previous member what followed connect()`, async (t) => {
+    const reload = tab(t);
+    let sub = "ada";
+    const { client, room, fake, tick } = await reload({ getToken: () => token({ sub }) });
+    fake.answers.delete("welcome");
+    sub = "ben";
+    client.connect();
+    new MessageList(room).send("message", "by ben");
+    end(client);
+    await tick(5_000);
+    assert.deepEqual(await shownAfter(reload), []);
+  });
+}

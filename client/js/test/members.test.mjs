@@ -282,6 +282,64 @@ test("a message of the new member that fails has nothing of the previous one", a
   assert.deepEqual(new Set(shown.map(({ from, info, payload }) => `${from} ${info} ${payload}`)), new Set([" undefined by ben"]));
 });
 
+test("a failed message that is retried after a sign-in stays that of its author", async (t) => {
+  const it = await signedIn(t);
+  const { client, rooms: [, room], lists: [, list] } = it;
+  await room.leave();
+  list.send("message", "failed");
+  await until(() => list.items.at(-1).status === "failed", "the failure");
+  await room.join();
+  it.user = it.ben;
+  client.connect();
+  list.retry(list.items.at(-1));
+  await room.publish("message", "by ben");
+  assert.deepEqual(await it.stored(), ["ann: by ann", "ben: by ben"]);
+  assert.deepEqual(list.items.filter(({ payload }) => payload === "failed"), []);
+});
+
+test("a message from before a reload is not sent as a member who has just signed in", async (t) => {
+  const it = await signedIn(t);
+  const { client, rooms: [, { name }] } = it;
+  const item = { key: "k", type: "message", payload: "unsent", ts: Date.now(), status: "sending" };
+  const stored = new Map([[`starling ${JSON.stringify([it.ann, name])}`, JSON.stringify([{ item }])]]);
+  globalThis.sessionStorage = { getItem: (key) => stored.get(key), setItem() {}, removeItem() {} };
+  t.after(() => delete globalThis.sessionStorage);
+  await client.close();
+  const reloaded = new Starling(gateways.url, { getToken: () => sign(it.user, 600), WebSocket });
+  t.after(() => reloaded.close());
+  const room = reloaded.channel(name);
+  await room.join();
+  it.user = it.ben;
+  reloaded.connect();
+  assert.deepEqual(new MessageList(room).items.map(({ payload }) => payload), ["unsent"]);
+  await room.publish("message", "by ben");
+  assert.deepEqual(await it.stored(), ["ann: by ann", "ben: by ben"]);
+});
+
+test("taking back a message that has arrived fails if another member signs in", async (t) => {
+  const it = await signedIn(t);
+  const { client, lists: [, list], sockets: [socket] } = it;
+  socket.pause();
+  t.after(() => socket.terminate());
+  list.send("message", "oops");
+  await until(async () => (await it.stored()).length === 2, "the message");
+  const deleted = list.delete(list.items[1]);
+  it.user = it.ben;
+  client.connect();
+  await assert.rejects(deleted, { code: "too_late" });
+});
+
+test("close() ends as closed although the backend disconnects the member, or a listener closes again", async (t) => {
+  const it = await signedIn(t);
+  const { client, sockets: [socket] } = it;
+  client.on("reset", () => it.resets < 10 && void client.close());
+  const closed = client.close();
+  socket.emit("close", 1008, Buffer.from("signed out"));
+  socket.terminate();
+  await closed;
+  assert.deepEqual([client.status.phase, client.status.error, it.resets], ["closed", null, 1]);
+});
+
 test("a forbidden join ends although each token names another member", async (t) => {
   let tokens = 0;
   const getToken = () => sign(`visitor-${++tokens}`, 600, { channels: ["lobby"] });
