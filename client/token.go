@@ -95,8 +95,8 @@ func (cn *conn) renew() {
 	})
 }
 
-// repeatLostRenewal renews the token of the newest connection, which has an older one than TokenFunc
-// has returned. The lost one may have been of another member. The caller holds the lock.
+// repeatLostRenewal renews the token of the newest connection, which has an older one than
+// TokenFunc has returned. The lost one may have been of another member. The caller holds the lock.
 func (c *Client) repeatLostRenewal() {
 	cn := c.newest()
 	if c.renewalLost && cn != nil && c.err == nil {

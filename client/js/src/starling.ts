@@ -67,8 +67,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   }
 
   /** The `sub` of the latest token, which is known before a gateway answers. @internal */
-  get subject(): unknown {
-    return this.#connector._subject;
+  get subject(): string | number | undefined {
+    return this.#connector._subject as string | number | undefined;
   }
 
   /** The gateway's time in its latest answer, if there is a connection. @internal */
