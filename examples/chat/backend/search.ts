@@ -60,16 +60,19 @@ async function find(wanted: Search): Promise<Found[]> {
 async function findIndexed({ person, query, isWanted }: Search): Promise<Found[]> {
   const [patterns, pieces] = [patternsOf(query), piecesOf(wordsOf(query).join(" "))];
   const found: Found[] = [];
+  // With joins instead of this list and MATERIALIZED, PostgreSQL reads all messages of the rooms.
+  const rooms = await slowSql<{ channel: string }>(
+    "SELECT channel FROM starling.memberships WHERE member = $1", person);
   let last: { at: Date | "infinity"; mid: string } | undefined = { at: "infinity", mid: "" };
   while (last && found.length < MAX_RESULTS && isWanted()) {
     const suggested: { at: Date; mid: string }[] = await slowSql(
-      `SELECT at, mid FROM chat_search
-       WHERE channel IN (SELECT channel FROM starling.memberships WHERE member = $1) AND pieces @> $2
+      `SELECT at, mid FROM chat_search WHERE channel = ANY($1) AND pieces @> $2
          AND (at, mid) < ($3, $4) ORDER BY at DESC, mid DESC LIMIT $5`,
-      person, pieces, last.at, last.mid, STEP_MESSAGES);
+      rooms.map(({ channel }) => channel), pieces, last.at, last.mid, STEP_MESSAGES);
     found.push(...await slowSql<Found>(
-      `SELECT ${COLUMNS} FROM starling.messages JOIN starling.memberships USING (channel)
-       WHERE member = $1 AND mid = ANY($3) AND ${MATCHES} ORDER BY at DESC LIMIT $4`,
+      `WITH suggested AS MATERIALIZED (SELECT ${COLUMNS} FROM starling.messages WHERE mid = ANY($3))
+       SELECT ${COLUMNS} FROM suggested JOIN starling.memberships USING (channel)
+       WHERE member = $1 AND ${MATCHES} ORDER BY at DESC LIMIT $4`,
       person, patterns, suggested.map(({ mid }) => mid), MAX_RESULTS));
     last = suggested[STEP_MESSAGES - 1];
   }
