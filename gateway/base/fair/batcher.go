@@ -3,7 +3,6 @@ package fair
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -25,7 +24,7 @@ type BatchOptions[Q, A any] struct {
 	// when all of its questions have timed out.
 	Timeout time.Duration
 	// Patience replaces Timeout while calls succeed, so that a crowd waits instead of being refused.
-	// Each call then has the whole Timeout, also one that repeats a half. Optional.
+	// Each call then has the whole Timeout, also one that repeats a part. Optional.
 	Patience time.Duration
 	// Hold is how long a call that is not full counts as open at least, so that more questions share
 	// the next one. It does not delay the call's answers. Optional.
@@ -36,7 +35,7 @@ type BatchOptions[Q, A any] struct {
 	Parties func(Q) []Party
 	// Reserved is how many of the open calls are not for slow parties.
 	Reserved int
-	// Splits repeats a failed call in halves while others succeed, so that one question cannot fail
+	// Splits repeats a failed call in parts while others succeed, so that one question cannot fail
 	// the rest.
 	Splits bool
 }
@@ -52,7 +51,9 @@ type Batcher[Q, A any] struct {
 	// open counts the calls, and openSlow those with slow parties.
 	open, openSlow int
 	waiting        Queue[slot[Q, A]]
-	parties        parties
+	// repeats has the parts of failed calls. Closing one lets it begin.
+	repeats Queue[chan struct{}]
+	parties parties
 	// succeeded is when a call last did.
 	succeeded time.Time
 }
@@ -65,6 +66,8 @@ type order[Q, A any] struct {
 	deadline  time.Time
 	// left is the number of missing answers.
 	left int
+	// waitsLong is set once a question is repeated, or would be after a timeout.
+	waitsLong bool
 	// done is closed after the last answer. It is nil once the caller has stopped waiting.
 	done chan struct{}
 }
@@ -84,6 +87,8 @@ type batch[Q, A any] struct {
 	cost      int
 	slowness  slowness
 	isFull    bool
+	// survivesTimeout is set if it may be split after one, too.
+	survivesTimeout bool
 }
 
 // NewBatcher returns a batcher whose calls end when ctx is done.
@@ -118,7 +123,7 @@ func (b *Batcher[Q, A]) Do(ctx context.Context, owner string, questions []Q) ([]
 	}
 	o.deadline, _ = ctx.Deadline()
 	b.add(cmp.Or(ownerOf(ctx), owner), o)
-	b.await(ctx, done)
+	b.await(ctx, o, done)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	o.done, o.questions = nil, nil
@@ -131,7 +136,7 @@ func (b *Batcher[Q, A]) Do(ctx context.Context, owner string, questions []Q) ([]
 }
 
 // await waits until done is closed, ctx is done, or calls have stopped succeeding.
-func (b *Batcher[Q, A]) await(ctx context.Context, done <-chan struct{}) {
+func (b *Batcher[Q, A]) await(ctx context.Context, o *order[Q, A], done <-chan struct{}) {
 	for left := b.opts.Timeout; left > 0; {
 		var stalled <-chan time.Time
 		if b.opts.Patience > 0 {
@@ -146,6 +151,9 @@ func (b *Batcher[Q, A]) await(ctx context.Context, done <-chan struct{}) {
 		}
 		b.mu.Lock()
 		left = time.Until(b.succeeded.Add(b.opts.Timeout))
+		if o.waitsLong {
+			left = b.opts.Patience
+		}
 		b.mu.Unlock()
 	}
 }
@@ -184,6 +192,7 @@ func (b *Batcher[Q, A]) hasRoom(parties []Party, slow slowness) bool {
 
 // start makes as many calls as are needed and allowed. The caller holds mu.
 func (b *Batcher[Q, A]) start() {
+	b.admitRepeats()
 	for b.open < b.opts.Open && b.ctx.Err() == nil {
 		next := &batch[Q, A]{parties: make(map[Party]bool)}
 		now := time.Now()
@@ -194,6 +203,11 @@ func (b *Batcher[Q, A]) start() {
 		b.open++
 		if next.slowness != 0 {
 			b.openSlow++
+		}
+		isAlive := now.Sub(b.succeeded) < b.opts.Timeout
+		next.survivesTimeout = b.opts.Splits && isAlive && next.slowness == 0 && len(next.slots) > 1
+		if next.survivesTimeout {
+			waitLong(next.slots)
 		}
 		b.parties.begin(next.parties)
 		b.calls.Go(func() { b.run(next) })
@@ -228,91 +242,61 @@ func (b *Batcher[Q, A]) place(to *batch[Q, A], s slot[Q, A], now time.Time) Verd
 
 // run makes a call, and then starts the next ones.
 func (b *Batcher[Q, A]) run(c *batch[Q, A]) {
-	begin := time.Now()
-	failed, wasSplit := b.call(c)
-	took := time.Since(begin)
-	if !c.isFull {
-		sleep.For(b.ctx, b.opts.Hold-took)
-	}
 	const slowShare = 4 // of the timeout
+	begin := time.Now()
+	answers, err := b.try(c, c.questions)
+	took, whole := time.Since(begin), &part[Q, A]{c.questions, c.slots, err}
+	slow := make(map[Party]bool)
+	isSplit := err != nil && b.maySplit(c, whole, begin.Add(-slowFor))
+	if isSplit {
+		b.release(c.slowness != 0)
+		for _, question := range b.split(c, whole, begin) {
+			for _, p := range b.opts.Parties(question) {
+				slow[p] = true
+			}
+		}
+	} else {
+		b.answer(c.slots, answers, err)
+		if err != nil || took > b.opts.Timeout/slowShare {
+			slow = c.parties
+		}
+		if !c.isFull {
+			sleep.For(b.ctx, b.opts.Hold-took)
+		}
+	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.open--
-	if c.slowness != 0 {
-		b.openSlow--
-	}
-	slow := make(map[Party]bool)
-	if !wasSplit && took > b.opts.Timeout/slowShare {
-		slow = c.parties
-	}
-	for _, question := range failed {
-		for _, p := range b.opts.Parties(question) {
-			slow[p] = true
-		}
+	if !isSplit {
+		b.free(c.slowness != 0)
 	}
 	b.parties.end(c.parties, slow)
 	b.start()
 }
 
-// call answers the questions of a batch, and returns those that have failed.
-func (b *Batcher[Q, A]) call(c *batch[Q, A]) (failed []Q, wasSplit bool) {
-	ctx, cancel := context.WithDeadline(b.ctx, c.deadline)
-	defer cancel()
-	begin := time.Now()
-	answers, err := b.try(ctx, c.questions)
-	if err != nil && b.maySplit(ctx, err, len(c.slots), begin.Add(-slowFor)) {
-		return b.split(ctx, c.questions, c.slots, begin), true
-	}
-	b.answer(c.slots, answers, err)
-	if err != nil {
-		failed = c.questions
-	}
-	return failed, false
-}
-
-// maySplit reports whether some failed questions get another attempt. A call must have succeeded
-// after a time, or calls would multiply during an outage. Timeouts take too long to repeat.
-func (b *Batcher[Q, A]) maySplit(ctx context.Context, err error, questions int, after time.Time) bool {
+// release ends a call, and starts the next ones.
+func (b *Batcher[Q, A]) release(isSlow bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	hasTime := ctx.Err() == nil && !errors.Is(err, context.DeadlineExceeded)
-	return b.opts.Splits && questions > 1 && hasTime && b.succeeded.After(after)
+	b.free(isSlow)
+	b.start()
 }
 
-// split asks for each half of some questions, whose first call was at begin. It returns those that
-// have failed.
-func (b *Batcher[Q, A]) split(ctx context.Context, questions []Q, slots []slot[Q, A], begin time.Time) (failed []Q) {
-	type half struct {
-		from, to int
-		err      error
+// free ends a call. The caller holds mu.
+func (b *Batcher[Q, A]) free(isSlow bool) {
+	b.open--
+	if isSlow {
+		b.openSlow--
 	}
-	halves := []*half{{from: 0, to: len(slots) / 2}, {from: len(slots) / 2, to: len(slots)}}
-	for _, h := range halves {
-		var answers []A
-		answers, h.err = b.try(ctx, questions[h.from:h.to])
-		if h.err == nil {
-			b.answer(slots[h.from:h.to], answers, nil)
-		}
-	}
-	for _, h := range halves {
-		switch {
-		case h.err == nil:
-		case b.maySplit(ctx, h.err, h.to-h.from, begin):
-			failed = append(failed, b.split(ctx, questions[h.from:h.to], slots[h.from:h.to], begin)...)
-		default:
-			b.answer(slots[h.from:h.to], nil, h.err)
-			failed = append(failed, questions[h.from:h.to]...)
-		}
-	}
-	return failed
 }
 
-func (b *Batcher[Q, A]) try(ctx context.Context, questions []Q) ([]A, error) {
-	if b.opts.Patience > 0 {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(b.ctx, b.opts.Timeout) //nolint:contextcheck // it may outlast its questions
-		defer cancel()
+// try makes a call with some questions of a batch.
+func (b *Batcher[Q, A]) try(c *batch[Q, A], questions []Q) ([]A, error) {
+	deadline := c.deadline
+	if b.opts.Patience > 0 { // it may outlast its questions
+		deadline = time.Now().Add(b.opts.Timeout)
 	}
+	ctx, cancel := context.WithDeadline(b.ctx, deadline)
+	defer cancel()
 	answers, err := b.opts.Call(ctx, questions)
 	if err != nil {
 		return nil, err

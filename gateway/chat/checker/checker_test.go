@@ -175,12 +175,15 @@ func TestACheckThatWaitsForItsRoomDoesNotDelayTheMembersOthers(t *testing.T) {
 
 func TestACheckThatFailsItsRequestFailsAlone(t *testing.T) {
 	for name, tt := range map[string]struct {
+		kind                          string
 		every, failures, mostRequests int
 		latency                       time.Duration
 	}{
-		"one check":       {every: 100, failures: 1, mostRequests: 15},
-		"a slow endpoint": {every: 100, failures: 1, mostRequests: 15, latency: 300 * time.Millisecond},
-		"an outage":       {every: 1, failures: 100, mostRequests: 3},
+		"one check":            {kind: "poison", every: 100, failures: 1, mostRequests: 21},
+		"a slow endpoint":      {kind: "poison", every: 100, failures: 1, mostRequests: 21, latency: 900 * time.Millisecond},
+		"several checks":       {kind: "poison", every: 34, failures: 3, mostRequests: 41, latency: 400 * time.Millisecond},
+		"one check that hangs": {kind: "slow", every: 100, failures: 1, mostRequests: 21, latency: 400 * time.Millisecond},
+		"an outage":            {kind: "poison", every: 1, failures: 100, mostRequests: 11},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -189,12 +192,40 @@ func TestACheckThatFailsItsRequestFailsAlone(t *testing.T) {
 				b.Ask(t.Context(), checks.Message, checks.Check{})
 				list := make([]checks.Check, 100)
 				for i := 0; i < len(list); i += tt.every {
-					list[i].Type = "poison"
+					list[i].Type = tt.kind
 				}
 				results := b.Ask(t.Context(), checks.Message, list...)
-				failed := slices.DeleteFunc(results, func(r checks.Result) bool { return r.Err == nil })
-				require.Len(t, failed, tt.failures)
+				failed := len(slices.DeleteFunc(results, func(r checks.Result) bool { return r.Err == nil }))
+				require.Equal(t, tt.failures, failed)
 				require.LessOrEqual(t, len(b.batches)-1, tt.mostRequests)
+			})
+		})
+	}
+}
+
+// All requests are in use, so the parts of the failed one compete with new checks.
+func TestAFailingMemberGetsNobodyRefusedByABusyEndpoint(t *testing.T) {
+	for kind, latency := range map[string]time.Duration{"poison": 450 * time.Millisecond, "slow": 200 * time.Millisecond} {
+		t.Run(kind, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				b := newBackend(t)
+				b.latency = latency
+				var all sync.WaitGroup
+				for i := range 5000 {
+					time.Sleep(2 * time.Millisecond)
+					check := checks.Check{Member: strconv.Itoa(i), Channel: strconv.Itoa(i)}
+					if i%500 == 499 {
+						check = checks.Check{Member: "eve", Channel: "e", Type: kind}
+					}
+					all.Go(func() {
+						r := b.Ask(t.Context(), checks.Message, check)[0]
+						if r.Err != nil && check.Member != "eve" {
+							t.Errorf("check %d: %v", i, r.Err)
+						}
+					})
+				}
+				all.Wait()
+				require.Equal(t, maxOpen, b.mostOpen)
 			})
 		})
 	}
