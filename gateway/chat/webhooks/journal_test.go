@@ -162,7 +162,7 @@ func (w *world) report(g *simulated) {
 // deliver sends the next events to the endpoint. Without confirm, the gateway does not get the
 // response.
 func (w *world) deliver(g *simulated, most int, confirm bool) {
-	b := g.next(g.hooks[0], most)
+	b := g.next(g.hooks[0], most, nil)
 	for _, e := range b.events {
 		if earlier, ok := w.seen[e.ID]; ok {
 			require.Equal(w, earlier, e)

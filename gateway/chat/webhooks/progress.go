@@ -90,8 +90,9 @@ func (b *batch) leave(channel string, position uint64) {
 }
 
 // next returns up to most events for a webhook, except those of channels that were set aside. It
-// returns none if this gateway does not lead.
-func (j *journal) next(h *hook, most int) batch {
+// returns none if this gateway does not lead. If mustLeave accepts an event, the batch leaves its
+// channel behind from there on. It may be nil.
+func (j *journal) next(h *hook, most int, mustLeave func(*Event) bool) batch {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if !j.isLeading() {
@@ -103,17 +104,18 @@ func (j *journal) next(h *hook, most int) batch {
 	for channel := range a.returning {
 		b.after = min(b.after, a.Channels[channel])
 	}
-	j.fill(&b, h, most, j.stored, func(channel string) bool {
-		position, isAside := a.Channels[channel]
+	j.fill(&b, h, most, j.stored, func(e *Event) bool {
+		position, isAside := a.Channels[e.Channel]
+		_, isLeft := b.left[e.Channel]
+		isReturning := a.returning[e.Channel]
 		switch {
-		case a.returning[channel]:
-			return b.after >= position
-		case b.after < a.Others:
+		case isLeft, isReturning && b.after < position, !isReturning && b.after < a.Others:
 			return false
-		case isAside:
-			b.leave(channel, b.after)
+		case isAside && !isReturning, mustLeave != nil && mustLeave(e):
+			b.leave(e.Channel, b.after)
+			return false
 		}
-		return !isAside
+		return true
 	})
 	if len(b.events) == 0 {
 		j.advance(h, b)
@@ -132,7 +134,7 @@ func (j *journal) nextIn(h *hook, channel string, most int) batch {
 	}
 	j.trim()
 	b := batch{claim: j.claim, after: position, channel: channel}
-	j.fill(&b, h, most, a.Others, func(other string) bool { return other == channel })
+	j.fill(&b, h, most, a.Others, func(e *Event) bool { return e.Channel == channel })
 	b.isRest = b.after >= a.Others
 	if len(b.events) == 0 {
 		delete(a.Channels, channel)
@@ -143,11 +145,11 @@ func (j *journal) nextIn(h *hook, channel string, most int) batch {
 }
 
 // fill adds the events of some channels, up to a position. The lock is held.
-func (j *journal) fill(b *batch, h *hook, most int, end uint64, belongs func(channel string) bool) {
+func (j *journal) fill(b *batch, h *hook, most int, end uint64, belongs func(*Event) bool) {
 	b.after = max(b.after, j.first)
 	for bytes := 0; b.after < min(end, j.end()) && len(b.events) < most; b.after++ {
 		r := &j.records[b.after-j.first]
-		if !h.wants(r.Type, r.Channel) || r.forgotten || !belongs(r.Channel) {
+		if !h.wants(r.Type, r.Channel) || r.forgotten || !belongs(&r.Event) {
 			continue
 		}
 		bytes += r.size()
@@ -214,11 +216,18 @@ func (j *journal) bringBack(h *hook, channels []string) {
 // hasRoomAside reports whether a webhook may set a channel aside.
 func (j *journal) hasRoomAside(h *hook, channel string) bool {
 	j.mu.Lock()
+	_, isListed := j.aside[h.key].Channels[channel]
+	j.mu.Unlock()
+	return isListed || j.roomAside(h) > 0
+}
+
+// roomAside returns how many more bytes a webhook may set aside.
+func (j *journal) roomAside(h *hook) int {
+	j.mu.Lock()
 	channels := maps.Clone(j.aside[h.key].Channels)
 	j.mu.Unlock()
-	_, isListed := channels[channel]
 	encoded, _ := json.Marshal(channels) //nolint:errchkjson // never fails
-	return isListed || len(encoded) < maxAsideBytes/len(j.hooks)
+	return maxAsideBytes/len(j.hooks) - len(encoded)
 }
 
 // channelsAside returns the channels that need requests of their own, with their positions, if this

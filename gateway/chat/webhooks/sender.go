@@ -75,6 +75,11 @@ type sender struct {
 	// stragglers has the channels that were set aside. To keep it in step with the journal, lock mu
 	// first.
 	stragglers map[string]straggler
+	// blames and busy are by member.
+	blames map[string]*blame
+	busy   map[string]*busyMember
+	// canBeQuick is set once a request has succeeded within quickRequest.
+	canBeQuick bool
 }
 
 func newSender(opts *Options, t *Target) *sender {
@@ -82,7 +87,7 @@ func newSender(opts *Options, t *Target) *sender {
 		hook:   &hook{key: t.Key, wants: t.Wants},
 		target: t, opts: opts, client: NewClient(t.Private, firstNotices),
 		wake: make(chan struct{}, 1), wakeStragglers: make(chan struct{}, 1), wakeCulprits: make(chan struct{}, 1),
-		stragglers: make(map[string]straggler),
+		stragglers: make(map[string]straggler), blames: make(map[string]*blame), busy: make(map[string]*busyMember),
 	}
 	s.failing.Messages = failure.Messages{
 		Logger: opts.Logger, Level: slog.LevelWarn, Failed: "webhook failed", Recovered: "webhook works again",
@@ -124,7 +129,7 @@ func (s *sender) run(ctx context.Context) {
 		if cause.isClose() {
 			pace.shrink()
 		}
-		b := s.journal.next(s.hook, pace.most)
+		b := s.next(pace.most)
 		s.wakeAside()
 		if len(b.events) == 0 {
 			select {
@@ -138,12 +143,16 @@ func (s *sender) run(ctx context.Context) {
 		cause.note(len(b.events), err)
 		if err == nil {
 			s.setBusyAside(&b, time.Since(begin))
+			s.noteBusyMembers(b.events, time.Since(begin))
 			s.confirm(b)
 			s.noteRecovery()
 			pace.succeeded()
 			continue
 		}
 		pace.shrink()
+		if len(b.events) == 1 && time.Since(begin) >= busyTime {
+			s.accuse(b.events[0].Member)
+		}
 		isPassed := len(b.events) > 1 || ctx.Err() == nil && s.setFailedAside(b, err)
 		if isPassed {
 			sleep.For(ctx, s.pauseForOthers(err))
@@ -194,6 +203,7 @@ func (s *sender) attempt(ctx context.Context, events []Event) error {
 	s.mu.Lock()
 	if err == nil {
 		s.accepted = now
+		s.forgive(events)
 	} else if pause := pauseAfter(err, now); pause > 0 {
 		s.notBefore = now.Add(pause)
 	}

@@ -53,19 +53,26 @@ func (s *sender) setFailedAside(b batch, err error) bool {
 
 // setBusyAside sets those channels of a delivered batch aside that have taken much of its time.
 func (s *sender) setBusyAside(b *batch, took time.Duration) {
-	if took < busyTime {
-		return
-	}
-	counts := make(map[string]int)
-	for i := range b.events {
-		counts[b.events[i].Channel]++
-	}
-	for channel, n := range counts {
-		isBusy := took*time.Duration(n) >= busyTime*time.Duration(len(b.events))
-		if isBusy && s.addStraggler(channel, straggler{pace: pace{most: n}, due: time.Now()}) {
+	for channel, n := range busyIn(b.events, took, func(e *Event) string { return e.Channel }) {
+		if s.addStraggler(channel, straggler{pace: pace{most: n}, due: time.Now()}) {
 			b.leave(channel, b.after)
 		}
 	}
+}
+
+// busyIn counts the events of a request by a name, and returns those that have taken busyTime.
+func busyIn(events []Event, took time.Duration, nameOf func(*Event) string) map[string]int {
+	if took < busyTime {
+		return nil
+	}
+	counts := make(map[string]int)
+	for i := range events {
+		counts[nameOf(&events[i])]++
+	}
+	maps.DeleteFunc(counts, func(_ string, n int) bool {
+		return took*time.Duration(n) < busyTime*time.Duration(len(events))
+	})
+	return counts
 }
 
 // addStraggler returns false if there are too many.
@@ -116,6 +123,9 @@ func (s *sender) wakeAside() {
 // ctx is done. So channels that work never wait for those that keep failing.
 func (s *sender) runAside(ctx context.Context, culprits bool, wake <-chan struct{}) {
 	for s.awaitEndpoint(ctx) {
+		if culprits {
+			s.endBlames()
+		}
 		channel, c := s.nextStraggler(culprits)
 		if channel != "" && !c.due.After(time.Now()) {
 			s.sendSetAside(ctx, channel, c)
@@ -145,6 +155,9 @@ func (s *sender) nextStraggler(culprits bool) (channel string, next straggler) {
 	})
 	for name, position := range channels {
 		c := s.stragglers[name] // another gateway may have set it aside
+		if s.isBlamed(name) {
+			c.standing = culprit
+		}
 		if (c.standing == culprit) != culprits {
 			continue
 		}

@@ -126,6 +126,31 @@ func TestManyFailingChannelsHoldUpNoOther(t *testing.T) {
 	}
 }
 
+// With a search for each of these channels, Bob's events would be dropped after five minutes.
+func TestAMemberWhoseEventsHangInManyChannelsHoldsUpNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := &picky{fails: isBad, latency: 200 * time.Millisecond}
+		w := run(t, e.answer(t))
+		bob := func(id, channel string) { w.Publish(id, channel, "bob", Message{Payload: json.RawMessage("1")}) }
+		failing := w.postIn(300, "bad")
+		bob("1", "b")
+		time.Sleep(5 * requestTimeout)
+		require.Equal(t, []string{"1"}, e.take())
+
+		bob("2", "c")
+		w.post("cbad")
+		bob("3", "c")
+		bob("4", "b")
+		time.Sleep(time.Second)
+		require.Equal(t, []string{"2", "4"}, e.recover())
+
+		time.Sleep(2 * requestTimeout) // too short for a request for each channel
+		got := e.take()
+		require.ElementsMatch(t, append(failing, "cbad", "3"), got)
+		require.Less(t, slices.Index(got, "cbad"), slices.Index(got, "3"))
+	})
+}
+
 func TestWhatIsSetAsideFitsIntoAPush(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := &picky{status: http.StatusInternalServerError, fails: isBad}
@@ -233,6 +258,26 @@ func TestABusyChannelHoldsUpNoOther(t *testing.T) {
 	})
 }
 
+// No single channel takes much of a request's time.
+func TestAMemberWhoIsBusyInManyChannelsHoldsUpNobody(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := &picky{each: 15 * time.Millisecond}
+		w := run(t, e.answer(t))
+		w.post("a1")
+		want := []string{"a1", "bob"}
+		for round := range 80 {
+			time.Sleep(time.Second / 2)
+			want = append(want, w.postIn(80, fmt.Sprint(round))...)
+		}
+		w.Publish("bob", "b", "bob", Message{Payload: json.RawMessage("1")})
+		time.Sleep(2 * gather)
+		got := e.take()
+		require.True(t, slices.Contains(got, "bob"))
+		time.Sleep(2 * time.Minute)
+		require.Equal(t, slices.Sorted(slices.Values(want)), slices.Sorted(slices.Values(append(got, e.take()...))))
+	})
+}
+
 func TestTheNextLeaderKnowsWhatWasSetAside(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e, n := &picky{status: http.StatusInternalServerError, fails: isBad}, new(network)
@@ -256,6 +301,9 @@ func TestNoEventIsLostOrOvertakenWhileRequestsFail(t *testing.T) {
 			posts, failures := rand.New(rand.NewPCG(seed, 1)), rand.New(rand.NewPCG(seed, 2))
 			e := &picky{status: 500 + 2*int(seed%2), each: 20 * time.Millisecond}
 			e.fails = func(string) bool { return failures.IntN(6) == 0 }
+			if seed >= 16 { // the member is blamed now and then
+				e.latency = busyTime
+			}
 			n := new(network)
 			leader := n.start(t, e.answer(t))
 			want, got := make(map[string][]string), make(map[string][]string)
