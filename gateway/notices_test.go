@@ -106,6 +106,8 @@ func TestNoticesNameWhoHasNotRead(t *testing.T) {
 type mailer struct {
 	mu   sync.Mutex
 	sent []string
+	// sizes has the number of notices in each request.
+	sizes []int
 }
 
 func (m *mailer) members() []string {
@@ -119,14 +121,17 @@ func (m *mailer) distinct() int {
 }
 
 // startMailer starts a gateway whose database has an unread message in each room of some
-// memberships. send returns the status for an e-mail. If names is set, the endpoint goes on after
-// a failure, and names the notices that have failed.
+// memberships. Its sender follows an @ in the room's name. send returns the status for an e-mail.
+// If names is set, the endpoint goes on after a failure, and names the notices that have failed.
 func startMailer(t *testing.T, memberships string, names bool, send func(member string) int) (*roomsTest, *mailer) {
 	t.Helper()
 	m := new(mailer)
 	e := &endpoint{t: t, Server: httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var request struct{ Events []webhooks.Event }
 		_ = json.NewDecoder(r.Body).Decode(&request)
+		m.mu.Lock()
+		m.sizes = append(m.sizes, len(request.Events))
+		m.mu.Unlock()
 		status, failed := http.StatusOK, []string{}
 		for _, event := range request.Events {
 			result := send(event.Member)
@@ -149,8 +154,8 @@ func startMailer(t *testing.T, memberships string, names bool, send func(member 
 	r := startRooms(t, 1, e.notify)
 	r.gws[0].Stop()
 	r.db.SQL(`INSERT INTO starling.memberships SELECT *, now() - interval '1 day' FROM (` + memberships + `) m;
-		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
-		SELECT concat('m', channel), channel, now() - interval '1 min', 0, 1, 'chat', '1', 0
+		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev, sender)
+		SELECT concat('m', channel), channel, now() - interval '1 min', 0, 1, 'chat', '1', 0, substring(channel, '@(.*)')
 		FROM starling.memberships GROUP BY channel;
 		INSERT INTO starling.membership_progress (notices) VALUES (now() - interval '2 min')
 			ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`)
@@ -261,6 +266,24 @@ func TestARefusedNoticeIsGivenUpAlone(t *testing.T) {
 		return regexp.MustCompile(`starling_webhook_events_total{result="dropped".*} 1\n`).MatchString(page)
 	}, "a notice is given up")
 	require.Equal(t, []string{"ann", "ann", "zoe"}, m.members(), "only the first request is repeated")
+}
+
+func TestABroadcastToManyRoomsHoldsUpNoOtherNotice(t *testing.T) {
+	t.Parallel()
+	const rooms = `SELECT 'chat:' || n || '@boss', n::text FROM generate_series(1, 200) n UNION ALL SELECT 'chat:z', 'zoe'`
+	_, m := startMailer(t, rooms, true, func(string) int { return http.StatusOK })
+	eventually(t, func() bool { return m.distinct() == 201 }, "the e-mails")
+	require.Contains(t, m.members()[:8], "zoe")
+}
+
+func TestALargeRoomGetsWhatASmallOneLeavesOfARequest(t *testing.T) {
+	t.Parallel()
+	const rooms = `SELECT 'chat:all', n::text FROM generate_series(1, 7) n UNION ALL SELECT 'chat:direct', 'zoe'`
+	_, m := startMailer(t, rooms, true, func(string) int { return http.StatusOK })
+	eventually(t, func() bool { return m.distinct() == 8 }, "the e-mails")
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	require.Equal(t, []int{8}, m.sizes)
 }
 
 // A large room takes turns with the others, and a restart in its middle repeats nothing.

@@ -2,6 +2,8 @@ package rooms
 
 import (
 	"context"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
@@ -33,7 +35,7 @@ type courier struct {
 
 // A stop is a room with notices.
 type stop struct {
-	// Member is the one after which its next turn begins.
+	// Member is the one after which its next turn begins, or empty once it has had the last one.
 	postgres.Membership
 	// due is when a notice may be due, and heldUntil the end of the pause after some failures in a
 	// row.
@@ -47,12 +49,17 @@ func newCourier(n *notifier, isRetry bool) *courier {
 	}
 }
 
-func (c *courier) schedule(channel string, due time.Time) {
+// schedule adds a room, or brings its turn forward. The rooms of a group share their first turn, so
+// that a broadcast to thousands does not hold up others. group is empty or no valid channel name.
+func (c *courier) schedule(channel string, due time.Time, group string) {
 	s := c.stops[channel]
 	if s == nil {
 		s = &stop{Membership: postgres.Membership{Channel: channel}, due: due}
 		c.stops[channel] = s
-		c.turns.Push(channel, s)
+		if group == "" || due.After(time.Now()) { // the rest of the group would wait, too
+			group = channel
+		}
+		c.turns.Push(group, s)
 	}
 	if due.Before(s.due) {
 		s.due = due
@@ -83,30 +90,27 @@ func (c *courier) step(ctx context.Context) (pause time.Duration, more bool) {
 	if pause := c.line.Pause(); pause > 0 {
 		return pause, true
 	}
-	claim, stops := c.nextTurns()
+	most := c.line.Most()
+	if c.isRetry {
+		most = 1
+	}
+	stops := c.nextTurns(most)
 	if len(stops) == 0 {
 		return 2 * workPause, len(c.stops) > 0
 	}
-	var list []*postgres.Notice
-	err := sleep.AtMost(ctx, claimFor, func(ctx context.Context) (err error) {
-		list, err = c.opts.DB.ClaimNotices(ctx, claim)
-		return err
-	})
-	if err == nil && len(list) > 0 {
+	list, err := c.claim(ctx, stops, most)
+	if len(list) > 0 {
 		c.deliver(ctx, list)
 	}
-	if c.failed("notices", c.endTurns(ctx, stops, list, claim.Each)) || c.failed("notices", err) {
+	if c.failed("notices", c.endTurns(ctx, stops)) || c.failed("notices", err) {
 		return retryPause, true
 	}
 	return 0, true
 }
 
-// nextTurns takes the rooms for a request.
-func (c *courier) nextTurns() (claim postgres.Claim, stops []*stop) {
-	now, most := time.Now(), c.line.Most()
-	if c.isRetry {
-		most = 1
-	}
+// nextTurns takes the rooms for a request with up to most notices.
+func (c *courier) nextTurns(most int) (stops []*stop) {
+	now := time.Now()
 	c.turns.Offer(func(s *stop) fair.Verdict {
 		switch {
 		case len(stops) == max(1, most/leastPerRoom):
@@ -114,27 +118,61 @@ func (c *courier) nextTurns() (claim postgres.Claim, stops []*stop) {
 		case s.due.After(now) || s.heldUntil.After(now):
 			return fair.Skip
 		}
-		stops, claim.After = append(stops, s), append(claim.After, s.Membership)
+		stops = append(stops, s)
 		return fair.Take
 	})
-	claim.Each, claim.IsRetry = most/max(1, len(stops)), c.isRetry
-	claim.Now, claim.Until = now.UnixMilli(), now.Add(claimFor).UnixMilli()
-	claim.MaxUnread, claim.Bytes = history.MaxUnread, claimBytes
-	return claim, stops
+	return stops
+}
+
+// claim takes up to most notices from the table, sorted by room. Each room has the same share, and
+// large ones then get what small ones have left. It can return some notices with an error.
+func (c *courier) claim(ctx context.Context, stops []*stop, most int) (list []*postgres.Notice, err error) {
+	const rounds = 2
+	ctx, cancel := context.WithTimeout(ctx, claimFor)
+	defer cancel()
+	for round := 0; round < rounds && err == nil && len(stops) > 0 && len(stops) <= most-len(list); round++ {
+		var some []*postgres.Notice
+		some, stops, err = c.claimEach(ctx, stops, (most-len(list))/len(stops))
+		list = append(list, some...)
+	}
+	slices.SortStableFunc(list, func(a, b *postgres.Notice) int { return strings.Compare(a.Channel, b.Channel) })
+	return list, err
+}
+
+// claimEach takes a number of notices of each room, and also returns the rooms that may have more.
+func (c *courier) claimEach(
+	ctx context.Context, stops []*stop, each int,
+) (list []*postgres.Notice, unfinished []*stop, err error) {
+	now := time.Now()
+	claim := postgres.Claim{
+		Each: each, IsRetry: c.isRetry, Now: now.UnixMilli(), Until: now.Add(claimFor).UnixMilli(),
+		MaxUnread: history.MaxUnread, Bytes: claimBytes,
+	}
+	for _, s := range stops {
+		claim.After, s.Member = append(claim.After, s.Membership), ""
+	}
+	list, err = c.opts.DB.ClaimNotices(ctx, claim)
+	if err != nil {
+		return nil, nil, err
+	}
+	claimed := make(map[string]int)
+	for _, n := range list {
+		claimed[n.Channel]++
+		if claimed[n.Channel] == each {
+			s := c.stops[n.Channel]
+			s.Member, unfinished = n.Member, append(unfinished, s)
+		}
+	}
+	return list, unfinished, nil
 }
 
 // endTurns puts rooms back. If one had fewer notices than it could have, its next turn begins with
 // the first member again, once the table has one that is due.
-func (c *courier) endTurns(ctx context.Context, stops []*stop, list []*postgres.Notice, each int) error {
-	claimed := make(map[string]int)
-	for _, n := range list {
-		claimed[n.Channel]++
-		c.stops[n.Channel].Member = n.Member
-	}
+func (c *courier) endTurns(ctx context.Context, stops []*stop) error {
 	var ended []string
 	for _, s := range stops {
-		if claimed[s.Channel] < each {
-			ended, s.Member = append(ended, s.Channel), ""
+		if s.Member == "" {
+			ended = append(ended, s.Channel)
 		}
 	}
 	var (
@@ -152,7 +190,7 @@ func (c *courier) endTurns(ctx context.Context, stops []*stop, list []*postgres.
 			s.due = never
 		}
 	}
-	c.notifier.schedule(waiting...)
+	c.notifier.schedule("", waiting...)
 	for _, s := range stops {
 		if s.due.Equal(never) {
 			delete(c.stops, s.Channel)
@@ -193,7 +231,7 @@ func (c *courier) deliver(ctx context.Context, list []*postgres.Notice) {
 	for c.failed("notices", sleep.AtMost(ctx, timeout, settle)) && sleep.For(ctx, retryPause) {
 	}
 	for _, n := range again {
-		c.notifier.schedule(postgres.Waiting{Channel: n.Channel, IsRetry: n.Attempts > 0, Due: n.Due})
+		c.notifier.schedule("", postgres.Waiting{Channel: n.Channel, IsRetry: n.Attempts > 0, Due: n.Due})
 	}
 }
 

@@ -2,6 +2,7 @@ package rooms
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
@@ -80,13 +81,13 @@ func (n *notifier) step(ctx context.Context) (pause time.Duration) {
 	defer cancel()
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	channels, err := n.opts.DB.Pass(ctx, p, n.opts.Notices.Wants)
+	queued, err := n.opts.DB.Pass(ctx, p, n.opts.Notices.Wants)
 	if n.failed("notices", err) {
 		return retryPause
 	}
 	n.noticed = p.Until
-	for _, channel := range channels {
-		n.schedule(postgres.Waiting{Channel: channel})
+	for _, q := range queued {
+		n.first.schedule(q.Channel, time.Time{}, fmt.Sprint("\x00", p.Until, "\x00", q.Sender))
 	}
 	n.failures.sweep(time.Now())
 	return 0
@@ -106,18 +107,18 @@ func (n *notifier) resume(ctx context.Context) error {
 	if err == nil {
 		n.noticed = until
 		clear(n.failures.since) // another gateway may have settled these
-		n.schedule(waiting...)
+		n.schedule("\x00earlier", waiting...)
 	}
 	return err
 }
 
-// schedule tells the couriers of notices in the table. The caller holds mu.
-func (n *notifier) schedule(list ...postgres.Waiting) {
+// schedule tells the couriers of notices in the table: see [courier.schedule]. The caller holds mu.
+func (n *notifier) schedule(group string, list ...postgres.Waiting) {
 	for _, w := range list {
 		c := n.first
 		if w.IsRetry {
 			c = n.retries
 		}
-		c.schedule(w.Channel, time.UnixMilli(w.Due))
+		c.schedule(w.Channel, time.UnixMilli(w.Due), group)
 	}
 }

@@ -53,11 +53,14 @@ func (db *DB) ForgetNoticed(ctx context.Context) error {
 	return db.chores.use(ctx, "saving the progress of notices", func(c *conn) error { return c.exec(ctx, forget) })
 }
 
+// Queued names a channel that has got notices, and the sender of their message, if it has one.
+type Queued struct{ Channel, Sender string }
+
 // Pass queues the notices of a period in the channels that are wanted, and returns those that got
 // any. It takes each one's newest undeleted message that is not about another one, and the members
 // who belonged to the channel by then, and have neither sent nor read it. It has no effect unless
 // the period begins at [DB.Noticed], which becomes its end.
-func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bool) (queued []string, err error) {
+func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bool) (queued []Queued, err error) {
 	const (
 		active = `SELECT channel FROM (
 				SELECT channel FROM starling.messages WHERE at > $1 AND at <= $2 ORDER BY at OFFSET 0
@@ -71,7 +74,9 @@ func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bo
 						ORDER BY s.channel, s.member OFFSET 0
 					) s
 				ON CONFLICT (channel, member) DO UPDATE SET until = excluded.until RETURNING channel
-			) SELECT channel FROM queued GROUP BY channel`
+			) SELECT p.channel, coalesce(m.sender, '')
+			FROM (SELECT channel, $1::timestamptz, $2::timestamptz FROM queued GROUP BY channel) p (channel, after, until),
+				LATERAL (` + newestInPeriod + `) m ORDER BY p.channel`
 		// It comes last, because changes of memberships wait for its lock.
 		advance      = `UPDATE starling.membership_progress SET notices = $2 WHERE notices = $1 RETURNING true`
 		someChannels = 1000
@@ -81,18 +86,18 @@ func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bo
 		return c.transaction(ctx, "ISOLATION LEVEL READ COMMITTED", func() error {
 			var (
 				channels []string
-				channel  string
+				q        Queued
 				isFirst  bool
 			)
-			into := []any{&channel}
-			err := c.query(ctx, active, []any{after, until}, into, func() { channels = append(channels, channel) })
+			into := []any{&q.Channel, &q.Sender}
+			err := c.query(ctx, active, []any{after, until}, into[:1], func() { channels = append(channels, q.Channel) })
 			if err != nil {
 				return err
 			}
 			channels = slices.DeleteFunc(channels, func(channel string) bool { return !wanted(channel) })
 			slices.Sort(channels)
 			for some := range slices.Chunk(channels, someChannels) {
-				err = c.query(ctx, queue, []any{after, until, some}, into, func() { queued = append(queued, channel) })
+				err = c.query(ctx, queue, []any{after, until, some}, into, func() { queued = append(queued, q) })
 				if err != nil {
 					return err
 				}
