@@ -9,6 +9,11 @@ const rowsPerTurn = 1000
 type backlog struct {
 	size int
 	ids  []OutboxRef
+	// ofChannel and ofTransaction count them, and shared has the channels with several. So a turn
+	// needs no entry for each row that waits.
+	ofChannel     map[int32]int
+	ofTransaction map[uint64]int
+	shared        map[int32]bool
 	// leftChannels and leftTransactions have rows that were left in the table.
 	leftChannels     map[int32]bool
 	leftTransactions map[uint64]bool
@@ -17,7 +22,10 @@ type backlog struct {
 }
 
 func newBacklog(size int) *backlog {
-	return &backlog{size: size, leftChannels: make(map[int32]bool), leftTransactions: make(map[uint64]bool)}
+	return &backlog{
+		size: size, ofChannel: make(map[int32]int), ofTransaction: make(map[uint64]int), shared: make(map[int32]bool),
+		leftChannels: make(map[int32]bool), leftTransactions: make(map[uint64]bool),
+	}
 }
 
 // isExhausted reports whether only rows that were left in the table remain.
@@ -26,31 +34,37 @@ func (b *backlog) isExhausted() bool { return len(b.ids) == 0 && (b.isFull || le
 // adder returns a function that appends the rows of one [Outbox.Look]. It skips transactions that
 // are listed already: one that commits during a look is found again by the next.
 func (b *backlog) adder() func(OutboxRef) {
-	var (
-		listed        map[uint64]bool
-		ofChannel     = make(map[int32]int)
-		ofTransaction = make(map[uint64]int)
-	)
+	added := make(map[uint64]int)
 	return func(id OutboxRef) {
-		if listed == nil { // most looks find nothing
-			listed = make(map[uint64]bool)
-			for _, earlier := range b.ids {
-				listed[earlier.XID] = true
-				ofChannel[earlier.channel]++
-			}
-		}
-		isBusy := len(b.ids) >= b.size && max(ofChannel[id.channel], ofTransaction[id.XID]) >= rowsPerTurn
+		isBusy := len(b.ids) >= b.size && (added[id.XID] >= rowsPerTurn || b.ofChannel[id.channel] >= rowsPerTurn)
 		switch {
-		case b.isFull, listed[id.XID]:
+		case b.isFull, b.ofTransaction[id.XID] > added[id.XID]:
 			return
 		case isBusy, b.leftChannels[id.channel], b.leftTransactions[id.XID]:
 			b.leftChannels[id.channel], b.leftTransactions[id.XID] = true, true
 		default:
 			b.ids = append(b.ids, id)
-			ofChannel[id.channel]++
-			ofTransaction[id.XID]++
+			added[id.XID]++
+			b.count(id, 1)
 		}
 		b.isFull = max(len(b.ids), len(b.leftTransactions)) >= 2*b.size || len(b.leftChannels) >= maxLook
+	}
+}
+
+// count records that a row was added (1) or removed (-1).
+func (b *backlog) count(id OutboxRef, change int) {
+	b.ofChannel[id.channel] += change
+	switch b.ofChannel[id.channel] {
+	case 0:
+		delete(b.ofChannel, id.channel)
+	case 1:
+		delete(b.shared, id.channel)
+	default:
+		b.shared[id.channel] = true
+	}
+	b.ofTransaction[id.XID] += change
+	if b.ofTransaction[id.XID] == 0 {
+		delete(b.ofTransaction, id.XID)
 	}
 }
 
@@ -58,6 +72,14 @@ func (b *backlog) adder() func(OutboxRef) {
 // earlier one of its channel or transaction. Rows with a known ID were published already. They are
 // all returned, because they must be deleted before the gateways forget their IDs.
 func (b *backlog) next(known []string) (ids []OutboxRef) {
+	ids = b.take(known)
+	for _, id := range ids {
+		b.count(id, -1)
+	}
+	return ids
+}
+
+func (b *backlog) take(known []string) (ids []OutboxRef) {
 	if len(b.ids) <= rowsPerTurn {
 		ids, b.ids = b.ids, nil
 		return ids
@@ -71,12 +93,15 @@ func (b *backlog) next(known []string) (ids []OutboxRef) {
 		switch {
 		case isKnown[id.MID]:
 			ids = append(ids, id)
-		case ofChannel[id.channel] < rowsPerTurn && ofTransaction[id.XID] < rowsPerTurn:
+		case ofTransaction[id.XID] < rowsPerTurn && ofChannel[id.channel] < rowsPerTurn:
 			ofChannel[id.channel]++
 			ofTransaction[id.XID]++
 			ids = append(ids, id)
 		default:
-			ofChannel[id.channel], ofTransaction[id.XID] = rowsPerTurn, rowsPerTurn
+			if b.shared[id.channel] {
+				ofChannel[id.channel] = rowsPerTurn
+			}
+			ofTransaction[id.XID] = rowsPerTurn
 			rest = append(rest, id)
 		}
 	}

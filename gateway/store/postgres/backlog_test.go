@@ -68,6 +68,24 @@ func TestABulkPublishLargerThanTheBacklogHoldsUpNoOtherChannel(t *testing.T) {
 	}
 }
 
+// Others wait for a turn, so it must not get slower with each user that a broadcast has left.
+func TestATurnAllocatesNothingForTheRowsThatWait(t *testing.T) {
+	allocations := func(users int) float64 {
+		q := newQueuedTable()
+		q.backlog = newBacklog(users)
+		channels := make([]int32, users)
+		for i := range channels {
+			channels[i] = 2 + int32(i)
+		}
+		q.commit(channels...)
+		return testing.AllocsPerRun(3, func() {
+			q.commit(1)
+			q.take()
+		})
+	}
+	require.Less(t, allocations(backlogSize), 1.5*allocations(5*rowsPerTurn))
+}
+
 func TestOutboxRowsKeepTheOrderOfTheirChannelAndTransaction(t *testing.T) {
 	for seed := range uint64(10) {
 		q, random := newQueuedTable(), rand.New(rand.NewPCG(seed, 0))

@@ -144,6 +144,8 @@ func (db *DB) Close() {
 	db.lookups.reads.Wait()
 	db.lookups.counts.Wait()
 	db.lookups.changes.Wait()
+	db.lookups.outboxSenders.Wait()
+	db.lookups.outboxChannels.Wait()
 }
 
 // sql inserts the schema into a statement.

@@ -3,10 +3,7 @@ package postgres
 import (
 	"context"
 	"encoding/json"
-	"math"
 	"time"
-
-	"github.com/starling-realtime/starling/gateway/base/sleep"
 )
 
 // outboxTables create what backends need to publish in a transaction of their own. The checks are
@@ -153,6 +150,7 @@ const (
 				SELECT channel, id, (SELECT at FROM starling.messages m WHERE m.mid = o.mid::text),
 					NULL, NULL, NULL, NULL, NULL, NULL, 0
 				FROM starling.outbox o WHERE xid >= '0' AND EXISTS (SELECT FROM missing)
+					AND (channel IN (SELECT channel FROM missing)) IS TRUE
 			) drafts
 		)
 		INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, info, about, rev)
@@ -343,28 +341,4 @@ func (db *DB) DropFromOutbox(ctx context.Context, mid string) error {
 	return db.readers.use(ctx, "deleting from the outbox", func(c *conn) error {
 		return c.exec(ctx, `DELETE FROM starling.outbox WHERE mid::text = $1`, mid)
 	})
-}
-
-// AwaitOutbox waits until the outbox has none of the sender's rows that were committed before the
-// call, or until ctx is done or the database fails. It holds no connection in between.
-func (db *DB) AwaitOutbox(ctx context.Context, sender string) error {
-	return db.awaitOutbox(ctx, `SELECT coalesce(max(id), 0) FROM starling.outbox WHERE sender = $1 AND id <= $2`, sender)
-}
-
-// AwaitOutboxIn is like [DB.AwaitOutbox] for those of a channel.
-func (db *DB) AwaitOutboxIn(ctx context.Context, channel string) error {
-	return db.awaitOutbox(ctx, `SELECT coalesce(max(id), 0) FROM starling.outbox WHERE channel = $1 AND id <= $2`, channel)
-}
-
-// awaitOutbox repeats a statement that finds the latest row with a name, up to an ID.
-func (db *DB) awaitOutbox(ctx context.Context, latest, name string) error {
-	const pause = 100 * time.Millisecond
-	for last := int64(math.MaxInt64); ; sleep.For(ctx, pause) {
-		err := db.readers.use(ctx, "waiting for the outbox", func(c *conn) error {
-			return c.readCommitted(ctx, statement{sql: latest, args: []any{name, last}, into: []any{&last}})
-		})
-		if err != nil || last == 0 {
-			return err
-		}
-	}
 }

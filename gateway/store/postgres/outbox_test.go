@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -28,6 +29,7 @@ func TestOutbox(t *testing.T) { //nolint:tparallel // the subtests share a serve
 		"known rows":     testKnownOutboxRowsAreHashed,
 		"copied rows":    testCopiedOutboxRows,
 		"await":          testAwaitOutbox,
+		"many await":     testWaitsForTheOutboxShareAConnection,
 		"rows":           testOutboxRows,
 		"info and about": testInfoAndAbout,
 		"invalid rows":   testInvalidOutboxRows,
@@ -187,6 +189,30 @@ func testAwaitOutbox(t *testing.T, s *store) {
 	})
 	require.NoError(t, <-done)
 	s.take(t, o, 2)
+}
+
+// The lock stands for a bulk publish, which makes each search of the outbox slow.
+func testWaitsForTheOutboxShareAConnection(t *testing.T, s *store) {
+	locker := s.begin(t, "LOCK TABLE $.outbox")
+	var waits sync.WaitGroup
+	ctx, cancel := context.WithCancel(t.Context())
+	for i := range 20 {
+		waits.Go(func() {
+			for s.AwaitOutboxIn(ctx, fmt.Sprint(i)) != nil && ctx.Err() == nil { // the lock can time out
+			}
+		})
+	}
+	defer waits.Wait()
+	defer cancel()
+	blocked := func() string {
+		return s.sql("SELECT count(*) FROM pg_locks WHERE NOT granted AND relation = '$.outbox'::regclass")[0]
+	}
+	eventually(t, func() bool { return blocked() != "0" })
+	_, err := s.Members(ctx, "a", "", 1)
+	require.NoError(t, err)
+	require.Contains(t, []string{"0", "1"}, blocked())
+	require.NoError(t, locker("COMMIT"))
+	waits.Wait()
 }
 
 // Names can have any collation, also different ones, and those that ignore case.

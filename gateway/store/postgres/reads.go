@@ -78,6 +78,8 @@ type lookups struct {
 	reads   *fair.Batcher[Membership, Read]
 	counts  *fair.Batcher[Range, Counted]
 	changes *fair.Batcher[Change, attempt]
+	// These are for those who wait for the outbox.
+	outboxSenders, outboxChannels *fair.Batcher[string, idRange]
 }
 
 func (db *DB) newLookups() lookups {
@@ -89,7 +91,7 @@ func (db *DB) newLookups() lookups {
 		fair.NewBatcher(db.pool.ctx, fair.BatchOptions[Range, Counted]{
 			Open: 1, Items: counts, Timeout: timeout, Call: db.Count,
 		}),
-		db.newChanges(),
+		db.newChanges(), db.newOutboxSearch("sender"), db.newOutboxSearch("channel"),
 	}
 }
 

@@ -1,0 +1,64 @@
+package postgres
+
+import (
+	"context"
+	"math"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/base/fair"
+	"github.com/starling-realtime/starling/gateway/base/sleep"
+)
+
+// An idRange has the lowest and the highest ID of some rows in the outbox, or 0 if there are none.
+type idRange struct{ first, last int64 }
+
+// newOutboxSearch returns what finds the outbox's rows by a column. That reads the whole table, so
+// all who wait share one statement: during a bulk publish, theirs would keep pages from being read.
+func (db *DB) newOutboxSearch(column string) *fair.Batcher[string, idRange] {
+	sql := `SELECT ` + column + `, min(id), max(id) FROM starling.outbox
+		WHERE (` + column + ` IN (SELECT unnest($1::text[]))) IS TRUE GROUP BY 1`
+	search := func(ctx context.Context, names []string) ([]idRange, error) {
+		var (
+			name string
+			ids  idRange
+		)
+		found, into := make(map[string]idRange), []any{&name, &ids.first, &ids.last}
+		err := db.readers.use(ctx, "waiting for the outbox", func(c *conn) error {
+			return c.readCommitted(ctx, statement{sql, []any{names}, into, func() { found[name] = ids }})
+		})
+		list := make([]idRange, len(names))
+		for i, name := range names {
+			list[i] = found[name]
+		}
+		return list, err
+	}
+	const names, timeout = 1000, time.Minute // callers have shorter ones
+	return fair.NewBatcher(db.pool.ctx, fair.BatchOptions[string, idRange]{
+		Open: 1, Items: names, Timeout: timeout, Call: search,
+	})
+}
+
+// AwaitOutbox waits until the outbox has none of the sender's rows that were committed before the
+// call, or until ctx is done or the database fails. It holds no connection in between.
+func (db *DB) AwaitOutbox(ctx context.Context, sender string) error {
+	return awaitOutbox(ctx, db.lookups.outboxSenders, sender)
+}
+
+// AwaitOutboxIn is like [DB.AwaitOutbox] for those of a channel.
+func (db *DB) AwaitOutboxIn(ctx context.Context, channel string) error {
+	return awaitOutbox(ctx, db.lookups.outboxChannels, channel)
+}
+
+func awaitOutbox(ctx context.Context, search *fair.Batcher[string, idRange], name string) error {
+	const pause = 100 * time.Millisecond
+	for last := int64(math.MaxInt64); ; sleep.For(ctx, pause) {
+		found, err := lookUp(ctx, search, name, []string{name})
+		if err != nil {
+			return err
+		}
+		last = min(last, found[0].last)
+		if last == 0 || found[0].first > last {
+			return nil
+		}
+	}
+}
