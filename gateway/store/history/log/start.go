@@ -33,8 +33,8 @@ import (
 //     crashed, no channel is kept, or the database does not answer within 4 seconds. Earlier
 //     messages then stay in the table, and clients can page through them once it answers.
 //
-// There is also a break if another gateway stops before the history has begun, and its log is not
-// in the archive: no replica is left that knows what it had.
+// There can also be a break if another gateway stops before the history has begun, because no
+// replica is left that knows what it had.
 //
 // Before it accepts clients, the gateway first copies the others' presence, and then waits up to 5
 // seconds to become a replica: see History.AwaitReady. It gives up both after 30 seconds in all,
