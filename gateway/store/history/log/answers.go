@@ -97,7 +97,7 @@ func (l *Log) isEverywhere(number uint64) bool {
 // other side is given up.
 func (l *Log) isStored(number uint64) bool {
 	reached, unreached := l.sides()
-	stored := reached+unreached == 1 || l.cfg.without == ruleAck
+	stored := reached+unreached == 1 || l.cfg.without == guardAck
 	for _, p := range l.list {
 		switch {
 		case p.state != live:
@@ -109,8 +109,8 @@ func (l *Log) isStored(number uint64) bool {
 			stored = stored || p.replica && p.acked >= number
 		}
 	}
-	isReplica := l.replica || l.cfg.without == ruleReplica
-	isOnLargerSide := reached > unreached || l.cfg.without == ruleMajority
+	isReplica := l.replica || l.cfg.without == guardReplica
+	isOnLargerSide := reached > unreached || l.cfg.without == guardMajority
 	return stored && isReplica && isOnLargerSide
 }
 

@@ -10,15 +10,15 @@ import (
 type Safeguard = safeguard
 
 const (
-	RuleAck       = ruleAck
-	RuleEverybody = ruleEverybody
-	RuleTwo       = ruleTwo
-	RuleBreaks    = ruleBreaks
-	RuleMajority  = ruleMajority
-	RuleReplica   = ruleReplica
-	RuleStranger  = ruleStranger
-	RuleReported  = ruleReported
-	RuleWait      = ruleWait
+	GuardAck       = guardAck
+	GuardEverybody = guardEverybody
+	GuardTwo       = guardTwo
+	GuardBreaks    = guardBreaks
+	GuardMajority  = guardMajority
+	GuardReplica   = guardReplica
+	GuardStranger  = guardStranger
+	GuardReported  = guardReported
+	GuardWait      = guardWait
 )
 
 // NewWithout returns a log that leaves out a part of the protocol.

@@ -130,7 +130,7 @@ func (l *Log) Meet(boot hub.Boot) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
 	o := l.gateway(boot)
-	if o.state == unknown && l.cfg.without != ruleStranger {
+	if o.state == unknown && l.cfg.without != guardStranger {
 		l.setState(o, silent)
 	}
 }

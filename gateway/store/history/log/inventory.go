@@ -122,7 +122,7 @@ func (l *Log) ReceiveInventory(from hub.Boot, h *Inventory) {
 // learnFrom applies the facts in any inventory. It stops early if the sender treats this gateway as
 // stopped.
 func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
-	p.replica = h.Replica || l.cfg.without == ruleReplica
+	p.replica = h.Replica || l.cfg.without == guardReplica
 	if slices.Equal(h.Patterns, l.rules.patterns) {
 		p.covers = nil
 	} else {

@@ -138,7 +138,7 @@ func (l *Log) sum(name string) uint32 {
 	if l.losses.resets.sum != 0 && !l.IsKept(name) {
 		sum ^= uint32(l.losses.resets.sum)
 	}
-	if l.cfg.without == ruleBreaks {
+	if l.cfg.without == guardBreaks {
 		sum = 0
 	}
 	if !l.allHaveHistory(name) {

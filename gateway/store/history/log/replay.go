@@ -33,7 +33,7 @@ const futureOffset = 10 * time.Minute
 
 // check reports whether everything in a channel after an offset is here.
 func (l *Log) check(name string, p *offset) Result {
-	waits := l.cfg.without != ruleWait
+	waits := l.cfg.without != guardWait
 	age := l.cfg.Now().Sub(p.time())
 	switch {
 	case age > OffsetAge || age < -futureOffset:

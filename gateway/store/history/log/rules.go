@@ -90,24 +90,24 @@ type safeguard uint8
 
 const (
 	_ safeguard = iota
-	// ruleAck: a publish is answered once another gateway has it.
-	ruleAck
-	// ruleEverybody: a log is complete once all gateways have sent what they have of it.
-	ruleEverybody
-	// ruleTwo: if two gateways stop at the same time, messages may be lost.
-	ruleTwo
-	// ruleBreaks: offsets name the breaks in the history.
-	ruleBreaks
-	// ruleMajority: only gateways that reach more than half of the cluster treat others as stopped.
-	ruleMajority
-	// ruleReplica: a gateway counts as a replica once it has been connected to all others.
-	ruleReplica
-	// ruleStranger: discovery also names gateways that cannot be reached.
-	ruleStranger
-	// ruleReported: a log is broken if less of it is left than some gateway has reported.
-	ruleReported
-	// ruleWait: joins wait until everything is here.
-	ruleWait
+	// guardAck: a publish is answered once another gateway has it.
+	guardAck
+	// guardEverybody: a log is complete once all gateways have sent what they have of it.
+	guardEverybody
+	// guardTwo: if two gateways stop at the same time, messages may be lost.
+	guardTwo
+	// guardBreaks: offsets name the breaks in the history.
+	guardBreaks
+	// guardMajority: only gateways that reach over half of the cluster treat others as stopped.
+	guardMajority
+	// guardReplica: a gateway counts as a replica once it has been connected to all others.
+	guardReplica
+	// guardStranger: discovery also names gateways that cannot be reached.
+	guardStranger
+	// guardReported: a log is broken if less of it is left than some gateway has reported.
+	guardReported
+	// guardWait: joins wait until everything is here.
+	guardWait
 )
 
 // Outsider records whether a gateway that keeps no history is connected.

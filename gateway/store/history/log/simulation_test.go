@@ -464,9 +464,8 @@ func TestSimulation(t *testing.T) {
 	}
 }
 
-// Each rule of the protocol is needed: without it, some of these clusters lose messages without
-// notice.
-func TestEveryRuleIsNeeded(t *testing.T) {
+// Each safeguard is needed: without it, some of these clusters lose messages without notice.
+func TestEverySafeguardIsNeeded(t *testing.T) {
 	if testing.Short() {
 		t.Skip("tests the simulation")
 	}
@@ -474,25 +473,25 @@ func TestEveryRuleIsNeeded(t *testing.T) {
 		scenario string
 		first    uint64 // the first seed to try
 	}{
-		log.RuleAck:       {"crash", 118},
-		log.RuleEverybody: {"witness", 0},
-		log.RuleTwo:       {"witness", 0},
-		log.RuleBreaks:    {"reborn", 2},
-		log.RuleMajority:  {"partition", 31},
-		log.RuleReplica:   {"beside", 0},
-		log.RuleStranger:  {"scale", 0},
-		log.RuleReported:  {"goodbye", 111},
-		log.RuleWait:      {"wild", 0},
+		log.GuardAck:       {"crash", 118},
+		log.GuardEverybody: {"witness", 0},
+		log.GuardTwo:       {"witness", 0},
+		log.GuardBreaks:    {"reborn", 2},
+		log.GuardMajority:  {"partition", 31},
+		log.GuardReplica:   {"beside", 0},
+		log.GuardStranger:  {"scale", 0},
+		log.GuardReported:  {"goodbye", 111},
+		log.GuardWait:      {"wild", 0},
 	} {
 		const enough = 500
 		seed := tt.first
 		for fails := false; !fails; seed++ {
-			require.Less(t, seed, tt.first+enough, "rule %d in %s", without, tt.scenario)
+			require.Less(t, seed, tt.first+enough, "safeguard %d in %s", without, tt.scenario)
 			s := simulate(t, tt.scenario, seed, func(s *simulation) { s.without = without })
 			// A gateway that believes that it is alone begins another history.
-			fails = len(s.failures) > 0 || without == log.RuleStranger && s.result.gaps > 0
+			fails = len(s.failures) > 0 || without == log.GuardStranger && s.result.gaps > 0
 		}
-		t.Logf("rule %d: seed %d (%s)", without, seed-1, tt.scenario)
+		t.Logf("safeguard %d: seed %d (%s)", without, seed-1, tt.scenario)
 	}
 }
 

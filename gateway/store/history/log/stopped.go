@@ -43,7 +43,7 @@ func (l *Log) giveUpSilent(now time.Time) {
 	for _, o := range l.list {
 		switch {
 		case o.state != silent || now.Sub(o.stateSince) <= giveUpAfter:
-		case mayDecide || l.cfg.without == ruleMajority:
+		case mayDecide || l.cfg.without == guardMajority:
 			l.setState(o, incomplete)
 		case reached < unreached:
 			o.isOverdue = true
@@ -59,7 +59,7 @@ func (l *Log) haveAllAnswered() bool {
 	}
 	for _, o := range l.inState(incomplete) {
 		hasNotTold := func(p *gateway) bool { return p.state == live && !o.toldBy[p.boot] }
-		if slices.ContainsFunc(l.list, hasNotTold) && l.cfg.without != ruleEverybody {
+		if slices.ContainsFunc(l.list, hasNotTold) && l.cfg.without != guardEverybody {
 			return false
 		}
 	}
@@ -79,9 +79,9 @@ func (l *Log) closeStoppedLogs() {
 			stopped = append(stopped, o)
 		}
 	}
-	isOnlyOne := len(stopped) == 1 || (len(stopped) > 1 && l.cfg.without == ruleTwo)
+	isOnlyOne := len(stopped) == 1 || (len(stopped) > 1 && l.cfg.without == guardTwo)
 	// If some gateway has reported more of the log than is here, that part went with the gateway.
-	if isOnlyOne && (stopped[0].has >= stopped[0].reported || l.cfg.without == ruleReported) {
+	if isOnlyOne && (stopped[0].has >= stopped[0].reported || l.cfg.without == guardReported) {
 		l.setState(stopped[0], complete)
 	} else {
 		l.breakLogs(stopped)
