@@ -99,6 +99,7 @@ func parse(text []byte, set []string) (*Cluster, error) {
 		return nil, err
 	}
 	delete(object, "status") // it may be from a newer operator
+	dropEmpty(object, nil)
 	if object["spec"] == nil {
 		object["spec"] = map[string]any{}
 	}
@@ -135,6 +136,7 @@ func Settings(text []byte, set ...string) (settings.Settings, error) {
 	if err != nil {
 		return settings.Settings{}, err
 	}
+	dropEmpty(spec, []string{"spec"})
 	problems := change(spec, set)
 	if len(problems) == 0 {
 		problems = check(spec, "spec")
@@ -156,31 +158,43 @@ func Check(s settings.Settings) error {
 	return err
 }
 
-// decode decodes a JSON object. It drops null fields, as the API server does, except for rules:
-// without that field, everything would be allowed instead of the settings being rejected.
+// decode decodes a JSON object.
 func decode(text []byte) (map[string]any, error) {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	var object map[string]any
 	if err := decoder.Decode(&object); err != nil || object == nil || decoder.More() {
 		return nil, errors.New("must be a single JSON object")
 	}
-	return withoutNull(object).(map[string]any), nil
+	return object, nil
 }
 
-func withoutNull(value any) any {
+// dropEmpty removes the null fields below a path, as the API server does. It leaves those that are
+// probably mistakes, for [check] to refuse.
+func dropEmpty(value any, path []string) {
 	switch value := value.(type) {
 	case map[string]any:
 		for name, field := range value {
-			if value[name] = withoutNull(field); field == nil && name != "rules" {
+			if field == nil && mayBeEmpty(path, name) {
 				delete(value, name)
 			}
+			dropEmpty(field, append(path, name))
 		}
 	case []any:
-		for i := range value {
-			value[i] = withoutNull(value[i])
+		for _, entry := range value {
+			dropEmpty(entry, append(path, "[]"))
 		}
 	}
-	return value
+}
+
+// mayBeEmpty is false for unknown fields: YAML reads {keep:365d} as an empty field of that name. It
+// is also false for those whose default lets everybody in, or stores nothing.
+func mayBeEmpty(path []string, name string) bool {
+	node, _ := load().at(path)
+	properties, isObject := node["properties"].(map[string]any)
+	if !isObject {
+		return true
+	}
+	return properties[name] != nil && !slices.Contains([]string{"rules", "to", "issuer", "audiences", "keep"}, name)
 }
 
 // A clusterSpec is the part of a spec that is used outside Kubernetes.
@@ -229,6 +243,7 @@ func assign(spec any, assignment string) error {
 		return err
 	}
 	steps := strings.Split(strings.TrimPrefix(path, "spec."), ".")
+	dropEmpty(value["value"], slices.Concat([]string{"spec"}, steps))
 	at, ok := spec.(map[string]any)
 	for _, step := range steps[:len(steps)-1] {
 		if ok && at[step] == nil {

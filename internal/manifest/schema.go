@@ -107,6 +107,11 @@ func (s schema) explain(path []string, violation jsonschema.ErrorKind) []string 
 	case *kind.AdditionalProperties:
 		var all []string
 		for _, name := range v.Properties {
+			field, _, hasColon := strings.Cut(name, ":") // the rest may be secret
+			if hasColon {
+				all = append(all, dotted(append(slices.Clone(path), field))+": must have a space after the colon")
+				continue
+			}
 			text := dotted(append(slices.Clone(path), name)) + ": unknown field"
 			known := slices.Sorted(maps.Keys(properties))
 			if near, ok := nearest.Name(name, known); ok {
