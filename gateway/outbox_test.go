@@ -13,6 +13,8 @@ import (
 
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/base/overview"
+	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/gatewaytest"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
@@ -220,4 +222,29 @@ func TestTransactionsPage(t *testing.T) {
 	} {
 		require.JSONEq(t, want[1], string(o.readers[0].expect(want[0]).Payload))
 	}
+}
+
+// In a held rollout, the new gateway has a typo in a pattern, and the lowest boot.
+func TestATypoAtOneGatewayLosesNoRowOfTheOutbox(t *testing.T) {
+	t.Parallel()
+	o := &outboxTest{Server: postgrestest.Start(t), t: t}
+	keep, api := keepIn(t, o.URL()), withAPI(t)
+	boot, pattern := hub.Boot(2), "chat*"
+	mesh := gatewaytest.StartMesh(t, 1, func(cfg *gateway.Config, opts *gateway.Options) {
+		api(cfg, opts)
+		keep(cfg, opts)
+		opts.Boot, cfg.History.Rules[0].Channels = boot, []string{pattern}
+	})
+	old := newServer(t, mesh.Servers[0])
+	eventually(t, func() bool { return !old.store("chat", 1) }, "the database works")
+	old.awaitDependency("storage.postgres/keep", false)
+
+	boot, pattern = 1, "chta*"
+	mesh.Add(1)
+	newServer(t, mesh.Servers[1]).ready().awaitDependency("storage.postgres/keep", true)
+	for range 5 {
+		o.SQL("SELECT starling.publish('chat', 'state', 1)")
+		o.await("SELECT count(*) FROM starling.outbox", "0")
+	}
+	require.Equal(t, []string{"5"}, o.SQL("SELECT count(*) FROM starling.messages WHERE type = 'state'"))
 }

@@ -104,6 +104,14 @@ func (g *Gateway) reviewRemovedRules() {
 	}
 }
 
+// mayKeepFewer reports whether channels in use have lost their keep, or whether that is not known
+// yet.
+func (g *Gateway) mayKeepFewer() bool {
+	isKnown := g.db.IsReviewed()
+	_, removed := g.db.RemovedKeep()
+	return !isKnown || removed != nil
+}
+
 // closeDB closes the database's connections, after everything that uses them has stopped.
 func (g *Gateway) closeDB() {
 	if g.db != nil {
@@ -121,7 +129,7 @@ func (b *builder) newOutbox() *outbox.Outbox {
 	table.OnPoll, table.OnRest, table.OnRead = b.rooms.Polled, b.rooms.Rest, b.rooms.AwaitRemovals
 	return outbox.New(outbox.Options{
 		Table: table, Actions: b.actions, Boot: b.boot, Cluster: b.cluster,
-		IsArchiver: b.history.IsArchiver, IsDeleted: b.history.IsDeleted, Answers: b.answers,
+		IsArchiver: b.history.IsArchiver, Yields: b.mayKeepFewer, IsDeleted: b.history.IsDeleted, Answers: b.answers,
 		MessageBytes: messageBytes, Logger: b.clientLog, Registerer: b.registry,
 	})
 }

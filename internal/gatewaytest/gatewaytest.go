@@ -108,11 +108,10 @@ func (m *Mesh) Add(n int) {
 			cfg.NodeName = fmt.Sprintf("gw-%d", len(m.Servers))
 			cfg.MeshListen, cfg.Join = addr, m.join
 			cfg.Drain.Deregister = "0s" // there is no load balancer that needs time
-			opts.NewCluster = gateway.NewMesh
+			opts.NewCluster, opts.Boot = gateway.NewMesh, hub.Boot(rand.Uint64()|1)
 			if m.edit != nil {
 				m.edit(cfg, opts)
 			}
-			opts.Boot = hub.Boot(rand.Uint64() | 1)
 			opts.Keys, err = keyring.New(keyring.Identity{Cluster: cfg.Cluster, Boot: opts.Boot}, []keyring.Key{m.key})
 			require.NoError(m.t, err)
 		}))

@@ -91,6 +91,9 @@ type Options struct {
 	Answers ask.Handlers
 	// IsArchiver reports whether this gateway writes to the archive.
 	IsArchiver func() bool
+	// Yields reports whether this gateway may store fewer messages than the others, as after a typo in
+	// its rules. It then only polls if none of them does.
+	Yields func() bool
 	// IsDeleted reports whether a message was deleted recently. Its row must not bring it back.
 	IsDeleted func(channel, mid string) bool
 	// MessageBytes limits payloads.
@@ -136,7 +139,8 @@ func New(opts Options) *Outbox {
 	o := &Outbox{
 		opts: opts, patience: timeout, published: make(chan struct{}, 1), works: time.Now(),
 		turn: turn{
-			cluster: opts.Cluster, boot: opts.Boot.String(), isArchiver: opts.IsArchiver, claims: make(map[string]claim),
+			cluster: opts.Cluster, boot: opts.Boot.String(), isArchiver: opts.IsArchiver, yields: opts.Yields,
+			claims: make(map[string]claim),
 		},
 		refused: meter.NewSet(opts.Registerer, "starling_outbox_").Counter("refused_total",
 			"Messages that were deleted from the outbox because they were invalid. The log says why."),

@@ -56,6 +56,7 @@ type gateway struct {
 
 	state             string
 	isDown, connected bool
+	hasTypo           bool
 	// afterRead is called before rows are returned, and published counts the calls of Publish.
 	afterRead func()
 	published int
@@ -69,6 +70,7 @@ func start(t *testing.T, gateways int, change func(*world)) *world {
 		g.Outbox = New(Options{
 			Table: g, Actions: g, Cluster: g, Boot: g.boot, Answers: g.answers, MessageBytes: 10,
 			IsArchiver: func() (is bool) { w.set(func() { is = w.archiver == g.boot }); return is },
+			Yields:     func() (is bool) { w.set(func() { is = g.hasTypo }); return is },
 			IsDeleted:  func(_, mid string) (is bool) { w.set(func() { is = w.deleted == mid }); return is },
 			Logger:     slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(),
 		})
@@ -318,6 +320,22 @@ func TestOneGatewayPolls(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestAGatewayThatKeepsFewerChannelsPollsLast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := start(t, 3, func(w *world) { w.archiver, w.gateways[0].hasTypo = 1, true; w.add("kept") })
+		require.Equal(t, "got [0], 0 rows, connected [2]", w.after(time.Minute))
+		w.gateways[1].stop()
+		w.gateways[1].Rest()
+		w.add("kept")
+		require.Equal(t, "got [0 1], 0 rows, connected [3]", w.after(time.Minute))
+		require.Zero(t, w.gateways[0].published)
+		w.gateways[2].stop()
+		w.gateways[2].Rest()
+		w.add("kept")
+		require.Equal(t, "got [0 1 2], 0 rows, connected [1]", w.after(lease))
+	})
 }
 
 func TestAnotherGatewayContinuesWithinASecond(t *testing.T) {

@@ -19,6 +19,8 @@ const (
 	renewEvery, lease = time.Second, 5 * time.Second
 	// stagger is how much longer a gateway waits for its turn than the one with the next lower boot.
 	stagger = 200 * time.Millisecond
+	// yieldFor is how much longer one that yields waits. By then, it has heard any claim.
+	yieldFor = 3 * renewEvery
 )
 
 // A claim says that a gateway polls the outbox, or no longer does.
@@ -39,10 +41,14 @@ func (c claim) beats(other claim) bool {
 // A turn decides whether this gateway polls. The archiver always tries to. A gateway that succeeds
 // tells the others every second. While none does, they try in the order of their boots, unless they
 // are on the smaller side of a partition. Two may poll for a moment, which repeats no message.
+//
+// Gateways with other history rules have their own archiver. One that yields does not count as
+// that, and tries last.
 type turn struct {
 	cluster    Cluster
 	boot       string
 	isArchiver func() bool
+	yields     func() bool
 	// challenged is set if another gateway has claimed the outbox since the last check.
 	challenged atomic.Bool
 	// claimed is set while the others think that this gateway polls.
@@ -58,7 +64,7 @@ type turn struct {
 
 // own returns this gateway's claim.
 func (t *turn) own() claim {
-	isArchiver := t.isArchiver()
+	isArchiver := t.isArchiver() && !t.yields()
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return claim{Boot: t.boot, Polls: time.Since(t.polled) < lease, Archiver: isArchiver}
@@ -70,7 +76,7 @@ func (t *turn) check() (mine, taken bool, others int) {
 	if t.cluster == nil {
 		return true, false, 0
 	}
-	own, peers := t.own(), t.cluster.Status().Peers
+	own, yields, peers := t.own(), t.yields(), t.cluster.Status().Peers
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.challenged.Store(false)
@@ -94,6 +100,9 @@ func (t *turn) check() (mine, taken bool, others int) {
 	}
 	if own.Archiver {
 		others = 0
+	}
+	if yields && others > 0 {
+		wait += yieldFor
 	}
 	return eager || time.Since(t.waiting) >= wait, false, others
 }
@@ -119,6 +128,9 @@ func (t *turn) notePoll() time.Duration {
 
 // giveUp lets another gateway take over.
 func (t *turn) giveUp() {
+	if t.yields() { // or it might be the first after an outage
+		t.waiting = time.Now()
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.polled = time.Time{}
