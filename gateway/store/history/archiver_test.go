@@ -39,6 +39,7 @@ func TestDatabase(t *testing.T) {
 		{"failures", testDatabaseFails},
 		{"not the writer", testOnlyTheWriterWorks},
 		{"old messages", testOldMessagesAreDeleted},
+		{"held rollout", testOldRulesCountWhileAGatewayHasThem},
 		{"restarts", testRestarts},
 		{"answers", testAnswersWaitForTheDatabase},
 		{"erase", testEraseInTheDatabase},
@@ -526,6 +527,45 @@ func testOldMessagesAreDeleted(t *testing.T, server *postgrestest.Conn) {
 	pass(expireEvery / 2)
 	require.Equal(t, "1001 1000", k.rows())
 	require.Equal(t, []string{"m2"}, server.SQL("SELECT mid FROM starling.messages WHERE boot <> 99 ORDER BY 1"))
+}
+
+// A shorter keep never applies while a gateway with the old rules runs, even if it is not the
+// archiver.
+func testOldRulesCountWhileAGatewayHasThem(t *testing.T, server *postgrestest.Conn) {
+	k := startKeeper(t, server, 1)
+	k.log.Meet(2) // now it is not on the larger side
+	stop := k.start()
+	defer stop()
+	pass(saveEvery)
+	require.False(t, k.IsArchiver())
+	k.insert("'r'", 1)
+	server.SQL("UPDATE starling.messages SET at = least(at, now()) - interval '20 minutes'")
+
+	fresh, err := postgres.Open(postgres.Config{Cluster: "test", URL: func() (string, error) { return server.URL, nil }})
+	require.NoError(t, err)
+	defer fresh.Close()
+	expire := func() {
+		t.Helper()
+		for more := true; more; {
+			more, err = fresh.ExpireMessages(t.Context(), postgres.Retention{
+				Rules:   []postgres.KeepRule{{Channels: []string{"r"}, Keep: 10 * time.Minute}},
+				Compile: func([]string) func(string) bool { return func(string) bool { return true } },
+			})
+			require.NoError(t, err)
+		}
+	}
+	rowsAfterADay := func() string {
+		expire()
+		server.SQL("UPDATE starling.retention SET due = due - interval '23:59'")
+		pass(expireEvery)
+		server.SQL("UPDATE starling.retention SET due = due - interval '00:01'")
+		expire()
+		return k.rows()
+	}
+	require.Equal(t, "1 0", rowsAfterADay())
+	require.Equal(t, "1 0", rowsAfterADay())
+	stop()
+	require.Equal(t, "0 0", rowsAfterADay())
 }
 
 // After all gateways have stopped, clients only recover if nothing can be missing.
