@@ -33,7 +33,8 @@ func shorteningFaults(o *observation) []Fault {
 	}
 	if latest.Messages == 0 {
 		return []Fault{{ReasonKeepShortened, fmt.Sprintf(
-			"fewer messages are kept: %s. To cancel, restore spec.history.rules. To confirm, run: %s",
+			"fewer messages are kept: %s. To cancel, restore spec.history.rules. To confirm, let all gateways get "+
+				"these rules (with spec.rollout.guard: None if the rollout is held), and then run: %s",
 			clip(latest.Change, maxChange), latest.Confirm)}}
 	}
 	return []Fault{{ReasonKeepShortened, fmt.Sprintf(

@@ -28,7 +28,8 @@ func TestShorterKeepIsReportedOnce(t *testing.T) {
 		{"to 87h", 7, nil, ReasonKeepShortened, []string{warning + "to 87h" + advice}},
 		{"to 87h", 8, nil, ReasonKeepShortened, nil},
 		{"to 8h", 7, []Fault{{ReasonFull, "full"}}, ReasonFull, []string{"Warning ClusterFull", warning + "to 8h" + advice}},
-		{"is removed", 0, nil, ReasonKeepShortened, []string{"fewer messages are kept: is removed. To cancel"}},
+		{"is removed", 0, nil, ReasonKeepShortened, []string{"fewer messages are kept: is removed. To cancel, " +
+			"restore spec.history.rules. To confirm, let all gateways get these rules (with spec.rollout.guard: None"}},
 		{"", 0, nil, ReasonAsExpected, []string{"Normal AsExpected"}},
 	} {
 		reading := &gateways.Reading{}
