@@ -319,6 +319,32 @@ func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 	}
 }
 
+// A join holds the channel's events back until its reply, also a second one.
+func TestAnInboxReliesOnNoEventsThatAJoinHoldsBack(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1)
+	r.add("chat:1", "ann")
+	r.awaitChanges()
+	ann := r.connect(0, "ann")
+	result[any](t, ann.ask("join", `{"channel":"chat:1"}`))
+	ann.inbox(`{}`)
+	hasSince := func() bool { return strings.Contains(string(ann.await(protocol.TypeInbox).Payload), `"since"`) }
+	postHasSince := func() bool {
+		r.post("chat:1", "ben", "hi")
+		return hasSince()
+	}
+	eventually(t, postHasSince, "events are enough")
+
+	backend := postgrestest.Connect(t, r.db.URL())
+	backend.SQL("BEGIN; LOCK starling.reads")
+	ann.say(`{"type":"inbox","id":1,"payload":{"channels":["chat:1"]}}`)
+	ann.say(`{"type":"join","id":2,"payload":{"channel":"chat:1","presence":"count"}}`)
+	ann.say(`{"type":"publish","payload":{"channel":"chat:1","type":"chat"}}`)
+	eventually(t, func() bool { return !hasSince() }, "the entry needs a request")
+	backend.SQL("COMMIT")
+	eventually(t, postHasSince, "events are enough again")
+}
+
 func TestErasedReadPositionsReachTheInbox(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 2)

@@ -51,6 +51,9 @@ type Conn interface {
 	ID() string
 	Send(frame []byte)
 	OnClose(fn func())
+	// LiveSince returns when the last join ended, in Unix milliseconds, or math.MaxInt64 during one.
+	// A join delays its channel's events, and its replay can leave some out.
+	LiveSince() int64
 }
 
 // A Watcher is a connection that has requested its inbox.
@@ -515,7 +518,8 @@ func (in *inboxes) notify() (sent int, waiting bool) {
 func (w *Watcher) delivered(all changes) changes {
 	h, delivered := w.all.opts.Hub, make(changes)
 	for channel, since := range all {
-		if since != noEvent && h.IsJoined(channel, w.conn.ID()) {
+		// In this order, a join that has just begun cannot pass both tests.
+		if since != noEvent && h.IsJoined(channel, w.conn.ID()) && since > w.conn.LiveSince() {
 			h.WithLock(channel, func() { delivered[channel] = since }) // waits for the last event
 		}
 	}

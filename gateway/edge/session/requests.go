@@ -96,11 +96,13 @@ func (s *Session) joinAndResume(r *protocol.Request, join actions.Join, begin ti
 		return a.Budget().Refuse()
 	}
 	var reply protocol.JoinReply
+	s.beginHolding()
 	joining, err := s.client.BeginJoin(join, s.resume(r.After, r.Limit, func(j protocol.JoinReply) {
 		reply = j
 		s.send(j.Frame(id, nowMs()))
 	}))
 	if err != nil {
+		s.endHolding()
 		return err
 	}
 	return s.inOrder(r, &job{
@@ -115,6 +117,7 @@ func (s *Session) joinAndResume(r *protocol.Request, join actions.Join, begin ti
 		},
 		then: func() {
 			joining.Finish()
+			s.endHolding()
 			s.joined(begin, join.Span, reply.NewlyPresent, reply.Partial)
 		},
 	})

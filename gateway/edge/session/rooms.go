@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"math"
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/auth"
@@ -50,6 +51,23 @@ func (server membershipGrants) Recheck(member string, channels map[string]bool, 
 			s.refreshIn(refreshRetry)
 		}
 	})
+}
+
+// LiveSince implements [rooms.Conn].
+func (s *Session) LiveSince() int64 { return s.liveSince.Load() }
+
+// beginHolding records that a join holds its channel's events back until endHolding. The callers of
+// both hold turn.
+func (s *Session) beginHolding() {
+	s.heldJoins++
+	s.liveSince.Store(math.MaxInt64)
+}
+
+func (s *Session) endHolding() {
+	s.heldJoins--
+	if s.heldJoins == 0 {
+		s.liveSince.Store(nowMs())
+	}
 }
 
 // inbox sends entries of the member's inbox. From then on, the connection hears when they change.

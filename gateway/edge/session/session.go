@@ -65,6 +65,9 @@ type Session struct {
 	// refreshAt is when the grants are refreshed, in seconds of the gateway's clock, or 0 for never.
 	refreshAt atomic.Uint32
 
+	// liveSince is the result of [Session.LiveSince].
+	liveSince atomic.Int64
+
 	// muted has the channels from which the client is being removed: see expel. It may be nil.
 	muted atomic.Pointer[[]string]
 
@@ -93,6 +96,8 @@ type Session struct {
 	// unanswered has an entry for each publish that is not answered yet. It is nil if there was none
 	// in a channel with history.
 	unanswered chan struct{}
+	// heldJoins counts the unfinished joins of channels with history.
+	heldJoins int
 	// waitlist is nil unless a request waits for a check.
 	waitlist *waitlist
 
