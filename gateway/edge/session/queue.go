@@ -48,7 +48,7 @@ type job struct {
 // precedesPublish reports whether the reply to a later publish in a channel must wait for the job.
 func (j *job) precedesPublish(channel string) bool {
 	switch j.request {
-	case protocol.Join, protocol.Leave, protocol.Publish, protocol.Edit, protocol.Delete, protocol.Stop:
+	case protocol.Join, protocol.Leave, protocol.Publish:
 		return j.channel == channel || j.channel == "" // an invalid request may have named it
 	default:
 		return false
@@ -106,23 +106,32 @@ func (s *Session) reserve(r *protocol.Request) *job {
 	return place
 }
 
-// reserveForPublish is like reserve, but only waits for some jobs: see [job.precedesPublish].
+// reserveForPublish is like reserve, but the place follows the last job that must precede it, so
+// that reads after that one don't delay it: see [job.precedesPublish].
 func (s *Session) reserveForPublish(r *protocol.Request) *job {
 	if s.unordered || !s.hasEarlier() {
 		return nil
 	}
 	precedes := func(j *job) bool { return j.precedesPublish(r.Channel) }
 	holds := func(e *waiter) bool { return slices.ContainsFunc(e.answers, precedes) }
-	mustWait := s.isOvertaking() && slices.ContainsFunc(s.waitlist.entries, holds)
-	if q := s.queue.Load(); q != nil && !mustWait {
-		s.mu.Lock()
-		mustWait = slices.ContainsFunc(q.jobs, precedes)
-		s.mu.Unlock()
+	if s.isOvertaking() && slices.ContainsFunc(s.waitlist.entries, holds) {
+		return s.reserve(r)
 	}
-	if !mustWait {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	q := s.queue.Load()
+	if q == nil {
 		return nil
 	}
-	return s.reserve(r)
+	for i, j := range slices.Backward(q.jobs) {
+		if precedes(j) {
+			place := &job{bytes: len(r.Channel), request: r.Type, channel: r.Channel, queued: j.queued}
+			q.jobs = slices.Insert(q.jobs, i+1, place)
+			q.bytes += jobBytes + place.bytes
+			return place
+		}
+	}
+	return nil
 }
 
 // answerAt sends a frame, but not before its place. It never blocks.

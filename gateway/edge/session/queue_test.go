@@ -173,7 +173,7 @@ func TestLiveMessagesNeverWaitForTheDatabase(t *testing.T) {
 				first, rest, _ := strings.Cut(ann.got(), " ")
 				require.Contains(t, []string{"1", "1:unavailable"}, first)
 				require.Equal(t, request == "join", first == "1", "an outage is not an empty history")
-				require.Equal(t, "2:unavailable 3 4:bad_request 5 6 7 8 9 10:unavailable 11 12 13:not_joined 14 15", rest)
+				require.Equal(t, "2:unavailable 3 4:bad_request 5 6 8 7 9 10:unavailable 11 12 13:not_joined 14 15", rest)
 				require.Nil(t, ann.session.queue.Load())
 			})
 		})
@@ -191,6 +191,24 @@ func TestARefusedPublishWaitsForNoQueryIfAnswersAreUnordered(t *testing.T) {
 		require.Equal(t, "2:not_joined", ann.got())
 		thaw()
 	})
+}
+
+func TestAPublishPassesChangesThatWaitForAQuery(t *testing.T) {
+	for _, request := range []string{"edit", "delete", "stop"} {
+		synctest.Test(t, func(t *testing.T) {
+			srv, freeze, thaw := withFrozenArchive(t)
+			ann := newCaller(t, srv, "ann")
+			mid := fmt.Sprintf(`"mid":%q`, store(t, srv, "mem", "a", 1))
+			ann.ask("join", "mem")
+			ann.got()
+			freeze()
+			ann.ask("history", "kept")
+			ann.ask(request, "mem", mid, `"payload":1`)
+			ann.ask("publish", "mem", `"type":"message"`)
+			require.Contains(t, strings.Fields(ann.got()), "4", request)
+			thaw()
+		})
+	}
 }
 
 // A join that waits for its reply gets the same messages as one that doesn't.
