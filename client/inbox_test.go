@@ -1,6 +1,7 @@
 package client_test
 
 import (
+	"cmp"
 	"fmt"
 	"sync/atomic"
 	"testing"
@@ -20,7 +21,11 @@ type busyRoom struct {
 	last, read, named int
 	// readsBehind is the distance at which the member reads, or 0.
 	readsBehind int
+	// readReply is the ID of a reply after the message read, if the member has read up to there.
+	readReply string
 }
+
+func (r *busyRoom) readMID() string { return cmp.Or(r.readReply, fmt.Sprint("g-", r.read)) }
 
 func (r *busyRoom) write(count int) {
 	for range count {
@@ -40,8 +45,8 @@ func (r *busyRoom) seconds(t *testing.T, count int) (requests string) {
 		r.p.say(`{"type":"starling:inbox","payload":{"channels":["r"],"since":{"r":%d}},"ts":%d}`, 100*(r.named+1), 100*r.last)
 		r.named = r.last
 		r.write(1)
-		stored := fmt.Sprintf(`{"channel":"r","unread":%d,"read":"g-%d","last":{"mid":"g-%d","payload":1,"ts":%d},"ts":%[4]d}`,
-			min(r.last-r.read, 100), r.read, r.last, 100*r.last)
+		stored := fmt.Sprintf(`{"channel":"r","unread":%d,"read":%q,"last":{"mid":"g-%d","payload":1,"ts":%d},"ts":%[4]d}`,
+			min(r.last-r.read, 100), r.readMID(), r.last, 100*r.last)
 		r.write(1)
 		synctest.Wait()
 		n := len(r.p.in)
@@ -51,7 +56,7 @@ func (r *busyRoom) seconds(t *testing.T, count int) (requests string) {
 		r.write(8)
 		synctest.Wait()
 		if e := r.shown.Load(); n == 0 {
-			require.Equal(t, client.Unread{Count: min(r.last-r.read, 100), Read: fmt.Sprint("g-", r.read)}, e.Unread)
+			require.Equal(t, client.Unread{Count: min(r.last-r.read, 100), Read: r.readMID()}, e.Unread)
 			require.Equal(t, fmt.Sprint("g-", r.last), e.Last.MID)
 			require.Equal(t, e.Last.Time, e.Time)
 		}
@@ -60,29 +65,48 @@ func (r *busyRoom) seconds(t *testing.T, count int) (requests string) {
 	return requests
 }
 
+// withBusyRoom calls fn while a client follows its inbox.
+func withBusyRoom(t *testing.T, fn func(t *testing.T, r *busyRoom)) {
+	t.Helper()
+	play(t, func(t *testing.T, s *script) {
+		c := s.client(numberedTokens())
+		r := &busyRoom{p: s.welcome("a")}
+		s.room(c, r.p)
+		stopped := async(func() (any, error) {
+			for entries := range c.Inbox(t.Context(), 0) {
+				if len(entries) > 0 {
+					r.shown.Store(&entries[0])
+				}
+			}
+			return nil, c.Err()
+		})
+		r.p.reply(r.p.expect("inbox"), `{"channels":[{"channel":"r","read":"g-0","ts":1}]}`)
+		synctest.Wait()
+		fn(t, r)
+		require.NoError(t, c.Close())
+		_, err := stopped()
+		require.ErrorIs(t, err, client.ErrClosed)
+	})
+}
+
 func TestABusyRoomStopsNeedingInboxRequests(t *testing.T) {
 	for readsBehind, want := range map[int]string{3: "^1{1,3}0+$", 0: "^1{10,12}0+$"} {
-		play(t, func(t *testing.T, s *script) {
-			c := s.client(numberedTokens())
-			r := &busyRoom{p: s.welcome("a"), readsBehind: readsBehind}
-			s.room(c, r.p)
-			stopped := async(func() (any, error) {
-				for entries := range c.Inbox(t.Context(), 0) {
-					if len(entries) > 0 {
-						r.shown.Store(&entries[0])
-					}
-				}
-				return nil, c.Err()
-			})
-			r.p.reply(r.p.expect("inbox"), `{"channels":[{"channel":"r","read":"g-0","ts":1}]}`)
-			synctest.Wait()
+		withBusyRoom(t, func(t *testing.T, r *busyRoom) {
+			r.readsBehind = readsBehind
 			for range 2 {
 				r.p.tell("starling:position", `"offset":"o"`) // only the gateway knows the entry
 				require.Regexp(t, want, r.seconds(t, 15))
 			}
-			require.NoError(t, c.Close())
-			_, err := stopped()
-			require.ErrorIs(t, err, client.ErrClosed)
 		})
 	}
+}
+
+func TestABusyRoomIsCountedFromAReplyThatWasRead(t *testing.T) {
+	withBusyRoom(t, func(t *testing.T, r *busyRoom) {
+		r.p.tell("starling:position", `"offset":"o"`)
+		r.seconds(t, 6)
+		r.read, r.readReply = r.last, "reply"
+		r.p.tell("starling:read", `"mid":"reply"`)
+		require.Regexp(t, "^1{10,18}0+$", r.seconds(t, 20))
+	})
 }

@@ -60,7 +60,9 @@ func (r *openRoom) isKnown() bool {
 		return true
 	}
 	e := r.entry()
-	return e.Last != nil && (!r.lacksCount || e.Unread.Count == maxUnread || r.find(r.read) != nil)
+	// A read of an unknown message can be that of a reply in the midst of the tail.
+	isCounted := r.read == "" && e.Unread.Count == maxUnread || r.find(r.read) != nil
+	return e.Last != nil && (!r.lacksCount || isCounted)
 }
 
 // learn gives a tail the read position of an answer, unless an event has brought one.
@@ -139,6 +141,9 @@ func (r *openRoom) add(m Message) bool {
 		return true
 	}
 	isRead, isOwn := r.find(r.read) != nil, r.added[0].From == r.member
+	if r.lacksCount && r.read != "" && !isRead { // only a new tail can count after such a read
+		return false
+	}
 	r.base = r.with(r.added[:1])
 	r.lacksCount = r.lacksCount && r.added[0].MID != r.read
 	r.added = slices.Delete(r.added, 0, 1)
@@ -179,7 +184,7 @@ func (r *openRoom) markRead(mid string) bool {
 	case r.isLast(mid):
 		r.base.Unread, r.lacksCount = Unread{Read: mid}, false
 	case mid == r.read, r.find(mid) != nil:
-	case r.lacksCount && r.base.Last == nil: // the message is before the tail, or on its way
+	case r.lacksCount && r.base.Last == nil: // before the tail, on its way, or a reply
 	default:
 		return false
 	}

@@ -60,7 +60,9 @@ export class OpenRoom {
   get _isKnown(): boolean {
     if (!this.#isTail) return true;
     const { last, unread } = this._entry;
-    return last !== undefined && (!this.#lacksCount || unread === MAX_UNREAD || this.#indexOf(this.#read) >= 0);
+    // A read of an unknown message can be that of a reply in the midst of the tail.
+    const isCounted = this.#read === undefined ? unread === MAX_UNREAD : this.#indexOf(this.#read) >= 0;
+    return last !== undefined && (!this.#lacksCount || isCounted);
   }
 
   /** Gives a tail the read position of an answer, unless an event has brought one. */
@@ -115,6 +117,8 @@ export class OpenRoom {
 
   #dropOldest(): boolean {
     const isRead = this.#indexOf(this.#read) >= 0;
+    // Only a new tail can count after a read of an unknown message.
+    if (this.#lacksCount && this.#read !== undefined && !isRead) return false;
     const oldest = this.#added.splice(0, 1);
     this.#base = this.#with(oldest);
     if (oldest[0]!.mid === this.#read) this.#lacksCount = false;
@@ -150,7 +154,7 @@ export class OpenRoom {
       this.#base = { ...this.#base, read: mid, unread: 0 };
       this.#lacksCount = false;
     } else if (mid !== this.#read && this.#indexOf(mid) < 0) {
-      // The message is before the tail, or on its way, unless the tail has dropped some.
+      // The message is before the tail, on its way, or a reply, unless the tail has dropped some.
       if (!this.#lacksCount || last) return false;
     }
     this.#read = mid;

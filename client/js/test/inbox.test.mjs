@@ -189,6 +189,7 @@ async function busyRoom(t, readsBehind) {
   const state = { channel: "room", unread: 0, read: "m-1" };
   let count = 1;
   let read = 1;
+  let readReply;
   let answered = 1;
   const write = async () => {
     await tick(100);
@@ -196,7 +197,7 @@ async function busyRoom(t, readsBehind) {
     post(mid);
     if (readsBehind && count - readsBehind > read) send("starling:read", { mid: `m-${read = count - readsBehind}` });
     const last = { type: "message", payload: mid, from: "ben", mid, ts };
-    Object.assign(state, { last, ts, read: `m-${read}`, unread: Math.min(100, count - read) });
+    Object.assign(state, { last, ts, read: readReply ?? `m-${read}`, unread: Math.min(100, count - read) });
     await tick();
   };
   let since = 0;
@@ -219,7 +220,8 @@ async function busyRoom(t, readsBehind) {
     while (requests.length < n) requests += await second();
     return requests;
   };
-  return { ...it, seconds, count: () => count };
+  const readAll = (reply) => { [read, readReply] = [count, reply]; };
+  return { ...it, seconds, readAll, count: () => count };
 }
 
 test("a busy room that the member reads soon needs no more requests", async (t) => {
@@ -235,6 +237,15 @@ test("a busy room needs no more requests once 100 messages are unread, until the
   const before = asked().length - 1;
   for (let n = count(); n > count() - 50; n--) send("starling:deleted", { mid: `m-${n}`, from: "ben" });
   assert.deepEqual([await name(), inbox.entries[0].unread], [before + 1, 100]);
+});
+
+test("a busy room's count is requested after a read up to a reply, until 100 later messages are unread", async (t) => {
+  const { seconds, send, post, readAll } = await busyRoom(t, 0);
+  await seconds(6);
+  post("reply", { about: "m-2" });
+  send("starling:read", { mid: "reply" });
+  readAll("reply");
+  assert.match(await seconds(20), /^1{10,18}0+$/);
 });
 
 test("a new inbox connects a closed client", async (t) => {
