@@ -40,6 +40,7 @@ func frequent() []function {
 		{"check", checkSQL(), ""},
 		{"written", writtenSQL(), ""},
 		{"find", findSQL(), ""},
+		{"last_changes", lastChangesSQL(), ""},
 		{"count_related", countRelatedSQL, ""},
 		{"related", fmt.Sprintf(steps, nextRelated), ""},
 		{"save_reads", saveReadsSQL, ""},

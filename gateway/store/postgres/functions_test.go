@@ -40,6 +40,8 @@ func (s *store) chat(t *testing.T, n int) {
 	}
 	_, err = s.Find(ctx, "room", m.MID)
 	require.NoError(t, err)
+	_, err = s.LastChanges(ctx, []message.Message{m})
+	require.NoError(t, err)
 	related := []*postgres.Related{{MID: m.MID, Count: 9, Limit: 1, Counts: map[string]int{}}}
 	require.NoError(t, s.Relate(ctx, "room", nil, related, 1000))
 	_, err = s.HasMemberships(ctx, []postgres.Membership{{Channel: "room", Member: "ann"}})
@@ -80,7 +82,7 @@ func TestPlansAreMadeOnceAndStayGood(t *testing.T) {
 		s.chat(t, n)
 	}
 	require.Empty(t, s.sql(`SELECT query FROM pg_stat_statements
-		WHERE plans > 0 AND query ~ 'starling"?\.(messages|reads|memberships|progress|keys)'`))
+		WHERE plans > 0 AND query ~ 'starling"?\.(messages|changes|reads|memberships|progress|keys)'`))
 	require.Empty(t, s.sql(`SELECT (shared_blks_hit + shared_blks_read) / calls || ' blocks: ' || query
 		FROM pg_stat_statements WHERE query ~ 'gateway_' AND shared_blks_hit + shared_blks_read > 80 * calls`))
 }

@@ -136,11 +136,14 @@ func (db *DB) Find(ctx context.Context, channel, mid string) (message.Message, e
 	return r.message(), err
 }
 
+func lastChangesSQL() string {
+	return `SELECT at, boot, number, given.mid FROM unnest($1::text[]) given (mid), LATERAL (
+		SELECT at, boot, number FROM starling.changes last WHERE last.mid = ` + rowID("given.mid") + ` LIMIT 1) found`
+}
+
 // LastChanges returns where the changes were logged that the rows of some messages show, by the IDs
 // of these messages. It leaves out those that were never changed.
 func (db *DB) LastChanges(ctx context.Context, list []message.Message) (map[string]message.Position, error) {
-	find := `SELECT at, boot, number, given.mid FROM unnest($1::text[]) given (mid), LATERAL (
-		SELECT at, boot, number FROM starling.changes last WHERE last.mid = ` + rowID("given.mid") + ` LIMIT 1) found`
 	mids, last := make([]string, len(list)), make(map[string]message.Position, len(list))
 	for i := range list {
 		mids[i] = list[i].MID
@@ -150,7 +153,7 @@ func (db *DB) LastChanges(ctx context.Context, list []message.Message) (map[stri
 		p   message.Position
 	)
 	err := db.readers.use(ctx, "confirming edits", func(c *conn) error {
-		return c.query(ctx, find, []any{mids}, append(intoPosition(&p), &mid), func() { last[mid] = p })
+		return c.query(ctx, lastChangesSQL(), []any{mids}, append(intoPosition(&p), &mid), func() { last[mid] = p })
 	})
 	return last, err
 }
