@@ -65,7 +65,7 @@ test('a second process cannot open the folder', async () => {
   await until(() => second.output, (text) => text.includes(`already running as process ${server.process.pid}`), 'the refusal');
 });
 
-test('gateways keep messages and memberships in it, also when everything is killed', async (t) => {
+test('gateways keep messages, memberships and functions in it, also when everything is killed', async (t) => {
   const backend = async () => {
     const gateways = await Gateways.start(2, ['--set', 'history.rules=[{channels: ["*"], keep: 1h}]'], (dir) => {
       mkdirSync(join(dir, 'db'));
@@ -82,6 +82,17 @@ test('gateways keep messages and memberships in it, also when everything is kill
   await until(() => payloads(first), (all) => all.length === 2, 'the message from the outbox');
   for (const member of ['ann', 'ben']) assert.deepEqual(await first.addMembership('chat', member), { added: true });
   assert.deepEqual(await first.removeMembership('chat', 'ben'), { removed: true });
+  // Gateways create all of their functions in one transaction, or none. Without them, they work more slowly.
+  const functions = async () => (await pool.query("SELECT proname FROM pg_proc WHERE proname LIKE 'gateway\\_write\\_%'")).rows;
+  const [{ proname }] = await until(functions, (rows) => rows.length === 1, 'the functions');
+  await pool.query(`ALTER FUNCTION starling.${proname} SET application_name = 'function'`);
+  await pool.query("ALTER TABLE starling.messages ADD writer text DEFAULT current_setting('application_name')");
+  const writer = async () => {
+    await first.publish('other', { type: 'message', payload: 1 });
+    return (await pool.query("SELECT FROM starling.messages WHERE writer = 'function'")).rowCount;
+  };
+  await until(writer, Boolean, 'a message that the function has stored');
+  await pool.query('ALTER TABLE starling.messages DROP writer');
 
   await gateways.stop();
   await pool.end();
