@@ -179,13 +179,15 @@ func (m *model) elsewhere(x *message, v *view) bool {
 // missed.
 func (m *model) mayGap(r *room, f *feed) bool {
 	at, since, got := f.refusal, m.calmBefore(reach(f)), f.has()
+	isReplaying := reach(f) == f.joins[0].sent // it may still lack some of the earlier messages
 	return r.shared || m.harmed(split, at.sent, at.answered) ||
 		m.harmed(r.forgetting()|outside, reach(f), at.answered) ||
 		// A failover can leave a gap in the table, and new gateways only continue the history after it.
 		m.harmed(emptied, reach(f), at.answered) && m.harmed(lostCommits, since, at.answered) ||
 		!m.fits(since, at.answered) ||
 		slices.ContainsFunc(r.writes, func(o *op) bool {
-			isMissed := o.sent <= at.answered && o.answered > since && (o.verb != "publish" || !got[o.message])
+			isRecent := o.answered > since || isReplaying && m.inMemory(o, f.joins[0].sent)
+			isMissed := o.sent <= at.answered && isRecent && (o.verb != "publish" || !got[o.message])
 			return isMissed && !m.inMemory(o, at.answered)
 		})
 }
