@@ -41,9 +41,10 @@ const TABLES = `
     channel text COLLATE "C" PRIMARY KEY REFERENCES chat_rooms ON DELETE CASCADE,
     since timestamptz NOT NULL, until timestamptz NOT NULL);
 
-  -- The message of each person's last e-mail about a channel.
+  -- The message of each person's last e-mail about a channel. sending_until is NULL once it is sent.
   CREATE TABLE IF NOT EXISTS chat_mails (
-    person text, channel text, mid text NOT NULL, ts bigint NOT NULL, PRIMARY KEY (person, channel));`;
+    person text, channel text, mid text NOT NULL, ts bigint NOT NULL, PRIMARY KEY (person, channel));
+  ALTER TABLE chat_mails ADD COLUMN IF NOT EXISTS sending_until timestamptz;`;
 
 /** Creates what is missing, also in a database from an earlier version of the chat. */
 export async function createTables(): Promise<void> {
