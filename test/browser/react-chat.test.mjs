@@ -408,6 +408,60 @@ test('after minutes offline, a message is sent from another room, and one that h
   await all([ben], ['Boarding', 'In the air']);
 });
 
+test('an edit or a deletion that fails is reported in another room, and after a reload', async () => {
+  const [ada, ben] = [await signIn('Ada'), await signIn('Ben')];
+  const channel = await createRoom('Regrets', ada, ben);
+  let [isOffline, socket] = [false];
+  await ada.clock.install();
+  await ada.routeWebSocket(/:8080/, (route) => (isOffline ? route.close() : (socket = route).connectToServer()));
+  for (const page of [ada, ben]) await visit(page, channel);
+  for (const text of ['Secret', 'At ten']) {
+    await say(ada, text);
+    await sent(ada, text);
+  }
+  isOffline = true;
+  await socket.close();
+  await ada.getByText('You are offline').waitFor();
+  await remove(ada, 'Secret');
+  await open(ada, 'General');
+  await ada.clock.fastForward(101_000);
+  await ada.getByText('Not deleted in Regrets').waitFor();
+  await open(ada, 'Regrets');
+  await edit(ada, 'At ten', 'At noon');
+  await ada.reload();
+  isOffline = false;
+  await ada.evaluate(() => dispatchEvent(new Event('online')));
+  await ada.getByText('Not changed in Regrets').click();
+  await looksGood(ada, 'not-changed');
+  await button(message(ada, 'At ten'), 'Try again').click();
+  await button(ada, 'Save').click();
+  await button(message(ada, 'Secret'), 'Try again').click();
+  await all([ben], ['This message was deleted.', 'At noon (edited)']);
+  assert.equal(await ada.getByRole('alert').count(), 0);
+});
+
+test("what arrives behind a phone's menu stays unread", async () => {
+  const [, pia, ben] = await meet('Covered', ['Pia', PHONE], 'Ben');
+  const badge = (name) => pia.locator('nav a', { hasText: name }).locator('.badge');
+  async function mentionBehindMenu(text) {
+    await button(pia, 'Rooms').tap();
+    await say(ben, `@Pia ${text}`);
+    await pia.locator('main .text', { hasText: text }).waitFor();
+    await badge('Covered').waitFor();
+    await badge('Activity').waitFor();
+  }
+  await mentionBehindMenu('one');
+  await open(pia, 'General');
+  await button(pia, 'Rooms').tap();
+  assert.deepEqual(await pia.locator('nav .badge').allTextContents(), ['1', '1']);
+  await open(pia, 'Activity');
+  await badge('Activity').waitFor({ state: 'detached' });
+  await mentionBehindMenu('two');
+  await open(pia, 'Covered');
+  await ben.getByText('Seen by Pia').waitFor();
+  await pia.locator('nav .badge').first().waitFor({ state: 'detached' });
+});
+
 test('a message that is written before the first connection has its author', async () => {
   const ada = await signIn('Ada');
   await ada.routeWebSocket(/:8080/, (route) => route.close());

@@ -7,7 +7,7 @@ import { type ActivityItem, MAX_ACTIVITY, type Reason, type Stored } from "../sh
 import { activityOf, textOf } from "../shared/events";
 import { mentionedIn } from "../shared/mentions";
 import { field, line } from "./http";
-import { allPeople } from "./people";
+import { allPeople, refreshPages } from "./people";
 import { deleteMessage, slowSql, sql, transaction } from "./services";
 import { signedIn } from "./sign-in";
 
@@ -66,9 +66,14 @@ export async function updateActivity(message: Stored, joinedBy = "infinity"): Pr
   });
 }
 
-/** Removes a message from everybody's activity, except from that of these people. */
+/**
+ * Removes a changed message from everybody's activity, except from that of these people. Open pages
+ * then replace its old text.
+ */
 export async function retractActivity(mid: string, except: string[] = []): Promise<void> {
-  await retract(await sql<Entry>("SELECT * FROM chat_activity WHERE mid = $1 AND person <> ALL($2)", mid, except));
+  const entries = await sql<Entry>("SELECT * FROM chat_activity WHERE mid = $1", mid);
+  await retract(entries.filter(({ person }) => !except.includes(person)));
+  refreshPages(entries.map(({ person }) => person));
 }
 
 /** Removes the entries that their people can no longer read. */

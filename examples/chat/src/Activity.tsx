@@ -1,3 +1,4 @@
+import { useSeen } from "@starling/client/react";
 import { type ReactNode, useEffect, useState } from "react";
 import { type ActivityItem, MAX_ACTIVITY, REASONS } from "../shared/api";
 import { summaryOf } from "../shared/events";
@@ -6,11 +7,22 @@ import { MessageLink } from "./messages/MessageLink";
 import { Icon } from "./parts";
 import type { UsedActivity } from "./state/activity";
 import { api, useOffline } from "./state/chat";
+import { useDirectory } from "./state/directory";
 import { usePageVisible } from "./state/place";
+
+interface Result {
+  items?: ActivityItem[];
+  error?: string;
+  /** Marks these items as read, but no newer ones. */
+  markRead?: () => void;
+}
 
 /** Lists the messages that mention this person, and the replies in their threads. */
 export function Activity({ activity, children }: { activity: UsedActivity; children: ReactNode }) {
-  const [{ items, error }, setResult] = useState<{ items?: ActivityItem[]; error?: string }>({});
+  const [{ items, error, markRead }, setResult] = useState<Result>({});
+  const seen = useSeen(() => markRead?.());
+  // The backend has the directory reloaded when one of the messages changes, or a room is lost.
+  const { people } = useDirectory();
   const [isOffline, isVisible] = [useOffline(), usePageVisible()];
   // Entries stay marked as new while the list is open.
   const [fresh, setFresh] = useState(activity.unread);
@@ -20,18 +32,17 @@ export function Activity({ activity, children }: { activity: UsedActivity; child
     if (!isVisible) return undefined;
     let isCurrent = true;
     api<ActivityItem[]>("activity").then((loaded) => {
-      if (!isCurrent) return;
-      setResult({ items: loaded });
-      activity.markAllRead();
+      if (isCurrent) setResult({ items: loaded, markRead: activity.markAllRead });
     }, ({ message }: Error) => isCurrent && setResult((before) => ({ ...before, error: message })));
     return () => {
       isCurrent = false;
     };
-  }, [activity.entries, isOffline, isVisible]);
+  }, [activity.entries, people, isOffline, isVisible]);
 
   return (
     <main>
       <header>{children}<h2>Activity</h2></header>
+      {isVisible && activity.count > 0 && <span ref={seen} className="in-activity" />}
       {error && !items && <p className="empty" role="alert">{error}</p>}
       {items?.length === 0 && (
         <p className="empty">

@@ -37,7 +37,8 @@ export function App({ me }: { me: Person }) {
   }, [menu]);
 
   function close() {
-    setMenu(false);
+    // A link takes effect first, or the room behind the menu would be seen for a moment.
+    setTimeout(() => setMenu(false));
     setDialog(undefined);
   }
 
@@ -69,7 +70,7 @@ export function App({ me }: { me: Person }) {
           </a>
           <Rooms inbox={inbox} open={place.channel} watched={watched} onOpen={close} />
         </nav>
-        <Outbox open={place} />
+        <Outbox open={place} onOpen={close} />
         <footer>
           <OnlineAvatar person={me} />
           <span className="name"><bdi>{me.name}</bdi></span>

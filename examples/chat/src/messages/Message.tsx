@@ -1,6 +1,6 @@
 import type { StarlingError } from "@starling/client";
 import { type UsedMessages, useSeen } from "@starling/client/react";
-import { use, useRef, useState } from "react";
+import { use, useEffect, useRef, useState } from "react";
 import { type Chat, type Content, filesOf, textOf } from "../../shared/events";
 import { linkTo, linkToMessage, type Place } from "../../shared/links";
 import { Confirm } from "../Dialog";
@@ -8,6 +8,7 @@ import { Avatar, Icon, IconButton, Time } from "../parts";
 import { ActivityContext } from "../state/activity";
 import { me, useDirectory } from "../state/directory";
 import { usePageVisible } from "../state/place";
+import { forget, outcomeOf, reasonOf, track, useFailedChanges } from "../writing/changes";
 import { release } from "../writing/drafts";
 import { Editor } from "../writing/Editor";
 import { Files } from "./Files";
@@ -35,13 +36,18 @@ export function Message(props: Props) {
   const row = useRef<HTMLLIElement>(null);
   const [isDeleting, setDeleting] = useState(false);
   const [note, setNote] = useState("");
-  // An edit that has failed, so that its text is not lost.
-  const [unsaved, setUnsaved] = useState<Content>();
+  const failure = useFailedChanges().find(({ mid }) => mid === item.mid);
   const from = item.own ? me?.id : item.from; // Before its first connection, the client knows no id.
   const author = useDirectory().person(from, item.info ?? (from ? undefined : { name: "Server" }));
   const [text, files] = [textOf(item), filesOf(item)];
   const replies = item.counts?.message ?? 0;
   const thread = linkTo({ ...place, thread: item.mid, reply: undefined });
+
+  // Only the answer may have been lost, or another device has done the same.
+  const isDone = item.deleted || JSON.stringify(item.payload) === JSON.stringify(failure?.content);
+  useEffect(() => {
+    if (failure && isDone && item.status === "sent") forget(failure);
+  }, [failure, isDone, item.status]);
 
   function endEditing() {
     row.current?.focus();
@@ -50,12 +56,8 @@ export function Message(props: Props) {
 
   function save(content: Content) {
     setNote("");
-    setUnsaved(undefined);
     if (item.mid) {
-      list.edit(item, content).catch((error: StarlingError) => {
-        setNote(`Not changed: ${reasonOf(error)}.`);
-        setUnsaved(content);
-      });
+      track({ channel: place.channel, mid: item.mid, about: item.about, content }, list.edit(item, content));
     } else {
       list.discard(item);
       list.send("message", content);
@@ -63,7 +65,9 @@ export function Message(props: Props) {
   }
 
   function remove(): undefined {
-    list.delete(item).then(() => release(files), (error: StarlingError) => setNote(`Not deleted: ${reasonOf(error)}.`));
+    const request = list.delete(item).then(() => release(files));
+    if (item.mid) track({ channel: place.channel, mid: item.mid, about: item.about }, request);
+    else request.catch((error: StarlingError) => setNote(`Not deleted: ${reasonOf(error)}.`));
   }
 
   function discard() {
@@ -86,6 +90,7 @@ export function Message(props: Props) {
     if (item.deleted) return <p className="text deleted">This message was deleted.</p>;
     if (text === undefined) return <p className="text deleted">This message can't be shown.</p>;
     if (isEditing) {
+      const unsaved = failure?.content;
       return <Editor content={{ text, files }} unsaved={unsaved} members={members} onSave={save} onEnd={endEditing} />;
     }
     return <>{text && <Text text={text} isEdited={item.rev > 0} />}<Files files={files} /></>;
@@ -106,6 +111,13 @@ export function Message(props: Props) {
             ? <button onClick={() => onEditing(true)}>Edit</button>
             : <button onClick={() => list.retry(item)}>Try again</button>}
           <button onClick={discard}>Discard</button>
+        </p>
+      )}
+      {failure && (
+        <p className="failed" role="alert">
+          {outcomeOf(failure)}: {failure.reason}.
+          <button onClick={() => (failure.content ? onEditing(true) : remove())}>Try again</button>
+          <button onClick={() => forget(failure)}>Keep it as it is</button>
         </p>
       )}
       {note && <p className="note" role="status">{note}</p>}
@@ -137,12 +149,6 @@ export function Message(props: Props) {
       {item.mid && <InActivity mid={item.mid} />}
     </li>
   );
-}
-
-/** Only the backend's refusals are written for users. */
-function reasonOf(error: StarlingError | undefined): string {
-  if (error?.code === "rejected") return error.message;
-  return error?.code === "timeout" ? "The server has not answered" : "Something went wrong";
 }
 
 /** Takes a mention or a reply out of the unread activity when the user sees it here. */

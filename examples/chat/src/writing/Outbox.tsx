@@ -4,10 +4,11 @@
 import { type UsedMessages, useMessages, useStatus } from "@starling/client/react";
 import { useEffect } from "react";
 import type { Chat } from "../../shared/events";
-import { linkTo, type Place } from "../../shared/links";
+import { linkTo, linkToMessage, type Place } from "../../shared/links";
 import type { ChatItem } from "../messages/lists";
 import { me, useDirectory } from "../state/directory";
 import { createStore, useStore } from "../state/store";
+import { outcomeOf, useFailedChanges } from "./changes";
 import { draftFor, sendIfReady } from "./drafts";
 
 /** How many of a room's latest events are searched for a message whose answer was lost. */
@@ -20,19 +21,34 @@ const NAME = `unsent ${me?.id}`;
 const places = createStore(JSON.parse(sessionStorage.getItem(NAME) ?? "[]") as Place[]);
 places.subscribe(() => sessionStorage.setItem(NAME, JSON.stringify(places.get())));
 
-/** Takes care of the rooms and threads that are not open, and links to failed messages. */
-export function Outbox({ open }: { open: Place }) {
-  return useStore(places)
-    .filter(({ channel, thread }) => channel !== open.channel || (thread && thread !== open.thread))
-    .map((place) => <Unsent key={linkTo(place)} place={place} />);
+/** Takes care of the rooms and threads that are not open, and links to what has failed. */
+export function Outbox({ open, onOpen }: { open: Place; onOpen: () => void }) {
+  const { room } = useDirectory();
+  const closed = useStore(places)
+    .filter(({ channel, thread }) => channel !== open.channel || (thread && thread !== open.thread));
+  const failed = useFailedChanges().filter(({ channel }) => room(channel));
+  return (
+    <>
+      {closed.map((place) => <Unsent key={linkTo(place)} place={place} onOpen={onOpen} />)}
+      {failed.map((change) => (
+        <a key={change.mid} className="unsent" href={linkToMessage(change.channel, change)} onClick={onOpen}>
+          <span role="alert">{outcomeOf(change)} in <bdi>{room(change.channel)?.title}</bdi></span>
+        </a>
+      ))}
+    </>
+  );
 }
 
-function Unsent({ place }: { place: Place }) {
+function Unsent({ place, onOpen }: { place: Place; onOpen: () => void }) {
   const list = useMessages<Chat>(place.channel, { thread: place.thread, types: ["message"], related: 0 });
   const title = useDirectory().room(place.channel)?.title;
   const hasFailedUpload = useOutbox(list, place);
   if (!hasFailedUpload && !list.items.some(({ status }) => status === "failed")) return null;
-  return <a className="unsent" href={linkTo(place)}><span role="alert">Not sent in <bdi>{title}</bdi></span></a>;
+  return (
+    <a className="unsent" href={linkTo(place)} onClick={onOpen}>
+      <span role="alert">Not sent in <bdi>{title}</bdi></span>
+    </a>
+  );
 }
 
 /** Sends what waits in a room or thread. Returns whether a failed upload holds a message back. */
