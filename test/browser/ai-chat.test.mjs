@@ -229,12 +229,12 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     page.on('request', (request) => requests.push(request.url()));
     const asTyped = [
       '<script>window.ran=1</script>', '<img/src=/loaded/onerror=window.ran=1>', '<!--comment-->', '[INFO]: started',
-      '[^1]: note', '42.', '20~25,30~35', '|a|\n|-|\n|1|surplus|', `${'>'.repeat(3_000)}deep`, 'x'.repeat(300),
+      '[^1]: note', '2*3*4', '42.', '20~25,30~35', '|a|\n|-|\n|1|surplus|', `${'>'.repeat(3_000)}deep`, 'x'.repeat(300),
       '![a'.repeat(200) + '](b)'.repeat(200),
     ];
     const others = [
       `![picture](${ORIGIN}/loaded)`, '[click](javascript:window.ran=1)',
-      '1. one\n\n   ```\n   a\n\n   b\n   ```\n\n1. two',
+      '1. one\n\n   ```\n   a\n\n   b\n   ```\n\n1. two\n7. seven',
       Array.from({ length: 160 }, () => '-\t**bold**').join('\n'),
       '````md\n```\n\n#\tinner\n```\n````', `|${'wide|'.repeat(20)}\n|${'-|'.repeat(20)}`,
       `\`\`\`\n${'y'.repeat(300)}\n\nEnd`,
@@ -247,6 +247,7 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     const links = await page.locator('.markdown a').evaluateAll((all) => all.map((a) => [a.text, a.href, a.rel]));
     assert.deepEqual(links, [['picture', `${ORIGIN}/loaded`, 'noreferrer']]);
     assert.deepEqual([await page.locator('.markdown ol').count(), await page.locator('li strong').count()], [1, 160]);
+    assert.deepEqual(await page.locator('li[value]').evaluateAll((all) => all.map((li) => li.value)), [7]);
     assert.deepEqual((await page.locator('pre').allTextContents()).slice(0, 2), ['a\n\nb\n', '```\n\n#\tinner\n```\n']);
     assert.deepEqual([requests, await page.evaluate(() => window.ran)], [[`${ORIGIN}/api/chat`], undefined]);
     await checkLayout(page, 'odd');
@@ -429,6 +430,10 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     await press(page, 'Save');
     await reaches(page, 'less');
     assert.deepEqual([await questions(page), await alert()], [['Please fail', 'Repeat: less'], []]);
+    await settles(page);
+    await page.route('**/api/chat', (route) => route.fulfill({ status: 403, body: '<html>A proxy</html>' }));
+    await ask(page, 'Refused');
+    await becomes(alert, ['The server has refused this.']);
   });
 
   test('the model gets the question that is stored, and neither files nor instructions', async () => {

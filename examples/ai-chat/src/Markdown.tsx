@@ -1,7 +1,7 @@
 // Shows a model's Markdown, which a prompt or a web page may have dictated. HTML stays text, and
 // images become links, so no text can run a script or load a foreign address.
 
-import type { Nodes, Parents, Root } from "mdast";
+import type { List, ListItem, Nodes, Parents, Root } from "mdast";
 import { type ComponentProps, Fragment, memo, PureComponent, type ReactNode, useRef } from "react";
 import ReactMarkdown, { type Components, type Options } from "react-markdown";
 import rehypeHighlight from "rehype-highlight";
@@ -81,6 +81,8 @@ function adapt(parent: Parents, source: string): void {
   parent.children = parent.children.map((node): Nodes => {
     const typed = source.slice(node.position?.start.offset, node.position?.end.offset);
     if (wouldLoseText(node)) return { type: "paragraph", children: [{ type: "text", value: typed }] };
+    if (isProduct(node, source)) return { type: "text", value: typed };
+    if (node.type === "listItem" && parent.type === "list") keepNumber(node, parent, typed);
     if (node.type === "image" && parent.type === "link") return { type: "text", value: node.alt || node.url };
     if (node.type === "image") return link(node.url, node.alt || node.url);
     if (node.type === "link" && node.children.length === 0) return link(node.url, node.url);
@@ -94,6 +96,19 @@ function adapt(parent: Parents, source: string): void {
 function wouldLoseText(node: Nodes): boolean {
   if (node.type === "list") return node.children.every((item) => item.children.length === 0);
   return node.type === "table" && node.children.some((row) => row.children.length > (node.align?.length ?? 0));
+}
+
+/** Reports whether asterisks are inside of a word, as in "2*3*4". */
+function isProduct({ type, position }: Nodes, source: string): boolean {
+  if ((type !== "emphasis" && type !== "strong") || position?.start.line !== position?.end.line) return false;
+  const around = source.charAt((position?.start.offset ?? 0) - 1) + source.charAt(position?.end.offset ?? 0);
+  return /^[a-z\d]{2}$/i.test(around);
+}
+
+/** Markdown would show "3." and "7." as 3 and 4. Only a repeated first number counts on. */
+function keepNumber(item: ListItem, list: List, typed: string): void {
+  const value = Number.parseInt(typed, 10);
+  if (list.ordered && value !== list.start) item.data = { hProperties: { value: `${value}` } };
 }
 
 function link(url: string, value: string): Nodes {

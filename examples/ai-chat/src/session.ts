@@ -16,9 +16,13 @@ export async function request(url: RequestInfo | URL, init?: RequestInit): Promi
   const response = await fetch(url, init).catch(() => undefined);
   if (!response || response.status > 500) throw new Unreachable();
   if (response.status === 401) void restart("Your session has ended.");
-  if (!response.ok) throw new Problem(await response.text());
+  if (response.status === 413) throw new Problem("This is too long. Shorten it, or start a new chat.");
+  if (!response.ok) throw new Problem(refusalOf(await response.text()));
   return response;
 }
+
+/** Returns the backend's words for a refusal. A proxy sends a page instead, or nothing. */
+const refusalOf = (body: string) => (/^\s*(<|$)/.test(body) ? "The server has refused this." : body);
 
 export async function api<T>(method: string, path: string, body?: object): Promise<T> {
   const headers = { "Content-Type": "application/json" };
