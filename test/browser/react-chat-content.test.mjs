@@ -68,7 +68,7 @@ test('messages show Markdown, links, code and emojis, and nothing runs or loads 
   const elsewhere = `http://${HOST}:3001/elsewhere`;
   const literal = [
     '<script>document.title = "ran"</script>', `<img src="${elsewhere}" onerror="document.title = 'ran'">`,
-    '[INFO]: started', '42.', '20~25, 30~35', '| a |\n|-|\n| 1 | surplus |', '>'.repeat(4_000), `${'- '.repeat(1_000)}deep`,
+    'std::thread::spawn 2001:db8:a:b::1 2*3*4', '[INFO]: started', '42.', '20~25, 30~35', '| a |\n|-|\n| 1 | surplus |', '>'.repeat(4_000), `${'- '.repeat(1_000)}deep`,
     '![a'.repeat(500) + '](b)'.repeat(500), `${'*a '.repeat(600)}${' a*'.repeat(600)}`,
     `${'- a\n'.repeat(999)}end`,
     ...[' ```\n```\n', '```\n```a\n```\n'].map((fences) => fences + '![a'.repeat(500) + '](b)'.repeat(500)),
@@ -79,6 +79,9 @@ test('messages show Markdown, links, code and emojis, and nothing runs or loads 
   await message(ada, 'pixel').waitFor();
   assert.deepEqual((await ada.locator('main .text').allTextContents()).slice(1, -1), literal);
   assert.equal(await ada.locator('main .text :is(script, img, a:not([href^=http]))').count(), 0);
+
+  await say(ada, '3. yes:+1::tada:\n7. no');
+  await message(ada, 'yes👍🎉').locator('li[value="7"]').waitFor();
 
   await act(first, 'React');
   await button(ada, 'More emojis').click();
@@ -350,6 +353,51 @@ test('a mention that was seen is not unread, although an older one is', async (t
   await hasActivity(wes, ['mention: @Wes new', 'mention: @Wes old']);
 });
 
+test('an open activity follows the edit and the deletion of a mention that was seen', async () => {
+  const [, ivy, jon] = await meet('Oops', 'Ivy', 'Jon');
+  const seen = ivy.waitForResponse('**/api/activity/seen');
+  await say(jon, '@Ivy the password');
+  await seen;
+  await open(ivy, 'Activity');
+  await ivy.locator('.results').getByText('the password').waitFor();
+  await edit(jon, 'the password', '@Ivy never mind');
+  await ivy.locator('.results').getByText('never mind').waitFor();
+  await remove(jon, 'never mind');
+  await ivy.getByText('Nothing yet').waitFor();
+});
+
+test('the database does not wait for an e-mail, which is sent once, also after a failure', async () => {
+  const max = await signIn('Max');
+  const channel = await createRoom('Post', max);
+  const mid = await publish(channel, { payload: { text: 'Hello' } });
+  // With this time and mid, the gateways' own notice makes no difference.
+  const event = { member: max.id, channel, mid: 'deleted', first: { mid }, ts: Date.now() + 60_000 };
+  const printed = await runInBackend(`
+    const [{ mailUnread }, { sql }] = [await import("./backend/mail.ts"), await import("./backend/services.ts")];
+    const event = ${JSON.stringify(event)};
+    let attempts = 0;
+    async function send() {
+      const rows = await sql("SELECT FROM chat_mails WHERE person = $1 AND mid = 'deleted'", event.member);
+      console.log(rows.length === 1 ? "attempt" : "in a transaction");
+      if (++attempts === 1) throw new Error("failed");
+    }
+    await Promise.all([1, 2, 3].map(() => mailUnread(event, send).catch(({ message }) => console.log(message))))`);
+  assert.deepEqual(printed.trim().split('\n').sort(), ['attempt', 'attempt', 'failed']);
+});
+
+test('an upload says that a proxy has refused it, or that a reload has ended it', async () => {
+  const [, ada] = await meet('Uploads', 'Ada');
+  await ada.route('**/api/files?*', (route) => route.fulfill({ status: 429, body: '<html>nginx</html>' }));
+  await choose(ada, 'notes.txt', Buffer.from('Notes'));
+  await ada.getByText('The server has refused this.').waitFor();
+  excuse(ada, /429/);
+  await ada.route('**/api/files?*', () => {});
+  await button(ada, 'Try again').click();
+  await ada.getByLabel('Uploading notes.txt').waitFor();
+  await ada.reload();
+  await ada.locator('.uploads li', { hasText: /notes.txt.*Not uploaded. Attach it again./ }).waitFor();
+});
+
 test('a message waits for its upload while its author is in another room, who learns of a refusal', async () => {
   const [channel, ada] = await meet('Slow', 'Ada');
   async function sendAndLeave(text) {
@@ -417,7 +465,7 @@ test('search finds parts of words in every script, also among many messages, and
   assert.deepEqual(await get(await signIn('Stranger'), 'search?q=haystack'), []);
 
   await button(ada, 'Search').click();
-  for (const [query, marked] of [['deploy objection', 'Deploy,objection'], ['会議', '会議'], ['cafe strasse', 'Café,Straße'], ['اهلا', 'أَهْلاً']]) {
+  for (const [query, marked] of [['deploy objection', 'Deploy,objection'], ['会議', '会議'], ['cafe strasse', 'Café,Straße'], ['اهلا', 'أَهْلاً'], ['🎉', '🎉']]) {
     await ada.getByLabel('Words to search for').fill(query);
     await until(() => ada.locator('.results mark').allTextContents(), (marks) => `${marks}` === marked, `the marks ${marked}`);
   }

@@ -1,18 +1,21 @@
 // What the page and the backend must agree on about Markdown: where code is, and what is too much.
 
 import type { Nodes } from "mdast";
-import { fromMarkdown } from "mdast-util-from-markdown";
+import { remark } from "remark";
 
 /** These would hide or distort ordinary lines, such as "[INFO]: started" or "<br>". */
 export const UNWANTED = [
   "definition", "gfmFootnoteDefinition", "htmlFlow", "htmlText", "codeIndented", "setextUnderline",
 ];
 
+const parserWithout = (names: string[]) => remark().data("micromarkExtensions", [{ disable: { null: names } }]);
+const PARSER = parserWithout(UNWANTED);
+
 /** The parser compares each of these with all before it, except in code. */
 const MARKS = /[[\]]|\*+|~+|(?<![a-z\d])_+|_+(?![a-z\d])/gi;
 const MAX_MARKS = 300;
 /** Finding code needs none of the marks. */
-const ONLY_CODE = { disable: { null: [...UNWANTED, "attention", "labelStartImage", "labelStartLink", "labelEnd"] } };
+const ONLY_CODE = parserWithout([...UNWANTED, "attention", "labelStartImage", "labelStartLink", "labelEnd"]);
 /** Each of these opens or continues a quote or a list. */
 const NESTING = /[ \t]*(?:>|(?:[-+*]|\d+[.)])(?:[ \t]|$))/gy;
 const [MAX_DEPTH, MAX_NESTING] = [16, 300];
@@ -42,7 +45,7 @@ export function without(types: ("code" | "inlineCode")[], text: string): string 
     kept += `${text.slice(from, node.position?.start.offset)} `;
     from = node.position?.end.offset ?? from;
   }
-  visit(fromMarkdown(text, { extensions: [ONLY_CODE] }));
+  visit(ONLY_CODE.parse(text));
   return kept + text.slice(from);
 }
 
@@ -53,5 +56,5 @@ export function plainOf(text: string): string {
     if (!("children" in node)) return "value" in node ? node.value : " ";
     return node.children.map(wordsIn).join(["root", "blockquote", "list", "listItem"].includes(node.type) ? " " : "");
   }
-  return wordsIn(fromMarkdown(text, { extensions: [{ disable: { null: UNWANTED } }] }));
+  return wordsIn(PARSER.parse(text));
 }

@@ -1,17 +1,19 @@
 // Shows Markdown that anybody may have written. HTML stays text, and images become links, so no
 // text can run a script or load a foreign address.
 
-import type { Nodes, Parents, PhrasingContent, Root } from "mdast";
+import { nameToEmoji } from "gemoji";
+import type { List, ListItem, Nodes, Parents, PhrasingContent, Root } from "mdast";
 import { Component, type ComponentProps, memo, type ReactNode, useRef, useState } from "react";
 import ReactMarkdown, { type Components, type Options } from "react-markdown";
 import rehypeHighlight from "rehype-highlight";
-import remarkGemoji from "remark-gemoji";
 import remarkGfm, { type Options as GfmOptions } from "remark-gfm";
 import { isTooIntricate, UNWANTED } from "../shared/markdown";
 import "./styles/markdown.css";
 
 /** One tilde is no mark, or "20~25, 30~35" would lose both. */
 const GFM: [typeof remarkGfm, GfmOptions] = [remarkGfm, { singleTilde: false }];
+/** Names of emojis that begin or end a word. Those inside of "std::thread::spawn" are none. */
+const SHORTCODES = /(?<![\w:])(?::[-+\w]+:)+|(?::[-+\w]+:)+(?![\w:])/g;
 
 interface Props {
   text: string;
@@ -28,7 +30,7 @@ export const Markdown = memo(function Markdown({ text, transform, plain }: Props
   const options: Options = plain
     ? { allowedElements: [], unwrapDisallowed: true }
     : { components: COMPONENTS, rehypePlugins: [highlight], urlTransform: (url) => url };
-  const plugins: Options["remarkPlugins"] = [GFM, remarkGemoji, remarkChat, () => transform];
+  const plugins: Options["remarkPlugins"] = [GFM, remarkChat, () => transform];
   return (
     <OrAsTyped text={text}>
       <ReactMarkdown remarkPlugins={plugins} {...options}>{text}</ReactMarkdown>
@@ -55,15 +57,22 @@ function remarkChat(this: { data(): object }) {
   micromarkExtensions.push({ disable: { null: UNWANTED } });
   return (tree: Root, source: { toString(): string }) => {
     adapt(tree, source.toString());
-    splitTexts(tree, (text) => text.split(/(\n)/).map((value) => (
+    splitTexts(tree, (text) => text.replace(SHORTCODES, emojisFor).split(/(\n)/).map((value) => (
       value === "\n" ? { type: "break" } : { type: "text", value })));
   };
+}
+
+function emojisFor(shortcodes: string): string {
+  return shortcodes.replace(/:([^:]+):/g, (typed, name: string) => (
+    Object.hasOwn(nameToEmoji, name) ? nameToEmoji[name] ?? typed : typed));
 }
 
 function adapt(parent: Parents, source: string): void {
   parent.children = parent.children.flatMap((node): Nodes[] => {
     const typed = source.slice(node.position?.start.offset, node.position?.end.offset);
     if (wouldLoseText(node)) return [{ type: "paragraph", children: [{ type: "text", value: typed }] }];
+    if (isProduct(node, source)) return [{ type: "text", value: typed }];
+    if (node.type === "listItem" && parent.type === "list") keepNumber(node, parent, typed);
     if (node.type === "image" && parent.type === "link") return [{ type: "text", value: node.alt || node.url }];
     if (node.type === "image") return [link(node.url, node.alt || node.url)];
     if (node.type === "code") node.data = { hProperties: { title: [node.lang, node.meta].join(" ").trim() } };
@@ -82,6 +91,19 @@ function adapt(parent: Parents, source: string): void {
 function wouldLoseText(node: Nodes): boolean {
   if (node.type === "list") return node.children.every((item) => item.children.length === 0);
   return node.type === "table" && node.children.some((row) => row.children.length > (node.align?.length ?? 0));
+}
+
+/** Reports whether asterisks are inside of a word, as in "2*3*4". */
+function isProduct({ type, position }: Nodes, source: string): boolean {
+  if ((type !== "emphasis" && type !== "strong") || position?.start.line !== position?.end.line) return false;
+  const around = source.charAt((position?.start.offset ?? 0) - 1) + source.charAt(position?.end.offset ?? 0);
+  return /^[a-z\d]{2}$/i.test(around);
+}
+
+/** Markdown would show "3." and "7." as 3 and 4. Only a repeated first number counts on. */
+function keepNumber(item: ListItem, list: List, typed: string): void {
+  const value = Number.parseInt(typed, 10);
+  if (list.ordered && value !== list.start) item.data = { hProperties: { value: `${value}` } };
 }
 
 function link(url: string, value: string): Nodes {

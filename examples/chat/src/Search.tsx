@@ -71,9 +71,10 @@ const Excerpt = memo(function Excerpt({ message, query }: { message: Stored; que
   const [typed, patterns] = [textOf(message) ?? "", patternsOf(query)];
   const plain = plainOf(typed);
   // A match can be in the Markdown itself, such as in a link's address.
-  const hidesMatch = patterns.some((pattern) => new RegExp(pattern).test(typed) && !new RegExp(pattern).test(plain));
+  const hidesMatch = patterns.map((pattern) => new RegExp(pattern, "u"))
+    .some((pattern) => pattern.test(typed) && !pattern.test(plain));
   const text = [hidesMatch ? typed : plain, ...filesOf(message).map(({ name }) => `📎 ${name}`)].join(" ").trim();
-  const [before = "", ...parts] = text.split(new RegExp(`(${patterns.join("|")})`));
+  const [before = "", ...parts] = text.split(new RegExp(`(${patterns.join("|")})`, "u"));
   const letters = Array.from(new Intl.Segmenter().segment(before), ({ segment }) => segment);
   return (
     <>

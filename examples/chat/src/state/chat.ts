@@ -14,9 +14,12 @@ export async function api<T>(path: string, body?: object, init?: RequestInit): P
   const response = await fetch(`/api/${path}`, { ...post, ...init }).catch(() => undefined);
   if (!response || response.status >= 500) throw new Error(UNREACHABLE);
   if (response.status === 401) void restart("Your session has ended.");
-  if (!response.ok) throw new Error(await response.text());
+  if (!response.ok) throw new Error(refusalOf(await response.text()));
   return response.json() as Promise<T>;
 }
+
+/** Returns the backend's words for a refusal. A proxy sends a page instead, or nothing. */
+export const refusalOf = (body: string) => (/^\s*(<|$)/.test(body) ? "The server has refused this." : body);
 
 /** It connects when a component needs it. */
 export const starling = new Starling<Chat, { directory: null }>(

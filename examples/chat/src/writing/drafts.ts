@@ -2,7 +2,7 @@
 // where its uploads go on, and after a reload.
 
 import { type Attachment, type Content, MAX_FILE_BYTES, MAX_FILE_MB, MAX_TEXT } from "../../shared/events";
-import { api } from "../state/chat";
+import { api, refusalOf } from "../state/chat";
 import { me } from "../state/directory";
 import { createStore, type Store } from "../state/store";
 
@@ -33,12 +33,16 @@ export function draftFor(place: string): Draft {
   const name = `draft ${me?.id} ${place}`;
   const known = drafts.get(name);
   if (known) return known;
-  const saved = JSON.parse(sessionStorage.getItem(name) ?? "{}") as Partial<Content>;
+  const saved = JSON.parse(sessionStorage.getItem(name) ?? "{}") as Partial<Content> & { unfinished?: string[] };
   const uploads = (saved.files ?? []).map((done): Upload => ({ key: ++lastKey, name: done.name, progress: 1, done }));
+  for (const unfinished of saved.unfinished ?? []) {
+    uploads.push({ key: ++lastKey, name: unfinished, progress: 0, error: "Not uploaded. Attach it again." });
+  }
   const draft: Draft = createStore<ReturnType<Draft["get"]>>({ text: saved.text ?? "", uploads });
   draft.subscribe(() => {
+    const unfinished = draft.get().uploads.filter(({ done }) => !done).map((upload) => upload.name);
     try {
-      sessionStorage.setItem(name, JSON.stringify({ text: draft.get().text, files: filesIn(draft) }));
+      sessionStorage.setItem(name, JSON.stringify({ text: draft.get().text, files: filesIn(draft), unfinished }));
     } catch {
       sessionStorage.removeItem(name); // It is too large to survive a reload.
     }
@@ -84,7 +88,8 @@ export function attach(draft: Draft, channel: string, file: File): void {
       const { status, responseText } = request;
       if (status === 200) update({ done: JSON.parse(responseText) as Attachment });
       else if (status === 413) update({ error: "This file is too large for the server." });
-      else update({ error: status >= 400 && status < 500 ? responseText : "The upload has failed.", retry: start });
+      else if (status >= 400 && status < 500) update({ error: refusalOf(responseText), retry: start });
+      else update({ error: "The upload has failed.", retry: start });
     };
     request.open("POST", `/api/files?${new URLSearchParams({ channel, name: file.name })}`);
     request.send(file);
