@@ -187,14 +187,14 @@ func dropEmpty(value any, path []string) {
 }
 
 // mayBeEmpty is false for unknown fields: YAML reads {keep:365d} as an empty field of that name. It
-// is also false for those whose default lets everybody in, or stores nothing.
+// is also false for rules and to, whose default lets everybody in.
 func mayBeEmpty(path []string, name string) bool {
 	node, _ := load().at(path)
 	properties, isObject := node["properties"].(map[string]any)
 	if !isObject {
 		return true
 	}
-	return properties[name] != nil && !slices.Contains([]string{"rules", "to", "issuer", "audiences", "keep"}, name)
+	return properties[name] != nil && name != "rules" && name != "to"
 }
 
 // A clusterSpec is the part of a spec that is used outside Kubernetes.

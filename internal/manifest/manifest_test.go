@@ -39,6 +39,7 @@ func TestParseAccepts(t *testing.T) {
 		"document after ---":    "--- " + `{apiVersion: realtime.starling.dev/v1alpha1, kind: RealtimeCluster, metadata: {name: chat}, spec: {replicas: 3, auth: {type: Anonymous}}}`,
 		"history":               head + "spec: {replicas: 3, auth: {type: Anonymous}, history: {rules: [{channels: ['a*b*c*d*e', '*a*b*c*', '*', 'a']}]}}",
 		"empty fields":          head + "spec: {replicas: 3, auth: {type: Anonymous}, typing: , history: {rules: [{channels: [a], bytes: }]}}",
+		"empty keep":            head + "spec: {replicas: 3, auth: {type: Anonymous}, history: {rules: [{channels: [a], keep: null}]}}",
 		"empty label":           head + "spec: {replicas: 3, auth: {type: Anonymous}, pod: {labels: {to: }}}",
 		"metadata and a status": head + "  \nspec: {replicas: 3, auth: {type: Anonymous}}\nstatus: {replicas: 7, newer: 1}",
 	}
@@ -95,9 +96,6 @@ func TestParseRefuses(t *testing.T) {
 		"password in a URL":     {head + `spec: {observability: {tracing: {endpoint: "http://a:b@tempo"}}, auth: {type: Anonymous}}`, "spec.observability.tracing.endpoint: invalid value: endpoint is the URL of"},
 		"rules without a value": {head + "spec: {auth: {type: Anonymous, rules: }}", "spec.auth.rules: must be a list, not empty"},
 		"to without a value":    {head + "spec: {auth: {type: Anonymous, rules: [{channels: [a], allow: [join], to: }]}}", "spec.auth.rules[0].to: must be a map, not empty"},
-		"keep without a value":  {head + "spec: {auth: {type: Anonymous}, history: {rules: [{channels: [a], keep: }]}}", "spec.history.rules[0].keep: must be a string, not empty"},
-		"empty issuer":          {head + "spec: {auth: {type: JWT, jwt: {jwksURL: 'https://a', issuer: }}}", "spec.auth.jwt.issuer: must be a string, not empty"},
-		"empty audiences":       {head + "spec: {auth: {type: JWT, jwt: {jwksURL: 'https://a', audiences: }}}", "spec.auth.jwt.audiences: must be a list, not empty"},
 		"misspelt and empty":    {head + "spec: {presense: , auth: {type: Anonymous}}", `spec.presense: unknown field, did you mean "presence"?`},
 		"missing space":         {head + "spec: {auth: {type: Anonymous}, history: {rules: [{channels: [a], keep:365d}]}}", "spec.history.rules[0].keep: must have a space after the colon"},
 		"entry twice":           {head + `spec: {trustedProxies: [10.0.0.0/8, 10.0.0.0/8], auth: {type: Anonymous}}`, "spec.trustedProxies: entries 0 and 1 are equal"},
