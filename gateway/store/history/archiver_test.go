@@ -65,6 +65,7 @@ func TestDatabase(t *testing.T) {
 		{"join with a copy", testJoinGetsARowWhoseCopyIsHere},
 		{"message after its change", testMessageArrivesAfterItsChangeHasGone},
 		{"retry of a row that is ahead", testRetryOfARowThatIsAhead},
+		{"erased author at a cut off gateway", testCutOffGatewayNamesNoErasedAuthor},
 		{"retry during an overlap", testRetryOfAListedRow},
 		{"rows from the start of a split", testEarlyOwnWritesCauseAGap},
 		{"partial read", testPartialReadMovesNoDeviceBack},

@@ -111,6 +111,23 @@ func testCutOffGateway(t *testing.T, server *postgrestest.Conn) {
 	require.True(t, replay.Partial)
 }
 
+// A gateway that is cut off cannot know whether the author of a deleted message was erased since.
+func testCutOffGatewayNamesNoErasedAuthor(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, alone := mesh[0], mesh[2]
+	first.mustStore("deleted")
+	require.False(t, first.alter("deleted", ""))
+	alone.cutOff()
+	pass(10 * time.Second)
+	_, _, err := erase(t.Context(), first.History, "ann")
+	require.NoError(t, err)
+	events, _, _ := alone.Resume(t.Context(), Resumption{Channel: "r", Limit: 10}).Next(1 << 20)
+	require.NotEmpty(t, events)
+	for _, e := range events {
+		require.Empty(t, e.From)
+	}
+}
+
 // A gateway that wakes from a pause has not noticed yet that the others have given it up.
 func testPausedGateway(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 3)
