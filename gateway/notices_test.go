@@ -155,7 +155,7 @@ func startMailer(t *testing.T, memberships string, names bool, send func(member 
 	r.gws[0].Stop()
 	r.db.SQL(`INSERT INTO starling.memberships SELECT *, now() - interval '1 day' FROM (` + memberships + `) m;
 		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev, sender)
-		SELECT concat('m', channel), channel, now() - interval '1 min', 0, 1, 'chat', '1', 0, substring(channel, '@(.*)')
+		SELECT 'm' || channel AS mid, channel, now() - interval '1 min', 0, 1, 'chat', '1', 0, substring(channel, '@(.*)')
 		FROM starling.memberships GROUP BY channel;
 		INSERT INTO starling.membership_progress (notices) VALUES (now() - interval '2 min')
 			ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`)
