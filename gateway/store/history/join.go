@@ -158,11 +158,12 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 // a silent gateway, and so may take long.
 func (r *Replay) useRows(rows []message.Message) (isComplete bool) {
 	h, index := r.history, indexOf(rows)
-	isUsed, isApart := make([]bool, len(rows)), h.isApart() || !h.log.HasAll()
+	isUsed := make([]bool, len(rows))
+	mayLackErasures := h.isApart() || !h.log.HasAll()
 	var list []log.Replayed
 	for _, s := range r.recent {
 		m := s.Message()
-		if s.IsDeleted && isApart { // the others may have erased its author
+		if s.IsDeleted && mayLackErasures {
 			m.From = ""
 			s.Record = m.Record()
 		}

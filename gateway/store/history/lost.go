@@ -122,7 +122,7 @@ func (h *History) endOrphans(rows []message.Message) {
 	h.orphans = make(map[string]bool)
 	for i := range rows {
 		m := &rows[i]
-		_, isInMemory := h.log.Opened(m.Channel, m.MID, true)
+		isInMemory := h.IsOpen(m.Channel, m.MID)
 		h.update(m)
 		if isInMemory || !m.IsOpen() || !h.IsKept(m.Channel) || !h.trustsMemory() {
 			continue

@@ -133,7 +133,7 @@ func (h *History) Grow(ctx context.Context, a *Addition) (Grown, error) {
 
 // stop ends a message with the items that any gateway has confirmed so far.
 func (h *History) stop(ctx context.Context, a *Addition) (Grown, error) {
-	if _, isOpen := h.log.Opened(a.Channel, a.MID, true); isOpen {
+	if h.IsOpen(a.Channel, a.MID) {
 		wait, cancel := context.WithTimeout(ctx, stopWait)
 		defer cancel()
 		await(wait, h.log.Sync())
