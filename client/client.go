@@ -48,7 +48,7 @@ type Client struct {
 	member       string        // of the last connection
 	token        string        // the last one, unless it was refused
 	tokenRefused bool          // since the last stable connection
-	renewalLost  bool          // a new token has missed its connection
+	renewalLost  bool          // the connection ended during a renewal
 	lastErr      error
 	stats        Stats
 }

@@ -129,8 +129,8 @@ func (l *Log) repeat() {
 	}
 }
 
-// noteOvertaken records that an entry leaves the memory, if it is the change of a message that has
-// yet to arrive. That message will have an outdated text: see [Log.deliver].
+// noteOvertaken is called for each entry that leaves the memory. If that is a change whose message
+// has not arrived yet, the message will come with an outdated text: see [Log.deliver].
 func (l *Log) noteOvertaken(e *entry) {
 	to, isChange := l.changes.targets[e]
 	if !isChange {

@@ -180,7 +180,7 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 //
 // After a long partition, old frames can arrive before the news that this gateway was given up.
 // Their messages may have been erased without it, so subscribers get a gap instead of the text and
-// the author. So they do for a message whose change has come and gone before it.
+// the author. They also get a gap for a message whose edit or deletion has already left the memory.
 func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 	hidden, isLate := l.cfg.Host.IsRetry(m), false
 	l.cfg.Host.Deliver(m, func() (string, bool) {
