@@ -50,6 +50,30 @@ func (m *Mesh) CatchUp(ctx context.Context, channels ...string) {
 	}
 }
 
+// onFetch records that the peer waits for everything that this gateway has accepted so far.
+func (p *peer) onFetch(n uint64) {
+	p.fetch.Store(n)
+	p.echoFetch()
+}
+
+// echoFetch tells the peer that it has everything. While it is being brought up to date, as after a
+// pause, that would be wrong, so the next acknowledgement tries again.
+func (p *peer) echoFetch() {
+	n := p.fetch.Load()
+	if n == 0 {
+		return
+	}
+	for _, s := range p.mesh.cfg.States {
+		if b, ok := s.(replica.Borrower); ok && b.Withholds(p.Boot) {
+			return
+		}
+	}
+	isFirst := p.fetch.CompareAndSwap(n, 0)
+	if isFirst {
+		p.messages.Queried(n)
+	}
+}
+
 // handOver sends a gateway what it lacks of a channel in which it now has subscribers.
 func (m *Mesh) handOver(boot hub.Boot, channel string) {
 	if p := m.peers.get(boot); p != nil {

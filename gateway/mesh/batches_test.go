@@ -4,12 +4,15 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/mesh/link"
+	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
@@ -170,6 +173,42 @@ func TestPagesLackNoAnsweredMessage(t *testing.T) {
 		_, err := historyOf(reader.cfg).Page(t.Context(), query)
 		require.Error(t, err)
 	})
+}
+
+// The writer's queue to the reader is full, so its last messages wait outside of it. The reader
+// cannot know that.
+func TestPagesLackNoMessageThatFoundNoRoom(t *testing.T) {
+	query := history.Query{Channel: "chat:1", Limit: 100, Bytes: 1 << 20}
+	withChat(t, 3, func(t *testing.T, _ *world, nodes []*simNode) {
+		writer, reader := nodes[0], nodes[2]
+		queue := &fullLink{Peers: replicaPeers{writer.messages, writer.Mesh}, to: reader.cfg.Boot}
+		queue.isFull.Store(true)
+		synctest.Wait()
+		historyOf(writer.cfg).Connect(queue)
+		writer.say(t, "chat:1", "m")
+		defer time.AfterFunc(50*time.Millisecond, func() { queue.isFull.Store(false) }).Stop()
+		page, err := historyOf(reader.cfg).Page(t.Context(), query)
+		require.NoError(t, err)
+		require.Len(t, page.Messages, 1)
+	})
+}
+
+// A fullLink has no room for the messages to one gateway.
+type fullLink struct {
+	replica.Peers
+	to     hub.Boot
+	isFull atomic.Bool
+}
+
+func (l *fullLink) HasRoom(to hub.Boot) bool {
+	return (to != l.to || !l.isFull.Load()) && l.Peers.HasRoom(to)
+}
+
+func (l *fullLink) SendStored(to hub.Boot, channel string, body []byte, pace link.Pace) (seq uint64, ok bool) {
+	if !l.HasRoom(to) {
+		return 0, false
+	}
+	return l.Peers.SendStored(to, channel, body, pace)
 }
 
 // A key that waited for a batch would be lost with its gateway, whose clients then retry.

@@ -32,6 +32,8 @@ type peer struct {
 	// load is the load last reported by the peer, and version its release. They are nil if unknown.
 	load    atomic.Pointer[Load]
 	version atomic.Pointer[string]
+	// fetch is the number of the peer's query that is not echoed yet, or 0.
+	fetch atomic.Uint64
 	// stopFeeding stops the task that keeps the peer's copy of the presence in sync, and feeding waits
 	// for it.
 	stopFeeding context.CancelFunc
@@ -52,10 +54,10 @@ func (m *Mesh) newPeer(boot hub.Boot, node, address string) (*peer, error) {
 	p := &peer{mesh: m, Gateway: roster.New(m.cfg.roster(), boot, node, time.Now())}
 	p.address.Store(&address)
 	// p.presence and p.messages are set below.
-	onQuery, onFetch := func(n uint64) { p.presence.Queried(n) }, func(n uint64) { p.messages.Queried(n) }
+	onQuery := func(n uint64) { p.presence.Queried(n) }
 	for l, events := range [wire.Lanes]link.SenderEvents{
 		wire.Presence: {OnAck: p.onPresenceAck, OnReset: p.onPresenceReset, OnQuery: onQuery},
-		wire.Messages: {OnAck: p.onMessagesAck, OnReset: p.onMessagesReset, OnQuery: onFetch},
+		wire.Messages: {OnAck: p.onMessagesAck, OnReset: p.onMessagesReset, OnQuery: p.onFetch},
 	} {
 		events.OnLinked, events.OnGone = p.onLinked, p.onGone
 		p.lanes[l].offers = make(chan net.Conn)
@@ -144,6 +146,7 @@ func (p *peer) onMessagesAck(acked uint64) {
 	for _, s := range p.mesh.cfg.States {
 		s.Acked(p.Gateway, acked)
 	}
+	p.echoFetch()
 }
 
 // onMessagesReset records that the peer may have missed messages.

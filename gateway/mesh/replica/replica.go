@@ -61,6 +61,8 @@ type Borrower interface {
 	// Borrow gets the last frames of gateways that do not answer from the others, and waits for them
 	// briefly or until ctx is done.
 	Borrow(ctx context.Context, late []hub.Boot)
+	// Withholds reports whether it has frames for a gateway that it has not queued yet.
+	Withholds(from hub.Boot) bool
 }
 
 // Peers sends to the other gateways, in order with everything else on the messages lane.

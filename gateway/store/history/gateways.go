@@ -124,6 +124,9 @@ func (h *History) gather(ctx context.Context) error {
 // Borrow implements [replica.Borrower].
 func (h *History) Borrow(ctx context.Context, late []hub.Boot) { await(ctx, h.log.Borrow(late)) }
 
+// Withholds implements [replica.Borrower].
+func (h *History) Withholds(from hub.Boot) bool { return h.log.Withholds(from) }
+
 func (h *History) sendStatus(to hub.Boot, s *archiver.Status) bool {
 	_, ok := h.others.Send(to, wire.KindArchived, s.Encode())
 	return ok

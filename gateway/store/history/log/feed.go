@@ -110,6 +110,22 @@ func (l *Log) Dropped(boot hub.Boot) {
 	o.feed = feed{isBehind: true, acked: o.acked}
 }
 
+// Withholds reports whether some of this gateway's entries are not queued for another one yet,
+// because that one is behind or silent. It may not know that it lacks them.
+func (l *Log) Withholds(from hub.Boot) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	p := l.others[from]
+	if p == nil || p.state == unknown {
+		return false // it keeps no history
+	}
+	queued := p.acked
+	if n := len(p.unacked); n > 0 {
+		queued = max(queued, p.unacked[n-1].number)
+	}
+	return queued < l.self.has
+}
+
 // sendMissing sends a gateway what it lacks, as long as its link has room.
 func (l *Log) sendMissing(to *gateway) {
 	for to.isBehind && to.queued != nil && !to.away && l.cfg.Host.HasRoom(to.boot) {
