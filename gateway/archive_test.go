@@ -110,6 +110,53 @@ func TestLosingTheLastKeepWarns(t *testing.T) {
 	}
 }
 
+// After a change of the rules, "chat" is either stored as before, or not at all.
+func TestAMisspelledPatternLosesNoMessage(t *testing.T) {
+	t.Parallel()
+	db := postgrestest.Start(t, "fsync=off")
+	tests := map[string]struct {
+		rules             string
+		isLater, isStored bool
+	}{
+		"typo":           {`{channels: ["chta*"], keep: 720h}`, false, true},
+		"fallback":       {`{channels: ["chta*"], keep: 720h}, {channels: ["*"]}`, false, true},
+		"after_the_wait": {`{channels: ["chta*"], keep: 720h}`, true, false},
+		"named":          {`{channels: ["news*"], keep: 720h}, {channels: ["chat*"]}`, false, false},
+		"removed":        {`{channels: ["other*"]}`, false, false},
+	}
+	for schema, tt := range tests {
+		t.Run(schema, func(t *testing.T) {
+			t.Parallel()
+			keep := keepIn(t, db.URL())
+			start := func(rules string) *server {
+				return serveCluster(t, 1, func(cfg *gateway.Config, opts *gateway.Options) {
+					keep(cfg, opts)
+					configure(cfg, "history.rules=["+rules+"]", "storage.postgres.schema="+schema)
+				})[0]
+			}
+			before := start(`{channels: ["chat*"], keep: 720h}`)
+			before.awaitDependency("storage.postgres/keep", false)
+			before.publishNumbers("chat", 1, 1)
+			before.Stop()
+
+			g := start(tt.rules)
+			warning := g.awaitDependency("storage.postgres/keep", true).Error
+			require.Equal(t, tt.isStored || tt.isLater, strings.Contains(warning, "after the wait"), warning)
+			if tt.isLater {
+				g.Stop()
+				db.SQL("UPDATE " + schema + ".retention SET versions = versions - 0") // as the end of the wait does
+				g = start(tt.rules)
+			}
+			g.store("chat", 2)
+			if tt.isStored {
+				require.Equal(t, numbers(1, 2), g.all("chat"))
+			}
+			g.Stop()
+			require.Equal(t, tt.isStored, db.SQL("SELECT count(*) FROM " + schema + ".messages")[0] == "2")
+		})
+	}
+}
+
 // store publishes a number and reports whether it was answered with partial, that is before the
 // database had it.
 func (s *server) store(channel string, n int) (partial bool) {

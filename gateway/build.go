@@ -279,12 +279,14 @@ func (b *builder) newHistory() *history.History {
 			Bytes: min(2**b.cfg.Capacity.MessageBytes, *b.cfg.Capacity.HistoryBytes),
 		})
 	}
-	return history.New(history.Config{
+	cfg := history.Config{
 		Boot: b.boot, Rules: rules, Compile: auth.MatchChannels, Bytes: *b.cfg.Capacity.HistoryBytes,
 		Remember: b.keys.Learn, OnGivenUp: b.restart, Logger: b.logger, Registerer: b.registry, DB: b.db,
 		OnChange: b.messageChanged, OnEnd: b.reportEnd, Tracer: b.tracer,
 		OnRead: b.memberRead, OnTouch: func(channel string, isEvent bool) { b.rooms.Touch(channel, isEvent) },
-	})
+	}
+	cfg.AddFormerRules(b.ctx)
+	return history.New(cfg)
 }
 
 // messageChanged updates the copies of a message that was edited or deleted on any gateway. isOwn

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -46,6 +47,8 @@ const (
 type Retention struct {
 	// Rules are in order: the first that matches a channel applies.
 	Rules []KeepRule
+	// Former are patterns of earlier rules whose channels the gateway still stores.
+	Former []string
 	// Compile returns a function that reports whether a channel matches one of the patterns.
 	Compile func(patterns []string) func(channel string) bool
 }
@@ -64,6 +67,30 @@ func (r Retention) hash() string {
 	}
 	sum := md5.Sum(text) //nolint:gosec // no secret depends on it
 	return hex.EncodeToString(sum[:])
+}
+
+// Example returns a channel that only a pattern and broader ones match.
+func Example(pattern string) string { return strings.ReplaceAll(pattern, "*", "\uFFFF") }
+
+// EarlierRules returns the rules that gateways have used lately, or none if r are those from before
+// any change. It changes nothing, and works before [DB.Prepare].
+func (db *DB) EarlierRules(ctx context.Context, r Retention) (earlier [][]KeepRule, err error) {
+	const read = `SELECT versions FROM starling.retention`
+	var versions []version
+	err = db.chores.useAny(ctx, "reading the history rules", func(c *conn) error {
+		f, err := c.readFormat(ctx)
+		if err != nil || f.check(db) != nil { // there are no tables yet, or they are not this cluster's
+			return err
+		}
+		return c.query(ctx, read, nil, []any{&versions}, nil)
+	})
+	if err != nil || len(versions) == 0 || versions[0].Hash == r.hash() {
+		return nil, err
+	}
+	for _, v := range versions {
+		earlier = append(earlier, v.Rules)
+	}
+	return earlier, nil
 }
 
 // A version is a list of rules that gateways have used. Of an earlier release, only the hash and

@@ -82,7 +82,7 @@ func (db *DB) ReviewRules(ctx context.Context, r Retention) (isWaiting bool, err
 			return err
 		}
 		isWaiting = true
-		if removed, err = c.removedKeeps(ctx, p); err != nil {
+		if removed, err = c.removedKeeps(ctx, p, r.Compile(r.Former)); err != nil {
 			return err
 		}
 		if found, err = c.shortening(ctx, p, removed); err != nil || found == nil {
@@ -165,8 +165,8 @@ func (c *conn) shortening(ctx context.Context, p *policy, removed []string) (*Sh
 }
 
 // removedKeeps describes the rules whose channels were in use and are no longer kept, as after a
-// typo in a pattern. Nothing else would show that their new messages are not stored.
-func (c *conn) removedKeeps(ctx context.Context, p *policy) ([]string, error) {
+// typo in a pattern. isStored reports whether this gateway still stores a channel's new messages.
+func (c *conn) removedKeeps(ctx context.Context, p *policy, isStored func(channel string) bool) ([]string, error) {
 	// Busy channels fill the recent messages, so it also takes the first channels with each prefix.
 	const used = `WITH RECURSIVE named (prefix, channel, n) AS (
 			SELECT prefix, (SELECT min(channel) FROM starling.messages WHERE channel >= prefix), 1
@@ -181,11 +181,14 @@ func (c *conn) removedKeeps(ctx context.Context, p *policy) ([]string, error) {
 	channel, found, prefixes := "", map[string]bool{}, p.prefixes()
 	args := []any{p.beforeDue(keepWait), recentRows, prefixes, namedChannels / max(len(prefixes), 1)}
 	err := c.query(ctx, used, args, []any{&channel}, func() {
+		effect := "so new messages are not stored"
+		if isStored(channel) {
+			effect = "so gateways that start after the wait will not store new messages"
+		}
 		for i := range p.versions {
 			rule := p.versions[i].rule(channel)
 			if rule.Keep > 0 && p.own(channel).Keep == 0 {
-				patterns := strings.Join(rule.Channels, ", ")
-				found[fmt.Sprintf("keep of %q is removed, so new messages are not stored", patterns)] = true
+				found[fmt.Sprintf("keep of %q is removed, %s", strings.Join(rule.Channels, ", "), effect)] = true
 			}
 		}
 	})
@@ -217,7 +220,7 @@ func (p *policy) changes() (changes []string) {
 		changes = append(changes, p.replaced(v.Periods)...)
 		for _, rule := range v.Rules {
 			for _, pattern := range rule.Channels {
-				example := strings.ReplaceAll(pattern, "*", "\uFFFF") // which only a * matches
+				example := Example(pattern)
 				from, _ := p.longest(example)
 				to := p.own(example).Keep
 				if to > 0 && to < from {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/marks"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -54,11 +55,15 @@ type expiry struct {
 	paused time.Time
 }
 
-// retention returns what the rules say about the archive.
-func (a *Archiver) retention() postgres.Retention {
-	retention := postgres.Retention{Compile: a.cfg.Compile}
-	for _, r := range a.cfg.Rules {
-		retention.Rules = append(retention.Rules, postgres.KeepRule{Channels: r.Channels, Keep: r.Keep})
+// Retention returns what some rules say about the archive.
+func Retention(rules []log.Rule, compile func(patterns []string) func(channel string) bool) postgres.Retention {
+	retention := postgres.Retention{Compile: compile}
+	for _, r := range rules {
+		if r.IsFormer {
+			retention.Former = append(retention.Former, r.Channels...)
+		} else {
+			retention.Rules = append(retention.Rules, postgres.KeepRule{Channels: r.Channels, Keep: r.Keep})
+		}
 	}
 	return retention
 }
@@ -66,7 +71,7 @@ func (a *Archiver) retention() postgres.Retention {
 // reviewRules records the rules as soon as the archive is reached, and then regularly. All gateways
 // do, so that no wait ends while one of them still has other rules, as in a held rollout.
 func (a *Archiver) reviewRules(ctx context.Context) {
-	retention := a.retention()
+	retention := Retention(a.cfg.Rules, a.cfg.Compile)
 	for pause := workPause; sleep.For(ctx, pause); {
 		if !a.Reaches() {
 			continue
@@ -84,7 +89,7 @@ func (a *Archiver) reviewRules(ctx context.Context) {
 }
 
 func (a *Archiver) runChores(ctx context.Context) {
-	retention := a.retention()
+	retention := Retention(a.cfg.Rules, a.cfg.Compile)
 	var read postgres.Read
 	expiries := []expiry{
 		{every: expireEvery, step: func(ctx context.Context) (more bool, err error) {

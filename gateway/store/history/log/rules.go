@@ -19,6 +19,8 @@ type Rule struct {
 	Keep time.Duration
 	// ShareReads lets members see how far the others have read.
 	ShareReads bool
+	// IsFormer is set if the rule is not in the settings any more, but may have been misspelled there.
+	IsFormer bool
 }
 
 // rules are this gateway's rules, and how the other gateways differ.
