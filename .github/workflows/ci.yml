@@ -35,3 +35,5 @@ jobs:
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
       # The end-to-end tests start a Kubernetes cluster, which needs root.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run ${{ matrix.job }}
+        env:
+          SINCE: ${{ github.event.pull_request.base.sha || github.event.before }}

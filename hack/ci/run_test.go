@@ -6,6 +6,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -15,7 +16,7 @@ import (
 // fakeMake records its targets, and fails the first time that it gets the one in $FAILS.
 // The last part in the background only ends after the last one beside it.
 const fakeMake = `
-if [ "$1" = test-charts ] && [ -z "$JOB" ]; then
+if [ "$1" = test-charts ] && [ -z "$JOB$CHANGED" ]; then
   until grep -qsx test-compose "$HOME/targets"; do sleep 0.01; done
   sleep 0.1
 fi
@@ -25,14 +26,26 @@ if [ "$1" = "$FAILS" ] && mkdir "$HOME/failed"; then
   exit 1
 fi`
 
+// fakeGit knows a change only if $CHANGED names one of the paths that .ci/run asks about.
+const fakeGit = `
+[ -n "$CHANGED" ] || exit 1
+if [ "$1" = diff ]; then [[ " $* " != *" $CHANGED "* ]]; else echo 1; fi`
+
 // runCI runs a copy of .ci/run in which a target fails once. It returns the targets as they have
 // ended, and the output from the results on.
 func runCI(t *testing.T, fails string, job ...string) (targets []string, results string, err error) {
 	t.Helper()
+	return runChange(t, "", fails, job...)
+}
+
+// runChange is like runCI, for a change of one path.
+func runChange(t *testing.T, changed, fails string, job ...string) (targets []string, results string, err error) {
+	t.Helper()
 	home := t.TempDir()
 	scripts := map[string]string{
 		"bin/make": fakeMake, "bin/micromamba": `mkdir -p "$5"`, "bin/id": "echo 0", "bin/uname": "echo Linux",
-		"bin/go": "", "bin/apt-get": "", "bin/chromium": "", "test/pusher/run.sh": "", "test/frameworks/run.sh": "",
+		"bin/git": fakeGit, "bin/go": "", "bin/apt-get": "", "bin/chromium": "",
+		"test/pusher/run.sh": "", "test/frameworks/run.sh": "",
 	}
 	for _, path := range []string{".ci/run", "hack/lib.sh"} {
 		text, err := os.ReadFile("../../" + path)
@@ -47,6 +60,7 @@ func runCI(t *testing.T, fails string, job ...string) (targets []string, results
 	cmd := exec.CommandContext(t.Context(), "bash", append([]string{home + "/.ci/run"}, job...)...)
 	cmd.Env = []string{
 		"PATH=" + home + "/bin:" + os.Getenv("PATH"), "HOME=" + home, "FAILS=" + fails, "JOB=" + strings.Join(job, ""),
+		"CHANGED=" + changed,
 	}
 	out, err := cmd.CombinedOutput()
 	_, results, found := strings.Cut(string(out), "==> CI: results\n")
@@ -88,4 +102,14 @@ func TestTheJobsOfTheWorkflowRunEverythingOnce(t *testing.T) {
 	all, results, err := runCI(t, "")
 	require.NoError(t, err, results)
 	require.ElementsMatch(t, all, shared)
+}
+
+func TestSlowChecksRunIfTheirPartHasChanged(t *testing.T) {
+	for changed, isRun := range map[string]bool{"hub": false, "controllers": true, "go.mod": true} {
+		targets, results, err := runChange(t, changed, "")
+		require.NoError(t, err, results)
+		require.Subset(t, targets, []string{"lint", "test", "chaos", "check-compat", "test-browser", "test-envtest"})
+		require.Equal(t, isRun, slices.Contains(targets, "e2e"), changed)
+		require.Equal(t, !isRun, strings.Contains(results, "left to the night: with_containers make e2e"), changed)
+	}
 }
