@@ -181,6 +181,9 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 // After a long partition, old frames can arrive before the news that this gateway was given up.
 // Their messages may have been erased without it, so subscribers get a gap instead of the text and
 // the author. They also get a gap for a message whose edit or deletion has already left the memory.
+//
+// The rest of a broken log can arrive at any time. Subscribers only get its changes: they have had
+// their gap, and may have got its messages from the archive since.
 func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 	hidden, isLate := l.cfg.Host.IsRetry(m), false
 	l.cfg.Host.Deliver(m, func() (string, bool) {
@@ -193,6 +196,9 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 		isPast := l.observe(o, p.At, now)
 		isOvertaken := slices.Contains(o.overtaken, p.Number)
 		isNew := l.add(l.channelOf(m.Channel), o, m, r, hidden && !isPast)
+		if o.state == broken && !m.IsChange && !hidden {
+			return "", false
+		}
 		isDue := isNew && !hidden && !isPast
 		isLate = isDue && (isOvertaken || o.isOverdue && o.state < incomplete)
 		if isLate && !m.IsDeleted() {

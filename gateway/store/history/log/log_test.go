@@ -398,6 +398,18 @@ func TestTwoGatewaysStop(t *testing.T) {
 	}
 }
 
+// Each gateway has another part of a broken log, and may pass that on at any time. By then,
+// subscribers may have these messages from the archive, and later ones.
+func TestTheRestOfABrokenLogIsNotDelivered(t *testing.T) {
+	s := newTestStore(t)
+	s.breakLogs([]*gateway{s.gateway(stopped)})
+	require.NoError(t, s.ReceiveRecords(other, &Records{
+		Origin: stopped, To: 1, Messages: records(numbered(stopped, "a", 1, s.now)),
+	}))
+	require.Len(t, page(s.Log, "a"), 1)
+	require.Empty(t, s.host.delivered)
+}
+
 // If half of the gateways are cut off, both sides must assume that the other one continues.
 func TestHalfOfTheGatewaysIsNotEnough(t *testing.T) {
 	s := newTestStore(t)
