@@ -63,6 +63,7 @@ func TestDatabase(t *testing.T) {
 		{"copy after its key", testCopyOutlastsItsKey},
 		{"page around a hidden copy", testPageAroundAHiddenCopy},
 		{"join with a copy", testJoinGetsARowWhoseCopyIsHere},
+		{"count with a copy", testRetryIsCountedOnce},
 		{"message after its change", testMessageArrivesAfterItsChangeHasGone},
 		{"retry of a row that is ahead", testRetryOfARowThatIsAhead},
 		{"erased author at a cut off gateway", testCutOffGatewayNamesNoErasedAuthor},

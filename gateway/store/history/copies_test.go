@@ -88,6 +88,24 @@ func testPageAroundAHiddenCopy(t *testing.T, server *postgrestest.Conn) {
 	}
 }
 
+func testRetryIsCountedOnce(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, late := mesh[0], mesh[2]
+	late.delay.Store(int64(500 * time.Millisecond))
+	require.False(t, first.store("original", hub.PublishOptions{Key: "1"}))
+	pass(10 * time.Millisecond)
+	late.cache.Remember("ann", "r", "1", "copy")
+	retry := hub.PublishOptions{From: "ann", MID: "copy", Key: "1", OnStored: func(bool) {}}
+	_, err := late.hub.Publish("r", "chat", "copy", retry)
+	require.NoError(t, err)
+	for range 2 { // before and after the original has arrived
+		unread, _, _, err := late.Unread(t.Context(), "ben", []string{"r"})
+		require.NoError(t, err)
+		require.Equal(t, 1, unread["r"])
+		pass(5 * time.Second)
+	}
+}
+
 // A join needs the row of a message that is on its way, if its gateway has accepted a retry. That
 // will hide the message when it arrives.
 func testJoinGetsARowWhoseCopyIsHere(t *testing.T, server *postgrestest.Conn) {

@@ -148,7 +148,7 @@ func (h *History) Unread(
 	if len(channels) > 0 {
 		h.CatchUp(ctx, channels...)
 	}
-	counts, err := h.countAfter(ctx, member, positions)
+	counts, err := h.countAfter(ctx, member, positions, h.HasKeptChannels() && h.trustsMemory())
 	unread = make(map[string]int, len(channels))
 	for i, n := range counts {
 		unread[channels[i]], scanned = n.Unread, scanned+n.Scanned
@@ -157,11 +157,11 @@ func (h *History) Unread(
 }
 
 // countAfter counts the messages after a member's positions. It returns a count for each, even with
-// an error.
+// an error. Unless the memory isTrusted, it only counts the rows of kept channels.
 func (h *History) countAfter(
-	ctx context.Context, member string, positions []postgres.Read,
+	ctx context.Context, member string, positions []postgres.Read, isTrusted bool,
 ) ([]postgres.Counted, error) {
-	counts, isTrusted := make([]postgres.Counted, len(positions)), h.HasKeptChannels() && h.trustsMemory()
+	counts := make([]postgres.Counted, len(positions))
 	var (
 		older   []postgres.Range
 		partial []*postgres.Counted
@@ -199,10 +199,23 @@ func (h *History) countAfter(
 	}
 	archived, err := h.cfg.DB.CountFor(ctx, member, older)
 	for i, n := range archived {
+		if partial[i].Unread > 0 && h.mayRepeatMemory(older[i], n) {
+			return h.countAfter(ctx, member, positions, false)
+		}
 		partial[i].Unread += n.Unread
 		partial[i].Scanned += n.Scanned
 	}
 	return counts, err
+}
+
+// mayRepeatMemory reports whether the rows of a count may be copies of later messages in memory. A
+// gateway accepts a retry if the original has its row, but has not arrived yet.
+func (h *History) mayRepeatMemory(r postgres.Range, rows postgres.Counted) bool {
+	if rows.Unread == 0 {
+		return false
+	}
+	isOnItsWay := !h.log.Has(rows.Newest) && !h.log.NeverArrives(rows.Newest)
+	return isOnItsWay || h.log.HasCopies(r.Channel, r.After.At)
 }
 
 // storedReads returns a member's positions in the table, by channel. While the database is away, it

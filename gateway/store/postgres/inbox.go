@@ -97,7 +97,7 @@ const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.channel, m.ts, ` + previe
 	) m LEFT JOIN LATERAL (
 		SELECT * FROM starling.reads r WHERE r.member = q.member AND r.channel = m.channel LIMIT 1
 	) r ON true, LATERAL (
-		SELECT c.* FROM (VALUES (
+		SELECT c.counted, c.scanned FROM (VALUES (
 			m.channel, coalesce(r.at, '-infinity'), r.boot, r.number,
 			CASE WHEN r.mid IS DISTINCT FROM m.mid THEN m.at END, m.boot, m.number + 1, $9::bigint, q.member
 		)) r (channel, at, boot, number, until, until_boot, until_number, most, member), LATERAL (` + countRange + `) c

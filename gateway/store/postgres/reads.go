@@ -155,8 +155,13 @@ type Range struct {
 	Limit int
 }
 
-// Counted is the result for a [Range]. Scanned is the number of messages that were looked at.
-type Counted struct{ Unread, Scanned int }
+// Counted is the result for a [Range].
+type Counted struct {
+	// Scanned is the number of messages that were looked at.
+	Unread, Scanned int
+	// Newest has the boot and number of the range's last message. Only [DB.Count] sets it.
+	Newest message.Position
+}
 
 // countScan is how many messages of a channel are read to find those of other members.
 const countScan = "1000"
@@ -170,18 +175,19 @@ const newestMain = `m.about IS NULL AND m.payload IS NOT NULL
 // countRange counts the messages of a range r. A comparison of rows starts a scan, but only its
 // first column ends one: hence the condition on the time.
 const countRange = `WITH latest AS MATERIALIZED (
-		SELECT sender, row_number() OVER (ROWS UNBOUNDED PRECEDING) n FROM (
-			SELECT sender FROM starling.messages m
+		SELECT *, row_number() OVER (ROWS UNBOUNDED PRECEDING) n FROM (
+			SELECT sender, m.boot, m.number FROM starling.messages m
 			WHERE m.channel = ANY (ARRAY[r.channel]) AND m.at BETWEEN r.at AND r.until
 				AND ((m.at, m.boot, m.number) > (r.at, r.boot, r.number)
 					AND (m.at, m.boot, m.number) < (r.until, r.until_boot, r.until_number)) IS true
 				AND ` + newestMain + ` LIMIT ` + countScan + `
 		) m)
 	SELECT count(*) counted,
-		CASE WHEN count(*) < r.most THEN (SELECT count(*) FROM latest) ELSE coalesce(max(n), 0) END scanned
+		CASE WHEN count(*) < r.most THEN (SELECT count(*) FROM latest) ELSE coalesce(max(n), 0) END scanned,
+		(SELECT boot FROM latest LIMIT 1) newest_boot, (SELECT number FROM latest LIMIT 1) newest_number
 	FROM (SELECT n FROM latest WHERE sender IS DISTINCT FROM r.member LIMIT r.most) found`
 
-const countSQL = `SELECT counted, scanned
+const countSQL = `SELECT counted, scanned, coalesce(newest_boot, 0), coalesce(newest_number, 0)
 	FROM unnest($2::text[], $3::timestamptz[], $4::bigint[], $5::bigint[], $6::timestamptz[], $7::bigint[], $8::bigint[],
 		$9::bigint[], $1::text[]) r(channel, at, boot, number, until, until_boot, until_number, most, member),
 	LATERAL (` + countRange + `) c`
@@ -202,7 +208,8 @@ func (db *DB) Count(ctx context.Context, ranges []Range) (counts []Counted, err 
 	args := []any{member, channel, after.at, after.boot, after.number, from.at, from.boot, from.number, most}
 	var n Counted
 	err = db.readers.use(ctx, "counting messages", func(c *conn) error {
-		return c.query(ctx, countSQL, args, []any{&n.Unread, &n.Scanned}, func() { counts = append(counts, n) })
+		into := []any{&n.Unread, &n.Scanned, (*boot)(&n.Newest.Boot), &n.Newest.Number}
+		return c.query(ctx, countSQL, args, into, func() { counts = append(counts, n) })
 	})
 	return counts, err
 }

@@ -59,7 +59,12 @@ func testReads(t *testing.T, s *store) {
 	}
 	counts, err := s.Count(t.Context(), ranges)
 	require.NoError(t, err)
-	require.Equal(t, []postgres.Counted{{2, 3}, {0, 0}, {100, 101}, {50, 50}, {39, 39}, {3, 3}, {2, 2}}, counts,
+	var got [][2]int
+	for _, n := range counts {
+		got = append(got, [2]int{n.Unread, n.Scanned})
+	}
+	require.Equal(t, list[49].Number, counts[3].Newest.Number)
+	require.Equal(t, [][2]int{{2, 3}, {0, 0}, {100, 101}, {50, 50}, {39, 39}, {3, 3}, {2, 2}}, got,
 		"the member's own messages are looked at too")
 }
 
