@@ -131,7 +131,7 @@ func (c *Client) handleInbox(cn *conn, f *frame) {
 	_ = json.Unmarshal(f.Payload, &event) // else, all entries are requested again
 	for _, in := range c.inboxes {
 		stale := slices.DeleteFunc(slices.Clone(event.Channels), func(channel string) bool {
-			return in.catchUp(cn, channel, event.Since[channel])
+			return in.applyTail(cn, channel, event.Since[channel])
 		})
 		if len(stale) > 0 || len(event.Channels) == 0 {
 			in.invalidate(stale)
@@ -139,9 +139,9 @@ func (c *Client) handleInbox(cn *conn, f *frame) {
 	}
 }
 
-// catchUp gives an entry the changes that a connection has delivered since a time. It returns false
-// if the entry needs a request.
-func (in *inbox) catchUp(cn *conn, channel string, since int64) bool {
+// applyTail gives an entry the changes that a connection has delivered since a time. It returns
+// false if the entry needs a request.
+func (in *inbox) applyTail(cn *conn, channel string, since int64) bool {
 	room, tail, ch := in.rooms[channel], in.tails[channel], in.c.channels[channel]
 	delete(in.tails, channel)
 	if ch == nil || cn != in.c.newest() {

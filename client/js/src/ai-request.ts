@@ -66,7 +66,7 @@ export class Request<M extends UIMessage> {
     const isOvertaken = () => isAnswer && source() !== continued;
     view.override = undefined;
     view.show();
-    await this.#catchUp(isAnswer, () => continued?.isOpen, call);
+    await this.#awaitTurns(isAnswer, () => continued?.isOpen, call);
     const isExpired = continued && await view.race(view.turns.isExpired(continued), () => call.isStopped());
     if (isOvertaken() || call.isStopped()) throw aborted();
     if (isExpired && view.turns.hasGapAfter(continued)) {
@@ -139,7 +139,7 @@ export class Request<M extends UIMessage> {
    * Waits until this device has all turns, so that the model gets them. A connection can be dead without
    * anybody knowing, so before a tool may run, a gateway must confirm that nobody else has continued.
    */
-  async #catchUp(mustConfirm: boolean, mustWait: () => unknown, call: Call<M>): Promise<void> {
+  async #awaitTurns(mustConfirm: boolean, mustWait: () => unknown, call: Call<M>): Promise<void> {
     const view = this.#view;
     const isOver = () => call.isStopped() || view.problem;
     for (let needsCheck = mustConfirm; ;) {

@@ -50,7 +50,9 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
       client.on("reset", () => this._clear()),
       client.on("starling:frame", (frame) => this.#received(frame)),
       client.on("starling:inbox", ({ channels, since }) => {
-        for (const channel of channels ?? []) if (!this.#catchUp(channel, since?.[channel])) this.#stale.add(channel);
+        for (const channel of channels ?? []) {
+          if (!this.#applyTail(channel, since?.[channel])) this.#stale.add(channel);
+        }
         if (channels) this._run();
         else this.reload();
       }),
@@ -146,7 +148,7 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   }
 
   /** Gives an entry the changes that the gateway has sent as events since a time. Returns false if it needs a request. */
-  #catchUp(name: string, since: number | undefined): boolean {
+  #applyTail(name: string, since: number | undefined): boolean {
     const tail = this.#tails.get(name);
     this.#tails.delete(name);
     if (!since) return false;
