@@ -411,6 +411,19 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     assert.deepEqual([printed('email ('), printed('model called')], [1, 3]);
   });
 
+  test('a reload keeps the result of a tool that is on its way', async () => {
+    const page = await signIn('quy');
+    let requests = 0;
+    await page.route('**/api/chat', (route) => (++requests === 2 ? undefined : route.continue()));
+    await press(page, 'What time is it?');
+    await becomes(() => requests, 2);
+    await page.locator('[data-status="submitted"]').waitFor();
+    await page.reload();
+    await reaches(page, 'where you are.');
+    await settles(page);
+    assert.equal(printed('model called'), 2);
+  });
+
   test('errors say what has happened, and the chat goes on', async () => {
     const page = await signIn('lou');
     const alert = () => page.getByRole('alert').allTextContents();

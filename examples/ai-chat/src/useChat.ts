@@ -15,6 +15,9 @@ const WAITING = "waiting ";
 export const interrupted = Object.keys(sessionStorage)
   .flatMap((key) => (key.startsWith(WAITING) ? key.slice(WAITING.length) : []));
 
+/** Whether the model can go on, because the last answer has the results or approvals of its tools. */
+const canContinue = (chat: { messages: Message[] }) => hasResults(chat) || hasApprovals(chat);
+
 // The pause is part of the request, so "Stop" ends the retries, and opening another chat does not.
 const transport = new DefaultChatTransport<Message>({
   fetch: (url, init) => request(url, init).catch(async (error: unknown) => {
@@ -35,7 +38,7 @@ export function useChat(user: string, id: string): UsedChat<Message> & { isRetry
       if (toolName !== "localTime") return;
       void chat.addToolOutput({ tool: toolName, toolCallId, output: new Date().toLocaleTimeString() });
     },
-    sendAutomaticallyWhen: (state) => hasResults(state) || hasApprovals(state),
+    sendAutomaticallyWhen: canContinue,
     onError: (error) => {
       setRetrying(error instanceof Unreachable);
       if (error instanceof Unreachable) resend();
@@ -52,7 +55,8 @@ export function useChat(user: string, id: string): UsedChat<Message> & { isRetry
     if (chat.loading || hasLoaded.current) return;
     hasLoaded.current = true;
     const isUnsent = chat.status === "error" && chat.messages.at(-1)?.role === "user";
-    if (isUnsent || (chat.status === "ready" && interrupted.includes(id) && hasApprovals(chat))) resend();
+    const wasInterrupted = chat.status === "ready" && interrupted.includes(id) && canContinue(chat);
+    if (isUnsent || wasInterrupted) resend();
   }, [chat.loading]);
 
   useEffect(() => {
