@@ -145,10 +145,14 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
   test('each tool runs once, with reloads and a second browser', async () => {
     const page = await signIn('cat');
     const phone = await signIn('cat', page.url(), PHONE);
-    const runs = [];
     for (const on of [page, phone]) {
-      await on.exposeFunction('ran', () => runs.push(on === page ? 'asker' : 'other'));
-      await on.addInitScript(() => { Date.prototype.toLocaleTimeString = () => (void window.ran(), 'noon'); });
+      // The storage counts the runs, because a call to the test can be lost in a reload.
+      await on.addInitScript(() => {
+        Date.prototype.toLocaleTimeString = () => {
+          localStorage.runs = Number(localStorage.runs ?? 0) + 1;
+          return 'noon';
+        };
+      });
       await on.reload();
     }
     await press(page, 'What time is it?');
@@ -170,7 +174,8 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     await press(page, 'Regenerate');
     await press(page, 'Deny');
     for (const on of [page, phone]) await reaches(on, 'you are.|I need your approval for that.|All right, I have not done that.');
-    assert.deepEqual([runs, printed('email ('), printed('model called')], [['asker'], 1, 6]);
+    const runs = await Promise.all([page, phone].map((on) => on.evaluate(() => Number(localStorage.runs ?? 0))));
+    assert.deepEqual([runs, printed('email ('), printed('model called')], [[1, 0], 1, 6]);
   });
 
   test('the answer of a killed backend keeps its text, and the chat goes on', async () => {

@@ -38,12 +38,20 @@ export function useChat(user: string, id: string): UsedChat<Message> & { isRetry
       if (toolName !== "localTime") return;
       void chat.addToolOutput({ tool: toolName, toolCallId, output: new Date().toLocaleTimeString() });
     },
-    sendAutomaticallyWhen: canContinue,
+    sendAutomaticallyWhen: (state) => {
+      const goesOn = canContinue(state);
+      if (goesOn) sessionStorage.setItem(WAITING + id, ""); // A reload can come before the next render.
+      return goesOn;
+    },
     onError: (error) => {
       setRetrying(error instanceof Unreachable);
       if (error instanceof Unreachable) resend();
     },
-    onFinish: ({ isError }) => isError || setRetrying(false),
+    onFinish: ({ isError }) => {
+      if (isError) return;
+      setRetrying(false);
+      sessionStorage.removeItem(WAITING + id);
+    },
   });
 
   function resend() {
@@ -59,10 +67,12 @@ export function useChat(user: string, id: string): UsedChat<Message> & { isRetry
     if (isUnsent || wasInterrupted) resend();
   }, [chat.loading]);
 
+  const isContinuing = canContinue(chat);
   useEffect(() => {
+    if (isContinuing) return;
     if (chat.status === "submitted") sessionStorage.setItem(WAITING + id, "");
     else if (!chat.loading) sessionStorage.removeItem(WAITING + id);
-  }, [chat.status, chat.loading]);
+  }, [chat.status, chat.loading, isContinuing]);
 
   return { ...chat, isRetrying };
 }
