@@ -408,6 +408,45 @@ test('after minutes offline, a message is sent from another room, and one that h
   await all([ben], ['Boarding', 'In the air']);
 });
 
+test('a message whose answer was lost is not repeated after an edit or a deletion, or by a wrong clock', async (t) => {
+  const ada = await signIn('Ada');
+  const channel = await createRoom('Lost', ada);
+  const elsewhere = (await connect(t, ada)).channel(channel);
+  await elsewhere.join();
+  let [state, socket] = ['online'];
+  const published = [];
+  await ada.clock.install({ time: Date.now() + 300_000 });
+  await ada.routeWebSocket(/:8080/, (route) => {
+    if (state === 'offline') return route.close();
+    socket = route;
+    const server = route.connectToServer();
+    route.onMessage((frame) => {
+      published.push(...`${frame}`.match(/Secret|Last/g) ?? []);
+      server.send(frame);
+    });
+    return server.onMessage((frame) => state === 'online' && route.send(frame));
+  });
+  await visit(ada, channel);
+  state = 'deaf';
+  await say(ada, 'Secret');
+  const { messages: [{ mid }] } = await until(() => elsewhere.history(), ({ messages }) => messages.length > 0, 'the message');
+  state = 'offline';
+  await socket.close();
+  await ada.clock.fastForward(101_000);
+  await ada.getByText('Not sent').waitFor();
+  published.length = 0;
+  for (const change of [() => elsewhere.edit(mid, { text: 'Ask me' }), () => elsewhere.delete(mid)]) {
+    await change();
+    await ada.goto('about:blank');
+    state = 'online';
+    await visit(ada, channel);
+    await message(ada, 'Secret').getByText('Not sent').waitFor();
+    await say(ada, `Last ${published.length}`);
+    await ada.locator('.message[data-status=sending]').waitFor({ state: 'detached' });
+  }
+  assert.deepEqual(published, ['Last', 'Last']);
+});
+
 test('an edit or a deletion that fails is reported in another room, and after a reload', async () => {
   const [ada, ben] = [await signIn('Ada'), await signIn('Ben')];
   const channel = await createRoom('Regrets', ada, ben);

@@ -8,11 +8,17 @@ export const UNREACHABLE = "The server can't be reached. Try again later.";
 /** A connection that is back within this time is not worth a word. */
 const OFFLINE_MS = 1_000;
 
+let clockAheadMs = 0;
+
+/** Converts a time of this device, whose clock may be ahead, to the server's. */
+export const serverTime = (ts: number) => ts - clockAheadMs;
+
 /** Calls the backend, with POST if there is a body. Rejects with a text for the user. */
 export async function api<T>(path: string, body?: object, init?: RequestInit): Promise<T> {
   const post = body && { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
   const response = await fetch(`/api/${path}`, { ...post, ...init }).catch(() => undefined);
   if (!response || response.status >= 500) throw new Error(UNREACHABLE);
+  clockAheadMs = Math.max(0, Date.now() - Date.parse(response.headers.get("Date") ?? "")) || 0;
   if (response.status === 401) void restart("Your session has ended.");
   if (!response.ok) throw new Error(refusalOf(await response.text()));
   return response.json() as Promise<T>;

@@ -6,6 +6,7 @@ import { useEffect } from "react";
 import type { Chat } from "../../shared/events";
 import { linkTo, linkToMessage, type Place } from "../../shared/links";
 import type { ChatItem } from "../messages/lists";
+import { serverTime } from "../state/chat";
 import { me, useDirectory } from "../state/directory";
 import { createStore, useStore } from "../state/store";
 import { outcomeOf, useFailedChanges } from "./changes";
@@ -13,7 +14,7 @@ import { draftFor, sendIfReady } from "./drafts";
 
 /** How many of a room's latest events are searched for a message whose answer was lost. */
 const SEARCHED = 500;
-/** How far the clock of this device may be ahead. */
+/** How far the clocks of the backend and the gateways may differ. */
 const SKEW_MS = 60_000;
 
 /** The rooms and threads that have unsent messages. Like these, the list survives a reload. */
@@ -77,13 +78,16 @@ export function useOutbox(list: UsedMessages<Chat>, place: Place): boolean {
 
 /** Repeats the messages that the room certainly lacks. The user decides about the others. */
 async function sendAgain(list: UsedMessages<Chat>, expired: ChatItem[]): Promise<void> {
-  const page = await list.channel?.history({ limit: SEARCHED });
+  const page = await list.channel?.history({ limit: SEARCHED, deleted: true });
   if (!page) return;
   for (const item of expired) {
-    const since = item.ts - SKEW_MS;
+    const since = serverTime(item.ts) - SKEW_MS;
     const isCovered = !page.more || (page.messages[0]?.ts ?? Infinity) < since;
-    const hasArrived = page.messages.some(({ from, ts, payload }) => (
-      from === me?.id && ts >= since && JSON.stringify(payload) === JSON.stringify(item.payload)));
-    if (isCovered && !hasArrived) list.retry(item);
+    const candidates = page.messages.filter(({ type, from, ts, about }) => (
+      type === item.type && from === me?.id && ts >= since && about === item.about));
+    // Another device may have edited or deleted it since.
+    const mayHaveArrived = candidates.some(({ payload, rev, deleted }) => (
+      deleted || rev || JSON.stringify(payload) === JSON.stringify(item.payload)));
+    if (isCovered && !mayHaveArrived) list.retry(item);
   }
 }
