@@ -285,6 +285,27 @@ test('older and newer messages load while scrolling, and the others stay in plac
   await until(() => inView(message(page, 'From the past')), Boolean, 'the own message in view');
 });
 
+test('a new message does not render the older ones again, so a busy room does not freeze the page', async () => {
+  const [channel, page] = await meet('Busy', 'Ada');
+  for (const text of ['First', 'Second']) await publish(channel, { payload: { text } });
+  await message(page, 'Second').waitFor();
+  // Rendering the first message formats its time.
+  await message(page, 'First').locator('time').evaluate(({ dateTime }) => {
+    const format = Object.getOwnPropertyDescriptor(Date.prototype, 'toISOString').value;
+    Reflect.set(Date.prototype, 'toISOString', function toISOString() {
+      if (format.call(this) === dateTime) globalThis.renders += 1;
+      return format.call(this);
+    });
+  });
+  let n = 0;
+  await until(async () => {
+    await page.evaluate(() => { globalThis.renders = 0; });
+    await publish(channel, { payload: { text: `Number ${++n}.` } });
+    await message(page, `Number ${n}.`).waitFor();
+    return page.evaluate(() => globalThis.renders);
+  }, (renders) => renders === 0, 'renders of the first message');
+});
+
 test('a phone: the rooms are behind a button, a thread fills the screen, and a reload keeps everything', async () => {
   const [, page] = await meet('Pocket', ['Ada', { ...PHONE, colorScheme: 'dark' }]);
   const long = 'A long word: '.padEnd(200, 'x');

@@ -1,4 +1,4 @@
-import { type ComponentProps, useRef, useState } from "react";
+import { type ComponentProps, useCallback, useRef, useState } from "react";
 import { Composer } from "../writing/Composer";
 import { useOutbox } from "../writing/Outbox";
 import { Messages } from "./Messages";
@@ -18,10 +18,10 @@ export function Conversation({ placeholder, ...props }: Props) {
     if (last) setEditing({ key: last.key, isFromField: true });
   }
 
-  function onEditing(key: string | undefined) {
+  const onEditing = useCallback((key: string | undefined) => {
     if (!key && editing?.isFromField) field.current?.focus();
     setEditing(key ? { key } : undefined);
-  }
+  }, [editing?.isFromField]);
 
   return (
     <>

@@ -1,7 +1,7 @@
 import type { StarlingError } from "@starling/client";
-import { type UsedMessages, useSeen } from "@starling/client/react";
-import { use, useEffect, useRef, useState } from "react";
-import { type Chat, type Content, filesOf, textOf } from "../../shared/events";
+import { useSeen } from "@starling/client/react";
+import { memo, use, useEffect, useRef, useState } from "react";
+import { type Content, filesOf, textOf } from "../../shared/events";
 import { linkTo, linkToMessage, type Place } from "../../shared/links";
 import { Confirm } from "../Dialog";
 import { Avatar, Icon, IconButton, Time } from "../parts";
@@ -12,13 +12,13 @@ import { forget, outcomeOf, reasonOf, track, useFailedChanges } from "../writing
 import { release } from "../writing/drafts";
 import { Editor } from "../writing/Editor";
 import { Files } from "./Files";
-import type { ChatItem } from "./lists";
+import type { ChatItem, ListActions } from "./lists";
 import { ReactionMenu, Reactions } from "./Reactions";
 import { Text } from "./Text";
 
 interface Props {
   item: ChatItem;
-  list: UsedMessages<Chat>;
+  list: ListActions;
   place: Place;
   members: readonly string[] | undefined;
   /** Whether the previous message is from the same person. Then, name and picture are left out. */
@@ -28,10 +28,12 @@ interface Props {
   isTarget?: boolean;
   isTabStop: boolean;
   isEditing: boolean;
-  onEditing: (isEditing: boolean) => void;
+  /** Gets the key of the message to edit, or undefined at the end. */
+  onEditing: (key: string | undefined) => void;
 }
 
-export function Message(props: Props) {
+/** Keep the props the same between renders, or each new message renders all others again. */
+export const Message = memo(function Message(props: Props) {
   const { item, list, place, members, grouped, inThread, isTarget, isTabStop, isEditing, onEditing } = props;
   const row = useRef<HTMLLIElement>(null);
   const [isDeleting, setDeleting] = useState(false);
@@ -49,9 +51,11 @@ export function Message(props: Props) {
     if (failure && isDone && item.status === "sent") forget(failure);
   }, [failure, isDone, item.status]);
 
+  const edit = () => onEditing(item.key);
+
   function endEditing() {
     row.current?.focus();
-    onEditing(false);
+    onEditing(undefined);
   }
 
   function save(content: Content) {
@@ -108,7 +112,7 @@ export function Message(props: Props) {
         <p className="failed" role="alert">
           Not sent: {reasonOf(item.error)}.
           {item.error?.code === "rejected"
-            ? <button onClick={() => onEditing(true)}>Edit</button>
+            ? <button onClick={edit}>Edit</button>
             : <button onClick={() => list.retry(item)}>Try again</button>}
           <button onClick={discard}>Discard</button>
         </p>
@@ -116,7 +120,7 @@ export function Message(props: Props) {
       {failure && (
         <p className="failed" role="alert">
           {outcomeOf(failure)}: {failure.reason}.
-          <button onClick={() => (failure.content ? onEditing(true) : remove())}>Try again</button>
+          <button onClick={() => (failure.content ? edit() : remove())}>Try again</button>
           <button onClick={() => forget(failure)}>Keep it as it is</button>
         </p>
       )}
@@ -131,7 +135,7 @@ export function Message(props: Props) {
         <ReactionMenu item={item} list={list} row={row}>
           {!inThread && <a href={thread} aria-label="Reply in a thread" title="Reply"><Icon name="reply" /></a>}
           <IconButton icon="link" label="Copy the link" onClick={() => void copyLink()} />
-          {item.own && text !== undefined && <IconButton icon="edit" label="Edit" onClick={() => onEditing(true)} />}
+          {item.own && text !== undefined && <IconButton icon="edit" label="Edit" onClick={edit} />}
           {item.own && <IconButton icon="delete" label="Delete" onClick={() => setDeleting(true)} />}
         </ReactionMenu>
       )}
@@ -149,7 +153,7 @@ export function Message(props: Props) {
       {item.mid && <InActivity mid={item.mid} />}
     </li>
   );
-}
+});
 
 /** Takes a mention or a reply out of the unread activity when the user sees it here. */
 function InActivity({ mid }: { mid: string }) {

@@ -1,14 +1,15 @@
 import { type UsedMessages, useSeen } from "@starling/client/react";
-import { Fragment, type KeyboardEvent, type ReactNode, useEffect } from "react";
+import { Fragment, type KeyboardEvent, type ReactNode, useEffect, useState } from "react";
 import { type Chat, textOf } from "../../shared/events";
 import type { Place } from "../../shared/links";
 import { Icon } from "../parts";
 import { useOffline } from "../state/chat";
-import { type ChatItem, withNotices } from "./lists";
+import { type ChatItem, type ListActions, withNotices } from "./lists";
 import { Message } from "./Message";
 import { useEnd, useScrolling } from "./scrolling";
 
 const day = new Intl.DateTimeFormat(undefined, { weekday: "long", month: "long", day: "numeric" });
+const isSameDay = (a: number, b: number) => new Date(a).toDateString() === new Date(b).toDateString();
 const GROUP_MS = 5 * 60_000;
 
 interface Props {
@@ -40,6 +41,7 @@ export function Messages(props: Props) {
   const { isAtEnd, missed } = useEnd(list, end);
   useEffect(() => onAtEnd?.(isAtEnd), [isAtEnd, onAtEnd]);
   const isOffline = useOffline();
+  const [actions] = useState<ListActions>(list);
 
   const rows = withNotices(items, notices);
   const last = items.findLast(({ type }) => type === "message");
@@ -50,7 +52,7 @@ export function Messages(props: Props) {
           {more && <li ref={start} className="older" />}
           {rows.map((item, i) => {
             const previous = rows[i - 1];
-            const newDay = previous ? day.format(previous.ts) !== day.format(item.ts) : !inThread;
+            const newDay = previous ? !isSameDay(previous.ts, item.ts) : !inThread;
             const unread = item.mid !== undefined && item.mid === firstUnread;
             const grouped = !newDay && !unread && previous?.type === "message" && previous.from === item.from
               && item.ts - previous.ts < GROUP_MS;
@@ -60,9 +62,10 @@ export function Messages(props: Props) {
                 {unread && <li className="divider unread">New</li>}
                 {item.type === "notice" ? <li className="notice">{textOf(item)}</li> : (
                   <Message
-                    item={item} list={list} place={place} members={members} grouped={grouped} inThread={inThread}
+                    item={item} list={actions} place={place} grouped={grouped} inThread={inThread}
                     isTarget={target !== undefined && item.mid === target} isTabStop={item === last}
-                    isEditing={item.key === editing} onEditing={(on) => onEditing(on ? item.key : undefined)}
+                    isEditing={item.key === editing} onEditing={onEditing}
+                    members={item.key === editing ? members : undefined}
                   />
                 )}
               </Fragment>

@@ -1,16 +1,15 @@
-import type { UsedMessages } from "@starling/client/react";
 import { type KeyboardEvent, type ReactNode, type RefObject, useState } from "react";
-import { type Chat, isEmoji, textOf } from "../../shared/events";
+import { isEmoji, textOf } from "../../shared/events";
 import { IconButton } from "../parts";
 import { me, useDirectory } from "../state/directory";
 import { EmojiPicker } from "../writing/EmojiPicker";
-import type { ChatItem } from "./lists";
+import type { ChatItem, ListActions } from "./lists";
 
 const FAVORITES = ["👍", "❤️", "😄", "🎉", "👀", "🙏"];
 
 interface Props {
   item: ChatItem;
-  list: UsedMessages<Chat>;
+  list: ListActions;
 }
 
 function reactionsTo(item: ChatItem) {

@@ -8,6 +8,8 @@ import { useOffline } from "../state/chat";
 import { useDirectory } from "../state/directory";
 
 export type ChatItem = ItemOf<Chat>;
+/** The functions of a list, which stay the same between renders. */
+export type ListActions = Pick<UsedMessages<Chat>, "send" | "retry" | "discard" | "edit" | "delete">;
 
 const REMEMBERED = 50;
 /** The last messages of the rooms and threads that were open in this tab. */

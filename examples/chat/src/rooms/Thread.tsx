@@ -20,7 +20,7 @@ export function Thread({ place, room, members }: Props) {
   const { channel, message, thread, reply } = place;
   const list = useRoomMessages(channel, { thread, around: reply });
   const first = room.items.find(({ mid }) => mid === thread);
-  const [isEditing, setEditing] = useState(false);
+  const [editing, setEditing] = useState<string>();
 
   function close() {
     goTo({ channel, message });
@@ -42,7 +42,7 @@ export function Thread({ place, room, members }: Props) {
         <ol className="first">
           <Message
             item={first} list={room} place={place} members={members} inThread isTabStop
-            isEditing={isEditing} onEditing={setEditing}
+            isEditing={editing === first.key} onEditing={setEditing}
           />
         </ol>
       )}

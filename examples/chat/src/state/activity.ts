@@ -1,7 +1,7 @@
 // What is unread in this person's activity: mentions, and replies in their threads.
 
 import { useChannel, useUnread } from "@starling/client/react";
-import { createContext, useRef } from "react";
+import { createContext, useMemo, useRef } from "react";
 import { MAX_ACTIVITY } from "../../shared/api";
 import { type Activity, activityOf } from "../../shared/events";
 import { api } from "./chat";
@@ -37,5 +37,8 @@ export function useActivity(person: string): UsedActivity {
     if (last) channel?.markRead(last).catch(console.warn);
   }
 
-  return { entries: messages, count, unread: unread.map(({ payload }) => payload?.mid), see, markAllRead };
+  // Each message on the page renders again when this changes.
+  return useMemo(
+    () => ({ entries: messages, count, unread: unread.map(({ payload }) => payload?.mid), see, markAllRead }),
+    [channel, messages, count]);
 }

@@ -1,6 +1,6 @@
 // Where the user is: at which address, and whether they can see the page.
 
-import { useSyncExternalStore } from "react";
+import { useMemo, useSyncExternalStore } from "react";
 import { GENERAL } from "../../shared/events";
 import { linkTo, type Place } from "../../shared/links";
 
@@ -11,7 +11,12 @@ const listenTo = (type: string) => (listener: () => void) => {
 const [onHashChange, onVisibilityChange] = [listenTo("hashchange"), listenTo("visibilitychange")];
 
 export function usePlace(): Place {
-  const [channel, query] = useSyncExternalStore(onHashChange, () => location.hash).slice(1).split("?");
+  const hash = useSyncExternalStore(onHashChange, () => location.hash);
+  return useMemo(() => placeOf(hash), [hash]);
+}
+
+function placeOf(hash: string): Place {
+  const [channel, query] = hash.slice(1).split("?");
   const { message, thread, reply } = Object.fromEntries(new URLSearchParams(query));
   return { channel: channel || GENERAL, message, thread, reply };
 }
