@@ -468,6 +468,25 @@ test('a message whose answer was lost is not repeated after an edit or a deletio
   assert.deepEqual(published, ['Last', 'Last']);
 });
 
+test('a person who is removed while messages wait learns that they were not sent, and keeps their texts', async () => {
+  const [ada, ben] = [await signIn('Ada'), await signIn('Ben')];
+  const channels = [await createRoom('Closed', ben, ada), await createRoom('Open', ben, ada)];
+  await visit(ada, channels[0]);
+  await link(ada, 'Open').waitFor();
+  await ada.context().setOffline(true);
+  await ada.getByText('You are offline').waitFor();
+  await say(ada, 'My report');
+  await open(ada, 'Open');
+  await say(ada, 'My question');
+  for (const channel of channels) await call(ben, 'members', { channel, person: ada.id, remove: true });
+  await ada.context().setOffline(false);
+  await ada.getByText('You are no longer in Open').waitFor();
+  for (const text of ['My report', 'My question']) await ada.locator('.unsent', { hasText: text }).getByText('Not sent').waitFor();
+  await looksGood(ada, 'removed-unsent');
+  for (const text of ['My report', 'My question']) await button(ada.locator('.unsent', { hasText: text }), 'Discard').click();
+  await until(() => ada.locator('.unsent').count(), (count) => count === 0, 'the unsent messages');
+});
+
 test('an edit or a deletion that fails is reported in another room, and after a reload', async () => {
   const [ada, ben] = [await signIn('Ada'), await signIn('Ben')];
   const channel = await createRoom('Regrets', ada, ben);

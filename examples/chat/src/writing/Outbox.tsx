@@ -3,7 +3,7 @@
 
 import { type UsedMessages, useMessages, useStatus } from "@starling/client/react";
 import { useEffect } from "react";
-import type { Chat } from "../../shared/events";
+import { type Chat, summaryOf } from "../../shared/events";
 import { linkTo, linkToMessage, type Place } from "../../shared/links";
 import type { ChatItem } from "../messages/lists";
 import { serverTime } from "../state/chat";
@@ -26,7 +26,7 @@ places.subscribe(() => sessionStorage.setItem(NAME, JSON.stringify(places.get())
 export function Outbox({ open, onOpen }: { open: Place; onOpen: () => void }) {
   const { room } = useDirectory();
   const closed = useStore(places)
-    .filter(({ channel, thread }) => channel !== open.channel || (thread && thread !== open.thread));
+    .filter(({ channel, thread }) => channel !== open.channel || (thread && thread !== open.thread) || !room(channel));
   const failed = useFailedChanges().filter(({ channel }) => room(channel));
   return (
     <>
@@ -44,6 +44,17 @@ function Unsent({ place, onOpen }: { place: Place; onOpen: () => void }) {
   const list = useMessages<Chat>(place.channel, { thread: place.thread, types: ["message"], related: 0 });
   const title = useDirectory().room(place.channel)?.title;
   const hasFailedUpload = useOutbox(list, place);
+  // The room can't show these any more, so their texts are here to copy.
+  const stranded = list.state === "refused" ? list.items.filter(({ mid }) => !mid) : [];
+  if (stranded.length > 0) {
+    return (
+      <div className="unsent">
+        <p role="alert">Not sent, because you are no longer in the room:</p>
+        <blockquote dir="auto">{stranded.map(summaryOf).join("\n")}</blockquote>
+        <button className="link" onClick={() => stranded.forEach((item) => list.discard(item))}>Discard</button>
+      </div>
+    );
+  }
   if (!hasFailedUpload && !list.items.some(({ status }) => status === "failed")) return null;
   return (
     <a className="unsent" href={linkTo(place)} onClick={onOpen}>
@@ -65,7 +76,7 @@ export function useOutbox(list: UsedMessages<Chat>, place: Place): boolean {
     if (isOnline && expired.length > 0) sendAgain(list, expired).catch(console.warn);
   }, [isOnline, expired.map(({ key }) => key).join()]);
 
-  const hasUnsent = list.state !== "refused" && (isWaiting || list.items.some(({ mid }) => !mid));
+  const hasUnsent = (isWaiting && list.state !== "refused") || list.items.some(({ mid }) => !mid);
   // Messages from before a reload appear once the list has loaded.
   const isKnown = hasUnsent || list.state === "refused" || (list.state === "joined" && !list.loading);
   useEffect(() => {
