@@ -429,6 +429,27 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     assert.equal(printed('model called'), 2);
   });
 
+  test('a question that waits does not bring a deleted chat back', async () => {
+    const page = await signIn('rex');
+    await ask(page, 'Repeat: first');
+    await reaches(page, 'first');
+    await settles(page);
+    const held = [];
+    await page.route('**/api/chat', (route) => held.push(route), { times: 1 });
+    await ask(page, 'Repeat: waiting');
+    await becomes(() => held.length, 1);
+    await press(page, 'Delete chat');
+    await press(page, 'Delete');
+    await page.locator('.welcome').waitFor();
+    await held[0].abort('internetdisconnected');
+    // This one fails later, so its retry comes after any of the deleted chat.
+    await page.route('**/api/chat', (route) => route.abort('internetdisconnected'), { times: 1 });
+    await ask(page, 'Repeat: next');
+    await reaches(page, 'next');
+    await settles(page);
+    assert.deepEqual([await titles(page), printed('model called')], [['Repeat: next'], 2]);
+  });
+
   test('errors say what has happened, and the chat goes on', async () => {
     const page = await signIn('lou');
     const alert = () => page.getByRole('alert').allTextContents();

@@ -5,7 +5,7 @@ import type { Entry } from "../chats.ts";
 import { Chat } from "./Chat.tsx";
 import { ConfirmButton, Icon, IconButton } from "./parts.tsx";
 import { api, signOut, useOffline } from "./session.ts";
-import { interrupted, useChat } from "./useChat.ts";
+import { forget, interrupted, useChat } from "./useChat.ts";
 
 export function App({ user, name }: { user: string; name: string }) {
   const id = useSyncExternalStore(onNavigation, chatId);
@@ -19,8 +19,7 @@ export function App({ user, name }: { user: string; name: string }) {
 
   async function deleteChat() {
     await api("DELETE", `chat/${id}`);
-    // The draft, and questions that were not sent.
-    for (const key of Object.keys(sessionStorage)) if (key.includes(id)) sessionStorage.removeItem(key);
+    forget(id);
     location.replace("#");
   }
 

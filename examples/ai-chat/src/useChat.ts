@@ -15,6 +15,15 @@ const WAITING = "waiting ";
 export const interrupted = Object.keys(sessionStorage)
   .flatMap((key) => (key.startsWith(WAITING) ? key.slice(WAITING.length) : []));
 
+/** The chats that this page has deleted. A retry would bring one back. */
+const deleted = new Set<string>();
+
+/** Forgets the draft of a deleted chat, and questions that were not sent. */
+export function forget(id: string): void {
+  deleted.add(id);
+  for (const key of Object.keys(sessionStorage)) if (key.includes(id)) sessionStorage.removeItem(key);
+}
+
 /** Whether the model can go on, because the last answer has the results or approvals of its tools. */
 const canContinue = (chat: { messages: Message[] }) => hasResults(chat) || hasApprovals(chat);
 
@@ -44,6 +53,7 @@ export function useChat(user: string, id: string): UsedChat<Message> & { isRetry
       return goesOn;
     },
     onError: (error) => {
+      if (deleted.has(id)) return forget(id);
       setRetrying(error instanceof Unreachable);
       if (error instanceof Unreachable) resend();
     },
