@@ -83,6 +83,9 @@ test('messages show Markdown, links, code and emojis, and nothing runs or loads 
   await say(ada, '3. yes:+1::tada:\n7. no');
   await message(ada, 'yes👍🎉').locator('li[value="7"]').waitFor();
 
+  await say(ada, '```\nmake\nmake test```\n**after** the code');
+  await message(ada, 'make test').locator('strong').waitFor();
+
   await act(first, 'React');
   await button(ada, 'More emojis').click();
   await ada.getByRole('combobox', { name: 'Search' }).fill('rocket');

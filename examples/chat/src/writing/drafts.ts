@@ -53,8 +53,11 @@ export function draftFor(place: string): Draft {
 
 export const filesIn = (draft: Draft) => draft.get().uploads.flatMap(({ done }) => done ?? []);
 
+/** A block of code whose closing fence ends its last line, as in Slack. Markdown would not close it. */
+const UNCLOSED = /^(```[^`\n]*\n(?:(?!```)[^])*[^\s`])```$/gm;
+
 export function contentOf(text: string, files: Attachment[]): Content {
-  return { text: text.trim().normalize(), ...(files.length > 0 && { files }) };
+  return { text: text.trim().normalize().replace(UNCLOSED, "$1\n```"), ...(files.length > 0 && { files }) };
 }
 
 /** Sends and empties a draft that the user has finished, unless a file is still missing. */
