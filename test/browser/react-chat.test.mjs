@@ -519,7 +519,7 @@ test('an edit or a deletion that fails is reported in another room, and after a 
   assert.equal(await ada.getByRole('alert').count(), 0);
 });
 
-test("what arrives behind a phone's menu stays unread", async () => {
+test("what arrives behind a phone's menu or a dialog stays unread", async () => {
   const [, pia, ben] = await meet('Covered', ['Pia', PHONE], 'Ben');
   const badge = (name) => pia.locator('nav a', { hasText: name }).locator('.badge');
   async function mentionBehindMenu(text) {
@@ -539,6 +539,13 @@ test("what arrives behind a phone's menu stays unread", async () => {
   await open(pia, 'Covered');
   await ben.getByText('Seen by Pia').waitFor();
   await pia.locator('nav .badge').first().waitFor({ state: 'detached' });
+
+  await pia.getByText('2 here').tap();
+  await pia.getByRole('dialog').waitFor();
+  await say(ben, 'three');
+  await badge('Covered').waitFor({ state: 'attached' });
+  await button(pia.getByRole('dialog'), 'Close').tap();
+  await badge('Covered').waitFor({ state: 'detached' });
 });
 
 test('a message that is written before the first connection has its author', async () => {
