@@ -157,7 +157,7 @@ func (h *History) Unread(
 }
 
 // countAfter counts the messages after a member's positions. It returns a count for each, even with
-// an error. Unless the memory isTrusted, it only counts the rows of kept channels.
+// an error. If isTrusted is false, it counts kept channels in the table only.
 func (h *History) countAfter(
 	ctx context.Context, member string, positions []postgres.Read, isTrusted bool,
 ) ([]postgres.Counted, error) {

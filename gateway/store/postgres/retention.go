@@ -72,8 +72,8 @@ func (r Retention) hash() string {
 // Example returns a channel that only a pattern and broader ones match.
 func Example(pattern string) string { return strings.ReplaceAll(pattern, "*", "\uFFFF") }
 
-// EarlierRules returns the rules that gateways have used lately, or none if r are those from before
-// any change. It changes nothing, and works before [DB.Prepare].
+// EarlierRules returns each list of rules that gateways have used lately. It returns none if r is
+// the oldest list, as after a change was undone. It writes nothing, and works before [DB.Prepare].
 func (db *DB) EarlierRules(ctx context.Context, r Retention) (earlier [][]KeepRule, err error) {
 	const read = `SELECT versions FROM starling.retention`
 	var versions []version

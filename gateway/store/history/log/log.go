@@ -182,8 +182,8 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 // Their messages may have been erased without it, so subscribers get a gap instead of the text and
 // the author. They also get a gap for a message whose edit or deletion has already left the memory.
 //
-// The rest of a broken log can arrive at any time. Subscribers only get its changes: they have had
-// their gap, and may have got its messages from the archive since.
+// The rest of a broken log can arrive at any time. Subscribers only get its changes. They got a gap
+// when it broke, and may have loaded its messages from the archive since.
 func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 	hidden, isLate := l.cfg.Host.IsRetry(m), false
 	l.cfg.Host.Deliver(m, func() (string, bool) {
