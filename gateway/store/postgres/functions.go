@@ -26,9 +26,12 @@ type function struct {
 	planner string
 }
 
+// noScans is for statements of the writers, whose quota leaves the planner alone.
+const noScans = `SET enable_seqscan = off SET enable_bitmapscan = off`
+
 // byHash is for statements that join their arguments with each other. A plan made for ten rows must
 // not compare each of 5,000 with all others.
-const byHash = `SET enable_seqscan = off SET enable_bitmapscan = off SET enable_nestloop = off
+const byHash = noScans + ` SET enable_nestloop = off
 	SET enable_hashjoin = on SET enable_sort = on`
 
 // frequent lists the statements that get a function. Their plans are made without knowing the
@@ -37,7 +40,7 @@ func frequent() []function {
 	list := []function{
 		{"write", writeSQL(), byHash},
 		{"keyed_rows", keyedRowsSQL, byHash},
-		{"check", checkSQL(), ""},
+		{"check", checkSQL(), noScans},
 		{"written", writtenSQL(), ""},
 		{"find", findSQL(), ""},
 		{"last_changes", lastChangesSQL(), ""},

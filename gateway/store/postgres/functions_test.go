@@ -75,7 +75,8 @@ func TestPlansAreMadeOnceAndStayGood(t *testing.T) {
 		INSERT INTO $.keys SELECT sha256(n::text::bytea), 'm' || n, now() FROM generate_series(1, 10000) n;
 		INSERT INTO $.copies SELECT 'copy' || n, 'original', now() FROM generate_series(1, 10000) n;
 		INSERT INTO $.progress (token, clean)
-		SELECT lpad(to_hex(n), 32, '0')::uuid, false FROM generate_series(1, 1500) n`)
+		SELECT (lpad(to_hex(n), 24, '0') || '0000000' || n % 3)::uuid, false FROM generate_series(1, 60000) n`)
+	s.sql("DELETE FROM $.progress WHERE n BETWEEN 3 AND 58500") // no vacuum removes them during a backup
 	s.chat(t, 3)
 	s.sql("SELECT pg_stat_statements_reset()")
 	for n := 4; n < 10; n++ {

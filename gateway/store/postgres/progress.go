@@ -72,12 +72,14 @@ type Checked struct {
 	Others []Progress
 }
 
+// checkSQL only reads the latest batches. During a backup, the deleted ones are still in the table.
 func checkSQL() string {
 	return `SELECT extract(epoch FROM pg_postmaster_start_time())::text, pg_is_in_recovery(), ` + hasBatch("$1") + `,
 			other.token, other.logs, other.clean IS true
 		FROM (SELECT) one LEFT JOIN (
 			SELECT * FROM starling.progress WHERE n = ANY (ARRAY(
-				SELECT max(n) FROM starling.progress WHERE right(token::text, 8) <> $2 GROUP BY right(token::text, 8)
+				SELECT max(n) FROM starling.progress WHERE right(token::text, 8) <> $2
+					AND n > (SELECT max(n) FROM starling.progress) - 1280 GROUP BY right(token::text, 8)
 			)) ORDER BY n DESC LIMIT 64
 		) other ON true`
 }
