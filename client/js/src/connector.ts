@@ -98,9 +98,10 @@ export class Connector {
     return this.#options.getToken && this.#tokens._identify();
   }
 
-  /** Notes that the answer to the latest `_identify` tells who has written a message. */
-  _rely(): void {
-    this.#tokens._rely();
+  /** Notes that a message was written. With isInDoubt, the answer to the latest `_identify` tells by whom. */
+  _written(isInDoubt: boolean): void {
+    this.#tokens._begin();
+    if (isInDoubt) this.#tokens._rely();
   }
 
   /** Like #connect, also if it was stopped. */

@@ -172,7 +172,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     const via = () => (asked > this.known ? undefined : request._via());
     const waitMs = request._once && via() !== request._via() ? SIGNAL_MS : 0;
     const author = NAMES_MESSAGE.test(request._type) ? 0 : (request._progress?.author ?? asked);
-    if (author > this.known && request._type === "publish" && !request._once) this.#connector._rely();
+    if (request._type === "publish" && !request._once) this.#connector._written(author > this.known);
     return this.#queue._add({ ...request, _via: via, _waitMs: waitMs, _author: author }, payload);
   }
 

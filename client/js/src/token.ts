@@ -28,11 +28,14 @@ export class Tokens {
   /** The call of getToken that has not begun yet. */
   #due: Promise<string> | undefined;
   /** The reason for the next call. A renewal's reason counts, because the program may cache tokens. */
-  #dueReason!: TokenRequest["reason"];
+  #dueReason: TokenRequest["reason"] = "connect";
   /** The answer to the latest `_identify`. */
   #identified: Promise<string> | undefined;
   /** The latest answer that tells who has written a message. Later ones must not overtake it. */
   #decisive: Promise<string> | undefined;
+  /** The answer to the call of `_begin`, and the same until a connection has taken it. */
+  #first: Promise<string> | undefined;
+  #unused: Promise<string> | undefined;
   #calls = 0;
   /** The answer to the latest call that has one. A slow answer may be of the previous member. */
   #newest = { _call: 0, _token: "" };
@@ -57,12 +60,21 @@ export class Tokens {
 
   /** Gets a new token for a connection. Rejects with a TokenError, or never settles after _stop. */
   async _renew(reason: TokenRequest["reason"]): Promise<string> {
-    const answer = this.#ask(reason);
+    const answer = this.#unused ?? this.#ask(reason);
+    this.#unused = undefined;
     // Messages may be waiting for the first member.
     if (!this.#newest._call) this.#decisive = answer;
     await answer;
     this.#reason = "connect";
     return (this._token = this.#newest._token);
+  }
+
+  /** Makes the first call of getToken at once. Later in this task, somebody else may be signed in. */
+  _begin(): void {
+    if (!this.#get || this.#calls) return;
+    this.#nextAt = Math.max(this.#nextAt, now());
+    this.#first = this.#unused = this.#call();
+    this.#first.catch(() => {}); // the connection reports it
   }
 
   /** Asks who is signed in. Resolves to false if getToken has failed, or has returned an error's text. */
@@ -94,7 +106,7 @@ export class Tokens {
   }
 
   /** Calls getToken. Its answer or failure counts only after the earlier one. */
-  async #call(earlier: Promise<string> | undefined): Promise<string> {
+  async #call(earlier = this.#first): Promise<string> {
     const call = ++this.#calls;
     const { asked } = this.#client;
     const controller = new AbortController();

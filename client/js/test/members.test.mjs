@@ -258,6 +258,26 @@ test("what is written between a focus and a sign-in is not sent as the new membe
   assert.deepEqual(await it.stored(), ["ann: by ann", "ben: by ben"]);
 });
 
+for (const connects of [1, 2]) {
+  for (const speed of ["quick", "slow"]) {
+    test(`what is written before a ${speed} first token is not the next member's, with ${connects} connects`, async (t) => {
+      const it = await signedIn(t);
+      const { client, rooms: [, room] } = it;
+      await client.close();
+      const first = it.tokens + 1;
+      const late = (token) => until(() => it.tokens > first, "a later call").then(() => token);
+      it.route = (token) => (speed === "slow" && it.tokens === first ? late(token) : token);
+      void room.join();
+      if (connects > 1) client.connect();
+      const byAnn = room.publish("message", "first").catch(() => {});
+      it.user = it.ben;
+      client.connect();
+      await Promise.all([byAnn, room.publish("message", "by ben")]);
+      assert.deepEqual((await it.stored()).filter((line) => line.startsWith("ben")), ["ben: by ben"]);
+    });
+  }
+}
+
 test("after a sign-in, reads and data are the new member's, and changes of shown messages fail", async (t) => {
   const it = await signedIn(t);
   const { client, rooms: [, room], lists: [, list] } = it;
