@@ -91,10 +91,10 @@ describe("two gateways that are cut apart", { skip: skip || Boolean(process.env.
     assert.ok(results.includes("idempotency_key_reused"), results.join());
   });
 
-  test("only open questions, and messages without a key, in a channel that is not kept", async () => {
-    const openings = [["turn", "after-1", 0], ["other", "k", 0], ["turn", "question"], ["other"]];
+  test("only open messages without a key in a channel that is not kept", async () => {
+    const openings = [["turn", "after-1", 0], ["other", "k", 0], ["turn", "question", 0], ["other"]];
     const results = await Promise.all(openings.map(([type, key, retries]) => open(0, "memory", key, { type, retries })));
-    assert.deepEqual(results, ["unavailable", "unavailable", "writer", "writer"]);
+    assert.deepEqual(results, ["unavailable", "unavailable", "unavailable", "writer"]);
   });
 });
 
@@ -103,11 +103,10 @@ describe("a turn that two gateways have opened", { skip: skip || needsNode || Bo
   const mids = {};
   const errors = [];
 
-  /** Opens a question at both gateways, as a writer does whose first response was lost. */
+  /** Opens a question at both gateways, as a backend does whose first response was lost. */
   const openTwice = (channel) => Promise.all(pair.hosts.map(async (host) => {
-    const headers = {
-      "Authorization": `Bearer ${KEY}`, "Content-Type": "application/json", "Idempotency-Key": "q", "Starling-Writer": "w",
-    };
+    const headers = { "Authorization": `Bearer ${KEY}`, "Content-Type": "application/json", "Idempotency-Key": "q" };
+    if (channel.startsWith("kept:")) headers["Starling-Writer"] = "w"; // elsewhere, both would refuse it
     const body = JSON.stringify({ type: "turn", leaseSeconds: 600 });
     const open = async () => {
       const response = await fetch(`http://${host}/v1/channels/${channel}/open`, { method: "POST", headers, body });

@@ -69,16 +69,12 @@ func (b *Backend) openOnce(ctx context.Context, caller httpapi.Caller, p apiPubl
 }
 
 // mustBeAlone reports whether a contested opening is refused instead of partial, because the caller
-// relies on being the only writer. Only one device has the key of a question, so chats go on if one
-// of two gateways hangs and there is no table.
-func (o *opening) mustBeAlone() bool {
-	isQuestion := o.Type == hub.TypeTurn && !strings.HasPrefix(o.caller.IdempotencyKey, continuing)
-	return o.caller.Writer != "" && (!isQuestion || !o.isTie)
-}
+// relies on being the only writer.
+func (o *opening) mustBeAlone() bool { return o.caller.Writer != "" }
 
 // needsTable reports whether the table can and must choose the writer.
 func (o *opening) needsTable() bool {
-	return o.isContested && o.isTie && o.caller.Writer != "" && !o.isUnchecked && o.b.opts.Actions.IsKept(o.Channel)
+	return o.isContested && o.isTie && o.mustBeAlone() && !o.isUnchecked && o.b.opts.Actions.IsKept(o.Channel)
 }
 
 // admit chooses the key to publish with, or returns why the opening must not be published.
