@@ -91,7 +91,12 @@ some_tests() {
 # shellcheck disable=SC2317 # record calls it
 go_test() {
   local cgo=0
-  if [ "${1:-}" = -race ]; then cgo=1; fi
+  # On several threads, the race detector itself can crash when timers of testing/synctest are due:
+  # https://github.com/golang/go/issues/78156. It finds races by the missing order, so one is enough.
+  if [ "${1:-}" = -race ]; then
+    cgo=1
+    set -- -cpu 1 "$@"
+  fi
   CGO_ENABLED=$cgo go test -timeout 20m "$@" 2>&1 | tee -a "$log"
 }
 
