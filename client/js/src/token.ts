@@ -72,7 +72,7 @@ export class Tokens {
   /** Makes the first call of getToken at once. Later in this task, somebody else may be signed in. */
   _begin(): void {
     if (!this.#get || this.#calls) return;
-    this.#nextAt = Math.max(this.#nextAt, now());
+    this.#nextAt = Math.max(this.#nextAt + INTERVAL_MS, now());
     this.#first = this.#unused = this.#call();
     this.#first.catch(() => {}); // the connection reports it
   }
