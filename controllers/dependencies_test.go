@@ -44,6 +44,9 @@ func upgrading(t *testing.T, old, fresh needs) *fakeAPI {
 }
 
 func TestRolloutStopsForAnyDependencyThatOnlyNewGatewaysLack(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates a rollout for each dependency")
+	}
 	works, unsure, optional := gateways.Dependency{Name: "queue"}, fails("queue", 1), fails("queue", 1)
 	unsure.Unsure, optional.Optional = true, true
 	for name, test := range map[string]struct {

@@ -261,6 +261,9 @@ func TestMessagesWaitForTheRemovalsOfEarlierTransactions(t *testing.T) {
 // Each thousand of these removals takes half a second to apply.
 func TestABulkRemovalNeitherLeaksNorHoldsUpMessages(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	r := startRooms(t, 2, delayChanges)
 	r.db.SQL(`INSERT INTO starling.memberships SELECT 'chat:big', n::text FROM generate_series(1, 30000) n;
 		INSERT INTO starling.memberships VALUES ('chat:big', 'ann')`)

@@ -68,9 +68,9 @@ go_tests() {
       some_tests "$packages"
       ;;
     off)
-      # Many tests mostly wait, so more run at a time than there are cores. `make lint` runs vet.
+      # Many tests mostly wait, so more run at a time than there are cores.
       cores=$(getconf _NPROCESSORS_ONLN)
-      some_tests "$(grep -Ev "$left_out" <<<"$packages" || true)" -short -vet=off -p $((3 * cores)) -parallel $((4 * cores))
+      some_tests "$(grep -Ev "$left_out" <<<"$packages" || true)" -short -p $((3 * cores)) -parallel $((4 * cores))
       ;;
     *) die "RACE=$RACE: must be on or off" ;;
   esac
@@ -97,7 +97,8 @@ go_test() {
     cgo=1
     set -- -cpu 1 "$@"
   fi
-  CGO_ENABLED=$cgo go test -timeout 20m "$@" 2>&1 | tee -a "$log"
+  # `make lint` runs vet.
+  CGO_ENABLED=$cgo go test -vet=off -timeout 20m "$@" 2>&1 | tee -a "$log"
 }
 
 # envtest tests the operator on a real kube-apiserver and etcd.

@@ -69,6 +69,9 @@ func TestBenchAnswers(t *testing.T) {
 
 func TestBenchCountsChecks(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	text, err := exec.CommandContext(t.Context(), program(t), "bench", "checks", "--connections=10", "--joins=101",
 		"--delay=1ms", "--rate=50", "--warm-up=0s", "--duration=200ms", "-o", "json").Output()
 	require.NoError(t, err)
@@ -81,6 +84,9 @@ func TestBenchCountsChecks(t *testing.T) {
 
 func TestBenchAppLeavesTheDatabaseAsItWas(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	db, secrets := postgrestest.Start(t), filepath.Join(t.TempDir(), ".env")
 	require.NoError(t, os.WriteFile(secrets, []byte("DB="+db.URL()), 0o600))
 	db.SQL("CREATE SCHEMA mine; CREATE TABLE mine.messages AS SELECT 'hello'")

@@ -21,6 +21,9 @@ const withHistory = head + `spec:
 // repeats this with more of them on Kubernetes.
 func TestRecoveryUnderLoad(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	members, every := 60, 10*time.Millisecond
 	if testing.Short() {
 		members, every = 24, 40*time.Millisecond

@@ -263,6 +263,9 @@ func TestLeaveSendsTheBatch(t *testing.T) {
 
 // What a cluster costs is mostly its writes, because each one wakes another process.
 func TestClusterWritesLittle(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a measurement")
+	}
 	const gateways, pairs, rooms = 8, 8 * 7, 500
 	withChat(t, gateways, func(t *testing.T, w *world, nodes []*simNode) {
 		// inOneSecond returns the writes while each room does something.

@@ -18,6 +18,9 @@ import (
 // The work for a request is bounded by its answer, with and without statistics.
 func TestCostsInBlocks(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("fills several tables")
+	}
 	server := postgrestest.Start(t, "fsync=off", "full_page_writes=off", "autovacuum=off",
 		"shared_preload_libraries=pg_stat_statements")
 	server.SQL("CREATE EXTENSION pg_stat_statements")

@@ -39,6 +39,9 @@ func TestMessages(t *testing.T) { //nolint:tparallel // the subtests share a ser
 
 func TestManyRows(t *testing.T) { //nolint:tparallel // the subtests share a server
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("fills a table")
+	}
 	runPooled(t, map[string]func(t *testing.T, s *store){
 		"expire":         testExpire,
 		"expire later":   testExpireLater,

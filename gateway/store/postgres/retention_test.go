@@ -54,6 +54,9 @@ func (s *store) look(t *testing.T, text string) string {
 
 func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests share a server
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("creates dozens of schemas")
+	}
 	const (
 		year      = "chat:*=8760"
 		typo      = "chat:*=87"

@@ -123,6 +123,9 @@ func TestForgottenMessageIsAGap(t *testing.T) {
 // 100 gateways are replaced three times a day for three days, while the memory is full. Offsets in
 // a room of two stay short, and its clients recover after ten replacements.
 func TestOffsetsStayShortInALargeCluster(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates a large cluster")
+	}
 	const nodes, extras = 2, 98
 	c := newCluster(t, nodes)
 	for range extras {
