@@ -8,10 +8,11 @@ import { HOST } from './lib/page.mjs';
 import { confirmLikeSafari, inView, ODD, PEOPLE } from './lib/people.mjs';
 import {
   act, all, browser, button, call, connect, createRoom, edit, EXAMPLE, excuse, field, get, link, looksGood, meet, message,
-  open, ORIGIN, pages, PASSWORD, PHONE, program, publish, remove, say, sent, signIn, sql, visit,
+  open, ORIGIN, pages, PASSWORD, PHONE, program, publish, remove, say, sent, signIn, sql, useDevelopmentServer, visit,
 } from './lib/team-chat.mjs';
 
-test('two people chat, edit and delete', async () => {
+test('two people chat, edit and delete', async (t) => {
+  await useDevelopmentServer(t);
   const [, ada, ben] = await meet('Basics', 'Ada', 'Ben');
   await field(ben).pressSequentially('Hello');
   await ada.getByText('Ben is typing').waitFor();
@@ -32,7 +33,8 @@ test('two people chat, edit and delete', async () => {
   await all([ada, ben], ['This message was deleted.', 'One line, edited twice (edited)']);
 });
 
-test('three people: a private room appears with an invitation, and disappears with a removal', async () => {
+test('three people: a private room appears with an invitation, and disappears with a removal', async (t) => {
+  await useDevelopmentServer(t);
   const [ada, ben, cleo] = [await signIn('Ada'), await signIn('Ben'), await signIn('Cleo')];
   for (const page of [ada, ben, cleo]) await visit(page, 'chat:general');
   await button(ada, 'New chat').click();

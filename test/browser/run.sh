@@ -41,6 +41,13 @@ case " $* " in
     ;;
 esac
 case " $* " in
+  *react-chat*)
+    # Each file of tests has gateways at another address, and tells its browser.
+    (cd ../../examples/chat && VITE_STARLING_URL=ws://gateway.localhost:8080/ws \
+      node_modules/.bin/vite build --logLevel error --emptyOutDir --outDir ../../test/browser/out/chat)
+    ;;
+esac
+case " $* " in
   *quickstart*)
     # Without it, the guide's page in Vue is tested with its backend in Node.
     if command -v micromamba >/dev/null; then

@@ -12,9 +12,10 @@ export const OUT = new URL('../out/', import.meta.url).pathname;
 /** Maximum time for a condition. It is generous because the machine may be busy. */
 export const PATIENCE_MS = 30_000;
 
-export function launch() {
+export function launch(...flags) {
   mkdirSync(OUT, { recursive: true });
-  return chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', headless: true, args: ARGS });
+  const executablePath = process.env.CHROMIUM ?? '/usr/bin/chromium';
+  return chromium.launch({ executablePath, headless: true, args: [...ARGS, ...flags] });
 }
 
 /**

@@ -1,4 +1,5 @@
 // Runs the chat of examples/chat for a file of tests, as `make chat` does, and uses it like a person.
+// Browsers get the page as run.sh has built it, which loads in less than half the time.
 
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -8,7 +9,7 @@ import { after, afterEach, before } from 'node:test';
 import { parseEnv } from 'node:util';
 import { WebSocket } from 'ws';
 import { Starling } from '../../../client/js/dist/esm/index.js';
-import { PATIENCE_MS, launch, newPage, screenshot, until } from './browser.mjs';
+import { OUT, PATIENCE_MS, launch, newPage, screenshot, until } from './browser.mjs';
 import { lowContrast, sticksOut } from './layout.mjs';
 import { HOST } from './page.mjs';
 import { Program } from './program.mjs';
@@ -16,6 +17,7 @@ import { Program } from './program.mjs';
 export const EXAMPLE = new URL('../../../examples/chat/', import.meta.url);
 export const ORIGIN = `http://${HOST}:5173`;
 const DATA = mkdtempSync(`${tmpdir()}/starling-chat-`);
+const BUILT_PORT = 5174;
 export const PASSWORD = 'correct horse';
 export const PHONE = { viewport: { width: 390, height: 760 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
 
@@ -23,16 +25,27 @@ export let browser;
 export let program;
 export const pages = [];
 
-before(async () => {
-  browser = await launch();
-  program = new Program('node', ['start.mjs'], {
-    cwd: EXAMPLE, env: { ...process.env, HOST, DATA },
+let preview;
+
+async function start(args, url) {
+  const started = new Program('node', args, { cwd: EXAMPLE, env: { ...process.env, HOST, DATA } });
+  const answers = () => (started.exited ? assert.fail('it has exited') : fetch(url).then(({ ok }) => ok, () => false));
+  await until(answers, Boolean, url, 8 * PATIENCE_MS).catch(async (err) => {
+    await started.stop();
+    throw new Error(`${err.message}\n${started.output}`);
   });
-  const answers = () => (program.exited ? assert.fail('it has exited') : fetch(ORIGIN).then(({ ok }) => ok, () => false));
-  await until(answers, Boolean, 'page', 8 * PATIENCE_MS).catch((err) => { throw new Error(`${err.message}\n${program.output}`); });
+  return started;
+}
+
+before(async () => {
+  const vite = ['node_modules/vite/bin/vite.js', 'preview', '--outDir', `${OUT}chat`, '--host', HOST, '--port', BUILT_PORT];
+  preview = await start(vite, `http://${HOST}:${BUILT_PORT}`);
+  program = await start(['start.mjs'], ORIGIN);
+  browser = await launch(`--host-resolver-rules=MAP ${HOST}:5173 ${HOST}:${BUILT_PORT}, MAP gateway.localhost ${HOST}`);
 });
 after(async () => {
   await browser?.close();
+  await preview?.stop();
   const exited = await program?.stop();
   rmSync(DATA, { recursive: true, force: true });
   assert.deepEqual(exited, { code: 0, signal: null }, program?.output);
@@ -43,6 +56,16 @@ afterEach(async () => {
   for (const page of pages.splice(0)) await page.context().close();
   assert.deepEqual(problems, [], 'the browser reported problems');
 });
+
+/** Gives a test the page of `make chat`, with React's StrictMode and warnings. */
+export async function useDevelopmentServer(t) {
+  const [usual, own] = [browser, await launch()];
+  browser = own;
+  t.after(() => {
+    browser = usual;
+    return own.close();
+  });
+}
 
 /** Calls the backend with a page's session. */
 export const call = (page, path, data) => page.request[data ? 'post' : 'get'](`${ORIGIN}/api/${path}`, { data });
