@@ -60,6 +60,7 @@ func TestDatabase(t *testing.T) {
 		{"read positions", testReadPositionsComeFromTheTable},
 		{"copies", testOneKeyIsOneRow},
 		{"late copy", testLateCopyGetsTheChanges},
+		{"evicted copies", testChangesReachBothIDsAfterAnEviction},
 		{"copy after its key", testCopyOutlastsItsKey},
 		{"page around a hidden copy", testPageAroundAHiddenCopy},
 		{"join with a copy", testJoinGetsARowWhoseCopyIsHere},

@@ -168,10 +168,13 @@ func (h *History) Change(
 		return err
 	}
 	h.applyToCopies(m, c, payload)
+	isAwaited := answer.Stored != nil
+	answer = h.underAllIDs(applied{target: *m, change: *c, payload: payload}, answer)
 	if answer.Stored == nil {
 		return nil
 	}
 	switch {
+	case !isAwaited: // no answer needs a confirmation
 	case c.Kind == message.Edit:
 		answer = h.confirmed(confirmation{version: message.Message{Channel: m.Channel, MID: m.MID}, isEdit: true}, answer)
 	case m.IsDeleted(): // it was deleted before this request

@@ -17,6 +17,7 @@ import (
 //   - A retry or a second deletion adds nothing to the log, and a full memory may have evicted the
 //     first attempt before it was written.
 //   - An edit can lose against that of an instance outside the mesh, which nobody has noticed yet.
+//   - A changed message can have other IDs, which the memory no longer knows.
 type confirmations struct {
 	wake chan struct{}
 
@@ -28,8 +29,10 @@ type confirmations struct {
 type confirmation struct {
 	// version is a repeated change, which the row must have. For a retried publish and for a new
 	// edit, only its channel and ID are set.
-	version  message.Message
-	isEdit   bool
+	version message.Message
+	isEdit  bool
+	// repeat is set instead of version for [History.underAllIDs].
+	repeat   *applied
 	answered func(partial bool)
 }
 
@@ -86,9 +89,11 @@ func (h *History) runConfirmations(ctx context.Context) {
 func (h *History) confirm(ctx context.Context, list []confirmation) {
 	ctx, cancel := context.WithTimeout(ctx, log.AnswerAfter)
 	defer cancel()
-	var retries, edits, changes []confirmation
+	var retries, edits, changes, repeats []confirmation
 	for _, c := range list {
 		switch {
+		case c.repeat != nil:
+			repeats = append(repeats, c)
 		case c.isEdit:
 			edits = append(edits, c)
 		case c.version.Change.Kind != message.Original:
@@ -119,6 +124,18 @@ func (h *History) confirm(ctx context.Context, list []confirmation) {
 		for _, c := range changes {
 			c.answered(err != nil)
 		}
+	}
+	h.confirmRepeats(ctx, repeats)
+}
+
+func (h *History) confirmRepeats(ctx context.Context, list []confirmation) {
+	changes := make([]*applied, len(list))
+	for i, c := range list {
+		changes[i] = c.repeat
+	}
+	err := h.applyToOtherIDs(ctx, changes)
+	for _, c := range list {
+		c.answered(err != nil)
 	}
 }
 

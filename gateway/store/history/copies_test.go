@@ -66,6 +66,40 @@ func testOneKeyIsOneRow(t *testing.T, server *postgrestest.Conn) {
 	require.Empty(t, server.SQL("SELECT mid FROM starling.keys"))
 }
 
+// Subscribers know a message under either ID. They learn of each change, whichever ID it names, and
+// however many of the copies have left the memory.
+func testChangesReachBothIDsAfterAnEviction(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, late := mesh[0], mesh[2]
+	subscribers := []*client{first.subscribe(), late.subscribe()}
+	for n := range 24 {
+		ids := []string{fmt.Sprint("first", n), fmt.Sprint("second", n)}
+		key := hub.PublishOptions{Key: strconv.Itoa(n)}
+		late.delay.Store(int64(300 * time.Millisecond))
+		require.False(t, first.store(ids[0], key))
+		require.False(t, late.store(ids[1], key))
+		late.delay.Store(0)
+		for i := range n / 2 {
+			first.mustStore(fmt.Sprint("later", n, "-", i))
+		}
+		pass(time.Second)
+		for _, text := range []string{"edited", "again", ""} {
+			if text == "" && n%4 > 1 {
+				_, _, err := first.Erase(t.Context(), Erasure{Member: "ann", Pace: func(string, int) {}, ForgetReads: func() {}})
+				require.NoError(t, err)
+			} else {
+				require.False(t, first.alter(ids[n%2], text))
+			}
+			pass(time.Second)
+			for i, subscriber := range subscribers {
+				got := subscriber.view[ids[i]]
+				require.Equal(t, text == "", got.deleted, ids[i])
+				require.Equal(t, text, strings.Trim(got.text, `"`), ids[i])
+			}
+		}
+	}
+}
+
 // Without a table, both IDs of a message lead to the copy that the memory lists.
 func testPageAroundAHiddenCopy(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 2)

@@ -35,6 +35,8 @@ type eraser struct {
 	// deleted counts the messages that were not deleted before. more is set once the time is up.
 	deleted int
 	more    bool
+	// erased are the erasures in kept channels that are yet to be repeated under other IDs.
+	erased []*applied
 }
 
 // Erase deletes all messages of a member in all channels, and removes the member from the deleted
@@ -57,6 +59,9 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 		if err = e.inArchive(ctx); err == nil {
 			request.ForgetReads() // for inboxes, and for those that were loaded in the meantime
 		}
+	}
+	if err == nil {
+		err = e.underOtherIDs(ctx)
 	}
 	// Even if nothing has changed: this may be a retry, and other gateways may still have the texts.
 	if err == nil {
@@ -124,6 +129,9 @@ func (e *eraser) inArchive(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		if err := e.underOtherIDs(ctx); err != nil {
+			return err
+		}
 		if err := e.cfg.DB.Erase(ctx, e.Member, list[:n]); err != nil {
 			return fmt.Errorf("deleting the member's messages: %w", err)
 		}
@@ -131,6 +139,15 @@ func (e *eraser) inArchive(ctx context.Context) error {
 			return nil
 		}
 	}
+}
+
+// underOtherIDs repeats the erasures so far under the other IDs of their messages.
+func (e *eraser) underOtherIDs(ctx context.Context) error {
+	if err := e.applyToOtherIDs(ctx, e.erased); err != nil {
+		return fmt.Errorf("reading the member's messages: %w", err)
+	}
+	e.erased = nil
+	return nil
 }
 
 // erase erases messages until the time is up, and returns how many.
@@ -146,8 +163,12 @@ func (e *eraser) erase(ctx context.Context, list []message.Message) (n int, err 
 				return n, ErrOtherRules
 			}
 			e.Pace(m.Channel, eventBytes+len(m.Channel)+len(m.Type)+len(m.MID))
-			if err := e.apply(m, &message.Change{Kind: message.Erase}, nil); err != nil {
+			change := message.Change{Kind: message.Erase}
+			if err := e.apply(m, &change, nil); err != nil {
 				return n, err
+			}
+			if e.IsKept(m.Channel) {
+				e.erased = append(e.erased, &applied{target: *m, change: change})
 			}
 		}
 		if !m.IsDeleted() {

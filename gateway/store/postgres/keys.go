@@ -110,3 +110,34 @@ func rowID(mid string) string {
 	return `coalesce((SELECT original FROM starling.copies c WHERE c.mid = ` + mid + `
 		AND NOT EXISTS (SELECT FROM starling.messages own WHERE own.mid = c.mid)), ` + mid + `)`
 }
+
+// otherIDsSQL finds the row and the copies of each message. Copies have no place in a log.
+func otherIDsSQL() string {
+	return `SELECT at, boot, number, mid, asked FROM unnest($1::text[]) asked, LATERAL (
+			SELECT ` + rowID("asked") + ` OFFSET 0
+		) its (row), LATERAL (
+			SELECT at, boot, number, mid FROM starling.messages WHERE mid = its.row
+			UNION ALL SELECT at, hashtextextended(mid, 0), 0, mid FROM starling.copies WHERE original = its.row
+		) other WHERE mid <> asked`
+}
+
+// An OtherID is a further ID of a message that two gateways have accepted.
+type OtherID struct {
+	MID string
+	// Position is that of the row. For a copy, it is always the same, but is in no log.
+	message.Position
+}
+
+// OtherIDs returns the further IDs of some messages. Most have none.
+func (db *DB) OtherIDs(ctx context.Context, mids []string) (map[string][]OtherID, error) {
+	var (
+		found = make(map[string][]OtherID)
+		id    OtherID
+		asked string
+	)
+	err := db.readers.use(ctx, "looking for copies", func(c *conn) error {
+		into := append(intoPosition(&id.Position), &id.MID, &asked)
+		return c.query(ctx, otherIDsSQL(), []any{mids}, into, func() { found[asked] = append(found[asked], id) })
+	})
+	return found, err
+}

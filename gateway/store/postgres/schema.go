@@ -108,6 +108,7 @@ func indexes() []index {
 		// Each message without about is in one of these two.
 		{"messages_main", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NOT NULL"},
 		{"messages_main_deleted", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NULL"},
+		{"copies_original", "copies", "(original)"},
 	}
 }
 

@@ -1,0 +1,85 @@
+package history
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+
+	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
+)
+
+// A page can show a message for longer than the memory has it. If two gateways have accepted the
+// message, only the table then knows both IDs, and a change must reach the subscribers under each.
+
+// An applied is a change that subscribers have got under the ID of its target.
+type applied struct {
+	// target is the version before the change.
+	target  message.Message
+	change  message.Change
+	payload json.RawMessage
+}
+
+// underAllIDs returns an answer that first repeats a change under the message's other IDs. It is
+// partial if the table does not say which these are.
+func (h *History) underAllIDs(change applied, a Answer) Answer {
+	if !h.IsKept(change.target.Channel) {
+		return a
+	}
+	change.payload = bytes.Clone(change.payload)
+	return Answer{Copied: a.Copied, Stored: func(partial bool) {
+		c := confirmation{repeat: &change, answered: func(bool) {}}
+		switch {
+		case a.Stored == nil:
+		case partial: // the cause may be another gateway, while the table works
+			a.Stored(true)
+		default:
+			c.answered = a.Stored
+		}
+		isQueued := h.confirmations.add(c)
+		if !isQueued {
+			c.answered(true)
+		}
+	}}
+}
+
+// applyToOtherIDs repeats changes under the other IDs that the table has for their messages.
+func (h *History) applyToOtherIDs(ctx context.Context, list []*applied) error {
+	if len(list) == 0 {
+		return nil
+	}
+	mids := make([]string, len(list))
+	for i, a := range list {
+		mids[i] = a.target.MID
+	}
+	others, err := h.cfg.DB.OtherIDs(ctx, mids)
+	h.archiver.Count(err)
+	if err != nil {
+		return err
+	}
+	for _, a := range list {
+		for _, id := range others[a.target.MID] {
+			h.applyUnder(id, a)
+		}
+	}
+	return nil
+}
+
+// applyUnder repeats a change under one ID, unless the memory has it or a later one there.
+func (h *History) applyUnder(id postgres.OtherID, a *applied) {
+	x, change := a.target, a.change
+	x.MID, x.Position = id.MID, id.Position
+	if stored, found := h.log.Find(x.Channel, id.MID); found {
+		if stored.IsDeleted() && stored.Change.Kind >= change.Kind {
+			return
+		}
+		x.Position = stored.Position
+	}
+	x.Change = message.Change{Kind: message.Edit, Rev: change.Rev}
+	if change.Kind == message.Edit {
+		x.Change.Rev--
+	}
+	// As in applyToCopy. It fails if a later change has come.
+	isNews := !a.target.IsDeleted() && (x.Growth == nil || change.Kind != message.Edit)
+	_ = h.store(&x, &change, a.payload, isNews)
+}
