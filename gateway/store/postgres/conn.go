@@ -117,6 +117,9 @@ func (c *conn) query(ctx context.Context, sql string, args, into []any, each fun
 	if c.inTransaction() { // a missing function would end it
 		return c.send(ctx, s)
 	}
+	if _, isStrict := c.link.PgConn().CustomData()[strictIsolation]; isStrict {
+		return c.readCommitted(ctx, s)
+	}
 	return c.db.functions.run([]statement{s}, func(list ...statement) error {
 		if c.isNew(list[0]) {
 			return c.transaction(ctx, "", func() error { return c.send(ctx, list...) })

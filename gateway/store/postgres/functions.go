@@ -44,6 +44,7 @@ func frequent() []function {
 		{"written", writtenSQL(), ""},
 		{"find", findSQL(), ""},
 		{"last_changes", lastChangesSQL(), ""},
+		{"other_ids", otherIDsSQL(), ""},
 		{"count_related", countRelatedSQL, ""},
 		{"related", fmt.Sprintf(steps, nextRelated), ""},
 		{"save_reads", saveReadsSQL, ""},
@@ -156,9 +157,14 @@ func (c *conn) createFunctions(ctx context.Context) {
 		}
 		return c.createAll(ctx, missing)
 	})
-	fs.exist.Store(err == nil)
 	if err == nil {
+		missing, err = c.findFunctions(ctx)
+	}
+	if err == nil && len(missing) == 0 {
 		return
+	}
+	if err == nil {
+		err = failf(ErrDenied, "the user needs EXECUTE on the function %s", missing[0])
 	}
 	err = explain(ctx, err)
 	if Reason(err) != ErrUnavailable && !fs.hasWarned.Swap(true) {

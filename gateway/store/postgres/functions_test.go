@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -41,6 +42,8 @@ func (s *store) chat(t *testing.T, n int) {
 	_, err = s.Find(ctx, "room", m.MID)
 	require.NoError(t, err)
 	_, err = s.LastChanges(ctx, []message.Message{m})
+	require.NoError(t, err)
+	_, err = s.OtherIDs(ctx, []string{m.MID})
 	require.NoError(t, err)
 	related := []*postgres.Related{{MID: m.MID, Count: 9, Limit: 1, Counts: map[string]int{}}}
 	require.NoError(t, s.Relate(ctx, "room", nil, related, 1000))
@@ -112,6 +115,38 @@ func TestStatementsWorkWithoutTheirFunctions(t *testing.T) {
 	s.chat(t, 2)
 	s.sql("DROP FUNCTION " + strings.Join(s.sql(functions), ", "))
 	s.chat(t, 3)
+}
+
+// Two gateways save the position of one member, in a database that an app has made stricter.
+func TestAStricterIsolationFailsNoSharedCommit(t *testing.T) {
+	t.Parallel()
+	server := postgrestest.Start(t, "fsync=off", "default_transaction_isolation=serializable")
+	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "starling"}
+	s := &store{open(t, cfg), server, cfg}
+	other := s.begin(t, "INSERT INTO $.reads VALUES ('ann', 'room', 'm', '2020-01-01', 1, 1)")
+	saved, m := make(chan error), nth("room", 1)
+	go func() {
+		_, err := s.SaveReads(t.Context(), []postgres.Read{{Member: "ann", Channel: "room", MID: m.MID, Position: m.Position}})
+		saved <- err
+	}()
+	for len(s.sql("SELECT pid FROM pg_locks WHERE NOT granted")) == 0 {
+		time.Sleep(10 * time.Millisecond)
+	}
+	require.NoError(t, other("COMMIT"))
+	require.NoError(t, <-saved)
+}
+
+func TestFunctionsThatMayNotBeCalledCauseAWarning(t *testing.T) {
+	t.Parallel()
+	server := postgrestest.Start(t)
+	open(t, postgres.Config{URL: fixed(server.URL())})
+	server.SQL(`CREATE ROLE chat LOGIN PASSWORD 'chat'; GRANT ALL ON SCHEMA starling TO chat;
+		GRANT ALL ON ALL TABLES IN SCHEMA starling TO chat; REVOKE ALL ON ALL FUNCTIONS IN SCHEMA starling FROM PUBLIC`)
+	var output bytes.Buffer
+	open(t, postgres.Config{
+		URL: fixed("postgres://chat:chat@" + server.Address + "/postgres"), Logger: slog.New(slog.NewTextHandler(&output, nil)),
+	})
+	require.Contains(t, output.String(), "needs EXECUTE")
 }
 
 func TestNoRequestFailsWhenFunctionsVanish(t *testing.T) {

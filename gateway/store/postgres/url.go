@@ -276,15 +276,23 @@ func Connect(ctx context.Context, cfg Config) (*pgx.Conn, error) {
 	return pgx.ConnectConfig(ctx, parsed)
 }
 
+// strictIsolation marks a connection whose transactions would fail when they conflict with others.
+const strictIsolation = "strict isolation"
+
 // checkServer returns an error if the DB cannot use the server.
 func checkServer(ctx context.Context, c *pgconn.PgConn, writable bool) error {
 	const settings = `SELECT current_setting('server_version_num')::int < 140000, current_setting('server_version'),
-		current_setting('server_encoding'), pg_is_in_recovery(), current_setting('transaction_read_only')`
+		current_setting('server_encoding'), pg_is_in_recovery(), current_setting('transaction_read_only'),
+		current_setting('default_transaction_isolation')`
 	result := c.ExecParams(ctx, settings, nil, nil, nil, nil).Read()
 	if result.Err != nil {
 		return result.Err
 	}
-	switch row := result.Rows[0]; {
+	row := result.Rows[0]
+	if string(row[5]) != "read committed" {
+		c.CustomData()[strictIsolation] = true
+	}
+	switch {
 	case string(row[0]) == "t":
 		return failf(ErrVersion, "the server has PostgreSQL %s: must be 14 or newer", row[1])
 	case string(row[2]) != "UTF8":
