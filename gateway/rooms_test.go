@@ -624,6 +624,7 @@ func TestAPublishIsAnsweredBeforeEarlierReads(t *testing.T) {
 	for _, between := range []string{
 		`"ping"`, `"typing","payload":{"channel":"brief:1","typing":true}`, `"presence","payload":{"channel":"brief:1"}`,
 		`"join","payload":{"channel":"brief:2"}`, `"leave","payload":{"channel":"chat:1"}`, `"unknown"`,
+		`"publish","payload":{"channel":"brief:1","type":"cursor","store":false}`,
 	} {
 		ann.say(`{"id":2,"type":%s}`, between)
 	}

@@ -303,7 +303,8 @@ func (s *Session) publish(r *protocol.Request) *protocol.Error {
 		return err
 	}
 	if r.ID != "" && !replyLater {
-		s.answerSoon(r.Type, r.Channel, protocol.PublishReplyFrame(r.ID, mid, false, nowMs()))
+		// Without its type and channel, because the replies to later publishes need not wait for it.
+		s.answerSoon("", "", protocol.PublishReplyFrame(r.ID, mid, false, nowMs()))
 	}
 	s.server.opts.Actions.ObservePublish(begin, span)
 	return nil
