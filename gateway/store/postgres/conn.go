@@ -117,7 +117,8 @@ func (c *conn) query(ctx context.Context, sql string, args, into []any, each fun
 	if c.inTransaction() { // a missing function would end it
 		return c.send(ctx, s)
 	}
-	if _, isStrict := c.link.PgConn().CustomData()[strictIsolation]; isStrict {
+	_, isStrict := c.link.PgConn().CustomData()[strictIsolation]
+	if isStrict {
 		return c.readCommitted(ctx, s)
 	}
 	return c.db.functions.run([]statement{s}, func(list ...statement) error {
