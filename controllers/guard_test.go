@@ -163,6 +163,9 @@ func (f *fakeAPI) paused() bool {
 }
 
 func TestRolloutStopsIfOnlyOldGatewaysCanStore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many rollouts")
+	}
 	failing := &gateways.Archive{Error: "no such host"}
 	foreign := &gateways.Archive{Error: "the schema belongs to production/chat"}
 	image := func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.Image = "starling:v2" }

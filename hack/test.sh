@@ -196,8 +196,8 @@ trap 'rm -f "$log" "$node_log" "$other_log"' EXIT
 case ${1:-} in
   quick)
     RACE=${RACE:-off}
-    # Development tools, helpers of tests, and load tests.
-    left_out='/(hack|internal/(bench|freeport|postgrestest)|test/(charts|demo|drain|e2e))(/|$)'
+    # Development tools, examples, helpers of tests, and load tests.
+    left_out='/(hack|examples|internal/(bench|freeport|postgrestest)|test/(charts|demo|drain|e2e))(/|$)'
     beside web go_tests
     ;;
   web)

@@ -3,7 +3,7 @@
 #
 #   run.sh build              build dist/ and the copy in the demo page
 #   run.sh test [FILES]       run all tests, or only these files
-#   SHORT=1                   leave out the tests of the npm package
+#   SHORT=1                   leave out long tests, and those of the npm package
 #   STARLING=/path/starling   test with this binary instead of building one
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -26,7 +26,7 @@ esac
 
 build_starling
 build_client .
-if [ -n "${SHORT:-}" ]; then GLOBIGNORE=test/package.test.mjs; fi
+if [ -n "${SHORT:-}" ]; then GLOBIGNORE=test/package.test.mjs:test/renewal.test.mjs:test/sse.test.mjs; fi
 if [ $# -eq 0 ]; then set -- test/*.test.mjs; fi
 # The package "ai" needs Node 22. With an older one, its tests skip themselves, and run here.
 ai_tests=()

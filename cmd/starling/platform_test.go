@@ -115,6 +115,9 @@ func (i *instance) sockets() (addresses []string) {
 
 func TestVariablesWorkHoweverTheyArePasted(t *testing.T) {
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts a gateway for each variant")
+	}
 	dir, db := t.TempDir(), postgrestest.Start(t)
 	initialize(t, dir, "--database", db.URL(), "--checks=http://127.0.0.1:1/checks")
 	env := contentOf(t, dir, ".env") + "MESH_KEY=" + keyring.NewKey().Encode()

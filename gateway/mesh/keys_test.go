@@ -201,6 +201,9 @@ func (x *listener) requireAll(t testing.TB, streams ...*stream) {
 // and each gateway reads the file at its own time. Nothing is lost, no gateway is considered dead,
 // and in the end the old key is refused.
 func TestKeyRotationUnderLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
 		old, next := keyring.NewKey(), keyring.NewKey()
 		var nodes []*node
@@ -273,6 +276,9 @@ func TestKeyRotationUnderLoad(t *testing.T) {
 // one under load. New gateways only have the new key, and running ones read it at different times.
 // No gateway accepts clients before it can reach all others.
 func TestReplacedKeysAndRollingRestartUnderLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	withCluster(t, "a b c d e f", func(t *testing.T, c *cluster) {
 		c.delays.Drop = 2 * patience
 		old, next := keyring.NewKey(), keyring.NewKey()
@@ -369,6 +375,9 @@ func TestStartInTheMiddleOfARotation(t *testing.T) {
 // The gateways are replaced one by one under load, and the new ones have another key file. They use
 // the old key while another gateway needs it.
 func TestOtherKeyFileUnderLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	withCluster(t, "a b c d", func(t *testing.T, c *cluster) {
 		c.delays = keyring.Delays{Primary: 2 * patience, Drop: 2 * patience}
 		old, next := keyring.NewKey(), keyring.NewKey()

@@ -87,6 +87,9 @@ func TestATurnAllocatesNothingForTheRowsThatWait(t *testing.T) {
 }
 
 func TestOutboxRowsKeepTheOrderOfTheirChannelAndTransaction(t *testing.T) {
+	if testing.Short() {
+		t.Skip("tries many random transactions")
+	}
 	for seed := range uint64(10) {
 		q, random := newQueuedTable(), rand.New(rand.NewPCG(seed, 0))
 		inChannel, inTransaction, taken := make(map[int32]int64), make(map[uint64]int64), int64(0)

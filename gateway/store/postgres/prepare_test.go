@@ -28,6 +28,9 @@ var update = flag.Bool("update", false, "write the dump of the newest format")
 
 func TestPrepare(t *testing.T) { //nolint:tparallel // the subtests share a server
 	t.Parallel()
+	if testing.Short() {
+		t.Skip("creates dozens of schemas")
+	}
 	server := postgrestest.Start(t)
 	server.SQL(`CREATE DATABASE moved TEMPLATE postgres`)
 	server.SQL(`CREATE DATABASE single TEMPLATE postgres`)
