@@ -61,6 +61,8 @@ func TestDatabase(t *testing.T) {
 		{"copies", testOneKeyIsOneRow},
 		{"late copy", testLateCopyGetsTheChanges},
 		{"evicted copies", testChangesReachBothIDsAfterAnEviction},
+		{"place of evicted copies", testBothIDsHaveOnePlaceAfterAnEdit},
+		{"edits of evicted copies", testSimultaneousEditsEndAlikeUnderBothIDs},
 		{"copy after its key", testCopyOutlastsItsKey},
 		{"page around a hidden copy", testPageAroundAHiddenCopy},
 		{"join with a copy", testJoinGetsARowWhoseCopyIsHere},

@@ -185,7 +185,7 @@ func (h *History) Change(
 }
 
 // apply stores and delivers a change. It first updates m to the latest stored version. If c.Rev is
-// set, the change must be that revision.
+// set, the change must be that revision, or it is not stored.
 func (h *History) apply(m *message.Message, c *message.Change, payload json.RawMessage) error {
 	return h.store(m, c, payload, true)
 }
@@ -199,18 +199,16 @@ func (h *History) store(m *message.Message, c *message.Change, payload json.RawM
 		if c.Kind == message.Edit {
 			h.applyDeletion(m)
 		}
-		if c.Kind == message.Edit && (m.IsDeleted() || c.Rev > 0 && c.Rev != m.Change.Rev+1) {
+		rev, isInTime := revisionFor(m, c)
+		if !isInTime {
 			err = ErrNotFound
 			return false
 		}
-		c.Rev = m.Change.Rev
-		if c.Kind == message.Edit {
-			c.Rev++
-		}
+		c.Rev = rev
 		change.Change.Rev, change.Change.Position.At = c.Rev, time.Now().UnixMilli()
 		hasEffect := message.Apply(new(*m), &change)
 		if !hasEffect {
-			if isLogged && c.Kind == m.Change.Kind {
+			if isLogged && c.Kind != message.Edit && c.Kind == m.Change.Kind {
 				h.log.Append(&change, nil) // for gateways that the first deletion has not reached yet
 			}
 			return false
@@ -229,6 +227,21 @@ func (h *History) store(m *message.Message, c *message.Change, payload json.RawM
 		return true
 	})
 	return err
+}
+
+// revisionFor returns the revision that a change gives a message, unless it comes too late.
+func revisionFor(m *message.Message, c *message.Change) (rev uint64, isInTime bool) {
+	next := m.Change.Rev + 1
+	switch {
+	case c.Kind != message.Edit:
+		return m.Change.Rev, true
+	case m.IsDeleted():
+		return 0, false
+	case c.Rev == 0 || c.Rev == next:
+		return next, true
+	}
+	// Of two simultaneous edits, [message.Apply] chooses one. An opened message keeps the first.
+	return c.Rev, c.Rev == m.Change.Rev && m.Growth == nil
 }
 
 // newChange returns the entry that applies a change to a message.

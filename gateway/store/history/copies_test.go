@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -97,6 +98,61 @@ func testChangesReachBothIDsAfterAnEviction(t *testing.T, server *postgrestest.C
 				require.Equal(t, text, strings.Trim(got.text, `"`), ids[i])
 			}
 		}
+	}
+}
+
+// storeTwice lets two gateways accept each of some messages, as "firstN" and "secondN". Another
+// message follows each. All then leave the memory, and their keys expire.
+func storeTwice(t *testing.T, first, late *peer, count int) {
+	for n := range count {
+		key := hub.PublishOptions{Key: strconv.Itoa(n)}
+		late.delay.Store(int64(300 * time.Millisecond))
+		require.False(t, first.store(fmt.Sprint("first", n), key))
+		time.Sleep(time.Millisecond)
+		require.False(t, late.store(fmt.Sprint("second", n), key))
+		late.delay.Store(0)
+		pass(time.Second)
+		first.mustStore(fmt.Sprint("after", n))
+	}
+	first.mustStore("a", "b", "c", "d", "e", "f", "g", "h")
+	pass(dedupe.TTL)
+}
+
+func testBothIDsHaveOnePlaceAfterAnEdit(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	storeTwice(t, mesh[0], mesh[2], 1)
+	require.False(t, mesh[0].alter("first0", "edited"))
+	pass(time.Second)
+	for _, mid := range []string{"first0", "second0"} {
+		page, err := mesh[1].Page(t.Context(), Query{Channel: "r", Before: mid, Limit: 10, Bytes: 1000})
+		require.NoError(t, err)
+		require.Empty(t, page.Messages, mid)
+		page, err = mesh[1].Page(t.Context(), Query{
+			Channel: "r", Limit: 1, Bytes: 1000, Selection: protocol.Selection{AfterMID: mid},
+		})
+		require.NoError(t, err)
+		require.Equal(t, []string{"after0"}, payloadsOf(page.Messages), mid)
+		mesh[1].markRead("reader of "+mid, "r", mid)
+	}
+	require.Len(t, server.SQL("SELECT DISTINCT (at, boot, number)::text FROM starling.reads"), 1)
+}
+
+// A gateway hears of a simultaneous edit before it has looked up the other ID for its own.
+func testSimultaneousEditsEndAlikeUnderBothIDs(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, late := mesh[0], mesh[2]
+	subscriber := late.subscribe()
+	storeTwice(t, first, late, 2)
+	for n, texts := range [][2]string{{"loses", "wins"}, {"wins", "loses"}} {
+		mid := fmt.Sprint("first", n)
+		first.lag.Store(int64(50 * time.Millisecond))
+		late.lag.Store(int64(300 * time.Millisecond))
+		var edits sync.WaitGroup
+		edits.Go(func() { first.alter(mid, texts[0]) })
+		edits.Go(func() { late.alter(mid, texts[1]) })
+		edits.Wait()
+		pass(time.Second)
+		require.Equal(t, `"wins"`, subscriber.view[fmt.Sprint("second", n)].text)
 	}
 }
 

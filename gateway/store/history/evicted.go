@@ -12,6 +12,19 @@ import (
 // A page can show a message for longer than the memory has it. If two gateways have accepted the
 // message, only the table then knows both IDs, and a change must reach the subscribers under each.
 
+// locate is [History.Find] for callers that need the message's position. If only a change of a copy
+// is left in memory, that has another position than the row.
+func (h *History) locate(ctx context.Context, channel, mid string) (*message.Message, error) {
+	m, found := h.log.Find(channel, mid)
+	switch {
+	case !found:
+		return h.Find(ctx, channel, mid)
+	case h.IsKept(channel) && !h.log.IsInMemory(m.Position):
+		return h.placed(ctx, &m)
+	}
+	return &m, nil
+}
+
 // An applied is a change that subscribers have got under the ID of its target.
 type applied struct {
 	// target is the version before the change.

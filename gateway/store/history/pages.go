@@ -117,7 +117,7 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 	}
 	var anchor *message.Message
 	if mid := q.Before + q.AfterMID + q.Around; mid != "" {
-		anchor, err = h.Find(ctx, q.Channel, mid)
+		anchor, err = h.locate(ctx, q.Channel, mid)
 		// A message that is gone was the oldest one, unless it was lost on its way to the table.
 		isEnd := q.Before != "" && errors.Is(err, ErrNotFound) && (!h.IsKept(q.Channel) || !h.log.HasLost())
 		if err != nil && !isEnd {
@@ -307,7 +307,7 @@ func (p *pager) around(ctx context.Context, q *Query, m *message.Message) (s spa
 		return s, err
 	}
 	// Only a change is left of the message, and the following ones may be gone, too.
-	if !p.IsKept(q.Channel) && !p.isInMemory(m.Position) {
+	if !p.IsKept(q.Channel) && !p.reachesBack(m.Position) {
 		return s, ErrNotFound
 	}
 	rest := p.from(m.Position, q.Limit-len(s.messages), q.Bytes)
@@ -337,8 +337,8 @@ func without(list []message.Message, m *message.Message, more bool) []message.Me
 	return list
 }
 
-// isInMemory reports whether the memory has all messages from a position on.
-func (p *pager) isInMemory(from message.Position) (reached bool) {
+// reachesBack reports whether the memory has all messages from a position on.
+func (p *pager) reachesBack(from message.Position) (reached bool) {
 	p.current.Backwards(message.Position{}, func(s log.Stored) bool {
 		reached = s.Position.Compare(from) <= 0
 		return !reached

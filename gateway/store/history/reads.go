@@ -27,7 +27,7 @@ const (
 // fails, partial is set: the gateways save it later, and the table may have a further one. The
 // error is one of [History.Find], or [ErrDatabase].
 func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (read marks.Read, partial bool, _ error) {
-	m, err := h.Find(ctx, channel, mid)
+	m, err := h.locate(ctx, channel, mid)
 	if err != nil {
 		return read, false, err
 	}
@@ -108,7 +108,7 @@ func (h *History) MarkJustRead(member, channel, mid string) Saving {
 	if !found || time.Since(at) > justNow || at.Before(h.began) || dedupe.IsOutboxID(m.MID) {
 		return nil
 	}
-	if h.isDoubtful(&m) || !h.archiver.IsWorking() {
+	if !h.log.IsInMemory(m.Position) || h.isDoubtful(&m) || !h.archiver.IsWorking() {
 		return nil
 	}
 	moved := h.reads.Move(member, channel, marks.Read{MID: m.MID, Position: m.Position})

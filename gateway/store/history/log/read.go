@@ -54,6 +54,14 @@ func (l *Log) WithKey(channel string, prefix []byte) []message.Message {
 	})
 }
 
+// IsInMemory reports whether the memory has the entry at a position. [Log.Find] also finds a message
+// of which only a change is left.
+func (l *Log) IsInMemory(p message.Position) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.at(p) != nil
+}
+
 // IsHidden reports whether the message at a position is in memory, but hidden as a retry.
 func (l *Log) IsHidden(p message.Position) bool {
 	l.mu.Lock()
