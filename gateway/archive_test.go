@@ -256,7 +256,12 @@ func TestStatusSaysWhyMessagesAreNotKept(t *testing.T) {
 	db.SQL("DROP TRIGGER refuse ON starling.progress")
 	eventually(t, works, "the archive after the disk was full")
 
+	ann := s.member("ann")
+	ann.join("chat")
 	db.Kill()
+	ann.say(`{"type":"delete","id":1,"payload":{"channel":"chat","mid":"old"}}`)
+	require.Equal(t, "messages cannot be changed now: the database is not available: try again later",
+		ann.reply().get(t, "message"), "members don't learn the cause")
 	good, err := os.ReadFile(file)
 	require.NoError(t, err)
 	require.NoError(t, os.WriteFile(file, bytes.Replace(good, []byte(":pa"), []byte(":secret"), 1), 0o600))

@@ -9,6 +9,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
 // A ChangeRequest edits or deletes a message of a channel with history.
@@ -181,6 +182,9 @@ func (a *Actions) ForgetReads(ctx context.Context, member string) error {
 func changeRefused(change ChangeRequest, err error) *protocol.Error {
 	if errors.Is(err, history.ErrNotFound) {
 		return protocol.Errorf(protocol.CodeNotFound, "message %q not found in channel %q", change.MID, change.Channel)
+	}
+	if cause := postgres.Error(""); errors.As(err, &cause) { // its text can name the database's address
+		err = history.ErrDatabase
 	}
 	return unavailable("messages cannot be changed now: %v: try again later", err)
 }
