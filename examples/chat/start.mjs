@@ -6,7 +6,8 @@
 //   STARLING=/path/starling     the program that runs the gateways
 
 import { execFileSync, spawn } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { userInfo } from "node:os";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseEnv } from "node:util";
@@ -49,6 +50,9 @@ async function run(databaseUrl) {
   // Writes the secrets that cluster.yaml refers to into .env, unless they are there.
   execFileSync(STARLING, ["init"], { stdio: ["ignore", "ignore", "inherit"] });
   const env = {
+    // With a URL such as postgres:///chat, the backend must connect as psql and the gateways do.
+    PGHOST: ["/var/run/postgresql", "/tmp"].find((folder) => existsSync(folder)),
+    PGUSER: userInfo().username,
     ...process.env,
     ...parseEnv(readFileSync(".env", "utf8")),
     HOST,
