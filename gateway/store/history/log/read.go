@@ -54,8 +54,8 @@ func (l *Log) WithKey(channel string, prefix []byte) []message.Message {
 	})
 }
 
-// IsInMemory reports whether the memory has the entry at a position. [Log.Find] also finds a message
-// of which only a change is left.
+// IsInMemory reports whether the memory has the entry at a position. [Log.Find] also finds a
+// message of which only a change is left.
 func (l *Log) IsInMemory(p message.Position) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
