@@ -465,20 +465,22 @@ func testAnswersWaitForTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	k.archive()
 	target, err := k.Find(t.Context(), "r", "m0")
 	require.NoError(t, err)
-	var got answers
-	require.NoError(t, submit(k.History, target, change{OnStored: func(_ uint64, partial bool) { got.stored(partial) }}))
-	k.WhenStored("r", got.stored)
+	deletion, retry := make(chan bool, 1), make(chan bool, 1) // each gets its partial
+	require.NoError(t, submit(k.History, target, change{OnStored: func(_ uint64, partial bool) { deletion <- partial }}))
+	k.WhenStored("r", func(partial bool) { retry <- partial })
 	erased := make(chan error, 1)
 	go func() {
 		_, _, err := erase(t.Context(), k.History, "ann")
 		erased <- err
 	}()
 	synctest.Wait()
-	require.Empty(t, got)
+	require.Empty(t, deletion)
+	require.Empty(t, retry)
 	require.Empty(t, erased)
 	k.work(time.Second)
 	require.NoError(t, <-erased)
-	require.Equal(t, answers{"partial false", "partial false"}, got)
+	require.False(t, <-deletion)
+	require.False(t, <-retry)
 
 	for i := range 1500 { // more than a batch
 		k.reads.Move(fmt.Sprint("u", i), "r", marks.Read{MID: "m1"})
