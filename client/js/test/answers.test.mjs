@@ -215,9 +215,10 @@ describe("an open message", { skip: Boolean(process.env.SHORT) }, () => {
     const answer = await backend.open("victim", { type: "turn" });
     answer.add("so far");
     for (const page of pages) await page.shows("open so far");
-    // Much more would remove its end, too.
-    for (let i = 0; i < 170; i++) {
+    // About 70 fill the memory, and 70 more would remove the message's end, too.
+    for (let i = 0; i < 100; i++) {
       await backend.append(`greedy:${i}`, await open(`greedy:${i}`), { at: 0, items: ["x".repeat(60_000)], end: "done" });
+      await backend.append("victim", answer.mid, { at: 1, items: [] }); // a writer can renew its lease at any moment
     }
     for (const page of pages) await page.shows("lost so far");
     assert.equal(await answer.end(), "lost");
