@@ -236,7 +236,7 @@ func (b *builder) connect(opts Options) error {
 		return nil
 	}
 	b.ready.waiting = func() string { return b.cluster.Status().Waiting }
-	b.ready.refused = func() bool { return b.cluster.Status().Refused }
+	b.ready.mustWait = func() bool { return b.cluster.Status().Refused || b.history.IsCopyArriving() }
 	if err := b.cluster.Start(b.ctx, b.hub); err != nil {
 		return fmt.Errorf("start mesh: %w", err)
 	}

@@ -9,8 +9,7 @@ import (
 )
 
 // readyFallback is how long a gateway waits to sync with its peers before it accepts clients
-// anyway. A broken peer must not keep a healthy gateway out of service. But if other gateways serve
-// clients and refuse this one, it waits until they don't.
+// anyway. A broken peer must not keep a healthy gateway out of service.
 const readyFallback = 30 * time.Second
 
 // A readiness is reached once. After that, only a drain makes the gateway unready.
@@ -20,13 +19,14 @@ type readiness struct {
 	draining func() bool
 	// waiting returns what the gateway is waiting for until reached is set.
 	waiting func() string
-	// refused reports whether other gateways refuse this one. Optional.
-	refused func() bool
+	// mustWait reports whether other gateways serve clients, and refuse this one or are still sending
+	// it the history. The fallback time begins again then. Optional.
+	mustWait func() bool
 }
 
 // await waits until ready is closed or a fallback time has passed. It returns early if ctx is done.
 func (r *readiness) await(ctx context.Context, ready <-chan struct{}, logger *slog.Logger, late func()) {
-	began, refusedAt := time.Now(), time.Time{}
+	began, heldAt := time.Now(), time.Time{}
 	timer := time.NewTimer(readyFallback)
 	defer timer.Stop()
 	for !r.reached.Load() {
@@ -35,10 +35,10 @@ func (r *readiness) await(ctx context.Context, ready <-chan struct{}, logger *sl
 		case <-ctx.Done():
 			return
 		case <-timer.C:
-			if r.refused != nil && r.refused() {
-				refusedAt = time.Now()
+			if r.mustWait != nil && r.mustWait() {
+				heldAt = time.Now()
 			}
-			if time.Since(refusedAt) < readyFallback { // the others may only be restarting
+			if time.Since(heldAt) < readyFallback { // gateways that refuse may only be restarting
 				timer.Reset(time.Second)
 				continue
 			}

@@ -113,6 +113,14 @@ const allFeatures = wire.FeatureHistory | wire.FeatureChanges | wire.FeatureWate
 
 // start adds a gateway and connects it to the others.
 func (c *cluster) start() *node {
+	n := c.add()
+	c.settle()
+	require.True(c.t, n.IsReplica())
+	return n
+}
+
+// add is start, but delivers no frames.
+func (c *cluster) add() *node {
 	boot := hub.Boot(len(c.nodes) + 1)
 	n := &node{cluster: c, boot: boot, keys: make(keys), client: &client{view: make(view)}}
 	n.gateway = roster.New(roster.Config{Silence: time.Hour, Began: time.Now()}, boot, "", time.Now())
@@ -163,8 +171,6 @@ func (c *cluster) start() *node {
 	for _, p := range c.nodes[:len(c.nodes)-1] {
 		c.connect(n, p)
 	}
-	c.settle()
-	require.True(c.t, n.IsReplica())
 	return n
 }
 
@@ -823,6 +829,47 @@ func TestLeave(t *testing.T) {
 			c.settle()
 			require.Equal(t, []marks.Mark[marks.Read]{{Key: marks.Key{Name: "eve", Channel: "r"}, Value: read}}, b.read, name)
 			require.True(t, b.log.View().IsLast, name)
+		})
+	}
+}
+
+// A deployment stops the old gateway once the new one is ready. So that one waits as long as its
+// copy is arriving, but not for a gateway that sends nothing.
+func TestSlowCopyIsAwaited(t *testing.T) {
+	for name, isStalled := range map[string]bool{"slow": false, "stalled": true} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c := newCluster(t)
+				old := c.start()
+				const count = 20 // each fills a frame
+				for range count {
+					_, err := old.hub.Publish("r", "chat", strings.Repeat("x", 40_000), hub.PublishOptions{})
+					require.NoError(t, err)
+				}
+				n := c.add()
+				readyWith := make(chan int, 1)
+				go func() {
+					n.AwaitReady(t.Context())
+					readyWith <- n.Count("r")
+				}()
+				for seconds := 0; len(readyWith) == 0; seconds += 3 {
+					require.Less(t, seconds, 100)
+					for _, l := range c.links {
+						if !isStalled || n.Count("r") < 5 {
+							l.deliver()
+						}
+					}
+					old.log.Work()
+					n.log.Work()
+					pass(3 * time.Second)
+				}
+				want := count
+				if isStalled {
+					want = 5
+				}
+				require.Equal(t, want, <-readyWith)
+				require.False(t, n.IsCopyArriving())
+			})
 		})
 	}
 }

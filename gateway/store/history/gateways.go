@@ -132,19 +132,23 @@ func (h *History) sendStatus(to hub.Boot, s *archiver.Status) bool {
 	return ok
 }
 
-// patience is how long a new gateway waits for the whole history before it accepts clients.
+// patience is how long a new gateway waits for more of the history before it accepts clients.
 const patience = 5 * time.Second
 
 // IsReplica reports whether this gateway has had the whole history, so that others can rely on it.
 func (h *History) IsReplica() bool { return h.log.IsReplica() }
 
-// AwaitReady implements [replica.State]. It waits until [History.IsReplica], or for 5 seconds. The
-// gateway accepts clients afterwards: see log/start.go.
+// IsCopyArriving reports whether this gateway is starting, and still gets the others' history.
+func (h *History) IsCopyArriving() bool { return h != nil && h.log.IsCopyArriving(patience) }
+
+// AwaitReady implements [replica.State]. It waits until [History.IsReplica], or until nothing has
+// arrived for 5 seconds. The gateway accepts clients afterwards: see log/start.go.
 func (h *History) AwaitReady(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	limited, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	h.log.Work()
-	await(ctx, h.IsReplica)
+	await(limited, h.IsReplica)
+	await(ctx, func() bool { return !h.IsCopyArriving() })
 }
 
 // await waits until a condition is true. It returns false if ctx is done first.

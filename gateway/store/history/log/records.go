@@ -91,6 +91,7 @@ func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway) {
 	}
 	if !l.replica {
 		l.gone.evictedElsewhere = max(l.gone.evictedElsewhere, r.Times.Evicted)
+		l.noteCopied(origin)
 	}
 	if r.Floor > max(origin.has, origin.floor) {
 		l.applyFloor(origin, r)

@@ -38,11 +38,15 @@ import (
 //
 // Before it accepts clients, the gateway first copies the others' presence, and then waits up to 5
 // seconds to become a replica: see History.AwaitReady. It gives up both after 30 seconds in all,
-// unless the others refuse it: see gateway/readiness.go. While it is no replica, each publish waits
-// a second for it to become one, and is otherwise answered as partial.
+// unless the others refuse it: see gateway/readiness.go. Neither limit applies while the copy is
+// still arriving, because a deployment stops the next gateway as soon as this one is ready. While
+// it is no replica, each publish waits a second for it to become one, and is otherwise answered as
+// partial.
 
-// start is the state of loading the archive, which only a gateway that begins the history does.
+// start is the state of copying the history, or of loading it from the archive.
 type start struct {
+	// copiedAt is when the latest part of the copy has arrived.
+	copiedAt time.Time
 	// isLoading is set while the gateway waits for [Log.Restore], and isRestored afterwards.
 	isLoading, isRestored bool
 	// isClean is [Past.Clean].
@@ -58,6 +62,22 @@ func (l *Log) IsReplica() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.replica
+}
+
+// IsCopyArriving reports whether this gateway is no replica yet, and a part of its copy has
+// arrived within the given time.
+func (l *Log) IsCopyArriving(within time.Duration) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return !l.replica && l.cfg.Now().Sub(l.start.copiedAt) < within
+}
+
+// noteCopied records that a part of origin's log has arrived. Later answers of a running gateway
+// don't count: they only bring its new messages, and would never end.
+func (l *Log) noteCopied(origin *gateway) {
+	if origin.answers == 0 || origin.state == incomplete {
+		l.start.copiedAt = l.cfg.Now()
+	}
 }
 
 // finishStart takes step 4 or 5, after all gateways have answered. If it has to wait, it does
