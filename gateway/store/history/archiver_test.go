@@ -465,22 +465,23 @@ func testAnswersWaitForTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	k.archive()
 	target, err := k.Find(t.Context(), "r", "m0")
 	require.NoError(t, err)
-	deletion, retry := make(chan bool, 1), make(chan bool, 1) // each gets its partial
-	require.NoError(t, submit(k.History, target, change{OnStored: func(_ uint64, partial bool) { deletion <- partial }}))
-	k.WhenStored("r", func(partial bool) { retry <- partial })
+	partials := make(chan bool, 10)
+	answer := func(partial bool) { partials <- partial }
+	require.NoError(t, submit(k.History, target, change{OnStored: func(_ uint64, partial bool) { answer(partial) }}))
+	k.WhenStored("r", answer)
 	erased := make(chan error, 1)
 	go func() {
 		_, _, err := erase(t.Context(), k.History, "ann")
 		erased <- err
 	}()
 	synctest.Wait()
-	require.Empty(t, deletion)
-	require.Empty(t, retry)
+	require.Empty(t, partials)
 	require.Empty(t, erased)
 	k.work(time.Second)
 	require.NoError(t, <-erased)
-	require.False(t, <-deletion)
-	require.False(t, <-retry)
+	require.Len(t, partials, 2)
+	require.False(t, <-partials)
+	require.False(t, <-partials)
 
 	for i := range 1500 { // more than a batch
 		k.reads.Move(fmt.Sprint("u", i), "r", marks.Read{MID: "m1"})
