@@ -19,8 +19,8 @@ type readiness struct {
 	draining func() bool
 	// waiting returns what the gateway is waiting for until reached is set.
 	waiting func() string
-	// mustWait reports whether other gateways serve clients, and refuse this one or are still sending
-	// it the history. The fallback time begins again then. Optional.
+	// mustWait reports whether to postpone the fallback, because other gateways refuse this one or are
+	// still sending it the history. Optional.
 	mustWait func() bool
 }
 

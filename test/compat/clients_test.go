@@ -109,7 +109,7 @@ func TestJavaScriptClients(t *testing.T) {
 		require.NoError(t, os.CopyFS(client+"/dist", os.DirFS(root+"/client/js/dist")))
 		// A question whose request has failed no longer vanishes with the next one.
 		amend(t, client+"/test/ai.test.mjs", `length === 4, "the model's error"`, `length === 5, "the model's error"`)
-		// On a slow machine, so many answers also remove the end that the test waits for.
+		// On a slow machine, 170 answers also evict the end that the test waits for.
 		amend(t, client+"/test/answers.test.mjs", "i < 170", "i < 100")
 		testJavaScript(t, node, client, build(t, folder, "starling"))
 	})

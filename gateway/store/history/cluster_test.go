@@ -833,8 +833,8 @@ func TestLeave(t *testing.T) {
 	}
 }
 
-// A deployment stops the old gateway once the new one is ready. So that one waits as long as its
-// copy is arriving, but not for a gateway that sends nothing.
+// A deployment stops the old gateway once the new one is ready. So the new one waits as long as
+// its copy is arriving, but not for a gateway that sends nothing.
 func TestSlowCopyIsAwaited(t *testing.T) {
 	for name, isStalled := range map[string]bool{"slow": false, "stalled": true} {
 		t.Run(name, func(t *testing.T) {

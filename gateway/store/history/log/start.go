@@ -36,16 +36,20 @@ import (
 // There can also be a break if another gateway stops before the history has begun, because no
 // replica is left that knows what it had.
 //
-// Before it accepts clients, the gateway first copies the others' presence, and then waits up to 5
-// seconds to become a replica: see History.AwaitReady. It gives up both after 30 seconds in all,
-// unless the others refuse it: see gateway/readiness.go. Neither limit applies while the copy is
-// still arriving, because a deployment stops the next gateway as soon as this one is ready. While
-// it is no replica, each publish waits a second for it to become one, and is otherwise answered as
+// Before it accepts clients, the gateway copies the others' presence, and then waits to become a
+// replica. A deployment stops the next gateway as soon as this one is ready, so the wait lasts as
+// long as the copy keeps arriving. Two timeouts keep a broken peer from blocking the start:
+//
+//   - It stops waiting for the history if none arrives for 5 seconds: see History.AwaitReady.
+//   - It stops waiting for anything after 30 seconds. That time is extended while the copy arrives,
+//     or while the others refuse this gateway: see gateway/readiness.go.
+//
+// Until it is a replica, each publish waits up to a second for that, and is then answered as
 // partial.
 
 // start is the state of copying the history, or of loading it from the archive.
 type start struct {
-	// copiedAt is when the latest part of the copy has arrived.
+	// copiedAt is when the latest part of the copy arrived.
 	copiedAt time.Time
 	// isLoading is set while the gateway waits for [Log.Restore], and isRestored afterwards.
 	isLoading, isRestored bool
@@ -64,16 +68,16 @@ func (l *Log) IsReplica() bool {
 	return l.replica
 }
 
-// IsCopyArriving reports whether this gateway is no replica yet, and a part of its copy has
-// arrived within the given time.
+// IsCopyArriving reports whether this gateway is still starting, and has received part of the
+// history within the given time.
 func (l *Log) IsCopyArriving(within time.Duration) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return !l.replica && l.cfg.Now().Sub(l.start.copiedAt) < within
 }
 
-// noteCopied records that a part of origin's log has arrived. Later answers of a running gateway
-// don't count: they only bring its new messages, and would never end.
+// noteCopied records that a part of origin's log has arrived. For a running gateway, only its first
+// answer counts. Later ones bring its new messages, so a busy gateway would block the start.
 func (l *Log) noteCopied(origin *gateway) {
 	if origin.answers == 0 || origin.state == incomplete {
 		l.start.copiedAt = l.cfg.Now()
