@@ -11,6 +11,8 @@ import "time"
 //  3. [Config.Bytes] limits all channels together. It removes the oldest entry of any channel.
 //  4. [Rule.Age] limits the age of a channel's messages.
 //
+// Appends to an open message, called pieces, count for neither of the first two.
+//
 // The first three apply after each new entry, in that order. The age applies before each read. A
 // regular sweep applies all four. Besides, an entry that arrives late is removed if a newer one of
 // its channel was removed before: see [channel.beginsBeforeAHole].
@@ -88,9 +90,9 @@ func (l *Log) isHeld(e *entry) bool {
 	return !isLogClosed && origin.has < open.position.Number
 }
 
-// isFlooded reports whether an open message has let the channel exceed [Rule.Bytes] by more than a
-// sixteenth of [Config.Bytes]. The message is then removed once the archive has it, and ends as
-// lost. Otherwise, one channel could take the memory of all others.
+// isFlooded reports whether so many messages have followed an open one that they exceed
+// [Rule.Bytes] by more than a sixteenth of [Config.Bytes]. The open one is then removed once the
+// archive has it, and ends as lost. Otherwise, one channel could take the memory of all others.
 func (l *Log) isFlooded(c *channel) bool {
 	oldest := c.entries[0]
 	return c.bytes > c.rule.Bytes+l.cfg.Bytes/heldShare && !oldest.isWaiting() && l.growingOf(oldest) != nil
