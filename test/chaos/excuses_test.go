@@ -28,7 +28,7 @@ var excuses = []struct {
 	{(*model).republishedOutside, "transactions.md", "or while two instances overlap, it can be published again"},
 	{(*model).elsewhere, "failures.md", "in its history, but does not deliver them live"},
 	{(*model).mayGap, "failures.md", "get a gap until it heals"},
-	{(*model).retriedAcross, "failures.md", "subscribers if a publish and its retry reach different sides"},
+	{(*model).retriedAcross, "failures.md", "subscribers get one if a publish and its retry reach different sides"},
 	{(*model).answerFailedOver, "failures.md", "that they have in memory. The rest is lost"},
 	{(*model).itemsLost, "failures.md", "As long as any one gateway survives, appends that were confirmed"},
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},

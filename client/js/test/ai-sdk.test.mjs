@@ -19,9 +19,9 @@ const STATES = ["open", "done", "stopped", "failed", "lost"];
 /** What may differ, by the first cell of its row in docs/answers.md. Each removes it from a list of messages. */
 const ALLOWED = {
   "`metadata.state` of an answer": withoutStates,
-  "an answer that ends before it has begun": withoutBlanks,
+  "an answer that ends before its first chunk": withoutBlanks,
   "`id` of an answer": withoutIds,
-  "a step that only updates earlier parts": withoutEmptySteps,
+  "`step-start` in `parts`": withoutEmptySteps,
 };
 /** In this state, other devices are not compared. */
 const UNSENT = "what is not sent yet";
