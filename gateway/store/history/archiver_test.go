@@ -67,6 +67,7 @@ func TestDatabase(t *testing.T) {
 		{"page around a hidden copy", testPageAroundAHiddenCopy},
 		{"join with a copy", testJoinGetsARowWhoseCopyIsHere},
 		{"count with a copy", testRetryIsCountedOnce},
+		{"copy at a new gateway", testNewGatewaysShowARetryOnce},
 		{"message after its change", testMessageArrivesAfterItsChangeHasGone},
 		{"retry of a row that is ahead", testRetryOfARowThatIsAhead},
 		{"erased author at a cut off gateway", testCutOffGatewayNamesNoErasedAuthor},

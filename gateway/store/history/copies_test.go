@@ -15,6 +15,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
+	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -193,6 +194,40 @@ func testRetryIsCountedOnce(t *testing.T, server *postgrestest.Conn) {
 		require.NoError(t, err)
 		require.Equal(t, 1, unread["r"])
 		pass(5 * time.Second)
+	}
+}
+
+// One gateway starts after the key of two copies has expired, and another one when the memory has
+// only the copy without a row left.
+func testNewGatewaysShowARetryOnce(t *testing.T, server *postgrestest.Conn) {
+	mesh := newMesh(t, server, 0, 5)
+	first, late := mesh[0], mesh[2]
+	startPeers(t, nil, mesh[:3]...)
+	late.delay.Store(int64(300 * time.Millisecond))
+	key := hub.PublishOptions{Key: "1"}
+	require.False(t, first.store("original", key))
+	time.Sleep(time.Millisecond)
+	require.False(t, late.store("copy", key))
+	late.delay.Store(0)
+	pass(dedupe.TTL)
+
+	want := []string{"original"}
+	for i, later := range [][]string{{"a"}, {"b", "c", "d"}} {
+		late.mustStore(later...)
+		want = append(want, later...)
+		fresh := mesh[3+i]
+		startPeers(t, mesh[:3+i], fresh)
+		unread, _, _, err := fresh.Unread(t.Context(), "ben", []string{"r"})
+		require.NoError(t, err)
+		require.Equal(t, len(want), unread["r"])
+		joined, _ := fresh.join(len(want))
+		require.Equal(t, want, joined)
+		inMemory := 0 // as for a channel without a table
+		fresh.log.Backwards("r", message.Position{}, func(log.Stored) bool {
+			inMemory++
+			return true
+		})
+		require.Equal(t, len(want), inMemory)
 	}
 }
 

@@ -39,6 +39,14 @@ type peer struct {
 // startMesh starts gateways that share a database. Their boots follow a number.
 func startMesh(t *testing.T, server *postgrestest.Conn, after hub.Boot, size int) []*peer {
 	t.Helper()
+	all := newMesh(t, server, after, size)
+	startPeers(t, nil, all...)
+	return all
+}
+
+// newMesh returns gateways that have not started yet.
+func newMesh(t *testing.T, server *postgrestest.Conn, after hub.Boot, size int) []*peer {
+	t.Helper()
 	all := make([]*peer, size)
 	for i := range all {
 		boot := after + hub.Boot(i+1)
@@ -60,13 +68,27 @@ func startMesh(t *testing.T, server *postgrestest.Conn, after hub.Boot, size int
 			frames := make(chan func(), 10_000)
 			p.links[to.cfg.Boot] = frames
 			running.Go(func() { deliverAll(t.Context(), frames) })
-			p.tell(to, replica.Found)
 		}
 	}
-	for _, p := range all {
-		for _, to := range p.others() {
-			p.tell(to, replica.Linked)
+	return all
+}
+
+// startPeers starts some gateways of a mesh, in which others may be running already.
+func startPeers(t *testing.T, started []*peer, fresh ...*peer) {
+	t.Helper()
+	all := slices.Concat(started, fresh)
+	for _, event := range []replica.Event{replica.Found, replica.Linked} {
+		for _, p := range all {
+			for _, to := range all {
+				if p != to && (slices.Contains(fresh, p) || slices.Contains(fresh, to)) {
+					p.tell(to, event)
+				}
+			}
 		}
+	}
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	for _, p := range fresh {
 		for _, s := range p.States() {
 			running.Go(func() { s.Run(t.Context()) })
 		}
@@ -75,7 +97,6 @@ func startMesh(t *testing.T, server *postgrestest.Conn, after hub.Boot, size int
 	for _, p := range all {
 		require.True(t, p.IsReplica())
 	}
-	return all
 }
 
 func deliverAll(ctx context.Context, frames chan func()) {

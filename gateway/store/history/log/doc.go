@@ -51,7 +51,8 @@
 //     publish.
 //   - limits.go removes entries, and forgotten.go says what remains known of them.
 //   - start.go starts a gateway, and stopped.go closes the log of one that has stopped.
-//   - feed.go and records.go copy logs to a gateway that lacks them.
+//   - feed.go and records.go copy logs to a gateway that lacks them. retries.go keeps it from
+//     showing a retried message twice.
 //   - offset.go, clock.go and replay.go let clients resume.
 //   - changes.go applies edits and deletions, and open.go collects the pieces of open messages.
 //   - archive.go hands out what the archive lacks. table.go says when readers must use the archive

@@ -250,6 +250,9 @@ func (l *Log) fillWithEntries(r *Records, entries []logged) (rest []logged) {
 		}
 		r.Messages = append(r.Messages, x.record)
 		r.Times.Vouched = append(r.Times.Vouched, l.vouchFor(x.channel))
+		if x.at <= x.channel.copiedAt {
+			r.Retried = append(r.Retried, x.number)
+		}
 		r.To = x.number
 	}
 	return nil

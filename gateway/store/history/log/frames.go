@@ -34,8 +34,11 @@ func (r *Records) Encode() []byte {
 			b = binary.AppendVarint(b, at)
 		}
 	}
-	if len(r.Open) > 0 {
+	if len(r.Open)+len(r.Retried) > 0 {
 		b = appendTexts(b, r.Open)
+	}
+	if len(r.Retried) > 0 {
+		b = codec.AppendUint64s(b, r.Retried)
 	}
 	return b
 }
@@ -82,6 +85,9 @@ func DecodeRecords(body []byte) (*Records, error) {
 	out.Times.Vouched = readTimes(r, len(out.Cuts)+len(out.Messages))
 	if len(r.Rest) > 0 {
 		out.Open = readTexts(r)
+	}
+	if len(r.Rest) > 0 {
+		out.Retried = r.Uint64s()
 	}
 	if r.Err != nil {
 		return nil, fmt.Errorf("reading records: %w", r.Err)

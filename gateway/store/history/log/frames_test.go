@@ -44,6 +44,8 @@ func TestFormatOfRecords(t *testing.T) {
 
 	r.Open = []string{"m0"}
 	requireFormat(t, log.DecodeRecords, r, earlier+"01026d30")
+	r.Open, r.Retried = nil, []uint64{8}
+	requireFormat(t, log.DecodeRecords, r, earlier+"00"+"01"+"0000000000000008")
 	got, err := log.DecodeRecords(append(r.Encode(), 1, 2, 3))
 	require.NoError(t, err)
 	require.Equal(t, r, got, "later releases can add fields")
@@ -89,7 +91,7 @@ func FuzzDecodeRecords(f *testing.F) {
 	m := message.Message{Type: "chat", Channel: "room", Payload: []byte(`1`)}
 	f.Add((&log.Records{
 		Origin: 7, From: 5, To: 8, Floor: 1, Cuts: []log.Cut{{Channel: "a", Last: 6, At: 1000}},
-		Messages: []message.Record{m.Record()}, Open: []string{"m0"},
+		Messages: []message.Record{m.Record()}, Open: []string{"m0"}, Retried: []uint64{8},
 		Times: log.Times{Forgotten: 1, Evicted: 2, Cuts: []int64{3}, Vouched: []int64{4, -1}},
 	}).Encode())
 	f.Fuzz(func(t *testing.T, body []byte) {

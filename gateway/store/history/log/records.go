@@ -21,6 +21,9 @@ type Records struct {
 	Times    Times
 	// Open has the IDs of messages that are still open, although later entries were removed.
 	Open []string
+	// Retried has the numbers of the messages that a second gateway may have accepted, too: see
+	// retries.go.
+	Retried []uint64
 }
 
 // A Cut says that a log's entries in a channel were removed, up to a number.
@@ -73,6 +76,7 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 		l.deliver(origin, &messages[i], r.Messages[i])
 		channels = append(channels, messages[i].Channel)
 	}
+	l.noteRetried(messages, r.Retried)
 	l.endRecords(origin, r, channels)
 	return nil
 }

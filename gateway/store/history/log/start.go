@@ -125,6 +125,9 @@ func (l *Log) beginHistory() {
 }
 
 func (l *Log) becomeReplica() {
+	for _, c := range l.memory.all {
+		c.hideOldRetries()
+	}
 	l.replica = true
 	l.start.isLoading = false // a replica may have connected while the archive was being read
 	l.tellAll()
