@@ -26,6 +26,7 @@ var excuses = []struct {
 	{(*model).retriedBlindly, "failures.md", "A retry of an earlier message is delivered again, even if that was deleted"},
 	{(*model).republished, "transactions.md", "must ignore a `mid` that they have seen"},
 	{(*model).republishedOutside, "transactions.md", "or while two instances overlap, it can be published again"},
+	{(*model).storedByTwo, "transactions.md", "The history can then list them in another order"},
 	{(*model).elsewhere, "failures.md", "in its history, but does not deliver them live"},
 	{(*model).mayGap, "failures.md", "get a gap until it heals"},
 	{(*model).retriedAcross, "failures.md", "subscribers get one if a publish and its retry reach different sides"},
@@ -165,6 +166,10 @@ func (m *model) republished(x *message) bool {
 func (m *model) republishedOutside(x *message) bool {
 	return x.inSQL && m.harmed(outside, x.publish.sent, m.landed(x.publish))
 }
+
+// storedByTwo: if an instance outside the mesh publishes the same messages from the outbox, each
+// row has the position of whichever wrote it first.
+func (m *model) storedByTwo(x *message) bool { return x.room.kept && m.republishedOutside(x) }
 
 // elsewhere: what a gateway outside the mesh accepts, or takes from the outbox, only reaches the
 // others through the table. v is nil for anything that they answer from memory.

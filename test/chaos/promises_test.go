@@ -298,7 +298,7 @@ func sendersOrder(j judge, r *room) {
 		for _, s := range v.sights {
 			if x := s.of; x != nil && x.sequence != 0 && s.Type == messageType && len(x.copies) == 1 {
 				if before := last[x.sequence]; before != nil {
-					j.that(before.number <= x.number, x, "%s has it after %s", v, before.text)
+					j.that(before.number <= x.number || j.storedByTwo(x), x, "%s has it after %s", v, before.text)
 				}
 				last[x.sequence] = x
 			}
