@@ -83,6 +83,10 @@ test('messages show Markdown, links, code and emojis, and nothing runs or loads 
   await say(ada, '3. yes:+1::tada:\n7. no');
   await message(ada, 'yes👍🎉').locator('li[value="7"]').waitFor();
 
+  const yaml = 'spec:\n  auth:\n    type: JWT\n\n  replicas: 3';
+  await say(ada, yaml.replace('auth', '**auth**'));
+  assert.equal(await message(ada, 'replicas').locator('.text').innerText(), yaml);
+
   await say(ada, '```\nmake\nmake test```\n**after** the code');
   await message(ada, 'make test').locator('strong').waitFor();
 

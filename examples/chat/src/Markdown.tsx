@@ -57,6 +57,7 @@ function remarkChat(this: { data(): object }) {
   micromarkExtensions.push({ disable: { null: UNWANTED } });
   return (tree: Root, source: { toString(): string }) => {
     adapt(tree, source.toString());
+    keepIndentation(tree, source.toString().split(/\r\n?|\n/));
     splitTexts(tree, (text) => text.replace(SHORTCODES, emojisFor).split(/(\n)/).map((value) => (
       value === "\n" ? { type: "break" } : { type: "text", value })));
   };
@@ -85,6 +86,27 @@ function adapt(parent: Parents, source: string): void {
     if ("children" in node) adapt(node, source);
     return [node];
   }) as typeof parent.children;
+}
+
+/** Markdown drops the spaces before a line, which pasted code or YAML needs. */
+function keepIndentation(tree: Root, lines: string[]): void {
+  const indentation = (line: number): PhrasingContent[] => {
+    const [value] = /^[ \t]+/.exec(lines[line - 1] ?? "") ?? [];
+    if (!value) return [];
+    // The empty text comes first, because the first text after a line break is trimmed.
+    const hChildren = ["", value].map((value) => ({ type: "text" as const, value }));
+    return [{ type: "emphasis", children: [], data: { hName: "span", hProperties: { className: ["as-typed"] }, hChildren } }];
+  };
+  const withIndentation = (node: PhrasingContent): PhrasingContent[] => {
+    if (node.type !== "text" || !node.position) return [node];
+    const first = node.position.start.line;
+    return node.value.split("\n").flatMap((value, i): PhrasingContent[] => (
+      i === 0 ? [{ type: "text", value }] : [{ type: "break" }, ...indentation(first + i), { type: "text", value }]));
+  };
+  for (const node of tree.children) {
+    if (node.type !== "paragraph" || !node.position) continue;
+    node.children = [...indentation(node.position.start.line), ...node.children.flatMap(withIndentation)];
+  }
 }
 
 /** Reports whether a node is a list without text, such as "42.", or a table with surplus cells. */
