@@ -160,11 +160,15 @@ func (t *Table[V]) Receive(from *roster.Gateway, _ link.Kind, body []byte) error
 		t.whole[from.Boot] = true
 	}
 	for _, m := range list {
-		_, moved := t.merge(m, false)
+		_, moved := t.put(m, false)
 		if moved {
 			t.notify(m)
 		}
 	}
+	// A new gateway sends back the marks that it has got. If this full table has forgotten the first
+	// one meanwhile, that would push out the second one just before it arrives, and so on, until the
+	// newest marks were gone. So nothing is forgotten in the middle of a frame.
+	t.trim()
 	return nil
 }
 

@@ -161,6 +161,12 @@ func (t *Table[V]) notify(m Mark[V]) {
 }
 
 func (t *Table[V]) merge(m Mark[V], own bool) (e *entry[V], moved bool) {
+	defer t.trim()
+	return t.put(m, own)
+}
+
+// put is like merge, but leaves the table too large.
+func (t *Table[V]) put(m Mark[V], own bool) (e *entry[V], moved bool) {
 	e = t.marks[m.Key]
 	if e != nil && e.Value.compare(m.Value) >= 0 {
 		return e, false
@@ -175,7 +181,6 @@ func (t *Table[V]) merge(m Mark[V], own bool) (e *entry[V], moved bool) {
 	*e = entry[V]{m, cmp.Or(e.first, t.last), t.last, own}
 	t.log = append(t.log, logged[V]{t.last, e})
 	t.bytes += e.size()
-	t.trim()
 	return e, true
 }
 

@@ -272,6 +272,22 @@ func TestOldestMarksAreForgotten(t *testing.T) {
 	}
 }
 
+// A new gateway sends back a copy that is a little older than the table.
+func TestAnOlderCopyPushesOutNoRecentMarks(t *testing.T) {
+	table := New[Read](10*(entryBytes+4), nil)
+	var copied []Mark[Read]
+	for i := range 11 {
+		table.Move(reads("u", fmt.Sprintf("%c", 'a'+i), 1))
+		if i == 9 {
+			copied, _ = table.After(0, frameBytes, false)
+		}
+	}
+	require.NoError(t, table.Receive(gateway(2), wire.KindReads, encode(copied)))
+	_, kept := table.Get("u", "k")
+	require.True(t, kept)
+	require.LessOrEqual(t, table.bytes, table.limit)
+}
+
 func TestOwnMarksComeInParts(t *testing.T) {
 	table := New[Read](1<<20, nil)
 	a, b, c := read("u", "a", 2), read("u", "b", 2), read("u", "c", 2)
