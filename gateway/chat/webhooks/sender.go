@@ -72,6 +72,8 @@ type sender struct {
 	mu sync.Mutex
 	// accepted is when a request last succeeded. notBefore ends a pause that the endpoint asked for.
 	accepted, notBefore time.Time
+	// tried is when [sender.tryLaterEvent] last made a request.
+	tried time.Time
 	// stragglers has the channels that were set aside. To keep it in step with the journal, lock mu
 	// first.
 	stragglers map[string]straggler

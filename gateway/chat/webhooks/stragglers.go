@@ -14,6 +14,8 @@ const (
 	busyTime = 2 * time.Second
 	// suspicious is how often an event is refused at least before it is given up.
 	suspicious = 4
+	// trialEvery is the least time between two calls of [sender.tryLaterEvent] that make a request.
+	trialEvery = 5 * time.Second
 )
 
 // A standing says why a channel is aside.
@@ -34,8 +36,9 @@ type straggler struct {
 	standing standing
 	// due is the time of its next request, and failing when its requests began to fail, if they do.
 	due, failing time.Time
-	// refusals counts those of its next event.
-	refusals int
+	// refusals counts those of its next event, and alsoRefused the events after that one which the
+	// endpoint has refused, too.
+	refusals, alsoRefused int
 }
 
 // setFailedAside sets the channel of a batch's only event aside, and reports whether it has.
@@ -190,7 +193,8 @@ func (s *sender) sendSetAside(ctx context.Context, channel string, c straggler) 
 	if s.acceptsOthers(c) {
 		c.standing = culprit
 	}
-	if c.refusals >= suspicious && refuses(err) && acceptedOthers {
+	isRefused := c.refusals >= suspicious && refuses(err)
+	if isRefused && acceptedOthers {
 		s.opts.Logger.Warn("webhook refuses an event", "webhook", s.target.Name, "event", b.events[0].ID, "error", err)
 		s.dropped.Add(1)
 		s.confirm(b)
@@ -198,8 +202,40 @@ func (s *sender) sendSetAside(ctx context.Context, channel string, c straggler) 
 		s.noteRecovery()
 		return
 	}
+	if isRefused {
+		s.tryLaterEvent(ctx, channel, &c)
+	}
 	s.setStraggler(channel, c)
 	sleep.For(ctx, s.pauseForOthers(err))
+}
+
+// tryLaterEvent finds out whether the endpoint works, if no other channel shows that. It sends the
+// channel's first event that has not been refused. If that is accepted, the next refusal drops the
+// event before it, and the accepted one is repeated in its turn.
+func (s *sender) tryLaterEvent(ctx context.Context, channel string, c *straggler) {
+	index := 1 + c.alsoRefused
+	events := s.journal.nextIn(s.hook, channel, index+1).events
+	if len(events) <= index || !s.beginTrial() {
+		return
+	}
+	switch err := s.attempt(ctx, events[index:]); {
+	case err == nil:
+		c.due = time.Now()
+	case refuses(err):
+		c.alsoRefused++
+	}
+}
+
+// beginTrial reports whether a trial is due. They are rare, because the event would be out of order
+// if the endpoint had only just recovered.
+func (s *sender) beginTrial() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if time.Since(s.tried) < trialEvery {
+		return false
+	}
+	s.tried = time.Now()
+	return true
 }
 
 // acceptsOthers reports whether a request has just succeeded, and after a channel began to fail.

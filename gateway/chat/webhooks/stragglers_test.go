@@ -238,6 +238,43 @@ func TestOnlyTheEventsOfAFailingChannelAreDropped(t *testing.T) {
 	})
 }
 
+// No other channel shows that the endpoint works.
+func TestARefusedEventDoesNotBlockAQuietCluster(t *testing.T) {
+	for name, tt := range map[string]struct {
+		refused []string
+		within  time.Duration
+	}{
+		"one":             {[]string{"abad"}, 10 * time.Second},
+		"several":         {[]string{"a1bad", "a2bad", "a3bad"}, time.Minute},
+		"in two channels": {[]string{"bbad", "abad"}, 10 * time.Second},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				e := &picky{status: http.StatusBadRequest, fails: isBad}
+				w := run(t, e.answer(t))
+				w.post(append(tt.refused, "a4", "a5")...)
+				time.Sleep(tt.within)
+				require.Equal(t, []string{"a4", "a5"}, slices.Compact(e.take()))
+				time.Sleep(time.Minute)
+				require.EqualValues(t, len(tt.refused), metricsOf(w)["dropped"])
+				require.Empty(t, w.Failing())
+			})
+		})
+	}
+}
+
+func TestAnEndpointThatRefusesEverythingForAWhileLosesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := &picky{status: http.StatusNotFound, fails: func(string) bool { return true }}
+		w := run(t, e.answer(t))
+		w.post("a1", "a2", "a3", "a4")
+		time.Sleep(3 * time.Minute)
+		require.Empty(t, e.recover())
+		time.Sleep(time.Minute)
+		require.Equal(t, []string{"a1", "a2", "a3", "a4"}, e.take())
+	})
+}
+
 func TestABusyChannelHoldsUpNoOther(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := &picky{each: 15 * time.Millisecond}
