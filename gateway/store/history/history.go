@@ -30,6 +30,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
+	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/marks"
@@ -139,7 +140,7 @@ func New(cfg Config) *History {
 	h.began = time.Now()
 	h.log = log.New(log.Config{
 		Self: cfg.Boot, Host: (*host)(h), Now: time.Now, Rules: cfg.Rules, Compile: cfg.Compile, Bytes: cfg.Bytes,
-		OnRemove: h.saveKey,
+		CopyWindow: dedupe.CopyWindow, OnRemove: h.saveKey,
 	})
 	h.keys = marks.New(cfg.Bytes/keysShare, h.learnKey)
 	h.ends.byMID = make(map[string]ownEnd)

@@ -60,6 +60,8 @@ type Config struct {
 	Compile func(patterns []string) func(channel string) bool
 	// Bytes limits the memory for all messages.
 	Bytes int
+	// CopyWindow is the time within which two gateways' messages with one key are the same message.
+	CopyWindow time.Duration
 	// OnRemove is called with each entry that a limit removes, while the log is locked. age is how
 	// much older it is than the newest one. isRestored is set if the entry is removed while it is
 	// loaded from the archive, so that other gateways will never get it. Optional.

@@ -2,9 +2,9 @@ package log
 
 import (
 	"slices"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/store/dedupe"
 )
 
 // If two gateways accept a publish and its retry, two logs have that message. Each gateway hides
@@ -27,7 +27,7 @@ func (l *Log) noteRetried(messages []message.Message, numbers []uint64) {
 }
 
 // hideOldRetries hides the later one of two copies, if both are still shown.
-func (c *channel) hideOldRetries() {
+func (c *channel) hideOldRetries(window time.Duration) {
 	type publish struct{ from, key string }
 	shown := make(map[publish]*entry)
 	for _, e := range c.entries {
@@ -39,7 +39,7 @@ func (c *channel) hideOldRetries() {
 			continue
 		}
 		p := publish{string(from), string(key)}
-		if first := shown[p]; first != nil && e.isRetryOf(first) {
+		if first := shown[p]; first != nil && e.isRetryOf(first, window) {
 			e.hidden = true
 			continue
 		}
@@ -49,6 +49,6 @@ func (c *channel) hideOldRetries() {
 
 // isRetryOf reports whether an entry repeats an earlier one with the same key. After the key has
 // expired, it can be used for a new message.
-func (e *entry) isRetryOf(first *entry) bool {
-	return e.origin != first.origin && e.at-first.at < dedupe.CopyWindow.Milliseconds()
+func (e *entry) isRetryOf(first *entry, window time.Duration) bool {
+	return e.origin != first.origin && e.at-first.at < window.Milliseconds()
 }
