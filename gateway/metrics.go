@@ -76,7 +76,7 @@ func (g *Gateway) scrape(s meter.Scrape) {
 	s.Gauge("starling_drain_connections", "Open connections while this gateway is draining, otherwise 0.",
 		draining*connections)
 	s.Gauge("starling_accept_waiting", "New connections waiting in the accept queue.", float64(g.queue.Waiting()))
-	s.Gauge("starling_accept_spare", "New connections per second that this gateway announces it can accept.",
+	s.Gauge("starling_accept_spare", "New connections per second that this gateway offers to take from peers.",
 		float64(load.AcceptPerSecond))
 	s.Gauge("starling_headroom", "Additional connections that this gateway announces it can hold.",
 		float64(load.Headroom))

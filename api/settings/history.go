@@ -2,8 +2,8 @@ package settings
 
 // History configures which channels keep their latest messages.
 type History struct {
-	// rules select the channels with history, where clients can load earlier messages and receive
-	// what they missed. The first rule that matches a channel applies. Defaults to no history.
+	// rules select the channels with history, and the first one that matches applies. There, clients
+	// can load earlier messages and receive what they missed. Defaults to no history.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
@@ -36,8 +36,8 @@ type HistoryRule struct {
 	// +kubebuilder:validation:Maximum=86400
 	Seconds *int `json:"seconds,omitempty"`
 
-	// bytes is the maximum size of the messages in memory, per channel. Defaults to 262144. It must
-	// not exceed capacity.historyBytes.
+	// bytes is the maximum size of the messages in memory, per channel, up to
+	// capacity.historyBytes. Defaults to 262144.
 	// +optional
 	// +kubebuilder:validation:Minimum=1024
 	// +kubebuilder:validation:Maximum=67108864

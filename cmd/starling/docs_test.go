@@ -37,7 +37,7 @@ func TestConfigurationPage(t *testing.T) {
 	want = fill(t, want, "gateway fields", gateways)
 	want = fill(t, want, "operator fields", operator)
 	want = fill(t, want, "gateway flags", flagTable(newGateway(streams{})))
-	want = fill(t, want, "up flags", flagTable(newUp(streams{})))
+	want = fill(t, want, "up flags", flagTable(withoutFlagsOf(newGateway(streams{}), newUp(streams{}))))
 	want = fill(t, want, "init flags", flagTable(newInit(streams{})))
 	if *update {
 		require.NoError(t, os.WriteFile(configurationPage, []byte(want), 0o600))
@@ -292,6 +292,15 @@ func fill(t *testing.T, page, section, text string) string {
 
 // flagTable returns a row for each flag, in the order of --help, with its description up to the
 // first semicolon.
+// withoutFlagsOf hides the flags of cmd that mean the same in another command.
+func withoutFlagsOf(other, cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().VisitAll(func(f *pflag.Flag) {
+		same := other.Flags().Lookup(f.Name)
+		f.Hidden = f.Hidden || same != nil && same.Usage == f.Usage && same.DefValue == f.DefValue
+	})
+	return cmd
+}
+
 func flagTable(cmd *cobra.Command) string {
 	var table strings.Builder
 	table.WriteString("| flag | default | |\n|---|---|---|\n")

@@ -34,7 +34,7 @@ var excuses = []struct {
 	{(*model).itemsLost, "failures.md", "As long as any one gateway survives, appends that were confirmed"},
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},
 	{(*model).noticedAgain, "failures.md", "The notices of the last request can arrive again"},
-	{(*model).removedLate, "failures.md", "later messages from SQL, which wait only 2.5 s for it"},
+	{(*model).removedLate, "failures.md", "later messages from SQL, which wait only 2.5 s for that gateway"},
 }
 
 func TestEachExcuseIsDocumented(t *testing.T) {

@@ -667,8 +667,8 @@ spec:
                 properties:
                   rules:
                     description: |-
-                      rules select the channels with history, where clients can load earlier messages and receive
-                      what they missed. The first rule that matches a channel applies. Defaults to no history.
+                      rules select the channels with history, and the first one that matches applies. There, clients
+                      can load earlier messages and receive what they missed. Defaults to no history.
                     items:
                       description: |-
                         HistoryRule sets how many messages some channels keep. When a channel exceeds one of the limits,
@@ -676,8 +676,8 @@ spec:
                       properties:
                         bytes:
                           description: |-
-                            bytes is the maximum size of the messages in memory, per channel. Defaults to 262144. It must
-                            not exceed capacity.historyBytes.
+                            bytes is the maximum size of the messages in memory, per channel, up to
+                            capacity.historyBytes. Defaults to 262144.
                           maximum: 67108864
                           minimum: 1024
                           type: integer

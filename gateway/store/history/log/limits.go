@@ -11,7 +11,8 @@ import "time"
 //  3. [Config.Bytes] limits all channels together. It removes the oldest entry of any channel.
 //  4. [Rule.Age] limits the age of a channel's messages.
 //
-// Appends to an open message, called pieces, count for neither of the first two.
+// Appends to an open message, called pieces, count for neither of the first two. Only the latest
+// change of a message is stored, so ten edits of it are one entry.
 //
 // The first three apply after each new entry, in that order. The age applies before each read. A
 // regular sweep applies all four. Besides, an entry that arrives late is removed if a newer one of
