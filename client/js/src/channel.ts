@@ -10,8 +10,8 @@ import { Presence } from "./presence.js";
 import { NEEDS_NO_JOIN, type Request } from "./queue.js";
 import { Subscription } from "./subscription.js";
 import type {
-  Accepted, ChannelEvents, ChannelState, Frame, HistoryOptions, JoinOptions, MembershipPage, OpenState, Page,
-  PageOptions, PresenceMode, Published, PublishedOf, PublishOptions,
+  ChannelEvents, ChannelState, Frame, HistoryOptions, JoinOptions, MembershipPage, OpenState, Page, PageOptions,
+  PresenceMode, Published, PublishedOf, PublishOptions,
 } from "./types.js";
 import { Typing } from "./typing.js";
 
@@ -145,7 +145,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
    * Rejects with a RefusedError, TimeoutError, QueueFullError, ClosedError, or a StarlingError with
    * the code `not_joined` or `too_large`.
    */
-  publish<K extends keyof E & string>(type: K, payload: E[K], options: PublishOptions = {}): Promise<Accepted> {
+  publish<K extends keyof E & string>(type: K, payload: E[K], options: PublishOptions = {}): Promise<{ mid: string }> {
     const published = this.#publish(type, payload, options);
     // Programs send cursor positions without waiting for the outcome.
     if (options.store === false) published.catch(() => {});
@@ -160,7 +160,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
    * accepted it. Without a connection, it waits. If you edit a message again before that, the newest
    * payload counts. Rejects like `publish`, with `not_found` if there is no such message.
    */
-  edit(mid: string, payload: E[keyof E]): Promise<Accepted & { rev: number }> {
+  edit(mid: string, payload: E[keyof E]): Promise<{ mid: string; rev: number }> {
     return this.#request("edit", { mid, payload }, { _slot: mid });
   }
 
@@ -178,7 +178,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
    * Marks the messages up to this one as read, on all of this member's devices. Resolves to the
    * member's position, which may be further. Otherwise like `edit`.
    */
-  markRead(mid: string): Promise<Accepted> {
+  markRead(mid: string): Promise<{ mid: string }> {
     return this.#request("read", { mid });
   }
 
@@ -368,7 +368,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     return this.#owner._request({ _channel: this.name, _type: type, _via: via, ...options }, payload);
   }
 
-  async #publish(type: string, payload: unknown, options: PublishOptions): Promise<Accepted> {
+  async #publish(type: string, payload: unknown, options: PublishOptions): Promise<{ mid: string }> {
     const { except, store, latest, about, timeoutMs } = options;
     const signal = store === false;
     // Repeated signals do no harm.

@@ -19,7 +19,6 @@ export { Presence, type PresenceChange, type PresenceEvents } from "./presence.j
 export { Starling } from "./starling.js";
 export type { Dial, Target, Transport, WebSocketConstructor, WebSocketLike } from "./transport.js";
 export type {
-  Accepted,
   Appended,
   ChannelEvents,
   ChannelState,

@@ -34,9 +34,7 @@ import { Memberships } from "./memberships.js";
 import { type ListOptions, MessageList } from "./messages.js";
 import { shared } from "./shared.js";
 import type { Starling } from "./starling.js";
-import type {
-  Accepted, ChannelState, PresenceMode, Published, PublishedOf, PublishOptions, Sent, Status,
-} from "./types.js";
+import type { ChannelState, PresenceMode, Published, PublishedOf, PublishOptions, Sent, Status } from "./types.js";
 
 export type { ChannelOptions, Handlers, UsedPresence };
 
@@ -81,7 +79,7 @@ export interface UsedChannel<E extends object> {
    */
   messages: readonly Published<E[keyof E]>[];
   /** Like `Channel.publish`, in the component's current channel. It changes only with the channel. */
-  publish<K extends keyof E & string>(type: K, payload: E[K], options?: PublishOptions): Promise<Accepted>;
+  publish<K extends keyof E & string>(type: K, payload: E[K], options?: PublishOptions): Promise<{ mid: string }>;
 }
 
 /** Joins a channel while the component is mounted. With a name of null, it does nothing. */

@@ -73,13 +73,6 @@ export interface Options {
   random?: () => number;
 }
 
-/** The gateway's response to a publish, an edit or a read position. */
-export interface Accepted {
-  mid: string;
-  /** Set if another gateway or the database has not confirmed it: see docs/failures.md. */
-  partial?: boolean;
-}
-
 /** The state of the client's connection. Each change creates a new object. */
 export interface Status {
   /**
