@@ -16,6 +16,9 @@ import (
 // noteRetried records that the messages with some numbers may have a second copy. Readers of a kept
 // channel then ask the archive, which has only one.
 func (l *Log) noteRetried(messages []message.Message, numbers []uint64) {
+	if len(numbers) == 0 {
+		return
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i := range messages {
