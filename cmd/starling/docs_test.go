@@ -290,8 +290,6 @@ func fill(t *testing.T, page, section, text string) string {
 	return head + "<!-- " + section + ":" + comment + "-->\n" + text + "<!-- end of " + section + " -->" + tail
 }
 
-// flagTable returns a row for each flag, in the order of --help, with its description up to the
-// first semicolon.
 // withoutFlagsOf hides the flags of cmd that mean the same in another command.
 func withoutFlagsOf(other, cmd *cobra.Command) *cobra.Command {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
@@ -301,6 +299,8 @@ func withoutFlagsOf(other, cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
+// flagTable returns a row for each flag, in the order of --help, with its description up to the
+// first semicolon.
 func flagTable(cmd *cobra.Command) string {
 	var table strings.Builder
 	table.WriteString("| flag | default | |\n|---|---|---|\n")

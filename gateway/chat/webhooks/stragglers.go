@@ -36,8 +36,8 @@ type straggler struct {
 	standing standing
 	// due is the time of its next request, and failing when its requests began to fail, if they do.
 	due, failing time.Time
-	// refusals counts those of its next event, and alsoRefused the events after that one which the
-	// endpoint has refused, too.
+	// refusals is how often the endpoint has refused its next event. alsoRefused is how many of the
+	// following events it has refused.
 	refusals, alsoRefused int
 }
 

@@ -165,7 +165,7 @@ func (t *Table[V]) merge(m Mark[V], own bool) (e *entry[V], moved bool) {
 	return t.put(m, own)
 }
 
-// put is like merge, but leaves the table too large.
+// put is like merge, but the caller must call [Table.trim].
 func (t *Table[V]) put(m Mark[V], own bool) (e *entry[V], moved bool) {
 	e = t.marks[m.Key]
 	if e != nil && e.Value.compare(m.Value) >= 0 {
