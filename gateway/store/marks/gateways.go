@@ -156,18 +156,13 @@ func (t *Table[V]) Receive(from *roster.Gateway, _ link.Kind, body []byte) error
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if len(list) == 0 {
-		t.whole[from.Boot] = true
-	}
+	t.whole[from.Boot] = t.whole[from.Boot] || len(list) == 0
 	for _, m := range list {
-		_, moved := t.put(m, false)
+		_, moved := t.merge(m, false)
 		if moved {
 			t.notify(m)
 		}
 	}
-	// A new gateway sends back the marks that it has got. If this full table has forgotten the first
-	// one meanwhile, that would push out the second one just before it arrives, and so on, until the
-	// newest marks were gone. So nothing is forgotten in the middle of a frame.
 	t.trim()
 	return nil
 }

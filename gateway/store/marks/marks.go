@@ -44,7 +44,7 @@ type Table[V Value[V]] struct {
 	last  uint64 // the number of the last move
 	bytes int
 	peers map[hub.Boot]*peer
-	// whole are the gateways that have sent all of their marks.
+	// whole is false for a gateway that is sending all of its marks, and true once it has.
 	whole map[hub.Boot]bool
 }
 
@@ -161,12 +161,6 @@ func (t *Table[V]) notify(m Mark[V]) {
 }
 
 func (t *Table[V]) merge(m Mark[V], own bool) (e *entry[V], moved bool) {
-	defer t.trim()
-	return t.put(m, own)
-}
-
-// put is like merge, but the caller must call [Table.trim].
-func (t *Table[V]) put(m Mark[V], own bool) (e *entry[V], moved bool) {
 	e = t.marks[m.Key]
 	if e != nil && e.Value.compare(m.Value) >= 0 {
 		return e, false
@@ -181,6 +175,7 @@ func (t *Table[V]) put(m Mark[V], own bool) (e *entry[V], moved bool) {
 	*e = entry[V]{m, cmp.Or(e.first, t.last), t.last, own}
 	t.log = append(t.log, logged[V]{t.last, e})
 	t.bytes += e.size()
+	t.trim()
 	return e, true
 }
 
@@ -192,7 +187,7 @@ func (t *Table[V]) remove(e *entry[V]) {
 
 // trim forgets the oldest marks while there are too many, but not the newest one.
 func (t *Table[V]) trim() {
-	for t.bytes > t.limit && len(t.marks) > 1 {
+	for t.isOverfull() && len(t.marks) > 1 {
 		if oldest := t.log[0]; !oldest.isStale() {
 			t.remove(oldest.entry)
 		}
@@ -202,6 +197,21 @@ func (t *Table[V]) trim() {
 	if len(t.log) > 2*len(t.marks)+64 {
 		t.log = slices.DeleteFunc(t.log, logged[V].isStale)
 	}
+}
+
+// isOverfull allows twice the limit while a gateway sends all of its marks. A new gateway has just
+// copied them from here. If this table has forgotten the first one since, that would push out the
+// second one just before it arrives, and so on, until the newest marks were gone.
+func (t *Table[V]) isOverfull() bool {
+	if t.bytes <= t.limit {
+		return false
+	}
+	for _, isWhole := range t.whole {
+		if !isWhole {
+			return t.bytes > 2*t.limit
+		}
+	}
+	return true
 }
 
 // Last returns the number of the last move. Moves are numbered from 1.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -272,20 +273,38 @@ func TestOldestMarksAreForgotten(t *testing.T) {
 	}
 }
 
-// A new gateway sends back a copy that is a little older than the table.
+// A new gateway sends back a copy that is older than the table, in frames of any size.
 func TestAnOlderCopyPushesOutNoRecentMarks(t *testing.T) {
-	table := New[Read](10*(entryBytes+4), nil)
-	var copied []Mark[Read]
-	for i := range 11 {
-		table.Move(reads("u", fmt.Sprintf("%c", 'a'+i), 1))
-		if i == 9 {
-			copied, _ = table.After(0, frameBytes, false)
+	for _, perFrame := range []int{1, 3, 10} {
+		table := New[Read](10*(entryBytes+4), nil)
+		for _, channel := range "abcdefghij" {
+			table.Move(reads("u", string(channel), 1))
 		}
+		copied, _ := table.After(0, frameBytes, false)
+		for _, channel := range "klmn" {
+			table.Move(reads("u", string(channel), 1))
+		}
+		for frame := range slices.Chunk(copied, perFrame) {
+			require.NoError(t, table.Receive(gateway(2), wire.KindReads, encode(frame)))
+		}
+		require.NoError(t, table.Receive(gateway(2), wire.KindReads, encode[Read](nil)))
+		for _, channel := range "klmn" {
+			require.Contains(t, table.Named("u"), string(channel), "%d in each frame", perFrame)
+		}
+		require.LessOrEqual(t, table.bytes, table.limit)
 	}
-	require.NoError(t, table.Receive(gateway(2), wire.KindReads, encode(copied)))
-	_, kept := table.Get("u", "k")
-	require.True(t, kept)
-	require.LessOrEqual(t, table.bytes, table.limit)
+}
+
+func TestACopyWithoutAnEndIsLimited(t *testing.T) {
+	table := New[Read](10*(entryBytes+4), nil)
+	for channel := 'a'; channel <= 'z'; channel++ {
+		frame := encode([]Mark[Read]{read("u", string(channel), 1)})
+		require.NoError(t, table.Receive(gateway(2), wire.KindReads, frame))
+	}
+	require.Len(t, table.Named("u"), 20)
+	table.LinkChanged(gateway(2), replica.Removed)
+	table.Move(reads("u", "z", 2))
+	require.Len(t, table.Named("u"), 10)
 }
 
 func TestOwnMarksComeInParts(t *testing.T) {
