@@ -61,6 +61,7 @@ func TestDatabase(t *testing.T) {
 		{"copies", testOneKeyIsOneRow},
 		{"late copy", testLateCopyGetsTheChanges},
 		{"evicted copies", testChangesReachBothIDsAfterAnEviction},
+		{"evicted copies after a failure", testDeletionsReachBothIDsAfterAFailure},
 		{"place of evicted copies", testBothIDsHaveOnePlaceAfterAnEdit},
 		{"edits of evicted copies", testSimultaneousEditsEndAlikeUnderBothIDs},
 		{"copy after its key", testCopyOutlastsItsKey},

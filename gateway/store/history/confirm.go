@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
@@ -75,18 +76,25 @@ func (q *confirmations) take(isStopped bool) []confirmation {
 
 // runConfirmations answers confirmations, all that wait at once, until ctx is done.
 func (h *History) runConfirmations(ctx context.Context) {
+	var failed []*applied
 	for isStopped := false; !isStopped; {
 		isStopped = ctx.Err() != nil
-		h.confirm(ctx, h.confirmations.take(isStopped))
+		failed = h.confirm(ctx, h.confirmations.take(isStopped), failed)
+		var again <-chan time.Time
+		if len(failed) > 0 {
+			again = time.After(repeatAgainAfter)
+		}
 		select {
 		case <-ctx.Done():
 		case <-h.confirmations.wake:
+		case <-again:
 		}
 	}
 }
 
-// confirm answers a list, with one query for each kind in it.
-func (h *History) confirm(ctx context.Context, list []confirmation) {
+// confirm answers a list, with one query for each kind in it. It gets and returns the deletions
+// that could not be repeated under other IDs yet.
+func (h *History) confirm(ctx context.Context, list []confirmation, failed []*applied) []*applied {
 	ctx, cancel := context.WithTimeout(ctx, log.AnswerAfter)
 	defer cancel()
 	var retries, edits, changes, repeats []confirmation
@@ -125,18 +133,22 @@ func (h *History) confirm(ctx context.Context, list []confirmation) {
 			c.answered(err != nil)
 		}
 	}
-	h.confirmRepeats(ctx, repeats)
+	return h.confirmRepeats(ctx, repeats, failed)
 }
 
-func (h *History) confirmRepeats(ctx context.Context, list []confirmation) {
-	changes := make([]*applied, len(list))
-	for i, c := range list {
-		changes[i] = c.repeat
+func (h *History) confirmRepeats(ctx context.Context, list []confirmation, failed []*applied) []*applied {
+	changes := failed
+	for _, c := range list {
+		changes = append(changes, c.repeat)
 	}
 	err := h.applyToOtherIDs(ctx, changes)
 	for _, c := range list {
 		c.answered(err != nil)
 	}
+	if err == nil {
+		return nil
+	}
+	return deletionsOf(changes)
 }
 
 func versionsOf(list []confirmation) []message.Message {

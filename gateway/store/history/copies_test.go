@@ -119,6 +119,27 @@ func storeTwice(t *testing.T, first, late *peer, count int) {
 	pass(dedupe.TTL)
 }
 
+// The table does not say which other IDs a message has. Subscribers lose the text once it does.
+func testDeletionsReachBothIDsAfterAFailure(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, late := mesh[0], mesh[2]
+	subscriber := late.subscribe()
+	storeTwice(t, first, late, 2)
+	target, err := first.Find(t.Context(), "r", "first0")
+	require.NoError(t, err)
+	require.False(t, first.alter("first1", "edited")) // so that the erasure finds it in memory
+	require.NoError(t, submit(first.History, target, change{}))
+	first.isDown.Store(true)
+	_, _, err = erase(t.Context(), first.History, "ann")
+	require.Error(t, err)
+	pass(10 * time.Second)
+	first.isDown.Store(false)
+	pass(5 * time.Second)
+	for _, mid := range []string{"second0", "second1"} {
+		require.True(t, subscriber.view[mid].deleted, mid)
+	}
+}
+
 func testBothIDsHaveOnePlaceAfterAnEdit(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 3)
 	storeTwice(t, mesh[0], mesh[2], 1)

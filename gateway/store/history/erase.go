@@ -63,6 +63,9 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	if err == nil {
 		err = e.underOtherIDs(ctx)
 	}
+	for _, change := range e.erased { // after an error: a retry no longer finds these messages
+		h.repeatSoon(change)
+	}
 	// Even if nothing has changed: this may be a retry, and other gateways may still have the texts.
 	if err == nil {
 		isConfirmed := e.confirm(ctx)

@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"slices"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -11,6 +13,9 @@ import (
 
 // A page can show a message for longer than the memory has it. If two gateways have accepted the
 // message, only the table then knows both IDs, and a change must reach the subscribers under each.
+
+// If the table does not answer, the latest maxFailed deletions are tried after repeatAgainAfter.
+const repeatAgainAfter, maxFailed = time.Second, 10_000
 
 // locate is [History.Find] for callers that need the message's position. If only a change of a copy
 // is left in memory, that has another position than the row.
@@ -33,6 +38,21 @@ type applied struct {
 	payload json.RawMessage
 }
 
+// deletionsOf returns the latest deletions of a list, without their texts. An edit is not worth
+// another attempt: by then, it could replace a later one that has left the memory.
+func deletionsOf(list []*applied) []*applied {
+	list = slices.DeleteFunc(list, func(a *applied) bool { return a.change.Kind == message.Edit })
+	for _, a := range list {
+		a.target.Payload, a.target.Info = nil, ""
+	}
+	return slices.Delete(list, 0, max(0, len(list)-maxFailed))
+}
+
+// repeatSoon repeats a change under the message's other IDs, and does not wait for that.
+func (h *History) repeatSoon(change *applied) {
+	h.confirmations.add(confirmation{repeat: change, answered: func(bool) {}})
+}
+
 // underAllIDs returns an answer that first repeats a change under the message's other IDs. It is
 // partial if the table does not say which these are.
 func (h *History) underAllIDs(change applied, a Answer) Answer {
@@ -41,17 +61,16 @@ func (h *History) underAllIDs(change applied, a Answer) Answer {
 	}
 	change.payload = bytes.Clone(change.payload)
 	return Answer{Copied: a.Copied, Stored: func(partial bool) {
-		c := confirmation{repeat: &change, answered: func(bool) {}}
-		switch {
-		case a.Stored == nil:
-		case partial: // the cause may be another gateway, while the table works
-			a.Stored(true)
-		default:
-			c.answered = a.Stored
+		if a.Stored != nil && !partial {
+			isQueued := h.confirmations.add(confirmation{repeat: &change, answered: a.Stored})
+			if !isQueued {
+				a.Stored(true)
+			}
+			return
 		}
-		isQueued := h.confirmations.add(c)
-		if !isQueued {
-			c.answered(true)
+		h.repeatSoon(&change) // the cause may be another gateway, while the table works
+		if a.Stored != nil {
+			a.Stored(true)
 		}
 	}}
 }
