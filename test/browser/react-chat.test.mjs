@@ -485,6 +485,7 @@ test('a person who is removed while messages wait learns that they were not sent
   await ada.getByText('You are no longer in Open').waitFor();
   for (const text of ['My report', 'My question']) await ada.locator('.unsent', { hasText: text }).getByText('Not sent').waitFor();
   await looksGood(ada, 'removed-unsent');
+  await ada.reload();
   for (const text of ['My report', 'My question']) await button(ada.locator('.unsent', { hasText: text }), 'Discard').click();
   await until(() => ada.locator('.unsent').count(), (count) => count === 0, 'the unsent messages');
 });

@@ -130,6 +130,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
         if (state === "left" || state === "refused") this.#stale = true;
         else if (state === "joined" && this.#stale) void this.#load();
         else if (this.#stale) this.#changed();
+        if (state === "refused") this.#adopt();
       }),
       onVisibility(() => {
         // A hidden page may be closed or frozen at any time.

@@ -41,7 +41,7 @@ export class Unsent {
   #name: string | undefined;
   /** Whether the client has connected anew since then, and has not learned for whom. */
   #isAuthorUnknown = false;
-  /** The messages from before a reload or a sign-out, until the channel is joined. */
+  /** The messages from before a reload or a sign-out, until the join is answered. */
   #waiting: Saved[] = [];
   /** By key. */
   #progress = new Map<string, Trail>();
@@ -62,10 +62,10 @@ export class Unsent {
     channel.on("starling:status", () => this.#attempts.size > 0 && this.#save());
   }
 
-  /** Returns all attempts. Once the channel is joined, they include those from before a reload. */
+  /** Returns all attempts. Once the join is answered, they include those from before a reload. */
   all(): Attempt[] {
     this.#load();
-    if (this.#channel.state === "joined" && memberOf(this.#channel)) this.#restore();
+    if (/joined|refused/.test(this.#channel.state) && memberOf(this.#channel)) this.#restore();
     this.#save();
     return [...this.#attempts.values()];
   }
@@ -220,7 +220,7 @@ export class Unsent {
       if (this.#attempts.has(item.key)) continue;
       const isInDoubt = saved.failure?.name !== "RefusedError";
       this.#progress.set(item.key, { since: item.ts - SKEW_MS, author: 0, isInDoubt });
-      if (!saved.failure && Date.now() - item.ts < RESEND_MS) {
+      if (!saved.failure && this.#channel.state === "joined" && Date.now() - item.ts < RESEND_MS) {
         void this.publish(item);
         continue;
       }

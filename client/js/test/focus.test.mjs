@@ -168,6 +168,22 @@ for (const [who, options] of [["token", { getToken: ROUTES.answers }], ["member"
   });
 }
 
+test("a member who may no longer join still gets the unsent texts after a reload", async (t) => {
+  const before = await tab(t)();
+  before.fake.answers.delete("publish");
+  new MessageList(before.room).send("message", "hello");
+  await before.tick();
+  t.mock.restoreAll();
+  const { room, fake, conns, tick } = simulate(t);
+  fake.answers.delete("join");
+  const list = new MessageList(room);
+  outcome(room.join());
+  await tick();
+  conns[0].error(conns[0].last("join"), { code: "forbidden", message: "not a member" });
+  await tick();
+  assert.deepEqual(list.items.map(({ payload, status }) => `${payload} ${status}`), ["hello failed"]);
+});
+
 for (const [how, end] of [["another member's token", () => {}], ["close()", (client) => void client.close()]]) {
   test(`after ${how}, a reload does not give the previous member what followed connect()`, async (t) => {
     const reload = tab(t);
