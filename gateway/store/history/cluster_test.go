@@ -873,3 +873,34 @@ func TestSlowCopyIsAwaited(t *testing.T) {
 		})
 	}
 }
+
+// An open message holds the later ones of its channel, also if it is the last part of a long copy.
+func TestSlowCopyKeepsWhatAnOpenMessageHolds(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, opener, other := startPair(t)
+		opts := hub.PublishOptions{MID: "open", Lease: time.Hour}
+		_, err := opener.hub.Publish("r", "answer", json.RawMessage(`{"state":"open"}`), opts)
+		require.NoError(t, err)
+		c.settle()
+		const count = 30 // each fills a frame, and together they exceed the rule
+		for i := range count {
+			pass(time.Millisecond)
+			_, err := other.hub.Publish("r", "chat", strings.Repeat("x", 40_000), hub.PublishOptions{MID: fmt.Sprint(i)})
+			require.NoError(t, err)
+			c.settle()
+		}
+		n := c.add()
+		for range count + 5 {
+			for _, l := range c.links {
+				if l.from != opener.boot || l.to != n.boot {
+					l.deliver()
+				}
+			}
+			other.log.Work()
+			n.log.Work()
+			pass(time.Second)
+		}
+		c.settle()
+		require.Equal(t, 1+count, n.Count("r"))
+	})
+}

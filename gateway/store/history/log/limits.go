@@ -99,14 +99,15 @@ func (l *Log) isFlooded(c *channel) bool {
 	return c.bytes > c.rule.Bytes+l.cfg.Bytes/heldShare && !oldest.isWaiting() && l.growingOf(oldest) != nil
 }
 
-// isCopying reports whether this gateway has started in the last 30 seconds, and still lacks logs
-// of other gateways. One of those may have an open message that holds entries which are here
-// already.
+// isCopying reports whether this gateway is starting, and still lacks logs of other gateways. One
+// of those may have an open message that holds entries which are here already. The wait ends if
+// no part of the copy arrives for 30 seconds.
 func (l *Log) isCopying() bool {
 	if l.replica || len(l.list) == 0 || l.hasAllLogs() {
 		return false
 	}
-	return l.cfg.Now().UnixMilli()-l.clock.started < Arrival.Milliseconds()
+	since := max(l.clock.started, l.start.copiedAt.UnixMilli())
+	return l.cfg.Now().UnixMilli()-since < Arrival.Milliseconds()
 }
 
 // makeRoom applies [Config.Bytes]. Each step removes the oldest entry of all, or forgets a channel
