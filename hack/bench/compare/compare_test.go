@@ -73,6 +73,7 @@ func TestAppSaysWhatIsMissing(t *testing.T) {
 		"--postgres: must be a folder": {work: "app", systems: "starling", roomSize: 2, postgres: dir},
 		"--room-size is 7":             {work: "app", systems: "starling", roomSize: 7},
 		"for --work app, not socketio": {work: "app", systems: "starling,socketio"},
+		"filled requires --work app":   {work: "chat", systems: "filled"},
 		"tinode requires --work app":   {work: "chat", systems: "tinode"},
 	} {
 		require.ErrorContains(t, compare(t.Context(), &o), want)

@@ -38,7 +38,7 @@ func main() {
 	var o options
 	flag.StringVar(&o.work, "work", "fanout", "workload: fanout, rooms, chat, app, idle or recovery")
 	flag.StringVar(&o.systems, "systems", "starling,centrifugo,socketio",
-		"comma-separated systems to measure, in this order; also centrifugo+redis, tinode, baseline and bare")
+		"comma-separated systems to measure, in this order; also centrifugo+redis, tinode, baseline, filled and bare")
 	flag.StringVar(&o.starling, "starling", "bin/starling", "path of starling")
 	flag.StringVar(&o.baseline, "baseline", "", "path of another build of starling, for the system baseline")
 	flag.StringVar(&o.centrifugo, "centrifugo", "centrifugo", "path of centrifugo")
@@ -73,7 +73,7 @@ func dialects() map[string]dialect.Dialect {
 	return map[string]dialect.Dialect{
 		"starling": dialect.Starling{}, "centrifugo": centrifugo{}, redisName: centrifugo{}, "socketio": socketio{},
 		bareName: dialect.Starling{}, baselineName: dialect.Starling{}, repliesName: dialect.Starling{Replies: true},
-		appName: dialect.NewStarlingApp(), tinodeName: tinode{},
+		appName: dialect.NewStarlingApp(), filledName: dialect.NewStarlingApp(), tinodeName: tinode{},
 	}
 }
 
@@ -122,10 +122,10 @@ func (o *options) check(name string) error {
 		return errors.New("--baseline: must be the path of another build of starling")
 	case o.work == "chat" && (name == "socketio" || name == bareName):
 		return fmt.Errorf("--systems: %s has no history, which --work chat needs", name)
-	case o.work == "app" && name != "starling" && name != baselineName && name != tinodeName:
-		return fmt.Errorf("--systems: must be starling, baseline or tinode for --work app, not %s", name)
-	case name == tinodeName && o.work != "app":
-		return errors.New("--systems: tinode requires --work app")
+	case o.work == "app" && name != "starling" && name != baselineName && name != filledName && name != tinodeName:
+		return fmt.Errorf("--systems: must be starling, baseline, filled or tinode for --work app, not %s", name)
+	case (name == tinodeName || name == filledName) && o.work != "app":
+		return fmt.Errorf("--systems: %s requires --work app", name)
 	case name == tinodeName:
 		return o.findTinode()
 	case name == "centrifugo" || name == redisName:

@@ -53,6 +53,9 @@ func (o *options) startApp(
 		server, stopGateways, err = o.startStarling(ctx, name, s, gateways.AppHistory,
 			"--secrets="+dir, "--set=storage.postgres.urlSecretRef={name: db, key: uri}")
 		server.Dialect, server.Prepare = appName, db.addMembers
+		if name == filledName {
+			server.Prepare = db.fill
+		}
 	}
 	if err != nil {
 		return server, nil, errors.Join(err, group.close())
@@ -156,4 +159,38 @@ func (d *database) addMembers(ctx context.Context, plan *load.Plan) error {
 		return err
 	}
 	return errors.Join(bench.AddMembers(ctx, conn, "starling", plan), conn.Close(ctx))
+}
+
+// fill is [database.addMembers] for a chat that has been in use for weeks. It adds 500,000 rooms of
+// two with 20 messages each, whose names are among those of the plan's. That needs about 10 GB.
+func (d *database) fill(ctx context.Context, plan *load.Plan) error {
+	const (
+		rooms, step = 500_000, 10_000
+		insert      = `WITH rooms AS (
+			SELECT n, concat('c', n, '-old') AS channel FROM generate_series($1::int + 1, $1::int + $2::int) n
+		), members AS (
+			INSERT INTO starling.memberships (channel, member)
+			SELECT channel, concat('old', (n + i) % 100000) FROM rooms, generate_series(0, 1) i
+		)
+		INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
+		SELECT left(md5(number::text), 20), channel, now() - interval '20 days' + number * interval '100 ms', 1, number,
+			'message', concat('old', (n + number % 2) % 100000), to_json(repeat('x', $3)), 0
+		FROM rooms, generate_series(20 * n, 20 * n + 19) number`
+	)
+	if err := d.addMembers(ctx, plan); err != nil { // also waits for the tables
+		return err
+	}
+	conn, err := pgx.Connect(ctx, d.url())
+	if err != nil {
+		return err
+	}
+	for done := 0; done < rooms && err == nil; done += step {
+		_, err = conn.Exec(ctx, insert, done, step, payload)
+	}
+	for _, sql := range []string{"VACUUM ANALYZE", "CHECKPOINT"} { // or the measurement would include them
+		if err == nil {
+			_, err = conn.Exec(ctx, sql)
+		}
+	}
+	return errors.Join(err, conn.Close(ctx))
 }

@@ -67,6 +67,8 @@ const (
 	redisName = "centrifugo+redis"
 	// baselineName is another build of Starling.
 	baselineName = "baseline"
+	// filledName is Starling with large tables: see [database.fill].
+	filledName = "filled"
 	// repliesName is Starling's dialect with replies to publishes.
 	repliesName = "starling-replies"
 	// appName is Starling's dialect for a whole chat.
