@@ -66,6 +66,7 @@ func TestDatabase(t *testing.T) {
 		{"edits of evicted copies", testSimultaneousEditsEndAlikeUnderBothIDs},
 		{"copy after its key", testCopyOutlastsItsKey},
 		{"page around a hidden copy", testPageAroundAHiddenCopy},
+		{"erased copy", testErasedCopyIsListedOnce},
 		{"join with a copy", testJoinGetsARowWhoseCopyIsHere},
 		{"count with a copy", testRetryIsCountedOnce},
 		{"copy at a new gateway", testNewGatewaysShowARetryOnce},

@@ -28,10 +28,26 @@ func (h *History) copiesOf(m *message.Message) []message.Message {
 	if m.Key == "" {
 		return nil
 	}
-	hasKey := func(key []byte) bool { return dedupe.IsSameKey(string(key), m.Key) }
-	return slices.DeleteFunc(h.log.From(m.Channel, m.From, hasKey), func(x message.Message) bool {
+	erasedKey := dedupe.ErasedKey(m.From, m.Key) // either copy may be erased, and then has this one
+	hasKey := func(from, key []byte) bool {
+		if m.Change.Kind == message.Erase {
+			return dedupe.ErasedKey(string(from), string(key)) == erasedKey
+		}
+		isErased := len(from) == 0 && string(key) == erasedKey
+		return isErased || string(from) == m.From && dedupe.IsSameKey(string(key), m.Key)
+	}
+	return slices.DeleteFunc(h.log.Select(m.Channel, hasKey), func(x message.Message) bool {
 		return x.Boot == m.Boot || !isCopy(m, &x)
 	})
+}
+
+// isErasedCopy reports whether an erased message that arrives has a copy that is shown here. The
+// cache of keys does not find that out, because it has not got the erased form of each.
+func (h *History) isErasedCopy(m *message.Message) bool {
+	if m.Change.Kind != message.Erase || !h.IsReplica() { // a new gateway is told: see log/retries.go
+		return false
+	}
+	return slices.ContainsFunc(h.copiesOf(m), func(x message.Message) bool { return !h.log.IsHidden(x.Position) })
 }
 
 // listedCopy returns a message or, if the memory hides it, the copy that it lists instead.
@@ -136,12 +152,12 @@ func (h *History) reconcile(m *message.Message) {
 		return
 	}
 	for _, x := range h.copiesOf(m) {
-		if !h.IsKept(m.Channel) && m.Compare(x.Position) < 0 {
-			h.log.Prefer(m.Position, x.Position)
-		}
 		isNewer := x.Change.Kind != message.Original && !bytes.Equal(x.Payload, m.Payload) && message.Apply(new(*m), &x)
 		if isNewer && h.IsReplica() { // a new gateway gets the change from the others
 			h.applyToCopy(*m, &x.Change, x.Payload)
+		}
+		if !h.IsKept(m.Channel) && m.Compare(x.Position) < 0 { // only now, or a page could show a deleted text
+			h.log.Prefer(m.Position, x.Position)
 		}
 	}
 }

@@ -178,6 +178,33 @@ func testSimultaneousEditsEndAlikeUnderBothIDs(t *testing.T, server *postgrestes
 	}
 }
 
+// One copy is erased before the other gateway hears of it. Both then list the same placeholder.
+func testErasedCopyIsListedOnce(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 2)
+	mids := []string{"original", "copy"}
+	for i, p := range mesh {
+		p.delay.Store(int64(300 * time.Millisecond))
+		p.cache.Remember("ann", "memory", "1", mids[i])
+	}
+	_, err := mesh[0].hub.Publish("memory", "chat", "text", hub.PublishOptions{MID: mids[0], From: "ann", Key: "1"})
+	require.NoError(t, err)
+	time.Sleep(time.Millisecond)
+	// A gateway that has missed a message gets its latest version.
+	erased := message.Message{
+		Channel: "memory", Type: "chat", MID: mids[1], Key: dedupe.ErasedKey("ann", "1"),
+		Position: message.Position{At: time.Now().UnixMilli()}, Change: message.Change{Kind: message.Erase},
+	}
+	mesh[1].log.Append(&erased, nil)
+	pass(2 * time.Second)
+	for _, p := range mesh {
+		page, err := p.Page(t.Context(), Query{Channel: "memory", Limit: 10, Bytes: 1000, Deleted: true})
+		require.NoError(t, err)
+		require.Len(t, page.Messages, 1)
+		require.Equal(t, "original", page.Messages[0].MID)
+		require.Empty(t, page.Messages[0].Payload)
+	}
+}
+
 // Without a table, both IDs of a message lead to the copy that the memory lists.
 func testPageAroundAHiddenCopy(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 2)

@@ -115,7 +115,7 @@ func (e *eraser) confirm(ctx context.Context) bool {
 
 func (e *eraser) inMemory(ctx context.Context) error {
 	for _, name := range e.log.Channels() {
-		if _, err := e.erase(ctx, e.log.From(name, e.Member, nil)); err != nil || e.more {
+		if _, err := e.erase(ctx, e.log.From(name, e.Member)); err != nil || e.more {
 			return err
 		}
 	}

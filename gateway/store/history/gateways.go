@@ -229,7 +229,7 @@ func (h *host) IsRetry(m *message.Message) bool {
 		return false
 	}
 	first, duplicate := h.cfg.Remember(m.From, m.Channel, m.Key, id, time.UnixMilli(m.At))
-	return duplicate && first != id && !m.IsChange
+	return !m.IsChange && (duplicate && first != id || (*History)(h).isErasedCopy(m))
 }
 
 // saveKey saves the key of a recent message that leaves the memory.

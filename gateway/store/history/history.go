@@ -267,6 +267,11 @@ func (h *History) Refuses(channel string) bool {
 	return h != nil && h.isGivenUp.Load() && h.HasHistory(channel)
 }
 
+// PositionOf is [log.Log.PositionOf].
+func (h *History) PositionOf(channel, mid string) (_ message.Position, found bool) {
+	return h.log.PositionOf(channel, mid)
+}
+
 // Offset implements [hub.History].
 func (h *History) Offset(channel string) string { return h.log.Offset(channel) }
 

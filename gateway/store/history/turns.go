@@ -18,7 +18,9 @@ import (
 // that of a retry. Its tools must not run again, although the key has expired or another member of
 // the chat has used it.
 func (h *History) RepeatsTurn(channel, from, key string) bool {
-	return repeatsTurn(h.log.WithKey(channel, []byte(dedupe.WithoutBody(key))), from, key)
+	plain := []byte(dedupe.WithoutBody(key))
+	list := h.log.Select(channel, func(_, other []byte) bool { return bytes.HasPrefix(other, plain) })
+	return repeatsTurn(list, from, key)
 }
 
 // RepeatsStoredTurn is [History.RepeatsTurn] for the table. partial is set if that has not

@@ -75,8 +75,8 @@ func TestChangesArriveInAnyOrder(t *testing.T) {
 		require.True(t, list[0].IsDeleted(), name)
 		require.Empty(t, list[0].Payload, name)
 		require.Equal(t, 2, s.Stats().Messages, name)
-		require.Equal(t, list, s.From("a", "ann", nil), name)
-		require.Empty(t, s.From("a", "bob", nil), name)
+		require.Equal(t, list, s.From("a", "ann"), name)
+		require.Empty(t, s.From("a", "bob"), name)
 		require.True(t, s.Update(target) && target.IsDeleted(), name)
 		require.Empty(t, s.CheckTotals(), name)
 	}

@@ -1,7 +1,6 @@
 package log
 
 import (
-	"bytes"
 	"maps"
 	"slices"
 
@@ -37,20 +36,32 @@ func (l *Log) Find(channel, mid string) (m message.Message, found bool) {
 	return m, false
 }
 
-// From returns the latest versions of a member's messages in a channel, as [Log.Find] does. hasKey
-// selects them by their idempotency key. Optional.
-func (l *Log) From(channel, member string, hasKey func(key []byte) bool) []message.Message {
-	return l.search(channel, func(e *entry) bool {
-		from, _, key := e.record.Skim()
-		return string(from) == member && (hasKey == nil || hasKey(key))
+// PositionOf returns the position of a message in memory. Unlike [Log.Find], it is quick for one
+// that was just published, however many the channel has.
+func (l *Log) PositionOf(channel, mid string) (p message.Position, found bool) {
+	hash := hashOf(mid)
+	l.backwards(channel, message.Position{}, func(e *entry) bool {
+		if e.mid != hash {
+			return true
+		}
+		if _, id, _ := e.record.Skim(); string(id) == mid {
+			p, found = e.position(), true
+		}
+		return !found
 	})
+	return p, found
 }
 
-// WithKey is [Log.From] for the messages of all members whose key has a prefix.
-func (l *Log) WithKey(channel string, prefix []byte) []message.Message {
+// From returns the latest versions of a member's messages in a channel, as [Log.Find] does.
+func (l *Log) From(channel, member string) []message.Message {
+	return l.Select(channel, func(from, _ []byte) bool { return string(from) == member })
+}
+
+// Select is like [Log.From], but chooses messages by their sender and idempotency key.
+func (l *Log) Select(channel string, wants func(from, key []byte) bool) []message.Message {
 	return l.search(channel, func(e *entry) bool {
-		_, _, key := e.record.Skim()
-		return bytes.HasPrefix(key, prefix)
+		from, _, key := e.record.Skim()
+		return wants(from, key)
 	})
 }
 

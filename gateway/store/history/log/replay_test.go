@@ -120,7 +120,7 @@ func TestReplaysAfterABreak(t *testing.T) {
 func TestReplayOfAnEmptyChannel(t *testing.T) {
 	s := newTestStore(t)
 	require.Empty(t, s.places("a"))
-	require.Empty(t, s.From("a", "", nil))
+	require.Empty(t, s.From("a", ""))
 	s.Backwards("a", message.Position{}, func(Stored) bool { t.Error("unexpected message"); return true })
 	s.cfg.Rules[0].Messages = 2
 	r := s.Latest("a", 10)
