@@ -129,7 +129,8 @@ func (b *builder) newOutbox() *outbox.Outbox {
 	table.OnPoll, table.OnRest, table.OnRead = b.rooms.Polled, b.rooms.Rest, b.rooms.AwaitRemovals
 	return outbox.New(outbox.Options{
 		Table: table, Actions: b.actions, Boot: b.boot, Cluster: b.cluster,
-		IsArchiver: b.history.IsArchiver, Yields: b.mayKeepFewer, IsDeleted: b.history.IsDeleted, Answers: b.answers,
+		IsArchiver: b.history.IsArchiver, Yields: b.mayKeepFewer, Answers: b.answers,
+		IsDeleted: b.history.IsDeleted, PositionOf: b.history.PositionOf,
 		MessageBytes: messageBytes, Logger: b.clientLog, Registerer: b.registry,
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -55,11 +56,11 @@ func (o *Outbox) isSafe(ctx context.Context, batch []row) bool {
 // delete deletes rows, and reports whether that has worked. Gateways may have removed messages from
 // their memory before they were stored: then the rows take their place.
 func (o *Outbox) delete(ctx context.Context, batch []row) bool {
-	ids, keep := make([]postgres.OutboxRef, len(batch)), make(map[string]int64)
+	ids, keep := make([]postgres.OutboxRef, len(batch)), make(map[string]message.Position)
 	for i, r := range batch {
 		ids[i] = r.OutboxRef
 		if r.channel != "" && o.opts.Actions.IsKept(r.channel) && !o.opts.IsDeleted(r.channel, r.MID) {
-			keep[r.MID] = r.unixMilli
+			keep[r.MID] = r.position
 		}
 	}
 	err := sleep.AtMost(ctx, timeout, func(ctx context.Context) error { return o.opts.Table.Delete(ctx, ids, keep) })

@@ -26,6 +26,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/starling-realtime/starling/gateway/base/failure"
+	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
@@ -60,7 +61,7 @@ type Table interface {
 	Prepare(ctx context.Context) error
 	Look(ctx context.Context) (ids []postgres.OutboxRef, mine bool, err error)
 	Read(ctx context.Context, ids []postgres.OutboxRef) (rows []postgres.OutboxRow, mine bool, err error)
-	Delete(ctx context.Context, ids []postgres.OutboxRef, keep map[string]int64) error
+	Delete(ctx context.Context, ids []postgres.OutboxRef, keep map[string]message.Position) error
 	Rest()
 }
 
@@ -96,6 +97,8 @@ type Options struct {
 	Yields func() bool
 	// IsDeleted reports whether a message was deleted recently. Its row must not bring it back.
 	IsDeleted func(channel, mid string) bool
+	// PositionOf returns the position of a message that is in memory.
+	PositionOf func(channel, mid string) (p message.Position, found bool)
 	// MessageBytes limits payloads.
 	MessageBytes int
 	// Logger is for messages that backends can trigger at any rate.
@@ -130,8 +133,9 @@ type row struct {
 	postgres.OutboxRef
 	channel string
 	at      time.Time
-	// unixMilli is at, but never less than that of the row before.
-	unixMilli int64
+	// position is the message's in a kept channel. If the memory lacks it, this only has a time,
+	// which is never less than that of the row before.
+	position message.Position
 }
 
 // New returns an outbox. It does nothing before [Outbox.Run].
@@ -339,7 +343,12 @@ func (o *Outbox) publish(d *postgres.OutboxRow) {
 	}
 	r.at = time.Now()
 	o.unixMilli = max(o.unixMilli, r.at.UnixMilli())
-	r.unixMilli = o.unixMilli
+	r.position.At = o.unixMilli
+	if r.channel != "" && o.opts.Actions.IsKept(r.channel) {
+		if p, found := o.opts.PositionOf(r.channel, r.MID); found {
+			r.position = p
+		}
+	}
 	o.mu.Lock()
 	o.pending = append(o.pending, r)
 	o.mu.Unlock()

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/overview"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/mesh"
@@ -72,6 +73,7 @@ func start(t *testing.T, gateways int, change func(*world)) *world {
 			IsArchiver: func() (is bool) { w.set(func() { is = w.archiver == g.boot }); return is },
 			Yields:     func() (is bool) { w.set(func() { is = g.hasTypo }); return is },
 			IsDeleted:  func(_, mid string) (is bool) { w.set(func() { is = w.deleted == mid }); return is },
+			PositionOf: func(_, _ string) (message.Position, bool) { return message.Position{At: 1, Boot: g.boot}, true },
 			Logger:     slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(),
 		})
 		w.gateways = append(w.gateways, g)
@@ -173,7 +175,7 @@ func (g *gateway) Read(_ context.Context, ids []postgres.OutboxRef) (rows []post
 	return rows, mine, err
 }
 
-func (g *gateway) Delete(_ context.Context, ids []postgres.OutboxRef, keep map[string]int64) error {
+func (g *gateway) Delete(_ context.Context, ids []postgres.OutboxRef, keep map[string]message.Position) error {
 	w := g.world
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -182,7 +184,7 @@ func (g *gateway) Delete(_ context.Context, ids []postgres.OutboxRef, keep map[s
 	}
 	for _, id := range ids {
 		if i, found := g.find(id); found && i == 0 { // others are out of order
-			if keep[id.MID] > 0 {
+			if p := keep[id.MID]; p.At > 0 && p.Boot == g.boot {
 				w.moved = append(w.moved, w.rows[0].Type)
 			}
 			w.rows = w.rows[1:]

@@ -196,7 +196,7 @@ func (s *store) useQueues(t *testing.T, feed *postgres.ChangeFeed, round int) {
 	stored.MID = ids[2].MID
 	s.write(t, postgres.Batch{Messages: []message.Message{stored}})
 	require.NoError(t, o.Delete(ctx, ids[:2], nil))
-	require.NoError(t, o.Delete(ctx, ids, map[string]int64{stored.MID: start}))
+	require.NoError(t, o.Delete(ctx, ids, map[string]message.Position{stored.MID: {At: start}}))
 
 	require.NoError(t, feed.Look(ctx))
 	changes, err := feed.Read(ctx, 100)

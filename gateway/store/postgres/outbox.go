@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/base/message"
 )
 
 // outboxTables create what backends need to publish in a transaction of their own. The checks are
@@ -138,25 +140,28 @@ const (
 		(SELECT true FROM starling.messages m WHERE m.mid = d.mid) IS NOT NULL
 		FROM starling.outbox o, ` + givenOutboxRows + ` ORDER BY n`
 	deleteOutboxRows = `DELETE FROM starling.outbox o USING ` + givenOutboxRows
-	// moveOutboxRows also stores those with a time in $4, unless the archiver has. Each comes after
-	// what was published until then, but before the later rows of its channel: after a takeover, these
-	// can be stored with the times of the gateway before. $5 is the lowest boot.
+	// moveOutboxRows also stores those with a position in $4 to $6, unless the archiver has. Each comes
+	// before the later rows of its channel: after a takeover, these can be stored with the times of the
+	// gateway before. $7 is the lowest boot.
 	//nolint:dupword // NULLs repeat
-	moveOutboxRows = `WITH gone AS (` + deleteOutboxRows + ` RETURNING o.*, ($4::bigint[])[n] AS ms), missing AS (
-			SELECT * FROM gone WHERE ms > 0 AND (SELECT true FROM starling.messages m WHERE m.mid = gone.mid::text) IS NULL
+	moveOutboxRows = `WITH gone AS (` + deleteOutboxRows + `
+			RETURNING o.*, ($4::timestamptz[])[n] AS at, ($5::bigint[])[n] AS boot, ($6::bigint[])[n] AS number
+		), missing AS (
+			SELECT * FROM gone
+			WHERE at > 'epoch' AND (SELECT true FROM starling.messages m WHERE m.mid = gone.mid::text) IS NULL
 		), placed AS (
 			SELECT *, min(at) OVER (PARTITION BY channel ORDER BY id DESC) AS next FROM (
-				SELECT channel, id, NULL AS at, mid, type, sender, payload, info, about, ms FROM missing UNION ALL
+				SELECT channel, id, at, boot, number, mid, type, sender, payload, info, about FROM missing UNION ALL
 				SELECT channel, id, (SELECT at FROM starling.messages m WHERE m.mid = o.mid::text),
-					NULL, NULL, NULL, NULL, NULL, NULL, 0
+					NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL
 				FROM starling.outbox o WHERE xid >= '0' AND EXISTS (SELECT FROM missing)
 					AND (channel IN (SELECT channel FROM missing)) IS TRUE
 			) drafts
 		)
 		INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, info, about, rev)
-		SELECT mid::text, channel, least(to_timestamp((ms + 1) / 1000.0), next), $5, id, type, sender, payload,
-			info, about, 0
-		FROM placed WHERE ms > 0 ON CONFLICT (mid) DO NOTHING`
+		SELECT mid::text, channel, next, CASE next WHEN at THEN boot ELSE $7 END,
+			CASE next WHEN at THEN number ELSE id END, type, sender, payload, info, about, 0
+		FROM placed WHERE mid IS NOT NULL ON CONFLICT (mid) DO NOTHING`
 )
 
 const (
@@ -313,15 +318,21 @@ func (o *Outbox) Rest() {
 }
 
 // Delete deletes rows that were published. Those in keep are moved to the table messages, unless
-// they are there. It says by MID when they were published, in Unix milliseconds.
-func (o *Outbox) Delete(ctx context.Context, ids []OutboxRef, keep map[string]int64) error {
+// they are there. It has their positions by MID. One without a boot only has the time of the
+// publish, and the message then follows all others of that millisecond.
+func (o *Outbox) Delete(ctx context.Context, ids []OutboxRef, keep map[string]message.Position) error {
+	const lowestBoot = 1
 	sql, args := deleteOutboxRows, refArgs(ids)
 	if len(keep) > 0 {
-		times := make([]int64, len(ids))
-		for i, id := range ids {
-			times[i] = keep[id.MID]
+		var all positions
+		for _, id := range ids {
+			p := keep[id.MID]
+			if p.At > 0 && p.Boot == 0 {
+				p = message.Position{At: p.At + 1, Boot: lowestBoot, Number: uint64(id.N)}
+			}
+			all.add(p)
 		}
-		sql, args = moveOutboxRows, append(args, times, boot(1))
+		sql, args = moveOutboxRows, append(args, all.at, all.boot, all.number, boot(lowestBoot))
 	}
 	return o.outbox.use(ctx, "deleting from the outbox", func(c *conn) error {
 		return c.readCommitted(ctx, statement{sql: sql, args: args})

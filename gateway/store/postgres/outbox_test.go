@@ -35,6 +35,7 @@ func TestOutbox(t *testing.T) { //nolint:tparallel // the subtests share a serve
 		"invalid rows":   testInvalidOutboxRows,
 		"rights":         testOutboxRights,
 		"moved rows":     testMovedOutboxRows,
+		"their place":    testMovedOutboxRowsKeepTheirPlace,
 	})
 }
 
@@ -255,12 +256,12 @@ func testOutboxRows(t *testing.T, s *store) {
 
 // Payload and info can each be text or anything that converts to JSON, also if they are moved.
 func testInfoAndAbout(t *testing.T, s *store) {
-	o, keep := s.outbox(1000), map[string]int64{}
+	o, keep := s.outbox(1000), map[string]message.Position{}
 	forms := []string{`'{"a":1}'`, `'{"a":1}'::text`, `'{"a":1}'::varchar`, `'{"a":1}'::json`, `'{"a":1}'::jsonb`, "r"}
 	for _, payload := range forms {
 		for _, info := range forms {
 			mid := s.sql("SELECT $.publish('c', 't', " + payload + ", 'ann', " + info + ", 'm') FROM (SELECT 1 a) r")[0]
-			keep[mid] = start
+			keep[mid] = message.Position{At: start}
 		}
 	}
 	rows, ids := s.read(t, o, len(keep))
@@ -363,6 +364,28 @@ func testOutboxRights(t *testing.T, s *store) {
 		SELECT $.publish('a', 't', 'x'::public.mine)`), "permission denied for table messages")
 }
 
+// All messages are from one millisecond, and the archiver has only stored some.
+func testMovedOutboxRowsKeepTheirPlace(t *testing.T, s *store) {
+	mids := s.sql("SELECT $.publish('a', 't', n) FROM generate_series(0, 5) n")
+	keep := make(map[string]message.Position)
+	for i, mid := range mids {
+		m := nth("a", i)
+		m.MID, m.At = mid, start
+		keep[mid] = m.Position
+		if i%2 == 0 {
+			s.write(t, postgres.Batch{Messages: []message.Message{m}})
+		}
+	}
+	o := s.outbox(1000)
+	_, ids := s.read(t, o, len(mids))
+	require.NoError(t, o.Delete(t.Context(), ids, keep))
+	var got []string
+	for _, m := range slices.Backward(s.all(t, "a")) {
+		got = append(got, m.MID)
+	}
+	require.Equal(t, mids, got)
+}
+
 // Messages that the archiver has missed are moved to the archive, between those that it has stored.
 func testMovedOutboxRows(t *testing.T, s *store) {
 	mids := s.sql("SELECT $.publish('a', 't', n, 'ann') FROM generate_series(0, 5) n")
@@ -374,7 +397,10 @@ func testMovedOutboxRows(t *testing.T, s *store) {
 	rows, ids := s.read(t, o, 6)
 	require.Equal(t, []bool{true, false}, []bool{rows[0].Stored, rows[1].Stored})
 	// The last two were published again after a takeover, and one message was deleted.
-	keep := map[string]int64{mids[0]: first.At, mids[1]: first.At, mids[3]: last.At + 1000, mids[4]: last.At + 1000}
+	keep := map[string]message.Position{
+		mids[0]: {At: first.At}, mids[1]: {At: first.At},
+		mids[3]: {At: last.At + 1000}, mids[4]: {At: last.At + 1000, Boot: last.Boot, Number: 1},
+	}
 	for _, batch := range [][]postgres.OutboxRef{ids[:4], ids[:4], ids[4:]} {
 		require.NoError(t, o.Delete(t.Context(), batch, keep))
 	}
