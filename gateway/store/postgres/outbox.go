@@ -140,9 +140,9 @@ const (
 		(SELECT true FROM starling.messages m WHERE m.mid = d.mid) IS NOT NULL
 		FROM starling.outbox o, ` + givenOutboxRows + ` ORDER BY n`
 	deleteOutboxRows = `DELETE FROM starling.outbox o USING ` + givenOutboxRows
-	// moveOutboxRows also stores those with a position in $4 to $6, unless the archiver has. Each comes
-	// before the later rows of its channel: after a takeover, these can be stored with the times of the
-	// gateway before. $7 is the lowest boot.
+	// moveOutboxRows also stores those with a position in $4 to $6, unless the archiver has. Each
+	// comes before the later rows of its channel: after a takeover, these can be stored with the
+	// times of the gateway before. $7 is the lowest boot.
 	//nolint:dupword // NULLs repeat
 	moveOutboxRows = `WITH gone AS (` + deleteOutboxRows + `
 			RETURNING o.*, ($4::timestamptz[])[n] AS at, ($5::bigint[])[n] AS boot, ($6::bigint[])[n] AS number
