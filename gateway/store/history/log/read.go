@@ -44,7 +44,8 @@ func (l *Log) PositionOf(channel, mid string) (p message.Position, found bool) {
 		if e.mid != hash {
 			return true
 		}
-		if _, id, _ := e.record.Skim(); string(id) == mid {
+		_, id, _ := e.record.Skim()
+		if string(id) == mid {
 			p, found = e.position(), true
 		}
 		return !found
