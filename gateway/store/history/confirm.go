@@ -21,6 +21,9 @@ import (
 //   - A changed message can have other IDs, which the memory no longer knows.
 type confirmations struct {
 	wake chan struct{}
+	// failed has the deletions that still have to be repeated under other IDs. Only
+	// [History.runConfirmations] uses it.
+	failed []*applied
 
 	mu        sync.Mutex
 	waiting   []confirmation
@@ -76,12 +79,11 @@ func (q *confirmations) take(isStopped bool) []confirmation {
 
 // runConfirmations answers confirmations, all that wait at once, until ctx is done.
 func (h *History) runConfirmations(ctx context.Context) {
-	var failed []*applied
 	for isStopped := false; !isStopped; {
 		isStopped = ctx.Err() != nil
-		failed = h.confirm(ctx, h.confirmations.take(isStopped), failed)
+		h.confirm(ctx, h.confirmations.take(isStopped))
 		var again <-chan time.Time
-		if len(failed) > 0 {
+		if len(h.confirmations.failed) > 0 {
 			again = time.After(repeatAgainAfter)
 		}
 		select {
@@ -92,9 +94,8 @@ func (h *History) runConfirmations(ctx context.Context) {
 	}
 }
 
-// confirm answers a list, with one query for each kind in it. It gets and returns the deletions
-// that could not be repeated under other IDs yet.
-func (h *History) confirm(ctx context.Context, list []confirmation, failed []*applied) []*applied {
+// confirm answers a list, with one query for each kind in it.
+func (h *History) confirm(ctx context.Context, list []confirmation) {
 	ctx, cancel := context.WithTimeout(ctx, log.AnswerAfter)
 	defer cancel()
 	var retries, edits, changes, repeats []confirmation
@@ -133,11 +134,12 @@ func (h *History) confirm(ctx context.Context, list []confirmation, failed []*ap
 			c.answered(err != nil)
 		}
 	}
-	return h.confirmRepeats(ctx, repeats, failed)
+	h.confirmRepeats(ctx, repeats)
 }
 
-func (h *History) confirmRepeats(ctx context.Context, list []confirmation, failed []*applied) []*applied {
-	changes := failed
+func (h *History) confirmRepeats(ctx context.Context, list []confirmation) {
+	changes := h.confirmations.failed
+	h.confirmations.failed = nil
 	for _, c := range list {
 		changes = append(changes, c.repeat)
 	}
@@ -145,10 +147,9 @@ func (h *History) confirmRepeats(ctx context.Context, list []confirmation, faile
 	for _, c := range list {
 		c.answered(err != nil)
 	}
-	if err == nil {
-		return nil
+	if err != nil {
+		h.confirmations.failed = deletionsOf(changes)
 	}
-	return deletionsOf(changes)
 }
 
 func versionsOf(list []confirmation) []message.Message {

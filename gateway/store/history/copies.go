@@ -28,7 +28,7 @@ func (h *History) copiesOf(m *message.Message) []message.Message {
 	if m.Key == "" {
 		return nil
 	}
-	erasedKey := dedupe.ErasedKey(m.From, m.Key) // either copy may be erased, and then has this one
+	erasedKey := dedupe.ErasedKey(m.From, m.Key) // an erased copy has this key instead
 	hasKey := func(from, key []byte) bool {
 		if m.Change.Kind == message.Erase {
 			return dedupe.ErasedKey(string(from), string(key)) == erasedKey
@@ -41,10 +41,10 @@ func (h *History) copiesOf(m *message.Message) []message.Message {
 	})
 }
 
-// isErasedCopy reports whether an erased message that arrives has a copy that is shown here. The
-// cache of keys does not find that out, because it has not got the erased form of each.
+// isErasedCopy reports whether a message arrives erased, and this gateway shows another copy of it.
+// The cache of keys misses that case: it cannot get from an erased key back to the original one.
 func (h *History) isErasedCopy(m *message.Message) bool {
-	if m.Change.Kind != message.Erase || !h.IsReplica() { // a new gateway is told: see log/retries.go
+	if m.Change.Kind != message.Erase || !h.IsReplica() { // for new gateways, see log/retries.go
 		return false
 	}
 	return slices.ContainsFunc(h.copiesOf(m), func(x message.Message) bool { return !h.log.IsHidden(x.Position) })
@@ -156,7 +156,8 @@ func (h *History) reconcile(m *message.Message) {
 		if isNewer && h.IsReplica() { // a new gateway gets the change from the others
 			h.applyToCopy(*m, &x.Change, x.Payload)
 		}
-		if !h.IsKept(m.Channel) && m.Compare(x.Position) < 0 { // only now, or a page could show a deleted text
+		// This must follow the change, or a page could show a deleted text.
+		if !h.IsKept(m.Channel) && m.Compare(x.Position) < 0 {
 			h.log.Prefer(m.Position, x.Position)
 		}
 	}

@@ -63,8 +63,9 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	if err == nil {
 		err = e.underOtherIDs(ctx)
 	}
-	for _, change := range e.erased { // after an error: a retry no longer finds these messages
-		h.repeatSoon(change)
+	// Some are only left after an error. The caller's retry would not find their messages again.
+	for _, change := range e.erased {
+		h.confirmations.add(confirmation{repeat: change, answered: func(bool) {}})
 	}
 	// Even if nothing has changed: this may be a retry, and other gateways may still have the texts.
 	if err == nil {

@@ -14,8 +14,12 @@ import (
 // A page can show a message for longer than the memory has it. If two gateways have accepted the
 // message, only the table then knows both IDs, and a change must reach the subscribers under each.
 
-// If the table does not answer, the latest maxFailed deletions are tried after repeatAgainAfter.
-const repeatAgainAfter, maxFailed = time.Second, 10_000
+const (
+	// repeatAgainAfter is the pause before the table is asked for those IDs again, after an error.
+	repeatAgainAfter = time.Second
+	// maxFailed limits the deletions that wait for that.
+	maxFailed = 10_000
+)
 
 // locate is [History.Find] for callers that need the message's position. If only a change of a copy
 // is left in memory, that has another position than the row.
@@ -48,11 +52,6 @@ func deletionsOf(list []*applied) []*applied {
 	return slices.Delete(list, 0, max(0, len(list)-maxFailed))
 }
 
-// repeatSoon repeats a change under the message's other IDs, and does not wait for that.
-func (h *History) repeatSoon(change *applied) {
-	h.confirmations.add(confirmation{repeat: change, answered: func(bool) {}})
-}
-
 // underAllIDs returns an answer that first repeats a change under the message's other IDs. It is
 // partial if the table does not say which these are.
 func (h *History) underAllIDs(change applied, a Answer) Answer {
@@ -61,16 +60,17 @@ func (h *History) underAllIDs(change applied, a Answer) Answer {
 	}
 	change.payload = bytes.Clone(change.payload)
 	return Answer{Copied: a.Copied, Stored: func(partial bool) {
-		if a.Stored != nil && !partial {
-			isQueued := h.confirmations.add(confirmation{repeat: &change, answered: a.Stored})
-			if !isQueued {
-				a.Stored(true)
-			}
-			return
-		}
-		h.repeatSoon(&change) // the cause may be another gateway, while the table works
-		if a.Stored != nil {
+		c := confirmation{repeat: &change, answered: func(bool) {}}
+		switch {
+		case a.Stored == nil:
+		case partial: // the cause may be another gateway, while the table works
 			a.Stored(true)
+		default:
+			c.answered = a.Stored
+		}
+		isQueued := h.confirmations.add(c)
+		if !isQueued {
+			c.answered(true)
 		}
 	}}
 }
