@@ -133,8 +133,8 @@ type row struct {
 	postgres.OutboxRef
 	channel string
 	at      time.Time
-	// position is the message's in a kept channel. If the memory lacks it, this only has a time,
-	// which is never less than that of the row before.
+	// position is where a kept channel lists the message. If the message is not in memory, only the
+	// time is set. Those times never decrease from one row to the next.
 	position message.Position
 }
 

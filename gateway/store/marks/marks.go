@@ -199,9 +199,10 @@ func (t *Table[V]) trim() {
 	}
 }
 
-// isOverfull allows twice the limit while a gateway sends all of its marks. A new gateway has just
-// copied them from here. If this table has forgotten the first one since, that would push out the
-// second one just before it arrives, and so on, until the newest marks were gone.
+// isOverfull reports whether the table must forget a mark. It allows twice the limit while another
+// gateway sends all of its marks, because a new gateway sends back what it has just copied. If this
+// table has forgotten the first mark since, that one would push out the second just before it
+// arrives, and so on, until the newest marks were gone.
 func (t *Table[V]) isOverfull() bool {
 	if t.bytes <= t.limit {
 		return false

@@ -318,8 +318,8 @@ func (o *Outbox) Rest() {
 }
 
 // Delete deletes rows that were published. Those in keep are moved to the table messages, unless
-// they are there. It has their positions by MID. One without a boot only has the time of the
-// publish, and the message then follows all others of that millisecond.
+// they are there. keep has their positions by MID. If a position only has a time, the message is
+// stored after all others of that millisecond.
 func (o *Outbox) Delete(ctx context.Context, ids []OutboxRef, keep map[string]message.Position) error {
 	const lowestBoot = 1
 	sql, args := deleteOutboxRows, refArgs(ids)

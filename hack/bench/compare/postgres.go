@@ -162,7 +162,7 @@ func (d *database) addMembers(ctx context.Context, plan *load.Plan) error {
 }
 
 // fill is [database.addMembers] for a chat that has been in use for weeks. It adds 500,000 rooms of
-// two with 20 messages each, whose names are among those of the plan's. That needs about 10 GB.
+// two with 20 messages each, whose names sort between those of the plan's rooms.
 func (d *database) fill(ctx context.Context, plan *load.Plan) error {
 	const (
 		rooms, step = 500_000, 10_000
