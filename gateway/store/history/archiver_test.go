@@ -88,6 +88,8 @@ func TestDatabase(t *testing.T) {
 		{"outbox row", testOutboxRowHasOnePlace},
 		{"keys of turns", testTheKeyOfATurnOutlastsTheMemory},
 		{"keys after a restart", testKeysOutliveTheMemory},
+		{"keys after two restarts", testKeysOutliveTwoRestarts},
+		{"keys at a gateway that is behind", testKeysReachAGatewayThatIsBehind},
 		{"open messages in an overlap", testOverlapLosesNoOpenMessage},
 		{"end at a gateway that is cut off", testLostReplacesNoEnd},
 		{"end of a copy", testTheWritersEndWins},

@@ -14,6 +14,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
@@ -327,6 +328,52 @@ func testKeysOutliveTheMemory(t *testing.T, server *postgrestest.Conn) {
 		require.True(t, p.Resume(t.Context(), Resumption{Channel: "r", After: other.Offset("r")}).Recovered)
 		require.True(t, p.Resume(t.Context(), Resumption{Channel: "s", After: elsewhere}).Recovered)
 	}
+}
+
+// A cluster that has started without its database does not know the logs of the one before. The
+// next cluster cannot load their messages, but all of its gateways know the keys.
+func testKeysOutliveTwoRestarts(t *testing.T, server *postgrestest.Conn) {
+	first := startMesh(t, server, 0, 1)[0]
+	require.False(t, first.store("original", hub.PublishOptions{Key: "1"}))
+	first.Leave(t.Context())
+
+	blind := newKeeper(t, server, 10)
+	blind.isDown.Store(true)
+	blind.work(2 * loadPatience)
+	blind.isDown.Store(false)
+	blind.publish(0, 1)
+	blind.work(2 * archiveRetry)
+	blind.stop()
+
+	for _, p := range startMesh(t, server, 20, 3) {
+		require.Equal(t, "original", p.cache.First("ann", "r", "1"))
+	}
+}
+
+// A limit removes a message before another gateway has got it. That one still knows the key.
+func testKeysReachAGatewayThatIsBehind(t *testing.T, server *postgrestest.Conn) {
+	mesh := newMesh(t, server, 0, 3)
+	first, late := mesh[0], mesh[2]
+	startPeers(t, nil, mesh[:2]...)
+	pushOut := func(mid, key string) {
+		for _, opts := range []hub.PublishOptions{{MID: mid, From: "ann", Key: key}, {MID: mid + "1"}, {MID: mid + "2"}} {
+			_, err := first.hub.Publish("memory", "chat", 1, opts)
+			require.NoError(t, err)
+		}
+	}
+
+	late.lag.Store(int64(600 * time.Millisecond)) // so it asks for the history late
+	time.AfterFunc(100*time.Millisecond, func() { pushOut("during its start", "1") })
+	startPeers(t, mesh[:2], late)
+	require.Equal(t, "during its start", late.cache.First("ann", "memory", "1"))
+
+	late.lag.Store(0)
+	first.tell(late, replica.Silent)
+	pushOut("while it is silent", "2")
+	first.tell(late, replica.Linked)
+	late.tell(first, replica.Linked)
+	pass(time.Second)
+	require.Equal(t, "while it is silent", late.cache.First("ann", "memory", "2"))
 }
 
 // Two instances publish one row of the outbox at different times. Pages have it once.

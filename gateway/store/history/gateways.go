@@ -233,7 +233,7 @@ func (h *host) IsRetry(m *message.Message) bool {
 }
 
 // saveKey saves the key of a recent message that leaves the memory.
-func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isRestored bool) {
+func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isUnsent bool) {
 	if age >= dedupe.TTL || h.others == nil {
 		return
 	}
@@ -245,7 +245,7 @@ func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isRes
 		return
 	}
 	name, v := dedupe.ErasedKey(string(from), string(key)), marks.Publish{MID: string(mid), Position: s.Position}
-	if isRestored { // the others never get the message, so they need its key
+	if isUnsent { // some gateways never get the message, so they need its key
 		h.keys.Move(name, channel, v)
 	} else {
 		h.keys.Learn(name, channel, v)

@@ -126,6 +126,17 @@ func (l *Log) Withholds(from hub.Boot) bool {
 	return queued < l.self.has
 }
 
+// mayBeUnsent reports whether this gateway may still have to send entries of a log to another one.
+func (l *Log) mayBeUnsent(origin *gateway) bool {
+	if origin.state == live || origin.state == silent { // that gateway sends its log itself
+		return false
+	}
+	return slices.ContainsFunc(l.list, func(p *gateway) bool {
+		isUpToDate := p.replica && p.synced && !p.isBehind
+		return p.state == silent || p.state == live && !isUpToDate
+	})
+}
+
 // sendMissing sends a gateway what it lacks, as long as its link has room.
 func (l *Log) sendMissing(to *gateway) {
 	for to.isBehind && to.queued != nil && !to.away && l.cfg.Host.HasRoom(to.boot) {

@@ -172,10 +172,8 @@ func (l *Log) removeOldest(c *channel, counter *uint64) {
 	if e.isWaiting() {
 		e.origin.archive.miss(e.number, Gap{Since: e.at, Until: e.at})
 	}
-	if l.cfg.OnRemove != nil && !e.hidden && !e.piece {
-		age := time.Duration(l.clock.newest-e.at) * time.Millisecond
-		isRestored := e.origin != l.self && e.origin.state == unknown // only so during [Log.Restore]
-		l.cfg.OnRemove(c.name, e.stored(), age, isRestored)
+	if !e.hidden && !e.piece {
+		l.reportRemoved(c.name, e.stored(), l.mayBeUnsent(e.origin))
 	}
 	c.entries[0] = nil
 	c.entries = c.entries[1:]
@@ -186,6 +184,14 @@ func (l *Log) removeOldest(c *channel, counter *uint64) {
 	e.origin.cut = max(e.origin.cut, share.cut)
 	l.removeFromLog(e)
 	*counter++
+}
+
+// reportRemoved calls [Config.OnRemove].
+func (l *Log) reportRemoved(channel string, s Stored, isUnsent bool) {
+	if l.cfg.OnRemove != nil {
+		age := time.Duration(l.clock.newest-s.Position.At) * time.Millisecond
+		l.cfg.OnRemove(channel, s, age, isUnsent)
+	}
 }
 
 // sweep applies all limits to the next few channels, so that quiet channels shrink, too. It also

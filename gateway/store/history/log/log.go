@@ -62,10 +62,10 @@ type Config struct {
 	Bytes int
 	// CopyWindow is the time within which two gateways' messages with one key are the same message.
 	CopyWindow time.Duration
-	// OnRemove is called with each entry that a limit removes, while the log is locked. age is how
-	// much older it is than the newest one. isRestored is set if the entry is removed while it is
-	// loaded from the archive, so that other gateways will never get it. Optional.
-	OnRemove func(channel string, s Stored, age time.Duration, isRestored bool)
+	// OnRemove is called with each entry that a limit removes or [Log.Restore] leaves out, while the
+	// log is locked. age is how much older it is than the newest one. isUnsent is set if this gateway
+	// had to send it to another one, which may now never get it. Optional.
+	OnRemove func(channel string, s Stored, age time.Duration, isUnsent bool)
 
 	without safeguard // for tests
 }

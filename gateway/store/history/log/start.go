@@ -183,12 +183,16 @@ func (l *Log) Restore(p *Past) {
 	for i := range p.Messages {
 		m := &p.Messages[i]
 		origin := l.known(m.Logged().Boot)
-		switch {
-		case origin == nil: // a gateway outside the cluster has written it, so no log here can hold it
-			l.gone.evictedElsewhere = max(l.gone.evictedElsewhere, m.Logged().At)
-		case restored[origin] != nil && m.Logged().Number > origin.has:
+		if restored[origin] != nil && m.Logged().Number > origin.has {
 			l.add(l.channelOf(m.Channel), origin, m, m.Record(), isRetry[i])
+			continue
 		}
+		// No log here can hold the message if the previous cluster did not know its gateway. That one
+		// ran outside the mesh, or before a start without the database.
+		if origin == nil {
+			l.gone.evictedElsewhere = max(l.gone.evictedElsewhere, m.Logged().At)
+		}
+		l.reportRemoved(m.Channel, Stored{m.Logged(), m.Record(), m.IsDeleted(), m.IsChange}, true)
 	}
 	l.closePastLogs(restored)
 	for _, b := range p.Breaks {
