@@ -76,6 +76,7 @@ func TestDatabase(t *testing.T) {
 		{"retry during an overlap", testRetryOfAListedRow},
 		{"rows from the start of a split", testEarlyOwnWritesCauseAGap},
 		{"partial read", testPartialReadMovesNoDeviceBack},
+		{"read after a failover", testRepeatedReadIsWrittenAgain},
 		{"overtaken read", testOvertakenReadIsWritten},
 		{"canceled read", testCanceledReadHarmsNobody},
 		{"start while connecting hangs", testStartWhileConnectingHangs},

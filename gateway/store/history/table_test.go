@@ -563,3 +563,17 @@ func testOvertakenReadIsWritten(t *testing.T, server *postgrestest.Conn) {
 	require.False(t, partial)
 	require.NotEmpty(t, server.SQL("SELECT mid FROM starling.reads WHERE member = 'bob'"))
 }
+
+// A failover has lost a position that this gateway has saved. Repeating the request saves it again.
+func testRepeatedReadIsWrittenAgain(t *testing.T, server *postgrestest.Conn) {
+	p := startMesh(t, server, 0, 1)[0]
+	p.mustStore("a", "b")
+	p.markRead("bob", "r", "b")
+	for _, mid := range []string{"b", "a"} {
+		server.SQL("DELETE FROM starling.reads")
+		_, partial, err := p.MarkRead(t.Context(), "bob", "r", mid)
+		require.NoError(t, err)
+		require.False(t, partial)
+		require.Equal(t, []string{"b"}, server.SQL("SELECT mid FROM starling.reads"))
+	}
+}

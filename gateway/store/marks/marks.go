@@ -109,16 +109,17 @@ func (t *Table[V]) Move(name, channel string, v V) V {
 	return e.Value
 }
 
-// Adopt is like Move. If another gateway has moved the mark as far or further, it now counts as
-// this gateway's move, too.
+// Adopt is like Move. Even if the mark was as far or further already, it now counts as a new move
+// of this gateway, and so is saved again.
 func (t *Table[V]) Adopt(name, channel string, v V) V {
 	v = t.Move(name, channel, v)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if e := t.marks[Key{name, channel}]; e != nil && !e.own {
+	if e := t.marks[Key{name, channel}]; e != nil {
 		t.last++
 		e.move, e.own = t.last, true
 		t.log = append(t.log, logged[V]{t.last, e})
+		t.trim()
 	}
 	return v
 }
