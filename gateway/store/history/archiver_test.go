@@ -89,6 +89,7 @@ func TestDatabase(t *testing.T) {
 		{"outbox row", testOutboxRowHasOnePlace},
 		{"keys of turns", testTheKeyOfATurnOutlastsTheMemory},
 		{"keys after a restart", testKeysOutliveTheMemory},
+		{"erased keys after a restart", testErasedKeysOutliveRestarts},
 		{"keys after two restarts", testKeysOutliveTwoRestarts},
 		{"keys at a gateway that is behind", testKeysReachAGatewayThatIsBehind},
 		{"open messages in an overlap", testOverlapLosesNoOpenMessage},

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -328,6 +329,33 @@ func testKeysOutliveTheMemory(t *testing.T, server *postgrestest.Conn) {
 		require.True(t, p.Resume(t.Context(), Resumption{Channel: "r", After: other.Offset("r")}).Recovered)
 		require.True(t, p.Resume(t.Context(), Resumption{Channel: "s", After: elsewhere}).Recovered)
 	}
+}
+
+// An erased message keeps its key, also if the memory only had its edit, or nothing of it.
+func testErasedKeysOutliveRestarts(t *testing.T, server *postgrestest.Conn) {
+	first := startMesh(t, server, 0, 1)[0]
+	require.False(t, first.store("edited", hub.PublishOptions{Key: "1"}))
+	require.False(t, first.store("opened", hub.PublishOptions{Key: "2", Lease: time.Minute}))
+	_, err := first.finishWith("opened", "end", message.Done)
+	require.NoError(t, err)
+	for i := range 10 {
+		pass(time.Second)
+		publish(t, first.hub, "r", "bob", strconv.Itoa(i))
+	}
+	require.False(t, first.alter("edited", "new"))
+	pass(time.Second)
+	first.Leave(t.Context())
+
+	second := startMesh(t, server, 10, 1)[0]
+	deleted, _, err := erase(t.Context(), second.History, "ann")
+	require.NoError(t, err)
+	require.Equal(t, 2, deleted)
+	pass(time.Second)
+	second.Leave(t.Context())
+
+	third := startMesh(t, server, 20, 1)[0]
+	assert.Equal(t, "edited", third.cache.First("ann", "r", "1"))
+	assert.Equal(t, "opened", third.cache.First("ann", "r", "2"))
 }
 
 // A cluster that has started without its database does not know the logs of the one before. The

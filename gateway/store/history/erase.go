@@ -178,6 +178,7 @@ func (e *eraser) erase(ctx context.Context, list []message.Message) (n int, err 
 		if !m.IsDeleted() {
 			e.deleted++
 		}
+		e.log.Update(m) // the erased version has the key that the row must keep
 	}
 	return n, nil
 }

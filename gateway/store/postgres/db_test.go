@@ -418,6 +418,7 @@ func testChanges(t *testing.T, s *store) {
 		s.write(t, postgres.Batch{Messages: []message.Message{edited(i, 1, "ann")}})
 		latest := edited(i, 2, "bob")
 		s.write(t, postgres.Batch{Messages: []message.Message{latest}})
+		latest.Key = list[i].Key
 		want = append([]message.Message{latest}, want...)
 	}
 	for _, tt := range []struct {

@@ -38,7 +38,7 @@ type Loaded struct {
 
 // Load calls add with the newest messages of all channels, and with those that have changed since
 // then, and returns the progress that belongs to them. The messages are sorted by position, newest
-// first, and are not kept in memory. They are followed by the changes, which have no key.
+// first, and are not kept in memory. They are followed by the changes.
 func (db *DB) Load(ctx context.Context, l Limits, add func(m *message.Message)) (Loaded, error) {
 	const (
 		summary = `SELECT (SELECT max(until) FROM starling.gaps WHERE until >= $1), greatest(
@@ -83,12 +83,13 @@ func (db *DB) Load(ctx context.Context, l Limits, add func(m *message.Message)) 
 }
 
 // change returns the row as its latest change. The author's exception only applied to the original.
+// The key stays, because the change can outlast its message in memory, and an erasure needs it.
 func (r *row) change() message.Message {
 	m := r.message()
 	if m.Except.Member == m.From {
 		m.Except.Member = ""
 	}
-	m.IsChange, m.Key, m.Except = true, "", message.Except{Member: m.Except.Member}
+	m.IsChange, m.Except = true, message.Except{Member: m.Except.Member}
 	return m
 }
 
