@@ -72,6 +72,7 @@ func TestDatabase(t *testing.T) {
 		{"copy at a new gateway", testNewGatewaysShowARetryOnce},
 		{"message after its change", testMessageArrivesAfterItsChangeHasGone},
 		{"retry of a row that is ahead", testRetryOfARowThatIsAhead},
+		{"erased tail at a cut off gateway", testCutOffGatewayShowsNoErasedTail},
 		{"erased author at a cut off gateway", testCutOffGatewayNamesNoErasedAuthor},
 		{"retry during an overlap", testRetryOfAListedRow},
 		{"rows from the start of a split", testEarlyOwnWritesCauseAGap},

@@ -128,6 +128,35 @@ func testCutOffGatewayNamesNoErasedAuthor(t *testing.T, server *postgrestest.Con
 	}
 }
 
+// A gateway reaches the database again before it has written its messages. It shows none whose
+// author was erased in the meantime.
+func testCutOffGatewayShowsNoErasedTail(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, alone := mesh[0], mesh[2]
+	alone.cutOff()
+	alone.isDown.Store(true)
+	publish(t, alone.hub, "r", "bob", "kept")
+	require.True(t, alone.store("erased", hub.PublishOptions{}))
+	require.True(t, alone.store("like", hub.PublishOptions{About: "kept"}))
+	pass(10 * time.Second)
+	_, _, err := erase(t.Context(), first.History, "ann")
+	require.NoError(t, err)
+	pass(time.Second)
+	require.True(t, alone.store("afterwards", hub.PublishOptions{}))
+
+	server.SQL("ALTER TABLE starling.messages ADD CONSTRAINT broken CHECK (false) NOT VALID")
+	defer server.SQL("ALTER TABLE starling.messages DROP CONSTRAINT broken")
+	alone.isDown.Store(false)
+	pass(time.Second)
+	assert.Equal(t, []string{"1", "afterwards"}, alone.page())
+	joined, _ := alone.join(10)
+	assert.NotContains(t, joined, "erased")
+	q := Query{Channel: "r", Limit: 10, Bytes: 1000, Selection: protocol.Selection{Related: new(5)}}
+	page, err := alone.Page(t.Context(), q)
+	require.NoError(t, err)
+	assert.Empty(t, page.Related[0].Events)
+}
+
 // A gateway that wakes from a pause has not noticed yet that the others have given it up.
 func testPausedGateway(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 3)

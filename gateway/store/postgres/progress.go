@@ -123,11 +123,12 @@ type Tail struct {
 	// After is the last batch that it has heard of. If the database has lost that, reads fail with
 	// [ErrLost]. Optional.
 	After Token
-	// Messages may not have been written yet. Only their IDs, keys and times matter.
+	// Messages may not have been written yet. Only their IDs, senders, keys and times matter.
 	Messages []message.Message
 }
 
-// Written returns the IDs of those messages of a tail that the table has, or another copy of them.
+// Written returns the IDs of those messages of a tail that the table has, or another copy of them. It
+// includes those that get no row, because their sender was erased since.
 func (db *DB) Written(ctx context.Context, t Tail) (mids []string, err error) {
 	err = db.readers.use(ctx, "looking for messages", func(c *conn) error {
 		mids, err = c.readWith(ctx, t)
@@ -138,9 +139,11 @@ func (db *DB) Written(ctx context.Context, t Tail) (mids []string, err error) {
 
 func writtenSQL() string {
 	return `SELECT ` + hasBatch("$1") + `, ARRAY(
-		SELECT mid FROM unnest($2::text[], $3::bytea[], $4::timestamptz[]) t (mid, hash, at) WHERE coalesce(
+		SELECT mid FROM unnest($2::text[], $3::bytea[], $4::timestamptz[], $6::text[]) t (mid, hash, at, sender)
+		WHERE coalesce(
 			(SELECT true FROM starling.messages m WHERE m.mid = t.mid),
 			(SELECT true FROM starling.copies c WHERE c.mid = t.mid),
+			(SELECT true FROM starling.erasures e WHERE e.hash = sha256(convert_to(sender, 'UTF8')) AND e.at >= t.at),
 			(SELECT ` + keyTime + ` > t.at - $5::interval AND k.at < t.at + $5
 				FROM starling.keys k WHERE k.hash = t.hash)))`
 }
@@ -148,16 +151,17 @@ func writtenSQL() string {
 // readWith is [DB.Written], followed by other statements in the same round trip.
 func (c *conn) readWith(ctx context.Context, t Tail, list ...statement) (written []string, err error) {
 	var (
-		mids   []string
-		hashes pgtype.FlatArray[[]byte]
-		times  []time.Time
-		found  bool
+		mids, senders []string
+		hashes        pgtype.FlatArray[[]byte]
+		times         []time.Time
+		found         bool
 	)
 	for i := range t.Messages {
 		m := &t.Messages[i]
-		mids, hashes, times = append(mids, m.MID), append(hashes, keyHash(m)), append(times, time.UnixMilli(m.At))
+		mids, senders = append(mids, m.MID), append(senders, m.From)
+		hashes, times = append(hashes, keyHash(m)), append(times, time.UnixMilli(m.At))
 	}
-	args := []any{t.After.param(), mids, hashes, times, dedupe.CopyWindow}
+	args := []any{t.After.param(), mids, hashes, times, dedupe.CopyWindow, senders}
 	first := statement{sql: writtenSQL(), args: args, into: []any{&found, &written}}
 	err = c.readCommitted(ctx, append([]statement{first}, list...)...)
 	if err == nil && !found {
