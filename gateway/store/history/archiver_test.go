@@ -59,6 +59,7 @@ func TestDatabase(t *testing.T) {
 		{"repeated requests", testRepeatsAreConfirmedByTheRow},
 		{"read positions", testReadPositionsComeFromTheTable},
 		{"copies", testOneKeyIsOneRow},
+		{"limit with copies", testCopiesPushNoMessageOut},
 		{"late copy", testLateCopyGetsTheChanges},
 		{"evicted copies", testChangesReachBothIDsAfterAnEviction},
 		{"evicted copies after a failure", testDeletionsReachBothIDsAfterAFailure},

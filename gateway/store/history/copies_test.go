@@ -331,6 +331,26 @@ func testKeysOutliveTheMemory(t *testing.T, server *postgrestest.Conn) {
 	}
 }
 
+// Two gateways accept the same messages. The second copies don't count towards the limit of two.
+func testCopiesPushNoMessageOut(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 2)
+	mesh[1].delay.Store(int64(100 * time.Millisecond))
+	mesh[1].lag.Store(int64(100 * time.Millisecond))
+	for i := range 4 {
+		key := strconv.Itoa(i)
+		for _, p := range mesh {
+			opts := hub.PublishOptions{MID: p.cfg.Boot.String() + key, From: "ann", Key: key}
+			p.cache.Remember("ann", "memory", key, opts.MID)
+			_, err := p.hub.Publish("memory", "chat", i, opts)
+			require.NoError(t, err)
+		}
+		pass(time.Second)
+		for _, p := range mesh {
+			require.Equal(t, min(i+1, 2), p.Count("memory"))
+		}
+	}
+}
+
 // An erased message keeps its key, also if the memory only had its edit, or nothing of it.
 func testErasedKeysOutliveRestarts(t *testing.T, server *postgrestest.Conn) {
 	first := startMesh(t, server, 0, 1)[0]

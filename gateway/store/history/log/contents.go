@@ -33,8 +33,8 @@ type channel struct {
 	name    string
 	rule    *Rule
 	entries []*entry // by position
-	// changes and pieces count the entries of these kinds.
-	changes, pieces int
+	// changes, pieces and retries count the entries of these kinds. Retries are hidden messages.
+	changes, pieces, retries int
 	// removed counts the entries that were removed from the start. moved increases when entries are
 	// inserted or removed in the middle. With both, a [Replay] finds its place again.
 	removed, moved int
@@ -98,6 +98,8 @@ func (e *entry) ruleSize() int {
 	}
 	return e.size()
 }
+
+func (e *entry) isRetry() bool { return e.hidden && !e.change }
 
 func (e *entry) position() message.Position {
 	return message.Position{At: e.at, Boot: e.origin.boot, Number: e.number}
@@ -169,6 +171,9 @@ func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, 
 	if hidden {
 		c.copiedAt = c.entries[len(c.entries)-1].at
 	}
+	if e.isRetry() {
+		c.retries++
+	}
 	l.memory.messages++
 	l.memory.bytes += e.size()
 	c.bytes += e.ruleSize()
@@ -193,10 +198,13 @@ func (l *Log) removeFromLog(e *entry) {
 	l.memory.bytes -= e.size()
 	e.channel.bytes -= e.ruleSize()
 	l.forgetOpen(e)
-	if e.piece {
+	switch {
+	case e.piece:
 		e.channel.pieces--
-	} else if e.change {
+	case e.change:
 		l.forgetChange(e)
+	case e.isRetry():
+		e.channel.retries--
 	}
 }
 

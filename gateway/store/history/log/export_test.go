@@ -57,14 +57,21 @@ func (l *Log) CheckTotals() string {
 			return fmt.Sprintf("%q is listed as idle %d times", name, idle[c])
 		}
 		var here totals
+		retries := 0
 		for _, e := range c.entries {
 			here.bytes += e.size()
 			if e.change {
 				here.changes++
 			}
+			if e.isRetry() {
+				retries++
+			}
 			if l.at(e.position()) != e {
 				return fmt.Sprintf("message %d of %s in %q is not in its log", e.number, e.origin.boot, name)
 			}
+		}
+		if retries != c.retries {
+			return fmt.Sprintf("%q has %d retries, counted as %d", name, retries, c.retries)
 		}
 		if here.bytes != c.bytes || here.changes != c.changes {
 			return fmt.Sprintf("%q has %+v, counted as %d bytes and %d changes", name, here, c.bytes, c.changes)

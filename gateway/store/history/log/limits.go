@@ -61,10 +61,10 @@ func (l *Log) expire(c *channel, now time.Time) {
 }
 
 // countedMessages returns how many entries count towards [Rule.Messages]. A rule of 100 has room
-// for 100 messages and also for 100 changes, so that edits don't push messages out. Further changes
-// count as messages. The pieces of open messages never count.
+// for 100 messages and also for 100 changes or hidden retries, so that these don't push messages
+// out. Further ones count as messages. The pieces of open messages never count.
 func (c *channel) countedMessages() int {
-	return len(c.entries) - c.pieces - min(c.changes, c.rule.Messages)
+	return len(c.entries) - c.pieces - min(c.changes+c.retries, c.rule.Messages)
 }
 
 // beginsBeforeAHole reports whether the oldest entry is older than one that was removed, as when a

@@ -44,6 +44,7 @@ func (c *channel) hideOldRetries(window time.Duration) {
 		p := publish{string(from), string(key)}
 		if first := shown[p]; first != nil && e.isRetryOf(first, window) {
 			e.hidden = true
+			c.retries++
 			continue
 		}
 		shown[p] = e
