@@ -24,6 +24,7 @@ var excuses = []struct {
 	{(*model).onItsWay, "failures.md", "Unread counts lag until the messages arrive"},
 	{(*model).keyForgotten, "http-api.md", "For two minutes, no gateway publishes it again"},
 	{(*model).retriedBlindly, "failures.md", "A retry of an earlier message is delivered again, even if that was deleted"},
+	{(*model).storedAfter, "failures.md", "After all have stopped, a retry of one is a new message"},
 	{(*model).republished, "transactions.md", "must ignore a `mid` that they have seen"},
 	{(*model).republishedOutside, "transactions.md", "or while two instances overlap, it can be published again"},
 	{(*model).storedByTwo, "transactions.md", "The history can then list them in another order"},
@@ -154,6 +155,17 @@ func (m *model) retriedBlindly(x *message, v *view) bool {
 		isBlind := m.harmed(blind, o.sent, o.answered) || o.outcome != done && m.harmed(broken, o.sent, o.answered)
 		return isBlind && v.sent <= m.calmAfter(o.answered)
 	})
+}
+
+// storedAfter: a message that was lost leaves no key once all gateways have stopped. Its row then
+// comes from a retry, which an earlier erasure cannot cover.
+func (m *model) storedAfter(x *message, erasure *op) bool {
+	madeRowBefore := func(o *op) bool { return o.mid == x.finalMID && o.answered < erasure.sent }
+	return x.room.kept && erasure.verb == "erase" && x.finalMID != "" && m.unconfirmed(x.publish) &&
+		!madeRowBefore(x.publish) && !slices.ContainsFunc(x.repeats, madeRowBefore) &&
+		slices.ContainsFunc(x.repeats, func(o *op) bool {
+			return o.answered > erasure.sent && m.harmed(emptied, x.publish.sent, o.answered)
+		})
 }
 
 // republished: a gateway that takes over the outbox may publish a message again, with a later time.

@@ -97,10 +97,12 @@ type message struct {
 	publish          *op
 	repeats, changes []*op
 
-	// rank is its place in the room's final order, from 1, or 0 if it has none. copies has its mids
-	// and times: a retry, or the outbox after a crash, can create a second copy. Set by resolve.
-	rank   int
-	copies map[[2]any]bool
+	// rank is its place in the room's final order, from 1, or 0 if it has none, and finalMID its mid
+	// there. copies has its mids and times: a retry, or the outbox after a crash, can create a second
+	// copy. Set by resolve.
+	rank     int
+	finalMID string
+	copies   map[[2]any]bool
 }
 
 // A sight is a message, or an event about one, as somebody got it.
@@ -303,7 +305,8 @@ func (m *model) deletions(x *message, v *view) (list []*op) {
 		if o.deletes() && o.outcome != refused && m.failedOver(o, v) { // later ones may have changed nothing
 			return nil
 		}
-		if o.deletes() && o.outcome == done && m.due(o, v) && !m.keyForgotten(x) && !m.retriedBlindly(x, v) {
+		if o.deletes() && o.outcome == done && m.due(o, v) && !m.keyForgotten(x) && !m.retriedBlindly(x, v) &&
+			!m.storedAfter(x, o) {
 			list = append(list, o)
 		}
 	}
@@ -391,7 +394,7 @@ func (m *model) resolve(r *room) {
 			if s.of = r.byMID[s.MID]; s.of != nil && s.Type == messageType {
 				s.of.copies[[2]any{s.MID, s.TS}] = true
 				if v.final {
-					s.of.rank = i + 1
+					s.of.rank, s.of.finalMID = i+1, s.MID
 				}
 			}
 		}
