@@ -127,8 +127,8 @@ type Tail struct {
 	Messages []message.Message
 }
 
-// Written returns the IDs of those messages of a tail that the table has, or another copy of them. It
-// includes those that get no row, because their sender was erased since.
+// Written returns the IDs of those messages of a tail that the table has, or another copy of them.
+// It includes those that get no row, because their sender was erased since.
 func (db *DB) Written(ctx context.Context, t Tail) (mids []string, err error) {
 	err = db.readers.use(ctx, "looking for messages", func(c *conn) error {
 		mids, err = c.readWith(ctx, t)
