@@ -114,6 +114,7 @@ func TestAnAnswerIsNotContinuedTwiceWhileTheTableIsAway(t *testing.T) {
 	}
 	s.Stop()
 	db.SQL("UPDATE starling.messages SET at = at - interval '2 days'")
+	db.SQL("UPDATE starling.changes SET at = at - interval '2 days'") // their ends
 	s, apiKey = serveCluster(t, 1, keep)[0], billingKey
 	edited := s.retried("PUT", "/v1/channels/chat/messages/"+old, `{"payload":{}}`)
 	require.Equal(t, http.StatusOK, edited.Status, "memory has only this edit")
