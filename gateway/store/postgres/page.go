@@ -32,7 +32,7 @@ type Page struct {
 	Messages []message.Message
 	// More reports whether others follow.
 	More bool
-	// Written has the messages of [Query.Tail] that the table had before the page was read.
+	// Written is the result of [DB.Written] for [Query.Tail], from just before the page was read.
 	Written []string
 }
 

@@ -128,7 +128,7 @@ type Tail struct {
 }
 
 // Written returns the IDs of those messages of a tail that the table has, or another copy of them.
-// It includes those that get no row, because their sender was erased since.
+// It also returns those whose sender has since been erased, because they need no row.
 func (db *DB) Written(ctx context.Context, t Tail) (mids []string, err error) {
 	err = db.readers.use(ctx, "looking for messages", func(c *conn) error {
 		mids, err = c.readWith(ctx, t)
@@ -143,9 +143,8 @@ func writtenSQL() string {
 		WHERE coalesce(
 			(SELECT true FROM starling.messages m WHERE m.mid = t.mid),
 			(SELECT true FROM starling.copies c WHERE c.mid = t.mid),
-			(SELECT true FROM starling.erasures e WHERE e.hash = sha256(convert_to(sender, 'UTF8')) AND e.at >= t.at),
 			(SELECT ` + keyTime + ` > t.at - $5::interval AND k.at < t.at + $5
-				FROM starling.keys k WHERE k.hash = t.hash)))`
+				FROM starling.keys k WHERE k.hash = t.hash)) OR ` + isErased("t.at") + `)`
 }
 
 // readWith is [DB.Written], followed by other statements in the same round trip.

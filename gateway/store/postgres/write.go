@@ -86,8 +86,7 @@ WITH counter AS (
 	FROM unnest($5, $6::text[], $7, $8::bigint[], $9::bigint[], $10::text[],
 		$11::text[], $12::json[], $13::json[], $14::bigint[], $15::bytea[], $24)
 		new (mid, channel, at, boot, number, type, sender, info, payload, rev, extra, about)
-	WHERE EXISTS (TABLE allowed) AND mid NOT IN (SELECT mid FROM copies) AND NOT ($27 AND (
-		SELECT e.at >= new.at FROM starling.erasures e WHERE hash = sha256(convert_to(sender, 'UTF8'))) IS true
+	WHERE EXISTS (TABLE allowed) AND mid NOT IN (SELECT mid FROM copies) AND NOT ($27 AND ` + isErased("new.at") + `
 		AND (SELECT true FROM starling.messages own WHERE own.mid = new.mid) IS NULL)
 	ON CONFLICT (mid) DO UPDATE SET payload = excluded.payload,
 		rev = CASE WHEN m.payload IS NOT NULL OR m.sender IS NOT NULL AND m.mid = ANY ($16::text[])
