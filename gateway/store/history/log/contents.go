@@ -99,8 +99,6 @@ func (e *entry) ruleSize() int {
 	return e.size()
 }
 
-func (e *entry) isRetry() bool { return e.hidden && !e.change }
-
 func (e *entry) position() message.Position {
 	return message.Position{At: e.at, Boot: e.origin.boot, Number: e.number}
 }
@@ -170,8 +168,6 @@ func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, 
 	c.entries = slices.Insert(c.entries, at, e)
 	if hidden {
 		c.copiedAt = c.entries[len(c.entries)-1].at
-	}
-	if e.isRetry() {
 		c.retries++
 	}
 	l.memory.messages++
@@ -203,7 +199,7 @@ func (l *Log) removeFromLog(e *entry) {
 		e.channel.pieces--
 	case e.change:
 		l.forgetChange(e)
-	case e.isRetry():
+	case e.hidden:
 		e.channel.retries--
 	}
 }

@@ -63,7 +63,7 @@ func (l *Log) CheckTotals() string {
 			if e.change {
 				here.changes++
 			}
-			if e.isRetry() {
+			if e.hidden && !e.change {
 				retries++
 			}
 			if l.at(e.position()) != e {
