@@ -24,7 +24,7 @@ var excuses = []struct {
 	{(*model).onItsWay, "failures.md", "Unread counts lag until the messages arrive"},
 	{(*model).keyForgotten, "http-api.md", "For two minutes, no gateway publishes it again"},
 	{(*model).retriedBlindly, "failures.md", "A retry of an earlier message is delivered again, even if that was deleted"},
-	{(*model).storedAfter, "failures.md", "After all have stopped, a retry of one is a new message"},
+	{(*model).storedAfter, "failures.md", "Once all gateways have stopped, retrying a lost message publishes it again"},
 	{(*model).republished, "transactions.md", "must ignore a `mid` that they have seen"},
 	{(*model).republishedOutside, "transactions.md", "or while two instances overlap, it can be published again"},
 	{(*model).storedByTwo, "transactions.md", "The history can then list them in another order"},
