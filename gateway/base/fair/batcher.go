@@ -35,8 +35,8 @@ type BatchOptions[Q, A any] struct {
 	Parties func(Q) []Party
 	// Reserved is how many of the open calls are not for slow parties.
 	Reserved int
-	// Splits repeats a failed call in parts while others succeed, so that one question cannot fail
-	// the rest.
+	// Splits repeats a failed call in parts, so that one question cannot fail the rest. It stops
+	// doing so while all calls fail.
 	Splits bool
 }
 
@@ -54,8 +54,8 @@ type Batcher[Q, A any] struct {
 	// repeats has the parts of failed calls. Closing one lets it begin.
 	repeats Queue[chan struct{}]
 	parties parties
-	// succeeded is when a call last did.
-	succeeded time.Time
+	// succeeded and failed are when a call last did.
+	succeeded, failed time.Time
 }
 
 // An order has the questions of one caller. Batcher.mu protects it.
@@ -87,6 +87,8 @@ type batch[Q, A any] struct {
 	cost      int
 	slowness  slowness
 	isFull    bool
+	// followsNoFailure is set if no call has failed lately, so nothing points to an outage.
+	followsNoFailure bool
 	// survivesTimeout is set if it may be split after one, too.
 	survivesTimeout bool
 }
@@ -204,7 +206,8 @@ func (b *Batcher[Q, A]) start() {
 		if next.slowness != 0 {
 			b.openSlow++
 		}
-		isAlive := now.Sub(b.succeeded) < b.opts.Timeout
+		next.followsNoFailure = now.Sub(b.failed) >= slowFor
+		isAlive := next.followsNoFailure || now.Sub(b.succeeded) < b.opts.Timeout
 		next.survivesTimeout = b.opts.Splits && isAlive && next.slowness == 0 && len(next.slots) > 1
 		if next.survivesTimeout {
 			waitLong(next.slots)
@@ -247,7 +250,7 @@ func (b *Batcher[Q, A]) run(c *batch[Q, A]) {
 	answers, err := b.try(c, c.questions)
 	took, whole := time.Since(begin), &part[Q, A]{c.questions, c.slots, err}
 	slow := make(map[Party]bool)
-	isSplit := err != nil && b.maySplit(c, whole, begin.Add(-slowFor))
+	isSplit := b.maySplit(c, whole) && (c.followsNoFailure || b.hasSucceededAfter(begin.Add(-slowFor)))
 	if isSplit {
 		b.release(c.slowness != 0)
 		for _, question := range b.split(c, whole, begin) {
@@ -298,14 +301,15 @@ func (b *Batcher[Q, A]) try(c *batch[Q, A], questions []Q) ([]A, error) {
 	ctx, cancel := context.WithDeadline(b.ctx, deadline)
 	defer cancel()
 	answers, err := b.opts.Call(ctx, questions)
-	if err != nil {
-		return nil, err
-	}
-	if len(answers) != len(questions) {
-		return nil, fmt.Errorf("got %d results for %d checks: must be one for each", len(answers), len(questions))
+	if err == nil && len(answers) != len(questions) {
+		err = fmt.Errorf("got %d results for %d checks: must be one for each", len(answers), len(questions))
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if err != nil {
+		b.failed = time.Now()
+		return nil, err
+	}
 	b.succeeded = time.Now()
 	return answers, nil
 }

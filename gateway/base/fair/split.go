@@ -19,16 +19,21 @@ type part[Q, A any] struct {
 	err       error
 }
 
-// maySplit reports whether a failed part of a batch gets another attempt. A call must have
-// succeeded after a time, or calls would multiply during an outage. The timeouts of slow parties
-// are no surprise, and their parts would take the calls from others.
-func (b *Batcher[Q, A]) maySplit(c *batch[Q, A], p *part[Q, A], after time.Time) bool {
-	if errors.Is(p.err, context.DeadlineExceeded) && !c.survivesTimeout {
+// maySplit reports whether a part of a batch has failed, and is worth another attempt. The timeouts
+// of slow parties are no surprise, and their parts would take the calls from others.
+func (b *Batcher[Q, A]) maySplit(c *batch[Q, A], p *part[Q, A]) bool {
+	if p.err == nil || errors.Is(p.err, context.DeadlineExceeded) && !c.survivesTimeout {
 		return false
 	}
+	return b.opts.Splits && len(p.questions) > 1
+}
+
+// hasSucceededAfter reports whether any call has. If none has, there may be an outage, during which
+// splitting would only multiply the calls.
+func (b *Batcher[Q, A]) hasSucceededAfter(t time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.opts.Splits && len(p.questions) > 1 && b.succeeded.After(after)
+	return b.succeeded.After(t)
 }
 
 // waitLong lets the callers of some questions wait even if no other call succeeds meanwhile. The
@@ -62,7 +67,7 @@ func (b *Batcher[Q, A]) split(c *batch[Q, A], whole *part[Q, A], begin time.Time
 	for i, p := range parts {
 		switch {
 		case p.err == nil:
-		case b.maySplit(c, p, begin):
+		case b.maySplit(c, p) && b.hasSucceededAfter(begin):
 			running.Go(func() { failedIn[i] = b.split(c, p, begin) })
 		default:
 			b.answer(p.slots, nil, p.err)

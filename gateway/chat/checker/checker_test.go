@@ -189,15 +189,38 @@ func TestACheckThatFailsItsRequestFailsAlone(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				b := newBackend(t)
 				b.latency = tt.latency
-				b.Ask(t.Context(), checks.Message, checks.Check{})
 				list := make([]checks.Check, 100)
 				for i := 0; i < len(list); i += tt.every {
 					list[i].Type = tt.kind
 				}
-				results := b.Ask(t.Context(), checks.Message, list...)
-				failed := len(slices.DeleteFunc(results, func(r checks.Result) bool { return r.Err == nil }))
-				require.Equal(t, tt.failures, failed)
-				require.LessOrEqual(t, len(b.batches)-1, tt.mostRequests)
+				ask := func(when string) {
+					b.batches = nil
+					results := b.Ask(t.Context(), checks.Message, list...)
+					failed := len(slices.DeleteFunc(results, func(r checks.Result) bool { return r.Err == nil }))
+					require.Equal(t, tt.failures, failed, when)
+					require.LessOrEqual(t, len(b.batches), tt.mostRequests, when)
+					time.Sleep(5 * time.Minute)
+				}
+				ask("as the first request")
+				ask("after a quiet time")
+				b.Ask(t.Context(), checks.Message, checks.Check{})
+				ask("right after another request")
+			})
+		})
+	}
+}
+
+func TestRequestsDoNotMultiplyDuringAnOutage(t *testing.T) {
+	for _, kind := range []string{"poison", "slow"} {
+		t.Run(kind, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				b := newBackend(t)
+				for i := range 50 {
+					check := checks.Check{Member: strconv.Itoa(i), Channel: strconv.Itoa(i), Type: kind}
+					b.Ask(t.Context(), checks.Access, slices.Repeat([]checks.Check{check}, 100)...)
+					time.Sleep(10 * time.Second)
+				}
+				require.LessOrEqual(t, len(b.batches), 50+10, "only the first one is repeated in parts")
 			})
 		})
 	}
