@@ -168,6 +168,9 @@ func (s *simulation) newMessage(g *simGateway, channel int) *simMessage {
 
 // accept accepts a message.
 func (g *simGateway) accept(m *simMessage) {
+	if g.isGivenUp {
+		return
+	}
 	g.isRetry(m)
 	offset, ok := g.append(m, m.original(), func(partial bool) {
 		g.unanswered--
@@ -259,6 +262,8 @@ func (c *simClient) sendMessage(m *simMessage, offset string, at position) {
 		switch {
 		case m.target != nil:
 			return // clients can get a change again
+		case c.got[m.id] != 0 && c.got[m.id] != c.conn && c.s.hasRivals:
+			return // it has been to the other side and back
 		case c.got[m.id] != 0, m.twin != nil && c.got[m.twin.id] == c.conn:
 			c.s.fail("client %d got %s twice", c.id, m)
 		case c.order[m.conn] >= m.ordinal:
@@ -437,7 +442,7 @@ func (s *simulation) finish() {
 		}
 		for _, m := range c.wanted {
 			// Nobody else may have had it when its gateway stopped.
-			mayBeLost := !m.answered && !s.gateways[m.origin].up
+			mayBeLost := (!m.answered || s.hasRivals) && !s.gateways[m.origin].up
 			if c.misses(m) && !mayBeLost {
 				s.fail("client %d at gateway %d did not get %s, one of the latest", c.id, c.at.id, m)
 			}

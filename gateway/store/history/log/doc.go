@@ -74,8 +74,9 @@
 // run away from the clocks.
 //
 // If new gateways start on the smaller side of a partition that lasts longer than 10 seconds, both
-// sides can conclude that they are the larger one. Messages of one side can then be lost without
-// notice.
+// sides can conclude that they are the larger one. Their messages can then be lost, and a client
+// that changes sides can get some twice. The break is only recorded when the sides meet again, so
+// there is none if one side stops before that.
 //
 // If half of the gateways vanish within 10 seconds, without refusing connections, the others cannot
 // know whether they are cut off. Until another gateway starts, nobody recovers.

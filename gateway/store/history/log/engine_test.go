@@ -104,6 +104,8 @@ type simulation struct {
 	moment time.Duration
 	// changing is set if clients edit and delete messages.
 	changing bool
+	// hasRivals is set if both sides of a partition may have gone on: see the package's limitations.
+	hasRivals bool
 	// capacity is how many frames can be queued between two gateways. It is low, to make them fall
 	// behind.
 	capacity int
@@ -389,6 +391,8 @@ type simGateway struct {
 	up, ready, leaving, vanished bool
 	// foreign is set if the gateway has other rules than the rest, and no clients.
 	foreign bool
+	// isGivenUp is set while it drains because it has to restart.
+	isGivenUp bool
 	// isWithheld is set if it has just stored a message for which its clients get a gap.
 	isWithheld bool
 	// skew is the error of its clock.
@@ -631,7 +635,7 @@ func (g *simGateway) Deliver(m *message.Message, store func() (string, bool)) {
 	x := g.s.message(m)
 	isNew := !g.store.Has(m.Logged())
 	offset, ok := store()
-	g.isWithheld = isNew && offset == "" && g.store.Has(m.Logged())
+	g.isWithheld = isNew && (offset == "" || m.IsDeleted()) && g.store.Has(m.Logged())
 	if offset != "" || g.isWithheld {
 		g.noteStored(x)
 	}
@@ -703,6 +707,7 @@ func (g *simGateway) hears(p *simGateway) bool {
 // GivenUp implements [log.Host].
 func (g *simGateway) GivenUp() {
 	g.s.log("%d is given up", g.id)
+	g.isGivenUp = true
 	others := g.s.alive()
 	for _, p := range others {
 		deaf := func(q *simGateway) bool { return q != g && q != p && !p.hears(q) }
@@ -710,7 +715,11 @@ func (g *simGateway) GivenUp() {
 			g.s.fail("gateway %d has to restart, although %d hears everybody", g.id, p.id)
 		}
 	}
-	g.s.after(0, func() {
+	drain := time.Second
+	if !g.s.hasRivals && g.s.chance(50) { // it crashes instead
+		drain = 0
+	}
+	g.s.after(drain, func() {
 		if g.up {
 			g.s.kill(g, false)
 			if !g.leaving {

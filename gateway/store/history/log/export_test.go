@@ -19,6 +19,7 @@ const (
 	GuardStranger  = guardStranger
 	GuardReported  = guardReported
 	GuardWait      = guardWait
+	GuardRival     = guardRival
 )
 
 // NewWithout returns a log that leaves out a part of the protocol.

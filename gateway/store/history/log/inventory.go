@@ -136,6 +136,7 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 		case l.self.boot:
 			if x.State >= incomplete {
 				l.giveUp()
+				l.breakIfRival(h)
 				return true
 			}
 			p.acked = max(p.acked, x.Has)
@@ -178,6 +179,21 @@ func (l *Log) giveUp() {
 	if !l.givenUp {
 		l.givenUp = true
 		l.cfg.Host.GivenUp()
+	}
+}
+
+// breakIfRival handles an inventory that has given this gateway up. If this gateway has given up
+// one of the sender's side, too, then new gateways have made each side of a partition seem the
+// larger one. Both have confirmed messages that the other one will never get.
+func (l *Log) breakIfRival(h *Inventory) {
+	isGivenUpHere := func(x Extent) bool {
+		o := l.others[x.Boot]
+		return x.State == live && o != nil && o.state >= incomplete && !o.away
+	}
+	if slices.ContainsFunc(h.Logs, isGivenUpHere) && l.cfg.without != guardRival {
+		id := scramble(^uint64(l.self.boot)) // no other break has it
+		l.addBreak(id)
+		l.tellAll() // the new gateways stay, with their subscribers
 	}
 }
 

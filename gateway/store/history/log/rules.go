@@ -110,6 +110,8 @@ const (
 	guardReported
 	// guardWait: joins wait until everything is here.
 	guardWait
+	// guardRival: if two sides of a partition have given each other up, messages may be lost.
+	guardRival
 )
 
 // Outsider records whether a gateway that keeps no history is connected.

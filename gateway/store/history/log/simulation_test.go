@@ -116,9 +116,7 @@ var scenarios = map[string]func(*simulation){
 			for _, p := range s.gateways {
 				s.cut(a, p)
 			}
-			s.beside = a
-			fresh := s.start()
-			s.beside = nil
+			fresh := s.startBeside(a)
 			s.after(s.between(2*time.Second, 8*time.Second), func() {
 				s.kill(a, false)
 				s.kill(fresh, false)
@@ -128,6 +126,24 @@ var scenarios = map[string]func(*simulation){
 				}
 				s.start()
 			})
+		})
+	},
+	// New gateways start during a long partition, so that each side may give the other one up.
+	"rivals": func(s *simulation) {
+		n := s.begin(0)
+		s.near, s.hasRivals = true, true
+		s.after(s.between(8*time.Second, 12*time.Second), func() {
+			old, k := s.alive(), 1+s.r.IntN(n-1)
+			long := s.between(20*time.Second, 30*time.Second)
+			for _, a := range old[:k] {
+				for _, b := range old[k:] {
+					s.cut(a, b)
+					s.after(long+s.between(0, 300*ms), func() { s.heal(a, b) })
+				}
+			}
+			for range 2 + s.r.IntN(3) {
+				s.after(s.between(0, 15*time.Second), func() { s.startBeside(old[s.r.IntN(n)]) })
+			}
 		})
 	},
 	// A gateway crashes while only one of the others has its last messages. Sometimes that one
@@ -345,6 +361,13 @@ func (s *simulation) killAny(machine bool) {
 	}
 }
 
+// startBeside starts a gateway that is cut off from the same gateways as another one.
+func (s *simulation) startBeside(g *simGateway) *simGateway {
+	s.beside = g
+	defer func() { s.beside = nil }()
+	return s.start()
+}
+
 func (s *simulation) rollout(old []*simGateway) {
 	if len(old) == 0 {
 		return
@@ -473,15 +496,16 @@ func TestEverySafeguardIsNeeded(t *testing.T) {
 		scenario string
 		first    uint64 // the first seed to try
 	}{
-		log.GuardAck:       {"crash", 118},
+		log.GuardAck:       {"crash", 123},
 		log.GuardEverybody: {"witness", 0},
 		log.GuardTwo:       {"witness", 0},
-		log.GuardBreaks:    {"reborn", 2},
-		log.GuardMajority:  {"partition", 31},
+		log.GuardBreaks:    {"reborn", 9},
+		log.GuardMajority:  {"partition", 63},
 		log.GuardReplica:   {"beside", 0},
 		log.GuardStranger:  {"scale", 0},
-		log.GuardReported:  {"goodbye", 111},
-		log.GuardWait:      {"wild", 0},
+		log.GuardReported:  {"goodbye", 115},
+		log.GuardWait:      {"wild", 173},
+		log.GuardRival:     {"rivals", 6},
 	} {
 		const enough = 500
 		seed := tt.first
@@ -492,6 +516,7 @@ func TestEverySafeguardIsNeeded(t *testing.T) {
 			fails = len(s.failures) > 0 || without == log.GuardStranger && s.result.gaps > 0
 		}
 		t.Logf("safeguard %d: seed %d (%s)", without, seed-1, tt.scenario)
+		require.Empty(t, simulate(t, tt.scenario, seed-1, nil).failures, "with safeguard %d", without)
 	}
 }
 
