@@ -616,6 +616,28 @@ func TestEraseInMemory(t *testing.T) {
 	})
 }
 
+func TestAnAnsweredReadReachesAGatewayThatHasForgottenIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, a, b := startPair(t)
+		a.reads.LinkChanged(b.gateway, replica.Linked)
+		ctx, cancel := context.WithCancel(t.Context())
+		var sending sync.WaitGroup
+		sending.Go(func() { a.reads.Run(ctx) })
+		defer sending.Wait()
+		defer cancel()
+		publish(t, a.hub, "r", "ann", "first")
+		publish(t, a.hub, "r", "ann", "second")
+		for _, mid := range []string{"second", "second", "first"} {
+			require.NoError(t, b.ForgetReads(ctx, "eve")) // as an erasure does that overlaps with a read
+			_, _, err := a.MarkRead(ctx, "eve", "r", mid)
+			require.NoError(t, err)
+			time.Sleep(time.Second)
+			c.settle()
+			require.Equal(t, "second", b.LatestRead(postgres.Read{Member: "eve", Channel: "r"}).MID, "after reading %s", mid)
+		}
+	})
+}
+
 // A gateway that is about to stop publishes without history, and answers at once.
 func TestStoppingGatewayAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

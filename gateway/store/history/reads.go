@@ -33,7 +33,7 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 	}
 	read = marks.Read{MID: m.MID, Position: m.Position}
 	if !h.IsKept(channel) {
-		return h.reads.Move(member, channel, read), false, nil
+		return h.reads.Adopt(member, channel, read), false, nil
 	}
 	if !h.archiver.HasRoomForReads() {
 		return marks.Read{}, false, ErrDatabase

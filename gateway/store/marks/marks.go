@@ -110,7 +110,7 @@ func (t *Table[V]) Move(name, channel string, v V) V {
 }
 
 // Adopt is like Move. Even if the mark was as far or further already, it now counts as a new move
-// of this gateway, and so is saved again.
+// of this gateway, and so is sent and saved again: another gateway or the table may have lost it.
 func (t *Table[V]) Adopt(name, channel string, v V) V {
 	v = t.Move(name, channel, v)
 	t.mu.Lock()
@@ -120,6 +120,7 @@ func (t *Table[V]) Adopt(name, channel string, v V) V {
 		e.move, e.own = t.last, true
 		t.log = append(t.log, logged[V]{t.last, e})
 		t.trim()
+		sleep.Wake(t.wake)
 	}
 	return v
 }
