@@ -94,7 +94,8 @@ func TestCostsInBlocks(t *testing.T) {
 		"count among deleted": count(postgres.Range{Channel: "deleted", Limit: 100}, 10),
 		"count quiet channel": count(postgres.Range{Channel: "year:2", Limit: 100}, 1),
 		"retention":           func() { require.Equal(t, 1, s.expire(t, k)) },
-		"write": func() {
+		"write":               func() { s.write(t, postgres.Batch{Messages: long.Messages[1:2]}) },
+		"write a change": func() {
 			s.write(t, postgres.Batch{Messages: []message.Message{changed(long.Messages[0], message.Edit, 1, "2", 1)}})
 		},
 		"delete": func() {

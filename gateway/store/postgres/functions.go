@@ -38,7 +38,8 @@ const byHash = noScans + ` SET enable_nestloop = off
 // arguments, and often while the tables are empty: only the settings keep them good.
 func frequent() []function {
 	list := []function{
-		{"write", writeSQL(), byHash},
+		{"write", writeSQL(""), byHash},
+		{"write_changes", writeSQL(rareSteps), byHash},
 		{"keyed_rows", keyedRowsSQL, byHash},
 		{"check", checkSQL(), noScans},
 		{"written", writtenSQL(), ""},

@@ -49,7 +49,7 @@ type Batch struct {
 // ON CONFLICT is [message.Apply] in SQL. $16 lists the erasures, because a deleted message without
 // a sender looks like one. A change is only recorded if its version of the message remains. That
 // includes a version that is stored already, because a changed message can precede its change.
-func writeSQL() string {
+func writeSQL(moreSteps string) string {
 	return `
 WITH counter AS (
 	SELECT CASE WHEN NOT has_sequence_privilege(s, 'UPDATE') THEN 0
@@ -64,17 +64,17 @@ WITH counter AS (
 ), claims AS (
 	INSERT INTO starling.keys AS k (hash, mid, at)
 	SELECT DISTINCT ON (hash) hash, mid, at
-	FROM unnest($25::bytea[], $5::text[], $7::timestamptz[]) new (hash, mid, at)
+	FROM unnest($18::bytea[], $5::text[], $7::timestamptz[]) new (hash, mid, at)
 	WHERE EXISTS (TABLE allowed) AND hash IS NOT NULL ORDER BY hash, at, mid
 	ON CONFLICT (hash) DO UPDATE SET (mid, at) = (
 		SELECT CASE WHEN expired THEN excluded.mid ELSE k.mid END, CASE WHEN expired THEN excluded.at ELSE k.at END
-		FROM (SELECT excluded.at >= ` + keyTime + ` + $26::interval) owner (expired))
+		FROM (SELECT excluded.at >= ` + keyTime + ` + $19::interval) owner (expired))
 	RETURNING hash, mid, at
 ), copies AS MATERIALIZED (
 	SELECT DISTINCT ON (mid) * FROM (
-		SELECT new.mid, k.mid AS original, new.at FROM unnest($25, $5, $7) new (hash, mid, at) JOIN claims k USING (hash)
-		WHERE new.mid <> k.mid AND new.at > k.at - $26 AND new.at < k.at + $26
-		UNION ALL SELECT * FROM starling.copies WHERE mid = ANY ($5 || $24::text[])
+		SELECT new.mid, k.mid AS original, new.at FROM unnest($18, $5, $7) new (hash, mid, at) JOIN claims k USING (hash)
+		WHERE new.mid <> k.mid AND new.at > k.at - $19 AND new.at < k.at + $19
+		UNION ALL SELECT * FROM starling.copies WHERE mid = ANY ($5 || $17::text[])
 	) c WHERE (SELECT true FROM starling.messages m WHERE m.mid = c.mid) IS NULL
 ), noted AS (
 	INSERT INTO starling.copies SELECT * FROM copies ON CONFLICT DO NOTHING
@@ -84,9 +84,9 @@ WITH counter AS (
 		CASE WHEN about IN (SELECT mid FROM copies) THEN (SELECT original FROM copies c WHERE c.mid = about)
 			ELSE nullif(about, '') END
 	FROM unnest($5, $6::text[], $7, $8::bigint[], $9::bigint[], $10::text[],
-		$11::text[], $12::json[], $13::json[], $14::bigint[], $15::bytea[], $24)
+		$11::text[], $12::json[], $13::json[], $14::bigint[], $15::bytea[], $17)
 		new (mid, channel, at, boot, number, type, sender, info, payload, rev, extra, about)
-	WHERE EXISTS (TABLE allowed) AND mid NOT IN (SELECT mid FROM copies) AND NOT ($27 AND ` + isErased("new.at") + `
+	WHERE EXISTS (TABLE allowed) AND mid NOT IN (SELECT mid FROM copies) AND NOT ($20 AND ` + isErased("new.at") + `
 		AND (SELECT true FROM starling.messages own WHERE own.mid = new.mid) IS NULL)
 	ON CONFLICT (mid) DO UPDATE SET payload = excluded.payload,
 		rev = CASE WHEN m.payload IS NOT NULL OR m.sender IS NOT NULL AND m.mid = ANY ($16::text[])
@@ -100,13 +100,22 @@ WITH counter AS (
 		ELSE m.payload IS NOT NULL AND excluded.rev > 0
 			AND (excluded.rev, excluded.payload::text COLLATE "C") >= (m.rev, m.payload::text COLLATE "C") END
 	RETURNING mid
-), openings AS (
+), ` + moreSteps + `old AS (
+	DELETE FROM starling.progress
+	WHERE (TABLE progress) % 256 = 0 AND n BETWEEN (TABLE progress) - 2048 AND (TABLE progress) - 1024
+)
+SELECT (SELECT json_object_agg(mid, original) FROM copies) FROM allowed`
+}
+
+// rareSteps are the steps of [writeSQL] for openings, changes and gaps. Most batches have none, and
+// the server needs time to prepare each step, even if it has no rows.
+const rareSteps = `openings AS (
 	INSERT INTO starling.openings SELECT mid FROM unnest($28::text[]) mid WHERE mid IN (SELECT mid FROM messages)
 	ON CONFLICT DO NOTHING
 ), changes AS (
 	INSERT INTO starling.changes AS c (mid, at, boot, number, member)
 	SELECT mid, at, boot, number, nullif(member, '')
-	FROM unnest($17::text[], $18::timestamptz[], $19::bigint[], $20::bigint[], $21::text[])
+	FROM unnest($21::text[], $22::timestamptz[], $23::bigint[], $24::bigint[], $25::text[])
 		new (mid, at, boot, number, member)
 	WHERE mid IN (SELECT mid FROM messages)
 	ON CONFLICT (mid) DO UPDATE
@@ -114,15 +123,10 @@ WITH counter AS (
 		WHERE (c.boot, c.number) <> (excluded.boot, excluded.number) -- the member may have been erased
 ), gaps AS (
 	INSERT INTO starling.gaps AS g (since, until)
-	SELECT since, max(until) FROM unnest($22::timestamptz[], $23::timestamptz[]) new (since, until)
+	SELECT since, max(until) FROM unnest($26::timestamptz[], $27::timestamptz[]) new (since, until)
 	WHERE EXISTS (TABLE progress) GROUP BY since
 	ON CONFLICT (since) DO UPDATE SET until = greatest(g.until, excluded.until)
-), old AS (
-	DELETE FROM starling.progress
-	WHERE (TABLE progress) % 256 = 0 AND n BETWEEN (TABLE progress) - 2048 AND (TABLE progress) - 1024
-)
-SELECT (SELECT json_object_agg(mid, original) FROM copies) FROM allowed`
-}
+), `
 
 // Write stores a batch and returns its token. Once it returns, the batch survives a crash of the
 // server. After any error except [ErrLost], it may or may not be stored: write it again with the
@@ -202,11 +206,16 @@ func (c *conn) upsert(
 			open = append(open, m.MID)
 		}
 	}
+	steps, rareArgs := "", []any(nil)
+	hasChanges := slices.ContainsFunc(versions, func(m *message.Message) bool { return m.IsChange })
+	if hasChanges || len(b.Gaps) > 0 || len(open) > 0 {
+		steps, rareArgs = rareSteps, append(changeArgs(versions), since, until, open)
+	}
 	written := false
 	try := func() error {
 		args := slices.Concat([]any{token.param(), b.Logs, b.Clean, b.After.param()}, messageArgs(versions),
-			changeArgs(versions), []any{since, until, about, keys, dedupe.CopyWindow, b.IsOwn, open})
-		return c.query(ctx, writeSQL(), args, []any{&originals}, func() { written = true })
+			[]any{about, keys, dedupe.CopyWindow, b.IsOwn}, rareArgs)
+		return c.query(ctx, writeSQL(steps), args, []any{&originals}, func() { written = true })
 	}
 	err = try()
 	if answer, ok := errors.AsType[*pgconn.PgError](err); ok && answer.Code == "54001" { // max_stack_depth
@@ -279,7 +288,7 @@ func messageArgs(list []*message.Message) []any {
 	return []any{mid, channel, p.at, p.boot, p.number, typ, sender, info, payload, rev, extra, erased}
 }
 
-// changeArgs returns $17 to $21.
+// changeArgs returns $21 to $25.
 func changeArgs(list []*message.Message) []any {
 	var (
 		mid, by []string
