@@ -145,7 +145,8 @@ func (s *Session) hold(r *protocol.Request, size int) {
 	own.Payload, own.Data = bytes.Clone(r.Payload), bytes.Clone(r.Data)
 	e := &waiter{request: &own, readAt: s.server.opts.Clock()}
 	if len(l.entries) == 0 || l.renewals == 0 && l.hasRoomFor(r) && s.mayPass(r, l.channels) {
-		s.begin(l, e)
+		l.begin(e)
+		go s.runEntries(l, e) // awaitWaitlist waits for it
 	}
 	l.count(r, 1)
 	l.entries = append(l.entries, e)
@@ -171,14 +172,21 @@ func (l *waitlist) count(r *protocol.Request, n int) {
 	}
 }
 
-func (s *Session) begin(l *waitlist, e *waiter) {
+func (l *waitlist) begin(e *waiter) {
 	e.isRunning = true
 	l.running++
-	go s.runEntry(l, e) // awaitWaitlist waits for it
 }
 
-// runEntry handles a request of the waitlist, and begins those that have waited for it.
-func (s *Session) runEntry(l *waitlist, e *waiter) {
+// runEntries handles a request of the waitlist, and then one that has waited for it, and so on.
+// That is cheaper than a new goroutine, whose stack would have to grow again.
+func (s *Session) runEntries(l *waitlist, e *waiter) {
+	for e != nil {
+		e = s.runEntry(l, e)
+	}
+}
+
+// runEntry handles a request of the waitlist, and then calls [Session.beginNext].
+func (s *Session) runEntry(l *waitlist, e *waiter) (next *waiter) {
 	s.awaitQueue()
 	s.turn.Lock()
 	l.current = e
@@ -190,7 +198,7 @@ func (s *Session) runEntry(l *waitlist, e *waiter) {
 	l.current, e.request = nil, nil
 	l.running--
 	s.release(l)
-	s.beginNext(l)
+	next = s.beginNext(l)
 	isLast := len(l.entries) == 0
 	if isLast {
 		s.waitlist = nil
@@ -200,6 +208,7 @@ func (s *Session) runEntry(l *waitlist, e *waiter) {
 	if isLast {
 		close(l.shrunk)
 	}
+	return next
 }
 
 // release queues the answers that no longer wait for an earlier request, and removes the entries
@@ -223,21 +232,28 @@ func (s *Session) release(l *waitlist) {
 	l.entries = left
 }
 
-// beginNext begins the requests that no longer wait for another one.
-func (s *Session) beginNext(l *waitlist) {
-	earlier := make(map[string]int)
+// beginNext begins the requests that no longer wait for another one. The caller must run the first
+// one, if there is any.
+func (s *Session) beginNext(l *waitlist) (first *waiter) {
+	earlier := make(map[string]int, len(l.channels))
 	for i, e := range l.entries {
 		if e.request == nil {
 			continue
 		}
 		if !e.isRunning && (i == 0 || l.hasRoomFor(e.request) && s.mayPass(e.request, earlier)) {
-			s.begin(l, e)
+			l.begin(e)
+			if first == nil {
+				first = e
+			} else {
+				go s.runEntries(l, e)
+			}
 		}
 		if e.request.Type == protocol.Auth {
-			return
+			break
 		}
 		earlier[e.request.Channel]++
 	}
+	return first
 }
 
 // isAbandoned reports whether the current request, which has waited, must be dropped. A client that
