@@ -47,10 +47,17 @@ func TestEnqueueAndFlushAllocateNothing(t *testing.T) {
 	intoVoid(t, all)
 	frame := text(strings.Repeat("x", 200))
 	round := func() {
+		// Otherwise, the lengths of the queues would depend on when the shards run.
+		for _, sh := range p.shards {
+			sh.passing.Lock()
+		}
 		for range frames {
 			for _, s := range all {
 				require.NoError(t, s.Enqueue(frame))
 			}
+		}
+		for _, sh := range p.shards {
+			sh.passing.Unlock()
 		}
 		waitWritten(p)
 	}
