@@ -145,8 +145,7 @@ func (s *Session) hold(r *protocol.Request, size int) {
 	own.Payload, own.Data = bytes.Clone(r.Payload), bytes.Clone(r.Data)
 	e := &waiter{request: &own, readAt: s.server.opts.Clock()}
 	if len(l.entries) == 0 || l.renewals == 0 && l.hasRoomFor(r) && s.mayPass(r, l.channels) {
-		l.begin(e)
-		go s.runEntries(l, e) // awaitWaitlist waits for it
+		s.begin(l, e)
 	}
 	l.count(r, 1)
 	l.entries = append(l.entries, e)
@@ -172,21 +171,14 @@ func (l *waitlist) count(r *protocol.Request, n int) {
 	}
 }
 
-func (l *waitlist) begin(e *waiter) {
+func (s *Session) begin(l *waitlist, e *waiter) {
 	e.isRunning = true
 	l.running++
+	go s.runEntry(l, e) // awaitWaitlist waits for it
 }
 
-// runEntries handles a request of the waitlist, and then one that has waited for it, and so on.
-// That is cheaper than a new goroutine, whose stack would have to grow again.
-func (s *Session) runEntries(l *waitlist, e *waiter) {
-	for e != nil {
-		e = s.runEntry(l, e)
-	}
-}
-
-// runEntry handles a request of the waitlist, and then calls [Session.beginNext].
-func (s *Session) runEntry(l *waitlist, e *waiter) (next *waiter) {
+// runEntry handles a request of the waitlist, and begins those that have waited for it.
+func (s *Session) runEntry(l *waitlist, e *waiter) {
 	s.awaitQueue()
 	s.turn.Lock()
 	l.current = e
@@ -198,7 +190,7 @@ func (s *Session) runEntry(l *waitlist, e *waiter) (next *waiter) {
 	l.current, e.request = nil, nil
 	l.running--
 	s.release(l)
-	next = s.beginNext(l)
+	s.beginNext(l)
 	isLast := len(l.entries) == 0
 	if isLast {
 		s.waitlist = nil
@@ -208,7 +200,6 @@ func (s *Session) runEntry(l *waitlist, e *waiter) (next *waiter) {
 	if isLast {
 		close(l.shrunk)
 	}
-	return next
 }
 
 // release queues the answers that no longer wait for an earlier request, and removes the entries
@@ -232,28 +223,21 @@ func (s *Session) release(l *waitlist) {
 	l.entries = left
 }
 
-// beginNext begins the requests that no longer wait for another one. The caller must run the first
-// one, if there is any.
-func (s *Session) beginNext(l *waitlist) (first *waiter) {
-	earlier := make(map[string]int, len(l.channels))
+// beginNext begins the requests that no longer wait for another one.
+func (s *Session) beginNext(l *waitlist) {
+	earlier := make(map[string]int)
 	for i, e := range l.entries {
 		if e.request == nil {
 			continue
 		}
 		if !e.isRunning && (i == 0 || l.hasRoomFor(e.request) && s.mayPass(e.request, earlier)) {
-			l.begin(e)
-			if first == nil {
-				first = e
-			} else {
-				go s.runEntries(l, e)
-			}
+			s.begin(l, e)
 		}
 		if e.request.Type == protocol.Auth {
-			break
+			return
 		}
 		earlier[e.request.Channel]++
 	}
-	return first
 }
 
 // isAbandoned reports whether the current request, which has waited, must be dropped. A client that
