@@ -54,7 +54,7 @@ type Batcher[Q, A any] struct {
 	// repeats has the parts of failed calls. Closing one lets it begin.
 	repeats Queue[chan struct{}]
 	parties parties
-	// succeeded and failed are when a call last did.
+	// succeeded and failed are the times of the last successful and the last failed call.
 	succeeded, failed time.Time
 }
 
@@ -89,7 +89,7 @@ type batch[Q, A any] struct {
 	isFull    bool
 	// followsNoFailure is set if no call has failed lately, so nothing points to an outage.
 	followsNoFailure bool
-	// survivesTimeout is set if it may be split after one, too.
+	// survivesTimeout is set if the batch may also be split after a timeout.
 	survivesTimeout bool
 }
 

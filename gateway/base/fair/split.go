@@ -28,8 +28,8 @@ func (b *Batcher[Q, A]) maySplit(c *batch[Q, A], p *part[Q, A]) bool {
 	return b.opts.Splits && len(p.questions) > 1
 }
 
-// hasSucceededAfter reports whether any call has. If none has, there may be an outage, during which
-// splitting would only multiply the calls.
+// hasSucceededAfter reports whether a call has succeeded since t. If none has, there may be an
+// outage, and splitting would only multiply the calls.
 func (b *Batcher[Q, A]) hasSucceededAfter(t time.Time) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()

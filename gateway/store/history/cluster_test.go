@@ -628,7 +628,7 @@ func TestAnAnsweredReadReachesAGatewayThatHasForgottenIt(t *testing.T) {
 		publish(t, a.hub, "r", "ann", "first")
 		publish(t, a.hub, "r", "ann", "second")
 		for _, mid := range []string{"second", "second", "first"} {
-			require.NoError(t, b.ForgetReads(ctx, "eve")) // as an erasure does that overlaps with a read
+			require.NoError(t, b.ForgetReads(ctx, "eve")) // like an erasure that overlaps with a read
 			_, _, err := a.MarkRead(ctx, "eve", "r", mid)
 			require.NoError(t, err)
 			time.Sleep(time.Second)

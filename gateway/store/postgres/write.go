@@ -49,6 +49,8 @@ type Batch struct {
 // ON CONFLICT is [message.Apply] in SQL. $16 lists the erasures, because a deleted message without
 // a sender looks like one. A change is only recorded if its version of the message remains. That
 // includes a version that is stored already, because a changed message can precede its change.
+//
+// moreSteps is [rareSteps] or empty.
 func writeSQL(moreSteps string) string {
 	return `
 WITH counter AS (

@@ -182,9 +182,9 @@ func (l *Log) giveUp() {
 	}
 }
 
-// breakIfRival handles an inventory that has given this gateway up. If this gateway has given up
-// one of the sender's side, too, then new gateways have made each side of a partition seem the
-// larger one. Both have confirmed messages that the other one will never get.
+// breakIfRival records a break if both sides of a partition have given each other up. That happens
+// if new gateways make each side seem the larger one. Each side may then have confirmed messages
+// that the other will never get. h is from a gateway that has given this one up.
 func (l *Log) breakIfRival(h *Inventory) {
 	isGivenUpHere := func(x Extent) bool {
 		o := l.others[x.Boot]
@@ -193,7 +193,7 @@ func (l *Log) breakIfRival(h *Inventory) {
 	if slices.ContainsFunc(h.Logs, isGivenUpHere) && l.cfg.without != guardRival {
 		id := scramble(^uint64(l.self.boot)) // no other break has it
 		l.addBreak(id)
-		l.tellAll() // the new gateways stay, with their subscribers
+		l.tellAll() // this side's new gateways keep running, and their subscribers need the gap
 	}
 }
 
