@@ -87,6 +87,8 @@ type DB struct {
 	access, inbox, rooms quota
 	// isAdmitted is set once the tables may be empty.
 	isAdmitted atomic.Bool
+	// isContested is set once gateways of the first release were seen using tables without an owner.
+	isContested atomic.Bool
 	// building is set while indexes are built.
 	building  atomic.Bool
 	losses    losses

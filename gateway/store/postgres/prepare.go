@@ -176,9 +176,10 @@ func (c *conn) checkTables(ctx context.Context, version int64) error {
 		"choose another storage.postgres.schema, or move that table", c.db.cfg.Schema, names)
 }
 
-// checkUnused returns an error while gateways of the first release use the tables. They may belong
-// to a cluster of the same name in another namespace, which a claim would lock out. One of them
-// holds the outbox's lock at all times, except for moments between two turns.
+// checkUnused returns an error if this DB has ever seen gateways of the first release use the
+// tables. They may belong to a cluster of the same name in another namespace, which a claim would
+// lock out when it stops for its own upgrade. One of them holds the outbox's lock at all times,
+// except for moments between two turns.
 func (c *conn) checkUnused(ctx context.Context) error {
 	const (
 		looks, pause = 5, 100 * time.Millisecond
@@ -191,9 +192,11 @@ func (c *conn) checkUnused(ctx context.Context) error {
 		if err := c.query(ctx, isLocked, []any{c.db.schema}, []any{&isUsed}, nil); err != nil {
 			return err
 		}
-		if isUsed {
-			return failf(ErrCluster, "schema %q is in use by gateways of an earlier release, perhaps in another "+
-				"namespace: stop them all, or choose another storage.postgres.schema", c.db.cfg.Schema)
+		if isUsed || c.db.isContested.Load() {
+			c.db.isContested.Store(true)
+			return failf(ErrCluster, "schema %q was in use by gateways of an earlier release, perhaps in another "+
+				"namespace: choose another storage.postgres.schema. To take over its messages instead, "+
+				"stop those gateways, and then restart this one", c.db.cfg.Schema)
 		}
 		sleep.For(ctx, pause)
 	}

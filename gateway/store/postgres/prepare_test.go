@@ -296,10 +296,16 @@ func testNoOwner(t *testing.T, server *postgrestest.Server) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	require.ErrorIs(t, staging.Prepare(ctx), postgres.ErrCluster)
+	cfg.Namespace = "production"
+	early, err := postgres.Open(cfg)
+	require.NoError(t, err)
+	defer early.Close()
+	require.ErrorIs(t, early.Prepare(ctx), postgres.ErrCluster)
 
 	require.NoError(t, earlier("COMMIT"))
-	cfg.Namespace = "production"
+	require.ErrorIs(t, staging.Prepare(ctx), postgres.ErrCluster, "production has stopped for its upgrade")
 	open(t, cfg)
+	require.NoError(t, early.Prepare(ctx), "another gateway of its cluster has claimed the tables")
 	require.ErrorContains(t, staging.Prepare(ctx), `in namespace "production"`)
 }
 
