@@ -196,8 +196,6 @@ func rolledOut(o *observation, before *metav1.Condition) metav1.Condition {
 	switch problem := unmet(o); {
 	case p.Reason == ReasonSettled && problem != "" && before != nil && before.Reason == ReasonRollingOut:
 		return condition(kind, metav1.ConditionFalse, ReasonRollingOut, "%s", problem)
-	case p.Reason == ReasonSettled && awaitsHandover(o):
-		return handover()
 	case p.Reason == ReasonSettled:
 		return condition(kind, metav1.ConditionTrue, ReasonRolledOut, "%d gateways run the latest spec", o.replicas)
 	case p.Reason == ReasonPaused:

@@ -179,9 +179,37 @@ func TestANewOperatorEndsRolledOutBeforeItLeads(t *testing.T) {
 	start("starling:v1")
 	require.Equal(t, "True/RolledOut", rolledOut(), "a restart")
 	start("starling:v2")
+	state, _ := f.condition(v1alpha1.ConditionReconciling)
+	require.Equal(t, "True/NotSettled", state, "for Helm and Flux")
 	require.Equal(t, "False/NotSettled", rolledOut())
 	f.now = f.now.Add(handoverWait)
 	require.Equal(t, "True/RolledOut", rolledOut(), "it has never taken over")
+}
+
+func TestAClusterThatSettlesDuringAHandoverIsNotRolledOut(t *testing.T) {
+	for name, readyAtFirst := range map[string]int32{"a gateway restarts before": 2, "or after": 3} {
+		t.Run(name, func(t *testing.T) {
+			f := running(t, "")
+			rolledOut := func(ready int32) string {
+				edit(f, "chat-gateway", func(d *appsv1.Deployment) { d.Status.ReadyReplicas = ready })
+				f.settle()
+				state, message := f.condition(v1alpha1.ConditionRolledOut)
+				return state + ": " + message
+			}
+			rolledOut(3)
+			rolledOut(readyAtFirst)
+			f.now = f.now.Add(2 * handoverWait)
+			next := *f.r
+			next.DefaultImage = "starling:v2"
+			require.NoError(t, next.announcer()(t.Context()))
+			require.Contains(t, rolledOut(2), "starting gateways: 1")
+			require.Contains(t, rolledOut(3), "False/NotSettled")
+
+			f.r = &next
+			require.Equal(t, "False/NotSettled: starting gateways: 1", rolledOut(2))
+			require.Contains(t, rolledOut(3), "True/RolledOut", "the new operator does not wait for itself")
+		})
+	}
 }
 
 func TestAStatusThatCannotBeWrittenOnlyDelaysANewOperator(t *testing.T) {

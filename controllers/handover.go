@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"context"
+	"strings"
 	"sync"
 	"time"
 
@@ -15,9 +16,9 @@ import (
 )
 
 const (
-	// handoverMessage is that of RolledOut until a new operator has reconciled the cluster.
-	handoverMessage = "an operator with another default image is taking over"
-	// handoverWait is how long the leader leaves that condition as it is.
+	// handoverMessage begins that of RolledOut until a new operator has reconciled the cluster.
+	handoverMessage = "an operator with another default image is taking over; "
+	// handoverWait is how long the leader keeps that condition false.
 	handoverWait = time.Minute
 	// announceFor is how long a new operator tries to set that condition.
 	announceFor = 20 * time.Second
@@ -50,23 +51,41 @@ func (r *Reconciler) announcer() func(context.Context) error {
 }
 
 func (r *Reconciler) announceImage(ctx context.Context, stored *v1alpha1.RealtimeCluster) error {
-	if stored.Spec.Pod.Image != "" || stored.Status.Image == r.DefaultImage ||
-		!meta.IsStatusConditionTrue(stored.Status.Conditions, v1alpha1.ConditionRolledOut) {
+	o := &observation{cluster: stored, now: r.Now()}
+	before := meta.FindStatusCondition(stored.Status.Conditions, v1alpha1.ConditionRolledOut)
+	if stored.Spec.Pod.Image != "" || stored.Status.Image == r.DefaultImage || before == nil || isAnnounced(o) {
 		return nil
 	}
-	patched := stored.DeepCopy()
-	setCondition(&patched.Status.Conditions, handover(), &observation{cluster: stored, now: r.Now()})
+	patched, c := stored.DeepCopy(), duringHandover(*before)
+	all := &patched.Status.Conditions
+	meta.RemoveStatusCondition(all, c.Type) // the wait begins at its transition time
+	setCondition(all, c, o)
+	if before.Status == metav1.ConditionTrue {
+		setCondition(all, condition(v1alpha1.ConditionReconciling, metav1.ConditionTrue, c.Reason, "%s", c.Message), o)
+	}
 	err := r.Client.Status().Patch(ctx, patched,
 		client.MergeFromWithOptions(stored, client.MergeFromWithOptimisticLock{}), client.FieldOwner(FieldOwner))
 	return wrap(client.IgnoreNotFound(err), "writing the status of "+stored.Namespace+"/"+stored.Name)
 }
 
-func handover() metav1.Condition {
-	return condition(v1alpha1.ConditionRolledOut, metav1.ConditionFalse, ReasonNotSettled, handoverMessage)
+// duringHandover returns the condition RolledOut as false, and with the announcement. One that is
+// false already needs that too, or it could become true before the new operator leads.
+func duringHandover(c metav1.Condition) metav1.Condition {
+	if c.Status == metav1.ConditionTrue {
+		c.Status, c.Reason = metav1.ConditionFalse, ReasonNotSettled
+	}
+	c.Message = handoverMessage + strings.TrimPrefix(c.Message, handoverMessage)
+	return c
 }
 
-// awaitsHandover reports whether another operator has just announced its image.
-func awaitsHandover(o *observation) bool {
+// isAnnounced reports whether an operator has just announced its image.
+func isAnnounced(o *observation) bool {
 	c := meta.FindStatusCondition(o.cluster.Status.Conditions, v1alpha1.ConditionRolledOut)
-	return c != nil && c.Message == handoverMessage && o.now.Sub(c.LastTransitionTime.Time) < handoverWait
+	return c != nil && strings.HasPrefix(c.Message, handoverMessage) &&
+		o.now.Sub(c.LastTransitionTime.Time) < handoverWait
+}
+
+// awaitsHandover reports whether the announcement is another operator's.
+func awaitsHandover(o *observation) bool {
+	return isAnnounced(o) && o.cluster.Status.Image == o.input.Image()
 }

@@ -68,7 +68,11 @@ func buildStatus(old *v1alpha1.RealtimeClusterStatus, o *observation) v1alpha1.R
 	addCounts(&s, o)
 	conditions := []metav1.Condition{ready(o), progressing(o), degraded(o), converged(o), draining(o)}
 	if !o.failed {
-		conditions = append(conditions, rolledOut(o, meta.FindStatusCondition(old.Conditions, v1alpha1.ConditionRolledOut)))
+		rolled := rolledOut(o, meta.FindStatusCondition(old.Conditions, v1alpha1.ConditionRolledOut))
+		if awaitsHandover(o) {
+			rolled = duringHandover(rolled)
+		}
+		conditions = append(conditions, rolled)
 	}
 	for _, c := range conditions {
 		setCondition(&s.Conditions, c, o)
