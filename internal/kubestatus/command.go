@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -103,21 +104,25 @@ func write(out io.Writer, format statusview.Format, found []Cluster) error {
 	return nil
 }
 
+// staleAfter is twice the interval at which the operator confirms a status.
+const staleAfter = 10 * time.Minute
+
 // heading returns the cluster's name and whether it is ready. Without an operator, the conditions
 // stay as they were, so the gateways have the last word.
 func heading(c Cluster) string {
 	line := fmt.Sprintf("RealtimeCluster %s/%s: ", c.Namespace, c.Name)
-	ready, totals := meta.FindStatusCondition(c.Status.Conditions, "Ready"), c.Gateways.Totals()
-	// Gateways that don't respond may only be hidden by a NetworkPolicy.
-	possible := totals.Ready + len(c.Gateways.Missing)
+	ready, checked := meta.FindStatusCondition(c.Status.Conditions, "Ready"), c.Status.CheckedAt
 	switch {
 	case ready == nil:
 		return line + "not yet processed by the operator\n"
+	case checked != nil && c.Gateways.At.Sub(checked.Time) > staleAfter:
+		return line + fmt.Sprintf("unknown: the status was last confirmed at %s. Is the operator running?\n",
+			checked.UTC().Format(time.RFC3339))
 	case ready.Status != "True":
 		return line + fmt.Sprintf("not ready, %s: %s\n", ready.Reason, ready.Message)
 	case ready.Reason == "ScaledToZero":
 		return line + "scaled to zero\n"
-	case possible == 0:
+	case c.Gateways.Totals().Ready == 0 && !c.hasReadyPod:
 		return line + "not ready: no gateway is ready, but the status says otherwise. Is the operator running?\n"
 	default:
 		return line + "ready\n"

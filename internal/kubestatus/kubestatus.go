@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -30,6 +31,8 @@ const (
 type Cluster struct {
 	*v1alpha1.RealtimeCluster
 	Gateways *overview.Overview
+	// hasReadyPod is known even if a NetworkPolicy hides the gateways.
+	hasReadyPod bool
 }
 
 // Fetch returns the named cluster in a namespace, or all clusters if name is empty. Errors name any
@@ -41,11 +44,11 @@ func Fetch(ctx context.Context, k kubernetes.Interface, namespace, name string) 
 	}
 	out := make([]Cluster, len(found))
 	for i := range found {
-		gateways, err := gateways(ctx, k, &found[i])
+		pods, err := listPods(ctx, k, &found[i])
 		if err != nil {
 			return nil, err
 		}
-		out[i] = Cluster{&found[i], gateways}
+		out[i] = Cluster{&found[i], gateways(ctx, k, found[i].Name, pods), slices.ContainsFunc(pods, isReady)}
 	}
 	return out, nil
 }
@@ -97,10 +100,7 @@ func clusters(ctx context.Context, k kubernetes.Interface, namespace, name strin
 	return list.Items, nil
 }
 
-// gateways queries all pods of a cluster.
-func gateways(
-	ctx context.Context, k kubernetes.Interface, cluster *v1alpha1.RealtimeCluster,
-) (*overview.Overview, error) {
+func listPods(ctx context.Context, k kubernetes.Interface, cluster *v1alpha1.RealtimeCluster) ([]corev1.Pod, error) {
 	selector := metav1.ListOptions{LabelSelector: resources.LabelCluster + "=" + cluster.Name}
 	pods, err := k.CoreV1().Pods(cluster.Namespace).List(ctx, selector)
 	if apierrors.IsForbidden(err) {
@@ -109,12 +109,23 @@ func gateways(
 	if err != nil {
 		return nil, fmt.Errorf("listing the pods of %s/%s: %w", cluster.Namespace, cluster.Name, err)
 	}
-	o := &overview.Overview{Cluster: cluster.Name, At: time.Now().UTC()}
+	return pods.Items, nil
+}
+
+func isReady(pod corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}
+
+// gateways queries all pods of a cluster.
+func gateways(ctx context.Context, k kubernetes.Interface, cluster string, pods []corev1.Pod) *overview.Overview {
+	o := &overview.Overview{Cluster: cluster, At: time.Now().UTC()}
 	var mu sync.Mutex
 	var asking errgroup.Group
 	asking.SetLimit(atOnce)
-	for i := range pods.Items {
-		pod := &pods.Items[i]
+	for i := range pods {
+		pod := &pods[i]
 		if pod.Status.Phase == corev1.PodSucceeded || pod.Status.Phase == corev1.PodFailed {
 			continue
 		}
@@ -132,7 +143,7 @@ func gateways(
 	}
 	_ = asking.Wait() // failures are in o.Missing
 	o.Complete()
-	return o, nil
+	return o
 }
 
 // ask returns the status of one pod.

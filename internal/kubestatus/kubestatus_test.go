@@ -10,16 +10,15 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/gateway/base/buildinfo"
-	"github.com/starling-realtime/starling/gateway/base/overview"
 )
 
-// apiServer starts a fake API server with two clusters and returns the path of a kubeconfig for it.
+// apiServer starts a fake API server with some clusters and returns the path of a kubeconfig for it.
 func apiServer(t *testing.T) string {
 	t.Helper()
 	respond := func(w http.ResponseWriter, status int, body string) {
@@ -34,6 +33,10 @@ func apiServer(t *testing.T) string {
 	chat := `{"metadata":{"name":"chat","namespace":"rt"},"status":{"conditions":[{"type":"Ready","status":"True"}]}}`
 	quiet := `{"metadata":{"name":"quiet","namespace":"rt"},"status":{"conditions":[
 		{"type":"Ready","status":"False","reason":"ScaledToZero","message":"the cluster is scaled to zero"}]}}`
+	ready := func(r *http.Request, reason string, checkedAt time.Time) string {
+		return fmt.Sprintf(`{"metadata":{"name":%q,"namespace":"rt"},"status":{"checkedAt":%q,"conditions":[
+			{"type":"Ready","status":"True","reason":%q}]}}`, filepath.Base(r.URL.Path), checkedAt.Format(time.RFC3339), reason)
+	}
 	pod := func(name, phase string) string {
 		return fmt.Sprintf(`{"metadata":{"name":%q,"namespace":"rt"},"status":{"phase":%q}}`, name, phase)
 	}
@@ -72,15 +75,26 @@ func apiServer(t *testing.T) string {
 			respond(w, 200, "[]")
 		case clusters("rt") + "/new":
 			respond(w, 200, `{"metadata":{"name":"new","namespace":"rt"}}`)
+		case clusters("rt") + "/gone", clusters("rt") + "/crashing", clusters("rt") + "/hidden":
+			respond(w, 200, ready(r, "Serving", time.Now()))
+		case clusters("rt") + "/zero":
+			respond(w, 200, ready(r, "ScaledToZero", time.Now()))
+		case clusters("rt") + "/abandoned":
+			respond(w, 200, ready(r, "ScaledToZero", time.Date(2020, 1, 2, 3, 4, 5, 0, time.UTC)))
 		case pods:
 			items := ""
-			if r.URL.Query().Get("labelSelector") == "realtime.starling.dev/cluster=chat" {
+			switch strings.TrimPrefix(r.URL.Query().Get("labelSelector"), "realtime.starling.dev/cluster=") {
+			case "chat", "abandoned":
 				items = strings.Join([]string{
 					pod("chat-1", "Running"), pod("chat-2", "Running"), pod("chat-3", "Pending"),
 					pod("chat-4", "Running"), pod("chat-5", "Failed"), pod("chat-6", "Succeeded"),
 				}, ",")
-			}
-			if r.URL.Query().Get("labelSelector") == "realtime.starling.dev/cluster=new" {
+			case "crashing":
+				items = pod("waiting", "Pending") + "," + pod("failing", "Running")
+			case "hidden":
+				items = `{"metadata":{"name":"failing","namespace":"rt"},
+					"status":{"phase":"Running","conditions":[{"type":"Ready","status":"True"}]}}`
+			case "new":
 				items = strings.Repeat(pod("waiting", "Pending")+",", atOnce) +
 					pod("garbled", "Running") + "," + pod("failing", "Running")
 			}
@@ -142,11 +156,17 @@ chat-4 did not respond: no permission to get pods/proxy in namespace rt (granted
 }
 
 func TestStatusDoesNotRepeatAnOutdatedCondition(t *testing.T) {
-	c := Cluster{&v1alpha1.RealtimeCluster{}, &overview.Overview{}}
-	c.Status.Conditions = []metav1.Condition{{Type: "Ready", Status: "True", Reason: "Serving"}}
-	require.Contains(t, heading(c), "not ready: no gateway is ready")
-	c.Status.Conditions[0].Reason = "ScaledToZero"
-	require.Contains(t, heading(c), ": scaled to zero")
+	for name, want := range map[string]string{
+		"gone":      "not ready: no gateway is ready",
+		"crashing":  "not ready: no gateway is ready",
+		"hidden":    "ready\n",
+		"zero":      "scaled to zero\n",
+		"abandoned": "unknown: the status was last confirmed at 2020-01-02T03:04:05Z",
+	} {
+		out, err := call(t, "status", name)
+		require.NoError(t, err)
+		assert.Contains(t, out, "RealtimeCluster rt/"+name+": "+want)
+	}
 }
 
 func TestStatusOfAllClusters(t *testing.T) {
