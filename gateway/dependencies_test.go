@@ -139,6 +139,22 @@ func TestGatewaysTryTheirDatabaseWithoutTraffic(t *testing.T) {
 	}
 }
 
+func TestAGatewayWorksWithTwoConnections(t *testing.T) {
+	t.Parallel()
+	db := postgrestest.Start(t)
+	keep, api := keepIn(t, db.URL()), withAPI(t)
+	s := serveCluster(t, 1, func(c *gateway.Config, o *gateway.Options) {
+		api(c, o)
+		keep(c, o)
+		configure(c, "storage.postgres.maxConnections=2")
+	})[0]
+	eventually(t, func() bool { return !s.store("chat", 1) }, "the database works")
+	db.SQL("SELECT starling.add_member('chat', 'ann'), starling.publish('chat', 'm', '2')")
+	eventually(t, func() bool { return slices.Contains(s.all("chat"), 2) }, "the outbox is published")
+	require.Equal(t, http.StatusOK, s.api("GET", "/v1/channels/chat/memberships", "").Status)
+	require.LessOrEqual(t, len(db.SQL("SELECT pid FROM pg_stat_activity WHERE application_name = 'starling'")), 2)
+}
+
 // A new gateway whose schema has a typo must neither store messages there nor look up memberships.
 // Once the old gateways are gone, the move counts as intended.
 func TestAnEmptySchemaIsRefusedWhileOtherGatewaysHaveData(t *testing.T) {

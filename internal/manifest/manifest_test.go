@@ -54,6 +54,16 @@ func TestParseAccepts(t *testing.T) {
 	}
 }
 
+func TestTheProductionSampleKeepsMessagesForAYear(t *testing.T) {
+	sample, err := os.ReadFile("../../config/samples/realtimecluster-production.yaml")
+	require.NoError(t, err)
+	for _, keep := range []string{"8760h", "365d"} {
+		cluster, err := Parse([]byte(strings.ReplaceAll(string(sample), "8760h", keep)))
+		require.NoError(t, err)
+		require.EqualValues(t, keep, cluster.Settings.History.Rules[0].Keep)
+	}
+}
+
 func TestParseRefuses(t *testing.T) {
 	good := head + "spec: {auth: {type: Anonymous}}\n"
 	tests := map[string]struct{ text, want string }{

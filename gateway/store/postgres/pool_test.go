@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5/pgproto3"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -21,6 +22,8 @@ type gate struct {
 	url     string
 	logins  atomic.Int64
 	permits chan struct{}
+	// isFull refuses new connections, as Supabase's pooler does at its limit.
+	isFull atomic.Bool
 }
 
 func newGate(t *testing.T, server *postgrestest.Server) *gate {
@@ -33,6 +36,15 @@ func newGate(t *testing.T, server *postgrestest.Server) *gate {
 	t.Cleanup(func() { _ = listener.Close(); running.Wait() })
 	forward := func(client net.Conn) {
 		defer client.Close()
+		if g.isFull.Load() {
+			pooler := pgproto3.NewBackend(client, client)
+			_, _ = pooler.ReceiveStartupMessage()
+			pooler.Send(&pgproto3.ErrorResponse{
+				Severity: "FATAL", Code: "XX000", Message: "(EMAXCONNSESSION) max clients reached in session mode",
+			})
+			_ = pooler.Flush()
+			return
+		}
 		select {
 		case <-g.permits:
 		case <-t.Context().Done():

@@ -38,6 +38,7 @@ func TestPrepare(t *testing.T) { //nolint:tparallel // the subtests share a serv
 	t.Run("concurrently", func(t *testing.T) { testPrepareConcurrently(t, server) })
 	t.Run("changed URL", func(t *testing.T) { testChangedURL(t, server) })
 	t.Run("one connection", func(t *testing.T) { testOneConnection(t, server) })
+	t.Run("full pooler", func(t *testing.T) { testFullPooler(t, server) })
 	t.Run("namespaces", func(t *testing.T) { testNamespaces(t, server) })
 	t.Run("no owner", func(t *testing.T) { testNoOwner(t, server) })
 	t.Run("tables of the app", func(t *testing.T) { testTablesOfTheApp(t, server) })
@@ -189,6 +190,23 @@ func testOneConnection(t *testing.T, server *postgrestest.Server) {
 		group.Go(func() error { _, err := a.Page(t.Context(), postgres.Query{Channel: "c"}); return err })
 		group.Go(func() error { _, err := a.SaveReads(t.Context(), nil); return err })
 	}
+	require.NoError(t, group.Wait())
+}
+
+// A call waits for the connection that the gateway has, if a pooler refuses another.
+func testFullPooler(t *testing.T, server *postgrestest.Server) {
+	g := newGate(t, server)
+	close(g.permits)
+	cfg := postgres.Config{URL: fixed(g.url + "&sslmode=disable"), Schema: "pooled"}
+	s := &store{open(t, cfg), server, cfg}
+	g.isFull.Store(true)
+	lock := s.begin(t, "LOCK $.messages")
+	var group errgroup.Group
+	for range 3 {
+		group.Go(func() error { _, err := s.Page(t.Context(), postgres.Query{Channel: "c"}); return err })
+	}
+	eventually(t, func() bool { return g.logins.Load() > 1 })
+	require.NoError(t, lock("COMMIT"))
 	require.NoError(t, group.Wait())
 }
 
