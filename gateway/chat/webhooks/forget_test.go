@@ -51,7 +51,7 @@ func TestDeletedMessagesAreNotDelivered(t *testing.T) {
 	require.True(t, next.elect(nil))
 	next.release()
 	for _, j := range []*journal{j, next} {
-		b := j.next(h, 10, nil)
+		b := j.next(h, 10)
 		require.Len(t, b.events, 2)
 		require.Equal(t, []string{"stays", "deletion"}, []string{b.events[0].ID, b.events[1].ID})
 		require.Equal(t, sizeOf(j.records), j.bytes)

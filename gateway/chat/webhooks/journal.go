@@ -312,12 +312,11 @@ func (j *journal) isIdle(h *hook) bool {
 	return len(j.queue) == 0 && (!j.isLeading() || j.delivered[h.key] >= j.end())
 }
 
-// isIdleExceptAside is like isIdle, but ignores the channels that were set aside.
-func (j *journal) isIdleExceptAside(h *hook) bool {
+// isAllIn reports whether a backlog has all events that this gateway still has to pass on.
+func (j *journal) isAllIn(b *backlog) bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	a := j.progress(h)
-	return len(j.queue) == 0 && (!j.isLeading() || a.Others >= j.end() && len(a.returning) == 0)
+	return j.claim == b.claim && b.read >= j.end()
 }
 
 // delay returns the age of the oldest event that this gateway must deliver to a webhook.

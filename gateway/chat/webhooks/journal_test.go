@@ -162,7 +162,7 @@ func (w *world) report(g *simulated) {
 // deliver sends the next events to the endpoint. Without confirm, the gateway does not get the
 // response.
 func (w *world) deliver(g *simulated, most int, confirm bool) {
-	b := g.next(g.hooks[0], most, nil)
+	b := g.next(g.hooks[0], most)
 	for _, e := range b.events {
 		if earlier, ok := w.seen[e.ID]; ok {
 			require.Equal(w, earlier, e)
@@ -282,4 +282,27 @@ func TestJournalsAgree(t *testing.T) {
 		w.settle()
 		w.check()
 	})
+}
+
+// A batch is a request that a test makes instead of a sender.
+type batch struct {
+	request
+	backlog *backlog
+}
+
+// next returns up to most of a webhook's next events.
+func (j *journal) next(h *hook, most int) batch {
+	b := batch{backlog: j.openBacklog(h)}
+	if b.backlog != nil && j.refill(h, b.backlog) {
+		ready := (&schedule{backlog: b.backlog}).ready(shared, nil, j.now())
+		b.fill(ready, most, func(entry, int) bool { return true })
+		b.events = j.events(b.backlog, b.entries)
+	}
+	return b
+}
+
+func (j *journal) confirm(h *hook, b batch) {
+	if b.backlog != nil {
+		j.complete(h, b.backlog, b.entries)
+	}
 }

@@ -40,7 +40,7 @@ func TestJournalForgetsItsSize(t *testing.T) {
 	for range 100 {
 		j.publish(e)
 		j.release()
-		b := j.next(all, 1, nil)
+		b := j.next(all, 1)
 		require.Len(t, b.events, 1)
 		j.confirm(all, b)
 		now = now.Add(time.Second)
@@ -53,9 +53,9 @@ func TestJournalForgetsItsSize(t *testing.T) {
 	require.Greater(t, len(j.records), 28)
 	require.EqualValues(t, 100-len(j.records), all.dropped.Load())
 	require.True(t, j.release())
-	require.Len(t, j.next(all, 10, nil).events, 1, "a request has 256 KiB or one event")
+	require.Len(t, j.next(all, 10).events, 1, "a request has 256 KiB or one event")
 	now = now.Add(retryFor + 1)
-	require.Empty(t, j.next(all, 1, nil).events)
+	require.Empty(t, j.next(all, 1).events)
 	require.Zero(t, j.bytes)
 }
 
@@ -67,11 +67,11 @@ func TestSlowWebhooks(t *testing.T) {
 	require.True(t, j.elect(nil))
 	j.publish(Event{Type: settings.ClientEvent})
 	j.release()
-	j.confirm(fast, j.next(fast, 1, nil))
+	j.confirm(fast, j.next(fast, 1))
 	now = now.Add(keepFor + 1)
 	require.Equal(t, keepFor+1, j.delay(slow))
-	require.Len(t, j.next(slow, 1, nil).events, 1)
-	j.confirm(slow, j.next(slow, 1, nil))
+	require.Len(t, j.next(slow, 1).events, 1)
+	j.confirm(slow, j.next(slow, 1))
 	j.publish(Event{Type: settings.ClientEvent})
 	require.Len(t, j.records, 1)
 	require.Zero(t, slow.dropped.Load())
@@ -79,7 +79,7 @@ func TestSlowWebhooks(t *testing.T) {
 	// Afterwards, they stay for a while, so that followers can compare them with what they see.
 	j.release()
 	for _, h := range j.hooks {
-		j.confirm(h, j.next(h, 1, nil))
+		j.confirm(h, j.next(h, 1))
 	}
 	now = now.Add(keepFor)
 	j.publish(Event{Type: settings.ClientEvent})
@@ -88,7 +88,7 @@ func TestSlowWebhooks(t *testing.T) {
 	require.EqualValues(t, 1, j.delay(slow), "only the last one is waiting")
 	j.release()
 	now = now.Add(keepFor)
-	require.Len(t, j.next(slow, 10, nil).events, 1, "it stays, although earlier ones were delivered")
+	require.Len(t, j.next(slow, 10).events, 1, "it stays, although earlier ones were delivered")
 }
 
 // The new leader delivers all its events, even if it missed some of the previous leader's.
@@ -100,7 +100,7 @@ func TestNewLeaderSkipsNothing(t *testing.T) {
 		first.publish(Event{Type: settings.ClientEvent})
 	}
 	first.release()
-	first.confirm(all, first.next(all, 3, nil))
+	first.confirm(all, first.next(all, 3))
 	p, leading := first.heartbeat() // has no events
 	require.True(t, leading)
 	second.receive(p, nil)
@@ -108,7 +108,7 @@ func TestNewLeaderSkipsNothing(t *testing.T) {
 	require.True(t, second.elect(nil))
 	second.publish(Event{ID: "new", Type: settings.ClientEvent})
 	second.release()
-	require.Len(t, second.next(all, 3, nil).events, 1)
+	require.Len(t, second.next(all, 3).events, 1)
 	next, _ := second.heartbeat()
 	require.Equal(t, p.Claim, next.Previous, "otherwise followers report their events again")
 }
@@ -125,7 +125,7 @@ func TestNewLeaderReportsInOrder(t *testing.T) {
 	require.True(t, j.elect(nil))
 	j.release()
 	var got []string
-	for _, e := range j.next(all, 10, nil).events {
+	for _, e := range j.next(all, 10).events {
 		got = append(got, string(e.Type)+" "+e.Channel+" "+e.Member)
 	}
 	require.Equal(t, []string{
@@ -218,7 +218,7 @@ func TestEventsAreCopiedFirst(t *testing.T) {
 		require.True(t, found)
 		require.False(t, leader.replied(2, p, follower.receive(p, nil)))
 	}
-	ready := func() batch { leader.release(); return leader.next(all, 10, nil) }
+	ready := func() batch { leader.release(); return leader.next(all, 10) }
 	heartbeat, _ := leader.heartbeat()
 	for slow := range hub.Boot(20) {
 		leader.replied(2+slow, heartbeat, state{})
@@ -245,7 +245,7 @@ func TestEventsAreCopiedFirst(t *testing.T) {
 	now = now.Add(silence)
 	require.True(t, follower.elect(nil))
 	follower.release()
-	require.Len(t, follower.next(theirs, 10, nil).events, 1, "only the event that was not delivered")
+	require.Len(t, follower.next(theirs, 10).events, 1, "only the event that was not delivered")
 }
 
 // A follower that missed more than the leader still has starts again. It does not count what the
@@ -373,15 +373,15 @@ func TestLateResponsesConfirmNothing(t *testing.T) {
 		j.publish(Event{ID: id, Type: settings.ClientEvent, Channel: id})
 	}
 	j.release()
-	j.confirm(all, j.next(all, 1, nil))
-	late := j.next(all, 1, nil)
+	j.confirm(all, j.next(all, 1))
+	late := j.next(all, 1)
 	j.receive(push{Claim: claim{2, 2}}, nil)
 	now = now.Add(silence)
 	require.True(t, j.elect(nil))
 	j.publish(Event{ID: "d", Type: settings.ClientEvent})
 	j.release()
 	j.confirm(all, late)
-	b := j.next(all, 10, nil)
+	b := j.next(all, 10)
 	require.Len(t, b.events, 3)
 	require.Equal(t, "b", b.events[0].ID)
 }
@@ -524,17 +524,17 @@ func TestUnwantedEvents(t *testing.T) {
 	}
 	j.release()
 	now = now.Add(time.Second)
-	require.Empty(t, j.next(removals, 10, nil).events)
+	require.Empty(t, j.next(removals, 10).events)
 	require.True(t, j.isIdle(removals))
 	require.Zero(t, j.delay(removals))
 	j.observe(subject{"a", "ann"}, false)
 	j.observe(subject{"b", "ann"}, true)
 	j.observe(subject{"c", "ann"}, false)
 	j.release()
-	b := j.next(removals, 1, nil)
+	b := j.next(removals, 1)
 	require.Len(t, b.events, 1)
 	now = now.Add(retryFor + 1)
-	require.Empty(t, j.next(removals, 1, nil).events)
+	require.Empty(t, j.next(removals, 1).events)
 	require.EqualValues(t, 2, removals.dropped.Load())
 }
 
@@ -567,6 +567,6 @@ func TestEventsAtTheLimitsAreKept(t *testing.T) {
 	}
 	j.release()
 	now = now.Add(retryFor)
-	require.Len(t, j.next(all, 10, nil).events, 2)
+	require.Len(t, j.next(all, 10).events, 2)
 	require.Zero(t, all.dropped.Load())
 }

@@ -36,7 +36,7 @@ func TestFollowersOnlyFollow(t *testing.T) {
 	j.take(report{Doubts: []doubt{{Channel: "r"}}}, func(_ subject, fn func(bool)) { fn(false) })
 	require.EqualValues(t, 1, j.state().Next)
 	require.False(t, j.release())
-	require.Zero(t, j.next(all, 1, nil))
+	require.Zero(t, j.next(all, 1))
 	require.True(t, j.isIdle(all))
 }
 
@@ -50,7 +50,7 @@ func TestPositionsEndWithTheirLeader(t *testing.T) {
 		j.publish(Event{Type: settings.ClientEvent})
 	}
 	require.True(t, j.release())
-	j.confirm(all, j.next(all, 3, nil))
+	j.confirm(all, j.next(all, 3))
 
 	missed := pushed{Event: Event{Type: settings.ClientEvent}}
 	j.receive(push{Claim: claim{2, 2}, Records: []pushed{missed, missed}}, nil)
@@ -58,10 +58,10 @@ func TestPositionsEndWithTheirLeader(t *testing.T) {
 	require.True(t, j.elect(nil))
 	p, _ := j.heartbeat()
 	require.True(t, j.replied(3, p, state{}))
-	require.Empty(t, j.next(all, 3, nil).events, "no other gateway has them")
+	require.Empty(t, j.next(all, 3).events, "no other gateway has them")
 	j.lost(3)
 	require.True(t, j.release())
-	require.Len(t, j.next(all, 3, nil).events, 2)
+	require.Len(t, j.next(all, 3).events, 2)
 }
 
 // Events that were copied can be delivered, even if the gateway with the copy is lost and the
@@ -78,5 +78,5 @@ func TestCopiedEventsStayReleased(t *testing.T) {
 	require.False(t, j.release())
 	j.lost(2)
 	require.False(t, j.release(), "nothing is new")
-	require.Len(t, j.next(all, 3, nil).events, 1)
+	require.Len(t, j.next(all, 3).events, 1)
 }

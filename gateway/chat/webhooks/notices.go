@@ -165,12 +165,7 @@ type result struct {
 
 // send makes one request.
 func (n *Notices) send(ctx context.Context, events []Event) result {
-	// A repetition can have other notices, which the endpoint must not take for the same.
-	ids := sha256.New()
-	for i := range events {
-		ids.Write([]byte(events[i].ID))
-	}
-	err := n.sender.post(ctx, base64.RawURLEncoding.EncodeToString(ids.Sum(nil)[:18]), events)
+	err := n.sender.send(ctx, events)
 	if err != nil && ctx.Err() != nil {
 		return result{outcomes: slices.Repeat([]Outcome{Postponed}, len(events))}
 	}

@@ -1,23 +1,20 @@
 package webhooks
 
 import (
+	"cmp"
 	"encoding/json"
-	"maps"
+	"slices"
 )
 
 // maxAsideBytes limits what all webhooks together set aside, because each push carries it.
 const maxAsideBytes = 256 << 10
 
-// An aside has the channels whose events a webhook gets in requests of their own, because they have
-// failed or kept it busy. journal.delivered is the lowest of its positions, so an earlier release
-// that takes over repeats events, but misses none.
+// An aside has the channels that are behind the others of a webhook. journal.delivered is the
+// lowest of its positions, so an earlier release that takes over repeats events, but misses none.
 type aside struct {
 	// Channels has the position of each one's next event, and Others that of all other channels.
 	Channels map[string]uint64 `json:"channels"`
 	Others   uint64            `json:"others"`
-	// returning has those of the channels that share requests with the others again, but are still
-	// behind. The next leader does not know this.
-	returning map[string]bool
 }
 
 // cloneAside returns a copy in which no position is after end.
@@ -64,184 +61,174 @@ func (j *journal) cursor(h *hook, channel string) uint64 {
 	return a.Others
 }
 
-// A batch has the next events for a webhook.
-type batch struct {
-	events []Event
-	claim  claim
-	// last is the position of the last event. after is later: what lies between was skipped.
-	last, after uint64
-	// channel is set if all are of a channel that was set aside. Otherwise, left has the channels that
-	// stay behind, and the position of their next event.
-	channel string
-	left    map[string]uint64
-	// returning is a copy of that of [aside]. isRest is set if channel has no further events so far.
-	returning map[string]bool
-	isRest    bool
+// A backlog has the events that a leader still owes to a webhook, by channel.
+type backlog struct {
+	claim claim
+	// channels has the longest waiting one first.
+	channels []*channel
+	byName   map[string]*channel
+	// bytes is the size of an [aside] with all its channels.
+	bytes int
+	// read is the position of the next event to add. No event from position ahead on was delivered.
+	read, ahead uint64
 }
 
-// leave sets a channel aside from a position on, once the batch is confirmed.
-func (b *batch) leave(channel string, position uint64) {
-	if b.left == nil {
-		b.left = make(map[string]uint64)
-	}
-	if _, found := b.left[channel]; !found {
-		b.left[channel] = position
-	}
+// A channel has at least one waiting event.
+type channel struct {
+	setback
+	name      string
+	waiting   []entry
+	isSending bool
 }
 
-// next returns up to most events for a webhook, except those of channels that were set aside. It
-// returns none if this gateway does not lead. If mustLeave accepts an event, the batch leaves its
-// channel behind from there on. It may be nil.
-func (j *journal) next(h *hook, most int, mustLeave func(*Event) bool) batch {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	if !j.isLeading() {
-		return batch{}
+// An entry refers to an event in the journal.
+type entry struct {
+	channel  *channel
+	position uint64
+	// member is the channel's name if the event has no member.
+	member string
+	bytes  int
+}
+
+// asideBytes returns the most that a channel adds to a push.
+func asideBytes(name string) int {
+	encoded, _ := json.Marshal(name) //nolint:errchkjson // never fails
+	return len(encoded) + len(":999999999999,")
+}
+
+// add appends an event to its channel.
+func (b *backlog) add(e *Event, position uint64) {
+	c := b.byName[e.Channel]
+	if c == nil {
+		c = &channel{name: e.Channel}
+		b.channels, b.byName[c.name] = append(b.channels, c), c
+		b.bytes += asideBytes(c.name)
 	}
-	j.trim()
-	a := j.progress(h)
-	b := batch{claim: j.claim, after: a.Others, returning: maps.Clone(a.returning)}
-	for channel := range a.returning {
-		b.after = min(b.after, a.Channels[channel])
+	c.waiting = append(c.waiting, entry{c, position, cmp.Or(e.Member, e.Channel), e.size()})
+}
+
+// remove removes the first events of some channels. Those that have more wait for their next turn.
+func (b *backlog) remove(entries []entry) {
+	served := make(map[*channel]bool)
+	for _, e := range entries {
+		c := e.channel
+		c.waiting, c.refusals, c.alsoRefused = c.waiting[1:], 0, 0
+		b.ahead, served[c] = max(b.ahead, e.position+1), true
 	}
-	j.fill(&b, h, most, j.stored, func(e *Event) bool {
-		position, isAside := a.Channels[e.Channel]
-		_, isLeft := b.left[e.Channel]
-		isReturning := a.returning[e.Channel]
+	var again []*channel
+	others := b.channels[:0]
+	for _, c := range b.channels {
 		switch {
-		case isLeft, isReturning && b.after < position, !isReturning && b.after < a.Others:
-			return false
-		case isAside && !isReturning, mustLeave != nil && mustLeave(e):
-			b.leave(e.Channel, b.after)
-			return false
+		case !served[c]:
+			others = append(others, c)
+		case len(c.waiting) > 0:
+			again = append(again, c)
+		default:
+			delete(b.byName, c.name)
+			b.bytes -= asideBytes(c.name)
 		}
-		return true
-	})
-	if len(b.events) == 0 {
-		j.advance(h, b)
 	}
-	return b
+	b.channels = slices.Concat(others, again)
 }
 
-// nextIn is like next for a channel that was set aside. If there are none, it is no longer aside.
-func (j *journal) nextIn(h *hook, channel string, most int) batch {
+// before returns the events before a position, except in channels that are in a request.
+func (b *backlog) before(position uint64) (entries []entry) {
+	for _, c := range b.channels {
+		for _, e := range c.waiting {
+			if c.isSending || e.position >= position {
+				break
+			}
+			entries = append(entries, e)
+		}
+	}
+	return entries
+}
+
+// progress lists only the channels that others have overtaken, which is usually none.
+func (b *backlog) progress() aside {
+	a := aside{Channels: make(map[string]uint64), Others: b.read}
+	for _, c := range b.channels {
+		if next := c.waiting[0].position; next < b.ahead {
+			a.Channels[c.name] = next
+		} else {
+			a.Others = min(a.Others, next)
+		}
+	}
+	return a
+}
+
+// openBacklog returns what a webhook had set aside when this gateway took over. It returns nil if
+// this gateway does not lead, or may not deliver those events yet.
+func (j *journal) openBacklog(h *hook) *backlog {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	a := j.progress(h)
-	position, isAside := a.Channels[channel]
-	if !isAside || !j.isLeading() {
-		return batch{}
+	others := j.progress(h).Others
+	if !j.isLeading() || len(j.aside[h.key].Channels) > 0 && j.stored < others {
+		return nil
 	}
-	j.trim()
-	b := batch{claim: j.claim, after: position, channel: channel}
-	j.fill(&b, h, most, a.Others, func(e *Event) bool { return e.Channel == channel })
-	b.isRest = b.after >= a.Others
-	if len(b.events) == 0 {
-		delete(a.Channels, channel)
-		j.setProgress(h, a)
-		j.deliveries++
+	b := &backlog{claim: j.claim, byName: make(map[string]*channel), read: others, ahead: others}
+	for position := max(j.delivered[h.key], j.first); position < others; position++ {
+		r := &j.records[position-j.first]
+		if j.cursor(h, r.Channel) <= position && h.wants(r.Type, r.Channel) {
+			b.add(&r.Event, position)
+		}
 	}
 	return b
 }
 
-// fill adds the events of some channels, up to a position. The lock is held.
-func (j *journal) fill(b *batch, h *hook, most int, end uint64, belongs func(*Event) bool) {
-	b.after = max(b.after, j.first)
-	for bytes := 0; b.after < min(end, j.end()) && len(b.events) < most; b.after++ {
-		r := &j.records[b.after-j.first]
-		if !h.wants(r.Type, r.Channel) || r.forgotten || !belongs(&r.Event) {
+// refill adds new events to a backlog, as long as its channels fit into a push, and removes those
+// that were dropped. It returns false if the leader has changed.
+func (j *journal) refill(h *hook, b *backlog) bool {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.claim != b.claim {
+		return false
+	}
+	j.trim()
+	hasDropped := j.delivered[h.key] < j.first
+	if hasDropped {
+		b.remove(b.before(j.first))
+	}
+	for b.read = max(b.read, j.first); b.read < min(j.stored, j.end()); b.read++ {
+		r := &j.records[b.read-j.first]
+		if r.forgotten || !h.wants(r.Type, r.Channel) {
 			continue
 		}
-		bytes += r.size()
-		if bytes > maxBatchBytes && len(b.events) > 0 {
+		if b.byName[r.Channel] == nil && b.bytes >= maxAsideBytes/len(j.hooks) {
 			break
 		}
-		b.events, b.last = append(b.events, r.Event), b.after
+		b.add(&r.Event, b.read)
 	}
+	if hasDropped || len(b.channels) == 0 {
+		j.setProgress(h, b.progress())
+	}
+	return true
 }
 
-// confirm records that a webhook is done with a batch.
-func (j *journal) confirm(h *hook, b batch) {
+// events returns those of a backlog's events that can still be sent.
+func (j *journal) events(b *backlog, entries []entry) []Event {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	if j.claim != b.claim {
+		return nil
+	}
+	events := make([]Event, 0, len(entries))
+	for _, e := range entries {
+		if e.position >= j.first && !j.records[e.position-j.first].forgotten {
+			events = append(events, j.records[e.position-j.first].Event)
+		}
+	}
+	return events
+}
+
+// complete records that a webhook is done with some events, which are the first of their channels.
+func (j *journal) complete(h *hook, b *backlog, entries []entry) {
+	b.remove(entries)
+	a := b.progress()
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if j.claim == b.claim {
-		j.advance(h, b)
+		j.setProgress(h, a)
 		j.deliveries++
 	}
-}
-
-// advance moves a webhook past a batch. The lock is held.
-func (j *journal) advance(h *hook, b batch) {
-	a := j.progress(h)
-	if a.Channels == nil {
-		a.Channels = make(map[string]uint64)
-	}
-	if b.channel != "" {
-		a.Channels[b.channel] = b.after
-	} else {
-		a.Others = max(a.Others, b.after)
-	}
-	for channel := range b.returning {
-		a.Channels[channel] = max(a.Channels[channel], b.after)
-		if _, isLeft := b.left[channel]; isLeft || a.Channels[channel] >= a.Others {
-			delete(a.Channels, channel)
-			delete(a.returning, channel)
-		}
-	}
-	for channel, position := range b.left {
-		if _, isAside := a.Channels[channel]; !isAside { // it may have caught up during the request
-			a.Channels[channel] = position
-		}
-	}
-	j.setProgress(h, a)
-}
-
-// bringBack lets channels that were set aside share requests with the others again. They must not
-// be in a request.
-func (j *journal) bringBack(h *hook, channels []string) {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	a := j.progress(h)
-	if a.returning == nil {
-		a.returning = make(map[string]bool)
-	}
-	for _, channel := range channels {
-		if _, isAside := a.Channels[channel]; isAside {
-			a.returning[channel] = true
-			j.aside[h.key] = a
-		}
-	}
-}
-
-// hasRoomAside reports whether a webhook may set a channel aside.
-func (j *journal) hasRoomAside(h *hook, channel string) bool {
-	j.mu.Lock()
-	_, isListed := j.aside[h.key].Channels[channel]
-	j.mu.Unlock()
-	return isListed || j.roomAside(h) > 0
-}
-
-// roomAside returns how many more bytes a webhook may set aside.
-func (j *journal) roomAside(h *hook) int {
-	j.mu.Lock()
-	channels := maps.Clone(j.aside[h.key].Channels)
-	j.mu.Unlock()
-	encoded, _ := json.Marshal(channels) //nolint:errchkjson // never fails
-	return maxAsideBytes/len(j.hooks) - len(encoded)
-}
-
-// channelsAside returns the channels that need requests of their own, with their positions, if this
-// gateway leads.
-func (j *journal) channelsAside(h *hook) map[string]uint64 {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	if !j.isLeading() {
-		return nil
-	}
-	a := j.aside[h.key]
-	channels := maps.Clone(a.Channels)
-	for channel := range a.returning {
-		delete(channels, channel)
-	}
-	return channels
 }

@@ -3,6 +3,8 @@ package webhooks
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"io"
@@ -64,32 +66,23 @@ type sender struct {
 	journal           *journal
 	// onDelivered is called after each successful request.
 	onDelivered func()
-	// wake is for [sender.run], and the others are for [sender.runAside].
-	wake, wakeStragglers, wakeCulprits chan struct{}
+	wake        chan struct{}
 
 	failing failure.Tracker
 
 	mu sync.Mutex
-	// accepted is when a request last succeeded. notBefore ends a pause that the endpoint asked for.
-	accepted, notBefore time.Time
-	// tried is when [sender.tryLaterEvent] last made a request.
-	tried time.Time
-	// stragglers has the channels that were set aside. To keep it in step with the journal, lock mu
-	// first.
-	stragglers map[string]straggler
-	// blames and busy are by member.
-	blames map[string]*blame
-	busy   map[string]*busyMember
-	// canBeQuick is set once a request has succeeded within quickRequest.
-	canBeQuick bool
+	// schedule is nil unless this gateway leads.
+	schedule *schedule
+	// notBefore ends a pause that the endpoint asked for. pauses counts them since the last success.
+	notBefore time.Time
+	pauses    int
 }
 
 func newSender(opts *Options, t *Target) *sender {
 	s := &sender{
 		hook:   &hook{key: t.Key, wants: t.Wants},
 		target: t, opts: opts, client: NewClient(t.Private, firstNotices),
-		wake: make(chan struct{}, 1), wakeStragglers: make(chan struct{}, 1), wakeCulprits: make(chan struct{}, 1),
-		stragglers: make(map[string]straggler), blames: make(map[string]*blame), busy: make(map[string]*busyMember),
+		wake: make(chan struct{}, 1),
 	}
 	s.failing.Messages = failure.Messages{
 		Logger: opts.Logger, Level: slog.LevelWarn, Failed: "webhook failed", Recovered: "webhook works again",
@@ -109,126 +102,112 @@ func (s *sender) failure() overview.Webhook {
 // isSettled reports whether a stopping gateway has delivered what the endpoint is likely to accept.
 func (s *sender) isSettled() bool {
 	s.mu.Lock()
+	defer s.mu.Unlock()
 	since, err := s.failing.Get()
-	acceptsOthers := s.accepted.After(since)
-	s.mu.Unlock()
-	if err != nil {
-		return !acceptsOthers || s.journal.isIdleExceptAside(s.hook)
+	q := s.schedule
+	if err == nil || q == nil {
+		return s.journal.isIdle(s.hook)
 	}
-	return s.journal.isIdle(s.hook)
+	return !q.accepted.After(since) || s.journal.isAllIn(q.backlog) && q.failingChannels() == len(q.channels)
 }
 
-// run delivers events while this gateway leads, until ctx is done. It sets channels aside that
-// would hold up the others.
+// run delivers events while this gateway leads, until ctx is done.
 func (s *sender) run(ctx context.Context) {
-	var aside sync.WaitGroup
+	var sending sync.WaitGroup
 	defer s.client.CloseIdleConnections()
-	defer aside.Wait()
-	aside.Go(func() { s.runAside(ctx, false, s.wakeStragglers) })
-	aside.Go(func() { s.runAside(ctx, true, s.wakeCulprits) })
-	var cause search
-	for pace := (pace{most: maxBatch}); s.awaitEndpoint(ctx); {
-		if cause.isClose() {
-			pace.shrink()
+	defer sending.Wait()
+	for ctx.Err() == nil {
+		requests, next := s.plan()
+		for _, r := range requests {
+			sending.Go(func() { s.deliver(ctx, r) })
 		}
-		b := s.next(pace.most)
-		s.wakeAside()
-		if len(b.events) == 0 {
-			select {
-			case <-s.wake:
-			case <-ctx.Done():
-			}
-			continue
+		var due <-chan time.Time
+		if !next.IsZero() {
+			due = time.After(time.Until(next))
 		}
-		begin := time.Now()
-		err := s.attempt(ctx, b.events)
-		cause.note(len(b.events), err)
-		if err == nil {
-			s.setBusyAside(&b, time.Since(begin))
-			s.noteBusyMembers(b.events, time.Since(begin))
-			s.confirm(b)
-			s.noteRecovery()
-			pace.succeeded()
-			continue
-		}
-		pace.shrink()
-		if len(b.events) == 1 && time.Since(begin) >= busyTime {
-			s.accuse(b.events[0].Member)
-		}
-		isPassed := len(b.events) > 1 || ctx.Err() == nil && s.setFailedAside(b, err)
-		if isPassed {
-			sleep.For(ctx, s.pauseForOthers(err))
-		} else {
-			sleep.For(ctx, s.backoff(pace.nextPause(), err))
+		select {
+		case <-due:
+		case <-s.wake:
+		case <-ctx.Done():
 		}
 	}
 }
 
-// A search finds the event that makes requests fail. If requests kept growing again, one that hangs
-// would cost up to ten timeouts.
-type search struct {
-	// suspects counts the events of the last failed request that were not sent since, and failures
-	// the requests that have failed with them.
-	suspects, failures int
-}
-
-func (s *search) note(events int, err error) {
-	switch {
-	case err == nil && events < s.suspects:
-		s.suspects -= events
-	case err == nil || events == 1 || isTooLarge(err):
-		*s = search{}
-	default:
-		s.suspects, s.failures = events, s.failures+1
-	}
-}
-
-// isClose reports whether events should be sent one at a time.
-func (s *search) isClose() bool { return s.failures > 1 }
-
-// awaitEndpoint waits for the end of a pause that the endpoint has asked for. It returns false if
-// ctx is done.
-func (s *sender) awaitEndpoint(ctx context.Context) bool {
+// plan returns the requests to start now, and the time to plan again, if any.
+func (s *sender) plan() (requests []*request, next time.Time) {
 	s.mu.Lock()
-	pause := time.Until(s.notBefore)
-	s.mu.Unlock()
-	return sleep.For(ctx, pause) && ctx.Err() == nil
-}
-
-// attempt makes a request, and records its result unless ctx has ended it.
-func (s *sender) attempt(ctx context.Context, events []Event) error {
-	err := s.send(ctx, events)
-	if err != nil && ctx.Err() != nil {
-		return err
+	defer s.mu.Unlock()
+	for s.schedule == nil || !s.journal.refill(s.hook, s.schedule.backlog) {
+		if s.schedule != nil && len(s.schedule.running) > 0 { // new requests could overtake them
+			return nil, next
+		}
+		s.schedule = nil
+		b := s.journal.openBacklog(s.hook)
+		if b == nil {
+			return nil, next
+		}
+		s.schedule = newSchedule(b, s.backoff)
 	}
 	now := time.Now()
+	if now.Before(s.notBefore) {
+		return nil, s.notBefore
+	}
+	requests = s.schedule.start(now)
+	for _, r := range requests {
+		r.events = s.journal.events(s.schedule.backlog, r.entries)
+	}
+	return requests, s.schedule.nextChange(now)
+}
+
+// deliver makes a request, and records its result unless ctx has ended it.
+func (s *sender) deliver(ctx context.Context, r *request) {
+	var err error
+	if len(r.events) > 0 {
+		err = s.send(ctx, r.events)
+	}
+	defer sleep.Wake(s.wake)
 	s.mu.Lock()
-	if err == nil {
-		s.accepted = now
-		s.forgive(events)
-	} else if pause := pauseAfter(err, now); pause > 0 {
-		s.notBefore = now.Add(pause)
-	}
-	s.mu.Unlock()
-	if err == nil {
-		s.delivered.Add(uint64(len(events)))
-	} else {
+	defer s.mu.Unlock()
+	q, now := s.schedule, time.Now()
+	q.end(r)
+	switch {
+	case len(r.events) == 0 && r.isTrial: // its message was deleted, so try the next one
+		r.entries[0].channel.alsoRefused++
+	case len(r.events) == 0:
+		s.journal.complete(s.hook, q.backlog, r.entries)
+		s.onDelivered()
+	case err != nil && ctx.Err() != nil:
+	case err == nil:
+		s.delivered.Add(uint64(len(r.events)))
+		s.pauses = 0
+		q.succeeded(r, now)
+		s.complete(r)
+	case asksToWait(err):
 		s.note(err)
+		s.pauses++
+		s.notBefore = now.Add(max(s.backoff(Pause(s.pauses), err), s.notBefore.Sub(now)))
+		q.lanes[r.lane].shrink()
+	default:
+		s.note(err)
+		isGivenUp := q.failed(r, err, now)
+		if isGivenUp {
+			s.opts.Logger.Warn("webhook refuses an event", "webhook", s.target.Name, "event", r.events[0].ID, "error", err)
+			s.dropped.Add(1)
+			s.complete(r)
+		}
 	}
-	return err
 }
 
-// confirm ends a batch that was delivered, given up or set aside.
-func (s *sender) confirm(b batch) {
-	s.journal.confirm(s.hook, b)
-	s.onDelivered()
-}
-
-// noteRecovery records that the webhook works again, unless a channel still fails.
-func (s *sender) noteRecovery() {
-	if !s.hasFailingChannel() {
+// complete follows a request whose events were delivered or given up. The caller holds mu.
+func (s *sender) complete(r *request) {
+	if r.isTrial {
+		return
+	}
+	s.journal.complete(s.hook, s.schedule.backlog, r.entries)
+	if s.schedule.failingChannels() == 0 {
 		s.note(nil)
 	}
+	s.onDelivered()
 }
 
 // A pace adapts requests to what an endpoint can take.
@@ -257,15 +236,6 @@ func Pause(failures int) time.Duration {
 // backoff returns a random time around a pause, or the longer one that the endpoint has asked for.
 func (s *sender) backoff(pause time.Duration, err error) time.Duration {
 	return max(pause/2+time.Duration(s.opts.Random()*float64(pause)), pauseAfter(err, time.Now()))
-}
-
-// pauseForOthers returns how long a failure delays the next request, which can have other channels.
-// It does not grow, or a few failing channels would stop all.
-func (s *sender) pauseForOthers(err error) time.Duration {
-	if blamesEvent(err) {
-		return shortPause
-	}
-	return s.backoff(firstRetry, err)
 }
 
 // A statusError is a response other than 2xx.
@@ -329,8 +299,13 @@ func pauseAfter(err error, now time.Time) time.Duration {
 
 // send makes one request.
 func (s *sender) send(ctx context.Context, events []Event) error {
-	// The ID depends only on the events, so that endpoints recognize retries by any gateway.
-	return s.post(ctx, events[0].ID+"."+strconv.Itoa(len(events)), events)
+	// The ID depends only on the events, so that endpoints recognize retries by any gateway. It
+	// depends on all of them, because an event can be repeated beside other ones.
+	ids := sha256.New()
+	for i := range events {
+		ids.Write([]byte(events[i].ID + "\n"))
+	}
+	return s.post(ctx, base64.RawURLEncoding.EncodeToString(ids.Sum(nil)[:18]), events)
 }
 
 // post makes a request with an ID.

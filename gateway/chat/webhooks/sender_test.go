@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
@@ -223,7 +224,11 @@ func TestRequestIDs(t *testing.T) {
 		w.say("d")
 		time.Sleep(time.Minute)
 		synctest.Wait()
-		require.Equal(t, []string{"a.1", "a.1", "a.1", "b.1", "c.2"}, ids)
+		require.Equal(t, []string{ids[0], ids[0], ids[0]}, ids[:3])
+		for _, second := range []string{"b", "c"} {
+			require.NoError(t, w.senders[0].send(t.Context(), []Event{{ID: "a"}, {ID: second}}))
+		}
+		require.Len(t, slices.Compact(slices.Sorted(slices.Values(ids))), len(ids)-2)
 		require.Equal(t, requestTimeout+firstRetry, at[1].Sub(at[0]))
 		require.Equal(t, requestTimeout+2*firstRetry, at[2].Sub(at[1]))
 	})

@@ -68,6 +68,10 @@ func (n *node) post(ids ...string) {
 	}
 }
 
+func (n *node) postAs(member, channel, id string) {
+	n.Publish(id, channel, member, Message{Payload: json.RawMessage("1")})
+}
+
 // postIn publishes an event in each of many channels. Their IDs are the channel and a suffix.
 func (n *node) postIn(channels int, suffix string) (ids []string) {
 	for i := range channels {
@@ -81,7 +85,7 @@ func (n *node) postIn(channels int, suffix string) (ids []string) {
 func isBad(id string) bool { return strings.HasSuffix(id, "bad") }
 
 func TestAFailingChannelHoldsUpNoOther(t *testing.T) {
-	for status, within := range map[int]time.Duration{500: time.Second, 502: 5 * time.Second, 0: 35 * time.Second} {
+	for status, within := range map[int]time.Duration{500: time.Second, 502: 5 * time.Second, 0: 11 * time.Second} {
 		t.Run(fmt.Sprint(status), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				e := &picky{status: status, fails: isBad}
@@ -93,7 +97,9 @@ func TestAFailingChannelHoldsUpNoOther(t *testing.T) {
 				w.post(before...)
 				w.post("abad", "a2", "b1")
 				time.Sleep(within)
-				require.Equal(t, append(before, "b1"), e.take())
+				got := e.take()
+				require.Contains(t, got, "b1")
+				require.Equal(t, before, slices.DeleteFunc(got, func(id string) bool { return id == "b1" }))
 				time.Sleep(time.Minute)
 				w.post("a3", "b2")
 				time.Sleep(2 * gather)
@@ -134,7 +140,7 @@ func TestAMemberWhoseEventsHangInManyChannelsHoldsUpNobody(t *testing.T) {
 		bob := func(id, channel string) { w.Publish(id, channel, "bob", Message{Payload: json.RawMessage("1")}) }
 		failing := w.postIn(300, "bad")
 		bob("1", "b")
-		time.Sleep(5 * requestTimeout)
+		time.Sleep(requestTimeout + time.Second)
 		require.Equal(t, []string{"1"}, e.take())
 
 		bob("2", "c")
@@ -144,7 +150,7 @@ func TestAMemberWhoseEventsHangInManyChannelsHoldsUpNobody(t *testing.T) {
 		time.Sleep(time.Second)
 		require.Equal(t, []string{"2", "4"}, e.recover())
 
-		time.Sleep(2 * requestTimeout) // too short for a request for each channel
+		time.Sleep(3 * requestTimeout) // too short for a request for each channel
 		got := e.take()
 		require.ElementsMatch(t, append(failing, "cbad", "3"), got)
 		require.Less(t, slices.Index(got, "cbad"), slices.Index(got, "3"))
@@ -157,15 +163,16 @@ func TestWhatIsSetAsideFitsIntoAPush(t *testing.T) {
 		w := run(t, e.answer(t))
 		for i := range 300 {
 			w.Publish(fmt.Sprint(i, "bad"), fmt.Sprint(strings.Repeat("<", 197), i), "ann", Message{Payload: json.RawMessage("1")})
+			w.post(fmt.Sprint("a", i))
 		}
-		time.Sleep(20 * time.Second)
+		time.Sleep(time.Minute)
 		p, _ := w.journal.heartbeat()
 		encoded, err := json.Marshal(p)
 		require.NoError(t, err)
-		require.InEpsilon(t, maxAsideBytes, len(encoded), 0.01)
-		e.recover()
+		require.InEpsilon(t, maxAsideBytes, len(encoded), 0.02)
+		got := e.recover()
 		time.Sleep(time.Minute)
-		require.Len(t, e.take(), 300)
+		require.Len(t, append(got, e.take()...), 600)
 	})
 }
 
@@ -338,8 +345,11 @@ func TestNoEventIsLostOrOvertakenWhileRequestsFail(t *testing.T) {
 			posts, failures := rand.New(rand.NewPCG(seed, 1)), rand.New(rand.NewPCG(seed, 2))
 			e := &picky{status: 500 + 2*int(seed%2), each: 20 * time.Millisecond}
 			e.fails = func(string) bool { return failures.IntN(6) == 0 }
-			if seed >= 16 { // the member is blamed now and then
-				e.latency = busyTime
+			if seed >= 16 { // the member is doubted now and then
+				e.latency = 2 * time.Second
+			}
+			if seed%5 == 4 {
+				e.status = 0
 			}
 			n := new(network)
 			leader := n.start(t, e.answer(t))
@@ -353,7 +363,7 @@ func TestNoEventIsLostOrOvertakenWhileRequestsFail(t *testing.T) {
 				}
 				id := fmt.Sprintf("%c%d", 'a'+posts.IntN(4+int(seed)), i)
 				want[id[:1]] = append(want[id[:1]], id)
-				leader.post(id)
+				leader.postAs(fmt.Sprint("member", posts.IntN(1+int(seed%7))), id[:1], id)
 				time.Sleep(time.Duration(posts.IntN(2)) * time.Second / 4)
 			}
 			all := e.recover()

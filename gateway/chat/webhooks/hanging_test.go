@@ -1,0 +1,141 @@
+package webhooks
+
+import (
+	"fmt"
+	"net/http"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestEventsOvertakeARequestThatHangs(t *testing.T) {
+	for name, hang := range map[string]func(w *node, second int){
+		"in one channel":  func(w *node, second int) { w.postAs(fmt.Sprint(second), "a", fmt.Sprint(second, "bad")) },
+		"of one member":   func(w *node, second int) { w.postAs("ann", fmt.Sprint(second), fmt.Sprint(second, "bad")) },
+		"of the same one": func(w *node, second int) { w.postAs("bob", "a", fmt.Sprint(second, "bad")) },
+		"of a new member every four seconds": func(w *node, second int) {
+			w.postAs(fmt.Sprint(second/4), fmt.Sprint(second/4), fmt.Sprint(second, "bad"))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				e := &picky{fails: isBad, latency: 20 * time.Millisecond}
+				w := run(t, e.answer(t))
+				for second := range 60 {
+					hang(w, second)
+					time.Sleep(100 * time.Millisecond)
+					id := fmt.Sprint("b", second)
+					w.postAs("bob", "b", id)
+					time.Sleep(300 * time.Millisecond)
+					require.Equal(t, []string{id}, e.take())
+					time.Sleep(600 * time.Millisecond)
+				}
+			})
+		})
+	}
+}
+
+func TestEventsThatShareARequestThatHangsLoseOneTimeout(t *testing.T) {
+	for _, bad := range []int{0, 57, 199} {
+		synctest.Test(t, func(t *testing.T) {
+			e := &picky{fails: isBad, latency: 10 * time.Millisecond}
+			w := run(t, e.answer(t))
+			for i := range 200 {
+				id := fmt.Sprint(i)
+				if i == bad {
+					id = "bad"
+				}
+				w.postAs(id, id, id)
+			}
+			time.Sleep(time.Second)
+			for i := range 200 {
+				w.postAs(fmt.Sprint(i), fmt.Sprint("other", i), fmt.Sprint("other", i))
+			}
+			time.Sleep(time.Second)
+			require.Len(t, e.take(), 200, "their members' other channels don't wait")
+			time.Sleep(requestTimeout + time.Second)
+			require.Len(t, e.take(), 199)
+		})
+	}
+}
+
+func TestTheNextLeaderRepeatsOnlyTheRequestThatHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e, n := &picky{fails: isBad}, new(network)
+		first := n.start(t, e.answer(t))
+		synctest.Wait()
+		n.start(t, e.answer(t))
+		time.Sleep(2 * beat)
+		first.post("abad", "b1")
+		time.Sleep(time.Second)
+		first.post("a1", "b2", "c1")
+		time.Sleep(time.Second)
+		require.Equal(t, []string{"c1"}, e.take())
+		first.crash()
+		time.Sleep(silence + 2*beat)
+		require.Equal(t, []string{"b1", "b2"}, e.recover())
+		time.Sleep(time.Minute)
+		require.Equal(t, []string{"abad", "a1"}, e.take())
+	})
+}
+
+// chat publishes ten events per second for two minutes, from many members in many channels.
+func (n *node) chat() (events int) {
+	for ; events < 1200; events++ {
+		n.postAs(fmt.Sprint("member", events%97), fmt.Sprint("room", events%211), fmt.Sprint(events))
+		time.Sleep(100 * time.Millisecond)
+	}
+	return events
+}
+
+func TestADeadEndpointIsNotFlooded(t *testing.T) {
+	for status, most := range map[int]float64{0: 30, 429: 10, 500: 2000, 503: 500} {
+		t.Run(fmt.Sprint(status), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				e := &picky{status: status, latency: 20 * time.Millisecond, fails: func(string) bool { return true }}
+				w := run(t, e.answer(t))
+				events := w.chat()
+				require.LessOrEqual(t, metricsOf(w)["failures"], most)
+				e.recover()
+				time.Sleep(lastRetry + time.Second)
+				require.Len(t, e.take(), events)
+			})
+		})
+	}
+}
+
+// The endpoint handles one request after the other, even those that have timed out.
+func TestASlowEndpointIsNotFlooded(t *testing.T) {
+	for name, tt := range map[string]struct{ request, event time.Duration }{
+		"1 s per request": {request: time.Second},
+		"3 s per request": {request: 3 * time.Second},
+		"4 s per request": {request: 4 * time.Second},
+		"7 s per request": {request: 7 * time.Second},
+		"90 ms per event": {event: 90 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var mu sync.Mutex
+				var done time.Time
+				w := run(t, func(body []byte, _ http.Header) (int, error) {
+					mu.Lock()
+					wait := max(time.Until(done), 0) + tt.request + tt.event*time.Duration(len(eventsIn(t, body)))
+					done = time.Now().Add(wait)
+					mu.Unlock()
+					if wait >= requestTimeout {
+						return 0, nil
+					}
+					time.Sleep(wait)
+					return http.StatusOK, nil
+				})
+				events := w.chat()
+				time.Sleep(3 * time.Minute)
+				require.EqualValues(t, events, metricsOf(w)["delivered"])
+				require.LessOrEqual(t, metricsOf(w)["failures"], 10.0, "only until its speed is known")
+			})
+		})
+	}
+}
