@@ -410,3 +410,18 @@ func TestAStoppingGatewayDeliversTheChannelsThatWork(t *testing.T) {
 		require.Equal(t, []string{"b1", "b2"}, e.take())
 	})
 }
+
+func TestDeletedMessagesLeaveAFailingChannel(t *testing.T) {
+	for deleted, want := range map[string][]string{"abad": {"a1", "a2"}, "a1": {"a2"}} {
+		synctest.Test(t, func(t *testing.T) {
+			e := &picky{status: http.StatusBadRequest, fails: isBad}
+			w := run(t, e.answer(t))
+			w.post("abad", "a1", "a2")
+			time.Sleep(time.Second)
+			w.Forget(deleted)
+			time.Sleep(time.Minute)
+			require.Equal(t, want, slices.Compact(e.take()))
+			require.Empty(t, w.Failing())
+		})
+	}
+}
