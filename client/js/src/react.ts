@@ -32,11 +32,16 @@ import { hold } from "./hold.js";
 import { Inbox, type InboxListOptions } from "./inbox.js";
 import { Memberships } from "./memberships.js";
 import { type ListOptions, MessageList } from "./messages.js";
+import { now } from "./platform.js";
 import { shared } from "./shared.js";
 import type { Starling } from "./starling.js";
 import type { ChannelState, PresenceMode, Published, PublishedOf, PublishOptions, Sent, Status } from "./types.js";
 
 export type { ChannelOptions, Handlers, UsedPresence };
+
+// After this many changes in quick succession, a list pauses between its renderings.
+const BURST = 20;
+const PAUSE_MS = 100;
 
 // An app can have this module in both formats.
 const Context = shared(createContext, "context", () => createContext<Starling<any> | null>(null));
@@ -238,7 +243,7 @@ function useLatest(channel: Channel<any> | null, limit: number): readonly Publis
  * that call its methods, and do not change. enter joins the channel for a call that comes before the effects.
  */
 function useLive<T extends Live, K extends keyof T & string>(
-  open: () => T | null, methods: readonly K[], snapshot: (live: T) => unknown, enter?: () => unknown,
+  open: () => T | null, methods: readonly K[], snapshot: (live: T) => readonly unknown[], enter?: () => unknown,
 ): [T | undefined, Pick<T, K>] {
   const [made, setMade] = useState<{ by: typeof open; live: T }>();
   const committed = useCommitted(open);
@@ -256,10 +261,11 @@ function useLive<T extends Live, K extends keyof T & string>(
     };
   }, [open]);
   const live = made?.by === open ? made.live : undefined;
+  const paused = shared(useStarling(), "paused", () => new Set<() => void>());
   useSyncExternalStore(
-    useCallback((changed) => live?.on("change", changed) ?? nothing, [live]),
+    useCallback((changed) => (live ? followPaced(live, snapshot, changed, paused) : nothing), [live, paused]),
     () => live && snapshot(live),
-    nothing,
+    () => undefined,
   );
   const [actions] = useState(() => delegate(
     // While a component unmounts, its children can still use the object.
@@ -268,6 +274,41 @@ function useLive<T extends Live, K extends keyof T & string>(
     () => (enter?.() ? committed.current?.() : undefined),
   ));
   return [live, actions];
+}
+
+/**
+ * Calls render for each change, but in a flood only once for each pause. React would render each
+ * message separately, even if the page is far behind. All lists in paused end their pause together,
+ * because a message also changes the inbox. Returns a function that stops it.
+ */
+function followPaced<T extends Live>(
+  live: T, snapshot: (live: T) => readonly unknown[], render: () => void, paused: Set<() => void>,
+): () => void {
+  let timer: ReturnType<typeof setTimeout> | undefined;
+  let [streak, renderedAt] = [0, -Infinity];
+  const flush = () => {
+    clearTimeout(timer);
+    paused.delete(flush);
+    render();
+    // React renders in an earlier microtask, so a slow device gets its pause, too.
+    void Promise.resolve().then(() => (renderedAt = now()));
+  };
+  const end = live.on("change", () => {
+    const waitMs = renderedAt + PAUSE_MS - now();
+    streak = waitMs > 0 || paused.has(flush) ? streak + 1 : 0;
+    // A sign-out empties the list, which must not wait.
+    if (streak < BURST || snapshot(live).length === 0) {
+      flush();
+    } else if (!paused.has(flush)) {
+      paused.add(flush);
+      timer = setTimeout(() => paused.forEach((resume) => resume()), waitMs);
+    }
+  });
+  return () => {
+    clearTimeout(timer);
+    paused.delete(flush);
+    end();
+  };
 }
 
 /** Calls the handlers while the component is mounted. */

@@ -670,3 +670,31 @@ for (const answered of [true, false]) {
     assert.deepEqual([view.got, conn.all("unread").length, room.state], [...before, "left"]);
   });
 }
+
+test("a flood of messages is rendered in batches, and single messages and a sign-out at once", async (t) => {
+  const { client, conns, tick } = simulate(t);
+  const lengths = new Set();
+  function Count() {
+    const { length } = useMessages("room").items;
+    lengths.add(length);
+    return length;
+  }
+  const { place } = await render(client, h(Count));
+  await acting(() => tick(1_000));
+  let count = 0;
+  async function receive(messages, everyMs) {
+    for (let n = 0; n < messages; n++) {
+      await acting(() => tick(everyMs));
+      await acting(() => conns[0].event(`m-${++count}`, count));
+    }
+  }
+  await receive(150, 5);
+  await acting(() => tick(100));
+  assert.equal(place.textContent, "150");
+  assert.ok(lengths.size > 25 && lengths.size < 35, `${lengths.size} renderings`);
+  await receive(30, 200);
+  assert.equal(place.textContent, "180");
+  await receive(30, 1);
+  await acting(() => void client.close());
+  assert.equal(place.textContent, "0");
+});
