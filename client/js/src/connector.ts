@@ -29,6 +29,8 @@ export interface ConnectorListener {
   readonly asked: number;
   /** The previous member's connections are closed. Another has been signed in since the question `asked`. */
   _replaced(asked?: number): void;
+  /** No token has shown who was signed in before the question `asked`. */
+  _unknownBefore(asked: number): void;
   /** The status may have changed. */
   _changed(): void;
   /** A connection is open and can join channels. Call _takeOver when it has. */
@@ -108,8 +110,10 @@ export class Connector {
   _start(): void {
     if (!this.#running) {
       // Somebody else may have signed in.
-      const tokens: Tokens = (this.#tokens = new Tokens(this.#options, (asked) => {
-        if (this.#running && tokens === this.#tokens) this.#reconnectAsOther(asked);
+      const tokens: Tokens = (this.#tokens = new Tokens(this.#options, (asked, isFirst) => {
+        if (!this.#running || tokens !== this.#tokens) return;
+        if (isFirst) this.#listener._unknownBefore(asked);
+        else this.#reconnectAsOther(asked);
       }, this.#listener));
       this.#route = undefined;
     }

@@ -16,6 +16,7 @@ const ENVELOPE_BYTES = 64;
 export const NEEDS_NO_JOIN = /edit|delete|stop|read|memberships/;
 /** The types of requests that need no order, and so never wait for a channel's messages. */
 const OVERTAKES = /history|unread|inbox|memberships|stop/;
+const READS = /history|unread|inbox|memberships/;
 
 export interface Request {
   /** Undefined if the request is about several channels. */
@@ -32,6 +33,8 @@ export interface Request {
   _progress?: Progress;
   /** `Starling.asked`, if it belongs to whoever turns out to be signed in. */
   _author?: number;
+  /** `Starling.asked` when it was made. */
+  _asked?: number;
   _timeoutMs?: number;
   /** The payload to send instead if the gateways are too old for `about`. */
   _withoutAbout?: string;
@@ -184,6 +187,11 @@ export class Queue {
     }
   }
 
+  /** Fails the requests that change something, and were made before the question `asked`. */
+  _failWritesBefore(asked: number, err: StarlingError): void {
+    for (const item of this.#items) if (item._asked! < asked && !READS.test(item._type)) this.#fail(item, err);
+  }
+
   /**
    * Requests that wait for a reason of their own channel take no room from other channels. While there
    * is a connection, others count half, because they may wait for a slow check. Reads have their own room.
@@ -241,7 +249,7 @@ export class Queue {
           if (isUnavailable && item._withoutAbout && /\babout\b/.test(err.message)) {
             item._json = item._withoutAbout;
             item._withoutAbout = undefined;
-          } else if (/history|unread|inbox|memberships/.test(type) || (isUnavailable && !/publish|update/.test(type))) {
+          } else if (READS.test(type) || (isUnavailable && !/publish|update/.test(type))) {
             item._notBefore = until; // publishes do not wait for the database
           } else {
             const isLocal = isUnavailable || /perChannel/.test(err.message);

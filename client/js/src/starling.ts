@@ -32,6 +32,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   #status!: Status;
   /** Whether getToken failed when it was last asked who is signed in. */
   #isInDoubt = false;
+  /** `asked` after the latest `connect` of a running client. */
+  #connectAsked = 0;
   #stopWatching: (() => void) | undefined;
   /** The member that the options name, if nobody else can sign in. @internal */
   declare fixed: string | undefined;
@@ -90,6 +92,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   connect(): void {
     if (this.#phase === "on") {
       void this.#identify();
+      this.#connectAsked = this.asked;
     } else {
       // `close` may still be waiting, with the connection of the previous member.
       this.#connector._stop();
@@ -173,7 +176,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     const waitMs = request._once && via() !== request._via() ? SIGNAL_MS : 0;
     const author = NAMES_MESSAGE.test(request._type) ? 0 : (request._progress?.author ?? asked);
     if (request._type === "publish" && !request._once) this.#connector._written(author > this.known);
-    return this.#queue._add({ ...request, _via: via, _waitMs: waitMs, _author: author }, payload);
+    return this.#queue._add({ ...request, _via: via, _waitMs: waitMs, _author: author, _asked: asked }, payload);
   }
 
   /** @internal */
@@ -217,6 +220,13 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     const kept = this.asking ? Math.max(asked, this.known + 1) : Infinity;
     this.#queue._clear(new ClosedError("the token is of another member"), undefined, kept);
     this.#reset("", true, kept);
+  }
+
+  /** @internal */
+  _unknownBefore(asked: number): void {
+    // The client asks again after a failure, too, but only `connect` announces a sign-in.
+    const since = Math.min(asked, this.#connectAsked);
+    this.#queue._failWritesBefore(since, new ClosedError("the token may be of another member"));
   }
 
   /** Forgets the previous member, but not the joins since a question. */

@@ -15,6 +15,12 @@ const INTERVAL_MS = 3_000;
 // one was the sign-in.
 const ADVANCE_MS = 4 * INTERVAL_MS;
 
+/**
+ * Gets `asked` as of a call of getToken that has named another member. With isFirst, the earlier
+ * calls have named nobody, so the member may also be the same.
+ */
+type Replaced = (asked: number, isFirst?: boolean) => void;
+
 export class Tokens {
   #get: Options["getToken"];
   /** The token to connect with. */
@@ -42,10 +48,9 @@ export class Tokens {
   /** The `sub` of the latest token that has one. */
   _subject: unknown;
   #client: { readonly asked: number };
-  #replaced: (asked: number) => void;
+  #replaced: Replaced;
 
-  /** Calls replaced as soon as getToken has returned a token of another member, with `asked` as of that call. */
-  constructor({ token, getToken }: Options, replaced: (asked: number) => void, client = { asked: 0 }) {
+  constructor({ token, getToken }: Options, replaced: Replaced, client = { asked: 0 }) {
     this._token = getToken ? undefined : token;
     this.#get = getToken;
     this.#client = client;
@@ -135,11 +140,14 @@ export class Tokens {
         // Its caller reports it.
       }
     }
+    const hadAnswer = this.#newest._call > 0;
     if (call > this.#newest._call) this.#newest = { _call: call, _token: answer.trim() };
     const { _token: token } = this.#newest;
     const before = this._subject;
     this._subject = claim(token, "sub") ?? before;
-    if (before !== undefined && `${before}` !== `${this._subject}`) {
+    if (before === undefined) {
+      if (call > 1 && (!hadAnswer || this._subject !== undefined)) this.#replaced(asked, true);
+    } else if (`${before}` !== `${this._subject}`) {
       this._token = token;
       this.#replaced(asked);
     }

@@ -72,16 +72,18 @@ test("getToken learns of a forbidden join although connect() shares the call", a
 function signingIn(t) {
   const it = { sub: "ann", ms: 100 };
   const getToken = async () => {
-    const { sub, ms, fails } = it;
+    const { sub, ms, fails, text } = it;
     await new Promise((resolve) => setTimeout(resolve, ms));
     if (fails) throw new Error("offline");
-    return token({ sub });
+    return text ?? token({ sub });
   };
   const simulation = simulate(t, { getToken });
   const sent = [];
   const accept = simulation.fake.accept.bind(simulation.fake);
   simulation.fake.accept = (socket, request) => {
     const sub = ["ann", "ben"].find((sub) => request.headers["sec-websocket-protocol"].includes(token({ sub })));
+    simulation.fake.answers[sub ? "add" : "delete"]("welcome");
+    if (!sub) setTimeout(() => socket.close(4001));
     socket.on("message", (text) => {
       const { type, payload } = JSON.parse(text);
       if (type === "publish") sent.push(`${sub}: ${payload.payload}`);
@@ -111,6 +113,13 @@ for (const [when, steps, expected] of [
     [[], [{ sub: "ben", ms: 2_000 }, "by ben"], [{ sub: "ann", ms: 100 }, "by ann"]], ["ann: by ann"]],
   ["the token of the sign-in fails after that of a focus has come",
     [[], [{ sub: "ben", ms: 2_000, fails: true }, "unknown"], [{ ms: 100, fails: false }, "by ben"]], ["ben: by ben"]],
+  ["the previous member has never got a token",
+    [[{ fails: true }, "by ann"], [{ sub: "ben", fails: false }, "by ben"]], ["ben: by ben"]],
+  ["the previous member has only got an error's text",
+    [[{ text: "Unavailable" }, "by ann"], [{ sub: "ben", text: undefined }, "by ben"]], ["ben: by ben"]],
+  ["the very first token fails after the sign-in",
+    [[{ ms: 2_000, fails: true }, "by ann"], [{ sub: "ben", ms: 100, fails: false }, "by ben"]], ["ben: by ben"]],
+  ["a focus comes before the very first token", [[{ ms: 2_000 }, "by ann"], [{ ms: 100 }]], ["ann: by ann"]],
 ]) {
   test(`messages stay those of their authors if ${when}`, async (t) => {
     const { step, tick, sent } = signingIn(t);
@@ -121,6 +130,27 @@ for (const [when, steps, expected] of [
 }
 
 const ROUTES = { answers: () => token(), fails: () => Promise.reject(new Error("offline")), hangs: () => new Promise(() => {}) };
+
+for (const [how, act, expected] of [
+  ["is sent", () => {}, ["sent"]],
+  ["fails after connect()", (client) => client.connect(), ["failed"]],
+  ["is dropped by close()", (client) => void client.close(), []],
+]) {
+  test(`a message that was written while getToken had never answered ${how}`, async (t) => {
+    let route = ROUTES.fails;
+    const { client, room, conns, tick } = simulate(t, { getToken: () => route() });
+    outcome(room.join());
+    const list = new MessageList(room);
+    list.send("message", "hello");
+    await tick(5_000);
+    route = ROUTES.answers;
+    act(client);
+    void room.join();
+    await tick(20_000);
+    assert.deepEqual(list.items.map(({ status }) => status), expected);
+    assert.equal(conns.some((conn) => conn.last("publish")), expected[0] === "sent");
+  });
+}
 
 /** Gives the tab a sessionStorage. Returns a function that loads the page anew, and joins "room". */
 function tab(t) {
