@@ -405,31 +405,50 @@ test('a message that is written offline is sent from another room, or after a re
   await all([ada, ben], ['Earlier', 'See you', 'Not lost']);
 });
 
-test('after minutes offline, a message is sent from another room, and one that had arrived is not repeated', async () => {
-  const [ada, ben] = [await signIn('Ada'), await signIn('Ben')];
-  const channel = await createRoom('Flight', ada, ben);
-  let [state, socket] = ['online'];
-  await ada.clock.install();
-  await ada.routeWebSocket(/:8080/, (route) => {
-    if (state === 'offline') return route.close();
-    socket = route;
-    return route.connectToServer().onMessage((frame) => state === 'online' && route.send(frame));
+for (const [how, first, leave] of [
+  ['from another room, without the one that had arrived', 'deaf', (page) => open(page, 'General')],
+  ['after the one that a dead line has lost', 'dead', () => {}],
+  ['also after a reload', 'dead', (page) => page.reload()],
+]) {
+  test(`after minutes offline, messages are sent in order, ${how}`, async (t) => {
+    const ada = await signIn('Ada');
+    const channel = await createRoom('Flight', ada);
+    const elsewhere = (await connect(t, ada)).channel(channel);
+    await elsewhere.join();
+    const stored = (count) => until(
+      async () => (await elsewhere.history()).messages.map(({ payload }) => payload.text),
+      ({ length }) => length >= count, 'the messages');
+    let [state, socket] = ['online'];
+    await ada.clock.install();
+    await ada.routeWebSocket(/:8080/, (route) => {
+      if (state === 'offline') return route.close();
+      socket = route;
+      const server = route.connectToServer();
+      route.onMessage((frame) => state !== 'dead' && server.send(frame));
+      return server.onMessage((frame) => state === 'online' && route.send(frame));
+    });
+    await visit(ada, channel);
+    await link(ada, 'General').waitFor();
+    state = first;
+    await say(ada, 'Boarding');
+    if (first === 'deaf') await stored(1);
+    await say(ada, 'Taking off');
+    state = 'offline';
+    await socket.close();
+    await ada.getByText('You are offline').waitFor();
+    for (const text of ['In the air', 'Oops']) await say(ada, text);
+    await remove(ada, 'Oops');
+    await ada.clock.fastForward(60_000);
+    await say(ada, 'Landing');
+    await ada.clock.fastForward(41_000);
+    await message(ada, 'Boarding').getByText('Not sent: The server has not answered.').waitFor();
+    await say(ada, 'Landed');
+    await leave(ada);
+    state = 'online';
+    await ada.evaluate(() => dispatchEvent(new Event('online')));
+    assert.deepEqual(await stored(5), ['Boarding', 'Taking off', 'In the air', 'Landing', 'Landed']);
   });
-  for (const page of [ada, ben]) await visit(page, channel);
-  state = 'deaf';
-  await say(ada, 'Boarding');
-  await message(ben, 'Boarding').waitFor();
-  state = 'offline';
-  await socket.close();
-  await ada.getByText('You are offline').waitFor();
-  await say(ada, 'In the air');
-  await ada.clock.fastForward(101_000);
-  await message(ada, 'In the air').getByText('Not sent: The server has not answered.').waitFor();
-  await open(ada, 'General');
-  state = 'online';
-  await ada.evaluate(() => dispatchEvent(new Event('online')));
-  await all([ben], ['Boarding', 'In the air']);
-});
+}
 
 test('a message whose answer was lost is not repeated after an edit or a deletion, or by a wrong clock', async (t) => {
   const ada = await signIn('Ada');
@@ -486,7 +505,11 @@ test('a person who is removed while messages wait learns that they were not sent
   for (const text of ['My report', 'My question']) await ada.locator('.unsent', { hasText: text }).getByText('Not sent').waitFor();
   await looksGood(ada, 'removed-unsent');
   await ada.reload();
-  for (const text of ['My report', 'My question']) await button(ada.locator('.unsent', { hasText: text }), 'Discard').click();
+  await button(ada.locator('.unsent', { hasText: 'My report' }), 'Discard').click();
+  await ada.locator('.unsent', { hasText: 'My question' }).waitFor();
+  await call(ben, 'members', { channel: channels[1], person: ada.id });
+  await button(message(ada, 'My question'), 'Try again').click();
+  await sent(ada, 'My question');
   await until(() => ada.locator('.unsent').count(), (count) => count === 0, 'the unsent messages');
 });
 

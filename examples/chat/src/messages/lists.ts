@@ -6,6 +6,7 @@ import { useEffect, useMemo, useState } from "react";
 import { type Chat, NOTICES } from "../../shared/events";
 import { useOffline } from "../state/chat";
 import { useDirectory } from "../state/directory";
+import { useOrderedMessages } from "../writing/sending";
 
 export type ChatItem = ItemOf<Chat>;
 /** The functions of a list, which stay the same between renders. */
@@ -21,7 +22,7 @@ const remembered = new Map<string, readonly ChatItem[]>();
  */
 export function useRoomMessages(channel: string, options: { thread?: string; around?: string }): UsedMessages<Chat> {
   // Rooms from earlier versions of the chat have notices among their messages.
-  const list = useMessages<Chat>(channel, { types: ["message", "notice"], related: 100, ...options });
+  const list = useOrderedMessages(channel, { types: ["message", "notice"], related: 100, ...options });
   const isMember = useDirectory().room(channel) !== undefined;
   const isOffline = useOffline();
   const [wasOffline, setWasOffline] = useState(false);
