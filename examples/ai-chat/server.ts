@@ -15,6 +15,14 @@ app.use("/api", express.json({ limit: "4mb" }), signIn);
 
 const userOf = (req: express.Request) => req.session!.user as string;
 
+// Somebody else may have signed in while a page was offline, with a question still waiting.
+app.use("/api", (req, res, next) => {
+  const owner = req.get("Page-Owner");
+  return !owner || owner === encodeURIComponent(userOf(req))
+    ? next()
+    : res.status(401).send("Somebody else has signed in.");
+});
+
 app.get("/api/token", async (req, res) => res.json(await signToken(env.SECRET, { sub: userOf(req) })));
 
 const Id = z.string().regex(/^\w{1,40}$/);

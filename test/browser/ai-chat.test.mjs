@@ -525,6 +525,17 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
     assert.equal(printed('model called'), 1);
   });
 
+  test('a waiting question is not asked as somebody who has signed in meanwhile', async () => {
+    const page = await signIn('Pia');
+    await page.route('**/api/chat', (route) => route.abort('internetdisconnected'));
+    await Promise.all([page.waitForEvent('requestfailed'), ask(page, 'A secret')]);
+    await page.request.post(`${ORIGIN}/api/session`, { data: { name: 'Quentin', password: PASSWORD } });
+    const [response] = await Promise.all([page.waitForResponse('**/api/chat'), page.unroute('**/api/chat')]);
+    assert.equal(response.status(), 401);
+    await page.getByText('Quentin').first().waitFor();
+    assert.deepEqual([await questions(page), printed('model called')], [[], 0]);
+  });
+
   test('members only reach their own chats', async () => {
     const page = await signIn('eve');
     await press(page, 'Email me about starlings');

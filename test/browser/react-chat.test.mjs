@@ -582,6 +582,26 @@ test('a message that is written before the first connection has its author', asy
   assert.equal(await message(ada, 'Too early').locator('.author bdi').textContent(), 'Ada');
 });
 
+test('a message from before the first token is not sent as somebody who has signed in meanwhile', async () => {
+  const [page, ben] = [await signIn('Ada'), await signIn('Ben')];
+  const channel = await createRoom('Shared computer', page, ben);
+  const published = [];
+  page.on('websocket', (socket) => socket.on('framesent', ({ payload }) => published.push(payload)));
+  await page.route('**/api/token*', (route) => route.abort('internetdisconnected'));
+  await page.goto(`${ORIGIN}/#${channel}`);
+  await say(page, 'By Ada');
+  // The directory would reveal the change, too, but it may be slower than the message.
+  await page.evaluate(() => {
+    const { fetch } = globalThis;
+    globalThis.fetch = (url, init) => (url.includes('directory') ? new Promise(() => {}) : fetch(url, init));
+  });
+  await call(page, 'session', { name: 'Ben', password: PASSWORD });
+  await page.unroute('**/api/token*');
+  await page.locator('aside footer').getByText('Ben').or(page.locator('.message[data-status=sent]')).first().waitFor();
+  assert.doesNotMatch(published.join(), /By Ada/);
+  excuse(page, /status of 401/);
+});
+
 test('in a narrow window, Escape closes emojis, a thread and the menu, and returns the focus', async () => {
   const [, ada] = await meet('Narrow', ['Ada', { viewport: PHONE.viewport }]);
   const escapeTo = async (selector) => {

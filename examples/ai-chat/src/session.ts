@@ -11,9 +11,18 @@ export class Unreachable extends Problem {
   override message = "The server can't be reached. Try again later.";
 }
 
+let owner = "";
+
+/** Says whose page this is, so that the backend refuses its requests in another's session. */
+export function setOwner(id: string): void {
+  owner = encodeURIComponent(id);
+}
+
 /** Like `fetch`, but rejects with a Problem unless the backend has done what was asked. */
 export async function request(url: RequestInfo | URL, init?: RequestInit): Promise<Response> {
-  const response = await fetch(url, init).catch(() => undefined);
+  const headers = new Headers(init?.headers);
+  headers.set("Page-Owner", owner);
+  const response = await fetch(url, { ...init, headers }).catch(() => undefined);
   if (!response || response.status > 500) throw new Unreachable();
   if (response.status === 401) void restart("Your session has ended.");
   if (response.status === 413) throw new Problem("This is too long. Shorten it, or start a new chat.");

@@ -12,6 +12,9 @@ export const people = express.Router();
 // Others see `info` beside the person's messages.
 people.get("/token", async (req, res) => {
   const { id, name, avatar } = signedIn(req);
+  // A page that was offline may still have the messages of the previous person.
+  const owner = req.get("Page-Owner");
+  if (owner && owner !== encodeURIComponent(id)) throw new Refusal(401, "Somebody else has signed in.");
   res.json(await signToken(TOKEN_SECRET, { sub: id, info: { name, avatar } }));
 });
 

@@ -27,9 +27,18 @@ export async function api<T>(path: string, body?: object, init?: RequestInit): P
 /** Returns the backend's words for a refusal. A proxy sends a page instead, or nothing. */
 export const refusalOf = (body: string) => (/^\s*(<|$)/.test(body) ? "The server has refused this." : body);
 
+let owner = "";
+
+/** Says whose page this is, so that the backend refuses it the token of anybody else. */
+export function setOwner(id: string): void {
+  owner = encodeURIComponent(id);
+}
+
+const getToken = () => api<string>("token", undefined, { headers: { "Page-Owner": owner } });
+
 /** It connects when a component needs it. */
 export const starling = new Starling<Chat, { directory: null }>(
-  import.meta.env.VITE_STARLING_URL as string, { getToken: () => api("token") });
+  import.meta.env.VITE_STARLING_URL as string, { getToken });
 // The client keeps trying, and the components show what the user needs to know.
 starling.on("error", console.warn);
 

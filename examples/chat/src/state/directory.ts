@@ -2,7 +2,7 @@
 
 import { useEffect } from "react";
 import type { Directory, Person, Room } from "../../shared/api";
-import { api, restart, starling } from "./chat";
+import { api, restart, setOwner, starling } from "./chat";
 import { createStore, useStore } from "./store";
 
 const RETRY_MS = 2_000;
@@ -15,6 +15,7 @@ let isStale = false;
 
 /** Who is signed in, if anybody. */
 export const { me } = directory.get();
+if (me) setOwner(me.id);
 
 /** Keeps trying until the backend answers. */
 async function load(): Promise<Directory> {
