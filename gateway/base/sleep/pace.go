@@ -9,8 +9,9 @@ import (
 const (
 	// A batch with several items pays for the next gainedWaits waits, up to maxWaits.
 	gainedWaits, maxWaits = 4, 8
-	// probeAfter is how many batches follow each other closely before one waits on trial.
-	probeAfter = 16
+	// After probeAfter batches have followed each other closely, probeWaits batches wait on trial. One
+	// would not be enough: it only waits for the next beat, which is less than a period away.
+	probeAfter, probeWaits = 80, 3
 	// largeBatch is the number of items from which a shorter wait is enough to share a batch's cost.
 	largeBatch = 4
 	// A wait is idle if its second half gathers nothing. Once those outnumber the others by
@@ -74,7 +75,7 @@ func (p *Pace) Begin(items int) {
 	case p.unpaced < probeAfter:
 		p.unpaced++
 	default:
-		p.waits, p.unpaced = 1, 0
+		p.waits, p.unpaced = probeWaits, 0
 	}
 	p.period = p.Every
 	if items >= largeBatch && p.AfterLarge > 0 {

@@ -88,3 +88,15 @@ func TestIndependentCallersKeepSharingBatches(t *testing.T) {
 		require.InEpsilon(t, count(perSecond, false), count(perSecond, true), 0.02, "%v items a second", perSecond)
 	}
 }
+
+func TestEvenlySpacedItemsShareBatches(t *testing.T) {
+	for _, gap := range []time.Duration{9 * time.Millisecond, 10 * time.Millisecond, 11 * time.Millisecond} {
+		synctest.Test(t, func(t *testing.T) {
+			_, batches := paced(t, 1, true, func(_ int, add func() <-chan struct{}) {
+				add()
+				time.Sleep(gap)
+			})
+			require.InEpsilon(t, int(loadTime/every), batches, 0.15, "an item every %v", gap)
+		})
+	}
+}
