@@ -18,7 +18,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/buildinfo"
 )
 
-// apiServer starts a fake API server with some clusters and returns the path of a kubeconfig for it.
+// apiServer starts a fake API server with some clusters, and returns the path of its kubeconfig.
 func apiServer(t *testing.T) string {
 	t.Helper()
 	respond := func(w http.ResponseWriter, status int, body string) {
