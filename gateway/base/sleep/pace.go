@@ -11,7 +11,9 @@ const (
 	gainedWaits, maxWaits = 4, 8
 	// After probeAfter batches have followed each other closely, probeWaits batches wait on trial. One
 	// would not be enough: it only waits for the next beat, which is less than a period away.
-	probeAfter, probeWaits = 80, 3
+	probeAfter, probeWaits = 16, 3
+	// probePause is how many more batches pass before the next trial, if this one gathers nothing.
+	probePause = 64
 	// largeBatch is the number of items from which a shorter wait is enough to share a batch's cost.
 	largeBatch = 4
 	// A wait is idle if its second half gathers nothing. Once those outnumber the others by
@@ -33,7 +35,7 @@ type Pace struct {
 	lastStart, nextStart time.Time
 	// waits is the number of batches that may still wait.
 	waits int
-	// unpaced counts the batches in a row that came early and did not wait.
+	// unpaced counts the batches in a row that came early and did not wait, less any probePause.
 	unpaced int
 	// period is the one that nextStart was found with.
 	period time.Duration
@@ -67,7 +69,7 @@ func (p *Pace) Begin(items int) {
 	p.judgeWait(items)
 	switch {
 	case items > 1:
-		p.waits = min(p.waits+gainedWaits, maxWaits)
+		p.waits, p.unpaced = min(p.waits+gainedWaits, maxWaits), max(p.unpaced, 0)
 	case p.waits > 0:
 		p.waits--
 	case time.Since(p.lastStart) >= p.Every:
@@ -75,7 +77,7 @@ func (p *Pace) Begin(items int) {
 	case p.unpaced < probeAfter:
 		p.unpaced++
 	default:
-		p.waits, p.unpaced = probeWaits, 0
+		p.waits, p.unpaced = probeWaits, -probePause
 	}
 	p.period = p.Every
 	if items >= largeBatch && p.AfterLarge > 0 {

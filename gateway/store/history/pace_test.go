@@ -22,7 +22,7 @@ func testBusyClustersShareCommits(t *testing.T, server *postgrestest.Conn) {
 		return n
 	}
 	delayed := 0
-	for i := range 40 {
+	for i := range 90 {
 		begin := time.Now()
 		p.mustStore(fmt.Sprint("awaited", i))
 		if time.Since(begin) > 0 {
@@ -30,7 +30,7 @@ func testBusyClustersShareCommits(t *testing.T, server *postgrestest.Conn) {
 			require.Greater(t, i, 10)
 		}
 	}
-	require.LessOrEqual(t, delayed, 2)
+	require.LessOrEqual(t, delayed, 3)
 
 	before, waited := commits(), make(chan time.Duration, 200)
 	for i := range cap(waited) {
