@@ -186,7 +186,7 @@ func (s *sender) deliver(ctx context.Context, r *request) {
 		s.note(err)
 		s.pauses++
 		s.notBefore = now.Add(max(s.backoff(Pause(s.pauses), err), s.notBefore.Sub(now)))
-		q.lanes[r.lane].shrink()
+		q.tiers[r.tier].shrink()
 	default:
 		s.note(err)
 		isGivenUp := q.failed(r, err, now)

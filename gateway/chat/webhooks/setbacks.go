@@ -18,7 +18,7 @@ const (
 
 // A setback is what failures have shown about a channel. It is zero for a channel that works.
 type setback struct {
-	lane lane
+	tier tier
 	// unproven counts the channel's events that have failed and still wait. among is the number of all
 	// events in that request, and took its duration.
 	unproven, among int
@@ -49,7 +49,7 @@ func (q *schedule) succeeded(r *request, now time.Time) {
 	if took < q.latency || len(r.entries) <= smallBatch {
 		q.latency = took
 	}
-	q.lanes[r.lane].succeeded()
+	q.tiers[r.tier].succeeded()
 	if r.isTrial {
 		return
 	}
@@ -60,7 +60,7 @@ func (q *schedule) succeeded(r *request, now time.Time) {
 			c.setback = setback{}
 		}
 	}
-	if r.lane == suspects {
+	if r.tier == suspects {
 		q.endOutage()
 	}
 }
@@ -68,8 +68,8 @@ func (q *schedule) succeeded(r *request, now time.Time) {
 // endOutage lets all suspects share requests again, though only with each other.
 func (q *schedule) endOutage() {
 	for _, c := range q.channels {
-		if c.lane == suspects && !c.isSending {
-			c.lane, c.among, c.due = parts, maxBatch, time.Time{}
+		if c.tier == suspects && !c.isSending {
+			c.tier, c.among, c.due = parts, maxBatch, time.Time{}
 		}
 	}
 }
@@ -81,10 +81,10 @@ func (q *schedule) failed(r *request, err error, now time.Time) (isGivenUp bool)
 	if !blamesEvent(err) {
 		pause = q.backoff(firstRetry, nil)
 	}
-	q.lanes[r.lane].notBefore = r.begin.Add(pause)
+	q.tiers[r.tier].notBefore = r.begin.Add(pause)
 	if !q.isOvertaken(r) {
-		q.lanes[r.lane].shrink()
-		if r.lane == shared && took >= requestTimeout {
+		q.tiers[r.tier].shrink()
+		if r.tier == shared && took >= requestTimeout {
 			q.timeouts++
 		}
 	}
@@ -96,7 +96,7 @@ func (q *schedule) failed(r *request, err error, now time.Time) (isGivenUp bool)
 	}
 	for _, e := range r.entries {
 		c := e.channel
-		c.lane, c.unproven, c.among, c.took = max(c.lane, parts), c.unproven+1, len(r.entries), took
+		c.tier, c.unproven, c.among, c.took = max(c.tier, parts), c.unproven+1, len(r.entries), took
 		if len(r.entries) == 1 || refuses(err) && !isTooLarge(err) {
 			c.failing = cmp.Or(c.failing, now)
 		}
@@ -114,9 +114,9 @@ func (q *schedule) failedAlone(r *request, err error, now time.Time) (isGivenUp 
 		c.due = now.Add(q.backoff(Pause(c.failures), nil))
 		return false
 	}
-	c.lane = max(c.lane, suspects)
+	c.tier = max(c.tier, suspects)
 	if c.failures > 0 && (q.acceptsOthers(c, now) || c.took >= requestTimeout) {
-		c.lane = culprits
+		c.tier = culprits
 	}
 	c.failures++
 	c.due = now.Add(q.backoff(Pause(c.failures), nil))
@@ -127,11 +127,11 @@ func (q *schedule) failedAlone(r *request, err error, now time.Time) (isGivenUp 
 	switch {
 	case c.refusals < suspicious:
 	case r.acceptedOthers: // a later success may only mean that the endpoint has just recovered
-		c.setback = setback{lane: culprits, failing: c.failing, due: now}
+		c.setback = setback{tier: culprits, failing: c.failing, due: now}
 		return true
 	case len(c.waiting) > 1+c.alsoRefused && now.Sub(q.tried) >= trialEvery:
 		c.wantsTrial, c.due, q.tried = true, time.Time{}, now
-		q.lanes[r.lane].notBefore = now
+		q.tiers[r.tier].notBefore = now
 	}
 	return false
 }

@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	// patience is how long a request delays the next one of its lane. After that, it is overdue.
+	// patience is how long a request delays the next one of its tier. After that, it is overdue.
 	patience = 250 * time.Millisecond
 	// smallBatch limits the events of a request if the endpoint may not cope with more.
 	smallBatch = 32
@@ -15,12 +15,12 @@ const (
 	awayAfter = 3
 )
 
-// A lane has the channels that are equally likely to hold up a request. Lanes share no requests.
-type lane int
+// A tier has the channels that are equally likely to hold up a request. Tiers share no requests.
+type tier int
 
 const (
 	// shared has all channels while the endpoint works.
-	shared lane = iota
+	shared tier = iota
 	// doubted is for members who have another event in a request that is overdue or failed slowly.
 	doubted
 	// parts repeats the events of a failed request in smaller ones.
@@ -29,17 +29,17 @@ const (
 	suspects
 	// culprits have failed again, with a timeout or after the endpoint accepted other events.
 	culprits
-	laneCount
+	tierCount
 )
 
-// width returns how many requests a lane may have at a time. All but one of them are overdue.
-func (l lane) width() int {
-	return [laneCount]int{shared: 4, doubted: 3, parts: 4, suspects: 2, culprits: 1}[l]
+// width returns how many requests a tier may have at a time. All but one of them are overdue.
+func (l tier) width() int {
+	return [tierCount]int{shared: 4, doubted: 3, parts: 4, suspects: 2, culprits: 1}[l]
 }
 
 // A request has the first events of some channels, in the order of the journal.
 type request struct {
-	lane    lane
+	tier    tier
 	entries []entry
 	events  []Event
 	begin   time.Time
@@ -55,7 +55,7 @@ type schedule struct {
 	*backlog
 	backoff func(time.Duration, error) time.Duration
 	running []*request
-	lanes   [laneCount]struct {
+	tiers   [tierCount]struct {
 		pace
 		// begin is that of its latest request.
 		begin, notBefore time.Time
@@ -71,11 +71,11 @@ type schedule struct {
 
 func newSchedule(b *backlog, backoff func(time.Duration, error) time.Duration) *schedule {
 	q := &schedule{backlog: b, backoff: backoff}
-	for l := range q.lanes {
-		q.lanes[l].most = maxBatch
+	for l := range q.tiers {
+		q.tiers[l].most = maxBatch
 	}
 	for _, c := range b.channels { // any of them may have hung for the previous leader
-		c.setback = setback{lane: parts, unproven: 1, among: len(b.channels), took: requestTimeout}
+		c.setback = setback{tier: parts, unproven: 1, among: len(b.channels), took: requestTimeout}
 	}
 	return q
 }
@@ -92,7 +92,7 @@ func (q *schedule) start(now time.Time) (requests []*request) {
 			continue
 		}
 		r := q.compose(l, ready, doubts)
-		q.lanes[l].begin = now
+		q.tiers[l].begin = now
 		r.begin, r.acceptedOthers = now, q.acceptsOthers(r.entries[0].channel, now)
 		for _, e := range r.entries {
 			e.channel.isSending = true
@@ -120,7 +120,7 @@ func (q *schedule) nextChange(now time.Time) (next time.Time) {
 	for _, r := range q.running {
 		consider(r.begin.Add(patience))
 	}
-	for _, l := range q.lanes {
+	for _, l := range q.tiers {
 		consider(l.notBefore)
 	}
 	for _, c := range q.channels {
@@ -153,28 +153,28 @@ func (q *schedule) doubts(now time.Time) map[string]bool {
 // isAway reports whether the endpoint seems to answer nobody.
 func (q *schedule) isAway() bool { return q.timeouts >= awayAfter }
 
-// turns returns the lanes, the longest waiting first. If the endpoint is away, shared is the most
+// turns returns the tiers, the longest waiting first. If the endpoint is away, shared is the most
 // likely to get an answer.
-func (q *schedule) turns() []lane {
-	all := []lane{shared, doubted, parts, suspects, culprits}
+func (q *schedule) turns() []tier {
+	all := []tier{shared, doubted, parts, suspects, culprits}
 	rest := all
 	if q.isAway() {
 		rest = all[1:]
 	}
-	slices.SortStableFunc(rest, func(a, b lane) int { return q.lanes[a].begin.Compare(q.lanes[b].begin) })
+	slices.SortStableFunc(rest, func(a, b tier) int { return q.tiers[a].begin.Compare(q.tiers[b].begin) })
 	return all
 }
 
-// isOpen reports whether a lane may begin a request.
-func (q *schedule) isOpen(l lane, now time.Time) bool {
+// isOpen reports whether a tier may begin a request.
+func (q *schedule) isOpen(l tier, now time.Time) bool {
 	own, load := 0, 0
 	for _, r := range q.running {
 		switch {
-		case r.lane == l && now.Sub(r.begin) < patience:
+		case r.tier == l && now.Sub(r.begin) < patience:
 			return false
-		case r.lane == l:
+		case r.tier == l:
 			own++
-		case l == shared && (q.isAway() || r.lane >= suspects && 2*q.quickest < requestTimeout):
+		case l == shared && (q.isAway() || r.tier >= suspects && 2*q.quickest < requestTimeout):
 			continue // new events don't wait for those that keep failing
 		}
 		if !q.isOvertaken(r) {
@@ -183,25 +183,25 @@ func (q *schedule) isOpen(l lane, now time.Time) bool {
 	}
 	// A slow endpoint must be able to answer in time, even if it handles one request after the other.
 	canCope := load == 0 || time.Duration(load+1)*q.quickest <= requestTimeout*2/3
-	return canCope && own < l.width() && !now.Before(q.lanes[l].notBefore)
+	return canCope && own < l.width() && !now.Before(q.tiers[l].notBefore)
 }
 
 // isOvertaken reports whether a later request has succeeded. Then this one is held up by its
 // events, not by the endpoint's load.
 func (q *schedule) isOvertaken(r *request) bool { return r.begin.Before(q.accepted) }
 
-// ready returns the channels that wait for a lane's next request, the longest waiting first. No
-// member gets all of a lane's requests, if it has several.
-func (q *schedule) ready(l lane, doubts map[string]bool, now time.Time) (ready []*channel) {
+// ready returns the channels that wait for a tier's next request, the longest waiting first. No
+// member gets all of a tier's requests, if it has several.
+func (q *schedule) ready(l tier, doubts map[string]bool, now time.Time) (ready []*channel) {
 	requests := make(map[string]int)
 	for _, r := range q.running {
-		if r.lane == l {
+		if r.tier == l {
 			requests[r.entries[0].member]++
 		}
 	}
 	for _, c := range q.channels {
-		isIn := c.lane == l
-		if c.lane == shared && l <= doubted {
+		isIn := c.tier == l
+		if c.tier == shared && l <= doubted {
 			isIn = (len(doubts) > 0 && doubts[c.member()]) == (l == doubted)
 		}
 		if isIn && !c.isSending && !c.due.After(now) {
@@ -219,9 +219,9 @@ func (q *schedule) ready(l lane, doubts map[string]bool, now time.Time) (ready [
 // member returns the member of the next event.
 func (c *channel) member() string { return c.waiting[0].member }
 
-// compose returns a lane's next request.
-func (q *schedule) compose(l lane, ready []*channel, doubts map[string]bool) *request {
-	r := &request{lane: l}
+// compose returns a tier's next request.
+func (q *schedule) compose(l tier, ready []*channel, doubts map[string]bool) *request {
+	r := &request{tier: l}
 	c := slices.MinFunc(ready, func(a, b *channel) int { return a.due.Compare(b.due) })
 	switch {
 	case l == shared:
@@ -240,16 +240,16 @@ func (q *schedule) compose(l lane, ready []*channel, doubts map[string]bool) *re
 	return r
 }
 
-// room returns how many events a lane's next request may have. With those that the endpoint is
+// room returns how many events a tier's next request may have. With those that the endpoint is
 // still working on, that is not much more than one batch.
-func (q *schedule) room(l lane) int {
+func (q *schedule) room(l tier) int {
 	room := maxBatch
 	for _, r := range q.running {
 		if !q.isOvertaken(r) {
 			room -= len(r.entries)
 		}
 	}
-	return min(max(room, smallBatch), q.lanes[l].most)
+	return min(max(room, smallBatch), q.tiers[l].most)
 }
 
 // fill adds up to most events. The channels take turns, each until one of its events does not fit.
