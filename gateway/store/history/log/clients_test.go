@@ -399,6 +399,23 @@ func (g *simGateway) beginReplay(j *simJoin, channel string) bool {
 	return true
 }
 
+// outnumberVanished starts more gateways if too few are left to give up those on vanished machines.
+// They cannot tell that from being the smaller side of a split: see docs/failures.md.
+func (s *simulation) outnumberVanished() {
+	if !slices.ContainsFunc(s.alive(), func(g *simGateway) bool { return g.store.IsCutOff() }) {
+		return
+	}
+	vanished := 0
+	for _, g := range s.gateways {
+		if g.vanished {
+			vanished++
+		}
+	}
+	for len(s.alive()) <= vanished {
+		s.start()
+	}
+}
+
 // finish lets everything calm down and looks for messages that are missing without notice.
 func (s *simulation) finish() {
 	s.run(s.end)
@@ -407,6 +424,7 @@ func (s *simulation) finish() {
 			s.heal(a, b)
 		}
 	}
+	s.at(s.end+14*time.Second, s.outnumberVanished)
 	s.at(s.end+15*time.Second, func() { s.burst(2 * s.capacity) }) // nothing follows it
 	s.at(s.end+30*time.Second, func() {                            // everybody can recover now
 		for _, c := range s.clients {

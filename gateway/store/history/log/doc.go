@@ -79,7 +79,8 @@
 // there is none if one side stops before that.
 //
 // If half of the gateways vanish within 10 seconds, without refusing connections, the others cannot
-// know whether they are cut off. Until another gateway starts, nobody recovers.
+// know whether they are cut off. Nobody recovers until more gateways run than have vanished, or
+// until all have been replaced.
 //
 // If a client's replay of the latest messages is interrupted, it resumes without the messages of
 // broken logs. Each gateway has another part of such a log, so it could otherwise get some twice.

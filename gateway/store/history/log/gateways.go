@@ -37,6 +37,8 @@ type gateway struct {
 	stateSince time.Time
 	// met is set once B was connected. away is set once B has ended, and hasLeft if B has said so.
 	met, away, hasLeft bool
+	// isDiscovered is set once discovery has found B.
+	isDiscovered bool
 	// links counts how often B has connected.
 	links int
 	// replica is set if B says that it is a replica, and reaches while B can use the database.
@@ -130,6 +132,7 @@ func (l *Log) Meet(boot hub.Boot) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
 	o := l.gateway(boot)
+	o.isDiscovered = true
 	if o.state == unknown && l.cfg.without != guardStranger {
 		l.setState(o, silent)
 	}

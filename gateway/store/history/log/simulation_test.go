@@ -520,6 +520,25 @@ func TestEverySafeguardIsNeeded(t *testing.T) {
 	}
 }
 
+// Most machines vanish for good, so the last gateway believes that it is cut off. A rollout ends
+// that: the new gateways do not wait for those that only the old one knew.
+func TestRolloutEndsTheWaitForVanishedMachines(t *testing.T) {
+	s := simulate(t, "calm", 0, func(s *simulation) {
+		s.size = 4
+		s.at(8*time.Second, func() {
+			for _, g := range s.alive()[1:] {
+				s.kill(g, true)
+			}
+		})
+		s.at(20*time.Second, func() {
+			clear(s.gateways[0].met) // discovery has forgotten them
+			s.rollout(s.alive())
+		})
+	})
+	require.Empty(t, s.failures)
+	require.Len(t, s.alive(), 1, "no further gateway was needed")
+}
+
 // undisturbed are the scenarios in which everybody recovers.
 var undisturbed = []string{"bursts", "calm", "clocks", "crash", "loop", "rollout", "scale", "slow"}
 

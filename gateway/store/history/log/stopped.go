@@ -39,7 +39,7 @@ func (l *Log) completeLogs(now time.Time) {
 // of a partition does that: of three gateways, two can give up the third, but not the reverse.
 func (l *Log) giveUpSilent(now time.Time) {
 	reached, unreached := l.sides()
-	mayDecide := reached > unreached && !l.awaitsAnAnswer()
+	mayDecide := reached > unreached-l.onlyHeardOf() && !l.awaitsAnAnswer()
 	for _, o := range l.list {
 		switch {
 		case o.state != silent || now.Sub(o.stateSince) <= giveUpAfter:
@@ -49,6 +49,22 @@ func (l *Log) giveUpSilent(now time.Time) {
 			o.isOverdue = true
 		}
 	}
+}
+
+// onlyHeardOf returns how many silent gateways do not count as the other side, because no replica
+// is left here, and only other gateways have named them. Otherwise, each new gateway would inherit
+// all that have vanished, and not even a rollout would end the wait.
+func (l *Log) onlyHeardOf() (n int) {
+	isReplica := func(p *gateway) bool { return p.state == live && p.replica }
+	if l.replica || slices.ContainsFunc(l.list, isReplica) {
+		return 0
+	}
+	for _, o := range l.inState(silent) {
+		if !o.met && !o.isDiscovered {
+			n++
+		}
+	}
+	return n
 }
 
 // haveAllAnswered reports whether no gateway is silent, and each connected one has sent its own log
