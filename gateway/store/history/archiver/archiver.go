@@ -261,7 +261,7 @@ func (a *Archiver) check(ctx context.Context) error {
 		a.server = checked.Server
 		a.chores.repeat.Store(true)
 	}
-	a.Examine(checked.Others)
+	a.Examine(decodeOthers(checked.Others))
 	if a.IsShared() {
 		a.wrote = time.Time{} // a batch shows the stranger that this cluster runs
 	}

@@ -83,6 +83,17 @@ func decodeProgress(p postgres.Progress) (has *Status, l losses, err error) {
 	return has, l, nil
 }
 
+// decodeOthers decodes the last batches of other gateways. It skips those of unknown versions.
+func decodeOthers(batches []postgres.Progress) (list []Past) {
+	for _, p := range batches {
+		has, _, err := decodeProgress(p)
+		if err == nil {
+			list = append(list, Past{Past: log.Past{Logs: has.Logs, Clean: p.Clean}, Token: p.Token})
+		}
+	}
+	return list
+}
+
 func appendLogs(b []byte, logs []log.Progress) []byte {
 	b = binary.AppendUvarint(b, uint64(len(logs)))
 	for _, l := range logs {

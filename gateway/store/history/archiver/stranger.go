@@ -44,9 +44,9 @@ type stranger struct {
 	pause   time.Duration
 }
 
-// Examine takes the last batches of the other gateways, oldest first. Only this call shows that a
-// stranger has gone: while the database fails, it may go on writing.
-func (s *State) Examine(batches []postgres.Progress) {
+// Examine takes the last batches of the other gateways, oldest first and without messages. Only
+// this call shows that a stranger has gone: while the database fails, it may go on writing.
+func (s *State) Examine(batches []Past) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x, now := &s.stranger, s.cfg.Now()
@@ -57,14 +57,10 @@ func (s *State) Examine(batches []postgres.Progress) {
 	x.tokens = nil
 	for _, p := range batches {
 		x.tokens = append(x.tokens, p.Token)
-		if slices.Contains(known, p.Token) {
+		if slices.Contains(known, p.Token) || len(p.Logs) == 0 {
 			continue
 		}
-		batch, _, err := decodeProgress(p)
-		if err != nil || len(batch.Logs) == 0 {
-			continue
-		}
-		isStranger := s.judge(batch.Logs)
+		isStranger := s.judge(p.Logs)
 		switch {
 		case !isStranger || isFirstLook: // the batch may be old, and a stranger that runs writes again
 		case p.Clean: // the stranger has stopped

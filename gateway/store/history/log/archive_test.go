@@ -14,6 +14,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // A database is the archive of a simulation. It can be slow, away, or fail over to a replica that
@@ -31,6 +32,8 @@ type database struct {
 	since int64
 	// own has the messages that their gateway has written itself.
 	own map[int]bool
+	// undeleted has the time of each deletion that a failover has lost, by message.
+	undeleted map[int]int64
 }
 
 // records is what the database has.
@@ -43,6 +46,8 @@ type records struct {
 	breaks  []uint64
 	clean   bool
 	gaps    []log.Gap
+	// latest has the last batch of each gateway, oldest first.
+	latest []archiver.Past
 }
 
 type version struct {
@@ -52,7 +57,7 @@ type version struct {
 
 func newDatabase(s *simulation) *database {
 	return &database{
-		s: s, delay: 5 * ms, own: make(map[int]bool),
+		s: s, delay: 5 * ms, own: make(map[int]bool), undeleted: make(map[int]int64),
 		records: records{
 			rows: make(map[int]*message.Message), changes: make(map[int]*message.Message),
 			tokens: map[[16]byte]bool{{}: true},
@@ -85,7 +90,16 @@ func (d *database) write(b *archiver.Batch, breaks []uint64, clean bool) bool {
 	d.last = b.Status
 	binary.BigEndian.PutUint64(d.last.Token[:], uint64(d.batches))
 	d.tokens[d.last.Token], d.breaks, d.clean = true, breaks, clean
+	batch := archiver.Past{Past: log.Past{Logs: b.Logs, Clean: clean}, Token: d.last.Token}
+	d.latest = append(d.others(writerOf(&batch)), batch)
 	return true
+}
+
+func writerOf(batch *archiver.Past) hub.Boot { return batch.Logs[len(batch.Logs)-1].Boot }
+
+// others returns the last batches of all gateways but one.
+func (d *database) others(boot hub.Boot) []archiver.Past {
+	return slices.DeleteFunc(slices.Clone(d.latest), func(p archiver.Past) bool { return writerOf(&p) == boot })
 }
 
 // upsert stores a message, or changes one. An older version never replaces a newer one.
@@ -114,7 +128,13 @@ func (d *database) has(m *simMessage) bool { return d.rows[m.id] != nil }
 func (d *database) failOver() {
 	for i, v := range slices.Backward(d.before) {
 		if v.at <= d.s.now-time.Second {
+			d.s.log("the database falls back to %s", v.at)
 			d.lost += len(d.rows) - len(v.rows)
+			for id, change := range d.changes {
+				if change.IsDeleted() && v.changes[id] != change {
+					d.undeleted[id] = change.Logged().At
+				}
+			}
 			d.records, d.before = v.clone(), d.before[:i]
 			return
 		}
@@ -172,11 +192,13 @@ func (g *simGateway) archive() {
 		g.request(func() { a.Reached(true) }, unreached)
 	case a.NeedsPast():
 		g.request(g.loadKeys, unreached)
-	case s.now > g.checked+time.Second && a.IsArchiver():
+	case s.now > g.checked+time.Second && (a.IsArchiver() || g.store.IsCutOff()):
 		g.checked = s.now
 		token := a.Token()
 		g.request(func() {
-			if !d.tokens[token] {
+			if d.tokens[token] {
+				a.Examine(d.others(g.boot))
+			} else {
 				a.Rewind(new(d.last))
 			}
 		}, unreached)

@@ -2,12 +2,14 @@ package log_test
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/store/history/log"
 )
 
 // change edits or deletes a message at any gateway.
@@ -52,6 +54,7 @@ func (s *simulation) change() {
 		if !ok {
 			return
 		}
+		s.log("%d changes %s to %s, as %s", g.id, m.target, versionOf(&version), m)
 		s.result.changes++
 		g.publishTo(name(channel), func(c *simClient) { c.sendMessage(m, offset, g.positions[channel]) })
 	}
@@ -101,8 +104,16 @@ func (d *database) checkVersions(t *testing.T) {
 		}
 	}
 	for id, row := range d.rows {
-		if x := d.s.messages[id-1]; x.deletedAt > 0 {
+		if x := d.s.messages[id-1]; x.deletedAt > 0 && !d.admitsLostDeletion(x) {
 			require.True(t, row.IsDeleted(), "%s was deleted at %s", x, x.deletedAt)
 		}
 	}
+}
+
+// admitsLostDeletion reports whether a failover has lost the deletion of a message that has left
+// the memory, and the archive has a gap for that time: see docs/failures.md.
+func (d *database) admitsLostDeletion(m *simMessage) bool {
+	at, isLost := d.undeleted[m.id]
+	covers := func(g log.Gap) bool { return g.Since <= at && at <= g.Until }
+	return isLost && d.s.ledger.mayBeGone(m) && slices.ContainsFunc(d.gaps, covers)
 }
