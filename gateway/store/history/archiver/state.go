@@ -99,10 +99,10 @@ type State struct {
 type peer struct {
 	// reaches and isShared are from its last status.
 	reaches, isShared bool
-	// The others describe the last status that it was sent: informed is the version, links is its
-	// [log.Peer.Links] then, and written is the number of its last written entry.
+	// The others describe the last status that it was sent: informed is the version, absences is its
+	// [log.Peer.Absences] then, and written is the number of its last written entry.
 	informed uint64
-	links    int
+	absences int
 	written  uint64
 }
 
@@ -358,7 +358,7 @@ func (s *State) tell(only func(hub.Boot) bool) {
 	status := s.status
 	for _, to := range s.cfg.Log.View().Peers {
 		p := s.peers[to.Boot]
-		isUpToDate := s.version == 0 || p.informed == s.version && p.links == to.Links
+		isUpToDate := s.version == 0 || p.informed == s.version && p.absences == to.Absences
 		if isUpToDate || only != nil && !only(to.Boot) {
 			continue
 		}
@@ -367,7 +367,7 @@ func (s *State) tell(only func(hub.Boot) bool) {
 		}
 		isSent := s.cfg.Send(to.Boot, &status)
 		if isSent {
-			p.informed, p.links, p.written = s.version, to.Links, numberOf(to.Boot, status.Logs)
+			p.informed, p.absences, p.written = s.version, to.Absences, numberOf(to.Boot, status.Logs)
 			s.peers[to.Boot] = p
 		}
 	}

@@ -299,8 +299,9 @@ type View struct {
 type Peer struct {
 	Boot    hub.Boot
 	Replica bool
-	// Links increases whenever it has connected again, after which it may have missed frames.
-	Links int
+	// Absences increases whenever it may have missed what the archiver has said: it has connected
+	// again, or was so far behind that entries were removed before it got them.
+	Absences int
 }
 
 // View returns what this gateway knows of the cluster.
@@ -309,7 +310,7 @@ func (l *Log) View() (v View) {
 	defer l.mu.Unlock()
 	for _, p := range l.list {
 		if p.state == live {
-			v.Peers = append(v.Peers, Peer{p.boot, p.replica, p.links})
+			v.Peers = append(v.Peers, Peer{p.boot, p.replica, p.absences})
 		}
 	}
 	reached, unreached := l.sides()

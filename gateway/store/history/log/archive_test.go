@@ -363,6 +363,30 @@ func TestArchive(t *testing.T) {
 	}
 }
 
+// The next archiver is cut off from the present one. A third gateway tells it of messages that were
+// written and removed meanwhile.
+func TestWrittenMessagesAreNotRecordedAsLost(t *testing.T) {
+	for seed := range uint64(10) {
+		s := simulate(t, "calm", seed, func(s *simulation) {
+			s.size, s.db, s.limits.Keep, s.limits.Messages = 5, newDatabase(s), time.Hour, 5
+			s.at(8*time.Second, func() {
+				all := slices.SortedFunc(slices.Values(s.alive()), func(a, b *simGateway) int {
+					return cmp.Compare(a.boot, b.boot)
+				})
+				writer, next := all[0], all[1]
+				s.cut(writer, next)
+				for range 8 {
+					writer.accept(s.newMessage(writer, 0))
+				}
+				s.after(time.Second, writer.leave)
+				s.after(6*time.Second, func() { s.heal(writer, next) })
+			})
+		})
+		require.Empty(t, s.failures, "seed %d", seed)
+		require.Empty(t, s.db.gaps, "seed %d", seed)
+	}
+}
+
 func (d *database) check(t *testing.T) {
 	t.Helper()
 	last := d.s.alive()[0].store.WholeLogs() // the archive may have more of the others

@@ -143,6 +143,12 @@ func (l *Log) sendMissing(to *gateway) {
 		if len(to.backlogs) == 0 {
 			to.backlogs = l.backlogsFor(to)
 			to.unheard = nil // their logs may keep growing, so they are only sent once
+			if l.rules.anyKept && slices.ContainsFunc(to.backlogs, l.hasForeignCuts) {
+				// The archiver first says what is written. Otherwise, the receiver records it as lost.
+				to.absences++
+				l.cfg.Host.Wake()
+				return
+			}
 		}
 		if len(to.backlogs) == 0 {
 			l.endAnswer(to)
@@ -154,6 +160,9 @@ func (l *Log) sendMissing(to *gateway) {
 		}
 	}
 }
+
+// hasForeignCuts reports whether a backlog is of a third gateway's log, and has removed entries.
+func (l *Log) hasForeignCuts(b *backlog) bool { return b.origin != l.self && len(b.cuts) > 0 }
 
 // endAnswer lets a gateway get new entries directly again. If it has asked, it is first told that
 // the answer is complete.

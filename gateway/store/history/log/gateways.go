@@ -39,8 +39,8 @@ type gateway struct {
 	met, away, hasLeft bool
 	// isDiscovered is set once discovery has found B.
 	isDiscovered bool
-	// links counts how often B has connected.
-	links int
+	// absences is [Peer.Absences].
+	absences int
 	// replica is set if B says that it is a replica, and reaches while B can use the database.
 	replica, reaches bool
 	// isInformed is set once this gateway has answered a question of B. Until then, B cannot become a
@@ -158,7 +158,7 @@ func (l *Log) up(o *gateway) {
 	if o.state < incomplete {
 		l.setState(o, live)
 	}
-	o.links++
+	o.absences++
 	o.synced, o.ignored = false, nil
 	o.asking, o.askAt, o.askPause = false, time.Time{}, 0
 	l.ask(o)
