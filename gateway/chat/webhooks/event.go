@@ -84,6 +84,9 @@ type hook struct {
 	wants func(event settings.WebhookEvent, channel string) bool
 	// dropped counts the events that the webhook will never receive.
 	dropped atomic.Uint64
+	// expired has the channels whose dropped events may still be in a [backlog]. The journal's lock
+	// guards it.
+	expired []string
 }
 
 // wantsAny reports whether the webhook gets any events about a subject.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -107,6 +108,72 @@ func TestADeadEndpointIsNotFlooded(t *testing.T) {
 	}
 }
 
+// A gauge counts the requests at a time.
+type gauge struct {
+	mu        sync.Mutex
+	now, most int
+}
+
+func (g *gauge) enter() (leave func()) {
+	g.add(1)
+	return func() { g.add(-1) }
+}
+
+func (g *gauge) add(n int) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.now += n
+	g.most = max(g.most, g.now)
+}
+
+func (g *gauge) peak() int {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.most
+}
+
+// The endpoint works at first, and then fails for 25 s with 200 events per second.
+func TestAnOutageCostsFewRequests(t *testing.T) {
+	for name, tt := range map[string]struct {
+		status   int
+		took     time.Duration
+		requests int64
+	}{
+		"errors":   {http.StatusInternalServerError, 200 * time.Millisecond, 260},
+		"timeouts": {0, requestTimeout, 100},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				var isDown atomic.Bool
+				var requests atomic.Int64
+				var open gauge
+				w := run(t, func([]byte, http.Header) (int, error) {
+					defer open.enter()()
+					requests.Add(1)
+					if !isDown.Load() {
+						time.Sleep(20 * time.Millisecond)
+						return http.StatusOK, nil
+					}
+					time.Sleep(tt.took)
+					return tt.status, nil
+				})
+				w.post("a1")
+				time.Sleep(time.Second)
+				isDown.Store(true)
+				for i := range 5000 {
+					w.postAs(fmt.Sprint("member", i%997), fmt.Sprint("room", i), fmt.Sprint(i))
+					time.Sleep(5 * time.Millisecond)
+				}
+				require.LessOrEqual(t, open.peak(), 3)
+				isDown.Store(false)
+				time.Sleep(requestTimeout)
+				require.EqualValues(t, 5001, metricsOf(w)["delivered"])
+				require.LessOrEqual(t, requests.Load(), tt.requests)
+			})
+		})
+	}
+}
+
 // The endpoint handles one request after the other, even those that have timed out.
 func TestASlowEndpointIsNotFlooded(t *testing.T) {
 	for name, tt := range map[string]struct{ request, event time.Duration }{
@@ -120,21 +187,21 @@ func TestASlowEndpointIsNotFlooded(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var mu sync.Mutex
 				var done time.Time
+				var open gauge
 				w := run(t, func(body []byte, _ http.Header) (int, error) {
+					defer open.enter()()
 					mu.Lock()
 					wait := max(time.Until(done), 0) + tt.request + tt.event*time.Duration(len(eventsIn(t, body)))
 					done = time.Now().Add(wait)
 					mu.Unlock()
-					if wait >= requestTimeout {
-						return 0, nil
-					}
 					time.Sleep(wait)
 					return http.StatusOK, nil
 				})
 				events := w.chat()
 				time.Sleep(3 * time.Minute)
 				require.EqualValues(t, events, metricsOf(w)["delivered"])
-				require.LessOrEqual(t, metricsOf(w)["failures"], 10.0, "only until its speed is known")
+				require.Zero(t, metricsOf(w)["failures"])
+				require.LessOrEqual(t, open.peak(), 3)
 			})
 		})
 	}

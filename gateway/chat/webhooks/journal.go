@@ -300,6 +300,9 @@ func (j *journal) drop(r *record, position uint64) {
 	for _, h := range j.hooks {
 		if j.cursor(h, r.Channel) <= position && h.wants(r.Type, r.Channel) {
 			h.dropped.Add(1)
+			if j.isLeading() {
+				h.expired = append(h.expired, r.Channel)
+			}
 		}
 	}
 }

@@ -301,7 +301,7 @@ type batch struct {
 func (j *journal) next(h *hook, most int) batch {
 	b := batch{backlog: j.openBacklog(h)}
 	if b.backlog != nil && j.refill(h, b.backlog) {
-		ready := (&schedule{backlog: b.backlog}).ready(shared, nil, j.now())
+		ready := slices.Collect(b.backlog.in(shared))
 		b.fill(ready, most, func(entry, int) bool { return true })
 		b.events = j.events(b.backlog, b.entries)
 	}

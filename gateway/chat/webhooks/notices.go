@@ -165,7 +165,9 @@ type result struct {
 
 // send makes one request.
 func (n *Notices) send(ctx context.Context, events []Event) result {
-	err := n.sender.send(ctx, events)
+	limited, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	err := n.sender.send(limited, events)
 	if err != nil && ctx.Err() != nil {
 		return result{outcomes: slices.Repeat([]Outcome{Postponed}, len(events))}
 	}

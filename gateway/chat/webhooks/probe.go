@@ -12,11 +12,17 @@ import (
 
 // Probe sends a request without events to a target, by its index in [Options].
 func (w *Webhooks) Probe(ctx context.Context, target int) error {
-	err := w.senders[target].post(ctx, w.opts.NextID(), []Event{})
+	err := w.senders[target].probe(ctx)
 	if status, ok := errors.AsType[*statusError](err); ok {
 		return ProbeError(status.code, err)
 	}
 	return err
+}
+
+func (s *sender) probe(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	return s.post(ctx, s.opts.NextID(), []Event{})
 }
 
 // ProbeError returns the error for an endpoint that has refused an empty request with a status.

@@ -2,8 +2,9 @@ package webhooks
 
 import (
 	"cmp"
+	"container/list"
 	"encoding/json"
-	"slices"
+	"iter"
 )
 
 // maxAsideBytes limits what all webhooks together set aside, because each push carries it.
@@ -63,10 +64,11 @@ func (j *journal) cursor(h *hook, channel string) uint64 {
 
 // A backlog has the events that a leader still owes to a webhook, by channel.
 type backlog struct {
-	claim claim
-	// channels has the longest waiting one first.
-	channels []*channel
-	byName   map[string]*channel
+	claim    claim
+	channels map[string]*channel
+	// queues has the channels of each tier in the order of their turns, so that planning a request
+	// need not look at all of them. Doubted channels stay in the shared queue.
+	queues [tierCount]list.List
 	// bytes is the size of an [aside] with all its channels.
 	bytes int
 	// read is the position of the next event to add. No event from position ahead on was delivered.
@@ -76,9 +78,12 @@ type backlog struct {
 // A channel has at least one waiting event.
 type channel struct {
 	setback
+	tier      tier
 	name      string
 	waiting   []entry
 	isSending bool
+	// place is its element in the queue of its tier.
+	place *list.Element
 }
 
 // An entry refers to an event in the journal.
@@ -98,56 +103,81 @@ func asideBytes(name string) int {
 
 // add appends an event to its channel.
 func (b *backlog) add(e *Event, position uint64) {
-	c := b.byName[e.Channel]
+	c := b.channels[e.Channel]
 	if c == nil {
 		c = &channel{name: e.Channel}
-		b.channels, b.byName[c.name] = append(b.channels, c), c
+		b.channels[c.name], c.place = c, b.queues[shared].PushBack(c)
 		b.bytes += asideBytes(c.name)
 	}
 	c.waiting = append(c.waiting, entry{c, position, cmp.Or(e.Member, e.Channel), e.size()})
 }
 
-// remove removes the first events of some channels. Those that have more wait for their next turn.
-func (b *backlog) remove(entries []entry) {
-	served := make(map[*channel]bool)
-	for _, e := range entries {
-		c := e.channel
-		c.waiting, c.refusals, c.alsoRefused = c.waiting[1:], 0, 0
-		b.ahead, served[c] = max(b.ahead, e.position+1), true
-	}
-	var again []*channel
-	others := b.channels[:0]
-	for _, c := range b.channels {
-		switch {
-		case !served[c]:
-			others = append(others, c)
-		case len(c.waiting) > 0:
-			again = append(again, c)
-		default:
-			delete(b.byName, c.name)
-			b.bytes -= asideBytes(c.name)
-		}
-	}
-	b.channels = slices.Concat(others, again)
+func channelAt(place *list.Element) *channel {
+	c, _ := place.Value.(*channel)
+	return c
 }
 
-// before returns the events before a position, except in channels that are in a request.
-func (b *backlog) before(position uint64) (entries []entry) {
-	for _, c := range b.channels {
-		for _, e := range c.waiting {
-			if c.isSending || e.position >= position {
-				break
+// in returns the channels in the queues of some tiers. The caller may move the current one to
+// another tier.
+func (b *backlog) in(tiers ...tier) iter.Seq[*channel] {
+	return func(yield func(*channel) bool) {
+		for _, l := range tiers {
+			for place := b.queues[l].Front(); place != nil; {
+				c := channelAt(place)
+				place = place.Next()
+				if !yield(c) {
+					return
+				}
 			}
-			entries = append(entries, e)
 		}
 	}
-	return entries
+}
+
+// move puts a channel into a tier, behind all that are due no later.
+func (b *backlog) move(c *channel, to tier) {
+	b.queues[c.tier].Remove(c.place)
+	queue := &b.queues[to]
+	c.tier, c.place = to, queue.PushBack(c)
+	next := c.place
+	for next.Prev() != nil && channelAt(next.Prev()).due.After(c.due) {
+		next = next.Prev()
+	}
+	queue.MoveBefore(c.place, next)
+}
+
+// remove removes a channel's first event. If it has more, it waits for its next turn.
+func (b *backlog) remove(c *channel) {
+	b.ahead = max(b.ahead, c.waiting[0].position+1)
+	c.waiting, c.refusals, c.alsoRefused = c.waiting[1:], 0, 0
+	if len(c.waiting) > 0 {
+		b.move(c, c.tier)
+		return
+	}
+	b.queues[c.tier].Remove(c.place)
+	delete(b.channels, c.name)
+	b.bytes -= asideBytes(c.name)
+}
+
+// expire removes the events before a position from some channels. It returns those that it had to
+// skip, because they are in a request.
+func (b *backlog) expire(names []string, position uint64) (skipped []string) {
+	for _, name := range names {
+		c := b.channels[name]
+		if c != nil && c.isSending {
+			skipped = append(skipped, name)
+			continue
+		}
+		for c != nil && len(c.waiting) > 0 && c.waiting[0].position < position {
+			b.remove(c)
+		}
+	}
+	return skipped
 }
 
 // progress lists only the channels that others have overtaken, which is usually none.
 func (b *backlog) progress() aside {
-	a := aside{Channels: make(map[string]uint64), Others: b.read}
-	for _, c := range b.channels {
+	a := aside{Channels: make(map[string]uint64, len(b.channels)), Others: b.read}
+	for c := range b.in(shared, parts, suspects, culprits) {
 		if next := c.waiting[0].position; next < b.ahead {
 			a.Channels[c.name] = next
 		} else {
@@ -166,7 +196,7 @@ func (j *journal) openBacklog(h *hook) *backlog {
 	if !j.isLeading() || len(j.aside[h.key].Channels) > 0 && j.stored < others {
 		return nil
 	}
-	b := &backlog{claim: j.claim, byName: make(map[string]*channel), read: others, ahead: others}
+	b := &backlog{claim: j.claim, channels: make(map[string]*channel), read: others, ahead: others}
 	for position := max(j.delivered[h.key], j.first); position < others; position++ {
 		r := &j.records[position-j.first]
 		if j.cursor(h, r.Channel) <= position && h.wants(r.Type, r.Channel) {
@@ -185,21 +215,20 @@ func (j *journal) refill(h *hook, b *backlog) bool {
 		return false
 	}
 	j.trim()
-	hasDropped := j.delivered[h.key] < j.first
-	if hasDropped {
-		b.remove(b.before(j.first))
-	}
+	// Events before j.first count as done anyway, so only drops of overtaken ones change the progress.
+	isOutdated := len(h.expired) > 0 && b.ahead > j.first
+	h.expired = b.expire(h.expired, j.first)
 	for b.read = max(b.read, j.first); b.read < min(j.stored, j.end()); b.read++ {
 		r := &j.records[b.read-j.first]
 		if r.forgotten || !h.wants(r.Type, r.Channel) {
 			continue
 		}
-		if b.byName[r.Channel] == nil && b.bytes >= maxAsideBytes/len(j.hooks) {
+		if b.channels[r.Channel] == nil && b.bytes >= maxAsideBytes/len(j.hooks) {
 			break
 		}
 		b.add(&r.Event, b.read)
 	}
-	if hasDropped || len(b.channels) == 0 {
+	if isOutdated || len(b.channels) == 0 {
 		j.setProgress(h, b.progress())
 	}
 	return true
@@ -223,7 +252,9 @@ func (j *journal) events(b *backlog, entries []entry) []Event {
 
 // complete records that a webhook is done with some events, which are the first of their channels.
 func (j *journal) complete(h *hook, b *backlog, entries []entry) {
-	b.remove(entries)
+	for _, e := range entries {
+		b.remove(e.channel)
+	}
 	a := b.progress()
 	j.mu.Lock()
 	defer j.mu.Unlock()

@@ -11,6 +11,8 @@ const (
 	patience = 250 * time.Millisecond
 	// smallBatch limits the events of a request if the endpoint may not cope with more.
 	smallBatch = 32
+	// maxLoad limits the requests at a time, apart from those that are known to hang.
+	maxLoad = 3
 	// awayAfter is how many shared requests must time out in a row for the endpoint to count as away.
 	awayAfter = 3
 )
@@ -43,8 +45,11 @@ type request struct {
 	entries []entry
 	events  []Event
 	begin   time.Time
-	// isTrial is set if it has a later event instead: see [setback].
-	isTrial bool
+	// timeout cancels it. It belongs to the sender.
+	timeout *time.Timer
+	// trial and later have the event for a trial, if one is due: see [sender.deliver].
+	trial []entry
+	later []Event
 	// acceptedOthers is the result of [schedule.acceptsOthers] at its begin.
 	acceptedOthers bool
 }
@@ -62,11 +67,10 @@ type schedule struct {
 	}
 	// accepted is when the latest successful request began, and tried the time of the last trial.
 	accepted, tried time.Time
-	// latency is how long the endpoint now needs for a small request. quickest is its best time since
-	// it was last away. Both are 0 until they are known.
-	latency, quickest time.Duration
-	// timeouts counts those of shared requests since the last success.
-	timeouts int
+	// latency is how long the endpoint now needs for a small request, or 0 until that is known.
+	latency time.Duration
+	// failures counts those since the last success, and timeouts those of shared requests among them.
+	failures, timeouts int
 }
 
 func newSchedule(b *backlog, backoff func(time.Duration, error) time.Duration) *schedule {
@@ -74,8 +78,10 @@ func newSchedule(b *backlog, backoff func(time.Duration, error) time.Duration) *
 	for l := range q.tiers {
 		q.tiers[l].most = maxBatch
 	}
-	for _, c := range b.channels { // any of them may have hung for the previous leader
-		c.setback = setback{tier: parts, unproven: 1, among: len(b.channels), took: requestTimeout}
+	unknown := &mishap{events: len(b.channels), left: len(b.channels), took: requestTimeout}
+	for c := range b.in(shared) { // any of them may have hung for the previous leader
+		c.setback = setback{mishap: unknown, unproven: 1}
+		b.move(c, parts)
 	}
 	return q
 }
@@ -94,6 +100,7 @@ func (q *schedule) start(now time.Time) (requests []*request) {
 		r := q.compose(l, ready, doubts)
 		q.tiers[l].begin = now
 		r.begin, r.acceptedOthers = now, q.acceptsOthers(r.entries[0].channel, now)
+		q.planTrial(r)
 		for _, e := range r.entries {
 			e.channel.isSending = true
 		}
@@ -106,7 +113,7 @@ func (q *schedule) start(now time.Time) (requests []*request) {
 func (q *schedule) end(r *request) {
 	q.running = slices.DeleteFunc(q.running, func(other *request) bool { return other == r })
 	for _, e := range r.entries {
-		e.channel.isSending, e.channel.wantsTrial = false, false
+		e.channel.isSending = false
 	}
 }
 
@@ -123,8 +130,13 @@ func (q *schedule) nextChange(now time.Time) (next time.Time) {
 	for _, l := range q.tiers {
 		consider(l.notBefore)
 	}
-	for _, c := range q.channels {
-		consider(c.due)
+	for _, l := range []tier{suspects, culprits} {
+		for c := range q.in(l) {
+			if !c.isSending {
+				consider(c.due)
+				break
+			}
+		}
 	}
 	return next
 }
@@ -142,8 +154,8 @@ func (q *schedule) doubts(now time.Time) map[string]bool {
 			add(r.entries)
 		}
 	}
-	for _, c := range q.channels {
-		if c.took >= patience {
+	for c := range q.in(parts, suspects, culprits) {
+		if c.mishap != nil && c.mishap.took >= patience {
 			add(c.unprovenEvents())
 		}
 	}
@@ -153,64 +165,78 @@ func (q *schedule) doubts(now time.Time) map[string]bool {
 // isAway reports whether the endpoint seems to answer nobody.
 func (q *schedule) isAway() bool { return q.timeouts >= awayAfter }
 
-// turns returns the tiers, the longest waiting first. If the endpoint is away, shared is the most
-// likely to get an answer.
+// turns returns the tiers, the longest waiting first. The last one is shared, which has a request
+// reserved.
 func (q *schedule) turns() []tier {
-	all := []tier{shared, doubted, parts, suspects, culprits}
-	rest := all
-	if q.isAway() {
-		rest = all[1:]
-	}
-	slices.SortStableFunc(rest, func(a, b tier) int { return q.tiers[a].begin.Compare(q.tiers[b].begin) })
-	return all
+	all := []tier{doubted, parts, suspects, culprits}
+	slices.SortStableFunc(all, func(a, b tier) int { return q.tiers[a].begin.Compare(q.tiers[b].begin) })
+	return append(all, shared)
 }
 
 // isOpen reports whether a tier may begin a request.
 func (q *schedule) isOpen(l tier, now time.Time) bool {
-	own, load := 0, 0
+	own, load, others := 0, 0, 0
 	for _, r := range q.running {
-		switch {
-		case r.tier == l && now.Sub(r.begin) < patience:
+		if r.tier == l && now.Sub(r.begin) < patience {
 			return false
-		case r.tier == l:
-			own++
-		case l == shared && (q.isAway() || r.tier >= suspects && 2*q.quickest < requestTimeout):
-			continue // new events don't wait for those that keep failing
 		}
-		if !q.isOvertaken(r) {
+		if r.tier == l {
+			own++
+		}
+		if !q.hangs(r) {
 			load++
+			if r.tier != shared {
+				others++
+			}
 		}
 	}
-	// A slow endpoint must be able to answer in time, even if it handles one request after the other.
-	canCope := load == 0 || time.Duration(load+1)*q.quickest <= requestTimeout*2/3
-	return canCope && own < l.width() && !now.Before(q.tiers[l].notBefore)
+	limit, width := maxLoad, l.width()
+	if q.isAway() {
+		limit, width = maxLoad-1, 1
+	}
+	if l != shared && others >= limit-1 { // one request is reserved for new events
+		return false
+	}
+	return load < limit && own < width && !now.Before(q.tiers[l].notBefore)
+}
+
+// hangs reports whether a request was overtaken, or repeats one that was.
+func (q *schedule) hangs(r *request) bool {
+	m := r.entries[0].channel.mishap
+	return q.isOvertaken(r) || m != nil && m.hung
 }
 
 // isOvertaken reports whether a later request has succeeded. Then this one is held up by its
 // events, not by the endpoint's load.
 func (q *schedule) isOvertaken(r *request) bool { return r.begin.Before(q.accepted) }
 
-// ready returns the channels that wait for a tier's next request, the longest waiting first. No
+// ready returns the first channels that wait for a tier, enough to choose its next request from. No
 // member gets all of a tier's requests, if it has several.
 func (q *schedule) ready(l tier, doubts map[string]bool, now time.Time) (ready []*channel) {
-	requests := make(map[string]int)
+	queue, enough := l, 1
+	switch {
+	case l == doubted && len(doubts) == 0:
+		return nil
+	case l == shared:
+		enough = q.room(l)
+	case l == doubted:
+		queue, enough = shared, fewestParts*q.room(l)
+	case l == parts:
+		enough = maxBatch
+	}
+	requests, members := make(map[string]int), make(map[string]bool)
 	for _, r := range q.running {
 		if r.tier == l {
 			requests[r.entries[0].member]++
 		}
 	}
-	for _, c := range q.channels {
-		isIn := c.tier == l
-		if c.tier == shared && l <= doubted {
-			isIn = (len(doubts) > 0 && doubts[c.member()]) == (l == doubted)
+	for c := range q.in(queue) {
+		if len(members) == enough || c.due.After(now) {
+			break
 		}
-		if isIn && !c.isSending && !c.due.After(now) {
-			ready = append(ready, c)
-		}
-	}
-	for member, n := range requests {
-		if n >= l.width()-1 {
-			ready = slices.DeleteFunc(ready, func(c *channel) bool { return c.member() == member })
+		isIn := queue != shared || doubts[c.member()] == (l == doubted)
+		if isIn && !c.isSending && requests[c.member()] < max(l.width()-1, 1) {
+			ready, members[c.member()] = append(ready, c), true
 		}
 	}
 	return ready
@@ -222,20 +248,17 @@ func (c *channel) member() string { return c.waiting[0].member }
 // compose returns a tier's next request.
 func (q *schedule) compose(l tier, ready []*channel, doubts map[string]bool) *request {
 	r := &request{tier: l}
-	c := slices.MinFunc(ready, func(a, b *channel) int { return a.due.Compare(b.due) })
-	switch {
-	case l == shared:
+	switch l {
+	case shared:
 		r.fill(inTurns(byMember(ready)), q.room(l), func(e entry, _ int) bool { return !doubts[e.member] })
-	case l == doubted: // each member alone, unless many wait
+	case doubted: // each member alone, unless many wait
 		members := byMember(ready)
 		r.fill(inTurns(members[:1+len(members)/fewestParts]), q.room(l), func(entry, int) bool { return true })
-	case l == parts:
+	case parts:
 		channels, most := q.nextPart(ready)
 		r.fill(channels, most, func(e entry, index int) bool { return index < e.channel.unproven })
-	case c.wantsTrial && len(c.waiting) > 1+c.alsoRefused:
-		r.entries, r.isTrial = []entry{c.waiting[1+c.alsoRefused]}, true
 	default:
-		r.entries = []entry{c.waiting[0]}
+		r.entries = []entry{ready[0].waiting[0]}
 	}
 	return r
 }

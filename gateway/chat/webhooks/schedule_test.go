@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -150,7 +151,7 @@ func TestAMemberWhoseEventsHangInManyChannelsHoldsUpNobody(t *testing.T) {
 		time.Sleep(time.Second)
 		require.Equal(t, []string{"2", "4"}, e.recover())
 
-		time.Sleep(3 * requestTimeout) // too short for a request for each channel
+		time.Sleep(2 * requestTimeout) // too short for a request for each channel
 		got := e.take()
 		require.ElementsMatch(t, append(failing, "cbad", "3"), got)
 		require.Less(t, slices.Index(got, "cbad"), slices.Index(got, "3"))
@@ -169,7 +170,7 @@ func TestWhatIsSetAsideFitsIntoAPush(t *testing.T) {
 		p, _ := w.journal.heartbeat()
 		encoded, err := json.Marshal(p)
 		require.NoError(t, err)
-		require.InEpsilon(t, maxAsideBytes, len(encoded), 0.02)
+		require.InEpsilon(t, maxAsideBytes, len(encoded), 0.01)
 		got := e.recover()
 		time.Sleep(time.Minute)
 		require.Len(t, append(got, e.take()...), 600)
@@ -280,6 +281,24 @@ func TestAnEndpointThatRefusesEverythingForAWhileLosesNothing(t *testing.T) {
 		time.Sleep(time.Minute)
 		require.Equal(t, []string{"a1", "a2", "a3", "a4"}, e.take())
 	})
+}
+
+func TestAnEndpointThatStopsRefusingEverythingGetsEventsInOrder(t *testing.T) {
+	for refusals := range int64(12) {
+		synctest.Test(t, func(t *testing.T) {
+			var e picky
+			var requests atomic.Int64
+			w := run(t, func(body []byte, header http.Header) (int, error) {
+				if requests.Add(1) <= refusals {
+					return http.StatusNotFound, nil
+				}
+				return e.answer(t)(body, header)
+			})
+			w.post("a1", "a2", "a3", "a4")
+			time.Sleep(3 * time.Minute)
+			require.Equal(t, []string{"a1", "a2", "a3", "a4"}, e.take(), "after %d refusals", refusals)
+		})
+	}
 }
 
 func TestABusyChannelHoldsUpNoOther(t *testing.T) {

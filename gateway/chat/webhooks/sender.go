@@ -84,6 +84,7 @@ func newSender(opts *Options, t *Target) *sender {
 		target: t, opts: opts, client: NewClient(t.Private, firstNotices),
 		wake: make(chan struct{}, 1),
 	}
+	s.client.Timeout = 0 // each request has its own: see restartTimeouts
 	s.failing.Messages = failure.Messages{
 		Logger: opts.Logger, Level: slog.LevelWarn, Failed: "webhook failed", Recovered: "webhook works again",
 	}
@@ -155,15 +156,26 @@ func (s *sender) plan() (requests []*request, next time.Time) {
 	requests = s.schedule.start(now)
 	for _, r := range requests {
 		r.events = s.journal.events(s.schedule.backlog, r.entries)
+		r.later = s.journal.events(s.schedule.backlog, r.trial)
+		if len(r.later) < len(r.trial) { // its message was deleted, so try the next one
+			r.trial[0].channel.alsoRefused++
+		}
 	}
 	return requests, s.schedule.nextChange(now)
 }
 
 // deliver makes a request, and records its result unless ctx has ended it.
+//
+// If the endpoint keeps refusing an event and gets no others, a trial sends a later event of the
+// channel. That requires an endpoint that accepts an empty request and then still refuses the event.
+// Otherwise, one that is just recovering would get the channel's events out of order.
 func (s *sender) deliver(ctx context.Context, r *request) {
-	var err error
-	if len(r.events) > 0 {
-		err = s.send(ctx, r.events)
+	isUp := len(r.later) > 0 && s.probe(ctx) == nil
+	err := s.attempt(ctx, r, r.events)
+	hasTrial := isUp && refuses(err)
+	var trialErr error
+	if hasTrial {
+		trialErr = s.attempt(ctx, r, r.later)
 	}
 	defer sleep.Wake(s.wake)
 	s.mu.Lock()
@@ -171,38 +183,71 @@ func (s *sender) deliver(ctx context.Context, r *request) {
 	q, now := s.schedule, time.Now()
 	q.end(r)
 	switch {
-	case len(r.events) == 0 && r.isTrial: // its message was deleted, so try the next one
-		r.entries[0].channel.alsoRefused++
 	case len(r.events) == 0:
 		s.journal.complete(s.hook, q.backlog, r.entries)
 		s.onDelivered()
-	case err != nil && ctx.Err() != nil:
 	case err == nil:
-		s.delivered.Add(uint64(len(r.events)))
-		s.pauses = 0
 		q.succeeded(r, now)
 		s.complete(r)
+	case ctx.Err() != nil:
 	case asksToWait(err):
-		s.note(err)
-		s.pauses++
-		s.notBefore = now.Add(max(s.backoff(Pause(s.pauses), err), s.notBefore.Sub(now)))
 		q.tiers[r.tier].shrink()
 	default:
-		s.note(err)
 		isGivenUp := q.failed(r, err, now)
 		if isGivenUp {
 			s.opts.Logger.Warn("webhook refuses an event", "webhook", s.target.Name, "event", r.events[0].ID, "error", err)
 			s.dropped.Add(1)
 			s.complete(r)
+		} else if hasTrial {
+			q.endTrial(r.entries[0].channel, trialErr, now)
+		}
+	}
+}
+
+// attempt sends some events of a request, if there are any, and counts the result.
+func (s *sender) attempt(ctx context.Context, r *request, events []Event) error {
+	if len(events) == 0 {
+		return nil
+	}
+	limited, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	s.mu.Lock()
+	r.timeout = time.AfterFunc(requestTimeout, func() { cancel(context.DeadlineExceeded) })
+	s.mu.Unlock()
+	err := s.send(limited, events)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	isInTime := r.timeout.Stop()
+	r.timeout = nil
+	if isInTime {
+		s.restartTimeouts(r)
+	}
+	switch {
+	case err == nil:
+		s.delivered.Add(uint64(len(events)))
+		s.pauses = 0
+	case ctx.Err() == nil:
+		s.note(err)
+	}
+	if asksToWait(err) {
+		s.pauses++
+		s.notBefore = time.Now().Add(max(s.backoff(Pause(s.pauses), err), time.Until(s.notBefore)))
+	}
+	return err
+}
+
+// restartTimeouts gives the requests behind an answered one their full time, because the endpoint
+// may handle one after the other. The caller holds mu.
+func (s *sender) restartTimeouts(answered *request) {
+	for _, r := range s.schedule.running {
+		if r.timeout != nil && !r.begin.Before(answered.begin) && !s.schedule.isOvertaken(r) {
+			r.timeout.Reset(requestTimeout)
 		}
 	}
 }
 
 // complete follows a request whose events were delivered or given up. The caller holds mu.
 func (s *sender) complete(r *request) {
-	if r.isTrial {
-		return
-	}
 	s.journal.complete(s.hook, s.schedule.backlog, r.entries)
 	if s.schedule.failingChannels() == 0 {
 		s.note(nil)

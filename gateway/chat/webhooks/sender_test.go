@@ -1,6 +1,7 @@
 package webhooks
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -41,7 +42,7 @@ func (f transport) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	if status == 0 {
+	if status == 0 || errors.Is(context.Cause(r.Context()), context.DeadlineExceeded) {
 		<-r.Context().Done()
 		return nil, r.Context().Err()
 	}

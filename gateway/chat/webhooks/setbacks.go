@@ -11,18 +11,26 @@ const (
 	fewestParts = 8
 	// suspicious is how often an event is refused at least before it is given up.
 	suspicious = 4
-	// trialEvery is the least time between two trials. They are rare, because the event would be out
-	// of order if the endpoint had only just recovered.
+	// trialEvery is the least time between two trials.
 	trialEvery = 5 * time.Second
 )
 
+// A mishap is a request that has failed.
+type mishap struct {
+	// events counts its events, and left those that were not delivered since.
+	events, left int
+	took         time.Duration
+	// hung is the result of [schedule.hangs] at its end.
+	hung bool
+	// wasOutage is set once the endpoint seems to have been the cause, and works again.
+	wasOutage bool
+}
+
 // A setback is what failures have shown about a channel. It is zero for a channel that works.
 type setback struct {
-	tier tier
-	// unproven counts the channel's events that have failed and still wait. among is the number of all
-	// events in that request, and took its duration.
-	unproven, among int
-	took            time.Duration
+	// mishap is its latest one, and unproven counts the channel's events in it that still wait.
+	mishap   *mishap
+	unproven int
 
 	// failures counts those of its next event alone. failing is when that event first failed alone or
 	// was in a refused request, and due is the time of the next attempt.
@@ -31,10 +39,6 @@ type setback struct {
 	// refusals is how often the endpoint has refused its next event. alsoRefused is how many of the
 	// following events it has refused.
 	refusals, alsoRefused int
-	// wantsTrial is set if no other channel shows whether the endpoint works. A trial sends the first
-	// event that was not refused. If that is accepted, the next refusal drops the event before it, and
-	// the accepted one is repeated in its turn.
-	wantsTrial bool
 }
 
 func (c *channel) unprovenEvents() []entry { return c.waiting[:min(c.unproven, len(c.waiting))] }
@@ -42,7 +46,7 @@ func (c *channel) unprovenEvents() []entry { return c.waiting[:min(c.unproven, l
 // succeeded follows a request that the endpoint has accepted.
 func (q *schedule) succeeded(r *request, now time.Time) {
 	took := max(now.Sub(r.begin), time.Millisecond)
-	q.quickest, q.timeouts = min(cmp.Or(q.quickest, took), took), 0
+	q.failures, q.timeouts = 0, 0
 	if r.begin.After(q.accepted) {
 		q.accepted = r.begin
 	}
@@ -50,26 +54,36 @@ func (q *schedule) succeeded(r *request, now time.Time) {
 		q.latency = took
 	}
 	q.tiers[r.tier].succeeded()
-	if r.isTrial {
-		return
-	}
+	var cleared *mishap
 	for _, e := range r.entries {
 		c := e.channel
+		if m := c.mishap; m != nil {
+			m.left--
+			if m.left == 0 && !m.wasOutage {
+				cleared = m
+			}
+		}
 		c.unproven--
-		if c.unproven <= 0 {
+		if c.unproven <= 0 && c.tier != shared {
 			c.setback = setback{}
+			q.move(c, shared)
 		}
 	}
-	if r.tier == suspects {
-		q.endOutage()
+	if cleared != nil {
+		q.endOutage(cleared)
 	}
 }
 
-// endOutage lets all suspects share requests again, though only with each other.
-func (q *schedule) endOutage() {
-	for _, c := range q.channels {
-		if c.tier == suspects && !c.isSending {
-			c.tier, c.among, c.due = parts, maxBatch, time.Time{}
+// endOutage follows the delivery of all events of a mishap, which shows that none was its cause.
+// Channels that have failed in the same way share requests again, though only with each other.
+func (q *schedule) endOutage(cleared *mishap) {
+	for c := range q.in(parts, suspects) {
+		if c.isSending || c.mishap.took >= requestTimeout && cleared.took < requestTimeout {
+			continue
+		}
+		c.mishap.wasOutage, c.due = true, time.Time{}
+		if c.tier == suspects {
+			q.move(c, parts)
 		}
 	}
 }
@@ -81,22 +95,27 @@ func (q *schedule) failed(r *request, err error, now time.Time) (isGivenUp bool)
 	if !blamesEvent(err) {
 		pause = q.backoff(firstRetry, nil)
 	}
-	q.tiers[r.tier].notBefore = r.begin.Add(pause)
+	q.tiers[r.tier].notBefore = r.begin.Add(min(took, patience) + pause)
+	q.failures++
+	if r.tier == parts && q.failures > fewestParts { // one tier is enough to notice the end of an outage
+		q.tiers[suspects].notBefore = now.Add(pause + patience)
+	}
 	if !q.isOvertaken(r) {
 		q.tiers[r.tier].shrink()
 		if r.tier == shared && took >= requestTimeout {
 			q.timeouts++
 		}
 	}
-	if q.isAway() {
-		q.quickest = requestTimeout
-	}
+	m := &mishap{events: len(r.entries), left: len(r.entries), took: took, hung: q.hangs(r)}
 	for _, e := range r.entries {
 		e.channel.unproven = 0
 	}
 	for _, e := range r.entries {
 		c := e.channel
-		c.tier, c.unproven, c.among, c.took = max(c.tier, parts), c.unproven+1, len(r.entries), took
+		c.mishap, c.unproven = m, c.unproven+1
+		if c.tier == shared {
+			q.move(c, parts)
+		}
 		if len(r.entries) == 1 || refuses(err) && !isTooLarge(err) {
 			c.failing = cmp.Or(c.failing, now)
 		}
@@ -107,33 +126,43 @@ func (q *schedule) failed(r *request, err error, now time.Time) (isGivenUp bool)
 // failedAlone is the rest of failed for a request with one event.
 func (q *schedule) failedAlone(r *request, err error, now time.Time) (isGivenUp bool) {
 	c := r.entries[0].channel
-	if r.isTrial {
-		if refuses(err) {
-			c.alsoRefused++
+	if refuses(err) {
+		c.refusals++
+		// A later success may only mean that the endpoint has just recovered.
+		if c.refusals >= suspicious && r.acceptedOthers {
+			c.setback = setback{failing: c.failing, due: now}
+			q.move(c, culprits)
+			return true
 		}
-		c.due = now.Add(q.backoff(Pause(c.failures), nil))
-		return false
 	}
-	c.tier = max(c.tier, suspects)
-	if c.failures > 0 && (q.acceptsOthers(c, now) || c.took >= requestTimeout) {
-		c.tier = culprits
+	to := max(c.tier, suspects)
+	if c.failures > 0 && (q.acceptsOthers(c, now) || c.mishap.took >= requestTimeout) {
+		to = culprits
 	}
 	c.failures++
 	c.due = now.Add(q.backoff(Pause(c.failures), nil))
-	if !refuses(err) {
-		return false
-	}
-	c.refusals++
-	switch {
-	case c.refusals < suspicious:
-	case r.acceptedOthers: // a later success may only mean that the endpoint has just recovered
-		c.setback = setback{tier: culprits, failing: c.failing, due: now}
-		return true
-	case len(c.waiting) > 1+c.alsoRefused && now.Sub(q.tried) >= trialEvery:
-		c.wantsTrial, c.due, q.tried = true, time.Time{}, now
-		q.tiers[r.tier].notBefore = now
-	}
+	q.move(c, to)
 	return false
+}
+
+// planTrial adds a trial to a request whose event would be given up if the endpoint accepted others.
+func (q *schedule) planTrial(r *request) {
+	c := r.entries[0].channel
+	isStuck := r.tier >= suspects && c.refusals+1 >= suspicious && !r.acceptedOthers
+	if isStuck && len(c.waiting) > 1+c.alsoRefused && r.begin.Sub(q.tried) >= trialEvery {
+		r.trial, q.tried = []entry{c.waiting[1+c.alsoRefused]}, r.begin
+	}
+}
+
+// endTrial records the result of a trial. After a success, the next refusal drops the channel's first
+// event, and the accepted one is repeated in its turn.
+func (q *schedule) endTrial(c *channel, err error, now time.Time) {
+	if err == nil {
+		q.accepted, c.due = now, now
+		q.move(c, c.tier)
+	} else if refuses(err) {
+		c.alsoRefused++
+	}
 }
 
 // acceptsOthers reports whether a request has just succeeded that began after a channel's failure.
@@ -143,7 +172,7 @@ func (q *schedule) acceptsOthers(c *channel, now time.Time) bool {
 
 // failingChannels counts those whose next event has failed alone.
 func (q *schedule) failingChannels() (n int) {
-	for _, c := range q.channels {
+	for c := range q.in(parts, suspects, culprits) {
 		if c.failures > 0 {
 			n++
 		}
@@ -169,7 +198,10 @@ func (q *schedule) nextPart(ready []*channel) (channels []*channel, most int) {
 // take about as long as another failure would. So after a timeout, a quick endpoint gets each event
 // alone, and only the cause hangs again.
 func (q *schedule) partSize(c *channel) int {
+	if c.mishap.wasOutage {
+		return smallBatch
+	}
 	latency := max(q.latency, time.Millisecond)
-	count := max(int(c.took/latency), min(int(requestTimeout/latency), fewestParts), 2)
-	return min((c.among+count-1)/count, smallBatch)
+	count := max(int(c.mishap.took/latency), min(int(requestTimeout/latency), fewestParts), 2)
+	return min((c.mishap.events+count-1)/count, smallBatch)
 }
