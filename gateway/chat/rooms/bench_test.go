@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -48,13 +49,13 @@ webhooks=[{url: %q, secretRef: {name: s, key: hook}, allowPrivateNetworks: true,
 // who have read nothing. Half of the messages are in the first 1,000 rooms.
 type world struct {
 	db       *postgrestest.Server
-	gateways []*gatewaytest.Server
+	gateways []string // their addresses
 	rooms    int
 	notices  atomic.Int64
 	members  int
 }
 
-func newWorld(b *testing.B, rows, gateways int) *world {
+func newWorld(b *testing.B, rows int, start func(w *world, b *testing.B, secrets string, set []string)) *world {
 	b.Helper()
 	db := postgrestest.Start(b, "shared_buffers=128MB", "shared_preload_libraries=pg_stat_statements")
 	w := &world{db: db, rooms: rows / 10}
@@ -64,16 +65,12 @@ func newWorld(b *testing.B, rows, gateways int) *world {
 	}))
 	b.Cleanup(endpoint.Close)
 	w.db.SQL("CREATE EXTENSION pg_stat_statements")
-	w.gateways = gatewaytest.StartMesh(b, gateways, func(cfg *gateway.Config, opts *gateway.Options) {
-		var err error
-		cfg.Settings, err = manifest.Settings([]byte("{}"), strings.Split(fmt.Sprintf(settings, endpoint.URL), "\n")...)
-		require.NoError(b, err)
-		cfg.Secrets, opts.Logger = b.TempDir(), nil
-		require.NoError(b, os.Mkdir(filepath.Join(cfg.Secrets, "s"), 0o700))
-		for name, text := range map[string]string{"url": w.db.URL(), "jwt": secret, "hook": "whsec_" + secret} {
-			require.NoError(b, os.WriteFile(filepath.Join(cfg.Secrets, "s", name), []byte(text), 0o600))
-		}
-	}).Servers
+	secrets := b.TempDir()
+	require.NoError(b, os.Mkdir(filepath.Join(secrets, "s"), 0o700))
+	for name, text := range map[string]string{"url": w.db.URL(), "jwt": secret, "hook": "whsec_" + secret} {
+		require.NoError(b, os.WriteFile(filepath.Join(secrets, "s", name), []byte(text), 0o600))
+	}
+	start(w, b, secrets, strings.Split(fmt.Sprintf(settings, endpoint.URL), "\n"))
 	gatewaytest.Eventually(b, func() bool { return w.db.SQL("SELECT to_regclass('starling.memberships')")[0] != "" }, "tables")
 	const step = 50_000
 	for first := 0; first < rows; first += step {
@@ -85,6 +82,37 @@ func newWorld(b *testing.B, rows, gateways int) *world {
 	}
 	w.db.SQL("ANALYZE")
 	return w
+}
+
+// startOne starts a gateway in this process.
+func (w *world) startOne(b *testing.B, secrets string, set []string) {
+	b.Helper()
+	mesh := gatewaytest.StartMesh(b, 1, func(cfg *gateway.Config, opts *gateway.Options) {
+		var err error
+		cfg.Settings, err = manifest.Settings([]byte("{}"), set...)
+		require.NoError(b, err)
+		cfg.Secrets, opts.Logger = secrets, nil
+	})
+	w.gateways = []string{mesh.Servers[0].Address()}
+}
+
+// launchThree starts gateways as processes, so that this one needs one open file for each client.
+func (w *world) launchThree(b *testing.B, secrets string, set []string) {
+	b.Helper()
+	program := filepath.Join(b.TempDir(), "starling")
+	output, err := exec.CommandContext(b.Context(), "go", "build", "-o", program, "../../../cmd/starling").CombinedOutput()
+	require.NoError(b, err, "%s", output)
+	flags := []string{"--secrets=" + secrets}
+	for _, assignment := range set {
+		flags = append(flags, "--set="+assignment)
+	}
+	var nodes []*gatewaytest.Node
+	for i := range 3 {
+		n := gatewaytest.NewNode(b, fmt.Sprint("gw-", i), program, flags...)
+		gatewaytest.Launch(n)
+		nodes, w.gateways, flags = append(nodes, n), append(w.gateways, n.Address()), append(flags, "--join="+n.Mesh())
+	}
+	gatewaytest.AwaitConnected(b, nodes...)
 }
 
 // connect connects a new member, who belongs to the first rooms. Members who read much take turns.
@@ -99,7 +127,7 @@ func (w *world) connect(b *testing.B, rooms int) (conn, string) {
 
 func (w *world) dial(b *testing.B, index int, member string) conn {
 	b.Helper()
-	url := "ws://" + w.gateways[index].Address() + "/ws"
+	url := "ws://" + w.gateways[index] + "/ws"
 	return conn{raw.Connect(b, url, raw.Bearer(raw.Token(secret, member, nil))), b}
 }
 
@@ -172,7 +200,7 @@ func measure(b *testing.B, step func() func()) {
 func BenchmarkRooms(b *testing.B) {
 	for _, rows := range []int{100_000, 1_000_000} {
 		b.Run(fmt.Sprint("rows=", rows), func(b *testing.B) {
-			w := newWorld(b, rows, 1)
+			w := newWorld(b, rows, (*world).startOne)
 			b.Run("first page of 1000", func(b *testing.B) { w.firstPage(b, 1000) })
 			b.Run("first page of 5000", func(b *testing.B) { w.firstPage(b, 5000) })
 			for _, rate := range []int{50, 300, 1000} {

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-var crowd = flag.Int("crowd", 9000, "members who open their inbox together in BenchmarkCrowd")
+var crowd = flag.Int("crowd", 10_000, "members who open their inbox together in BenchmarkCrowd")
 
 // blocks returns how many the database has read since the last call, and with how many statements.
 func (w *world) blocks(b *testing.B) (blocks, statements float64) {
@@ -55,9 +55,9 @@ func (w *world) measureWork(b *testing.B, step func() func()) {
 }
 
 // BenchmarkCrowd lets members with ten unread rooms each open their inbox together, on three
-// gateways, as after a rollout. Use -benchtime 1x. It needs two open files for each member.
+// gateways, as after a rollout. It fails if one is refused. Use -benchtime 1x.
 func BenchmarkCrowd(b *testing.B) {
-	w := newWorld(b, 100_000, 3)
+	w := newWorld(b, 100_000, (*world).launchThree)
 	w.measureWork(b, func() func() {
 		conns := make([]conn, min(*crowd, w.rooms))
 		for i := range conns {
@@ -71,6 +71,7 @@ func BenchmarkCrowd(b *testing.B) {
 			for _, c := range conns {
 				require.Equal(b, 10, strings.Count(c.await("reply"), `"unread"`))
 			}
+			b.ReportMetric(float64(len(conns)), "inboxes")
 		}
 	})
 }
