@@ -390,3 +390,21 @@ func TestEventsBetweenTwoBeats(t *testing.T) {
 		require.Equal(t, []int64{1, 0}, []int64{leader.broadcasts.Load(), follower.broadcasts.Load()})
 	})
 }
+
+// Ann moves between two gateways. Only a gateway that is just starting sees her leave before she
+// joins again.
+func TestAStartingGatewayGetsNoPresenceRepeated(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		leader, box := startLeader(t)
+		leader.net.see(hub.OpJoin, "ann")
+		require.Len(t, box.take(keepFor+beat/2), 2)
+		leader.say("m") // the journal forgets the join
+		require.Len(t, box.take(beat), 1)
+		follower := leader.net.start(t, box.receive(t))
+		time.Sleep(beat)
+		follower.hub.ApplyRemote(99, hub.Delta{Op: hub.OpJoin, Channel: "r", Member: "ann"})
+		require.Empty(t, box.take(2*doubtAfter))
+		leader.stop()
+		require.Empty(t, box.take(2*silence))
+	})
+}

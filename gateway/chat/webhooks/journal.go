@@ -80,6 +80,8 @@ type journal struct {
 	// over. queue has client messages that the leader has not confirmed, and sent counts the messages
 	// removed from it.
 	differs map[subject]difference
+	// hasFirstLeader is set while this gateway follows the only leader that it has known.
+	hasFirstLeader bool
 	// doubted is when this gateway last checked for doubts to report.
 	doubted    time.Time
 	queue      []record

@@ -100,13 +100,6 @@ func (w *world) any() *simulated { return rapid.SampledFrom(w.gateways).Draw(w.T
 func (w *world) change() {
 	s := subject{"r", rapid.SampledFrom([]string{"ann", "bob", "cem"}).Draw(w.T, "member")}
 	w.present[s] = !w.present[s]
-	// A new gateway assumes that the leader sees the same changes, as it does while the network works.
-	hasNew := slices.ContainsFunc(w.gateways, func(g *simulated) bool { return g.claim.Term == 0 })
-	for _, g := range w.gateways {
-		if hasNew && len(w.cut) == 0 && g.isLeading() {
-			w.see(g)
-		}
-	}
 }
 
 func (w *world) reaches(from, to *simulated) bool { return !w.cut[from.self] && !w.cut[to.self] }
@@ -161,6 +154,7 @@ func (w *world) report(g *simulated) {
 			w.replicate(o)
 			if o.stored >= after {
 				g.confirmed(r)
+				g.dismiss(r.agreed(o.look))
 			}
 		}
 	})

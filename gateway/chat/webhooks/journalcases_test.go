@@ -392,7 +392,8 @@ func TestDoubts(t *testing.T) {
 	leader, follower := newTestJournal(1, all, &now), newTestJournal(2, allEvents(), &now)
 	require.True(t, leader.elect(nil))
 	old := subject{"r", "old"}
-	follower.observe(old, true) // before it knows a leader, which has reported this
+	follower.observe(old, true)                        // before it knows a leader, which has reported this
+	follower.receive(push{Claim: claim{Term: 1}}, nil) // a rival, whose events may need a correction
 	beat := func() {
 		p, _ := leader.heartbeat()
 		follower.receive(p, func(_ subject, fn func(bool)) { fn(true) })

@@ -62,6 +62,8 @@ type state struct {
 	Next  uint64 `json:"next"`
 	// Led is set if the gateway has recently heard from the leader with this claim, or is that leader.
 	Led bool `json:"led"`
+	// Agreed has those doubts of a [report] with OnlyAsks that match what the leader sees.
+	Agreed []doubt `json:"agreed,omitempty"`
 }
 
 // state returns the state of this gateway.
@@ -171,6 +173,7 @@ func (j *journal) follow(c, previous claim) {
 	if wasLeading || j.claim != previous {
 		j.reclaim()
 	}
+	j.hasFirstLeader = j.claim.Term == 0
 	j.claim, j.heard = c, j.now()
 	j.records, j.first, j.bytes, j.stored = nil, 0, 0, 0
 	clear(j.followers)

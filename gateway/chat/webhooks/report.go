@@ -14,6 +14,9 @@ type report struct {
 	Messages []pushed `json:"messages,omitempty"`
 	Sent     uint64   `json:"sent"`
 	Doubts   []doubt  `json:"doubts,omitempty"`
+	// OnlyAsks is set if the follower has known no other leader, and so no other events. Its doubts need
+	// no correction: it has guessed wrong what was reported before it started.
+	OnlyAsks bool `json:"onlyAsks,omitempty"`
 }
 
 // A doubt is a subject's state that a follower has seen for a while, although the last event said
@@ -31,7 +34,7 @@ func (j *journal) unreported() (leader hub.Boot, r report, found bool) {
 	if j.isLeading() || !j.stateLocked().Led {
 		return 0, report{}, false
 	}
-	r.From, r.Sent = uint64(j.self), j.sent
+	r.From, r.Sent, r.OnlyAsks = uint64(j.self), j.sent, j.hasFirstLeader
 	now, bytes := j.now(), 0
 	for i := 0; i < len(j.queue) && bytes < maxPushBytes; i++ {
 		m := &j.queue[i]
@@ -68,6 +71,30 @@ func (j *journal) confirmed(r report) {
 	}
 }
 
+// agreed returns the leader's answer to a report that only asks.
+func (r report) agreed(look look) (list []doubt) {
+	for _, d := range r.Doubts {
+		look(subject{d.Channel, d.Member}, func(present bool) {
+			if r.OnlyAsks && present == d.Present {
+				list = append(list, d)
+			}
+		})
+	}
+	return list
+}
+
+// dismiss forgets the doubts that the leader has agreed with, unless they have changed since.
+func (j *journal) dismiss(agreed []doubt) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	for _, d := range agreed {
+		s := subject{d.Channel, d.Member}
+		if j.hasFirstLeader && j.differs[s].since.Equal(j.doubted) {
+			delete(j.differs, s)
+		}
+	}
+}
+
 // take adds a follower's messages, and an event for each doubt that matches what this gateway sees.
 // after is the position after the messages. leading is false if this gateway does not lead.
 func (j *journal) take(r report, look look) (after uint64, leading bool) {
@@ -76,7 +103,7 @@ func (j *journal) take(r report, look look) (after uint64, leading bool) {
 		look(s, func(present bool) {
 			j.mu.Lock()
 			defer j.mu.Unlock()
-			if j.isLeading() && present == d.Present && j.isReported(s) {
+			if !r.OnlyAsks && j.isLeading() && present == d.Present && j.isReported(s) {
 				j.report(s, present)
 			}
 		})

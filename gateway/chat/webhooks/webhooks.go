@@ -239,6 +239,7 @@ func (w *Webhooks) report(ctx context.Context) {
 			return
 		}
 		w.journal.confirmed(r)
+		w.journal.dismiss(replies[leader].Agreed)
 	}
 }
 
@@ -298,11 +299,14 @@ func (w *Webhooks) addAnswers() {
 	answer(w, askState, func(context.Context, any, look) (state, error) { return w.journal.state(), nil })
 	answer(w, askPush, func(_ context.Context, p push, l look) (state, error) { return w.journal.receive(p, l), nil })
 	answer(w, askReport, func(ctx context.Context, r report, l look) (state, error) {
+		agreed := r.agreed(l) // first, so that the answer waits until its events are stored
 		after, leading := w.journal.take(r, l)
 		if !leading {
 			return state{}, errNotReady
 		}
 		w.poke()
-		return w.journal.state(), w.journal.awaitStored(ctx, after)
+		own := w.journal.state()
+		own.Agreed = agreed
+		return own, w.journal.awaitStored(ctx, after)
 	})
 }
