@@ -11,7 +11,7 @@ const (
 	patience = 250 * time.Millisecond
 	// smallBatch limits the events of a request if the endpoint may not cope with more.
 	smallBatch = 32
-	// maxLoad limits the requests at a time, apart from those that are known to hang.
+	// maxLoad limits the requests at a time, unless some events are known to hang.
 	maxLoad = 3
 	// awayAfter is how many shared requests must time out in a row for the endpoint to count as away.
 	awayAfter = 3
@@ -67,6 +67,8 @@ type schedule struct {
 	}
 	// accepted is when the latest successful request began, and tried the time of the last trial.
 	accepted, tried time.Time
+	// hung is when an overtaken request last timed out.
+	hung time.Time
 	// latency is how long the endpoint now needs for a small request, or 0 until that is known.
 	latency time.Duration
 	// failures counts those since the last success, and timeouts those of shared requests among them.
@@ -183,27 +185,23 @@ func (q *schedule) isOpen(l tier, now time.Time) bool {
 		if r.tier == l {
 			own++
 		}
-		if !q.hangs(r) {
+		if !q.isOvertaken(r) {
 			load++
 			if r.tier != shared {
 				others++
 			}
 		}
 	}
-	limit, width := maxLoad, l.width()
-	if q.isAway() {
-		limit, width = maxLoad-1, 1
-	}
-	if l != shared && others >= limit-1 { // one request is reserved for new events
+	switch {
+	case own >= l.width() || now.Before(q.tiers[l].notBefore):
 		return false
+	case q.isAway(): // one request for new events, and one for the rest
+		return l == shared && load == others || l != shared && others == 0
+	case now.Sub(q.hung) < keepFor: // events hold these requests up, not the endpoint's load
+		return true
+	default: // one request is reserved for new events
+		return load < maxLoad && (l == shared || others < maxLoad-1)
 	}
-	return load < limit && own < width && !now.Before(q.tiers[l].notBefore)
-}
-
-// hangs reports whether a request was overtaken, or repeats one that was.
-func (q *schedule) hangs(r *request) bool {
-	m := r.entries[0].channel.mishap
-	return q.isOvertaken(r) || m != nil && m.hung
 }
 
 // isOvertaken reports whether a later request has succeeded. Then this one is held up by its

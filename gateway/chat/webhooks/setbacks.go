@@ -20,8 +20,6 @@ type mishap struct {
 	// events counts its events, and left those that were not delivered since.
 	events, left int
 	took         time.Duration
-	// hung is the result of [schedule.hangs] at its end.
-	hung bool
 	// wasOutage is set once the endpoint seems to have been the cause, and works again.
 	wasOutage bool
 }
@@ -105,8 +103,10 @@ func (q *schedule) failed(r *request, err error, now time.Time) (isGivenUp bool)
 		if r.tier == shared && took >= requestTimeout {
 			q.timeouts++
 		}
+	} else if took >= requestTimeout {
+		q.hung = now
 	}
-	m := &mishap{events: len(r.entries), left: len(r.entries), took: took, hung: q.hangs(r)}
+	m := &mishap{events: len(r.entries), left: len(r.entries), took: took}
 	for _, e := range r.entries {
 		e.channel.unproven = 0
 	}
