@@ -402,7 +402,7 @@ func (d *database) check(t *testing.T) {
 		case m.answered && missing(m) && (m.twin == nil || missing(m.twin)) && len(d.gaps) == 0:
 			t.Errorf("%s was answered, and is not in the archive", m)
 			return
-		case !missing(m) && isKnown && m.number > n && !d.own[m.id]:
+		case !missing(m) && isKnown && m.number > n && !d.own[m.id] && m.stamp >= d.since: // or it was not loaded
 			t.Errorf("%s is in the archive, but the gateways have discarded it", m)
 			return
 		}

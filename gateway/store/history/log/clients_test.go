@@ -61,6 +61,8 @@ type simClient struct {
 	// live is set once its replay has ended, and left is when it last lost such a connection.
 	live bool
 	left time.Duration
+	// isReplayed is set while its offset is from a replay that has not ended.
+	isReplayed bool
 	// position is what the offset must stand for.
 	position position
 
@@ -151,6 +153,7 @@ func (g *simGateway) publish(c *simClient) {
 				if g.up && g.keys[m.id] == 0 {
 					m.twin = s.newMessage(g, c.channel)
 					m.twin.twin = m
+					s.log("%s repeats %s", m.twin, m)
 					g.accept(m.twin)
 				}
 			})
@@ -190,20 +193,25 @@ func (g *simGateway) accept(m *simMessage) {
 
 // isRetry reports whether the gateway has the message's twin, and remembers the message.
 func (g *simGateway) isRetry(m *simMessage) bool {
-	key := m.id
-	if m.twin != nil {
-		key = min(key, m.twin.id)
-	}
+	key := m.key()
 	if g.keys[key] == 0 {
 		g.keys[key] = m.id
 	}
 	return g.keys[key] != m.id
 }
 
+func (m *simMessage) key() int {
+	if m.twin != nil {
+		return min(m.id, m.twin.id)
+	}
+	return m.id
+}
+
 // original returns the message as it is published. Seq is its id.
 func (m *simMessage) original() *message.Message {
 	return &message.Message{
 		Seq: uint64(m.id), Channel: name(m.channel), Type: "said", MID: strconv.Itoa(m.id), Payload: []byte("0"),
+		Key: strconv.Itoa(m.key()),
 	}
 }
 
@@ -298,7 +306,7 @@ func (c *simClient) startOver(at time.Duration, wanted []*simMessage) {
 func (c *simClient) sendJoined(recovered bool, offset string, at position, latest []*simMessage) {
 	now := c.s.now
 	c.receive(func() {
-		c.joined, c.offset, c.position = true, offset, at
+		c.joined, c.isReplayed, c.offset, c.position = true, true, offset, at
 		if !recovered {
 			c.startOver(now, latest)
 		}
@@ -355,7 +363,7 @@ func (g *simGateway) join(j *simJoin) bool {
 		}
 		if !more {
 			g.subscribers[channel] = append(g.subscribers[channel], j.subscriber)
-			j.c.receive(func() { j.c.live = true })
+			j.c.receive(func() { j.c.live, j.c.isReplayed = true, false })
 			return true
 		}
 		if s.chance(20) { // it reads slowly

@@ -78,6 +78,13 @@ func (l *ledger) isEvicted(channel int, p position) bool {
 	return slices.ContainsFunc(l.stored[channel], isGone) || slices.ContainsFunc(l.changes[channel], isGone)
 }
 
+// lacksACopy reports whether the later copy of a retried message follows a position.
+func (l *ledger) lacksACopy(channel int, p position) bool {
+	return slices.ContainsFunc(l.stored[channel], func(m *simMessage) bool {
+		return m.twin != nil && m.twin.compare(m) < 0 && m.number > p[m.boot]
+	})
+}
+
 // checkResult reports clients that were not recovered without need.
 func (l *ledger) checkResult(g *simGateway, j *simJoin, result log.Result) {
 	wasLongAway := l.s.scarce && l.s.now-j.c.left > l.s.moment
@@ -85,6 +92,8 @@ func (l *ledger) checkResult(g *simGateway, j *simJoin, result log.Result) {
 	case result == log.Recovered:
 		l.s.result.recovered++
 	case result == log.Evicted && (wasLongAway || l.isEvicted(j.c.channel, j.at)):
+		l.s.result.evicted++
+	case result == log.Broken && j.c.isReplayed && l.lacksACopy(j.c.channel, j.at):
 		l.s.result.evicted++
 	case result == log.Evicted && l.s.db != nil && log.WatermarkOf(j.offset) < l.s.db.since: // not all were loaded
 	case !l.s.wasDisturbed():

@@ -102,6 +102,8 @@ type Replay struct {
 	// the messages have their new content. So are pieces, unless their message is listed in open.
 	begin offset
 	open  []*growing
+	// late has the retried messages that the client could miss: see [lateCopy].
+	late []lateCopy
 	// next is the index of the next entry to check, counted from the channel's first entry ever. It is
 	// only valid while in and moved match the channel. Otherwise, all entries are checked again.
 	next, moved int
@@ -183,13 +185,35 @@ func (r *Replay) restart(lacked []*entry) {
 	for _, e := range lacked {
 		r.at.set(e.origin, e.number-1, e.at)
 	}
+	if c != nil {
+		r.noteLateCopies(c, r.next-c.removed)
+	}
 }
 
 // checked records that the client has all messages before entry i.
 func (r *Replay) checked(c *channel, i int) { r.in, r.next, r.moved = c, c.removed+i, c.moved }
 
 // Offset returns the client's offset after everything that Next has returned.
-func (r *Replay) Offset() string { return r.at.encode() }
+func (r *Replay) Offset() string {
+	r.log.mu.Lock()
+	defer r.log.mu.Unlock()
+	return r.offset()
+}
+
+// offset returns one that no gateway accepts while the client is between two copies of a message.
+// If the replay is interrupted there, the client gets a gap.
+func (r *Replay) offset() string {
+	at := r.at
+	if slices.ContainsFunc(r.late, r.isBetween) {
+		at.sum = ^at.sum
+	}
+	return at.encode()
+}
+
+// lacks reports whether the replay has yet to pass an entry.
+func (r *Replay) lacks(e *entry) bool {
+	return (e.origin.state != broken || r.latest) && !r.at.has(e.origin, e.number, e.at)
+}
 
 // A Replayed message has the offset of the client after it.
 type Replayed struct {
@@ -217,9 +241,10 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 	if r.in == c && r.moved == c.moved {
 		i = max(0, r.next-c.removed)
 	}
+	r.noteLateCopies(c, i)
 	for ; i < len(c.entries); i++ {
 		e := c.entries[i]
-		if e.origin.state == broken && !r.latest || r.at.has(e.origin, e.number, e.at) {
+		if !r.lacks(e) {
 			continue
 		}
 		if bytes <= 0 {
@@ -229,7 +254,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 		r.at.set(e.origin, e.number, e.at)
 		if r.shows(e) {
 			r.raise(c.entries[i+1:])
-			list = append(list, Replayed{e.stored(), r.at.encode()})
+			list = append(list, Replayed{e.stored(), r.offset()})
 			bytes -= len(e.record)
 		}
 	}
@@ -241,7 +266,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 func (r *Replay) shows(e *entry) bool {
 	switch {
 	case e.hidden:
-		return false
+		return r.owes(e)
 	case !e.change || !r.begin.has(e.origin, e.number, e.at):
 		return true
 	default:

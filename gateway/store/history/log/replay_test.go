@@ -146,3 +146,33 @@ func TestReplayOfVeryOldMessages(t *testing.T) {
 	_, _, cut := r.Next(1000)
 	require.True(t, cut)
 }
+
+// Two gateways have accepted one publish. This one shows the later copy, and others the earlier.
+func TestAClientNeverMissesBothCopiesWithoutAGap(t *testing.T) {
+	s := newTestStore(t)
+	start := s.Offset("a")
+	earlier, between := numbered(other, "a", 1, s.now.Add(time.Second)), numbered(other, "a", 2, s.now.Add(2*time.Second))
+	s.now = s.now.Add(3 * time.Second)
+	later := sized("a", 10, s.now)
+	earlier.Key, later.Key = "retry", "retry"
+	require.True(t, s.accept(later, nil))
+	require.NoError(t, s.arrive(earlier))
+	require.NoError(t, s.arrive(between))
+	resume := func(offset string) Result {
+		_, result := s.Resume("a", offset)
+		return result
+	}
+	require.Equal(t, Broken, resume(s.Latest("a", 1).Offset()))
+
+	r, _ := s.Resume("a", start)
+	require.Equal(t, Recovered, resume(r.Offset()))
+	list, _, _ := r.Next(1)
+	require.Equal(t, between.Position, list[0].Position)
+	require.Equal(t, Broken, resume(list[0].Offset))
+
+	s.Prefer(earlier.Position, later.Position) // the table has chosen the copy that the replay has skipped
+	list, _, _ = r.Next(1000)
+	require.Len(t, list, 1)
+	require.Equal(t, later.Position, list[0].Position)
+	require.Equal(t, Recovered, resume(list[0].Offset))
+}

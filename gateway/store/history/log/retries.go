@@ -29,19 +29,26 @@ func (l *Log) noteRetried(messages []message.Message, numbers []uint64) {
 	}
 }
 
+// A publish is what two copies have in common.
+type publish struct{ from, key string }
+
+// publish returns false for a change, and for a message without a key.
+func (e *entry) publish() (p publish, ok bool) {
+	from, _, key := e.record.Skim()
+	return publish{string(from), string(key)}, !e.change && len(key) > 0
+}
+
 // hideOldRetries hides the later one of two copies, if both are still shown.
 func (c *channel) hideOldRetries(window time.Duration) {
-	type publish struct{ from, key string }
 	shown := make(map[publish]*entry)
 	for _, e := range c.entries {
 		if e.at > c.copiedAt {
 			return
 		}
-		from, _, key := e.record.Skim()
-		if e.hidden || e.change || len(key) == 0 {
+		p, ok := e.publish()
+		if e.hidden || !ok {
 			continue
 		}
-		p := publish{string(from), string(key)}
 		if first := shown[p]; first != nil && e.isRetryOf(first, window) {
 			e.hidden = true
 			c.retries++
@@ -55,4 +62,39 @@ func (c *channel) hideOldRetries(window time.Duration) {
 // expired, it can be used for a new message.
 func (e *entry) isRetryOf(first *entry, window time.Duration) bool {
 	return e.origin != first.origin && e.at-first.at < window.Milliseconds()
+}
+
+// A lateCopy is a message that this gateway shows, although its hidden copy is sorted before it.
+// Other gateways may show the earlier one instead. So a client that gets past the first copy here,
+// and resumes there before the second, would get neither.
+type lateCopy struct{ hidden, shown *entry }
+
+// noteLateCopies finds the late copies among the entries from index i on.
+func (r *Replay) noteLateCopies(c *channel, i int) {
+	r.late = slices.DeleteFunc(r.late, func(x lateCopy) bool { return !r.isBetween(x) })
+	if c.retries == 0 || i >= len(c.entries) || c.entries[i].at > c.copiedAt {
+		return
+	}
+	hidden := make(map[publish]*entry)
+	for j, e := range c.entries {
+		if !e.hidden && (j < i || len(hidden) == 0) {
+			continue
+		}
+		p, ok := e.publish()
+		switch {
+		case ok && e.hidden:
+			hidden[p] = e
+		case ok && hidden[p] != nil && !r.owes(e):
+			r.late = append(r.late, lateCopy{hidden[p], e})
+		}
+	}
+}
+
+// isBetween reports whether the client is past the hidden copy, and still lacks the shown one.
+func (r *Replay) isBetween(x lateCopy) bool { return !r.lacks(x.hidden) && r.lacks(x.shown) }
+
+// owes reports whether an entry is a late copy. A client that has passed the hidden one gets it
+// even if [Log.Prefer] has swapped the two since.
+func (r *Replay) owes(e *entry) bool {
+	return slices.ContainsFunc(r.late, func(x lateCopy) bool { return x.shown == e })
 }

@@ -496,16 +496,16 @@ func TestEverySafeguardIsNeeded(t *testing.T) {
 		scenario string
 		first    uint64 // the first seed to try
 	}{
-		log.GuardAck:       {"crash", 123},
+		log.GuardAck:       {"crash", 194},
 		log.GuardEverybody: {"witness", 0},
 		log.GuardTwo:       {"witness", 0},
 		log.GuardBreaks:    {"reborn", 9},
 		log.GuardMajority:  {"partition", 63},
 		log.GuardReplica:   {"beside", 0},
 		log.GuardStranger:  {"scale", 0},
-		log.GuardReported:  {"goodbye", 115},
-		log.GuardWait:      {"wild", 173},
-		log.GuardRival:     {"rivals", 6},
+		log.GuardReported:  {"goodbye", 133},
+		log.GuardWait:      {"wild", 425},
+		log.GuardRival:     {"rivals", 210},
 	} {
 		const enough = 500
 		seed := tt.first

@@ -110,10 +110,11 @@ func (d *database) checkVersions(t *testing.T) {
 	}
 }
 
-// admitsLostDeletion reports whether a failover has lost the deletion of a message that has left
-// the memory, and the archive has a gap for that time: see docs/failures.md.
+// admitsLostDeletion reports whether a failover has lost a deletion that no gateway had any more,
+// and the archive or the clients have got a gap for that: see docs/failures.md.
 func (d *database) admitsLostDeletion(m *simMessage) bool {
 	at, isLost := d.undeleted[m.id]
 	covers := func(g log.Gap) bool { return g.Since <= at && at <= g.Until }
-	return isLost && d.s.ledger.mayBeGone(m) && slices.ContainsFunc(d.gaps, covers)
+	isEvicted := d.s.ledger.mayBeGone(m) && slices.ContainsFunc(d.gaps, covers)
+	return isLost && (isEvicted || m.deletedAt <= d.s.ledger.lossAt)
 }
