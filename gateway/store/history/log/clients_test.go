@@ -272,7 +272,7 @@ func (c *simClient) sendMessage(m *simMessage, offset string, at position) {
 			return // clients can get a change again
 		case c.got[m.id] != 0 && c.got[m.id] != c.conn && c.s.hasRivals:
 			return // it has been to the other side and back
-		case c.got[m.id] != 0, m.twin != nil && c.got[m.twin.id] == c.conn:
+		case c.got[m.id] != 0, m.twin != nil && c.got[m.twin.id] != 0 && !c.mayGetBoth(m):
 			c.s.fail("client %d got %s twice", c.id, m)
 		case c.order[m.conn] >= m.ordinal:
 			c.s.fail("client %d got %s out of order", c.id, m)
@@ -283,6 +283,16 @@ func (c *simClient) sendMessage(m *simMessage, offset string, at position) {
 		}
 		c.got[m.id], c.order[m.conn] = c.conn, m.ordinal
 	})
+}
+
+// mayGetBoth reports whether a gateway may not know that the client has got a message's twin on an
+// earlier connection, or must send the message because a change refers to it.
+func (c *simClient) mayGetBoth(m *simMessage) bool {
+	l := &c.s.ledger
+	isChanged := slices.ContainsFunc(l.changes[m.channel], func(x *simMessage) bool { return x.target.key() == m.key() })
+	first := c.s.gateways[m.twin.origin]
+	isUnknown := l.mayBeGone(m.twin) || !first.up || first.isGivenUp || c.s.isCut(first, c.at)
+	return c.got[m.twin.id] != c.conn && (isChanged || isUnknown || c.s.hasRivals)
 }
 
 // sendOffset tells the client its offset and, if lost is set, that messages from before may be

@@ -85,6 +85,9 @@
 // If a client's replay of the latest messages is interrupted, it resumes without the messages of
 // broken logs. Each gateway has another part of such a log, so it could otherwise get some twice.
 //
+// If two gateways accept a publish and its retry, a client that resumes can get both copies: if its
+// first copy is lost or removed, or if the message is open or changed. See retries.go.
+//
 // A cluster without any kept channel leaves no trace in the archive. If it is stopped and started
 // with kept channels again, offsets from before it are accepted, although they miss its messages.
 package log

@@ -104,6 +104,8 @@ type Replay struct {
 	open  []*growing
 	// late has the retried messages that the client could miss: see [lateCopy].
 	late []lateCopy
+	// known has those that it has got already: see [Log.knownCopies].
+	known []*entry
 	// next is the index of the next entry to check, counted from the channel's first entry ever. It is
 	// only valid while in and moved match the channel. Otherwise, all entries are checked again.
 	next, moved int
@@ -134,6 +136,7 @@ func (l *Log) Resume(channel, after string) (*Replay, Result) {
 				missed = append(missed, e)
 			}
 		}
+		r.known = l.knownCopies(c, &p, missed)
 	}
 	r.restart(missed)
 	return r, Recovered
@@ -267,6 +270,8 @@ func (r *Replay) shows(e *entry) bool {
 	switch {
 	case e.hidden:
 		return r.owes(e)
+	case slices.Contains(r.known, e):
+		return false
 	case !e.change || !r.begin.has(e.origin, e.number, e.at):
 		return true
 	default:

@@ -84,7 +84,7 @@ func (r *Replay) noteLateCopies(c *channel, i int) {
 		switch {
 		case ok && e.hidden:
 			hidden[p] = e
-		case ok && hidden[p] != nil && !r.owes(e):
+		case ok && hidden[p] != nil && !r.owes(e) && !slices.Contains(r.known, e):
 			r.late = append(r.late, lateCopy{hidden[p], e})
 		}
 	}
@@ -97,4 +97,30 @@ func (r *Replay) isBetween(x lateCopy) bool { return !r.lacks(x.hidden) && r.lac
 // even if [Log.Prefer] has swapped the two since.
 func (r *Replay) owes(e *entry) bool {
 	return slices.ContainsFunc(r.late, func(x lateCopy) bool { return x.shown == e })
+}
+
+// knownCopies returns the missed messages that a client has got at another gateway, as the copy
+// that is hidden here. It leaves out open and changed ones, whose later entries need their own ID.
+func (l *Log) knownCopies(c *channel, p *offset, missed []*entry) (known []*entry) {
+	if c.retries == 0 || len(missed) == 0 {
+		return nil
+	}
+	isPlain := func(e *entry) bool { return l.growingOf(e) == nil && l.changes.latest[e.position()] == nil }
+	has := make(map[publish]*entry)
+	for _, e := range c.entries {
+		if !e.hidden || !p.has(e.origin, e.number, e.at) || !isPlain(e) {
+			continue
+		}
+		if key, ok := e.publish(); ok {
+			has[key] = e
+		}
+	}
+	for _, e := range missed {
+		key, ok := e.publish()
+		x, window := has[key], l.cfg.CopyWindow
+		if ok && x != nil && isPlain(e) && e.isRetryOf(x, window) && x.isRetryOf(e, window) {
+			known = append(known, e)
+		}
+	}
+	return known
 }
