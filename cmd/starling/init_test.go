@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -113,6 +114,35 @@ func TestInitFillsAFolderForOtherKeys(t *testing.T) {
 	requireMode(t, 0o700, dir, "secrets")
 	requireMode(t, 0o600, dir, "secrets/jwt/key")
 	requireUsable(t, dir, "secrets")
+}
+
+// The commands in the samples' comments create every Secret that the samples name.
+func TestSamplesGetTheirSecretsFromInit(t *testing.T) {
+	commands := regexp.MustCompile(`(?m)^ *#   (?:starling init(.*)|kubectl create secret generic (\S+) (.*))$`)
+	optional := regexp.MustCompile(`(?m)^  # ([ -]*\w+:.*)$`)
+	for _, name := range []string{"jwt", "postgres", "production"} {
+		t.Run(name, func(t *testing.T) {
+			path, dir := "config/samples/realtimecluster-"+name+".yaml", t.TempDir()
+			sample, copied := contentOf(t, "..", "..", path), filepath.Join(dir, "cluster.yaml")
+			require.Contains(t, sample, "#   cp "+path+" cluster.yaml\n")
+			require.NoError(t, os.WriteFile(copied, []byte(optional.ReplaceAllString(sample, "  $1")), 0o600))
+			sources := map[string]string{}
+			for _, m := range commands.FindAllStringSubmatch(sample, -1) {
+				if m[2] == "" {
+					initialize(t, dir, strings.Fields(m[1])...)
+				} else {
+					sources[m[2]] = m[3]
+				}
+			}
+			cluster, err := manifest.ReadFile(copied, nil)
+			require.NoError(t, err)
+			for _, ref := range cluster.Settings.SecretRefs() {
+				require.Regexp(t, "^--from-(file=secrets/"+ref.Name+"$|literal="+ref.Key+"=postgres:)", sources[ref.Name])
+				// A backend that gets the Secret as a variable would sign with the line break, too.
+				require.Regexp(t, `^\S+$`, contentOf(t, dir, "secrets", ref.Name, ref.Key))
+			}
+		})
+	}
 }
 
 func TestInitWritesNothingAfterAMistake(t *testing.T) {

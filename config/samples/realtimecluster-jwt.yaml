@@ -1,10 +1,12 @@
-# Clients sign in with a token (JWT), and backends use the HTTP API with a key. Both secrets are in
-# Secrets in the cluster's namespace:
-#   kubectl create secret generic chat-jwt --from-literal=key="$(openssl rand -hex 32)"
-#   kubectl create secret generic chat-api --from-literal=keys="shop $(openssl rand -hex 32)"
-# Without Kubernetes, they are files:
+# Clients sign in with a token (JWT), and backends use the HTTP API with a key. Write both secrets to
+# the folder "secrets", and give them to your backend:
 #   cp config/samples/realtimecluster-jwt.yaml cluster.yaml
 #   starling init
+# On Kubernetes:
+#   kubectl create secret generic chat-jwt --from-file=secrets/chat-jwt
+#   kubectl create secret generic chat-api --from-file=secrets/chat-api
+#   kubectl apply -f cluster.yaml
+# Without Kubernetes:
 #   starling up -f cluster.yaml --secrets secrets
 apiVersion: realtime.starling.dev/v1alpha1
 kind: RealtimeCluster

@@ -3,9 +3,9 @@
 #   kubectl create secret generic chat-db --from-literal=uri=postgres://USER:PASSWORD@HOST:5432/DATABASE
 # Without Kubernetes, it is a file, here for a server on the same machine:
 #   createdb chat
-#   mkdir -p secrets/chat-db
-#   echo postgres:///chat > secrets/chat-db/uri
-#   starling up -f config/samples/realtimecluster-postgres.yaml --secrets secrets
+#   cp config/samples/realtimecluster-postgres.yaml cluster.yaml
+#   starling init --database postgres:///chat
+#   starling up -f cluster.yaml --secrets secrets
 apiVersion: realtime.starling.dev/v1alpha1
 kind: RealtimeCluster
 metadata:

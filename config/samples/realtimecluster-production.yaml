@@ -1,8 +1,12 @@
 # A chat for production: signed tokens, rooms for members, and messages that are kept for a year.
-# Create its Secrets, and replace the names with example.com:
-#   kubectl create secret generic chat-db --from-literal=uri=postgres://USER:PASSWORD@HOST:5432/DATABASE
-#   kubectl create secret generic chat-jwt --from-literal=key="$(openssl rand -hex 32)"
-#   kubectl create secret generic chat-api --from-literal=keys="backend $(openssl rand -hex 32)"
+# Write its secrets to the folder "secrets", and give them to Kubernetes and to your backend:
+#   cp config/samples/realtimecluster-production.yaml cluster.yaml
+#   starling init --database postgres://USER:PASSWORD@HOST:5432/DATABASE
+#   kubectl create secret generic chat-db --from-file=secrets/chat-db
+#   kubectl create secret generic chat-jwt --from-file=secrets/chat-jwt
+#   kubectl create secret generic chat-api --from-file=secrets/chat-api
+# Replace example.com with your domain, and start it:
+#   kubectl apply -f cluster.yaml
 # docs/operations.md says what else to do, and docs/configuration.md lists all settings.
 apiVersion: realtime.starling.dev/v1alpha1
 kind: RealtimeCluster
@@ -43,8 +47,9 @@ spec:
         keep: 8760h
 
   # To let your backend approve messages and send e-mails about unread ones, deploy its endpoints,
-  # and add these lines and their Secret:
-  #   kubectl create secret generic chat-hooks --from-literal=secret="whsec_$(openssl rand -base64 32)"
+  # uncomment checks and webhooks, and create their Secret:
+  #   starling init
+  #   kubectl create secret generic chat-hooks --from-file=secrets/chat-hooks
   # checks:
   #   url: https://app.example.com/starling/checks
   #   secretRef: {name: chat-hooks, key: secret}

@@ -75,7 +75,8 @@ func (p place) add(secrets []secret) error {
 		if s.value == "" {
 			continue
 		}
-		if err := create(filepath.Join(p.path, p.nameOf(s.ref)), []byte(s.value+"\n"), 0o700, 0o600); err != nil {
+		// No line break: `kubectl create secret --from-file` would pass it on to the backend.
+		if err := create(filepath.Join(p.path, p.nameOf(s.ref)), []byte(s.value), 0o700, 0o600); err != nil {
 			return err
 		}
 	}
