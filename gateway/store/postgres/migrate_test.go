@@ -2,6 +2,7 @@ package postgres_test
 
 import (
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -40,4 +41,34 @@ func testMigrationBlocksNobody(t *testing.T, server *postgrestest.Server) {
 	require.NoError(t, long("COMMIT"))
 	require.NoError(t, a.Prepare(t.Context()))
 	s.sql("SELECT $.publish('c', 't', '1', 'ann', '{}', 'm')")
+}
+
+// Users have indexes on starling.words, which would miss rows if its results changed. New and
+// migrated schemas give the same ones as that of release ba286212.
+func testWordsNeverChange(t *testing.T, server *postgrestest.Server) {
+	payloads := []string{
+		`{"text":"The invoices are DUE"}`,
+		`{"key":["nested",{"deep":"words"}],"number":12,"flag":true,"nothing":null}`,
+		`"Größe café İstanbul Привет καλημέρα مرحبا שלום नमस्ते 请发发票 こんにちは 안녕 สวัสดี 🐦"`,
+		`"ann@example.com https://example.com/a?b=c well-known snake_case it's v1.2.3 -4.5 <b>bold</b> **md**"`,
+		`"a\nb\t\"c\" d\\e \\u0000 f\u0000g h\ud800i j\uD83D\uDC26k caf\u00e9 cafe\u0301"`,
+		`"short ` + strings.Repeat("x", 3000) + `"`, `"` + strings.Repeat("again ", 20_000) + `last"`,
+		strings.Repeat("[", 10_000) + `"deep"` + strings.Repeat("]", 10_000), `""`, `{}`, `null`, `1e999999`,
+	}
+	words := func() []string {
+		return server.SQL("SELECT coalesce(starling.words(payload)::text, 'NULL') FROM unnest(ARRAY[$$" +
+			strings.Join(payloads, "$$, $$") + "$$, NULL]::json[]) payload")
+	}
+	dump, err := os.ReadFile("testdata/format-4.sql")
+	require.NoError(t, err)
+	server.SQL("DROP SCHEMA IF EXISTS starling CASCADE")
+	server.SQL(string(dump))
+	released := words()
+	require.Equal(t, "'are':3 'due':4 'invoices':2 'the':1", released[0])
+
+	for _, schema := range []string{"migrated", "new"} {
+		open(t, postgres.Config{URL: fixed(server.URL()), Schema: "starling"})
+		require.Equal(t, released, words(), schema)
+		server.SQL("DROP SCHEMA starling CASCADE")
+	}
 }

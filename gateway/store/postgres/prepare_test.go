@@ -45,6 +45,7 @@ func TestPrepare(t *testing.T) { //nolint:tparallel // the subtests share a serv
 	t.Run("misspelled schema", func(t *testing.T) { testMisspelledSchema(t, server) })
 	t.Run("adoption", func(t *testing.T) { testAdoption(t, server) })
 	t.Run("formats", func(t *testing.T) { testFormats(t, server) })
+	t.Run("words", func(t *testing.T) { testWordsNeverChange(t, server) })
 	t.Run("migration", func(t *testing.T) { testMigrationBlocksNobody(t, server) })
 }
 
