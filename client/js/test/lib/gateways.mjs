@@ -72,11 +72,13 @@ export class Gateways {
   }
 
   run(gateway) {
+    // With --join, a single gateway would look for others for 5 s.
+    const peers = this.list.length > 1 ? ["--join", this.list.map(({ mesh }) => `${HOST}:${mesh}`).join()] : [];
     const args = ["gateway", "--node-name", gateway.name, "--listen", `${HOST}:${gateway.client}`,
       "--admin-listen", `${HOST}:${gateway.admin}`, "--mesh-listen", `${HOST}:${gateway.mesh}`, "--mesh-key-file", join(
         this.#dir, "mesh.key",
       ),
-      "--join", this.list.map(({ mesh }) => `${HOST}:${mesh}`).join(), "--set", "observability.logLevel=Warn", ...this.flags,
+      ...peers, "--set", "observability.logLevel=Warn", ...this.flags,
       ...(gateway.flags ?? [])];
     gateway.output = "";
     gateway.process = spawn(process.env.STARLING, args, { stdio: ["ignore", "pipe", "pipe"] });
