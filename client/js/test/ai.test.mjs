@@ -1,14 +1,17 @@
 // The AI chat with the real package "ai", its mock model, and real gateways.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { after, afterEach, before, describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Starling } from "@starling/client";
 import { Backend } from "@starling/client/backend";
+import { transformSync } from "esbuild";
 import { WebSocket } from "ws";
+import { network, says, sdkChat } from "./lib/ai.mjs";
 import { Gateways, KEY, withKey } from "./lib/gateways.mjs";
+import { skip as skipPostgres, startPostgres } from "./lib/postgres.mjs";
 import { until } from "./lib/until.mjs";
 
 const skip = parseInt(process.versions.node, 10) < 22 && "needs Node 22";
@@ -20,6 +23,17 @@ const { z } = await import("zod");
 const usage = { inputTokens: { total: 1 }, outputTokens: { total: 1 } };
 const finish = (unified) => ({ type: "finish", finishReason: { unified }, usage });
 const WORDS = "one two 🐦 four five";
+const require = createRequire(import.meta.url);
+
+/** Runs code from a guide with some variables and replaced modules, and returns its exports. */
+function run(source, scope, modules = {}) {
+  const { code } = transformSync(source, { loader: "tsx", jsx: "automatic", format: "cjs" });
+  const module = {};
+  new Function("module", "require", ...Object.keys(scope), code)(
+    module, (name) => modules[name] ?? require(name), ...Object.values(scope),
+  );
+  return module.exports;
+}
 
 describe("an AI chat", { skip }, () => {
   let gateways, backend;
@@ -38,7 +52,7 @@ describe("an AI chat", { skip }, () => {
    * While `held`, it pauses after the second word.
    */
   function app() {
-    const it = { name: `ai:${++chats}`, requests: 0, calls: 0, aborts: 0, deletions: 0, held: false };
+    const it = { name: `ai:${++chats}`, requests: 0, calls: 0, aborts: 0, deletions: 0, held: false, gateways, backend };
     const model = it.model = new MockLanguageModelV4({
       doStream: async ({ prompt, abortSignal }) => {
         it.calls += 1;
@@ -70,7 +84,8 @@ describe("an AI chat", { skip }, () => {
       await until(() => !it.slow, "the route to go on");
       if (it.down) return new Response("route is down", { status: 500 });
       const opening = { type: "turn", payload: turn, leaseSeconds: it.lease };
-      const answer = await backend.open(it.name, opening, { idempotencyKey: turn.key }).catch((error) => error);
+      const idempotencyKey = it.keysHaveExpired ? `later-${turn.key}` : turn.key;
+      const answer = await it.backend.open(it.name, opening, { idempotencyKey }).catch((error) => error);
       if (answer instanceof Error) return new Response(answer.message, { status: 500 });
       const { stream } = ai.streamText({
         model, tools, toolApproval: { remove: "user-approval" }, abortSignal: answer.signal, onError: () => {},
@@ -90,7 +105,8 @@ describe("an AI chat", { skip }, () => {
 
   /** Opens a page. Tabs share one storage here, so only one of them should reload. */
   function tab(it, options = {}) {
-    const client = new Starling(gateways.url, { member: "ada", WebSocket });
+    const net = network();
+    const client = new Starling(it.gateways.url, { member: "ada", WebSocket: net.WebSocket, backoff: { firstMs: 20, maxMs: 100 } });
     const channel = client.channel(it.name);
     for (const source of [client, channel]) source.on("error", () => {});
     void channel.join({ presence: "none" });
@@ -106,7 +122,7 @@ describe("an AI chat", { skip }, () => {
     ends.push(close);
     const shows = (want) => until(() => describeChat(chat) === want, want, 20_000)
       .catch(() => assert.equal(describeChat(chat), want));
-    return { chat, close, shows, stored };
+    return { chat, close, net, shows, stored };
   }
 
   const describePart = (part) => (part.type === "text" ? part.text : part.toolCallId ? `<${part.state}>` : "");
@@ -254,6 +270,122 @@ describe("an AI chat", { skip }, () => {
     await until(() => it.calls === 4, "both devices to go on");
   });
 
+  test("runs a tool once if a device approves it an hour later, after a restart", { skip: skipPostgres }, async (t) => {
+    const postgres = await startPostgres();
+    t.after(postgres.stop);
+    const own = await Gateways.start(1, [
+      "--set", "storage.postgres.urlSecretRef={name: db, key: url}", "--set", "drain={deregister: 0s, window: 1s}",
+      "--set", 'history.rules=[{channels: ["kept:*"], keep: 24h}, {channels: ["*"]}]',
+    ], (dir) => {
+      mkdirSync(`${dir}/db`);
+      writeFileSync(`${dir}/db/url`, postgres.url);
+      return withKey(dir);
+    });
+    t.after(() => own.stop());
+    const [gateway] = own.list;
+    const asking = `remove | <approval-requested>${answered} | ready`;
+    const done = `remove | <output-available>${WORDS}${answered} | ready`;
+    const approve = ({ chat }) =>
+      chat.addToolApprovalResponse({ id: chat.messages[1].parts.find((part) => part.approval).approval.id, approved: true });
+
+    const cases = [];
+    for (const [name, want, error] of [
+      ["kept:approved", done],
+      ["kept:waiting", done],
+      ["forgotten:approved", `remove | <approval-responded>${answered} | error`, /has expired/],
+    ]) {
+      const it = Object.assign(app(), { name, gateways: own, backend: new Backend({ url: `http://127.0.0.1:${gateway.client}`, key: KEY }) });
+      const [phone, laptop] = [0, 1].map(() => tab(it, { sendAutomaticallyWhen: ai.lastAssistantMessageIsCompleteWithApprovalResponses }));
+      await phone.chat.sendMessage({ text: "remove" });
+      await laptop.shows(asking);
+      laptop.net.set("down");
+      if (name.endsWith("approved")) {
+        await approve(phone);
+        await phone.shows(done);
+      }
+      await phone.close();
+      it.keysHaveExpired = true;
+      cases.push({ it, laptop, want, error });
+    }
+    await own.end(gateway, "SIGTERM");
+    own.run(gateway);
+    await own.ready(gateway);
+
+    for (const { it, laptop, want, error = /^$/ } of cases) {
+      await approve(laptop);
+      await until(() => laptop.chat.status === "submitted", "the approval");
+      laptop.net.set("up");
+      await laptop.shows(want);
+      assert.match(laptop.chat.error?.message ?? "", error);
+      assert.deepEqual([it.deletions, it.requests], [1, 2], it.name);
+    }
+  });
+
+  test("works with the SDK's guide to subagents", async (t) => {
+    const guide = readFileSync(new URL("../node_modules/ai/docs/03-agents/06-subagents.mdx", import.meta.url), "utf8");
+    const code = (heading) => guide.split(`# ${heading}\n`)[1].match(/^```ts.*?\n(.*?)^```/ms)[1];
+    // Each finding repeats the subagent's whole message. Together, these versions exceed the size of a turn.
+    const findings = Array.from({ length: 50 }, (_, i) => `finding ${i} `.repeat(10));
+    const it = app();
+    let signal;
+    const model = new MockLanguageModelV4({
+      doGenerate: { ...finish("stop"), content: [{ type: "text", text: findings.join("") }], warnings: [] },
+      doStream: ({ prompt, tools, abortSignal }) => ({ stream: ReadableStream.from((async function* () {
+        const [{ role, content }, toolName] = [prompt.at(-1), tools[0].name];
+        if (role === "user") {
+          yield* [{ type: "tool-call", toolCallId: `call-${prompt.length}`, toolName, input: '{"task":"birds"}' }, finish("tool-calls")];
+          return;
+        }
+        yield* toolName === "research" ? says(`Read ${content[0].output.value.length} characters`) : says(...findings);
+        signal = abortSignal;
+        await until(() => !it.held || abortSignal.aborted, "the subagent to go on");
+        yield finish("stop");
+      })()) }),
+    });
+    const read = { inputSchema: z.object({}), execute: () => "a file" };
+    const { mainAgent, researchSubagent } = run(`${code("Basic Subagent Without Streaming")} export { mainAgent, researchSubagent };`,
+      { __PROVIDER_IMPORT__: null, __MODEL__: model, readFileTool: read, searchTool: read }, { ai });
+    const { researchTool } = run(`export ${code("Controlling What the Model Sees")}`, { ...ai, z, researchSubagent });
+
+    let agent;
+    const respond = async ({ messages }, abortSignal) => {
+      const prompt = await ai.convertToModelMessages(messages, { tools: agent.tools, ignoreIncompleteToolCalls: true });
+      return ai.toUIMessageStream({ stream: (await agent.stream({ prompt, abortSignal })).stream });
+    };
+    it.route = async (_, request) => {
+      const body = JSON.parse(request.body);
+      const answer = await backend.open(it.name, { type: "turn", payload: body.turn }, { idempotencyKey: body.turn.key });
+      const piped = answer.pipe(await respond(body, answer.signal));
+      ends.push(() => piped);
+      return Response.json({ mid: answer.mid });
+    };
+    const partsOf = ({ messages }) => JSON.parse(JSON.stringify(messages.map(({ parts }) => parts)));
+    const summary = `why | <output-available>Read ${findings.join("").length} characters (done)`;
+    for (agent of [mainAgent, new ai.ToolLoopAgent({ model, tools: { research: researchTool } })]) {
+      it.name = app().name;
+      const [other, asker, original] = [tab(it), tab(it), sdkChat({ transport: { sendMessages: respond } })];
+      for (const chat of [asker.chat, original]) await chat.sendMessage({ text: "why" });
+      for (const page of [asker, other, tab(it)]) {
+        await page.shows(`${summary} | ready`);
+        assert.deepEqual(partsOf(page.chat), partsOf(original));
+      }
+    }
+
+    // The guide's page shows the progress on another device, whose stop reaches the subagent.
+    Object.assign(it, { name: app().name, held: true });
+    const [other, asker] = [tab(it), tab(it)];
+    const { Chat } = run(code("Render Messages and Subagent Output"), {}, { "@ai-sdk/react": { useChat: () => other.chat } });
+    t.mock.method(console, "error", () => {}); // React warns that the page lacks a key
+    void asker.chat.sendMessage({ text: "why" });
+    await until(() => require("react-dom/server").renderToString(Chat()).includes(findings.join("")), "the progress");
+    assert.equal(other.chat.messages[1].parts.at(-1).preliminary, true);
+    await other.chat.stop();
+    await until(() => signal.aborted, "the subagent to stop");
+    it.held = false;
+    await other.chat.sendMessage({ text: "why" });
+    for (const page of [asker, other]) await page.shows(`why | <output-available> (stopped) | ${summary} | ready`);
+  });
+
   test("ends as failed after an error chunk, and shows its text", async () => {
     const it = Object.assign(app(), { held: true });
     const errors = [];
@@ -319,16 +451,6 @@ describe("an AI chat", { skip }, () => {
     const text = readFileSync(new URL("../../../docs/answers.md", import.meta.url), "utf8");
     const [[, diff], [, route]] = text.matchAll(/^```(?:diff|js)\n(.*?)^```/gms);
     assert.ok(diff.match(/^\+/gm).length <= 5 && diff.match(/^-/gm).length <= 5);
-    const { transformSync } = await import("esbuild");
-    const require = createRequire(import.meta.url);
-    const run = (source, scope, modules = {}) => {
-      const { code } = transformSync(source, { loader: "jsx", jsx: "automatic", format: "cjs" });
-      const module = {};
-      new Function("module", "require", ...Object.keys(scope), code)(
-        module, (name) => modules[name] ?? require(name), ...Object.values(scope),
-      );
-      return module.exports;
-    };
     const [it, writers] = [app(), []];
     const { POST } = run(route, {
       process: { env: { STARLING_URL: `http://127.0.0.1:${gateways.list[0].client}`, STARLING_KEY: KEY } },
