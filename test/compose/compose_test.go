@@ -78,10 +78,11 @@ func TestOneServer(t *testing.T) {
 	ann.say("after an upgrade")
 
 	s.step("a typo in the settings leaves the gateway running")
+	// With the umask of the clone, the file keeps its mode, and later builds use the cache.
 	require.Contains(t, s.run(`sed -i s/keep:/kep:/ ../chat/cluster.yaml; ! docker compose up --build --wait 2>&1
-		git checkout ../chat/cluster.yaml`), "kep")
+		umask 077; git checkout ../chat/cluster.yaml`), "kep")
 	require.Contains(t, s.run(`sed -i s/TOKEN_SECRET/TOKEN_SECRT/ ../chat/cluster.yaml; ! docker compose up --build --wait 2>&1
-		git checkout ../chat/cluster.yaml`), "not found: TOKEN_SECRT")
+		umask 077; git checkout ../chat/cluster.yaml`), "not found: TOKEN_SECRT")
 	s.run("docker compose exec gateway starling health")
 
 	s.step("a damaged backup changes nothing")
@@ -120,7 +121,8 @@ func newServer(t *testing.T) *server {
 		git -c safe.directory='*' ls-files -z --cached --others --exclude-standard |
 			tar -c --null --files-from - --ignore-failed-read | tar -x -C ~/origin
 		cd ~/origin; git init --quiet; git add .; git commit --quiet --message start
-		umask 077; git clone --quiet . ~/clone`)
+		umask 077; git clone --quiet . ~/clone
+		cp test/compose/compose.override.yaml ~/clone/examples/compose`)
 	s.dir = filepath.Join(os.Getenv("HOME"), "clone", "examples", "compose")
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -178,6 +180,7 @@ func (s *server) signIn(name string) *person {
 	require.Equal(s.t, http.StatusOK, status, text)
 	c, err := client.Connect(s.t.Context(), "wss://localhost/ws", client.Options{
 		TLSConfig: trust, Header: http.Header{"Origin": {"https://localhost"}},
+		Backoff: client.Backoff{Max: time.Second},
 		TokenFunc: func(ctx context.Context) (token string, err error) {
 			_, text, err := p.try(ctx, "GET", "/api/token", "")
 			if err == nil {
