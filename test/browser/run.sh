@@ -27,7 +27,8 @@ export CHROMIUM
 npm_install .
 build_starling
 
-if [ $# -eq 0 ]; then set -- *.test.mjs; fi
+chosen=$#
+if [ "$chosen" -eq 0 ]; then set -- *.test.mjs; fi
 case " $* " in
   *examples*) (cd ../.. && CGO_ENABLED=0 go build -o test/browser/out/ ./examples/cursors) ;;
 esac
@@ -64,4 +65,17 @@ case " $* " in
     npm_install ../../examples/ai-chat
     ;;
 esac
-node_test --test-concurrency=2 "$@"
+if [ "$chosen" -gt 0 ]; then node_test --test-concurrency=2 "$@"; fi
+
+# test_file prints the results of a file in one piece.
+test_file() {
+  local output status=0
+  output=$(node_test "$1" 2>&1) || status=1
+  printf '\n=== %s\n%s\n' "$1" "$output"
+  return "$status"
+}
+
+# Node would sort the files by name. The largest must start first, or it runs alone at the end.
+export -f node_test test_file
+# shellcheck disable=SC2011,SC2016 # the names are plain, and the other shell expands $0
+ls -S -- "$@" | xargs -n 1 -P 3 bash -c 'test_file "$0"'
