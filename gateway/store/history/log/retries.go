@@ -111,7 +111,8 @@ func (l *Log) knownCopies(c *channel, p *offset, missed []*entry) (known []*entr
 		if !e.hidden || !p.has(e.origin, e.number, e.at) || !isPlain(e) {
 			continue
 		}
-		if key, ok := e.publish(); ok {
+		key, ok := e.publish()
+		if ok {
 			has[key] = e
 		}
 	}
