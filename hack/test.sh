@@ -54,12 +54,14 @@ go_tests() {
   # PKG may name several packages.
   # shellcheck disable=SC2086
   packages=$(go list $PKG)
+  # Many tests mostly wait, so more run at a time than there are cores.
+  cores=$(getconf _NPROCESSORS_ONLN)
   case ${RACE:-on} in
     on)
       if race_works; then
         with_race=$(grep -E "$raced" <<<"$packages" | grep -Ev "$raceless|$alone" || true)
         some_tests "$with_race" -race
-        some_tests "$(grep -vxF "$with_race" <<<"$packages" | grep -Ev "$alone" || true)"
+        some_tests "$(grep -vxF "$with_race" <<<"$packages" | grep -Ev "$alone" || true)" -p $((2 * cores))
         some_tests "$(grep -E "$alone" <<<"$packages" || true)" -race -p 1
         return
       fi
@@ -68,8 +70,6 @@ go_tests() {
       some_tests "$packages"
       ;;
     off)
-      # Many tests mostly wait, so more run at a time than there are cores.
-      cores=$(getconf _NPROCESSORS_ONLN)
       some_tests "$(grep -Ev "$left_out" <<<"$packages" || true)" -short -p $((3 * cores)) -parallel $((4 * cores))
       ;;
     *) die "RACE=$RACE: must be on or off" ;;
