@@ -119,7 +119,7 @@ func TestInitFillsAFolderForOtherKeys(t *testing.T) {
 // The commands in the samples' comments create every Secret that the samples name.
 func TestSamplesGetTheirSecretsFromInit(t *testing.T) {
 	commands := regexp.MustCompile(`(?m)^ *#   (?:starling init(.*)|kubectl create secret generic (\S+) (.*))$`)
-	optional := regexp.MustCompile(`(?m)^  # ([ -]*\w+:.*)$`)
+	optional := regexp.MustCompile(`(?m)^ {2}# ([ -]*\w+:.*)$`)
 	for _, name := range []string{"jwt", "postgres", "production"} {
 		t.Run(name, func(t *testing.T) {
 			path, dir := "config/samples/realtimecluster-"+name+".yaml", t.TempDir()

@@ -127,17 +127,18 @@ func (d *database) has(m *simMessage) bool { return d.rows[m.id] != nil }
 // failOver loses the last second.
 func (d *database) failOver() {
 	for i, v := range slices.Backward(d.before) {
-		if v.at <= d.s.now-time.Second {
-			d.s.log("the database falls back to %s", v.at)
-			d.lost += len(d.rows) - len(v.rows)
-			for id, change := range d.changes {
-				if change.IsDeleted() && v.changes[id] != change {
-					d.undeleted[id] = change.Logged().At
-				}
-			}
-			d.records, d.before = v.clone(), d.before[:i]
-			return
+		if v.at > d.s.now-time.Second {
+			continue
 		}
+		d.s.log("the database falls back to %s", v.at)
+		d.lost += len(d.rows) - len(v.rows)
+		for id, change := range d.changes {
+			if change.IsDeleted() && v.changes[id] != change {
+				d.undeleted[id] = change.Logged().At
+			}
+		}
+		d.records, d.before = v.clone(), d.before[:i]
+		return
 	}
 }
 
