@@ -14,8 +14,8 @@ type report struct {
 	Messages []pushed `json:"messages,omitempty"`
 	Sent     uint64   `json:"sent"`
 	Doubts   []doubt  `json:"doubts,omitempty"`
-	// OnlyAsks is set if the follower has known no other leader, and so no other events. Its doubts need
-	// no correction: it has guessed wrong what was reported before it started.
+	// OnlyAsks is set if the follower has known no other leader, and so no other events. Its doubts
+	// need no correction: it has guessed wrong what was reported before it started.
 	OnlyAsks bool `json:"onlyAsks,omitempty"`
 }
 

@@ -167,8 +167,8 @@ func (s *sender) plan() (requests []*request, next time.Time) {
 // deliver makes a request, and records its result unless ctx has ended it.
 //
 // If the endpoint keeps refusing an event and gets no others, a trial sends a later event of the
-// channel. That requires an endpoint that accepts an empty request and then still refuses the event.
-// Otherwise, one that is just recovering would get the channel's events out of order.
+// channel. That requires an endpoint that accepts an empty request and then still refuses the
+// event. Otherwise, one that is just recovering would get the channel's events out of order.
 func (s *sender) deliver(ctx context.Context, r *request) {
 	isUp := len(r.later) > 0 && s.probe(ctx) == nil
 	err := s.attempt(ctx, r, r.events)

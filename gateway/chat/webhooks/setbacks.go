@@ -145,7 +145,7 @@ func (q *schedule) failedAlone(r *request, err error, now time.Time) (isGivenUp 
 	return false
 }
 
-// planTrial adds a trial to a request whose event would be given up if the endpoint accepted others.
+// planTrial adds a trial to a request whose event would be dropped if others were accepted.
 func (q *schedule) planTrial(r *request) {
 	c := r.entries[0].channel
 	isStuck := r.tier >= suspects && c.refusals+1 >= suspicious && !r.acceptedOthers
@@ -154,8 +154,8 @@ func (q *schedule) planTrial(r *request) {
 	}
 }
 
-// endTrial records the result of a trial. After a success, the next refusal drops the channel's first
-// event, and the accepted one is repeated in its turn.
+// endTrial records the result of a trial. After a success, the next refusal drops the channel's
+// first event, and the accepted one is repeated in its turn.
 func (q *schedule) endTrial(c *channel, err error, now time.Time) {
 	if err == nil {
 		q.accepted, c.due = now, now
