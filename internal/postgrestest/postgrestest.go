@@ -18,6 +18,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -46,9 +47,11 @@ type Server struct {
 
 	t        testing.TB
 	settings []string
-	conn     *Conn // for SQL; nil before the first call
 	process  *process
 	paused   bool
+
+	mu   sync.Mutex // parallel tests can share a server
+	conn *Conn      // for SQL; nil before the first call
 }
 
 // Start starts a server with settings such as "fsync=on", and stops it after the test. Without any,
@@ -163,6 +166,8 @@ func ping(url string) error {
 // connection, because new ones are expensive. In a synctest, use [Connect] instead.
 func (s *Server) SQL(sql string) []string {
 	s.t.Helper()
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if s.conn == nil {
 		s.conn = Connect(s.t, s.URL())
 	}
@@ -170,6 +175,8 @@ func (s *Server) SQL(sql string) []string {
 }
 
 func (s *Server) disconnect() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if s.conn != nil {
 		s.conn.close()
 		s.conn = nil

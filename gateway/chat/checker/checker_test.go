@@ -46,6 +46,14 @@ func newBackend(t *testing.T) *backend {
 	return b
 }
 
+// takeBatches returns the requests since its last call.
+func (b *backend) takeBatches() (batches [][]checks.Check) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	batches, b.batches = b.batches, nil
+	return batches
+}
+
 func (b *backend) answer(ctx context.Context, _ checks.Kind, list []checks.Check) ([]checks.Result, error) {
 	b.mu.Lock()
 	b.open++
@@ -89,7 +97,7 @@ func TestAStormArrivesInBatches(t *testing.T) {
 		}
 		all.Wait()
 		require.Equal(t, 8, b.mostOpen)
-		require.Len(t, b.batches, 8+20, "the first ones do not wait for others")
+		require.Len(t, b.takeBatches(), 8+20, "the first ones do not wait for others")
 	})
 }
 
@@ -194,11 +202,11 @@ func TestACheckThatFailsItsRequestFailsAlone(t *testing.T) {
 					list[i].Type = tt.kind
 				}
 				ask := func(when string) {
-					b.batches = nil
+					b.takeBatches()
 					results := b.Ask(t.Context(), checks.Message, list...)
 					failed := len(slices.DeleteFunc(results, func(r checks.Result) bool { return r.Err == nil }))
 					require.Equal(t, tt.failures, failed, when)
-					require.LessOrEqual(t, len(b.batches), tt.mostRequests, when)
+					require.LessOrEqual(t, len(b.takeBatches()), tt.mostRequests, when)
 					time.Sleep(5 * time.Minute)
 				}
 				ask("as the first request")
@@ -220,7 +228,7 @@ func TestRequestsDoNotMultiplyDuringAnOutage(t *testing.T) {
 					b.Ask(t.Context(), checks.Access, slices.Repeat([]checks.Check{check}, 100)...)
 					time.Sleep(10 * time.Second)
 				}
-				require.LessOrEqual(t, len(b.batches), 50+10, "only the first one is repeated in parts")
+				require.LessOrEqual(t, len(b.takeBatches()), 50+10, "only the first one is repeated in parts")
 			})
 		})
 	}
@@ -260,9 +268,9 @@ func TestOnlyTheCulpritOfAFailedRequestStaysApart(t *testing.T) {
 		b.Ask(t.Context(), checks.Message, checks.Check{})
 		list := []checks.Check{{Member: "eve", Channel: "e", Type: "poison"}, {Member: "ann", Channel: "a"}}
 		b.Ask(t.Context(), checks.Message, list...)
-		b.batches = nil
+		b.takeBatches()
 		b.Ask(t.Context(), checks.Message, list...)
-		require.ElementsMatch(t, [][]checks.Check{list[:1], list[1:]}, b.batches)
+		require.ElementsMatch(t, [][]checks.Check{list[:1], list[1:]}, b.takeBatches())
 	})
 }
 
@@ -274,12 +282,13 @@ func TestRequestsHaveAtMostOneMebibyte(t *testing.T) {
 		for _, r := range b.Ask(t.Context(), checks.Message, append(list, checks.Check{Payload: text(2 << 20)})...) {
 			require.NoError(t, r.Err)
 		}
-		for _, batch := range b.batches {
+		batches := b.takeBatches()
+		for _, batch := range batches {
 			body, err := json.Marshal(map[string]any{"kind": checks.Message, "checks": batch})
 			require.NoError(t, err)
 			require.True(t, len(body) <= 1<<20 || len(batch) == 1, "%d checks have %d bytes", len(batch), len(body))
 		}
-		require.LessOrEqual(t, len(b.batches), 5)
+		require.LessOrEqual(t, len(batches), 5)
 	})
 }
 
