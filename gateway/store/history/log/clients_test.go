@@ -472,7 +472,8 @@ func (s *simulation) finish() {
 			continue
 		}
 		for _, m := range s.messages {
-			if m.channel == c.channel && m.answered && m.at > c.since && c.misses(m) {
+			isAfterGap := m.at > c.since && (m.twin == nil || m.twin.at > c.since)
+			if m.channel == c.channel && m.answered && isAfterGap && c.misses(m) {
 				s.fail("client %d at gateway %d misses %s", c.id, c.at.id, m)
 			}
 		}

@@ -264,3 +264,19 @@ func TestGatewaysOfAnyAgeAgreeOnWhatIsMissed(t *testing.T) {
 	c.pass(time.Second)
 	require.Empty(t, old.Foreign(batch).Missed)
 }
+
+// Only a gateway that is starting has heard how long a log was, from one that has left since. The
+// replica closes it without the last message.
+func TestAStartingGatewayReportsALogThatWasClosedTooEarly(t *testing.T) {
+	const witness = 4
+	s := newStartingStore()
+	s.Begin()
+	s.Up(other)
+	s.Up(witness)
+	s.answer(witness, Extent{Boot: stopped, State: silent, Has: 1})
+	s.ReceiveInventory(witness, &Inventory{Leaves: true, Logs: []Extent{{Boot: witness, State: live}}})
+	s.answer(other, Extent{Boot: stopped, State: complete})
+	s.Work()
+	require.True(t, s.IsReplica())
+	require.Equal(t, []uint64{uint64(stopped)}, s.host.told[other].Breaks)
+}

@@ -212,6 +212,10 @@ func (l *Log) answered(p *gateway, h *Inventory) {
 			p.synced = p.has >= x.Has
 		case o == nil || o.state != silent && o.state != incomplete: // nothing of it was asked for
 		case o.has < x.Has: // p's records were ignored because o was still heard, so ask again
+		case x.State == complete && o.reported > o.has && !l.replica:
+			// Only replicas borrow, so what a third gateway has reported here never got to p.
+			l.addBreak(uint64(o.boot))
+			l.tellAll()
 		case x.State == complete:
 			l.truncate(o, x.Has)
 			l.setState(o, complete)
