@@ -148,7 +148,7 @@ func (g *simGateway) publish(c *simClient) {
 	m.conn, m.ordinal = c.conn, c.ordinal
 	s.result.publishes++
 	if a := s.alive(); s.chance(3) && len(a) > 0 { // it doesn't wait for the answer, and tries another gateway
-		if g := a[s.r.IntN(len(a))]; g.id != m.origin && !g.foreign {
+		if g := a[s.r.IntN(len(a))]; g.id != m.origin && !g.foreign && (g.ready || !s.isBalanced) {
 			s.after(s.between(0, 3*ms), func() {
 				if g.up && g.keys[m.id] == 0 {
 					m.twin = s.newMessage(g, c.channel)

@@ -104,6 +104,8 @@ type simulation struct {
 	moment time.Duration
 	// changing is set if clients edit and delete messages.
 	changing bool
+	// isBalanced is set if retries only reach gateways that are ready, as behind a load balancer.
+	isBalanced bool
 	// hasRivals is set if both sides of a partition may have gone on: see the package's limitations.
 	hasRivals bool
 	// capacity is how many frames can be queued between two gateways. It is low, to make them fall

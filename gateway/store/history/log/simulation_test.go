@@ -242,6 +242,7 @@ var scenarios = map[string]func(*simulation){
 	},
 	// New gateways take seconds to connect.
 	"slow": func(s *simulation) {
+		s.isBalanced = true
 		s.begin(0)
 		s.every(8*time.Second, 12*time.Second, func() {
 			old := s.alive()
@@ -476,9 +477,6 @@ func TestSimulation(t *testing.T) {
 			most := r.publishes / 10_000
 			if name == "bursts" {
 				most = r.publishes / 50 // the network can delay all messages of a burst for over a second
-			}
-			if name == "slow" {
-				most = r.publishes / 200 // retries also reach the gateways that are not connected yet
 			}
 			if r.kills == 0 { // otherwise, the only other gateway may just have crashed
 				require.LessOrEqual(t, r.partial, most, name)
