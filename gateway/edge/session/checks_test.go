@@ -75,18 +75,20 @@ func newGranter(t *testing.T, query ...string) *granter {
 	g.conn = dialPipe(t, g.srv, &g.srv.webSocket, strings.Join(query, "&"))
 	hears(t, g.conn, "ann")
 	go g.srv.Run()
-	go func() {
-		for {
-			_, frame, err := g.conn.ReadMessage()
-			if err != nil {
-				return
-			}
-			g.frames <- string(frame)
-		}
-	}()
+	go g.listen(g.conn)
 	g.join(t, "r")
 	require.Contains(t, <-g.frames, `"reply"`)
 	return g
+}
+
+func (g *granter) listen(conn *websocket.Conn) {
+	for {
+		_, frame, err := conn.ReadMessage()
+		if err != nil {
+			return
+		}
+		g.frames <- string(frame)
+	}
 }
 
 func (g *granter) Access(ctx context.Context, _ string, channels []string) (map[string]auth.Action, error) {
@@ -408,5 +410,36 @@ func TestManyJoinsTakeTurnsAndDelayNoMessage(t *testing.T) {
 		time.Sleep(3 * time.Second)
 		require.Len(t, g.answers(t), 20)
 		require.True(t, g.isJoined("19"))
+	})
+}
+
+func TestACrowdsJoinsWaitInTheirConnections(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const clients, channels = 400, 8
+		g := newGranter(t, "answers=unordered")
+		g.set(auth.Join, time.Second)
+		for range clients {
+			conn := dialPipe(t, g.srv, &g.srv.webSocket, "answers=unordered")
+			hears(t, conn, "ann")
+			go g.listen(conn)
+			for channel := range channels {
+				request(t, conn, `{"type":"join","id":1,"payload":{"channel":"%d","presence":"none"}}`, channel)
+			}
+		}
+		require.LessOrEqual(t, len(g.set(auth.Join, time.Second)), crowd+clients*maxJoiningInACrowd)
+
+		g.join(t, "slow")
+		g.set(auth.Join, 0)
+		g.join(t, "fast")
+		require.Len(t, g.answers(t), 1, "one slow channel still holds up no other")
+		time.Sleep(time.Second)
+		require.Len(t, g.answers(t), clients*channels+1)
+
+		g.set(auth.Join, time.Second)
+		for channel := range 20 {
+			g.join(t, channel)
+		}
+		require.Len(t, g.set(auth.Join, 0), maxJoining, "the crowd has passed")
+		time.Sleep(time.Second)
 	})
 }

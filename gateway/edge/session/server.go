@@ -113,6 +113,8 @@ type Server struct {
 	buffers   sync.Pool // *bytes.Buffer for the messages being handled
 	// unfinished is the number of buffered bytes that belong to incomplete messages.
 	unfinished atomic.Int64
+	// running counts the running requests of all waitlists.
+	running atomic.Int64
 	// closeNotices counts the refused clients that are being told why over a short-lived
 	// connection. closeNoticeRate limits how many there are per second.
 	closeNotices    atomic.Int64

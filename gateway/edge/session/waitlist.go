@@ -14,6 +14,11 @@ import (
 // Joins begin only below maxJoining, because all clients send all of theirs after a rollout.
 const maxRunning, maxJoining = 32, 8
 
+// While a gateway has a crowd of running requests, further ones would only wait for the backend,
+// each with a goroutine and a deadline. A connection then runs just enough joins that one slow
+// channel holds up no other.
+const crowd, maxJoiningInACrowd = 1000, 2
+
 // A waitlist has a connection's requests that wait for a check, or for an earlier request that
 // does. Each runs in a goroutine of its own, so that the read goroutine keeps reading. The requests
 // of a channel run one at a time, in order. Unless the client accepts answers in any order, those
@@ -144,7 +149,7 @@ func (s *Session) hold(r *protocol.Request, size int) {
 	l, own := s.waitlist, *r
 	own.Payload, own.Data = bytes.Clone(r.Payload), bytes.Clone(r.Data)
 	e := &waiter{request: &own, readAt: s.server.opts.Clock()}
-	if len(l.entries) == 0 || l.renewals == 0 && l.hasRoomFor(r) && s.mayPass(r, l.channels) {
+	if len(l.entries) == 0 || l.renewals == 0 && s.hasRoomFor(l, r) && s.mayPass(r, l.channels) {
 		s.begin(l, e)
 	}
 	l.count(r, 1)
@@ -153,8 +158,15 @@ func (s *Session) hold(r *protocol.Request, size int) {
 }
 
 // hasRoomFor reports whether a request may run beside the current ones.
-func (l *waitlist) hasRoomFor(r *protocol.Request) bool {
-	return l.running < maxJoining || r.Type != protocol.Join && l.running < maxRunning
+func (s *Session) hasRoomFor(l *waitlist, r *protocol.Request) bool {
+	switch {
+	case r.Type != protocol.Join:
+		return l.running < maxRunning
+	case s.server.running.Load() >= crowd:
+		return l.running < maxJoiningInACrowd
+	default:
+		return l.running < maxJoining
+	}
 }
 
 func (l *waitlist) grow(e *waiter, size int) {
@@ -174,6 +186,7 @@ func (l *waitlist) count(r *protocol.Request, n int) {
 func (s *Session) begin(l *waitlist, e *waiter) {
 	e.isRunning = true
 	l.running++
+	s.server.running.Add(1)
 	go s.runEntry(l, e) // awaitWaitlist waits for it
 }
 
@@ -189,6 +202,7 @@ func (s *Session) runEntry(l *waitlist, e *waiter) {
 	l.count(e.request, -1)
 	l.current, e.request = nil, nil
 	l.running--
+	s.server.running.Add(-1)
 	s.release(l)
 	s.beginNext(l)
 	isLast := len(l.entries) == 0
@@ -230,7 +244,7 @@ func (s *Session) beginNext(l *waitlist) {
 		if e.request == nil {
 			continue
 		}
-		if !e.isRunning && (i == 0 || l.hasRoomFor(e.request) && s.mayPass(e.request, earlier)) {
+		if !e.isRunning && (i == 0 || s.hasRoomFor(l, e.request) && s.mayPass(e.request, earlier)) {
 			s.begin(l, e)
 		}
 		if e.request.Type == protocol.Auth {
