@@ -113,17 +113,17 @@ func (b *Batcher[Q, A]) Ask(ctx context.Context, owner string, question Q) (A, e
 // Do returns an answer or an error for each of an owner's questions, at the latest when ctx is
 // done. [For] replaces the owner. It retains the questions.
 func (b *Batcher[Q, A]) Do(ctx context.Context, owner string, questions []Q) ([]A, []error) {
-	ctx, cancel := context.WithTimeout(ctx, max(b.opts.Timeout, b.opts.Patience))
-	defer cancel()
 	n, done := len(questions), make(chan struct{})
 	if n == 0 {
 		return nil, nil
 	}
 	o := &order[Q, A]{
 		questions: questions, answers: make([]A, n), errs: slices.Repeat([]error{context.DeadlineExceeded}, n),
-		left: n, done: done,
+		left: n, done: done, deadline: time.Now().Add(max(b.opts.Timeout, b.opts.Patience)),
 	}
-	o.deadline, _ = ctx.Deadline()
+	if deadline, ok := ctx.Deadline(); ok && deadline.Before(o.deadline) {
+		o.deadline = deadline
+	}
 	b.add(cmp.Or(ownerOf(ctx), owner), o)
 	b.await(ctx, o, done)
 	b.mu.Lock()
@@ -137,26 +137,29 @@ func (b *Batcher[Q, A]) Do(ctx context.Context, owner string, questions []Q) ([]
 	return o.answers, o.errs
 }
 
-// await waits until done is closed, ctx is done, or calls have stopped succeeding.
+// await waits until done is closed, ctx is done, the order's deadline has passed, or calls have
+// stopped succeeding.
 func (b *Batcher[Q, A]) await(ctx context.Context, o *order[Q, A], done <-chan struct{}) {
-	for left := b.opts.Timeout; left > 0; {
-		var stalled <-chan time.Time
-		if b.opts.Patience > 0 {
-			stalled = time.After(left)
-		}
+	timer := time.NewTimer(b.opts.Timeout)
+	defer timer.Stop()
+	for {
 		select {
 		case <-done:
 			return
 		case <-ctx.Done():
 			return
-		case <-stalled:
+		case <-timer.C:
 		}
+		left := time.Until(o.deadline)
 		b.mu.Lock()
-		left = time.Until(b.succeeded.Add(b.opts.Timeout))
-		if o.waitsLong {
-			left = b.opts.Patience
+		if !o.waitsLong {
+			left = min(left, time.Until(b.succeeded.Add(b.opts.Timeout)))
 		}
 		b.mu.Unlock()
+		if left <= 0 {
+			return
+		}
+		timer.Reset(left)
 	}
 }
 
@@ -179,6 +182,9 @@ func (b *Batcher[Q, A]) add(owner string, o *order[Q, A]) {
 	})
 	for i := range o.questions {
 		b.waiting.Push(owner, slot[Q, A]{o, i})
+	}
+	if b.open == b.opts.Open {
+		return
 	}
 	// If a call is free, the other questions wait for their parties, which need no second look.
 	parties := b.opts.Parties(o.questions[0])

@@ -77,8 +77,13 @@ func parseAnswer(kind checks.Kind, answer []byte) ([]checks.Result, error) {
 		return nil, errors.New(`response must be JSON like {"results":[…]}`)
 	}
 	var results []checks.Result
-	for _, text := range &body.Results {
-		if text != nil {
+	for i, text := range &body.Results {
+		switch {
+		case text == nil:
+			return results, nil
+		case i > 0 && bytes.Equal(text, body.Results[i-1]): // most are equal
+			results = append(results, results[i-1])
+		default:
 			results = append(results, parseResult(kind, text))
 		}
 	}
