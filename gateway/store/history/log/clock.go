@@ -122,7 +122,7 @@ func (l *Log) raiseWatermark() {
 	k := &l.clock
 	// Offsets must stay well ahead of the forgotten channels. If those are only 80 seconds behind the
 	// newest entry, the watermark moves every 10 seconds instead of every minute.
-	remembered := max(0, k.newest-l.gone.latest())
+	remembered := max(0, k.newest-l.soonForgotten())
 	isOld := k.newest-k.promised > min(watermarkPause, remembered/8)
 	// After a quiet minute, offsets need not name the gateways of the last entries any more.
 	isQuiet := k.newest > k.promised && l.cfg.Now().UnixMilli()-k.newestSeen > watermarkPause
@@ -175,12 +175,12 @@ func (l *Log) answeredUntil() int64 {
 }
 
 // Watermark returns the time up to which this gateway has all messages, and the time of the latest
-// message in a channel that it has forgotten. Subscribers need a new offset before the second
-// passes the watermark of their last one.
+// message in a channel that it has forgotten, or soon may. Subscribers need a new offset before the
+// second passes the watermark of their last one.
 func (l *Log) Watermark() (watermark, forgotten int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.clock.watermark, l.gone.latest()
+	return l.clock.watermark, l.soonForgotten()
 }
 
 // Sync asks all gateways for a new watermark. The result reports whether everything that they have

@@ -45,6 +45,16 @@ type gone struct {
 // latest returns the time up to which a channel that is not in memory may have had messages.
 func (g *gone) latest() int64 { return max(g.forgottenHere, g.forgottenElsewhere, g.evictedElsewhere) }
 
+// soonForgotten is like [gone.latest], but includes the oldest entry once the memory is three
+// quarters full. Subscribers then get new offsets before the first channel is forgotten.
+func (l *Log) soonForgotten() int64 {
+	oldest := l.oldest()
+	if oldest == nil || l.memory.bytes < l.cfg.Bytes/4*3 {
+		return l.gone.latest()
+	}
+	return max(l.gone.latest(), oldest.at)
+}
+
 // unknownUntil returns the time up to which a channel may have had messages that it knows nothing
 // of. Earlier offsets get a gap. c is nil if the channel is not in memory.
 //

@@ -569,3 +569,18 @@ func (r *result) String() string {
 		"%d gaps, %d cuts, results: %v", r.publishes, r.changes, 100*float64(r.partial)/float64(max(1, r.publishes)), r.kills, r.joins,
 		100*float64(r.recovered)/float64(max(1, r.joins)), wait(.99), wait(1), r.replayed, r.gaps, r.cuts, r.why)
 }
+
+// Some client of a quiet channel is away at the moment when the first channel is forgotten.
+func TestClientsRecoverWhenTheMemoryFirstFills(t *testing.T) {
+	for seed := range uint64(8) {
+		s := simulate(t, "memory", seed, func(s *simulation) {
+			s.at(6*time.Second, func() { s.troubled = -calm }) // the start excuses no gap
+			s.every(300*ms, 400*ms, func() {
+				if c := s.clients[len(s.clients)-1]; c.live && s.moment > 0 {
+					c.disconnect(s.moment / 2)
+				}
+			})
+		})
+		require.Empty(t, s.failures, "seed %d", seed)
+	}
+}
