@@ -17,9 +17,10 @@ type Starling struct {
 
 var _ Dialect = Starling{}
 
-// Request implements [Dialect]. Members without a token are anonymous.
+// Request implements [Dialect]. Members without a token are anonymous. Like Starling's own clients,
+// they accept answers in any order.
 func (Starling) Request(m Member) (uri string, header http.Header) {
-	header = http.Header{"Sec-Websocket-Protocol": {protocol.Version}}
+	header = http.Header{"Sec-Websocket-Protocol": {protocol.Version}, "Starling-Answers": {"unordered"}}
 	if m.Token != "" {
 		header.Set("Authorization", "Bearer "+m.Token)
 		return "/ws", header
