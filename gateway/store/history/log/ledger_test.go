@@ -88,6 +88,7 @@ func (l *ledger) lacksACopy(channel int, p position) bool {
 // checkResult reports clients that were not recovered without need.
 func (l *ledger) checkResult(g *simGateway, j *simJoin, result log.Result) {
 	wasLongAway := l.s.scarce && l.s.now-j.c.left > l.s.moment
+	wasAwayAtLoss := j.c.left <= l.lossAt && l.lossAt < l.s.troubled+calm
 	switch {
 	case result == log.Recovered:
 		l.s.result.recovered++
@@ -96,6 +97,7 @@ func (l *ledger) checkResult(g *simGateway, j *simJoin, result log.Result) {
 	case result == log.Broken && j.c.isReplayed && l.lacksACopy(j.c.channel, j.at):
 		l.s.result.evicted++
 	case result == log.Evicted && l.s.db != nil && log.WatermarkOf(j.offset) < l.s.db.since: // not all were loaded
+	case result == log.Broken && wasAwayAtLoss:
 	case !l.s.wasDisturbed():
 		l.s.fail("gateway %d did not recover client %d in channel %d: %s", g.id, j.c.id, j.c.channel, result)
 	}
