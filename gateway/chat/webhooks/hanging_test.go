@@ -206,3 +206,23 @@ func TestASlowEndpointIsNotFlooded(t *testing.T) {
 		})
 	}
 }
+
+// Without other traffic, no success shows that the repeated requests hang because of their events.
+func TestHangingEventsHoldUpNobodyInAQuietCluster(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e := &picky{fails: isBad, latency: 20 * time.Millisecond}
+		w := run(t, e.answer(t))
+		for round := range 6 {
+			for i := range 2 {
+				id := fmt.Sprint(round, "-", i)
+				w.postAs(id, id, id+"bad")
+				time.Sleep(time.Second)
+			}
+			id := fmt.Sprint("b", round)
+			w.postAs("bob", "b", id)
+			time.Sleep(time.Second)
+			require.Equal(t, []string{id}, e.take())
+			time.Sleep(requestTimeout + 2*time.Second)
+		}
+	})
+}
