@@ -126,7 +126,7 @@ func (b *builder) newOutbox() *outbox.Outbox {
 	}
 	messageBytes := *b.cfg.Capacity.MessageBytes
 	table := b.db.Outbox(messageBytes, b.keys.OutboxIDs)
-	table.OnPoll, table.OnRest, table.OnRead = b.rooms.Polled, b.rooms.Rest, b.rooms.AwaitRemovals
+	b.rooms.Follow(table)
 	return outbox.New(outbox.Options{
 		Table: table, Actions: b.actions, Boot: b.boot, Cluster: b.cluster,
 		IsArchiver: b.history.IsArchiver, Yields: b.mayKeepFewer, Answers: b.answers,

@@ -105,10 +105,16 @@ func newFollower(opts *Options, in *inboxes, failed func(string, error) bool, au
 	return f
 }
 
-// Polled reports that this gateway has polled the outbox, at a snapshot of the database. While that
-// stays the same, nothing was committed. It does not block.
-func (r *Rooms) Polled(snapshot string) {
+// Follow makes this gateway pass on changes of memberships while it polls an outbox. The outbox's
+// rows then wait for the removals before them.
+func (r *Rooms) Follow(outbox *postgres.Outbox) {
 	f := r.changes
+	outbox.OnPoll, outbox.OnRest, outbox.OnRestart, outbox.OnRead = f.polled, f.rest, f.rewind, r.awaitRemovals
+}
+
+// polled reports that this gateway has polled the outbox, at a snapshot of the database. While that
+// stays the same, nothing was committed. It does not block.
+func (f *follower) polled(snapshot string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if snapshot != f.snapshot {
@@ -117,12 +123,16 @@ func (r *Rooms) Polled(snapshot string) {
 	}
 }
 
-// Rest reports that another gateway polls the outbox. It waits for the current poll.
-func (r *Rooms) Rest() {
-	f := r.changes
+// rest reports that another gateway polls the outbox. It waits for the current poll.
+func (f *follower) rest() {
+	f.forgetSnapshot()
+	f.rewind()
+}
+
+// rewind forgets which transactions were looked at. It waits for the current poll.
+func (f *follower) rewind() {
 	f.polling.Lock()
 	defer f.polling.Unlock()
-	f.forgetSnapshot()
 	f.feed.Rewind()
 	f.cleared = cleared{}
 }

@@ -23,11 +23,11 @@ type clearing struct {
 	IsFirst bool `json:"first,omitempty"`
 }
 
-// AwaitRemovals waits until the removals from the channels of some rows apply on all gateways
+// awaitRemovals waits until the removals from the channels of some rows apply on all gateways
 // that answer: those of the rows' transactions, and of earlier ones. If there are too many to
 // read at once, gateways look up who is connected to these channels instead, so a bulk change does
 // not hold up the outbox. Only the gateway that polls may call it.
-func (r *Rooms) AwaitRemovals(ctx context.Context, rows []postgres.OutboxRow) error {
+func (r *Rooms) awaitRemovals(ctx context.Context, rows []postgres.OutboxRow) error {
 	if r.opts.Grants == nil {
 		return nil
 	}

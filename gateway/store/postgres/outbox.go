@@ -202,6 +202,9 @@ type Outbox struct {
 	OnPoll func(snapshot string)
 	// OnRest is called before connections are closed, and must end their use. Optional.
 	OnRest func()
+	// OnRestart is called if the server may have crashed or was replaced. It can then reuse the
+	// numbers of lost transactions, so earlier snapshots are invalid. Optional.
+	OnRestart func()
 	// OnRead gets the rows that were read. It can wait for what must come first. Optional.
 	OnRead func(ctx context.Context, rows []OutboxRow) error
 
@@ -299,8 +302,12 @@ func (o *Outbox) locked(ctx context.Context, list ...statement) (snapshot string
 	err = o.outbox.use(ctx, "reading the outbox", func(c *conn) error {
 		return c.readCommitted(ctx, append([]statement{lock}, list...)...)
 	})
-	if err != nil || !mine || server != o.server {
+	mayHaveRestarted := err != nil || server != o.server
+	if mayHaveRestarted || !mine {
 		o.seen = ""
+	}
+	if mayHaveRestarted && o.OnRestart != nil {
+		o.OnRestart()
 	}
 	if err == nil && o.OnPoll != nil {
 		o.OnPoll(snapshot)
