@@ -52,6 +52,9 @@ const json = (value) => JSON.parse(JSON.stringify(value));
 const shown = ({ messages, status, error }) =>
   json({ messages: Object.values(ALLOWED).reduce((list, allow) => allow(list), messages), status, error: error?.message });
 
+/** The chunks that the scripts have given to a writer, by seed. */
+const written = new Map();
+
 /** A route that follows the script. It pauses each answer halfway, until `resume`. */
 function route(seed, write) {
   const it = { requests: [], isDown: false, resume: undefined };
@@ -114,11 +117,18 @@ describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
 
   async function compare(seed, t) {
     const [d, name, steps, writers] = [dice(seed), `ai:${seed}`, [], []];
+    written.set(seed, []);
     const theirs = route(seed, (_, chunks) => ai.createUIMessageStreamResponse({ stream: ReadableStream.from(chunks) }));
     const ours = route(seed, async ({ turn }, chunks) => {
       const writer = await backend.open(name, { type: "turn", from: "ada", payload: turn }, { idempotencyKey: turn.key });
       writers.push(writer);
-      writer.pipe(chunks).catch((error) => steps.push(`(writer: ${error.message})`));
+      const noted = async function* () {
+        for await (const chunk of chunks) {
+          written.get(seed).push(chunk);
+          yield chunk;
+        }
+      };
+      writer.pipe(noted()).catch((error) => steps.push(`(writer: ${error.message})`));
       return Response.json({});
     });
     const isAutomatic = d.oneIn(2);
@@ -132,7 +142,7 @@ describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
         onToolCall: ({ toolCall }) => void it.calls.push(toolCall.toolCallId),
         onData: ({ transient, data }) => transient && it.calls.push(data),
         onError: ({ message }) => it.calls.push(message),
-        onFinish: ({ isAbort, isError, message }) => it.calls.push(isAbort || { isError, message: withoutEmptySteps(withoutIds([message])) }),
+        onFinish: ({ isAbort, isError, message }) => it.calls.push({ isAbort, isError, message: withoutEmptySteps(withoutIds([message])) }),
       };
     };
     const sdk = sdkChat(optionsFor(theirs));
@@ -205,6 +215,15 @@ describe("the SDK's chat and ours", { skip, concurrency: 4 }, () => {
     await Promise.all([sdk.stop(), chat.stop()]);
     await writer.end("stopped");
   }
+});
+
+test("the usual scripts have every type of chunk in the SDK's schema", { skip }, async (t) => {
+  if (!USUAL.every((seed) => written.has(seed))) return t.skip("not all of them have run");
+  // The schema has no list of its types, but its error has one entry for each. That of data parts names none.
+  const { error } = await ai.uiMessageChunkSchema().validate({ type: "unknown" });
+  const types = error.issues[0].errors.map((issues) => issues.find(({ path }) => path[0] === "type").values?.[0] ?? "data-");
+  const seen = USUAL.flatMap((seed) => written.get(seed)).map(({ type }) => type.replace(/^data-.*/, "data-"));
+  assert.deepEqual([...new Set(seen)].sort(), types.sort());
 });
 
 /** Shows where two values first differ, because messages are long. */
