@@ -374,6 +374,30 @@ test("intervalMs limits the requests of a writer, but does not delay its end", a
   assert.deepEqual([requests, (await stored("ai:slow")).items], [3, ["a".repeat(30)]]);
 });
 
+test("transient parts, and updates beyond 16 KiB, add one request to each interval", async () => {
+  const cases = {
+    text: [() => "a", 1],
+    "small updates": [(i) => ({ type: "data-document", id: "1", data: i }), 1],
+    "large updates": [(i) => ({ type: "data-document", id: "1", data: `${"x".repeat(16_384)}${i}` }), 2],
+    "transient parts": [(i) => ({ type: "data-progress", data: i, transient: true }), 2],
+  };
+  await Promise.all(Object.entries(cases).map(async ([name, [chunk, perInterval]], index) => {
+    const actions = [];
+    const api = through((url, init) => {
+      actions.push(url.split("/").at(-1));
+      return fetch(url, init);
+    });
+    const answer = await api.open(`ai:interval-${index}`, { type: "turn" }, { intervalMs: 200 });
+    const appends = () => actions.flatMap((action, at) => (action === "append" ? [at] : []));
+    const started = performance.now();
+    for (let i = 0; appends().length < 4; i++) answer.add(await sleep(10, chunk(i)));
+    const [, second, , fourth] = appends();
+    assert.ok(performance.now() - started > 2.5 * 200, name);
+    assert.equal(fourth - second, 2 * perInterval, name);
+    assert.equal(await answer.end(), "done");
+  }));
+});
+
 test("a writer gives up after one lease", long, async () => {
   const away = through((url, init) => url.endsWith("/append") ? Promise.reject(new Error("away")) : fetch(url, init));
   const answer = await away.open("ai:away", { type: "turn", leaseSeconds: 5 });
