@@ -233,6 +233,47 @@ func TestARecipientWhoseEmailsSucceedSlowlyHoldsUpNobody(t *testing.T) {
 	require.Less(t, len(m.members()), 20)
 }
 
+// With one timeout after another, Zoe would wait for minutes.
+func TestRecipientsWhoseEmailsHangHoldUpNobody(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for requests that hang")
+	}
+	t.Parallel()
+	for name, rooms := range map[string]string{
+		"in other rooms": `SELECT 'chat:' || n, 'guest' || n FROM generate_series(1, 14) n UNION ALL SELECT 'chat:z', 'zoe'`,
+		"in her room":    `SELECT 'chat:z', 'guest' || n FROM generate_series(1, 14) n UNION ALL SELECT 'chat:z', 'zoe'`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			_, m := startMailer(t, rooms, true, func(member string) int {
+				if member != "zoe" {
+					<-t.Context().Done()
+				}
+				return http.StatusOK
+			})
+			eventually(t, func() bool { return slices.Contains(m.members(), "zoe") }, "Zoe's e-mail")
+		})
+	}
+}
+
+// The first request takes long enough to be overtaken. Another one as large would time out.
+func TestASlowEndpointWithOneWorkerSendsNoEmailTwice(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for slow e-mails")
+	}
+	t.Parallel()
+	worker := make(chan struct{}, 1)
+	r, m := startMailer(t, `SELECT 'chat:' || n, n::text FROM generate_series(1, 20) n`, true, func(string) int {
+		worker <- struct{}{}
+		defer func() { <-worker }()
+		time.Sleep(600 * time.Millisecond)
+		return http.StatusOK
+	})
+	r.awaitNoticed()
+	require.Equal(t, 20, m.distinct())
+	require.Len(t, m.members(), 20)
+}
+
 // Repetitions go one at a time. Eve's would take minutes before it is the turn of Zoe's room.
 func TestASlowRecipientDoesNotHoldUpRepetitions(t *testing.T) {
 	t.Parallel()

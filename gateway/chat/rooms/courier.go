@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
@@ -20,6 +21,8 @@ const (
 	// leastPerRoom is how many notices of a room fit into its turn at least, and claimBytes limits the
 	// messages that are read for a request.
 	leastPerRoom, claimBytes = 4, 1 << 20
+	// maxOpen is how many requests of one courier may hang before other notices wait for them.
+	maxOpen = 8
 )
 
 // A courier sends notices from the table. Rooms take turns. notifier.mu protects it.
@@ -31,6 +34,11 @@ type courier struct {
 	// stops has the rooms with notices. Those that are not in the current request are also in turns.
 	stops map[string]*stop
 	turns fair.Queue[*stop]
+	// open counts the requests that have not ended. concluded is when the latest one has shown whether
+	// the endpoint works.
+	open      int
+	requests  sync.WaitGroup
+	concluded time.Time
 }
 
 // A stop is a room with notices.
@@ -67,12 +75,13 @@ func (c *courier) schedule(channel string, due time.Time, group string) {
 	c.wake.raise()
 }
 
-// run sends notices until ctx is done. It then finishes its request, or the next gateway would
-// repeat it.
+// run sends notices until ctx is done. It then finishes its requests, or the next gateway would
+// repeat them.
 func (c *courier) run(ctx context.Context) {
 	finishing, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { time.AfterFunc(finishTimeout, cancel) })()
+	defer c.requests.Wait()
 	for c.wake.await(ctx) {
 		for pause, more := time.Duration(0), true; more && sleep.For(ctx, pause); {
 			pause, more = c.step(finishing)
@@ -89,6 +98,9 @@ func (c *courier) step(ctx context.Context) (pause time.Duration, more bool) {
 	}
 	if pause := c.line.Pause(); pause > 0 {
 		return pause, true
+	}
+	if c.open == maxOpen {
+		return 2 * workPause, true
 	}
 	most := c.line.Most()
 	if c.isRetry {
@@ -199,116 +211,4 @@ func (c *courier) endTurns(ctx context.Context, stops []*stop) error {
 		}
 	}
 	return err
-}
-
-// deliver sends the notices that are still needed, and saves what has become of them.
-func (c *courier) deliver(ctx context.Context, list []*postgres.Notice) {
-	var batch webhooks.Batch
-	sent, done, again := c.pack(&batch, list)
-	if len(sent) > 0 {
-		c.mu.Unlock()
-		begin := time.Now()
-		outcomes, isHandled := c.line.Send(ctx, &batch)
-		now := time.Now()
-		c.mu.Lock()
-		if !isHandled {
-			c.slowDown(sent, outcomes[0], now)
-		}
-		c.failures.note(sent, outcomes, begin, now)
-		for i, n := range sent {
-			if c.record(n, outcomes[i], now) {
-				done = append(done, n)
-			} else {
-				again = append(again, n)
-			}
-		}
-	}
-	for _, n := range done {
-		delete(c.failures.since, n.Membership)
-	}
-	settle := func(ctx context.Context) error { return c.opts.DB.SettleNotices(ctx, done, again) }
-	// Without this, delivered notices would be sent again.
-	for c.failed("notices", sleep.AtMost(ctx, timeout, settle)) && sleep.For(ctx, retryPause) {
-	}
-	for _, n := range again {
-		c.notifier.schedule("", postgres.Waiting{Channel: n.Channel, IsRetry: n.Attempts > 0, Due: n.Due})
-	}
-}
-
-// pack adds notices to a batch. The others are done, or have to be claimed again.
-func (c *courier) pack(batch *webhooks.Batch, list []*postgres.Notice) (sent, done, again []*postgres.Notice) {
-	h := c.opts.History
-	for _, n := range list {
-		if n.Unread == 0 {
-			done = append(done, n)
-			continue
-		}
-		if n.First == nil || n.Last == nil || batch.IsFull() {
-			again = append(again, n)
-			continue
-		}
-		first, last := h.Current(*n.First), h.Current(*n.Last)
-		isApart, heldUntil := c.failures.standing(n.Member, time.Now())
-		switch read := h.LatestRead(postgres.Read{Member: n.Member, Channel: n.Channel}); {
-		case read.Compare(last.Position) >= 0: // the database does not know yet
-			done = append(done, n)
-		case time.Since(time.UnixMilli(last.At)) > c.opts.UnreadAfter+maxLate:
-			c.opts.Notices.Drop()
-			done = append(done, n)
-		case first.IsDeleted() || last.IsDeleted(): // nor this
-			n.Due = time.Now().Add(retryPause).UnixMilli()
-			again = append(again, n)
-		case isApart && !c.isRetry:
-			n.Attempts++
-			again = append(again, n)
-		case time.Now().Before(heldUntil):
-			n.Due = heldUntil.UnixMilli()
-			again = append(again, n)
-		default:
-			batch.Add(n.Member, n.Unread, first, last)
-			sent = append(sent, n)
-		}
-	}
-	return sent, done, again
-}
-
-// slowDown pauses whatever may have caused the failure of a whole request: a member or a room if it
-// has failed before, and otherwise all notices of this courier.
-func (c *courier) slowDown(sent []*postgres.Notice, outcome webhooks.Outcome, now time.Time) {
-	room := c.stops[sent[0].Channel]
-	_, isFailing := c.failures.members[sent[0].Member]
-	switch {
-	case outcome == webhooks.Postponed, sent[len(sent)-1].Channel != room.Channel:
-		c.line.BackOff()
-	case isFailing: // the notice has its own pause
-	case room.failures == 0:
-		room.failures++
-		c.line.BackOff()
-	default:
-		room.heldUntil = now.Add(webhooks.Pause(room.failures))
-		room.failures++
-	}
-}
-
-// record applies an outcome to a notice, and reports whether that is done.
-func (c *courier) record(n *postgres.Notice, outcome webhooks.Outcome, now time.Time) (isDone bool) {
-	switch outcome {
-	case webhooks.Delivered:
-		c.stops[n.Channel].failures = 0
-		return true
-	case webhooks.Postponed:
-		return false
-	case webhooks.Suspected:
-		n.Attempts++
-		return false
-	case webhooks.Refused, webhooks.Failed:
-	}
-	n.Attempts++
-	n.Due = now.Add(webhooks.Pause(n.Attempts)).UnixMilli()
-	if !c.failures.isHopeless(n.Membership, outcome, now) {
-		return false
-	}
-	c.opts.Notices.Drop()
-	c.opts.Logger.Warn("notice given up", "channel", n.Channel, "member", n.Member, "attempts", n.Attempts)
-	return true
 }

@@ -27,6 +27,8 @@ type failures struct {
 	since map[postgres.Membership]time.Time
 	// slow has the members whose notices were delivered slowly, and until when their next ones wait.
 	slow map[string]time.Time
+	// sending has the members with a notice in an open request, and when that began.
+	sending map[string]time.Time
 	// delivered counts the notices of all members.
 	delivered int
 }
@@ -40,12 +42,40 @@ type failingMember struct {
 func newFailures() failures {
 	return failures{
 		members: make(map[string]failingMember), since: make(map[postgres.Membership]time.Time),
-		slow: make(map[string]time.Time),
+		slow: make(map[string]time.Time), sending: make(map[string]time.Time),
 	}
 }
 
-// note records the outcomes of a request. Their order matters: if several fail at its end, the
-// endpoint may have broken down halfway.
+// An attempt is an open request.
+type attempt struct {
+	sent  []*postgres.Notice
+	began time.Time
+	// delivered is the count of the same name at that time.
+	delivered int
+}
+
+// begin records that a request begins. The other notices of its members wait until end is called.
+func (f *failures) begin(sent []*postgres.Notice, now time.Time) attempt {
+	for _, n := range sent {
+		f.sending[n.Member] = now
+	}
+	return attempt{sent, now, f.delivered}
+}
+
+// end records the outcomes of a request, and reports which of its notices should be given up.
+func (f *failures) end(a attempt, outcomes []webhooks.Outcome, now time.Time) (isHopeless []bool) {
+	// Requests that overtook this one prove nothing: an outage may have ended just before them.
+	overtaking := f.delivered - a.delivered
+	f.note(a.sent, outcomes, a.began, now)
+	for i, n := range a.sent {
+		delete(f.sending, n.Member)
+		isHopeless = append(isHopeless, f.isHopeless(n.Membership, outcomes[i], f.delivered-overtaking, now))
+	}
+	return isHopeless
+}
+
+// note records outcomes. Their order matters: if several fail at the end of a request, the endpoint
+// may have broken down halfway.
 func (f *failures) note(sent []*postgres.Notice, outcomes []webhooks.Outcome, begin, end time.Time) {
 	before := f.delivered
 	for i, n := range sent {
@@ -89,6 +119,9 @@ func (f *failures) noteSuccess(member string, notices int, begin, end time.Time)
 
 // standing reports whether a member's notices need requests of their own, and until when they wait.
 func (f *failures) standing(member string, now time.Time) (isApart bool, heldUntil time.Time) {
+	if began, isSending := f.sending[member]; isSending {
+		return false, now.Add(max(retryPause, now.Sub(began))) // or one member could hang in all requests
+	}
 	if m, isFailing := f.members[member]; isFailing {
 		return true, m.heldUntil
 	}
@@ -96,15 +129,17 @@ func (f *failures) standing(member string, now time.Time) (isApart bool, heldUnt
 	return now.Sub(heldUntil) < slowFor, heldUntil
 }
 
-// isHopeless reports whether a notice that has just failed should be given up: it has failed for
-// long enough, and the endpoint has accepted another one after its member began to fail.
-func (f *failures) isHopeless(notice postgres.Membership, outcome webhooks.Outcome, now time.Time) bool {
+// isHopeless reports whether a notice should be given up: it has failed for long enough, and the
+// count of delivered notices has grown since its member began to fail.
+func (f *failures) isHopeless(notice postgres.Membership, outcome webhooks.Outcome, delivered int, now time.Time) bool {
 	patience := failFor
 	if outcome == webhooks.Refused {
 		patience = refuseFor
+	} else if outcome != webhooks.Failed {
+		return false
 	}
 	member, isFailing := f.members[notice.Member]
-	return isFailing && f.delivered > member.delivered && now.Sub(f.since[notice]) >= patience
+	return isFailing && delivered > member.delivered && now.Sub(f.since[notice]) >= patience
 }
 
 // sweep forgets the members whose notices have neither failed nor been slow for a long time.

@@ -29,7 +29,7 @@ func TestNoticesAreOnlyGivenUpWhileTheEndpointWorks(t *testing.T) {
 			for i := range sent {
 				sent[i] = &postgres.Notice{Membership: postgres.Membership{Channel: "old", Member: strconv.Itoa(i)}}
 			}
-			f.note(sent, tt.request, begin, begin)
+			f.end(f.begin(sent, begin), tt.request, begin)
 			failAgain := func(channel string, after time.Duration) (givenUp int) {
 				now := begin.Add(after)
 				for i, outcome := range tt.request {
@@ -37,8 +37,7 @@ func TestNoticesAreOnlyGivenUpWhileTheEndpointWorks(t *testing.T) {
 						continue
 					}
 					n := postgres.Membership{Channel: channel, Member: sent[i].Member}
-					f.note([]*postgres.Notice{{Membership: n}}, []webhooks.Outcome{bad}, now, now)
-					if f.isHopeless(n, bad, now) {
+					if f.end(f.begin([]*postgres.Notice{{Membership: n}}, now), []webhooks.Outcome{bad}, now)[0] {
 						givenUp++
 					}
 				}
@@ -49,4 +48,30 @@ func TestNoticesAreOnlyGivenUpWhileTheEndpointWorks(t *testing.T) {
 			require.Zero(t, failAgain("new", time.Minute), "each notice gets its own time")
 		})
 	}
+}
+
+func TestANoticeThatHungDuringAnOutageGetsAnotherTry(t *testing.T) {
+	f, now := newFailures(), time.Now()
+	to := func(member string) attempt {
+		return f.begin([]*postgres.Notice{{Membership: postgres.Membership{Member: member}}}, now)
+	}
+	failed := []webhooks.Outcome{webhooks.Failed}
+	f.end(to("ann"), failed, now)
+	now = now.Add(time.Minute)
+	hanging := to("ann")
+	f.end(to("ben"), []webhooks.Outcome{webhooks.Delivered}, now)
+	require.Equal(t, []bool{false}, f.end(hanging, failed, now))
+	require.Equal(t, []bool{true}, f.end(to("ann"), failed, now), "the endpoint has recovered, and still fails for Ann")
+}
+
+func TestAMemberIsInOneRequestAtATime(t *testing.T) {
+	f, now := newFailures(), time.Now()
+	isHeld := func() bool {
+		_, heldUntil := f.standing("eve", now)
+		return heldUntil.After(now)
+	}
+	request := f.begin([]*postgres.Notice{{Membership: postgres.Membership{Member: "eve"}}}, now)
+	require.True(t, isHeld())
+	f.end(request, []webhooks.Outcome{webhooks.Delivered}, now)
+	require.False(t, isHeld())
 }

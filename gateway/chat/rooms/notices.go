@@ -22,7 +22,7 @@ const (
 // A notifier tells a webhook who has not read a message. Only the archiver does. It works in passes
 // over the messages that have reached [Options.UnreadAfter] since the last one. A pass only puts
 // notices into a table, from which two couriers send them: one makes the first attempts, and the
-// other repeats those that have failed, one at a time.
+// other repeats those that have failed, one in each request.
 type notifier struct {
 	opts    *Options
 	failed  func(operation string, err error) bool

@@ -21,6 +21,9 @@ import (
 // timeout, an endpoint may have sent e-mails that it is asked for again.
 const firstNotices, noticeTime = 8, 3 * time.Second
 
+// leastPatience is how long a request may always take before the next one begins beside it.
+const leastPatience = time.Second
+
 // singlyFor is how long each notice gets its own request after a failure without names. In a shared
 // one, the notices before the culprit would be handled twice.
 const singlyFor = 10 * time.Minute
@@ -95,10 +98,14 @@ const (
 	Refused
 )
 
-// A Line sends one batch at a time. It is not safe for concurrent use.
+// A Line sends batches at the pace of the endpoint. It is safe for concurrent use.
 type Line struct {
 	notices *Notices
-	pace    pace
+
+	mu   sync.Mutex
+	pace pace
+	// each is how long a notice has taken in the last batch that was handled.
+	each time.Duration
 	// notBefore is the end of its own pause, and singlyUntil that of [singlyFor].
 	notBefore, singlyUntil time.Time
 }
@@ -108,21 +115,42 @@ func (n *Notices) Line() *Line { return &Line{notices: n, pace: pace{most: first
 
 // Most returns how many notices the next batch may have.
 func (l *Line) Most() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	if l.sendsSingly() {
 		return min(l.pace.most, firstNotices)
 	}
 	return l.pace.most
 }
 
+// Patience returns how long a batch may take before it probably hangs.
+func (l *Line) Patience(b *Batch) time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return max(leastPatience, 2*l.each*time.Duration(len(b.events)))
+}
+
+// Overtake makes the next batch a single notice. The endpoint may only be slow, and handle one
+// request at a time: a large batch would then time out behind the open one.
+func (l *Line) Overtake() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.pace.shrink()
+}
+
 func (l *Line) sendsSingly() bool { return time.Now().Before(l.singlyUntil) }
 
 // Pause returns how long to wait before the next request, if anything.
 func (l *Line) Pause() time.Duration {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	return max(time.Until(l.notBefore), time.Until(time.UnixMilli(l.notices.notBefore.Load())))
 }
 
 // BackOff begins a pause, which grows until a request succeeds.
 func (l *Line) BackOff() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	l.notBefore = time.Now().Add(l.notices.sender.backoff(l.pace.nextPause(), nil))
 }
 
@@ -130,15 +158,19 @@ func (l *Line) BackOff() {
 // even if all have failed.
 func (l *Line) Send(ctx context.Context, b *Batch) (outcomes []Outcome, isHandled bool) {
 	begin, size := time.Now(), len(b.events)
+	l.mu.Lock()
 	if l.sendsSingly() {
 		size = 1
 	}
+	l.mu.Unlock()
 	results := make([]result, len(b.events)/size)
 	var sending sync.WaitGroup
 	for i := range results {
 		sending.Go(func() { results[i] = l.notices.send(ctx, b.events[i*size:(i+1)*size]) })
 	}
 	sending.Wait()
+	l.mu.Lock()
+	defer l.mu.Unlock()
 	for _, r := range results {
 		outcomes, isHandled = append(outcomes, r.outcomes...), isHandled || r.isHandled
 		if r.isUnnamed {
@@ -150,7 +182,8 @@ func (l *Line) Send(ctx context.Context, b *Batch) (outcomes []Outcome, isHandle
 		return outcomes, false
 	}
 	l.pace.succeeded()
-	inTime := math.Ceil(float64(len(b.events)) * float64(noticeTime) / float64(time.Since(begin)+1))
+	l.each = time.Since(begin) / time.Duration(len(b.events))
+	inTime := math.Ceil(float64(noticeTime) / float64(l.each+1))
 	inBytes := max(1, len(b.events)*maxBatchBytes/b.bytes)
 	// Small requests say little about large ones.
 	l.pace.most = int(min(float64(min(l.pace.most, inBytes, firstNotices*len(b.events))), inTime))
