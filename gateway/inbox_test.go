@@ -151,6 +151,32 @@ func TestACrowdGetsItsInboxes(t *testing.T) {
 	}
 }
 
+func TestOnlyMembersWithCostlyInboxesWaitForTheirTurn(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1)
+	r.add("chat:1", "ann")
+	r.db.SQL("INSERT INTO starling.memberships SELECT 'chat:' || n, 'eve' FROM generate_series(1, 5000) n")
+	somebodyWaited := func() bool {
+		_, page := r.gws[0].get("/metrics")
+		return !strings.Contains(page, "reads_delayed_seconds_total 0\n")
+	}
+	ann, nobody := r.connect(0, "ann"), r.connect(0, "nobody")
+	for range 20 {
+		require.Len(t, ann.inbox(`{}`).Channels, 1)
+		require.Empty(t, nobody.inbox(`{}`).Channels)
+	}
+	require.False(t, somebodyWaited())
+
+	for range 4 {
+		r.connect(0, "eve").inbox(`{}`)
+	}
+	for range 200 {
+		r.connect(0, "eve").say(`{"type":"inbox","id":1,"payload":{}}`)
+	}
+	eventually(t, somebodyWaited, "Eve waits")
+	require.Len(t, result[inboxPage](t, ann.request("inbox", "").reply()).Channels, 1, "Ann needs no second try")
+}
+
 func TestReactionsChangeNoEntryOrCount(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 1, set(`history.rules=[{channels: ["chat:*", "quiet:*"], messages: 2000, keep: 720h},
