@@ -114,7 +114,7 @@ func (r *report) summarize() {
 	all := []string{
 		validRequests, answersOrder, liveMessages, bulkOnce, countsOfEvents, oneOpening, answersEnd, oneEnd, answersLast,
 		survivorStores, outsiderGap, overloadEnds, healing, onlyMembers, removalsApply, inboxIsLive, noticesArrive,
-		noticesOnce, noLateMessage,
+		noticesOnce, noLateMessage, membersGetIn,
 	}
 	for _, p := range promises {
 		all = append(all, p.words)

@@ -19,6 +19,7 @@ import (
 // Promises of docs/rooms.md, which are checked on the spot.
 const (
 	onlyMembers   = "Only a committed membership lets a guest join"
+	membersGetIn  = "An added member is not refused"
 	removalsApply = "A removed member leaves the channel"
 	inboxIsLive   = "A live inbox equals a fresh one and the table"
 	noticesArrive = "Only members who have not read a message get its notice, always with one id"
@@ -104,17 +105,21 @@ func (g *guest) act() {
 func (g *guest) probeRemoval(via *gateway) {
 	begin, member, channel := g.now(), g.name+"-probe", fmt.Sprint("kept:secret-", g.ids.Add(1))
 	var leaked, witnessed atomic.Bool
-	enter := func(member string, got *atomic.Bool) (*conn, bool) {
+	enter := func(member string, got *atomic.Bool) (_ *conn, code string) {
 		n := g.connect(g.gateway, member, func(e event) { got.CompareAndSwap(false, e.Type == messageType) })
-		return n, n.ask("join", object{"channel": channel, "presence": "none"}).Code == ""
+		return n, n.ask("join", object{"channel": channel, "presence": "none"}).Code
 	}
 	isAdded := g.sql.try(fmt.Sprintf("SELECT starling.add_member('%s', '%s')", channel, member))
-	removed, isIn := enter(member, &leaked)
+	removed, refusal := enter(member, &leaked)
 	defer removed.close()
-	witness, isWatching := enter("witness", &witnessed)
+	witness, witnessRefusal := enter("witness", &witnessed)
 	defer witness.close()
+	if isAdded && !g.mayHaveLostCommits(begin) {
+		g.judge(membersGetIn).that(refusal != "forbidden", nil,
+			"at %s, %s was refused in %s", seconds(g.now()), member, channel)
+	}
 	switch {
-	case !isAdded || !isIn || !isWatching:
+	case !isAdded || refusal != "" || witnessRefusal != "":
 		return
 	case via == nil:
 		g.sql.try(fmt.Sprintf(`BEGIN; SELECT starling.remove_member('%s', '%s');
