@@ -84,6 +84,7 @@ spec:
       nginx.ingress.kubernetes.io/proxy-read-timeout: "3600"
       nginx.ingress.kubernetes.io/proxy-send-timeout: "3600"
     tls:
+      # kubectl create secret tls chat-tls --cert=FILE --key=FILE, or let cert-manager create it.
       secretName: chat-tls
 
   drain:
