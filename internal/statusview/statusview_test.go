@@ -146,6 +146,28 @@ func TestLinesOmitWhatIsUnknownOrHarmless(t *testing.T) {
 		"To cancel, restore history.rules. To delete them now, run: UPDATE")
 }
 
+func TestLinesShowEachFailingDependencyOnce(t *testing.T) {
+	o := &overview.Overview{Gateways: []overview.Gateway{
+		{
+			Node: "a", Stored: &overview.Stored{Archive: &overview.Archive{FailingSeconds: 7, Error: "timeout"}},
+			Dependencies: []overview.Dependency{
+				{Name: "storage.postgres", FailingSeconds: 7, Error: "timeout"},
+				{Name: "queue", FailingSeconds: 180, Error: "refused"},
+				{Name: "checks.url", Error: "status 400", Unsure: true},
+			},
+		},
+		{Node: "b", Dependencies: []overview.Dependency{
+			{Name: "works"}, {Name: "queue", FailingSeconds: 5, Error: "refused"},
+		}},
+	}}
+	lines := Lines(o, false)
+	require.Equal(t, []string{
+		"a has failed to keep messages in the database for 7s: timeout",
+		"a has failed to use queue for 3m: refused",
+		"b has failed to use queue for 5s: refused",
+	}, lines[8:])
+}
+
 func TestParseFormat(t *testing.T) {
 	for _, f := range []Format{FormatTable, FormatWide, FormatJSON, FormatYAML} {
 		got, err := ParseFormat(string(f))
