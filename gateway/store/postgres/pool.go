@@ -167,7 +167,7 @@ func (p *pool) keep(l *link) {
 // serve gives the idle connections to those who wait, and opens more if these are not enough.
 func (p *pool) serve() {
 	if p.ctx.Err() != nil {
-		p.refuse(failf(ErrUnavailable, "the archive is closed"), func(*waiter) bool { return true })
+		p.refuse(failf(ErrUnavailable, "the database is closed"), func(*waiter) bool { return true })
 	}
 	for next := p.next(); next >= 0 && len(p.idle) > 0; next = p.next() {
 		w, last := p.waiting[next], len(p.idle)-1

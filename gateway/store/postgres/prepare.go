@@ -143,7 +143,7 @@ func (db *DB) migrate(ctx context.Context, c *conn) error {
 	if err := c.exec(ctx, claim, known, db.cfg.Cluster, db.cfg.Namespace); err != nil {
 		return err
 	}
-	db.cfg.Logger.Info("archive tables updated", "schema", db.cfg.Schema, "format", known)
+	db.cfg.Logger.Info("database tables updated", "schema", db.cfg.Schema, "format", known)
 	return nil
 }
 

@@ -147,7 +147,7 @@ func TestConfigIsChecked(t *testing.T) {
 	a, err := postgres.Open(postgres.Config{URL: fixed(""), Cluster: "c", Schema: strings.Repeat("s", 63)})
 	require.NoError(t, err)
 	a.Close()
-	require.EqualError(t, a.Prepare(t.Context()), "preparing the database: the archive is closed")
+	require.EqualError(t, a.Prepare(t.Context()), "preparing the database: the database is closed")
 	for _, tt := range []struct {
 		cfg  postgres.Config
 		text string
