@@ -1,7 +1,9 @@
 package postgres_test
 
 import (
+	"bytes"
 	"fmt"
+	"log/slog"
 	"strconv"
 	"strings"
 	"testing"
@@ -151,7 +153,8 @@ func TestShorterKeepWaits(t *testing.T) { //nolint:tparallel // the subtests sha
 	}
 }
 
-// During the wait, nothing else deletes either. Afterwards, the deleted messages are counted.
+// During the wait, nothing else deletes either, and the log says once what will go and when.
+// Afterwards, the deleted messages are counted.
 func testWaitHoldsEverything(t *testing.T, s *store) {
 	cfg, registry := s.cfg, prometheus.NewRegistry()
 	cfg.Now = func() time.Time { return time.Now().AddDate(10, 0, 0) } // a wrong clock
@@ -161,7 +164,8 @@ func testWaitHoldsEverything(t *testing.T, s *store) {
 	s.saveReads(t, []postgres.Read{{Member: "ann", Channel: "chat:1", MID: "m"}})
 	s.sql("UPDATE $.reads SET at = now() - interval '30 days'")
 	require.NotEmpty(t, s.deploy(t, "chat:*=87"))
-	cfg.Registerer = registry
+	var log bytes.Buffer
+	cfg.Registerer, cfg.Logger = registry, slog.New(slog.NewTextHandler(&log, nil))
 	s = &store{open(t, cfg), s.server, cfg}
 	expire := func() []string {
 		s.pass(t, rules("chat:*=87"))
@@ -173,6 +177,13 @@ func testWaitHoldsEverything(t *testing.T, s *store) {
 	}
 	require.Equal(t, []string{"30", "1"}, expire())
 	require.WithinDuration(t, time.Now().Add(24*time.Hour), s.Shortening().Due, time.Hour)
+	due := s.Shortening().Due.Format("2006-01-02T15:04:05.000Z")
+	const change = `change="keep of \"chat:*\" is shortened from 8760h to 87h"`
+	require.Contains(t, log.String(), fmt.Sprintf(
+		`level=WARN msg="shorter keep will delete messages" %s due=%s to_cancel="restore history.rules" `+
+			"messages=30 to_delete_now=%q", change, due, s.Shortening().Confirm))
+	expire()
+	require.Equal(t, 1, strings.Count(log.String(), "level=WARN"), log.String())
 
 	s.sql(fmt.Sprintf("DO 'BEGIN %s; ASSERT false; EXCEPTION WHEN raise_exception THEN END'",
 		strings.ReplaceAll(earlierRelease(87), "'", "''"))) // a rollback cannot apply the typo
@@ -181,10 +192,14 @@ func testWaitHoldsEverything(t *testing.T, s *store) {
 	s.server.SQL(s.Shortening().Confirm)
 	require.Equal(t, []string{"0", "0"}, expire())
 	require.Nil(t, s.Shortening())
+	require.Contains(t, log.String(), `level=INFO msg="shorter keep applies" `+change)
 	metrics, err := registry.Gather()
 	require.NoError(t, err)
 	require.Equal(t, "starling_archive_expired_total", metrics[0].GetName())
 	require.InDelta(t, 30, metrics[0].GetMetric()[0].GetCounter().GetValue(), 0)
+
+	s.look(t, "chat:*=8") // no message is that old
+	require.Regexp(t, `level=WARN msg="history rules keep fewer messages" .* due=.* to_confirm="UPDATE `, log.String())
 }
 
 // In a large table, a sample gives the number. The gateway that deletes notices what it misses.
