@@ -41,6 +41,8 @@ type fakeAPI struct {
 	url, kubeconfig string
 	written         sync.Map    // the user agent and the body, by path
 	stalled         atomic.Bool // no request gets a response
+	forbidden       sync.Map    // the paths at which writes fail
+	rolledOut       atomic.Bool // an earlier operator has rolled chat out
 }
 
 func startAPI(t *testing.T) *fakeAPI {
@@ -63,7 +65,7 @@ func startAPI(t *testing.T) *fakeAPI {
 		for _, kind := range kinds {
 			name := strings.ToLower(kind)
 			list.APIResources = append(list.APIResources, metav1.APIResource{Name: name, Kind: kind, Namespaced: true})
-			mux.HandleFunc("GET "+path+"/namespaces/web/"+name, watch(list.GroupVersion, kind))
+			mux.HandleFunc("GET "+path+"/namespaces/web/"+name, api.watch(list.GroupVersion, kind))
 		}
 		serve(path, list)
 	}
@@ -84,6 +86,10 @@ func startAPI(t *testing.T) *fakeAPI {
 			mux.ServeHTTP(w, r)
 			return
 		}
+		if _, ok := api.forbidden.Load(r.URL.Path); ok {
+			w.WriteHeader(http.StatusForbidden)
+			return
+		}
 		body, _ := io.ReadAll(r.Body)
 		api.written.Store(r.URL.Path, r.UserAgent()+" "+string(body))
 		if !json.Valid(body) {
@@ -99,18 +105,22 @@ func startAPI(t *testing.T) *fakeAPI {
 }
 
 // watch sends the objects of a kind, which never change.
-func watch(version, kind string) http.HandlerFunc {
+func (api *fakeAPI) watch(version, kind string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		send := func(event, metadata, spec string) {
-			fmt.Fprintf(w, `{"type":%q,"object":{"apiVersion":%q,"kind":%q,"metadata":{"resourceVersion":"1",%s},"spec":{%s}}}`,
-				event, version, kind, metadata, spec)
+		send := func(event, metadata, spec, status string) {
+			fmt.Fprintf(w, `{"type":%q,"object":{"apiVersion":%q,"kind":%q,"metadata":{"resourceVersion":"1",%s},`+
+				`"spec":{%s},"status":{%s}}}`, event, version, kind, metadata, spec, status)
 		}
 		if kind == "RealtimeCluster" {
 			const spec = `"replicas":2,"auth":{"type":"Anonymous"}`
-			send("ADDED", `"namespace":"web","name":"chat"`, spec)
-			send("ADDED", `"namespace":"web","name":"shop"`, spec+`,"pod":{"image":"other"}`)
+			status := ""
+			if api.rolledOut.Load() {
+				status = `"image":"operator:v0","conditions":[{"type":"RolledOut","status":"True"}]`
+			}
+			send("ADDED", `"namespace":"web","name":"chat"`, spec, status)
+			send("ADDED", `"namespace":"web","name":"shop"`, spec+`,"pod":{"image":"other"}`, "")
 		}
-		send("BOOKMARK", `"annotations":{"k8s.io/initial-events-end":"true"}`, "")
+		send("BOOKMARK", `"annotations":{"k8s.io/initial-events-end":"true"}`, "", "")
 		w.(http.Flusher).Flush()
 		<-r.Context().Done()
 	}
@@ -224,6 +234,28 @@ func TestOperatorIsNotReadyWithoutItsCaches(t *testing.T) {
 	require.NoError(t, cmd.Start())
 	require.Eventually(t, func() bool { return strings.Contains(get(t, "http://"+ports[0]+"/readyz"), "cache failed") },
 		time.Minute, 10*time.Millisecond)
+}
+
+// `helm upgrade --wait` returns once the new operator is ready, which is before it leads. A wait
+// for RolledOut that follows must not see the old operator's result.
+func TestANewOperatorIsOnlyReadyOnceItHasEndedRolledOut(t *testing.T) {
+	const status = "/apis/realtime.starling.dev/v1alpha1/namespaces/web/realtimecluster/chat/status"
+	api := startAPI(t)
+	api.rolledOut.Store(true)
+	api.forbidden.Store("/apis/coordination.k8s.io/v1/namespaces/system/leases", true) // it never leads
+	api.forbidden.Store(status, true)
+	ports, err := freeport.PickForTest(1)
+	require.NoError(t, err)
+	require.NoError(t, api.operator(t, "--probe-listen="+ports[0]).Start())
+	readiness := func() string { return get(t, "http://"+ports[0]+"/readyz") }
+	require.Eventually(t, func() bool { return !strings.Contains(readiness(), "cache failed") },
+		time.Minute, 10*time.Millisecond)
+	require.Contains(t, readiness(), "image failed")
+
+	api.forbidden.Delete(status)
+	require.Eventually(t, func() bool { return readiness() == "ok" }, time.Minute, 10*time.Millisecond)
+	written, _ := api.written.Load(status)
+	require.Contains(t, written, `"status":"False","type":"RolledOut"`)
 }
 
 func TestSecondSignalKillsAStuckOperator(t *testing.T) {
