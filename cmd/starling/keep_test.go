@@ -1,9 +1,14 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -11,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/client"
+	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/internal/gatewaytest"
 	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 	"github.com/starling-realtime/starling/internal/postgrestest"
@@ -138,4 +144,50 @@ func confirmed(c *raw.Conn, typ, payload string) (mid string, ok bool) {
 		return "", err == nil
 	}
 	return answer.Body().MID, true
+}
+
+// A copy, such as a restored backup, has the original's name, database and schema.
+func TestACopyInAnotherNamespaceCannotUseTheOriginalsTables(t *testing.T) {
+	t.Parallel()
+	db, secrets := postgrestest.Start(t), filepath.Join(t.TempDir(), ".env")
+	require.NoError(t, os.WriteFile(secrets, []byte("URL="+db.URL()), 0o600))
+	rendered := contentOf(t, "../../controllers/resources/testdata/minimal.golden.yaml") // in the namespace web
+	for source, flagsIn := range map[string]func(namespace string) []string{
+		"operator": func(namespace string) []string {
+			flags := regexp.MustCompile(`--(cluster|namespace|join|mesh-key-file)=.*`)
+			return flags.FindAllString(strings.ReplaceAll(rendered, "web", namespace), -1)
+		},
+		"manifest": func(namespace string) []string {
+			path := filepath.Join(t.TempDir(), "cluster.yaml")
+			require.NoError(t, os.WriteFile(path, []byte("apiVersion: realtime.starling.dev/v1alpha1\n"+
+				"kind: RealtimeCluster\nmetadata: {name: chat, namespace: "+namespace+"}\nspec: {}"), 0o600))
+			return []string{"--file=" + path}
+		},
+	} {
+		// The gateways have no mesh, so they don't resolve the Service's name.
+		start := func(namespace string) *gateway.Gateway {
+			cfg, _, err := configure(t, nil, append(flagsIn(namespace), "--anonymous", "--secrets="+secrets,
+				"--set=storage.postgres={urlSecretRef: {name: db, key: URL}, schema: "+source+"}")...)
+			require.NoError(t, err)
+			g, err := gateway.New(cfg, gateway.Options{})
+			require.NoError(t, err)
+			t.Cleanup(func() { require.NoError(t, g.Close(context.Background())) })
+			return g
+		}
+		await := func(handler http.Handler, path, want string) {
+			eventually(t, source, func() error {
+				w := httptest.NewRecorder()
+				handler.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost"+path, nil))
+				if !strings.Contains(w.Body.String(), want) {
+					return fmt.Errorf("%s does not contain %q: %s", path, want, w.Body)
+				}
+				return nil
+			})
+		}
+		await(start("production").Handler(), "/readyz", "ok")
+		copied := start("staging")
+		await(copied.AdminHandler(), "/status", `belongs to cluster \"chat\" in namespace \"production\"`)
+		await(copied.Handler(), "/readyz", "unavailable")
+		await(start("production").Handler(), "/readyz", "ok") // the original's next gateway
+	}
 }
