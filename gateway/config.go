@@ -87,7 +87,7 @@ func (c *Config) BindFlags(fs *pflag.FlagSet) {
 	fs.Var(ListenAddress{&c.AdminListen, ""}, "admin-listen",
 		"address for metrics, health, status, drains and the dashboard, host:port or port")
 	fs.Var(ListenAddress{&c.MeshListen, ""}, "mesh-listen",
-		"address for other gateways, UDP and TCP, host:port or port; only loopback without other mesh flags")
+		"address for other gateways, UDP and TCP, host:port or port (without --join or mesh flags: a free loopback port)")
 	fs.StringVar(&c.MeshAdvertise, "mesh-advertise", c.MeshAdvertise,
 		"mesh address that other gateways connect to, host or host:port (default: detected)")
 	fs.StringSliceVar(&c.Join, "join", c.Join,
