@@ -11,6 +11,23 @@ import {
   open, ORIGIN, pages, PASSWORD, PHONE, program, publish, remove, say, sent, signIn, sql, useDevelopmentServer, visit,
 } from './lib/team-chat.mjs';
 
+/** Lets 10 s pass on a page's fake clock. Returns how often its room has changed, and it has asked for a token. */
+async function stirring(page) {
+  let tokens = 0;
+  page.on('request', (request) => { tokens += Number(request.url().endsWith('/api/token')); });
+  await page.evaluate(() => {
+    globalThis.changes = 0;
+    // React can replace <main> itself. The sidebar shows other rooms, which may change.
+    const count = (list) => { globalThis.changes += list.filter(({ target }) => !target.closest('aside')).length; };
+    new MutationObserver(count).observe(document.querySelector('.app'), { childList: true, subtree: true });
+  });
+  for (let second = 0; second < 10; second += 1) {
+    await page.clock.fastForward(1_000);
+    await sleep(50); // The gateway answers in real time.
+  }
+  return { changes: await page.evaluate(() => globalThis.changes), tokens };
+}
+
 test('two people chat, edit and delete', async (t) => {
   await useDevelopmentServer(t);
   const [, ada, ben] = await meet('Basics', 'Ada', 'Ben');
@@ -36,6 +53,7 @@ test('two people chat, edit and delete', async (t) => {
 test('three people: a private room appears with an invitation, and disappears with a removal', async (t) => {
   await useDevelopmentServer(t);
   const [ada, ben, cleo] = [await signIn('Ada'), await signIn('Ben'), await signIn('Cleo')];
+  await cleo.clock.install();
   for (const page of [ada, ben, cleo]) await visit(page, 'chat:general');
   await button(ada, 'New chat').click();
   await ada.getByLabel('Name of the room').fill('Surprise');
@@ -51,6 +69,7 @@ test('three people: a private room appears with an invitation, and disappears wi
   await say(ada, 'A party');
   await cleo.goto(ada.url());
   await cleo.getByText('This room is private').waitFor();
+  assert.deepEqual(await stirring(cleo), { changes: 0, tokens: 0 }, 'after a link');
 
   await button(ada, 'Invite').click();
   const change = (name, action) => button(ada.getByRole('dialog').locator('li', { hasText: name }), action).click();
@@ -63,12 +82,8 @@ test('three people: a private room appears with an invitation, and disappears wi
   await looksGood(ada, 'members');
   await change('Cleo', 'Remove');
   await cleo.getByText('You are no longer in Surprise').waitFor();
-  await cleo.evaluate(() => {
-    globalThis.changes = 0;
-    new MutationObserver((list) => { globalThis.changes += list.length; })
-      .observe(document.querySelector('main'), { childList: true, subtree: true });
-  });
   await link(cleo, 'Surprise').waitFor({ state: 'detached' });
+  assert.deepEqual(await stirring(cleo), { changes: 0, tokens: 0 }, 'after a removal');
   await ben.locator('.notice', { hasText: /Ada. removed .Cleo/ }).waitFor();
   await ben.getByTitle('Members').click();
   await button(ben, 'Leave').click();
@@ -247,7 +262,7 @@ test('a gateway is killed: nobody leaves, every message arrives, and the sidebar
   assert.equal(await ben.evaluate(() => globalThis.changes), 0, 'the people in the room must not change');
 });
 
-test('older and newer messages load while scrolling, and the others stay in place', async () => {
+test('a copied link shows its message, others load while scrolling, and the visible ones stay in place', async () => {
   const page = await signIn('Ada');
   const channel = await createRoom('Long', page);
   const mids = [];
@@ -269,11 +284,17 @@ test('older and newer messages load while scrolling, and the others stay in plac
   await numbered(220).waitFor();
   assert.ok(await inView(numbered(220)));
   for (const [first, to] of [[171, 'near'], [121, 'top'], [71, 'top']]) await staysInPlace(first + 3, to, first - 50);
-  await say(page, 'About that one');
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await act(message(page, 'Message 60.'), 'Copy the link');
+  await page.getByText('The link is copied').waitFor();
+  await field(page).fill('About that one: ');
+  await field(page).press('ControlOrMeta+v');
+  await field(page).press('Enter');
   await until(() => inView(message(page, 'About that one')), Boolean, 'the own message in view');
 
-  await page.goto(`${ORIGIN}/#${channel}?message=${mids[60]}`);
+  await message(page, 'About that one').locator('.text a').click();
   await page.locator('[data-target=true]', { hasText: 'Message 60.' }).waitFor();
+  assert.deepEqual(page.context().pages().map((tab) => tab.url()), [`${ORIGIN}/#${channel}?message=${mids[60]}`]);
   assert.deepEqual([await inView(numbered(60)), await numbered(100).count()], [true, 0]);
   await looksGood(page, 'link');
   for (const last of [84, 134]) await staysInPlace(last - 3, 'end', last + 50);
@@ -698,7 +719,7 @@ test('the page asks before it creates an account, and signing out reaches the ot
   excuse(page, /status of 401/);
 });
 
-test('while scrolled up, a button, the sidebar and the title count new messages', async () => {
+test('new messages are counted while scrolled up, and in the title of a hidden tab unless the room is muted', async () => {
   const [channel, ada] = await meet('Busy', 'Reader');
   for (let i = 1; i <= 40; i += 1) await publish(channel, { payload: { text: `Message ${i}.` } });
   await message(ada, 'Message 40.').waitFor();
@@ -711,6 +732,24 @@ test('while scrolled up, a button, the sidebar and the title count new messages'
   await button(ada, '2 new messages').click();
   await until(() => inView(message(ada, 'Hello?')), Boolean, 'the new message in view');
   await until(() => ada.title(), (title) => title === 'Starling chat', 'the title');
+
+  const titled = (wanted) => until(() => ada.title(), (title) => title === wanted, `the title ${wanted}`);
+  const other = await createRoom('Not open', ada);
+  await link(ada, 'Not open').waitFor();
+  // Headless Chromium never hides a page.
+  await ada.evaluate(() => {
+    Object.defineProperties(document, { hidden: { value: true }, visibilityState: { value: 'hidden' } });
+    document.dispatchEvent(new Event('visibilitychange', { bubbles: true }));
+  });
+  // Events count for the open room. The other one takes a request, which a hidden page only sends with whileHidden.
+  for (const room of [channel, other]) await publish(room, { payload: { text: 'Anybody there?' } });
+  await titled('(2) Starling chat');
+  for (const [action, count, muted] of [['Mute', 1, 'true'], ['Unmute', 2, 'false']]) {
+    await button(ada, 'Settings').click();
+    await ada.getByRole('button', { name: new RegExp(`^${action} `) }).click();
+    await titled(`(${count}) Starling chat`);
+    assert.equal(await link(ada, 'Busy').getAttribute('data-muted'), muted);
+  }
 });
 
 test('a message that a gateway accepts just after its room was deleted is deleted, too', async () => {
