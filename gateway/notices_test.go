@@ -235,10 +235,10 @@ func TestARecipientWhoseEmailsSucceedSlowlyHoldsUpNobody(t *testing.T) {
 
 // With one timeout after another, Zoe would wait for minutes.
 func TestRecipientsWhoseEmailsHangHoldUpNobody(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("waits for requests that hang")
 	}
-	t.Parallel()
 	for name, rooms := range map[string]string{
 		"in other rooms": `SELECT 'chat:' || n, 'guest' || n FROM generate_series(1, 14) n UNION ALL SELECT 'chat:z', 'zoe'`,
 		"in her room":    `SELECT 'chat:z', 'guest' || n FROM generate_series(1, 14) n UNION ALL SELECT 'chat:z', 'zoe'`,

@@ -67,9 +67,10 @@ func (f *failures) end(a attempt, outcomes []webhooks.Outcome, now time.Time) (i
 	// Requests that overtook this one prove nothing: an outage may have ended just before them.
 	overtaking := f.delivered - a.delivered
 	f.note(a.sent, outcomes, a.began, now)
-	for i, n := range a.sent {
+	for i, outcome := range outcomes {
+		n := a.sent[i]
 		delete(f.sending, n.Member)
-		isHopeless = append(isHopeless, f.isHopeless(n.Membership, outcomes[i], f.delivered-overtaking, now))
+		isHopeless = append(isHopeless, f.isHopeless(n.Membership, outcome, f.delivered-overtaking, now))
 	}
 	return isHopeless
 }
