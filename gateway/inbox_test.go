@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/stretchr/testify/require"
@@ -232,6 +233,33 @@ func TestAnInboxHearsOfExpiredMessages(t *testing.T) {
 			return slices.Equal(ann.inbox(`{}`).lines(), []string{"chat:1 0"})
 		}, "an event after the deletion")
 	}
+}
+
+// A write that waits for a lock can still store a message that has left the memory meanwhile.
+func TestAnInboxWaitsForAMessageThatHasLeftTheMemoryUnwritten(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, set("capacity.historyBytes=1048576"))
+	r.add("chat:1", "ann")
+	r.add("chat:2", "cid")
+	r.awaitChanges()
+	ann := r.connect(0, "ann")
+	require.Equal(t, []string{"chat:1 0"}, ann.inbox(`{}`).lines())
+
+	lock := postgrestest.Connect(t, r.db.URL())
+	lock.SQL("BEGIN; LOCK starling.messages IN SHARE MODE")
+	r.post("chat:1", "ben", "hi")
+	r.post("chat:2", "ben", "hi")
+	for i := range 40 {
+		r.post(fmt.Sprint("brief:", i), "ben", strings.Repeat("x", 40_000))
+	}
+	cid := r.connect(0, "cid") // only begins to watch now
+	require.Equal(t, []string{"chat:2 0"}, cid.inbox(`{}`).lines())
+	time.Sleep(300 * time.Millisecond) // for an event that comes too early
+	_, metrics := r.gws[0].get("/metrics")
+	require.Contains(t, metrics, "starling_inbox_events_total 0\n", "no entry has changed yet")
+	lock.SQL("COMMIT")
+	ann.awaitEntry("chat:1")
+	cid.awaitEntry("chat:2")
 }
 
 // Each kind of change names its entry, and the entry is current by then.

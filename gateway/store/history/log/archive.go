@@ -236,7 +236,8 @@ func (l *Log) Rewind(logs []Progress) {
 }
 
 // Waiting returns the last entry of each log that the archive lacks, in a channel or, if that is
-// empty, in any. The positions have no time.
+// empty, in any. The positions have no time. If a full memory has forgotten the channel, any entry
+// that was removed unwritten may be one of its own, and a write that has begun can still store it.
 func (l *Log) Waiting(channel string) (list []message.Position) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -245,13 +246,19 @@ func (l *Log) Waiting(channel string) (list []message.Position) {
 			list = append(list, message.Position{Boot: o.boot, Number: n})
 		}
 	}
-	if channel == "" {
+	c := l.memory.channels[channel]
+	switch {
+	case channel == "":
 		for _, o := range l.logs() {
 			add(o, o.has)
 		}
-	} else if c := l.memory.channels[channel]; c != nil && c.rule.Keep > 0 {
+	case c != nil && c.rule.Keep > 0:
 		for _, k := range c.shares {
 			add(k.origin, k.last)
+		}
+	case c == nil && l.IsKept(channel):
+		for _, o := range l.logs() {
+			add(o, o.archive.missed)
 		}
 	}
 	return list
