@@ -28,7 +28,7 @@ func TestGateways(t *testing.T) {
 // TestOffsetsOfVersion1 stops a cluster of the last release that has issued them, and returns with
 // them to one of today.
 func TestOffsetsOfVersion1(t *testing.T) {
-	needsCompat(t)
+	needsAll(t)
 	t.Parallel()
 	before, now := build(t, firstWithStorage.extract(t), "starling"), build(t, root, "starling")
 	u := &upgrade{cluster: newCluster(t, postgrestest.Start(t)), skipsTurns: true}
