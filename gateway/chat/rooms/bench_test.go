@@ -221,6 +221,10 @@ func BenchmarkRooms(b *testing.B) {
 				b.Run("close a room of 50000", w.closeRoom)
 				b.Run("removal", w.removal)
 			})
+			b.Run("after an import", func(b *testing.B) {
+				w.importMembers(b, rows)
+				b.Run("removal", w.removal)
+			})
 		})
 	}
 }

@@ -113,6 +113,18 @@ func (w *world) addToRooms(b *testing.B, rooms int) {
 	})
 }
 
+// importMembers adds memberships as a backend would, so that each passes through the table of
+// changes.
+func (w *world) importMembers(b *testing.B, rows int) {
+	b.Helper()
+	const step = 5000
+	for first := 0; first < rows; first += step {
+		w.db.SQL(fmt.Sprintf(`SELECT count(starling.add_member('imported:' || n / 10, 'imported-' || n / 100 + n %% 10))
+			FROM generate_series(%d, %d) n`, first, first+step-1))
+	}
+	w.awaitChanges(b)
+}
+
 // closeRoom measures the time until the gateway has applied all removals.
 func (w *world) closeRoom(b *testing.B) {
 	w.measureWork(b, func() func() {
