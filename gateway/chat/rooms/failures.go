@@ -50,7 +50,7 @@ func newFailures() failures {
 type attempt struct {
 	sent  []*postgres.Notice
 	began time.Time
-	// delivered is the count of the same name at that time.
+	// delivered is how many notices had been delivered when it began.
 	delivered int
 }
 
@@ -121,7 +121,8 @@ func (f *failures) noteSuccess(member string, notices int, begin, end time.Time)
 // standing reports whether a member's notices need requests of their own, and until when they wait.
 func (f *failures) standing(member string, now time.Time) (isApart bool, heldUntil time.Time) {
 	if began, isSending := f.sending[member]; isSending {
-		return false, now.Add(max(retryPause, now.Sub(began))) // or one member could hang in all requests
+		// Otherwise, one member whose e-mail hangs could block every open request.
+		return false, now.Add(max(retryPause, now.Sub(began)))
 	}
 	if m, isFailing := f.members[member]; isFailing {
 		return true, m.heldUntil
