@@ -29,7 +29,7 @@ const (
 const silentAfter = 5 * time.Second
 
 // A conn is a connection during one operation. A pooler may use another server connection for each
-// transaction, so there must be no session state.
+// transaction, so there must be no session state. The one exception is in names.go.
 type conn struct {
 	link *link
 	quota
@@ -166,7 +166,11 @@ func (c *conn) send(ctx context.Context, list ...statement) error {
 		})
 	}
 	return c.roundTrip(ctx, func(ctx context.Context) error {
-		err := c.link.SendBatch(ctx, &b).Close()
+		err := c.name(ctx, list)
+		if err == nil {
+			err = c.link.SendBatch(ctx, &b).Close()
+		}
+		c.db.checkNames(err)
 		c.answered = c.answered || err == nil
 		for _, s := range list {
 			c.link.described[s.sql] = err == nil // after an error, pgx forgets the types

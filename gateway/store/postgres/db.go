@@ -89,6 +89,8 @@ type DB struct {
 	isAdmitted atomic.Bool
 	// isContested is set once gateways of the first release were seen using tables without an owner.
 	isContested atomic.Bool
+	// sharesSessions is set once named statements have failed: see [DB.checkNames].
+	sharesSessions atomic.Bool
 	// building is set while indexes are built.
 	building  atomic.Bool
 	losses    losses

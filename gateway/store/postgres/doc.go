@@ -22,5 +22,5 @@
 //
 // It needs PostgreSQL 14 or newer. Connections can go through a pooler in transaction mode, such as
 // PgBouncer, because nothing depends on the state of a session. Frequent statements keep their
-// plans in functions: see functions.go.
+// plans in functions: see functions.go. Direct connections also prepare the calls: see names.go.
 package postgres

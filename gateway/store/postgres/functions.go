@@ -77,6 +77,9 @@ func (f function) name(schema string) string {
 	return fmt.Sprintf("gateway_%s_%x", f.topic, hash[:6])
 }
 
+// callPrefix begins each statement that calls a function.
+const callPrefix = "SELECT * FROM starling.gateway_"
+
 // call returns the statement that calls the function, with the same arguments and columns.
 func (f function) call(name string) string {
 	var params []string

@@ -91,6 +91,48 @@ func TestPlansAreMadeOnceAndStayGood(t *testing.T) {
 		FROM pg_stat_statements WHERE query ~ 'gateway_' AND shared_blks_hit + shared_blks_read > 80 * calls`))
 }
 
+func TestADirectConnectionPlansNothingForAChat(t *testing.T) {
+	t.Parallel()
+	server := postgrestest.Start(t, "fsync=off", "autovacuum=off", "shared_preload_libraries=pg_stat_statements",
+		"pg_stat_statements.track_planning=on")
+	server.SQL("CREATE EXTENSION pg_stat_statements")
+	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "starling"}
+	s := &store{open(t, cfg), server, cfg}
+	s.sql("SELECT $.add_member('room', 'ann')")
+	const planned = `SELECT query FROM pg_stat_statements WHERE plans > 0 AND query ~ 'gateway_|^SELECT set_config'`
+	// The server plans the first five executions of a statement on each connection.
+	n := 0
+	eventually(t, func() bool {
+		s.sql("SELECT pg_stat_statements_reset()")
+		n++
+		s.chat(t, n)
+		return len(s.sql(planned)) == 0
+	})
+	require.NotEmpty(t, s.sql("SELECT query FROM pg_stat_statements WHERE query ~ 'gateway_write'"))
+}
+
+// The trigger acts like a pooler that passes for a server: the next transaction has another session.
+func TestLostStatementsFailOneOperation(t *testing.T) {
+	t.Parallel()
+	server := postgrestest.Start(t, "fsync=off")
+	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "starling"}
+	s := &store{open(t, cfg), server, cfg}
+	s.sql("SELECT $.add_member('room', 'ann')")
+	s.chat(t, 1)
+	s.chat(t, 2)
+	s.sql(`CREATE FUNCTION forget() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN EXECUTE ''DEALLOCATE ALL''; RETURN NULL; END';
+		CREATE TRIGGER forget AFTER INSERT ON $.messages EXECUTE FUNCTION forget()`)
+	n := 2
+	eventually(t, func() bool {
+		n++
+		_, err := s.Write(t.Context(), &postgres.Batch{Messages: []message.Message{nth("room", n)}})
+		return err != nil
+	})
+	for i := range 3 {
+		s.chat(t, n+i)
+	}
+}
+
 func TestStatementsWorkWithoutTheirFunctions(t *testing.T) {
 	t.Parallel()
 	server := postgrestest.Start(t)

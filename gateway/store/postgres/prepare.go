@@ -31,12 +31,13 @@ func (c *conn) format(ctx context.Context) (format, error) {
 	return f, c.admit(ctx, f)
 }
 
+// countTablesSQL counts tables that show migrations: at least as many have run. After another
+// gateway has just created them, to_regclass may not know them yet.
+const countTablesSQL = `SELECT CASE WHEN NOT bool_or(relname = 'format') THEN 0 ELSE count(*) END
+	FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname IN ('format', 'owner')`
+
 func (c *conn) readFormat(ctx context.Context) (f format, err error) {
-	// Tables show migrations: at least as many have run. After another gateway has just created them,
-	// to_regclass may not know them yet.
-	const tables = `SELECT CASE WHEN NOT bool_or(relname = 'format') THEN 0 ELSE count(*) END
-		FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname IN ('format', 'owner')`
-	err = c.query(ctx, tables, []any{c.db.cfg.Schema}, []any{&f.tables}, nil)
+	err = c.query(ctx, countTablesSQL, []any{c.db.cfg.Schema}, []any{&f.tables}, nil)
 	if err != nil || f.tables == 0 {
 		return f, err
 	}

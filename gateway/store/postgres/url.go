@@ -239,7 +239,7 @@ func parseURL(original, caFile string) (*pgx.ConnConfig, error) {
 		}
 	}
 	c.RuntimeParams = params
-	// This mode uses no named statements, which would be lost behind a pooler.
+	// This mode names no statements, because they would be lost behind a pooler: see names.go.
 	c.DefaultQueryExecMode, c.DescriptionCacheCapacity = pgx.QueryExecModeCacheDescribe, 128
 	if several {
 		c.ConnectTimeout = cmp.Or(c.ConnectTimeout, hostTimeout)
@@ -283,7 +283,7 @@ const strictIsolation = "strict isolation"
 func checkServer(ctx context.Context, c *pgconn.PgConn, writable bool) error {
 	const settings = `SELECT current_setting('server_version_num')::int < 140000, current_setting('server_version'),
 		current_setting('server_encoding'), pg_is_in_recovery(), current_setting('transaction_read_only'),
-		current_setting('default_transaction_isolation')`
+		current_setting('default_transaction_isolation'), pg_backend_pid(), version()`
 	result := c.ExecParams(ctx, settings, nil, nil, nil, nil).Read()
 	if result.Err != nil {
 		return result.Err
@@ -291,6 +291,9 @@ func checkServer(ctx context.Context, c *pgconn.PgConn, writable bool) error {
 	row := result.Rows[0]
 	if string(row[5]) != "read committed" {
 		c.CustomData()[strictIsolation] = true
+	}
+	if hasOwnSession(c, string(row[6]), string(row[7])) {
+		c.CustomData()[ownSession] = true
 	}
 	switch {
 	case string(row[0]) == "t":

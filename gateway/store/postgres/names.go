@@ -1,0 +1,56 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"strconv"
+	"strings"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// A [function] saves the planning of its statement, but the server still parses and plans each call
+// of it, and the settings before that. A named prepared statement saves this, too. It belongs to a
+// session, so only connections that have a session to themselves use names.
+
+// ownSession is set in the custom data of such a connection.
+const ownSession = "own session"
+
+// hasOwnSession judges a connection by the results of pg_backend_pid() and version(). A pooler
+// invents the process ID that it reports at the login. PGlite shares its only session.
+func hasOwnSession(c *pgconn.PgConn, pid, version string) bool {
+	isPGlite := strings.Contains(version, "wasm") || strings.Contains(version, "emscripten")
+	return pid == strconv.FormatUint(uint64(c.PID()), 10) && !isPGlite
+}
+
+// name prepares the statements whose plan does not depend on the size of a table, unless the
+// connection has done so before.
+func (c *conn) name(ctx context.Context, list []statement) error {
+	_, isOwn := c.link.PgConn().CustomData()[ownSession]
+	if !isOwn || c.db.sharesSessions.Load() {
+		return nil
+	}
+	for _, s := range list {
+		if s.sql != c.settings && s.sql != countTablesSQL && !strings.HasPrefix(s.sql, callPrefix) {
+			continue
+		}
+		sql := c.db.sql(s.sql)
+		if _, err := c.link.Prepare(ctx, sql, sql); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkNames gives names up after an error that shows a shared session: a statement is missing, or
+// exists already. So a pooler that passes for a server only fails the current operations.
+func (db *DB) checkNames(err error) {
+	answer, ok := errors.AsType[*pgconn.PgError](err)
+	if !ok || answer.Code != "26000" && answer.Code != "42P05" {
+		return
+	}
+	wasKnown := db.sharesSessions.Swap(true)
+	if !wasKnown {
+		db.pool.reset()
+	}
+}
