@@ -262,6 +262,36 @@ func TestAnInboxWaitsForAMessageThatHasLeftTheMemoryUnwritten(t *testing.T) {
 	cid.awaitEntry("chat:2")
 }
 
+// The trigger delays one write, and ignores its cancellation. So that write commits after the next
+// one has recorded the message as lost.
+func TestAnInboxHearsOfAMessageThatIsStoredAfterItsGap(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for two timeouts")
+	}
+	t.Parallel()
+	r := startRooms(t, 1, set("capacity.historyBytes=1048576"))
+	r.add("chat:1", "ann")
+	r.awaitChanges()
+	ann := r.connect(0, "ann")
+	require.Equal(t, []string{"chat:1 0"}, ann.inbox(`{}`).lines())
+
+	lock := postgrestest.Connect(t, r.db.URL())
+	lock.SQL(`SELECT pg_advisory_lock(1);
+		CREATE FUNCTION delay() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN LOOP
+			BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NEW; EXCEPTION WHEN query_canceled THEN END;
+		END LOOP; END $$;
+		CREATE TRIGGER delay BEFORE INSERT ON starling.messages FOR EACH ROW WHEN (NEW.channel = 'chat:1')
+			EXECUTE FUNCTION delay()`)
+	r.post("chat:1", "ben", "hi")
+	for i := range 40 {
+		r.post(fmt.Sprint("brief:", i), "ben", strings.Repeat("x", 40_000))
+	}
+	require.Equal(t, []string{"chat:1 0"}, ann.awaitEntry("chat:1"))
+	lock.SQL("SELECT pg_advisory_unlock(1)")
+	ann.await(protocol.TypeInbox)
+	require.Equal(t, []string{`chat:1 1 ben "hi"`}, ann.inbox(`{}`).lines())
+}
+
 // Each kind of change names its entry, and the entry is current by then.
 func TestInboxNamesChangedEntries(t *testing.T) {
 	if testing.Short() {

@@ -151,7 +151,7 @@ func New(cfg Config) *History {
 		h.archiver = archiver.New(archiver.Config{
 			Self: cfg.Boot, Log: h.log, Rules: cfg.Rules, DB: cfg.DB, Bytes: cfg.Bytes / loadShare,
 			Reads: h.reads, Deletions: h.deletions, Send: h.sendStatus, OnKeys: h.learnPastKeys,
-			OnRewind: func() { h.touch("", false) }, OnOpenRows: h.endOrphans, OnDoubled: h.distrust,
+			OnUnseenChange: func() { h.touch("", false) }, OnOpenRows: h.endOrphans, OnDoubled: h.distrust,
 			Compile: cfg.Compile, Logger: cfg.Logger, Registerer: cfg.Registerer,
 		})
 	}

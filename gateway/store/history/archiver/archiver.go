@@ -57,9 +57,9 @@ type Config struct {
 	Bytes     int
 	Reads     *marks.Table[marks.Read]
 	Deletions *marks.Table[marks.Deletion]
-	// Send and OnRewind are those of [StateConfig].
-	Send     func(to hub.Boot, s *Status) bool
-	OnRewind func()
+	// Send and OnUnseenChange are those of [StateConfig].
+	Send           func(to hub.Boot, s *Status) bool
+	OnUnseenChange func()
 	// OnKeys is called with the messages that are not loaded, but whose keys still count, newest
 	// first.
 	OnKeys func([]message.Message)
@@ -115,7 +115,8 @@ func New(cfg Config) *Archiver {
 		Cause: func(err error) string { return string(postgres.Reason(err)) },
 	}
 	a.State = NewState(StateConfig{
-		Self: cfg.Self, Log: cfg.Log, Rules: cfg.Rules, Now: time.Now, Send: cfg.Send, Wake: a.Wake, OnRewind: cfg.OnRewind,
+		Self: cfg.Self, Log: cfg.Log, Rules: cfg.Rules, Now: time.Now, Send: cfg.Send, Wake: a.Wake,
+		OnUnseenChange: cfg.OnUnseenChange,
 	})
 	var registerer prometheus.Registerer
 	if cfg.Log.HasKeptChannels() && cfg.Registerer != nil {

@@ -51,7 +51,7 @@ type Past struct {
 	Token [16]byte
 }
 
-// StateConfig configures a [State]. All fields except OnRewind are required.
+// StateConfig configures a [State]. All fields except OnUnseenChange are required.
 type StateConfig struct {
 	Self  hub.Boot
 	Log   *log.Log
@@ -61,8 +61,9 @@ type StateConfig struct {
 	Send func(to hub.Boot, s *Status) bool
 	// Wake makes the owner call [State.NextBatch] soon.
 	Wake func()
-	// OnRewind is called when the archive has lost messages. It must not block. Optional.
-	OnRewind func()
+	// OnUnseenChange is called when rows of any channel may have changed: the archive has lost
+	// messages, or a slow write has stored some that counted as lost. It must not block. Optional.
+	OnUnseenChange func()
 }
 
 // A State decides who writes to the archive and what, and answers the publishes that wait for it.
@@ -91,6 +92,9 @@ type State struct {
 	stalled    time.Time
 	ownWritten uint64
 	stranger   stranger
+	// gapSettles is when the writes that began before the latest gap time out, or zero. Until then,
+	// one of them can still store messages of that gap.
+	gapSettles time.Time
 	// blind is the period in which this gateway ran while no gateway had read the archive yet.
 	blind struct{ first, last time.Time }
 }
@@ -291,9 +295,18 @@ func (s *State) Written(b *Batch, token [16]byte) {
 }
 
 func (s *State) advance(logs []log.Progress) {
-	isNew := s.cfg.Log.Archived(logs)
+	isNew, hasGap := s.cfg.Log.Archived(logs)
 	if isNew {
 		s.late = false
+	}
+	if hasGap {
+		s.gapSettles = s.cfg.Now().Add(timeout)
+	}
+}
+
+func (s *State) reportUnseenChange() {
+	if s.cfg.OnUnseenChange != nil {
+		s.cfg.OnUnseenChange()
 	}
 }
 
@@ -333,9 +346,7 @@ func (s *State) Rewind(has *Status) {
 func (s *State) rewind(epoch uint64, token [16]byte, logs []log.Progress) {
 	s.status.Epoch, s.status.Token, s.loaded = epoch, token, true
 	s.cfg.Log.Rewind(logs)
-	if s.cfg.OnRewind != nil {
-		s.cfg.OnRewind()
-	}
+	s.reportUnseenChange()
 	s.cfg.Wake()
 }
 
@@ -387,6 +398,10 @@ func (s *State) Work() {
 	if s.lacksPast() {
 		s.blind.last = s.cfg.Now()
 		s.blind.first = cmp.Or(s.blind.first, s.blind.last)
+	}
+	if !s.gapSettles.IsZero() && s.cfg.Now().After(s.gapSettles) {
+		s.gapSettles = time.Time{}
+		s.reportUnseenChange()
 	}
 	s.handOverStranger()
 	s.tell(nil)

@@ -202,17 +202,21 @@ func (l *Log) Progress() (logs []Progress) {
 }
 
 // Archived records what the archive has, so that it can be removed from memory. It reports whether
-// that is more than before.
-func (l *Log) Archived(logs []Progress) (isNew bool) {
+// that is more than before, and whether some of the new entries were removed before their write.
+func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, p := range logs {
-		if o := l.known(p.Boot); o != nil && p.Number > o.archive.has {
-			o.archive.has, o.archive.skipped = p.Number, max(o.archive.skipped, p.Missed)
-			isNew = true
+		o := l.known(p.Boot)
+		if o == nil || p.Number <= o.archive.has {
+			continue
 		}
+		a := &o.archive
+		isFirstReport := a.has == 0 && a.missed == 0 // after a start, it can name a gap of long ago
+		isNew, hasGap = true, hasGap || p.Missed > a.has && !isFirstReport
+		a.has, a.skipped = p.Number, max(a.skipped, p.Missed)
 	}
-	return isNew
+	return isNew, hasGap
 }
 
 // Rewind records that the archive has lost entries. It has nothing of logs that are not listed.
