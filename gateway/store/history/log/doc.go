@@ -63,8 +63,8 @@
 //   - [Log.Resume] only returns [Recovered] if all answered publishes since the offset follow.
 //   - Each publisher's messages stay in order, and none is delivered or replayed twice.
 //   - A message comes after all that its gateway had before, whatever the clocks say.
-//   - Memory is bounded by [Config.Bytes]. A few removed entries are saved beside that, until they
-//     have ended or are written: see open.go and changes.go.
+//   - Memory is bounded by [Config.Bytes], with two exceptions. A removed open message stays until
+//     it ends, and a removed change until the archive has it: see open.go and changes.go.
 //   - Whenever something is removed, offsets that would need it are refused.
 //
 // # Limitations

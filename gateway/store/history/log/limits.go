@@ -11,14 +11,14 @@ import "time"
 //  3. [Config.Bytes] limits all channels together. It removes the oldest entry of any channel.
 //  4. [Rule.Age] limits the age of a channel's messages.
 //
-// Appends to an open message, called pieces, count for neither of the first two. Only the latest
-// change of a message is stored, so ten edits of it are one entry.
+// Appends to an open message, called pieces, don't count towards [Rule.Messages] or [Rule.Bytes].
+// Only the latest change of a message is stored, so ten edits of it are one entry.
 //
-// The first three apply after each new entry, in that order. The age applies before each read. A
+// Limits 1 to 3 apply after each new entry, in that order. The age applies before each read. A
 // regular sweep applies all four. Besides, an entry that arrives late is removed if a newer one of
 // its channel was removed before: see [channel.beginsBeforeAHole].
 //
-// The three limits of a rule wait in these cases:
+// [Rule.Messages], [Rule.Bytes] and [Rule.Age] remove nothing in these cases:
 //
 //   - The archive does not have the oldest entry yet. If a rule allows 100 messages and the
 //     database is down, the channel grows beyond 100, and shrinks once they are written.
@@ -26,9 +26,9 @@ import "time"
 //     see [Log.isFlooded].
 //   - The gateway has just started, and still copies the logs of the others.
 //
-// [Config.Bytes] never waits. If it removes an entry that the archive lacks, the archiver records
-// the loss in the database. If it removes an open message, that is set aside until it is ended as
-// lost.
+// [Config.Bytes] always applies. If it removes an entry that the archive lacks, the archiver
+// records the loss in the database. If it removes an open message, that stays outside the limit
+// until a gateway has ended it with the state "lost".
 
 // sweepStep is how many channels one sweep checks, so that the lock is never held for long.
 const sweepStep = 200
@@ -91,17 +91,17 @@ func (l *Log) isHeld(e *entry) bool {
 	return !isLogClosed && origin.has < open.position.Number
 }
 
-// isFlooded reports whether so many messages have followed an open one that they exceed
-// [Rule.Bytes] by more than a sixteenth of [Config.Bytes]. The open one is then removed once the
-// archive has it, and ends as lost. Otherwise, one channel could take the memory of all others.
+// isFlooded reports whether the open message at the start of a channel must go: the archive has it,
+// and the channel exceeds [Rule.Bytes] by more than a sixteenth of [Config.Bytes]. The message then
+// ends as lost. Otherwise, one channel could take the memory of all others.
 func (l *Log) isFlooded(c *channel) bool {
 	oldest := c.entries[0]
 	return c.bytes > c.rule.Bytes+l.cfg.Bytes/heldShare && !oldest.isWaiting() && l.growingOf(oldest) != nil
 }
 
-// isCopying reports whether this gateway is starting, and still lacks logs of other gateways. One
-// of those may have an open message that holds entries which are here already. The wait ends if
-// no part of the copy arrives for 30 seconds.
+// isCopying reports whether this gateway is starting, and still lacks logs of other gateways. A
+// missing log may have an older open message, which would protect later entries from removal. The
+// wait ends if no part of the copy arrives for 30 seconds.
 func (l *Log) isCopying() bool {
 	if l.replica || len(l.list) == 0 || l.hasAllLogs() {
 		return false
@@ -205,8 +205,8 @@ func (l *Log) sweep(now time.Time) {
 		if len(c.entries) == 0 && len(c.shares) == 0 {
 			l.deleteChannel(c)
 		} else if hasAllLogs {
-			// A copied channel may have arrived as cuts only. While logs are missing, more of its cuts can
-			// arrive, so it must not be forgotten yet.
+			// A copied channel may have no entries, only a record of removed ones. Missing logs can add to
+			// that record, so the channel may only be forgotten once all logs are here.
 			l.listIfEmpty(c)
 		}
 		l.trim(c) // the archive may have written held entries by now

@@ -13,12 +13,14 @@ import (
 //  1. Discovery names the other gateways ([Log.Meet]), and says when it is done ([Log.Begin]).
 //  2. As each one connects ([Log.Up]), this gateway asks it for its log, and for the logs of
 //     stopped gateways: see feed.go.
-//  3. It waits until every gateway has answered, or counts as stopped: see stopped.go.
+//  3. It waits until every gateway has answered or stopped. A silent one counts as stopped after
+//     10 seconds, if this gateway reaches a majority: see stopped.go.
 //  4. If one of them is a replica, the copy is the history, and this gateway is a replica, too. If
 //     a stopped gateway's log is still incomplete, it first waits until a replica has closed that
 //     log.
 //  5. If none is a replica, the whole cluster is starting. The gateway with the lowest boot begins
-//     the history, and the others then get it from that one, as in step 4.
+//     the history, and the others then get it from that one, as in step 4. A gateway that is alone
+//     begins it at once.
 //
 // While it waits, it repeats its questions, so it soon learns of a closed log or a new replica.
 //
@@ -33,16 +35,17 @@ import (
 //     crashed, no channel is kept, or the database does not answer within 4 seconds. Earlier
 //     messages then stay in the table, and clients can page through them once it answers.
 //
-// There can also be a break if another gateway stops before the history has begun, because no
-// replica is left that knows what it had.
+// Even after a clean shutdown, there can be a break if another gateway stops before the history has
+// begun: no replica knows which messages that gateway had.
 //
 // Before it accepts clients, the gateway copies the others' presence, and then waits to become a
 // replica. A deployment stops the next gateway as soon as this one is ready, so the wait lasts as
 // long as the copy keeps arriving. Two timeouts keep a broken peer from blocking the start:
 //
 //   - It stops waiting for the history if none arrives for 5 seconds: see History.AwaitReady.
-//   - It stops waiting for anything after 30 seconds. That time is extended while the copy arrives,
-//     or while the others refuse this gateway: see gateway/readiness.go.
+//   - After 30 seconds, it accepts clients even without the others' presence. That time is extended
+//     while the copy arrives, or while the others refuse its connections, for example because it
+//     has the wrong mesh key: see gateway/readiness.go.
 //
 // Until it is a replica, each publish waits up to a second for that, and is then answered as
 // partial.
@@ -55,9 +58,9 @@ type start struct {
 	isLoading, isRestored bool
 	// isClean is [Past.Clean].
 	isClean bool
-	// lateUntil matters during an upgrade from the previous release, ba286212. Its gateways also load
-	// the archive late, and then pass it on. Meanwhile, this is the time of the newest such message,
-	// and readers use the table up to there: see [Log.doubtfulUntil].
+	// lateUntil matters during an upgrade from release ba286212, whose gateways can load the archive
+	// after their start, and then send its messages here. It is the time of the newest of those
+	// messages. Readers use the table up to that time: see [Log.doubtfulUntil].
 	lateUntil int64
 }
 
@@ -76,8 +79,8 @@ func (l *Log) IsCopyArriving(within time.Duration) bool {
 	return !l.replica && l.cfg.Now().Sub(l.start.copiedAt) < within
 }
 
-// noteCopied records that a part of origin's log has arrived. For a running gateway, only its first
-// answer counts. Later ones bring its new messages, so a busy gateway would block the start.
+// noteCopied records that a part of origin's log has arrived. If origin still runs, only its first
+// answer counts. Later ones bring new messages: if they counted, a busy peer could block the start.
 func (l *Log) noteCopied(origin *gateway) {
 	if origin.answers == 0 || origin.state == incomplete {
 		l.start.copiedAt = l.cfg.Now()
@@ -187,8 +190,8 @@ func (l *Log) Restore(p *Past) {
 			l.add(l.channelOf(m.Channel), origin, m, m.Record(), isRetry[i])
 			continue
 		}
-		// No log here can hold the message if the previous cluster did not know its gateway. That one
-		// ran outside the mesh, or before a start without the database.
+		// A gateway that the previous cluster did not know has no log here. It ran outside the mesh, or
+		// was forgotten when a cluster started without the database.
 		if origin == nil {
 			l.gone.evictedElsewhere = max(l.gone.evictedElsewhere, m.Logged().At)
 		}
