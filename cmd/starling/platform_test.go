@@ -44,6 +44,12 @@ func deploy(t *testing.T, dir string, paste func(value string) string, flags ...
 	require.NotNil(t, command)
 	var args []string
 	require.NoError(t, json.Unmarshal([]byte(command[1]), &args))
+	return launchInstance(t, dir, paste, args, flags)
+}
+
+// launchInstance runs a gateway with the variables of `starling init`, and its address in PORT.
+func launchInstance(t *testing.T, dir string, paste func(value string) string, args, flags []string) *instance {
+	t.Helper()
 	n, secrets := gatewaytest.NewNode(t, "instance", program(t)), variables(t, dir)
 	n.Edit = func(cmd *exec.Cmd) {
 		cmd.Args = slices.Concat(cmd.Args[:1], args, []string{"--admin-listen=127.0.0.1:0"}, flags)
@@ -150,6 +156,35 @@ func TestUpPassesVariablesToItsGateways(t *testing.T) {
 	}
 	up := startUp(t, contentOf(t, dir, "cluster.yaml"), "--secrets-from-env", "--replicas=1")
 	(&instance{t: t, address: up.address(), secrets: variables(t, dir)}).publish("hello")
+}
+
+// The test plays systemd: it runs the unit's command with the unit's variables, on a free port.
+func TestTheUnitForSystemdKeepsMessagesAcrossARestart(t *testing.T) {
+	t.Parallel()
+	dir, db := t.TempDir(), postgrestest.Start(t)
+	initialize(t, dir, "--database", db.URL())
+	page := strings.NewReplacer("\\\n", "", "/etc/starling", dir).Replace(contentOf(t, "../../docs/one-server.md"))
+	require.Contains(t, page, "\nEnvironmentFile="+dir+"/.env\n")
+	command := regexp.MustCompile(`(?m)^ExecStart=\S+/starling (.*)$`).FindStringSubmatch(page)
+	require.NotNil(t, command)
+	start := func() *instance {
+		i := launchInstance(t, dir, asItIs, strings.Fields(command[1]), []string{"--listen=env:PORT"})
+		i.awaitHealth()
+		return i
+	}
+
+	first := start()
+	first.publish("hello")
+	eventually(t, "the message is stored", func() error {
+		if db.SQL("SELECT count(*) FROM starling.messages")[0] != "1" {
+			return errNotYet
+		}
+		return nil
+	})
+	first.process.Kill()
+	status, history := start().request("GET", "/v1/channels/chat:1/history", "")
+	require.Equal(t, http.StatusOK, status, history)
+	require.Contains(t, history, `"hello"`)
 }
 
 func TestOneGatewayNeedsNoMeshKey(t *testing.T) {

@@ -3,7 +3,9 @@
 package envtest
 
 import (
+	"context"
 	"fmt"
+	"os"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -16,6 +18,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
 
 	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/controllers"
@@ -274,6 +277,28 @@ func TestDeletionWorksWithoutTheOperator(t *testing.T) {
 	require.NoError(t, api.Delete(t.Context(), cluster))
 	err := api.Get(t.Context(), client.ObjectKeyFromObject(cluster), cluster)
 	require.True(t, apierrors.IsNotFound(err), "%v", err)
+}
+
+func TestTheProductionSampleAppliesAsItIs(t *testing.T) {
+	text, err := os.ReadFile("../../config/samples/realtimecluster-production.yaml")
+	require.NoError(t, err)
+	cluster := &v1alpha1.RealtimeCluster{}
+	require.NoError(t, yaml.UnmarshalStrict(text, cluster))
+	cluster.Namespace = namespace(t)
+	require.NoError(t, api.Create(t.Context(), cluster))
+	t.Cleanup(func() { _ = api.Delete(context.Background(), cluster) })
+
+	awaitOwned(t, cluster.Namespace, cluster.Name)
+	ingress, key := &networkingv1.Ingress{}, client.ObjectKey{Namespace: cluster.Namespace, Name: "chat-gateway"}
+	await(t, func() error { return api.Get(t.Context(), key, ingress) })
+	require.Equal(t, "chat.example.com", ingress.Spec.Rules[0].Host)
+	d := deployment(t, cluster)
+	require.EqualValues(t, 3, *d.Spec.Replicas)
+	pod, err := yaml.Marshal(d.Spec.Template)
+	require.NoError(t, err)
+	for _, part := range []string{"chat-db", "chat-jwt", "chat-api", "8760h"} {
+		require.Contains(t, string(pod), part)
+	}
 }
 
 func TestRemovingIngressAndNetworkPolicy(t *testing.T) {
