@@ -171,8 +171,8 @@ check-generated: ## Fail if generated files, go.mod or go.sum are out of date
 	@hack/check-generated.sh
 
 .PHONY: check-compat
-check-compat: ## Check that what users of the releases rely on still works (RELEASES=all also builds older ones)
-	CHECK_COMPAT=$(or $(RELEASES),latest) go test -count=1 -parallel 4 -timeout 1h ./test/compat
+check-compat: ## Check that what users of the releases rely on still works (RELEASES=all also builds older ones; SKIP=regexp)
+	CHECK_COMPAT=$(or $(RELEASES),latest) go test -count=1 -parallel 4 -timeout 1h -skip '$(SKIP)' ./test/compat
 
 .PHONY: check-platforms
 check-platforms: ## Check that the code builds on macOS and Windows

@@ -108,8 +108,35 @@ func TestSlowChecksRunIfTheirPartHasChanged(t *testing.T) {
 	for changed, isRun := range map[string]bool{"hub": false, "controllers": true, "go.mod": true} {
 		targets, results, err := runChange(t, changed, "")
 		require.NoError(t, err, results)
-		require.Subset(t, targets, []string{"lint", "test", "chaos", "check-compat", "test-browser", "test-envtest"})
+		require.Subset(t, targets, []string{"lint", "test", "chaos", "check-compat", "test-browser"})
 		require.Equal(t, isRun, slices.Contains(targets, "e2e"), changed)
+		require.Equal(t, isRun, slices.Contains(targets, "test-envtest"), changed)
 		require.Equal(t, !isRun, strings.Contains(results, "left to the night: with_containers make e2e"), changed)
+	}
+}
+
+func TestClientsMeetTheReleasedGatewayIfTheyHaveChanged(t *testing.T) {
+	for changed, step := range map[string]string{"hub": " SKIP=/released_gateway", "client": ""} {
+		_, results, err := runChange(t, changed, "", "code")
+		require.NoError(t, err, results)
+		require.Contains(t, results, "passed: make check-compat"+step+",")
+	}
+}
+
+func TestEnvtestRunsIfAnyOfItsImportsHasChanged(t *testing.T) {
+	list := exec.CommandContext(t.Context(), "go", "list", "-deps", "-test", "-tags=envtest", "./controllers/envtest")
+	list.Dir = "../.."
+	out, err := list.Output()
+	require.NoError(t, err)
+	imports := regexp.MustCompile(`(?m)^github.com/starling-realtime/starling/(internal/\w+|\w+)`)
+	folders := map[string]bool{}
+	for _, match := range imports.FindAllStringSubmatch(string(out), -1) {
+		folders[match[1]] = true
+	}
+	require.Contains(t, folders, "controllers")
+	for folder := range folders {
+		targets, results, err := runChange(t, folder, "", "clusters")
+		require.NoError(t, err, results)
+		require.Contains(t, targets, "test-envtest", folder)
 	}
 }
