@@ -111,7 +111,7 @@ func TestADirectConnectionPlansNothingForAChat(t *testing.T) {
 	require.NotEmpty(t, s.sql("SELECT query FROM pg_stat_statements WHERE query ~ 'gateway_write'"))
 }
 
-// The trigger acts like a pooler that passes for a server: the next transaction has another session.
+// The trigger acts like a pooler that passes for a server: it loses the session's statements.
 func TestLostStatementsFailOneOperation(t *testing.T) {
 	t.Parallel()
 	server := postgrestest.Start(t, "fsync=off")

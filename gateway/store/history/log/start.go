@@ -20,7 +20,7 @@ import (
 //     log.
 //  5. If none is a replica, the whole cluster is starting. The gateway with the lowest boot begins
 //     the history, and the others then get it from that one, as in step 4. A gateway that is alone
-//     begins it at once.
+//     has the lowest boot.
 //
 // While it waits, it repeats its questions, so it soon learns of a closed log or a new replica.
 //
