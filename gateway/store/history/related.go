@@ -79,7 +79,7 @@ fill:
 // the table, these are the ones that it lacks, and except has the events that its rows must omit.
 func (p *pager) recentEvents(
 	ctx context.Context, messages []message.Message,
-) (events map[string][]log.Stored, except []string, err error) {
+) (events map[string][]log.Stored, except []message.Message, err error) {
 	events = make(map[string][]log.Stored, len(messages))
 	for i := range messages {
 		events[messages[i].MID] = nil
@@ -111,7 +111,7 @@ func (p *pager) recentEvents(
 	slices.Sort(written)
 	for i, s := range entries {
 		if _, isWritten := slices.BinarySearch(written, tail[i].MID); !isWritten || s.IsDeleted {
-			except = append(except, tail[i].MID)
+			except = append(except, tail[i])
 			add(s)
 		}
 	}

@@ -34,6 +34,7 @@ func TestMessages(t *testing.T) { //nolint:tparallel // the subtests share a ser
 		"page":       testPage,
 		"erase":      testErase,
 		"reads":      testReads,
+		"related":    testRelatedCopy,
 	})
 }
 

@@ -105,6 +105,16 @@ func keyHash(m *message.Message) []byte {
 	return sum[:16]
 }
 
+// identify returns what finds the rows of messages, even if other copies have got them.
+func identify(list []message.Message) (mids []string, hashes pgtype.FlatArray[[]byte], times []millis) {
+	mids = []string{} // nil would be NULL
+	for i := range list {
+		m := &list[i]
+		mids, hashes, times = append(mids, m.MID), append(hashes, keyHash(m)), append(times, millis(m.At))
+	}
+	return mids, hashes, times
+}
+
 // rowID returns the SQL for the ID of a message's row.
 func rowID(mid string) string {
 	return `coalesce((SELECT original FROM starling.copies c WHERE c.mid = ` + mid + `

@@ -3,6 +3,7 @@ package postgres_test
 import (
 	"fmt"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
@@ -40,4 +41,21 @@ func testKeysOfTwoWriters(t *testing.T, s *store) {
 	second, err := s.Find(t.Context(), "c0", "c0-7 of 1")
 	require.NoError(t, err)
 	require.Equal(t, first, second)
+}
+
+// A page has a reaction from memory. If another copy of it gets the row meanwhile, the page must not
+// show that, too. A later message with the same key is a different one.
+func testRelatedCopy(t *testing.T, s *store) {
+	target, row := nth("room", 1), nth("room", 2)
+	row.About, row.Key = target.MID, "like"
+	s.write(t, postgres.Batch{Messages: []message.Message{target, row}})
+	for later, want := range map[time.Duration]int{time.Millisecond: 0, time.Hour: 1} {
+		inMemory := row
+		inMemory.MID, inMemory.At = "in memory", row.At+later.Milliseconds()
+		r := &postgres.Related{MID: target.MID, Count: 9, Limit: 9, Counts: map[string]int{}}
+		except := []message.Message{inMemory, nth("room", 3)}
+		require.NoError(t, s.Relate(t.Context(), "room", except, []*postgres.Related{r}, 1000))
+		require.Len(t, r.Events, want, later)
+		require.Equal(t, want, r.Counts["message"], later)
+	}
 }

@@ -8,7 +8,6 @@ import (
 	"encoding/hex"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/jackc/pgx/v5/pgtype"
 
@@ -150,16 +149,13 @@ func writtenSQL() string {
 // readWith is [DB.Written], followed by other statements in the same round trip.
 func (c *conn) readWith(ctx context.Context, t Tail, list ...statement) (written []string, err error) {
 	var (
-		mids, senders []string
-		hashes        pgtype.FlatArray[[]byte]
-		times         []time.Time
-		found         bool
+		senders []string
+		found   bool
 	)
 	for i := range t.Messages {
-		m := &t.Messages[i]
-		mids, senders = append(mids, m.MID), append(senders, m.From)
-		hashes, times = append(hashes, keyHash(m)), append(times, time.UnixMilli(m.At))
+		senders = append(senders, t.Messages[i].From)
 	}
+	mids, hashes, times := identify(t.Messages)
 	args := []any{t.After.param(), mids, hashes, times, dedupe.CopyWindow, senders}
 	first := statement{sql: writtenSQL(), args: args, into: []any{&found, &written}}
 	err = c.readCommitted(ctx, append([]statement{first}, list...)...)

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/store/dedupe"
 )
 
 // Related has undeleted events about a message.
@@ -18,12 +19,19 @@ type Related struct {
 	Cut    bool
 }
 
-// For ANY, see [Query.next].
-const countRelatedSQL = `SELECT counts, mids
+// countRelatedSQL omits the rows of some messages, also those that another copy has got. It must
+// look these up itself, because they can be written at any moment. For ANY, see [Query.next].
+const countRelatedSQL = `WITH omitted AS MATERIALIZED (
+		SELECT $2::text[] || ARRAY(
+			SELECT coalesce((SELECT k.mid FROM starling.keys k WHERE k.hash = t.hash
+				AND ` + keyTime + ` > t.at - $8::interval AND k.at < t.at + $8), '')
+			FROM unnest($6::bytea[], $7::timestamptz[]) t (hash, at)) AS ids)
+	SELECT counts, mids
 	FROM unnest($3::text[], $4::bigint[], $5::bigint[]) r (mid, most, wanted), LATERAL (
 		WITH latest AS MATERIALIZED (
 			SELECT m.mid, type FROM starling.messages m
-			WHERE about = ANY (ARRAY[r.mid]) AND channel = $1 AND m.mid <> ALL ($2::text[]) AND payload IS NOT NULL
+			WHERE about = ANY (ARRAY[r.mid]) AND channel = $1 AND payload IS NOT NULL
+				AND m.mid <> ALL ((TABLE omitted)::text[])
 			ORDER BY about DESC, at DESC, boot DESC, number DESC LIMIT r.most)
 		SELECT (SELECT json_object_agg(type, n) FROM (SELECT type, count(*) n FROM latest GROUP BY type) types) counts,
 			ARRAY(SELECT mid FROM latest LIMIT r.wanted) mids
@@ -32,9 +40,9 @@ const countRelatedSQL = `SELECT counts, mids
 // nextRelated makes [steps] walk through a list of IDs.
 const nextRelated = `mid = ($6::text[])[p.n + 1]`
 
-// Relate adds the events of a channel to the list's entries, except some. The last event is the one
-// that reaches bytes; earlier entries get theirs first.
-func (db *DB) Relate(ctx context.Context, channel string, except []string, list []*Related, bytes int) error {
+// Relate adds the events of a channel to the list's entries, except some and their copies. The last
+// event is the one that reaches bytes; earlier entries get theirs first.
+func (db *DB) Relate(ctx context.Context, channel string, except []message.Message, list []*Related, bytes int) error {
 	var (
 		about        []string
 		most, wanted []int
@@ -42,7 +50,8 @@ func (db *DB) Relate(ctx context.Context, channel string, except []string, list 
 	for _, r := range list {
 		about, most, wanted = append(about, r.MID), append(most, r.Count), append(wanted, r.Limit)
 	}
-	args := []any{channel, append([]string{}, except...), about, most, wanted}
+	omitted, hashes, times := identify(except)
+	args := []any{channel, omitted, about, most, wanted, hashes, times, dedupe.CopyWindow}
 	return db.readers.use(ctx, "reading related events", func(c *conn) error {
 		var (
 			counts    map[string]int
