@@ -731,7 +731,7 @@ func TestGatewaysComeAndGo(t *testing.T) {
 		a.output.Reset()
 		a.log.Work()
 		require.Equal(t, []string{hub.TypeGap}, told(a), "each may have been the only one with some messages")
-		require.Contains(t, a.output.String(), `msg="messages may be lost" channels=1`)
+		require.Contains(t, a.output.String(), `msg="messages may be lost" channels=1 cause="gateways stopped before`)
 	})
 }
 

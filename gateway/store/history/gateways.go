@@ -287,11 +287,11 @@ func (h *host) Gap(channel string, apply func() bool) {
 }
 
 // GapAll implements [log.Host].
-func (h *host) GapAll() {
+func (h *host) GapAll(cause string) {
 	(*History)(h).touch("", false)
 	channels := h.hub.DeliverGapAll(hub.AllGateways, true)
 	if channels > 0 {
-		h.cfg.Logger.Warn("messages may be lost", "channels", channels)
+		h.cfg.Logger.Warn("messages may be lost", "channels", channels, "cause", cause)
 	}
 }
 

@@ -248,7 +248,7 @@ func TestLoggerAndCallbacksAreOptional(t *testing.T) {
 	_, err := u.Join("r", "reader", c, hub.JoinOptions{Presence: hub.PresenceNone})
 	require.NoError(t, err)
 	(*host)(h).GivenUp()
-	(*host)(h).GapAll()
+	(*host)(h).GapAll("a test")
 	require.Contains(t, c.told, hub.TypeGap)
 }
 

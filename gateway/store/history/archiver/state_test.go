@@ -139,7 +139,7 @@ func (host) Gap(_ string, apply func() bool)                         { apply() }
 func (host) HasRoom(hub.Boot) bool                                   { return true }
 func (host) IsRetry(*message.Message) bool                           { return false }
 func (host) OffsetAll()                                              {}
-func (host) GapAll()                                                 {}
+func (host) GapAll(string)                                           {}
 func (host) Wake()                                                   {}
 func (host) WakeArchiver()                                           {}
 func (h host) GivenUp()                                              { h.c.t.Errorf("gateway %d must restart", h.boot) }

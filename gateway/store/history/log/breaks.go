@@ -1,6 +1,7 @@
 package log
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/starling-realtime/starling/hub"
@@ -38,11 +39,10 @@ func scramble(x uint64) uint64 {
 }
 
 // addBreak records that no offset from before this moment can be used. If the id is a gateway's
-// boot, its log is broken.
-func (l *Log) addBreak(id uint64) {
+// boot, its log is broken. The cause is for the operator.
+func (l *Log) addBreak(id uint64, cause string) {
 	if l.losses.breaks.add(id) {
-		l.newGap = true
-		l.cfg.Host.Wake()
+		l.sendGapSoon(cause)
 	}
 	// This gateway may have heard of the break first.
 	if o := l.others[hub.Boot(id)]; o != nil && o.state != broken {
@@ -51,7 +51,13 @@ func (l *Log) addBreak(id uint64) {
 	}
 }
 
-// addReset does the same for the channels that the archive does not keep.
+// sendGapSoon makes the next [Log.Work] send all subscribers a gap. The first cause counts.
+func (l *Log) sendGapSoon(cause string) {
+	l.gapCause = cmp.Or(l.gapCause, cause)
+	l.cfg.Host.Wake()
+}
+
+// addReset is like [Log.addBreak] for the channels that the archive does not keep.
 func (l *Log) addReset(id uint64) {
 	if l.losses.resets.add(id) {
 		l.newOffsets = true

@@ -87,7 +87,7 @@ func (l *Log) observe(o *gateway, at int64, now time.Time) (isPast bool) {
 		// Its gateway accepted it before it knew this one, and so had promised nothing. Offsets that
 		// were issued here wrongly include it, so they must become invalid.
 		l.clock.watermark = at - 1
-		l.addBreak(scramble(uint64(o.boot)))
+		l.addBreak(scramble(uint64(o.boot)), "a gateway accepted messages before it knew this one")
 		l.tellAll()
 	}
 	return false

@@ -184,7 +184,7 @@ func (*node) Gap(_ string, apply func() bool)                         { apply() 
 func (*node) HasRoom(hub.Boot) bool                                   { return true }
 func (*node) IsRetry(*message.Message) bool                           { return false }
 func (*node) OffsetAll()                                              {}
-func (*node) GapAll()                                                 {}
+func (*node) GapAll(string)                                           {}
 func (*node) Wake()                                                   {}
 func (*node) WakeArchiver()                                           {}
 func (n *node) GivenUp()                                              { n.cluster.t.Errorf("%d was given up", n.boot) }

@@ -685,7 +685,7 @@ func (g *simGateway) sendOffsets(channel int, lost bool) (clients int) {
 }
 
 // GapAll implements [log.Host].
-func (g *simGateway) GapAll() {
+func (g *simGateway) GapAll(string) {
 	g.s.ledger.lossAt = g.s.now
 	for ch := range channels {
 		g.s.result.gaps += g.sendOffsets(ch, true)

@@ -147,7 +147,7 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 		}
 	}
 	for _, b := range h.Breaks {
-		l.addBreak(b)
+		l.addBreak(b, "reported by another gateway")
 	}
 	for _, b := range h.Resets {
 		l.addReset(b)
@@ -192,7 +192,7 @@ func (l *Log) breakIfRival(h *Inventory) {
 	}
 	if slices.ContainsFunc(h.Logs, isGivenUpHere) && l.cfg.without != guardRival {
 		id := scramble(^uint64(l.self.boot)) // no other break has it
-		l.addBreak(id)
+		l.addBreak(id, "both sides of a split kept running")
 		l.tellAll() // this side's new gateways keep running, and their subscribers need the gap
 	}
 }
@@ -214,7 +214,7 @@ func (l *Log) answered(p *gateway, h *Inventory) {
 		case o.has < x.Has: // p's records were ignored because o was still heard, so ask again
 		case x.State == complete && o.reported > o.has && !l.replica:
 			// Only replicas borrow, so what a third gateway has reported here never got to p.
-			l.addBreak(uint64(o.boot))
+			l.addBreak(uint64(o.boot), "a stopped gateway had more messages than the others")
 			l.tellAll()
 		case x.State == complete:
 			l.truncate(o, x.Has)

@@ -18,7 +18,7 @@ type alone struct{ Host }
 
 func (alone) Wake() {}
 
-func (alone) GapAll() {}
+func (alone) GapAll(string) {}
 
 func (alone) OffsetAll() {}
 

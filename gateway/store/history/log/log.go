@@ -39,7 +39,7 @@ type Host interface {
 	// OffsetAll sends the subscribers of all channels with history their current offset.
 	OffsetAll()
 	// GapAll tells the subscribers of all channels with history that they may have missed messages.
-	GapAll()
+	GapAll(cause string)
 	// Wake makes the owner call [Log.Work] soon.
 	Wake()
 	// WakeArchiver makes the owner call [Log.Unarchived] and [Log.NeedsPast] soon.
@@ -87,8 +87,9 @@ type Log struct {
 	replica bool
 	// givenUp is set when the others treat this gateway as stopped, and closed by [Log.Leave].
 	givenUp, closed bool
-	// newGap and newOffsets make the next [Log.Work] send all subscribers a gap, or a new offset.
-	newGap, newOffsets bool
+	// gapCause and newOffsets make the next [Log.Work] send all subscribers a gap, or a new offset.
+	gapCause   string
+	newOffsets bool
 	// waiting has the requests that wait until one other gateway has their entry. Those in spreading
 	// first wait until all have it. Both are in order.
 	waiting, spreading []unconfirmed
@@ -237,12 +238,12 @@ func (l *Log) Work() {
 		l.start.lateUntil = 0
 	}
 	l.sweep(now)
-	gap, offsets := l.newGap, l.newOffsets
-	l.newGap, l.newOffsets = false, false
+	gapCause, offsets := l.gapCause, l.newOffsets
+	l.gapCause, l.newOffsets = "", false
 	l.unlockAndConfirm()
 	l.repeat()
-	if gap {
-		l.cfg.Host.GapAll()
+	if gapCause != "" {
+		l.cfg.Host.GapAll(gapCause)
 	} else if offsets {
 		l.cfg.Host.OffsetAll()
 	}

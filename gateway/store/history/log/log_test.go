@@ -73,7 +73,7 @@ func (h *fakeHost) IsRetry(m *message.Message) bool { return m.Key == "retry" }
 
 func (h *fakeHost) HasRoom(hub.Boot) bool { return h.room > 0 }
 func (h *fakeHost) OffsetAll()            { h.offsets++ }
-func (h *fakeHost) GapAll()               { h.gaps++ }
+func (h *fakeHost) GapAll(string)         { h.gaps++ }
 func (h *fakeHost) Wake()                 { h.wakes++ }
 func (h *fakeHost) WakeArchiver()         { h.archives++ }
 func (h *fakeHost) GivenUp()              { h.givenUp++ }

@@ -131,8 +131,7 @@ func (l *Log) applyFloor(origin *gateway, r *Records) {
 	origin.floor = r.Floor
 	l.gone.forgottenElsewhere = max(l.gone.forgottenElsewhere, r.Times.Forgotten)
 	l.clock.follow(r.Times.Forgotten, l.cfg.Now())
-	l.newGap = true
-	l.cfg.Host.Wake()
+	l.sendGapSoon("this gateway fell behind")
 	if !l.replica {
 		return
 	}

@@ -123,7 +123,7 @@ func (l *Log) beginHistory() {
 	if l.start.isClean {
 		l.addReset(id)
 	} else {
-		l.addBreak(id)
+		l.addBreak(id, "the cluster began a new history")
 	}
 }
 
@@ -199,7 +199,7 @@ func (l *Log) Restore(p *Past) {
 	}
 	l.closePastLogs(restored)
 	for _, b := range p.Breaks {
-		l.addBreak(b)
+		l.addBreak(b, "reported by the previous cluster")
 	}
 	for _, x := range p.Lapses {
 		l.addLapse(x)

@@ -108,6 +108,6 @@ func (l *Log) closeStoppedLogs() {
 // breakLogs records that messages of some stopped gateways may be lost.
 func (l *Log) breakLogs(stopped []*gateway) {
 	for _, o := range stopped {
-		l.addBreak(uint64(o.boot))
+		l.addBreak(uint64(o.boot), "gateways stopped before their messages were copied")
 	}
 }

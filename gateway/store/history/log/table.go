@@ -165,7 +165,7 @@ func (l *Log) Miss(ids []uint64) {
 	defer l.unlockAndConfirm()
 	for _, id := range ids {
 		l.gateway(hub.Boot(id)) // to all gateways, it looks like a broken log
-		l.addBreak(id)
+		l.addBreak(id, "a gateway outside the cluster stored messages")
 	}
 	l.tellAll()
 }
