@@ -128,7 +128,7 @@ func TestEnvtestRunsIfAnyOfItsImportsHasChanged(t *testing.T) {
 	list.Dir = "../.."
 	out, err := list.Output()
 	require.NoError(t, err)
-	imports := regexp.MustCompile(`(?m)^github.com/starling-realtime/starling/(internal/\w+|\w+)`)
+	imports := regexp.MustCompile(`(?m)^github\.com/starling-realtime/starling/(internal/\w+|\w+)`)
 	folders := map[string]bool{}
 	for _, match := range imports.FindAllStringSubmatch(string(out), -1) {
 		folders[match[1]] = true
