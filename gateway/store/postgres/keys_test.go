@@ -43,8 +43,8 @@ func testKeysOfTwoWriters(t *testing.T, s *store) {
 	require.Equal(t, first, second)
 }
 
-// A page has a reaction from memory. If another copy of it gets the row meanwhile, the page must not
-// show that, too. A later message with the same key is a different one.
+// A page has a reaction from memory. If another copy of it gets the row meanwhile, the page must
+// not show that, too. A later message with the same key is a different one.
 func testRelatedCopy(t *testing.T, s *store) {
 	target, row := nth("room", 1), nth("room", 2)
 	row.About, row.Key = target.MID, "like"
