@@ -291,6 +291,16 @@ test('the activity follows edits, deletions and removals, and repeated webhooks 
   await room.publish('message', { text: '@Lee Ann last' });
   const [last] = await until(() => get(leeAnn, 'activity'), (items) => items[0]?.payload.text.endsWith('last'), 'the last one');
   await until(() => entries(leeAnn), (rows) => `${rows.map((row) => row.mid)}` === last.entry, 'only its entry');
+
+  // The trigger acts like a deletion whose webhook is handled just before the entry is made.
+  await sql(`CREATE FUNCTION overtake() RETURNS trigger LANGUAGE plpgsql
+    AS 'BEGIN UPDATE starling.messages SET payload = NULL WHERE mid = NEW.mid; RETURN NEW; END';
+    CREATE TRIGGER overtake BEFORE INSERT ON chat_activity FOR EACH ROW WHEN (NEW.channel = '${channel}')
+    EXECUTE FUNCTION overtake()`);
+  const overtaken = await room.publish('message', { text: '@Lee Ann too late' });
+  const deleted = 'SELECT FROM starling.messages WHERE mid = $1 AND payload IS NULL';
+  await until(() => sql(deleted, overtaken.mid), (rows) => rows.length === 1, 'the deletion');
+  await until(() => sql('SELECT FROM chat_activity WHERE mid = $1', overtaken.mid), (rows) => rows.length === 0, 'no entry');
 });
 
 test('a reply reaches all whom its thread concerns, and only code and links hide a mention', async (t) => {

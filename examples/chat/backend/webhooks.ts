@@ -2,6 +2,7 @@
 // event only says which message to look at. If a handler throws, gateways send the event again.
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import type { WebhookEvent } from "@starling/client/backend";
 import type { Stored } from "../shared/api";
 import { filesOf, textOf } from "../shared/events";
@@ -15,8 +16,8 @@ export async function handleEvent(event: WebhookEvent): Promise<void> {
   if (event.type === "messages_unread") {
     await mailUnread(event);
   } else if (event.type === "message_deleted") {
-    await retractActivity(event.mid);
-    await updateFiles(event.channel, event.mid, []);
+    await waitForDeletion(event.mid);
+    await retract(event.channel, event.mid);
     await unindexMessage(event.mid);
   } else if (event.type === "message_edited" && event.message.type === "message") {
     await update(event.mid, event.rev);
@@ -47,9 +48,17 @@ export async function catchUp(since: Date, until: Date): Promise<void> {
 async function update(mid: string, rev: number): Promise<void> {
   const message = await waitForMessage(mid, rev);
   if (!message) throw new Error(`message ${mid} is not stored yet`);
-  if (!message.payload) return;
+  if (!message.payload) return retract(message.channel, mid);
   await updateActivity(message);
   await updateFiles(message.channel, mid, filesOf(message));
+  // Another request may have handled an edit or the deletion meanwhile, and this one has undone that.
+  const latest = await waitForMessage(mid, rev);
+  if (latest && !isDeepStrictEqual(latest.payload, message.payload)) await update(mid, rev);
+}
+
+async function retract(channel: string, mid: string): Promise<void> {
+  await retractActivity(mid);
+  await updateFiles(channel, mid, []);
 }
 
 /**
@@ -65,4 +74,10 @@ async function waitForMessage(mid: string, rev: number): Promise<Stored | undefi
     await sleep(waitMs);
   }
   return undefined;
+}
+
+/** Waits while the database still has a message's text, which another request could act on. */
+async function waitForDeletion(mid: string): Promise<void> {
+  const undeleted = await sql("SELECT FROM starling.messages WHERE mid = $1 AND payload IS NOT NULL", mid);
+  if (undeleted.length > 0) await waitForMessage(mid, Number.MAX_SAFE_INTEGER);
 }
