@@ -262,8 +262,8 @@ func TestAnInboxWaitsForAMessageThatHasLeftTheMemoryUnwritten(t *testing.T) {
 	cid.awaitEntry("chat:2")
 }
 
-// The trigger delays one write, and ignores its cancellation. So that write commits after the next
-// one has recorded the message as lost.
+// The trigger holds up one write until the next one has recorded its message as lost. The test then
+// inserts the row, as a write does whose cancellation comes too late.
 func TestAnInboxHearsOfAMessageThatIsStoredAfterItsGap(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for two timeouts")
@@ -277,9 +277,7 @@ func TestAnInboxHearsOfAMessageThatIsStoredAfterItsGap(t *testing.T) {
 
 	lock := postgrestest.Connect(t, r.db.URL())
 	lock.SQL(`SELECT pg_advisory_lock(1);
-		CREATE FUNCTION delay() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN LOOP
-			BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NEW; EXCEPTION WHEN query_canceled THEN END;
-		END LOOP; END $$;
+		CREATE FUNCTION delay() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_advisory_xact_lock(1); RETURN NEW; END';
 		CREATE TRIGGER delay BEFORE INSERT ON starling.messages FOR EACH ROW WHEN (NEW.channel = 'chat:1')
 			EXECUTE FUNCTION delay()`)
 	r.post("chat:1", "ben", "hi")
@@ -287,7 +285,8 @@ func TestAnInboxHearsOfAMessageThatIsStoredAfterItsGap(t *testing.T) {
 		r.post(fmt.Sprint("brief:", i), "ben", strings.Repeat("x", 40_000))
 	}
 	require.Equal(t, []string{"chat:1 0"}, ann.awaitEntry("chat:1"))
-	lock.SQL("SELECT pg_advisory_unlock(1)")
+	lock.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
+		VALUES ('late', 'chat:1', now(), 0, 1, 'chat', 'ben', '"hi"', 0)`)
 	ann.await(protocol.TypeInbox)
 	require.Equal(t, []string{`chat:1 1 ben "hi"`}, ann.inbox(`{}`).lines())
 }
