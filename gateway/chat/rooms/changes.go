@@ -220,9 +220,9 @@ func (f *follower) poll(ctx context.Context, mustLook bool) error {
 	case <-s.done:
 	case <-time.After(holdFor):
 	}
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	err = f.opts.DB.DeleteChanges(ctx, changes, b.Version)
+	err = sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
+		return f.opts.DB.DeleteChanges(ctx, changes, b.Version)
+	})
 	if err != nil {
 		f.feed.Rewind()
 	}
