@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -481,6 +482,34 @@ func TestStartWithoutTheArchive(t *testing.T) {
 	require.Equal(t, m.MID, b.Messages[0].Message().MID)
 	_, found := other.log.Find("k", old.MID)
 	require.False(t, found, "it stays in the archive")
+}
+
+// Gateway 3 starts, and discovery has only found 2 so far. The batches of 1 look like those of a
+// stranger then.
+func TestAStartingGatewayCausesNoGapForOneThatItHasNotFound(t *testing.T) {
+	c := newCluster(t)
+	writer, second := c.join(1), c.join(2)
+	breaks := writer.log.Breaks()
+	c.gateways = nil
+	late := c.start(3)
+	late.log.Meet(second.boot)
+	require.True(t, late.log.IsCutOff())
+	c.gateways = []*gateway{writer, second, late}
+	for range 2 {
+		c.pass(time.Second)
+		writer.publish("k", 1)
+		c.settle()
+		b := writer.write()
+		late.Examine([]archiver.Past{{Past: log.Past{Logs: b.Logs}, Token: b.Token}})
+	}
+	for _, g := range []*gateway{writer, second} {
+		g.log.Up(late.boot)
+		late.log.Up(g.boot)
+	}
+	c.pass(time.Second)
+	require.True(t, late.log.IsReplica())
+	assert.Equal(t, breaks, writer.log.Breaks(), "subscribers get a gap for each break")
+	assert.False(t, writer.IsShared(), "nobody resumes while a stranger runs")
 }
 
 // Each gateway keeps only one of two deletions of a message, but both are answered, and nobody goes

@@ -47,6 +47,9 @@ type stranger struct {
 // Examine takes the last batches of the other gateways, oldest first and without messages. Only
 // this call shows that a stranger has gone: while the database fails, it may go on writing.
 func (s *State) Examine(batches []Past) {
+	if !s.cfg.Log.IsReplica() { // it may not know all gateways of its own cluster yet
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x, now := &s.stranger, s.cfg.Now()
