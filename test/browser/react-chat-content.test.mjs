@@ -301,6 +301,15 @@ test('the activity follows edits, deletions and removals, and repeated webhooks 
   const deleted = 'SELECT FROM starling.messages WHERE mid = $1 AND payload IS NULL';
   await until(() => sql(deleted, overtaken.mid), (rows) => rows.length === 1, 'the deletion');
   await until(() => sql('SELECT FROM chat_activity WHERE mid = $1', overtaken.mid), (rows) => rows.length === 0, 'no entry');
+
+  const since = Date.now();
+  const untold = await publish(channel, { from: kim.id, payload: { text: '@Lee Ann without a webhook' } });
+  await runInBackend(`await (await import("./backend/webhooks.ts")).catchUp(new Date(${since}), new Date())`);
+  assert.equal((await sql(deleted, untold)).length, 1);
+  await until(() => sql('SELECT FROM chat_activity WHERE mid = $1', untold), (rows) => rows.length === 0, 'no entry either');
+
+  // Gateways must send a deletion again if the database still has the text.
+  await webhook([{ type: 'message_deleted', id: 'early', channel, mid, ts: Date.now() }], 500);
 });
 
 test('a reply reaches all whom its thread concerns, and only code and links hide a mention', async (t) => {

@@ -16,9 +16,10 @@ export async function handleEvent(event: WebhookEvent): Promise<void> {
   if (event.type === "messages_unread") {
     await mailUnread(event);
   } else if (event.type === "message_deleted") {
-    await waitForDeletion(event.mid);
+    const isStored = await waitForDeletion(event.mid);
     await retract(event.channel, event.mid);
     await unindexMessage(event.mid);
+    if (!isStored) throw new Error(`the deletion of message ${event.mid} is not stored yet`);
   } else if (event.type === "message_edited" && event.message.type === "message") {
     await update(event.mid, event.rev);
     await indexMessage(event.mid);
@@ -41,19 +42,25 @@ export async function catchUp(since: Date, until: Date): Promise<void> {
        AND NOT EXISTS (SELECT FROM chat_activity WHERE mid = message.mid) ORDER BY at`, since, until);
   for (const { mid } of untold) {
     const message = await waitForMessage(mid, 0);
-    if (message?.payload) await updateActivity(message, message.at);
+    if (message) await apply(message, message.at);
   }
 }
 
 async function update(mid: string, rev: number): Promise<void> {
   const message = await waitForMessage(mid, rev);
   if (!message) throw new Error(`message ${mid} is not stored yet`);
-  if (!message.payload) return retract(message.channel, mid);
-  await updateActivity(message);
-  await updateFiles(message.channel, mid, filesOf(message));
+  await apply(message);
+}
+
+/** Makes activity and files match a message. For `joinedBy`, see `updateActivity`. */
+async function apply(message: Stored, joinedBy?: string): Promise<void> {
+  const { channel, mid } = message;
+  if (!message.payload) return retract(channel, mid);
+  await updateActivity(message, joinedBy);
+  await updateFiles(channel, mid, filesOf(message));
   // Another request may have handled an edit or the deletion meanwhile, and this one has undone that.
-  const latest = await waitForMessage(mid, rev);
-  if (latest && !isDeepStrictEqual(latest.payload, message.payload)) await update(mid, rev);
+  const latest = await waitForMessage(mid, 0);
+  if (latest && !isDeepStrictEqual(latest.payload, message.payload)) await apply(latest, joinedBy);
 }
 
 async function retract(channel: string, mid: string): Promise<void> {
@@ -76,8 +83,11 @@ async function waitForMessage(mid: string, rev: number): Promise<Stored | undefi
   return undefined;
 }
 
-/** Waits while the database still has a message's text, which another request could act on. */
-async function waitForDeletion(mid: string): Promise<void> {
+/**
+ * Waits while the database still has a message's text, which another request could act on. Returns
+ * false if that takes too long.
+ */
+async function waitForDeletion(mid: string): Promise<boolean> {
   const undeleted = await sql("SELECT FROM starling.messages WHERE mid = $1 AND payload IS NOT NULL", mid);
-  if (undeleted.length > 0) await waitForMessage(mid, Number.MAX_SAFE_INTEGER);
+  return undeleted.length === 0 || await waitForMessage(mid, Number.MAX_SAFE_INTEGER) !== undefined;
 }
