@@ -46,7 +46,7 @@ func frequent() []function {
 		{"find", findSQL(), ""},
 		{"last_changes", lastChangesSQL(), ""},
 		{"other_ids", otherIDsSQL(), ""},
-		{"count_related", countRelatedSQL, ""},
+		{"count_related", countRelatedSQL(), ""},
 		{"related", fmt.Sprintf(steps, nextRelated), ""},
 		{"save_reads", saveReadsSQL, ""},
 		{"find_reads", findReadsSQL, ""},

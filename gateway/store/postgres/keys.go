@@ -40,6 +40,12 @@ const keysAge = dedupe.TTL + 3*time.Minute
 // keyTime is the SQL for the time of the key k: its own, or that of its message if that is earlier.
 const keyTime = `least(k.at, (SELECT at FROM starling.messages WHERE mid = k.mid))`
 
+// isSameMessage returns the SQL that tells whether the key k belongs to a message with the time
+// t.at, and not to an earlier or later one. window is the parameter with [dedupe.CopyWindow].
+func isSameMessage(window string) string {
+	return keyTime + ` > t.at - ` + window + `::interval AND k.at < t.at + ` + window
+}
+
 // lateRows is how many rows [conn.noteLateCopies] looks at, so that no backlog is slow to write.
 const lateRows = 100_000
 

@@ -142,7 +142,7 @@ func writtenSQL() string {
 		WHERE coalesce(
 			(SELECT true FROM starling.messages m WHERE m.mid = t.mid),
 			(SELECT true FROM starling.copies c WHERE c.mid = t.mid),
-			(SELECT ` + keyTime + ` > t.at - $5::interval AND k.at < t.at + $5
+			(SELECT ` + isSameMessage("$5") + `
 				FROM starling.keys k WHERE k.hash = t.hash)) OR ` + isErased("t.at") + `)`
 }
 

@@ -21,10 +21,11 @@ type Related struct {
 
 // countRelatedSQL omits the rows of some messages, also those that another copy has got. It must
 // look these up itself, because they can be written at any moment. For ANY, see [Query.next].
-const countRelatedSQL = `WITH omitted AS MATERIALIZED (
+func countRelatedSQL() string {
+	return `WITH omitted AS MATERIALIZED (
 		SELECT $2::text[] || ARRAY(
 			SELECT coalesce((SELECT k.mid FROM starling.keys k WHERE k.hash = t.hash
-				AND ` + keyTime + ` > t.at - $8::interval AND k.at < t.at + $8), '')
+				AND ` + isSameMessage("$8") + `), '')
 			FROM unnest($6::bytea[], $7::timestamptz[]) t (hash, at)) AS ids)
 	SELECT counts, mids
 	FROM unnest($3::text[], $4::bigint[], $5::bigint[]) r (mid, most, wanted), LATERAL (
@@ -36,6 +37,7 @@ const countRelatedSQL = `WITH omitted AS MATERIALIZED (
 		SELECT (SELECT json_object_agg(type, n) FROM (SELECT type, count(*) n FROM latest GROUP BY type) types) counts,
 			ARRAY(SELECT mid FROM latest LIMIT r.wanted) mids
 	) c`
+}
 
 // nextRelated makes [steps] walk through a list of IDs.
 const nextRelated = `mid = ($6::text[])[p.n + 1]`
@@ -59,7 +61,7 @@ func (db *DB) Relate(ctx context.Context, channel string, except []message.Messa
 			owners    []*Related // of all
 			rest      = list
 		)
-		err := c.query(ctx, countRelatedSQL, args, []any{&counts, &mids}, func() {
+		err := c.query(ctx, countRelatedSQL(), args, []any{&counts, &mids}, func() {
 			for typ, n := range counts {
 				rest[0].Counts[typ] += n
 			}
