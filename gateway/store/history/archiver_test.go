@@ -91,6 +91,7 @@ func TestDatabase(t *testing.T) {
 		{"outbox row", testOutboxRowHasOnePlace},
 		{"keys of turns", testTheKeyOfATurnOutlastsTheMemory},
 		{"keys after a restart", testKeysOutliveTheMemory},
+		{"retry of an edited row", testRetryOfAnEditedRowIsCountedOnce},
 		{"erased keys after a restart", testErasedKeysOutliveRestarts},
 		{"keys after two restarts", testKeysOutliveTwoRestarts},
 		{"keys at a gateway that is behind", testKeysReachAGatewayThatIsBehind},

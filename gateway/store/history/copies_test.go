@@ -247,6 +247,37 @@ func testRetryIsCountedOnce(t *testing.T, server *postgrestest.Conn) {
 	}
 }
 
+// The gateways publish a retry, as after a start without the database. The original is not in their
+// memory, but an edit of it is. One gateway starts after the key has expired.
+func testRetryOfAnEditedRowIsCountedOnce(t *testing.T, server *postgrestest.Conn) {
+	old := startMesh(t, server, 0, 1)[0]
+	require.False(t, old.store("original", hub.PublishOptions{Key: "1"}))
+	for i := range 5 { // these fill the next memory
+		pass(time.Second)
+		_, err := old.hub.Publish("s", "chat", strings.Repeat("x", 300_000), hub.PublishOptions{MID: strconv.Itoa(i)})
+		require.NoError(t, err)
+	}
+	old.Leave(t.Context())
+	mesh := newMesh(t, server, 10, 3)
+	startPeers(t, nil, mesh[:2]...)
+	require.False(t, mesh[1].alter("original", "edited"))
+
+	subscriber := mesh[1].subscribe()
+	require.False(t, mesh[1].store("retry", hub.PublishOptions{Key: "1"}))
+	pass(time.Second)
+	assert.Equal(t, []string{hub.TypeGap}, subscriber.told)
+	pass(dedupe.TTL)
+	startPeers(t, mesh[:2], mesh[2])
+	pass(10 * time.Second)
+	for _, p := range mesh {
+		unread, _, _, err := p.Unread(t.Context(), "ben", []string{"r"})
+		require.NoError(t, err)
+		assert.Equal(t, 1, unread["r"])
+		joined, _ := p.join(2)
+		assert.Equal(t, []string{"edited"}, joined)
+	}
+}
+
 // One gateway starts after the key of two copies has expired, and another one when the memory has
 // only the copy without a row left.
 func testNewGatewaysShowARetryOnce(t *testing.T, server *postgrestest.Conn) {

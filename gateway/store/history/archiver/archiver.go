@@ -278,7 +278,9 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 		Logs: encodeProgress(&b.Status, losses{a.cfg.Log.Breaks(), a.cfg.Log.Lapses()}),
 	}
 	out.OnCopy = func(m *message.Message, original string) {
-		if _, found := a.cfg.Log.Find(m.Channel, original); !found && !slices.Contains(b.Doubled, m.Channel) {
+		first, found := a.cfg.Log.Find(m.Channel, original)
+		isInMemory := found && a.cfg.Log.IsInMemory(first.Position)
+		if !isInMemory && !slices.Contains(b.Doubled, m.Channel) {
 			b.Doubled = append(b.Doubled, m.Channel)
 		}
 	}

@@ -43,8 +43,8 @@ type channel struct {
 	shares []share
 	// cutAt is the time of the newest entry that was removed.
 	cutAt int64
-	// copiedAt is the time that the newest entry had when a retry was last hidden. Messages up to then
-	// may have a second copy.
+	// copiedAt is the time that the newest entry had when a retry was last hidden here, or refused by
+	// the archive. Messages up to then may have a second copy.
 	copiedAt int64
 	// unknownUntil is the time up to which the channel may have had messages before it was forgotten.
 	// isVouchedFor is set if a replica has confirmed that time: see [Log.unknownUntil].

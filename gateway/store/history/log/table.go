@@ -181,7 +181,8 @@ func (l *Log) Distrust(channel string) bool {
 		return false
 	}
 	c.unknownUntil = max(c.unknownUntil, c.lastAt())
-	l.sync() // so that new offsets pass that time
+	c.copiedAt = max(c.copiedAt, c.lastAt()) // gateways that start later only get this time
+	l.sync()                                 // so that new offsets pass that time
 	return true
 }
 
