@@ -36,9 +36,9 @@ type answer struct {
 	hasGap bool
 }
 
-// endsBy returns when the answer has ended, even without its writer. After the lease, the gateways
+// endsFrom returns when an answer has ended if its lease begins at t. After the lease, the gateways
 // ask each other for its last items, and then store the end.
-func (a *answer) endsBy() moment { return a.answered + lease + 2*time.Second }
+func endsFrom(t moment) moment { return t + lease + 2*time.Second }
 
 // write streams an answer through any gateways. Then it ends it, has it stopped or deleted, or goes
 // away as a killed backend does. With padding, it is long, and always left open.

@@ -31,6 +31,7 @@ var excuses = []struct {
 	{(*model).elsewhere, "failures.md", "in its history, but does not deliver them live"},
 	{(*model).mayGap, "failures.md", "get a gap until it heals"},
 	{(*model).retriedAcross, "failures.md", "subscribers get one if a publish and its retry reach different sides"},
+	{(*model).endsBy, "failures.md", "with its text so far. A split delays that"},
 	{(*model).answerFailedOver, "failures.md", "that they have in memory. The rest is lost"},
 	{(*model).itemsLost, "failures.md", "As long as any one gateway survives, appends that were confirmed"},
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},
@@ -219,23 +220,35 @@ func (m *model) retriedAcross(r *room, f *feed) bool {
 	})
 }
 
+// endsBy: an answer without a writer stays open during a split. Appends that cross when it heals
+// renew the lease.
+func (m *model) endsBy(a *answer) moment {
+	end := endsFrom(a.answered)
+	for _, t := range m.troubles {
+		if a.end == "" && t.harm&split != 0 && t.sent <= end && a.sent <= t.answered {
+			end = max(end, endsFrom(t.answered))
+		}
+	}
+	return end
+}
+
 // answerFailedOver: a failover can lose an opening or an end that has left the memory.
 func (m *model) answerFailedOver(a *answer) bool {
-	end := a.endsBy()
+	end := m.endsBy(a)
 	return m.harmed(lostCommits, a.sent, end) && !m.fits(a.sent, m.calmAfter(end))
 }
 
 // itemsLost: only the memory has the items of an open message, and a stop does not wait long for a
 // gateway that fails.
 func (m *model) itemsLost(a *answer) bool {
-	end := a.endsBy()
+	end := m.endsBy(a)
 	return m.harmed(emptied|lostCommits|givenUp|outside, a.sent, end) || !m.fits(a.sent, end) ||
 		a.stops && m.harmed(split|crashed, a.sent, a.answered)
 }
 
 // reportedAgain: each side of a split has its own webhooks.
 func (m *model) reportedAgain(a *answer) bool {
-	return m.harmed(split|emptied|outside, a.sent, a.endsBy())
+	return m.harmed(split|emptied|outside, a.sent, m.endsBy(a))
 }
 
 // noticedAgain: the table does not know of an answer if its gateway crashes or is cut off, or if a

@@ -273,6 +273,31 @@ func TestIsolatedGatewayDeclaresNothingLost(t *testing.T) {
 	}
 }
 
+// The writer dies during a split of two gateways. Neither can know that, and its last appends renew
+// the lease when they arrive on the other side.
+func TestAMessageEndsOneLeaseAfterASplit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWorld(t, 2)
+		w.nodes[0].open("m")
+		w.nodes[0].grow("m", 0, 8, "")
+		w.run(time.Second)
+		w.isolate(w.nodes[0])
+		for _, n := range w.nodes {
+			n.grow("m", 8, 10, "")
+		}
+		w.run(12 * time.Second)
+		w.heal()
+		w.run(lease - time.Second)
+		require.True(t, w.nodes[0].find("m").IsOpen())
+		w.run(2 * time.Second)
+		for _, n := range w.nodes {
+			state, length := ending(t, n.client.view["m"].text)
+			require.Equal(t, message.Lost, state)
+			require.Equal(t, 10, length)
+		}
+	})
+}
+
 // A killed writer's message is lost within a second after its lease, and keeps its text. A silent
 // writer renews the lease with empty appends, which use no memory.
 func TestLeaseRunsOut(t *testing.T) {
