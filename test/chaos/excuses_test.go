@@ -220,8 +220,8 @@ func (m *model) retriedAcross(r *room, f *feed) bool {
 	})
 }
 
-// endsBy: an answer without a writer stays open during a split. Appends that cross when it heals
-// renew the lease.
+// endsBy: an answer without a writer stays open during a split. When the split heals, the other
+// side's appends arrive and renew the lease.
 func (m *model) endsBy(a *answer) moment {
 	end := endsFrom(a.answered)
 	for _, t := range m.troubles {

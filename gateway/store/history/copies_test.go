@@ -247,16 +247,22 @@ func testRetryIsCountedOnce(t *testing.T, server *postgrestest.Conn) {
 	}
 }
 
+// fillMemory publishes so much in "s" that the next cluster cannot load any earlier message.
+func (p *peer) fillMemory() {
+	p.t.Helper()
+	for i := range 5 {
+		pass(time.Second)
+		_, err := p.hub.Publish("s", "chat", strings.Repeat("x", 300_000), hub.PublishOptions{MID: strconv.Itoa(i)})
+		require.NoError(p.t, err)
+	}
+}
+
 // The gateways publish a retry, as after a start without the database. The original is not in their
 // memory, but an edit of it is. One gateway starts after the key has expired.
 func testRetryOfAnEditedRowIsCountedOnce(t *testing.T, server *postgrestest.Conn) {
 	old := startMesh(t, server, 0, 1)[0]
 	require.False(t, old.store("original", hub.PublishOptions{Key: "1"}))
-	for i := range 5 { // these fill the next memory
-		pass(time.Second)
-		_, err := old.hub.Publish("s", "chat", strings.Repeat("x", 300_000), hub.PublishOptions{MID: strconv.Itoa(i)})
-		require.NoError(t, err)
-	}
+	old.fillMemory()
 	old.Leave(t.Context())
 	mesh := newMesh(t, server, 10, 3)
 	startPeers(t, nil, mesh[:2]...)
@@ -333,11 +339,7 @@ func testKeysOutliveTheMemory(t *testing.T, server *postgrestest.Conn) {
 	old := startMesh(t, server, 0, 1)[0]
 	require.False(t, old.store("original", hub.PublishOptions{Key: "1"}))
 	require.False(t, old.alter("original", "edited"))
-	for i := range 5 {
-		pass(time.Second)
-		_, err := old.hub.Publish("s", "chat", strings.Repeat("x", 300_000), hub.PublishOptions{MID: strconv.Itoa(i)})
-		require.NoError(t, err)
-	}
+	old.fillMemory()
 	old.Leave(t.Context())
 	mesh := startMesh(t, server, 10, 2)
 	other := mesh[1]

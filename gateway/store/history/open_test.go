@@ -273,8 +273,8 @@ func TestIsolatedGatewayDeclaresNothingLost(t *testing.T) {
 	}
 }
 
-// The writer dies during a split of two gateways. Neither can know that, and its last appends renew
-// the lease when they arrive on the other side.
+// The writer dies while two gateways are split, so neither can know that it is gone. When the split
+// heals, each gets the appends that the other has accepted, and these renew the lease.
 func TestAMessageEndsOneLeaseAfterASplit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, 2)

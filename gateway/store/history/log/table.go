@@ -181,8 +181,9 @@ func (l *Log) Distrust(channel string) bool {
 		return false
 	}
 	c.unknownUntil = max(c.unknownUntil, c.lastAt())
-	c.copiedAt = max(c.copiedAt, c.lastAt()) // gateways that start later only get this time
-	l.sync()                                 // so that new offsets pass that time
+	l.sync() // so that new offsets pass that time
+	// Gateways that start later must read the archive, too. They learn that from [Records.Retried].
+	c.copiedAt = max(c.copiedAt, c.lastAt())
 	return true
 }
 
