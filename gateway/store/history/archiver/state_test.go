@@ -512,6 +512,44 @@ func TestAStartingGatewayCausesNoGapForOneThatItHasNotFound(t *testing.T) {
 	assert.False(t, writer.IsShared(), "nobody resumes while a stranger runs")
 }
 
+// Gateway 4 is cut off, stores a message itself, and crashes. Its replacement has the lowest boot,
+// and becomes the archiver before the others have seen that batch.
+func TestANewArchiverSendsTheGapForAGatewayThatStoppedBeforeItsStart(t *testing.T) {
+	c := newCluster(t)
+	writer, second, lone := c.join(2), c.join(3), c.join(4)
+	writer.publish("k", 1)
+	c.settle()
+	writer.write()
+	c.settle()
+	offset := second.log.Offset("k")
+	c.gateways = []*gateway{lone}
+	lone.publish("k", 1)
+	require.Nil(t, lone.write())
+	c.pass(log.AnswerAfter)
+	b := lone.write()
+	require.True(t, b.IsOwn)
+	c.gateways = nil
+	c.pass(time.Second)
+	c.gateways = []*gateway{writer, second}
+	writer.log.Died(lone.boot)
+	second.log.Died(lone.boot)
+
+	batches := []archiver.Past{{Past: log.Past{Logs: b.Logs}, Token: b.Token}}
+	next := c.join(1)
+	require.True(t, next.IsArchiver())
+	next.Examine(batches)
+	c.pass(time.Second)
+	_, result := second.missed("k", offset)
+	require.Equal(t, log.Broken, result, "only the table has the message")
+
+	offset = second.log.Offset("k")
+	c.join(5).Examine(batches)
+	c.pass(time.Second)
+	_, result = second.missed("k", offset)
+	assert.Equal(t, log.Recovered, result, "later gateways send no second gap")
+	assert.False(t, second.IsShared())
+}
+
 // Each gateway keeps only one of two deletions of a message, but both are answered, and nobody goes
 // on waiting for the other one.
 func TestTwoDeletionsOfOneMessage(t *testing.T) {

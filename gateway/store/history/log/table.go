@@ -132,7 +132,9 @@ func (l *Log) Foreign(logs []Progress) (v Verdict) {
 		o, id := l.known(p.Boot), scramble(uint64(p.Boot)+p.Number)
 		isLost, isRecent := l.neverArrives(p.Boot, p.Number), p.Seen > l.clock.started
 		_, isRecorded := slices.BinarySearch(l.losses.breaks.ids, id)
-		if isLost && isRecent && !isRecorded {
+		// A gateway may have stored messages alone, and stopped just before this one started.
+		isOfThisCluster := o != nil && o.state == complete
+		if isLost && (isRecent || isOfThisCluster) && !isRecorded {
 			v.Missed = append(v.Missed, id)
 		}
 		v.IsAhead = v.IsAhead || o != nil && !isLost && p.Number > o.has
