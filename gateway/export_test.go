@@ -1,6 +1,8 @@
 package gateway
 
 import (
+	"context"
+	"net/http"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/mesh"
@@ -15,4 +17,9 @@ func NewPatientMesh(host ClusterHost) (Cluster, error) {
 	}
 	cfg.Timing.Silence, cfg.Timing.Dial, cfg.Timing.Handshake = 5*time.Minute, time.Minute, time.Minute
 	return mesh.New(cfg)
+}
+
+// StopAsOnSIGTERM drains and closes a gateway within the times that [Run] gives it.
+func (g *Gateway) StopAsOnSIGTERM() error {
+	return g.stop(context.Background(), new(http.Server), new(http.Server))
 }

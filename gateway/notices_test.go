@@ -18,6 +18,8 @@ import (
 
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
+	"github.com/starling-realtime/starling/gateway/mesh/roster"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // notify makes gateways send notices about the channels "chat:*" to the endpoint.
@@ -467,4 +469,35 @@ func TestOpenMessagesInNoticesAndPreviews(t *testing.T) {
 	entries := r.connect(0, "ann").inbox(`{}`).Channels
 	require.JSONEq(t, `{"state":"open","items":[]}`, string(entries[0].Last.Payload))
 	require.JSONEq(t, `{"state":"lost","items":[]}`, string(entries[1].Last.Payload))
+}
+
+// A gateway that stops waits for the e-mail. It must still tell the others, or they take it for
+// crashed.
+func TestARolloutCausesNoGapWhileAnEmailHangs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for a request that hangs")
+	}
+	t.Parallel()
+	var hangs atomic.Bool
+	e := &endpoint{t: t, Server: httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if body, _ := io.ReadAll(r.Body); strings.Contains(string(body), "messages_unread") {
+			hangs.Store(true)
+			<-t.Context().Done()
+		}
+	}))}
+	t.Cleanup(e.Close)
+	r := startRooms(t, 2, e.notify, func(c *gateway.Config, o *gateway.Options) {
+		configure(c, "drain={deregister: 0s, window: 100ms}", `auth.rules=[{channels: [live], allow: [join, presence]}]`)
+		o.Boot = map[string]hub.Boot{"gw-0": 1, "gw-1": 2}[c.NodeName] // the lower one sends the notices
+	})
+	leaving, staying, reader := r.gws[0], r.gws[1], r.connect(1, "ann")
+	reader.join("live")
+	r.add("chat:1", "bob")
+	leaving.store("chat:1", 1)
+	eventually(t, hangs.Load, "the notice")
+	require.NoError(t, leaving.StopAsOnSIGTERM())
+	for _, p := range staying.Status().Peers {
+		require.Equal(t, string(roster.Leaving), p.State)
+	}
+	reader.settle()
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/buildinfo"
 	"github.com/starling-realtime/starling/gateway/base/limits"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/session"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
@@ -155,16 +156,18 @@ func (g *Gateway) stop(ctx context.Context, clients, admin *http.Server) error {
 	if err := g.Drain(drainCtx, "shutdown"); err != nil {
 		g.logger.Warn("drain timed out", "error", err)
 	}
-	closeCtx, cancel := context.WithTimeout(ctx, leaveTimeout)
-	defer cancel()
-	return errors.Join(clients.Close(), g.Close(closeCtx), admin.Close())
+	err := clients.Close()
+	g.once.Do(func() {
+		g.endWork(ctx) // it may wait for the database or a webhook, so leaving has its own time
+		err = errors.Join(err, sleep.AtMost(ctx, leaveTimeout, g.leave))
+	})
+	return errors.Join(err, admin.Close())
 }
 
 // drainMargin is how much longer than configured a drain may take in total.
 const drainMargin = time.Second
 
-// leaveTimeout is how long it may take to close the remaining connections and leave the mesh after
-// a drain.
+// leaveTimeout is how long it may take to leave the mesh after a drain.
 const leaveTimeout = 5 * time.Second
 
 func serveOn(pending *limits.Pending, server *http.Server, listener net.Listener, what string) error {
@@ -229,11 +232,16 @@ var errClosed = errors.New("gateway is closed")
 // nothing. To move clients to other gateways first, call [Gateway.Drain].
 func (g *Gateway) Close(ctx context.Context) error {
 	var err error
-	g.once.Do(func() { err = g.shutDown(ctx) })
+	g.once.Do(func() {
+		g.endWork(ctx)
+		err = g.leave(ctx)
+	})
 	return err
 }
 
-func (g *Gateway) shutDown(ctx context.Context) error {
+// endWork closes the remaining connections, and waits for the gateway's tasks. That takes a few
+// seconds at most.
+func (g *Gateway) endWork(ctx context.Context) {
 	g.drainer.Refuse()
 	g.sessions.Each(func(s drain.Client) { s.End(protocol.CloseGoingAway, "this gateway is shutting down") })
 	g.drainer.AwaitEmpty(ctx, session.CloseTimeout+session.CloseTimeout/2)
@@ -241,6 +249,10 @@ func (g *Gateway) shutDown(ctx context.Context) error {
 	g.history.FlushEnds()
 	g.cancel(errClosed)
 	g.tasks.wait()
+}
+
+// leave hands everything over to the other gateways and the database, and frees the rest.
+func (g *Gateway) leave(ctx context.Context) error {
 	var err error
 	if g.cluster != nil {
 		if err = g.cluster.Close(ctx); err != nil {

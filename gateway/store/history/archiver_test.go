@@ -82,6 +82,7 @@ func TestDatabase(t *testing.T) {
 		{"overtaken read", testOvertakenReadIsWritten},
 		{"canceled read", testCanceledReadHarmsNobody},
 		{"start while connecting hangs", testStartWhileConnectingHangs},
+		{"stop while a write hangs", testStopWhileAWriteHangs},
 		{"survivor", testSurvivorStoresItsMessages},
 		{"erasure during a split", testOwnWritesUndoNoErasure},
 		{"erasure while the archiver hangs", testSubscribersHearOfEachErasedMessage},

@@ -3,6 +3,7 @@ package history
 import (
 	"bytes"
 	"context"
+	"sync"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -173,10 +174,12 @@ func (h *History) Leave(ctx context.Context) {
 		half, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
 	}
-	if h.archiver != nil {
-		_ = h.archiver.SaveOwn(half) // the other gateways have them, too
+	var saving sync.WaitGroup
+	if h.archiver != nil { // a database that hangs must not take the time of the other gateways
+		saving.Go(func() { _ = h.archiver.SaveOwn(half) }) // they have the marks, too
 	}
 	await(half, h.log.IsQuiet)
+	saving.Wait()
 	if h.archiver != nil && h.others != nil {
 		// If all gateways stop at once, the one that writes to the archive is the last.
 		await(half, func() bool { return !h.archiver.IsArchiver() || !h.others.AllLeave() })

@@ -549,6 +549,20 @@ func testStartWhileConnectingHangs(t *testing.T, server *postgrestest.Conn) {
 	require.True(t, k.IsReplica())
 }
 
+// A gateway that stops needs its time to tell the others. They write what it could not.
+func testStopWhileAWriteHangs(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 2)
+	mesh[0].mustStore("a")
+	mesh[0].onRequest(func() { <-t.Context().Done() })
+	require.True(t, mesh[0].store("b", hub.PublishOptions{}))
+	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+	defer cancel()
+	mesh[0].Leave(ctx)
+	require.NoError(t, ctx.Err())
+	pass(time.Second)
+	require.Equal(t, []string{"a", "b"}, server.SQL("SELECT mid FROM starling.messages ORDER BY mid"))
+}
+
 // An edit is in the table when it is answered, also if a newer one has replaced it in memory that
 // no other gateway has confirmed yet.
 func testReplacedEditIsWritten(t *testing.T, server *postgrestest.Conn) {

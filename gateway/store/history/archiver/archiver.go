@@ -364,14 +364,14 @@ func (a *Archiver) recovered() {
 // gateway that is cut off writes its own entries.
 func (a *Archiver) Finish(ctx context.Context) {
 	a.Stop()
-	a.mu.Lock()
-	defer a.mu.Unlock()
 	_, isWaiting := a.cfg.Log.OwnProgress()
 	isLast := a.cfg.Log.View().IsLast
 	mustWrite := isLast || isWaiting && a.cfg.Log.IsCutOff()
 	if !a.cfg.Log.HasKeptChannels() || !mustWrite {
-		return
+		return // without waiting for a write that hangs
 	}
+	a.mu.Lock()
+	defer a.mu.Unlock()
 	err := a.prepare(ctx)
 	for isDone := false; err == nil && !isDone; {
 		b := a.NextBatch(isLast)
