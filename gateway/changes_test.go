@@ -244,10 +244,33 @@ func TestMembersAreForgotten(t *testing.T) {
 		require.Equal(t, []string{"-", "-", "-", "-", "5", "6", "7", "8", "9", "10"}, g.texts("chat", "deleted=true"))
 		require.Equal(t, []string{"-", "-", "c"}, g.texts("memory", "deleted=true"))
 		for _, channel := range []string{"chat", "memory"} {
-			require.NotContains(t, fmt.Sprint(g.history(channel, "deleted=true")), `"zoe"`)
+			require.NotContains(t, fmt.Sprintf("%s", g.history(channel, "deleted=true").Messages), `"zoe"`)
 		}
 	}
 	require.NotContains(t, string(db.Dump("starling")), "zoe")
 	gws[1].api("DELETE", "/v1/members/zoe/messages", "").ok(&erased)
 	require.Zero(t, erased.Deleted)
+}
+
+// Gateways don't remove a message from their memory at the same moment. Here, a rollout of a lower
+// limit causes that.
+func TestAnErasureReachesMessagesThatOnlyOtherGatewaysStillHave(t *testing.T) {
+	t.Parallel()
+	gws := serveCluster(t, 3, func(c *gateway.Config, _ *gateway.Options) {
+		limit := 100
+		if c.NodeName == "gw-0" {
+			limit = 2
+		}
+		configure(c, fmt.Sprintf(`history.rules=[{channels: ["memory"], messages: %d}]`, limit))
+	})
+	gws[1].submit("memory", "zoe", "a", "b", "c")
+	gws[1].submit("memory", "bob", "d")
+	require.Equal(t, []string{"c", "d"}, gws[0].texts("memory", ""))
+	var erased struct{ Deleted int }
+	gws[0].api("DELETE", "/v1/members/zoe/messages", "").ok(&erased)
+	for _, g := range gws {
+		require.NotContains(t, fmt.Sprintf("%s", g.history("memory", "deleted=true").Messages), `"zoe"`)
+	}
+	require.Equal(t, []string{"d"}, gws[2].texts("memory", ""))
+	require.Equal(t, 3, erased.Deleted)
 }

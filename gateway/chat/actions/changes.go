@@ -148,17 +148,19 @@ func (a *Actions) change(
 	return nil
 }
 
-// Erase deletes all messages of a member: see [history.History.Erase]. forgetReads must call
-// [Actions.ForgetReads] on all gateways.
-func (a *Actions) Erase(
-	ctx context.Context, member string, forgetReads func(),
-) (deleted int, more bool, err *protocol.Error) {
-	request := history.Erasure{Member: member, Pace: a.paceErasure, ForgetReads: forgetReads}
+// Erase deletes all messages of a member: see [history.History.Erase]. It sets request.Pace.
+func (a *Actions) Erase(ctx context.Context, request history.Erasure) (deleted int, more bool, err *protocol.Error) {
+	request.Pace = a.paceErasure
 	deleted, more, failed := a.opts.History.Erase(ctx, request)
 	if failed != nil {
 		return deleted, more, changeRefused(ChangeRequest{}, failed)
 	}
 	return deleted, more, nil
+}
+
+// EraseRest is [history.History.EraseRest].
+func (a *Actions) EraseRest(ctx context.Context, member string) (deleted int, more bool, err error) {
+	return a.opts.History.EraseRest(ctx, member, a.paceErasure)
 }
 
 // paceErasure limits all erasures together to one send queue a second, in channels with members.

@@ -15,6 +15,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
+	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -86,7 +87,7 @@ func TestBackendsChangeMessages(t *testing.T) {
 	require.Empty(t, change("r", mid, ""))
 	require.Equal(t, protocol.CodeNotFound, change("r", mid, "3"), "it was deleted")
 	f.send(t, 4, hub.PublishOptions{From: "ann"})
-	deleted, more, err := f.Erase(t.Context(), "ann", func() {})
+	deleted, more, err := f.Erase(t.Context(), history.Erasure{Member: "ann", ForgetReads: func() {}})
 	require.Nil(t, err)
 	require.False(t, more)
 	require.Equal(t, 1, deleted, "the other one was deleted before")
@@ -126,7 +127,7 @@ func TestUnconfirmedChanges(t *testing.T) {
 			require.Equal(t, []any{1, 1, want}, []any{answers, copies, code})
 		}
 		f.send(t, 2, hub.PublishOptions{From: "ann"})
-		_, _, err := f.Erase(t.Context(), "ann", func() {})
+		_, _, err := f.Erase(t.Context(), history.Erasure{Member: "ann", ForgetReads: func() {}})
 		require.Equal(t, protocol.CodeUnavailable, err.Code)
 	})
 }
@@ -145,7 +146,7 @@ func TestErasuresArePaced(t *testing.T) {
 		for more := true; more; requests++ {
 			var deleted int
 			var err *protocol.Error
-			deleted, more, err = f.Erase(t.Context(), "ann", func() {})
+			deleted, more, err = f.Erase(t.Context(), history.Erasure{Member: "ann", ForgetReads: func() {}})
 			require.Nil(t, err)
 			total += deleted
 		}

@@ -30,6 +30,7 @@ const (
 	askRemove      ask.Kind[memberRequest, countReply]            = "member.remove"
 	askRenew       ask.Kind[memberRequest, countReply]            = "member.renew"
 	askForget      ask.Kind[memberRequest, struct{}]              = "member.forget"
+	askEraseRest   ask.Kind[memberRequest, httpapi.Erased]        = "member.erase"
 	askRecheck     ask.Kind[memberRequest, countReply]            = "member.recheck"
 	askClaim       ask.Kind[claim, rivals]                        = "opening.claim"
 )
@@ -85,6 +86,7 @@ func New(opts Options) *Backend {
 	askRemove.Answer(opts.Answers, b.handleRemove)
 	askRenew.Handle(opts.Answers, withChecks(b.handleRenew))
 	askForget.Handle(opts.Answers, b.handleForget)
+	askEraseRest.Handle(opts.Answers, b.handleEraseRest)
 	askRecheck.Handle(opts.Answers, withChecks(b.handleRecheck))
 	askClaim.Answer(opts.Answers, b.handleClaim)
 	return b

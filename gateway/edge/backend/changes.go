@@ -3,12 +3,15 @@ package backend
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
+	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/store/history"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // Edit implements [httpapi.Backend]. Edits are paced like publishes.
@@ -64,11 +67,32 @@ func (b *Backend) change(ctx context.Context, c actions.ChangeRequest) (httpapi.
 
 // Erase implements [httpapi.Backend].
 func (b *Backend) Erase(ctx context.Context, member string) (httpapi.Erased, error) {
-	deleted, more, err := b.opts.Actions.Erase(ctx, member, func() {
-		// If a gateway does not answer, the erasure is not confirmed either.
-		_, _ = Each(ctx, b, askForget, memberRequest{Member: member}, func(struct{}) {})
+	deleted, more, err := b.opts.Actions.Erase(ctx, history.Erasure{
+		Member: member,
+		ForgetReads: func() {
+			// If a gateway does not answer, the erasure is not confirmed either.
+			_, _ = Each(ctx, b, askForget, memberRequest{Member: member}, func(struct{}) {})
+		},
+		EraseRest: func(gateway hub.Boot) (int, bool, error) { return b.eraseRest(ctx, member, gateway) },
 	})
 	return httpapi.Erased{Deleted: deleted, More: more}, problemOf(err)
+}
+
+// eraseRest is [history.Erasure.EraseRest].
+func (b *Backend) eraseRest(ctx context.Context, member string, on hub.Boot) (deleted int, more bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	results, err := askEraseRest.Ask(ctx, b.opts.Cluster, memberRequest{Member: member}, on)
+	if len(results) == 0 || errors.Is(results[0].Err, ask.ErrUnknownKind) { // ba286212 lacks the question
+		return 0, false, err
+	}
+	return results[0].Answer.Deleted, results[0].Answer.More, results[0].Err
+}
+
+// handleEraseRest erases the messages of a member that this gateway still has in memory.
+func (b *Backend) handleEraseRest(ctx context.Context, _ string, q memberRequest) (httpapi.Erased, error) {
+	deleted, more, err := b.opts.Actions.EraseRest(ctx, q.Member)
+	return httpapi.Erased{Deleted: deleted, More: more}, err
 }
 
 // handleForget removes a member's read positions from this gateway.

@@ -41,7 +41,15 @@ func submit(h *History, m *message.Message, request change) error {
 
 // erase erases a member's messages without pauses.
 func erase(ctx context.Context, h *History, member string) (deleted int, more bool, err error) {
-	return h.Erase(ctx, Erasure{Member: member, Pace: func(string, int) {}, ForgetReads: func() {}})
+	return h.Erase(ctx, erasureOf(member))
+}
+
+// erasureOf returns a request that asks no other gateway.
+func erasureOf(member string) Erasure {
+	return Erasure{
+		Member: member, Pace: func(string, int) {}, ForgetReads: func() {},
+		EraseRest: func(hub.Boot) (int, bool, error) { return 0, false, nil },
+	}
 }
 
 // change changes a message in the channel "r" on all gateways.
@@ -309,11 +317,13 @@ func testErasureOutlivesAFailover(t *testing.T, server *postgrestest.Conn) {
 func testRestartDeletesNoLaterRead(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 2)
 	mesh[0].mustStore("a")
-	_, _, err := mesh[0].Erase(t.Context(), Erasure{Member: "bob", Pace: func(string, int) {}, ForgetReads: func() {
+	request := erasureOf("bob")
+	request.ForgetReads = func() {
 		for _, p := range mesh {
 			require.NoError(t, p.ForgetReads(t.Context(), "bob"))
 		}
-	}})
+	}
+	_, _, err := mesh[0].Erase(t.Context(), request)
 	require.NoError(t, err)
 	mesh[0].markRead("bob", "r", "a")
 	const version = "SELECT xmin FROM starling.reads"

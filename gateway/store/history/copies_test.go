@@ -89,7 +89,7 @@ func testChangesReachBothIDsAfterAnEviction(t *testing.T, server *postgrestest.C
 		pass(time.Second)
 		for _, text := range []string{"edited", "again", ""} {
 			if text == "" && n%4 > 1 {
-				_, _, err := first.Erase(t.Context(), Erasure{Member: "ann", Pace: func(string, int) {}, ForgetReads: func() {}})
+				_, _, err := erase(t.Context(), first.History, "ann")
 				require.NoError(t, err)
 			} else {
 				require.False(t, first.alter(ids[n%2], text))

@@ -3,9 +3,11 @@ package history
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/hub"
 )
 
 const (
@@ -15,6 +17,8 @@ const (
 	eraseTime = 5 * time.Second
 	// eraseWait limits the wait for the member's messages that are still on their way.
 	eraseWait = 2 * time.Second
+	// eraseRestTime is like eraseTime for [History.EraseRest].
+	eraseRestTime = time.Second
 )
 
 // An Erasure deletes all messages of a member. All fields are required.
@@ -25,6 +29,8 @@ type Erasure struct {
 	Pace func(channel string, bytes int)
 	// ForgetReads calls [History.ForgetReads] on all gateways.
 	ForgetReads func()
+	// EraseRest calls [History.EraseRest] on another gateway.
+	EraseRest func(gateway hub.Boot) (deleted int, more bool, err error)
 }
 
 // An eraser is a call of [History.Erase].
@@ -50,7 +56,7 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	began := time.Now()
 	hasFoundAll := h.awaitMessages(ctx, request.Member)
 	e := &eraser{History: h, Erasure: request, until: time.Now().Add(eraseTime)}
-	err = e.inMemory(ctx)
+	err = e.inMemory(ctx, h.log.Channels())
 	if err == nil && !e.more && h.archiver != nil {
 		isNoted := h.noteErasure(ctx, request.Member, began)
 		isWritten := e.confirm(ctx) // otherwise, a row of the member can appear after the search
@@ -74,7 +80,42 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 			err = ErrUnconfirmed
 		}
 	}
+	if err == nil {
+		err = e.elsewhere()
+	}
 	return e.deleted, e.more && err == nil, err
+}
+
+// elsewhere has the other gateways erase what has already left this one's memory. They mostly have
+// the same messages, so they take turns. One that is starting gets its copy from them.
+func (e *eraser) elsewhere() error {
+	for _, p := range e.log.View().Peers {
+		if !p.Replica || e.more {
+			continue
+		}
+		deleted, more, err := e.Erasure.EraseRest(p.Boot)
+		if err != nil {
+			return ErrUnconfirmed
+		}
+		e.deleted, e.more = e.deleted+deleted, more
+	}
+	return nil
+}
+
+// EraseRest finishes another gateway's [History.Erase] in the channels that are not kept. Gateways
+// don't remove a message from their memory at the same moment, so this one may still have some.
+func (h *History) EraseRest(
+	ctx context.Context, member string, pace func(channel string, bytes int),
+) (deleted int, more bool, err error) {
+	if h == nil {
+		return 0, false, nil
+	}
+	e := &eraser{History: h, Erasure: Erasure{Member: member, Pace: pace}, until: time.Now().Add(eraseRestTime)}
+	err = e.inMemory(ctx, slices.DeleteFunc(h.log.Channels(), h.IsKept))
+	if err == nil && e.deleted > 0 && !e.confirm(ctx) {
+		err = ErrUnconfirmed
+	}
+	return e.deleted, e.more, err
 }
 
 // awaitMessages waits until this gateway has all messages that a member has sent so far, also to
@@ -114,8 +155,8 @@ func (e *eraser) confirm(ctx context.Context) bool {
 	}
 }
 
-func (e *eraser) inMemory(ctx context.Context) error {
-	for _, name := range e.log.Channels() {
+func (e *eraser) inMemory(ctx context.Context, channels []string) error {
+	for _, name := range channels {
 		if _, err := e.erase(ctx, e.log.From(name, e.Member)); err != nil || e.more {
 			return err
 		}
