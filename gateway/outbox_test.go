@@ -248,3 +248,30 @@ func TestATypoAtOneGatewayLosesNoRowOfTheOutbox(t *testing.T) {
 	}
 	require.Equal(t, []string{"5"}, o.SQL("SELECT count(*) FROM starling.messages WHERE type = 'state'"))
 }
+
+// The rows are still there when a new gateway takes over, as in a rollout during a bulk publish.
+// Their messages have left the history by then.
+func TestANewGatewayPublishesNoRowAgain(t *testing.T) {
+	t.Parallel()
+	o := &outboxTest{Server: postgrestest.Start(t), t: t}
+	keep, api, boot := keepIn(t, o.URL()), withAPI(t), hub.Boot(2)
+	mesh := gatewaytest.StartMesh(t, 1, func(cfg *gateway.Config, opts *gateway.Options) {
+		api(cfg, opts)
+		keep(cfg, opts)
+		configure(cfg, `history.rules=[{channels: [chat], keep: 720h}, {channels: [memory], messages: 2}]`)
+		opts.Boot = boot
+	})
+	old := newServer(t, mesh.Servers[0])
+	eventually(t, func() bool { return !old.store("chat", 1) }, "the database works")
+	o.SQL(`CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''not yet''; END';
+		CREATE TRIGGER refuse BEFORE DELETE ON starling.outbox EXECUTE FUNCTION refuse();
+		SELECT starling.publish('memory', 'n', n) FROM generate_series(1, 4) n`)
+	eventually(t, func() bool { return old.history("memory", "").payloads(t) == "3 4" }, "the old gateway publishes")
+
+	boot = 1 // it becomes the archiver, which polls
+	mesh.Add(1)
+	old.Stop()
+	o.SQL("DROP TRIGGER refuse ON starling.outbox")
+	o.awaitEmpty()
+	require.Equal(t, "3 4", newServer(t, mesh.Servers[1]).history("memory", "").payloads(t))
+}

@@ -226,8 +226,8 @@ func (h *host) HasRoom(to hub.Boot) bool { return h.others.HasRoom(to) }
 // outbox, which several gateways can publish with the same ID.
 func (h *host) IsRetry(m *message.Message) bool {
 	id := m.MID
-	if m.Key == m.MID { // from the outbox, so only the gateway tells two copies apart
-		id += " " + m.Boot.String()
+	if m.Key == m.MID {
+		id = outboxCopyID(m.MID, m.Boot)
 	} else if m.Key == "" || time.Since(time.UnixMilli(m.At)) >= dedupe.TTL {
 		return false
 	}
@@ -235,19 +235,26 @@ func (h *host) IsRetry(m *message.Message) bool {
 	return !m.IsChange && (duplicate && first != id || (*History)(h).isErasedCopy(m))
 }
 
+// outboxCopyID identifies a message from the outbox. Only the gateway tells two copies apart.
+func outboxCopyID(mid string, publisher hub.Boot) string { return mid + " " + publisher.String() }
+
 // saveKey saves the key of a recent message that leaves the memory.
 func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isUnsent bool) {
 	if age >= dedupe.TTL || h.others == nil {
 		return
 	}
 	from, mid, key := s.Record.Skim()
-	if len(key) == 0 || bytes.Equal(key, mid) { // the outbox knows what it has published
+	isFromOutbox := bytes.Equal(key, mid)
+	if len(key) == 0 || isFromOutbox && h.IsKept(channel) { // the outbox sees that it has a row
 		return
 	}
 	if s.IsChange && len(from) > 0 { // the message had the same key, unless the change erases it
 		return
 	}
 	name, v := dedupe.ErasedKey(string(from), string(key)), marks.Publish{MID: string(mid), Position: s.Position}
+	if isFromOutbox { // it may still be there when a new gateway takes over
+		v.MID = outboxCopyID(v.MID, s.Position.Boot)
+	}
 	if isUnsent { // some gateways never get the message, so they need its key
 		h.keys.Move(name, channel, v)
 	} else {
