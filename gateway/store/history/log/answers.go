@@ -87,7 +87,7 @@ func (l *Log) takeAnswerable(queue *[]unconfirmed, now time.Time, isConfirmed fu
 // isEverywhere reports whether all gateways have a message that this one has accepted.
 func (l *Log) isEverywhere(number uint64) bool {
 	return !slices.ContainsFunc(l.list, func(p *gateway) bool {
-		willCopy := l.isStarting(p) && !p.isInformed // it gets the entry with its first answer
+		willCopy := l.awaitsOurCopy(p) // it gets the entry with its first answer
 		return !willCopy && (p.state == silent || p.state == live && p.acked < number)
 	})
 }

@@ -59,7 +59,7 @@ func (l *Log) Gather(late []hub.Boot) (isDone func() bool) {
 	defer l.mu.Unlock()
 	g := &gathering{log: l}
 	for _, o := range l.list {
-		if (o.isMissing() || o.state == live && slices.Contains(late, o.boot)) && !l.isStarting(o) {
+		if (o.isMissing() || o.state == live && slices.Contains(late, o.boot)) && !l.awaitsOurCopy(o) {
 			g.lacked = append(g.lacked, o)
 		}
 	}
@@ -86,13 +86,13 @@ func (g *gathering) isDone() bool {
 	l := g.log
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.isSynced(g.syncAt) {
+	isSynced, o := l.isSynced(g.syncAt), g.lacked[0]
+	if len(g.lacked) > 1 {
+		return isSynced
+	}
+	if isSynced && !l.isStarting(o) { // a sync does not wait for a gateway that seems to be starting
 		return true
 	}
-	if len(g.lacked) > 1 {
-		return false
-	}
-	o := g.lacked[0]
 	o.doubted = l.cfg.Now()
 	if g.lenders == nil {
 		g.begin(o)
@@ -117,7 +117,7 @@ func (g *gathering) begin(o *gateway) {
 	g.lenders = make(map[*gateway]int)
 	for _, p := range g.log.inState(live) {
 		switch {
-		case p == o || g.log.isStarting(p):
+		case p == o || g.log.awaitsOurCopy(p):
 		case p.asking:
 			g.lenders[p] = p.answers + 2 // the open question was sent before the doubt
 		default:

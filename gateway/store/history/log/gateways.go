@@ -225,6 +225,10 @@ func (l *Log) isStarting(o *gateway) bool {
 	return l.replica && !o.replica && hasNoEntries && o.isMissing() && wouldBeHeard
 }
 
+// awaitsOurCopy reports whether a gateway is certainly still starting, even if its frames are late:
+// it cannot become a replica without this gateway's answer.
+func (l *Log) awaitsOurCopy(o *gateway) bool { return l.isStarting(o) && !o.isInformed }
+
 // sides returns how many gateways this one can reach, including itself, and how many it cannot.
 func (l *Log) sides() (reached, unreached int) {
 	reached = 1

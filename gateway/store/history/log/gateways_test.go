@@ -1,9 +1,11 @@
 package log
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -96,6 +98,39 @@ func TestStartingGatewayCausesNoGaps(t *testing.T) {
 		require.Equal(t, tt.want, s.result("a", offset.encode()), name)
 		offset.set(s.gateway(fresh), 1, 0)
 		require.Equal(t, Incomplete, s.result("a", offset.encode()), "%s: the client has one of its messages", name)
+	}
+}
+
+// A new gateway that has got this one's history may be ready, although that news is late. It can
+// then confirm publishes, and accept its own.
+func TestPagesWaitForAGatewayThatMayHaveStarted(t *testing.T) {
+	const fresh hub.Boot = 4
+	for name, tt := range map[string]struct {
+		isInformed bool
+		late       []hub.Boot
+		accepted   uint64
+		isDone     bool
+	}{
+		"it has nothing yet":           {late: []hub.Boot{fresh, other}, isDone: true},
+		"it has accepted nothing":      {isInformed: true, late: []hub.Boot{fresh}, isDone: true},
+		"it has accepted a message":    {isInformed: true, late: []hub.Boot{fresh}, accepted: 1},
+		"it may have confirmed others": {isInformed: true, late: []hub.Boot{fresh, other}},
+	} {
+		s := newTestStore(t)
+		s.Up(fresh)
+		if tt.isInformed {
+			s.host.room = 100
+			s.ReceiveInventory(fresh, &Inventory{Asks: true, Logs: []Extent{{Boot: fresh, State: live}}})
+			s.Work()
+		}
+		isDone := s.Gather(tt.late)
+		isDone()
+		for _, p := range []hub.Boot{other, stopped, other, stopped} { // the first answers are to earlier questions
+			if !slices.Contains(tt.late, p) {
+				s.answer(p, Extent{Boot: fresh, State: live, Has: tt.accepted})
+			}
+		}
+		assert.Equal(t, tt.isDone, isDone(), name)
 	}
 }
 
