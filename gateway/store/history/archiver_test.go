@@ -69,6 +69,7 @@ func TestDatabase(t *testing.T) {
 		{"page around a hidden copy", testPageAroundAHiddenCopy},
 		{"erased copy", testErasedCopyIsListedOnce},
 		{"join with a copy", testJoinGetsARowWhoseCopyIsHere},
+		{"join with an edited row and its copy", testJoinGetsAnEditedRowOnce},
 		{"count with a copy", testRetryIsCountedOnce},
 		{"copy at a new gateway", testNewGatewaysShowARetryOnce},
 		{"message after its change", testMessageArrivesAfterItsChangeHasGone},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -331,6 +332,28 @@ func testJoinGetsARowWhoseCopyIsHere(t *testing.T, server *postgrestest.Conn) {
 	joined, replay := late.join(10)
 	pass(5 * time.Second)
 	require.Equal(t, []string{"original"}, append(joined, drain(t, replay)...))
+}
+
+// A late gateway edits a row whose two copies are still on their way. Its memory then has a change
+// of each, but hides neither.
+func testJoinGetsAnEditedRowOnce(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	late := mesh[2]
+	late.delay.Store(int64(6 * time.Second))
+	key := hub.PublishOptions{Key: "1"}
+	require.False(t, mesh[0].store("original", key))
+	require.False(t, mesh[1].store("copy", key))
+	require.True(t, late.alter("original", "edited"))
+	pass(time.Second)
+	replay := late.Resume(t.Context(), Resumption{Channel: "r", Limit: 10})
+	pass(7 * time.Second)
+	var messages []*hub.Event
+	for more := true; more; {
+		var events []*hub.Event
+		events, more, _ = replay.Next(1 << 20)
+		messages = append(messages, slices.DeleteFunc(events, func(e *hub.Event) bool { return e.Type != "chat" })...)
+	}
+	require.Equal(t, []string{"edited"}, payloadsOf(messages))
 }
 
 // New gateways know the keys of messages that don't fit into their memory. If they publish a retry

@@ -201,7 +201,8 @@ func (r *Replay) useRows(rows []message.Message) (isComplete bool) {
 // it, that copy decides, because it hides the message.
 func (r *Replay) getsLive(m *message.Message) bool {
 	for _, x := range r.history.copiesOf(m) {
-		if !r.history.log.IsHidden(x.Position) {
+		hasArrived := r.history.log.Has(x.Position) // otherwise, only a change of it is here
+		if hasArrived && !r.history.log.IsHidden(x.Position) {
 			return r.log.Follows(x.Position)
 		}
 	}
