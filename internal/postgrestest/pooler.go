@@ -3,6 +3,7 @@ package postgrestest
 import (
 	"fmt"
 	"net"
+	"regexp"
 	"syscall"
 
 	"github.com/stretchr/testify/require"
@@ -61,4 +62,12 @@ func (p *Pooler) Kill() {
 		p.process.signal(t, syscall.SIGKILL)
 		p.process.wait(t)
 	}
+}
+
+// Crash returns the fatal error with which the pooler has exited, or nothing.
+func (p *Pooler) Crash() string {
+	if !p.process.ended() {
+		return ""
+	}
+	return regexp.MustCompile(`FATAL @.*`).FindString(p.process.output.String())
 }

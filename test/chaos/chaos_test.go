@@ -39,9 +39,10 @@ func TestStoredMessagesKeepTheirPromises(t *testing.T) {
 	t.Logf("SEED=%d", r.seed)
 	names, err := regexp.Compile(*only)
 	require.NoError(t, err, "FAULTS")
-	chosen := slices.DeleteFunc(slices.Clone(faults), func(f fault) bool { return !names.MatchString(f.name) })
+	all := slices.Concat(faults, overlaps())
+	chosen := slices.DeleteFunc(all, func(f fault) bool { return !names.MatchString(f.name) })
 	if len(chosen) == 0 {
-		t.Fatalf("FAULTS=%s: must match a name in faults_test.go", *only)
+		t.Fatalf("FAULTS=%s: must match a name in faults_test.go or overlaps_test.go", *only)
 	}
 	require.Equal(t, "linux", runtime.GOOS, "the faults of the network need Linux")
 	require.GreaterOrEqual(t, *gatewayCount, 2, "GATEWAYS")

@@ -53,7 +53,7 @@ type cluster struct {
 	ids          atomic.Int64
 	// failedOver is when the last failover ended, or never during one.
 	failedOver atomic.Int64
-	// hadStranger is set if a gateway outside the mesh has run since the last calm.
+	// hadStranger is set if a gateway may have stored messages without the others since the last calm.
 	hadStranger atomic.Bool
 }
 

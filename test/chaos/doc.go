@@ -13,6 +13,7 @@
 //
 //   - actions, in actions_test.go: what members and their backends do;
 //   - faults, in faults_test.go: what happens to the cluster;
+//   - conditions and incidents, in overlaps_test.go: faults that happen two at once;
 //   - promises, in promises_test.go: what must hold;
 //   - excuses, in excuses_test.go: when it need not, and where the docs say so;
 //   - roomKinds, in model_test.go: the rooms of an episode and their rules.

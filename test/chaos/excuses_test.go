@@ -30,6 +30,7 @@ var excuses = []struct {
 	{(*model).storedByTwo, "transactions.md", "The history can then list them in another order"},
 	{(*model).elsewhere, "failures.md", "in its history, but does not deliver them live"},
 	{(*model).mayGap, "failures.md", "get a gap until it heals"},
+	{(*model).stranded, "failures.md", "a gateway stops while it is cut off"},
 	{(*model).retriedAcross, "failures.md", "subscribers get one if a publish and its retry reach different sides"},
 	{(*model).endsBy, "failures.md", "with its text so far. A split delays that"},
 	{(*model).answerFailedOver, "failures.md", "that they have in memory. The rest is lost"},
@@ -62,6 +63,7 @@ const (
 	blind                        // gateways start without the keys that the database has
 	lostCommits                  // the database loses what it has answered
 	outside                      // a gateway outside the mesh uses the database
+	stopped                      // a gateway stops which a split would leave alone
 )
 
 // harmed reports whether one of the harms was possible between two moments.
@@ -95,9 +97,17 @@ func (m *model) unconfirmed(o *op) bool {
 		return false
 	}
 	return m.harmed(r.forgetting(), o.sent, landed) || !m.fits(o.sent, landed) ||
+		!r.kept && m.stranded(o.sent, landed) ||
 		slices.ContainsFunc(m.troubles, func(t trouble) bool {
 			return t.harm&crashed != 0 && strings.Contains(o.via, t.victim) && m.overlaps(t, o.sent, landed)
 		})
+}
+
+// stranded: a gateway that stops while it is cut off can only leave its last messages to the table.
+func (m *model) stranded(from, to moment) bool {
+	return slices.ContainsFunc(m.troubles, func(t trouble) bool {
+		return t.harm&stopped != 0 && m.overlaps(t, from, to) && m.harmed(split, t.sent, t.answered)
+	})
 }
 
 // failedOver: gateways only store again what they have in memory, and the table lacks it until
@@ -199,7 +209,7 @@ func (m *model) mayGap(r *room, f *feed) bool {
 	at, since, got := f.refusal, m.calmBefore(reach(f)), f.has()
 	isReplaying := reach(f) == f.joins[0].sent // it may still lack some of the earlier messages
 	return r.shared || m.harmed(split, at.sent, at.answered) ||
-		m.harmed(r.forgetting()|outside, reach(f), at.answered) ||
+		m.harmed(r.forgetting()|outside, reach(f), at.answered) || m.stranded(reach(f), at.answered) ||
 		// A failover can leave a gap in the table, and new gateways only continue the history after it.
 		m.harmed(emptied, reach(f), at.answered) && m.harmed(lostCommits, since, at.answered) ||
 		!m.fits(since, at.answered) ||

@@ -38,7 +38,7 @@ var faults = []fault{
 		e.outlast(3, 5, g)
 	}},
 	{"a gateway hears the others late", split, func(e *episode, g *gateway) {
-		e.net.disturb(600*time.Millisecond, func(from, to string) bool { return from != theDatabase && to == g.Name })
+		e.disturb(600*time.Millisecond, towards, g)
 		e.outlast(3, 5, g)
 	}},
 	{"the network splits", split, func(e *episode, g *gateway) {
@@ -88,17 +88,7 @@ var faults = []fault{
 		e.linger()
 	}},
 	{"the memory overflows while the table is locked", 0, (*episode).overflow},
-	{"the database fails over and loses commits", lostCommits, func(e *episode, _ *gateway) {
-		e.db.Stop()
-		replica := e.db.Backup()
-		e.db.Start()
-		e.linger()
-		e.linger()
-		e.db.Kill()
-		require.NoError(e.t, os.RemoveAll(e.db.Data))
-		e.db.Data = replica
-		e.db.Start()
-	}},
+	{"the database fails over and loses commits", lostCommits, func(e *episode, g *gateway) { e.failOver(g)() }},
 	{"PgBouncer restarts", 0, func(e *episode, _ *gateway) {
 		e.pooler.Kill()
 		e.linger()
@@ -118,6 +108,22 @@ func (e *episode) other(g *gateway) *gateway {
 		}
 		return 100
 	})
+}
+
+// disturb delays some links of a gateway, until the returned function or the end of the fault.
+func (e *episode) disturb(lag time.Duration, links func(g *gateway, from, to string) bool, g *gateway) (heal func()) {
+	e.net.disturb(lag, func(from, to string) bool { return links(g, from, to) })
+	return e.net.heal
+}
+
+func towards(g *gateway, from, to string) bool { return from != theDatabase && to == g.Name }
+
+func meshOf(g *gateway, from, to string) bool {
+	return towards(g, from, to) || towards(g, to, from)
+}
+
+func databaseOf(g *gateway, from, to string) bool {
+	return from == g.Name && to == theDatabase || from == theDatabase && to == g.Name
 }
 
 func (g *gateway) pause() {
@@ -166,7 +172,7 @@ func (e *episode) publishKept(g *gateway) reply {
 // startSlowly replaces a gateway with one that is late. That does no harm until it is ready.
 func (e *episode) startSlowly(g *gateway) {
 	e.stop(syscall.SIGTERM, g)
-	e.net.disturb(600*time.Millisecond, func(from, to string) bool { return from != theDatabase && to == g.Name })
+	e.disturb(600*time.Millisecond, towards, g)
 	e.launch(g)
 	eventually(6*time.Second, g.serves)
 	e.net.heal()
@@ -211,6 +217,21 @@ func (e *episode) missOutsider(g *gateway) {
 	})
 	e.judge(outsiderGap).that(isTold, nil,
 		"at %s, a subscriber of %s on %s has got none", seconds(e.now()), channel, g.Name)
+}
+
+// failOver kills the database. promote starts a replica that lacks the last seconds.
+func (e *episode) failOver(*gateway) (promote func()) {
+	e.db.Stop()
+	replica := e.db.Backup()
+	e.db.Start()
+	e.linger()
+	e.linger()
+	e.db.Kill()
+	return func() {
+		require.NoError(e.t, os.RemoveAll(e.db.Data))
+		e.db.Data = replica
+		e.db.Start()
+	}
 }
 
 // lockTable locks the table of messages, as an index or a migration does.

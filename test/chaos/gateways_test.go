@@ -114,8 +114,12 @@ func (c *cluster) stop(signal syscall.Signal, gateways ...*gateway) {
 	}
 }
 
-// revive starts the gateways that have exited without being told to, as Kubernetes does.
+// revive starts the processes that have exited without being told to, as Kubernetes does.
 func (c *cluster) revive() {
+	if crash := c.pooler.Crash(); crash != "" { // before 1.21, canceling a statement can cause that
+		c.t.Logf("%s PgBouncer has crashed: %s", seconds(c.now()), crash)
+		c.pooler.Start()
+	}
 	for _, g := range c.gateways {
 		if !g.isWanted || !g.hasExited() {
 			continue

@@ -261,7 +261,8 @@ func (m *model) fits(from, to moment) bool {
 
 // happened reports whether a write must have reached all gateways by the next calm.
 func (m *model) happened(o *op) bool {
-	return o.isAnswered() && !m.unconfirmed(o) && (!o.isInSQL() || !m.failedOver(o, nil))
+	hasRow := o.verb == "publish" && o.message.room.kept && o.mid == o.message.finalMID
+	return o.isAnswered() && (hasRow || !m.unconfirmed(o)) && (!o.isInSQL() || !m.failedOver(o, nil))
 }
 
 // isStored reports whether a write must last until t.
