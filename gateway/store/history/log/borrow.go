@@ -86,13 +86,14 @@ func (g *gathering) isDone() bool {
 	l := g.log
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	isSynced, o := l.isSynced(g.syncAt), g.lacked[0]
-	if len(g.lacked) > 1 {
+	isSynced := l.isSynced(g.syncAt)
+	if isSynced { // a sync does not wait for gateways that seem to be starting
+		g.lacked = slices.DeleteFunc(g.lacked, func(o *gateway) bool { return !l.isStarting(o) })
+	}
+	if len(g.lacked) != 1 {
 		return isSynced
 	}
-	if isSynced && !l.isStarting(o) { // a sync does not wait for a gateway that seems to be starting
-		return true
-	}
+	o := g.lacked[0]
 	o.doubted = l.cfg.Now()
 	if g.lenders == nil {
 		g.begin(o)

@@ -109,12 +109,14 @@ func TestPagesWaitForAGatewayThatMayHaveStarted(t *testing.T) {
 		isInformed bool
 		late       []hub.Boot
 		accepted   uint64
-		isDone     bool
+		// isSynced makes the other gateways answer the sync, also the late one.
+		isSynced, isDone bool
 	}{
 		"it has nothing yet":           {late: []hub.Boot{fresh, other}, isDone: true},
 		"it has accepted nothing":      {isInformed: true, late: []hub.Boot{fresh}, isDone: true},
 		"it has accepted a message":    {isInformed: true, late: []hub.Boot{fresh}, accepted: 1},
 		"it may have confirmed others": {isInformed: true, late: []hub.Boot{fresh, other}},
+		"only it is still late":        {isInformed: true, late: []hub.Boot{fresh, other}, isSynced: true},
 	} {
 		s := newTestStore(t)
 		s.Up(fresh)
@@ -128,6 +130,13 @@ func TestPagesWaitForAGatewayThatMayHaveStarted(t *testing.T) {
 		for _, p := range []hub.Boot{other, stopped, other, stopped} { // the first answers are to earlier questions
 			if !slices.Contains(tt.late, p) {
 				s.answer(p, Extent{Boot: fresh, State: live, Has: tt.accepted})
+			}
+		}
+		if tt.isSynced {
+			s.Work()
+			for _, p := range []hub.Boot{other, stopped} {
+				logs := []Extent{{Boot: p, State: live}}
+				s.ReceiveInventory(p, &Inventory{Replica: true, Watermark: s.self.watermark, Logs: logs})
 			}
 		}
 		assert.Equal(t, tt.isDone, isDone(), name)
