@@ -91,6 +91,7 @@ func (b *Backend) eraseRest(ctx context.Context, member string, on hub.Boot) (de
 
 // handleEraseRest erases the messages of a member that this gateway still has in memory.
 func (b *Backend) handleEraseRest(ctx context.Context, _ string, q memberRequest) (httpapi.Erased, error) {
+	ask.MakeRoom(ctx) // a job that deletes many members must not be refused here
 	deleted, more, err := b.opts.Actions.EraseRest(ctx, q.Member)
 	return httpapi.Erased{Deleted: deleted, More: more}, err
 }

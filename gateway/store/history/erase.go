@@ -13,7 +13,8 @@ import (
 const (
 	// eraseBatch is how many messages of the archive are read at a time.
 	eraseBatch = 500
-	// eraseTime is how long a call of [History.Erase] goes on, besides waiting for confirmations.
+	// eraseTime is how long a call of [History.Erase] goes on, besides waiting for confirmations. The
+	// other gateways together get as long again.
 	eraseTime = 5 * time.Second
 	// eraseWait limits the wait for the member's messages that are still on their way.
 	eraseWait = 2 * time.Second
@@ -21,7 +22,7 @@ const (
 	eraseRestTime = time.Second
 )
 
-// An Erasure deletes all messages of a member. All fields are required.
+// An Erasure deletes all messages of a member. [History.Erase] needs all fields.
 type Erasure struct {
 	Member string
 	// Pace is called before each deletion, with about the size of its event. It pauses, so that
@@ -89,7 +90,9 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 // elsewhere has the other gateways erase what has already left this one's memory. They mostly have
 // the same messages, so they take turns. One that is starting gets its copy from them.
 func (e *eraser) elsewhere() error {
+	until := time.Now().Add(eraseTime)
 	for _, p := range e.log.View().Peers {
+		e.more = e.more || time.Now().After(until)
 		if !p.Replica || e.more {
 			continue
 		}
