@@ -3,7 +3,6 @@ package history
 import (
 	"bytes"
 	"context"
-	"sync"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -174,12 +173,10 @@ func (h *History) Leave(ctx context.Context) {
 		half, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
 	}
-	var saving sync.WaitGroup
-	if h.archiver != nil { // a database that hangs must not take the time of the other gateways
-		saving.Go(func() { _ = h.archiver.SaveOwn(half) }) // they have the marks, too
+	if h.archiver != nil {
+		_ = h.archiver.SaveOwn(half) // the other gateways have them, too
 	}
 	await(half, h.log.IsQuiet)
-	saving.Wait()
 	if h.archiver != nil && h.others != nil {
 		// If all gateways stop at once, the one that writes to the archive is the last.
 		await(half, func() bool { return !h.archiver.IsArchiver() || !h.others.AllLeave() })
@@ -252,12 +249,15 @@ func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isUns
 		return
 	}
 	name, v := dedupe.ErasedKey(string(from), string(key)), marks.Publish{MID: string(mid), Position: s.Position}
-	if isFromOutbox { // it may still be there when a new gateway takes over
+	switch {
+	case isFromOutbox:
+		// Its row may still be there when a new gateway takes over. Running gateways don't get the key,
+		// or a bulk publish would push their members' keys out.
 		v.MID = outboxCopyID(v.MID, s.Position.Boot)
-	}
-	if isUnsent { // some gateways never get the message, so they need its key
+		h.keys.Learn(name, channel, v)
+	case isUnsent: // some gateways never get the message, so they need its key
 		h.keys.Move(name, channel, v)
-	} else {
+	default:
 		h.keys.Learn(name, channel, v)
 	}
 }
