@@ -97,17 +97,15 @@ func (m *model) unconfirmed(o *op) bool {
 		return false
 	}
 	return m.harmed(r.forgetting(), o.sent, landed) || !m.fits(o.sent, landed) ||
-		!r.kept && m.stranded(o.sent, landed) ||
 		slices.ContainsFunc(m.troubles, func(t trouble) bool {
-			return t.harm&crashed != 0 && strings.Contains(o.via, t.victim) && m.overlaps(t, o.sent, landed)
+			isLost := t.harm&crashed != 0 || !r.kept && m.stranded(t)
+			return isLost && strings.Contains(o.via, t.victim) && m.overlaps(t, o.sent, landed)
 		})
 }
 
 // stranded: a gateway that stops while it is cut off can only leave its last messages to the table.
-func (m *model) stranded(from, to moment) bool {
-	return slices.ContainsFunc(m.troubles, func(t trouble) bool {
-		return t.harm&stopped != 0 && m.overlaps(t, from, to) && m.harmed(split, t.sent, t.answered)
-	})
+func (m *model) stranded(t trouble) bool {
+	return t.harm&stopped != 0 && m.harmed(split, t.sent, t.answered)
 }
 
 // failedOver: gateways only store again what they have in memory, and the table lacks it until
@@ -209,7 +207,10 @@ func (m *model) mayGap(r *room, f *feed) bool {
 	at, since, got := f.refusal, m.calmBefore(reach(f)), f.has()
 	isReplaying := reach(f) == f.joins[0].sent // it may still lack some of the earlier messages
 	return r.shared || m.harmed(split, at.sent, at.answered) ||
-		m.harmed(r.forgetting()|outside, reach(f), at.answered) || m.stranded(reach(f), at.answered) ||
+		m.harmed(r.forgetting()|outside, reach(f), at.answered) ||
+		slices.ContainsFunc(m.troubles, func(t trouble) bool {
+			return m.stranded(t) && m.overlaps(t, reach(f), at.answered)
+		}) ||
 		// A failover can leave a gap in the table, and new gateways only continue the history after it.
 		m.harmed(emptied, reach(f), at.answered) && m.harmed(lostCommits, since, at.answered) ||
 		!m.fits(since, at.answered) ||
