@@ -59,7 +59,8 @@ func (l *Log) Gather(late []hub.Boot) (isDone func() bool) {
 	defer l.mu.Unlock()
 	g := &gathering{log: l}
 	for _, o := range l.list {
-		if (o.isMissing() || o.state == live && slices.Contains(late, o.boot)) && !l.awaitsOurCopy(o) {
+		isLate := o.state == live && slices.Contains(late, o.boot)
+		if isLate && !l.awaitsOurCopy(o) || o.isMissing() && !l.isStarting(o) {
 			g.lacked = append(g.lacked, o)
 		}
 	}
@@ -86,12 +87,11 @@ func (g *gathering) isDone() bool {
 	l := g.log
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	isSynced := l.isSynced(g.syncAt)
-	if isSynced { // a sync does not wait for gateways that seem to be starting
+	if l.isSynced(g.syncAt) { // a sync does not wait for gateways that seem to be starting
 		g.lacked = slices.DeleteFunc(g.lacked, func(o *gateway) bool { return !l.isStarting(o) })
 	}
 	if len(g.lacked) != 1 {
-		return isSynced
+		return len(g.lacked) == 0
 	}
 	o := g.lacked[0]
 	o.doubted = l.cfg.Now()

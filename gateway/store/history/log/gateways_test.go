@@ -104,26 +104,30 @@ func TestStartingGatewayCausesNoGaps(t *testing.T) {
 // A new gateway that has got this one's history may be ready, although that news is late. It can
 // then confirm publishes, and accept its own.
 func TestPagesWaitForAGatewayThatMayHaveStarted(t *testing.T) {
-	const fresh hub.Boot = 4
+	const fresh, second hub.Boot = 4, 5
+	one, both := []hub.Boot{fresh}, []hub.Boot{fresh, second}
 	for name, tt := range map[string]struct {
-		isInformed bool
-		late       []hub.Boot
-		accepted   uint64
-		// isSynced makes the other gateways answer the sync, also the late one.
+		informed, late []hub.Boot
+		accepted       uint64
+		// isSynced makes the old gateways answer the sync, also a late one.
 		isSynced, isDone bool
 	}{
 		"it has nothing yet":           {late: []hub.Boot{fresh, other}, isDone: true},
-		"it has accepted nothing":      {isInformed: true, late: []hub.Boot{fresh}, isDone: true},
-		"it has accepted a message":    {isInformed: true, late: []hub.Boot{fresh}, accepted: 1},
-		"it may have confirmed others": {isInformed: true, late: []hub.Boot{fresh, other}},
-		"only it is still late":        {isInformed: true, late: []hub.Boot{fresh, other}, isSynced: true},
+		"it has accepted nothing":      {informed: one, late: one, isDone: true},
+		"it has accepted a message":    {informed: one, late: one, accepted: 1},
+		"it may have confirmed others": {informed: one, late: []hub.Boot{fresh, other}},
+		"only it is still late":        {informed: one, late: []hub.Boot{fresh, other}, isSynced: true},
+		"two new ones are late":        {informed: both, late: both, isSynced: true},
+		"two new ones answer in time":  {informed: both, isDone: true},
 	} {
 		s := newTestStore(t)
-		s.Up(fresh)
-		if tt.isInformed {
-			s.host.room = 100
-			s.ReceiveInventory(fresh, &Inventory{Asks: true, Logs: []Extent{{Boot: fresh, State: live}}})
-			s.Work()
+		for _, p := range both {
+			s.Up(p)
+			if slices.Contains(tt.informed, p) {
+				s.host.room = 100
+				s.ReceiveInventory(p, &Inventory{Asks: true, Logs: []Extent{{Boot: p, State: live}}})
+				s.Work()
+			}
 		}
 		isDone := s.Gather(tt.late)
 		isDone()
