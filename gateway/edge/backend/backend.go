@@ -30,7 +30,7 @@ const (
 	askRemove      ask.Kind[memberRequest, countReply]            = "member.remove"
 	askRenew       ask.Kind[memberRequest, countReply]            = "member.renew"
 	askForget      ask.Kind[memberRequest, struct{}]              = "member.forget"
-	askEraseRest   ask.Kind[memberRequest, httpapi.Erased]        = "member.erase"
+	askEraseRest   ask.Kind[memberRequest, erasedReply]           = "member.erase"
 	askRecheck     ask.Kind[memberRequest, countReply]            = "member.recheck"
 	askClaim       ask.Kind[claim, rivals]                        = "opening.claim"
 )

@@ -78,6 +78,11 @@ func (b *Backend) Erase(ctx context.Context, member string) (httpapi.Erased, err
 	return httpapi.Erased{Deleted: deleted, More: more}, problemOf(err)
 }
 
+type erasedReply struct {
+	Deleted int  `json:"deleted"`
+	More    bool `json:"more,omitempty"`
+}
+
 // eraseRest is [history.Erasure.EraseRest].
 func (b *Backend) eraseRest(ctx context.Context, member string, on hub.Boot) (deleted int, more bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
@@ -90,10 +95,10 @@ func (b *Backend) eraseRest(ctx context.Context, member string, on hub.Boot) (de
 }
 
 // handleEraseRest erases the messages of a member that this gateway still has in memory.
-func (b *Backend) handleEraseRest(ctx context.Context, _ string, q memberRequest) (httpapi.Erased, error) {
+func (b *Backend) handleEraseRest(ctx context.Context, _ string, q memberRequest) (erasedReply, error) {
 	ask.MakeRoom(ctx) // a job that deletes many members must not be refused here
 	deleted, more, err := b.opts.Actions.EraseRest(ctx, q.Member)
-	return httpapi.Erased{Deleted: deleted, More: more}, err
+	return erasedReply{Deleted: deleted, More: more}, err
 }
 
 // handleForget removes a member's read positions from this gateway.
