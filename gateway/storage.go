@@ -125,12 +125,12 @@ func (b *builder) newOutbox() *outbox.Outbox {
 		return nil
 	}
 	messageBytes := *b.cfg.Capacity.MessageBytes
-	table := b.db.Outbox(messageBytes, b.keys.OutboxIDs)
+	table := b.db.Outbox(messageBytes, func() []string { return append(b.keys.OutboxIDs(), b.history.LeftIDs()...) })
 	b.rooms.Follow(table)
 	return outbox.New(outbox.Options{
 		Table: table, Actions: b.actions, Boot: b.boot, Cluster: b.cluster,
 		IsArchiver: b.history.IsArchiver, Yields: b.mayKeepFewer, Answers: b.answers,
-		IsDeleted: b.history.IsDeleted, PositionOf: b.history.PositionOf,
+		IsDeleted: b.history.IsDeleted, HasLeft: b.history.HasLeft, PositionOf: b.history.PositionOf,
 		MessageBytes: messageBytes, Logger: b.clientLog, Registerer: b.registry,
 	})
 }

@@ -8,6 +8,7 @@
 //
 //   - rows are deleted in the order of publishing, and at most maxPending are waiting for that;
 //   - every gateway remembers more IDs than that, for any time: see [dedupe.MaxOutboxIDs];
+//   - a new gateway copies the history, and the IDs of messages that have left it;
 //   - the next gateway begins with the rows whose IDs it remembers;
 //   - a row whose message is in the archive is only deleted;
 //   - a gateway that was paused asks the others, and reads its rows again.
@@ -97,6 +98,9 @@ type Options struct {
 	Yields func() bool
 	// IsDeleted reports whether a message was deleted recently. Its row must not bring it back.
 	IsDeleted func(channel, mid string) bool
+	// HasLeft reports whether a message was published and has left the history, possibly before this
+	// gateway started.
+	HasLeft func(channel, mid string) bool
 	// PositionOf returns the position of a message that is in memory.
 	PositionOf func(channel, mid string) (p message.Position, found bool)
 	// MessageBytes limits payloads.
@@ -356,6 +360,9 @@ func (o *Outbox) publish(d *postgres.OutboxRow) {
 }
 
 func (o *Outbox) send(d *postgres.OutboxRow) error {
+	if o.opts.HasLeft(d.Channel, d.MID) {
+		return nil
+	}
 	if len(d.Payload) > o.opts.MessageBytes {
 		return fmt.Errorf("payload has %d bytes, over the limit of %d (spec.capacity.messageBytes)",
 			len(d.Payload), o.opts.MessageBytes)

@@ -41,8 +41,8 @@ type world struct {
 	got  []string
 	// moved are the messages that were stored from their rows, if the archive lacked them.
 	moved []string
-	// deleted is the ID of a message that was deleted.
-	deleted string
+	// These are the IDs of a message that was deleted, and of one that has left the history.
+	deleted, left string
 
 	isLocked, deleteFails, isLonely, isUnstored bool
 }
@@ -72,6 +72,7 @@ func start(t *testing.T, gateways int, change func(*world)) *world {
 			Table: g, Actions: g, Cluster: g, Boot: g.boot, Answers: g.answers, MessageBytes: 10,
 			IsArchiver: func() (is bool) { w.set(func() { is = w.archiver == g.boot }); return is },
 			Yields:     func() (is bool) { w.set(func() { is = g.hasTypo }); return is },
+			HasLeft:    func(_, mid string) (has bool) { w.set(func() { has = w.left == mid }); return has },
 			IsDeleted:  func(_, mid string) (is bool) { w.set(func() { is = w.deleted == mid }); return is },
 			PositionOf: func(_, _ string) (message.Position, bool) { return message.Position{At: 1, Boot: g.boot}, true },
 			Logger:     slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(),
@@ -267,7 +268,8 @@ func TestRowsStayUntilTheirMessagesAreSafe(t *testing.T) {
 func TestRefusedStoredAndDeletedMessagesAreNotPublished(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := start(t, 1, func(w *world) {
-			w.add(slices.Repeat([]string{"kept"}, 7)...)
+			w.add(slices.Repeat([]string{"kept"}, 8)...)
+			w.left = mid(7)
 			w.rows[0].Type = "refused"
 			w.rows[1].Payload = []byte(`"123456789"`)
 			w.rows[2].Payload = []byte(`{`)
@@ -276,7 +278,7 @@ func TestRefusedStoredAndDeletedMessagesAreNotPublished(t *testing.T) {
 			w.deleted = mid(5)
 		})
 		require.Equal(t, "got [6], 0 rows, connected [1]", w.after(time.Second))
-		require.Equal(t, []string{"6"}, w.moved)
+		require.Equal(t, []string{"6", "7"}, w.moved, "a message that has left the history may not be stored")
 	})
 }
 

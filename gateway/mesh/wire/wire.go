@@ -48,6 +48,8 @@ const (
 	FeatureAbout
 	// FeaturePieces means that the gateway stores the pieces of open messages.
 	FeaturePieces = 1 << 11
+	// FeatureOutboxRows means that the gateway exchanges KindOutboxRows.
+	FeatureOutboxRows = 1 << 12
 )
 
 // FeatureBatches means that the gateway asks for frames that wait for a batch when it needs them.
@@ -106,6 +108,8 @@ const (
 	KindDeletions = link.FirstKind + 0x17 | link.Optional
 	// KindPublishes carries the keys of recent messages that have left the history.
 	KindPublishes = link.FirstKind + 0x18 | link.Optional
+	// KindOutboxRows carries the IDs of messages from the outbox that have left the history.
+	KindOutboxRows = link.FirstKind + 0x19 | link.Optional
 	// KindCaughtUp is KindEcho for the messages lane. It takes the frames along that wait for a batch.
 	KindCaughtUp = link.FirstKind + 0x20 | link.Optional
 )
@@ -125,7 +129,8 @@ func LaneOf(k link.Kind) (l Lane, known bool) {
 // IsReplicated reports whether a kind belongs to state that all gateways have, such as the history.
 func IsReplicated(k link.Kind) bool {
 	switch k {
-	case KindStored, KindRecords, KindInventory, KindArchived, KindReads, KindRenewals, KindDeletions, KindPublishes:
+	case KindStored, KindRecords, KindInventory, KindArchived, KindReads, KindRenewals, KindDeletions, KindPublishes,
+		KindOutboxRows:
 		return true
 	default:
 		return false

@@ -26,6 +26,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
+	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/marks"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -109,7 +110,7 @@ func (k keys) remember(member, channel, key, mid string) (first string, duplicat
 }
 
 const allFeatures = wire.FeatureHistory | wire.FeatureChanges | wire.FeatureWatermarks | wire.FeatureMarks |
-	wire.FeatureDeletions | wire.FeaturePieces
+	wire.FeatureDeletions | wire.FeaturePieces | wire.FeatureOutboxRows
 
 // start adds a gateway and connects it to the others.
 func (c *cluster) start() *node {
@@ -546,6 +547,55 @@ func TestOutboxMessageIsShownOnce(t *testing.T) {
 		}
 		c.settle()
 		require.Equal(t, 1, third.Count("r"))
+	})
+}
+
+// The bulk has more keys than a gateway saves, and pushes the member's message out of the history.
+func TestABulkFromTheOutboxLeavesNewGatewaysTheMembersKeys(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		a := c.start()
+		_, err := a.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: "first", From: "ann", Key: "key"})
+		require.NoError(t, err)
+		for i := range 7000 {
+			mid := fmt.Sprint("row-", i)
+			_, err := a.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: mid, Key: mid})
+			require.NoError(t, err)
+		}
+		late := c.start()
+		a.History.keys.LinkChanged(late.gateway, replica.Linked)
+		a.History.keys.Leave(t.Context()) // sends all of them
+		c.settle()
+		first, _ := late.keys.remember("", "r", dedupe.ErasedKey("ann", "key"), "retry")
+		require.Equal(t, "first", first)
+	})
+}
+
+// The row stays in the outbox for as long as the database is away.
+func TestANewGatewayKnowsARowThatHasLeftTheHistoryLongAgo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		a := c.start()
+		publish := func(n *node, mid string) {
+			_, err := n.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: mid, Key: mid})
+			require.NoError(t, err)
+		}
+		publish(a, "old")
+		time.Sleep(2 * dedupe.TTL)
+		for i := range 1000 {
+			publish(a, fmt.Sprint("row-", i))
+		}
+		late := c.start()
+		a.outboxRows.LinkChanged(late.gateway, replica.Linked)
+		a.outboxRows.Leave(t.Context())
+		c.settle()
+		time.Sleep(2 * dedupe.TTL)
+		require.True(t, late.HasLeft("r", "old"))
+		require.Equal(t, []string{"old"}, late.LeftIDs())
+
+		publish(c.start(), "old") // a gateway that does not know it
+		c.settle()
+		require.NotContains(t, late.client.view, "old")
 	})
 }
 

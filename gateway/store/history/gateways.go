@@ -3,6 +3,7 @@ package history
 import (
 	"bytes"
 	"context"
+	"math"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -219,12 +220,15 @@ func (h *host) Hurry(to hub.Boot) { h.others.Hurry(to) }
 // HasRoom implements [log.Host].
 func (h *host) HasRoom(to hub.Boot) bool { return h.others.HasRoom(to) }
 
-// IsRetry implements [log.Host]. It remembers the keys of recent messages, and of all from the
-// outbox, which several gateways can publish with the same ID.
+// IsRetry implements [log.Host]. It remembers the keys of recent messages. Those from the outbox,
+// which several gateways can publish with the same ID, never expire.
 func (h *host) IsRetry(m *message.Message) bool {
 	id := m.MID
 	if m.Key == m.MID {
-		id = outboxCopyID(m.MID, m.Boot)
+		if by, hasLeft := h.outboxRows.Get(m.MID, m.Channel); hasLeft && hub.Boot(by) != m.Boot {
+			return !m.IsChange
+		}
+		id = m.MID + " " + m.Boot.String() // only the gateway tells two copies apart
 	} else if m.Key == "" || time.Since(time.UnixMilli(m.At)) >= dedupe.TTL {
 		return false
 	}
@@ -232,32 +236,29 @@ func (h *host) IsRetry(m *message.Message) bool {
 	return !m.IsChange && (duplicate && first != id || (*History)(h).isErasedCopy(m))
 }
 
-// outboxCopyID identifies a message from the outbox. Only the gateway tells two copies apart.
-func outboxCopyID(mid string, publisher hub.Boot) string { return mid + " " + publisher.String() }
-
-// saveKey saves the key of a recent message that leaves the memory.
+// saveKey lets new gateways recognize a message that leaves the memory, if it is published again.
 func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isUnsent bool) {
-	if age >= dedupe.TTL || h.others == nil {
+	if h.others == nil {
 		return
 	}
 	from, mid, key := s.Record.Skim()
-	isFromOutbox := bytes.Equal(key, mid)
-	if len(key) == 0 || isFromOutbox && h.IsKept(channel) { // the outbox sees that it has a row
+	if len(key) == 0 {
 		return
 	}
-	if s.IsChange && len(from) > 0 { // the message had the same key, unless the change erases it
+	if bytes.Equal(key, mid) { // from the outbox, which may still have its row
+		if !s.IsChange && !h.IsKept(channel) { // otherwise, the outbox finds it in the archive
+			h.outboxRows.Learn(string(mid), channel, marks.OutboxPublisher(s.Position.Boot))
+		}
+		return
+	}
+	isSaved := s.IsChange && len(from) > 0 // the message had the same key, unless the change erases it
+	if isSaved || age >= dedupe.TTL {
 		return
 	}
 	name, v := dedupe.ErasedKey(string(from), string(key)), marks.Publish{MID: string(mid), Position: s.Position}
-	switch {
-	case isFromOutbox:
-		// Its row may still be there when a new gateway takes over. Running gateways don't get the key,
-		// or a bulk publish would push their members' keys out.
-		v.MID = outboxCopyID(v.MID, s.Position.Boot)
-		h.keys.Learn(name, channel, v)
-	case isUnsent: // some gateways never get the message, so they need its key
+	if isUnsent { // some gateways never get the message, so they need its key
 		h.keys.Move(name, channel, v)
-	default:
+	} else {
 		h.keys.Learn(name, channel, v)
 	}
 }
@@ -265,6 +266,27 @@ func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isUns
 // learnKey remembers a key that another gateway has saved.
 func (h *History) learnKey(m marks.Mark[marks.Publish]) {
 	h.cfg.Remember("", m.Channel, m.Name, m.Value.MID, time.UnixMilli(m.Value.At))
+}
+
+// HasLeft reports whether a message from the outbox was published, and has left the history since.
+// It only knows the latest ones, in channels that are not kept.
+func (h *History) HasLeft(channel, mid string) (has bool) {
+	if h != nil {
+		_, has = h.outboxRows.Get(mid, channel)
+	}
+	return has
+}
+
+// LeftIDs returns the IDs for which [History.HasLeft] returns true.
+func (h *History) LeftIDs() (mids []string) {
+	if h == nil {
+		return nil
+	}
+	all, _ := h.outboxRows.After(0, math.MaxInt, false)
+	for _, m := range all {
+		mids = append(mids, m.Name)
+	}
+	return mids
 }
 
 // Deliver implements [log.Host].

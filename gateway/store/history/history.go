@@ -87,6 +87,9 @@ type History struct {
 	reads   *marks.Table[marks.Read]
 	// keys has the keys of recent messages that are no longer in memory, for new gateways.
 	keys *marks.Table[marks.Publish]
+	// outboxRows has the IDs of such messages from the outbox. In the same table, one SQL statement
+	// could push out the keys of all members.
+	outboxRows *marks.Table[marks.OutboxPublisher]
 	// archiver and deletions are nil without an archive.
 	archiver  *archiver.Archiver
 	deletions *marks.Table[marks.Deletion]
@@ -123,6 +126,8 @@ const (
 	// In addition to [Config.Bytes], read positions may take a quarter of it, deletions a sixteenth,
 	// and keys an eighth.
 	readsShare, deletionsShare, keysShare = 4, 16, 8
+	// outboxRowsBytes holds as many IDs as the cache of keys, if channels have names of 100 bytes.
+	outboxRowsBytes = dedupe.MaxOutboxIDs * 340
 	// A cluster that starts fills up to half of [Config.Bytes] from the archive.
 	loadShare = 2
 	// workPause is the longest time between two calls of [log.Log.Work], or idlePause if it rests.
@@ -143,6 +148,7 @@ func New(cfg Config) *History {
 		CopyWindow: dedupe.CopyWindow, OnRemove: h.saveKey,
 	})
 	h.keys = marks.New(cfg.Bytes/keysShare, h.learnKey)
+	h.outboxRows = marks.New[marks.OutboxPublisher](outboxRowsBytes, nil)
 	h.ends.byMID = make(map[string]ownEnd)
 	h.confirmations.wake, h.wakeKept = make(chan struct{}, 1), make(chan struct{}, 1)
 	h.metrics = newMetrics(h.log, cfg.Registerer)
@@ -164,9 +170,9 @@ func (h *History) States() []replica.State {
 	case h == nil:
 		return nil
 	case h.deletions == nil:
-		return []replica.State{h.reads, h.keys, h}
+		return []replica.State{h.reads, h.keys, h.outboxRows, h}
 	}
-	return []replica.State{h.reads, h.keys, h.deletions, h}
+	return []replica.State{h.reads, h.keys, h.outboxRows, h.deletions, h}
 }
 
 // Start sets the hub, which must use this history. A standalone gateway then calls Begin, Run and

@@ -82,7 +82,7 @@ func reads(member, channel string, at int64) (string, string, Read) {
 // gateway returns a connected gateway of this release.
 func gateway(boot hub.Boot) *roster.Gateway {
 	g := roster.New(roster.Config{}, boot, "", time.Time{})
-	g.LinkedOut(wire.FeatureMarks | wire.FeatureHistory | wire.FeatureDeletions)
+	g.LinkedOut(wire.FeatureMarks | wire.FeatureHistory | wire.FeatureDeletions | wire.FeatureOutboxRows)
 	return g
 }
 
@@ -346,6 +346,8 @@ func TestWireFormat(t *testing.T) {
 		"\x01\x03ann\x00\x00\xac\x02\x00\x00\x00\x00\x00\x00\x00\x00\x00")
 	requireFrame(t, wire.KindDeletions, Mark[Deletion]{Key{"m", "r"}, Deletion(message.Delete)}, "\x01\x01m\x01r\x00")
 	requireFrame(t, wire.KindDeletions, Mark[Deletion]{Key{"m", "r"}, Deletion(message.Erase)}, "\x01\x01m\x01r\x01")
+	requireFrame(t, wire.KindOutboxRows, Mark[OutboxPublisher]{Key{"m", "r"}, 7},
+		"\x01\x01m\x01r\x00\x00\x00\x00\x00\x00\x00\x07")
 }
 
 func requireFrame[V Value[V]](t *testing.T, kind link.Kind, m Mark[V], frame string) {

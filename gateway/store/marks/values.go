@@ -94,3 +94,17 @@ func (v Publish) size() int                  { return Read(v).size() }
 func (v Publish) append(b []byte) []byte     { return Read(v).append(b) }
 func (Publish) read(r *codec.Reader) Publish { return Publish(Read{}.read(r)) }
 func (Publish) frames() (link.Kind, uint64)  { return wire.KindPublishes, wire.FeatureWatermarks }
+
+// An OutboxPublisher is the gateway that has published a message from the outbox, which has since
+// left the history. Its mark has the message's ID as its name.
+type OutboxPublisher hub.Boot
+
+func (v OutboxPublisher) compare(x OutboxPublisher) int      { return cmp.Compare(v, x) }
+func (OutboxPublisher) size() int                            { return 0 }
+func (OutboxPublisher) read(r *codec.Reader) OutboxPublisher { return OutboxPublisher(r.Uint64()) }
+
+func (v OutboxPublisher) append(b []byte) []byte { return binary.BigEndian.AppendUint64(b, uint64(v)) }
+
+func (OutboxPublisher) frames() (link.Kind, uint64) {
+	return wire.KindOutboxRows, wire.FeatureOutboxRows
+}
