@@ -188,6 +188,9 @@ func (h *History) learnKeysOf(rows []message.Message) {
 // distrust gives the subscribers of some channels a gap, because they have got a message twice.
 // They then load the table's version.
 func (h *History) distrust(channels []string) {
+	if len(channels) > 0 {
+		h.cfg.Logger.Info("gap after a retry on another gateway", "channels", len(channels), "first", channels[0])
+	}
 	for _, channel := range channels {
 		(*host)(h).Gap(channel, func() bool { return h.log.Distrust(channel) })
 	}
