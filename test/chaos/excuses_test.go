@@ -226,7 +226,7 @@ func (m *model) mayGap(r *room, f *feed) bool {
 func (m *model) retriedAcross(r *room, f *feed) bool {
 	since, at := m.calmBefore(reach(f)), f.refusal
 	return r.kept && slices.ContainsFunc(r.writes, func(o *op) bool {
-		return len(o.message.copies) > 1 && o.sent <= at.answered && m.landed(o) >= since &&
+		return o.message.isAcceptedTwice() && o.sent <= at.answered && m.landed(o) >= since &&
 			(o.verb == "publish" || o.verb == "repeat") && m.harmed(split, o.sent, o.answered)
 	})
 }

@@ -105,6 +105,12 @@ type message struct {
 	copies   map[[2]any]bool
 }
 
+// isAcceptedTwice also reports a copy that nobody has seen, if a response had its mid.
+func (x *message) isAcceptedTwice() bool {
+	hasOtherMID := func(o *op) bool { return o.mid != "" && x.publish.mid != "" && o.mid != x.publish.mid }
+	return len(x.copies) > 1 || slices.ContainsFunc(x.repeats, hasOtherMID)
+}
+
 // A sight is a message, or an event about one, as somebody got it.
 type sight struct {
 	event

@@ -59,8 +59,7 @@ func (j judge) story(x *message) string {
 	var lines []line
 	for _, o := range slices.Concat([]*op{x.publish}, x.repeats, x.changes, x.room.reads, x.room.lookups) {
 		if o.message == x {
-			lines = append(lines, line{o.sent, fmt.Sprintf("%s %s %s by %q via %s: %s %s %s",
-				o.span, o.verb, o.text, o.who, o.via, o.outcome, o.code, o.mid)})
+			lines = append(lines, line{o.sent, o.String()})
 		}
 	}
 	// Of those who saw the same, only the first and the last are listed.
@@ -96,9 +95,12 @@ func (j judge) story(x *message) string {
 	return b.String()
 }
 
-// dump writes down all that was seen of a room, for failures that one message does not explain.
+// dump writes down all that happened in a room, for failures that one message does not explain.
 func (r *room) dump(dir string) error {
 	var b strings.Builder
+	for _, o := range r.writes {
+		fmt.Fprintf(&b, "%s, seen in %d copies: %s\n", o.message.text, len(o.message.copies), o)
+	}
 	for _, v := range r.views() {
 		fmt.Fprintf(&b, "%s:", v)
 		for _, s := range v.sights {
@@ -129,5 +131,9 @@ func (r *report) summarize() {
 func seconds(t moment) string { return fmt.Sprintf("%.3f", t.Seconds()) }
 
 func (s span) String() string { return seconds(s.sent) + "-" + seconds(s.answered) }
+
+func (o *op) String() string {
+	return fmt.Sprintf("%s %s %s by %q via %s: %s %s %s", o.span, o.verb, o.text, o.who, o.via, o.outcome, o.code, o.mid)
+}
 
 func (v *view) String() string { return fmt.Sprintf("%s (%s)", v.who, v.span) }
