@@ -25,6 +25,8 @@ type fault struct {
 var faults = []fault{
 	{"a gateway is killed", 0, func(e *episode, g *gateway) { e.restart(syscall.SIGKILL, g) }},
 	{"a gateway is replaced", 0, func(e *episode, g *gateway) { e.restart(syscall.SIGTERM, g) }},
+	{rollout.name, 0, func(e *episode, g *gateway) { e.rollOut(g)() }},
+	{scaling.name, 0, func(e *episode, g *gateway) { e.scale(g)() }},
 	{"a gateway starts slowly", 0, (*episode).startSlowly},
 	{"a gateway stutters", split, func(e *episode, g *gateway) { e.stutter(g.pause, g.resume) }},
 	{"a gateway is paused for seconds", split, func(e *episode, g *gateway) {

@@ -1,6 +1,8 @@
 package chaos
 
 import (
+	"slices"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -31,6 +33,9 @@ var (
 	lock     = half{"the table is locked", theServer, 0, func(e *episode, _ *gateway) func() {
 		return e.lockTable("SHARE")
 	}}
+	// These two wait until new gateways are ready, so the network must work.
+	rollout = half{"a rollout replaces all gateways", theGateway | theNetwork, 0, (*episode).rollOut}
+	scaling = half{"the cluster scales down to one gateway and up again", theGateway | theNetwork, 0, (*episode).scale}
 )
 
 // conditions begin first, and end last.
@@ -56,7 +61,8 @@ var incidents = []half{
 	{"that gateway is replaced", theGateway, 0, replaces(syscall.SIGTERM, false)},
 	{"another gateway is killed", 0, 0, replaces(syscall.SIGKILL, true)},
 	{"another gateway is replaced", 0, 0, replaces(syscall.SIGTERM, true)},
-	databaseCrash, failover, lock,
+	{"the memory overflows", 0, 0, (*episode).flood},
+	databaseCrash, failover, lock, rollout, scaling,
 }
 
 // overlaps returns a fault for each incident during each condition.
@@ -100,4 +106,37 @@ func replaces(signal syscall.Signal, isAnother bool) func(*episode, *gateway) fu
 		e.launch(g)
 		return func() { eventually(2*time.Second, g.serves) }
 	}
+}
+
+// rollOut replaces each gateway as soon as the one before it is ready.
+func (e *episode) rollOut(*gateway) (end func()) {
+	for _, i := range e.rand.Perm(len(e.gateways)) {
+		e.restart(syscall.SIGTERM, e.gateways[i])
+	}
+	return func() {}
+}
+
+// scale stops all other gateways together. up starts them together.
+func (e *episode) scale(g *gateway) (up func()) {
+	others := slices.DeleteFunc(slices.Clone(e.gateways), func(other *gateway) bool { return other == g })
+	var stopping sync.WaitGroup
+	for _, other := range others { // one call for all would excuse a slow stop, as if no gateway were left
+		stopping.Go(func() { e.stop(syscall.SIGTERM, other) })
+	}
+	stopping.Wait()
+	e.linger()
+	return func() {
+		e.launch(others...)
+		for _, other := range others {
+			e.await(other.Name+" is ready", other.serves)
+		}
+	}
+}
+
+// flood publishes as much as the memory holds, on another gateway.
+func (e *episode) flood(g *gateway) (end func()) {
+	other := e.other(g)
+	fill := func() { e.fill(other, 100) }
+	together(slices.Repeat([]func(){fill}, historyBytes/100_000)...)
+	return func() {}
 }
