@@ -33,6 +33,7 @@ func TestMessages(t *testing.T) { //nolint:tparallel // the subtests share a ser
 		"lock order": testLockOrder,
 		"page":       testPage,
 		"erase":      testErase,
+		"late batch": testLateBatch,
 		"reads":      testReads,
 		"related":    testRelatedCopy,
 	})
@@ -595,4 +596,19 @@ func testProgress(t *testing.T, s *store) {
 	require.Equal(t, []string{"1024"}, s.sql("SELECT count(*) FROM $.progress"))
 	s.write(t, postgres.Batch{After: token})
 	require.Equal(t, []string{"1025"}, s.sql("SELECT count(*) FROM $.progress"))
+}
+
+// The archiver's batch hangs in the network. Another gateway takes over, no longer has the message,
+// and confirms an erasure of its sender. Then the batch arrives.
+func testLateBatch(t *testing.T, s *store) {
+	list := messages("room", 3)
+	list[0].From, list[1].From, list[2].From = "ann", "bob", "ann"
+	before := s.write(t, postgres.Batch{})
+	s.write(t, postgres.Batch{After: before})
+	require.NoError(t, s.NoteErasure(t.Context(), "ann", time.UnixMilli(list[2].At)))
+	last := s.write(t, postgres.Batch{After: before, Messages: list[:2]})
+	require.Equal(t, []string{list[1].MID}, s.sql("SELECT mid FROM $.messages"))
+
+	s.write(t, postgres.Batch{After: last, Messages: list[2:]})
+	require.Len(t, s.all(t, "room"), 2, "the archiver stores what subscribers have got after the erasure")
 }

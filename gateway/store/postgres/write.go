@@ -30,7 +30,8 @@ type Batch struct {
 	// Clean says that no gateway has anything that is not stored.
 	Clean bool
 	// IsOwn is set if the writer may be cut off from the other gateways. Its messages then get no
-	// new row if their sender was erased in the meantime.
+	// new row if their sender was erased in the meantime. That also holds for a batch that others have
+	// overtaken, because it may have hung in the network during an erasure.
 	IsOwn bool
 	// OnCopy is called for each message that gets no row, because another one has its key. Optional.
 	OnCopy func(m *message.Message, original string)
@@ -88,7 +89,9 @@ WITH counter AS (
 	FROM unnest($5, $6::text[], $7, $8::bigint[], $9::bigint[], $10::text[],
 		$11::text[], $12::json[], $13::json[], $14::bigint[], $15::bytea[], $17)
 		new (mid, channel, at, boot, number, type, sender, info, payload, rev, extra, about)
-	WHERE EXISTS (TABLE allowed) AND mid NOT IN (SELECT mid FROM copies) AND NOT ($20 AND ` + isErased("new.at") + `
+	WHERE EXISTS (TABLE allowed) AND mid NOT IN (SELECT mid FROM copies) AND NOT (
+		($20 OR (SELECT token <> $4 FROM starling.progress ORDER BY n DESC LIMIT 1) IS true)
+		AND ` + isErased("new.at") + `
 		AND (SELECT true FROM starling.messages own WHERE own.mid = new.mid) IS NULL)
 	ON CONFLICT (mid) DO UPDATE SET payload = excluded.payload,
 		rev = CASE WHEN m.payload IS NOT NULL OR m.sender IS NOT NULL AND m.mid = ANY ($16::text[])
