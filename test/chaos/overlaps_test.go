@@ -108,7 +108,7 @@ func replaces(signal syscall.Signal, isAnother bool) func(*episode, *gateway) fu
 	}
 }
 
-// rollOut replaces each gateway as soon as the one before it is ready.
+// rollOut replaces the gateways one at a time, with no calm in between.
 func (e *episode) rollOut(*gateway) (end func()) {
 	for _, i := range e.rand.Perm(len(e.gateways)) {
 		e.restart(syscall.SIGTERM, e.gateways[i])

@@ -228,7 +228,7 @@ func (h *host) IsRetry(m *message.Message) bool {
 		if by, hasLeft := h.outboxRows.Get(m.MID, m.Channel); hasLeft && hub.Boot(by) != m.Boot {
 			return !m.IsChange
 		}
-		id = m.MID + " " + m.Boot.String() // only the gateway tells two copies apart
+		id = m.MID + " " + m.Boot.String() // copies differ only in their publisher
 	} else if m.Key == "" || time.Since(time.UnixMilli(m.At)) >= dedupe.TTL {
 		return false
 	}
@@ -246,7 +246,7 @@ func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isUns
 		return
 	}
 	if bytes.Equal(key, mid) { // from the outbox, which may still have its row
-		if !s.IsChange && !h.IsKept(channel) { // otherwise, the outbox finds it in the archive
+		if !s.IsChange && !h.IsKept(channel) { // the outbox finds kept messages in the archive
 			h.outboxRows.Learn(string(mid), channel, marks.OutboxPublisher(s.Position.Boot))
 		}
 		return

@@ -87,8 +87,8 @@ type History struct {
 	reads   *marks.Table[marks.Read]
 	// keys has the keys of recent messages that are no longer in memory, for new gateways.
 	keys *marks.Table[marks.Publish]
-	// outboxRows has the IDs of such messages from the outbox. In the same table, one SQL statement
-	// could push out the keys of all members.
+	// outboxRows has the IDs of messages from the outbox that are no longer in memory. It is a
+	// separate table, so that a bulk publish cannot push out members' keys.
 	outboxRows *marks.Table[marks.OutboxPublisher]
 	// archiver and deletions are nil without an archive.
 	archiver  *archiver.Archiver
@@ -126,7 +126,7 @@ const (
 	// In addition to [Config.Bytes], read positions may take a quarter of it, deletions a sixteenth,
 	// and keys an eighth.
 	readsShare, deletionsShare, keysShare = 4, 16, 8
-	// outboxRowsBytes holds as many IDs as the cache of keys, if channels have names of 100 bytes.
+	// outboxRowsBytes is enough for [dedupe.MaxOutboxIDs] if channel names have up to 100 bytes.
 	outboxRowsBytes = dedupe.MaxOutboxIDs * 340
 	// A cluster that starts fills up to half of [Config.Bytes] from the archive.
 	loadShare = 2

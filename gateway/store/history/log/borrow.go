@@ -59,7 +59,7 @@ func (l *Log) Gather(late []hub.Boot) (isDone func() bool) {
 	defer l.mu.Unlock()
 	g := &gathering{log: l}
 	for _, o := range l.list {
-		// A new gateway that has answered in time would have announced that it is a replica.
+		// A new gateway that answers in time is still starting, unless it has announced otherwise.
 		isLate := o.state == live && slices.Contains(late, o.boot)
 		if isLate && !l.awaitsOurCopy(o) || o.isMissing() && !l.isStarting(o) {
 			g.lacked = append(g.lacked, o)
