@@ -34,6 +34,7 @@ func TestMessages(t *testing.T) { //nolint:tparallel // the subtests share a ser
 		"page":       testPage,
 		"erase":      testErase,
 		"late batch": testLateBatch,
+		"late names": testLateWritesNameNoErasedMember,
 		"reads":      testReads,
 		"related":    testRelatedCopy,
 	})
@@ -611,4 +612,23 @@ func testLateBatch(t *testing.T, s *store) {
 
 	s.write(t, postgres.Batch{After: last, Messages: list[2:]})
 	require.Len(t, s.all(t, "room"), 2, "the archiver stores what subscribers have got after the erasure")
+}
+
+// A member's edit and read position hang in the network while the member is erased.
+func testLateWritesNameNoErasedMember(t *testing.T, s *store) {
+	m, now := nth("room", 0), s.cfg.Now()
+	m.From = "bob"
+	s.write(t, postgres.Batch{Messages: []message.Message{m}})
+	for member, erased := range map[string]time.Time{"ann": now.Add(time.Second), "ben": time.UnixMilli(m.At)} {
+		require.NoError(t, s.NoteErasure(t.Context(), member, erased))
+		s.saveReads(t, []postgres.Read{{Member: member, Channel: "room", MID: m.MID, Position: m.Position}})
+	}
+	require.Equal(t, []string{"ben"}, s.sql("SELECT member FROM $.reads"), "ben has read it after his erasure")
+
+	for i, tt := range []struct{ by, want string }{{"ann", "nobody"}, {"ben", "ben"}} {
+		edit := changed(m, message.Edit, uint64(i+1), "1", i+1)
+		edit.Change.By = tt.by
+		s.write(t, postgres.Batch{Messages: []message.Message{edit}})
+		require.Equal(t, []string{tt.want}, s.sql("SELECT coalesce(member, 'nobody') FROM $.changes"))
+	}
 }

@@ -35,17 +35,17 @@ func (db *DB) NoteErasure(ctx context.Context, sender string, until time.Time) e
 	})
 }
 
-// isErased returns the SQL condition that the member in the column sender was erased at or after a
-// time.
-func isErased(at string) string {
+// isErased returns the SQL condition that a member was erased at or after a time.
+func isErased(member, at string) string {
 	return `(SELECT e.at >= ` + at + ` FROM starling.erasures e
-		WHERE e.hash = sha256(convert_to(sender, 'UTF8'))) IS true`
+		WHERE e.hash = sha256(convert_to(` + member + `, 'UTF8'))) IS true`
 }
 
 // LostErasures takes the times that were passed to [DB.NoteErasure], by sender. It returns the
 // senders whose note the database has lost, or deleted as too old.
 func (db *DB) LostErasures(ctx context.Context, noted map[string]time.Time) (lost []string, err error) {
-	find := `SELECT sender FROM unnest($1::text[], $2::timestamptz[]) noted (sender, until) WHERE NOT ` + isErased("until")
+	find := `SELECT sender FROM unnest($1::text[], $2::timestamptz[]) noted (sender, until)
+		WHERE NOT ` + isErased("sender", "until")
 	var (
 		senders []string
 		times   []millis

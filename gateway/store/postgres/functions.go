@@ -39,7 +39,7 @@ const byHash = noScans + ` SET enable_nestloop = off
 func frequent() []function {
 	list := []function{
 		{"write", writeSQL(""), byHash},
-		{"write_changes", writeSQL(rareSteps), byHash},
+		{"write_changes", writeSQL(rareSteps()), byHash},
 		{"keyed_rows", keyedRowsSQL, byHash},
 		{"check", checkSQL(), noScans},
 		{"written", writtenSQL(), ""},
@@ -48,7 +48,7 @@ func frequent() []function {
 		{"other_ids", otherIDsSQL(), ""},
 		{"count_related", countRelatedSQL(), ""},
 		{"related", fmt.Sprintf(steps, nextRelated), ""},
-		{"save_reads", saveReadsSQL, ""},
+		{"save_reads", saveReadsSQL(), ""},
 		{"find_reads", findReadsSQL, ""},
 		{"count_unread", countSQL, ""},
 		{"inboxes", inboxesSQL, ""},

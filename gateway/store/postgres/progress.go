@@ -143,7 +143,7 @@ func writtenSQL() string {
 			(SELECT true FROM starling.messages m WHERE m.mid = t.mid),
 			(SELECT true FROM starling.copies c WHERE c.mid = t.mid),
 			(SELECT ` + isSameMessage("$5") + `
-				FROM starling.keys k WHERE k.hash = t.hash)) OR ` + isErased("t.at") + `)`
+				FROM starling.keys k WHERE k.hash = t.hash)) OR ` + isErased("sender", "t.at") + `)`
 }
 
 // readWith is [DB.Written], followed by other statements in the same round trip.

@@ -31,7 +31,9 @@ type Read struct {
 	message.Position
 }
 
-const saveReadsSQL = `WITH new AS MATERIALIZED (
+// saveReadsSQL skips members who were erased after it was sent ($7): it may have hung on its way.
+func saveReadsSQL() string {
+	return `WITH new AS MATERIALIZED (
 		SELECT *, (SELECT r FROM starling.reads r WHERE r.member = new.member AND r.channel = new.channel) AS stored
 		FROM unnest($1::text[], $2::text[], $3::text[], $4::timestamptz[], $5::bigint[], $6::bigint[])
 			new (member, channel, mid, at, boot, number)
@@ -39,12 +41,14 @@ const saveReadsSQL = `WITH new AS MATERIALIZED (
 		INSERT INTO starling.reads AS r (member, channel, mid, at, boot, number)
 		SELECT member, channel, mid, at, boot, number FROM new
 		WHERE (((stored).at, (stored).boot, (stored).number) < (at, boot, number)) IS NOT false
+			AND NOT ` + isErased("member", "$7") + `
 		ON CONFLICT (member, channel) DO UPDATE
 		SET mid = excluded.mid, at = excluded.at, boot = excluded.boot, number = excluded.number
 		WHERE (r.at, r.boot, r.number) < (excluded.at, excluded.boot, excluded.number)
 	)
 	SELECT (stored).at, (stored).boot, (stored).number, member, channel, (stored).mid FROM new
 	WHERE ((stored).at, (stored).boot, (stored).number) > (at, boot, number)`
+}
 
 // SaveReads stores how far members have read. Positions only move forward, so several gateways can
 // save them in any order. Those that are stored already cost neither a write nor a lock.
@@ -64,10 +68,10 @@ func (db *DB) SaveReads(ctx context.Context, list []Read) (further []Read, err e
 		p.add(r.Position)
 	}
 	var r Read
-	args := []any{member, channel, mid, p.at, p.boot, p.number}
+	args := []any{member, channel, mid, p.at, p.boot, p.number, millis(db.cfg.Now().UnixMilli())}
 	err = db.chores.use(ctx, "saving read positions", func(c *conn) error {
 		into := append(intoPosition(&r.Position), &r.Member, &r.Channel, &r.MID)
-		return c.query(ctx, saveReadsSQL, args, into, func() { further = append(further, r) })
+		return c.query(ctx, saveReadsSQL(), args, into, func() { further = append(further, r) })
 	})
 	return further, err
 }

@@ -91,7 +91,7 @@ WITH counter AS (
 		new (mid, channel, at, boot, number, type, sender, info, payload, rev, extra, about)
 	WHERE EXISTS (TABLE allowed) AND mid NOT IN (SELECT mid FROM copies) AND NOT (
 		($20 OR (SELECT token <> $4 FROM starling.progress ORDER BY n DESC LIMIT 1) IS true)
-		AND ` + isErased("new.at") + `
+		AND ` + isErased("sender", "new.at") + `
 		AND (SELECT true FROM starling.messages own WHERE own.mid = new.mid) IS NULL)
 	ON CONFLICT (mid) DO UPDATE SET payload = excluded.payload,
 		rev = CASE WHEN m.payload IS NOT NULL OR m.sender IS NOT NULL AND m.mid = ANY ($16::text[])
@@ -112,14 +112,15 @@ WITH counter AS (
 SELECT (SELECT json_object_agg(mid, original) FROM copies) FROM allowed`
 }
 
-// rareSteps are the steps of [writeSQL] for openings, changes and gaps. Most batches have none, and
-// the server needs time to prepare each step, even if it has no rows.
-const rareSteps = `openings AS (
+// rareSteps returns the steps of [writeSQL] for openings, changes and gaps. Most batches have none,
+// and the server needs time to prepare each step, even if it has no rows.
+func rareSteps() string {
+	return `openings AS (
 	INSERT INTO starling.openings SELECT mid FROM unnest($28::text[]) mid WHERE mid IN (SELECT mid FROM messages)
 	ON CONFLICT DO NOTHING
 ), changes AS (
 	INSERT INTO starling.changes AS c (mid, at, boot, number, member)
-	SELECT mid, at, boot, number, nullif(member, '')
+	SELECT mid, at, boot, number, CASE WHEN NOT ` + isErased("member", "new.at") + ` THEN nullif(member, '') END
 	FROM unnest($21::text[], $22::timestamptz[], $23::bigint[], $24::bigint[], $25::text[])
 		new (mid, at, boot, number, member)
 	WHERE mid IN (SELECT mid FROM messages)
@@ -132,6 +133,7 @@ const rareSteps = `openings AS (
 	WHERE EXISTS (TABLE progress) GROUP BY since
 	ON CONFLICT (since) DO UPDATE SET until = greatest(g.until, excluded.until)
 ), `
+}
 
 // Write stores a batch and returns its token. Once it returns, the batch survives a crash of the
 // server. After any error except [ErrLost], it may or may not be stored: write it again with the
@@ -214,7 +216,7 @@ func (c *conn) upsert(
 	steps, rareArgs := "", []any(nil)
 	hasChanges := slices.ContainsFunc(versions, func(m *message.Message) bool { return m.IsChange })
 	if hasChanges || len(b.Gaps) > 0 || len(open) > 0 {
-		steps, rareArgs = rareSteps, append(changeArgs(versions), since, until, open)
+		steps, rareArgs = rareSteps(), append(changeArgs(versions), since, until, open)
 	}
 	written := false
 	try := func() error {
