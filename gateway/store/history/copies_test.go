@@ -285,6 +285,27 @@ func testRetryOfAnEditedRowIsCountedOnce(t *testing.T, server *postgrestest.Conn
 	}
 }
 
+// A gateway that begins to write repeats the latest messages, among them a retry that the table has
+// refused before.
+func testRefusedRetryCausesOneGap(t *testing.T, server *postgrestest.Conn) {
+	old := startMesh(t, server, 0, 1)[0]
+	require.False(t, old.store("original", hub.PublishOptions{Key: "1"}))
+	old.fillMemory()
+	old.Leave(t.Context())
+	mesh := startMesh(t, server, 10, 2)
+	first := mesh[1].subscribe()
+	require.False(t, mesh[1].store("retry", hub.PublishOptions{Key: "1"}))
+	pass(time.Second)
+	require.Equal(t, []string{hub.TypeGap}, first.told)
+
+	second := mesh[1].subscribe()
+	mesh[0].isDown.Store(true)
+	pass(3 * time.Second)
+	mesh[1].mustStore("later")
+	pass(time.Second)
+	assert.NotContains(t, second.told, hub.TypeGap)
+}
+
 // One gateway starts after the key of two copies has expired, and another one when the memory has
 // only the copy without a row left.
 func testNewGatewaysShowARetryOnce(t *testing.T, server *postgrestest.Conn) {

@@ -67,7 +67,8 @@ func (a *Archiver) loadKeys(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	a.Restore(&Past{Past: log.Past{Newest: past.Newest}, Token: past.Token})
+	past.Past = log.Past{Logs: past.Logs, Newest: past.Newest}
+	a.Restore(past)
 	return nil
 }
 

@@ -28,8 +28,8 @@ type Status struct {
 	// Token identifies the last batch, by any gateway. It is zero if there is none.
 	Token [16]byte
 	Logs  []log.Progress
-	// Doubled are the channels in which the last batch had a retry whose first attempt is no longer in
-	// memory. The table has refused the retry, but subscribers have got it as a new message.
+	// Doubled are the channels in which the table has refused a retry whose first attempt is no longer
+	// in memory. Subscribers have got it as a new message. Each gateway is told once.
 	Doubled []string
 }
 
@@ -103,6 +103,8 @@ type State struct {
 type peer struct {
 	// reaches and isShared are from its last status.
 	reaches, isShared bool
+	// doubled is [Status.Doubled] for the next status that it is sent.
+	doubled []string
 	// The others describe the last status that it was sent: informed is the version, absences is its
 	// [log.Peer.Absences] then, and written is the number of its last written entry.
 	informed uint64
@@ -198,6 +200,9 @@ func (s *State) Restore(p *Past) {
 	s.cfg.Log.Restore(&p.Past)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if p.Kept == s.status.Kept { // a gateway that has copied its history may never have got a status
+		s.cfg.Log.Archived(p.Logs)
+	}
 	s.status.Token, s.loaded = p.Token, true
 	if isAbandoned {
 		s.stranger.suspected = s.cfg.Now()
@@ -287,10 +292,20 @@ func (s *State) Written(b *Batch, token [16]byte) {
 			s.ownWritten = numberOf(s.cfg.Self, b.Logs)
 		}
 		s.status.Token, s.writes = token, !b.IsOwn
-		s.version++
-		s.status.Doubled = b.Doubled
-		s.tell(func(to hub.Boot) bool { return len(b.Doubled) > 0 || numberOf(to, b.Logs) != s.peers[to].written })
-		s.status.Doubled = nil
+	}
+	s.version++
+	s.noteDoubled(b.Doubled)
+	s.tell(func(to hub.Boot) bool { return len(b.Doubled) > 0 || numberOf(to, b.Logs) != s.peers[to].written })
+}
+
+// noteDoubled keeps channels until each gateway is told, also one that is cut off at the moment.
+func (s *State) noteDoubled(channels []string) {
+	if len(channels) == 0 {
+		return
+	}
+	for boot, p := range s.peers {
+		p.doubled = slices.Compact(slices.Sorted(slices.Values(append(p.doubled, channels...))))
+		s.peers[boot] = p
 	}
 }
 
@@ -321,6 +336,7 @@ func (s *State) Receive(from hub.Boot, a *Status) {
 	if a.Kept != s.status.Kept || a.Epoch < s.status.Epoch {
 		return
 	}
+	s.version = max(s.version, 1) // gateways that start later may have no other source
 	if a.Epoch > s.status.Epoch {
 		s.rewind(a.Epoch, a.Token, a.Logs)
 	}
@@ -366,19 +382,21 @@ func numberOf(boot hub.Boot, logs []log.Progress) uint64 {
 
 // tell sends the status to the gateways that may lack it. only selects some of them. Optional.
 func (s *State) tell(only func(hub.Boot) bool) {
-	status := s.status
+	var logs []log.Progress
 	for _, to := range s.cfg.Log.View().Peers {
 		p := s.peers[to.Boot]
 		isUpToDate := s.version == 0 || p.informed == s.version && p.absences == to.Absences
 		if isUpToDate || only != nil && !only(to.Boot) {
 			continue
 		}
-		if status.Logs == nil {
-			status.Logs = s.cfg.Log.Progress()
+		if logs == nil {
+			logs = s.cfg.Log.Progress()
 		}
+		status := s.status
+		status.Logs, status.Doubled = logs, p.doubled
 		isSent := s.cfg.Send(to.Boot, &status)
 		if isSent {
-			p.informed, p.absences, p.written = s.version, to.Absences, numberOf(to.Boot, status.Logs)
+			p.informed, p.absences, p.written, p.doubled = s.version, to.Absences, numberOf(to.Boot, logs), nil
 			s.peers[to.Boot] = p
 		}
 	}

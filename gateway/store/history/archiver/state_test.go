@@ -27,6 +27,8 @@ type cluster struct {
 	// count numbers frames and messages, and batches the batches.
 	count   uint64
 	batches byte
+	// dropsStatuses is set while no status arrives.
+	dropsStatuses bool
 }
 
 // A gateway is a log and its archiver, without clients.
@@ -35,6 +37,8 @@ type gateway struct {
 	c    *cluster
 	boot hub.Boot
 	log  *log.Log
+	// doubled has the channels of all statuses that have arrived.
+	doubled []string
 }
 
 func rule(channel string, keep time.Duration) log.Rule {
@@ -123,7 +127,10 @@ func (h host) Send(to hub.Boot, frame any) (uint64, bool) {
 		case *log.Inventory:
 			g.log.ReceiveInventory(h.boot, f)
 		case *archiver.Status:
-			g.Receive(h.boot, f)
+			if !c.dropsStatuses {
+				g.doubled = append(g.doubled, f.Doubled...)
+				g.Receive(h.boot, f)
+			}
 		}
 		h.log.Acked(to, seq)
 	})
@@ -482,6 +489,101 @@ func TestStartWithoutTheArchive(t *testing.T) {
 	require.Equal(t, m.MID, b.Messages[0].Message().MID)
 	_, found := other.log.Find("k", old.MID)
 	require.False(t, found, "it stays in the archive")
+}
+
+// A rollout replaces all gateways while the archive is away. The last one gets its copy from a
+// gateway that has never reached the archive.
+func TestRolloutDuringAnOutageRecordsNoLoss(t *testing.T) {
+	c := newCluster(t)
+	g := c.join(3)
+	for range 15 { // more than the rule keeps in memory
+		g.publish("k", 1)
+	}
+	g.Rewind(&g.write().Status) // an earlier failover
+	c.pass(time.Minute)
+	g.Reached(false)
+	for _, boot := range []hub.Boot{2, 1} {
+		old := g
+		g = c.start(boot)
+		c.pass(time.Second)
+		old.log.Leave()
+		c.settle()
+		c.gateways = []*gateway{g}
+		g.log.Died(old.boot)
+		c.pass(time.Second)
+	}
+	g.Reached(true)
+	require.False(t, g.NeedsPast(), "it knows what the archive has")
+	g.publish("k", 1)
+	b := g.write()
+	assert.Len(t, b.Messages, 1)
+	assert.Empty(t, b.Gaps)
+	assert.NotZero(t, b.Epoch, "an earlier epoch would make others ignore its progress")
+}
+
+// The only other gateway crashes before it has said what the archive has.
+func TestGatewayWithoutAStatusRecordsNoLoss(t *testing.T) {
+	c := newCluster(t)
+	old := c.join(2)
+	for range 15 {
+		old.publish("k", 1)
+	}
+	p := old.past(old.write())
+	c.pass(time.Minute)
+	c.dropsStatuses = true
+	g := c.start(1)
+	c.pass(time.Second)
+	c.gateways = []*gateway{g}
+	g.log.Died(old.boot)
+	c.pass(time.Second)
+	g.Reached(true)
+	require.True(t, g.NeedsPast())
+	g.Restore(p)
+	assert.Nil(t, g.NextBatch(false))
+}
+
+// A failover goes back to a batch from before a gateway's start.
+func TestGapOfAFailoverBeginsNearTheLastBatch(t *testing.T) {
+	c := newCluster(t)
+	g := c.join(1)
+	g.publish("k", 1)
+	last, at := g.write(), c.now
+	other := c.join(2)
+	for range 15 {
+		other.publish("k", 1)
+	}
+	c.settle()
+	g.write()
+	c.pass(time.Second)
+	g.Rewind(&last.Status)
+	b := g.write()
+	require.Len(t, b.Gaps, 1)
+	assert.WithinRange(t, time.UnixMilli(b.Gaps[0].Since), at.Add(-time.Minute), at)
+}
+
+// The table refuses a retry while another gateway cannot be told.
+func TestEveryGatewayHearsOfARefusedRetryOnce(t *testing.T) {
+	c := newCluster(t)
+	g, late, other := c.join(1), c.join(2), c.join(3)
+	g.log.Silent(late.boot)
+	for _, doubled := range [][]string{{"k"}, {"k"}, nil} {
+		g.publish("k", 1)
+		c.settle()
+		b := g.NextBatch(false)
+		b.Doubled = doubled
+		g.Written(b, [16]byte{1})
+		c.settle()
+	}
+	require.Empty(t, late.doubled)
+	g.log.Up(late.boot)
+	for range 2 {
+		c.pass(time.Second)
+		g.publish("k", 1)
+		c.settle()
+		g.write()
+	}
+	assert.Equal(t, []string{"k"}, late.doubled)
+	assert.Equal(t, []string{"k", "k"}, other.doubled)
 }
 
 // Gateway 3 starts, and discovery has only found 2 so far. The batches of 1 look like those of a

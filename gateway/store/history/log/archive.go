@@ -1,6 +1,7 @@
 package log
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -223,9 +224,9 @@ func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 func (l *Log) Rewind(logs []Progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	has := make(map[hub.Boot]Progress)
+	has, unlistedSince := make(map[hub.Boot]Progress), int64(0)
 	for _, p := range logs {
-		has[p.Boot] = p
+		has[p.Boot], unlistedSince = p, max(unlistedSince, p.Seen-Arrival.Milliseconds())
 	}
 	for _, o := range l.logs() {
 		p, a := has[o.boot], &o.archive
@@ -233,7 +234,8 @@ func (l *Log) Rewind(logs []Progress) {
 			continue
 		}
 		if o.cut > p.Number { // some of them are no longer in memory
-			a.missed, a.gap = max(a.missed, o.cut), Gap{Since: p.Seen, Until: l.progress(l.self, 0).Seen}
+			a.missed = max(a.missed, o.cut)
+			a.gap = Gap{Since: cmp.Or(p.Seen, unlistedSince), Until: l.progress(l.self, 0).Seen}
 		}
 		a.has = p.Number
 	}

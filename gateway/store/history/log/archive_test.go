@@ -213,7 +213,8 @@ func (g *simGateway) archive() {
 // loadKeys continues the archive of an earlier cluster, after this one has begun without it.
 func (g *simGateway) loadKeys() {
 	past := g.s.db.load()
-	g.archiver.Restore(&archiver.Past{Past: log.Past{Newest: past.Newest}, Token: past.Token})
+	past.Past = log.Past{Logs: past.Logs, Newest: past.Newest}
+	g.archiver.Restore(past)
 }
 
 func (g *simGateway) write(b *archiver.Batch) {
