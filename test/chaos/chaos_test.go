@@ -150,6 +150,7 @@ func (e *episode) play(next func() fault, until moment) {
 		e.failedOver.CompareAndSwap(int64(never), int64(e.now()))
 		e.trouble(trouble{span{begin, e.now()}, f.name + " (" + g.Name + ")", f.harm, ""})
 		e.calm()
+		e.checkGaps(span{begin, e.now()})
 		for _, g := range e.guests {
 			g.checkRemovals()
 		}
@@ -175,6 +176,24 @@ func (e *episode) play(next func() fault, until moment) {
 	for _, g := range e.guests {
 		g.checkInbox()
 	}
+}
+
+// checkGaps judges the rows that a fault has added to the table of gaps, each of which alerts.
+func (e *episode) checkGaps(s span) {
+	var rows [][]string
+	e.await("the gaps can be read", func() (ok bool) {
+		rows, ok = e.sql.query("SELECT since, until, since > now() - interval '1 day' FROM starling.gaps")
+		return ok
+	})
+	var added [][]string
+	for _, row := range rows {
+		if key := [2]string(row); !e.gaps[key] {
+			e.gaps[key], added = true, append(added, row)
+			e.judge(noFalseLoss).that(row[2] == "t", nil, "a gap of %s begins at %s", s, row[0])
+		}
+	}
+	m := e.snapshot()
+	e.judge(noFalseLoss).that(len(added) == 0 || m.mayLose(s), nil, "%s has added %q", s, added)
 }
 
 // awaitFeeds waits until the members have received everything in a room.

@@ -51,6 +51,7 @@ type cluster struct {
 	http         *http.Client
 	endpoint     *endpoint
 	ids          atomic.Int64
+	gaps         map[[2]string]bool // the rows of starling.gaps so far
 	// failedOver is when the last failover ended, or never during one.
 	failedOver atomic.Int64
 	// hadStranger is set if a gateway may have stored messages without the others since the last calm.
@@ -61,6 +62,7 @@ func startCluster(t *testing.T, r *report) *cluster {
 	c := &cluster{
 		t: t, report: r, program: *program, dir: t.TempDir(), logs: t.ArtifactDir(), db: postgrestest.Start(t),
 		http: &http.Client{Timeout: timeout, Transport: &http.Transport{MaxIdleConnsPerHost: 16}},
+		gaps: map[[2]string]bool{},
 	}
 	c.endpoint = newEndpoint()
 	t.Cleanup(c.endpoint.Close)

@@ -20,6 +20,7 @@ var excuses = []struct {
 }{
 	{(*model).unconfirmed, "failures.md", "It is missing in the history if the gateway then crashes"},
 	{(*model).failedOver, "failures.md", "that they have in memory. The rest is lost"},
+	{(*model).mayLose, "failures.md", "the table `starling.gaps` says when they were sent"},
 	{(*model).forgotten, "failures.md", "The history is gone, unless you keep it in a database"},
 	{(*model).onItsWay, "failures.md", "Unread counts lag until the messages arrive"},
 	{(*model).keyForgotten, "http-api.md", "For two minutes, no gateway publishes it again"},
@@ -32,7 +33,7 @@ var excuses = []struct {
 	{(*model).mayGap, "failures.md", "get a gap until it heals"},
 	{(*model).stranded, "failures.md", "a gateway stops while it is cut off"},
 	{(*model).retriedAcross, "failures.md", "subscribers get one if a publish and its retry reach different sides"},
-	{(*model).endsBy, "failures.md", "with its text so far. A split delays that"},
+	{(*model).endsBy, "failures.md", "with its text so far. Splits and rollouts delay that"},
 	{(*model).answerFailedOver, "failures.md", "that they have in memory. The rest is lost"},
 	{(*model).itemsLost, "failures.md", "As long as any one gateway survives, appends that were confirmed"},
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},
@@ -64,6 +65,7 @@ const (
 	lostCommits                  // the database loses what it has answered
 	outside                      // a gateway outside the mesh uses the database
 	stopped                      // a gateway stops which a split would leave alone
+	started                      // a new gateway copies the history
 )
 
 // harmed reports whether one of the harms was possible between two moments.
@@ -123,6 +125,12 @@ func (m *model) failedOver(o *op, v *view) bool {
 		return t.harm&lostCommits != 0 && t.sent <= m.landed(o) && o.sent <= end &&
 			(v != nil && v.source == fromTable && v.sent <= end || o.verb != "read" && !m.inMemory(first, end))
 	})
+}
+
+// mayLose: the table only lacks messages that have left the memory before they were written, or
+// before a failover.
+func (m *model) mayLose(s span) bool {
+	return m.harmed(lostCommits, s.sent, s.answered) || !m.fits(s.sent, s.answered)
 }
 
 // forgotten: without keep, a write only lasts as long as the memory has it.
@@ -232,11 +240,11 @@ func (m *model) retriedAcross(r *room, f *feed) bool {
 }
 
 // endsBy: an answer without a writer stays open during a split. When the split heals, the other
-// side's appends arrive and renew the lease.
+// side's appends arrive and renew the lease. So do those that a new gateway copies.
 func (m *model) endsBy(a *answer) moment {
 	end := endsFrom(a.answered)
 	for _, t := range m.troubles {
-		if a.end == "" && t.harm&split != 0 && t.sent <= end && a.sent <= t.answered {
+		if a.end == "" && t.harm&(split|started) != 0 && t.sent <= end && a.sent <= t.answered {
 			end = max(end, endsFrom(t.answered))
 		}
 	}

@@ -63,9 +63,11 @@ func (g *gateway) hasExited() bool { return g.Process().HasExited() }
 
 // watch notices when a gateway is ready, and when the machine keeps it or the proxies from running.
 func (c *cluster) watch(g *gateway) {
+	begin := c.now()
 	for !g.hasExited() && c.get(g, "/readyz") == "" {
 		time.Sleep(50 * time.Millisecond)
 	}
+	c.trouble(trouble{span{begin, c.now()}, g.Name + " starts", started, g.Name})
 	g.ready.Store(true)
 	for !g.hasExited() {
 		since := c.now()

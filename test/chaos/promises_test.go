@@ -38,6 +38,7 @@ const (
 	countsOfEvents = "Counts agree with the attached events"
 	survivorStores = "A gateway that reaches the database stores its messages"
 	outsiderGap    = "Subscribers get a gap for the messages of an instance outside the mesh"
+	noFalseLoss    = "The table only lists a gap if messages may be lost"
 	overloadEnds   = "Slow logins do not keep gateways from the database"
 	healing        = "The cluster works again after a fault"
 )
