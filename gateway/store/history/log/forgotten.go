@@ -22,9 +22,12 @@ import (
 const (
 	// OffsetAge is how long an offset can be used.
 	OffsetAge = 24 * time.Hour
-	// rememberFor is how long anything remains of a removed message. An offset can name a message that
-	// is a day old, and is then valid for another day. The last hour is to spare.
-	rememberFor = 2*OffsetAge + time.Hour
+	// neededFor is how long a message or a stopped gateway matters. An offset can name a message that
+	// is a day old, and is then valid for another day.
+	neededFor = 2 * OffsetAge
+	// rememberFor is how long anything remains of them. Gateways don't drop them at the same moment,
+	// so in the last hour, they ignore what others say about them.
+	rememberFor = neededFor + time.Hour
 )
 
 // gone has the times of the newest messages that may be missing without a cut to show it, in Unix

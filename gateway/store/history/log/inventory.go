@@ -142,7 +142,9 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 			p.acked = max(p.acked, x.Has)
 			continue
 		}
-		if x.State < complete || x.Age < 2*OffsetAge { // an older one may have been dropped here already
+		// The sender is about to drop an old log. Gateways of ba286212 can list one as unknown instead.
+		isOld := x.State >= complete && x.Age >= neededFor
+		if !isOld && x.State != unknown {
 			l.compare(l.gateway(x.Boot), x)
 		}
 	}

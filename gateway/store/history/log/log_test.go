@@ -448,6 +448,7 @@ func TestGatewaysThatOthersName(t *testing.T) {
 		"just stopped":      {Extent{State: complete, Has: 1}, false},
 		"stopped yesterday": {Extent{State: complete, Has: 1, Age: 2*OffsetAge - 1}, false},
 		"forgotten":         {Extent{State: complete, Has: 1, Age: 2 * OffsetAge}, true},
+		"unknown to both":   {Extent{State: unknown, Has: 1}, true},
 	} {
 		s := newTestStore(t)
 		tt.log.Boot = 4

@@ -86,7 +86,12 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	origin, sender := l.gateway(r.Origin), l.gateway(from)
+	sender := l.gateway(from)
+	origin = l.known(r.Origin)
+	if origin == nil { // it is too old to matter, or so new that no inventory has listed it
+		sender.ignore(r.Origin)
+		return nil
+	}
 	if !l.wants(r, origin, sender) {
 		if sender != origin {
 			sender.ignore(r.Origin)

@@ -128,9 +128,11 @@ type Verdict struct {
 func (l *Log) Foreign(logs []Progress) (v Verdict) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	// This gateway may not know the logs that ended before its start, or two days ago.
+	knownSince := max(l.clock.started, l.cfg.Now().Add(-neededFor).UnixMilli())
 	for _, p := range logs {
 		o, id := l.known(p.Boot), scramble(uint64(p.Boot)+p.Number)
-		isLost, isRecent := l.neverArrives(p.Boot, p.Number), p.Seen > l.clock.started
+		isLost, isRecent := l.neverArrives(p.Boot, p.Number), p.Seen > knownSince
 		_, isRecorded := slices.BinarySearch(l.losses.breaks.ids, id)
 		// A gateway may have stored messages alone, and stopped just before this one started.
 		isOfThisCluster := o != nil && o.state == complete
