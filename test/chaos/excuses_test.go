@@ -240,7 +240,7 @@ func (m *model) retriedAcross(r *room, f *feed) bool {
 }
 
 // endsBy: an answer without a writer stays open during a split. When the split heals, the other
-// side's appends arrive and renew the lease. So do those that a new gateway copies.
+// side's appends arrive and renew the lease. A new gateway also begins each lease again.
 func (m *model) endsBy(a *answer) moment {
 	end := endsFrom(a.answered)
 	for _, t := range m.troubles {

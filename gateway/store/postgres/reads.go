@@ -31,7 +31,8 @@ type Read struct {
 	message.Position
 }
 
-// saveReadsSQL skips members who were erased after it was sent ($7): it may have hung on its way.
+// saveReadsSQL returns the statement of [DB.SaveReads]. $7 is when the gateway sent it. It can hang
+// in the network, so it skips the members who were erased after that time.
 func saveReadsSQL() string {
 	return `WITH new AS MATERIALIZED (
 		SELECT *, (SELECT r FROM starling.reads r WHERE r.member = new.member AND r.channel = new.channel) AS stored

@@ -280,8 +280,9 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 	out.OnCopy = func(m *message.Message, original string) {
 		first, found := a.cfg.Log.Find(m.Channel, original)
 		isInMemory := found && a.cfg.Log.IsInMemory(first.Position)
-		isRepeated, _ := a.cfg.Log.IsArchived([]message.Position{m.Position}) // its first writer has reported it
-		if !isInMemory && !isRepeated && !slices.Contains(b.Doubled, m.Channel) {
+		isArchived, isMissed := a.cfg.Log.IsArchived([]message.Position{m.Position})
+		isReported := isArchived && !isMissed // a new archiver repeats the latest messages
+		if !isInMemory && !isReported && !slices.Contains(b.Doubled, m.Channel) {
 			b.Doubled = append(b.Doubled, m.Channel)
 		}
 	}

@@ -29,7 +29,7 @@ type Status struct {
 	Token [16]byte
 	Logs  []log.Progress
 	// Doubled are the channels in which the table has refused a retry whose first attempt is no longer
-	// in memory. Subscribers have got it as a new message. Each gateway is told once.
+	// in memory. Subscribers have got it as a new message. Only one status lists each retry.
 	Doubled []string
 }
 
@@ -298,7 +298,7 @@ func (s *State) Written(b *Batch, token [16]byte) {
 	s.tell(func(to hub.Boot) bool { return len(b.Doubled) > 0 || numberOf(to, b.Logs) != s.peers[to].written })
 }
 
-// noteDoubled keeps channels until each gateway is told, also one that is cut off at the moment.
+// noteDoubled adds channels to the next status for each gateway, including those that are cut off.
 func (s *State) noteDoubled(channels []string) {
 	if len(channels) == 0 {
 		return
