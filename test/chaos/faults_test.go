@@ -221,18 +221,26 @@ func (e *episode) missOutsider(g *gateway) {
 		"at %s, a subscriber of %s on %s has got none", seconds(e.now()), channel, g.Name)
 }
 
-// failOver kills the database. promote starts a replica that lacks the last seconds.
+// failOver kills the database. promote starts a replica that lacks the last seconds. It waits until
+// gateways have repeated the erasures of that time, which deletes read positions again.
 func (e *episode) failOver(*gateway) (promote func()) {
 	e.db.Stop()
 	replica := e.db.Backup()
 	e.db.Start()
 	e.linger()
 	e.linger()
+	e.sql.close()
+	erasures, _ := e.sql.query("SELECT hash, at FROM starling.erasures WHERE at > now() - interval '1 minute'")
 	e.db.Kill()
+	isLost := func(row []string) bool {
+		rows, _ := e.sql.query(fmt.Sprintf("SELECT FROM starling.erasures WHERE hash = '%s' AND at >= '%s'", row[0], row[1]))
+		return len(rows) == 0
+	}
 	return func() {
 		require.NoError(e.t, os.RemoveAll(e.db.Data))
 		e.db.Data = replica
 		e.db.Start()
+		eventually(5*time.Second, func() bool { return !slices.ContainsFunc(erasures, isLost) }) // or their gateway is gone
 	}
 }
 
