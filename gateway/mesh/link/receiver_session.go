@@ -72,7 +72,7 @@ func (s *session) stop(err error) {
 
 // recheck closes the connection if the current keys do not accept the peer's certificate.
 func (s *session) recheck() {
-	if err := s.r.cfg.TLS.VerifyConnection(s.tls.ConnectionState()); err != nil {
+	if err := checkKey(s.r.cfg.TLS, s.tls); err != nil {
 		s.stop(fmt.Errorf("%w: %w", errKeyRemoved, err))
 	}
 }

@@ -459,6 +459,34 @@ func TestKeyRemovedDuringTheHandshake(t *testing.T) {
 	})
 }
 
+// Gateways have run for over a month when a key is added.
+func TestLinksOutlastTheirCertificates(t *testing.T) {
+	var isLate atomic.Bool
+	expires := func(c *tls.Config) *tls.Config {
+		verify := c.VerifyConnection
+		c.VerifyConnection = func(state tls.ConnectionState) error {
+			if isLate.Load() {
+				return keyring.ErrExpired
+			}
+			return verify(state)
+		}
+		return c
+	}
+	keys := testKeys(t, "test", bootA)
+	n := startNode(t, bootB, func(c *ReceiverConfig) { expires(c.TLS) })
+	s, e := startSender(t, n, bootB, func(c *SenderConfig) {
+		c.TLS = func() *tls.Config { return expires(keys.ClientConfig(bootB)) }
+	})
+	awaitState(t, s, StateLinked)
+	isLate.Store(true)
+	s.Recheck()
+	n.Recheck()
+	_, err := s.Enqueue(ClassState, FirstKind, []byte("later"))
+	require.NoError(t, err)
+	flush(t, s)
+	require.Equal(t, 1, count(e, &e.linked))
+}
+
 // The side that removes a key first closes the connections that use it. The stream resumes with the
 // other key.
 func TestRemovedKey(t *testing.T) {

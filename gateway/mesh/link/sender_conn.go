@@ -193,10 +193,20 @@ func (c *senderConn) serve() (useful bool, err error) {
 
 // recheck closes the connection if the current keys do not accept the peer's certificate.
 func (c *senderConn) recheck() {
-	if err := c.s.cfg.TLS().VerifyConnection(c.tls.ConnectionState()); err != nil {
+	if err := checkKey(c.s.cfg.TLS(), c.tls); err != nil {
 		// Hide the type of err: the peer is not untrusted, and the next connection can use another key.
 		c.cancel(fmt.Errorf("%w: %v", errKeyRemoved, err)) //nolint:errorlint // see above
 	}
+}
+
+// checkKey verifies the peer's certificate of an open connection again. Its dates only matter for
+// the handshake, because a connection can last longer than a certificate.
+func checkKey(cfg *tls.Config, conn *tls.Conn) error {
+	err := cfg.VerifyConnection(conn.ConnectionState())
+	if errors.Is(err, keyring.ErrExpired) {
+		return nil
+	}
+	return err
 }
 
 // linked records the connection. It returns the last frame that the receiver has applied, and
