@@ -3,6 +3,7 @@ package webhooks
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -224,5 +225,23 @@ func TestHangingEventsHoldUpNobodyInAQuietCluster(t *testing.T) {
 			require.Equal(t, []string{id}, e.take())
 			time.Sleep(requestTimeout + 2*time.Second)
 		}
+	})
+}
+
+// While no request is answered, channels time out alone, too. That shows nothing about them.
+func TestBusyChannelsRecoverFromHoursOfTimeouts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const channels = 1000
+		e := &picky{latency: 200 * time.Millisecond, fails: func(string) bool { return true }}
+		w := run(t, e.answer(t))
+		for round := range 60 {
+			w.postIn(channels, fmt.Sprint(round))
+			time.Sleep(4 * time.Minute)
+		}
+		e.recover()
+		last := w.postIn(channels, "last")
+		time.Sleep(lastRetry + 2*requestTimeout)
+		got := e.take()
+		require.Empty(t, slices.DeleteFunc(last, func(id string) bool { return slices.Contains(got, id) }))
 	})
 }

@@ -37,6 +37,8 @@ type setback struct {
 	// refusals is how often the endpoint has refused its next event. alsoRefused is how many of the
 	// following events it has refused.
 	refusals, alsoRefused int
+	// isToBlame is set once it has failed alone although the endpoint has accepted other events.
+	isToBlame bool
 }
 
 func (c *channel) unprovenEvents() []entry { return c.waiting[:min(c.unproven, len(c.waiting))] }
@@ -75,12 +77,12 @@ func (q *schedule) succeeded(r *request, now time.Time) {
 // endOutage follows the delivery of all events of a mishap, which shows that none was its cause.
 // Channels that have failed in the same way share requests again, though only with each other.
 func (q *schedule) endOutage(cleared *mishap) {
-	for c := range q.in(parts, suspects) {
-		if c.isSending || c.mishap.took >= requestTimeout && cleared.took < requestTimeout {
+	for c := range q.in(parts, suspects, culprits) {
+		if c.isSending || c.isToBlame || c.mishap.took >= requestTimeout && cleared.took < requestTimeout {
 			continue
 		}
 		c.mishap.wasOutage, c.due = true, time.Time{}
-		if c.tier == suspects {
+		if c.tier != parts {
 			q.move(c, parts)
 		}
 	}
@@ -130,14 +132,14 @@ func (q *schedule) failedAlone(r *request, err error, now time.Time) (isGivenUp 
 		c.refusals++
 		// A later success may only mean that the endpoint has just recovered.
 		if c.refusals >= suspicious && r.acceptedOthers {
-			c.setback = setback{failing: c.failing, due: now}
+			c.setback = setback{failing: c.failing, due: now, isToBlame: true}
 			q.move(c, culprits)
 			return true
 		}
 	}
 	to := max(c.tier, suspects)
 	if c.failures > 0 && (q.acceptsOthers(c, now) || c.mishap.took >= requestTimeout) {
-		to = culprits
+		to, c.isToBlame = culprits, c.isToBlame || q.acceptsOthers(c, now)
 	}
 	c.failures++
 	c.due = now.Add(q.backoff(Pause(c.failures), nil))
