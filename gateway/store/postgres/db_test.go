@@ -597,6 +597,12 @@ func testProgress(t *testing.T, s *store) {
 	require.Equal(t, []string{"1024"}, s.sql("SELECT count(*) FROM $.progress"))
 	s.write(t, postgres.Batch{After: token})
 	require.Equal(t, []string{"1025"}, s.sql("SELECT count(*) FROM $.progress"))
+
+	s.sql("SELECT setval(pg_get_serial_sequence('$.progress', 'n'), 10000)") // as after many failed writes
+	s.sql("INSERT INTO $.progress (token, clean) SELECT gen_random_uuid(), false FROM generate_series(1, 1100)")
+	_, err := s.ExpireMessages(t.Context(), postgres.Retention{})
+	require.NoError(t, err)
+	require.Equal(t, []string{"0"}, s.sql("SELECT count(*) FROM $.progress WHERE n < 10000"))
 }
 
 // The archiver's batch hangs in the network. Another gateway takes over, no longer has the message,

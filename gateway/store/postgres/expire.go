@@ -210,10 +210,13 @@ func (e *expiry) sweep(ctx context.Context, since, until millis) (next millis, m
 	return next, checked >= expireRows, err
 }
 
-// tidy deletes what is too old in the other tables.
+// tidy deletes what is too old in the other tables. Writes delete old progress themselves, but
+// leave some behind if many of them fail.
 func (e *expiry) tidy(ctx context.Context) (more bool, err error) {
 	const remove = `WITH gaps AS (
 			DELETE FROM starling.gaps WHERE since < $3 AND until < (SELECT min(at) FROM starling.messages)
+		), progress AS (
+			DELETE FROM starling.progress WHERE n < (SELECT n FROM starling.progress ORDER BY n DESC OFFSET 1023 LIMIT 1)
 		), copies AS (
 			DELETE FROM starling.copies WHERE at < (SELECT min(at) - interval '1 hour' FROM starling.messages)
 		), erasures AS (
