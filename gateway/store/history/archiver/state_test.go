@@ -2,7 +2,6 @@ package archiver_test
 
 import (
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
@@ -490,127 +489,6 @@ func TestStartWithoutTheArchive(t *testing.T) {
 	require.Equal(t, m.MID, b.Messages[0].Message().MID)
 	_, found := other.log.Find("k", old.MID)
 	require.False(t, found, "it stays in the archive")
-}
-
-// stop shuts a gateway down.
-func (c *cluster) stop(g *gateway) {
-	g.log.Leave()
-	c.settle()
-	c.gateways = slices.DeleteFunc(c.gateways, func(x *gateway) bool { return x == g })
-	for _, other := range c.gateways {
-		other.log.Died(g.boot)
-	}
-	c.pass(time.Second)
-}
-
-// Gateways drop the log of a stopped one after two days, which is often the time of another start.
-// Each day, one or both gateways are replaced, at about the same time.
-func TestAYearOfReplacementsCausesNoGap(t *testing.T) {
-	c, boot, random := newCluster(t), hub.Boot(1000), rand.New(rand.NewPCG(1, 2))
-	c.join(boot + 1)
-	breaks := c.join(boot).log.Breaks()
-	for day := range 365 {
-		for _, old := range slices.Clone(c.gateways[:1+random.IntN(2)]) {
-			for range 15 { // more than the rule keeps in memory
-				old.publish("k", 1)
-			}
-			c.settle()
-			c.gateways[1].write()
-			c.pass(time.Second)
-			boot--
-			g := c.join(boot)
-			b := g.NextBatch(true)
-			require.Empty(t, b.Gaps, "day %d", day)
-			require.Less(t, len(b.Logs), 10, "day %d", day)
-			c.stop(old)
-			require.True(t, g.log.HasAll(), "day %d", day)
-			require.Equal(t, breaks, g.log.Breaks(), "day %d", day)
-		}
-		c.pass(24*time.Hour + time.Duration(random.IntN(60)-15)*time.Minute)
-	}
-}
-
-// In a quiet cluster, the archive has batches of hours ago. They list logs that were dropped since.
-func TestOldBatchCausesNoGap(t *testing.T) {
-	c := newCluster(t)
-	g, stopped, writer := c.join(3), c.join(2), c.join(1)
-	breaks := g.log.Breaks()
-	stopped.publish("k", 1)
-	c.stop(stopped)
-	c.pass(40 * time.Hour)
-	writer.publish("k", 1)
-	c.settle()
-	b := writer.write()
-	c.pass(10 * time.Hour)
-	c.stop(writer)
-	g.Examine([]archiver.Past{{Past: log.Past{Logs: b.Logs}, Token: b.Token}})
-	assert.Equal(t, breaks, g.log.Breaks(), "subscribers get a gap for each break")
-}
-
-// A rollout replaces all gateways while the archive is away. The last one gets its copy from a
-// gateway that has never reached the archive.
-func TestRolloutDuringAnOutageRecordsNoLoss(t *testing.T) {
-	c := newCluster(t)
-	g := c.join(3)
-	for range 15 { // more than the rule keeps in memory
-		g.publish("k", 1)
-	}
-	g.Rewind(&g.write().Status) // an earlier failover
-	c.pass(time.Minute)
-	g.Reached(false)
-	for _, boot := range []hub.Boot{2, 1} {
-		old := g
-		g = c.start(boot)
-		c.pass(time.Second)
-		c.stop(old)
-	}
-	g.Reached(true)
-	require.False(t, g.NeedsPast(), "it knows what the archive has")
-	g.publish("k", 1)
-	b := g.write()
-	assert.Len(t, b.Messages, 1)
-	assert.Empty(t, b.Gaps)
-	assert.NotZero(t, b.Epoch, "an earlier epoch would make others ignore its progress")
-}
-
-// The only other gateway crashes before it has said what the archive has.
-func TestGatewayWithoutAStatusRecordsNoLoss(t *testing.T) {
-	c := newCluster(t)
-	old := c.join(2)
-	for range 15 {
-		old.publish("k", 1)
-	}
-	p := old.past(old.write())
-	c.pass(time.Minute)
-	c.dropsStatuses = true
-	g := c.start(1)
-	c.pass(time.Second)
-	c.gateways = []*gateway{g}
-	g.log.Died(old.boot)
-	c.pass(time.Second)
-	g.Reached(true)
-	require.True(t, g.NeedsPast())
-	g.Restore(p)
-	assert.Nil(t, g.NextBatch(false))
-}
-
-// A failover goes back to a batch from before a gateway's start.
-func TestGapOfAFailoverBeginsNearTheLastBatch(t *testing.T) {
-	c := newCluster(t)
-	g := c.join(1)
-	g.publish("k", 1)
-	last, at := g.write(), c.now
-	other := c.join(2)
-	for range 15 {
-		other.publish("k", 1)
-	}
-	c.settle()
-	g.write()
-	c.pass(time.Second)
-	g.Rewind(&last.Status)
-	b := g.write()
-	require.Len(t, b.Gaps, 1)
-	assert.WithinRange(t, time.UnixMilli(b.Gaps[0].Since), at.Add(-time.Minute), at)
 }
 
 // The table refuses a retry while another gateway is cut off.

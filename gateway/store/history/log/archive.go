@@ -82,12 +82,23 @@ func forgetWritten(saved []*entry, bytes *int) []*entry {
 	})
 }
 
-// miss records that messages up to a number were removed before they were written.
+// miss records that messages up to a number were removed, unless they are known to be written.
 func (a *archived) miss(number uint64, g Gap) {
+	if number <= a.has {
+		return
+	}
 	if a.missed > a.has {
 		g = Gap{Since: min(a.gap.Since, g.Since), Until: max(a.gap.Until, g.Until)}
 	}
-	a.missed, a.gap = max(a.missed, number), g
+	a.missed, a.kept, a.gap = max(a.missed, number), max(a.kept, number), g
+}
+
+// unrecorded returns the missed messages whose gap the archive lacks.
+func (a *archived) unrecorded() *Missed {
+	if a.missed <= a.has {
+		return &Missed{}
+	}
+	return &Missed{Last: a.missed, Gap: a.gap}
 }
 
 // confirmed returns the number of a log's last entry that may be written: two gateways have it, so

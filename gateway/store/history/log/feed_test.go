@@ -279,8 +279,8 @@ func TestCutsArePassedOn(t *testing.T) {
 	s.Died(stopped)
 	s.publish("a")
 	require.Equal(t, []*Records{
-		{Origin: stopped, From: 2, To: 2, Floor: 1, Cuts: cuts[1 : 1+recordsCuts]},
-		{Origin: stopped, From: 2, To: last, Floor: 1, Cuts: cuts[1+recordsCuts:]},
+		{Origin: stopped, From: 2, To: 2, Floor: 1, Cuts: cuts[1 : 1+recordsCuts], Missed: &Missed{}},
+		{Origin: stopped, From: 2, To: last, Floor: 1, Cuts: cuts[1+recordsCuts:], Missed: &Missed{}},
 		{Origin: self, To: 1, Messages: records(numbered(self, "a", 1, s.now))},
 	}, withoutTimes(s.asked(other, Extent{Boot: stopped, State: incomplete, Has: 2})))
 }

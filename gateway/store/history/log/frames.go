@@ -34,11 +34,14 @@ func (r *Records) Encode() []byte {
 			b = binary.AppendVarint(b, at)
 		}
 	}
-	if len(r.Open)+len(r.Retried) > 0 {
+	if len(r.Open)+len(r.Retried) > 0 || r.Missed != nil {
 		b = appendTexts(b, r.Open)
 	}
-	if len(r.Retried) > 0 {
+	if len(r.Retried) > 0 || r.Missed != nil {
 		b = codec.AppendUint64s(b, r.Retried)
+	}
+	if m := r.Missed; m != nil {
+		b = codec.AppendUvarints(b, m.Last, uint64(m.Since), uint64(m.Until))
 	}
 	return b
 }
@@ -88,6 +91,9 @@ func DecodeRecords(body []byte) (*Records, error) {
 	}
 	if len(r.Rest) > 0 {
 		out.Retried = r.Uint64s()
+	}
+	if len(r.Rest) > 0 {
+		out.Missed = &Missed{Last: r.Uvarint(), Gap: Gap{Since: int64(r.Uvarint()), Until: int64(r.Uvarint())}}
 	}
 	if r.Err != nil {
 		return nil, fmt.Errorf("reading records: %w", r.Err)

@@ -46,6 +46,8 @@ func TestFormatOfRecords(t *testing.T) {
 	requireFormat(t, log.DecodeRecords, r, earlier+"01026d30")
 	r.Open, r.Retried = nil, []uint64{8}
 	requireFormat(t, log.DecodeRecords, r, earlier+"00"+"01"+"0000000000000008")
+	r.Retried, r.Missed = nil, &log.Missed{Last: 6, Gap: log.Gap{Since: 1, Until: 1000}}
+	requireFormat(t, log.DecodeRecords, r, earlier+"00"+"00"+"0601e807")
 	got, err := log.DecodeRecords(append(r.Encode(), 1, 2, 3))
 	require.NoError(t, err)
 	require.Equal(t, r, got, "later releases can add fields")
@@ -92,7 +94,8 @@ func FuzzDecodeRecords(f *testing.F) {
 	f.Add((&log.Records{
 		Origin: 7, From: 5, To: 8, Floor: 1, Cuts: []log.Cut{{Channel: "a", Last: 6, At: 1000}},
 		Messages: []message.Record{m.Record()}, Open: []string{"m0"}, Retried: []uint64{8},
-		Times: log.Times{Forgotten: 1, Evicted: 2, Cuts: []int64{3}, Vouched: []int64{4, -1}},
+		Times:  log.Times{Forgotten: 1, Evicted: 2, Cuts: []int64{3}, Vouched: []int64{4, -1}},
+		Missed: &log.Missed{Last: 6},
 	}).Encode())
 	f.Fuzz(func(t *testing.T, body []byte) {
 		r, err := log.DecodeRecords(body)

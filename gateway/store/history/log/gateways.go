@@ -108,7 +108,10 @@ func (l *Log) setState(o *gateway, state State) {
 	if was == state {
 		return
 	}
-	o.state, o.stateSince = state, l.cfg.Now()
+	o.state = state
+	if was < complete { // a log that has ended keeps its age
+		o.stateSince = l.cfg.Now()
+	}
 	if was == live && o.covers != nil {
 		l.endLapse(o.patterns)
 	}

@@ -151,6 +151,7 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 	for _, b := range h.Breaks {
 		l.addBreak(b, "reported by another gateway")
 	}
+	l.ageBrokenLogs(h.Logs)
 	for _, b := range h.Resets {
 		l.addReset(b)
 	}
@@ -159,6 +160,17 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 	}
 	l.hearWatermark(p, h)
 	return false
+}
+
+// ageBrokenLogs gives broken logs the age that they have at another gateway. Otherwise, each new
+// gateway would begin at zero, and they would never be dropped.
+func (l *Log) ageBrokenLogs(logs []Extent) {
+	for _, x := range logs {
+		o, since := l.others[x.Boot], l.cfg.Now().Add(-x.Age)
+		if x.State == broken && o != nil && o.state == broken && since.Before(o.stateSince) {
+			o.stateSince = since
+		}
+	}
 }
 
 // compare applies what a third gateway says about o.

@@ -24,6 +24,16 @@ type Records struct {
 	// Retried has the numbers of the messages that a second gateway may have accepted, too: see
 	// retries.go.
 	Retried []uint64
+	// Missed is set if the frame has cuts or a floor, unless it is from a gateway of ba286212.
+	Missed *Missed
+}
+
+// Missed describes the entries of a log that were removed before the archive got them. It is zero
+// if there are none, or if the archive has recorded their gap.
+type Missed struct {
+	// Last is the number of the last one.
+	Last uint64
+	Gap
 }
 
 // A Cut says that a log's entries in a channel were removed, up to a number.
@@ -69,7 +79,7 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 	// The log is not locked here, because each step must lock its channel first.
 	var channels []string
 	for i, cut := range r.Cuts {
-		l.cfg.Host.Gap(cut.Channel, func() bool { return l.applyCut(origin, cut, r.Times.Cuts[i], r.Open) })
+		l.cfg.Host.Gap(cut.Channel, func() bool { return l.applyCut(origin, r, i) })
 		channels = append(channels, cut.Channel)
 	}
 	for i := range messages {
@@ -101,6 +111,9 @@ func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway) {
 	if !l.replica {
 		l.gone.evictedElsewhere = max(l.gone.evictedElsewhere, r.Times.Evicted)
 		l.noteCopied(origin)
+	}
+	if r.Missed != nil && r.Missed.Last > origin.has && l.rules.anyKept {
+		origin.archive.miss(r.Missed.Last, r.Missed.Gap)
 	}
 	if r.Floor > max(origin.has, origin.floor) {
 		l.applyFloor(origin, r)
@@ -149,27 +162,26 @@ func (l *Log) applyFloor(origin *gateway, r *Records) {
 	}
 }
 
-// applyCut records that entries of a channel will never arrive. cutAt is the time of the last one.
-// It reports whether the channel's subscribers need a gap.
-func (l *Log) applyCut(origin *gateway, cut Cut, cutAt int64, stillOpen []string) (needsGap bool) {
+// applyCut records that the entries of a frame's cut will never arrive. It reports whether the
+// channel's subscribers need a gap.
+func (l *Log) applyCut(origin *gateway, r *Records, i int) (needsGap bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	cut, cutAt := r.Cuts[i], r.Times.Cuts[i]
 	c := l.channelOf(cut.Channel)
 	share := c.share(origin)
 	if share.at > 0 && cut.Last <= share.last { // they had arrived here before the sender removed them
 		return false
 	}
-	if c.rule.Keep > 0 && cut.Last > origin.archive.has { // they may never have been written
-		since := min(cmp.Or(share.at, cut.At), cut.At)
-		origin.archive.miss(cut.Last, Gap{Since: since, Until: cut.At})
-		origin.archive.kept = max(origin.archive.kept, cut.Last)
+	if c.rule.Keep > 0 && r.Missed == nil { // the sender does not say whether they were written
+		origin.archive.miss(cut.Last, Gap{Since: min(cmp.Or(share.at, cut.At), cut.At), Until: cut.At})
 	}
 	isPast := l.observe(origin, cutAt, l.cfg.Now())
 	share.last, share.at = max(share.last, cut.Last), max(share.at, cut.At)
 	share.cut, share.cutAt = max(share.cut, cut.Last), cutAt
 	origin.cut = max(origin.cut, share.cut)
 	c.cutAt = max(c.cutAt, cutAt)
-	l.dropOpen(c.name, cutAt, stillOpen)
+	l.dropOpen(c.name, cutAt, r.Open)
 	l.trim(c)
 	return !isPast && origin.state != broken // a broken log has caused a gap already
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // A gateway starts with an empty memory and a new boot, even if it has run before. It first has to
@@ -199,7 +200,9 @@ func (l *Log) Restore(p *Past) {
 	}
 	l.closePastLogs(restored)
 	for _, b := range p.Breaks {
-		l.addBreak(b, "reported by the previous cluster")
+		if p.Clean || l.others[hub.Boot(b)] != nil { // otherwise, the new break covers it
+			l.addBreak(b, "reported by the previous cluster")
+		}
 	}
 	for _, x := range p.Lapses {
 		l.addLapse(x)

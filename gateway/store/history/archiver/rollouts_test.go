@@ -1,0 +1,240 @@
+package archiver_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/store/history/archiver"
+	"github.com/starling-realtime/starling/gateway/store/history/log"
+	"github.com/starling-realtime/starling/hub"
+)
+
+// stop shuts a gateway down.
+func (c *cluster) stop(g *gateway) {
+	g.log.Leave()
+	c.settle()
+	c.gateways = slices.DeleteFunc(c.gateways, func(x *gateway) bool { return x == g })
+	for _, other := range c.gateways {
+		other.log.Died(g.boot)
+	}
+	c.pass(time.Second)
+}
+
+// Gateways drop the log of a stopped one after two days, which is often the time of another start.
+// Each day, one or both gateways are replaced, at about the same time.
+func TestAYearOfReplacementsCausesNoGap(t *testing.T) {
+	c, boot, random := newCluster(t), hub.Boot(1000), rand.New(rand.NewPCG(1, 2))
+	c.join(boot + 1)
+	breaks := c.join(boot).log.Breaks()
+	for day := range 365 {
+		for _, old := range slices.Clone(c.gateways[:1+random.IntN(2)]) {
+			for range 15 { // more than the rule keeps in memory
+				old.publish("k", 1)
+			}
+			c.settle()
+			c.gateways[1].write()
+			c.pass(time.Second)
+			boot--
+			g := c.join(boot)
+			b := g.NextBatch(true)
+			require.Empty(t, b.Gaps, "day %d", day)
+			require.Less(t, len(b.Logs), 10, "day %d", day)
+			c.stop(old)
+			require.True(t, g.log.HasAll(), "day %d", day)
+			require.Equal(t, breaks, g.log.Breaks(), "day %d", day)
+		}
+		c.pass(24*time.Hour + time.Duration(random.IntN(60)-15)*time.Minute)
+	}
+}
+
+// In a quiet cluster, the archive has batches of hours ago. They list logs that were dropped since.
+func TestOldBatchCausesNoGap(t *testing.T) {
+	c := newCluster(t)
+	g, stopped, writer := c.join(3), c.join(2), c.join(1)
+	breaks := g.log.Breaks()
+	stopped.publish("k", 1)
+	c.stop(stopped)
+	c.pass(40 * time.Hour)
+	writer.publish("k", 1)
+	c.settle()
+	b := writer.write()
+	c.pass(10 * time.Hour)
+	c.stop(writer)
+	g.Examine([]archiver.Past{{Past: log.Past{Logs: b.Logs}, Token: b.Token}})
+	assert.Equal(t, breaks, g.log.Breaks(), "subscribers get a gap for each break")
+}
+
+// A rollout replaces all gateways while the archive is away. The last one gets its copy from a
+// gateway that has never reached the archive.
+func TestRolloutDuringAnOutageRecordsNoLoss(t *testing.T) {
+	c := newCluster(t)
+	g := c.join(3)
+	for range 15 { // more than the rule keeps in memory
+		g.publish("k", 1)
+	}
+	g.Rewind(&g.write().Status) // an earlier failover
+	c.pass(time.Minute)
+	g.Reached(false)
+	for _, boot := range []hub.Boot{2, 1} {
+		old := g
+		g = c.start(boot)
+		c.pass(time.Second)
+		c.stop(old)
+	}
+	g.Reached(true)
+	require.False(t, g.NeedsPast(), "it knows what the archive has")
+	g.publish("k", 1)
+	b := g.write()
+	assert.Len(t, b.Messages, 1)
+	assert.Empty(t, b.Gaps)
+	assert.NotZero(t, b.Epoch, "an earlier epoch would make others ignore its progress")
+}
+
+// The only other gateway crashes before it has said what the archive has.
+func TestGatewayWithoutAStatusRecordsNoLoss(t *testing.T) {
+	c := newCluster(t)
+	old := c.join(2)
+	for range 15 {
+		old.publish("k", 1)
+	}
+	p := old.past(old.write())
+	c.pass(time.Minute)
+	c.dropsStatuses = true
+	g := c.start(1)
+	c.pass(time.Second)
+	c.gateways = []*gateway{g}
+	g.log.Died(old.boot)
+	c.pass(time.Second)
+	g.Reached(true)
+	require.True(t, g.NeedsPast())
+	g.Restore(p)
+	assert.Nil(t, g.NextBatch(false))
+}
+
+// A failover goes back to a batch from before a gateway's start.
+func TestGapOfAFailoverBeginsNearTheLastBatch(t *testing.T) {
+	c := newCluster(t)
+	g := c.join(1)
+	g.publish("k", 1)
+	last, at := g.write(), c.now
+	other := c.join(2)
+	for range 15 {
+		other.publish("k", 1)
+	}
+	c.settle()
+	g.write()
+	c.pass(time.Second)
+	g.Rewind(&last.Status)
+	b := g.write()
+	require.Len(t, b.Gaps, 1)
+	assert.WithinRange(t, time.UnixMilli(b.Gaps[0].Since), at.Add(-time.Minute), at)
+}
+
+// Messages wait for the archive for days. Their gateway is replaced meanwhile, and so is the next.
+func TestMessagesOutlastAnOutageOfDays(t *testing.T) {
+	c := newCluster(t)
+	g := c.join(9)
+	g.publish("k", 1)
+	g.write()
+	g.Reached(false)
+	m := g.publish("k", 1)
+	for boot := range hub.Boot(4) {
+		old := g
+		g = c.start(8 - boot)
+		c.pass(time.Second)
+		c.stop(old)
+		for range 30 {
+			c.pass(time.Hour)
+		}
+	}
+	g.Reached(true)
+	b := g.write()
+	require.NotNil(t, b)
+	require.Len(t, b.Messages, 1)
+	assert.Equal(t, m.MID, b.Messages[0].Message().MID)
+	c.pass(50 * time.Hour)
+	assert.Len(t, g.NextBatch(true).Logs, 1, "the logs are dropped afterwards")
+}
+
+// The memory overflows during an outage. A gateway that starts afterwards records the loss.
+func TestNewGatewayRecordsWhenMessagesWereLost(t *testing.T) {
+	for name, channels := range map[string]int{"in a busy channel": 1, "in forgotten channels": 100} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t)
+			c.bytes, c.rules = 1<<20, nil
+			for i := range channels {
+				c.rules = append(c.rules, rule(fmt.Sprint(i), time.Hour))
+			}
+			old := c.join(2)
+			old.publish("0", 1)
+			old.write()
+			old.Reached(false)
+			c.pass(time.Hour)
+			firstLost := c.now.UnixMilli()
+			for i := range 100 {
+				old.publish(fmt.Sprint(i%channels), 100<<10)
+				c.pass(time.Second)
+			}
+			b := c.join(1).write()
+			require.Len(t, b.Gaps, 1)
+			assert.Equal(t, firstLost, b.Gaps[0].Since)
+		})
+	}
+}
+
+func TestRolloutThatKeepsMoreChannelsRecordsNoLoss(t *testing.T) {
+	c := newCluster(t)
+	old := c.join(1)
+	for range 15 {
+		old.publish("k", 1)
+	}
+	p := old.past(old.write())
+	c.pass(time.Minute)
+	c.rules = append(c.rules, rule("new", time.Hour))
+	g := c.start(2)
+	c.pass(time.Second)
+	g.Reached(true)
+	require.True(t, g.NeedsPast())
+	g.Restore(p)
+	assert.Empty(t, g.NextBatch(true).Gaps)
+}
+
+// A break lasts, but its log does not, however often gateways are replaced.
+func TestBrokenLogsAreDropped(t *testing.T) {
+	for name, replace := range map[string]func(c *cluster, old *gateway) *gateway{
+		"in rollouts": func(c *cluster, old *gateway) *gateway {
+			defer c.stop(old)
+			old.Written(old.NextBatch(true), [16]byte{1})
+			return c.join(old.boot + 1)
+		},
+		"without a mesh": func(c *cluster, old *gateway) *gateway {
+			p := old.past(old.NextBatch(true))
+			p.Clean, c.gateways = false, nil
+			g := c.start(old.boot + 1)
+			g.Restore(p)
+			g.Reached(true)
+			c.settle()
+			return g
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t)
+			g := c.join(1)
+			for day := range 30 {
+				g.log.Miss([]uint64{uint64(1000 + day)})
+				c.pass(24 * time.Hour)
+				g = replace(c, g)
+			}
+			assert.Less(t, len(g.NextBatch(true).Logs), 8)
+			if name == "without a mesh" { // each start has a break of its own
+				assert.Less(t, len(g.log.Breaks()), 5)
+			}
+		})
+	}
+}
