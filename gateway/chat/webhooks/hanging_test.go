@@ -228,7 +228,7 @@ func TestHangingEventsHoldUpNobodyInAQuietCluster(t *testing.T) {
 	})
 }
 
-// While no request is answered, channels time out alone, too. That shows nothing about them.
+// While no request is answered, channels time out alone, too. That does not make them the cause.
 func TestBusyChannelsRecoverFromHoursOfTimeouts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const channels = 1000

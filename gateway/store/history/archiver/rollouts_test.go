@@ -188,6 +188,19 @@ func TestNewGatewayRecordsWhenMessagesWereLost(t *testing.T) {
 	}
 }
 
+// The other gateway has written and removed messages before the archiver gets them. A failover has
+// lost them meanwhile, which only the archiver knows.
+func TestArchiverThatHasFallenBehindRecordsALoss(t *testing.T) {
+	c := newCluster(t)
+	g, other := c.join(1), c.join(2)
+	at := c.now.UnixMilli()
+	require.NoError(t, g.log.ReceiveRecords(other.boot, &log.Records{
+		Origin: other.boot, To: 5, Cuts: []log.Cut{{Channel: "k", Last: 5, At: at}}, Missed: &log.Missed{},
+		Times: log.Times{Cuts: []int64{at}, Vouched: []int64{0}},
+	}))
+	assert.Len(t, g.NextBatch(true).Gaps, 1)
+}
+
 func TestRolloutThatKeepsMoreChannelsRecordsNoLoss(t *testing.T) {
 	c := newCluster(t)
 	old := c.join(1)

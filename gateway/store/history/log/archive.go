@@ -17,8 +17,8 @@ type archived struct {
 	// has is the number of the last entry that needs no more writing, and kept is that of the last
 	// entry in a kept channel. So entries wait for the archive while kept is greater.
 	has, kept uint64
-	// missed is the number of the last entry that this gateway has removed before it was written. gap
-	// spans the times of such entries.
+	// missed is the number of the last entry that was removed before it was written, here or at the
+	// gateway that has sent the log. gap spans the times of such entries.
 	missed uint64
 	gap    Gap
 	// skipped is the number of the last entry that the writing gateway has reported as missed.
@@ -259,6 +259,9 @@ func (l *Log) Waiting(channel string) (list []message.Position) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	add := func(o *gateway, last uint64) {
+		if o.state == complete { // its last entries may have gone with their gateway
+			last = min(last, o.has)
+		}
 		if n := min(last, o.archive.kept); n > o.archive.has && o.state != broken {
 			list = append(list, message.Position{Boot: o.boot, Number: n})
 		}

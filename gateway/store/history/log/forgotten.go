@@ -117,12 +117,12 @@ func (l *Log) dropOldFloors(before int64) {
 	}
 }
 
-// dropOldGateways drops the gateways that stopped so long ago that no valid offset names them. A
-// log that waits for the archive stays a day old, so that new gateways still copy it.
+// dropOldGateways drops the gateways that stopped so long ago that no valid offset names them.
+// While a log waits for the archive, its age is capped at a day, so that new gateways copy it.
 func (l *Log) dropOldGateways(now time.Time) {
 	l.list = slices.DeleteFunc(l.list, func(o *gateway) bool {
 		isWaiting := min(o.archive.kept, o.has) > o.archive.has
-		if o.state >= complete && isWaiting && now.Sub(o.stateSince) > OffsetAge {
+		if o.state == complete && isWaiting && now.Sub(o.stateSince) > OffsetAge {
 			o.stateSince = now.Add(-OffsetAge)
 		}
 		if o.state < complete || now.Sub(o.stateSince) <= rememberFor {

@@ -33,7 +33,8 @@ const (
 type gateway struct {
 	boot  hub.Boot
 	state State
-	// stateSince is when the state began. While B is silent, it is when any gateway last heard B.
+	// stateSince is when the state began. While B is silent, it is when any gateway last heard B. Once
+	// B's log is closed, it decides when that is dropped: see [Log.dropOldGateways].
 	stateSince time.Time
 	// met is set once B was connected. away is set once B has ended, and hasLeft if B has said so.
 	met, away, hasLeft bool

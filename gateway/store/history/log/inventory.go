@@ -163,7 +163,7 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 }
 
 // ageBrokenLogs gives broken logs the age that they have at another gateway. Otherwise, each new
-// gateway would begin at zero, and they would never be dropped.
+// gateway would begin at zero, and the logs would never be dropped.
 func (l *Log) ageBrokenLogs(logs []Extent) {
 	for _, x := range logs {
 		o, since := l.others[x.Boot], l.cfg.Now().Add(-x.Age)

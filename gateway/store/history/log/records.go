@@ -173,7 +173,8 @@ func (l *Log) applyCut(origin *gateway, r *Records, i int) (needsGap bool) {
 	if share.at > 0 && cut.Last <= share.last { // they had arrived here before the sender removed them
 		return false
 	}
-	if c.rule.Keep > 0 && r.Missed == nil { // the sender does not say whether they were written
+	// A gateway that has fallen behind may know of a failover that the sender had not noticed yet.
+	if c.rule.Keep > 0 && (r.Missed == nil || l.replica) {
 		origin.archive.miss(cut.Last, Gap{Since: min(cmp.Or(share.at, cut.At), cut.At), Until: cut.At})
 	}
 	isPast := l.observe(origin, cutAt, l.cfg.Now())
