@@ -201,21 +201,32 @@ func TestArchiverThatHasFallenBehindRecordsALoss(t *testing.T) {
 	assert.Len(t, g.NextBatch(true).Gaps, 1)
 }
 
-func TestRolloutThatKeepsMoreChannelsRecordsNoLoss(t *testing.T) {
-	c := newCluster(t)
-	old := c.join(1)
-	for range 15 {
-		old.publish("k", 1)
+// The new gateway's memory is full, so it removes some of its copy before its first batch.
+func TestRolloutThatKeepsMoreChannelsRecordsOnlyRealLosses(t *testing.T) {
+	for name, gaps := range map[string]int{"written": 0, "waiting": 1} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t)
+			c.bytes = 1 << 20
+			old := c.join(1)
+			old.publish("k", 1)
+			p := old.past(old.write())
+			for range 15 {
+				old.publish("k", 60<<10)
+				if gaps == 0 {
+					p = old.past(old.write())
+				}
+			}
+			c.pass(time.Minute)
+			c.rules = append(c.rules, rule("new", time.Hour))
+			g := c.start(2)
+			c.pass(time.Second)
+			g.publish("memory", 600<<10)
+			g.Reached(true)
+			require.True(t, g.NeedsPast())
+			g.Restore(p)
+			assert.Len(t, g.NextBatch(true).Gaps, gaps)
+		})
 	}
-	p := old.past(old.write())
-	c.pass(time.Minute)
-	c.rules = append(c.rules, rule("new", time.Hour))
-	g := c.start(2)
-	c.pass(time.Second)
-	g.Reached(true)
-	require.True(t, g.NeedsPast())
-	g.Restore(p)
-	assert.Empty(t, g.NextBatch(true).Gaps)
 }
 
 // A break lasts, but its log does not, however often gateways are replaced.

@@ -202,6 +202,8 @@ func (s *State) Restore(p *Past) {
 	defer s.mu.Unlock()
 	if p.Kept == s.status.Kept { // a gateway that has copied its history may never have got a status
 		s.cfg.Log.Archived(p.Logs)
+	} else {
+		s.cfg.Log.ArchivedUnderOtherRules(p.Logs)
 	}
 	s.status.Token, s.loaded = p.Token, true
 	if isAbandoned {
@@ -333,7 +335,11 @@ func (s *State) Receive(from hub.Boot, a *Status) {
 	p.reaches, p.isShared = a.Reaches && a.Kept == s.status.Kept, a.IsShared
 	s.peers[from] = p
 	s.cfg.Log.Reaches(from, p.reaches)
-	if a.Kept != s.status.Kept || a.Epoch < s.status.Epoch {
+	if a.Kept != s.status.Kept {
+		s.cfg.Log.ArchivedUnderOtherRules(a.Logs)
+		return
+	}
+	if a.Epoch < s.status.Epoch {
 		return
 	}
 	s.version = max(s.version, 1) // gateways that start later may have no other source

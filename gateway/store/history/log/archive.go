@@ -23,6 +23,8 @@ type archived struct {
 	gap    Gap
 	// skipped is the number of the last entry that the writing gateway has reported as missed.
 	skipped uint64
+	// underOtherRules is like has, but from gateways that keep other channels, as during a rollout.
+	underOtherRules uint64
 }
 
 // Progress is how much of a log is in the archive.
@@ -93,9 +95,12 @@ func (a *archived) miss(number uint64, g Gap) {
 	a.missed, a.kept, a.gap = max(a.missed, number), max(a.kept, number), g
 }
 
-// unrecorded returns the missed messages whose gap the archive lacks.
-func (a *archived) unrecorded() *Missed {
-	if a.missed <= a.has {
+// unrecorded returns the missed messages of a log whose gap the archive lacks. A gateway with new
+// rules writes all that it has copied again, but loses nothing by removing some of that first.
+func (l *Log) unrecorded(o *gateway) *Missed {
+	a := &o.archive
+	wasWritten := a.missed <= a.underOtherRules && a.gap.Until < l.clock.started
+	if a.missed <= a.has || wasWritten {
 		return &Missed{}
 	}
 	return &Missed{Last: a.missed, Gap: a.gap}
@@ -170,8 +175,10 @@ func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Ba
 		b.Messages = append(b.Messages, l.savedReplaced(o, last)...)
 		p := l.progress(o, last)
 		if a.missed > a.has && last > a.has {
-			b.Gaps = append(b.Gaps, a.gap)
 			p.Missed = min(a.missed, last)
+		}
+		if lost := l.unrecorded(o); lost.Last > 0 && last > a.has {
+			b.Gaps = append(b.Gaps, lost.Gap)
 		}
 		b.Logs = append(b.Logs, p)
 		b.Awaited = b.Awaited || min(last, a.kept) > a.has
@@ -229,6 +236,17 @@ func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 		a.has, a.skipped = p.Number, max(a.skipped, p.Missed)
 	}
 	return isNew, hasGap
+}
+
+// ArchivedUnderOtherRules records the progress of gateways that keep other channels.
+func (l *Log) ArchivedUnderOtherRules(logs []Progress) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, p := range logs {
+		if o := l.known(p.Boot); o != nil {
+			o.archive.underOtherRules = max(o.archive.underOtherRules, p.Number)
+		}
+	}
 }
 
 // Rewind records that the archive has lost entries. It has nothing of logs that are not listed.
