@@ -42,6 +42,7 @@ type cluster struct {
 	report       *report
 	program, dir string
 	logs         string
+	rules        []object // of the history
 	gateways     []*gateway
 	outsider     *gateway // only runs during its fault
 	net          network
@@ -72,23 +73,22 @@ func startCluster(t *testing.T, r *report) *cluster {
 		out, err := exec.Command("go", "build", "-o", c.program, "../../cmd/starling").CombinedOutput()
 		require.NoError(t, err, "%s", out)
 	}
-	var rules []object
 	for _, k := range roomKinds {
 		rule := object{"channels": []string{k.name + ":*"}, "messages": k.capacity, "seconds": 3600, "bytes": 1 << 20}
 		if k.kept {
 			rule["keep"] = "8760h"
 		}
-		rules = append(rules, rule)
+		c.rules = append(c.rules, rule)
 	}
 	c.start = time.Now()
 	databaseURL := c.wire()
 	require.NoError(t, os.Mkdir(filepath.Join(c.dir, "s"), 0o700))
 	for name, text := range map[string]string{
 		"s/url": databaseURL, "s/jwt": secret, "s/keys": "test " + secret, "s/hook": "whsec_" + secret,
-		"cluster.yaml": fmt.Sprintf(manifest, historyBytes, marshal(rules), c.endpoint.URL),
 	} {
 		require.NoError(t, os.WriteFile(filepath.Join(c.dir, name), []byte(text), 0o600))
 	}
+	c.writeManifest()
 	t.Cleanup(func() {
 		c.net.heal()
 		c.stop(syscall.SIGKILL, c.net.nodes...)
@@ -103,6 +103,12 @@ func startCluster(t *testing.T, r *report) *cluster {
 			'member-' || n %% 1000, to_json(repeat('x', 100)), 0
 		FROM generate_series(1, %d) n; ANALYZE starling.messages`, tableRows))
 	return c
+}
+
+// writeManifest writes the file that gateways read when they start.
+func (c *cluster) writeManifest() {
+	text := fmt.Sprintf(manifest, historyBytes, marshal(c.rules), c.endpoint.URL)
+	require.NoError(c.t, os.WriteFile(filepath.Join(c.dir, "cluster.yaml"), []byte(text), 0o600))
 }
 
 // wire creates the gateways and their network. It returns their URL of the database.

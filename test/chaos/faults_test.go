@@ -26,6 +26,7 @@ var faults = []fault{
 	{"a gateway is killed", 0, func(e *episode, g *gateway) { e.restart(syscall.SIGKILL, g) }},
 	{"a gateway is replaced", 0, func(e *episode, g *gateway) { e.restart(syscall.SIGTERM, g) }},
 	{rollout.name, 0, func(e *episode, g *gateway) { e.rollOut(g)() }},
+	{"a rollout keeps other channels", 0, (*episode).changeRules},
 	{scaling.name, 0, func(e *episode, g *gateway) { e.scale(g)() }},
 	{"a gateway starts slowly", 0, (*episode).startSlowly},
 	{"a gateway stutters", split, func(e *episode, g *gateway) { e.stutter(g.pause, g.resume) }},
@@ -169,6 +170,15 @@ func (e *episode) outlast(least, most int, survivors ...*gateway) {
 func (e *episode) publishKept(g *gateway) reply {
 	defer e.loaded(e.now(), writeBytes)
 	return e.api(g, "POST", "channels/kept:clock/publish", "", object{"type": messageType})
+}
+
+// changeRules rolls out a rule that no room uses. Meanwhile, old and new gateways each have their
+// own archiver.
+func (e *episode) changeRules(g *gateway) {
+	rule := object{"channels": []string{fmt.Sprintf("other-%d:*", e.ids.Add(1))}, "keep": "8760h"}
+	e.rules = append(e.rules[:len(roomKinds)], rule)
+	e.writeManifest()
+	e.rollOut(g)()
 }
 
 // startSlowly replaces a gateway with one that is late. That does no harm until it is ready.
