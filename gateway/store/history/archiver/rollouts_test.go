@@ -119,6 +119,11 @@ func TestGatewayWithoutAStatusRecordsNoLoss(t *testing.T) {
 
 // A failover goes back to a batch from before a gateway's start.
 func TestGapOfAFailoverBeginsNearTheLastBatch(t *testing.T) {
+	t.Run("with the same rules", func(t *testing.T) { testGapOfAFailover(t, 0) })
+	t.Run("with other rules", func(t *testing.T) { testGapOfAFailover(t, 1) })
+}
+
+func testGapOfAFailover(t *testing.T, otherRules uint64) {
 	c := newCluster(t)
 	g := c.join(1)
 	g.publish("k", 1)
@@ -130,6 +135,7 @@ func TestGapOfAFailoverBeginsNearTheLastBatch(t *testing.T) {
 	c.settle()
 	g.write()
 	c.pass(time.Second)
+	last.Kept += otherRules
 	g.Rewind(&last.Status)
 	b := g.write()
 	require.Len(t, b.Gaps, 1)

@@ -358,8 +358,9 @@ func (s *State) Rewind(has *Status) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	logs := has.Logs
-	if has.Kept != s.status.Kept {
-		logs = nil // its writer has not seen which of these messages were kept
+	if has.Kept != s.status.Kept && len(logs) > 0 {
+		// Its writer has not seen which messages were kept. Only its time counts, which its own log has.
+		logs = []log.Progress{{Seen: logs[len(logs)-1].Seen}}
 	}
 	s.rewind(max(s.status.Epoch+1, uint64(s.cfg.Now().UnixMilli())), has.Token, logs)
 	s.announce()
