@@ -26,7 +26,7 @@ var faults = []fault{
 	{"a gateway is killed", 0, func(e *episode, g *gateway) { e.restart(syscall.SIGKILL, g) }},
 	{"a gateway is replaced", 0, func(e *episode, g *gateway) { e.restart(syscall.SIGTERM, g) }},
 	{rollout.name, 0, func(e *episode, g *gateway) { e.rollOut(g)() }},
-	{"a rollout keeps other channels", 0, (*episode).changeRules},
+	{"a rollout changes the rules", 0, (*episode).changeRules},
 	{scaling.name, 0, func(e *episode, g *gateway) { e.scale(g)() }},
 	{"a gateway starts slowly", 0, (*episode).startSlowly},
 	{"a gateway stutters", split, func(e *episode, g *gateway) { e.stutter(g.pause, g.resume) }},
@@ -175,7 +175,7 @@ func (e *episode) publishKept(g *gateway) reply {
 // changeRules rolls out a rule that no room uses. Meanwhile, old and new gateways each have their
 // own archiver.
 func (e *episode) changeRules(g *gateway) {
-	rule := object{"channels": []string{fmt.Sprintf("other-%d:*", e.ids.Add(1))}, "keep": "8760h"}
+	rule := object{"channels": []string{fmt.Sprintf("other-%d:*", e.ids.Add(1))}}
 	e.rules = append(e.rules[:len(roomKinds)], rule)
 	e.writeManifest()
 	e.rollOut(g)()
