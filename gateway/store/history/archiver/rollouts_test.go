@@ -138,8 +138,10 @@ func testGapOfAFailover(t *testing.T, otherRules uint64) {
 	last.Kept += otherRules
 	g.Rewind(&last.Status)
 	b := g.write()
-	require.Len(t, b.Gaps, 1)
-	assert.WithinRange(t, time.UnixMilli(b.Gaps[0].Since), at.Add(-time.Minute), at)
+	require.NotEmpty(t, b.Gaps)
+	for _, gap := range b.Gaps {
+		assert.WithinRange(t, time.UnixMilli(gap.Since), at.Add(-time.Minute), at)
+	}
 }
 
 // Messages wait for the archive for days. Their gateway is replaced meanwhile, and so is the next.

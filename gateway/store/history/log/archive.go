@@ -177,7 +177,8 @@ func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Ba
 		if a.missed > a.has && last > a.has {
 			p.Missed = min(a.missed, last)
 		}
-		if lost := l.unrecorded(o); lost.Last > 0 && last > a.has {
+		lost := l.unrecorded(o)
+		if lost.Last > 0 && last > a.has {
 			b.Gaps = append(b.Gaps, lost.Gap)
 		}
 		b.Logs = append(b.Logs, p)
