@@ -239,7 +239,7 @@ func (e *episode) failOver(*gateway) (promote func()) {
 	e.db.Start()
 	e.linger()
 	e.linger()
-	e.sql.close()
+	e.sql.close() // the restart has broken its connection
 	erasures, _ := e.sql.query("SELECT hash, at FROM starling.erasures WHERE at > now() - interval '1 minute'")
 	e.db.Kill()
 	isLost := func(row []string) bool {

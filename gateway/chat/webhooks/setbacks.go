@@ -138,8 +138,12 @@ func (q *schedule) failedAlone(r *request, err error, now time.Time) (isGivenUp 
 		}
 	}
 	to := max(c.tier, suspects)
-	if c.failures > 0 && (q.acceptsOthers(c, now) || c.mishap.took >= requestTimeout) {
-		to, c.isToBlame = culprits, c.isToBlame || q.acceptsOthers(c, now)
+	switch {
+	case c.failures == 0:
+	case q.acceptsOthers(c, now):
+		to, c.isToBlame = culprits, true
+	case c.mishap.took >= requestTimeout:
+		to = culprits
 	}
 	c.failures++
 	c.due = now.Add(q.backoff(Pause(c.failures), nil))

@@ -29,7 +29,7 @@ type Status struct {
 	Token [16]byte
 	Logs  []log.Progress
 	// Doubled are the channels in which the table has refused a retry whose first attempt is no longer
-	// in memory. Subscribers have got it as a new message. Only one status lists each retry.
+	// in memory. Subscribers have got it as a new message. Each gateway gets one such report.
 	Doubled []string
 }
 
@@ -342,7 +342,7 @@ func (s *State) Receive(from hub.Boot, a *Status) {
 	if a.Epoch < s.status.Epoch {
 		return
 	}
-	s.version = max(s.version, 1) // gateways that start later may have no other source
+	s.version = max(s.version, 1) // so that it passes the progress on to new gateways
 	if a.Epoch > s.status.Epoch {
 		s.rewind(a.Epoch, a.Token, a.Logs)
 	}
@@ -359,7 +359,7 @@ func (s *State) Rewind(has *Status) {
 	defer s.mu.Unlock()
 	logs := has.Logs
 	if has.Kept != s.status.Kept && len(logs) > 0 {
-		// Its writer has not seen which messages were kept. Only its time counts, which its own log has.
+		// The writer kept other channels, so only the batch's time counts. Its own log comes last.
 		logs = []log.Progress{{Seen: logs[len(logs)-1].Seen}}
 	}
 	s.rewind(max(s.status.Epoch+1, uint64(s.cfg.Now().UnixMilli())), has.Token, logs)

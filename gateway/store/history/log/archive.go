@@ -23,7 +23,7 @@ type archived struct {
 	gap    Gap
 	// skipped is the number of the last entry that the writing gateway has reported as missed.
 	skipped uint64
-	// underOtherRules is like has, but from gateways that keep other channels, as during a rollout.
+	// underOtherRules is how far gateways with other rules have written the log, as in a rollout.
 	underOtherRules uint64
 }
 
@@ -95,15 +95,15 @@ func (a *archived) miss(number uint64, g Gap) {
 	a.missed, a.kept, a.gap = max(a.missed, number), max(a.kept, number), g
 }
 
-// unrecorded returns the missed messages of a log whose gap the archive lacks. A gateway with new
-// rules writes all that it has copied again, but loses nothing by removing some of that first.
-func (l *Log) unrecorded(o *gateway) *Missed {
+// unrecorded returns the missed messages of a log whose gap the archive lacks. Messages from before
+// this gateway's start don't count if gateways with other rules have written them.
+func (l *Log) unrecorded(o *gateway) Missed {
 	a := &o.archive
 	wasWritten := a.missed <= a.underOtherRules && a.gap.Until < l.clock.started
 	if a.missed <= a.has || wasWritten {
-		return &Missed{}
+		return Missed{}
 	}
-	return &Missed{Last: a.missed, Gap: a.gap}
+	return Missed{Last: a.missed, Gap: a.gap}
 }
 
 // confirmed returns the number of a log's last entry that may be written: two gateways have it, so
@@ -176,10 +176,9 @@ func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Ba
 		p := l.progress(o, last)
 		if a.missed > a.has && last > a.has {
 			p.Missed = min(a.missed, last)
-		}
-		lost := l.unrecorded(o)
-		if lost.Last > 0 && last > a.has {
-			b.Gaps = append(b.Gaps, lost.Gap)
+			if l.unrecorded(o).Last > 0 {
+				b.Gaps = append(b.Gaps, a.gap)
+			}
 		}
 		b.Logs = append(b.Logs, p)
 		b.Awaited = b.Awaited || min(last, a.kept) > a.has

@@ -25,8 +25,8 @@ const (
 	// neededFor is how long a message or a stopped gateway matters. An offset can name a message that
 	// is a day old, and is then valid for another day.
 	neededFor = 2 * OffsetAge
-	// rememberFor is how long anything remains of them. Gateways don't drop them at the same moment,
-	// so in the last hour, they ignore what others say about them.
+	// rememberFor is how long anything remains of either. Gateways drop a log at different moments,
+	// so they ignore reports of it in the last hour.
 	rememberFor = neededFor + time.Hour
 )
 

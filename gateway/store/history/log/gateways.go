@@ -34,7 +34,7 @@ type gateway struct {
 	boot  hub.Boot
 	state State
 	// stateSince is when the state began. While B is silent, it is when any gateway last heard B. Once
-	// B's log is closed, it decides when that is dropped: see [Log.dropOldGateways].
+	// B's log is closed, [Log.dropOldGateways] counts its age from this time.
 	stateSince time.Time
 	// met is set once B was connected. away is set once B has ended, and hasLeft if B has said so.
 	met, away, hasLeft bool

@@ -142,7 +142,7 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 			p.acked = max(p.acked, x.Has)
 			continue
 		}
-		// The sender is about to drop an old log. Gateways of ba286212 can list one as unknown instead.
+		// Skip logs that the sender is about to drop. Gateways of ba286212 can list those as unknown.
 		isOld := x.State >= complete && x.Age >= neededFor
 		if !isOld && x.State != unknown {
 			l.compare(l.gateway(x.Boot), x)

@@ -128,7 +128,7 @@ type Verdict struct {
 func (l *Log) Foreign(logs []Progress) (v Verdict) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	// This gateway may not know the logs that ended before its start, or two days ago.
+	// This gateway may not know the logs that ended before its start, or over two days ago.
 	knownSince := max(l.clock.started, l.cfg.Now().Add(-neededFor).UnixMilli())
 	for _, p := range logs {
 		o, id := l.known(p.Boot), scramble(uint64(p.Boot)+p.Number)
