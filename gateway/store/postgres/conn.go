@@ -133,15 +133,17 @@ func (c *conn) query(ctx context.Context, sql string, args, into []any, each fun
 // a batch, which can wait for locks: only a transaction that has begun has the right timeouts then.
 func (c *conn) isNew(s statement) bool { return c.late == nil && !c.link.described[s.sql] }
 
-// readCommitted runs statements in one transaction and one round trip. Its isolation level keeps it
-// from making a backend's transaction fail to serialize. Only the last statement may have an each.
+// readCommittedMode keeps a transaction from making that of a backend fail to serialize.
+const readCommittedMode = "ISOLATION LEVEL READ COMMITTED"
+
+// readCommitted runs statements in one round trip, and in one transaction with [readCommittedMode].
+// Only the last statement may have an each.
 func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
-	const mode = "ISOLATION LEVEL READ COMMITTED"
 	return c.db.functions.run(list, func(list ...statement) error {
 		if slices.ContainsFunc(list, c.isNew) {
-			return c.transaction(ctx, mode, func() error { return c.send(ctx, list...) })
+			return c.transaction(ctx, readCommittedMode, func() error { return c.send(ctx, list...) })
 		}
-		begin := []statement{{sql: "BEGIN " + mode}, {sql: c.settings}}
+		begin := []statement{{sql: "BEGIN " + readCommittedMode}, {sql: c.settings}}
 		err := c.send(ctx, append(append(begin, list...), statement{sql: "COMMIT"})...)
 		c.rollBack(ctx)
 		return err

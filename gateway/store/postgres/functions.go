@@ -155,7 +155,7 @@ func (c *conn) createFunctions(ctx context.Context) {
 	if err != nil || len(missing) == 0 {
 		return
 	}
-	err = c.transaction(ctx, "ISOLATION LEVEL READ COMMITTED", func() error {
+	err = c.transaction(ctx, readCommittedMode, func() error {
 		if err := c.exec(ctx, lock); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -117,6 +118,15 @@ func (db *DB) RemoveMember(ctx context.Context, m Membership) (removed bool, err
 // A change waits for changeTimeout, or for changePatience while the database makes those of others.
 const changeTimeout, changePatience = 3 * time.Second, 20 * time.Second
 
+// A changeRequest is a change whose caller waits until ended is closed.
+type changeRequest struct {
+	Change
+	ended <-chan struct{}
+}
+
+// errAbandoned rolls back a change that nobody waits for.
+var errAbandoned = errors.New("caller has stopped waiting")
+
 // An attempt is what the database has answered to a change.
 type attempt struct {
 	changed, isLocked bool
@@ -124,8 +134,8 @@ type attempt struct {
 }
 
 // newChanges returns the queue of changes, in which channels take turns.
-func (db *DB) newChanges() *fair.Batcher[Change, attempt] {
-	return fair.NewBatcher(db.pool.ctx, fair.BatchOptions[Change, attempt]{
+func (db *DB) newChanges() *fair.Batcher[changeRequest, attempt] {
+	return fair.NewBatcher(db.pool.ctx, fair.BatchOptions[changeRequest, attempt]{
 		Open: 2, Items: 1, Timeout: changeTimeout, Patience: changePatience, Call: db.tryChange,
 	})
 }
@@ -134,8 +144,10 @@ func (db *DB) newChanges() *fair.Batcher[Change, attempt] {
 // that other changes need not wait.
 func (db *DB) changeMembership(ctx context.Context, c Change) (changed bool, err error) {
 	const pause = 100 * time.Millisecond
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	for begin := time.Now(); ; sleep.For(ctx, pause) {
-		answers, err := lookUp(ctx, db.lookups.changes, c.Channel, []Change{c})
+		answers, err := lookUp(ctx, db.lookups.changes, c.Channel, []changeRequest{{c, ctx.Done()}})
 		if err != nil {
 			return false, err
 		}
@@ -146,20 +158,37 @@ func (db *DB) changeMembership(ctx context.Context, c Change) (changed bool, err
 }
 
 // tryChange makes the only change of a list.
-func (db *DB) tryChange(ctx context.Context, list []Change) ([]attempt, error) {
-	const impatient = `SELECT set_config('lock_timeout', '10ms', true)`
+//
+// A change that hangs in the network must not undo the caller's next one. So COMMIT is only sent
+// while the caller still waits. If COMMIT itself hangs, the next change waits for the lock.
+func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, error) {
+	const (
+		impatient = `SELECT set_config('lock_timeout', '10ms', true)`
+		lock      = `SELECT pg_advisory_xact_lock(hashtextextended($1, hashtextextended($2, 7236832785617907812)))`
+	)
 	var result attempt
-	change := statement{
-		sql: `SELECT starling.remove_member($1, $2)`, args: []any{list[0].Channel, list[0].Member},
-		into: []any{&result.changed},
-	}
-	if list[0].Added {
+	request := list[0]
+	args := []any{request.Channel, request.Member}
+	change := statement{sql: `SELECT starling.remove_member($1, $2)`, args: args, into: []any{&result.changed}}
+	if request.Added {
 		change.sql = `SELECT starling.add_member($1, $2)`
 	}
 	err := db.rooms.use(ctx, "changing a membership", func(c *conn) error {
-		err := c.readCommitted(ctx, statement{sql: impatient}, change)
+		err := c.transaction(ctx, readCommittedMode, func() error {
+			err := c.send(ctx, statement{sql: impatient}, statement{sql: lock, args: args}, change)
+			select {
+			case <-request.ended:
+				return cmp.Or(err, errAbandoned)
+			default:
+				return err
+			}
+		})
 		answer, ok := errors.AsType[*pgconn.PgError](err)
-		if ok && answer.Code == "54000" {
+		switch {
+		case errors.Is(err, errAbandoned): // the database has not failed
+			result = attempt{refusal: err}
+			return nil
+		case ok && answer.Code == "54000":
 			return failf(ErrTooManyMemberships, "%s", answer.Message)
 		}
 		result.isLocked = ok && answer.Code == "55P03"

@@ -83,7 +83,7 @@ func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bo
 	)
 	after, until := millis(p.After), millis(p.Until)
 	err = db.rooms.use(ctx, "looking for unread messages", func(c *conn) error {
-		return c.transaction(ctx, "ISOLATION LEVEL READ COMMITTED", func() error {
+		return c.transaction(ctx, readCommittedMode, func() error {
 			var (
 				channels []string
 				q        Queued

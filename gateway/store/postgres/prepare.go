@@ -81,7 +81,7 @@ func (db *DB) Prepare(ctx context.Context) error {
 		}
 		err = f.check(db)
 		if errors.Is(err, ErrNotPrepared) {
-			err = c.transaction(ctx, "ISOLATION LEVEL READ COMMITTED", func() error { return db.migrate(ctx, c) })
+			err = c.transaction(ctx, readCommittedMode, func() error { return db.migrate(ctx, c) })
 		}
 		if err != nil {
 			return err

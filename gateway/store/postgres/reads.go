@@ -82,7 +82,7 @@ func (db *DB) SaveReads(ctx context.Context, list []Read) (further []Read, err e
 type lookups struct {
 	reads   *fair.Batcher[Membership, Read]
 	counts  *fair.Batcher[Range, Counted]
-	changes *fair.Batcher[Change, attempt]
+	changes *fair.Batcher[changeRequest, attempt]
 	// These are for those who wait for the outbox.
 	outboxSenders, outboxChannels *fair.Batcher[string, idRange]
 }

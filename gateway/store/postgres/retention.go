@@ -221,7 +221,7 @@ func (c *conn) withPolicy(ctx context.Context, r Retention, fn func(p *policy) e
 				warned = warned AND $4`
 	)
 	var p policy
-	err := c.transaction(ctx, "ISOLATION LEVEL READ COMMITTED", func() error {
+	err := c.transaction(ctx, readCommittedMode, func() error {
 		var (
 			due, now millis
 			earlier  []version
