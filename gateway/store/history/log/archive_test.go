@@ -329,7 +329,7 @@ var archiveTroubles = map[string]func(s *simulation, d *database){
 		s.after(s.between(5*time.Second, 15*time.Second), func() {
 			s.blackout()
 			d.away = true
-			s.after(s.between(10*time.Second, 20*time.Second), func() { d.away = false })
+			s.after(s.between(10*time.Second, 20*time.Second), func() { d.away, s.ledger.returned = false, s.now })
 		})
 	},
 	"shutdown": func(s *simulation, _ *database) {

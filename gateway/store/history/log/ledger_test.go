@@ -44,6 +44,9 @@ type ledger struct {
 	changes [][]*simMessage
 	// lossAt is when gateways last said that messages of all channels may be lost.
 	lossAt time.Duration
+	// returned is when the database came back after a blackout. A gateway can then write its part of a
+	// broken log, which is new to the subscribers of the others.
+	returned time.Duration
 }
 
 func (m *simMessage) compare(x *simMessage) int {
@@ -88,7 +91,8 @@ func (l *ledger) lacksACopy(channel int, p position) bool {
 // checkResult reports clients that were not recovered without need.
 func (l *ledger) checkResult(g *simGateway, j *simJoin, result log.Result) {
 	wasLongAway := l.s.scarce && l.s.now-j.c.left > l.s.moment
-	wasAwayAtLoss := j.c.left <= l.lossAt && l.lossAt < l.s.troubled+calm
+	followsTrouble := l.lossAt < l.s.troubled+calm || l.returned > 0 && l.lossAt < l.returned+3*time.Second
+	wasAwayAtLoss := j.c.left <= l.lossAt && followsTrouble
 	switch {
 	case result == log.Recovered:
 		l.s.result.recovered++
