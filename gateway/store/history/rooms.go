@@ -54,7 +54,7 @@ func (h *History) Archived(channel string) func() bool {
 		if len(entries) == 0 {
 			return true
 		}
-		now := h.log.Waiting("") // leaves out broken logs, which will never be written
+		now := h.log.Waiting("") // leaves out broken logs, whose end may never be written
 		entries = slices.DeleteFunc(entries, func(p message.Position) bool {
 			return !slices.ContainsFunc(now, func(q message.Position) bool { return q.Boot == p.Boot })
 		})

@@ -144,6 +144,23 @@ func testGapOfAFailover(t *testing.T, otherRules uint64) {
 	}
 }
 
+// Two gateways crash together during an outage of days, so their logs are broken.
+func TestMessagesOfBrokenLogsOutlastAnOutage(t *testing.T) {
+	c := newCluster(t)
+	g, a, b := c.join(1), c.join(2), c.join(3)
+	g.Reached(false)
+	a.publish("k", 1)
+	c.pass(time.Second)
+	c.gateways = []*gateway{g}
+	g.log.Died(a.boot)
+	g.log.Died(b.boot)
+	for range 60 {
+		c.pass(time.Hour)
+	}
+	g.Reached(true)
+	assert.Len(t, g.NextBatch(true).Messages, 1)
+}
+
 // Messages wait for the archive for days. Their gateway is replaced meanwhile, and so is the next.
 func TestMessagesOutlastAnOutageOfDays(t *testing.T) {
 	c := newCluster(t)
@@ -196,22 +213,46 @@ func TestNewGatewayRecordsWhenMessagesWereLost(t *testing.T) {
 	}
 }
 
-// The other gateway has written and removed messages before the archiver gets them. A failover has
-// lost them meanwhile, which only the archiver knows.
-func TestArchiverThatHasFallenBehindRecordsALoss(t *testing.T) {
-	c := newCluster(t)
-	g, other := c.join(1), c.join(2)
-	at := c.now.UnixMilli()
-	require.NoError(t, g.log.ReceiveRecords(other.boot, &log.Records{
-		Origin: other.boot, To: 5, Cuts: []log.Cut{{Channel: "k", Last: 5, At: at}}, Missed: &log.Missed{},
-		Times: log.Times{Cuts: []int64{at}, Vouched: []int64{0}},
-	}))
-	assert.Len(t, g.NextBatch(true).Gaps, 1)
+// The other gateway has removed five messages before the archiver gets them. They are lost unless
+// it says that they are written: a failover may have come between.
+func TestArchiverThatHasFallenBehind(t *testing.T) {
+	for name, x := range map[string]struct {
+		// otherRules is added to the hash of the rules in the sender's status, which follows the records.
+		otherRules, written, missed uint64
+		failsOver                   bool
+		gaps                        int
+	}{
+		"not written":               {gaps: 1},
+		"written":                   {written: 5},
+		"written under other rules": {written: 5, otherRules: 1},
+		"skipped under other rules": {written: 5, otherRules: 1, missed: 5, gaps: 1},
+		"lost under other rules":    {written: 5, otherRules: 1, failsOver: true, gaps: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t)
+			g, other := c.join(1), c.join(2)
+			at, status := c.now.UnixMilli(), g.NextBatch(true).Status
+			require.NoError(t, g.log.ReceiveRecords(other.boot, &log.Records{
+				Origin: other.boot, To: 5, Cuts: []log.Cut{{Channel: "k", Last: 5, At: at}},
+				Missed: &log.Missed{Last: x.missed}, Times: log.Times{Cuts: []int64{at}, Vouched: []int64{0}},
+			}))
+			status.Kept += x.otherRules
+			status.Logs = []log.Progress{{Boot: other.boot, Number: x.written}}
+			g.Receive(other.boot, &status)
+			if x.failsOver {
+				g.Rewind(&archiver.Status{})
+			}
+			b := g.NextBatch(true)
+			assert.Len(t, b.Gaps, x.gaps)
+			hasSkipped := slices.ContainsFunc(b.Logs, func(p log.Progress) bool { return p.Missed > 0 })
+			assert.Equal(t, x.gaps > 0, hasSkipped, "other gateways hear of a loss")
+		})
+	}
 }
 
 // The new gateway's memory is full, so it removes some of its copy before its first batch.
 func TestRolloutThatKeepsMoreChannelsRecordsOnlyRealLosses(t *testing.T) {
-	for name, gaps := range map[string]int{"written": 0, "waiting": 1} {
+	for name, gaps := range map[string]int{"written": 0, "waiting": 1, "lost in a failover": 1} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
 			c.bytes = 1 << 20
@@ -220,8 +261,11 @@ func TestRolloutThatKeepsMoreChannelsRecordsOnlyRealLosses(t *testing.T) {
 			p := old.past(old.write())
 			for range 15 {
 				old.publish("k", 60<<10)
-				if gaps == 0 {
+				switch name {
+				case "written":
 					p = old.past(old.write())
+				case "lost in a failover":
+					old.write()
 				}
 			}
 			c.pass(time.Minute)

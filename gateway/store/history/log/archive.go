@@ -25,6 +25,9 @@ type archived struct {
 	skipped uint64
 	// underOtherRules is how far gateways with other rules have written the log, as in a rollout.
 	underOtherRules uint64
+	// lost is like missed, but counts whatever those gateways say. They may not keep the channel of a
+	// message that a new gateway has accepted and removed.
+	lost uint64
 }
 
 // Progress is how much of a log is in the archive.
@@ -85,9 +88,13 @@ func forgetWritten(saved []*entry, bytes *int) []*entry {
 }
 
 // miss records that messages up to a number were removed, unless they are known to be written.
-func (a *archived) miss(number uint64, g Gap) {
+// isLost says that the progress of gateways with other rules does not cover them.
+func (a *archived) miss(number uint64, g Gap, isLost bool) {
 	if number <= a.has {
 		return
+	}
+	if isLost {
+		a.lost = max(a.lost, number)
 	}
 	if a.missed > a.has {
 		g = Gap{Since: min(a.gap.Since, g.Since), Until: max(a.gap.Until, g.Until)}
@@ -95,11 +102,9 @@ func (a *archived) miss(number uint64, g Gap) {
 	a.missed, a.kept, a.gap = max(a.missed, number), max(a.kept, number), g
 }
 
-// unrecorded returns the missed messages of a log whose gap the archive lacks. Messages from before
-// this gateway's start don't count if gateways with other rules have written them.
-func (l *Log) unrecorded(o *gateway) Missed {
-	a := &o.archive
-	wasWritten := a.missed <= a.underOtherRules && a.gap.Until < l.clock.started
+// unrecorded returns the missed messages whose gap the archive lacks.
+func (a *archived) unrecorded() Missed {
+	wasWritten := a.missed <= a.underOtherRules && a.lost <= a.has
 	if a.missed <= a.has || wasWritten {
 		return Missed{}
 	}
@@ -174,11 +179,9 @@ func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Ba
 		b.Messages = append(b.Messages, l.savedEnds(o, last)...)
 		b.Messages = append(b.Messages, l.savedReplaced(o, last)...)
 		p := l.progress(o, last)
-		if a.missed > a.has && last > a.has {
-			p.Missed = min(a.missed, last)
-			if l.unrecorded(o).Last > 0 {
-				b.Gaps = append(b.Gaps, a.gap)
-			}
+		if missed := a.unrecorded(); missed.Last > 0 && last > a.has {
+			p.Missed = min(missed.Last, last)
+			b.Gaps = append(b.Gaps, missed.Gap)
 		}
 		b.Logs = append(b.Logs, p)
 		b.Awaited = b.Awaited || min(last, a.kept) > a.has
@@ -238,13 +241,14 @@ func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 	return isNew, hasGap
 }
 
-// ArchivedUnderOtherRules records the progress of gateways that keep other channels.
+// ArchivedUnderOtherRules records the progress of gateways that keep other channels. The latest
+// report counts, because a failover can take some of it back.
 func (l *Log) ArchivedUnderOtherRules(logs []Progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, p := range logs {
 		if o := l.known(p.Boot); o != nil {
-			o.archive.underOtherRules = max(o.archive.underOtherRules, p.Number)
+			o.archive.underOtherRules = p.Number
 		}
 	}
 }
@@ -259,11 +263,13 @@ func (l *Log) Rewind(logs []Progress) {
 	}
 	for _, o := range l.logs() {
 		p, a := has[o.boot], &o.archive
+		a.underOtherRules = 0
 		if p.Number >= a.has {
 			continue
 		}
 		if o.cut > p.Number { // some of them are no longer in memory
 			a.missed = max(a.missed, o.cut)
+			a.lost = a.missed
 			a.gap = Gap{Since: cmp.Or(p.Seen, unlistedSince), Until: l.progress(l.self, 0).Seen}
 		}
 		a.has = p.Number

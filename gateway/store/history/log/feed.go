@@ -219,7 +219,7 @@ func (l *Log) sendNextFrame(to *gateway, b *backlog) bool {
 		Times: Times{Forgotten: l.gone.latest(), Evicted: max(l.gone.evictedHere, l.gone.evictedElsewhere)},
 	}
 	if len(b.cuts) > 0 || r.Floor > r.From {
-		r.Open, r.Missed = l.openBeforeRemoved(), new(l.unrecorded(b.origin))
+		r.Open, r.Missed = l.openBeforeRemoved(), new(b.origin.archive.unrecorded())
 	}
 	cuts, entries := b.cuts, b.entries
 	if len(cuts) > 0 {

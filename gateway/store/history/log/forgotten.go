@@ -122,7 +122,9 @@ func (l *Log) dropOldFloors(before int64) {
 func (l *Log) dropOldGateways(now time.Time) {
 	l.list = slices.DeleteFunc(l.list, func(o *gateway) bool {
 		isWaiting := min(o.archive.kept, o.has) > o.archive.has
-		if o.state == complete && isWaiting && now.Sub(o.stateSince) > OffsetAge {
+		// The archiver may lack the end of a broken log, so that one only waits during an outage.
+		mayBeWritten := o.state == complete || o.state == broken && !l.self.reaches
+		if mayBeWritten && isWaiting && now.Sub(o.stateSince) > OffsetAge {
 			o.stateSince = now.Add(-OffsetAge)
 		}
 		if o.state < complete || now.Sub(o.stateSince) <= rememberFor {

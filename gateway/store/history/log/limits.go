@@ -170,7 +170,7 @@ func (l *Log) removeOldest(c *channel, counter *uint64) {
 	l.noteEvicted(e)
 	l.noteOvertaken(e)
 	if e.isWaiting() {
-		e.origin.archive.miss(e.number, Gap{Since: e.at, Until: e.at})
+		e.origin.archive.miss(e.number, Gap{Since: e.at, Until: e.at}, e.at >= l.clock.started)
 	}
 	if !e.hidden && !e.piece {
 		l.reportRemoved(c.name, e.stored(), l.mayBeUnsent(e.origin))

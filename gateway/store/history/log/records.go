@@ -113,7 +113,7 @@ func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway) {
 		l.noteCopied(origin)
 	}
 	if r.Missed != nil && r.Missed.Last > origin.has && l.rules.anyKept {
-		origin.archive.miss(r.Missed.Last, r.Missed.Gap)
+		origin.archive.miss(r.Missed.Last, r.Missed.Gap, true)
 	}
 	if r.Floor > max(origin.has, origin.floor) {
 		l.applyFloor(origin, r)
@@ -175,7 +175,7 @@ func (l *Log) applyCut(origin *gateway, r *Records, i int) (needsGap bool) {
 	}
 	// A gateway that has fallen behind may know of a failover that the sender had not noticed yet.
 	if c.rule.Keep > 0 && (r.Missed == nil || l.replica) {
-		origin.archive.miss(cut.Last, Gap{Since: min(cmp.Or(share.at, cut.At), cut.At), Until: cut.At})
+		origin.archive.miss(cut.Last, Gap{Since: min(cmp.Or(share.at, cut.At), cut.At), Until: cut.At}, false)
 	}
 	isPast := l.observe(origin, cutAt, l.cfg.Now())
 	share.last, share.at = max(share.last, cut.Last), max(share.at, cut.At)
