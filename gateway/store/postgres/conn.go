@@ -143,11 +143,15 @@ func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
 		if slices.ContainsFunc(list, c.isNew) {
 			return c.transaction(ctx, readCommittedMode, func() error { return c.send(ctx, list...) })
 		}
-		begin := []statement{{sql: "BEGIN " + readCommittedMode}, {sql: c.settings}}
-		err := c.send(ctx, append(append(begin, list...), statement{sql: "COMMIT"})...)
-		c.rollBack(ctx)
-		return err
+		defer c.rollBack(ctx)
+		return c.begin(ctx, append(slices.Clip(list), statement{sql: "COMMIT"})...)
 	})
+}
+
+// begin starts a transaction with [readCommittedMode], and runs statements in the same round trip.
+// The caller must end the transaction. Statements that name a table need [conn.isNew] first.
+func (c *conn) begin(ctx context.Context, list ...statement) error {
+	return c.send(ctx, append([]statement{{sql: "BEGIN " + readCommittedMode}, {sql: c.settings}}, list...)...)
 }
 
 func (c *conn) send(ctx context.Context, list ...statement) error {

@@ -124,9 +124,6 @@ type changeRequest struct {
 	ended <-chan struct{}
 }
 
-// errAbandoned rolls back a change that nobody waits for.
-var errAbandoned = errors.New("caller has stopped waiting")
-
 // An attempt is what the database has answered to a change.
 type attempt struct {
 	changed, isLocked bool
@@ -146,12 +143,13 @@ func (db *DB) changeMembership(ctx context.Context, c Change) (changed bool, err
 	const pause = 100 * time.Millisecond
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	for begin := time.Now(); ; sleep.For(ctx, pause) {
+	for firstAnswer := (time.Time{}); ; sleep.For(ctx, pause) {
 		answers, err := lookUp(ctx, db.lookups.changes, c.Channel, []changeRequest{{c, ctx.Done()}})
 		if err != nil {
 			return false, err
 		}
-		if answer := answers[0]; !answer.isLocked || time.Since(begin) > changeTimeout {
+		firstAnswer = cmp.Or(firstAnswer, time.Now()) // the time in the queue does not count
+		if answer := answers[0]; !answer.isLocked || time.Since(firstAnswer) > changeTimeout {
 			return answer.changed, answer.refusal
 		}
 	}
@@ -160,7 +158,8 @@ func (db *DB) changeMembership(ctx context.Context, c Change) (changed bool, err
 // tryChange makes the only change of a list.
 //
 // A change that hangs in the network must not undo the caller's next one. So COMMIT is only sent
-// while the caller still waits. If COMMIT itself hangs, the next change waits for the lock.
+// while the caller still waits. If COMMIT itself hangs, the next change through any gateway waits
+// for this transaction's advisory lock.
 func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, error) {
 	const (
 		impatient = `SELECT set_config('lock_timeout', '10ms', true)`
@@ -174,25 +173,23 @@ func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, e
 		change.sql = `SELECT starling.add_member($1, $2)`
 	}
 	err := db.rooms.use(ctx, "changing a membership", func(c *conn) error {
-		err := c.transaction(ctx, readCommittedMode, func() error {
-			err := c.send(ctx, statement{sql: impatient}, statement{sql: lock, args: args}, change)
-			select {
-			case <-request.ended:
-				return cmp.Or(err, errAbandoned)
-			default:
-				return err
-			}
-		})
+		defer c.rollBack(ctx)
+		err := c.begin(ctx, statement{sql: impatient}, statement{sql: lock, args: args}, change)
 		answer, ok := errors.AsType[*pgconn.PgError](err)
-		switch {
-		case errors.Is(err, errAbandoned): // the database has not failed
-			result = attempt{refusal: err}
-			return nil
-		case ok && answer.Code == "54000":
+		if ok && answer.Code == "54000" {
 			return failf(ErrTooManyMemberships, "%s", answer.Message)
 		}
 		result.isLocked = ok && answer.Code == "55P03"
-		return err
+		if err != nil {
+			return err
+		}
+		select {
+		case <-request.ended:
+			result.refusal = context.Canceled // the database has not failed
+			return nil
+		default:
+			return c.exec(ctx, "COMMIT")
+		}
 	})
 	if result.isLocked || errors.Is(err, ErrTooManyMemberships) {
 		result.refusal, err = err, nil
