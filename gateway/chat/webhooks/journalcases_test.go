@@ -274,6 +274,25 @@ func TestFollowersForget(t *testing.T) {
 	require.EqualValues(t, 8, follower.receive(p, nil).Next, "a late push changes nothing")
 }
 
+// A webhook that kept failing is removed. Each push would otherwise carry its channels forever.
+func TestRemovedWebhooksAreForgotten(t *testing.T) {
+	now := time.Unix(1_000_000, 0)
+	j, event := newTestJournal(2, allEvents(), &now), Event{Type: settings.ClientEvent}
+	j.receive(push{
+		Claim: claim{1, 1}, Records: []pushed{{Event: event}, {Event: event}}, Resigned: true,
+		Delivered: map[string]uint64{"a": 2, "removed": 0},
+		Aside:     map[string]aside{"removed": {Channels: map[string]uint64{"room": 0}, Others: 2}},
+	}, nil)
+	require.True(t, j.elect(nil))
+	p, _ := j.heartbeat()
+	require.Contains(t, p.Aside, "removed", "a rollback would repeat the second event")
+	now = now.Add(retryFor + 1)
+	j.publish(event)
+	p, _ = j.heartbeat()
+	require.Empty(t, p.Aside)
+	require.Equal(t, map[string]uint64{"a": 2}, p.Delivered)
+}
+
 // A gateway gives its undelivered events to a new leader that has not followed the same one.
 func TestNewLeaderMayLackEvents(t *testing.T) {
 	for _, previous := range []claim{{1, 1}, {1, 5}} {

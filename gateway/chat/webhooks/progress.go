@@ -5,6 +5,7 @@ import (
 	"container/list"
 	"encoding/json"
 	"iter"
+	"slices"
 )
 
 // maxAsideBytes limits what all webhooks together set aside, because each push carries it.
@@ -50,6 +51,18 @@ func (j *journal) setProgress(h *hook, a aside) {
 		delete(j.aside, h.key)
 	} else {
 		j.aside[h.key] = a
+	}
+}
+
+// dropRemovedProgress forgets the webhooks that this gateway does not have, once the journal has no
+// event that they have got. Until then, a gateway that has them may take over. The lock is held.
+func (j *journal) dropRemovedProgress() {
+	for key, position := range j.delivered {
+		isRemoved := !slices.ContainsFunc(j.hooks, func(h *hook) bool { return h.key == key })
+		if isRemoved && max(position, j.aside[key].Others) <= j.first {
+			delete(j.delivered, key)
+			delete(j.aside, key)
+		}
 	}
 }
 

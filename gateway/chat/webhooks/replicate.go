@@ -83,6 +83,7 @@ func (j *journal) stateLocked() state {
 func (j *journal) heartbeat() (push, bool) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
+	j.dropRemovedProgress()
 	return j.emptyPush(), j.isLeading()
 }
 
