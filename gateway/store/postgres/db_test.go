@@ -603,6 +603,7 @@ func testProgress(t *testing.T, s *store) {
 	_, err := s.ExpireMessages(t.Context(), postgres.Retention{})
 	require.NoError(t, err)
 	require.Equal(t, []string{"0"}, s.sql("SELECT count(*) FROM $.progress WHERE n < 10000"))
+	require.Equal(t, []string{"1100"}, s.sql("SELECT count(*) FROM $.progress"), "writes delete those, and must not wait")
 }
 
 // The archiver's batch hangs in the network. Another gateway takes over, no longer has the message,
