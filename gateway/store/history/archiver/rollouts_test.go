@@ -219,7 +219,7 @@ func TestArchiverThatHasFallenBehind(t *testing.T) {
 	for name, x := range map[string]struct {
 		// otherRules is added to the hash of the rules in the sender's status, which follows the records.
 		otherRules, written, missed uint64
-		failsOver                   bool
+		failsOver, isBorrowed       bool
 		gaps                        int
 	}{
 		"not written":               {gaps: 1},
@@ -227,17 +227,26 @@ func TestArchiverThatHasFallenBehind(t *testing.T) {
 		"written under other rules": {written: 5, otherRules: 1},
 		"skipped under other rules": {written: 5, otherRules: 1, missed: 5, gaps: 1},
 		"lost under other rules":    {written: 5, otherRules: 1, failsOver: true, gaps: 1},
+		"lent under other rules":    {written: 5, otherRules: 1, isBorrowed: true, gaps: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
 			g, other := c.join(1), c.join(2)
 			at, status := c.now.UnixMilli(), g.NextBatch(true).Status
+			origin := other
+			if x.isBorrowed {
+				origin = c.join(3)
+				c.gateways = c.gateways[:2]
+				g.log.Died(origin.boot)
+				other.log.Died(origin.boot)
+			}
 			require.NoError(t, g.log.ReceiveRecords(other.boot, &log.Records{
-				Origin: other.boot, To: 5, Cuts: []log.Cut{{Channel: "k", Last: 5, At: at}},
+				Origin: origin.boot, To: 5, Cuts: []log.Cut{{Channel: "k", Last: 5, At: at}},
 				Missed: &log.Missed{Last: x.missed}, Times: log.Times{Cuts: []int64{at}, Vouched: []int64{0}},
 			}))
+			c.settle()
 			status.Kept += x.otherRules
-			status.Logs = []log.Progress{{Boot: other.boot, Number: x.written}}
+			status.Logs = []log.Progress{{Boot: origin.boot, Number: x.written}}
 			g.Receive(other.boot, &status)
 			if x.failsOver {
 				g.Rewind(&archiver.Status{})
@@ -248,6 +257,17 @@ func TestArchiverThatHasFallenBehind(t *testing.T) {
 			assert.Equal(t, x.gaps > 0, hasSkipped, "other gateways hear of a loss")
 		})
 	}
+}
+
+// A gateway reports that it has lost entries, and crashes before it has sent its log up to them.
+func TestNobodyWaitsForEntriesBeyondAClosedLog(t *testing.T) {
+	c := newCluster(t)
+	g, other := c.join(1), c.join(2)
+	require.NoError(t, g.log.ReceiveRecords(other.boot, &log.Records{Origin: other.boot, Missed: &log.Missed{Last: 5}}))
+	c.gateways = []*gateway{g}
+	g.log.Died(other.boot)
+	c.pass(time.Second)
+	assert.Equal(t, "stored", *g.await())
 }
 
 // The new gateway's memory is full, so it removes some of its copy before its first batch.

@@ -25,8 +25,8 @@ type archived struct {
 	skipped uint64
 	// underOtherRules is how far gateways with other rules have written the log, as in a rollout.
 	underOtherRules uint64
-	// lost is like missed, but counts whatever those gateways say. They may not keep the channel of a
-	// message that a new gateway has accepted and removed.
+	// lost is the last missed entry that needs a gap even if those gateways report it as written: they
+	// may not keep its channel.
 	lost uint64
 }
 

@@ -122,7 +122,8 @@ func (l *Log) dropOldFloors(before int64) {
 func (l *Log) dropOldGateways(now time.Time) {
 	l.list = slices.DeleteFunc(l.list, func(o *gateway) bool {
 		isWaiting := min(o.archive.kept, o.has) > o.archive.has
-		// The archiver may lack the end of a broken log, so that one only waits during an outage.
+		// A broken log only stays longer during an outage. Otherwise, entries that the archiver never
+		// got would keep it forever.
 		mayBeWritten := o.state == complete || o.state == broken && !l.self.reaches
 		if mayBeWritten && isWaiting && now.Sub(o.stateSince) > OffsetAge {
 			o.stateSince = now.Add(-OffsetAge)

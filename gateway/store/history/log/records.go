@@ -79,7 +79,7 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 	// The log is not locked here, because each step must lock its channel first.
 	var channels []string
 	for i, cut := range r.Cuts {
-		l.cfg.Host.Gap(cut.Channel, func() bool { return l.applyCut(origin, r, i) })
+		l.cfg.Host.Gap(cut.Channel, func() bool { return l.applyCut(origin, r, i, from != r.Origin) })
 		channels = append(channels, cut.Channel)
 	}
 	for i := range messages {
@@ -163,8 +163,8 @@ func (l *Log) applyFloor(origin *gateway, r *Records) {
 }
 
 // applyCut records that the entries of a frame's cut will never arrive. It reports whether the
-// channel's subscribers need a gap.
-func (l *Log) applyCut(origin *gateway, r *Records, i int) (needsGap bool) {
+// channel's subscribers need a gap. isBorrowed says that the frame is not from the log's gateway.
+func (l *Log) applyCut(origin *gateway, r *Records, i int, isBorrowed bool) (needsGap bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	cut, cutAt := r.Cuts[i], r.Times.Cuts[i]
@@ -175,7 +175,8 @@ func (l *Log) applyCut(origin *gateway, r *Records, i int) (needsGap bool) {
 	}
 	// A gateway that has fallen behind may know of a failover that the sender had not noticed yet.
 	if c.rule.Keep > 0 && (r.Missed == nil || l.replica) {
-		origin.archive.miss(cut.Last, Gap{Since: min(cmp.Or(share.at, cut.At), cut.At), Until: cut.At}, false)
+		isLost := isBorrowed && cut.At >= l.clock.started // the sender may not keep the channel
+		origin.archive.miss(cut.Last, Gap{Since: min(cmp.Or(share.at, cut.At), cut.At), Until: cut.At}, isLost)
 	}
 	isPast := l.observe(origin, cutAt, l.cfg.Now())
 	share.last, share.at = max(share.last, cut.Last), max(share.at, cut.At)
