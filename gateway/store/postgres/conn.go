@@ -149,7 +149,7 @@ func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
 }
 
 // begin starts a transaction with [readCommittedMode], and runs statements in the same round trip.
-// The caller must end the transaction. Statements that name a table need [conn.isNew] first.
+// The caller must end it. A new statement must not name a table here: see [conn.isNew].
 func (c *conn) begin(ctx context.Context, list ...statement) error {
 	return c.send(ctx, append([]statement{{sql: "BEGIN " + readCommittedMode}, {sql: c.settings}}, list...)...)
 }

@@ -143,7 +143,8 @@ func (db *DB) changeMembership(ctx context.Context, c Change) (changed bool, err
 	const pause = 100 * time.Millisecond
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	for firstAnswer := (time.Time{}); ; sleep.For(ctx, pause) {
+	var firstAnswer time.Time
+	for ; ; sleep.For(ctx, pause) {
 		answers, err := lookUp(ctx, db.lookups.changes, c.Channel, []changeRequest{{c, ctx.Done()}})
 		if err != nil {
 			return false, err

@@ -179,7 +179,8 @@ func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Ba
 		b.Messages = append(b.Messages, l.savedEnds(o, last)...)
 		b.Messages = append(b.Messages, l.savedReplaced(o, last)...)
 		p := l.progress(o, last)
-		if missed := a.unrecorded(); missed.Last > 0 && last > a.has {
+		missed := a.unrecorded()
+		if missed.Last > 0 && last > a.has {
 			p.Missed = min(missed.Last, last)
 			b.Gaps = append(b.Gaps, missed.Gap)
 		}
