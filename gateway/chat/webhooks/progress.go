@@ -54,8 +54,8 @@ func (j *journal) setProgress(h *hook, a aside) {
 	}
 }
 
-// dropRemovedProgress forgets the webhooks that this gateway does not have, once the journal has no
-// event that they have got. Until then, a gateway that has them may take over. The lock is held.
+// dropRemovedProgress forgets the progress of webhooks that are not configured here. It waits until
+// their delivered events have left the journal, so that a rollback repeats none. The lock is held.
 func (j *journal) dropRemovedProgress() {
 	for key, position := range j.delivered {
 		isRemoved := !slices.ContainsFunc(j.hooks, func(h *hook) bool { return h.key == key })

@@ -149,7 +149,7 @@ func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
 }
 
 // begin starts a transaction with [readCommittedMode], and runs statements in the same round trip.
-// The caller must end it. A new statement must not name a table here: see [conn.isNew].
+// The caller must end it. If a statement names a table, check [conn.isNew] first.
 func (c *conn) begin(ctx context.Context, list ...statement) error {
 	return c.send(ctx, append([]statement{{sql: "BEGIN " + readCommittedMode}, {sql: c.settings}}, list...)...)
 }

@@ -217,7 +217,7 @@ func (e *expiry) tidy(ctx context.Context) (more bool, err error) {
 			DELETE FROM starling.gaps WHERE since < $3 AND until < (SELECT min(at) FROM starling.messages)
 		), progress AS (
 			DELETE FROM starling.progress WHERE n < (SELECT n FROM starling.progress ORDER BY n DESC OFFSET 1023 LIMIT 1)
-				AND n < (SELECT max(n) FROM starling.progress) - 2048 - 256 -- beyond the reach of a write
+				AND n < (SELECT max(n) FROM starling.progress) - 2048 - 256 -- writes delete the later rows
 		), copies AS (
 			DELETE FROM starling.copies WHERE at < (SELECT min(at) - interval '1 hour' FROM starling.messages)
 		), erasures AS (

@@ -186,7 +186,7 @@ func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, e
 		}
 		select {
 		case <-request.ended:
-			result.refusal = context.Canceled // the database has not failed
+			result.refusal = context.Canceled // not an error: the batcher would count it as an outage
 			return nil
 		default:
 			return c.exec(ctx, "COMMIT")

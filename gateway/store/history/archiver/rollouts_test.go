@@ -213,8 +213,8 @@ func TestNewGatewayRecordsWhenMessagesWereLost(t *testing.T) {
 	}
 }
 
-// The other gateway has removed five messages before the archiver gets them. They are lost unless
-// it says that they are written: a failover may have come between.
+// The other gateway removes five messages before the archiver gets them. The archiver records a gap
+// unless a status shows that the table has them.
 func TestArchiverThatHasFallenBehind(t *testing.T) {
 	for name, x := range map[string]struct {
 		// otherRules is added to the hash of the rules in the sender's status, which follows the records.

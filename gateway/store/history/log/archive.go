@@ -88,7 +88,7 @@ func forgetWritten(saved []*entry, bytes *int) []*entry {
 }
 
 // miss records that messages up to a number were removed, unless they are known to be written.
-// isLost says that the progress of gateways with other rules does not cover them.
+// If isLost is set, they need a gap even if gateways with other rules report them as written.
 func (a *archived) miss(number uint64, g Gap, isLost bool) {
 	if number <= a.has {
 		return
