@@ -254,7 +254,7 @@ func TestMembersAreForgotten(t *testing.T) {
 
 // Gateways don't remove a message from their memory at the same moment. Here, a rollout of a lower
 // limit causes that.
-func TestAnErasureReachesMessagesThatOnlyOtherGatewaysStillHave(t *testing.T) {
+func TestChangesReachMessagesThatOnlyOtherGatewaysStillHave(t *testing.T) {
 	t.Parallel()
 	gws := serveCluster(t, 3, func(c *gateway.Config, _ *gateway.Options) {
 		limit := 100
@@ -263,14 +263,24 @@ func TestAnErasureReachesMessagesThatOnlyOtherGatewaysStillHave(t *testing.T) {
 		}
 		configure(c, fmt.Sprintf(`history.rules=[{channels: ["memory"], messages: %d}]`, limit))
 	})
+	mids := gws[1].submit("memory", "bob", "typo", "secret")
 	gws[1].submit("memory", "zoe", "a", "b", "c")
 	gws[1].submit("memory", "bob", "d")
 	require.Equal(t, []string{"c", "d"}, gws[0].texts("memory", ""))
+
+	const messages = "/v1/channels/memory/messages/"
+	var edited struct{ Rev int }
+	gws[0].api("PUT", messages+mids[0], `{"payload":"fixed"}`).ok(&edited)
+	require.Equal(t, 1, edited.Rev)
+	gws[0].api("DELETE", messages+mids[1], "").ok(&edited)
+	require.Equal(t, []string{"fixed", "a", "b", "c", "d"}, gws[2].texts("memory", ""))
+	gws[0].api("DELETE", messages+"unknown", "").problem(http.StatusNotFound, "not_found")
+
 	var erased struct{ Deleted int }
 	gws[0].api("DELETE", "/v1/members/zoe/messages", "").ok(&erased)
 	for _, g := range gws {
 		require.NotContains(t, fmt.Sprintf("%s", g.history("memory", "deleted=true").Messages), `"zoe"`)
 	}
-	require.Equal(t, []string{"d"}, gws[2].texts("memory", ""))
+	require.Equal(t, []string{"fixed", "d"}, gws[2].texts("memory", ""))
 	require.Equal(t, 3, erased.Deleted)
 }

@@ -110,7 +110,7 @@ func (a *Actions) findTarget(
 			return target, check(target)
 		}
 	}
-	target, err := a.opts.History.Find(ctx, change.Channel, change.MID)
+	target, err := a.opts.History.FindForChange(ctx, change.Channel, change.MID)
 	if err != nil {
 		return nil, changeRefused(change, err)
 	}

@@ -133,8 +133,9 @@ func (h *History) applyDeletion(m *message.Message) {
 	}
 }
 
-// Change edits or deletes a result of [History.Find], and tells the channel's subscribers. It sets
-// c.Rev first. payload is the new content of an edit. Deleting a message again has no effect.
+// Change edits or deletes a result of [History.FindForChange], and tells the channel's subscribers.
+// It sets c.Rev first. payload is the new content of an edit. Deleting a message again has no
+// effect.
 //
 // The answer waits for all gateways, so that each of them builds the next edit on this one, and
 // none has a deleted text. Its callbacks are optional, and are not called after an error.

@@ -6,7 +6,8 @@
 // Where to read on:
 //
 //   - history.go stores publishes, and gateways.go exchanges them with the other gateways.
-//   - changes.go and erase.go edit and delete messages.
+//   - changes.go and erase.go edit and delete messages. elsewhere.go finds those that only other
+//     gateways still have.
 //   - open.go, lost.go and ends.go grow and end open messages.
 //   - join.go, pages.go, related.go and reads.go read messages. In kept channels, they do so
 //     through table.go, unless trust.go says that the memory is enough.
@@ -26,9 +27,11 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
+	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/archiver"
@@ -53,6 +56,10 @@ type Config struct {
 	Remember func(member, channel, key, mid string, at time.Time) (first string, duplicate bool)
 	// DB is the database, which rules with Keep need. Nil if there is none.
 	DB *postgres.DB
+	// Cluster returns the way to ask other gateways, and Answers gets the handlers for their questions.
+	// Set both or neither.
+	Cluster func() ask.Cluster
+	Answers ask.Handlers
 	// OnGivenUp is called when the other gateways have treated this one as stopped, because they did
 	// not hear from it. It must restart.
 	OnGivenUp func()
@@ -111,6 +118,8 @@ type History struct {
 	latest  shared[latestKey, []message.Message]
 	syncs   shared[struct{}, struct{}]
 	gathers shared[struct{}, struct{}]
+	// finds limits the questions for messages that only other gateways may have.
+	finds *fair.Gate
 	// hub is set by Start. others is set by Connect, unless the gateway is standalone.
 	hub    *hub.Hub
 	others replica.Peers
@@ -140,7 +149,7 @@ func New(cfg Config) *History {
 		return nil
 	}
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	h := &History{cfg: cfg, wake: make(chan struct{}, 1)}
+	h := &History{cfg: cfg, wake: make(chan struct{}, 1), finds: fair.NewGate(maxFinds)}
 	h.reads = marks.New(cfg.Bytes/readsShare, h.readMoved)
 	h.began = time.Now()
 	h.log = log.New(log.Config{
@@ -152,6 +161,9 @@ func New(cfg Config) *History {
 	h.ends.byMID = make(map[string]ownEnd)
 	h.confirmations.wake, h.wakeKept = make(chan struct{}, 1), make(chan struct{}, 1)
 	h.metrics = newMetrics(h.log, cfg.Registerer)
+	if cfg.Answers != nil {
+		askFind.Answer(cfg.Answers, h.answerFind)
+	}
 	if cfg.DB != nil {
 		h.deletions = marks.New[marks.Deletion](cfg.Bytes/deletionsShare, nil)
 		h.archiver = archiver.New(archiver.Config{
