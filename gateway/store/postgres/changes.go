@@ -17,6 +17,9 @@ import (
 // sum. Rows are never updated, so transactions do not wait for each other. The sum ignores
 // removals, and can miss concurrent additions. So the rooms are counted again when it has doubled,
 // or has come half the way to the limit.
+//
+// A removal that finds no row waits for an addition over HTTP that is about to commit: see
+// [DB.tryChange]. The exception frees that lock at once, or a bulk removal would run out of locks.
 const membershipQueue = `
 	CREATE TABLE IF NOT EXISTS starling.membership_counts (
 		member text COLLATE "C" NOT NULL,
@@ -79,10 +82,18 @@ const membershipQueue = `
 	LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp SET enable_seqscan = off AS $function$
 	BEGIN
 		PERFORM starling.check_name('channel', channel), starling.check_name('member', member);
-		DELETE FROM starling.memberships m WHERE m.channel = $1 COLLATE "C" AND m.member = $2 COLLATE "C";
-		IF NOT FOUND THEN
-			RETURN false;
-		END IF;
+		FOR attempt IN 1..2 LOOP
+			DELETE FROM starling.memberships m WHERE m.channel = $1 COLLATE "C" AND m.member = $2 COLLATE "C";
+			EXIT WHEN FOUND;
+			IF attempt = 2 THEN
+				RETURN false;
+			END IF;
+			BEGIN
+				PERFORM pg_advisory_xact_lock_shared(` + membershipLock + `);
+				RAISE no_data_found;
+			EXCEPTION WHEN no_data_found THEN
+			END;
+		END LOOP;
 		INSERT INTO starling.membership_changes (added, id, channel, member) VALUES (false, starling.next_change(), $1, $2);
 		RETURN true;
 	END $function$;`

@@ -156,15 +156,18 @@ func (db *DB) changeMembership(ctx context.Context, c Change) (changed bool, err
 	}
 }
 
+// membershipLock is the key of the advisory lock for the channel $1 and the member $2.
+const membershipLock = `hashtextextended($1 COLLATE "C", hashtextextended($2 COLLATE "C", 7236832785617907812))`
+
 // tryChange makes the only change of a list.
 //
 // A change that hangs in the network must not undo the caller's next one. So COMMIT is only sent
-// while the caller still waits. If COMMIT itself hangs, the next change through any gateway waits
-// for this transaction's advisory lock.
+// while the caller still waits. If COMMIT itself hangs, the next change waits for this
+// transaction's [membershipLock].
 func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, error) {
 	const (
 		impatient = `SELECT set_config('lock_timeout', '10ms', true)`
-		lock      = `SELECT pg_advisory_xact_lock(hashtextextended($1, hashtextextended($2, 7236832785617907812)))`
+		lock      = `SELECT pg_advisory_xact_lock(` + membershipLock + `)`
 	)
 	var result attempt
 	request := list[0]
