@@ -211,6 +211,12 @@ func (c *conn) exec(ctx context.Context, sql string, args ...any) error {
 	return c.roundTrip(ctx, c.script(c.db.sql(sql)))
 }
 
+// execInTime is like exec, for a statement that would do harm after later ones. If it hangs in the
+// network until ctx is done, it gets no COMMIT.
+func (c *conn) execInTime(ctx context.Context, sql string, args ...any) error {
+	return c.transaction(ctx, readCommittedMode, func() error { return c.exec(ctx, sql, args...) })
+}
+
 // transaction calls fn in a transaction.
 func (c *conn) transaction(ctx context.Context, mode string, fn func() error) error {
 	err := c.roundTrip(ctx, c.script("BEGIN "+mode+"; "+c.settings))

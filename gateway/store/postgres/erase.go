@@ -31,7 +31,7 @@ func (db *DB) NoteErasure(ctx context.Context, sender string, until time.Time) e
 		INSERT INTO starling.erasures AS e VALUES (sha256(convert_to($1, 'UTF8')), $2)
 		ON CONFLICT (hash) DO UPDATE SET at = greatest(e.at, excluded.at)`
 	return db.chores.use(ctx, "noting an erasure", func(c *conn) error {
-		return c.exec(ctx, note, sender, millis(until.UnixMilli()))
+		return c.execInTime(ctx, note, sender, millis(until.UnixMilli()))
 	})
 }
 
@@ -75,7 +75,7 @@ func (db *DB) Erase(ctx context.Context, sender string, list []message.Message) 
 		if err := c.delete(ctx, erased, sender); err != nil {
 			return err
 		}
-		return c.exec(ctx, member, sender)
+		return c.execInTime(ctx, member, sender)
 	})
 }
 

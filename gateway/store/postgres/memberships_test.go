@@ -1,19 +1,15 @@
 package postgres_test
 
 import (
-	"context"
 	"fmt"
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -202,48 +198,6 @@ func TestLockedMembershipsDoNotHoldUpOthers(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, backend("COMMIT"))
 	waiting.Wait()
-}
-
-// An addition hangs in the network, and its caller gives up. It arrives after a removal.
-func TestLateChangeDoesNotUndoALaterOne(t *testing.T) {
-	t.Parallel()
-	server := postgrestest.Start(t)
-	direct := open(t, postgres.Config{URL: fixed(server.URL())})
-	for _, held := range []string{"add_member($1", "COMMIT"} {
-		var isArmed atomic.Bool
-		var ends atomic.Int64
-		request, giveUp := context.WithCancel(t.Context())
-		arrives := make(chan struct{})
-		late := open(t, postgres.Config{URL: fixed(proxy(t, server, func(sql string) string {
-			if strings.Contains(sql, held) && isArmed.Swap(false) {
-				giveUp()
-				<-arrives
-			}
-			if request.Err() != nil && (sql == "COMMIT" || sql == "ROLLBACK") {
-				ends.Add(1)
-			}
-			return sql
-		}))})
-		isArmed.Store(true)
-		m := postgres.Membership{Channel: held, Member: "ann"}
-		_, err := late.AddMember(request, m)
-		require.Error(t, err)
-
-		short, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
-		_, refusal := direct.RemoveMember(short, m)
-		cancel()
-		close(arrives)
-		eventually(t, func() bool {
-			return ends.Load() > 0 && len(server.SQL("SELECT 1 FROM pg_stat_activity WHERE backend_xid IS NOT NULL")) == 0
-		})
-		if refusal != nil {
-			_, err = direct.RemoveMember(t.Context(), m)
-			require.NoError(t, err)
-		}
-		exists, err := direct.HasMemberships(t.Context(), []postgres.Membership{m})
-		require.NoError(t, err)
-		assert.False(t, exists[0], "%s was late", held)
-	}
 }
 
 func TestReactionsCostAnInboxNothing(t *testing.T) {

@@ -50,7 +50,9 @@ func (db *DB) Noticed(ctx context.Context, first int64) (until int64, err error)
 func (db *DB) ForgetNoticed(ctx context.Context) error {
 	const forget = `WITH waiting AS (DELETE FROM starling.notices)
 		UPDATE starling.membership_progress SET notices = NULL WHERE notices IS NOT NULL`
-	return db.chores.use(ctx, "saving the progress of notices", func(c *conn) error { return c.exec(ctx, forget) })
+	return db.chores.use(ctx, "saving the progress of notices", func(c *conn) error {
+		return c.execInTime(ctx, forget)
+	})
 }
 
 // Queued names a channel that has got notices, and the sender of their message, if it has one.
@@ -237,13 +239,15 @@ func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error
 }
 
 // SettleNotices deletes the notices that are done, and saves the attempts and due times of the
-// others. If a pass has extended one that is done, its new messages remain.
+// others. If a pass has extended one that is done, its new messages remain. A call that arrives
+// late leaves the notices about later messages alone.
 func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 	const settle = `WITH given AS (
 			SELECT g.*, n.ctid AS place, n.until > g.until AS extended
 			FROM unnest($1::text[], $2::text[], $3::timestamptz[], $4::timestamptz[], $5::int[]) WITH ORDINALITY
 				g (channel, member, until, due, attempts, i),
-				LATERAL (SELECT ctid, until FROM starling.notices n WHERE n.channel = g.channel AND n.member = g.member LIMIT 1) n
+				LATERAL (SELECT ctid, * FROM starling.notices n WHERE n.channel = g.channel AND n.member = g.member LIMIT 1) n
+			WHERE n.after < g.until
 		), gone AS (
 			DELETE FROM starling.notices WHERE ctid = ANY (ARRAY(SELECT place FROM given WHERE i <= $6 AND NOT extended))
 		) UPDATE starling.notices n SET due = g.due, attempts = CASE WHEN i > $6 THEN g.attempts ELSE 0 END,

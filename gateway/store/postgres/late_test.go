@@ -1,0 +1,145 @@
+package postgres_test
+
+import (
+	"context"
+	"regexp"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// A statement hangs in the network, and its caller gives up. It arrives after later ones.
+func TestLateStatements(t *testing.T) { //nolint:tparallel // the subtests share a server
+	t.Parallel()
+	server := postgrestest.Start(t)
+	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "starling"}
+	s := &store{open(t, cfg), server, cfg}
+	t.Run("an addition does not undo a removal", func(t *testing.T) { testLateAddition(t, s) })
+	t.Run("an addition does not undo a removal in SQL", func(t *testing.T) { testLateAdditionAndSQL(t, s) })
+	t.Run("an erasure deletes no later read position", func(t *testing.T) { testLateErasure(t, s) })
+	t.Run("notices are neither lost nor repeated", func(t *testing.T) { testLateNotices(t, s) })
+}
+
+// hang makes a call on another gateway, which gives up when a matching statement hangs.
+// arrive lets that statement through, and waits for the end of its transaction.
+func (s *store) hang(t *testing.T, held string, call func(context.Context, *postgres.DB) error) (arrive func()) {
+	t.Helper()
+	var isArmed atomic.Bool
+	request, giveUp := context.WithCancel(t.Context())
+	arrives := make(chan struct{})
+	cfg := postgres.Config{MaxConnections: 2, URL: fixed(proxy(t, s.server, func(sql string) string {
+		if regexp.MustCompile(held).MatchString(sql) && isArmed.Swap(false) {
+			giveUp()
+			<-arrives
+		}
+		return sql
+	}))}
+	late := open(t, cfg)
+	require.NoError(t, call(t.Context(), late)) // a statement's first use takes other round trips
+	isArmed.Store(true)
+	require.Error(t, call(request, late))
+	return func() {
+		close(arrives)
+		eventually(t, func() bool { // it needs the same connection
+			_, err := late.HasMemberships(t.Context(), nil)
+			return err == nil
+		})
+	}
+}
+
+// adding returns a call that adds a membership anew.
+func (s *store) adding(m postgres.Membership) func(context.Context, *postgres.DB) error {
+	return func(ctx context.Context, db *postgres.DB) error {
+		s.sql("DELETE FROM $.memberships")
+		_, err := db.AddMember(ctx, m)
+		return err
+	}
+}
+
+func testLateAddition(t *testing.T, s *store) {
+	for _, held := range []string{"add_member", "^COMMIT$"} {
+		m := postgres.Membership{Channel: held, Member: "ann"}
+		arrive := s.hang(t, held, s.adding(m))
+		short, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
+		_, refusal := s.RemoveMember(short, m)
+		cancel()
+		arrive()
+		if refusal != nil {
+			_, err := s.RemoveMember(t.Context(), m)
+			require.NoError(t, err)
+		}
+		assert.Empty(t, s.sql("SELECT channel FROM $.memberships WHERE member = 'ann'"), "%s was late", held)
+	}
+}
+
+func testLateAdditionAndSQL(t *testing.T, s *store) {
+	arrive := s.hang(t, "^COMMIT$", s.adding(postgres.Membership{Channel: "c", Member: "ben"}))
+	backend, removed := postgrestest.Connect(t, s.server.URL()), make(chan []string, 1)
+	go func() { removed <- backend.SQL("SELECT starling.remove_member('c', 'ben')") }()
+	eventually(t, func() bool { return len(removed) > 0 || len(s.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
+	arrive()
+	require.Equal(t, []string{"t"}, <-removed)
+	require.Empty(t, s.sql("SELECT channel FROM $.memberships WHERE member = 'ben'"))
+
+	backend.SQL("BEGIN; SELECT count(starling.remove_member('c', n::text)) FROM generate_series(1, 100) n")
+	require.Empty(t, backend.SQL("SELECT 1 FROM pg_locks WHERE locktype = 'advisory'"), "bulk removals would run out")
+	backend.SQL("COMMIT")
+}
+
+func testLateErasure(t *testing.T, s *store) {
+	erased := time.Now().Add(-time.Minute)
+	for member, erase := range map[string]func(context.Context, *postgres.DB) error{
+		"cid": func(ctx context.Context, db *postgres.DB) error { return db.Erase(ctx, "cid", nil) },
+		"dan": func(ctx context.Context, db *postgres.DB) error { return db.NoteErasure(ctx, "dan", erased) },
+	} {
+		arrive := s.hang(t, "reads WHERE member", erase)
+		read := postgres.Read{Member: member, Channel: "c", MID: "m", Position: message.Position{At: start, Boot: 1, Number: 1}}
+		_, err := s.SaveReads(t.Context(), []postgres.Read{read})
+		require.NoError(t, err)
+		arrive()
+		reads, err := s.Reads(t.Context(), member, []string{"c"})
+		require.NoError(t, err)
+		assert.Equal(t, []postgres.Read{read}, reads)
+	}
+}
+
+func testLateNotices(t *testing.T, s *store) {
+	ctx, list := t.Context(), messages("room", 2)
+	s.sql("INSERT INTO $.memberships VALUES ('room', 'eve', '2000-01-01')")
+	list[1].At = list[0].At + 10
+	s.write(t, postgres.Batch{Messages: list})
+	pass := func(until int64) {
+		after, err := s.Noticed(ctx, list[0].At-1)
+		require.NoError(t, err)
+		_, err = s.Pass(ctx, postgres.Period{After: after, Until: until}, func(string) bool { return true })
+		require.NoError(t, err)
+	}
+	claim := func() []*postgres.Notice {
+		now := time.Now()
+		claimed, err := s.ClaimNotices(ctx, postgres.Claim{
+			After: []postgres.Membership{{Channel: "room"}}, Each: 1, MaxUnread: 10,
+			Now: now.UnixMilli(), Until: now.Add(time.Hour).UnixMilli(),
+		})
+		require.NoError(t, err)
+		return claimed
+	}
+
+	arrive := s.hang(t, "WITH waiting AS", func(ctx context.Context, db *postgres.DB) error { return db.ForgetNoticed(ctx) })
+	pass(list[0].At)
+	arrive()
+	first := claim()
+	require.Len(t, first, 1)
+
+	require.NoError(t, s.SettleNotices(ctx, first, nil))
+	pass(list[1].At)
+	require.Len(t, claim(), 1)
+	require.NoError(t, s.SettleNotices(ctx, first, nil)) // an earlier attempt arrives
+	require.Empty(t, claim(), "the second notice is on its way")
+}
