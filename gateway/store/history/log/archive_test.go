@@ -124,6 +124,10 @@ func (d *database) upsert(m message.Message) {
 
 func (d *database) has(m *simMessage) bool { return d.rows[m.id] != nil }
 
+func (d *database) hasGapAt(at int64) bool {
+	return slices.ContainsFunc(d.gaps, func(g log.Gap) bool { return g.Since <= at && at <= g.Until })
+}
+
 // failOver loses the last second.
 func (d *database) failOver() {
 	for i, v := range slices.Backward(d.before) {
@@ -401,8 +405,8 @@ func (d *database) check(t *testing.T) {
 		switch {
 		case m.channel >= channels || m.boot == 0:
 		case d.lost > 0 && m.at <= d.s.ledger.lossAt: // neither the database nor a gateway had it
-		case m.answered && missing(m) && (m.twin == nil || missing(m.twin)) && len(d.gaps) == 0:
-			t.Errorf("%s was answered, and is not in the archive", m)
+		case m.answered && missing(m) && (m.twin == nil || missing(m.twin)) && !d.hasGapAt(m.stamp):
+			t.Errorf("%s was answered, and is neither in the archive nor in a gap of %v", m, d.gaps)
 			return
 		case !missing(m) && isKnown && m.number > n && !d.own[m.id] && m.stamp >= d.since: // or it was not loaded
 			t.Errorf("%s is in the archive, but the gateways have discarded it", m)
