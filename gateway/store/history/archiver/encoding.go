@@ -12,7 +12,8 @@ import (
 
 // Encode returns the status as a frame for other gateways.
 func (s *Status) Encode() []byte {
-	flags := codec.Flag(s.Reaches, 1) | codec.Flag(s.IsShared, 2) | codec.Flag(len(s.Doubled) > 0, 4)
+	flags := codec.Flag(s.Reaches, 1) | codec.Flag(s.IsShared, 2) | codec.Flag(len(s.Doubled) > 0, 4) |
+		codec.Flag(s.Rewound != 0, 8)
 	b := append([]byte{flags}, s.Token[:]...)
 	b = appendLogs(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, s.Kept), s.Epoch), s.Logs)
 	if len(s.Doubled) > 0 { // gateways of ba286212 ignore the rest
@@ -20,6 +21,9 @@ func (s *Status) Encode() []byte {
 	}
 	for _, channel := range s.Doubled {
 		b = codec.AppendText(b, channel)
+	}
+	if s.Rewound != 0 {
+		b = binary.AppendUvarint(b, uint64(s.Rewound))
 	}
 	return b
 }
@@ -38,6 +42,9 @@ func DecodeStatus(body []byte) (*Status, error) {
 		for n := r.Count(); n > 0 && r.Err == nil; n-- {
 			s.Doubled = append(s.Doubled, r.Text())
 		}
+	}
+	if flags&8 != 0 {
+		s.Rewound = int64(r.Uvarint())
 	}
 	if r.Err != nil {
 		return nil, fmt.Errorf("reading what the archive has: %w", r.Err)

@@ -28,6 +28,13 @@ func TestStatusFormat(t *testing.T) {
 	parsed, err = DecodeStatus(append(frame, 1, 2, 3))
 	require.NoError(t, err)
 	require.Equal(t, status, parsed, "later releases can add fields")
+
+	status.Doubled, status.Rewound = []string{"c"}, 9
+	longer := status.Encode()
+	require.Equal(t, "0d"+hex.EncodeToString(frame[1:])+"010163"+"09", hex.EncodeToString(longer))
+	parsed, err = DecodeStatus(longer)
+	require.NoError(t, err)
+	require.Equal(t, status, parsed)
 }
 
 // Later releases read the progress from the database, so its bytes must not change.

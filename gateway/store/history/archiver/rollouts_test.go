@@ -19,6 +19,10 @@ import (
 func (c *cluster) stop(g *gateway) {
 	g.log.Leave()
 	c.settle()
+	c.crash(g)
+}
+
+func (c *cluster) crash(g *gateway) {
 	c.gateways = slices.DeleteFunc(c.gateways, func(x *gateway) bool { return x == g })
 	for _, other := range c.gateways {
 		other.log.Died(g.boot)
@@ -117,30 +121,45 @@ func TestGatewayWithoutAStatusRecordsNoLoss(t *testing.T) {
 	assert.Nil(t, g.NextBatch(false))
 }
 
-// A failover goes back to a batch from before a gateway's start.
+// A failover goes back to a batch from before a gateway's start. That batch lacked a message which
+// no second gateway had yet.
 func TestGapOfAFailoverBeginsNearTheLastBatch(t *testing.T) {
-	t.Run("with the same rules", func(t *testing.T) { testGapOfAFailover(t, 0) })
-	t.Run("with other rules", func(t *testing.T) { testGapOfAFailover(t, 1) })
+	for _, otherRules := range []uint64{0, 1} {
+		for _, crashes := range []bool{false, true} {
+			t.Run(fmt.Sprintf("other rules: %d, the archiver crashes: %t", otherRules, crashes), func(t *testing.T) {
+				testGapOfAFailover(t, otherRules, crashes)
+			})
+		}
+	}
 }
 
-func testGapOfAFailover(t *testing.T, otherRules uint64) {
+func testGapOfAFailover(t *testing.T, otherRules uint64, crashes bool) {
 	c := newCluster(t)
-	g := c.join(1)
+	g, next := c.join(1), c.join(2)
 	g.publish("k", 1)
-	last, at := g.write(), c.now
-	other := c.join(2)
+	c.settle()
+	firstLost := time.UnixMilli(g.publish("k", 1).At)
+	c.now = c.now.Add(time.Millisecond)
+	last := g.write()
+	require.Len(t, last.Messages, 1)
+	other := c.join(3)
 	for range 15 {
 		other.publish("k", 1)
 	}
 	c.settle()
 	g.write()
-	c.pass(time.Second)
+	c.pass(time.Minute)
 	last.Kept += otherRules
 	g.Rewind(&last.Status)
+	if crashes {
+		c.settle()
+		c.crash(g)
+		g = next
+	}
 	b := g.write()
-	require.NotEmpty(t, b.Gaps)
+	require.Len(t, b.Gaps, 2, "one for each log")
 	for _, gap := range b.Gaps {
-		assert.WithinRange(t, time.UnixMilli(gap.Since), at.Add(-time.Minute), at)
+		assert.WithinRange(t, time.UnixMilli(gap.Since), firstLost.Add(-time.Minute), firstLost)
 	}
 }
 
@@ -220,13 +239,18 @@ func TestArchiverThatHasFallenBehind(t *testing.T) {
 		// otherRules is added to the hash of the rules in the sender's status, which follows the records.
 		otherRules, written, missed uint64
 		failsOver, isBorrowed       bool
-		gaps                        int
+		// then is the epoch of a further status without any progress, if it is not zero.
+		then uint64
+		gaps int
 	}{
 		"not written":               {gaps: 1},
 		"written":                   {written: 5},
 		"written under other rules": {written: 5, otherRules: 1},
 		"skipped under other rules": {written: 5, otherRules: 1, missed: 5, gaps: 1},
 		"lost under other rules":    {written: 5, otherRules: 1, failsOver: true, gaps: 1},
+		"before a stale status":     {written: 5, otherRules: 1, then: 2},
+		"before an earlier epoch":   {written: 5, otherRules: 1, then: 1},
+		"before a later epoch":      {written: 5, otherRules: 1, then: 3, gaps: 1},
 		"lent under other rules":    {written: 5, otherRules: 1, isBorrowed: true, gaps: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -247,6 +271,11 @@ func TestArchiverThatHasFallenBehind(t *testing.T) {
 			c.settle()
 			status.Kept += x.otherRules
 			status.Logs = []log.Progress{{Boot: origin.boot, Number: x.written}}
+			if x.then > 0 {
+				status.Epoch = 2
+				g.Receive(other.boot, &status)
+				status.Epoch, status.Logs[0].Number = x.then, 0
+			}
 			g.Receive(other.boot, &status)
 			if x.failsOver {
 				g.Rewind(&archiver.Status{})

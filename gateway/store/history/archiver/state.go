@@ -25,6 +25,9 @@ type Status struct {
 	Kept uint64
 	// Epoch increases when the archive has lost messages. Progress from an earlier epoch is ignored.
 	Epoch uint64
+	// Rewound is the time of the last batch that the archive had left when the epoch began, in Unix
+	// milliseconds, or 0.
+	Rewound int64
 	// Token identifies the last batch, by any gateway. It is zero if there is none.
 	Token [16]byte
 	Logs  []log.Progress
@@ -78,6 +81,8 @@ type State struct {
 	// version counts the changes that the other gateways have to hear of.
 	version uint64
 	peers   map[hub.Boot]peer
+	// otherEpoch is the latest [Status.Epoch] of gateways that keep other channels.
+	otherEpoch uint64
 	// writes is set once this gateway has written a batch as the archiver, and while it remains that.
 	writes bool
 	// loaded is set once it has read what the archive has.
@@ -203,7 +208,7 @@ func (s *State) Restore(p *Past) {
 	if p.Kept == s.status.Kept { // a gateway that has copied its history may never have got a status
 		s.cfg.Log.Archived(p.Logs)
 	} else {
-		s.cfg.Log.ArchivedUnderOtherRules(p.Logs)
+		s.cfg.Log.ArchivedUnderOtherRules(p.Logs, true)
 	}
 	s.status.Token, s.loaded = p.Token, true
 	if isAbandoned {
@@ -336,7 +341,7 @@ func (s *State) Receive(from hub.Boot, a *Status) {
 	s.peers[from] = p
 	s.cfg.Log.Reaches(from, p.reaches)
 	if a.Kept != s.status.Kept {
-		s.cfg.Log.ArchivedUnderOtherRules(a.Logs)
+		s.receiveUnderOtherRules(a)
 		return
 	}
 	if a.Epoch < s.status.Epoch {
@@ -344,7 +349,7 @@ func (s *State) Receive(from hub.Boot, a *Status) {
 	}
 	s.version = max(s.version, 1) // so that it passes the progress on to new gateways
 	if a.Epoch > s.status.Epoch {
-		s.rewind(a.Epoch, a.Token, a.Logs)
+		s.rewind(a)
 	}
 	if bytes.Compare(a.Token[:], s.status.Token[:]) > 0 { // later ones are greater
 		s.status.Token = a.Token
@@ -352,25 +357,42 @@ func (s *State) Receive(from hub.Boot, a *Status) {
 	s.advance(a.Logs)
 }
 
+// receiveUnderOtherRules ignores a status that lags behind another one.
+func (s *State) receiveUnderOtherRules(a *Status) {
+	if a.Epoch >= s.otherEpoch {
+		s.cfg.Log.ArchivedUnderOtherRules(a.Logs, a.Epoch > s.otherEpoch)
+		s.otherEpoch = a.Epoch
+	}
+}
+
 // Rewind makes the gateways write everything again that the archive has lost, as in a failover. has
 // is what its last batch says.
 func (s *State) Rewind(has *Status) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	logs := has.Logs
-	if has.Kept != s.status.Kept && len(logs) > 0 {
-		// The writer kept other channels, so only the batch's time counts. Its own log comes last.
-		logs = []log.Progress{{Seen: logs[len(logs)-1].Seen}}
+	epoch := max(s.status.Epoch+1, uint64(s.cfg.Now().UnixMilli()))
+	to := Status{Epoch: epoch, Rewound: lastSeen(has.Logs), Token: has.Token}
+	if has.Kept == s.status.Kept { // otherwise, the writer kept other channels
+		to.Logs = has.Logs
 	}
-	s.rewind(max(s.status.Epoch+1, uint64(s.cfg.Now().UnixMilli())), has.Token, logs)
+	s.rewind(&to)
 	s.announce()
 }
 
-func (s *State) rewind(epoch uint64, token [16]byte, logs []log.Progress) {
-	s.status.Epoch, s.status.Token, s.loaded = epoch, token, true
-	s.cfg.Log.Rewind(logs)
+func (s *State) rewind(to *Status) {
+	s.status.Epoch, s.status.Token, s.loaded = to.Epoch, to.Token, true
+	s.status.Rewound = cmp.Or(to.Rewound, lastSeen(to.Logs)) // gateways of ba286212 don't send it
+	s.cfg.Log.Rewind(to.Logs, s.status.Rewound)
 	s.reportUnseenChange()
 	s.cfg.Wake()
+}
+
+// lastSeen returns when some progress was recorded, or 0 if it is empty.
+func lastSeen(logs []log.Progress) (at int64) {
+	for _, p := range logs {
+		at = max(at, p.Seen)
+	}
+	return at
 }
 
 // announce tells all gateways how far the archive is.

@@ -242,25 +242,27 @@ func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 	return isNew, hasGap
 }
 
-// ArchivedUnderOtherRules records the progress of gateways that keep other channels. The latest
-// report counts, because a failover can take some of it back.
-func (l *Log) ArchivedUnderOtherRules(logs []Progress) {
+// ArchivedUnderOtherRules records the progress of gateways that keep other channels. It only goes
+// back if mayGoBack is set, as after a failover.
+func (l *Log) ArchivedUnderOtherRules(logs []Progress, mayGoBack bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, p := range logs {
-		if o := l.known(p.Boot); o != nil {
+		o := l.known(p.Boot)
+		if o != nil && (mayGoBack || p.Number > o.archive.underOtherRules) {
 			o.archive.underOtherRules = p.Number
 		}
 	}
 }
 
 // Rewind records that the archive has lost entries. It has nothing of logs that are not listed.
-func (l *Log) Rewind(logs []Progress) {
+// lastBatch is the time of its last batch, in Unix milliseconds.
+func (l *Log) Rewind(logs []Progress, lastBatch int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	has, unlistedSince := make(map[hub.Boot]Progress), int64(0)
+	has := make(map[hub.Boot]Progress)
 	for _, p := range logs {
-		has[p.Boot], unlistedSince = p, max(unlistedSince, p.Seen-Arrival.Milliseconds())
+		has[p.Boot] = p
 	}
 	for _, o := range l.logs() {
 		p, a := has[o.boot], &o.archive
@@ -271,7 +273,9 @@ func (l *Log) Rewind(logs []Progress) {
 		if o.cut > p.Number { // some of them are no longer in memory
 			a.missed = max(a.missed, o.cut)
 			a.lost = a.missed
-			a.gap = Gap{Since: cmp.Or(p.Seen, unlistedSince), Until: l.progress(l.self, 0).Seen}
+			// The batch lacked the entries that were still on their way.
+			since := min(cmp.Or(p.Seen, lastBatch), lastBatch) - Arrival.Milliseconds()
+			a.gap = Gap{Since: max(0, since), Until: l.progress(l.self, 0).Seen}
 		}
 		a.has = p.Number
 	}
