@@ -8,9 +8,10 @@
 // If the database loses commits, it refuses the next batch, and the gateways write again what they
 // still have: entries in memory, read positions and recent deletions.
 //
-// A [State] makes these decisions without I/O. An [Archiver] carries them out: archiver.go writes,
-// restore.go loads, saves.go commits read positions for those who wait, chores.go saves marks and
-// deletes what is too old, and erasures.go repeats the erasures that a failover has lost.
+// A [State] makes these decisions without I/O, and status.go shares its progress with the other
+// gateways. An [Archiver] carries the decisions out: archiver.go writes, restore.go loads, saves.go
+// commits read positions for those who wait, chores.go saves marks and deletes what is too old, and
+// erasures.go repeats the erasures that a failover has lost.
 package archiver
 
 import (

@@ -1,0 +1,162 @@
+package archiver
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+
+	"github.com/starling-realtime/starling/gateway/store/history/log"
+	"github.com/starling-realtime/starling/hub"
+)
+
+// A Status is what a gateway tells the others about the archive.
+type Status struct {
+	// Reaches reports whether the sender reaches the archive.
+	Reaches bool
+	// IsShared reports whether the sender sees batches of a gateway outside the cluster.
+	IsShared bool
+	// Kept is a hash of which channels the sender keeps. Gateways ignore the progress of those with
+	// another hash, so each group has its own archiver.
+	Kept uint64
+	// Epoch increases when the archive has lost messages. Progress from an earlier epoch is ignored.
+	Epoch uint64
+	// Rewound is the time of the last batch that the archive had left when the epoch began, in Unix
+	// milliseconds, or 0.
+	Rewound int64
+	// Token identifies the last batch, by any gateway. It is zero if there is none.
+	Token [16]byte
+	Logs  []log.Progress
+	// Doubled are the channels in which the table has refused a retry whose first attempt is no longer
+	// in memory. Subscribers have got it as a new message. Each gateway gets one such report.
+	Doubled []string
+}
+
+// A peer is another gateway.
+type peer struct {
+	// reaches and isShared are from its last status.
+	reaches, isShared bool
+	// doubled is [Status.Doubled] for the next status that it is sent.
+	doubled []string
+	// The others describe the last status that it was sent: informed is the version, absences is its
+	// [log.Peer.Absences] then, and written is the number of its last written entry.
+	informed uint64
+	absences int
+	written  uint64
+}
+
+// Receive applies another gateway's status.
+func (s *State) Receive(from hub.Boot, a *Status) {
+	s.mu.Lock()
+	defer s.unlockAndAnswer()
+	p := s.peers[from]
+	p.reaches, p.isShared = a.Reaches && a.Kept == s.status.Kept, a.IsShared
+	s.peers[from] = p
+	s.cfg.Log.Reaches(from, p.reaches)
+	if a.Kept != s.status.Kept {
+		s.receiveUnderOtherRules(a)
+		return
+	}
+	if a.Epoch < s.status.Epoch {
+		return
+	}
+	s.version = max(s.version, 1) // so that it passes the progress on to new gateways
+	if a.Epoch > s.status.Epoch {
+		s.rewind(a)
+	}
+	if bytes.Compare(a.Token[:], s.status.Token[:]) > 0 { // later ones are greater
+		s.status.Token = a.Token
+	}
+	s.advance(a.Logs)
+}
+
+// receiveUnderOtherRules ignores a status that lags behind another one.
+func (s *State) receiveUnderOtherRules(a *Status) {
+	if a.Epoch >= s.otherEpoch {
+		s.cfg.Log.ArchivedUnderOtherRules(a.Logs, a.Epoch > s.otherEpoch)
+		s.otherEpoch = a.Epoch
+	}
+}
+
+// Rewind makes the gateways write everything again that the archive has lost, as in a failover. has
+// is what its last batch says.
+func (s *State) Rewind(has *Status) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	epoch := max(s.status.Epoch+1, uint64(s.cfg.Now().UnixMilli()))
+	to := Status{Epoch: epoch, Rewound: lastSeen(has.Logs), Token: has.Token}
+	if has.Kept == s.status.Kept { // otherwise, the writer kept other channels
+		to.Logs = has.Logs
+	}
+	s.rewind(&to)
+	s.announce()
+}
+
+func (s *State) rewind(to *Status) {
+	s.status.Epoch, s.status.Token, s.loaded = to.Epoch, to.Token, true
+	s.status.Rewound = cmp.Or(to.Rewound, lastSeen(to.Logs)) // gateways of ba286212 don't send it
+	s.cfg.Log.Rewind(to.Logs, s.status.Rewound)
+	s.reportUnseenChange()
+	s.cfg.Wake()
+}
+
+// lastSeen returns when some progress was recorded, or 0 if it is empty.
+func lastSeen(logs []log.Progress) (at int64) {
+	for _, p := range logs {
+		at = max(at, p.Seen)
+	}
+	return at
+}
+
+// announce tells all gateways how far the archive is.
+func (s *State) announce() {
+	s.version++
+	s.tell(nil)
+}
+
+// numberOf returns how much of a gateway's log the archive has.
+func numberOf(boot hub.Boot, logs []log.Progress) uint64 {
+	if i := slices.IndexFunc(logs, func(p log.Progress) bool { return p.Boot == boot }); i >= 0 {
+		return logs[i].Number
+	}
+	return 0
+}
+
+// tell sends the status to the gateways that may lack it. only selects some of them. Optional.
+func (s *State) tell(only func(hub.Boot) bool) {
+	var logs []log.Progress
+	for _, to := range s.cfg.Log.View().Peers {
+		p := s.peers[to.Boot]
+		isUpToDate := s.version == 0 || p.informed == s.version && p.absences == to.Absences
+		if isUpToDate || only != nil && !only(to.Boot) {
+			continue
+		}
+		if logs == nil {
+			logs = s.cfg.Log.Progress()
+		}
+		status := s.status
+		status.Logs, status.Doubled = logs, p.doubled
+		isSent := s.cfg.Send(to.Boot, &status)
+		if isSent {
+			p.informed, p.absences, p.written, p.doubled = s.version, to.Absences, numberOf(to.Boot, logs), nil
+			s.peers[to.Boot] = p
+		}
+	}
+}
+
+// Removed forgets a gateway that has stopped.
+func (s *State) Removed(boot hub.Boot) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.peers, boot)
+}
+
+// noteDoubled adds channels to the next status for each gateway, including those that are cut off.
+func (s *State) noteDoubled(channels []string) {
+	if len(channels) == 0 {
+		return
+	}
+	for boot, p := range s.peers {
+		p.doubled = slices.Compact(slices.Sorted(slices.Values(append(p.doubled, channels...))))
+		s.peers[boot] = p
+	}
+}
