@@ -516,6 +516,25 @@ func TestEveryGatewayHearsOfARefusedRetryOnce(t *testing.T) {
 	assert.Equal(t, []string{"k", "k"}, other.doubled)
 }
 
+// A link restarts, and loses the status with the report. An old report is not repeated.
+func TestReportOfARefusedRetryOutlivesItsLink(t *testing.T) {
+	c := newCluster(t)
+	g, other := c.join(1), c.join(2)
+	g.publish("k", 1)
+	c.settle()
+	b := g.NextBatch(false)
+	b.Doubled, c.dropsStatuses = []string{"k"}, true
+	g.Written(b, [16]byte{1})
+	c.settle()
+	c.dropsStatuses = false
+	for _, pause := range []time.Duration{time.Second, time.Minute} {
+		c.pass(pause)
+		g.log.Dropped(other.boot)
+		c.settle()
+		assert.Equal(t, []string{"k"}, other.doubled)
+	}
+}
+
 // Gateway 3 starts, and discovery has only found 2 so far. The batches of 1 look like those of a
 // stranger then.
 func TestAStartingGatewayCausesNoGapForOneThatItHasNotFound(t *testing.T) {

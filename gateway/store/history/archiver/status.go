@@ -3,7 +3,9 @@ package archiver
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/hub"
@@ -27,7 +29,8 @@ type Status struct {
 	Token [16]byte
 	Logs  []log.Progress
 	// Doubled are the channels in which the table has refused a retry whose first attempt is no longer
-	// in memory. Subscribers have got it as a new message. Each gateway gets one such report.
+	// in memory. Subscribers have got it as a new message. Each gateway gets one such report, and
+	// another one if it may have missed that.
 	Doubled []string
 }
 
@@ -35,8 +38,8 @@ type Status struct {
 type peer struct {
 	// reaches and isShared are from its last status.
 	reaches, isShared bool
-	// doubled is [Status.Doubled] for the next status that it is sent.
-	doubled []string
+	// doubled has recent channels for [Status.Doubled], and when each was sent. Zero means not yet.
+	doubled map[string]time.Time
 	// The others describe the last status that it was sent: informed is the version, absences is its
 	// [log.Peer.Absences] then, and written is the number of its last written entry.
 	informed uint64
@@ -126,7 +129,11 @@ func (s *State) tell(only func(hub.Boot) bool) {
 	var logs []log.Progress
 	for _, to := range s.cfg.Log.View().Peers {
 		p := s.peers[to.Boot]
-		isUpToDate := s.version == 0 || p.informed == s.version && p.absences == to.Absences
+		wasAbsent := p.absences != to.Absences
+		if len(p.doubled) > 0 && !wasAbsent {
+			p.forgetReports(s.cfg.Now().Add(-log.Arrival))
+		}
+		isUpToDate := s.version == 0 || p.informed == s.version && !wasAbsent
 		if isUpToDate || only != nil && !only(to.Boot) {
 			continue
 		}
@@ -134,13 +141,33 @@ func (s *State) tell(only func(hub.Boot) bool) {
 			logs = s.cfg.Log.Progress()
 		}
 		status := s.status
-		status.Logs, status.Doubled = logs, p.doubled
+		status.Logs, status.Doubled = logs, p.reports(wasAbsent)
 		isSent := s.cfg.Send(to.Boot, &status)
 		if isSent {
-			p.informed, p.absences, p.written, p.doubled = s.version, to.Absences, numberOf(to.Boot, logs), nil
+			p.informed, p.absences, p.written = s.version, to.Absences, numberOf(to.Boot, logs)
+			for _, channel := range status.Doubled {
+				p.doubled[channel] = s.cfg.Now()
+			}
 			s.peers[to.Boot] = p
 		}
 	}
+}
+
+// reports returns [Status.Doubled]. After an absence, that includes the channels that were sent
+// lately, because the link may have lost them.
+func (p *peer) reports(wasAbsent bool) (channels []string) {
+	for channel, sent := range p.doubled {
+		if sent.IsZero() || wasAbsent {
+			channels = append(channels, channel)
+		}
+	}
+	slices.Sort(channels)
+	return channels
+}
+
+// forgetReports removes the channels that were sent before a time.
+func (p *peer) forgetReports(before time.Time) {
+	maps.DeleteFunc(p.doubled, func(_ string, sent time.Time) bool { return !sent.IsZero() && sent.Before(before) })
 }
 
 // Removed forgets a gateway that has stopped.
@@ -156,7 +183,12 @@ func (s *State) noteDoubled(channels []string) {
 		return
 	}
 	for boot, p := range s.peers {
-		p.doubled = slices.Compact(slices.Sorted(slices.Values(append(p.doubled, channels...))))
+		if p.doubled == nil {
+			p.doubled = make(map[string]time.Time)
+		}
+		for _, channel := range channels {
+			p.doubled[channel] = time.Time{}
+		}
 		s.peers[boot] = p
 	}
 }

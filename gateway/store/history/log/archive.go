@@ -356,7 +356,7 @@ type Peer struct {
 	Boot    hub.Boot
 	Replica bool
 	// Absences increases whenever it may have missed what the archiver has said: it has connected
-	// again, or was so far behind that entries were removed before it got them.
+	// again, its link has lost frames, or entries were removed before it got them.
 	Absences int
 }
 

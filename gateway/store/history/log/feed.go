@@ -107,6 +107,7 @@ func (l *Log) Dropped(boot hub.Boot) {
 	defer l.unlockAndConfirm()
 	o := l.gateway(boot)
 	o.asking = false
+	o.absences++
 	o.feed = feed{isBehind: true, acked: o.acked}
 }
 
