@@ -306,6 +306,26 @@ func testRefusedRetryCausesOneGap(t *testing.T, server *postgrestest.Conn) {
 	assert.NotContains(t, second.told, hub.TypeGap)
 }
 
+// The first writer's memory was full, so it skipped a retry. The next writer still has that.
+func testSkippedRetryCausesAGap(t *testing.T, server *postgrestest.Conn) {
+	old := startMesh(t, server, 0, 1)[0]
+	require.False(t, old.store("original", hub.PublishOptions{Key: "1"}))
+	old.fillMemory()
+	old.Leave(t.Context())
+	mesh := startMesh(t, server, 10, 2)
+	next, subscriber := mesh[1], mesh[1].subscribe()
+	mesh[0].isDown.Store(true)
+	next.isDown.Store(true)
+	require.True(t, next.store("retry", hub.PublishOptions{Key: "1"}))
+	retry, _ := next.log.PositionOf("r", "retry")
+	next.log.Archived([]log.Progress{{Boot: retry.Boot, Number: retry.Number, Missed: retry.Number}})
+	require.NotContains(t, subscriber.told, hub.TypeGap)
+
+	next.isDown.Store(false)
+	pass(3 * time.Second)
+	assert.Contains(t, subscriber.told, hub.TypeGap)
+}
+
 // One gateway starts after the key of two copies has expired, and another one when the memory has
 // only the copy without a row left.
 func testNewGatewaysShowARetryOnce(t *testing.T, server *postgrestest.Conn) {
