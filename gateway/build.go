@@ -182,6 +182,7 @@ func (b *builder) connect(opts Options) error {
 		}
 		b.cluster = cluster
 	}
+	b.history.UseCluster(b.cluster, b.answers)
 	b.drainer = b.newDrainer()
 	b.ready.draining = b.drainer.IsDraining
 	if b.cfg.Rebalance.Policy == settings.RebalanceEven {
@@ -283,7 +284,6 @@ func (b *builder) newHistory() *history.History {
 		Boot: b.boot, Rules: rules, Compile: auth.MatchChannels, Bytes: *b.cfg.Capacity.HistoryBytes,
 		Remember: b.keys.Learn, OnGivenUp: b.restart, Logger: b.logger, Registerer: b.registry, DB: b.db,
 		OnChange: b.messageChanged, OnEnd: b.reportEnd, Tracer: b.tracer,
-		Cluster: func() ask.Cluster { return b.cluster }, Answers: b.answers,
 		OnRead: b.memberRead, OnTouch: func(channel string, isEvent bool) { b.rooms.Touch(channel, isEvent) },
 	}
 	cfg.AddFormerRules(b.ctx)

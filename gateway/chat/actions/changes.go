@@ -97,24 +97,24 @@ func (a *Actions) Change(ctx context.Context, change ChangeRequest) *protocol.Er
 // findTarget returns the message that a request changes, if check accepts it.
 func (a *Actions) findTarget(
 	ctx context.Context, change ChangeRequest, mayBlock bool, check changeCheck,
-) (*message.Message, *protocol.Error) {
+) (history.Target, *protocol.Error) {
 	if !a.HasHistory(change.Channel) {
-		return nil, protocol.Errorf(protocol.CodeBadRequest, "no history in channel %q: its messages cannot be changed",
-			change.Channel)
+		return history.Target{}, protocol.Errorf(protocol.CodeBadRequest,
+			"no history in channel %q: its messages cannot be changed", change.Channel)
 	}
 	if !mayBlock {
 		switch target, mustWait := a.opts.History.Peek(change.Channel, change.MID); {
 		case mustWait:
-			return nil, ErrMustWait
+			return history.Target{}, ErrMustWait
 		case target != nil:
-			return target, check(target)
+			return history.Target{Message: target}, check(target)
 		}
 	}
-	target, err := a.opts.History.FindForChange(ctx, change.Channel, change.MID)
+	target, err := a.opts.History.FindTarget(ctx, change.Channel, change.MID)
 	if err != nil {
-		return nil, changeRefused(change, err)
+		return target, changeRefused(change, err)
 	}
-	return target, check(target)
+	return target, check(target.Message)
 }
 
 func (a *Actions) change(

@@ -133,15 +133,15 @@ func (h *History) applyDeletion(m *message.Message) {
 	}
 }
 
-// Change edits or deletes a result of [History.FindForChange], and tells the channel's subscribers.
-// It sets c.Rev first. payload is the new content of an edit. Deleting a message again has no
-// effect.
+// Change edits or deletes a message, and tells the channel's subscribers. It sets c.Rev first.
+// payload is the new content of an edit. Deleting a message again has no effect.
 //
 // The answer waits for all gateways, so that each of them builds the next edit on this one, and
 // none has a deleted text. Its callbacks are optional, and are not called after an error.
 func (h *History) Change(
-	ctx context.Context, m *message.Message, c *message.Change, payload json.RawMessage, answer Answer,
+	ctx context.Context, target Target, c *message.Change, payload json.RawMessage, answer Answer,
 ) error {
+	m := target.Message
 	switch {
 	case !h.log.AllHaveHistory(m.Channel):
 		return ErrOtherRules
@@ -168,7 +168,7 @@ func (h *History) Change(
 	if err := h.apply(m, c, payload); err != nil {
 		return err
 	}
-	h.applyToCopies(m, c, payload)
+	h.applyToCopies(m, c, payload, target.copies...)
 	isAwaited := answer.Stored != nil
 	answer = h.underAllIDs(applied{target: *m, change: *c, payload: payload}, answer)
 	if answer.Stored == nil {

@@ -36,7 +36,7 @@ func submit(h *History, m *message.Message, request change) error {
 	if request.OnStored != nil {
 		answer.Stored = func(partial bool) { request.OnStored(c.Rev, partial) }
 	}
-	return h.Change(context.Background(), m, c, request.Payload, answer)
+	return h.Change(context.Background(), Target{Message: m}, c, request.Payload, answer)
 }
 
 // erase erases a member's messages without pauses.

@@ -2,6 +2,7 @@ package history
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -42,6 +43,8 @@ type cluster struct {
 	db *postgres.DB
 	// allLeave is set if all gateways are about to stop.
 	allLeave bool
+	// messages replaces the limit in the rules of new gateways, unless it is 0.
+	messages int
 }
 
 // newCluster returns a cluster without gateways. It needs a synctest.
@@ -127,7 +130,7 @@ func (c *cluster) add() *node {
 	n.gateway = roster.New(roster.Config{Silence: time.Hour, Began: time.Now()}, boot, "", time.Now())
 	n.gateway.LinkedOut(allFeatures)
 	n.registry = prometheus.NewRegistry()
-	rules := []Rule{{Messages: 1000, Age: time.Hour, Bytes: 1 << 20}}
+	rules := []Rule{{Messages: cmp.Or(c.messages, 1000), Age: time.Hour, Bytes: 1 << 20}}
 	if c.db != nil {
 		rules = append(rules, rules[0])
 		rules[0].Channels, rules[0].Keep = []string{"kept"}, time.Hour

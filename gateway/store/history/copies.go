@@ -100,8 +100,15 @@ func (h *History) IDsOf(ctx context.Context, channel, mid string) (mids []string
 }
 
 // applyToCopies repeats a change for the copies of a message, because subscribers may know those.
-func (h *History) applyToCopies(m *message.Message, c *message.Change, payload json.RawMessage) {
-	for _, x := range h.copiesOf(m) {
+// elsewhere are copies that other gateways have reported.
+func (h *History) applyToCopies(
+	m *message.Message, c *message.Change, payload json.RawMessage, elsewhere ...message.Message,
+) {
+	copies := h.copiesOf(m)
+	for _, x := range elsewhere {
+		copies = addVersion(copies, x)
+	}
+	for _, x := range copies {
 		if x.Growth != nil {
 			x.Growth = m.Growth
 		}

@@ -3,6 +3,7 @@ package history
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
@@ -12,10 +13,10 @@ import (
 // Gateways don't remove a message from their memory at the same moment. In a channel that is not
 // kept, one gateway can still show a message when another one is asked to delete it.
 
-// askFind returns a message without its payload, or nil. It is part of the mesh's wire format.
-const askFind ask.Kind[findRequest, *foundMessage] = "message.find"
+// askFind returns a message and its copies, without payloads. It is part of the mesh's wire format.
+const askFind ask.Kind[findRequest, []foundMessage] = "message.find"
 
-// maxFinds limits the open questions, so that requests for unknown IDs leave room for other kinds.
+// maxFinds limits the open questions, so that requests for unknown IDs cannot fill the links.
 const maxFinds = 4
 
 type findRequest struct {
@@ -28,70 +29,96 @@ type foundMessage struct {
 	Record message.Record `json:"record"`
 }
 
-// FindForChange is like [History.Find], but also returns a message that only other gateways still
-// have in memory. That one has no payload.
-func (h *History) FindForChange(ctx context.Context, channel, mid string) (*message.Message, error) {
-	m, err := h.Find(ctx, channel, mid)
-	if !errors.Is(err, ErrNotFound) || h.IsKept(channel) {
-		return m, err
+// UseCluster lets the history ask other gateways, and answer them. Call it before the cluster
+// starts. h and cluster may be nil.
+func (h *History) UseCluster(cluster ask.Cluster, answers ask.Handlers) {
+	if h != nil {
+		h.cluster = cluster
+		askFind.Answer(answers, h.answerFind)
 	}
-	return h.findElsewhere(ctx, findRequest{Channel: channel, MID: mid})
 }
 
-func (h *History) findElsewhere(ctx context.Context, q findRequest) (*message.Message, error) {
+// A Target is a message for [History.Change].
+type Target struct {
+	*message.Message
+	// copies are those that other gateways have reported.
+	copies []message.Message
+}
+
+// FindTarget is like [History.Find], but also returns a message that only other gateways still have
+// in memory. That one has no payload.
+func (h *History) FindTarget(ctx context.Context, channel, mid string) (Target, error) {
+	m, err := h.Find(ctx, channel, mid)
+	if !errors.Is(err, ErrNotFound) || h.IsKept(channel) {
+		return Target{Message: m}, err
+	}
+	list, err := h.findElsewhere(ctx, findRequest{Channel: channel, MID: mid})
+	if err != nil {
+		return Target{}, ErrBehind
+	}
+	i := slices.IndexFunc(list, func(x message.Message) bool { return x.MID == mid })
+	if i < 0 {
+		return Target{}, ErrNotFound
+	}
+	return Target{Message: &list[i], copies: slices.Concat(list[:i], list[i+1:])}, nil
+}
+
+// findElsewhere returns the latest version of each copy that another gateway has.
+func (h *History) findElsewhere(ctx context.Context, q findRequest) ([]message.Message, error) {
 	var replicas []hub.Boot
 	for _, p := range h.log.View().Peers {
 		if p.Replica {
 			replicas = append(replicas, p.Boot)
 		}
 	}
-	if len(replicas) == 0 || h.cfg.Cluster == nil {
-		return nil, ErrNotFound
+	if len(replicas) == 0 {
+		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), syncTimeout)
 	defer cancel()
 	if !h.finds.Enter(ctx) {
-		return nil, ErrBehind
+		return nil, ctx.Err()
 	}
 	defer h.finds.Leave()
-	results, err := askFind.Ask(ctx, h.cfg.Cluster(), q, replicas...)
+	results, err := askFind.Ask(ctx, h.cluster, q, replicas...)
 	if err != nil {
-		return nil, ErrBehind
+		return nil, err
 	}
-	return latestOf(results)
-}
-
-// latestOf returns the latest version that any gateway has.
-func latestOf(results []ask.Result[*foundMessage]) (latest *message.Message, err error) {
+	var list []message.Message
 	for _, r := range results {
 		if r.Err != nil && !errors.Is(r.Err, ask.ErrUnknownKind) { // ba286212 lacks the question
-			return nil, ErrBehind
+			return nil, r.Err
 		}
-		if r.Answer == nil {
-			continue
-		}
-		m, err := r.Answer.Record.Decode(hub.Boot(r.Answer.Boot))
-		switch {
-		case err != nil:
-			return nil, ErrBehind
-		case latest == nil:
-			latest = &m
-		case m.Position == latest.Position:
-			message.Apply(latest, &m)
+		for _, found := range r.Answer {
+			m, err := found.Record.Decode(hub.Boot(found.Boot))
+			if err != nil {
+				return nil, err
+			}
+			list = addVersion(list, m)
 		}
 	}
-	if latest == nil {
-		return nil, ErrNotFound
+	return list, nil
+}
+
+// addVersion adds a message to a list, or updates the version that the list has.
+func addVersion(list []message.Message, m message.Message) []message.Message {
+	i := slices.IndexFunc(list, func(x message.Message) bool { return x.Position == m.Position })
+	if i < 0 {
+		return append(list, m)
 	}
-	return latest, nil
+	message.Apply(&list[i], &m)
+	return list
 }
 
 // answerFind answers [askFind].
-func (h *History) answerFind(q findRequest) *foundMessage {
+func (h *History) answerFind(q findRequest) (list []foundMessage) {
 	m, found := h.log.Find(q.Channel, q.MID)
 	if !found {
 		return nil
 	}
-	m.Payload = nil
-	return &foundMessage{Boot: uint64(m.Boot), Record: m.Record()}
+	for _, x := range slices.Insert(h.copiesOf(&m), 0, m) {
+		x.Payload = nil
+		list = append(list, foundMessage{Boot: uint64(x.Boot), Record: x.Record()})
+	}
+	return list
 }

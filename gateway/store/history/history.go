@@ -56,10 +56,6 @@ type Config struct {
 	Remember func(member, channel, key, mid string, at time.Time) (first string, duplicate bool)
 	// DB is the database, which rules with Keep need. Nil if there is none.
 	DB *postgres.DB
-	// Cluster returns the way to ask other gateways, and Answers gets the handlers for their questions.
-	// Set both or neither.
-	Cluster func() ask.Cluster
-	Answers ask.Handlers
 	// OnGivenUp is called when the other gateways have treated this one as stopped, because they did
 	// not hear from it. It must restart.
 	OnGivenUp func()
@@ -120,9 +116,10 @@ type History struct {
 	gathers shared[struct{}, struct{}]
 	// finds limits the questions for messages that only other gateways may have.
 	finds *fair.Gate
-	// hub is set by Start. others is set by Connect, unless the gateway is standalone.
-	hub    *hub.Hub
-	others replica.Peers
+	// hub is set by Start. others and cluster are nil if the gateway is standalone.
+	hub     *hub.Hub
+	others  replica.Peers
+	cluster ask.Cluster
 }
 
 var (
@@ -161,9 +158,6 @@ func New(cfg Config) *History {
 	h.ends.byMID = make(map[string]ownEnd)
 	h.confirmations.wake, h.wakeKept = make(chan struct{}, 1), make(chan struct{}, 1)
 	h.metrics = newMetrics(h.log, cfg.Registerer)
-	if cfg.Answers != nil {
-		askFind.Answer(cfg.Answers, h.answerFind)
-	}
 	if cfg.DB != nil {
 		h.deletions = marks.New[marks.Deletion](cfg.Bytes/deletionsShare, nil)
 		h.archiver = archiver.New(archiver.Config{
