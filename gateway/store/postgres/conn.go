@@ -211,8 +211,8 @@ func (c *conn) exec(ctx context.Context, sql string, args ...any) error {
 	return c.roundTrip(ctx, c.script(c.db.sql(sql)))
 }
 
-// execInTime is like exec, for a statement that would do harm after later ones. If it hangs in the
-// network until ctx is done, it gets no COMMIT.
+// execInTime is like exec, for a statement that must not commit after its caller has given up. If
+// it hangs in the network until ctx is done, it gets no COMMIT.
 func (c *conn) execInTime(ctx context.Context, sql string, args ...any) error {
 	return c.transaction(ctx, readCommittedMode, func() error { return c.exec(ctx, sql, args...) })
 }

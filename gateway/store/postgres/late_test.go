@@ -64,19 +64,19 @@ func (s *store) adding(m postgres.Membership) func(context.Context, *postgres.DB
 }
 
 func testLateAddition(t *testing.T, s *store) {
-	for _, held := range []string{"add_member", "^COMMIT$"} {
-		m := postgres.Membership{Channel: held, Member: "ann"}
-		arrive := s.hang(t, held, s.adding(m))
-		short, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
-		_, refusal := s.RemoveMember(short, m)
-		cancel()
-		arrive()
-		if refusal != nil {
-			_, err := s.RemoveMember(t.Context(), m)
-			require.NoError(t, err)
-		}
-		assert.Empty(t, s.sql("SELECT channel FROM $.memberships WHERE member = 'ann'"), "%s was late", held)
-	}
+	m := postgres.Membership{Channel: "c", Member: "ann"}
+	arrive := s.hang(t, "pg_advisory_xact_lock", s.adding(m))
+	_, err := s.RemoveMember(t.Context(), m)
+	require.NoError(t, err)
+	arrive()
+	assert.Empty(t, s.sql("SELECT member FROM $.memberships"), "the whole addition was late")
+
+	arrive = s.hang(t, "^COMMIT$", s.adding(m))
+	short, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
+	defer cancel()
+	_, err = s.RemoveMember(short, m)
+	arrive()
+	assert.Error(t, err, "a removal must not succeed while the COMMIT hangs")
 }
 
 func testLateAdditionAndSQL(t *testing.T, s *store) {
