@@ -163,6 +163,24 @@ func testGapOfAFailover(t *testing.T, otherRules uint64, crashes bool) {
 	}
 }
 
+// After an outage, the backlog takes two batches. A failover loses the second one.
+func TestGapOfAFailoverCoversABacklog(t *testing.T) {
+	c := newCluster(t)
+	g := c.join(1)
+	published := c.now.UnixMilli()
+	for range 5100 {
+		g.publish("k", 1)
+	}
+	c.pass(10 * time.Minute)
+	first := g.write()
+	require.Len(t, g.write().Messages, 100)
+	c.pass(time.Second)
+	g.Rewind(&first.Status)
+	gaps := g.write().Gaps
+	require.Len(t, gaps, 1)
+	assert.WithinRange(t, time.UnixMilli(published), time.UnixMilli(gaps[0].Since), time.UnixMilli(gaps[0].Until))
+}
+
 // Two gateways crash together during an outage of days, so their logs are broken.
 func TestMessagesOfBrokenLogsOutlastAnOutage(t *testing.T) {
 	c := newCluster(t)
@@ -270,6 +288,8 @@ func TestArchiverThatHasFallenBehind(t *testing.T) {
 			}))
 			c.settle()
 			status.Kept += x.otherRules
+			g.Receive(9, &archiver.Status{Epoch: 9}) // from an earlier change of rules
+			g.Removed(9)
 			status.Logs = []log.Progress{{Boot: origin.boot, Number: x.written}}
 			if x.then > 0 {
 				status.Epoch = 2

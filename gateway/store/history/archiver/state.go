@@ -58,8 +58,6 @@ type State struct {
 	// version counts the changes that the other gateways have to hear of.
 	version uint64
 	peers   map[hub.Boot]peer
-	// otherEpoch is the latest [Status.Epoch] of gateways that keep other channels.
-	otherEpoch uint64
 	// writes is set once this gateway has written a batch as the archiver, and while it remains that.
 	writes bool
 	// loaded is set once it has read what the archive has.

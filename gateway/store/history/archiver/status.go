@@ -38,7 +38,10 @@ type Status struct {
 type peer struct {
 	// reaches and isShared are from its last status.
 	reaches, isShared bool
-	// doubled has recent channels for [Status.Doubled], and when each was sent. Zero means not yet.
+	// otherEpoch is its [Status.Epoch] if it keeps other channels.
+	otherEpoch uint64
+	// doubled has recent channels for [Status.Doubled], and when each was sent. The zero time
+	// means unsent.
 	doubled map[string]time.Time
 	// The others describe the last status that it was sent: informed is the version, absences is its
 	// [log.Peer.Absences] then, and written is the number of its last written entry.
@@ -56,7 +59,7 @@ func (s *State) Receive(from hub.Boot, a *Status) {
 	s.peers[from] = p
 	s.cfg.Log.Reaches(from, p.reaches)
 	if a.Kept != s.status.Kept {
-		s.receiveUnderOtherRules(a)
+		s.receiveUnderOtherRules(from, a)
 		return
 	}
 	if a.Epoch < s.status.Epoch {
@@ -72,11 +75,18 @@ func (s *State) Receive(from hub.Boot, a *Status) {
 	s.advance(a.Logs)
 }
 
-// receiveUnderOtherRules ignores a status that lags behind another one.
-func (s *State) receiveUnderOtherRules(a *Status) {
-	if a.Epoch >= s.otherEpoch {
-		s.cfg.Log.ArchivedUnderOtherRules(a.Logs, a.Epoch > s.otherEpoch)
-		s.otherEpoch = a.Epoch
+// receiveUnderOtherRules records the progress of a gateway that keeps other channels. Only a new
+// epoch takes progress back, and a status from an earlier one is ignored.
+func (s *State) receiveUnderOtherRules(from hub.Boot, a *Status) {
+	latest := uint64(0)
+	for _, p := range s.peers {
+		latest = max(latest, p.otherEpoch)
+	}
+	if a.Epoch >= latest {
+		s.cfg.Log.ArchivedUnderOtherRules(a.Logs, a.Epoch > latest)
+		p := s.peers[from]
+		p.otherEpoch = a.Epoch
+		s.peers[from] = p
 	}
 }
 

@@ -28,6 +28,11 @@ type archived struct {
 	// lost is the last missed entry that needs a gap even if those gateways report it as written: they
 	// may not keep its channel.
 	lost uint64
+	// backlog has the latest entries that were written long after their time, as after an outage.
+	backlog struct {
+		since int64
+		last  uint64
+	}
 }
 
 // Progress is how much of a log is in the archive.
@@ -237,9 +242,24 @@ func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 		a := &o.archive
 		isFirstReport := a.has == 0 && a.missed == 0 // after a start, it can name a gap of long ago
 		isNew, hasGap = true, hasGap || p.Missed > a.has && !isFirstReport
+		o.noteBacklog(p)
 		a.has, a.skipped = p.Number, max(a.skipped, p.Missed)
 	}
 	return isNew, hasGap
+}
+
+// noteBacklog is called before the archive advances. If a failover loses a part of a backlog, the
+// time of the last batch does not show when those messages were sent.
+func (o *gateway) noteBacklog(p Progress) {
+	since, backlog := o.waitingSince(), &o.archive.backlog
+	if since >= p.Seen-Arrival.Milliseconds() {
+		return
+	}
+	isSameBacklog := backlog.last > 0 && backlog.last >= o.archive.has
+	if !isSameBacklog {
+		backlog.since = since
+	}
+	backlog.last = max(backlog.last, p.Number)
 }
 
 // ArchivedUnderOtherRules records the progress of gateways that keep other channels. It only goes
@@ -275,6 +295,9 @@ func (l *Log) Rewind(logs []Progress, lastBatch int64) {
 			a.lost = a.missed
 			// The batch lacked the entries that were still on their way.
 			since := min(cmp.Or(p.Seen, lastBatch), lastBatch) - Arrival.Milliseconds()
+			if p.Number < a.backlog.last {
+				since = min(since, a.backlog.since)
+			}
 			a.gap = Gap{Since: max(0, since), Until: l.progress(l.self, 0).Seen}
 		}
 		a.has = p.Number
