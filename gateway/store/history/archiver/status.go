@@ -38,7 +38,7 @@ type Status struct {
 type peer struct {
 	// reaches and isShared are from its last status.
 	reaches, isShared bool
-	// otherEpoch is its [Status.Epoch] if it keeps other channels.
+	// otherEpoch is the last [Status.Epoch] that was accepted from it, if it keeps other channels.
 	otherEpoch uint64
 	// doubled has recent channels for [Status.Doubled], and when each was sent. The zero time
 	// means unsent.

@@ -27,12 +27,18 @@ type archived struct {
 	underOtherRules uint64
 	// lost is the last missed entry that needs a gap even if those gateways report it as written: they
 	// may not keep its channel.
-	lost uint64
-	// backlog has the latest entries that were written long after their time, as after an outage.
-	backlog struct {
-		since int64
-		last  uint64
-	}
+	lost    uint64
+	overdue overdue
+}
+
+// overdue describes the latest entries that were written long after they were published, as
+// after an outage. If a failover loses them, the time of the last batch is too late for their gap.
+type overdue struct {
+	// published is the time of the oldest entry, and written is when the newest was written. Both are
+	// in Unix milliseconds.
+	published, written int64
+	// last is the number of the newest entry.
+	last uint64
 }
 
 // Progress is how much of a log is in the archive.
@@ -242,24 +248,25 @@ func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 		a := &o.archive
 		isFirstReport := a.has == 0 && a.missed == 0 // after a start, it can name a gap of long ago
 		isNew, hasGap = true, hasGap || p.Missed > a.has && !isFirstReport
-		o.noteBacklog(p)
+		o.noteOverdue(p, l.cfg.Now().UnixMilli())
 		a.has, a.skipped = p.Number, max(a.skipped, p.Missed)
 	}
 	return isNew, hasGap
 }
 
-// noteBacklog is called before the archive advances. If a failover loses a part of a backlog, the
-// time of the last batch does not show when those messages were sent.
-func (o *gateway) noteBacklog(p Progress) {
-	since, backlog := o.waitingSince(), &o.archive.backlog
-	if since >= p.Seen-Arrival.Milliseconds() {
+// noteOverdue notes entries that are written late. Call it before the archive advances to p.
+func (o *gateway) noteOverdue(p Progress, now int64) {
+	a, published := &o.archive, o.waitingSince()
+	if a.missed > a.has {
+		published = min(published, a.gap.Since)
+	}
+	if published >= p.Seen-Arrival.Milliseconds() {
 		return
 	}
-	isSameBacklog := backlog.last > 0 && backlog.last >= o.archive.has
-	if !isSameBacklog {
-		backlog.since = since
+	if published <= a.overdue.written { // it was waiting during the earlier batch
+		published = min(published, a.overdue.published)
 	}
-	backlog.last = max(backlog.last, p.Number)
+	a.overdue = overdue{published: published, written: now, last: max(a.overdue.last, p.Number)}
 }
 
 // ArchivedUnderOtherRules records the progress of gateways that keep other channels. It only goes
@@ -295,8 +302,8 @@ func (l *Log) Rewind(logs []Progress, lastBatch int64) {
 			a.lost = a.missed
 			// The batch lacked the entries that were still on their way.
 			since := min(cmp.Or(p.Seen, lastBatch), lastBatch) - Arrival.Milliseconds()
-			if p.Number < a.backlog.last {
-				since = min(since, a.backlog.since)
+			if p.Number < a.overdue.last && a.overdue.written >= since {
+				since = min(since, a.overdue.published)
 			}
 			a.gap = Gap{Since: max(0, since), Until: l.progress(l.self, 0).Seen}
 		}
