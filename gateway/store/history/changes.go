@@ -97,7 +97,7 @@ func (h *History) Peek(channel, mid string) (_ *message.Message, needsLookup boo
 		return nil, false
 	}
 	if m, found := h.log.Find(channel, mid); found {
-		return &m, h.mayBeInOutbox(&m) || h.isDoubtful(&m)
+		return &m, h.mayBeInOutbox(&m) || h.isDoubtful(&m) || h.mayHaveCopiesElsewhere(&m)
 	}
 	return nil, true
 }
@@ -153,14 +153,16 @@ func (h *History) Change(
 			return ErrDatabase
 		}
 	}
+	isUnconfirmed := target.mayLackCopies
 	if c.Kind == message.Edit && h.isDoubtful(m) {
 		err := h.verify(ctx, m)
 		if err != nil && h.archiver.IsShared() {
 			return ErrDatabase
 		}
-		if stored := answer.Stored; err != nil && stored != nil { // the row may have a later revision
-			answer.Stored = func(bool) { stored(true) }
-		}
+		isUnconfirmed = isUnconfirmed || err != nil // the row may have a later revision
+	}
+	if stored := answer.Stored; isUnconfirmed && stored != nil {
+		answer.Stored = func(bool) { stored(true) }
 	}
 	if m.Key != "" { // it may have a copy that still waits for a batch
 		h.CatchUp(ctx, m.Channel)

@@ -41,26 +41,46 @@ func (h *History) UseCluster(cluster ask.Cluster, answers ask.Handlers) {
 // A Target is a message for [History.Change].
 type Target struct {
 	*message.Message
-	// copies are those that other gateways have reported.
-	copies []message.Message
+	// copies are those that other gateways have reported. mayLackCopies is set if one did not answer.
+	copies        []message.Message
+	mayLackCopies bool
 }
 
 // FindTarget is like [History.Find], but also returns a message that only other gateways still have
 // in memory. That one has no payload.
 func (h *History) FindTarget(ctx context.Context, channel, mid string) (Target, error) {
 	m, err := h.Find(ctx, channel, mid)
-	if !errors.Is(err, ErrNotFound) || h.IsKept(channel) {
+	isMissing := errors.Is(err, ErrNotFound) && !h.IsKept(channel)
+	mustAsk := isMissing || err == nil && h.mayHaveCopiesElsewhere(m)
+	if !mustAsk {
 		return Target{Message: m}, err
 	}
 	list, err := h.findElsewhere(ctx, findRequest{Channel: channel, MID: mid})
-	if err != nil {
+	target := Target{Message: m, mayLackCopies: err != nil}
+	for _, x := range list {
+		if x.MID != mid {
+			target.copies = append(target.copies, x)
+		} else if isMissing {
+			target.Message = &x
+		}
+	}
+	switch {
+	case target.Message != nil:
+		return target, nil
+	case err != nil:
 		return Target{}, ErrBehind
 	}
-	i := slices.IndexFunc(list, func(x message.Message) bool { return x.MID == mid })
-	if i < 0 {
-		return Target{}, ErrNotFound
+	return Target{}, ErrNotFound
+}
+
+// mayHaveCopiesElsewhere reports whether other gateways may show a copy of a message that this one
+// cannot find. The copy may have left the memory, or only a change without the key may be left.
+func (h *History) mayHaveCopiesElsewhere(m *message.Message) bool {
+	if h.IsKept(m.Channel) {
+		return false
 	}
-	return Target{Message: &list[i], copies: slices.Concat(list[:i], list[i+1:])}, nil
+	mayBeRetried := m.Key != "" && h.log.HasCopies(m.Channel, m.At)
+	return !h.log.IsInMemory(m.Position) || mayBeRetried && len(h.copiesOf(m)) == 0
 }
 
 // findElsewhere returns the latest version of each copy that another gateway has.

@@ -2,6 +2,7 @@ package history
 
 import (
 	"context"
+	"io"
 	"maps"
 	"slices"
 	"testing"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
+	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -41,35 +43,92 @@ func (n *node) findTarget(mid string) (target Target, err error) {
 	return target, err
 }
 
-// Two gateways have accepted a publish and its retry. One of them no longer has either copy.
+// acceptTwice returns two gateways that have accepted a publish and its retry. The second one keeps
+// only a few messages.
+func acceptTwice(t *testing.T, messages int) (large, small *node) {
+	t.Helper()
+	c := newCluster(t)
+	large = c.start()
+	c.messages = messages
+	small = c.start()
+	for i, n := range []*node{large, small} {
+		mid := []string{"first", "retry"}[i]
+		n.keys.remember("ann", "r", "key", mid)
+		_, err := n.hub.Publish("r", "chat", "secret", hub.PublishOptions{MID: mid, From: "ann", Key: "key"})
+		require.NoError(t, err)
+		time.Sleep(time.Millisecond)
+	}
+	c.settle()
+	time.Sleep(time.Second)
+	return large, small
+}
+
+// changeTarget edits a message, or deletes it if payload is empty.
+func (n *node) changeTarget(mid, payload string) (partial bool) {
+	t := n.cluster.t
+	t.Helper()
+	target, err := n.findTarget(mid)
+	require.NoError(t, err)
+	c := &message.Change{Kind: message.Edit}
+	if payload == "" {
+		c.Kind = message.Delete
+	}
+	require.NoError(t, n.Change(t.Context(), target, c, []byte(payload), Answer{Stored: func(p bool) { partial = p }}))
+	n.cluster.settle()
+	return partial
+}
+
+// Two gateways have accepted a publish and its retry. One of them lacks a copy, or both.
 func TestDeletionReachesCopiesThatOnlyAnotherGatewayHas(t *testing.T) {
-	for _, mid := range []string{"first", "retry"} {
-		synctest.Test(t, func(t *testing.T) {
-			c := newCluster(t)
-			large := c.start()
-			c.messages = 1
-			small := c.start()
-			for id, n := range map[string]*node{"first": large, "retry": small} {
-				n.keys.remember("ann", "r", "key", id)
-				_, err := n.hub.Publish("r", "chat", "secret", hub.PublishOptions{MID: id, From: "ann", Key: "key"})
-				require.NoError(t, err)
-			}
-			c.settle()
-			time.Sleep(time.Second)
-			publish(t, small.hub, "r", "bob", "a", "b")
-			c.settle()
-
-			handlers := ask.Handlers{}
-			small.UseCluster(answering(handlers), ask.Handlers{})
-			_, err := small.findTarget(mid)
-			require.ErrorIs(t, err, ErrNotFound, "a gateway of ba286212 lacks the question")
-
-			large.UseCluster(nil, handlers)
-			target, err := small.findTarget(mid)
-			require.NoError(t, err)
-			require.NoError(t, small.Change(t.Context(), target, &message.Change{Kind: message.Delete}, nil, Answer{}))
-			c.settle()
-			require.Equal(t, []string{"a", "b"}, slices.Sorted(maps.Keys(large.page(false))), "deleted as %q", mid)
+	for name, x := range map[string]struct {
+		messages int
+		mid      string
+		isEdited bool
+	}{
+		"as the first attempt":     {messages: 1, mid: "first"},
+		"as the retry":             {messages: 1, mid: "retry"},
+		"only the retry is left":   {messages: 2, mid: "retry"},
+		"only a late edit is left": {messages: 1, mid: "retry", isEdited: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				large, small := acceptTwice(t, x.messages)
+				publish(t, small.hub, "r", "bob", "a", "b")
+				small.cluster.settle()
+				handlers := ask.Handlers{}
+				small.UseCluster(answering(handlers), ask.Handlers{})
+				large.UseCluster(nil, handlers)
+				if x.isEdited {
+					time.Sleep(dedupe.TTL)
+					small.changeTarget(x.mid, `"another secret"`)
+				}
+				_, needsLookup := small.Peek("r", x.mid)
+				require.False(t, small.changeTarget(x.mid, ""))
+				require.Equal(t, []string{"a", "b"}, slices.Sorted(maps.Keys(large.page(false))))
+				require.True(t, needsLookup, "a client's deletion takes the same path")
+			})
 		})
 	}
+}
+
+// A gateway of ba286212 lacks the question, and another one may fail to answer it.
+func TestChangeWithoutAnAnswerAboutCopies(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		large, small := acceptTwice(t, 2)
+		publish(t, small.hub, "r", "bob", "a", "b")
+		small.cluster.settle()
+		handlers := ask.Handlers{}
+		small.UseCluster(answering(handlers), ask.Handlers{})
+		_, err := small.findTarget("first")
+		require.ErrorIs(t, err, ErrNotFound)
+
+		handlers[string(askFind)] = func(context.Context, string, []byte) ([]byte, error) { return nil, io.EOF }
+		_, err = small.findTarget("first")
+		require.ErrorIs(t, err, ErrBehind)
+		require.True(t, small.changeTarget("retry", ""), "the deletion may have missed a copy")
+
+		large.UseCluster(nil, handlers)
+		require.False(t, small.changeTarget("retry", ""))
+		require.NotContains(t, large.page(false), "first")
+	})
 }
