@@ -83,7 +83,7 @@ func (c *Client) mayChange(change ChangeRequest) changeCheck {
 }
 
 // NeedsArchive reports whether a change of a message would wait for the archive, or for other
-// gateways because the message is not here.
+// gateways.
 func (a *Actions) NeedsArchive(channel, mid string) bool {
 	_, needsLookup := a.opts.History.Peek(channel, mid)
 	return needsLookup

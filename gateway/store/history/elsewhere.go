@@ -41,13 +41,14 @@ func (h *History) UseCluster(cluster ask.Cluster, answers ask.Handlers) {
 // A Target is a message for [History.Change].
 type Target struct {
 	*message.Message
-	// copies are those that other gateways have reported. mayLackCopies is set if one did not answer.
-	copies        []message.Message
+	// copies are those that other gateways have reported.
+	copies []message.Message
+	// mayLackCopies is set if a gateway did not answer.
 	mayLackCopies bool
 }
 
-// FindTarget is like [History.Find], but also returns a message that only other gateways still have
-// in memory. That one has no payload.
+// FindTarget is like [History.Find], but asks the other gateways if the message or a copy of it may
+// only be in their memory. A message from them has no payload.
 func (h *History) FindTarget(ctx context.Context, channel, mid string) (Target, error) {
 	m, err := h.Find(ctx, channel, mid)
 	isMissing := errors.Is(err, ErrNotFound) && !h.IsKept(channel)
@@ -73,17 +74,14 @@ func (h *History) FindTarget(ctx context.Context, channel, mid string) (Target, 
 	return Target{}, ErrNotFound
 }
 
-// mayHaveCopiesElsewhere reports whether other gateways may show a copy of a message that this one
-// cannot find. The copy may have left the memory, or only a change without the key may be left.
+// mayHaveCopiesElsewhere reports whether other gateways may still show a copy of a message that has
+// left this one's memory. Open messages stay in memory.
 func (h *History) mayHaveCopiesElsewhere(m *message.Message) bool {
-	if h.IsKept(m.Channel) {
-		return false
-	}
-	mayBeRetried := m.Key != "" && h.log.HasCopies(m.Channel, m.At)
-	return !h.log.IsInMemory(m.Position) || mayBeRetried && len(h.copiesOf(m)) == 0
+	return h.log.MayBeRetried(m.Channel, m.At) && !h.IsKept(m.Channel) && !m.IsOpen() && len(h.copiesOf(m)) == 0
 }
 
-// findElsewhere returns the latest version of each copy that another gateway has.
+// findElsewhere returns the latest version of each copy that another gateway has. If a gateway does
+// not answer, it returns an error and the copies of the others.
 func (h *History) findElsewhere(ctx context.Context, q findRequest) ([]message.Message, error) {
 	var replicas []hub.Boot
 	for _, p := range h.log.View().Peers {
@@ -107,7 +105,7 @@ func (h *History) findElsewhere(ctx context.Context, q findRequest) ([]message.M
 	var list []message.Message
 	for _, r := range results {
 		if r.Err != nil && !errors.Is(r.Err, ask.ErrUnknownKind) { // ba286212 lacks the question
-			return nil, r.Err
+			err = r.Err
 		}
 		for _, found := range r.Answer {
 			m, err := found.Record.Decode(hub.Boot(found.Boot))
@@ -117,7 +115,7 @@ func (h *History) findElsewhere(ctx context.Context, q findRequest) ([]message.M
 			list = addVersion(list, m)
 		}
 	}
-	return list, nil
+	return list, err
 }
 
 // addVersion adds a message to a list, or updates the version that the list has.

@@ -2,7 +2,6 @@ package history
 
 import (
 	"context"
-	"io"
 	"maps"
 	"slices"
 	"testing"
@@ -17,7 +16,8 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-// answering is a cluster with one other gateway, which has these handlers.
+// answering is a cluster with one other gateway, which has these handlers. With a handler for
+// "hangs", it has another one that does not answer.
 type answering ask.Handlers
 
 // Ask implements [ask.Cluster].
@@ -25,6 +25,9 @@ func (a answering) Ask(ctx context.Context, kind string, body []byte, _ ...hub.B
 	reply := ask.Reply{Err: ask.ErrUnknownKind}
 	if handle := a[kind]; handle != nil {
 		reply.Body, reply.Err = handle(ctx, "", body)
+	}
+	if _, hangs := a["hangs"]; hangs {
+		return []ask.Reply{{Err: context.DeadlineExceeded}, reply}, nil
 	}
 	return []ask.Reply{reply}, nil
 }
@@ -111,7 +114,7 @@ func TestDeletionReachesCopiesThatOnlyAnotherGatewayHas(t *testing.T) {
 	}
 }
 
-// A gateway of ba286212 lacks the question, and another one may fail to answer it.
+// A gateway of ba286212 lacks the question, and another one may not answer.
 func TestChangeWithoutAnAnswerAboutCopies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		large, small := acceptTwice(t, 2)
@@ -122,13 +125,31 @@ func TestChangeWithoutAnAnswerAboutCopies(t *testing.T) {
 		_, err := small.findTarget("first")
 		require.ErrorIs(t, err, ErrNotFound)
 
-		handlers[string(askFind)] = func(context.Context, string, []byte) ([]byte, error) { return nil, io.EOF }
+		handlers["hangs"] = nil
 		_, err = small.findTarget("first")
 		require.ErrorIs(t, err, ErrBehind)
 		require.True(t, small.changeTarget("retry", ""), "the deletion may have missed a copy")
 
 		large.UseCluster(nil, handlers)
-		require.False(t, small.changeTarget("retry", ""))
-		require.NotContains(t, large.page(false), "first")
+		require.True(t, small.changeTarget("retry", ""))
+		require.NotContains(t, large.page(false), "first", "a repetition deletes the copies that are reported")
+	})
+}
+
+// A status message is edited again and again, while newer messages push it out of the memory.
+func TestRepeatedEditsAskNoOtherGateway(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.messages = 2
+		n, _ := c.start(), c.start()
+		_, err := n.hub.Publish("r", "chat", "status", hub.PublishOptions{MID: "status", From: "ann", Key: "key"})
+		require.NoError(t, err)
+		for _, mid := range []string{"a", "b", "c"} {
+			n.changeTarget("status", `"edited"`)
+			publish(t, n.hub, "r", "bob", mid)
+			_, needsLookup := n.Peek("r", "status")
+			require.False(t, needsLookup)
+		}
+		require.NotContains(t, n.page(false), "status")
 	})
 }

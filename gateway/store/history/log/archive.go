@@ -34,8 +34,8 @@ type archived struct {
 // overdue describes the latest entries that were written long after they were published, as
 // after an outage. If a failover loses them, the time of the last batch is too late for their gap.
 type overdue struct {
-	// published is the time of the oldest entry, and written is when the newest was written. Both are
-	// in Unix milliseconds.
+	// published is the time of the oldest entry. written is when this gateway learned that the archive
+	// has the newest. Both are in Unix milliseconds.
 	published, written int64
 	// last is the number of the newest entry.
 	last uint64
@@ -302,7 +302,7 @@ func (l *Log) Rewind(logs []Progress, lastBatch int64) {
 			a.lost = a.missed
 			// The batch lacked the entries that were still on their way.
 			since := min(cmp.Or(p.Seen, lastBatch), lastBatch) - Arrival.Milliseconds()
-			if p.Number < a.overdue.last && a.overdue.written >= since {
+			if p.Number < a.overdue.last && a.overdue.written >= since { // or it was an earlier outage
 				since = min(since, a.overdue.published)
 			}
 			a.gap = Gap{Since: max(0, since), Until: l.progress(l.self, 0).Seen}

@@ -29,6 +29,15 @@ func (l *Log) noteRetried(messages []message.Message, numbers []uint64) {
 	}
 }
 
+// MayBeRetried reports whether a channel's message from a time may have a second copy, even if both
+// have left the memory.
+func (l *Log) MayBeRetried(channel string, at int64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	c := l.memory.channels[channel]
+	return c != nil && at <= c.copiedAt
+}
+
 // A publish is what two copies have in common.
 type publish struct{ from, key string }
 
