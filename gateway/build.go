@@ -182,7 +182,6 @@ func (b *builder) connect(opts Options) error {
 		}
 		b.cluster = cluster
 	}
-	b.history.UseCluster(b.cluster, b.answers)
 	b.drainer = b.newDrainer()
 	b.ready.draining = b.drainer.IsDraining
 	if b.cfg.Rebalance.Policy == settings.RebalanceEven {
@@ -224,6 +223,9 @@ func (b *builder) connect(opts Options) error {
 	b.admin = b.newAdmin()
 	b.outbox = b.newOutbox()
 	askHasData.Handle(b.answers, b.answerHasData)
+	if b.history != nil {
+		askFind.Answer(b.answers, b.history.AnswerFind)
+	}
 	b.watchDependencies()
 	if b.cluster == nil {
 		if b.history != nil {
@@ -283,7 +285,7 @@ func (b *builder) newHistory() *history.History {
 	cfg := history.Config{
 		Boot: b.boot, Rules: rules, Compile: auth.MatchChannels, Bytes: *b.cfg.Capacity.HistoryBytes,
 		Remember: b.keys.Learn, OnGivenUp: b.restart, Logger: b.logger, Registerer: b.registry, DB: b.db,
-		OnChange: b.messageChanged, OnEnd: b.reportEnd, Tracer: b.tracer,
+		OnChange: b.messageChanged, OnEnd: b.reportEnd, Tracer: b.tracer, AskToFind: b.askToFind,
 		OnRead: b.memberRead, OnTouch: func(channel string, isEvent bool) { b.rooms.Touch(channel, isEvent) },
 	}
 	cfg.AddFormerRules(b.ctx)

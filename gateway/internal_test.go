@@ -21,7 +21,9 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/limits"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/edge/session"
+	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
+	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -253,4 +255,24 @@ func TestWebhookOfAnAppOnlyReportsItsChannels(t *testing.T) {
 	target := b.webhookTarget(settings.Webhook{App: "2", Events: []settings.WebhookEvent{settings.ClientEvent}}, nil)
 	require.True(t, target.Wants(settings.ClientEvent, "shop:a"))
 	require.False(t, target.Wants(settings.ClientEvent, "blog:a"))
+}
+
+// replying is a cluster whose gateways give the same replies to each question.
+type replying struct {
+	Cluster
+	replies []ask.Reply
+}
+
+func (c replying) Ask(context.Context, string, []byte, ...hub.Boot) ([]ask.Reply, error) {
+	return c.replies, nil
+}
+
+// A gateway of ba286212 lacks the question. Unlike one that cannot be reached, it causes no error.
+func TestOneGatewayHidesNoMessageOfAnother(t *testing.T) {
+	for failure, want := range map[error]error{ask.ErrUnknownKind: nil, ask.ErrUnreachable: ask.ErrUnreachable} {
+		g := &Gateway{cluster: replying{replies: []ask.Reply{{Err: failure}, {Body: []byte(`[{"boot":7}]`)}}}}
+		found, err := g.askToFind(t.Context(), history.FindRequest{}, nil)
+		require.ErrorIs(t, err, want)
+		require.Equal(t, []history.FoundMessage{{Boot: 7}}, found)
+	}
 }

@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -15,7 +16,9 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/outbox"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
+	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // openDB opens the database, or returns nil if there is none. It does not connect yet.
@@ -84,6 +87,23 @@ func (g *Gateway) othersHaveData(opts Options) func(context.Context) (have, isFi
 
 func (g *Gateway) answerHasData(ctx context.Context, _ string, _ ask.None) (bool, error) {
 	return g.db != nil && g.db.HasData(ctx), nil
+}
+
+// askFind asks for a message that may only be in the memory of other gateways.
+const askFind ask.Kind[history.FindRequest, []history.FoundMessage] = "message.find"
+
+// askToFind implements [history.Config.AskToFind].
+func (g *Gateway) askToFind(
+	ctx context.Context, q history.FindRequest, to []hub.Boot,
+) (found []history.FoundMessage, err error) {
+	results, err := askFind.Ask(ctx, g.cluster, q, to...)
+	for _, r := range results {
+		if r.Err != nil && !errors.Is(r.Err, ask.ErrUnknownKind) { // ba286212 lacks the question
+			err = r.Err
+		}
+		found = append(found, r.Answer...)
+	}
+	return found, err
 }
 
 // reviewRemovedRules warns if earlier rules kept messages, and now none does. Otherwise, that is

@@ -6,36 +6,26 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/hub"
 )
 
 // Gateways don't remove a message from their memory at the same moment. In a channel that is not
 // kept, one gateway can still show a message when another one is asked to delete it.
 
-// askFind returns a message and its copies, without payloads. It is part of the mesh's wire format.
-const askFind ask.Kind[findRequest, []foundMessage] = "message.find"
-
 // maxFinds limits the open questions, so that requests for unknown IDs cannot fill the links.
 const maxFinds = 4
 
-type findRequest struct {
+// A FindRequest asks another gateway for a message and its copies. It is part of the mesh's wire
+// format.
+type FindRequest struct {
 	Channel string `json:"channel"`
 	MID     string `json:"mid"`
 }
 
-type foundMessage struct {
+// A FoundMessage is one of the answers to a [FindRequest]. It has no payload.
+type FoundMessage struct {
 	Boot   uint64         `json:"boot"`
 	Record message.Record `json:"record"`
-}
-
-// UseCluster lets the history ask other gateways, and answer them. Call it before the cluster
-// starts. h and cluster may be nil.
-func (h *History) UseCluster(cluster ask.Cluster, answers ask.Handlers) {
-	if h != nil {
-		h.cluster = cluster
-		askFind.Answer(answers, h.answerFind)
-	}
 }
 
 // A Target is a message for [History.Change].
@@ -56,7 +46,7 @@ func (h *History) FindTarget(ctx context.Context, channel, mid string) (Target, 
 	if !mustAsk {
 		return Target{Message: m}, err
 	}
-	list, err := h.findElsewhere(ctx, findRequest{Channel: channel, MID: mid})
+	list, err := h.findElsewhere(ctx, FindRequest{Channel: channel, MID: mid})
 	target := Target{Message: m, mayLackCopies: err != nil}
 	for _, x := range list {
 		if x.MID != mid {
@@ -82,14 +72,14 @@ func (h *History) mayHaveCopiesElsewhere(m *message.Message) bool {
 
 // findElsewhere returns the latest version of each copy that another gateway has. If a gateway does
 // not answer, it returns an error and the copies of the others.
-func (h *History) findElsewhere(ctx context.Context, q findRequest) ([]message.Message, error) {
+func (h *History) findElsewhere(ctx context.Context, q FindRequest) ([]message.Message, error) {
 	var replicas []hub.Boot
 	for _, p := range h.log.View().Peers {
 		if p.Replica {
 			replicas = append(replicas, p.Boot)
 		}
 	}
-	if len(replicas) == 0 {
+	if len(replicas) == 0 || h.cfg.AskToFind == nil {
 		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), syncTimeout)
@@ -98,24 +88,16 @@ func (h *History) findElsewhere(ctx context.Context, q findRequest) ([]message.M
 		return nil, ctx.Err()
 	}
 	defer h.finds.Leave()
-	results, err := askFind.Ask(ctx, h.cluster, q, replicas...)
-	if err != nil {
-		return nil, err
-	}
+	answers, unanswered := h.cfg.AskToFind(ctx, q, replicas)
 	var list []message.Message
-	for _, r := range results {
-		if r.Err != nil && !errors.Is(r.Err, ask.ErrUnknownKind) { // ba286212 lacks the question
-			err = r.Err
+	for _, found := range answers {
+		m, err := found.Record.Decode(hub.Boot(found.Boot))
+		if err != nil {
+			return nil, err
 		}
-		for _, found := range r.Answer {
-			m, err := found.Record.Decode(hub.Boot(found.Boot))
-			if err != nil {
-				return nil, err
-			}
-			list = addVersion(list, m)
-		}
+		list = addVersion(list, m)
 	}
-	return list, err
+	return list, unanswered
 }
 
 // addVersion adds a message to a list, or updates the version that the list has.
@@ -128,15 +110,15 @@ func addVersion(list []message.Message, m message.Message) []message.Message {
 	return list
 }
 
-// answerFind answers [askFind].
-func (h *History) answerFind(q findRequest) (list []foundMessage) {
+// AnswerFind answers [Config.AskToFind] of another gateway.
+func (h *History) AnswerFind(q FindRequest) (list []FoundMessage) {
 	m, found := h.log.Find(q.Channel, q.MID)
 	if !found {
 		return nil
 	}
 	for _, x := range slices.Insert(h.copiesOf(&m), 0, m) {
 		x.Payload = nil
-		list = append(list, foundMessage{Boot: uint64(x.Boot), Record: x.Record()})
+		list = append(list, FoundMessage{Boot: uint64(x.Boot), Record: x.Record()})
 	}
 	return list
 }

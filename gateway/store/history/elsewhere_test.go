@@ -11,38 +11,34 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/hub"
 )
 
-// answering is a cluster with one other gateway, which has these handlers. With a handler for
-// "hangs", it has another one that does not answer.
-type answering ask.Handlers
-
-// Ask implements [ask.Cluster].
-func (a answering) Ask(ctx context.Context, kind string, body []byte, _ ...hub.Boot) ([]ask.Reply, error) {
-	reply := ask.Reply{Err: ask.ErrUnknownKind}
-	if handle := a[kind]; handle != nil {
-		reply.Body, reply.Err = handle(ctx, "", body)
+// asks lets a gateway get the answers of some others. err stands for one that does not answer.
+func (n *node) asks(err error, others ...*node) {
+	n.cfg.AskToFind = func(_ context.Context, q FindRequest, _ []hub.Boot) (list []FoundMessage, _ error) {
+		for _, other := range others {
+			list = append(list, other.AnswerFind(q)...)
+		}
+		return list, err
 	}
-	if _, hangs := a["hangs"]; hangs {
-		return []ask.Reply{{Err: context.DeadlineExceeded}, reply}, nil
-	}
-	return []ask.Reply{reply}, nil
 }
 
 // findTarget calls [History.FindTarget] while frames are delivered.
-func (n *node) findTarget(mid string) (target Target, err error) {
-	done := make(chan struct{}, 1)
+func (n *node) findTarget(mid string) (Target, error) {
+	var target Target
+	done := make(chan error, 1)
 	go func() {
+		var err error
 		target, err = n.FindTarget(n.cluster.t.Context(), "r", mid)
-		done <- struct{}{}
+		done <- err
 	}()
 	for synctest.Wait(); len(done) == 0; synctest.Wait() {
 		n.cluster.settle()
 		time.Sleep(time.Millisecond)
 	}
+	err := <-done
 	return target, err
 }
 
@@ -98,9 +94,7 @@ func TestDeletionReachesCopiesThatOnlyAnotherGatewayHas(t *testing.T) {
 				large, small := acceptTwice(t, x.messages)
 				publish(t, small.hub, "r", "bob", "a", "b")
 				small.cluster.settle()
-				handlers := ask.Handlers{}
-				small.UseCluster(answering(handlers), ask.Handlers{})
-				large.UseCluster(nil, handlers)
+				small.asks(nil, large)
 				if x.isEdited {
 					time.Sleep(dedupe.TTL)
 					small.changeTarget(x.mid, `"another secret"`)
@@ -114,23 +108,17 @@ func TestDeletionReachesCopiesThatOnlyAnotherGatewayHas(t *testing.T) {
 	}
 }
 
-// A gateway of ba286212 lacks the question, and another one may not answer.
 func TestChangeWithoutAnAnswerAboutCopies(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		large, small := acceptTwice(t, 2)
 		publish(t, small.hub, "r", "bob", "a", "b")
 		small.cluster.settle()
-		handlers := ask.Handlers{}
-		small.UseCluster(answering(handlers), ask.Handlers{})
+		small.asks(context.DeadlineExceeded)
 		_, err := small.findTarget("first")
-		require.ErrorIs(t, err, ErrNotFound)
-
-		handlers["hangs"] = nil
-		_, err = small.findTarget("first")
 		require.ErrorIs(t, err, ErrBehind)
 		require.True(t, small.changeTarget("retry", ""), "the deletion may have missed a copy")
 
-		large.UseCluster(nil, handlers)
+		small.asks(context.DeadlineExceeded, large)
 		require.True(t, small.changeTarget("retry", ""))
 		require.NotContains(t, large.page(false), "first", "a repetition deletes the copies that are reported")
 	})

@@ -31,7 +31,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
-	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/archiver"
@@ -54,6 +53,9 @@ type Config struct {
 	// Remember records the key of a member's publish at some time. If it repeats another one, it
 	// returns that one's message id and true.
 	Remember func(member, channel, key, mid string, at time.Time) (first string, duplicate bool)
+	// AskToFind returns what [History.AnswerFind] returns on some other gateways. If one does not
+	// answer, it also returns an error.
+	AskToFind func(ctx context.Context, q FindRequest, to []hub.Boot) ([]FoundMessage, error)
 	// DB is the database, which rules with Keep need. Nil if there is none.
 	DB *postgres.DB
 	// OnGivenUp is called when the other gateways have treated this one as stopped, because they did
@@ -116,10 +118,9 @@ type History struct {
 	gathers shared[struct{}, struct{}]
 	// finds limits the questions for messages that only other gateways may have.
 	finds *fair.Gate
-	// hub is set by Start. others and cluster are nil if the gateway is standalone.
-	hub     *hub.Hub
-	others  replica.Peers
-	cluster ask.Cluster
+	// hub is set by Start. others is set by Connect, unless the gateway is standalone.
+	hub    *hub.Hub
+	others replica.Peers
 }
 
 var (
