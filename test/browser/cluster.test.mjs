@@ -185,7 +185,7 @@ test('members of a killed gateway are only seen to leave if they do not reconnec
   await cleo.context().close();
   process.kill(cluster.pidOf(gateway), 'SIGKILL');
   await say(ada, 'while Ben is away');
-  await ben.getByText(/Moved from|Reconnected to/).waitFor();
+  await ben.getByText(new RegExp(`(Moved from|Reconnected to) ${gateway}`)).waitFor();
   await seeMessage(ben, 'while Ben is away');
   assert.ok(await ben.getByText('You were disconnected').isHidden());
   await say(ben, 'back again');
