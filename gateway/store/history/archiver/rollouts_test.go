@@ -74,6 +74,33 @@ func TestOldBatchCausesNoGap(t *testing.T) {
 	assert.Equal(t, breaks, g.log.Breaks(), "subscribers get a gap for each break")
 }
 
+// A gateway that was given up stores messages alone. One of its statuses still arrives, so the
+// archiver's batches list its log at a number for which nobody has sent a gap.
+func TestNextArchiverSendsNoSecondGap(t *testing.T) {
+	c := newCluster(t)
+	g, next, alone := c.join(1), c.join(2), c.join(3)
+	alone.publish("k", 1)
+	c.settle()
+	status := g.write().Status
+	c.crash(alone)
+	past := func(number uint64) archiver.Past {
+		logs := []log.Progress{{Boot: alone.boot, Number: number, Seen: c.now.UnixMilli()}}
+		return archiver.Past{Past: log.Past{Logs: logs, Clean: true}, Token: [16]byte{0, byte(number)}}
+	}
+	status.Logs = past(5).Logs
+	g.Receive(alone.boot, &status)
+	before, last := next.log.Breaks(), past(9)
+	g.Examine([]archiver.Past{last})
+	g.publish("k", 1)
+	c.pass(time.Second)
+	breaks := next.log.Breaks()
+	require.Len(t, breaks, len(before)+1)
+	b := g.write()
+	c.stop(g)
+	next.Examine([]archiver.Past{last, {Past: log.Past{Logs: b.Logs}, Token: b.Token}})
+	assert.Equal(t, breaks, next.log.Breaks())
+}
+
 // A rollout replaces all gateways while the archive is away. The last one gets its copy from a
 // gateway that has never reached the archive.
 func TestRolloutDuringAnOutageRecordsNoLoss(t *testing.T) {

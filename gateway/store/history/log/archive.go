@@ -190,6 +190,11 @@ func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Ba
 		b.Messages = append(b.Messages, l.savedEnds(o, last)...)
 		b.Messages = append(b.Messages, l.savedReplaced(o, last)...)
 		p := l.progress(o, last)
+		if o.state == complete {
+			// Its gateway may have reported later entries that it has stored alone. The next archiver
+			// would take those for a new loss: see [Log.Foreign].
+			p.Number = min(last, o.has)
+		}
 		missed := a.unrecorded()
 		if missed.Last > 0 && last > a.has {
 			p.Missed = min(missed.Last, last)
