@@ -191,8 +191,8 @@ func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Ba
 		b.Messages = append(b.Messages, l.savedReplaced(o, last)...)
 		p := l.progress(o, last)
 		if o.state == complete {
-			// Its gateway may have reported later entries that it has stored alone. The next archiver
-			// would take those for a new loss: see [Log.Foreign].
+			// Its gateway may have reported later entries that it has stored alone. The next
+			// archiver would take those for a new loss: see [Log.Foreign].
 			p.Number = min(last, o.has)
 		}
 		missed := a.unrecorded()
