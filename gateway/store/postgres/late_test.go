@@ -121,8 +121,9 @@ func testLateNotices(t *testing.T, s *store) {
 		_, err = s.Pass(ctx, postgres.Period{After: after, Until: until}, func(string) bool { return true })
 		require.NoError(t, err)
 	}
+	now := time.Now()
 	claim := func() []*postgres.Notice {
-		now := time.Now()
+		now = now.Add(time.Second)
 		claimed, err := s.ClaimNotices(ctx, postgres.Claim{
 			After: []postgres.Membership{{Channel: "room"}}, Each: 1, MaxUnread: 10,
 			Now: now.UnixMilli(), Until: now.Add(time.Hour).UnixMilli(),
@@ -139,7 +140,13 @@ func testLateNotices(t *testing.T, s *store) {
 
 	require.NoError(t, s.SettleNotices(ctx, first, nil))
 	pass(list[1].At)
-	require.Len(t, claim(), 1)
+	second := claim()
+	require.Len(t, second, 1)
 	require.NoError(t, s.SettleNotices(ctx, first, nil)) // an earlier attempt arrives
 	require.Empty(t, claim(), "the second notice is on its way")
+
+	require.NoError(t, s.SettleNotices(ctx, nil, second))
+	require.Len(t, claim(), 1, "it was put back")
+	require.NoError(t, s.SettleNotices(ctx, nil, second)) // an earlier attempt arrives
+	require.Empty(t, claim(), "its repetition is on its way")
 }

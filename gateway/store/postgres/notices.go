@@ -147,8 +147,8 @@ type Notice struct {
 	Attempts int
 	Due      int64
 
-	until             millis
-	firstMID, lastMID string
+	until, claimedUntil millis
+	firstMID, lastMID   string
 }
 
 // A Claim selects up to Each notices in each of some channels.
@@ -194,7 +194,7 @@ func (db *DB) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice, er
 	channels, members := columnsOf(claim.After)
 	args := []any{channels, members, claim.Each, claim.IsRetry, millis(claim.Now), millis(claim.Until), claim.MaxUnread}
 	err = db.rooms.use(ctx, "reading notices", func(c *conn) error {
-		var n Notice
+		n := Notice{claimedUntil: millis(claim.Until)}
 		into := []any{&n.Channel, &n.Member, &n.until, &n.Attempts, &n.Unread, &n.firstMID, &n.lastMID}
 		err := c.readCommitted(ctx, statement{take, args, into, func() {
 			if n.lastMID != "" && n.Unread == 0 { // the member has sent all that were looked at
@@ -240,29 +240,31 @@ func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error
 
 // SettleNotices deletes the notices that are done, and saves the attempts and due times of the
 // others. If a pass has extended one that is done, its new messages remain. A call that arrives
-// late leaves the notices about later messages alone.
+// late changes no notice about later messages, and does not end a later claim.
 func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 	const settle = `WITH given AS (
 			SELECT g.*, n.ctid AS place, n.until > g.until AS extended
-			FROM unnest($1::text[], $2::text[], $3::timestamptz[], $4::timestamptz[], $5::int[]) WITH ORDINALITY
-				g (channel, member, until, due, attempts, i),
+			FROM unnest($1::text[], $2::text[], $3::timestamptz[], $4::timestamptz[], $5::int[], $7::timestamptz[])
+				WITH ORDINALITY g (channel, member, until, due, attempts, claimed_until, i),
 				LATERAL (SELECT ctid, * FROM starling.notices n WHERE n.channel = g.channel AND n.member = g.member LIMIT 1) n
-			WHERE n.after < g.until
+			WHERE n.after < g.until AND (i <= $6 OR n.due = g.claimed_until)
 		), gone AS (
 			DELETE FROM starling.notices WHERE ctid = ANY (ARRAY(SELECT place FROM given WHERE i <= $6 AND NOT extended))
 		) UPDATE starling.notices n SET due = g.due, attempts = CASE WHEN i > $6 THEN g.attempts ELSE 0 END,
 			after = CASE WHEN i > $6 THEN n.after ELSE g.until END
 		FROM given g WHERE n.ctid = g.place AND (i > $6 OR extended)`
 	var (
-		channels, members []string
-		until, due        []millis
-		attempts          []int
+		channels, members        []string
+		until, due, claimedUntil []millis
+		attempts                 []int
 	)
 	for _, n := range slices.Concat(done, again) {
 		channels, members = append(channels, n.Channel), append(members, n.Member)
 		until, due, attempts = append(until, n.until), append(due, millis(n.Due)), append(attempts, n.Attempts)
+		claimedUntil = append(claimedUntil, n.claimedUntil)
 	}
+	args := []any{channels, members, until, due, attempts, len(done), claimedUntil}
 	return db.rooms.use(ctx, "saving the progress of notices", func(c *conn) error {
-		return c.readCommitted(ctx, statement{sql: settle, args: []any{channels, members, until, due, attempts, len(done)}})
+		return c.readCommitted(ctx, statement{sql: settle, args: args})
 	})
 }
