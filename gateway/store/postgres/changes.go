@@ -20,6 +20,9 @@ import (
 //
 // A removal that finds no row waits for an addition over HTTP that is about to commit: see
 // [DB.tryChange]. The exception frees that lock at once, or a bulk removal would run out of locks.
+//
+// With REPEATABLE READ, DELETE cannot see a row that is newer than the transaction. An INSERT that
+// meets such a row raises a serialization failure. Otherwise, the exception undoes the INSERT.
 const membershipQueue = `
 	CREATE TABLE IF NOT EXISTS starling.membership_counts (
 		member text COLLATE "C" NOT NULL,
@@ -90,8 +93,11 @@ const membershipQueue = `
 			END IF;
 			BEGIN
 				PERFORM pg_advisory_xact_lock_shared(` + membershipLock + `);
+				IF current_setting('transaction_isolation') IN ('repeatable read', 'serializable') THEN
+					INSERT INTO starling.memberships (channel, member) VALUES ($1, $2) ON CONFLICT DO NOTHING;
+				END IF;
 				RAISE no_data_found;
-			EXCEPTION WHEN no_data_found THEN
+			EXCEPTION WHEN no_data_found OR integrity_constraint_violation THEN
 			END;
 		END LOOP;
 		INSERT INTO starling.membership_changes (added, id, channel, member) VALUES (false, starling.next_change(), $1, $2);

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -85,6 +86,28 @@ func TestMembershipFunctions(t *testing.T) {
 	}
 	adding.Wait()
 	require.EqualValues(t, 2, added.Load(), "concurrent transactions keep the limit")
+}
+
+// If such a removal succeeded, the member would get the messages that its transaction publishes.
+func TestRemovalFailsIfItsSnapshotHidesTheMembership(t *testing.T) {
+	t.Parallel()
+	server := postgrestest.Start(t)
+	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "starling"}
+	s := &store{open(t, cfg), server, cfg}
+	s.sql(`CREATE TABLE users (id text PRIMARY KEY); INSERT INTO users VALUES ('ann'), ('ben');
+		ALTER TABLE $.memberships ADD FOREIGN KEY (member) REFERENCES users`)
+	for _, level := range []string{"REPEATABLE READ", "SERIALIZABLE"} {
+		isolate := "SET TRANSACTION ISOLATION LEVEL " + level + "; "
+		backend := s.begin(t, isolate+"TABLE users")
+		s.sql("SELECT $.add_member('c', 'ann')")
+		require.ErrorContains(t, backend("SELECT starling.remove_member('c', 'ann')"), "SQLSTATE 40001")
+		require.NoError(t, backend("ROLLBACK"))
+
+		for member, want := range map[string]string{"ann": "t", "ben": "f", "unknown": "f"} {
+			require.Equal(t, []string{want}, s.sql(isolate+"SELECT $.remove_member('c', '"+member+"')"), member)
+		}
+		require.Empty(t, s.sql("SELECT member FROM $.memberships"))
+	}
 }
 
 // A costs measures the blocks that statements read.
@@ -198,6 +221,35 @@ func TestLockedMembershipsDoNotHoldUpOthers(t *testing.T) {
 	require.NoError(t, err)
 	require.NoError(t, backend("COMMIT"))
 	waiting.Wait()
+}
+
+func TestQueuedChangeStillWaitsForALock(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for five seconds")
+	}
+	t.Parallel()
+	c := startCosts(t)
+	c.server.SQL(`CREATE SEQUENCE attempts;
+		CREATE FUNCTION hinder() RETURNS trigger LANGUAGE plpgsql AS $f$ BEGIN
+			IF NEW.member <> 'ann' THEN
+				PERFORM pg_sleep(0.25);
+			ELSIF nextval('public.attempts') = 1 THEN
+				RAISE lock_not_available;
+			END IF;
+			RETURN NEW;
+		END $f$`)
+	c.sql("CREATE TRIGGER hinder BEFORE INSERT ON $.memberships FOR EACH ROW EXECUTE FUNCTION hinder()")
+	add := func(member string) {
+		_, err := c.AddMember(t.Context(), postgres.Membership{Channel: "c", Member: member})
+		assert.NoError(t, err, member)
+	}
+	var earlier sync.WaitGroup
+	defer earlier.Wait()
+	for i := range 30 {
+		earlier.Go(func() { add(strconv.Itoa(i)) })
+	}
+	eventually(t, func() bool { return len(c.sql("SELECT member FROM $.memberships")) > 0 })
+	add("ann")
 }
 
 func TestReactionsCostAnInboxNothing(t *testing.T) {
