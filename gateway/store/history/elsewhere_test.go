@@ -4,13 +4,17 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/hub"
 )
@@ -121,6 +125,33 @@ func TestChangeWithoutAnAnswerAboutCopies(t *testing.T) {
 		small.asks(context.DeadlineExceeded, large)
 		require.True(t, small.changeTarget("retry", ""))
 		require.NotContains(t, large.page(false), "first", "a repetition deletes the copies that are reported")
+	})
+}
+
+func TestOneMembersUnknownIDsDoNotBlockOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		large, small := acceptTwice(t, 1)
+		publish(t, small.hub, "r", "bob", "a", "b")
+		small.cluster.settle()
+		var asked atomic.Int32
+		small.cfg.AskToFind = func(ctx context.Context, q FindRequest, _ []hub.Boot) ([]FoundMessage, error) {
+			asked.Add(1)
+			if !sleep.For(ctx, 150*time.Millisecond) {
+				return nil, ctx.Err()
+			}
+			return large.AnswerFind(q), nil
+		}
+		var flood sync.WaitGroup
+		defer flood.Wait()
+		for range 1000 {
+			flood.Go(func() { _, _ = small.FindTarget(fair.For(t.Context(), "eve"), "r", "unknown") })
+		}
+		for asked.Load() < maxFinds {
+			small.cluster.settle()
+			time.Sleep(time.Millisecond)
+		}
+		require.False(t, small.changeTarget("first", ""))
+		require.NotContains(t, large.page(false), "first")
 	})
 }
 
