@@ -399,14 +399,7 @@ func (g *simGateway) beginReplay(j *simJoin, channel string) bool {
 		s.ledger.checkResult(g, j, result)
 	}
 	var latest []*simMessage
-	if result == log.Recovered {
-		// An interrupted replay of the latest messages continues without those of broken logs.
-		breaks := g.store.Breaks()
-		j.c.receive(func() {
-			isBroken := func(m *simMessage) bool { return slices.Contains(breaks, uint64(m.boot)) }
-			j.c.wanted = slices.DeleteFunc(j.c.wanted, isBroken)
-		})
-	} else {
+	if result != log.Recovered {
 		limit := s.r.IntN(10)
 		latest = s.ledger.checkPage(g, j.c.channel)
 		latest = latest[max(0, len(latest)-limit):]

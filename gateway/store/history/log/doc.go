@@ -82,9 +82,6 @@
 // know whether they are cut off. Nobody recovers until more gateways run than have vanished, or
 // until all have been replaced.
 //
-// If a client's replay of the latest messages is interrupted, it resumes without the messages of
-// broken logs. Each gateway has another part of such a log, so it could otherwise get some twice.
-//
 // If two gateways accept a publish and its retry, a client that resumes can get both copies: if its
 // first copy is lost or removed, or if the message is open or changed. See retries.go.
 //

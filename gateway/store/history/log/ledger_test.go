@@ -93,6 +93,7 @@ func (l *ledger) checkResult(g *simGateway, j *simJoin, result log.Result) {
 	wasLongAway := l.s.scarce && l.s.now-j.c.left > l.s.moment
 	followsTrouble := l.lossAt < l.s.troubled+calm || l.returned > 0 && l.lossAt < l.returned+3*time.Second
 	wasAwayAtLoss := j.c.left <= l.lossAt && followsTrouble
+	lacksBroken := func(m *simMessage) bool { return j.c.misses(m) && slices.Contains(g.store.Breaks(), uint64(m.boot)) }
 	switch {
 	case result == log.Recovered:
 		l.s.result.recovered++
@@ -102,6 +103,7 @@ func (l *ledger) checkResult(g *simGateway, j *simJoin, result log.Result) {
 		l.s.result.evicted++
 	case result == log.Evicted && l.s.db != nil && log.WatermarkOf(j.offset) < l.s.db.since: // not all were loaded
 	case result == log.Broken && wasAwayAtLoss:
+	case result == log.Broken && j.c.isReplayed && slices.ContainsFunc(j.c.wanted, lacksBroken):
 	case !l.s.wasDisturbed():
 		l.s.fail("gateway %d did not recover client %d in channel %d: %s", g.id, j.c.id, j.c.channel, result)
 	}

@@ -186,9 +186,10 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 // the author. They also get a gap for a message whose edit or deletion has already left the memory.
 //
 // The rest of a broken log can arrive at any time. Subscribers only get its changes. They got a gap
-// when it broke, and may have loaded its messages from the archive since.
+// when it broke, and may have loaded its messages from the archive since. They get another gap if
+// one of its messages hides a retry.
 func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
-	hidden, isLate := l.cfg.Host.IsRetry(m), false
+	hidden, needsGap := l.cfg.Host.IsRetry(m), false
 	l.cfg.Host.Deliver(m, func() (string, bool) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -203,16 +204,20 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 			return "", false
 		}
 		isDue := isNew && !hidden && !isPast
-		isLate = isDue && (isOvertaken || o.isOverdue && o.state < incomplete)
-		if isLate && !m.IsDeleted() {
+		needsGap = isDue && (isOvertaken || o.isOverdue && o.state < incomplete)
+		if hidden {
+			e := l.at(p)
+			needsGap = e != nil && e.isHiddenByBroken()
+		}
+		if needsGap && !m.IsDeleted() {
 			return "", false
 		}
-		if isLate {
+		if needsGap {
 			m.From = ""
 		}
 		return l.offset(m.Channel, now), isDue
 	})
-	if isLate {
+	if needsGap {
 		l.cfg.Host.Gap(m.Channel, func() (missed bool) { return true })
 	}
 }

@@ -69,7 +69,7 @@ func (h *fakeHost) Gap(channel string, apply func() bool) {
 	}
 }
 
-func (h *fakeHost) IsRetry(m *message.Message) bool { return m.Key == "retry" }
+func (h *fakeHost) IsRetry(m *message.Message) bool { return m.Key == "retry" && m.Boot != stopped }
 
 func (h *fakeHost) HasRoom(hub.Boot) bool { return h.room > 0 }
 func (h *fakeHost) OffsetAll()            { h.offsets++ }

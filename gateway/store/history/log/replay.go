@@ -98,6 +98,8 @@ type Replay struct {
 	unknownUntil int64
 	// latest is set for a replay of the latest messages, which includes those of broken logs.
 	latest bool
+	// lastBroken is the newest of those from a broken log, or nil. [Log.Resume] would leave it out.
+	lastBroken *entry
 	// begin is the channel's end when such a replay started. Changes up to there are left out, because
 	// the messages have their new content. So are pieces, unless their message is listed in open.
 	begin offset
@@ -155,16 +157,17 @@ func (l *Log) Latest(channel string, limit int) *Replay {
 			if limit <= 0 {
 				break
 			}
-			if !e.hidden && e.piece {
+			// The offset must not cover a hidden copy yet, because another gateway may show that one.
+			if e.hidden || e.piece {
 				latest = append(latest, e)
-			} else if !e.hidden && !e.change {
+			} else if !e.change {
 				latest, limit = append(latest, e), limit-1
 				if g := l.growingOf(e); g != nil {
 					r.open = append(r.open, g)
 				}
 			}
 		}
-		latest = slices.DeleteFunc(latest, func(e *entry) bool { return !r.shows(e) })
+		latest = slices.DeleteFunc(latest, func(e *entry) bool { return e.piece && !r.shows(e) })
 	}
 	r.restart(latest)
 	return r
@@ -185,8 +188,12 @@ func (r *Replay) restart(lacked []*entry) {
 		watermark = min(watermark, first.at-1)
 	}
 	r.at, r.unknownUntil = l.end(r.channel, l.cfg.Now(), watermark, nil), l.unknownUntil(c)
+	r.lastBroken = nil
 	for _, e := range lacked {
 		r.at.set(e.origin, e.number-1, e.at)
+		if r.lastBroken == nil && e.origin.state == broken && !e.hidden {
+			r.lastBroken = e
+		}
 	}
 	if c != nil {
 		r.noteLateCopies(c, r.next-c.removed)
@@ -203,11 +210,11 @@ func (r *Replay) Offset() string {
 	return r.offset()
 }
 
-// offset returns one that no gateway accepts while the client is between two copies of a message.
-// If the replay is interrupted there, the client gets a gap.
+// offset returns one that no gateway accepts while the client is between two copies of a message,
+// or lacks a message of a broken log. If the replay is interrupted there, the client gets a gap.
 func (r *Replay) offset() string {
 	at := r.at
-	if slices.ContainsFunc(r.late, r.isBetween) {
+	if slices.ContainsFunc(r.late, r.isBetween) || r.lastBroken != nil && r.lacks(r.lastBroken) {
 		at.sum = ^at.sum
 	}
 	return at.encode()
@@ -225,9 +232,9 @@ type Replayed struct {
 }
 
 // Next returns the next messages, oldest first, until they exceed some bytes. more is false if
-// there are no others; to be sure, call it while the channel is locked. If the next messages were
-// removed in the meantime, it returns none and cut, and the replay continues at the end of the
-// channel.
+// there are no others; to be sure, call it while the channel is locked. If the client would miss a
+// message, such as one that was removed in the meantime, it returns none and cut. The replay then
+// continues at the end of the channel.
 func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 	l := r.log
 	l.mu.Lock()
@@ -250,6 +257,10 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 		if !r.lacks(e) {
 			continue
 		}
+		if !r.begin.has(e.origin, e.number, e.at) && e.isHiddenByBroken() {
+			r.restart(nil)
+			return nil, false, true
+		}
 		if bytes <= 0 {
 			more = true
 			break
@@ -262,6 +273,9 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 		}
 	}
 	r.checked(c, i)
+	if !more && len(list) > 0 {
+		list[len(list)-1].Offset = r.offset() // hidden copies may have followed
+	}
 	return list, more, false
 }
 

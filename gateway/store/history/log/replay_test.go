@@ -176,3 +176,69 @@ func TestAClientNeverMissesBothCopiesWithoutAGap(t *testing.T) {
 	require.Equal(t, later.Position, list[0].Position)
 	require.Equal(t, Recovered, resume(list[0].Offset))
 }
+
+// resumed returns what a client gets after an offset, or isGap.
+func (s *testStore) resumed(offset string) (list []Replayed, isGap bool) {
+	r, result := s.Resume("a", offset)
+	if result != Recovered {
+		return nil, true
+	}
+	list, _, isGap = r.Next(1000)
+	return list, isGap
+}
+
+// The connection breaks after the reply to a join, before the latest messages arrive.
+func TestInterruptedJoinGetsARetriedMessageOnce(t *testing.T) {
+	s := newTestStore(t)
+	first, retry := sized("a", 10, s.now), numbered(other, "a", 1, s.now.Add(time.Second))
+	first.Key, retry.Key = "retry", "retry"
+	s.cfg.CopyWindow = time.Minute
+	require.True(t, s.accept(first, nil))
+	require.NoError(t, s.arrive(retry))
+	r := s.Latest("a", 1)
+	joined := r.Offset()
+	whole, _, _ := r.Next(1000)
+	require.Equal(t, replayed(first, s.Offset("a")), whole)
+	for range 2 {
+		list, _ := s.resumed(joined)
+		require.Len(t, list, 1)
+		s.Prefer(retry.Position, first.Position) // as on another gateway
+	}
+}
+
+// receiveBroken stores a message that arrives after its log has broken.
+func (s *testStore) receiveBroken(t *testing.T, m *message.Message) {
+	t.Helper()
+	s.tell(&Inventory{Replica: true, Breaks: []uint64{uint64(stopped)}}, 0, broken, 0)
+	require.NoError(t, s.ReceiveRecords(other, &Records{Origin: stopped, To: 1, Messages: records(m)}))
+}
+
+func TestInterruptedJoinGetsAGapForABrokenLog(t *testing.T) {
+	s := newTestStore(t)
+	s.receiveBroken(t, numbered(stopped, "a", 1, s.now))
+	s.publish("a")
+	r := s.Latest("a", 2)
+	_, isGap := s.resumed(r.Offset())
+	require.True(t, isGap)
+	list, _, _ := r.Next(1)
+	rest, _ := s.resumed(list[0].Offset)
+	require.Len(t, rest, 1)
+}
+
+// Clients get neither copy, although the retry was confirmed.
+func TestRetryOfABrokenLogsMessageCausesAGap(t *testing.T) {
+	s := newTestStore(t)
+	first, retry := numbered(stopped, "a", 1, s.now), numbered(other, "a", 1, s.now.Add(time.Second))
+	first.Key, retry.Key = "retry", "retry"
+	s.receiveBroken(t, first)
+	before := s.Offset("a")
+	require.NoError(t, s.arrive(retry))
+	require.Equal(t, 1, s.host.cuts, "a subscriber")
+	_, isGap := s.resumed(before)
+	require.True(t, isGap, "a client that was away")
+
+	list, _, _ := s.Latest("a", 10).Next(1000)
+	require.Len(t, list, 1)
+	_, isGap = s.resumed(list[0].Offset)
+	require.False(t, isGap, "a client that has joined since")
+}

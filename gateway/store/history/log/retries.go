@@ -73,6 +73,23 @@ func (e *entry) isRetryOf(first *entry, window time.Duration) bool {
 	return e.origin != first.origin && e.at-first.at < window.Milliseconds()
 }
 
+// isHiddenByBroken reports whether an entry is hidden because a broken log has its copy. Clients
+// may never have got that one, so they need a gap.
+func (e *entry) isHiddenByBroken() bool {
+	isBroken := func(k share) bool { return k.origin.state == broken }
+	if !e.hidden || e.origin.state == broken || !slices.ContainsFunc(e.channel.shares, isBroken) {
+		return false
+	}
+	key, hasKey := e.publish()
+	return hasKey && slices.ContainsFunc(e.channel.entries, func(x *entry) bool {
+		if x.hidden || x.origin.state != broken {
+			return false
+		}
+		other, ok := x.publish()
+		return ok && other == key
+	})
+}
+
 // A lateCopy is a message that this gateway shows, although its hidden copy is sorted before it.
 // Other gateways may show the earlier one instead. So a client that gets past the first copy here,
 // and resumes there before the second, would get neither.
