@@ -284,7 +284,8 @@ func (b *builder) newHistory() *history.History {
 	}
 	cfg := history.Config{
 		Boot: b.boot, Rules: rules, Compile: auth.MatchChannels, Bytes: *b.cfg.Capacity.HistoryBytes,
-		Remember: b.keys.Learn, OnGivenUp: b.restart, Logger: b.logger, Registerer: b.registry, DB: b.db,
+		Remember: b.keys.Learn, ReplaceKey: b.keys.Replace,
+		OnGivenUp: b.restart, Logger: b.logger, Registerer: b.registry, DB: b.db,
 		OnChange: b.messageChanged, OnEnd: b.reportEnd, Tracer: b.tracer, AskToFind: b.askToFind,
 		OnRead: b.memberRead, OnTouch: func(channel string, isEvent bool) { b.rooms.Touch(channel, isEvent) },
 	}

@@ -137,6 +137,25 @@ func (c *Cache) remember(member, channel, key, mid string, age, window time.Dura
 	return mid, false
 }
 
+// Replace gives the key of a lost message to its retry. If retryMID is empty, it forgets the key,
+// so that the next retry is published. It has no effect if the key belongs to another message.
+func (c *Cache) Replace(member, channel, key, lostMID, retryMID string) {
+	d, list := c.digest(member, channel, WithoutBody(key)), &c.entries
+	isFromOutbox := key == lostMID && IsOutboxID(key)
+	if isFromOutbox {
+		list = &c.outbox
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	switch e := list.find(d); {
+	case e == nil || !isFromOutbox && e.mid != lostMID:
+	case retryMID == "":
+		list.remove(list.index[d])
+	default:
+		e.mid = retryMID
+	}
+}
+
 // repeats reports whether a publish is a retry of the first one with its key: that has not expired,
 // and the two were accepted within a window of each other.
 func (e *entry) repeats(first *entry, now, window time.Duration) bool {

@@ -390,3 +390,20 @@ func limited(entries, share int) *Cache {
 	c.maxEntries, c.maxShare = entries, share
 	return c
 }
+
+func TestALostMessageGivesUpItsKey(t *testing.T) {
+	const outboxID = "00000000-0000-0000-0000-000000000001"
+	c, long := New(), WithBody(strings.Repeat("k", 200), "body")
+	for key, mid := range map[string]string{"short": "lost", long: "lost", outboxID: outboxID} {
+		c.Remember("ann", "r", key, mid)
+		c.Replace("ann", "r", key, "another", "")
+		_, duplicate := c.Remember("ann", "r", key, mid)
+		require.True(t, duplicate, key)
+
+		c.Replace("ann", "r", key, mid, "")
+		_, duplicate = c.Remember("ann", "r", key, mid)
+		require.False(t, duplicate, key)
+	}
+	c.Replace("ann", "r", "short", "lost", "retry")
+	require.Equal(t, "retry", c.First("ann", "r", "short"))
+}

@@ -53,6 +53,8 @@ type Config struct {
 	// Remember records the key of a member's publish at some time. If it repeats another one, it
 	// returns that one's message id and true.
 	Remember func(member, channel, key, mid string, at time.Time) (first string, duplicate bool)
+	// ReplaceKey is [dedupe.Cache.Replace].
+	ReplaceKey func(member, channel, key, lostMID, retryMID string)
 	// AskToFind returns what [History.AnswerFind] returns on some other gateways. If one does not
 	// answer, it also returns an error.
 	AskToFind func(ctx context.Context, q FindRequest, to []hub.Boot) ([]FoundMessage, error)
@@ -152,7 +154,7 @@ func New(cfg Config) *History {
 	h.began = time.Now()
 	h.log = log.New(log.Config{
 		Self: cfg.Boot, Host: (*host)(h), Now: time.Now, Rules: cfg.Rules, Compile: cfg.Compile, Bytes: cfg.Bytes,
-		CopyWindow: dedupe.CopyWindow, OnRemove: h.saveKey,
+		CopyWindow: dedupe.CopyWindow, OnRemove: h.saveKey, ReplaceKey: cfg.ReplaceKey,
 	})
 	h.keys = marks.New(cfg.Bytes/keysShare, h.learnKey)
 	h.outboxRows = marks.New[marks.OutboxPublisher](outboxRowsBytes, nil)

@@ -200,6 +200,10 @@ func (g *simGateway) isRetry(m *simMessage) bool {
 	return g.keys[key] != m.id
 }
 
+func (g *simGateway) replaceKey(_, _, key, _, retryMID string) {
+	g.keys[must(strconv.Atoi(key))], _ = strconv.Atoi(retryMID) // 0 if there is none
+}
+
 func (m *simMessage) key() int {
 	if m.twin != nil {
 		return min(m.id, m.twin.id)

@@ -229,6 +229,11 @@ func (l *Log) truncate(o *gateway, n uint64) {
 	if o.has <= n {
 		return
 	}
+	for _, x := range o.log[o.after(n):] {
+		if x.entry != nil {
+			l.releaseKey(x.entry)
+		}
+	}
 	o.has, o.archive.kept = n, min(o.archive.kept, n)
 	for _, c := range l.memory.all {
 		at := c.find(o)

@@ -444,7 +444,7 @@ func (s *simulation) start(rules ...log.Rule) *simGateway {
 		Compile: func(patterns []string) func(string) bool {
 			return func(channel string) bool { return patterns[0] == "*" || slices.Contains(patterns, channel) }
 		},
-		Bytes: s.memory, CopyWindow: time.Minute,
+		Bytes: s.memory, CopyWindow: time.Minute, ReplaceKey: g.replaceKey,
 	}, s.without)
 	if s.db != nil {
 		g.archiver = archiver.NewState(archiver.StateConfig{

@@ -66,6 +66,9 @@ type Config struct {
 	// log is locked. age is how much older it is than the newest one. isUnsent is set if this gateway
 	// had to send it to another one, which may now never get it. Optional.
 	OnRemove func(channel string, s Stored, age time.Duration, isUnsent bool)
+	// ReplaceKey is called with the key of a message that the cluster has lost, while the log is
+	// locked. retryMID is the ID of its retry, or empty if none is here yet. Optional.
+	ReplaceKey func(member, channel, key, lostMID, retryMID string)
 
 	without safeguard // for tests
 }

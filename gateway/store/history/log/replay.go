@@ -188,7 +188,7 @@ func (r *Replay) restart(lacked []*entry) {
 		watermark = min(watermark, first.at-1)
 	}
 	r.at, r.unknownUntil = l.end(r.channel, l.cfg.Now(), watermark, nil), l.unknownUntil(c)
-	r.lastBroken = nil
+	r.lastBroken, r.late = nil, nil
 	for _, e := range lacked {
 		r.at.set(e.origin, e.number-1, e.at)
 		if r.lastBroken == nil && e.origin.state == broken && !e.hidden {
@@ -240,7 +240,8 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.memory.channels[r.channel]
-	if r.at.sum != l.sum(r.channel) || l.isCut(c, &r.at) || l.unknownUntil(c) > r.unknownUntil && l.isForgotten(c, &r.at) {
+	isRemoved := l.isCut(c, &r.at) || l.unknownUntil(c) > r.unknownUntil && l.isForgotten(c, &r.at)
+	if r.at.sum != l.sum(r.channel) || isRemoved || r.lacksDiscardedCopy() {
 		r.restart(nil)
 		return nil, false, true
 	}

@@ -242,3 +242,29 @@ func TestRetryOfABrokenLogsMessageCausesAGap(t *testing.T) {
 	_, isGap = s.resumed(list[0].Offset)
 	require.False(t, isGap, "a client that has joined since")
 }
+
+// This gateway was cut off together with the one that has accepted the first attempt.
+func TestRetryReplacesADiscardedMessage(t *testing.T) {
+	s := newTestStore(t)
+	keys := make(map[string]string)
+	s.cfg.ReplaceKey = func(_, _, key, _, retryMID string) { keys[key] = retryMID }
+	first, retry := numbered(stopped, "a", 1, s.now.Add(time.Second)), numbered(other, "a", 1, s.now)
+	unrepeated := numbered(stopped, "b", 2, s.now.Add(time.Second))
+	first.Key, retry.Key, retry.MID, unrepeated.Key = "retry", "retry", "second", "unrepeated"
+	for _, m := range []*message.Message{first, unrepeated, retry} {
+		require.NoError(t, s.arrive(m))
+	}
+	s.Work()
+	slow, gaps := s.Latest("a", 1), s.host.gaps
+
+	s.Silent(stopped)
+	s.answer(other, Extent{Boot: stopped, State: complete})
+	s.Work()
+	require.Equal(t, []place{{other, 1}}, s.places("a"))
+	require.Equal(t, map[string]string{"retry": "second", "unrepeated": ""}, keys)
+	require.Equal(t, gaps+1, s.host.gaps)
+	for _, want := range []bool{true, false} {
+		_, _, cut := slow.Next(1000)
+		require.Equal(t, want, cut, "a client that has passed the retry gets one gap")
+	}
+}

@@ -80,14 +80,43 @@ func (e *entry) isHiddenByBroken() bool {
 	if !e.hidden || e.origin.state == broken || !slices.ContainsFunc(e.channel.shares, isBroken) {
 		return false
 	}
+	return e.findCopy(func(x *entry) bool { return !x.hidden && x.origin.state == broken }) != nil
+}
+
+// findCopy returns the first matching message of another log with the same key, or nil.
+func (e *entry) findCopy(matches func(*entry) bool) *entry {
 	key, hasKey := e.publish()
-	return hasKey && slices.ContainsFunc(e.channel.entries, func(x *entry) bool {
-		if x.hidden || x.origin.state != broken {
-			return false
+	if !hasKey {
+		return nil
+	}
+	for _, x := range e.channel.entries {
+		if x.origin == e.origin || !matches(x) {
+			continue
 		}
-		other, ok := x.publish()
-		return ok && other == key
-	})
+		if other, ok := x.publish(); ok && other == key {
+			return x
+		}
+	}
+	return nil
+}
+
+// releaseKey lets a retry replace a message that [Log.truncate] discards. The other gateways never
+// got that message, so they show the retry. Subscribers here get a gap, or they could have both.
+func (l *Log) releaseKey(e *entry) {
+	p, hasKey := e.publish()
+	if e.hidden || !hasKey {
+		return
+	}
+	l.sendGapSoon("a gateway was cut off before its messages were copied")
+	retryMID := ""
+	if retry := e.findCopy(func(x *entry) bool { return x.hidden }); retry != nil {
+		retry.hidden = false
+		e.channel.retries--
+		retryMID = retry.stored().Message().MID
+	}
+	if l.cfg.ReplaceKey != nil {
+		l.cfg.ReplaceKey(p.from, e.channel.name, p.key, e.stored().Message().MID, retryMID)
+	}
 }
 
 // A lateCopy is a message that this gateway shows, although its hidden copy is sorted before it.
@@ -118,6 +147,13 @@ func (r *Replay) noteLateCopies(c *channel, i int) {
 
 // isBetween reports whether the client is past the hidden copy, and still lacks the shown one.
 func (r *Replay) isBetween(x lateCopy) bool { return !r.lacks(x.hidden) && r.lacks(x.shown) }
+
+// lacksDiscardedCopy reports whether the client is past a hidden copy, and the shown one is gone.
+func (r *Replay) lacksDiscardedCopy() bool {
+	return slices.ContainsFunc(r.late, func(x lateCopy) bool {
+		return r.isBetween(x) && r.log.at(x.shown.position()) == nil
+	})
+}
 
 // owes reports whether an entry is a late copy. A client that has passed the hidden one gets it
 // even if [Log.Prefer] has swapped the two since.
