@@ -61,21 +61,21 @@ func (l *Log) check(name string, p *offset) Result {
 	if known < len(p.parts) { // the offset names a gateway that this one has not heard of yet
 		return Incomplete
 	}
-	if c := l.memory.channels[name]; l.isCut(c, p) || l.isForgotten(c, p) {
+	if c := l.memory.channels[name]; l.isCut(c, p, false) || l.isForgotten(c, p) {
 		return Evicted
 	}
 	return Recovered
 }
 
 // isCut reports whether a channel knows of messages after an offset that are no longer stored. c
-// may be nil.
-func (l *Log) isCut(c *channel, p *offset) bool {
+// may be nil. Those of broken logs only count if withBroken is set.
+func (l *Log) isCut(c *channel, p *offset, withBroken bool) bool {
 	if c == nil {
 		return false
 	}
 	l.expire(c, l.cfg.Now())
 	return slices.ContainsFunc(c.shares, func(k share) bool {
-		return k.cutAt > 0 && k.origin.state != broken && !p.has(k.origin, k.cut, k.cutAt)
+		return k.cutAt > 0 && (withBroken || k.origin.state != broken) && !p.has(k.origin, k.cut, k.cutAt)
 	})
 }
 
@@ -214,7 +214,7 @@ func (r *Replay) Offset() string {
 // or lacks a message of a broken log. If the replay is interrupted there, the client gets a gap.
 func (r *Replay) offset() string {
 	at := r.at
-	if slices.ContainsFunc(r.late, r.isBetween) || r.lastBroken != nil && r.lacks(r.lastBroken) {
+	if slices.ContainsFunc(r.late, r.isBetween) || r.lacksBroken() {
 		at.sum = ^at.sum
 	}
 	return at.encode()
@@ -224,6 +224,9 @@ func (r *Replay) offset() string {
 func (r *Replay) lacks(e *entry) bool {
 	return (e.origin.state != broken || r.latest) && !r.at.has(e.origin, e.number, e.at)
 }
+
+// lacksBroken reports whether the replay has yet to send a message of a broken log.
+func (r *Replay) lacksBroken() bool { return r.lastBroken != nil && r.lacks(r.lastBroken) }
 
 // A Replayed message has the offset of the client after it.
 type Replayed struct {
@@ -240,7 +243,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.memory.channels[r.channel]
-	isRemoved := l.isCut(c, &r.at) || l.unknownUntil(c) > r.unknownUntil && l.isForgotten(c, &r.at)
+	isRemoved := l.isCut(c, &r.at, r.lacksBroken()) || l.unknownUntil(c) > r.unknownUntil && l.isForgotten(c, &r.at)
 	if r.at.sum != l.sum(r.channel) || isRemoved || r.lacksDiscardedCopy() {
 		r.restart(nil)
 		return nil, false, true

@@ -223,6 +223,12 @@ func TestInterruptedJoinGetsAGapForABrokenLog(t *testing.T) {
 	list, _, _ := r.Next(1)
 	rest, _ := s.resumed(list[0].Offset)
 	require.Len(t, rest, 1)
+
+	slow := s.Latest("a", 2)
+	s.cfg.Rules[0].Messages = 2
+	s.publish("a")
+	_, _, isGap = slow.Next(1000)
+	require.True(t, isGap, "the message was removed before the client got it")
 }
 
 // Clients get neither copy, although the retry was confirmed.
