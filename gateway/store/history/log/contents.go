@@ -187,8 +187,7 @@ func (l *Log) removeFromLog(e *entry) {
 		o.holes--
 	}
 	if o.holes > len(o.log)/2 {
-		o.log = slices.DeleteFunc(o.log, func(x logged) bool { return x.entry == nil })
-		o.holes = 0
+		o.compact()
 	}
 	l.memory.messages--
 	l.memory.bytes -= e.size()
@@ -202,6 +201,12 @@ func (l *Log) removeFromLog(e *entry) {
 	case e.hidden:
 		e.channel.retries--
 	}
+}
+
+// compact removes the holes from the log.
+func (o *gateway) compact() {
+	o.log = slices.DeleteFunc(o.log, func(x logged) bool { return x.entry == nil })
+	o.holes = 0
 }
 
 // after returns the index in the log of the first message after number n.
@@ -254,4 +259,5 @@ func (l *Log) truncate(o *gateway, n uint64) {
 			return false
 		})
 	}
+	o.compact() // if the log breaks later, the discarded numbers can arrive again
 }

@@ -720,6 +720,21 @@ func TestLastMessagesAreDiscarded(t *testing.T) {
 	}
 }
 
+// The log breaks after it was shortened here, and another gateway still has its end.
+func TestDiscardedMessagesCanReturn(t *testing.T) {
+	s := newTestStore(t)
+	for range 8 {
+		s.receive(t, "a")
+	}
+	s.Silent(stopped)
+	s.tell(&Inventory{Answers: true, Replica: true}, 5, complete, 0)
+	s.tell(&Inventory{Replica: true, Breaks: []uint64{uint64(stopped)}}, 6, broken, 0)
+	end := records(numbered(stopped, "a", 6, s.now))
+	require.NoError(t, s.ReceiveRecords(other, &Records{Origin: stopped, From: 5, To: 6, Messages: end}))
+	require.Len(t, s.places("a"), 6)
+	require.Empty(t, s.CheckTotals())
+}
+
 // A message shows that earlier ones are missing.
 func TestMissingMessagesAreRequested(t *testing.T) {
 	s := newTestStore(t)
