@@ -261,7 +261,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 		if !r.lacks(e) {
 			continue
 		}
-		if !r.begin.has(e.origin, e.number, e.at) && e.isHiddenByBroken() {
+		if r.needsGapFor(e) {
 			r.restart(nil)
 			return nil, false, true
 		}
@@ -301,7 +301,7 @@ func (r *Replay) shows(e *entry) bool {
 func (r *Replay) raise(rest []*entry) {
 	watermark := r.log.clock.watermark
 	for _, e := range rest {
-		if r.shows(e) && !r.at.has(e.origin, e.number, e.at) {
+		if !r.at.has(e.origin, e.number, e.at) && (r.shows(e) || r.needsGapFor(e)) {
 			watermark = min(watermark, e.at-1)
 			break
 		}

@@ -238,14 +238,16 @@ func TestRetryOfABrokenLogsMessageCausesAGap(t *testing.T) {
 	first.Key, retry.Key = "retry", "retry"
 	s.receiveBroken(t, first)
 	before := s.Offset("a")
+	s.publish("a")
 	require.NoError(t, s.arrive(retry))
 	require.Equal(t, 1, s.host.cuts, "a subscriber")
+	s.sync(t) // the watermark passes the retry
 	_, isGap := s.resumed(before)
 	require.True(t, isGap, "a client that was away")
 
 	list, _, _ := s.Latest("a", 10).Next(1000)
-	require.Len(t, list, 1)
-	_, isGap = s.resumed(list[0].Offset)
+	require.Len(t, list, 2)
+	_, isGap = s.resumed(list[1].Offset)
 	require.False(t, isGap, "a client that has joined since")
 }
 

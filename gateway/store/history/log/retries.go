@@ -83,6 +83,11 @@ func (e *entry) isHiddenByBroken() bool {
 	return e.findCopy(func(x *entry) bool { return !x.hidden && x.origin.state == broken }) != nil
 }
 
+// needsGapFor reports whether the client may get neither an entry that it lacks nor its copy.
+func (r *Replay) needsGapFor(e *entry) bool {
+	return e.hidden && !r.begin.has(e.origin, e.number, e.at) && e.isHiddenByBroken()
+}
+
 // findCopy returns the first matching message of another log with the same key, or nil.
 func (e *entry) findCopy(matches func(*entry) bool) *entry {
 	key, hasKey := e.publish()
