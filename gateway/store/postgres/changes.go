@@ -22,7 +22,8 @@ import (
 // [DB.tryChange]. The exception frees that lock at once, or a bulk removal would run out of locks.
 //
 // With REPEATABLE READ, DELETE cannot see a row that is newer than the transaction. An INSERT that
-// meets such a row raises a serialization failure. Otherwise, the exception undoes the INSERT.
+// meets such a row raises a serialization failure. In all other cases, the INSERT is rolled back,
+// even if a user's foreign key or trigger has refused it.
 const membershipQueue = `
 	CREATE TABLE IF NOT EXISTS starling.membership_counts (
 		member text COLLATE "C" NOT NULL,
@@ -97,7 +98,7 @@ const membershipQueue = `
 					INSERT INTO starling.memberships (channel, member) VALUES ($1, $2) ON CONFLICT DO NOTHING;
 				END IF;
 				RAISE no_data_found;
-			EXCEPTION WHEN no_data_found OR integrity_constraint_violation THEN
+			EXCEPTION WHEN no_data_found OR integrity_constraint_violation OR raise_exception THEN
 			END;
 		END LOOP;
 		INSERT INTO starling.membership_changes (added, id, channel, member) VALUES (false, starling.next_change(), $1, $2);
