@@ -210,7 +210,7 @@ func (c *Client) replay(channel string, held *heldConn, replay *history.Replay, 
 func (c *Client) sendNext(channel string, replay *history.Replay, sent *int) (more bool) {
 	list, more, cut := replay.Next(replayBytes)
 	*sent += CostOfMessages(list)
-	if cut { // the client reads so slowly that messages were removed in the meantime
+	if cut { // usually, the client reads so slowly that messages were removed in the meantime
 		return c.conn.Deliver(hub.NewGap(channel, hub.AllGateways, replay.Offset)) == nil
 	}
 	excepted := c.held[channel].excepted

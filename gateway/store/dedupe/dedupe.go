@@ -138,7 +138,7 @@ func (c *Cache) remember(member, channel, key, mid string, age, window time.Dura
 }
 
 // Replace gives the key of a lost message to its retry. If retryMID is empty, it forgets the key,
-// so that the next retry is published. It has no effect if the key belongs to another message.
+// so that the next retry is published. It has no effect if the key belongs to another ID.
 func (c *Cache) Replace(member, channel, key, lostMID, retryMID string) {
 	d, list := c.digest(member, channel, WithoutBody(key)), &c.entries
 	isFromOutbox := key == lostMID && IsOutboxID(key)

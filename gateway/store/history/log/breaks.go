@@ -12,6 +12,10 @@ type losses struct {
 	breaks, resets idSet
 	// brokenAt is when a log last became broken, in Unix milliseconds.
 	brokenAt int64
+	// hiddenByBroken has the result of [Log.noteHiddenByBroken].
+	hiddenByBroken map[*entry]bool
+	// releasedKeys counts the keys of [Log.releaseKeys].
+	releasedKeys int
 }
 
 // An idSet is a sorted set with a checksum.
@@ -48,6 +52,9 @@ func (l *Log) addBreak(id uint64, cause string) {
 	if o := l.others[hub.Boot(id)]; o != nil && o.state != broken {
 		l.setState(o, broken)
 		l.losses.brokenAt = max(l.cfg.Now().UnixMilli(), l.clock.newest)
+		for _, c := range l.memory.all {
+			l.noteHiddenByBroken(c)
+		}
 	}
 }
 

@@ -169,6 +169,7 @@ func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, 
 	if hidden {
 		c.copiedAt = c.entries[len(c.entries)-1].at
 		c.retries++
+		l.noteHiddenByBroken(c)
 	}
 	l.memory.messages++
 	l.memory.bytes += e.size()
@@ -193,6 +194,7 @@ func (l *Log) removeFromLog(e *entry) {
 	l.memory.bytes -= e.size()
 	e.channel.bytes -= e.ruleSize()
 	l.forgetOpen(e)
+	delete(l.losses.hiddenByBroken, e)
 	switch {
 	case e.piece:
 		e.channel.pieces--
@@ -234,22 +236,19 @@ func (l *Log) truncate(o *gateway, n uint64) {
 	if o.has <= n {
 		return
 	}
-	for _, x := range o.log[o.after(n):] {
-		if x.entry != nil {
-			l.releaseKey(x.entry)
-		}
-	}
+	isDiscarded := func(e *entry) bool { return e.origin == o && e.number > n }
 	o.has, o.archive.kept = n, min(o.archive.kept, n)
 	for _, c := range l.memory.all {
 		at := c.find(o)
 		if at < 0 || c.shares[at].last <= n {
 			continue
 		}
+		l.releaseKeys(c, isDiscarded)
 		k := &c.shares[at]
 		k.last = k.cut
 		c.moved++
 		c.entries = slices.DeleteFunc(c.entries, func(e *entry) bool {
-			if e.origin == o && e.number > n {
+			if isDiscarded(e) {
 				l.discard(e, n)
 				return true
 			}

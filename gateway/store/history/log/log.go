@@ -123,6 +123,7 @@ func New(cfg Config) *Log {
 		memory:  memory{channels: make(map[string]*channel)},
 		changes: changes{latest: make(map[message.Position]*entry), targets: make(map[*entry]message.Position)},
 		open:    openMessages{byMID: make(map[string]*growing)},
+		losses:  losses{hiddenByBroken: make(map[*entry]bool)},
 	}
 }
 
@@ -209,8 +210,7 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 		isDue := isNew && !hidden && !isPast
 		needsGap = isDue && (isOvertaken || o.isOverdue && o.state < incomplete)
 		if hidden {
-			e := l.at(p)
-			needsGap = e != nil && e.isHiddenByBroken()
+			needsGap = l.losses.hiddenByBroken[l.at(p)]
 		}
 		if needsGap && !m.IsDeleted() {
 			return "", false

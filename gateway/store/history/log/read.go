@@ -88,6 +88,7 @@ func (l *Log) Prefer(hidden, shown message.Position) {
 	defer l.mu.Unlock()
 	if e, x := l.at(hidden), l.at(shown); e != nil && x != nil && e.hidden && !x.hidden {
 		e.hidden, x.hidden = false, true
+		l.noteHiddenByBroken(e.channel)
 	}
 }
 

@@ -96,14 +96,16 @@ type Replay struct {
 	at offset
 	// unknownUntil is what [Log.unknownUntil] returned at the start.
 	unknownUntil int64
+	// releasedKeys is how many keys the log had released at the start: see [Log.releaseKeys].
+	releasedKeys int
 	// latest is set for a replay of the latest messages, which includes those of broken logs.
 	latest bool
-	// lastBroken is the newest of those from a broken log, or nil. [Log.Resume] would leave it out.
-	lastBroken *entry
 	// begin is the channel's end when such a replay started. Changes up to there are left out, because
 	// the messages have their new content. So are pieces, unless their message is listed in open.
 	begin offset
 	open  []*growing
+	// lastBroken is the newest message of a broken log that the replay sends, or nil.
+	lastBroken *entry
 	// late has the retried messages that the client could miss: see [lateCopy].
 	late []lateCopy
 	// known has those that it has got already: see [Log.knownCopies].
@@ -138,6 +140,9 @@ func (l *Log) Resume(channel, after string) (*Replay, Result) {
 				missed = append(missed, e)
 			}
 		}
+		if slices.ContainsFunc(missed, r.needsGapFor) {
+			return nil, Broken
+		}
 		r.known = l.knownCopies(c, &p, missed)
 	}
 	r.restart(missed)
@@ -169,6 +174,9 @@ func (l *Log) Latest(channel string, limit int) *Replay {
 		}
 		latest = slices.DeleteFunc(latest, func(e *entry) bool { return e.piece && !r.shows(e) })
 	}
+	if !slices.ContainsFunc(latest, r.shows) {
+		latest = nil // no later offset would cover the hidden copies
+	}
 	r.restart(latest)
 	return r
 }
@@ -188,7 +196,7 @@ func (r *Replay) restart(lacked []*entry) {
 		watermark = min(watermark, first.at-1)
 	}
 	r.at, r.unknownUntil = l.end(r.channel, l.cfg.Now(), watermark, nil), l.unknownUntil(c)
-	r.lastBroken, r.late = nil, nil
+	r.lastBroken, r.late, r.releasedKeys = nil, nil, l.losses.releasedKeys
 	for _, e := range lacked {
 		r.at.set(e.origin, e.number-1, e.at)
 		if r.lastBroken == nil && e.origin.state == broken && !e.hidden {
@@ -244,7 +252,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 	defer l.mu.Unlock()
 	c := l.memory.channels[r.channel]
 	isRemoved := l.isCut(c, &r.at, r.lacksBroken()) || l.unknownUntil(c) > r.unknownUntil && l.isForgotten(c, &r.at)
-	if r.at.sum != l.sum(r.channel) || isRemoved || r.lacksDiscardedCopy() {
+	if r.at.sum != l.sum(r.channel) || isRemoved || r.releasedKeys != l.losses.releasedKeys {
 		r.restart(nil)
 		return nil, false, true
 	}
@@ -256,6 +264,10 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 		i = max(0, r.next-c.removed)
 	}
 	r.noteLateCopies(c, i)
+	last := len(c.entries) - 1 // the last one to send; its offset also covers the entries after it
+	for last >= i && (!r.lacks(c.entries[last]) || !r.shows(c.entries[last])) {
+		last--
+	}
 	for ; i < len(c.entries); i++ {
 		e := c.entries[i]
 		if !r.lacks(e) {
@@ -265,7 +277,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 			r.restart(nil)
 			return nil, false, true
 		}
-		if bytes <= 0 {
+		if bytes <= 0 && i <= last {
 			more = true
 			break
 		}
@@ -278,7 +290,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 	}
 	r.checked(c, i)
 	if !more && len(list) > 0 {
-		list[len(list)-1].Offset = r.offset() // hidden copies may have followed
+		list[len(list)-1].Offset = r.offset()
 	}
 	return list, more, false
 }

@@ -190,20 +190,24 @@ func (s *testStore) resumed(offset string) (list []Replayed, isGap bool) {
 // The connection breaks after the reply to a join, before the latest messages arrive.
 func TestInterruptedJoinGetsARetriedMessageOnce(t *testing.T) {
 	s := newTestStore(t)
+	s.cfg.CopyWindow = time.Minute
 	first, retry := sized("a", 10, s.now), numbered(other, "a", 1, s.now.Add(time.Second))
 	first.Key, retry.Key = "retry", "retry"
-	s.cfg.CopyWindow = time.Minute
 	require.True(t, s.accept(first, nil))
 	require.NoError(t, s.arrive(retry))
 	r := s.Latest("a", 1)
 	joined := r.Offset()
-	whole, _, _ := r.Next(1000)
+	whole, _, _ := r.Next(1)
 	require.Equal(t, replayed(first, s.Offset("a")), whole)
 	for range 2 {
 		list, _ := s.resumed(joined)
 		require.Len(t, list, 1)
 		s.Prefer(retry.Position, first.Position) // as on another gateway
 	}
+
+	s.Prefer(first.Position, retry.Position)
+	s.wait(s.cfg.Rules[0].Age + time.Millisecond) // only the hidden copy remains
+	require.Equal(t, s.Offset("a"), s.Latest("a", 1).Offset())
 }
 
 // receiveBroken stores a message that arrives after its log has broken.
@@ -234,32 +238,42 @@ func TestInterruptedJoinGetsAGapForABrokenLog(t *testing.T) {
 // Clients get neither copy, although the retry was confirmed.
 func TestRetryOfABrokenLogsMessageCausesAGap(t *testing.T) {
 	s := newTestStore(t)
+	s.cfg.CopyWindow = time.Minute
 	first, retry := numbered(stopped, "a", 1, s.now), numbered(other, "a", 1, s.now.Add(time.Second))
 	first.Key, retry.Key = "retry", "retry"
 	s.receiveBroken(t, first)
 	before := s.Offset("a")
 	s.publish("a")
+	slow, _ := s.Resume("a", before)
 	require.NoError(t, s.arrive(retry))
 	require.Equal(t, 1, s.host.cuts, "a subscriber")
 	s.sync(t) // the watermark passes the retry
-	_, isGap := s.resumed(before)
-	require.True(t, isGap, "a client that was away")
+	_, _, isGap := slow.Next(1000)
+	require.True(t, isGap, "a client that is resuming")
 
 	list, _, _ := s.Latest("a", 10).Next(1000)
 	require.Len(t, list, 2)
 	_, isGap = s.resumed(list[1].Offset)
 	require.False(t, isGap, "a client that has joined since")
+
+	s.cfg.Rules[0].Messages = 2
+	s.publish("a") // removes the first copy
+	_, result := s.Resume("a", before)
+	require.Equal(t, Broken, result, "a client that was away")
 }
 
 // This gateway was cut off together with the one that has accepted the first attempt.
 func TestRetryReplacesADiscardedMessage(t *testing.T) {
 	s := newTestStore(t)
+	s.cfg.CopyWindow = time.Minute
 	keys := make(map[string]string)
-	s.cfg.ReplaceKey = func(_, _, key, _, retryMID string) { keys[key] = retryMID }
+	s.cfg.ReplaceKey = func(_, channel, _, _, retryMID string) { keys[channel] = retryMID }
 	first, retry := numbered(stopped, "a", 1, s.now.Add(time.Second)), numbered(other, "a", 1, s.now)
 	unrepeated := numbered(stopped, "b", 2, s.now.Add(time.Second))
-	first.Key, retry.Key, retry.MID, unrepeated.Key = "retry", "retry", "second", "unrepeated"
-	for _, m := range []*message.Message{first, unrepeated, retry} {
+	reused := numbered(other, "b", 2, s.now.Add(2*time.Minute)) // too late for a copy
+	retry.MID = "second"
+	for _, m := range []*message.Message{first, unrepeated, retry, reused} {
+		m.Key = "retry"
 		require.NoError(t, s.arrive(m))
 	}
 	s.Work()
@@ -269,7 +283,7 @@ func TestRetryReplacesADiscardedMessage(t *testing.T) {
 	s.answer(other, Extent{Boot: stopped, State: complete})
 	s.Work()
 	require.Equal(t, []place{{other, 1}}, s.places("a"))
-	require.Equal(t, map[string]string{"retry": "second", "unrepeated": ""}, keys)
+	require.Equal(t, map[string]string{"a": "second", "b": ""}, keys)
 	require.Equal(t, gaps+1, s.host.gaps)
 	for _, want := range []bool{true, false} {
 		_, _, cut := slow.Next(1000)

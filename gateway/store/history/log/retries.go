@@ -73,54 +73,76 @@ func (e *entry) isRetryOf(first *entry, window time.Duration) bool {
 	return e.origin != first.origin && e.at-first.at < window.Milliseconds()
 }
 
-// isHiddenByBroken reports whether an entry is hidden because a broken log has its copy. Clients
-// may never have got that one, so they need a gap.
-func (e *entry) isHiddenByBroken() bool {
-	isBroken := func(k share) bool { return k.origin.state == broken }
-	if !e.hidden || e.origin.state == broken || !slices.ContainsFunc(e.channel.shares, isBroken) {
-		return false
+// forHiddenCopies calls fn for each hidden message of a channel whose shown copy matches.
+func (l *Log) forHiddenCopies(c *channel, matches func(shown *entry) bool, fn func(shown, hidden *entry)) {
+	if c.retries == 0 || !slices.ContainsFunc(c.entries, matches) {
+		return
 	}
-	return e.findCopy(func(x *entry) bool { return !x.hidden && x.origin.state == broken }) != nil
+	hidden := make(map[publish][]*entry)
+	for _, e := range c.entries {
+		if !e.hidden {
+			continue
+		}
+		p, ok := e.publish()
+		if ok {
+			hidden[p] = append(hidden[p], e)
+		}
+	}
+	for _, e := range c.entries {
+		if e.hidden || e.change || !matches(e) {
+			continue
+		}
+		p, _ := e.publish()
+		for _, x := range hidden[p] {
+			if l.areCopies(e, x) {
+				fn(e, x)
+			}
+		}
+	}
+}
+
+// areCopies reports whether two entries with the same key are one publish.
+func (l *Log) areCopies(e, x *entry) bool {
+	return e.isRetryOf(x, l.cfg.CopyWindow) && x.isRetryOf(e, l.cfg.CopyWindow)
+}
+
+// noteHiddenByBroken records the messages that are hidden because a broken log has their copy.
+// Clients may never have got that copy, so they need a gap.
+func (l *Log) noteHiddenByBroken(c *channel) {
+	if !slices.ContainsFunc(c.shares, func(k share) bool { return k.origin.state == broken }) {
+		return
+	}
+	isBroken := func(e *entry) bool { return e.origin.state == broken }
+	l.forHiddenCopies(c, isBroken, func(_, hidden *entry) { l.losses.hiddenByBroken[hidden] = !isBroken(hidden) })
 }
 
 // needsGapFor reports whether the client may get neither an entry that it lacks nor its copy.
 func (r *Replay) needsGapFor(e *entry) bool {
-	return e.hidden && !r.begin.has(e.origin, e.number, e.at) && e.isHiddenByBroken()
+	return e.hidden && r.log.losses.hiddenByBroken[e] && !r.begin.has(e.origin, e.number, e.at)
 }
 
-// findCopy returns the first matching message of another log with the same key, or nil.
-func (e *entry) findCopy(matches func(*entry) bool) *entry {
-	key, hasKey := e.publish()
-	if !hasKey {
-		return nil
-	}
-	for _, x := range e.channel.entries {
-		if x.origin == e.origin || !matches(x) {
+// releaseKeys lets retries replace the messages that [Log.truncate] discards. The other gateways
+// never got those messages, so they show the retries. All subscribers and replays of this gateway
+// get a gap, because they could otherwise end up with both copies, or neither.
+func (l *Log) releaseKeys(c *channel, isDiscarded func(*entry) bool) {
+	retryMIDs := make(map[*entry]string)
+	l.forHiddenCopies(c, isDiscarded, func(lost, retry *entry) {
+		if _, isReplaced := retryMIDs[lost]; !isReplaced && retry.hidden {
+			retryMIDs[lost] = retry.stored().Message().MID
+			retry.hidden = false
+			c.retries--
+		}
+	})
+	for _, e := range c.entries {
+		if e.hidden || !isDiscarded(e) {
 			continue
 		}
-		if other, ok := x.publish(); ok && other == key {
-			return x
+		p, hasKey := e.publish()
+		if hasKey && l.cfg.ReplaceKey != nil {
+			l.cfg.ReplaceKey(p.from, c.name, p.key, e.stored().Message().MID, retryMIDs[e])
+			l.losses.releasedKeys++
+			l.sendGapSoon("a gateway was cut off before its messages were copied")
 		}
-	}
-	return nil
-}
-
-// releaseKey lets a retry replace a message that [Log.truncate] discards. The other gateways never
-// got that message, so they show the retry. Subscribers here get a gap, or they could have both.
-func (l *Log) releaseKey(e *entry) {
-	p, hasKey := e.publish()
-	if e.hidden || !hasKey {
-		return
-	}
-	l.sendGapSoon("a gateway was cut off before its messages were copied")
-	retryMID := ""
-	if retry := e.findCopy(func(x *entry) bool { return x.hidden }); retry != nil {
-		retry.hidden = false
-		e.channel.retries--
-		retryMID = retry.stored().Message().MID
-	}
-	if l.cfg.ReplaceKey != nil {
-		l.cfg.ReplaceKey(p.from, e.channel.name, p.key, e.stored().Message().MID, retryMID)
 	}
 }
 
@@ -153,13 +175,6 @@ func (r *Replay) noteLateCopies(c *channel, i int) {
 // isBetween reports whether the client is past the hidden copy, and still lacks the shown one.
 func (r *Replay) isBetween(x lateCopy) bool { return !r.lacks(x.hidden) && r.lacks(x.shown) }
 
-// lacksDiscardedCopy reports whether the client is past a hidden copy, and the shown one is gone.
-func (r *Replay) lacksDiscardedCopy() bool {
-	return slices.ContainsFunc(r.late, func(x lateCopy) bool {
-		return r.isBetween(x) && r.log.at(x.shown.position()) == nil
-	})
-}
-
 // owes reports whether an entry is a late copy. A client that has passed the hidden one gets it
 // even if [Log.Prefer] has swapped the two since.
 func (r *Replay) owes(e *entry) bool {
@@ -185,8 +200,7 @@ func (l *Log) knownCopies(c *channel, p *offset, missed []*entry) (known []*entr
 	}
 	for _, e := range missed {
 		key, ok := e.publish()
-		x, window := has[key], l.cfg.CopyWindow
-		if ok && x != nil && isPlain(e) && e.isRetryOf(x, window) && x.isRetryOf(e, window) {
+		if x := has[key]; ok && x != nil && isPlain(e) && l.areCopies(e, x) {
 			known = append(known, e)
 		}
 	}

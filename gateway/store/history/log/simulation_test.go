@@ -494,16 +494,16 @@ func TestEverySafeguardIsNeeded(t *testing.T) {
 		scenario string
 		first    uint64 // the first seed to try
 	}{
-		log.GuardAck:       {"crash", 194},
+		log.GuardAck:       {"crash", 207},
 		log.GuardEverybody: {"witness", 0},
 		log.GuardTwo:       {"witness", 0},
 		log.GuardBreaks:    {"reborn", 9},
-		log.GuardMajority:  {"partition", 63},
+		log.GuardMajority:  {"partition", 100},
 		log.GuardReplica:   {"beside", 0},
 		log.GuardStranger:  {"scale", 0},
 		log.GuardReported:  {"goodbye", 133},
-		log.GuardWait:      {"wild", 425},
-		log.GuardRival:     {"rivals", 210},
+		log.GuardWait:      {"wild", 2550},
+		log.GuardRival:     {"rivals", 222},
 	} {
 		const enough = 500
 		seed := tt.first

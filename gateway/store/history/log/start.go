@@ -131,6 +131,7 @@ func (l *Log) beginHistory() {
 func (l *Log) becomeReplica() {
 	for _, c := range l.memory.all {
 		c.hideOldRetries(l.cfg.CopyWindow)
+		l.noteHiddenByBroken(c)
 	}
 	l.replica = true
 	l.start.isLoading = false // a replica may have connected while the archive was being read
