@@ -16,6 +16,8 @@ const (
 	channels = 4
 	// joinWait is how long a join waits for the whole history.
 	joinWait = 1200 * ms
+	// lastBurst is how long after the last fault every scenario publishes a burst.
+	lastBurst = 15 * time.Second
 )
 
 func name(channel int) string { return fmt.Sprint("room:", channel) }
@@ -179,7 +181,9 @@ func (g *simGateway) accept(m *simMessage) {
 		g.unanswered--
 		m.answered = !partial
 		if partial {
-			g.s.result.partial++
+			if m.at != g.s.end+lastBurst { // the network can delay all of a burst for over a second
+				g.s.result.partial++
+			}
 		} else if d := g.s.db; d != nil && d.lost == 0 && m.twin == nil && !d.has(m) {
 			g.s.fail("%s was answered before it was in the archive", m)
 		}
@@ -440,8 +444,8 @@ func (s *simulation) finish() {
 		}
 	}
 	s.at(s.end+14*time.Second, s.outnumberVanished)
-	s.at(s.end+15*time.Second, func() { s.burst(2 * s.capacity) }) // nothing follows it
-	s.at(s.end+30*time.Second, func() {                            // everybody can recover now
+	s.at(s.end+lastBurst, func() { s.burst(2 * s.capacity) }) // nothing follows it
+	s.at(s.end+30*time.Second, func() {                       // everybody can recover now
 		for _, c := range s.clients {
 			c.disconnect(s.between(0, time.Second))
 		}

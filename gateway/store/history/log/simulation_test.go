@@ -502,7 +502,7 @@ func TestEverySafeguardIsNeeded(t *testing.T) {
 		log.GuardReplica:   {"beside", 0},
 		log.GuardStranger:  {"scale", 0},
 		log.GuardReported:  {"goodbye", 133},
-		log.GuardWait:      {"wild", 2550},
+		log.GuardWait:      {"wild", 3970},
 		log.GuardRival:     {"rivals", 222},
 	} {
 		const enough = 500
