@@ -226,8 +226,8 @@ func (l *Log) answered(p *gateway, h *Inventory) {
 			p.synced = p.has >= x.Has
 		case o == nil || o.state != silent && o.state != incomplete: // nothing of it was asked for
 		case o.has < x.Has: // p's records were ignored because o was still heard, so ask again
-		case x.State == complete && o.reported > o.has && !l.replica:
-			// Only replicas borrow, so what a third gateway has reported here never got to p.
+		case x.State == complete && o.reported > o.has:
+			// A third gateway had more, but p was cut off from it and closed the log without knowing that.
 			l.addBreak(uint64(o.boot), "a stopped gateway had more messages than the others")
 			l.tellAll()
 		case x.State == complete:

@@ -720,6 +720,21 @@ func TestLastMessagesAreDiscarded(t *testing.T) {
 	}
 }
 
+// The only gateway with a crashed one's last message leaves. Another one misses its report.
+func TestLogThatIsClosedTooEarlyCausesAGap(t *testing.T) {
+	const leaving hub.Boot = 4
+	s := newTestStore(t)
+	s.Work()
+	gaps := s.host.gaps
+	s.ReceiveInventory(leaving, &Inventory{
+		Replica: true, Leaves: true, Logs: []Extent{{Boot: leaving, State: live}, {Boot: stopped, State: live, Has: 1}},
+	})
+	s.Silent(stopped)
+	s.answer(other, Extent{Boot: stopped, State: complete})
+	s.Work()
+	require.Equal(t, gaps+1, s.host.gaps)
+}
+
 // The log breaks after it was shortened here, and another gateway still has its end.
 func TestDiscardedMessagesCanReturn(t *testing.T) {
 	s := newTestStore(t)
