@@ -560,7 +560,7 @@ func TestABulkFromTheOutboxLeavesNewGatewaysTheMembersKeys(t *testing.T) {
 		a := c.start()
 		_, err := a.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: "first", From: "ann", Key: "key"})
 		require.NoError(t, err)
-		for i := range 7000 {
+		for i := range 20_000 {
 			mid := fmt.Sprint("row-", i)
 			_, err := a.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: mid, Key: mid})
 			require.NoError(t, err)

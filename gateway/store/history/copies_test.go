@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/assert"
@@ -838,4 +839,24 @@ func testEarlyOwnWritesCauseAGap(t *testing.T, server *postgrestest.Conn) {
 	pass(5 * time.Second)
 	require.Empty(t, subscriber.told, "the next archiver finds nothing new")
 	require.True(t, mesh[1].Resume(t.Context(), Resumption{Channel: "r", After: mesh[1].Offset("r")}).Recovered)
+}
+
+// The messages have left the memory, but their keys have not expired yet.
+func TestNewGatewayLearnsKeysDespiteASmallMemory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const count = 10_000
+		c := newCluster(t)
+		c.messages = 2
+		old := c.start()
+		for i := range count {
+			id := strconv.Itoa(i)
+			_, err := old.hub.Publish("r", "chat", i, hub.PublishOptions{MID: id, From: "ann", Key: "key" + id})
+			require.NoError(t, err)
+		}
+		fresh := c.start()
+		old.History.keys.LinkChanged(fresh.gateway, replica.Linked)
+		old.History.keys.Leave(t.Context()) // sends all of them
+		c.settle()
+		require.Zero(t, count-len(fresh.keys), "missing keys")
+	})
 }

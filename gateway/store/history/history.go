@@ -135,6 +135,9 @@ const (
 	// In addition to [Config.Bytes], read positions may take a quarter of it, deletions a sixteenth,
 	// and keys an eighth.
 	readsShare, deletionsShare, keysShare = 4, 16, 8
+	// minKeysBytes is enough for about 10,000 keys. A small memory removes messages sooner, so more
+	// of their keys are still valid.
+	minKeysBytes = 3 << 20
 	// outboxRowsBytes is enough for [dedupe.MaxOutboxIDs] if channel names have up to 100 bytes.
 	outboxRowsBytes = dedupe.MaxOutboxIDs * 340
 	// A cluster that starts fills up to half of [Config.Bytes] from the archive.
@@ -156,7 +159,7 @@ func New(cfg Config) *History {
 		Self: cfg.Boot, Host: (*host)(h), Now: time.Now, Rules: cfg.Rules, Compile: cfg.Compile, Bytes: cfg.Bytes,
 		CopyWindow: dedupe.CopyWindow, OnRemove: h.saveKey, ReplaceKey: cfg.ReplaceKey,
 	})
-	h.keys = marks.New(cfg.Bytes/keysShare, h.learnKey)
+	h.keys = marks.New(max(cfg.Bytes/keysShare, minKeysBytes), h.learnKey)
 	h.outboxRows = marks.New[marks.OutboxPublisher](outboxRowsBytes, nil)
 	h.ends.byMID = make(map[string]ownEnd)
 	h.confirmations.wake, h.wakeKept = make(chan struct{}, 1), make(chan struct{}, 1)
