@@ -83,7 +83,11 @@ func (l *Log) unknownUntil(c *channel) int64 {
 // messages remain, but not its name.
 func (l *Log) forgetChannel(c *channel) {
 	for _, share := range c.shares {
-		share.origin.floor = max(share.origin.floor, share.last)
+		o := share.origin
+		o.floor = max(o.floor, share.last)
+		if share.at > 0 && share.last > o.forgotten.number {
+			o.forgotten = part{o.id(), share.last, share.at}
+		}
 		l.gone.forgottenHere = max(l.gone.forgottenHere, share.at)
 	}
 	l.deleteChannel(c)

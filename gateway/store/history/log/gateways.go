@@ -79,6 +79,9 @@ type gateway struct {
 	// cut is the number of B's last removed entry, in any channel. floor is the number of its last
 	// entry in a forgotten channel.
 	cut, floor uint64
+	// forgotten is B's last entry in a channel that this gateway has forgotten itself. Unlike the
+	// floor, it never comes from another gateway.
+	forgotten part
 	// log has B's entries by number. A removed one leaves a hole at first, and holes counts these.
 	log     []logged
 	holes   int

@@ -159,8 +159,25 @@ func (l *Log) end(name string, now time.Time, watermark int64, parts []part) off
 			}
 		}
 	}
+	if l.unknownUntil(c) > watermark {
+		parts = l.self.coverForgotten(c, watermark, parts)
+		for _, o := range l.list {
+			parts = o.coverForgotten(c, watermark, parts)
+		}
+	}
 	p.parts = parts
 	return p
+}
+
+// coverForgotten appends a part if the gateway's forgotten messages after a watermark may have been
+// in a channel. Otherwise, a gateway that still has them would replay them. c may be nil.
+func (o *gateway) coverForgotten(c *channel, watermark int64, parts []part) []part {
+	x := o.forgotten
+	if x.at <= watermark || c != nil && c.find(o) >= 0 {
+		return parts
+	}
+	x.number = min(x.number, o.has) // the log may have been shortened
+	return append(parts, x)
 }
 
 func (l *Log) offset(name string, now time.Time) string {

@@ -290,3 +290,20 @@ func TestRetryReplacesADiscardedMessage(t *testing.T) {
 		require.Equal(t, want, cut, "a client that has passed the retry gets one gap")
 	}
 }
+
+// A gateway that is late holds the watermark back, and still has what the others have forgotten.
+func TestOffsetCoversTheMessagesOfAForgottenChannel(t *testing.T) {
+	full, late := newTestStore(t), newTestStore(t)
+	full.receive(t, "a")
+	late.receive(t, "a")
+	full.cfg.Bytes = 10_000
+	for len(full.places("a")) > 0 {
+		full.now = full.now.Add(time.Millisecond)
+		full.publish("b")
+	}
+	for _, offset := range []string{full.Offset("a"), full.Latest("a", 10).Offset()} {
+		list, isGap := late.resumed(offset)
+		require.False(t, isGap)
+		require.Empty(t, list, "the client has got the message live, or from the table")
+	}
+}
