@@ -240,7 +240,7 @@ func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error
 
 // SettleNotices deletes the notices that are done, and saves the attempts and due times of the
 // others. If a pass has extended one that is done, its new messages remain. A call that arrives
-// late changes no notice about later messages, and puts back none that was claimed again.
+// late skips notices about later messages. It does not reschedule a notice that was claimed again.
 func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 	const settle = `WITH given AS (
 			SELECT g.*, n.ctid AS place, n.until > g.until AS extended

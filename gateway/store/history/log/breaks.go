@@ -12,9 +12,9 @@ type losses struct {
 	breaks, resets idSet
 	// brokenAt is when a log last became broken, in Unix milliseconds.
 	brokenAt int64
-	// hiddenByBroken has the result of [Log.noteHiddenByBroken].
+	// hiddenByBroken has the hidden messages whose shown copy is in a broken log.
 	hiddenByBroken map[*entry]bool
-	// releasedKeys counts the keys of [Log.releaseKeys].
+	// releasedKeys counts the discarded messages with a key. When it grows, replays get a gap.
 	releasedKeys int
 }
 

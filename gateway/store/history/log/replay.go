@@ -289,7 +289,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 		}
 	}
 	r.checked(c, i)
-	if !more && len(list) > 0 {
+	if !more && len(list) > 0 && last < len(c.entries)-1 {
 		list[len(list)-1].Offset = r.offset()
 	}
 	return list, more, false
