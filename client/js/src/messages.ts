@@ -681,7 +681,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#events = new Map([...this.#events].slice(excess));
     this.#oldest = this.#events.keys().next().value;
     this.#more = this.#hasHistory;
-    this.#related._dropBefore(this.#events.get(this.#oldest!)!.ts);
+    this.#related._dropBefore(this.#events.get(this.#oldest!)!.ts, this.#events);
     return true;
   }
 }

@@ -66,9 +66,11 @@ export class Related {
     if (omitted && at <= omitted.until) add(omitted.counts, type, -1);
   }
 
-  /** Drops the events before a time, whose messages the list has dropped. */
-  _dropBefore(ts: number): void {
-    for (const [mid, event] of this.#events) if (event.ts < ts) this.#events.delete(mid);
+  /** Drops the events before a time, unless their message is listed. One from SQL can follow its events. */
+  _dropBefore(ts: number, listed: ReadonlyMap<string | undefined, Item>): void {
+    for (const [mid, event] of this.#events) {
+      if (event.ts < ts && !listed.has(this.#aboutOf(event))) this.#events.delete(mid);
+    }
   }
 
   /** Returns the messages with their events. An item stays the same object while its events do. */

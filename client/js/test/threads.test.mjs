@@ -67,6 +67,13 @@ test("events with about are never unread, and never push messages out of the lis
   assert.deepEqual([list.items[0].counts, conn.all("read").length], [{ like: 20 }, 1]);
 });
 
+test("a message keeps a reaction that came before it, when the list drops older messages", async (t) => {
+  const { answer, events } = await opened(t, { related: 1, limit: 1 });
+  await answer([message(1)]);
+  await events(like(2, 3)); // 3 still waits in the outbox
+  assert.equal(await events(...[3, 4, 5, 6, 7].map((n) => message(n))), "3(2; like 1) 4 5 6 7");
+});
+
 test("a position on a related event marks the first message after it", async (t) => {
   const { list, conn, answer } = await opened(t, { related: 1 });
   conn.reply(conn.last("unread"), { read: { room: "m-3" } });
