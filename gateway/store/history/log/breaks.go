@@ -3,6 +3,7 @@ package log
 import (
 	"cmp"
 	"slices"
+	"sync/atomic"
 
 	"github.com/starling-realtime/starling/hub"
 )
@@ -15,7 +16,7 @@ type losses struct {
 	// hiddenByBroken has the hidden messages whose shown copy is in a broken log.
 	hiddenByBroken map[*entry]bool
 	// releasedKeys counts the discarded messages with a key. When it grows, replays get a gap.
-	releasedKeys int
+	releasedKeys atomic.Int64
 }
 
 // An idSet is a sorted set with a checksum.

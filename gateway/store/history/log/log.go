@@ -193,13 +193,23 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 // when it broke, and may have loaded its messages from the archive since. They get another gap if
 // one of its messages hides a retry.
 func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
-	hidden, needsGap := l.cfg.Host.IsRetry(m), false
+	releasedKeys := l.losses.releasedKeys.Load()
+	hidden, needsGap, mustAskAgain := l.cfg.Host.IsRetry(m), false, false
 	l.cfg.Host.Deliver(m, func() (string, bool) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		p, now := m.Logged(), l.cfg.Now()
-		if p.Number <= o.has || o.state == complete {
-			return "", false // another gateway was faster
+		switch {
+		case p.Number <= o.has: // another gateway was faster
+			return "", false
+		case o.state == complete: // its log was just closed without it, so it must not hide its retry
+			if !hidden && !m.IsChange && m.Key != "" {
+				l.replaceKey(m, "")
+			}
+			return "", false
+		case hidden && releasedKeys != l.losses.releasedKeys.Load(): // its first attempt may be gone
+			mustAskAgain = true
+			return "", false
 		}
 		isPast := l.observe(o, p.At, now)
 		isOvertaken := slices.Contains(o.overtaken, p.Number)
@@ -220,6 +230,9 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 		}
 		return l.offset(m.Channel, now), isDue
 	})
+	if mustAskAgain {
+		l.deliver(o, m, r)
+	}
 	if needsGap {
 		l.cfg.Host.Gap(m.Channel, func() (missed bool) { return true })
 	}

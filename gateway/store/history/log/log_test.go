@@ -30,6 +30,8 @@ type fakeHost struct {
 	givenUp             int
 	// wakes and archives count the requests for Work and for the next batch.
 	wakes, archives int
+	// isKeyReleased is set once the key "retry" no longer belongs to a message of the stopped gateway.
+	isKeyReleased bool
 }
 
 func (h *fakeHost) Send(to hub.Boot, frame any) (uint64, bool) {
@@ -69,7 +71,9 @@ func (h *fakeHost) Gap(channel string, apply func() bool) {
 	}
 }
 
-func (h *fakeHost) IsRetry(m *message.Message) bool { return m.Key == "retry" && m.Boot != stopped }
+func (h *fakeHost) IsRetry(m *message.Message) bool {
+	return m.Key == "retry" && m.Boot != stopped && !h.isKeyReleased
+}
 
 func (h *fakeHost) HasRoom(hub.Boot) bool { return h.room > 0 }
 func (h *fakeHost) OffsetAll()            { h.offsets++ }

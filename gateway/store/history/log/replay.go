@@ -97,7 +97,7 @@ type Replay struct {
 	// unknownUntil is what [Log.unknownUntil] returned at the start.
 	unknownUntil int64
 	// releasedKeys is how many keys the log had released at the start: see [Log.releaseKeys].
-	releasedKeys int
+	releasedKeys int64
 	// latest is set for a replay of the latest messages, which includes those of broken logs.
 	latest bool
 	// begin is the channel's end when such a replay started. Changes up to there are left out, because
@@ -196,7 +196,7 @@ func (r *Replay) restart(lacked []*entry) {
 		watermark = min(watermark, first.at-1)
 	}
 	r.at, r.unknownUntil = l.end(r.channel, l.cfg.Now(), watermark, nil), l.unknownUntil(c)
-	r.lastBroken, r.late, r.releasedKeys = nil, nil, l.losses.releasedKeys
+	r.lastBroken, r.late, r.releasedKeys = nil, nil, l.losses.releasedKeys.Load()
 	for _, e := range lacked {
 		r.at.set(e.origin, e.number-1, e.at)
 		if r.lastBroken == nil && e.origin.state == broken && !e.hidden {
@@ -252,7 +252,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 	defer l.mu.Unlock()
 	c := l.memory.channels[r.channel]
 	isRemoved := l.isCut(c, &r.at, r.lacksBroken()) || l.unknownUntil(c) > r.unknownUntil && l.isForgotten(c, &r.at)
-	if r.at.sum != l.sum(r.channel) || isRemoved || r.releasedKeys != l.losses.releasedKeys {
+	if r.at.sum != l.sum(r.channel) || isRemoved || r.releasedKeys != l.losses.releasedKeys.Load() {
 		r.restart(nil)
 		return nil, false, true
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // Clients can only continue from offsets after which everything is here.
@@ -288,6 +289,31 @@ func TestRetryReplacesADiscardedMessage(t *testing.T) {
 	for _, want := range []bool{true, false} {
 		_, _, cut := slow.Next(1000)
 		require.Equal(t, want, cut, "a client that has passed the retry gets one gap")
+	}
+}
+
+// The log of the first attempt is closed without it, while one of the copies waits for its channel.
+func TestRetryIsShownIfItsFirstAttemptIsDiscardedMeanwhile(t *testing.T) {
+	for name, waiting := range map[string]hub.Boot{"first attempt waits": stopped, "retry waits": other} {
+		t.Run(name, func(t *testing.T) {
+			s := newTestStore(t)
+			s.cfg.CopyWindow = time.Minute
+			s.cfg.ReplaceKey = func(_, _, _, _, _ string) { s.host.isKeyReleased = true }
+			closeLog := func() {
+				s.host.whileLocking = nil
+				s.Silent(stopped)
+				s.answer(other, Extent{Boot: stopped, State: complete})
+			}
+			for _, boot := range []hub.Boot{stopped, other} {
+				if boot == waiting {
+					s.host.whileLocking = closeLog
+				}
+				m := numbered(boot, "a", 1, s.now)
+				m.Key = "retry"
+				require.NoError(t, s.arrive(m))
+			}
+			require.Equal(t, []place{{other, 1}}, s.places("a"))
+		})
 	}
 }
 
