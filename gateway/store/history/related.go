@@ -9,6 +9,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -29,6 +30,9 @@ const (
 func (p *pager) relate(ctx context.Context, s *span, limit, bytes int) ([]*postgres.Related, error) {
 	if len(s.messages) == 0 {
 		return nil, nil
+	}
+	if p.mayLackEvents(s) {
+		return nil, errNotInMemory
 	}
 	recent, except, err := p.recentEvents(ctx, s.messages)
 	if err != nil {
@@ -73,6 +77,13 @@ fill:
 	}
 	s.keep(first, last)
 	return related[first : last+1], nil
+}
+
+// mayLackEvents reports whether the table may have events about a span that the memory lacks. A
+// message from SQL can get reactions while it waits in the outbox. They leave the memory before it.
+func (p *pager) mayLackEvents(s *span) bool {
+	isFromSQL := func(m message.Message) bool { return dedupe.IsOutboxID(m.MID) }
+	return !p.usesTable && p.IsKept(p.all.Channel) && slices.ContainsFunc(s.messages, isFromSQL)
 }
 
 // recentEvents returns the events about some messages that come from the memory, newest first. With
