@@ -106,6 +106,8 @@ func (l *Log) ReceiveInventory(from hub.Boot, h *Inventory) {
 		return
 	}
 	switch {
+	case h.Asks && !h.Replica && l.givenUp:
+		l.refuseCopy(p)
 	case h.Asks:
 		p.beginAnswer(h)
 		l.cfg.Host.Wake()
@@ -117,6 +119,14 @@ func (l *Log) ReceiveInventory(from hub.Boot, h *Inventory) {
 			l.setState(p, complete)
 		}
 	}
+}
+
+// refuseCopy tells a gateway that is starting to treat this one as stopped, as the others do.
+// Otherwise, it would copy messages and edits that they will never get.
+func (l *Log) refuseCopy(to *gateway) {
+	h := l.ownInventory()
+	h.Logs[0].State = incomplete
+	l.cfg.Host.Send(to.boot, &h)
 }
 
 // learnFrom applies the facts in any inventory. It stops early if the sender treats this gateway as
@@ -132,6 +142,9 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 	for _, x := range h.Logs {
 		switch x.Boot {
 		case p.boot: // its own count proves no loss: a publish is only answered once another has it
+			if x.State == incomplete && p.state < incomplete { // see refuseCopy
+				l.setState(p, incomplete)
+			}
 			continue
 		case l.self.boot:
 			if x.State >= incomplete {

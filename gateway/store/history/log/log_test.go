@@ -323,6 +323,31 @@ func TestReplayFollowsChanges(t *testing.T) {
 	require.False(t, r.Follows(message.Position{Boot: 4, Number: 1}), "an unknown gateway")
 }
 
+// A gateway that was given up still runs while it moves its clients away.
+func TestNewGatewayCopiesNothingFromOneThatWasGivenUp(t *testing.T) {
+	const newBoot = 99
+	old := newTestStore(t)
+	old.publish("a")
+	old.answer(other, Extent{Boot: self, State: incomplete})
+	fresh := newStartingStore()
+	fresh.cfg.Self = newBoot
+	fresh.Log = New(fresh.cfg)
+	fresh.Begin()
+	fresh.Up(self)
+	fresh.Up(other)
+
+	old.host.room = 100
+	old.Up(newBoot)
+	old.ReceiveInventory(newBoot, fresh.host.told[self])
+	old.Work()
+	require.Empty(t, old.host.records)
+
+	fresh.ReceiveInventory(self, old.host.told[newBoot])
+	fresh.answer(other, Extent{Boot: self, State: complete})
+	fresh.Work()
+	require.True(t, fresh.IsReplica(), "it does not wait until the old one has ended")
+}
+
 // A gateway that has to restart answers waiting publishes at once, and writes nothing to the
 // archive.
 func TestGivenUpGatewayAnswers(t *testing.T) {
