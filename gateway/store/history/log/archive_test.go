@@ -345,7 +345,7 @@ var archiveTroubles = map[string]func(s *simulation, d *database){
 // none that the gateways have discarded, unless their own gateway has written them.
 func TestArchive(t *testing.T) {
 	names := slices.Sorted(maps.Keys(archiveTroubles))
-	scenarios, seed := []string{"crash", "partition", "wild"}, uint64(0)
+	scenarios, seed := []string{"crash", "partition", "wild"}, *first
 	if !testing.Short() {
 		scenarios = append(scenarios, "calm", "rollout", "scale", "memory", "loop")
 	}
