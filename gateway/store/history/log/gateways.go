@@ -3,6 +3,7 @@ package log
 import (
 	"cmp"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/starling-realtime/starling/hub"
@@ -44,6 +45,8 @@ type gateway struct {
 	absences int
 	// replica is set if B says that it is a replica, and reaches while B can use the database.
 	replica, reaches bool
+	// hasGoneOn is set if B has closed this gateway's log, and was on the only side that could.
+	hasGoneOn bool
 	// isInformed is set once this gateway has answered a question of B. Until then, B cannot become a
 	// replica.
 	isInformed bool
@@ -73,6 +76,9 @@ type gateway struct {
 
 	// has is the number of B's last entry that has arrived here, even if it was removed since.
 	has uint64
+	// arriving counts the frames with B's entries that are being stored. Their keys may be remembered
+	// already, so B's log is not shortened meanwhile: such a key would hide a retry.
+	arriving atomic.Int32
 	// reported is the highest such number that a third gateway has reported. If B stops, and it is 9
 	// while nobody has more than 8, a message is lost.
 	reported uint64

@@ -106,7 +106,7 @@ func (l *Log) ReceiveInventory(from hub.Boot, h *Inventory) {
 		return
 	}
 	switch {
-	case h.Asks && !h.Replica && l.givenUp:
+	case h.Asks && !h.Replica && h.Echoes && l.isOutdated(): // ba286212 would keep waiting instead
 		l.refuseCopy(p)
 	case h.Asks:
 		p.beginAnswer(h)
@@ -119,6 +119,11 @@ func (l *Log) ReceiveInventory(from hub.Boot, h *Inventory) {
 			l.setState(p, complete)
 		}
 	}
+}
+
+// isOutdated reports whether a connected replica has continued the history without this gateway.
+func (l *Log) isOutdated() bool {
+	return slices.ContainsFunc(l.list, func(p *gateway) bool { return p.hasGoneOn && p.replica && p.state == live })
 }
 
 // refuseCopy tells a gateway that is starting to treat this one as stopped, as the others do.
@@ -150,6 +155,7 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 			if x.State >= incomplete {
 				l.giveUp()
 				l.breakIfRival(h)
+				p.hasGoneOn = x.State >= complete && !l.isRival(h)
 				return true
 			}
 			p.acked = max(p.acked, x.Has)
@@ -213,15 +219,19 @@ func (l *Log) giveUp() {
 // if new gateways make each side seem the larger one. Each side may then have confirmed messages
 // that the other will never get. h is from a gateway that has given this one up.
 func (l *Log) breakIfRival(h *Inventory) {
-	isGivenUpHere := func(x Extent) bool {
-		o := l.others[x.Boot]
-		return x.State == live && o != nil && o.state >= incomplete && !o.away
-	}
-	if slices.ContainsFunc(h.Logs, isGivenUpHere) && l.cfg.without != guardRival {
+	if l.isRival(h) && l.cfg.without != guardRival {
 		id := scramble(^uint64(l.self.boot)) // no other break has it
 		l.addBreak(id, "both sides of a split kept running")
 		l.tellAll() // this side's new gateways keep running, and their subscribers need the gap
 	}
+}
+
+// isRival reports whether an inventory is from a side with a gateway that this one has given up.
+func (l *Log) isRival(h *Inventory) bool {
+	return slices.ContainsFunc(h.Logs, func(x Extent) bool {
+		o := l.others[x.Boot]
+		return x.State == live && o != nil && o.state >= incomplete && !o.away
+	})
 }
 
 // answered applies the end of an answer from p. The records of the answer have arrived before it.
@@ -239,6 +249,7 @@ func (l *Log) answered(p *gateway, h *Inventory) {
 			p.synced = p.has >= x.Has
 		case o == nil || o.state != silent && o.state != incomplete: // nothing of it was asked for
 		case o.has < x.Has: // p's records were ignored because o was still heard, so ask again
+		case x.State == complete && o.arriving.Load() > 0: // ask again once those entries are stored
 		case x.State == complete && o.reported > o.has:
 			// A third gateway had more, but p was cut off from it and closed the log without knowing that.
 			l.addBreak(uint64(o.boot), "a stopped gateway had more messages than the others")

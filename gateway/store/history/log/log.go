@@ -173,6 +173,8 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 		o.synced = false
 		l.ask(o)
 	}
+	o.arriving.Add(1)
+	defer o.arriving.Add(-1)
 	l.unlockAndConfirm()
 	switch {
 	case givenUp:
@@ -199,17 +201,12 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		p, now := m.Logged(), l.cfg.Now()
-		switch {
-		case p.Number <= o.has: // another gateway was faster
-			return "", false
-		case o.state == complete: // its log was just closed without it, so it must not hide its retry
-			if !hidden && !m.IsChange && m.Key != "" {
-				l.replaceKey(m, "")
-			}
-			return "", false
-		case hidden && releasedKeys != l.losses.releasedKeys.Load(): // its first attempt may be gone
-			mustAskAgain = true
-			return "", false
+		if p.Number <= o.has || o.state == complete {
+			return "", false // another gateway was faster
+		}
+		mustAskAgain = hidden && releasedKeys != l.losses.releasedKeys.Load()
+		if mustAskAgain {
+			return "", false // its first attempt may just have been discarded
 		}
 		isPast := l.observe(o, p.At, now)
 		isOvertaken := slices.Contains(o.overtaken, p.Number)

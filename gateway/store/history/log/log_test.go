@@ -328,7 +328,7 @@ func TestNewGatewayCopiesNothingFromOneThatWasGivenUp(t *testing.T) {
 	const newBoot = 99
 	old := newTestStore(t)
 	old.publish("a")
-	old.answer(other, Extent{Boot: self, State: incomplete})
+	old.answer(other, Extent{Boot: self, State: complete})
 	fresh := newStartingStore()
 	fresh.cfg.Self = newBoot
 	fresh.Log = New(fresh.cfg)
@@ -346,6 +346,17 @@ func TestNewGatewayCopiesNothingFromOneThatWasGivenUp(t *testing.T) {
 	fresh.answer(other, Extent{Boot: self, State: complete})
 	fresh.Work()
 	require.True(t, fresh.IsReplica(), "it does not wait until the old one has ended")
+
+	isCopied := func(boot hub.Boot, isReleased bool) bool {
+		old.host.records = nil
+		old.Up(boot)
+		old.ReceiveInventory(boot, &Inventory{Asks: true, Echoes: !isReleased, Logs: []Extent{{Boot: boot, State: live}}})
+		old.Work()
+		return len(old.host.records) > 0
+	}
+	require.True(t, isCopied(newBoot+1, true), "ba286212 does not understand the refusal")
+	old.Died(other)
+	require.True(t, isCopied(newBoot+2, false), "nobody else may have the history")
 }
 
 // A gateway that has to restart answers waiting publishes at once, and writes nothing to the

@@ -76,6 +76,7 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 	if origin == nil {
 		return nil
 	}
+	defer origin.arriving.Add(-1)
 	// The log is not locked here, because each step must lock its channel first.
 	var channels []string
 	for i, cut := range r.Cuts {
@@ -118,6 +119,7 @@ func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway) {
 	if r.Floor > max(origin.has, origin.floor) {
 		l.applyFloor(origin, r)
 	}
+	origin.arriving.Add(1)
 	return origin
 }
 

@@ -2,6 +2,7 @@ package log
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -294,24 +295,35 @@ func TestRetryReplacesADiscardedMessage(t *testing.T) {
 
 // The log of the first attempt is closed without it, while one of the copies waits for its channel.
 func TestRetryIsShownIfItsFirstAttemptIsDiscardedMeanwhile(t *testing.T) {
-	for name, waiting := range map[string]hub.Boot{"first attempt waits": stopped, "retry waits": other} {
-		t.Run(name, func(t *testing.T) {
+	// Each step runs while the one before it waits. A step after "then" runs once all have ended.
+	for _, order := range []string{
+		"first close then retry", "first then retry close", "first retry close", "first close retry", "retry first close",
+	} {
+		t.Run(order, func(t *testing.T) {
 			s := newTestStore(t)
 			s.cfg.CopyWindow = time.Minute
 			s.cfg.ReplaceKey = func(_, _, _, _, _ string) { s.host.isKeyReleased = true }
-			closeLog := func() {
+			var run func(steps ...string)
+			run = func(steps ...string) {
 				s.host.whileLocking = nil
-				s.Silent(stopped)
-				s.answer(other, Extent{Boot: stopped, State: complete})
-			}
-			for _, boot := range []hub.Boot{stopped, other} {
-				if boot == waiting {
-					s.host.whileLocking = closeLog
+				if len(steps) == 0 {
+					return
 				}
-				m := numbered(boot, "a", 1, s.now)
+				if steps[0] == "close" {
+					s.Silent(stopped)
+					s.answer(other, Extent{Boot: stopped, State: complete})
+					run(steps[1:]...)
+					return
+				}
+				s.host.whileLocking = func() { run(steps[1:]...) }
+				m := numbered(map[string]hub.Boot{"first": stopped, "retry": other}[steps[0]], "a", 1, s.now)
 				m.Key = "retry"
 				require.NoError(t, s.arrive(m))
 			}
+			for steps := range strings.SplitSeq(order, "then") {
+				run(strings.Fields(steps)...)
+			}
+			run("close") // the answer to the next question
 			require.Equal(t, []place{{other, 1}}, s.places("a"))
 		})
 	}

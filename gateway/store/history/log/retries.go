@@ -137,19 +137,15 @@ func (l *Log) releaseKeys(c *channel, isDiscarded func(*entry) bool) {
 		if e.hidden || !isDiscarded(e) {
 			continue
 		}
-		_, hasKey := e.publish()
-		if hasKey {
-			l.replaceKey(new(e.stored().Message()), retryMIDs[e])
-			l.losses.releasedKeys.Add(1)
-			l.sendGapSoon("a gateway was cut off before its messages were copied")
+		p, hasKey := e.publish()
+		if !hasKey {
+			continue
 		}
-	}
-}
-
-// replaceKey calls [Config.ReplaceKey].
-func (l *Log) replaceKey(lost *message.Message, retryMID string) {
-	if l.cfg.ReplaceKey != nil {
-		l.cfg.ReplaceKey(lost.From, lost.Channel, lost.Key, lost.MID, retryMID)
+		if l.cfg.ReplaceKey != nil {
+			l.cfg.ReplaceKey(p.from, c.name, p.key, e.stored().Message().MID, retryMIDs[e])
+		}
+		l.losses.releasedKeys.Add(1)
+		l.sendGapSoon("a gateway was cut off before its messages were copied")
 	}
 }
 
