@@ -136,7 +136,9 @@ func (l *ledger) checkPage(g *simGateway, channel int) (page []*simMessage) {
 	}
 	for _, m := range l.stored[channel] {
 		isThere := has[m] || m.twin != nil && (has[m.twin] || l.mayBeGone(m.twin))
-		if m.answered && m.at > l.lossAt && m.at < s.now-time.Second && !isThere && !l.mayBeGone(m) {
+		// Messages from the millisecond of a loss are read from the archive, like earlier ones.
+		isAfterLoss := m.at > l.lossAt+ms || m.at > l.lossAt && s.db == nil
+		if m.answered && isAfterLoss && m.at < s.now-time.Second && !isThere && !l.mayBeGone(m) {
 			s.fail("gateway %d lacks %s", g.id, m)
 		}
 	}
