@@ -30,6 +30,7 @@ type postPage struct {
 	Messages []post
 	Next     string
 	Newer    *bool
+	Partial  bool
 }
 
 // A room is a channel with all its messages.
@@ -169,9 +170,20 @@ func testEarlyEvents(t *testing.T, s *server, db *postgrestest.Server) {
 	ann.expect("message")
 	r.add(24, post{Type: "vote", About: mid})
 	require.Equal(t, map[string]int{"like": 1, "vote": 24}, r.page("related=1").Messages[0].Counts)
+	require.False(t, r.page("related=1").Partial)
 
 	db.Kill()
 	require.Equal(t, 24, r.page("related=1").Messages[0].Counts["vote"], "the memory answers alone")
+	for query, isPartial := range map[string]bool{
+		"related=1": true, "related=0": true, "limit=25": false, "related=1&about=" + mid: false,
+	} {
+		require.Equal(t, isPartial, r.page(query).Partial, query)
+	}
+	for range 24 {
+		ann.expect("vote")
+	}
+	ann.say(`{"type":"history","id":1,"payload":{"channel":%q,"related":1}}`, r.name)
+	require.Contains(t, string(ann.expect("reply").Payload), `"partial":true`)
 }
 
 func testRandomPages(t *testing.T, r *room) {

@@ -3,6 +3,8 @@ package chaos
 import (
 	"fmt"
 	"slices"
+
+	"github.com/starling-realtime/starling/gateway/store/dedupe"
 )
 
 // subject returns the mid that a new message is about, or none.
@@ -21,17 +23,21 @@ func (m *member) pageRelated(r *room) {
 		about = target.message.about
 	}
 	var messages []event
+	mayLackFirst := make(map[string]bool) // a partial page says so about its messages from SQL
 	v := m.walk(r, g, 1+m.rand.IntN(3), func(cursor string) reply {
 		answer := m.api(g, "GET", fmt.Sprintf("channels/%s/history?limit=10&related=%d&about=%s&cursor=%s",
 			r.channel, limit, about, cursor), "", nil)
 		messages = append(messages, answer.Messages...)
+		for _, e := range answer.Messages {
+			mayLackFirst[e.MID] = answer.Partial && dedupe.IsOutboxID(e.MID)
+		}
 		return answer
 	})
 	v.about = &about
 	for _, e := range messages {
 		events := &view{who: "the events of " + e.MID + " in " + v.who, span: v.span, born: v.born, about: &e.MID}
 		events.source = fromMemory
-		events.whole = e.Counts[messageType] == len(e.Related)
+		events.whole = e.Counts[messageType] == len(e.Related) && !mayLackFirst[e.MID]
 		for _, related := range e.Related {
 			events.sights = append(events.sights, related.sight())
 		}

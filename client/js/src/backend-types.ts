@@ -116,6 +116,7 @@ export interface HistoryPage {
   recovered?: boolean;
   next?: string;
   newer?: boolean;
+  partial?: boolean;
 }
 
 export interface ChannelCount {

@@ -323,6 +323,8 @@ export interface History<E extends object = any> {
   readonly more: boolean;
   /** Whether there are newer ones. Only with the options `afterMid`, `around`, `about` or `related`. */
   readonly newer?: boolean;
+  /** With `related`: the database did not answer, so messages from SQL may lack their first events. */
+  readonly partial?: boolean;
 }
 
 /** Like History, but checking a message's `type` narrows its `payload`. */

@@ -88,6 +88,8 @@ type Page struct {
 	// nil without a [Selection].
 	More  bool
 	Newer *bool
+	// Partial is set if Related may lack events that only the database has.
+	Partial bool
 }
 
 // Frame replies to a history request. The messages have no offsets, so that clients keep their
@@ -108,6 +110,9 @@ func (p *Page) Frame(id ID, channel string, unixMilli int64) []byte {
 	b = strconv.AppendBool(append(b, `,"more":`...), p.More)
 	if p.Newer != nil {
 		b = strconv.AppendBool(append(b, `,"newer":`...), *p.Newer)
+	}
+	if p.Partial {
+		b = append(b, `,"partial":true`...)
 	}
 	return end(append(b, '}'), unixMilli)
 }

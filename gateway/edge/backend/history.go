@@ -48,6 +48,7 @@ func (b *Backend) History(ctx context.Context, q history.Query) (httpapi.History
 		budget.Spend(reader, cost)
 	}
 	page.Messages, page.Offset, page.Newer = storedMessages(stored.Messages), stored.Offset, stored.Newer
+	page.Partial = stored.Partial
 	for i, r := range stored.Related {
 		page.Messages[i].Counts, page.Messages[i].Related = r.Counts, storedMessages(r.Events)
 	}

@@ -230,6 +230,8 @@ type HistoryPage struct {
 	Next string `json:"next,omitempty"`
 	// Newer reports whether there are later messages. It is nil for a query without a Selection.
 	Newer *bool `json:"newer,omitempty"`
+	// Partial is set if messages may lack related events that only the database has.
+	Partial bool `json:"partial,omitempty"`
 }
 
 // A Stored message has the same fields as the event that clients receive.

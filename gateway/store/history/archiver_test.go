@@ -53,7 +53,6 @@ func TestDatabase(t *testing.T) {
 		{"late database", testDatabaseReturnsAfterTheStart},
 		{"replaced edit", testReplacedEditIsWritten},
 		{"late gateway", testLateGateway},
-		{"reaction before its message", testReactionBeforeItsMessage},
 		{"gateway that is cut off", testCutOffGateway},
 		{"instance outside the mesh", testInstanceOutsideTheMesh},
 		{"lost commits", testPagesHaveNoHoles},

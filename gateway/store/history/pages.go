@@ -129,7 +129,7 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 	if !h.IsKept(q.Channel) {
 		return page, err
 	}
-	canDoWithout := err == nil && !memory.isShort && h.trustsMemory()
+	canDoWithout := err == nil && !memory.isShort && !page.Partial && h.trustsMemory()
 	readTable := func(p *pager) (page Page, err error) {
 		if !canDoWithout {
 			return p.read(ctx, q, anchor)
@@ -219,6 +219,7 @@ func (p *pager) read(ctx context.Context, q *Query, anchor *message.Message) (pa
 	var related []*postgres.Related
 	if err == nil && q.Related != nil {
 		related, err = p.relate(ctx, &s, *q.Related, q.Bytes)
+		page.Partial = p.mayLackEvents(&s)
 	}
 	if err != nil {
 		return Page{}, err

@@ -31,9 +31,6 @@ func (p *pager) relate(ctx context.Context, s *span, limit, bytes int) ([]*postg
 	if len(s.messages) == 0 {
 		return nil, nil
 	}
-	if p.mayLackEvents(s) {
-		return nil, errNotInMemory
-	}
 	recent, except, err := p.recentEvents(ctx, s.messages)
 	if err != nil {
 		return nil, fmt.Errorf("reading related events: %w", err)

@@ -62,35 +62,6 @@ func testLateGateway(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, []string{"ahead", "b"}, payloadsOf(page.Messages), "without the table, it waits for the others")
 }
 
-// A message gets a reaction while it waits in the outbox, so the reaction leaves the memory first.
-// No page shows the message without it.
-func testReactionBeforeItsMessage(t *testing.T, server *postgrestest.Conn) {
-	const fromSQL = "39785028-06c4-428b-b55e-f195dc085b53"
-	g := startMesh(t, server, 0, 2)[0]
-	require.False(t, g.store("like", hub.PublishOptions{About: fromSQL}))
-	g.mustStore("a", "b", "c", "d", "e", "f", "g", "h")
-	require.False(t, g.store(fromSQL, hub.PublishOptions{Key: fromSQL}))
-	g.mustStore("last")
-	pass(time.Second)
-	latest := func(limit int, related *int) (Page, error) {
-		s := protocol.Selection{Related: related}
-		return g.Page(t.Context(), Query{Channel: "r", Limit: limit, Bytes: 1000, Selection: s})
-	}
-	page, err := latest(2, new(5))
-	require.NoError(t, err)
-	require.Equal(t, []string{"like"}, payloadsOf(page.Related[0].Events))
-
-	g.isDown.Store(true)
-	_, err = latest(2, new(5))
-	assert.Error(t, err, "only the table has the reaction")
-	_, err = latest(2, new(0))
-	assert.Error(t, err, "only the table can count it")
-	_, err = latest(2, nil)
-	assert.NoError(t, err, "the memory has the messages")
-	_, err = latest(1, new(5))
-	assert.NoError(t, err, "the memory has the events about other messages")
-}
-
 // A message arrives after its edit or deletion has left the memory. Subscribers get a gap instead
 // of its old text.
 func testMessageArrivesAfterItsChangeHasGone(t *testing.T, server *postgrestest.Conn) {

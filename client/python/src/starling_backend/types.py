@@ -88,6 +88,7 @@ class HistoryPage(TypedDict):
     recovered: NotRequired[bool]
     next: NotRequired[str]
     newer: NotRequired[bool]
+    partial: NotRequired[bool]
 
 
 class Unread(TypedDict):
