@@ -93,7 +93,7 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 }
 
 // beginRecords applies what records say about all channels. It returns the gateway whose log they
-// continue, or nil if they are ignored.
+// continue, or nil if they are ignored. The caller must decrease its [gateway.arriving] afterwards.
 func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
