@@ -23,9 +23,7 @@ func readFrame(typ string, id ID, channel, mid string, partial bool, unixMilli i
 	b := append(begin(typ, id, 32+len(channel)+len(mid)), `{"channel":`...)
 	b = AppendString(b, channel)
 	b = AppendString(append(b, `,"mid":`...), mid)
-	if partial {
-		b = append(b, `,"partial":true`...)
-	}
+	b = appendPartial(b, partial)
 	return end(append(b, '}'), unixMilli)
 }
 

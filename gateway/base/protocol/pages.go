@@ -111,9 +111,7 @@ func (p *Page) Frame(id ID, channel string, unixMilli int64) []byte {
 	if p.Newer != nil {
 		b = strconv.AppendBool(append(b, `,"newer":`...), *p.Newer)
 	}
-	if p.Partial {
-		b = append(b, `,"partial":true`...)
-	}
+	b = appendPartial(b, p.Partial)
 	return end(append(b, '}'), unixMilli)
 }
 

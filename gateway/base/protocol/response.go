@@ -59,9 +59,7 @@ func (r JoinReply) frame(typ string, id ID, unixMilli int64) []byte {
 	b = AppendString(b, r.Channel)
 	b = append(b, `,"newlyPresent":`...)
 	b = strconv.AppendBool(b, r.NewlyPresent)
-	if r.Partial {
-		b = append(b, `,"partial":true`...)
-	}
+	b = appendPartial(b, r.Partial)
 	if r.Resumes {
 		b = append(b, `,"recovered":`...)
 		b = strconv.AppendBool(b, r.Recovered)
@@ -100,9 +98,7 @@ func ChangeReplyFrame(id ID, mid string, rev uint64, partial bool, unixMilli int
 	if rev > 0 {
 		b = strconv.AppendUint(append(b, `,"rev":`...), rev, 10)
 	}
-	if partial {
-		b = append(b, `,"partial":true`...)
-	}
+	b = appendPartial(b, partial)
 	return end(append(b, '}'), unixMilli)
 }
 
@@ -156,4 +152,12 @@ func (r Reconnect) Frame(unixMilli int64) []byte {
 	b = append(b, `,"overlapMs":`...)
 	b = strconv.AppendInt(b, r.OverlapMs, 10)
 	return end(append(b, '}'), unixMilli)
+}
+
+// appendPartial appends the field "partial", unless it is false.
+func appendPartial(b []byte, partial bool) []byte {
+	if partial {
+		return append(b, `,"partial":true`...)
+	}
+	return b
 }
