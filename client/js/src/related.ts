@@ -66,7 +66,10 @@ export class Related {
     if (omitted && at <= omitted.until) add(omitted.counts, type, -1);
   }
 
-  /** Drops the events before a time, unless their message is listed. One from SQL can follow its events. */
+  /**
+   * Drops the events before a time, unless their message is listed. A message from SQL can be newer than
+   * its events.
+   */
   _dropBefore(ts: number, listed: ReadonlyMap<string | undefined, Item>): void {
     for (const [mid, event] of this.#events) {
       if (event.ts < ts && !listed.has(this.#aboutOf(event))) this.#events.delete(mid);

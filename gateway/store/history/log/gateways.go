@@ -45,7 +45,8 @@ type gateway struct {
 	absences int
 	// replica is set if B says that it is a replica, and reaches while B can use the database.
 	replica, reaches bool
-	// hasGoneOn is set if B has closed this gateway's log, and was on the only side that could.
+	// hasGoneOn is set if B has closed this gateway's log, unless both sides of a split have given
+	// each other up.
 	hasGoneOn bool
 	// isInformed is set once this gateway has answered a question of B. Until then, B cannot become a
 	// replica.

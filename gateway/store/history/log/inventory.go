@@ -106,7 +106,7 @@ func (l *Log) ReceiveInventory(from hub.Boot, h *Inventory) {
 		return
 	}
 	switch {
-	case h.Asks && !h.Replica && h.Echoes && l.isOutdated(): // ba286212 would keep waiting instead
+	case h.Asks && !h.Replica && h.Echoes && l.isOutdated(): // ba286212 sets no Echoes, and ignores a refusal
 		l.refuseCopy(p)
 	case h.Asks:
 		p.beginAnswer(h)
@@ -226,7 +226,7 @@ func (l *Log) breakIfRival(h *Inventory) {
 	}
 }
 
-// isRival reports whether an inventory is from a side with a gateway that this one has given up.
+// isRival reports whether the sender of h is, or reaches, a gateway that this one has given up.
 func (l *Log) isRival(h *Inventory) bool {
 	return slices.ContainsFunc(h.Logs, func(x Extent) bool {
 		o := l.others[x.Boot]

@@ -356,7 +356,7 @@ func TestNewGatewayCopiesNothingFromOneThatWasGivenUp(t *testing.T) {
 	}
 	require.True(t, isCopied(newBoot+1, true), "ba286212 does not understand the refusal")
 	old.Died(other)
-	require.True(t, isCopied(newBoot+2, false), "nobody else may have the history")
+	require.True(t, isCopied(newBoot+2, false), "it may be the only one with the history")
 }
 
 // A gateway that has to restart answers waiting publishes at once, and writes nothing to the

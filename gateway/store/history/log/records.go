@@ -93,7 +93,8 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 }
 
 // beginRecords applies what records say about all channels. It returns the gateway whose log they
-// continue, or nil if they are ignored. The caller must decrease its [gateway.arriving] afterwards.
+// continue, or nil if they are ignored. It increments [gateway.arriving], and the caller must
+// decrement that once the records are stored.
 func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
