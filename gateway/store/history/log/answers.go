@@ -100,7 +100,7 @@ func (l *Log) isStored(number uint64) bool {
 	stored := reached+unreached == 1 || l.cfg.without == guardAck
 	for _, p := range l.list {
 		switch {
-		case p.state != live:
+		case p.state != live || l.isUndecided(p):
 		case l.isStarting(p):
 			reached-- // it does not count for either side yet
 		case !p.synced:

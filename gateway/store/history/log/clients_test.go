@@ -384,7 +384,7 @@ func (g *simGateway) join(j *simJoin) bool {
 			j.c.receive(func() { j.c.live, j.c.isReplayed = true, false })
 			return true
 		}
-		if s.chance(20) { // it reads slowly
+		if s.chance(20) && s.now < s.end+30*time.Second { // it reads slowly, but in time for the last check
 			j.pause = s.now + s.between(ms, 2*time.Second)
 			s.at(j.pause, g.continueJoins)
 		}

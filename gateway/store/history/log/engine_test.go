@@ -488,7 +488,7 @@ func (g *simGateway) becomeReady() {
 // place puts a new gateway next to an old one: it is cut off from the same gateways.
 func (s *simulation) place(g *simGateway) {
 	a := s.alive()
-	if a = a[:len(a)-1]; !s.near || len(a) == 0 {
+	if a = a[:len(a)-1]; !s.near && s.beside == nil || len(a) == 0 {
 		return
 	}
 	host := a[s.r.IntN(len(a))]

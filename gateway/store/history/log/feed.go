@@ -140,6 +140,9 @@ func (l *Log) mayBeUnsent(origin *gateway) bool {
 
 // sendMissing sends a gateway what it lacks, as long as its link has room.
 func (l *Log) sendMissing(to *gateway) {
+	if l.isUndecided(to) {
+		return
+	}
 	for to.isBehind && to.queued != nil && !to.away && l.cfg.Host.HasRoom(to.boot) {
 		if len(to.backlogs) == 0 {
 			to.backlogs = l.backlogsFor(to)

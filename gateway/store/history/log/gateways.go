@@ -45,9 +45,6 @@ type gateway struct {
 	absences int
 	// replica is set if B says that it is a replica, and reaches while B can use the database.
 	replica, reaches bool
-	// hasGoneOn is set if B has closed this gateway's log, unless both sides of a split have given
-	// each other up.
-	hasGoneOn bool
 	// isInformed is set once this gateway has answered a question of B. Until then, B cannot become a
 	// replica.
 	isInformed bool
@@ -243,14 +240,35 @@ func (l *Log) isStarting(o *gateway) bool {
 // it cannot become a replica without this gateway's answer.
 func (l *Log) awaitsOurCopy(o *gateway) bool { return l.isStarting(o) && !o.isInformed }
 
+// connectTime is how long a new gateway may need to connect to all others.
+const connectTime = 3 * time.Second
+
+// isUndecided reports whether a new gateway may be about to hear from another replica that this
+// gateway was given up: see [Log.compare]. Until then, it does not count for this side. Nor does it
+// get a copy, because the messages may have edits that the other side never gets.
+func (l *Log) isUndecided(o *gateway) bool {
+	if o.replica || o.isInformed || o.state >= incomplete {
+		return false
+	}
+	mayHaveGoneOn := func(p *gateway) bool {
+		if p.state == silent {
+			return p != o && !l.isStarting(p)
+		}
+		return p.state == live && p.replica && (l.givenUp || p.isOverdue)
+	}
+	hadTime := o.met && l.cfg.Now().Sub(o.stateSince) >= connectTime
+	return !hadTime && slices.ContainsFunc(l.list, mayHaveGoneOn)
+}
+
 // sides returns how many gateways this one can reach, including itself, and how many it cannot.
+// Undecided ones count for neither.
 func (l *Log) sides() (reached, unreached int) {
 	reached = 1
 	for _, o := range l.list {
-		switch o.state {
-		case live:
+		switch {
+		case o.state == live && !l.isUndecided(o):
 			reached++
-		case silent:
+		case o.state == silent:
 			unreached++
 		}
 	}

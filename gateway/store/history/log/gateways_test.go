@@ -328,3 +328,75 @@ func TestAStartingGatewayReportsALogThatWasClosedTooEarly(t *testing.T) {
 	require.True(t, s.IsReplica())
 	require.Equal(t, []uint64{uint64(stopped)}, s.host.told[other].Breaks)
 }
+
+// A gateway that was given up can still run, with messages and edits that the others never get.
+func TestNewGatewayHearsTheOthersBeforeItCopies(t *testing.T) {
+	const fresh hub.Boot = 4
+	giveUp := func(s *testStore) { s.answer(other, Extent{Boot: self, State: complete}) }
+	for name, tt := range map[string]struct {
+		happens func(s *testStore)
+		waits   bool
+	}{
+		"all are connected":   {func(*testStore) {}, false},
+		"one has crashed":     {func(s *testStore) { s.Died(stopped) }, false},
+		"cut off":             {func(s *testStore) { s.Silent(other); s.Silent(stopped) }, true},
+		"given up":            {giveUp, true},
+		"given up, but alone": {func(s *testStore) { giveUp(s); s.Died(other); s.Died(stopped) }, false},
+	} {
+		s := newTestStore(t)
+		s.publish("a")
+		tt.happens(s)
+		s.host.room = 100
+		s.Up(fresh)
+		s.ReceiveInventory(fresh, &Inventory{Asks: true, Logs: []Extent{{Boot: fresh, State: live}}})
+		s.Work()
+		require.Equal(t, tt.waits, len(s.host.records) == 0, name)
+		s.wait(connectTime)
+		require.NotEmpty(t, s.host.records, "%s: the others may be gone for good", name)
+	}
+}
+
+func TestNewGatewayConfirmsNothingForOneThatWasGivenUp(t *testing.T) {
+	s := newStartingStore()
+	s.Begin()
+	s.Up(stopped)
+	s.Up(other)
+	s.answer(other, Extent{Boot: stopped, State: complete})
+	s.Work()
+	require.True(t, s.IsReplica(), "it does not wait until that gateway has ended")
+	require.ErrorIs(t, s.arrive(numbered(stopped, "a", 1, s.now)), ErrGivenUp)
+	require.False(t, s.host.told[stopped].Replica)
+	require.Contains(t, s.host.told[stopped].Logs, Extent{Boot: stopped, State: incomplete}, "it must restart")
+}
+
+// Their first offsets have no watermark, so any forgotten channel would give them a gap.
+func TestEarlySubscribersGetNewOffsetsAfterTheStart(t *testing.T) {
+	require.Equal(t, 1, newTestStore(t).host.offsets)
+}
+
+// Two new gateways reach one that is cut off, a moment before they reach the other two.
+func TestNewGatewaysMakeNoMajorityAtOnce(t *testing.T) {
+	s := newTestStore(t)
+	s.Silent(other)
+	s.Silent(stopped)
+	s.wait(2 * giveUpAfter)
+	for _, fresh := range []hub.Boot{4, 5} {
+		s.Up(fresh)
+		s.ReceiveInventory(fresh, &Inventory{Answers: true, Logs: []Extent{{Boot: fresh, State: live}}})
+	}
+	s.Work()
+	require.True(t, s.IsCutOff())
+	require.False(t, s.HasCrashed(other))
+	require.Equal(t, 5, s.GatewayCount())
+	s.wait(connectTime)
+	require.True(t, s.HasCrashed(other), "they replace machines that have vanished")
+}
+
+// The client would get that gateway's messages again when they arrive here.
+func TestOffsetOfAGatewayThatWasNeverReached(t *testing.T) {
+	const stranger hub.Boot = 4
+	s := newTestStore(t)
+	s.Silent(stranger)
+	offset := s.end("a", s.now, 0, []part{{id: uint32(stranger), number: 1}})
+	require.Equal(t, Incomplete, s.result("a", offset.encode()))
+}

@@ -106,8 +106,6 @@ func (l *Log) ReceiveInventory(from hub.Boot, h *Inventory) {
 		return
 	}
 	switch {
-	case h.Asks && !h.Replica && h.Echoes && l.isOutdated(): // ba286212 sets no Echoes, and ignores a refusal
-		l.refuseCopy(p)
 	case h.Asks:
 		p.beginAnswer(h)
 		l.cfg.Host.Wake()
@@ -119,19 +117,6 @@ func (l *Log) ReceiveInventory(from hub.Boot, h *Inventory) {
 			l.setState(p, complete)
 		}
 	}
-}
-
-// isOutdated reports whether a connected replica has continued the history without this gateway.
-func (l *Log) isOutdated() bool {
-	return slices.ContainsFunc(l.list, func(p *gateway) bool { return p.hasGoneOn && p.replica && p.state == live })
-}
-
-// refuseCopy tells a gateway that is starting to treat this one as stopped, as the others do.
-// Otherwise, it would copy messages and edits that they will never get.
-func (l *Log) refuseCopy(to *gateway) {
-	h := l.ownInventory()
-	h.Logs[0].State = incomplete
-	l.cfg.Host.Send(to.boot, &h)
 }
 
 // learnFrom applies the facts in any inventory. It stops early if the sender treats this gateway as
@@ -147,15 +132,11 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 	for _, x := range h.Logs {
 		switch x.Boot {
 		case p.boot: // its own count proves no loss: a publish is only answered once another has it
-			if x.State == incomplete && p.state < incomplete { // see refuseCopy
-				l.setState(p, incomplete)
-			}
 			continue
 		case l.self.boot:
 			if x.State >= incomplete {
 				l.giveUp()
 				l.breakIfRival(h)
-				p.hasGoneOn = x.State >= complete && !l.isRival(h)
 				return true
 			}
 			p.acked = max(p.acked, x.Has)
@@ -164,7 +145,7 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 		// Skip logs that the sender is about to drop. Gateways of ba286212 can list those as unknown.
 		isOld := x.State >= complete && x.Age >= neededFor
 		if !isOld && x.State != unknown {
-			l.compare(l.gateway(x.Boot), x)
+			l.compare(l.gateway(x.Boot), x, p)
 		}
 	}
 	for _, b := range h.Breaks {
@@ -192,10 +173,15 @@ func (l *Log) ageBrokenLogs(logs []Extent) {
 	}
 }
 
-// compare applies what a third gateway says about o.
-func (l *Log) compare(o *gateway, x Extent) {
+// compare applies what a third gateway, the sender, says about o.
+func (l *Log) compare(o *gateway, x Extent, sender *gateway) {
 	o.reported = max(o.reported, x.Has)
+	joinsSender := !l.replica && sender.replica && sender.state == live
 	switch {
+	case joinsSender && x.State >= incomplete && o.state < incomplete:
+		// o may still run, cut off from the sender. If this gateway became a replica beside it, it would
+		// confirm publishes of o that the others never accept.
+		l.setState(o, incomplete)
 	case o.state == live: // this gateway knows better
 	case o.state == unknown && (o.away || x.State >= incomplete):
 		l.setState(o, incomplete)

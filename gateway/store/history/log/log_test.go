@@ -323,42 +323,6 @@ func TestReplayFollowsChanges(t *testing.T) {
 	require.False(t, r.Follows(message.Position{Boot: 4, Number: 1}), "an unknown gateway")
 }
 
-// A gateway that was given up still runs while it moves its clients away.
-func TestNewGatewayCopiesNothingFromOneThatWasGivenUp(t *testing.T) {
-	const newBoot = 99
-	old := newTestStore(t)
-	old.publish("a")
-	old.answer(other, Extent{Boot: self, State: complete})
-	fresh := newStartingStore()
-	fresh.cfg.Self = newBoot
-	fresh.Log = New(fresh.cfg)
-	fresh.Begin()
-	fresh.Up(self)
-	fresh.Up(other)
-
-	old.host.room = 100
-	old.Up(newBoot)
-	old.ReceiveInventory(newBoot, fresh.host.told[self])
-	old.Work()
-	require.Empty(t, old.host.records)
-
-	fresh.ReceiveInventory(self, old.host.told[newBoot])
-	fresh.answer(other, Extent{Boot: self, State: complete})
-	fresh.Work()
-	require.True(t, fresh.IsReplica(), "it does not wait until the old one has ended")
-
-	isCopied := func(boot hub.Boot, isReleased bool) bool {
-		old.host.records = nil
-		old.Up(boot)
-		old.ReceiveInventory(boot, &Inventory{Asks: true, Echoes: !isReleased, Logs: []Extent{{Boot: boot, State: live}}})
-		old.Work()
-		return len(old.host.records) > 0
-	}
-	require.True(t, isCopied(newBoot+1, true), "ba286212 does not understand the refusal")
-	old.Died(other)
-	require.True(t, isCopied(newBoot+2, false), "it may be the only one with the history")
-}
-
 // A gateway that has to restart answers waiting publishes at once, and writes nothing to the
 // archive.
 func TestGivenUpGatewayAnswers(t *testing.T) {
@@ -808,6 +772,7 @@ func TestResets(t *testing.T) {
 	s := newTestStore(t)
 	s.publish("a")
 	before := s.Offset("a")
+	s.host.offsets = 0
 	for range 2 {
 		s.tell(&Inventory{Replica: true, Resets: []uint64{5}}, 0, live, 0)
 		s.Work()

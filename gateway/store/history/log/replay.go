@@ -45,7 +45,7 @@ func (l *Log) check(name string, p *offset) Result {
 	}
 	known := 0
 	for _, o := range l.list {
-		if i := p.find(o.id()); i >= 0 {
+		if i := p.find(o.id()); i >= 0 && o.state != unknown {
 			known++
 			if (o.state == live || o.isMissing()) && o.has < p.parts[i].number {
 				return Incomplete // the client has seen more than what has come here

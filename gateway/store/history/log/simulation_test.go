@@ -133,16 +133,27 @@ var scenarios = map[string]func(*simulation){
 		n := s.begin(0)
 		s.near, s.hasRivals = true, true
 		s.after(s.between(8*time.Second, 12*time.Second), func() {
-			old, k := s.alive(), 1+s.r.IntN(n-1)
-			long := s.between(20*time.Second, 30*time.Second)
-			for _, a := range old[:k] {
-				for _, b := range old[k:] {
-					s.cut(a, b)
-					s.after(long+s.between(0, 300*ms), func() { s.heal(a, b) })
-				}
-			}
+			old := s.alive()
+			s.split(1+s.r.IntN(n-1), s.between(20*time.Second, 30*time.Second))
 			for range 2 + s.r.IntN(3) {
 				s.after(s.between(0, 15*time.Second), func() { s.startBeside(old[s.r.IntN(n)]) })
+			}
+		})
+	},
+	// The smaller side of a partition is given up, and does not know it. New gateways reach both sides.
+	"bridge": func(s *simulation) {
+		if s.chance(50) { // messages from before the partition remain, with the changes of both sides
+			s.limits.Messages = 1000
+		}
+		n := s.begin(3 + s.r.IntN(3))
+		s.after(s.between(8*time.Second, 12*time.Second), func() {
+			long := s.between(14*time.Second, 25*time.Second)
+			s.split((n-1)/2, long)
+			for range 1 + s.r.IntN(3) {
+				s.after(s.between(9*time.Second, long+time.Second), func() { s.start() })
+			}
+			if s.chance(30) { // this one only reaches the smaller side
+				s.after(s.between(0, long), func() { s.startBeside(s.gateways[0]) })
 			}
 		})
 	},
@@ -398,6 +409,17 @@ func (s *simulation) shrink(to int) {
 	}
 }
 
+// split cuts the k oldest gateways off from the others for a while.
+func (s *simulation) split(k int, long time.Duration) {
+	all := s.alive()
+	for _, a := range all[:k] {
+		for _, b := range all[k:] {
+			s.cut(a, b)
+			s.after(long+s.between(0, 300*ms), func() { s.heal(a, b) })
+		}
+	}
+}
+
 // partition cuts the cluster in two for a while, or only a single pair of gateways.
 func (s *simulation) partition() {
 	side := make(map[int]bool)
@@ -501,9 +523,9 @@ func TestEverySafeguardIsNeeded(t *testing.T) {
 		log.GuardMajority:  {"partition", 100},
 		log.GuardReplica:   {"beside", 0},
 		log.GuardStranger:  {"scale", 0},
-		log.GuardReported:  {"goodbye", 133},
-		log.GuardWait:      {"wild", 3970},
-		log.GuardRival:     {"rivals", 222},
+		log.GuardReported:  {"goodbye", 139},
+		log.GuardWait:      {"wild", 50},
+		log.GuardRival:     {"rivals", 245},
 	} {
 		const enough = 500
 		seed := tt.first

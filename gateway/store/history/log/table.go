@@ -69,8 +69,7 @@ func (l *Log) IsCutOff() bool {
 func (l *Log) GatewayCount() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	reached, unreached := l.sides()
-	return reached + unreached
+	return 1 + len(l.inState(live)) + len(l.inState(silent))
 }
 
 // IsDoubtful reports whether the archive may have a later version of a message than the memory, or
