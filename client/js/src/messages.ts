@@ -19,6 +19,8 @@ const LIMIT = 50;
 const PAGES = 5;
 // The most messages that a request may ask for.
 const MAX_PAGE = 10_000;
+// The shortest pause before a partial page is loaded again.
+const PARTIAL_MS = 10_000;
 
 export interface ListOptions<E extends object = Record<string, any>> {
   /** How many messages to load at once. The list keeps five times as many. Default: 50. */
@@ -101,6 +103,9 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #hasHistory = false;
   /** Older messages that the reader has loaded stay until `markRead` finds this many. Otherwise 0. */
   #keepUntil = 0;
+  /** The mids of messages from partial pages, whose related events may be incomplete. */
+  #partial = new Set<string>();
+  #partialTimer: ReturnType<typeof setTimeout> | undefined;
 
   #reading: Reading;
   #firstUnread: string | undefined;
@@ -287,6 +292,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   close(): void {
     for (const end of this.#ends.splice(0)) end();
     this.#latest = undefined;
+    clearTimeout(this.#partialTimer);
     this.#reading._close();
   }
 
@@ -577,10 +583,9 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   }
 
   /** Adds the page of #load. before has the mids from before the request, after which there may be a gap. */
-  #merge(
-    { messages, more }: Page, before: ReadonlySet<string>, relatedBefore: ReadonlySet<Item>, connected: boolean,
-  ): void {
-    const page = this.#page(messages, relatedBefore);
+  #merge(reply: Page, before: ReadonlySet<string>, relatedBefore: ReadonlySet<Item>, connected: boolean): void {
+    const { messages, more } = reply;
+    const page = this.#page(reply, relatedBefore);
     const known = new Set(messages.map(({ mid }) => mid));
     const events = [...this.#events.values()];
     const found = events.findIndex(({ mid }) => known.has(mid) || !before.has(mid!));
@@ -613,9 +618,11 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   }
 
   /** Stores a page's related events, and returns its messages. relatedBefore has those from before the request. */
-  #page(messages: readonly Published<any>[], relatedBefore: ReadonlySet<Item>): Item[] {
+  #page({ messages, partial }: Page, relatedBefore: ReadonlySet<Item>): Item[] {
     const page: Item[] = [];
     for (const event of messages) {
+      if (partial) this.#partial.add(event.mid!);
+      else this.#partial.delete(event.mid!);
       if (this.#isListed(event)) {
         page.push(this.#item(event));
         continue;
@@ -626,7 +633,32 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     if (this.#query.related !== undefined) {
       this.#related._replace(messages, (event) => this.#item(event), relatedBefore);
     }
+    this.#loadPartialLater();
     return page;
+  }
+
+  #loadPartialLater(): void {
+    clearTimeout(this.#partialTimer);
+    if (this.#partial.size === 0 || this.#ends.length === 0) return;
+    this.#partialTimer = setTimeout(() => void this.#loadPartial(), PARTIAL_MS * (1 + Math.random()));
+  }
+
+  /** Loads the related events of partial pages again. The messages stay as they are. */
+  async #loadPartial(): Promise<void> {
+    const mids = [...this.#events.keys()].filter((mid) => this.#partial.has(mid));
+    this.#partial = new Set(mids);
+    const around = mids[mids.length >> 1];
+    if (!around) return;
+    const relatedBefore = new Set(this.#related._all);
+    try {
+      const page = await this.#channel.history({ ...this.#query, limit: Math.min(MAX_PAGE, mids.length), around });
+      if (page.partial) return this.#loadPartialLater();
+      this.#partial.delete(around); // the page may have it under the mid of a retry
+      this.#page(page, relatedBefore);
+      this.#changed();
+    } catch (err) {
+      if ((err as StarlingError).name === "TimeoutError") this.#loadPartialLater();
+    }
   }
 
   /** Loads another page if there is one, with one request at a time in each direction. */
@@ -650,10 +682,11 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     for (let page: Item[] = []; page.length === 0 && this.#more;) {
       const before = this.#oldest;
       const relatedBefore = new Set(this.#related._all);
-      const { messages, more } = await this.#channel.history({ ...this.#query, before });
+      const reply = await this.#channel.history({ ...this.#query, before });
+      const { messages, more } = reply;
       // In the meantime, the list may have started anew.
       if (before !== this.#oldest) return;
-      page = this.#page(messages, relatedBefore);
+      page = this.#page(reply, relatedBefore);
       this.#more = more && messages.length > 0;
       this.#oldest = messages[0]?.mid;
       this.#setEvents([...page, ...this.#events.values()]);
@@ -667,7 +700,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       const relatedBefore = new Set(this.#related._all);
       const reply = await this.#channel.history({ ...this.#query, afterMid });
       if (afterMid !== this.#newest) return;
-      page = this.#page(reply.messages, relatedBefore);
+      page = this.#page(reply, relatedBefore);
       this.#setEvents([...this.#events.values(), ...page]);
       this.#loaded(reply.messages);
       this.#continue(reply);

@@ -74,6 +74,34 @@ test("a message keeps a reaction that came before it, when the list drops older 
   assert.equal(await events(...[3, 4, 5, 6, 7].map((n) => message(n))), "3(2; like 1) 4 5 6 7");
 });
 
+test("a partial page is loaded again in the background, until it is complete", async (t) => {
+  const { list, conn, tick, asked, answer, events } = await opened(t, { related: 5 });
+  const requests = () => conn.all("history").length;
+  const pause = async () => {
+    const before = requests();
+    for (let seconds = 0; seconds <= 20 && requests() === before; seconds++) await tick(1_000);
+    return requests() - before;
+  };
+  const page = [2, 3, 4].map((n) => message(n));
+  await answer(page, { partial: true });
+  await events(message(5), like(6, 4));
+  assert.equal(await pause(), 1);
+  assert.deepEqual([asked().around, asked().limit, list.loading], ["m-3", 3, false]);
+  assert.equal(await answer(page, { partial: true }), "2 3 4(6; like 1) 5");
+  assert.equal(await pause(), 1);
+  const liked = (n, by) => message(n, { related: [like(by, n)], counts: { like: 1 } });
+  assert.equal(await answer([liked(2, 1), message(3), liked(4, 6)], { newer: true }), "2(1; like 1) 3 4(6; like 1) 5");
+  assert.deepEqual([await pause(), list.newer], [0, false]);
+});
+
+test("a closed list does not load a partial page again", async (t) => {
+  const { list, conn, tick, answer } = await opened(t, { related: 5 });
+  await answer([message(1)], { partial: true });
+  list.close();
+  await tick(20_000);
+  assert.equal(conn.all("history").length, 1);
+});
+
 test("a position on a related event marks the first message after it", async (t) => {
   const { list, conn, answer } = await opened(t, { related: 1 });
   conn.reply(conn.last("unread"), { read: { room: "m-3" } });
