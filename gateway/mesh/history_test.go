@@ -343,3 +343,51 @@ func TestUnreachedGatewayMayHaveMessages(t *testing.T) {
 		require.False(t, historyOf(b.cfg).Stats().Complete)
 	})
 }
+
+// A new gateway hears from a third one that a gateway has left, before that one's last frames arrive.
+func TestGatewayLeavesWhileAnotherStarts(t *testing.T) {
+	withCluster(t, "a b c d", func(t *testing.T, c *cluster) {
+		c.edit = keepHistory(plenty, func(h *history.Config) { h.OnGivenUp = func() { t.Error("a needless restart") } })
+		leaving := c.start("a", "b", "c")[2]
+		c.awaitReplicas()
+		offset := historyOf(leaving.cfg).Offset("chat:1")
+		c.net.cut("b", "d", linksOnly) // so that d keeps starting
+		fresh := c.boot("d")
+		time.Sleep(time.Second)
+		c.net.cut("c", "d", linksOnly)
+		leaving.store(t, "chat:1", "last")
+		time.AfterFunc(400*time.Millisecond, func() {
+			c.net.heal("c", "d")
+			c.net.heal("b", "d")
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		require.NoError(t, leaving.mesh.leave(ctx))
+		leaving.kill()
+		c.awaitReplicas()
+		missed, recovered := fresh.resume(t, "chat:1", offset)
+		require.True(t, recovered)
+		require.Len(t, missed, 1)
+	})
+}
+
+// A firewall refuses their connections, so each gateway believes that the other one has crashed.
+func TestGapAfterTwoGatewaysHaveConfirmedAlone(t *testing.T) {
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		c.edit = keepHistory(plenty)
+		old := c.start("a", "b")
+		c.awaitReplicas()
+		offset := historyOf(old[0].cfg).Offset("chat:1")
+		c.net.cut("a", "b", linksDown)
+		c.net.resetSome(1)
+		time.Sleep(2 * time.Second)
+		for _, n := range old {
+			partial := n.store(t, "chat:1", "alone")
+			require.False(t, partial)
+		}
+		fresh := c.boot("c")
+		time.Sleep(6 * time.Second)
+		_, recovered := fresh.resume(t, "chat:1", offset)
+		require.False(t, recovered, "it only has the messages of one side")
+	})
+}

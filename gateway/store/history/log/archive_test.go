@@ -347,7 +347,7 @@ func TestArchive(t *testing.T) {
 	names := slices.Sorted(maps.Keys(archiveTroubles))
 	scenarios, seed := []string{"crash", "partition", "wild"}, *first
 	if !testing.Short() {
-		scenarios = append(scenarios, "calm", "rollout", "scale", "memory", "loop")
+		scenarios = append(scenarios, "calm", "rollout", "scale", "memory", "loop", "bridge")
 	}
 	for _, scenario := range scenarios {
 		for _, trouble := range names {

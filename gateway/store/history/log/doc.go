@@ -76,7 +76,8 @@
 // If new gateways start on the smaller side of a partition that lasts longer than 10 seconds, both
 // sides can conclude that they are the larger one. Their messages can then be lost, and a client
 // that changes sides can get some twice or out of order. The break is only recorded when the sides
-// meet again, so there is none if one side stops before that.
+// meet again, so there is none if one side stops before that. The same happens if a firewall
+// refuses connections between gateways, because that looks like a crash.
 //
 // If half of the gateways vanish within 10 seconds, without refusing connections, the others cannot
 // know whether they are cut off. Nobody recovers until more gateways run than have vanished, or

@@ -243,21 +243,32 @@ func (l *Log) awaitsOurCopy(o *gateway) bool { return l.isStarting(o) && !o.isIn
 // connectTime is how long a new gateway may need to connect to all others.
 const connectTime = 3 * time.Second
 
-// isUndecided reports whether a new gateway may be about to hear from another replica that this
-// gateway was given up: see [Log.compare]. Until then, it does not count for this side. Nor does it
-// get a copy, because the messages may have edits that the other side never gets.
+// isUndecided reports whether o is new, and should first hear whether the others have given this
+// gateway up: see [Log.compare]. For up to connectTime, o then counts for neither side. It also gets
+// no copy, because the messages here may have edits that the others never get.
 func (l *Log) isUndecided(o *gateway) bool {
 	if o.replica || o.isInformed || o.state >= incomplete {
 		return false
 	}
-	mayHaveGoneOn := func(p *gateway) bool {
-		if p.state == silent {
-			return p != o && !l.isStarting(p)
-		}
-		return p.state == live && p.replica && (l.givenUp || p.isOverdue)
-	}
 	hadTime := o.met && l.cfg.Now().Sub(o.stateSince) >= connectTime
-	return !hadTime && slices.ContainsFunc(l.list, mayHaveGoneOn)
+	return !hadTime && l.mayBeLeftBehind()
+}
+
+// mayBeLeftBehind reports whether half of the gateways may be continuing without this one.
+func (l *Log) mayBeLeftBehind() bool {
+	with, without := 1, 0
+	for _, p := range l.list {
+		switch {
+		case p.state == silent && !l.isStarting(p):
+			without++
+		case p.state != live || !p.replica:
+		case l.givenUp || p.isOverdue:
+			without++
+		default:
+			with++
+		}
+	}
+	return without >= with
 }
 
 // sides returns how many gateways this one can reach, including itself, and how many it cannot.

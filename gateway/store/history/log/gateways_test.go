@@ -339,6 +339,7 @@ func TestNewGatewayHearsTheOthersBeforeItCopies(t *testing.T) {
 	}{
 		"all are connected":   {func(*testStore) {}, false},
 		"one has crashed":     {func(s *testStore) { s.Died(stopped) }, false},
+		"on the larger side":  {func(s *testStore) { s.Silent(stopped) }, false},
 		"cut off":             {func(s *testStore) { s.Silent(other); s.Silent(stopped) }, true},
 		"given up":            {giveUp, true},
 		"given up, but alone": {func(s *testStore) { giveUp(s); s.Died(other); s.Died(stopped) }, false},
@@ -369,7 +370,7 @@ func TestNewGatewayConfirmsNothingForOneThatWasGivenUp(t *testing.T) {
 	require.Contains(t, s.host.told[stopped].Logs, Extent{Boot: stopped, State: incomplete}, "it must restart")
 }
 
-// Their first offsets have no watermark, so any forgotten channel would give them a gap.
+// Offsets issued during the start have no watermark, so any forgotten channel would cause a gap.
 func TestEarlySubscribersGetNewOffsetsAfterTheStart(t *testing.T) {
 	require.Equal(t, 1, newTestStore(t).host.offsets)
 }
@@ -392,7 +393,7 @@ func TestNewGatewaysMakeNoMajorityAtOnce(t *testing.T) {
 	require.True(t, s.HasCrashed(other), "they replace machines that have vanished")
 }
 
-// The client would get that gateway's messages again when they arrive here.
+// A client comes from the other side of a split. It would get its messages again when that heals.
 func TestOffsetOfAGatewayThatWasNeverReached(t *testing.T) {
 	const stranger hub.Boot = 4
 	s := newTestStore(t)

@@ -179,8 +179,8 @@ func (l *Log) compare(o *gateway, x Extent, sender *gateway) {
 	joinsSender := !l.replica && sender.replica && sender.state == live
 	switch {
 	case joinsSender && x.State >= incomplete && o.state < incomplete:
-		// o may still run, cut off from the sender. If this gateway became a replica beside it, it would
-		// confirm publishes of o that the others never accept.
+		// o may still run, cut off from the sender. If this gateway kept accepting o's entries, it
+		// would confirm publishes that the others never get.
 		l.setState(o, incomplete)
 	case o.state == live: // this gateway knows better
 	case o.state == unknown && (o.away || x.State >= incomplete):
@@ -195,10 +195,10 @@ func (l *Log) compare(o *gateway, x Extent, sender *gateway) {
 }
 
 func (l *Log) giveUp() {
-	if !l.givenUp {
-		l.givenUp = true
+	if !l.givenUp && !l.closed { // a gateway that shuts down need not restart
 		l.cfg.Host.GivenUp()
 	}
+	l.givenUp = true
 }
 
 // breakIfRival records a break if both sides of a partition have given each other up. That happens
@@ -213,10 +213,11 @@ func (l *Log) breakIfRival(h *Inventory) {
 }
 
 // isRival reports whether the sender of h is, or reaches, a gateway that this one has given up.
+// That includes one that seemed to have crashed, because a firewall can refuse connections, too.
 func (l *Log) isRival(h *Inventory) bool {
 	return slices.ContainsFunc(h.Logs, func(x Extent) bool {
 		o := l.others[x.Boot]
-		return x.State == live && o != nil && o.state >= incomplete && !o.away
+		return x.State == live && o != nil && o.state >= incomplete && !o.hasLeft
 	})
 }
 

@@ -173,13 +173,16 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 		o.synced = false
 		l.ask(o)
 	}
+	// The error prevents an acknowledgement that would confirm a lost message. It also blocks later
+	// frames, so avoid it for a gateway that shuts down, and whose log a third one has closed already.
+	mustRefuse := givenUp && n > has && l.replica
 	o.arriving.Add(1)
 	defer o.arriving.Add(-1)
 	l.unlockAndConfirm()
 	switch {
-	case givenUp:
+	case mustRefuse:
 		return ErrGivenUp
-	case n == has+1:
+	case !givenUp && n == has+1:
 		l.deliver(o, m, r)
 	}
 	return nil

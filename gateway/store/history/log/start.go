@@ -14,7 +14,7 @@ import (
 //  1. Discovery names the other gateways ([Log.Meet]), and says when it is done ([Log.Begin]).
 //  2. As each one connects ([Log.Up]), this gateway asks it for its log, and for the logs of
 //     stopped gateways: see feed.go. If a replica says that another gateway has stopped, this one
-//     believes that, even if it still reaches that gateway.
+//     believes it. If that gateway is still connected, it is told to restart.
 //  3. It waits until every gateway has answered or stopped. A silent one counts as stopped after
 //     10 seconds, if this gateway reaches a majority: see stopped.go.
 //  4. If one of them is a replica, the copy is the history, and this gateway is a replica, too. If
@@ -135,7 +135,7 @@ func (l *Log) becomeReplica() {
 		l.noteHiddenByBroken(c)
 	}
 	l.replica = true
-	l.newOffsets = true       // those from before have no watermark
+	l.newOffsets = true       // offsets issued during the start have no watermark
 	l.start.isLoading = false // a replica may have connected while the archive was being read
 	l.tellAll()
 }
