@@ -412,6 +412,7 @@ func (s *simulation) shrink(to int) {
 // split cuts the k oldest gateways off from the others for a while.
 func (s *simulation) split(k int, long time.Duration) {
 	all := s.alive()
+	k = min(k, len(all))
 	for _, a := range all[:k] {
 		for _, b := range all[k:] {
 			s.cut(a, b)
