@@ -58,6 +58,11 @@ func (l *Log) unlockAndConfirm() {
 		}
 		ready = l.takeAnswerable(&l.waiting, now, l.isStored)
 	}
+	for _, w := range ready {
+		if !w.partial {
+			l.lastConfirmed = max(l.lastConfirmed, w.number)
+		}
+	}
 	l.mu.Unlock()
 	for _, w := range ready {
 		w.copied(w.number, w.partial)

@@ -401,3 +401,28 @@ func TestOffsetOfAGatewayThatWasNeverReached(t *testing.T) {
 	offset := s.end("a", s.now, 0, []part{{id: uint32(stranger), number: 1}})
 	require.Equal(t, Incomplete, s.result("a", offset.encode()))
 }
+
+// A gateway was cut off, and then found that all others had ended. It never heard of their successor.
+func TestGapAfterAGatewayHasWronglyContinuedAlone(t *testing.T) {
+	const successor hub.Boot = 4
+	for name, tt := range map[string]struct {
+		hasOfSelf, hasOfOther uint64
+		gaps                  int
+	}{
+		"nothing is missing":                      {1, 0, 0},
+		"the successor lacks a confirmed message": {0, 0, 1},
+		"this gateway lacks a message":            {1, 1, 1},
+	} {
+		s := newTestStore(t)
+		s.stop(t)
+		s.Died(other)
+		s.Work()
+		require.Equal(t, "stored", *s.publish("a"), name)
+		s.Up(successor)
+		s.answer(successor, Extent{Boot: self, State: complete, Has: tt.hasOfSelf},
+			Extent{Boot: other, State: complete, Has: tt.hasOfOther})
+		s.Work()
+		require.Equal(t, tt.gaps, s.host.gaps, name)
+		require.Len(t, s.host.told[successor].Breaks, tt.gaps, name)
+	}
+}

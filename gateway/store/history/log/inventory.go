@@ -201,24 +201,28 @@ func (l *Log) giveUp() {
 	l.givenUp = true
 }
 
-// breakIfRival records a break if both sides of a partition have given each other up. That happens
-// if new gateways make each side seem the larger one. Each side may then have confirmed messages
-// that the other will never get. h is from a gateway that has given this one up.
+// breakIfRival records a break if both sides of a partition have continued without the other. That
+// happens if new gateways make each side seem the larger one. Each side may then have confirmed
+// messages that the other will never get. h is from a gateway that has given this one up.
 func (l *Log) breakIfRival(h *Inventory) {
-	if l.isRival(h) && l.cfg.without != guardRival {
+	if slices.ContainsFunc(h.Logs, l.contradicts) && l.cfg.without != guardRival {
 		id := scramble(^uint64(l.self.boot)) // no other break has it
 		l.addBreak(id, "both sides of a split kept running")
 		l.tellAll() // this side's new gateways keep running, and their subscribers need the gap
 	}
 }
 
-// isRival reports whether the sender of h is, or reaches, a gateway that this one has given up.
-// That includes one that seemed to have crashed, because a firewall can refuse connections, too.
-func (l *Log) isRival(h *Inventory) bool {
-	return slices.ContainsFunc(h.Logs, func(x Extent) bool {
-		o := l.others[x.Boot]
-		return x.State == live && o != nil && o.state >= incomplete && !o.hasLeft
-	})
+// contradicts reports whether the other side's view of a log conflicts with a decision made here.
+func (l *Log) contradicts(x Extent) bool {
+	o := l.known(x.Boot)
+	switch {
+	case o == l.self: // they have closed this log without a confirmed message
+		return x.State == complete && x.Has < l.lastConfirmed
+	case o == nil || o.state < incomplete || o.hasLeft:
+		return false
+	}
+	// They still reach a gateway that counts as stopped here, or have more of its closed log.
+	return x.State == live || o.state == complete && x.Has > o.has
 }
 
 // answered applies the end of an answer from p. The records of the answer have arrived before it.

@@ -96,6 +96,8 @@ type Log struct {
 	// waiting has the requests that wait until one other gateway has their entry. Those in spreading
 	// first wait until all have it. Both are in order.
 	waiting, spreading []unconfirmed
+	// lastConfirmed is the number of the last own entry that was answered without partial.
+	lastConfirmed uint64
 	// hurried is the number of the last entry that all gateways were asked to acknowledge.
 	hurried uint64
 	// borrowed is when [Log.Borrow] last asked.
