@@ -233,7 +233,13 @@ func (g *simGateway) append(m *simMessage, stored *message.Message, answered fun
 	var copied func(uint64, bool)
 	if answered != nil {
 		copied = func(number uint64, partial bool) {
-			g.answer([]message.Position{{Boot: g.boot, Number: number}}, partial, answered)
+			at := message.Position{Boot: g.boot, Number: number}
+			hasIt := func(p *simGateway) bool { return p != g && p.store.Has(at) }
+			isChecked := !partial && g.s.without == 0 && g.store.GatewayCount() > 1
+			if isChecked && !slices.ContainsFunc(g.s.gateways, hasIt) {
+				g.s.fail("%s was confirmed, but no other gateway has it", m)
+			}
+			g.answer([]message.Position{at}, partial, answered)
 		}
 	}
 	needs := func(boot hub.Boot) bool { // some gateways stand for those with subscribers

@@ -20,7 +20,8 @@ import (
 //  4. A repeats steps 2 and 3 for the entries that have come meanwhile. Once nothing is left, it
 //     ends the answer with its own inventory, and B gets new entries directly again.
 //
-// If only A's queue was full, B need not ask. A knows where it stopped, and begins with step 2.
+// If only A's queue was full, or B was silent, B need not ask. A knows where it stopped, and begins
+// with step 2.
 
 const (
 	// recordsBytes limits the entries in one frame, so that other frames never wait long. A larger
@@ -68,6 +69,14 @@ func (f *feed) noteSent(frame sentFrame) {
 	f.unacked = append(f.unacked, frame)
 }
 
+// lastSent returns the number of this gateway's last entry that was queued for the receiver.
+func (f *feed) lastSent() uint64 {
+	if n := len(f.unacked); n > 0 {
+		return max(f.acked, f.unacked[n-1].number)
+	}
+	return f.acked
+}
+
 // A backlog is the part of one log that a receiver lacks. If it has 5 of 9 entries, from is 5 and
 // last is 9.
 type backlog struct {
@@ -95,7 +104,7 @@ func (f *feed) beginAnswer(question *Inventory) {
 	f.isBehind, f.isAnswerDue, f.backlogs = true, true, nil
 }
 
-// fallBehind records that the link had no room for the entries of a log after a number.
+// fallBehind records that the entries of a log after a number were not queued.
 func (f *feed) fallBehind(origin hub.Boot, number uint64) {
 	f.isBehind = true
 	f.queued[origin] = number
@@ -120,11 +129,7 @@ func (l *Log) Withholds(from hub.Boot) bool {
 	if p == nil || p.state == unknown {
 		return false // it keeps no history
 	}
-	queued := p.acked
-	if n := len(p.unacked); n > 0 {
-		queued = max(queued, p.unacked[n-1].number)
-	}
-	return queued < l.self.has
+	return p.lastSent() < l.self.has
 }
 
 // mayBeUnsent reports whether this gateway may still have to send entries of a log to another one.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -310,4 +311,28 @@ func TestLogEndsDuringADelivery(t *testing.T) {
 	require.NoError(t, s.ReceiveRecords(stopped, r))
 	require.Empty(t, s.host.delivered)
 	require.Empty(t, s.asked(other))
+}
+
+// A silent gateway gets no entries. When it returns, it must get those before any newer one:
+// otherwise, it would discard the newer one, and its acknowledgement would confirm them all.
+func TestGatewayThatWasSilentHasWhatItConfirms(t *testing.T) {
+	c := newCluster(t, 2)
+	a, b := c.nodes[0], c.nodes[1]
+	confirmed := 0
+	publish := func() {
+		a.Append(sized("r", 10, a.time()), func(number uint64, partial bool) {
+			require.False(t, partial)
+			require.True(t, b.Has(message.Position{Boot: a.boot, Number: number}), "message %d", number)
+			confirmed++
+		})
+	}
+	a.Silent(b.boot)
+	publish()
+	a.Up(b.boot)
+	publish()
+	c.flush()
+	b.Work()
+	c.flush()
+	c.pass(0)
+	require.Equal(t, 2, confirmed)
 }

@@ -169,6 +169,11 @@ func (l *Log) up(o *gateway) {
 	if o.state < incomplete {
 		l.setState(o, live)
 	}
+	// It got no entries while it was silent. If a newer one overtook those, its acknowledgement would
+	// confirm them, too.
+	if o.state == live && !o.isBehind && o.lastSent() < l.self.has {
+		o.fallBehind(l.self.boot, o.lastSent())
+	}
 	o.absences++
 	o.synced, o.ignored = false, nil
 	o.asking, o.askAt, o.askPause = false, time.Time{}, 0
