@@ -586,7 +586,10 @@ func (g *simGateway) send(to hub.Boot, f any, u log.Urgency) (uint64, bool) {
 		g.s.fail("gateway %d sends %T, although nothing happens", g.id, f)
 	}
 	p := g.s.find(to)
-	if p.vanished || !g.met[p.id] && !p.met[g.id] {
+	if p.vanished {
+		return math.MaxUint64, true // no acknowledgement that is still on its way covers it
+	}
+	if !g.met[p.id] && !p.met[g.id] {
 		return 0, true // nobody will get it
 	}
 	switch f := f.(type) {

@@ -57,6 +57,25 @@ var scenarios = map[string]func(*simulation){
 			s.after(s.between(11*time.Second, 20*time.Second), func() { s.heal(a[0], a[1]) })
 		})
 	},
+	// Single connections break again and again, also during a rollout or a crash.
+	"tangle": func(s *simulation) {
+		s.begin(2 + s.r.IntN(4))
+		s.every(time.Second, 6*time.Second, func() {
+			all := s.alive()
+			if len(all) == 0 {
+				return
+			}
+			a, b := all[s.r.IntN(len(all))], all[s.r.IntN(len(all))]
+			s.cut(a, b)
+			s.after(s.between(time.Second, 25*time.Second), func() { s.heal(a, b) })
+		})
+		if s.chance(50) {
+			s.after(s.between(8*time.Second, 30*time.Second), func() { s.rollout(s.alive()) })
+		}
+		if s.chance(50) {
+			s.after(s.between(8*time.Second, 40*time.Second), func() { s.killAny(false) })
+		}
+	},
 	// The cluster grows from 3 to 8 gateways and shrinks again.
 	"scale": func(s *simulation) {
 		s.begin(3)
