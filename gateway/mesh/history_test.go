@@ -391,3 +391,32 @@ func TestGapAfterTwoGatewaysHaveConfirmedAlone(t *testing.T) {
 		require.False(t, recovered, "it only has the messages of one side")
 	})
 }
+
+// The mesh forgets a gateway during a long split, and numbers the frames of the new link from 1.
+func TestPublishesAreConfirmedAfterALongSplit(t *testing.T) {
+	withCluster(t, "a b", func(t *testing.T, c *cluster) {
+		c.edit = func(cfg *Config) {
+			keepHistory(plenty)(cfg)
+			cfg.Timing.Silence, cfg.NodeGrace = 3*time.Second, 10*time.Second
+		}
+		nodes := c.start("a", "b")
+		a, b := nodes[0], nodes[1]
+		c.awaitReplicas()
+		for range 100 {
+			a.store(t, "chat:1", "before")
+		}
+		offset := historyOf(b.cfg).Offset("chat:1")
+		c.net.cut("a", "b", blackhole)
+		a.store(t, "chat:1", "during")
+		time.Sleep(time.Minute)
+		_, isKnown := a.peer(b.boot)
+		require.False(t, isKnown)
+		c.net.heal("a", "b")
+		time.Sleep(10 * time.Second)
+		partial := a.store(t, "chat:1", "after")
+		require.False(t, partial)
+		missed, recovered := b.resume(t, "chat:1", offset)
+		require.True(t, recovered)
+		require.Len(t, missed, 2)
+	})
+}
