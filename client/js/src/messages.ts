@@ -649,16 +649,19 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#partial = new Set(mids);
     const around = mids[mids.length >> 1];
     if (!around) return;
-    const relatedBefore = new Set(this.#related._all);
+    const { items } = this;
     try {
       const page = await this.#channel.history({ ...this.#query, limit: Math.min(MAX_PAGE, mids.length), around });
-      if (page.partial) return this.#loadPartialLater();
-      this.#partial.delete(around); // the page may have it under the mid of a retry
-      this.#page(page, relatedBefore);
-      this.#changed();
+      // If the list has changed in the meantime, the page may be outdated.
+      if (!page.partial && items === this.items) {
+        this.#partial.delete(around); // if the page has it under a retry's mid, this would never end
+        this.#page(page, new Set(this.#related._all));
+        this.#changed();
+      }
     } catch (err) {
-      if ((err as StarlingError).name === "TimeoutError") this.#loadPartialLater();
+      if ((err as StarlingError).name === "RefusedError") this.#partial.delete(around);
     }
+    if (!this.#stale) this.#loadPartialLater();
   }
 
   /** Loads another page if there is one, with one request at a time in each direction. */

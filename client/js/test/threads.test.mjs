@@ -89,9 +89,22 @@ test("a partial page is loaded again in the background, until it is complete", a
   assert.deepEqual([asked().around, asked().limit, list.loading], ["m-3", 3, false]);
   assert.equal(await answer(page, { partial: true }), "2 3 4(6; like 1) 5");
   assert.equal(await pause(), 1);
+  await events(message(7));
+  assert.equal(await answer(page), "2 3 4(6; like 1) 5 7", "an answer from before a change is ignored");
+  assert.equal(await pause(), 1);
   const liked = (n, by) => message(n, { related: [like(by, n)], counts: { like: 1 } });
-  assert.equal(await answer([liked(2, 1), message(3), liked(4, 6)], { newer: true }), "2(1; like 1) 3 4(6; like 1) 5");
+  assert.equal(await answer([liked(2, 1), message(3), liked(4, 6)], { newer: true }), "2(1; like 1) 3 4(6; like 1) 5 7");
   assert.deepEqual([await pause(), list.newer], [0, false]);
+});
+
+test("the list of a closed client stops trying to load a partial page", async (t) => {
+  const { client, room, tick, answer } = await opened(t, { related: 5 });
+  await answer([message(1)], { partial: true });
+  void client.close();
+  await tick(20_000);
+  const history = t.mock.method(room, "history");
+  await tick(60_000);
+  assert.equal(history.mock.callCount(), 0);
 });
 
 test("a closed list does not load a partial page again", async (t) => {
