@@ -344,7 +344,7 @@ func TestUnreachedGatewayMayHaveMessages(t *testing.T) {
 	})
 }
 
-// A new gateway hears from a third one that a gateway has left, before that one's last frames arrive.
+// The new gateway d hears from a that c has left, before the last frames of c arrive.
 func TestGatewayLeavesWhileAnotherStarts(t *testing.T) {
 	withCluster(t, "a b c d", func(t *testing.T, c *cluster) {
 		c.edit = keepHistory(plenty, func(h *history.Config) { h.OnGivenUp = func() { t.Error("a needless restart") } })

@@ -116,7 +116,7 @@ func (l *Log) isStored(number uint64) bool {
 	}
 	isReplica := l.replica || l.cfg.without == guardReplica
 	isOnLargerSide := reached > unreached || l.cfg.without == guardMajority
-	return stored && isReplica && isOnLargerSide
+	return stored && isReplica && isOnLargerSide && !l.givenUp
 }
 
 // Acked records that a gateway has received all frames up to seq.

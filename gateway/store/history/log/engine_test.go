@@ -2,6 +2,7 @@ package log_test
 
 import (
 	"container/heap"
+	"errors"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -603,7 +604,8 @@ func (g *simGateway) send(to hub.Boot, f any, u log.Urgency) (uint64, bool) {
 	case *log.Records:
 		body := f.Encode()
 		return g.s.send(g, p, u, func() {
-			if err := p.store.ReceiveRecords(g.boot, must(log.DecodeRecords(body))); err != nil {
+			err := p.store.ReceiveRecords(g.boot, must(log.DecodeRecords(body)))
+			if err != nil && !errors.Is(err, log.ErrGivenUp) {
 				g.s.fail("gateway %d refuses records: %v", p.id, err)
 			}
 		})

@@ -21,7 +21,7 @@ import (
 //     ends the answer with its own inventory, and B gets new entries directly again.
 //
 // If only A's queue was full, or B was silent, B need not ask. A knows where it stopped, and begins
-// with step 2.
+// with step 2, for its own log only.
 
 const (
 	// recordsBytes limits the entries in one frame, so that other frames never wait long. A larger
@@ -193,7 +193,7 @@ func (l *Log) backlogsFor(to *gateway) (list []*backlog) {
 	byOrigin, lacksRemoved := make(map[*gateway]*backlog), false
 	for _, o := range l.logs() {
 		from := to.queued[o.boot]
-		mustSend := o == l.self || o.state >= incomplete || o.isLentTo(to)
+		mustSend := o == l.self || to.isAnswerDue && (o.state >= incomplete || o.isLentTo(to))
 		if !mustSend || o.has <= from {
 			continue
 		}

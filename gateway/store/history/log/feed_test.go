@@ -75,7 +75,11 @@ func TestRecordsAreChecked(t *testing.T) {
 		s.host.delivered = nil
 		messages := records(numbered(stopped, "a", number, s.now))
 		r := &Records{Origin: stopped, From: number - 1, To: number, Messages: messages}
-		require.NoError(t, s.ReceiveRecords(from, r))
+		var want error
+		if s.HasCrashed(from) {
+			want = ErrGivenUp
+		}
+		require.ErrorIs(t, s.ReceiveRecords(from, r), want)
 		return len(s.host.delivered)
 	}
 	require.Equal(t, 1, receive(stopped, 1))

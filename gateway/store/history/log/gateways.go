@@ -169,8 +169,8 @@ func (l *Log) up(o *gateway) {
 	if o.state < incomplete {
 		l.setState(o, live)
 	}
-	// It got no entries while it was silent. If a newer one overtook those, its acknowledgement would
-	// confirm them, too.
+	// o got no entries while it was silent. Send those first: the acknowledgement of a newer entry
+	// would confirm them, too.
 	if o.state == live && !o.isBehind && o.lastSent() < l.self.has {
 		o.fallBehind(l.self.boot, o.lastSent())
 	}
@@ -249,8 +249,8 @@ func (l *Log) awaitsOurCopy(o *gateway) bool { return l.isStarting(o) && !o.isIn
 const connectTime = 3 * time.Second
 
 // isUndecided reports whether o is new, and should first hear whether the others have given this
-// gateway up: see [Log.compare]. For up to connectTime, o then counts for neither side. It also gets
-// no copy, because the messages here may have edits that the others never get.
+// gateway up: see [Log.compare]. For up to connectTime, o then counts for neither side. It also
+// gets no copy, because the messages here may have edits that the others never get.
 func (l *Log) isUndecided(o *gateway) bool {
 	if o.replica || o.isInformed || o.state >= incomplete {
 		return false
@@ -259,14 +259,14 @@ func (l *Log) isUndecided(o *gateway) bool {
 	return !hadTime && l.mayBeLeftBehind()
 }
 
-// mayBeLeftBehind reports whether half of the gateways may be continuing without this one.
+// mayBeLeftBehind reports whether at least half the gateways may be continuing without this one.
 func (l *Log) mayBeLeftBehind() bool {
 	with, without := 1, 0
 	for _, p := range l.list {
 		switch {
 		case p.state == silent && !l.isStarting(p):
 			without++
-		case p.state != live || !p.replica:
+		case p.state != live || !p.replica: // it counts for neither side
 		case l.givenUp || p.isOverdue:
 			without++
 		default:

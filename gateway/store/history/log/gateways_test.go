@@ -366,6 +366,7 @@ func TestNewGatewayConfirmsNothingForOneThatWasGivenUp(t *testing.T) {
 	s.Work()
 	require.True(t, s.IsReplica(), "it does not wait until that gateway has ended")
 	require.ErrorIs(t, s.arrive(numbered(stopped, "a", 1, s.now)), ErrGivenUp)
+	require.ErrorIs(t, s.ReceiveRecords(stopped, &Records{Origin: stopped, To: 1}), ErrGivenUp)
 	require.False(t, s.host.told[stopped].Replica)
 	require.Contains(t, s.host.told[stopped].Logs, Extent{Boot: stopped, State: incomplete}, "it must restart")
 }
@@ -402,7 +403,7 @@ func TestOffsetOfAGatewayThatWasNeverReached(t *testing.T) {
 	require.Equal(t, Incomplete, s.result("a", offset.encode()))
 }
 
-// A gateway was cut off, and then found that all others had ended. It never heard of their successor.
+// A gateway was cut off, and then found that all others had ended. It never met their successor.
 func TestGapAfterAGatewayHasWronglyContinuedAlone(t *testing.T) {
 	const successor hub.Boot = 4
 	for name, tt := range map[string]struct {
@@ -425,4 +426,13 @@ func TestGapAfterAGatewayHasWronglyContinuedAlone(t *testing.T) {
 		require.Equal(t, tt.gaps, s.host.gaps, name)
 		require.Len(t, s.host.told[successor].Breaks, tt.gaps, name)
 	}
+}
+
+// The news that a gateway was given up waits in the link. It lists one that has ended since.
+func TestOldInventoryCausesNoBreak(t *testing.T) {
+	s := newTestStore(t)
+	s.Died(stopped)
+	s.answer(other, Extent{Boot: self, State: incomplete}, Extent{Boot: stopped, State: live})
+	require.Equal(t, 1, s.host.givenUp)
+	require.Empty(t, s.Breaks())
 }

@@ -205,7 +205,8 @@ func (l *Log) giveUp() {
 // happens if new gateways make each side seem the larger one. Each side may then have confirmed
 // messages that the other will never get. h is from a gateway that has given this one up.
 func (l *Log) breakIfRival(h *Inventory) {
-	if slices.ContainsFunc(h.Logs, l.contradicts) && l.cfg.without != guardRival {
+	isRival := slices.ContainsFunc(h.Logs, func(x Extent) bool { return l.contradicts(h, x) })
+	if isRival && l.cfg.without != guardRival {
 		id := scramble(^uint64(l.self.boot)) // no other break has it
 		l.addBreak(id, "both sides of a split kept running")
 		l.tellAll() // this side's new gateways keep running, and their subscribers need the gap
@@ -213,16 +214,20 @@ func (l *Log) breakIfRival(h *Inventory) {
 }
 
 // contradicts reports whether the other side's view of a log conflicts with a decision made here.
-func (l *Log) contradicts(x Extent) bool {
+func (l *Log) contradicts(h *Inventory, x Extent) bool {
 	o := l.known(x.Boot)
 	switch {
-	case o == l.self: // they have closed this log without a confirmed message
+	case o == l.self: // their closed copy lacks a message that was confirmed here
 		return x.State == complete && x.Has < l.lastConfirmed
 	case o == nil || o.state < incomplete || o.hasLeft:
 		return false
+	case o.state == complete && x.Has > o.has:
+		return true
 	}
-	// They still reach a gateway that counts as stopped here, or have more of its closed log.
-	return x.State == live || o.state == complete && x.Has > o.has
+	// They still reach a gateway that counts as stopped here. If its port refuses connections, a
+	// replica's frame may be from before that. A new gateway's frame is recent, so a firewall must
+	// be the cause.
+	return x.State == live && (!o.away || !h.Replica)
 }
 
 // answered applies the end of an answer from p. The records of the answer have arrived before it.

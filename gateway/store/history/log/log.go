@@ -175,9 +175,7 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 		o.synced = false
 		l.ask(o)
 	}
-	// The error prevents an acknowledgement that would confirm a lost message. It also blocks later
-	// frames, so avoid it for a gateway that shuts down, and whose log a third one has closed already.
-	mustRefuse := givenUp && n > has && l.replica
+	mustRefuse := l.mustRefuse(o, n)
 	o.arriving.Add(1)
 	defer o.arriving.Add(-1)
 	l.unlockAndConfirm()
@@ -188,6 +186,13 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 		l.deliver(o, m, r)
 	}
 	return nil
+}
+
+// mustRefuse reports whether a frame with o's own entries, up to a number, must fail: o was given
+// up, and would take the acknowledgement as a confirmation. That does no harm if the entries are
+// here already, or if this gateway is no replica. An error would then only block o's last frames.
+func (l *Log) mustRefuse(o *gateway, number uint64) bool {
+	return o.state >= incomplete && number > o.has && l.replica
 }
 
 // deliver stores a message from another gateway and passes it on to local subscribers.

@@ -72,9 +72,9 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 			return err
 		}
 	}
-	origin := l.beginRecords(from, r)
+	origin, err := l.beginRecords(from, r)
 	if origin == nil {
-		return nil
+		return err
 	}
 	defer origin.arriving.Add(-1)
 	// The log is not locked here, because each step must lock its channel first.
@@ -95,20 +95,23 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 // beginRecords applies what records say about all channels. It returns the gateway whose log they
 // continue, or nil if they are ignored. It increments [gateway.arriving], and the caller must
 // decrement that once the records are stored.
-func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway) {
+func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway, _ error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	sender := l.gateway(from)
 	origin = l.known(r.Origin)
 	if origin == nil { // it is too old to matter, or so new that no inventory has listed it
 		sender.ignore(r.Origin)
-		return nil
+		return nil, nil
+	}
+	if sender == origin && l.mustRefuse(origin, r.To) {
+		return nil, ErrGivenUp
 	}
 	if !l.wants(r, origin, sender) {
 		if sender != origin {
 			sender.ignore(r.Origin)
 		}
-		return nil
+		return nil, nil
 	}
 	if !l.replica {
 		l.gone.evictedElsewhere = max(l.gone.evictedElsewhere, r.Times.Evicted)
@@ -121,7 +124,7 @@ func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway) {
 		l.applyFloor(origin, r)
 	}
 	origin.arriving.Add(1)
-	return origin
+	return origin, nil
 }
 
 // wants reports whether to store records. A gateway's log comes from that gateway while it can be

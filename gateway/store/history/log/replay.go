@@ -58,7 +58,7 @@ func (l *Log) check(name string, p *offset) Result {
 			return Expired
 		}
 	}
-	if known < len(p.parts) { // the offset names a gateway of whose log nothing is known yet
+	if known < len(p.parts) { // the offset names a gateway whose log is still unknown here
 		return Incomplete
 	}
 	if c := l.memory.channels[name]; l.isCut(c, p, false) || l.isForgotten(c, p) {

@@ -159,7 +159,7 @@ var scenarios = map[string]func(*simulation){
 			}
 		})
 	},
-	// The smaller side of a partition is given up, and does not know it. New gateways reach both sides.
+	// The smaller side of a partition is given up, without knowing it. New gateways reach both sides.
 	"bridge": func(s *simulation) {
 		if s.chance(50) { // messages from before the partition remain, with the changes of both sides
 			s.limits.Messages = 1000
