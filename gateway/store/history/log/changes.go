@@ -19,7 +19,18 @@ type changes struct {
 	// [Log.saveReplaced]. replacedBytes is their size.
 	replaced      []*entry
 	replacedBytes int
+	// removed has the last changes that a limit has removed, oldest first: see [Log.isOvertaken].
+	removed []removedChange
 }
+
+type removedChange struct {
+	target    message.Position
+	rev       uint64
+	isDeleted bool
+}
+
+// maxRemoved limits the removed changes that are remembered.
+const maxRemoved = 4096
 
 // replacedShare is the part of [Config.Bytes] that replaced changes may take in addition.
 const replacedShare = 32
@@ -129,13 +140,32 @@ func (l *Log) repeat() {
 	}
 }
 
-// noteOvertaken is called for each entry that leaves the memory. If that is a change whose message
-// has not arrived yet, the message will come with an outdated text: see [Log.deliver].
+// isOvertaken reports whether a new entry of o may have an outdated text, because a change of its
+// message has already left the memory. The entry can be the message itself, or an edit that was
+// made without knowing of that change.
+func (l *Log) isOvertaken(o *gateway, m *message.Message) bool {
+	if !m.IsChange {
+		return slices.Contains(o.overtaken, m.Number)
+	}
+	if m.Change.Kind != message.Edit || m.IsPiece() || l.at(m.Position) != nil {
+		return false
+	}
+	return slices.ContainsFunc(l.changes.removed, func(x removedChange) bool {
+		return x.target == m.Position && (x.isDeleted || x.rev >= m.Change.Rev)
+	})
+}
+
+// noteOvertaken is called for each entry that leaves the memory. It remembers changes for
+// [Log.isOvertaken].
 func (l *Log) noteOvertaken(e *entry) {
 	to, isChange := l.changes.targets[e]
 	if !isChange {
 		return
 	}
+	if len(l.changes.removed) == maxRemoved {
+		l.changes.removed = l.changes.removed[1:]
+	}
+	l.changes.removed = append(l.changes.removed, removedChange{to, e.stored().Message().Change.Rev, e.deleted})
 	if o := l.known(to.Boot); o != nil && o.has < to.Number {
 		stale := func(number uint64) bool { return number <= o.has || number == to.Number }
 		o.overtaken = append(slices.DeleteFunc(o.overtaken, stale), to.Number)

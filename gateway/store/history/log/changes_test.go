@@ -197,3 +197,36 @@ func TestDeletionsWaitForAllGateways(t *testing.T) {
 	s.Leave()
 	require.Len(t, answers, 3, "nothing can change any more")
 }
+
+// Two gateways change a message during a split. One change leaves the memory before the other
+// arrives, so this gateway cannot compare them any more.
+func TestLateEditDoesNotReplaceARemovedChange(t *testing.T) {
+	for name, tt := range map[string]struct {
+		first    message.Change
+		lateRev  uint64
+		needsGap bool
+	}{
+		"same revision":  {message.Change{Kind: message.Edit, Rev: 1}, 1, true},
+		"older revision": {message.Change{Kind: message.Edit, Rev: 2}, 1, true},
+		"deleted":        {message.Change{Kind: message.Delete}, 1, true},
+		"newer revision": {message.Change{Kind: message.Edit, Rev: 1}, 2, false},
+	} {
+		s := newTestStore(t)
+		s.cfg.Bytes = 10_000
+		m := sized("a", 10, s.now)
+		s.accept(m, nil)
+		first, late := *m, *m
+		first.IsChange, first.Change = true, tt.first
+		first.Change.Position.At = s.now.UnixMilli()
+		s.accept(&first, nil)
+		for range 200 {
+			s.publish("flood")
+		}
+		require.NotContains(t, s.Channels(), "a")
+		at := message.Position{At: s.now.UnixMilli() + 10, Boot: other, Number: 1}
+		late.IsChange, late.Change = true, message.Change{Kind: message.Edit, Rev: tt.lateRev, Position: at}
+		require.NoError(t, s.arrive(&late))
+		require.Equal(t, tt.needsGap, len(s.host.delivered) == 0, name)
+		require.Equal(t, tt.needsGap, s.host.cuts == 1, name)
+	}
+}

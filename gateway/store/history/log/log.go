@@ -199,7 +199,7 @@ func (l *Log) mustRefuse(o *gateway, number uint64) bool {
 //
 // After a long partition, old frames can arrive before the news that this gateway was given up.
 // Their messages may have been erased without it, so subscribers get a gap instead of the text and
-// the author. They also get a gap for a message whose edit or deletion has already left the memory.
+// the author. They also get a gap instead of a text that may be outdated: see [Log.isOvertaken].
 //
 // The rest of a broken log can arrive at any time. Subscribers only get its changes. They got a gap
 // when it broke, and may have loaded its messages from the archive since. They get another gap if
@@ -219,7 +219,7 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 			return "", false // its first attempt may just have been discarded
 		}
 		isPast := l.observe(o, p.At, now)
-		isOvertaken := slices.Contains(o.overtaken, p.Number)
+		isOvertaken := l.isOvertaken(o, m)
 		isNew := l.add(l.channelOf(m.Channel), o, m, r, hidden && !isPast)
 		if o.state == broken && !m.IsChange && !hidden {
 			return "", false
