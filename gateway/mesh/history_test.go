@@ -344,7 +344,7 @@ func TestUnreachedGatewayMayHaveMessages(t *testing.T) {
 	})
 }
 
-// The new gateway d hears from a that c has left, before the last frames of c arrive.
+// The last frames of a gateway that leaves reach a new one later than the news of its exit.
 func TestGatewayLeavesWhileAnotherStarts(t *testing.T) {
 	withCluster(t, "a b c d", func(t *testing.T, c *cluster) {
 		c.edit = keepHistory(plenty, func(h *history.Config) { h.OnGivenUp = func() { t.Error("a needless restart") } })

@@ -312,7 +312,8 @@ func (m *Mesh) peerForLocked(boot hub.Boot, node, address string) *peer {
 func (m *Mesh) remove(p *peer) {
 	m.peers.mu.Lock()
 	m.peers.change(&m.cfg, func(peers map[hub.Boot]*peer) { delete(peers, p.Boot) })
-	p.tell(replica.Dropped) // before it can return with a new link, which numbers its frames from 1
+	// Do this under the lock: the peer may return with a new link, which numbers its frames from 1.
+	p.tell(replica.Dropped)
 	m.peers.mu.Unlock()
 	p.presence.Remove()
 	p.stop()

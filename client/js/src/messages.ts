@@ -654,7 +654,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       const page = await this.#channel.history({ ...this.#query, limit: Math.min(MAX_PAGE, mids.length), around });
       // If the list has changed in the meantime, the page may be outdated.
       if (!page.partial && items === this.items) {
-        this.#partial.delete(around); // if the page has it under a retry's mid, this would never end
+        this.#partial.delete(around); // ends the retries even if the page lists it under another mid
         this.#page(page, new Set(this.#related._all));
         this.#changed();
       }

@@ -224,9 +224,9 @@ func (l *Log) contradicts(h *Inventory, x Extent) bool {
 	case o.state == complete && x.Has > o.has:
 		return true
 	}
-	// They still reach a gateway that counts as stopped here. If its port refuses connections, a
-	// replica's frame may be from before that. A new gateway's frame is recent, so a firewall must
-	// be the cause.
+	// The sender still reaches o, which counts as stopped here. If o seems to have crashed, a
+	// replica's inventory may just be older than the crash. That of a starting gateway is recent, so
+	// o probably still runs behind a firewall.
 	return x.State == live && (!o.away || !h.Replica)
 }
 

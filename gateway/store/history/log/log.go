@@ -96,7 +96,7 @@ type Log struct {
 	// waiting has the requests that wait until one other gateway has their entry. Those in spreading
 	// first wait until all have it. Both are in order.
 	waiting, spreading []unconfirmed
-	// lastConfirmed is the number of the last own entry that was answered without partial.
+	// lastConfirmed is the number of this gateway's last entry that was confirmed.
 	lastConfirmed uint64
 	// hurried is the number of the last entry that all gateways were asked to acknowledge.
 	hurried uint64
@@ -190,7 +190,7 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 
 // mustRefuse reports whether a frame with o's own entries, up to a number, must fail: o was given
 // up, and would take the acknowledgement as a confirmation. That does no harm if the entries are
-// here already, or if this gateway is no replica. An error would then only block o's last frames.
+// here already, or if this gateway is starting. An error would then only block o's last frames.
 func (l *Log) mustRefuse(o *gateway, number uint64) bool {
 	return o.state >= incomplete && number > o.has && l.replica
 }
