@@ -240,21 +240,31 @@ func delayChanges(_ *gateway.Config, o *gateway.Options) {
 // Ben is on both gateways, because only the one that does not poll is late.
 func TestMessagesWaitForTheRemovalsOfEarlierTransactions(t *testing.T) {
 	t.Parallel()
-	r := startRooms(t, 2, delayChanges)
-	// The late news of an addition would make the gateway find the removal.
-	r.db.SQL("INSERT INTO starling.memberships VALUES ('chat:1', 'ann'), ('chat:1', 'ben')")
-	anns, bens := []*peer{r.connect(0, "ann"), r.connect(1, "ann")}, []*peer{r.connect(0, "ben"), r.connect(1, "ben")}
-	for _, p := range append(anns, bens...) {
-		result[any](t, p.ask("join", `{"channel":"chat:1","presence":"none"}`))
-	}
-	r.db.SQL(`BEGIN; SELECT starling.remove_member('chat:1', 'ben'); COMMIT;
-		BEGIN; SELECT starling.publish('chat:1', 'chat', '"secret"'); COMMIT`)
-	for i, ben := range bens {
-		anns[i].await("chat")
-		ben.say(`{"type":"ping"}`)
-		for f := ben.next(); f.Type != "pong"; f = ben.next() {
-			require.NotEqual(t, "chat", f.Type)
-		}
+	for name, elsewhere := range map[string]string{
+		"in one mesh": "",
+		"after an overlapping instance has taken the change": `DELETE FROM starling.membership_changes;
+			INSERT INTO starling.membership_progress (changes) VALUES (7) ON CONFLICT (one) DO UPDATE SET changes = 7;`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := startRooms(t, 2, delayChanges)
+			// The late news of an addition would make the gateway find the removal.
+			r.db.SQL("INSERT INTO starling.memberships VALUES ('chat:1', 'ann'), ('chat:1', 'ben')")
+			anns := []*peer{r.connect(0, "ann"), r.connect(1, "ann")}
+			bens := []*peer{r.connect(0, "ben"), r.connect(1, "ben")}
+			for _, p := range append(anns, bens...) {
+				result[any](t, p.ask("join", `{"channel":"chat:1","presence":"none"}`))
+			}
+			r.db.SQL(`BEGIN; SELECT starling.remove_member('chat:1', 'ben');` + elsewhere + `COMMIT;
+				BEGIN; SELECT starling.publish('chat:1', 'chat', '"secret"'); COMMIT`)
+			for i, ben := range bens {
+				anns[i].await("chat")
+				ben.say(`{"type":"ping"}`)
+				for f := ben.next(); f.Type != "pong"; f = ben.next() {
+					require.NotEqual(t, "chat", f.Type)
+				}
+			}
+		})
 	}
 }
 

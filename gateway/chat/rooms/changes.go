@@ -21,6 +21,8 @@ const (
 	checkEvery = 5 * time.Second
 	// holdFor is how long a gateway that hangs delays the next changes.
 	holdFor = 500 * time.Millisecond
+	// reloadTime is enough for all gateways to notice missed changes, and to check their members.
+	reloadTime = 3 * checkEvery
 	// maxChanges limits the changes that are handled together.
 	maxChanges = 1000
 	// maxVersions is how many versions a gateway remembers.
@@ -52,13 +54,20 @@ type follower struct {
 	// spreading has the changes that some gateway may not have applied yet.
 	spreading []spread
 	spreaders sync.WaitGroup
-	cleared   cleared
+	// despiteUnread and despiteMissed have the channels whose messages need not wait for removals that
+	// the feed has yet to read, or that a gateway outside the mesh has deleted.
+	despiteUnread, despiteMissed cleared
 
 	mu sync.Mutex
 	// snapshot is the database's at the last poll of the outbox. Without one, nothing is polled.
 	snapshot string
 	// versions are those up to which this gateway has applied all changes, oldest first.
 	versions []int64
+	// misses counts the unknown versions, and missedAt is when the last one was found. They leave out
+	// the version at the gateway's start, after which hasVersion is set.
+	misses     int
+	missedAt   time.Time
+	hasVersion bool
 }
 
 // A spread passes changes to all gateways. done is closed when they have answered, or timed out.
@@ -134,7 +143,7 @@ func (f *follower) rewind() {
 	f.polling.Lock()
 	defer f.polling.Unlock()
 	f.feed.Rewind()
-	f.cleared = cleared{}
+	f.despiteUnread = cleared{}
 }
 
 // forgetSnapshot pauses polls until the outbox's next one.
@@ -187,7 +196,7 @@ func (f *follower) step(ctx context.Context) (pause time.Duration) {
 		f.committed.raise()
 		return 0
 	}
-	f.cleared = cleared{}
+	f.despiteUnread = cleared{}
 	return sleep.ToBeat(pollPause)
 }
 
@@ -202,8 +211,8 @@ func (f *follower) poll(ctx context.Context, mustLook bool) error {
 		f.feed.Rewind()
 		return ctx.Err()
 	}
+	f.apply(batch{After: changes.After, Version: changes.After})
 	if len(changes.List) == 0 {
-		f.apply(batch{After: changes.After, Version: changes.After})
 		return nil
 	}
 	b := batch{After: changes.After, Version: f.opts.Random(), Changes: changes.List}
@@ -276,7 +285,12 @@ func (f *follower) apply(b batch) {
 	f.mu.Lock()
 	if !slices.Contains(f.versions, b.After) {
 		f.missed.raise()
+		if f.hasVersion {
+			f.misses++
+			f.missedAt = time.Now()
+		}
 	}
+	f.hasVersion = true
 	for _, v := range [...]int64{b.After, b.Version} {
 		if !slices.Contains(f.versions, v) {
 			f.versions = append(f.versions[max(0, len(f.versions)-maxVersions):], v)

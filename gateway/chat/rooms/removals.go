@@ -4,15 +4,16 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/starling-realtime/starling/gateway/chat/checker"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
-// cleared has the channels whose connected members were looked up after a look of the change feed.
-// Messages there need not wait for the removals that it has found, or for earlier ones.
+// cleared has the channels whose connected members were looked up in a round. A new round begins
+// whenever there may be further removals that have not applied.
 type cleared struct {
-	look     int
+	round    int
 	channels map[string]bool
 }
 
@@ -26,7 +27,8 @@ type clearing struct {
 // awaitRemovals waits until the removals from the channels of some rows apply on all gateways
 // that answer: those of the rows' transactions, and of earlier ones. If there are too many to
 // read at once, gateways look up who is connected to these channels instead, so a bulk change does
-// not hold up the outbox. Only the gateway that polls may call it.
+// not hold up the outbox. They also do that if a gateway outside the mesh has taken changes. Only
+// the gateway that polls may call it.
 func (r *Rooms) awaitRemovals(ctx context.Context, rows []postgres.OutboxRow) error {
 	if r.opts.Grants == nil {
 		return nil
@@ -57,7 +59,7 @@ func (f *follower) pollFor(
 	f.polling.Lock()
 	defer f.polling.Unlock()
 	isNew := slices.ContainsFunc(xids, f.feed.IsNew)
-	if isNew || f.feed.UnreadRemovals() > f.cleared.look {
+	if isNew || f.feed.UnreadRemovals() > f.despiteUnread.round {
 		if err := f.poll(ctx, isNew); err != nil {
 			return nil, unsure, err
 		}
@@ -70,23 +72,36 @@ func (f *follower) pollFor(
 			pending = append(pending, s)
 		}
 	}
-	return pending, f.cleared.add(channels, f.feed.UnreadRemovals()), nil
+	f.despiteUnread.add(&unsure, channels, f.feed.UnreadRemovals())
+	f.despiteMissed.add(&unsure, channels, f.recentMiss())
+	return pending, unsure, nil
 }
 
-// add returns the channels that have to be cleared while the removals of a look are unread.
-func (c *cleared) add(channels map[string]bool, look int) (q clearing) {
-	if look == 0 {
-		return q
+// recentMiss returns the number of the last miss while gateways may still be reloading, or 0.
+func (f *follower) recentMiss() int {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if time.Since(f.missedAt) > reloadTime {
+		return 0
 	}
-	if look > c.look {
-		*c, q.IsFirst = cleared{look, make(map[string]bool)}, true
+	return f.misses
+}
+
+// add adds those channels to q that were not cleared in a round yet. Round 0 needs no clearing.
+func (c *cleared) add(q *clearing, channels map[string]bool, round int) {
+	if round == 0 {
+		*c = cleared{}
+		return
+	}
+	if round > c.round {
+		*c, q.IsFirst = cleared{round, make(map[string]bool)}, true
 	}
 	for channel := range channels {
-		if !c.channels[channel] {
-			c.channels[channel], q.Channels = true, append(q.Channels, channel)
+		if !c.channels[channel] && !slices.Contains(q.Channels, channel) {
+			q.Channels = append(q.Channels, channel)
 		}
+		c.channels[channel] = true
 	}
-	return q
 }
 
 // clear returns once this gateway's connections have left those of some channels to which their
