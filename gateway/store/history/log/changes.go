@@ -21,6 +21,8 @@ type changes struct {
 	replacedBytes int
 	// removed has the last changes that a limit has removed, oldest first: see [Log.isOvertaken].
 	removed []removedChange
+	// outdated has the edits that may have lost to one of those. Clients get a gap instead.
+	outdated map[*entry]bool
 }
 
 type removedChange struct {
@@ -178,6 +180,7 @@ func (l *Log) forgetChange(e *entry) {
 		delete(l.changes.latest, to)
 	}
 	delete(l.changes.targets, e)
+	delete(l.changes.outdated, e)
 }
 
 // Update applies the latest version in memory to a message that was read earlier, or from the

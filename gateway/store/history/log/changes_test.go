@@ -212,21 +212,24 @@ func TestLateEditDoesNotReplaceARemovedChange(t *testing.T) {
 		"newer revision": {message.Change{Kind: message.Edit, Rev: 1}, 2, false},
 	} {
 		s := newTestStore(t)
-		s.cfg.Bytes = 10_000
+		s.cfg.Rules[0].Messages = 4
 		m := sized("a", 10, s.now)
 		s.accept(m, nil)
 		first, late := *m, *m
 		first.IsChange, first.Change = true, tt.first
 		first.Change.Position.At = s.now.UnixMilli()
 		s.accept(&first, nil)
-		for range 200 {
-			s.publish("flood")
+		for range 10 {
+			s.publish("a")
 		}
-		require.NotContains(t, s.Channels(), "a")
+		s.now = s.now.Add(time.Second)
 		at := message.Position{At: s.now.UnixMilli() + 10, Boot: other, Number: 1}
 		late.IsChange, late.Change = true, message.Change{Kind: message.Edit, Rev: tt.lateRev, Position: at}
+		offset := s.Offset("a")
 		require.NoError(t, s.arrive(&late))
 		require.Equal(t, tt.needsGap, len(s.host.delivered) == 0, name)
 		require.Equal(t, tt.needsGap, s.host.cuts == 1, name)
+		_, isGap := s.resumed(offset)
+		require.Equal(t, tt.needsGap, isGap, name)
 	}
 }

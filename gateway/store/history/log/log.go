@@ -122,10 +122,13 @@ func New(cfg Config) *Log {
 	return &Log{
 		cfg: cfg, self: &gateway{boot: cfg.Self}, others: make(map[hub.Boot]*gateway),
 		rules: newRules(&cfg), clock: clock{started: now, promised: now - 1},
-		memory:  memory{channels: make(map[string]*channel)},
-		changes: changes{latest: make(map[message.Position]*entry), targets: make(map[*entry]message.Position)},
-		open:    openMessages{byMID: make(map[string]*growing)},
-		losses:  losses{hiddenByBroken: make(map[*entry]bool)},
+		memory: memory{channels: make(map[string]*channel)},
+		changes: changes{
+			latest: make(map[message.Position]*entry), targets: make(map[*entry]message.Position),
+			outdated: make(map[*entry]bool),
+		},
+		open:   openMessages{byMID: make(map[string]*growing)},
+		losses: losses{hiddenByBroken: make(map[*entry]bool)},
 	}
 }
 
@@ -221,6 +224,9 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 		isPast := l.observe(o, p.At, now)
 		isOvertaken := l.isOvertaken(o, m)
 		isNew := l.add(l.channelOf(m.Channel), o, m, r, hidden && !isPast)
+		if isOvertaken && m.IsChange && l.at(p) != nil {
+			l.changes.outdated[l.at(p)] = true
+		}
 		if o.state == broken && !m.IsChange && !hidden {
 			return "", false
 		}

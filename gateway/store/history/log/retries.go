@@ -116,11 +116,6 @@ func (l *Log) noteHiddenByBroken(c *channel) {
 	l.forHiddenCopies(c, isBroken, func(_, hidden *entry) { l.losses.hiddenByBroken[hidden] = !isBroken(hidden) })
 }
 
-// needsGapFor reports whether the client may get neither an entry that it lacks nor its copy.
-func (r *Replay) needsGapFor(e *entry) bool {
-	return e.hidden && r.log.losses.hiddenByBroken[e] && !r.begin.has(e.origin, e.number, e.at)
-}
-
 // releaseKeys lets retries replace the messages that [Log.truncate] discards. The other gateways
 // never got those messages, so they show the retries. All subscribers and replays of this gateway
 // get a gap, because they could otherwise end up with both copies, or neither.
