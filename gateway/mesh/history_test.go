@@ -3,10 +3,12 @@ package mesh
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,6 +16,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/mesh/ask"
+	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
@@ -418,5 +422,102 @@ func TestPublishesAreConfirmedAfterALongSplit(t *testing.T) {
 		missed, recovered := b.resume(t, "chat:1", offset)
 		require.True(t, recovered)
 		require.Len(t, missed, 2)
+	})
+}
+
+// startPatiently starts gateways with history and the default timeouts. It counts those that are
+// given up.
+func (c *cluster) startPatiently(names ...string) (nodes []*node, givenUp *atomic.Int32) {
+	givenUp = new(atomic.Int32)
+	c.edit = func(cfg *Config) {
+		keepHistory(plenty, func(h *history.Config) { h.OnGivenUp = func() { givenUp.Add(1) } })(cfg)
+		cfg.Timing, cfg.Tuning = link.Timing{}, Tuning{Network: cfg.Tuning.Network}
+		cfg.NodeGrace, cfg.SilentGrace = 10*time.Second, 30*time.Second
+	}
+	nodes = c.start(names...)
+	c.awaitReplicas()
+	return nodes, givenUp
+}
+
+// Otherwise, a removal would count as confirmed, although the member is still connected.
+func TestQuestionsMissTheOtherHalfOfALongSplit(t *testing.T) {
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		nodes, _ := c.startPatiently("a", "b")
+		a, b := nodes[0], nodes[1]
+		unreachable := func() (names []string) {
+			replies, err := a.mesh.Ask(t.Context(), "anything", nil)
+			require.NoError(t, err)
+			for _, r := range replies {
+				if errors.Is(r.Err, ask.ErrUnreachable) {
+					names = append(names, r.Node)
+				}
+			}
+			return names
+		}
+		c.net.cut("a", "b", blackhole)
+		time.Sleep(90 * time.Second)
+		require.Equal(t, []string{"b"}, unreachable())
+		time.Sleep(4 * time.Minute)
+		require.Empty(t, unreachable(), "its machine may have failed")
+		require.Equal(t, 1, a.mesh.Status().Forgotten)
+		c.net.heal("a", "b")
+		c.awaitInSync()
+		require.Zero(t, a.mesh.Status().Forgotten)
+
+		c.net.cut("a", "b", blackhole)
+		time.Sleep(90 * time.Second)
+		b.kill()
+		require.Equal(t, []string{"b"}, unreachable())
+		c.start("c")
+		time.Sleep(15 * time.Second)
+		require.Empty(t, unreachable(), "b was replaced")
+	})
+}
+
+func TestNoGatewayRestartsAfterAnOutageOfTheWholeNetwork(t *testing.T) {
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		nodes, givenUp := c.startPatiently("a", "b", "c")
+		for _, outage := range []time.Duration{15 * time.Second, 90 * time.Second} {
+			offset := historyOf(nodes[0].cfg).Offset("chat:1")
+			c.net.cut("a", "b", blackhole)
+			c.net.cut("a", "c", blackhole)
+			c.net.cut("b", "c", blackhole)
+			time.Sleep(outage)
+			for _, n := range nodes {
+				n.store(t, "chat:1", n.name)
+			}
+			c.net.heal("a", "b")
+			c.net.heal("a", "c")
+			c.net.heal("b", "c")
+			time.Sleep(30 * time.Second)
+			require.Zero(t, givenUp.Load(), outage)
+			missed, recovered := nodes[0].resume(t, "chat:1", offset)
+			require.True(t, recovered)
+			require.Equal(t, []string{"a", "b", "c"}, missed)
+		}
+	})
+}
+
+// The others would refuse its stored messages, and drop everything behind them.
+func TestTheBacklogOfAGivenUpGatewayCausesNoGapInLiveChannels(t *testing.T) {
+	withCluster(t, "a b c", func(t *testing.T, c *cluster) {
+		nodes, givenUp := c.startPatiently("a", "b", "c")
+		a, lost := nodes[0], nodes[2]
+		a.join(t, "live", "bob")
+		time.Sleep(time.Second)
+		c.net.cut("a", "c", blackhole)
+		c.net.cut("b", "c", blackhole)
+		time.Sleep(6 * time.Second)
+		lost.store(t, "chat:1", "partial")
+		time.Sleep(8 * time.Second)
+		gaps := a.log.count("may be lost")
+		c.net.heal("a", "c")
+		c.net.heal("b", "c")
+		for range 200 {
+			lost.publish(t, "live", "ann", "text")
+			time.Sleep(50 * time.Millisecond)
+		}
+		require.EqualValues(t, 1, givenUp.Load())
+		require.Equal(t, gaps, a.log.count("may be lost"))
 	})
 }

@@ -7,7 +7,6 @@ import (
 	"net/netip"
 	"sync"
 
-	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/mesh/discovery"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/messages"
@@ -239,11 +238,6 @@ func (m *Mesh) AwaitInterest(ctx context.Context, channel string, seq uint64) bo
 // AwaitRoom pauses a publisher while the queue to another gateway is congested: see
 // [messages.Messages.AwaitRoom].
 func (m *Mesh) AwaitRoom(ctx context.Context) { m.messages.AwaitRoom(ctx) }
-
-// Ask sends a question to other gateways: see [messages.Messages.Ask].
-func (m *Mesh) Ask(ctx context.Context, kind string, body []byte, to ...hub.Boot) ([]ask.Reply, error) {
-	return m.messages.Ask(ctx, kind, body, to...)
-}
 
 // Announce tells the other gateways whether this one is draining, so that they do not send clients
 // to it.

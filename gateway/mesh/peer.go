@@ -205,6 +205,8 @@ type peerSet struct {
 	peers atomic.Pointer[map[hub.Boot]*peer]
 	// found has the gateways that memberlist considers alive.
 	found map[hub.Boot]roster.Sighting
+	// forgotten has the removed peers that may still run: see [Mesh.forgotten].
+	forgotten []*roster.Gateway
 	// closing prevents new peers from being added.
 	closing bool
 }
@@ -311,6 +313,8 @@ func (m *Mesh) peerForLocked(boot hub.Boot, node, address string) *peer {
 // unless the process is stopping.
 func (m *Mesh) remove(p *peer) {
 	m.peers.mu.Lock()
+	m.pruneForgottenLocked()
+	m.peers.forgotten = append(m.peers.forgotten, p.Gateway)
 	m.peers.change(&m.cfg, func(peers map[hub.Boot]*peer) { delete(peers, p.Boot) })
 	// Do this under the lock: the peer may return with a new link, which numbers its frames from 1.
 	p.tell(replica.Dropped)
@@ -322,9 +326,20 @@ func (m *Mesh) remove(p *peer) {
 		p.lanes[i].sender.Close()
 	}
 	p.feeding.Wait()
-	p.tell(replica.Removed)
+	m.tellRemoved(p)
 	m.cfg.Keys.Retain(func(boot hub.Boot) bool { return m.peers.get(boot) != nil })
 	m.meetAgain(p.Boot)
+}
+
+// tellRemoved lets the states forget a peer, unless it has returned while it was being removed.
+func (m *Mesh) tellRemoved(p *peer) {
+	m.peers.mu.Lock()
+	defer m.peers.mu.Unlock()
+	if m.peers.get(p.Boot) == nil {
+		p.tell(replica.Removed)
+	} else {
+		p.tell(replica.Dropped) // frames may have gone to the old link in the meantime
+	}
 }
 
 // meetAgain creates the peer again if memberlist has found it while it was being removed.

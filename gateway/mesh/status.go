@@ -23,11 +23,14 @@ type Status struct {
 	Refusals []overview.Refusal
 	// Peers are sorted by node and boot.
 	Peers []overview.Peer
+	// Forgotten counts the gateways that were silent for too long to be peers, but may still run. It
+	// is always 0 in a cluster without history.
+	Forgotten int
 }
 
 // Status returns the current status.
 func (m *Mesh) Status() Status {
-	s := Status{Peers: make([]overview.Peer, 0, len(m.peers.all()))}
+	s := Status{Peers: make([]overview.Peer, 0, len(m.peers.all())), Forgotten: len(m.forgotten())}
 	if !m.ready.isReached() {
 		s.Waiting = m.ready.explanation()
 		if r, found := m.discovery.Blocking(); found {

@@ -6,8 +6,12 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
+
+// leaveFor is how long the smaller side of a split leaves rows to the larger one.
+const leaveFor = 2 * lease
 
 // confirm deletes the pending rows in order, once that is safe. It returns when published is closed
 // and nothing is left, or when ctx is done.
@@ -34,6 +38,10 @@ func (o *Outbox) oldest(deleted int) []row {
 // isSafe reports whether all connected gateways have the messages, and whether those of channels
 // with history are stored. It waits for a few seconds at most.
 func (o *Outbox) isSafe(ctx context.Context, batch []row) bool {
+	isRecent := time.Since(batch[len(batch)-1].at) < leaveFor
+	if isRecent && o.isOutnumbered() {
+		return false
+	}
 	channels, partial := make(map[string]bool), make(chan bool, len(batch))
 	for _, r := range batch {
 		if r.channel != "" && !channels[r.channel] && o.opts.Actions.HasHistory(r.channel) {
@@ -51,6 +59,24 @@ func (o *Outbox) isSafe(ctx context.Context, batch []row) bool {
 		}
 	}
 	return safe
+}
+
+// isOutnumbered reports whether this gateway may be on the smaller side of a long split. It polls
+// then, because the others may have vanished. But if they still run, they need the rows, too.
+func (o *Outbox) isOutnumbered() bool {
+	if o.opts.Cluster == nil {
+		return false
+	}
+	status := o.opts.Cluster.Status()
+	reached, unreached := 1, status.Forgotten
+	for _, p := range status.Peers {
+		if roster.State(p.State) == roster.Live {
+			reached++
+		} else {
+			unreached++
+		}
+	}
+	return status.Forgotten > 0 && reached < unreached
 }
 
 // delete deletes rows, and reports whether that has worked. Gateways may have removed messages from

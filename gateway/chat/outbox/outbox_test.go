@@ -58,6 +58,7 @@ type gateway struct {
 	state             string
 	isDown, connected bool
 	hasTypo           bool
+	forgotten         int
 	// afterRead is called before rows are returned, and published counts the calls of Publish.
 	afterRead func()
 	published int
@@ -225,6 +226,7 @@ func (g *gateway) Flush(context.Context) (err error) {
 // Status shows a gateway that is not live as cut off from all others.
 func (g *gateway) Status() (s mesh.Status) {
 	g.set(func() {
+		s.Forgotten = g.forgotten
 		for _, p := range g.gateways {
 			if p != g {
 				state := max(g.state, p.state)
@@ -296,6 +298,17 @@ func TestLargeOutboxIsPublishedOnce(t *testing.T) {
 		for i, got := range w.got {
 			require.Equal(t, fmt.Sprint(i), got)
 		}
+	})
+}
+
+func TestTheSmallerSideOfALongSplitLeavesTheRowsToTheOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := start(t, 1, func(w *world) { w.gateways[0].forgotten = 2; w.add("plain") })
+		require.Equal(t, "got [0], 1 rows, connected [1]", w.after(9*time.Second))
+		require.Equal(t, "got [0], 0 rows, connected [1]", w.after(3*time.Second), "the others have vanished")
+		w.set(func() { w.gateways[0].forgotten = 1 })
+		w.add("plain")
+		require.Equal(t, "got [0 1], 0 rows, connected [1]", w.after(time.Second), "it is one of two")
 	})
 }
 

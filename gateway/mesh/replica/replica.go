@@ -63,6 +63,8 @@ type Borrower interface {
 	Borrow(ctx context.Context, late []hub.Boot)
 	// Withholds reports whether it has frames for a gateway that it has not queued yet.
 	Withholds(from hub.Boot) bool
+	// Awaits reports whether it expects more frames from a gateway that is silent.
+	Awaits(boot hub.Boot) bool
 }
 
 // Peers sends to the other gateways, in order with everything else on the messages lane.

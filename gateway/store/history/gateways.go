@@ -128,6 +128,9 @@ func (h *History) Borrow(ctx context.Context, late []hub.Boot) { await(ctx, h.lo
 // Withholds implements [replica.Borrower].
 func (h *History) Withholds(from hub.Boot) bool { return h.log.Withholds(from) }
 
+// Awaits implements [replica.Borrower].
+func (h *History) Awaits(boot hub.Boot) bool { return h.log.Awaits(boot) }
+
 func (h *History) sendStatus(to hub.Boot, s *archiver.Status) bool {
 	_, ok := h.others.Send(to, wire.KindArchived, s.Encode())
 	return ok

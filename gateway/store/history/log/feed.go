@@ -145,7 +145,9 @@ func (l *Log) mayBeUnsent(origin *gateway) bool {
 
 // sendMissing sends a gateway what it lacks, as long as its link has room.
 func (l *Log) sendMissing(to *gateway) {
-	if l.isUndecided(to) {
+	// A gateway that has given this one up would refuse its entries, and drop the frames behind them.
+	mayRefuse := to.isOverdue && !to.isAnswerDue
+	if mayRefuse || l.isUndecided(to) {
 		return
 	}
 	for to.isBehind && to.queued != nil && !to.away && l.cfg.Host.HasRoom(to.boot) {

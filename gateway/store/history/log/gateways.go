@@ -34,8 +34,8 @@ const (
 type gateway struct {
 	boot  hub.Boot
 	state State
-	// stateSince is when the state began. While B is silent, it is when any gateway last heard B. Once
-	// B's log is closed, [Log.dropOldGateways] counts its age from this time.
+	// stateSince is when the state began. While B is silent, it is when the wait for B last began, as
+	// when any gateway heard B. Once B's log is closed, [Log.dropOldGateways] counts its age from it.
 	stateSince time.Time
 	// met is set once B was connected. away is set once B has ended, and hasLeft if B has said so.
 	met, away, hasLeft bool
@@ -165,6 +165,9 @@ func (l *Log) Up(boot hub.Boot) {
 }
 
 func (l *Log) up(o *gateway) {
+	if o.state == silent && o.replica {
+		l.waitForTheRest()
+	}
 	o.met, o.away = true, false
 	if o.state < incomplete {
 		l.setState(o, live)
@@ -207,6 +210,14 @@ func (l *Log) HasCrashed(boot hub.Boot) bool {
 	defer l.mu.Unlock()
 	o := l.others[boot]
 	return o != nil && o.state >= incomplete && !o.hasLeft
+}
+
+// Awaits reports whether a gateway is silent, and may still answer publishes.
+func (l *Log) Awaits(boot hub.Boot) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	o := l.others[boot]
+	return o != nil && o.state == silent && !l.isStarting(o)
 }
 
 // IsFirst reports whether this gateway has the lowest boot of the connected replicas.

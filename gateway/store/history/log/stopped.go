@@ -51,6 +51,21 @@ func (l *Log) giveUpSilent(now time.Time) {
 	}
 }
 
+// waitForTheRest is called before a silent replica counts as connected again. If that makes this
+// side the larger one, the network may be healing everywhere. So the wait for the others begins
+// again, or the first two of three gateways to meet would give up the third.
+func (l *Log) waitForTheRest() {
+	reached, unreached := l.sides()
+	lead := reached - unreached
+	gainsMajority := lead <= 0 && lead+2 > 0 // one gateway changes sides
+	if !gainsMajority {
+		return
+	}
+	for _, o := range l.inState(silent) {
+		o.stateSince = l.cfg.Now()
+	}
+}
+
 // onlyHeardOf returns how many silent gateways do not count as the other side, because no replica
 // is left here, and only other gateways have named them. Otherwise, each new gateway would inherit
 // all that have vanished, and not even a rollout would end the wait.
