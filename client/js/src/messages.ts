@@ -649,11 +649,11 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#partial = new Set(mids);
     const around = mids[mids.length >> 1];
     if (!around) return;
-    const { items } = this;
+    const version = this.#related._version;
     try {
       const page = await this.#channel.history({ ...this.#query, limit: Math.min(MAX_PAGE, mids.length), around });
-      // If the list has changed in the meantime, the page may be outdated.
-      if (!page.partial && items === this.items) {
+      // If related events have changed in the meantime, the page may be outdated.
+      if (!page.partial && version === this.#related._version) {
         this.#partial.delete(around); // ends the retries even if the page lists it under another mid
         this.#page(page, new Set(this.#related._all));
         this.#changed();

@@ -15,6 +15,8 @@ interface Omitted {
 
 /** Stores related events, also those whose message is not loaded yet, and attaches them to their messages. */
 export class Related {
+  /** Becomes another object whenever an event arrives or changes. */
+  _version = {};
   /** By mid. */
   #events = new Map<string | undefined, Item>();
   /** By the mid of the message. */
@@ -36,6 +38,7 @@ export class Related {
   }
 
   _set(event: Item): void {
+    this._version = {};
     this.#events.set(event.mid, event);
     if (this.#events.size > MAX_EVENTS) this.#events.delete(this.#events.keys().next().value);
   }
@@ -62,6 +65,7 @@ export class Related {
 
   /** An event that is not stored was deleted. */
   _uncount({ about, type, at }: Deleted): void {
+    this._version = {};
     const omitted = this.#omitted.get(about);
     if (omitted && at <= omitted.until) add(omitted.counts, type, -1);
   }

@@ -89,11 +89,13 @@ test("a partial page is loaded again in the background, until it is complete", a
   assert.deepEqual([asked().around, asked().limit, list.loading], ["m-3", 3, false]);
   assert.equal(await answer(page, { partial: true }), "2 3 4(6; like 1) 5");
   assert.equal(await pause(), 1);
-  await events(message(7));
-  assert.equal(await answer(page), "2 3 4(6; like 1) 5 7", "an answer from before a change is ignored");
+  await events(like(7, 5));
+  assert.equal(await answer(page), "2 3 4(6; like 1) 5(7; like 1)", "an answer from before a reaction is ignored");
   assert.equal(await pause(), 1);
+  await events(message(8)); // or a busy room would never get the page
   const liked = (n, by) => message(n, { related: [like(by, n)], counts: { like: 1 } });
-  assert.equal(await answer([liked(2, 1), message(3), liked(4, 6)], { newer: true }), "2(1; like 1) 3 4(6; like 1) 5 7");
+  assert.equal(await answer([liked(2, 1), message(3), liked(4, 6)], { newer: true }),
+    "2(1; like 1) 3 4(6; like 1) 5(7; like 1) 8");
   assert.deepEqual([await pause(), list.newer], [0, false]);
 });
 
