@@ -40,6 +40,9 @@ func TestStoredMessagesKeepTheirPromises(t *testing.T) {
 	names, err := regexp.Compile(*only)
 	require.NoError(t, err, "FAULTS")
 	all := slices.Concat(faults, overlaps())
+	if *duration > longSeconds*time.Second || *only != "" {
+		all = append(all, longFaults...)
+	}
 	chosen := slices.DeleteFunc(all, func(f fault) bool { return !names.MatchString(f.name) })
 	if len(chosen) == 0 {
 		t.Fatalf("FAULTS=%s: must match a name in faults_test.go or overlaps_test.go", *only)

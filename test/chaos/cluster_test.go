@@ -156,7 +156,7 @@ spec:
     type: JWT
     jwt: {keys: [{name: k, secretRef: {name: s, key: jwt}}]}
     apiKeysSecretRef: {name: s, key: keys}
-    rules: [{channels: ["kept*"], allow: [join, history], to: {type: Membership}}]
+    rules: [{channels: ["kept*"], allow: [join, publish, history], to: {type: Membership}}]
   storage: {postgres: {urlSecretRef: {name: s, key: url}}}
   capacity: {historyBytes: %d, sendQueueBytes: 16777216}
   history: {rules: %s}

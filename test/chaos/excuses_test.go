@@ -39,6 +39,7 @@ var excuses = []struct {
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},
 	{(*model).noticedAgain, "failures.md", "The notices of the last request can arrive again"},
 	{(*model).removedLate, "failures.md", "later messages from SQL, which wait only 2.5 s for that gateway"},
+	{(*episode).mayHaveLostCommits, "failures.md", "Recent changes of memberships are undone"},
 }
 
 func TestEachExcuseIsDocumented(t *testing.T) {
@@ -277,4 +278,7 @@ func (m *model) noticedAgain(s span) bool {
 }
 
 // removedLate: the outbox does not wait long for a gateway that does not answer.
-func (m *model) removedLate(s span) bool { return m.harmed(split|outside, s.sent, s.answered) }
+func (m *model) removedLate(s span) bool { return m.harmed(split, s.sent, s.answered) }
+
+// mayHaveLostCommits: a failover since some moment can have undone a change of a membership.
+func (e *episode) mayHaveLostCommits(since moment) bool { return moment(e.failedOver.Load()) >= since }

@@ -45,13 +45,11 @@ var faults = []fault{
 		e.outlast(3, 5, g)
 	}},
 	{"the network splits", split, func(e *episode, g *gateway) {
-		side := []string{g.Name}
+		side := []*gateway{g}
 		for range e.rand.IntN(len(e.gateways) / 2) {
-			side = append(side, e.other(g).Name)
+			side = append(side, e.other(g))
 		}
-		e.net.disturb(never, func(from, to string) bool {
-			return from != theDatabase && to != theDatabase && slices.Contains(side, from) != slices.Contains(side, to)
-		})
+		e.cutOff(side)
 		e.outlast(3, 15, g, e.other(g))
 	}},
 	{"a gateway is cut off from the others and the database", split, func(e *episode, g *gateway) {
@@ -99,6 +97,41 @@ var faults = []fault{
 	}},
 	{"PgBouncer restarts, and logins are slow", 0, (*episode).storm},
 	{"a gateway and the database crash with a full outbox", 0, (*episode).crashInBulk},
+}
+
+// longSeconds is enough for the mesh to forget a gateway, and for leases and backoffs to run out.
+const longSeconds = 75
+
+// longFaults are left out of runs that are shorter than they are.
+var longFaults = []fault{
+	{"for over a minute, a gateway is paused", split, func(e *episode, g *gateway) {
+		g.pause()
+		defer g.resume()
+		e.outlast(longSeconds, longSeconds, e.other(g))
+	}},
+	{"for over a minute, the network splits in the middle", split, func(e *episode, g *gateway) {
+		e.cutOff(e.gateways[:len(e.gateways)/2])
+		e.outlast(longSeconds, longSeconds, g, e.other(g))
+	}},
+	{"for over a minute, no gateway reaches another", split, func(e *episode, g *gateway) {
+		e.net.disturb(never, func(from, to string) bool { return from != theDatabase && to != theDatabase })
+		e.outlast(longSeconds, longSeconds, g, e.other(g))
+	}},
+	{"for over a minute, the database is down", 0, func(e *episode, _ *gateway) {
+		e.db.Kill()
+		defer e.db.Start()
+		e.outlast(longSeconds, longSeconds)
+	}},
+}
+
+// cutOff separates some gateways from the others. All still reach the database.
+func (e *episode) cutOff(side []*gateway) {
+	isInside := func(name string) bool {
+		return slices.ContainsFunc(side, func(g *gateway) bool { return g.Name == name })
+	}
+	e.net.disturb(never, func(from, to string) bool {
+		return from != theDatabase && to != theDatabase && isInside(from) != isInside(to)
+	})
 }
 
 // linger lets the members act for a random time.
@@ -207,7 +240,13 @@ func (e *episode) overlap(g *gateway) {
 		}
 	}
 	e.run(e.outsider)
-	together(visit("y-"), visit("z-"))
+	together(visit("y-"), visit("z-"), func() {
+		for _, guest := range e.guests {
+			guest.acting.Lock()
+			guest.probeRemoval(nil) // either instance can take the removal, and either the message
+			guest.acting.Unlock()
+		}
+	})
 	e.missOutsider(g)
 	e.stop(syscall.SIGTERM, e.outsider)
 	e.hadStranger.Store(true)

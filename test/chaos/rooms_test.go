@@ -114,6 +114,9 @@ func (g *guest) probeRemoval(via *gateway) {
 	defer removed.close()
 	witness, witnessRefusal := enter("witness", &witnessed)
 	defer witness.close()
+	if refusal == "" {
+		refusal = removed.ask("publish", object{"channel": channel, "type": "hello", "store": false}).Code
+	}
 	if isAdded && !g.mayHaveLostCommits(begin) {
 		g.judge(membersGetIn).that(refusal != "forbidden", nil,
 			"at %s, %s was refused in %s", seconds(g.now()), member, channel)
@@ -175,9 +178,6 @@ func (g *guest) join(channel string) {
 			seconds(g.now()), g.name, channel, seconds(since))
 	}
 }
-
-// mayHaveLostCommits reports whether the database has begun to fail over since, or was doing so.
-func (e *episode) mayHaveLostCommits(since moment) bool { return moment(e.failedOver.Load()) >= since }
 
 func (g *guest) receive(e event) {
 	g.mu.Lock()
@@ -304,6 +304,8 @@ type endpoint struct {
 	ends map[string][]string           // payloads, by channel
 	// accepted says when the notices of each mid were answered with 200.
 	accepted map[string][]time.Time
+	// miscounted has the mids whose notice did not name them as the only unread message.
+	miscounted []string
 }
 
 func newEndpoint() *endpoint {
@@ -312,6 +314,8 @@ func newEndpoint() *endpoint {
 		var body struct {
 			Events []struct {
 				ID, Member, MID, Channel string
+				Unread                   int
+				First                    struct{ MID string }
 				Message                  struct{ Payload json.RawMessage }
 			}
 		}
@@ -331,6 +335,9 @@ func newEndpoint() *endpoint {
 			}
 			if e.Member == "bounces" {
 				continue
+			}
+			if e.Unread != 1 || e.First.MID != e.MID {
+				p.miscounted = append(p.miscounted, e.MID)
 			}
 			if !fails {
 				p.accepted[e.MID] = append(p.accepted[e.MID], time.Now())
@@ -389,6 +396,7 @@ func (c *cluster) checkNotices() {
 		ids := p.ids[[2]string{"away", mid}]
 		j.that(len(ids) == 1 && p.accepted[mid] != nil, nil, "the notice of %s has the ids %v, and was accepted at %v",
 			mid, ids, p.accepted[mid])
+		j.that(!slices.Contains(p.miscounted, mid), nil, "the notice of %s has the wrong unread or first", mid)
 	}
 	for key := range p.ids {
 		j.that(key[0] == "away" && !slices.Contains(p.gone, key[1]), nil, "%s got a notice of %s", key[0], key[1])
