@@ -180,6 +180,20 @@ func TestLiveMessagesNeverWaitForTheDatabase(t *testing.T) {
 	}
 }
 
+func TestSubscribersGetAKeptMessageBeforeTheDatabaseDoes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		srv, freeze, _ := withFrozenArchive(t)
+		ann, bob := newCaller(t, srv, "ann"), newCaller(t, srv, "bob")
+		ann.ask("join", "kept")
+		bob.ask("join", "kept")
+		freeze()
+		time.Sleep(time.Minute) // the archiver's next attempt hangs
+		bob.got()
+		ann.ask("publish", "kept", `"type":"stored"`)
+		require.Equal(t, "stored", bob.got())
+	})
+}
+
 func TestARefusedPublishWaitsForNoQueryIfAnswersAreUnordered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		srv, freeze, thaw := withFrozenArchive(t)

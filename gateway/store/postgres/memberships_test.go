@@ -146,10 +146,12 @@ func TestChangesAreReadAtTheirOwnCost(t *testing.T) {
 		return changes.List
 	}
 	removal := func(member string) (blocks int) {
-		c.sql("SELECT $.remove_member('room', '" + member + "')")
+		remove := func() { c.sql("SELECT $.remove_member('room', '" + member + "')") }
+		require.Less(t, c.blocks(remove), 50, "in a room of 50,000")
 		want := postgres.Change{Membership: postgres.Membership{Channel: "room", Member: member}}
 		return c.blocks(func() { require.Contains(t, poll(t, feed).List, want) })
 	}
+	c.sql("INSERT INTO $.memberships SELECT 'room', 'other-' || n FROM generate_series(1, 45000) n")
 	c.begin(t, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM $.memberships")
 	c.sql("SELECT count($.add_member('room', n::text)) FROM generate_series(1, 5000) n")
 	seen := make(map[postgres.Change]int)
