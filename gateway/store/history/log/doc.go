@@ -6,15 +6,15 @@
 //
 // Each gateway numbers the messages and changes that it accepts. This is its log, which it sends to
 // all other gateways in order: at once to those with subscribers in the channel, and within 100 ms
-// to the others. A publish is safe once another gateway has it, or at once if there is no other. In
-// a kept channel, the package archiver also holds its answer until the database has it. If a
-// gateway hangs, the others borrow its last entries from each other.
+// to the others. A publish is safe once another gateway has it, or at once if there is no other. If
+// the channel is also kept in the database, the publish is only answered once it is written there.
+// If a gateway hangs, the others copy its last entries from each other: see [Log.Borrow].
 //
 // When a gateway stops, its log is incomplete until the others have asked each other what they have
 // of it. If two gateways stop before that, messages may be lost, and their logs are broken.
 //
-// An offset says what a client has: everything up to a time, and later messages up to a number in
-// each log. A client that returns gets what the logs have in its channel beyond that.
+// An offset says what a client has, such as everything until 10:00, and gateway A's messages up to
+// number 9. A client that returns gets what the logs have in its channel beyond that.
 //
 // # Terms
 //
@@ -24,6 +24,7 @@
 //   - An open message still grows, like an AI answer. Its first entry is the opening, and each
 //     addition is a piece.
 //   - An entry is a message, a change (an edit or a deletion), or a piece.
+//   - A hidden retry is a second copy of a publish. It is stored, but clients don't get it.
 //   - A replica is a gateway that has finished its start, and so has had the whole history.
 //   - The archive is the table with the messages of kept channels, whose rule has [Rule.Keep].
 //   - A gap tells a client that it may have missed messages.
@@ -60,6 +61,8 @@
 //
 // # Guarantees
 //
+// The limitations below name the exceptions.
+//
 //   - [Log.Resume] only returns [Recovered] if all answered publishes since the offset follow.
 //   - Each publisher's messages stay in order, and none is delivered or replayed twice.
 //   - A message comes after all that its gateway had before, whatever the clocks say.
@@ -70,8 +73,8 @@
 // # Limitations
 //
 // While the times of messages are over 100 ms ahead of a gateway's clock, a message that it accepts
-// within 2 ms of another one can get the same time, and be sorted before it. Otherwise, times could
-// run away from the clocks.
+// within 2 ms of another one can get the same time, and be sorted before it. Always choosing a
+// later time would push the times ever further ahead of the clocks.
 //
 // If new gateways start on the smaller side of a partition that lasts longer than 10 seconds, both
 // sides can conclude that they are the larger one. Their messages can then be lost, and a client
@@ -80,12 +83,16 @@
 // refuses connections between gateways, because that looks like a crash.
 //
 // If half of the gateways vanish within 10 seconds, without refusing connections, the others cannot
-// know whether they are cut off. Nobody recovers until more gateways run than have vanished, or
-// until all have been replaced.
+// know whether they are cut off. Each client that returns gets a gap until more gateways run than
+// have vanished, or until all have been replaced.
 //
 // If two gateways accept a publish and its retry, a client that resumes can get both copies: if its
 // first copy is lost or removed, or if the message is open or changed. See retries.go.
 //
-// A cluster without any kept channel leaves no trace in the archive. If it is stopped and started
-// with kept channels again, offsets from before it are accepted, although they miss its messages.
+// If an edit arrives after a newer change of its message has left the memory, clients get a gap
+// instead. A gateway that starts later does not know of that change, and replays the edit.
+//
+// Suppose that a cluster runs with kept channels, then without any, and then with them again, with
+// a full stop each time. The second run leaves no trace in the archive. So offsets from the first
+// run get no gap, although the second run's messages are lost.
 package log

@@ -25,8 +25,8 @@ const (
 	// neededFor is how long a message or a stopped gateway matters. An offset can name a message that
 	// is a day old, and is then valid for another day.
 	neededFor = 2 * OffsetAge
-	// rememberFor is how long anything remains of either. Gateways drop a log at different moments,
-	// so they ignore reports of it in the last hour.
+	// rememberFor is how long anything remains of either. Gateways drop a log at different moments.
+	// They ignore reports of it in the last hour, so that they don't get it back from each other.
 	rememberFor = neededFor + time.Hour
 )
 
@@ -62,8 +62,8 @@ func (l *Log) soonForgotten() int64 {
 // of. Earlier offsets get a gap. c is nil if the channel is not in memory.
 //
 // Suppose that a new gateway copies from A, which has forgotten channels up to 10:00. Any channel
-// could be one of those, so all begin with 10:00. But if A has known "room" since 8:00, it vouches
-// for "room" from that time on, and offsets of 9:00 still work there.
+// could be one of those, so earlier offsets get a gap everywhere. But if A has had "room" in memory
+// since 8:00, it says so: it vouches for "room". Then offsets of 9:00 still work there.
 //
 // Vouching does not cover evictions. All gateways apply the same rules, but their memory fills at
 // different moments: B may have evicted its own message in "room", which A still has. The new
@@ -122,12 +122,12 @@ func (l *Log) dropOldFloors(before int64) {
 }
 
 // dropOldGateways drops the gateways that stopped so long ago that no valid offset names them.
-// While a log waits for the archive, its age is capped at a day, so that new gateways copy it.
+// New gateways skip old logs, so one that waits for the archive counts as a day old at most.
 func (l *Log) dropOldGateways(now time.Time) {
 	l.list = slices.DeleteFunc(l.list, func(o *gateway) bool {
 		isWaiting := min(o.archive.kept, o.has) > o.archive.has
-		// A broken log only stays longer during an outage. Otherwise, entries that the archiver never
-		// got would keep it forever.
+		// A broken log only stays longer while the database is down. Otherwise, entries that the
+		// archiver never got would keep it forever.
 		mayBeWritten := o.state == complete || o.state == broken && !l.self.reaches
 		if mayBeWritten && isWaiting && now.Sub(o.stateSince) > OffsetAge {
 			o.stateSince = now.Add(-OffsetAge)

@@ -7,7 +7,8 @@ import "time"
 // A channel always loses its oldest entry first. There are four limits:
 //
 //  1. [Rule.Messages] limits the number of a channel's messages.
-//  2. [Rule.Bytes] limits their size together. A larger message empties the channel, and goes, too.
+//  2. [Rule.Bytes] limits their size together. A message that exceeds it alone is removed, with
+//     all before it.
 //  3. [Config.Bytes] limits all channels together. It removes the oldest entry of any channel.
 //  4. [Rule.Age] limits the age of a channel's messages.
 //
@@ -20,15 +21,15 @@ import "time"
 //
 // [Rule.Messages], [Rule.Bytes] and [Rule.Age] remove nothing in these cases:
 //
-//   - The archive does not have the oldest entry yet. If a rule allows 100 messages and the
-//     database is down, the channel grows beyond 100, and shrinks once they are written.
+//   - The channel is kept, and the archive lacks its oldest entry. If a rule allows 100 messages
+//     and the database is down, the channel grows beyond 100, and shrinks once they are written.
 //   - The oldest entry belongs to an open message. The channel grows until that message ends, but
 //     see [Log.isFlooded].
 //   - The gateway has just started, and still copies the logs of the others.
 //
 // [Config.Bytes] always applies. If it removes an entry that the archive lacks, the archiver
-// records the loss in the database. If it removes an open message, that stays outside the limit
-// until a gateway has ended it with the state "lost".
+// records the loss in the database. An open message that it removes from the history stays in
+// memory, uncounted, until a gateway has ended it with the state "lost".
 
 // sweepStep is how many channels one sweep checks, so that the lock is never held for long.
 const sweepStep = 200

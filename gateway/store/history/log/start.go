@@ -13,13 +13,13 @@ import (
 //
 //  1. Discovery names the other gateways ([Log.Meet]), and says when it is done ([Log.Begin]).
 //  2. As each one connects ([Log.Up]), this gateway asks it for its log, and for the logs of
-//     stopped gateways: see feed.go. If a replica says that another gateway has stopped, this one
-//     believes it. If that gateway is still connected, it is told to restart.
+//     stopped gateways: see feed.go. If a replica says that B has stopped, the new gateway believes
+//     it, and tells B to restart if B is still connected.
 //  3. It waits until every gateway has answered or stopped. A silent one counts as stopped after
 //     10 seconds, if this gateway reaches a majority: see stopped.go.
 //  4. If one of them is a replica, the copy is the history, and this gateway is a replica, too. If
-//     a stopped gateway's log is still incomplete, it first waits until a replica has closed that
-//     log.
+//     a stopped gateway's log is still incomplete, it first waits until a replica has marked that
+//     log as complete or broken.
 //  5. If none is a replica, the whole cluster is starting. The gateway with the lowest boot begins
 //     the history, and the others then get it from that one, as in step 4. A gateway that is alone
 //     has the lowest boot.
@@ -41,16 +41,16 @@ import (
 // begun: no replica knows which messages that gateway had.
 //
 // Before it accepts clients, the gateway copies the others' presence, and then waits to become a
-// replica. A deployment stops the next gateway as soon as this one is ready, so the wait lasts as
-// long as the copy keeps arriving. Two timeouts keep a broken peer from blocking the start:
+// replica. Once it is ready, a deployment stops an old gateway, which could cut off the copy. So it
+// waits while the copy keeps arriving. Two timeouts keep a broken peer from blocking the start:
 //
 //   - It stops waiting for the history if none arrives for 5 seconds: see History.AwaitReady.
-//   - After 30 seconds, it accepts clients even without the others' presence. That time is extended
-//     while the copy arrives, or while the others refuse its connections, for example because it
-//     has the wrong mesh key: see gateway/readiness.go.
+//   - After 30 seconds in all, it accepts clients even without the others' presence. That time is
+//     extended as long as the copy arrives or the others reject its handshake, for example because
+//     it has the wrong mesh key: see gateway/readiness.go.
 //
-// Until it is a replica, each publish waits up to a second for that, and is then answered as
-// partial.
+// So a gateway can be ready before it is a replica. Clients that return then get a gap. A publish
+// waits up to a second, and is answered as partial if the gateway is still no replica.
 
 // start is the state of copying the history, or of loading it from the archive.
 type start struct {
