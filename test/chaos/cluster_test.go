@@ -279,6 +279,19 @@ func (c *cluster) calm() {
 		rows, ok := c.sql.query("SELECT 1 FROM starling.outbox WHERE id <= " + last[0][0] + " LIMIT 1")
 		return ok && len(rows) == 0
 	})
+	c.awaitProbes(begin)
+	hadStranger := c.hadStranger.Swap(false)
+	if hadStranger {
+		c.awaitLastGap()
+	}
+	c.note(func() { c.calms = append(c.calms, span{begin, c.now()}) })
+}
+
+// awaitProbes waits until all gateways confirm writes. They are connected and the database answers,
+// so that must be soon. A slow machine takes long, but needs few tries.
+func (c *cluster) awaitProbes(begin moment) {
+	const manyTries, longWait = 30, 30 * time.Second
+	tries, first := 0, c.now()
 	c.await("messages and read positions reach all gateways and the database", func() bool {
 		var probes sync.WaitGroup
 		var failed atomic.Bool
@@ -286,13 +299,11 @@ func (c *cluster) calm() {
 			probes.Go(func() { failed.CompareAndSwap(false, !c.probe(g, begin)) })
 		}
 		probes.Wait()
+		tries++
 		return !failed.Load()
 	})
-	hadStranger := c.hadStranger.Swap(false)
-	if hadStranger {
-		c.awaitLastGap()
-	}
-	c.note(func() { c.calms = append(c.calms, span{begin, c.now()}) })
+	c.judge(healing).that(tries < manyTries || c.now()-first < longWait, nil,
+		"in %s, a healed cluster needed %d tries to confirm writes", span{first, c.now()}, tries)
 }
 
 // awaitLastGap waits until the mesh has noticed that a gateway outside of it no longer writes.
