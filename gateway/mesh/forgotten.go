@@ -32,8 +32,8 @@ func (m *Mesh) Ask(ctx context.Context, kind string, body []byte, to ...hub.Boot
 	return replies, nil
 }
 
-// forgotten returns the gateways that are no peers any more, but may still run on the other side
-// of a split. The mesh forgets each gateway that stays silent, so only its states can tell.
+// forgotten returns the former peers that may still run on the other side of a split. The mesh
+// forgets every gateway that stays silent, so it asks the history which ones still count.
 func (m *Mesh) forgotten() []*roster.Gateway {
 	m.peers.mu.Lock()
 	defer m.peers.mu.Unlock()

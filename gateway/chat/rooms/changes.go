@@ -211,7 +211,7 @@ func (f *follower) poll(ctx context.Context, mustLook bool) error {
 		f.feed.Rewind()
 		return ctx.Err()
 	}
-	f.apply(batch{After: changes.After, Version: changes.After})
+	f.apply(batch{After: changes.After, Version: changes.After}) // notes a miss before poll returns
 	if len(changes.List) == 0 {
 		return nil
 	}

@@ -34,8 +34,8 @@ const (
 type gateway struct {
 	boot  hub.Boot
 	state State
-	// stateSince is when the state began. While B is silent, it is when the wait for B last began, as
-	// when any gateway heard B. Once B's log is closed, [Log.dropOldGateways] counts its age from it.
+	// stateSince is when the state began. While B is silent, it is reset when any gateway hears B,
+	// and by [Log.waitForTheRest]. Once B's log is closed, [Log.dropOldGateways] uses it for its age.
 	stateSince time.Time
 	// met is set once B was connected. away is set once B has ended, and hasLeft if B has said so.
 	met, away, hasLeft bool
@@ -217,8 +217,10 @@ func (l *Log) Awaits(boot hub.Boot) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	o := l.others[boot]
-	return o != nil && o.state == silent && !l.isStarting(o)
+	return o != nil && l.awaits(o)
 }
+
+func (l *Log) awaits(o *gateway) bool { return o.state == silent && !l.isStarting(o) }
 
 // IsFirst reports whether this gateway has the lowest boot of the connected replicas.
 func (l *Log) IsFirst() bool {
@@ -275,7 +277,7 @@ func (l *Log) mayBeLeftBehind() bool {
 	with, without := 1, 0
 	for _, p := range l.list {
 		switch {
-		case p.state == silent && !l.isStarting(p):
+		case l.awaits(p):
 			without++
 		case p.state != live || !p.replica: // it counts for neither side
 		case l.givenUp || p.isOverdue:

@@ -50,7 +50,7 @@ import (
 //     it has the wrong mesh key: see gateway/readiness.go.
 //
 // So a gateway can be ready before it is a replica. Clients that return then get a gap. A publish
-// waits up to a second, and is answered as partial if the gateway is still no replica.
+// waits up to a second, and is answered as partial if the gateway is still starting.
 
 // start is the state of copying the history, or of loading it from the archive.
 type start struct {
