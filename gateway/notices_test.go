@@ -346,6 +346,21 @@ func TestNoticesOfALargeRoomSurviveARestart(t *testing.T) {
 	require.Equal(t, 451, m.distinct())
 }
 
+// Ann's notice was claimed before a long outage of the database. Its sender may have got 2xx, and
+// needs a moment to save that.
+func TestATakeoverLeavesTimeToSaveDeliveredNotices(t *testing.T) {
+	t.Parallel()
+	r, m := startMailer(t, `VALUES ('chat:1', 'ann'), ('chat:1', 'ben')`, false, func(string) int { return http.StatusOK })
+	eventually(t, func() bool { return len(m.members()) == 2 }, "the first e-mails")
+	r.gws[0].Stop()
+	r.db.SQL(`INSERT INTO starling.notices (channel, member, after, until, due)
+		VALUES ('chat:1', 'ann', 'epoch', now(), now()), ('chat:1', 'ben', 'epoch', now(), DEFAULT)`)
+	takeover := time.Now()
+	r.start(1)
+	eventually(t, func() bool { return len(m.members()) == 4 }, "both notices")
+	require.Greater(t, time.Since(takeover), 3*time.Second)
+}
+
 // Notices begin when they are enabled, also for the second time. A repeated pass has the same IDs.
 func TestNoticesReportNothingOlder(t *testing.T) {
 	if testing.Short() {

@@ -67,6 +67,7 @@ const (
 	outside                      // a gateway outside the mesh uses the database
 	stopped                      // a gateway stops which a split would leave alone
 	started                      // a new gateway copies the history
+	stuck                        // one gateway cannot use the database, but the others can
 )
 
 // harmed reports whether one of the harms was possible between two moments.
@@ -271,10 +272,10 @@ func (m *model) reportedAgain(a *answer) bool {
 	return m.harmed(split|emptied|outside, a.sent, m.endsBy(a))
 }
 
-// noticedAgain: the table does not know of an answer if its gateway crashes or is cut off, or if a
-// failover loses that.
+// noticedAgain: the table does not know of an answer if its gateway crashes, hangs or is cut off
+// from the database, or if a failover loses that.
 func (m *model) noticedAgain(s span) bool {
-	return m.harmed(crashed|split|lostCommits|outside, s.sent, s.answered)
+	return m.harmed(crashed|stuck|lostCommits, s.sent, s.answered)
 }
 
 // removedLate: the outbox does not wait long for a gateway that does not answer.

@@ -30,7 +30,7 @@ var faults = []fault{
 	{scaling.name, 0, func(e *episode, g *gateway) { e.scale(g)() }},
 	{"a gateway starts slowly", 0, (*episode).startSlowly},
 	{"a gateway stutters", split, func(e *episode, g *gateway) { e.stutter(g.pause, g.resume) }},
-	{"a gateway is paused for seconds", split, func(e *episode, g *gateway) {
+	{"a gateway is paused for seconds", split | stuck, func(e *episode, g *gateway) {
 		g.pause()
 		defer g.resume()
 		e.outlast(3, 12, e.other(g))
@@ -52,7 +52,7 @@ var faults = []fault{
 		e.cutOff(side)
 		e.outlast(3, 15, g, e.other(g))
 	}},
-	{"a gateway is cut off from the others and the database", split, func(e *episode, g *gateway) {
+	{"a gateway is cut off from the others and the database", split | stuck, func(e *episode, g *gateway) {
 		e.net.disturb(never, func(from, to string) bool { return from == g.Name || to == g.Name })
 		e.outlast(3, 15, e.other(g))
 	}},
@@ -104,7 +104,7 @@ const longSeconds = 75
 
 // longFaults are left out of runs that are shorter than they are.
 var longFaults = []fault{
-	{"for over a minute, a gateway is paused", split, func(e *episode, g *gateway) {
+	{"for over a minute, a gateway is paused", split | stuck, func(e *episode, g *gateway) {
 		g.pause()
 		defer g.resume()
 		e.outlast(longSeconds, longSeconds, e.other(g))

@@ -40,7 +40,7 @@ var (
 
 // conditions begin first, and end last.
 var conditions = []half{
-	{"a gateway is paused", theGateway, split, func(_ *episode, g *gateway) func() {
+	{"a gateway is paused", theGateway, split | stuck, func(_ *episode, g *gateway) func() {
 		g.pause()
 		return g.resume
 	}},

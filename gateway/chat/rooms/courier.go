@@ -93,7 +93,7 @@ func (c *courier) run(ctx context.Context) {
 func (c *courier) step(ctx context.Context) (pause time.Duration, more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.opts.History.IsArchiver() {
+	if c.noticed == 0 || !c.opts.History.IsArchiver() {
 		return time.Second, len(c.stops) > 0
 	}
 	if pause := c.line.Pause(); pause > 0 {

@@ -17,6 +17,9 @@ const (
 	passTimeout = 5 * time.Minute
 	// finishTimeout is how long a gateway that stops waits for the endpoint's last answers.
 	finishTimeout = 5 * time.Second
+	// settleTime is how long a gateway may need to save the endpoint's answers once the database is
+	// back. Its claims may have run out by then, so a gateway that takes over waits this long.
+	settleTime = timeout + 2*retryPause
 )
 
 // A notifier tells a webhook who has not read a message. Only the archiver does. It works in passes
@@ -33,7 +36,7 @@ type notifier struct {
 	mu             sync.Mutex
 	first, retries *courier
 	// noticed is where this gateway's last pass has ended. If the database has another time, the table
-	// may have notices that the couriers don't know.
+	// may have notices that the couriers don't know. It is 0 until this gateway has taken over.
 	noticed  int64
 	failures failures
 }
@@ -51,14 +54,21 @@ func (n *notifier) run(ctx context.Context) {
 	for pause := time.Duration(0); n.opts.History.HasKeptChannels() && sleep.For(ctx, pause); {
 		switch pause = time.Second; {
 		case !n.opts.History.IsArchiver():
-			n.noticed = 0
-			n.opts.Notices.Rest()
+			n.rest()
 		case n.opts.Notices != nil:
 			pause = n.step(ctx)
 		case !n.failed("notices", sleep.AtMost(ctx, timeout, n.opts.DB.ForgetNoticed)):
 			return // notices begin with new messages if they are enabled again
 		}
 	}
+}
+
+// rest leaves the notices to another gateway.
+func (n *notifier) rest() {
+	n.opts.Notices.Rest()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.noticed = 0
 }
 
 // step makes a pass if one is due, and returns the time until the next step.
@@ -102,6 +112,11 @@ func (n *notifier) resume(ctx context.Context) error {
 	until, err := n.opts.DB.Noticed(reading, n.started.UnixMilli())
 	if err != nil || until == n.noticed {
 		return err
+	}
+	if n.noticed == 0 {
+		if err := n.opts.DB.ExtendClaims(ctx, time.Now().Add(settleTime).UnixMilli()); err != nil {
+			return err
+		}
 	}
 	waiting, err := n.opts.DB.WaitingNotices(ctx, nil)
 	if err == nil {

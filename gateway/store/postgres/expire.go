@@ -223,8 +223,8 @@ func (e *expiry) tidy(ctx context.Context) (more bool, err error) {
 		), erasures AS (
 			DELETE FROM starling.erasures WHERE at < $1
 		), changes AS (
-			DELETE FROM starling.changes
-			WHERE ctid = ANY (ARRAY(SELECT ctid FROM starling.changes WHERE at < $1 ORDER BY at LIMIT $2)) RETURNING true
+			DELETE FROM starling.changes WHERE ctid = ANY (ARRAY(
+				SELECT ctid FROM starling.changes WHERE at < $1 ORDER BY at LIMIT $2 FOR UPDATE SKIP LOCKED)) RETURNING true
 		), keys AS (
 			DELETE FROM starling.keys WHERE ctid = ANY (ARRAY(
 				SELECT ctid FROM starling.keys WHERE at < $4 ORDER BY at LIMIT $2 FOR UPDATE SKIP LOCKED)) RETURNING true

@@ -3,6 +3,7 @@ package postgres_test
 import (
 	"context"
 	"regexp"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -149,4 +150,26 @@ func testLateNotices(t *testing.T, s *store) {
 	require.Len(t, claim(), 1, "it was put back")
 	require.NoError(t, s.SettleNotices(ctx, nil, second)) // an earlier attempt arrives
 	require.Empty(t, claim(), "its repetition is on its way")
+
+	// An overlapping instance works on the same notice.
+	s.sql("UPDATE $.notices SET due = 'epoch'")
+	s.race(t, "UPDATE starling.notices SET due = now() + interval '1 hour'", func() {
+		assert.Empty(t, claim(), "the other instance has claimed it")
+	})
+	s.race(t, "UPDATE starling.notices SET until = until + interval '1 s'", func() {
+		assert.NoError(t, s.SettleNotices(ctx, second, nil))
+	})
+	assert.Equal(t, []string{"00:00:01"}, s.sql("SELECT (until - after)::text FROM $.notices"), "the other's pass remains")
+}
+
+// race commits a statement while a call waits for its rows.
+func (s *store) race(t *testing.T, sql string, call func()) {
+	t.Helper()
+	other := postgrestest.Connect(t, s.server.URL())
+	other.SQL("BEGIN; " + sql)
+	var calling sync.WaitGroup
+	defer calling.Wait()
+	defer other.SQL("COMMIT")
+	calling.Go(call)
+	eventually(t, func() bool { return len(s.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
 }

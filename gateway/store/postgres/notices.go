@@ -165,8 +165,9 @@ type Claim struct {
 
 // ClaimNotices returns notices for sending. Pass them to [DB.SettleNotices] afterwards.
 func (db *DB) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice, err error) {
+	// It checks due twice. After waiting for another claim, older servers don't compare ctid again.
 	const take = `WITH claimed AS (
-			UPDATE starling.notices SET due = $6 WHERE ctid = ANY (ARRAY(
+			UPDATE starling.notices SET due = $6 WHERE due <= $5 AND ctid = ANY (ARRAY(
 				SELECT n.ctid FROM unnest($1::text[], $2::text[]) c (channel, member), LATERAL (
 					SELECT ctid FROM starling.notices n
 					WHERE n.channel = ANY (ARRAY[c.channel]) AND n.member > c.member AND (attempts > 0) = $4 AND due <= $5
@@ -210,6 +211,14 @@ func (db *DB) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice, er
 	return list, err
 }
 
+// ExtendClaims makes all notices that were ever claimed wait until a time in Unix milliseconds.
+func (db *DB) ExtendClaims(ctx context.Context, until int64) error {
+	const extend = `UPDATE starling.notices SET due = $1 WHERE due > 'epoch' AND due < $1`
+	return db.rooms.use(ctx, "saving the progress of notices", func(c *conn) error {
+		return c.readCommitted(ctx, statement{sql: extend, args: []any{millis(until)}})
+	})
+}
+
 // addMessages reads the messages of notices, until they have some bytes. The first notice always
 // gets its own.
 func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error {
@@ -242,6 +251,9 @@ func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error
 // others. If a pass has extended one that is done, its new messages remain. A call that arrives
 // late skips notices about later messages. It does not reschedule a notice that was claimed again.
 func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
+	// The lock has its own statement, so that the next one sees what another gateway's pass has added.
+	const lock = `SELECT FROM unnest($1::text[], $2::text[]) g (channel, member),
+		LATERAL (SELECT FROM starling.notices n WHERE n.channel = g.channel AND n.member = g.member FOR UPDATE) n`
 	const settle = `WITH given AS (
 			SELECT g.*, n.ctid AS place, n.until > g.until AS extended
 			FROM unnest($1::text[], $2::text[], $3::timestamptz[], $4::timestamptz[], $5::int[], $7::timestamptz[])
@@ -265,6 +277,6 @@ func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 	}
 	args := []any{channels, members, until, due, attempts, len(done), claimedUntil}
 	return db.rooms.use(ctx, "saving the progress of notices", func(c *conn) error {
-		return c.readCommitted(ctx, statement{sql: settle, args: args})
+		return c.readCommitted(ctx, statement{sql: lock, args: args[:2]}, statement{sql: settle, args: args})
 	})
 }
