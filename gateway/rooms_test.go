@@ -356,6 +356,21 @@ func TestAChangeIsPartialUnlessAllGatewaysConfirmIt(t *testing.T) {
 	require.JSONEq(t, `{"removed":true,"partial":true}`, string(r.gws[0].retried("DELETE", path, "").Body))
 }
 
+func TestAChangeIsPartialWhileInstancesOverlap(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1)
+	old := r.gws[0]
+	r.start(1)
+	isPartial := func(s *server, method string) bool {
+		return strings.Contains(string(s.retried(method, "/v1/channels/chat:1/memberships/ann", "").Body), "partial")
+	}
+	for _, s := range []*server{r.gws[0], old} {
+		eventually(t, func() bool { return isPartial(s, "PUT") && isPartial(s, "DELETE") }, "the other instance")
+	}
+	old.Stop()
+	eventually(t, func() bool { return !isPartial(r.gws[0], "DELETE") }, "the end of the overlap")
+}
+
 func TestBackendsMarkRoomsAsRead(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 2)

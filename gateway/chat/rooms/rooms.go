@@ -153,7 +153,7 @@ func (r *Rooms) Set(ctx context.Context, c postgres.Change) (changed, partial bo
 	}
 	// Even if nothing has changed: an earlier request may not have applied yet.
 	isComplete, _ := r.confirmations.Ask(ctx, c.Channel, c)
-	return changed, !isComplete, nil
+	return changed, !isComplete || r.opts.History.HasUnreachableGateways(), nil
 }
 
 // AwaitOutbox waits until all gateways have what starling.publish has committed in a channel so

@@ -11,6 +11,12 @@ import (
 // HasKeptChannels reports whether the archive keeps any channel.
 func (h *History) HasKeptChannels() bool { return h != nil && h.log.HasKeptChannels() }
 
+// HasUnreachableGateways reports whether gateways may serve clients although the mesh does not list
+// them: an overlapping instance, or the other side of a long split.
+func (h *History) HasUnreachableGateways() bool {
+	return h != nil && (h.log.IsCutOff() || h.HasKeptChannels() && h.archiver.IsShared())
+}
+
 // SharesReads reports whether the members of a channel may see each other's read positions.
 func (h *History) SharesReads(channel string) bool {
 	if h == nil {
