@@ -160,6 +160,9 @@ func (s *State) tell(only func(hub.Boot) bool) {
 			}
 			s.peers[to.Boot] = p
 		}
+		if isSent && wasAbsent {
+			s.cfg.Log.ToldProgress(to)
+		}
 	}
 }
 

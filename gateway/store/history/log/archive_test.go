@@ -28,6 +28,7 @@ type database struct {
 	delay  time.Duration
 	// batches counts the written ones, and lost the messages that a failover has lost.
 	batches, lost int
+	hasFailedOver bool
 	// since is the latest time from which on a cluster has loaded the messages.
 	since int64
 	// own has the messages that their gateway has written itself.
@@ -135,6 +136,7 @@ func (d *database) failOver() {
 			continue
 		}
 		d.s.log("the database falls back to %s", v.at)
+		d.hasFailedOver = true
 		d.lost += len(d.rows) - len(v.rows)
 		for id, change := range d.changes {
 			if change.IsDeleted() && v.changes[id] != change {
@@ -393,11 +395,23 @@ func TestWrittenMessagesAreNotRecordedAsLost(t *testing.T) {
 	}
 }
 
+// Both gateways store their own messages during a split, and remove most of them from memory.
+func TestAHealedSplitLeavesNoGapInTheArchive(t *testing.T) {
+	for seed := range uint64(20) {
+		s := simulate(t, "calm", seed, func(s *simulation) {
+			s.size, s.db, s.limits.Keep, s.limits.Messages = 2, newDatabase(s), time.Hour, 5
+			s.at(8*time.Second, func() { s.split(1, 15*time.Second) })
+		})
+		require.Empty(t, s.failures, "seed %d", seed)
+		require.Empty(t, s.db.gaps, "seed %d", seed)
+	}
+}
+
 func (d *database) check(t *testing.T) {
 	t.Helper()
 	last := d.s.alive()[0].store.WholeLogs() // the archive may have more of the others
 	missing := func(m *simMessage) bool { return !d.has(m) }
-	if len(d.gaps) > 0 && !d.s.scarce && d.lost == 0 && d.s.result.partial == 0 {
+	if len(d.gaps) > 0 && !d.s.scarce && !d.hasFailedOver {
 		t.Errorf("the archive has gaps without need")
 	}
 	for _, m := range d.s.messages {

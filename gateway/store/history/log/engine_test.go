@@ -325,10 +325,18 @@ func (s *simulation) heal(a, b *simGateway) {
 	}
 }
 
+// connect links two gateways. One of them may get the other's first frames before it knows that.
 func (s *simulation) connect(a, b *simGateway) {
 	a.met[b.id], b.met[a.id] = true, true
+	if s.chance(50) {
+		a, b = b, a
+	}
 	a.store.Up(b.boot)
-	b.store.Up(a.boot)
+	s.after(s.between(0, 15*ms), func() {
+		if b.up {
+			b.store.Up(a.boot)
+		}
+	})
 }
 
 // refused lets a find out that b's port refuses connections, if b's machine is still there to say
@@ -520,7 +528,6 @@ func (g *simGateway) tick() {
 	g.s.after(g.s.between(90*ms, 110*ms), g.tick)
 	g.work()
 	g.renewOffsets()
-	g.WakeArchiver()
 	if g.leaving {
 		g.tryLeave()
 	}
@@ -537,8 +544,10 @@ func (g *simGateway) renewOffsets() {
 
 func (g *simGateway) work() {
 	if g.up {
-		if g.store.Work(); g.archiver != nil {
+		g.store.Work()
+		if g.archiver != nil {
 			g.archiver.Work()
+			g.WakeArchiver()
 		}
 		g.continueJoins()
 	}

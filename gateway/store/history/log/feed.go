@@ -16,7 +16,8 @@ import (
 //  2. A lists what B lacks, as a backlog for each log. A sends its own log, and those of stopped
 //     gateways. If C still runs, C sends its log itself, unless B cannot hear it: see borrow.go.
 //  3. A sends the backlogs as [Records], whenever the link has room. First come the cuts, which say
-//     what A has removed, and then the entries.
+//     what A has removed, and then the entries. Before the cuts, A's archiver says which entries
+//     are written. Otherwise, B would record the removed ones as lost.
 //  4. A repeats steps 2 and 3 for the entries that have come meanwhile. Once nothing is left, it
 //     ends the answer with its own inventory, and B gets new entries directly again.
 //
@@ -44,6 +45,8 @@ type feed struct {
 	isAnswerDue bool
 	// backlogs are what remains to be sent, one for each log.
 	backlogs []*backlog
+	// needsProgress is set while the backlogs wait for [Log.ToldProgress].
+	needsProgress bool
 	// toldWatermark and toldEcho are the [Inventory.Watermark] and [Inventory.Echo] last sent.
 	toldWatermark, toldEcho int64
 
@@ -150,14 +153,14 @@ func (l *Log) sendMissing(to *gateway) {
 	if mayRefuse || l.isUndecided(to) {
 		return
 	}
-	for to.isBehind && to.queued != nil && !to.away && l.cfg.Host.HasRoom(to.boot) {
+	for to.isBehind && to.queued != nil && !to.away && !to.needsProgress && l.cfg.Host.HasRoom(to.boot) {
 		if len(to.backlogs) == 0 {
 			to.backlogs = l.backlogsFor(to)
 			to.unheard = nil // their logs may keep growing, so they are only sent once
-			if l.rules.anyKept && slices.ContainsFunc(to.backlogs, l.hasForeignCuts) {
-				// The archiver first says what is written. Otherwise, the receiver records it as lost.
+			mayArchive := l.rules.anyKept && to.state < incomplete
+			if mayArchive && slices.ContainsFunc(to.backlogs, (*backlog).hasWrittenCuts) {
+				to.needsProgress = true
 				to.absences++
-				l.cfg.Host.Wake()
 				return
 			}
 		}
@@ -172,8 +175,20 @@ func (l *Log) sendMissing(to *gateway) {
 	}
 }
 
-// hasForeignCuts reports whether a backlog is of a third gateway's log, and has removed entries.
-func (l *Log) hasForeignCuts(b *backlog) bool { return b.origin != l.self && len(b.cuts) > 0 }
+// hasWrittenCuts reports whether the archive may have some of the backlog's removed entries.
+func (b *backlog) hasWrittenCuts() bool { return len(b.cuts) > 0 && b.origin.archive.has > b.from }
+
+// ToldProgress records that a peer of [Log.View] was sent the result of a later [Log.Progress].
+// Call it whenever [Peer.Absences] has changed, because the peer's backlog may wait for it.
+func (l *Log) ToldProgress(p Peer) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	o := l.others[p.Boot]
+	if o != nil && o.needsProgress && o.absences == p.Absences {
+		o.needsProgress = false
+		l.cfg.Host.Wake()
+	}
+}
 
 // endAnswer lets a gateway get new entries directly again. If it has asked, it is first told that
 // the answer is complete.
