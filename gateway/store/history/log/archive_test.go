@@ -31,8 +31,6 @@ type database struct {
 	hasFailedOver bool
 	// since is the latest time from which on a cluster has loaded the messages.
 	since int64
-	// own has the messages that their gateway has written itself.
-	own map[int]bool
 	// undeleted has the time of each deletion that a failover has lost, by message.
 	undeleted map[int]int64
 }
@@ -58,7 +56,7 @@ type version struct {
 
 func newDatabase(s *simulation) *database {
 	return &database{
-		s: s, delay: 5 * ms, own: make(map[int]bool), undeleted: make(map[int]int64),
+		s: s, delay: 5 * ms, undeleted: make(map[int]int64),
 		records: records{
 			rows: make(map[int]*message.Message), changes: make(map[int]*message.Message),
 			tokens: map[[16]byte]bool{{}: true},
@@ -83,9 +81,6 @@ func (d *database) write(b *archiver.Batch, breaks []uint64, clean bool) bool {
 	d.batches++
 	for _, m := range b.Messages {
 		d.upsert(m.Message())
-		if b.IsOwn {
-			d.own[d.s.message(new(m.Message())).id] = true
-		}
 	}
 	d.gaps = append(d.gaps, b.Gaps...)
 	d.last = b.Status
@@ -343,8 +338,8 @@ var archiveTroubles = map[string]func(s *simulation, d *database){
 	},
 }
 
-// Whatever happens to the gateways and the database, the archive has all answered messages, and
-// none that the gateways have discarded, unless their own gateway has written them.
+// Whatever happens to the gateways and the database, the archive has all answered messages. If it
+// has one that the gateways have discarded, they know that they must read the archive.
 func TestArchive(t *testing.T) {
 	names := slices.Sorted(maps.Keys(archiveTroubles))
 	scenarios, seed := []string{"crash", "partition", "wild"}, *first
@@ -407,6 +402,14 @@ func TestAHealedSplitLeavesNoGapInTheArchive(t *testing.T) {
 	}
 }
 
+// isOverlooked reports whether some gateway would serve the pages around a row from its memory.
+func (d *database) isOverlooked(m *simMessage) bool {
+	row := d.rows[m.id]
+	return slices.ContainsFunc(d.s.alive(), func(g *simGateway) bool {
+		return g.store.HasAll() && !g.store.IsDoubtful(row.Channel, row.Position)
+	})
+}
+
 func (d *database) check(t *testing.T) {
 	t.Helper()
 	last := d.s.alive()[0].store.WholeLogs() // the archive may have more of the others
@@ -422,8 +425,9 @@ func (d *database) check(t *testing.T) {
 		case m.answered && missing(m) && (m.twin == nil || missing(m.twin)) && !d.hasGapAt(m.stamp):
 			t.Errorf("%s was answered, and is neither in the archive nor in a gap of %v", m, d.gaps)
 			return
-		case !missing(m) && isKnown && m.number > n && !d.own[m.id] && m.stamp >= d.since: // or it was not loaded
-			t.Errorf("%s is in the archive, but the gateways have discarded it", m)
+		case m.stamp < d.since: // it was not loaded
+		case !missing(m) && isKnown && m.number > n && d.isOverlooked(m):
+			t.Errorf("%s is in the archive, but a gateway has discarded it and trusts its memory", m)
 			return
 		}
 	}
