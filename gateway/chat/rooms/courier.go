@@ -93,7 +93,7 @@ func (c *courier) run(ctx context.Context) {
 func (c *courier) step(ctx context.Context) (pause time.Duration, more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.noticed == 0 || !c.opts.History.IsArchiver() {
+	if !c.opts.History.IsArchiver() {
 		return time.Second, len(c.stops) > 0
 	}
 	if pause := c.line.Pause(); pause > 0 {
@@ -115,6 +115,7 @@ func (c *courier) step(ctx context.Context) (pause time.Duration, more bool) {
 		c.deliver(ctx, list)
 	}
 	if c.failed("notices", c.endTurns(ctx, stops)) || c.failed("notices", err) {
+		c.hasExtended = false
 		return retryPause, true
 	}
 	return 0, true
@@ -142,6 +143,10 @@ func (c *courier) claim(ctx context.Context, stops []*stop, most int) (list []*p
 	const rounds = 2
 	ctx, cancel := context.WithTimeout(ctx, claimFor)
 	defer cancel()
+	if !c.hasExtended {
+		err = c.opts.DB.ExtendClaims(ctx, time.Now().Add(settleTime).UnixMilli())
+		c.hasExtended = err == nil
+	}
 	for round := 0; round < rounds && err == nil && len(stops) > 0 && len(stops) <= most-len(list); round++ {
 		var some []*postgres.Notice
 		some, stops, err = c.claimEach(ctx, stops, (most-len(list))/len(stops))

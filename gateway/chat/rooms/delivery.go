@@ -90,6 +90,7 @@ func (c *courier) settle(ctx context.Context, d *delivery) {
 	save := func(ctx context.Context) error { return c.opts.DB.SettleNotices(ctx, d.done, d.again) }
 	// Without this, delivered notices would be sent again.
 	for c.failed("notices", sleep.AtMost(ctx, timeout, save)) && sleep.For(ctx, retryPause) {
+		c.hasExtended = false
 	}
 	for _, n := range d.again {
 		c.notifier.schedule("", postgres.Waiting{Channel: n.Channel, IsRetry: n.Attempts > 0, Due: n.Due})

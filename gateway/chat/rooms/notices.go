@@ -18,7 +18,7 @@ const (
 	// finishTimeout is how long a gateway that stops waits for the endpoint's last answers.
 	finishTimeout = 5 * time.Second
 	// settleTime is how long a gateway may need to save the endpoint's answers once the database is
-	// back. Its claims may have run out by then, so a gateway that takes over waits this long.
+	// back. Its claims may have run out by then, so the next sender extends them by this much.
 	settleTime = timeout + 2*retryPause
 )
 
@@ -36,9 +36,12 @@ type notifier struct {
 	mu             sync.Mutex
 	first, retries *courier
 	// noticed is where this gateway's last pass has ended. If the database has another time, the table
-	// may have notices that the couriers don't know. It is 0 until this gateway has taken over.
-	noticed  int64
-	failures failures
+	// may have notices that the couriers don't know.
+	noticed int64
+	// hasExtended is set once this gateway has extended all claims by settleTime. It is cleared when
+	// the database fails, or another gateway takes over.
+	hasExtended bool
+	failures    failures
 }
 
 func (n *notifier) run(ctx context.Context) {
@@ -68,7 +71,7 @@ func (n *notifier) rest() {
 	n.opts.Notices.Rest()
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.noticed = 0
+	n.noticed, n.hasExtended = 0, false
 }
 
 // step makes a pass if one is due, and returns the time until the next step.
@@ -112,11 +115,6 @@ func (n *notifier) resume(ctx context.Context) error {
 	until, err := n.opts.DB.Noticed(reading, n.started.UnixMilli())
 	if err != nil || until == n.noticed {
 		return err
-	}
-	if n.noticed == 0 {
-		if err := n.opts.DB.ExtendClaims(ctx, time.Now().Add(settleTime).UnixMilli()); err != nil {
-			return err
-		}
 	}
 	waiting, err := n.opts.DB.WaitingNotices(ctx, nil)
 	if err == nil {

@@ -165,7 +165,7 @@ type Claim struct {
 
 // ClaimNotices returns notices for sending. Pass them to [DB.SettleNotices] afterwards.
 func (db *DB) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice, err error) {
-	// It checks due twice. After waiting for another claim, older servers don't compare ctid again.
+	// The UPDATE checks due again: PostgreSQL 16.4 does not recheck ctid after waiting for a lock.
 	const take = `WITH claimed AS (
 			UPDATE starling.notices SET due = $6 WHERE due <= $5 AND ctid = ANY (ARRAY(
 				SELECT n.ctid FROM unnest($1::text[], $2::text[]) c (channel, member), LATERAL (
@@ -211,9 +211,11 @@ func (db *DB) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice, er
 	return list, err
 }
 
-// ExtendClaims makes all notices that were ever claimed wait until a time in Unix milliseconds.
+// ExtendClaims postpones claimed and rescheduled notices until at least a time in Unix
+// milliseconds. It skips those that another gateway is saving, to avoid a deadlock.
 func (db *DB) ExtendClaims(ctx context.Context, until int64) error {
-	const extend = `UPDATE starling.notices SET due = $1 WHERE due > 'epoch' AND due < $1`
+	const extend = `UPDATE starling.notices SET due = $1 WHERE ctid = ANY (ARRAY(
+		SELECT ctid FROM starling.notices WHERE due > 'epoch' AND due < $1 FOR UPDATE SKIP LOCKED))`
 	return db.rooms.use(ctx, "saving the progress of notices", func(c *conn) error {
 		return c.readCommitted(ctx, statement{sql: extend, args: []any{millis(until)}})
 	})
@@ -249,11 +251,13 @@ func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error
 
 // SettleNotices deletes the notices that are done, and saves the attempts and due times of the
 // others. If a pass has extended one that is done, its new messages remain. A call that arrives
-// late skips notices about later messages. It does not reschedule a notice that was claimed again.
+// late skips notices about later messages. It does not reschedule a notice whose claim has changed.
 func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 	// The lock has its own statement, so that the next one sees what another gateway's pass has added.
-	const lock = `SELECT FROM unnest($1::text[], $2::text[]) g (channel, member),
-		LATERAL (SELECT FROM starling.notices n WHERE n.channel = g.channel AND n.member = g.member FOR UPDATE) n`
+	// It takes the rows in the same order as a pass, to avoid a deadlock.
+	const lock = `SELECT FROM (
+			SELECT * FROM unnest($1::text[], $2::text[]) g (channel, member) ORDER BY channel COLLATE "C", member COLLATE "C"
+		) g, LATERAL (SELECT FROM starling.notices n WHERE n.channel = g.channel AND n.member = g.member FOR UPDATE) n`
 	const settle = `WITH given AS (
 			SELECT g.*, n.ctid AS place, n.until > g.until AS extended
 			FROM unnest($1::text[], $2::text[], $3::timestamptz[], $4::timestamptz[], $5::int[], $7::timestamptz[])
