@@ -11,8 +11,8 @@ import (
 // HasKeptChannels reports whether the archive keeps any channel.
 func (h *History) HasKeptChannels() bool { return h != nil && h.log.HasKeptChannels() }
 
-// HasUnreachableGateways reports whether gateways may serve clients although the mesh does not list
-// them: an overlapping instance, or the other side of a long split.
+// HasUnreachableGateways reports whether at least half the gateways are silent, or an instance
+// outside the mesh uses the tables. A question to all gateways can succeed without those.
 func (h *History) HasUnreachableGateways() bool {
 	return h != nil && (h.log.IsCutOff() || h.HasKeptChannels() && h.archiver.IsShared())
 }

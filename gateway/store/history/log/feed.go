@@ -178,8 +178,8 @@ func (l *Log) sendMissing(to *gateway) {
 // hasWrittenCuts reports whether the archive may have some of the backlog's removed entries.
 func (b *backlog) hasWrittenCuts() bool { return len(b.cuts) > 0 && b.origin.archive.has > b.from }
 
-// ToldProgress records that a peer of [Log.View] was sent the result of a later [Log.Progress].
-// Call it whenever [Peer.Absences] has changed, because the peer's backlog may wait for it.
+// ToldProgress records that p was sent the archive's progress. Its backlog may wait for that
+// whenever [Peer.Absences] has changed. Read the progress after the [Log.View] that returned p.
 func (l *Log) ToldProgress(p Peer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
