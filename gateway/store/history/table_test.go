@@ -84,8 +84,10 @@ func testCutOffGateway(t *testing.T, server *postgrestest.Conn) {
 	first, alone := mesh[0], mesh[2]
 	first.mustStore("a", "secret", "b")
 	pass(time.Second)
+	require.False(t, alone.HasUnreachableGateways())
 	alone.cutOff()
 	pass(10 * time.Second)
+	require.True(t, alone.HasUnreachableGateways(), "it must not confirm a removal")
 	require.False(t, first.alter("secret", ""))
 	require.False(t, first.alter("a", "edited"))
 

@@ -26,6 +26,7 @@ func TestLateStatements(t *testing.T) { //nolint:tparallel // the subtests share
 	t.Run("an addition does not undo a removal in SQL", func(t *testing.T) { testLateAdditionAndSQL(t, s) })
 	t.Run("an erasure deletes no later read position", func(t *testing.T) { testLateErasure(t, s) })
 	t.Run("notices are neither lost nor repeated", func(t *testing.T) { testLateNotices(t, s) })
+	t.Run("the record of a new edit does not expire", func(t *testing.T) { testLateEdit(t, s) })
 }
 
 // hang makes a call on another gateway, which gives up when a matching statement hangs.
@@ -111,6 +112,13 @@ func testLateErasure(t *testing.T, s *store) {
 	}
 }
 
+func testLateEdit(t *testing.T, s *store) {
+	s.write(t, postgres.Batch{Messages: []message.Message{changed(nth("edited", 0), message.Edit, 1, "1", 0)}})
+	s.sql("UPDATE $.changes SET at = '2000-01-01'")
+	s.race(t, "UPDATE starling.changes SET at = now()", func() { s.expire(t, keeps{"other": time.Hour}) })
+	assert.Equal(t, []string{"edited-0"}, s.sql("SELECT mid FROM $.changes"))
+}
+
 func testLateNotices(t *testing.T, s *store) {
 	ctx, list := t.Context(), messages("room", 2)
 	s.sql("INSERT INTO $.memberships VALUES ('room', 'eve', '2000-01-01')")
@@ -168,7 +176,7 @@ func testLateNotices(t *testing.T, s *store) {
 	assert.Equal(t, []string{"00:00:01"}, s.sql("SELECT (until - after)::text FROM $.notices"), "the other's pass remains")
 }
 
-// race commits a statement while a call waits for its rows.
+// race runs a statement before a call, and commits it once the call waits for a lock or has ended.
 func (s *store) race(t *testing.T, sql string, call func()) {
 	t.Helper()
 	other := postgrestest.Connect(t, s.server.URL())
@@ -176,6 +184,10 @@ func (s *store) race(t *testing.T, sql string, call func()) {
 	var calling sync.WaitGroup
 	defer calling.Wait()
 	defer other.SQL("COMMIT")
-	calling.Go(call)
-	eventually(t, func() bool { return len(s.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
+	var isDone atomic.Bool
+	calling.Go(func() {
+		defer isDone.Store(true)
+		call()
+	})
+	eventually(t, func() bool { return isDone.Load() || len(s.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
 }
