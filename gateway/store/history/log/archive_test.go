@@ -414,7 +414,8 @@ func (d *database) check(t *testing.T) {
 	t.Helper()
 	last := d.s.alive()[0].store.WholeLogs() // the archive may have more of the others
 	missing := func(m *simMessage) bool { return !d.has(m) }
-	if len(d.gaps) > 0 && !d.s.scarce && !d.hasFailedOver {
+	mayHaveLost := d.lost > 0 || d.hasFailedOver && d.s.result.partial > 0
+	if len(d.gaps) > 0 && !d.s.scarce && !mayHaveLost {
 		t.Errorf("the archive has gaps without need")
 	}
 	for _, m := range d.s.messages {
