@@ -12,7 +12,7 @@ import (
 func (h *History) HasKeptChannels() bool { return h != nil && h.log.HasKeptChannels() }
 
 // HasUnreachableGateways reports whether at least half the gateways are silent, or an instance
-// outside the mesh uses the tables. A question to all gateways can succeed without those.
+// outside the mesh uses the tables. The mesh may not list them, so their silence causes no error.
 func (h *History) HasUnreachableGateways() bool {
 	return h != nil && (h.log.IsCutOff() || h.HasKeptChannels() && h.archiver.IsShared())
 }

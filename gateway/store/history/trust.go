@@ -20,7 +20,7 @@ func (h *History) trustsMemory() bool {
 // gateway outside the cluster writes to the table, or this one was cut off or paused. If the table
 // then fails, the memory must not answer instead.
 func (h *History) isApart() bool {
-	return h.archiver.IsShared() || h.log.IsCutOff() || h.pulse.wasPaused()
+	return h.HasUnreachableGateways() || h.pulse.wasPaused()
 }
 
 // isDoubtful reports whether the row of a message may have changes that the memory lacks. That is

@@ -85,7 +85,7 @@ func testLateAdditionAndSQL(t *testing.T, s *store) {
 	arrive := s.hang(t, "^COMMIT$", s.adding(postgres.Membership{Channel: "c", Member: "ben"}))
 	backend, removed := postgrestest.Connect(t, s.server.URL()), make(chan []string, 1)
 	go func() { removed <- backend.SQL("SELECT starling.remove_member('c', 'ben')") }()
-	eventually(t, func() bool { return len(removed) > 0 || len(s.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
+	eventually(t, func() bool { return len(removed) > 0 || len(s.sql(lockWaits)) > 0 })
 	arrive()
 	require.Equal(t, []string{"t"}, <-removed)
 	require.Empty(t, s.sql("SELECT channel FROM $.memberships WHERE member = 'ben'"))
@@ -189,5 +189,5 @@ func (s *store) race(t *testing.T, sql string, call func()) {
 		defer isDone.Store(true)
 		call()
 	})
-	eventually(t, func() bool { return isDone.Load() || len(s.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
+	eventually(t, func() bool { return isDone.Load() || len(s.sql(lockWaits)) > 0 })
 }

@@ -325,7 +325,7 @@ func (s *simulation) heal(a, b *simGateway) {
 	}
 }
 
-// connect links two gateways. One of them may get the other's first frames before it knows that.
+// connect links two gateways. Frames can reach one of them before it learns of the link.
 func (s *simulation) connect(a, b *simGateway) {
 	a.met[b.id], b.met[a.id] = true, true
 	if s.chance(50) {
