@@ -4,6 +4,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -13,6 +14,8 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/gorilla/websocket"
 	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/internal/localcluster/lifeline"
 )
 
 const head = "apiVersion: realtime.starling.dev/v1alpha1\nkind: RealtimeCluster\nmetadata: {name: chat}\n"
@@ -130,6 +133,23 @@ func TestSecondSignalStopsImmediately(t *testing.T) {
 	_ = syscall.Kill(frozen, syscall.SIGCONT) // the kernel may have done it
 	require.Error(t, alice.awaitEnd())
 	up.requireNothingLeft()
+}
+
+// Once `starling up` is killed, nobody reads a gateway's log.
+func TestAnOrphanedGatewayCleansUpAlthoughItLogs(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), lifeline.DirPrefix)
+	require.NoError(t, os.Mkdir(dir, 0o700))
+	reader, log, err := os.Pipe()
+	require.NoError(t, err)
+	defer log.Close()
+	require.NoError(t, reader.Close())
+	cmd := exec.CommandContext(t.Context(), program(t), "gateway", "--anonymous", "--listen=127.0.0.1:0",
+		"--admin-listen=127.0.0.1:0", "--supervisor-dir", dir)
+	cmd.Stderr = log
+	err = cmd.Run()
+	require.True(t, cmd.ProcessState.Exited(), err)
+	require.NoDirExists(t, dir)
 }
 
 func TestTokensAndDemoPage(t *testing.T) {

@@ -9,8 +9,10 @@ package lifeline
 import (
 	"io"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -24,6 +26,8 @@ const exitDelay = time.Second
 // still running a second later, it exits with status 1. Directories without [DirPrefix] are not
 // deleted.
 func Follow(r io.Reader, dir string, stop func()) {
+	// The parent also reads the gateway's output. Without it, the next log line would be fatal.
+	signal.Ignore(syscall.SIGPIPE)
 	go func() {
 		_, _ = io.Copy(io.Discard, r)
 		if strings.HasPrefix(filepath.Base(dir), DirPrefix) {
