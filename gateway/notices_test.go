@@ -346,19 +346,60 @@ func TestNoticesOfALargeRoomSurviveARestart(t *testing.T) {
 	require.Equal(t, 451, m.distinct())
 }
 
-// Ann's notice was claimed before a long outage of the database. Its sender may have got 2xx, and
-// needs a moment to save that.
-func TestATakeoverLeavesTimeToSaveDeliveredNotices(t *testing.T) {
+// The table still has a delivered notice if its sender loses the database, or after a failover.
+func TestNoGatewayRepeatsADeliveredNotice(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for passes")
+	}
 	t.Parallel()
-	r, m := startMailer(t, `VALUES ('chat:1', 'ann'), ('chat:1', 'ben')`, false, func(string) int { return http.StatusOK })
-	eventually(t, func() bool { return len(m.members()) == 2 }, "the first e-mails")
+	r, m := startMailer(t, `VALUES ('chat:1', 'first')`, false, func(string) int { return http.StatusOK })
+	r.awaitNoticed()
 	r.gws[0].Stop()
-	r.db.SQL(`INSERT INTO starling.notices (channel, member, after, until, due)
-		VALUES ('chat:1', 'ann', 'epoch', now(), now()), ('chat:1', 'ben', 'epoch', now(), DEFAULT)`)
-	takeover := time.Now()
+	edit, boot := r.edit, hub.Boot(0)
+	r.edit = func(c *gateway.Config, o *gateway.Options) {
+		edit(c, o)
+		boot++
+		o.Boot = boot // the first gateway sends, until it stops
+	}
+	r.start(2)
+	// Each round repeats the pass, with one more member.
+	for _, member := range []string{"ann", "ben", "cid"} {
+		r.db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships VALUES ('chat:1', '%s', now() - interval '1 day');
+			DELETE FROM starling.memberships WHERE member = 'first';
+			UPDATE starling.membership_progress SET notices = now() - interval '1 hour'`, member))
+		eventually(t, func() bool { return slices.Contains(m.members(), member) }, "the notice for "+member)
+		r.awaitNoticed()
+		if member == "ben" {
+			r.gws[0].Stop()
+		}
+	}
+	require.Equal(t, []string{"first", "ann", "ben", "cid"}, m.members())
+}
+
+// Ann's claim has run out, but the other instance may have got 2xx and be slow to save that.
+func TestOverlappingInstancesLeaveClaimedNoticesToEachOther(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for passes")
+	}
+	t.Parallel()
+	r, m := startMailer(t, `VALUES ('chat:1', 'first')`, false, func(string) int { return http.StatusOK })
+	r.awaitNoticed()
+	old := r.gws[0]
 	r.start(1)
-	eventually(t, func() bool { return len(m.members()) == 4 }, "both notices")
-	require.Greater(t, time.Since(takeover), 3*time.Second)
+	eventually(t, func() bool { return old.isChangePartial("PUT") && r.gws[0].isChangePartial("PUT") }, "the overlap")
+	// Both instances read the table again once somebody else has changed the time of the last pass.
+	r.db.SQL(`INSERT INTO starling.memberships VALUES ('chat:1', 'ann', now() - interval '1 day');
+		INSERT INTO starling.notices (channel, member, after, until, due) VALUES ('chat:1', 'ann', 'epoch', now(), now());
+		UPDATE starling.membership_progress SET notices = notices - interval '1 s'`)
+	r.add("chat:2", "ben")
+	for sent := range 2 {
+		r.post("chat:2", "cid", "new")
+		eventually(t, func() bool { return len(m.members()) > 1+sent }, "a new notice")
+	}
+	require.Equal(t, []string{"first", "ben", "ben"}, m.members())
+	old.Stop()
+	r.awaitNoticed()
+	require.Equal(t, []string{"first", "ben", "ben", "ann"}, m.members())
 }
 
 // Notices begin when they are enabled, also for the second time. A repeated pass has the same IDs.

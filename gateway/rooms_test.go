@@ -356,19 +356,23 @@ func TestAChangeIsPartialUnlessAllGatewaysConfirmIt(t *testing.T) {
 	require.JSONEq(t, `{"removed":true,"partial":true}`, string(r.gws[0].retried("DELETE", path, "").Body))
 }
 
+// isChangePartial adds or removes some membership.
+func (s *server) isChangePartial(method string) bool {
+	s.t.Helper()
+	return strings.Contains(string(s.retried(method, "/v1/channels/quiet:1/memberships/zoe", "").Body), "partial")
+}
+
 func TestAChangeIsPartialWhileInstancesOverlap(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 1)
-	old := r.gws[0]
+	old, begin := r.gws[0], time.Now()
 	r.start(1)
-	isPartial := func(s *server, method string) bool {
-		return strings.Contains(string(s.retried(method, "/v1/channels/chat:1/memberships/ann", "").Body), "partial")
-	}
+	require.True(t, r.gws[0].isChangePartial("DELETE") || time.Since(begin) > 5*time.Second, "from the start")
 	for _, s := range []*server{r.gws[0], old} {
-		eventually(t, func() bool { return isPartial(s, "PUT") && isPartial(s, "DELETE") }, "the other instance")
+		eventually(t, func() bool { return s.isChangePartial("PUT") && s.isChangePartial("DELETE") }, "the other instance")
 	}
 	old.Stop()
-	eventually(t, func() bool { return !isPartial(r.gws[0], "DELETE") }, "the end of the overlap")
+	eventually(t, func() bool { return !r.gws[0].isChangePartial("DELETE") }, "the end of the overlap")
 }
 
 func TestBackendsMarkRoomsAsRead(t *testing.T) {

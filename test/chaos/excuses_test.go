@@ -272,10 +272,11 @@ func (m *model) reportedAgain(a *answer) bool {
 	return m.harmed(split|emptied|outside, a.sent, m.endsBy(a))
 }
 
-// noticedAgain: the table does not know of an answer if its gateway crashes, hangs or is cut off
-// from the database, or if a failover loses that.
+// noticedAgain: nobody knows of an answer if its gateway crashes, or reaches neither the others nor
+// the database. After a failover, only the gateways that were connected to it know.
 func (m *model) noticedAgain(s span) bool {
-	return m.harmed(crashed|stuck|lostCommits, s.sent, s.answered)
+	harmed := func(h harm) bool { return m.harmed(h, s.sent, s.answered) }
+	return harmed(crashed|stuck) || harmed(lostCommits) && harmed(started|emptied|split|outside)
 }
 
 // removedLate: the outbox does not wait long for a gateway that does not answer.

@@ -18,6 +18,8 @@ const (
 	// claimFor is how long other gateways leave notices to the one that sends them. It is longer than
 	// a request.
 	claimFor = 15 * time.Second
+	// overlapGrace is how much longer that lasts while instances overlap, which share no receipts.
+	overlapGrace = time.Minute
 	// leastPerRoom is how many notices of a room fit into its turn at least, and claimBytes limits the
 	// messages that are read for a request.
 	leastPerRoom, claimBytes = 4, 1 << 20
@@ -64,7 +66,7 @@ func (c *courier) schedule(channel string, due time.Time, group string) {
 	if s == nil {
 		s = &stop{Membership: postgres.Membership{Channel: channel}, due: due}
 		c.stops[channel] = s
-		if group == "" || due.After(time.Now()) { // the rest of the group would wait, too
+		if group == "" || due.After(c.dueBy(time.Now())) { // the rest of the group would wait, too
 			group = channel
 		}
 		c.turns.Push(group, s)
@@ -115,20 +117,29 @@ func (c *courier) step(ctx context.Context) (pause time.Duration, more bool) {
 		c.deliver(ctx, list)
 	}
 	if c.failed("notices", c.endTurns(ctx, stops)) || c.failed("notices", err) {
-		c.hasExtended = false
 		return retryPause, true
 	}
 	return 0, true
 }
 
+// dueBy returns the time by which a notice must be due to be sent now. The table does not tell
+// claims from pauses, so a longer claim also delays repetitions. New notices are always due.
+func (c *courier) dueBy(now time.Time) time.Time {
+	if c.opts.History.MayOverlap() {
+		return now.Add(-overlapGrace)
+	}
+	return now
+}
+
 // nextTurns takes the rooms for a request with up to most notices.
 func (c *courier) nextTurns(most int) (stops []*stop) {
 	now := time.Now()
+	dueBy := c.dueBy(now)
 	c.turns.Offer(func(s *stop) fair.Verdict {
 		switch {
 		case len(stops) == max(1, most/leastPerRoom):
 			return fair.Stop
-		case s.due.After(now) || s.heldUntil.After(now):
+		case s.due.After(dueBy) || s.heldUntil.After(now):
 			return fair.Skip
 		}
 		stops = append(stops, s)
@@ -143,10 +154,6 @@ func (c *courier) claim(ctx context.Context, stops []*stop, most int) (list []*p
 	const rounds = 2
 	ctx, cancel := context.WithTimeout(ctx, claimFor)
 	defer cancel()
-	if !c.hasExtended {
-		err = c.opts.DB.ExtendClaims(ctx, time.Now().Add(settleTime).UnixMilli())
-		c.hasExtended = err == nil
-	}
 	for round := 0; round < rounds && err == nil && len(stops) > 0 && len(stops) <= most-len(list); round++ {
 		var some []*postgres.Notice
 		some, stops, err = c.claimEach(ctx, stops, (most-len(list))/len(stops))
@@ -162,7 +169,7 @@ func (c *courier) claimEach(
 ) (list []*postgres.Notice, unfinished []*stop, err error) {
 	now := time.Now()
 	claim := postgres.Claim{
-		Each: each, IsRetry: c.isRetry, Now: now.UnixMilli(), Until: now.Add(claimFor).UnixMilli(),
+		Each: each, IsRetry: c.isRetry, Now: c.dueBy(now).UnixMilli(), Until: now.Add(claimFor).UnixMilli(),
 		MaxUnread: history.MaxUnread, Bytes: claimBytes,
 	}
 	for _, s := range stops {

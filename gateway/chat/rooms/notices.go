@@ -17,9 +17,6 @@ const (
 	passTimeout = 5 * time.Minute
 	// finishTimeout is how long a gateway that stops waits for the endpoint's last answers.
 	finishTimeout = 5 * time.Second
-	// settleTime is how long a gateway may need to save the endpoint's answers once the database is
-	// back. Its claims may have run out by then, so the next sender extends them by this much.
-	settleTime = timeout + 2*retryPause
 )
 
 // A notifier tells a webhook who has not read a message. Only the archiver does. It works in passes
@@ -27,9 +24,10 @@ const (
 // notices into a table, from which two couriers send them: one makes the first attempts, and the
 // other repeats those that have failed, one in each request.
 type notifier struct {
-	opts    *Options
-	failed  func(operation string, err error) bool
-	started time.Time
+	opts     *Options
+	failed   func(operation string, err error) bool
+	started  time.Time
+	receipts *receipts
 
 	// mu is held except during requests to the endpoint. So notices take one connection to the
 	// database, and the couriers' rooms agree with the table.
@@ -37,11 +35,8 @@ type notifier struct {
 	first, retries *courier
 	// noticed is where this gateway's last pass has ended. If the database has another time, the table
 	// may have notices that the couriers don't know.
-	noticed int64
-	// hasExtended is set once this gateway has extended all claims by settleTime. It is cleared when
-	// the database fails, or another gateway takes over.
-	hasExtended bool
-	failures    failures
+	noticed  int64
+	failures failures
 }
 
 func (n *notifier) run(ctx context.Context) {
@@ -51,6 +46,7 @@ func (n *notifier) run(ctx context.Context) {
 	if n.opts.Notices != nil {
 		n.failures = newFailures()
 		n.first, n.retries = newCourier(n, false), newCourier(n, true)
+		sending.Go(func() { n.receipts.run(ctx) })
 		sending.Go(func() { n.first.run(ctx) })
 		sending.Go(func() { n.retries.run(ctx) })
 	}
@@ -71,7 +67,7 @@ func (n *notifier) rest() {
 	n.opts.Notices.Rest()
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.noticed, n.hasExtended = 0, false
+	n.noticed = 0
 }
 
 // step makes a pass if one is due, and returns the time until the next step.

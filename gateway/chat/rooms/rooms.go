@@ -7,7 +7,7 @@
 // Files: rooms.go changes and lists memberships, access.go looks them up, changes.go passes changes
 // to all gateways, removals.go makes messages wait for them, inbox.go reads an inbox, ranking.go
 // sorts a large one, watch.go says when to read it again, notices.go finds notices, courier.go
-// sends them, and failures.go gives them up.
+// sends them, receipts.go remembers the delivered ones, and failures.go gives them up.
 package rooms
 
 import (
@@ -85,7 +85,9 @@ func New(ctx context.Context, opts Options) *Rooms {
 	r.lookups, r.confirmations = r.newLookups(ctx), r.newConfirmations(ctx)
 	r.inboxes = newInboxes(ctx, &r.opts, r.failed, auto)
 	r.changes = newFollower(&r.opts, r.inboxes, r.failed, auto)
-	r.notices = &notifier{opts: &r.opts, failed: r.failed, started: time.Now()}
+	r.notices = &notifier{
+		opts: &r.opts, failed: r.failed, started: time.Now(), receipts: newReceipts(opts.Cluster, opts.Answers),
+	}
 	ask.Hear(askClear, r.opts.Answers, func(q clearing) { r.clear(ctx, q) })
 	ask.Hear(askExpired, r.opts.Answers, r.inboxes.expired)
 	opts.DB.OnExpired = func(channels []string) {
@@ -153,7 +155,9 @@ func (r *Rooms) Set(ctx context.Context, c postgres.Change) (changed, partial bo
 	}
 	// Even if nothing has changed: an earlier request may not have applied yet.
 	isComplete, _ := r.confirmations.Ask(ctx, c.Channel, c)
-	return changed, !isComplete || r.opts.History.HasUnreachableGateways(), nil
+	h := r.opts.History
+	mayLeak := !c.Added && h.MayOverlap()
+	return changed, !isComplete || h.HasUnreachableGateways() || mayLeak, nil
 }
 
 // AwaitOutbox waits until all gateways have what starling.publish has committed in a channel so

@@ -69,14 +69,19 @@ type Batch struct {
 
 // Add adds the notice that a member has not read a number of messages, from first to last.
 func (b *Batch) Add(member string, unread int, first, last *message.Message) {
-	id := sha256.Sum256([]byte(member + "\x00" + last.MID))
 	e := Event{
-		ID: base64.RawURLEncoding.EncodeToString(id[:18]), Type: settings.MessagesUnread, Channel: last.Channel,
+		ID: NoticeID(member, last.MID), Type: settings.MessagesUnread, Channel: last.Channel,
 		Member: member, MID: last.MID, From: last.From, TS: last.At, Unread: unread,
 		Message: &Message{Type: last.Type, Payload: last.Payload},
 		First:   &Missed{first.MID, first.From, first.At, Message{Type: first.Type, Payload: first.Payload}},
 	}
 	b.events, b.bytes = append(b.events, e), b.bytes+e.size()
+}
+
+// NoticeID returns the ID of a member's notice whose newest message has an ID.
+func NoticeID(member, mid string) string {
+	hash := sha256.Sum256([]byte(member + "\x00" + mid))
+	return base64.RawURLEncoding.EncodeToString(hash[:18])
 }
 
 // IsFull reports whether the batch has no room for another notice.

@@ -17,6 +17,10 @@ func (h *History) HasUnreachableGateways() bool {
 	return h != nil && (h.log.IsCutOff() || h.HasKeptChannels() && h.archiver.IsShared())
 }
 
+// MayOverlap reports whether an instance outside the mesh uses the tables, or may yet turn out to:
+// after a start, it takes seconds to tell a crashed predecessor from one that still runs.
+func (h *History) MayOverlap() bool { return h.HasKeptChannels() && h.archiver.MayBeShared() }
+
 // SharesReads reports whether the members of a channel may see each other's read positions.
 func (h *History) SharesReads(channel string) bool {
 	if h == nil {

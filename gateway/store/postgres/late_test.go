@@ -160,12 +160,6 @@ func testLateNotices(t *testing.T, s *store) {
 	require.Empty(t, claim(), "its repetition is on its way")
 
 	// An overlapping instance works on the same notice.
-	other := postgrestest.Connect(t, s.server.URL())
-	other.SQL("BEGIN; DELETE FROM starling.notices")
-	patient, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	require.NoError(t, s.ExtendClaims(patient, now.Add(2*time.Hour).UnixMilli()), "waiting could be a deadlock")
-	other.SQL("ROLLBACK")
 	s.sql("UPDATE $.notices SET due = 'epoch'")
 	s.race(t, "UPDATE starling.notices SET due = now() + interval '1 hour'", func() {
 		assert.Empty(t, claim(), "the other instance has claimed it")

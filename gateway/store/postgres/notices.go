@@ -211,16 +211,6 @@ func (db *DB) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice, er
 	return list, err
 }
 
-// ExtendClaims postpones claimed and rescheduled notices until at least a time in Unix
-// milliseconds. It skips those that another gateway is saving, to avoid a deadlock.
-func (db *DB) ExtendClaims(ctx context.Context, until int64) error {
-	const extend = `UPDATE starling.notices SET due = $1 WHERE ctid = ANY (ARRAY(
-		SELECT ctid FROM starling.notices WHERE due > 'epoch' AND due < $1 FOR UPDATE SKIP LOCKED))`
-	return db.rooms.use(ctx, "saving the progress of notices", func(c *conn) error {
-		return c.readCommitted(ctx, statement{sql: extend, args: []any{millis(until)}})
-	})
-}
-
 // addMessages reads the messages of notices, until they have some bytes. The first notice always
 // gets its own.
 func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error {
