@@ -20,6 +20,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/gatewaytest"
 )
 
 // notify makes gateways send notices about the channels "chat:*" to the endpoint.
@@ -346,7 +347,29 @@ func TestNoticesOfALargeRoomSurviveARestart(t *testing.T) {
 	require.Equal(t, 451, m.distinct())
 }
 
-// The table still has a delivered notice if its sender loses the database, or after a failover.
+// Ann's notice was claimed before a long outage of the database. Its sender may have got 2xx, and
+// needs a moment to save that.
+func TestATakeoverLeavesTimeToSaveDeliveredNotices(t *testing.T) {
+	t.Parallel()
+	r, m := startMailer(t, `VALUES ('chat:1', 'ann'), ('chat:1', 'ben')`, false, func(string) int { return http.StatusOK })
+	eventually(t, func() bool { return len(m.members()) == 2 }, "the first e-mails")
+	r.gws[0].Stop()
+	r.db.SQL(`INSERT INTO starling.notices (channel, member, after, until, due)
+		VALUES ('chat:1', 'ann', 'epoch', now(), now()), ('chat:1', 'ben', 'epoch', now(), DEFAULT)`)
+	takeover := time.Now()
+	r.start(1)
+	eventually(t, func() bool { return len(m.members()) == 4 }, "both notices")
+	require.Greater(t, time.Since(takeover), 3*time.Second)
+}
+
+// notifyAgain adds a member to the room of startMailer, and repeats the pass.
+func (r *roomsTest) notifyAgain(member string) {
+	r.t.Helper()
+	r.db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships VALUES ('chat:1', '%s', now() - interval '1 day');
+		DELETE FROM starling.memberships WHERE member = 'first';
+		UPDATE starling.membership_progress SET notices = now() - interval '30 min'`, member))
+}
+
 func TestNoGatewayRepeatsADeliveredNotice(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for passes")
@@ -355,51 +378,55 @@ func TestNoGatewayRepeatsADeliveredNotice(t *testing.T) {
 	r, m := startMailer(t, `VALUES ('chat:1', 'first')`, false, func(string) int { return http.StatusOK })
 	r.awaitNoticed()
 	r.gws[0].Stop()
-	edit, boot := r.edit, hub.Boot(0)
-	r.edit = func(c *gateway.Config, o *gateway.Options) {
-		edit(c, o)
+	api, boot := withAPI(t), hub.Boot(0)
+	mesh := gatewaytest.StartMesh(t, 2, func(c *gateway.Config, o *gateway.Options) {
+		api(c, o)
+		r.edit(c, o)
 		boot++
-		o.Boot = boot // the first gateway sends, until it stops
-	}
-	r.start(2)
-	// Each round repeats the pass, with one more member.
-	for _, member := range []string{"ann", "ben", "cid"} {
-		r.db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships VALUES ('chat:1', '%s', now() - interval '1 day');
-			DELETE FROM starling.memberships WHERE member = 'first';
-			UPDATE starling.membership_progress SET notices = now() - interval '1 hour'`, member))
+		o.Boot = boot // the oldest gateway sends
+	})
+	notify := func(member string) {
+		r.notifyAgain(member)
 		eventually(t, func() bool { return slices.Contains(m.members(), member) }, "the notice for "+member)
-		r.awaitNoticed()
-		if member == "ben" {
-			r.gws[0].Stop()
-		}
 	}
+	notify("ann")
+	r.awaitNoticed()
+	mesh.Servers[0].Stop()
+	notify("ben") // the table has Ann's notice again, as after a failover
+	r.awaitNoticed()
+	require.Equal(t, []string{"first", "ann", "ben"}, m.members())
+
+	// The sender cannot save an answer, and is replaced by a gateway that starts later.
+	r.db.SQL(`DELETE FROM starling.memberships;
+		CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''not now''; END';
+		CREATE TRIGGER refuse BEFORE DELETE ON starling.notices EXECUTE FUNCTION refuse()`)
+	notify("cid")
+	mesh.Add(1)
+	mesh.Servers[1].Stop()
+	r.db.SQL("DROP TRIGGER refuse ON starling.notices")
+	r.awaitNoticed()
 	require.Equal(t, []string{"first", "ann", "ben", "cid"}, m.members())
 }
 
-// Ann's claim has run out, but the other instance may have got 2xx and be slow to save that.
-func TestOverlappingInstancesLeaveClaimedNoticesToEachOther(t *testing.T) {
+// The other instance hears of no 2xx, and a long pass can keep the sender from saving it.
+func TestOverlappingInstancesClaimNoticesForLonger(t *testing.T) {
 	if testing.Short() {
-		t.Skip("waits for passes")
+		t.Skip("waits for a pass")
 	}
 	t.Parallel()
 	r, m := startMailer(t, `VALUES ('chat:1', 'first')`, false, func(string) int { return http.StatusOK })
 	r.awaitNoticed()
-	old := r.gws[0]
+	r.db.SQL(`CREATE TABLE claims (length interval);
+		CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
+			AS 'BEGIN INSERT INTO claims VALUES (new.due - now()); RETURN new; END';
+		CREATE TRIGGER note AFTER UPDATE ON starling.notices FOR EACH ROW EXECUTE FUNCTION note()`)
 	r.start(1)
-	eventually(t, func() bool { return old.isChangePartial("PUT") && r.gws[0].isChangePartial("PUT") }, "the overlap")
-	// Both instances read the table again once somebody else has changed the time of the last pass.
-	r.db.SQL(`INSERT INTO starling.memberships VALUES ('chat:1', 'ann', now() - interval '1 day');
-		INSERT INTO starling.notices (channel, member, after, until, due) VALUES ('chat:1', 'ann', 'epoch', now(), now());
-		UPDATE starling.membership_progress SET notices = notices - interval '1 s'`)
-	r.add("chat:2", "ben")
-	for sent := range 2 {
-		r.post("chat:2", "cid", "new")
-		eventually(t, func() bool { return len(m.members()) > 1+sent }, "a new notice")
-	}
-	require.Equal(t, []string{"first", "ben", "ben"}, m.members())
-	old.Stop()
-	r.awaitNoticed()
-	require.Equal(t, []string{"first", "ben", "ben", "ann"}, m.members())
+	eventually(t, func() bool {
+		sent := len(m.members())
+		r.notifyAgain(fmt.Sprint("member ", sent))
+		eventually(t, func() bool { return len(m.members()) > sent }, "a notice")
+		return len(r.db.SQL("SELECT 1 FROM claims WHERE length > '30 s'")) > 0
+	}, "a long claim")
 }
 
 // Notices begin when they are enabled, also for the second time. A repeated pass has the same IDs.

@@ -37,7 +37,7 @@ var excuses = []struct {
 	{(*model).answerFailedOver, "failures.md", "that they have in memory. The rest is lost"},
 	{(*model).itemsLost, "failures.md", "As long as any one gateway survives, appends that were confirmed"},
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},
-	{(*model).noticedAgain, "failures.md", "The notices of the last request can arrive again"},
+	{(*model).noticedAgain, "failures.md", "The latest notices can arrive again"},
 	{(*model).removedLate, "failures.md", "later messages from SQL, which wait only 2.5 s for that gateway"},
 	{(*episode).mayHaveLostCommits, "failures.md", "Recent changes of memberships are undone"},
 }

@@ -18,8 +18,11 @@ const (
 	// claimFor is how long other gateways leave notices to the one that sends them. It is longer than
 	// a request.
 	claimFor = 15 * time.Second
-	// overlapGrace is how much longer that lasts while instances overlap, which share no receipts.
-	overlapGrace = time.Minute
+	// overlapClaimFor replaces it while instances overlap. They share no receipts, and a long pass
+	// keeps the sender from saving the endpoint's answer.
+	overlapClaimFor = 3 * claimFor
+	// settleTime is how long a sender may need to save that answer once the database is back.
+	settleTime = timeout + 2*retryPause
 	// leastPerRoom is how many notices of a room fit into its turn at least, and claimBytes limits the
 	// messages that are read for a request.
 	leastPerRoom, claimBytes = 4, 1 << 20
@@ -122,11 +125,11 @@ func (c *courier) step(ctx context.Context) (pause time.Duration, more bool) {
 	return 0, true
 }
 
-// dueBy returns the time by which a notice must be due to be sent now. The table does not tell
-// claims from pauses, so a longer claim also delays repetitions. New notices are always due.
+// dueBy returns the time by which a notice must be due to be sent now. Just after an outage, only
+// new ones are: claims have run out meanwhile, and the table does not tell them from pauses.
 func (c *courier) dueBy(now time.Time) time.Time {
-	if c.opts.History.MayOverlap() {
-		return now.Add(-overlapGrace)
+	if !c.opts.History.HasDatabaseWorkedFor(settleTime) {
+		return time.UnixMilli(0)
 	}
 	return now
 }
@@ -171,6 +174,9 @@ func (c *courier) claimEach(
 	claim := postgres.Claim{
 		Each: each, IsRetry: c.isRetry, Now: c.dueBy(now).UnixMilli(), Until: now.Add(claimFor).UnixMilli(),
 		MaxUnread: history.MaxUnread, Bytes: claimBytes,
+	}
+	if c.opts.History.HasUnreachableGateways() {
+		claim.Until = now.Add(overlapClaimFor).UnixMilli()
 	}
 	for _, s := range stops {
 		claim.After, s.Member = append(claim.After, s.Membership), ""

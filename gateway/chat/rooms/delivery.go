@@ -16,8 +16,6 @@ type delivery struct {
 	sent, done, again []*postgres.Notice
 	// rooms has the room of each notice in the batch.
 	rooms []*stop
-	// accepted has the IDs of the notices that the endpoint has accepted.
-	accepted []string
 }
 
 // deliver sends the notices that are still needed, and saves what has become of them. If the
@@ -35,12 +33,8 @@ func (c *courier) deliver(ctx context.Context, list []*postgres.Notice) {
 	c.requests.Go(func() {
 		defer close(ended)
 		outcomes, isHandled := c.line.Send(ctx, &d.batch)
-		for i, n := range d.sent {
-			if outcomes[i] == webhooks.Delivered {
-				d.accepted = append(d.accepted, webhooks.NoticeID(n.Member, n.Last.MID))
-			}
-		}
-		c.receipts.add(d.accepted) // before the lock, which a pass can hold for long
+		settled := c.receipts.add(d.sent, outcomes) // before the lock, which a pass can hold for long
+		defer settled()
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.open--
@@ -98,7 +92,6 @@ func (c *courier) settle(ctx context.Context, d *delivery) {
 	save := func(ctx context.Context) error { return c.opts.DB.SettleNotices(ctx, d.done, d.again) }
 	// Without this, delivered notices would be sent again.
 	for c.failed("notices", sleep.AtMost(ctx, timeout, save)) && sleep.For(ctx, retryPause) {
-		c.receipts.add(d.accepted) // for gateways that have started or returned since
 	}
 	for _, n := range d.again {
 		c.notifier.schedule("", postgres.Waiting{Channel: n.Channel, IsRetry: n.Attempts > 0, Due: n.Due})

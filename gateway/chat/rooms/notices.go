@@ -42,6 +42,7 @@ type notifier struct {
 func (n *notifier) run(ctx context.Context) {
 	var sending sync.WaitGroup
 	defer n.opts.Notices.Rest()
+	defer n.receipts.share(ctx) // those of the last requests
 	defer sending.Wait()
 	if n.opts.Notices != nil {
 		n.failures = newFailures()

@@ -4,9 +4,12 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
+	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
 const (
@@ -14,6 +17,8 @@ const (
 	keptReceipts = 10_000
 	// sharedReceipts limits the receipts in one question to the other gateways.
 	sharedReceipts = 1000
+	// shareEvery is the time between two rounds of these questions, and the timeout of each.
+	shareEvery = 500 * time.Millisecond
 )
 
 // receipts are the IDs of the latest notices that the endpoint has accepted from any gateway. The
@@ -26,7 +31,14 @@ type receipts struct {
 	mu sync.Mutex
 	// When newer is full, it replaces older.
 	newer, older map[string]bool
-	unshared     []string
+	// outgoing has this gateway's requests whose receipts it is still sharing.
+	outgoing []*accepted
+}
+
+// accepted has the receipts of one request.
+type accepted struct {
+	ids       []string
+	isSettled bool
 }
 
 func newReceipts(cluster ask.Cluster, answers ask.Handlers) *receipts {
@@ -43,14 +55,25 @@ func (r *receipts) has(member, mid string) bool {
 	return r.newer[id] || r.older[id]
 }
 
-// add records receipts here, and soon on the other gateways. It does not wait for them.
-func (r *receipts) add(ids []string) {
-	r.remember(ids)
+// add records the receipts of a request. The other gateways get them soon, and again and again
+// until settled is called, because some may start or return while the database is away.
+func (r *receipts) add(sent []*postgres.Notice, outcomes []webhooks.Outcome) (settled func()) {
+	a := new(accepted)
+	for i, n := range sent {
+		if outcomes[i] == webhooks.Delivered {
+			a.ids = append(a.ids, webhooks.NoticeID(n.Member, n.Last.MID))
+		}
+	}
+	r.remember(a.ids)
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.unshared = append(r.unshared, ids...)
-	r.unshared = r.unshared[max(0, len(r.unshared)-keptReceipts):]
+	r.outgoing = append(r.outgoing, a)
 	r.wake.raise()
+	return func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		a.isSettled = true
+	}
 }
 
 func (r *receipts) remember(ids []string) {
@@ -64,20 +87,34 @@ func (r *receipts) remember(ids []string) {
 	}
 }
 
-// run passes new receipts to the other gateways until ctx is done.
+// run shares receipts until ctx is done.
 func (r *receipts) run(ctx context.Context) {
-	for r.wake.await(ctx) {
-		var asking sync.WaitGroup // so that a gateway that hangs costs one timeout, not ten
-		for ids := range slices.Chunk(r.takeUnshared(), sharedReceipts) {
-			asking.Go(func() { askAll(ctx, r.cluster, askReceipts, ids) })
-		}
-		asking.Wait()
+	for r.wake.await(ctx) && sleep.For(ctx, shareEvery) {
+		r.share(ctx)
 	}
 }
 
-func (r *receipts) takeUnshared() (ids []string) {
+// share passes the outgoing receipts to the other gateways, even if ctx is done.
+func (r *receipts) share(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shareEvery)
+	defer cancel()
+	var asking sync.WaitGroup
+	for ids := range slices.Chunk(r.takeOutgoing(), sharedReceipts) {
+		asking.Go(func() { askAll(ctx, r.cluster, askReceipts, ids) })
+	}
+	asking.Wait()
+}
+
+// takeOutgoing returns the receipts to share. Those that are not settled remain for the next time.
+func (r *receipts) takeOutgoing() (ids []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	ids, r.unshared = r.unshared, nil
+	for _, a := range r.outgoing {
+		ids = append(ids, a.ids...)
+	}
+	r.outgoing = slices.DeleteFunc(r.outgoing, func(a *accepted) bool { return a.isSettled })
+	if len(r.outgoing) > 0 {
+		r.wake.raise()
+	}
 	return ids
 }

@@ -21,6 +21,9 @@ func (h *History) HasUnreachableGateways() bool {
 // after a start, it takes seconds to tell a crashed predecessor from one that still runs.
 func (h *History) MayOverlap() bool { return h.HasKeptChannels() && h.archiver.MayBeShared() }
 
+// HasDatabaseWorkedFor reports whether the archive has worked without a failure for a time.
+func (h *History) HasDatabaseWorkedFor(d time.Duration) bool { return h.archiver.HasReachedFor(d) }
+
 // SharesReads reports whether the members of a channel may see each other's read positions.
 func (h *History) SharesReads(channel string) bool {
 	if h == nil {

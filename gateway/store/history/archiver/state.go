@@ -55,6 +55,8 @@ type State struct {
 	mu sync.Mutex
 	// status is this gateway's, without the logs, which the log has.
 	status Status
+	// reachChanged is when this gateway last began or ceased to reach the archive.
+	reachChanged time.Time
 	// version counts the changes that the other gateways have to hear of.
 	version uint64
 	peers   map[hub.Boot]peer
@@ -125,12 +127,19 @@ func (s *State) Reaches() bool {
 	return s.status.Reaches
 }
 
+// HasReachedFor reports whether this gateway has reached the archive without a failure for a time.
+func (s *State) HasReachedFor(d time.Duration) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.status.Reaches && s.cfg.Now().Sub(s.reachChanged) >= d
+}
+
 // Reached records whether this gateway reaches the archive.
 func (s *State) Reached(reaches bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.status.Reaches != reaches {
-		s.status.Reaches = reaches
+		s.status.Reaches, s.reachChanged = reaches, s.cfg.Now()
 		s.stalled = time.Time{} // after an outage, the archiver goes first
 		s.cfg.Log.Reaches(s.cfg.Self, reaches)
 		s.announce()
