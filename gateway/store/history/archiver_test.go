@@ -28,8 +28,9 @@ import (
 // TestDatabase runs the tests that need PostgreSQL, which share a server. Their clock stands still
 // while they wait for it, so a busy machine causes no timeouts.
 func TestDatabase(t *testing.T) {
+	const basics = 10 // the first tests of the list, which are the only ones with -short
 	server := postgrestest.Start(t)
-	for _, tt := range []struct {
+	for i, tt := range []struct {
 		name string
 		test func(*testing.T, *postgrestest.Conn)
 	}{
@@ -109,8 +110,11 @@ func TestDatabase(t *testing.T) {
 		{"crowd", testCrowdSharesQueries},
 		{"unwritten messages", testPagesIncludeUnwrittenMessages},
 	} {
-		server.SQL("DROP SCHEMA IF EXISTS starling CASCADE")
 		t.Run(tt.name, func(t *testing.T) {
+			if testing.Short() && i >= basics {
+				t.Skip("together, these take a minute")
+			}
+			server.SQL("DROP SCHEMA IF EXISTS starling CASCADE")
 			synctest.Test(t, func(t *testing.T) {
 				begin2027()
 				tt.test(t, postgrestest.Connect(t, server.URL()))
