@@ -7,8 +7,8 @@ set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
 say "building helm and kustomize (one to three minutes the first time)"
-HELM=$(go tool -n -modfile=hack/tools/helm.mod helm)
-KUSTOMIZE=$(go tool -n -modfile=hack/tools/kustomize.mod kustomize)
+HELM=$(tool_path helm)
+KUSTOMIZE=$(tool_path kustomize)
 export HELM KUSTOMIZE
 
 KUBEBUILDER_ASSETS=$(hack/envtest.sh)

@@ -51,7 +51,7 @@ images=(bin/e2e/image.tar "bin/previous/bin/image-$arch.tar")
 export E2E_CHART=$PWD/bin/e2e/starling-$version.tgz
 export E2E_PREVIOUS_CHART=$PWD/bin/previous/starling-0.0.0-previous.tgz
 E2E_PLUGIN=$PWD/bin/e2e/$(go env GOHOSTOS)-$arch
-HELM=$(go tool -n -modfile=hack/tools/helm.mod helm)
+HELM=$(tool_path helm)
 export E2E_PLUGIN HELM
 go test -tags e2e -c -o bin/e2e/ ./test/e2e ./test/demo
 

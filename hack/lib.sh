@@ -26,12 +26,24 @@ skip() {
   skipped:  $*"
 }
 
-# tool runs a development tool at the version pinned in hack/tools, and
-# builds it first if necessary.
+# tool_path NAME prints the path of a development tool at the version pinned in hack/tools, and builds
+# it first if necessary. `go tool` would ignore build flags in GOFLAGS, and compile everything again.
+tool_path() {
+  local path=$PWD/bin/tools/$1
+  mkdir -p bin/tools
+  (
+    # Another script may be building it.
+    if has flock; then flock 9; fi
+    go build -modfile="hack/tools/$1.mod" -ldflags=-s -o "$path" tool
+  ) 9>"$path.lock" || return
+  printf '%s\n' "$path"
+}
+
+# tool NAME ARGUMENT... runs it.
 tool() {
-  local name=$1
-  shift
-  go tool -modfile="hack/tools/$name.mod" "$name" "$@"
+  local path
+  path=$(tool_path "$1") || return
+  "$path" "${@:2}"
 }
 
 # conda NAME PACKAGE... prints the folder of programs from conda-forge, and installs them first if

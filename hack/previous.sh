@@ -13,6 +13,6 @@ rm -rf "$out"
 mkdir -p "$out"
 git archive "$commit" | tar -x -C "$out"
 # With the flags of this release, most packages are in the build cache.
-GOFLAGS="-trimpath -buildvcs=false" VERSION=v$version IMAGE=ghcr.io/starling-realtime/starling:v$version \
+GOFLAGS="${GOFLAGS:-} -trimpath -buildvcs=false" VERSION=v$version IMAGE=ghcr.io/starling-realtime/starling:v$version \
   "$out/hack/image.sh"
 tool helm package "$out/charts/starling" --version "$version" --app-version "v$version" --destination "$out"

@@ -40,7 +40,7 @@ go run -C hack/image . -oci -tag "$image" -version "$VERSION" -out "$out/starlin
 # They contain the checksum of the tool, which must not depend on this machine either.
 say "SBOMs"
 for program in kubectl-starling starling starling-operator; do
-  CGO_ENABLED=0 GOFLAGS=-trimpath tool cyclonedx-gomod bin -json -std -noserial -notimestamp -version "$VERSION" -output "$out/$program.cdx.json" "$linux/$program"
+  CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} -trimpath" tool cyclonedx-gomod bin -json -std -noserial -notimestamp -version "$VERSION" -output "$out/$program.cdx.json" "$linux/$program"
 done
 
 # Helm packs the files with their dates.

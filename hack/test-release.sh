@@ -29,7 +29,7 @@ fi
 
 say "building the tests"
 for program in crane helm krew; do
-  go tool -n "-modfile=hack/tools/$program.mod" "$program"
+  tool_path "$program"
 done
 go test -tags release -run '^$' ./test/release
 mkdir "$temp/home"

@@ -11,7 +11,7 @@ fi
 
 # Replaced by renaming, so that concurrent runs do not disturb each other.
 mkdir -p "$bin"
-(cd "$here" && CGO_ENABLED=0 GOFLAGS=-buildvcs=false GOWORK=off go build -o "$bin/.kube.$$" ./cmd/kube) || exit 1
+(cd "$here" && CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-} -buildvcs=false" GOWORK=off go build -o "$bin/.kube.$$" ./cmd/kube) || exit 1
 mv -f "$bin/.kube.$$" "$bin/kube"
 
 export KUBE_PROGRAMS=$here/programs.sh # "up" and "run" call it

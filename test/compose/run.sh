@@ -46,7 +46,7 @@ prepare() {
   COMPOSE=$(conda compose docker-compose=5.5.1 "docker-buildx=$buildx")
   NODE=$(conda node22 nodejs=22)
   POSTGRES=$(conda postgresql-18 postgresql=18.6)
-  CRANE=$(go tool -n -modfile=hack/tools/crane.mod crane)
+  CRANE=$(tool_path crane)
   NPM_REGISTRY=$(PATH=$NODE:$PATH npm config get registry)
   NPM_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/starling/compose-npm
   RUNC=$(command -v runc)
@@ -83,7 +83,8 @@ stand_ins() {
   mkdir "$HOME/stand-in"
   tar -C "$root" -cf "$HOME/stand-in/root.tar" .
 
-  stand_in golang:1.26 "$GOROOT/bin" "ENV GOCACHE=$GOCACHE GOMODCACHE=$GOMODCACHE GOPROXY=off"
+  stand_in golang:1.26 "$GOROOT/bin" "ENV GOCACHE=$GOCACHE GOMODCACHE=$GOMODCACHE GOPROXY=off" \
+    "ENV GOFLAGS=\"${GOFLAGS:-}\""
   stand_in node:22-slim "$NODE" "ENV npm_config_cache=/npm npm_config_offline=true npm_config_registry=$NPM_REGISTRY"
   stand_in caddy:2 "$CADDY" "ENV XDG_DATA_HOME=/data XDG_CONFIG_HOME=/config" \
     'CMD ["caddy", "run", "--config", "/etc/caddy/Caddyfile", "--adapter", "caddyfile"]'

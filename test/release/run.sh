@@ -19,7 +19,7 @@ mount -t tmpfs tmpfs /run # for Docker
 
 say "publishing to a registry"
 address=127.0.0.1:5000
-"$(go tool -n -modfile=hack/tools/crane.mod crane)" registry serve --address "$address" >"$HOME/registry.log" 2>&1 &
+"$(tool_path crane)" registry serve --address "$address" >"$HOME/registry.log" 2>&1 &
 await curl --fail "http://$address/v2/"
 export REGISTRY=$address/starling-realtime COSIGN_PASSWORD=""
 (cd "$HOME" && cosign generate-key-pair)
