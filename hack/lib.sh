@@ -29,12 +29,12 @@ skip() {
 # tool_path NAME prints the path of a development tool at the version pinned in hack/tools, and builds
 # it first if necessary. `go tool` would ignore build flags in GOFLAGS, and compile everything again.
 tool_path() {
-  local path=$PWD/bin/tools/$1
-  mkdir -p bin/tools
+  local path=$PWD/bin/tools-$UID/$1 # some scripts run as root
+  mkdir -p "${path%/*}"
   (
     # Another script may be building it.
     if has flock; then flock 9; fi
-    go build -modfile="hack/tools/$1.mod" -ldflags=-s -o "$path" tool
+    GOOS="" GOARCH="" go build -modfile="hack/tools/$1.mod" -ldflags=-s -o "$path" tool
   ) 9>"$path.lock" || return
   printf '%s\n' "$path"
 }

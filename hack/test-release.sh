@@ -28,13 +28,13 @@ else
 fi
 
 say "building the tests"
-for program in crane helm krew; do
-  tool_path "$program"
-done
+tool_path crane
+tool_path helm
+KREW=$(tool_path krew)
 go test -tags release -run '^$' ./test/release
 mkdir "$temp/home"
 GOCACHE=$(go env GOCACHE)
 GOPATH=$(go env GOPATH)
-export GOCACHE GOPATH
+export GOCACHE GOPATH KREW
 HOME=$temp/home unshare --net --pid --fork --kill-child --mount-proc test/release/run.sh
 say "release tests passed$skipped"

@@ -98,7 +98,7 @@ await bob.publish("message", { text: "hello" });
 func TestPlugin(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv("KREW_ROOT", dir)
-	run(t, filepath.Join("..", ".."), "bin/tools/krew", "install",
+	run(t, filepath.Join("..", ".."), os.Getenv("KREW"), "install",
 		"--manifest="+file(t, "krew.yaml"), "--archive="+file(t, "kubectl-starling-linux-"+runtime.GOARCH+".tar.gz"))
 	require.Contains(t, run(t, dir, "bin/kubectl-starling", "--help"), "Show the gateways")
 }
