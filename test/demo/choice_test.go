@@ -142,7 +142,8 @@ func TestDemoChecksPrerequisitesFirst(t *testing.T) {
 	require.NoError(t, os.Symlink(goProgram, filepath.Join(p.dir, "path", "go")))
 	cache, err := exec.CommandContext(t.Context(), "go", "env", "GOCACHE").Output()
 	require.NoError(t, err)
-	output, _, err := p.demo("up", "GOCACHE="+strings.TrimSpace(string(cache)), "GOFLAGS=-mod=mod")
+	flags := "GOFLAGS=-mod=mod " + os.Getenv("GOFLAGS") // with other flags, the cache is of no use
+	output, _, err := p.demo("up", "GOCACHE="+strings.TrimSpace(string(cache)), flags)
 	require.Error(t, err)
 	if runtime.GOOS == "linux" && os.Geteuid() == 0 {
 		require.Contains(t, output, "on Debian: apt-get install")
