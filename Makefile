@@ -176,7 +176,7 @@ check-compat: ## Check that what users of the releases rely on still works (RELE
 
 .PHONY: check-platforms
 check-platforms: ## Check that the code builds on macOS and Windows
-	@hack/check-platforms.sh
+	go run ./hack/platforms
 
 .PHONY: vuln
 vuln: ## Check for known vulnerabilities (queries https://vuln.go.dev)
