@@ -421,6 +421,22 @@ func TestMarkingAsReadIncludesWhatWasJustPublishedInSQL(t *testing.T) {
 	}
 }
 
+func TestBackendsChangeWhatWasJustPublishedInSQL(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2)
+	for _, channel := range []string{"chat:1", "brief:1"} {
+		path := "/v1/channels/" + channel + "/messages/"
+		publish := func() string { return r.db.SQL(`SELECT starling.publish('` + channel + `', 'chat', 1)`)[0] }
+		for _, s := range r.gws {
+			s.retried("DELETE", path+publish(), "").ok(new(any))
+			s.retried("PUT", path+publish(), `{"payload":2}`).ok(new(any))
+		}
+		require.Equal(t, "2 2", r.gws[1].history(channel, "").payloads(t))
+		unknown := r.db.SQL("SELECT gen_random_uuid()")[0]
+		require.Contains(t, string(r.gws[0].retried("DELETE", path+unknown, "").Body), "not_found")
+	}
+}
+
 // id returns the connection's ID.
 func (p *peer) id() string { return p.welcome.get(p.t, "connId").(string) }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -14,6 +15,8 @@ import (
 
 // maxFinds limits the open questions, so that requests for unknown IDs cannot fill the links.
 const maxFinds = 4
+
+var errInOutbox = errors.New("the message may still be in the outbox")
 
 // A FindRequest asks another gateway for a message and its copies. It is part of the mesh's wire
 // format.
@@ -38,8 +41,21 @@ type Target struct {
 }
 
 // FindTarget is like [History.Find], but asks the other gateways if the message or a copy of it may
-// only be in their memory. A message from them has no payload.
+// only be in their memory. A message from them has no payload. It also waits for a message that
+// starling.publish has committed, which would otherwise appear after its deletion found nothing.
 func (h *History) FindTarget(ctx context.Context, channel, mid string) (Target, error) {
+	target, err := h.findPublished(ctx, channel, mid)
+	if !errors.Is(err, ErrNotFound) || h.archiver == nil || !dedupe.IsOutboxID(mid) {
+		return target, err
+	}
+	if err := h.cfg.DB.AwaitOutboxIn(ctx, channel); err != nil {
+		return Target{}, errInOutbox
+	}
+	return h.findPublished(ctx, channel, mid)
+}
+
+// findPublished is [History.FindTarget] without the outbox.
+func (h *History) findPublished(ctx context.Context, channel, mid string) (Target, error) {
 	m, err := h.Find(ctx, channel, mid)
 	isMissing := errors.Is(err, ErrNotFound) && !h.IsKept(channel)
 	mustAsk := isMissing || err == nil && h.mayHaveCopiesElsewhere(m)
