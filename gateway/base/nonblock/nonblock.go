@@ -11,6 +11,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"sync"
 	"syscall"
 )
 
@@ -29,8 +30,8 @@ func Write(fd uintptr, b []byte) (int, error) {
 	}
 }
 
-// NewReader returns a reader for one goroutine at a time. Other connections than TCP are returned
-// as they are.
+// NewReader returns a reader that is safe for concurrent use. Other connections than TCP are
+// returned as they are.
 func NewReader(conn net.Conn) io.Reader {
 	r := &reader{call{raw: rawOf(conn)}}
 	if r.raw == nil {
@@ -62,6 +63,8 @@ type call struct {
 	raw syscall.RawConn
 	// try returns false if it must wait for the socket. It is a field to avoid an allocation.
 	try func(fd uintptr) bool
+	// mu is held during a call, and protects the fields below.
+	mu  sync.Mutex
 	buf []byte
 	n   int
 	err error
@@ -84,6 +87,8 @@ func (r *reader) Read(b []byte) (int, error) {
 	if len(b) == 0 {
 		return 0, nil
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	r.buf = b
 	return r.end(r.raw.Read(r.try))
 }
@@ -109,6 +114,8 @@ type writer struct{ call }
 
 // Write implements [io.Writer].
 func (w *writer) Write(b []byte) (int, error) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
 	w.buf = b
 	return w.end(w.raw.Write(w.try))
 }

@@ -45,6 +45,28 @@ func TestMoreThanTheKernelBuffersArrivesWhole(t *testing.T) {
 	require.True(t, bytes.Equal(sent, got))
 }
 
+// pgx drains a connection that it closes while another goroutine still reads it.
+func TestGoroutinesCanShareAConnection(t *testing.T) {
+	near, far := connect(t)
+	require.NoError(t, far.SetDeadline(time.Now().Add(time.Minute)))
+	r, w := nonblock.NewReader(far), nonblock.NewWriter(near)
+	sent := bytes.Repeat([]byte("x"), 8<<20)
+	var running sync.WaitGroup
+	for range 2 {
+		running.Go(func() {
+			got := make([]byte, len(sent))
+			_, err := io.ReadFull(r, got)
+			assert.NoError(t, err)
+			assert.True(t, bytes.Equal(sent, got))
+		})
+		running.Go(func() {
+			_, err := w.Write(sent)
+			assert.NoError(t, err)
+		})
+	}
+	running.Wait()
+}
+
 func TestErrorsAreThoseOfPackageNet(t *testing.T) {
 	near, far := connect(t)
 	r, w, buf := nonblock.NewReader(near), nonblock.NewWriter(near), make([]byte, 32<<20)
