@@ -175,7 +175,7 @@ check-compat: ## Check that what users of the releases rely on still works (RELE
 	CHECK_COMPAT=$(or $(RELEASES),latest) go test -count=1 -parallel 4 -timeout 1h -skip '$(SKIP)' ./test/compat
 
 .PHONY: check-platforms
-check-platforms: ## Check that the code builds on macOS and Windows
+check-platforms: ## Type-check the code for macOS and Windows
 	go run ./hack/platforms
 
 .PHONY: vuln

@@ -1,5 +1,5 @@
 // Command platforms checks the types of all packages and tests for macOS, and of the kubectl plugin
-// for Windows. It compiles nothing, which would take many minutes. No code depends on the
+// for Windows. Compiling them would take many minutes. No code depends on the
 // processor, and lint and the tests cover Linux.
 package main
 

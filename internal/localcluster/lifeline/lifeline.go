@@ -26,7 +26,7 @@ const exitDelay = time.Second
 // still running a second later, it exits with status 1. Directories without [DirPrefix] are not
 // deleted.
 func Follow(r io.Reader, dir string, stop func()) {
-	// The parent also reads the gateway's output. Without it, the next log line would be fatal.
+	// The gateway logs to a pipe. Once the parent has exited, the next line would kill the gateway.
 	signal.Ignore(syscall.SIGPIPE)
 	go func() {
 		_, _ = io.Copy(io.Discard, r)
