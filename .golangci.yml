@@ -1,4 +1,4 @@
-# golangci-lint, pinned in hack/tools/golangci-lint.mod. `make lint` runs it, `make fmt` applies the formatters.
+# golangci-lint, pinned in hack/tools/conda.txt. `make lint` runs it, `make fmt` applies the formatters.
 version: "2"
 
 run:
@@ -195,8 +195,7 @@ formatters:
     goimports:
       local-prefixes: [github.com/starling-realtime/starling]
     gofumpt:
-      extra:
-        group-params: true
+      extra-rules: true
   exclusions:
     generated: strict
 

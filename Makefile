@@ -152,11 +152,11 @@ lint: ## Check the code, its formatting and the scripts
 
 .PHONY: fmt
 fmt: ## Format the Go code
-	go tool -modfile=hack/tools/golangci-lint.mod golangci-lint fmt
+	hack/tool.sh golangci-lint fmt
 
 .PHONY: fix
 fix: ## Apply the linters' fixes, and format
-	go tool -modfile=hack/tools/golangci-lint.mod golangci-lint run --fix ./...
+	hack/tool.sh golangci-lint run --fix ./...
 
 .PHONY: js
 js: ## Build the JavaScript client and its copy in the demo page (needs node)
@@ -180,7 +180,7 @@ check-platforms: ## Type-check the code for macOS and Windows
 
 .PHONY: vuln
 vuln: ## Check for known vulnerabilities (queries https://vuln.go.dev)
-	go tool -modfile=hack/tools/govulncheck.mod govulncheck ./...
+	hack/tool.sh govulncheck ./...
 
 .PHONY: clean
 clean: ## Remove build results

@@ -6,7 +6,6 @@
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
-say "building helm and kustomize (one to three minutes the first time)"
 HELM=$(tool_path helm)
 KUSTOMIZE=$(tool_path kustomize)
 export HELM KUSTOMIZE

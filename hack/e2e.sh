@@ -38,7 +38,7 @@ elif [ "$(uname -s)" != Linux ] || [ "$(id -u)" != 0 ]; then
   die "starting a cluster needs root on Linux; set KUBECONFIG to use another one (see docs/kubernetes.md)"
 fi
 
-say "building the image and the chart of two releases, helm and the tests (takes minutes the first time)"
+say "building the image and the chart of two releases, and the tests (takes minutes the first time)"
 arch=$(go env GOHOSTARCH)
 rm -rf bin/e2e
 mkdir -p bin/e2e

@@ -26,9 +26,24 @@ skip() {
   skipped:  $*"
 }
 
-# tool_path NAME prints the path of a development tool at the version pinned in hack/tools, and builds
-# it first if necessary. `go tool` would ignore build flags in GOFLAGS, and compile everything again.
+# tool_path NAME prints the path of a development tool at the version pinned in hack/tools. It first
+# installs or builds the tool if necessary.
 tool_path() {
+  local package folder
+  package=$(awk -v name="$1" '$1 == name { print $2 }' hack/tools/conda.txt)
+  if [ -n "$package" ]; then
+    folder=$(conda "$1" "$package") || return
+    printf '%s\n' "$folder/$1"
+  elif [ -f "hack/tools/$1.mod" ]; then
+    build_tool "$1"
+  else
+    die "unknown tool $1: add it to hack/tools"
+  fi
+}
+
+# build_tool NAME builds a tool and prints its path. `go tool` would ignore build flags in GOFLAGS,
+# and compile everything again.
+build_tool() {
   local path=$PWD/bin/tools-$UID/$1 # some scripts run as root
   mkdir -p "${path%/*}"
   (
@@ -56,10 +71,11 @@ conda() {
     # Another script may be installing them.
     if has flock; then flock 9; fi
     [ "$(cat "$folder/installed" 2>/dev/null)" != "$*" ] || exit 0
+    has micromamba || die "micromamba is missing: see \"Development tools\" in CONTRIBUTING.md"
     printf 'Installing %s ...\n' "$*" >&2
     micromamba create --quiet --yes --prefix "$folder" --override-channels --channel conda-forge "$@" >&2 &&
       printf '%s\n' "$*" >"$folder/installed"
-  ) 9>"$folder.lock" || die "micromamba cannot install $*"
+  ) 9>"$folder.lock" || die "cannot install $*"
   printf '%s\n' "$folder/bin"
 }
 

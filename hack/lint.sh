@@ -9,7 +9,7 @@ shell_scripts() {
   done
 }
 
-say "golangci-lint (building it takes a minute or two the first time)"
+say "golangci-lint"
 tool golangci-lint run ./...
 
 say "comments of at most 100 columns"

@@ -35,6 +35,6 @@ go test -tags release -run '^$' ./test/release
 mkdir "$temp/home"
 GOCACHE=$(go env GOCACHE)
 GOPATH=$(go env GOPATH)
-export GOCACHE GOPATH KREW
+export GOCACHE GOPATH KREW XDG_CACHE_HOME=${XDG_CACHE_HOME:-$HOME/.cache}
 HOME=$temp/home unshare --net --pid --fork --kill-child --mount-proc test/release/run.sh
 say "release tests passed$skipped"
