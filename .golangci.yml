@@ -2,7 +2,7 @@
 version: "2"
 
 run:
-  timeout: 15m
+  timeout: 1h # CI runs it at the lowest priority
   modules-download-mode: readonly
   allow-parallel-runners: true
 
@@ -106,6 +106,10 @@ linters:
     misspell:
       locale: US
 
+    modernize:
+      disable:
+        - fmtappendf # []byte(fmt.Sprintf(…)) is just as clear
+
     nakedret:
       max-func-lines: 0
 
@@ -184,6 +188,9 @@ linters:
         path: _test\.go$|^test/
       - linters: [forbidigo]
         path: _test\.go$|^test/
+      - linters: [modernize]
+        path: _test\.go$
+        text: stringsbuilder
       # Table rows with an input and its error message are easier to read on one line.
       - linters: [lll]
         path: _test\.go$

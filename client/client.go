@@ -236,6 +236,8 @@ func (c *Client) report(s Status) {
 // lastStatus keeps only the last status if OnStatus is slow.
 type lastStatus struct{ last *Status }
 
+var _ overflow[Status] = (*lastStatus)(nil)
+
 func (l *lastStatus) add(s Status) { l.last = &s }
 
 func (l *lastStatus) take() []Status {
