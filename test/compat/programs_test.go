@@ -47,12 +47,16 @@ func build(t *testing.T, folder, program string) string {
 	return path
 }
 
+func buildAPIDiff(t *testing.T) string {
+	t.Helper()
+	return locate(t, ". hack/lib.sh && tool_path apidiff")
+}
+
 // TestPrograms compares what the compilers see, and the commands.
 func TestPrograms(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
-	apidiff := filepath.Join(t.TempDir(), "apidiff")
-	run(t, root, "go", "build", "-modfile=hack/tools/apidiff.mod", "-o", apidiff, "golang.org/x/exp/cmd/apidiff")
+	apidiff := buildAPIDiff(t)
 	small := t.TempDir()
 	for version, source := range map[string]string{"1": "type T struct{ A, B int }", "2": "type T struct{ A, C int }"} {
 		write(t, filepath.Join(small, version, "go.mod"), "module example.com/small\n")
@@ -60,16 +64,11 @@ func TestPrograms(t *testing.T) {
 	}
 	require.Equal(t, []string{"p: T.B: removed"}, goBreaks(t, apidiff, small+"/1", small+"/2", "p"))
 
-	programs := map[string]string{}
-	for _, name := range []string{"starling", "starling-operator", "kubectl-starling"} {
-		programs[name] = build(t, root, name)
-	}
-	require.Contains(t, commandBreaks(t, programs["starling"], programs["starling-operator"]), "starling-operator up: removed")
-
+	starling := build(t, root, "starling")
 	eachBuilt(t, func(t *testing.T, r release) {
 		before := r.extract(t)
 		t.Run("Go API", func(t *testing.T) {
-			paths := []string{"client", "hub", "gateway", "gateway/mesh/keyring", "api/settings", "api/v1alpha1"}
+			paths := []string{"client", "hub", "gateway", "gateway/mesh/keyring", "api/settings"}
 			if r != "63557ec" { // which did not offer it
 				paths = append(paths, "gateway/auth")
 			}
@@ -80,12 +79,27 @@ func TestPrograms(t *testing.T) {
 			r.check(t, "Go API", found)
 		})
 		t.Run("commands", func(t *testing.T) {
-			var found []string
-			for name, program := range programs {
-				found = append(found, commandBreaks(t, build(t, before, name), program)...)
-			}
-			r.check(t, "commands", found)
+			r.check(t, "commands", commandBreaks(t, build(t, before, "starling"), starling))
 		})
+	})
+}
+
+// TestKubernetes does the same for the code that needs the libraries of Kubernetes, which take
+// minutes to compile.
+func TestKubernetes(t *testing.T) {
+	needsCompat(t)
+	t.Parallel()
+	apidiff := buildAPIDiff(t)
+	operator, plugin := build(t, root, "starling-operator"), build(t, root, "kubectl-starling")
+	require.Contains(t, commandBreaks(t, build(t, root, "starling"), operator), "starling-operator up: removed")
+
+	eachBuilt(t, func(t *testing.T, r release) {
+		before := r.extract(t)
+		r.check(t, "Kubernetes", slices.Concat(
+			goBreaks(t, apidiff, before, root, "api/v1alpha1"),
+			commandBreaks(t, build(t, before, "starling-operator"), operator),
+			commandBreaks(t, build(t, before, "kubectl-starling"), plugin),
+		))
 	})
 }
 
