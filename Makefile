@@ -147,7 +147,7 @@ cover: ## Write the test coverage to coverage.html
 ##@ Develop
 
 .PHONY: lint
-lint: ## Check the code, its formatting and the scripts
+lint: ## Check the code, its formatting and the scripts (SINCE=main leaves out unaffected Go packages)
 	@hack/lint.sh
 
 .PHONY: fmt

@@ -5,7 +5,6 @@ import (
 	"go/parser"
 	"go/token"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -17,9 +16,7 @@ import (
 // of the operator.
 func TestDocsNameEveryReasonAndMetric(t *testing.T) {
 	var text strings.Builder
-	files, err := filepath.Glob("../docs/*.md")
-	require.NoError(t, err)
-	for _, file := range files {
+	for _, file := range []string{"../docs/kubernetes.md", "../docs/metrics.md", "../docs/troubleshooting.md"} {
 		page, err := os.ReadFile(file)
 		require.NoError(t, err)
 		text.Write(page)

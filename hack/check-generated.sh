@@ -1,21 +1,24 @@
 #!/usr/bin/env bash
 # Fails if `make generate` changes a file, or if go.mod and go.sum are not tidy.
+#
+#   TARGET=js   only check the files of `make js`
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
-# fingerprint lists every file that git does not ignore, with the hash of its content.
+# fingerprint lists every file that git does not ignore, with the checksum of its content.
 fingerprint() {
   git ls-files --cached --others --exclude-standard | while read -r file; do
-    if [ -f "$file" ]; then printf '%s %s\n' "$(git hash-object "$file")" "$file"; fi
-  done
+    if [ -f "$file" ]; then printf '%s\0' "$file"; fi
+  done | xargs -0 cksum
 }
 
-say "make generate"
+target=${TARGET:-generate}
+say "make $target"
 before=$(fingerprint)
-make --no-print-directory generate
+make --no-print-directory "$target"
 if ! changed=$(diff <(printf '%s\n' "$before") <(fingerprint)); then
   printf '%s\n' "$changed"
-  die "generated files are out of date: run make generate and commit the changes"
+  die "generated files are out of date: run make $target and commit the changes"
 fi
 
 say "go.mod and go.sum"

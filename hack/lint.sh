@@ -1,5 +1,8 @@
 #!/usr/bin/env bash
 # Checks the code, its formatting, and the scripts.
+#
+#   hack/lint.sh go   only run golangci-lint
+#   SINCE=COMMIT      of the Go packages, only check those that have changed, and those that import them
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
@@ -9,8 +12,23 @@ shell_scripts() {
   done
 }
 
-say "golangci-lint"
-tool golangci-lint run ./...
+# changed_packages prints the folders of the packages that $SINCE selects.
+changed_packages() {
+  local folders imports
+  folders=$(git diff --name-only --no-renames "$SINCE" -- '*.go' && git ls-files --others --exclude-standard -- '*.go') || return
+  [ -n "$folders" ] || return 0
+  # Each line has a package and its imports, such as "./client fmt ./hub ".
+  imports=$(go list -f '{{.ImportPath}} {{join .Imports " "}} {{join .TestImports " "}} {{join .XTestImports " "}} ' ./... |
+    sed "s|$(go list -m)|.|g") || return
+  grep -F "$(sed -E 's|(.*)/.*|./\1 |' <<<"$folders")" <<<"$imports" | cut -d ' ' -f 1 || true
+}
+
+packages=./...
+[ -z "${SINCE:-}" ] || packages=$(changed_packages)
+say "golangci-lint: $(xargs <<<"${packages:-no package has changed}")"
+# shellcheck disable=SC2086 # the list is meant to be split
+[ -z "$packages" ] || GOGC=400 tool golangci-lint run $packages
+[ "${1:-}" != go ] || exit 0
 
 say "comments of at most 100 columns"
 long=$(git ls-files --cached --others --exclude-standard -- '*.go' ':!:*zz_generated*' | while read -r file; do

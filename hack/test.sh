@@ -6,6 +6,7 @@
 #   RACE=on|off       use the race detector, and run all tests (default: off in "quick", which leaves out
 #                     long ones, load tests, and those of development tools)
 #   PKG, RUN          packages and test names for the Go tests
+#   EXCEPT            packages to leave out
 #   CHECKS            number of random specs that the operator is tested with
 #   RAPID_SEED        seed of the property tests; 0 is a random one (default: 1)
 #   CI=true           fail instead of skipping tests
@@ -54,6 +55,8 @@ go_tests() {
   # PKG may name several packages.
   # shellcheck disable=SC2086
   packages=$(go list $PKG)
+  # shellcheck disable=SC2086
+  [ -z "${EXCEPT:-}" ] || packages=$(grep -vxF "$(go list $EXCEPT)" <<<"$packages")
   # Many tests mostly wait, so more run at a time than there are cores.
   cores=$(getconf _NPROCESSORS_ONLN)
   case ${RACE:-on} in
@@ -97,8 +100,8 @@ go_test() {
     cgo=1
     set -- -cpu 1 "$@"
   fi
-  # `make lint` runs vet.
-  CGO_ENABLED=$cgo go test -vet=off -timeout 20m "$@" 2>&1 | tee -a "$log"
+  # `make lint` runs vet. The linker is faster if it collects less garbage.
+  CGO_ENABLED=$cgo go test -vet=off -toolexec 'env GOGC=400' -timeout 20m "$@" 2>&1 | tee -a "$log"
 }
 
 # envtest tests the operator on a real kube-apiserver and etcd.

@@ -2,6 +2,7 @@
 package ci
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -26,10 +27,14 @@ if [ "$1" = "$FAILS" ] && mkdir "$HOME/failed"; then
   exit 1
 fi`
 
-// fakeGit knows a change only if $CHANGED names one of the paths that .ci/run asks about.
+// fakeGit knows a change only if $CHANGED is in one of the paths that .ci/run asks about.
 const fakeGit = `
 [ -n "$CHANGED" ] || exit 1
-if [ "$1" = diff ]; then [[ " $* " != *" $CHANGED "* ]]; else echo 1; fi`
+[ "$1" = diff ] || exec echo 1
+for path; do [[ $CHANGED/ != "${path#./}"/* ]] || exit 1; done`
+
+// fakeGo lists the same import for all packages.
+const fakeGo = `[ "$1" != list ] || echo ./imported`
 
 // runCI runs a copy of .ci/run in which a target fails once. It returns the targets as they have
 // ended, and the output from the results on.
@@ -44,7 +49,7 @@ func runChange(t *testing.T, changed, fails string, job ...string) (targets []st
 	home := t.TempDir()
 	scripts := map[string]string{
 		"bin/make": fakeMake, "bin/micromamba": `mkdir -p "$5"`, "bin/id": "echo 0", "bin/uname": "echo Linux",
-		"bin/git": fakeGit, "bin/go": "", "bin/apt-get": "", "bin/chromium": "",
+		"bin/git": fakeGit, "bin/go": fakeGo, "bin/apt-get": "", "bin/chromium": "",
 		"test/pusher/run.sh": "", "test/frameworks/run.sh": "",
 	}
 	for _, path := range []string{".ci/run", "hack/lib.sh"} {
@@ -115,11 +120,60 @@ func TestSlowChecksRunIfTheirPartHasChanged(t *testing.T) {
 	}
 }
 
-func TestClientsMeetTheReleasedGatewayIfTheyHaveChanged(t *testing.T) {
-	for changed, step := range map[string]string{"hub": " SKIP=/released_gateway", "client": ""} {
-		_, results, err := runChange(t, changed, "", "code")
+func TestStepsAreShortenedUnlessTheirPartHasChanged(t *testing.T) {
+	for changed, steps := range map[string][]string{
+		"hub":         {"check-compat SKIP=Clients|Python|Kubernetes", "check-generated TARGET=js", "test-browser SHORT=1"},
+		"client/js":   {"check-compat SKIP=Kubernetes", "check-generated TARGET=js", "test-browser"},
+		"controllers": {"check-compat SKIP=Clients|Python", "check-generated", "test-browser SHORT=1"},
+		"go.mod":      {"check-compat", "check-generated", "test-browser"},
+	} {
+		_, results, err := runChange(t, changed, "check-compat") // its repetition must be the same
 		require.NoError(t, err, results)
-		require.Contains(t, results, "passed: make check-compat"+step+",")
+		for _, step := range steps {
+			require.Contains(t, results, "passed: make "+step+",", changed)
+		}
+	}
+}
+
+// leftOut returns the patterns of the Go packages that are not tested after a change.
+func leftOut(t *testing.T, changed string) (patterns []string) {
+	t.Helper()
+	_, results, err := runChange(t, changed, "", "tests")
+	require.NoError(t, err, results)
+	for _, line := range regexp.MustCompile(`not affected: (.*)`).FindAllStringSubmatch(results, -1) {
+		patterns = append(patterns, strings.Fields(line[1])...)
+	}
+	return patterns
+}
+
+// filesRead returns the paths that the Go files in and below a folder name outside of it.
+func filesRead(t *testing.T, folder string) (paths []string) {
+	t.Helper()
+	root, relative := os.DirFS("../.."), regexp.MustCompile(`"(\.\.(?:/[^"]*)?)"`)
+	require.NoError(t, fs.WalkDir(root, folder, func(file string, _ fs.DirEntry, err error) error {
+		if err != nil || filepath.Ext(file) != ".go" {
+			return err
+		}
+		text, err := fs.ReadFile(root, file)
+		joined := strings.ReplaceAll(string(text), `..", "`, "../") // as filepath.Join does
+		for _, match := range relative.FindAllStringSubmatch(joined, -1) {
+			paths = append(paths, filepath.Join(filepath.Dir(file), match[1]))
+		}
+		return err
+	}))
+	return slices.DeleteFunc(paths, func(path string) bool { return strings.HasPrefix(path, folder+"/") })
+}
+
+func TestPackagesAreTestedIfWhatTheyImportOrReadHasChanged(t *testing.T) {
+	require.Empty(t, leftOut(t, ""), "the change is unknown")
+	require.Empty(t, leftOut(t, "imported/file.go"))
+	require.Contains(t, filesRead(t, "controllers"), "docs/metrics.md")
+	patterns := leftOut(t, "LICENSE")
+	require.Contains(t, patterns, "./controllers/...")
+	for _, pattern := range patterns {
+		for _, path := range filesRead(t, filepath.Clean(strings.TrimSuffix(pattern, "/..."))) {
+			require.NotContains(t, leftOut(t, path), pattern, "add %s to leave_out in .ci/run", path)
+		}
 	}
 }
 

@@ -4,6 +4,7 @@
 #
 #   CHROMIUM=/path/to/chromium   use this browser
 #   STARLING=/path/to/starling   test this program instead of building one
+#   SHORT=1                      only follow the guides, and try the pages briefly with real gateways
 #   test/browser/run.sh chat.test.mjs looks.test.mjs   run only these files
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -28,7 +29,11 @@ npm_install .
 build_starling
 
 chosen=$#
-if [ "$chosen" -eq 0 ]; then set -- *.test.mjs; fi
+if [ "$chosen" -eq 0 ] && [ -n "${SHORT:-}" ]; then
+  set -- {cluster,echo,outbox,quickstart,react-chat-database}.test.mjs
+elif [ "$chosen" -eq 0 ]; then
+  set -- *.test.mjs
+fi
 case " $* " in
   *examples*) (cd ../.. && CGO_ENABLED=0 go build -o test/browser/out/ ./examples/cursors) ;;
 esac
