@@ -83,7 +83,7 @@ test-browser: ## Test the web pages and the quick start in headless Chromium (ne
 	@hack/test.sh browser
 
 .PHONY: test-charts
-test-charts: ## Test the Helm charts and the image (compiles Helm the first time)
+test-charts: ## Test the Helm charts and the image (needs micromamba)
 	@hack/chart-test.sh
 
 .PHONY: test-alerts

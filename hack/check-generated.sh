@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fails if `make generate` changes a file, or if go.mod and go.sum are not tidy.
 #
-#   TARGET=js   only check the files of `make js`
+#   ONLY_JS=1   only check the files of `make js`
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
@@ -12,7 +12,8 @@ fingerprint() {
   done | xargs -0 cksum
 }
 
-target=${TARGET:-generate}
+target=generate
+[ -z "${ONLY_JS:-}" ] || target=js
 say "make $target"
 before=$(fingerprint)
 make --no-print-directory "$target"

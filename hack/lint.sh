@@ -2,7 +2,7 @@
 # Checks the code, its formatting, and the scripts.
 #
 #   hack/lint.sh go   only run golangci-lint
-#   SINCE=COMMIT      of the Go packages, only check those that have changed, and those that import them
+#   SINCE=COMMIT      only check the Go packages that have changed, and those that import them directly
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 

@@ -14,7 +14,7 @@ set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
 # The slowest packages come first, so that none of them runs alone at the end.
-PKG=${PKG:-./gateway ./cmd/starling ./controllers ./gateway/store/postgres ./gateway/store/history/log ./gateway/mesh ./...}
+PKG=${PKG:-./gateway ./cmd/starling ./controllers ./gateway/store/postgres ./gateway/store/history/... ./gateway/mesh ./...}
 results=""
 status=0
 
@@ -56,7 +56,7 @@ go_tests() {
   # shellcheck disable=SC2086
   packages=$(go list $PKG)
   # shellcheck disable=SC2086
-  [ -z "${EXCEPT:-}" ] || packages=$(grep -vxF "$(go list $EXCEPT)" <<<"$packages")
+  [ -z "${EXCEPT:-}" ] || packages=$(grep -vxF "$(go list $EXCEPT)" <<<"$packages" || true)
   # Many tests mostly wait, so more run at a time than there are cores.
   cores=$(getconf _NPROCESSORS_ONLN)
   case ${RACE:-on} in
@@ -206,7 +206,7 @@ case ${1:-} in
   web)
     if [ "${RACE:-off}" = off ]; then export SHORT=1; fi
     client_js
-    if ! in_ci; then demo_page; fi # CI tests all pages
+    if ! in_ci; then demo_page; fi # CI has a step for the pages
     ;;
   js)
     client_js

@@ -122,8 +122,8 @@ func TestSlowChecksRunIfTheirPartHasChanged(t *testing.T) {
 
 func TestStepsAreShortenedUnlessTheirPartHasChanged(t *testing.T) {
 	for changed, steps := range map[string][]string{
-		"hub":         {"check-compat SKIP=Clients|Python|Kubernetes", "check-generated TARGET=js", "test-browser SHORT=1"},
-		"client/js":   {"check-compat SKIP=Kubernetes", "check-generated TARGET=js", "test-browser"},
+		"hub":         {"check-compat SKIP=Clients|Python|Kubernetes", "check-generated ONLY_JS=1", "test-browser SHORT=1"},
+		"client/js":   {"check-compat SKIP=Kubernetes", "check-generated ONLY_JS=1", "test-browser"},
 		"controllers": {"check-compat SKIP=Clients|Python", "check-generated", "test-browser SHORT=1"},
 		"go.mod":      {"check-compat", "check-generated", "test-browser"},
 	} {
