@@ -60,6 +60,9 @@ func (s *store) chat(t *testing.T, n int) {
 // Plans are made once, behind a pooler, while the tables are empty. Nothing makes the server plan
 // again as they grow.
 func TestPlansAreMadeOnceAndStayGood(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	t.Parallel()
 	server := postgrestest.Start(t, "fsync=off", "autovacuum=off", "shared_preload_libraries=pg_stat_statements",
 		"pg_stat_statements.track=all", "pg_stat_statements.track_planning=on")

@@ -136,6 +136,9 @@ func (c costs) blocks(call func()) int {
 
 // Neither a backup, nor earlier changes, nor an import that is running or waiting delay a change.
 func TestChangesAreReadAtTheirOwnCost(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	t.Parallel()
 	c := startCosts(t)
 	feed := c.ChangeFeed()
@@ -177,6 +180,9 @@ func TestChangesAreReadAtTheirOwnCost(t *testing.T) {
 }
 
 func TestAddingAMemberToManyRoomsIsLinear(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	t.Parallel()
 	c := startCosts(t)
 	// The rows of memberships and of their estimates, which indexes have returned.
