@@ -437,6 +437,34 @@ func TestBackendsChangeWhatWasJustPublishedInSQL(t *testing.T) {
 	}
 }
 
+func TestPagesAtWhatWasJustPublishedInSQL(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2)
+	for _, channel := range []string{"chat:1", "brief:1"} {
+		publish := func(n int) string {
+			return r.db.SQL(fmt.Sprintf(`SELECT starling.publish('%s', 'chat', %d)`, channel, n))[0]
+		}
+		for _, s := range r.gws {
+			publish(1)
+			require.Equal(t, "1", s.history(channel, "limit=1&cursor="+publish(2)).payloads(t))
+			require.Equal(t, "3", s.history(channel, "limit=1&around="+publish(3)).payloads(t))
+			require.Empty(t, s.history(channel, "afterMid="+publish(4)).Messages)
+		}
+		expired := r.db.SQL("SELECT gen_random_uuid()")[0]
+		require.Empty(t, r.gws[0].history(channel, "cursor="+expired).Messages)
+	}
+}
+
+func TestUnknownMessagesAreUnavailableWhileTheOutboxCannotBeRead(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1)
+	mid := r.db.SQL("SELECT gen_random_uuid()")[0]
+	postgrestest.Connect(t, r.db.URL()).SQL("BEGIN; LOCK TABLE starling.outbox")
+	for method, path := range map[string]string{"DELETE": "messages/", "GET": "history?cursor="} {
+		require.Contains(t, string(r.gws[0].api(method, "/v1/channels/chat:1/"+path+mid, "").Body), "unavailable")
+	}
+}
+
 // id returns the connection's ID.
 func (p *peer) id() string { return p.welcome.get(p.t, "connId").(string) }
 

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
-	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -15,8 +14,6 @@ import (
 
 // maxFinds limits the open questions, so that requests for unknown IDs cannot fill the links.
 const maxFinds = 4
-
-var errInOutbox = errors.New("the message may still be in the outbox")
 
 // A FindRequest asks another gateway for a message and its copies. It is part of the mesh's wire
 // format.
@@ -45,11 +42,11 @@ type Target struct {
 // starling.publish has committed, which would otherwise appear after its deletion found nothing.
 func (h *History) FindTarget(ctx context.Context, channel, mid string) (Target, error) {
 	target, err := h.findPublished(ctx, channel, mid)
-	if !errors.Is(err, ErrNotFound) || h.archiver == nil || !dedupe.IsOutboxID(mid) {
+	if !errors.Is(err, ErrNotFound) || !h.isFromOutbox(mid) {
 		return target, err
 	}
-	if err := h.cfg.DB.AwaitOutboxIn(ctx, channel); err != nil {
-		return Target{}, errInOutbox
+	if err := h.awaitOutbox(ctx, channel); err != nil {
+		return Target{}, err
 	}
 	return h.findPublished(ctx, channel, mid)
 }

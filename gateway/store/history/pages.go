@@ -37,7 +37,13 @@ type Query struct {
 	// Admit may wait before the table is read, and leave is called afterwards. Requests that share
 	// a read only call one of theirs. Optional.
 	Admit func(context.Context) (leave func())
+
+	// mustFind makes an unknown Before an error. Otherwise, that message counts as expired.
+	mustFind bool
 }
+
+// anchorID returns the ID of the message at which the page is, or "" for the latest messages.
+func (q *Query) anchorID() string { return q.Before + q.AfterMID + q.Around }
 
 func admit(ctx context.Context, fn func(context.Context) (leave func())) (leave func()) {
 	if fn == nil {
@@ -67,7 +73,7 @@ var errNotInMemory = errors.New("not in memory")
 type pageKey struct {
 	channel, before, about, afterMID, around string
 	limit, bytes, related                    int
-	deleted                                  bool
+	deleted, mustFind                        bool
 }
 
 // A span is a part of a channel, oldest first, and whether there are messages on either side.
@@ -88,10 +94,24 @@ func (s *span) keep(first, last int) {
 // it may have been lost, and for the other IDs of positions, the error is [ErrNotFound]. Other
 // errors mean that this gateway cannot know the page now. Callers must not modify the result.
 func (h *History) Page(ctx context.Context, q Query) (Page, error) {
+	q.mustFind = h.isFromOutbox(q.anchorID())
+	page, err := h.publishedPage(ctx, q)
+	if !q.mustFind || !errors.Is(err, ErrNotFound) {
+		return page, err
+	}
+	if err := h.awaitOutbox(ctx, q.Channel); err != nil {
+		return Page{}, err
+	}
+	q.mustFind = false
+	return h.publishedPage(ctx, q)
+}
+
+// publishedPage is [History.Page] without the outbox.
+func (h *History) publishedPage(ctx context.Context, q Query) (Page, error) {
 	if !h.IsKept(q.Channel) {
 		return h.readPage(ctx, &q)
 	}
-	key := pageKey{q.Channel, q.Before, q.About, q.AfterMID, q.Around, q.Limit, q.Bytes, -1, q.Deleted}
+	key := pageKey{q.Channel, q.Before, q.About, q.AfterMID, q.Around, q.Limit, q.Bytes, -1, q.Deleted, q.mustFind}
 	if q.Related != nil {
 		key.related = *q.Related
 	}
@@ -116,11 +136,11 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 		return Page{}, err
 	}
 	var anchor *message.Message
-	if mid := q.Before + q.AfterMID + q.Around; mid != "" {
+	if mid := q.anchorID(); mid != "" {
 		anchor, err = h.locate(ctx, q.Channel, mid)
 		// A message that is gone was the oldest one, unless it was lost on its way to the table.
 		isEnd := q.Before != "" && errors.Is(err, ErrNotFound) && (!h.IsKept(q.Channel) || !h.log.HasLost())
-		if err != nil && !isEnd {
+		if err != nil && (!isEnd || q.mustFind) {
 			return Page{}, err
 		}
 	}
