@@ -26,7 +26,6 @@ spec:
       limits:
         cpu: 2
         memory: 2Gi
-
 ---
 # Source: starling-cluster/templates/clusters.yaml
 apiVersion: realtime.starling.dev/v1alpha1

@@ -33,7 +33,6 @@ rules:
   - /metrics
   verbs:
   - get
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -61,7 +60,6 @@ rules:
   - subjectaccessreviews
   verbs:
   - create
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -203,7 +201,6 @@ rules:
   - realtimeclusters/status
   verbs:
   - patch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -238,7 +235,6 @@ rules:
   verbs:
   - update
   - patch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -273,7 +269,6 @@ rules:
   - pods/proxy
   verbs:
   - get
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -302,7 +297,6 @@ rules:
   - get
   - list
   - watch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -325,7 +319,6 @@ subjects:
 - kind: ServiceAccount
   name: starling-operator
   namespace: starling-system
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -348,7 +341,6 @@ subjects:
 - kind: ServiceAccount
   name: starling-operator
   namespace: starling-system
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -402,7 +394,6 @@ rules:
   - serviceaccounts
   verbs:
   - patch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -597,7 +588,6 @@ spec:
       messageExpression: >-
         'this release of Starling would erase fields that clusters use: ' + variables.lost.join(', ') +
         '. Remove them first, or return to the newer release'
-
 ---
 # Source: starling/templates/policy.yaml
 apiVersion: admissionregistration.k8s.io/v1

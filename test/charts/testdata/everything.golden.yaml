@@ -35,7 +35,6 @@ rules:
   - /metrics
   verbs:
   - get
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -63,7 +62,6 @@ rules:
   - subjectaccessreviews
   verbs:
   - create
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -205,7 +203,6 @@ rules:
   - realtimeclusters/status
   verbs:
   - patch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -240,7 +237,6 @@ rules:
   verbs:
   - update
   - patch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -275,7 +271,6 @@ rules:
   - pods/proxy
   verbs:
   - get
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -304,7 +299,6 @@ rules:
   - get
   - list
   - watch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -327,7 +321,6 @@ subjects:
 - kind: ServiceAccount
   name: operator
   namespace: starling-system
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -350,7 +343,6 @@ subjects:
 - kind: ServiceAccount
   name: operator
   namespace: starling-system
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -404,7 +396,6 @@ rules:
   - serviceaccounts
   verbs:
   - patch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -626,7 +617,6 @@ spec:
       messageExpression: >-
         'this release of Starling would erase fields that clusters use: ' + variables.lost.join(', ') +
         '. Remove them first, or return to the newer release'
-
 ---
 # Source: starling/templates/policy.yaml
 apiVersion: admissionregistration.k8s.io/v1

@@ -33,7 +33,6 @@ rules:
   - /metrics
   verbs:
   - get
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -61,7 +60,6 @@ rules:
   - subjectaccessreviews
   verbs:
   - create
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -96,7 +94,6 @@ rules:
   verbs:
   - update
   - patch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -131,7 +128,6 @@ rules:
   - pods/proxy
   verbs:
   - get
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -160,7 +156,6 @@ rules:
   - get
   - list
   - watch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -183,7 +178,6 @@ subjects:
 - kind: ServiceAccount
   name: starling-operator
   namespace: starling-system
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -326,7 +320,6 @@ rules:
   - realtimeclusters/status
   verbs:
   - patch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -469,7 +462,6 @@ rules:
   - realtimeclusters/status
   verbs:
   - patch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -523,7 +515,6 @@ rules:
   - serviceaccounts
   verbs:
   - patch
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -547,7 +538,6 @@ subjects:
 - kind: ServiceAccount
   name: starling-operator
   namespace: starling-system
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -571,7 +561,6 @@ subjects:
 - kind: ServiceAccount
   name: starling-operator
   namespace: starling-system
-
 ---
 # Source: starling/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -767,7 +756,6 @@ spec:
       messageExpression: >-
         'this release of Starling would erase fields that clusters use: ' + variables.lost.join(', ') +
         '. Remove them first, or return to the newer release'
-
 ---
 # Source: starling/templates/policy.yaml
 apiVersion: admissionregistration.k8s.io/v1
