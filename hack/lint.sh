@@ -27,7 +27,7 @@ packages=./...
 [ -z "${SINCE:-}" ] || packages=$(changed_packages)
 say "golangci-lint: $(xargs <<<"${packages:-no package has changed}")"
 # shellcheck disable=SC2086 # the list is meant to be split
-[ -z "$packages" ] || GOGC=400 tool golangci-lint run $packages
+[ -z "$packages" ] || GOGC=200 tool golangci-lint run $packages
 [ "${1:-}" != go ] || exit 0
 
 say "comments of at most 100 columns"
