@@ -136,7 +136,8 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 		return Page{}, err
 	}
 	var anchor *message.Message
-	if mid := q.anchorID(); mid != "" {
+	mid := q.anchorID()
+	if mid != "" {
 		anchor, err = h.locate(ctx, q.Channel, mid)
 		// A message that is gone was the oldest one, unless it was lost on its way to the table.
 		isEnd := q.Before != "" && errors.Is(err, ErrNotFound) && (!h.IsKept(q.Channel) || !h.log.HasLost())
