@@ -146,7 +146,7 @@ func leftOut(t *testing.T, changed string) (patterns []string) {
 	return patterns
 }
 
-// filesRead returns the paths that the Go files in and below a folder name outside of it.
+// filesRead returns the paths outside a folder that its Go files refer to.
 func filesRead(t *testing.T, folder string) (paths []string) {
 	t.Helper()
 	root, relative := os.DirFS("../.."), regexp.MustCompile(`"(\.\.(?:/[^"]*)?)"`)

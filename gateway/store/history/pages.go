@@ -42,7 +42,7 @@ type Query struct {
 	mustFind bool
 }
 
-// anchorID returns the ID of the message at which the page is, or "" for the latest messages.
+// anchorID returns the message ID that the query names, or "" for the latest page.
 func (q *Query) anchorID() string { return q.Before + q.AfterMID + q.Around }
 
 func admit(ctx context.Context, fn func(context.Context) (leave func())) (leave func()) {

@@ -83,7 +83,7 @@ func (c *conn) roundTrip(ctx context.Context, fn func(ctx context.Context) error
 func (c *conn) finish() {
 	t, p := c.late, &c.db.pool
 	timeout := time.AfterFunc(silentAfter-time.Since(t.begin), t.cancel)
-	<-t.done // nobody waits for the result
+	<-t.done // nobody needs the result
 	timeout.Stop()
 	t.cancel()
 	if c.link.IsClosed() {
