@@ -82,17 +82,18 @@ func (s *Server) Address() string { return s.Client.Listener.Addr().String() }
 type Mesh struct {
 	Servers []*Server
 
-	t    testing.TB
-	key  keyring.Key
-	join []string
-	edit func(*gateway.Config, *gateway.Options)
+	t      testing.TB
+	logger *slog.Logger
+	key    keyring.Key
+	join   []string
+	edit   func(*gateway.Config, *gateway.Options)
 }
 
 // StartMesh starts gateways and waits until they are connected and have each other's presence. edit
 // can change the settings of each one.
 func StartMesh(t testing.TB, n int, edit func(*gateway.Config, *gateway.Options)) *Mesh {
 	t.Helper()
-	m := &Mesh{t: t, key: keyring.NewKey(), edit: edit}
+	m := &Mesh{t: t, logger: Logger(t), key: keyring.NewKey(), edit: edit}
 	m.Add(n)
 	return m
 }
@@ -108,7 +109,7 @@ func (m *Mesh) Add(n int) {
 			cfg.NodeName = fmt.Sprintf("gw-%d", len(m.Servers))
 			cfg.MeshListen, cfg.Join = addr, m.join
 			cfg.Drain.Deregister = "0s" // there is no load balancer that needs time
-			opts.NewCluster, opts.Boot = gateway.NewMesh, hub.Boot(rand.Uint64()|1)
+			opts.NewCluster, opts.Boot, opts.Logger = gateway.NewMesh, hub.Boot(rand.Uint64()|1), m.logger
 			if m.edit != nil {
 				m.edit(cfg, opts)
 			}
@@ -153,7 +154,8 @@ func Secret(t testing.TB, cfg *gateway.Config, value string) *settings.SecretKey
 	return &settings.SecretKeyReference{Name: "test", Key: "key"}
 }
 
-// Logger returns a logger that writes to the log of a test.
+// Logger returns a logger that writes to the log of a test. Without -v, it does so when the test has
+// ended, so that the output begins with what has failed.
 func Logger(t testing.TB) *slog.Logger {
 	w := &writer{t: t}
 	t.Cleanup(w.end)
@@ -164,14 +166,19 @@ func Logger(t testing.TB) *slog.Logger {
 type writer struct {
 	t     testing.TB
 	mu    sync.Mutex
+	held  []byte
 	ended bool
 }
 
 func (w *writer) Write(p []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !w.ended {
+	switch {
+	case w.ended:
+	case testing.Verbose():
 		w.t.Log(strings.TrimSpace(string(p)))
+	default:
+		w.held = append(w.held, p...)
 	}
 	return len(p), nil
 }
@@ -179,7 +186,10 @@ func (w *writer) Write(p []byte) (int, error) {
 func (w *writer) end() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.ended = true
+	if len(w.held) > 0 {
+		w.t.Log(string(w.held))
+	}
+	w.held, w.ended = nil, true
 }
 
 // Main runs the tests of a package, and fails if they leave goroutines of Starling behind.
