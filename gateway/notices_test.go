@@ -539,7 +539,7 @@ func TestOpenMessagesInNoticesAndPreviews(t *testing.T) {
 	r := startRooms(t, 1, e.notify)
 	r.add("chat:1", "ann")
 	r.add("quiet:1", "ann")
-	mid := r.gws[0].open("chat:1", `,"leaseSeconds":600`)
+	mid := r.gws[0].open("chat:1", "")
 	require.Equal(t, "open 1", r.gws[0].append("chat:1", mid, `{"at":0,"items":["so far"]}`))
 	r.awaitNoticed()
 	events := e.take()

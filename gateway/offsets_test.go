@@ -18,9 +18,9 @@ import (
 
 // Offsets name every gateway that has just written in a channel.
 func TestOffsetsOfManyGateways(t *testing.T) {
-	t.Parallel()
-	gateways, channels := 12, 100
+	gateways, channels := 12, 100 // these run alone, because they would stall other tests for seconds
 	if testing.Short() {
+		t.Parallel()
 		gateways, channels = 5, 140
 	}
 	gws := serveCluster(t, gateways, func(cfg *gateway.Config, opts *gateway.Options) {

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -14,11 +15,11 @@ import (
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-// open opens a message and returns its ID.
+// open opens a message whose lease outlasts the test, and returns its ID.
 func (s *server) open(channel, fields string) string {
 	s.t.Helper()
 	var opened httpapi.Published
-	s.retried("POST", "/v1/channels/"+channel+"/open", `{"type":"turn"`+fields+`}`).ok(&opened)
+	s.retried("POST", "/v1/channels/"+channel+"/open", `{"type":"turn","leaseSeconds":600`+fields+`}`).ok(&opened)
 	return opened.MID
 }
 
@@ -45,6 +46,7 @@ type growingPayload struct {
 func (r *reader) read(p *peer) string {
 	p.t.Helper()
 	p.say(`{"type":"ping","id":"last"}`)
+	require.NoError(p.t, p.SetReadDeadline(time.Now().Add(patience)))
 	for {
 		_, data, err := p.ReadMessage()
 		require.NoError(p.t, err)
@@ -192,7 +194,7 @@ func TestPagesOfOpenMessagesFitTheSendQueue(t *testing.T) {
 	t.Parallel()
 	s := serveCluster(t, 1, set(`history.rules=[{channels: ["ai"]}]`))[0]
 	for range 20 {
-		mid := s.open("ai", `,"leaseSeconds":600`) // the rule would remove ended ones
+		mid := s.open("ai", "")
 		s.append("ai", mid, fmt.Sprintf(`{"at":0,"items":[%q]}`, strings.Repeat("x", 60_000)))
 	}
 	p, found := s.member("ann"), 0
@@ -237,7 +239,7 @@ func TestAppendsDontCountForTheKey(t *testing.T) {
 func TestOnlyTheSignalsOfWritersDontCountForTheKey(t *testing.T) {
 	t.Parallel()
 	s := serveCluster(t, 1, set(`history.rules=[{channels: ["ai"]}]`, "rateLimits.perAPIKey.requestsPerSecond=1"))[0]
-	open, ended := s.open("ai", `,"leaseSeconds":600`), s.open("ai", "")
+	open, ended := s.open("ai", ""), s.open("ai", "")
 	s.append("ai", ended, `{"at":0,"end":"done"}`)
 	isLimited := func(channel, fields, mid string) bool {
 		body := fmt.Sprintf(`{%s,"payload":{"mid":%q,"chunks":[]}}`, fields, mid)
@@ -262,7 +264,7 @@ func TestOnlyTheSignalsOfWritersDontCountForTheKey(t *testing.T) {
 func TestAppendsThatAskTheDatabaseCountForTheKey(t *testing.T) {
 	t.Parallel()
 	s := startRooms(t, 1, set("rateLimits.perAPIKey.requestsPerSecond=1")).gws[0]
-	mid, limited := s.open("chat:1", `,"leaseSeconds":600`), false
+	mid, limited := s.open("chat:1", ""), false
 	for i := 0; i < 1000 && !limited; i++ {
 		limited = s.api("POST", "/v1/channels/chat:1/messages/unknown/append", `{"at":0}`).Status == http.StatusTooManyRequests
 	}
@@ -279,7 +281,7 @@ func TestOpenMessageOutlivesAllGateways(t *testing.T) {
 	db := postgrestest.Start(t)
 	keep := keepIn(t, db.URL())
 	gws := serveCluster(t, 2, keep)
-	mid, old := gws[0].open("chat", `,"leaseSeconds":600`), gws[0].open("chat2", `,"leaseSeconds":600`)
+	mid, old := gws[0].open("chat", ""), gws[0].open("chat2", "")
 	eventually(t, func() bool { return db.SQL("SELECT count(*) FROM starling.messages")[0] == "2" }, "stored")
 	version := "SELECT xmin::text || payload::text FROM starling.messages WHERE channel = 'chat'"
 	opened := db.SQL(version)
