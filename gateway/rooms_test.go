@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -481,8 +482,19 @@ func TestMembershipsDuringFaults(t *testing.T) {
 	for _, p := range append(anns, ben) {
 		result[any](t, p.ask("join", `{"channel":"chat:1"}`))
 	}
-	r.awaitChanges()
-	r.gws[1].metric("starling_membership_reloads_total 0")
+	reloads := func() string {
+		_, page := r.gws[1].get("/metrics")
+		return regexp.MustCompile(`\nstarling_membership_reloads_total (\d+)`).FindStringSubmatch(page)[1]
+	}
+	// Both gateways may handle the first changes, before they agree who polls. Then they reload.
+	eventually(t, func() bool {
+		before := reloads()
+		r.add("chat:3", "ben")
+		r.awaitChanges()
+		r.remove("chat:3", "ben")
+		r.awaitChanges()
+		return reloads() == before
+	}, "ordinary changes cause no reload")
 	r.db.SQL(`BEGIN; SELECT starling.remove_member('chat:1', 'ann'); DELETE FROM starling.membership_changes;
 		UPDATE starling.membership_progress SET changes = 42; COMMIT`)
 	for _, p := range anns {
