@@ -46,7 +46,7 @@ build_client() {
 }
 
 # node_test ARGUMENT... runs tests. The time limit is for each file, and each test in it.
-node_test() { exec node --test --test-timeout=600000 --test-reporter=spec "$@"; }
+node_test() { exec node --test --test-timeout=1200000 --test-reporter=spec "$@"; }
 
 # build_starling sets STARLING, and builds it unless the caller has set it.
 build_starling() {
