@@ -3,6 +3,9 @@ package gateway
 import (
 	"context"
 	"net/http"
+	"runtime"
+	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/mesh"
@@ -22,4 +25,13 @@ func NewPatientMesh(host ClusterHost) (Cluster, error) {
 // StopAsOnSIGTERM drains and closes a gateway within the times that [Run] gives it.
 func (g *Gateway) StopAsOnSIGTERM() error {
 	return g.stop(context.Background(), new(http.Server), new(http.Server))
+}
+
+// WithFakeClock is [synctest.Test] on one thread, for tests that are not parallel. On several, the
+// race detector can crash: https://github.com/golang/go/issues/78156.
+func WithFakeClock(t *testing.T, test func(*testing.T)) {
+	t.Helper()
+	threads := runtime.GOMAXPROCS(1)
+	defer runtime.GOMAXPROCS(threads)
+	synctest.Test(t, test)
 }

@@ -58,7 +58,7 @@ func serve(t *testing.T, edit func(*gateway.Config, *gateway.Options)) *server {
 	}))
 }
 
-// embedded starts a gateway without listeners, which also works in [synctest.Test].
+// embedded starts a gateway without listeners, which also works in [gateway.WithFakeClock].
 func embedded(t *testing.T, edits ...func(*gateway.Config, *gateway.Options)) *gateway.Gateway {
 	t.Helper()
 	cfg, opts := valid(), gateway.Options{}

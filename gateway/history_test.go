@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -81,7 +81,7 @@ func TestEachHistoryRuleHasItsOwnLimits(t *testing.T) {
 }
 
 func TestStoredMessagesExpire(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	gateway.WithFakeClock(t, func(t *testing.T) {
 		g := embedded(t, set("history.rules=[{channels: [r], seconds: 60}]"))
 		_, err := g.Hub().Publish("r", "m", nil, hub.PublishOptions{})
 		require.NoError(t, err)

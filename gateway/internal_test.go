@@ -28,7 +28,7 @@ import (
 )
 
 func TestReadyOnceSynced(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	WithFakeClock(t, func(t *testing.T) {
 		draining := false
 		r := readiness{waiting: func() string { return "" }, draining: func() bool { return draining }}
 		ready := make(chan struct{})
@@ -50,7 +50,7 @@ func TestReadyOnceSynced(t *testing.T) {
 }
 
 func TestReadinessFallsBack(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	WithFakeClock(t, func(t *testing.T) {
 		r := readiness{waiting: func() string { return "gw-1 is not in step" }, draining: func() bool { return false }}
 		late := 0
 		go r.await(t.Context(), nil, slog.New(slog.DiscardHandler), func() { late++ })
@@ -75,7 +75,7 @@ func TestReadinessIsNotReachedByClosing(t *testing.T) {
 }
 
 func TestClosingWaitsForTasks(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	WithFakeClock(t, func(t *testing.T) {
 		var running tasks
 		ended := false
 		require.True(t, running.start(func() { time.Sleep(time.Hour); ended = true }))

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -138,7 +137,7 @@ func TestRebalancingRests(t *testing.T) {
 
 func TestRebalancingPolicies(t *testing.T) {
 	for _, policy := range []string{"Even", "Off"} {
-		synctest.Test(t, func(t *testing.T) {
+		gateway.WithFakeClock(t, func(t *testing.T) {
 			g := embedded(t, set("rebalance.policy="+policy))
 			time.Sleep(time.Minute) // without other gateways
 			require.Equal(t, policy, g.Status().Rebalance.Policy)

@@ -114,7 +114,7 @@ func (stuckCluster) Close(ctx context.Context) error       { <-ctx.Done(); retur
 
 // A gateway waits for the whole drain, but stops even if neither that nor leaving ever ends.
 func TestStoppingHasTimeLimits(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	WithFakeClock(t, func(t *testing.T) {
 		cfg := DefaultConfig()
 		cfg.Drain = settings.Drain{Deregister: "7s", Window: "20s", Close: "3s"}
 		stuck := func(ClusterHost) (Cluster, error) { return stuckCluster{}, nil }

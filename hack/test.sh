@@ -41,8 +41,8 @@ race_works() { CGO_ENABLED=1 go test -race -run '^$' errors >/dev/null 2>&1; }
 raced='/starling/(client|gateway|hub|internal/localcluster)(/|$)'
 raceless='gateway/store/history/log$|gateway/edge/drain/rebalance$'
 
-# These run gateways in real time, with the race detector. They come last, one at a time: on a busy
-# machine, gateways rightly report lost connections and expired leases.
+# These run gateways in real time, with the race detector. They come last, one at a time and with all cores:
+# on a busy machine, gateways rightly report lost connections and expired leases.
 alone='/starling/(gateway|test/drain)$'
 
 # "quick" leaves these out without the race detector.
@@ -63,7 +63,9 @@ go_tests() {
     on)
       if race_works; then
         with_race=$(grep -E "$raced" <<<"$packages" | grep -Ev "$raceless|$alone" || true)
-        some_tests "$with_race" -race
+        # On several threads, the race detector itself can crash when timers of testing/synctest are due:
+        # https://github.com/golang/go/issues/78156. It finds races by the missing order, so one is enough.
+        some_tests "$with_race" -race -cpu 1
         some_tests "$(grep -vxF "$with_race" <<<"$packages" | grep -Ev "$alone" || true)" -p $((2 * cores))
         some_tests "$(grep -E "$alone" <<<"$packages" || true)" -race -p 1
         return
@@ -94,12 +96,7 @@ some_tests() {
 # shellcheck disable=SC2317 # record calls it
 go_test() {
   local cgo=0
-  # On several threads, the race detector itself can crash when timers of testing/synctest are due:
-  # https://github.com/golang/go/issues/78156. It finds races by the missing order, so one is enough.
-  if [ "${1:-}" = -race ]; then
-    cgo=1
-    set -- -cpu 1 "$@"
-  fi
+  if [ "${1:-}" = -race ]; then cgo=1; fi
   # `make lint` runs vet. The linker is faster if it collects less garbage.
   CGO_ENABLED=$cgo go test -vet=off -toolexec 'env GOGC=400' -timeout 20m "$@" 2>&1 | tee -a "$log"
 }
