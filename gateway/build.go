@@ -64,6 +64,7 @@ func New(cfg Config, opts Options) (*Gateway, error) {
 	g.tasks.start(g.sessions.Run)
 	g.tasks.start(g.sample)
 	g.tasks.start(g.reviewRemovedRules)
+	g.tasks.start(g.drainIfGivenUp)
 	if g.rooms != nil {
 		g.tasks.start(func() { g.rooms.Run(g.ctx) })
 	}
@@ -285,7 +286,7 @@ func (b *builder) newHistory() *history.History {
 	cfg := history.Config{
 		Boot: b.boot, Rules: rules, Compile: auth.MatchChannels, Bytes: *b.cfg.Capacity.HistoryBytes,
 		Remember: b.keys.Learn, ReplaceKey: b.keys.Replace,
-		OnGivenUp: b.restart, Logger: b.logger, Registerer: b.registry, DB: b.db,
+		OnGivenUp: func() { close(b.givenUp) }, Logger: b.logger, Registerer: b.registry, DB: b.db,
 		OnChange: b.messageChanged, OnEnd: b.reportEnd, Tracer: b.tracer, AskToFind: b.askToFind,
 		OnRead: b.memberRead, OnTouch: func(channel string, isEvent bool) { b.rooms.Touch(channel, isEvent) },
 	}
@@ -399,7 +400,7 @@ func (b *builder) newAdmin() *admin.Admin {
 		Recent: b.watched,
 		Ready:  b.ready.state, Status: func() any { return b.Status() }, Describe: b.describe, Gatherer: b.registry,
 		MeshKeys: b.meshKeys, APIKeys: b.apiKeys != nil, APIKeyOf: b.apiKeyOf, OnDenied: b.metrics.adminDenied.Inc,
-		Probe: b.startProbes, Logger: b.logger,
+		IsHealthy: b.isHealthy, Probe: b.startProbes, Logger: b.logger,
 	})
 }
 

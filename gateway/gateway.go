@@ -80,8 +80,11 @@ type Gateway struct {
 
 	// firstContact is that of a health check with the database.
 	firstContact firstContact
-	// givenUp is closed when the other gateways treat this one as stopped.
-	givenUp    chan struct{}
+	// givenUp is closed when the other gateways treat this one as stopped. mustRestart is set
+	// after that, once its clients have moved.
+	givenUp     chan struct{}
+	mustRestart atomic.Bool
+
 	drainer    *drain.Drainer
 	rebalancer *drain.Rebalancer // nil if rebalancing is off
 

@@ -39,6 +39,22 @@ func (g *Gateway) Drain(ctx context.Context, reason string) error {
 	}
 }
 
+// drainIfGivenUp moves the clients away once the other gateways treat this one as stopped, because
+// it then gets no more stored messages. [Run] also ends then. A program that embeds the gateway
+// learns from /healthz that it must restart.
+func (g *Gateway) drainIfGivenUp() {
+	select {
+	case <-g.ctx.Done():
+		return
+	case <-g.givenUp:
+	}
+	g.logger.Warn("this gateway must restart: the others did not hear from it, and continue without it")
+	_ = g.Drain(g.ctx, "cut off") // only fails if the gateway is closing
+	g.mustRestart.Store(true)
+}
+
+func (g *Gateway) isHealthy() bool { return !g.mustRestart.Load() }
+
 // drainClients adapts the gateway's sessions to package drain.
 type drainClients struct{ *Gateway }
 

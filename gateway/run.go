@@ -70,9 +70,6 @@ func Run(ctx context.Context, cfg Config, logger *slog.Logger) error {
 var errGivenUp = errors.New("restarting: the other gateways did not hear from this one for so long that they " +
 	"completed the message history without it")
 
-// restart makes [Run] move the clients to other gateways and end.
-func (g *Gateway) restart() { close(g.givenUp) }
-
 // loadKeys reads the cluster's keys. Without a key file it uses public development keys, which is
 // safe because the config then allows only loopback addresses.
 func loadKeys(cfg Config, boot hub.Boot) (*keyring.Keyring, error) {

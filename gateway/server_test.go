@@ -95,7 +95,7 @@ func listening(t *testing.T) (g *Gateway, clients, admin net.Listener) {
 // A gateway that the others treat as stopped ends, so that its supervisor starts it again.
 func TestGivenUpGatewayEnds(t *testing.T) {
 	g, clients, admin := listening(t)
-	g.restart()
+	close(g.givenUp)
 	require.ErrorIs(t, g.serve(t.Context(), clients, admin), errGivenUp)
 }
 
@@ -156,7 +156,7 @@ func TestPendingConnectionsAreLimited(t *testing.T) {
 		}
 		require.Eventually(t, func() bool { return g.pending.Len() == tt.want }, internalPatience, time.Millisecond, "%v", tt)
 		slot.Release()
-		g.restart()
+		close(g.givenUp)
 		<-done
 	}
 }

@@ -41,6 +41,8 @@ type Options struct {
 	Stored func(channel string) int
 	// Recent has the latest messages that this gateway has accepted.
 	Recent *overview.Recent
+	// IsHealthy is false if only a restart helps.
+	IsHealthy func() bool
 	// Ready reports whether the gateway accepts clients, and if not, why.
 	Ready func() (ready bool, reason string)
 	// Status returns the response of GET /status. Describe returns this gateway's part of the
@@ -81,7 +83,7 @@ func New(ctx context.Context, opts Options) *Admin {
 	askMessages.Answer(opts.Answers, a.handleMessages)
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(a.opts.Gatherer, promhttp.HandlerOpts{EnableOpenMetrics: true}))
-	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok\n") })
+	mux.HandleFunc("GET /healthz", a.serveHealth)
 	mux.HandleFunc("GET /readyz", a.serveReady)
 	mux.HandleFunc("GET /status", func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Has("probe") {
@@ -99,6 +101,14 @@ func New(ctx context.Context, opts Options) *Admin {
 }
 
 func identify(w http.ResponseWriter) { w.Header().Set(overview.PIDHeader, strconv.Itoa(os.Getpid())) }
+
+func (a *Admin) serveHealth(w http.ResponseWriter, _ *http.Request) {
+	if !a.opts.IsHealthy() {
+		http.Error(w, "this gateway must restart: see its log", http.StatusServiceUnavailable)
+		return
+	}
+	_, _ = io.WriteString(w, "ok\n")
+}
 
 func (a *Admin) serveReady(w http.ResponseWriter, _ *http.Request) {
 	identify(w)

@@ -90,13 +90,14 @@ func newPort(t *testing.T, change func(*Options)) *port {
 		Drainer: drain.New(drain.Options{
 			Clients: p, Logger: logger, Registerer: prometheus.NewRegistry(), Go: func(func()) bool { return true },
 		}),
-		Ready:    func() (bool, string) { return p.unready == "", p.unready },
-		Status:   func() any { return "the status" },
-		Describe: func(since int64) overview.Gateway { return overview.Gateway{Node: "gw-0", Members: int(since)} },
-		APIKeyOf: func(r *http.Request) *auth.APIKey { key, _ := httpapi.Bearer(r); return apiKeys[key] },
-		OnDenied: func() { p.denied++ },
-		Stored:   stored.Count,
-		Recent:   new(overview.Recent),
+		Ready:     func() (bool, string) { return p.unready == "", p.unready },
+		Status:    func() any { return "the status" },
+		IsHealthy: func() bool { return true },
+		Describe:  func(since int64) overview.Gateway { return overview.Gateway{Node: "gw-0", Members: int(since)} },
+		APIKeyOf:  func(r *http.Request) *auth.APIKey { key, _ := httpapi.Bearer(r); return apiKeys[key] },
+		OnDenied:  func() { p.denied++ },
+		Stored:    stored.Count,
+		Recent:    new(overview.Recent),
 	}
 	if change != nil {
 		change(&opts)

@@ -1,0 +1,74 @@
+package gateway_test
+
+import (
+	"net/http"
+	"sync"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/mesh/replica"
+	"github.com/starling-realtime/starling/gateway/mesh/roster"
+	"github.com/starling-realtime/starling/gateway/store/history"
+)
+
+// A deafHistory can be told that a gateway is silent, although their link works.
+type deafHistory struct {
+	*history.History
+	byName sync.Map
+}
+
+func (h *deafHistory) LinkChanged(g *roster.Gateway, e replica.Event) {
+	h.byName.Store(g.Node, g)
+	h.History.LinkChanged(g, e)
+}
+
+func (h *deafHistory) stopHearing(name string) {
+	g, _ := h.byName.Load(name)
+	h.History.LinkChanged(g.(*roster.Gateway), replica.Silent)
+}
+
+// No supervisor restarts an embedded gateway. Its clients must not stay where no messages arrive.
+func TestAnEmbeddedGatewayThatWasCutOffMovesItsClientsAndAsksForARestart(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits until the gateway is given up")
+	}
+	t.Parallel()
+	var histories []*deafHistory
+	gws := serveCluster(t, 3, func(cfg *gateway.Config, opts *gateway.Options) {
+		keepHistory(cfg, opts)
+		cfg.Drain.Window, cfg.Drain.Close = "6s", "1m"
+		opts.NewCluster = func(host gateway.ClusterHost) (gateway.Cluster, error) {
+			for i, state := range host.States {
+				if h, ok := state.(*history.History); ok {
+					deaf := &deafHistory{History: h}
+					host.States[i], histories = deaf, append(histories, deaf)
+				}
+			}
+			return gateway.NewPatientMesh(host)
+		}
+	})
+	health := func(s *server) [2]int {
+		status, _ := s.get("/healthz")
+		response, err := plain.Get(s.client.URL + "/healthz")
+		require.NoError(t, err)
+		require.NoError(t, response.Body.Close())
+		return [2]int{status, response.StatusCode}
+	}
+	healthy := [2]int{http.StatusOK, http.StatusOK}
+	failed := [2]int{http.StatusServiceUnavailable, http.StatusServiceUnavailable}
+	ann := gws[2].member("ann")
+	ann.join("chat:1")
+
+	histories[0].stopHearing("gw-2")
+	histories[1].stopHearing("gw-2")
+	ann.await("reconnect")
+	isReady, _ := gws[2].Ready()
+	require.False(t, isReady)
+	require.Equal(t, healthy, health(gws[2]), "a restart now would disconnect the client")
+
+	require.NoError(t, ann.Close())
+	eventually(t, func() bool { return health(gws[2]) == failed }, "the health checks fail")
+	require.Equal(t, healthy, health(gws[0]))
+}
