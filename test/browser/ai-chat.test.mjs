@@ -418,11 +418,14 @@ describe('the AI chat', { skip: !process.env.AI_CHAT_PATH && 'needs Node 22' }, 
 
   test('a reload keeps the result of a tool that is on its way', async () => {
     const page = await signIn('quy');
+    const devTools = await page.context().newCDPSession(page);
+    await devTools.send('Emulation.setCPUThrottlingRate', { rate: 6 }); // so that renders lag behind the chat
     let requests = 0;
     await page.route('**/api/chat', (route) => (++requests === 2 ? undefined : route.continue()));
     await press(page, 'What time is it?');
     await becomes(() => requests, 2);
     await page.locator('[data-status="submitted"]').waitFor();
+    await devTools.send('Emulation.setCPUThrottlingRate', { rate: 1 });
     await page.reload();
     await reaches(page, 'where you are.');
     await settles(page);

@@ -41,6 +41,8 @@ const transport = new DefaultChatTransport<Message>({
  */
 export function useChat(user: string, id: string): UsedChat<Message> & { isRetrying: boolean } {
   const [isRetrying, setRetrying] = useState(false);
+  // Set during a request with the results of tools. On a slow device, renders lag behind that.
+  const sendsResults = useRef(false);
   const chat: UsedChat<Message> = useStarlingChat<Message>({
     id, channel: `ai:${user}:${id}`, transport,
     onToolCall: ({ toolCall: { toolName, toolCallId } }) => {
@@ -48,17 +50,20 @@ export function useChat(user: string, id: string): UsedChat<Message> & { isRetry
       void chat.addToolOutput({ tool: toolName, toolCallId, output: new Date().toLocaleTimeString() });
     },
     sendAutomaticallyWhen: (state) => {
-      const goesOn = canContinue(state);
-      if (goesOn) sessionStorage.setItem(WAITING + id, ""); // A reload can come before the next render.
-      return goesOn;
+      if (!canContinue(state)) return false;
+      sendsResults.current = true;
+      sessionStorage.setItem(WAITING + id, "");
+      return true;
     },
     onError: (error) => {
       if (deleted.has(id)) return forget(id);
       setRetrying(error instanceof Unreachable);
       if (error instanceof Unreachable) resend();
+      else sendsResults.current = false;
     },
     onFinish: ({ isError }) => {
       if (isError) return;
+      sendsResults.current = false;
       setRetrying(false);
       sessionStorage.removeItem(WAITING + id);
     },
@@ -79,7 +84,7 @@ export function useChat(user: string, id: string): UsedChat<Message> & { isRetry
 
   const isContinuing = canContinue(chat);
   useEffect(() => {
-    if (isContinuing) return;
+    if (isContinuing || sendsResults.current) return;
     if (chat.status === "submitted") sessionStorage.setItem(WAITING + id, "");
     else if (!chat.loading) sessionStorage.removeItem(WAITING + id);
   }, [chat.status, chat.loading, isContinuing]);
