@@ -32,6 +32,10 @@ import (
 const (
 	// Password is the password of the user postgres.
 	Password = "pa$$w0rd/'@"
+	// hashedPassword is Password as PostgreSQL stores it with scram_iterations = 1. With the default,
+	// logins would take an eighth of the tests' own CPU time.
+	hashedPassword = "SCRAM-SHA-256$1:c2FsdC1vZi10aGUtdGVzdA==$" +
+		"H9NKMb8CvvvU0R8XmBk05o2d/XJJQ3jQhXl296cCk90=:X0RR+BEkBUWAyMjs5WGGgbymSAIYdOYeCk+RmJpteLc="
 	// patience is the timeout of every wait. Only failing tests reach it, even if the disk stalls.
 	patience = 5 * time.Minute
 	// pause is the time between two attempts.
@@ -78,7 +82,7 @@ func template(t testing.TB) string {
 	require.NoError(t, err)
 	cache, err := os.UserCacheDir()
 	require.NoError(t, err)
-	key := sha256.Sum256(fmt.Append(version, Password, args, unused))
+	key := sha256.Sum256(fmt.Append(version, hashedPassword, args, unused))
 	path := filepath.Join(cache, "starling-test", fmt.Sprintf("postgres-%x", key[:8]))
 	if _, err := os.Stat(path); err == nil {
 		return path
@@ -86,7 +90,7 @@ func template(t testing.TB) string {
 
 	dir := folder(t)
 	data := filepath.Join(dir, "data")
-	args = append(args, "-D", data, "--pwfile", write(t, dir, "password", Password))
+	args = append(args, "-D", data, "--pwfile", write(t, dir, "password", hashedPassword))
 	out, err := command(t, initdb, args...).CombinedOutput()
 	require.NoError(t, err, "%s", out)
 	s := Open(t, data)
