@@ -65,7 +65,7 @@ go_tests() {
         with_race=$(grep -E "$raced" <<<"$packages" | grep -Ev "$raceless|$alone" || true)
         # On several threads, the race detector itself can crash when timers of testing/synctest are due:
         # https://github.com/golang/go/issues/78156. It finds races by the missing order, so one is enough.
-        some_tests "$with_race" -race -cpu 1
+        some_tests "$with_race" -race -cpu 1 -p $((cores + 1))
         some_tests "$(grep -vxF "$with_race" <<<"$packages" | grep -Ev "$alone" || true)" -p $((2 * cores))
         some_tests "$(grep -E "$alone" <<<"$packages" || true)" -race -p 1
         return

@@ -50,9 +50,9 @@ func runChange(t *testing.T, changed, fails string, job ...string) (targets []st
 	scripts := map[string]string{
 		"bin/make": fakeMake, "bin/micromamba": `mkdir -p "$5"`, "bin/id": "echo 0", "bin/uname": "echo Linux",
 		"bin/git": fakeGit, "bin/go": fakeGo, "bin/apt-get": "", "bin/chromium": "",
-		"test/pusher/run.sh": "", "test/frameworks/run.sh": "",
+		"test/pusher/run.sh": "", "test/frameworks/run.sh": "", "test/browser/run.sh": "",
 	}
-	for _, path := range []string{".ci/run", "hack/lib.sh"} {
+	for _, path := range []string{".ci/run", "hack/lib.sh", "hack/bench-check.sh"} {
 		text, err := os.ReadFile("../../" + path)
 		require.NoError(t, err)
 		scripts[path] = string(text)
@@ -81,14 +81,14 @@ func TestChaosSimulationsAndRacesAreNeverRepeated(t *testing.T) {
 		require.Error(t, err, target)
 		require.Regexp(t, `CI failed after \d+ s:\nmake `+target+`\b.*: TestSomething\n$`, results)
 		require.NotContains(t, results, "repeated")
-		require.Equal(t, "chaos", targets[len(targets)-1], "it runs when all other parts have ended")
+		require.ElementsMatch(t, []string{"chaos", "lint"}, targets[len(targets)-2:], "they run when all other parts have ended")
 	}
 }
 
 func TestOtherPartsAreRepeatedAndReported(t *testing.T) {
 	targets, results, err := runCI(t, "e2e")
 	require.NoError(t, err, results)
-	require.Equal(t, []string{"chaos", "e2e"}, targets[len(targets)-2:])
+	require.Equal(t, "e2e", targets[len(targets)-1])
 	require.Contains(t, results, "repeated: with_containers make e2e, because of: TestSomething")
 	require.Contains(t, results, "but has flaky tests")
 }
@@ -123,8 +123,9 @@ func TestSlowChecksRunIfTheirPartHasChanged(t *testing.T) {
 func TestStepsAreShortenedUnlessTheirPartHasChanged(t *testing.T) {
 	for changed, steps := range map[string][]string{
 		"hub":         {"check-compat SKIP=Clients|Python|Kubernetes", "check-generated ONLY_JS=1", "test-browser SHORT=1"},
-		"client/js":   {"check-compat SKIP=Kubernetes", "check-generated ONLY_JS=1", "test-browser"},
-		"controllers": {"check-compat SKIP=Clients|Python", "check-generated", "test-browser SHORT=1"},
+		"client/js":   {"check-compat SKIP=Kubernetes|Programs|Gateways", "check-generated ONLY_JS=1", "test-browser"},
+		"controllers": {"check-compat SKIP=Clients|Python|Programs|Gateways", "check-generated", "test-browser SHORT=1"},
+		"imported":    {"bench-check"},
 		"go.mod":      {"check-compat", "check-generated", "test-browser"},
 	} {
 		_, results, err := runChange(t, changed, "check-compat") // its repetition must be the same

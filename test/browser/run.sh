@@ -30,7 +30,7 @@ build_starling
 
 chosen=$#
 if [ "$chosen" -eq 0 ] && [ -n "${SHORT:-}" ]; then
-  set -- {cluster,echo,outbox,quickstart,react-chat-database}.test.mjs
+  set -- {cluster,echo,outbox,quickstart}.test.mjs
 elif [ "$chosen" -eq 0 ]; then
   set -- *.test.mjs
 fi
