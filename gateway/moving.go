@@ -26,8 +26,11 @@ func (g *Gateway) DrainStatus() DrainStatus { return g.drainer.Status() }
 
 // Drain moves all clients to other gateways for good. It waits until that is done or ctx is done.
 func (g *Gateway) Drain(ctx context.Context, reason string) error {
-	g.StartDrain(DrainRequest{Reason: reason}) //nolint:contextcheck // the drain outlives this call
-	done := g.drainer.Finish()
+	var done <-chan struct{}
+	for done == nil && g.ctx.Err() == nil { // somebody may cancel the drain before it is final
+		g.StartDrain(DrainRequest{Reason: reason}) //nolint:contextcheck // the drain outlives this call
+		done = g.drainer.Finish()
+	}
 	if done == nil {
 		return nil // the gateway is closed
 	}
@@ -48,7 +51,7 @@ func (g *Gateway) drainIfGivenUp() {
 		return
 	case <-g.givenUp:
 	}
-	g.logger.Warn("this gateway must restart: the others did not hear from it, and continue without it")
+	g.logger.Warn("restart needed", "cause", "the other gateways did not hear from this one for too long")
 	_ = g.Drain(g.ctx, "cut off") // only fails if the gateway is closing
 	g.mustRestart.Store(true)
 }
