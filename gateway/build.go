@@ -39,8 +39,9 @@ import (
 )
 
 // New starts a gateway. If it has a cluster, it begins to look for other gateways. New ignores the
-// config's addresses and log settings, which are for [Run], except that [Gateway.AdminHandler]
-// trusts local requests if AdminListen is a loopback address. Errors name the invalid field.
+// config's HTTP addresses, mesh key files and log settings, which are for [Run]. But
+// [Gateway.AdminHandler] trusts local requests if AdminListen is a loopback address. Errors name
+// the invalid field.
 func New(cfg Config, opts Options) (*Gateway, error) {
 	if opts.Authenticator == nil && cfg.Auth.Type == "" {
 		return nil, errors.New("spec.auth: is required: set Options.Authenticator, or Config.Auth.Type to " +

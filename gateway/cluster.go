@@ -107,6 +107,13 @@ type Refusal = overview.Refusal
 type Load = mesh.Load
 
 // NewMesh connects a gateway to the others as its config describes. Use it as [Options.NewCluster].
+//
+// A program that uses it must do what [Run] would:
+//   - Choose a new random [Options.Boot] for each start.
+//   - Load [Options.Keys], and keep them up to date with a [keyring.Follower].
+//   - Call [Gateway.Drain] before [Gateway.Close], so that clients move without an interruption.
+//   - Restart when /healthz of [Gateway.Handler] or [Gateway.AdminHandler] fails. The other
+//     gateways have then not heard from this one for 10 seconds, and it has moved its clients.
 func NewMesh(host ClusterHost) (Cluster, error) {
 	cfg, err := meshConfig(host)
 	if err != nil {

@@ -154,8 +154,8 @@ func Secret(t testing.TB, cfg *gateway.Config, value string) *settings.SecretKey
 	return &settings.SecretKeyReference{Name: "test", Key: "key"}
 }
 
-// Logger returns a logger that writes to the log of a test. Without -v, it does so when the test has
-// ended, so that the output begins with what has failed.
+// Logger returns a logger that writes to the log of a test. Without -v, it does so when the test
+// has ended, so that the output begins with what has failed.
 func Logger(t testing.TB) *slog.Logger {
 	w := &writer{t: t}
 	t.Cleanup(w.end)

@@ -41,7 +41,7 @@ const transport = new DefaultChatTransport<Message>({
  */
 export function useChat(user: string, id: string): UsedChat<Message> & { isRetrying: boolean } {
   const [isRetrying, setRetrying] = useState(false);
-  // Set during a request with the results of tools. On a slow device, renders lag behind that.
+  // Set during a request with the results of tools. A slow device may not have rendered them yet.
   const sendsResults = useRef(false);
   const chat: UsedChat<Message> = useStarlingChat<Message>({
     id, channel: `ai:${user}:${id}`, transport,

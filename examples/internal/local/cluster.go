@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"strings"
@@ -88,7 +89,7 @@ func (c *Cluster) add(
 ) error {
 	opts := gateway.Options{}
 	if len(cfg.Join) > 1 {
-		opts.Boot = hub.Boot(len(c.Gateways) + 1) // real gateways use a new random one for each start
+		opts.Boot = hub.Boot(rand.Uint64() | 1) // new for each start, and never 0
 		keys, err := keyring.New(keyring.Identity{Cluster: cfg.Cluster, Boot: opts.Boot}, []keyring.Key{key})
 		if err != nil {
 			return err

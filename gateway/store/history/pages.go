@@ -93,6 +93,8 @@ func (s *span) keep(first, last int) {
 // Page returns a page of messages. If the message [Query.Before] has expired, there are none. If
 // it may have been lost, and for the other IDs of positions, the error is [ErrNotFound]. Other
 // errors mean that this gateway cannot know the page now. Callers must not modify the result.
+//
+// An unknown ID from starling.publish may still be in the outbox, so Page waits for that first.
 func (h *History) Page(ctx context.Context, q Query) (Page, error) {
 	q.mustFind = h.isFromOutbox(q.anchorID())
 	page, err := h.publishedPage(ctx, q)
