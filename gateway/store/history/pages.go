@@ -175,7 +175,7 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 			page = exact
 		}
 	}
-	if err == nil || h.archiver.IsShared() {
+	if err == nil || errors.Is(err, ErrBehind) || h.archiver.IsShared() {
 		return page, err
 	}
 	return h.readWithoutTable(ctx, q, anchor, err)

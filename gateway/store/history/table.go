@@ -81,7 +81,9 @@ func (h *History) tryRead(ctx context.Context, read func(ctx context.Context) er
 	}
 	defer time.AfterFunc(tryTimeout, giveUp).Stop()
 	err := read(ctx)
-	h.archiver.Count(err)
+	if !errors.Is(err, ErrBehind) { // that is no fault of the database
+		h.archiver.Count(err)
+	}
 	return err
 }
 
@@ -118,7 +120,10 @@ func (h *History) readPart(
 ) (list []message.Message, end *message.Position, err error) {
 	order := func(p, x message.Position) int { return x.Compare(p) }
 	var entries []log.Stored
-	entries, q.Tail.After = h.archiver.Unwritten(q.Channel)
+	entries, q.Tail.After, err = h.unwritten(ctx, q.Channel)
+	if err != nil {
+		return nil, nil, err
+	}
 	if q.Forward {
 		order = message.Position.Compare
 		slices.Reverse(entries)
@@ -155,6 +160,23 @@ func (h *History) readPart(
 	slices.SortFunc(list, func(m, x message.Message) int { return order(m.Position, x.Position) })
 	isPastEnd := func(m message.Message) bool { return end != nil && order(m.Position, *end) > 0 }
 	return slices.DeleteFunc(list, isPastEnd), end, nil
+}
+
+// unwritten returns the tail of a channel, and the token of the batch before it. Right after a
+// failover, a confirmed message may only be in another gateway's memory. It then gets the others'
+// messages first, or returns [ErrBehind].
+func (h *History) unwritten(ctx context.Context, channel string) ([]log.Stored, postgres.Token, error) {
+	// Read the token before the check, or a loss that is noticed in between would escape both.
+	entries, token := h.archiver.Unwritten(channel)
+	mayLackRows := h.archiver.HasJustLostRows() || h.archiver.WasJustAway() && h.log.IsCutOff()
+	if !mayLackRows {
+		return entries, token, nil
+	}
+	if err := h.sync(ctx); err != nil {
+		return nil, token, err
+	}
+	entries, token = h.archiver.Unwritten(channel)
+	return entries, token, nil
 }
 
 // withTail appends to rows the messages of a tail that are neither written nor among them.

@@ -149,7 +149,7 @@ func testCutOffGatewayShowsNoErasedTail(t *testing.T, server *postgrestest.Conn)
 	server.SQL("ALTER TABLE starling.messages ADD CONSTRAINT broken CHECK (false) NOT VALID")
 	defer server.SQL("ALTER TABLE starling.messages DROP CONSTRAINT broken")
 	alone.isDown.Store(false)
-	pass(time.Second)
+	pass(6 * time.Second) // the outage could have been a failover
 	assert.Equal(t, []string{"1", "afterwards"}, alone.page())
 	joined, _ := alone.join(10)
 	assert.NotContains(t, joined, "erased")
@@ -293,6 +293,60 @@ func testPagesHaveNoHoles(t *testing.T, server *postgrestest.Conn) {
 	}
 	pass(2 * checkEvery)
 	require.Equal(t, []string{"a", "b", "c"}, mesh[1].page())
+}
+
+// failOverDuringSplit lets the table lose "b", which only the larger side of a split has. That side
+// is the last to reach the new server. before and after run around the loss.
+func failOverDuringSplit(t *testing.T, server *postgrestest.Conn, before, after func(alone *peer)) {
+	t.Helper()
+	mesh := startMesh(t, server, 0, 3)
+	first, alone := mesh[0], mesh[2]
+	first.mustStore("a")
+	pass(time.Second)
+	alone.cutOff()
+	pass(10 * time.Second)
+	last := server.SQL("SELECT max(n) FROM starling.progress")[0]
+	first.mustStore("b")
+	before(alone)
+	mesh[0].isDown.Store(true)
+	mesh[1].isDown.Store(true)
+	server.SQL("DELETE FROM starling.messages WHERE mid <> 'a'; DELETE FROM starling.progress WHERE n > " + last)
+	pass(2 * checkEvery)
+	after(alone)
+	pass(checkEvery)
+
+	_, err := alone.Page(t.Context(), Query{Channel: "r", Limit: 10, Bytes: 1000})
+	require.ErrorIs(t, err, ErrBehind)
+	_, replay := alone.join(10)
+	require.True(t, replay.Partial)
+	first.isDown.Store(false)
+	pass(6 * time.Second)
+	require.Subset(t, alone.page(), []string{"a", "b"})
+}
+
+// A zone fails with a gateway and the database's primary, but no commit is lost.
+func testLargerSideReadsAtOnceAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	mesh[0].mustStore("a")
+	mesh[2].cutOff()
+	mesh[0].isDown.Store(true)
+	pass(2 * checkEvery)
+	mesh[0].isDown.Store(false)
+	pass(checkEvery)
+	require.Equal(t, []string{"a"}, mesh[0].page())
+}
+
+func testCutOffGatewayWaitsForLostRows(t *testing.T, server *postgrestest.Conn) {
+	failOverDuringSplit(t, server, func(alone *peer) {
+		require.True(t, alone.store("own", hub.PublishOptions{}))
+		pass(3 * time.Second) // it writes a batch, whose loss it can notice
+	}, func(*peer) {})
+}
+
+func testCutOffGatewayDoubtsTheTableAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
+	failOverDuringSplit(t, server,
+		func(alone *peer) { alone.isDown.Store(true) },
+		func(alone *peer) { alone.isDown.Store(false) })
 }
 
 // The first attempt of a request has left the full memory before it was written. Its repetition is

@@ -163,6 +163,9 @@ func (a *Archiver) Run(ctx context.Context) {
 	for {
 		if err := a.step(ctx); err != nil && ctx.Err() == nil {
 			a.failed(err)
+			if postgres.Reason(err) == postgres.ErrUnavailable || !a.Reaches() {
+				a.noteAway()
+			}
 			a.Reached(false)
 			sleep.For(ctx, retryPause)
 		}

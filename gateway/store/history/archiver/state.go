@@ -57,6 +57,10 @@ type State struct {
 	status Status
 	// reachChanged is when this gateway last began or ceased to reach the archive.
 	reachChanged time.Time
+	// isAway is set during an outage of the archive, and returned is when the last one ended. A
+	// refused write, as on a full disk, is no outage.
+	isAway   bool
+	returned time.Time
 	// version counts the changes that the other gateways have to hear of.
 	version uint64
 	peers   map[hub.Boot]peer
@@ -138,6 +142,9 @@ func (s *State) HasReachedFor(d time.Duration) bool {
 func (s *State) Reached(reaches bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if reaches && s.isAway {
+		s.isAway, s.returned = false, s.cfg.Now()
+	}
 	if s.status.Reaches != reaches {
 		s.status.Reaches, s.reachChanged = reaches, s.cfg.Now()
 		s.stalled = time.Time{} // after an outage, the archiver goes first
