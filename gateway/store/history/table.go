@@ -163,10 +163,10 @@ func (h *History) readPart(
 }
 
 // unwritten returns the tail of a channel, and the token of the batch before it. Right after a
-// failover, a confirmed message may only be in another gateway's memory. It then gets the others'
-// messages first, or returns [ErrBehind].
+// failover, a confirmed message may only be in another gateway's memory. In that case,
+// unwritten first waits for the other gateways' messages, or returns [ErrBehind].
 func (h *History) unwritten(ctx context.Context, channel string) ([]log.Stored, postgres.Token, error) {
-	// Read the token before the check, or a loss that is noticed in between would escape both.
+	// Read the token first: noticing a loss replaces it with one that the table still has.
 	entries, token := h.archiver.Unwritten(channel)
 	mayLackRows := h.archiver.HasJustLostRows() || h.archiver.WasJustAway() && h.log.IsCutOff()
 	if !mayLackRows {

@@ -2,14 +2,13 @@ package archiver
 
 import "time"
 
-// After a failover, the table lacks the lost rows until the gateways that have them write them
-// again. A reader's token only shows the loss of batches that it has heard of. This file says when
-// others may be missing.
+// A failover can lose rows, which the gateways then write again from memory. A gateway only
+// notices the loss of batches that it has heard of. This file says when more rows may be missing.
 
 // rewriteTime is how long other gateways get to notice a failover, and to write the lost rows.
 const rewriteTime = 5 * time.Second
 
-// HasJustLostRows reports whether the archive was found to have lost rows a moment ago.
+// HasJustLostRows reports whether any gateway has noticed lost rows within rewriteTime.
 func (s *State) HasJustLostRows() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -20,8 +20,8 @@ type Status struct {
 	// Kept is a hash of which channels the sender keeps. Gateways ignore the progress of those with
 	// another hash, so each group has its own archiver.
 	Kept uint64
-	// Epoch increases when the archive has lost messages, to the time then in Unix milliseconds.
-	// Progress from an earlier epoch is ignored.
+	// Epoch is when a gateway last noticed that the archive had lost messages, in Unix milliseconds.
+	// It only increases. Progress from an earlier epoch is ignored.
 	Epoch uint64
 	// Rewound is the time of the last batch that the archive had left when the epoch began, in Unix
 	// milliseconds, or 0.
