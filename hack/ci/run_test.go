@@ -88,6 +88,7 @@ func TestChaosSimulationsAndRacesAreNeverRepeated(t *testing.T) {
 func TestOtherPartsAreRepeatedAndReported(t *testing.T) {
 	targets, results, err := runCI(t, "e2e")
 	require.NoError(t, err, results)
+	require.ElementsMatch(t, []string{"chaos", "lint"}, targets[len(targets)-3:len(targets)-1])
 	require.Equal(t, "e2e", targets[len(targets)-1])
 	require.Contains(t, results, "repeated: with_containers make e2e, because of: TestSomething")
 	require.Contains(t, results, "but has flaky tests")
