@@ -8,11 +8,30 @@ import "time"
 // rewriteTime is how long other gateways get to notice a failover, and to write the lost rows.
 const rewriteTime = 5 * time.Second
 
+// failover has the latest signs of a failover.
+type failover struct {
+	// started is when this gateway started, and lost when it last heard of lost rows.
+	started, lost time.Time
+	// isAway is set during an outage of the archive, and returned is when the last one ended. A
+	// refused write, as on a full disk, is no outage.
+	isAway   bool
+	returned time.Time
+}
+
 // HasJustLostRows reports whether any gateway has noticed lost rows within rewriteTime.
 func (s *State) HasJustLostRows() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.cfg.Now().Sub(time.UnixMilli(int64(s.status.Epoch))) < rewriteTime // see [State.Rewind]
+	return s.cfg.Now().Sub(s.failover.lost) < rewriteTime
+}
+
+// noteLoss records a new [Status.Epoch]. The wait begins now, because the clock that has set the
+// epoch may be wrong. But a new gateway also hears of losses from long before its start.
+func (f *failover) noteLoss(epoch uint64, now time.Time) {
+	f.lost = time.UnixMilli(int64(epoch))
+	if f.lost.After(f.started) {
+		f.lost = now
+	}
 }
 
 // WasJustAway reports whether this gateway could not reach the archive a moment ago, as during a
@@ -20,12 +39,12 @@ func (s *State) HasJustLostRows() bool {
 func (s *State) WasJustAway() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.isAway || s.cfg.Now().Sub(s.returned) < rewriteTime
+	return s.failover.isAway || s.cfg.Now().Sub(s.failover.returned) < rewriteTime
 }
 
 // noteAway records an outage, which [State.Reached] ends.
 func (s *State) noteAway() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.isAway = true
+	s.failover.isAway = true
 }

@@ -57,10 +57,7 @@ type State struct {
 	status Status
 	// reachChanged is when this gateway last began or ceased to reach the archive.
 	reachChanged time.Time
-	// isAway is set during an outage of the archive, and returned is when the last one ended. A
-	// refused write, as on a full disk, is no outage.
-	isAway   bool
-	returned time.Time
+	failover     failover
 	// version counts the changes that the other gateways have to hear of.
 	version uint64
 	peers   map[hub.Boot]peer
@@ -98,7 +95,9 @@ func NewState(cfg StateConfig) *State {
 	for _, r := range cfg.Rules {
 		_, _ = fmt.Fprintf(kept, "%q %t\n", r.Channels, r.Keep > 0) // never fails
 	}
-	return &State{cfg: cfg, status: Status{Kept: kept.Sum64()}, peers: make(map[hub.Boot]peer)}
+	return &State{
+		cfg: cfg, status: Status{Kept: kept.Sum64()}, peers: make(map[hub.Boot]peer), failover: failover{started: cfg.Now()},
+	}
 }
 
 // IsArchiver reports whether this gateway writes to the archive.
@@ -142,8 +141,8 @@ func (s *State) HasReachedFor(d time.Duration) bool {
 func (s *State) Reached(reaches bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if reaches && s.isAway {
-		s.isAway, s.returned = false, s.cfg.Now()
+	if reaches && s.failover.isAway {
+		s.failover.isAway, s.failover.returned = false, s.cfg.Now()
 	}
 	if s.status.Reaches != reaches {
 		s.status.Reaches, s.reachChanged = reaches, s.cfg.Now()

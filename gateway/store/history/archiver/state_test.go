@@ -648,3 +648,23 @@ func TestTwoDeletionsOfOneMessage(t *testing.T) {
 		}
 	}
 }
+
+func TestReadersWaitFiveSecondsAfterALossWhateverTheOtherClockSays(t *testing.T) {
+	for _, skew := range []time.Duration{-time.Minute, time.Minute} {
+		c := newCluster(t)
+		g, other := c.join(1), c.join(2)
+		c.pass(time.Hour)
+		status := g.NextBatch(true).Status
+		status.Epoch = uint64(c.now.Add(skew).UnixMilli())
+		other.Receive(g.boot, &status)
+		c.pass(4 * time.Second)
+		assert.True(t, other.HasJustLostRows(), skew)
+		c.pass(2 * time.Second)
+		assert.False(t, other.HasJustLostRows(), skew)
+
+		c.pass(time.Hour)
+		fresh := c.join(3)
+		fresh.Receive(g.boot, &status)
+		assert.False(t, fresh.HasJustLostRows(), "the loss was long before its start")
+	}
+}

@@ -108,6 +108,7 @@ func (s *State) Rewind(has *Status) {
 func (s *State) rewind(to *Status) {
 	s.status.Epoch, s.status.Token, s.loaded = to.Epoch, to.Token, true
 	s.status.Rewound = cmp.Or(to.Rewound, lastSeen(to.Logs)) // gateways of ba286212 don't send it
+	s.failover.noteLoss(to.Epoch, s.cfg.Now())
 	s.cfg.Log.Rewind(to.Logs, s.status.Rewound)
 	s.reportUnseenChange()
 	s.cfg.Wake()
