@@ -2,6 +2,7 @@ package gateway_test
 
 import (
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 
@@ -29,6 +30,46 @@ func (h *deafHistory) stopHearing(name string) {
 	h.History.LinkChanged(g.(*roster.Gateway), replica.Silent)
 }
 
+// withDeaf wraps each gateway's history, and adds it to a list.
+func withDeaf(histories *[]*deafHistory) func(*gateway.Config, *gateway.Options) {
+	return func(_ *gateway.Config, opts *gateway.Options) {
+		opts.NewCluster = func(host gateway.ClusterHost) (gateway.Cluster, error) {
+			for i, state := range host.States {
+				if h, ok := state.(*history.History); ok {
+					deaf := &deafHistory{History: h}
+					host.States[i], *histories = deaf, append(*histories, deaf)
+				}
+			}
+			return gateway.NewPatientMesh(host)
+		}
+	}
+}
+
+// The other side of a split may have messages that the table has lost.
+func TestAnInboxIsRefusedRightAfterAFailoverDuringASplit(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits until the other side has had time to write")
+	}
+	t.Parallel()
+	var histories []*deafHistory
+	r := startRooms(t, 2, withDeaf(&histories))
+	r.add("chat:1", "ann")
+	r.post("chat:1", "ben", "hi")
+	ann := r.connect(0, "ann")
+	histories[0].stopHearing("gw-1")
+	require.Len(t, ann.inbox(`{}`).lines(), 1)
+
+	isRefused := func() bool {
+		answer := ann.request("inbox", "").reply()
+		return strings.Contains(string(answer.Payload), "the inbox cannot be read")
+	}
+	eventually(t, func() bool {
+		r.db.SQL("DELETE FROM starling.progress")
+		return isRefused()
+	}, "the gateway doubts the table")
+	require.Equal(t, []string{`chat:1 1 ben "hi"`}, ann.inbox(`{}`).lines(), "retries succeed")
+}
+
 // No supervisor restarts an embedded gateway. Its clients must not stay where no messages arrive.
 func TestAnEmbeddedGatewayThatWasCutOffMovesItsClientsAndAsksForARestart(t *testing.T) {
 	if testing.Short() {
@@ -39,15 +80,7 @@ func TestAnEmbeddedGatewayThatWasCutOffMovesItsClientsAndAsksForARestart(t *test
 	gws := serveCluster(t, 3, func(cfg *gateway.Config, opts *gateway.Options) {
 		keepHistory(cfg, opts)
 		cfg.Drain.Window, cfg.Drain.Close = "6s", "1m"
-		opts.NewCluster = func(host gateway.ClusterHost) (gateway.Cluster, error) {
-			for i, state := range host.States {
-				if h, ok := state.(*history.History); ok {
-					deaf := &deafHistory{History: h}
-					host.States[i], histories = deaf, append(histories, deaf)
-				}
-			}
-			return gateway.NewPatientMesh(host)
-		}
+		withDeaf(&histories)(cfg, opts)
 	})
 	health := func(s *server) [2]int {
 		status, _ := s.get("/healthz")

@@ -59,6 +59,7 @@ func TestDatabase(t *testing.T) {
 		{"lost commits", testPagesHaveNoHoles},
 		{"lost commits during a split", testCutOffGatewayWaitsForLostRows},
 		{"unknown lost commits during a split", testCutOffGatewayDoubtsTheTableAfterAnOutage},
+		{"lost changes during a split", testCutOffGatewayBuildsOnNoOutdatedRow},
 		{"no lost commits during a split", testLargerSideReadsAtOnceAfterAnOutage},
 		{"repeated requests", testRepeatsAreConfirmedByTheRow},
 		{"read positions", testReadPositionsComeFromTheTable},

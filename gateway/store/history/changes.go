@@ -53,7 +53,7 @@ func (h *History) lookUp(ctx context.Context, channel, mid string) (*message.Mes
 	if !h.IsKept(channel) {
 		return nil, ErrNotFound
 	}
-	m, err := h.cfg.DB.Find(ctx, channel, mid)
+	m, err := h.findRow(ctx, channel, mid)
 	if errors.Is(err, postgres.ErrUnknown) {
 		return nil, ErrNotFound
 	}
@@ -78,7 +78,7 @@ func (h *History) verify(ctx context.Context, m *message.Message) error {
 
 // withRow calls use with the row of a message, if it has one.
 func (h *History) withRow(ctx context.Context, m *message.Message, use func(row *message.Message)) error {
-	row, err := h.cfg.DB.Find(ctx, m.Channel, m.MID)
+	row, err := h.findRow(ctx, m.Channel, m.MID)
 	if err == nil {
 		use(&row)
 	} else if !errors.Is(err, postgres.ErrUnknown) {

@@ -231,6 +231,9 @@ func (h *History) storedReads(ctx context.Context, member string, channels []str
 	if isInMemory && h.isAway() {
 		return rows, nil
 	}
+	if err := h.AwaitLostRows(ctx); err != nil {
+		return nil, err
+	}
 	list, err := h.cfg.DB.Reads(ctx, member, kept)
 	for _, r := range list {
 		rows[r.Channel] = r

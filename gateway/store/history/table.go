@@ -162,23 +162,6 @@ func (h *History) readPart(
 	return slices.DeleteFunc(list, isPastEnd), end, nil
 }
 
-// unwritten returns the tail of a channel, and the token of the batch before it. Right after a
-// failover, a confirmed message may only be in another gateway's memory. In that case,
-// unwritten first waits for the other gateways' messages, or returns [ErrBehind].
-func (h *History) unwritten(ctx context.Context, channel string) ([]log.Stored, postgres.Token, error) {
-	// Read the token first: noticing a loss replaces it with one that the table still has.
-	entries, token := h.archiver.Unwritten(channel)
-	mayLackRows := h.archiver.HasJustLostRows() || h.archiver.WasJustAway() && h.log.IsCutOff()
-	if !mayLackRows {
-		return entries, token, nil
-	}
-	if err := h.sync(ctx); err != nil {
-		return nil, token, err
-	}
-	entries, token = h.archiver.Unwritten(channel)
-	return entries, token, nil
-}
-
 // withTail appends to rows the messages of a tail that are neither written nor among them.
 func withTail(rows, tail []message.Message, written []string) []message.Message {
 	if len(tail) == 0 {

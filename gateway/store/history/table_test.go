@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/store/marks"
@@ -319,9 +320,57 @@ func failOverDuringSplit(t *testing.T, server *postgrestest.Conn, before, after 
 	require.ErrorIs(t, err, ErrBehind)
 	_, replay := alone.join(10)
 	require.True(t, replay.Partial)
+	_, _, _, err = alone.Unread(t.Context(), "reader", []string{"r"})
+	assert.ErrorIs(t, err, ErrBehind)
+	_, partial := alone.RepeatsStoredTurn(t.Context(), "r", "ann", "key")
+	assert.True(t, partial, "a lost row may have the key")
+
 	first.isDown.Store(false)
 	pass(6 * time.Second)
 	require.Subset(t, alone.page(), []string{"a", "b"})
+	unread, _, _, err := alone.Unread(t.Context(), "reader", []string{"r"})
+	require.NoError(t, err)
+	require.Len(t, alone.page(), unread["r"])
+}
+
+// The larger side of a split ends an answer and deletes a message. A failover undoes both in the
+// table, and the other side is the first to reach the new server.
+func testCutOffGatewayBuildsOnNoOutdatedRow(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, alone := mesh[0], mesh[2]
+	first.open("answer", "", time.Minute)
+	alone.cutOff()
+	pass(10 * time.Second)
+	first.mustStore("deleted")
+	last := server.SQL("SELECT max(n) FROM starling.progress")[0]
+	server.SQL("CREATE TABLE starling.standby AS TABLE starling.messages")
+	alone.isDown.Store(true)
+	require.NoError(t, first.change("deleted", nil))
+	grown, err := first.finishWith("answer", "text", message.Done)
+	require.NoError(t, err)
+	require.False(t, grown.Partial)
+
+	mesh[0].isDown.Store(true)
+	mesh[1].isDown.Store(true)
+	server.SQL(`TRUNCATE starling.messages; INSERT INTO starling.messages TABLE starling.standby;
+		DELETE FROM starling.progress WHERE n > ` + last)
+	pass(2 * checkEvery)
+	alone.isDown.Store(false)
+	pass(2 * checkEvery)
+	_, err = alone.Find(t.Context(), "r", "deleted")
+	assert.ErrorIs(t, err, ErrBehind)
+	_, err = alone.finishWith("answer", "", message.Stopped)
+	assert.ErrorIs(t, err, ErrDatabase)
+
+	first.isDown.Store(false)
+	pass(6 * time.Second)
+	grown, err = alone.finishWith("answer", "", message.Stopped)
+	require.NoError(t, err)
+	assert.Equal(t, message.Done, grown.State)
+	assert.Contains(t, server.SQL(endOfRow), `done["text"]`)
+	m, err := alone.Find(t.Context(), "r", "deleted")
+	require.NoError(t, err)
+	assert.True(t, m.IsDeleted())
 }
 
 // A zone fails with a gateway and the database's primary, but no commit is lost.

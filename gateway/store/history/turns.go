@@ -30,6 +30,9 @@ func (h *History) RepeatsStoredTurn(ctx context.Context, channel, from, key stri
 		return false, false
 	}
 	err := h.tryRead(ctx, func(ctx context.Context) error {
+		if err := h.AwaitLostRows(ctx); err != nil {
+			return err
+		}
 		rows, err := h.cfg.DB.TurnsWithKey(ctx, channel, key)
 		repeats = repeatsTurn(rows, from, key)
 		return err

@@ -1,0 +1,48 @@
+package history
+
+import (
+	"context"
+
+	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/store/history/log"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
+)
+
+// Right after a failover, a confirmed message or change may only be in another gateway's memory,
+// until that gateway writes it again. Reads of the table wait for it here.
+
+func (h *History) mayLackRows() bool {
+	return h.archiver.HasJustLostRows() || h.archiver.WasJustAway() && h.log.IsCutOff()
+}
+
+// AwaitLostRows returns at once, except right after a failover. Then it waits until this gateway's
+// memory has what the table may have lost, or returns [ErrBehind].
+func (h *History) AwaitLostRows(ctx context.Context) error {
+	if !h.HasKeptChannels() || !h.mayLackRows() {
+		return nil
+	}
+	return h.sync(ctx)
+}
+
+// findRow is [postgres.DB.Find] after [History.AwaitLostRows].
+func (h *History) findRow(ctx context.Context, channel, mid string) (message.Message, error) {
+	if err := h.AwaitLostRows(ctx); err != nil {
+		return message.Message{}, err
+	}
+	return h.cfg.DB.Find(ctx, channel, mid)
+}
+
+// unwritten returns the tail of a channel, and the token of the batch before it. It waits like
+// [History.AwaitLostRows].
+func (h *History) unwritten(ctx context.Context, channel string) ([]log.Stored, postgres.Token, error) {
+	// Read the token first: noticing a loss replaces it with one that the table still has.
+	entries, token := h.archiver.Unwritten(channel)
+	if !h.mayLackRows() {
+		return entries, token, nil
+	}
+	if err := h.sync(ctx); err != nil {
+		return nil, token, err
+	}
+	entries, token = h.archiver.Unwritten(channel)
+	return entries, token, nil
+}
