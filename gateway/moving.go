@@ -26,11 +26,7 @@ func (g *Gateway) DrainStatus() DrainStatus { return g.drainer.Status() }
 
 // Drain moves all clients to other gateways for good. It waits until that is done or ctx is done.
 func (g *Gateway) Drain(ctx context.Context, reason string) error {
-	var done <-chan struct{}
-	for done == nil && g.ctx.Err() == nil { // somebody may cancel the drain before it is final
-		g.StartDrain(DrainRequest{Reason: reason}) //nolint:contextcheck // the drain outlives this call
-		done = g.drainer.Finish()
-	}
+	done := g.drainer.Finish(g.ctx, reason) //nolint:contextcheck // the drain outlives this call
 	if done == nil {
 		return nil // the gateway is closed
 	}

@@ -135,6 +135,10 @@ func (d *Drainer) Refuse() {
 func (d *Drainer) Start(ctx context.Context, req Request) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	return d.start(ctx, req)
+}
+
+func (d *Drainer) start(ctx context.Context, req Request) bool {
 	if d.stop != nil {
 		d.renew(req.Lease)
 		return false
@@ -201,11 +205,13 @@ func (d *Drainer) undo() (canceled bool, err error) {
 	return true, nil
 }
 
-// Finish makes this drain final: it can no longer be canceled, and lasts no longer than a new one
-// would. The returned channel is closed at the end. It is nil if there is no drain.
-func (d *Drainer) Finish() (done <-chan struct{}) {
+// Finish starts a drain unless one is in progress, and makes it final: it can no longer be
+// canceled, and lasts no longer than a new one would. The returned channel is closed at the end.
+// It is nil if the gateway has closed without a drain.
+func (d *Drainer) Finish(ctx context.Context, reason string) (done <-chan struct{}) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+	d.start(ctx, Request{Reason: reason})
 	if d.stop == nil {
 		return nil
 	}

@@ -295,16 +295,30 @@ func TestLeaseExpiresWhileClosing(t *testing.T) {
 	})
 }
 
+func (s *site) finish() <-chan struct{} { return s.Finish(s.ctx, "shutdown") }
+
+func TestShutdownDrainsAlthoughAnOperatorCancels(t *testing.T) {
+	withSite(t, func(t *testing.T, s *site) {
+		s.add(1, true)
+		require.True(t, s.start(Request{}))
+		require.NoError(t, s.Cancel())
+		done := s.finish()
+		require.ErrorIs(t, s.Cancel(), ErrStopping)
+		<-done
+		require.Zero(t, s.Len())
+		require.Equal(t, "shutdown", s.Status().Reason)
+	})
+}
+
 // A shutdown limits a drain that has begun to the usual window, in any phase.
 func TestFinishShortensTheWindow(t *testing.T) {
 	for _, at := range []time.Duration{time.Second, time.Minute} {
 		withSite(t, func(t *testing.T, s *site) {
-			require.Nil(t, s.Finish())
 			client := s.add(1, true)[0]
 			require.True(t, s.start(Request{Window: time.Hour, Lease: at + time.Second}))
 			require.InDelta(t, 3600, s.Status().WindowSeconds, 0)
 			s.until(at)
-			done := s.Finish()
+			done := s.finish()
 			require.InDelta(t, 30, s.Status().WindowSeconds, 0)
 			require.Nil(t, s.Status().LeaseUntil)
 			require.ErrorIs(t, s.Cancel(), ErrStopping)
@@ -322,7 +336,7 @@ func TestFinishKeepsAShortWindow(t *testing.T) {
 		client := s.add(1, true)[0]
 		require.True(t, s.start(Request{Window: 3 * time.Second}))
 		s.until(6 * time.Second)
-		<-s.Finish()
+		<-s.finish()
 		require.InDelta(t, 8, client.closed.Seconds(), 0.5)
 		require.InDelta(t, 3, s.Status().WindowSeconds, 0)
 		require.Equal(t, time.Second, client.overlap, "a third of the window")
@@ -403,7 +417,7 @@ func TestClientsAreClosedIfNobodyTakesThem(t *testing.T) {
 			require.True(t, s.start(Request{}))
 			s.until(tt.at)
 			s.setPeers(tt.peers...)
-			<-s.Finish()
+			<-s.finish()
 			require.Zero(t, s.Len(), "the drain waits for the last client")
 			for _, m := range clients {
 				require.Equal(t, protocol.CloseGoingAway, m.code, name)
@@ -427,7 +441,7 @@ func TestDrainFlushesItsMessages(t *testing.T) {
 		withSite(t, func(t *testing.T, s *site) {
 			s.flush = tt.flush
 			require.True(t, s.start(Request{}))
-			<-s.Finish()
+			<-s.finish()
 			require.InDelta(t, (5*time.Second + tt.takes).Seconds(), time.Since(s.began).Seconds(), 0.2, name)
 			require.Equal(t, tt.logs, bytes.Contains(s.log.Bytes(), []byte("level=WARN")), name)
 			require.Equal(t, PhaseDrained, s.phase(), name)
@@ -440,7 +454,7 @@ func TestClosedGatewayStartsNoDrain(t *testing.T) {
 		s.closed = true
 		require.False(t, s.start(Request{}))
 		require.Equal(t, PhaseServing, s.phase())
-		require.Nil(t, s.Finish())
+		require.Nil(t, s.finish())
 		require.Zero(t, counted(t, s.metrics.drains))
 	})
 }
@@ -472,12 +486,11 @@ func TestCanceledDrainLeavesClientsAlone(t *testing.T) {
 			s.until(time.Minute)
 			require.Equal(t, Status{Phase: PhaseServing, Connections: 10}, s.Status())
 			require.False(t, s.Refuses())
-			require.Nil(t, s.Finish())
 			require.InDelta(t, asked, counted(t, s.metrics.asked), 0)
 			require.InDelta(t, 1, counted(t, s.metrics.canceled.WithLabelValues("request")), 0)
 
 			require.True(t, s.start(Request{}))
-			<-s.Finish()
+			<-s.finish()
 			require.InDelta(t, asked+10, counted(t, s.metrics.asked), 0, "the next drain asks everyone again")
 		})
 	}
@@ -492,7 +505,7 @@ func TestDrainEndsWithItsContext(t *testing.T) {
 			s.until(at)
 			cancel()
 			synctest.Wait()
-			<-s.Finish()
+			<-s.finish()
 			require.Equal(t, at, time.Since(s.began))
 		})
 	}
@@ -519,7 +532,7 @@ func TestDrainWaitsForHandshakes(t *testing.T) {
 			s.until(33 * time.Second)
 			late := s.add(1, true)[0]
 			s.opening.Store(0)
-			<-s.Finish()
+			<-s.finish()
 			require.Len(t, late.asked, 1)
 		})
 	}
@@ -535,7 +548,7 @@ func TestClientsThatCloseDuringADrainAreSkipped(t *testing.T) {
 			m.closing = true
 		}
 		s.mu.Unlock()
-		<-s.Finish()
+		<-s.finish()
 		require.InDelta(t, 1, counted(t, s.metrics.asked), 0)
 		require.Zero(t, s.Status().Forced)
 		require.InDelta(t, 45, time.Since(s.began).Seconds(), 0.1, "the drain does not wait for them forever")

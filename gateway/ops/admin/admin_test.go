@@ -237,7 +237,7 @@ func TestDrainThatCannotBeCanceled(t *testing.T) {
 	p := newPort(t, nil)
 	status, _ := p.ask(http.MethodPost, "/drain", p.token, "")
 	require.Equal(t, http.StatusAccepted, status)
-	p.opts.Drainer.Finish()
+	p.opts.Drainer.Finish(t.Context(), "shutdown")
 	status, body := p.ask(http.MethodDelete, "/drain", p.token, "")
 	require.Equal(t, http.StatusConflict, status)
 	require.Contains(t, body, drain.ErrStopping.Error())
