@@ -2,7 +2,8 @@
 # Checks the code, its formatting, and the scripts.
 #
 #   hack/lint.sh go   only run golangci-lint
-#   SINCE=COMMIT      only check the Go packages that have changed, and those that import them directly
+#   SINCE=COMMIT      only check the Go packages that have changed, and those that import them directly.
+#                     Skip TypeScript and Python if only Go, SQL and Markdown have changed
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
@@ -21,6 +22,13 @@ changed_packages() {
   imports=$(go list -f '{{.ImportPath}} {{join .Imports " "}} {{join .TestImports " "}} {{join .XTestImports " "}} ' ./... |
     sed "s|$(go list -m)|.|g") || return
   grep -F "$(sed -E 's|(.*)/.*|./\1 |' <<<"$folders")" <<<"$imports" | cut -d ' ' -f 1 || true
+}
+
+# has_other_changes reports whether the checks of TypeScript and Python may have a new result.
+has_other_changes() {
+  local others=(':!*.go' ':!*.sql' ':!*.md')
+  [ -z "${SINCE:-}" ] || ! git diff --quiet "$SINCE" -- "${others[@]}" ||
+    [ -n "$(git ls-files --others --exclude-standard -- "${others[@]}")" ]
 }
 
 packages=./...
@@ -46,8 +54,10 @@ else
   skip "shellcheck is not installed"
 fi
 
-hack/lint-code.sh js
-hack/lint-code.sh python
+if has_other_changes; then
+  hack/lint-code.sh js
+  hack/lint-code.sh python
+fi
 
 say "GitHub workflows"
 tool actionlint

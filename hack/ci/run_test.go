@@ -172,9 +172,15 @@ func TestPackagesAreTestedIfWhatTheyImportOrReadHasChanged(t *testing.T) {
 	require.Contains(t, filesRead(t, "controllers"), "docs/metrics.md")
 	patterns := leftOut(t, "LICENSE")
 	require.Contains(t, patterns, "./controllers/...")
+	readers := map[string][]string{}
 	for _, pattern := range patterns {
 		for _, path := range filesRead(t, filepath.Clean(strings.TrimSuffix(pattern, "/..."))) {
-			require.NotContains(t, leftOut(t, path), pattern, "add %s to leave_out in .ci/run", path)
+			readers[path] = append(readers[path], pattern)
+		}
+	}
+	for path := range readers {
+		for _, pattern := range leftOut(t, path) {
+			require.NotContains(t, readers[path], pattern, "add %s to leave_out in .ci/run", path)
 		}
 	}
 }
