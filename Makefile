@@ -113,7 +113,7 @@ stress: ## Repeat `make test` shuffled, with shifted clocks, on busy cores (RUNS
 .PHONY: chaos
 chaos: ## Check the promises about stored messages during random faults (TIME=1m SEED=1 GATEWAYS=3 FAULTS= PROGRAM=; needs Linux, PostgreSQL and PgBouncer)
 	@mkdir -p bin
-	go test ./test/chaos -count=1 -v -timeout 0 -artifacts -outputdir '$(CURDIR)/bin' \
+	go test ./test/chaos -vet=off -count=1 -v -timeout 0 -artifacts -outputdir '$(CURDIR)/bin' \
 	  -time $(or $(TIME),1m) -seed $(or $(SEED),1) -program '$(abspath $(PROGRAM))' -faults '$(FAULTS)' \
 	  -gateways $(or $(GATEWAYS),3)
 
@@ -172,7 +172,7 @@ check-generated: ## Fail if generated files, go.mod or go.sum are out of date
 
 .PHONY: check-compat
 check-compat: ## Check that what users of the releases rely on still works (RELEASES=all also builds older ones; SKIP=regexp)
-	CHECK_COMPAT=$(or $(RELEASES),latest) go test -count=1 -parallel 4 -timeout 1h -skip '$(SKIP)' ./test/compat
+	CHECK_COMPAT=$(or $(RELEASES),latest) go test -vet=off -count=1 -parallel 4 -timeout 1h -skip '$(SKIP)' ./test/compat
 
 .PHONY: check-platforms
 check-platforms: ## Type-check the code for macOS and Windows
