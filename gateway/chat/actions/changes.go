@@ -82,11 +82,11 @@ func (c *Client) mayChange(change ChangeRequest) changeCheck {
 	}
 }
 
-// NeedsArchive reports whether a change of a message would wait for the archive, or for other
-// gateways.
+// NeedsArchive reports whether an addition to a message would wait for the archive, or for other
+// gateways. Open messages never count, because their writers send many small ones.
 func (a *Actions) NeedsArchive(channel, mid string) bool {
 	_, needsLookup := a.opts.History.Peek(channel, mid)
-	return needsLookup
+	return needsLookup && !a.opts.History.IsOpen(channel, mid)
 }
 
 // Change changes a message on behalf of a backend. It waits for the archive for up to [MaxWait].

@@ -91,8 +91,8 @@ func (a *Actions) KeyOwner(ctx context.Context, channel, mid string) (owner, key
 }
 
 // RepeatsStoredTurn is [history.History.RepeatsStoredTurn], after [Actions.AdmitOpen].
-func (a *Actions) RepeatsStoredTurn(ctx context.Context, channel, from, key string) (repeats, partial bool) {
-	return a.opts.History.RepeatsStoredTurn(ctx, channel, from, key)
+func (a *Actions) RepeatsStoredTurn(ctx context.Context, channel, from string, keys []string) (repeats, partial bool) {
+	return a.opts.History.RepeatsStoredTurn(ctx, channel, from, keys...)
 }
 
 // IDsOf is [history.History.IDsOf], after [Actions.AdmitOpen].

@@ -75,9 +75,11 @@ var errOverLimit = errors.New("too many channels are watched")
 // Read returns entries of the inbox. It also returns the cost of that, even if it fails. Unless
 // ctx is done already, it waits for as long as the database answers, up to a limit.
 func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxReply, cost int, _ *protocol.Error) {
-	in := w.all
-	err := in.opts.History.AwaitLostRows(ctx)
-	if err != nil || ctx.Err() != nil {
+	in, err := w.all, ctx.Err()
+	if err == nil {
+		err = in.opts.History.AwaitLostRows(ctx)
+	}
+	if err != nil {
 		return reply, 0, unavailable("the inbox cannot be read")
 	}
 	r, sorted, err := w.prepare(q) //nolint:contextcheck // a crowd needs more time

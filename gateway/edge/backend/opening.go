@@ -159,16 +159,11 @@ func (o *opening) checkTable(ctx context.Context) error {
 	if o.Type != hub.TypeTurn || o.isUnchecked {
 		return nil
 	}
-	for _, key := range o.keys {
-		repeats, isUnchecked := o.b.opts.Actions.RepeatsStoredTurn(ctx, o.Channel, o.From, key)
-		if repeats {
-			return keyReused("the turn or its writer")
-		}
-		if isUnchecked {
-			o.isUnchecked = true
-			break
-		}
+	repeats, isUnchecked := o.b.opts.Actions.RepeatsStoredTurn(ctx, o.Channel, o.From, o.keys)
+	if repeats {
+		return keyReused("the turn or its writer")
 	}
+	o.isUnchecked = isUnchecked
 	return nil
 }
 

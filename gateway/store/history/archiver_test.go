@@ -60,6 +60,7 @@ func TestDatabase(t *testing.T) {
 		{"lost commits during a split", testCutOffGatewayWaitsForLostRows},
 		{"unknown lost commits during a split", testCutOffGatewayDoubtsTheTableAfterAnOutage},
 		{"lost changes during a split", testCutOffGatewayBuildsOnNoOutdatedRow},
+		{"lost end during a split", testLargerSideWaitsForALostEnd},
 		{"no lost commits during a split", testLargerSideReadsAtOnceAfterAnOutage},
 		{"repeated requests", testRepeatsAreConfirmedByTheRow},
 		{"read positions", testReadPositionsComeFromTheTable},

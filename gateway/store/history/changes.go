@@ -45,7 +45,8 @@ func (h *History) Find(ctx context.Context, channel, mid string) (*message.Messa
 	return h.lookUp(ctx, channel, mid)
 }
 
-// lookUp returns a message from the memory or the archive, without waiting for other gateways.
+// lookUp returns a message from the memory or the archive. It only waits for other gateways right
+// after a failover.
 func (h *History) lookUp(ctx context.Context, channel, mid string) (*message.Message, error) {
 	if m, found := h.log.Find(channel, mid); found {
 		return &m, nil
@@ -53,7 +54,10 @@ func (h *History) lookUp(ctx context.Context, channel, mid string) (*message.Mes
 	if !h.IsKept(channel) {
 		return nil, ErrNotFound
 	}
-	m, err := h.findRow(ctx, channel, mid)
+	if err := h.AwaitLostRows(ctx); err != nil {
+		return nil, err
+	}
+	m, err := h.cfg.DB.Find(ctx, channel, mid)
 	if errors.Is(err, postgres.ErrUnknown) {
 		return nil, ErrNotFound
 	}
@@ -78,7 +82,7 @@ func (h *History) verify(ctx context.Context, m *message.Message) error {
 
 // withRow calls use with the row of a message, if it has one.
 func (h *History) withRow(ctx context.Context, m *message.Message, use func(row *message.Message)) error {
-	row, err := h.findRow(ctx, m.Channel, m.MID)
+	row, err := h.cfg.DB.Find(ctx, m.Channel, m.MID)
 	if err == nil {
 		use(&row)
 	} else if !errors.Is(err, postgres.ErrUnknown) {
@@ -93,8 +97,8 @@ func (h *History) Peek(channel, mid string) (_ *message.Message, needsLookup boo
 	if h == nil {
 		return nil, false
 	}
-	if _, isOpen := h.log.Opened(channel, mid, true); isOpen { // Find would read all its pieces
-		return nil, false
+	if o, isOpen := h.log.Opened(channel, mid, true); isOpen { // Find would read all its pieces
+		return nil, h.isDoubtful(&message.Message{Channel: channel, Position: o.Position})
 	}
 	if m, found := h.log.Find(channel, mid); found {
 		return &m, h.mayBeInOutbox(&m) || h.isDoubtful(&m) || h.mayHaveCopiesElsewhere(&m)

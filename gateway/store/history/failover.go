@@ -3,33 +3,28 @@ package history
 import (
 	"context"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
 // Right after a failover, a confirmed message or change may only be in another gateway's memory,
-// until that gateway writes it again. Reads of the table wait for it here.
+// until that gateway writes it again. Such a table still proves what it has, but not what it lacks.
 
 func (h *History) mayLackRows() bool {
 	return h.archiver.HasJustLostRows() || h.archiver.WasJustAway() && h.log.IsCutOff()
 }
 
+// mayMissLostRows reports whether the table may have lost changes that this memory lacks, too.
+func (h *History) mayMissLostRows() bool { return h.mayLackRows() && h.isApart() }
+
 // AwaitLostRows returns at once, except right after a failover. Then it waits until this gateway's
-// memory has what the table may have lost, or returns [ErrBehind].
+// memory has what the table may have lost, or returns [ErrBehind]. That takes up to a second,
+// whatever the deadline of ctx is.
 func (h *History) AwaitLostRows(ctx context.Context) error {
 	if !h.HasKeptChannels() || !h.mayLackRows() {
 		return nil
 	}
 	return h.sync(ctx)
-}
-
-// findRow is [postgres.DB.Find] after [History.AwaitLostRows].
-func (h *History) findRow(ctx context.Context, channel, mid string) (message.Message, error) {
-	if err := h.AwaitLostRows(ctx); err != nil {
-		return message.Message{}, err
-	}
-	return h.cfg.DB.Find(ctx, channel, mid)
 }
 
 // unwritten returns the tail of a channel, and the token of the batch before it. It waits like

@@ -2,6 +2,7 @@ package history
 
 import (
 	"context"
+	"errors"
 	"math"
 	"slices"
 	"sync"
@@ -149,7 +150,7 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 		r.recent = nil
 		return false
 	}
-	return isEnough
+	return isEnough && !errors.Is(err, ErrBehind)
 }
 
 // useRows makes the replay send some rows, which are listed oldest first. A row that is also in

@@ -70,8 +70,8 @@ func (h *History) watchKept(ctx context.Context) {
 	}
 }
 
-// endKept asks the table first, where a message may have ended already. Without an answer, those
-// whose row is known to be doubtful stay open.
+// endKept asks the table first, where a message may have ended already. Without an answer, and
+// right after an outage or a failover, those whose row is known to be doubtful stay open.
 func (h *History) endKept(ctx context.Context) {
 	abandoned, _ := h.abandoned()
 	var (
@@ -84,6 +84,7 @@ func (h *History) endKept(ctx context.Context) {
 	if len(mids) == 0 {
 		return
 	}
+	mayBeLost := h.archiver.HasJustLostRows() || h.archiver.WasJustAway()
 	err := h.tryRead(ctx, func(ctx context.Context) (err error) {
 		rows, err = h.cfg.DB.Changed(ctx, mids)
 		return err
@@ -97,7 +98,7 @@ func (h *History) endKept(ctx context.Context) {
 		case hasEnded:
 			h.applyToCopy(m, &row.Change, row.Payload)
 			h.applyToCopies(&m, &row.Change, row.Payload)
-		case err == nil || o.IsEvicted || !h.log.IsDoubtful(m.Channel, m.Position):
+		case err == nil && !mayBeLost || o.IsEvicted || !h.log.IsDoubtful(m.Channel, m.Position):
 			h.lose(o)
 		}
 	}

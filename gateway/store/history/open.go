@@ -197,10 +197,11 @@ func (h *History) followOthers(ctx context.Context, o log.Opened) error {
 	m := o.Message()
 	other, found := h.endedCopy(&m)
 	if !found && h.isDoubtful(&m) {
+		mayBeLost := h.mayMissLostRows()
 		err := h.tryRead(ctx, func(ctx context.Context) error {
 			return h.withRow(ctx, &m, func(row *message.Message) { other = *row })
 		})
-		if err != nil && h.isApart() {
+		if err != nil && h.isApart() || mayBeLost && other.Change.Kind == message.Original {
 			return ErrDatabase
 		}
 	}

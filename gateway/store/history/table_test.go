@@ -14,7 +14,6 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/store/marks"
@@ -294,108 +293,6 @@ func testPagesHaveNoHoles(t *testing.T, server *postgrestest.Conn) {
 	}
 	pass(2 * checkEvery)
 	require.Equal(t, []string{"a", "b", "c"}, mesh[1].page())
-}
-
-// failOverDuringSplit lets the table lose "b", which only the larger side of a split has. That side
-// is the last to reach the new server. before and after run around the loss.
-func failOverDuringSplit(t *testing.T, server *postgrestest.Conn, before, after func(alone *peer)) {
-	t.Helper()
-	mesh := startMesh(t, server, 0, 3)
-	first, alone := mesh[0], mesh[2]
-	first.mustStore("a")
-	pass(time.Second)
-	alone.cutOff()
-	pass(10 * time.Second)
-	last := server.SQL("SELECT max(n) FROM starling.progress")[0]
-	first.mustStore("b")
-	before(alone)
-	mesh[0].isDown.Store(true)
-	mesh[1].isDown.Store(true)
-	server.SQL("DELETE FROM starling.messages WHERE mid <> 'a'; DELETE FROM starling.progress WHERE n > " + last)
-	pass(2 * checkEvery)
-	after(alone)
-	pass(checkEvery)
-
-	_, err := alone.Page(t.Context(), Query{Channel: "r", Limit: 10, Bytes: 1000})
-	require.ErrorIs(t, err, ErrBehind)
-	_, replay := alone.join(10)
-	require.True(t, replay.Partial)
-	_, _, _, err = alone.Unread(t.Context(), "reader", []string{"r"})
-	assert.ErrorIs(t, err, ErrBehind)
-	_, partial := alone.RepeatsStoredTurn(t.Context(), "r", "ann", "key")
-	assert.True(t, partial, "a lost row may have the key")
-
-	first.isDown.Store(false)
-	pass(6 * time.Second)
-	require.Subset(t, alone.page(), []string{"a", "b"})
-	unread, _, _, err := alone.Unread(t.Context(), "reader", []string{"r"})
-	require.NoError(t, err)
-	require.Len(t, alone.page(), unread["r"])
-}
-
-// The larger side of a split ends an answer and deletes a message. A failover undoes both in the
-// table, and the other side is the first to reach the new server.
-func testCutOffGatewayBuildsOnNoOutdatedRow(t *testing.T, server *postgrestest.Conn) {
-	mesh := startMesh(t, server, 0, 3)
-	first, alone := mesh[0], mesh[2]
-	first.open("answer", "", time.Minute)
-	alone.cutOff()
-	pass(10 * time.Second)
-	first.mustStore("deleted")
-	last := server.SQL("SELECT max(n) FROM starling.progress")[0]
-	server.SQL("CREATE TABLE starling.standby AS TABLE starling.messages")
-	alone.isDown.Store(true)
-	require.NoError(t, first.change("deleted", nil))
-	grown, err := first.finishWith("answer", "text", message.Done)
-	require.NoError(t, err)
-	require.False(t, grown.Partial)
-
-	mesh[0].isDown.Store(true)
-	mesh[1].isDown.Store(true)
-	server.SQL(`TRUNCATE starling.messages; INSERT INTO starling.messages TABLE starling.standby;
-		DELETE FROM starling.progress WHERE n > ` + last)
-	pass(2 * checkEvery)
-	alone.isDown.Store(false)
-	pass(2 * checkEvery)
-	_, err = alone.Find(t.Context(), "r", "deleted")
-	assert.ErrorIs(t, err, ErrBehind)
-	_, err = alone.finishWith("answer", "", message.Stopped)
-	assert.ErrorIs(t, err, ErrDatabase)
-
-	first.isDown.Store(false)
-	pass(6 * time.Second)
-	grown, err = alone.finishWith("answer", "", message.Stopped)
-	require.NoError(t, err)
-	assert.Equal(t, message.Done, grown.State)
-	assert.Contains(t, server.SQL(endOfRow), `done["text"]`)
-	m, err := alone.Find(t.Context(), "r", "deleted")
-	require.NoError(t, err)
-	assert.True(t, m.IsDeleted())
-}
-
-// A zone fails with a gateway and the database's primary, but no commit is lost.
-func testLargerSideReadsAtOnceAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
-	mesh := startMesh(t, server, 0, 3)
-	mesh[0].mustStore("a")
-	mesh[2].cutOff()
-	mesh[0].isDown.Store(true)
-	pass(2 * checkEvery)
-	mesh[0].isDown.Store(false)
-	pass(checkEvery)
-	require.Equal(t, []string{"a"}, mesh[0].page())
-}
-
-func testCutOffGatewayWaitsForLostRows(t *testing.T, server *postgrestest.Conn) {
-	failOverDuringSplit(t, server, func(alone *peer) {
-		require.True(t, alone.store("own", hub.PublishOptions{}))
-		pass(3 * time.Second) // it writes a batch, whose loss it can notice
-	}, func(*peer) {})
-}
-
-func testCutOffGatewayDoubtsTheTableAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
-	failOverDuringSplit(t, server,
-		func(alone *peer) { alone.isDown.Store(true) },
-		func(alone *peer) { alone.isDown.Store(false) })
 }
 
 // The first attempt of a request has left the full memory before it was written. Its repetition is

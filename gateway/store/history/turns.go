@@ -23,21 +23,24 @@ func (h *History) RepeatsTurn(channel, from, key string) bool {
 	return repeatsTurn(list, from, key)
 }
 
-// RepeatsStoredTurn is [History.RepeatsTurn] for the table. partial is set if that has not
-// answered.
-func (h *History) RepeatsStoredTurn(ctx context.Context, channel, from, key string) (repeats, partial bool) {
+// RepeatsStoredTurn is [History.RepeatsTurn] for the table, and for any of several keys. partial is
+// set if the table has not answered, or may have lost the turn in a failover.
+func (h *History) RepeatsStoredTurn(ctx context.Context, channel, from string, keys ...string) (repeats, partial bool) {
 	if !h.IsKept(channel) {
 		return false, false
 	}
-	err := h.tryRead(ctx, func(ctx context.Context) error {
-		if err := h.AwaitLostRows(ctx); err != nil {
+	mayBeLost := len(keys) > 0 && h.mayMissLostRows()
+	for _, key := range keys {
+		err := h.tryRead(ctx, func(ctx context.Context) error {
+			rows, err := h.cfg.DB.TurnsWithKey(ctx, channel, key)
+			repeats = repeatsTurn(rows, from, key)
 			return err
+		})
+		if repeats || err != nil {
+			return repeats, err != nil
 		}
-		rows, err := h.cfg.DB.TurnsWithKey(ctx, channel, key)
-		repeats = repeatsTurn(rows, from, key)
-		return err
-	})
-	return repeats, err != nil
+	}
+	return false, mayBeLost
 }
 
 // HasAllSince reports whether memory has a message, and so all later ones of its channel.

@@ -26,7 +26,8 @@ func (s *State) HasJustLostRows() bool {
 }
 
 // noteLoss records a new [Status.Epoch]. The wait begins now, because the clock that has set the
-// epoch may be wrong. But a new gateway also hears of losses from long before its start.
+// epoch may be wrong. A loss from before this gateway started keeps its time, or each new gateway
+// would wait.
 func (f *failover) noteLoss(epoch uint64, now time.Time) {
 	f.lost = time.UnixMilli(int64(epoch))
 	if f.lost.After(f.started) {

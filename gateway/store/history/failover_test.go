@@ -1,0 +1,160 @@
+package history
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/hub"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// failOverDuringSplit lets the table lose "b", which only the larger side of a split has. That side
+// is the last to reach the new server. before and after run around the loss.
+func failOverDuringSplit(t *testing.T, server *postgrestest.Conn, before, after func(alone *peer)) {
+	t.Helper()
+	mesh := startMesh(t, server, 0, 3)
+	first, alone := mesh[0], mesh[2]
+	first.mustStore("a")
+	pass(time.Second)
+	alone.cutOff()
+	pass(10 * time.Second)
+	last := server.SQL("SELECT max(n) FROM starling.progress")[0]
+	first.mustStore("b")
+	before(alone)
+	mesh[0].isDown.Store(true)
+	mesh[1].isDown.Store(true)
+	server.SQL("DELETE FROM starling.messages WHERE mid <> 'a'; DELETE FROM starling.progress WHERE n > " + last)
+	pass(2 * checkEvery)
+	after(alone)
+	pass(checkEvery)
+
+	_, err := alone.Page(t.Context(), Query{Channel: "r", Limit: 10, Bytes: 1000})
+	require.ErrorIs(t, err, ErrBehind)
+	_, replay := alone.join(10)
+	require.True(t, replay.Partial)
+	_, _, _, err = alone.Unread(t.Context(), "reader", []string{"r"})
+	assert.ErrorIs(t, err, ErrBehind)
+	_, partial := alone.RepeatsStoredTurn(t.Context(), "r", "ann", "key")
+	assert.True(t, partial, "a lost row may have the key")
+
+	first.isDown.Store(false)
+	pass(6 * time.Second)
+	require.Subset(t, alone.page(), []string{"a", "b"})
+	unread, _, _, err := alone.Unread(t.Context(), "reader", []string{"r"})
+	require.NoError(t, err)
+	require.Len(t, alone.page(), unread["r"])
+}
+
+// The larger side of a split ends an answer and deletes a message. A failover undoes both in the
+// table, and the other side is the first to reach the new server.
+func testCutOffGatewayBuildsOnNoOutdatedRow(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	first, alone := mesh[0], mesh[2]
+	first.open("answer", "", time.Minute)
+	first.mustStore("gone")
+	alone.cutOff()
+	pass(10 * time.Second)
+	_, mustWait := alone.Peek("r", "answer")
+	require.True(t, mustWait, "a change reads the row")
+	require.NoError(t, first.change("gone", nil))
+	opening, err := message.Opening(nil)
+	require.NoError(t, err)
+	turn := hub.PublishOptions{MID: "turn", From: "ann", Key: "used", Lease: time.Minute}
+	_, err = first.hub.Publish("r", hub.TypeTurn, opening, turn)
+	require.NoError(t, err)
+	first.mustStore("deleted")
+	last := server.SQL("SELECT max(n) FROM starling.progress")[0]
+	server.SQL("CREATE TABLE starling.standby AS TABLE starling.messages")
+	alone.isDown.Store(true)
+	require.NoError(t, first.change("deleted", nil))
+	grown, err := first.finishWith("answer", "text", message.Done)
+	require.NoError(t, err)
+	require.False(t, grown.Partial)
+
+	mesh[0].isDown.Store(true)
+	mesh[1].isDown.Store(true)
+	restoreStandby(server, last)
+	pass(2 * checkEvery)
+	alone.isDown.Store(false)
+	pass(2 * checkEvery)
+	_, err = alone.Find(t.Context(), "r", "deleted")
+	assert.ErrorIs(t, err, ErrBehind)
+	_, err = alone.finishWith("answer", "", message.Stopped)
+	assert.ErrorIs(t, err, ErrDatabase)
+
+	// The rows that the table still has count as before.
+	assert.ErrorIs(t, alone.change("gone", []byte(`"edited"`)), ErrNotFound)
+	repeats, _ := alone.RepeatsStoredTurn(t.Context(), "r", "ben", "unused", "used")
+	assert.True(t, repeats)
+
+	first.isDown.Store(false)
+	pass(6 * time.Second)
+	grown, err = alone.finishWith("answer", "", message.Stopped)
+	require.NoError(t, err)
+	assert.Equal(t, message.Done, grown.State)
+	assert.Contains(t, server.SQL(endOfRow), `done["text"]`)
+	m, err := alone.Find(t.Context(), "r", "deleted")
+	require.NoError(t, err)
+	assert.True(t, m.IsDeleted())
+}
+
+// A gateway that is cut off ends an answer, and a failover loses that. The others have no writer.
+func testLargerSideWaitsForALostEnd(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	alone := mesh[2]
+	alone.open("answer", "", 30*time.Second)
+	alone.cutOff()
+	last := server.SQL("SELECT max(n) FROM starling.progress")[0]
+	server.SQL("CREATE TABLE starling.standby AS TABLE starling.messages")
+	_, err := alone.finishWith("answer", "text", message.Done)
+	require.NoError(t, err)
+	pass(10 * time.Second)
+	mesh[0].mustStore("later")
+
+	for _, p := range mesh {
+		p.isDown.Store(true)
+	}
+	restoreStandby(server, last)
+	pass(time.Minute)
+	mesh[0].isDown.Store(false)
+	pass(3 * time.Second)
+	alone.isDown.Store(false)
+	pass(10 * time.Second)
+	require.Zero(t, mesh[0].ends.Load(), "it was reported as lost")
+	require.Contains(t, server.SQL(endOfRow), `done["text"]`)
+}
+
+// restoreStandby replaces the messages with their copy from the time of a batch.
+func restoreStandby(server *postgrestest.Conn, batch string) {
+	server.SQL(`TRUNCATE starling.messages; INSERT INTO starling.messages TABLE starling.standby;
+		DELETE FROM starling.progress WHERE n > ` + batch)
+}
+
+// A zone fails with a gateway and the database's primary, but no commit is lost.
+func testLargerSideReadsAtOnceAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	mesh[0].mustStore("a")
+	mesh[2].cutOff()
+	mesh[0].isDown.Store(true)
+	pass(2 * checkEvery)
+	mesh[0].isDown.Store(false)
+	pass(checkEvery)
+	require.Equal(t, []string{"a"}, mesh[0].page())
+}
+
+func testCutOffGatewayWaitsForLostRows(t *testing.T, server *postgrestest.Conn) {
+	failOverDuringSplit(t, server, func(alone *peer) {
+		require.True(t, alone.store("own", hub.PublishOptions{}))
+		pass(3 * time.Second) // it writes a batch, whose loss it can notice
+	}, func(*peer) {})
+}
+
+func testCutOffGatewayDoubtsTheTableAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
+	failOverDuringSplit(t, server,
+		func(alone *peer) { alone.isDown.Store(true) },
+		func(alone *peer) { alone.isDown.Store(false) })
+}
