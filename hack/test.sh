@@ -97,8 +97,8 @@ some_tests() {
 go_test() {
   local cgo=0
   if [ "${1:-}" = -race ]; then cgo=1; fi
-  # `make lint` runs vet. The linker is faster if it collects less garbage.
-  CGO_ENABLED=$cgo go test -vet=off -toolexec 'env GOGC=400' -timeout 20m "$@" 2>&1 | tee -a "$log"
+  # `make lint` runs vet. The tools and the tests are faster if they collect less garbage.
+  CGO_ENABLED=$cgo GOGC=400 go test -vet=off -timeout 20m "$@" 2>&1 | tee -a "$log"
 }
 
 # envtest tests the operator on a real kube-apiserver and etcd.
