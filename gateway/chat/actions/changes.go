@@ -83,10 +83,13 @@ func (c *Client) mayChange(change ChangeRequest) changeCheck {
 }
 
 // NeedsArchive reports whether an addition to a message would wait for the archive, or for other
-// gateways. Open messages never count, because their writers send many small ones.
+// gateways. Open messages never count, because their writers send many small additions.
 func (a *Actions) NeedsArchive(channel, mid string) bool {
+	if a.IsOpen(channel, mid) {
+		return false
+	}
 	_, needsLookup := a.opts.History.Peek(channel, mid)
-	return needsLookup && !a.opts.History.IsOpen(channel, mid)
+	return needsLookup
 }
 
 // Change changes a message on behalf of a backend. It waits for the archive for up to [MaxWait].

@@ -32,7 +32,7 @@ type opening struct {
 	continued []string
 	// keys are the forms that its key can have in earlier openings. It is published with one of them.
 	keys []string
-	// isUnchecked is set if the database could not be checked for a turn with the key.
+	// isUnchecked is set if the database cannot confirm that no turn has the key.
 	isUnchecked bool
 	// isContested is set while other gateways may accept the key, too.
 	isContested bool
@@ -90,7 +90,7 @@ func (o *opening) admit(ctx context.Context) error {
 		return err
 	}
 	if o.isUnchecked && o.mayRepeatTools() {
-		return undecided("the database does not answer whether this answer was already continued")
+		return undecided("the database cannot confirm whether this answer was already continued")
 	}
 	heard, err := o.b.claim(ctx, o.Message, o.keys)
 	if err != nil {

@@ -61,6 +61,7 @@ func TestDatabase(t *testing.T) {
 		{"unknown lost commits during a split", testCutOffGatewayDoubtsTheTableAfterAnOutage},
 		{"lost changes during a split", testCutOffGatewayBuildsOnNoOutdatedRow},
 		{"lost end during a split", testLargerSideWaitsForALostEnd},
+		{"end after an outage during a split", testWriterEndsItsAnswerAtOnceAfterAnOutage},
 		{"no lost commits during a split", testLargerSideReadsAtOnceAfterAnOutage},
 		{"repeated requests", testRepeatsAreConfirmedByTheRow},
 		{"read positions", testReadPositionsComeFromTheTable},

@@ -8,17 +8,16 @@ import (
 )
 
 // Right after a failover, a confirmed message or change may only be in another gateway's memory,
-// until that gateway writes it again. Such a table still proves what it has, but not what it lacks.
+// until that gateway writes it again.
 
+// mayLackRows reports whether that may be so now. A gateway that is cut off cannot notice the loss
+// of the others' batches, so it takes each outage for a failover.
 func (h *History) mayLackRows() bool {
 	return h.archiver.HasJustLostRows() || h.archiver.WasJustAway() && h.log.IsCutOff()
 }
 
-// mayMissLostRows reports whether the table may have lost changes that this memory lacks, too.
-func (h *History) mayMissLostRows() bool { return h.mayLackRows() && h.isApart() }
-
-// AwaitLostRows returns at once, except right after a failover. Then it waits until this gateway's
-// memory has what the table may have lost, or returns [ErrBehind]. That takes up to a second,
+// AwaitLostRows returns at once, except right after a failover. Then it waits until this gateway
+// has the messages of all others in the mesh, or returns [ErrBehind]. That takes up to a second,
 // whatever the deadline of ctx is.
 func (h *History) AwaitLostRows(ctx context.Context) error {
 	if !h.HasKeptChannels() || !h.mayLackRows() {

@@ -122,10 +122,26 @@ func testLargerSideWaitsForALostEnd(t *testing.T, server *postgrestest.Conn) {
 	pass(time.Minute)
 	mesh[0].isDown.Store(false)
 	pass(3 * time.Second)
+	_, err = mesh[0].finishWith("answer", "", message.Stopped)
+	require.ErrorIs(t, err, ErrDatabase)
 	alone.isDown.Store(false)
 	pass(10 * time.Second)
 	require.Zero(t, mesh[0].ends.Load(), "it was reported as lost")
 	require.Contains(t, server.SQL(endOfRow), `done["text"]`)
+}
+
+// One of two gateways vanishes with the database's primary.
+func testWriterEndsItsAnswerAtOnceAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 2)
+	mesh[0].open("answer", "", time.Minute)
+	mesh[1].cutOff()
+	mesh[0].isDown.Store(true)
+	pass(2 * checkEvery)
+	mesh[0].isDown.Store(false)
+	pass(checkEvery)
+	grown, err := mesh[0].finishWith("answer", "text", message.Done)
+	require.NoError(t, err)
+	require.Equal(t, message.Done, grown.State)
 }
 
 // restoreStandby replaces the messages with their copy from the time of a batch.

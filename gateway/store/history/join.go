@@ -150,7 +150,7 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 		r.recent = nil
 		return false
 	}
-	return isEnough && !errors.Is(err, ErrBehind)
+	return isEnough && !errors.Is(err, ErrBehind) // a silent gateway may have more
 }
 
 // useRows makes the replay send some rows, which are listed oldest first. A row that is also in

@@ -8,6 +8,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 )
 
@@ -60,19 +61,23 @@ func (h *History) mayBeWrittenOutside(m *message.Message, o log.Opened) bool {
 
 // watchKept ends the abandoned messages of kept channels until ctx is done.
 func (h *History) watchKept(ctx context.Context) {
+	var failed time.Time // any failure may be a failover that nobody has noticed yet
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-h.wakeKept:
-			h.endKept(ctx)
+			mayBeLost := h.archiver.HasJustLostRows() || time.Since(failed) < archiver.RewriteTime
+			if err := h.endKept(ctx, mayBeLost); err != nil {
+				failed = time.Now()
+			}
 		}
 	}
 }
 
-// endKept asks the table first, where a message may have ended already. Without an answer, and
-// right after an outage or a failover, those whose row is known to be doubtful stay open.
-func (h *History) endKept(ctx context.Context) {
+// endKept asks the table first, where a message may have ended already. If the table fails, or may
+// have lost an end, those whose row is known to be doubtful stay open.
+func (h *History) endKept(ctx context.Context, mayBeLost bool) error {
 	abandoned, _ := h.abandoned()
 	var (
 		mids []string
@@ -82,9 +87,8 @@ func (h *History) endKept(ctx context.Context) {
 		mids = append(mids, o.Message().MID)
 	}
 	if len(mids) == 0 {
-		return
+		return nil
 	}
-	mayBeLost := h.archiver.HasJustLostRows() || h.archiver.WasJustAway()
 	err := h.tryRead(ctx, func(ctx context.Context) (err error) {
 		rows, err = h.cfg.DB.Changed(ctx, mids)
 		return err
@@ -102,6 +106,7 @@ func (h *History) endKept(ctx context.Context) {
 			h.lose(o)
 		}
 	}
+	return err
 }
 
 // lose ends a message as lost, unless a copy of it has ended.

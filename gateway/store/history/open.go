@@ -148,7 +148,7 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 	if o, isOpen := h.log.Opened(a.Channel, a.MID, false); isOpen && state != "" {
 		o = h.writtenCopy(o)
 		isRepeated, ended = false, o.Message().MID
-		if err := h.followOthers(ctx, o); err != nil {
+		if err := h.followOthers(ctx, o, state); err != nil {
 			return Grown{}, err
 		}
 		if err := h.end(o, state, a); err != nil && !errors.Is(err, ErrNotFound) {
@@ -193,11 +193,13 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 // followOthers looks for an end of an open message that this gateway has missed: that of a copy or,
 // if the memory is in doubt, that in the row. It applies such an end, because a second one could
 // replace an end that was confirmed.
-func (h *History) followOthers(ctx context.Context, o log.Opened) error {
+func (h *History) followOthers(ctx context.Context, o log.Opened, state message.State) error {
 	m := o.Message()
 	other, found := h.endedCopy(&m)
 	if !found && h.isDoubtful(&m) {
-		mayBeLost := h.mayMissLostRows()
+		// A stop could replace a complete answer that a failover has just lost. Other ends are not
+		// refused for that, because their writer would give up, and the answer would end as lost.
+		mayBeLost := state == message.Stopped && h.mayLackRows()
 		err := h.tryRead(ctx, func(ctx context.Context) error {
 			return h.withRow(ctx, &m, func(row *message.Message) { other = *row })
 		})

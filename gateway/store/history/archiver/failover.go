@@ -5,8 +5,8 @@ import "time"
 // A failover can lose rows, which the gateways then write again from memory. A gateway only
 // notices the loss of batches that it has heard of. This file says when more rows may be missing.
 
-// rewriteTime is how long other gateways get to notice a failover, and to write the lost rows.
-const rewriteTime = 5 * time.Second
+// RewriteTime is how long other gateways get to notice a failover, and to write the lost rows.
+const RewriteTime = 5 * time.Second
 
 // failover has the latest signs of a failover.
 type failover struct {
@@ -18,11 +18,11 @@ type failover struct {
 	returned time.Time
 }
 
-// HasJustLostRows reports whether any gateway has noticed lost rows within rewriteTime.
+// HasJustLostRows reports whether any gateway has noticed lost rows within RewriteTime.
 func (s *State) HasJustLostRows() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.cfg.Now().Sub(s.failover.lost) < rewriteTime
+	return s.cfg.Now().Sub(s.failover.lost) < RewriteTime
 }
 
 // noteLoss records a new [Status.Epoch]. The wait begins now, because the clock that has set the
@@ -40,7 +40,7 @@ func (f *failover) noteLoss(epoch uint64, now time.Time) {
 func (s *State) WasJustAway() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.failover.isAway || s.cfg.Now().Sub(s.failover.returned) < rewriteTime
+	return s.failover.isAway || s.cfg.Now().Sub(s.failover.returned) < RewriteTime
 }
 
 // noteAway records an outage, which [State.Reached] ends.
