@@ -19,10 +19,10 @@ var excuses = []struct {
 	page, sentence string
 }{
 	{(*model).unconfirmed, "failures.md", "It is missing in the history if the gateway then crashes"},
-	{(*model).failedOver, "failures.md", "that they have in memory. The rest is lost"},
+	{(*model).failedOver, "failures.md", "from their memory. The rest is lost"},
 	{(*model).mayLose, "failures.md", "the table `starling.gaps` says when they were sent"},
 	{(*model).forgotten, "failures.md", "The history is gone, unless you keep it in a database"},
-	{(*model).onItsWay, "failures.md", "Unread counts lag until the messages arrive"},
+	{(*model).onItsWay, "failures.md", "Unread counts lag until then"},
 	{(*model).keyForgotten, "http-api.md", "For two minutes, no gateway publishes it again"},
 	{(*model).retriedBlindly, "failures.md", "A retry of an earlier message is delivered again, even if that was deleted"},
 	{(*model).storedAfter, "failures.md", "Once all gateways have stopped, retrying a lost message publishes it again"},
@@ -34,12 +34,12 @@ var excuses = []struct {
 	{(*model).stranded, "failures.md", "a gateway stops while it is cut off"},
 	{(*model).retriedAcross, "failures.md", "subscribers get one if a publish and its retry reach different sides"},
 	{(*model).endsBy, "failures.md", "with its text so far. Splits and rollouts delay that"},
-	{(*model).answerFailedOver, "failures.md", "that they have in memory. The rest is lost"},
+	{(*model).answerFailedOver, "failures.md", "from their memory. The rest is lost"},
 	{(*model).itemsLost, "failures.md", "As long as any one gateway survives, appends that were confirmed"},
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},
 	{(*model).noticedAgain, "failures.md", "The latest notices can arrive again"},
 	{(*model).removedLate, "failures.md", "later messages from SQL, which wait only 2.5 s for that gateway"},
-	{(*episode).mayHaveLostCommits, "failures.md", "Recent changes of memberships are undone"},
+	{(*episode).mayHaveLostCommits, "failures.md", "Recent membership changes are undone"},
 }
 
 func TestEachExcuseIsDocumented(t *testing.T) {
