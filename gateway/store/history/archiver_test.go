@@ -62,6 +62,7 @@ func TestDatabase(t *testing.T) {
 		{"lost changes during a split", testCutOffGatewayBuildsOnNoOutdatedRow},
 		{"lost end during a split", testLargerSideWaitsForALostEnd},
 		{"end after an outage during a split", testWriterEndsItsAnswerAtOnceAfterAnOutage},
+		{"join after lost commits", testJoinOnTheLargerSideIsPartialAfterALoss},
 		{"no lost commits during a split", testLargerSideReadsAtOnceAfterAnOutage},
 		{"repeated requests", testRepeatsAreConfirmedByTheRow},
 		{"read positions", testReadPositionsComeFromTheTable},

@@ -10,8 +10,8 @@ import (
 // Right after a failover, a confirmed message or change may only be in another gateway's memory,
 // until that gateway writes it again.
 
-// mayLackRows reports whether that may be so now. A gateway that is cut off cannot notice the loss
-// of the others' batches, so it takes each outage for a failover.
+// mayLackRows reports whether a failover may just have lost rows. A gateway that is cut off cannot
+// notice the loss of the others' batches, so it treats each outage as such a failover.
 func (h *History) mayLackRows() bool {
 	return h.archiver.HasJustLostRows() || h.archiver.WasJustAway() && h.log.IsCutOff()
 }

@@ -150,6 +150,19 @@ func restoreStandby(server *postgrestest.Conn, batch string) {
 		DELETE FROM starling.progress WHERE n > ` + batch)
 }
 
+// The silent gateway may have newer messages, which the table has lost.
+func testJoinOnTheLargerSideIsPartialAfterALoss(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	mesh[0].mustStore("a")
+	last := server.SQL("SELECT max(n) FROM starling.progress")[0]
+	mesh[0].mustStore("b")
+	mesh[2].cutOff()
+	server.SQL("DELETE FROM starling.messages WHERE mid = 'b'; DELETE FROM starling.progress WHERE n > " + last)
+	pass(2 * checkEvery)
+	_, replay := mesh[0].join(1)
+	require.True(t, replay.Partial)
+}
+
 // A zone fails with a gateway and the database's primary, but no commit is lost.
 func testLargerSideReadsAtOnceAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 3)
