@@ -47,6 +47,7 @@ func TestDatabase(t *testing.T) {
 		{"erase before a failover", testErasureOutlivesAFailover},
 		{"read after an erasure", testRestartDeletesNoLaterRead},
 		{"edits in an unnoticed overlap", testEditThatLosesIsPartial},
+		{"edit after lost edits", testEditOutranksLostEdits},
 		{"late frames after a split", testLateFramesShowNoDeletedText},
 		{"pending deletion", testJoinDuringDeletion},
 		{"partial join", testJoinWithoutTheDatabase},

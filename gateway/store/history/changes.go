@@ -211,6 +211,10 @@ func (h *History) store(m *message.Message, c *message.Change, payload json.RawM
 			err = ErrNotFound
 			return false
 		}
+		if c.Kind == message.Edit && c.Rev == 0 {
+			// Subscribers may have edits that never reached the row, and ignore lower revisions.
+			rev = max(rev, h.log.RemovedRevision(m.Position)+1)
+		}
 		c.Rev = rev
 		change.Change.Rev, change.Change.Position.At = c.Rev, time.Now().UnixMilli()
 		hasEffect := message.Apply(new(*m), &change)

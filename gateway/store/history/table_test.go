@@ -260,6 +260,35 @@ func testEditThatLosesIsPartial(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, []string{"later"}, next.page())
 }
 
+// Two edits leave the full memory before they are written. Subscribers have got them, and would
+// ignore an edit with a lower revision.
+func testEditOutranksLostEdits(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 2)
+	mesh[0].mustStore("a")
+	for _, p := range mesh {
+		p.isDown.Store(true)
+	}
+	require.True(t, mesh[0].alter("a", "lost"))
+	require.True(t, mesh[0].alter("a", "also lost"))
+	for i := range 10 {
+		_, err := mesh[0].hub.Publish("s", "chat", strings.Repeat("x", 300_000), hub.PublishOptions{MID: fmt.Sprint(i)})
+		require.NoError(t, err)
+	}
+	for _, p := range mesh {
+		p.isDown.Store(false)
+	}
+	pass(5 * time.Second)
+	const revision = "SELECT rev FROM starling.messages WHERE mid = 'a'"
+	require.Equal(t, []string{"0"}, server.SQL(revision))
+
+	_, joined := mesh[1].join(10)
+	require.False(t, mesh[0].alter("a", "confirmed"))
+	assert.Equal(t, []string{"3"}, server.SQL(revision))
+	missed, isRecovered := mesh[1].texts(Resumption{After: joined.Offset})
+	assert.True(t, isRecovered)
+	assert.Len(t, missed, 1)
+}
+
 // The network repairs itself after a gateway was given up, and delivers frames that it has held.
 func testLateFramesShowNoDeletedText(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 3)

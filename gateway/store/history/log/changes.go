@@ -157,8 +157,24 @@ func (l *Log) isOvertaken(o *gateway, m *message.Message) bool {
 	})
 }
 
+// RemovedRevision returns the highest revision of a message that has recently left the memory. It
+// returns 0 if there is none, or if the message is still in memory.
+func (l *Log) RemovedRevision(p message.Position) (rev uint64) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.at(p) != nil {
+		return 0
+	}
+	for _, x := range l.changes.removed {
+		if x.target == p {
+			rev = max(rev, x.rev)
+		}
+	}
+	return rev
+}
+
 // noteOvertaken is called for each entry that leaves the memory. It remembers changes for
-// [Log.isOvertaken].
+// [Log.isOvertaken] and [Log.RemovedRevision].
 func (l *Log) noteOvertaken(e *entry) {
 	to, isChange := l.changes.targets[e]
 	if !isChange {
