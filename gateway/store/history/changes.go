@@ -171,6 +171,9 @@ func (h *History) Change(
 	if m.Key != "" { // it may have a copy that still waits for a batch
 		h.CatchUp(ctx, m.Channel)
 	}
+	if c.Kind == message.Edit { // subscribers may have edits that the row lacks, and ignore lower revisions
+		raiseRevision(m, h.log.RemovedRevision(m.Position))
+	}
 	if err := h.apply(m, c, payload); err != nil {
 		return err
 	}
@@ -211,10 +214,6 @@ func (h *History) store(m *message.Message, c *message.Change, payload json.RawM
 			err = ErrNotFound
 			return false
 		}
-		if c.Kind == message.Edit && c.Rev == 0 {
-			// Subscribers may have edits that never reached the row, and ignore lower revisions.
-			rev = max(rev, h.log.RemovedRevision(m.Position)+1)
-		}
 		c.Rev = rev
 		change.Change.Rev, change.Change.Position.At = c.Rev, time.Now().UnixMilli()
 		hasEffect := message.Apply(new(*m), &change)
@@ -238,6 +237,13 @@ func (h *History) store(m *message.Message, c *message.Change, payload json.RawM
 		return true
 	})
 	return err
+}
+
+// raiseRevision makes the next edit of a message come after a revision.
+func raiseRevision(m *message.Message, rev uint64) {
+	if !m.IsDeleted() && rev > m.Change.Rev {
+		m.Change.Kind, m.Change.Rev = message.Edit, rev
+	}
 }
 
 // revisionFor returns the revision that a change gives a message, unless it comes too late.

@@ -119,8 +119,8 @@ func (h *History) applyToCopies(
 // applyToCopy applies a change to one copy. If that has missed earlier edits, it still gets the
 // change's revision. Edits of an opened copy are not reported, because a message has only one end.
 func (h *History) applyToCopy(x message.Message, c *message.Change, payload json.RawMessage) {
-	if c.Kind == message.Edit && !x.IsDeleted() && c.Rev > x.Change.Rev+1 {
-		x.Change.Kind, x.Change.Rev = message.Edit, c.Rev-1
+	if c.Kind == message.Edit && c.Rev > 0 {
+		raiseRevision(&x, c.Rev-1)
 	}
 	change, isNews := message.Change{Kind: c.Kind, By: c.By}, x.Growth == nil || c.Kind != message.Edit
 	if !isNews && x.IsOpen() {

@@ -157,8 +157,8 @@ func (l *Log) isOvertaken(o *gateway, m *message.Message) bool {
 	})
 }
 
-// RemovedRevision returns the highest revision of a message that has recently left the memory. It
-// returns 0 if there is none, or if the message is still in memory.
+// RemovedRevision returns the highest revision among a message's changes that have recently left
+// the memory. It returns 0 if there are none, or if the message is still in memory.
 func (l *Log) RemovedRevision(p message.Position) (rev uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
