@@ -64,6 +64,7 @@ func TestDatabase(t *testing.T) {
 		{"lost end during a split", testLargerSideWaitsForALostEnd},
 		{"end after an outage during a split", testWriterEndsItsAnswerAtOnceAfterAnOutage},
 		{"join after lost commits", testJoinOnTheLargerSideIsPartialAfterALoss},
+		{"lease after an outage during a split", testLeaseEndsJustAfterAnOutage},
 		{"no lost commits during a split", testLargerSideReadsAtOnceAfterAnOutage},
 		{"repeated requests", testRepeatsAreConfirmedByTheRow},
 		{"read positions", testReadPositionsComeFromTheTable},

@@ -130,18 +130,40 @@ func testLargerSideWaitsForALostEnd(t *testing.T, server *postgrestest.Conn) {
 	require.Contains(t, server.SQL(endOfRow), `done["text"]`)
 }
 
+// The larger side notices no loss, and the lease ends there just after the database has returned.
+func testLeaseEndsJustAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 3)
+	alone, leaseEnds := mesh[2], time.Now().Add(time.Minute)
+	alone.open("answer", "", time.Minute)
+	alone.cutOff()
+	require.True(t, alone.store("own", hub.PublishOptions{}))
+	pass(10 * time.Second)
+	for _, p := range mesh {
+		p.isDown.Store(true)
+	}
+	pass(time.Until(leaseEnds) - time.Second)
+	mesh[0].isDown.Store(false)
+	pass(4 * time.Second)
+	require.Zero(t, mesh[0].ends.Load(), "the other side has had no time to write its end")
+	pass(5 * time.Second)
+	require.EqualValues(t, 1, mesh[0].ends.Load())
+}
+
 // One of two gateways vanishes with the database's primary.
 func testWriterEndsItsAnswerAtOnceAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 2)
-	mesh[0].open("answer", "", time.Minute)
+	mesh[0].open("done", "", time.Minute)
+	mesh[0].open("stopped", "", time.Minute)
 	mesh[1].cutOff()
 	mesh[0].isDown.Store(true)
 	pass(2 * checkEvery)
 	mesh[0].isDown.Store(false)
 	pass(checkEvery)
-	grown, err := mesh[0].finishWith("answer", "text", message.Done)
-	require.NoError(t, err)
-	require.Equal(t, message.Done, grown.State)
+	for _, state := range []message.State{message.Stopped, message.Done} {
+		grown, err := mesh[0].finishWith(string(state), "text", state)
+		require.NoError(t, err)
+		require.Equal(t, state, grown.State)
+	}
 }
 
 // restoreStandby replaces the messages with their copy from the time of a batch.

@@ -61,16 +61,23 @@ func (h *History) mayBeWrittenOutside(m *message.Message, o log.Opened) bool {
 
 // watchKept ends the abandoned messages of kept channels until ctx is done.
 func (h *History) watchKept(ctx context.Context) {
-	var failed time.Time // any failure may be a failover that nobody has noticed yet
+	// Any outage may be a failover. One that only affects writes must not keep messages open, so the
+	// wait counts from the first of a series of successful reads.
+	var firstRead, lastRead time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-h.wakeKept:
-			mayBeLost := h.archiver.HasJustLostRows() || time.Since(failed) < archiver.RewriteTime
-			if err := h.endKept(ctx, mayBeLost); err != nil {
-				failed = time.Now()
-			}
+		}
+		if time.Since(lastRead) > archiver.RewriteTime {
+			firstRead = time.Now()
+		}
+		isAfterOutage := h.archiver.WasJustAway() && time.Since(firstRead) < archiver.RewriteTime
+		err := h.endKept(ctx, isAfterOutage || h.archiver.HasJustLostRows())
+		lastRead = time.Now()
+		if err != nil {
+			firstRead = lastRead
 		}
 	}
 }

@@ -69,7 +69,7 @@ func (h *History) IsOpen(channel, mid string) bool {
 // Grow applies an addition, and waits until it is stored. It skips known items. Nothing happens if
 // earlier ones are missing, or if the message has ended. ctx only limits reading the archive.
 func (h *History) Grow(ctx context.Context, a *Addition) (Grown, error) {
-	if a.End == message.Stopped && a.At == 0 && len(a.Items) == 0 {
+	if a.isStop() {
 		return h.stop(ctx, a)
 	}
 	if len(a.Items) > a.Bytes/len("0,") { // counting their bytes would lock the channel for long
@@ -131,6 +131,9 @@ func (h *History) Grow(ctx context.Context, a *Addition) (Grown, error) {
 	return grown, nil
 }
 
+// isStop reports whether an addition only stops a message, as a reader does.
+func (a *Addition) isStop() bool { return a.End == message.Stopped && a.At == 0 && len(a.Items) == 0 }
+
 // stop ends a message with the items that any gateway has confirmed so far.
 func (h *History) stop(ctx context.Context, a *Addition) (Grown, error) {
 	if h.IsOpen(a.Channel, a.MID) {
@@ -148,7 +151,7 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 	if o, isOpen := h.log.Opened(a.Channel, a.MID, false); isOpen && state != "" {
 		o = h.writtenCopy(o)
 		isRepeated, ended = false, o.Message().MID
-		if err := h.followOthers(ctx, o, state); err != nil {
+		if err := h.followOthers(ctx, o, a); err != nil {
 			return Grown{}, err
 		}
 		if err := h.end(o, state, a); err != nil && !errors.Is(err, ErrNotFound) {
@@ -193,13 +196,13 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 // followOthers looks for an end of an open message that this gateway has missed: that of a copy or,
 // if the memory is in doubt, that in the row. It applies such an end, because a second one could
 // replace an end that was confirmed.
-func (h *History) followOthers(ctx context.Context, o log.Opened, state message.State) error {
+func (h *History) followOthers(ctx context.Context, o log.Opened, a *Addition) error {
 	m := o.Message()
 	other, found := h.endedCopy(&m)
 	if !found && h.isDoubtful(&m) {
 		// A stop could replace a complete answer that a failover has just lost. Other ends are not
 		// refused for that, because their writer would give up, and the answer would end as lost.
-		mayBeLost := state == message.Stopped && h.mayLackRows()
+		mayBeLost := a.isStop() && h.mayLackRows()
 		err := h.tryRead(ctx, func(ctx context.Context) error {
 			return h.withRow(ctx, &m, func(row *message.Message) { other = *row })
 		})
