@@ -142,6 +142,9 @@ const patience = 5 * time.Second
 // IsReplica reports whether this gateway has had the whole history, so that others can rely on it.
 func (h *History) IsReplica() bool { return h.log.IsReplica() }
 
+// GatewayCount is [log.Log.GatewayCount].
+func (h *History) GatewayCount() int { return h.log.GatewayCount() }
+
 // IsCopyArriving reports whether this gateway is starting, and still gets the others' history.
 func (h *History) IsCopyArriving() bool { return h != nil && h.log.IsCopyArriving(patience) }
 

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -240,6 +241,34 @@ func (h *History) end(o log.Opened, state message.State, a *Addition) error {
 	}
 	h.applyToCopies(&m, &c, payload)
 	return nil
+}
+
+// final returns an ended payload with the items of [Addition.Final].
+func (a *Addition) final(payload json.RawMessage) (json.RawMessage, error) {
+	payload = message.WithItems(payload, a.Final)
+	if len(payload) > a.Bytes {
+		return nil, fmt.Errorf("%w: it would have %d bytes, over the limit of %d", ErrTooLarge, len(payload), a.Bytes)
+	}
+	return payload, nil
+}
+
+// replaceStopped applies [Addition.Final] to a message that was stopped before its writer could end
+// it. It never overwrites an edit: that has a later revision or, if it has ended the message, no
+// length.
+func (h *History) replaceStopped(m *message.Message, a *Addition) error {
+	isAsked := a.Final != nil && a.End == message.Stopped && a.At > 0 && a.At == m.Growth.Length
+	if !isAsked || m.IsDeleted() || m.Change.Rev != 1 || m.State() != message.Stopped {
+		return nil
+	}
+	payload, err := a.final(m.Payload)
+	if err != nil || bytes.Equal(payload, m.Payload) {
+		return err
+	}
+	err = h.apply(m, &message.Change{Kind: message.Edit, Rev: 2, By: m.Change.By}, payload)
+	if errors.Is(err, ErrNotFound) { // another change was faster
+		return nil
+	}
+	return err
 }
 
 func assemble(m *message.Message, o log.Opened, state message.State) (payload json.RawMessage, length int) {

@@ -75,10 +75,3 @@ func (h *History) Archived(channel string) func() bool {
 		return ok
 	}
 }
-
-// touch reports that a channel's messages have changed: see [Config.OnTouch].
-func (h *History) touch(channel string, isEvent bool) {
-	if h.cfg.OnTouch != nil {
-		h.cfg.OnTouch(channel, isEvent)
-	}
-}

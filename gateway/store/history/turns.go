@@ -3,9 +3,6 @@ package history
 import (
 	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -57,40 +54,9 @@ func (h *History) HasAllSince(channel, mid string) (hasAll bool) {
 	return hasAll
 }
 
-// GatewayCount is [log.Log.GatewayCount].
-func (h *History) GatewayCount() int { return h.log.GatewayCount() }
-
 func repeatsTurn(list []message.Message, from, key string) bool {
 	return slices.ContainsFunc(list, func(m message.Message) bool {
 		isRetry := m.From == from && m.Key == key && time.Since(time.UnixMilli(m.At)) < dedupe.TTL
 		return m.IsTurn() && dedupe.IsSameKey(m.Key, key) && !isRetry
 	})
-}
-
-// final returns an ended payload with the items of [Addition.Final].
-func (a *Addition) final(payload json.RawMessage) (json.RawMessage, error) {
-	payload = message.WithItems(payload, a.Final)
-	if len(payload) > a.Bytes {
-		return nil, fmt.Errorf("%w: it would have %d bytes, over the limit of %d", ErrTooLarge, len(payload), a.Bytes)
-	}
-	return payload, nil
-}
-
-// replaceStopped applies [Addition.Final] to a message that was stopped before its writer could end
-// it. It never overwrites an edit: that has a later revision or, if it has ended the message, no
-// length.
-func (h *History) replaceStopped(m *message.Message, a *Addition) error {
-	isAsked := a.Final != nil && a.End == message.Stopped && a.At > 0 && a.At == m.Growth.Length
-	if !isAsked || m.IsDeleted() || m.Change.Rev != 1 || m.State() != message.Stopped {
-		return nil
-	}
-	payload, err := a.final(m.Payload)
-	if err != nil || bytes.Equal(payload, m.Payload) {
-		return err
-	}
-	err = h.apply(m, &message.Change{Kind: message.Edit, Rev: 2, By: m.Change.By}, payload)
-	if errors.Is(err, ErrNotFound) { // another change was faster
-		return nil
-	}
-	return err
 }
