@@ -14,7 +14,8 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-// Errors of changes. Others mean that the archive cannot be read.
+// Errors of changes. Besides these, [ErrBehind] means that other gateways don't answer. All other
+// errors come from reading the archive or waiting for the outbox.
 var (
 	// ErrNotFound means that a message is not stored, or was deleted.
 	ErrNotFound = errors.New("message not found")
@@ -68,8 +69,8 @@ func (h *History) lookUp(ctx context.Context, channel, mid string) (*message.Mes
 	return &m, nil
 }
 
-// verify applies the row of a message to it. It only waits long for the archive while an instance
-// outside the mesh writes to it.
+// verify updates a message to the version in its row. If an instance outside the mesh writes to the
+// archive, it waits until ctx is done. Otherwise, it soon gives up: see [History.tryRead].
 func (h *History) verify(ctx context.Context, m *message.Message) error {
 	read := func(ctx context.Context) error {
 		return h.withRow(ctx, m, func(row *message.Message) { message.Apply(m, row) })
@@ -91,8 +92,9 @@ func (h *History) withRow(ctx context.Context, m *message.Message, use func(row 
 	return nil
 }
 
-// Peek reports whether finding or changing a message may wait for the archive or other gateways. If
-// it comes across the message, it returns that, too, which saves a call of [History.Find].
+// Peek never waits. needsLookup reports whether finding or changing a message may have to wait for
+// the archive or other gateways. If the message is in memory and not open, Peek also returns it,
+// which saves a call of [History.Find].
 func (h *History) Peek(channel, mid string) (_ *message.Message, needsLookup bool) {
 	if h == nil {
 		return nil, false
@@ -127,7 +129,8 @@ func (h *History) update(m *message.Message) {
 	h.applyDeletion(m)
 }
 
-// applyDeletion deletes a message if it has a mark, which outlasts the change in the log.
+// applyDeletion marks m as deleted if it was deleted recently. The table of deletions still knows
+// that after the deletion has left the log.
 func (h *History) applyDeletion(m *message.Message) {
 	if h.deletions == nil {
 		return
@@ -194,13 +197,14 @@ func (h *History) Change(
 	return nil
 }
 
-// apply stores and delivers a change. It first updates m to the latest stored version. If c.Rev is
-// set, the change must be that revision, or it is not stored.
+// apply stores and delivers a change. It first updates m to the latest stored version. An edit that
+// comes too late returns [ErrNotFound]: see [revisionFor].
 func (h *History) apply(m *message.Message, c *message.Change, payload json.RawMessage) error {
 	return h.store(m, c, payload, true)
 }
 
-// store is [History.apply]. Without isNews, the change repeats one that is reported elsewhere.
+// store is like [History.apply]. Pass false for isNews if the change only repeats one that is
+// already reported, so that [Config.OnChange] gets it without isOwn.
 func (h *History) store(m *message.Message, c *message.Change, payload json.RawMessage, isNews bool) (err error) {
 	change := newChange(m, c, payload)
 	e := &hub.Event{Channel: m.Channel}
@@ -239,14 +243,16 @@ func (h *History) store(m *message.Message, c *message.Change, payload json.RawM
 	return err
 }
 
-// raiseRevision makes the next edit of a message come after a revision.
+// raiseRevision raises a message's revision to at least rev. If that is 3, the next edit gets 4.
 func raiseRevision(m *message.Message, rev uint64) {
 	if !m.IsDeleted() && rev > m.Change.Rev {
 		m.Change.Kind, m.Change.Rev = message.Edit, rev
 	}
 }
 
-// revisionFor returns the revision that a change gives a message, unless it comes too late.
+// revisionFor returns the revision that a change gives a message. At revision 2, an edit gets 3,
+// and a deletion keeps 2. An edit is too late if the message is deleted. If c.Rev is set, it must
+// be 3, or 2 for an edit that competes with the current one.
 func revisionFor(m *message.Message, c *message.Change) (rev uint64, isInTime bool) {
 	next := m.Change.Rev + 1
 	switch {
@@ -282,7 +288,8 @@ func newChange(m *message.Message, c *message.Change, payload json.RawMessage) m
 	return change
 }
 
-// changed reports a change to the parts of the gateway that have copies of messages.
+// changed tells the parts of the gateway that must know of a change: the waiting ends, the replay
+// cache, the table of deletions and [Config.OnChange].
 func (h *History) changed(change *message.Message, e *hub.Event, isOwn bool) {
 	if isOwn && isEnd(change) {
 		h.holdEnd(change)

@@ -12,13 +12,15 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
-// confirmations are the answers for which it is not enough that no entry waits to be written. They
-// ask the table first:
+// Most requests are answered once the archiver has written their entries. Some must also ask the
+// table:
 //
 //   - A retry or a second deletion adds nothing to the log, and a full memory may have evicted the
 //     first attempt before it was written.
 //   - An edit can lose against that of an instance outside the mesh, which nobody has noticed yet.
-//   - A changed message can have other IDs, which the memory no longer knows.
+//   - A changed message can have other IDs, which the memory no longer knows: see evicted.go.
+
+// confirmations is the queue of the requests that wait for the table.
 type confirmations struct {
 	wake chan struct{}
 	// failed has the deletions that still have to be repeated under other IDs. Only
@@ -30,9 +32,11 @@ type confirmations struct {
 	isStopped bool
 }
 
+// A confirmation is a request that waits for the table: a retried publish, a new edit, a change
+// that was requested again, or a change that must reach its message's other IDs.
 type confirmation struct {
-	// version is a repeated change, which the row must have. For a retried publish and for a new
-	// edit, only its channel and ID are set.
+	// version is the message as its row must be, if a change was requested again. For a retried
+	// publish and for a new edit, only its channel and ID are set.
 	version message.Message
 	isEdit  bool
 	// repeat is set instead of version for [History.underAllIDs].
@@ -40,7 +44,8 @@ type confirmation struct {
 	answered func(partial bool)
 }
 
-// confirmed returns an answer that is partial unless the table confirms it.
+// confirmed wraps an answer, so that it also waits for a confirmation, and is partial if that
+// fails. In a channel that is not kept, it returns the answer as it is.
 func (h *History) confirmed(c confirmation, a Answer) Answer {
 	if !h.IsKept(c.version.Channel) {
 		return a
@@ -69,6 +74,7 @@ func (q *confirmations) add(c confirmation) (ok bool) {
 	return true
 }
 
+// take empties the queue. If isStopped is set, the queue accepts no more.
 func (q *confirmations) take(isStopped bool) []confirmation {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -77,7 +83,7 @@ func (q *confirmations) take(isStopped bool) []confirmation {
 	return list
 }
 
-// runConfirmations answers confirmations, all that wait at once, until ctx is done.
+// runConfirmations answers the waiting confirmations in batches until ctx is done.
 func (h *History) runConfirmations(ctx context.Context) {
 	for isStopped := false; !isStopped; {
 		isStopped = ctx.Err() != nil
@@ -137,6 +143,8 @@ func (h *History) confirm(ctx context.Context, list []confirmation) {
 	h.confirmRepeats(ctx, repeats)
 }
 
+// confirmRepeats repeats changes under the other IDs of their messages, including the deletions for
+// which that has failed before.
 func (h *History) confirmRepeats(ctx context.Context, list []confirmation) {
 	changes := h.confirmations.failed
 	h.confirmations.failed = nil

@@ -63,7 +63,8 @@ func (h *History) listedCopy(m *message.Message) *message.Message {
 	return m
 }
 
-// placed returns a message at the position of its row, which may be that of another copy.
+// placed returns a message with the position of its row, which may be that of another copy. Without
+// a row, or after an error, the message keeps its own position.
 func (h *History) placed(ctx context.Context, m *message.Message) (*message.Message, error) {
 	placed := *m
 	err := h.withRow(ctx, m, func(row *message.Message) { placed.Position = row.Position })
@@ -116,8 +117,9 @@ func (h *History) applyToCopies(
 	}
 }
 
-// applyToCopy applies a change to one copy. If that has missed earlier edits, it still gets the
-// change's revision. Edits of an opened copy are not reported, because a message has only one end.
+// applyToCopy applies a change to one copy. A copy that has missed earlier edits skips ahead to the
+// change's revision. If the message was opened, an edit of its copy is not reported, because a
+// message has only one end.
 func (h *History) applyToCopy(x message.Message, c *message.Change, payload json.RawMessage) {
 	if c.Kind == message.Edit && c.Rev > 0 {
 		raiseRevision(&x, c.Rev-1)
@@ -129,7 +131,7 @@ func (h *History) applyToCopy(x message.Message, c *message.Change, payload json
 	_ = h.store(&x, &change, payload, isNews) // it may be deleted already
 }
 
-// endedCopy returns a copy of an open message that is no longer open.
+// endedCopy returns another copy of an open message, if that copy has ended or was deleted.
 func (h *History) endedCopy(m *message.Message) (_ message.Message, found bool) {
 	for _, x := range h.copiesOf(m) {
 		if x.Change.Kind != message.Original {
@@ -139,7 +141,7 @@ func (h *History) endedCopy(m *message.Message) (_ message.Message, found bool) 
 	return message.Message{}, false
 }
 
-// writtenCopy returns an open message or, if only a copy of it has a writer, that one.
+// writtenCopy returns the copy of an open message that has got appends. If none has, it returns o.
 func (h *History) writtenCopy(o log.Opened) log.Opened {
 	if o.Appends > 0 {
 		return o
@@ -152,8 +154,9 @@ func (h *History) writtenCopy(o log.Opened) log.Opened {
 	return o
 }
 
-// reconcile handles a message that was hidden when it arrived. It gets the changes of the copy that
-// was here first. Without a table, all gateways list the earlier copy from then on.
+// reconcile handles a copy that arrived second, and so was hidden. It gets the changes of the copy
+// that was here first. In a channel that is not kept, pages then list the copy with the earlier
+// position, so that all gateways agree.
 func (h *History) reconcile(m *message.Message) {
 	if m.Growth != nil { // only one of two openings gets items
 		return
@@ -192,8 +195,8 @@ func (h *History) learnKeysOf(rows []message.Message) {
 	}
 }
 
-// distrust gives the subscribers of some channels a gap, because they have got a message twice.
-// They then load the table's version.
+// distrust gives the subscribers of some channels a gap, because they have got a message twice: see
+// [archiver.Status.Doubled]. They then load the channel from the table, which has it once.
 func (h *History) distrust(channels []string) {
 	if len(channels) > 0 {
 		h.cfg.Logger.Info("gap after a retry on another gateway", "channels", len(channels), "first", channels[0])

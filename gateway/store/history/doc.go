@@ -3,15 +3,46 @@
 // gateways to the [log], which has the messages in memory, and to the [archiver], which copies them
 // to the database.
 //
-// Where to read on:
+// # Terms
+//
+// log/doc.go explains the terms of the memory, and log/start.go how a gateway starts. This package
+// uses a few more:
+//
+//   - The table is the archive: the database table with the messages of kept channels. A row is a
+//     message in it. The tail of a channel is what the memory has, and the table still lacks.
+//   - Copies are a publish and its retry, if two gateways have accepted one each. They have the
+//     same idempotency key, but usually different IDs.
+//   - An end is the edit that closes an open message, and gives it a state such as "stopped".
+//   - A mark is a small value that all gateways share, such as how far a member has read a channel,
+//     or that a message is deleted: see [marks.Table].
+//   - The outbox is the database table in which messages from the SQL function starling.publish
+//     wait until a gateway publishes them.
+//   - An instance outside the mesh writes to the same tables, but its messages never reach this
+//     memory. An example is the old instance during a deployment without a mesh. While it runs, the
+//     archive is shared: see archiver/stranger.go.
+//
+// # Where to read on
+//
+// Writing:
 //
 //   - history.go stores publishes, and gateways.go exchanges them with the other gateways.
-//   - changes.go and erase.go edit and delete messages. elsewhere.go finds those that only other
-//     gateways still have.
-//   - open.go, lost.go and ends.go grow and end open messages.
-//   - join.go, pages.go, related.go and reads.go read messages. In kept channels, they do so
-//     through table.go, unless trust.go says that the memory is enough.
-//   - confirm.go checks edits and repeated requests against the table, and copies.go handles a
-//     publish that two gateways have accepted.
-//   - log/start.go explains how a gateway starts.
+//   - changes.go edits and deletes a message, and erase.go deletes all messages of a member.
+//     elsewhere.go finds those that only other gateways still have, and outbox.go waits for those
+//     that none has yet.
+//   - open.go grows and ends open messages, lost.go ends abandoned ones, and ends.go reports the
+//     end that wins. turns.go keeps a turn of an AI chat from running twice.
+//   - copies.go applies a change to all copies in memory, and evicted.go to those that only the
+//     table knows. confirm.go checks edits and repeated requests against the table.
+//
+// Reading:
+//
+//   - join.go replays messages to a client that joins. reads.go has read positions and unread
+//     counts.
+//   - pages.go chooses the memory or the table for a page, pager.go reads the page, and related.go
+//     adds the events about its messages, such as reactions.
+//   - table.go merges rows with the tail, and share.go lets concurrent requests share one read.
+//   - trust.go says when the memory may lack rows, and failover.go when the table may.
+//
+// Besides, former.go keeps storing channels after a typo in the rules, rooms.go answers the
+// questions of package rooms, and metrics.go has the metrics.
 package history

@@ -12,7 +12,8 @@ import (
 // Gateways don't remove a message from their memory at the same moment. In a channel that is not
 // kept, one gateway can still show a message when another one is asked to delete it.
 
-// maxFinds limits the open questions, so that requests for unknown IDs cannot fill the links.
+// maxFinds limits the unanswered [FindRequest] calls, so that requests for unknown IDs cannot fill
+// the links.
 const maxFinds = 4
 
 // A FindRequest asks another gateway for a message and its copies. It is part of the mesh's wire

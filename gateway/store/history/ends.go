@@ -9,26 +9,35 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/message"
 )
 
+// Two gateways can end an open message at once: its writer finishes it on A, while a reader stops
+// it on B. Only one end wins, and [Config.OnEnd] must only report that one. So each gateway holds
+// its own end back until no other one can be on its way.
+//
+// If A crashes in that time, its end would never be reported. So the other gateways keep a backup
+// of it for a few seconds, and the one with the lowest boot reports it after a crash.
+
 const (
 	// endPatience is how long an end waits for other gateways before it is reported anyway.
 	endPatience = 3 * time.Second
 	// backupFor is how long the other gateways keep an end, in case its gateway crashes before it has
 	// reported it. It includes the time to notice the crash.
 	backupFor = endPatience + 5*time.Second
-	// reportDelay is their wait after a crash, so that a report which was still sent arrives first.
+	// reportDelay is how long a backup waits after a crash. If the crashed gateway has still sent
+	// its report, that one then arrives first.
 	reportDelay = time.Second
 )
 
-// ends has the ends of open messages that this gateway has accepted, but not reported. Another
-// gateway may have ended the same message, and only the end that wins is reported. Lock order: a
-// hub's channel, ends, the log.
+// ends has the ends of open messages that may still have to be reported. Lock order: a hub's
+// channel, ends, the log.
 type ends struct {
-	mu    sync.Mutex
+	mu sync.Mutex
+	// byMID has the ends that this gateway has accepted.
 	byMID map[string]ownEnd
 	// backups are the latest ends of other gateways.
 	backups []backup
 }
 
+// A backup is another gateway's end, which is reported here if that gateway crashes.
 type backup struct {
 	change message.Message
 	until  time.Time
@@ -44,6 +53,7 @@ type ownEnd struct {
 	hasLost   bool
 }
 
+// isEnd reports whether an entry ends an open message, which the first edit does.
 func isEnd(m *message.Message) bool {
 	return m.IsChange && m.Growth != nil && m.Change.Kind == message.Edit && m.Change.Rev == 1
 }
@@ -65,8 +75,8 @@ func (h *History) backUp(change *message.Message) {
 	h.ends.backups = append(h.ends.backups, backup{change: *change, until: time.Now().Add(backupFor)})
 }
 
-// reportBackup reports an end if its gateway has crashed, and returns false while that is not
-// known. The lock is held.
+// reportBackup reports a backup once it is due, if its gateway has crashed. It returns false while
+// the backup must be kept. The lock is held.
 func (h *History) reportBackup(b *backup) (isDone bool) {
 	boot := b.change.Logged().Boot
 	if !b.hasCrashed && h.log.HasCrashed(boot) {
@@ -85,8 +95,9 @@ func (h *History) reportBackup(b *backup) (isDone bool) {
 	return true
 }
 
-// compare marks this gateway's end of a message as lost if a change deletes the message, or is
-// another end that wins. Of two equal ends, the earlier one wins.
+// compare checks whether a change beats this gateway's end of the same message, which is then not
+// reported. A deletion always does. Between two ends, [message.Apply] decides, and if they are
+// equal, the earlier one wins.
 func (e *ends) compare(change *message.Message) {
 	if !change.IsDeleted() && !isEnd(change) {
 		return
@@ -103,7 +114,8 @@ func (e *ends) compare(change *message.Message) {
 	}
 }
 
-// reportEnds reports the ends that have won, and returns whether others still wait.
+// reportEnds reports the ends and backups that are due. It returns whether any of this gateway's
+// own ends still wait.
 func (h *History) reportEnds() (anyWait bool) {
 	h.ends.mu.Lock()
 	defer h.ends.mu.Unlock()
@@ -123,8 +135,8 @@ func (h *History) reportEnds() (anyWait bool) {
 	return len(h.ends.byMID) > 0
 }
 
-// reportIfDue returns false while a message's end waits. The lock is held, so that no deletion can
-// come between.
+// reportIfDue reports this gateway's end of a message if it has won. It returns false while that is
+// not decided. The lock is held, so that the message cannot be deleted before the report.
 func (h *History) reportIfDue(mid string) bool {
 	own, found := h.ends.byMID[mid]
 	if found && time.Now().Before(own.until) && !own.isSettled() {

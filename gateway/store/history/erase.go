@@ -13,8 +13,8 @@ import (
 const (
 	// eraseBatch is how many messages of the archive are read at a time.
 	eraseBatch = 500
-	// eraseTime is how long a call of [History.Erase] goes on, besides waiting for confirmations. The
-	// other gateways together get as long again.
+	// eraseTime is how long a call of [History.Erase] deletes messages here, not counting the last
+	// wait for confirmations. The other gateways then get the same time, all together.
 	eraseTime = 5 * time.Second
 	// eraseWait limits the wait for the member's messages that are still on their way.
 	eraseWait = 2 * time.Second
@@ -70,11 +70,13 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	if err == nil {
 		err = e.underOtherIDs(ctx)
 	}
-	// Some are only left after an error. The caller's retry would not find their messages again.
+	// After an error, some erasures may not be repeated under their other IDs yet. Queue them,
+	// because the caller's retry would not find their messages again.
 	for _, change := range e.erased {
 		h.confirmations.add(confirmation{repeat: change, answered: func(bool) {}})
 	}
-	// Even if nothing has changed: this may be a retry, and other gateways may still have the texts.
+	// Wait even if nothing was deleted: this may be a retry, and other gateways may still have the
+	// texts.
 	if err == nil {
 		isConfirmed := e.confirm(ctx)
 		if !isConfirmed || !hasFoundAll {
@@ -87,8 +89,9 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	return e.deleted, e.more && err == nil, err
 }
 
-// elsewhere has the other gateways erase what has already left this one's memory. They mostly have
-// the same messages, so they take turns. One that is starting gets its copy from them.
+// elsewhere asks the other gateways to erase the messages that have already left this one's memory.
+// It asks one at a time, because they mostly have the same ones. It skips those that are starting,
+// which copy their history from the others.
 func (e *eraser) elsewhere() error {
 	until := time.Now().Add(eraseTime)
 	for _, p := range e.log.View().Peers {
@@ -135,8 +138,9 @@ func (h *History) awaitMessages(ctx context.Context, member string) (arrived boo
 	return await(ctx, h.log.Sync())
 }
 
-// noteErasure keeps a gateway that is cut off from storing a member's messages up to a time. Call
-// it after they are erased in memory: subscribers never hear of a message that the table refuses.
+// noteErasure records an erasure in the database, which then refuses the member's messages up to
+// that time from a gateway that was cut off. Call it after they are erased in memory: subscribers
+// never hear of a message that the table refuses.
 func (h *History) noteErasure(ctx context.Context, member string, until time.Time) (isNoted bool) {
 	ctx, cancel := context.WithTimeout(ctx, eraseWait)
 	defer cancel()
@@ -146,7 +150,8 @@ func (h *History) noteErasure(ctx context.Context, member string, until time.Tim
 	return h.archiver.WatchErasure(ctx, member, until) == nil
 }
 
-// confirm reports whether all gateways and the archive have everything.
+// confirm waits until all gateways and the archive have everything so far. It returns false if that
+// takes too long.
 func (e *eraser) confirm(ctx context.Context) bool {
 	partial := make(chan bool, 1)
 	e.log.WhenEverywhere(e.answerFor("", Answer{Stored: func(p bool) { partial <- p }}))

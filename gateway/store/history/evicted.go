@@ -34,7 +34,8 @@ func (h *History) locate(ctx context.Context, channel, mid string) (*message.Mes
 	return &m, nil
 }
 
-// An applied is a change that subscribers have got under the ID of its target.
+// An applied is a change that subscribers have got under one ID of its message, and may still need
+// under the others.
 type applied struct {
 	// target is the version before the change.
 	target  message.Message
@@ -52,8 +53,8 @@ func deletionsOf(list []*applied) []*applied {
 	return slices.Delete(list, 0, max(0, len(list)-maxFailed))
 }
 
-// underAllIDs returns an answer that first repeats a change under the message's other IDs. It is
-// partial if the table does not say which these are.
+// underAllIDs wraps an answer, so that the change is first repeated under the message's other IDs.
+// The answer is partial if the table cannot be asked for them.
 func (h *History) underAllIDs(change applied, a Answer) Answer {
 	if !h.IsKept(change.target.Channel) {
 		return a
@@ -97,7 +98,8 @@ func (h *History) applyToOtherIDs(ctx context.Context, list []*applied) error {
 	return nil
 }
 
-// applyUnder repeats a change under one ID, unless the memory has it or a later one there.
+// applyUnder repeats a change under another ID of its message, unless the memory already has this
+// change or a later one under that ID.
 func (h *History) applyUnder(id postgres.OtherID, a *applied) {
 	x, change := a.target, a.change
 	x.MID, x.Position = id.MID, id.Position
@@ -111,7 +113,8 @@ func (h *History) applyUnder(id postgres.OtherID, a *applied) {
 	if change.Kind == message.Edit {
 		x.Change.Rev--
 	}
-	// As in applyToCopy. It fails if a later change has come.
+	// As in applyToCopy, a message has only one end to report. Storing fails if a later change has
+	// come, which is fine.
 	isNews := !a.target.IsDeleted() && (x.Growth == nil || change.Kind != message.Edit)
 	_ = h.store(&x, &change, a.payload, isNews)
 }

@@ -26,8 +26,8 @@ func (h *History) AwaitLostRows(ctx context.Context) error {
 	return h.sync(ctx)
 }
 
-// unwritten returns the tail of a channel, and the token of the batch before it. It waits like
-// [History.AwaitLostRows].
+// unwritten returns the tail of a channel, and the token of the last written batch. The table has
+// all other messages if it still has that batch. It waits like [History.AwaitLostRows].
 func (h *History) unwritten(ctx context.Context, channel string) ([]log.Stored, postgres.Token, error) {
 	// Read the token first: noticing a loss replaces it with one that the table still has.
 	entries, token := h.archiver.Unwritten(channel)

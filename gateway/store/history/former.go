@@ -30,8 +30,8 @@ func (c *Config) AddFormerRules(ctx context.Context) {
 	}
 }
 
-// addReplaced adds the kept patterns of earlier rules that a new pattern has replaced. Without a
-// new one, they were removed on purpose.
+// addReplaced adds the kept patterns of earlier rules, if the current rules keep a new pattern. If
+// "chat:*" is gone and there is no new pattern, it was removed on purpose.
 func (c *Config) addReplaced(earlier []postgres.KeepRule) {
 	isNew := func(pattern string) bool {
 		return !slices.ContainsFunc(earlier, func(r postgres.KeepRule) bool { return slices.Contains(r.Channels, pattern) })
@@ -52,8 +52,9 @@ func (c *Config) addReplaced(earlier []postgres.KeepRule) {
 	}
 }
 
-// addFormer inserts a rule with one pattern in front of the rule that has taken over its channels,
-// unless that one keeps them, too, or names them.
+// addFormer adds a rule with one former pattern. If "chat:*" now falls under a rule "*" that keeps
+// nothing, it goes in front of that rule. It is not added if that rule keeps its channels, or lists
+// "chat:*" itself.
 func (c *Config) addFormer(former Rule) {
 	pattern := former.Channels[0]
 	i := slices.IndexFunc(c.Rules, func(r Rule) bool { return c.Compile(r.Channels)(postgres.Example(pattern)) })

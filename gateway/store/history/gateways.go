@@ -136,7 +136,8 @@ func (h *History) sendStatus(to hub.Boot, s *archiver.Status) bool {
 	return ok
 }
 
-// patience is how long a new gateway waits for more of the history before it accepts clients.
+// patience is how long a new gateway waits for the next part of the history. If none arrives, it
+// accepts clients anyway.
 const patience = 5 * time.Second
 
 // IsReplica reports whether this gateway has had the whole history, so that others can rely on it.
@@ -181,7 +182,7 @@ func (h *History) Leave(ctx context.Context) {
 		defer cancel()
 	}
 	if h.archiver != nil {
-		_ = h.archiver.SaveOwn(half) // the other gateways have them, too
+		_ = h.archiver.SaveOwn(half) // after an error, the other gateways still have the marks
 	}
 	await(half, h.log.IsQuiet)
 	if h.archiver != nil && h.others != nil {
@@ -226,8 +227,9 @@ func (h *host) Hurry(to hub.Boot) { h.others.Hurry(to) }
 // HasRoom implements [log.Host].
 func (h *host) HasRoom(to hub.Boot) bool { return h.others.HasRoom(to) }
 
-// IsRetry implements [log.Host]. It remembers the keys of recent messages. Those from the outbox,
-// which several gateways can publish with the same ID, never expire.
+// IsRetry implements [log.Host]. It also remembers the message's key, unless that has expired. A
+// message from the outbox has its ID as its key, which never expires. Several gateways can publish
+// it under that one ID.
 func (h *host) IsRetry(m *message.Message) bool {
 	id := m.MID
 	if m.Key == m.MID {
@@ -242,7 +244,8 @@ func (h *host) IsRetry(m *message.Message) bool {
 	return !m.IsChange && (duplicate && first != id || (*History)(h).isErasedCopy(m))
 }
 
-// saveKey lets new gateways recognize a message that leaves the memory, if it is published again.
+// saveKey saves the key of a message that leaves the memory. Gateways that start later never see
+// the message, and need its key to recognize a retry.
 func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isUnsent bool) {
 	if h.others == nil {
 		return
@@ -257,7 +260,9 @@ func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isUns
 		}
 		return
 	}
-	isSaved := s.IsChange && len(from) > 0 // the message had the same key, unless the change erases it
+	// A change has the key of its message, which is saved already. Only an erasure, which has no
+	// sender, has another key.
+	isSaved := s.IsChange && len(from) > 0
 	if isSaved || age >= dedupe.TTL {
 		return
 	}

@@ -34,8 +34,8 @@ type Config struct {
 	Compile func(patterns []string) func(channel string) bool
 	// Bytes limits the memory for all messages.
 	Bytes int
-	// Remember records the key of a member's publish at some time. If it repeats another one, it
-	// returns that one's message id and true.
+	// Remember records the idempotency key of a member's publish. If an earlier publish had that
+	// key, it returns the earlier message's ID and true.
 	Remember func(member, channel, key, mid string, at time.Time) (first string, duplicate bool)
 	// ReplaceKey is [dedupe.Cache.Replace].
 	ReplaceKey func(member, channel, key, lostMID, retryMID string)
@@ -47,17 +47,19 @@ type Config struct {
 	// OnGivenUp is called when the other gateways have treated this one as stopped, because they did
 	// not hear from it. It must restart.
 	OnGivenUp func()
-	// OnChange is called with the events of edits and deletions, on each gateway, while the channel is
-	// locked. isOwn is set on the gateway that has accepted the change, unless the message was deleted
-	// before, or the change ends an open message.
+	// OnChange is called on each gateway with the event of an edit or a deletion, while the channel
+	// is locked. isOwn is only set on the gateway that has accepted the change, so that it is
+	// reported once. It is not set if the message was deleted before, or for the end of an open
+	// message, which goes to OnEnd.
 	OnChange func(e *hub.Event, isOwn bool)
-	// OnEnd is called with the end of an open message, later, on the gateway whose end wins. If
-	// that one crashes soon after, another one calls it, too, with isRepeat. It must not block.
+	// OnEnd is called with the end of an open message, on the gateway whose end wins: see ends.go.
+	// If that gateway crashes soon after, another one calls it, too, with isRepeat set. It must not
+	// block.
 	OnEnd func(e *hub.Event, isRepeat bool)
 	// OnTouch is called after a channel has got a message or a change, from any gateway. Pieces and
-	// messages about other messages don't count. An empty channel means that any may have changed.
-	// With isEvent, the channel is locked, and its subscribers get an event or a position. It must not
-	// block.
+	// messages about other messages don't count. If channel is "", any channel may have changed. If
+	// isEvent is set, the channel is locked, and its subscribers get an event or a position. It
+	// must not block.
 	OnTouch func(channel string, isEvent bool)
 	// OnRead is called whenever a member has read more of a channel, on any gateway. It must not
 	// block.
@@ -87,7 +89,8 @@ type History struct {
 	ends      ends
 	// wakeKept wakes [History.watchKept].
 	wakeKept chan struct{}
-	// orphans has the IDs of the open rows that were not in memory at the last look.
+	// orphans has the IDs of the messages that were open in the table, but not in memory, at the
+	// last call of [History.endOrphans].
 	orphans map[string]bool
 	// replayed caches the messages that were replayed last.
 	replayed      replayCache
@@ -231,15 +234,18 @@ type offsetRounds struct {
 const (
 	// offsetRound is the longest time between two offsets for a channel.
 	offsetRound = 6 * time.Hour
-	// offsetsPerTick is about how many subscribers get one in each workPause. One bucket always does.
+	// offsetsPerTick is about how many subscribers get a new offset in each workPause. At least one
+	// bucket does, however many subscribers it has.
 	offsetsPerTick = 500
 )
 
+// send gives new offsets to the subscribers in the buckets that are due.
 func (r *offsetRounds) send(u *hub.Hub, l *log.Log) {
 	watermark, forgotten := l.Watermark()
 	buckets := min(hub.Buckets, 1+offsetsPerTick*hub.Buckets/(1+u.Stats().LocalEntries))
 	for range buckets {
-		// If channels up to 10:00 are forgotten at 10:10, offsets from before 10:05 are renewed.
+		// Renew offsets before they stop working. If channels up to 10:00 are forgotten and the
+		// watermark is 10:10, offsets from before 10:05 are renewed.
 		isOld := forgotten > 0 && r.watermarks[r.next] < min(watermark, (forgotten+watermark)/2)
 		if !isOld && time.Since(r.sent) < offsetRound/hub.Buckets {
 			return
@@ -264,7 +270,7 @@ func (h *History) Keeps(channel string) bool { return h.HasHistory(channel) }
 func (h *History) IsKept(channel string) bool { return h != nil && h.log.IsKept(channel) }
 
 // Refuses reports whether a new message of a channel would be stored nowhere, because the other
-// gateways have given this one up.
+// gateways treat this one as stopped.
 func (h *History) Refuses(channel string) bool {
 	return h != nil && h.isGivenUp.Load() && h.HasHistory(channel)
 }
@@ -321,10 +327,10 @@ func (h *History) touch(channel string, isEvent bool) {
 // An Answer has the callbacks of a request that waits until something is stored. Neither may block
 // or call the hub.
 type Answer struct {
-	// Stored is called once other gateways have it and, in a kept channel, the archive. If that takes
-	// too long, partial is set.
+	// Stored is called once other gateways have the entry and, in a kept channel, the archive has
+	// it, too. If that takes too long, partial is set.
 	Stored func(partial bool)
-	// Copied is called before, without waiting for the archive. Optional.
+	// Copied is called before Stored, as soon as the wait for other gateways is over. Optional.
 	Copied func()
 }
 
@@ -345,7 +351,8 @@ func (h *History) answer(a Answer, begin time.Time, unarchived []message.Positio
 	a.Stored(partial)
 }
 
-// answerFor returns the log's callback for a request that waits for everything in a channel.
+// answerFor returns a callback for the log that continues with [History.answer]. The request then
+// waits until the archive has all that a channel has now, or all channels if channel is "".
 func (h *History) answerFor(channel string, a Answer) func(uint64, bool) {
 	begin, unarchived := time.Now(), h.log.Waiting(channel)
 	return func(_ uint64, partial bool) { h.answer(a, begin, unarchived, partial) }

@@ -32,7 +32,7 @@ type Resumption struct {
 	// empty, the client gets the latest ones, at most Limit.
 	After string
 	Limit int
-	// Admit is that of [Query].
+	// Admit is like [Query.Admit].
 	Admit func(context.Context) (leave func())
 }
 
@@ -41,17 +41,19 @@ type Replay struct {
 	// Recovered reports whether it has everything since the client's offset. Partial reports whether
 	// messages may be missing, because the archive cannot be read or another gateway stores none.
 	Recovered, Partial bool
-	// Offset is the client's offset before the first message, or after the latest cut.
+	// Offset is the client's offset before the first message. It is updated whenever [Replay.Next]
+	// returns cut, because messages have left the memory before they were sent.
 	Offset string
 
 	history *History
 	client  Resumption
 	log     *log.Replay
-	// older has the rows from before the memory begins, and recent the messages after them, up to the
-	// moment when the table was read.
+	// older and recent are only set by [Replay.readTable], and are sent before the rest of the log.
+	// older has the rows from before the first message in memory. recent has the messages from
+	// there up to the moment when the table was read.
 	older  []*hub.Event
 	recent []log.Replayed
-	// generation is that of the replayCache when recent was read.
+	// generation is [replayCache.generation] from before the messages were read from the log.
 	generation uint64
 }
 
@@ -153,10 +155,10 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 	return isEnough && !errors.Is(err, ErrBehind) // a silent gateway may have more
 }
 
-// useRows makes the replay send some rows, which are listed oldest first. A row that is also in
-// memory replaces that message, and keeps its offset. Pieces and deleted messages stay where they
-// are. Rows that the client will get live are left out. It returns false if one of those comes from
-// a silent gateway, and so may take long.
+// useRows merges rows, listed oldest first, into the replay. A row that is also in memory replaces
+// that message, and keeps its offset. Pieces and deleted messages stay where they are. Rows that
+// the client will get live are left out. It returns false if one of those comes from a silent
+// gateway, and so may take long.
 func (r *Replay) useRows(rows []message.Message) (isComplete bool) {
 	h, index := r.history, indexOf(rows)
 	isUsed := make([]bool, len(rows))
@@ -198,8 +200,8 @@ func (r *Replay) useRows(rows []message.Message) (isComplete bool) {
 	return isComplete
 }
 
-// getsLive reports whether the client gets a row's message later. If this gateway shows a copy of
-// it, that copy decides, because it hides the message.
+// getsLive reports whether the client gets a row's message later anyway. If this gateway shows
+// another copy of it, the client only ever gets that one, so its position counts.
 func (r *Replay) getsLive(m *message.Message) bool {
 	for _, x := range r.history.copiesOf(m) {
 		hasArrived := r.history.log.Has(x.Position) // otherwise, only a change of it is here
@@ -256,8 +258,9 @@ func (r *Replay) Next(size int) (list []*hub.Event, more, cut bool) {
 	return list, more, cut
 }
 
-// isExcepted reports whether the client would not have got an event live. The latest messages are
-// the same for everybody, as pages are.
+// isExcepted reports whether the client must not get an event, because its publisher has excluded
+// this member or session. That applies when the client resumes, and to edits. Otherwise, the latest
+// messages are the same for everybody, as pages are.
 func (r *Replay) isExcepted(e *decoded) bool {
 	to, c := &e.recipients, &r.client
 	isMember := to.ExceptMemberID != "" && to.ExceptMemberID == c.Member
@@ -315,8 +318,8 @@ func (c *replayCache) generation() uint64 {
 	return c.cleared
 }
 
-// decode returns the event of an entry. It does not cache one that may have been deleted since the
-// generation.
+// decode returns the event of an entry. If any message was deleted since generation was read, it
+// does not cache the event, which may have the deleted text.
 func (c *replayCache) decode(s log.Replayed, generation uint64) *decoded {
 	key := replayKey{&s.Record[0], s.Offset}
 	c.mu.Lock()

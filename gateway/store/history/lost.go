@@ -50,8 +50,8 @@ func (h *History) abandoned() (list []log.Opened, anyOpen bool) {
 	return list, anyOpen
 }
 
-// mayBeWrittenOutside reports whether a message's writer may use an instance outside the mesh. One
-// that has never appended here probably does.
+// mayBeWrittenOutside reports whether a message's writer may use an instance outside the mesh. If
+// no append has ever arrived here, the writer probably does.
 func (h *History) mayBeWrittenOutside(m *message.Message, o log.Opened) bool {
 	if !h.IsKept(m.Channel) || !h.archiver.IsShared() || o.IsEvicted || time.Since(time.UnixMilli(m.At)) > MaxOpen {
 		return false
@@ -61,8 +61,9 @@ func (h *History) mayBeWrittenOutside(m *message.Message, o log.Opened) bool {
 
 // watchKept ends the abandoned messages of kept channels until ctx is done.
 func (h *History) watchKept(ctx context.Context) {
-	// Any outage may be a failover. One that only affects writes must not keep messages open, so the
-	// wait counts from the first of a series of successful reads.
+	// Any outage may be a failover that has lost an end, so the other gateways get time to write it
+	// again. That time counts from the first of a series of successful reads. Otherwise, a database
+	// that can be read, but not written, would keep messages open.
 	var firstRead, lastRead time.Time
 	for {
 		select {
@@ -82,8 +83,9 @@ func (h *History) watchKept(ctx context.Context) {
 	}
 }
 
-// endKept asks the table first, where a message may have ended already. If the table fails, or may
-// have lost an end, those whose row is known to be doubtful stay open.
+// endKept ends the abandoned messages of kept channels. One that has ended in the table gets that
+// end, and the others end as lost. If the table fails, or mayBeLost says that it may have lost an
+// end, a message stays open if it is doubtful ([log.Log.IsDoubtful]) and not evicted.
 func (h *History) endKept(ctx context.Context, mayBeLost bool) error {
 	abandoned, _ := h.abandoned()
 	var (
@@ -128,8 +130,8 @@ func (h *History) lose(o log.Opened) {
 	}
 }
 
-// endOrphans ends the open rows that no gateway has had in memory for two looks in a row. Their
-// gateway was cut off or outside the mesh, or a failover has lost their end.
+// endOrphans ends the messages that are open in the table, but were not in memory at two calls in a
+// row. Their gateway was cut off or outside the mesh, or a failover has lost their end.
 func (h *History) endOrphans(rows []message.Message) {
 	before := h.orphans
 	h.orphans = make(map[string]bool)

@@ -39,8 +39,9 @@ type Addition struct {
 	Items []json.RawMessage
 	// End is the final state. Optional.
 	End message.State
-	// Final replaces all items if this addition ends the message. It also does so once after a stop,
-	// if End is that state and At the number of items. Optional.
+	// Final replaces all items if this addition ends the message. If a reader has stopped the
+	// message first, it can still replace them once: End must then be "stopped", and At the number
+	// of items. Optional.
 	Final []json.RawMessage
 	// By is the member who ends the message, or empty for a backend.
 	By string
@@ -54,7 +55,7 @@ type Grown struct {
 	// Length counts the items that this gateway has without a hole. It is 0 if the message has ended
 	// and is no longer in memory.
 	Length int
-	// Partial is that of [Answer.Stored].
+	// Partial is set if storing was not confirmed in time: see [Answer.Stored].
 	Partial bool
 }
 
@@ -145,8 +146,9 @@ func (h *History) stop(ctx context.Context, a *Addition) (Grown, error) {
 	return h.finish(ctx, a, message.Stopped)
 }
 
-// finish ends a message if it is open and there is a state, and returns how it has ended. That can
-// be another state, if another gateway has ended it at the same time.
+// finish ends a message with a state, unless state is "" or the message is no longer open. It
+// returns how the message has ended. That can be another state, if another gateway has ended it at
+// the same time.
 func (h *History) finish(ctx context.Context, a *Addition, state message.State) (grown Grown, _ error) {
 	isRepeated, ended := true, a.MID
 	if o, isOpen := h.log.Opened(a.Channel, a.MID, false); isOpen && state != "" {
@@ -194,9 +196,9 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 	return grown, nil
 }
 
-// followOthers looks for an end of an open message that this gateway has missed: that of a copy or,
-// if the memory is in doubt, that in the row. It applies such an end, because a second one could
-// replace an end that was confirmed.
+// followOthers applies an end of an open message that this gateway has missed: that of a copy or,
+// if the memory is in doubt, that in the row. Otherwise, this gateway would add a second end, which
+// could replace one that was confirmed.
 func (h *History) followOthers(ctx context.Context, o log.Opened, a *Addition) error {
 	m := o.Message()
 	other, found := h.endedCopy(&m)
@@ -243,7 +245,7 @@ func (h *History) end(o log.Opened, state message.State, a *Addition) error {
 	return nil
 }
 
-// final returns an ended payload with the items of [Addition.Final].
+// final replaces the items in the payload of an ended message with [Addition.Final].
 func (a *Addition) final(payload json.RawMessage) (json.RawMessage, error) {
 	payload = message.WithItems(payload, a.Final)
 	if len(payload) > a.Bytes {
@@ -296,8 +298,8 @@ func (h *History) assembled(m *message.Message) *message.Message {
 	return m
 }
 
-// assembleOpen assembles the open messages of a span from its center outwards, and shortens it once
-// they exceed a size. It reports whether there were any.
+// assembleOpen gives the open messages of a span their items, from its center outwards. Once the
+// messages so far fill the given bytes, it drops the rest. It reports whether any were open.
 func (h *History) assembleOpen(s *span, bytes int) (hasOpen bool) {
 	if !slices.ContainsFunc(s.messages, func(m message.Message) bool { return m.IsOpen() }) {
 		return false

@@ -17,12 +17,15 @@ type pager struct {
 	*History
 	// all selects the channel's messages, from anywhere and without limits.
 	all postgres.Query
-	// current is the channel's end at the start. It hides what arrives in memory afterwards.
+	// current marks where the channel ended when the pager was made. It gives the page its offset,
+	// and hides the messages that arrive in memory afterwards.
 	current   *log.Replay
 	usesTable bool
-	// isShort is set if the page ends early, because the memory of a kept channel does.
+	// isShort is set if a page from the memory has reached the oldest message there, and the table
+	// may have older ones.
 	isShort bool
-	// isAhead is set if the page has rows from after its offset. With omitsAhead, it leaves them out.
+	// isAhead is set if the table has returned rows from after the page's offset. omitsAhead makes
+	// the page leave those out.
 	isAhead, omitsAhead bool
 }
 
@@ -33,7 +36,8 @@ var errNotInMemory = errors.New("not in memory")
 type span struct {
 	messages     []message.Message
 	older, newer bool
-	// center is the index of the message that remains if the page is too large.
+	// center is the index of the message that the client wants most: the newest one, or the one at
+	// the ID that it has named. A page that is too large shrinks towards it.
 	center int
 }
 
@@ -150,10 +154,11 @@ func (p *pager) before(ctx context.Context, q *Query, anchor *message.Message) (
 	return s, err
 }
 
-// around returns the messages after [protocol.Selection.AfterMID], or around the other ID.
+// around returns the messages after [protocol.Selection.AfterMID], or around
+// [protocol.Selection.Around]. m is the message with that ID.
 func (p *pager) around(ctx context.Context, q *Query, m *message.Message) (s span, err error) {
 	through := p.from(m.Position, 0, q.Bytes/2)
-	through.From.Number++
+	through.From.Number++ // so that m itself is included
 	isShown := q.Around != "" && selects(&p.all, m.About, m.IsDeleted())
 	if q.Around != "" {
 		through.Limit = q.Limit / 2
@@ -181,9 +186,9 @@ func (p *pager) around(ctx context.Context, q *Query, m *message.Message) (s spa
 	return s, err
 }
 
-// without removes the row of m from a list. The client has m already, but a copy's row has another
-// ID and position. It keeps the row if that is the only one and there are more, because an empty
-// page would be taken for the last one.
+// without removes the row of m from a list. The client has m already, but would not recognize the
+// row of a copy, which has another ID and position. The row stays if it is the only one and more
+// follow, because an empty page would be taken for the last one.
 func without(list []message.Message, m *message.Message, more bool) []message.Message {
 	if m.Key == "" || len(list) == 1 && more {
 		return list
@@ -204,6 +209,7 @@ func (p *pager) reachesBack(from message.Position) (reached bool) {
 	return reached
 }
 
+// from returns a query for the pager's messages beyond a position.
 func (p *pager) from(position message.Position, limit, bytes int) postgres.Query {
 	q := p.all
 	q.From, q.Limit, q.Bytes = position, limit, bytes

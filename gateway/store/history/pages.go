@@ -36,7 +36,8 @@ type Query struct {
 	// a read only call one of theirs. Optional.
 	Admit func(context.Context) (leave func())
 
-	// mustFind makes an unknown Before an error. Otherwise, that message counts as expired.
+	// mustFind makes it an error if [Query.Before] names an unknown message. Otherwise, that
+	// message counts as expired.
 	mustFind bool
 }
 
@@ -57,11 +58,10 @@ type pageKey struct {
 	deleted, mustFind                        bool
 }
 
-// Page returns a page of messages. If the message [Query.Before] has expired, there are none. If
-// it may have been lost, and for the other IDs of positions, the error is [ErrNotFound]. Other
-// errors mean that this gateway cannot know the page now. Callers must not modify the result.
-//
-// An unknown ID from starling.publish may still be in the outbox, so Page waits for that first.
+// Page returns a page of messages, which callers must not modify. If the message [Query.Before] has
+// expired, the page is empty. If it may have been lost, or if AfterMID or Around names an unknown
+// message, the error is [ErrNotFound]. Other errors mean that this gateway cannot know the page
+// now. For an unknown ID from starling.publish, it first waits for the outbox.
 func (h *History) Page(ctx context.Context, q Query) (Page, error) {
 	q.mustFind = h.isFromOutbox(q.anchorID())
 	page, err := h.publishedPage(ctx, q)
@@ -90,8 +90,8 @@ func (h *History) publishedPage(ctx context.Context, q Query) (Page, error) {
 	})
 }
 
-// readPage reads a kept channel from the table. If that fails, the memory stands in for it, once it
-// has everything that the other gateways have.
+// readPage reads a page from the memory or, in a kept channel, from the table. If the table fails,
+// the memory stands in for it, once it has everything that the other gateways have.
 func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error) {
 	switch {
 	case !h.IsKept(q.Channel) && q.Limit > 0:
@@ -132,8 +132,9 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 	}
 	first := h.newPager(q, true)
 	page, err = readTable(first)
-	// The table had rows that have not reached this gateway. After a sync, any such row is newer than
-	// the request, so the page can leave it out.
+	// If the table had rows that have not reached this gateway, the page is ahead of its offset. So
+	// wait for the other gateways, and read again. Any row that is still ahead is newer than the
+	// request, and can be left out.
 	canBeExact := err == nil && first.isAhead && h.sync(ctx) == nil
 	if canBeExact {
 		second := h.newPager(q, true)

@@ -67,8 +67,8 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 	return read, err != nil, nil
 }
 
-// saveRead saves a position that this gateway has adopted. If another gateway moves it further in
-// the meantime, that move is not among this gateway's own, so it is adopted and saved, too.
+// saveRead saves a position that this gateway has adopted. If another gateway has moved it further
+// in the meantime, it adopts and saves that position, too: SaveOwn only saves this gateway's moves.
 func (h *History) saveRead(ctx context.Context, member, channel string, read marks.Read) (marks.Read, error) {
 	for {
 		err := h.archiver.SaveOwn(ctx)
@@ -86,7 +86,8 @@ func (h *History) mayBeBehind(member, channel string, read marks.Read) bool {
 	return h.isApart() || !h.archiver.KnowsRead(member, channel) && !h.log.IsPastWritten(channel, read.Position)
 }
 
-// readMoved reports a position, unless it could take the member's devices back.
+// readMoved calls [Config.OnRead], unless the table may have a further position. The member's
+// devices could then jump back.
 func (h *History) readMoved(m marks.Mark[marks.Read]) {
 	if h.cfg.OnRead != nil && !m.Value.IsUnchecked {
 		h.cfg.OnRead(m)
@@ -219,7 +220,7 @@ func (h *History) mayRepeatMemory(r postgres.Range, rows postgres.Counted) bool 
 }
 
 // storedReads returns a member's positions in the table, by channel. While the database is away, it
-// is enough if the memory has had a position for each channel since before that.
+// returns none and no error, if the memory has had all of them since before the outage.
 func (h *History) storedReads(ctx context.Context, member string, channels []string) (map[string]postgres.Read, error) {
 	kept := slices.DeleteFunc(slices.Clone(channels), func(channel string) bool { return !h.IsKept(channel) })
 	rows := make(map[string]postgres.Read, len(kept))

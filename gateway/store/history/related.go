@@ -25,8 +25,9 @@ const (
 	fieldBytes, countBytes = 64, 8
 )
 
-// relate returns the latest events about each message of a span. It shortens the span until all fit
-// into a size. If only one message is left, it has fewer events.
+// relate returns the latest events about each message of a span, such as its reactions. It shortens
+// the span until messages and events fit into the given bytes. If the last message left is still
+// too large, it gets fewer events.
 func (p *pager) relate(ctx context.Context, s *span, limit, bytes int) ([]*postgres.Related, error) {
 	if len(s.messages) == 0 {
 		return nil, nil
@@ -83,8 +84,9 @@ func (p *pager) mayLackEvents(s *span) bool {
 	return !p.usesTable && p.IsKept(p.all.Channel) && slices.ContainsFunc(s.messages, isFromSQL)
 }
 
-// recentEvents returns the events about some messages that come from the memory, newest first. With
-// the table, these are the ones that it lacks, and except has the events that its rows must omit.
+// recentEvents returns the events in memory that are about some messages, newest first, by message
+// ID. If the pager uses the table, it only returns unwritten ones. The table's query must then skip
+// those in except: they would count twice, or are deleted.
 func (p *pager) recentEvents(
 	ctx context.Context, messages []message.Message,
 ) (events map[string][]log.Stored, except []message.Message, err error) {
@@ -139,8 +141,8 @@ func addRecent(r *postgres.Related, recent []log.Stored) {
 	r.Events = r.Events[:min(len(r.Events), r.Limit)]
 }
 
-// fit removes the counts of the rarest types, and the events after the one that reaches a size. It
-// returns what is left of the size.
+// fit shrinks r to the counts of the most frequent types, and to the events that begin within the
+// given bytes. It returns how many bytes are left, which can be negative.
 func fit(r *postgres.Related, bytes int) int {
 	types := slices.SortedFunc(maps.Keys(r.Counts), func(a, b string) int {
 		return cmp.Or(cmp.Compare(r.Counts[b], r.Counts[a]), cmp.Compare(a, b))

@@ -8,11 +8,14 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
+// This file has what package rooms asks of the history, for memberships and inboxes.
+
 // HasKeptChannels reports whether the archive keeps any channel.
 func (h *History) HasKeptChannels() bool { return h != nil && h.log.HasKeptChannels() }
 
-// HasUnreachableGateways reports whether at least half the gateways are silent, or an instance
-// outside the mesh uses the tables. The mesh may not list them, so their silence causes no error.
+// HasUnreachableGateways reports whether gateways may run that this one cannot reach: it is cut off
+// ([log.Log.IsCutOff]), or an instance outside the mesh uses the tables. The mesh may not list
+// those gateways, so a request to all can succeed without reaching them.
 func (h *History) HasUnreachableGateways() bool {
 	return h != nil && (h.log.IsCutOff() || h.HasKeptChannels() && h.archiver.IsShared())
 }

@@ -17,9 +17,10 @@ type shared[K comparable, V any] struct {
 	lines map[K]*line[V]
 }
 
-// A line has the callers with one key.
+// A line is the queue of the callers with one key. Those who arrive during a read share the next.
 type line[V any] struct {
-	// turn has a value while no read is running and the pause after the last one is over.
+	// turn holds a value while the next read may begin: none is running, and the pause after the
+	// last one is over. The caller that takes the value runs the read.
 	turn chan struct{}
 	// next is the read that has not begun yet, or nil.
 	next *round[V]
@@ -31,7 +32,8 @@ type round[V any] struct {
 	done    chan struct{}
 	value   V
 	err     error
-	// isAborted is set if the read has ended with the context of the caller that ran it.
+	// isAborted is set if the read has failed because the caller that ran it gave up. The others
+	// then try again.
 	isAborted bool
 }
 
@@ -72,7 +74,8 @@ func (s *shared[K, V]) enter(key K) (*line[V], *round[V]) {
 	return l, l.next
 }
 
-// leave removes a caller that has given up. The last one takes its round along.
+// leave removes a caller that has given up. A round that has not begun is dropped with its last
+// caller.
 func (s *shared[K, V]) leave(key K, l *line[V], r *round[V]) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -17,8 +17,8 @@ import (
 // rows.
 
 const (
-	// A read that a client can do without ends once the table has answered nobody for tryTimeout, and
-	// after tryLongest in any case.
+	// [History.tryRead] gives up after tryTimeout. While the table still returns pages to other
+	// requests, it is only busy, so the read gets up to tryLongest.
 	tryTimeout, tryLongest = 200 * time.Millisecond, time.Second
 	// syncTimeout limits [awaitOthers].
 	syncTimeout = time.Second
@@ -114,7 +114,7 @@ func (h *History) fromTable(ctx context.Context, q postgres.Query) (list []messa
 }
 
 // readPart returns the next rows together with the next messages of the tail. If either has more,
-// end is the position up to which the result has all.
+// the result stops at the position end, where the next part begins. Otherwise, end is nil.
 func (h *History) readPart(
 	ctx context.Context, q postgres.Query,
 ) (list []message.Message, end *message.Position, err error) {
@@ -203,7 +203,8 @@ func (x rowIndex) find(m *message.Message) (i int, found bool) {
 	return i, found && isCopy(m, &x.rows[i])
 }
 
-// selects reports whether a query asks for a message, wherever it begins.
+// selects reports whether a message passes a query's filters. It ignores the query's position and
+// limits.
 func selects(q *postgres.Query, about string, isDeleted bool) bool {
 	return (q.Deleted || !isDeleted) && (q.About == nil || *q.About == about)
 }

@@ -23,8 +23,9 @@ func (h *History) isApart() bool {
 	return h.HasUnreachableGateways() || h.pulse.wasPaused()
 }
 
-// isDoubtful reports whether the row of a message may have changes that the memory lacks. That is
-// so while the memory is not trusted, and for messages from before a break.
+// isDoubtful reports whether the table may have a later version of a message than the memory, or
+// another copy of it. That is so while the memory is not trusted, and for messages from before a
+// break or a retry on another gateway.
 func (h *History) isDoubtful(m *message.Message) bool {
 	return h.IsKept(m.Channel) && (!h.trustsMemory() || h.log.IsDoubtful(m.Channel, m.Position))
 }

@@ -11,9 +11,12 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 )
 
-// RepeatsTurn reports whether memory has a turn that was opened with this key, unless the key is
-// that of a retry. Its tools must not run again, although the key has expired or another member of
-// the chat has used it.
+// A turn is an answer in an AI chat, stored as an open message. It can run tools, such as one that
+// sends an email. So a key must not open a second turn, even after the key has expired, or if
+// another member of the chat sends it.
+
+// RepeatsTurn reports whether the memory has a turn that was opened with this key. An ordinary
+// retry does not count: one from the same member, before the key has expired.
 func (h *History) RepeatsTurn(channel, from, key string) bool {
 	plain := []byte(dedupe.WithoutBody(key))
 	list := h.log.Select(channel, func(_, other []byte) bool { return bytes.HasPrefix(other, plain) })

@@ -28,12 +28,13 @@ const (
 	// checkEvery is the time between two checks whether the archive still has the last batch, and
 	// writeEvery the longest time between two batches.
 	checkEvery, writeEvery = time.Second, time.Minute
-	// shareEvery is the time between two batches of a busy cluster, and largeEvery that between two
-	// large ones. An answer waits half of it.
+	// shareEvery is the time between two batches of a busy cluster, so that many publishes share
+	// one commit. After a large batch, largeEvery applies. On average, an answer waits half of that
+	// time.
 	shareEvery, largeEvery = 16 * time.Millisecond, 10 * time.Millisecond
 )
 
-// Config configures an [Archiver]. Only Registerer is optional.
+// Config configures an [Archiver]. Only OnUnseenChange and Registerer are optional.
 type Config struct {
 	Self    hub.Boot
 	Log     *log.Log
@@ -52,7 +53,8 @@ type Config struct {
 	OnKeys func([]message.Message)
 	// OnDoubled is called with [Status.Doubled] after a batch.
 	OnDoubled func(channels []string)
-	// OnOpenRows is called regularly on the archiver with the messages whose row is still open.
+	// OnOpenRows is called regularly with the messages whose row is still open, on the gateway that
+	// writes for all.
 	OnOpenRows func([]message.Message)
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -74,10 +76,10 @@ type Archiver struct {
 
 	// mu is held while the archiver writes, so that Finish does not do so beside Run.
 	mu sync.Mutex
-	// loading is when a gateway that starts began to wait for the database.
+	// loading is when this gateway began to wait for the database during its start, or zero.
 	loading time.Time
-	// wrote is when the last batch began, and checked when the last check did. server is the one that
-	// answered it.
+	// wrote is when the last batch began, and checked when the last check did. Setting one to zero
+	// makes the next one due. server is the database server that has answered the last check.
 	wrote, checked time.Time
 	server         string
 	pace           sleep.Pace
@@ -230,8 +232,9 @@ func (a *Archiver) connect(ctx context.Context) error {
 	return nil
 }
 
-// check regularly makes sure that the archive has not lost anything, and looks for a [stranger].
-// Read positions and deletions have no tokens, so they are repeated for each server.
+// check makes sure that the archive still has the last batch, and looks for a [stranger], about
+// once a second. Read positions and deletions have no tokens that would show their loss. So they
+// are saved again whenever another database server answers.
 func (a *Archiver) check(ctx context.Context) error {
 	if time.Since(a.checked) < checkEvery-workPause || !a.IsArchiver() && !a.cfg.Log.IsCutOff() {
 		return nil
@@ -259,8 +262,8 @@ func (a *Archiver) check(ctx context.Context) error {
 	return nil
 }
 
-// write writes a batch, unless the archive has lost earlier ones. clean says that nothing is
-// missing afterwards.
+// write writes a batch. If the archive has lost earlier ones, it rewinds instead, and returns
+// false. clean marks the archive as complete, so that the next cluster can accept saved offsets.
 func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written bool, err error) {
 	begin := time.Now()
 	out := postgres.Batch{

@@ -23,22 +23,22 @@ const (
 	openEvery, openRows = 15 * time.Second, 1000
 )
 
-// chores are done apart from batches, so that messages never wait for them. Each gateway saves the
-// marks that it has moved itself. The archiver also saves those of the others, in case they could
-// not.
+// chores is the state of the work that runs beside the batches, so that messages never wait for it.
+// Each gateway saves the marks that it has moved itself. The archiver also saves those of the
+// others, in case they could not.
 type chores struct {
 	// repeat is set if the archive may have lost marks, and failing while saving fails.
 	repeat, failing atomic.Bool
-	// savedUpTo is a number from [marks.Table.Last]. If it is 70, the archive probably has the first
-	// 70 moves of read positions: saving has still worked a round after them.
+	// savedUpTo is a number from [marks.Table.Last]. If it is 70, the archive probably has the
+	// first 70 moves of read positions, because saving still worked in the round after them.
 	savedUpTo atomic.Uint64
 
 	// turn is held while marks are saved, and protects the rest.
 	turn chan struct{}
 	// own is how far this gateway has saved its own moves, and all how far it has saved everybody's.
 	own, all moves
-	// doubtful is the last move of a deletion that the archive may have lost. Up to there, deletions
-	// are also saved in kept channels, where batches normally do that.
+	// doubtful is the number of the last deletion that the archive may have lost. In kept channels,
+	// batches normally write deletions. Those up to this number are also saved as marks.
 	doubtful uint64
 	// erased has the latest erasures that this gateway has made: the time of each, by member.
 	erased map[string]time.Time
@@ -68,8 +68,9 @@ func Retention(rules []log.Rule, compile func(patterns []string) func(channel st
 	return retention
 }
 
-// reviewRules records the rules as soon as the archive is reached, and then regularly. All gateways
-// do, so that no wait ends while one of them still has other rules, as in a held rollout.
+// reviewRules records this gateway's rules in the database as soon as it is reached, and then every
+// minute. All gateways do, so that none deletes what another one's rules still keep, as in a paused
+// rollout.
 func (a *Archiver) reviewRules(ctx context.Context) {
 	retention := Retention(a.cfg.Rules, a.cfg.Compile)
 	for pause := workPause; sleep.For(ctx, pause); {
@@ -201,7 +202,8 @@ func (a *Archiver) saveAll(ctx context.Context) (more bool) {
 	return more && err == nil
 }
 
-// save saves a batch of each kind of marks after some moves, which it advances.
+// save saves the next deletions and read positions, and advances after past them. If own is set, it
+// only saves those that this gateway has moved.
 func (a *Archiver) save(ctx context.Context, after *moves, own bool) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -225,8 +227,9 @@ func (a *Archiver) save(ctx context.Context, after *moves, own bool) error {
 	return err
 }
 
-// saveReads saves read positions. One that was set while the database was away can be behind the
-// stored one, which it returns. The member's devices then learn the further of the two.
+// saveReads saves read positions. The table may have a further one, as for a position that was set
+// while the database was away. It returns those. The member's devices then learn the further of the
+// two.
 func (a *Archiver) saveReads(ctx context.Context, list []postgres.Read) (further []postgres.Read, err error) {
 	further, err = a.cfg.DB.SaveReads(ctx, list)
 	for _, r := range further {
@@ -243,7 +246,8 @@ func (a *Archiver) saveReads(ctx context.Context, list []postgres.Read) (further
 	return further, err
 }
 
-// saveBatch passes the next marks of a table to save, as the rows that are wanted.
+// saveBatch converts the next marks of a table to rows, and saves those that rowOf wants. Unless
+// that fails, it advances after past all of them.
 func saveBatch[V marks.Value[V], Row any](
 	ctx context.Context, t *marks.Table[V], after *uint64, own bool,
 	save func(context.Context, []Row) error, rowOf func(marks.Mark[V]) (row Row, wanted bool),

@@ -5,11 +5,7 @@
 // how far it is. Only then are publishes to kept channels answered. A gateway whose entries have
 // waited for a second writes them itself.
 //
-// If the database loses commits, it refuses the next batch, and the gateways write again what they
+// Each batch gets a token, and names the token of the batch before it. If the database has lost
+// that one, as in a failover, it refuses the new batch. The gateways then write again what they
 // still have: entries in memory, read positions and recent deletions.
-//
-// A [State] makes these decisions without I/O, and status.go shares its progress with the other
-// gateways. An [Archiver] carries the decisions out: archiver.go writes, restore.go loads, saves.go
-// commits read positions for those who wait, chores.go saves marks and deletes what is too old, and
-// erasures.go repeats the erasures that a failover has lost.
 package archiver

@@ -8,7 +8,8 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
-// erasedFor is how long an erasure is watched, and maxErased how many are.
+// erasedFor is how long an erasure is repeated if the archive loses it. maxErased limits the
+// erasures that are watched for that.
 const erasedFor, maxErased = 10 * time.Minute, 1000
 
 // Forget waits until the marks that are on their way to the archive have arrived, and drops the
@@ -31,7 +32,8 @@ func (a *Archiver) WatchErasure(ctx context.Context, member string, until time.T
 	})
 }
 
-// repeatLostErasures leaves all other erasures alone: their members may have read on since.
+// repeatLostErasures repeats the watched erasures that the archive has lost. It must not repeat the
+// others, because their members may have new read positions by now.
 func (a *Archiver) repeatLostErasures(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

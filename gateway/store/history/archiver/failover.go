@@ -25,9 +25,9 @@ func (s *State) HasJustLostRows() bool {
 	return s.cfg.Now().Sub(s.failover.lost) < RewriteTime
 }
 
-// noteLoss records a new [Status.Epoch]. The wait begins now, because the clock that has set the
-// epoch may be wrong. A loss from before this gateway started keeps its time, or each new gateway
-// would wait.
+// noteLoss records a new [Status.Epoch]. [RewriteTime] counts from now, because the clock of the
+// gateway that has set the epoch may be wrong. A loss from before this gateway started keeps its
+// own time, or each new gateway would wait because of an old failover.
 func (f *failover) noteLoss(epoch uint64, now time.Time) {
 	f.lost = time.UnixMilli(int64(epoch))
 	if f.lost.After(f.started) {

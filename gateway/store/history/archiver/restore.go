@@ -72,7 +72,7 @@ func (a *Archiver) loadKeys(ctx context.Context) error {
 	return nil
 }
 
-// noMessages returns a time for which load only learns keys.
+// noMessages returns a time in the future. With it, [Archiver.load] only learns keys.
 func noMessages() time.Time { return time.Now().Add(log.OffsetAge) }
 
 // load returns the history of an earlier cluster from a time on, and learns the keys of recent

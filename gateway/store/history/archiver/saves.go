@@ -94,7 +94,7 @@ func (a *Archiver) runSaves(ctx context.Context) {
 			return
 		case <-a.saves.wake:
 		}
-		_ = a.inTurn(ctx, func() error { // or an erasure could come before the commit
+		_ = a.inTurn(ctx, func() error { // or the commit could bring back an erased position
 			s := a.saves.take()
 			pace.Begin(len(s.reads))
 			a.commit(ctx, s)

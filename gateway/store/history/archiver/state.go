@@ -13,7 +13,7 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-// A Batch is what the archive lacks.
+// A Batch is the next part of what the archive lacks.
 type Batch struct {
 	Messages []log.Stored
 	Gaps     []log.Gap
@@ -53,7 +53,8 @@ type State struct {
 	cfg StateConfig
 
 	mu sync.Mutex
-	// status is this gateway's, without the logs, which the log has.
+	// status is what this gateway tells the others. [Status.Logs] is only filled in when it is
+	// sent.
 	status Status
 	// reachChanged is when this gateway last began or ceased to reach the archive.
 	reachChanged time.Time
@@ -61,27 +62,29 @@ type State struct {
 	// version counts the changes that the other gateways have to hear of.
 	version uint64
 	peers   map[hub.Boot]peer
-	// writes is set once this gateway has written a batch as the archiver, and while it remains that.
+	// writes is set once this gateway has written a batch as the archiver, until another one takes
+	// over.
 	writes bool
 	// loaded is set once it has read what the archive has.
 	loaded bool
 	// waiting has the publishes that wait for the archive, in order.
 	waiting []awaited
-	// late is set once one of them has timed out. Then none waits until the archive makes progress.
-	// stopped ends all waits.
+	// late is set once a publish has timed out. Further ones are then answered as partial at once,
+	// until the archive makes progress. stopped does the same during a shutdown.
 	late, stopped bool
-	// stalled is since when this gateway's entries have waited without any of them being written, or
+	// stalled is when this gateway's entries began to wait without any of them being written, or
 	// zero. ownWritten is the number of its last written entry at that time.
 	stalled    time.Time
 	ownWritten uint64
 	stranger   stranger
-	// gapSettles is when the writes that began before the latest gap time out, or zero. Until then,
-	// one of them can still store messages of that gap.
+	// gapSettles is when all writes from before the latest [log.Gap] have timed out, or zero. Until
+	// then, a slow one can still store messages that count as lost.
 	gapSettles time.Time
 	// blind is the period in which this gateway ran while no gateway had read the archive yet.
 	blind struct{ first, last time.Time }
 }
 
+// An awaited is a request that waits until the archive has some entries.
 type awaited struct {
 	entries  []message.Position
 	until    time.Time
@@ -168,6 +171,7 @@ func (s *State) LackedPast(at time.Time) bool {
 	return s.lacksPast() || at.After(s.blind.first) && at.Before(s.blind.last.Add(checkEvery))
 }
 
+// lacksPast reports whether no gateway of this cluster is known to have read the archive yet.
 func (s *State) lacksPast() bool { return !s.loaded && s.status.Token == [16]byte{} }
 
 // Restore continues the history that the archive has. Nil begins a new one for now, because the
@@ -204,8 +208,8 @@ func (s *State) NextBatch(always bool) *Batch {
 	}
 	var next log.Batch
 	if s.isArchiver() {
-		// A gateway that begins to write repeats the latest messages. An archiver of ba286212 has left
-		// out the retries that it had hidden.
+		// A gateway that becomes the archiver writes the latest messages again. The previous one
+		// may have run release ba286212, which left out the retries that it had hidden.
 		var repeatFrom time.Time
 		if !s.writes {
 			repeatFrom = s.cfg.Now().Add(-log.Arrival)
@@ -257,8 +261,8 @@ func (s *State) Token() [16]byte {
 	return s.status.Token
 }
 
-// Unwritten returns the entries of a channel that the archive may lack, newest first. It has all
-// others, unless it has lost the batch of the token.
+// Unwritten returns the entries of a channel that the archive may lack, newest first, and the token
+// of the last batch. If the archive still has that batch, it has all other entries.
 func (s *State) Unwritten(channel string) (entries []log.Stored, token [16]byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -282,6 +286,7 @@ func (s *State) Written(b *Batch, token [16]byte) {
 	s.tell(func(to hub.Boot) bool { return len(b.Doubled) > 0 || numberOf(to, b.Logs) != s.peers[to].written })
 }
 
+// advance records how much the archive has of each log.
 func (s *State) advance(logs []log.Progress) {
 	isNew, hasGap := s.cfg.Log.Archived(logs)
 	if isNew {

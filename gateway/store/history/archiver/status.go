@@ -29,9 +29,9 @@ type Status struct {
 	// Token identifies the last batch, by any gateway. It is zero if there is none.
 	Token [16]byte
 	Logs  []log.Progress
-	// Doubled are the channels in which the table has refused a retry whose first attempt is no longer
-	// in memory. Subscribers have got it as a new message. Each gateway gets one such report, and
-	// another one if it may have missed that.
+	// Doubled are the channels whose subscribers have got a message twice, and need a gap. A retry
+	// was delivered as new, because its first attempt was no longer in memory, and only the table
+	// has refused it. Each gateway gets such a report once, and again if it may have missed it.
 	Doubled []string
 }
 
@@ -44,8 +44,9 @@ type peer struct {
 	// doubled has recent channels for [Status.Doubled], and when each was sent. The zero time
 	// means unsent.
 	doubled map[string]time.Time
-	// The others describe the last status that it was sent: informed is the version, absences is its
-	// [log.Peer.Absences] then, and written is the number of its last written entry.
+	// These describe the last status that the peer was sent. informed is the [State.version] of
+	// that status, absences was the peer's [log.Peer.Absences], and written says how much of the
+	// peer's log the archive had.
 	informed uint64
 	absences int
 	written  uint64
@@ -136,7 +137,8 @@ func numberOf(boot hub.Boot, logs []log.Progress) uint64 {
 	return 0
 }
 
-// tell sends the status to the gateways that may lack it. only selects some of them. Optional.
+// tell sends the status to the gateways that may lack it. If only is not nil, it skips those for
+// which only returns false.
 func (s *State) tell(only func(hub.Boot) bool) {
 	var logs []log.Progress
 	for _, to := range s.cfg.Log.View().Peers {

@@ -37,15 +37,17 @@ type stranger struct {
 	watched time.Time
 	// missed identifies the messages for which no gap was sent yet, by their writer.
 	missed map[hub.Boot][]uint64
-	// hasKeys is set from a gap until the keys of these messages are loaded.
+	// hasKeys is set after a gap, until the archiver begins to load the keys of the missed
+	// messages.
 	hasKeys bool
 	// nextGap is the earliest time for the next gap, and pause the time between the last two.
 	nextGap time.Time
 	pause   time.Duration
 }
 
-// Examine takes the last batches of the other gateways, oldest first and without messages. Only
-// this call shows that a stranger has gone: while the database fails, it may go on writing.
+// Examine looks for a stranger in the last batch of each other gateway. Pass the batches oldest
+// first and without messages. Only this call shows that a stranger has gone: while this gateway
+// cannot read the database, the stranger may go on writing.
 func (s *State) Examine(batches []Past) {
 	if !s.cfg.Log.IsReplica() { // it may not know all gateways of its own cluster yet
 		return
@@ -76,7 +78,8 @@ func (s *State) Examine(batches []Past) {
 	s.followStranger(now.Sub(x.seen) < strangerFor)
 }
 
-// judge notes what a batch has that the memory lacks.
+// judge compares the progress in a batch with the memory, and records the entries that are missed
+// or may still arrive. It reports whether a stranger has written the batch.
 func (s *State) judge(logs []log.Progress) (isStranger bool) {
 	x, v := &s.stranger, s.cfg.Log.Foreign(logs)
 	if x.ahead == nil {
@@ -150,7 +153,8 @@ func (s *State) MayBeShared() bool {
 	return s.isShared() || s.lacksPast() || s.cfg.Now().Sub(s.stranger.suspected) < strangerFor
 }
 
-// takeStrangersKeys reports once after each gap that the archive has keys which no gateway knows.
+// takeStrangersKeys returns true once after each gap. The archive then has keys of a stranger's
+// messages, which no gateway of this cluster knows.
 func (s *State) takeStrangersKeys() (has bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
