@@ -69,9 +69,9 @@ func (h *History) lookUp(ctx context.Context, channel, mid string) (*message.Mes
 	return &m, nil
 }
 
-// verify updates a message to the version in its row. If an instance outside the mesh writes to the
-// archive, it waits until ctx is done. Otherwise, it soon gives up: see [History.tryRead].
-func (h *History) verify(ctx context.Context, m *message.Message) error {
+// applyRow updates a message to the version in its row. If an instance outside the mesh writes to
+// the archive, it waits until ctx is done. Otherwise, it soon gives up: see [History.tryRead].
+func (h *History) applyRow(ctx context.Context, m *message.Message) error {
 	read := func(ctx context.Context) error {
 		return h.withRow(ctx, m, func(row *message.Message) { message.Apply(m, row) })
 	}
@@ -162,7 +162,7 @@ func (h *History) Change(
 	}
 	isUnconfirmed := target.mayLackCopies
 	if c.Kind == message.Edit && h.isDoubtful(m) {
-		err := h.verify(ctx, m)
+		err := h.applyRow(ctx, m)
 		if err != nil && h.archiver.IsShared() {
 			return ErrDatabase
 		}
@@ -220,8 +220,7 @@ func (h *History) store(m *message.Message, c *message.Change, payload json.RawM
 		}
 		c.Rev = rev
 		change.Change.Rev, change.Change.Position.At = c.Rev, time.Now().UnixMilli()
-		hasEffect := message.Apply(new(*m), &change)
-		if !hasEffect {
+		if !replaces(&change, m) {
 			if isLogged && c.Kind != message.Edit && c.Kind == m.Change.Kind {
 				h.log.Append(&change, nil) // for gateways that the first deletion has not reached yet
 			}
@@ -242,6 +241,9 @@ func (h *History) store(m *message.Message, c *message.Change, payload json.RawM
 	})
 	return err
 }
+
+// replaces reports whether one version of a message wins against another. It changes neither.
+func replaces(version, other *message.Message) bool { return message.Apply(new(*other), version) }
 
 // raiseRevision raises a message's revision to at least rev. If that is 3, the next edit gets 4.
 func raiseRevision(m *message.Message, rev uint64) {
@@ -296,7 +298,7 @@ func (h *History) changed(change *message.Message, e *hub.Event, isOwn bool) {
 		isOwn = false
 	}
 	if change.IsDeleted() {
-		h.ends.compare(change)
+		h.ends.checkRival(change)
 		h.replayed.clear()
 	}
 	if change.IsDeleted() && h.deletions != nil {

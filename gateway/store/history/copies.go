@@ -63,9 +63,9 @@ func (h *History) listedCopy(m *message.Message) *message.Message {
 	return m
 }
 
-// placed returns a message with the position of its row, which may be that of another copy. Without
-// a row, or after an error, the message keeps its own position.
-func (h *History) placed(ctx context.Context, m *message.Message) (*message.Message, error) {
+// atRowPosition returns a message with the position of its row, which may be that of another copy.
+// Without a row, or after an error, the message keeps its own position.
+func (h *History) atRowPosition(ctx context.Context, m *message.Message) (*message.Message, error) {
 	placed := *m
 	err := h.withRow(ctx, m, func(row *message.Message) { placed.Position = row.Position })
 	return &placed, err
@@ -124,7 +124,8 @@ func (h *History) applyToCopy(x message.Message, c *message.Change, payload json
 	if c.Kind == message.Edit && c.Rev > 0 {
 		raiseRevision(&x, c.Rev-1)
 	}
-	change, isNews := message.Change{Kind: c.Kind, By: c.By}, x.Growth == nil || c.Kind != message.Edit
+	change := message.Change{Kind: c.Kind, By: c.By}
+	isNews := x.Growth == nil || c.Kind != message.Edit
 	if !isNews && x.IsOpen() {
 		change.Rev = 1 // unless it has just ended
 	}
@@ -141,8 +142,8 @@ func (h *History) endedCopy(m *message.Message) (_ message.Message, found bool) 
 	return message.Message{}, false
 }
 
-// writtenCopy returns the copy of an open message that has got appends. If none has, it returns o.
-func (h *History) writtenCopy(o log.Opened) log.Opened {
+// copyWithWriter returns the copy of an open message that has got appends, or o if none has.
+func (h *History) copyWithWriter(o log.Opened) log.Opened {
 	if o.Appends > 0 {
 		return o
 	}
@@ -162,7 +163,7 @@ func (h *History) reconcile(m *message.Message) {
 		return
 	}
 	for _, x := range h.copiesOf(m) {
-		isNewer := x.Change.Kind != message.Original && !bytes.Equal(x.Payload, m.Payload) && message.Apply(new(*m), &x)
+		isNewer := x.Change.Kind != message.Original && !bytes.Equal(x.Payload, m.Payload) && replaces(&x, m)
 		if isNewer && h.IsReplica() { // a new gateway gets the change from the others
 			h.applyToCopy(*m, &x.Change, x.Payload)
 		}

@@ -95,20 +95,20 @@ func (h *History) reportBackup(b *backup) (isDone bool) {
 	return true
 }
 
-// compare checks whether a change beats this gateway's end of the same message, which is then not
-// reported. A deletion always does. Between two ends, [message.Apply] decides, and if they are
+// checkRival checks whether a change beats this gateway's end of the same message, which is then
+// not reported. A deletion always does. Between two ends, [message.Apply] decides, and if they are
 // equal, the earlier one wins.
-func (e *ends) compare(change *message.Message) {
+func (e *ends) checkRival(change *message.Message) {
 	if !change.IsDeleted() && !isEnd(change) {
 		return
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	own, found := e.byMID[change.MID]
-	if !found || message.Apply(new(*change), &own.change) {
+	if !found || replaces(&own.change, change) {
 		return
 	}
-	if message.Apply(new(own.change), change) || change.Logged().Compare(own.change.Logged()) < 0 {
+	if replaces(change, &own.change) || change.Logged().Compare(own.change.Logged()) < 0 {
 		own.hasLost = true
 		e.byMID[change.MID] = own
 	}

@@ -60,10 +60,11 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	err = e.inMemory(ctx, h.log.Channels())
 	if err == nil && !e.more && h.archiver != nil {
 		isNoted := h.noteErasure(ctx, request.Member, began)
-		isWritten := e.confirm(ctx) // otherwise, a row of the member can appear after the search
+		isWritten := e.awaitStored(ctx) // otherwise, a row of the member can appear after the search
 		hasFoundAll = hasFoundAll && isNoted && isWritten
 		request.ForgetReads() // again, for those that were on their way between gateways
-		if err = e.inArchive(ctx); err == nil {
+		err = e.inArchive(ctx)
+		if err == nil {
 			request.ForgetReads() // for inboxes, and for those that were loaded in the meantime
 		}
 	}
@@ -78,21 +79,21 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	// Wait even if nothing was deleted: this may be a retry, and other gateways may still have the
 	// texts.
 	if err == nil {
-		isConfirmed := e.confirm(ctx)
+		isConfirmed := e.awaitStored(ctx)
 		if !isConfirmed || !hasFoundAll {
 			err = ErrUnconfirmed
 		}
 	}
 	if err == nil {
-		err = e.elsewhere()
+		err = e.onOtherGateways()
 	}
 	return e.deleted, e.more && err == nil, err
 }
 
-// elsewhere asks the other gateways to erase the messages that have already left this one's memory.
-// It asks one at a time, because they mostly have the same ones. It skips those that are starting,
-// which copy their history from the others.
-func (e *eraser) elsewhere() error {
+// onOtherGateways asks the other gateways to erase the messages that have already left this one's
+// memory. It asks one at a time, because they mostly have the same ones. It skips those that are
+// starting, which copy their history from the others.
+func (e *eraser) onOtherGateways() error {
 	until := time.Now().Add(eraseTime)
 	for _, p := range e.log.View().Peers {
 		e.more = e.more || time.Now().After(until)
@@ -118,8 +119,11 @@ func (h *History) EraseRest(
 	}
 	e := &eraser{History: h, Erasure: Erasure{Member: member, Pace: pace}, until: time.Now().Add(eraseRestTime)}
 	err = e.inMemory(ctx, slices.DeleteFunc(h.log.Channels(), h.IsKept))
-	if err == nil && e.deleted > 0 && !e.confirm(ctx) {
-		err = ErrUnconfirmed
+	if err == nil && e.deleted > 0 {
+		isConfirmed := e.awaitStored(ctx)
+		if !isConfirmed {
+			err = ErrUnconfirmed
+		}
 	}
 	return e.deleted, e.more, err
 }
@@ -150,9 +154,9 @@ func (h *History) noteErasure(ctx context.Context, member string, until time.Tim
 	return h.archiver.WatchErasure(ctx, member, until) == nil
 }
 
-// confirm waits until all gateways and the archive have everything so far. It returns false if that
-// takes too long.
-func (e *eraser) confirm(ctx context.Context) bool {
+// awaitStored waits until all gateways and the archive have everything so far. It returns false if
+// that takes too long.
+func (e *eraser) awaitStored(ctx context.Context) bool {
 	partial := make(chan bool, 1)
 	e.log.WhenEverywhere(e.answerFor("", Answer{Stored: func(p bool) { partial <- p }}))
 	select {

@@ -29,7 +29,7 @@ func (h *History) locate(ctx context.Context, channel, mid string) (*message.Mes
 	case !found:
 		return h.Find(ctx, channel, mid)
 	case h.IsKept(channel) && !h.log.IsInMemory(m.Position):
-		return h.placed(ctx, &m)
+		return h.atRowPosition(ctx, &m)
 	}
 	return &m, nil
 }

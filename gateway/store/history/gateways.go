@@ -114,11 +114,16 @@ func (h *History) CatchUp(ctx context.Context, channels ...string) {
 // or returns [ErrBehind]. It takes a round trip.
 func (h *History) gather(ctx context.Context) error {
 	all := func(hub.Boot) bool { return true }
-	if h.others == nil || len(h.others.Fetch(ctx, all)) == 0 && h.log.HasAll() {
+	if h.others == nil {
+		return nil
+	}
+	late := h.others.Fetch(ctx, all)
+	if len(late) == 0 && h.log.HasAll() {
 		return nil
 	}
 	return awaitOthers(ctx, &h.gathers, func(ctx context.Context) bool {
-		return await(ctx, h.log.Gather(h.others.Fetch(ctx, all)))
+		stillLate := h.others.Fetch(ctx, all)
+		return await(ctx, h.log.Gather(stillLate))
 	})
 }
 
@@ -136,9 +141,9 @@ func (h *History) sendStatus(to hub.Boot, s *archiver.Status) bool {
 	return ok
 }
 
-// patience is how long a new gateway waits for the next part of the history. If none arrives, it
-// accepts clients anyway.
-const patience = 5 * time.Second
+// copyPatience is how long a new gateway waits for the next part of the history. If none arrives,
+// it accepts clients anyway.
+const copyPatience = 5 * time.Second
 
 // IsReplica reports whether this gateway has had the whole history, so that others can rely on it.
 func (h *History) IsReplica() bool { return h.log.IsReplica() }
@@ -147,12 +152,12 @@ func (h *History) IsReplica() bool { return h.log.IsReplica() }
 func (h *History) GatewayCount() int { return h.log.GatewayCount() }
 
 // IsCopyArriving reports whether this gateway is starting, and still gets the others' history.
-func (h *History) IsCopyArriving() bool { return h != nil && h.log.IsCopyArriving(patience) }
+func (h *History) IsCopyArriving() bool { return h != nil && h.log.IsCopyArriving(copyPatience) }
 
 // AwaitReady implements [replica.State]. It waits until [History.IsReplica], or until nothing has
 // arrived for 5 seconds. The gateway accepts clients afterwards: see log/start.go.
 func (h *History) AwaitReady(ctx context.Context) {
-	limited, cancel := context.WithTimeout(ctx, patience)
+	limited, cancel := context.WithTimeout(ctx, copyPatience)
 	defer cancel()
 	h.log.Work()
 	await(limited, h.IsReplica)
@@ -232,7 +237,8 @@ func (h *host) HasRoom(to hub.Boot) bool { return h.others.HasRoom(to) }
 // it under that one ID.
 func (h *host) IsRetry(m *message.Message) bool {
 	id := m.MID
-	if m.Key == m.MID {
+	isFromOutbox := m.Key == m.MID
+	if isFromOutbox {
 		if by, hasLeft := h.outboxRows.Get(m.MID, m.Channel); hasLeft && hub.Boot(by) != m.Boot {
 			return !m.IsChange
 		}
@@ -266,7 +272,8 @@ func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isUns
 	if isSaved || age >= dedupe.TTL {
 		return
 	}
-	name, v := dedupe.ErasedKey(string(from), string(key)), marks.Publish{MID: string(mid), Position: s.Position}
+	name := dedupe.ErasedKey(string(from), string(key))
+	v := marks.Publish{MID: string(mid), Position: s.Position}
 	if isUnsent { // some gateways never get the message, so they need its key
 		h.keys.Move(name, channel, v)
 	} else {
@@ -306,7 +313,7 @@ func (h *host) Deliver(m *message.Message, store func() (string, bool)) {
 	h.hub.DeliverStored(e, m.Recipients(), func() bool {
 		offset, ok := store()
 		isHidden = !ok && offset != "" && !m.IsChange
-		h.ends.compare(m)
+		h.ends.checkRival(m)
 		if m.About == "" && !m.IsPiece() {
 			(*History)(h).touch(m.Channel, ok)
 		}

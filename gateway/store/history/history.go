@@ -98,8 +98,8 @@ type History struct {
 	pulse         pulse
 	// isGivenUp is set once the other gateways treat this one as stopped.
 	isGivenUp atomic.Bool
-	// answered is when the table last returned a page, or nil.
-	answered atomic.Pointer[time.Time]
+	// lastTablePage is when the table last returned a page, or nil.
+	lastTablePage atomic.Pointer[time.Time]
 	// These let concurrent requests share one read of the table, or one wait for the other gateways.
 	pages   shared[pageKey, Page]
 	latest  shared[latestKey, []message.Message]
@@ -290,7 +290,9 @@ func (h *History) Append(e *hub.Event, opts hub.PublishOptions, to []hub.Boot) b
 	m := message.New(e, &opts)
 	var copied func(number uint64, partial bool)
 	if opts.OnStored != nil {
-		answer, begin, isKept := Answer{opts.OnStored, opts.OnCopied}, time.Now(), h.IsKept(e.Channel)
+		answer := Answer{Stored: opts.OnStored, Copied: opts.OnCopied}
+		begin := time.Now()
+		isKept := h.IsKept(e.Channel)
 		copied = func(number uint64, partial bool) {
 			var entries []message.Position
 			if isKept {
@@ -341,7 +343,8 @@ func (h *History) answer(a Answer, begin time.Time, unarchived []message.Positio
 		a.Copied()
 	}
 	if len(unarchived) > 0 && !partial {
-		h.archiver.Await(unarchived, func(partial bool) { h.answer(Answer{Stored: a.Stored}, begin, nil, partial) })
+		rest := Answer{Stored: a.Stored} // Copied is only called once
+		h.archiver.Await(unarchived, func(partial bool) { h.answer(rest, begin, nil, partial) })
 		return
 	}
 	h.metrics.acknowledge.Observe(time.Since(begin).Seconds())

@@ -81,8 +81,10 @@ func (h *History) Resume(ctx context.Context, client Resumption) *Replay {
 func (h *History) resume(ctx context.Context, channel, after string) *log.Replay {
 	begin := time.Now()
 	replay, result := h.tryResume(channel, after)
-	for pause := time.Millisecond; result == log.Incomplete && sleep.For(ctx, pause); pause = min(2*pause, resumePause) {
+	pause := time.Millisecond
+	for result == log.Incomplete && sleep.For(ctx, pause) {
 		replay, result = h.tryResume(channel, after)
+		pause = min(2*pause, resumePause)
 	}
 	h.metrics.joinWait.Observe(time.Since(begin).Seconds())
 	h.metrics.recoveries.WithLabelValues(result.String()).Inc()
@@ -120,7 +122,8 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 			return false
 		}
 	}
-	key, inMemory := latestKey{r.client.Channel, r.client.Limit, olderBytes}, 0
+	key := latestKey{channel: r.client.Channel, limit: r.client.Limit, bytes: olderBytes}
+	inMemory := 0
 	for _, s := range r.recent {
 		key.bytes += len(s.Record)
 		if !s.IsChange {
@@ -130,14 +133,32 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 			key.limit--
 		}
 	}
-	key.bytes += olderBytes - 1 - (key.bytes-1)%olderBytes // rounded up, so that more joins share a read
+	// Round up to a multiple of olderBytes, so that more joins have the same key and share a read.
+	key.bytes += olderBytes - 1 - (key.bytes-1)%olderBytes
 	isEnough := inMemory >= r.client.Limit
 	if isEnough && h.trustsMemory() && !h.log.HasCopies(key.channel, r.recent[0].Position.At) {
 		return true
 	}
+	rows, err := r.latestRows(ctx, key)
+	switch {
+	case err == nil:
+		isComplete = r.useRows(slices.Clone(rows))
+		return isComplete && h.IsReplica()
+	case h.isApart(): // the others may have deleted some
+		r.recent = nil
+		return false
+	}
+	return isEnough && !errors.Is(err, ErrBehind) // a silent gateway may have more
+}
+
+// latestRows returns a channel's latest messages from the table, oldest first. Joins with the same
+// key share the result, so callers must not modify it.
+func (r *Replay) latestRows(ctx context.Context, key latestKey) ([]message.Message, error) {
+	h := r.history
 	// The read has its own timeout. That of ctx may be used up by the wait for other gateways.
-	rows, err := h.latest.do(context.WithoutCancel(ctx), key, func(ctx context.Context) (rows []message.Message, _ error) {
-		defer admit(ctx, r.client.Admit)()
+	return h.latest.do(context.WithoutCancel(ctx), key, func(ctx context.Context) (rows []message.Message, _ error) {
+		leave := admit(ctx, r.client.Admit)
+		defer leave()
 		err := h.tryRead(ctx, func(ctx context.Context) (err error) {
 			rows, _, err = h.fromTable(ctx, postgres.Query{Channel: key.channel, Limit: key.limit, Bytes: key.bytes})
 			return err
@@ -145,14 +166,6 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 		slices.Reverse(rows)
 		return rows, err
 	})
-	switch {
-	case err == nil:
-		return r.useRows(slices.Clone(rows)) && h.IsReplica()
-	case h.isApart(): // the others may have deleted some
-		r.recent = nil
-		return false
-	}
-	return isEnough && !errors.Is(err, ErrBehind) // a silent gateway may have more
 }
 
 // useRows merges rows, listed oldest first, into the replay. A row that is also in memory replaces

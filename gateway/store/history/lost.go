@@ -1,7 +1,6 @@
 package history
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -30,7 +29,8 @@ func (h *History) endLost() (anyOpen bool) {
 			h.lose(o)
 		}
 	}
-	return h.reportEnds() || anyOpen
+	anyWait := h.reportEnds()
+	return anyWait || anyOpen
 }
 
 // abandoned is [log.Log.Lost] without the messages whose writer may still be at work. Of several
@@ -39,11 +39,17 @@ func (h *History) abandoned() (list []log.Opened, anyOpen bool) {
 	lost, anyOpen := h.log.Lost()
 	for i, o := range lost {
 		m := o.Message()
-		givesWay := func(x message.Message) bool {
+		isBetterCopy := func(x message.Message) bool {
+			if !x.IsOpen() {
+				return false
+			}
 			j := slices.IndexFunc(lost, func(other log.Opened) bool { return other.Position == x.Position })
-			return x.IsOpen() && (j < 0 || cmp.Or(cmp.Compare(lost[j].Appends, o.Appends), cmp.Compare(i, j)) > 0)
+			if j < 0 { // it may still have a writer
+				return true
+			}
+			return lost[j].Appends > o.Appends || lost[j].Appends == o.Appends && j < i
 		}
-		if !h.mayBeWrittenOutside(&m, o) && !slices.ContainsFunc(h.copiesOf(&m), givesWay) {
+		if !h.mayBeWrittenOutside(&m, o) && !slices.ContainsFunc(h.copiesOf(&m), isBetterCopy) {
 			list = append(list, o)
 		}
 	}
@@ -143,8 +149,8 @@ func (h *History) endOrphans(rows []message.Message) {
 			continue
 		}
 		h.orphans[m.MID] = true
-		isWritten := slices.ContainsFunc(h.copiesOf(m), func(x message.Message) bool { return x.IsOpen() })
-		if before[m.MID] && !isWritten {
+		hasOpenCopy := slices.ContainsFunc(h.copiesOf(m), func(x message.Message) bool { return x.IsOpen() })
+		if before[m.MID] && !hasOpenCopy {
 			h.lose(log.Opened{Stored: log.Stored{Position: m.Position, Record: m.Record()}})
 		}
 	}

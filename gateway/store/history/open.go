@@ -105,7 +105,8 @@ func (h *History) Grow(ctx context.Context, a *Addition) (Grown, error) {
 		case a.At > grown.Length:
 			return false
 		}
-		next := m.Piece(last, a.Items[min(len(a.Items), grown.Length-a.At):])
+		known := min(len(a.Items), grown.Length-a.At)
+		next := m.Piece(last, a.Items[known:])
 		size := len(m.Payload) + message.EndBytes + next.Growth.Size
 		if size > a.Bytes {
 			err = fmt.Errorf("%w: it would have %d bytes, over the limit of %d", ErrTooLarge, size, a.Bytes)
@@ -120,7 +121,8 @@ func (h *History) Grow(ctx context.Context, a *Addition) (Grown, error) {
 		piece, end = next, a.End
 		grown.Length, e.Offset = next.Growth.Length, offset
 		piece.SetEvent(e)
-		return piece.Growth.Length > piece.Growth.Index
+		hasNewItems := piece.Growth.Length > piece.Growth.Index
+		return hasNewItems // otherwise, subscribers get no event
 	})
 	switch {
 	case err != nil:
@@ -152,9 +154,9 @@ func (h *History) stop(ctx context.Context, a *Addition) (Grown, error) {
 func (h *History) finish(ctx context.Context, a *Addition, state message.State) (grown Grown, _ error) {
 	isRepeated, ended := true, a.MID
 	if o, isOpen := h.log.Opened(a.Channel, a.MID, false); isOpen && state != "" {
-		o = h.writtenCopy(o)
+		o = h.copyWithWriter(o)
 		isRepeated, ended = false, o.Message().MID
-		if err := h.followOthers(ctx, o, a); err != nil {
+		if err := h.applyMissedEnd(ctx, o, a); err != nil {
 			return Grown{}, err
 		}
 		if err := h.end(o, state, a); err != nil && !errors.Is(err, ErrNotFound) {
@@ -189,17 +191,18 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 		wait, cancel := context.WithTimeout(context.WithoutCancel(ctx), log.AnswerAfter)
 		defer cancel()
 		isDecided := h.awaitEnd(wait, ended)
-		grown.Partial = <-stored || !isDecided // after a few seconds at most
+		isPartial := <-stored // after a few seconds at most
+		grown.Partial = isPartial || !isDecided
 		h.update(m)
 	}
 	grown.State, grown.Length = m.State(), m.Growth.Length
 	return grown, nil
 }
 
-// followOthers applies an end of an open message that this gateway has missed: that of a copy or,
+// applyMissedEnd applies an end of an open message that this gateway has missed: that of a copy or,
 // if the memory is in doubt, that in the row. Otherwise, this gateway would add a second end, which
 // could replace one that was confirmed.
-func (h *History) followOthers(ctx context.Context, o log.Opened, a *Addition) error {
+func (h *History) applyMissedEnd(ctx context.Context, o log.Opened, a *Addition) error {
 	m := o.Message()
 	other, found := h.endedCopy(&m)
 	if !found && h.isDoubtful(&m) {
@@ -213,8 +216,9 @@ func (h *History) followOthers(ctx context.Context, o log.Opened, a *Addition) e
 			return ErrDatabase
 		}
 	}
-	hasWriter := other.MID != m.MID && other.State() == message.Lost // a copy without a writer does not end this one
-	if other.Change.Kind != message.Original && !hasWriter {
+	// Only one copy has the writer. If the other one has ended as lost, that must not end this one.
+	isLostCopy := other.MID != m.MID && other.State() == message.Lost
+	if other.Change.Kind != message.Original && !isLostCopy {
 		h.applyToCopy(m, &other.Change, other.Payload)
 		if !found {
 			h.applyToCopies(&m, &other.Change, other.Payload)

@@ -60,7 +60,7 @@ func (h *History) newPager(q *Query, usesTable bool) *pager {
 func (p *pager) read(ctx context.Context, q *Query, anchor *message.Message) (page Page, err error) {
 	// The anchor may be a copy whose row has another position. The page must begin at the row.
 	if p.usesTable && anchor != nil && (dedupe.IsOutboxID(anchor.MID) || q.Around != "" && anchor.Key != "") {
-		if anchor, err = p.placed(ctx, anchor); err != nil {
+		if anchor, err = p.atRowPosition(ctx, anchor); err != nil {
 			return Page{}, err
 		}
 	}
@@ -137,10 +137,10 @@ func (p *pager) refresh(m *message.Message) {
 func (p *pager) before(ctx context.Context, q *Query, anchor *message.Message) (s span, err error) {
 	switch {
 	case q.Before == "":
-		s.messages, s.older, err = p.older(ctx, p.from(message.Position{}, q.Limit, q.Bytes))
+		s.messages, s.older, err = p.older(ctx, p.queryFrom(message.Position{}, q.Limit, q.Bytes))
 	case anchor != nil:
-		s.messages, s.older, err = p.older(ctx, p.from(anchor.Position, q.Limit, q.Bytes))
-		s.messages = without(s.messages, anchor, s.older)
+		s.messages, s.older, err = p.older(ctx, p.queryFrom(anchor.Position, q.Limit, q.Bytes))
+		s.messages = withoutRow(s.messages, anchor, s.older)
 	}
 	s.center = len(s.messages) - 1
 	if err != nil || q.Before == "" || q.Selection == (protocol.Selection{}) {
@@ -150,14 +150,14 @@ func (p *pager) before(ctx context.Context, q *Query, anchor *message.Message) (
 	if len(s.messages) > 0 {
 		last = s.messages[s.center].Position
 	}
-	_, s.newer, err = p.newer(ctx, p.from(last, 0, 0))
+	_, s.newer, err = p.newer(ctx, p.queryFrom(last, 0, 0))
 	return s, err
 }
 
 // around returns the messages after [protocol.Selection.AfterMID], or around
 // [protocol.Selection.Around]. m is the message with that ID.
 func (p *pager) around(ctx context.Context, q *Query, m *message.Message) (s span, err error) {
-	through := p.from(m.Position, 0, q.Bytes/2)
+	through := p.queryFrom(m.Position, 0, q.Bytes/2)
 	through.From.Number++ // so that m itself is included
 	isShown := q.Around != "" && selects(&p.all, m.About, m.IsDeleted())
 	if q.Around != "" {
@@ -173,7 +173,7 @@ func (p *pager) around(ctx context.Context, q *Query, m *message.Message) (s spa
 	if !p.IsKept(q.Channel) && !p.reachesBack(m.Position) {
 		return s, ErrNotFound
 	}
-	rest := p.from(m.Position, q.Limit-len(s.messages), q.Bytes)
+	rest := p.queryFrom(m.Position, q.Limit-len(s.messages), q.Bytes)
 	for i := range s.messages {
 		rest.Bytes -= s.messages[i].Size()
 	}
@@ -182,14 +182,15 @@ func (p *pager) around(ctx context.Context, q *Query, m *message.Message) (s spa
 		s.center--
 	}
 	later, more, err := p.newer(ctx, rest)
-	s.messages, s.newer = append(s.messages, without(later, m, more)...), more
+	s.messages = append(s.messages, withoutRow(later, m, more)...)
+	s.newer = more
 	return s, err
 }
 
-// without removes the row of m from a list. The client has m already, but would not recognize the
-// row of a copy, which has another ID and position. The row stays if it is the only one and more
-// follow, because an empty page would be taken for the last one.
-func without(list []message.Message, m *message.Message, more bool) []message.Message {
+// withoutRow removes the row of m from a list. The client has m already, but would not recognize
+// the row of a copy, which has another ID and position. The row stays if it is the only one and
+// more follow, because an empty page would be taken for the last one.
+func withoutRow(list []message.Message, m *message.Message, more bool) []message.Message {
 	if m.Key == "" || len(list) == 1 && more {
 		return list
 	}
@@ -209,8 +210,8 @@ func (p *pager) reachesBack(from message.Position) (reached bool) {
 	return reached
 }
 
-// from returns a query for the pager's messages beyond a position.
-func (p *pager) from(position message.Position, limit, bytes int) postgres.Query {
+// queryFrom returns a query for the pager's messages beyond a position.
+func (p *pager) queryFrom(position message.Position, limit, bytes int) postgres.Query {
 	q := p.all
 	q.From, q.Limit, q.Bytes = position, limit, bytes
 	return q

@@ -85,7 +85,8 @@ func (h *History) publishedPage(ctx context.Context, q Query) (Page, error) {
 		key.related = *q.Related
 	}
 	return h.pages.do(ctx, key, func(ctx context.Context) (Page, error) {
-		defer admit(ctx, q.Admit)()
+		leave := admit(ctx, q.Admit)
+		defer leave()
 		return h.readPage(ctx, &q)
 	})
 }
@@ -109,8 +110,8 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 	if mid != "" {
 		anchor, err = h.locate(ctx, q.Channel, mid)
 		// A message that is gone was the oldest one, unless it was lost on its way to the table.
-		isEnd := q.Before != "" && errors.Is(err, ErrNotFound) && (!h.IsKept(q.Channel) || !h.log.HasLost())
-		if err != nil && (!isEnd || q.mustFind) {
+		isExpired := q.Before != "" && errors.Is(err, ErrNotFound) && (!h.IsKept(q.Channel) || !h.log.HasLost())
+		if err != nil && (!isExpired || q.mustFind) {
 			return Page{}, err
 		}
 	}
@@ -135,7 +136,11 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 	// If the table had rows that have not reached this gateway, the page is ahead of its offset. So
 	// wait for the other gateways, and read again. Any row that is still ahead is newer than the
 	// request, and can be left out.
-	canBeExact := err == nil && first.isAhead && h.sync(ctx) == nil
+	canBeExact := false
+	if err == nil && first.isAhead {
+		syncErr := h.sync(ctx)
+		canBeExact = syncErr == nil
+	}
 	if canBeExact {
 		second := h.newPager(q, true)
 		second.omitsAhead = true
@@ -200,7 +205,8 @@ func (h *History) After(ctx context.Context, q Query) (list []*hub.Event, offset
 			}
 			offset = s.Offset
 			m := s.Message()
-			if q.Deleted && !m.IsPiece() || !m.IsChange && !m.IsDeleted() {
+			isPlain := !m.IsChange && !m.IsDeleted()
+			if isPlain || q.Deleted && !m.IsPiece() {
 				list = append(list, h.assembled(&m).Item())
 			}
 		}

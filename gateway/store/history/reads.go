@@ -40,7 +40,7 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 	}
 	if m.Key != "" && (dedupe.IsOutboxID(m.MID) || h.isDoubtful(m)) { // its row may come later
 		_ = h.tryRead(ctx, func(ctx context.Context) error {
-			row, err := h.placed(ctx, m)
+			row, err := h.atRowPosition(ctx, m)
 			if row.Compare(read.Position) > 0 || dedupe.IsOutboxID(m.MID) {
 				read.Position = row.Position
 			}
@@ -53,7 +53,8 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 		rows, err = h.cfg.DB.Reads(ctx, member, []string{channel})
 		h.archiver.Count(err)
 	}
-	if len(rows) > 0 && rows[0].Compare(read.Position) >= 0 && h.LatestRead(rows[0]) == rows[0] {
+	isTableFurthest := len(rows) > 0 && rows[0].Compare(read.Position) >= 0 && h.LatestRead(rows[0]) == rows[0]
+	if isTableFurthest {
 		return marks.Read{MID: rows[0].MID, Position: rows[0].Position}, false, nil
 	}
 	read.IsUnchecked = err != nil && h.mayBeBehind(member, channel, read)
@@ -152,7 +153,8 @@ func (h *History) Unread(
 	counts, err := h.countAfter(ctx, member, positions, h.HasKeptChannels() && h.trustsMemory())
 	unread = make(map[string]int, len(channels))
 	for i, n := range counts {
-		unread[channels[i]], scanned = n.Unread, scanned+n.Scanned
+		unread[channels[i]] = n.Unread
+		scanned += n.Scanned
 	}
 	return unread, read, scanned, err
 }
@@ -164,11 +166,13 @@ func (h *History) countAfter(
 ) ([]postgres.Counted, error) {
 	counts := make([]postgres.Counted, len(positions))
 	var (
-		older   []postgres.Range
-		partial []*postgres.Counted
+		// older has the ranges that the table must count, and unfinished the count to add each to.
+		older      []postgres.Range
+		unfinished []*postgres.Counted
 	)
 	for i, position := range positions {
 		channel := position.Channel
+		// rest is what remains to be counted. Each unread message in memory lowers its limit.
 		rest := postgres.Range{Member: member, Channel: channel, After: position.Position, Limit: MaxUnread}
 		reached, looked := false, 0
 		skipsMemory := h.IsKept(channel) && (!isTrusted || h.log.HasCopies(channel, position.At))
@@ -192,7 +196,8 @@ func (h *History) countAfter(
 		})
 		counts[i] = postgres.Counted{Unread: MaxUnread - rest.Limit, Scanned: looked}
 		if !reached && rest.Limit > 0 && h.IsKept(channel) {
-			older, partial = append(older, rest), append(partial, &counts[i])
+			older = append(older, rest)
+			unfinished = append(unfinished, &counts[i])
 		}
 	}
 	if len(older) == 0 {
@@ -200,11 +205,11 @@ func (h *History) countAfter(
 	}
 	archived, err := h.cfg.DB.CountFor(ctx, member, older)
 	for i, n := range archived {
-		if partial[i].Unread > 0 && h.mayRepeatMemory(older[i], n) {
+		if unfinished[i].Unread > 0 && h.mayRepeatMemory(older[i], n) {
 			return h.countAfter(ctx, member, positions, false)
 		}
-		partial[i].Unread += n.Unread
-		partial[i].Scanned += n.Scanned
+		unfinished[i].Unread += n.Unread
+		unfinished[i].Scanned += n.Scanned
 	}
 	return counts, err
 }

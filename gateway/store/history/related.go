@@ -37,7 +37,8 @@ func (p *pager) relate(ctx context.Context, s *span, limit, bytes int) ([]*postg
 		return nil, fmt.Errorf("reading related events: %w", err)
 	}
 	// Messages are added from the center outwards.
-	center, order := min(max(s.center, 0), len(s.messages)-1), make([]int, len(s.messages))
+	center := min(max(s.center, 0), len(s.messages)-1)
+	order := make([]int, len(s.messages))
 	for i := range order {
 		order[i] = i
 	}

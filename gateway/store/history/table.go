@@ -73,13 +73,16 @@ func (h *History) tryRead(ctx context.Context, read func(ctx context.Context) er
 	defer cancel()
 	var giveUp func()
 	giveUp = func() {
-		if last := h.answered.Load(); ctx.Err() == nil && last != nil && time.Since(*last) < tryTimeout {
+		last := h.lastTablePage.Load()
+		isOnlyBusy := last != nil && time.Since(*last) < tryTimeout
+		if isOnlyBusy && ctx.Err() == nil {
 			time.AfterFunc(tryTimeout-time.Since(*last), giveUp)
 		} else {
 			cancel()
 		}
 	}
-	defer time.AfterFunc(tryTimeout, giveUp).Stop()
+	timer := time.AfterFunc(tryTimeout, giveUp)
+	defer timer.Stop()
 	err := read(ctx)
 	if !errors.Is(err, ErrBehind) { // that is no fault of the database
 		h.archiver.Count(err)
@@ -145,7 +148,7 @@ func (h *History) readPart(
 	if err != nil {
 		return nil, nil, err
 	}
-	h.answered.Store(new(time.Now()))
+	h.lastTablePage.Store(new(time.Now()))
 	h.learnKeysOf(page.Messages)
 	if page.More && len(page.Messages) == 0 { // the query only asks whether there are any
 		return nil, &q.From, nil

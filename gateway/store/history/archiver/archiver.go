@@ -76,8 +76,8 @@ type Archiver struct {
 
 	// mu is held while the archiver writes, so that Finish does not do so beside Run.
 	mu sync.Mutex
-	// loading is when this gateway began to wait for the database during its start, or zero.
-	loading time.Time
+	// waitingSince is when this gateway began to wait for the database during its start, or zero.
+	waitingSince time.Time
 	// wrote is when the last batch began, and checked when the last check did. Setting one to zero
 	// makes the next one due. server is the database server that has answered the last check.
 	wrote, checked time.Time
@@ -218,16 +218,16 @@ func (a *Archiver) prepare(ctx context.Context) error {
 // loadPatience, because the gateway may have to begin the history.
 func (a *Archiver) connect(ctx context.Context) error {
 	begin, isStarting, patience := time.Now(), !a.cfg.Log.IsReplica(), timeout
-	if isStarting && a.loading.IsZero() {
+	if isStarting && a.waitingSince.IsZero() {
 		patience = loadPatience - retryPause
 	}
 	if err := sleep.AtMost(ctx, patience, a.cfg.DB.Prepare); err != nil {
-		if isStarting && a.loading.IsZero() {
-			a.loading = begin
+		if isStarting && a.waitingSince.IsZero() {
+			a.waitingSince = begin
 		}
 		return err
 	}
-	a.loading, a.wrote, a.checked = time.Time{}, time.Time{}, time.Time{}
+	a.waitingSince, a.wrote, a.checked = time.Time{}, time.Time{}, time.Time{}
 	a.Reached(true)
 	return nil
 }
@@ -253,7 +253,7 @@ func (a *Archiver) check(ctx context.Context) error {
 	}
 	if checked.Server != a.server {
 		a.server = checked.Server
-		a.chores.repeat.Store(true)
+		a.chores.mustRepeat.Store(true)
 	}
 	a.Examine(decodeOthers(checked.Others))
 	if a.IsShared() {
@@ -270,6 +270,8 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 		After: b.Token, Clean: clean, IsOwn: b.IsOwn,
 		Logs: encodeProgress(&b.Status, losses{a.cfg.Log.Breaks(), a.cfg.Log.Lapses()}),
 	}
+	// The table refuses m because it is a retry. If its original has left the memory, m was not
+	// hidden, and subscribers have got both.
 	out.OnCopy = func(m *message.Message, original string) {
 		first, found := a.cfg.Log.Find(m.Channel, original)
 		isInMemory := found && a.cfg.Log.IsInMemory(first.Position)
@@ -299,7 +301,7 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 	}
 	a.wrote = begin
 	if len(b.Gaps) > 0 { // deletions may be among the missing entries
-		a.chores.repeat.Store(true)
+		a.chores.mustRepeat.Store(true)
 	}
 	a.written.Add(float64(len(b.Messages)))
 	a.seconds.Observe(time.Since(begin).Seconds())
@@ -317,7 +319,7 @@ func (a *Archiver) rewind(ctx context.Context) error {
 	a.cfg.Logger.Warn("archive has lost messages, writing them again")
 	a.Rewind(has)
 	a.wrote = time.Time{}
-	a.chores.repeat.Store(true)
+	a.chores.mustRepeat.Store(true)
 	return nil
 }
 
@@ -373,9 +375,10 @@ func (a *Archiver) Finish(ctx context.Context) {
 		if b == nil {
 			return // it is cut off and done, or another gateway has just connected
 		}
-		last := len(b.Messages)+len(b.Gaps) == 0
-		isDone, err = a.write(ctx, b, last)
-		isDone = isDone && last
+		isEmpty := len(b.Messages)+len(b.Gaps) == 0 // nothing is left, so this batch marks the archive
+		var isWritten bool
+		isWritten, err = a.write(ctx, b, isEmpty)
+		isDone = isWritten && isEmpty
 	}
 	if err != nil {
 		a.cfg.Logger.Error("archive may lack the last messages", "error", err)

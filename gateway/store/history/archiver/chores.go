@@ -27,8 +27,8 @@ const (
 // Each gateway saves the marks that it has moved itself. The archiver also saves those of the
 // others, in case they could not.
 type chores struct {
-	// repeat is set if the archive may have lost marks, and failing while saving fails.
-	repeat, failing atomic.Bool
+	// mustRepeat is set if the archive may have lost marks, and failing while saving fails.
+	mustRepeat, failing atomic.Bool
 	// savedUpTo is a number from [marks.Table.Last]. If it is 70, the archive probably has the
 	// first 70 moves of read positions, because saving still worked in the round after them.
 	savedUpTo atomic.Uint64
@@ -51,8 +51,8 @@ type moves struct{ reads, deletions uint64 }
 type expiry struct {
 	every time.Duration
 	// step returns false at the end of the pass.
-	step   func(ctx context.Context) (more bool, err error)
-	paused time.Time
+	step         func(ctx context.Context) (more bool, err error)
+	lastFinished time.Time
 }
 
 // Retention returns what some rules say about the archive.
@@ -126,7 +126,8 @@ func (a *Archiver) runChores(ctx context.Context) {
 		}
 		more := a.saveAll(ctx)
 		for i := range expiries {
-			more = a.expire(ctx, &expiries[i]) || more
+			hasNextStep := a.expire(ctx, &expiries[i])
+			more = more || hasNextStep
 		}
 		if more {
 			pause = workPause
@@ -136,7 +137,7 @@ func (a *Archiver) runChores(ctx context.Context) {
 
 // expire takes a step of a pass, if one is due, and reports whether there is another.
 func (a *Archiver) expire(ctx context.Context, e *expiry) (more bool) {
-	if time.Since(e.paused) < e.every {
+	if time.Since(e.lastFinished) < e.every {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -144,7 +145,7 @@ func (a *Archiver) expire(ctx context.Context, e *expiry) (more bool) {
 	more, err := e.step(ctx)
 	a.Count(err)
 	if !more && err == nil {
-		e.paused = time.Now()
+		e.lastFinished = time.Now()
 	}
 	return more && err == nil
 }
@@ -192,7 +193,8 @@ func (a *Archiver) SaveOwn(ctx context.Context) error {
 func (a *Archiver) saveAll(ctx context.Context) (more bool) {
 	c, last := &a.chores, moves{a.cfg.Reads.Last(), a.cfg.Deletions.Last()}
 	err := a.inTurn(ctx, func() error {
-		if c.repeat.Swap(false) {
+		mustRepeat := c.mustRepeat.Swap(false)
+		if mustRepeat {
 			c.all, c.doubtful = moves{}, last.deletions
 		}
 		err := a.save(ctx, &c.all, false)
@@ -212,17 +214,17 @@ func (a *Archiver) save(ctx context.Context, after *moves, own bool) error {
 		_, err := a.saveReads(ctx, list)
 		return err
 	}
-	err := errors.Join(
-		saveBatch(ctx, a.cfg.Deletions, &after.deletions, own, a.cfg.DB.Delete,
-			func(m marks.Mark[marks.Deletion]) (message.Message, bool) {
-				return message.Message{MID: m.Name, Channel: m.Channel, Change: message.Change{Kind: message.Kind(m.Value)}},
-					isDoubtful || !a.cfg.Log.IsKept(m.Channel)
-			}),
-		saveBatch(ctx, a.cfg.Reads, &after.reads, own, saveReads,
-			func(m marks.Mark[marks.Read]) (postgres.Read, bool) {
-				return postgres.Read{Member: m.Name, Channel: m.Channel, MID: m.Value.MID, Position: m.Value.Position},
-					a.cfg.Log.IsKept(m.Channel)
-			}))
+	deletionRow := func(m marks.Mark[marks.Deletion]) (row message.Message, wanted bool) {
+		row = message.Message{MID: m.Name, Channel: m.Channel, Change: message.Change{Kind: message.Kind(m.Value)}}
+		return row, isDoubtful || !a.cfg.Log.IsKept(m.Channel)
+	}
+	readRow := func(m marks.Mark[marks.Read]) (row postgres.Read, wanted bool) {
+		row = postgres.Read{Member: m.Name, Channel: m.Channel, MID: m.Value.MID, Position: m.Value.Position}
+		return row, a.cfg.Log.IsKept(m.Channel)
+	}
+	deletionsErr := saveBatch(ctx, a.cfg.Deletions, &after.deletions, own, a.cfg.DB.Delete, deletionRow)
+	readsErr := saveBatch(ctx, a.cfg.Reads, &after.reads, own, saveReads, readRow)
+	err := errors.Join(deletionsErr, readsErr)
 	a.Count(err)
 	return err
 }
@@ -237,6 +239,8 @@ func (a *Archiver) saveReads(ctx context.Context, list []postgres.Read) (further
 			a.cfg.Reads.Move(r.Member, r.Channel, marks.Read{MID: r.MID, Position: r.Position})
 		}
 	}
+	// Where the table has no further position, an unchecked one is now checked, and can be
+	// reported.
 	for i := 0; i < len(list) && err == nil; i++ {
 		r := &list[i]
 		if own, _ := a.cfg.Reads.Get(r.Member, r.Channel); own.IsUnchecked && own.Position == r.Position {

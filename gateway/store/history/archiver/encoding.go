@@ -15,7 +15,9 @@ func (s *Status) Encode() []byte {
 	flags := codec.Flag(s.Reaches, 1) | codec.Flag(s.IsShared, 2) | codec.Flag(len(s.Doubled) > 0, 4) |
 		codec.Flag(s.Rewound != 0, 8)
 	b := append([]byte{flags}, s.Token[:]...)
-	b = appendLogs(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, s.Kept), s.Epoch), s.Logs)
+	b = binary.BigEndian.AppendUint64(b, s.Kept)
+	b = binary.BigEndian.AppendUint64(b, s.Epoch)
+	b = appendLogs(b, s.Logs)
 	if len(s.Doubled) > 0 { // gateways of ba286212 ignore the rest
 		b = binary.AppendUvarint(b, uint64(len(s.Doubled)))
 	}
@@ -64,7 +66,8 @@ type losses struct {
 // losses of the history.
 func encodeProgress(s *Status, l losses) []byte {
 	b := binary.BigEndian.AppendUint64([]byte{progressVersion}, s.Kept)
-	b = appendLogs(codec.AppendUint64s(b, l.breaks), s.Logs)
+	b = codec.AppendUint64s(b, l.breaks)
+	b = appendLogs(b, s.Logs)
 	if len(l.lapses) > 0 { // gateways of ba286212 ignore the rest
 		b = log.AppendLapses(b, l.lapses)
 	}
@@ -104,7 +107,8 @@ func decodeOthers(batches []postgres.Progress) (list []Past) {
 func appendLogs(b []byte, logs []log.Progress) []byte {
 	b = binary.AppendUvarint(b, uint64(len(logs)))
 	for _, l := range logs {
-		b = codec.AppendUvarints(binary.BigEndian.AppendUint64(b, uint64(l.Boot)), l.Number, l.Missed, uint64(l.Seen))
+		b = binary.BigEndian.AppendUint64(b, uint64(l.Boot))
+		b = codec.AppendUvarints(b, l.Number, l.Missed, uint64(l.Seen))
 	}
 	return b
 }

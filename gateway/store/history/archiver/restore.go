@@ -27,10 +27,10 @@ const maxKeys = 50_000
 // restore continues the history of an earlier cluster. It returns an error if it should be tried
 // again.
 func (a *Archiver) restore(ctx context.Context) error {
-	if a.loading.IsZero() {
-		a.loading = time.Now()
+	if a.waitingSince.IsZero() {
+		a.waitingSince = time.Now()
 	}
-	left := loadPatience - time.Since(a.loading)
+	left := loadPatience - time.Since(a.waitingSince)
 	var past *Past
 	err := sleep.AtMost(ctx, max(left, retryPause), func(ctx context.Context) (err error) {
 		if err = a.cfg.DB.Prepare(ctx); err == nil {
@@ -41,7 +41,7 @@ func (a *Archiver) restore(ctx context.Context) error {
 	if !a.cfg.Log.NeedsPast() {
 		return nil // another gateway has begun the history
 	}
-	if err != nil && time.Since(a.loading) < loadPatience {
+	if err != nil && time.Since(a.waitingSince) < loadPatience {
 		return err
 	}
 	if err != nil {
@@ -92,6 +92,7 @@ func (a *Archiver) load(ctx context.Context, since time.Time) (*Past, error) {
 	a.cfg.OnKeys(loaded.Keyed)
 	past.Logs, past.Kept, past.Token = has.Logs, has.Kept, has.Token
 	past.Breaks, past.Lapses = lost.breaks, lost.lapses
-	past.Since, past.Newest, past.Clean = max(loaded.Since, loaded.GapUntil+1), loaded.Newest, loaded.Clean
+	past.Since = max(loaded.Since, loaded.GapUntil+1)
+	past.Newest, past.Clean = loaded.Newest, loaded.Clean
 	return past, nil
 }

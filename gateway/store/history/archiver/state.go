@@ -62,9 +62,9 @@ type State struct {
 	// version counts the changes that the other gateways have to hear of.
 	version uint64
 	peers   map[hub.Boot]peer
-	// writes is set once this gateway has written a batch as the archiver, until another one takes
-	// over.
-	writes bool
+	// wroteForAll is set once this gateway has written a batch as the archiver, until another one
+	// takes over.
+	wroteForAll bool
 	// loaded is set once it has read what the archive has.
 	loaded bool
 	// waiting has the publishes that wait for the archive, in order.
@@ -181,7 +181,7 @@ func (s *State) Restore(p *Past) {
 		s.cfg.Log.Restore(&log.Past{})
 		return
 	}
-	isAbandoned := !p.Clean && p.Token != [16]byte{} && s.cfg.Log.NeedsPast()
+	writerMayStillRun := !p.Clean && p.Token != [16]byte{} && s.cfg.Log.NeedsPast()
 	p.Clean = p.Clean && p.Kept == s.status.Kept // s.status.Kept never changes, so it needs no lock
 	s.cfg.Log.Restore(&p.Past)
 	s.mu.Lock()
@@ -192,7 +192,7 @@ func (s *State) Restore(p *Past) {
 		s.cfg.Log.ArchivedUnderOtherRules(p.Logs, true)
 	}
 	s.status.Token, s.loaded = p.Token, true
-	if isAbandoned {
+	if writerMayStillRun {
 		s.stranger.suspected = s.cfg.Now()
 	}
 	s.announce()
@@ -211,12 +211,12 @@ func (s *State) NextBatch(always bool) *Batch {
 		// A gateway that becomes the archiver writes the latest messages again. The previous one
 		// may have run release ba286212, which left out the retries that it had hidden.
 		var repeatFrom time.Time
-		if !s.writes {
+		if !s.wroteForAll {
 			repeatFrom = s.cfg.Now().Add(-log.Arrival)
 		}
 		next = s.cfg.Log.Unarchived(repeatFrom)
 	} else {
-		s.writes, always = false, false
+		s.wroteForAll, always = false, false
 	}
 	isOwn := len(next.Messages)+len(next.Gaps) == 0 && !next.Awaited && s.mustWriteOwn()
 	if isOwn {
@@ -279,7 +279,7 @@ func (s *State) Written(b *Batch, token [16]byte) {
 		if b.IsOwn { // the rest of a backlog follows at once
 			s.ownWritten = numberOf(s.cfg.Self, b.Logs)
 		}
-		s.status.Token, s.writes = token, !b.IsOwn
+		s.status.Token, s.wroteForAll = token, !b.IsOwn
 	}
 	s.version++
 	s.noteDoubled(b.Doubled)

@@ -37,9 +37,8 @@ type stranger struct {
 	watched time.Time
 	// missed identifies the messages for which no gap was sent yet, by their writer.
 	missed map[hub.Boot][]uint64
-	// hasKeys is set after a gap, until the archiver begins to load the keys of the missed
-	// messages.
-	hasKeys bool
+	// mustLoadKeys is set after a gap, until the archiver begins to load the missed messages' keys.
+	mustLoadKeys bool
 	// nextGap is the earliest time for the next gap, and pause the time between the last two.
 	nextGap time.Time
 	pause   time.Duration
@@ -58,7 +57,8 @@ func (s *State) Examine(batches []Past) {
 	for _, logs := range x.ahead { // their gateway may have been given up by now
 		s.judge(logs)
 	}
-	known, isFirstLook := x.tokens, now.Sub(x.examined) > strangerFor && !s.status.IsShared
+	isFirstLook := now.Sub(x.examined) > strangerFor && !s.status.IsShared
+	known := x.tokens
 	x.tokens = nil
 	for _, p := range batches {
 		x.tokens = append(x.tokens, p.Token)
@@ -118,7 +118,7 @@ func (s *State) followStranger(isRunning bool) {
 		s.cfg.Log.Miss(slices.Concat(slices.Collect(maps.Values(x.missed))...))
 		clear(x.missed)
 		x.pause = min(max(2*x.pause, firstGapPause), lastGapPause)
-		x.nextGap, x.hasKeys = now.Add(x.pause), true
+		x.nextGap, x.mustLoadKeys = now.Add(x.pause), true
 	}
 	if !isRunning {
 		x.pause, x.nextGap = 0, time.Time{}
@@ -158,6 +158,6 @@ func (s *State) MayBeShared() bool {
 func (s *State) takeStrangersKeys() (has bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	has, s.stranger.hasKeys = s.stranger.hasKeys, false
+	has, s.stranger.mustLoadKeys = s.stranger.mustLoadKeys, false
 	return has
 }
