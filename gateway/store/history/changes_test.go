@@ -300,6 +300,11 @@ func testErasureOutlivesAFailover(t *testing.T, server *postgrestest.Conn) {
 	k.markRead("eve", "r", "m1")
 	pass(saveEvery)
 	server.SQL("CREATE TABLE starling.replica AS TABLE starling.reads")
+	// The gateway already watches as many erasures as it can. The failover loses none of them.
+	server.SQL("INSERT INTO starling.erasures SELECT sha256(i::text::bytea), '2100-01-01' FROM generate_series(1, 1000) i")
+	for i := range 1000 {
+		require.NoError(t, k.archiver.WatchErasure(t.Context(), fmt.Sprint(i+1), time.Now().Add(-time.Minute)))
+	}
 	_, _, err := k.Erase(t.Context(), Erasure{
 		Member: "bob", Pace: func(string, int) {}, ForgetReads: func() { require.NoError(t, k.ForgetReads(t.Context(), "bob")) },
 	})
@@ -308,7 +313,7 @@ func testErasureOutlivesAFailover(t *testing.T, server *postgrestest.Conn) {
 	k.markRead("bob", "s", "later")
 	pass(2 * saveEvery)
 	server.SQL(`DELETE FROM starling.reads; INSERT INTO starling.reads TABLE starling.replica;
-		DELETE FROM starling.erasures; DELETE FROM starling.progress`)
+		DELETE FROM starling.erasures WHERE hash = sha256('bob'); DELETE FROM starling.progress`)
 	pass(checkEvery + 3*saveEvery)
 	require.Equal(t, []string{"bob later", "eve m1"}, server.SQL("SELECT member || ' ' || mid FROM starling.reads ORDER BY 1"))
 }

@@ -3,6 +3,7 @@ package archiver
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -25,8 +26,11 @@ func (a *Archiver) Forget(ctx context.Context, member string) error {
 // that was passed to [postgres.DB.NoteErasure].
 func (a *Archiver) WatchErasure(ctx context.Context, member string, until time.Time) error {
 	return a.inTurn(ctx, func() error {
-		if len(a.chores.erased) < maxErased {
-			a.chores.erased[member] = until
+		erased := a.chores.erased
+		erased[member] = until
+		if len(erased) > maxErased { // a failover loses the latest commits, so the oldest one goes
+			byTime := func(x, y string) int { return erased[x].Compare(erased[y]) }
+			delete(erased, slices.MinFunc(slices.Collect(maps.Keys(erased)), byTime))
 		}
 		return nil
 	})
