@@ -114,6 +114,7 @@ func TestDatabase(t *testing.T) {
 		{"end of a copy", testTheWritersEndWins},
 		{"stop during a split", testLateStopReplacesNoEnd},
 		{"keys of another instance", testKeysOfAnotherInstance},
+		{"keys of another instance after a failure", testKeysOfAnotherInstanceAreLoadedAgain},
 		{"reads of new messages", testReadsOfNewMessagesShareCommits},
 		{"pace", testBusyClustersShareCommits},
 		{"crowd", testCrowdSharesQueries},

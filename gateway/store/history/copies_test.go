@@ -769,6 +769,20 @@ func testKeysOfAnotherInstance(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, "original", next[1].cache.First("ann", "r", "1"))
 }
 
+// The new gateways also learn these keys if their first attempts to load them fail.
+func testKeysOfAnotherInstanceAreLoadedAgain(t *testing.T, server *postgrestest.Conn) {
+	old := startMesh(t, server, 0, 1)[0]
+	next := startMesh(t, server, 10, 2)
+	require.False(t, old.store("original", hub.PublishOptions{Key: "1"}))
+	old.Leave(t.Context())
+	server.SQL("ALTER TABLE starling.gaps RENAME TO hidden") // loading reads this table
+	pass(10 * time.Second)
+	require.Empty(t, next[1].cache.First("ann", "r", "1"))
+	server.SQL("ALTER TABLE starling.hidden RENAME TO gaps")
+	pass(3 * time.Second)
+	require.Equal(t, "original", next[1].cache.First("ann", "r", "1"))
+}
+
 // Copies reach the database after their keys have expired, or were used again. They get no rows. A
 // key expires with its row's time.
 func testCopyOutlastsItsKey(t *testing.T, server *postgrestest.Conn) {

@@ -32,6 +32,8 @@ type chores struct {
 	// savedUpTo is a number from [marks.Table.Last]. If it is 70, the archive probably has the
 	// first 70 moves of read positions, because saving still worked in the round after them.
 	savedUpTo atomic.Uint64
+	// loadedGap is the time of the last gap whose keys [Archiver.loadStrangersKeys] has loaded.
+	loadedGap time.Time
 
 	// turn is held while marks are saved, and protects the rest.
 	turn chan struct{}
@@ -117,13 +119,7 @@ func (a *Archiver) runChores(ctx context.Context) {
 		if !a.IsArchiver() {
 			continue
 		}
-		hasNewKeys := a.takeStrangersKeys()
-		if hasNewKeys {
-			a.Count(sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
-				_, err := a.load(ctx, noMessages())
-				return err
-			}))
-		}
+		a.Count(a.loadStrangersKeys(ctx))
 		more := a.saveAll(ctx)
 		for i := range expiries {
 			hasNextStep := a.expire(ctx, &expiries[i])

@@ -7,6 +7,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -70,6 +71,23 @@ func (a *Archiver) loadKeys(ctx context.Context) error {
 	past.Past = log.Past{Logs: past.Logs, Newest: past.Newest}
 	a.Restore(past)
 	return nil
+}
+
+// loadStrangersKeys learns the keys of the messages that a [stranger] has stored, if there are new
+// ones. After an error, the next call tries again, until those keys have expired.
+func (a *Archiver) loadStrangersKeys(ctx context.Context) error {
+	gap := a.lastStrangersGap()
+	if gap.Equal(a.chores.loadedGap) || time.Since(gap) > dedupe.TTL {
+		return nil
+	}
+	err := sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
+		_, err := a.load(ctx, noMessages())
+		return err
+	})
+	if err == nil {
+		a.chores.loadedGap = gap
+	}
+	return err
 }
 
 // noMessages returns a time in the future. With it, [Archiver.load] only learns keys.

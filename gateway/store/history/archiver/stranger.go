@@ -37,10 +37,8 @@ type stranger struct {
 	watched time.Time
 	// missed identifies the messages for which no gap was sent yet, by their writer.
 	missed map[hub.Boot][]uint64
-	// mustLoadKeys is set after a gap, until the archiver begins to load the missed messages' keys.
-	mustLoadKeys bool
-	// nextGap is the earliest time for the next gap, and pause the time between the last two.
-	nextGap time.Time
+	// lastGap is when the last gap was sent. pause is how long the next one must wait after that.
+	lastGap time.Time
 	pause   time.Duration
 }
 
@@ -114,14 +112,14 @@ func (s *State) handOverStranger() {
 // followStranger sends a gap if one is due, and tells the other gateways whether a stranger runs.
 func (s *State) followStranger(isRunning bool) {
 	x, now := &s.stranger, s.cfg.Now()
-	if len(x.missed) > 0 && (!isRunning || !now.Before(x.nextGap)) {
+	if len(x.missed) > 0 && (!isRunning || now.Sub(x.lastGap) >= x.pause) {
 		s.cfg.Log.Miss(slices.Concat(slices.Collect(maps.Values(x.missed))...))
 		clear(x.missed)
 		x.pause = min(max(2*x.pause, firstGapPause), lastGapPause)
-		x.nextGap, x.mustLoadKeys = now.Add(x.pause), true
+		x.lastGap = now
 	}
 	if !isRunning {
-		x.pause, x.nextGap = 0, time.Time{}
+		x.pause = 0
 	}
 	if s.status.IsShared != isRunning {
 		s.status.IsShared = isRunning
@@ -153,11 +151,9 @@ func (s *State) MayBeShared() bool {
 	return s.isShared() || s.lacksPast() || s.cfg.Now().Sub(s.stranger.suspected) < strangerFor
 }
 
-// takeStrangersKeys returns true once after each gap. The archive then has keys of a stranger's
-// messages, which no gateway of this cluster knows.
-func (s *State) takeStrangersKeys() (has bool) {
+// lastStrangersGap returns when this gateway last sent a gap for a stranger's messages, or zero.
+func (s *State) lastStrangersGap() time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	has, s.stranger.mustLoadKeys = s.stranger.mustLoadKeys, false
-	return has
+	return s.stranger.lastGap
 }
