@@ -87,10 +87,10 @@ func (p *pager) mayLackEvents(s *span) bool {
 
 // recentEvents returns the events in memory that are about some messages, newest first, by message
 // ID. If the pager uses the table, it only returns unwritten ones. The table's query must then skip
-// those in except: they would count twice, or are deleted.
+// the messages of except: they would count twice, or are deleted.
 func (p *pager) recentEvents(
 	ctx context.Context, messages []message.Message,
-) (events map[string][]log.Stored, except []message.Message, err error) {
+) (events map[string][]log.Stored, except postgres.Tail, err error) {
 	events = make(map[string][]log.Stored, len(messages))
 	for i := range messages {
 		events[messages[i].MID] = nil
@@ -104,15 +104,19 @@ func (p *pager) recentEvents(
 	}
 	if !p.usesTable {
 		p.current.Backwards(message.Position{}, add)
-		return events, nil, nil
+		return events, except, nil
 	}
-	entries, _ := p.archiver.Unwritten(p.all.Channel)
+	entries, token, err := p.unwritten(ctx, p.all.Channel)
+	if err != nil {
+		return nil, except, err
+	}
+	except.After = token
 	entries = slices.DeleteFunc(entries, func(s log.Stored) bool {
 		_, isWanted := events[string(s.Record.About())]
 		return !isWanted || s.IsChange && !s.IsDeleted
 	})
 	if len(entries) == 0 {
-		return events, nil, nil
+		return events, except, nil
 	}
 	tail := make([]message.Message, len(entries))
 	for i, s := range entries {
@@ -122,7 +126,7 @@ func (p *pager) recentEvents(
 	slices.Sort(written)
 	for i, s := range entries {
 		if _, isWritten := slices.BinarySearch(written, tail[i].MID); !isWritten || s.IsDeleted {
-			except = append(except, tail[i])
+			except.Messages = append(except.Messages, tail[i])
 			add(s)
 		}
 	}

@@ -324,6 +324,27 @@ func testPagesHaveNoHoles(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, []string{"a", "b", "c"}, mesh[1].page())
 }
 
+// A failover loses a reaction after a page has read its messages, and before it reads their events.
+func testPagesLackNoLostEvents(t *testing.T, server *postgrestest.Conn) {
+	p := startMesh(t, server, 0, 2)[1]
+	p.mustStore("a")
+	require.False(t, p.store("like", hub.PublishOptions{About: "a"}))
+	synctest.Wait()
+	p.requests.Store(0)
+	p.onRequest(func() {
+		if p.requests.Load() == 2 {
+			server.SQL(`DELETE FROM starling.messages WHERE mid = 'like';
+				DELETE FROM starling.progress WHERE n = (SELECT max(n) FROM starling.progress)`)
+		}
+	})
+	q := Query{Channel: "r", Limit: 10, Bytes: 1000, Selection: protocol.Selection{Related: new(5)}}
+	page, err := p.Page(t.Context(), q)
+	require.NoError(t, err)
+	require.Equal(t, []string{"a"}, server.SQL("SELECT mid FROM starling.messages"))
+	assert.Equal(t, []string{"like"}, payloadsOf(page.Related[0].Events))
+	assert.Equal(t, map[string]int{"chat": 1}, page.Related[0].Counts)
+}
+
 // The first attempt of a request has left the full memory before it was written. Its repetition is
 // only confirmed if the row agrees.
 func testRepeatsAreConfirmedByTheRow(t *testing.T, server *postgrestest.Conn) {

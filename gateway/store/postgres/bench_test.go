@@ -105,7 +105,7 @@ func BenchmarkRelated(b *testing.B) {
 						for _, m := range p.Messages {
 							list = append(list, &postgres.Related{MID: m.MID, Count: 1000, Limit: 20, Counts: map[string]int{}})
 						}
-						require.NoError(b, a.Relate(b.Context(), channel, nil, list, 1<<20))
+						require.NoError(b, a.Relate(b.Context(), channel, postgres.Tail{}, list, 1<<20))
 						require.NotEmpty(b, list[0].Events)
 						fastest = min(fastest, time.Since(begin))
 					}

@@ -67,7 +67,7 @@ func TestCostsInBlocks(t *testing.T) {
 	relate := func(mid string, want int) func() {
 		return func() {
 			r := &postgres.Related{MID: mid, Count: 100, Limit: 3, Counts: map[string]int{}}
-			require.NoError(t, s.Relate(ctx, "long", nil, []*postgres.Related{r}, 1000))
+			require.NoError(t, s.Relate(ctx, "long", postgres.Tail{}, []*postgres.Related{r}, 1000))
 			require.Equal(t, []int{want, min(want, 3)}, []int{r.Counts["m"], len(r.Events)})
 		}
 	}

@@ -46,7 +46,7 @@ func (s *store) chat(t *testing.T, n int) {
 	_, err = s.OtherIDs(ctx, []string{m.MID})
 	require.NoError(t, err)
 	related := []*postgres.Related{{MID: m.MID, Count: 9, Limit: 1, Counts: map[string]int{}}}
-	require.NoError(t, s.Relate(ctx, "room", nil, related, 1000))
+	require.NoError(t, s.Relate(ctx, "room", postgres.Tail{}, related, 1000))
 	_, err = s.HasMemberships(ctx, []postgres.Membership{{Channel: "room", Member: "ann"}})
 	require.NoError(t, err)
 	_, err = s.ChannelsOf(ctx, []string{"ann"})

@@ -53,7 +53,7 @@ func testRelatedCopy(t *testing.T, s *store) {
 		inMemory := row
 		inMemory.MID, inMemory.At = "in memory", row.At+later.Milliseconds()
 		r := &postgres.Related{MID: target.MID, Count: 9, Limit: 9, Counts: map[string]int{}}
-		except := []message.Message{inMemory, nth("room", 3)}
+		except := postgres.Tail{Messages: []message.Message{inMemory, nth("room", 3)}}
 		require.NoError(t, s.Relate(t.Context(), "room", except, []*postgres.Related{r}, 1000))
 		require.Len(t, r.Events, want, later)
 		require.Equal(t, want, r.Counts["message"], later)

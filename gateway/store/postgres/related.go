@@ -42,9 +42,9 @@ func countRelatedSQL() string {
 // nextRelated makes [steps] walk through a list of IDs.
 const nextRelated = `mid = ($6::text[])[p.n + 1]`
 
-// Relate adds the events of a channel to the list's entries, except some and their copies. The last
-// event is the one that reaches bytes; earlier entries get theirs first.
-func (db *DB) Relate(ctx context.Context, channel string, except []message.Message, list []*Related, bytes int) error {
+// Relate adds the events of a channel to the list's entries, except those of a tail and their
+// copies. The last event is the one that reaches bytes; earlier entries get theirs first.
+func (db *DB) Relate(ctx context.Context, channel string, except Tail, list []*Related, bytes int) error {
 	var (
 		about        []string
 		most, wanted []int
@@ -52,7 +52,8 @@ func (db *DB) Relate(ctx context.Context, channel string, except []message.Messa
 	for _, r := range list {
 		about, most, wanted = append(about, r.MID), append(most, r.Count), append(wanted, r.Limit)
 	}
-	omitted, hashes, times := identify(except)
+	omitted, hashes, times := identify(except.Messages)
+	batch := Tail{After: except.After} // each round trip may reach another server
 	args := []any{channel, omitted, about, most, wanted, hashes, times, dedupe.CopyWindow}
 	return db.readers.use(ctx, "reading related events", func(c *conn) error {
 		var (
@@ -61,7 +62,7 @@ func (db *DB) Relate(ctx context.Context, channel string, except []message.Messa
 			owners    []*Related // of all
 			rest      = list
 		)
-		err := c.query(ctx, countRelatedSQL(), args, []any{&counts, &mids}, func() {
+		count := statement{countRelatedSQL(), args, []any{&counts, &mids}, func() {
 			for typ, n := range counts {
 				rest[0].Counts[typ] += n
 			}
@@ -69,13 +70,14 @@ func (db *DB) Relate(ctx context.Context, channel string, except []message.Messa
 				all, owners = append(all, mid), append(owners, rest[0])
 			}
 			counts, rest = nil, rest[1:]
-		})
+		}}
+		_, err := c.readWith(ctx, batch, count)
 		if err != nil || len(all) == 0 {
 			return err
 		}
 		var page Page
 		events := page.walk(message.Position{}, len(all), bytes, nextRelated, all)
-		err = c.readCommitted(ctx, events)
+		_, err = c.readWith(ctx, batch, events)
 		for i, r := range owners {
 			r.Cut = i >= len(page.Messages)
 			if !r.Cut {
