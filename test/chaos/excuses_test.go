@@ -38,7 +38,7 @@ var excuses = []struct {
 	{(*model).itemsLost, "failures.md", "As long as any one gateway survives, appends that were confirmed"},
 	{(*model).reportedAgain, "failures.md", "events can arrive again with another `id`"},
 	{(*model).noticedAgain, "failures.md", "The latest notices can arrive again"},
-	{(*model).removedLate, "failures.md", "from SQL after the removal, which wait only 2.5 s for that gateway"},
+	{(*model).removedLate, "failures.md", "later messages from SQL, which are only held back for 2.5 s"},
 	{(*episode).mayHaveLostCommits, "failures.md", "Recent membership changes are undone"},
 }
 
