@@ -21,8 +21,6 @@ ba286212:
     "export type ClientErrorCode*": has another code, and new ones can follow
     "Inbox: constructor(*": has another optional option
     "export declare function useInbox<*": has another optional option
-    "Backend: addMembership(*": the result also has the optional field partial
-    "Backend: removeMembership(*": the result also has the optional field partial
     "Backend: open(*": has another optional option
     "export type Item<*": also has the optional field opened
 49e675d:

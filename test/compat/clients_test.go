@@ -87,7 +87,7 @@ func TestJavaScriptClients(t *testing.T) {
 		}
 		old := published(t, client+"/dist/esm")
 		require.Greater(t, len(old), 100)
-		r.check(t, "TypeScript", missing(old, published(t, root+"/client/js/dist/esm")))
+		r.check(t, "TypeScript", missing(old, alsoWithoutPartial(published(t, root+"/client/js/dist/esm"))))
 		if r == firstWithRooms { // the API has grown, so this client lacks some of its fields
 			amend(t, client+"/test/backend.test.mjs", "assert.deepEqual(forgotten, []);", "")
 		}

@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -106,6 +107,23 @@ export { A, type B, } from "./b.js";
 		require.Contains(t, text, old)
 		require.NotEmpty(t, missing(set(all), set(declarations(strings.Replace(text, old, replacement, 1)))), old)
 	}
+}
+
+// alsoWithoutPartial adds each declaration as it was before its result got the optional field
+// partial. That breaks no program, and unlike with accepted.yaml, the rest is still compared.
+func alsoWithoutPartial(all map[string]string) map[string]string {
+	for _, declaration := range slices.Collect(maps.Keys(all)) {
+		all[strings.Replace(declaration, " partial?: boolean; }>", " }>", 1)] = ""
+	}
+	return all
+}
+
+func TestAResultMayGainPartialButNotLoseIt(t *testing.T) {
+	const plain, partial = "f(): Promise<{ mid: string; }>;", "f(): Promise<{ mid: string; partial?: boolean; }>;"
+	today := func(declaration string) map[string]string { return alsoWithoutPartial(set([]string{declaration})) }
+	require.Empty(t, missing(set([]string{plain}), today(partial)))
+	require.NotEmpty(t, missing(set([]string{partial}), today(plain)))
+	require.NotEmpty(t, missing(set([]string{plain}), today(strings.Replace(partial, "mid", "id", 1))))
 }
 
 func set(names []string) map[string]string {

@@ -141,11 +141,14 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
 
   /**
    * Sends an event to the channel's other members. Resolves when a gateway has accepted it.
+   * With `partial`, another gateway or the database has not confirmed it: see docs/failures.md.
    * Publishes are queued while there is no connection, and retries never deliver an event twice.
    * Rejects with a RefusedError, TimeoutError, QueueFullError, ClosedError, or a StarlingError with
    * the code `not_joined` or `too_large`.
    */
-  publish<K extends keyof E & string>(type: K, payload: E[K], options: PublishOptions = {}): Promise<{ mid: string }> {
+  publish<K extends keyof E & string>(
+    type: K, payload: E[K], options: PublishOptions = {},
+  ): Promise<{ mid: string; partial?: boolean }> {
     const published = this.#publish(type, payload, options);
     // Programs send cursor positions without waiting for the outcome.
     if (options.store === false) published.catch(() => {});
@@ -160,7 +163,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
    * accepted it. Without a connection, it waits. If you edit a message again before that, the newest
    * payload counts. Rejects like `publish`, with `not_found` if there is no such message.
    */
-  edit(mid: string, payload: E[keyof E]): Promise<{ mid: string; rev: number }> {
+  edit(mid: string, payload: E[keyof E]): Promise<{ mid: string; rev: number; partial?: boolean }> {
     return this.#request("edit", { mid, payload }, { _slot: mid });
   }
 
@@ -178,7 +181,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
    * Marks the messages up to this one as read, on all of this member's devices. Resolves to the
    * member's position, which may be further. Otherwise like `edit`.
    */
-  markRead(mid: string): Promise<{ mid: string }> {
+  markRead(mid: string): Promise<{ mid: string; partial?: boolean }> {
     return this.#request("read", { mid });
   }
 

@@ -84,7 +84,9 @@ export interface UsedChannel<E extends object> {
    */
   messages: readonly Published<E[keyof E]>[];
   /** Like `Channel.publish`, in the component's current channel. It changes only with the channel. */
-  publish<K extends keyof E & string>(type: K, payload: E[K], options?: PublishOptions): Promise<{ mid: string }>;
+  publish<K extends keyof E & string>(
+    type: K, payload: E[K], options?: PublishOptions,
+  ): Promise<{ mid: string; partial?: boolean }>;
 }
 
 /** Joins a channel while the component is mounted. With a name of null, it does nothing. */

@@ -25,6 +25,8 @@ room.on("gap", ({ reason, refill }) => reason === "away" && refill);
 room.on("starling:edited", ({ mid, rev, payload, by }) => void [mid.length, rev.toFixed(), payload, by?.length]);
 room.on("starling:deleted", ({ mid, at }) => void [mid.length, at.toFixed()]);
 void room.edit("m-1", { text: "hello" }).then(({ rev }) => rev.toFixed());
+const results = [room.publish("cursor", [1, 2]), room.edit("m-1", [1, 2]), room.markRead("m-1")];
+void Promise.all(results).then((list) => list.some(({ partial }) => partial));
 void room.publish("cursor", [1, 2], { store: false, latest: "cursor" });
 void client.unread(["room"]).then(({ unread, read }) => (unread["room"] ?? 0) > 0 && read["room"]);
 void room.join({ history: 50 });
@@ -66,7 +68,7 @@ export function Component(): string {
   const { messages, publish, state } = useChannel<Chat>(
     "room", { history: 50, on: { message: ({ text }) => text, gap: ({ awayMs }) => awayMs } },
   );
-  void publish("message", { text: `${state} ${messages[0]?.from}` });
+  void publish("message", { text: `${state} ${messages[0]?.from}` }).then(({ partial }) => partial);
   useDirect<{ notice: { text: string } }>({ notice: ({ text }) => text.length });
   StarlingProvider({ client: told });
   const { members, data } = usePresence("room");
