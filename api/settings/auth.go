@@ -44,8 +44,8 @@ type Auth struct {
 	// +kubebuilder:validation:MaxItems=32
 	Rules []ChannelRule `json:"rules,omitzero"`
 
-	// apiKeysSecretRef enables the HTTP API for backends and refers to its keys: one "NAME KEY" per
-	// line. Changes to the Secret apply without a restart.
+	// apiKeysSecretRef enables the HTTP API for backends and refers to its key, or to one "NAME KEY"
+	// per line. Changes to the Secret apply without a restart.
 	// +optional
 	APIKeysSecretRef *SecretKeyReference `json:"apiKeysSecretRef,omitempty"`
 
@@ -117,8 +117,8 @@ type RuleAudience struct {
 	// +unionDiscriminator
 	Type AudienceType `json:"type,omitempty"`
 
-	// claim is the claim's name, or a path to a nested claim, such as /realm_access/roles. If the
-	// claim is a list, one matching entry is enough.
+	// claim is the name of the token's claim for the type Claim, or a path such as
+	// /realm_access/roles. If the claim is a list, one matching entry is enough.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=200

@@ -25,9 +25,8 @@ type Checks struct {
 	// +optional
 	AllowPrivateNetworks bool `json:"allowPrivateNetworks,omitempty"`
 
-	// messages are patterns for the channels in which the endpoint must accept what clients publish
-	// and edit: 1 to 200 characters without braces and with at most four *, which must not be
-	// adjacent.
+	// messages are patterns for the channels in which the endpoint approves what clients publish and
+	// edit: 1 to 200 characters without braces and with at most four *, which must not be adjacent.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=16
@@ -36,8 +35,8 @@ type Checks struct {
 	// +kubebuilder:validation:items:Pattern=`^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$`
 	Messages []string `json:"messages,omitempty"`
 
-	// data are patterns for the channels in which the endpoint must accept the data that members
-	// show in presence. They have the same form as those of messages.
+	// data are patterns for the channels in which the endpoint approves the data that members show in
+	// presence. They have the same form as those of messages.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=16

@@ -2,8 +2,8 @@ package settings
 
 // History configures which channels keep their latest messages.
 type History struct {
-	// rules select the channels with history, and the first one that matches applies. There, clients
-	// can load earlier messages and receive what they missed. Defaults to no history.
+	// rules say which channels have history, and each channel uses the first rule that matches.
+	// There, clients can load earlier messages and receive what they missed. Defaults to no history.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
@@ -36,7 +36,7 @@ type HistoryRule struct {
 	// +kubebuilder:validation:Maximum=86400
 	Seconds *int `json:"seconds,omitempty"`
 
-	// bytes is the maximum size of the messages in memory, per channel, up to
+	// bytes is the maximum size of one channel's messages in memory, which must not exceed
 	// capacity.historyBytes. Defaults to 262144.
 	// +optional
 	// +kubebuilder:validation:Minimum=1024

@@ -34,8 +34,8 @@ type Capacity struct {
 	// +kubebuilder:validation:Maximum=100000
 	ChannelsPerConnection *int `json:"channelsPerConnection,omitempty"`
 
-	// presenceEntries is the maximum number of pairs of a channel and a member who is present there
-	// through this gateway.
+	// presenceEntries is the maximum number of members present through this gateway, counting each
+	// once for every channel that they are in.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=100000000
@@ -95,16 +95,15 @@ type Capacity struct {
 	// +kubebuilder:validation:Maximum=68719476736
 	HistoryBytes *int `json:"historyBytes,omitempty"`
 
-	// unfinishedBytes is the maximum size of all partly received frames together, in bytes. The
-	// first 4 KiB of each message don't count.
+	// unfinishedBytes is the maximum memory for messages that clients have only partly sent, in
+	// bytes. The first 4 KiB of each message don't count.
 	// +optional
 	// +kubebuilder:validation:Minimum=1024
 	// +kubebuilder:validation:Maximum=1073741824
 	UnfinishedBytes *int `json:"unfinishedBytes,omitempty"`
 
-	// rateLimiters is the maximum number of members whose rates are counted, and likewise of
-	// channels and of addresses. Above it, the one that was idle longest starts with a full burst
-	// again.
+	// rateLimiters is how many members the gateway tracks for rate limits, and also how many channels
+	// and addresses. Above it, the one that was idle longest starts with a full burst again.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000000
@@ -152,7 +151,7 @@ type RateLimits struct {
 // +kubebuilder:validation:XValidation:rule="!has(self.messageBurst) || has(self.messagesPerSecond)",message="messageBurst requires messagesPerSecond"
 type ConnectionRates struct {
 	// messagesPerSecond is the maximum number of messages per second. Publishes, edits, deletions,
-	// stops, typing and updates count as messages.
+	// stops, typing and updates count as messages. Defaults to unlimited.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
@@ -171,8 +170,8 @@ type ConnectionRates struct {
 	// +kubebuilder:validation:Maximum=1000000
 	JoinsPerSecond *int `json:"joinsPerSecond,omitempty"`
 
-	// earlyRetries is how many rate-limited requests that ignore retryAfterMs a connection may send
-	// in a burst before it is closed. A tenth as many are allowed per second.
+	// earlyRetries is how many times in a burst a client may ignore retryAfterMs before it is
+	// disconnected. A tenth as many are allowed per second.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000
@@ -220,8 +219,8 @@ type AddressRate struct {
 
 // RequestRate limits HTTP API requests.
 type RequestRate struct {
-	// requestsPerSecond is the maximum number of requests per second, and in a burst. Each message
-	// in a batch counts as a request.
+	// requestsPerSecond is the maximum number of requests per second, which may all come at once.
+	// Each message in a batch counts as a request.
 	// +required
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=1000000

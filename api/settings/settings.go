@@ -143,7 +143,7 @@ type Drain struct {
 	// +optional
 	Window Duration `json:"window,omitempty"`
 
-	// close is how long the connections that remain after the window get to close cleanly.
+	// close is how long the connections that remain after drain.window get to close cleanly.
 	// +optional
 	Close Duration `json:"close,omitempty"`
 }

@@ -56,8 +56,8 @@ type Webhook struct {
 	// +kubebuilder:validation:items:Pattern=`^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$`
 	Channels []string `json:"channels,omitempty"`
 
-	// unreadAfter is how long members have for reading a message before messages_unread reports them:
-	// 5s to 15m. Defaults to 30s.
+	// unreadAfter is how long a message may stay unread before messages_unread reports it: 5s to 15m.
+	// Defaults to 30s.
 	// +optional
 	UnreadAfter Duration `json:"unreadAfter,omitempty"`
 

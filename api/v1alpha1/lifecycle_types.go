@@ -40,9 +40,8 @@ type RolloutSpec struct {
 	// +kubebuilder:default=Active
 	Policy RolloutPolicy `json:"policy,omitempty"`
 
-	// guard is Mesh, which holds a rollout while new gateways fail where the old ones work, or None
-	// to roll out anyway. Mesh covers the connections between gateways, the database and your
-	// backend, so use None to move to an empty database.
+	// guard is Mesh, which holds a rollout if only the new gateways can't reach the others, the
+	// database or your backend, or None to roll out anyway. Use None to move to an empty database.
 	// +optional
 	// +kubebuilder:default=Mesh
 	Guard RolloutGuard `json:"guard,omitempty"`

@@ -105,8 +105,8 @@ spec:
                     x-kubernetes-list-type: set
                   apiKeysSecretRef:
                     description: |-
-                      apiKeysSecretRef enables the HTTP API for backends and refers to its keys: one "NAME KEY" per
-                      line. Changes to the Secret apply without a restart.
+                      apiKeysSecretRef enables the HTTP API for backends and refers to its key, or to one "NAME KEY"
+                      per line. Changes to the Secret apply without a restart.
                     properties:
                       key:
                         description: key is the key in the Secret's data.
@@ -283,8 +283,8 @@ spec:
                           properties:
                             claim:
                               description: |-
-                                claim is the claim's name, or a path to a nested claim, such as /realm_access/roles. If the
-                                claim is a list, one matching entry is enough.
+                                claim is the name of the token's claim for the type Claim, or a path such as
+                                /realm_access/roles. If the claim is a list, one matching entry is enough.
                               maxLength: 200
                               minLength: 1
                               pattern: ^[A-Za-z0-9/][^\x00-\x1f\x7f]*$
@@ -509,16 +509,15 @@ spec:
                     type: integer
                   presenceEntries:
                     description: |-
-                      presenceEntries is the maximum number of pairs of a channel and a member who is present there
-                      through this gateway.
+                      presenceEntries is the maximum number of members present through this gateway, counting each
+                      once for every channel that they are in.
                     maximum: 100000000
                     minimum: 1
                     type: integer
                   rateLimiters:
                     description: |-
-                      rateLimiters is the maximum number of members whose rates are counted, and likewise of
-                      channels and of addresses. Above it, the one that was idle longest starts with a full burst
-                      again.
+                      rateLimiters is how many members the gateway tracks for rate limits, and also how many channels
+                      and addresses. Above it, the one that was idle longest starts with a full burst again.
                     maximum: 10000000
                     minimum: 1
                     type: integer
@@ -538,8 +537,8 @@ spec:
                     type: integer
                   unfinishedBytes:
                     description: |-
-                      unfinishedBytes is the maximum size of all partly received frames together, in bytes. The
-                      first 4 KiB of each message don't count.
+                      unfinishedBytes is the maximum memory for messages that clients have only partly sent, in
+                      bytes. The first 4 KiB of each message don't count.
                     maximum: 1073741824
                     minimum: 1024
                     type: integer
@@ -555,8 +554,8 @@ spec:
                     type: boolean
                   data:
                     description: |-
-                      data are patterns for the channels in which the endpoint must accept the data that members
-                      show in presence. They have the same form as those of messages.
+                      data are patterns for the channels in which the endpoint approves the data that members show in
+                      presence. They have the same form as those of messages.
                     items:
                       maxLength: 200
                       minLength: 1
@@ -567,9 +566,8 @@ spec:
                     x-kubernetes-list-type: set
                   messages:
                     description: |-
-                      messages are patterns for the channels in which the endpoint must accept what clients publish
-                      and edit: 1 to 200 characters without braces and with at most four *, which must not be
-                      adjacent.
+                      messages are patterns for the channels in which the endpoint approves what clients publish and
+                      edit: 1 to 200 characters without braces and with at most four *, which must not be adjacent.
                     items:
                       maxLength: 200
                       minLength: 1
@@ -642,7 +640,7 @@ spec:
                 properties:
                   close:
                     description: close is how long the connections that remain after
-                      the window get to close cleanly.
+                      drain.window get to close cleanly.
                     maxLength: 24
                     pattern: ^(([0-3]?[0-9]{1,3}(\.[0-9]{1,9})?s|(1h([0-5]m)?|([0-5]?[0-9]|60)m)([0-5]?[0-9](\.[0-9]{1,9})?s)?)([0-9]{1,3}ms)?|[0-3]?[0-9]{1,6}(\.[0-9]{1,6})?ms)$
                     type: string
@@ -668,8 +666,8 @@ spec:
                 properties:
                   rules:
                     description: |-
-                      rules select the channels with history, and the first one that matches applies. There, clients
-                      can load earlier messages and receive what they missed. Defaults to no history.
+                      rules say which channels have history, and each channel uses the first rule that matches.
+                      There, clients can load earlier messages and receive what they missed. Defaults to no history.
                     items:
                       description: |-
                         HistoryRule sets how many messages some channels keep. When a channel exceeds one of the limits,
@@ -677,7 +675,7 @@ spec:
                       properties:
                         bytes:
                           description: |-
-                            bytes is the maximum size of the messages in memory, per channel, up to
+                            bytes is the maximum size of one channel's messages in memory, which must not exceed
                             capacity.historyBytes. Defaults to 262144.
                           maximum: 67108864
                           minimum: 1024
@@ -2376,8 +2374,8 @@ spec:
                     properties:
                       requestsPerSecond:
                         description: |-
-                          requestsPerSecond is the maximum number of requests per second, and in a burst. Each message
-                          in a batch counts as a request.
+                          requestsPerSecond is the maximum number of requests per second, which may all come at once.
+                          Each message in a batch counts as a request.
                         maximum: 1000000
                         minimum: 1
                         type: integer
@@ -2437,8 +2435,8 @@ spec:
                         type: integer
                       earlyRetries:
                         description: |-
-                          earlyRetries is how many rate-limited requests that ignore retryAfterMs a connection may send
-                          in a burst before it is closed. A tenth as many are allowed per second.
+                          earlyRetries is how many times in a burst a client may ignore retryAfterMs before it is
+                          disconnected. A tenth as many are allowed per second.
                         maximum: 1000000
                         minimum: 1
                         type: integer
@@ -2458,7 +2456,7 @@ spec:
                       messagesPerSecond:
                         description: |-
                           messagesPerSecond is the maximum number of messages per second. Publishes, edits, deletions,
-                          stops, typing and updates count as messages.
+                          stops, typing and updates count as messages. Defaults to unlimited.
                         maximum: 1000000
                         minimum: 1
                         type: integer
@@ -2525,9 +2523,8 @@ spec:
                   guard:
                     default: Mesh
                     description: |-
-                      guard is Mesh, which holds a rollout while new gateways fail where the old ones work, or None
-                      to roll out anyway. Mesh covers the connections between gateways, the database and your
-                      backend, so use None to move to an empty database.
+                      guard is Mesh, which holds a rollout if only the new gateways can't reach the others, the
+                      database or your backend, or None to roll out anyway. Use None to move to an empty database.
                     enum:
                     - Mesh
                     - None
@@ -2798,8 +2795,8 @@ spec:
                       type: object
                     unreadAfter:
                       description: |-
-                        unreadAfter is how long members have for reading a message before messages_unread reports them:
-                        5s to 15m. Defaults to 30s.
+                        unreadAfter is how long a message may stay unread before messages_unread reports it: 5s to 15m.
+                        Defaults to 30s.
                       maxLength: 24
                       pattern: ^(([0-3]?[0-9]{1,3}(\.[0-9]{1,9})?s|(1h([0-5]m)?|([0-5]?[0-9]|60)m)([0-5]?[0-9](\.[0-9]{1,9})?s)?)([0-9]{1,3}ms)?|[0-3]?[0-9]{1,6}(\.[0-9]{1,6})?ms)$
                       type: string
