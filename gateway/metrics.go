@@ -76,9 +76,10 @@ func (g *Gateway) scrape(s meter.Scrape) {
 	s.Gauge("starling_drain_connections", "Open connections while this gateway is draining, otherwise 0.",
 		draining*connections)
 	s.Gauge("starling_accept_waiting", "New connections waiting in the accept queue.", float64(g.queue.Waiting()))
-	s.Gauge("starling_accept_spare", "New connections per second that this gateway offers to take from peers.",
+	s.Gauge("starling_accept_spare",
+		"New connections per second that this gateway could accept if peers moved their clients.",
 		float64(load.AcceptPerSecond))
-	s.Gauge("starling_headroom", "Additional connections that this gateway announces it can hold.",
+	s.Gauge("starling_headroom", "Further connections that this gateway has room for, as it tells its peers.",
 		float64(load.Headroom))
 	s.Gauge("starling_rebalance_excess", "Open connections above the mean of all gateways, if rebalancing is on.",
 		float64(balance.Excess))

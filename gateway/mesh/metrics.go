@@ -25,7 +25,7 @@ func newMetrics(m *Mesh, r prometheus.Registerer) *metrics {
 	}
 	return &metrics{
 		linkResets: set.Counter("link_resets_total", "Links that had to start a new stream."),
-		orphans:    set.Counter("orphans_total", "Times a peer was lost and its entries were orphaned."),
+		orphans:    set.Counter("orphans_total", "Times that this gateway lost contact with a peer."),
 		refused:    set.Counters("refused_total", "Links and gossip messages that were refused, by reason.", "reason"),
 		streamsDropped: set.Counters("streams_dropped_total",
 			"Inbound connections closed before their type was known, by reason.", "reason"),
@@ -51,7 +51,8 @@ func (m *Mesh) scrape(s meter.Scrape) {
 		state += float64(p.queued(link.ClassState))
 		publish += float64(p.queued(link.ClassPublish))
 	}
-	peers := s.Gauges("starling_mesh_peers", "Peers by state: live, orphan or none.", "state")
+	peers := s.Gauges("starling_mesh_peers",
+		"Peers by state: live, orphan (silent, but its members are still present) or none.", "state")
 	for state, n := range states {
 		peers(n, state)
 	}

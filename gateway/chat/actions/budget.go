@@ -124,7 +124,8 @@ func (b *Budget) Enter(ctx context.Context, reader string, patience time.Duratio
 		case <-other:
 		case <-ctx.Done():
 		}
-		if b.actions.metrics.readsDelayed.Add(time.Since(begin).Seconds()); ctx.Err() != nil {
+		b.actions.metrics.readsDelayed.Add(time.Since(begin).Seconds())
+		if ctx.Err() != nil {
 			return nil, false
 		}
 	}

@@ -31,7 +31,7 @@ func newMetrics(r prometheus.Registerer) metrics {
 		paced: counter("publishers_paced_seconds_total",
 			"Time that publishers were paused because they sent faster than clients can read."),
 		readsDelayed: counter("reads_delayed_seconds_total",
-			"Time that requests for stored messages waited for their turn, because they or earlier ones were large."),
+			"Time that requests for stored messages waited because much was being read."),
 	}
 }
 

@@ -23,9 +23,9 @@ func newMetrics(l *log.Log, r prometheus.Registerer) *metrics {
 	buckets := []float64{.0005, .001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5}
 	return &metrics{
 		recoveries: set.Counters("recoveries_total",
-			"Joins with an offset, by result. Only with recovered did the client miss nothing.", "result"),
+			"Joins with an offset, by result. Any result but recovered means that the client got a gap.", "result"),
 		replayed: set.Counter("replayed_total", "Stored messages that were sent to clients."),
-		restarts: set.Counter("restarts_total", "Times the other gateways made this one restart."),
+		restarts: set.Counter("restarts_total", "Times this gateway had to restart because the others had given it up."),
 		lost:     set.Counter("lost_total", "Open messages that this gateway has ended as lost."),
 		partial: set.Counter("partial_total",
 			"Messages that other gateways, or in kept channels the database, did not confirm within a second."),

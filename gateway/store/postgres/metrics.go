@@ -63,7 +63,7 @@ func (db *DB) registerLosses() {
 	set.CounterFunc("resets_total", "Times that this gateway found the database empty, although it had stored messages.",
 		func() float64 { resets, _ := db.Losses(); return float64(resets) })
 	set.CounterFunc("gaps_total",
-		"Times in which messages may be missing that this gateway has recorded in the table gaps.",
+		"Rows that this gateway has added to the table gaps. Each is a period that may lack messages.",
 		func() float64 { _, gaps := db.Losses(); return float64(gaps) })
 }
 
