@@ -16,6 +16,8 @@ ba286212:
     "gateway: ClusterHost.*": only Starling implements clusters
   Helm values of a cluster:
     "*.history.rules.items.keep.pattern: *": also accepts days
+  defaults:
+    "rateLimits.perConnection.messagesPerSecond: changed from  to unlimited": it was the same, but not documented
   TypeScript:
     "ClientEvents: \"starling:inbox\"*": also has the optional field since
     "export type ClientErrorCode*": has another code, and new ones can follow
