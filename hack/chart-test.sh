@@ -14,8 +14,8 @@ KUBEBUILDER_ASSETS=$(hack/envtest.sh)
 export KUBEBUILDER_ASSETS
 say "building the operator"
 platform=$(go env GOHOSTOS)/$(go env GOHOSTARCH)
-compile bin "$platform" starling-operator
-export OPERATOR=$PWD/bin/${platform/\//-}/starling-operator
+compile bin/test "$platform" starling-operator # `make e2e` may be building its own in bin
+export OPERATOR=$PWD/bin/test/${platform/\//-}/starling-operator
 
 # Installing Debian's package would start a server, so it is only unpacked.
 if ! has promtool && has apt-get; then

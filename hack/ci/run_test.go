@@ -15,9 +15,9 @@ import (
 )
 
 // fakeMake records its targets, and fails the first time that it gets the one in $FAILS.
-// The last part in the background only ends after the last one beside it.
+// The last parts in the background only end after the last one beside them.
 const fakeMake = `
-if [ "$1" = test-charts ] && [ -z "$JOB$CHANGED" ]; then
+if [[ $1 =~ ^(e2e|test-python)$ ]] && [ -z "$JOB$CHANGED" ]; then
   until grep -qsx test-compose "$HOME/targets"; do sleep 0.01; done
   sleep 0.1
 fi
