@@ -38,7 +38,8 @@ const CopyWindow = TTL - 30*time.Second
 const MaxOutboxIDs = 1 << 14
 
 const (
-	// outboxPublishers is how many publishers can use all of MaxOutboxIDs.
+	// outboxPublishers is how many gateways can each have MaxOutboxIDs remembered. Beyond that total,
+	// the oldest ID of any gateway is forgotten.
 	outboxPublishers = 4
 
 	// maxEntries limits the number of keys. One member may have a tenth of them.
@@ -75,8 +76,8 @@ func New() *Cache {
 // the TTL, it returns the first message ID and true instead. Empty keys are never duplicates. Keys
 // from [WithBody] and [ErasedKey] don't count towards a member's share.
 //
-// A message from the outbox has its UUID as key. Its mid is the same, optionally followed by a name
-// for the gateway that has published it.
+// For a message from the outbox, key is its UUID. mid is the same UUID, or "<UUID> <boot>" to name
+// the gateway that has published it.
 func (c *Cache) Remember(member, channel, key, mid string) (firstMID string, duplicate bool) {
 	return c.remember(member, channel, key, mid, 0, TTL)
 }
@@ -93,17 +94,22 @@ func (c *Cache) LearnNow(member, channel, key, mid string) (firstMID string, dup
 	return c.remember(member, channel, key, mid, 0, CopyWindow)
 }
 
+// remember records a publish that was accepted some time ago, its age. It is a duplicate if another
+// one with its key was accepted less than the window before or after it.
 func (c *Cache) remember(member, channel, key, mid string, age, window time.Duration) (string, bool) {
 	if key == "" {
 		return mid, false
 	}
 	plain, body := c.splitBody(key)
 	e := entry{digest: c.digest(member, channel, plain), mid: mid, body: body}
-	erased, isFromOutbox := isErased(member, key), IsOutboxID(key) && strings.HasPrefix(mid, key)
+	erased := isErased(member, key)
+	isFromOutbox := IsOutboxID(key) && strings.HasPrefix(mid, key)
 	list := &c.entries
 	switch {
 	case isFromOutbox:
-		list, e.owner = &c.outbox, maphash.String(c.seeds[1], mid[len(key):])
+		publisher := mid[len(key):]
+		list = &c.outbox
+		e.owner = maphash.String(c.seeds[1], publisher)
 	case !erased && len(key) <= maxMemberKey:
 		e.owner = maphash.String(c.seeds[1], member)
 	}
@@ -113,7 +119,8 @@ func (c *Cache) remember(member, channel, key, mid string, age, window time.Dura
 	now := time.Since(c.start)
 	c.expire(now)
 	known := list.find(e.digest)
-	// An erased key wins, because the first message here may have been a retry.
+	// Prefer the key of an erased message. What this gateway got first under the plain key may itself
+	// be a retry of that message.
 	first := cmp.Or(c.findErased(member, channel, key, now), known)
 	e.expires = now - age + TTL
 	switch {
@@ -140,7 +147,8 @@ func (c *Cache) remember(member, channel, key, mid string, age, window time.Dura
 // Replace gives the key of a lost message to its retry. If retryMID is empty, it forgets the key,
 // so that the next retry is published. It has no effect if the key belongs to another ID.
 func (c *Cache) Replace(member, channel, key, lostMID, retryMID string) {
-	d, list := c.digest(member, channel, WithoutBody(key)), &c.entries
+	d := c.digest(member, channel, WithoutBody(key))
+	list := &c.entries
 	isFromOutbox := key == lostMID && IsOutboxID(key)
 	if isFromOutbox {
 		list = &c.outbox
@@ -148,7 +156,7 @@ func (c *Cache) Replace(member, channel, key, lostMID, retryMID string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch e := list.find(d); {
-	case e == nil || !isFromOutbox && e.mid != lostMID:
+	case e == nil || !isFromOutbox && e.mid != lostMID: // the lost message does not have the key
 	case retryMID == "":
 		list.remove(list.index[d])
 	default:
@@ -207,8 +215,8 @@ func (c *Cache) OutboxIDs() []string {
 const erasedPrefix = "erased:"
 
 // ErasedKey returns the key that a member's message keeps once it is erased. It reveals neither the
-// member nor the key. Remembered without a member, it makes the member's retries duplicates. Empty
-// keys, and keys that are erased already, stay as they are.
+// member nor the key. If ErasedKey("ann", "k1") is remembered for the member "", Ann's retry with
+// "k1" is still a duplicate. Empty keys, and keys that are erased already, stay as they are.
 func ErasedKey(member, key string) string {
 	if key == "" || isErased(member, key) {
 		return key
@@ -233,7 +241,8 @@ func (c *Cache) Conflicts(member, channel, key string) bool {
 	return first != nil && first.body != 0 && first.body != body
 }
 
-// Has reports whether [Cache.Remember] would find a key. It counts no duplicate.
+// Has reports whether [Cache.Remember] would find a key, except for IDs from the outbox. It counts
+// no duplicate.
 func (c *Cache) Has(member, channel, key string) bool {
 	plain, _ := cutBody(key)
 	d := c.digest(member, channel, plain)
@@ -243,7 +252,8 @@ func (c *Cache) Has(member, channel, key string) bool {
 	return c.find(d, now) != nil || c.findErased(member, channel, key, now) != nil
 }
 
-// First returns the message ID that [Cache.Remember] has for a client's key, or "".
+// First returns the ID of the first message with a client's key, and counts a duplicate. If the key
+// is unknown, it returns "" and, unlike [Cache.Remember], does not record it.
 func (c *Cache) First(member, channel, key string) (mid string) {
 	if key == "" {
 		return ""
@@ -268,8 +278,8 @@ func (c *Cache) Len() int {
 	return c.entries.len()
 }
 
-// expire frees entries in the order of arrival. One that was learned late stays until those before
-// it have expired, but no longer counts.
+// expire frees entries in the order of arrival. If a key from 10:00 is learned after one from
+// 10:01, it stays until 10:03, but lookups ignore it from 10:02 on.
 func (c *Cache) expire(now time.Duration) {
 	for c.entries.len() > 0 && c.entries.at(c.entries.oldest).expires <= now {
 		c.entries.remove(c.entries.oldest)
@@ -302,8 +312,9 @@ func (c *Cache) digest(member, channel, key string) digest {
 
 const bodySeparator = "\x00body="
 
-// WithBody adds a hash of the publish to a key of over 128 bytes, for [Cache.Conflicts]. The result
-// identifies the same publish as the key alone.
+// WithBody adds a hash of a publish's content to its key, for [Cache.Conflicts]. The result
+// identifies the same publish as the key alone. The key must be longer than 128 bytes, as those of
+// the HTTP API are, so that it cannot be a client's.
 func WithBody(key string, parts ...string) string { return key + bodySeparator + hash(parts...) }
 
 // WithoutBody returns the key that was passed to [WithBody].

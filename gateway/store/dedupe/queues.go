@@ -46,8 +46,8 @@ func (q *queues) find(d digest) *entry {
 	return nil
 }
 
-// makeRoom removes the owner's oldest entry if it has its share, or else the oldest of all if there
-// are too many.
+// makeRoom removes the owner's oldest entry if the owner has used up its share. Otherwise, it
+// removes the oldest entry of all if their number has reached the limit.
 func (q *queues) makeRoom(owner uint64, share, limit int) (overShare, full bool) {
 	own := q.owners[owner]
 	overShare, full = owner != 0 && own.len >= share, q.len() >= limit
@@ -62,10 +62,13 @@ func (q *queues) makeRoom(owner uint64, share, limit int) (overShare, full bool)
 // push adds the newest entry.
 func (q *queues) push(e entry) {
 	if q.owners == nil {
-		q.index, q.owners, q.slots = make(map[digest]ref), make(map[uint64]ownerQueue), make([]entry, 1, minSlots)
+		q.index = make(map[digest]ref)
+		q.owners = make(map[uint64]ownerQueue)
+		q.slots = make([]entry, 1, minSlots)
 	}
 	own := q.owners[e.owner]
-	e.older, e.newer, e.prev, e.next = q.newest, 0, own.newest, 0
+	e.older, e.newer = q.newest, 0
+	e.prev, e.next = own.newest, 0
 	r := q.free
 	if r != 0 {
 		q.free = q.at(r).next
@@ -85,8 +88,10 @@ func (q *queues) push(e entry) {
 	} else {
 		own.oldest = r
 	}
-	own.newest, own.len = r, own.len+1
-	q.owners[e.owner], q.index[e.digest] = own, r
+	own.newest = r
+	own.len++
+	q.owners[e.owner] = own
+	q.index[e.digest] = r
 }
 
 // remove removes an entry.
