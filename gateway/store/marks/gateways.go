@@ -14,9 +14,10 @@ import (
 )
 
 const (
-	// beat is the time between two frames to a gateway, if marks move all the time. pause is that
-	// between the frames of a backlog.
-	beat, pause = 50 * time.Millisecond, 20 * time.Millisecond
+	// beat is the time between two frames to a gateway, if marks move all the time.
+	beat = 50 * time.Millisecond
+	// pause is the time between two frames while more marks wait to be sent.
+	pause = 20 * time.Millisecond
 	// frameBytes limits the marks in a frame, which must not delay messages.
 	frameBytes = 128 << 10
 	// leaveWait is how long a gateway that stops waits for room in its links.
@@ -56,7 +57,7 @@ func (t *Table[V]) Knows(kind link.Kind) bool {
 // Connect implements [replica.State].
 func (t *Table[V]) Connect(others replica.Peers) { t.others = others }
 
-// isShared reports whether a gateway has the same table.
+// isShared reports whether a gateway has this kind of table, and whether that is known yet.
 func (t *Table[V]) isShared(g *roster.Gateway) (isShared, known bool) { return g.Has(t.Features()) }
 
 // LinkChanged implements [replica.State]. After dropped frames, a gateway gets everything again.
@@ -71,7 +72,7 @@ func (t *Table[V]) LinkChanged(g *roster.Gateway, e replica.Event) {
 		sleep.Wake(t.wake)
 	case e == replica.Removed:
 		delete(t.peers, g.Boot)
-		delete(t.whole, g.Boot)
+		delete(t.hasSentAll, g.Boot)
 	}
 }
 
@@ -80,7 +81,7 @@ func (t *Table[V]) InSync(g *roster.Gateway) bool {
 	isShared, known := t.isShared(g)
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return known && (!isShared || t.whole[g.Boot])
+	return known && (!isShared || t.hasSentAll[g.Boot])
 }
 
 // Acked implements [replica.State].
@@ -140,7 +141,8 @@ func (t *Table[V]) Send() (more bool) {
 		if t.others.HasRoom(boot) {
 			_, isSent := t.others.Send(boot, kind, encode(list))
 			if isSent {
-				p.sent, p.isTold = next, p.isTold || len(list) == 0
+				p.sent = next
+				p.isTold = p.isTold || len(list) == 0
 			}
 		}
 		more = more || !p.isTold || p.sent < t.last
@@ -156,7 +158,7 @@ func (t *Table[V]) Receive(from *roster.Gateway, _ link.Kind, body []byte) error
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.whole[from.Boot] = t.whole[from.Boot] || len(list) == 0
+	t.hasSentAll[from.Boot] = t.hasSentAll[from.Boot] || len(list) == 0
 	for _, m := range list {
 		_, moved := t.merge(m, false)
 		if moved {
@@ -167,7 +169,8 @@ func (t *Table[V]) Receive(from *roster.Gateway, _ link.Kind, body []byte) error
 	return nil
 }
 
-// tagUnchecked follows the marks of a frame, with the index of one that has [Read.IsUnchecked].
+// tagUnchecked comes after the marks of a frame, once for each that has [Read.IsUnchecked]. If the
+// first and the third mark have it, the frame ends with 'u', 0, 'u', 2.
 const tagUnchecked = 'u'
 
 func encode[V Value[V]](list []Mark[V]) []byte {

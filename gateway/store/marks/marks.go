@@ -44,8 +44,9 @@ type Table[V Value[V]] struct {
 	last  uint64 // the number of the last move
 	bytes int
 	peers map[hub.Boot]*peer
-	// whole is false for a gateway that is sending all of its marks, and true once it has.
-	whole map[hub.Boot]bool
+	// hasSentAll is false for a gateway that is still sending all of its marks to this one, and true
+	// once its empty frame has arrived.
+	hasSentAll map[hub.Boot]bool
 }
 
 type entry[V Value[V]] struct {
@@ -68,13 +69,13 @@ const entryBytes = 200
 
 func (e *entry[V]) size() int { return entryBytes + len(e.Name) + len(e.Channel) + e.Value.size() }
 
-// New returns an empty table. Beyond some bytes, it forgets the marks that were moved longest ago.
-// onMove is called whenever any gateway moves a mark. It must not block or call the table.
-// Optional.
+// New returns an empty table. When its size exceeds bytes, it forgets the marks that were moved
+// longest ago. onMove is optional. It is called whenever any gateway moves a mark, but not for
+// [Table.Learn]. It must not block or call the table.
 func New[V Value[V]](bytes int, onMove func(Mark[V])) *Table[V] {
 	return &Table[V]{
 		limit: bytes, onMove: onMove, wake: make(chan struct{}, 1), marks: make(map[Key]*entry[V]),
-		peers: make(map[hub.Boot]*peer), whole: make(map[hub.Boot]bool),
+		peers: make(map[hub.Boot]*peer), hasSentAll: make(map[hub.Boot]bool),
 	}
 }
 
@@ -88,7 +89,8 @@ func (t *Table[V]) Get(name, channel string) (v V, ok bool) {
 	return v, false
 }
 
-// HasSince reports whether a mark has existed since a move.
+// HasSince reports whether the table has had a mark ever since a move. For a mark that move 60 has
+// created, that is true of move 70, and false of move 50.
 func (t *Table[V]) HasSince(name, channel string, move uint64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -109,8 +111,8 @@ func (t *Table[V]) Move(name, channel string, v V) V {
 	return e.Value
 }
 
-// Adopt is like Move. Even if the mark was as far or further already, it now counts as a new move
-// of this gateway, and so is sent and saved again: another gateway or the table may have lost it.
+// Adopt is like Move, but always counts as a new move of this gateway. If Ann is at message 9 and
+// marks 7 as read, 9 is sent and saved again: another gateway or the database may have lost it.
 func (t *Table[V]) Adopt(name, channel string, v V) V {
 	v = t.Move(name, channel, v)
 	t.mu.Lock()
@@ -125,7 +127,8 @@ func (t *Table[V]) Adopt(name, channel string, v V) V {
 	return v
 }
 
-// Learn merges a mark that is not news, and that the other gateways can find themselves.
+// Learn is like Move, but does not tell the connected gateways or call onMove. Use it for what each
+// gateway finds out itself, such as a deletion that all of them get with the history.
 func (t *Table[V]) Learn(name, channel string, v V) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -162,6 +165,8 @@ func (t *Table[V]) notify(m Mark[V]) {
 	}
 }
 
+// merge stores a mark, unless the table has one that is as far or further. own says that this
+// gateway has made the move.
 func (t *Table[V]) merge(m Mark[V], own bool) (e *entry[V], moved bool) {
 	e = t.marks[m.Key]
 	if e != nil && e.Value.compare(m.Value) >= 0 {
@@ -174,7 +179,7 @@ func (t *Table[V]) merge(m Mark[V], own bool) (e *entry[V], moved bool) {
 		t.bytes -= e.size()
 	}
 	t.last++
-	*e = entry[V]{m, cmp.Or(e.first, t.last), t.last, own}
+	*e = entry[V]{Mark: m, first: cmp.Or(e.first, t.last), move: t.last, own: own}
 	t.log = append(t.log, logged[V]{t.last, e})
 	t.bytes += e.size()
 	t.trim()
@@ -209,8 +214,8 @@ func (t *Table[V]) isOverfull() bool {
 	if t.bytes <= t.limit {
 		return false
 	}
-	for _, isWhole := range t.whole {
-		if !isWhole {
+	for _, isDone := range t.hasSentAll {
+		if !isDone {
 			return t.bytes > 2*t.limit
 		}
 	}
@@ -224,8 +229,9 @@ func (t *Table[V]) Last() uint64 {
 	return t.last
 }
 
-// After returns the marks that have moved after a move, oldest first, until they exceed some bytes.
-// own selects those that this gateway has moved. To get the following ones, pass next.
+// After returns the marks that have changed since a move, oldest first, until their size reaches
+// bytes. If own is set, it only returns those that this gateway has moved last. If it returns the
+// moves 71 to 80, next is 80: pass that to get the following ones.
 func (t *Table[V]) After(move uint64, bytes int, own bool) (list []Mark[V], next uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -244,19 +250,22 @@ func (t *Table[V]) after(move uint64, bytes int, othersUpTo uint64) (list []Mark
 		if bytes <= 0 {
 			return list, move
 		}
-		list, move = append(list, l.Mark), l.move
+		list = append(list, l.Mark)
+		move = l.move
 		bytes -= l.size()
 	}
 	return list, t.last
 }
 
-// index returns where the moves after one begin in the log.
+// index returns the index in the log of the first move with a higher number.
 func (t *Table[V]) index(move uint64) int {
 	i, _ := slices.BinarySearchFunc(t.log, move+1, func(l logged[V], n uint64) int { return cmp.Compare(l.move, n) })
 	return i
 }
 
-// IsFullSince reports whether the table is about to forget marks that have moved after a move.
+// IsFullSince reports whether the table is about to forget marks that have changed since a move,
+// such as the last one that was saved. That is so if the table is over three quarters full, and the
+// later moves reach into the oldest eighth of its log.
 func (t *Table[V]) IsFullSince(move uint64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

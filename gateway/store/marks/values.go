@@ -30,8 +30,10 @@ type Read struct {
 	IsUnchecked bool
 }
 
+// compare prefers the later message. For the same message, a checked value beats an unchecked one.
 func (v Read) compare(x Read) int {
-	return cmp.Or(v.Compare(x.Position), cmp.Compare(codec.Flag(x.IsUnchecked, 1), codec.Flag(v.IsUnchecked, 1)))
+	byCheck := cmp.Compare(codec.Flag(x.IsUnchecked, 1), codec.Flag(v.IsUnchecked, 1))
+	return cmp.Or(v.Compare(x.Position), byCheck)
 }
 
 func (v Read) size() int { return len(v.MID) }
@@ -51,8 +53,8 @@ func (Read) read(r *codec.Reader) Read {
 	}
 }
 
-// A Renewal is from when on a member's tokens must have been issued, in Unix milliseconds. Its mark
-// has no channel.
+// A Renewal is a time in Unix milliseconds. If it is 10:00, the member needs a token that was
+// issued at 10:00 or later. Its mark has no channel.
 type Renewal int64
 
 func (v Renewal) compare(x Renewal) int     { return cmp.Compare(v, x) }
