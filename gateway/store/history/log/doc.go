@@ -16,6 +16,10 @@
 // An offset says what a client has, such as everything until 10:00, and gateway A's messages up to
 // number 9. A client that returns gets what the logs have in its channel beyond that.
 //
+// A client resumes only from memory, even in a channel that is kept in the database. If it has
+// missed 150 messages and the memory has the last 100, it gets a gap, although the database has all
+// 150. The database serves pages, and the latest messages for a client that has no usable offset.
+//
 // # Terms
 //
 //   - A boot is a random number for one run of a gateway. After a restart, it has a new boot and a
@@ -29,6 +33,9 @@
 //   - The archive is the table with the messages of kept channels, whose rule has [Rule.Keep].
 //   - A gap tells a client that it may have missed messages.
 //   - A partial answer tells a publisher that its message was delivered, but may not be stored.
+//   - A gateway is given up when the others treat it as stopped, although it may only be cut off.
+//     It must restart.
+//   - ba286212 is the commit of the previous release, whose gateways can be in the same cluster.
 //
 // The other terms need an example. Gateway A has accepted the messages 1 to 9. 1 and 2 were in the
 // channel "old", the others in "room", whose rule allows four.
@@ -51,10 +58,16 @@
 //   - log.go and contents.go store an entry. spread.go sends it, and answers.go answers its
 //     publish.
 //   - limits.go removes entries, and forgotten.go says what remains known of them.
-//   - start.go starts a gateway, and stopped.go closes the log of one that has stopped.
-//   - feed.go and records.go copy logs to a gateway that lacks them. retries.go keeps it from
-//     showing a retried message twice.
-//   - offset.go, clock.go and replay.go let clients resume.
+//   - rules.go selects the channels with history, and records lapses.
+//   - gateways.go tracks the state of each other gateway. start.go starts this one, and stopped.go
+//     closes the log of one that has stopped. breaks.go records breaks and resets.
+//   - inventory.go asks the other gateways what they have. feed.go and records.go copy logs to a
+//     gateway that lacks them, and borrow.go gets the last entries of one that hangs. frames.go
+//     encodes what they send.
+//   - retries.go keeps a gateway from showing a retried message twice.
+//   - offset.go, clock.go and replay.go let clients resume. packed.go puts the offsets of many
+//     channels into one text.
+//   - read.go finds and lists the messages in memory.
 //   - changes.go applies edits and deletions, and open.go collects the pieces of open messages.
 //   - archive.go hands out what the archive lacks. table.go says when readers must use the archive
 //     instead of the memory.

@@ -101,8 +101,9 @@ func (l *Log) isFlooded(c *channel) bool {
 }
 
 // isCopying reports whether this gateway is starting, and still lacks logs of other gateways. A
-// missing log may have an older open message, which would protect later entries from removal. The
-// wait ends if no part of the copy arrives for 30 seconds.
+// missing log may have an older open message, which would protect later entries from removal. So
+// the rules remove nothing, until no part of the copy has arrived for 30 seconds ([Arrival]). This
+// does not delay clients: the 30 seconds in start.go are another timeout.
 func (l *Log) isCopying() bool {
 	if l.replica || len(l.list) == 0 || l.hasAllLogs() {
 		return false
@@ -159,7 +160,8 @@ func (l *Log) evict(e *entry) {
 	}
 }
 
-// remove removes a channel's oldest entry because of its rule. The channel is still remembered.
+// remove removes a channel's oldest entry because of its rule, and counts that in one of the
+// [Stats]. The channel is still remembered.
 func (l *Log) remove(c *channel, counter *uint64) {
 	l.removeOldest(c, counter)
 	l.listIfEmpty(c)

@@ -45,12 +45,15 @@ import (
 // waits while the copy keeps arriving. Two timeouts keep a broken peer from blocking the start:
 //
 //   - It stops waiting for the history if none arrives for 5 seconds: see History.AwaitReady.
-//   - After 30 seconds in all, it accepts clients even without the others' presence. That time is
-//     extended as long as the copy arrives or the others reject its handshake, for example because
-//     it has the wrong mesh key: see gateway/readiness.go.
+//   - After 30 seconds in all, it accepts clients even without the others' presence. If the copy is
+//     still arriving then, or the others reject its handshake (as for a wrong mesh key), it waits
+//     until 30 seconds after that has ended: see readyFallback in gateway/readiness.go.
 //
 // So a gateway can be ready before it is a replica. Clients that return then get a gap. A publish
 // waits up to a second, and is answered as partial if the gateway is still starting.
+//
+// limits.go has another wait of 30 seconds, which is unrelated. It only delays the removal of old
+// messages during the copy, and never keeps clients out: see [Log.isCopying].
 
 // start is the state of copying the history, or of loading it from the archive.
 type start struct {
@@ -58,7 +61,7 @@ type start struct {
 	copiedAt time.Time
 	// isLoading is set while the gateway waits for [Log.Restore], and isRestored afterwards.
 	isLoading, isRestored bool
-	// isClean is [Past.Clean].
+	// isClean is set if the archive has everything of the previous cluster: see [Past.Clean].
 	isClean bool
 	// lateUntil matters during an upgrade from release ba286212, whose gateways can load the archive
 	// after their start, and then send its messages here. It is the time of the newest of those
@@ -151,8 +154,8 @@ type Past struct {
 	Lapses []Lapse
 	// Messages are the newest messages and changes, in any order.
 	Messages []message.Message
-	// Since is the time from which on Messages lacks none, and Newest the time of the archive's newest
-	// message. Both are in Unix milliseconds.
+	// If the archive has messages from 8:00 to 10:00, and only those from 9:00 on were loaded, Since
+	// is 9:00 and Newest is 10:00. Both are in Unix milliseconds.
 	Since, Newest int64
 }
 
