@@ -23,26 +23,28 @@ func (l *Log) await(w unconfirmed) {
 	l.waiting = append(l.waiting, w)
 }
 
-// WhenCopied calls copied once another gateway has everything that this one has accepted so far:
-// see [Log.Append].
+// WhenCopied calls copied once another gateway has everything that this one has accepted so far,
+// and passes the number of the last of those entries. If that takes longer than [AnswerAfter], or
+// this gateway stops first, partial is true. copied must not call the hub.
 func (l *Log) WhenCopied(copied func(number uint64, partial bool)) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	l.await(l.accepted(copied))
+	w := l.requestAcks(copied)
+	l.await(w)
 }
 
 // WhenEverywhere is like WhenCopied, but waits until all gateways have everything.
 func (l *Log) WhenEverywhere(copied func(number uint64, partial bool)) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	w := l.accepted(copied)
+	w := l.requestAcks(copied)
 	w.until = l.cfg.Now().Add(AnswerAfter)
 	l.spreading = append(l.spreading, w)
 }
 
-// accepted returns a wait for all of this gateway's entries so far, and asks the others to
-// acknowledge them.
-func (l *Log) accepted(copied func(number uint64, partial bool)) unconfirmed {
+// requestAcks asks the others to acknowledge all of this gateway's entries so far, and returns a
+// wait for that.
+func (l *Log) requestAcks(copied func(number uint64, partial bool)) unconfirmed {
 	l.stir()
 	l.hurry()
 	return unconfirmed{number: l.self.has, copied: copied}
@@ -53,7 +55,8 @@ func (l *Log) unlockAndConfirm() {
 	var ready []unconfirmed
 	if len(l.waiting)+len(l.spreading) > 0 {
 		now := l.cfg.Now()
-		for _, w := range l.takeAnswerable(&l.spreading, now, l.isEverywhere) {
+		spread := l.takeAnswerable(&l.spreading, now, l.isEverywhere)
+		for _, w := range spread {
 			l.await(w)
 		}
 		ready = l.takeAnswerable(&l.waiting, now, l.isStored)
@@ -105,7 +108,7 @@ func (l *Log) isStored(number uint64) bool {
 	stored := reached+unreached == 1 || l.cfg.without == guardAck
 	for _, p := range l.list {
 		switch {
-		case p.state != live || l.isUndecided(p):
+		case p.state != live || l.isUndecided(p): // it was not counted as reached
 		case l.isStarting(p):
 			reached-- // it does not count for either side yet
 		case !p.synced:

@@ -15,7 +15,8 @@ import (
 // archived is how much of a log the archive has.
 type archived struct {
 	// has is the number of the last entry that needs no more writing, and kept is that of the last
-	// entry in a kept channel. So entries wait for the archive while kept is greater.
+	// entry in a kept channel. With 5 and 9, those of the entries 6 to 9 that are in kept channels
+	// wait for the archive.
 	has, kept uint64
 	// missed is the number of the last entry that was removed before it was written, here or at the
 	// gateway that has sent the log. gap spans the times of such entries.
@@ -25,14 +26,15 @@ type archived struct {
 	skipped uint64
 	// underOtherRules is how far gateways with other rules have written the log, as in a rollout.
 	underOtherRules uint64
-	// lost is the last missed entry that needs a gap even if those gateways report it as written: they
-	// may not keep its channel.
+	// lost is the number of the last unwritten, removed entry that needs a gap even if gateways with
+	// other rules report it as written: they may not keep its channel.
 	lost    uint64
 	overdue overdue
 }
 
-// overdue describes the latest entries that were written long after they were published, as
-// after an outage. If a failover loses them, the time of the last batch is too late for their gap.
+// overdue describes the latest entries that were written long after they were published. After an
+// outage, a message of 9:00 may be written at 10:00. If a failover loses that write, the gap must
+// begin at 9:00, and not just before 10:00: see [Log.Rewind].
 type overdue struct {
 	// published is the time of the oldest entry. written is when this gateway learned that the archive
 	// has the newest. Both are in Unix milliseconds.
@@ -143,8 +145,8 @@ func (l *Log) confirmed(o *gateway) (n uint64) {
 	return min(n, o.has)
 }
 
-// Unarchived returns the next confirmed entries that the archive lacks. Unless repeatFrom is zero,
-// it also returns the written ones from that time on.
+// Unarchived returns the next confirmed entries that the archive lacks. If repeatFrom is 10:00, it
+// also returns the entries since 10:00 that are written already. The zero time repeats none.
 func (l *Log) Unarchived(repeatFrom time.Time) Batch { return l.unarchived(repeatFrom, l.confirmed) }
 
 // OwnUnarchived returns the next entries of this gateway that the archive lacks, confirmed or not.
@@ -240,8 +242,8 @@ func (l *Log) Progress() (logs []Progress) {
 	return logs
 }
 
-// Archived records what the archive has, so that it can be removed from memory. It reports whether
-// that is more than before, and whether some of the new entries were removed before their write.
+// Archived records which entries the archive has, so that they can leave the memory. It reports
+// whether those are more than before, and whether some new ones were removed before their write.
 func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -252,7 +254,10 @@ func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 		}
 		a := &o.archive
 		isFirstReport := a.has == 0 && a.missed == 0 // after a start, it can name a gap of long ago
-		isNew, hasGap = true, hasGap || p.Missed > a.has && !isFirstReport
+		isNew = true
+		if p.Missed > a.has && !isFirstReport {
+			hasGap = true
+		}
 		o.noteOverdue(p, l.cfg.Now().UnixMilli())
 		a.has, a.skipped = p.Number, max(a.skipped, p.Missed)
 	}
@@ -316,9 +321,8 @@ func (l *Log) Rewind(logs []Progress, lastBatch int64) {
 	}
 }
 
-// Waiting returns the last entry of each log that the archive lacks, in a channel or, if that is
-// empty, in any. The positions have no time. If a full memory has forgotten the channel, any entry
-// that was removed unwritten may be one of its own, and a write that has begun can still store it.
+// Waiting returns, for each log, the last entry in a channel that the archive lacks. The channel ""
+// means all. The positions have no time. Pass them to [Log.IsArchived].
 func (l *Log) Waiting(channel string) (list []message.Position) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -341,6 +345,8 @@ func (l *Log) Waiting(channel string) (list []message.Position) {
 			add(k.origin, k.last)
 		}
 	case c == nil && l.IsKept(channel):
+		// A full memory may have forgotten the channel. So any entry that was removed unwritten may
+		// belong to it, and a write that has begun can still store that entry.
 		for _, o := range l.logs() {
 			add(o, o.archive.missed)
 		}
@@ -348,8 +354,8 @@ func (l *Log) Waiting(channel string) (list []message.Position) {
 	return list
 }
 
-// IsArchived reports whether entries that were waiting no longer are. missed is set if one of them
-// may have been removed before it was written.
+// IsArchived reports whether the archive has got past all entries from [Log.Waiting]. missed is set
+// if one of them may have been removed before it was written.
 func (l *Log) IsArchived(list []message.Position) (ok, missed bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -52,8 +52,8 @@ func (l *Log) Borrow(late []hub.Boot) (isDone func() bool) {
 }
 
 // Gather gets all publishes that any gateway has answered so far. late are the gateways whose
-// frames may not be here. Call the result until it returns true, which it never does while this
-// gateway lacks two others: one may have confirmed what only the other has.
+// frames may not be here. Call the result until it returns true. It never does while two gateways,
+// B and C, don't answer: B may have answered a publish of which only C has a copy.
 func (l *Log) Gather(late []hub.Boot) (isDone func() bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -78,9 +78,11 @@ type gathering struct {
 	// lacked are the gateways whose entries may be missing. If they answer the sync, none is.
 	lacked []*gateway
 	syncAt int64
-	// lenders has the count that each other gateway's answers must reach to end the current round.
+	// lenders has the gateways that are asked in the current round. If B has answered 4 questions so
+	// far, its value is 5: the round needs its fifth answer.
 	lenders map[*gateway]int
-	// target is the most that any of them had of the lacked log in the first round, or 0 before.
+	// target is the number of the last entry of the missing log that any gateway had in the first
+	// round. It is 0 until that round has ended.
 	target uint64
 }
 
@@ -102,7 +104,8 @@ func (g *gathering) isDone() bool {
 	isAnswered := true
 	for p, due := range g.lenders {
 		if p.answers < due && p.state != complete {
-			isAnswered, p.askAt = false, time.Time{}
+			isAnswered = false
+			p.askAt = time.Time{} // skips the pause between questions
 			l.ask(p)
 		}
 	}
@@ -110,7 +113,8 @@ func (g *gathering) isDone() bool {
 		return false
 	}
 	// A lender can get more entries while it answers. Then another round fetches them.
-	g.target, g.lenders = cmp.Or(g.target, o.reported), nil
+	g.target = cmp.Or(g.target, o.reported)
+	g.lenders = nil
 	return o.has >= g.target
 }
 

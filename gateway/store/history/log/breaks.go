@@ -29,7 +29,8 @@ type idSet struct {
 func (s *idSet) add(id uint64) bool {
 	i, found := slices.BinarySearch(s.ids, id)
 	if !found {
-		s.ids, s.sum = slices.Insert(slices.Clip(s.ids), i, id), s.sum^scramble(id)
+		s.ids = slices.Insert(slices.Clip(s.ids), i, id)
+		s.sum ^= scramble(id)
 	}
 	return !found
 }
@@ -46,7 +47,8 @@ func scramble(x uint64) uint64 {
 // addBreak records that no offset from before this moment can be used. If the id is a gateway's
 // boot, its log is broken. The cause is for the operator.
 func (l *Log) addBreak(id uint64, cause string) {
-	if l.losses.breaks.add(id) {
+	isNew := l.losses.breaks.add(id)
+	if isNew {
 		l.sendGapSoon(cause)
 	}
 	// This gateway may have heard of the break first.
@@ -67,7 +69,8 @@ func (l *Log) sendGapSoon(cause string) {
 
 // addReset is like [Log.addBreak] for the channels that the archive does not keep.
 func (l *Log) addReset(id uint64) {
-	if l.losses.resets.add(id) {
+	isNew := l.losses.resets.add(id)
+	if isNew {
 		l.newOffsets = true
 		l.cfg.Host.Wake()
 	}

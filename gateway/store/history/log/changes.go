@@ -13,7 +13,8 @@ type changes struct {
 	// latest has the changes by the position of their message, and targets is its inverse.
 	latest  map[message.Position]*entry
 	targets map[*entry]message.Position
-	// discarded are changes that were removed although their messages show them: see [Log.repeat].
+	// discarded are changes that [Log.truncate] has removed, although their messages already have the
+	// new content: see [Log.repeatDiscarded].
 	discarded []message.Message
 	// replaced are changes that gave way to a newer one before they were written, oldest first: see
 	// [Log.saveReplaced]. replacedBytes is their size.
@@ -21,7 +22,7 @@ type changes struct {
 	replacedBytes int
 	// removed has the last changes that a limit has removed, oldest first: see [Log.isOvertaken].
 	removed []removedChange
-	// outdated has the edits that may have lost to one of those. Clients get a gap instead.
+	// outdated has the edits that may be older than such a removed change. Clients get a gap instead.
 	outdated map[*entry]bool
 }
 
@@ -34,7 +35,7 @@ type removedChange struct {
 // maxRemoved limits the removed changes that are remembered.
 const maxRemoved = 4096
 
-// replacedShare is the part of [Config.Bytes] that replaced changes may take in addition.
+// replacedShare lets replaced changes take 1/32 of [Config.Bytes], on top of that limit.
 const replacedShare = 32
 
 // applyChanges applies a new change to its message, or a change that has arrived first to a new
@@ -42,7 +43,11 @@ const replacedShare = 32
 func (l *Log) applyChanges(e *entry, m *message.Message) bool {
 	last := l.changes.latest[m.Position]
 	if !m.IsChange {
-		if last != nil && message.Apply(m, new(last.stored().Message())) {
+		if last == nil {
+			return true
+		}
+		isChanged := message.Apply(m, new(last.stored().Message()))
+		if isChanged {
 			e.record, e.deleted = m.Record(), m.IsDeleted()
 		}
 		return true
@@ -95,7 +100,8 @@ func (l *Log) savedReplaced(o *gateway, last uint64) (list []Stored) {
 // rewrite applies a change to a stored message.
 func (l *Log) rewrite(e *entry, change *message.Message) {
 	m := e.stored().Message()
-	if !message.Apply(&m, change) {
+	isNewer := message.Apply(&m, change)
+	if !isNewer {
 		return
 	}
 	r := m.Record()
@@ -117,7 +123,7 @@ func (l *Log) supersede(e *entry) {
 }
 
 // discard removes an entry for [Log.truncate]. last is the number of the last entry that remains. A
-// change is saved for [Log.repeat], unless its message is discarded, too.
+// change is saved for [Log.repeatDiscarded], unless its message is discarded, too.
 func (l *Log) discard(e *entry, last uint64) {
 	target := l.changes.targets[e]
 	targetRemains := target.Boot != e.origin.boot || target.Number <= last
@@ -127,9 +133,9 @@ func (l *Log) discard(e *entry, last uint64) {
 	l.removeFromLog(e)
 }
 
-// repeat appends discarded changes to this gateway's own log. They cannot be undone here, because
-// the old content is gone, so the other gateways must get them, too.
-func (l *Log) repeat() {
+// repeatDiscarded appends discarded changes to this gateway's own log. They cannot be undone here,
+// because the old content is gone, so the other gateways must get them, too.
+func (l *Log) repeatDiscarded() {
 	l.mu.Lock()
 	list := l.changes.discarded
 	l.changes.discarded = nil

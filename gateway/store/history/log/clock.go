@@ -30,12 +30,13 @@ type clock struct {
 }
 
 const (
-	// maxLead is how far a message's time may be ahead of the clock to keep a channel in order.
+	// maxLead is how many milliseconds a message's time may be ahead of the clock to keep a channel in
+	// order.
 	maxLead = 100
 	// maxSkew is how far ahead a time may be for this gateway to follow it. Otherwise, one broken
 	// clock would set the time of all messages for years.
 	maxSkew = 24 * time.Hour
-	// watermarkPause is the longest time between two watermarks while there are messages.
+	// watermarkPause is the most milliseconds between two watermarks while there are messages.
 	watermarkPause = 60_000
 )
 
@@ -135,7 +136,7 @@ func (l *Log) raiseWatermark() {
 // tellWatermark sends this gateway's watermark to another one that has all its messages.
 func (l *Log) tellWatermark(p *gateway) {
 	isUpToDate := p.toldWatermark >= l.self.watermark && p.toldEcho >= p.sync
-	if p.state != live || p.isBehind || p.away || isUpToDate {
+	if p.state != live || p.isBehind || p.hasExited || isUpToDate {
 		return
 	}
 	h := l.ownInventory()
@@ -175,8 +176,8 @@ func (l *Log) answeredUntil() int64 {
 }
 
 // Watermark returns the time up to which this gateway has all messages, and the time of the latest
-// message in a channel that it has forgotten, or soon may. Subscribers need a new offset before the
-// second passes the watermark of their last one.
+// message in a channel that it has forgotten, or soon may. A subscriber whose offset has the
+// watermark 10:00 needs a new offset before the second time passes 10:00.
 func (l *Log) Watermark() (watermark, forgotten int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -197,7 +198,8 @@ func (l *Log) Sync() (isSynced func() bool) {
 }
 
 // Settle is like Sync, but first waits until all gateways have what this one has accepted so far.
-// Then everything that they have done without knowing of it is here.
+// If this gateway has just ended an open message, and B has also ended it without knowing that, B's
+// end is here once the result returns true.
 func (l *Log) Settle() (isSettled func() bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -43,9 +43,9 @@ type channel struct {
 	shares []share
 	// cutAt is the time of the newest entry that was removed.
 	cutAt int64
-	// copiedAt is the time that the newest entry had when a retry was last hidden here, or refused by
-	// the archive. Messages up to then may have a second copy.
-	copiedAt int64
+	// retriedUntil is the time up to which messages may have a second copy. If a retry is hidden here,
+	// or refused by the archive, while the newest entry is from 10:00, it becomes 10:00.
+	retriedUntil int64
 	// unknownUntil is the time up to which the channel may have had messages before it was forgotten.
 	// isVouchedFor is set if a replica has confirmed that time: see [Log.unknownUntil].
 	unknownUntil int64
@@ -167,7 +167,7 @@ func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, 
 	}
 	c.entries = slices.Insert(c.entries, at, e)
 	if hidden {
-		c.copiedAt = c.entries[len(c.entries)-1].at
+		c.retriedUntil = c.entries[len(c.entries)-1].at
 		c.retries++
 		l.noteHiddenByBroken(c)
 	}
@@ -229,9 +229,9 @@ func (l *Log) at(p message.Position) *entry {
 	return nil
 }
 
-// truncate shortens the log of a stopped gateway to n entries, which is where the cluster has
-// closed it. A gateway that was cut off together with it can have more. For changes, see
-// [Log.repeat].
+// truncate shortens the log of a stopped gateway to n entries. If the cluster has closed C's log at
+// 7, and this gateway was cut off together with C and got 8 and 9, those two go. For changes, see
+// [Log.repeatDiscarded].
 func (l *Log) truncate(o *gateway, n uint64) {
 	if o.has <= n {
 		return

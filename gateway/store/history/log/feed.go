@@ -123,8 +123,8 @@ func (l *Log) Dropped(boot hub.Boot) {
 	o.feed = feed{isBehind: true, acked: o.acked}
 }
 
-// Withholds reports whether some of this gateway's entries are not queued for another one yet,
-// because that one is behind or silent. It may not know that it lacks them.
+// Withholds reports whether some of this gateway's entries are not queued for another gateway yet,
+// because that one is behind or silent. That gateway may not know that it lacks them.
 func (l *Log) Withholds(from hub.Boot) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -153,14 +153,14 @@ func (l *Log) sendMissing(to *gateway) {
 	if mayRefuse || l.isUndecided(to) {
 		return
 	}
-	for to.isBehind && to.queued != nil && !to.away && !to.needsProgress && l.cfg.Host.HasRoom(to.boot) {
+	for to.isBehind && to.queued != nil && !to.hasExited && !to.needsProgress && l.cfg.Host.HasRoom(to.boot) {
 		if len(to.backlogs) == 0 {
 			to.backlogs = l.backlogsFor(to)
 			to.unheard = nil // their logs may keep growing, so they are only sent once
 			mayArchive := l.rules.anyKept && to.state < incomplete
 			if mayArchive && slices.ContainsFunc(to.backlogs, (*backlog).hasWrittenCuts) {
 				to.needsProgress = true
-				to.absences++
+				to.absences++ // makes the archiver send its progress
 				return
 			}
 		}
@@ -178,8 +178,9 @@ func (l *Log) sendMissing(to *gateway) {
 // hasWrittenCuts reports whether the archive may have some of the backlog's removed entries.
 func (b *backlog) hasWrittenCuts() bool { return len(b.cuts) > 0 && b.origin.archive.has > b.from }
 
-// ToldProgress records that p was sent the archive's progress. Its backlog may wait for that
-// whenever [Peer.Absences] has changed. Read the progress after the [Log.View] that returned p.
+// ToldProgress records that p was sent the archive's progress, for which its backlog may be
+// waiting: see step 3 above. Whenever [Log.View] shows a new [Peer.Absences], read the progress,
+// send it, and then call ToldProgress.
 func (l *Log) ToldProgress(p Peer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -200,7 +201,8 @@ func (l *Log) endAnswer(to *gateway) {
 		if !isSent {
 			return
 		}
-		to.toldWatermark, to.toldEcho, to.isInformed = end.Watermark, 0, true
+		to.toldWatermark, to.toldEcho = end.Watermark, 0
+		to.isInformed = true
 	}
 	to.isBehind, to.isAnswerDue = false, false
 }
@@ -296,7 +298,7 @@ func (l *Log) fillWithEntries(r *Records, entries []logged) (rest []logged) {
 		}
 		r.Messages = append(r.Messages, x.record)
 		r.Times.Vouched = append(r.Times.Vouched, l.vouchFor(x.channel))
-		if x.at <= x.channel.copiedAt {
+		if x.at <= x.channel.retriedUntil {
 			r.Retried = append(r.Retried, x.number)
 		}
 		r.To = x.number

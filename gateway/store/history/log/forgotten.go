@@ -38,7 +38,7 @@ type gone struct {
 	// forgottenElsewhere is the same for the gateways whose logs this one has copied.
 	forgottenElsewhere int64
 	// evictedHere is the newest entry that this gateway has removed because its memory was full. It
-	// is only for gateways that copy from this one. Here, a cut or forgottenHere covers that entry.
+	// is for gateways that copy from this one. Here, the entry's channel has a cut, or was forgotten.
 	evictedHere int64
 	// evictedElsewhere is the same for the gateways that this one has copied from at its start. After
 	// a start from the archive, it is the newest message that was not loaded.
@@ -122,13 +122,14 @@ func (l *Log) dropOldFloors(before int64) {
 }
 
 // dropOldGateways drops the gateways that stopped so long ago that no valid offset names them.
-// New gateways skip old logs, so one that waits for the archive counts as a day old at most.
+// A log with entries that the archive lacks stays, and its age is held at one day. Otherwise, new
+// gateways would skip it as too old.
 func (l *Log) dropOldGateways(now time.Time) {
 	l.list = slices.DeleteFunc(l.list, func(o *gateway) bool {
 		isWaiting := min(o.archive.kept, o.has) > o.archive.has
 		// A broken log only stays longer while the database is down. Otherwise, entries that the
 		// archiver never got would keep it forever.
-		mayBeWritten := o.state == complete || o.state == broken && !l.self.reaches
+		mayBeWritten := o.state == complete || o.state == broken && !l.self.reachesArchive
 		if mayBeWritten && isWaiting && now.Sub(o.stateSince) > OffsetAge {
 			o.stateSince = now.Add(-OffsetAge)
 		}

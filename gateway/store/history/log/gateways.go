@@ -37,14 +37,16 @@ type gateway struct {
 	// stateSince is when the state began. While B is silent, it is reset when any gateway hears B,
 	// and by [Log.waitForTheRest]. Once B's log is closed, [Log.dropOldGateways] uses it for its age.
 	stateSince time.Time
-	// met is set once B was connected. away is set once B has ended, and hasLeft if B has said so.
-	met, away, hasLeft bool
+	// met is set once B was connected. hasExited is set once B has crashed or shut down, and hasLeft
+	// only if it has announced its shutdown.
+	met, hasExited, hasLeft bool
 	// isDiscovered is set once discovery has found B.
 	isDiscovered bool
-	// absences is [Peer.Absences].
+	// absences counts the times that B may have missed the archiver's frames: see [Peer.Absences].
 	absences int
-	// replica is set if B says that it is a replica, and reaches while B can use the database.
-	replica, reaches bool
+	// replica is set if B says that it is a replica. reachesArchive is set while B can use the
+	// database.
+	replica, reachesArchive bool
 	// isInformed is set once this gateway has answered a question of B. Until then, B cannot become a
 	// replica.
 	isInformed bool
@@ -77,8 +79,8 @@ type gateway struct {
 	// arriving counts the frames with B's entries that are being stored. Their keys may be remembered
 	// already, so B's log is not shortened meanwhile: such a key would hide a retry.
 	arriving atomic.Int32
-	// reported is the highest such number that a third gateway has reported. If B stops, and it is 9
-	// while nobody has more than 8, a message is lost.
+	// reported is the number of B's last entry that any third gateway has said it has. If B stops, and
+	// that is 9 while no remaining gateway has more than 8, a message is lost.
 	reported uint64
 	// cut is the number of B's last removed entry, in any channel. floor is the number of its last
 	// entry in a forgotten channel.
@@ -125,7 +127,7 @@ func (l *Log) setState(o *gateway, state State) {
 	}
 	if state >= incomplete {
 		o.feed = feed{} // frees the entries that were not sent, and forgets its question
-		if (was == live || was == silent) && !o.away {
+		if (was == live || was == silent) && !o.hasExited {
 			h := l.inventory()
 			l.cfg.Host.Send(o.boot, &h) // if it still runs, this tells it to restart
 		}
@@ -168,7 +170,7 @@ func (l *Log) up(o *gateway) {
 	if o.state == silent && o.replica {
 		l.waitForTheRest()
 	}
-	o.met, o.away = true, false
+	o.met, o.hasExited = true, false
 	if o.state < incomplete {
 		l.setState(o, live)
 	}
@@ -198,7 +200,7 @@ func (l *Log) Died(boot hub.Boot) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
 	o := l.gateway(boot)
-	o.away = true
+	o.hasExited = true
 	if o.state == live || o.state == silent {
 		l.setState(o, incomplete)
 	}
@@ -245,9 +247,10 @@ func (o *gateway) isMissing() bool {
 	return o.state == silent || o.state == incomplete || o.state == live && !o.synced
 }
 
-// isStarting reports whether a replica need not wait for another gateway, because that one is still
-// starting and has answered no publish. It would first announce that it is a replica. If it is not
-// connected, that could go unheard, unless it still needs this gateway's answer to become one.
+// isStarting reports whether this gateway, as a replica, need not wait for o, because o is still
+// starting and has answered no publish. Before o answers one, it announces that it is a replica. If
+// o is not connected, that could go unheard. So it then only counts as starting if it still needs
+// this gateway's answer to become a replica.
 func (l *Log) isStarting(o *gateway) bool {
 	hasNoEntries := o.has == 0 && o.reported == 0
 	wouldBeHeard := o.state == live || !o.isInformed

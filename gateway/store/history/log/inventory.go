@@ -12,8 +12,8 @@ const askFirst, askLast = 10 * time.Millisecond, 200 * time.Millisecond
 
 // An Inventory is a frame that says how much a gateway has of each log, and which losses it knows.
 type Inventory struct {
-	// Asks makes it a question for everything that the sender lacks. Answers makes it the end of the
-	// answer: see feed.go. Leaves is set in the last frame of a gateway that shuts down.
+	// Asks is set if the sender requests everything that it lacks. Answers is set in the frame that
+	// ends the answer: see feed.go. Leaves is set in the last frame of a gateway that shuts down.
 	Asks, Answers, Leaves bool
 	// Replica reports whether the sender is a replica.
 	Replica bool
@@ -30,9 +30,9 @@ type Inventory struct {
 	Watermark int64
 	// Lapses are those of the last day.
 	Lapses []Lapse
-	// Sync is the watermark of the sender's last [Log.Sync]. Echo repeats the last Sync that the
-	// sender has got from the receiver, or is 0. Gateways of ba286212 send neither, and don't set
-	// Echoes.
+	// Sync is the watermark of the sender's last [Log.Sync]. If A sends 10:00 there, B confirms it by
+	// sending 10:00 in Echo, which is 0 in other frames. Echoes is set if the sender confirms syncs.
+	// Gateways of ba286212 send none of the three.
 	Sync, Echo int64
 	Echoes     bool
 }
@@ -81,7 +81,7 @@ func (l *Log) sendToAll(h Inventory) {
 // stopped or are silent. It does nothing while a question is open, or the last one is too recent.
 func (l *Log) ask(o *gateway) {
 	now := l.cfg.Now()
-	if o.asking || o.away || now.Before(o.askAt) {
+	if o.asking || o.hasExited || now.Before(o.askAt) {
 		return
 	}
 	o.askPause = min(max(askFirst, 2*o.askPause), askLast)
@@ -112,7 +112,7 @@ func (l *Log) ReceiveInventory(from hub.Boot, h *Inventory) {
 	case h.Answers:
 		l.answered(p, h)
 	case h.Leaves:
-		p.away, p.hasLeft = true, true
+		p.hasExited, p.hasLeft = true, true
 		if p.synced && p.state == live && p.has == h.Logs[0].Has {
 			l.setState(p, complete)
 		}
@@ -183,7 +183,7 @@ func (l *Log) compare(o *gateway, x Extent, sender *gateway) {
 		// would confirm publishes that the others never get.
 		l.setState(o, incomplete)
 	case o.state == live: // this gateway knows better
-	case o.state == unknown && (o.away || x.State >= incomplete):
+	case o.state == unknown && (o.hasExited || x.State >= incomplete):
 		l.setState(o, incomplete)
 	case o.state == unknown:
 		l.setState(o, silent)
@@ -227,12 +227,13 @@ func (l *Log) contradicts(h *Inventory, x Extent) bool {
 	// The sender still reaches o, which counts as stopped here. If o seems to have crashed, a
 	// replica's inventory may just be older than the crash. That of a starting gateway is recent, so
 	// o probably still runs behind a firewall.
-	return x.State == live && (!o.away || !h.Replica)
+	return x.State == live && (!o.hasExited || !h.Replica)
 }
 
 // answered applies the end of an answer from p. The records of the answer have arrived before it.
 func (l *Log) answered(p *gateway, h *Inventory) {
-	p.asking, p.ignored, p.owes = false, nil, max(0, p.owes-1)
+	p.asking, p.ignored = false, nil
+	p.owes = max(0, p.owes-1)
 	p.answers++
 	if p.state != live {
 		return // it was given up, and is about to restart

@@ -13,8 +13,8 @@ import (
 // ErrGivenUp is the error for messages from a gateway that this one treats as stopped.
 var ErrGivenUp = errors.New("gateway was silent for too long and must restart")
 
-// A Host connects a log to the other gateways and to this gateway's clients. Only Deliver, Gap,
-// GapAll and OffsetAll may call the log.
+// A Host connects a log to the other gateways and to this gateway's clients. Only IsRetry, Deliver,
+// Gap, GapAll and OffsetAll may call the log: it is locked during the other calls.
 type Host interface {
 	// Send queues a frame for a gateway: an [Inventory] or [Records]. Frames arrive in order, unless
 	// [Log.Dropped] is called. Send returns the number that [Log.Acked] reports, or false if there is
@@ -31,7 +31,8 @@ type Host interface {
 	// accepted itself.
 	IsRetry(m *message.Message) bool
 	// Deliver calls store while the message's channel is locked. If store returns true, local
-	// subscribers get the message with the offset. store applies changes that have arrived first.
+	// subscribers get the message with the offset. If an edit has arrived before its message, store
+	// puts the new text into m.
 	Deliver(m *message.Message, store func() (offset string, ok bool))
 	// Gap calls apply while the channel is locked. If it returns true, local subscribers are told that
 	// they may have missed messages.
@@ -62,9 +63,10 @@ type Config struct {
 	Bytes int
 	// CopyWindow is the time within which two gateways' messages with one key are the same message.
 	CopyWindow time.Duration
-	// OnRemove is called with each entry that a limit removes or [Log.Restore] leaves out, while the
-	// log is locked. age is how much older it is than the newest one. isUnsent is set if this gateway
-	// had to send it to another one, which may now never get it. Optional.
+	// OnRemove is called, while the log is locked, with each message or change that a limit removes
+	// (except for pieces and hidden retries) or [Log.Restore] leaves out. age is how much older it is
+	// than the newest entry. isUnsent is set if this gateway had to send it to another one, which may
+	// now never get it. Optional.
 	OnRemove func(channel string, s Stored, age time.Duration, isUnsent bool)
 	// ReplaceKey is called with the key of a message that the cluster has lost, while the log is
 	// locked. retryMID is the ID of its retry, or empty if none is here yet. Optional.
@@ -80,7 +82,7 @@ type Log struct {
 
 	mu sync.Mutex
 	// self is this gateway. others has all other gateways that it has heard of, also stopped ones.
-	// list has the same ones by boot, so that simulations can be repeated.
+	// list has the same ones, sorted by boot, so that simulations can be repeated.
 	self   *gateway
 	others map[hub.Boot]*gateway
 	list   []*gateway
@@ -88,13 +90,13 @@ type Log struct {
 	began bool
 	// replica is set once this gateway has finished its start: see start.go.
 	replica bool
-	// givenUp is set when the others treat this gateway as stopped, and closed by [Log.Leave].
+	// givenUp is set when the others treat this gateway as stopped. closed is set by [Log.Leave].
 	givenUp, closed bool
 	// gapCause and newOffsets make the next [Log.Work] send all subscribers a gap, or a new offset.
 	gapCause   string
 	newOffsets bool
-	// waiting has the requests that wait until one other gateway has their entry. Those in spreading
-	// first wait until all have it. Both are in order.
+	// waiting has the requests that wait until one other gateway has their entry. spreading has those
+	// that first wait until all have it: see [Log.WhenEverywhere]. Both list the oldest first.
 	waiting, spreading []unconfirmed
 	// lastConfirmed is the number of this gateway's last entry that was confirmed.
 	lastConfirmed uint64
@@ -133,12 +135,9 @@ func New(cfg Config) *Log {
 }
 
 // Append stores a message or a change that this gateway has accepted, and sends it to the others.
-// It gives m its position, whose time must be the current one. The channel must be locked.
-//
-// Append returns the record and the channel's new offset, or nil if this gateway is about to stop.
-//
-// copied is called with the entry's number once another gateway has it, or with partial if that
-// takes too long. It must not call the hub. Nil if nobody waits.
+// The channel must be locked, and m must have the current time. Append gives m its position, and
+// returns the record and the channel's new offset, or nil if this gateway is about to stop. copied
+// is optional, and is called as in [Log.WhenCopied].
 func (l *Log) Append(m *message.Message, copied func(number uint64, partial bool)) (r message.Record, offset string) {
 	return l.AppendFor(m, copied, nil)
 }
@@ -155,10 +154,13 @@ func (l *Log) AppendFor(
 	if l.givenUp || l.closed {
 		return nil, ""
 	}
-	c, n := l.channelOf(m.Channel), l.self.has+1
-	m.Place(message.Position{At: l.stamp(c, m), Boot: l.self.boot, Number: n}, r)
+	c := l.channelOf(m.Channel)
+	n := l.self.has + 1
+	at := l.stamp(c, m)
+	m.Place(message.Position{At: at, Boot: l.self.boot, Number: n}, r)
 	l.add(c, l.self, m, r, false)
-	l.spread(c, r, copied != nil || c.rule.Keep > 0, needs)
+	isAwaited := copied != nil || c.rule.Keep > 0
+	l.spread(c, r, isAwaited, needs)
 	if copied != nil {
 		l.await(unconfirmed{number: n, copied: copied})
 	}
@@ -170,7 +172,7 @@ func (l *Log) AppendFor(
 func (l *Log) Receive(m *message.Message, r message.Record) error {
 	l.mu.Lock()
 	o := l.gateway(m.Logged().Boot)
-	if o.state < live || o.state == silent {
+	if o.state == unknown || o.state == silent {
 		l.up(o)
 	}
 	n, has, givenUp := m.Logged().Number, o.has, o.state >= incomplete
@@ -191,9 +193,10 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 	return nil
 }
 
-// mustRefuse reports whether a frame with o's own entries, up to a number, must fail: o was given
-// up, and would take the acknowledgement as a confirmation. That does no harm if the entries are
-// here already, or if this gateway is starting. An error would then only block o's last frames.
+// mustRefuse reports whether to reject a frame in which o sends its own log up to a number. If o
+// was given up, its entry 9 is not stored here, but an acknowledgement would make o answer that
+// publish as safe. There is no such risk if 9 is here already, or if this gateway is starting. An
+// error would then only block o's last frames.
 func (l *Log) mustRefuse(o *gateway, number uint64) bool {
 	return o.state >= incomplete && number > o.has && l.replica
 }
@@ -209,7 +212,8 @@ func (l *Log) mustRefuse(o *gateway, number uint64) bool {
 // one of its messages hides a retry.
 func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 	releasedKeys := l.losses.releasedKeys.Load()
-	hidden, needsGap, mustAskAgain := l.cfg.Host.IsRetry(m), false, false
+	hidden := l.cfg.Host.IsRetry(m)
+	var needsGap, mustAskAgain bool
 	l.cfg.Host.Deliver(m, func() (string, bool) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -238,7 +242,7 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 		if needsGap && !m.IsDeleted() {
 			return "", false
 		}
-		if needsGap {
+		if needsGap { // a deletion is still delivered, but its author may have been erased
 			m.From = ""
 		}
 		return l.offset(m.Channel, now), isDue
@@ -275,7 +279,7 @@ func (l *Log) Work() {
 	gapCause, offsets := l.gapCause, l.newOffsets
 	l.gapCause, l.newOffsets = "", false
 	l.unlockAndConfirm()
-	l.repeat()
+	l.repeatDiscarded()
 	if gapCause != "" {
 		l.cfg.Host.GapAll(gapCause)
 	} else if offsets {
@@ -283,7 +287,8 @@ func (l *Log) Work() {
 	}
 }
 
-// calmTicks is how often [Log.Rest] is called after the last activity until the log is idle.
+// calmTicks is how many calls of [Log.Rest] without any activity still report a busy log. With a
+// call every 100 ms, the log is idle after two seconds.
 const calmTicks = 20
 
 // Rest reports whether the log is idle, so that [Log.Work] can wait a second or until [Host.Wake].

@@ -53,7 +53,8 @@ func (p *offset) encode() string {
 	b := append(room[:0], p.version, byte(p.minute>>16), byte(p.minute>>8), byte(p.minute))
 	b = binary.BigEndian.AppendUint32(b, p.sum)
 	if p.version > 1 {
-		b = binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint16(b, uint16(p.watermark>>32)), uint32(p.watermark))
+		b = binary.BigEndian.AppendUint16(b, uint16(p.watermark>>32))
+		b = binary.BigEndian.AppendUint32(b, uint32(p.watermark))
 	}
 	for _, x := range p.parts {
 		b = binary.AppendUvarint(binary.BigEndian.AppendUint32(b, x.id), x.number)
@@ -67,13 +68,16 @@ func parseOffset(text string) (p offset, err error) {
 	if err != nil || len(text) > MaxOffsetBytes || len(b) < 8 {
 		return offset{}, errOffset
 	}
-	p.version, p.minute, p.sum = b[0], binary.BigEndian.Uint32(b)&(1<<24-1), binary.BigEndian.Uint32(b[4:])
+	p.version = b[0]
+	p.minute = binary.BigEndian.Uint32(b) & (1<<24 - 1)
+	p.sum = binary.BigEndian.Uint32(b[4:])
 	b = b[8:]
 	switch {
 	case p.version == 1:
 		p.watermark = p.dayBefore()
 	case p.version == 2 && len(b) >= 6:
-		p.watermark, b = int64(binary.BigEndian.Uint16(b))<<32|int64(binary.BigEndian.Uint32(b[2:])), b[6:]
+		p.watermark = int64(binary.BigEndian.Uint16(b))<<32 | int64(binary.BigEndian.Uint32(b[2:]))
+		b = b[6:]
 	default:
 		return offset{}, errOffset
 	}
@@ -147,8 +151,8 @@ func (l *Log) sum(name string) uint32 {
 	return sum
 }
 
-// end returns the offset of a client that has everything in a channel. It appends to parts, and
-// names all gateways with messages after the watermark.
+// end returns the offset of a client that has everything in a channel. It names all gateways with
+// messages after the watermark. parts is an empty buffer that saves an allocation, or nil.
 func (l *Log) end(name string, now time.Time, watermark int64, parts []part) offset {
 	p := offset{version: 2, minute: minuteOf(now), sum: l.sum(name), watermark: watermark}
 	c := l.memory.channels[name]

@@ -35,7 +35,8 @@ type growing struct {
 	position message.Position
 	// opening is the message, or nil while it is not here.
 	opening *entry
-	// pieces are sorted by index. Of those without items, only the latest is kept, in empty.
+	// pieces are sorted by index. A piece without items only renews the lease, so just the latest
+	// such piece is stored, in the field empty.
 	pieces  []piece
 	empty   *entry
 	appends int
@@ -50,6 +51,7 @@ type growing struct {
 	savedBytes int
 }
 
+// A piece adds items to an open message. If it adds 2 items to 5, index is 5 and length is 7.
 type piece struct {
 	*entry
 	index, length int
@@ -232,7 +234,8 @@ func (l *Log) dropOpen(channel string, at int64, stillOpen []string) {
 	}
 }
 
-// opened returns the message with its last pieces before the first hole, at most limit.
+// opened returns the message with its pieces up to the first missing one. If the pieces 1, 2, 3 and
+// 5 are here, those are 1 to 3. With a limit of 1, it only returns the last of them, 3.
 func (g *growing) opened(limit int) Opened {
 	chain, length := make([]*entry, 0, min(limit, len(g.pieces))), 0
 	for _, p := range g.pieces {
@@ -254,7 +257,8 @@ func (g *growing) opened(limit int) Opened {
 	return o
 }
 
-// Opened returns a message that is open and here. With onlyLast, it has at most one piece.
+// Opened returns an open message from memory. If onlyLast is set, it leaves out all pieces but the
+// last of [Opened.Pieces].
 func (l *Log) Opened(channel, mid string, onlyLast bool) (_ Opened, found bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

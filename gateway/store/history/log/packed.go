@@ -18,8 +18,9 @@ import (
 //   - for each gateway, its id (4 bytes) and its highest number;
 //   - for each channel, 0 if it has no offset. Otherwise, its number of parts plus 1, its checksum
 //     (4 bytes), and how far its minute and watermark are below the latest;
-//   - for each of its parts, sorted by gateway, twice the distance to the highest number.
-//     If that is odd, the number of gateways to skip follows.
+//   - for each of its parts, sorted by gateway, twice the distance to the highest number: 4 if the
+//     part has 7 and the highest is 9. If the channel has no part for some gateways before this
+//     one, it is 5 instead, followed by the number of those gateways.
 const packedVersion = 1
 
 // PackOffsets returns offsets in a text of at most size characters. It leaves out invalid ones, and
@@ -33,13 +34,19 @@ func PackOffsets(texts []string, size int) (packed string, ok bool) {
 	)
 	for i, text := range texts {
 		p, err := parseOffset(text)
-		if err != nil || !p.sortParts() {
+		if err != nil {
+			continue
+		}
+		isValid := p.sortParts()
+		if !isValid {
 			continue
 		}
 		if p.version == 1 {
 			return "", false
 		}
-		list[i], latest.minute, latest.watermark = &p, max(latest.minute, p.minute), max(latest.watermark, p.watermark)
+		list[i] = &p
+		latest.minute = max(latest.minute, p.minute)
+		latest.watermark = max(latest.watermark, p.watermark)
 		for _, x := range p.parts {
 			highest[x.id] = max(highest[x.id], x.number)
 		}
@@ -52,12 +59,13 @@ func PackOffsets(texts []string, size int) (packed string, ok bool) {
 	}
 	room := base64.RawURLEncoding.DecodedLen(size)
 	for i, p := range list {
-		without := len(b)
+		lenBefore := len(b)
+		remaining := len(list) - 1 - i // each of those channels needs at least one byte
 		if p != nil {
 			b = p.appendPacked(b, &latest, ids, highest)
 		}
-		if p == nil || len(b)+len(list)-1-i > room {
-			b = append(b[:without], 0)
+		if p == nil || len(b)+remaining > room {
+			b = append(b[:lenBefore], 0)
 		} else {
 			ok = true
 		}
@@ -65,7 +73,8 @@ func PackOffsets(texts []string, size int) (packed string, ok bool) {
 	return base64.RawURLEncoding.EncodeToString(b), ok
 }
 
-// sortParts sorts the parts by gateway. It returns false for some that no gateway issues.
+// sortParts sorts the parts by gateway. It returns false if a gateway appears twice, or a number is
+// too large to double. No gateway issues such an offset.
 func (p *offset) sortParts() bool {
 	slices.SortFunc(p.parts, func(a, b part) int { return cmp.Compare(a.id, b.id) })
 	for i, x := range p.parts {

@@ -113,7 +113,7 @@ func (l *Log) search(channel string, matches func(*entry) bool) []message.Messag
 	return list
 }
 
-// Channels returns the names of all channels with a record.
+// Channels returns the names of all channels in memory, including those without entries.
 func (l *Log) Channels() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -121,8 +121,8 @@ func (l *Log) Channels() []string {
 }
 
 // Backwards calls fn for a channel's messages before a position, newest first, until it returns
-// false. Zero means the end. fn must be fast, because the log is locked. If the archive keeps the
-// channel, it may have earlier messages.
+// false. The zero position starts at the newest message. fn must be fast, because the log is
+// locked. If the channel is kept, the archive may have earlier messages.
 func (l *Log) Backwards(channel string, before message.Position, fn func(Stored) bool) {
 	l.backwards(channel, before, func(e *entry) bool { return fn(e.stored()) })
 }

@@ -160,7 +160,7 @@ func (l *Log) applyFloor(origin *gateway, r *Records) {
 		return
 	}
 	// This gateway was running, and has fallen behind. The lost entries may have deleted or ended its
-	// older messages, in any channel. Raising cutAt makes [Log.trim] remove those.
+	// older messages, in any channel. So those must go, too: see [channel.beginsBeforeAHole].
 	l.dropOpen("", r.Times.Evicted, r.Open)
 	for _, c := range l.memory.all {
 		c.isVouchedFor = false

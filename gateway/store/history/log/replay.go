@@ -15,11 +15,12 @@ const (
 	Recovered Result = iota
 	// Evicted means that some messages are no longer stored.
 	Evicted
-	// Broken means that there was a break since then.
+	// Broken means that messages may have been lost since the offset, as in a break or a lapse. An
+	// offset of another channel looks the same, because its checksum differs.
 	Broken
 	// Incomplete means that this gateway may not have everything yet.
 	Incomplete
-	// Expired means that the offset is too old, or was not made by this cluster for this channel.
+	// Expired means that the offset is too old, malformed, or from the future.
 	Expired
 )
 
@@ -101,7 +102,8 @@ type Replay struct {
 	// latest is set for a replay of the latest messages, which includes those of broken logs.
 	latest bool
 	// begin is the channel's end when such a replay started. Changes up to there are left out, because
-	// the messages have their new content. So are pieces, unless their message is listed in open.
+	// the messages have their new content. Pieces up to there are only sent for the open messages that
+	// the replay includes. open lists those.
 	begin offset
 	open  []*growing
 	// lastBroken is the newest message of a broken log that the replay sends, or nil.
@@ -110,14 +112,16 @@ type Replay struct {
 	late []lateCopy
 	// known has those that it has got already: see [Log.knownCopies].
 	known []*entry
-	// next is the index of the next entry to check, counted from the channel's first entry ever. It is
-	// only valid while in and moved match the channel. Otherwise, all entries are checked again.
+	// next is the index of the next entry to check, counted from the channel's first entry ever. in is
+	// that channel, and moved its [channel.moved] at the time. If the channel was forgotten since, or
+	// a late entry was inserted, the index is useless, and all entries are checked again.
 	next, moved int
 	in          *channel
 }
 
 // Resume returns a replay of what a client has missed since an offset, or why that is not possible.
-// In that case, use Latest.
+// In that case, use [Log.Latest]. It only uses the memory: if a missed message has left it, the
+// result is [Evicted], even if the archive has that message.
 func (l *Log) Resume(channel, after string) (*Replay, Result) {
 	p, err := parseOffset(after)
 	if err != nil {
@@ -166,7 +170,8 @@ func (l *Log) Latest(channel string, limit int) *Replay {
 			if e.hidden || e.piece {
 				latest = append(latest, e)
 			} else if !e.change {
-				latest, limit = append(latest, e), limit-1
+				latest = append(latest, e)
+				limit--
 				if g := l.growingOf(e); g != nil {
 					r.open = append(r.open, g)
 				}
@@ -218,8 +223,9 @@ func (r *Replay) Offset() string {
 	return r.offset()
 }
 
-// offset returns one that no gateway accepts while the client is between two copies of a message,
-// or lacks a message of a broken log. If the replay is interrupted there, the client gets a gap.
+// offset returns the client's offset. While the client is between two copies of a message, or lacks
+// a message of a broken log, the checksum is wrong on purpose. If the replay is interrupted there,
+// no gateway accepts the offset, and the client gets a gap.
 func (r *Replay) offset() string {
 	at := r.at
 	if slices.ContainsFunc(r.late, r.isBetween) || r.lacksBroken() {
@@ -242,10 +248,10 @@ type Replayed struct {
 	Offset string
 }
 
-// Next returns the next messages, oldest first, until they exceed some bytes. more is false if
+// Next returns the next messages, oldest first, until their size reaches bytes. more is false if
 // there are no others; to be sure, call it while the channel is locked. If the client would miss a
-// message, such as one that was removed in the meantime, it returns none and cut. The replay then
-// continues at the end of the channel.
+// message, such as one that was removed in the meantime, the list is empty and cut is true. The
+// replay then continues at the end of the channel.
 func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 	l := r.log
 	l.mu.Lock()

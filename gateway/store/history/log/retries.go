@@ -24,7 +24,7 @@ func (l *Log) noteRetried(messages []message.Message, numbers []uint64) {
 	for i := range messages {
 		c, p := l.memory.channels[messages[i].Channel], messages[i].Logged()
 		if c != nil && slices.Contains(numbers, p.Number) {
-			c.copiedAt = max(c.copiedAt, p.At)
+			c.retriedUntil = max(c.retriedUntil, p.At)
 		}
 	}
 }
@@ -35,7 +35,7 @@ func (l *Log) MayBeRetried(channel string, at int64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.memory.channels[channel]
-	return c != nil && at <= c.copiedAt
+	return c != nil && at <= c.retriedUntil
 }
 
 // A publish is what two copies have in common.
@@ -51,7 +51,7 @@ func (e *entry) publish() (p publish, ok bool) {
 func (c *channel) hideOldRetries(window time.Duration) {
 	shown := make(map[publish]*entry)
 	for _, e := range c.entries {
-		if e.at > c.copiedAt {
+		if e.at > c.retriedUntil {
 			return
 		}
 		p, ok := e.publish()
@@ -152,7 +152,7 @@ type lateCopy struct{ hidden, shown *entry }
 // noteLateCopies finds the late copies among the entries from index i on.
 func (r *Replay) noteLateCopies(c *channel, i int) {
 	r.late = slices.DeleteFunc(r.late, func(x lateCopy) bool { return !r.isBetween(x) })
-	if c.retries == 0 || i >= len(c.entries) || c.entries[i].at > c.copiedAt {
+	if c.retries == 0 || i >= len(c.entries) || c.entries[i].at > c.retriedUntil {
 		return
 	}
 	hidden := make(map[publish]*entry)
@@ -173,8 +173,8 @@ func (r *Replay) noteLateCopies(c *channel, i int) {
 // isBetween reports whether the client is past the hidden copy, and still lacks the shown one.
 func (r *Replay) isBetween(x lateCopy) bool { return !r.lacks(x.hidden) && r.lacks(x.shown) }
 
-// owes reports whether an entry is a late copy. A client that has passed the hidden one gets it
-// even if [Log.Prefer] has swapped the two since.
+// owes reports whether an entry is the second message of a [lateCopy]. A client that has passed the
+// first one gets it even if [Log.Prefer] has swapped the two since.
 func (r *Replay) owes(e *entry) bool {
 	return slices.ContainsFunc(r.late, func(x lateCopy) bool { return x.shown == e })
 }

@@ -19,7 +19,8 @@ type Rule struct {
 	Keep time.Duration
 	// ShareReads lets members see how far the others have read.
 	ShareReads bool
-	// IsFormer is set if the rule is not in the settings any more, but may have been misspelled there.
+	// IsFormer is set if the rule has left the settings, perhaps by a typo. If "chat:*" becomes
+	// "chta:*", "chat:*" still applies for a while: see history.Config.AddFormerRules.
 	IsFormer bool
 }
 
@@ -102,7 +103,7 @@ const (
 	guardBreaks
 	// guardMajority: only gateways that reach over half of the cluster treat others as stopped.
 	guardMajority
-	// guardReplica: a gateway counts as a replica once it has been connected to all others.
+	// guardReplica: a gateway only counts as a replica once it has finished its start.
 	guardReplica
 	// guardStranger: discovery also names gateways that cannot be reached.
 	guardStranger
@@ -164,7 +165,8 @@ func (l *Log) AllHaveHistory(channel string) bool {
 
 // endLapse records that a gateway with other patterns is no longer connected.
 func (l *Log) endLapse(patterns []string) {
-	l.addLapse(Lapse{Patterns: patterns, Until: l.sync()})
+	until := l.sync()
+	l.addLapse(Lapse{Patterns: patterns, Until: until})
 	l.tellAll() // others may never have met it
 }
 
@@ -183,7 +185,8 @@ func (l *Log) addLapse(x Lapse) {
 	default:
 		r.lapses = append(r.lapses, lapse{x, l.cfg.Compile(x.Patterns)})
 	}
-	l.clock.promised, r.offsetsAt = max(l.clock.promised, x.Until), max(r.offsetsAt, x.Until)
+	l.clock.promised = max(l.clock.promised, x.Until)
+	r.offsetsAt = max(r.offsetsAt, x.Until)
 	l.cfg.Host.Wake()
 }
 

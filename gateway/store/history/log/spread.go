@@ -62,7 +62,7 @@ func (l *Log) spread(c *channel, r message.Record, isAwaited bool, needs func(hu
 func (l *Log) witness(isUrgent func(*gateway) bool) (best *gateway) {
 	isBestUrgent := false
 	for _, p := range l.list {
-		if p.state != live || p.isBehind || p.away || !p.replica || p.acked < l.hurried {
+		if p.state != live || p.isBehind || p.hasExited || !p.replica || p.acked < l.hurried {
 			continue
 		}
 		urgent := isUrgent(p)
@@ -77,10 +77,10 @@ func (l *Log) witness(isUrgent func(*gateway) bool) (best *gateway) {
 // writer returns the other gateway that probably writes to the archive, or nil.
 func (l *Log) writer() *gateway {
 	for _, p := range l.list {
-		if l.self.reaches && l.self.boot < p.boot {
+		if l.self.reachesArchive && l.self.boot < p.boot {
 			break
 		}
-		if p.state == live && p.replica && p.reaches {
+		if p.state == live && p.replica && p.reachesArchive {
 			return p
 		}
 	}
@@ -91,8 +91,8 @@ func (l *Log) writer() *gateway {
 func (l *Log) Reaches(boot hub.Boot, reaches bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if o := l.known(boot); o != nil && o.reaches != reaches {
-		o.reaches = reaches
+	if o := l.known(boot); o != nil && o.reachesArchive != reaches {
+		o.reachesArchive = reaches
 		l.stir()
 	}
 }

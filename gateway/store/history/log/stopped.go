@@ -66,9 +66,10 @@ func (l *Log) waitForTheRest() {
 	}
 }
 
-// onlyHeardOf returns how many silent gateways do not count as the other side, because no replica
-// is left here, and only other gateways have named them. Otherwise, each new gateway would inherit
-// all that have vanished, and not even a rollout would end the wait.
+// onlyHeardOf counts the silent gateways that this one only knows from other gateways' inventories.
+// If no replica is left on this side, they don't count as the other side; if one is, it returns 0.
+// Without this, each new gateway would learn of all vanished ones and wait for them, so that not
+// even a rollout would end the wait.
 func (l *Log) onlyHeardOf() (n int) {
 	isReplica := func(p *gateway) bool { return p.state == live && p.replica }
 	if l.replica || slices.ContainsFunc(l.list, isReplica) {

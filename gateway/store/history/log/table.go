@@ -78,7 +78,7 @@ func (l *Log) IsDoubtful(channel string, p message.Position) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.memory.channels[channel]
-	return p.At <= l.losses.brokenAt || c != nil && p.At <= max(c.unknownUntil, c.copiedAt)
+	return p.At <= l.losses.brokenAt || c != nil && p.At <= max(c.unknownUntil, c.retriedUntil)
 }
 
 // HasCopies reports whether two gateways may have accepted one of a channel's messages from a time
@@ -87,7 +87,7 @@ func (l *Log) HasCopies(channel string, since int64) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.memory.channels[channel]
-	return c != nil && len(c.entries) > 0 && c.copiedAt >= max(since, c.entries[0].at)
+	return c != nil && len(c.entries) > 0 && c.retriedUntil >= max(since, c.entries[0].at)
 }
 
 // doubtfulUntil returns the time up to which the archive may have messages that the memory lacks.
@@ -186,7 +186,7 @@ func (l *Log) Distrust(channel string) bool {
 	c.unknownUntil = max(c.unknownUntil, c.lastAt())
 	l.sync() // so that new offsets pass that time
 	// Gateways that start later must read the archive, too. They learn that from [Records.Retried].
-	c.copiedAt = max(c.copiedAt, c.lastAt())
+	c.retriedUntil = max(c.retriedUntil, c.lastAt())
 	return true
 }
 
@@ -206,7 +206,7 @@ func (l *Log) Has(p message.Position) bool {
 }
 
 // IsPastWritten reports whether the message at a position is in memory, and none of the later ones
-// in its channel is written yet.
+// in its channel is written yet. If the archive has 1 to 5 of 9 messages, that holds for 5 to 9.
 func (l *Log) IsPastWritten(channel string, p message.Position) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
