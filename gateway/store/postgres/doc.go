@@ -23,4 +23,44 @@
 // It needs PostgreSQL 14 or newer. Connections can go through a pooler in transaction mode, such as
 // PgBouncer, because nothing depends on the state of a session. Frequent statements keep their
 // plans in functions: see functions.go. Direct connections also prepare the calls: see names.go.
+//
+// # Terms
+//
+// history/doc.go explains the archive, the tail, copies and the outbox. Besides:
+//
+//   - A format is a version of the tables: format 3 means that three migrations have run.
+//   - A keep is how long a history rule stores messages, as in "keep: 720h".
+//   - A look is one query for new rows of the outbox, or for new changes of memberships. A sweep of
+//     these tables is a look at all of their rows.
+//   - A notice tells the backend that a member has unread messages. A pass finds these members.
+//
+// # Files
+//
+// Connections:
+//
+//   - db.go opens a DB. quota.go gives each kind of work a share of the connections in pool.go.
+//   - conn.go runs statements, and functions.go and names.go make frequent ones cheaper.
+//   - url.go parses the URL, errors.go explains failures, and probe.go has the health checks.
+//
+// Tables:
+//
+//   - schema.go lists the migrations, and prepare.go runs them. Most of their SQL is in the file of
+//     its topic, such as about.go for the column that reactions and replies use.
+//   - admit.go refuses empty tables while other gateways have data.
+//
+// Messages:
+//
+//   - write.go stores batches. progress.go detects lost ones, and metrics.go counts the losses.
+//   - keys.go gives copies one row, erase.go deletes messages, and open.go finds open ones.
+//   - load.go, page.go and related.go read messages, and row.go converts rows to messages.
+//   - expire.go deletes old messages. retention.go delays a shorter keep, and shortening.go warns
+//     of it.
+//   - outbox.go reads the outbox, backlog.go lets its channels take turns, and outboxwaits.go waits
+//     until rows have left it.
+//
+// Rooms:
+//
+//   - memberships.go has the members of channels, and changes.go reads who was added or removed.
+//   - reads.go has read positions and unread counts, inbox.go lists a member's rooms, and
+//     notices.go queues notices.
 package postgres
