@@ -1,9 +1,9 @@
 package postgres
 
-// aboutColumns is the third migration. It runs after [lockTables].
+// aboutColumns is the third migration. It runs after [conn.lockTables].
 //
-// All checks move to the function with six arguments, which the roles that could publish may call,
-// too. The last two functions convert payload and info to JSON with the rights of their caller.
+// It moves all checks to the starling.publish with six arguments, and grants that to the roles that
+// could publish before. The last two overloads convert payload and info to JSON as their caller.
 //
 //nolint:dupword // types repeat
 const aboutColumns = `

@@ -89,8 +89,8 @@ func (c *conn) hasData(ctx context.Context, f format) (has bool, err error) {
 	return has, err
 }
 
-// HasData reports whether the DB uses tables that are not empty. It returns false if they
-// cannot be read.
+// HasData reports whether the DB uses tables that are not empty. It returns false if they cannot be
+// read, or if [conn.admit] has not accepted them yet.
 func (db *DB) HasData(ctx context.Context) bool {
 	if !db.isAdmitted.Load() {
 		return false // also keeps two new gateways from asking each other in turn

@@ -11,9 +11,10 @@ import (
 )
 
 const (
-	// timeouts replace the server's for one transaction, because those are meant for other programs.
-	// Operations end with their context; these limits only free the locks of a gateway that has
-	// vanished. Estimates make PostgreSQL compile statements, which takes longer than running them.
+	// timeouts replace the server's for one transaction, because those are meant for other
+	// programs. Operations end with their context; these limits only free the locks of a gateway
+	// that has vanished. JIT is off, because compiling these statements takes longer than running
+	// them.
 	timeouts = `SELECT set_config('statement_timeout', '1min', true), set_config('lock_timeout', '0', true),
 		set_config('idle_in_transaction_session_timeout', '10s', true), set_config('jit', 'off', true),
 		CASE WHEN current_setting('transaction_timeout', true) <> '0' THEN set_config('transaction_timeout', '0', true) END`
@@ -29,20 +30,23 @@ const (
 const silentAfter = 5 * time.Second
 
 // A conn is a connection during one operation. A pooler may use another server connection for each
-// transaction, so there must be no session state. The one exception is in names.go.
+// transaction, so there must be no session state. The exceptions are names.go and [conn.build].
 type conn struct {
 	link *link
 	quota
 	// answered is set once the server has answered.
 	answered bool
-	// late is the round trip during which the operation's context has ended. It still uses the link.
+	// late is set if the operation's context has ended during a round trip. That trip goes on, and
+	// still uses the link: see [conn.finish].
 	late *trip
-	// scanning is held while a row is passed to the operation, and while late is set.
+	// scanning is held while a row is passed to the operation, and to set late. So an operation
+	// that has given up gets no more rows.
 	scanning sync.Mutex
 }
 
-// A trip is a request to the server that runs in a goroutine of its own. When a context ends, pgx
-// closes the connection, and the next login makes a slow database even slower.
+// A trip is a request to the server that runs in a goroutine of its own, with its own context. With
+// the operation's context, pgx would close the connection at a timeout, and the next login would
+// make a slow database even slower.
 type trip struct {
 	begin  time.Time
 	cancel context.CancelFunc
@@ -51,8 +55,9 @@ type trip struct {
 	cause error
 }
 
-// A statement is SQL with its arguments. Each row of its result is scanned, and then each is
-// called, if it is set. The arguments may still be read after a timeout.
+// A statement is SQL with its arguments. Each row of its result is scanned to the pointers in the
+// field into, and the optional callback runs after every row. The arguments may still be read after
+// a timeout.
 type statement struct {
 	sql        string
 	args, into []any
@@ -75,7 +80,8 @@ func (c *conn) roundTrip(ctx context.Context, fn func(ctx context.Context) error
 	}
 	c.scanning.Lock()
 	defer c.scanning.Unlock()
-	t.cause, c.late = ctx.Err(), t
+	t.cause = ctx.Err()
+	c.late = t
 	return t.cause
 }
 
@@ -114,7 +120,7 @@ func (c *conn) script(sql string) func(context.Context) error {
 // query runs a [statement] in one round trip.
 func (c *conn) query(ctx context.Context, sql string, args, into []any, each func()) error {
 	s := statement{sql, args, into, each}
-	if c.inTransaction() { // a missing function would end it
+	if c.inTransaction() { // call no function: a missing one would abort the transaction
 		return c.send(ctx, s)
 	}
 	_, isStrict := c.link.PgConn().CustomData()[strictIsolation]
@@ -133,11 +139,12 @@ func (c *conn) query(ctx context.Context, sql string, args, into []any, each fun
 // a batch, which can wait for locks: only a transaction that has begun has the right timeouts then.
 func (c *conn) isNew(s statement) bool { return c.late == nil && !c.link.described[s.sql] }
 
-// readCommittedMode keeps a transaction from making that of a backend fail to serialize.
+// readCommittedMode overrides the server's default. With SERIALIZABLE, a gateway's transaction
+// could make a backend's transaction fail.
 const readCommittedMode = "ISOLATION LEVEL READ COMMITTED"
 
 // readCommitted runs statements in one round trip, and in one transaction with [readCommittedMode].
-// Only the last statement may have an each.
+// Only the last statement may have a callback for its rows.
 func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
 	return c.db.functions.run(list, func(list ...statement) error {
 		if slices.ContainsFunc(list, c.isNew) {
@@ -172,7 +179,7 @@ func (c *conn) send(ctx context.Context, list ...statement) error {
 		})
 	}
 	return c.roundTrip(ctx, func(ctx context.Context) error {
-		err := c.name(ctx, list)
+		err := c.prepareCalls(ctx, list)
 		if err == nil {
 			err = c.link.SendBatch(ctx, &b).Close()
 		}

@@ -35,8 +35,9 @@ type Config struct {
 	// Cluster and Namespace name the cluster whose messages these are. Two clusters cannot share a
 	// schema. An empty namespace is "default", as in Kubernetes.
 	Cluster, Namespace string
-	// OthersHaveData reports whether the cluster's other gateways use tables that are not empty: see
-	// [ErrEmpty]. It is asked while the tables are empty, until it says no with isFinal. Optional.
+	// OthersHaveData reports whether the cluster's other gateways use tables that are not empty:
+	// see [ErrEmpty]. It is called while the tables are empty, until it returns (false, true).
+	// Optional.
 	OthersHaveData func(ctx context.Context) (have, isFinal bool)
 	// MaxConnections is at least 2, or 0 for as many as all quotas can use.
 	MaxConnections int
@@ -78,14 +79,16 @@ type DB struct {
 
 	cfg    Config
 	schema string // quoted
-	// id tells this gateway's batches from those of others.
+	// id is random, and part of each [Token], so that this gateway recognizes its own batches.
 	id   [4]byte
 	pool pool
 	// Each kind of work has its own share of the connections, so that it never waits for another.
 	writers, chores, readers, outbox, builder quota
-	// access is for permissions, and rooms for notices and for backends that change memberships.
+	// access is for permissions, inbox for a member's list of rooms, and rooms for notices and for
+	// backends that change memberships.
 	access, inbox, rooms quota
-	// isAdmitted is set once the tables may be empty.
+	// isAdmitted is set once [conn.admit] has accepted the tables. After that, they may become
+	// empty.
 	isAdmitted atomic.Bool
 	// isContested is set once gateways of the first release were seen using tables without an owner.
 	isContested atomic.Bool
@@ -101,7 +104,7 @@ type DB struct {
 	shortening atomic.Pointer[Shortening]
 	// removal is nil until the rules have been reviewed.
 	removal atomic.Pointer[removal]
-	// sawWait is set if a change of the rules was waiting at the last look.
+	// sawWait is set if a change of the rules was waiting when this gateway last read the [policy].
 	sawWait atomic.Bool
 }
 
@@ -127,11 +130,15 @@ func Open(cfg Config) (*DB, error) {
 	db.pool.ctx, db.pool.cancel = context.WithCancel(context.Background()) //nolint:fatcontext // only once
 	// A write needs one connection. The other one is for its repetition, while a database that does
 	// not answer keeps the first one busy.
-	db.writers, db.chores = db.newQuota(2, timeouts+durable), db.newQuota(1, timeouts+byIndex+durable)
-	db.readers, db.outbox = db.newQuota(2, timeouts+byIndex), db.newQuota(2, timeouts+outboxSettings)
+	db.writers = db.newQuota(2, timeouts+durable)
+	db.writers.role = writing
+	db.chores = db.newQuota(1, timeouts+byIndex+durable)
+	db.readers = db.newQuota(2, timeouts+byIndex)
+	db.outbox = db.newQuota(2, timeouts+outboxSettings)
 	db.builder = db.newQuota(1, timeouts)
-	db.writers.role, db.builder.role = writing, building
-	db.access, db.inbox = db.newQuota(2, timeouts+byIndex), db.newQuota(1, timeouts+byIndex)
+	db.builder.role = building
+	db.access = db.newQuota(2, timeouts+byIndex)
+	db.inbox = db.newQuota(1, timeouts+byIndex)
 	db.rooms = db.newQuota(2, timeouts+byIndex+durable)
 	_, _ = rand.Read(db.id[:]) // never fails
 	db.lookups = db.newLookups()

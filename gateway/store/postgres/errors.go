@@ -33,9 +33,10 @@ const (
 	ErrFull Error = "full"
 	// ErrCluster means that the schema belongs to another cluster.
 	ErrCluster Error = "other_cluster"
-	// ErrVersion means that the server is too old, or that the tables need a newer gateway.
+	// ErrVersion means that the server is too old, that the database is not in UTF-8, or that the
+	// tables need a newer gateway.
 	ErrVersion Error = "version"
-	// ErrNotPrepared means that the tables do not exist yet: see [DB.Prepare].
+	// ErrNotPrepared means that the tables are missing, or lack a migration: see [DB.Prepare].
 	ErrNotPrepared Error = "not_prepared"
 	// ErrUnknown means that a message is not stored.
 	ErrUnknown Error = "unknown"

@@ -26,7 +26,8 @@ type function struct {
 	planner string
 }
 
-// noScans is for statements of the writers, whose quota leaves the planner alone.
+// noScans forbids table scans. The writers' statements need it, because their quota, unlike most,
+// has no settings for the planner.
 const noScans = `SET enable_seqscan = off SET enable_bitmapscan = off`
 
 // byHash is for statements that join their arguments with each other. A plan made for ten rows must
@@ -91,7 +92,7 @@ func (f function) call(name string) string {
 
 // functions are those of a DB.
 type functions struct {
-	// byName has the definitions. calls has the replacement for each of their statements.
+	// byName has the definitions. calls maps the SQL of each to the statement that calls it.
 	byName map[string]function
 	calls  map[string]string
 	// exist is set while the database has all of them, as far as this gateway knows.
@@ -105,13 +106,14 @@ func (fs *functions) define(schema string) {
 	fs.byName, fs.calls = make(map[string]function), make(map[string]string)
 	for _, f := range frequent() {
 		name := f.name(schema)
-		fs.byName[schema+"."+name], fs.calls[f.sql] = f, f.call(name)
+		fs.byName[schema+"."+name] = f
+		fs.calls[f.sql] = f.call(name)
 	}
 }
 
 // run calls send with the statements, which use their functions if possible. If one turns out to be
-// missing, send is called again without any. So send must run a transaction of its own, and only
-// the last statement may have an each.
+// missing, send is called again with the plain SQL. So send must run a transaction of its own, and
+// only the last statement may have a callback for its rows.
 func (fs *functions) run(list []statement, send func(list ...statement) error) error {
 	short, hasCalls := slices.Clone(list), false
 	for i, s := range list {
@@ -148,7 +150,7 @@ func (c *conn) findFunctions(ctx context.Context) (missing []string, err error) 
 
 // createFunctions creates the functions that are missing. A failure is only logged.
 func (c *conn) createFunctions(ctx context.Context) {
-	// Statements are described for this, which waits for locks on their tables.
+	// The timeout is for [conn.describe], which waits for locks on the statements' tables.
 	const lock = `SET LOCAL lock_timeout = '500ms'; SELECT pg_advisory_xact_lock(7236832785617907811)`
 	fs := &c.db.functions
 	missing, err := c.findFunctions(ctx)

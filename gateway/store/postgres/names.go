@@ -23,9 +23,9 @@ func hasOwnSession(c *pgconn.PgConn, pid, version string) bool {
 	return pid == strconv.FormatUint(uint64(c.PID()), 10) && !isPGlite
 }
 
-// name prepares the statements whose plan does not depend on the size of a table, unless the
-// connection has done so before.
-func (c *conn) name(ctx context.Context, list []statement) error {
+// prepareCalls prepares the statements whose plan does not depend on the size of a table, such as
+// calls of a [function], unless the connection has done so before.
+func (c *conn) prepareCalls(ctx context.Context, list []statement) error {
 	_, isOwn := c.link.PgConn().CustomData()[ownSession]
 	if !isOwn || c.db.sharesSessions.Load() {
 		return nil
@@ -42,8 +42,9 @@ func (c *conn) name(ctx context.Context, list []statement) error {
 	return nil
 }
 
-// checkNames gives names up after an error that shows a shared session: a statement is missing, or
-// exists already. So a pooler that passes for a server only fails the current operations.
+// checkNames stops using named statements after an error that shows a shared session: a statement
+// is missing, or exists already. So if a pooler was mistaken for a server, only the current
+// operations fail.
 func (db *DB) checkNames(err error) {
 	answer, ok := errors.AsType[*pgconn.PgError](err)
 	if !ok || answer.Code != "26000" && answer.Code != "42P05" {

@@ -17,11 +17,13 @@ import (
 )
 
 const (
-	// idleFor is how long an unused connection is kept, and lifetime how long any is.
+	// idleFor is how long an unused connection is kept. lifetime is the age at which it is
+	// replaced.
 	idleFor, lifetime = time.Minute, time.Hour
 	// After a failed login, the next one waits pauseFactor times as long as that took, up to maxPause.
 	pauseFactor, maxPause = 4, time.Second
-	// closingFor is how long a connection counts while it is being closed. Its server may be gone.
+	// closingFor is how long a connection that is being closed counts towards the limit, at most.
+	// Closing takes longer if its server is gone.
 	closingFor = time.Second
 )
 
@@ -37,13 +39,15 @@ const (
 	building
 )
 
-// A pool has the connections to the current URL. All quotas share them, so that one is enough.
+// A pool has the connections to the current URL. All quotas share them, so a single connection can
+// serve all kinds of work.
 //
 // A login costs a database or a pooler more than hundreds of queries. So the pool makes one at a
 // time, and finishes it also if nobody waits any more. Unlike with pgxpool, an operation takes
 // whichever connection is free first, and writers come before all others.
 type pool struct {
-	// size limits the connections of the latest generation. limit is 0, or limits all of them.
+	// size is the sum of the quotas, and limits the connections of the latest generation. limit is
+	// [Config.MaxConnections]. Unless it is 0, it limits those of all generations together.
 	size, limit int
 	caFile      string
 	// ctx ends all connections.
@@ -85,7 +89,8 @@ type link struct {
 // A waiter is an operation that needs a connection. done is closed once link or err is set.
 type waiter struct {
 	role role
-	// isTried is set once a login has begun after the operation.
+	// isTried is set once a login has begun while the operation waits. If that fails, so does the
+	// operation.
 	isTried bool
 	done    chan struct{}
 	link    *link
@@ -153,6 +158,7 @@ func (p *pool) release(l *link) {
 	p.keep(l)
 }
 
+// keep makes a connection idle, or closes it if it cannot be used again.
 func (p *pool) keep(l *link) {
 	if l.generation != p.generation || l.IsClosed() || l.PgConn().IsBusy() || l.PgConn().TxStatus() != 'I' ||
 		time.Since(l.opened) > lifetime {
@@ -176,7 +182,8 @@ func (p *pool) serve() {
 		if w.role == ordinary {
 			p.ordinary++
 		}
-		p.waiting, p.idle = slices.Delete(p.waiting, next, next+1), slices.Delete(p.idle, last, last+1)
+		p.waiting = slices.Delete(p.waiting, next, next+1)
+		p.idle = slices.Delete(p.idle, last, last+1)
 		close(w.done)
 	}
 	if p.needsMore() && p.stopLogins == nil {
@@ -193,10 +200,10 @@ func (p *pool) next() int {
 	return slices.IndexFunc(p.waiting, func(w *waiter) bool { return w.role != ordinary || !isReserved })
 }
 
-func (p *pool) needsMore() bool { return p.next() >= 0 && p.room() > 0 }
+func (p *pool) needsMore() bool { return p.next() >= 0 && p.freeSlots() > 0 }
 
-// room returns how many more connections may be opened.
-func (p *pool) room() int {
+// freeSlots returns how many more connections may be opened.
+func (p *pool) freeSlots() int {
 	if p.limit == 0 {
 		return p.size - p.open
 	}
@@ -257,7 +264,7 @@ func (p *pool) connect(ctx context.Context, url string) (*pgx.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.DialFunc = p.ending(cfg.DialFunc)
+	cfg.DialFunc = p.closingWithPool(cfg.DialFunc)
 	return pgx.ConnectConfig(ctx, cfg)
 }
 
@@ -279,8 +286,8 @@ func (p *pool) add(ctx context.Context, c *pgx.Conn) {
 	p.keep(l)
 }
 
-// failLogin tells those who have waited for a login, and returns the pause before the next one. If
-// the server allows no more connections, they wait for one of the pool's instead.
+// failLogin fails the operations that have waited for this login, and returns the pause before the
+// next one. If the server allows no more connections, they wait for one of the pool's instead.
 func (p *pool) failLogin(ctx context.Context, err error, took time.Duration) time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -305,7 +312,9 @@ func (p *pool) nextGeneration() {
 	for _, l := range p.idle {
 		p.discard(l)
 	}
-	p.generation, p.open, p.idle = p.generation+1, 0, nil
+	p.generation++
+	p.open = 0
+	p.idle = nil
 }
 
 // closeIdle closes some of the unused connections.
@@ -321,6 +330,7 @@ func (p *pool) closeIdle(isConcerned func(*link) bool) {
 	})
 }
 
+// discard closes a connection in the background. It frees its slot then, or after [closingFor].
 func (p *pool) discard(l *link) {
 	l.expiry.Stop()
 	if l.generation == p.generation {
@@ -343,8 +353,8 @@ func (p *pool) discard(l *link) {
 	}()
 }
 
-// ending returns a function whose connections are closed with the pool, even if they are in use.
-func (p *pool) ending(dial pgconn.DialFunc) pgconn.DialFunc {
+// closingWithPool returns a dialer whose connections close with the pool, even if they are in use.
+func (p *pool) closingWithPool(dial pgconn.DialFunc) pgconn.DialFunc {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
@@ -354,11 +364,12 @@ func (p *pool) ending(dial pgconn.DialFunc) pgconn.DialFunc {
 			return nil, err
 		}
 		stop := context.AfterFunc(p.ctx, func() { _ = c.Close() })
-		return &endingConn{c, nonblock.NewReader(c), nonblock.NewWriter(c), stop}, nil
+		return &poolConn{c, nonblock.NewReader(c), nonblock.NewWriter(c), stop}, nil
 	}
 }
 
-type endingConn struct {
+// A poolConn is a network connection from [pool.closingWithPool].
+type poolConn struct {
 	net.Conn
 	reader io.Reader
 	writer io.Writer
@@ -366,13 +377,13 @@ type endingConn struct {
 }
 
 // Read implements [net.Conn].
-func (c *endingConn) Read(b []byte) (int, error) { return c.reader.Read(b) }
+func (c *poolConn) Read(b []byte) (int, error) { return c.reader.Read(b) }
 
 // Write implements [net.Conn].
-func (c *endingConn) Write(b []byte) (int, error) { return c.writer.Write(b) }
+func (c *poolConn) Write(b []byte) (int, error) { return c.writer.Write(b) }
 
 // Close implements [net.Conn].
-func (c *endingConn) Close() error {
+func (c *poolConn) Close() error {
 	c.stop()
 	return c.Conn.Close()
 }

@@ -11,9 +11,10 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 )
 
-// A format says who has created the tables.
+// A format says which migrations have run, and which cluster owns the tables.
 type format struct {
-	// tables is the version that the tables show, or 0 if there are none.
+	// tables is 0 for an empty schema, 1 if it has the table format, and 2 if it also has the table
+	// owner, which the second migration creates.
 	tables int64
 	// version is the number of migrations, or 0 if no cluster has recorded it. needs is the lowest
 	// version that a gateway must know to use the tables.
@@ -31,8 +32,8 @@ func (c *conn) format(ctx context.Context) (format, error) {
 	return f, c.admit(ctx, f)
 }
 
-// countTablesSQL counts tables that show migrations: at least as many have run. After another
-// gateway has just created them, to_regclass may not know them yet.
+// countTablesSQL returns [format.tables]. It reads pg_class, because to_regclass may not know
+// tables that another gateway has just created.
 const countTablesSQL = `SELECT CASE WHEN NOT bool_or(relname = 'format') THEN 0 ELSE count(*) END
 	FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname IN ('format', 'owner')`
 
@@ -45,8 +46,9 @@ func (c *conn) readFormat(ctx context.Context) (f format, err error) {
 	if f.tables > 1 {
 		namespace = `coalesce((SELECT namespace FROM starling.owner), '')`
 	}
-	return f, c.query(ctx, `SELECT version, needs, cluster, `+namespace+` FROM starling.format`, nil,
+	err = c.query(ctx, `SELECT version, needs, cluster, `+namespace+` FROM starling.format`, nil,
 		[]any{&f.version, &f.needs, &f.cluster, &f.namespace}, nil)
+	return f, err
 }
 
 // check returns an error if the DB cannot use the tables as they are.
@@ -96,8 +98,9 @@ func (db *DB) Prepare(ctx context.Context) error {
 
 func (db *DB) migrate(ctx context.Context, c *conn) error {
 	const (
-		// The number is any that other programs do not use. Writes queue behind a migration that waits
-		// for a table, but it must wait for longer than the second after which autovacuum gives way.
+		// The lock's number is arbitrary. The timeout is short, because writes queue behind a
+		// migration that waits for a table. It must exceed the second after which autovacuum gives
+		// way.
 		lock  = `SELECT pg_advisory_xact_lock(7236832785617907809); SET LOCAL lock_timeout = '2s'`
 		claim = `WITH owner AS (INSERT INTO starling.owner VALUES ($3) ON CONFLICT DO NOTHING)
 			INSERT INTO starling.format AS f (version, needs, cluster) VALUES ($1, 1, $2)
@@ -149,13 +152,13 @@ func (db *DB) migrate(ctx context.Context, c *conn) error {
 }
 
 var (
-	// keptTable matches CREATE TABLE IF NOT EXISTS statements. column matches a column in one.
-	keptTable = regexp.MustCompile(`(?s)CREATE TABLE IF NOT EXISTS starling\.(\w+) (\(.*?\));`)
-	column    = regexp.MustCompile(`[(,]\s*([a-z_]+) [a-z]`)
+	// optionalTable matches CREATE TABLE IF NOT EXISTS statements. column matches a column in one.
+	optionalTable = regexp.MustCompile(`(?s)CREATE TABLE IF NOT EXISTS starling\.(\w+) (\(.*?\));`)
+	column        = regexp.MustCompile(`[(,]\s*([a-z_]+) [a-z]`)
 )
 
-// checkTables returns an error if the migrations after a version would take a table of the app for
-// their own, because it has the same name. Gateways would delete its rows.
+// checkTables returns an error if the app has a table with a name that a pending migration uses,
+// such as its own "memberships". The migration would adopt it, and gateways would delete its rows.
 func (c *conn) checkTables(ctx context.Context, version int64) error {
 	const foreign = `SELECT coalesce(string_agg(DISTINCT name, ', '), '')
 		FROM unnest($2::text[], $3::text[]) own(name, col)
@@ -163,7 +166,7 @@ func (c *conn) checkTables(ctx context.Context, version int64) error {
 		WHERE nspname = $1 AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attname = col)`
 	var tables, columns []string
 	missing := migrations()[min(int(version), len(migrations())):]
-	for _, table := range keptTable.FindAllStringSubmatch(strings.Join(missing, "\n"), -1) {
+	for _, table := range optionalTable.FindAllStringSubmatch(strings.Join(missing, "\n"), -1) {
 		for _, match := range column.FindAllStringSubmatch(table[2], -1) {
 			tables, columns = append(tables, table[1]), append(columns, match[1])
 		}
@@ -300,7 +303,8 @@ func (c *conn) build(ctx context.Context, i index) error {
 		p.SendPipelineSync()
 	}
 	err := p.Flush()
-	if err = errors.Join(err, p.Close()); err == nil {
+	err = errors.Join(err, p.Close())
+	if err == nil {
 		c.db.cfg.Logger.Info("archive index built", "index", i.name)
 	}
 	return err

@@ -73,7 +73,8 @@ func (db *DB) ProbeLogin(ctx context.Context) error {
 		return failf(ErrURL, "reading the database URL: %v", err)
 	}
 	err = db.pool.tryLogin(ctx, url)
-	if answer, ok := errors.AsType[*pgconn.PgError](err); err == nil || ok && isCrowded(answer) {
+	answer, ok := errors.AsType[*pgconn.PgError](err)
+	if err == nil || ok && isCrowded(answer) {
 		return nil
 	}
 	return fmt.Errorf("logging in: %w", explain(ctx, err))
@@ -98,12 +99,12 @@ func (p *pool) tryLogin(ctx context.Context, url string) error {
 func (p *pool) reserve() (generation int, ok bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.room() <= 0 && len(p.idle) > 0 && p.open > 1 {
+	if p.freeSlots() <= 0 && len(p.idle) > 0 && p.open > 1 {
 		p.discard(p.idle[0])
 		p.idle = slices.Delete(p.idle, 0, 1)
 		return 0, false
 	}
-	if p.room() <= 0 || p.stopLogins != nil && p.room() == 1 { // the pool's own login counts
+	if p.freeSlots() <= 0 || p.stopLogins != nil && p.freeSlots() == 1 { // the pool's own login counts
 		return 0, false
 	}
 	p.open++

@@ -49,8 +49,8 @@ func (q quota) use(ctx context.Context, what string, fn func(c *conn) error) err
 	})
 }
 
-// useAny does the same, but the tables may be missing. If the server has closed a connection while
-// it was idle, fn is called again: its first statement must be safe to repeat.
+// useAny is like [quota.use], but the tables may be missing. If the server has closed a connection
+// while it was idle, fn is called again: its first statement must be safe to repeat.
 func (q quota) useAny(ctx context.Context, what string, fn func(c *conn) error) error {
 	err := q.enter(ctx)
 	if err == nil {
@@ -99,8 +99,8 @@ func (q quota) run(ctx context.Context, fn func(c *conn) error) error {
 			})
 			return err
 		}
-		// New connections may reach a successor. A session stays read-only, and a reader only notices
-		// that its server was replaced by the batches that it lacks.
+		// After a failover, only new connections reach the new primary. There are two signs of one:
+		// the session is read-only, or a reader finds that its server lacks a batch.
 		isReplaced := errors.Is(err, ErrLost) && q.role != writing
 		if isReplaced || err != nil && errors.Is(explain(ctx, err), ErrReadOnly) {
 			p.reset()

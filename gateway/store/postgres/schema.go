@@ -8,13 +8,14 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// migrations create and change the tables. The index of the next one is the format version. During
-// an upgrade, gateways of two releases use the tables at the same time: migrations may only add
-// what the previous release can ignore. Never change a released one. List each in
-// [conn.guessVersion].
+// Never change a released migration, and list each new one in [conn.guessVersion]. During an
+// upgrade, gateways of two releases use the tables at the same time, so a migration may only add
+// what the previous release can ignore.
 //
-// From the second on, they must also work if their objects exist, as after an older backup was
-// restored over them. Indexes on tables that exist belong into [indexes].
+// From the second on, migrations must also work if their objects exist, as after an older backup
+// was restored over them. An index on an existing table belongs in [indexes].
+
+// migrations create and change the tables. The format is the number of those that have run.
 func migrations() []string {
 	return []string{
 		`CREATE TABLE starling.messages (
@@ -74,7 +75,8 @@ const (
 			one boolean PRIMARY KEY DEFAULT true CHECK (one)
 		);`
 
-	// ownerTable is no column of format, because altering that would block starling.publish.
+	// ownerTable has the namespace. Adding a column to the table format would block
+	// starling.publish.
 	ownerTable = `
 		CREATE TABLE IF NOT EXISTS starling.owner (
 			namespace text NOT NULL, one boolean PRIMARY KEY DEFAULT true CHECK (one)
@@ -98,7 +100,8 @@ const (
 // An index makes statements faster that also work without it.
 type index struct{ name, table, definition string }
 
-// indexes are built beside other work if their tables exist already: see [DB.buildIndexes].
+// indexes lists those that no migration creates. New tables get them at once, and existing ones in
+// the background: see [DB.buildIndexes].
 func indexes() []index {
 	return []index{
 		// Because of + 0, no other index has this order, so PostgreSQL cannot prefer one.
@@ -129,6 +132,7 @@ func SQL(name string) string {
 // inSchema inserts a quoted schema into statements.
 func inSchema(schema, sql string) string { return strings.ReplaceAll(sql, "starling.", schema+".") }
 
+// creation returns the statements that create a schema with all migrations and indexes.
 func creation(schema string) string {
 	parts := append([]string{fmt.Sprintf(createSchema, schema)}, migrations()...)
 	for _, i := range indexes() {

@@ -28,7 +28,8 @@ var (
 	quoted     = regexp.MustCompile(`^(?:"(.*)"|'(.*)')[;,]?(?:\s+#.*)?$`)
 	scheme     = regexp.MustCompile(`(?i)^(?:jdbc:)?([a-z][a-z0-9+_]*)://`)
 	ourScheme  = regexp.MustCompile(`(?i)^(?:postgres|postgresql|postgis|pgsql|ecto)(?:\+\w+)?$`)
-	// afterHost is a database and parameters. Any other @ belongs to a password with a /.
+	// afterHost matches what may follow the host: a database and parameters, with an @ only in the
+	// parameters user and password. Any other @ means that the password has an unencoded /.
 	afterHost  = regexp.MustCompile(`^[^@?]*(?:\?(?:(?:(?:user|password)=[^&]*|[^&@]*)(?:&|$))*)?$`)
 	dotNetPair = regexp.MustCompile(
 		`^\s*([A-Za-z][A-Za-z ]*?)\s*=\s*(?:"((?:[^"]|"")*)"|'((?:[^']|'')*)'|([^;]*?))\s*(?:;|$)`)
@@ -124,8 +125,8 @@ func toQuery(params []string) string {
 	return "?" + strings.Join(params, "&")
 }
 
-// dotNetPairs returns the values of a connection string of .NET by their keywords in PostgreSQL, or
-// nil if the text is none.
+// dotNetPairs parses a .NET connection string, and translates its keywords: "Server=db;Uid=app"
+// becomes {"host": "db", "user": "app"}. It returns nil for any other text.
 func dotNetPairs(text string) map[string]string {
 	names := map[string]string{
 		"host": "host", "server": "host", "port": "port", "database": "dbname", "db": "dbname", "username": "user",
@@ -144,7 +145,8 @@ func dotNetPairs(text string) map[string]string {
 		if name != "" && name != "password" && strings.Contains(value, "=") {
 			return nil // PostgreSQL's keywords are separated by spaces
 		}
-		pairs[name], text = value, text[len(m[0]):]
+		pairs[name] = value
+		text = text[len(m[0]):]
 	}
 	delete(pairs, "")
 	return pairs
@@ -276,7 +278,8 @@ func Connect(ctx context.Context, cfg Config) (*pgx.Conn, error) {
 	return pgx.ConnectConfig(ctx, parsed)
 }
 
-// strictIsolation marks a connection whose transactions would fail when they conflict with others.
+// strictIsolation marks a connection whose default isolation level is not READ COMMITTED. Its
+// transactions would fail when they conflict with others.
 const strictIsolation = "strict isolation"
 
 // checkServer returns an error if the DB cannot use the server.
