@@ -60,9 +60,9 @@ func (db *DB) LostErasures(ctx context.Context, noted map[string]time.Time) (los
 	return lost, err
 }
 
-// Erase deletes messages of a sender, and removes the sender from them and from all changes. It
-// also deletes how far the sender has read. Messages lose their key, unless the list has their
-// erased version.
+// Erase deletes the listed messages of a sender, and removes the sender from them and from all
+// changes. It also deletes how far the sender has read. A message loses its idempotency key, unless
+// it is already erased in the list: then the row gets the key that it has there.
 func (db *DB) Erase(ctx context.Context, sender string, list []message.Message) error {
 	const member = `WITH changes AS (UPDATE starling.changes SET member = NULL WHERE member = $1)
 		DELETE FROM starling.reads WHERE member = $1`
@@ -79,8 +79,8 @@ func (db *DB) Erase(ctx context.Context, sender string, list []message.Message) 
 	})
 }
 
-// delete only changes the messages of a sender, unless that is empty. It locks rows in the same
-// order as a write.
+// delete applies the deletions and erasures in a list. If a sender is given, it only changes the
+// rows of that sender. It locks rows in the same order as a write.
 func (c *conn) delete(ctx context.Context, list []message.Message, sender string) error {
 	update := `UPDATE starling.messages m SET payload = NULL, info = NULL, rev = greatest(m.rev, d.rev),
 			sender = CASE WHEN NOT d.erases THEN m.sender END, extra = CASE WHEN d.erases THEN d.extra ELSE m.extra END
@@ -96,8 +96,11 @@ func (c *conn) delete(ctx context.Context, list []message.Message, sender string
 	)
 	for _, m := range fold(list) {
 		if m.IsDeleted() {
-			mid, channel, rev = append(mid, m.MID), append(channel, m.Channel), append(rev, int64(m.Change.Rev))
-			erases, extra = append(erases, m.Change.Kind == message.Erase), append(extra, extraOf(m))
+			mid = append(mid, m.MID)
+			channel = append(channel, m.Channel)
+			rev = append(rev, int64(m.Change.Rev))
+			erases = append(erases, m.Change.Kind == message.Erase)
+			extra = append(extra, extraOf(m))
 		}
 	}
 	return c.exec(ctx, update, mid, channel, rev, erases, extra, sender)

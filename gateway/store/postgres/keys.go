@@ -13,12 +13,12 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 )
 
-// keyTables make one key one row. If two gateways accept a publish and its retry, both deliver it,
-// each with its own ID. The first one that is written claims the key. The other one becomes a copy,
-// whose ID leads to that row.
+// keyTables give all messages with one idempotency key one row. If two gateways accept a publish
+// and its retry, both deliver it, each with its own ID. The first one that is written claims the
+// key. The other one becomes a copy, whose ID leads to that row.
 //
-// erasures keeps a gateway that was cut off from storing the messages of an erased member later.
-// For openings, see [DB.OpenRows].
+// The table erasures keeps a gateway that was cut off from storing the messages of an erased member
+// later. For the table openings, see [DB.OpenRows].
 const keyTables = `
 		CREATE TABLE IF NOT EXISTS starling.keys (
 			hash bytea PRIMARY KEY, mid text COLLATE "C" NOT NULL, at timestamptz(3) NOT NULL
@@ -46,7 +46,7 @@ func isSameMessage(window string) string {
 	return keyTime + ` > t.at - ` + window + `::interval AND k.at < t.at + ` + window
 }
 
-// lateRows is how many rows [conn.noteLateCopies] looks at, so that no backlog is slow to write.
+// lateRows limits the rows that [conn.noteLateCopies] reads, so that old batches stay fast.
 const lateRows = 100_000
 
 // keyedRowsSQL finds the rows with some keys between two times. In the column extra, the key
@@ -56,8 +56,9 @@ const keyedRowsSQL = `SELECT ` + columns + `, NULL::json FROM (
 	) m WHERE (substr(extra, 1, CASE WHEN get_byte(extra, 1) < 128 THEN 2 + get_byte(extra, 1)
 		ELSE get_byte(extra, 1) - 125 + 128 * get_byte(extra, 2) END) IN (SELECT unnest($4::bytea[]))) IS true`
 
-// noteLateCopies finds the rows of copies that have waited so long that the table keys may have
-// dropped their key, or given it to a later message.
+// noteLateCopies records which of the versions are copies of stored messages, if they have waited
+// long, as during an outage. The table keys may have dropped their key by then, or given it to a
+// later message, so it searches the messages themselves.
 func (c *conn) noteLateCopies(ctx context.Context, versions []*message.Message) error {
 	const note = `INSERT INTO starling.copies SELECT * FROM unnest($1::text[], $2::text[], $3::timestamptz[])
 		ON CONFLICT DO NOTHING`
@@ -73,7 +74,9 @@ func (c *conn) noteLateCopies(ctx context.Context, versions []*message.Message) 
 			continue
 		}
 		hash := string(keyHash(m))
-		late[hash], first, last = append(late[hash], m), cmp.Or(first, m.At), m.At
+		late[hash] = append(late[hash], m)
+		first = cmp.Or(first, m.At)
+		last = m.At
 		for _, key := range [...]string{m.Key, dedupe.ErasedKey(m.From, m.Key)} {
 			keys = append(keys, codec.AppendText([]byte{extraVersion}, key))
 		}
@@ -91,7 +94,9 @@ func (c *conn) noteLateCopies(ctx context.Context, versions []*message.Message) 
 		owner := r.message()
 		for _, m := range late[string(keyHash(&owner))] {
 			if m.MID != owner.MID && max(m.At-owner.At, owner.At-m.At) < window {
-				mids, originals, times = append(mids, m.MID), append(originals, owner.MID), append(times, millis(m.At))
+				mids = append(mids, m.MID)
+				originals = append(originals, owner.MID)
+				times = append(times, millis(m.At))
 			}
 		}
 	})
@@ -111,17 +116,20 @@ func keyHash(m *message.Message) []byte {
 	return sum[:16]
 }
 
-// identify returns what finds the rows of messages, even if other copies have got them.
+// identify returns the IDs, key hashes and times of messages. With the last two, a statement finds
+// a message's row even if that has the ID of another copy.
 func identify(list []message.Message) (mids []string, hashes pgtype.FlatArray[[]byte], times []millis) {
 	mids = []string{} // nil would be NULL
 	for i := range list {
 		m := &list[i]
-		mids, hashes, times = append(mids, m.MID), append(hashes, keyHash(m)), append(times, millis(m.At))
+		mids = append(mids, m.MID)
+		hashes = append(hashes, keyHash(m))
+		times = append(times, millis(m.At))
 	}
 	return mids, hashes, times
 }
 
-// rowID returns the SQL for the ID of a message's row.
+// rowID returns the SQL for the ID of a message's row: its own, or for a copy, the original's.
 func rowID(mid string) string {
 	return `coalesce((SELECT original FROM starling.copies c WHERE c.mid = ` + mid + `
 		AND NOT EXISTS (SELECT FROM starling.messages own WHERE own.mid = c.mid)), ` + mid + `)`
@@ -140,7 +148,8 @@ func otherIDsSQL() string {
 // An OtherID is a further ID of a message that two gateways have accepted.
 type OtherID struct {
 	MID string
-	// Position is that of the row. For a copy, it is always the same, but is in no log.
+	// Position is that of the row. A copy gets a made-up one, which never changes, and is in no
+	// log.
 	message.Position
 }
 

@@ -25,20 +25,21 @@ type Limits struct {
 type Loaded struct {
 	Progress
 	// Since is a time in Unix milliseconds. All messages from then on were returned. It is later
-	// than [Limits.Since] if the messages exceed [Limits.Bytes].
+	// than [Limits.Since] if the messages or the changes exceed their share of [Limits.Bytes].
 	Since int64
 	// GapUntil is the end of the latest gap since [Limits.Since], or 0.
 	GapUntil int64
 	// Newest is the time of the latest message or change in any channel, or 0. Times more than a day
 	// from now are ignored.
 	Newest int64
-	// Keyed has the latest messages before Since whose keys still count, without their content.
+	// Keyed has the latest messages that were too old to be returned, but whose idempotency keys
+	// are still valid. They have no content.
 	Keyed []message.Message
 }
 
-// Load calls add with the newest messages of all channels, and with those that have changed since
-// then, and returns the progress that belongs to them. The messages are sorted by position, newest
-// first, and are not kept in memory. They are followed by the changes.
+// Load calls add with the newest messages of all channels, newest first, and then with the recent
+// edits and deletions, also of older messages. It does not keep them in memory. It returns the
+// progress from the same snapshot.
 func (db *DB) Load(ctx context.Context, l Limits, add func(m *message.Message)) (Loaded, error) {
 	const (
 		summary = `SELECT (SELECT max(until) FROM starling.gaps WHERE until >= $1), greatest(
@@ -71,7 +72,8 @@ func (db *DB) Load(ctx context.Context, l Limits, add func(m *message.Message)) 
 			if err := c.load(ctx, "changes", changes, &l, into, r.change, add); err != nil {
 				return err
 			}
-			loaded.Since, r = l.Since, row{}
+			loaded.Since = l.Since
+			r = row{}
 			args = []any{db.cfg.Now().Add(-dedupe.TTL), millis(l.Since), l.Keys}
 			return c.query(ctx, keyed, args, r.into(), func() {
 				r.m.Info = ""
@@ -82,19 +84,21 @@ func (db *DB) Load(ctx context.Context, l Limits, add func(m *message.Message)) 
 	return loaded, err
 }
 
-// change returns the row as its latest change. The author's exception only applied to the original.
-// The key stays, because the change can outlast its message in memory, and an erasure needs it.
+// change returns the row as its latest change. If the message was not delivered to its author, that
+// does not apply to the change. The key stays, because the change can outlast its message in
+// memory, and an erasure needs it.
 func (r *row) change() message.Message {
 	m := r.message()
 	if m.Except.Member == m.From {
 		m.Except.Member = ""
 	}
-	m.IsChange, m.Except = true, message.Except{Member: m.Except.Member}
+	m.IsChange = true
+	m.Except = message.Except{Member: m.Except.Member}
 	return m
 }
 
-// load reads from a cursor, about a megabyte at a time. If not everything fits, it sets l.Since
-// to the time from which on it has added all.
+// load reads from a cursor, about a megabyte at a time. If not everything fits, it moves l.Since to
+// just after the first message that it has left out.
 func (c *conn) load(
 	ctx context.Context, cursor, sql string, l *Limits, into []any, scanned func() message.Message,
 	add func(m *message.Message),
@@ -107,7 +111,8 @@ func (c *conn) load(
 		found, bytes := 0, 0
 		err := c.query(ctx, fmt.Sprintf("FETCH %d FROM %s", fetch, cursor), nil, into, func() {
 			m := scanned()
-			found, bytes = found+1, bytes+sizeOf(&m)
+			found++
+			bytes += sizeOf(&m)
 			if left < 0 || l.IsKept != nil && !l.IsKept(m.Channel) {
 				return
 			}

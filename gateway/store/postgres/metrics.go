@@ -43,8 +43,8 @@ func (db *DB) registerExpiry() {
 type losses struct {
 	mu           sync.Mutex
 	resets, gaps int
-	// filled is set while the database should have a batch. known is set once this gateway has heard
-	// of any batch.
+	// known is set once this gateway has heard of any batch. filled is set while the database
+	// should have one: if it then has none, that counts as a reset.
 	known, filled bool
 	// latest are the gaps that were written last. Later batches may extend them.
 	latest []Gap
@@ -67,8 +67,8 @@ func (db *DB) registerLosses() {
 		func() float64 { _, gaps := db.Losses(); return float64(gaps) })
 }
 
-// expect notes a batch that the caller knows of, which another gateway may have written.
-func (db *DB) expect(t Token) {
+// expectBatch notes a batch that the caller knows of, which another gateway may have written.
+func (db *DB) expectBatch(t Token) {
 	l := &db.losses
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -77,8 +77,8 @@ func (db *DB) expect(t Token) {
 	}
 }
 
-// found notes the database's last batch.
-func (db *DB) found(t Token) {
+// noteLastBatch notes the database's last batch. A zero token means that it has none.
+func (db *DB) noteLastBatch(t Token) {
 	l := &db.losses
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -91,8 +91,8 @@ func (db *DB) found(t Token) {
 	}
 }
 
-// recorded notes the gaps of a batch that was written.
-func (db *DB) recorded(gaps []Gap) {
+// noteGaps counts and logs the new gaps of a batch that was written.
+func (db *DB) noteGaps(gaps []Gap) {
 	l := &db.losses
 	l.mu.Lock()
 	defer l.mu.Unlock()

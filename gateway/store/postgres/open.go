@@ -8,8 +8,8 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-// OpenRows returns the oldest messages whose row is still open, at most limit. A write notes each
-// opening in the table openings, and this removes those that have ended.
+// OpenRows returns up to limit messages whose row is still open, oldest first. A write lists each
+// open message in the table openings, and OpenRows removes those that have ended from it.
 func (db *DB) OpenRows(ctx context.Context, limit int) (list []message.Message, err error) {
 	const find = `WITH ended AS (
 			DELETE FROM starling.openings o
@@ -25,8 +25,8 @@ func (db *DB) OpenRows(ctx context.Context, limit int) (list []message.Message, 
 	return list, err
 }
 
-// Changed returns the rows of those messages that were edited or deleted, by the ID in the list.
-// That can be a copy's.
+// Changed returns the rows of those messages that were edited or deleted. The keys are the given
+// IDs, even if one is that of a copy, whose row has another ID.
 func (db *DB) Changed(ctx context.Context, mids []string) (map[string]message.Message, error) {
 	find := `SELECT ` + columns + `, payload, asked FROM unnest($1::text[]) asked, LATERAL (
 			SELECT * FROM starling.messages WHERE mid = ` + rowID("asked") + ` LIMIT 1

@@ -16,8 +16,9 @@ type Query struct {
 	From message.Position
 	// Forward selects later messages instead of earlier ones.
 	Forward bool
-	// Limit is the maximum number of messages. The page also ends with the message that reaches Bytes.
-	// If either is 0 or less, the page only says whether there are more.
+	// Limit is the maximum number of messages. Bytes limits their size, except that the message
+	// that reaches it is included. If either is 0 or less, the page only says whether there are
+	// more.
 	Limit, Bytes int
 	// Deleted includes deleted messages.
 	Deleted bool
@@ -36,9 +37,10 @@ type Page struct {
 	Written []string
 }
 
-// steps goes from message to message, so that it only unpacks the payloads that it returns. Its
-// last row does not fit, and only shows that there are more. The caller inserts the query for the
-// message after p, of which $1 to $3 are the first position.
+// steps reads a page one message at a time, so that it only unpacks the payloads that it returns.
+// If more messages follow, an extra row says so, with false in the column fits. The caller replaces
+// %s with the condition for the message that follows p. $1 to $3 are the starting position, and $4
+// and $5 the limits for messages and bytes.
 const steps = `WITH RECURSIVE page AS (
 		SELECT $1::timestamptz(3) AS at, $2::bigint AS boot, $3::bigint AS number, NULL COLLATE "C" AS mid,
 			NULL COLLATE "C" AS channel, NULL AS type, NULL COLLATE "C" AS sender, NULL::json AS info,
@@ -57,10 +59,12 @@ const steps = `WITH RECURSIVE page AS (
 // The first column of the index is part of the order, and a range or an array. If it was only
 // compared with =, PostgreSQL could choose the index on the time, and read other messages.
 func (q *Query) next() (sql string, args []any) {
-	beyond, within, order, number, filter := "<", ">=", "DESC", "number", "true"
+	beyond, within, order := "<", ">=", "DESC"
 	if q.Forward {
 		beyond, within, order = ">", "<=", "ASC"
 	}
+	// "number + 0" and "number - 0" each select a partial index: see [indexes].
+	number, filter := "number", "true"
 	if !q.Deleted {
 		number, filter = "number + 0", "payload IS NOT NULL"
 	}
@@ -77,7 +81,7 @@ func (q *Query) next() (sql string, args []any) {
 		return inChannel(number, filter), []any{q.Channel}
 	}
 	sql = inChannel("number - 0", "about IS NULL AND payload IS NOT NULL")
-	if q.Deleted { // the nearer one of two indexes
+	if q.Deleted { // deleted messages have their own index: ask both, and take the nearer message
 		sql = fmt.Sprintf(`mid = ANY (ARRAY[(SELECT mid FROM starling.messages WHERE %s LIMIT 1),
 			(SELECT mid FROM starling.messages WHERE %s LIMIT 1)]) ORDER BY (at, boot, number) %s`,
 			sql, inChannel("number - 0", "about IS NULL AND payload IS NULL"), order)
@@ -141,8 +145,8 @@ func lastChangesSQL() string {
 		SELECT at, boot, number FROM starling.changes last WHERE last.mid = ` + rowID("given.mid") + ` LIMIT 1) found`
 }
 
-// LastChanges returns where the changes were logged that the rows of some messages show, by the IDs
-// of these messages. It leaves out those that were never changed.
+// LastChanges returns the position of the latest stored change of each message, by its ID. It
+// leaves out messages that were never changed, or not within [changesAge].
 func (db *DB) LastChanges(ctx context.Context, list []message.Message) (map[string]message.Position, error) {
 	mids, last := make([]string, len(list)), make(map[string]message.Position, len(list))
 	for i := range list {

@@ -28,9 +28,9 @@ func (db *DB) newToken() (t Token) {
 	return t
 }
 
-// hasBatch returns the condition that the database has not lost the batch of a token, which may be
-// NULL. If the token is older than hundreds of others and than all that are left, it was deleted
-// because of its age.
+// hasBatch returns the SQL condition that the database has not lost the batch of a token, which may
+// be NULL. A token that is older than all rows also passes, if there are more than 512: its row was
+// deleted because of its age.
 func hasBatch(token string) string {
 	const has = `(?::uuid IS NULL OR coalesce(
 		(SELECT token = ? FROM starling.progress WHERE token <= ? ORDER BY token DESC LIMIT 1),
@@ -58,7 +58,7 @@ func (c *conn) progress(ctx context.Context, p *Progress) error {
 	const last = `SELECT token, logs, clean FROM starling.progress ORDER BY n DESC LIMIT 1`
 	err := c.query(ctx, last, nil, []any{(*[16]byte)(&p.Token), &p.Logs, &p.Clean}, nil)
 	if err == nil {
-		c.db.found(p.Token)
+		c.db.noteLastBatch(p.Token)
 	}
 	return err
 }
@@ -67,11 +67,12 @@ func (c *conn) progress(ctx context.Context, p *Progress) error {
 type Checked struct {
 	// Server changes when another server answers, or the same one after a restart.
 	Server string
-	// Others has the last batch of each of the other gateways that have written last, oldest first.
+	// Others has the last batch of each other gateway that has written recently, oldest first.
 	Others []Progress
 }
 
-// checkSQL only reads the latest batches. During a backup, the deleted ones are still in the table.
+// checkSQL only reads the latest batches. During a backup, PostgreSQL cannot vacuum deleted rows,
+// so reading all of them would be slow.
 func checkSQL() string {
 	return `SELECT extract(epoch FROM pg_postmaster_start_time())::text, pg_is_in_recovery(), ` + hasBatch("$1") + `,
 			other.token, other.logs, other.clean IS true
@@ -86,7 +87,7 @@ func checkSQL() string {
 // Check returns [ErrLost] if the database no longer has a batch, unless the token is zero. It is
 // one cheap read.
 func (db *DB) Check(ctx context.Context, t Token) (checked Checked, err error) {
-	db.expect(t)
+	db.expectBatch(t)
 	err = db.writers.use(ctx, "checking the archive", func(c *conn) error {
 		var (
 			replica, found bool
@@ -117,10 +118,10 @@ func (db *DB) Check(ctx context.Context, t Token) (checked Checked, err error) {
 
 func errLost() error { return failf(ErrLost, "the database has lost the last batch") }
 
-// A Tail is what a gateway knows beyond the table.
+// A Tail has the messages that a gateway has in memory, and that the table may still lack.
 type Tail struct {
-	// After is the last batch that it has heard of. If the database has lost that, reads fail with
-	// [ErrLost]. Optional.
+	// After is the last batch that the gateway has heard of. If the database has lost that, reads
+	// fail with [ErrLost]. Optional.
 	After Token
 	// Messages may not have been written yet. Only their IDs, senders, keys and times matter.
 	Messages []message.Message

@@ -7,9 +7,11 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 )
 
-// Related has undeleted events about a message.
+// Related has the undeleted events about a message, such as its reactions. The caller sets the
+// first three fields and makes the map, and [DB.Relate] fills in the rest.
 type Related struct {
-	// Count is how many of the latest events to count, and Limit how many of these to return.
+	// MID is the message's ID. With a Count of 1000 and a Limit of 20, the latest 1,000 events are
+	// counted, and the latest 20 are returned.
 	MID          string
 	Count, Limit int
 
@@ -19,8 +21,9 @@ type Related struct {
 	Cut    bool
 }
 
-// countRelatedSQL omits the rows of some messages, also those that another copy has got. It must
-// look these up itself, because they can be written at any moment. For ANY, see [Query.next].
+// countRelatedSQL omits the rows of the messages in $2, even if a row has the ID of another copy.
+// It must look up these IDs itself, because a copy can be written at any moment. For ANY, see
+// [Query.next].
 func countRelatedSQL() string {
 	return `WITH omitted AS MATERIALIZED (
 		SELECT $2::text[] || ARRAY(
@@ -42,15 +45,18 @@ func countRelatedSQL() string {
 // nextRelated makes [steps] walk through a list of IDs.
 const nextRelated = `mid = ($6::text[])[p.n + 1]`
 
-// Relate adds the events of a channel to the list's entries, except those of a tail and their
-// copies. The last event is the one that reaches bytes; earlier entries get theirs first.
+// Relate adds the stored events of a channel to the list's entries, except those of a tail and
+// their copies. It stops with the event that reaches the limit in bytes. Earlier entries get their
+// events first.
 func (db *DB) Relate(ctx context.Context, channel string, except Tail, list []*Related, bytes int) error {
 	var (
 		about        []string
 		most, wanted []int
 	)
 	for _, r := range list {
-		about, most, wanted = append(about, r.MID), append(most, r.Count), append(wanted, r.Limit)
+		about = append(about, r.MID)
+		most = append(most, r.Count)
+		wanted = append(wanted, r.Limit)
 	}
 	omitted, hashes, times := identify(except.Messages)
 	batch := Tail{After: except.After} // each round trip may reach another server
@@ -59,7 +65,7 @@ func (db *DB) Relate(ctx context.Context, channel string, except Tail, list []*R
 		var (
 			counts    map[string]int
 			mids, all []string
-			owners    []*Related // of all
+			owners    []*Related // owners[i] gets the event all[i]
 			rest      = list
 		)
 		count := statement{countRelatedSQL(), args, []any{&counts, &mids}, func() {
@@ -69,7 +75,8 @@ func (db *DB) Relate(ctx context.Context, channel string, except Tail, list []*R
 			for _, mid := range mids {
 				all, owners = append(all, mid), append(owners, rest[0])
 			}
-			counts, rest = nil, rest[1:]
+			counts = nil
+			rest = rest[1:]
 		}}
 		_, err := c.readWith(ctx, batch, count)
 		if err != nil || len(all) == 0 {

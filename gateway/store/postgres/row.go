@@ -57,7 +57,8 @@ type positions struct {
 }
 
 func (a *positions) add(p message.Position) {
-	a.at, a.number = append(a.at, time.UnixMilli(p.At)), append(a.number, int64(p.Number))
+	a.at = append(a.at, time.UnixMilli(p.At))
+	a.number = append(a.number, int64(p.Number))
 	a.boot = append(a.boot, int64(p.Boot^1<<63))
 }
 

@@ -16,13 +16,34 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 )
 
+// One statement, [writeSQL], stores a batch. So it needs no BEGIN, and the server has received all
+// of it before it locks a row. These are its main steps:
+//
+// "counter" advances the sequence of the table progress if it is behind, because logical
+// replication copies rows, but not sequences.
+//
+// "progress" records the batch, but only if the batch before is there. Everything else is only
+// written if that has succeeded, or if there is no token, as for [DB.Rewrite].
+//
+// "claims" finds the message that owns each key after the batch. It also updates keys that stay as
+// they are, or it would not see those that another writer has just committed. "copies" has the
+// messages whose key belongs to another one, and the statement returns them.
+//
+// "messages" writes the rows. Its ON CONFLICT is [message.Apply] in SQL. $16 lists the erasures,
+// because a deleted message without a sender looks like one.
+//
+// "changes" only records a change if its version of the message remains. That includes a version
+// that is stored already, because a changed message can precede its change.
+//
+// "old" deletes old progress, at a cost that does not depend on how much was deleted before.
+
 // A Batch is written completely or not at all.
 type Batch struct {
 	// After is the token of the batch before, by this gateway or another one. If the database does not
 	// have it, [DB.Write] fails with [ErrLost]. Zero disables the check.
 	After Token
-	// Messages can be new, changed or changes, in any order, and stored already. [message.Apply] says
-	// which version remains.
+	// Messages has new messages, changed ones, and the changes themselves, in any order. Some may
+	// be stored already. [message.Apply] says which version remains.
 	Messages []message.Message
 	Gaps     []Gap
 	// Logs says how far each gateway's log is stored after this batch. It is for the caller.
@@ -30,28 +51,15 @@ type Batch struct {
 	// Clean says that no gateway has anything that is not stored.
 	Clean bool
 	// IsOwn is set if the writer may be cut off from the other gateways. Its messages then get no
-	// new row if their sender was erased in the meantime. That also holds for a batch that others have
-	// overtaken, because it may have hung in the network during an erasure.
+	// new row if their sender was erased in the meantime. The same holds for any batch if another
+	// one was stored since its predecessor, because it may have hung in the network during an
+	// erasure.
 	IsOwn bool
 	// OnCopy is called for each message that gets no row, because another one has its key. Optional.
 	OnCopy func(m *message.Message, original string)
 }
 
-// writeSQL inserts the progress only if the batch before is there. It writes everything else only
-// if the progress was inserted, or if there is no token. As it is one statement, it needs no BEGIN,
-// and the server has received all of it before it locks a row. Old progress is deleted in steps
-// whose cost does not depend on how much was deleted before. Logical replication copies its rows,
-// but not its sequence.
-//
-// The step claims finds the message that owns each key after the batch. It also updates keys that
-// stay as they are, or it would not see those that another writer has just committed. The statement
-// returns the copies.
-//
-// ON CONFLICT is [message.Apply] in SQL. $16 lists the erasures, because a deleted message without
-// a sender looks like one. A change is only recorded if its version of the message remains. That
-// includes a version that is stored already, because a changed message can precede its change.
-//
-// moreSteps is [rareSteps] or empty.
+// writeSQL returns the statement that stores a batch. moreSteps is [rareSteps] or empty.
 func writeSQL(moreSteps string) string {
 	return `
 WITH counter AS (
@@ -139,7 +147,7 @@ func rareSteps() string {
 // server. After any error except [ErrLost], it may or may not be stored: write it again with the
 // same After.
 func (db *DB) Write(ctx context.Context, b *Batch) (Token, error) {
-	db.expect(b.After)
+	db.expectBatch(b.After)
 	var token Token
 	err := db.writers.use(ctx, "writing to the archive", func(c *conn) error {
 		token = db.newToken()
@@ -148,8 +156,8 @@ func (db *DB) Write(ctx context.Context, b *Batch) (Token, error) {
 	if err != nil {
 		return Token{}, err
 	}
-	db.found(token)
-	db.recorded(b.Gaps)
+	db.noteLastBatch(token)
+	db.noteGaps(b.Gaps)
 	return token, nil
 }
 
@@ -180,7 +188,8 @@ func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 		}
 		m.MID = original
 		if m.Growth != nil && m.Change.Kind == message.Edit && m.Change.Rev == 1 {
-			// Only one copy of an open message has a writer. Its end wins over the other one's.
+			// Only one copy of an open message has a writer. The writer's end, "done" or "failed",
+			// must win over the other copy's end, such as "lost".
 			switch m.State() {
 			case message.Lost:
 				continue
@@ -197,7 +206,7 @@ func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 	return err
 }
 
-// upsert runs [writeSQL]. It returns the IDs of rows, by the IDs of their copies.
+// upsert runs [writeSQL]. It returns a map from the ID of each copy to the ID of its original.
 func (c *conn) upsert(
 	ctx context.Context, b *Batch, token Token, versions []*message.Message,
 ) (originals map[string]string, err error) {
@@ -216,7 +225,8 @@ func (c *conn) upsert(
 	steps, rareArgs := "", []any(nil)
 	hasChanges := slices.ContainsFunc(versions, func(m *message.Message) bool { return m.IsChange })
 	if hasChanges || len(b.Gaps) > 0 || len(open) > 0 {
-		steps, rareArgs = rareSteps(), append(changeArgs(versions), since, until, open)
+		steps = rareSteps()
+		rareArgs = append(changeArgs(versions), since, until, open)
 	}
 	written := false
 	try := func() error {
@@ -237,9 +247,9 @@ func (c *conn) upsert(
 	return originals, err
 }
 
-// fold returns the version of each message that remains, as a statement may only change a row once.
-// IsChange is set if the list has the change that leads to it. The versions are sorted by position,
-// so that two writers lock rows in the same order, and indexes grow at their end.
+// fold merges all versions of each message into one, as a statement may only change a row once.
+// IsChange is set if the list has the change that leads to it. The result is sorted by position, so
+// that two writers lock rows in the same order, and indexes grow at their end.
 func fold(list []message.Message) []*message.Message {
 	byMID := make(map[string]*message.Message, len(list))
 	var versions []*message.Message
@@ -252,7 +262,8 @@ func fold(list []message.Message) []*message.Message {
 			m := byMID[version.MID]
 			if m == nil {
 				m = new(*version)
-				byMID[m.MID], versions = m, append(versions, m)
+				byMID[m.MID] = m
+				versions = append(versions, m)
 				continue
 			}
 			isNewer := message.Apply(m, version)
@@ -278,17 +289,23 @@ func messageArgs(list []*message.Message) []any {
 		p                                 positions
 	)
 	for _, m := range list {
-		from, name, text := m.From, validJSON([]byte(m.Info)), validJSON(m.Payload)
+		from, profile, text := m.From, validJSON([]byte(m.Info)), validJSON(m.Payload)
 		if m.IsDeleted() {
-			name, text = nil, nil
+			profile, text = nil, nil
 		} else if text == nil {
 			text = []byte("null")
 		}
 		if m.Change.Kind == message.Erase {
-			from, erased = "", append(erased, m.MID)
+			from = ""
+			erased = append(erased, m.MID)
 		}
-		mid, channel, typ, sender = append(mid, m.MID), append(channel, m.Channel), append(typ, m.Type), append(sender, from)
-		info, payload, extra = append(info, name), append(payload, text), append(extra, extraOf(m))
+		mid = append(mid, m.MID)
+		channel = append(channel, m.Channel)
+		typ = append(typ, m.Type)
+		sender = append(sender, from)
+		info = append(info, profile)
+		payload = append(payload, text)
+		extra = append(extra, extraOf(m))
 		rev = append(rev, int64(m.Change.Rev))
 		p.add(m.Position)
 	}
@@ -310,8 +327,8 @@ func changeArgs(list []*message.Message) []any {
 	return []any{mid, p.at, p.boot, p.number, by}
 }
 
-// validJSON returns nil for nothing, and a string for invalid JSON: one message must not keep the
-// others from being stored.
+// validJSON returns nil for empty input, and turns invalid JSON into a JSON string: one message
+// must not keep the others from being stored.
 func validJSON(b []byte) []byte {
 	if len(b) == 0 {
 		return nil
@@ -327,13 +344,15 @@ func validJSON(b []byte) []byte {
 	return b
 }
 
-// shallowJSON returns a string for JSON that a server with the lowest max_stack_depth may refuse.
+// shallowJSON turns JSON that is nested more than 100 levels deep into a JSON string. A server with
+// the lowest max_stack_depth may refuse it otherwise.
 func shallowJSON(b []byte) []byte {
 	const maxLevels = 100
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
 	for levels := 0; levels <= maxLevels; {
-		switch token, err := d.Token(); {
+		token, err := d.Token()
+		switch {
 		case err != nil:
 			return b
 		case token == json.Delim('[') || token == json.Delim('{'):
