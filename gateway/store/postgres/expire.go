@@ -6,10 +6,15 @@ import (
 	"time"
 )
 
-// expiryTable has the times in which messages still have to be checked. For each keep, there is a
-// cursor that follows the messages as they reach that age, so that each is checked once per keep.
-// Messages that appear behind the cursors, such as restored ones, are noted by triggers. They have
-// to be older than half of the shortest keep that the settings allow.
+// The table expiry has a cursor for each keep. With keeps of 1 and 30 days, one cursor follows the
+// messages as they turn 1 day old, and another as they turn 30 days old. So each message is checked
+// once per keep.
+//
+// Messages can also appear behind the cursors, as when a backup is restored. Triggers note their
+// times in rows with a keep of 0. They skip new rows of the last 30 minutes, which is half of the
+// shortest keep that the settings allow.
+
+// expiryTable creates the table that says which messages still have to be checked for their age.
 const expiryTable = `
 		CREATE TABLE IF NOT EXISTS starling.expiry (
 			keep bigint NOT NULL DEFAULT 0,
@@ -42,18 +47,18 @@ const expiryTable = `
 const (
 	// expireRows is how many messages a step checks, and about how many it deletes.
 	expireRows = 5000
-	// changesAge is how long the places of changes are kept, which only clients that resume need, and
-	// erasures.
+	// changesAge is how long the tables changes and erasures keep a row. Only clients that resume
+	// need to know where a change was logged.
 	changesAge = 48 * time.Hour
-	// expireReads is how many read positions a call of [DB.ExpireReads] checks. They are kept
-	// readsDelay longer than messages, so that no message counts as unread just before its deletion.
+	// expireReads is how many read positions a call of [DB.ExpireReads] checks. They outlast their
+	// messages by readsDelay, so that no message counts as unread just before its deletion.
 	expireReads, readsDelay = 1000, time.Hour
 )
 
-// ExpireMessages deletes messages that are too old for the rules, and for those that they have
-// replaced lately. One call only takes a short step: call it again soon if more is set. The
-// database remembers what was checked. Only one gateway should call it. It also starts to build the
-// indexes that are missing.
+// ExpireMessages deletes messages that are too old for both the given rules and recent earlier
+// ones: see [policy]. One call only takes a short step, and the database remembers what was
+// checked: call it again soon if it returns true. Only one gateway should call it. It also starts
+// to build the indexes that are missing.
 func (db *DB) ExpireMessages(ctx context.Context, r Retention) (more bool, err error) {
 	var e expiry
 	err = db.chores.use(ctx, "deleting old messages", func(c *conn) error {
@@ -86,7 +91,7 @@ type expiry struct {
 	*conn
 	*policy
 	keeps []time.Duration // ascending
-	// channels are those whose messages are deleted, and deleted is how many.
+	// channels are those in which this step has deleted messages. deleted counts the messages.
 	channels []string
 	deleted  int
 }
@@ -122,14 +127,16 @@ func (e *expiry) follow(ctx context.Context) (more bool, err error) {
 	return more, err
 }
 
-// restart returns new cursors, which together cover all old messages once.
+// restart stores and returns new cursors, which together cover all old messages once. With keeps of
+// 1 and 30 days, the first one begins 30 days ago, and the second one at the oldest message.
 func (e *expiry) restart(ctx context.Context) (cursors []millis, err error) {
 	const replace = `WITH old AS (DELETE FROM starling.expiry)
 		INSERT INTO starling.expiry (keep, since, rules)
 		SELECT *, 'retention' FROM unnest($1::bigint[], $2::timestamptz[])`
 	var keeps []int64
 	for i, keep := range e.keeps {
-		keeps, cursors = append(keeps, int64(keep)), append(cursors, -never)
+		keeps = append(keeps, int64(keep))
+		cursors = append(cursors, -never)
 		if i > 0 {
 			cursors[i-1] = e.ago(keep)
 		}
@@ -159,8 +166,8 @@ func (e *expiry) revisit(ctx context.Context) (more bool, err error) {
 	return true, err
 }
 
-// sweep checks the first messages from since to just before until, and deletes those that are too
-// old. It returns where to continue.
+// sweep checks about [expireRows] messages, the oldest in the period [since, until), and deletes
+// those that are too old. It returns where to continue.
 func (e *expiry) sweep(ctx context.Context, since, until millis) (next millis, more bool, err error) {
 	const (
 		some = `SELECT channel, min(at), max(at), count(*) FROM (
@@ -187,12 +194,14 @@ func (e *expiry) sweep(ctx context.Context, since, until millis) (next millis, m
 	)
 	next = since
 	err = e.query(ctx, some, []any{since, until, expireRows}, []any{&channel, &first, &last, &n}, func() {
-		next, checked = max(next, last+1), checked+n
+		next = max(next, last+1)
+		checked += n
 		keep := e.keep(channel)
 		if keep > 0 && first < e.ago(keep) {
-			channels, limits = append(channels, channel), append(limits, min(last+1, e.ago(keep)))
+			channels = append(channels, channel)
+			limits = append(limits, min(last+1, e.ago(keep)))
 		}
-		if e.isWaiting() && e.dooms(channel, first, last) {
+		if e.isWaiting() && e.losesAfterWait(channel, first, last) {
 			spared += n
 		}
 	})
@@ -229,16 +238,15 @@ func (e *expiry) tidy(ctx context.Context) (more bool, err error) {
 			DELETE FROM starling.keys WHERE ctid = ANY (ARRAY(
 				SELECT ctid FROM starling.keys WHERE at < $4 ORDER BY at LIMIT $2 FOR UPDATE SKIP LOCKED)) RETURNING true
 		) SELECT $2 IN ((SELECT count(*) FROM changes), (SELECT count(*) FROM keys))`
-	now := e.db.cfg.Now() // by which the gateways write and read these rows
+	now := e.db.cfg.Now() // not the database's clock: the times in these rows come from gateways
 	args := []any{now.Add(-changesAge), expireRows, now, now.Add(-keysAge)}
 	err = e.query(ctx, remove, args, []any{&more}, nil)
 	return more, err
 }
 
-// ExpireReads deletes read positions before which a channel has no messages any more, because of
-// the rules, as for [DB.ExpireMessages]. One call only takes a short step:
-// it continues after the member and channel of a position, at first zero, and returns the position
-// for the next call, or zero at the end.
+// ExpireReads deletes read positions that are so old that [DB.ExpireMessages] has deleted all
+// messages up to them. One call only takes a short step. Pass a zero Read at first, and then the
+// result of the previous call, until that is zero again.
 func (db *DB) ExpireReads(ctx context.Context, after Read, r Retention) (next Read, err error) {
 	const (
 		some = `SELECT member, channel, at FROM starling.reads WHERE (member, channel) > ($1, $2)
@@ -260,7 +268,9 @@ func (db *DB) ExpireReads(ctx context.Context, after Read, r Retention) (next Re
 			age := p.keep(next.Channel)
 			limit := p.ago(age + readsDelay)
 			if age > 0 && at < limit {
-				members, channels, limits = append(members, next.Member), append(channels, next.Channel), append(limits, limit)
+				members = append(members, next.Member)
+				channels = append(channels, next.Channel)
+				limits = append(limits, limit)
 			}
 		})
 		if err != nil || len(members) == 0 {

@@ -11,8 +11,9 @@ import (
 	"time"
 )
 
-// retentionTable has the rules that gateways have used lately: see [policy]. Its trigger keeps
-// gateways of earlier releases, which know no wait, from applying other rules than the first.
+// retentionTable has the rules that gateways have used lately: see [policy]. Gateways of earlier
+// releases would apply a shorter keep at once, so during a wait, a trigger only lets them use the
+// oldest rules.
 const retentionTable = `
 		CREATE TABLE IF NOT EXISTS starling.retention (
 			due timestamptz NOT NULL DEFAULT now(),
@@ -37,9 +38,10 @@ const retentionTable = `
 		COMMENT ON COLUMN starling.retention.due IS 'When a shorter keep applies. Set it to now() to end the wait';`
 
 const (
-	// keepWait is how long rules must stay the same before those from before them stop counting.
+	// keepWait is how long new rules must stay the same before the earlier ones stop counting.
 	keepWait = 24 * time.Hour
-	// missedAfter is how late a gateway may find that a wait has ended. They look every minute.
+	// missedAfter is how long after its end a gateway may still complete a wait: see [policy.use].
+	// Gateways check every minute.
 	missedAfter = 5 * time.Minute
 )
 
@@ -59,7 +61,7 @@ type KeepRule struct {
 	Keep     time.Duration `json:"keep"`
 }
 
-// hash names the rules as gateways of earlier releases do in the table expiry.
+// hash identifies the rules. Gateways of earlier releases write the same hash to the table expiry.
 func (r Retention) hash() string {
 	var text []byte
 	for _, rule := range r.Rules {
@@ -69,7 +71,8 @@ func (r Retention) hash() string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Example returns a channel that only a pattern and broader ones match.
+// Example returns a channel name that no narrower pattern matches. The result for "chat:*" is
+// matched by "chat:*" and "*", but not by "chat:a*".
 func Example(pattern string) string { return strings.ReplaceAll(pattern, "*", "\uFFFF") }
 
 // EarlierRules returns each list of rules that gateways have used lately. It returns none if r is
@@ -93,8 +96,9 @@ func (db *DB) EarlierRules(ctx context.Context, r Retention) (earlier [][]KeepRu
 	return earlier, nil
 }
 
-// A version is a list of rules that gateways have used. Of an earlier release, only the hash and
-// the values of keep are known: without rules, a version lets nothing be deleted.
+// A version is a list of rules that gateways have used. Gateways of an earlier release have only
+// left the hash and the keeps (Periods). Such a version has no rules, so it lets nothing be
+// deleted.
 type version struct {
 	Hash     string          `json:"hash"`
 	Rules    []KeepRule      `json:"rules"`
@@ -136,8 +140,8 @@ func (p *policy) index(hash string) int {
 	return slices.IndexFunc(p.versions, func(v version) bool { return v.Hash == hash })
 }
 
-// own returns this gateway's rule for a channel.
-func (p *policy) own(channel string) KeepRule { return p.versions[p.index(p.latest)].rule(channel) }
+// ownRule returns this gateway's rule for a channel.
+func (p *policy) ownRule(channel string) KeepRule { return p.versions[p.index(p.latest)].rule(channel) }
 
 // longest returns a channel's longest keep in any version, and whether one sets no limit at all.
 func (p *policy) longest(channel string) (keep time.Duration, isUnlimited bool) {
@@ -145,7 +149,8 @@ func (p *policy) longest(channel string) (keep time.Duration, isUnlimited bool) 
 		v := &p.versions[i]
 		limit := v.rule(channel).Keep
 		keep = max(keep, limit)
-		// After going back, it doesn't count that a misspelled pattern has missed the channel.
+		// Say "chat:*" was misspelled as "caht:*", and then corrected. The misspelled version has
+		// no keep for chat:1, but that must not stop its messages from expiring.
 		isDetour := p.isBack() && v.Hash != p.latest && len(v.Rules) > 0
 		isUnlimited = isUnlimited || limit == 0 && !isDetour
 	}
@@ -176,11 +181,11 @@ func (p *policy) keeps() (keeps []time.Duration) {
 
 func (p *policy) ago(d time.Duration) millis { return millis(p.now.Add(-d).UnixMilli()) }
 
-// use makes a version the latest. If it has been that for a whole wait, use ends the wait. earlier
-// has the versions that an earlier release has used. It reports whether anything has changed.
+// use makes this gateway's version the latest, and ends the wait if it has been the latest for a
+// whole one. It also adds the versions of an earlier release. It reports whether anything changed.
 //
-// Only a gateway that has just seen a wait may end it. Otherwise, none may have been running to
-// warn, or a backup has undone the deletion, so the wait starts again.
+// Only a gateway that has just seen a wait may end it. Otherwise, the wait starts again: perhaps no
+// gateway was running to log the warning, or a restored backup has undone the deletion.
 func (p *policy) use(own version, earlier []version, now time.Time, sawWait bool) bool {
 	known, latest := len(p.versions), p.latest
 	isOver := p.isWaiting() && !now.Before(p.due)
@@ -190,7 +195,8 @@ func (p *policy) use(own version, earlier []version, now time.Time, sawWait bool
 			p.versions = append(p.versions, v)
 		}
 	}
-	p.versions[p.index(own.Hash)], p.latest = own, own.Hash
+	p.versions[p.index(own.Hash)] = own
+	p.latest = own.Hash
 	switch {
 	case len(p.versions) > known, p.latest != latest, isMissed:
 		p.due = now.Add(keepWait)
@@ -230,7 +236,8 @@ func (c *conn) withPolicy(ctx context.Context, r Retention, fn func(p *policy) e
 		if err != nil {
 			return err
 		}
-		p.due, p.now = time.UnixMilli(int64(due)), time.UnixMilli(min(int64(now), c.db.cfg.Now().UnixMilli()))
+		p.due = time.UnixMilli(int64(due))
+		p.now = time.UnixMilli(min(int64(now), c.db.cfg.Now().UnixMilli()))
 		own := version{Hash: r.hash(), Rules: r.Rules}
 		isChanged := p.use(own, earlier, time.UnixMilli(int64(now)), c.db.sawWait.Load())
 		if isChanged {

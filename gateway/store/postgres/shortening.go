@@ -43,8 +43,8 @@ type removal struct {
 	err   error
 }
 
-// RemovedKeep returns an error during the wait after channels in use have lost their keep, and when
-// [DB.ReviewRules] first found that.
+// RemovedKeep returns an error if channels in use have lost their keep, and the wait is not over.
+// It also returns when [DB.ReviewRules] first found that.
 func (db *DB) RemovedKeep() (since time.Time, err error) {
 	if r := db.removal.Load(); r != nil {
 		return r.since, r.err
@@ -68,7 +68,8 @@ func (db *DB) noteRemoval(removed []string) {
 }
 
 // ReviewRules records a gateway's rules, so that no other deletes what they keep, and finds and
-// logs the [Shortening]. Call it at the start, and then regularly: without rules, while isWaiting.
+// logs the [Shortening]. Call it at the start, and then regularly. A gateway without rules can stop
+// once it returns false.
 func (db *DB) ReviewRules(ctx context.Context, r Retention) (isWaiting bool, err error) {
 	const warn = `UPDATE starling.retention SET warned = true WHERE latest = $1 AND NOT warned`
 	var (
@@ -130,11 +131,12 @@ func (c *conn) shortening(ctx context.Context, p *policy, removed []string) (*Sh
 	if err := c.query(ctx, size, []any{c.db.schema + ".messages"}, []any{&pages}, nil); err != nil {
 		return nil, err
 	}
-	share, found := samplePages/float64(max(pages, samplePages)), map[string]bool{}
+	share := samplePages / float64(max(pages, samplePages))
+	found := map[string]bool{}
 	err := c.query(ctx, count, []any{100 * share, slices.Max(edges), edges}, []any{&channel, &at, &n}, func() {
-		if p.dooms(channel, at, at) {
+		if p.losesAfterWait(channel, at, at) {
 			sampled += n
-			rule := p.own(channel)
+			rule := p.ownRule(channel)
 			found[fmt.Sprintf("keep of %q becomes %s", strings.Join(rule.Channels, ", "), hours(rule.Keep))] = true
 		}
 	})
@@ -145,7 +147,7 @@ func (c *conn) shortening(ctx context.Context, p *policy, removed []string) (*Sh
 	switch {
 	case err != nil:
 		return nil, err
-	case len(changes) > 0 || messages == 0:
+	case len(changes) > 0 || messages == 0: // the changes are named already, or there are none
 	case len(found) == 0:
 		changes = []string{"history.rules have changed"}
 	default:
@@ -178,7 +180,8 @@ func (c *conn) removedKeeps(ctx context.Context, p *policy, isStored func(channe
 	if p.isBack() {
 		return nil, nil
 	}
-	channel, found, prefixes := "", map[string]bool{}, p.prefixes()
+	channel, found := "", map[string]bool{}
+	prefixes := p.prefixes()
 	args := []any{p.beforeDue(keepWait), recentRows, prefixes, namedChannels / max(len(prefixes), 1)}
 	err := c.query(ctx, used, args, []any{&channel}, func() {
 		effect := "so new messages are not stored"
@@ -187,7 +190,7 @@ func (c *conn) removedKeeps(ctx context.Context, p *policy, isStored func(channe
 		}
 		for i := range p.versions {
 			rule := p.versions[i].rule(channel)
-			if rule.Keep > 0 && p.own(channel).Keep == 0 {
+			if rule.Keep > 0 && p.ownRule(channel).Keep == 0 {
 				found[fmt.Sprintf("keep of %q is removed, %s", strings.Join(rule.Channels, ", "), effect)] = true
 			}
 		}
@@ -222,7 +225,7 @@ func (p *policy) changes() (changes []string) {
 			for _, pattern := range rule.Channels {
 				example := Example(pattern)
 				from, _ := p.longest(example)
-				to := p.own(example).Keep
+				to := p.ownRule(example).Keep
 				if to > 0 && to < from {
 					changes = append(changes, shortened(pattern, from, to))
 				}
@@ -233,8 +236,8 @@ func (p *policy) changes() (changes []string) {
 	return slices.Compact(changes)
 }
 
-// replaced describes the rules whose keep is new, and shorter than one of an earlier release that
-// is gone. Which channels that applied to is not known.
+// replaced compares the rules with the keeps of an earlier release, whose channels are unknown. If
+// those were 24h and 720h, and the rules have 24h and 72h, it reports that 720h became 72h.
 func (p *policy) replaced(earlier []time.Duration) (changes []string) {
 	rules, from := p.versions[p.index(p.latest)].Rules, time.Duration(0)
 	for _, keep := range earlier {
@@ -254,14 +257,14 @@ func shortened(pattern string, from, to time.Duration) string {
 	return fmt.Sprintf("keep of %q is shortened from %s to %s", pattern, hours(from), hours(to))
 }
 
-// dooms reports whether the end of the wait deletes a channel's messages from first to last, or
-// some of them, although they were meant to stay.
-func (p *policy) dooms(channel string, first, last millis) bool {
-	own, held := p.own(channel).Keep, p.keep(channel)
+// losesAfterWait reports whether the end of the wait deletes messages of a channel that the earlier
+// rules would have kept. It considers those between two times, both included.
+func (p *policy) losesAfterWait(channel string, first, last millis) bool {
+	own, held := p.ownRule(channel).Keep, p.keep(channel)
 	switch {
 	case own == 0 || own == held || held > 0 && last < p.beforeDue(held):
 		return false
-	case p.isBack(): // the same rules would have deleted the rest without the detour
+	case p.isBack(): // a change was undone: these rules would have deleted the newer ones anyway
 		return first < p.beforeDue(own+2*keepWait)
 	case held == 0: // a new rule is meant for the messages that come after it
 		return first < p.beforeDue(max(own, keepWait))
@@ -269,7 +272,7 @@ func (p *policy) dooms(channel string, first, last millis) bool {
 	return first < p.beforeDue(own)
 }
 
-// edges returns the times at which the result of [policy.dooms] can change, ascending.
+// edges returns the times at which the result of [policy.losesAfterWait] can change, ascending.
 func (p *policy) edges() []millis {
 	edges := []millis{p.beforeDue(keepWait)}
 	for _, keep := range p.keeps() {
@@ -279,4 +282,5 @@ func (p *policy) edges() []millis {
 	return edges
 }
 
+// beforeDue returns the time of the messages that will have a given age when the wait ends.
 func (p *policy) beforeDue(d time.Duration) millis { return millis(p.due.Add(-d).UnixMilli()) }
