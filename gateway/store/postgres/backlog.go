@@ -9,12 +9,13 @@ const rowsPerTurn = 1000
 type backlog struct {
 	size int
 	ids  []OutboxRef
-	// ofChannel and ofTransaction count them, and shared has the channels with several. So a turn
-	// needs no entry for each row that waits.
+	// ofChannel and ofTransaction count the waiting rows, and shared has the channels with more
+	// than one. So [backlog.take] needs no map entry for a channel whose only row stays behind.
 	ofChannel     map[int32]int
 	ofTransaction map[uint64]int
 	shared        map[int32]bool
-	// leftChannels and leftTransactions have rows that were left in the table.
+	// leftChannels and leftTransactions are those with rows that did not fit, and stay in the
+	// table.
 	leftChannels     map[int32]bool
 	leftTransactions map[uint64]bool
 	// isFull is set if it takes no more rows at all, which limits its memory.
@@ -79,6 +80,7 @@ func (b *backlog) next(known []string) (ids []OutboxRef) {
 	return ids
 }
 
+// take is [backlog.next] without updating the counts.
 func (b *backlog) take(known []string) (ids []OutboxRef) {
 	if len(b.ids) <= rowsPerTurn {
 		ids, b.ids = b.ids, nil
@@ -88,7 +90,8 @@ func (b *backlog) take(known []string) (ids []OutboxRef) {
 	for _, mid := range known {
 		isKnown[mid] = true
 	}
-	ofChannel, ofTransaction, rest := make(map[int32]int), make(map[uint64]int), b.ids[:0]
+	ofChannel, ofTransaction := make(map[int32]int), make(map[uint64]int)
+	rest := b.ids[:0]
 	for _, id := range b.ids {
 		switch {
 		case isKnown[id.MID]:
@@ -97,7 +100,7 @@ func (b *backlog) take(known []string) (ids []OutboxRef) {
 			ofChannel[id.channel]++
 			ofTransaction[id.XID]++
 			ids = append(ids, id)
-		default:
+		default: // the row stays, so all later rows of its channel and transaction must stay, too
 			if b.shared[id.channel] {
 				ofChannel[id.channel] = rowsPerTurn
 			}

@@ -8,22 +8,24 @@ import (
 	"time"
 )
 
-// membershipQueue replaces the functions that change memberships. It locks no table.
+// starling.add_member limits a member to 5,000 rooms. Counting them for each new one would be
+// quadratic. So from 100 rooms on, each addition leaves a row in membership_counts, and every
+// eighth replaces the latest rows with their sum. Rows are never updated, so transactions do not
+// wait for each other. The sum ignores removals, and can miss concurrent additions. So the rooms
+// are counted again when it has doubled, or has come half the way to the limit: a count of 100 is
+// trusted up to 200, and one of 4,000 up to 4,520.
 //
-// The ID of a change now begins with the number of its transaction: see [ChangeFeed].
+// If starling.remove_member finds no row, it waits for an addition over HTTP that is about to
+// commit: see [DB.tryChange]. It then raises and catches an exception to free that lock at once.
+// Otherwise, a bulk removal would run out of locks.
 //
-// Counting a member's rooms for each new one would be quadratic. So from 100 rooms on, each
-// addition leaves a row in membership_counts, and every eighth replaces the latest rows with their
-// sum. Rows are never updated, so transactions do not wait for each other. The sum ignores
-// removals, and can miss concurrent additions. So the rooms are counted again when it has doubled,
-// or has come half the way to the limit.
-//
-// A removal that finds no row waits for an addition over HTTP that is about to commit: see
-// [DB.tryChange]. The exception frees that lock at once, or a bulk removal would run out of locks.
-//
-// With REPEATABLE READ, DELETE cannot see a row that is newer than the transaction. An INSERT that
-// meets such a row raises a serialization failure. In all other cases, the INSERT is rolled back,
-// even if a user's foreign key or trigger has refused it.
+// With REPEATABLE READ, DELETE cannot see a row that is newer than the transaction. So the removal
+// tries an INSERT, which raises a serialization failure if it meets such a row. In all other cases,
+// the INSERT is rolled back, even if a user's foreign key or trigger has refused it.
+
+// membershipQueue replaces starling.add_member and starling.remove_member. It locks no table. From
+// this migration on, the ID of a change begins with the number of its transaction: see
+// [ChangeFeed].
 const membershipQueue = `
 	CREATE TABLE IF NOT EXISTS starling.membership_counts (
 		member text COLLATE "C" NOT NULL,
@@ -108,11 +110,11 @@ const membershipQueue = `
 const (
 	// maxSpans limits the spans of one read, and maxWaitingSpans those of a feed.
 	maxSpans, maxWaitingSpans = 100, 10_000
-	// foreignAhead is the distance from the newest transaction at which IDs cannot be this server's.
-	// Those of format 4 are random.
+	// An ID that is more than foreignAhead transactions ahead of the newest one cannot come from
+	// this server. Such IDs exist, because those of format 4 are random.
 	foreignAhead = 1 << 32
-	// sweepChangesEvery is the least time between two looks at all changes. Slow ones are rarer, by
-	// the factor sweepChangesShare.
+	// sweepChangesEvery is the least time between two looks at all changes. The pause grows by
+	// sweepChangesShare times the duration of the read: one of 10 ms adds 10 seconds.
 	sweepChangesEvery, sweepChangesShare = time.Minute, 1000
 )
 
@@ -122,19 +124,21 @@ type Change struct {
 	Added bool `json:"added,omitempty"`
 }
 
-// Changes are those that gateways have yet to apply.
+// Changes are additions and removals of members that gateways have yet to apply.
 type Changes struct {
-	// After is a random number that identifies the changes that were deleted so far.
+	// After is the version that the last [DB.DeleteChanges] has stored, a random number. If a
+	// gateway has never seen this version, it has missed changes that are deleted by now.
 	After int64
 	List  []Change
 	ids   [][16]byte
 }
 
-// RemovesFrom reports whether a member is removed from one of some channels.
+// RemovesFrom reports whether a member is removed from one of the given channels.
 func (c *Changes) RemovesFrom(channels map[string]bool) bool {
 	return slices.ContainsFunc(c.List, func(change Change) bool { return !change.Added && channels[change.Channel] })
 }
 
+// xidOf returns the number of the transaction that has made a change, from the change's ID.
 func xidOf(id [16]byte) uint64 { return binary.BigEndian.Uint64(id[:]) }
 
 func idOf(xid, rest uint64) (id [16]byte) {
@@ -143,12 +147,13 @@ func idOf(xid, rest uint64) (id [16]byte) {
 	return id
 }
 
-// A span has the additions or removals after an ID, up to the end of a transaction.
+// A span is a range of changes to read: either the additions or the removals that follow a given
+// ID, up to and including those of the transaction lastXID.
 type span struct {
 	added   bool
 	after   [16]byte
 	lastXID uint64
-	// look is the number of the look that has found it.
+	// look says which call of [ChangeFeed.Look] has found it, counting from 1.
 	look int
 }
 
@@ -157,17 +162,18 @@ type span struct {
 // make it slow. Large transactions take turns with the others. It is not safe for concurrent use.
 type ChangeFeed struct {
 	db *DB
-	// These are the last snapshot. If next is 50 and running has 47, all transactions up to 49 had
-	// ended, except for 47. It is only valid on one server. server is empty before the first look.
+	// next and running are the last snapshot. If next is 50 and running has 47, all transactions up
+	// to 49 had ended, except for 47. It is only valid on the server that it came from, which is
+	// unknown before the first look.
 	next    uint64
 	running []uint64
 	server  string
 	// spans have the changes that were not read yet, in the order of their turns.
 	spans []span
 	looks int
-	// sweep is when to look at all changes again. Replication can add some with any ID. It is zero
-	// until such a look was read.
-	sweep time.Time
+	// nextSweep is when to look at all changes again, because replication can add some with any ID.
+	// It is zero from such a look until the next read.
+	nextSweep time.Time
 }
 
 // ChangeFeed returns a feed that begins with all changes in the table.
@@ -179,7 +185,7 @@ func (f *ChangeFeed) Rewind() { f.server, f.spans = "", nil }
 // HasMore reports whether [ChangeFeed.Read] has work left.
 func (f *ChangeFeed) HasMore() bool { return len(f.spans) > 0 }
 
-// IsNew reports whether the last look has not seen the end of a transaction.
+// IsNew reports whether a transaction was still running at the last look, or began after it.
 func (f *ChangeFeed) IsNew(xid uint64) bool {
 	return f.server == "" || xid >= f.next || slices.Contains(f.running, xid)
 }
@@ -210,9 +216,11 @@ func (f *ChangeFeed) Look(ctx context.Context) error {
 		return err
 	}
 	f.looks++
-	isSweep := !f.HasMore() && time.Now().After(f.sweep)
+	isSweep := !f.HasMore() && time.Now().After(f.nextSweep)
 	if isSweep || server != f.server || len(f.spans) > maxWaitingSpans {
-		f.spans, f.next, f.running, f.sweep = nil, 0, nil, time.Time{}
+		f.spans = nil
+		f.next, f.running = 0, nil
+		f.nextSweep = time.Time{}
 		f.add(next, next+foreignAhead)
 	}
 	if !slices.ContainsFunc(f.spans, func(s span) bool { return s.lastXID == math.MaxUint64 }) {
@@ -260,18 +268,21 @@ func (f *ChangeFeed) Read(ctx context.Context, limit int) (changes Changes, err 
 	)
 	spans := f.spans[:min(len(f.spans), maxSpans)]
 	for _, s := range spans {
-		kinds, after, last = append(kinds, s.added), append(after, s.after), append(last, idOf(s.lastXID, math.MaxUint64))
+		kinds = append(kinds, s.added)
+		after = append(after, s.after)
+		last = append(last, idOf(s.lastXID, math.MaxUint64))
 	}
-	each, begin := limit/max(1, len(spans)), time.Now()
+	perSpan := limit / max(1, len(spans))
+	begin := time.Now()
 	err = f.db.access.use(ctx, "reading changes of memberships", func(c *conn) error {
 		into := []any{&changes.After, &numbers, &changes.ids, &channels, &members}
-		return c.readCommitted(ctx, statement{sql: readChangesSQL, args: []any{kinds, after, last, each}, into: into})
+		return c.readCommitted(ctx, statement{sql: readChangesSQL, args: []any{kinds, after, last, perSpan}, into: into})
 	})
 	if err != nil {
 		return Changes{}, err
 	}
-	if f.sweep.IsZero() {
-		f.sweep = time.Now().Add(sweepChangesEvery + sweepChangesShare*time.Since(begin))
+	if f.nextSweep.IsZero() {
+		f.nextSweep = time.Now().Add(sweepChangesEvery + sweepChangesShare*time.Since(begin))
 	}
 	f.spans = f.spans[len(spans):]
 	found := make([]int, len(spans))
@@ -279,7 +290,7 @@ func (f *ChangeFeed) Read(ctx context.Context, limit int) (changes Changes, err 
 		s := spans[n-1]
 		changes.List = append(changes.List, Change{Membership{channels[i], members[i]}, s.added})
 		found[n-1]++
-		if found[n-1] == each {
+		if found[n-1] == perSpan {
 			f.resume(s, changes.ids[i])
 		}
 	}
@@ -296,8 +307,9 @@ func (f *ChangeFeed) resume(s span, after [16]byte) {
 	}
 }
 
-// DeleteChanges deletes changes, and makes next the [Changes.After] of later ones. If another
-// gateway has deleted some in the meantime, that becomes a number that no gateway knows.
+// DeleteChanges deletes changes, and stores a new version, which later reads return as
+// [Changes.After]. If another gateway has deleted some in the meantime, it stores a number that no
+// gateway knows instead.
 func (db *DB) DeleteChanges(ctx context.Context, changes Changes, next int64) error {
 	// With = ANY on the key, PostgreSQL can prefer to read all changes.
 	const remove = `WITH gone AS (

@@ -34,7 +34,7 @@ const ranksSQL = `SELECT s.channel, greatest(s.since, (
 		SELECT m.at FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND ` + newestMain + ` LIMIT 1
 	)) FROM starling.memberships s WHERE s.member = ANY (ARRAY[$1]) ORDER BY s.member, s.channel LIMIT $2`
 
-// Ranks returns those of all memberships of a member, in any order.
+// Ranks returns the rank of each of a member's channels, in any order.
 func (db *DB) Ranks(ctx context.Context, member string) (list []Rank, err error) {
 	var r Rank
 	err = db.inbox.use(ctx, "sorting an inbox", func(c *conn) error {
@@ -48,7 +48,7 @@ func (db *DB) Ranks(ctx context.Context, member string) (list []Rank, err error)
 type InboxQuery struct {
 	Member   string
 	Channels []string
-	// AfterAt and AfterChannel are those of the entry before the first one. Optional.
+	// AfterAt and AfterChannel come from the last entry of the previous page. Optional.
 	AfterAt      int64
 	AfterChannel string
 	// Limit is the maximum number of entries.
@@ -64,7 +64,7 @@ type Entry struct {
 	// Last is the newest undeleted message that is not about another one. Its MID is empty if there is
 	// none.
 	Last message.Message
-	// Counted has the messages after Read.
+	// Counted has the number of messages after the read position.
 	Counted
 }
 
@@ -104,8 +104,8 @@ const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.channel, m.ts, ` + previe
 	) c`
 
 // Inboxes returns the entries for each query. It looks at the last message of each given channel.
-// Once the messages for a query have some bytes, the others lack their payload. Counts stop at
-// most.
+// With 65536 for bytes, each query gets payloads until they add up to 64 KiB, and its other entries
+// have none. With 100 for most, unread counts stop at 100.
 func (db *DB) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int) (found [][]Entry, err error) {
 	var (
 		members, afterChannels, channels []string
@@ -116,9 +116,12 @@ func (db *DB) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int
 		if q.AfterChannel == "" {
 			q.AfterAt = never
 		}
-		members, limits = append(members, q.Member), append(limits, q.Limit)
-		afterAt, afterChannels = append(afterAt, millis(q.AfterAt)), append(afterChannels, q.AfterChannel)
-		first, channels = append(first, len(channels)+1), append(channels, q.Channels...)
+		members = append(members, q.Member)
+		limits = append(limits, q.Limit)
+		afterAt = append(afterAt, millis(q.AfterAt))
+		afterChannels = append(afterChannels, q.AfterChannel)
+		first = append(first, len(channels)+1) // SQL arrays begin at 1
+		channels = append(channels, q.Channels...)
 		last = append(last, len(channels))
 	}
 	found = make([][]Entry, len(queries))

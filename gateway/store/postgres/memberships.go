@@ -12,7 +12,8 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 )
 
-// membershipTables create the memberships, and the functions with which backends change them.
+// membershipTables create the memberships, and the first version of the functions with which
+// backends change them. [membershipQueue] replaces these.
 //
 // Changes only say what to look at again, so they need no order, except that removals come first.
 // The lock is only taken near the limit: otherwise, transactions that add the same members in
@@ -115,10 +116,11 @@ func (db *DB) RemoveMember(ctx context.Context, m Membership) (removed bool, err
 	return db.changeMembership(ctx, Change{m, false})
 }
 
-// A change waits for changeTimeout, or for changePatience while the database makes those of others.
+// A change fails after changeTimeout. While other changes succeed, it may wait in the queue for
+// changePatience instead.
 const changeTimeout, changePatience = 3 * time.Second, 20 * time.Second
 
-// A changeRequest is a change whose caller waits until ended is closed.
+// A changeRequest is a change with a channel that is closed once its caller has stopped waiting.
 type changeRequest struct {
 	Change
 	ended <-chan struct{}
@@ -150,7 +152,8 @@ func (db *DB) changeMembership(ctx context.Context, c Change) (changed bool, err
 			return false, err
 		}
 		firstAnswer = cmp.Or(firstAnswer, time.Now()) // the time in the queue does not count
-		if answer := answers[0]; !answer.isLocked || time.Since(firstAnswer) > changeTimeout {
+		answer := answers[0]
+		if !answer.isLocked || time.Since(firstAnswer) > changeTimeout {
 			return answer.changed, answer.refusal
 		}
 	}
@@ -159,7 +162,7 @@ func (db *DB) changeMembership(ctx context.Context, c Change) (changed bool, err
 // membershipLock is the key of the advisory lock for the channel $1 and the member $2.
 const membershipLock = `hashtextextended($1 COLLATE "C", hashtextextended($2 COLLATE "C", 7236832785617907812))`
 
-// tryChange makes the only change of a list.
+// tryChange makes one change. It takes a list because the batcher passes one, with a single item.
 //
 // A change that hangs in the network must not undo the caller's next one. So COMMIT is only sent
 // while the caller still waits. If COMMIT itself hangs, the next change waits for this
@@ -180,10 +183,10 @@ func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, e
 		defer c.rollBack(ctx)
 		err := c.begin(ctx, statement{sql: impatient}, statement{sql: lock, args: args}, change)
 		answer, ok := errors.AsType[*pgconn.PgError](err)
-		if ok && answer.Code == "54000" {
+		if ok && answer.Code == "54000" { // program_limit_exceeded
 			return failf(ErrTooManyMemberships, "%s", answer.Message)
 		}
-		result.isLocked = ok && answer.Code == "55P03"
+		result.isLocked = ok && answer.Code == "55P03" // lock_not_available
 		if err != nil {
 			return err
 		}
@@ -218,8 +221,8 @@ const membersSQL = `SELECT ` + readColumns + `, s.member FROM starling.membershi
 	LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
 	WHERE s.channel = ANY (ARRAY[$1]) AND s.member > $2 ORDER BY s.channel, s.member LIMIT $3`
 
-// Members returns up to limit members of a channel whose IDs are greater than after, in order, and
-// how far they have read it.
+// Members returns up to limit members of a channel in the order of their IDs, and how far they have
+// read it. With "bob" for after, the list begins with the member that follows bob.
 func (db *DB) Members(ctx context.Context, channel, after string, limit int) (list []Read, err error) {
 	r := Read{Channel: channel}
 	err = db.readers.use(ctx, "listing memberships", func(c *conn) error {
@@ -230,8 +233,8 @@ func (db *DB) Members(ctx context.Context, channel, after string, limit int) (li
 }
 
 const (
-	// readOfMembership finds the read position of a membership s. With the limit, PostgreSQL cannot
-	// prefer to read all positions.
+	// readOfMembership finds the read position of a membership s. LIMIT keeps PostgreSQL from
+	// choosing a plan that reads all positions.
 	readOfMembership = `SELECT * FROM starling.reads r WHERE r.member = s.member AND r.channel = s.channel LIMIT 1`
 	// readColumns are those of a read position r, which may be missing.
 	readColumns = `r.at, r.boot, coalesce(r.number, 0), coalesce(r.mid, '')`

@@ -7,8 +7,9 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/message"
 )
 
-// noticeTable has the notices that were not delivered yet. Each is about the newest message in its
-// period. A later pass extends that, so a slow endpoint causes no backlog.
+// noticeTable has the notices that were not delivered yet, one per member and channel. Each is
+// about the newest message in its period. A later pass extends that period instead of adding a row,
+// so a slow endpoint causes no backlog.
 const noticeTable = `
 	CREATE TABLE IF NOT EXISTS starling.notices (
 		channel text COLLATE "C" NOT NULL,
@@ -31,12 +32,12 @@ const (
 		AND (SELECT (r.at, r.boot, r.number) >= (m.at, m.boot, m.number) FROM (` + readOfMembership + `) r) IS NOT true`
 )
 
-// A Period has the messages that are later than After, up to and including Until, in Unix
-// milliseconds.
+// A Period selects messages by their time in Unix milliseconds: Period{1000, 2000} has those from
+// 1001 to 2000.
 type Period struct{ After, Until int64 }
 
-// Noticed returns where the last pass has ended, in Unix milliseconds. Before the first one, it
-// records first as that time.
+// Noticed returns the time up to which [DB.Pass] has looked for unread messages, in Unix
+// milliseconds. If none is stored yet, it stores and returns the given one.
 func (db *DB) Noticed(ctx context.Context, first int64) (until int64, err error) {
 	const begin = `INSERT INTO starling.membership_progress AS p (notices) VALUES ($1) ON CONFLICT (one)
 		DO UPDATE SET notices = coalesce(p.notices, $1) RETURNING notices`
@@ -58,10 +59,10 @@ func (db *DB) ForgetNoticed(ctx context.Context) error {
 // Queued names a channel that has got notices, and the sender of their message, if it has one.
 type Queued struct{ Channel, Sender string }
 
-// Pass queues the notices of a period in the channels that are wanted, and returns those that got
-// any. It takes each one's newest undeleted message that is not about another one, and the members
-// who belonged to the channel by then, and have neither sent nor read it. It has no effect unless
-// the period begins at [DB.Noticed], which becomes its end.
+// Pass queues the notices of a period in the wanted channels, and returns the channels that got
+// any. In each, it takes the newest undeleted message that is not about another one. Members get a
+// notice if they belonged to the channel by then, and have neither sent nor read that message. The
+// period must begin at [DB.Noticed], which moves to its end. Otherwise, Pass fails.
 func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bool) (queued []Queued, err error) {
 	const (
 		active = `SELECT channel FROM (
@@ -138,10 +139,10 @@ func (db *DB) WaitingNotices(ctx context.Context, channels []string) (list []Wai
 // A Notice says that a member has not read some messages.
 type Notice struct {
 	Membership
-	// Unread counts them. It is 0 if the member has read them since the pass, or has left.
+	// Unread counts the messages. It is 0 if the member has read them since the pass, or has left.
 	Unread int
-	// First and Last are the oldest and the newest of them. Notices share them. Either is nil if the
-	// claim had no room for it.
+	// First and Last are the oldest and the newest unread message. Several notices can point to the
+	// same one. Either is nil if it did not fit into [Claim.Bytes].
 	First, Last *message.Message
 	// Attempts counts the failures. Due is when the next attempt is, in Unix milliseconds.
 	Attempts int
@@ -151,13 +152,16 @@ type Notice struct {
 	firstMID, lastMID   string
 }
 
-// A Claim selects up to Each notices in each of some channels.
+// A Claim selects notices to send, with the same limit for each channel.
 type Claim struct {
-	// After has the channels, and the members after which to begin.
-	After   []Membership
-	Each    int
+	// After has the channels, each with the member after whom to begin.
+	After []Membership
+	// Each is the limit per channel.
+	Each int
+	// IsRetry selects the notices that have failed before, instead of the new ones.
 	IsRetry bool
-	// The notices must be due by Now. Other claims skip them until Until. Both are Unix milliseconds.
+	// Now is the latest due time to select. Until is when the claim expires, and other claims can
+	// take the notices again. Both are Unix milliseconds.
 	Now, Until int64
 	// MaxUnread is where counts stop. Bytes is roughly the limit for the messages.
 	MaxUnread, Bytes int
@@ -211,8 +215,8 @@ func (db *DB) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice, er
 	return list, err
 }
 
-// addMessages reads the messages of notices, until they have some bytes. The first notice always
-// gets its own.
+// addMessages reads the messages of notices, up to a limit in bytes for all payloads together. The
+// first notice always gets its messages.
 func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error {
 	const read = `SELECT ` + columns + `, payload FROM (
 			SELECT m.*, n, sum(octet_length(payload::text)) OVER (ROWS UNBOUNDED PRECEDING) used
@@ -224,7 +228,8 @@ func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error
 	for _, n := range list {
 		for _, mid := range [...]string{n.firstMID, n.lastMID} {
 			if _, isListed := found[mid]; mid != "" && !isListed {
-				mids, found[mid] = append(mids, mid), nil
+				mids = append(mids, mid)
+				found[mid] = nil
 			}
 		}
 	}
@@ -265,8 +270,11 @@ func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 		attempts                 []int
 	)
 	for _, n := range slices.Concat(done, again) {
-		channels, members = append(channels, n.Channel), append(members, n.Member)
-		until, due, attempts = append(until, n.until), append(due, millis(n.Due)), append(attempts, n.Attempts)
+		channels = append(channels, n.Channel)
+		members = append(members, n.Member)
+		until = append(until, n.until)
+		due = append(due, millis(n.Due))
+		attempts = append(attempts, n.Attempts)
 		claimedUntil = append(claimedUntil, n.claimedUntil)
 	}
 	args := []any{channels, members, until, due, attempts, len(done), claimedUntil}

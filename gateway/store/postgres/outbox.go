@@ -68,9 +68,10 @@ const outboxTables = `
 	REVOKE ALL ON FUNCTION starling.publish(text, text, anyelement, text) FROM PUBLIC;
 	COMMENT ON TABLE starling.outbox IS 'Messages that gateways are about to publish';`
 
-// outboxAnyCollation replaces the first function, which keeps its grants. Arguments bring their
-// collations along, and some of those refuse patterns. On another server, the numbers of
-// transactions and rows begin again, so a key can be taken.
+// outboxAnyCollation replaces the first starling.publish, which keeps its grants. It checks names
+// with the collation "C", because some collations of arguments refuse regular expressions. It also
+// repeats the INSERT if the primary key is taken: after a move to another server, the numbers of
+// transactions and rows begin again.
 const outboxAnyCollation = `
 	CREATE OR REPLACE FUNCTION starling.publish(channel text, type text, payload text, sender text DEFAULT NULL)
 	RETURNS text LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $function$
@@ -119,16 +120,16 @@ const (
 	// lockOutbox takes the lock that gateways of the first release hold for five seconds at a time.
 	lockOutbox = `SELECT pg_try_advisory_xact_lock(hashtextextended($1, 7236832785617907810)),
 		pg_current_snapshot()::text, concat(pg_postmaster_start_time(), current_database())`
-	// limitOutbox also fails if the database has become read-only, so that the gateway looks for
-	// another server.
+	// limitOutbox sets the largest payload that starling.publish accepts. It also fails if the
+	// database has become read-only, so that the gateway looks for another server.
 	limitOutbox = `UPDATE starling.format SET message_bytes = $1 WHERE message_bytes <> $1`
 	outboxRefs  = `SELECT xid, id, mid::text, pg_column_size(payload), hashtext(channel) FROM starling.outbox `
 	// newOutboxRows returns what has been committed since a snapshot.
 	newOutboxRows = outboxRefs + `WHERE xid >= pg_snapshot_xmax($2::text::pg_snapshot)
 		OR xid = ANY (ARRAY(SELECT pg_snapshot_xip($2::text::pg_snapshot))) ORDER BY id LIMIT $1`
-	// allOutboxRows begins with known rows, and then with those that are ahead of the sequence:
-	// logical replication has copied them from another server. With <> ALL, PostgreSQL 14 would
-	// compare each row with each known one.
+	// allOutboxRows returns the rows with a message ID in $2 first. Next come those whose id is
+	// ahead of the sequence: logical replication has copied them from another server. With <> ALL
+	// instead of NOT IN, PostgreSQL 14 would compare each row with each ID.
 	allOutboxRows = outboxRefs + `WHERE xid >= '0' ORDER BY mid::text NOT IN (SELECT unnest($2::text[])), id <= (
 			SELECT last_value FROM pg_sequences WHERE schemaname = $3 AND sequencename = 'outbox_id_seq'
 		), id LIMIT $1`
@@ -140,9 +141,10 @@ const (
 		(SELECT true FROM starling.messages m WHERE m.mid = d.mid) IS NOT NULL
 		FROM starling.outbox o, ` + givenOutboxRows + ` ORDER BY n`
 	deleteOutboxRows = `DELETE FROM starling.outbox o USING ` + givenOutboxRows
-	// moveOutboxRows also stores those with a position in $4 to $6, unless the archiver has. Each
-	// comes before the later rows of its channel: after a takeover, these can be stored with the
-	// times of the gateway before. $7 is the lowest boot.
+	// moveOutboxRows deletes rows, and stores those with a position in $4 to $6 as messages, unless
+	// the archiver has done so. $7 is the lowest boot. After a takeover, a later row of the channel
+	// may be stored with an earlier time. The moved row then gets that time and the lowest boot, so
+	// that it still comes first.
 	//nolint:dupword // NULLs repeat
 	moveOutboxRows = `WITH gone AS (` + deleteOutboxRows + `
 			RETURNING o.*, ($4::timestamptz[])[n] AS at, ($5::bigint[])[n] AS boot, ($6::bigint[])[n] AS number
@@ -165,10 +167,10 @@ const (
 )
 
 const (
-	// maxLook limits the rows that one look reads, and backlogSize is that of a [backlog].
+	// maxLook limits the rows that one look reads, and backlogSize is the size of a [backlog].
 	maxLook, backlogSize = 1_000_000, 100_000
-	// sweepEvery is the least time between two looks at all rows. Slow ones are rarer, by the
-	// factor sweepShare.
+	// sweepEvery is the least time between two looks at all rows. The pause grows by sweepShare
+	// times the duration of the look, up to a minute: one of 10 ms adds a second.
 	sweepEvery, sweepShare = 2 * time.Second, 100
 )
 
@@ -189,12 +191,12 @@ type OutboxRef struct {
 	N     int64
 	MID   string
 	Bytes int
-	// channel is a hash of its name.
+	// channel is a hash of the channel's name.
 	channel int32
 }
 
-// An Outbox has the rows of committed transactions. Its transactions take one round trip. Only
-// [Outbox.Delete] may be called concurrently with others.
+// An Outbox reads the rows that backends have committed. Each of its own transactions takes one
+// round trip. Only [Outbox.Delete] may be called concurrently with other methods.
 type Outbox struct {
 	*DB
 	// OnPoll gets the database's snapshot at each poll, also if another gateway has the lock.
@@ -205,7 +207,8 @@ type Outbox struct {
 	// OnRestart is called if the server may have crashed or was replaced. It can then reuse the
 	// numbers of lost transactions, so earlier snapshots are invalid. Optional.
 	OnRestart func()
-	// OnRead gets the rows that were read. It can wait for what must come first. Optional.
+	// OnRead gets the rows before [Outbox.Read] returns them. It may block, to let other work go
+	// first. Optional.
 	OnRead func(ctx context.Context, rows []OutboxRow) error
 
 	messageBytes int
@@ -213,23 +216,24 @@ type Outbox struct {
 	// seen is a snapshot from the last look, or empty. The next one only reads what has been committed
 	// since: neither deleted rows nor long transactions make it slow. It is only valid for one server.
 	seen, server string
-	// sweep is when to look at all rows again. Those from a dump or a replication can be older than
-	// any snapshot.
-	sweep time.Time
+	// nextSweep is when to look at all rows again. Those from a dump or a replication can be older
+	// than any snapshot.
+	nextSweep time.Time
 	// backlog has the rows that looks have read, but not returned.
 	backlog *backlog
 }
 
-// Outbox returns the outbox. messageBytes is the largest payload that starling.publish accepts once
-// it is read. known returns the IDs of the latest messages that any gateway has published from it.
+// Outbox returns the outbox. messageBytes becomes the largest payload that starling.publish
+// accepts, once this gateway reads the outbox. known returns the IDs of the latest messages that
+// any gateway has published from it.
 func (db *DB) Outbox(messageBytes int, known func() []string) *Outbox {
 	return &Outbox{DB: db, messageBytes: messageBytes, known: known, backlog: newBacklog(backlogSize)}
 }
 
-// Look returns the next rows that have been committed, in the order of the calls of
-// starling.publish, except that large numbers take turns: see [backlog.next]. Some can be repeated.
-// mine is false if another gateway reads the outbox. After that, an error or [Outbox.Rest], it
-// begins again with all rows, and the known ones first.
+// Look returns the next committed rows, in the order of the calls of starling.publish, except that
+// busy channels and transactions take turns: see [backlog.next]. Rows can be repeated. mine is
+// false if another gateway reads the outbox. After that, an error or [Outbox.Rest], Look begins
+// again with all rows, first those that were published already.
 func (o *Outbox) Look(ctx context.Context) (ids []OutboxRef, mine bool, err error) {
 	if o.backlog.isExhausted() {
 		o.seen = ""
@@ -246,17 +250,21 @@ func (o *Outbox) Look(ctx context.Context) (ids []OutboxRef, mine bool, err erro
 		return o.backlog.next(nil), true, nil
 	}
 	var id OutboxRef
-	into, add, found := []any{&id.XID, &id.N, &id.MID, &id.Bytes, &id.channel}, o.backlog.adder(), 0
-	each := func() { // if the look does not count, the next one begins with a new backlog
+	into := []any{&id.XID, &id.N, &id.MID, &id.Bytes, &id.channel}
+	add := o.backlog.adder()
+	found := 0
+	each := func() { // after an error or without the lock, the next look discards this backlog
 		add(id)
 		found++
 	}
-	list, server, begin := []statement{{newOutboxRows, []any{maxLook, o.seen}, into, each}}, o.server, time.Now()
-	if o.seen == "" || begin.After(o.sweep) && len(o.backlog.ids) == 0 {
+	list := []statement{{newOutboxRows, []any{maxLook, o.seen}, into, each}}
+	server := o.server
+	begin := time.Now()
+	if o.seen == "" || begin.After(o.nextSweep) && len(o.backlog.ids) == 0 {
 		list = []statement{
 			{sql: limitOutbox, args: []any{o.messageBytes}}, {allOutboxRows, []any{maxLook, known, o.cfg.Schema}, into, each},
 		}
-		defer func() { o.sweep = time.Now().Add(min(sweepEvery+sweepShare*time.Since(begin), time.Minute)) }()
+		defer func() { o.nextSweep = time.Now().Add(min(sweepEvery+sweepShare*time.Since(begin), time.Minute)) }()
 	}
 	snapshot, locked, err := o.locked(ctx, list...)
 	switch {
@@ -272,8 +280,8 @@ func (o *Outbox) Look(ctx context.Context) (ids []OutboxRef, mine bool, err erro
 	return o.backlog.next(known), true, nil
 }
 
-// Read returns those of the rows that are still there, in the same order. mine is that of
-// [Outbox.Look].
+// Read returns those of the rows that are still there, in the same order. mine is false if another
+// gateway reads the outbox.
 func (o *Outbox) Read(ctx context.Context, ids []OutboxRef) (rows []OutboxRow, mine bool, err error) {
 	var (
 		d OutboxRow
@@ -324,9 +332,9 @@ func (o *Outbox) Rest() {
 	o.pool.reset()
 }
 
-// Delete deletes rows that were published. Those in keep are moved to the table messages, unless
-// they are there. keep has their positions by MID. If a position only has a time, the message is
-// stored after all others of that millisecond.
+// Delete deletes rows that were published. Those with a position in the map, by MID, are moved to
+// the table messages, unless they are there. If a position only has a time, the message is stored
+// after all others of that millisecond.
 func (o *Outbox) Delete(ctx context.Context, ids []OutboxRef, keep map[string]message.Position) error {
 	const lowestBoot = 1
 	sql, args := deleteOutboxRows, refArgs(ids)
@@ -339,7 +347,8 @@ func (o *Outbox) Delete(ctx context.Context, ids []OutboxRef, keep map[string]me
 			}
 			all.add(p)
 		}
-		sql, args = moveOutboxRows, append(args, all.at, all.boot, all.number, boot(lowestBoot))
+		sql = moveOutboxRows
+		args = append(args, all.at, all.boot, all.number, boot(lowestBoot))
 	}
 	return o.outbox.use(ctx, "deleting from the outbox", func(c *conn) error {
 		return c.readCommitted(ctx, statement{sql: sql, args: args})

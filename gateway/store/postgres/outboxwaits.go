@@ -12,8 +12,9 @@ import (
 // An idRange has the lowest and the highest ID of some rows in the outbox, or 0 if there are none.
 type idRange struct{ first, last int64 }
 
-// newOutboxSearch returns what finds the outbox's rows by a column. That reads the whole table, so
-// all who wait share one statement: during a bulk publish, theirs would keep pages from being read.
+// newOutboxSearch returns a batcher that finds the outbox's rows by a column, such as sender. That
+// reads the whole table, so all callers share one statement. With one each, they would occupy the
+// connections for pages during a bulk publish.
 func (db *DB) newOutboxSearch(column string) *fair.Batcher[string, idRange] {
 	sql := `SELECT ` + column + `, min(id), max(id) FROM starling.outbox
 		WHERE (` + column + ` IN (SELECT unnest($1::text[]))) IS TRUE GROUP BY 1`
@@ -44,7 +45,7 @@ func (db *DB) AwaitOutbox(ctx context.Context, sender string) error {
 	return awaitOutbox(ctx, db.lookups.outboxSenders, sender)
 }
 
-// AwaitOutboxIn is like [DB.AwaitOutbox] for those of a channel.
+// AwaitOutboxIn is like [DB.AwaitOutbox], but waits for the rows of a channel.
 func (db *DB) AwaitOutboxIn(ctx context.Context, channel string) error {
 	return awaitOutbox(ctx, db.lookups.outboxChannels, channel)
 }
@@ -56,7 +57,7 @@ func awaitOutbox(ctx context.Context, search *fair.Batcher[string, idRange], nam
 		if err != nil {
 			return err
 		}
-		last = min(last, found[0].last)
+		last = min(last, found[0].last) // rows that were added since the call don't count
 		if last == 0 || found[0].first > last {
 			return nil
 		}

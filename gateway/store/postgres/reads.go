@@ -65,7 +65,9 @@ func (db *DB) SaveReads(ctx context.Context, list []Read) (further []Read, err e
 		p                    positions
 	)
 	for _, r := range list {
-		member, channel, mid = append(member, r.Member), append(channel, r.Channel), append(mid, r.MID)
+		member = append(member, r.Member)
+		channel = append(channel, r.Channel)
+		mid = append(mid, r.MID)
 		p.add(r.Position)
 	}
 	var r Read
@@ -77,13 +79,13 @@ func (db *DB) SaveReads(ctx context.Context, list []Read) (further []Read, err e
 	return further, err
 }
 
-// lookups let a crowd share the queries for its read positions and counts, and wait for its
+// lookups combine the queries of concurrent callers for read positions and counts, and queue their
 // changes of memberships.
 type lookups struct {
 	reads   *fair.Batcher[Membership, Read]
 	counts  *fair.Batcher[Range, Counted]
 	changes *fair.Batcher[changeRequest, attempt]
-	// These are for those who wait for the outbox.
+	// outboxSenders and outboxChannels serve [DB.AwaitOutbox] and [DB.AwaitOutboxIn].
 	outboxSenders, outboxChannels *fair.Batcher[string, idRange]
 }
 
@@ -100,13 +102,14 @@ func (db *DB) newLookups() lookups {
 	}
 }
 
-// lookUp asks a batcher on behalf of a member.
-func lookUp[Q, A any](ctx context.Context, b *fair.Batcher[Q, A], member string, questions []Q) ([]A, error) {
-	answers, errs := b.Do(ctx, member, questions)
-	switch err := cmp.Or(errs...); {
+// lookUp asks a batcher on behalf of an owner, which is a member or a channel. Owners take turns.
+func lookUp[Q, A any](ctx context.Context, b *fair.Batcher[Q, A], owner string, questions []Q) ([]A, error) {
+	answers, errs := b.Do(ctx, owner, questions)
+	err := cmp.Or(errs...)
+	switch {
 	case err == nil:
 		return answers, nil
-	case Reason(err) == ErrOther: // the context has ended
+	case Reason(err) == ErrOther: // such as the error of a context that has ended
 		return nil, explain(ctx, err)
 	default:
 		return nil, err
@@ -155,7 +158,8 @@ func (db *DB) CountFor(ctx context.Context, member string, ranges []Range) ([]Co
 type Range struct {
 	// Member is the one whose own messages do not count.
 	Member, Channel string
-	After, From     message.Position
+	// After is the older end of the range, and From the newer one, at which counting begins.
+	After, From message.Position
 	// Limit is where counting stops.
 	Limit int
 }
@@ -198,7 +202,8 @@ const countSQL = `SELECT counted, scanned, coalesce(newest_boot, 0), coalesce(ne
 	LATERAL (` + countRange + `) c`
 
 // Count returns the number of messages in each range that its member has not sent, and that are
-// neither deleted nor about another one. It only looks at the latest 1,000 of these.
+// neither deleted nor about another one. It only looks at the latest 1,000, including the member's
+// own.
 func (db *DB) Count(ctx context.Context, ranges []Range) (counts []Counted, err error) {
 	var (
 		member, channel []string
@@ -206,7 +211,9 @@ func (db *DB) Count(ctx context.Context, ranges []Range) (counts []Counted, err 
 		most            []int
 	)
 	for _, r := range ranges {
-		member, channel, most = append(member, r.Member), append(channel, r.Channel), append(most, max(0, r.Limit))
+		member = append(member, r.Member)
+		channel = append(channel, r.Channel)
+		most = append(most, max(0, r.Limit))
 		after.add(cmp.Or(r.After, message.Position{At: -never}))
 		from.add(cmp.Or(r.From, message.Position{At: never}))
 	}
