@@ -37,8 +37,12 @@ func TestURLsOfOtherDriversKeepTheirMeaning(t *testing.T) {
 		"app, db:5 encrypted": {
 			"postgres://db:5/app?ssl=1", "postgres://db:5/app?ssl=True", "jdbc:postgresql://db:5/app?ssl",
 			"postgres://db:5/app?ssl-mode=require", "postgres://db:5/app?ssl_mode=require",
+			"postgres://ann@db:5?ssl=require&dbname=app",
 		},
-		"app, db:5 verified": {"jdbc:postgresql://db:5/app?sslmode=verify-full&ssl=true"},
+		"app, db:5 verified": {
+			"jdbc:postgresql://db:5/app?sslmode=verify-full&ssl=true", "postgres://ann:a?b@db:5/app?ssl=verify-full",
+			"postgres://ann:a?b@db:5?ssl=verify-full&dbname=app", "postgres://db:5?ssl=verify-full&dbname=app&options=/",
+		},
 		"app, a:1 encrypted, b:2 encrypted": {
 			"postgresql+psycopg://ann@/app?host=a:1&host=b%3A2&sslmode=require", "Host=a:1,b:2;Database=app;SSL Mode=Require",
 		},

@@ -80,7 +80,7 @@ func normalize(text string) (string, error) {
 
 // fromURL converts a URL without its scheme.
 func fromURL(text string) (string, error) {
-	end := strings.IndexByte(text+"/", '/')
+	end := authorityEnd(text)
 	authority, rest := text[:end], text[end:]
 	if !afterHost.MatchString(rest) {
 		return "", invalidURL("special characters in the password and the database must be encoded as %XX")
@@ -110,6 +110,14 @@ func fromURL(text string) (string, error) {
 		params = slices.DeleteFunc(params, func(p string) bool { return strings.HasPrefix(p, "host=") })
 	}
 	return "postgres://" + authority + path + toQuery(params), nil
+}
+
+// authorityEnd returns the index after the host and port in a URL without its scheme. They end at
+// a / or, as in "ann:a?b@db?ssl=1", at the first ? that is not in the password.
+func authorityEnd(text string) int {
+	beforePath, _, _ := strings.Cut(text, "/")
+	host := strings.LastIndexByte(beforePath, '@') + 1
+	return host + strings.IndexByte(beforePath[host:]+"?", '?')
 }
 
 // anyTLS asks for TLS without saying how to verify the server.
