@@ -139,7 +139,11 @@ func (t *Table[V]) Send() (more bool) {
 			continue
 		}
 		if t.others.HasRoom(boot) {
-			_, isSent := t.others.Send(boot, kind, encode(list))
+			frame := encode(list)
+			if !p.isTold && len(list) > 0 {
+				frame = append(frame, tagCopy)
+			}
+			_, isSent := t.others.Send(boot, kind, frame)
 			if isSent {
 				p.sent = next
 				p.isTold = p.isTold || len(list) == 0
@@ -152,13 +156,13 @@ func (t *Table[V]) Send() (more bool) {
 
 // Receive implements [replica.State].
 func (t *Table[V]) Receive(from *roster.Gateway, _ link.Kind, body []byte) error {
-	list, err := parse[V](body)
+	list, isCopy, err := parse[V](body)
 	if err != nil {
 		return err
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.hasSentAll[from.Boot] = t.hasSentAll[from.Boot] || len(list) == 0
+	t.hasSentAll[from.Boot] = len(list) == 0 || t.hasSentAll[from.Boot] && !isCopy
 	for _, m := range list {
 		_, moved := t.merge(m, false)
 		if moved {
@@ -173,6 +177,10 @@ func (t *Table[V]) Receive(from *roster.Gateway, _ link.Kind, body []byte) error
 // first and the third mark have it, the frame ends with 'u', 0, 'u', 2.
 const tagUnchecked = 'u'
 
+// tagCopy ends each frame with marks before the empty one. After dropped frames, it tells the
+// receiver that all marks are being sent again: see [Table.isOverfull].
+const tagCopy = 'c'
+
 func encode[V Value[V]](list []Mark[V]) []byte {
 	b := binary.AppendUvarint(nil, uint64(len(list)))
 	for _, m := range list {
@@ -186,14 +194,19 @@ func encode[V Value[V]](list []Mark[V]) []byte {
 	return b
 }
 
-func parse[V Value[V]](body []byte) (list []Mark[V], err error) {
+func parse[V Value[V]](body []byte) (list []Mark[V], isCopy bool, err error) {
 	r := codec.NewReader(body)
 	for n := r.Count(); n > 0 && r.Err == nil; n-- {
 		m := Mark[V]{Key: Key{r.Text(), r.Text()}}
 		m.Value = m.Value.read(r)
 		list = append(list, m)
 	}
-	for r.Err == nil && len(r.Rest) > 0 && r.Byte() == tagUnchecked {
+	for r.Err == nil && len(r.Rest) > 0 {
+		tag := r.Byte()
+		if tag != tagUnchecked {
+			isCopy = tag == tagCopy
+			break
+		}
 		i := r.Uvarint()
 		if i < uint64(len(list)) {
 			if read, ok := any(&list[i].Value).(*Read); ok {
@@ -202,7 +215,7 @@ func parse[V Value[V]](body []byte) (list []Mark[V], err error) {
 		}
 	}
 	if r.Err != nil {
-		return nil, fmt.Errorf("reading marks: %w", r.Err)
+		return nil, false, fmt.Errorf("reading marks: %w", r.Err)
 	}
-	return list, nil
+	return list, isCopy, nil
 }

@@ -207,9 +207,9 @@ func (t *Table[V]) trim() {
 }
 
 // isOverfull reports whether the table must forget a mark. It allows twice the limit while another
-// gateway sends all of its marks, because a new gateway sends back what it has just copied. If this
-// table has forgotten the first mark since, that one would push out the second just before it
-// arrives, and so on, until the newest marks were gone.
+// gateway sends all of its marks, as after its start or a split. If this table has already
+// forgotten the first of them, that one would push out the second just before it arrives, and so
+// on, until the newest marks were gone.
 func (t *Table[V]) isOverfull() bool {
 	if t.bytes <= t.limit {
 		return false

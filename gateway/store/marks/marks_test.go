@@ -47,7 +47,7 @@ func (w *wiring) Send(to hub.Boot, kind link.Kind, body []byte) (uint64, bool) {
 		return 0, false
 	}
 	w.largest = max(w.largest, len(body))
-	list, _ := parse[Read](body)
+	list, _, _ := parse[Read](body)
 	for _, m := range list {
 		w.sent = append(w.sent, m.Name)
 	}
@@ -295,6 +295,27 @@ func TestAnOlderCopyPushesOutNoRecentMarks(t *testing.T) {
 	}
 }
 
+// After a split, the other side sends all of its marks again. This side has forgotten the oldest.
+func TestACopyAfterASplitPushesOutNoRecentMarks(t *testing.T) {
+	const perFrame = frameBytes / entryBytes
+	w := &wiring{tables: map[hub.Boot]*Table[Read]{1: New[Read](4*frameBytes, nil), 2: New[Read](4*frameBytes, nil)}}
+	a, b := w.tables[1], w.tables[2]
+	b.Connect(w)
+	for i := range 4 * perFrame {
+		b.Move(reads("before", fmt.Sprint(i), 1))
+	}
+	b.LinkChanged(gateway(1), replica.Linked)
+	w.send()
+	for i := range perFrame {
+		a.Move(reads("during", fmt.Sprint(i), 1))
+	}
+	b.LinkChanged(gateway(1), replica.Dropped)
+	w.send()
+	require.Len(t, a.Named("during"), perFrame)
+	require.True(t, a.InSync(gateway(2)))
+	require.LessOrEqual(t, a.bytes, a.limit)
+}
+
 func TestACopyWithoutAnEndIsLimited(t *testing.T) {
 	table := New[Read](10*(entryBytes+4), nil)
 	for channel := 'a'; channel <= 'z'; channel++ {
@@ -411,11 +432,11 @@ func TestIsFullSince(t *testing.T) {
 func FuzzParse(f *testing.F) {
 	f.Add(encode([]Mark[Read]{read("ann", "r", 5), read("bob", "", 0)}))
 	f.Fuzz(func(t *testing.T, body []byte) {
-		list, err := parse[Read](body)
+		list, _, err := parse[Read](body)
 		if err != nil {
 			return
 		}
-		again, err := parse[Read](encode(list))
+		again, _, err := parse[Read](encode(list))
 		require.NoError(t, err)
 		require.Equal(t, list, again)
 	})
