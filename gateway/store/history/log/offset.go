@@ -10,7 +10,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 )
 
-// MaxOffsetBytes limits the offsets that clients send. It is enough for 400 gateways.
+// MaxOffsetBytes limits the offsets that clients send. It is enough for over 300 gateways.
 const MaxOffsetBytes = 4096
 
 // An offset is a client's position in a channel. With the watermark 10:00 and a part {A, 9}, the
