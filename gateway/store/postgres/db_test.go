@@ -338,6 +338,7 @@ func testLostBatch(t *testing.T, s *store) {
 	second := s.write(t, postgres.Batch{After: first, Logs: []byte("2")})
 	third := s.write(t, postgres.Batch{After: first, Logs: []byte("3")}) // the answer to the second was lost
 	require.NotEqual(t, second, third)
+	require.Greater(t, second[:8], first[:8], "although the clock stands still")
 
 	s.sql("DELETE FROM $.progress WHERE n > 1") // like a failover to a replica that lacks the last second
 	b := postgres.Batch{After: third, Messages: messages("c", 2), Gaps: []postgres.Gap{{1, 2}}}

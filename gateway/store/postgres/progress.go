@@ -21,8 +21,12 @@ type Token [16]byte
 
 func (t Token) param() pgtype.UUID { return pgtype.UUID{Bytes: t, Valid: t != Token{}} }
 
-func (db *DB) newToken() (t Token) {
-	binary.BigEndian.PutUint64(t[:], uint64(db.cfg.Now().UnixMicro()))
+// newToken returns a token that is greater than the previous batch's, even if that was written by a
+// gateway whose clock is ahead. Gateways only keep the greatest token that they have heard of, and
+// with an earlier one, they would not notice the loss of the new batch.
+func (db *DB) newToken(previous Token) (t Token) {
+	micros := max(uint64(db.cfg.Now().UnixMicro()), binary.BigEndian.Uint64(previous[:])+1)
+	binary.BigEndian.PutUint64(t[:], micros)
 	_, _ = rand.Read(t[8:12]) // never fails
 	copy(t[12:], db.id[:])
 	return t

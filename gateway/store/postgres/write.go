@@ -150,7 +150,7 @@ func (db *DB) Write(ctx context.Context, b *Batch) (Token, error) {
 	db.expectBatch(b.After)
 	var token Token
 	err := db.writers.use(ctx, "writing to the archive", func(c *conn) error {
-		token = db.newToken()
+		token = db.newToken(b.After)
 		return c.write(ctx, b, token)
 	})
 	if err != nil {
