@@ -304,19 +304,19 @@ func (h *History) assembled(m *message.Message) *message.Message {
 
 // assembleOpen gives the open messages of a span their items, from its center outwards. Once the
 // messages so far fill the given bytes, it drops the rest. It reports whether any were open.
-func (h *History) assembleOpen(s *span, bytes int) (hasOpen bool) {
+func (h *History) assembleOpen(s *span, room int) (hasOpen bool) {
 	if !slices.ContainsFunc(s.messages, func(m message.Message) bool { return m.IsOpen() }) {
 		return false
 	}
 	center := min(max(s.center, 0), len(s.messages)-1)
 	first, last := center, center
 	for i := center; ; {
-		bytes -= h.assembled(&s.messages[i]).Size()
+		room -= h.assembled(&s.messages[i]).Size()
 		switch {
-		case bytes > 0 && first > 0 && (center-first <= last-center || last == len(s.messages)-1):
+		case room > 0 && first > 0 && (center-first <= last-center || last == len(s.messages)-1):
 			first--
 			i = first
-		case bytes > 0 && last < len(s.messages)-1:
+		case room > 0 && last < len(s.messages)-1:
 			last++
 			i = last
 		default:

@@ -95,13 +95,14 @@ func (c *conn) delete(ctx context.Context, list []message.Message, sender string
 		extra        [][]byte
 	)
 	for _, m := range fold(list) {
-		if m.IsDeleted() {
-			mid = append(mid, m.MID)
-			channel = append(channel, m.Channel)
-			rev = append(rev, int64(m.Change.Rev))
-			erases = append(erases, m.Change.Kind == message.Erase)
-			extra = append(extra, extraOf(m))
+		if !m.IsDeleted() {
+			continue
 		}
+		mid = append(mid, m.MID)
+		channel = append(channel, m.Channel)
+		rev = append(rev, int64(m.Change.Rev))
+		erases = append(erases, m.Change.Kind == message.Erase)
+		extra = append(extra, extraOf(m))
 	}
 	return c.exec(ctx, update, mid, channel, rev, erases, extra, sender)
 }
