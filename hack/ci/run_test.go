@@ -18,7 +18,7 @@ import (
 // The last parts in the background only end after the last one beside them.
 const fakeMake = `
 if [[ $1 =~ ^(e2e|test-python)$ ]] && [ -z "$JOB$CHANGED" ]; then
-  until grep -qsx test-compose "$HOME/targets"; do sleep 0.01; done
+  until grep -qsx test-examples "$HOME/targets"; do sleep 0.01; done
   sleep 0.1
 fi
 echo "$1" >>"$HOME/targets"
