@@ -17,7 +17,7 @@ import (
 // fakeMake records its targets, and fails the first time that it gets the one in $FAILS.
 // The last parts in the background only end after the last one beside them.
 const fakeMake = `
-if [[ $1 =~ ^(e2e|test-charts|test-compose)$ ]] && [ -z "$JOB$CHANGED" ]; then
+if [[ $1 =~ ^(e2e|test-python)$ ]] && [ -z "$JOB$CHANGED" ]; then
   until grep -qsx test-examples "$HOME/targets"; do sleep 0.01; done
   sleep 0.1
 fi
