@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -28,7 +29,7 @@ import (
 )
 
 func TestReadyOnceSynced(t *testing.T) {
-	WithFakeClock(t, func(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
 		draining := false
 		r := readiness{waiting: func() string { return "" }, draining: func() bool { return draining }}
 		ready := make(chan struct{})
@@ -50,7 +51,7 @@ func TestReadyOnceSynced(t *testing.T) {
 }
 
 func TestReadinessFallsBack(t *testing.T) {
-	WithFakeClock(t, func(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
 		r := readiness{waiting: func() string { return "gw-1 is not in step" }, draining: func() bool { return false }}
 		late := 0
 		go r.await(t.Context(), nil, slog.New(slog.DiscardHandler), func() { late++ })
@@ -75,7 +76,7 @@ func TestReadinessIsNotReachedByClosing(t *testing.T) {
 }
 
 func TestClosingWaitsForTasks(t *testing.T) {
-	WithFakeClock(t, func(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
 		var running tasks
 		ended := false
 		require.True(t, running.start(func() { time.Sleep(time.Hour); ended = true }))
@@ -275,4 +276,13 @@ func TestOneGatewayHidesNoMessageOfAnother(t *testing.T) {
 		require.ErrorIs(t, err, want)
 		require.Equal(t, []history.FoundMessage{{Boot: 7}}, found)
 	}
+}
+
+// withFakeClock is [synctest.Test] on one thread, for tests that are not parallel. On several, the
+// race detector can crash: https://github.com/golang/go/issues/78156.
+func withFakeClock(t *testing.T, test func(*testing.T)) {
+	t.Helper()
+	threads := runtime.GOMAXPROCS(1)
+	defer runtime.GOMAXPROCS(threads)
+	synctest.Test(t, test)
 }

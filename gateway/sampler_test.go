@@ -13,7 +13,7 @@ import (
 
 // Each step of the dashboard's history only counts what happened since the one before.
 func TestFigures(t *testing.T) {
-	WithFakeClock(t, func(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
 		cfg := DefaultConfig()
 		cfg.Auth.Type = settings.Anonymous
 		g, err := New(cfg, Options{})

@@ -112,9 +112,10 @@ func (stuckCluster) Start(context.Context, *hub.Hub) error { return nil }
 func (stuckCluster) Ready() <-chan struct{}                { return nil }
 func (stuckCluster) Close(ctx context.Context) error       { <-ctx.Done(); return ctx.Err() }
 
-// A gateway waits for the whole drain, but stops even if neither that nor leaving ever ends.
+// A gateway waits for the whole drain, but stops even if neither that nor leaving ever ends. A
+// slow task, such as a webhook that hangs, takes none of the time for leaving.
 func TestStoppingHasTimeLimits(t *testing.T) {
-	WithFakeClock(t, func(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
 		cfg := DefaultConfig()
 		cfg.Drain = settings.Drain{Deregister: "7s", Window: "20s", Close: "3s"}
 		stuck := func(ClusterHost) (Cluster, error) { return stuckCluster{}, nil }
@@ -123,9 +124,13 @@ func TestStoppingHasTimeLimits(t *testing.T) {
 		synctest.Wait()
 		neverRun := func(func()) bool { return true }
 		g.drainer = drain.New(drain.Options{Clients: drainClients{g}, Go: neverRun, Logger: g.logger})
+		g.tasks.start(func() {
+			<-g.ctx.Done()
+			time.Sleep(10 * time.Second)
+		})
 		begin := time.Now()
 		require.ErrorIs(t, g.stop(t.Context(), new(http.Server), new(http.Server)), context.DeadlineExceeded)
-		require.Equal(t, 30*time.Second+session.CloseTimeout+drainMargin+leaveTimeout, time.Since(begin))
+		require.Equal(t, 40*time.Second+session.CloseTimeout+drainMargin+leaveTimeout, time.Since(begin))
 	})
 }
 

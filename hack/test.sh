@@ -14,7 +14,7 @@ set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
 # The slowest packages come first, so that none of them runs alone at the end.
-PKG=${PKG:-./gateway ./cmd/starling ./controllers ./gateway/store/postgres ./gateway/store/history/... ./gateway/mesh ./...}
+PKG=${PKG:-./test/gateway ./cmd/starling ./controllers ./gateway/store/postgres ./gateway/store/history/... ./gateway/mesh ./...}
 results=""
 status=0
 
@@ -43,7 +43,7 @@ raceless='gateway/store/history/log$|gateway/edge/drain/rebalance$'
 
 # These run gateways in real time, with the race detector. They come last, one at a time and with all cores:
 # on a busy machine, gateways rightly report lost connections and expired leases.
-alone='/starling/(gateway|test/drain)$'
+alone='/starling/(gateway|test/gateway|test/drain)$'
 
 # "quick" leaves these out without the race detector.
 left_out='^$'

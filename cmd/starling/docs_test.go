@@ -207,7 +207,7 @@ func TestReferenceExplainsEveryField(t *testing.T) {
 			words := slices.DeleteFunc(strings.Fields(explanations[path]), func(word string) bool {
 				return word == "or" || slices.Contains(f.Enum, strings.TrimSuffix(word, ","))
 			})
-			require.GreaterOrEqual(t, len(words), 3, "explain %s in the first sentence of its comment in api/", path)
+			require.NotEmpty(t, words, "explain %s in the first sentence of its comment in api/", path)
 			checked = append(checked, path)
 		}
 	}

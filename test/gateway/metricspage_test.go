@@ -28,7 +28,7 @@ var update = flag.Bool("update", false, "write the metrics into docs/metrics.md 
 
 // TestMetricsPage keeps docs/metrics.md in step with the metrics of a gateway that uses everything.
 func TestMetricsPage(t *testing.T) {
-	const path, begin, end = "../docs/metrics.md", "-update -->\n", "<!-- end of metrics -->"
+	const path, begin, end = "../../docs/metrics.md", "-update -->\n", "<!-- end of metrics -->"
 	page, err := os.ReadFile(path)
 	require.NoError(t, err)
 	head, rest, found := strings.Cut(string(page), begin)
@@ -40,7 +40,7 @@ func TestMetricsPage(t *testing.T) {
 		require.NoError(t, os.WriteFile(path, []byte(want), 0o600))
 		return
 	}
-	require.Empty(t, cmp.Diff(string(page), want), "out of date: go test ./gateway -run TestMetricsPage -update")
+	require.Empty(t, cmp.Diff(string(page), want), "out of date: go test ./test/gateway -run TestMetricsPage -update")
 }
 
 // internals are the beginnings of metrics that only help those who know the code. Each group gets a
@@ -76,7 +76,7 @@ func metricsTable(t *testing.T) string {
 	registry.Describe(descs)
 	close(descs)
 	parts := regexp.MustCompile(`fqName: "(starling_\w+)", help: ("(?:[^"\\]|\\.)*").* variableLabels: \{([^}]*)\}`)
-	alerts, err := os.ReadFile("../charts/starling/monitoring/rules.yaml")
+	alerts, err := os.ReadFile("../../charts/starling/monitoring/rules.yaml")
 	require.NoError(t, err)
 	var rows []string
 	groups := map[string][]string{}

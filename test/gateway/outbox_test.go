@@ -199,7 +199,7 @@ func TestOutboxMovesToAnotherServer(t *testing.T) {
 // The page's statements work as printed, with the roles that it describes.
 func TestTransactionsPage(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../docs/transactions.md")
+	page, err := os.ReadFile("../../docs/transactions.md")
 	require.NoError(t, err)
 	recipes := regexp.MustCompile("(?s)```sql\n(.*?)```").FindAllStringSubmatch(string(page), -1)
 	require.Len(t, recipes, 3)

@@ -1,4 +1,4 @@
-package style
+package ci
 
 import (
 	"os"

@@ -27,7 +27,7 @@ func TestOffsetsOfManyGateways(t *testing.T) {
 		keepHistory(cfg, opts)
 		configure(cfg, "capacity.channelsPerConnection=200", "rateLimits.perAPIKey.requestsPerSecond=100000")
 		opts.Logger = slog.New(slog.DiscardHandler)
-		opts.NewCluster = gateway.NewPatientMesh
+		opts.NewCluster = newPatientMesh
 	})
 	var query string
 	var batch []string

@@ -9,7 +9,6 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -81,7 +80,7 @@ func TestEachHistoryRuleHasItsOwnLimits(t *testing.T) {
 }
 
 func TestStoredMessagesExpire(t *testing.T) {
-	gateway.WithFakeClock(t, func(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
 		g := embedded(t, set("history.rules=[{channels: [r], seconds: 60}]"))
 		_, err := g.Hub().Publish("r", "m", nil, hub.PublishOptions{})
 		require.NoError(t, err)

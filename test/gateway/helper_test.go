@@ -7,12 +7,15 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"net/url"
 	"os"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -20,6 +23,8 @@ import (
 
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/mesh"
+	"github.com/starling-realtime/starling/gateway/mesh/messages"
 	"github.com/starling-realtime/starling/internal/gatewaytest"
 	"github.com/starling-realtime/starling/internal/gatewaytest/raw"
 	"github.com/starling-realtime/starling/internal/manifest"
@@ -58,7 +63,7 @@ func serve(t *testing.T, edit func(*gateway.Config, *gateway.Options)) *server {
 	}))
 }
 
-// embedded starts a gateway without listeners, which also works in [gateway.WithFakeClock].
+// embedded starts a gateway without listeners, which also works in [withFakeClock].
 func embedded(t *testing.T, edits ...func(*gateway.Config, *gateway.Options)) *gateway.Gateway {
 	t.Helper()
 	cfg, opts := valid(), gateway.Options{}
@@ -239,4 +244,30 @@ func eventually(t *testing.T, condition func() bool, message string) {
 		require.Less(t, time.Since(begin), patience, message)
 		time.Sleep(pause)
 	}
+}
+
+// withFakeClock is [synctest.Test] on one thread, for tests that are not parallel. On several, the
+// race detector can crash: https://github.com/golang/go/issues/78156.
+func withFakeClock(t *testing.T, test func(*testing.T)) {
+	t.Helper()
+	threads := runtime.GOMAXPROCS(1)
+	defer runtime.GOMAXPROCS(threads)
+	synctest.Test(t, test)
+}
+
+// newPatientMesh is like [gateway.NewMesh], but never takes a slow gateway for one that has failed.
+// Many gateways in one process can be silent for seconds on a busy machine, which causes gaps.
+func newPatientMesh(host gateway.ClusterHost) (gateway.Cluster, error) {
+	c := host.Config
+	cfg := mesh.Config{
+		Local: messages.Local{Remember: host.Remember, ClientsLag: host.Lagging, AwaitClients: host.AwaitRoom},
+		Load:  host.Load, Answers: host.Answers, States: host.States,
+		Node: host.NodeName, Boot: host.Boot, Cluster: c.Cluster, Keys: host.Keys,
+		Bind: netip.MustParseAddrPort(c.MeshListen), Join: c.Join,
+		NodeGrace: c.Presence.NodeGrace.Duration(), DisconnectGrace: c.Presence.DisconnectGrace.Duration(),
+		PublishBudget: *c.Capacity.LinkQueueBytes, StateBudget: *c.Capacity.LinkQueueBytes,
+		Logger: host.Logger, Registerer: host.Registry,
+	}
+	cfg.Timing.Silence, cfg.Timing.Dial, cfg.Timing.Handshake = 5*time.Minute, time.Minute, time.Minute
+	return mesh.New(cfg)
 }

@@ -602,7 +602,8 @@ func TestARolloutCausesNoGapWhileAnEmailHangs(t *testing.T) {
 	r.add("chat:1", "bob")
 	leaving.store("chat:1", 1)
 	eventually(t, hangs.Load, "the notice")
-	require.NoError(t, leaving.StopAsOnSIGTERM())
+	require.NoError(t, leaving.Drain(t.Context(), "shutdown"))
+	require.NoError(t, leaving.Close(t.Context()))
 	for _, p := range staying.Status().Peers {
 		require.Equal(t, string(roster.Leaving), p.State)
 	}

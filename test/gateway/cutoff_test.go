@@ -40,7 +40,7 @@ func withDeaf(histories *[]*deafHistory) func(*gateway.Config, *gateway.Options)
 					host.States[i], *histories = deaf, append(*histories, deaf)
 				}
 			}
-			return gateway.NewPatientMesh(host)
+			return newPatientMesh(host)
 		}
 	}
 }

@@ -162,7 +162,7 @@ func TestRebalancingRestsWhileARolloutIsHeld(t *testing.T) {
 
 func TestRebalancingPolicies(t *testing.T) {
 	for _, policy := range []string{"Even", "Off"} {
-		gateway.WithFakeClock(t, func(t *testing.T) {
+		withFakeClock(t, func(t *testing.T) {
 			g := embedded(t, set("rebalance.policy="+policy))
 			time.Sleep(time.Minute) // without other gateways
 			require.Equal(t, policy, g.Status().Rebalance.Policy)

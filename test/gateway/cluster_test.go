@@ -116,7 +116,7 @@ func TestClientsAreRefusedBeforeReady(t *testing.T) {
 // A gateway that others refuse accepts no clients until that has been over for 30 seconds, because
 // the others may only be restarting.
 func TestRefusedGatewayIsNotReady(t *testing.T) {
-	gateway.WithFakeClock(t, func(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
 		cluster := &fakeCluster{ready: make(chan struct{})}
 		cluster.refused.Store(true)
 		g := embedded(t, cluster.use)
@@ -168,7 +168,7 @@ func TestNewFailsWithItsCluster(t *testing.T) {
 // Other gateways learn from its load and its certificate whether a gateway accepts clients.
 func TestReadinessIsAnnounced(t *testing.T) {
 	for _, synced := range []bool{false, true} {
-		gateway.WithFakeClock(t, func(t *testing.T) {
+		withFakeClock(t, func(t *testing.T) {
 			keys, err := keyring.New(keyring.Identity{Cluster: "default", Boot: 7}, keyring.Insecure("default"))
 			require.NoError(t, err)
 			cluster, want := &fakeCluster{ready: make(chan struct{})}, gateway.Load{Headroom: 20_000}

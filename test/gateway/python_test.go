@@ -20,7 +20,7 @@ func TestPythonClientRecovers(t *testing.T) {
 	t.Parallel()
 	python, err := exec.LookPath("python3")
 	require.NoError(t, err, "this test runs python3: install it")
-	const script = "../examples/python/follow.py"
+	const script = "../../examples/python/follow.py"
 	require.FileExists(t, script) // so that the test is repeated when the script changes
 
 	a, b := meshed(t, `history.rules=[{channels: ["r"]}]`)

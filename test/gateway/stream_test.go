@@ -126,7 +126,7 @@ func (e *eventStream) problem(status int, code protocol.ErrorCode) (detail strin
 	require.Equal(e.t, string(code), p.Code)
 	page, anchor, _ := strings.Cut(p.Type, "#")
 	require.Equal(e.t, "https://github.com/starling-realtime/starling/blob/main/docs/protocol.md", page)
-	text, err := os.ReadFile("../docs/protocol.md")
+	text, err := os.ReadFile("../../docs/protocol.md")
 	require.NoError(e.t, err)
 	require.Contains(e.t, string(text), "\n### "+anchor+"\n", "the type must link to a heading")
 	require.NotEqual(e.t, p.Code, p.Title, "must have a title")

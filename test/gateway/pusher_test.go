@@ -83,7 +83,7 @@ func TestPusherRequestsHaveTheLimitsOfTheAPI(t *testing.T) {
 }
 
 func TestCacheChannelsKeepOneEventForHalfAnHour(t *testing.T) {
-	gateway.WithFakeClock(t, func(t *testing.T) {
+	withFakeClock(t, func(t *testing.T) {
 		g := embedded(t, func(c *gateway.Config, _ *gateway.Options) {
 			configure(c, "pusher.apps=[{id: '1', key: k, secretRef: "+secretWith(t, c, "secret")+"}]")
 		})

@@ -309,7 +309,7 @@ func TestStandaloneGatewayWithADatabase(t *testing.T) {
 // The status shows failures, whether or not a rule keeps messages in the database.
 func TestStatusShowsAnUnusableDatabase(t *testing.T) {
 	for _, rules := range []string{"[{channels: [a], keep: 24h}, {channels: [b]}]", "[{channels: [a]}]"} {
-		gateway.WithFakeClock(t, func(t *testing.T) {
+		withFakeClock(t, func(t *testing.T) {
 			begin := time.Now()
 			g := embedded(t, keepIn(t, ""), set("history.rules="+rules))
 			time.Sleep(time.Minute)
