@@ -1,4 +1,4 @@
-// The sign-out of the client's README, as printed there, with a real gateway.
+// The sign-out of the manual, as printed there, with a real gateway.
 
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -8,8 +8,8 @@ import { Gateways, KEY, sign, withTokens } from '../../client/js/test/lib/gatewa
 import { launch, newPage, PATIENCE_MS, until } from './lib/browser.mjs';
 import { startSite } from './lib/client-site.mjs';
 
-const readme = readFileSync(new URL('../../client/js/README.md', import.meta.url), 'utf8');
-const [, printed] = /^### Sign out$.*?^```js\n(.*?)^```/ms.exec(readme);
+const guide = readFileSync(new URL('../../docs/javascript/sign-in.md', import.meta.url), 'utf8');
+const [, printed] = /^## Sign out$.*?^```js\n(.*?)^```/ms.exec(guide);
 let site, gateways, browser;
 
 before(async () => {

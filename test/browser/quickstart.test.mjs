@@ -176,9 +176,9 @@ for (const variants of [['Node', 'React'], [process.env.PYTHON ? 'Python' : 'Nod
   });
 }
 
-test("the React chat of the client's README loads older messages in place, with any line height and payload", async (t) => {
+test("the chat of the guide for React loads older messages in place, with any line height and payload", async (t) => {
   const folder = new URL('../../client/js/', import.meta.url).pathname;
-  const [, code, css] = readFileSync(`${folder}README.md`, 'utf8').match(/```jsx\n(import .*?)```.*?```css\n(.*?)```/s);
+  const [, code, css] = readFileSync(`${folder}../../docs/javascript/react.md`, 'utf8').match(/```jsx\n(import .*?)```.*?```css\n(.*?)```/s);
   const fake = await FakeGateway.start();
   t.after(() => fake.close());
   fake.answers.delete('history');

@@ -1,4 +1,4 @@
-// Hot reloading with the module that the client's README prints, in Chromium.
+// Hot reloading with the module that the manual prints, in Chromium.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -10,9 +10,9 @@ import { until } from "../../client/js/test/lib/until.mjs";
 import { createApp } from "./apps.mjs";
 
 const it = suite();
-const readme = readFileSync(new URL("../../client/js/README.md", import.meta.url), "utf8");
-const [, printed] = /hot reloading.*?^```ts\n(.*?)^```/ms.exec(readme);
-const [, store] = /^## In Svelte$.*?^```js\n(.*?)^```/ms.exec(readme);
+const guide = (name) => readFileSync(new URL(`../../docs/javascript/${name}`, import.meta.url), "utf8");
+const [, printed] = /hot reloading.*?^```ts\n(.*?)^```/ms.exec(guide("connect.md"));
+const [, store] = /^```js\n(.*?)^```/ms.exec(guide("svelte.md"));
 let browser;
 before(async () => { browser = await launch(); });
 after(() => browser?.close());

@@ -1,4 +1,4 @@
-// The stores that the client's README names.
+// The stores that the manual names.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -13,11 +13,11 @@ import { suite } from "../../client/js/test/lib/suite.mjs";
 import { until } from "../../client/js/test/lib/until.mjs";
 
 const it = suite();
-const readme = readFileSync(new URL("../../client/js/README.md", import.meta.url), "utf8");
+const guide = readFileSync(new URL("../../docs/javascript/svelte.md", import.meta.url), "utf8");
 
-/** Returns the README's function for Svelte, as printed there. A page has a document among its globals. */
+/** Returns the manual's function for Svelte, as printed there. A page has a document among its globals. */
 function svelteStore(globals) {
-  const [, code] = /^## In Svelte$.*?^export const messages = (.*?)^```/ms.exec(readme);
+  const [, code] = /^export const messages = (.*?)^```/ms.exec(guide);
   return runInNewContext(code, { hold, MessageList, readable, ...globals });
 }
 
