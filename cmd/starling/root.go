@@ -50,7 +50,7 @@ func newRoot(std streams) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "starling",
 		Short: "Realtime channels: presence, typing and publish over WebSocket",
-		Long: "Starling serves realtime channels over WebSocket, without a broker or database.\n" +
+		Long: "Starling serves chat, presence and live updates over WebSocket, and can keep messages in PostgreSQL.\n" +
 			"To try it, run: starling up",
 		Version:       currentVersion().String(),
 		SilenceUsage:  true,
