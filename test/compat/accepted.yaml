@@ -12,8 +12,10 @@
     "export declare function verify(*": *missing
     "Claims: channels?: *": also accepts channels by name
     "export type ClientErrorCode*": has another code, and new ones can follow
-    "export type UsedChannel<*": &room also has the field room
+    "export type UsedChannel<*": &room also has room, allowed and may
     "export type UsedMessages<*": *room
+    "export type UsedInbox<*": also has unread, mute and hide
+    "export type Seen = *": names the same type, now that a membership has a role
 ba286212:
   CustomResourceDefinition:
     "*.history.rules.items.keep.pattern: *": also accepts days

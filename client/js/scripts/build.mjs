@@ -10,7 +10,7 @@ import { build } from "esbuild";
 
 /** The minified bundles, and their largest sizes when gzipped. */
 const MINIFIED = {
-  "starling.min.js": { from: "index.ts", max: 11_000 },
+  "starling.min.js": { from: "index.ts", max: 11_200 },
   "starling-messages.min.js": { from: "messages.ts", max: 7_600 },
 };
 const root = new URL("../", import.meta.url);

@@ -31,6 +31,8 @@ export type WebhookEvent =
     member: string; mid: string; from?: string; message: Content;
     /** The number of unread messages up to this one, at most 100, and the oldest of them. */
     unread?: number; first?: { mid: string; from?: string; ts: number; message: Content };
+    /** The `data` of the membership, if any. */
+    data?: unknown;
   };
 
 export interface AccessCheck {
@@ -42,6 +44,18 @@ export interface AccessCheck {
 export interface MessageCheck extends AccessCheck, Content {
   /** The message that is edited. */
   mid?: string;
+  /** Its author, if it has one. */
+  from?: string;
+  /** false for a signal. */
+  store?: boolean;
+}
+
+/** A member wants to delete a message. */
+export interface DeletionCheck extends AccessCheck {
+  mid: string;
+  /** The message's type and author. Both are missing if the channel has forgotten it. */
+  type?: string;
+  from?: string;
 }
 
 export interface DataCheck extends AccessCheck {
@@ -56,6 +70,7 @@ export interface Checks {
   /** Returns what the member may do in the channel; an empty list for nothing. */
   access?: (check: AccessCheck) => readonly Action[] | Promise<readonly Action[]>;
   message?: (check: MessageCheck) => Verdict | Promise<Verdict>;
+  deletion?: (check: DeletionCheck) => Verdict | Promise<Verdict>;
   data?: (check: DataCheck) => Verdict | Promise<Verdict>;
 }
 
@@ -129,6 +144,7 @@ export function checkHandler(secret: string | undefined, answers: Checks, option
     }
     let verdict: Verdict;
     if (kind === "message" && answers.message) verdict = await answers.message(check as MessageCheck);
+    else if (kind === "deletion" && answers.deletion) verdict = await answers.deletion(check as DeletionCheck);
     else if (kind === "data" && answers.data) verdict = await answers.data(check as DataCheck);
     else throw invalid(`checkHandler has no function for checks of the kind "${kind}"`);
     if (typeof verdict === "boolean") return { accept: verdict };

@@ -16,7 +16,7 @@ export interface Claims {
   info?: object;
   /**
    * Permissions in addition to the rules. Strings and keys are patterns, so write names that come from users as
-   * `{ name }`. The default is everything except `edit`.
+   * `{ name }`. The default is everything except `edit` and `delete`.
    */
   channels?: readonly (string | ChannelGrant)[] | Record<string, readonly Action[]>;
   [claim: string]: unknown;

@@ -1,5 +1,7 @@
 // The requests and responses of the HTTP API. docs/http-api.md describes their fields.
 
+export type { Action } from "./types.js";
+
 /** An event that a backend publishes. */
 export interface Message {
   type: string;
@@ -149,7 +151,40 @@ export interface MemberInfo extends Gathered {
 
 export interface MembershipPage {
   /** `read` is the `mid` of the last message that the member has read, and `at` its `ts`. */
-  memberships: { member: string; read?: string; at?: number }[];
+  memberships: { member: string; role?: string; data?: unknown; muted?: boolean; read?: string; at?: number }[];
+  next?: string;
+}
+
+/** Omitted fields stay as they are. */
+export interface MembershipSettings {
+  /** Rules can grant actions by role. New members get "member" by default. */
+  role?: string;
+  /** Up to 2 KiB of JSON for this member's inbox entry and notices. null removes it. */
+  data?: unknown;
+  /** A muted room causes no notices, and is not in the total of unread messages. */
+  muted?: boolean;
+  /** If the member is new, earlier messages don't count as unread. */
+  caughtUp?: boolean;
+}
+
+/** A channel to which a member belongs. */
+export interface InboxEntry {
+  channel: string;
+  /** The number of unread messages, up to 100. */
+  unread: number;
+  /** The `mid` of the last message that the member has read. */
+  read?: string;
+  /** The time of `last` or of the membership, whichever is later, in milliseconds since 1970. */
+  ts: number;
+  last?: Omit<StoredMessage, "channel">;
+  data?: unknown;
+  muted?: boolean;
+}
+
+export interface InboxPage {
+  entries: InboxEntry[];
+  /** The sum of the counts of all rooms that are neither muted nor hidden, up to 1,000. */
+  unread: number;
   next?: string;
 }
 
@@ -158,6 +193,3 @@ export interface Unread {
   unread: Record<string, number>;
   read: Record<string, string>;
 }
-
-/** What a member may do in a channel. */
-export type Action = "join" | "publish" | "presence" | "typing" | "history" | "edit" | "stop";

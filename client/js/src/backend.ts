@@ -3,8 +3,8 @@
 
 import { BackendError, type BackendOptions, type Call, Http, invalid, path } from "./backend-http.js";
 import type {
-  Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, Gathered, HistoryPage, HistoryQuery, MemberInfo,
-  MemberPage, MembershipPage, Message, Opening, PageQuery, Piece, Published, Unread,
+  Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, Gathered, HistoryPage, HistoryQuery, InboxPage,
+  MemberInfo, MemberPage, MembershipPage, MembershipSettings, Message, Opening, PageQuery, Piece, Published, Unread,
 } from "./backend-types.js";
 import { INTERVAL_MS, Writer } from "./backend-writer.js";
 import { randomId } from "./platform.js";
@@ -94,6 +94,11 @@ export class Backend {
     return this.#change("POST", path`members/${member}/unread`, { channels });
   }
 
+  /** Returns a member's rooms, latest first, and the number of all unread messages, such as for a badge. */
+  async inbox(member: string, query?: PageQuery): Promise<InboxPage> {
+    return this.#get(path`members/${member}/inbox`, query);
+  }
+
   /** Marks a channel as read for a member, up to a message or else the newest one. */
   async markRead(member: string, channel: string, mid?: string): Promise<{ read?: string; partial?: boolean }> {
     return this.#change("POST", path`members/${member}/read`, { channel, mid });
@@ -111,11 +116,12 @@ export class Backend {
 
   /** Deletes all stored messages of a member, with as many requests as that takes. */
   async deleteMemberMessages(member: string): Promise<{ deleted: number }> {
-    for (let deleted = 0; ;) {
-      const part = await this.#change<{ deleted: number; more?: boolean }>("DELETE", path`members/${member}/messages`);
-      deleted += part.deleted;
-      if (!part.more) return { deleted };
-    }
+    return this.#deleteAll(path`members/${member}/messages`);
+  }
+
+  /** Deletes all stored messages of a channel, with as many requests as that takes. */
+  async deleteChannelMessages(channel: string): Promise<{ deleted: number }> {
+    return this.#deleteAll(path`channels/${channel}/messages`);
   }
 
   /** Lists the channels in which somebody is present. */
@@ -143,9 +149,16 @@ export class Backend {
     return this.#get(path`channels/${channel}/memberships`, query);
   }
 
-  /** Stores that a member belongs to a channel. */
+  /** Stores that a member belongs to a channel. An existing membership stays as it is. */
   async addMembership(channel: string, member: string): Promise<{ added: boolean; partial?: boolean }> {
     return this.#change("PUT", path`channels/${channel}/memberships/${member}`);
+  }
+
+  /** Changes a membership, and adds it if necessary. A new role applies without a reconnect. */
+  async setMembership(
+    channel: string, member: string, settings: MembershipSettings,
+  ): Promise<{ added: boolean; partial?: boolean }> {
+    return this.#change("PUT", path`channels/${channel}/memberships/${member}`, settings);
   }
 
   /** Deletes a membership, and with it the member's access. After `partial`, a gateway may not know yet. */
@@ -183,6 +196,14 @@ export class Backend {
 
   #keyed<T>(to: string, body: object, { idempotencyKey = randomId() }: Once = {}): Promise<T> {
     return this.#http.send({ method: "POST", path: to, body: JSON.stringify(body), idempotencyKey });
+  }
+
+  async #deleteAll(to: string): Promise<{ deleted: number }> {
+    for (let deleted = 0; ;) {
+      const part = await this.#change<{ deleted: number; more?: boolean }>("DELETE", to);
+      deleted += part.deleted;
+      if (!part.more) return { deleted };
+    }
   }
 
   /** Repeats a request until all gateways have applied it. */

@@ -10,10 +10,13 @@ import { Presence } from "./presence.js";
 import { NEEDS_NO_JOIN, type Request } from "./queue.js";
 import { Subscription } from "./subscription.js";
 import type {
-  ChannelEvents, ChannelState, Frame, HistoryOptions, JoinOptions, MembershipPage, OpenState, Page, PageOptions,
-  PresenceMode, Published, PublishedOf, PublishOptions,
+  Action, ChannelEvents, ChannelState, Frame, HistoryOptions, JoinOptions, MembershipChange, MembershipPage, OpenState,
+  Page, PageOptions, PresenceMode, Published, PublishedOf, PublishOptions,
 } from "./types.js";
 import { Typing } from "./typing.js";
+
+/** What a member may do if the gateway names nothing else. */
+const USUAL: readonly Action[] = ["join", "publish", "presence", "typing", "history", "stop"];
 
 /** Copies JSON data, because the program may modify its object. Throws if it is not JSON. */
 const copy = (data: unknown) => JSON.parse(JSON.stringify(data));
@@ -57,6 +60,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   #connector: Connector;
   #state: ChannelState = "left";
   #error: RefusedError | undefined;
+  #allowed: readonly Action[] = [];
   // The resolve and reject functions of pending joins.
   #joins: [() => void, (err: StarlingError) => void][] = [];
   #lostAt = 0;
@@ -102,6 +106,19 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   /** The reason for the state `refused`. */
   get error(): RefusedError | undefined {
     return this.#error;
+  }
+
+  /**
+   * What this member may do here: nothing until the channel is joined, and after it is left. It stays while
+   * there is no connection. Each change creates a new array, and emits `starling:allowed`.
+   */
+  get allowed(): readonly Action[] {
+    return this.#allowed;
+  }
+
+  /** Reports whether `allowed` has an action, so that a page can disable what a gateway would refuse. */
+  may(action: Action): boolean {
+    return this.#allowed.includes(action);
   }
 
   /**
@@ -224,6 +241,14 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     return this.#request("memberships", options);
   }
 
+  /**
+   * Mutes or hides this room for this member, on all devices. Rejects with `not_found` if the member does not
+   * belong to it. Otherwise like `edit`.
+   */
+  async updateMembership(change: MembershipChange): Promise<void> {
+    await this.#request("membership", change, { _slot: Object.keys(change).join() });
+  }
+
   /** Calls the listener when `state` changes. Returns a function that removes the listener. */
   onState(listener: (state: ChannelState) => void): () => void {
     return this.on("" as any, listener as any);
@@ -263,6 +288,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     this.#current = this.#last = subscription;
     this.presence._show(subscription._view);
     this.typing._show(subscription._view._typing);
+    this.#showAllowed();
     const joins = this.#joins.splice(0);
     if (!again) {
       const { gateway } = connection._welcome;
@@ -330,6 +356,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     this.#pieces._clear();
     this.typing._reset();
     this.presence._clear();
+    this.#showAllowed();
   }
 
   /** Handles an error that answers no request. @internal */
@@ -356,8 +383,11 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
       this._event(frame, connection === this.#connector._current);
     } else if (type === "gap") {
       this.#gap(subscription, payload);
-    } else if (type === "starling:seen") {
+    } else if (type === "starling:seen" || type === "starling:memberships") {
       this._emit(type, payload);
+    } else if (type === "starling:allowed") {
+      if (subscription._reply) subscription._reply.allow = payload.allow;
+      this.#showAllowed();
     } else {
       this.#present(subscription, type, payload);
     }
@@ -426,7 +456,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     if (type !== "starling:read" && this.#pieces._end(payload.mid)) this._isNew(ended);
     // Simultaneous edits at two gateways differ only in their payload, which is too large to remember.
     const id = `${this.#gaps} ${type} ${payload.mid} ${payload.rev} ${hashOf(payload.payload)}`;
-    if (this._isNew(id)) this._emit(type, payload);
+    if (this._isNew(id)) this._emit(type, type === "starling:deleted" ? { type: "", at: 0, ...payload } : payload);
   }
 
   #gap(subscription: Subscription, { gateway, offset }: { gateway: string; offset?: string }): void {
@@ -437,6 +467,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     subscription._offset = undefined;
     this.#join(subscription, true, (err) => {
       if (!err) this._mids.clear();
+      this.#showAllowed();
       if (!err?.temporary) report(!err);
     });
   }
@@ -446,6 +477,13 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     const view = subscription._view;
     this.presence._changed(view, view._apply(type, payload));
     if (subscription === this.#current) this.typing._show(view._typing);
+  }
+
+  #showAllowed(): void {
+    const allow = this.#last ? (this.#last._reply!.allow ?? USUAL) : [];
+    if (`${allow}` === `${this.#allowed}`) return;
+    this.#allowed = allow;
+    this._emit("starling:allowed", { allow });
   }
 
   #setState(state: ChannelState, error?: RefusedError): void {

@@ -1,6 +1,8 @@
 // What React's hooks and Vue's composables share.
 
 import type { Channel } from "./channel.js";
+import type { Inbox } from "./inbox.js";
+import type { Starling } from "./starling.js";
 import type { ChannelEvents, PresenceMode, Published, Status } from "./types.js";
 
 /** Event handlers by type, including `gap`, `join` and `error`. In React, each render may change them. */
@@ -56,6 +58,16 @@ export type ListAction = (typeof LIST_ACTIONS)[number];
 /** The methods that components get of an inbox, or of memberships. */
 export const PAGED_ACTIONS = ["loadMore", "reload"] as const;
 export type PagedAction = (typeof PAGED_ACTIONS)[number];
+
+export type InboxActions = Pick<Inbox, "mute" | "hide">;
+
+/** Returns functions that also work before a component has its inbox, and after it is gone, as a menu soon is. */
+export function inboxActions<E extends object>(client: Starling<E>, inbox: () => Inbox<E> | undefined): InboxActions {
+  return {
+    mute: (name, muted = true) => inbox()?.mute(name, muted) ?? client.channel(name).updateMembership({ muted }),
+    hide: (name, hidden = true) => inbox()?.hide(name, hidden) ?? client.channel(name).updateMembership({ hidden }),
+  };
+}
 
 /** The methods of a message list that must not be lost while the component has no list yet. */
 const WRITES = new Set(["send", "edit", "delete"]);

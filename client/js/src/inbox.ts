@@ -7,13 +7,15 @@
 import { changedBy, OpenRoom } from "./open-room.js";
 import { Paged } from "./paged.js";
 import type { Starling } from "./starling.js";
-import type { Frame, InboxEntry, PageOptions, Status } from "./types.js";
+import { Total } from "./total.js";
+import type { Frame, InboxEntry, MembershipChange, PageOptions, Status } from "./types.js";
 
 export type { InboxEntry };
 
 const LIMIT = 50;
 // The most entries that a request may ask for.
 const MAX_LIMIT = 100;
+const MAX_TOTAL = 1_000;
 
 export interface InboxListOptions {
   /** How many entries to load at once, up to 100. Default: 50. */
@@ -41,6 +43,8 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   #tails = new Map<string, { room: OpenRoom; isAnswered: boolean }>();
   /** The latest time of any frame. */
   #latest = 0;
+  /** Undefined until the program reads `unread`. */
+  #total: Total | undefined;
 
   constructor(client: Starling<E>, { limit = LIMIT, whileHidden }: InboxListOptions = {}) {
     super(limit, MAX_LIMIT, whileHidden);
@@ -53,12 +57,39 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
         for (const channel of channels ?? []) {
           if (!this.#applyTail(channel, since?.[channel])) this.#stale.add(channel);
         }
-        if (channels) this._run();
+        if (channels) this.#recount();
         else this.reload();
       }),
     );
     if (client.status.phase === "idle" || client.status.phase === "closed") client.connect();
     else this.#follow(client.status);
+  }
+
+  /**
+   * The number of unread messages in all rooms that are neither muted nor hidden, up to 1000, including rooms
+   * that are not loaded. If there are such rooms, the first use begins to request it. Until the answer, and with
+   * a gateway that is too old, only the loaded ones count.
+   */
+  get unread(): number {
+    if (!this.#total) {
+      this.#total = new Total(this.#client, (hasChanged) => {
+        if (hasChanged) this._changed();
+        this._run();
+      });
+      queueMicrotask(() => this._run()); // The caller may be rendering.
+    }
+    const total = this.more ? this.#total._value : undefined;
+    return total ?? Math.min(MAX_TOTAL, this.entries.reduce((sum, { unread, muted }) => sum + (muted ? 0 : unread), 0));
+  }
+
+  /** Mutes a room on all devices, or ends that. It causes no notices, and does not count for `unread`. */
+  mute(channel: string, muted = true): Promise<void> {
+    return this.#change(channel, { muted });
+  }
+
+  /** Hides a room on all devices until its next message, or shows it again. */
+  hide(channel: string, hidden = true): Promise<void> {
+    return this.#change(channel, { hidden });
   }
 
   /** @internal */
@@ -70,6 +101,7 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   async _page(options: PageOptions): Promise<[[string, InboxEntry<E>][], string | undefined]> {
     if (options.cursor === undefined) {
       for (const names of [this.#stale, this.#rooms, this.#missed, this.#tails]) names.clear();
+      this.#total?._retry();
     }
     const { channels, next } = await this.#client.inbox(options);
     this.#until = channels.at(-1)?.ts ?? this.#until;
@@ -103,12 +135,28 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   override _clear(): void {
     this.#rooms.clear();
     this.#tails.clear();
+    this.#total?._clear();
     super._clear();
   }
 
   /** @internal */
   override _update(): Promise<void> | undefined {
-    return this.#stale.size > 0 ? this.#refresh([...this.#stale].slice(0, MAX_LIMIT)) : undefined;
+    const request = this.#stale.size > 0 ? this.#refresh([...this.#stale].slice(0, MAX_LIMIT)) : undefined;
+    if (this.more) this.#total?._update();
+    else this.#total?._clear();
+    return request;
+  }
+
+  async #change(channel: string, change: MembershipChange): Promise<void> {
+    await this.#client.channel(channel).updateMembership(change);
+    // The gateway's event can take a second.
+    this.#stale.add(channel);
+    this.#recount();
+  }
+
+  #recount(): void {
+    if (this.#total) this.#total._isStale = true;
+    this._run();
   }
 
   async #refresh(names: string[]): Promise<void> {

@@ -19,6 +19,7 @@ export { Presence, type PresenceChange, type PresenceEvents } from "./presence.j
 export { Starling } from "./starling.js";
 export type { Dial, Target, Transport, WebSocketConstructor, WebSocketLike } from "./transport.js";
 export type {
+  Action,
   Appended,
   ChannelEvents,
   ChannelState,
@@ -36,6 +37,7 @@ export type {
   Joined,
   JoinOptions,
   Membership,
+  MembershipChange,
   MembershipPage,
   OpenPayload,
   OpenState,

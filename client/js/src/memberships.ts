@@ -16,31 +16,25 @@ const MAX_LIMIT = 1_000;
 
 /**
  * The members of a channel, present or not, sorted by id. It loads them whenever the channel is joined, and
- * follows what they read. New members appear when they join or read. Call `reload` to see other changes.
+ * after members or their roles have changed. It also follows what they read.
  */
 export class Memberships<E extends object = Record<string, unknown>> extends Paged<Membership> {
   #channel: Channel<E>;
   /** The furthest positions from events, by member. A page may be older. */
   #seen = new Map<string, Seen>();
-  /** The members who have joined or read. Each causes one reload at most: some need no membership. */
-  #noticed = new Set<string>();
-  /** Those of them that have not been looked for in the list yet. */
-  #unchecked: string[] = [];
 
   /** limit is how many members to load at once, up to 1000. Default: 100. */
   constructor(channel: Channel<E>, { limit = LIMIT }: { limit?: number } = {}) {
     super(limit, MAX_LIMIT);
     this.#channel = channel;
-    const reload = () => {
-      this.#noticed = new Set(channel.presence.members);
-      this.reload();
-    };
+    const reload = () => this.reload();
     this._ends.push(
       channel.client.on("reset", () => {
         this.#seen.clear();
         this._clear();
       }),
       channel.on("join", reload),
+      channel.on("starling:memberships", reload),
       channel.on("gap", ({ reason }) => {
         this.#seen.clear();
         if (reason === "lost") reload();
@@ -77,13 +71,7 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
   /** @internal */
   override _merged(entry: Membership): Membership {
     const seen = this.#seen.get(entry.member);
-    return seen && seen.at >= (entry.at ?? 0) ? seen : entry;
-  }
-
-  /** @internal */
-  override _update(): undefined {
-    // Not earlier, because a page that was on its way may have had them.
-    if (this.#unchecked.splice(0).some((member) => !this._loaded.has(member)) && !this.more) this.reload();
+    return seen && seen.at >= (entry.at ?? 0) ? { ...entry, ...seen } : entry;
   }
 
   #read({ member, read, at }: Seen): void {
@@ -95,10 +83,9 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
     this._changed();
   }
 
+  /** Gateways that are too old for roles announce no new members, who then appear when they join or read. */
   #notice(member: string): void {
-    if (!this._isReady() || this._loaded.has(member) || this.#noticed.has(member)) return;
-    this.#noticed.add(member);
-    this.#unchecked.push(member);
-    this._run();
+    const [first] = this._loaded.values();
+    if (first && !first.role && !this.more && !this._loaded.has(member)) this.reload();
   }
 }

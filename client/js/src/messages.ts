@@ -545,7 +545,8 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     const { mid, type, from, at, about } = event;
     if (about && this.loading && this.#query.related !== undefined) this.#miscounted.add(about);
     this.#change(mid, { payload: null, deleted: true });
-    if (this.#get(mid)) return;
+    // A message that the channel has forgotten has no type, and no place.
+    if (this.#get(mid) || !type) return;
     const [first] = this.#events.values();
     const isNewer = first ? at >= first.ts : !this.#more;
     if (this.#isRelated(event)) {

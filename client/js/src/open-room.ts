@@ -65,8 +65,10 @@ export class OpenRoom {
     return last !== undefined && (!this.#lacksCount || isCounted);
   }
 
-  /** Gives a tail the read position of an answer, unless an event has brought one. */
-  _learn({ read }: InboxEntry): void {
+  /** Gives a tail the membership of an answer, and its read position unless an event has brought one. */
+  _learn({ read, data, muted }: InboxEntry): void {
+    const { data: _data, muted: _muted, ...base } = this.#base;
+    this.#base = { ...base, ...(data !== undefined && { data }), ...(muted && { muted }) };
     if (read && !this.#read) this.#base = { ...this.#base, read };
   }
 

@@ -7,7 +7,7 @@ import { isHidden, onVisibility } from "./reading.js";
 import type { PageOptions } from "./types.js";
 
 export interface PagedEvents {
-  /** `entries`, `more`, `loading` or `error` may have changed. */
+  /** `entries`, `more`, `loading`, `error` or an inbox's `unread` may have changed. */
   change: void;
 }
 

@@ -13,7 +13,7 @@ const MAX_MS = 110_000;
 // The envelope around the payload, with type and id.
 const ENVELOPE_BYTES = 64;
 /** The types of requests that need a connection, but no join. */
-export const NEEDS_NO_JOIN = /edit|delete|stop|read|memberships/;
+export const NEEDS_NO_JOIN = /edit|delete|stop|read|membership/;
 /** The types of requests that need no order, and so never wait for a channel's messages. */
 const OVERTAKES = /history|unread|inbox|memberships|stop/;
 const READS = /history|unread|inbox|memberships/;

@@ -24,8 +24,8 @@ import {
 } from "react";
 import type { Channel } from "./channel.js";
 import {
-  type ChannelOptions, delegate, type Handlers, IDLE, LIST_ACTIONS, type ListAction, type Live, observe, type Opened,
-  owned, PAGED_ACTIONS, type PagedAction, type UsedPresence,
+  type ChannelOptions, delegate, type Handlers, IDLE, type InboxActions, inboxActions, LIST_ACTIONS, type ListAction,
+  type Live, observe, type Opened, owned, PAGED_ACTIONS, type PagedAction, type UsedPresence,
 } from "./components.js";
 import type { RefusedError } from "./errors.js";
 import { type Counts, followLatest, followUnread } from "./follow.js";
@@ -40,7 +40,9 @@ import { now } from "./platform.js";
 import { shared } from "./shared.js";
 import { holdInbox } from "./sharing.js";
 import type { Starling } from "./starling.js";
-import type { ChannelState, PresenceMode, Published, PublishedOf, PublishOptions, Sent, Status } from "./types.js";
+import type {
+  Action, ChannelState, PresenceMode, Published, PublishedOf, PublishOptions, Sent, Status,
+} from "./types.js";
 
 export type { ChannelHandle, ChannelOptions, Handlers, RoomHandle, UsedPresence };
 
@@ -81,6 +83,10 @@ export interface UsedChannel<E extends object> {
   state: ChannelState;
   /** The reason for the state `refused`. */
   error: RefusedError | undefined;
+  /** What this member may do in the channel: nothing until it is joined. */
+  allowed: readonly Action[];
+  /** Reports whether `allowed` has an action. It changes with `allowed`. */
+  may: (action: Action) => boolean;
   /**
    * The latest events from the channel's history and since then, oldest first, as edited and without
    * deleted ones and signals. They include this client's own only if it publishes with
@@ -104,19 +110,19 @@ export function useChannel<E extends object = Record<string, any>>(
   const [channel, enter] = useJoined<E>(name, presence);
   useHandlers(channel, on);
   const messages = useLatest(channel, history) as readonly PublishedOf<E>[];
-  const state = useChannelState(channel);
+  const joining = useJoining(channel);
   const publish = useCallback<UsedChannel<E>["publish"]>(
     (...args) => enter(channel)?.publish(...args) ?? Promise.reject(new Error("no channel: its name is null")),
     [channel],
   );
   const resets = useResets();
   const room = useMemo(() => channelHandle(channel, presence), [channel, presence, resets]);
-  return { channel, state, error: channel?.error, messages, room, publish };
+  return { ...joining, messages, room, publish };
 }
 
 /**
- * What a chat shows of a channel. The functions do not change between renders, and use the component's current
- * channel. After an `await`, that may be another one, so write with `room`.
+ * What a chat shows of a channel. The functions, except `may`, do not change between renders, and use the
+ * component's current channel. After an `await`, that may be another one, so write with `room`.
  */
 export interface UsedMessages<E extends object>
   extends Omit<UsedChannel<E>, "messages" | "publish">,
@@ -134,7 +140,7 @@ export function useMessages<E extends object = Record<string, any>>(
   { presence = "full", ...options }: ListOptions<E> & Pick<ChannelOptions<E>, "presence"> = {},
 ): UsedMessages<E> {
   const [channel, enter] = useJoined<E>(name, presence);
-  const state = useChannelState(channel);
+  const joining = useJoining(channel);
   // Programs create the options for each rendering.
   const json = JSON.stringify(options);
   const open = useCallback(() => channel && showList<E>(channel, JSON.parse(json)), [channel, json]);
@@ -142,11 +148,12 @@ export function useMessages<E extends object = Record<string, any>>(
   const [place, resets] = [placeOf(options), useResets()];
   const room = useMemo(() => componentHandle(channel, presence, place, own), [channel, presence, place, resets]);
   const { items = NOTHING, more = false, newer = false, loading = channel !== null, firstUnread } = list ?? {};
-  return { channel, state, error: channel?.error, items, more, newer, loading, firstUnread, room, ...actions };
+  return { ...joining, items, more, newer, loading, firstUnread, room, ...actions };
 }
 
 /** A member's rooms. The functions do not change between renders. */
-export type UsedInbox<E extends object> = Pick<Inbox<E>, "entries" | "more" | "loading" | "error" | PagedAction>;
+export type UsedInbox<E extends object> =
+  Pick<Inbox<E>, "entries" | "unread" | "more" | "loading" | "error" | PagedAction> & InboxActions;
 
 /**
  * Returns this member's rooms, with their last messages and unread counts, without joining them. Components with
@@ -157,9 +164,16 @@ export function useInbox<E extends object = Record<string, any>>(
 ): UsedInbox<E> {
   const client = useStarling<E>();
   const open = useCallback(() => holdInbox(client, { limit, whileHidden }), [client, limit, whileHidden]);
-  const [inbox, actions] = useLive(open, PAGED_ACTIONS, (live) => live.entries);
+  const [inbox, actions, own] = useLive(open, PAGED_ACTIONS, (live) => live.entries);
+  const changes = useMemo(() => inboxActions(client, own), [client]);
   const { entries = NOTHING, more = false, loading = true, error } = inbox ?? {};
-  return { entries, more, loading, error, ...actions };
+  return {
+    entries, more, loading, error, ...actions, ...changes,
+    // Only a component that reads it causes requests for it.
+    get unread() {
+      return inbox?.unread ?? 0;
+    },
+  };
 }
 
 /** A room's members. Only `seenBy` changes between renders. */
@@ -357,12 +371,21 @@ function useHandlers(source: { on(type: any, listener: any): () => void } | null
   }, [source, types]);
 }
 
-function useChannelState(channel: Channel<any> | null): ChannelState {
-  return useSyncExternalStore(
+function useJoining<E extends object>(
+  channel: Channel<E> | null,
+): Pick<UsedChannel<E>, "channel" | "state" | "error" | "allowed" | "may"> {
+  const state = useSyncExternalStore(
     useCallback((changed) => channel?.onState(changed) ?? nothing, [channel]),
     () => channel?.state ?? "left",
     () => "left" as const,
   );
+  const allowed = useSyncExternalStore<readonly Action[]>(
+    useCallback((changed) => channel?.on("starling:allowed", changed) ?? nothing, [channel]),
+    () => channel?.allowed ?? NOTHING,
+    () => NOTHING,
+  );
+  const may = useCallback((action: Action) => allowed.includes(action), [allowed]);
+  return { channel, state, error: channel?.error, allowed, may };
 }
 
 /**

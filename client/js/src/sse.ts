@@ -274,14 +274,18 @@ class Receiver {
     }
   }
 
-  #joined(stream: Stream, payload: { channel: string; partial?: boolean; recovered?: boolean }): void {
+  #joined(stream: Stream, payload: { channel: string; partial?: boolean; recovered?: boolean; allow?: unknown }): void {
     stream.joining.delete(payload.channel);
     const wanted = this.#wanted.get(payload.channel);
     if (wanted?.id !== undefined && stream.wanted.get(payload.channel)?.id === wanted.id) {
       this.#message(JSON.stringify({ type: "reply", id: wanted.id, payload }));
       wanted.id = wanted.limit = undefined;
-    } else if (payload.partial && !payload.recovered) {
-      this.#message(JSON.stringify({ type: "gap", payload: { channel: payload.channel, gateway: "*" } }));
+    } else {
+      const { channel, allow, partial, recovered } = payload;
+      // Permissions may have changed between the streams. A pending join learns them from its reply.
+      const allowed = { type: "starling:allowed", payload: { channel, allow } };
+      if (wanted?.id === undefined) this.#message(JSON.stringify(allowed));
+      if (partial && !recovered) this.#message(JSON.stringify({ type: "gap", payload: { channel, gateway: "*" } }));
     }
     if (stream.joining.size === 0) this.#replace(stream);
   }

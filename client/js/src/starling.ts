@@ -11,8 +11,8 @@ import type { ClientEvents, Direct, Frame, InboxOptions, InboxPage, Options, Sta
 const LEAVE_MS = 1_000;
 // How long a signal waits until it is known who is signed in.
 const SIGNAL_MS = 2_000;
-/** The types of requests about a message that the member has seen. The next member never takes them over. */
-const NAMES_MESSAGE = /^(edit|delete|stop|read)/;
+/** The types of requests about something that the member has seen. The next member never takes them over. */
+const IS_PERSONAL = /^(edit|delete|stop|read|membership)$/;
 
 /**
  * A Starling client. It connects when a channel is joined, or with `connect`, and uses one
@@ -174,7 +174,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     const asked = this.#question();
     const via = () => (asked > this.known ? undefined : request._via());
     const waitMs = request._once && via() !== request._via() ? SIGNAL_MS : 0;
-    const author = NAMES_MESSAGE.test(request._type) ? 0 : (request._progress?.author ?? asked);
+    const author = IS_PERSONAL.test(request._type) ? 0 : (request._progress?.author ?? asked);
     if (request._type === "publish" && !request._once) this.#connector._written(author > this.known);
     return this.#queue._add({ ...request, _via: via, _waitMs: waitMs, _author: author, _asked: asked }, payload);
   }

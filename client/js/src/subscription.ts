@@ -3,6 +3,7 @@
 import type { Connection } from "./connection.js";
 import type { RefusedError } from "./errors.js";
 import { View } from "./presence.js";
+import type { Action } from "./types.js";
 
 const RETRY_MS = 1_000;
 
@@ -11,8 +12,8 @@ type Answered = (err?: RefusedError) => void;
 export class Subscription {
   readonly _connection: Connection;
   readonly _view = new View();
-  /** The payload of the last reply to a join. Undefined until the channel is joined. */
-  _reply: { partial?: boolean; recovered?: boolean; offset?: string } | undefined;
+  /** The payload of the last reply to a join, with the latest `allow`. Undefined until the channel is joined. */
+  _reply: { partial?: boolean; recovered?: boolean; offset?: string; allow?: Action[] } | undefined;
   /** How many of the latest messages the join has requested, until the first may have arrived. */
   _limit: number | undefined;
   /** The position after the last event, if the channel has history and nothing is missing. */

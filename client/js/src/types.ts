@@ -9,6 +9,9 @@ export type PresenceMode = "full" | "count" | "none";
 /** Who does not receive an event: this client, all clients of its member, or nobody. */
 export type Except = "connection" | "member" | "none";
 
+/** What a member may do in a channel. `edit` and `delete` are about the messages of others. */
+export type Action = "join" | "publish" | "presence" | "typing" | "history" | "edit" | "stop" | "delete";
+
 /** The argument of `getToken`. */
 export interface TokenRequest {
   /**
@@ -149,6 +152,10 @@ export interface ChannelEvents {
   "starling:appended": Appended;
   "starling:read": Read;
   "starling:seen": Seen;
+  /** `allowed` has changed, which includes the first join, and leaving. */
+  "starling:allowed": { readonly allow: readonly Action[] };
+  /** Members were added or removed, or have another role. It comes at most once a second. */
+  "starling:memberships": { readonly channel: string };
 }
 
 /** A message has a new payload. */
@@ -185,7 +192,7 @@ export interface Appended {
 /** A message was deleted. */
 export interface Deleted {
   readonly mid: string;
-  /** The type, author and time of the deleted message. */
+  /** The type, author and time of the deleted message: "", undefined and 0 if the channel has forgotten it. */
   readonly type: string;
   readonly from?: string;
   readonly at: number;
@@ -201,15 +208,25 @@ export interface Read {
 }
 
 /** Another member has read the messages up to `read`, whose `ts` is `at`. */
-export type Seen = Required<Membership>;
+export type Seen = Required<Omit<Membership, "role">>;
 
 /** A member of a channel. The position needs `shareReads` in the channel's history rule. */
 export interface Membership {
   readonly member: string;
+  /** "member", unless your backend has set another. Undefined if the gateway is too old for roles. */
+  readonly role?: string;
   /** The mid of the last message that the member has read, if any. */
   readonly read?: string;
   /** The `ts` of that message. */
   readonly at?: number;
+}
+
+/** What members can change about their own membership. Omitted fields stay as they are. */
+export interface MembershipChange {
+  /** A muted room causes no notices, and is not in the total of unread messages. */
+  muted?: boolean;
+  /** A hidden room is not in the inbox until its next message. */
+  hidden?: boolean;
 }
 
 export interface PageOptions {
@@ -229,6 +246,10 @@ export interface MembershipPage {
 export interface InboxOptions extends PageOptions {
   /** Up to 100 channels to load instead of a page. The reply omits those without a membership. */
   channels?: string[];
+  /** Whether to include hidden rooms. Default: false. */
+  hidden?: boolean;
+  /** Whether to count all unread messages, which can take a second. With it, `channels` may be empty. */
+  total?: boolean;
 }
 
 /** A channel in which this member has a membership. */
@@ -242,11 +263,18 @@ export interface InboxEntry<E extends object = Record<string, any>> {
   readonly ts: number;
   /** The newest message that is neither deleted nor about another one, if any. */
   readonly last?: SentOf<E>;
+  /** What your backend has stored with this member's membership, if anything, such as the room's title. */
+  readonly data?: unknown;
+  readonly muted?: boolean;
+  /** Only in pages with the option `hidden`. */
+  readonly hidden?: boolean;
 }
 
 export interface InboxPage<E extends object = Record<string, any>> {
   /** The highest `ts` comes first. */
   readonly channels: InboxEntry<E>[];
+  /** With the option `total`: the sum of the counts of all rooms that are neither muted nor hidden, up to 1000. */
+  readonly unread?: number;
   /** The cursor of the next page, if there is one. */
   readonly next?: string;
 }

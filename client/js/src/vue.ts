@@ -11,8 +11,8 @@ import {
 } from "vue";
 import type { Channel } from "./channel.js";
 import {
-  type ChannelOptions, delegate, type Handlers, IDLE, LIST_ACTIONS, type ListAction, type Live, observe, type Opened,
-  owned, PAGED_ACTIONS, type PagedAction, type UsedPresence,
+  type ChannelOptions, delegate, type Handlers, IDLE, type InboxActions, inboxActions, LIST_ACTIONS, type ListAction,
+  type Live, observe, type Opened, owned, PAGED_ACTIONS, type PagedAction, type UsedPresence,
 } from "./components.js";
 import type { RefusedError } from "./errors.js";
 import { type Counts, followLatest, followUnread } from "./follow.js";
@@ -20,13 +20,13 @@ import {
   type ChannelHandle, channelHandle, componentHandle, placeOf, resetsOf, type RoomHandle, showList,
 } from "./handle.js";
 import { hold } from "./hold.js";
-import type { InboxListOptions } from "./inbox.js";
+import type { Inbox, InboxListOptions } from "./inbox.js";
 import { Memberships } from "./memberships.js";
 import type { ListOptions, MessageList } from "./messages.js";
 import type { Paged } from "./paged.js";
 import { holdInbox } from "./sharing.js";
 import type { Starling } from "./starling.js";
-import type { ChannelState, InboxEntry, Membership, PresenceMode, PublishedOf, Sent, Status } from "./types.js";
+import type { Action, ChannelState, InboxEntry, Membership, PresenceMode, PublishedOf, Sent, Status } from "./types.js";
 
 export type { ChannelHandle, ChannelOptions, Handlers, RoomHandle };
 
@@ -71,9 +71,14 @@ export interface Joining<E extends object> {
   state: ChannelState;
   /** The reason for the state `refused`. */
   error: RefusedError | undefined;
+  /** What this member may do in the channel: nothing until it is joined. */
+  allowed: readonly Action[];
 }
 
-export type UsedChannel<E extends object> = Pick<Channel<E>, "publish"> & Refs<Joining<E> & {
+/** `may` is reactive, like `allowed`. */
+type UsedJoining<E extends object> = Refs<Joining<E>> & Pick<Channel<E>, "may">;
+
+export type UsedChannel<E extends object> = Pick<Channel<E>, "publish"> & UsedJoining<E> & Refs<{
   /** The latest events, if the option `history` is set: oldest first, as edited, without deleted ones and signals. */
   messages: readonly PublishedOf<E>[];
   /** Its value publishes in one channel, even after a switch. Read it before an `await`. */
@@ -98,7 +103,7 @@ export function useChannel<E extends object = Untyped>(
 type ListState<E extends object> = Pick<MessageList<E>, "items" | "more" | "newer" | "loading" | "firstUnread">;
 
 /** What a chat shows of a channel. The functions use the current channel, so write with `room`. */
-export type UsedMessages<E extends object> = Pick<MessageList<E>, ListAction> & Refs<Joining<E> & ListState<E> & {
+export type UsedMessages<E extends object> = Pick<MessageList<E>, ListAction> & UsedJoining<E> & Refs<ListState<E> & {
   /** Its value writes in one channel and thread, even after a switch. Read it before an `await`. */
   room: RoomHandle<E>;
 }>;
@@ -109,7 +114,7 @@ export function useMessages<E extends object = Untyped>(
 ): UsedMessages<E> {
   const presence = () => toValue(options).presence ?? "full";
   const { enter, ...untyped } = useJoined(name, presence);
-  const joining = untyped as unknown as Refs<Joining<E>>;
+  const joining = untyped as unknown as UsedJoining<E>;
   const { channel } = joining;
   // A getter creates new options each time.
   const json = computed(() => JSON.stringify(toValue(options)));
@@ -131,7 +136,7 @@ export function useMessages<E extends object = Untyped>(
 type UsedPaged<T> = Refs<Pick<Paged<T>, "entries" | "more" | "loading" | "error">> & Pick<Paged<T>, PagedAction>;
 
 /** A member's rooms. */
-export type UsedInbox<E extends object> = UsedPaged<InboxEntry<E>>;
+export type UsedInbox<E extends object> = UsedPaged<InboxEntry<E>> & Refs<Pick<Inbox<E>, "unread">> & InboxActions;
 
 /**
  * Returns this member's rooms, with their last messages and unread counts, without joining them. Components with
@@ -139,7 +144,12 @@ export type UsedInbox<E extends object> = UsedPaged<InboxEntry<E>>;
  */
 export function useInbox<E extends object = Untyped>(options: InboxListOptions = {}): UsedInbox<E> {
   const client = useStarling<E>();
-  return usePaged(useLive(() => [], () => holdInbox(client, options)), () => true);
+  const inbox = useLive(() => [], () => holdInbox(client, options));
+  return {
+    ...usePaged(inbox, () => true),
+    unread: computed(() => inbox()?.unread ?? 0),
+    ...inboxActions(client, inbox),
+  };
 }
 
 /** A room's members. */
@@ -309,7 +319,7 @@ function usePaged<T>(live: () => Paged<T> | undefined, willOpen: () => boolean):
 /** Joins a channel. enter returns the current one for a call, and joins it if the watcher has not done so yet. */
 function useJoined(
   name: Name, presence: () => PresenceMode = () => "full",
-): Refs<Joining<Untyped>> & { enter: () => Channel | null } {
+): UsedJoining<Untyped> & { enter: () => Channel | null } {
   const client = useStarling();
   const channel = computed(() => {
     const current = toValue(name);
@@ -324,6 +334,10 @@ function useJoined(
     show(current?.state ?? "left");
     return current?.onState(show);
   });
+  const allowed = follow(() => [channel.value], NOTHING as readonly Action[], ([current], show) => {
+    show(current?.allowed ?? NOTHING);
+    return current?.on("starling:allowed", ({ allow }) => show(allow));
+  });
   let isDisposed = false;
   onScopeDispose(() => {
     isDisposed = true;
@@ -333,7 +347,7 @@ function useJoined(
     return channel.value;
   };
   const error = computed(() => (state.value === "refused" ? channel.value?.error : undefined));
-  return { channel, state, error, enter };
+  return { channel, state, error, allowed, may: (action) => allowed.value.includes(action), enter };
 }
 
 /** Adds handlers by event type, and returns a function that removes them. */

@@ -196,14 +196,15 @@ for (const [status, attempts] of [[403, 1], [500, 1], [429, 5], [503, 5]]) {
 
 test("a stream does not answer a join that was repeated after its request", async (t) => {
   const { streams, send, change, tick, got } = await joined(t);
+  const replies = async () => (await got()).filter((frame) => frame !== "starling:allowed");
   for (const [id, answer] of [[2, (stream) => stream.refuse(403)], [4, (stream) => stream.accept()]]) {
     const outdated = await change("join", id, { channel: "other" });
     send("join", id + 1, { channel: "other", presence: "none" });
     answer(outdated);
-    assert.deepEqual(await got(), []);
+    assert.deepEqual(await replies(), []);
     await tick(5);
     streams.at(-1).accept();
-    assert.deepEqual(await got(), [`reply ${id + 1}`]);
+    assert.deepEqual(await replies(), [`reply ${id + 1}`]);
   }
 });
 
@@ -248,7 +249,7 @@ test("events come from all streams, and presence from the newest one with a snap
   assert.deepEqual(await got(), ["presence:snapshot"]);
   assert.deepEqual(await passed(current), events);
   next.send("starling:joined", { channel: "room" });
-  assert.deepEqual(await passed(next), ["presence:join", ...events]);
+  assert.deepEqual(await passed(next), ["starling:allowed", "presence:join", ...events]);
   assert.deepEqual(await passed(current), events);
 });
 
