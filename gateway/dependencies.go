@@ -117,7 +117,7 @@ func (b *builder) watchTokens() {
 	b.dependencies.Add(dependency.Dependency{
 		Name: "auth.jwt", Reason: "ClientsRefused", Problem: "most new clients are refused", Optional: true,
 		Failure: b.tokenFailure, IsProven: b.tokens.Accepts,
-		NeedsProof: func() bool { return b.tokens.Doubt() != nil },
+		NeedsProof: func() bool { return b.tokens.Misconfiguration() != nil },
 	})
 	if b.cfg.Auth.JWT.JWKSURL == "" {
 		return
@@ -139,7 +139,7 @@ func (g *Gateway) tokenFailure() (since time.Time, err error) {
 	if refused := g.refusedClients(); refused != nil {
 		return since, errors.New(refused.Error)
 	}
-	if err := g.tokens.Doubt(); err != nil {
+	if err := g.tokens.Misconfiguration(); err != nil {
 		return since, dependency.Unsure(err)
 	}
 	return since, nil

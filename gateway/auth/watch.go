@@ -22,8 +22,8 @@ type Watch struct {
 	mu    sync.Mutex
 	slots [watchSlots]watchSlot
 	last  string
-	// doubt is why most tokens were refused. It stays until most are accepted.
-	doubt string
+	// misconfiguration is why most tokens were refused. It stays until most are accepted.
+	misconfiguration string
 	// lead rises with each accepted token and falls with each suspect one, between 0 and enough.
 	lead int
 	// suspect counts the suspect tokens before the first accepted one.
@@ -86,8 +86,8 @@ func (w *Watch) Authenticate(r *http.Request) (Identity, error) {
 // Renew implements [TokenVerifier].
 func (w *Watch) Renew(ctx context.Context, token string) (Identity, error) {
 	identity, err := w.verifier.Renew(ctx, token)
-	// Only clients that were accepted renew. With one of two keys wrong, they would end the doubt.
-	if err != nil || w.Doubt() == nil {
+	// Only clients that were accepted renew. With one of two keys wrong, they would clear the warning.
+	if err != nil || w.Misconfiguration() == nil {
 		w.note(token, err)
 	}
 	return identity, err
@@ -113,7 +113,7 @@ func (w *Watch) note(token string, err error) {
 		slot.accepted++
 		w.hasAccepted, w.lead = true, min(w.lead+1, enough)
 		if w.lead == enough {
-			w.doubt = ""
+			w.misconfiguration = ""
 		}
 		return
 	}
@@ -131,7 +131,7 @@ func (w *Watch) note(token string, err error) {
 		}
 	}
 	if !w.hasAccepted && w.suspect >= enough || w.refusals() != nil {
-		w.doubt, w.lead = refused.Message, 0
+		w.misconfiguration, w.lead = refused.Message, 0
 	}
 }
 
@@ -141,15 +141,15 @@ func isSuspect(refused *Error) bool {
 	return refused.Message != describe(jwt.ErrTokenExpired) && refused.Message != describe(jwt.ErrTokenMalformed)
 }
 
-// Doubt returns an error if the gateway's keys, issuer or audiences seem to be wrong: it has
-// refused its first tokens, or most in some minute, and has not accepted most since.
-func (w *Watch) Doubt() error {
+// Misconfiguration returns an error if the gateway's keys, issuer or audiences seem to be wrong: it
+// has refused its first tokens, or most in some minute, and has not accepted most since.
+func (w *Watch) Misconfiguration() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.doubt == "" {
+	if w.misconfiguration == "" {
 		return nil
 	}
-	return errors.New(w.doubt)
+	return errors.New(w.misconfiguration)
 }
 
 // Accepts reports whether the gateway has accepted most of its latest tokens. It is false until it

@@ -86,7 +86,7 @@ func TestOnlyAcceptedTokensEndTheDoubtInTheKeys(t *testing.T) {
 				}
 			}
 			now = now.Add(24 * time.Hour)
-			require.Equal(t, test.doubts, w.Doubt() != nil)
+			require.Equal(t, test.doubts, w.Misconfiguration() != nil)
 			require.Equal(t, test.accepted, w.Accepts())
 		})
 	}
@@ -102,7 +102,7 @@ func TestRenewalsOfTheClientsThatGotInDoNotEndTheDoubt(t *testing.T) {
 	for range 100 {
 		_, _ = w.Renew(t.Context(), "valid")
 	}
-	require.Error(t, w.Doubt())
+	require.Error(t, w.Misconfiguration())
 	require.False(t, w.Accepts())
 }
 
@@ -115,7 +115,7 @@ func TestOneClientWithAStaleTokenDoesNotOutvoteTheOthers(t *testing.T) {
 			now = now.Add(30 * time.Second)
 			_, _ = w.Authenticate(withToken("stale"))
 		}
-		require.NoError(t, w.Doubt())
+		require.NoError(t, w.Misconfiguration())
 		verifier.err = nil
 		_, _ = w.Authenticate(withToken("valid"))
 	}

@@ -88,7 +88,7 @@ type Config struct {
 type Tuning struct {
 	// Checkpoint is the time between two checkpoints on a link. Default 5 s.
 	Checkpoint time.Duration
-	// Watch is how often the state of each peer is checked while one is in doubt. Default 100 ms.
+	// Watch is how often the state of each peer is checked while one is suspected. Default 100 ms.
 	Watch time.Duration
 	// Rejoin is how often the Join addresses are resolved and tried. Retry applies instead until
 	// another gateway is found. Default 10 s and 500 ms.

@@ -12,10 +12,10 @@ import (
 // it is free.
 const statusAddress = "127.0.0.1:9090"
 
-// claim reports whether a TCP address is free, and keeps other clusters from claiming it until
+// reserve reports whether a TCP address is free, and keeps other clusters from reserving it until
 // release is called. Otherwise they could take it while this cluster's gateway starts or restarts.
 // The UDP port with the same number is the lock.
-func claim(address string) (release func(), ok bool) {
+func reserve(address string) (release func(), ok bool) {
 	lock, err := net.ListenPacket("udp", address)
 	if err != nil {
 		return func() {}, false

@@ -13,11 +13,11 @@ func TestOnlyOneClusterClaimsAnAddress(t *testing.T) {
 	free, err := freeport.PickForTest(1)
 	require.NoError(t, err)
 	isAvailable := func() bool {
-		release, ok := claim(free[0])
+		release, ok := reserve(free[0])
 		release()
 		return ok
 	}
-	release, ok := claim(free[0])
+	release, ok := reserve(free[0])
 	require.True(t, ok)
 	require.False(t, isAvailable(), "even before its gateway listens")
 	gateway, err := net.Listen("tcp", free[0])

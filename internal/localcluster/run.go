@@ -66,7 +66,7 @@ func Run(ctx context.Context, opts Options) (err error) {
 	defer func() { err = errors.Join(err, c.dir.remove()) }()
 
 	defer func() { err = errors.Join(err, c.closeLogs()) }()
-	release, hasStatusAddress := claim(statusAddress)
+	release, hasStatusAddress := reserve(statusAddress)
 	defer release()
 	if err := c.makeSlots(hasStatusAddress); err != nil {
 		return err

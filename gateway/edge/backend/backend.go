@@ -32,7 +32,7 @@ const (
 	askForget      ask.Kind[memberRequest, struct{}]              = "member.forget"
 	askEraseRest   ask.Kind[memberRequest, erasedReply]           = "member.erase"
 	askRecheck     ask.Kind[memberRequest, countReply]            = "member.recheck"
-	askClaim       ask.Kind[claim, rivals]                        = "opening.claim"
+	askLock        ask.Kind[lockRequest, lockReply]               = "opening.claim"
 )
 
 // askTimeout is how long to wait for the other gateways.
@@ -66,8 +66,8 @@ type Options struct {
 
 // A Backend implements [httpapi.Backend] across all gateways.
 type Backend struct {
-	opts   Options
-	claims claims
+	opts     Options
+	keyLocks keyLocks
 
 	mu        sync.Mutex
 	published map[string]*limits.Bucket // bytes published, by the API key's name
@@ -78,7 +78,7 @@ var _ httpapi.Backend = (*Backend)(nil)
 // New returns a backend and adds its handlers to opts.Answers.
 func New(opts Options) *Backend {
 	b := &Backend{opts: opts, published: make(map[string]*limits.Bucket)}
-	b.claims.byKey = make(map[[2]string][]claim)
+	b.keyLocks.byKey = make(map[[2]string][]lockRequest)
 	askConnections.Answer(opts.Answers, b.handleConnections)
 	askMember.Answer(opts.Answers, b.handleMember)
 	askDisconnect.Handle(opts.Answers, b.handleDisconnect)
@@ -88,7 +88,7 @@ func New(opts Options) *Backend {
 	askForget.Handle(opts.Answers, b.handleForget)
 	askEraseRest.Handle(opts.Answers, b.handleEraseRest)
 	askRecheck.Handle(opts.Answers, withChecks(b.handleRecheck))
-	askClaim.Answer(opts.Answers, b.handleClaim)
+	askLock.Answer(opts.Answers, b.handleLock)
 	return b
 }
 

@@ -21,7 +21,7 @@ const continuing = "after-"
 const rowTime = 2 * time.Second
 
 // An opening is a request for an open message with a key, which only one request may get. Most
-// gateways decide that with a claim. If exactly half of them answer, the others are no majority
+// gateways decide that with a lock. If exactly half of them answer, the others are no majority
 // either, so the table decides.
 type opening struct {
 	apiPublish
@@ -86,13 +86,13 @@ func (o *opening) admit(ctx context.Context) error {
 	if err := o.findKeys(); err != nil {
 		return err
 	}
-	if err := o.checkTable(ctx); err != nil { // before the claim, which only lasts for a moment
+	if err := o.checkTable(ctx); err != nil { // before the lock, which only lasts for a moment
 		return err
 	}
 	if o.isUnchecked && o.mayRepeatTools() {
 		return undecided("the database cannot confirm whether this answer was already continued")
 	}
-	heard, err := o.b.claim(ctx, o.Message, o.keys)
+	heard, err := o.b.lockKeys(ctx, o.Message, o.keys)
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func (o *opening) mayRepeatTools() bool {
 }
 
 // confirm asks the table whether an opening was the first with its key. An instance outside
-// the mesh takes no part in claims, so it also does that after a majority has answered.
+// the mesh takes no part in the lock, so it also does that after a majority has answered.
 func (o *opening) confirm(ctx context.Context, result *httpapi.Published) error {
 	waiting, cancel := context.WithTimeout(ctx, rowTime)
 	defer cancel()

@@ -61,7 +61,7 @@ func TestDatabase(t *testing.T) {
 		{"gap for lost commits", testLostMessagesCauseAGap},
 		{"lost commits within a page", testPagesLackNoLostEvents},
 		{"lost commits during a split", testCutOffGatewayWaitsForLostRows},
-		{"unknown lost commits during a split", testCutOffGatewayDoubtsTheTableAfterAnOutage},
+		{"unknown lost commits during a split", testCutOffGatewayRefusesReadsAfterAnOutage},
 		{"lost changes during a split", testCutOffGatewayBuildsOnNoOutdatedRow},
 		{"lost end during a split", testLargerSideWaitsForALostEnd},
 		{"end after an outage during a split", testWriterEndsItsAnswerAtOnceAfterAnOutage},

@@ -100,10 +100,10 @@ func (h *History) Peek(channel, mid string) (_ *message.Message, needsLookup boo
 		return nil, false
 	}
 	if o, isOpen := h.log.Opened(channel, mid, true); isOpen { // Find would read all its pieces
-		return nil, h.isDoubtful(&message.Message{Channel: channel, Position: o.Position})
+		return nil, h.mayBeStale(&message.Message{Channel: channel, Position: o.Position})
 	}
 	if m, found := h.log.Find(channel, mid); found {
-		return &m, h.mayBeInOutbox(&m) || h.isDoubtful(&m) || h.mayHaveCopiesElsewhere(&m)
+		return &m, h.mayBeInOutbox(&m) || h.mayBeStale(&m) || h.mayHaveCopiesElsewhere(&m)
 	}
 	return nil, true
 }
@@ -161,7 +161,7 @@ func (h *History) Change(
 		}
 	}
 	isUnconfirmed := target.mayLackCopies
-	if c.Kind == message.Edit && h.isDoubtful(m) {
+	if c.Kind == message.Edit && h.mayBeStale(m) {
 		err := h.applyRow(ctx, m)
 		if err != nil && h.archiver.IsShared() {
 			return ErrDatabase

@@ -18,7 +18,7 @@ import (
 //   - A retry or a second deletion adds nothing to the log, and a full memory may have evicted the
 //     first attempt before it was written.
 //   - An edit can lose against that of an instance outside the mesh, which nobody has noticed yet.
-//   - A changed message can have other IDs, which the memory no longer knows: see evicted.go.
+//   - A changed message can have other IDs, which the memory no longer knows: see copyids.go.
 
 // confirmations is the queue of the requests that wait for the table.
 type confirmations struct {

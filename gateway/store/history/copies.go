@@ -196,13 +196,13 @@ func (h *History) learnKeysOf(rows []message.Message) {
 	}
 }
 
-// distrust gives the subscribers of some channels a gap, because they have got a message twice: see
-// [archiver.Status.Doubled]. They then load the channel from the table, which has it once.
-func (h *History) distrust(channels []string) {
+// invalidate gives the subscribers of some channels a gap, because they have got a message twice:
+// see [archiver.Status.Doubled]. They then load the channel from the table, which has it once.
+func (h *History) invalidate(channels []string) {
 	if len(channels) > 0 {
 		h.cfg.Logger.Info("gap after a retry on another gateway", "channels", len(channels), "first", channels[0])
 	}
 	for _, channel := range channels {
-		(*host)(h).Gap(channel, func() bool { return h.log.Distrust(channel) })
+		(*host)(h).Gap(channel, func() bool { return h.log.Invalidate(channel) })
 	}
 }

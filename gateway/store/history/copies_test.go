@@ -865,7 +865,7 @@ func testRetryOfAListedRow(t *testing.T, server *postgrestest.Conn) {
 	require.Equal(t, "original", next.cache.First("ann", "r", "1"))
 }
 
-// A row can also be ahead of the memory while a gateway has no reason to doubt that.
+// A row can also be ahead of the memory while a gateway has no reason to suspect that.
 func testRetryOfARowThatIsAhead(t *testing.T, server *postgrestest.Conn) {
 	mesh := startMesh(t, server, 0, 3)
 	first, late := mesh[0], mesh[2]

@@ -19,7 +19,7 @@
 //     wait until a gateway publishes them.
 //   - An instance outside the mesh writes to the same tables, but its messages never reach this
 //     memory. An example is the old instance during a deployment without a mesh. While it runs, the
-//     archive is shared: see archiver/stranger.go.
+//     archive is shared: see archiver/overlap.go.
 //
 // # Where to read on
 //
@@ -27,11 +27,11 @@
 //
 //   - history.go stores publishes, and gateways.go exchanges them with the other gateways.
 //   - changes.go edits and deletes a message, and erase.go deletes all messages of a member.
-//     elsewhere.go finds those that only other gateways still have, and outbox.go waits for those
+//     peerlookup.go finds those that only other gateways still have, and outbox.go waits for those
 //     that none has yet.
-//   - open.go grows and ends open messages, lost.go ends abandoned ones, and ends.go reports the
+//   - open.go grows and ends open messages, leases.go ends abandoned ones, and ends.go reports the
 //     end that wins. turns.go keeps a turn of an AI chat from running twice.
-//   - copies.go applies a change to all copies in memory, and evicted.go to those that only the
+//   - copies.go applies a change to all copies in memory, and copyids.go to those that only the
 //     table knows. confirm.go checks edits and repeated requests against the table.
 //
 // Reading:
@@ -40,9 +40,9 @@
 //     counts.
 //   - pages.go chooses the memory or the table for a page, pager.go reads the page, and related.go
 //     adds the events about its messages, such as reactions.
-//   - table.go merges rows with the tail, and share.go lets concurrent requests share one read.
-//   - trust.go says when the memory may lack rows, and failover.go when the table may.
+//   - table.go merges rows with the tail, and coalesce.go lets concurrent requests share one read.
+//   - staleness.go says when the memory may lack rows, and failover.go when the table may.
 //
-// Besides, former.go keeps storing channels after a typo in the rules, rooms.go answers the
+// Besides, replacedrules.go keeps storing channels after a typo in the rules, rooms.go answers the
 // questions of package rooms, and metrics.go has the metrics.
 package history

@@ -204,7 +204,7 @@ func testCutOffGatewayWaitsForLostRows(t *testing.T, server *postgrestest.Conn) 
 	}, func(*peer) {})
 }
 
-func testCutOffGatewayDoubtsTheTableAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
+func testCutOffGatewayRefusesReadsAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
 	failOverDuringSplit(t, server,
 		func(alone *peer) { alone.isDown.Store(true) },
 		func(alone *peer) { alone.isDown.Store(false) })

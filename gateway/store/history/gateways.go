@@ -89,7 +89,7 @@ func (h *History) Receive(from *roster.Gateway, kind link.Kind, body []byte) err
 	case wire.KindArchived:
 		s, err := archiver.DecodeStatus(body)
 		if err == nil && h.log.HasKeptChannels() {
-			h.distrust(s.Doubled)
+			h.invalidate(s.Doubled)
 			h.archiver.Receive(from.Boot, s)
 		}
 		return err

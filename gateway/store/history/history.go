@@ -95,7 +95,7 @@ type History struct {
 	// replayed caches the messages that were replayed last.
 	replayed      replayCache
 	confirmations confirmations
-	pulse         pulse
+	pauses        pauseDetector
 	// isGivenUp is set once the other gateways treat this one as stopped.
 	isGivenUp atomic.Bool
 	// unstored is set by [History.Leave].
@@ -158,7 +158,7 @@ func New(cfg Config) *History {
 		h.archiver = archiver.New(archiver.Config{
 			Self: cfg.Boot, Log: h.log, Rules: cfg.Rules, DB: cfg.DB, Bytes: cfg.Bytes / loadShare,
 			Reads: h.reads, Deletions: h.deletions, Send: h.sendStatus, OnKeys: h.learnPastKeys,
-			OnUnseenChange: func() { h.touch("", false) }, OnOpenRows: h.endOrphans, OnDoubled: h.distrust,
+			OnUnseenChange: func() { h.touch("", false) }, OnOpenRows: h.endOrphans, OnDoubled: h.invalidate,
 			Compile: cfg.Compile, Logger: cfg.Logger, Registerer: cfg.Registerer,
 		})
 	}
@@ -194,7 +194,7 @@ func (h *History) Run(ctx context.Context) {
 	offsets := offsetRounds{sent: time.Now()}
 	for {
 		if h.others != nil {
-			h.pulse.beat(h.log)
+			h.pauses.beat(h.log)
 		}
 		h.log.Work()
 		if h.log.HasKeptChannels() {

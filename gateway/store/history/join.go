@@ -93,7 +93,7 @@ func (h *History) resume(ctx context.Context, channel, after string) *log.Replay
 
 func (h *History) tryResume(channel, after string) (*log.Replay, log.Result) {
 	switch {
-	case h.pulse.wasPaused():
+	case h.pauses.wasPaused():
 		return nil, log.Incomplete
 	case h.IsKept(channel) && h.archiver.IsShared():
 		return nil, log.Broken
@@ -144,7 +144,7 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 	case err == nil:
 		isComplete = r.useRows(slices.Clone(rows))
 		return isComplete && h.IsReplica()
-	case h.isApart(): // the others may have deleted some
+	case h.isIsolated(): // the others may have deleted some
 		r.recent = nil
 		return false
 	}
@@ -175,7 +175,7 @@ func (r *Replay) latestRows(ctx context.Context, key latestKey) ([]message.Messa
 func (r *Replay) useRows(rows []message.Message) (isComplete bool) {
 	h, index := r.history, indexOf(rows)
 	isUsed := make([]bool, len(rows))
-	mayLackErasures := h.isApart() || !h.log.HasAll()
+	mayLackErasures := h.isIsolated() || !h.log.HasAll()
 	var list []log.Replayed
 	for _, s := range r.recent {
 		m := s.Message()

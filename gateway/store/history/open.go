@@ -216,19 +216,19 @@ func (h *History) growRow(ctx context.Context, m *message.Message, a *Addition) 
 }
 
 // applyMissedEnd applies an end of an open message that this gateway has missed: that of a copy or,
-// if the memory is in doubt, that in the row. Otherwise, this gateway would add a second end, which
-// could replace one that was confirmed.
+// if the memory may be stale, that in the row. Otherwise, this gateway would add a second end,
+// which could replace one that was confirmed.
 func (h *History) applyMissedEnd(ctx context.Context, o log.Opened, a *Addition) error {
 	m := o.Message()
 	other, found := h.endedCopy(&m)
-	if !found && h.isDoubtful(&m) {
+	if !found && h.mayBeStale(&m) {
 		// A stop could replace a complete answer that a failover has just lost. Other ends are not
 		// refused for that, because their writer would give up, and the answer would end as lost.
 		mayBeLost := a.isStop() && h.mayLackRows()
 		err := h.tryRead(ctx, func(ctx context.Context) error {
 			return h.withRow(ctx, &m, func(row *message.Message) { other = *row })
 		})
-		if err != nil && h.isApart() || mayBeLost && other.Change.Kind == message.Original {
+		if err != nil && h.isIsolated() || mayBeLost && other.Change.Kind == message.Original {
 			return ErrDatabase
 		}
 	}

@@ -38,7 +38,7 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 	if !h.archiver.HasRoomForReads() {
 		return marks.Read{}, false, ErrDatabase
 	}
-	if m.Key != "" && (dedupe.IsOutboxID(m.MID) || h.isDoubtful(m)) { // its row may come later
+	if m.Key != "" && (dedupe.IsOutboxID(m.MID) || h.mayBeStale(m)) { // its row may come later
 		_ = h.tryRead(ctx, func(ctx context.Context) error {
 			row, err := h.atRowPosition(ctx, m)
 			if row.Compare(read.Position) > 0 || dedupe.IsOutboxID(m.MID) {
@@ -84,7 +84,7 @@ func (h *History) saveRead(ctx context.Context, member, channel string, read mar
 // mayBeBehind reports whether the table may have a further position for the member than the new
 // one, without the memory knowing of it.
 func (h *History) mayBeBehind(member, channel string, read marks.Read) bool {
-	return h.isApart() || !h.archiver.KnowsRead(member, channel) && !h.log.IsPastWritten(channel, read.Position)
+	return h.isIsolated() || !h.archiver.KnowsRead(member, channel) && !h.log.IsPastWritten(channel, read.Position)
 }
 
 // readMoved calls [Config.OnRead], unless the table may have a further position. The member's
@@ -110,7 +110,7 @@ func (h *History) MarkJustRead(member, channel, mid string) Saving {
 	if !found || time.Since(at) > justNow || at.Before(h.began) || dedupe.IsOutboxID(m.MID) {
 		return nil
 	}
-	if !h.log.IsInMemory(m.Position) || h.isDoubtful(&m) || !h.archiver.IsWorking() {
+	if !h.log.IsInMemory(m.Position) || h.mayBeStale(&m) || !h.archiver.IsWorking() {
 		return nil
 	}
 	moved := h.reads.Move(member, channel, marks.Read{MID: m.MID, Position: m.Position})

@@ -173,9 +173,9 @@ func testPausedGateway(t *testing.T, server *postgrestest.Conn) {
 	}
 	pass(10 * time.Second)
 	require.False(t, first.alter("secret", ""))
-	paused.pulse.mu.Lock()
-	paused.pulse.last = time.Now().Add(-10 * time.Second)
-	paused.pulse.mu.Unlock()
+	paused.pauses.mu.Lock()
+	paused.pauses.last = time.Now().Add(-10 * time.Second)
+	paused.pauses.mu.Unlock()
 	for range 2 {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		replay := paused.Resume(ctx, Resumption{Channel: "r", After: offset, Limit: 1})

@@ -29,7 +29,7 @@ func (h *History) RepeatsStoredTurn(ctx context.Context, channel, from string, k
 	if !h.IsKept(channel) {
 		return false, false
 	}
-	mayBeLost := len(keys) > 0 && h.mayLackRows() && h.isApart()
+	mayBeLost := len(keys) > 0 && h.mayLackRows() && h.isIsolated()
 	for _, key := range keys {
 		err := h.tryRead(ctx, func(ctx context.Context) error {
 			rows, err := h.cfg.DB.TurnsWithKey(ctx, channel, key)

@@ -24,7 +24,7 @@ import (
 const (
 	// timeout limits an operation of the archive, and retryPause is the time between two attempts.
 	timeout, retryPause = 5 * time.Second, 500 * time.Millisecond
-	// workPause is the time between two steps of a long chore.
+	// workPause is the time between two steps of a long maintenance task.
 	workPause = 100 * time.Millisecond
 	// checkEvery is the time between two checks whether the archive still has the last batch, and
 	// writeEvery the longest time between two batches.
@@ -65,11 +65,11 @@ type Config struct {
 // only applies deletions to those that were kept earlier. All methods are safe for concurrent use.
 type Archiver struct {
 	*State
-	cfg     Config
-	wake    chan struct{}
-	failure failure.Tracker
-	chores  chores
-	saves   saves
+	cfg         Config
+	wake        chan struct{}
+	failure     failure.Tracker
+	maintenance maintenance
+	saves       saves
 	// blocked has the latest error with a [postgres.Obstacle], and blockedAt its time.
 	blocked   failure.Tracker
 	blockedAt atomic.Pointer[time.Time]
@@ -99,8 +99,8 @@ type Failure struct {
 
 // New returns an archiver. It does nothing before [Archiver.Run].
 func New(cfg Config) *Archiver {
-	a := &Archiver{cfg: cfg, wake: make(chan struct{}, 1), chores: chores{turn: make(chan struct{}, 1)}}
-	a.chores.erased = make(map[string]time.Time)
+	a := &Archiver{cfg: cfg, wake: make(chan struct{}, 1), maintenance: maintenance{turn: make(chan struct{}, 1)}}
+	a.maintenance.erased = make(map[string]time.Time)
 	a.saves.wake = make(chan struct{}, 1)
 	a.pace = sleep.Pace{Every: shareEvery, AfterLarge: largeEvery}
 	a.failure.Messages = failure.Messages{
@@ -153,7 +153,7 @@ func (a *Archiver) Blocked() error { return a.blocked.Err() }
 func (a *Archiver) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
-	running.Go(func() { a.runChores(ctx) })
+	running.Go(func() { a.runMaintenance(ctx) })
 	if !a.cfg.Log.HasKeptChannels() {
 		return
 	}
@@ -243,9 +243,9 @@ func (a *Archiver) connect(ctx context.Context) error {
 	return nil
 }
 
-// check makes sure that the archive still has the last batch, and looks for a [stranger], about
-// once a second. Read positions and deletions have no tokens that would show their loss. So they
-// are saved again whenever another database server answers.
+// check makes sure that the archive still has the last batch, and looks for an [externalWriter],
+// about once a second. Read positions and deletions have no tokens that would show their loss. So
+// they are saved again whenever another database server answers.
 func (a *Archiver) check(ctx context.Context) error {
 	if time.Since(a.checked) < checkEvery-workPause || !a.IsArchiver() && !a.cfg.Log.IsCutOff() {
 		return nil
@@ -264,11 +264,11 @@ func (a *Archiver) check(ctx context.Context) error {
 	}
 	if checked.Server != a.server {
 		a.server = checked.Server
-		a.chores.mustRepeat.Store(true)
+		a.maintenance.mustRepeat.Store(true)
 	}
 	a.Examine(decodeOthers(checked.Others))
 	if a.IsShared() {
-		a.wrote = time.Time{} // a batch shows the stranger that this cluster runs
+		a.wrote = time.Time{} // a batch shows the external writer that this cluster runs
 	}
 	return nil
 }
@@ -312,7 +312,7 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 	}
 	a.wrote = begin
 	if len(b.Gaps) > 0 { // deletions may be among the missing entries
-		a.chores.mustRepeat.Store(true)
+		a.maintenance.mustRepeat.Store(true)
 	}
 	a.written.Add(float64(len(b.Messages)))
 	a.seconds.Observe(time.Since(begin).Seconds())
@@ -330,7 +330,7 @@ func (a *Archiver) rewind(ctx context.Context) error {
 	a.cfg.Logger.Warn("archive has lost messages, writing them again")
 	a.Rewind(has)
 	a.wrote = time.Time{}
-	a.chores.mustRepeat.Store(true)
+	a.maintenance.mustRepeat.Store(true)
 	return nil
 }
 
@@ -391,7 +391,7 @@ func (a *Archiver) Finish(ctx context.Context) {
 			a.failed(err)
 			a.Reached(false) // so that the next attempt prepares the database
 		}
-		hasUnwritten := a.cfg.Log.Backlog() > 0 || a.chores.failing.Load()
+		hasUnwritten := a.cfg.Log.Backlog() > 0 || a.maintenance.failing.Load()
 		if a.Reaches() || !hasUnwritten || !sleep.For(patience, workPause) { // Run may have failed, too
 			return
 		}

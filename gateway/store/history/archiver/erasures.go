@@ -26,7 +26,7 @@ func (a *Archiver) Forget(ctx context.Context, member string) error {
 // that was passed to [postgres.DB.NoteErasure].
 func (a *Archiver) WatchErasure(ctx context.Context, member string, until time.Time) error {
 	return a.inTurn(ctx, func() error {
-		erased := a.chores.erased
+		erased := a.maintenance.erased
 		erased[member] = until
 		if len(erased) > maxErased { // a failover loses the latest commits, so the oldest one goes
 			byTime := func(x, y string) int { return erased[x].Compare(erased[y]) }
@@ -42,7 +42,7 @@ func (a *Archiver) repeatLostErasures(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return a.inTurn(ctx, func() error {
-		erased := a.chores.erased
+		erased := a.maintenance.erased
 		maps.DeleteFunc(erased, func(_ string, until time.Time) bool { return time.Since(until) > erasedFor })
 		if len(erased) == 0 || !a.Reaches() {
 			return nil

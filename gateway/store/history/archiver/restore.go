@@ -73,11 +73,11 @@ func (a *Archiver) loadKeys(ctx context.Context) error {
 	return nil
 }
 
-// loadStrangersKeys learns the keys of the messages that a [stranger] has stored, if there are new
-// ones. After an error, the next call tries again, until those keys have expired.
-func (a *Archiver) loadStrangersKeys(ctx context.Context) error {
-	gap := a.lastStrangersGap()
-	if gap.Equal(a.chores.loadedGap) || time.Since(gap) > dedupe.TTL {
+// loadExternalKeys learns the keys of the messages that an [externalWriter] has stored, if there
+// are new ones. After an error, the next call tries again, until those keys have expired.
+func (a *Archiver) loadExternalKeys(ctx context.Context) error {
+	gap := a.lastOverlapGap()
+	if gap.Equal(a.maintenance.loadedGap) || time.Since(gap) > dedupe.TTL {
 		return nil
 	}
 	err := sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
@@ -85,7 +85,7 @@ func (a *Archiver) loadStrangersKeys(ctx context.Context) error {
 		return err
 	})
 	if err == nil {
-		a.chores.loadedGap = gap
+		a.maintenance.loadedGap = gap
 	}
 	return err
 }

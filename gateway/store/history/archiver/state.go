@@ -76,7 +76,7 @@ type State struct {
 	// zero. ownWritten is the number of its last written entry at that time.
 	stalled    time.Time
 	ownWritten uint64
-	stranger   stranger
+	external   externalWriter
 	// lastShared is when [State.IsShared] was last true.
 	lastShared time.Time
 	// gapSettles is when all writes from before the latest [log.Gap] have timed out, or zero. Until
@@ -195,7 +195,7 @@ func (s *State) Restore(p *Past) {
 	}
 	s.status.Token, s.loaded = p.Token, true
 	if writerMayStillRun {
-		s.stranger.suspected = s.cfg.Now()
+		s.external.suspected = s.cfg.Now()
 	}
 	s.announce()
 }
@@ -323,7 +323,7 @@ func (s *State) Work() {
 	if s.isShared() {
 		s.lastShared = s.cfg.Now()
 	}
-	s.handOverStranger()
+	s.handOverOverlap()
 	s.tell(nil)
 	if s.late && len(s.cfg.Log.Waiting("")) == 0 {
 		s.late = false

@@ -536,7 +536,7 @@ func TestReportOfARefusedRetryOutlivesItsLink(t *testing.T) {
 }
 
 // Gateway 3 starts, and discovery has only found 2 so far. The batches of 1 look like those of a
-// stranger then.
+// external writer then.
 func TestAStartingGatewayCausesNoGapForOneThatItHasNotFound(t *testing.T) {
 	c := newCluster(t)
 	writer, second := c.join(1), c.join(2)
@@ -560,7 +560,7 @@ func TestAStartingGatewayCausesNoGapForOneThatItHasNotFound(t *testing.T) {
 	c.pass(time.Second)
 	require.True(t, late.log.IsReplica())
 	assert.Equal(t, breaks, writer.log.Breaks(), "subscribers get a gap for each break")
-	assert.False(t, writer.IsShared(), "nobody resumes while a stranger runs")
+	assert.False(t, writer.IsShared(), "nobody resumes while an external writer runs")
 }
 
 // Gateway 4 is cut off, stores a message itself, and crashes. Its replacement has the lowest boot,

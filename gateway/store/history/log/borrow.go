@@ -9,11 +9,12 @@ import (
 )
 
 // If gateway C hangs, A may lack C's last messages, because they still wait for a batch at C. But B
-// has them if it has acknowledged them. So A doubts C, and asks B to lend what it has of C's log.
+// has them if it has acknowledged them. So A suspects C, and asks B to lend what it has of C's log.
 
 const (
-	// doubtFor is how long a gateway stays doubted. [Log.Borrow] asks for its log once in that time.
-	doubtFor = time.Second
+	// suspectFor is how long a gateway stays suspected. [Log.Borrow] asks for its log once in that
+	// time.
+	suspectFor = time.Second
 	// lendWait limits the wait for the answers to [Log.Borrow].
 	lendWait = 250 * time.Millisecond
 	// maxLent is the most entries that a gateway sends of a log whose gateway may still run. It is
@@ -28,8 +29,8 @@ func (l *Log) Borrow(late []hub.Boot) (isDone func() bool) {
 	defer l.mu.Unlock()
 	now, isNew := l.cfg.Now(), false
 	for _, boot := range late {
-		if o := l.others[boot]; o != nil && o.met && o.state < complete && !o.isDoubted(now) {
-			o.doubted, isNew = now, true
+		if o := l.others[boot]; o != nil && o.met && o.state < complete && !o.isSuspected(now) {
+			o.suspected, isNew = now, true
 		}
 	}
 	if isNew {
@@ -37,7 +38,7 @@ func (l *Log) Borrow(late []hub.Boot) (isDone func() bool) {
 		for _, p := range l.inState(live) {
 			p.owes = 1
 			if p.asking {
-				p.owes++ // the open question was sent before the doubt
+				p.owes++ // the open question was sent before the suspicion
 			}
 		}
 		l.cfg.Host.Wake()
@@ -97,7 +98,7 @@ func (g *gathering) isDone() bool {
 		return len(g.lacked) == 0
 	}
 	o := g.lacked[0]
-	o.doubted = l.cfg.Now()
+	o.suspected = l.cfg.Now()
 	if g.lenders == nil {
 		g.begin(o)
 	}
@@ -125,18 +126,18 @@ func (g *gathering) begin(o *gateway) {
 		switch {
 		case p == o || g.log.awaitsOurCopy(p):
 		case p.asking:
-			g.lenders[p] = p.answers + 2 // the open question was sent before the doubt
+			g.lenders[p] = p.answers + 2 // the open question was sent before the suspicion
 		default:
 			g.lenders[p] = p.answers + 1
 		}
 	}
 }
 
-func (o *gateway) isDoubted(now time.Time) bool { return now.Sub(o.doubted) < doubtFor }
+func (o *gateway) isSuspected(now time.Time) bool { return now.Sub(o.suspected) < suspectFor }
 
 // isLender reports whether [Log.Borrow] waits for the gateway.
 func (o *gateway) isLender(now time.Time) bool {
-	return o.owes > 0 && o.state == live && !o.isDoubted(now)
+	return o.owes > 0 && o.state == live && !o.isSuspected(now)
 }
 
 func (l *Log) askLenders(now time.Time) {

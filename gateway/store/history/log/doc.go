@@ -55,18 +55,18 @@
 //
 // # Where to read on
 //
-//   - log.go and contents.go store an entry. spread.go sends it, and answers.go answers its
+//   - log.go and memory.go store an entry. replicate.go sends it, and acks.go answers its
 //     publish.
-//   - limits.go removes entries, and forgotten.go says what remains known of them.
+//   - limits.go removes entries, and tombstones.go says what remains known of them.
 //   - rules.go selects the channels with history, and records lapses.
-//   - gateways.go tracks the state of each other gateway. start.go starts this one, and stopped.go
+//   - gateways.go tracks the state of each other gateway. start.go starts this one, and recovery.go
 //     closes the log of one that has stopped. breaks.go records breaks and resets.
 //   - inventory.go asks the other gateways what they have. feed.go and records.go copy logs to a
 //     gateway that lacks them, and borrow.go gets the last entries of one that hangs. frames.go
 //     encodes what they send.
 //   - retries.go keeps a gateway from showing a retried message twice.
-//   - offset.go, clock.go and replay.go let clients resume. packed.go puts the offsets of many
-//     channels into one text.
+//   - offset.go, clock.go and replay.go let clients resume. packedoffsets.go puts the offsets of
+//     many channels into one text.
 //   - read.go finds and lists the messages in memory.
 //   - changes.go applies edits and deletions, and open.go collects the pieces of open messages.
 //   - archive.go hands out what the archive lacks. table.go says when readers must use the archive

@@ -10,16 +10,16 @@ import (
 type Safeguard = safeguard
 
 const (
-	GuardAck       = guardAck
-	GuardEverybody = guardEverybody
-	GuardTwo       = guardTwo
-	GuardBreaks    = guardBreaks
-	GuardMajority  = guardMajority
-	GuardReplica   = guardReplica
-	GuardStranger  = guardStranger
-	GuardReported  = guardReported
-	GuardWait      = guardWait
-	GuardRival     = guardRival
+	GuardAck        = guardAck
+	GuardEverybody  = guardEverybody
+	GuardTwo        = guardTwo
+	GuardBreaks     = guardBreaks
+	GuardMajority   = guardMajority
+	GuardReplica    = guardReplica
+	GuardUnreached  = guardUnreached
+	GuardReported   = guardReported
+	GuardWait       = guardWait
+	GuardSplitBrain = guardSplitBrain
 )
 
 // NewWithout returns a log that leaves out a part of the protocol.

@@ -8,9 +8,9 @@ import (
 
 // This file sends another gateway the entries that it lacks. records.go receives them.
 //
-// Normally, each new entry is queued for all gateways as it is accepted: see spread.go. That stops
-// while a gateway is behind, because it is new, its link has dropped frames, or its queue was full.
-// If B is behind, A brings it up to date like this:
+// Normally, each new entry is queued for all gateways as it is accepted: see replicate.go. That
+// stops while a gateway is behind, because it is new, its link has dropped frames, or its queue was
+// full. If B is behind, A brings it up to date like this:
 //
 //  1. B asks with an [Inventory]: "I have your log up to 5, and that of C up to 7."
 //  2. A lists what B lacks, as a backlog for each log. A sends its own log, and those of stopped

@@ -69,8 +69,8 @@ type gateway struct {
 	askPause time.Duration
 	// answers counts B's answers, and owes says how many more [Log.Borrow] waits for.
 	answers, owes int
-	// doubted is when this gateway last asked the others for B's log, because B did not answer.
-	doubted time.Time
+	// suspected is when this gateway last asked the others for B's log, because B did not answer.
+	suspected time.Time
 	// ignored has the logs that are skipped in the rest of B's current answer: see [gateway.ignore].
 	ignored map[hub.Boot]bool
 
@@ -146,7 +146,7 @@ func (l *Log) Meet(boot hub.Boot) {
 	defer l.unlockAndConfirm()
 	o := l.gateway(boot)
 	o.isDiscovered = true
-	if o.state == unknown && l.cfg.without != guardStranger {
+	if o.state == unknown && l.cfg.without != guardUnreached {
 		l.setState(o, silent)
 	}
 }

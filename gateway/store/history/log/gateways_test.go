@@ -294,8 +294,8 @@ func TestSyncIgnoresEarlierWatermarks(t *testing.T) {
 	require.Equal(t, 1, a.Stats().Messages)
 }
 
-// The batch of a stranger also lists earlier strangers, which only older gateways care about. Once
-// one gateway has recorded the loss, none finds another.
+// The batch of an external writer also lists earlier ones, which only older gateways care
+// about. Once one gateway has recorded the loss, none finds another.
 func TestGatewaysOfAnyAgeAgreeOnWhatIsMissed(t *testing.T) {
 	c := newCluster(t, 1)
 	old := c.nodes[0]
@@ -396,10 +396,10 @@ func TestNewGatewaysMakeNoMajorityAtOnce(t *testing.T) {
 
 // A client comes from the other side of a split. It would get its messages again when that heals.
 func TestOffsetOfAGatewayThatWasNeverReached(t *testing.T) {
-	const stranger hub.Boot = 4
+	const unreached hub.Boot = 4
 	s := newTestStore(t)
-	s.Silent(stranger)
-	offset := s.end("a", s.now, 0, []part{{id: uint32(stranger), number: 1}})
+	s.Silent(unreached)
+	offset := s.end("a", s.now, 0, []part{{id: uint32(unreached), number: 1}})
 	require.Equal(t, Incomplete, s.result("a", offset.encode()))
 }
 

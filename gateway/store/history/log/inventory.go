@@ -89,7 +89,7 @@ func (l *Log) ask(o *gateway) {
 	h := l.inventory()
 	h.Asks = true
 	for i, p := range l.list {
-		if p.state == live && p.isDoubted(now) { // so that o lends its log
+		if p.state == live && p.isSuspected(now) { // so that o lends its log
 			h.Logs[i+1].State = silent
 		}
 	}
@@ -136,7 +136,7 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 		case l.self.boot:
 			if x.State >= incomplete {
 				l.giveUp()
-				l.breakIfRival(h)
+				l.detectSplitBrain(h)
 				return true
 			}
 			p.acked = max(p.acked, x.Has)
@@ -201,12 +201,12 @@ func (l *Log) giveUp() {
 	l.givenUp = true
 }
 
-// breakIfRival records a break if both sides of a partition have continued without the other. That
-// happens if new gateways make each side seem the larger one. Each side may then have confirmed
-// messages that the other will never get. h is from a gateway that has given this one up.
-func (l *Log) breakIfRival(h *Inventory) {
-	isRival := slices.ContainsFunc(h.Logs, func(x Extent) bool { return l.contradicts(h, x) })
-	if isRival && l.cfg.without != guardRival {
+// detectSplitBrain records a break if both sides of a partition have continued without the other.
+// That happens if new gateways make each side seem the larger one. Each side may then have
+// confirmed messages that the other will never get. h is from a gateway that has given this one up.
+func (l *Log) detectSplitBrain(h *Inventory) {
+	isSplitBrain := slices.ContainsFunc(h.Logs, func(x Extent) bool { return l.contradicts(h, x) })
+	if isSplitBrain && l.cfg.without != guardSplitBrain {
 		id := scramble(^uint64(l.self.boot)) // no other break has it
 		l.addBreak(id, "both sides of a split kept running")
 		l.tellAll() // this side's new gateways keep running, and their subscribers need the gap

@@ -2,7 +2,7 @@ package log
 
 import "time"
 
-// This file decides which entries leave the memory. forgotten.go says what remains known of them.
+// This file decides which entries leave the memory. tombstones.go says what remains known of them.
 //
 // A channel always loses its oldest entry first. There are four limits:
 //

@@ -104,8 +104,8 @@ type Log struct {
 	hurried uint64
 	// borrowed is when [Log.Borrow] last asked.
 	borrowed time.Time
-	// calm counts the calls of [Log.Rest] since something happened.
-	calm int
+	// idleTicks counts the calls of [Log.Rest] since something happened.
+	idleTicks int
 
 	rules   rules
 	clock   clock
@@ -287,9 +287,9 @@ func (l *Log) Work() {
 	}
 }
 
-// calmTicks is how many calls of [Log.Rest] without any activity still report a busy log. With a
-// call every 100 ms, the log is idle after two seconds.
-const calmTicks = 20
+// idleAfterTicks is how many calls of [Log.Rest] without any activity still report a busy log. With
+// a call every 100 ms, the log is idle after two seconds.
+const idleAfterTicks = 20
 
 // Rest reports whether the log is idle, so that [Log.Work] can wait a second or until [Host.Wake].
 // Call it once for each pause.
@@ -297,19 +297,19 @@ func (l *Log) Rest() (isIdle bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	isBehind := slices.ContainsFunc(l.list, func(p *gateway) bool { return p.state == live && p.isBehind })
-	l.calm++
+	l.idleTicks++
 	if isBehind || !l.replica || !l.hasAllLogs() {
-		l.calm = 0
+		l.idleTicks = 0
 	}
-	return l.calm > calmTicks
+	return l.idleTicks > idleAfterTicks
 }
 
-// stir records that the log is not idle.
-func (l *Log) stir() {
-	if l.calm > calmTicks {
+// markActive records that the log is not idle.
+func (l *Log) markActive() {
+	if l.idleTicks > idleAfterTicks {
 		l.cfg.Host.Wake()
 	}
-	l.calm = 0
+	l.idleTicks = 0
 }
 
 // Stats are totals of a log.

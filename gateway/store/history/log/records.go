@@ -136,7 +136,7 @@ func (l *Log) wants(r *Records, origin, sender *gateway) bool {
 	case sender == origin:
 		return origin.state < incomplete
 	}
-	isHeard := origin.state == live && !origin.isDoubted(l.cfg.Now())
+	isHeard := origin.state == live && !origin.isSuspected(l.cfg.Now())
 	return !isHeard && origin.state != complete && !sender.ignored[r.Origin]
 }
 

@@ -318,8 +318,8 @@ func (r *Replay) shows(e *entry) bool {
 // needsGapFor reports whether the client must get a gap instead of an entry that it lacks: an edit
 // that may be outdated, or a hidden message whose shown copy may be lost.
 func (r *Replay) needsGapFor(e *entry) bool {
-	isDoubtful := e.hidden && r.log.losses.hiddenByBroken[e] || e.change && r.log.changes.outdated[e]
-	return isDoubtful && !r.begin.has(e.origin, e.number, e.at)
+	mayBeStale := e.hidden && r.log.losses.hiddenByBroken[e] || e.change && r.log.changes.outdated[e]
+	return mayBeStale && !r.begin.has(e.origin, e.number, e.at)
 }
 
 // raise raises the offset's watermark as far as the remaining entries allow.

@@ -105,14 +105,14 @@ const (
 	guardMajority
 	// guardReplica: a gateway only counts as a replica once it has finished its start.
 	guardReplica
-	// guardStranger: discovery also names gateways that cannot be reached.
-	guardStranger
+	// guardUnreached: discovery also names gateways that cannot be reached.
+	guardUnreached
 	// guardReported: a log is broken if less of it is left than some gateway has reported.
 	guardReported
 	// guardWait: joins wait until everything is here.
 	guardWait
-	// guardRival: if two sides of a partition have given each other up, messages may be lost.
-	guardRival
+	// guardSplitBrain: if two sides of a partition have given each other up, messages may be lost.
+	guardSplitBrain
 )
 
 // Outsider records whether a gateway that keeps no history is connected.

@@ -16,7 +16,7 @@ import (
 //     stopped gateways: see feed.go. If a replica says that B has stopped, the new gateway believes
 //     it, and tells B to restart if B is still connected.
 //  3. It waits until every gateway has answered or stopped. A silent one counts as stopped after
-//     10 seconds, if this gateway reaches a majority: see stopped.go.
+//     10 seconds, if this gateway reaches a majority: see recovery.go.
 //  4. If one of them is a replica, the copy is the history, and this gateway is a replica, too. If
 //     a stopped gateway's log is still incomplete, it first waits until a replica has marked that
 //     log as complete or broken.
@@ -65,7 +65,7 @@ type start struct {
 	isClean bool
 	// lateUntil matters during an upgrade from release ba286212, whose gateways can load the archive
 	// after their start, and then send its messages here. It is the time of the newest of those
-	// messages. Readers use the table up to that time: see [Log.doubtfulUntil].
+	// messages. Readers use the table up to that time: see [Log.incompleteUntil].
 	lateUntil int64
 }
 

@@ -72,9 +72,9 @@ func (l *Log) GatewayCount() int {
 	return 1 + len(l.inState(live)) + len(l.inState(silent))
 }
 
-// IsDoubtful reports whether the archive may have a later version of a message than the memory, or
+// MayBeStale reports whether the archive may have a later version of a message than the memory, or
 // another copy of it.
-func (l *Log) IsDoubtful(channel string, p message.Position) bool {
+func (l *Log) MayBeStale(channel string, p message.Position) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.memory.channels[channel]
@@ -90,19 +90,19 @@ func (l *Log) HasCopies(channel string, since int64) bool {
 	return c != nil && len(c.entries) > 0 && c.retriedUntil >= max(since, c.entries[0].at)
 }
 
-// doubtfulUntil returns the time up to which the archive may have messages that the memory lacks.
-func (l *Log) doubtfulUntil() int64 {
+// incompleteUntil returns the time up to which the archive may have messages that the memory lacks.
+func (l *Log) incompleteUntil() int64 {
 	return max(l.losses.brokenAt, l.start.lateUntil, l.gone.evictedElsewhere)
 }
 
 // firstReliable returns the index of the first entry of a channel that readers may use. In a kept
 // channel, the table may have messages between the earlier ones, so those are read from there.
 func (l *Log) firstReliable(c *channel) int {
-	doubtful := max(l.doubtfulUntil(), c.unknownUntil)
-	if c.rule.Keep == 0 || doubtful == 0 {
+	until := max(l.incompleteUntil(), c.unknownUntil)
+	if c.rule.Keep == 0 || until == 0 {
 		return 0
 	}
-	i, _ := slices.BinarySearchFunc(c.entries, doubtful+1, func(e *entry, t int64) int { return cmp.Compare(e.at, t) })
+	i, _ := slices.BinarySearchFunc(c.entries, until+1, func(e *entry, t int64) int { return cmp.Compare(e.at, t) })
 	for i > 0 && c.entries[i-1].isWaiting() {
 		i--
 	}
@@ -112,9 +112,9 @@ func (l *Log) firstReliable(c *channel) int {
 // A Verdict is the result of [Log.Foreign].
 type Verdict struct {
 	Writer hub.Boot
-	// IsStranger reports whether the writer has run outside this cluster since this gateway started:
+	// IsExternal reports whether the writer has run outside this cluster since this gateway started:
 	// it was never connected, or counts as stopped.
-	IsStranger bool
+	IsExternal bool
 	// Missed has an id for each log with entries that will never arrive here, unless [Log.Miss] has
 	// recorded it. All gateways use the same ids, so a new archiver causes no second gap.
 	Missed []uint64
@@ -140,7 +140,7 @@ func (l *Log) Foreign(logs []Progress) (v Verdict) {
 		}
 		v.IsAhead = v.IsAhead || o != nil && !isLost && p.Number > o.has
 		v.Writer = p.Boot // the writer lists its own log last: see [Log.logs]
-		v.IsStranger = isRecent && (o == nil || o.state >= complete && (!o.met || isLost))
+		v.IsExternal = isRecent && (o == nil || o.state >= complete && (!o.met || isLost))
 	}
 	return v
 }
@@ -174,10 +174,10 @@ func (l *Log) Miss(ids []uint64, cause string) {
 	l.tellAll()
 }
 
-// Distrust records that the archive differs from what the memory has of a channel so far. Earlier
+// Invalidate records that the archive differs from what the memory has of a channel so far. Earlier
 // messages are then read from the archive, and earlier offsets get a gap. It returns false if the
 // memory has nothing of the channel.
-func (l *Log) Distrust(channel string) bool {
+func (l *Log) Invalidate(channel string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.memory.channels[channel]

@@ -45,7 +45,7 @@ func (l *Log) WhenEverywhere(copied func(number uint64, partial bool)) {
 // requestAcks asks the others to acknowledge all of this gateway's entries so far, and returns a
 // wait for that.
 func (l *Log) requestAcks(copied func(number uint64, partial bool)) unconfirmed {
-	l.stir()
+	l.markActive()
 	l.hurry()
 	return unconfirmed{number: l.self.has, copied: copied}
 }

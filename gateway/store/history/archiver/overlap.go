@@ -12,29 +12,29 @@ import (
 )
 
 const (
-	// strangerFor is how long a stranger counts as running after its last batch.
-	strangerFor = 5 * time.Second
-	// gapPause is the least time between two gaps while a stranger keeps storing messages. Looking for
-	// them takes up to another second.
+	// externalFor is how long an external writer counts as running after its last batch.
+	externalFor = 5 * time.Second
+	// gapPause is the least time between two gaps while an external writer keeps storing messages.
+	// Looking for them takes up to another second.
 	gapPause = 4 * time.Second
-	// A stranger that outlasts longOverlap is no deployment. The pause then doubles up to
+	// An external writer that outlasts longOverlap is no deployment. The pause then doubles up to
 	// lastGapPause, because each gap makes all subscribers load their channels again, and is recorded
 	// in all later batches.
 	longOverlap, lastGapPause = 10 * time.Minute, time.Hour
 )
 
-// A stranger is a gateway outside the cluster that writes to the same tables: the old or the new
-// instance during a deployment without a mesh, or a gateway that the others have given up. Its
+// An externalWriter is a gateway outside the cluster that writes to the same tables: the old or the
+// new instance during a deployment without a mesh, or a gateway that the others have given up. Its
 // messages never reach this cluster's memory. So while it runs, joins read the table and nobody
 // resumes. Subscribers get a gap when it has stored messages.
-type stranger struct {
+type externalWriter struct {
 	// suspected is when this gateway began a history whose last writer had not stopped cleanly. That
 	// one may still run, and then answers this cluster's first batch with one of its own.
 	suspected time.Time
 	// tokens identify the batches of the last [State.Examine], and examined is when that was.
 	tokens   []postgres.Token
 	examined time.Time
-	// seen is when a new batch of a stranger was last found.
+	// seen is when a new batch of an external writer was last found.
 	seen time.Time
 	// ahead has the batches with entries that may still arrive here, by their writer.
 	ahead map[hub.Boot][]log.Progress
@@ -46,20 +46,20 @@ type stranger struct {
 	firstGap, lastGap time.Time
 }
 
-// Examine looks for a stranger in the last batch of each other gateway. Pass the batches oldest
-// first and without messages. Only this call shows that a stranger has gone: while this gateway
-// cannot read the database, the stranger may go on writing.
+// Examine looks for an external writer in the last batch of each other gateway. Pass the batches
+// oldest first and without messages. Only this call shows that an external writer has gone: while
+// this gateway cannot read the database, the external writer may go on writing.
 func (s *State) Examine(batches []Past) {
 	if !s.cfg.Log.IsReplica() { // it may not know all gateways of its own cluster yet
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	x, now := &s.stranger, s.cfg.Now()
+	x, now := &s.external, s.cfg.Now()
 	for _, logs := range x.ahead { // their gateway may have been given up by now
-		s.judge(logs)
+		s.compareProgress(logs)
 	}
-	isFirstLook := now.Sub(x.examined) > strangerFor && !s.status.IsShared
+	isFirstLook := now.Sub(x.examined) > externalFor && !s.status.IsShared
 	known := x.tokens
 	x.tokens = nil
 	for _, p := range batches {
@@ -67,23 +67,23 @@ func (s *State) Examine(batches []Past) {
 		if slices.Contains(known, p.Token) || len(p.Logs) == 0 {
 			continue
 		}
-		isStranger := s.judge(p.Logs)
+		isExternal := s.compareProgress(p.Logs)
 		switch {
-		case !isStranger || isFirstLook: // the batch may be old, and a stranger that runs writes again
-		case p.Clean: // the stranger has stopped
+		case !isExternal || isFirstLook: // the batch may be old, and an external writer that runs writes again
+		case p.Clean: // the external writer has stopped
 			x.seen = time.Time{}
 		default:
 			x.seen = now
 		}
 	}
 	x.examined, x.watched = now, now
-	s.followStranger(now.Sub(x.seen) < strangerFor)
+	s.updateOverlap(now.Sub(x.seen) < externalFor)
 }
 
-// judge compares the progress in a batch with the memory, and records the entries that are missed
-// or may still arrive. It reports whether a stranger has written the batch.
-func (s *State) judge(logs []log.Progress) (isStranger bool) {
-	x, v := &s.stranger, s.cfg.Log.Foreign(logs)
+// compareProgress compares the progress in a batch with the memory, and records the entries that
+// are missed or may still arrive. It reports whether an external writer has written the batch.
+func (s *State) compareProgress(logs []log.Progress) (isExternal bool) {
+	x, v := &s.external, s.cfg.Log.Foreign(logs)
 	if x.ahead == nil {
 		x.ahead, x.missed = make(map[hub.Boot][]log.Progress), make(map[hub.Boot][]uint64)
 	}
@@ -95,27 +95,29 @@ func (s *State) judge(logs []log.Progress) (isStranger bool) {
 	if len(v.Missed) > 0 {
 		x.missed[v.Writer] = v.Missed
 	}
-	return v.IsStranger
+	return v.IsExternal
 }
 
-// handOverStranger leaves a stranger to the next archiver, once that has had time to find it.
-func (s *State) handOverStranger() {
+// handOverOverlap leaves an external writer to the next archiver, once that has had time to find
+// it.
+func (s *State) handOverOverlap() {
 	if !s.status.IsShared {
 		return
 	}
-	x, now := &s.stranger, s.cfg.Now()
+	x, now := &s.external, s.cfg.Now()
 	reaches := func(p log.Peer) bool { return s.peers[p.Boot].reaches }
 	if s.isArchiver() || !slices.ContainsFunc(s.cfg.Log.View().Peers, reaches) {
 		x.watched = now
-	} else if now.Sub(x.watched) > strangerFor {
-		s.followStranger(false)
-		*x = stranger{}
+	} else if now.Sub(x.watched) > externalFor {
+		s.updateOverlap(false)
+		*x = externalWriter{}
 	}
 }
 
-// followStranger sends a gap if one is due, and tells the other gateways whether a stranger runs.
-func (s *State) followStranger(isRunning bool) {
-	x, now := &s.stranger, s.cfg.Now()
+// updateOverlap sends a gap if one is due, and tells the other gateways whether an external writer
+// runs.
+func (s *State) updateOverlap(isRunning bool) {
+	x, now := &s.external, s.cfg.Now()
 	pause := min(max(gapPause, x.lastGap.Sub(x.firstGap)-longOverlap), lastGapPause)
 	if len(x.missed) > 0 && (!isRunning || x.firstGap.IsZero() || now.Sub(x.lastGap) >= pause) {
 		ids := slices.Concat(slices.Collect(maps.Values(x.missed))...)
@@ -160,12 +162,13 @@ func (s *State) isShared() bool {
 func (s *State) MayBeShared() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.isShared() || s.lacksPast() || s.cfg.Now().Sub(s.stranger.suspected) < strangerFor
+	return s.isShared() || s.lacksPast() || s.cfg.Now().Sub(s.external.suspected) < externalFor
 }
 
-// lastStrangersGap returns when this gateway last sent a gap for a stranger's messages, or zero.
-func (s *State) lastStrangersGap() time.Time {
+// lastOverlapGap returns when this gateway last sent a gap for an external writer's messages, or
+// zero.
+func (s *State) lastOverlapGap() time.Time {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.stranger.lastGap
+	return s.external.lastGap
 }

@@ -85,7 +85,7 @@ func (h *History) watchKept(ctx context.Context) {
 
 // endKept ends the abandoned messages of kept channels. One that has ended in the table gets that
 // end, and the others end as lost. If the table fails, or mayBeLost says that it may have lost an
-// end, a message stays open if it is doubtful ([log.Log.IsDoubtful]) and not evicted.
+// end, a message stays open if it may be stale ([log.Log.MayBeStale]) and not evicted.
 func (h *History) endKept(ctx context.Context, mayBeLost bool) error {
 	abandoned, _ := h.abandoned()
 	var (
@@ -111,7 +111,7 @@ func (h *History) endKept(ctx context.Context, mayBeLost bool) error {
 		case hasEnded:
 			h.applyToCopy(m, &row.Change, row.Payload)
 			h.applyToCopies(&m, &row.Change, row.Payload)
-		case err == nil && !mayBeLost || o.IsEvicted || !h.log.IsDoubtful(m.Channel, m.Position):
+		case err == nil && !mayBeLost || o.IsEvicted || !h.log.MayBeStale(m.Channel, m.Position):
 			h.lose(o)
 		}
 	}

@@ -93,7 +93,7 @@ func (l *Log) Reaches(boot hub.Boot, reaches bool) {
 	defer l.mu.Unlock()
 	if o := l.known(boot); o != nil && o.reachesArchive != reaches {
 		o.reachesArchive = reaches
-		l.stir()
+		l.markActive()
 	}
 }
 

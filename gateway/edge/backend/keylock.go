@@ -21,24 +21,24 @@ import (
 // way meanwhile to requests with a lower ID. No gateway has a special role, so any can fail.
 
 const (
-	// roundTime is how long a request waits for the gateways each time, and claimTime altogether.
-	roundTime, claimTime = time.Second, 6 * time.Second
-	// claimLease is how long a gateway remembers a claim. By then, it has the opening, if there is
-	// one.
-	claimLease = 3 * time.Second
+	// roundTime is how long a request waits for the gateways each time, and lockTimeout altogether.
+	roundTime, lockTimeout = time.Second, 6 * time.Second
+	// lockLease is how long a gateway remembers a lock request. By then, it has the opening, if there
+	// is one.
+	lockLease = 3 * time.Second
 	// firstPause and lastPause are the shortest and the longest time between two rounds.
 	firstPause, lastPause = time.Millisecond, 100 * time.Millisecond
 )
 
-// A claim says whether a request wants a key.
-type claim struct {
+// A lockRequest says whether a request wants a key.
+type lockRequest struct {
 	From    string `json:"from"`
 	Channel string `json:"channel"`
 	// Keys are the forms of the key: see [opening.callers].
 	Keys []string `json:"keys"`
 	// IsTurn is set if the key is that of a turn, which all members of the channel share.
 	IsTurn bool `json:"turn"`
-	// ID names the request. Round counts its claims, which can overtake each other.
+	// ID names the request. Round counts its lock requests, which can overtake each other.
 	ID    string `json:"id"`
 	Round int    `json:"round"`
 	Wants bool   `json:"wants"`
@@ -46,56 +46,56 @@ type claim struct {
 	expires time.Time
 }
 
-// rivals is the answer to a claim.
-type rivals struct {
+// A lockReply is the answer to a lock request.
+type lockReply struct {
 	// IDs are the other requests that want the key, and Taken is set if a message has it.
 	IDs   []string `json:"ids"`
 	Taken bool     `json:"taken"`
 }
 
-// claims are those that this gateway has heard recently, by channel and key.
-type claims struct {
+// keyLocks has the lock requests that this gateway has heard recently, by channel and key.
+type keyLocks struct {
 	mu    sync.Mutex
-	byKey map[[2]string][]claim
+	byKey map[[2]string][]lockRequest
 	swept time.Time
 }
 
-// handleClaim records a claim.
-func (b *Backend) handleClaim(c claim) rivals {
+// handleLock records a lock request.
+func (b *Backend) handleLock(c lockRequest) lockReply {
 	var others []string
 	for _, key := range c.Keys { // gateways that know different copies of a turn only share some
-		others = append(others, b.claims.record(c, key)...)
+		others = append(others, b.keyLocks.record(c, key)...)
 	}
-	return rivals{IDs: others, Taken: b.isTaken(c)}
+	return lockReply{IDs: others, Taken: b.isTaken(c)}
 }
 
-// isTaken reports whether this gateway has a message with the key of a claim.
-func (b *Backend) isTaken(c claim) bool {
+// isTaken reports whether this gateway has a message with the key of a lock request.
+func (b *Backend) isTaken(c lockRequest) bool {
 	return slices.ContainsFunc(c.Keys, func(key string) bool {
 		return b.opts.Keys.Has(c.From, c.Channel, key) || c.IsTurn && b.opts.Actions.RepeatsTurn(c.Channel, c.From, key)
 	})
 }
 
-// record adds a claim for one form of its key, and returns the IDs of the other requests that want
-// that.
-func (table *claims) record(c claim, form string) (others []string) {
+// record adds a lock request for one form of its key, and returns the IDs of the other requests
+// that want that.
+func (table *keyLocks) record(c lockRequest, form string) (others []string) {
 	now, owner := time.Now(), c.From
 	if c.IsTurn {
 		owner = ""
 	}
 	table.mu.Lock()
 	defer table.mu.Unlock()
-	isOver := func(x claim) bool { return !now.Before(x.expires) }
-	if now.Sub(table.swept) > claimLease {
+	isOver := func(x lockRequest) bool { return !now.Before(x.expires) }
+	if now.Sub(table.swept) > lockLease {
 		table.swept = now
-		maps.DeleteFunc(table.byKey, func(_ [2]string, list []claim) bool { return isOver(list[len(list)-1]) })
+		maps.DeleteFunc(table.byKey, func(_ [2]string, list []lockRequest) bool { return isOver(list[len(list)-1]) })
 	}
 	key := [2]string{c.Channel, dedupe.ErasedKey(owner, form)} // the same for all bodies
-	list := slices.DeleteFunc(table.byKey[key], func(x claim) bool {
+	list := slices.DeleteFunc(table.byKey[key], func(x lockRequest) bool {
 		return isOver(x) || x.ID == c.ID && x.Round < c.Round
 	})
-	if !slices.ContainsFunc(list, func(x claim) bool { return x.ID == c.ID }) {
-		c.expires = now.Add(claimLease)
+	if !slices.ContainsFunc(list, func(x lockRequest) bool { return x.ID == c.ID }) {
+		c.expires = now.Add(lockLease)
 		list = append(list, c)
 	}
 	table.byKey[key] = list
@@ -107,26 +107,26 @@ func (table *claims) record(c claim, form string) (others []string) {
 	return others
 }
 
-// A turnout says how the gateways have answered the last round of a claim.
-type turnout struct {
+// A quorum says how the gateways have answered the last round of a lock request.
+type quorum struct {
 	// answered and asked include this gateway.
 	answered, asked int
 	// hasEarlier is set if one of them has an earlier release, which cannot take part.
 	hasEarlier bool
 }
 
-// claim waits until an opening has its keys to itself, or until this gateway has the message that
-// took one. Gateways that have not answered may have accepted them, too.
-func (b *Backend) claim(ctx context.Context, m httpapi.Message, keys []string) (turnout, error) {
-	ctx, cancel := context.WithTimeout(ctx, claimTime)
+// lockKeys waits until an opening has its keys to itself, or until this gateway has the message
+// that took one. Gateways that have not answered may have accepted them, too.
+func (b *Backend) lockKeys(ctx context.Context, m httpapi.Message, keys []string) (quorum, error) {
+	ctx, cancel := context.WithTimeout(ctx, lockTimeout)
 	defer cancel()
-	c := claim{From: m.From, Channel: m.Channel, Keys: keys, ID: b.opts.NextID(), Wants: true}
+	c := lockRequest{From: m.From, Channel: m.Channel, Keys: keys, ID: b.opts.NextID(), Wants: true}
 	c.IsTurn = m.Type == hub.TypeTurn
 	for pause := firstPause; ; pause = min(2*pause, lastPause) {
 		begin, isTaken := time.Now(), b.isTaken(c)
 		c.Wants = c.Wants && !isTaken
 		others, heard := b.announce(ctx, c)
-		isValid := ctx.Err() == nil && time.Since(begin) < claimLease-roundTime // this process may have been paused
+		isValid := ctx.Err() == nil && time.Since(begin) < lockLease-roundTime // this process may have been paused
 		if isTaken || c.Wants && isValid && len(others.IDs) == 0 && !others.Taken {
 			return heard, nil
 		}
@@ -138,12 +138,12 @@ func (b *Backend) claim(ctx context.Context, m httpapi.Message, keys []string) (
 	}
 }
 
-// announce sends a claim to all gateways, and merges their answers.
-func (b *Backend) announce(ctx context.Context, c claim) (all rivals, heard turnout) {
+// announce sends a lock request to all gateways, and merges their answers.
+func (b *Backend) announce(ctx context.Context, c lockRequest) (all lockReply, heard quorum) {
 	ctx, cancel := context.WithTimeout(ctx, roundTime)
 	defer cancel()
-	replies, _ := askClaim.Ask(ctx, b, c) // never fails
-	all = b.handleClaim(c)                // again, for the claims of gateways whose answers are late
+	replies, _ := askLock.Ask(ctx, b, c) // never fails
+	all = b.handleLock(c)                // again, for the requests of gateways whose answers are late
 	heard.asked = len(replies)
 	for _, r := range replies {
 		isEarlier := errors.Is(r.Err, ask.ErrUnknownKind)

@@ -64,9 +64,9 @@ func (m *member) Ask(ctx context.Context, kind string, body []byte, _ ...hub.Boo
 	return replies, nil
 }
 
-// open claims the key, publishes unless it is a duplicate, and says what has happened.
+// open locks the key, publishes unless it is a duplicate, and says what has happened.
 func (m *member) open(ctx context.Context) string {
-	heard, err := m.claim(ctx, httpapi.Message{Channel: "c"}, []string{"k"})
+	heard, err := m.lockKeys(ctx, httpapi.Message{Channel: "c"}, []string{"k"})
 	if err != nil {
 		return "unavailable"
 	}
@@ -125,11 +125,11 @@ func TestOpeningsWhileGatewaysAreCutOff(t *testing.T) {
 	}
 }
 
-func TestClaimOfACrashedGatewayExpires(t *testing.T) {
+func TestLockOfACrashedGatewayExpires(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		members, frames := newMembers(2, func(int, int) time.Duration { return time.Millisecond })
 		defer frames.Wait()
-		members[1].handleClaim(claim{Channel: "c", Keys: []string{"k"}, ID: "", Wants: true})
+		members[1].handleLock(lockRequest{Channel: "c", Keys: []string{"k"}, ID: "", Wants: true})
 		require.Equal(t, "first", members[0].open(t.Context()))
 	})
 }

@@ -26,25 +26,25 @@ const (
 	blockedRetry, blockedFor = 10 * time.Second, 30 * time.Second
 )
 
-// chores is the state of the work that runs beside the batches, so that messages never wait for it.
-// Each gateway saves the marks that it has moved itself. The archiver also saves those of the
-// others, in case they could not.
-type chores struct {
+// maintenance is the state of the work that runs beside the batches, so that messages never wait
+// for it. Each gateway saves the marks that it has moved itself. The archiver also saves those of
+// the others, in case they could not.
+type maintenance struct {
 	// mustRepeat is set if the archive may have lost marks, and failing while saving fails.
 	mustRepeat, failing atomic.Bool
 	// savedUpTo is a number from [marks.Table.Last]. If it is 70, the archive probably has the
 	// first 70 moves of read positions, because saving still worked in the round after them.
 	savedUpTo atomic.Uint64
-	// loadedGap is the time of the last gap whose keys [Archiver.loadStrangersKeys] has loaded.
+	// loadedGap is the time of the last gap whose keys [Archiver.loadExternalKeys] has loaded.
 	loadedGap time.Time
 
 	// turn is held while marks are saved, and protects the rest.
 	turn chan struct{}
 	// own is how far this gateway has saved its own moves, and all how far it has saved everybody's.
 	own, all moves
-	// doubtful is the number of the last deletion that the archive may have lost. In kept channels,
+	// repeatUpTo is the number of the last deletion that the archive may have lost. In kept channels,
 	// batches normally write deletions. Those up to this number are also saved as marks.
-	doubtful uint64
+	repeatUpTo uint64
 	// erased has the latest erasures that this gateway has made: the time of each, by member.
 	erased map[string]time.Time
 }
@@ -94,7 +94,7 @@ func (a *Archiver) reviewRules(ctx context.Context) {
 	}
 }
 
-func (a *Archiver) runChores(ctx context.Context) {
+func (a *Archiver) runMaintenance(ctx context.Context) {
 	retention := Retention(a.cfg.Rules, a.cfg.Compile)
 	var read postgres.Read
 	expiries := []expiry{
@@ -115,7 +115,7 @@ func (a *Archiver) runChores(ctx context.Context) {
 		_ = a.SaveOwn(ctx) // the next call tries again
 		a.Count(a.repeatLostErasures(ctx))
 		if a.IsWorking() {
-			a.chores.savedUpTo.Store(seen)
+			a.maintenance.savedUpTo.Store(seen)
 			seen = a.cfg.Reads.Last()
 		}
 		if at := a.blockedAt.Load(); at != nil && time.Since(*at) > blockedFor {
@@ -125,7 +125,7 @@ func (a *Archiver) runChores(ctx context.Context) {
 		if !a.IsArchiver() {
 			continue
 		}
-		a.Count(a.loadStrangersKeys(ctx))
+		a.Count(a.loadExternalKeys(ctx))
 		more := a.saveAll(ctx)
 		for i := range expiries {
 			hasNextStep := a.expire(ctx, &expiries[i])
@@ -155,24 +155,24 @@ func (a *Archiver) expire(ctx context.Context, e *expiry) (more bool) {
 }
 
 // IsWorking reports whether messages and marks reach the archive at the moment.
-func (a *Archiver) IsWorking() bool { return !a.chores.failing.Load() && a.CanArchive() }
+func (a *Archiver) IsWorking() bool { return !a.maintenance.failing.Load() && a.CanArchive() }
 
 // HasRoomForReads reports whether another read position can wait in memory until it is saved.
 func (a *Archiver) HasRoomForReads() bool {
-	return a.IsWorking() || !a.cfg.Reads.IsFullSince(a.chores.savedUpTo.Load())
+	return a.IsWorking() || !a.cfg.Reads.IsFullSince(a.maintenance.savedUpTo.Load())
 }
 
 // KnowsRead reports whether the memory has had a member's read position since the archive last
 // worked. If the memory only got it later, the table may have a further one.
 func (a *Archiver) KnowsRead(member, channel string) bool {
-	return a.cfg.Reads.HasSince(member, channel, a.chores.savedUpTo.Load())
+	return a.cfg.Reads.HasSince(member, channel, a.maintenance.savedUpTo.Load())
 }
 
 // inTurn calls fn while nobody else saves marks, unless ctx is done first.
 func (a *Archiver) inTurn(ctx context.Context, fn func() error) error {
 	select {
-	case a.chores.turn <- struct{}{}:
-		defer func() { <-a.chores.turn }()
+	case a.maintenance.turn <- struct{}{}:
+		defer func() { <-a.maintenance.turn }()
 		return fn()
 	case <-ctx.Done():
 		return ctx.Err()
@@ -183,11 +183,11 @@ func (a *Archiver) inTurn(ctx context.Context, fn func() error) error {
 func (a *Archiver) SaveOwn(ctx context.Context) error {
 	reads, deletions := a.cfg.Reads.Last(), a.cfg.Deletions.Last()
 	return a.inTurn(ctx, func() (err error) {
-		for own := &a.chores.own; err == nil && (own.reads < reads || own.deletions < deletions); {
+		for own := &a.maintenance.own; err == nil && (own.reads < reads || own.deletions < deletions); {
 			err = a.save(ctx, own, true)
 		}
 		if !errors.Is(ctx.Err(), context.Canceled) { // a client that leaves says nothing about the database
-			a.chores.failing.Store(err != nil)
+			a.maintenance.failing.Store(err != nil)
 		}
 		return err
 	})
@@ -195,11 +195,11 @@ func (a *Archiver) SaveOwn(ctx context.Context) error {
 
 // saveAll saves the next marks of all gateways, and reports whether there are more.
 func (a *Archiver) saveAll(ctx context.Context) (more bool) {
-	c, last := &a.chores, moves{a.cfg.Reads.Last(), a.cfg.Deletions.Last()}
+	c, last := &a.maintenance, moves{a.cfg.Reads.Last(), a.cfg.Deletions.Last()}
 	err := a.inTurn(ctx, func() error {
 		mustRepeat := c.mustRepeat.Swap(false)
 		if mustRepeat {
-			c.all, c.doubtful = moves{}, last.deletions
+			c.all, c.repeatUpTo = moves{}, last.deletions
 		}
 		err := a.save(ctx, &c.all, false)
 		more = c.all.reads < last.reads || c.all.deletions < last.deletions
@@ -213,14 +213,14 @@ func (a *Archiver) saveAll(ctx context.Context) (more bool) {
 func (a *Archiver) save(ctx context.Context, after *moves, own bool) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	isDoubtful := !own && after.deletions < a.chores.doubtful
+	mayBeLost := !own && after.deletions < a.maintenance.repeatUpTo
 	saveReads := func(ctx context.Context, list []postgres.Read) error {
 		_, err := a.saveReads(ctx, list)
 		return err
 	}
 	deletionRow := func(m marks.Mark[marks.Deletion]) (row message.Message, wanted bool) {
 		row = message.Message{MID: m.Name, Channel: m.Channel, Change: message.Change{Kind: message.Kind(m.Value)}}
-		return row, isDoubtful || !a.cfg.Log.IsKept(m.Channel)
+		return row, mayBeLost || !a.cfg.Log.IsKept(m.Channel)
 	}
 	readRow := func(m marks.Mark[marks.Read]) (row postgres.Read, wanted bool) {
 		row = postgres.Read{Member: m.Name, Channel: m.Channel, MID: m.Value.MID, Position: m.Value.Position}

@@ -28,7 +28,7 @@ type memory struct {
 }
 
 // A channel has the entries of one channel, from all logs. It outlives them, so that a client that
-// has missed nothing can still recover: see forgotten.go.
+// has missed nothing can still recover: see tombstones.go.
 type channel struct {
 	name    string
 	rule    *Rule
@@ -143,7 +143,7 @@ func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, 
 		channel: c, origin: o, number: p.Number, at: p.At, record: r, mid: hashOf(m.MID),
 		hidden: hidden, change: m.IsChange, deleted: m.IsDeleted(), piece: m.IsPiece(),
 	}
-	l.stir()
+	l.markActive()
 	k := c.share(o)
 	k.last, k.at = max(k.last, e.number), max(k.at, e.at)
 	o.has = e.number

@@ -13,29 +13,29 @@ import (
 
 // trustsMemory reports whether all new rows reach this gateway's memory, as far as it knows.
 func (h *History) trustsMemory() bool {
-	return h.log.HasAll() && !h.pulse.wasPaused() && !h.archiver.MayBeShared()
+	return h.log.HasAll() && !h.pauses.wasPaused() && !h.archiver.MayBeShared()
 }
 
-// isApart reports whether others may have confirmed changes that will never reach this memory: a
+// isIsolated reports whether others may have confirmed changes that will never reach this memory: a
 // gateway outside the cluster writes to the table, or this one was cut off or paused. If the table
 // then fails, the memory must not answer instead.
-func (h *History) isApart() bool {
-	return h.HasUnreachableGateways() || h.pulse.wasPaused()
+func (h *History) isIsolated() bool {
+	return h.HasUnreachableGateways() || h.pauses.wasPaused()
 }
 
-// isDoubtful reports whether the table may have a later version of a message than the memory, or
+// mayBeStale reports whether the table may have a later version of a message than the memory, or
 // another copy of it. That is so while the memory is not trusted, and for messages from before a
 // break or a retry on another gateway.
-func (h *History) isDoubtful(m *message.Message) bool {
-	return h.IsKept(m.Channel) && (!h.trustsMemory() || h.log.IsDoubtful(m.Channel, m.Position))
+func (h *History) mayBeStale(m *message.Message) bool {
+	return h.IsKept(m.Channel) && (!h.trustsMemory() || h.log.MayBeStale(m.Channel, m.Position))
 }
 
 // longPause is a time without work after which the other gateways may have given this one up.
 const longPause = 5 * time.Second
 
-// A pulse notices that the process was paused. The gateway then believes that it is in step with
-// the others, although they may have deleted messages without it.
-type pulse struct {
+// A pauseDetector notices that the process was paused. The gateway then believes that it is in step
+// with the others, although they may have deleted messages without it.
+type pauseDetector struct {
 	mu sync.Mutex
 	// last is when [History.Run] last worked, or zero unless it runs.
 	last time.Time
@@ -44,7 +44,7 @@ type pulse struct {
 }
 
 // beat records that the gateway works.
-func (p *pulse) beat(l *log.Log) {
+func (p *pauseDetector) beat(l *log.Log) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.isOverdue() {
@@ -53,10 +53,10 @@ func (p *pulse) beat(l *log.Log) {
 	p.last = time.Now()
 }
 
-func (p *pulse) isOverdue() bool { return !p.last.IsZero() && time.Since(p.last) > longPause }
+func (p *pauseDetector) isOverdue() bool { return !p.last.IsZero() && time.Since(p.last) > longPause }
 
 // wasPaused reports whether the gateway has not heard from all others since a pause.
-func (p *pulse) wasPaused() bool {
+func (p *pauseDetector) wasPaused() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.isSynced != nil && p.isSynced() {
