@@ -53,8 +53,8 @@ export interface MessageCheck extends AccessCheck, Content {
 /** A member wants to delete a message. */
 export interface DeletionCheck extends AccessCheck {
   mid: string;
-  /** The message's type and author. Both are missing if the channel has forgotten it. */
-  type?: string;
+  /** The message's type and author. If the channel has forgotten it: "unknown", and none. */
+  type: string;
   from?: string;
 }
 

@@ -456,7 +456,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     if (type !== "starling:read" && this.#pieces._end(payload.mid)) this._isNew(ended);
     // Simultaneous edits at two gateways differ only in their payload, which is too large to remember.
     const id = `${this.#gaps} ${type} ${payload.mid} ${payload.rev} ${hashOf(payload.payload)}`;
-    if (this._isNew(id)) this._emit(type, type === "starling:deleted" ? { type: "", at: 0, ...payload } : payload);
+    if (this._isNew(id)) this._emit(type, payload);
   }
 
   #gap(subscription: Subscription, { gateway, offset }: { gateway: string; offset?: string }): void {

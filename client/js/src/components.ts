@@ -51,7 +51,7 @@ export const owned = <T extends Live>(live: T): Opened<T> => [live, () => live.c
 
 /** The methods that components get of a message list. */
 export const LIST_ACTIONS = [
-  "send", "retry", "discard", "edit", "delete", "loadOlder", "loadNewer", "markRead",
+  "send", "retry", "discard", "edit", "delete", "loadOlder", "loadNewer", "markRead", "keep",
 ] as const;
 export type ListAction = (typeof LIST_ACTIONS)[number];
 

@@ -299,6 +299,11 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     if (this.#trim()) this.#changed();
   }
 
+  /** Drops no old messages until the next `markRead`. Call it when the user scrolls up, away from the latest. */
+  keep(): void {
+    this.#keepUntil ||= 1;
+  }
+
   /** Stops following the channel, without leaving it. */
   close(): void {
     for (const end of this.#ends.splice(0)) end();
@@ -545,8 +550,8 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     const { mid, type, from, at, about } = event;
     if (about && this.loading && this.#query.related !== undefined) this.#miscounted.add(about);
     this.#change(mid, { payload: null, deleted: true });
-    // A message that the channel has forgotten has no type, and no place.
-    if (this.#get(mid) || !type) return;
+    // A message that the channel has forgotten has no time, and so no place.
+    if (this.#get(mid) || !at) return;
     const [first] = this.#events.values();
     const isNewer = first ? at >= first.ts : !this.#more;
     if (this.#isRelated(event)) {
@@ -613,7 +618,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   async #loadBack(request: object, first: Item | undefined, around: string | undefined): Promise<void> {
     const count = first ? this.#events.size : 0;
     // In whole pages, because a gateway reads equal requests of its clients once.
-    const limit = Math.min(MAX_PAGE, this.#limit * (Math.floor(count / this.#limit) + 1));
+    let limit = Math.min(MAX_PAGE, this.#limit * (Math.floor(count / this.#limit) + 1));
     for (let before: string | undefined, loaded = 0; ;) {
       const relatedBefore = new Set(this.#related._all);
       let reply = await this.#channel.history({ ...this.#query, limit, ...(before ? { before } : { around }) })
@@ -638,7 +643,10 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       loaded += messages.length;
       if (first && (!this.#more || older > 0 || messages.some(({ mid }) => mid === first.mid))) return;
       const most = this.#keepUntil ? count + MISSED_PAGES * this.#limit : PAGES * this.#limit;
-      if (!first || !this.#oldest || confirmed >= most || loaded >= MAX_PAGE) break;
+      // A thread's replies can be behind thousands of reactions.
+      const isSparse = this.#thread && this.#more && confirmed < Math.min(loaded, this.#limit);
+      if (!(first || isSparse) || !this.#oldest || confirmed >= most || loaded >= MAX_PAGE) break;
+      if (isSparse) limit = Math.min(MAX_PAGE, 2 * limit);
       before = this.#oldest;
       this.#changed();
     }

@@ -192,7 +192,7 @@ export interface Appended {
 /** A message was deleted. */
 export interface Deleted {
   readonly mid: string;
-  /** The type, author and time of the deleted message: "", undefined and 0 if the channel has forgotten it. */
+  /** The type, author and time of the deleted message. If the channel has forgotten it: "unknown", none and 0. */
   readonly type: string;
   readonly from?: string;
   readonly at: number;
@@ -312,7 +312,7 @@ export interface Published<P = unknown, T extends string = string> {
   readonly opened?: false;
   /** In pages with the option `related`: the latest events about it, if any, oldest first. */
   readonly related?: Published<any>[];
-  /** In those pages: the number of events about it, by type, among the latest 1000. */
+  /** In those pages: the number of events about it, by type, up to 1000 of each. */
   readonly counts?: Record<string, number>;
 }
 

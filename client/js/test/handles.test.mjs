@@ -239,6 +239,38 @@ for (const [framework, { act, mount }] of Object.entries(FRAMEWORKS)) describe(f
     assert.throws(() => room.send("message", "hi"), /its name is null/);
   });
 
+  for (const hook of ["useChannel", "useMessages"]) {
+    test(`${hook} follows what the member may do in its room`, async (t) => {
+      const { conn, open, tick } = await start(t);
+      const view = await open((hooks, argument) => hooks[hook](argument()), "a");
+      const may = () => ["publish", "delete"].filter(view.got().may);
+      assert.deepEqual(may(), ["publish"]);
+      await act(() => conn.send("starling:allowed", { channel: "a", allow: ["join", "delete"] }));
+      await tick();
+      assert.deepEqual([may(), view.got().allowed], [["delete"], ["join", "delete"]]);
+      await view.show("b");
+      assert.deepEqual(may(), ["publish"]);
+      await view.show(null);
+      assert.deepEqual(may(), []);
+    });
+  }
+
+  test("useInbox() requests the total once it is read, and hides a room even after unmounting", async (t) => {
+    const { conn, open, tick } = await start(t);
+    const answer = (payload) => act(() => conn.reply(conn.last("inbox"), payload)).then(() => tick());
+    const view = await open((hooks) => hooks.useInbox({ limit: 1 }));
+    await answer({ channels: [{ channel: "a", unread: 1, ts: 1 }], next: "more" });
+    assert.deepEqual([conn.last("inbox").payload.total, view.got().unread], [undefined, 1]);
+    await tick();
+    await answer({ channels: [], unread: 70 });
+    const { unread, mute, hide } = view.got();
+    assert.equal(unread, 70);
+    outcome(mute("a"));
+    await view.unmount();
+    outcome(hide("a"));
+    assert.deepEqual(conn.all("membership").map(({ payload }) => payload), [{ channel: "a", muted: true }, { channel: "a", hidden: true }]);
+  });
+
   test("two useInbox() share their requests and entries, until the last one is gone", async (t) => {
     const { conn, open, tick } = await start(t);
     const answer = async (channel, next) => {

@@ -113,6 +113,81 @@ test("a hidden page waits, and a closed inbox asks for nothing", async (t) => {
   assert.equal(asked().length, 2);
 });
 
+/** An inbox whose first page has 3 unread messages, and a muted room. `count` answers the latest request for the total. */
+async function counting(t, next) {
+  const it = await opened(t, { limit: 2 });
+  const totals = () => it.conns.at(-1).all("inbox").filter(({ payload }) => payload.total);
+  const reply = async (request, payload) => {
+    it.conns.at(-1).reply(request, payload);
+    await it.tick();
+  };
+  const channels = [{ channel: "a", ts: 2, unread: 3 }, { channel: "b", ts: 1, unread: 9, muted: true }];
+  const page = (more) => reply(it.conns.at(-1).all("inbox").findLast(({ payload }) => !payload.total), { channels, next: more });
+  await page(next);
+  const unread = async () => {
+    const value = it.inbox.unread;
+    await it.tick();
+    return [value, totals().length];
+  };
+  return { ...it, totals, page, unread, count: (n) => reply(totals().at(-1), { channels: [], unread: n }) };
+}
+
+test("the total needs requests only once it is read, one at a time, and none with all pages", async (t) => {
+  const { inbox, totals, page, changed, unread, count } = await counting(t, "more");
+  assert.equal(totals().length, 0);
+  assert.deepEqual(await unread(), [3, 1]);
+  for (let i = 0; i < 3; i++) await changed(["a"]).then(() => page());
+  await count(40);
+  assert.deepEqual(await unread(), [40, 2]);
+  await count(41);
+  assert.deepEqual(await unread(), [41, 2]);
+  inbox.loadMore();
+  await page();
+  await changed(["a"]).then(() => page());
+  assert.deepEqual(await unread(), [3, 2]);
+});
+
+test("with an old gateway, the total is that of the loaded rooms, until the next connection", async (t) => {
+  const { inbox, client, conns, errors, tick, totals, page, changed, unread, count } = await counting(t, "more");
+  await unread();
+  conns[0].error(totals()[0], { code: "bad_request" });
+  await changed(["a"]).then(() => page());
+  assert.deepEqual([await unread(), inbox.error, errors], [[3, 1], undefined, []]);
+  client.connect();
+  await tick();
+  await page("more");
+  await count(40);
+  assert.deepEqual(await unread(), [40, 1]);
+});
+
+test("the total outlasts an outage of the database, but not its member", async (t) => {
+  const { inbox, client, conns, tick, totals, page, changed, unread, count } = await counting(t, "more");
+  await unread();
+  await count(40);
+  await changed(["a"]).then(() => page());
+  conns[0].error(totals().at(-1), { code: "unavailable", retryAfterMs: 200_000 });
+  await tick();
+  await tick(100_000);
+  assert.deepEqual(await unread(), [40, 3]);
+  await client.close();
+  assert.equal(inbox.unread, 0);
+  client.connect();
+  await tick();
+  await page("more");
+  assert.deepEqual(await unread(), [3, 1]);
+});
+
+test("a retry of mute does not undo a later one", async (t) => {
+  const { inbox, conns: [conn], tick } = await opened(t);
+  const first = outcome(inbox.mute("a"));
+  conn.error(conn.last("membership"), { code: "unavailable", retryAfterMs: 500 });
+  await tick();
+  const second = outcome(inbox.mute("a", false));
+  conn.reply(conn.last("membership"), {});
+  await tick(1_000);
+  assert.deepEqual([conn.all("membership").map(({ payload }) => payload.muted), first.is, second.is], [[true, false], "resolved", "resolved"]);
+});
+
 /** An inbox with a joined room, in which m-1 is unread. */
 async function openRoom(t) {
   const it = await opened(t);
@@ -186,7 +261,7 @@ test("an event that crosses an answer is not lost", async (t) => {
 async function busyRoom(t, readsBehind) {
   const it = await openRoom(t);
   const { conn, tick, post, send, name, inbox } = it;
-  const state = { channel: "room", unread: 0, read: "m-1" };
+  const state = { channel: "room", unread: 0, read: "m-1", data: { title: "Busy" }, muted: true };
   let count = 1;
   let read = 1;
   let readReply;
@@ -257,7 +332,7 @@ test("a new inbox connects a closed client", async (t) => {
   inbox.close();
 });
 
-test("memberships keep the furthest positions, and load again for a new member and after a reconnect", async (t) => {
+test("memberships keep the furthest positions, and load again for a new member of an old gateway, and after a reconnect", async (t) => {
   const { room, conn, conns, tick } = await simulateJoined(t);
   const live = new Memberships(room);
   const seen = (member, at) => conn.send("starling:seen", { channel: "room", member, read: `m-${at}`, at });

@@ -370,6 +370,24 @@ test("missed deletions take their place among the shown messages", async (t) => 
   assert.equal(await deleted("m-4", 3), "2 x x");
 });
 
+test("the deletion of a message that the channel has forgotten removes it, and adds no place", async (t) => {
+  const { answer, events, frame } = await opened(t);
+  const deleted = (mid) => frame("starling:deleted", { mid, at: 0, type: "unknown" });
+  await answer([]);
+  assert.equal(await deleted("m-1"), "");
+  await events(2, 3);
+  assert.equal(await deleted("m-2"), "x 3");
+});
+
+test("after keep(), old messages stay until the next markRead()", async (t) => {
+  const { list, answer, events } = await opened(t, { limit: 1 });
+  await answer([1]);
+  list.keep();
+  assert.equal(await events(...range(2, 7)), "1 2 3 4 5 6 7");
+  list.markRead();
+  assert.equal(await events(), "3 4 5 6 7");
+});
+
 test("an empty list shows a missed deletion, and a page does not undo changes", async (t) => {
   const { answer, events, frame } = await opened(t);
   await answer([]);

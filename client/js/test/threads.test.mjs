@@ -286,3 +286,12 @@ test("unsent messages survive a reload: new ones are sent again, and others stay
   new MessageList(other).send("message", "saved");
   assert.match([...stored].join(), /"ada","opened offline".*"saved"/);
 });
+
+test("a thread loads on, in growing pages, while reactions hide its replies", async (t) => {
+  const { list, asked, answer } = await opened(t, { thread: "m-1", types: ["message"], limit: 2 });
+  const reply = (n) => message(n, { about: "m-1" });
+  assert.equal(await answer([like(8, 1), like(9, 1)], { more: true }), "");
+  assert.deepEqual([list.loading, asked().before, asked().limit], [true, "m-8", 4]);
+  assert.equal(await answer([reply(4), reply(5), like(6, 1), like(7, 1)], { more: true }), "4 5");
+  assert.deepEqual([list.loading, list.more], [false, true]);
+});
