@@ -26,7 +26,8 @@ js() {
   local config checked="" unchecked typed untyped oxlint
   need_node "the checks of TypeScript and JavaScript"
   npm_install hack/lint
-  build_client client/js # examples import its types
+  build_client client/js # examples import their types
+  build_client client/ui
   for config in $(files '(^|/)tsconfig\.json$'); do
     say "tsc -p $config"
     npm_install "${config%/*}"

@@ -60,7 +60,7 @@ npm_install() {
   fi
 }
 
-# build_client builds the package in FOLDER, client/js, unless it is up to date.
+# build_client builds the package in FOLDER, client/js or then client/ui, unless it is up to date.
 build_client() {
   npm_install "$1"
   if [ ! -e "$1/dist" ] || [ -n "$(find "$1"/src "$1"/scripts "$1"/package.json -newer "$1/dist")" ]; then

@@ -11,12 +11,13 @@ cd "$(dirname "$0")"
 need_node "the tests of the manual"
 build_starling
 build_client ../../client/js
+build_client ../../client/ui
 npm_install .
 # A copy, as in an app: through a link, it would find the types of its own Vue and React.
-package=node_modules/@starling/client
-rm -rf "$package"
-mkdir -p "$package"
-cp -R ../../client/js/{package.json,dist} "$package"
+rm -rf node_modules/@starling
+mkdir -p node_modules/@starling/{client,ui}
+cp -R ../../client/js/{package.json,dist} node_modules/@starling/client
+cp -R ../../client/ui/{package.json,dist} node_modules/@starling/ui
 
 command -v micromamba >/dev/null || [ "${CI:-}" != true ] || missing micromamba
 if command -v micromamba >/dev/null; then

@@ -1,0 +1,127 @@
+// The payloads that the components send, and a backend's check for them. It needs no React.
+
+/** The payload of the type `message`. */
+export interface Content {
+  /** Markdown. */
+  text: string;
+  files?: Attachment[];
+  /** Whom the text mentions as "@name", according to its author. */
+  mentions?: Mention[];
+}
+
+/** An uploaded file. */
+export interface Attachment {
+  /** Up to 200 letters, digits, "-", "_" and ".". It can't begin with a dot. */
+  id: string;
+  name: string;
+  /** In bytes. */
+  size: number;
+  /** Such as "image/png". */
+  type: string;
+}
+
+export interface Mention {
+  id: string;
+  name: string;
+}
+
+/** A message, a check, or the message of a webhook. */
+interface WithPayload {
+  payload: unknown;
+}
+
+export const MAX_TEXT = 4000;
+export const MAX_FILES = 10;
+export const MAX_MENTIONS = 50;
+const MAX_NAME = 255;
+/** It is safe in the path or the query of an address, without escaping. */
+const FILE_ID = /^[\w-][\w.-]{0,199}$/;
+
+/** Notices that are `about` this made-up message are shown in their room, but never unread. */
+export const NOTICES = "notices";
+
+export const isEmoji = (text: string): boolean => /^\p{RGI_Emoji}$/v.test(text);
+
+/** Returns the fields of any JSON. Only an object has some. */
+export function fieldsOf(json: unknown): Readonly<Record<string, unknown>> {
+  return typeof json === "object" && json !== null && !Array.isArray(json) ? json as Record<string, unknown> : {};
+}
+
+/** Returns a message's text, if it has one. That of an open message ends with its items so far. */
+export function textOf({ payload }: WithPayload): string | undefined {
+  const { text, state, items } = fieldsOf(payload);
+  const start = typeof text === "string" ? text : undefined;
+  if (typeof state !== "string" || !Array.isArray(items)) return start;
+  return (start ?? "") + items.filter((item) => typeof item === "string").join("");
+}
+
+/** Returns the files of a message that are well-formed. */
+export function filesOf({ payload }: WithPayload): Attachment[] {
+  const { files } = fieldsOf(payload);
+  return Array.isArray(files) ? files.slice(0, MAX_FILES).filter(isAttachment) : [];
+}
+
+/** Returns the mentions of a message that are well-formed. The people may not be in its room. */
+export function mentionsOf({ payload }: WithPayload): Mention[] {
+  const { mentions } = fieldsOf(payload);
+  return Array.isArray(mentions) ? mentions.slice(0, MAX_MENTIONS).filter(isMention) : [];
+}
+
+/** Returns a message's text, or else the names of its files. */
+export function summaryOf(message: WithPayload): string {
+  return textOf(message) || filesOf(message).map(({ name }) => `📎 ${name}`).join(" ");
+}
+
+interface Check extends WithPayload {
+  type: string;
+  about?: string;
+  store?: boolean;
+}
+
+/** Accepts the messages, reactions and edits that the components send, and nothing else. */
+export function checkMessage(check: Check): { accept: boolean; reason?: string } {
+  const reason = objection(check);
+  return reason ? { accept: false, reason } : { accept: true };
+}
+
+function objection(check: Check): string | undefined {
+  const { type, about, store, payload } = check;
+  const { text, files = [], mentions = [] } = fieldsOf(payload);
+  if (type !== "message" && type !== "reaction") return 'The type must be "message" or "reaction"';
+  if (store === false) return "A message must be stored";
+  if (about === NOTICES) return "Only the backend can publish notices";
+  if (typeof text !== "string" || !hasOnly(payload, "text", "files", "mentions")) {
+    return "The payload must be { text }, and can have files and mentions";
+  }
+  if (type === "reaction") {
+    const isValid = about && isEmoji(text) && hasOnly(payload, "text");
+    return isValid ? undefined : "A reaction must be one emoji about a message";
+  }
+  if (text.length > MAX_TEXT) return `A message can have up to ${MAX_TEXT} characters`;
+  if (!isList(files, MAX_FILES, (file) => isAttachment(file) && hasOnly(file, "id", "name", "size", "type"))) {
+    return `A message can have up to ${MAX_FILES} files, each with id, name, size and type`;
+  }
+  const isInText = ({ name }: Mention) => text.toLowerCase().includes(`@${name.toLowerCase()}`);
+  if (!isList(mentions, MAX_MENTIONS, (one) => isMention(one) && hasOnly(one, "id", "name") && isInText(one))) {
+    return `A message can have up to ${MAX_MENTIONS} mentions, each with an id and a name from its text`;
+  }
+  return text.trim() || filesOf(check).length > 0 ? undefined : "A message must have a text or a file";
+}
+
+const hasOnly = (json: unknown, ...names: string[]) => Object.keys(fieldsOf(json)).every((key) => names.includes(key));
+const isShort = (json: unknown): json is string => typeof json === "string" && json.length <= MAX_NAME;
+
+function isList(json: unknown, max: number, isValid: (entry: unknown) => boolean): boolean {
+  return Array.isArray(json) && json.length <= max && json.every(isValid);
+}
+
+function isAttachment(file: unknown): file is Attachment {
+  const { id, name, size, type } = fieldsOf(file);
+  return isShort(id) && FILE_ID.test(id) && isShort(name) && isShort(type) && Number.isSafeInteger(size)
+    && Number(size) >= 0;
+}
+
+function isMention(mention: unknown): mention is Mention {
+  const { id, name } = fieldsOf(mention);
+  return isShort(id) && isShort(name) && name !== "";
+}

@@ -1,0 +1,22 @@
+"use client";
+
+export { Chat, type ChatProps } from "./Chat.js";
+export type { Attachment, Content, Mention } from "./check.js";
+export { english, type Labels } from "./labels.js";
+export { MessageBody } from "./messages/MessageBody.js";
+export type * from "./options.js";
+export { Avatar, RoomAvatar } from "./parts/Avatar.js";
+export { Confirm, Dialog } from "./parts/Dialog.js";
+export { Icon, IconButton } from "./parts/Icon.js";
+export { Placeholder } from "./parts/Placeholder.js";
+export { Time } from "./parts/Time.js";
+export { ChatProvider } from "./Root.js";
+export { Room, type RoomProps } from "./rooms/Room.js";
+export { RoomHeader } from "./rooms/RoomHeader.js";
+export { RoomList, RoomListItem, type RoomListProps } from "./rooms/RoomList.js";
+export { Thread, type ThreadProps } from "./rooms/Thread.js";
+export { UnreadBadge, type UnreadBadgeProps } from "./rooms/UnreadBadge.js";
+export { useOffline } from "./state/connection.js";
+export { useRooms } from "./state/rooms.js";
+export { Markdown, Preview } from "./text/Markdown.js";
+export { Composer, type ComposerProps } from "./writing/Composer.js";

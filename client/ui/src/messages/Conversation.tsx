@@ -1,0 +1,36 @@
+import { useRef, useState } from "react";
+import { useOptions, useStable } from "../state/context.js";
+import { Composer, EditLastContext } from "../writing/Composer.js";
+import { mayEdit } from "./Message.js";
+import { Messages, type MessagesProps } from "./Messages.js";
+
+interface Props extends Omit<MessagesProps, "editing" | "onEditing"> {
+  placeholder?: string;
+  autoFocus: boolean | undefined;
+}
+
+/** The messages of a room or a thread, and the field to write one. */
+export function Conversation({ placeholder, autoFocus, ...props }: Props) {
+  const { list, place: { channel, thread }, target } = props;
+  const Shown = useOptions().components?.Composer ?? Composer;
+  const [editing, setEditing] = useState<string>();
+  const returnTo = useRef<HTMLElement | null>(null);
+
+  const editLast = useStable(() => {
+    returnTo.current = document.activeElement as HTMLElement | null;
+    setEditing(list.items.findLast((item) => item.mid && mayEdit(item, list.may))?.key);
+  });
+
+  const onEditing = useStable((key: string | undefined) => {
+    if (!key) returnTo.current?.focus();
+    returnTo.current = null;
+    setEditing(key);
+  });
+
+  return (
+    <EditLastContext.Provider value={editLast}>
+      <Messages key={target} {...props} editing={editing} onEditing={onEditing} />
+      <Shown {...{ channel, thread, placeholder, autoFocus }} />
+    </EditLastContext.Provider>
+  );
+}

@@ -1,0 +1,214 @@
+import { memo, useEffect, useRef, useState } from "react";
+import { type Content, filesOf, textOf } from "../check.js";
+import type { ChatMessage, Place, RendererProps } from "../options.js";
+import { Portrait } from "../parts/Avatar.js";
+import { Boundary } from "../parts/Boundary.js";
+import { Confirm } from "../parts/Dialog.js";
+import { Icon, IconButton, TextButton } from "../parts/Icon.js";
+import { PlaceLink } from "../parts/PlaceLink.js";
+import { Time } from "../parts/Time.js";
+import { useLabels, useOptions } from "../state/context.js";
+import { useAuthors } from "../state/people.js";
+import { useMe, useSession } from "../state/session.js";
+import { useSelected } from "../state/store.js";
+import { type Failure, forget, outcomeOf, reasonOf, track } from "../writing/changes.js";
+import { Editor } from "../writing/Editor.js";
+import type { List, Writer } from "../writing/sending.js";
+import { placeOfMessage } from "./lists.js";
+import { MessageBody } from "./MessageBody.js";
+import { Reactions, Toolbar } from "./Reactions.js";
+
+const NOTE_MS = 3_000;
+
+interface Props {
+  item: ChatMessage;
+  writer: Writer;
+  may: List["may"];
+  /** It has a thread only if the message is shown there. */
+  place: Place;
+  /** Whether the previous message is from the same person. Then, name and picture are left out. */
+  isGrouped?: boolean;
+  /** Whether the user has followed a link to it. */
+  isTarget?: boolean;
+  isTabStop: boolean;
+  isEditing: boolean;
+  /** Gets the key of the message to edit, or undefined at the end. */
+  onEditing: (key: string | undefined) => void;
+}
+
+export function mayEdit(item: ChatMessage, may: List["may"]): boolean {
+  return item.own && item.type === "message" && textOf(item) !== undefined && may("publish");
+}
+
+function mayDelete({ mid, own }: ChatMessage, may: List["may"]): boolean {
+  return !mid || may("delete") || (own && may("publish"));
+}
+
+/** Keep the props the same between renders, or each new message renders all others again. */
+export const Message = memo(function Message(props: Props) {
+  const { item, writer, may, place, isGrouped, isTarget, isTabStop, isEditing, onEditing } = props;
+  const { channel } = place;
+  const { labels, components: { Message: Frame, MessageActions } = {}, linkTo } = useOptions();
+  const row = useRef<HTMLDivElement>(null);
+  // Most messages never need their toolbar.
+  const [wasVisited, setVisited] = useState(false);
+  const [isDeleting, setDeleting] = useState(false);
+  const { note, failure, save, remove, discard, copyLink, keep } = useActions(channel, item, writer);
+
+  const rendered = { channel, message: item, payload: item.payload, fromBackend: item.from === undefined };
+  const replies = place.thread ? 0 : item.counts?.message ?? 0;
+  const thread = { ...place, thread: item.mid };
+  const mayReact = Boolean(item.mid) && may("publish");
+  const edit = () => onEditing(item.key);
+
+  function endEditing() {
+    row.current?.focus();
+    onEditing(undefined);
+  }
+
+  const content = (
+    <>
+      <Author item={item} isGrouped={isGrouped} />
+      {isEditing && !item.deleted
+        ? <Editor channel={channel} message={item} unsaved={failure?.content} onSave={save} onEnd={endEditing} />
+        : <Body {...rendered} />}
+      {item.status === "failed" && (
+        <div className="st-failed st-error" role="alert">
+          {labels.because(labels.notSent, reasonOf(item.error, labels))}
+          <span>
+            {item.error?.code === "rejected"
+              ? mayEdit(item, may) && <TextButton onClick={edit}>{labels.edit}</TextButton>
+              : <TextButton onClick={() => writer.retry(item)}>{labels.retry}</TextButton>}
+            <TextButton onClick={discard}>{labels.discard}</TextButton>
+          </span>
+        </div>
+      )}
+      {failure && (
+        <div className="st-failed st-error" role="alert">
+          {labels.because(outcomeOf(failure, labels), reasonOf(failure.error, labels))}
+          <span>
+            <TextButton onClick={failure.content ? edit : remove}>{labels.retry}</TextButton>
+            <TextButton onClick={keep}>{labels.keep}</TextButton>
+          </span>
+        </div>
+      )}
+      {note && <div className="st-note" role="status">{note}</div>}
+      {item.counts && (
+        <div className="st-below">
+          {!item.deleted && <Reactions item={item} writer={writer} mayReact={mayReact} />}
+          {replies > 0 && (
+            <PlaceLink className="st-button st-quiet" to={thread}><Icon name="reply" /> {labels.replies(replies)}</PlaceLink>
+          )}
+        </div>
+      )}
+      {wasVisited && !item.deleted && !isEditing && item.status !== "failed" && (
+        <Toolbar item={item} writer={writer} mayReact={mayReact} row={row}>
+          {mayReact && !place.thread && (
+            <PlaceLink className="st-button st-square" to={thread} aria-label={labels.replyInThread} title={labels.reply}>
+              <Icon name="reply" />
+            </PlaceLink>
+          )}
+          {item.mid && linkTo && <IconButton icon="link" label={labels.copyLink} onClick={() => void copyLink()} />}
+          {item.mid && MessageActions && <MessageActions {...rendered} />}
+          {item.mid && mayEdit(item, may) && <IconButton icon="edit" label={labels.edit} onClick={edit} />}
+          {mayDelete(item, may) && <IconButton icon="delete" label={labels.delete} onClick={() => setDeleting(true)} />}
+        </Toolbar>
+      )}
+    </>
+  );
+
+  return (
+    <div
+      ref={row} className="st-message" role="article" tabIndex={isTabStop ? 0 : -1} data-own={item.own}
+      data-mid={item.mid} data-grouped={isGrouped} data-status={item.status} data-target={isTarget}
+      onPointerMove={() => setVisited(true)} onFocus={() => setVisited(true)}
+    >
+      <Boundary input={item} fallback={<div className="st-text st-deleted">{labels.unreadable}</div>}>
+        {Frame ? <Frame {...rendered}>{content}</Frame> : content}
+      </Boundary>
+      {isDeleting && (
+        <Confirm
+          title={labels.deleteTitle} action={labels.delete} returnTo={row}
+          onConfirm={remove} onClose={() => setDeleting(false)}
+        >
+          {labels.deleteHint}
+        </Confirm>
+      )}
+    </div>
+  );
+});
+
+function Author({ item, isGrouped }: Pick<Props, "item" | "isGrouped">) {
+  const [labels, me] = [useLabels(), useMe()];
+  const author = useAuthors()(item.own ? me : item.from, item.info);
+  if (isGrouped) return <span className="st-spoken" data-words={author.name} />;
+  return (
+    <>
+      <span className="st-face"><Portrait person={author} /></span>
+      <div className="st-author">
+        <bdi className="st-cut">{author.name}</bdi>
+        {item.from === undefined && <> <span className="st-tag">{labels.backendTag}</span></>} <Time ts={item.ts} />
+      </div>
+    </>
+  );
+}
+
+/** If a renderer fails, the author and the toolbar stay, so that the message can be deleted. */
+function Body(props: RendererProps) {
+  const { labels, renderers = {} } = useOptions();
+  const { type, deleted } = props.message;
+  if (deleted) return <div className="st-text st-deleted">{labels.deleted}</div>;
+  const Renderer = (Object.hasOwn(renderers, type) && renderers[type]) || MessageBody;
+  return (
+    <Boundary input={props.message} fallback={<div className="st-text st-deleted">{labels.unreadable}</div>}>
+      <Renderer {...props} />
+    </Boundary>
+  );
+}
+
+/** What the user can do with a message, and what has come of it. */
+function useActions(channel: string, item: ChatMessage, writer: Writer) {
+  const { mid, about } = item;
+  const [session, { labels, linkTo, onDiscardFile }] = [useSession(), useOptions()];
+  const [note, setNote] = useState("");
+  const failure = useSelected(session.changes, (changes) => changes.find((one) => one.error && one.mid === mid));
+  const keep = () => failure && forget(session, failure);
+  const discardFiles = () => filesOf(item).forEach(({ id }) => onDiscardFile?.(id));
+
+  // Only the answer may have been lost, or another device has done the same.
+  useEffect(() => {
+    if (!failure || item.status !== "sent") return;
+    if (item.deleted || (failure.content && JSON.stringify(item.payload) === JSON.stringify(failure.content))) keep();
+  }, [failure, item]);
+
+  function save(content: Content) {
+    setNote("");
+    if (mid) return track(session, { channel, mid, about, content }, writer.edit(item, content));
+    writer.discard(item);
+    writer.send("message", content);
+  }
+
+  function remove() {
+    const request = writer.delete(item);
+    if (mid) return track(session, { channel, mid, about }, request);
+    request.then(discardFiles, (error: Failure) => setNote(labels.because(labels.notDeleted, reasonOf(error, labels))));
+  }
+
+  function discard() {
+    writer.discard(item);
+    if (item.error?.code !== "timeout") discardFiles(); // It may have arrived.
+  }
+
+  async function copyLink() {
+    const { href } = new URL(linkTo?.(placeOfMessage(channel, item)) ?? "", location.href);
+    try {
+      await navigator.clipboard.writeText(href);
+      setNote(labels.linkCopied);
+      setTimeout(() => setNote(""), NOTE_MS);
+    } catch {
+      setNote(href); // Pages without HTTPS have no clipboard.
+    }
+  }
+
+  return { note, failure, save, remove, discard, copyLink, keep };
+}

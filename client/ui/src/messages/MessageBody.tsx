@@ -1,0 +1,67 @@
+import { useRef, useState } from "react";
+import { fieldsOf, filesOf, mentionsOf, textOf } from "../check.js";
+import type { ChatMessage, RendererProps } from "../options.js";
+import { TextButton } from "../parts/Icon.js";
+import { useLabels, useLayout, useOptions } from "../state/context.js";
+import { Markdown } from "../text/Markdown.js";
+import { Files } from "./Files.js";
+
+/** A higher text is folded. The style shows less of it, so unfolding is worth it. */
+const FOLD_PX = 400;
+
+/** The renderer of the type `message`: its text and its files. */
+export function MessageBody({ channel, message }: RendererProps) {
+  const labels = useLabels();
+  const text = textOf(message);
+  const { state } = fieldsOf(message.payload);
+  if (text === undefined) return <div className="st-text st-deleted">{labels.unreadable}</div>;
+  return (
+    <>
+      {(text || state === "open") && <Text text={text} message={message} />}
+      {(state === "failed" || state === "lost") && <div className="st-small">{labels.unfinished}</div>}
+      <Files channel={channel} files={filesOf(message)} />
+    </>
+  );
+}
+
+function Text({ text, message }: { text: string; message: ChatMessage }) {
+  const { labels, mentionable = [] } = useOptions();
+  const { state } = fieldsOf(message.payload);
+  const ref = useRef<HTMLDivElement>(null);
+  const [isLong, setLong] = useState(false);
+  const [isUnfolded, setUnfolded] = useState(false);
+  // What the user watches growing does not fold. A member can claim the state, but not make it grow.
+  const [firstText] = useState(text);
+  if (state === "open" && !message.rev && text !== firstText && !isUnfolded) setUnfolded(true);
+
+  // Most texts are too short to be worth measuring.
+  const mayBeLong = text.length > 300 || text.split(/[\r\n]/).length > 8;
+  useLayout(() => {
+    if (!mayBeLong || !ref.current) return undefined;
+    const measure = () => setLong((ref.current?.scrollHeight ?? 0) > FOLD_PX);
+    const observer = new ResizeObserver(measure);
+    observer.observe(ref.current);
+    measure();
+    return () => observer.disconnect();
+  }, [text, mayBeLong]);
+
+  const canFold = mayBeLong && isLong;
+  // The end of an open message counts as its first edit.
+  const isEdited = message.rev > (typeof state === "string" ? 1 : 0);
+  return (
+    <>
+      <div
+        ref={ref} className="st-text" dir="auto" data-folded={canFold && !isUnfolded} aria-busy={state === "open"}
+        data-large={text.length < 30 && /^[\p{Extended_Pictographic}\p{EMod}\p{RI}\p{Join_C}\p{VS} ]+$/u.test(text)}
+      >
+        <Markdown text={text} mentions={text.includes("@") ? [...mentionable, ...mentionsOf(message)] : undefined} />
+        {isEdited && <> <bdi className="st-small">{labels.edited}</bdi></>}
+      </div>
+      {canFold && (
+        <TextButton aria-expanded={isUnfolded} onClick={() => setUnfolded(!isUnfolded)}>
+          {isUnfolded ? labels.showLess : labels.showMore}
+        </TextButton>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,75 @@
+// The lists of a room: its messages, the replies of a thread, and its notices.
+
+import { useMessages } from "@starling/client/react";
+import { useEffect, useMemo, useState } from "react";
+import { NOTICES, textOf } from "../check.js";
+import type { ChatMessage, Place } from "../options.js";
+import { useOffline } from "../state/connection.js";
+import { useOptions } from "../state/context.js";
+import { useLearning } from "../state/people.js";
+import { type Events, keyOf, useSession } from "../state/session.js";
+import { enlist } from "../state/store.js";
+import { type List, useOrderedMessages } from "../writing/sending.js";
+
+const REMEMBERED = 50;
+/** How many reactions and replies load with each message. */
+export const RELATED = 100;
+
+/** Returns where a message is shown, which is in a thread if it is about another one. */
+export function placeOfMessage(channel: string, { mid, about }: { mid?: string; about?: string }): Place {
+  return about ? { channel, message: about, thread: about, reply: mid } : { channel, message: mid };
+}
+
+/** Returns the messages of a room or a thread. Offline, it begins with those that it had before. */
+export function useList(channel: string, options: { thread?: string; around?: string }): List {
+  const { remembered, shown } = useSession();
+  const types = ["message", "notice", ...Object.keys(useOptions().renderers ?? {})];
+  const list = useOrderedMessages(channel, { types, related: RELATED, ...options });
+  const isOffline = useOffline();
+  const [wasOffline, setWasOffline] = useState(false);
+  if (isOffline && !wasOffline) setWasOffline(true);
+  useLearning(list.items);
+
+  const key = keyOf({ channel, thread: options.thread });
+  const isRefused = list.state === "refused";
+  useEffect(() => (isRefused ? undefined : enlist(shown, key)), [shown, key, isRefused]);
+  useEffect(() => {
+    if (isRefused) remembered.delete(key);
+    else if (!list.loading) remembered.set(key, list.items.slice(-REMEMBERED).filter(({ mid }) => mid));
+  }, [remembered, key, list.items, list.loading, isRefused]);
+
+  const isWaiting = wasOffline && list.loading && !list.items.some(({ mid }) => mid);
+  const earlier = isWaiting ? remembered.get(key) : undefined;
+  const items = useMemo(() => [...earlier ?? [], ...list.items].filter(isShown), [earlier, list.items]);
+  return { ...list, items };
+}
+
+/** A notice has no author beside it, so only the backend's count. */
+const isShown = (item: ChatMessage) => item.type !== "notice" || (item.from === undefined && Boolean(textOf(item)));
+
+/** Returns a room's messages with the notices from their time, which are a thread of their own. */
+export function useWithNotices(channel: string | null, room: List): readonly ChatMessage[] {
+  const { items, more, loadOlder } = useMessages<Events>(channel, { types: ["notice"], thread: NOTICES });
+  const since = room.more ? room.items[0]?.ts ?? Infinity : -Infinity;
+  const until = room.newer ? room.items.at(-1)?.ts ?? -Infinity : Infinity;
+  const isLoading = room.loading && room.items.length === 0;
+  const oldest = items[0]?.ts ?? -Infinity;
+  useEffect(() => {
+    if (more && !isLoading && oldest > since) void loadOlder();
+  }, [more, isLoading, oldest, since, loadOlder]);
+
+  return useMemo(() => {
+    const notices = items.filter((item) => isShown(item) && item.ts >= since && item.ts <= until);
+    return isLoading || notices.length === 0 ? room.items : merge(room.items, notices);
+  }, [room.items, items, isLoading, since, until]);
+}
+
+/** Puts each notice before the first message that is newer, or not sent yet. */
+function merge(items: readonly ChatMessage[], notices: ChatMessage[]): ChatMessage[] {
+  const rows: ChatMessage[] = [];
+  for (const item of items) {
+    while (notices[0] && (!item.mid || item.ts > notices[0].ts)) rows.push(...notices.splice(0, 1));
+    rows.push(item);
+  }
+  return [...rows, ...notices];
+}

@@ -1,0 +1,121 @@
+// What an app can tell the components.
+
+import type { Item } from "@starling/client/messages";
+import type { ComponentType, ReactNode } from "react";
+import type { Attachment } from "./check.js";
+import type { Labels } from "./labels.js";
+
+/** A message of a room or a thread. Its payload can be any JSON. */
+export type ChatMessage = Item<unknown>;
+
+export interface Person {
+  id: string;
+  name: string;
+  /** The address of a picture. */
+  avatar?: string;
+}
+
+/** One of the member's rooms. */
+export interface RoomInfo {
+  channel: string;
+  title: string;
+  avatar?: string;
+  /** The `data` of the membership. */
+  data: unknown;
+  muted: boolean;
+  hidden: boolean;
+  /** Up to 100. It is 0 while the member is looking at the latest message. */
+  unread: number;
+  last?: { type: string; payload: unknown; from: string | undefined; info?: unknown; ts: number };
+}
+
+/** What is open. */
+export interface Place {
+  channel: string;
+  /** The mid of the message to show, instead of the latest ones. */
+  message?: string;
+  /** The mid of the message whose thread is open. */
+  thread?: string;
+  /** The mid of the reply to show there. */
+  reply?: string;
+}
+
+export interface RendererProps {
+  channel: string;
+  message: ChatMessage;
+  /** Any JSON, unless your backend has published or checked it. */
+  payload: unknown;
+  /** Whether the message has no `from`. Members can publish any type, but never without `from`. */
+  fromBackend: boolean;
+}
+
+export interface RoomHeaderProps {
+  room: RoomInfo;
+  /** Leads to the list of rooms, if that is not beside the room. */
+  onBack?: () => void;
+}
+
+export interface PlaceholderProps {
+  of: "rooms" | "room" | "thread";
+  state: "empty" | "loading" | "failed";
+  title?: string;
+  text?: string;
+  onRetry?: () => void;
+  children?: ReactNode;
+}
+
+/** The parts that an app can replace. Define them outside of your own components. */
+export interface Components {
+  Avatar: ComponentType<{ person: Person }>;
+  RoomAvatar: ComponentType<{ room: RoomInfo }>;
+  RoomListItem: ComponentType<{ room: RoomInfo }>;
+  RoomHeader: ComponentType<RoomHeaderProps>;
+  /** Surrounds or replaces all of a message. `children` is what it usually shows. */
+  Message: ComponentType<RendererProps & { children: ReactNode }>;
+  /** Adds buttons to a message's toolbar. */
+  MessageActions: ComponentType<RendererProps>;
+  Composer: ComponentType<{ channel: string; thread?: string }>;
+  Placeholder: ComponentType<PlaceholderProps>;
+}
+
+export interface UploadContext {
+  channel: string;
+  /** Aborts if the user removes the file or signs out. */
+  signal: AbortSignal;
+  /** Takes a number from 0 to 1. */
+  onProgress: (share: number) => void;
+}
+
+type Profile = { name?: string; avatar?: string } | undefined;
+
+/** Each component takes these, and passes them on to those inside it. So does `ChatProvider`. */
+export interface ChatOptions {
+  /** Default: system. */
+  theme?: "light" | "dark" | "system";
+  labels?: Partial<Labels>;
+  /** For dates, times and lists of names, such as "de". Default: the browser's. */
+  locale?: string;
+  /** Default: `name` and `avatar` of the token's `info`. A promise is awaited once for each id. */
+  person?: (id: string, info: unknown) => Profile | Promise<Profile>;
+  /** Default: `title` and `avatar` of the membership's `data`. */
+  room?: (channel: string, data: unknown) => { title?: string; avatar?: string } | undefined;
+  /** Stores a file. If it rejects, the user sees the error's message, and can try again. */
+  upload?: (file: File, context: UploadContext) => Promise<Pick<Attachment, "id"> & Partial<Attachment>>;
+  /** Returns the address of a file. Any member can put any id into a message. */
+  fileUrl?: (id: string, channel: string) => string;
+  /** Learns that the user has removed an uploaded file instead of sending it. */
+  onDiscardFile?: (id: string) => void;
+  /** Default: no limit. */
+  maxFileBytes?: number;
+  /** Returns whom to suggest after "@". `members` has the ids in the room, up to 100 of them. */
+  findPeople?: (
+    query: string, room: { channel: string; members: readonly string[] | undefined },
+  ) => readonly Person[] | Promise<readonly Person[]>;
+  /** People whose "@name" is a mention even if it was typed or pasted without a suggestion. */
+  mentionable?: readonly Person[];
+  /** Your own types of message. Other types are skipped. */
+  renderers?: Readonly<Record<string, ComponentType<RendererProps>>>;
+  components?: Partial<Components>;
+  /** Returns your address of a place. Then rooms and threads are links, and messages have one. */
+  linkTo?: (place: Place) => string;
+}

@@ -1,0 +1,31 @@
+import { useState } from "react";
+import type { Person, RoomInfo } from "../options.js";
+import { useOptions } from "../state/context.js";
+
+const HUES = 6;
+
+/** A person's picture, or else the first letter of their name. */
+export function Avatar({ person: { id, name, avatar } }: { person: Person }) {
+  const [broken, setBroken] = useState<string>();
+  if (avatar && avatar !== broken) {
+    return <img className="st-avatar" src={avatar} alt="" onError={() => setBroken(avatar)} />;
+  }
+  const hue = Array.from(id).reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 9973, 0) % HUES;
+  const initial = /[\p{L}\p{N}\p{Emoji_Presentation}]/u.exec(name)?.[0].toUpperCase();
+  return <span className="st-avatar" data-hue={hue} data-initial={initial} aria-hidden />;
+}
+
+export function RoomAvatar({ room }: { room: RoomInfo }) {
+  return <Avatar person={{ id: room.channel, name: room.title, avatar: room.avatar }} />;
+}
+
+/** The app's `Avatar` or ours, in a frame that gives it its size. */
+export function Portrait({ person }: { person: Person }) {
+  const Shown = useOptions().components?.Avatar ?? Avatar;
+  return <span className="st-portrait"><Shown person={person} /></span>;
+}
+
+export function RoomPortrait({ room }: { room: RoomInfo }) {
+  const Shown = useOptions().components?.RoomAvatar ?? RoomAvatar;
+  return <span className="st-portrait st-of-room"><Shown room={room} /></span>;
+}

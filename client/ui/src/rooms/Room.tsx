@@ -1,0 +1,134 @@
+import type { InboxEntry } from "@starling/client";
+import { useMemberships } from "@starling/client/react";
+import { useEffect, useMemo, useRef, useState } from "react";
+import { Conversation } from "../messages/Conversation.js";
+import { useList } from "../messages/lists.js";
+import type { ChatOptions, Place } from "../options.js";
+import { Portrait } from "../parts/Avatar.js";
+import { State } from "../parts/Placeholder.js";
+import { Root } from "../Root.js";
+import { MembersContext, NavigateContext, useLabels, useOptions, useShallow, useStable } from "../state/context.js";
+import { isolate, useNames, usePeople } from "../state/people.js";
+import { useRoom } from "../state/rooms.js";
+import { type Events, useSignOut } from "../state/session.js";
+import { FailedIn } from "../writing/Problems.js";
+import type { List } from "../writing/sending.js";
+import { RoomHeader } from "./RoomHeader.js";
+import { ThreadPane } from "./Thread.js";
+
+interface OwnProps {
+  /** Asks you to change `thread`, `message` and `reply`. Default: the room remembers them itself. */
+  onNavigate?: (place: Place) => void;
+  /** Adds a button to the header that leads back. */
+  onBack?: () => void;
+  autoFocus?: boolean;
+}
+
+export type RoomProps = Place & OwnProps & ChatOptions;
+
+/** A room's header, its messages, the field to write one, and the open thread. */
+export function Room({ channel, message, thread, reply, onNavigate, onBack, autoFocus, ...options }: RoomProps) {
+  if (typeof channel !== "string") throw new TypeError(`Room: channel must be a string, not ${String(channel)}`);
+  const given = useShallow({ channel, message, thread, reply });
+  const [chosen, setChosen] = useState<{ after: Place; place: Place }>();
+  const navigate = useStable(onNavigate ?? ((place: Place) => setChosen({ after: given, place })));
+  useSignOut(() => setChosen(undefined));
+  const place = chosen?.after === given ? chosen.place : given;
+  return (
+    <Root name="room" options={options}>
+      <NavigateContext.Provider value={navigate}>
+        <Panes key={channel} place={place} navigate={navigate} onBack={onBack} autoFocus={autoFocus} />
+      </NavigateContext.Provider>
+    </Root>
+  );
+}
+
+function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place; navigate: (to: Place) => void }) {
+  const { channel, message, thread, reply } = place;
+  const { labels, components } = useOptions();
+  const Header = components?.RoomHeader ?? RoomHeader;
+  const list = useList(channel, { around: message });
+  const [room, entry] = useRoom(channel);
+  const members = useMemberships(list.may("presence") ? channel : null);
+  const ids = useShallow(members.entries.map(({ member }) => member));
+  const here = useMemo(() => ({ channel, message }), [channel, message]);
+  const pane = useRef<HTMLDivElement>(null);
+  useRejoining(list, entry);
+
+  // The inbox forgets a room when its member is removed.
+  const [title, setTitle] = useState("");
+  if (entry && room.title !== title) setTitle(room.title);
+  useSignOut(() => setTitle(""));
+
+  const closed = useRef<string | undefined>(undefined);
+  useEffect(() => {
+    if (thread || !closed.current) return;
+    const row = pane.current?.querySelector<HTMLElement>(`[data-mid="${CSS.escape(closed.current)}"]`);
+    (row ?? pane.current)?.focus({ preventScroll: true });
+    closed.current = undefined;
+  }, [thread]);
+
+  function closeThread() {
+    closed.current = thread;
+    navigate(here);
+  }
+
+  const isRefused = list.state === "refused";
+  return (
+    <MembersContext.Provider value={ids.length > 0 && !members.more ? ids : undefined}>
+      <div ref={pane} className="st-pane st-main" tabIndex={-1} data-covered={Boolean(thread) && !isRefused}>
+        <Header room={room} onBack={onBack} />
+        {isRefused ? <Refused channel={channel} list={list} title={title} /> : (
+          <Conversation
+            list={list} place={here} target={message} autoFocus={autoFocus}
+            placeholder={room.title ? labels.messageTo(isolate(room.title)) : undefined}
+            onLatest={() => navigate({ ...place, message: undefined })}
+          >
+            <SeenBy channel={channel} ids={members.seenBy(list.items.at(-1))} />
+          </Conversation>
+        )}
+      </div>
+      {thread && !isRefused && (
+        <ThreadPane key={thread} channel={channel} mid={thread} reply={reply} room={list} onClose={closeThread} autoFocus />
+      )}
+    </MembersContext.Provider>
+  );
+}
+
+/** An invitation may arrive while the room is open. Each is used once, so a refusal can't loop. */
+function useRejoining({ state, channel }: List, entry: InboxEntry<Events> | undefined): void {
+  const used = useRef(0);
+  useEffect(() => {
+    if (!entry || entry.ts === used.current || (state !== "joined" && state !== "refused")) return;
+    used.current = entry.ts;
+    if (state === "refused") channel?.join().catch(() => {});
+  }, [state, channel, entry?.ts]);
+}
+
+/** Takes the place of a room that the member can't join. The title is known if they were in it. */
+function Refused({ channel, list, title }: { channel: string; list: List; title: string }) {
+  const labels = useLabels();
+  const isLocked = list.error?.code === "forbidden";
+  return (
+    <>
+      <State
+        of="room" state="failed" title={isLocked && title ? labels.removed(isolate(title)) : undefined}
+        text={isLocked ? labels.locked : labels.roomFailed} onRetry={() => void list.channel?.join().catch(() => {})}
+      />
+      <FailedIn channel={channel} />
+    </>
+  );
+}
+
+function SeenBy({ channel, ids }: { channel: string; ids: readonly string[] }) {
+  const [labels, namesOf, personOf] = [useLabels(), useNames(), usePeople(channel)];
+  if (ids.length === 0) return null;
+  const readers = ids.map(personOf);
+  const named = readers.filter(({ name }) => name !== labels.someone);
+  return (
+    <>
+      <span className="st-cut">{labels.seenBy(named.length > 0 ? namesOf(readers) : labels.others(ids.length))}</span>
+      {named.slice(0, 3).map((reader) => <Portrait key={reader.id} person={reader} />)}
+    </>
+  );
+}

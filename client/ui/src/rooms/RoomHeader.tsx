@@ -1,0 +1,91 @@
+import { useInbox, usePresence } from "@starling/client/react";
+import { type ReactNode, useState } from "react";
+import type { RoomHeaderProps, RoomInfo } from "../options.js";
+import { Portrait, RoomPortrait } from "../parts/Avatar.js";
+import { Dialog } from "../parts/Dialog.js";
+import { Icon, IconButton } from "../parts/Icon.js";
+import { useOffline } from "../state/connection.js";
+import { useLabels } from "../state/context.js";
+import { usePeople } from "../state/people.js";
+import { useRoom } from "../state/rooms.js";
+import { type Failure, reasonOf } from "../writing/changes.js";
+
+const MAX_LISTED = 100;
+
+/** A room's title, who is here, and the menu to mute or hide it. `children` come before that. */
+export function RoomHeader({ room, onBack, children }: RoomHeaderProps & { children?: ReactNode }) {
+  const labels = useLabels();
+  const [, entry] = useRoom(room.channel);
+  return (
+    <div className="st-header">
+      {onBack && <IconButton className="st-back" icon="back" label={labels.back} onClick={onBack} />}
+      {room.title && <RoomPortrait room={room} />}
+      <h2 className="st-title">
+        <bdi className="st-cut">{room.title || labels.untitled}</bdi>{room.muted && <Icon name="muted" />}
+      </h2>
+      <Here channel={room.channel} />
+      {children}
+      {entry && <Menu room={room} onHidden={onBack} />}
+    </div>
+  );
+}
+
+function Here({ channel }: { channel: string }) {
+  const [labels, personOf, isOffline] = [useLabels(), usePeople(channel), useOffline()];
+  const { members, size } = usePresence(channel);
+  const [anchor, setAnchor] = useState<DOMRect>();
+  if (isOffline || size === 0) return null;
+  return (
+    <>
+      <button
+        type="button" className="st-button st-here" aria-haspopup="dialog"
+        onClick={({ currentTarget }) => setAnchor(currentTarget.getBoundingClientRect())}
+      >
+        {members.slice(0, 3).map((id) => <Portrait key={id} person={personOf(id)} />)}
+        <bdi className="st-count">{labels.here(size)}</bdi>
+      </button>
+      {anchor && (
+        <Dialog title={labels.people} className="st-menu" anchor={anchor} onClose={() => setAnchor(undefined)}>
+          {members.slice(0, MAX_LISTED).map(personOf).map((person) => (
+            <div key={person.id} className="st-option">
+              <Portrait person={person} /> <bdi className="st-cut">{person.name}</bdi>
+            </div>
+          ))}
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+function Menu({ room: { channel, muted, hidden }, onHidden }: { room: RoomInfo; onHidden: (() => void) | undefined }) {
+  const [labels, inbox] = [useLabels(), useInbox()];
+  const [anchor, setAnchor] = useState<DOMRect>();
+  const [error, setError] = useState<Failure>();
+
+  function close() {
+    setAnchor(undefined);
+    setError(undefined);
+  }
+
+  const mute = () => void inbox.mute(channel, !muted).then(close, setError);
+  const hide = () => void inbox.hide(channel, !hidden).then(() => hidden || onHidden?.()).then(close, setError);
+  return (
+    <>
+      <IconButton
+        icon="more" label={labels.settings} aria-haspopup="dialog"
+        onClick={({ currentTarget }) => setAnchor(currentTarget.getBoundingClientRect())}
+      />
+      {anchor && (
+        <Dialog title={labels.settings} className="st-menu" anchor={anchor} onClose={close}>
+          <button type="button" className="st-button st-option" onClick={mute}>
+            <Icon name="muted" /> {muted ? labels.unmute : labels.mute}
+          </button>
+          <button type="button" className="st-button st-option" onClick={hide}>
+            <Icon name="hide" /> {hidden ? labels.unhide : labels.hide}
+          </button>
+          {error && <div className="st-option st-error" role="alert">{reasonOf(error, labels)}</div>}
+        </Dialog>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,112 @@
+import { useSeen, useStarling, useStatus } from "@starling/client/react";
+import { memo, type ReactNode } from "react";
+import { summaryOf } from "../check.js";
+import type { ChatOptions, Place, RoomInfo } from "../options.js";
+import { RoomPortrait } from "../parts/Avatar.js";
+import { Boundary } from "../parts/Boundary.js";
+import { Icon } from "../parts/Icon.js";
+import { State } from "../parts/Placeholder.js";
+import { PlaceLink } from "../parts/PlaceLink.js";
+import { Time } from "../parts/Time.js";
+import { Root } from "../Root.js";
+import { useOffline } from "../state/connection.js";
+import { NavigateContext, useLabels, useOptions, useStable } from "../state/context.js";
+import { useAuthors } from "../state/people.js";
+import { useRooms } from "../state/rooms.js";
+import { useMe } from "../state/session.js";
+import { Preview } from "../text/Markdown.js";
+import { Problems } from "../writing/Problems.js";
+import { UnreadBadge } from "./UnreadBadge.js";
+
+interface OwnProps {
+  /** The channel of the open room. */
+  selected?: string;
+  /** Opens a room. Without it, the links of the option `linkTo` do. */
+  onNavigate?: (place: Place) => void;
+  /** Returns whether to list a room. Default: all. */
+  filter?: (room: RoomInfo) => boolean;
+  /** Your own entries, above the rooms. */
+  children?: ReactNode;
+}
+
+export type RoomListProps = OwnProps & ChatOptions;
+
+/** The member's rooms, with the last message and the number of unread ones. */
+export function RoomList({ selected, onNavigate, filter, children, ...options }: RoomListProps) {
+  const navigate = useStable((place: Place) => onNavigate?.(place));
+  return (
+    <Root name="rooms" options={options}>
+      <NavigateContext.Provider value={onNavigate && navigate}>
+        <Entries selected={selected} filter={filter}>{children}</Entries>
+      </NavigateContext.Provider>
+    </Root>
+  );
+}
+
+function Entries({ selected, filter, children }: OwnProps) {
+  const [labels, client, { phase }, isOffline] = [useLabels(), useStarling(), useStatus(), useOffline()];
+  const { inbox, rooms } = useRooms();
+  const end = useSeen(inbox.loadMore);
+  const listed = filter ? rooms.filter(filter) : rooms;
+  const retry = () => (phase === "failed" ? client.connect() : inbox.reload());
+
+  function state() {
+    if (inbox.error) return <State of="rooms" state="failed" text={labels.roomsFailed} onRetry={retry} />;
+    if (listed.length > 0 || phase === "closed") return null;
+    if (inbox.loading || inbox.more) return <State of="rooms" state="loading" text={isOffline ? labels.loadsLater : ""} />;
+    return <State of="rooms" state="empty" title={labels.noRooms} text={labels.noRoomsHint} />;
+  }
+
+  return (
+    <>
+      <nav className="st-rooms" aria-label={labels.rooms}>
+        {children}
+        {listed.map((room) => <Entry key={room.channel} {...room} isSelected={room.channel === selected} />)}
+        {state()}
+        <div ref={end} className="st-end" />
+      </nav>
+      <Problems rooms={rooms} open={selected} />
+    </>
+  );
+}
+
+/** It takes the room's fields, so that it only renders if one of them changes. */
+const Entry = memo(function Entry({ isSelected, ...room }: RoomInfo & { isSelected: boolean }) {
+  const Item = useOptions().components?.RoomListItem ?? RoomListItem;
+  return (
+    <PlaceLink
+      className="st-entry" to={{ channel: room.channel }} aria-current={isSelected || undefined}
+      data-muted={room.muted} data-unread={room.unread > 0}
+    >
+      <Boundary input={room.last} fallback={room.title}><Item room={room} /></Boundary>
+    </PlaceLink>
+  );
+});
+
+/** The content of a room's entry. */
+export function RoomListItem({ room }: { room: RoomInfo }) {
+  const [labels, me, authorOf] = [useLabels(), useMe(), useAuthors()];
+  const { title, muted, unread, last } = room;
+  const author = last?.from && (last.from === me ? labels.you : authorOf(last.from, last.info).name);
+  // Other types may only be meant for the backend, so a member's get no words.
+  const summary = last && (last.type === "message" || last.from === undefined) ? summaryOf(last) : "";
+  return (
+    <>
+      <RoomPortrait room={room} />
+      <span className="st-lines">
+        <span className="st-line">
+          <bdi className="st-cut st-room-title">{title}</bdi>
+          {muted && <span className="st-muted" role="img" aria-label={labels.muted}><Icon name="muted" /></span>}
+          {last && <Time ts={last.ts} orDate />}
+        </span>
+        <span className="st-line">
+          <span className="st-cut st-last">
+            {author && author !== title && <><bdi>{author}</bdi>: </>}
+            <bdi>{last ? <Preview text={summary || labels.otherMessage} /> : labels.noPreview}</bdi>
+          </span>
+          <UnreadBadge count={unread} />
+        </span>
+      </span>
+    </>
+  );
+}

@@ -1,0 +1,72 @@
+import { useMessages } from "@starling/client/react";
+import { useEffect, useMemo, useState } from "react";
+import { Conversation } from "../messages/Conversation.js";
+import { RELATED, useList } from "../messages/lists.js";
+import { Message } from "../messages/Message.js";
+import type { ChatOptions, Place } from "../options.js";
+import { IconButton } from "../parts/Icon.js";
+import { Root } from "../Root.js";
+import { useLabels } from "../state/context.js";
+import type { Events } from "../state/session.js";
+import { isComposing } from "../writing/keys.js";
+import type { List } from "../writing/sending.js";
+
+interface OwnProps {
+  channel: string;
+  /** The message that begins the thread. */
+  mid: string;
+  /** The mid of the reply to show, instead of the latest ones. */
+  reply?: string;
+  /** Adds a button that closes it. Escape does, too. */
+  onClose?: () => void;
+  autoFocus?: boolean;
+}
+
+export type ThreadProps = OwnProps & ChatOptions;
+
+/** A message, the replies to it, and the field to write one. */
+export function Thread({ channel, mid, reply, onClose, autoFocus, ...options }: ThreadProps) {
+  return (
+    <Root name="thread" options={options}><ThreadPane key={mid} {...{ channel, mid, reply, onClose, autoFocus }} /></Root>
+  );
+}
+
+export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room }: OwnProps & { room?: List }) {
+  const labels = useLabels();
+  const [left, setLeft] = useState<string>();
+  const target = reply === left ? undefined : reply;
+  const list = useList(channel, { thread: mid, around: target });
+  const place = useMemo(() => ({ channel, thread: mid }), [channel, mid]);
+  return (
+    <section
+      className="st-pane st-thread" aria-label={labels.thread}
+      onKeyDown={(event) => event.key === "Escape" && !isComposing(event) && onClose?.()}
+    >
+      <div className="st-header">
+        <h2 className="st-title">{labels.thread}</h2>
+        {onClose && <IconButton icon="close" label={labels.closeThread} onClick={onClose} />}
+      </div>
+      <First place={place} room={room} />
+      <Conversation list={list} place={place} target={target} autoFocus={autoFocus} onLatest={() => setLeft(reply)} />
+    </section>
+  );
+}
+
+/** The message that begins a thread. It is loaded, unless the room's list has it. */
+function First({ place, room }: { place: Place; room: List | undefined }) {
+  const { channel, thread } = place;
+  const listed = room?.items.some(({ mid }) => mid === thread) ? room : undefined;
+  const own = useMessages<Events>(listed ? null : channel, { around: thread, limit: 1, related: RELATED });
+  useEffect(() => void own.keep());
+  const [editing, setEditing] = useState<string>();
+  const list = listed ?? own;
+  const item = list.items.find(({ mid }) => mid === thread);
+  return item && (
+    <div className="st-first">
+      <Message
+        item={item} writer={list.room} may={list.may} place={place} isTabStop
+        isEditing={editing === item.key} onEditing={setEditing}
+      />
+    </div>
+  );
+}

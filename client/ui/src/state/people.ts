@@ -1,0 +1,96 @@
+// Who people are. Only the app and the `info` of messages are trusted: members can add to their own
+// presence data, so no picture ever comes from there.
+
+import { usePresence } from "@starling/client/react";
+import { useEffect } from "react";
+import { fieldsOf } from "../check.js";
+import type { ChatMessage, Person } from "../options.js";
+import { useOptions } from "./context.js";
+import { useMe, useSession } from "./session.js";
+import { useStore } from "./store.js";
+
+const MAX_NAMES = 3;
+
+/** Returns a field of any JSON, if it is a text that is not empty. */
+export function stringIn(json: unknown, field: string): string | undefined {
+  const value = fieldsOf(json)[field];
+  return typeof value === "string" && value.trim() ? value : undefined;
+}
+
+/** Keeps a right-to-left name from reordering its sentence. */
+export function isolate(name: string): string {
+  return /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\p{Bidi_Control}]/u.test(name) ? `\u2068${name}\u2069` : name;
+}
+
+/** Returns a function that describes the author of a message. Without an id, that is the backend. */
+export function useAuthors(): (id: string | undefined, info: unknown) => Person {
+  const { person, labels } = useOptions();
+  const { profiles, profilesLoaded } = useSession();
+  const me = useMe();
+  useStore(profilesLoaded);
+
+  function profileOf(id: string, info: unknown): unknown {
+    if (profiles.has(id)) return profiles.get(id);
+    const profile = person?.(id, info);
+    if (!(profile instanceof Promise)) return profile;
+    profiles.set(id, profile);
+    profile.then((loaded) => {
+      if (profiles.get(id) !== profile) return;
+      profiles.set(id, loaded);
+      profilesLoaded.set(profilesLoaded.get() + 1);
+    }, console.error);
+    return undefined;
+  }
+
+  return (id, info) => {
+    const profile = (id ? profileOf(id, info) : undefined) ?? info;
+    const unnamed = id === me ? labels.you : labels.someone;
+    return {
+      id: id ?? "",
+      name: stringIn(profile, "name") ?? stringIn(info, "name") ?? (id === undefined ? labels.backend : unnamed),
+      avatar: stringIn(profile, "avatar"),
+    };
+  };
+}
+
+/** Remembers the authors of messages, for where there are only ids. */
+export function useLearning(items: readonly ChatMessage[]): void {
+  const { infos } = useSession();
+  useEffect(() => {
+    const news = new Map<string, unknown>();
+    for (const { from, info, mid, own, deleted } of items) {
+      if (from && mid && !deleted && (info || !own) && !infos.get().has(from)) news.set(from, info);
+    }
+    if (news.size > 0) infos.set(new Map([...infos.get(), ...news]));
+  }, [items, infos]);
+}
+
+/** Returns a function that describes a member of a room. */
+export function usePeople(channel: string): (id: string) => Person {
+  const { infos, names } = useSession();
+  const [authorOf, known, me] = [useAuthors(), useStore(infos), useMe()];
+  const { data } = usePresence(channel);
+  // A token's name replaces what its member claims. Our own shows whether tokens have one.
+  const hasNames = stringIn(data.get(me), "name") !== undefined;
+  useEffect(() => {
+    for (const [id, claimed] of hasNames ? data : []) names.set(id, stringIn(claimed, "name") ?? "");
+  }, [data, hasNames, names]);
+
+  return (id) => {
+    if (id === me || known.get(id)) return authorOf(id, known.get(id) ?? data.get(id));
+    const name = (hasNames && stringIn(data.get(id), "name")) || names.get(id);
+    const isTaken = [...known.values()].some((info) => stringIn(info, "name") === name);
+    return authorOf(id, isTaken ? undefined : { name });
+  };
+}
+
+/** Returns a function that makes "Ada, Ben, and 3 others". */
+export function useNames(): (people: readonly Pick<Person, "name">[]) => string {
+  const { labels, locale = "en" } = useOptions();
+  return (people) => {
+    const names = people.map(({ name }) => isolate(name)).filter((name) => name !== labels.someone).slice(0, MAX_NAMES);
+    if (people.length === 1) return names[0] ?? labels.someone;
+    const rest = people.length - names.length;
+    return new Intl.ListFormat(locale).format(rest > 0 ? [...names, labels.others(rest)] : names);
+  };
+}

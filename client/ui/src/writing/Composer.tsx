@@ -1,0 +1,191 @@
+import { useChannel, useTyping } from "@starling/client/react";
+import {
+  type ClipboardEvent, createContext, type KeyboardEvent, memo, useContext, useEffect, useRef, useState,
+} from "react";
+import { flushSync } from "react-dom";
+import { MAX_FILES } from "../check.js";
+import type { ChatOptions, Person } from "../options.js";
+import { Icon, IconButton, TextButton } from "../parts/Icon.js";
+import { Root } from "../Root.js";
+import { useOffline } from "../state/connection.js";
+import { MembersContext, useLabels, useOptions } from "../state/context.js";
+import { useNames, usePeople } from "../state/people.js";
+import { useMe, useSession } from "../state/session.js";
+import { useSelected } from "../state/store.js";
+import { mentionedIn } from "../text/mentions.js";
+import { attach, detach, draftIn, updateDraft } from "./drafts.js";
+import { tooLong } from "./Editor.js";
+import { EmojiPicker } from "./EmojiPicker.js";
+import { Field } from "./Field.js";
+import { hasMouse } from "./keys.js";
+import { FailedIn } from "./Problems.js";
+import { DropZone, Uploads } from "./Uploads.js";
+
+interface OwnProps {
+  channel: string;
+  /** The mid of the message to reply to. */
+  thread?: string;
+  placeholder?: string;
+  /** It is ignored on a phone, whose keyboard would cover the messages. */
+  autoFocus?: boolean;
+}
+
+export type ComposerProps = OwnProps & ChatOptions;
+
+/** Edits the member's last message in the list above the composer. */
+export const EditLastContext = createContext<(() => void) | undefined>(undefined);
+
+/** The field to write a message. In a room, it shows who else is typing. */
+export const Composer = memo(function Composer({ channel, thread, placeholder, autoFocus, ...options }: ComposerProps) {
+  const { state, allowed, may } = useChannel(channel);
+  // Until the first join, the rights are unknown, and people can begin to write.
+  const mayWrite = state !== "refused" && (allowed.length === 0 || may("publish"));
+  return (
+    <Root name="composer" options={options}>
+      {!thread && <FailedIn channel={channel} />}
+      <Status channel={channel} thread={thread} />
+      {mayWrite ? <Form {...{ channel, thread, placeholder, autoFocus }} mayType={may("typing")} /> : <ReadOnly />}
+    </Root>
+  );
+});
+
+function ReadOnly() {
+  return <div className="st-read-only" role="status"><Icon name="lock" /> {useLabels().readOnly}</div>;
+}
+
+/** Says who is typing, or that there is no connection. */
+function Status({ channel, thread }: OwnProps) {
+  const [labels, me, namesOf, personOf] = [useLabels(), useMe(), useNames(), usePeople(channel)];
+  const isOffline = useOffline();
+  const typists = useTyping(thread ? null : channel).members.filter((id) => id !== me).map(personOf);
+  return (
+    <div className="st-status" role="status">
+      {isOffline && <span className="st-offline st-cut" dir="auto">{labels.offline}</span>}
+      {!isOffline && typists.length > 0 && (
+        <span className="st-typing st-cut">{labels.typing(namesOf(typists), typists.length)}</span>
+      )}
+    </div>
+  );
+}
+
+// It is no <form>, so that it works inside of the app's own.
+function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & { mayType: boolean }) {
+  const [options, session, namesOf] = [useOptions(), useSession(), useNames()];
+  const { labels, mentionable = [] } = options;
+  const [members, editLast] = [useContext(MembersContext), useContext(EditLastContext)];
+  const typing = useTyping(thread || !mayType ? null : channel);
+  const place = { channel, thread };
+  const { text, people, uploads, isWaiting } = useSelected(session.drafts, (drafts) => draftIn(drafts, place));
+  const field = useRef<HTMLTextAreaElement>(null);
+  const chooser = useRef<HTMLInputElement>(null);
+  const [picker, setPicker] = useState<DOMRect>();
+  const [refusal, setRefusal] = useState("");
+  useEffect(() => {
+    if (autoFocus && hasMouse()) field.current?.focus({ preventScroll: true });
+  }, [channel, thread]);
+
+  const excess = tooLong(text.trim(), options);
+  const hasFailed = uploads.some(({ done, cancel }) => !done && !cancel);
+  const mentioned = excess ? [] : mentionedIn(text, [...people, ...mentionable]);
+  const outsiders = members ? mentioned.filter(({ id }) => !members.includes(id)) : [];
+  const label = thread ? labels.reply : labels.message;
+
+  function setText(value: string, added: Person[] = []) {
+    updateDraft(session, place, { text: value, people: [...added, ...people], isWaiting: false });
+    setRefusal("");
+    if (value) typing.start();
+    else typing.stop();
+  }
+
+  function send() {
+    if (excess) return;
+    setRefusal("");
+    updateDraft(session, place, { people: mentioned, isWaiting: true });
+  }
+
+  /** Returns whether there was room for the files. */
+  function addFiles(files: File[]): boolean {
+    const fits = uploads.length + files.length <= MAX_FILES;
+    setRefusal(fits ? "" : labels.tooManyFiles(MAX_FILES));
+    if (fits) for (const file of files) attach(session, place, file, options);
+    field.current?.focus();
+    return fits;
+  }
+
+  function attachText() {
+    const isAttached = addFiles([new File([text], "message.txt", { type: "text/plain" })]);
+    if (isAttached) setText("");
+  }
+
+  function onPaste(event: ClipboardEvent) {
+    const { files, types } = event.clipboardData;
+    // Office programs add a picture of the text that was copied.
+    if (!options.upload || files.length === 0 || (types.includes("text/html") && types.includes("text/plain"))) return;
+    event.preventDefault();
+    addFiles([...files]);
+  }
+
+  function onKeyDown(event: KeyboardEvent) {
+    if (event.key !== "ArrowUp" || text) return;
+    event.preventDefault();
+    editLast?.();
+  }
+
+  function insert(emoji: string) {
+    const { selectionStart = text.length, selectionEnd = text.length } = field.current ?? {};
+    flushSync(() => setText(text.slice(0, selectionStart) + emoji + text.slice(selectionEnd)));
+    field.current?.setSelectionRange(selectionStart + emoji.length, selectionStart + emoji.length);
+    setPicker(undefined);
+  }
+
+  return (
+    <>
+      <div className="st-box">
+        <Uploads
+          channel={channel} uploads={uploads}
+          onRemove={(upload) => {
+            detach(session, place, upload, options);
+            setRefusal("");
+          }}
+        />
+        <Field
+          field={field} channel={channel} value={text} placeholder={placeholder ?? label} aria-label={label}
+          onChange={setText} onEnter={send} onKeyDown={onKeyDown} onPaste={onPaste}
+        />
+        {options.upload && <IconButton icon="attach" label={labels.attach} onClick={() => chooser.current?.click()} />}
+        <IconButton
+          icon="react" label={labels.addEmoji}
+          onClick={({ currentTarget }) => setPicker(currentTarget.getBoundingClientRect())}
+        />
+        <IconButton
+          className="st-primary st-send" icon="send" label={labels.send} data-idle={!text && uploads.length === 0}
+          onClick={send} onMouseDown={(event) => event.preventDefault()} // A phone's keyboard stays open.
+        />
+      </div>
+      {options.upload && (
+        <>
+          <input
+            ref={chooser} type="file" multiple hidden
+            onChange={({ target }) => {
+              addFiles([...target.files ?? []]);
+              target.value = "";
+            }}
+          />
+          <DropZone within={field} onFiles={addFiles} />
+        </>
+      )}
+      {refusal && <div className="st-hint st-error" role="alert">{refusal}</div>}
+      {excess && (
+        <div className="st-hint st-error" role="alert">
+          {excess} {options.upload && <TextButton onClick={attachText}>{labels.attachText}</TextButton>}
+        </div>
+      )}
+      {isWaiting && hasFailed && <div className="st-hint st-error" role="alert">{labels.lacksUpload}</div>}
+      {isWaiting && !hasFailed && <div className="st-hint" role="status">{labels.waitsForUpload}</div>}
+      {outsiders.length > 0 && (
+        <div className="st-hint" role="status">{labels.outsiders(namesOf(outsiders), outsiders.length)}</div>
+      )}
+      {picker && <EmojiPicker anchor={picker} returnTo={field} onPick={insert} onClose={() => setPicker(undefined)} />}
+    </>
+  );
+}

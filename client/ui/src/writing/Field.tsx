@@ -1,0 +1,120 @@
+import {
+  type ComponentPropsWithoutRef, type KeyboardEvent, type RefObject, useContext, useEffect, useId, useState,
+} from "react";
+import { flushSync } from "react-dom";
+import type { Person } from "../options.js";
+import { Portrait } from "../parts/Avatar.js";
+import { MembersContext, useLabels, useLayout, useOptions } from "../state/context.js";
+import { useMe } from "../state/session.js";
+import { isComposing } from "./keys.js";
+
+const MAX_SUGGESTIONS = 6;
+
+interface Props extends Omit<ComponentPropsWithoutRef<"textarea">, "onChange"> {
+  field: RefObject<HTMLTextAreaElement | null>;
+  channel: string;
+  value: string;
+  /** Also gets the person whose name was completed, if any. */
+  onChange: (value: string, mentioned: Person[]) => void;
+  onEnter: () => void;
+}
+
+/** The field for a message's text. It completes names. Shift+Enter starts a new line. */
+export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...props }: Props) {
+  const [id, labels] = [useId(), useLabels()];
+  const [caret, setCaret] = useState<number>();
+  const [chosen, setChosen] = useState(0);
+  const [dismissed, setDismissed] = useState<string>();
+
+  const isSuggesting = caret !== undefined && value !== dismissed;
+  const typed = isSuggesting ? /(?<!\w)@(?! )([^@\n]{0,40})$/.exec(value.slice(0, caret))?.[1] : undefined;
+  const suggestions = useSuggestions(channel, typed);
+  const index = chosen % suggestions.length;
+  const active = suggestions[index];
+
+  useLayout(() => {
+    if (!field.current || CSS.supports("field-sizing", "content")) return;
+    field.current.style.height = "auto";
+    if (value) field.current.style.height = `${field.current.scrollHeight}px`;
+  }, [field, value]);
+
+  function complete(person: Person) {
+    const before = `${value.slice(0, (caret ?? 0) - (typed?.length ?? 0))}${person.name} `;
+    const completed = before + value.slice(caret);
+    flushSync(() => onChange(completed, [person]));
+    field.current?.setSelectionRange(before.length, before.length);
+    setDismissed(completed);
+  }
+
+  /** Returns what a key does here, if anything. */
+  function actionOf({ key, shiftKey }: KeyboardEvent): (() => void) | undefined {
+    if (shiftKey) return undefined;
+    if (!active) return key === "Enter" ? onEnter : undefined;
+    return {
+      Enter: () => complete(active),
+      Tab: () => complete(active),
+      Escape: () => setDismissed(value),
+      ArrowDown: () => setChosen(chosen + 1),
+      ArrowUp: () => setChosen(chosen + suggestions.length - 1),
+    }[key];
+  }
+
+  function handleKey(event: KeyboardEvent<HTMLTextAreaElement>) {
+    if (isComposing(event)) return;
+    const action = actionOf(event);
+    if (!action) return onKeyDown?.(event);
+    event.preventDefault();
+    event.stopPropagation(); // Escape would also close the thread.
+    action();
+  }
+
+  return (
+    <>
+      <textarea
+        ref={field} className="st-field" rows={1} dir={value ? "auto" : undefined} value={value} enterKeyHint="send"
+        aria-autocomplete="list" aria-controls={active && id} aria-activedescendant={active && `${id}${index}`}
+        {...props} onKeyDown={handleKey} onBlur={() => setCaret(undefined)}
+        onSelect={({ currentTarget }) => setCaret(currentTarget.selectionStart)}
+        onChange={({ target }) => {
+          onChange(target.value, []);
+          setCaret(target.selectionStart);
+          setChosen(0);
+        }}
+      />
+      {active && (
+        <div
+          id={id} className="st-suggestions" role="listbox" aria-label={labels.people}
+          onMouseDown={(event) => event.preventDefault()} // The field keeps the focus.
+        >
+          {suggestions.map((person, i) => (
+            <div
+              key={person.id} id={`${id}${i}`} className="st-option" role="option" aria-selected={i === index}
+              onClick={() => complete(person)}
+            >
+              <Portrait person={person} /> <bdi className="st-cut">{person.name}</bdi>
+            </div>
+          ))}
+        </div>
+      )}
+    </>
+  );
+}
+
+function useSuggestions(channel: string, typed: string | undefined): readonly Person[] {
+  const [{ findPeople }, members, me] = [useOptions(), useContext(MembersContext), useMe()];
+  const [found, setFound] = useState<{ query: string; people: readonly Person[] }>();
+  useEffect(() => {
+    if (typed === undefined || !findPeople) return undefined;
+    let isCurrent = true;
+    const find = async () => findPeople(typed, { channel, members });
+    find().then((people) => isCurrent && setFound({ query: typed, people }), console.error);
+    return () => {
+      isCurrent = false;
+    };
+  }, [typed, channel, members, findPeople]);
+
+  if (typed === undefined || !found) return [];
+  // Until the answer is there, Enter must not choose somebody who no longer matches.
+  const matches = ({ name }: Person) => found.query === typed || name.toLowerCase().includes(typed.toLowerCase());
+  return found.people.filter((person) => person.id !== me && matches(person)).slice(0, MAX_SUGGESTIONS);
+}

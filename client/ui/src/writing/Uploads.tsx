@@ -1,0 +1,64 @@
+import { type RefObject, useEffect, useState } from "react";
+import { isImage } from "../messages/Files.js";
+import { Icon, IconButton, TextButton } from "../parts/Icon.js";
+import { useOptions, useStable } from "../state/context.js";
+import type { Upload } from "./drafts.js";
+
+interface Props {
+  channel: string;
+  uploads: readonly Upload[];
+  onRemove: (upload: Upload) => void;
+}
+
+/** The files of a draft, with their progress or why they have failed. */
+export function Uploads({ channel, uploads, onRemove }: Props) {
+  const { labels, fileUrl } = useOptions();
+  if (uploads.length === 0) return null;
+  return (
+    <ul className="st-uploads">
+      {uploads.map((upload) => {
+        const { key, name, progress, done, error = labels.uploadLost, retry, cancel } = upload;
+        return (
+          <li key={key} className="st-file" title={name}>
+            {done && fileUrl && isImage(done)
+              ? <img className="st-thumbnail" src={fileUrl(done.id, channel)} alt="" />
+              : <span className="st-thumbnail"><Icon name="file" /></span>}
+            <span className="st-name">
+              <bdi className="st-cut">{name}</bdi>
+              {done && <span className="st-small">{labels.size(done.size)}</span>}
+              {cancel && <progress className="st-progress" value={progress} aria-label={labels.uploading(name)} />}
+              {!done && !cancel && <span className="st-error" role="alert">{error}</span>}
+            </span>
+            {retry && <TextButton onClick={retry}>{labels.retry}</TextButton>}
+            <IconButton icon="close" label={labels.remove(name)} onClick={() => onRemove(upload)} />
+          </li>
+        );
+      })}
+    </ul>
+  );
+}
+
+/** Takes the files that are dropped on the room or thread around it. */
+export function DropZone({ within, onFiles }: { within: RefObject<HTMLElement | null>; onFiles: (files: File[]) => void }) {
+  const { labels } = useOptions();
+  const [isAbove, setAbove] = useState(false);
+  const take = useStable(onFiles);
+  useEffect(() => {
+    const area = within.current?.closest<HTMLElement>(".st-pane") ?? within.current;
+    const controller = new AbortController();
+    const listen = (type: "dragover" | "dragleave" | "drop", handle: (event: DragEvent) => void) => (
+      area?.addEventListener(type, (event) => {
+        if (!event.dataTransfer?.types.includes("Files")) return;
+        event.preventDefault();
+        handle(event);
+      }, { signal: controller.signal }));
+    listen("dragover", () => setAbove(true));
+    listen("dragleave", ({ relatedTarget }) => setAbove(area?.contains(relatedTarget as Node | null) ?? false));
+    listen("drop", ({ dataTransfer }) => {
+      setAbove(false);
+      take([...dataTransfer?.files ?? []]);
+    });
+    return () => controller.abort();
+  }, [within, take]);
+  return isAbove && <div className="st-drop">{labels.drop}</div>;
+}

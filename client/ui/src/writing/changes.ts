@@ -1,0 +1,44 @@
+// The edits and deletions that no gateway has confirmed. A list shows them at once, so their author
+// must learn of a failure, also in another room or after a reload.
+
+import type { Content } from "../check.js";
+import type { Labels } from "../labels.js";
+import type { Session } from "../state/session.js";
+
+export interface Failure {
+  code: string;
+  message: string;
+}
+
+export interface Change {
+  channel: string;
+  mid: string;
+  about?: string;
+  /** What an edit puts into the message. A deletion has none. */
+  content?: Content;
+  error?: Failure;
+}
+
+/** Keeps a message's latest change until its request succeeds. */
+export function track({ changes }: Session, change: Change, request: Promise<unknown>): void {
+  const settle = (...failed: Change[]) => changes.set(changes.get().flatMap((one) => (one === change ? failed : one)));
+  changes.set([...changes.get().filter(({ mid }) => mid !== change.mid), change]);
+  request.then(() => settle(), ({ code, message }: Failure) => settle({ ...change, error: { code, message } }));
+}
+
+export function forget({ changes }: Session, change: Change): void {
+  changes.set(changes.get().filter((one) => one !== change));
+}
+
+export const outcomeOf = ({ content }: Change, labels: Labels) => (content ? labels.notChanged : labels.notDeleted);
+
+/** Only the backend's refusals are written for users. */
+export function reasonOf(error: Failure | undefined, labels: Labels): string {
+  switch (error?.code) {
+    case "rejected": return error.message;
+    case "timeout": return labels.timedOut;
+    case "reloaded": return labels.reloaded;
+    case "forbidden": return labels.forbidden;
+    default: return labels.wentWrong;
+  }
+}

@@ -1,0 +1,12 @@
+import type { KeyboardEvent } from "react";
+
+/**
+ * Reports whether a key belongs to an input method, such as one for Japanese. Safari ends the
+ * composition before the key that confirms it, which only its keyCode reveals.
+ */
+export function isComposing({ nativeEvent }: KeyboardEvent): boolean {
+  return nativeEvent.isComposing || nativeEvent.keyCode === 229;
+}
+
+/** Reports whether focusing a field opens no keyboard, which would cover the messages. */
+export const hasMouse = () => !matchMedia("(pointer: coarse)").matches;
