@@ -72,12 +72,12 @@ type ChannelRule struct {
 	// allow lists the permissions that the rule gives, as described in docs/authentication.md. They
 	// are join, publish, stop (end open messages, which publish includes), presence (see who is
 	// present and who is typing), typing (show others that you are typing), history (read earlier
-	// messages) and edit (edit and delete the messages of others).
+	// messages), delete (delete the messages of others) and edit (edit and delete them).
 	// +required
 	// +listType=set
 	// +kubebuilder:validation:MinItems=1
-	// +kubebuilder:validation:MaxItems=7
-	// +kubebuilder:validation:items:Enum=join;publish;presence;typing;history;edit;stop
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:Enum=join;publish;presence;typing;history;edit;stop;delete
 	Allow []string `json:"allow,omitempty"`
 
 	// to selects the members that the rule applies to. Defaults to everyone who may connect.
@@ -104,10 +104,11 @@ const (
 )
 
 // RuleAudience selects the members that a rule applies to. The claim and values fields belong to
-// type Claim.
+// type Claim, and roles to type Membership.
 //
 // +union
 // +kubebuilder:validation:XValidation:rule="self.type == 'Claim' ? has(self.claim) && has(self.values) : !has(self.claim) && !has(self.values)",message="claim and values are required when type is Claim and forbidden otherwise"
+// +kubebuilder:validation:XValidation:rule="self.type == 'Membership' || !has(self.roles)",message="roles requires type Membership"
 type RuleAudience struct {
 	// type is Everyone (everyone who may connect), Member (members identified by a token), Claim
 	// (members whose token has one of the values in the claim), Backend (checks.url says which of the
@@ -134,6 +135,18 @@ type RuleAudience struct {
 	// +kubebuilder:validation:items:MaxLength=128
 	// +kubebuilder:validation:items:Pattern=`^[A-Za-z0-9][^\x00-\x1f\x7f]*$`
 	Values []string `json:"values,omitempty"`
+
+	// roles limits a rule of type Membership to the members with one of these roles in the channel. A
+	// role has 1 to 64 letters, digits, - or _. New members have the role member.
+	// Defaults to all roles.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=64
+	// +kubebuilder:validation:items:Pattern=`^[A-Za-z0-9_-]+$`
+	Roles []string `json:"roles,omitzero"`
 }
 
 // Tokens configures how tokens are verified. The keys come from Secrets, from a URL, or both.

@@ -44,6 +44,16 @@ type Checks struct {
 	// +kubebuilder:validation:items:MaxLength=200
 	// +kubebuilder:validation:items:Pattern=`^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$`
 	Data []string `json:"data,omitempty"`
+
+	// deletions are patterns for the channels in which the endpoint approves what clients delete. They
+	// have the same form as those of messages.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=200
+	// +kubebuilder:validation:items:Pattern=`^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$`
+	Deletions []string `json:"deletions,omitempty"`
 }
 
 // checkChecks calls require with every rule about checks that the schema cannot express.

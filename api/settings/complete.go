@@ -98,6 +98,8 @@ func (s *Settings) check() error {
 			isClaim := to.Type == AudienceClaim
 			require(isClaim == (to.Claim != "") && isClaim == (len(to.Values) > 0), fmt.Sprintf("auth.rules[%d].to", i),
 				"claim and values are required when type is Claim and forbidden otherwise")
+			require(to.Type == AudienceMembership || to.Roles == nil, fmt.Sprintf("auth.rules[%d].to", i),
+				"roles requires type Membership")
 			require(to.Type != AudienceMembership || s.Auth.Type == JWT, fmt.Sprintf("auth.rules[%d].to", i),
 				"type Membership requires auth.type JWT, which proves who a member is")
 			require(to.Type != AudienceMembership || s.Storage.Postgres != nil, fmt.Sprintf("auth.rules[%d].to", i),

@@ -1,6 +1,10 @@
 package auth
 
-import "github.com/starling-realtime/starling/api/settings"
+import (
+	"slices"
+
+	"github.com/starling-realtime/starling/api/settings"
+)
 
 // A Source decides for each member and channel whether a rule applies. Its answer is a grant.
 type Source uint8
@@ -24,10 +28,50 @@ func sourceOf(audience settings.AudienceType) (source Source, found bool) {
 
 // Grantable returns the actions that a source's rules allow in a channel, if the source agrees.
 func (p *Permissions) Grantable(source Source, channel string) (actions Action) {
+	return p.fromSource(source, channel, func(*rule) bool { return true })
+}
+
+// A Grant is a source's answer about a member in a channel. The zero value allows nothing.
+type Grant struct {
+	// Allow limits the actions of the source's rules.
+	Allow Action
+	// Role is the member's role, if the source is [FromMemberships].
+	Role string
+}
+
+// MembershipGrant returns the grant of a member with a role. An empty role means no membership.
+func MembershipGrant(role string) Grant {
+	if role == "" {
+		return Grant{}
+	}
+	return Grant{Allow: ^Action(0), Role: role}
+}
+
+// Granted returns the actions that a source's rules allow in a channel, given its answer.
+func (p *Permissions) Granted(source Source, g Grant, channel string) Action {
+	if g.Allow == 0 {
+		return 0
+	}
+	hasRole := func(r *rule) bool { return r.to.Roles == nil || slices.Contains(r.to.Roles, g.Role) }
+	return g.Allow.withIncluded() & p.fromSource(source, channel, hasRole)
+}
+
+func (p *Permissions) fromSource(source Source, channel string, applies func(*rule) bool) (actions Action) {
 	for _, r := range p.rules {
-		if r.grantable[source]&^actions != 0 && r.matches(channel, p.from.signedPrefix(channel), p.who) {
+		if r.grantable[source]&^actions != 0 && applies(r) && r.matches(channel, p.from.signedPrefix(channel), p.who) {
 			actions |= r.grantable[source]
 		}
 	}
 	return actions
+}
+
+// Withholds reports whether the rules reserve an action in a channel for other roles than a
+// member's. It knows no token, which could still allow the action. r may be nil.
+func (r *Rules) Withholds(action Action, member, role, channel string) bool {
+	if r == nil || !slices.ContainsFunc(r.list, func(x rule) bool { return x.to.Roles != nil }) {
+		return false
+	}
+	p := r.For(&Subject{member: member, verified: true})
+	has := p.Among(action, channel) | p.Granted(FromMemberships, MembershipGrant(role), channel)
+	return action&p.Grantable(FromMemberships, channel)&^has != 0
 }

@@ -26,38 +26,49 @@ const (
 	Edit
 	// Stop allows ending open messages. [Publish] allows that, too.
 	Stop
+	// Delete allows deleting the messages of others. It must be granted by name, and [Edit] includes
+	// it. API keys cannot have it: for them, this bit is [Members].
+	Delete
 
+	// Usual are the actions that everybody has if there are no rules.
+	Usual = allActions | Stop
 	// allActions are those of a token's pattern without a list of actions.
 	allActions = Join | Publish | Presence | Typing | History
 )
 
-// withIncluded adds [Stop] to [Publish].
+// withIncluded adds [Stop] to [Publish], and [Delete] to [Edit].
 func (a Action) withIncluded() Action {
 	if a&Publish != 0 {
-		return a | Stop
+		a |= Stop
+	}
+	if a&Edit != 0 {
+		a |= Delete
 	}
 	return a
 }
 
+// actionNames returns the name of each bit of an [Action], lowest first.
+func actionNames() []string {
+	return []string{"join", "publish", "presence", "typing", "history", "edit", "stop", "delete"}
+}
+
+// Names returns the names of a member's actions.
+func (a Action) Names() (names []string) {
+	for bit, name := range actionNames() {
+		if a&(1<<bit) != 0 {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // ParseAction parses the name of the request that the action allows.
 func ParseAction(name string) (Action, error) {
-	switch name {
-	case "join":
-		return Join, nil
-	case "publish":
-		return Publish, nil
-	case "presence":
-		return Presence, nil
-	case "typing":
-		return Typing, nil
-	case "history":
-		return History, nil
-	case "edit":
-		return Edit, nil
-	case "stop":
-		return Stop, nil
+	if bit := slices.Index(actionNames(), name); bit >= 0 {
+		return 1 << bit, nil
 	}
-	return 0, fmt.Errorf(`must be "join", "publish", "stop", "presence", "typing", "history" or "edit", got %.40q`, name)
+	return 0, fmt.Errorf(
+		`must be "join", "publish", "stop", "presence", "typing", "history", "delete" or "edit", got %.40q`, name)
 }
 
 // Rules say who may do what in which channel. Nil allows everything. Otherwise, anything that no
@@ -151,8 +162,8 @@ func (r *rule) includes(who *Subject) bool {
 	}
 }
 
-// Permissions are what a subject may do. The zero value allows everything except [Edit]. They are
-// immutable.
+// Permissions are what a subject may do. The zero value allows everything except [Edit] and
+// [Delete]. They are immutable.
 type Permissions struct {
 	who        *Subject
 	verified   bool // a token proves who it is
@@ -204,7 +215,7 @@ func (p *Permissions) Among(actions Action, channel string) Action {
 	switch {
 	case p.restricted:
 	case signed == "":
-		return actions &^ Edit
+		return actions & Usual
 	default:
 		return 0
 	}

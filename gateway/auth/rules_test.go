@@ -234,7 +234,7 @@ func TestInvalidRules(t *testing.T) {
 	_, err := NewRules([]settings.ChannelRule{good, {Channels: []string{"a", "b**"}, Allow: []string{"join"}}})
 	require.ErrorContains(t, err, "rules[1].channels[1]: pattern must not have two stars")
 	_, err = NewRules([]settings.ChannelRule{{Channels: []string{"a"}, Allow: []string{"join", "write"}}})
-	require.ErrorContains(t, err, `rules[0].allow[1]: must be "join", "publish", "stop", "presence", "typing", "history" or "edit", got "write"`)
+	require.ErrorContains(t, err, `rules[0].allow[1]: must be "join", "publish", "stop", "presence", "typing", "history", "delete" or "edit", got "write"`)
 }
 
 func TestInvalidChannelsClaims(t *testing.T) {

@@ -57,6 +57,7 @@ func (r *review) historyPatterns() (list []pattern) {
 func (r *review) selections() [][]pattern {
 	lists := [][]pattern{
 		r.historyPatterns(), patternsOf(r.Checks.Messages, "checks.messages"), patternsOf(r.Checks.Data, "checks.data"),
+		patternsOf(r.Checks.Deletions, "checks.deletions"),
 	}
 	for i, hook := range r.Webhooks {
 		lists = append(lists, patternsOf(hook.Channels, "webhooks[%d].channels", i))
@@ -131,7 +132,7 @@ func (r *review) shadowedHistory() {
 // unusedChecks finds an endpoint that is never asked.
 func (r *review) unusedChecks() {
 	asksBackend := func(rule settings.ChannelRule) bool { return audience(rule) == settings.AudienceBackend }
-	if r.Checks.URL != "" && len(r.Checks.Messages)+len(r.Checks.Data) == 0 &&
+	if r.Checks.URL != "" && len(r.Checks.Messages)+len(r.Checks.Data)+len(r.Checks.Deletions) == 0 &&
 		!slices.ContainsFunc(r.Auth.Rules, asksBackend) {
 		r.warn("spec.checks checks nothing: add messages or data to it, or a rule with to: {type: Backend}")
 	}

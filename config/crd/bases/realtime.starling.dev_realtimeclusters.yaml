@@ -247,7 +247,7 @@ spec:
                             allow lists the permissions that the rule gives, as described in docs/authentication.md. They
                             are join, publish, stop (end open messages, which publish includes), presence (see who is
                             present and who is typing), typing (show others that you are typing), history (read earlier
-                            messages) and edit (edit and delete the messages of others).
+                            messages), delete (delete the messages of others) and edit (edit and delete them).
                           items:
                             enum:
                             - join
@@ -257,8 +257,9 @@ spec:
                             - history
                             - edit
                             - stop
+                            - delete
                             type: string
-                          maxItems: 7
+                          maxItems: 8
                           minItems: 1
                           type: array
                           x-kubernetes-list-type: set
@@ -288,6 +289,20 @@ spec:
                               minLength: 1
                               pattern: ^[A-Za-z0-9/][^\x00-\x1f\x7f]*$
                               type: string
+                            roles:
+                              description: |-
+                                roles limits a rule of type Membership to the members with one of these roles in the channel. A
+                                role has 1 to 64 letters, digits, - or _. New members have the role member.
+                                Defaults to all roles.
+                              items:
+                                maxLength: 64
+                                minLength: 1
+                                pattern: ^[A-Za-z0-9_-]+$
+                                type: string
+                              maxItems: 16
+                              minItems: 1
+                              type: array
+                              x-kubernetes-list-type: set
                             type:
                               description: |-
                                 type is Everyone (everyone who may connect), Member (members identified by a token), Claim
@@ -321,6 +336,8 @@ spec:
                               and forbidden otherwise
                             rule: 'self.type == ''Claim'' ? has(self.claim) && has(self.values)
                               : !has(self.claim) && !has(self.values)'
+                          - message: roles requires type Membership
+                            rule: self.type == 'Membership' || !has(self.roles)
                       required:
                       - allow
                       - channels
@@ -577,6 +594,18 @@ spec:
                     description: |-
                       data are patterns for the channels in which the endpoint approves the data that members show in
                       presence. They have the same form as those of messages.
+                    items:
+                      maxLength: 200
+                      minLength: 1
+                      pattern: ^[^*{}\x00-\x1f\x7f-\x9f]*((\*[^*{}\x00-\x1f\x7f-\x9f]+){0,3}\*?|(\*[^*{}\x00-\x1f\x7f-\x9f]+){4})$
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: set
+                  deletions:
+                    description: |-
+                      deletions are patterns for the channels in which the endpoint approves what clients delete. They
+                      have the same form as those of messages.
                     items:
                       maxLength: 200
                       minLength: 1
