@@ -40,6 +40,7 @@ func (b *builder) newRooms() *rooms.Rooms {
 		DB: b.db, Hub: b.hub, History: b.history, Cluster: b.cluster, Answers: b.answers,
 		Notices: b.webhooks.Notices(), MaxWatched: watchedPerEntry * *c.PresenceEntries, ReplyBytes: *c.SendQueueBytes / 2,
 		OnLimit: b.metrics.hit, Random: rand.Int64, Logger: b.clientLog, Registerer: b.registry,
+		Rules: b.access.rules, OnMemberships: func(channel string) { b.sessions.NotifyMemberships(channel) },
 	}
 	if b.hasRuleFor(settings.AudienceMembership) {
 		opts.Grants = session.Memberships(func() *session.Server { return b.sessions })

@@ -216,7 +216,7 @@ func encodedReply(t *testing.T, id protocol.ID, payload json.RawMessage, ts int6
 		}
 		return r.JoinReply.Frame(id, ts)
 	default:
-		return protocol.TypingReplyFrame(id, ts)
+		return protocol.EmptyReplyFrame(id, ts)
 	}
 }
 

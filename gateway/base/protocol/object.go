@@ -186,7 +186,7 @@ func appendStrings(dst []byte, list []string) []byte {
 type fields struct {
 	channel, presence, data, typ, payload, except, key, store, latest, typing, token []byte
 	after, before, limit, deleted, mid, channels, about, afterMID, around, related   []byte
-	cursor                                                                           []byte
+	cursor, total, muted, hidden                                                     []byte
 }
 
 func parseFields(payload []byte) (f fields, _ *Error) {
@@ -254,6 +254,12 @@ func (f *fields) named(name []byte) *[]byte {
 		return &f.related
 	case "cursor":
 		return &f.cursor
+	case "total":
+		return &f.total
+	case "muted":
+		return &f.muted
+	case "hidden":
+		return &f.hidden
 	case "channels":
 		return &f.channels
 	}
@@ -287,6 +293,24 @@ func optionalUpTo(limit int, name string, value []byte) (string, *Error) {
 		return "", Errorf(CodeBadRequest, "%s has %d bytes: must have 1 to %d", name, len(s), limit)
 	}
 	return s, err
+}
+
+// optionalBool returns the value of a boolean field, or nil if it is missing or null.
+func optionalBool(name string, value []byte) (*bool, *Error) {
+	switch orNull(value)[0] {
+	case 'n':
+		return nil, nil
+	case 't', 'f':
+		return new(value[0] == 't'), nil
+	default:
+		return nil, Errorf(CodeBadRequest, "%s is %s: must be true or false", name, kindOf(value))
+	}
+}
+
+// flag returns the value of a boolean field that is false by default.
+func flag(name string, value []byte) (bool, *Error) {
+	b, err := optionalBool(name, value)
+	return b != nil && *b, err
 }
 
 func orNull(value []byte) json.RawMessage {

@@ -80,7 +80,7 @@ func parseEnvelope(data []byte) (envelope, *Error) {
 		}
 	}
 	if first == nil && env.typ == "" {
-		first = Errorf(CodeBadRequest, "type is missing: must be one of %s", typeList)
+		first = Errorf(CodeBadRequest, "type is missing: must be one of %s", typeList())
 	}
 	return env, first
 }

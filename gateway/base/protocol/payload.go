@@ -3,30 +3,30 @@ package protocol
 import (
 	"encoding/json"
 	"errors"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/starling-realtime/starling/gateway/base/clip"
 	"github.com/starling-realtime/starling/hub"
 )
 
-// typeList is [RequestTypes] as text for error messages.
-const typeList = "join, leave, publish, edit, delete, stop, typing, update, presence, history, read, unread, " +
-	"inbox, memberships, ping, auth"
-
-func known(t RequestType) bool {
-	switch t {
-	case Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Inbox, Memberships,
-		Ping, Auth:
-		return true
+// typeList returns [RequestTypes] as text for error messages.
+func typeList() string {
+	names := make([]string, len(RequestTypes()))
+	for i, t := range RequestTypes() {
+		names[i] = string(t)
 	}
-	return false
+	return strings.Join(names, ", ")
 }
+
+func known(t RequestType) bool { return slices.Contains(RequestTypes(), t) }
 
 // parsePayload sets the fields that depend on the request's type.
 func (r *Request) parsePayload(payload []byte) *Error {
 	switch {
 	case !known(r.Type):
-		return Errorf(CodeUnknownType, "type is %q: must be one of %s", clip.Text(string(r.Type), maxQuoted), typeList)
+		return Errorf(CodeUnknownType, "type is %q: must be one of %s", clip.Text(string(r.Type), maxQuoted), typeList())
 	case r.Type == Ping:
 		r.Payload = orNull(payload)
 		return nil
@@ -88,6 +88,8 @@ func (r *Request) setOwn(f fields) *Error {
 		return r.setHistory(f)
 	case Memberships:
 		return r.setPage(f, DefaultMemberships, MaxMemberships)
+	case SetMembership:
+		return r.setMembership(f)
 	}
 	return nil
 }
@@ -151,10 +153,9 @@ func (r *Request) setHistory(f fields) (err *Error) {
 	if r.Before, err = optionalUpTo(MaxMIDBytes, "payload.before", f.before); err != nil {
 		return err
 	}
-	if f.deleted != nil && f.deleted[0] != 't' && f.deleted[0] != 'f' && f.deleted[0] != 'n' {
-		return Errorf(CodeBadRequest, "payload.deleted is %s: must be true or false", kindOf(f.deleted))
+	if r.Deleted, err = flag("payload.deleted", f.deleted); err != nil {
+		return err
 	}
-	r.Deleted = f.deleted != nil && f.deleted[0] == 't'
 	if err = r.setSelection(f); err != nil {
 		return err
 	}

@@ -39,6 +39,8 @@ const (
 	Inbox RequestType = "inbox"
 	// Memberships lists the members that belong to a channel.
 	Memberships RequestType = "memberships"
+	// SetMembership mutes or hides one of the member's channels.
+	SetMembership RequestType = "membership"
 	// Ping requests a pong with the same payload.
 	Ping RequestType = "ping"
 	// Auth renews the connection's credentials.
@@ -49,7 +51,7 @@ const (
 func RequestTypes() []RequestType {
 	return []RequestType{
 		Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Inbox, Memberships,
-		Ping, Auth,
+		SetMembership, Ping, Auth,
 	}
 }
 
@@ -119,6 +121,11 @@ type Request struct {
 	Channels []string
 	// Cursor is where the page of an Inbox or Memberships begins, and Limit is its length.
 	Cursor Cursor
+	// Total requests the sum of all unread counts with an Inbox.
+	Total bool
+	// Muted and Hidden are what a SetMembership changes, or nil. In an Inbox, Hidden includes the
+	// hidden channels.
+	Muted, Hidden *bool
 	// Event is the event type of a Publish: a valid name that is not reserved.
 	Event string
 	// MID is the id of the message that an Edit, Delete or Stop changes, or up to which a Read marks

@@ -49,6 +49,8 @@ type JoinReply struct {
 	Recovered bool
 	// Offset is the client's position in the channel's history, or empty if the channel has none.
 	Offset string
+	// Allow has the names of the client's permissions in the channel. Nil stands for the usual ones.
+	Allow []string
 }
 
 // Frame returns the reply as a text frame.
@@ -65,6 +67,9 @@ func (r JoinReply) frame(typ string, id ID, unixMilli int64) []byte {
 		b = strconv.AppendBool(b, r.Recovered)
 	}
 	b = appendOptional(b, `,"offset":`, r.Offset)
+	if r.Allow != nil {
+		b = appendStrings(append(b, `,"allow":`...), r.Allow)
+	}
 	return end(append(b, '}'), unixMilli)
 }
 
@@ -115,8 +120,8 @@ func UpdateReplyFrame(id ID, data string, unixMilli int64) []byte {
 	return end(append(append(b, cmp.Or(data, "null")...), '}'), unixMilli)
 }
 
-// TypingReplyFrame replies to a typing request.
-func TypingReplyFrame(id ID, unixMilli int64) []byte {
+// EmptyReplyFrame answers a request that has no result.
+func EmptyReplyFrame(id ID, unixMilli int64) []byte {
 	return end(append(begin("reply", id, 64), `{}`...), unixMilli)
 }
 

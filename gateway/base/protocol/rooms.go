@@ -13,11 +13,17 @@ const (
 	TypeInbox = "starling:inbox"
 	// TypeSeen is the event that says how far another member has read a channel.
 	TypeSeen = "starling:seen"
+	// TypeMemberships is the frame that says that a channel's members or their roles have changed.
+	TypeMemberships = "starling:memberships"
+	// TypeAllowed is the frame with a connection's new permissions in a channel.
+	TypeAllowed = "starling:allowed"
 )
 
 const (
 	// MaxInbox limits the entries of an Inbox, and the channels of a [TypeInbox].
 	MaxInbox = 100
+	// MaxTotal is where the sum of all unread counts stops.
+	MaxTotal = 1000
 	// MaxMemberships limits the members of a Memberships.
 	MaxMemberships = 1000
 	// DefaultMemberships is the number of members that a Memberships requests by default.
@@ -40,23 +46,53 @@ func (c Cursor) String() string {
 	return base64.RawURLEncoding.EncodeToString(text)
 }
 
+// ParseCursor is the inverse of [Cursor.String].
+func ParseCursor(text string) (c Cursor, ok bool) {
+	const maxMilli = 1 << 47
+	if text == "" {
+		return c, true
+	}
+	decoded, err := base64.RawURLEncoding.DecodeString(text)
+	if err != nil || json.Unmarshal(decoded, &c) != nil {
+		return c, false
+	}
+	return c, hub.CheckName("cursor", c.Name) == nil && c.UnixMilli >= -maxMilli && c.UnixMilli <= maxMilli
+}
+
 func (r *Request) setCursor(value []byte) *Error {
-	const maxBytes, maxMilli = 2 << 10, 1 << 47
+	const maxBytes = 2 << 10
 	text, err := optionalUpTo(maxBytes, "payload.cursor", value)
-	if err != nil || text == "" {
+	if err != nil {
 		return err
 	}
-	var c Cursor
-	decoded, invalid := base64.RawURLEncoding.DecodeString(text)
-	if invalid != nil || json.Unmarshal(decoded, &c) != nil || hub.CheckName("cursor", c.Name) != nil ||
-		c.UnixMilli < -maxMilli || c.UnixMilli > maxMilli {
+	c, ok := ParseCursor(text)
+	if !ok {
 		return Errorf(CodeBadRequest, "payload.cursor must be the next value of an earlier page")
 	}
 	r.Cursor = c
 	return nil
 }
 
-func (r *Request) setInbox(f fields) *Error {
+func (r *Request) setMembership(f fields) (err *Error) {
+	if r.Muted, err = optionalBool("payload.muted", f.muted); err != nil {
+		return err
+	}
+	if r.Hidden, err = optionalBool("payload.hidden", f.hidden); err != nil {
+		return err
+	}
+	if r.Muted == nil && r.Hidden == nil {
+		return Errorf(CodeBadRequest, "payload must have muted or hidden: only a backend can change anything else")
+	}
+	return nil
+}
+
+func (r *Request) setInbox(f fields) (err *Error) {
+	if r.Total, err = flag("payload.total", f.total); err != nil {
+		return err
+	}
+	if r.Hidden, err = optionalBool("payload.hidden", f.hidden); err != nil {
+		return err
+	}
 	if f.channels == nil || f.channels[0] == 'n' {
 		return r.setPage(f, DefaultLimit, MaxInbox)
 	}
@@ -65,6 +101,11 @@ func (r *Request) setInbox(f fields) *Error {
 	}
 	if r.Limit > 0 || r.Cursor.Name != "" {
 		return Errorf(CodeBadRequest, "payload.channels cannot be used with payload.limit or payload.cursor")
+	}
+	var names []string
+	if r.Total && json.Unmarshal(f.channels, &names) == nil && len(names) == 0 {
+		r.Channels = []string{}
+		return nil
 	}
 	return r.setChannels(f.channels, MaxInbox)
 }
@@ -90,11 +131,14 @@ type InboxEntry struct {
 	UnixMilli int64
 	// Last is the last message, without a channel. Optional.
 	Last *hub.Event
+	// Data is what the backend has set for this member, or nil.
+	Data          json.RawMessage
+	Muted, Hidden bool
 }
 
 // Size returns about the length of the encoded entry.
 func (e *InboxEntry) Size() int {
-	size := 64 + len(e.Channel) + len(e.Read)
+	size := 64 + len(e.Channel) + len(e.Read) + len(e.Data)
 	if e.Last != nil {
 		size += eventSize(e.Last)
 	}
@@ -105,6 +149,8 @@ func (e *InboxEntry) Size() int {
 type InboxReply struct {
 	Entries []InboxEntry
 	Next    Cursor
+	// Unread is the sum of all unread counts, if it was requested.
+	Unread *int
 }
 
 // Frame returns the reply as a text frame.
@@ -113,22 +159,44 @@ func (r InboxReply) Frame(id ID, unixMilli int64) []byte {
 	for i := range r.Entries {
 		size += r.Entries[i].Size()
 	}
-	b := append(begin("reply", id, size), `{"channels":[`...)
-	for i, e := range r.Entries {
+	return end(r.appendObject(begin("reply", id, size), `{"channels":[`), unixMilli)
+}
+
+// MarshalJSON returns the reply as the HTTP API has it.
+func (r InboxReply) MarshalJSON() ([]byte, error) { return r.appendObject(nil, `{"entries":[`), nil }
+
+func (r InboxReply) appendObject(b []byte, start string) []byte {
+	b = append(b, start...)
+	for i := range r.Entries {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = appendField(b, `{"channel":`, e.Channel)
-		b = strconv.AppendInt(append(b, `,"unread":`...), int64(e.Unread), 10)
-		b = appendOptional(b, `,"read":`, e.Read)
-		if e.Last != nil {
-			b = appendEvent(append(b, `,"last":`...), e.Last, "")
-		}
-		b = appendTime(b, e.UnixMilli)
+		b = r.Entries[i].appendObject(b)
 	}
 	b = append(b, ']')
-	b = appendOptional(b, `,"next":`, r.Next.String())
-	return end(append(b, '}'), unixMilli)
+	if r.Unread != nil {
+		b = strconv.AppendInt(append(b, `,"unread":`...), int64(*r.Unread), 10)
+	}
+	return append(appendOptional(b, `,"next":`, r.Next.String()), '}')
+}
+
+func (e *InboxEntry) appendObject(b []byte) []byte {
+	b = appendField(b, `{"channel":`, e.Channel)
+	b = strconv.AppendInt(append(b, `,"unread":`...), int64(e.Unread), 10)
+	b = appendOptional(b, `,"read":`, e.Read)
+	if e.Data != nil {
+		b = append(append(b, `,"data":`...), e.Data...)
+	}
+	if e.Muted {
+		b = append(b, `,"muted":true`...)
+	}
+	if e.Hidden {
+		b = append(b, `,"hidden":true`...)
+	}
+	if e.Last != nil {
+		b = appendEvent(append(b, `,"last":`...), e.Last, "")
+	}
+	return appendTime(b, e.UnixMilli)
 }
 
 // InboxFrame returns a [TypeInbox] as a text frame. Without channels, it is about all entries.
@@ -148,10 +216,14 @@ func InboxFrame(channels []string, since map[string]int64, unixMilli int64) []by
 // A Membership is a member of a channel.
 type Membership struct {
 	Member string `json:"member"`
+	Role   string `json:"role,omitempty"`
 	// Read is the last message that the member has read, and At its time in Unix milliseconds.
 	// Optional.
 	Read string `json:"read,omitempty"`
 	At   int64  `json:"at,omitempty"`
+	// Data and Muted are only for backends.
+	Data  json.RawMessage `json:"data,omitempty"`
+	Muted bool            `json:"muted,omitempty"`
 }
 
 // A MembershipsReply answers a memberships request.
@@ -173,4 +245,17 @@ func SeenEvent(channel string, m Membership, unixMilli int64) *hub.Event {
 		Membership
 	}{channel, m})
 	return &hub.Event{Type: TypeSeen, Channel: channel, Payload: payload, UnixMilli: unixMilli}
+}
+
+// MembershipsFrame returns a [TypeMemberships] as a text frame.
+func MembershipsFrame(channel string, unixMilli int64) []byte {
+	b := appendField(begin(TypeMemberships, "", 32+len(channel)), `{"channel":`, channel)
+	return end(append(b, '}'), unixMilli)
+}
+
+// AllowedFrame returns a [TypeAllowed] as a text frame.
+func AllowedFrame(channel string, allow []string, unixMilli int64) []byte {
+	b := appendField(begin(TypeAllowed, "", 128+len(channel)), `{"channel":`, channel)
+	b = appendStrings(append(b, `,"allow":`...), allow)
+	return end(append(b, '}'), unixMilli)
 }

@@ -29,6 +29,8 @@ type Waiter interface {
 	IsOverdue() bool
 	// Notify tells the client what it has lost with a grant.
 	Notify(lost *protocol.Error)
+	// NotifyAllowed tells the client its new permissions in a joined channel.
+	NotifyAllowed(channel string)
 }
 
 // checked is the state of a client that has needed a check.
@@ -76,7 +78,7 @@ func (c *Client) state() *checked {
 func (c *Client) MayAwaitCheck(r *protocol.Request) bool {
 	backend := c.actions.opts.Checks
 	switch r.Type {
-	case protocol.Leave, protocol.Inbox, protocol.Ping, protocol.Auth:
+	case protocol.Leave, protocol.Inbox, protocol.SetMembership, protocol.Ping, protocol.Auth:
 		return false
 	case protocol.Typing:
 		return c.doubtsRefusal(auth.Typing, r.Channel)

@@ -62,8 +62,12 @@ func (c *Client) Allow(actions auth.Action, channel string) *protocol.Error {
 	return c.denied(channel, c.couldAdd(auth.FromMemberships, actions, channel))
 }
 
-func (c *Client) denied(channel string, lacksMembership bool) *protocol.Error {
-	if lacksMembership {
+func (c *Client) denied(channel string, isForMembers bool) *protocol.Error {
+	if role := c.RoleIn(channel); isForMembers && role != "" {
+		return protocol.Errorf(protocol.CodeForbidden,
+			"permission denied in channel %q: no rule allows it for the role %q", channel, role)
+	}
+	if isForMembers {
 		return protocol.Errorf(protocol.CodeForbidden,
 			"permission denied in channel %q: member %q has no membership there", channel, c.member)
 	}
@@ -334,7 +338,7 @@ func (c *Client) Permit(may auth.Permissions, info string) (lost []*protocol.Err
 		if newInfo && c.Allow(auth.Join, channel) == nil {
 			_ = c.actions.opts.Hub.Update(channel, c.memberIn(channel), c.conn, c.keepData())
 		}
-		if err := c.enforce(channel, c.allowed(&before, auth.Presence, channel) != 0); err != nil {
+		if err := c.enforce(channel, c.allowed(&before, anyAction, channel)); err != nil {
 			lost = append(lost, err)
 		}
 	}
@@ -343,7 +347,7 @@ func (c *Client) Permit(may auth.Permissions, info string) (lost []*protocol.Err
 
 // enforce applies changed permissions to a joined channel. It returns what the client has lost, if
 // anything: see [Client.Permit].
-func (c *Client) enforce(channel string, sawPresence bool) *protocol.Error {
+func (c *Client) enforce(channel string, had auth.Action) *protocol.Error {
 	if err := c.Allow(auth.Join, channel); err != nil {
 		if _, failed := c.actions.opts.Hub.Leave(channel, c.memberIn(channel), c.conn); failed == nil {
 			c.forget(channel)
@@ -351,7 +355,10 @@ func (c *Client) enforce(channel string, sawPresence bool) *protocol.Error {
 		err.Channel, err.Request = channel, protocol.Auth
 		return err
 	}
-	if !sawPresence || c.Allow(auth.Presence, channel) == nil {
+	if waiter, ok := c.conn.(Waiter); ok && c.Allowed(channel) != had {
+		waiter.NotifyAllowed(channel)
+	}
+	if had&auth.Presence == 0 || c.Allow(auth.Presence, channel) == nil {
 		return nil
 	}
 	// Joining again only changes the presence mode.

@@ -14,9 +14,9 @@ import (
 
 // A Source gives grants: it says what members may do in channels, within the limits of its rules.
 type Source interface {
-	// Access returns a member's actions in each channel, at the latest when ctx is done. Channels
+	// Access returns a member's grant in each channel, at the latest when ctx is done. Channels
 	// that the result lacks get none or, after an error, have no answer. It is called concurrently.
-	Access(ctx context.Context, member string, channels []string) (map[string]auth.Action, error)
+	Access(ctx context.Context, member string, channels []string) (map[string]auth.Grant, error)
 }
 
 // anyAction has all actions.
@@ -25,7 +25,7 @@ const anyAction = ^auth.Action(0)
 // A grant is a source's answer about one channel. The rules are applied when it is used, because a
 // new token can change which ones match.
 type grant struct {
-	allow auth.Action
+	auth.Grant
 	// question is the number of the question, so that a late answer cannot replace a newer one.
 	question uint32
 }
@@ -58,9 +58,7 @@ func (g *grants) drop(channel string) {
 // granted returns what the rules allow of the grants in a channel.
 func granted(may *auth.Permissions, held [auth.Sources]grant, channel string) (allowed auth.Action) {
 	for source, g := range held {
-		if g.allow != 0 {
-			allowed |= g.allow & may.Grantable(auth.Source(source), channel)
-		}
+		allowed |= may.Granted(auth.Source(source), g.Grant, channel)
 	}
 	return allowed
 }
@@ -160,7 +158,7 @@ func (c *Client) mustAskSource(source auth.Source, actions auth.Action, channel 
 	case !c.channels.has(channel):
 		return true
 	default:
-		return source == auth.FromMemberships && c.grants.in(channel)[source].allow == 0 && !c.has(actions, channel)
+		return source == auth.FromMemberships && c.grants.in(channel)[source].Allow == 0 && !c.has(actions, channel)
 	}
 }
 

@@ -143,6 +143,7 @@ func (p *Joining) Finish() {
 	p.resume.Reply(protocol.JoinReply{
 		Channel: channel, NewlyPresent: p.result.NewlyPresent, Partial: p.replay.Partial,
 		Resumes: p.resume.After != "", Recovered: p.replay.Recovered, Offset: p.replay.Offset,
+		Allow: c.AllowedAtJoin(channel),
 	})
 	if c.held[channel] != p.held {
 		a.budget.Spend(p.wanted.Member, CostOfLimit(p.wanted.Limit))

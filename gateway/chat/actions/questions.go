@@ -17,7 +17,7 @@ type Question struct {
 	source   auth.Source
 	number   uint32
 	channels []string
-	answers  map[string]auth.Action
+	answers  map[string]auth.Grant
 	failed   bool
 	// had has the earlier actions in the channels whose grants were replaced.
 	had map[string]auth.Action
@@ -76,14 +76,14 @@ func (q *Question) Store() (forbidden []string) {
 	defer g.mu.Unlock()
 	q.had = make(map[string]auth.Action, len(q.channels))
 	for _, channel := range q.channels {
-		allow, answered := q.answers[channel]
+		answer, answered := q.answers[channel]
 		if q.failed && !answered {
 			continue
 		}
 		held, own := g.byChannel[channel], may.Among(anyAction, channel)
 		q.had[channel] = own | granted(may, held, channel)
 		if held[q.source].question < q.number {
-			held[q.source] = grant{allow: allow, question: q.number}
+			held[q.source] = grant{Grant: answer, question: q.number}
 		}
 		if g.byChannel == nil {
 			g.byChannel = make(map[string][auth.Sources]grant)
@@ -108,7 +108,7 @@ func (q *Question) Enforce() {
 		switch {
 		case !isStored:
 		case c.channels.has(channel):
-			lost := c.enforce(channel, had&auth.Presence != 0)
+			lost := c.enforce(channel, had)
 			if lost != nil {
 				c.conn.(Waiter).Notify(lost)
 			}
@@ -131,7 +131,7 @@ func (c *Client) Guard(channel string) func() *protocol.Error {
 			sources = append(sources, source)
 		}
 	}
-	changes := c.changes()
+	changes, may := c.changes(), c.may
 	return func() *protocol.Error {
 		if len(sources) == 0 || changes == c.changes() {
 			return nil
@@ -141,7 +141,7 @@ func (c *Client) Guard(channel string) func() *protocol.Error {
 		refusal := c.denied(channel, slices.Contains(sources, auth.FromMemberships))
 		for _, source := range sources {
 			answers, err := c.actions.opts.Sources[source].Access(ctx, c.member, []string{channel})
-			if answers[channel]&auth.History != 0 {
+			if may.Granted(source, answers[channel], channel)&auth.History != 0 {
 				return nil
 			}
 			if err != nil {

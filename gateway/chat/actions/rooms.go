@@ -5,14 +5,43 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 )
 
-// AdmitInbox checks the rates for a request of the inbox, which counts as a join.
+// AdmitInbox checks the rates for a request that reads or changes the inbox. It counts as a join.
 func (c *Client) AdmitInbox() *protocol.Error { return c.limitReads(1) }
 
+// AnyRole asks an inbox's filter whether a channel can be read with some role.
+const AnyRole = ""
+
 // InboxFilter returns a function that reports whether the client's current token may read the
-// history of a channel to which its member belongs. The function is safe for concurrent use.
-func (c *Client) InboxFilter() func(channel string) bool {
+// history of a channel in which its member has a role. The function is safe for concurrent use.
+func (c *Client) InboxFilter() func(channel, role string) bool {
 	may := c.may
-	return func(channel string) bool {
-		return may.Grantable(auth.FromMemberships, channel)&auth.History != 0 || may.Allow(auth.History, channel)
+	return func(channel, role string) bool {
+		granted := may.Granted(auth.FromMemberships, auth.MembershipGrant(role), channel)
+		if role == AnyRole {
+			granted = may.Grantable(auth.FromMemberships, channel)
+		}
+		return granted&auth.History != 0 || may.Allow(auth.History, channel)
 	}
+}
+
+// RoleIn returns the role that the client relies on in a channel, or an empty string. It may run
+// while the client is in use.
+func (c *Client) RoleIn(channel string) string {
+	return c.grants.in(channel)[auth.FromMemberships].Role
+}
+
+// Allowed returns what the client may do in a joined channel. It may run while the client is in
+// use.
+func (c *Client) Allowed(channel string) auth.Action {
+	c.grants.mu.Lock()
+	defer c.grants.mu.Unlock()
+	return c.may.Among(anyAction, channel) | granted(&c.may, c.grants.byChannel[channel], channel)
+}
+
+// AllowedAtJoin returns [protocol.JoinReply.Allow].
+func (c *Client) AllowedAtJoin(channel string) []string {
+	if allowed := c.Allowed(channel); allowed != auth.Usual {
+		return allowed.Names()
+	}
+	return nil
 }

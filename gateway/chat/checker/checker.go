@@ -163,19 +163,19 @@ func (c *Checker) Ask(ctx context.Context, kind checks.Kind, list ...checks.Chec
 
 // Access returns what the backend allows a member in each channel. After an error, it lacks the
 // channels whose checks have failed.
-func (c *Checker) Access(ctx context.Context, member string, channels []string) (map[string]auth.Action, error) {
+func (c *Checker) Access(ctx context.Context, member string, channels []string) (map[string]auth.Grant, error) {
 	list := make([]checks.Check, len(channels))
 	for i, channel := range channels {
 		list[i] = checks.Check{Member: member, Channel: channel}
 	}
 	var err error
-	allowed := make(map[string]auth.Action, len(channels))
+	allowed := make(map[string]auth.Grant, len(channels))
 	results := c.Ask(ctx, checks.Access, list...)
 	for i, channel := range channels {
 		if r := results[i]; r.Err != nil {
 			err = r.Err
 		} else {
-			allowed[channel] = r.Allow
+			allowed[channel] = auth.Grant{Allow: r.Allow}
 		}
 	}
 	return allowed, err

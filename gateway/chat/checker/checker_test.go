@@ -372,7 +372,7 @@ func TestOnlyMostlyFailingChecksAreReported(t *testing.T) {
 
 		allowed, err := b.Access(t.Context(), "ann", []string{"bad", "good"})
 		require.EqualError(t, err, "bad channel")
-		require.Equal(t, map[string]auth.Action{"good": auth.Join}, allowed)
+		require.Equal(t, map[string]auth.Grant{"good": {Allow: auth.Join}}, allowed)
 	})
 }
 

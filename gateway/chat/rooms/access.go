@@ -20,8 +20,8 @@ const maxLookups, maxRechecks = 1000, 200
 type Grants interface {
 	// Members returns the members that are connected.
 	Members() []string
-	// MembersIn returns those with a connection that relies on a membership in a channel.
-	MembersIn(channel string) []string
+	// RolesIn returns the role of each connection that relies on a membership in a channel, by member.
+	RolesIn(channel string) map[string][]string
 	// Discard makes all requests that wait for memberships look them up again.
 	Discard()
 	// Recheck makes a member's connections look up their memberships in some channels again, or in all
@@ -30,34 +30,31 @@ type Grants interface {
 	Recheck(member string, channels map[string]bool, mayHaveLost bool)
 }
 
-func (r *Rooms) newLookups(ctx context.Context) *fair.Batcher[postgres.Membership, bool] {
-	return fair.NewBatcher(ctx, fair.BatchOptions[postgres.Membership, bool]{
+func (r *Rooms) newLookups(ctx context.Context) *fair.Batcher[postgres.Membership, string] {
+	return fair.NewBatcher(ctx, fair.BatchOptions[postgres.Membership, string]{
 		Open: 1, Items: maxLookups, Timeout: checker.Timeout, Patience: checker.Patience,
-		Call: func(ctx context.Context, list []postgres.Membership) ([]bool, error) {
-			exists, err := r.opts.DB.HasMemberships(ctx, list)
+		Call: func(ctx context.Context, list []postgres.Membership) ([]string, error) {
+			roles, err := r.opts.DB.Roles(ctx, list)
 			r.failed("lookup", err)
-			return exists, err
+			return roles, err
 		},
 	})
 }
 
-// Access implements [actions.Source]: a member gets everything that the rules allow in the channels
-// to which it belongs. Concurrent calls share a query.
-func (r *Rooms) Access(ctx context.Context, member string, channels []string) (_ map[string]auth.Action, err error) {
+// Access implements [actions.Source]: a member gets what the rules allow for its role in the
+// channels to which it belongs. Concurrent calls share a query.
+func (r *Rooms) Access(ctx context.Context, member string, channels []string) (_ map[string]auth.Grant, err error) {
 	list := make([]postgres.Membership, len(channels))
 	for i, channel := range channels {
 		list[i] = postgres.Membership{Channel: channel, Member: member}
 	}
-	exists, errs := r.lookups.Do(ctx, member, list)
-	allowed := make(map[string]auth.Action, len(channels))
+	roles, errs := r.lookups.Do(ctx, member, list)
+	allowed := make(map[string]auth.Grant, len(channels))
 	for i, channel := range channels {
-		switch {
-		case errs[i] != nil:
+		if errs[i] != nil {
 			err = errs[i]
-		case exists[i]:
-			allowed[channel] = ^auth.Action(0)
-		default:
-			allowed[channel] = 0
+		} else {
+			allowed[channel] = auth.MembershipGrant(roles[i])
 		}
 	}
 	return allowed, err
@@ -70,6 +67,9 @@ func recheck(grants Grants, list []postgres.Change) {
 	}
 	channels, removed := make(map[string]map[string]bool), make(map[string]bool)
 	for _, c := range list {
+		if c.IsPrivate {
+			continue
+		}
 		if channels[c.Member] == nil {
 			channels[c.Member] = make(map[string]bool)
 		}

@@ -39,6 +39,7 @@ const (
 type follower struct {
 	opts    *Options
 	inboxes *inboxes
+	lists   *changedLists
 	failed  func(operation string, err error) bool
 
 	applied, reloads  prometheus.Counter
@@ -95,7 +96,7 @@ type batch struct {
 func newFollower(opts *Options, in *inboxes, failed func(string, error) bool, auto promauto.Factory) *follower {
 	f := &follower{
 		opts: opts, inboxes: in, failed: failed, committed: make(signal, 1), missed: make(signal, 1),
-		feed: opts.DB.ChangeFeed(), patience: timeout,
+		feed: opts.DB.ChangeFeed(), patience: timeout, lists: newChangedLists(),
 		versions: []int64{0}, // nothing was deleted yet
 		applied: auto.NewCounter(prometheus.CounterOpts{
 			Name: "starling_membership_changes_total", Help: "Added and removed memberships that this gateway has applied.",
@@ -300,6 +301,7 @@ func (f *follower) apply(b batch) {
 	f.applied.Add(float64(len(b.Changes)))
 	f.inboxes.changed(b.Changes)
 	recheck(f.opts.Grants, b.Changes)
+	f.lists.add(b.Changes)
 }
 
 // reload checks the memberships of all members again.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
@@ -31,6 +32,9 @@ type InboxQuery struct {
 	Channels []string
 	After    protocol.Cursor
 	Limit    int
+	// WithTotal adds the sum of all unread counts, and WithHidden the channels that the member has
+	// hidden.
+	WithTotal, WithHidden bool
 }
 
 // A request reads entries for a watcher.
@@ -88,6 +92,11 @@ func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxR
 	if err == nil && len(r.Channels) > 0 {
 		out, err = in.requests.Ask(in.ctx, r.Member, r) //nolint:contextcheck // the same
 	}
+	if err == nil && q.WithTotal {
+		var total, summed int
+		total, summed, err = w.total()
+		out.Unread, cost = &total, cost+roomCost*summed
+	}
 	switch {
 	case errors.Is(err, errOverLimit):
 		in.opts.OnLimit("inboxChannels")
@@ -97,6 +106,26 @@ func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxR
 	}
 	return out.InboxReply, cost + out.cost, nil
 }
+
+// Inbox returns a page of a member's inbox, for a backend that may read some channels.
+func (r *Rooms) Inbox(
+	ctx context.Context, member string, q InboxQuery, may func(channel string) bool,
+) (protocol.InboxReply, *protocol.Error) {
+	w := r.Watch(member, new(noConn), func(channel, role string) bool {
+		return may(channel) && (role == actions.AnyRole || !r.opts.Rules.Withholds(auth.History, member, role, channel))
+	})
+	defer w.close()
+	reply, _, err := w.Read(ctx, q)
+	return reply, err
+}
+
+// A noConn stands in for a connection during a backend's request. Its field makes pointers differ.
+type noConn struct{ _ byte }
+
+func (*noConn) ID() string       { return "" }
+func (*noConn) Send([]byte)      {}
+func (*noConn) OnClose(func())   {}
+func (*noConn) LiveSince() int64 { return 0 }
 
 // prepare loads the inbox's channels if necessary, and selects those that a request reads. It also
 // returns how many the database has to sort in all.
@@ -113,6 +142,7 @@ func (w *Watcher) prepare(q InboxQuery) (r *request, sorted int, err error) {
 	}
 	r = &request{watcher: w, size: in.size(box), InboxQuery: postgres.InboxQuery{
 		Member: box.member, AfterAt: q.After.UnixMilli, AfterChannel: q.After.Name, Limit: len(q.Channels),
+		WithHidden: q.WithHidden,
 	}}
 	if q.Channels != nil {
 		r.Channels = w.listed(q.Channels)
@@ -120,7 +150,7 @@ func (w *Watcher) prepare(q InboxQuery) (r *request, sorted int, err error) {
 	}
 	r.pageSize, r.Limit = q.Limit, q.Limit+1
 	if r.size <= maxUnranked {
-		r.Channels = w.listed(in.channels(box))
+		r.Channels = w.channels()
 		return r, r.size, nil
 	}
 	ranks, isNew, err := in.ranking(box, isFirstPage)
@@ -128,7 +158,7 @@ func (w *Watcher) prepare(q InboxQuery) (r *request, sorted int, err error) {
 		sorted = r.size
 	}
 	if err == nil {
-		r.Channels, r.end = w.candidates(ranks, q.After, r.Limit)
+		r.Channels, r.end = w.candidates(ranks, q, r.Limit)
 	}
 	return r, sorted + len(r.Channels), err
 }
@@ -170,7 +200,7 @@ func (in *inboxes) recount(ctx context.Context, found [][]postgres.Entry) error 
 			if read.Compare(e.Last.Position) < 0 {
 				behind = append(behind, e)
 				ranges = append(ranges, postgres.Range{
-					Member: read.Member, Channel: read.Channel, After: read.Position, Limit: history.MaxUnread,
+					Member: read.Member, Channel: read.Channel, After: read.UnreadAfter(), Limit: history.MaxUnread,
 				})
 			}
 		}
@@ -185,26 +215,27 @@ func (in *inboxes) recount(ctx context.Context, found [][]postgres.Entry) error 
 	return err
 }
 
-// listed returns those of the channels that belong in this connection's inbox, each once.
+// listed returns those of the channels that can be in this connection's inbox, each once.
 func (w *Watcher) listed(channels []string) []string {
-	w.all.mu.Lock()
-	may := w.may
-	w.all.mu.Unlock()
+	may := w.filter()
 	return slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(channels))), func(c string) bool {
-		return !w.all.opts.History.IsKept(c) || !may(c)
+		return !w.all.opts.History.IsKept(c) || !may(c, actions.AnyRole)
 	})
 }
 
 // fill returns the entries that fit.
 func (in *inboxes) fill(r *request, found []postgres.Entry) (out response) {
 	out.Next = r.end
-	size := 0
+	size, may := 0, r.watcher.filter()
 	for i := range found {
 		e := &found[i]
 		if r.end.Name != "" && compareRanks(postgres.Rank{Channel: e.Read.Channel, At: e.At}, rankOf(r.end)) > 0 {
 			break // channels that the request lacks may come first
 		}
-		entry := protocol.InboxEntry{Channel: e.Read.Channel, Read: e.Read.MID, UnixMilli: e.At, Unread: e.Unread}
+		entry := protocol.InboxEntry{
+			Channel: e.Read.Channel, Read: e.Read.MID, UnixMilli: e.At, Unread: e.Unread,
+			Data: e.Data, Muted: e.IsMuted, Hidden: e.IsHidden,
+		}
 		isCut := e.Last.MID != "" && e.Last.Payload == nil
 		if e.Last.Payload != nil {
 			if in.opts.History.Update(&e.Last); !e.Last.IsDeleted() { // else, an event follows
@@ -217,8 +248,11 @@ func (in *inboxes) fill(r *request, found []postgres.Entry) (out response) {
 			out.Next = protocol.Cursor{Name: found[i-1].Read.Channel, UnixMilli: found[i-1].At}
 			break
 		}
+		if !may(entry.Channel, e.Role) {
+			continue
+		}
 		if !fits { // clients would take a missing entry for a removal
-			entry.Last = nil
+			entry.Last, entry.Data = nil, nil
 			in.again(r.watcher, entry.Channel)
 		}
 		size += entry.Size()

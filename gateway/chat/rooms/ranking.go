@@ -71,14 +71,14 @@ func (in *inboxes) rank(ctx context.Context, boxes []*inbox) ([]*ranking, error)
 	return list, nil
 }
 
-// candidates returns the channels among which the next entries after a cursor are. If others follow
+// candidates returns the channels among which the next entries of a query are. If others follow
 // them, end is the place up to which the result is complete.
-func (w *Watcher) candidates(r *ranking, after protocol.Cursor, entries int) (channels []string, end protocol.Cursor) {
+func (w *Watcher) candidates(r *ranking, q InboxQuery, entries int) (channels []string, end protocol.Cursor) {
 	w.all.mu.Lock()
 	order, moved, may := r.order, maps.Clone(r.moved), w.may
 	w.all.mu.Unlock()
-	if after.Name != "" {
-		i, isFound := slices.BinarySearchFunc(order, rankOf(after), compareRanks)
+	if q.After.Name != "" {
+		i, isFound := slices.BinarySearchFunc(order, rankOf(q.After), compareRanks)
 		if isFound {
 			i++
 		}
@@ -86,7 +86,8 @@ func (w *Watcher) candidates(r *ranking, after protocol.Cursor, entries int) (ch
 	}
 	var last postgres.Rank
 	for _, rank := range order {
-		if moved[rank.Channel] || !w.all.opts.History.IsKept(rank.Channel) || !may(rank.Channel) {
+		isListed := w.all.opts.History.IsKept(rank.Channel) && may(rank.Channel, rank.Role)
+		if moved[rank.Channel] || !isListed || rank.IsHidden && !q.WithHidden {
 			continue
 		}
 		if len(channels) == entries {

@@ -104,8 +104,8 @@ func (c *cleared) add(q *clearing, channels map[string]bool, round int) {
 	}
 }
 
-// clear returns once this gateway's connections have left those of some channels to which their
-// members no longer belong.
+// clear returns once this gateway's connections have their members' current roles in some
+// channels, or have left them.
 func (r *Rooms) clear(ctx context.Context, q clearing) {
 	grants := r.opts.Grants
 	if grants == nil {
@@ -114,18 +114,22 @@ func (r *Rooms) clear(ctx context.Context, q clearing) {
 	if q.IsFirst {
 		grants.Discard()
 	}
-	var relied []postgres.Membership
+	var (
+		relied []postgres.Membership
+		held   [][]string
+	)
 	for _, channel := range q.Channels {
-		for _, member := range grants.MembersIn(channel) {
+		for member, roles := range grants.RolesIn(channel) {
+			held = append(held, roles)
 			relied = append(relied, postgres.Membership{Channel: channel, Member: member})
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, checker.Timeout) // the gateway that asks waits no longer
 	defer cancel()
-	exists, _ := r.lookups.Do(ctx, "", relied) // failed ones are checked again
+	roles, _ := r.lookups.Do(ctx, "", relied) // failed ones are checked again
 	var removed []postgres.Change
 	for i, m := range relied {
-		if !exists[i] {
+		if roles[i] == "" || slices.ContainsFunc(held[i], func(role string) bool { return role != roles[i] }) {
 			removed = append(removed, postgres.Change{Membership: m})
 		}
 	}

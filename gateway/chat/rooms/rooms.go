@@ -22,6 +22,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
+	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
@@ -51,6 +52,11 @@ type Options struct {
 	Answers ask.Handlers
 	// Grants is nil if no rule depends on memberships.
 	Grants Grants
+	// Rules is nil if there are none.
+	Rules *auth.Rules
+	// OnMemberships is called after a channel's members or roles have changed, at most once a second
+	// for each channel.
+	OnMemberships func(channel string)
 	// Notices is nil if no webhook gets them. UnreadAfter is the age of their messages.
 	Notices     *webhooks.Notices
 	UnreadAfter time.Duration
@@ -69,7 +75,7 @@ type Options struct {
 type Rooms struct {
 	opts          Options
 	errors        *prometheus.CounterVec
-	lookups       *fair.Batcher[postgres.Membership, bool]
+	lookups       *fair.Batcher[postgres.Membership, string]
 	confirmations *fair.Batcher[postgres.Change, bool]
 	changes       *follower
 	inboxes       *inboxes
@@ -103,6 +109,7 @@ func New(ctx context.Context, opts Options) *Rooms {
 func (r *Rooms) Run(ctx context.Context) {
 	var running sync.WaitGroup
 	running.Go(func() { r.changes.run(ctx) })
+	running.Go(func() { r.changes.lists.run(ctx, r.opts.OnMemberships) })
 	running.Go(func() { r.inboxes.run(ctx) })
 	running.Go(func() { r.notices.run(ctx) })
 	running.Wait()
@@ -134,14 +141,17 @@ func unavailable(what string) *protocol.Error {
 	return err
 }
 
-// Set adds or removes a membership, and reports whether that has changed anything. It returns once
-// the result applies on all gateways, unless partial is set.
-func (r *Rooms) Set(ctx context.Context, c postgres.Change) (changed, partial bool, _ *protocol.Error) {
-	change := r.opts.DB.RemoveMember
-	if c.Added {
-		change = r.opts.DB.AddMember
+// Set adds or updates a membership, or removes it if fields is nil. It reports whether the member
+// was added or removed, and returns once the result applies on all gateways, unless partial is set.
+func (r *Rooms) Set(
+	ctx context.Context, m postgres.Membership, fields *postgres.MemberFields,
+) (changed, partial bool, _ *protocol.Error) {
+	var err error
+	if fields == nil {
+		changed, err = r.opts.DB.RemoveMember(ctx, m)
+	} else {
+		changed, err = r.opts.DB.SetMember(ctx, m, *fields)
 	}
-	changed, err := change(ctx, c.Membership)
 	if errors.Is(err, postgres.ErrTooManyMemberships) {
 		r.opts.OnLimit("membershipsPerMember")
 		_, message, _ := strings.Cut(err.Error(), ": ")
@@ -153,11 +163,24 @@ func (r *Rooms) Set(ctx context.Context, c postgres.Change) (changed, partial bo
 	if r.opts.Grants == nil {
 		return changed, false, nil
 	}
+	c := postgres.Change{Membership: m, Added: fields != nil && (changed || fields.Role == nil)}
 	// Even if nothing has changed: an earlier request may not have applied yet.
 	isComplete, _ := r.confirmations.Ask(ctx, c.Channel, c)
 	h := r.opts.History
 	mayLeak := !c.Added && h.MayOverlap()
 	return changed, !isComplete || h.HasUnreachableGateways() || mayLeak, nil
+}
+
+// SetPreferences mutes or hides a member's room. Nil leaves a setting as it is.
+func (r *Rooms) SetPreferences(ctx context.Context, channel, member string, muted, hidden *bool) *protocol.Error {
+	exists, err := r.opts.DB.SetPreferences(ctx, postgres.Membership{Channel: channel, Member: member}, muted, hidden)
+	if r.failed("change", err) {
+		return unavailable("memberships cannot be changed")
+	}
+	if !exists {
+		return protocol.Errorf(protocol.CodeNotFound, "member %q has no membership in channel %q", member, channel)
+	}
+	return nil
 }
 
 // AwaitOutbox waits until all gateways have what starling.publish has committed in a channel so
@@ -176,29 +199,31 @@ func (r *Rooms) AwaitOutbox(ctx context.Context, channel string) bool {
 type ListQuery struct {
 	Channel, After string
 	Limit          int
-	// AllPositions includes read positions even if the channel's rule does not share them.
-	AllPositions bool
+	// ForBackend includes what members don't see of each other: data, muting, and read positions that
+	// the channel's rule does not share.
+	ForBackend bool
 }
 
 // List returns members of a channel in order. If more follow, it also returns the last one's ID.
 func (r *Rooms) List(ctx context.Context, q ListQuery) (list []protocol.Membership, last string, _ *protocol.Error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	found, err := r.opts.DB.Members(ctx, q.Channel, q.After, q.Limit+1)
+	found, err := r.opts.DB.Members(ctx, q.Channel, q.After, q.Limit+1, q.ForBackend)
 	if r.failed("list", err) {
 		return nil, "", unavailable("memberships cannot be read")
 	}
 	h, size := r.opts.History, 0
-	withPositions := h.SharesReads(q.Channel) || q.AllPositions && h.HasHistory(q.Channel)
+	withPositions := h.SharesReads(q.Channel) || q.ForBackend && h.HasHistory(q.Channel)
 	list = make([]protocol.Membership, 0, len(found))
-	for i, read := range found {
-		m := protocol.Membership{Member: read.Member}
+	for i, row := range found {
+		m := protocol.Membership{Member: row.Read.Member, Role: row.Role, Data: row.Data, Muted: row.IsMuted}
 		if withPositions {
-			read = h.LatestRead(read)
+			read := h.LatestRead(row.Read)
 			m.Read, m.At = read.MID, read.At
 		}
-		const punctuation = 48
-		if size += punctuation + len(m.Member) + len(m.Read); i == q.Limit || i > 0 && size > r.opts.ReplyBytes {
+		const punctuation = 58
+		size += punctuation + len(m.Member) + len(m.Role) + len(m.Read) + len(m.Data)
+		if i == q.Limit || i > 0 && size > r.opts.ReplyBytes {
 			return list, list[i-1].Member, nil
 		}
 		list = append(list, m)

@@ -16,6 +16,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -56,15 +57,18 @@ type Conn interface {
 	LiveSince() int64
 }
 
+// A Filter reports whether a connection may read a channel in which its member has a role.
+type Filter func(channel, role string) bool
+
 // A Watcher is a connection that has requested its inbox.
 type Watcher struct {
 	all   *inboxes
 	inbox *inbox
 	conn  Conn
-	// may reports whether the connection may read a channel to which its member belongs. notified is
-	// when it got its last event. inboxes.mu protects both.
-	may      func(channel string) bool
-	notified time.Time
+	// inboxes.mu protects the other fields.
+	may Filter
+	// notified is the time of the last event, and summed that of the last total.
+	notified, summed time.Time
 }
 
 // An inbox belongs to a member with watchers.
@@ -84,6 +88,7 @@ type inbox struct {
 type seat struct {
 	*room
 	index int
+	role  string
 }
 
 // seatIn returns nil if the inbox lacks the channel.
@@ -123,6 +128,7 @@ type inboxes struct {
 	loads    *fair.Batcher[*inbox, struct{}]
 	rankings *fair.Batcher[*inbox, *ranking]
 	requests *fair.Batcher[*request, response]
+	totals   *fair.Batcher[postgres.TotalQuery, int]
 	// wake is for the events, and wakeStale for loading stale inboxes.
 	wake, wakeStale signal
 	// watchers and watched count the connections, and the channels of all inboxes.
@@ -155,6 +161,7 @@ func newInboxes(ctx context.Context, opts *Options, failed func(string, error) b
 	in.loads = newBatcher(in, maxRequests, func(box *inbox) int { return in.size(box) / loadsPerWork }, in.load)
 	in.rankings = newBatcher(in, maxRequests, in.size, in.rank)
 	in.requests = newBatcher(in, maxRequests, (*request).work, in.answer)
+	in.totals = newTotals(in)
 	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "starling_inbox_connections", Help: "Connections that have requested their inbox.",
 	}, func() float64 { return float64(in.watchers.Load()) })
@@ -165,8 +172,7 @@ func newInboxes(ctx context.Context, opts *Options, failed func(string, error) b
 }
 
 // Watch makes a connection watch its member's inbox until it closes, unless it does so already.
-// may reports whether the connection may read a channel to which the member belongs.
-func (r *Rooms) Watch(member string, conn Conn, may func(channel string) bool) *Watcher {
+func (r *Rooms) Watch(member string, conn Conn, may Filter) *Watcher {
 	in := r.inboxes
 	in.mu.Lock()
 	if w := in.find(member, conn); w != nil {
@@ -185,7 +191,7 @@ func (r *Rooms) Watch(member string, conn Conn, may func(channel string) bool) *
 }
 
 // Permit replaces the last argument of [Rooms.Watch], if the connection watches. r may be nil.
-func (r *Rooms) Permit(member string, conn Conn, may func(channel string) bool) {
+func (r *Rooms) Permit(member string, conn Conn, may Filter) {
 	if r == nil {
 		return
 	}
@@ -194,7 +200,7 @@ func (r *Rooms) Permit(member string, conn Conn, may func(channel string) bool) 
 	defer in.mu.Unlock()
 	if w := in.find(member, conn); w != nil {
 		for _, room := range w.inbox.rooms {
-			if may(room.name) != w.may(room.name) {
+			if may(room.name, room.role) != w.may(room.name, room.role) {
 				in.name(w, room.name, noEvent)
 			}
 		}
@@ -247,14 +253,23 @@ func (in *inboxes) size(box *inbox) int {
 	return len(box.rooms)
 }
 
-func (in *inboxes) channels(box *inbox) []string {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	names := make([]string, len(box.rooms))
-	for i, s := range box.rooms {
-		names[i] = s.name
+// channels returns those of the inbox that the connection may read.
+func (w *Watcher) channels() (names []string) {
+	w.all.mu.Lock()
+	rooms, may := slices.Clone(w.inbox.rooms), w.may
+	w.all.mu.Unlock()
+	for _, s := range rooms {
+		if may(s.name, s.role) {
+			names = append(names, s.name)
+		}
 	}
 	return names
+}
+
+func (w *Watcher) filter() Filter {
+	w.all.mu.Lock()
+	defer w.all.mu.Unlock()
+	return w.may
 }
 
 // load reads the kept channels of members, and watches them. An inbox that is not loaded yet stays
@@ -270,9 +285,9 @@ func (in *inboxes) load(ctx context.Context, requested []*inbox) ([]struct{}, er
 		delete(in.stale, box)
 	}
 	in.mu.Unlock()
-	channels, err := in.opts.DB.ChannelsOf(ctx, members)
+	channels, err := in.opts.DB.RoomsOf(ctx, members)
 	for i := range channels {
-		channels[i] = slices.DeleteFunc(channels[i], func(c string) bool { return !in.opts.History.IsKept(c) })
+		channels[i] = slices.DeleteFunc(channels[i], func(r postgres.Room) bool { return !in.opts.History.IsKept(r.Channel) })
 	}
 	var created []string
 	in.mu.Lock()
@@ -297,29 +312,33 @@ func (in *inboxes) load(ctx context.Context, requested []*inbox) ([]struct{}, er
 
 // setRooms replaces the channels of an inbox with others, which are in order, and returns those
 // that nobody watched before.
-func (in *inboxes) setRooms(box *inbox, channels []string) (created []string) {
+func (in *inboxes) setRooms(box *inbox, channels []postgres.Room) (created []string) {
 	old, rooms := box.rooms, make([]seat, 0, len(channels))
 	for len(old) > 0 || len(channels) > 0 {
 		var r *room
 		switch {
-		case len(old) > 0 && len(channels) > 0 && old[0].name == channels[0]:
-			rooms, old, channels = append(rooms, old[0]), old[1:], channels[1:]
-			continue
-		case len(channels) == 0 || len(old) > 0 && old[0].name < channels[0]:
+		case len(old) > 0 && len(channels) > 0 && old[0].name == channels[0].Channel:
+			was, role := old[0], channels[0].Role
+			r = was.room
+			rooms, old, channels = append(rooms, seat{r, was.index, role}), old[1:], channels[1:]
+			if role == was.role {
+				continue
+			}
+		case len(channels) == 0 || len(old) > 0 && old[0].name < channels[0].Channel:
 			old[0].leave()
 			r, old = old[0].room, old[1:]
 			if len(r.inboxes) == 0 {
 				delete(in.rooms, r.name)
 			}
 		default:
-			if r = in.rooms[channels[0]]; r == nil {
-				r = &room{name: channels[0]}
+			if r = in.rooms[channels[0].Channel]; r == nil {
+				r = &room{name: channels[0].Channel}
 				in.rooms[r.name], created = r, append(created, r.name)
 			}
-			rooms, channels = append(rooms, seat{r, len(r.inboxes)}), channels[1:]
+			rooms, channels = append(rooms, seat{r, len(r.inboxes), channels[0].Role}), channels[1:]
 			r.inboxes = append(r.inboxes, box)
 		}
-		in.tell(box, r.name, noEvent)
+		in.tellAs(box, r.name, actions.AnyRole, noEvent)
 	}
 	in.watched.Add(int64(len(rooms) - len(box.rooms)))
 	box.rooms = rooms
@@ -364,14 +383,16 @@ func (in *inboxes) read(member, channel string) {
 	}
 }
 
-// changed reports memberships that were added or removed.
+// changed reports memberships that were added, updated or removed.
 func (in *inboxes) changed(list []postgres.Change) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	for _, m := range list {
 		if box := in.byMember[m.Member]; box != nil && in.opts.History.IsKept(m.Channel) {
-			in.markStale(box)
-			in.tell(box, m.Channel, noEvent)
+			if !m.IsPrivate {
+				in.markStale(box)
+			}
+			in.tellAs(box, m.Channel, actions.AnyRole, noEvent)
 		}
 	}
 }
@@ -390,9 +411,18 @@ func (in *inboxes) again(w *Watcher, channel string) {
 
 // tell names a channel to the watchers of an inbox that may read it.
 func (in *inboxes) tell(box *inbox, channel string, at int64) {
+	role := actions.AnyRole
+	if s := box.seatIn(channel); s != nil {
+		role = s.role
+	}
+	in.tellAs(box, channel, role, at)
+}
+
+// tellAs is like tell, as if the member had a given role.
+func (in *inboxes) tellAs(box *inbox, channel, role string, at int64) {
 	box.move(channel)
 	for _, w := range box.watchers {
-		if box.isLoaded && (channel == everything || w.may(channel)) {
+		if box.isLoaded && (channel == everything || w.may(channel, role)) {
 			in.name(w, channel, at)
 		}
 	}
@@ -433,6 +463,7 @@ func (in *inboxes) run(ctx context.Context) {
 	in.loads.Wait()
 	in.rankings.Wait()
 	in.requests.Wait()
+	in.totals.Wait()
 }
 
 // awaitArchive makes the channels due whose changes the database has. Changes that come while a

@@ -10,13 +10,13 @@ import (
 
 // SetMembership implements [httpapi.Backend].
 func (b *Backend) SetMembership(
-	ctx context.Context, channel, memberID string, exists bool,
+	ctx context.Context, channel, memberID string, fields *postgres.MemberFields,
 ) (changed, partial bool, _ error) {
 	if b.opts.Rooms == nil {
 		return false, false, problemOf(rooms.NoDatabase())
 	}
 	m := postgres.Membership{Channel: channel, Member: memberID}
-	changed, partial, err := b.opts.Rooms.Set(ctx, postgres.Change{Membership: m, Added: exists})
+	changed, partial, err := b.opts.Rooms.Set(ctx, m, fields)
 	return changed, partial, problemOf(err)
 }
 
@@ -27,7 +27,18 @@ func (b *Backend) Memberships(
 	if b.opts.Rooms == nil {
 		return nil, "", problemOf(rooms.NoDatabase())
 	}
-	query := rooms.ListQuery{Channel: channel, After: after, Limit: limit, AllPositions: true}
+	query := rooms.ListQuery{Channel: channel, After: after, Limit: limit, ForBackend: true}
 	list, last, err := b.opts.Rooms.List(ctx, query)
 	return list, last, problemOf(err)
+}
+
+// Inbox implements [httpapi.Backend].
+func (b *Backend) Inbox(
+	ctx context.Context, memberID string, after protocol.Cursor, limit int, may func(channel string) bool,
+) (protocol.InboxReply, error) {
+	if b.opts.Rooms == nil {
+		return protocol.InboxReply{}, problemOf(rooms.NoDatabase())
+	}
+	reply, err := b.opts.Rooms.Inbox(ctx, memberID, rooms.InboxQuery{After: after, Limit: limit, WithTotal: true}, may)
+	return reply, problemOf(err)
 }

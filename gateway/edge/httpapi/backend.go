@@ -8,6 +8,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/store/history"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -30,9 +31,15 @@ type Backend interface {
 	// Memberships returns up to limit members that belong to a channel, sorted by id, after the given
 	// one. If more follow, it also returns the last id.
 	Memberships(ctx context.Context, channel, after string, limit int) (_ []protocol.Membership, last string, _ error)
-	// SetMembership adds or removes a membership, and reports whether that has changed anything.
-	// partial is set unless all gateways have confirmed that the result applies.
-	SetMembership(ctx context.Context, channel, memberID string, exists bool) (changed, partial bool, _ error)
+	// SetMembership adds or updates a membership, or removes it if fields is nil, and reports whether
+	// the member was added or removed. partial is set unless all gateways have confirmed the result.
+	SetMembership(
+		ctx context.Context, channel, memberID string, fields *postgres.MemberFields,
+	) (changed, partial bool, _ error)
+	// Inbox returns a page of a member's inbox and its total, within the channels that may accepts.
+	Inbox(
+		ctx context.Context, memberID string, after protocol.Cursor, limit int, may func(channel string) bool,
+	) (protocol.InboxReply, error)
 	// History returns stored messages of a channel. Channels without history are a [*Problem].
 	History(ctx context.Context, q history.Query) (HistoryPage, error)
 	// Edit replaces the payload of a stored message, and Delete removes it.

@@ -54,7 +54,7 @@ func (a *API) listMembers(c *call) (any, error) {
 const defaultHistory = 50
 
 func (a *API) getHistory(c *call) (any, error) {
-	limit, err := c.limit(0, defaultHistory)
+	limit, err := c.limit(0, defaultHistory, MaxPage)
 	if err != nil {
 		return nil, err
 	}

@@ -165,22 +165,22 @@ func (c *call) onlyParameters(known []string) error {
 	return nil
 }
 
-// limit reads the maximum number of entries, which must be at least least.
-func (c *call) limit(least, byDefault int) (int, error) {
+// limit reads the maximum number of entries, which must be between least and most.
+func (c *call) limit(least, byDefault, most int) (int, error) {
 	text := c.URL.Query().Get("limit")
 	if text == "" {
 		return byDefault, nil
 	}
 	n, err := strconv.Atoi(text)
-	if err != nil || n < least || n > MaxPage {
-		return 0, badParameter("limit", "limit is %.20q: must be %d to %d", text, least, MaxPage)
+	if err != nil || n < least || n > most {
+		return 0, badParameter("limit", "limit is %.20q: must be %d to %d", text, least, most)
 	}
 	return n, nil
 }
 
 // page reads limit and cursor.
 func (c *call) page() (after string, limit int, err error) {
-	if limit, err = c.limit(1, DefaultPage); err != nil {
+	if limit, err = c.limit(1, DefaultPage, MaxPage); err != nil {
 		return "", 0, err
 	}
 	text := c.URL.Query().Get("cursor")

@@ -1,6 +1,16 @@
 package httpapi
 
-import "github.com/starling-realtime/starling/gateway/base/protocol"
+import (
+	"regexp"
+
+	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
+)
+
+// starling.set_member has the same limits for data and roles.
+const maxMemberData = 2048
+
+var validRole = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
 
 func (a *API) listMemberships(c *call) (any, error) {
 	after, limit, err := c.page()
@@ -12,19 +22,33 @@ func (a *API) listMemberships(c *call) (any, error) {
 }
 
 func (a *API) addMembership(c *call) (any, error) {
-	return a.setMembership(c, "add membership", "added", true)
+	var body postgres.MemberFields
+	if err := c.decodeOptional(&body); err != nil {
+		return nil, err
+	}
+	if body.Role != nil && !validRole.MatchString(*body.Role) {
+		return nil, badField("/role", "role is %.80q: must be 1 to 64 letters, digits, - or _", *body.Role)
+	}
+	if len(body.Data) > maxMemberData {
+		return nil, badField("/data", "data has %d bytes, over the limit of %d", len(body.Data), maxMemberData)
+	}
+	result, err := a.setMembership(c, "add membership", "added", &body)
+	if err == nil && body.Role != nil {
+		a.audit(c, "set role", "member", c.member, "channel", c.channel, "role", *body.Role)
+	}
+	return result, err
 }
 
 func (a *API) removeMembership(c *call) (any, error) {
-	return a.setMembership(c, "remove membership", "removed", false)
-}
-
-// setMembership returns an object whose field says whether anything has changed.
-func (a *API) setMembership(c *call, action, field string, exists bool) (map[string]bool, error) {
 	if err := c.noBody(); err != nil {
 		return nil, err
 	}
-	changed, partial, err := a.opts.Backend.SetMembership(c.Context(), c.channel, c.member, exists)
+	return a.setMembership(c, "remove membership", "removed", nil)
+}
+
+// setMembership returns an object whose field says whether the member was added or removed.
+func (a *API) setMembership(c *call, action, field string, fields *postgres.MemberFields) (map[string]bool, error) {
+	changed, partial, err := a.opts.Backend.SetMembership(c.Context(), c.channel, c.member, fields)
 	if changed {
 		a.audit(c, action, "member", c.member, "channel", c.channel)
 	}
@@ -33,4 +57,16 @@ func (a *API) setMembership(c *call, action, field string, exists bool) (map[str
 		result["partial"] = true
 	}
 	return result, err
+}
+
+func (a *API) getInbox(c *call) (any, error) {
+	limit, err := c.limit(1, protocol.DefaultLimit, protocol.MaxInbox)
+	if err != nil {
+		return nil, err
+	}
+	after, ok := protocol.ParseCursor(c.URL.Query().Get("cursor"))
+	if !ok {
+		return nil, badParameter("cursor", "cursor must be the next value of an earlier page")
+	}
+	return a.opts.Backend.Inbox(c.Context(), c.member, after, limit, c.key.AllowsChannel)
 }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/store/history"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
 
 	"github.com/stretchr/testify/require"
 
@@ -139,7 +140,18 @@ func (b *backend) Recheck(_ context.Context, member string) (httpapi.Renewed, er
 	return httpapi.Renewed{Connections: 1, Missing: make([]httpapi.Missing, 1)}, b.err
 }
 
-func (b *backend) SetMembership(_ context.Context, channel, member string, exists bool) (_, partial bool, _ error) {
+func (b *backend) Inbox(
+	_ context.Context, member string, _ protocol.Cursor, limit int, _ func(string) bool,
+) (protocol.InboxReply, error) {
+	b.note("inbox of %s, %d", member, limit)
+	entry := protocol.InboxEntry{Channel: "r", Unread: 2, UnixMilli: 7, Data: []byte(`{"title":"Launch"}`), Muted: true}
+	return protocol.InboxReply{Entries: []protocol.InboxEntry{entry}, Unread: new(0)}, b.err
+}
+
+func (b *backend) SetMembership(
+	_ context.Context, channel, member string, fields *postgres.MemberFields,
+) (_, partial bool, _ error) {
+	exists := fields != nil
 	b.note("membership of %s in %s: %t", member, channel, exists)
 	return b.err == nil, !exists, b.err
 }

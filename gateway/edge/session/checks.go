@@ -69,6 +69,22 @@ func (s *Session) IsOverdue() bool {
 // Notify implements [actions.Waiter].
 func (s *Session) Notify(lost *protocol.Error) { s.refuse(lost) }
 
+// NotifyAllowed implements [actions.Waiter]. The event follows the answers to earlier requests,
+// because the reply to a join may have the old permissions.
+func (s *Session) NotifyAllowed(channel string) {
+	send := func() {
+		if s.receiver == nil && s.client.IsIn(channel) {
+			s.send(protocol.AllowedFrame(channel, s.client.Allowed(channel).Names(), nowMs()))
+		}
+	}
+	if !s.hasEarlier() {
+		send()
+		return
+	}
+	nothing := func(context.Context) ([]byte, *protocol.Error) { return nil, nil }
+	s.push(&job{run: nothing, then: send, bytes: len(channel), channel: channel})
+}
+
 const (
 	// Grants are refreshed after refreshAfter plus up to refreshSpread, and after refreshRetry if that
 	// has failed.

@@ -91,7 +91,7 @@ func (g *granter) listen(conn *websocket.Conn) {
 	}
 }
 
-func (g *granter) Access(ctx context.Context, _ string, channels []string) (map[string]auth.Action, error) {
+func (g *granter) Access(ctx context.Context, _ string, channels []string) (map[string]auth.Grant, error) {
 	g.mu.Lock()
 	allow, delay := g.allow, g.delay
 	g.asked = append(g.asked, time.Now())
@@ -101,9 +101,9 @@ func (g *granter) Access(ctx context.Context, _ string, channels []string) (map[
 	if delay > 0 && !sleep.For(ctx, delay) {
 		return nil, errors.New("timeout")
 	}
-	answers := make(map[string]auth.Action)
+	answers := make(map[string]auth.Grant)
 	for _, channel := range channels {
-		answers[channel] = allow
+		answers[channel] = auth.Grant{Allow: allow}
 	}
 	return answers, nil
 }

@@ -50,6 +50,8 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 		return s.inbox(r)
 	case protocol.Memberships:
 		return s.memberships(r)
+	case protocol.SetMembership:
+		return s.setMembership(r)
 	case protocol.Auth:
 		return s.renew(r)
 	case protocol.Ping:
@@ -81,6 +83,7 @@ func (s *Session) join(r *protocol.Request) *protocol.Error {
 		partial = !a.AwaitComplete(ctx, r.Channel, result)
 		s.answer(r.Type, r.Channel, protocol.JoinReply{
 			Channel: r.Channel, NewlyPresent: result.NewlyPresent, Partial: partial, Resumes: r.After != "",
+			Allow: s.client.AllowedAtJoin(r.Channel),
 		}.Frame(r.ID, nowMs()))
 	}
 	s.joined(begin, span, result.NewlyPresent, partial)
@@ -252,7 +255,7 @@ func (s *Session) typing(r *protocol.Request) *protocol.Error {
 		return err
 	}
 	if r.ID != "" {
-		s.answer(r.Type, r.Channel, protocol.TypingReplyFrame(r.ID, nowMs()))
+		s.answer(r.Type, r.Channel, protocol.EmptyReplyFrame(r.ID, nowMs()))
 	}
 	return nil
 }

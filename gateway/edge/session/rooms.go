@@ -26,13 +26,35 @@ func (server membershipGrants) Members() (members []string) {
 	return slices.Compact(members)
 }
 
-// MembersIn implements [rooms.Grants].
-func (server membershipGrants) MembersIn(channel string) []string {
-	srv, only := server(), map[string]bool{channel: true}
-	relies := func(s *Session) bool { return s.receiver == nil && s.client.Refresh(auth.FromMemberships, only) != nil }
-	return slices.DeleteFunc(slices.Clone(srv.opts.Hub.Presence(channel)), func(member string) bool {
-		return !slices.ContainsFunc(srv.MemberSessions(member), relies)
-	})
+// RolesIn implements [rooms.Grants].
+func (server membershipGrants) RolesIn(channel string) map[string][]string {
+	roles, only := make(map[string][]string), map[string]bool{channel: true}
+	for _, s := range server().sessionsOfPresent(channel) {
+		if s.client.Refresh(auth.FromMemberships, only) != nil {
+			roles[s.member] = append(roles[s.member], s.client.RoleIn(channel))
+		}
+	}
+	return roles
+}
+
+// sessionsOfPresent returns the connections of the members that are present in a channel, except
+// those of other protocols. They need not have joined it.
+func (srv *Server) sessionsOfPresent(channel string) (list []*Session) {
+	for _, member := range srv.opts.Hub.Presence(channel) {
+		list = append(list, srv.MemberSessions(member)...)
+	}
+	return slices.DeleteFunc(list, func(s *Session) bool { return s.receiver != nil })
+}
+
+// NotifyMemberships tells a channel's clients that its memberships have changed, if they may list
+// them.
+func (srv *Server) NotifyMemberships(channel string) {
+	frame := protocol.MembershipsFrame(channel, nowMs())
+	for _, s := range srv.sessionsOfPresent(channel) {
+		if srv.opts.Hub.IsJoined(channel, s.id) && s.client.Allowed(channel)&auth.Presence != 0 {
+			s.send(frame)
+		}
+	}
 }
 
 // Discard implements [rooms.Grants].
@@ -79,7 +101,9 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 		return err
 	}
 	watcher := s.server.opts.Rooms.Watch(s.member, s, s.client.InboxFilter())
-	id, query := r.ID, rooms.InboxQuery{Channels: r.Channels, After: r.Cursor, Limit: r.Limit}
+	id, query := r.ID, rooms.InboxQuery{
+		Channels: r.Channels, After: r.Cursor, Limit: r.Limit, WithTotal: r.Total, WithHidden: r.Hidden != nil && *r.Hidden,
+	}
 	j := &job{slow: true, bytes: len(r.Cursor.Name), run: func(ctx context.Context) ([]byte, *protocol.Error) {
 		reply, cost, err := watcher.Read(ctx, query)
 		if s.server.opts.Actions.Budget().Spend(s.member, cost); err != nil {
@@ -91,6 +115,23 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 		j.bytes += stringBytes + len(channel)
 	}
 	return s.budgeted(r, j)
+}
+
+// setMembership mutes or hides one of the member's rooms.
+func (s *Session) setMembership(r *protocol.Request) *protocol.Error {
+	if s.server.opts.Rooms == nil {
+		return rooms.NoDatabase()
+	}
+	if err := s.client.AdmitInbox(); err != nil {
+		return err
+	}
+	id, channel, muted, hidden := r.ID, r.Channel, r.Muted, r.Hidden
+	return s.inOrder(r, &job{slow: true, writes: true, run: func(ctx context.Context) ([]byte, *protocol.Error) {
+		if err := s.server.opts.Rooms.SetPreferences(ctx, channel, s.member, muted, hidden); err != nil || id == "" {
+			return nil, err
+		}
+		return protocol.EmptyReplyFrame(id, nowMs()), nil
+	}})
 }
 
 // memberships sends members of a channel, and how far they have read if its rule shares that.

@@ -241,7 +241,7 @@ func (s *Session) awaitJoined() {
 	for _, c := range s.stream.joined {
 		partial := !s.server.opts.Actions.AwaitComplete(ctx, c.name, c.result)
 		s.send(protocol.StreamJoinedFrame(protocol.JoinReply{
-			Channel: c.name, NewlyPresent: c.result.NewlyPresent, Partial: partial,
+			Channel: c.name, NewlyPresent: c.result.NewlyPresent, Partial: partial, Allow: s.client.AllowedAtJoin(c.name),
 		}, nowMs()))
 	}
 	s.stream.joined = nil

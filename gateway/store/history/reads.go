@@ -173,7 +173,7 @@ func (h *History) countAfter(
 	for i, position := range positions {
 		channel := position.Channel
 		// rest is what remains to be counted. Each unread message in memory lowers its limit.
-		rest := postgres.Range{Member: member, Channel: channel, After: position.Position, Limit: MaxUnread}
+		rest := postgres.Range{Member: member, Channel: channel, After: position.UnreadAfter(), Limit: MaxUnread}
 		reached, looked := false, 0
 		skipsMemory := h.IsKept(channel) && (!isTrusted || h.log.HasCopies(channel, position.At))
 		h.log.Backwards(channel, message.Position{}, func(s log.Stored) bool {
@@ -184,7 +184,7 @@ func (h *History) countAfter(
 			if s.Record.About() == nil { // reactions don't count, or many of them would hide messages
 				looked++
 			}
-			reached = s.Position.Compare(position.Position) <= 0 || looked > unreadScan
+			reached = s.Position.Compare(rest.After) <= 0 || looked > unreadScan
 			if reached {
 				return false
 			}

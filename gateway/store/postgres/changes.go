@@ -19,10 +19,13 @@ const (
 	sweepChangesEvery, sweepChangesShare = time.Minute, 1000
 )
 
-// A Change says that a membership was added or removed. A later one may have undone that.
+// A Change says that a membership was added, updated or removed. A later one may have undone that.
 type Change struct {
 	Membership
+	// Added is false if the member may have lost permissions, by a removal or a new role.
 	Added bool `json:"added,omitempty"`
+	// IsPrivate is set if only the member's own inbox is affected.
+	IsPrivate bool `json:"private,omitempty"`
 }
 
 // Changes are additions and removals of members that gateways have yet to apply.
@@ -152,9 +155,9 @@ func (f *ChangeFeed) add(first, end uint64) {
 }
 
 const readChangesSQL = `SELECT coalesce((SELECT changes FROM starling.membership_progress), 0),
-		array_agg(n), array_agg(id), array_agg(channel), array_agg(member)
+		array_agg(n), array_agg(id), array_agg(channel), array_agg(member), array_agg(private)
 	FROM unnest($1::boolean[], $2::uuid[], $3::uuid[]) WITH ORDINALITY s (added, after, last, n), LATERAL (
-		SELECT id, channel, member FROM starling.membership_changes c
+		SELECT id, channel, member, private FROM starling.membership_changes c
 		WHERE c.added = s.added AND c.id > s.after AND c.id <= s.last ORDER BY c.id LIMIT $4
 	) c`
 
@@ -162,7 +165,7 @@ const readChangesSQL = `SELECT coalesce((SELECT changes FROM starling.membership
 // 100.
 func (f *ChangeFeed) Read(ctx context.Context, limit int) (changes Changes, err error) {
 	var (
-		kinds             []bool
+		kinds, private    []bool
 		after, last       [][16]byte
 		numbers           []int
 		channels, members []string
@@ -176,7 +179,7 @@ func (f *ChangeFeed) Read(ctx context.Context, limit int) (changes Changes, err 
 	perSpan := limit / max(1, len(spans))
 	begin := time.Now()
 	err = f.db.access.use(ctx, "reading changes of memberships", func(c *conn) error {
-		into := []any{&changes.After, &numbers, &changes.ids, &channels, &members}
+		into := []any{&changes.After, &numbers, &changes.ids, &channels, &members, &private}
 		return c.readCommitted(ctx, statement{sql: readChangesSQL, args: []any{kinds, after, last, perSpan}, into: into})
 	})
 	if err != nil {
@@ -189,7 +192,7 @@ func (f *ChangeFeed) Read(ctx context.Context, limit int) (changes Changes, err 
 	found := make([]int, len(spans))
 	for i, n := range numbers {
 		s := spans[n-1]
-		changes.List = append(changes.List, Change{Membership{channels[i], members[i]}, s.added})
+		changes.List = append(changes.List, Change{Membership{channels[i], members[i]}, s.added, private[i]})
 		found[n-1]++
 		if found[n-1] == perSpan {
 			f.resume(s, changes.ids[i])

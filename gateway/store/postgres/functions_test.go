@@ -47,13 +47,13 @@ func (s *store) chat(t *testing.T, n int) {
 	require.NoError(t, err)
 	related := []*postgres.Related{{MID: m.MID, Count: 9, Limit: 1, Counts: map[string]int{}}}
 	require.NoError(t, s.Relate(ctx, "room", postgres.Tail{}, related, 1000))
-	_, err = s.HasMemberships(ctx, []postgres.Membership{{Channel: "room", Member: "ann"}})
+	_, err = s.Roles(ctx, []postgres.Membership{{Channel: "room", Member: "ann"}})
 	require.NoError(t, err)
-	_, err = s.ChannelsOf(ctx, []string{"ann"})
+	_, err = s.RoomsOf(ctx, []string{"ann"})
 	require.NoError(t, err)
 	_, err = s.Ranks(ctx, "ann")
 	require.NoError(t, err)
-	_, err = s.Members(ctx, "room", "", 5)
+	_, err = s.Members(ctx, "room", "", 5, false)
 	require.NoError(t, err)
 }
 

@@ -11,34 +11,49 @@ import (
 // starling.add_member can reach it.
 const maxRooms = 10_000
 
-const channelsSQL = `SELECT ARRAY(SELECT channel FROM starling.memberships s WHERE s.member = ANY (ARRAY[wanted.member])
-		ORDER BY s.member, s.channel LIMIT $2)
-	FROM unnest($1::text[]) wanted (member)`
+const channelsSQL = `SELECT channels, roles FROM unnest($1::text[]) wanted (member), LATERAL (
+		SELECT array_agg(channel) channels, array_agg(role) roles FROM (
+			SELECT channel, role FROM starling.memberships s WHERE s.member = ANY (ARRAY[wanted.member])
+			ORDER BY s.member, s.channel LIMIT $2
+		) s
+	) s`
 
-// ChannelsOf returns the channels to which each member belongs, in order.
-func (db *DB) ChannelsOf(ctx context.Context, members []string) (channels [][]string, err error) {
-	var list []string
+// A Room is a channel to which a member belongs, and its role there.
+type Room struct{ Channel, Role string }
+
+// RoomsOf returns the rooms of each member, in order.
+func (db *DB) RoomsOf(ctx context.Context, members []string) (rooms [][]Room, err error) {
+	var channels, roles []string
 	err = db.inbox.use(ctx, "reading a member's channels", func(c *conn) error {
-		return c.query(ctx, channelsSQL, []any{members, maxRooms}, []any{&list}, func() { channels = append(channels, list) })
+		return c.query(ctx, channelsSQL, []any{members, maxRooms}, []any{&channels, &roles}, func() {
+			list := make([]Room, len(channels))
+			for i, channel := range channels {
+				list[i] = Room{channel, roles[i]}
+			}
+			rooms = append(rooms, list)
+		})
 	})
-	return channels, err
+	return rooms, err
 }
 
 // A Rank is a membership's place in an inbox: see [Entry.At].
 type Rank struct {
-	Channel string
-	At      int64
+	Channel  string
+	At       int64
+	Role     string
+	IsHidden bool
 }
 
 const ranksSQL = `SELECT s.channel, greatest(s.since, (
 		SELECT m.at FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND ` + newestMain + ` LIMIT 1
-	)) FROM starling.memberships s WHERE s.member = ANY (ARRAY[$1]) ORDER BY s.member, s.channel LIMIT $2`
+	)), s.role, ` + isHidden + `
+	FROM starling.memberships s WHERE s.member = ANY (ARRAY[$1]) ORDER BY s.member, s.channel LIMIT $2`
 
 // Ranks returns the rank of each of a member's channels, in any order.
 func (db *DB) Ranks(ctx context.Context, member string) (list []Rank, err error) {
 	var r Rank
 	err = db.inbox.use(ctx, "sorting an inbox", func(c *conn) error {
-		into := []any{&r.Channel, (*millis)(&r.At)}
+		into := []any{&r.Channel, (*millis)(&r.At), &r.Role, &r.IsHidden}
 		return c.query(ctx, ranksSQL, []any{member, maxRooms}, into, func() { list = append(list, r) })
 	})
 	return list, err
@@ -53,12 +68,14 @@ type InboxQuery struct {
 	AfterChannel string
 	// Limit is the maximum number of entries.
 	Limit int
+	// WithHidden includes the channels that the member has hidden.
+	WithHidden bool
 }
 
 // An Entry is a membership with the state of its channel.
 type Entry struct {
-	// Read has the member and the channel. Its MID is empty if the member has read nothing.
-	Read Read
+	Member
+	IsHidden bool
 	// At is the time of the last message, or of the membership if that is later, in Unix milliseconds.
 	At int64
 	// Last is the newest undeleted message that is not about another one. Its MID is empty if there is
@@ -79,26 +96,28 @@ func (r *row) intoPreview() []any {
 		(*[]byte)(&m.Payload))
 }
 
-const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.channel, m.ts, ` + previewColumns + `,
-		CASE WHEN fits THEN payload END, counted, scanned
-	FROM unnest($1::text[], $2::int[], $3::int[], $4::timestamptz[], $5::text[], $6::int[]) WITH ORDINALITY
-		q (member, first, last, at, channel, most, n), LATERAL (
+const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.role, m.data, m.muted, m.is_hidden, m.caught_up,
+		m.channel, m.ts, ` + previewColumns + `, CASE WHEN fits THEN payload END, counted, scanned
+	FROM unnest($1::text[], $2::int[], $3::int[], $4::timestamptz[], $5::text[], $6::int[], $10::boolean[])
+		WITH ORDINALITY q (member, first, last, at, channel, most, with_hidden, n), LATERAL (
 		SELECT *, sum(pg_column_size(payload)) OVER (ROWS UNBOUNDED PRECEDING) - pg_column_size(payload) < $8 AS fits FROM (
-			SELECT s.channel, greatest(s.since, m.at) AS ts, m.*
+			SELECT s.*, greatest(s.since, m.at) AS ts, m.*
 			FROM unnest(($7::text[])[q.first:q.last]) c (channel), LATERAL (
-				SELECT channel, since FROM starling.memberships s WHERE s.member = q.member AND s.channel = c.channel LIMIT 1
+				SELECT channel, since, role, data, muted, caught_up, ` + isHidden + ` is_hidden
+				FROM starling.memberships s WHERE s.member = q.member AND s.channel = c.channel LIMIT 1
 			) s LEFT JOIN LATERAL (
 				SELECT at, boot, number, mid, type, sender, info, rev, extra, payload FROM starling.messages m
 				WHERE m.channel = ANY (ARRAY[s.channel]) AND ` + newestMain + ` LIMIT 1
 			) m ON true
-			WHERE (greatest(s.since, m.at), q.channel) < (q.at, s.channel)
+			WHERE (greatest(s.since, m.at), q.channel) < (q.at, s.channel) AND (q.with_hidden OR NOT is_hidden)
 			ORDER BY ts DESC, s.channel LIMIT q.most
 		) m
 	) m LEFT JOIN LATERAL (
 		SELECT * FROM starling.reads r WHERE r.member = q.member AND r.channel = m.channel LIMIT 1
 	) r ON true, LATERAL (
 		SELECT c.counted, c.scanned FROM (VALUES (
-			m.channel, coalesce(r.at, '-infinity'), r.boot, r.number,
+			m.channel, greatest(r.at, m.caught_up, '-infinity'),
+			CASE WHEN m.caught_up >= r.at THEN NULL ELSE r.boot END, r.number, -- NULL excludes the whole millisecond
 			CASE WHEN r.mid IS DISTINCT FROM m.mid THEN m.at END, m.boot, m.number + 1, $9::bigint, q.member
 		)) r (channel, at, boot, number, until, until_boot, until_number, most, member), LATERAL (` + countRange + `) c
 	) c`
@@ -111,12 +130,14 @@ func (db *DB) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int
 		members, afterChannels, channels []string
 		first, last, limits              []int
 		afterAt                          []millis
+		withHidden                       []bool
 	)
 	for _, q := range queries {
 		if q.AfterChannel == "" {
 			q.AfterAt = never
 		}
 		members = append(members, q.Member)
+		withHidden = append(withHidden, q.WithHidden)
 		limits = append(limits, q.Limit)
 		afterAt = append(afterAt, millis(q.AfterAt))
 		afterChannels = append(afterChannels, q.AfterChannel)
@@ -133,14 +154,64 @@ func (db *DB) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int
 		preview row
 		n       int
 	)
-	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, most}
-	into := slices.Concat([]any{&n}, e.Read.into(), []any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(),
-		[]any{&e.Unread, &e.Scanned})
+	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, most, withHidden}
+	into := slices.Concat([]any{&n}, e.into(), []any{&e.IsHidden, (*millis)(&e.Read.CaughtUp)},
+		[]any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(), []any{&e.Unread, &e.Scanned})
 	err = db.inbox.use(ctx, "reading inboxes", func(c *conn) error {
 		return c.query(ctx, inboxesSQL, args, into, func() {
 			e.Read.Member, preview.m.Channel = members[n-1], e.Read.Channel
-			found[n-1] = append(found[n-1], Entry{e.Read, e.At, preview.message(), e.Counted})
+			found[n-1] = append(found[n-1], Entry{e.Member, e.IsHidden, e.At, preview.message(), e.Counted})
 		})
 	})
 	return found, err
+}
+
+// A TotalQuery adds up a member's unread counts in some channels, except in muted and hidden ones.
+type TotalQuery struct {
+	Member string
+	// Reads has the channels. Their positions count if they are further than those in the table.
+	Reads []Read
+	// Limit is where counting stops.
+	Limit int
+}
+
+// totalsSQL counts like [countRange], but stops at the query's limit.
+const totalsSQL = `SELECT (SELECT count(*) FROM (
+		SELECT FROM unnest(($5::text[])[q.first:q.last], ($6::timestamptz[])[q.first:q.last],
+			($7::bigint[])[q.first:q.last], ($8::bigint[])[q.first:q.last]) c (channel, at, boot, number), LATERAL (
+			SELECT member, channel, caught_up FROM starling.memberships s
+			WHERE s.member = q.member AND s.channel = c.channel AND NOT muted AND NOT ` + isHidden + ` LIMIT 1
+		) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, LATERAL (
+			SELECT FROM (
+				SELECT sender FROM starling.messages m
+				WHERE m.channel = ANY (ARRAY[s.channel]) AND m.at >= greatest(c.at, r.at, s.caught_up + interval '1 ms')
+					AND ((m.at, m.boot, m.number) > (r.at, r.boot, r.number)
+						AND (m.at, m.boot, m.number) > (c.at, c.boot, c.number)) IS NOT false
+					AND ` + newestMain + ` LIMIT ` + countScan + `
+			) m WHERE sender IS DISTINCT FROM q.member LIMIT $9
+		) unread LIMIT q.most
+	) unread) FROM unnest($1::text[], $2::int[], $3::int[], $4::int[]) q (member, first, last, most)`
+
+// Totals returns the sum for each query. With 100 for most, each channel adds at most 100.
+func (db *DB) Totals(ctx context.Context, queries []TotalQuery, most int) (totals []int, err error) {
+	var (
+		members, channels   []string
+		first, last, limits []int
+		read                positions
+		total               int
+	)
+	for _, q := range queries {
+		members, limits = append(members, q.Member), append(limits, q.Limit)
+		first = append(first, len(channels)+1)
+		for _, r := range q.Reads {
+			channels = append(channels, r.Channel)
+			read.add(r.Position)
+		}
+		last = append(last, len(channels))
+	}
+	args := []any{members, first, last, limits, channels, read.at, read.boot, read.number, most}
+	err = db.readers.use(ctx, "adding up unread messages", func(c *conn) error {
+		return c.query(ctx, totalsSQL, args, []any{&total}, func() { totals = append(totals, total) })
+	})
+	return totals, err
 }

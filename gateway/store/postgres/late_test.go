@@ -50,7 +50,7 @@ func (s *store) hang(t *testing.T, held string, call func(context.Context, *post
 	return func() {
 		close(arrives)
 		eventually(t, func() bool { // it needs the same connection
-			_, err := late.HasMemberships(t.Context(), nil)
+			_, err := late.Roles(t.Context(), nil)
 			return err == nil
 		})
 	}
@@ -60,7 +60,7 @@ func (s *store) hang(t *testing.T, held string, call func(context.Context, *post
 func (s *store) adding(m postgres.Membership) func(context.Context, *postgres.DB) error {
 	return func(ctx context.Context, db *postgres.DB) error {
 		s.sql("DELETE FROM $.memberships")
-		_, err := db.AddMember(ctx, m)
+		_, err := db.SetMember(ctx, m, postgres.MemberFields{})
 		return err
 	}
 }

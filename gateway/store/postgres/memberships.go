@@ -3,6 +3,7 @@ package postgres
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"time"
 
@@ -64,24 +65,36 @@ func columnsOf(list []Membership) (channels, members []string) {
 	return channels, members
 }
 
-// AddMember adds a membership, and reports whether it is new. The error can be
-// [ErrTooManyMemberships].
-func (db *DB) AddMember(ctx context.Context, m Membership) (added bool, err error) {
-	return db.changeMembership(ctx, Change{m, true})
+// SetMember adds a membership if necessary, sets its fields, and reports whether it is new. The
+// error can be [ErrTooManyMemberships].
+func (db *DB) SetMember(ctx context.Context, m Membership, f MemberFields) (added bool, err error) {
+	// The subquery sees the table as it was before the call.
+	const set = `SELECT changed AND NOT EXISTS (SELECT FROM starling.memberships WHERE channel = $1 AND member = $2)
+		FROM starling.set_member($1, $2, $3, nullif($4::text, ''), $5, $6) changed`
+	return db.changeMembership(ctx, m.Channel, set, m.Channel, m.Member, f.Role, string(f.Data), f.Muted, f.CaughtUp)
 }
 
 // RemoveMember removes a membership, and reports whether it existed.
 func (db *DB) RemoveMember(ctx context.Context, m Membership) (removed bool, err error) {
-	return db.changeMembership(ctx, Change{m, false})
+	return db.changeMembership(ctx, m.Channel, `SELECT starling.remove_member($1, $2)`, m.Channel, m.Member)
+}
+
+// SetPreferences mutes or hides a member's room, and reports whether the membership exists. Nil
+// leaves a setting as it is.
+func (db *DB) SetPreferences(ctx context.Context, m Membership, muted, hidden *bool) (exists bool, err error) {
+	return db.changeMembership(ctx, m.Member, setPreferencesSQL, m.Channel, m.Member, muted, hidden)
 }
 
 // A change fails after changeTimeout. While other changes succeed, it may wait in the queue for
 // changePatience instead.
 const changeTimeout, changePatience = 3 * time.Second, 20 * time.Second
 
-// A changeRequest is a change with a channel that is closed once its caller has stopped waiting.
+// A changeRequest is a statement that returns a boolean. Its first arguments are the channel and
+// the member.
 type changeRequest struct {
-	Change
+	sql  string
+	args []any
+	// ended is closed once the caller has stopped waiting.
 	ended <-chan struct{}
 }
 
@@ -91,7 +104,7 @@ type attempt struct {
 	refusal           error
 }
 
-// newChanges returns the queue of changes, in which channels take turns.
+// newChanges returns the queue of changes, in which their owners take turns.
 func (db *DB) newChanges() *fair.Batcher[changeRequest, attempt] {
 	return fair.NewBatcher(db.pool.ctx, fair.BatchOptions[changeRequest, attempt]{
 		Open: 2, Items: 1, Timeout: changeTimeout, Patience: changePatience, Call: db.tryChange,
@@ -100,13 +113,13 @@ func (db *DB) newChanges() *fair.Batcher[changeRequest, attempt] {
 
 // changeMembership holds no connection while a backend's transaction has locked the membership, so
 // that other changes need not wait.
-func (db *DB) changeMembership(ctx context.Context, c Change) (changed bool, err error) {
+func (db *DB) changeMembership(ctx context.Context, owner, sql string, args ...any) (changed bool, err error) {
 	const pause = 100 * time.Millisecond
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var firstAnswer time.Time
 	for ; ; sleep.For(ctx, pause) {
-		answers, err := lookUp(ctx, db.lookups.changes, c.Channel, []changeRequest{{c, ctx.Done()}})
+		answers, err := lookUp(ctx, db.lookups.changes, owner, []changeRequest{{sql, args, ctx.Done()}})
 		if err != nil {
 			return false, err
 		}
@@ -133,14 +146,10 @@ func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, e
 	)
 	var result attempt
 	request := list[0]
-	args := []any{request.Channel, request.Member}
-	change := statement{sql: `SELECT starling.remove_member($1, $2)`, args: args, into: []any{&result.changed}}
-	if request.Added {
-		change.sql = `SELECT starling.add_member($1, $2)`
-	}
+	change := statement{sql: request.sql, args: request.args, into: []any{&result.changed}}
 	err := db.rooms.use(ctx, "changing a membership", func(c *conn) error {
 		defer c.rollBack(ctx)
-		err := c.begin(ctx, statement{sql: impatient}, statement{sql: lock, args: args}, change)
+		err := c.begin(ctx, statement{sql: impatient}, statement{sql: lock, args: request.args[:2]}, change)
 		answer, ok := errors.AsType[*pgconn.PgError](err)
 		if ok && answer.Code == "54000" { // program_limit_exceeded
 			return failf(ErrTooManyMemberships, "%s", answer.Message)
@@ -163,30 +172,44 @@ func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, e
 	return []attempt{result}, err
 }
 
-const hasMembershipsSQL = `SELECT n FROM unnest($1::text[], $2::text[]) WITH ORDINALITY wanted (channel, member, n)
-	WHERE (SELECT true FROM starling.memberships m WHERE m.channel = wanted.channel AND m.member = wanted.member)`
+const rolesSQL = `SELECT n, role FROM unnest($1::text[], $2::text[]) WITH ORDINALITY wanted (channel, member, n),
+	LATERAL (SELECT role FROM starling.memberships m
+		WHERE m.channel = wanted.channel AND m.member = wanted.member LIMIT 1) m`
 
-// HasMemberships reports for each membership whether it exists.
-func (db *DB) HasMemberships(ctx context.Context, list []Membership) (exists []bool, err error) {
+// Roles returns the role of each membership, or an empty string if it does not exist.
+func (db *DB) Roles(ctx context.Context, list []Membership) (roles []string, err error) {
 	channels, members := columnsOf(list)
-	exists, n := make([]bool, len(list)), 0
+	roles, n, role := make([]string, len(list)), 0, ""
 	err = db.access.use(ctx, "looking up memberships", func(c *conn) error {
-		return c.query(ctx, hasMembershipsSQL, []any{channels, members}, []any{&n}, func() { exists[n-1] = true })
+		return c.query(ctx, rolesSQL, []any{channels, members}, []any{&n, &role}, func() { roles[n-1] = role })
 	})
-	return exists, err
+	return roles, err
 }
 
-const membersSQL = `SELECT ` + readColumns + `, s.member FROM starling.memberships s
-	LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
+// A Member is a membership with its fields.
+type Member struct {
+	// Read has the member and the channel. Its MID is empty if the member has read nothing.
+	Read    Read
+	Role    string
+	Data    json.RawMessage
+	IsMuted bool
+}
+
+// into returns where to scan [readColumns], role, data and muted.
+func (m *Member) into() []any { return append(m.Read.into(), &m.Role, (*[]byte)(&m.Data), &m.IsMuted) }
+
+const membersSQL = `SELECT ` + readColumns + `, s.role, CASE WHEN $4::boolean THEN s.data END, s.muted AND $4, s.member
+	FROM starling.memberships s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
 	WHERE s.channel = ANY (ARRAY[$1]) AND s.member > $2 ORDER BY s.channel, s.member LIMIT $3`
 
-// Members returns up to limit members of a channel in the order of their IDs, and how far they have
-// read it. With "bob" for after, the list begins with the member that follows bob.
-func (db *DB) Members(ctx context.Context, channel, after string, limit int) (list []Read, err error) {
-	r := Read{Channel: channel}
-	err = db.readers.use(ctx, "listing memberships", func(c *conn) error {
-		return c.query(ctx, membersSQL, []any{channel, after, limit}, append(r.into(), &r.Member),
-			func() { list = append(list, r) })
+// Members returns up to limit members of a channel in the order of their IDs. With "bob" for after,
+// the list begins with the member that follows bob. Data and IsMuted need withPrivate.
+func (db *DB) Members(ctx context.Context, channel, after string, limit int, withPrivate bool) ([]Member, error) {
+	var list []Member
+	m := Member{Read: Read{Channel: channel}}
+	err := db.readers.use(ctx, "listing memberships", func(c *conn) error {
+		return c.query(ctx, membersSQL, []any{channel, after, limit, withPrivate}, append(m.into(), &m.Read.Member),
+			func() { list = append(list, m) })
 	})
 	return list, err
 }

@@ -202,7 +202,7 @@ func TestAddingAMemberToManyRoomsIsLinear(t *testing.T) {
 	require.Less(t, many, 10*few)
 
 	ben := func(channel string) error {
-		_, err := c.AddMember(t.Context(), postgres.Membership{Channel: channel, Member: "ben"})
+		_, err := c.SetMember(t.Context(), postgres.Membership{Channel: channel, Member: "ben"}, postgres.MemberFields{})
 		return err
 	}
 	require.ErrorIs(t, ben("one"), postgres.ErrTooManyMemberships)
@@ -218,14 +218,14 @@ func TestLockedMembershipsDoNotHoldUpOthers(t *testing.T) {
 	var waiting sync.WaitGroup
 	for i := range 4 {
 		waiting.Go(func() {
-			added, err := c.AddMember(t.Context(), postgres.Membership{Channel: "locked", Member: strconv.Itoa(i)})
+			added, err := c.SetMember(t.Context(), postgres.Membership{Channel: "locked", Member: strconv.Itoa(i)}, postgres.MemberFields{})
 			if err != nil || added {
 				t.Errorf("added: %t, error: %v", added, err)
 			}
 		})
 	}
 	eventually(t, func() bool { return len(c.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
-	_, err := c.AddMember(t.Context(), postgres.Membership{Channel: "free", Member: "ann"})
+	_, err := c.SetMember(t.Context(), postgres.Membership{Channel: "free", Member: "ann"}, postgres.MemberFields{})
 	require.NoError(t, err)
 	require.NoError(t, backend("COMMIT"))
 	waiting.Wait()
@@ -248,7 +248,7 @@ func TestQueuedChangeStillWaitsForALock(t *testing.T) {
 		END $f$`)
 	c.sql("CREATE TRIGGER hinder BEFORE INSERT ON $.memberships FOR EACH ROW EXECUTE FUNCTION hinder()")
 	add := func(member string) {
-		_, err := c.AddMember(t.Context(), postgres.Membership{Channel: "c", Member: member})
+		_, err := c.SetMember(t.Context(), postgres.Membership{Channel: "c", Member: member}, postgres.MemberFields{})
 		assert.NoError(t, err, member)
 	}
 	var earlier sync.WaitGroup

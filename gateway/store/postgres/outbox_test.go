@@ -209,7 +209,7 @@ func testWaitsForTheOutboxShareAConnection(t *testing.T, s *store) {
 		return s.sql("SELECT count(*) FROM pg_locks WHERE NOT granted AND relation = '$.outbox'::regclass")[0]
 	}
 	eventually(t, func() bool { return blocked() != "0" })
-	_, err := s.Members(ctx, "a", "", 1)
+	_, err := s.Members(ctx, "a", "", 1, false)
 	require.NoError(t, err)
 	require.Contains(t, []string{"0", "1"}, blocked())
 	require.NoError(t, locker("COMMIT"))

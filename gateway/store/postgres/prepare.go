@@ -148,7 +148,11 @@ func (c *conn) update(ctx context.Context, f format) error {
 	case f.version >= int64(len(migrations())): // a later release's functions must stay
 		return nil
 	case f.version < aboutFormat:
-		if err := c.lockTables(ctx); err != nil {
+		if err := c.lockMessages(ctx); err != nil {
+			return err
+		}
+	case f.version > aboutFormat && f.version < rolesFormat:
+		if err := c.lockTables(ctx, "memberships", "membership_changes"); err != nil {
 			return err
 		}
 	}
@@ -228,40 +232,43 @@ func (c *conn) guessVersion(ctx context.Context) (version int64, err error) {
 	return version, err
 }
 
-// lockTables locks the messages and the outbox for a migration. Backends queue behind a request for
-// these locks, so it first waits for everything that could hold them for long, and blocks nobody
-// meanwhile: for gateways of early releases, which read the outbox for five seconds at a time,
-// for autovacuum, and for up to a second for other transactions.
-func (c *conn) lockTables(ctx context.Context) error {
-	const (
-		gateways = `SELECT FROM pg_advisory_xact_lock(hashtextextended($1, 7236832785617907810))`
-		tables   = `SET LOCAL lock_timeout = '2s';
-			LOCK starling.messages, starling.outbox IN SHARE UPDATE EXCLUSIVE MODE;
-			DO $do$
-			DECLARE
-				users CONSTANT text[] := ARRAY(SELECT virtualtransaction FROM pg_locks
-					WHERE relation IN ('starling.messages'::regclass, 'starling.outbox'::regclass) AND granted
-						AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
-						AND pid IS DISTINCT FROM pg_backend_pid());
-			BEGIN
-				FOR i IN 1..50 LOOP
-					IF NOT EXISTS (SELECT FROM pg_locks WHERE virtualtransaction = ANY (users)) THEN
-						RETURN;
-					END IF;
-					PERFORM pg_sleep(0.02);
-				END LOOP;
-				RAISE lock_not_available USING MESSAGE = 'cannot add columns to the tables messages and outbox';
-			END $do$;
-			SET LOCAL lock_timeout = '400ms';
-			LOCK starling.messages, starling.outbox`
-	)
+// lockMessages locks the messages and the outbox. It first waits for gateways of early releases,
+// which read the outbox for five seconds at a time.
+func (c *conn) lockMessages(ctx context.Context) error {
+	const gateways = `SELECT FROM pg_advisory_xact_lock(hashtextextended($1, 7236832785617907810))`
 	if err := c.exec(ctx, `SET LOCAL lock_timeout = 0`); err != nil {
 		return err
 	}
 	if err := c.exec(ctx, gateways, c.db.schema); err != nil {
 		return err
 	}
-	return c.exec(ctx, tables)
+	return c.lockTables(ctx, "messages", "outbox")
+}
+
+// lockTables locks two tables for a migration. Backends queue behind a request for these locks, so
+// it first waits for everything that could hold them for long, and blocks nobody meanwhile: for
+// autovacuum, and for up to a second for other transactions.
+func (c *conn) lockTables(ctx context.Context, first, second string) error {
+	const lock = `SET LOCAL lock_timeout = '2s';
+		LOCK starling.%[1]s, starling.%[2]s IN SHARE UPDATE EXCLUSIVE MODE;
+		DO $do$
+		DECLARE
+			users CONSTANT text[] := ARRAY(SELECT virtualtransaction FROM pg_locks
+				WHERE relation IN ('starling.%[1]s'::regclass, 'starling.%[2]s'::regclass) AND granted
+					AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+					AND pid IS DISTINCT FROM pg_backend_pid());
+		BEGIN
+			FOR i IN 1..50 LOOP
+				IF NOT EXISTS (SELECT FROM pg_locks WHERE virtualtransaction = ANY (users)) THEN
+					RETURN;
+				END IF;
+				PERFORM pg_sleep(0.02);
+			END LOOP;
+			RAISE lock_not_available USING MESSAGE = 'cannot add columns to the tables %[1]s and %[2]s';
+		END $do$;
+		SET LOCAL lock_timeout = '400ms';
+		LOCK starling.%[1]s, starling.%[2]s`
+	return c.exec(ctx, fmt.Sprintf(lock, first, second))
 }
 
 // buildPause is the time between a failed build of an index and the next one.

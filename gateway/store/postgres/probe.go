@@ -26,7 +26,7 @@ func (db *DB) ProbeMessages(ctx context.Context) error {
 
 // ProbeMemberships returns an error if memberships could not be read or changed.
 func (db *DB) ProbeMemberships(ctx context.Context) error {
-	if _, err := db.HasMemberships(ctx, []Membership{{}}); err != nil {
+	if _, err := db.Roles(ctx, []Membership{{}}); err != nil {
 		return err
 	}
 	return db.access.use(ctx, "checking the memberships", func(c *conn) error {

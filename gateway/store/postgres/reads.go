@@ -29,6 +29,17 @@ type Read struct {
 	// MID is the message's ID.
 	Channel, MID string
 	message.Position
+	// CaughtUp is the time up to which messages don't count as unread although the member has not read
+	// them, in Unix milliseconds, or 0. It belongs to the membership: see [MemberFields].
+	CaughtUp int64
+}
+
+// UnreadAfter returns the position after which messages count as unread.
+func (r *Read) UnreadAfter() message.Position {
+	if r.CaughtUp != 0 && r.CaughtUp >= r.At {
+		return message.Position{At: r.CaughtUp + 1}
+	}
+	return r.Position
 }
 
 // saveReadsSQL returns the statement of [DB.SaveReads]. $7 is when the gateway sent it. It can hang
@@ -116,20 +127,21 @@ func lookUp[Q, A any](ctx context.Context, b *fair.Batcher[Q, A], owner string, 
 	}
 }
 
-// Reads returns how far a member has read channels, without those that it has not read. Concurrent
-// calls share a query.
+// Reads returns how far a member has read channels, without those in which all messages are
+// unread. Concurrent calls share a query.
 func (db *DB) Reads(ctx context.Context, member string, channels []string) ([]Read, error) {
 	questions := make([]Membership, len(channels))
 	for i, channel := range channels {
 		questions[i] = Membership{Channel: channel, Member: member}
 	}
 	list, err := lookUp(ctx, db.lookups.reads, member, questions)
-	return slices.DeleteFunc(list, func(r Read) bool { return r.MID == "" }), err
+	return slices.DeleteFunc(list, func(r Read) bool { return r.MID == "" && r.CaughtUp == 0 }), err
 }
 
-const findReadsSQL = `SELECT at, boot, number, member, channel, mid, n
-	FROM unnest($1::text[], $2::text[]) WITH ORDINALITY q (who, place, n), LATERAL (
-		SELECT * FROM starling.reads WHERE member = who AND channel = place LIMIT 1) r`
+const findReadsSQL = `SELECT ` + readColumns + `, s.member, s.channel,
+		(SELECT caught_up FROM starling.memberships m WHERE m.member = s.member AND m.channel = s.channel), n
+	FROM unnest($1::text[], $2::text[]) WITH ORDINALITY s (member, channel, n)
+	LEFT JOIN LATERAL (` + readOfMembership + `) r ON true`
 
 func (db *DB) findReads(ctx context.Context, questions []Membership) ([]Read, error) {
 	var (
@@ -142,7 +154,7 @@ func (db *DB) findReads(ctx context.Context, questions []Membership) ([]Read, er
 	}
 	list := make([]Read, len(questions))
 	err := db.readers.use(ctx, "loading read positions", func(c *conn) error {
-		into := append(intoPosition(&r.Position), &r.Member, &r.Channel, &r.MID, &n)
+		into := append(r.into(), &r.Member, &r.Channel, (*millis)(&r.CaughtUp), &n)
 		return c.query(ctx, findReadsSQL, []any{members, channels}, into, func() { list[n-1] = r })
 	})
 	return list, err

@@ -1,0 +1,100 @@
+package postgres
+
+import "encoding/json"
+
+// roleColumns is the tenth migration. It runs after [conn.lockTables]. hidden and caught_up
+// are copied from messages, so that no statement compares two clocks.
+const roleColumns = `
+	ALTER TABLE starling.memberships
+		ADD IF NOT EXISTS role text COLLATE "C" NOT NULL DEFAULT 'member',
+		ADD IF NOT EXISTS data json,
+		ADD IF NOT EXISTS muted boolean NOT NULL DEFAULT false,
+		ADD IF NOT EXISTS hidden timestamptz(3),
+		ADD IF NOT EXISTS caught_up timestamptz(3);
+	ALTER TABLE starling.membership_changes ADD IF NOT EXISTS private boolean NOT NULL DEFAULT false;
+	COMMENT ON TABLE starling.memberships IS 'Members of channels. Change it only with the functions';
+	COMMENT ON COLUMN starling.memberships.hidden IS 'The inbox leaves the channel out until it has a later message';
+	COMMENT ON COLUMN starling.memberships.caught_up IS 'Messages up to this time do not count as unread';`
+
+// rolesFormat is the format that [roleColumns] leads to.
+const rolesFormat = 10
+
+// MemberFields are what a backend sets in a membership. Nil leaves a field as it is.
+type MemberFields struct {
+	Role *string `json:"role"`
+	// Data is "null" to remove the data.
+	Data  json.RawMessage `json:"data"`
+	Muted *bool           `json:"muted"`
+	// CaughtUp lets a new member start without unread messages.
+	CaughtUp bool `json:"caughtUp"`
+}
+
+// newestTime selects the time of the newest message in the channel of a membership s.
+const newestTime = `(SELECT m.at FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel])
+	ORDER BY m.channel DESC, m.at DESC, m.boot DESC, m.number DESC LIMIT 1)`
+
+// isHidden is the condition that a membership s is hidden. A deleted message counts, too, or a room
+// that has returned would vanish again.
+const isHidden = `CASE WHEN s.hidden IS NULL THEN false ELSE (
+	SELECT true FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND m.at > s.hidden AND m.about IS NULL
+	ORDER BY m.channel, m.at, m.boot, m.number LIMIT 1) IS NULL END`
+
+// setMemberFunction takes data as text, json or jsonb, without overloads, so that GRANT needs only
+// its name. It refuses other types before it converts them, because a cast could run the caller's
+// code with the owner's rights. A new role can take permissions away, so it counts as a removal.
+const setMemberFunction = `
+	CREATE OR REPLACE FUNCTION starling.set_member(
+		channel text, member text, role text DEFAULT NULL, data anycompatible DEFAULT NULL::text,
+		muted boolean DEFAULT NULL, caught_up boolean DEFAULT NULL
+	) RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp
+	SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $function$
+	DECLARE
+		new_role text COLLATE "C" := role;
+		new_data text COLLATE "C";
+		is_new boolean;
+		was record;
+	BEGIN
+		IF new_role !~ '^[A-Za-z0-9_-]{1,64}$' THEN
+			RAISE invalid_parameter_value USING
+				MESSAGE = format('role is %s: must be 1 to 64 letters, digits, - or _', to_json(left(role, 80)));
+		ELSIF pg_typeof(data) <> ALL ('{text,varchar,json,jsonb}'::regtype[]) THEN
+			RAISE invalid_parameter_value USING
+				MESSAGE = format('data has the type %s: must be json, jsonb, or text with JSON', pg_typeof(data));
+		END IF;
+		new_data := data::text;
+		IF octet_length(new_data) > 2048 THEN
+			RAISE invalid_parameter_value USING
+				MESSAGE = format('data has %s bytes, over the limit of 2048', octet_length(new_data));
+		END IF;
+		FOR attempt IN 1..100 LOOP -- another transaction may remove the member between these statements
+			is_new := starling.add_member($1, $2);
+			SELECT s.role, s.data::text, s.muted INTO was FROM starling.memberships s
+			WHERE s.channel = $1 COLLATE "C" AND s.member = $2 COLLATE "C" FOR NO KEY UPDATE;
+			EXIT WHEN FOUND;
+		END LOOP;
+		new_role := coalesce(new_role, was.role);
+		new_data := CASE WHEN json_typeof(new_data::json) = 'null' THEN NULL ELSE coalesce(new_data, was.data) END;
+		muted := coalesce(muted, was.muted);
+		caught_up := is_new AND caught_up IS true;
+		IF (new_role, new_data, muted) IS NOT DISTINCT FROM (was.role, was.data, was.muted) AND NOT caught_up THEN
+			RETURN is_new;
+		END IF;
+		UPDATE starling.memberships s SET role = new_role, data = new_data::json, muted = $5,
+			caught_up = CASE WHEN $6 THEN ` + newestTime + ` ELSE s.caught_up END
+		WHERE s.channel = $1 COLLATE "C" AND s.member = $2 COLLATE "C";
+		IF NOT is_new THEN
+			INSERT INTO starling.membership_changes (added, private, id, channel, member)
+			VALUES (new_role = was.role, new_role = was.role, starling.next_change(), $1, $2);
+		END IF;
+		RETURN true;
+	END $function$;`
+
+// setPreferencesSQL mutes or hides a room, and returns whether the membership exists.
+const setPreferencesSQL = `WITH updated AS (
+		UPDATE starling.memberships s SET muted = coalesce($3, muted), hidden = CASE
+			WHEN $4::boolean THEN coalesce(` + newestTime + `, '-infinity') WHEN $4 IS NULL THEN hidden END
+		WHERE channel = $1 AND member = $2 RETURNING channel, member
+	), noted AS (
+		INSERT INTO starling.membership_changes (added, private, id, channel, member)
+		SELECT true, true, starling.next_change(), channel, member FROM updated
+	) SELECT count(*) > 0 FROM updated`
