@@ -2,6 +2,7 @@ package gateway_test
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -27,8 +28,11 @@ type inboxPage struct {
 		Unread        int
 		TS            int64
 		Last          *frame
+		Data          json.RawMessage
+		Muted, Hidden bool
 	}
-	Next string
+	Unread int
+	Next   string
 }
 
 // lines returns each entry's channel, count and preview.

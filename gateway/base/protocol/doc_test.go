@@ -133,6 +133,14 @@ func encoded(t *testing.T, typ string, id protocol.ID, payload json.RawMessage, 
 		}
 		read(&r)
 		return protocol.InboxFrame(r.Channels, r.Since, ts)
+	case protocol.TypeAllowed:
+		var r protocol.JoinReply
+		read(&r)
+		return protocol.AllowedFrame(r.Channel, r.Allow, ts)
+	case protocol.TypeMemberships:
+		var r struct{ Channel string }
+		read(&r)
+		return protocol.MembershipsFrame(r.Channel, ts)
 	case protocol.TypeRead:
 		var r struct{ Channel, MID string }
 		read(&r)

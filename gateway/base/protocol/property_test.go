@@ -73,6 +73,9 @@ func TestRequestRoundTrip(t *testing.T) {
 			if want.Type == protocol.Inbox {
 				want.Channel = ""
 			}
+		case protocol.SetMembership:
+			want.Muted, want.Hidden = new(rapid.Bool().Draw(t, "muted")), rapid.Ptr(rapid.Bool(), true).Draw(t, "hidden")
+			fields["muted"], fields["hidden"] = want.Muted, want.Hidden
 		case protocol.Auth:
 			want.Channel, want.Token = "", name.Draw(t, "token")
 			fields["token"] = want.Token

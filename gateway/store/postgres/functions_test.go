@@ -51,6 +51,8 @@ func (s *store) chat(t *testing.T, n int) {
 	require.NoError(t, err)
 	_, err = s.RoomsOf(ctx, []string{"ann"})
 	require.NoError(t, err)
+	_, err = s.Totals(ctx, []postgres.TotalQuery{{Member: "ann", Reads: reads, Limit: 1000}}, 100)
+	require.NoError(t, err)
 	_, err = s.Ranks(ctx, "ann")
 	require.NoError(t, err)
 	_, err = s.Members(ctx, "room", "", 5, false)

@@ -260,6 +260,58 @@ func TestQueuedChangeStillWaitsForALock(t *testing.T) {
 	add("ann")
 }
 
+func TestSetMember(t *testing.T) {
+	t.Parallel()
+	server := postgrestest.Start(t)
+	db := open(t, postgres.Config{URL: fixed(server.URL())})
+	shop, err := pgx.Connect(t.Context(), server.URL())
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = shop.PgConn().Conn().Close() })
+	set := func(args string, values ...any) (changed bool, err error) {
+		err = shop.QueryRow(t.Context(), "SELECT starling.set_member('c', 'ann'"+args+")", values...).Scan(&changed)
+		return changed, err
+	}
+	_, err = shop.Exec(t.Context(), "CREATE ROLE shop; GRANT USAGE ON SCHEMA starling TO shop; SET ROLE shop")
+	require.NoError(t, err)
+	_, err = set("")
+	require.ErrorContains(t, err, "permission denied")
+	server.SQL("GRANT EXECUTE ON FUNCTION starling.set_member TO shop")
+
+	before := ""
+	for _, step := range [][2]string{
+		{"", "member f"},
+		{"", "member f"},
+		{`, role => 'moderator', data => '{"a":1}'`, `moderator {"a":1} f`},
+		{`, 'moderator', '{"a":1}', NULL, true`, `moderator {"a":1} f`},
+		{", muted => true", `moderator {"a":1} t`},
+		{", NULL, NULL, NULL", `moderator {"a":1} t`},
+		{", data => jsonb_build_array(2)", "moderator [2] t"},
+		{", data => json_build_array(3)", "moderator [3] t"},
+		{", data => 'null'", "moderator t"},
+	} {
+		changed, err := set(step[0])
+		require.NoError(t, err, step[0])
+		require.Equal(t, step[1:], server.SQL("SELECT concat_ws(' ', role, data, muted) FROM starling.memberships"))
+		require.Equal(t, step[1] != before, changed, step[0])
+		before = step[1]
+	}
+	_, err = set(", role => $1, data => $2", "member", `{"title":"Launch"}`)
+	require.NoError(t, err, "parameters need no cast")
+	for args, want := range map[string]string{
+		", ''": "must be 1 to 64 letters", `, E'a\n'`: "must be 1 to 64 letters", ", data => 'Launch'": "type json",
+		", data => ROW(1)": "must be json, jsonb", ", data => to_json(repeat('a', 2047))": "2049 bytes, over the limit",
+	} {
+		_, err = set(args)
+		require.ErrorContains(t, err, want)
+	}
+	for i, role := range []string{"member", "moderator"} {
+		ben := postgres.Membership{Channel: "c", Member: "ben"}
+		added, err := db.SetMember(t.Context(), ben, postgres.MemberFields{Role: &role})
+		require.NoError(t, err)
+		require.Equal(t, i == 0, added)
+	}
+}
+
 func TestReactionsCostAnInboxNothing(t *testing.T) {
 	t.Parallel()
 	c := startCosts(t)
@@ -276,7 +328,7 @@ func TestReactionsCostAnInboxNothing(t *testing.T) {
 			require.Equal(t, []any{"m", 3}, []any{found[0][0].Last.Type, found[0][0].Unread})
 			ranks, err := c.Ranks(t.Context(), "cid")
 			require.NoError(t, err)
-			require.Equal(t, []postgres.Rank{{Channel: "all", At: found[0][0].Last.At}}, ranks)
+			require.Equal(t, []postgres.Rank{{Channel: "all", At: found[0][0].Last.At, Role: "member"}}, ranks)
 			counts, err := c.Count(t.Context(), []postgres.Range{{Member: "cid", Channel: "all", Limit: 100}})
 			require.NoError(t, err)
 			require.Equal(t, 3, counts[0].Unread)

@@ -238,7 +238,10 @@ func TestTablesOfAnotherRole(t *testing.T) {
 		require.NoError(t, call(), name)
 	}
 	s.take(t, s.outbox(1000), 1)
-	for _, change := range []func(context.Context, postgres.Membership) (bool, error){s.AddMember, s.RemoveMember} {
+	add := func(ctx context.Context, m postgres.Membership) (bool, error) {
+		return s.SetMember(ctx, m, postgres.MemberFields{})
+	}
+	for _, change := range []func(context.Context, postgres.Membership) (bool, error){add, s.RemoveMember} {
 		_, err := change(t.Context(), postgres.Membership{Channel: "c", Member: "ann"})
 		require.NoError(t, err)
 	}
