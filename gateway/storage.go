@@ -146,13 +146,14 @@ func (b *builder) newOutbox() *outbox.Outbox {
 	}
 	messageBytes := *b.cfg.Capacity.MessageBytes
 	table := b.db.Outbox(messageBytes, func() []string { return append(b.keys.OutboxIDs(), b.history.LeftIDs()...) })
-	b.rooms.Follow(table)
-	return outbox.New(outbox.Options{
+	o := outbox.New(outbox.Options{
 		Table: table, Actions: b.actions, Boot: b.boot, Cluster: b.cluster,
 		IsArchiver: b.history.IsArchiver, Yields: b.mayKeepFewer, Answers: b.answers,
 		IsDeleted: b.history.IsDeleted, HasLeft: b.history.HasLeft, PositionOf: b.history.PositionOf,
 		MessageBytes: messageBytes, Logger: b.clientLog, Registerer: b.registry,
 	})
+	b.rooms.Follow(table, o.NoteRemoval)
+	return o
 }
 
 // runOutbox publishes from the database, if there is one. Call it once the hub has the presence of

@@ -12,6 +12,8 @@
 //   - the next gateway begins with the rows whose IDs it remembers;
 //   - a row whose message is in the archive is only deleted;
 //   - a gateway that was paused asks the others, and reads its rows again.
+//
+// Polls are only quick while backends use SQL: see idle.go.
 package outbox
 
 import (
@@ -22,6 +24,7 @@ import (
 	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -64,6 +67,8 @@ type Table interface {
 	Read(ctx context.Context, ids []postgres.OutboxRef) (rows []postgres.OutboxRow, mine bool, err error)
 	Delete(ctx context.Context, ids []postgres.OutboxRef, keep map[string]message.Position) error
 	Rest()
+	WasUsed(ctx context.Context) (bool, error)
+	Pending() <-chan struct{}
 }
 
 // Actions publish messages: see [actions.Actions].
@@ -123,6 +128,9 @@ type Outbox struct {
 	isLate    bool
 	// published wakes [Outbox.confirm].
 	published chan struct{}
+	// asked ends an idle pause. wasAsked is set if a gateway has asked for the last poll.
+	asked    chan struct{}
+	wasAsked atomic.Bool
 
 	mu sync.Mutex
 	// pending has the rows that were published, but not deleted, oldest first.
@@ -145,7 +153,8 @@ type row struct {
 // New returns an outbox. It does nothing before [Outbox.Run].
 func New(opts Options) *Outbox {
 	o := &Outbox{
-		opts: opts, patience: timeout, published: make(chan struct{}, 1), works: time.Now(),
+		opts: opts, patience: timeout, works: time.Now(),
+		published: make(chan struct{}, 1), asked: make(chan struct{}, 1),
 		turn: turn{
 			cluster: opts.Cluster, boot: opts.Boot.String(), isArchiver: opts.IsArchiver, yields: opts.Yields,
 			claims: make(map[string]claim),
@@ -158,6 +167,7 @@ func New(opts Options) *Outbox {
 		Cause: func(err error) string { return string(postgres.Reason(err)) },
 	}
 	ask.Hear(askClaim, opts.Answers, o.turn.hear)
+	ask.Hear(askPoll, opts.Answers, func(ask.None) { sleep.Wake(o.asked) })
 	opts.Registerer.MustRegister(postgres.BehindGauge("outbox", o.Behind))
 	return o
 }
@@ -187,48 +197,69 @@ func (o *Outbox) Failure() (since time.Time, err error) {
 // Run publishes messages until ctx is done. Call it once this gateway knows the others.
 func (o *Outbox) Run(ctx context.Context) {
 	ending, end := context.WithCancel(context.WithoutCancel(ctx))
-	var confirming, renewing sync.WaitGroup
+	var confirming, telling sync.WaitGroup
 	confirming.Go(func() { o.confirm(ending) })
-	renewing.Go(func() { o.turn.renew(ending) })
+	telling.Go(func() { o.turn.renew(ending) })
+	telling.Go(func() { o.askForPolls(ctx) })
 	o.poll(ctx)
 	close(o.published)
 	defer time.AfterFunc(finishTimeout, end).Stop()
 	confirming.Wait()
 	end()
-	renewing.Wait()
+	telling.Wait()
 }
 
 // poll publishes messages whenever it is this gateway's turn, until ctx is done.
 func (o *Outbox) poll(ctx context.Context) {
-	// Every gateway checks at its start that it could take over.
-	for o.record(ctx, sleep.AtMost(ctx, timeout, o.opts.Table.Prepare)) != nil {
+	for o.record(ctx, sleep.AtMost(ctx, timeout, o.prepare)) != nil {
 		if !sleep.For(ctx, retryPause) {
 			return
 		}
 	}
 	o.turn.waiting = time.Now()
-	for pause, rests := time.Duration(0), false; sleep.For(ctx, pause); {
+	for rests := false; ctx.Err() == nil; {
 		mine, taken, others := o.turn.check()
 		if !mine {
-			if taken {
-				_ = o.record(ctx, nil)
-			}
 			if !rests {
 				o.opts.Table.Rest()
 			}
-			o.queue, pause, rests = nil, sleep.ToBeat(tryPause), true
+			o.queue, rests = nil, true
+			o.standBy(ctx, taken)
 			continue
 		}
 		rests = false
 		if busy, err := o.step(ctx); o.record(ctx, err) != nil {
 			o.turn.giveUp()
-			o.queue, pause = nil, max(retryPause, time.Duration(others)*tryPause)
-		} else if busy {
-			pause = 0
-		} else {
-			pause = sleep.ToBeat(pollPause)
+			o.queue = nil
+			sleep.For(ctx, max(retryPause, time.Duration(others)*tryPause))
+		} else if !busy {
+			o.pause(ctx, pollPause)
 		}
 	}
+}
+
+// prepare checks that this gateway could take over. If backends have ever published from SQL, they
+// may have done so just before its start.
+func (o *Outbox) prepare(ctx context.Context) error {
+	if err := o.opts.Table.Prepare(ctx); err != nil {
+		return err
+	}
+	wasUsed, err := o.opts.Table.WasUsed(ctx)
+	if wasUsed {
+		o.turn.usage.note(0)
+	}
+	return err
+}
+
+// standBy waits until the turn must be checked again. taken is set if another gateway polls.
+func (o *Outbox) standBy(ctx context.Context, taken bool) {
+	if !taken {
+		sleep.For(ctx, sleep.ToBeat(tryPause))
+		return
+	}
+	_ = o.record(ctx, nil)
+	o.pause(ctx, tryPause)
+	o.turn.waiting = time.Now().Add(-tryPause) // or all gateways would be due after an idle pause
 }
 
 // record records whether the outbox could be read, and returns the error.
@@ -273,7 +304,7 @@ func (o *Outbox) step(ctx context.Context) (busy bool, err error) {
 	if len(rows) > 0 {
 		o.opts.Actions.AwaitRoom()
 	}
-	o.turn.hold(ctx)
+	o.turn.hold(ctx, staleAfter)
 	// One late result can mean that this process was paused, so the rows are read again. If that is
 	// late, too, the database or the clients are slow, and hold has just asked the other gateways.
 	wasLate := o.isLate
@@ -318,11 +349,12 @@ func (o *Outbox) look(ctx context.Context) error {
 		return err
 	}
 	// The lock may belong to a gateway of an earlier release. Then this one tries for all others.
-	o.turn.hold(ctx)
+	o.turn.hold(ctx, idlePause+staleAfter/2)
 	if len(ids) == 0 {
 		o.patience = timeout
 		return nil
 	}
+	o.turn.usage.note(0)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	pending := make(map[string]bool, len(o.pending))

@@ -45,6 +45,8 @@ type world struct {
 	deleted, left string
 
 	isLocked, deleteFails, isLonely, isUnstored bool
+	// looks counts the calls of Look.
+	looks int
 }
 
 // A gateway is what surrounds an outbox.
@@ -54,6 +56,7 @@ type gateway struct {
 	boot    hub.Boot
 	answers ask.Handlers
 	stop    func()
+	changed chan struct{}
 
 	state             string
 	isDown, connected bool
@@ -69,6 +72,7 @@ func start(t *testing.T, gateways int, change func(*world)) *world {
 	w := &world{keys: dedupe.New()}
 	for i := range gateways {
 		g := &gateway{world: w, boot: hub.Boot(i + 1), answers: ask.Handlers{}, state: "live"}
+		g.changed = make(chan struct{}, 1)
 		g.Outbox = New(Options{
 			Table: g, Actions: g, Cluster: g, Boot: g.boot, Answers: g.answers, MessageBytes: 10,
 			IsArchiver: func() (is bool) { w.set(func() { is = w.archiver == g.boot }); return is },
@@ -145,6 +149,13 @@ func (g *gateway) use(operation func()) (mine bool, err error) {
 
 func (g *gateway) Rest() { g.set(func() { g.connected = false }) }
 
+func (g *gateway) Pending() <-chan struct{} { return g.changed }
+
+func (g *gateway) WasUsed(context.Context) (wasUsed bool, _ error) {
+	g.set(func() { wasUsed = g.added > 0 })
+	return wasUsed, nil
+}
+
 func (g *gateway) Prepare(context.Context) error {
 	_, err := g.use(func() {})
 	return err
@@ -152,6 +163,7 @@ func (g *gateway) Prepare(context.Context) error {
 
 func (g *gateway) Look(context.Context) (ids []postgres.OutboxRef, mine bool, err error) {
 	mine, err = g.use(func() {
+		g.looks++
 		for _, d := range g.rows {
 			ids = append(ids, d.OutboxRef)
 		}
@@ -359,10 +371,12 @@ func TestAnotherGatewayContinuesWithinASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := start(t, 3, func(w *world) { w.archiver = 1 })
 		w.after(time.Minute)
+		w.add("plain")
+		w.after(time.Minute)
 		w.gateways[0].stop()
 		w.gateways[0].Rest()
 		w.add("plain")
-		require.Equal(t, "got [0], 0 rows, connected [2]", w.after(time.Second))
+		require.Equal(t, "got [0 1], 0 rows, connected [2]", w.after(time.Second))
 	})
 }
 

@@ -3,6 +3,7 @@ package outbox
 import (
 	"context"
 	"maps"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/mesh/ask"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
+	"github.com/starling-realtime/starling/hub"
 )
 
 const (
@@ -28,7 +30,9 @@ type claim struct {
 	Boot     string `json:"boot"`
 	Polls    bool   `json:"polls"`
 	Archiver bool   `json:"archiver"`
-	heard    time.Time
+	// Quiet is the result of [usage.quiet], so that the next gateway polls as quickly.
+	Quiet time.Duration `json:"quiet,omitempty"`
+	heard time.Time
 }
 
 func (c claim) beats(other claim) bool {
@@ -55,6 +59,7 @@ type turn struct {
 	claimed atomic.Bool
 	// waiting is when another gateway last had the outbox.
 	waiting time.Time
+	usage   usage
 
 	mu sync.Mutex
 	// polled is when this gateway last reached the outbox. Zero after it has given up.
@@ -67,7 +72,19 @@ func (t *turn) own() claim {
 	isArchiver := t.isArchiver() && !t.yields()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return claim{Boot: t.boot, Polls: time.Since(t.polled) < lease, Archiver: isArchiver}
+	return claim{Boot: t.boot, Polls: time.Since(t.polled) < lease, Archiver: isArchiver, Quiet: t.usage.quiet()}
+}
+
+// claimants returns the other gateways that say that they poll.
+func (t *turn) claimants() (boots []hub.Boot) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, c := range t.claims {
+		if boot, err := strconv.ParseUint(c.Boot, 16, 64); err == nil && c.Polls {
+			boots = append(boots, hub.Boot(boot))
+		}
+	}
+	return boots
 }
 
 // check reports whether this gateway should poll, or whether another one does. others is the number
@@ -107,11 +124,11 @@ func (t *turn) check() (mine, taken bool, others int) {
 	return eager || time.Since(t.waiting) >= wait, false, others
 }
 
-// hold records that this gateway has reached the outbox. The first time, and after a pause in which
-// another one may have taken over, it waits until the others know: by then, it has their claims and
-// what they have published.
-func (t *turn) hold(ctx context.Context) {
-	if t.notePoll() > staleAfter {
+// hold records that this gateway has reached the outbox. The first time, and after a pause over
+// the limit, another one may have taken over. So it waits until the others know: by then, it has
+// their claims and what they have published.
+func (t *turn) hold(ctx context.Context, limit time.Duration) {
+	if t.notePoll() > limit {
 		t.announce(ctx, t.own())
 		t.notePoll()
 	}
@@ -140,7 +157,7 @@ func (t *turn) giveUp() {
 // done.
 func (t *turn) renew(ctx context.Context) {
 	for running := true; running; {
-		running = sleep.For(ctx, renewEvery)
+		running = sleep.For(ctx, sleep.ToBeat(renewEvery))
 		c := t.own()
 		c.Polls = c.Polls && running
 		if c.Polls || t.claimed.Load() {
@@ -163,6 +180,7 @@ func (t *turn) announce(ctx context.Context, c claim) {
 // hear handles another gateway's claim.
 func (t *turn) hear(c claim) {
 	c.heard = time.Now()
+	t.usage.note(c.Quiet)
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.claims[c.Boot] = c

@@ -41,6 +41,8 @@ type follower struct {
 	inboxes *inboxes
 	lists   *changedLists
 	failed  func(operation string, err error) bool
+	// onRemoval is that of [Rooms.Follow].
+	onRemoval func()
 
 	applied, reloads  prometheus.Counter
 	committed, missed signal
@@ -116,9 +118,10 @@ func newFollower(opts *Options, in *inboxes, failed func(string, error) bool, au
 }
 
 // Follow makes this gateway pass on changes of memberships while it polls an outbox. The outbox's
-// rows then wait for the removals before them.
-func (r *Rooms) Follow(outbox *postgres.Outbox) {
+// rows then wait for the removals before them. onRemoval is called when a poll has found one.
+func (r *Rooms) Follow(outbox *postgres.Outbox, onRemoval func()) {
 	f := r.changes
+	f.onRemoval = onRemoval
 	outbox.OnPoll, outbox.OnRest, outbox.OnRestart, outbox.OnRead = f.polled, f.rest, f.rewind, r.awaitRemovals
 }
 
@@ -163,7 +166,7 @@ func (f *follower) run(ctx context.Context) {
 	})
 	running.Go(func() {
 		feed := f.opts.DB.ChangeFeed()
-		for isFirst := true; isFirst || sleep.For(ctx, checkEvery); isFirst = false {
+		for isFirst := true; isFirst || sleep.For(ctx, sleep.ToBeat(checkEvery)); isFirst = false {
 			if f.opts.Grants != nil || f.inboxes.isUsed() {
 				f.check(ctx, feed)
 			}
@@ -215,6 +218,9 @@ func (f *follower) poll(ctx context.Context, mustLook bool) error {
 	f.apply(batch{After: changes.After, Version: changes.After}) // notes a miss before poll returns
 	if len(changes.List) == 0 {
 		return nil
+	}
+	if slices.ContainsFunc(changes.List, func(c postgres.Change) bool { return !c.Added }) {
+		f.onRemoval()
 	}
 	b := batch{After: changes.After, Version: f.opts.Random(), Changes: changes.List}
 	s := spread{changes, make(chan struct{})}

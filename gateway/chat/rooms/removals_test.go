@@ -42,7 +42,7 @@ func TestAMessageWaitsForARemovalAfterAFailover(t *testing.T) {
 	grants, outbox := new(rechecks), db.Outbox(1000, func() []string { return nil })
 	rooms.New(t.Context(), rooms.Options{
 		DB: db, Answers: ask.Handlers{}, Grants: grants, Random: rand.Int64, Logger: logger,
-	}).Follow(outbox)
+	}).Follow(outbox, func() {})
 	hasReadAMessage := func() bool {
 		ids, _, _ := outbox.Look(t.Context())
 		rows, _, _ := outbox.Read(t.Context(), ids)

@@ -104,17 +104,18 @@ func (f *ChangeFeed) UnreadRemovals() (look int) {
 	return look
 }
 
+const snapshotSQL = `SELECT pg_snapshot_xmax(s)::text::bigint, ARRAY(SELECT pg_snapshot_xip(s)::text::bigint),
+	` + serverID + ` FROM pg_current_snapshot() s`
+
 // Look notes the transactions that have ended since the last look.
 func (f *ChangeFeed) Look(ctx context.Context) error {
-	const look = `SELECT pg_snapshot_xmax(s)::text::bigint, ARRAY(SELECT pg_snapshot_xip(s)::text::bigint),
-		concat(pg_postmaster_start_time(), current_database()) FROM pg_current_snapshot() s`
 	var (
 		next    uint64
 		running []uint64
 		server  string
 	)
 	err := f.db.access.use(ctx, "reading changes of memberships", func(c *conn) error {
-		return c.readCommitted(ctx, statement{sql: look, into: []any{&next, &running, &server}})
+		return c.readCommitted(ctx, statement{sql: snapshotSQL, into: []any{&next, &running, &server}})
 	})
 	if err != nil {
 		return err

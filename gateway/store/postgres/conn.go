@@ -15,7 +15,7 @@ const (
 	// programs. Operations end with their context; these limits only free the locks of a gateway
 	// that has vanished. JIT is off, because compiling these statements takes longer than running
 	// them.
-	timeouts = `SELECT set_config('statement_timeout', '1min', true), set_config('lock_timeout', '0', true),
+	timeouts = `set_config('statement_timeout', '1min', true), set_config('lock_timeout', '0', true),
 		set_config('idle_in_transaction_session_timeout', '10s', true), set_config('jit', 'off', true),
 		CASE WHEN current_setting('transaction_timeout', true) <> '0' THEN set_config('transaction_timeout', '0', true) END`
 	// durable makes a commit survive a crash of the server, whatever its default is.

@@ -99,6 +99,8 @@ type DB struct {
 	losses    losses
 	lookups   lookups
 	functions functions
+	// pending is the channel of [Outbox.Pending].
+	pending chan struct{}
 	// expired counts the messages that were deleted because of their age.
 	expired    prometheus.Counter
 	shortening atomic.Pointer[Shortening]
@@ -125,7 +127,7 @@ func Open(cfg Config) (*DB, error) {
 		cfg.Now = time.Now
 	}
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
-	db := &DB{cfg: cfg, schema: pgx.Identifier{cfg.Schema}.Sanitize()}
+	db := &DB{cfg: cfg, schema: pgx.Identifier{cfg.Schema}.Sanitize(), pending: make(chan struct{}, 1)}
 	db.pool.caFile, db.pool.limit = cfg.CAFile, cfg.MaxConnections
 	db.pool.ctx, db.pool.cancel = context.WithCancel(context.Background()) //nolint:fatcontext // only once
 	// A write needs one connection. The other one is for its repetition, while a database that does

@@ -60,6 +60,7 @@ func frequent() []function {
 		{"members", membersSQL, ""},
 		{"membership_changes", readChangesSQL, ""},
 		{"new_drafts", newOutboxRows, ""},
+		{"all_drafts", allOutboxRows, ""},
 		{"read_drafts", readOutboxRows, ""},
 	}
 	for _, about := range []*string{nil, new(""), new("a message")} {

@@ -117,6 +117,7 @@ func (db *DB) changeMembership(ctx context.Context, owner, sql string, args ...a
 	const pause = 100 * time.Millisecond
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	defer sleep.Wake(db.pending)
 	var firstAnswer time.Time
 	for ; ; sleep.For(ctx, pause) {
 		answers, err := lookUp(ctx, db.lookups.changes, owner, []changeRequest{{sql, args, ctx.Done()}})

@@ -23,15 +23,25 @@ func hasOwnSession(c *pgconn.PgConn, pid, version string) bool {
 	return pid == strconv.FormatUint(uint64(c.PID()), 10) && !isPGlite
 }
 
-// prepareCalls prepares the statements whose plan does not depend on the size of a table, such as
-// calls of a [function], unless the connection has done so before.
+// hasStablePlan reports whether a statement is frequent, and has a plan that does not depend on the
+// size of a table, such as the call of a [function].
+func (c *conn) hasStablePlan(sql string) bool {
+	switch sql {
+	case c.settings, countTablesSQL, lockOutbox, limitOutbox, snapshotSQL:
+		return true
+	default:
+		return strings.HasPrefix(sql, callPrefix)
+	}
+}
+
+// prepareCalls prepares the statements with a stable plan, unless the connection has done so before.
 func (c *conn) prepareCalls(ctx context.Context, list []statement) error {
 	_, isOwn := c.link.PgConn().CustomData()[ownSession]
 	if !isOwn || c.db.sharesSessions.Load() {
 		return nil
 	}
 	for _, s := range list {
-		if s.sql != c.settings && s.sql != countTablesSQL && !strings.HasPrefix(s.sql, callPrefix) {
+		if !c.hasStablePlan(s.sql) {
 			continue
 		}
 		sql := c.db.sql(s.sql)

@@ -31,7 +31,9 @@ const (
 
 	// lockOutbox takes the lock that gateways of the first release hold for five seconds at a time.
 	lockOutbox = `SELECT pg_try_advisory_xact_lock(hashtextextended($1, 7236832785617907810)),
-		pg_current_snapshot()::text, concat(pg_postmaster_start_time(), current_database())`
+		pg_current_snapshot()::text, ` + serverID
+	// serverID changes when another server or database answers, or the same one after a restart.
+	serverID = `to_hex(hashtextextended(concat(pg_postmaster_start_time(), current_database()), 0))`
 	// limitOutbox sets the largest payload that starling.publish accepts. It also fails if the
 	// database has become read-only, so that the gateway looks for another server.
 	limitOutbox = `UPDATE starling.format SET message_bytes = $1 WHERE message_bytes <> $1`
@@ -42,9 +44,10 @@ const (
 	// allOutboxRows returns the rows with a message ID in $2 first. Next come those whose id is
 	// ahead of the sequence: logical replication has copied them from another server. With <> ALL
 	// instead of NOT IN, PostgreSQL 14 would compare each row with each ID.
-	allOutboxRows = outboxRefs + `WHERE xid >= '0' ORDER BY mid::text NOT IN (SELECT unnest($2::text[])), id <= (
-			SELECT last_value FROM pg_sequences WHERE schemaname = $3 AND sequencename = 'outbox_id_seq'
-		), id LIMIT $1`
+	allOutboxRows = outboxRefs + `WHERE xid >= '0' ORDER BY mid::text NOT IN (SELECT unnest($2::text[])),
+		id <= (` + lastOutboxID + `$3), id LIMIT $1`
+	// lastOutboxID must be followed by the schema. Its result is NULL before the first row.
+	lastOutboxID = `SELECT last_value FROM pg_sequences WHERE sequencename = 'outbox_id_seq' AND schemaname = `
 	// givenOutboxRows joins the outbox with [refArgs]. ANY leaves only lookups by the key. With =,
 	// PostgreSQL reads the whole index if the table was empty when it was last analyzed.
 	givenOutboxRows = `unnest($1::xid8[], $2::bigint[], $3::text[]) WITH ORDINALITY d (xid, id, mid, n)
@@ -141,6 +144,18 @@ type Outbox struct {
 func (db *DB) Outbox(messageBytes int, known func() []string) *Outbox {
 	return &Outbox{DB: db, messageBytes: messageBytes, known: known, backlog: newBacklog(backlogSize)}
 }
+
+// WasUsed reports whether starling.publish was ever called.
+func (o *Outbox) WasUsed(ctx context.Context) (wasUsed bool, err error) {
+	err = o.outbox.use(ctx, "reading the outbox", func(c *conn) error {
+		return c.query(ctx, `SELECT (`+lastOutboxID+`$1) IS NOT NULL`, []any{o.cfg.Schema}, []any{&wasUsed}, nil)
+	})
+	return wasUsed, err
+}
+
+// Pending returns a channel that gets a value when this gateway has changed a membership, or waits
+// for rows of the outbox. The next poll should then come soon.
+func (o *Outbox) Pending() <-chan struct{} { return o.pending }
 
 // Look returns the next committed rows, in the order of the calls of starling.publish, except that
 // busy channels and transactions take turns: see [backlog.next]. Rows can be repeated. mine is

@@ -42,15 +42,15 @@ func (db *DB) newOutboxSearch(column string) *fair.Batcher[string, idRange] {
 // AwaitOutbox waits until the outbox has none of the sender's rows that were committed before the
 // call, or until ctx is done or the database fails. It holds no connection in between.
 func (db *DB) AwaitOutbox(ctx context.Context, sender string) error {
-	return awaitOutbox(ctx, db.lookups.outboxSenders, sender)
+	return db.awaitOutbox(ctx, db.lookups.outboxSenders, sender)
 }
 
 // AwaitOutboxIn is like [DB.AwaitOutbox], but waits for the rows of a channel.
 func (db *DB) AwaitOutboxIn(ctx context.Context, channel string) error {
-	return awaitOutbox(ctx, db.lookups.outboxChannels, channel)
+	return db.awaitOutbox(ctx, db.lookups.outboxChannels, channel)
 }
 
-func awaitOutbox(ctx context.Context, search *fair.Batcher[string, idRange], name string) error {
+func (db *DB) awaitOutbox(ctx context.Context, search *fair.Batcher[string, idRange], name string) error {
 	const pause = 100 * time.Millisecond
 	for last := int64(math.MaxInt64); ; sleep.For(ctx, pause) {
 		found, err := lookUp(ctx, search, name, []string{name})
@@ -61,5 +61,6 @@ func awaitOutbox(ctx context.Context, search *fair.Batcher[string, idRange], nam
 		if last == 0 || found[0].first > last {
 			return nil
 		}
+		sleep.Wake(db.pending)
 	}
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // formatEvery is how long a connection relies on what it has read about the tables.
-const formatEvery = time.Second
+const formatEvery = 5 * time.Second
 
 // A quota is a share of the connections. Those who wait for one take turns: see [fair.For].
 type quota struct {
@@ -23,11 +23,13 @@ type quota struct {
 	isWatched bool
 }
 
+// newQuota returns a quota. settings is a list of expressions, such as [timeouts].
 func (db *DB) newQuota(connections int, settings string) quota {
 	db.pool.size += connections
 	if db.pool.limit > 0 { // a quota that is stuck must not have them all
 		connections = min(connections, db.pool.limit-1)
 	}
+	settings = `SELECT WHERE num_nulls(` + settings + `) < 0` // a row would be most of a poll's traffic
 	return quota{db: db, slots: fair.NewGate(connections), settings: settings}
 }
 

@@ -121,7 +121,7 @@ func (a *Archiver) runMaintenance(ctx context.Context) {
 		if at := a.blockedAt.Load(); at != nil && time.Since(*at) > blockedFor {
 			a.blocked.Note(nil)
 		}
-		pause = saveEvery
+		pause = sleep.ToBeat(saveEvery)
 		if !a.IsArchiver() {
 			continue
 		}

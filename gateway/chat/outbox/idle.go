@@ -1,0 +1,87 @@
+package outbox
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/mesh/ask"
+)
+
+const (
+	// idleAfter is how long polls stay quick after a backend's last message or removal from SQL. Then
+	// they are idlePause apart.
+	idleAfter, idlePause = time.Hour, time.Second
+	// askPoll makes the gateway that polls do so now. Releases that don't know it are never idle.
+	askPoll ask.Kind[ask.None, ask.None] = "outbox.poll"
+)
+
+// usage knows when backends last used SQL.
+type usage struct {
+	mu   sync.Mutex
+	last time.Time
+}
+
+// note records a use that was some time ago.
+func (u *usage) note(ago time.Duration) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if at := time.Now().Add(-ago); at.After(u.last) {
+		u.last = at
+	}
+}
+
+// quiet returns the time since the last use, up to idleAfter.
+func (u *usage) quiet() time.Duration {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	return min(time.Since(u.last), idleAfter)
+}
+
+// NoteRemoval reports that the last poll has found a removed membership. That counts as a use of
+// SQL, unless a gateway has asked for the poll, as it does after a removal over HTTP.
+func (o *Outbox) NoteRemoval() {
+	if !o.wasAsked.Load() {
+		o.turn.usage.note(0)
+		sleep.Wake(o.asked)
+	}
+}
+
+// pause waits for the next beat of a period. While the outbox is idle, it first waits until a
+// gateway asks for a poll, but no longer than for the beat of idlePause.
+func (o *Outbox) pause(ctx context.Context, period time.Duration) {
+	earliest, wasAsked := time.Now().Add(sleep.ToBeat(period)), false
+	if o.turn.usage.quiet() == idleAfter {
+		select {
+		case <-o.asked:
+			wasAsked = true
+		case <-time.After(sleep.ToBeat(idlePause)):
+		case <-ctx.Done():
+		}
+	}
+	sleep.For(ctx, time.Until(earliest))
+	select {
+	case <-o.asked:
+		wasAsked = true
+	default:
+	}
+	o.wasAsked.Store(wasAsked)
+}
+
+// askForPolls wakes the gateway that polls whenever this one knows of rows, until ctx is done.
+func (o *Outbox) askForPolls(ctx context.Context) {
+	for sleep.For(ctx, pollPause) {
+		select {
+		case <-o.opts.Table.Pending():
+		case <-ctx.Done():
+			return
+		}
+		sleep.Wake(o.asked)
+		if others := o.turn.claimants(); len(others) > 0 {
+			asking, cancel := context.WithTimeout(ctx, idlePause)
+			_, _ = askPoll.Ask(asking, o.opts.Cluster, ask.None{}, others...) // or its next poll finds them
+			cancel()
+		}
+	}
+}
