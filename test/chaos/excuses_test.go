@@ -252,9 +252,11 @@ func (m *model) reportedAgain(a *answer) bool {
 	return m.harmed(split|emptied|outside, a.sent, m.endsBy(a))
 }
 
-// noticedAgain: nobody knows of an answer if its gateway crashes, or reaches neither the others nor
-// the database.
-func (m *model) noticedAgain(s span) bool { return m.harmed(crashed|stuck, s.sent, s.answered) }
+// noticedAgain: the table keeps a delivered notice if its gateway crashes or loses the database,
+// and gets it back if a failover undoes the deletion.
+func (m *model) noticedAgain(s span) bool {
+	return m.harmed(crashed|stuck|lostCommits, s.sent, s.answered)
+}
 
 // removedLate: the outbox does not wait long for a gateway that does not answer.
 func (m *model) removedLate(s span) bool { return m.harmed(split, s.sent, s.answered) }

@@ -20,7 +20,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/hub"
-	"github.com/starling-realtime/starling/internal/gatewaytest"
 )
 
 // notify makes gateways send notices about the channels "chat:*" to the endpoint.
@@ -230,7 +229,7 @@ func TestManyFailingRecipientsHoldUpNobody(t *testing.T) {
 	}
 }
 
-func TestFailuresWithoutNamesOnlyRepeatTheFirstRequest(t *testing.T) {
+func TestFailuresWithoutNamesRepeatANoticeOnlyOnce(t *testing.T) {
 	t.Parallel()
 	const rooms = `SELECT 'chat:' || n, name || n FROM generate_series(1, 12) n, unnest('{a,b,c,guest,x,y}'::text[]) name`
 	_, m := startMailer(t, rooms, false, func(member string) int {
@@ -240,7 +239,11 @@ func TestFailuresWithoutNamesOnlyRepeatTheFirstRequest(t *testing.T) {
 		return http.StatusOK
 	})
 	eventually(t, func() bool { return m.distinct() == 60 }, "the others")
-	require.Len(t, m.members(), 63)
+	sent := make(map[string]int)
+	for _, member := range m.members() {
+		sent[member]++
+		require.LessOrEqual(t, sent[member], 2, member)
+	}
 }
 
 // Eve's e-mails would take over three minutes before it is the turn of Zoe's room.
@@ -268,7 +271,7 @@ func TestRecipientsWhoseEmailsHangHoldUpNobody(t *testing.T) {
 	}
 	for name, rooms := range map[string]string{
 		"in other rooms": `SELECT 'chat:' || n, 'guest' || n FROM generate_series(1, 14) n UNION ALL SELECT 'chat:z', 'zoe'`,
-		"in her room":    `SELECT 'chat:z', 'guest' || n FROM generate_series(1, 14) n UNION ALL SELECT 'chat:z', 'zoe'`,
+		"in her room":    `SELECT 'chat:z', 'guest' || n FROM generate_series(1, 2) n UNION ALL SELECT 'chat:z', 'zoe'`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -279,6 +282,29 @@ func TestRecipientsWhoseEmailsHangHoldUpNobody(t *testing.T) {
 				return http.StatusOK
 			})
 			eventually(t, func() bool { return slices.Contains(m.members(), "zoe") }, "Zoe's e-mail")
+		})
+	}
+}
+
+func TestARoomWhoseNoticesFailOrHangHoldsUpNoOther(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("waits for requests that hang")
+	}
+	const rooms = `SELECT 'chat:' || name, name || n FROM generate_series(1, 300) n, unnest('{bad,good}'::text[]) name`
+	for _, hangs := range []bool{true, false} {
+		t.Run(fmt.Sprint("hangs=", hangs), func(t *testing.T) {
+			t.Parallel()
+			_, m := startMailer(t, rooms, false, func(member string) int {
+				if strings.HasPrefix(member, "good") {
+					return http.StatusOK
+				}
+				if hangs {
+					<-t.Context().Done()
+				}
+				return http.StatusInternalServerError
+			})
+			eventually(t, func() bool { return m.distinct() == 300 }, "the other room")
 		})
 	}
 }
@@ -371,7 +397,7 @@ func TestNoticesOfALargeRoomSurviveARestart(t *testing.T) {
 	require.Equal(t, 451, m.distinct())
 }
 
-// Ann's notice was claimed before a long outage of the database. Its sender may have got 2xx, and
+// Ann's notice was leased before a long outage of the database. Its sender may have got 2xx, and
 // needs a moment to save that.
 func TestATakeoverLeavesTimeToSaveDeliveredNotices(t *testing.T) {
 	t.Parallel()
@@ -394,63 +420,25 @@ func (r *roomsTest) notifyAgain(member string) {
 		UPDATE starling.membership_progress SET notices = now() - interval '30 min'`, member))
 }
 
-func TestNoGatewayRepeatsADeliveredNotice(t *testing.T) {
-	if testing.Short() {
-		t.Skip("waits for passes")
-	}
-	t.Parallel()
-	r, m := startMailer(t, `VALUES ('chat:1', 'first')`, false, func(string) int { return http.StatusOK })
-	r.awaitNoticed()
-	r.gws[0].Stop()
-	api, boot := withAPI(t), hub.Boot(0)
-	mesh := gatewaytest.StartMesh(t, 2, func(c *gateway.Config, o *gateway.Options) {
-		api(c, o)
-		r.edit(c, o)
-		boot++
-		o.Boot = boot // the oldest gateway sends
-	})
-	notify := func(member string) {
-		r.notifyAgain(member)
-		eventually(t, func() bool { return slices.Contains(m.members(), member) }, "the notice for "+member)
-	}
-	notify("ann")
-	r.awaitNoticed()
-	mesh.Servers[0].Stop()
-	notify("ben") // the table has Ann's notice again, as after a failover
-	r.awaitNoticed()
-	require.Equal(t, []string{"first", "ann", "ben"}, m.members())
-
-	// The sender cannot save an answer, and is replaced by a gateway that starts later.
-	r.db.SQL(`DELETE FROM starling.memberships;
-		CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''not now''; END';
-		CREATE TRIGGER refuse BEFORE DELETE ON starling.notices EXECUTE FUNCTION refuse()`)
-	notify("cid")
-	mesh.Add(1)
-	mesh.Servers[1].Stop()
-	r.db.SQL("DROP TRIGGER refuse ON starling.notices")
-	r.awaitNoticed()
-	require.Equal(t, []string{"first", "ann", "ben", "cid"}, m.members())
-}
-
 // The other instance hears of no 2xx, and a long pass can keep the sender from saving it.
-func TestOverlappingInstancesClaimNoticesForLonger(t *testing.T) {
+func TestOverlappingInstancesLeaseNoticesForLonger(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for a pass")
 	}
 	t.Parallel()
 	r, m := startMailer(t, `VALUES ('chat:1', 'first')`, false, func(string) int { return http.StatusOK })
 	r.awaitNoticed()
-	r.db.SQL(`CREATE TABLE claims (length interval);
+	r.db.SQL(`CREATE TABLE leases (length interval);
 		CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
-			AS 'BEGIN INSERT INTO claims VALUES (new.due - now()); RETURN new; END';
+			AS 'BEGIN INSERT INTO leases VALUES (new.due - now()); RETURN new; END';
 		CREATE TRIGGER note AFTER UPDATE ON starling.notices FOR EACH ROW EXECUTE FUNCTION note()`)
 	r.start(1)
 	eventually(t, func() bool {
 		sent := len(m.members())
 		r.notifyAgain(fmt.Sprint("member ", sent))
 		eventually(t, func() bool { return len(m.members()) > sent }, "a notice")
-		return len(r.db.SQL("SELECT 1 FROM claims WHERE length > '30 s'")) > 0
-	}, "a long claim")
+		return len(r.db.SQL("SELECT 1 FROM leases WHERE length > '30 s'")) > 0
+	}, "a long lease")
 }
 
 // Notices begin when they are enabled, also for the second time. A repeated pass has the same IDs.

@@ -11,6 +11,10 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 )
 
+// outageAfter is how many calls with several questions may fail without a success in between. After
+// that, no single question seems to be the cause, and splitting would only multiply the calls.
+const outageAfter = 8
+
 // BatchOptions configure a [Batcher] for questions of type Q and answers of type A.
 type BatchOptions[Q, A any] struct {
 	// Call answers a batch, with one answer for each question, in order.
@@ -29,15 +33,11 @@ type BatchOptions[Q, A any] struct {
 	// Hold is how long a call that is not full counts as open at least, so that more questions share
 	// the next one. It does not delay the call's answers. Optional.
 	Hold time.Duration
-	// Parties returns who can make a question slow, such as its member and its room. After a slow or
-	// failed call, its parties count as slow until they are in a good one. Questions only share a call
-	// if the same kinds of their parties are slow. Optional.
-	Parties func(Q) []Party
-	// Reserved is how many of the open calls are not for slow parties.
-	Reserved int
-	// Splits repeats a failed call in parts, so that one question cannot fail the rest. It stops
-	// doing so while all calls fail.
-	Splits bool
+	// Keys returns what can make a question fail or hang, such as its member and its room. Optional.
+	Keys func(Q) []Key
+	// Reserved and Parts are those of [SchedulerOptions]. Without Parts, a failed call fails all of
+	// its questions.
+	Reserved, Parts int
 }
 
 // A Batcher lets concurrent questions share calls. A question waits only while no call is free for
@@ -47,15 +47,11 @@ type Batcher[Q, A any] struct {
 	opts  BatchOptions[Q, A]
 	calls sync.WaitGroup
 
-	mu sync.Mutex
-	// open counts the calls, and openSlow those with slow parties.
-	open, openSlow int
-	waiting        Queue[slot[Q, A]]
-	// repeats has the parts of failed calls. Closing one lets it begin.
-	repeats Queue[chan struct{}]
-	parties parties
-	// succeeded and failed are the times of the last successful and the last failed call.
-	succeeded, failed time.Time
+	mu        sync.Mutex
+	scheduler *Scheduler[slot[Q, A]]
+	// succeeded is the time of the last successful call. splits counts the calls split since then.
+	succeeded time.Time
+	splits    int
 }
 
 // An order has the questions of one caller. Batcher.mu protects it.
@@ -66,7 +62,7 @@ type order[Q, A any] struct {
 	deadline  time.Time
 	// left is the number of missing answers.
 	left int
-	// waitsLong is set once a question is repeated, or would be after a timeout.
+	// waitsLong is set once a question is in a call that would be split after a timeout.
 	waitsLong bool
 	// done is closed after the last answer. It is nil once the caller has stopped waiting.
 	done chan struct{}
@@ -78,30 +74,20 @@ type slot[Q, A any] struct {
 	index int
 }
 
-// A batch has the questions of one call.
-type batch[Q, A any] struct {
-	questions []Q
-	slots     []slot[Q, A]
-	parties   map[Party]bool
-	deadline  time.Time
-	cost      int
-	slowness  slowness
-	isFull    bool
-	// followsNoFailure is set if no call has failed lately, so nothing points to an outage.
-	followsNoFailure bool
-	// survivesTimeout is set if the batch may also be split after a timeout.
-	survivesTimeout bool
-}
-
 // NewBatcher returns a batcher whose calls end when ctx is done.
 func NewBatcher[Q, A any](ctx context.Context, opts BatchOptions[Q, A]) *Batcher[Q, A] {
 	if opts.Cost == nil {
 		opts.Cost = func(Q) int { return 0 }
 	}
-	if opts.Parties == nil {
-		opts.Parties = func(Q) []Party { return nil }
+	if opts.Keys == nil {
+		opts.Keys = func(Q) []Key { return nil }
 	}
-	return &Batcher[Q, A]{ctx: ctx, opts: opts}
+	return &Batcher[Q, A]{ctx: ctx, opts: opts, scheduler: NewScheduler(SchedulerOptions[slot[Q, A]]{
+		Open: opts.Open, Reserved: opts.Reserved, MaxCost: opts.MaxCost, Parts: opts.Parts,
+		Slow: opts.Timeout / 4, SuspectFor: time.Minute,
+		Limit:      func(Lane, time.Time) int { return opts.Items },
+		IsObsolete: func(s slot[Q, A]) bool { return s.order.done == nil || time.Until(s.order.deadline) <= 0 },
+	})}
 }
 
 // Ask is [Batcher.Do] for one question.
@@ -166,7 +152,7 @@ func (b *Batcher[Q, A]) await(ctx context.Context, o *order[Q, A], done <-chan s
 // Wait waits for the open calls, after the batcher's context is done.
 func (b *Batcher[Q, A]) Wait() {
 	b.mu.Lock() // add starts no call after this
-	b.waiting.Offer(func(slot[Q, A]) Verdict { return Take })
+	clear(b.scheduler.waiting[:])
 	b.mu.Unlock()
 	b.calls.Wait()
 }
@@ -174,157 +160,92 @@ func (b *Batcher[Q, A]) Wait() {
 func (b *Batcher[Q, A]) add(owner string, o *order[Q, A]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.waiting.Offer(func(first slot[Q, A]) Verdict { // calls that ignore their context take nothing
-		if first.order.done == nil {
-			return Take
-		}
-		return Stop
-	})
-	for i := range o.questions {
-		b.waiting.Push(owner, slot[Q, A]{o, i})
+	mayStart := false // saves a search through a crowd that waits for one channel's share
+	for i, question := range o.questions {
+		keys := b.opts.Keys(question)
+		b.scheduler.Push(Item[slot[Q, A]]{Value: slot[Q, A]{o, i}, Owner: owner, Keys: keys, Cost: b.opts.Cost(question)})
+		mayStart = mayStart || b.scheduler.haveShare(keys)
 	}
-	if b.open == b.opts.Open {
-		return
-	}
-	// If a call is free, the other questions wait for their parties, which need no second look.
-	parties := b.opts.Parties(o.questions[0])
-	if b.hasRoom(parties, b.parties.slowness(parties, time.Now())) {
+	if mayStart {
 		b.start()
 	}
 }
 
-// hasRoom reports whether some parties may be in another call. The caller holds mu.
-func (b *Batcher[Q, A]) hasRoom(parties []Party, slow slowness) bool {
-	return b.parties.haveRoom(parties) && (slow == 0 || b.openSlow < b.opts.Open-b.opts.Reserved)
-}
-
 // start makes as many calls as are needed and allowed. The caller holds mu.
 func (b *Batcher[Q, A]) start() {
-	b.admitRepeats()
-	for b.open < b.opts.Open && b.ctx.Err() == nil {
-		next := &batch[Q, A]{parties: make(map[Party]bool)}
-		now := time.Now()
-		b.waiting.Offer(func(s slot[Q, A]) Verdict { return b.place(next, s, now) })
-		if len(next.questions) == 0 {
+	for b.ctx.Err() == nil {
+		batch := b.scheduler.Next(time.Now())
+		if batch == nil {
 			return
 		}
-		b.open++
-		if next.slowness != 0 {
-			b.openSlow++
-		}
-		next.followsNoFailure = now.Sub(b.failed) >= slowFor
-		isAlive := next.followsNoFailure || now.Sub(b.succeeded) < b.opts.Timeout
-		next.survivesTimeout = b.opts.Splits && isAlive && next.slowness == 0 && len(next.slots) > 1
-		if next.survivesTimeout {
-			waitLong(next.slots)
-		}
-		b.parties.begin(next.parties)
-		b.calls.Go(func() { b.run(next) })
-	}
-}
-
-// place adds a question to a batch if it belongs there.
-func (b *Batcher[Q, A]) place(to *batch[Q, A], s slot[Q, A], now time.Time) Verdict {
-	if s.order.done == nil || !s.order.deadline.After(now) {
-		return Take
-	}
-	question, isFirst := s.order.questions[s.index], len(to.questions) == 0
-	cost, parties := b.opts.Cost(question), b.opts.Parties(question)
-	slow := b.parties.slowness(parties, now)
-	if !b.hasRoom(parties, slow) || !isFirst && slow != to.slowness {
-		return Skip
-	}
-	to.isFull = len(to.questions) == b.opts.Items || !isFirst && to.cost+cost > b.opts.MaxCost
-	if to.isFull {
-		return Stop
-	}
-	to.questions, to.slots = append(to.questions, question), append(to.slots, s)
-	to.cost, to.slowness = to.cost+cost, slow
-	for _, p := range parties {
-		to.parties[p] = true
-	}
-	if s.order.deadline.After(to.deadline) {
-		to.deadline = s.order.deadline
-	}
-	return Take
-}
-
-// run makes a call, and then starts the next ones.
-func (b *Batcher[Q, A]) run(c *batch[Q, A]) {
-	const slowShare = 4 // of the timeout
-	begin := time.Now()
-	answers, err := b.try(c, c.questions)
-	took, whole := time.Since(begin), &part[Q, A]{c.questions, c.slots, err}
-	slow := make(map[Party]bool)
-	isSplit := b.maySplit(c, whole) && (c.followsNoFailure || b.hasSucceededAfter(begin.Add(-slowFor)))
-	if isSplit {
-		b.release(c.slowness != 0)
-		for _, question := range b.split(c, whole, begin) {
-			for _, p := range b.opts.Parties(question) {
-				slow[p] = true
+		var deadline time.Time
+		questions := make([]Q, batch.Size)
+		for i, item := range batch.Items {
+			o := item.Value.order
+			questions[i] = o.questions[item.Value.index]
+			o.waitsLong = o.waitsLong || batch.Lane == Healthy && batch.Size > 1 && b.maySplit()
+			if o.deadline.After(deadline) {
+				deadline = o.deadline
 			}
 		}
+		if b.opts.Patience > 0 { // the call may outlast its questions
+			deadline = time.Now().Add(b.opts.Timeout)
+		}
+		b.calls.Go(func() { b.run(batch, questions, deadline) })
+	}
+}
+
+func (b *Batcher[Q, A]) maySplit() bool { return b.opts.Parts > 0 && b.splits < outageAfter }
+
+// run makes a call, and then starts the next ones.
+func (b *Batcher[Q, A]) run(batch *Batch[slot[Q, A]], questions []Q, deadline time.Time) {
+	begin := time.Now()
+	answers, err := b.call(questions, deadline)
+	end := time.Now()
+
+	b.mu.Lock()
+	if err == nil {
+		b.succeeded, b.splits = end, 0
+	}
+	willSplit := err != nil && b.ctx.Err() == nil && batch.Size > 1 && b.maySplit()
+	if willSplit {
+		b.splits++
 	} else {
-		b.answer(c.slots, answers, err)
-		if err != nil || took > b.opts.Timeout/slowShare {
-			slow = c.parties
-		}
-		if !c.isFull {
-			sleep.For(b.ctx, b.opts.Hold-took)
-		}
+		b.answer(batch, answers, err)
 	}
+	b.mu.Unlock()
+
+	if !batch.isFull {
+		sleep.For(b.ctx, b.opts.Hold-end.Sub(begin))
+	}
+
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if !isSplit {
-		b.free(c.slowness != 0)
+	switch {
+	case err == nil:
+		b.scheduler.Succeed(batch, end)
+	case willSplit || batch.Size == 1:
+		b.scheduler.Fail(batch, end)
+	default:
+		b.scheduler.Release(batch)
 	}
-	b.parties.end(c.parties, slow)
 	b.start()
 }
 
-// release ends a call, and starts the next ones.
-func (b *Batcher[Q, A]) release(isSlow bool) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	b.free(isSlow)
-	b.start()
-}
-
-// free ends a call. The caller holds mu.
-func (b *Batcher[Q, A]) free(isSlow bool) {
-	b.open--
-	if isSlow {
-		b.openSlow--
-	}
-}
-
-// try makes a call with some questions of a batch.
-func (b *Batcher[Q, A]) try(c *batch[Q, A], questions []Q) ([]A, error) {
-	deadline := c.deadline
-	if b.opts.Patience > 0 { // it may outlast its questions
-		deadline = time.Now().Add(b.opts.Timeout)
-	}
+func (b *Batcher[Q, A]) call(questions []Q, deadline time.Time) ([]A, error) {
 	ctx, cancel := context.WithDeadline(b.ctx, deadline)
 	defer cancel()
 	answers, err := b.opts.Call(ctx, questions)
 	if err == nil && len(answers) != len(questions) {
 		err = fmt.Errorf("got %d results for %d checks: must be one for each", len(answers), len(questions))
 	}
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if err != nil {
-		b.failed = time.Now()
-		return nil, err
-	}
-	b.succeeded = time.Now()
-	return answers, nil
+	return answers, err
 }
 
-// answer passes on the result of a call.
-func (b *Batcher[Q, A]) answer(slots []slot[Q, A], answers []A, err error) {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	for i, s := range slots {
+// answer passes on the result of a call. The caller holds mu.
+func (b *Batcher[Q, A]) answer(batch *Batch[slot[Q, A]], answers []A, err error) {
+	for i, item := range batch.Items {
+		s := item.Value
 		o := s.order
 		if o.done == nil {
 			continue

@@ -1,6 +1,3 @@
-// Package fair shares a resource so that no owner of work, such as a member or a room, holds up the
-// others. Owners take turns in a [Queue]. A [Gate] uses one to limit concurrent operations, and a
-// [Batcher] to combine questions into calls.
 package fair
 
 import "container/list"
@@ -42,6 +39,8 @@ func (q *Queue[T]) Push(owner string, item T) {
 	}
 	l.items = append(l.items, item)
 }
+
+func (q *Queue[T]) isEmpty() bool { return len(q.lines) == 0 }
 
 // Offer passes the first item of each owner in turn to decide, round after round, until all are
 // taken or skipped. decide must not use the queue.

@@ -35,6 +35,8 @@ const (
 	memberShare, channelShare = 2, 3
 	// reserved requests are not for members and channels that were slow.
 	reserved = 2
+	// parts is into how many requests a failed one is split. Two rounds find one check in 100.
+	parts = 10
 	// envelopeBytes is more than a request needs besides its checks.
 	envelopeBytes = 64
 )
@@ -83,7 +85,7 @@ func New(ctx context.Context, opts Options) *Checker {
 			failed: results.WithLabelValues(label, "failed"), seconds: seconds.WithLabelValues(label),
 			batcher: fair.NewBatcher(ctx, fair.BatchOptions[checks.Check, checks.Result]{
 				Open: maxOpen, Items: maxChecks, MaxCost: maxRequestBytes - envelopeBytes, Cost: size,
-				Timeout: Timeout, Patience: Patience, Parties: parties, Reserved: reserved, Splits: true,
+				Timeout: Timeout, Patience: Patience, Keys: keysOf, Reserved: reserved, Parts: parts,
 				Call: func(ctx context.Context, list []checks.Check) ([]checks.Result, error) {
 					return opts.Answer(ctx, kind, list)
 				},
@@ -93,8 +95,8 @@ func New(ctx context.Context, opts Options) *Checker {
 	return c
 }
 
-func parties(c checks.Check) []fair.Party {
-	return []fair.Party{
+func keysOf(c checks.Check) []fair.Key {
+	return []fair.Key{
 		{Kind: "member", Name: c.Member, Share: memberShare}, {Kind: "channel", Name: c.Channel, Share: channelShare},
 	}
 }

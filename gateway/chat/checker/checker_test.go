@@ -191,13 +191,16 @@ func TestACheckThatFailsItsRequestFailsAlone(t *testing.T) {
 		"a slow endpoint":      {kind: "poison", every: 100, failures: 1, mostRequests: 21, latency: 900 * time.Millisecond},
 		"several checks":       {kind: "poison", every: 34, failures: 3, mostRequests: 41, latency: 400 * time.Millisecond},
 		"one check that hangs": {kind: "slow", every: 100, failures: 1, mostRequests: 21, latency: 400 * time.Millisecond},
-		"an outage":            {kind: "poison", every: 1, failures: 100, mostRequests: 11},
+		"an outage":            {kind: "poison", every: 1, failures: 100, mostRequests: 81},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				b := newBackend(t)
 				b.latency = tt.latency
 				list := make([]checks.Check, 100)
+				for i := range list {
+					list[i] = checks.Check{Member: strconv.Itoa(i), Channel: strconv.Itoa(i)}
+				}
 				for i := 0; i < len(list); i += tt.every {
 					list[i].Type = tt.kind
 				}
@@ -228,7 +231,7 @@ func TestRequestsDoNotMultiplyDuringAnOutage(t *testing.T) {
 					b.Ask(t.Context(), checks.Access, slices.Repeat([]checks.Check{check}, 100)...)
 					time.Sleep(10 * time.Second)
 				}
-				require.LessOrEqual(t, len(b.takeBatches()), 50+10, "only the first one is repeated in parts")
+				require.LessOrEqual(t, len(b.takeBatches()), 50+80, "only the first eight are split")
 			})
 		})
 	}
@@ -262,7 +265,7 @@ func TestAFailingMemberGetsNobodyRefusedByABusyEndpoint(t *testing.T) {
 	}
 }
 
-func TestOnlyTheCulpritOfAFailedRequestStaysApart(t *testing.T) {
+func TestOnlyTheCauseOfAFailedRequestStaysApart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBackend(t)
 		b.Ask(t.Context(), checks.Message, checks.Check{})

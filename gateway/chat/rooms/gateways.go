@@ -14,12 +14,11 @@ import (
 
 // The questions to other gateways. Their names and bodies are part of the mesh's wire format.
 const (
-	askChanges  ask.Kind[batch, ask.None]             = "rooms.changes"
-	askVersion  ask.Kind[any, int64]                  = "rooms.version"
-	askRecheck  ask.Kind[[]postgres.Change, ask.None] = "rooms.recheck"
-	askClear    ask.Kind[clearing, ask.None]          = "rooms.clear"
-	askExpired  ask.Kind[[]string, ask.None]          = "rooms.expired"
-	askReceipts ask.Kind[[]string, ask.None]          = "rooms.receipts"
+	askChanges ask.Kind[batch, ask.None]             = "rooms.changes"
+	askVersion ask.Kind[any, int64]                  = "rooms.version"
+	askRecheck ask.Kind[[]postgres.Change, ask.None] = "rooms.recheck"
+	askClear   ask.Kind[clearing, ask.None]          = "rooms.clear"
+	askExpired ask.Kind[[]string, ask.None]          = "rooms.expired"
 )
 
 // applyTimeout is how long a gateway may take to answer. By then, it has looked up the memberships,

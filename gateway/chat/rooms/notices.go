@@ -15,46 +15,39 @@ const (
 	maxLate = time.Hour
 	// passTimeout limits a pass, which reads all of its messages.
 	passTimeout = 5 * time.Minute
-	// finishTimeout is how long a gateway that stops waits for the endpoint's last answers.
-	finishTimeout = 5 * time.Second
 )
 
 // A notifier tells a webhook who has not read a message. Only the archiver does. It works in passes
 // over the messages that have reached [Options.UnreadAfter] since the last one. A pass only puts
-// notices into a table, from which two couriers send them: one makes the first attempts, and the
-// other repeats those that have failed, one in each request.
+// notices into a table. noticesender.go delivers them from there.
 type notifier struct {
-	opts     *Options
-	failed   func(operation string, err error) bool
-	started  time.Time
-	receipts *receipts
+	opts    *Options
+	failed  func(operation string, err error) bool
+	started time.Time
+	wake    signal
 
 	// mu is held except during requests to the endpoint. So notices take one connection to the
-	// database, and the couriers' rooms agree with the table.
-	mu             sync.Mutex
-	first, retries *courier
+	// database. It also protects [Options.Notices].
+	mu sync.Mutex
 	// noticed is where this gateway's last pass has ended. If the database has another time, the table
-	// may have notices that the couriers don't know.
-	noticed  int64
-	failures failures
+	// may have notices of another gateway.
+	noticed int64
+	// hasWaiting is set while the table may have notices. It is then read again at nextLoad.
+	hasWaiting bool
+	nextLoad   time.Time
 }
 
 func (n *notifier) run(ctx context.Context) {
 	var sending sync.WaitGroup
-	defer n.opts.Notices.Rest()
-	defer n.receipts.share(ctx) // those of the last requests
+	defer n.opts.Notices.Idle()
 	defer sending.Wait()
 	if n.opts.Notices != nil {
-		n.failures = newFailures()
-		n.first, n.retries = newCourier(n, false), newCourier(n, true)
-		sending.Go(func() { n.receipts.run(ctx) })
-		sending.Go(func() { n.first.run(ctx) })
-		sending.Go(func() { n.retries.run(ctx) })
+		sending.Go(func() { n.send(ctx) })
 	}
 	for pause := time.Duration(0); n.opts.History.HasKeptChannels() && sleep.For(ctx, pause); {
 		switch pause = time.Second; {
 		case !n.opts.History.IsArchiver():
-			n.rest()
+			n.idle()
 		case n.opts.Notices != nil:
 			pause = n.step(ctx)
 		case !n.failed("notices", sleep.AtMost(ctx, timeout, n.opts.DB.ForgetNoticed)):
@@ -63,12 +56,12 @@ func (n *notifier) run(ctx context.Context) {
 	}
 }
 
-// rest leaves the notices to another gateway.
-func (n *notifier) rest() {
-	n.opts.Notices.Rest()
+// idle leaves the notices to another gateway.
+func (n *notifier) idle() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.noticed = 0
+	n.opts.Notices.Idle()
+	n.noticed, n.hasWaiting = 0, false
 }
 
 // step makes a pass if one is due, and returns the time until the next step.
@@ -96,10 +89,14 @@ func (n *notifier) step(ctx context.Context) (pause time.Duration) {
 		return retryPause
 	}
 	n.noticed = p.Until
+	// One sender's rooms share their turns, so that a broadcast to thousands holds up no other room.
+	groups := make(map[string]string, len(queued))
 	for _, q := range queued {
-		n.first.schedule(q.Channel, time.Time{}, fmt.Sprint("\x00", p.Until, "\x00", q.Sender))
+		groups[q.Channel] = fmt.Sprint(p.Until, " ", q.Sender)
 	}
-	n.failures.sweep(time.Now())
+	if len(groups) > 0 {
+		n.load(ctx, groups)
+	}
 	return 0
 }
 
@@ -113,22 +110,7 @@ func (n *notifier) resume(ctx context.Context) error {
 	if err != nil || until == n.noticed {
 		return err
 	}
-	waiting, err := n.opts.DB.WaitingNotices(ctx, nil)
-	if err == nil {
-		n.noticed = until
-		clear(n.failures.since) // another gateway may have settled these
-		n.schedule("\x00earlier", waiting...)
-	}
-	return err
-}
-
-// schedule tells the couriers of notices in the table: see [courier.schedule]. The caller holds mu.
-func (n *notifier) schedule(group string, list ...postgres.Waiting) {
-	for _, w := range list {
-		c := n.first
-		if w.IsRetry {
-			c = n.retries
-		}
-		c.schedule(w.Channel, time.UnixMilli(w.Due), group)
-	}
+	n.noticed = until
+	n.load(ctx, nil)
+	return nil
 }

@@ -6,8 +6,8 @@
 //
 // Files: rooms.go changes and lists memberships, access.go looks them up, changes.go passes changes
 // to all gateways, removals.go makes messages wait for them, inbox.go reads an inbox, ranking.go
-// sorts a large one, watch.go says when to read it again, notices.go finds notices, courier.go
-// sends them, receipts.go remembers the delivered ones, and failures.go gives them up.
+// sorts a large one, watch.go says when to read it again, notices.go finds notices, and
+// noticesender.go sends them.
 package rooms
 
 import (
@@ -91,9 +91,7 @@ func New(ctx context.Context, opts Options) *Rooms {
 	r.lookups, r.confirmations = r.newLookups(ctx), r.newConfirmations(ctx)
 	r.inboxes = newInboxes(ctx, &r.opts, r.failed, auto)
 	r.changes = newFollower(&r.opts, r.inboxes, r.failed, auto)
-	r.notices = &notifier{
-		opts: &r.opts, failed: r.failed, started: time.Now(), receipts: newReceipts(opts.Cluster, opts.Answers),
-	}
+	r.notices = &notifier{opts: &r.opts, failed: r.failed, started: time.Now(), wake: make(signal, 1)}
 	ask.Hear(askClear, r.opts.Answers, func(q clearing) { r.clear(ctx, q) })
 	ask.Hear(askExpired, r.opts.Answers, r.inboxes.expired)
 	opts.DB.OnExpired = func(channels []string) {

@@ -225,7 +225,7 @@ func TestOneGatewaySendsForAll(t *testing.T) {
 		var box inbox
 		nodes := []*node{net.start(t, box.receive(t)), net.start(t, box.receive(t)), net.start(t, box.receive(t))}
 		require.Empty(t, box.take(10*time.Second))
-		require.EqualValues(t, 1, nodes[0].journal.state().Claim.Term, "one election is enough")
+		require.EqualValues(t, 1, nodes[0].journal.state().Epoch.Term, "one election is enough")
 		net.see(hub.OpJoin, "ann")
 		require.Equal(t, []string{"channel_occupied ", "member_added ann"}, box.take(beat/2))
 		for i, n := range nodes {
@@ -403,7 +403,7 @@ func TestAStartingGatewayGetsNoPresenceRepeated(t *testing.T) {
 		follower := leader.net.start(t, box.receive(t))
 		time.Sleep(beat)
 		follower.hub.ApplyRemote(99, hub.Delta{Op: hub.OpJoin, Channel: "r", Member: "ann"})
-		require.Empty(t, box.take(2*doubtAfter))
+		require.Empty(t, box.take(2*mismatchAfter))
 		leader.stop()
 		require.Empty(t, box.take(2*silence))
 	})

@@ -6,6 +6,8 @@
 // complete journal takes over. It delivers the remaining events and reports what has changed in the
 // meantime. The [journal] makes these decisions and does no I/O.
 //
-// For each webhook, a [sender] reads the journal into a [backlog], and makes the requests that its
-// [schedule] chooses.
+// For each webhook, a [sender] reads the journal into a [backlog]. A scheduler of the package fair
+// chooses the channels for each request, and isolates those that fail. A [throttle] limits the size
+// and rate of requests, and an [endpoint] makes them. [Notices] use the same three, but come from a
+// table instead of the journal.
 package webhooks

@@ -30,6 +30,8 @@ type Event struct {
 	// Unread is the number of the member's unread messages up to that one, and First the oldest.
 	Unread int     `json:"unread,omitempty"`
 	First  *Missed `json:"first,omitempty"`
+	// Data is what the backend has stored with that member's membership.
+	Data json.RawMessage `json:"data,omitempty"`
 }
 
 // Missed is an unread message, with the same fields as in an [Event].
@@ -53,7 +55,7 @@ type Message struct {
 
 // size is the approximate memory of an event, in bytes.
 func (e *Event) size() int {
-	n := 256 + len(e.ID) + len(e.Channel) + len(e.Member) + len(e.About)
+	n := 256 + len(e.ID) + len(e.Channel) + len(e.Member) + len(e.About) + len(e.Data)
 	if e.Message != nil {
 		n += len(e.Message.Payload) + len(e.Message.Type) + len(e.Message.About)
 	}

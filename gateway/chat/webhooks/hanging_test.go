@@ -40,7 +40,7 @@ func TestEventsOvertakeARequestThatHangs(t *testing.T) {
 	}
 }
 
-func TestEventsThatShareARequestThatHangsLoseOneTimeout(t *testing.T) {
+func TestEventsThatShareARequestThatHangsLoseAtMostTwoTimeouts(t *testing.T) {
 	for _, bad := range []int{0, 57, 199} {
 		synctest.Test(t, func(t *testing.T) {
 			e := &picky{fails: isBad, latency: 10 * time.Millisecond}
@@ -59,7 +59,9 @@ func TestEventsThatShareARequestThatHangsLoseOneTimeout(t *testing.T) {
 			time.Sleep(time.Second)
 			require.Len(t, e.take(), 200, "their members' other channels don't wait")
 			time.Sleep(requestTimeout + time.Second)
-			require.Len(t, e.take(), 199)
+			require.Len(t, e.take(), 192, "all but one part")
+			time.Sleep(requestTimeout)
+			require.Len(t, e.take(), 7)
 		})
 	}
 }
@@ -94,7 +96,7 @@ func (n *node) chat() (events int) {
 }
 
 func TestADeadEndpointIsNotFlooded(t *testing.T) {
-	for status, most := range map[int]float64{0: 30, 429: 10, 500: 2000, 503: 500} {
+	for status, most := range map[int]float64{0: 12 * maxOpen, 429: 10, 500: 2000, 503: 500} {
 		t.Run(fmt.Sprint(status), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				e := &picky{status: status, latency: 20 * time.Millisecond, fails: func(string) bool { return true }}
@@ -141,7 +143,7 @@ func TestAnOutageCostsFewRequests(t *testing.T) {
 		requests int64
 	}{
 		"errors":   {http.StatusInternalServerError, 200 * time.Millisecond, 260},
-		"timeouts": {0, requestTimeout, 100},
+		"timeouts": {0, requestTimeout, 160},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -165,7 +167,7 @@ func TestAnOutageCostsFewRequests(t *testing.T) {
 					w.postAs(fmt.Sprint("member", i%997), fmt.Sprint("room", i), fmt.Sprint(i))
 					time.Sleep(5 * time.Millisecond)
 				}
-				require.LessOrEqual(t, open.peak(), 3)
+				require.LessOrEqual(t, open.peak(), maxOpen)
 				isDown.Store(false)
 				time.Sleep(requestTimeout)
 				require.EqualValues(t, 5001, metricsOf(w)["delivered"])
@@ -202,7 +204,7 @@ func TestASlowEndpointIsNotFlooded(t *testing.T) {
 				time.Sleep(3 * time.Minute)
 				require.EqualValues(t, events, metricsOf(w)["delivered"])
 				require.Zero(t, metricsOf(w)["failures"])
-				require.LessOrEqual(t, open.peak(), 3)
+				require.LessOrEqual(t, open.peak(), maxOpen)
 			})
 		})
 	}

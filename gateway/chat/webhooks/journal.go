@@ -20,16 +20,16 @@ const (
 	keepFor = time.Minute
 	// silence is how long a leader may be silent before the others replace it.
 	silence = 5 * time.Second
-	// doubtAfter is how long a follower waits for the leader to report a change before it sends a
-	// doubt.
-	doubtAfter = 30 * time.Second
+	// mismatchAfter is how long a follower waits for the leader to report a change before it sends a
+	// mismatch.
+	mismatchAfter = 30 * time.Second
 	// maxJournalBytes limits the events in the journal, maxQueueBytes those that the leader does not
 	// have yet, and maxPushBytes those in one request to another gateway.
 	maxJournalBytes = 32 << 20
 	maxQueueBytes   = 4 << 20
 	maxPushBytes    = 256 << 10
-	// maxDoubts limits the doubts in one request.
-	maxDoubts = 1000
+	// maxMismatches limits the mismatches in one request.
+	maxMismatches = 1000
 )
 
 // A journal decides which events to report, in which order, and which gateway reports them. It has
@@ -49,9 +49,9 @@ type journal struct {
 	applying sync.Mutex
 
 	mu sync.Mutex
-	// claim identifies the leader, and heard is when this gateway last heard from it. previous
+	// epoch identifies the leader, and heard is when this gateway last heard from it. previous
 	// identifies the leader that this gateway replaced.
-	claim, previous claim
+	epoch, previous epoch
 	heard           time.Time
 	// records are the latest events. first is the position of the oldest one.
 	records []record
@@ -82,8 +82,8 @@ type journal struct {
 	differs map[subject]difference
 	// hasFirstLeader is set while this gateway follows the only leader that it has known.
 	hasFirstLeader bool
-	// doubted is when this gateway last checked for doubts to report.
-	doubted    time.Time
+	// compared is when this gateway last checked for mismatches to report.
+	compared   time.Time
 	queue      []record
 	queueBytes int
 	sent       uint64
@@ -102,13 +102,13 @@ type difference struct {
 	uncertain time.Time
 }
 
-// A claim identifies a leader. If there are two leaders, the one with the higher claim wins.
-type claim struct {
+// An epoch identifies a leader. If there are two leaders, the one with the higher epoch wins.
+type epoch struct {
 	Term uint64 `json:"term"`
 	Boot uint64 `json:"boot"`
 }
 
-func (c claim) compare(other claim) int {
+func (c epoch) compare(other epoch) int {
 	return cmp.Or(cmp.Compare(c.Term, other.Term), cmp.Compare(c.Boot, other.Boot))
 }
 
@@ -134,7 +134,7 @@ func newJournal(self hub.Boot, hooks []*hook, newID func() string, now func() ti
 }
 
 // isLeading is like leads, but the lock is held.
-func (j *journal) isLeading() bool { return j.claim.Boot == uint64(j.self) }
+func (j *journal) isLeading() bool { return j.epoch.Boot == uint64(j.self) }
 
 // leads reports whether this gateway leads.
 func (j *journal) leads() bool {
@@ -321,7 +321,7 @@ func (j *journal) isIdle(h *hook) bool {
 func (j *journal) isAllIn(b *backlog) bool {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	return j.claim == b.claim && b.read >= j.end()
+	return j.epoch == b.epoch && b.read >= j.end()
 }
 
 // delay returns the age of the oldest event that this gateway must deliver to a webhook.

@@ -295,8 +295,7 @@ type batch struct {
 func (j *journal) next(h *hook, most int) batch {
 	b := batch{backlog: j.openBacklog(h)}
 	if b.backlog != nil && j.refill(h, b.backlog) {
-		ready := slices.Collect(b.backlog.in(shared))
-		b.fill(ready, most, func(entry, int) bool { return true })
+		b.fill(b.backlog.added, most, func(entry, int) bool { return true })
 		b.events = j.events(b.backlog, b.entries)
 	}
 	return b

@@ -110,7 +110,7 @@ func TestNewLeaderSkipsNothing(t *testing.T) {
 	second.release()
 	require.Len(t, second.next(all, 3).events, 1)
 	next, _ := second.heartbeat()
-	require.Equal(t, p.Claim, next.Previous, "otherwise followers report their events again")
+	require.Equal(t, p.Epoch, next.Previous, "otherwise followers report their events again")
 }
 
 // A new leader reports what has changed since the old one disappeared: a channel is occupied before
@@ -166,7 +166,7 @@ func TestRepeatedReportsAddNothing(t *testing.T) {
 func TestLateConfirmations(t *testing.T) {
 	now := time.Unix(1_000_000, 0)
 	j := newTestJournal(1, allEvents(), &now)
-	j.receive(push{Claim: claim{2, 2}}, nil)
+	j.receive(push{Epoch: epoch{2, 2}}, nil)
 	publish := func(id int) {
 		j.publish(Event{ID: fmt.Sprint(id), Type: settings.ClientEvent, Message: &Message{Payload: make([]byte, 100<<10)}})
 	}
@@ -253,10 +253,10 @@ func TestEventsAreCopiedFirst(t *testing.T) {
 func TestFollowersForget(t *testing.T) {
 	now, theirs := time.Unix(1_000_000, 0), allEvents()
 	follower := newTestJournal(2, theirs, &now)
-	p := push{Claim: claim{1, 1}, Records: []pushed{{Event: Event{ID: "a", Type: settings.ClientEvent}}}}
+	p := push{Epoch: epoch{1, 1}, Records: []pushed{{Event: Event{ID: "a", Type: settings.ClientEvent}}}}
 	require.EqualValues(t, 1, follower.receive(p, nil).Next)
-	require.EqualValues(t, 1, follower.receive(push{Claim: p.Claim, From: 3}, nil).Next, "it can still catch up")
-	require.EqualValues(t, 4, follower.receive(push{Claim: p.Claim, First: 4, From: 6}, nil).Next)
+	require.EqualValues(t, 1, follower.receive(push{Epoch: p.Epoch, From: 3}, nil).Next, "it can still catch up")
+	require.EqualValues(t, 4, follower.receive(push{Epoch: p.Epoch, First: 4, From: 6}, nil).Next)
 	p.First, p.From, p.Records[0].ID = 5, 5, "b"
 	require.EqualValues(t, 6, follower.receive(p, nil).Next)
 	require.Equal(t, sizeOf(follower.records), follower.bytes)
@@ -279,7 +279,7 @@ func TestRemovedWebhooksAreForgotten(t *testing.T) {
 	now := time.Unix(1_000_000, 0)
 	j, event := newTestJournal(2, allEvents(), &now), Event{Type: settings.ClientEvent}
 	j.receive(push{
-		Claim: claim{1, 1}, Records: []pushed{{Event: event}, {Event: event}}, Resigned: true,
+		Epoch: epoch{1, 1}, Records: []pushed{{Event: event}, {Event: event}}, Resigned: true,
 		Delivered: map[string]uint64{"a": 2, "removed": 0},
 		Aside:     map[string]aside{"removed": {Channels: map[string]uint64{"room": 0}, Others: 2}},
 	}, nil)
@@ -295,10 +295,10 @@ func TestRemovedWebhooksAreForgotten(t *testing.T) {
 
 // A gateway gives its undelivered events to a new leader that has not followed the same one.
 func TestNewLeaderMayLackEvents(t *testing.T) {
-	for _, previous := range []claim{{1, 1}, {1, 5}} {
+	for _, previous := range []epoch{{1, 1}, {1, 5}} {
 		now := time.Unix(1_000_000, 0)
 		j := newTestJournal(2, allEvents(), &now)
-		j.receive(push{Claim: claim{1, 1}, Delivered: map[string]uint64{"a": 1}, Records: []pushed{
+		j.receive(push{Epoch: epoch{1, 1}, Delivered: map[string]uint64{"a": 1}, Records: []pushed{
 			{Event: Event{ID: "a", Type: settings.ClientEvent}},
 			{Event: Event{ID: "b", Type: settings.ClientEvent}},
 			{Event: Event{ID: "c", Type: settings.MemberAdded, Channel: "r", Member: "ann"}},
@@ -306,16 +306,16 @@ func TestNewLeaderMayLackEvents(t *testing.T) {
 		}}, func(s subject, fn func(bool)) { fn(s.member == "ann") })
 		j.observe(subject{"r", "ann"}, false)
 		j.observe(subject{"r", "ben"}, true)
-		j.receive(push{Claim: claim{2, 3}, Previous: previous}, nil)
+		j.receive(push{Epoch: epoch{2, 3}, Previous: previous}, nil)
 		require.Zero(t, j.bytes, "the old leader's events take no room")
 		require.Equal(t, sizeOf(j.queue), j.queueBytes)
-		now = now.Add(doubtAfter + 1)
-		j.receive(push{Claim: claim{2, 3}, Previous: previous}, nil)
+		now = now.Add(mismatchAfter + 1)
+		j.receive(push{Epoch: epoch{2, 3}, Previous: previous}, nil)
 		to, r, found := j.unreported()
 		require.True(t, found)
 		require.EqualValues(t, 3, to)
-		require.ElementsMatch(t, []doubt{{"r", "ann", false}, {"r", "ben", true}}, r.Doubts)
-		if previous == (claim{1, 1}) {
+		require.ElementsMatch(t, []mismatch{{"r", "ann", false}, {"r", "ben", true}}, r.Mismatches)
+		if previous == (epoch{1, 1}) {
 			require.Empty(t, r.Messages)
 		} else {
 			require.Len(t, r.Messages, 1)
@@ -360,25 +360,25 @@ func TestElection(t *testing.T) {
 		state state
 		want  bool
 	}{
-		"fewer events":     {3, state{Claim: claim{2, 1}, Next: 1}, true},
-		"more events":      {1, state{Claim: claim{2, 1}, Next: 3}, false},
-		"same, lower ID":   {1, state{Claim: claim{2, 1}, Next: 2}, true},
-		"same, higher ID":  {3, state{Claim: claim{2, 1}, Next: 2}, false},
-		"newer leader":     {1, state{Claim: claim{3, 1}, Next: 0}, false},
-		"older leader":     {3, state{Claim: claim{1, 5}, Next: 9}, true},
-		"it has a leader":  {1, state{Claim: claim{1, 5}, Led: true}, false},
+		"fewer events":     {3, state{Epoch: epoch{2, 1}, Next: 1}, true},
+		"more events":      {1, state{Epoch: epoch{2, 1}, Next: 3}, false},
+		"same, lower ID":   {1, state{Epoch: epoch{2, 1}, Next: 2}, true},
+		"same, higher ID":  {3, state{Epoch: epoch{2, 1}, Next: 2}, false},
+		"newer leader":     {1, state{Epoch: epoch{3, 1}, Next: 0}, false},
+		"older leader":     {3, state{Epoch: epoch{1, 5}, Next: 9}, true},
+		"it has a leader":  {1, state{Epoch: epoch{1, 5}, Led: true}, false},
 		"it knows nothing": {3, state{}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			now := time.Unix(1_000_000, 0)
 			j := newTestJournal(2, allEvents(), &now)
-			j.receive(push{Claim: claim{2, 1}, Records: make([]pushed, 2)}, func(subject, func(bool)) {})
+			j.receive(push{Epoch: epoch{2, 1}, Records: make([]pushed, 2)}, func(subject, func(bool)) {})
 			now = now.Add(silence - 1)
 			require.False(t, j.elect(nil), "the leader may still live")
 			now = now.Add(1)
 			require.Equal(t, tt.want, j.elect(map[hub.Boot]state{tt.other: tt.state}))
 			require.Equal(t, tt.want, j.leads())
-			require.Equal(t, tt.want, j.state().Claim == claim{Term: 3, Boot: 2})
+			require.Equal(t, tt.want, j.state().Epoch == epoch{Term: 3, Boot: 2})
 		})
 	}
 }
@@ -394,7 +394,7 @@ func TestLateResponsesConfirmNothing(t *testing.T) {
 	j.release()
 	j.confirm(all, j.next(all, 1))
 	late := j.next(all, 1)
-	j.receive(push{Claim: claim{2, 2}}, nil)
+	j.receive(push{Epoch: epoch{2, 2}}, nil)
 	now = now.Add(silence)
 	require.True(t, j.elect(nil))
 	j.publish(Event{ID: "d", Type: settings.ClientEvent})
@@ -406,40 +406,40 @@ func TestLateResponsesConfirmNothing(t *testing.T) {
 }
 
 // A follower corrects the leader's reports after a while, if the leader now sees the same.
-func TestDoubts(t *testing.T) {
+func TestMismatches(t *testing.T) {
 	now, all := time.Unix(1_000_000, 0), allEvents()
 	leader, follower := newTestJournal(1, all, &now), newTestJournal(2, allEvents(), &now)
 	require.True(t, leader.elect(nil))
 	old := subject{"r", "old"}
 	follower.observe(old, true)                        // before it knows a leader, which has reported this
-	follower.receive(push{Claim: claim{Term: 1}}, nil) // a rival, whose events may need a correction
+	follower.receive(push{Epoch: epoch{Term: 1}}, nil) // a rival, whose events may need a correction
 	beat := func() {
 		p, _ := leader.heartbeat()
 		follower.receive(p, func(_ subject, fn func(bool)) { fn(true) })
 	}
 	beat()
 	follower.observe(subject{"r", "ann"}, true)
-	for range doubtAfter / time.Second {
+	for range mismatchAfter / time.Second {
 		now = now.Add(time.Second)
 		_, _, found := follower.unreported()
 		require.False(t, found, "the leader may be slow")
 		beat()
 	}
-	want := []doubt{{Channel: "r", Member: "ann", Present: true}}
+	want := []mismatch{{Channel: "r", Member: "ann", Present: true}}
 	for _, sees := range []bool{false, true} {
-		now = now.Add(doubtAfter + 1)
+		now = now.Add(mismatchAfter + 1)
 		beat()
 		_, r, found := follower.unreported()
 		require.True(t, found)
-		require.Equal(t, want, r.Doubts)
-		now = now.Add(doubtAfter / 2)
+		require.Equal(t, want, r.Mismatches)
+		now = now.Add(mismatchAfter / 2)
 		beat()
 		_, _, found = follower.unreported()
 		require.False(t, found, "the leader has time to answer")
 		leader.take(r, func(_ subject, fn func(bool)) { fn(sees) })
 		require.Equal(t, sees, len(leader.records) == 1)
 	}
-	follower.receive(push{Claim: leader.claim, Records: []pushed{{Event: leader.records[0].Event}}},
+	follower.receive(push{Epoch: leader.epoch, Records: []pushed{{Event: leader.records[0].Event}}},
 		func(_ subject, fn func(bool)) { fn(true) })
 	require.Empty(t, follower.differs)
 }
@@ -449,9 +449,9 @@ func TestOutdatedEventsAreCorrected(t *testing.T) {
 	now := time.Unix(1_000_000, 0)
 	j := newTestJournal(2, allEvents(), &now)
 	joined := pushed{Event: Event{Type: settings.MemberAdded, Channel: "r", Member: "ann"}}
-	j.receive(push{Claim: claim{1, 1}, Records: []pushed{joined}}, func(_ subject, fn func(bool)) { fn(false) })
-	require.Empty(t, j.doubts(now.Add(doubtAfter)), "the leader may be slow")
-	require.Equal(t, []doubt{{"r", "ann", false}}, j.doubts(now.Add(doubtAfter+1)))
+	j.receive(push{Epoch: epoch{1, 1}, Records: []pushed{joined}}, func(_ subject, fn func(bool)) { fn(false) })
+	require.Empty(t, j.mismatches(now.Add(mismatchAfter)), "the leader may be slow")
+	require.Equal(t, []mismatch{{"r", "ann", false}}, j.mismatches(now.Add(mismatchAfter+1)))
 }
 
 // An event is retried for five minutes in total, whichever gateways it passes through.
@@ -485,7 +485,7 @@ func TestUncertainReportsAreRepeated(t *testing.T) {
 		require.True(t, j.elect(nil))
 		ann := subject{"r", "ann"}
 		j.observe(ann, true)
-		j.receive(push{Claim: claim{2, 2}}, nil)
+		j.receive(push{Epoch: epoch{2, 2}}, nil)
 		for i := range changes {
 			j.observe(ann, i%2 == 1)
 		}
@@ -502,7 +502,7 @@ func TestUncertainReportsAreConfirmed(t *testing.T) {
 	j := newTestJournal(1, allEvents(), &now)
 	require.True(t, j.elect(nil))
 	j.observe(ann, true)
-	p := push{Claim: claim{2, 2}}
+	p := push{Epoch: epoch{2, 2}}
 	for age, want := range []int{0, 1} {
 		p.Records = []pushed{{
 			Event: Event{Type: settings.MemberAdded, Channel: "r", Member: "ann"}, AgeMs: int64(1000 * (1 - age)),
@@ -513,22 +513,22 @@ func TestUncertainReportsAreConfirmed(t *testing.T) {
 	}
 }
 
-func TestDoubtsAreSentInPieces(t *testing.T) {
+func TestMismatchesAreSentInPieces(t *testing.T) {
 	now := time.Unix(1_000_000, 0)
 	j := newTestJournal(1, allEvents(), &now)
-	p := push{Claim: claim{2, 2}}
+	p := push{Epoch: epoch{2, 2}}
 	j.receive(p, nil)
-	for i := range maxDoubts + 1 {
+	for i := range maxMismatches + 1 {
 		j.observe(subject{"r", fmt.Sprint(i)}, true)
 	}
-	now = now.Add(doubtAfter + 1)
-	for _, want := range []int{maxDoubts, 1} {
+	now = now.Add(mismatchAfter + 1)
+	for _, want := range []int{maxMismatches, 1} {
 		j.receive(p, nil)
 		_, r, _ := j.unreported()
-		require.Len(t, r.Doubts, want)
+		require.Len(t, r.Mismatches, want)
 		_, _, found := j.unreported()
 		require.False(t, found, "the others have to wait")
-		now = now.Add(doubtAfter / 2)
+		now = now.Add(mismatchAfter / 2)
 	}
 }
 
@@ -564,11 +564,11 @@ func TestUnwantedSubjectsOfOtherGateways(t *testing.T) {
 	joins := &hook{key: "a", wants: only(settings.MemberAdded, "r")}
 	j := newTestJournal(1, joins, &now)
 	absent := func(_ subject, fn func(bool)) { fn(false) }
-	j.receive(push{Claim: claim{1, 2}, Resigned: true, Records: []pushed{
+	j.receive(push{Epoch: epoch{1, 2}, Resigned: true, Records: []pushed{
 		{Event: Event{Type: settings.ChannelOccupied, Channel: "r"}},
 	}}, absent)
 	require.True(t, j.elect(nil))
-	j.take(report{Doubts: []doubt{{Channel: "r"}}}, absent)
+	j.take(report{Mismatches: []mismatch{{Channel: "r"}}}, absent)
 	require.Len(t, j.records, 1)
 	require.True(t, j.observe(subject{"r", "ann"}, true))
 }

@@ -11,16 +11,16 @@ import (
 
 // A leader follows a newer one as soon as it hears of it, and ignores older ones from then on.
 func TestNewestLeaderWins(t *testing.T) {
-	for newer, older := range map[claim]claim{{2, 2}: {1, 3}, {1, 3}: {1, 2}} {
+	for newer, older := range map[epoch]epoch{{2, 2}: {1, 3}, {1, 3}: {1, 2}} {
 		now := time.Unix(1_000_000, 0)
 		j := newTestJournal(1, allEvents(), &now)
 		require.True(t, j.elect(nil))
 		j.publish(Event{Type: settings.ClientEvent})
 		p, _ := j.heartbeat()
-		require.False(t, j.replied(2, p, state{Claim: newer}))
+		require.False(t, j.replied(2, p, state{Epoch: newer}))
 		require.False(t, j.leads())
 		require.Len(t, j.queue, 1, "the new leader may lack the event")
-		require.Equal(t, state{Claim: newer, Led: true}, j.receive(push{Claim: older}, nil))
+		require.Equal(t, state{Epoch: newer, Led: true}, j.receive(push{Epoch: older}, nil))
 	}
 }
 
@@ -30,10 +30,10 @@ func TestFollowersOnlyFollow(t *testing.T) {
 	j := newTestJournal(1, all, &now)
 	require.True(t, j.elect(nil))
 	j.replied(2, push{}, state{})
-	j.receive(push{Claim: claim{2, 2}, Records: []pushed{{Event: Event{Type: settings.ClientEvent}}}}, nil)
+	j.receive(push{Epoch: epoch{2, 2}, Records: []pushed{{Event: Event{Type: settings.ClientEvent}}}}, nil)
 	require.False(t, j.replied(3, push{}, state{}))
 	require.Empty(t, j.pushes())
-	j.take(report{Doubts: []doubt{{Channel: "r"}}}, func(_ subject, fn func(bool)) { fn(false) })
+	j.take(report{Mismatches: []mismatch{{Channel: "r"}}}, func(_ subject, fn func(bool)) { fn(false) })
 	require.EqualValues(t, 1, j.state().Next)
 	require.False(t, j.release())
 	require.Zero(t, j.next(all, 1))
@@ -53,7 +53,7 @@ func TestPositionsEndWithTheirLeader(t *testing.T) {
 	j.confirm(all, j.next(all, 3))
 
 	missed := pushed{Event: Event{Type: settings.ClientEvent}}
-	j.receive(push{Claim: claim{2, 2}, Records: []pushed{missed, missed}}, nil)
+	j.receive(push{Epoch: epoch{2, 2}, Records: []pushed{missed, missed}}, nil)
 	now = now.Add(silence)
 	require.True(t, j.elect(nil))
 	p, _ := j.heartbeat()

@@ -15,9 +15,14 @@ func (w *Webhooks) scrape(out meter.Scrape) {
 	delay := out.Gauges("starling_webhook_delay_seconds",
 		"Age of the oldest event that this gateway still has to deliver to a webhook.", "webhook")
 	for _, s := range w.senders {
-		events(float64(s.delivered.Load()), s.target.Name, "delivered")
+		delivered, failed := s.delivered.Load(), s.failed.Load()
+		if n := w.notices; n != nil && n.hook == s.hook {
+			delivered += n.endpoint.delivered.Load()
+			failed += n.endpoint.failed.Load()
+		}
+		events(float64(delivered), s.target.Name, "delivered")
 		events(float64(s.dropped.Load()), s.target.Name, "dropped")
-		failures(float64(s.failed.Load()), s.target.Name)
+		failures(float64(failed), s.target.Name)
 		delay(s.journal.delay(s.hook).Round(time.Millisecond).Seconds(), s.target.Name)
 	}
 }

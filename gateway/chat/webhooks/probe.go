@@ -19,10 +19,10 @@ func (w *Webhooks) Probe(ctx context.Context, target int) error {
 	return err
 }
 
-func (s *sender) probe(ctx context.Context) error {
+func (e *endpoint) probe(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	return s.post(ctx, s.opts.NextID(), []Event{})
+	return e.post(ctx, e.opts.NextID(), []Event{})
 }
 
 // ProbeError returns the error for an endpoint that has refused an empty request with a status.

@@ -12,9 +12,9 @@ import (
 
 // A push carries events and the leader's state to another gateway.
 type push struct {
-	Claim claim `json:"claim"`
+	Epoch epoch `json:"claim"`
 	// Previous identifies the leader that the sender replaced.
-	Previous claim `json:"previous"`
+	Previous epoch `json:"previous"`
 	// First is the position of the oldest event in the leader's journal. From is the position of the
 	// first event in Records.
 	First     uint64            `json:"first"`
@@ -58,12 +58,12 @@ func (p *pushed) record(now time.Time) record {
 
 // A state is what a gateway tells the others about its journal.
 type state struct {
-	Claim claim  `json:"claim"`
+	Epoch epoch  `json:"claim"`
 	Next  uint64 `json:"next"`
-	// Led is set if the gateway has recently heard from the leader with this claim, or is that leader.
+	// Led is set if the gateway has recently heard from the leader with this epoch, or is that leader.
 	Led bool `json:"led"`
-	// Agreed has those doubts of a [report] with OnlyAsks that match what the leader sees.
-	Agreed []doubt `json:"agreed,omitempty"`
+	// Agreed has those mismatches of a [report] with OnlyAsks that match what the leader sees.
+	Agreed []mismatch `json:"agreed,omitempty"`
 }
 
 // state returns the state of this gateway.
@@ -75,7 +75,7 @@ func (j *journal) state() state {
 
 func (j *journal) stateLocked() state {
 	return state{
-		Claim: j.claim, Next: j.end(), Led: j.isLeading() || !j.heard.IsZero() && j.now().Sub(j.heard) < silence,
+		Epoch: j.epoch, Next: j.end(), Led: j.isLeading() || !j.heard.IsZero() && j.now().Sub(j.heard) < silence,
 	}
 }
 
@@ -89,7 +89,7 @@ func (j *journal) heartbeat() (push, bool) {
 
 func (j *journal) emptyPush() push {
 	return push{
-		Claim: j.claim, Previous: j.previous, First: j.first, From: j.end(), Delivered: maps.Clone(j.delivered),
+		Epoch: j.epoch, Previous: j.previous, First: j.first, From: j.end(), Delivered: maps.Clone(j.delivered),
 		Aside: cloneAside(j.aside, math.MaxUint64), deliveries: j.deliveries,
 	}
 }
@@ -125,8 +125,8 @@ func (j *journal) replied(from hub.Boot, p push, s state) (behind bool) {
 	if !j.isLeading() {
 		return false
 	}
-	if s.Claim.compare(j.claim) > 0 {
-		j.follow(s.Claim, claim{})
+	if s.Epoch.compare(j.epoch) > 0 {
+		j.follow(s.Epoch, epoch{})
 		return false
 	}
 	j.followers[from] = follower{s.Next, p.deliveries}
@@ -165,26 +165,26 @@ func (j *journal) release() bool {
 }
 
 // follow accepts another leader. previous identifies the leader that it replaced. The lock is held.
-func (j *journal) follow(c, previous claim) {
+func (j *journal) follow(c, previous epoch) {
 	wasLeading := j.isLeading()
-	if wasLeading || j.claim.Term == 0 {
+	if wasLeading || j.epoch.Term == 0 {
 		// Everything that this gateway sees has been reported, either by itself or by the leader.
 		j.differs = make(map[subject]difference)
 	}
-	if wasLeading || j.claim != previous {
-		j.reclaim()
+	if wasLeading || j.epoch != previous {
+		j.requeue()
 	}
-	j.hasFirstLeader = j.claim.Term == 0
-	j.claim, j.heard = c, j.now()
+	j.hasFirstLeader = j.epoch.Term == 0
+	j.epoch, j.heard = c, j.now()
 	j.records, j.first, j.bytes, j.stored = nil, 0, 0, 0
 	clear(j.followers)
 	clear(j.delivered)
 	clear(j.aside)
 }
 
-// reclaim prepares to report all undelivered events to the new leader, which may not have them.
+// requeue prepares to report all undelivered events to the new leader, which may not have them.
 // This happens after a partition in which each side had its own leader. The lock is held.
-func (j *journal) reclaim() {
+func (j *journal) requeue() {
 	last := make(map[subject]bool)
 	for i := range j.records {
 		r := &j.records[i]
@@ -234,11 +234,11 @@ func (j *journal) receive(p push, look look) state {
 func (j *journal) accept(p push) []record {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	if p.Claim.compare(j.claim) < 0 {
+	if p.Epoch.compare(j.epoch) < 0 {
 		return nil
 	}
-	if p.Claim != j.claim {
-		j.follow(p.Claim, p.Previous)
+	if p.Epoch != j.epoch {
+		j.follow(p.Epoch, p.Previous)
 	}
 	j.heard = j.now()
 	if p.Resigned {
@@ -272,19 +272,19 @@ func (j *journal) elect(others map[hub.Boot]state) (elected bool) {
 		return false
 	}
 	for boot, s := range others {
-		if s.Led || cmp.Or(cmp.Compare(s.Claim.Term, own.Claim.Term), cmp.Compare(s.Next, own.Next),
+		if s.Led || cmp.Or(cmp.Compare(s.Epoch.Term, own.Epoch.Term), cmp.Compare(s.Next, own.Next),
 			cmp.Compare(boot, j.self)) > 0 {
 			return false
 		}
 	}
-	j.lead(own.Claim.Term + 1)
+	j.lead(own.Epoch.Term + 1)
 	return true
 }
 
 // lead makes this gateway the leader and reports the changes that the previous leader did not. The
 // lock is held.
 func (j *journal) lead(term uint64) {
-	j.claim, j.previous = claim{term, uint64(j.self)}, j.claim
+	j.epoch, j.previous = epoch{term, uint64(j.self)}, j.epoch
 	clear(j.followers)
 	clear(j.taken)
 	for key, position := range j.delivered {

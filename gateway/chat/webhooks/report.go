@@ -7,21 +7,21 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-// A report carries messages and doubts from a follower to the leader.
+// A report carries messages and mismatches from a follower to the leader.
 type report struct {
 	From uint64 `json:"from"`
 	// Messages are the first messages in the follower's queue. Sent counts the messages before them.
-	Messages []pushed `json:"messages,omitempty"`
-	Sent     uint64   `json:"sent"`
-	Doubts   []doubt  `json:"doubts,omitempty"`
-	// OnlyAsks is set if the follower has known no other leader, and so no other events. Its doubts
+	Messages   []pushed   `json:"messages,omitempty"`
+	Sent       uint64     `json:"sent"`
+	Mismatches []mismatch `json:"doubts,omitempty"`
+	// OnlyAsks is set if the follower has known no other leader, and so no other events. Its mismatches
 	// need no correction: it has guessed wrong what was reported before it started.
 	OnlyAsks bool `json:"onlyAsks,omitempty"`
 }
 
-// A doubt is a subject's state that a follower has seen for a while, although the last event said
+// A mismatch is a subject's state that a follower has seen for a while, although the last event said
 // the opposite. This happens after a partition in which each side had its own leader.
-type doubt struct {
+type mismatch struct {
 	Channel string `json:"channel"`
 	Member  string `json:"member,omitempty"`
 	Present bool   `json:"present"`
@@ -41,21 +41,21 @@ func (j *journal) unreported() (leader hub.Boot, r report, found bool) {
 		r.Messages = append(r.Messages, m.push(now))
 		bytes += m.size()
 	}
-	if now.Sub(j.doubted) > doubtAfter/3 {
-		j.doubted, r.Doubts = now, j.doubts(now)
+	if now.Sub(j.compared) > mismatchAfter/3 {
+		j.compared, r.Mismatches = now, j.mismatches(now)
 	}
-	return hub.Boot(j.claim.Boot), r, len(r.Messages)+len(r.Doubts) > 0
+	return hub.Boot(j.epoch.Boot), r, len(r.Messages)+len(r.Mismatches) > 0
 }
 
-// doubts returns differences that the leader should have reported by now. The lock is held.
-func (j *journal) doubts(now time.Time) (list []doubt) {
+// mismatches returns differences that the leader should have reported by now. The lock is held.
+func (j *journal) mismatches(now time.Time) (list []mismatch) {
 	for s, d := range j.differs {
-		if now.Sub(d.since) <= doubtAfter {
+		if now.Sub(d.since) <= mismatchAfter {
 			continue
 		}
-		list = append(list, doubt{s.channel, s.member, d.present})
+		list = append(list, mismatch{s.channel, s.member, d.present})
 		j.differs[s] = difference{d.present, now, d.uncertain}
-		if len(list) == maxDoubts {
+		if len(list) == maxMismatches {
 			break
 		}
 	}
@@ -72,8 +72,8 @@ func (j *journal) confirmed(r report) {
 }
 
 // agreed returns the leader's answer to a report that only asks.
-func (r report) agreed(look look) (list []doubt) {
-	for _, d := range r.Doubts {
+func (r report) agreed(look look) (list []mismatch) {
+	for _, d := range r.Mismatches {
 		look(subject{d.Channel, d.Member}, func(present bool) {
 			if r.OnlyAsks && present == d.Present {
 				list = append(list, d)
@@ -83,22 +83,22 @@ func (r report) agreed(look look) (list []doubt) {
 	return list
 }
 
-// dismiss forgets the doubts that the leader has agreed with, unless they have changed since.
-func (j *journal) dismiss(agreed []doubt) {
+// dismiss forgets the mismatches that the leader has agreed with, unless they have changed since.
+func (j *journal) dismiss(agreed []mismatch) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	for _, d := range agreed {
 		s := subject{d.Channel, d.Member}
-		if j.hasFirstLeader && j.differs[s].since.Equal(j.doubted) {
+		if j.hasFirstLeader && j.differs[s].since.Equal(j.compared) {
 			delete(j.differs, s)
 		}
 	}
 }
 
-// take adds a follower's messages, and an event for each doubt that matches what this gateway sees.
+// take adds a follower's messages, and an event for each mismatch that matches what this gateway sees.
 // after is the position after the messages. leading is false if this gateway does not lead.
 func (j *journal) take(r report, look look) (after uint64, leading bool) {
-	for _, d := range r.Doubts {
+	for _, d := range r.Mismatches {
 		s := subject{d.Channel, d.Member}
 		look(s, func(present bool) {
 			j.mu.Lock()

@@ -1,115 +1,55 @@
 package webhooks
 
 import (
-	"bytes"
+	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/base64"
-	"errors"
-	"fmt"
-	"io"
-	"log/slog"
-	"net/http"
-	"net/url"
-	"strconv"
+	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
-	"github.com/starling-realtime/starling/api/settings"
-	"github.com/starling-realtime/starling/gateway/base/failure"
-	"github.com/starling-realtime/starling/gateway/base/overview"
+	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 )
 
 const (
-	// maxBatch and maxBatchBytes limit the events in one request.
-	maxBatch      = 500
-	maxBatchBytes = 256 << 10
-	// requestTimeout is how long an endpoint may take to respond.
-	requestTimeout = 10 * time.Second
-	// firstRetry is the pause after the first failure. It doubles with each further one, up to
-	// lastRetry.
-	firstRetry = 500 * time.Millisecond
-	lastRetry  = 30 * time.Second
-	// longestPause is the longest pause that an endpoint can ask for. One that is gone gets the same.
-	longestPause = time.Hour
-	// shortPause follows a failure for which an event is to blame.
-	shortPause = 50 * time.Millisecond
+	// overdueAfter is how long a request delays the next one, which then has up to smallBatch events.
+	overdueAfter, smallBatch = 250 * time.Millisecond, 32
+	// eventParts is into how many requests a failed one is split. Two rounds find one event in 500.
+	eventParts = 25
 )
 
-// A Target is an endpoint and the events that it receives.
-type Target struct {
-	URL string
-	// Name identifies the webhook in metrics and logs. It must not contain secrets.
-	Name string
-	// Key identifies the webhook on all gateways.
-	Key string
-	// Wants reports whether the webhook gets a kind of event in a channel. It must be fast.
-	Wants  func(event settings.WebhookEvent, channel string) bool
-	Format Format
-	// Private permits addresses that are not public.
-	Private bool
-	// Notices is set for the one webhook that gets [Notices].
-	Notices bool
-}
-
-// A sender delivers events to one endpoint. A channel is in one request at a time, so that its
-// events stay in order.
+// A sender delivers the journal's events to one endpoint. It schedules channels instead of events.
+// Each is either queued, in one request, or waiting for its backoff, so its events stay in order.
 type sender struct {
 	*hook
-	target *Target
-	opts   *Options
-	client *http.Client
-	// delivered and failed count events and requests.
-	delivered, failed atomic.Uint64
-	journal           *journal
+	*endpoint
+	journal *journal
 	// onDelivered is called after each successful request.
 	onDelivered func()
 	wake        chan struct{}
 
-	failing failure.Tracker
-
 	mu sync.Mutex
-	// schedule is nil unless this gateway leads.
-	schedule *schedule
-	// notBefore ends a pause that the endpoint asked for. pauses counts them since the last success.
-	notBefore time.Time
-	pauses    int
+	// backlog is nil unless this gateway leads. queue has its channels.
+	backlog *backlog
+	queue   *throttle[*channel]
+	// open counts the requests.
+	open int
+}
+
+// A request has the first events of some channels, in the order of the journal.
+type request struct {
+	batch   *fair.Batch[*channel]
+	entries []entry
+	// events lacks the entries whose messages were deleted.
+	events []Event
+	begin  time.Time
+	// isLastAttempt is set if a refusal drops its event. canary has at most one event: see refusals.go.
+	isLastAttempt bool
+	canary        []Event
 }
 
 func newSender(opts *Options, t *Target) *sender {
-	s := &sender{
-		hook:   &hook{key: t.Key, wants: t.Wants},
-		target: t, opts: opts, client: NewClient(t.Private, firstNotices, opts.Roots),
-		wake: make(chan struct{}, 1),
-	}
-	s.client.Timeout = 0 // each request has its own: see restartTimeouts
-	s.failing.Messages = failure.Messages{
-		Logger: opts.Logger, Level: slog.LevelWarn, Failed: "webhook failed", Recovered: "webhook works again",
-	}
-	return s
-}
-
-// failure returns the zero value if the latest request succeeded.
-func (s *sender) failure() overview.Webhook {
-	since, err := s.failing.Get()
-	if err == nil {
-		return overview.Webhook{}
-	}
-	return overview.Webhook{Name: s.target.Name, Since: since, Error: err.Error()}
-}
-
-// isSettled reports whether a stopping gateway has delivered what the endpoint is likely to accept.
-func (s *sender) isSettled() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	since, err := s.failing.Get()
-	q := s.schedule
-	if err == nil || q == nil {
-		return s.journal.isIdle(s.hook)
-	}
-	return !q.accepted.After(since) || s.journal.isAllIn(q.backlog) && q.failingChannels() == len(q.channels)
+	return &sender{hook: &hook{key: t.Key, wants: t.Wants}, endpoint: newEndpoint(opts, t), wake: make(chan struct{}, 1)}
 }
 
 // run delivers events while this gateway leads, until ctx is done.
@@ -122,285 +62,198 @@ func (s *sender) run(ctx context.Context) {
 		for _, r := range requests {
 			sending.Go(func() { s.deliver(ctx, r) })
 		}
-		var due <-chan time.Time
-		if !next.IsZero() {
-			due = time.After(time.Until(next))
-		}
 		select {
-		case <-due:
+		case <-next:
 		case <-s.wake:
 		case <-ctx.Done():
 		}
 	}
 }
 
-// plan returns the requests to start now, and the time to plan again, if any.
-func (s *sender) plan() (requests []*request, next time.Time) {
+// plan returns the requests to start now, and a timer for the next plan, if one is needed.
+func (s *sender) plan() (requests []*request, next <-chan time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for s.schedule == nil || !s.journal.refill(s.hook, s.schedule.backlog) {
-		if s.schedule != nil && len(s.schedule.running) > 0 { // new requests could overtake them
-			return nil, next
-		}
-		s.schedule = nil
-		b := s.journal.openBacklog(s.hook)
-		if b == nil {
-			return nil, next
-		}
-		s.schedule = newSchedule(b, s.backoff)
+	if !s.refill() {
+		return nil, nil
 	}
 	now := time.Now()
-	if now.Before(s.notBefore) {
-		return nil, s.notBefore
+	for b := s.queue.begin(now); b != nil; b = s.queue.begin(now) {
+		requests = append(requests, s.newRequest(b, now))
+		s.open++
 	}
-	requests = s.schedule.start(now)
-	for _, r := range requests {
-		r.events = s.journal.events(s.schedule.backlog, r.entries)
-		r.later = s.journal.events(s.schedule.backlog, r.trial)
-		if len(r.later) < len(r.trial) { // its message was deleted, so try the next one
-			r.trial[0].channel.alsoRefused++
-		}
-	}
-	return requests, s.schedule.nextChange(now)
+	return requests, s.queue.nextOpening(now)
 }
 
-// deliver makes a request, and records its result unless ctx has ended it.
-//
-// If the endpoint keeps refusing an event and gets no others, a trial sends a later event of the
-// channel. That requires an endpoint that accepts an empty request and then still refuses the
-// event. Otherwise, one that is just recovering would get the channel's events out of order.
+// refill queues the channels with new events. It returns false if this gateway may send none.
+func (s *sender) refill() bool {
+	for s.backlog == nil || !s.journal.refill(s.hook, s.backlog) {
+		if s.open > 0 { // new requests could overtake those of an earlier term
+			return false
+		}
+		s.backlog = s.journal.openBacklog(s.hook)
+		if s.backlog == nil {
+			return false
+		}
+		s.queue = newThrottle(fair.SchedulerOptions[*channel]{
+			MaxCost: maxBatchBytes, Parts: eventParts, Slow: overdueAfter, SuspectFor: time.Minute,
+			IsObsolete: func(c *channel) bool { return len(c.waiting) == 0 },
+		}, maxBatch, smallBatch, s.opts.Random)
+		s.queueAdded(fair.Retry) // any of them may have failed for the previous leader
+	}
+	s.queueAdded(fair.Healthy)
+	return true
+}
+
+func (s *sender) queueAdded(l fair.Lane) {
+	for _, c := range s.backlog.added {
+		s.push(turn{Value: c, Lane: l})
+	}
+	s.backlog.added = nil
+}
+
+// A turn is a channel's place in the queue.
+type turn = fair.Item[*channel]
+
+// push queues a channel in the name of its next event's member, if it has an event.
+func (s *sender) push(t turn) {
+	if c := t.Value; len(c.waiting) > 0 {
+		t.Owner, t.Cost = c.waiting[0].member, c.waiting[0].bytes
+		t.Keys = []fair.Key{memberKey(t.Owner), {Kind: "channel", Name: c.name, Share: 1}}
+		s.queue.Push(t)
+	}
+}
+
+func memberKey(member string) fair.Key {
+	return fair.Key{Kind: "member", Name: member, Share: maxShare}
+}
+
+// newRequest takes the next event of each channel in a batch, and further ones if there is room.
+func (s *sender) newRequest(b *fair.Batch[*channel], now time.Time) *request {
+	channels := make([]*channel, len(b.Items))
+	for i, t := range b.Items {
+		channels[i], t.Value.isSending = t.Value, true
+	}
+	r := &request{batch: b, begin: now}
+	r.fill(channels, b.Limit, func(e entry, index int) bool {
+		if b.Lane == fair.Retry {
+			return index == 0
+		}
+		// The scheduler has only seen the first member. A failing one must not get in behind it.
+		return e.member == e.channel.waiting[0].member || !s.queue.IsFailing(memberKey(e.member), now)
+	})
+	b.Size = max(b.Size, len(r.entries))
+	r.events = s.journal.events(s.backlog, r.entries)
+	s.prepareForRefusal(r)
+	return r
+}
+
+// fill adds up to most events. The channels take turns, each until one of its events does not fit.
+func (r *request) fill(channels []*channel, most int, fits func(e entry, index int) bool) {
+	for index, bytes := 0, 0; len(channels) > 0; index++ {
+		remaining := channels[:0]
+		for _, c := range channels {
+			if len(r.entries) == most || index == len(c.waiting) || !fits(c.waiting[index], index) {
+				continue
+			}
+			if e := c.waiting[index]; bytes == 0 || bytes+e.bytes <= maxBatchBytes {
+				r.entries, remaining = append(r.entries, e), append(remaining, c)
+				bytes += e.bytes
+			}
+		}
+		channels = remaining
+	}
+	slices.SortFunc(r.entries, func(a, b entry) int { return cmp.Compare(a.position, b.position) })
+}
+
+// deliver makes a request, and records its result.
 func (s *sender) deliver(ctx context.Context, r *request) {
-	isUp := len(r.later) > 0 && s.probe(ctx) == nil
-	err := s.attempt(ctx, r, r.events)
-	hasTrial := isUp && refuses(err)
-	var trialErr error
-	if hasTrial {
-		trialErr = s.attempt(ctx, r, r.later)
+	var err error
+	if len(r.canary) > 0 {
+		err = s.attemptWithCanary(ctx, r)
+	} else if len(r.events) > 0 {
+		err = s.attempt(ctx, r.events)
 	}
 	defer sleep.Wake(s.wake)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	q, now := s.schedule, time.Now()
-	q.end(r)
+	s.open--
+	for _, t := range r.batch.Items {
+		t.Value.isSending = false
+	}
 	switch {
 	case len(r.events) == 0:
-		s.journal.complete(s.hook, q.backlog, r.entries)
-		s.onDelivered()
-	case err == nil:
-		q.succeeded(r, now)
+		s.queue.cancel(r.batch)
 		s.complete(r)
-	case ctx.Err() != nil:
-	case asksToWait(err):
-		q.tiers[r.tier].shrink()
-	default:
-		isGivenUp := q.failed(r, err, now)
-		if isGivenUp {
-			s.opts.Logger.Warn("webhook refuses an event", "webhook", s.target.Name, "event", r.events[0].ID, "error", err)
-			s.dropped.Add(1)
-			s.complete(r)
-		} else if hasTrial {
-			q.endTrial(r.entries[0].channel, trialErr, now)
-		}
-	}
-}
-
-// attempt sends some events of a request, if there are any, and counts the result.
-func (s *sender) attempt(ctx context.Context, r *request, events []Event) error {
-	if len(events) == 0 {
-		return nil
-	}
-	limited, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	s.mu.Lock()
-	r.timeout = time.AfterFunc(requestTimeout, func() { cancel(context.DeadlineExceeded) })
-	s.mu.Unlock()
-	err := s.send(limited, events)
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	isInTime := r.timeout.Stop()
-	r.timeout = nil
-	if isInTime {
-		s.restartTimeouts(r)
-	}
-	switch {
 	case err == nil:
-		s.delivered.Add(uint64(len(events)))
-		s.pauses = 0
+		s.queue.finish(r.batch, nil, r.begin, time.Now())
+		s.complete(r)
 	case ctx.Err() == nil:
-		s.note(err)
-	}
-	if asksToWait(err) {
-		s.pauses++
-		s.notBefore = time.Now().Add(max(s.backoff(Pause(s.pauses), err), time.Until(s.notBefore)))
-	}
-	return err
-}
-
-// restartTimeouts gives the requests behind an answered one their full time, because the endpoint
-// may handle one after the other. The caller holds mu.
-func (s *sender) restartTimeouts(answered *request) {
-	for _, r := range s.schedule.running {
-		if r.timeout != nil && !r.begin.Before(answered.begin) && !s.schedule.isOvertaken(r) {
-			r.timeout.Reset(requestTimeout)
-		}
+		s.retry(r, err)
 	}
 }
 
-// complete follows a request whose events were delivered or given up. The caller holds mu.
+// complete removes events that were delivered or given up, and queues their channels again.
 func (s *sender) complete(r *request) {
-	s.journal.complete(s.hook, s.schedule.backlog, r.entries)
-	if s.schedule.failingChannels() == 0 {
+	s.journal.complete(s.hook, s.backlog, r.entries)
+	for _, t := range r.batch.Items {
+		c := t.Value
+		c.failures = 0
+		// A channel stays in its lane while the event that has failed a request may still be ahead.
+		if t.Lane != fair.Split || len(c.waiting) == 0 || c.waiting[0].position > c.lastFailed {
+			t, c.refusedSince = turn{Value: c}, time.Time{}
+		}
+		s.push(t)
+	}
+	if s.backlog.failingChannels() == 0 {
 		s.note(nil)
 	}
 	s.onDelivered()
 }
 
-// A pace adapts requests to what an endpoint can take.
-type pace struct {
-	// most limits the events of the next request. failures counts the pauses since the last success.
-	most, failures int
-}
-
-func (p *pace) succeeded() { p.most, p.failures = min(2*p.most, maxBatch), 0 }
-
-// shrink follows a failure. One event may be the cause, or the endpoint may be too slow for a
-// batch.
-func (p *pace) shrink() { p.most = 1 }
-
-func (p *pace) nextPause() time.Duration {
-	p.failures++
-	return Pause(p.failures)
-}
-
-// Pause returns the time to wait after a number of failures in a row, which is at least 1.
-func Pause(failures int) time.Duration {
-	const enough = 10 // doublings to pass lastRetry
-	return min(firstRetry<<min(failures-1, enough), lastRetry)
-}
-
-// backoff returns a random time around a pause, or the longer one that the endpoint has asked for.
-func (s *sender) backoff(pause time.Duration, err error) time.Duration {
-	return max(pause/2+time.Duration(s.opts.Random()*float64(pause)), pauseAfter(err, time.Now()))
-}
-
-// A statusError is a response other than 2xx.
-type statusError struct {
-	status     string
-	code       int
-	retryAfter string // the header
-	body       []byte
-}
-
-func (e *statusError) Error() string { return "endpoint returned " + e.status }
-
-// refuses reports whether an error means that the endpoint will never accept the events. All other
-// errors can be temporary.
-func refuses(err error) bool {
-	e, ok := errors.AsType[*statusError](err)
-	if !ok || e.retryAfter != "" {
-		return false
-	}
-	switch e.code {
-	case http.StatusRequestTimeout, http.StatusTooEarly, http.StatusTooManyRequests, http.StatusGone:
-		return false
-	}
-	return e.code/100 == 4
-}
-
-// blamesEvent reports whether an error can mean that the endpoint works, but not for some event.
-func blamesEvent(err error) bool {
-	e, ok := errors.AsType[*statusError](err)
-	return refuses(err) || ok && e.code == http.StatusInternalServerError && e.retryAfter == ""
-}
-
-func isTooLarge(err error) bool {
-	e, ok := errors.AsType[*statusError](err)
-	return ok && e.code == http.StatusRequestEntityTooLarge
-}
-
-// asksToWait reports whether an error means that the endpoint wants no requests at all for now.
-func asksToWait(err error) bool {
-	e, ok := errors.AsType[*statusError](err)
-	return ok && e.code == http.StatusTooManyRequests || pauseAfter(err, time.Now()) > 0
-}
-
-// pauseAfter returns how long to wait before the next request, or 0 if the endpoint did not say.
-func pauseAfter(err error, now time.Time) time.Duration {
-	e, ok := errors.AsType[*statusError](err)
-	if !ok {
-		return 0
-	}
-	if e.code == http.StatusGone {
-		return longestPause
-	}
-	if seconds, err := strconv.ParseUint(e.retryAfter, 10, 32); err == nil {
-		return min(time.Duration(seconds)*time.Second, longestPause)
-	}
-	if at, err := http.ParseTime(e.retryAfter); err == nil {
-		return min(at.Sub(now), longestPause)
-	}
-	return 0
-}
-
-// send makes one request.
-func (s *sender) send(ctx context.Context, events []Event) error {
-	// The ID depends only on the events, so that endpoints recognize retries by any gateway. It
-	// depends on all of them, because an event can be repeated beside other ones.
-	ids := sha256.New()
-	for i := range events {
-		ids.Write([]byte(events[i].ID + "\n"))
-	}
-	return s.post(ctx, base64.RawURLEncoding.EncodeToString(ids.Sum(nil)[:18]), events)
-}
-
-// post makes a request with an ID.
-func (s *sender) post(ctx context.Context, id string, events []Event) error {
+// retry follows a failed request. The scheduler splits one with several events. A single event gets
+// a backoff, or is dropped if the endpoint keeps refusing it.
+func (s *sender) retry(r *request, err error) {
 	now := time.Now()
-	body, err := s.target.Format.encode(events, now)
-	if err != nil {
-		return fmt.Errorf("encode events: %w", err)
+	for _, e := range r.entries {
+		e.channel.lastFailed = e.position
+		if refusesOneOf(len(r.entries), err) {
+			e.channel.refusedSince = cmp.Or(e.channel.refusedSince, now)
+		}
 	}
-	response, err := s.target.Format.Post(ctx, s.client, s.target.URL, id, now, body)
-	if err != nil {
-		return err
+	isQueued := s.queue.finish(r.batch, err, r.begin, now)
+	if isQueued {
+		return
 	}
-	defer func() { _ = response.Body.Close() }()
-	answer, _ := io.ReadAll(io.LimitReader(response.Body, 64<<10)) // also allows reusing the connection
-	if response.StatusCode/100 != 2 {
-		return &statusError{response.Status, response.StatusCode, response.Header.Get("Retry-After"), answer}
+	if refuses(err) && r.isLastAttempt {
+		s.opts.Logger.Warn("webhook refuses an event", "webhook", s.target.Name, "event", r.events[0].ID, "error", err)
+		s.dropped.Add(1)
+		s.complete(r)
+		return
 	}
-	return nil
+	c, b := r.entries[0].channel, s.backlog
+	c.failures++
+	if refuses(err) {
+		c.refusals++
+	}
+	time.AfterFunc(s.queue.jitter(backoff(c.failures)), func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if s.backlog == b {
+			s.push(turn{Value: c, Lane: fair.Retry})
+			sleep.Wake(s.wake)
+		}
+	})
 }
 
-// Post sends a signed request. Its errors do not contain the URL.
-func (f Format) Post(
-	ctx context.Context, client *http.Client, to, id string, now time.Time, body []byte,
-) (*http.Response, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, to, bytes.NewReader(body))
-	if err != nil {
-		return nil, withoutURL(err)
+// isSettled reports whether a stopping gateway has delivered what the endpoint is likely to accept.
+func (s *sender) isSettled() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	since, err := s.failing.Get()
+	b := s.backlog
+	if err == nil || b == nil {
+		return s.journal.isIdle(s.hook)
 	}
-	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set("User-Agent", "Starling")
-	// This is not sent, but makes the client try again if the server has just closed the connection.
-	request.Header["Idempotency-Key"] = nil
-	f.sign(request.Header, id, now, body)
-	response, err := client.Do(request)
-	return response, withoutURL(err)
-}
-
-// withoutURL removes the URL from an error, because it may contain a token.
-func withoutURL(err error) error {
-	if with, ok := errors.AsType[*url.Error](err); ok {
-		return with.Err
-	}
-	return err
-}
-
-// note records the result of a request.
-func (s *sender) note(err error) {
-	if err != nil {
-		s.failed.Add(1)
-	}
-	s.failing.Note(err, "webhook", s.target.Name)
+	return !s.queue.accepted.After(since) || s.journal.isAllIn(b) && b.failingChannels() == len(b.channels)
 }

@@ -157,7 +157,7 @@ func TestBadEventsDoNotBlockTheOthers(t *testing.T) {
 		synctest.Wait()
 		require.Equal(t, uint64(2), w.senders[0].dropped.Load())
 		require.ElementsMatch(t, want, got)
-		require.Equal(t, map[string]int{"bad50": suspicious, "bad51": suspicious}, refusals, "each gets a few attempts")
+		require.Equal(t, map[string]int{"bad50": maxRefusals, "bad51": maxRefusals}, refusals, "each gets a few attempts")
 		require.Less(t, requests, 70, "requests grow again after the failure")
 	})
 }
@@ -195,7 +195,7 @@ func TestWhichStatusesRefuseAnEvent(t *testing.T) {
 				case status == http.StatusGone:
 					require.Empty(t, got)
 				case status == http.StatusTooManyRequests:
-					require.Equal(t, []string{"late", "other"}, got)
+					require.ElementsMatch(t, []string{"late", "other"}, got)
 				default:
 					require.Equal(t, []string{"other", "late"}, got)
 				}

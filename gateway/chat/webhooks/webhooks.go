@@ -81,7 +81,7 @@ func New(opts Options) *Webhooks {
 		s := newSender(&w.opts, &opts.Targets[i])
 		w.senders, hooks = append(w.senders, s), append(hooks, s.hook)
 		if s.target.Notices {
-			w.notices = &Notices{sender: newSender(&w.opts, s.target), queue: s}
+			w.notices = newNotices(s.hook, newEndpoint(&w.opts, s.target))
 		}
 	}
 	w.journal = newJournal(opts.Boot, hooks, opts.NextID, time.Now)
@@ -145,8 +145,8 @@ func (w *Webhooks) Failing() []overview.Webhook {
 	for _, s := range w.senders {
 		if f := s.failure(); f.Error != "" && leads {
 			list = append(list, f)
-		} else if n := w.notices; n != nil && n.queue == s && n.sender.failure().Error != "" {
-			list = append(list, n.sender.failure())
+		} else if n := w.notices; n != nil && n.hook == s.hook && n.endpoint.failure().Error != "" {
+			list = append(list, n.endpoint.failure())
 		}
 	}
 	return list
@@ -230,7 +230,7 @@ func (w *Webhooks) push(ctx context.Context, to hub.Boot, p push) {
 	}
 }
 
-// report sends this gateway's messages and doubts to the leader.
+// report sends this gateway's messages and mismatches to the leader.
 func (w *Webhooks) report(ctx context.Context) {
 	for ctx.Err() == nil {
 		leader, r, found := w.journal.unreported()

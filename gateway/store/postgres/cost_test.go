@@ -205,10 +205,8 @@ func (s *store) useQueues(t *testing.T, feed *postgres.ChangeFeed, round int) {
 	require.NotEmpty(t, changes.List)
 	require.NoError(t, s.DeleteChanges(ctx, changes, 1))
 
-	_, err = s.WaitingNotices(ctx, []string{"room"})
-	require.NoError(t, err)
-	claim := postgres.Claim{After: []postgres.Membership{{Channel: "room"}}, Each: 3, Now: start, MaxUnread: 9}
-	notices, err := s.ClaimNotices(ctx, claim)
+	recipients := []postgres.Membership{{Channel: "room", Member: "1"}, {Channel: "room", Member: "2"}}
+	notices, err := s.LeaseNotices(ctx, postgres.NoticeLease{Recipients: recipients, Now: start, MaxUnread: 9})
 	require.NoError(t, err)
 	require.NoError(t, s.SettleNotices(ctx, notices[:1], notices[1:]))
 

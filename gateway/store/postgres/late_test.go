@@ -131,38 +131,38 @@ func testLateNotices(t *testing.T, s *store) {
 		require.NoError(t, err)
 	}
 	now := time.Now()
-	claim := func() []*postgres.Notice {
+	lease := func() []*postgres.Notice {
 		now = now.Add(time.Second)
-		claimed, err := s.ClaimNotices(ctx, postgres.Claim{
-			After: []postgres.Membership{{Channel: "room"}}, Each: 1, MaxUnread: 10,
+		leased, err := s.LeaseNotices(ctx, postgres.NoticeLease{
+			Recipients: []postgres.Membership{{Channel: "room", Member: "eve"}}, MaxUnread: 10,
 			Now: now.UnixMilli(), Until: now.Add(time.Hour).UnixMilli(),
 		})
 		require.NoError(t, err)
-		return claimed
+		return leased
 	}
 
 	arrive := s.hang(t, "WITH waiting AS", func(ctx context.Context, db *postgres.DB) error { return db.ForgetNoticed(ctx) })
 	pass(list[0].At)
 	arrive()
-	first := claim()
+	first := lease()
 	require.Len(t, first, 1)
 
 	require.NoError(t, s.SettleNotices(ctx, first, nil))
 	pass(list[1].At)
-	second := claim()
+	second := lease()
 	require.Len(t, second, 1)
 	require.NoError(t, s.SettleNotices(ctx, first, nil)) // an earlier attempt arrives
-	require.Empty(t, claim(), "the second notice is on its way")
+	require.Empty(t, lease(), "the second notice is on its way")
 
 	require.NoError(t, s.SettleNotices(ctx, nil, second))
-	require.Len(t, claim(), 1, "it was put back")
+	require.Len(t, lease(), 1, "it was put back")
 	require.NoError(t, s.SettleNotices(ctx, nil, second)) // an earlier attempt arrives
-	require.Empty(t, claim(), "its repetition is on its way")
+	require.Empty(t, lease(), "its repetition is on its way")
 
 	// An overlapping instance works on the same notice.
 	s.sql("UPDATE $.notices SET due = 'epoch'")
 	s.race(t, "UPDATE starling.notices SET due = now() + interval '1 hour'", func() {
-		assert.Empty(t, claim(), "the other instance has claimed it")
+		assert.Empty(t, lease(), "the other instance has leased it")
 	})
 	s.race(t, "UPDATE starling.notices SET until = until + interval '1 s'", func() {
 		assert.NoError(t, s.SettleNotices(ctx, second, nil))

@@ -119,23 +119,15 @@ func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bo
 	return queued, err
 }
 
-// Waiting says when a channel's next notice is due, in Unix milliseconds. IsRetry is set for those
-// that have had an attempt.
-type Waiting struct {
-	Channel string
-	IsRetry bool
-	Due     int64
-}
-
-// WaitingNotices returns what is waiting in some channels, or in all if channels is nil.
-func (db *DB) WaitingNotices(ctx context.Context, channels []string) (list []Waiting, err error) {
-	const waiting, group = `SELECT channel, attempts > 0, min(due) FROM starling.notices `, ` GROUP BY 1, 2`
-	var w Waiting
-	into := []any{&w.Channel, &w.IsRetry, (*millis)(&w.Due)}
-	s := statement{waiting + group, nil, into, func() { list = append(list, w) }}
-	if channels != nil {
-		s.sql, s.args = waiting+`WHERE channel = ANY ($1::text[])`+group, []any{channels}
-	}
+// WaitingNotices returns up to limit notices without their content. Channels take turns: the first
+// notice of each comes before any second one. Those that have failed before come last.
+func (db *DB) WaitingNotices(ctx context.Context, limit int) (list []Notice, err error) {
+	const waiting = `SELECT channel, member, attempts, due FROM starling.notices
+		ORDER BY attempts > 0, row_number() OVER (PARTITION BY channel ORDER BY due, after, member), due, after, channel
+		LIMIT $1`
+	var n Notice
+	into := []any{&n.Channel, &n.Member, &n.Attempts, (*millis)(&n.Due)}
+	s := statement{waiting, []any{limit}, into, func() { list = append(list, n) }}
 	err = db.rooms.use(ctx, "reading notices", func(c *conn) error { return c.readCommitted(ctx, s) })
 	return list, err
 }
@@ -146,44 +138,37 @@ type Notice struct {
 	// Unread counts the messages. It is 0 if the member has read them since the pass, or has left.
 	Unread int
 	// First and Last are the oldest and the newest unread message. Several notices can point to the
-	// same one. Either is nil if it did not fit into [Claim.Bytes].
+	// same one. Either is nil if it did not fit into [NoticeLease.Bytes].
 	First, Last *message.Message
 	// Attempts counts the failures. Due is when the next attempt is, in Unix milliseconds.
 	Attempts int
 	Due      int64
 
-	until, claimedUntil millis
-	firstMID, lastMID   string
+	until, leasedUntil millis
+	firstMID, lastMID  string
 }
 
-// A Claim selects notices to send, with the same limit for each channel.
-type Claim struct {
-	// After has the channels, each with the member after whom to begin.
-	After []Membership
-	// Each is the limit per channel.
-	Each int
-	// IsRetry selects the notices that have failed before, instead of the new ones.
-	IsRetry bool
-	// Now is the latest due time to select. Until is when the claim expires, and other claims can
+// A NoticeLease selects notices to send.
+type NoticeLease struct {
+	Recipients []Membership
+	// Now is the latest due time to select. Until is when the lease expires, and other leases can
 	// take the notices again. Both are Unix milliseconds.
 	Now, Until int64
 	// MaxUnread is where counts stop. Bytes is roughly the limit for the messages.
 	MaxUnread, Bytes int
 }
 
-// ClaimNotices returns notices for sending. Pass them to [DB.SettleNotices] afterwards.
-func (db *DB) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice, err error) {
-	// The UPDATE checks due again: PostgreSQL 16.4 does not recheck ctid after waiting for a lock.
-	const take = `WITH claimed AS (
-			UPDATE starling.notices SET due = $6 WHERE due <= $5 AND ctid = ANY (ARRAY(
+// LeaseNotices returns notices for sending. Pass them to [DB.SettleNotices] afterwards.
+func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Notice, err error) {
+	// The UPDATE itself checks due: PostgreSQL 16.4 does not recheck ctid after waiting for a lock.
+	const take = `WITH leased AS (
+			UPDATE starling.notices SET due = $4 WHERE due <= $3 AND ctid = ANY (ARRAY(
 				SELECT n.ctid FROM unnest($1::text[], $2::text[]) c (channel, member), LATERAL (
-					SELECT ctid FROM starling.notices n
-					WHERE n.channel = ANY (ARRAY[c.channel]) AND n.member > c.member AND (attempts > 0) = $4 AND due <= $5
-					ORDER BY n.channel, n.member LIMIT $3
+					SELECT ctid FROM starling.notices n WHERE n.channel = c.channel AND n.member = c.member LIMIT 1
 				) n
 			)) RETURNING *
 		) SELECT p.channel, p.member, p.until, p.attempts, coalesce(u.unread, 0), coalesce(u.first, ''), coalesce(u.last, '')
-		FROM claimed p LEFT JOIN LATERAL (
+		FROM leased p LEFT JOIN LATERAL (
 			SELECT u.*, m.mid AS last FROM (
 				SELECT * FROM starling.memberships s WHERE s.channel = p.channel AND s.member = p.member LIMIT 1
 			) s CROSS JOIN LATERAL (` + missedInPeriod + `) m LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, LATERAL (
@@ -195,14 +180,14 @@ func (db *DB) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice, er
 							AND ((x.at, x.boot, x.number) <= (m.at, m.boot, m.number)) IS true
 							AND x.about IS NULL AND x.payload IS NOT NULL
 						ORDER BY x.channel, x.at, x.boot, x.number - 0 LIMIT ` + countScan + `
-					) x WHERE sender IS DISTINCT FROM p.member LIMIT $7
+					) x WHERE sender IS DISTINCT FROM p.member LIMIT $5
 				) x
 			) u
 		) u ON true ORDER BY p.channel, p.member`
-	channels, members := columnsOf(claim.After)
-	args := []any{channels, members, claim.Each, claim.IsRetry, millis(claim.Now), millis(claim.Until), claim.MaxUnread}
+	channels, members := columnsOf(lease.Recipients)
+	args := []any{channels, members, millis(lease.Now), millis(lease.Until), lease.MaxUnread}
 	err = db.rooms.use(ctx, "reading notices", func(c *conn) error {
-		n := Notice{claimedUntil: millis(claim.Until)}
+		n := Notice{leasedUntil: millis(lease.Until)}
 		into := []any{&n.Channel, &n.Member, &n.until, &n.Attempts, &n.Unread, &n.firstMID, &n.lastMID}
 		err := c.readCommitted(ctx, statement{take, args, into, func() {
 			if n.lastMID != "" && n.Unread == 0 { // the member has sent all that were looked at
@@ -213,7 +198,7 @@ func (db *DB) ClaimNotices(ctx context.Context, claim Claim) (list []*Notice, er
 		if err != nil {
 			return err
 		}
-		return c.addMessages(ctx, list, claim.Bytes)
+		return c.addMessages(ctx, list, lease.Bytes)
 	})
 	return list, err
 }
@@ -249,7 +234,7 @@ func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error
 
 // SettleNotices deletes the notices that are done, and saves the attempts and due times of the
 // others. If a pass has extended one that is done, its new messages remain. A call that arrives
-// late skips notices about later messages. It does not reschedule a notice whose claim has changed.
+// late skips notices about later messages. It does not reschedule a notice whose lease has changed.
 func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 	// The lock has its own statement, so that the next one sees what another gateway's pass has added.
 	// It takes the rows in the same order as a pass, to avoid a deadlock.
@@ -259,18 +244,18 @@ func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 	const settle = `WITH given AS (
 			SELECT g.*, n.ctid AS place, n.until > g.until AS extended
 			FROM unnest($1::text[], $2::text[], $3::timestamptz[], $4::timestamptz[], $5::int[], $7::timestamptz[])
-				WITH ORDINALITY g (channel, member, until, due, attempts, claimed_until, i),
+				WITH ORDINALITY g (channel, member, until, due, attempts, leased_until, i),
 				LATERAL (SELECT ctid, * FROM starling.notices n WHERE n.channel = g.channel AND n.member = g.member LIMIT 1) n
-			WHERE n.after < g.until AND (i <= $6 OR n.due = g.claimed_until)
+			WHERE n.after < g.until AND (i <= $6 OR n.due = g.leased_until)
 		), gone AS (
 			DELETE FROM starling.notices WHERE ctid = ANY (ARRAY(SELECT place FROM given WHERE i <= $6 AND NOT extended))
 		) UPDATE starling.notices n SET due = g.due, attempts = CASE WHEN i > $6 THEN g.attempts ELSE 0 END,
 			after = CASE WHEN i > $6 THEN n.after ELSE g.until END
 		FROM given g WHERE n.ctid = g.place AND (i > $6 OR extended)`
 	var (
-		channels, members        []string
-		until, due, claimedUntil []millis
-		attempts                 []int
+		channels, members       []string
+		until, due, leasedUntil []millis
+		attempts                []int
 	)
 	for _, n := range slices.Concat(done, again) {
 		channels = append(channels, n.Channel)
@@ -278,9 +263,9 @@ func (db *DB) SettleNotices(ctx context.Context, done, again []*Notice) error {
 		until = append(until, n.until)
 		due = append(due, millis(n.Due))
 		attempts = append(attempts, n.Attempts)
-		claimedUntil = append(claimedUntil, n.claimedUntil)
+		leasedUntil = append(leasedUntil, n.leasedUntil)
 	}
-	args := []any{channels, members, until, due, attempts, len(done), claimedUntil}
+	args := []any{channels, members, until, due, attempts, len(done), leasedUntil}
 	return db.rooms.use(ctx, "saving the progress of notices", func(c *conn) error {
 		return c.readCommitted(ctx, statement{sql: lock, args: args[:2]}, statement{sql: settle, args: args})
 	})

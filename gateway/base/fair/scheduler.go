@@ -1,0 +1,212 @@
+package fair
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// A Lane has items that are about equally likely to fail.
+type Lane int
+
+const (
+	// Healthy has all items while nothing fails or hangs.
+	Healthy Lane = iota
+	// Suspect has new items with a key that was in a slow or failed batch.
+	Suspect
+	// Split has the items of failed batches, which are sent again in smaller ones.
+	Split
+	// Retry has items that have failed alone.
+	Retry
+	// Lanes is the number of lanes.
+	Lanes
+)
+
+// An Item is a piece of work that waits for a batch.
+type Item[T any] struct {
+	Value T
+	// Owner takes turns with the other owners in a lane. Group, if set, replaces it in [Healthy].
+	Owner, Group string
+	Keys         []Key
+	Cost         int
+	Lane         Lane
+	// limit is the size of its next batch in [Split].
+	limit int
+}
+
+// A Batch has the items of one request. It is open until it is passed to [Scheduler.Succeed],
+// [Scheduler.Fail] or [Scheduler.Release].
+type Batch[T any] struct {
+	Items []Item[T]
+	Lane  Lane
+	// Size is the number of items. If an item stands for several things, such as a channel for its
+	// events, the caller may raise it up to Limit.
+	Size, Limit int
+	// Overdue is when the batch begins to count as slow. The caller may change it.
+	Overdue time.Time
+
+	// keys counts the items of each key.
+	keys   map[Key]int
+	health health
+	cost   int
+	isFull bool
+}
+
+// IsOverdue reports whether the batch has taken longer than expected.
+func (b *Batch[T]) IsOverdue(now time.Time) bool { return !now.Before(b.Overdue) }
+
+// SchedulerOptions configure a [Scheduler].
+type SchedulerOptions[T any] struct {
+	// Open limits the open batches. Reserved of them are only for [Healthy], and as many again are not
+	// for [Retry]. With 6 and 2, the other lanes have four together, of which retries get two.
+	Open, Reserved int
+	// Limit returns the largest size for a lane's next batch, or 0 if the lane must wait.
+	Limit func(lane Lane, now time.Time) int
+	// MaxCost limits the total cost of a batch with several items.
+	MaxCost int
+	// Parts is into how many batches a failed one is split.
+	Parts int
+	// Slow is the time after which a batch is overdue. SuspectFor is how long the keys of a slow or
+	// failed batch are remembered.
+	Slow, SuspectFor time.Duration
+	// IsObsolete reports whether a waiting item should be discarded. Optional.
+	IsObsolete func(T) bool
+}
+
+// A Scheduler decides which items are sent together, as the package's documentation describes. It
+// does no I/O, has no clock, and is not safe for concurrent use.
+type Scheduler[T any] struct {
+	opts      SchedulerOptions[T]
+	waiting   [Lanes]Queue[Item[T]]
+	open      [Lanes]int
+	openByKey map[Key][]*Batch[T]
+	health    healthTable
+}
+
+// NewScheduler returns a scheduler without items.
+func NewScheduler[T any](opts SchedulerOptions[T]) *Scheduler[T] {
+	if opts.IsObsolete == nil {
+		opts.IsObsolete = func(T) bool { return false }
+	}
+	return &Scheduler[T]{
+		opts: opts, openByKey: make(map[Key][]*Batch[T]), health: healthTable{entries: make(map[Key]healthEntry)},
+	}
+}
+
+// Push adds an item to its lane.
+func (s *Scheduler[T]) Push(item Item[T]) {
+	queue, owner := &s.waiting[item.Lane], item.Owner
+	queue.Offer(func(first Item[T]) Verdict { // in case no batch begins for a long time
+		if s.opts.IsObsolete(first.Value) {
+			return Take
+		}
+		return Stop
+	})
+	if item.Lane == Healthy {
+		owner = cmp.Or(item.Group, owner)
+	}
+	queue.Push(owner, item)
+}
+
+// Next opens a batch, or returns nil if none can begin now.
+func (s *Scheduler[T]) Next(now time.Time) *Batch[T] {
+	// Older items go first. Suspect comes twice, because filling a healthy batch moves items there.
+	for _, lane := range [...]Lane{Retry, Split, Suspect, Healthy, Suspect} {
+		limit := s.opts.Limit(lane, now)
+		if limit == 0 || s.waiting[lane].isEmpty() || !s.hasRoom(lane) {
+			continue
+		}
+		b := &Batch[T]{Lane: lane, Limit: limit, Overdue: now.Add(s.opts.Slow), keys: make(map[Key]int)}
+		s.waiting[lane].Offer(func(item Item[T]) Verdict { return s.place(b, item, now) })
+		if b.Size == 0 {
+			continue
+		}
+		s.open[lane]++
+		for k := range b.keys {
+			s.openByKey[k] = append(s.openByKey[k], b)
+		}
+		return b
+	}
+	return nil
+}
+
+// hasRoom reports whether a lane may open another batch.
+func (s *Scheduler[T]) hasRoom(lane Lane) bool {
+	unhealthy := s.open[Suspect] + s.open[Split] + s.open[Retry]
+	return s.open[Healthy]+unhealthy < s.opts.Open &&
+		(lane == Healthy || unhealthy < s.opts.Open-s.opts.Reserved) &&
+		(lane != Retry || s.open[Retry] < s.opts.Open-2*s.opts.Reserved)
+}
+
+// place adds an item to a batch if it belongs there.
+func (s *Scheduler[T]) place(b *Batch[T], item Item[T], now time.Time) Verdict {
+	h := s.healthOf(item.Keys, now)
+	switch {
+	case s.opts.IsObsolete(item.Value):
+		return Take
+	case b.Lane == Healthy && h != healthy:
+		item.Lane = Suspect
+		s.Push(item)
+		return Take
+	case b.Size == b.Limit || b.Size > 0 && b.cost+item.Cost > s.opts.MaxCost:
+		b.isFull = true
+		return Stop
+	case !s.haveShare(item.Keys) || b.Size > 0 && (h != b.health || item.limit != b.Items[0].limit):
+		return Skip
+	}
+	b.Items = append(b.Items, item)
+	b.Size++
+	b.cost += item.Cost
+	b.health = h
+	if b.Lane == Split {
+		b.Limit = item.limit
+	}
+	for _, k := range item.Keys {
+		b.keys[k]++
+	}
+	return Take
+}
+
+// Succeed ends a batch that was answered. Its keys are healthy again, unless it was slow.
+func (s *Scheduler[T]) Succeed(b *Batch[T], now time.Time) {
+	s.Release(b)
+	h := healthy
+	if b.IsOverdue(now) {
+		h = suspected
+	}
+	for k := range b.keys {
+		s.health.set(k, h, now, s.opts.SuspectFor)
+	}
+}
+
+// Fail ends a batch that has failed, and queues its items for smaller ones. If its size was 1, Fail
+// returns false instead: the caller then gives the item up, or pushes it into [Retry] later.
+func (s *Scheduler[T]) Fail(b *Batch[T], now time.Time) (isSplit bool) {
+	s.Release(b)
+	for k, items := range b.keys {
+		h := max(s.health.get(k, now), suspected)
+		if items == len(b.Items) {
+			h = failing
+		}
+		s.health.set(k, h, now, s.opts.SuspectFor)
+	}
+	if b.Size == 1 {
+		return false
+	}
+	for _, item := range b.Items {
+		item.Lane, item.limit = Split, (b.Size+s.opts.Parts-1)/s.opts.Parts
+		s.Push(item)
+	}
+	return true
+}
+
+// Release ends a batch whose result says nothing about its items. The caller may push them again.
+func (s *Scheduler[T]) Release(b *Batch[T]) {
+	s.open[b.Lane]--
+	for k := range b.keys {
+		s.openByKey[k] = slices.DeleteFunc(s.openByKey[k], func(other *Batch[T]) bool { return other == b })
+		if len(s.openByKey[k]) == 0 {
+			delete(s.openByKey, k)
+		}
+	}
+}
