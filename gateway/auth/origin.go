@@ -17,6 +17,7 @@ const maxOrigins = 1000
 // use.
 type OriginPolicy struct {
 	any        bool
+	loopback   bool
 	exact      map[origin]struct{}
 	subdomains []origin // allows all subdomains of these, at any depth
 }
@@ -26,8 +27,8 @@ type origin struct{ scheme, host, port string }
 
 // NewOriginPolicy returns a policy that allows the gateway's own origin and those listed: exact
 // origins such as "https://app.example.com" or "capacitor://localhost", all subdomains with
-// "https://*.example.com", all apps with a scheme with "moz-extension://*", and any origin with
-// "*".
+// "https://*.example.com", all apps with a scheme with "moz-extension://*", all pages on the
+// client's own machine with "loopback://*", and any origin with "*".
 func NewOriginPolicy(allowed []string) (*OriginPolicy, error) {
 	if len(allowed) > maxOrigins {
 		return nil, fmt.Errorf("%d allowed origins are over the limit of %d", len(allowed), maxOrigins)
@@ -36,6 +37,10 @@ func NewOriginPolicy(allowed []string) (*OriginPolicy, error) {
 	for _, entry := range allowed {
 		if entry == "*" {
 			p.any = true
+			continue
+		}
+		if entry == "loopback://*" {
+			p.loopback = true
 			continue
 		}
 		o, err := parseOrigin(strings.Replace(entry, "://*.", "://", 1))
@@ -121,7 +126,7 @@ func (p *OriginPolicy) Check(r *http.Request) error {
 }
 
 func (p *OriginPolicy) allows(o origin) bool {
-	if _, ok := p.exact[o]; ok {
+	if _, ok := p.exact[o]; ok || p.loopback && o.isLoopback() {
 		return true
 	}
 	if _, ok := p.exact[origin{scheme: o.scheme, host: "*"}]; ok {
@@ -133,6 +138,11 @@ func (p *OriginPolicy) allows(o origin) bool {
 		}
 	}
 	return false
+}
+
+// isLoopback includes the subdomains of localhost, which browsers resolve without DNS.
+func (o origin) isLoopback() bool {
+	return o.host == "localhost" || strings.HasSuffix(o.host, ".localhost") || net.ParseIP(o.host).IsLoopback()
 }
 
 // matchesHost compares the origin with a Host header. If that has no port, it means the default

@@ -69,6 +69,13 @@ func TestOrigins(t *testing.T) {
 		{"wildcard with another port", list, "h", []string{"https://a.wild.example:8443"}, false},
 		{"a star in the Origin header", list, "h", []string{"https://*.wild.example"}, false},
 
+		{"loopback", []string{"loopback://*"}, "h", []string{"http://localhost:5174"}, true},
+		{"loopback address", []string{"loopback://*"}, "h", []string{"https://[::1]:3000"}, true},
+		{"loopback subdomain", []string{"loopback://*"}, "h", []string{"http://shop.localhost"}, true},
+		{"loopback as a prefix", []string{"loopback://*"}, "h", []string{"http://localhost.evil.example"}, false},
+		{"loopback and opaque", []string{"loopback://*"}, "h", []string{"null"}, false},
+		{"loopback is not listed", list, "h", []string{"http://localhost:5174"}, false},
+
 		{"opaque", list, "h", []string{"null"}, false},
 		{"opaque, own host called null", nil, "null", []string{"null"}, false},
 		{"empty", list, "h", []string{""}, false},
