@@ -74,6 +74,10 @@ test-examples: ## Run every program in examples/
 test-js: ## Test the JavaScript client (needs node)
 	@hack/test.sh js
 
+.PHONY: test-cli
+test-cli: ## Test @starling/cli, with `starling dev` and its database (needs node)
+	@client/cli/run.sh
+
 .PHONY: test-manual
 test-manual: ## Test the code blocks of the manual (PAGES=docs/messages.md; needs node, PostgreSQL and micromamba)
 	@test/manual/run.sh $(PAGES)

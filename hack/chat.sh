@@ -7,6 +7,7 @@ cd "$(dirname "$0")/.."
 
 CI=true need_node "the chat's page and backend"
 build_client client/js
+build_client client/cli
 npm_install examples/chat
 cd examples/chat
 exec node start.mjs

@@ -11,8 +11,8 @@ import { userInfo } from "node:os";
 import { resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseEnv } from "node:util";
+import { startDatabase } from "@starling/cli/database";
 import { Backend } from "@starling/client/backend";
-import { startDatabase } from "./database.mjs";
 
 const { DATABASE_URL, DATA = "data", HOST = "127.0.0.1", STARLING = "../../bin/starling" } = process.env;
 

@@ -39,6 +39,7 @@ esac
 case " $* " in
   *react-chat* | *quickstart*)
     build_client ../../client/js
+    build_client ../../client/cli
     npm_install ../../examples/chat
     ;;
 esac

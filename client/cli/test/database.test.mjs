@@ -1,32 +1,27 @@
-// The database that `make chat` starts without DATABASE_URL.
+// The embedded database of `starling dev` and `make chat`.
 
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Gateways, KEY, withTokens } from '../../client/js/test/lib/gateways.mjs';
-import { PATIENCE_MS, until } from './lib/browser.mjs';
-import { Program } from './lib/program.mjs';
-
-const EXAMPLE = new URL('../../examples/chat/', import.meta.url);
-const require = createRequire(EXAMPLE);
-const { Backend } = require('@starling/client/backend');
-const { Pool } = require('pg');
+import { Client, Pool } from 'pg';
+import { Backend } from '../../js/dist/esm/backend.js';
+import { Gateways, KEY, withTokens } from '../../js/test/lib/gateways.mjs';
+import { Program, until } from './lib.mjs';
 
 const folder = mkdtempSync(join(tmpdir(), 'starling-pglite-'));
-const SERVE = `import { startDatabase } from './database.mjs';
+const SERVE = `import { startDatabase } from '@starling/cli/database';
   console.log((await startDatabase(${JSON.stringify(folder)})).url);`;
-const serve = () => new Program('node', ['--input-type=module', '--eval', SERVE], { cwd: EXAMPLE });
+const serve = () => new Program('node', ['--input-type=module', '--eval', SERVE], { cwd: import.meta.dirname });
 let server;
 let url;
 let pool;
 
 async function start() {
   server = serve();
-  [url] = await until(() => /^postgres:\S+$/m.exec(server.output), Boolean, 'the database', 4 * PATIENCE_MS);
+  [url] = await server.prints(/^postgres:\S+$/m);
   pool = new Pool({ connectionString: url }).on('error', () => {});
 }
 
@@ -41,6 +36,20 @@ test("each connection gets its own results, also beside others' errors", async (
   const results = await Promise.all(Array.from({ length: 200 }, (_, i) => (
     pool.query('SELECT $1::int / $2::int AS n', [i, i % 2]).then(({ rows }) => rows[0].n, ({ message }) => message))));
   assert.deepEqual(results, results.map((_, i) => i % 2 ? i : 'division by zero'));
+});
+
+test('it needs the password', async () => {
+  await assert.rejects(new Client(url.replace(/:\w+@/, ':wrong@')).connect(), { code: '28P01' });
+});
+
+test('connections can use the same name for a prepared statement, which ends with them', async () => {
+  const clients = [await pool.connect(), await pool.connect()];
+  for (const n of [0, 1, 0, 1]) {
+    assert.deepEqual((await clients[n].query({ name: 's0', text: `SELECT ${n} AS n` })).rows, [{ n }]);
+  }
+  await clients[0].query('DEALLOCATE s0');
+  for (const client of clients) client.release(true);
+  await until(() => pool.query('SELECT FROM pg_prepared_statements'), ({ rowCount }) => rowCount === 0, 'statements');
 });
 
 test('a transaction that is idle for too long, and then abandoned, harms nobody', async () => {
@@ -97,9 +106,9 @@ test('gateways keep messages, memberships and functions in it, also when everyth
   await gateways.stop();
   await pool.end();
   server.process.kill('SIGKILL');
-  await server.stop();
+  await server.ended;
   await start();
   const [second] = await backend();
   await until(() => payloads(second), (all) => all.join() === 'HTTP,SQL', 'the messages');
-  assert.deepEqual((await second.memberships('chat')).memberships, [{ member: 'ann' }]);
+  assert.deepEqual((await second.memberships('chat')).memberships.map(({ member }) => member), ['ann']);
 });

@@ -1,0 +1,53 @@
+import { frame } from "./wire.js";
+
+/** Adapts the statements of one connection to a session that it shares with others. */
+export class Statements {
+  readonly #prefix: string;
+  readonly #prepared = new Set<string>();
+
+  /** Drivers use the same names for prepared statements on all connections, so each needs a prefix. */
+  constructor(prefix: string) {
+    this.#prefix = prefix;
+  }
+
+  rewrite(type: string, message: Buffer): Buffer {
+    let body = message.toString("latin1", 5);
+    if (type === "P" || type === "Q") body = disarm(body);
+    if (type === "Q") return frame(type, this.#deallocate(body));
+
+    const at = nameOffset(type, body);
+    if (at === undefined) return message;
+    const name = body.slice(at, body.indexOf("\0", at));
+    if (name === "") return frame(type, body);
+    if (type === "P") this.#prepared.add(name);
+    if (type === "C") this.#prepared.delete(name);
+    return frame(type, body.slice(0, at) + this.#prefix + body.slice(at));
+  }
+
+  /** Returns the messages that free the connection's prepared statements. */
+  closeAll(): Buffer[] {
+    const messages = [...this.#prepared].map((name) => frame("C", `S${this.#prefix}${name}\0`));
+    return messages.length > 0 ? [...messages, frame("S")] : [];
+  }
+
+  /** Some drivers, such as PHP's, prepare with the protocol, and free with SQL. */
+  #deallocate(sql: string): string {
+    return sql.replace(/^DEALLOCATE (\w+)/i, (all, name: string) => (
+      this.#prepared.delete(name) ? `DEALLOCATE "${this.#prefix}${name}"` : all));
+  }
+}
+
+/** Returns where a Parse, Bind, Describe or Close names its statement. */
+function nameOffset(type: string, body: string): number | undefined {
+  if (type === "P") return 0;
+  if (type === "B") return body.indexOf("\0") + 1;
+  return (type === "D" || type === "C") && body.startsWith("S") ? 1 : undefined;
+}
+
+/**
+ * Gateways limit idle transactions. When that limit expires, for example on a sleeping laptop,
+ * PostgreSQL ends the session, and PGlite has no other. With a dot, the setting has no effect.
+ */
+function disarm(sql: string): string {
+  return sql.replace("set_config('idle_in_transaction_", "set_config('idle.in_transaction_");
+}

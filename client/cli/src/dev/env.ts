@@ -1,0 +1,42 @@
+// The app's .env. Whatever the app has written there stays as it is, byte for byte.
+
+import { appendFileSync, writeFileSync } from "node:fs";
+import { parse } from "dotenv";
+import { continuation, read } from "../files.js";
+
+const MARK = "# starling dev keeps the next line up to date.";
+
+type Variables = Record<string, string>;
+
+/** Adds the secrets that are missing or empty, and returns their names. */
+export function addSecrets(file: string, secrets: Variables): string[] {
+  const { text, values } = load(file);
+  const missing = Object.entries(secrets).filter(([name]) => !values[name]);
+  append(file, text, missing.map(([name, value]) => `${name}=${value}`));
+  return missing.map(([name]) => name);
+}
+
+/** Adds an address, or updates the one that it has added. Returns false if the app has set another. */
+export function setAddress(file: string, name: string, url: string): boolean {
+  const { text, values } = load(file);
+  // Next.js and Vite expand a $ even between single quotes.
+  const value = url.replaceAll("'", "%27").replaceAll("$", "%24").replace(/[^ -~]+/g, encodeURIComponent);
+  const line = /^[\w/=:@.%?-]*$/.test(value) ? `${name}=${value}` : `${name}='${value}'`;
+  if (!values[name]) {
+    append(file, text, [MARK, line]);
+  } else if (values[name] !== value) {
+    const updated = text.replace(new RegExp(`(?<=${MARK}\\r?\\n)${name}=.*`, "g"), line);
+    if (updated !== text) writeFileSync(file, updated, "latin1");
+  }
+  return load(file).values[name] === value;
+}
+
+function load(file: string): { text: string; values: Variables } {
+  const bytes = read(file);
+  if (bytes.includes(0)) throw new Error(`${file}: must be saved as UTF-8, so that lines can be added`);
+  return { text: bytes.toString("latin1"), values: parse(bytes) };
+}
+
+function append(file: string, text: string, lines: string[]): void {
+  if (lines.length > 0) appendFileSync(file, continuation(text, lines), { mode: 0o600 });
+}

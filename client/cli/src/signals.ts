@@ -1,0 +1,34 @@
+import { readFileSync } from "node:fs";
+
+/** One Ctrl-C can arrive twice within this time: from the terminal, and from npm. */
+const ECHO_MS = 200;
+
+/** Calls a function for each request to stop. */
+export function onStop(stop: (signal: NodeJS.Signals) => void): void {
+  let last = -Infinity;
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
+    process.on(signal, () => {
+      if (performance.now() - last < ECHO_MS) return;
+      last = performance.now();
+      stop(signal);
+    });
+  }
+
+  // npm runs commands in a shell, which may not pass signals on. So the end of either counts as one.
+  if (!process.env.npm_lifecycle_event) return;
+  const first = parents();
+  const timer = setInterval(() => {
+    if (parents() === first) return;
+    clearInterval(timer);
+    if (last === -Infinity) stop("SIGTERM");
+  }, 200).unref();
+}
+
+/** Identifies the parent, and its parent if it is a shell. On macOS, the shell replaces itself with us. */
+function parents(): string {
+  try {
+    return `${process.ppid} ${/^\d+ \(sh\) . (\d+)/.exec(readFileSync(`/proc/${process.ppid}/stat`, "utf8"))?.[1]}`;
+  } catch {
+    return `${process.ppid}`;
+  }
+}

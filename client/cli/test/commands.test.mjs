@@ -1,0 +1,67 @@
+// The program's commands, through the package.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { freePort, isFree } from '../dist/ports.js';
+import { CLI, Project, until } from './lib.mjs';
+
+test('commands get their arguments and input, and keep their output and exit code', async (t) => {
+  const app = new Project(t);
+  for (const [args, code, output] of [
+    [['init', 'my chat.yaml'], 0, /Wrote my chat.yaml/],
+    [['init', '--check', 'missing.yaml'], 1, /missing.yaml/],
+    [['gatway'], 2, /did you mean "gateway"/],
+    [['--help'], 0, /admin-token.*starling dev/s],
+    [['help', 'dev'], 0, /--database URL/],
+    [['dev', '--prot', '1'], 2, /--prot.*starling dev --help/],
+    [['dev', '--port', 'http'], 2, /must be 0 to 65535, not "http"/],
+    [['dev', '--database', ''], 2, /must be like postgres:/],
+    [['dev', 'postgres://ann:secret@localhost/shop'], 2, /^(?!.*secret).*only takes flags/],
+  ]) {
+    const program = app.starling(args);
+    assert.equal(await program.ended, code, program.output);
+    assert.match(program.output, output);
+  }
+  const piped = app.starling(['init', '-']);
+  piped.process.stdin.end(app.read('my chat.yaml'));
+  await piped.prints(/^TOKEN_SECRET=/m);
+});
+
+async function gateway(start) {
+  const port = await freePort();
+  const program = start(['gateway', '--anonymous', `--listen=127.0.0.1:${port}`, '--admin-listen=127.0.0.1:0']);
+  await until(() => fetch(`http://127.0.0.1:${port}/readyz`).then(({ ok }) => ok, () => false), Boolean, 'the gateway');
+  return { program, port };
+}
+
+for (const [signal, end] of [['Ctrl-C', 0], ['SIGTERM', 0], ['SIGHUP', 0], ['SIGKILL', 'SIGKILL']]) {
+  test(`after ${signal}, a gateway ends with ${end}`, async (t) => {
+    const { program, port } = await gateway((args) => new Project(t).starling(args));
+    if (signal === 'Ctrl-C') await program.stop();
+    else program.process.kill(signal);
+    assert.equal(await program.ended, end, program.output);
+    await until(() => isFree(port), Boolean, 'the port');
+  });
+}
+
+for (const signal of ['SIGTERM', 'SIGKILL']) {
+  test(`a gateway ends when only npm gets ${signal}`, async (t) => {
+    const app = new Project(t, { 'package.json': JSON.stringify({ scripts: { starling: `'${CLI}'` } }) });
+    const { program, port } = await gateway((args) => app.run('npm', ['run', 'starling', '--', ...args]));
+    program.process.kill(signal);
+    await until(() => isFree(port), Boolean, 'the port');
+  });
+}
+
+test('a signal that ends the program also ends the command', async (t) => {
+  assert.equal(await new Project(t).starling(['-c', 'kill -TERM $$'], { STARLING: '/bin/sh' }).ended, 'SIGTERM');
+});
+
+test('without a program for the platform, it says what to do', async (t) => {
+  for (const [platform, advice] of [['win32', /use WSL/], ['freebsd', /must be one of/], ['darwin', /--include=optional/]]) {
+    const pretend = `data:text/javascript,Object.defineProperty(process, 'platform', { value: '${platform}' })`;
+    const program = new Project(t).run('node', ['--import', pretend, CLI, 'dev'], { STARLING: '' });
+    assert.equal(await program.ended, 1);
+    assert.match(program.output, advice);
+  }
+});

@@ -1,0 +1,167 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, statSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import pg from 'pg';
+import { WebSocket } from 'ws';
+import { Backend, signToken } from '../../js/dist/esm/backend.js';
+import { startDatabase } from '../dist/database/index.js';
+import { addSecrets, setAddress } from '../dist/dev/env.js';
+import { occupy } from '../dist/ports.js';
+import { Project, until } from './lib.mjs';
+
+const backendOf = ({ env }) => new Backend({ url: env.STARLING_URL, key: env.STARLING_KEY });
+const payloads = async (app) => (await backendOf(app).history('chat:1')).messages.map(({ payload }) => payload).join();
+const git = (app, ...args) => execFileSync('git', args, { cwd: app.folder, encoding: 'utf8', stdio: 'pipe' });
+
+async function query(url, sql) {
+  const client = new pg.Client(url);
+  await client.connect();
+  return client.query(sql).finally(() => client.end());
+}
+
+async function fails(program, pattern) {
+  assert.equal(await program.ended, 1, program.output);
+  assert.match(program.output, pattern);
+}
+
+test('starling dev in an app that has its own database', async (t) => {
+  const production = await occupy(0);
+  t.after(() => production.close());
+  production.on('connection', () => assert.fail("it has used the app's database"));
+  const address = `127.0.0.1:${production.address().port}`;
+  const DATABASE_URL = `postgres://shop@${address}/shop`;
+  const app = new Project(t, { '.env': `DATABASE_URL=${DATABASE_URL}`, '.gitignore': 'node_modules' });
+  let dev = await app.dev([], { DATABASE_URL, STARLING_DATABASE_URL: DATABASE_URL, STARLING_JOIN: address });
+  const { env } = app;
+  const { port } = new URL(env.STARLING_URL);
+  const manifest = app.read('cluster.yaml');
+  const demo = async () => (await fetch(`${env.STARLING_URL}/demo/starling.js`, { method: 'HEAD' })).ok;
+
+  await t.test('prints addresses that only listen on 127.0.0.1, and no secrets', async () => {
+    assert.ok(dev.output.includes(env.STARLING_DATABASE_URL));
+    for (const secret of [env.TOKEN_SECRET, env.STARLING_KEY]) assert.ok(!dev.output.includes(secret));
+    assert.equal((await fetch(/http:\S+\/ui\//.exec(dev.output)[0])).status, 200);
+    if (process.platform !== 'linux') return; // others have only one loopback address
+    for (const [, used] of dev.output.matchAll(/127\.0\.0\.1:(\d+)/g)) {
+      await assert.rejects(once(connect(used, '127.0.0.2'), 'connect'), { code: 'ECONNREFUSED' });
+    }
+  });
+
+  await t.test('leaves only a valid manifest for Git', async () => {
+    git(app, 'init');
+    assert.equal(git(app, 'status', '--porcelain'), '?? .gitignore\n?? cluster.yaml\n');
+    assert.equal(env.DATABASE_URL, DATABASE_URL);
+    assert.equal(await app.starling(['init', '--check']).ended, 0);
+  });
+
+  await t.test("publishes from the app's transactions", async () => {
+    for (const end of ['ROLLBACK', 'COMMIT']) {
+      await query(env.STARLING_DATABASE_URL, `BEGIN; SELECT starling.publish('chat:1', 'message', '"${end}"'::text); ${end}`);
+    }
+    assert.equal(await until(() => payloads(app), Boolean, 'the message'), 'COMMIT');
+  });
+
+  await t.test('refuses a second start, and a port that is in use', async () => {
+    await fails(app.starling(['dev', '--port', port]), new RegExp(`already running as process ${dev.process.pid}`));
+    await fails(new Project(t).starling(['dev', '--port', port]), /already in use.*--port/);
+  });
+
+  await t.test('applies a changed manifest, except for its origins and database', async () => {
+    assert.equal(await demo(), false);
+    app.write('cluster.yaml', `${manifest.replace('Origins: []', 'Origins: ["*"]').replace('STARLING_DATA', 'DATA')}  demo: true\n`);
+    await dev.prints(/Applied cluster.yaml/);
+    assert.equal(await demo(), true);
+    const headers = { Authorization: `Bearer ${await signToken(env.TOKEN_SECRET, { sub: 'ann' })}` };
+    const open = (origin) => {
+      const socket = new WebSocket(`ws://127.0.0.1:${port}/ws`, { origin, headers });
+      return once(socket, 'open').then(() => socket.close());
+    };
+    for (const origin of ['http://localhost:3000', 'http://127.0.0.1:5174']) await open(origin);
+    await assert.rejects(open('https://example.com'), /403/);
+  });
+
+  await t.test('keeps the previous manifest while the new one is wrong', async () => {
+    app.write('cluster.yaml', `${manifest}  dmeo: false\n`);
+    await dev.prints(/error: cluster.yaml: .*dmeo.*Still running/s);
+    assert.equal(await demo(), true);
+
+    const before = app.read('.env');
+    app.write('.env', `${before}OTHER_SECRET=short\n`);
+    app.write('cluster.yaml', manifest.replace('TOKEN_SECRET', 'OTHER_SECRET'));
+    await dev.prints(/error: .*OTHER_SECRET.*Still running/s);
+    assert.equal(await demo(), true);
+    app.write('.env', before);
+    await dev.prints(/Added OTHER_SECRET.*Applied/s);
+    assert.equal(await demo(), false);
+  });
+
+  await t.test('leaves no process after kill -9, and opens its data again at the same URL', async () => {
+    await backendOf(app).publish('chat:1', { type: 'message', payload: 'last' });
+    const before = app.read('.env');
+    dev.process.kill('SIGKILL');
+    await dev.ended;
+    // Another process may have its ID by now.
+    app.write('.starling/lock', app.read('.starling/lock').replace(/\d+$/, process.pid));
+    dev = await app.dev(['--port', port]);
+    await until(() => payloads(app), (all) => all === 'COMMIT,last', 'the messages');
+    assert.equal(app.read('.env'), before);
+    assert.equal(await dev.stop(), 0, dev.output);
+  });
+
+  await t.test("says what to do if the database's port is in use", async () => {
+    const other = await occupy(Number(new URL(env.STARLING_DATABASE_URL).port));
+    t.after(() => other.close());
+    await fails(app.starling(['dev', '--port', port]), /already in use.*change PORT in .starling\/database\/.env/);
+  });
+});
+
+test('--database selects another database, and a committed .env gets no secrets', async (t) => {
+  const app = new Project(t, { '.env': 'TITLE=Shop\n' });
+  git(app, 'init');
+  git(app, 'add', '.env');
+  const database = await startDatabase(join(app.folder, 'other'));
+  try {
+    const dev = await app.dev(['--database', database.url]);
+    assert.equal(await dev.stop(), 0);
+    assert.ok(!dev.output.includes(new URL(database.url).password));
+    await query(database.url, 'SELECT FROM starling.messages');
+  } finally {
+    await database.close();
+  }
+  assert.ok(!existsSync(join(app.folder, '.starling/database')));
+  assert.equal(app.read('.env'), 'TITLE=Shop\n');
+  assert.ok(app.read('.env.local').includes(database.url));
+  assert.equal(git(app, 'check-ignore', '.env.local'), '.env.local\n');
+  assert.equal(statSync(join(app.folder, '.env.local')).mode & 0o777, 0o600);
+});
+
+test('files that it cannot use get an error that names them, and stay as they are', async (t) => {
+  for (const [name, content, error] of [
+    ['cluster.yaml', 'kind: Cluster\n', /cluster.yaml: .*must be a RealtimeCluster/],
+    ['.env', '\xff\xfeA\0=\0', /.env: must be saved as UTF-8/],
+  ]) {
+    const app = new Project(t, { [name]: content });
+    await fails(app.starling(['dev', '--port', '0']), error);
+    assert.equal(app.read(name), content);
+  }
+});
+
+test("the app's lines in .env stay, however it is saved", (t) => {
+  for (const before of [
+    'KEPT=own', '\xef\xbb\xbfKEPT=own\r\nNAME=caf\xe9\r\n', 'export KEPT = "own" # note\nNEW=\n# URL=old\n',
+    'KEPT=own\nTEXT="one\nNEW=two\nURL=three"\n',
+  ]) {
+    const app = new Project(t, { '.env': before });
+    const file = join(app.folder, '.env');
+    assert.deepEqual(addSecrets(file, { KEPT: 'random', NEW: 'random' }), ['NEW']);
+    assert.equal(setAddress(file, 'KEPT', 'http://localhost'), false);
+    for (const url of ['http://localhost', "postgres://a:$&'@localhost/b"]) assert.ok(setAddress(file, 'URL', url));
+    assert.ok(app.read('.env').startsWith(before));
+    assert.equal(/[^\r]\n/.test(app.read('.env')), !before.includes('\r'));
+    assert.deepEqual([app.env.NEW, app.env.URL], ['random', 'postgres://a:%24&%27@localhost/b']);
+  }
+});
