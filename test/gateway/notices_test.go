@@ -128,6 +128,33 @@ func TestNoNoticeIsMissed(t *testing.T) {
 	require.ElementsMatch(t, []string{"buyer automatic 1", "seller question 1", "ahead first 1"}, got)
 }
 
+func TestNoticesFollowTheMembership(t *testing.T) {
+	t.Parallel()
+	e := newEndpoint(t)
+	r := startRooms(t, 1, e.notify, func(c *gateway.Config, _ *gateway.Options) { configure(c, roleRules) })
+	r.gws[0].Stop()
+	r.db.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
+		SELECT 'm' || n, 'chat:1', now() - (64 - n) * interval '1 s', 0, n, 'chat', 'ben', '1', 0 FROM generate_series(1, 3) n;
+		SELECT starling.set_member('chat:1', 'ann', data => '{"title": "Launch"}'),
+			starling.set_member('chat:1', 'muted', muted => true), starling.set_member('chat:1', 'muted later', muted => true),
+			starling.set_member('chat:1', 'banned', role => 'banned'), starling.set_member('chat:1', 'silenced', role => 'silenced'),
+			starling.set_member('chat:1', 'caught up', caught_up => true), starling.add_member('chat:1', 'partly');
+		UPDATE starling.memberships SET since = now() - interval '1 day';
+		UPDATE starling.memberships SET caught_up = (SELECT at FROM starling.messages WHERE mid = 'm1') WHERE member = 'partly';
+		INSERT INTO starling.notices VALUES ('chat:1', 'muted later', 'epoch', now());
+		INSERT INTO starling.membership_progress (notices) VALUES (now() - interval '2 minutes')
+			ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`)
+	r.start(1)
+	r.db.SQL("DELETE FROM starling.messages WHERE channel = 'quiet:start'")
+	r.awaitNoticed()
+
+	var got []string
+	for _, event := range e.take() {
+		got = append(got, fmt.Sprintf("%s: %d from %s%s", event.Member, event.Unread, event.First.MID, event.Data))
+	}
+	require.ElementsMatch(t, []string{`ann: 3 from m1{"title":"Launch"}`, "silenced: 3 from m1", "partly: 2 from m2"}, got)
+}
+
 // A mailer is an endpoint that sends an e-mail for each notice, in order.
 type mailer struct {
 	mu   sync.Mutex

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
 	"github.com/starling-realtime/starling/gateway/store/history"
@@ -135,7 +136,9 @@ func (n *notifier) lease(ctx context.Context, recipients []webhooks.Recipient) (
 // prepare fills in the notice of a row, and adds it to a request unless it is done or has to wait.
 func (n *notifier) prepare(r *webhooks.NoticeRequest, notice *webhooks.Notice, row *postgres.Notice) {
 	*notice = webhooks.Notice{
-		Recipient: webhooks.Recipient(row.Membership), Unread: row.Unread, Attempts: row.Attempts, IsDone: row.Unread == 0,
+		Recipient: webhooks.Recipient(row.Membership), Unread: row.Unread, Data: []byte(row.Data), Attempts: row.Attempts,
+		// A role that may not read the room must not get its messages by e-mail either.
+		IsDone: row.Unread == 0 || n.opts.Rules.Withholds(auth.History, row.Member, row.Role, row.Channel),
 	}
 	if notice.IsDone || row.First == nil || row.Last == nil || r.IsFull() {
 		return

@@ -28,10 +28,10 @@ const (
 	// newestInPeriod finds the newest message of a period p.
 	newestInPeriod = inPeriod + newestMain + ` LIMIT 1`
 	// missedInPeriod finds the newest message of a period p that the member of a membership s has not
-	// sent, unless the member has read it or was added later. The database's clock sets since, and a
-	// gateway's sets at, so the comparison allows for a difference.
+	// sent, unless the member has read it, has muted the room or was added later. The database's clock
+	// sets since, and a gateway's sets at, so the comparison allows for a difference.
 	missedInPeriod = `SELECT * FROM (` + inPeriod + `m.sender IS DISTINCT FROM s.member AND ` + newestMain + ` LIMIT 1) m
-		WHERE s.since <= m.at + interval '5 seconds'
+		WHERE NOT s.muted AND s.since <= m.at + interval '5 seconds' AND (m.at > s.caught_up) IS NOT false
 			AND (SELECT (r.at, r.boot, r.number) >= (m.at, m.boot, m.number) FROM (` + readOfMembership + `) r) IS NOT true`
 )
 
@@ -135,8 +135,11 @@ func (db *DB) WaitingNotices(ctx context.Context, limit int) (list []Notice, err
 // A Notice says that a member has not read some messages.
 type Notice struct {
 	Membership
-	// Unread counts the messages. It is 0 if the member has read them since the pass, or has left.
+	// Unread counts the messages. It is 0 if the member has read them since the pass, has muted the
+	// room or has left.
 	Unread int
+	// Role and Data are those of the membership. Data is JSON, or empty.
+	Role, Data string
 	// First and Last are the oldest and the newest unread message. Several notices can point to the
 	// same one. Either is nil if it did not fit into [NoticeLease.Bytes].
 	First, Last *message.Message
@@ -167,15 +170,17 @@ func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Noti
 					SELECT ctid FROM starling.notices n WHERE n.channel = c.channel AND n.member = c.member LIMIT 1
 				) n
 			)) RETURNING *
-		) SELECT p.channel, p.member, p.until, p.attempts, coalesce(u.unread, 0), coalesce(u.first, ''), coalesce(u.last, '')
+		) SELECT p.channel, p.member, p.until, p.attempts, coalesce(u.role, ''), coalesce(u.data::text, ''),
+			coalesce(u.unread, 0), coalesce(u.first, ''), coalesce(u.last, '')
 		FROM leased p LEFT JOIN LATERAL (
-			SELECT u.*, m.mid AS last FROM (
+			SELECT u.*, m.mid AS last, s.role, s.data FROM (
 				SELECT * FROM starling.memberships s WHERE s.channel = p.channel AND s.member = p.member LIMIT 1
 			) s CROSS JOIN LATERAL (` + missedInPeriod + `) m LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, LATERAL (
 				SELECT count(*) unread, (array_agg(mid))[1] AS first FROM (
 					SELECT mid FROM (
 						SELECT mid, sender FROM starling.messages x
-						WHERE x.channel = ANY (ARRAY[p.channel]) AND x.at BETWEEN coalesce(r.at, '-infinity') AND m.at
+						WHERE x.channel = ANY (ARRAY[p.channel])
+							AND x.at BETWEEN greatest(r.at, s.caught_up + interval '1 ms', '-infinity') AND m.at
 							AND ((x.at, x.boot, x.number) > (r.at, r.boot, r.number)) IS NOT false
 							AND ((x.at, x.boot, x.number) <= (m.at, m.boot, m.number)) IS true
 							AND x.about IS NULL AND x.payload IS NOT NULL
@@ -188,7 +193,7 @@ func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Noti
 	args := []any{channels, members, millis(lease.Now), millis(lease.Until), lease.MaxUnread}
 	err = db.rooms.use(ctx, "reading notices", func(c *conn) error {
 		n := Notice{leasedUntil: millis(lease.Until)}
-		into := []any{&n.Channel, &n.Member, &n.until, &n.Attempts, &n.Unread, &n.firstMID, &n.lastMID}
+		into := []any{&n.Channel, &n.Member, &n.until, &n.Attempts, &n.Role, &n.Data, &n.Unread, &n.firstMID, &n.lastMID}
 		err := c.readCommitted(ctx, statement{take, args, into, func() {
 			if n.lastMID != "" && n.Unread == 0 { // the member has sent all that were looked at
 				n.Unread, n.firstMID = 1, n.lastMID
