@@ -79,9 +79,9 @@ func (b *builder) reportChange(e *hub.Event) {
 }
 
 // reportEnd does the same for the end of an open message: see [history.Config].
-func (b *builder) reportEnd(e *hub.Event, isRepeat bool) {
+func (b *builder) reportEnd(e *hub.Event) {
 	if b.webhooks != nil {
-		b.webhooks.End(changeOf(e), e.UnixMilli, isRepeat)
+		b.webhooks.End(changeOf(e), e.UnixMilli, false)
 	}
 }
 

@@ -63,10 +63,7 @@ func TestDatabase(t *testing.T) {
 		{"lost commits during a split", testCutOffGatewayWaitsForLostRows},
 		{"unknown lost commits during a split", testCutOffGatewayRefusesReadsAfterAnOutage},
 		{"lost changes during a split", testCutOffGatewayBuildsOnNoOutdatedRow},
-		{"lost end during a split", testLargerSideWaitsForALostEnd},
-		{"end after an outage during a split", testWriterEndsItsAnswerAtOnceAfterAnOutage},
 		{"join after lost commits", testJoinOnTheLargerSideIsPartialAfterALoss},
-		{"lease after an outage during a split", testLeaseEndsJustAfterAnOutage},
 		{"no lost commits during a split", testLargerSideReadsAtOnceAfterAnOutage},
 		{"repeated requests", testRepeatsAreConfirmedByTheRow},
 		{"read positions", testReadPositionsComeFromTheTable},
@@ -188,11 +185,7 @@ func newKeeper(t *testing.T, server *postgrestest.Conn, boot hub.Boot, prepare .
 	k.History = New(Config{
 		Boot: boot, Bytes: 2 << 20, DB: db, Remember: k.keys.learn, Registerer: k.registry,
 		Logger: slog.New(slog.NewTextHandler(&k.output, nil)), OnRead: func(marks.Mark[marks.Read]) { k.moves.Add(1) },
-		OnEnd: func(_ *hub.Event, isRepeat bool) {
-			if !isRepeat {
-				k.ends.Add(1)
-			}
-		},
+		OnEnd: func(*hub.Event) { k.ends.Add(1) },
 		Rules: []Rule{
 			{Channels: []string{"memory"}, Messages: 2, Age: 5 * time.Second, Bytes: 1000},
 			{Channels: []string{"r", "s"}, Messages: 5, Age: 30 * time.Minute, Bytes: 1 << 20, Keep: time.Hour},
@@ -711,8 +704,6 @@ func testDatabaseReturnsAfterTheStart(t *testing.T, server *postgrestest.Conn) {
 	require.NoError(t, err)
 	list, _ := k.texts(Resumption{Limit: 10})
 	require.Equal(t, []string{"m2=2", "retry=1"}, list)
-	_, err = k.Page(t.Context(), Query{Channel: "r", Limit: 1, Bytes: 1000})
-	require.Error(t, err, "a later page would have the message again")
 
 	pass(time.Second)
 	subscriber := k.subscribe()

@@ -144,7 +144,7 @@ func (c *cluster) add() *node {
 		Remember: n.keys.learn, OnGivenUp: func() { n.givenUp = true },
 		DB: c.db, Registerer: n.registry, Logger: slog.New(slog.NewTextHandler(&n.output, nil)),
 		OnRead: func(m marks.Mark[marks.Read]) { n.read = append(n.read, m) },
-		OnEnd:  func(e *hub.Event, _ bool) { n.ended = append(n.ended, string(e.Payload)) },
+		OnEnd:  func(e *hub.Event) { n.ended = append(n.ended, string(e.Payload)) },
 		OnChange: func(e *hub.Event, isOwn bool) {
 			if isOwn {
 				n.own++

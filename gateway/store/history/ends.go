@@ -1,7 +1,6 @@
 package history
 
 import (
-	"bytes"
 	"context"
 	"sync"
 	"time"
@@ -13,19 +12,10 @@ import (
 // it on B. Only one end wins, and [Config.OnEnd] must only report that one. So each gateway holds
 // its own end back until no other one can be on its way.
 //
-// If A crashes in that time, its end would never be reported. So the other gateways keep a backup
-// of it for a few seconds, and the one with the lowest boot reports it after a crash.
+// If A crashes in that time, its end is not reported, like its other last webhook events.
 
-const (
-	// endPatience is how long an end waits for other gateways before it is reported anyway.
-	endPatience = 3 * time.Second
-	// backupFor is how long the other gateways keep an end, in case its gateway crashes before it has
-	// reported it. It includes the time to notice the crash.
-	backupFor = endPatience + 5*time.Second
-	// reportDelay is how long a backup waits after a crash. If the crashed gateway has still sent
-	// its report, that one then arrives first.
-	reportDelay = time.Second
-)
+// endPatience is how long an end waits for other gateways before it is reported anyway.
+const endPatience = 3 * time.Second
 
 // ends has the ends of open messages that may still have to be reported. Lock order: a hub's
 // channel, ends, the log.
@@ -33,16 +23,6 @@ type ends struct {
 	mu sync.Mutex
 	// byMID has the ends that this gateway has accepted.
 	byMID map[string]ownEnd
-	// backups are the latest ends of other gateways.
-	backups []backup
-}
-
-// A backup is another gateway's end, which is reported here if that gateway crashes.
-type backup struct {
-	change message.Message
-	until  time.Time
-	// hasCrashed is set once the end's gateway has crashed. The wait then ends with a report.
-	hasCrashed bool
 }
 
 // An ownEnd waits until no other end of its message can be on its way, or until its time is up.
@@ -65,36 +45,6 @@ func (h *History) holdEnd(change *message.Message) {
 	h.ends.byMID[change.MID] = ownEnd{change: *change, isSettled: h.log.Settle(), until: time.Now().Add(endPatience)}
 }
 
-// backUp keeps a change of another gateway if it is an end.
-func (h *History) backUp(change *message.Message) {
-	if !isEnd(change) || !h.IsReplica() {
-		return
-	}
-	h.ends.mu.Lock()
-	defer h.ends.mu.Unlock()
-	h.ends.backups = append(h.ends.backups, backup{change: *change, until: time.Now().Add(backupFor)})
-}
-
-// reportBackup reports a backup once it is due, if its gateway has crashed. It returns false while
-// the backup must be kept. The lock is held.
-func (h *History) reportBackup(b *backup) (isDone bool) {
-	boot := b.change.Logged().Boot
-	if !b.hasCrashed && h.log.HasCrashed(boot) {
-		b.hasCrashed, b.until = true, time.Now().Add(reportDelay)
-	}
-	if time.Now().Before(b.until) || h.log.IsSilent(boot) {
-		return false
-	}
-	if b.hasCrashed && h.log.IsFirst() && h.cfg.OnEnd != nil {
-		latest := b.change
-		h.update(&latest)
-		if !latest.IsDeleted() && (latest.Change.Rev > 1 || bytes.Equal(latest.Payload, b.change.Payload)) {
-			h.cfg.OnEnd(b.change.Event(), true)
-		}
-	}
-	return true
-}
-
 // checkRival checks whether a change beats this gateway's end of the same message, which is then
 // not reported. A deletion always does. Between two ends, [message.Apply] decides, and if they are
 // equal, the earlier one wins.
@@ -114,24 +64,13 @@ func (e *ends) checkRival(change *message.Message) {
 	}
 }
 
-// reportEnds reports the ends and backups that are due. It returns whether any of this gateway's
-// own ends still wait.
+// reportEnds reports the ends that are due, and returns whether any still wait.
 func (h *History) reportEnds() (anyWait bool) {
 	h.ends.mu.Lock()
 	defer h.ends.mu.Unlock()
 	for mid := range h.ends.byMID {
 		h.reportIfDue(mid)
 	}
-	waiting := h.ends.backups[:0]
-	for i := range h.ends.backups {
-		b := &h.ends.backups[i]
-		isDone := h.reportBackup(b)
-		if !isDone {
-			waiting = append(waiting, *b)
-		}
-	}
-	clear(h.ends.backups[len(waiting):])
-	h.ends.backups = waiting
 	return len(h.ends.byMID) > 0
 }
 
@@ -144,7 +83,7 @@ func (h *History) reportIfDue(mid string) bool {
 	}
 	delete(h.ends.byMID, mid)
 	if found && !own.hasLost && h.cfg.OnEnd != nil {
-		h.cfg.OnEnd(own.change.Event(), false)
+		h.cfg.OnEnd(own.change.Event())
 	}
 	return true
 }

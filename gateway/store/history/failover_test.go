@@ -38,8 +38,6 @@ func failOverDuringSplit(t *testing.T, server *postgrestest.Conn, before, after 
 	require.True(t, replay.Partial)
 	_, _, _, err = alone.Unread(t.Context(), "reader", []string{"r"})
 	assert.ErrorIs(t, err, ErrBehind)
-	_, partial := alone.RepeatsStoredTurn(t.Context(), "r", "ann", "key")
-	assert.True(t, partial, "a lost row may have the key")
 
 	first.isDown.Store(false)
 	pass(6 * time.Second)
@@ -83,8 +81,6 @@ func testCutOffGatewayBuildsOnNoOutdatedRow(t *testing.T, server *postgrestest.C
 	pass(2 * checkEvery)
 	_, err = alone.Find(t.Context(), "r", "deleted")
 	assert.ErrorIs(t, err, ErrBehind)
-	_, err = alone.finishWith("answer", "", message.Stopped)
-	assert.ErrorIs(t, err, ErrDatabase)
 
 	// The rows that the table still has count as before.
 	assert.ErrorIs(t, alone.change("gone", []byte(`"edited"`)), ErrNotFound)
@@ -100,70 +96,6 @@ func testCutOffGatewayBuildsOnNoOutdatedRow(t *testing.T, server *postgrestest.C
 	m, err := alone.Find(t.Context(), "r", "deleted")
 	require.NoError(t, err)
 	assert.True(t, m.IsDeleted())
-}
-
-// A gateway that is cut off ends an answer, and a failover loses that. The others have no writer.
-func testLargerSideWaitsForALostEnd(t *testing.T, server *postgrestest.Conn) {
-	mesh := startMesh(t, server, 0, 3)
-	alone := mesh[2]
-	alone.open("answer", "", 30*time.Second)
-	alone.cutOff()
-	last := server.SQL("SELECT max(n) FROM starling.progress")[0]
-	server.SQL("CREATE TABLE starling.standby AS TABLE starling.messages")
-	_, err := alone.finishWith("answer", "text", message.Done)
-	require.NoError(t, err)
-	pass(10 * time.Second)
-	mesh[0].mustStore("later")
-
-	for _, p := range mesh {
-		p.isDown.Store(true)
-	}
-	restoreStandby(server, last)
-	pass(time.Minute)
-	mesh[0].isDown.Store(false)
-	pass(3 * time.Second)
-	_, err = mesh[0].finishWith("answer", "", message.Stopped)
-	require.ErrorIs(t, err, ErrDatabase)
-	alone.isDown.Store(false)
-	pass(10 * time.Second)
-	require.Zero(t, mesh[0].ends.Load(), "it was reported as lost")
-	require.Contains(t, server.SQL(endOfRow), `done["text"]`)
-}
-
-// The larger side notices no loss, and the lease ends there just after the database has returned.
-func testLeaseEndsJustAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
-	mesh := startMesh(t, server, 0, 3)
-	alone, leaseEnds := mesh[2], time.Now().Add(time.Minute)
-	alone.open("answer", "", time.Minute)
-	alone.cutOff()
-	require.True(t, alone.store("own", hub.PublishOptions{}))
-	pass(10 * time.Second)
-	for _, p := range mesh {
-		p.isDown.Store(true)
-	}
-	pass(time.Until(leaseEnds) - time.Second)
-	mesh[0].isDown.Store(false)
-	pass(4 * time.Second)
-	require.Zero(t, mesh[0].ends.Load(), "the other side has had no time to write its end")
-	pass(5 * time.Second)
-	require.EqualValues(t, 1, mesh[0].ends.Load())
-}
-
-// One of two gateways vanishes with the database's primary.
-func testWriterEndsItsAnswerAtOnceAfterAnOutage(t *testing.T, server *postgrestest.Conn) {
-	mesh := startMesh(t, server, 0, 2)
-	mesh[0].open("done", "", time.Minute)
-	mesh[0].open("stopped", "", time.Minute)
-	mesh[1].cutOff()
-	mesh[0].isDown.Store(true)
-	pass(2 * checkEvery)
-	mesh[0].isDown.Store(false)
-	pass(checkEvery)
-	for _, state := range []message.State{message.Stopped, message.Done} {
-		grown, err := mesh[0].finishWith(string(state), "text", state)
-		require.NoError(t, err)
-		require.Equal(t, state, grown.State)
-	}
 }
 
 // restoreStandby replaces the messages with their copy from the time of a batch.

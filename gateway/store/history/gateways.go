@@ -348,7 +348,6 @@ func (h *host) Deliver(m *message.Message, store func() (string, bool)) {
 		e.Offset = offset
 		if ok && m.IsChange && !m.IsPiece() {
 			(*History)(h).changed(m, e, false)
-			(*History)(h).backUp(m)
 		}
 		return ok
 	})

@@ -53,9 +53,8 @@ type Config struct {
 	// message, which goes to OnEnd.
 	OnChange func(e *hub.Event, isOwn bool)
 	// OnEnd is called with the end of an open message, on the gateway whose end wins: see ends.go.
-	// If that gateway crashes soon after, another one calls it, too, with isRepeat set. It must not
-	// block.
-	OnEnd func(e *hub.Event, isRepeat bool)
+	// It must not block.
+	OnEnd func(e *hub.Event)
 	// OnTouch is called after a channel has got a message or a change, from any gateway. Pieces and
 	// messages about other messages don't count. If channel is "", any channel may have changed. If
 	// isEvent is set, the channel is locked, and its subscribers get an event or a position. It

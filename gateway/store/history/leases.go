@@ -7,7 +7,6 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
-	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 )
 
@@ -61,32 +60,20 @@ func (h *History) mayBeWrittenOutside(m *message.Message, o log.Opened) bool {
 
 // watchKept ends the abandoned messages of kept channels until ctx is done.
 func (h *History) watchKept(ctx context.Context) {
-	// Any outage may be a failover that has lost an end, so the other gateways get time to write it
-	// again. That time counts from the first of a series of successful reads. Otherwise, a database
-	// that can be read, but not written, would keep messages open.
-	var firstRead, lastRead time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-h.wakeKept:
-		}
-		if time.Since(lastRead) > archiver.RewriteTime {
-			firstRead = time.Now()
-		}
-		isAfterOutage := h.archiver.WasJustAway() && time.Since(firstRead) < archiver.RewriteTime
-		err := h.endKept(ctx, isAfterOutage || h.archiver.HasJustLostRows())
-		lastRead = time.Now()
-		if err != nil {
-			firstRead = lastRead
+			h.endKept(ctx)
 		}
 	}
 }
 
 // endKept ends the abandoned messages of kept channels. One that has ended in the table gets that
-// end, and the others end as lost. If the table fails, or mayBeLost says that it may have lost an
-// end, a message stays open if it may be stale ([log.Log.MayBeStale]) and not evicted.
-func (h *History) endKept(ctx context.Context, mayBeLost bool) error {
+// end, and the others end as lost. If the table fails, a message stays open if it may be stale
+// ([log.Log.MayBeStale]) and not evicted.
+func (h *History) endKept(ctx context.Context) {
 	abandoned, _ := h.abandoned()
 	var (
 		mids []string
@@ -96,7 +83,7 @@ func (h *History) endKept(ctx context.Context, mayBeLost bool) error {
 		mids = append(mids, o.Message().MID)
 	}
 	if len(mids) == 0 {
-		return nil
+		return
 	}
 	err := h.tryRead(ctx, func(ctx context.Context) (err error) {
 		rows, err = h.cfg.DB.Changed(ctx, mids)
@@ -111,11 +98,10 @@ func (h *History) endKept(ctx context.Context, mayBeLost bool) error {
 		case hasEnded:
 			h.applyToCopy(m, &row.Change, row.Payload)
 			h.applyToCopies(&m, &row.Change, row.Payload)
-		case err == nil && !mayBeLost || o.IsEvicted || !h.log.MayBeStale(m.Channel, m.Position):
+		case err == nil || o.IsEvicted || !h.log.MayBeStale(m.Channel, m.Position):
 			h.lose(o)
 		}
 	}
-	return err
 }
 
 // lose ends a message as lost, unless a copy of it has ended.

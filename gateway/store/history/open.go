@@ -222,13 +222,10 @@ func (h *History) applyMissedEnd(ctx context.Context, o log.Opened, a *Addition)
 	m := o.Message()
 	other, found := h.endedCopy(&m)
 	if !found && h.mayBeStale(&m) {
-		// A stop could replace a complete answer that a failover has just lost. Other ends are not
-		// refused for that, because their writer would give up, and the answer would end as lost.
-		mayBeLost := a.isStop() && h.mayLackRows()
 		err := h.tryRead(ctx, func(ctx context.Context) error {
 			return h.withRow(ctx, &m, func(row *message.Message) { other = *row })
 		})
-		if err != nil && h.isIsolated() || mayBeLost && other.Change.Kind == message.Original {
+		if err != nil && h.isIsolated() {
 			return ErrDatabase
 		}
 	}

@@ -367,27 +367,6 @@ func TestEndWhileAGatewayIsCutOff(t *testing.T) {
 	})
 }
 
-// A gateway crashes while its end waits for one that hangs. Another one reports it, but not the
-// ends from long before.
-func TestEndOutlivesItsGateway(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		w := newWorld(t, 4)
-		n := w.nodes[0]
-		n.open("earlier")
-		n.grow("earlier", 0, 0, message.Failed)
-		w.run(backupFor + time.Second)
-		n.ended = nil
-		w.isolate(w.nodes[3])
-		n.open("m")
-		n.grow("m", 0, 1, message.Done)
-		w.run(endPatience - 500*time.Millisecond)
-		w.heal()
-		w.crash(n)
-		w.run(2 * time.Second)
-		require.Equal(t, []string{`{"state":"done","items":["0 "]}`}, w.reportedEnds())
-	})
-}
-
 // An opening is repeated across a split, and only the retry gets items. However it ends, both IDs
 // get the same end with these items, and one is reported.
 func TestRetriedOpeningHasOneEnd(t *testing.T) {

@@ -3,12 +3,9 @@ package history
 import (
 	"context"
 	"errors"
-	"slices"
-	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
-	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -163,23 +160,10 @@ func (h *History) readWithoutTable(
 		return Page{}, failure
 	}
 	page, err := h.newPager(q, false).read(ctx, q, anchor)
-	if err != nil || slices.ContainsFunc(page.Messages, h.mayRepeatARow) {
+	if err != nil {
 		return Page{}, failure
 	}
 	return page, nil
-}
-
-// mayRepeatARow reports whether a message may be the retry of one that only the table has. That
-// happens right after a cluster has started without its database. An older page would then have
-// the message again.
-func (h *History) mayRepeatARow(e *hub.Event) bool {
-	at := time.UnixMilli(e.UnixMilli)
-	if at.Sub(h.began) >= dedupe.CopyWindow || !h.archiver.LackedPast(at) {
-		return false
-	}
-	m, _ := h.log.Find(e.Channel, e.MID)
-	isWritten, _ := h.log.IsArchived([]message.Position{m.Position})
-	return m.Key != "" && !isWritten
 }
 
 // After waits until this gateway has everything in a channel after an offset, or until ctx is done.

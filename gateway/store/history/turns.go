@@ -24,12 +24,11 @@ func (h *History) RepeatsTurn(channel, from, key string) bool {
 }
 
 // RepeatsStoredTurn is [History.RepeatsTurn] for the table, and for any of several keys. partial is
-// set if the table has not answered, or may have lost the turn in a failover.
+// set if the table has not answered.
 func (h *History) RepeatsStoredTurn(ctx context.Context, channel, from string, keys ...string) (repeats, partial bool) {
 	if !h.IsKept(channel) {
 		return false, false
 	}
-	mayBeLost := len(keys) > 0 && h.mayLackRows() && h.isIsolated()
 	for _, key := range keys {
 		err := h.tryRead(ctx, func(ctx context.Context) error {
 			rows, err := h.cfg.DB.TurnsWithKey(ctx, channel, key)
@@ -40,7 +39,7 @@ func (h *History) RepeatsStoredTurn(ctx context.Context, channel, from string, k
 			return repeats, err != nil
 		}
 	}
-	return false, mayBeLost
+	return false, false
 }
 
 // HasAllSince reports whether memory has a message, and so all later ones of its channel.

@@ -5,8 +5,8 @@ import "time"
 // A failover can lose rows, which the gateways then write again from memory. A gateway only
 // notices the loss of batches that it has heard of. This file says when more rows may be missing.
 
-// RewriteTime is how long other gateways get to notice a failover, and to write the lost rows.
-const RewriteTime = 5 * time.Second
+// rewriteTime is how long other gateways get to notice a failover, and to write the lost rows.
+const rewriteTime = 5 * time.Second
 
 // failover has the latest signs of a failover.
 type failover struct {
@@ -18,14 +18,14 @@ type failover struct {
 	returned time.Time
 }
 
-// HasJustLostRows reports whether any gateway has noticed lost rows within RewriteTime.
+// HasJustLostRows reports whether any gateway has noticed lost rows within rewriteTime.
 func (s *State) HasJustLostRows() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.cfg.Now().Sub(s.failover.lost) < RewriteTime
+	return s.cfg.Now().Sub(s.failover.lost) < rewriteTime
 }
 
-// noteLoss records a new [Status.Epoch]. [RewriteTime] counts from now, because the clock of the
+// noteLoss records a new [Status.Epoch]. rewriteTime counts from now, because the clock of the
 // gateway that has set the epoch may be wrong. A loss from before this gateway started keeps its
 // own time, or each new gateway would wait because of an old failover.
 func (f *failover) noteLoss(epoch uint64, now time.Time) {
@@ -40,7 +40,7 @@ func (f *failover) noteLoss(epoch uint64, now time.Time) {
 func (s *State) WasJustAway() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.failover.isAway || s.cfg.Now().Sub(s.failover.returned) < RewriteTime
+	return s.failover.isAway || s.cfg.Now().Sub(s.failover.returned) < rewriteTime
 }
 
 // noteAway records an outage, which [State.Reached] ends.

@@ -194,66 +194,6 @@ func testGapOfAFailover(t *testing.T, otherRules uint64, crashes bool) {
 	}
 }
 
-// After an outage, the backlog takes two batches. A failover loses the second one.
-func TestGapOfAFailoverCoversABacklog(t *testing.T) {
-	for _, crashes := range []bool{false, true} {
-		c := newCluster(t)
-		g, next := c.join(1), c.join(2)
-		g.publish("k", 1)
-		c.pass(10 * time.Minute) // an earlier outage must not widen the gap
-		g.write()
-		c.settle()
-		c.pass(10 * time.Minute)
-		published := c.now
-		for range 5100 {
-			g.publish("k", 1)
-		}
-		c.pass(10 * time.Minute)
-		first := g.write()
-		require.Len(t, g.write().Messages, 100)
-		c.pass(time.Second)
-		g.Rewind(&first.Status)
-		if crashes {
-			c.settle()
-			c.crash(g)
-			g = next
-		}
-		gaps := g.write().Gaps
-		require.Len(t, gaps, 1)
-		assert.WithinRange(t, time.UnixMilli(gaps[0].Since), published.Add(-time.Minute), published, "crashes: %t", crashes)
-		assert.Greater(t, gaps[0].Until, published.UnixMilli())
-	}
-}
-
-// The memory overflows during an outage. A failover loses the batch that has recorded the gap.
-func TestGapOfAFailoverCoversAnEarlierGap(t *testing.T) {
-	c := newCluster(t)
-	c.bytes = 16 << 20
-	g, other := c.join(1), c.join(2)
-	g.Reached(false)
-	firstLost := c.now.UnixMilli()
-	g.publish("k", 1)
-	c.pass(10 * time.Minute)
-	for range 200 {
-		other.publish("k", 100<<10)
-		c.pass(time.Millisecond)
-	}
-	g.publish("k", 1)
-	c.pass(10 * time.Minute)
-	g.Reached(true)
-	first := g.write()
-	require.Len(t, first.Gaps, 1, "the other gateway's log fills this batch")
-	for g.write() != nil {
-		c.pass(time.Second)
-	}
-	g.Rewind(&first.Status)
-	var gaps []log.Gap
-	for b := g.write(); b != nil; b = g.write() {
-		gaps = append(gaps, b.Gaps...)
-	}
-	assert.True(t, slices.ContainsFunc(gaps, func(gap log.Gap) bool { return gap.Since <= firstLost }), "%v", gaps)
-}
-
 // Two gateways crash together during an outage of days, so their logs are broken.
 func TestMessagesOfBrokenLogsOutlastAnOutage(t *testing.T) {
 	c := newCluster(t)

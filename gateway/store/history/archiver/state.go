@@ -1,7 +1,6 @@
 package archiver
 
 import (
-	"cmp"
 	"fmt"
 	"hash/fnv"
 	"slices"
@@ -82,8 +81,6 @@ type State struct {
 	// gapSettles is when all writes from before the latest [log.Gap] have timed out, or zero. Until
 	// then, a slow one can still store messages that count as lost.
 	gapSettles time.Time
-	// blind is the period in which this gateway ran while no gateway had read the archive yet.
-	blind struct{ first, last time.Time }
 }
 
 // An awaited is a request that waits until the archive has some entries.
@@ -163,14 +160,6 @@ func (s *State) NeedsPast() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.cfg.Log.NeedsPast() || s.lacksPast() && (s.isArchiver() || s.mustWriteOwn())
-}
-
-// LackedPast reports whether a message with this time may have been accepted before any gateway had
-// read the archive, and so before the keys of earlier messages were known.
-func (s *State) LackedPast(at time.Time) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.lacksPast() || at.After(s.blind.first) && at.Before(s.blind.last.Add(checkEvery))
 }
 
 // lacksPast reports whether no gateway of this cluster is known to have read the archive yet.
@@ -309,10 +298,6 @@ func (s *State) reportUnseenChange() {
 func (s *State) Work() {
 	s.mu.Lock()
 	defer s.unlockAndAnswer()
-	if s.lacksPast() {
-		s.blind.last = s.cfg.Now()
-		s.blind.first = cmp.Or(s.blind.first, s.blind.last)
-	}
 	if !s.gapSettles.IsZero() && s.cfg.Now().After(s.gapSettles) {
 		if s.isArchiver() { // subscribers may show what is lost
 			s.cfg.Log.Miss([]uint64{uint64(s.cfg.Self) ^ uint64(s.gapSettles.UnixMilli())}, "the archive has a gap")

@@ -28,19 +28,7 @@ type archived struct {
 	underOtherRules uint64
 	// lost is the number of the last unwritten, removed entry that needs a gap even if gateways with
 	// other rules report it as written: they may not keep its channel.
-	lost    uint64
-	overdue overdue
-}
-
-// overdue describes the latest entries that were written long after they were published. After an
-// outage, a message of 9:00 may be written at 10:00. If a failover loses that write, the gap must
-// begin at 9:00, and not just before 10:00: see [Log.Rewind].
-type overdue struct {
-	// published is the time of the oldest entry. written is when this gateway learned that the archive
-	// has the newest. Both are in Unix milliseconds.
-	published, written int64
-	// last is the number of the newest entry.
-	last uint64
+	lost uint64
 }
 
 // Progress is how much of a log is in the archive.
@@ -258,25 +246,9 @@ func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 		if p.Missed > a.has && !isFirstReport {
 			hasGap = true
 		}
-		o.noteOverdue(p, l.cfg.Now().UnixMilli())
 		a.has, a.skipped = p.Number, max(a.skipped, p.Missed)
 	}
 	return isNew, hasGap
-}
-
-// noteOverdue notes entries that are written late. Call it before the archive advances to p.
-func (o *gateway) noteOverdue(p Progress, now int64) {
-	a, published := &o.archive, o.waitingSince()
-	if a.missed > a.has {
-		published = min(published, a.gap.Since)
-	}
-	if published >= p.Seen-Arrival.Milliseconds() {
-		return
-	}
-	if published <= a.overdue.written { // it was waiting during the earlier batch
-		published = min(published, a.overdue.published)
-	}
-	a.overdue = overdue{published: published, written: now, last: max(a.overdue.last, p.Number)}
 }
 
 // ArchivedUnderOtherRules records the progress of gateways that keep other channels. It only goes
@@ -312,9 +284,6 @@ func (l *Log) Rewind(logs []Progress, lastBatch int64) {
 			a.lost = a.missed
 			// The batch lacked the entries that were still on their way.
 			since := min(cmp.Or(p.Seen, lastBatch), lastBatch) - Arrival.Milliseconds()
-			if p.Number < a.overdue.last && a.overdue.written >= since { // or it was an earlier outage
-				since = min(since, a.overdue.published)
-			}
 			a.gap = Gap{Since: max(0, since), Until: l.progress(l.self, 0).Seen}
 		}
 		a.has = p.Number

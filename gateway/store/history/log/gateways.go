@@ -206,14 +206,6 @@ func (l *Log) Died(boot hub.Boot) {
 	}
 }
 
-// HasCrashed reports whether a gateway has stopped without saying so, or was given up.
-func (l *Log) HasCrashed(boot hub.Boot) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	o := l.others[boot]
-	return o != nil && o.state >= incomplete && !o.hasLeft
-}
-
 // Awaits reports whether a gateway is silent, and may still answer publishes.
 func (l *Log) Awaits(boot hub.Boot) bool {
 	l.mu.Lock()
@@ -223,13 +215,6 @@ func (l *Log) Awaits(boot hub.Boot) bool {
 }
 
 func (l *Log) awaits(o *gateway) bool { return o.state == silent && !l.isStarting(o) }
-
-// IsFirst reports whether this gateway has the lowest boot of the connected replicas.
-func (l *Log) IsFirst() bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.turn() == 0
-}
 
 // hasAllLogs reports whether this gateway has everything that any gateway has accepted.
 func (l *Log) hasAllLogs() bool {
