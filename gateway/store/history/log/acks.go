@@ -18,69 +18,59 @@ type unconfirmed struct {
 	partial bool
 }
 
-func (l *Log) await(w unconfirmed) {
-	w.until = l.cfg.Now().Add(AnswerAfter)
-	l.waiting = append(l.waiting, w)
+// An ackQueue has the requests that wait for acknowledgements of other gateways.
+type ackQueue struct {
+	// forOne wait until one other gateway has their entry. forAll first wait until all have it. Both
+	// list the oldest first.
+	forOne, forAll []unconfirmed
+	// lastConfirmed is the number of this gateway's last entry that was confirmed.
+	lastConfirmed uint64
 }
 
-// WhenCopied calls copied once another gateway has everything that this one has accepted so far,
-// and passes the number of the last of those entries. If that takes longer than [AnswerAfter], or
-// this gateway stops first, partial is true. copied must not call the hub.
-func (l *Log) WhenCopied(copied func(number uint64, partial bool)) {
-	l.mu.Lock()
-	defer l.unlockAndConfirm()
-	w := l.requestAcks(copied)
-	l.await(w)
+func (q *ackQueue) awaitOne(w unconfirmed, now time.Time) {
+	w.until = now.Add(AnswerAfter)
+	q.forOne = append(q.forOne, w)
 }
 
-// WhenEverywhere is like WhenCopied, but waits until all gateways have everything.
-func (l *Log) WhenEverywhere(copied func(number uint64, partial bool)) {
-	l.mu.Lock()
-	defer l.unlockAndConfirm()
-	w := l.requestAcks(copied)
-	w.until = l.cfg.Now().Add(AnswerAfter)
-	l.spreading = append(l.spreading, w)
+func (q *ackQueue) awaitAll(w unconfirmed, now time.Time) {
+	w.until = now.Add(AnswerAfter)
+	q.forAll = append(q.forAll, w)
 }
 
-// requestAcks asks the others to acknowledge all of this gateway's entries so far, and returns a
-// wait for that.
-func (l *Log) requestAcks(copied func(number uint64, partial bool)) unconfirmed {
-	l.markActive()
-	l.hurry()
-	return unconfirmed{number: l.self.has, copied: copied}
+func (q *ackQueue) isEmpty() bool { return len(q.forOne)+len(q.forAll) == 0 }
+
+// isLate reports whether a request has waited for one gateway for longer than lateAfter.
+func (q *ackQueue) isLate(now time.Time) bool {
+	return len(q.forOne) > 0 && q.forOne[0].until.Sub(now) < AnswerAfter-lateAfter
 }
 
-// unlockAndConfirm releases the lock and then answers the publishes that are safe.
-func (l *Log) unlockAndConfirm() {
-	var ready []unconfirmed
-	if len(l.waiting)+len(l.spreading) > 0 {
-		now := l.cfg.Now()
-		spread := l.takeAnswerable(&l.spreading, now, l.isEverywhere)
-		for _, w := range spread {
-			l.await(w)
-		}
-		ready = l.takeAnswerable(&l.waiting, now, l.isStored)
+// takeReady removes the requests that can be answered, and returns them.
+func (q *ackQueue) takeReady(c *cluster) []unconfirmed {
+	if q.isEmpty() {
+		return nil
 	}
+	now, isStopped := c.now(), c.givenUp || c.closed
+	for _, w := range takeAnswerable(&q.forAll, now, isStopped, c.isEverywhere) {
+		q.awaitOne(w, now)
+	}
+	ready := takeAnswerable(&q.forOne, now, isStopped, c.isStored)
 	for _, w := range ready {
 		if !w.partial {
-			l.lastConfirmed = max(l.lastConfirmed, w.number)
+			q.lastConfirmed = max(q.lastConfirmed, w.number)
 		}
 	}
-	l.mu.Unlock()
-	for _, w := range ready {
-		w.copied(w.number, w.partial)
-	}
+	return ready
 }
 
 // takeAnswerable takes the publishes from a queue that are confirmed, or have waited long enough.
-func (l *Log) takeAnswerable(queue *[]unconfirmed, now time.Time, isConfirmed func(number uint64) bool) []unconfirmed {
+func takeAnswerable(queue *[]unconfirmed, now time.Time, isStopped bool, isConfirmed func(uint64) bool) []unconfirmed {
 	list, n := *queue, 0
 	for ; n < len(list); n++ {
 		w := &list[n]
 		if isConfirmed(w.number) {
 			continue
 		}
-		if now.Before(w.until) && !l.givenUp && !l.closed {
+		if now.Before(w.until) && !isStopped {
 			break
 		}
 		w.partial = true
@@ -92,41 +82,46 @@ func (l *Log) takeAnswerable(queue *[]unconfirmed, now time.Time, isConfirmed fu
 	return list[:n:n]
 }
 
-// isEverywhere reports whether all gateways have a message that this one has accepted.
-func (l *Log) isEverywhere(number uint64) bool {
-	return !slices.ContainsFunc(l.list, func(p *gateway) bool {
-		willCopy := l.awaitsOurCopy(p) // it gets the entry with its first answer
-		return !willCopy && (p.state == silent || p.state == live && p.acked < number)
-	})
+// unlockAndConfirm releases the lock and then answers the publishes that are safe.
+func (l *Log) unlockAndConfirm() {
+	ready := l.acks.takeReady(l.cluster)
+	l.mu.Unlock()
+	for _, w := range ready {
+		w.copied(w.number, w.partial)
+	}
 }
 
-// isStored reports whether one of this gateway's entries survives its crash: another replica has
-// it, or there is no other gateway. That only counts on the larger side of a partition, because the
-// other side is given up.
-func (l *Log) isStored(number uint64) bool {
-	reached, unreached := l.sides()
-	stored := reached+unreached == 1 || l.cfg.without == guardAck
-	for _, p := range l.list {
-		switch {
-		case p.state != live || l.isUndecided(p): // it was not counted as reached
-		case l.isStarting(p):
-			reached-- // it does not count for either side yet
-		case !p.synced:
-			return false // it may be about to say that this gateway must restart
-		default:
-			stored = stored || p.replica && p.acked >= number
-		}
-	}
-	isReplica := l.replica || l.cfg.without == guardReplica
-	isOnLargerSide := reached > unreached || l.cfg.without == guardMajority
-	return stored && isReplica && isOnLargerSide && !l.givenUp
+// WhenCopied calls copied once another gateway has everything that this one has accepted so far,
+// and passes the number of the last of those entries. If that takes longer than [AnswerAfter], or
+// this gateway stops first, partial is true. copied must not call the hub.
+func (l *Log) WhenCopied(copied func(number uint64, partial bool)) {
+	l.mu.Lock()
+	defer l.unlockAndConfirm()
+	w := l.requestAcks(copied)
+	l.acks.awaitOne(w, l.cfg.Now())
+}
+
+// WhenEverywhere is like WhenCopied, but waits until all gateways have everything.
+func (l *Log) WhenEverywhere(copied func(number uint64, partial bool)) {
+	l.mu.Lock()
+	defer l.unlockAndConfirm()
+	w := l.requestAcks(copied)
+	l.acks.awaitAll(w, l.cfg.Now())
+}
+
+// requestAcks asks the others to acknowledge all of this gateway's entries so far, and returns a
+// wait for that.
+func (l *Log) requestAcks(copied func(number uint64, partial bool)) unconfirmed {
+	l.markActive()
+	l.hurry()
+	return unconfirmed{number: l.self.has, copied: copied}
 }
 
 // Acked records that a gateway has received all frames up to seq.
 func (l *Log) Acked(boot hub.Boot, seq uint64) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	p := l.others[boot]
+	p := l.cluster.others[boot]
 	if p == nil {
 		return
 	}
@@ -148,16 +143,15 @@ func (l *Log) Acked(boot hub.Boot, seq uint64) {
 func (l *Log) IsQuiet() bool {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	isAnyBehind := slices.ContainsFunc(l.list, func(p *gateway) bool { return p.state == live && p.isBehind })
-	isAnyWaiting := len(l.waiting)+len(l.spreading) > 0
-	return l.givenUp || l.hasAllLogs() && !isAnyBehind && !isAnyWaiting
+	isAnyBehind := slices.ContainsFunc(l.cluster.list, func(p *gateway) bool { return p.state == live && p.isBehind })
+	return l.cluster.givenUp || l.cluster.hasAllLogs() && !isAnyBehind && l.acks.isEmpty()
 }
 
 // Leave tells the others that this gateway shuts down. It accepts nothing afterwards.
 func (l *Log) Leave() {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	l.closed = true
+	l.cluster.closed = true
 	h := l.inventory()
 	h.Leaves = true
 	l.sendToAll(h)

@@ -112,30 +112,11 @@ func (a *archived) unrecorded() Missed {
 	return Missed{Last: a.missed, Gap: a.gap}
 }
 
-// confirmed returns the number of a log's last entry that may be written: two gateways have it, so
-// no [Log.truncate] will discard it. A gateway that is alone needs no second one.
-func (l *Log) confirmed(o *gateway) (n uint64) {
-	switch {
-	case o.state == live || o.state >= complete:
-		return o.has
-	case o != l.self:
-		return 0
-	}
-	reached, unreached := l.sides()
-	if reached+unreached == 1 {
-		return o.has
-	}
-	for _, p := range l.list {
-		if p.state == live && p.replica {
-			n = max(n, p.acked)
-		}
-	}
-	return min(n, o.has)
-}
-
 // Unarchived returns the next confirmed entries that the archive lacks. If repeatFrom is 10:00, it
 // also returns the entries since 10:00 that are written already. The zero time repeats none.
-func (l *Log) Unarchived(repeatFrom time.Time) Batch { return l.unarchived(repeatFrom, l.confirmed) }
+func (l *Log) Unarchived(repeatFrom time.Time) Batch {
+	return l.unarchived(repeatFrom, l.cluster.confirmed)
+}
 
 // OwnUnarchived returns the next entries of this gateway that the archive lacks, confirmed or not.
 func (l *Log) OwnUnarchived() Batch {
@@ -159,7 +140,7 @@ func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Ba
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	size := 0
-	for _, o := range l.logs() {
+	for _, o := range l.cluster.logs() {
 		a := &o.archive
 		last := max(a.has, upTo(o)) // the progress after the batch
 		included := a.has
@@ -177,8 +158,8 @@ func (l *Log) unarchived(repeatFrom time.Time, upTo func(*gateway) uint64) (b Ba
 			}
 			included = max(included, x.number)
 		}
-		b.Messages = append(b.Messages, l.savedEnds(o, last)...)
-		b.Messages = append(b.Messages, l.savedReplaced(o, last)...)
+		b.Messages = append(b.Messages, l.open.savedEnds(o, last)...)
+		b.Messages = append(b.Messages, l.changes.savedReplaced(o, last)...)
 		p := l.progress(o, last)
 		if o.state == complete {
 			// Its gateway may have reported later entries that it has stored alone. The next
@@ -220,7 +201,7 @@ func (l *Log) progress(o *gateway, number uint64) Progress {
 func (l *Log) Progress() (logs []Progress) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, o := range l.logs() {
+	for _, o := range l.cluster.logs() {
 		if o.archive.has > 0 {
 			p := l.progress(o, o.archive.has)
 			p.Missed = o.archive.skipped
@@ -236,7 +217,7 @@ func (l *Log) Archived(logs []Progress) (isNew, hasGap bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, p := range logs {
-		o := l.known(p.Boot)
+		o := l.cluster.known(p.Boot)
 		if o == nil || p.Number <= o.archive.has {
 			continue
 		}
@@ -257,7 +238,7 @@ func (l *Log) ArchivedUnderOtherRules(logs []Progress, mayGoBack bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, p := range logs {
-		o := l.known(p.Boot)
+		o := l.cluster.known(p.Boot)
 		if o != nil && (mayGoBack || p.Number > o.archive.underOtherRules) {
 			o.archive.underOtherRules = p.Number
 		}
@@ -273,7 +254,7 @@ func (l *Log) Rewind(logs []Progress, lastBatch int64) {
 	for _, p := range logs {
 		has[p.Boot] = p
 	}
-	for _, o := range l.logs() {
+	for _, o := range l.cluster.logs() {
 		p, a := has[o.boot], &o.archive
 		a.underOtherRules = 0
 		if p.Number >= a.has {
@@ -306,7 +287,7 @@ func (l *Log) Waiting(channel string) (list []message.Position) {
 	c := l.memory.channels[channel]
 	switch {
 	case channel == "":
-		for _, o := range l.logs() {
+		for _, o := range l.cluster.logs() {
 			add(o, o.has)
 		}
 	case c != nil && c.rule.Keep > 0:
@@ -316,7 +297,7 @@ func (l *Log) Waiting(channel string) (list []message.Position) {
 	case c == nil && l.IsKept(channel):
 		// A full memory may have forgotten the channel. So any entry that was removed unwritten may
 		// belong to it, and a write that has begun can still store that entry.
-		for _, o := range l.logs() {
+		for _, o := range l.cluster.logs() {
 			add(o, o.archive.missed)
 		}
 	}
@@ -330,7 +311,7 @@ func (l *Log) IsArchived(list []message.Position) (ok, missed bool) {
 	defer l.mu.Unlock()
 	ok = true
 	for _, p := range list {
-		if o := l.known(p.Boot); o != nil {
+		if o := l.cluster.known(p.Boot); o != nil {
 			ok = ok && p.Number <= o.archive.has
 			missed = missed || p.Number <= o.archive.skipped
 		}
@@ -344,7 +325,7 @@ func (l *Log) Backlog() (n int) {
 	isCutOff := l.IsCutOff()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, o := range l.logs() {
+	for _, o := range l.cluster.logs() {
 		if o.state == broken || isCutOff && o != l.self {
 			continue
 		}
@@ -366,7 +347,7 @@ func (l *Log) Behind() time.Duration {
 	defer l.mu.Unlock()
 	now := max(l.cfg.Now().UnixMilli(), l.clock.newest)
 	oldest := now
-	for _, o := range l.logs() {
+	for _, o := range l.cluster.logs() {
 		oldest = min(oldest, o.waitingSince())
 	}
 	return time.Duration(now-oldest) * time.Millisecond
@@ -396,13 +377,13 @@ type Peer struct {
 func (l *Log) View() (v View) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, p := range l.list {
+	for _, p := range l.cluster.list {
 		if p.state == live {
 			v.Peers = append(v.Peers, Peer{p.boot, p.replica, p.absences})
 		}
 	}
-	reached, unreached := l.sides()
-	v.Decides = l.replica && !l.givenUp && reached > unreached && !l.awaitsAnAnswer()
-	v.IsLast = v.Decides && reached == 1 && l.hasAllLogs()
+	reached, unreached := l.cluster.sides()
+	v.Decides = l.cluster.replica && !l.cluster.givenUp && reached > unreached && !l.cluster.awaitsAnAnswer()
+	v.IsLast = v.Decides && reached == 1 && l.cluster.hasAllLogs()
 	return v
 }

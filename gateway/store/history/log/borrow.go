@@ -29,13 +29,13 @@ func (l *Log) Borrow(late []hub.Boot) (isDone func() bool) {
 	defer l.mu.Unlock()
 	now, isNew := l.cfg.Now(), false
 	for _, boot := range late {
-		if o := l.others[boot]; o != nil && o.met && o.state < complete && !o.isSuspected(now) {
+		if o := l.cluster.others[boot]; o != nil && o.met && o.state < complete && !o.isSuspected(now) {
 			o.suspected, isNew = now, true
 		}
 	}
 	if isNew {
 		l.borrowed = now
-		for _, p := range l.inState(live) {
+		for _, p := range l.cluster.inState(live) {
 			p.owes = 1
 			if p.asking {
 				p.owes++ // the open question was sent before the suspicion
@@ -48,7 +48,7 @@ func (l *Log) Borrow(late []hub.Boot) (isDone func() bool) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		now := l.cfg.Now()
-		return !now.Before(until) || !slices.ContainsFunc(l.list, func(p *gateway) bool { return p.isLender(now) })
+		return !now.Before(until) || !slices.ContainsFunc(l.cluster.list, func(p *gateway) bool { return p.isLender(now) })
 	}
 }
 
@@ -59,10 +59,10 @@ func (l *Log) Gather(late []hub.Boot) (isDone func() bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	g := &gathering{log: l}
-	for _, o := range l.list {
+	for _, o := range l.cluster.list {
 		// A new gateway that answers in time is still starting, unless it has announced otherwise.
 		isLate := o.state == live && slices.Contains(late, o.boot)
-		if isLate && !l.awaitsOurCopy(o) || o.isMissing() && !l.isStarting(o) {
+		if isLate && !l.cluster.awaitsOurCopy(o) || o.isMissing() && !l.cluster.isStarting(o) {
 			g.lacked = append(g.lacked, o)
 		}
 	}
@@ -91,8 +91,8 @@ func (g *gathering) isDone() bool {
 	l := g.log
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.isSynced(g.syncAt) { // a sync does not wait for gateways that seem to be starting
-		g.lacked = slices.DeleteFunc(g.lacked, func(o *gateway) bool { return !l.isStarting(o) })
+	if l.clock.isSynced(g.syncAt) { // a sync does not wait for gateways that seem to be starting
+		g.lacked = slices.DeleteFunc(g.lacked, func(o *gateway) bool { return !l.cluster.isStarting(o) })
 	}
 	if len(g.lacked) != 1 {
 		return len(g.lacked) == 0
@@ -122,9 +122,9 @@ func (g *gathering) isDone() bool {
 // begin selects the gateways that may have confirmed the publishes of o.
 func (g *gathering) begin(o *gateway) {
 	g.lenders = make(map[*gateway]int)
-	for _, p := range g.log.inState(live) {
+	for _, p := range g.log.cluster.inState(live) {
 		switch {
-		case p == o || g.log.awaitsOurCopy(p):
+		case p == o || g.log.cluster.awaitsOurCopy(p):
 		case p.asking:
 			g.lenders[p] = p.answers + 2 // the open question was sent before the suspicion
 		default:
@@ -141,7 +141,7 @@ func (o *gateway) isLender(now time.Time) bool {
 }
 
 func (l *Log) askLenders(now time.Time) {
-	for _, p := range l.list {
+	for _, p := range l.cluster.list {
 		if p.isLender(now) {
 			l.ask(p)
 		}

@@ -52,7 +52,7 @@ func (l *Log) addBreak(id uint64, cause string) {
 		l.sendGapSoon(cause)
 	}
 	// This gateway may have heard of the break first.
-	if o := l.others[hub.Boot(id)]; o != nil && o.state != broken {
+	if o := l.cluster.others[hub.Boot(id)]; o != nil && o.state != broken {
 		l.setState(o, broken)
 		l.losses.brokenAt = max(l.cfg.Now().UnixMilli(), l.clock.newest)
 		for _, c := range l.memory.all {

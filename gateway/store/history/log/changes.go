@@ -10,6 +10,7 @@ import (
 // it, and the message has its new content already. Only the latest change of a message is stored.
 // It can arrive before the message, and outlives it.
 type changes struct {
+	cluster *cluster
 	// latest has the changes by the position of their message, and targets is its inverse.
 	latest  map[message.Position]*entry
 	targets map[*entry]message.Position
@@ -17,13 +18,20 @@ type changes struct {
 	// new content: see [Log.repeatDiscarded].
 	discarded []message.Message
 	// replaced are changes that gave way to a newer one before they were written, oldest first: see
-	// [Log.saveReplaced]. replacedBytes is their size.
-	replaced      []*entry
-	replacedBytes int
-	// removed has the last changes that a limit has removed, oldest first: see [Log.isOvertaken].
+	// [changes.saveReplaced]. replacedBytes is their size.
+	replaced                        []*entry
+	replacedBytes, maxReplacedBytes int
+	// removed has the last changes that a limit has removed, oldest first: see [changes.isOvertaken].
 	removed []removedChange
 	// outdated has the edits that may be older than such a removed change. Clients get a gap instead.
 	outdated map[*entry]bool
+}
+
+func newChanges(gateways *cluster, maxReplacedBytes int) changes {
+	return changes{
+		cluster: gateways, maxReplacedBytes: maxReplacedBytes, latest: make(map[message.Position]*entry),
+		targets: make(map[*entry]message.Position), outdated: make(map[*entry]bool),
+	}
 }
 
 type removedChange struct {
@@ -55,15 +63,15 @@ func (l *Log) applyChanges(e *entry, m *message.Message) bool {
 	if last != nil {
 		isNewer := message.Apply(new(last.stored().Message()), m)
 		if !isNewer {
-			l.saveReplaced(e)
+			l.changes.saveReplaced(e)
 			return false
 		}
-		l.saveReplaced(last)
+		l.changes.saveReplaced(last)
 		l.supersede(last)
 	}
 	l.changes.latest[m.Position], l.changes.targets[e] = e, m.Position
 	e.channel.changes++
-	if target := l.at(m.Position); target != nil && !target.change {
+	if target := l.cluster.at(m.Position); target != nil && !target.change {
 		l.rewrite(target, m)
 	}
 	return true
@@ -72,12 +80,11 @@ func (l *Log) applyChanges(e *entry, m *message.Message) bool {
 // saveReplaced keeps a change for the archive although a newer one replaces it. If Ann's edit is
 // replaced by Ben's, hers is answered after the next batch, but his may only be in a later one.
 // At the limit, it drops the oldest changes, whose senders have waited longest.
-func (l *Log) saveReplaced(e *entry) {
+func (c *changes) saveReplaced(e *entry) {
 	if !e.isWaiting() {
 		return
 	}
-	c := &l.changes
-	for len(c.replaced) > 0 && c.replacedBytes > l.cfg.Bytes/replacedShare {
+	for len(c.replaced) > 0 && c.replacedBytes > c.maxReplacedBytes {
 		c.replacedBytes -= c.replaced[0].size()
 		c.replaced[0] = nil
 		c.replaced = c.replaced[1:]
@@ -87,10 +94,10 @@ func (l *Log) saveReplaced(e *entry) {
 }
 
 // savedReplaced returns the replaced changes of a log that the archive lacks, up to a number.
-func (l *Log) savedReplaced(o *gateway, last uint64) (list []Stored) {
-	for _, e := range l.changes.replaced {
+func (c *changes) savedReplaced(o *gateway, last uint64) (list []Stored) {
+	for _, e := range c.replaced {
 		// If the newer change was evicted, it may have been a deletion. An older edit must not undo it.
-		if e.belongsInBatch(o, last) && l.changes.latest[e.stored().Message().Position] != nil {
+		if e.belongsInBatch(o, last) && c.latest[e.stored().Message().Position] != nil {
 			list = append(list, e.stored())
 		}
 	}
@@ -151,14 +158,14 @@ func (l *Log) repeatDiscarded() {
 // isOvertaken reports whether a new entry of o may have an outdated text, because a change of its
 // message has already left the memory. The entry can be the message itself, or an edit that was
 // made without knowing of that change.
-func (l *Log) isOvertaken(o *gateway, m *message.Message) bool {
+func (c *changes) isOvertaken(o *gateway, m *message.Message) bool {
 	if !m.IsChange {
 		return slices.Contains(o.overtaken, m.Number)
 	}
-	if m.Change.Kind != message.Edit || m.IsPiece() || l.at(m.Position) != nil {
+	if m.Change.Kind != message.Edit || m.IsPiece() || c.cluster.at(m.Position) != nil {
 		return false
 	}
-	return slices.ContainsFunc(l.changes.removed, func(x removedChange) bool {
+	return slices.ContainsFunc(c.removed, func(x removedChange) bool {
 		return x.target == m.Position && (x.isDeleted || x.rev >= m.Change.Rev)
 	})
 }
@@ -168,7 +175,7 @@ func (l *Log) isOvertaken(o *gateway, m *message.Message) bool {
 func (l *Log) RemovedRevision(p message.Position) (rev uint64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.at(p) != nil {
+	if l.cluster.at(p) != nil {
 		return 0
 	}
 	for _, x := range l.changes.removed {
@@ -180,29 +187,29 @@ func (l *Log) RemovedRevision(p message.Position) (rev uint64) {
 }
 
 // noteOvertaken is called for each entry that leaves the memory. It remembers changes for
-// [Log.isOvertaken] and [Log.RemovedRevision].
-func (l *Log) noteOvertaken(e *entry) {
-	to, isChange := l.changes.targets[e]
+// [changes.isOvertaken] and [Log.RemovedRevision].
+func (c *changes) noteOvertaken(e *entry) {
+	to, isChange := c.targets[e]
 	if !isChange {
 		return
 	}
-	if len(l.changes.removed) == maxRemoved {
-		l.changes.removed = l.changes.removed[1:]
+	if len(c.removed) == maxRemoved {
+		c.removed = c.removed[1:]
 	}
-	l.changes.removed = append(l.changes.removed, removedChange{to, e.stored().Message().Change.Rev, e.deleted})
-	if o := l.known(to.Boot); o != nil && o.has < to.Number {
+	c.removed = append(c.removed, removedChange{to, e.stored().Message().Change.Rev, e.deleted})
+	if o := c.cluster.known(to.Boot); o != nil && o.has < to.Number {
 		stale := func(number uint64) bool { return number <= o.has || number == to.Number }
 		o.overtaken = append(slices.DeleteFunc(o.overtaken, stale), to.Number)
 	}
 }
 
-func (l *Log) forgetChange(e *entry) {
+func (c *changes) forget(e *entry) {
 	e.channel.changes--
-	if to := l.changes.targets[e]; l.changes.latest[to] == e {
-		delete(l.changes.latest, to)
+	if to := c.targets[e]; c.latest[to] == e {
+		delete(c.latest, to)
 	}
-	delete(l.changes.targets, e)
-	delete(l.changes.outdated, e)
+	delete(c.targets, e)
+	delete(c.outdated, e)
 }
 
 // Update applies the latest version in memory to a message that was read earlier, or from the
@@ -210,7 +217,7 @@ func (l *Log) forgetChange(e *entry) {
 func (l *Log) Update(m *message.Message) (hasChange bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, e := range [...]*entry{l.at(m.Position), l.changes.latest[m.Position]} {
+	for _, e := range [...]*entry{l.cluster.at(m.Position), l.changes.latest[m.Position]} {
 		if e != nil && e.mid == hashOf(m.MID) {
 			message.Apply(m, new(e.stored().Message()))
 			hasChange = e.change

@@ -15,6 +15,7 @@ import (
 // the same promise. Once all gateways have promised 10:00, everything up to then is here, however
 // wrong the clocks or slow the links are. Watermarks only move while there are messages.
 type clock struct {
+	cluster *cluster
 	// started is when this gateway started.
 	started int64
 	// newest is the time of the latest entry of any gateway. newestSeen is when this gateway got it,
@@ -41,8 +42,8 @@ const (
 )
 
 // stamp returns the time of a new entry, which is after everything that this gateway has seen.
-func (l *Log) stamp(c *channel, m *message.Message) int64 {
-	k, now := &l.clock, m.Logged().At
+func (k *clock) stamp(c *channel, m *message.Message) int64 {
+	now := m.Logged().At
 	at := max(now, k.newest, k.promised+1)
 	if m.IsChange { // it comes after its message, so that it is never removed before it
 		at = max(at, m.At+1)
@@ -53,7 +54,7 @@ func (l *Log) stamp(c *channel, m *message.Message) int64 {
 	if len(c.entries) > 0 {
 		last = c.entries[len(c.entries)-1]
 	}
-	breaksTie := last != nil && last.at == at && last.origin.boot > l.self.boot && at < now+maxLead
+	breaksTie := last != nil && last.at == at && last.origin.boot > k.cluster.self.boot && at < now+maxLead
 	// If another gateway's clock is ahead, so are all times. They then advance by 1 ms every 2 ms, so
 	// that this gateway's clock reaches them.
 	isSetBack := now < k.newestSeen-maxLead // a smaller step back can be a request that waited for the lock
@@ -81,7 +82,7 @@ func (l *Log) observe(o *gateway, at int64, now time.Time) (isPast bool) {
 	l.clock.follow(at, now)
 	switch {
 	case at > l.clock.watermark || o.state == broken:
-	case l.isPast(at):
+	case l.clock.isPast(at):
 		l.start.lateUntil = max(l.start.lateUntil, at)
 		return true
 	default:
@@ -94,7 +95,7 @@ func (l *Log) observe(o *gateway, at int64, now time.Time) (isPast bool) {
 	return false
 }
 
-func (l *Log) isPast(at int64) bool { return at <= l.clock.watermark && at < l.clock.started }
+func (k *clock) isPast(at int64) bool { return at <= k.watermark && at < k.started }
 
 // hearWatermark makes the same promise as the sender of an inventory. It only relies on the
 // sender's promise if the entries before it have arrived.
@@ -114,7 +115,7 @@ func (l *Log) hearWatermark(p *gateway, h *Inventory) {
 	p.echo = max(p.echo, h.Echo)
 	if h.Watermark > p.watermark {
 		p.watermark = h.Watermark
-		l.mergeWatermarks()
+		l.clock.mergeWatermarks()
 	}
 }
 
@@ -148,31 +149,31 @@ func (l *Log) tellWatermark(p *gateway) {
 }
 
 // mergeWatermarks finds the time up to which all logs are here.
-func (l *Log) mergeWatermarks() {
-	lowest := l.self.watermark
-	for _, o := range l.list {
+func (k *clock) mergeWatermarks() {
+	lowest := k.cluster.self.watermark
+	for _, o := range k.cluster.list {
 		if o.state > unknown && o.state < complete {
 			lowest = min(lowest, o.watermark)
 		}
 	}
-	if l.replica {
-		l.clock.watermark = max(l.clock.watermark, lowest)
+	if k.cluster.replica {
+		k.watermark = max(k.watermark, lowest)
 	}
 }
 
 // answeredUntil returns the time up to which all answered publishes are here. Unlike the watermark,
 // it does not wait for gateways that are starting.
-func (l *Log) answeredUntil() int64 {
-	if !l.replica {
-		return l.clock.watermark
+func (k *clock) answeredUntil() int64 {
+	if !k.cluster.replica {
+		return k.watermark
 	}
-	lowest := l.self.watermark
-	for _, o := range l.list {
-		if o.state > unknown && o.state < complete && !l.isStarting(o) {
+	lowest := k.cluster.self.watermark
+	for _, o := range k.cluster.list {
+		if o.state > unknown && o.state < complete && !k.cluster.isStarting(o) {
 			lowest = min(lowest, o.watermark)
 		}
 	}
-	return max(l.clock.watermark, lowest)
+	return max(k.watermark, lowest)
 }
 
 // Watermark returns the time up to which this gateway has all messages, and the time of the latest
@@ -193,7 +194,7 @@ func (l *Log) Sync() (isSynced func() bool) {
 	return func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return l.isSynced(at)
+		return l.clock.isSynced(at)
 	}
 }
 
@@ -208,13 +209,13 @@ func (l *Log) Settle() (isSettled func() bool) {
 	return func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		if !slices.ContainsFunc(l.list, func(p *gateway) bool { return p.state > unknown && p.state < complete }) {
+		if !slices.ContainsFunc(l.cluster.list, func(p *gateway) bool { return p.state > unknown && p.state < complete }) {
 			return true
 		}
-		if at == 0 && l.isEverywhere(number) {
+		if at == 0 && l.cluster.isEverywhere(number) {
 			at = l.sync()
 		}
-		return at > 0 && l.isSynced(at)
+		return at > 0 && l.clock.isSynced(at)
 	}
 }
 
@@ -227,8 +228,8 @@ func (l *Log) sync() (at int64) {
 }
 
 // isSynced reports whether all gateways have answered a call of sync.
-func (l *Log) isSynced(at int64) bool {
-	return l.answeredUntil() >= at && !slices.ContainsFunc(l.list, func(o *gateway) bool {
-		return o.echoes && o.echo < at && o.state < complete && !l.isStarting(o)
+func (k *clock) isSynced(at int64) bool {
+	return k.answeredUntil() >= at && !slices.ContainsFunc(k.cluster.list, func(o *gateway) bool {
+		return o.echoes && o.echo < at && o.state < complete && !k.cluster.isStarting(o)
 	})
 }

@@ -58,9 +58,10 @@
 //   - log.go and memory.go store an entry. replicate.go sends it, and acks.go answers its
 //     publish.
 //   - limits.go removes entries, and tombstones.go says what remains known of them.
-//   - rules.go selects the channels with history, and records lapses.
-//   - gateways.go tracks the state of each other gateway. start.go starts this one, and recovery.go
-//     closes the log of one that has stopped. breaks.go records breaks and resets.
+//   - rules.go selects the channels with history, and lapses.go records lapses.
+//   - gateways.go tracks the state of each other gateway, and cluster.go says what follows from all
+//     of them, such as who has the majority. start.go starts this one, and recovery.go closes the
+//     log of one that has stopped. breaks.go records breaks and resets.
 //   - inventory.go asks the other gateways what they have. feed.go and records.go copy logs to a
 //     gateway that lacks them, and borrow.go gets the last entries of one that hangs. frames.go
 //     encodes what they send.

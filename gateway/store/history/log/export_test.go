@@ -37,7 +37,7 @@ func WatermarkOf(offset string) int64 {
 // WholeLogs returns the last number of each log that is neither incomplete nor broken.
 func (l *Log) WholeLogs() map[hub.Boot]uint64 {
 	last := make(map[hub.Boot]uint64)
-	for _, o := range l.logs() {
+	for _, o := range l.cluster.logs() {
 		if (o == l.self || o.state == live || o.state == complete) && !slices.Contains(l.Breaks(), uint64(o.boot)) {
 			last[o.boot] = o.has
 		}
@@ -67,7 +67,7 @@ func (l *Log) CheckTotals() string {
 			if e.hidden && !e.change {
 				retries++
 			}
-			if l.at(e.position()) != e {
+			if l.cluster.at(e.position()) != e {
 				return fmt.Sprintf("message %d of %s in %q is not in its log", e.number, e.origin.boot, name)
 			}
 		}
@@ -82,7 +82,7 @@ func (l *Log) CheckTotals() string {
 		all.changes += here.changes
 	}
 	logged := 0
-	for _, o := range l.logs() {
+	for _, o := range l.cluster.logs() {
 		holes := 0
 		for _, x := range o.log {
 			if x.entry == nil {

@@ -117,7 +117,7 @@ func (f *feed) fallBehind(origin hub.Boot, number uint64) {
 func (l *Log) Dropped(boot hub.Boot) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	o := l.gateway(boot)
+	o := l.cluster.gateway(boot)
 	o.asking = false
 	o.absences++
 	o.feed = feed{isBehind: true, acked: o.acked}
@@ -128,29 +128,18 @@ func (l *Log) Dropped(boot hub.Boot) {
 func (l *Log) Withholds(from hub.Boot) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	p := l.others[from]
+	p := l.cluster.others[from]
 	if p == nil || p.state == unknown {
 		return false // it keeps no history
 	}
 	return p.lastSent() < l.self.has
 }
 
-// mayBeUnsent reports whether this gateway may still have to send entries of a log to another one.
-func (l *Log) mayBeUnsent(origin *gateway) bool {
-	if origin.state == live || origin.state == silent { // that gateway sends its log itself
-		return false
-	}
-	return slices.ContainsFunc(l.list, func(p *gateway) bool {
-		isUpToDate := p.replica && p.synced && !p.isBehind
-		return p.state == silent || p.state == live && !isUpToDate
-	})
-}
-
 // sendMissing sends a gateway what it lacks, as long as its link has room.
 func (l *Log) sendMissing(to *gateway) {
 	// A gateway that has given this one up would refuse its entries, and drop the frames behind them.
 	mayRefuse := to.isOverdue && !to.isAnswerDue
-	if mayRefuse || l.isUndecided(to) {
+	if mayRefuse || l.cluster.isUndecided(to) {
 		return
 	}
 	for to.isBehind && to.queued != nil && !to.hasExited && !to.needsProgress && l.cfg.Host.HasRoom(to.boot) {
@@ -184,7 +173,7 @@ func (b *backlog) hasWrittenCuts() bool { return len(b.cuts) > 0 && b.origin.arc
 func (l *Log) ToldProgress(p Peer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	o := l.others[p.Boot]
+	o := l.cluster.others[p.Boot]
 	if o != nil && o.needsProgress && o.absences == p.Absences {
 		o.needsProgress = false
 		l.cfg.Host.Wake()
@@ -210,7 +199,7 @@ func (l *Log) endAnswer(to *gateway) {
 // backlogsFor returns what a gateway lacks of the logs that this one has to send.
 func (l *Log) backlogsFor(to *gateway) (list []*backlog) {
 	byOrigin, lacksRemoved := make(map[*gateway]*backlog), false
-	for _, o := range l.logs() {
+	for _, o := range l.cluster.logs() {
 		from := to.queued[o.boot]
 		mustSend := o == l.self || to.isAnswerDue && (o.state >= incomplete || o.isLentTo(to))
 		if !mustSend || o.has <= from {
@@ -222,14 +211,14 @@ func (l *Log) backlogsFor(to *gateway) (list []*backlog) {
 		lacksRemoved = lacksRemoved || o.cut > from
 	}
 	if lacksRemoved {
-		l.collectCuts(byOrigin)
+		l.memory.collectCuts(byOrigin)
 	}
 	return list
 }
 
 // collectCuts adds to each backlog the channels in which some of its entries were removed.
-func (l *Log) collectCuts(byOrigin map[*gateway]*backlog) {
-	for _, c := range l.memory.all {
+func (m *memory) collectCuts(byOrigin map[*gateway]*backlog) {
+	for _, c := range m.all {
 		for _, share := range c.shares {
 			if b := byOrigin[share.origin]; b != nil && share.cut > b.from && share.cutAt > 0 { // 0: nothing was removed
 				b.cuts = append(b.cuts, channelCut{c, share})
@@ -244,7 +233,7 @@ func (l *Log) sendNextFrame(to *gateway, b *backlog) bool {
 	from := to.queued[b.origin.boot]
 	r := &Records{
 		Origin: b.origin.boot, From: from, To: from, Floor: b.origin.floor,
-		Times: Times{Forgotten: l.gone.latest(), Evicted: max(l.gone.evictedHere, l.gone.evictedElsewhere)},
+		Times: Times{Forgotten: l.memory.gone.latest(), Evicted: l.memory.gone.evicted()},
 	}
 	if len(b.cuts) > 0 || r.Floor > r.From {
 		r.Open, r.Missed = l.openBeforeRemoved(), new(b.origin.archive.unrecorded())
@@ -307,14 +296,14 @@ func (l *Log) fillWithEntries(r *Records, entries []logged) (rest []logged) {
 }
 
 // vouchFor returns a time after which no forgotten message can have been in a channel, or
-// notVouched while this gateway's own copy is incomplete: see [Log.unknownUntil].
+// notVouched while this gateway's own copy is incomplete: see [memory.unknownUntil].
 func (l *Log) vouchFor(c *channel) int64 {
-	if !l.replica {
+	if !l.cluster.replica {
 		return notVouched
 	}
 	// This gateway has known the channel since 8:00, but has removed its messages up to 9:00. Another
 	// gateway may have forgotten those together with the channel. So it can only vouch from 9:00 on.
-	hasAllAfter := max(l.unknownUntil(c), c.cutAt)
+	hasAllAfter := max(l.memory.unknownUntil(c), c.cutAt)
 	// But if no channel with a message after 8:30 was forgotten at all, 8:30 is safe, too.
-	return min(hasAllAfter, l.gone.latest())
+	return min(hasAllAfter, l.memory.gone.latest())
 }

@@ -76,7 +76,7 @@ func TestRecordsAreChecked(t *testing.T) {
 		messages := records(numbered(stopped, "a", number, s.now))
 		r := &Records{Origin: stopped, From: number - 1, To: number, Messages: messages}
 		var want error
-		if s.HasCrashed(from) {
+		if !s.cluster.known(from).hasLeft {
 			want = ErrGivenUp
 		}
 		require.ErrorIs(t, s.ReceiveRecords(from, r), want)
@@ -320,7 +320,7 @@ func TestLogEndsDuringADelivery(t *testing.T) {
 // A silent gateway gets no entries. When it returns, it must get those before any newer one:
 // otherwise, it would discard the newer one, and its acknowledgement would confirm them all.
 func TestGatewayThatWasSilentHasWhatItConfirms(t *testing.T) {
-	c := newCluster(t, 2)
+	c := newTestCluster(t, 2)
 	a, b := c.nodes[0], c.nodes[1]
 	confirmed := 0
 	publish := func() {

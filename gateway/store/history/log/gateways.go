@@ -1,8 +1,6 @@
 package log
 
 import (
-	"cmp"
-	"slices"
 	"sync/atomic"
 	"time"
 
@@ -35,7 +33,8 @@ type gateway struct {
 	boot  hub.Boot
 	state State
 	// stateSince is when the state began. While B is silent, it is reset when any gateway hears B,
-	// and by [Log.waitForTheRest]. Once B's log is closed, [Log.dropOldGateways] uses it for its age.
+	// and by [cluster.waitForTheRest]. Once B's log is closed, [cluster.dropOldGateways] uses it for
+	// its age.
 	stateSince time.Time
 	// met is set once B was connected. hasExited is set once B has crashed or shut down, and hasLeft
 	// only if it has announced its shutdown.
@@ -103,16 +102,6 @@ type gateway struct {
 	feed
 }
 
-// inState returns the gateways with a state.
-func (l *Log) inState(state State) (list []*gateway) {
-	for _, o := range l.list {
-		if o.state == state {
-			list = append(list, o)
-		}
-	}
-	return list
-}
-
 func (l *Log) setState(o *gateway, state State) {
 	was := o.state
 	if was == state {
@@ -132,7 +121,7 @@ func (l *Log) setState(o *gateway, state State) {
 			l.cfg.Host.Send(o.boot, &h) // if it still runs, this tells it to restart
 		}
 	}
-	for _, p := range l.list { // everybody may be asked about the change at once
+	for _, p := range l.cluster.list { // everybody may be asked about the change at once
 		p.askPause, p.askAt = 0, time.Time{}
 	}
 	l.hurry() // it may have been the only other one with this gateway's last entries
@@ -144,7 +133,7 @@ func (l *Log) setState(o *gateway, state State) {
 func (l *Log) Meet(boot hub.Boot) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	o := l.gateway(boot)
+	o := l.cluster.gateway(boot)
 	o.isDiscovered = true
 	if o.state == unknown && l.cfg.without != guardUnreached {
 		l.setState(o, silent)
@@ -155,7 +144,7 @@ func (l *Log) Meet(boot hub.Boot) {
 func (l *Log) Begin() {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	l.began = true
+	l.cluster.began = true
 	l.cfg.Host.Wake()
 }
 
@@ -163,12 +152,12 @@ func (l *Log) Begin() {
 func (l *Log) Up(boot hub.Boot) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	l.up(l.gateway(boot))
+	l.up(l.cluster.gateway(boot))
 }
 
 func (l *Log) up(o *gateway) {
 	if o.state == silent && o.replica {
-		l.waitForTheRest()
+		l.cluster.waitForTheRest()
 	}
 	o.met, o.hasExited = true, false
 	if o.state < incomplete {
@@ -189,7 +178,7 @@ func (l *Log) up(o *gateway) {
 func (l *Log) Silent(boot hub.Boot) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	o := l.gateway(boot)
+	o := l.cluster.gateway(boot)
 	if o.state == live {
 		l.setState(o, silent)
 	}
@@ -199,7 +188,7 @@ func (l *Log) Silent(boot hub.Boot) {
 func (l *Log) Died(boot hub.Boot) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	o := l.gateway(boot)
+	o := l.cluster.gateway(boot)
 	o.hasExited = true
 	if o.state == live || o.state == silent {
 		l.setState(o, incomplete)
@@ -210,113 +199,11 @@ func (l *Log) Died(boot hub.Boot) {
 func (l *Log) Awaits(boot hub.Boot) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	o := l.others[boot]
-	return o != nil && l.awaits(o)
-}
-
-func (l *Log) awaits(o *gateway) bool { return o.state == silent && !l.isStarting(o) }
-
-// hasAllLogs reports whether this gateway has everything that any gateway has accepted.
-func (l *Log) hasAllLogs() bool {
-	return l.began && !slices.ContainsFunc(l.list, (*gateway).isMissing)
-}
-
-// hasAnsweredPublishes is like hasAllLogs, but only for the publishes that were answered. So it
-// does not wait for gateways that are starting.
-func (l *Log) hasAnsweredPublishes() bool {
-	return l.began && !slices.ContainsFunc(l.list, func(o *gateway) bool { return o.isMissing() && !l.isStarting(o) })
+	o := l.cluster.others[boot]
+	return o != nil && l.cluster.awaits(o)
 }
 
 // isMissing reports whether some of the gateway's entries may not have arrived here.
 func (o *gateway) isMissing() bool {
 	return o.state == silent || o.state == incomplete || o.state == live && !o.synced
-}
-
-// isStarting reports whether this gateway, as a replica, need not wait for o, because o is still
-// starting and has answered no publish. Before o answers one, it announces that it is a replica. If
-// o is not connected, that could go unheard. So it then only counts as starting if it still needs
-// this gateway's answer to become a replica.
-func (l *Log) isStarting(o *gateway) bool {
-	hasNoEntries := o.has == 0 && o.reported == 0
-	wouldBeHeard := o.state == live || !o.isInformed
-	return l.replica && !o.replica && hasNoEntries && o.isMissing() && wouldBeHeard
-}
-
-// awaitsOurCopy reports whether a gateway is certainly still starting, even if its frames are late:
-// it cannot become a replica without this gateway's answer.
-func (l *Log) awaitsOurCopy(o *gateway) bool { return l.isStarting(o) && !o.isInformed }
-
-// connectTime is how long a new gateway may need to connect to all others.
-const connectTime = 3 * time.Second
-
-// isUndecided reports whether o is new, and should first hear whether the others have given this
-// gateway up: see [Log.compare]. For up to connectTime, o then counts for neither side. It also
-// gets no copy, because the messages here may have edits that the others never get.
-func (l *Log) isUndecided(o *gateway) bool {
-	if o.replica || o.isInformed || o.state >= incomplete {
-		return false
-	}
-	hadTime := o.met && l.cfg.Now().Sub(o.stateSince) >= connectTime
-	return !hadTime && l.mayBeLeftBehind()
-}
-
-// mayBeLeftBehind reports whether at least half the gateways may be continuing without this one.
-func (l *Log) mayBeLeftBehind() bool {
-	with, without := 1, 0
-	for _, p := range l.list {
-		switch {
-		case l.awaits(p):
-			without++
-		case p.state != live || !p.replica: // it counts for neither side
-		case l.givenUp || p.isOverdue:
-			without++
-		default:
-			with++
-		}
-	}
-	return without >= with
-}
-
-// sides returns how many gateways this one can reach, including itself, and how many it cannot.
-// Undecided ones count for neither.
-func (l *Log) sides() (reached, unreached int) {
-	reached = 1
-	for _, o := range l.list {
-		switch {
-		case o.state == live && !l.isUndecided(o):
-			reached++
-		case o.state == silent:
-			unreached++
-		}
-	}
-	return reached, unreached
-}
-
-// awaitsAnAnswer reports whether a connected gateway has yet to send its log. Its answer may say
-// that this gateway was given up, so this one must not decide for the cluster until then.
-func (l *Log) awaitsAnAnswer() bool {
-	return slices.ContainsFunc(l.list, func(p *gateway) bool { return p.state == live && !p.synced })
-}
-
-// logs returns all logs that this gateway knows, in a new slice.
-func (l *Log) logs() []*gateway { return append(slices.Clip(l.list), l.self) }
-
-// known returns a gateway that this one has heard of, or nil.
-func (l *Log) known(boot hub.Boot) *gateway {
-	if boot == l.self.boot {
-		return l.self
-	}
-	return l.others[boot]
-}
-
-// gateway is like known, but adds a gateway that is new.
-func (l *Log) gateway(boot hub.Boot) *gateway {
-	o := l.known(boot)
-	if o == nil {
-		o = &gateway{boot: boot, feed: feed{isBehind: true}}
-		l.others[boot] = o
-		at, _ := slices.BinarySearchFunc(l.list, boot, func(o *gateway, b hub.Boot) int { return cmp.Compare(o.boot, b) })
-		l.list = slices.Insert(l.list, at, o)
-	}
-	return o
 }

@@ -56,7 +56,7 @@ func TestEndOfALog(t *testing.T) {
 			e(s)
 		}
 		s.Work()
-		require.Equal(t, tt.want, s.gateway(stopped).state, name)
+		require.Equal(t, tt.want, s.cluster.gateway(stopped).state, name)
 		want := Incomplete
 		if tt.want == live || tt.want == complete {
 			want = Recovered
@@ -96,7 +96,7 @@ func TestStartingGatewayCausesNoGaps(t *testing.T) {
 		require.Equal(t, tt.want == Recovered, isSynced(), name)
 		offset := s.end("a", s.now, s.self.watermark, nil) // from a gateway that has not found it yet
 		require.Equal(t, tt.want, s.result("a", offset.encode()), name)
-		offset.set(s.gateway(fresh), 1, 0)
+		offset.set(s.cluster.gateway(fresh), 1, 0)
 		require.Equal(t, Incomplete, s.result("a", offset.encode()), "%s: the client has one of its messages", name)
 	}
 }
@@ -274,7 +274,7 @@ func TestAnotherGatewayBeginsTheHistory(t *testing.T) {
 // A watermark from a clock that is ahead is still on its way, followed by a message. It is no
 // answer to a later sync.
 func TestSyncIgnoresEarlierWatermarks(t *testing.T) {
-	c := newCluster(t, 2)
+	c := newTestCluster(t, 2)
 	a, ahead := c.nodes[0], c.nodes[1]
 	ahead.skew = time.Minute
 	ahead.Sync()
@@ -297,7 +297,7 @@ func TestSyncIgnoresEarlierWatermarks(t *testing.T) {
 // The batch of an external writer also lists earlier ones, which only older gateways care
 // about. Once one gateway has recorded the loss, none finds another.
 func TestGatewaysOfAnyAgeAgreeOnWhatIsMissed(t *testing.T) {
-	c := newCluster(t, 1)
+	c := newTestCluster(t, 1)
 	old := c.nodes[0]
 	c.pass(time.Second)
 	earlier := Progress{Boot: 1001, Number: 5, Seen: c.now.UnixMilli()}

@@ -51,19 +51,19 @@ type Extent struct {
 // ownInventory returns an inventory without the logs of others.
 func (l *Log) ownInventory() Inventory {
 	return Inventory{
-		Replica: l.replica, Patterns: l.rules.patterns, Watermark: l.self.watermark, Sync: l.clock.sync, Echoes: true,
+		Replica: l.cluster.replica, Patterns: l.rules.patterns, Watermark: l.self.watermark, Sync: l.clock.sync, Echoes: true,
 		Logs: []Extent{{Boot: l.self.boot, State: live, Has: l.self.has, Floor: l.self.floor}},
 	}
 }
 
 func (l *Log) inventory() Inventory {
 	now, h := l.cfg.Now(), l.ownInventory()
-	for _, o := range l.list {
+	for _, o := range l.cluster.list {
 		h.Logs = append(h.Logs, Extent{o.boot, o.state, o.has, o.floor, now.Sub(o.stateSince)})
 	}
-	h.Breaks, h.Resets, h.Lapses = l.losses.breaks.ids, l.losses.resets.ids, l.lapses()
-	if l.gone.evictedElsewhere > 0 {
-		h.Horizon = l.gone.evictedElsewhere + Arrival.Milliseconds()
+	h.Breaks, h.Resets, h.Lapses = l.losses.breaks.ids, l.losses.resets.ids, l.lapses.all()
+	if l.memory.gone.evictedElsewhere > 0 {
+		h.Horizon = l.memory.gone.evictedElsewhere + Arrival.Milliseconds()
 	}
 	return h
 }
@@ -72,7 +72,7 @@ func (l *Log) inventory() Inventory {
 func (l *Log) tellAll() { l.sendToAll(l.inventory()) }
 
 func (l *Log) sendToAll(h Inventory) {
-	for _, p := range l.inState(live) {
+	for _, p := range l.cluster.inState(live) {
 		l.cfg.Host.Send(p.boot, &h)
 	}
 }
@@ -88,7 +88,7 @@ func (l *Log) ask(o *gateway) {
 	o.askAt = now.Add(o.askPause)
 	h := l.inventory()
 	h.Asks = true
-	for i, p := range l.list {
+	for i, p := range l.cluster.list {
 		if p.state == live && p.isSuspected(now) { // so that o lends its log
 			h.Logs[i+1].State = silent
 		}
@@ -100,7 +100,7 @@ func (l *Log) ask(o *gateway) {
 func (l *Log) ReceiveInventory(from hub.Boot, h *Inventory) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	p := l.gateway(from)
+	p := l.cluster.gateway(from)
 	isGivenUp := l.learnFrom(p, h)
 	if isGivenUp {
 		return
@@ -145,13 +145,13 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 		// Skip logs that the sender is about to drop. Gateways of ba286212 can list those as unknown.
 		isOld := x.State >= complete && x.Age >= neededFor
 		if !isOld && x.State != unknown {
-			l.compare(l.gateway(x.Boot), x, p)
+			l.compare(l.cluster.gateway(x.Boot), x, p)
 		}
 	}
 	for _, b := range h.Breaks {
 		l.addBreak(b, "reported by another gateway")
 	}
-	l.ageBrokenLogs(h.Logs)
+	l.cluster.ageBrokenLogs(h.Logs)
 	for _, b := range h.Resets {
 		l.addReset(b)
 	}
@@ -164,9 +164,9 @@ func (l *Log) learnFrom(p *gateway, h *Inventory) (isGivenUp bool) {
 
 // ageBrokenLogs gives broken logs the age that they have at another gateway. Otherwise, each new
 // gateway would begin at zero, and the logs would never be dropped.
-func (l *Log) ageBrokenLogs(logs []Extent) {
+func (c *cluster) ageBrokenLogs(logs []Extent) {
 	for _, x := range logs {
-		o, since := l.others[x.Boot], l.cfg.Now().Add(-x.Age)
+		o, since := c.others[x.Boot], c.now().Add(-x.Age)
 		if x.State == broken && o != nil && o.state == broken && since.Before(o.stateSince) {
 			o.stateSince = since
 		}
@@ -176,7 +176,7 @@ func (l *Log) ageBrokenLogs(logs []Extent) {
 // compare applies what a third gateway, the sender, says about o.
 func (l *Log) compare(o *gateway, x Extent, sender *gateway) {
 	o.reported = max(o.reported, x.Has)
-	joinsSender := !l.replica && sender.replica && sender.state == live
+	joinsSender := !l.cluster.replica && sender.replica && sender.state == live
 	switch {
 	case joinsSender && x.State >= incomplete && o.state < incomplete:
 		// o may still run, cut off from the sender. If this gateway kept accepting o's entries, it
@@ -195,10 +195,10 @@ func (l *Log) compare(o *gateway, x Extent, sender *gateway) {
 }
 
 func (l *Log) giveUp() {
-	if !l.givenUp && !l.closed { // a gateway that shuts down need not restart
+	if !l.cluster.givenUp && !l.cluster.closed { // a gateway that shuts down need not restart
 		l.cfg.Host.GivenUp()
 	}
-	l.givenUp = true
+	l.cluster.givenUp = true
 }
 
 // detectSplitBrain records a break if both sides of a partition have continued without the other.
@@ -215,10 +215,10 @@ func (l *Log) detectSplitBrain(h *Inventory) {
 
 // contradicts reports whether the other side's view of a log conflicts with a decision made here.
 func (l *Log) contradicts(h *Inventory, x Extent) bool {
-	o := l.known(x.Boot)
+	o := l.cluster.known(x.Boot)
 	switch {
 	case o == l.self: // their closed copy lacks a message that was confirmed here
-		return x.State == complete && x.Has < l.lastConfirmed
+		return x.State == complete && x.Has < l.acks.lastConfirmed
 	case o == nil || o.state < incomplete || o.hasLeft:
 		return false
 	case o.state == complete && x.Has > o.has:
@@ -240,7 +240,7 @@ func (l *Log) answered(p *gateway, h *Inventory) {
 	}
 	p.synced, p.isOverdue = true, false
 	for _, x := range h.Logs {
-		o := l.others[x.Boot]
+		o := l.cluster.others[x.Boot]
 		switch {
 		case x.Boot == p.boot:
 			p.synced = p.has >= x.Has

@@ -76,7 +76,7 @@ func (c *channel) beginsBeforeAHole() bool { return c.entries[0].at < c.cutAt }
 // isHeld reports whether the limits of a rule must wait for an entry, because the archive lacks it
 // or it belongs to an open message. The third reason to wait is [Log.isCopying].
 func (l *Log) isHeld(e *entry) bool {
-	open := l.growingOf(e)
+	open := l.open.growingOf(e)
 	switch {
 	case open == nil:
 		return e.isWaiting()
@@ -84,9 +84,9 @@ func (l *Log) isHeld(e *entry) bool {
 		return true
 	}
 	// The entry is a piece without its message. It is held if that message can still arrive.
-	origin := l.known(open.position.Boot)
+	origin := l.cluster.known(open.position.Boot)
 	if origin == nil {
-		return !l.hasAllLogs()
+		return !l.cluster.hasAllLogs()
 	}
 	isLogClosed := origin.state >= complete
 	return !isLogClosed && origin.has < open.position.Number
@@ -97,7 +97,7 @@ func (l *Log) isHeld(e *entry) bool {
 // ends as lost. Otherwise, one channel could take the memory of all others.
 func (l *Log) isFlooded(c *channel) bool {
 	oldest := c.entries[0]
-	return c.bytes > c.rule.Bytes+l.cfg.Bytes/heldShare && !oldest.isWaiting() && l.growingOf(oldest) != nil
+	return c.bytes > c.rule.Bytes+l.cfg.Bytes/heldShare && !oldest.isWaiting() && l.open.growingOf(oldest) != nil
 }
 
 // isCopying reports whether this gateway is starting, and still lacks logs of other gateways. A
@@ -105,7 +105,7 @@ func (l *Log) isFlooded(c *channel) bool {
 // the rules remove nothing, until no part of the copy has arrived for 30 seconds ([Arrival]). This
 // does not delay clients: the 30 seconds in start.go are another timeout.
 func (l *Log) isCopying() bool {
-	if l.replica || len(l.list) == 0 || l.hasAllLogs() {
+	if l.cluster.replica || len(l.cluster.list) == 0 || l.cluster.hasAllLogs() {
 		return false
 	}
 	since := max(l.clock.started, l.start.copiedAt.UnixMilli())
@@ -116,11 +116,11 @@ func (l *Log) isCopying() bool {
 // that has no entries left.
 func (l *Log) makeRoom() {
 	for l.memory.bytes > l.cfg.Bytes {
-		oldest, empty := l.oldest(), l.oldestEmptyChannel()
+		oldest, empty := l.cluster.oldest(), l.memory.oldestEmptyChannel()
 		isEmptyOlder := empty != nil && (oldest == nil || empty.cutAt <= oldest.at)
 		switch {
 		case isEmptyOlder, empty != nil && l.hasTooManyEmptyChannels():
-			l.forgetChannel(empty)
+			l.memory.forgetChannel(empty)
 		case oldest != nil:
 			l.evict(oldest)
 		default:
@@ -136,27 +136,14 @@ func (l *Log) hasTooManyEmptyChannels() bool {
 	return len(l.memory.empty)*channelBytes > l.cfg.Bytes/emptyShare
 }
 
-// oldest returns the oldest entry in any channel, or nil.
-func (l *Log) oldest() (e *entry) {
-	if len(l.self.log) > 0 {
-		e = l.self.log[0].entry
-	}
-	for _, o := range l.list {
-		if len(o.log) > 0 && (e == nil || o.log[0].compare(e) < 0) {
-			e = o.log[0].entry
-		}
-	}
-	return e
-}
-
 // evict removes the oldest entry of all because the memory is full. If it was the last one of its
 // channel, the channel is forgotten, too.
 func (l *Log) evict(e *entry) {
 	c := e.channel
-	l.gone.evictedHere = max(l.gone.evictedHere, e.at)
+	l.memory.gone.evictedHere = max(l.memory.gone.evictedHere, e.at)
 	l.removeOldest(c, &l.stats.EvictedTotal)
 	if len(c.entries) == 0 {
-		l.forgetChannel(c)
+		l.memory.forgetChannel(c)
 	}
 }
 
@@ -164,19 +151,19 @@ func (l *Log) evict(e *entry) {
 // [Stats]. The channel is still remembered.
 func (l *Log) remove(c *channel, counter *uint64) {
 	l.removeOldest(c, counter)
-	l.listIfEmpty(c)
+	l.memory.listIfEmpty(c)
 }
 
 // removeOldest removes a channel's oldest entry, and records it as the channel's cut.
 func (l *Log) removeOldest(c *channel, counter *uint64) {
 	e := c.entries[0]
 	l.noteEvicted(e)
-	l.noteOvertaken(e)
+	l.changes.noteOvertaken(e)
 	if e.isWaiting() {
 		e.origin.archive.miss(e.number, Gap{Since: e.at, Until: e.at}, e.at >= l.clock.started)
 	}
 	if !e.hidden && !e.piece {
-		l.reportRemoved(c.name, e.stored(), l.mayBeUnsent(e.origin))
+		l.reportRemoved(c.name, e.stored(), l.cluster.mayBeUnsent(e.origin))
 	}
 	c.entries[0] = nil
 	c.entries = c.entries[1:]
@@ -200,17 +187,17 @@ func (l *Log) reportRemoved(channel string, s Stored, isUnsent bool) {
 // sweep applies all limits to the next few channels, so that quiet channels shrink, too. It also
 // drops what is too old to matter to any offset.
 func (l *Log) sweep(now time.Time) {
-	hasAllLogs, tooOld := l.hasAllLogs(), now.Add(-rememberFor).UnixMilli()
+	hasAllLogs, tooOld := l.cluster.hasAllLogs(), now.Add(-rememberFor).UnixMilli()
 	for range min(sweepStep, len(l.memory.all)) {
-		c := l.nextToSweep()
+		c := l.memory.nextToSweep()
 		l.expire(c, now)
 		c.dropOldShares(tooOld)
 		if len(c.entries) == 0 && len(c.shares) == 0 {
-			l.deleteChannel(c)
+			l.memory.deleteChannel(c)
 		} else if hasAllLogs {
 			// A copied channel may have no entries, only a record of removed ones. Missing logs can add to
 			// that record, so the channel may only be forgotten once all logs are here.
-			l.listIfEmpty(c)
+			l.memory.listIfEmpty(c)
 		}
 		l.trim(c) // the archive may have written held entries by now
 		if len(l.memory.all) == 0 {
@@ -218,16 +205,15 @@ func (l *Log) sweep(now time.Time) {
 		}
 	}
 	l.dropOldFloors(tooOld)
-	l.dropOldGateways(now)
+	l.cluster.dropOldGateways(now)
 }
 
 // nextToSweep returns each channel in turn.
-func (l *Log) nextToSweep() *channel {
-	m := &l.memory
+func (m *memory) nextToSweep() *channel {
 	m.swept++
 	if m.swept >= len(m.all) {
 		m.swept = 0
-		l.tidyEmptyChannels()
+		m.tidyEmptyChannels()
 	}
 	return m.all[m.swept]
 }

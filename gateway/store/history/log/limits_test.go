@@ -234,7 +234,7 @@ func TestOldestMessageOfAnyGatewayIsRemoved(t *testing.T) {
 		if from == self {
 			s.publish(channel)
 		} else {
-			require.NoError(t, s.arrive(numbered(from, channel, s.gateway(from).has+1, s.now)))
+			require.NoError(t, s.arrive(numbered(from, channel, s.cluster.gateway(from).has+1, s.now)))
 		}
 		require.ElementsMatch(t, strings.Split(names[max(0, i-2):i+1], ""), s.Channels())
 		require.Equal(t, min(i+1, 3), s.Stats().Messages)
@@ -341,7 +341,7 @@ func TestRemovedMessagesLeaveNothing(t *testing.T) {
 		s.accept(sized("busy", 1000, s.now), nil)
 		require.Empty(t, s.CheckTotals())
 	}
-	require.Len(t, s.gateway(other).unacked, 2)
+	require.Len(t, s.cluster.gateway(other).unacked, 2)
 	s.wait(rememberFor + time.Minute)
 	s.publish("new")
 	s.Work()
@@ -353,7 +353,7 @@ func TestRemovedMessagesLeaveNothing(t *testing.T) {
 func TestEvictedEndIsArchived(t *testing.T) {
 	s := newTestStore(t)
 	s.keepAll()
-	s.cfg.Bytes = 10_000
+	s.cfg.Bytes, s.open.maxSavedBytes = 10_000, 10_000/savedShare
 	m := sized("a", 10, s.now)
 	m.MID, m.Growth = "m", &message.Growth{Lease: time.Minute}
 	require.True(t, s.accept(m, nil))

@@ -81,25 +81,12 @@ type Log struct {
 	cfg Config
 
 	mu sync.Mutex
-	// self is this gateway. others has all other gateways that it has heard of, also stopped ones.
-	// list has the same ones, sorted by boot, so that simulations can be repeated.
-	self   *gateway
-	others map[hub.Boot]*gateway
-	list   []*gateway
-	// began is set once discovery has named the other gateways.
-	began bool
-	// replica is set once this gateway has finished its start: see start.go.
-	replica bool
-	// givenUp is set when the others treat this gateway as stopped. closed is set by [Log.Leave].
-	givenUp, closed bool
+	// self is this gateway, and cluster has all of them.
+	self    *gateway
+	cluster *cluster
 	// gapCause and newOffsets make the next [Log.Work] send all subscribers a gap, or a new offset.
 	gapCause   string
 	newOffsets bool
-	// waiting has the requests that wait until one other gateway has their entry. spreading has those
-	// that first wait until all have it: see [Log.WhenEverywhere]. Both list the oldest first.
-	waiting, spreading []unconfirmed
-	// lastConfirmed is the number of this gateway's last entry that was confirmed.
-	lastConfirmed uint64
 	// hurried is the number of the last entry that all gateways were asked to acknowledge.
 	hurried uint64
 	// borrowed is when [Log.Borrow] last asked.
@@ -107,10 +94,11 @@ type Log struct {
 	// idleTicks counts the calls of [Log.Rest] since something happened.
 	idleTicks int
 
+	acks    ackQueue
 	rules   rules
+	lapses  lapseList
 	clock   clock
 	memory  memory
-	gone    gone
 	changes changes
 	open    openMessages
 	losses  losses
@@ -121,16 +109,15 @@ type Log struct {
 // New returns an empty log.
 func New(cfg Config) *Log {
 	now := cfg.Now().UnixMilli()
+	gateways := newCluster(cfg.Self, cfg.Now)
+	gateways.without = cfg.without
 	return &Log{
-		cfg: cfg, self: &gateway{boot: cfg.Self}, others: make(map[hub.Boot]*gateway),
-		rules: newRules(&cfg), clock: clock{started: now, promised: now - 1},
-		memory: memory{channels: make(map[string]*channel)},
-		changes: changes{
-			latest: make(map[message.Position]*entry), targets: make(map[*entry]message.Position),
-			outdated: make(map[*entry]bool),
-		},
-		open:   openMessages{byMID: make(map[string]*growing)},
-		losses: losses{hiddenByBroken: make(map[*entry]bool)},
+		cfg: cfg, self: gateways.self, cluster: gateways, rules: newRules(&cfg),
+		clock:   clock{cluster: gateways, started: now, promised: now - 1},
+		memory:  memory{channels: make(map[string]*channel)},
+		changes: newChanges(gateways, cfg.Bytes/replacedShare),
+		open:    openMessages{byMID: make(map[string]*growing), maxSavedBytes: cfg.Bytes / savedShare},
+		losses:  losses{hiddenByBroken: make(map[*entry]bool)},
 	}
 }
 
@@ -151,18 +138,18 @@ func (l *Log) AppendFor(
 	r = m.Record()
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
-	if l.givenUp || l.closed {
+	if l.cluster.givenUp || l.cluster.closed {
 		return nil, ""
 	}
 	c := l.channelOf(m.Channel)
 	n := l.self.has + 1
-	at := l.stamp(c, m)
+	at := l.clock.stamp(c, m)
 	m.Place(message.Position{At: at, Boot: l.self.boot, Number: n}, r)
 	l.add(c, l.self, m, r, false)
 	isAwaited := copied != nil || c.rule.Keep > 0
 	l.spread(c, r, isAwaited, needs)
 	if copied != nil {
-		l.await(unconfirmed{number: n, copied: copied})
+		l.acks.awaitOne(unconfirmed{number: n, copied: copied}, l.cfg.Now())
 	}
 	return r, l.offset(m.Channel, l.cfg.Now())
 }
@@ -171,7 +158,7 @@ func (l *Log) AppendFor(
 // record.
 func (l *Log) Receive(m *message.Message, r message.Record) error {
 	l.mu.Lock()
-	o := l.gateway(m.Logged().Boot)
+	o := l.cluster.gateway(m.Logged().Boot)
 	if o.state == unknown || o.state == silent {
 		l.up(o)
 	}
@@ -198,14 +185,15 @@ func (l *Log) Receive(m *message.Message, r message.Record) error {
 // publish as safe. There is no such risk if 9 is here already, or if this gateway is starting. An
 // error would then only block o's last frames.
 func (l *Log) mustRefuse(o *gateway, number uint64) bool {
-	return o.state >= incomplete && number > o.has && l.replica
+	return o.state >= incomplete && number > o.has && l.cluster.replica
 }
 
 // deliver stores a message from another gateway and passes it on to local subscribers.
 //
 // After a long partition, old frames can arrive before the news that this gateway was given up.
 // Their messages may have been erased without it, so subscribers get a gap instead of the text and
-// the author. They also get a gap instead of a text that may be outdated: see [Log.isOvertaken].
+// the author. They also get a gap instead of a text that may be outdated: see
+// [changes.isOvertaken].
 //
 // The rest of a broken log can arrive at any time. Subscribers only get its changes. They got a gap
 // when it broke, and may have loaded its messages from the archive since. They get another gap if
@@ -226,10 +214,10 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 			return "", false // its first attempt may just have been discarded
 		}
 		isPast := l.observe(o, p.At, now)
-		isOvertaken := l.isOvertaken(o, m)
+		isOvertaken := l.changes.isOvertaken(o, m)
 		isNew := l.add(l.channelOf(m.Channel), o, m, r, hidden && !isPast)
-		if isOvertaken && m.IsChange && l.at(p) != nil {
-			l.changes.outdated[l.at(p)] = true
+		if isOvertaken && m.IsChange && l.cluster.at(p) != nil {
+			l.changes.outdated[l.cluster.at(p)] = true
 		}
 		if o.state == broken && !m.IsChange && !hidden {
 			return "", false
@@ -237,7 +225,7 @@ func (l *Log) deliver(o *gateway, m *message.Message, r message.Record) {
 		isDue := isNew && !hidden && !isPast
 		needsGap = isDue && (isOvertaken || o.isOverdue && o.state < incomplete)
 		if hidden {
-			needsGap = l.losses.hiddenByBroken[l.at(p)]
+			needsGap = l.losses.hiddenByBroken[l.cluster.at(p)]
 		}
 		if needsGap && !m.IsDeleted() {
 			return "", false
@@ -261,22 +249,24 @@ func (l *Log) Work() {
 	l.mu.Lock()
 	now := l.cfg.Now()
 	l.raiseWatermark()
-	l.hurryIfLate(now)
+	if l.acks.isLate(now) { // a slow gateway must not delay answers
+		l.hurry()
+	}
 	l.completeLogs(now)
 	l.askLenders(now)
-	for _, p := range l.list {
+	for _, p := range l.cluster.list {
 		l.sendMissing(p)
 		l.tellWatermark(p)
 	}
-	l.mergeWatermarks()
-	l.passLapses(now)
+	l.clock.mergeWatermarks()
+	needsOffsets := l.lapses.advance(l.clock.watermark, now)
 	l.open.ends = forgetWritten(l.open.ends, &l.open.savedBytes)
 	l.changes.replaced = forgetWritten(l.changes.replaced, &l.changes.replacedBytes)
-	if l.hasAllLogs() {
+	if l.cluster.hasAllLogs() {
 		l.start.lateUntil = 0
 	}
 	l.sweep(now)
-	gapCause, offsets := l.gapCause, l.newOffsets
+	gapCause, offsets := l.gapCause, l.newOffsets || needsOffsets
 	l.gapCause, l.newOffsets = "", false
 	l.unlockAndConfirm()
 	l.repeatDiscarded()
@@ -296,9 +286,9 @@ const idleAfterTicks = 20
 func (l *Log) Rest() (isIdle bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	isBehind := slices.ContainsFunc(l.list, func(p *gateway) bool { return p.state == live && p.isBehind })
+	isBehind := slices.ContainsFunc(l.cluster.list, func(p *gateway) bool { return p.state == live && p.isBehind })
 	l.idleTicks++
-	if isBehind || !l.replica || !l.hasAllLogs() {
+	if isBehind || !l.cluster.replica || !l.cluster.hasAllLogs() {
 		l.idleTicks = 0
 	}
 	return l.idleTicks > idleAfterTicks
@@ -331,6 +321,6 @@ func (l *Log) Stats() Stats {
 	defer l.mu.Unlock()
 	st := l.stats
 	st.Bytes, st.Messages, st.Channels = l.memory.bytes, l.memory.messages, len(l.memory.channels)
-	st.Complete, st.Breaks = l.hasAllLogs(), len(l.losses.breaks.ids)
+	st.Complete, st.Breaks = l.cluster.hasAllLogs(), len(l.losses.breaks.ids)
 	return st
 }

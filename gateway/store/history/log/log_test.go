@@ -172,7 +172,7 @@ func (s *testStore) sync(t *testing.T) {
 
 // echo lets all connected gateways answer this one's watermark.
 func (s *testStore) echo() {
-	for _, p := range s.inState(live) {
+	for _, p := range s.cluster.inState(live) {
 		logs := []Extent{{Boot: p.boot, State: live, Has: p.has}}
 		s.ReceiveInventory(p.boot, &Inventory{Replica: true, Watermark: s.self.watermark, Logs: logs})
 	}
@@ -213,7 +213,7 @@ func page(l *Log, channel string) (list []message.Message) {
 // receive stores the next message of the gateway that is about to stop.
 func (s *testStore) receive(t *testing.T, channel string) {
 	t.Helper()
-	require.NoError(t, s.arrive(numbered(stopped, channel, s.gateway(stopped).has+1, s.now)))
+	require.NoError(t, s.arrive(numbered(stopped, channel, s.cluster.gateway(stopped).has+1, s.now)))
 }
 
 // sized returns a new message with a payload of some bytes.
@@ -265,7 +265,7 @@ func (s *testStore) ReceiveRecords(from hub.Boot, r *Records) error {
 // stop ends the third gateway, whose messages are all here.
 func (s *testStore) stop(t *testing.T) {
 	t.Helper()
-	last := Extent{Boot: stopped, Has: s.gateway(stopped).has}
+	last := Extent{Boot: stopped, Has: s.cluster.gateway(stopped).has}
 	s.ReceiveInventory(stopped, &Inventory{Leaves: true, Replica: true, Logs: []Extent{last}})
 	require.True(t, s.Stats().Complete)
 }
@@ -406,7 +406,7 @@ func TestTwoGatewaysStop(t *testing.T) {
 // subscribers may have these messages from the archive, and later ones.
 func TestTheRestOfABrokenLogIsNotDelivered(t *testing.T) {
 	s := newTestStore(t)
-	s.breakLogs([]*gateway{s.gateway(stopped)})
+	s.breakLogs([]*gateway{s.cluster.gateway(stopped)})
 	require.NoError(t, s.ReceiveRecords(other, &Records{
 		Origin: stopped, To: 1, Messages: records(numbered(stopped, "a", 1, s.now)),
 	}))
@@ -492,7 +492,7 @@ func TestMessageOfAnUnknownGateway(t *testing.T) {
 	s.Silent(stopped)
 	for _, boot := range []hub.Boot{stopped, 4} {
 		require.NoError(t, s.arrive(numbered(boot, "a", 1, s.now)))
-		require.Equal(t, live, s.gateway(boot).state)
+		require.Equal(t, live, s.cluster.gateway(boot).state)
 	}
 	require.Len(t, s.host.delivered, 2)
 }
@@ -546,7 +546,7 @@ func TestGatewaysWithOtherRules(t *testing.T) {
 // A change of the rules is reverted while a client is away. It gets a gap in the channels that had
 // no history meanwhile, also at a gateway that has started later.
 func TestRevertedRulesCauseAGap(t *testing.T) {
-	c := newCluster(t, 2)
+	c := newTestCluster(t, 2)
 	before, shared := c.nodes[0].publish("a", "m1"), c.nodes[0].publish("short", "m2")
 	c.nodes[0].Up(9) // the other one never meets it
 	c.nodes[0].ReceiveInventory(9, &Inventory{Answers: true, Patterns: []string{"short"}, Logs: []Extent{{Boot: 9}}})
@@ -574,10 +574,10 @@ func TestReturningGatewayStopsNobody(t *testing.T) {
 	s.wait(giveUpAfter + time.Second)
 	s.Up(other)
 	s.Work()
-	require.Equal(t, silent, s.gateway(stopped).state)
+	require.Equal(t, silent, s.cluster.gateway(stopped).state)
 	s.tell(&Inventory{Answers: true, Replica: true}, 0, silent, 0)
 	s.wait(giveUpAfter + time.Second)
-	require.Equal(t, incomplete, s.gateway(stopped).state)
+	require.Equal(t, incomplete, s.cluster.gateway(stopped).state)
 }
 
 // A gateway that is treated as stopped learns that it must restart, although its question was
@@ -613,7 +613,7 @@ func TestForgottenGatewayStaysForgotten(t *testing.T) {
 	s.Died(4)
 	s.Work()
 	s.tell(&Inventory{Replica: true}, 1, complete, rememberFor-time.Second)
-	require.Nil(t, s.known(stopped))
+	require.Nil(t, s.cluster.known(stopped))
 }
 
 // A new gateway copies the history of the others. If they have none, the one with the lowest boot
@@ -659,9 +659,9 @@ func TestCrashedGatewayGetsNothing(t *testing.T) {
 	s.tell(&Inventory{Asks: true}, 0, live, 0)
 	s.host.room = 2
 	s.Work()
-	require.NotEmpty(t, s.others[other].backlogs)
+	require.NotEmpty(t, s.cluster.others[other].backlogs)
 	s.Died(other)
-	require.Empty(t, s.others[other].backlogs)
+	require.Empty(t, s.cluster.others[other].backlogs)
 }
 
 // Only the last gateway that has everything may say that the archive is complete.

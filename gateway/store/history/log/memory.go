@@ -15,7 +15,7 @@ const (
 	channelBytes = 320
 )
 
-// memory has the stored messages.
+// memory has the channels with their entries, and what remains known of forgotten ones.
 type memory struct {
 	channels map[string]*channel
 	// empty lists the channels that can be forgotten. It is tidied lazily, so some may have entries
@@ -25,6 +25,7 @@ type memory struct {
 	// all has the channels in any order. swept is the index of the last one that was swept.
 	all   []*channel
 	swept int
+	gone  gone
 }
 
 // A channel has the entries of one channel, from all logs. It outlives them, so that a client that
@@ -47,7 +48,7 @@ type channel struct {
 	// or refused by the archive, while the newest entry is from 10:00, it becomes 10:00.
 	retriedUntil int64
 	// unknownUntil is the time up to which the channel may have had messages before it was forgotten.
-	// isVouchedFor is set if a replica has confirmed that time: see [Log.unknownUntil].
+	// isVouchedFor is set if a replica has confirmed that time: see [memory.unknownUntil].
 	unknownUntil int64
 	listedAt     int64 // its key in memory.empty
 	index        int   // in memory.all
@@ -111,7 +112,7 @@ func hashOf(mid string) uint32 { return uint32(xxhash.Sum64String(mid)) }
 func (l *Log) channelOf(name string) *channel {
 	c := l.memory.channels[name]
 	if c == nil {
-		c = &channel{name: name, rule: l.Rule(name), unknownUntil: l.gone.forgottenHere, index: len(l.memory.all)}
+		c = &channel{name: name, rule: l.Rule(name), unknownUntil: l.memory.gone.forgottenHere, index: len(l.memory.all)}
 		if c.rule == nil { // another gateway has other rules
 			c.rule = &Rule{}
 		}
@@ -193,13 +194,13 @@ func (l *Log) removeFromLog(e *entry) {
 	l.memory.messages--
 	l.memory.bytes -= e.size()
 	e.channel.bytes -= e.ruleSize()
-	l.forgetOpen(e)
+	l.open.forget(e)
 	delete(l.losses.hiddenByBroken, e)
 	switch {
 	case e.piece:
 		e.channel.pieces--
 	case e.change:
-		l.forgetChange(e)
+		l.changes.forget(e)
 	case e.hidden:
 		e.channel.retries--
 	}
@@ -215,18 +216,6 @@ func (o *gateway) compact() {
 func (o *gateway) after(n uint64) int {
 	at, _ := slices.BinarySearchFunc(o.log, n+1, func(x logged, n uint64) int { return cmp.Compare(x.number, n) })
 	return at
-}
-
-// at returns the entry at a position, or nil.
-func (l *Log) at(p message.Position) *entry {
-	o := l.known(p.Boot)
-	if o == nil || p.Number == 0 {
-		return nil
-	}
-	if i := o.after(p.Number - 1); i < len(o.log) && o.log[i].number == p.Number {
-		return o.log[i].entry
-	}
-	return nil
 }
 
 // truncate shortens the log of a stopped gateway to n entries. If the cluster has closed C's log at

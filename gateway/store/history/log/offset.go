@@ -163,9 +163,9 @@ func (l *Log) end(name string, now time.Time, watermark int64, parts []part) off
 			}
 		}
 	}
-	if l.unknownUntil(c) > watermark {
+	if l.memory.unknownUntil(c) > watermark {
 		parts = l.self.coverForgotten(c, watermark, parts)
-		for _, o := range l.list {
+		for _, o := range l.cluster.list {
 			parts = o.coverForgotten(c, watermark, parts)
 		}
 	}

@@ -18,7 +18,7 @@ type openMessages struct {
 	ends []*entry
 	// savedBytes is the memory for evicted entries that are saved: the ends, and the evicted messages
 	// with their pieces.
-	savedBytes int
+	savedBytes, maxSavedBytes int
 }
 
 const (
@@ -73,12 +73,12 @@ type Opened struct {
 }
 
 // growingOf returns the open message that an entry is, or is a piece of, or nil.
-func (l *Log) growingOf(e *entry) *growing {
-	if len(l.open.byMID) == 0 || e.change && !e.piece {
+func (s *openMessages) growingOf(e *entry) *growing {
+	if len(s.byMID) == 0 || e.change && !e.piece {
 		return nil
 	}
 	_, mid, _ := e.record.Skim()
-	return l.open.byMID[string(mid)]
+	return s.byMID[string(mid)]
 }
 
 // grow records a new entry that opens a message, adds to one or ends one. It returns false for a
@@ -127,8 +127,8 @@ func (l *Log) Adopt(m *message.Message) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	g := cmp.Or(l.open.byMID[m.MID], &growing{position: m.Position})
-	isForeign := l.replica && l.neverArrives(m.Boot, m.Number)
-	if !isForeign || g.opening != nil || l.hasEnded(m.Position, g) || !l.hasRoomToSave() {
+	isForeign := l.cluster.replica && l.cluster.neverArrives(m.Boot, m.Number)
+	if !isForeign || g.opening != nil || l.hasEnded(m.Position, g) || !l.open.hasRoomToSave() {
 		return false
 	}
 	g.opening = &entry{
@@ -146,7 +146,7 @@ func (l *Log) Adopt(m *message.Message) bool {
 // may be nil.
 func (l *Log) hasEnded(p message.Position, g *growing) bool {
 	isOpen := g != nil && g.opening != nil
-	return l.changes.latest[p] != nil || l.at(p) != nil && !isOpen
+	return l.changes.latest[p] != nil || l.cluster.at(p) != nil && !isOpen
 }
 
 // removePieces removes the pieces of a message that has ended.
@@ -154,27 +154,27 @@ func (l *Log) removePieces(mid, channel string) {
 	g := l.open.byMID[mid]
 	if c := l.memory.channels[channel]; c != nil {
 		c.moved++
-		c.entries = slices.DeleteFunc(c.entries, func(e *entry) bool { return e.piece && l.growingOf(e) == g })
+		c.entries = slices.DeleteFunc(c.entries, func(e *entry) bool { return e.piece && l.open.growingOf(e) == g })
 	}
 	delete(l.open.byMID, mid)
 	l.open.savedBytes -= g.savedBytes
 	for _, p := range append(g.pieces, piece{entry: g.empty}) {
-		if p.entry != nil && l.at(p.position()) == p.entry {
+		if p.entry != nil && l.cluster.at(p.position()) == p.entry {
 			l.removeFromLog(p.entry)
 			p.record = nil // so that backlogs skip it
 		}
 	}
 }
 
-// forgetOpen removes an entry from its open message, if it has one.
-func (l *Log) forgetOpen(e *entry) {
-	g := l.growingOf(e)
+// forget removes an entry from its open message, if it has one.
+func (s *openMessages) forget(e *entry) {
+	g := s.growingOf(e)
 	switch {
 	case g == nil:
 		return
-	case g.isEvicted && (e == g.opening || e.piece && !e.hidden && l.hasRoomToSave()):
+	case g.isEvicted && (e == g.opening || e.piece && !e.hidden && s.hasRoomToSave()):
 		g.savedBytes += e.size()
-		l.open.savedBytes += e.size()
+		s.savedBytes += e.size()
 	case e == g.opening:
 		g.opening = nil
 	case e == g.empty:
@@ -184,15 +184,15 @@ func (l *Log) forgetOpen(e *entry) {
 	}
 	if g.opening == nil && g.empty == nil && len(g.pieces) == 0 {
 		_, mid, _ := e.record.Skim()
-		delete(l.open.byMID, string(mid))
-		l.open.savedBytes -= g.savedBytes
+		delete(s.byMID, string(mid))
+		s.savedBytes -= g.savedBytes
 	}
 }
 
 // noteEvicted saves an entry that is about to be removed, if it is still needed: an open message so
 // that [Log.Lost] can end it, and an end so that the archive gets it.
 func (l *Log) noteEvicted(e *entry) {
-	if g := l.growingOf(e); g != nil && g.opening == e {
+	if g := l.open.growingOf(e); g != nil && g.opening == e {
 		g.isEvicted = true
 		l.cfg.Host.Wake()
 	}
@@ -202,17 +202,17 @@ func (l *Log) noteEvicted(e *entry) {
 	// If the opening is written, its end is always saved: there are only so many open rows. Otherwise,
 	// the opening may be in the batch that is being written, so its end is saved while there is room.
 	opening := l.changes.targets[e]
-	o := l.known(opening.Boot)
+	o := l.cluster.known(opening.Boot)
 	isWritten := o != nil && opening.Number <= o.archive.has
-	if isWritten || l.open.savedBytes+e.size() <= l.cfg.Bytes/savedShare/2 {
+	if isWritten || l.open.savedBytes+e.size() <= l.open.maxSavedBytes/2 {
 		l.open.ends = append(l.open.ends, e)
 		l.open.savedBytes += e.size()
 	}
 }
 
 // savedEnds returns the evicted ends of a log that the archive lacks, up to a number.
-func (l *Log) savedEnds(o *gateway, last uint64) (list []Stored) {
-	for _, e := range l.open.ends {
+func (s *openMessages) savedEnds(o *gateway, last uint64) (list []Stored) {
+	for _, e := range s.ends {
 		if e.belongsInBatch(o, last) {
 			list = append(list, e.stored())
 		}
@@ -220,14 +220,14 @@ func (l *Log) savedEnds(o *gateway, last uint64) (list []Stored) {
 	return list
 }
 
-func (l *Log) hasRoomToSave() bool { return l.open.savedBytes <= l.cfg.Bytes/savedShare }
+func (s *openMessages) hasRoomToSave() bool { return s.savedBytes <= s.maxSavedBytes }
 
 // HasRoomToOpen reports whether to accept new open messages. It is false while too many were
 // evicted and have yet to end.
 func (l *Log) HasRoomToOpen() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.hasRoomToSave()
+	return l.open.hasRoomToSave()
 }
 
 // openBeforeRemoved returns the IDs of the open messages that are older than a removed entry,
@@ -237,7 +237,7 @@ func (l *Log) openBeforeRemoved() (mids []string) {
 		if g.opening == nil {
 			continue
 		}
-		if g.isEvicted || g.position.At < max(g.opening.channel.cutAt, l.gone.evictedHere, l.gone.evictedElsewhere) {
+		if g.isEvicted || g.position.At < max(g.opening.channel.cutAt, l.memory.gone.evicted()) {
 			mids = append(mids, mid)
 		}
 	}
@@ -305,7 +305,7 @@ func (l *Log) Lost() (lost []Opened, anyOpen bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	anyOpen = len(l.open.byMID) > 0
-	if !anyOpen || !l.replica || l.givenUp || !l.hasAllLogs() {
+	if !anyOpen || !l.cluster.replica || l.cluster.givenUp || !l.cluster.hasAllLogs() {
 		return nil, anyOpen
 	}
 	now, wait, syncAt := l.cfg.Now(), l.turn(), int64(0)
@@ -319,7 +319,7 @@ func (l *Log) Lost() (lost []Opened, anyOpen bool) {
 				syncAt = l.sync()
 			}
 			g.syncAt = syncAt
-		case l.isSynced(g.syncAt):
+		case l.clock.isSynced(g.syncAt):
 			lost = append(lost, g.opened(len(g.pieces)))
 		}
 	}
@@ -330,7 +330,7 @@ func (l *Log) Lost() (lost []Opened, anyOpen bool) {
 // turn returns how long this gateway waits after a lease has run out: a second for each replica
 // with a lower boot. So normally, only the first of them ends the message.
 func (l *Log) turn() (wait time.Duration) {
-	for _, p := range l.list {
+	for _, p := range l.cluster.list {
 		if p.state == live && p.replica && p.boot < l.self.boot {
 			wait += turnAfter
 		}

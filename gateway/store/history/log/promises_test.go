@@ -10,7 +10,7 @@ import (
 
 // A churn publishes one message each in ever new channels.
 type churn struct {
-	*cluster
+	*testCluster
 	prefix string
 	// before has each channel's offset from before its message.
 	before     []string
@@ -53,7 +53,7 @@ func (c *churn) requireNoSilentLoss() {
 func TestRecoveryWithFullMemory(t *testing.T) {
 	for _, prefix := range []string{"short", "long"} {
 		t.Run(prefix, func(t *testing.T) {
-			c := &churn{cluster: newCluster(t, 3), prefix: prefix}
+			c := &churn{cluster: newTestCluster(t, 3), prefix: prefix}
 			c.run(time.Minute)
 			for round := range 6 {
 				first, fresh := c.nodes[0], fmt.Sprint("fresh", round)
@@ -84,7 +84,7 @@ func TestRecoveryWithFullMemory(t *testing.T) {
 // A message in a quiet room is replayed long after later channels were forgotten, also when every
 // gateway only has a copy of a copy.
 func TestOldMessageOutlivesForgottenChannels(t *testing.T) {
-	c := &churn{cluster: newCluster(t, 3), prefix: "short"}
+	c := &churn{cluster: newTestCluster(t, 3), prefix: "short"}
 	c.run(time.Minute)
 	before := c.nodes[0].Offset("quiet")
 	after := c.nodes[1].publish("quiet", "old")
@@ -102,7 +102,7 @@ func TestOldMessageOutlivesForgottenChannels(t *testing.T) {
 // A client that has missed a forgotten message gets a gap, even if the room has new messages.
 func TestForgottenMessageIsAGap(t *testing.T) {
 	for _, prefix := range []string{"short", "long"} {
-		c := &churn{cluster: newCluster(t, 3), prefix: prefix}
+		c := &churn{cluster: newTestCluster(t, 3), prefix: prefix}
 		room := prefix + "-room"
 		before := c.nodes[0].publish(room, "seen")
 		c.nodes[1].publish(room, "missed")
@@ -127,7 +127,7 @@ func TestOffsetsStayShortInALargeCluster(t *testing.T) {
 		t.Skip("simulates a large cluster")
 	}
 	const nodes, extras = 2, 98
-	c := newCluster(t, nodes)
+	c := newTestCluster(t, nodes)
 	for range extras {
 		c.addExtra()
 	}
@@ -173,7 +173,7 @@ func TestOffsetsStayShortInALargeCluster(t *testing.T) {
 // continues with version 2.
 func TestSavedOffsetsOfVersion1(t *testing.T) {
 	for _, full := range []time.Duration{0, time.Minute} {
-		c := &churn{cluster: newCluster(t, 3), prefix: "short"}
+		c := &churn{cluster: newTestCluster(t, 3), prefix: "short"}
 		n := c.nodes[2]
 		start := version1(n.Log, "room")
 		n.publish("room", "1")
@@ -197,7 +197,7 @@ func TestSavedOffsetsOfVersion1(t *testing.T) {
 // No client with an offset of version 1 recovers without its messages, when channels are forgotten.
 func TestVersion1WithFullMemory(t *testing.T) {
 	for _, prefix := range []string{"short", "long"} {
-		c := &churn{cluster: newCluster(t, 2), prefix: prefix, isVersion1: true}
+		c := &churn{cluster: newTestCluster(t, 2), prefix: prefix, isVersion1: true}
 		c.run(time.Minute)
 		for range 3 {
 			c.join()
@@ -236,7 +236,7 @@ func TestAnswersFollowQuestions(t *testing.T) {
 				continue
 			}
 			for skewed := range 3 {
-				c := newCluster(t, 3)
+				c := newTestCluster(t, 3)
 				var want []string
 				for range 2 {
 					for _, i := range []int{0, 1, 2, 2, 1, 0, 2, 0, 0, 1} {

@@ -71,14 +71,14 @@ func (l *Log) Select(channel string, wants func(from, key []byte) bool) []messag
 func (l *Log) IsInMemory(p message.Position) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.at(p) != nil
+	return l.cluster.at(p) != nil
 }
 
 // IsHidden reports whether the message at a position is in memory, but hidden as a retry.
 func (l *Log) IsHidden(p message.Position) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	e := l.at(p)
+	e := l.cluster.at(p)
 	return e != nil && e.hidden
 }
 
@@ -86,7 +86,7 @@ func (l *Log) IsHidden(p message.Position) bool {
 func (l *Log) Prefer(hidden, shown message.Position) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if e, x := l.at(hidden), l.at(shown); e != nil && x != nil && e.hidden && !x.hidden {
+	if e, x := l.cluster.at(hidden), l.cluster.at(shown); e != nil && x != nil && e.hidden && !x.hidden {
 		e.hidden, x.hidden = false, true
 		l.noteHiddenByBroken(e.channel)
 	}
@@ -99,7 +99,7 @@ func (l *Log) search(channel string, matches func(*entry) bool) []message.Messag
 	l.mu.Lock()
 	if c := l.memory.channels[channel]; c != nil {
 		for _, e := range c.entries {
-			if !e.piece && matches(e) && (!e.change || l.at(l.changes.targets[e]) == nil) {
+			if !e.piece && matches(e) && (!e.change || l.cluster.at(l.changes.targets[e]) == nil) {
 				found = append(found, e.stored())
 			}
 		}

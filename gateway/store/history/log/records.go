@@ -98,8 +98,8 @@ func (l *Log) ReceiveRecords(from hub.Boot, r *Records) error {
 func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway, _ error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	sender := l.gateway(from)
-	origin = l.known(r.Origin)
+	sender := l.cluster.gateway(from)
+	origin = l.cluster.known(r.Origin)
 	if origin == nil { // it is too old to matter, or so new that no inventory has listed it
 		sender.ignore(r.Origin)
 		return nil, nil
@@ -113,8 +113,8 @@ func (l *Log) beginRecords(from hub.Boot, r *Records) (origin *gateway, _ error)
 		}
 		return nil, nil
 	}
-	if !l.replica {
-		l.gone.evictedElsewhere = max(l.gone.evictedElsewhere, r.Times.Evicted)
+	if !l.cluster.replica {
+		l.memory.gone.evictedElsewhere = max(l.memory.gone.evictedElsewhere, r.Times.Evicted)
 		l.noteCopied(origin)
 	}
 	if r.Missed != nil && r.Missed.Last > origin.has && l.rules.anyKept {
@@ -153,10 +153,10 @@ func (o *gateway) ignore(origin hub.Boot) {
 // subscribers get a gap.
 func (l *Log) applyFloor(origin *gateway, r *Records) {
 	origin.floor = r.Floor
-	l.gone.forgottenElsewhere = max(l.gone.forgottenElsewhere, r.Times.Forgotten)
+	l.memory.gone.forgottenElsewhere = max(l.memory.gone.forgottenElsewhere, r.Times.Forgotten)
 	l.clock.follow(r.Times.Forgotten, l.cfg.Now())
 	l.sendGapSoon("this gateway fell behind")
-	if !l.replica {
+	if !l.cluster.replica {
 		return
 	}
 	// This gateway was running, and has fallen behind. The lost entries may have deleted or ended its
@@ -180,7 +180,7 @@ func (l *Log) applyCut(origin *gateway, r *Records, i int, isBorrowed bool) (nee
 		return false
 	}
 	// A gateway that has fallen behind may know of a failover that the sender had not noticed yet.
-	if c.rule.Keep > 0 && (r.Missed == nil || l.replica) {
+	if c.rule.Keep > 0 && (r.Missed == nil || l.cluster.replica) {
 		isLost := isBorrowed && cut.At >= l.clock.started // the sender may not keep the channel
 		origin.archive.miss(cut.Last, Gap{Since: min(cmp.Or(share.at, cut.At), cut.At), Until: cut.At}, isLost)
 	}
@@ -202,7 +202,7 @@ func (l *Log) endRecords(origin *gateway, r *Records, channels []string) {
 	if origin.state != complete {
 		origin.has = max(origin.has, r.To)
 	}
-	if l.replica {
+	if l.cluster.replica {
 		return
 	}
 	for i, name := range channels {

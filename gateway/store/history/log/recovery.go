@@ -18,17 +18,17 @@ const giveUpAfter = 7 * time.Second
 // completeLogs asks the other gateways for whatever is missing. Once all have answered, a gateway
 // that is starting can become a replica, and a replica closes the logs of stopped gateways.
 func (l *Log) completeLogs(now time.Time) {
-	if !l.began || l.givenUp || (l.replica && l.hasAllLogs()) {
+	if !l.cluster.began || l.cluster.givenUp || (l.cluster.replica && l.cluster.hasAllLogs()) {
 		return
 	}
 	l.giveUpSilent(now)
-	for _, p := range l.inState(live) {
+	for _, p := range l.cluster.inState(live) {
 		l.ask(p) // also to learn whether p still hears the gateways that are silent here
 	}
-	if !l.haveAllAnswered() {
+	if !l.cluster.haveAllAnswered() {
 		return
 	}
-	if l.replica {
+	if l.cluster.replica {
 		l.closeStoppedLogs()
 	} else {
 		l.finishStart()
@@ -38,9 +38,9 @@ func (l *Log) completeLogs(now time.Time) {
 // giveUpSilent treats gateways as stopped that have been silent for too long. Only the larger side
 // of a partition does that: of three gateways, two can give up the third, but not the reverse.
 func (l *Log) giveUpSilent(now time.Time) {
-	reached, unreached := l.sides()
-	mayDecide := reached > unreached-l.onlyHeardOf() && !l.awaitsAnAnswer()
-	for _, o := range l.list {
+	reached, unreached := l.cluster.sides()
+	mayDecide := reached > unreached-l.cluster.onlyHeardOf() && !l.cluster.awaitsAnAnswer()
+	for _, o := range l.cluster.list {
 		switch {
 		case o.state != silent || now.Sub(o.stateSince) <= giveUpAfter:
 		case mayDecide || l.cfg.without == guardMajority:
@@ -54,15 +54,15 @@ func (l *Log) giveUpSilent(now time.Time) {
 // waitForTheRest is called before a silent replica counts as connected again. If that makes this
 // side the larger one, the network may be healing everywhere. So the wait for the others begins
 // again, or the first two of three gateways to meet would give up the third.
-func (l *Log) waitForTheRest() {
-	reached, unreached := l.sides()
+func (c *cluster) waitForTheRest() {
+	reached, unreached := c.sides()
 	lead := reached - unreached
 	gainsMajority := lead <= 0 && lead+2 > 0 // one gateway changes sides
 	if !gainsMajority {
 		return
 	}
-	for _, o := range l.inState(silent) {
-		o.stateSince = l.cfg.Now()
+	for _, o := range c.inState(silent) {
+		o.stateSince = c.now()
 	}
 }
 
@@ -70,12 +70,12 @@ func (l *Log) waitForTheRest() {
 // If no replica is left on this side, they don't count as the other side; if one is, it returns 0.
 // Without this, each new gateway would learn of all vanished ones and wait for them, so that not
 // even a rollout would end the wait.
-func (l *Log) onlyHeardOf() (n int) {
+func (c *cluster) onlyHeardOf() (n int) {
 	isReplica := func(p *gateway) bool { return p.state == live && p.replica }
-	if l.replica || slices.ContainsFunc(l.list, isReplica) {
+	if c.replica || slices.ContainsFunc(c.list, isReplica) {
 		return 0
 	}
-	for _, o := range l.inState(silent) {
+	for _, o := range c.inState(silent) {
 		if !o.met && !o.isDiscovered {
 			n++
 		}
@@ -85,13 +85,13 @@ func (l *Log) onlyHeardOf() (n int) {
 
 // haveAllAnswered reports whether no gateway is silent, and each connected one has sent its own log
 // and all that it has of the incomplete logs.
-func (l *Log) haveAllAnswered() bool {
-	if len(l.inState(silent)) > 0 || l.awaitsAnAnswer() {
+func (c *cluster) haveAllAnswered() bool {
+	if len(c.inState(silent)) > 0 || c.awaitsAnAnswer() {
 		return false
 	}
-	for _, o := range l.inState(incomplete) {
+	for _, o := range c.inState(incomplete) {
 		hasNotTold := func(p *gateway) bool { return p.state == live && !o.toldBy[p.boot] }
-		if slices.ContainsFunc(l.list, hasNotTold) && l.cfg.without != guardEverybody {
+		if slices.ContainsFunc(c.list, hasNotTold) && c.without != guardEverybody {
 			return false
 		}
 	}
@@ -104,7 +104,7 @@ func (l *Log) haveAllAnswered() bool {
 // answered messages. If two stop together, they may be the two that had a message.
 func (l *Log) closeStoppedLogs() {
 	var stopped []*gateway
-	for _, o := range l.inState(incomplete) {
+	for _, o := range l.cluster.inState(incomplete) {
 		if !o.replica && o.reported == 0 { // it stopped during its start, so nothing relied on it
 			l.setState(o, complete)
 		} else {

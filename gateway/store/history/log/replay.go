@@ -39,13 +39,13 @@ func (l *Log) check(name string, p *offset) Result {
 	switch {
 	case age > OffsetAge || age < -futureOffset:
 		return Expired
-	case p.sum != l.sum(name) || !l.allHaveHistory(name) || l.hasLapsed(name, p):
+	case p.sum != l.sum(name) || !l.allHaveHistory(name) || l.lapses.affects(name, p):
 		return Broken
-	case waits && (!l.hasAnsweredPublishes() || p.version > 1 && p.watermark > l.answeredUntil()):
+	case waits && (!l.cluster.hasAnsweredPublishes() || p.version > 1 && p.watermark > l.clock.answeredUntil()):
 		return Incomplete
 	}
 	known := 0
-	for _, o := range l.list {
+	for _, o := range l.cluster.list {
 		if i := p.find(o.id()); i >= 0 && o.state != unknown {
 			known++
 			if (o.state == live || o.isMissing()) && o.has < p.parts[i].number {
@@ -84,9 +84,9 @@ func (l *Log) isCut(c *channel, p *offset, withBroken bool) bool {
 // known. c may be nil.
 func (l *Log) isForgotten(c *channel, p *offset) bool {
 	if p.version == 1 { // its client has all messages that had arrived when it was issued
-		return l.unknownUntil(c) > p.time().Add(-Arrival).UnixMilli()
+		return l.memory.unknownUntil(c) > p.time().Add(-Arrival).UnixMilli()
 	}
-	return l.unknownUntil(c) > p.watermark
+	return l.memory.unknownUntil(c) > p.watermark
 }
 
 // A Replay sends a client what it lacks of a channel. It is not safe for concurrent use.
@@ -95,7 +95,7 @@ type Replay struct {
 	channel string
 	// at is the client's offset after all that it has got so far.
 	at offset
-	// unknownUntil is what [Log.unknownUntil] returned at the start.
+	// unknownUntil is what [memory.unknownUntil] returned at the start.
 	unknownUntil int64
 	// releasedKeys is how many keys the log had released at the start: see [Log.releaseKeys].
 	releasedKeys int64
@@ -172,7 +172,7 @@ func (l *Log) Latest(channel string, limit int) *Replay {
 			} else if !e.change {
 				latest = append(latest, e)
 				limit--
-				if g := l.growingOf(e); g != nil {
+				if g := l.open.growingOf(e); g != nil {
 					r.open = append(r.open, g)
 				}
 			}
@@ -200,7 +200,7 @@ func (r *Replay) restart(lacked []*entry) {
 		r.checked(c, i)
 		watermark = min(watermark, first.at-1)
 	}
-	r.at, r.unknownUntil = l.end(r.channel, l.cfg.Now(), watermark, nil), l.unknownUntil(c)
+	r.at, r.unknownUntil = l.end(r.channel, l.cfg.Now(), watermark, nil), l.memory.unknownUntil(c)
 	r.lastBroken, r.late, r.releasedKeys = nil, nil, l.losses.releasedKeys.Load()
 	for _, e := range lacked {
 		r.at.set(e.origin, e.number-1, e.at)
@@ -257,7 +257,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.memory.channels[r.channel]
-	isRemoved := l.isCut(c, &r.at, r.lacksBroken()) || l.unknownUntil(c) > r.unknownUntil && l.isForgotten(c, &r.at)
+	isRemoved := l.isCut(c, &r.at, r.lacksBroken()) || l.memory.unknownUntil(c) > r.unknownUntil && l.isForgotten(c, &r.at)
 	if r.at.sum != l.sum(r.channel) || isRemoved || r.releasedKeys != l.losses.releasedKeys.Load() {
 		r.restart(nil)
 		return nil, false, true
@@ -311,7 +311,7 @@ func (r *Replay) shows(e *entry) bool {
 	case !e.change || !r.begin.has(e.origin, e.number, e.at):
 		return true
 	default:
-		return e.piece && slices.Contains(r.open, r.log.growingOf(e))
+		return e.piece && slices.Contains(r.open, r.log.open.growingOf(e))
 	}
 }
 

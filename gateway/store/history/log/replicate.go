@@ -28,11 +28,11 @@ const lateAfter = 20 * time.Millisecond
 func (l *Log) spread(c *channel, r message.Record, isAwaited bool, needs func(hub.Boot) bool) {
 	var writer *gateway
 	if c.rule.Keep > 0 {
-		writer = l.writer()
+		writer = l.cluster.writer()
 	}
 	isUrgent := func(p *gateway) bool { return needs == nil || p == writer || needs(p.boot) }
 	witness, n := l.witness(isUrgent), l.self.has
-	for _, p := range l.list {
+	for _, p := range l.cluster.list {
 		if p.state != live || p.isBehind {
 			continue
 		}
@@ -61,7 +61,7 @@ func (l *Log) spread(c *channel, r message.Record, isAwaited bool, needs func(hu
 // gateways choose different ones. It skips those that have not answered the last [Log.hurry].
 func (l *Log) witness(isUrgent func(*gateway) bool) (best *gateway) {
 	isBestUrgent := false
-	for _, p := range l.list {
+	for _, p := range l.cluster.list {
 		if p.state != live || p.isBehind || p.hasExited || !p.replica || p.acked < l.hurried {
 			continue
 		}
@@ -74,24 +74,11 @@ func (l *Log) witness(isUrgent func(*gateway) bool) (best *gateway) {
 	return best
 }
 
-// writer returns the other gateway that probably writes to the archive, or nil.
-func (l *Log) writer() *gateway {
-	for _, p := range l.list {
-		if l.self.reachesArchive && l.self.boot < p.boot {
-			break
-		}
-		if p.state == live && p.replica && p.reachesArchive {
-			return p
-		}
-	}
-	return nil
-}
-
 // Reaches records whether a gateway, which may be this one, reaches the archive.
 func (l *Log) Reaches(boot hub.Boot, reaches bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if o := l.known(boot); o != nil && o.reachesArchive != reaches {
+	if o := l.cluster.known(boot); o != nil && o.reachesArchive != reaches {
 		o.reachesArchive = reaches
 		l.markActive()
 	}
@@ -100,17 +87,10 @@ func (l *Log) Reaches(boot hub.Boot, reaches bool) {
 // hurry asks all gateways to acknowledge everything that this one has accepted so far.
 func (l *Log) hurry() {
 	l.hurried = l.self.has
-	for _, p := range l.list {
+	for _, p := range l.cluster.list {
 		if n := len(p.unacked); n > 0 {
 			p.unacked[n-1].isAwaited = true
 			l.cfg.Host.Hurry(p.boot)
 		}
-	}
-}
-
-// hurryIfLate keeps a slow gateway from delaying answers.
-func (l *Log) hurryIfLate(now time.Time) {
-	if len(l.waiting) > 0 && l.waiting[0].until.Sub(now) < AnswerAfter-lateAfter {
-		l.hurry()
 	}
 }

@@ -185,7 +185,7 @@ func (l *Log) knownCopies(c *channel, p *offset, missed []*entry) (known []*entr
 	if c.retries == 0 || len(missed) == 0 {
 		return nil
 	}
-	isPlain := func(e *entry) bool { return l.growingOf(e) == nil && l.changes.latest[e.position()] == nil }
+	isPlain := func(e *entry) bool { return l.open.growingOf(e) == nil && l.changes.latest[e.position()] == nil }
 	has := make(map[publish]*entry)
 	for _, e := range c.entries {
 		if !e.hidden || !p.has(e.origin, e.number, e.at) || !isPlain(e) {

@@ -35,25 +35,6 @@ type rules struct {
 	// while a connected gateway has other patterns: see [Log.AllHaveHistory].
 	outsiders map[hub.Boot]bool
 	differs   bool
-	// lapses has the latest lapse for each list of patterns.
-	lapses []lapse
-	// offsetsAt is the end of the latest lapse, or 0. Once the watermark is there, offsets work again,
-	// and subscribers get new ones.
-	offsetsAt int64
-}
-
-// A Lapse is a time in which a gateway with other rules was connected. If it only had history in
-// "chat:*", nobody has stored what it published in "news". So offsets of "news" from before the end
-// of the lapse get a gap.
-type Lapse struct {
-	Patterns []string
-	// Until is in Unix milliseconds.
-	Until int64
-}
-
-type lapse struct {
-	Lapse
-	covers func(channel string) bool
 }
 
 func newRules(cfg *Config) rules {
@@ -131,8 +112,8 @@ func (l *Log) Outsider(boot hub.Boot, connected bool) {
 // compareRules checks whether all connected gateways keep the history of the same channels.
 func (l *Log) compareRules() {
 	hasOtherRules := func(p *gateway) bool { return p.state == live && p.covers != nil }
-	differs := len(l.rules.outsiders) > 0 || slices.ContainsFunc(l.list, hasOtherRules)
-	if l.rules.differs && !differs && l.rules.offsetsAt == 0 {
+	differs := len(l.rules.outsiders) > 0 || slices.ContainsFunc(l.cluster.list, hasOtherRules)
+	if l.rules.differs && !differs && l.lapses.offsetsAt == 0 {
 		l.newOffsets = true
 		l.cfg.Host.Wake()
 	}
@@ -148,7 +129,7 @@ func (l *Log) allHaveHistory(channel string) bool {
 	if len(l.rules.outsiders) > 0 {
 		return false
 	}
-	for _, p := range l.list {
+	for _, p := range l.cluster.list {
 		if p.state == live && p.covers != nil && !p.covers(channel) {
 			return false
 		}
@@ -161,68 +142,4 @@ func (l *Log) AllHaveHistory(channel string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.allHaveHistory(channel)
-}
-
-// endLapse records that a gateway with other patterns is no longer connected.
-func (l *Log) endLapse(patterns []string) {
-	until := l.sync()
-	l.addLapse(Lapse{Patterns: patterns, Until: until})
-	l.tellAll() // others may never have met it
-}
-
-func (l *Log) addLapse(x Lapse) {
-	r, now := &l.rules, l.cfg.Now()
-	i := slices.IndexFunc(r.lapses, func(y lapse) bool { return slices.Equal(x.Patterns, y.Patterns) })
-	switch {
-	case x.isOver(now) || x.Until > now.Add(maxSkew).UnixMilli():
-		return
-	case i >= 0 && r.lapses[i].Until >= x.Until: // known already
-		return
-	case i >= 0:
-		r.lapses[i].Until = x.Until
-	case len(x.Patterns) == 0:
-		r.lapses = append(r.lapses, lapse{x, func(string) bool { return false }})
-	default:
-		r.lapses = append(r.lapses, lapse{x, l.cfg.Compile(x.Patterns)})
-	}
-	l.clock.promised = max(l.clock.promised, x.Until)
-	r.offsetsAt = max(r.offsetsAt, x.Until)
-	l.cfg.Host.Wake()
-}
-
-// Lapses returns the lapses of the last day.
-func (l *Log) Lapses() []Lapse {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.lapses()
-}
-
-func (l *Log) lapses() (list []Lapse) {
-	for _, x := range l.rules.lapses {
-		list = append(list, x.Lapse)
-	}
-	return list
-}
-
-// isOver reports whether all offsets from before the lapse have expired.
-func (x Lapse) isOver(now time.Time) bool {
-	return now.Sub(time.UnixMilli(x.Until)) > OffsetAge+futureOffset
-}
-
-// passLapses renews the offsets after a lapse, and forgets old lapses.
-func (l *Log) passLapses(now time.Time) {
-	r := &l.rules
-	if r.offsetsAt > 0 && l.clock.watermark >= r.offsetsAt {
-		r.offsetsAt, l.newOffsets = 0, true
-	}
-	r.lapses = slices.DeleteFunc(r.lapses, func(x lapse) bool { return x.isOver(now) })
-}
-
-// hasLapsed reports whether a channel may have had messages after an offset that nobody stored.
-func (l *Log) hasLapsed(channel string, p *offset) bool {
-	at := p.watermark
-	if p.version == 1 {
-		at = p.time().UnixMilli()
-	}
-	return slices.ContainsFunc(l.rules.lapses, func(x lapse) bool { return at < x.Until && !x.covers(channel) })
 }

@@ -73,7 +73,7 @@ type start struct {
 func (l *Log) IsReplica() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.replica
+	return l.cluster.replica
 }
 
 // IsCopyArriving reports whether this gateway is still starting, and has received part of the
@@ -81,7 +81,7 @@ func (l *Log) IsReplica() bool {
 func (l *Log) IsCopyArriving(within time.Duration) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return !l.replica && l.cfg.Now().Sub(l.start.copiedAt) < within
+	return !l.cluster.replica && l.cfg.Now().Sub(l.start.copiedAt) < within
 }
 
 // noteCopied records that a part of origin's log has arrived. If origin still runs, only its first
@@ -95,7 +95,7 @@ func (l *Log) noteCopied(origin *gateway) {
 // finishStart takes step 4 or 5, after all gateways have answered. If it has to wait, it does
 // nothing, and the next [Log.Work] calls it again.
 func (l *Log) finishStart() {
-	connected, stopped := l.inState(live), l.inState(incomplete)
+	connected, stopped := l.cluster.inState(live), l.cluster.inState(incomplete)
 	isReplica := func(p *gateway) bool { return p.replica }
 	hasLowerBoot := func(p *gateway) bool { return p.boot < l.self.boot }
 	switch {
@@ -137,7 +137,7 @@ func (l *Log) becomeReplica() {
 		c.hideOldRetries(l.cfg.CopyWindow)
 		l.noteHiddenByBroken(c)
 	}
-	l.replica = true
+	l.cluster.replica = true
 	l.newOffsets = true       // offsets issued during the start have no watermark
 	l.start.isLoading = false // a replica may have connected while the archive was being read
 	l.tellAll()
@@ -187,12 +187,12 @@ func (l *Log) Restore(p *Past) {
 	}
 	l.start = start{isRestored: true, isClean: p.Clean}
 	if p.Since > now.Add(-OffsetAge).UnixMilli() { // valid offsets could need messages that were not loaded
-		l.gone.evictedElsewhere = p.Since - 1
+		l.memory.gone.evictedElsewhere = p.Since - 1
 	}
 	restored := l.openPastLogs(p.Logs)
 	for i := range p.Messages {
 		m := &p.Messages[i]
-		origin := l.known(m.Logged().Boot)
+		origin := l.cluster.known(m.Logged().Boot)
 		if restored[origin] != nil && m.Logged().Number > origin.has {
 			l.add(l.channelOf(m.Channel), origin, m, m.Record(), isRetry[i])
 			continue
@@ -200,13 +200,13 @@ func (l *Log) Restore(p *Past) {
 		// A gateway that the previous cluster did not know has no log here. It ran outside the mesh, or
 		// was forgotten when a cluster started without the database.
 		if origin == nil {
-			l.gone.evictedElsewhere = max(l.gone.evictedElsewhere, m.Logged().At)
+			l.memory.gone.evictedElsewhere = max(l.memory.gone.evictedElsewhere, m.Logged().At)
 		}
 		l.reportRemoved(m.Channel, Stored{m.Logged(), m.Record(), m.IsDeleted(), m.IsChange}, true)
 	}
 	l.closePastLogs(restored)
 	for _, b := range p.Breaks {
-		if p.Clean || l.others[hub.Boot(b)] != nil { // otherwise, the new break covers it
+		if p.Clean || l.cluster.others[hub.Boot(b)] != nil { // otherwise, the new break covers it
 			l.addBreak(b, "reported by the previous cluster")
 		}
 	}
@@ -221,7 +221,7 @@ func (l *Log) openPastLogs(logs []Progress) map[*gateway]*Progress {
 	restored := make(map[*gateway]*Progress)
 	for i, x := range logs {
 		l.clock.follow(x.Seen, l.cfg.Now())
-		o := l.gateway(x.Boot)
+		o := l.cluster.gateway(x.Boot)
 		isOnlyHeardOf := o.state == incomplete && !o.met && o.reported <= x.Number
 		if o.state == unknown || isOnlyHeardOf {
 			restored[o] = &logs[i]
@@ -235,7 +235,7 @@ func (l *Log) openPastLogs(logs []Progress) map[*gateway]*Progress {
 
 // closePastLogs marks the logs from the archive as complete.
 func (l *Log) closePastLogs(restored map[*gateway]*Progress) {
-	for _, o := range l.list {
+	for _, o := range l.cluster.list {
 		if x := restored[o]; x != nil {
 			o.has, o.reported = max(o.has, x.Number), max(o.reported, x.Number)
 			l.setState(o, complete)

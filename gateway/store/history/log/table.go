@@ -54,22 +54,22 @@ func (o *gateway) waitingSince() int64 {
 func (l *Log) HasAll() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.replica && !l.givenUp && l.hasAllLogs()
+	return l.cluster.replica && !l.cluster.givenUp && l.cluster.hasAllLogs()
 }
 
 // IsCutOff reports whether the other gateways may have gone on without this one.
 func (l *Log) IsCutOff() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	reached, unreached := l.sides()
-	return l.givenUp || reached <= unreached
+	reached, unreached := l.cluster.sides()
+	return l.cluster.givenUp || reached <= unreached
 }
 
 // GatewayCount returns how many gateways may be running, including this one.
 func (l *Log) GatewayCount() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return 1 + len(l.inState(live)) + len(l.inState(silent))
+	return 1 + len(l.cluster.inState(live)) + len(l.cluster.inState(silent))
 }
 
 // MayBeStale reports whether the archive may have a later version of a message than the memory, or
@@ -92,7 +92,7 @@ func (l *Log) HasCopies(channel string, since int64) bool {
 
 // incompleteUntil returns the time up to which the archive may have messages that the memory lacks.
 func (l *Log) incompleteUntil() int64 {
-	return max(l.losses.brokenAt, l.start.lateUntil, l.gone.evictedElsewhere)
+	return max(l.losses.brokenAt, l.start.lateUntil, l.memory.gone.evictedElsewhere)
 }
 
 // firstReliable returns the index of the first entry of a channel that readers may use. In a kept
@@ -130,8 +130,8 @@ func (l *Log) Foreign(logs []Progress) (v Verdict) {
 	// This gateway may not know the logs that ended before its start, or over two days ago.
 	knownSince := max(l.clock.started, l.cfg.Now().Add(-neededFor).UnixMilli())
 	for _, p := range logs {
-		o, id := l.known(p.Boot), scramble(uint64(p.Boot)+p.Number)
-		isLost, isRecent := l.neverArrives(p.Boot, p.Number), p.Seen > knownSince
+		o, id := l.cluster.known(p.Boot), scramble(uint64(p.Boot)+p.Number)
+		isLost, isRecent := l.cluster.neverArrives(p.Boot, p.Number), p.Seen > knownSince
 		_, isRecorded := slices.BinarySearch(l.losses.breaks.ids, id)
 		// A gateway may have stored messages alone, and stopped just before this one started.
 		isOfThisCluster := o != nil && o.state == complete
@@ -139,7 +139,7 @@ func (l *Log) Foreign(logs []Progress) (v Verdict) {
 			v.Missed = append(v.Missed, id)
 		}
 		v.IsAhead = v.IsAhead || o != nil && !isLost && p.Number > o.has
-		v.Writer = p.Boot // the writer lists its own log last: see [Log.logs]
+		v.Writer = p.Boot // the writer lists its own log last: see [cluster.logs]
 		v.IsExternal = isRecent && (o == nil || o.state >= complete && (!o.met || isLost))
 	}
 	return v
@@ -150,15 +150,7 @@ func (l *Log) Foreign(logs []Progress) (v Verdict) {
 func (l *Log) NeverArrives(p message.Position) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.neverArrives(p.Boot, p.Number)
-}
-
-func (l *Log) neverArrives(boot hub.Boot, number uint64) bool {
-	o := l.known(boot)
-	if o == nil {
-		return number > 0
-	}
-	return o.state >= complete && number > o.has
+	return l.cluster.neverArrives(p.Boot, p.Number)
 }
 
 // Miss records that the archive differs from what this cluster has delivered. All subscribers get a
@@ -168,7 +160,7 @@ func (l *Log) Miss(ids []uint64, cause string) {
 	l.mu.Lock()
 	defer l.unlockAndConfirm()
 	for _, id := range ids {
-		l.gateway(hub.Boot(id)) // to all gateways, it looks like a broken log
+		l.cluster.gateway(hub.Boot(id)) // to all gateways, it looks like a broken log
 		l.addBreak(id, cause)
 	}
 	l.tellAll()
@@ -195,14 +187,14 @@ func (l *Log) Invalidate(channel string) bool {
 func (l *Log) HasLost() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return slices.ContainsFunc(l.logs(), func(o *gateway) bool { return o.archive.missed+o.archive.skipped > 0 })
+	return slices.ContainsFunc(l.cluster.logs(), func(o *gateway) bool { return o.archive.missed+o.archive.skipped > 0 })
 }
 
 // Has reports whether the entry at a position has arrived here.
 func (l *Log) Has(p message.Position) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	o := l.known(p.Boot)
+	o := l.cluster.known(p.Boot)
 	return o != nil && p.Number <= o.has
 }
 
@@ -225,7 +217,7 @@ func (l *Log) IsPastWritten(channel string, p message.Position) bool {
 func (l *Log) IsSilent(boot hub.Boot) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	o := l.others[boot]
+	o := l.cluster.others[boot]
 	return o != nil && o.state == silent
 }
 
@@ -238,10 +230,10 @@ func (r *Replay) Follows(p message.Position) bool {
 }
 
 func (r *Replay) follows(p message.Position) bool {
-	if e := r.log.at(p); e != nil {
+	if e := r.log.cluster.at(p); e != nil {
 		return !r.at.has(e.origin, e.number, e.at)
 	}
-	o := r.log.others[p.Boot]
+	o := r.log.cluster.others[p.Boot]
 	return o != nil && o.state != unknown && o.state < complete && p.Number > o.has && !r.at.has(o, p.Number, p.At)
 }
 
@@ -250,6 +242,6 @@ func (r *Replay) Include(p message.Position) {
 	r.log.mu.Lock()
 	defer r.log.mu.Unlock()
 	if r.follows(p) {
-		r.at.set(r.log.known(p.Boot), p.Number, p.At)
+		r.at.set(r.log.cluster.known(p.Boot), p.Number, p.At)
 	}
 }

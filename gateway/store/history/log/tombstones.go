@@ -31,7 +31,7 @@ const (
 )
 
 // gone has the times of the newest messages that may be missing without a cut to show it, in Unix
-// milliseconds. [Log.unknownUntil] says which channels each time affects.
+// milliseconds. [memory.unknownUntil] says which channels each time affects.
 type gone struct {
 	// forgottenHere is the newest message in any channel that this gateway has forgotten.
 	forgottenHere int64
@@ -48,14 +48,17 @@ type gone struct {
 // latest returns the time up to which a channel that is not in memory may have had messages.
 func (g *gone) latest() int64 { return max(g.forgottenHere, g.forgottenElsewhere, g.evictedElsewhere) }
 
+// evicted returns the time of the newest entry that is missing because a memory was full.
+func (g *gone) evicted() int64 { return max(g.evictedHere, g.evictedElsewhere) }
+
 // soonForgotten is like [gone.latest], but includes the oldest entry once the memory is three
 // quarters full. Subscribers then get new offsets before the first channel is forgotten.
 func (l *Log) soonForgotten() int64 {
-	oldest := l.oldest()
+	oldest := l.cluster.oldest()
 	if oldest == nil || l.memory.bytes < l.cfg.Bytes/4*3 {
-		return l.gone.latest()
+		return l.memory.gone.latest()
 	}
-	return max(l.gone.latest(), oldest.at)
+	return max(l.memory.gone.latest(), oldest.at)
 }
 
 // unknownUntil returns the time up to which a channel may have had messages that it knows nothing
@@ -68,34 +71,33 @@ func (l *Log) soonForgotten() int64 {
 // Vouching does not cover evictions. All gateways apply the same rules, but their memory fills at
 // different moments: B may have evicted its own message in "room", which A still has. The new
 // gateway copies that log from B, so it lacks the message, whatever A says.
-func (l *Log) unknownUntil(c *channel) int64 {
+func (m *memory) unknownUntil(c *channel) int64 {
 	switch {
 	case c == nil:
-		return l.gone.latest()
+		return m.gone.latest()
 	case c.isVouchedFor:
-		return max(c.unknownUntil, l.gone.evictedElsewhere)
+		return max(c.unknownUntil, m.gone.evictedElsewhere)
 	default:
-		return max(c.unknownUntil, l.gone.evictedElsewhere, l.gone.forgottenElsewhere)
+		return max(c.unknownUntil, m.gone.evictedElsewhere, m.gone.forgottenElsewhere)
 	}
 }
 
 // forgetChannel frees the memory of a channel without entries. The time and the numbers of its last
 // messages remain, but not its name.
-func (l *Log) forgetChannel(c *channel) {
+func (m *memory) forgetChannel(c *channel) {
 	for _, share := range c.shares {
 		o := share.origin
 		o.floor = max(o.floor, share.last)
 		if share.at > 0 && share.last > o.forgotten.number {
 			o.forgotten = part{o.id(), share.last, share.at}
 		}
-		l.gone.forgottenHere = max(l.gone.forgottenHere, share.at)
+		m.gone.forgottenHere = max(m.gone.forgottenHere, share.at)
 	}
-	l.deleteChannel(c)
+	m.deleteChannel(c)
 }
 
 // deleteChannel removes a channel without a trace.
-func (l *Log) deleteChannel(c *channel) {
-	m := &l.memory
+func (m *memory) deleteChannel(c *channel) {
 	last := m.all[len(m.all)-1]
 	m.all[c.index], last.index = last, c.index
 	m.all[len(m.all)-1] = nil
@@ -111,12 +113,12 @@ func (c *channel) dropOldShares(before int64) {
 
 // dropOldFloors drops what remains of forgotten channels, if all of it is from before a time.
 func (l *Log) dropOldFloors(before int64) {
-	latest := l.gone.latest()
+	latest := l.memory.gone.latest()
 	if latest <= 0 || latest >= before {
 		return
 	}
-	l.gone = gone{}
-	for _, o := range l.logs() {
+	l.memory.gone = gone{}
+	for _, o := range l.cluster.logs() {
 		o.floor = 0
 	}
 }
@@ -124,45 +126,45 @@ func (l *Log) dropOldFloors(before int64) {
 // dropOldGateways drops the gateways that stopped so long ago that no valid offset names them.
 // A log with entries that the archive lacks stays, and its age is held at one day. Otherwise, new
 // gateways would skip it as too old.
-func (l *Log) dropOldGateways(now time.Time) {
-	l.list = slices.DeleteFunc(l.list, func(o *gateway) bool {
+func (c *cluster) dropOldGateways(now time.Time) {
+	c.list = slices.DeleteFunc(c.list, func(o *gateway) bool {
 		isWaiting := min(o.archive.kept, o.has) > o.archive.has
 		// A broken log only stays longer while the database is down. Otherwise, entries that the
 		// archiver never got would keep it forever.
-		mayBeWritten := o.state == complete || o.state == broken && !l.self.reachesArchive
+		mayBeWritten := o.state == complete || o.state == broken && !c.self.reachesArchive
 		if mayBeWritten && isWaiting && now.Sub(o.stateSince) > OffsetAge {
 			o.stateSince = now.Add(-OffsetAge)
 		}
 		if o.state < complete || now.Sub(o.stateSince) <= rememberFor {
 			return false
 		}
-		delete(l.others, o.boot)
+		delete(c.others, o.boot)
 		return true
 	})
 }
 
 // listIfEmpty adds a channel without entries to those that can be forgotten.
-func (l *Log) listIfEmpty(c *channel) {
+func (m *memory) listIfEmpty(c *channel) {
 	if len(c.entries) > 0 {
 		return
 	}
 	c.entries = nil
 	if !c.isListed {
 		c.isListed, c.listedAt = true, c.lastAt()
-		heap.Push(&l.memory.empty, c)
+		heap.Push(&m.empty, c)
 	}
 }
 
 // isEmpty reports whether a channel is still in memory, and has no entries.
-func (l *Log) isEmpty(c *channel) bool { return len(c.entries) == 0 && l.memory.channels[c.name] == c }
+func (m *memory) isEmpty(c *channel) bool { return len(c.entries) == 0 && m.channels[c.name] == c }
 
 // oldestEmptyChannel returns the channel without entries whose last message is the oldest, or nil.
-func (l *Log) oldestEmptyChannel() *channel {
-	empty := &l.memory.empty
+func (m *memory) oldestEmptyChannel() *channel {
+	empty := &m.empty
 	for len(*empty) > 0 {
 		c := (*empty)[0]
 		switch {
-		case !l.isEmpty(c):
+		case !m.isEmpty(c):
 			c.isListed = false
 			heap.Pop(empty)
 		case c.listedAt < c.lastAt(): // more messages have come and gone since it was listed
@@ -176,12 +178,12 @@ func (l *Log) oldestEmptyChannel() *channel {
 }
 
 // tidyEmptyChannels takes the channels off the list that have entries again, or were deleted.
-func (l *Log) tidyEmptyChannels() {
-	l.memory.empty = slices.DeleteFunc(l.memory.empty, func(c *channel) bool {
-		c.isListed = l.isEmpty(c)
+func (m *memory) tidyEmptyChannels() {
+	m.empty = slices.DeleteFunc(m.empty, func(c *channel) bool {
+		c.isListed = m.isEmpty(c)
 		return !c.isListed
 	})
-	heap.Init(&l.memory.empty)
+	heap.Init(&m.empty)
 }
 
 // lastAt returns the time of the channel's last message, even if that was removed.

@@ -12,9 +12,9 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
-// A cluster has logs whose frames always arrive, in order. Its memory holds about 200 channels.
+// A testCluster has logs whose frames always arrive, in order. Its memory holds about 200 channels.
 // Messages expire after a second in channels that begin with "short", and otherwise after a day.
-type cluster struct {
+type testCluster struct {
 	t     *testing.T
 	now   time.Time
 	boots hub.Boot
@@ -27,14 +27,14 @@ type cluster struct {
 // A node is a gateway of a cluster, and the host of its log.
 type node struct {
 	*Log
-	cluster *cluster
+	cluster *testCluster
 	boot    hub.Boot
 	skew    time.Duration
 	seq     uint64
 }
 
-func newCluster(t *testing.T, size int) *cluster {
-	c := &cluster{t: t, now: simulationStart}
+func newTestCluster(t *testing.T, size int) *testCluster {
+	c := &testCluster{t: t, now: simulationStart}
 	for range size {
 		c.join()
 	}
@@ -42,7 +42,7 @@ func newCluster(t *testing.T, size int) *cluster {
 }
 
 // join adds a gateway, which copies the history.
-func (c *cluster) join() *node {
+func (c *testCluster) join() *node {
 	c.boots++
 	n := &node{cluster: c, boot: c.boots}
 	n.Log = New(Config{
@@ -71,7 +71,7 @@ func (c *cluster) join() *node {
 }
 
 // leave shuts down the oldest gateway.
-func (c *cluster) leave() {
+func (c *testCluster) leave() {
 	n := c.nodes[0]
 	c.nodes = c.nodes[1:]
 	n.Leave()
@@ -82,7 +82,7 @@ func (c *cluster) leave() {
 }
 
 // pass lets time pass, and then lets the gateways work until they have nothing more to send.
-func (c *cluster) pass(d time.Duration) {
+func (c *testCluster) pass(d time.Duration) {
 	c.now = c.now.Add(d)
 	for busy := true; busy; {
 		for _, n := range c.nodes {
@@ -94,7 +94,7 @@ func (c *cluster) pass(d time.Duration) {
 }
 
 // flush delivers all frames.
-func (c *cluster) flush() {
+func (c *testCluster) flush() {
 	for i := 0; i < len(c.queue); i++ { //nolint:intrange // the queue grows
 		c.queue[i]()
 	}
@@ -128,7 +128,7 @@ func (n *node) missed(channel, after string) (mids []string, offset string, resu
 }
 
 // requireMissed requires that a returning client gets exactly some messages on every gateway.
-func (c *cluster) requireMissed(channel, after string, want ...string) {
+func (c *testCluster) requireMissed(channel, after string, want ...string) {
 	c.t.Helper()
 	for _, n := range c.nodes {
 		got, offset, result := n.missed(channel, after)
@@ -192,13 +192,13 @@ func (n *node) GivenUp()                                              { n.cluste
 // An extra is a gateway that only publishes, and answers questions and watermarks. With hundreds of
 // real logs, a test would spend its time on their inventories.
 type extra struct {
-	cluster   *cluster
+	cluster   *testCluster
 	boot      hub.Boot
 	log       []message.Record
 	watermark int64
 }
 
-func (c *cluster) addExtra() {
+func (c *testCluster) addExtra() {
 	c.boots++
 	x := &extra{cluster: c, boot: c.boots}
 	c.extras = append(c.extras, x)
@@ -209,7 +209,7 @@ func (c *cluster) addExtra() {
 }
 
 // removeExtra shuts down the oldest one.
-func (c *cluster) removeExtra() {
+func (c *testCluster) removeExtra() {
 	x := c.extras[0]
 	c.extras = c.extras[1:]
 	for _, n := range c.nodes {
