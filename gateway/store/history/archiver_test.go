@@ -232,9 +232,9 @@ func pass(d time.Duration) {
 // start runs the gateway until stop is called.
 func (k *keeper) start() (stop func()) {
 	// A real gateway runs only once. After an earlier run, the first answers would be partial.
-	k.confirmations.mu.Lock()
-	k.confirmations.isStopped = false
-	k.confirmations.mu.Unlock()
+	k.confirmer.mu.Lock()
+	k.confirmer.isStopped = false
+	k.confirmer.mu.Unlock()
 	ctx, cancel := context.WithCancel(k.t.Context())
 	var running sync.WaitGroup
 	running.Go(func() { k.Run(ctx) })

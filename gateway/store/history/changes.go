@@ -40,7 +40,7 @@ func (h *History) Find(ctx context.Context, channel, mid string) (*message.Messa
 	if !errors.Is(err, ErrNotFound) {
 		return m, err
 	}
-	if err := h.sync(ctx); err != nil {
+	if err := h.barrier.sync(ctx); err != nil {
 		return nil, err
 	}
 	return h.lookUp(ctx, channel, mid)
@@ -67,29 +67,6 @@ func (h *History) lookUp(ctx context.Context, channel, mid string) (*message.Mes
 	}
 	h.update(&m)
 	return &m, nil
-}
-
-// applyRow updates a message to the version in its row. If an instance outside the mesh writes to
-// the archive, it waits until ctx is done. Otherwise, it soon gives up: see [History.tryRead].
-func (h *History) applyRow(ctx context.Context, m *message.Message) error {
-	read := func(ctx context.Context) error {
-		return h.withRow(ctx, m, func(row *message.Message) { message.Apply(m, row) })
-	}
-	if h.archiver.IsShared() {
-		return read(ctx)
-	}
-	return h.tryRead(ctx, read)
-}
-
-// withRow calls use with the row of a message, if it has one.
-func (h *History) withRow(ctx context.Context, m *message.Message, use func(row *message.Message)) error {
-	row, err := h.cfg.DB.Find(ctx, m.Channel, m.MID)
-	if err == nil {
-		use(&row)
-	} else if !errors.Is(err, postgres.ErrUnknown) {
-		return err
-	}
-	return nil
 }
 
 // Peek never waits. needsLookup reports whether finding or changing a message may have to wait for
@@ -162,7 +139,7 @@ func (h *History) Change(
 	}
 	isUnconfirmed := target.mayLackCopies
 	if c.Kind == message.Edit && h.mayBeStale(m) {
-		err := h.applyRow(ctx, m)
+		err := h.rows.applyRow(ctx, m)
 		if err != nil && h.archiver.IsShared() {
 			return ErrDatabase
 		}
@@ -182,16 +159,17 @@ func (h *History) Change(
 	}
 	h.applyToCopies(m, c, payload, target.copies...)
 	isAwaited := answer.Stored != nil
-	answer = h.underAllIDs(applied{target: *m, change: *c, payload: payload}, answer)
+	answer = h.confirmer.underAllIDs(applied{target: *m, change: *c, payload: payload}, answer)
 	if answer.Stored == nil {
 		return nil
 	}
 	switch {
 	case !isAwaited: // no answer needs a confirmation
 	case c.Kind == message.Edit:
-		answer = h.confirmed(confirmation{version: message.Message{Channel: m.Channel, MID: m.MID}, isEdit: true}, answer)
+		edit := confirmation{version: message.Message{Channel: m.Channel, MID: m.MID}, isEdit: true}
+		answer = h.confirmer.confirmed(edit, answer)
 	case m.IsDeleted(): // it was deleted before this request
-		answer = h.confirmed(confirmation{version: *m}, answer)
+		answer = h.confirmer.confirmed(confirmation{version: *m}, answer)
 	}
 	h.log.WhenEverywhere(h.answerFor(m.Channel, answer))
 	return nil
@@ -294,7 +272,7 @@ func newChange(m *message.Message, c *message.Change, payload json.RawMessage) m
 // cache, the table of deletions and [Config.OnChange].
 func (h *History) changed(change *message.Message, e *hub.Event, isOwn bool) {
 	if isOwn && isEnd(change) {
-		h.holdEnd(change)
+		h.ends.hold(change, h.log.Settle())
 		isOwn = false
 	}
 	if change.IsDeleted() {

@@ -566,8 +566,8 @@ func TestABulkFromTheOutboxLeavesNewGatewaysTheMembersKeys(t *testing.T) {
 			require.NoError(t, err)
 		}
 		late := c.start()
-		a.History.keys.LinkChanged(late.gateway, replica.Linked)
-		a.History.keys.Leave(t.Context()) // sends all of them
+		a.History.keys.publishes.LinkChanged(late.gateway, replica.Linked)
+		a.History.keys.publishes.Leave(t.Context()) // sends all of them
 		c.settle()
 		first, _ := late.keys.remember("", "r", dedupe.ErasedKey("ann", "key"), "retry")
 		require.Equal(t, "first", first)
@@ -589,8 +589,8 @@ func TestANewGatewayKnowsARowThatHasLeftTheHistoryLongAgo(t *testing.T) {
 			publish(a, fmt.Sprint("row-", i))
 		}
 		late := c.start()
-		a.outboxRows.LinkChanged(late.gateway, replica.Linked)
-		a.outboxRows.Leave(t.Context())
+		a.History.keys.outboxRows.LinkChanged(late.gateway, replica.Linked)
+		a.History.keys.outboxRows.Leave(t.Context())
 		c.settle()
 		time.Sleep(2 * dedupe.TTL)
 		require.True(t, late.HasLeft("r", "old"))

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"sync"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -20,11 +22,17 @@ import (
 //   - An edit can lose against that of an instance outside the mesh, which nobody has noticed yet.
 //   - A changed message can have other IDs, which the memory no longer knows: see copyids.go.
 
-// confirmations is the queue of the requests that wait for the table.
-type confirmations struct {
+// A confirmer queues the requests that wait for the table, and answers them in batches.
+type confirmer struct {
+	log      *log.Log
+	db       *postgres.DB
+	archiver *archiver.Archiver
+	// applyToOtherIDs is [History.applyToOtherIDs].
+	applyToOtherIDs func(context.Context, []*applied) error
+
 	wake chan struct{}
 	// failed has the deletions that still have to be repeated under other IDs. Only
-	// [History.runConfirmations] uses it.
+	// [confirmer.run] uses it.
 	failed []*applied
 
 	mu        sync.Mutex
@@ -39,15 +47,15 @@ type confirmation struct {
 	// publish and for a new edit, only its channel and ID are set.
 	version message.Message
 	isEdit  bool
-	// repeat is set instead of version for [History.underAllIDs].
+	// repeat is set instead of version for [confirmer.underAllIDs].
 	repeat   *applied
 	answered func(partial bool)
 }
 
 // confirmed wraps an answer, so that it also waits for a confirmation, and is partial if that
 // fails. In a channel that is not kept, it returns the answer as it is.
-func (h *History) confirmed(c confirmation, a Answer) Answer {
-	if !h.IsKept(c.version.Channel) {
+func (q *confirmer) confirmed(c confirmation, a Answer) Answer {
+	if !q.log.IsKept(c.version.Channel) {
 		return a
 	}
 	c.answered = a.Stored
@@ -56,14 +64,14 @@ func (h *History) confirmed(c confirmation, a Answer) Answer {
 			c.answered(true)
 			return
 		}
-		isQueued := h.confirmations.add(c)
+		isQueued := q.add(c)
 		if !isQueued {
 			c.answered(true)
 		}
 	}}
 }
 
-func (q *confirmations) add(c confirmation) (ok bool) {
+func (q *confirmer) add(c confirmation) (ok bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.isStopped {
@@ -75,7 +83,7 @@ func (q *confirmations) add(c confirmation) (ok bool) {
 }
 
 // take empties the queue. If isStopped is set, the queue accepts no more.
-func (q *confirmations) take(isStopped bool) []confirmation {
+func (q *confirmer) take(isStopped bool) []confirmation {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	list := q.waiting
@@ -83,25 +91,25 @@ func (q *confirmations) take(isStopped bool) []confirmation {
 	return list
 }
 
-// runConfirmations answers the waiting confirmations in batches until ctx is done.
-func (h *History) runConfirmations(ctx context.Context) {
+// run answers the waiting confirmations in batches until ctx is done.
+func (q *confirmer) run(ctx context.Context) {
 	for isStopped := false; !isStopped; {
 		isStopped = ctx.Err() != nil
-		h.confirm(ctx, h.confirmations.take(isStopped))
+		q.confirm(ctx, q.take(isStopped))
 		var again <-chan time.Time
-		if len(h.confirmations.failed) > 0 {
+		if len(q.failed) > 0 {
 			again = time.After(repeatAgainAfter)
 		}
 		select {
 		case <-ctx.Done():
-		case <-h.confirmations.wake:
+		case <-q.wake:
 		case <-again:
 		}
 	}
 }
 
 // confirm answers a list, with one query for each kind in it.
-func (h *History) confirm(ctx context.Context, list []confirmation) {
+func (q *confirmer) confirm(ctx context.Context, list []confirmation) {
 	ctx, cancel := context.WithTimeout(ctx, log.AnswerAfter)
 	defer cancel()
 	var retries, edits, changes, repeats []confirmation
@@ -118,8 +126,8 @@ func (h *History) confirm(ctx context.Context, list []confirmation) {
 		}
 	}
 	if len(retries) > 0 {
-		written, err := h.cfg.DB.Written(ctx, postgres.Tail{Messages: versionsOf(retries)})
-		h.archiver.Count(err)
+		written, err := q.db.Written(ctx, postgres.Tail{Messages: versionsOf(retries)})
+		q.archiver.Count(err)
 		slices.Sort(written)
 		for _, c := range retries {
 			_, isWritten := slices.BinarySearch(written, c.version.MID)
@@ -127,36 +135,36 @@ func (h *History) confirm(ctx context.Context, list []confirmation) {
 		}
 	}
 	if len(edits) > 0 {
-		last, err := h.cfg.DB.LastChanges(ctx, versionsOf(edits))
-		h.archiver.Count(err)
+		last, err := q.db.LastChanges(ctx, versionsOf(edits))
+		q.archiver.Count(err)
 		for _, c := range edits {
-			c.answered(err != nil || h.log.NeverArrives(last[c.version.MID]))
+			c.answered(err != nil || q.log.NeverArrives(last[c.version.MID]))
 		}
 	}
 	if len(changes) > 0 {
-		err := h.cfg.DB.Rewrite(ctx, versionsOf(changes))
-		h.archiver.Count(err)
+		err := q.db.Rewrite(ctx, versionsOf(changes))
+		q.archiver.Count(err)
 		for _, c := range changes {
 			c.answered(err != nil)
 		}
 	}
-	h.confirmRepeats(ctx, repeats)
+	q.confirmRepeats(ctx, repeats)
 }
 
 // confirmRepeats repeats changes under the other IDs of their messages, including the deletions for
 // which that has failed before.
-func (h *History) confirmRepeats(ctx context.Context, list []confirmation) {
-	changes := h.confirmations.failed
-	h.confirmations.failed = nil
+func (q *confirmer) confirmRepeats(ctx context.Context, list []confirmation) {
+	changes := q.failed
+	q.failed = nil
 	for _, c := range list {
 		changes = append(changes, c.repeat)
 	}
-	err := h.applyToOtherIDs(ctx, changes)
+	err := q.applyToOtherIDs(ctx, changes)
 	for _, c := range list {
 		c.answered(err != nil)
 	}
 	if err != nil {
-		h.confirmations.failed = deletionsOf(changes)
+		q.failed = deletionsOf(changes)
 	}
 }
 
@@ -172,5 +180,28 @@ func versionsOf(list []confirmation) []message.Message {
 // answer is partial unless the table has the message.
 func (h *History) WhenWritten(channel, mid string, a Answer) {
 	retry := confirmation{version: message.Message{Channel: channel, MID: mid}}
-	h.log.WhenCopied(h.answerFor(channel, h.confirmed(retry, a)))
+	h.log.WhenCopied(h.answerFor(channel, h.confirmer.confirmed(retry, a)))
+}
+
+// underAllIDs wraps an answer, so that the change is first repeated under the message's other IDs.
+// The answer is partial if the table cannot be asked for them.
+func (q *confirmer) underAllIDs(change applied, a Answer) Answer {
+	if !q.log.IsKept(change.target.Channel) {
+		return a
+	}
+	change.payload = bytes.Clone(change.payload)
+	return Answer{Copied: a.Copied, Stored: func(partial bool) {
+		c := confirmation{repeat: &change, answered: func(bool) {}}
+		switch {
+		case a.Stored == nil:
+		case partial: // the cause may be another gateway, while the table works
+			a.Stored(true)
+		default:
+			c.answered = a.Stored
+		}
+		isQueued := q.add(c)
+		if !isQueued {
+			c.answered(true)
+		}
+	}}
 }

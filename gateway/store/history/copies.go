@@ -10,7 +10,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
-	"github.com/starling-realtime/starling/gateway/store/marks"
 )
 
 // A retry can reach a gateway that has not heard of the first attempt yet. Both are then published,
@@ -63,14 +62,6 @@ func (h *History) listedCopy(m *message.Message) *message.Message {
 	return m
 }
 
-// atRowPosition returns a message with the position of its row, which may be that of another copy.
-// Without a row, or after an error, the message keeps its own position.
-func (h *History) atRowPosition(ctx context.Context, m *message.Message) (*message.Message, error) {
-	placed := *m
-	err := h.withRow(ctx, m, func(row *message.Message) { placed.Position = row.Position })
-	return &placed, err
-}
-
 // KeyOwner returns the ID and the key in the row of a message, which may be another copy.
 func (h *History) KeyOwner(ctx context.Context, channel, mid string) (owner, key string, _ error) {
 	row, err := h.cfg.DB.Find(ctx, channel, mid)
@@ -91,8 +82,8 @@ func (h *History) IDsOf(ctx context.Context, channel, mid string) (mids []string
 	if !h.IsKept(channel) {
 		return mids, false
 	}
-	err := h.tryRead(ctx, func(ctx context.Context) error {
-		return h.withRow(ctx, &message.Message{Channel: channel, MID: mid}, func(row *message.Message) {
+	err := h.rows.tryRead(ctx, func(ctx context.Context) error {
+		return h.rows.withRow(ctx, &message.Message{Channel: channel, MID: mid}, func(row *message.Message) {
 			others := slices.DeleteFunc(mids, func(id string) bool { return id == row.MID })
 			mids = slices.Insert(others, 0, row.MID)
 		})
@@ -170,28 +161,6 @@ func (h *History) reconcile(m *message.Message) {
 		// This must follow the change, or a page could show a deleted text.
 		if !h.IsKept(m.Channel) && m.Compare(x.Position) < 0 {
 			h.log.Prefer(m.Position, x.Position)
-		}
-	}
-}
-
-// learnPastKeys lets all gateways recognize the retries of messages that only the table has. The
-// list is newest first.
-func (h *History) learnPastKeys(list []message.Message) {
-	for _, m := range slices.Backward(list) {
-		if m.Key != "" && m.Key != m.MID {
-			h.keys.Move(dedupe.ErasedKey(m.From, m.Key), m.Channel, marks.Publish{MID: m.MID, Position: m.Position})
-		}
-	}
-}
-
-// learnKeysOf remembers the keys of rows that have not reached the memory. A client that gets such
-// a row then does not get its retry as a second message.
-func (h *History) learnKeysOf(rows []message.Message) {
-	for i := range rows {
-		m := &rows[i]
-		at := time.UnixMilli(m.At)
-		if m.Key != "" && m.Key != m.MID && time.Since(at) < dedupe.TTL && !h.log.Has(m.Position) {
-			h.cfg.Remember(m.From, m.Channel, m.Key, m.MID, at)
 		}
 	}
 }

@@ -917,8 +917,8 @@ func TestNewGatewayLearnsKeysDespiteASmallMemory(t *testing.T) {
 			require.NoError(t, err)
 		}
 		fresh := c.start()
-		old.History.keys.LinkChanged(fresh.gateway, replica.Linked)
-		old.History.keys.Leave(t.Context()) // sends all of them
+		old.History.keys.publishes.LinkChanged(fresh.gateway, replica.Linked)
+		old.History.keys.publishes.Leave(t.Context()) // sends all of them
 		c.settle()
 		require.Zero(t, count-len(fresh.keys), "missing keys")
 	})

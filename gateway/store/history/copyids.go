@@ -1,7 +1,6 @@
 package history
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"slices"
@@ -29,7 +28,7 @@ func (h *History) locate(ctx context.Context, channel, mid string) (*message.Mes
 	case !found:
 		return h.Find(ctx, channel, mid)
 	case h.IsKept(channel) && !h.log.IsInMemory(m.Position):
-		return h.atRowPosition(ctx, &m)
+		return h.rows.atRowPosition(ctx, &m)
 	}
 	return &m, nil
 }
@@ -51,29 +50,6 @@ func deletionsOf(list []*applied) []*applied {
 		a.target.Payload, a.target.Info = nil, ""
 	}
 	return slices.Delete(list, 0, max(0, len(list)-maxFailed))
-}
-
-// underAllIDs wraps an answer, so that the change is first repeated under the message's other IDs.
-// The answer is partial if the table cannot be asked for them.
-func (h *History) underAllIDs(change applied, a Answer) Answer {
-	if !h.IsKept(change.target.Channel) {
-		return a
-	}
-	change.payload = bytes.Clone(change.payload)
-	return Answer{Copied: a.Copied, Stored: func(partial bool) {
-		c := confirmation{repeat: &change, answered: func(bool) {}}
-		switch {
-		case a.Stored == nil:
-		case partial: // the cause may be another gateway, while the table works
-			a.Stored(true)
-		default:
-			c.answered = a.Stored
-		}
-		isQueued := h.confirmations.add(c)
-		if !isQueued {
-			c.answered(true)
-		}
-	}}
 }
 
 // applyToOtherIDs repeats changes under the other IDs that the table has for their messages.

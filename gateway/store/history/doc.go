@@ -32,15 +32,17 @@
 //   - open.go grows and ends open messages, leases.go ends abandoned ones, and ends.go reports the
 //     end that wins. turns.go keeps a turn of an AI chat from running twice.
 //   - copies.go applies a change to all copies in memory, and copyids.go to those that only the
-//     table knows. confirm.go checks edits and repeated requests against the table.
+//     table knows. confirm.go checks edits and repeated requests against the table. keys.go
+//     remembers the keys of messages that have left the memory.
 //
 // Reading:
 //
-//   - join.go replays messages to a client that joins. reads.go has read positions and unread
-//     counts.
+//   - join.go replays messages to a client that joins, and offsets.go renews its offset. reads.go
+//     has read positions and unread counts.
 //   - pages.go chooses the memory or the table for a page, pager.go reads the page, and related.go
 //     adds the events about its messages, such as reactions.
 //   - table.go merges rows with the tail, and coalesce.go lets concurrent requests share one read.
+//     rows.go reads single rows, and barrier.go waits for the other gateways.
 //   - staleness.go says when the memory may lack rows, and failover.go when the table may.
 //
 // Besides, replacedrules.go keeps storing channels after a typo in the rules, rooms.go answers the

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // Two gateways can end an open message at once: its writer finishes it on A, while a reader stops
@@ -17,12 +18,19 @@ import (
 // endPatience is how long an end waits for other gateways before it is reported anyway.
 const endPatience = 3 * time.Second
 
-// ends has the ends of open messages that may still have to be reported. Lock order: a hub's
-// channel, ends, the log.
-type ends struct {
+// An endReporter has the ends of open messages that may still have to be reported. Lock order: a
+// hub's channel, the reporter, the log.
+type endReporter struct {
+	// report is [Config.OnEnd].
+	report func(*hub.Event)
+
 	mu sync.Mutex
 	// byMID has the ends that this gateway has accepted.
 	byMID map[string]ownEnd
+}
+
+func newEndReporter(report func(*hub.Event)) *endReporter {
+	return &endReporter{report: report, byMID: make(map[string]ownEnd)}
 }
 
 // An ownEnd waits until no other end of its message can be on its way, or until its time is up.
@@ -38,17 +46,17 @@ func isEnd(m *message.Message) bool {
 	return m.IsChange && m.Growth != nil && m.Change.Kind == message.Edit && m.Change.Rev == 1
 }
 
-// holdEnd keeps an end for [History.reportEnds].
-func (h *History) holdEnd(change *message.Message) {
-	h.ends.mu.Lock()
-	defer h.ends.mu.Unlock()
-	h.ends.byMID[change.MID] = ownEnd{change: *change, isSettled: h.log.Settle(), until: time.Now().Add(endPatience)}
+// hold keeps an end for [endReporter.reportDue]. isSettled is from [log.Log.Settle].
+func (e *endReporter) hold(change *message.Message, isSettled func() bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.byMID[change.MID] = ownEnd{change: *change, isSettled: isSettled, until: time.Now().Add(endPatience)}
 }
 
 // checkRival checks whether a change beats this gateway's end of the same message, which is then
 // not reported. A deletion always does. Between two ends, [message.Apply] decides, and if they are
 // equal, the earlier one wins.
-func (e *ends) checkRival(change *message.Message) {
+func (e *endReporter) checkRival(change *message.Message) {
 	if !change.IsDeleted() && !isEnd(change) {
 		return
 	}
@@ -64,50 +72,54 @@ func (e *ends) checkRival(change *message.Message) {
 	}
 }
 
-// reportEnds reports the ends that are due, and returns whether any still wait.
-func (h *History) reportEnds() (anyWait bool) {
-	h.ends.mu.Lock()
-	defer h.ends.mu.Unlock()
-	for mid := range h.ends.byMID {
-		h.reportIfDue(mid)
+// reportDue reports the ends that are due, and returns whether any still wait.
+func (e *endReporter) reportDue() (anyWait bool) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for mid := range e.byMID {
+		e.reportIfDue(mid)
 	}
-	return len(h.ends.byMID) > 0
+	return len(e.byMID) > 0
 }
 
 // reportIfDue reports this gateway's end of a message if it has won. It returns false while that is
 // not decided. The lock is held, so that the message cannot be deleted before the report.
-func (h *History) reportIfDue(mid string) bool {
-	own, found := h.ends.byMID[mid]
+func (e *endReporter) reportIfDue(mid string) bool {
+	own, found := e.byMID[mid]
 	if found && time.Now().Before(own.until) && !own.isSettled() {
 		return false
 	}
-	delete(h.ends.byMID, mid)
-	if found && !own.hasLost && h.cfg.OnEnd != nil {
-		h.cfg.OnEnd(own.change.Event())
+	delete(e.byMID, mid)
+	if found && !own.hasLost && e.report != nil {
+		e.report(own.change.Event())
 	}
 	return true
 }
 
-// awaitEnd waits until this gateway knows which end of a message wins. It returns false if ctx is
+// await waits until this gateway knows which end of a message wins. It returns false if ctx is
 // done first.
-func (h *History) awaitEnd(ctx context.Context, mid string) bool {
+func (e *endReporter) await(ctx context.Context, mid string) bool {
 	return await(ctx, func() bool {
-		h.ends.mu.Lock()
-		defer h.ends.mu.Unlock()
-		return h.reportIfDue(mid)
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		return e.reportIfDue(mid)
 	})
+}
+
+// flush reports all ends without waiting any longer.
+func (e *endReporter) flush() {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for mid, own := range e.byMID {
+		own.until = time.Time{}
+		e.byMID[mid] = own
+		e.reportIfDue(mid)
+	}
 }
 
 // FlushEnds reports the ends that still wait for other gateways. Call it before webhooks stop.
 func (h *History) FlushEnds() {
-	if h == nil {
-		return
-	}
-	h.ends.mu.Lock()
-	defer h.ends.mu.Unlock()
-	for mid, own := range h.ends.byMID {
-		own.until = time.Time{}
-		h.ends.byMID[mid] = own
-		h.reportIfDue(mid)
+	if h != nil {
+		h.ends.flush()
 	}
 }

@@ -74,7 +74,7 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 	// After an error, some erasures may not be repeated under their other IDs yet. Queue them,
 	// because the caller's retry would not find their messages again.
 	for _, change := range e.erased {
-		h.confirmations.add(confirmation{repeat: change, answered: func(bool) {}})
+		h.confirmer.add(confirmation{repeat: change, answered: func(bool) {}})
 	}
 	// Wait even if nothing was deleted: this may be a retry, and other gateways may still have the
 	// texts.

@@ -23,7 +23,7 @@ func (h *History) AwaitLostRows(ctx context.Context) error {
 	if !h.HasKeptChannels() || !h.mayLackRows() {
 		return nil
 	}
-	return h.sync(ctx)
+	return h.barrier.sync(ctx)
 }
 
 // unwritten returns the tail of a channel, and the token of the last written batch. The table has
@@ -34,7 +34,7 @@ func (h *History) unwritten(ctx context.Context, channel string) ([]log.Stored, 
 	if !h.mayLackRows() {
 		return entries, token, nil
 	}
-	if err := h.sync(ctx); err != nil {
+	if err := h.barrier.sync(ctx); err != nil {
 		return nil, token, err
 	}
 	entries, token = h.archiver.Unwritten(channel)

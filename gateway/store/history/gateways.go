@@ -3,7 +3,6 @@ package history
 import (
 	"bytes"
 	"context"
-	"math"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -12,10 +11,8 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
 	"github.com/starling-realtime/starling/gateway/mesh/wire"
-	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/history/archiver"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
-	"github.com/starling-realtime/starling/gateway/store/marks"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -30,7 +27,9 @@ func (*History) Knows(k link.Kind) bool {
 }
 
 // Connect implements [replica.State].
-func (h *History) Connect(others replica.Peers) { h.others = others }
+func (h *History) Connect(others replica.Peers) {
+	h.others, h.barrier.others, h.keys.hasPeers = others, others, true
+}
 
 // Begin implements [replica.State].
 func (h *History) Begin() { h.log.Begin() }
@@ -110,23 +109,6 @@ func (h *History) CatchUp(ctx context.Context, channels ...string) {
 	}
 }
 
-// gather waits until this gateway has every answered message, also those of a gateway that hangs,
-// or returns [ErrBehind]. It takes a round trip.
-func (h *History) gather(ctx context.Context) error {
-	all := func(hub.Boot) bool { return true }
-	if h.others == nil {
-		return nil
-	}
-	late := h.others.Fetch(ctx, all)
-	if len(late) == 0 && h.log.HasAll() {
-		return nil
-	}
-	return awaitOthers(ctx, &h.gathers, func(ctx context.Context) bool {
-		stillLate := h.others.Fetch(ctx, all)
-		return await(ctx, h.log.Gather(stillLate))
-	})
-}
-
 // Borrow implements [replica.Borrower].
 func (h *History) Borrow(ctx context.Context, late []hub.Boot) { await(ctx, h.log.Borrow(late)) }
 
@@ -162,16 +144,6 @@ func (h *History) AwaitReady(ctx context.Context) {
 	h.log.Work()
 	await(limited, h.IsReplica)
 	await(ctx, func() bool { return !h.IsCopyArriving() })
-}
-
-// await waits until a condition is true. It returns false if ctx is done first.
-func await(ctx context.Context, condition func() bool) bool {
-	for pause := time.Millisecond; !condition(); pause = min(2*pause, workPause/5) {
-		if !sleep.For(ctx, pause) {
-			return false
-		}
-	}
-	return true
 }
 
 // leavePatience is how long gateways that stop together wait for the database. The last one then
@@ -258,81 +230,6 @@ func (h *host) Hurry(to hub.Boot) { h.others.Hurry(to) }
 
 // HasRoom implements [log.Host].
 func (h *host) HasRoom(to hub.Boot) bool { return h.others.HasRoom(to) }
-
-// IsRetry implements [log.Host]. It also remembers the message's key, unless that has expired. A
-// message from the outbox has its ID as its key, which never expires. Several gateways can publish
-// it under that one ID.
-func (h *host) IsRetry(m *message.Message) bool {
-	id := m.MID
-	isFromOutbox := m.Key == m.MID
-	if isFromOutbox {
-		if by, hasLeft := h.outboxRows.Get(m.MID, m.Channel); hasLeft && hub.Boot(by) != m.Boot {
-			return !m.IsChange
-		}
-		id = m.MID + " " + m.Boot.String() // copies differ only in their publisher
-	} else if m.Key == "" || time.Since(time.UnixMilli(m.At)) >= dedupe.TTL {
-		return false
-	}
-	first, duplicate := h.cfg.Remember(m.From, m.Channel, m.Key, id, time.UnixMilli(m.At))
-	return !m.IsChange && (duplicate && first != id || (*History)(h).isErasedCopy(m))
-}
-
-// saveKey saves the key of a message that leaves the memory. Gateways that start later never see
-// the message, and need its key to recognize a retry.
-func (h *History) saveKey(channel string, s log.Stored, age time.Duration, isUnsent bool) {
-	if h.others == nil {
-		return
-	}
-	from, mid, key := s.Record.Skim()
-	if len(key) == 0 {
-		return
-	}
-	if bytes.Equal(key, mid) { // from the outbox, which may still have its row
-		if !s.IsChange && !h.IsKept(channel) { // the outbox finds kept messages in the archive
-			h.outboxRows.Learn(string(mid), channel, marks.OutboxPublisher(s.Position.Boot))
-		}
-		return
-	}
-	// A change has the key of its message, which is saved already. Only an erasure, which has no
-	// sender, has another key.
-	isSaved := s.IsChange && len(from) > 0
-	if isSaved || age >= dedupe.TTL {
-		return
-	}
-	name := dedupe.ErasedKey(string(from), string(key))
-	v := marks.Publish{MID: string(mid), Position: s.Position}
-	if isUnsent { // some gateways never get the message, so they need its key
-		h.keys.Move(name, channel, v)
-	} else {
-		h.keys.Learn(name, channel, v)
-	}
-}
-
-// learnKey remembers a key that another gateway has saved.
-func (h *History) learnKey(m marks.Mark[marks.Publish]) {
-	h.cfg.Remember("", m.Channel, m.Name, m.Value.MID, time.UnixMilli(m.Value.At))
-}
-
-// HasLeft reports whether a message from the outbox was published, and has left the history since.
-// It only knows the latest ones, in channels that are not kept.
-func (h *History) HasLeft(channel, mid string) (has bool) {
-	if h != nil {
-		_, has = h.outboxRows.Get(mid, channel)
-	}
-	return has
-}
-
-// LeftIDs returns the IDs for which [History.HasLeft] returns true.
-func (h *History) LeftIDs() (mids []string) {
-	if h == nil {
-		return nil
-	}
-	all, _ := h.outboxRows.After(0, math.MaxInt, false)
-	for _, m := range all {
-		mids = append(mids, m.Name)
-	}
-	return mids
-}
 
 // Deliver implements [log.Host].
 func (h *host) Deliver(m *message.Message, store func() (string, bool)) {

@@ -77,35 +77,29 @@ type History struct {
 	wake    chan struct{}
 	began   time.Time
 	reads   *marks.Table[marks.Read]
-	// keys has the keys of recent messages that are no longer in memory, for new gateways.
-	keys *marks.Table[marks.Publish]
-	// outboxRows has the IDs of messages from the outbox that are no longer in memory. It is a
-	// separate table, so that a bulk publish cannot push out members' keys.
-	outboxRows *marks.Table[marks.OutboxPublisher]
+	keys    *keyStore
 	// archiver and deletions are nil without an archive.
 	archiver  *archiver.Archiver
 	deletions *marks.Table[marks.Deletion]
-	ends      ends
+	ends      *endReporter
 	// wakeKept wakes [History.watchKept].
 	wakeKept chan struct{}
 	// orphans has the IDs of the messages that were open in the table, but not in memory, at the
 	// last call of [History.endOrphans].
 	orphans map[string]bool
 	// replayed caches the messages that were replayed last.
-	replayed      replayCache
-	confirmations confirmations
-	pauses        pauseDetector
+	replayed  replayCache
+	confirmer *confirmer
+	rows      *rowReader
+	barrier   *barrier
+	pauses    pauseDetector
 	// isGivenUp is set once the other gateways treat this one as stopped.
 	isGivenUp atomic.Bool
 	// unstored is set by [History.Leave].
 	unstored int
-	// lastTablePage is when the table last returned a page, or nil.
-	lastTablePage atomic.Pointer[time.Time]
-	// These let concurrent requests share one read of the table, or one wait for the other gateways.
-	pages   shared[pageKey, Page]
-	latest  shared[latestKey, []message.Message]
-	syncs   shared[struct{}, struct{}]
-	gathers shared[struct{}, struct{}]
+	// These let concurrent requests share one read of the table.
+	pages  shared[pageKey, Page]
+	latest shared[latestKey, []message.Message]
 	// finds limits the questions for messages that only other gateways may have.
 	finds *fair.Gate
 	// hub is set by Start. others is set by Connect, unless the gateway is standalone.
@@ -143,23 +137,26 @@ func New(cfg Config) *History {
 	h := &History{cfg: cfg, wake: make(chan struct{}, 1), finds: fair.NewGate(maxFinds)}
 	h.reads = marks.New(cfg.Bytes/readsShare, h.readMoved)
 	h.began = time.Now()
+	h.keys, h.ends = newKeyStore(&cfg), newEndReporter(cfg.OnEnd)
 	h.log = log.New(log.Config{
 		Self: cfg.Boot, Host: (*host)(h), Now: time.Now, Rules: cfg.Rules, Compile: cfg.Compile, Bytes: cfg.Bytes,
-		CopyWindow: dedupe.CopyWindow, OnRemove: h.saveKey, ReplaceKey: cfg.ReplaceKey,
+		CopyWindow: dedupe.CopyWindow, OnRemove: h.keys.saveKey, ReplaceKey: cfg.ReplaceKey,
 	})
-	h.keys = marks.New(max(cfg.Bytes/keysShare, minKeysBytes), h.learnKey)
-	h.outboxRows = marks.New[marks.OutboxPublisher](outboxRowsBytes, nil)
-	h.ends.byMID = make(map[string]ownEnd)
-	h.confirmations.wake, h.wakeKept = make(chan struct{}, 1), make(chan struct{}, 1)
+	h.keys.log, h.barrier = h.log, &barrier{log: h.log}
+	h.wakeKept = make(chan struct{}, 1)
 	h.metrics = newMetrics(h.log, cfg.Registerer)
 	if cfg.DB != nil {
 		h.deletions = marks.New[marks.Deletion](cfg.Bytes/deletionsShare, nil)
 		h.archiver = archiver.New(archiver.Config{
 			Self: cfg.Boot, Log: h.log, Rules: cfg.Rules, DB: cfg.DB, Bytes: cfg.Bytes / loadShare,
-			Reads: h.reads, Deletions: h.deletions, Send: h.sendStatus, OnKeys: h.learnPastKeys,
+			Reads: h.reads, Deletions: h.deletions, Send: h.sendStatus, OnKeys: h.keys.learnPastKeys,
 			OnUnseenChange: func() { h.touch("", false) }, OnOpenRows: h.endOrphans, OnDoubled: h.invalidate,
 			Compile: cfg.Compile, Logger: cfg.Logger, Registerer: cfg.Registerer,
 		})
+	}
+	h.rows = &rowReader{db: cfg.DB, archiver: h.archiver}
+	h.confirmer = &confirmer{
+		log: h.log, db: cfg.DB, archiver: h.archiver, applyToOtherIDs: h.applyToOtherIDs, wake: make(chan struct{}, 1),
 	}
 	return h
 }
@@ -170,9 +167,9 @@ func (h *History) States() []replica.State {
 	case h == nil:
 		return nil
 	case h.deletions == nil:
-		return []replica.State{h.reads, h.keys, h.outboxRows, h}
+		return []replica.State{h.reads, h.keys.publishes, h.keys.outboxRows, h}
 	}
-	return []replica.State{h.reads, h.keys, h.outboxRows, h.deletions, h}
+	return []replica.State{h.reads, h.keys.publishes, h.keys.outboxRows, h.deletions, h}
 }
 
 // Start sets the hub, which must use this history. A standalone gateway then calls Begin, Run and
@@ -185,7 +182,7 @@ func (h *History) Run(ctx context.Context) {
 	defer archiving.Wait()
 	if h.archiver != nil {
 		archiving.Go(func() { h.archiver.Run(ctx) })
-		archiving.Go(func() { h.runConfirmations(ctx) })
+		archiving.Go(func() { h.confirmer.run(ctx) })
 		archiving.Go(func() { h.watchKept(ctx) })
 	}
 	timer, pause := time.NewTimer(sleep.ToBeat(workPause)), workPause
@@ -218,42 +215,6 @@ func (h *History) Run(ctx context.Context) {
 			}
 		}
 		timer.Reset(sleep.ToBeat(pause))
-	}
-}
-
-// offsetRounds sends subscribers new offsets, one of the hub's buckets at a time. Otherwise, a
-// client in a quiet channel would keep its offset until that expires, or is older than some
-// forgotten channel, and would get a gap at its next reconnect.
-type offsetRounds struct {
-	// next is the bucket whose turn it is. sent is when the previous bucket had its turn.
-	next int
-	sent time.Time
-	// watermarks has the watermark in the offsets that each bucket got last.
-	watermarks [hub.Buckets]int64
-}
-
-const (
-	// offsetRound is the longest time between two offsets for a channel.
-	offsetRound = 6 * time.Hour
-	// offsetsPerTick is about how many subscribers get a new offset in each workPause. At least one
-	// bucket does, however many subscribers it has.
-	offsetsPerTick = 500
-)
-
-// send gives new offsets to the subscribers in the buckets that are due.
-func (r *offsetRounds) send(u *hub.Hub, l *log.Log) {
-	watermark, forgotten := l.Watermark()
-	buckets := min(hub.Buckets, 1+offsetsPerTick*hub.Buckets/(1+u.Stats().LocalEntries))
-	for range buckets {
-		// Renew offsets before they stop working. If channels up to 10:00 are forgotten and the
-		// watermark is 10:10, offsets from before 10:05 are renewed.
-		isOld := forgotten > 0 && r.watermarks[r.next] < min(watermark, (forgotten+watermark)/2)
-		if !isOld && time.Since(r.sent) < offsetRound/hub.Buckets {
-			return
-		}
-		u.DeliverPositions(r.next)
-		r.watermarks[r.next] = watermark
-		r.next, r.sent = (r.next+1)%hub.Buckets, time.Now()
 	}
 }
 

@@ -88,7 +88,7 @@ func TestReplayCache(t *testing.T) {
 func TestOnlyRecentKeysAreRetries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newTestHistory()
-		h.cfg.Remember = dedupe.New().Learn
+		h.keys.remember = dedupe.New().Learn
 		isRetry := func(mid string, age time.Duration) bool {
 			m := &message.Message{Channel: "chat:1", MID: mid, Key: "k"}
 			m.At = time.Now().Add(-age).UnixMilli()

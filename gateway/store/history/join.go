@@ -159,7 +159,7 @@ func (r *Replay) latestRows(ctx context.Context, key latestKey) ([]message.Messa
 	return h.latest.do(context.WithoutCancel(ctx), key, func(ctx context.Context) (rows []message.Message, _ error) {
 		leave := admit(ctx, r.client.Admit)
 		defer leave()
-		err := h.tryRead(ctx, func(ctx context.Context) (err error) {
+		err := h.rows.tryRead(ctx, func(ctx context.Context) (err error) {
 			rows, _, err = h.fromTable(ctx, postgres.Query{Channel: key.channel, Limit: key.limit, Bytes: key.bytes})
 			return err
 		})

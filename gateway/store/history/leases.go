@@ -24,7 +24,7 @@ func (h *History) endLost() (anyOpen bool) {
 			h.lose(o)
 		}
 	}
-	anyWait := h.reportEnds()
+	anyWait := h.ends.reportDue()
 	return anyWait || anyOpen
 }
 
@@ -85,7 +85,7 @@ func (h *History) endKept(ctx context.Context) {
 	if len(mids) == 0 {
 		return
 	}
-	err := h.tryRead(ctx, func(ctx context.Context) (err error) {
+	err := h.rows.tryRead(ctx, func(ctx context.Context) (err error) {
 		rows, err = h.cfg.DB.Changed(ctx, mids)
 		return err
 	})

@@ -54,7 +54,7 @@ func newMesh(t *testing.T, server *postgrestest.Conn, after hub.Boot, size int) 
 		p.gateway = roster.New(roster.Config{Silence: time.Hour, Began: time.Now()}, boot, "", time.Now())
 		p.gateway.LinkedOut(allFeatures | wire.FeatureAbout)
 		p.keeper = newKeeper(t, server, boot, func(k *keeper) {
-			k.cfg.Remember = p.cache.Learn
+			k.History.keys.remember = p.cache.Learn
 			for _, s := range k.States() {
 				s.Connect(p)
 			}

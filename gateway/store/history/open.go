@@ -181,12 +181,12 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 		stored := make(chan bool, 1)
 		answer := Answer{Stored: func(partial bool) { stored <- partial }}
 		if isRepeated {
-			answer = h.confirmed(confirmation{version: *m}, answer)
+			answer = h.confirmer.confirmed(confirmation{version: *m}, answer)
 		}
 		h.log.WhenEverywhere(h.answerFor(a.Channel, answer))
 		wait, cancel := context.WithTimeout(context.WithoutCancel(ctx), log.AnswerAfter)
 		defer cancel()
-		isDecided := h.awaitEnd(wait, ended)
+		isDecided := h.ends.await(wait, ended)
 		isPartial := <-stored // after a few seconds at most
 		grown.Partial = isPartial || !isDecided
 		h.update(m)
@@ -222,8 +222,8 @@ func (h *History) applyMissedEnd(ctx context.Context, o log.Opened, a *Addition)
 	m := o.Message()
 	other, found := h.endedCopy(&m)
 	if !found && h.mayBeStale(&m) {
-		err := h.tryRead(ctx, func(ctx context.Context) error {
-			return h.withRow(ctx, &m, func(row *message.Message) { other = *row })
+		err := h.rows.tryRead(ctx, func(ctx context.Context) error {
+			return h.rows.withRow(ctx, &m, func(row *message.Message) { other = *row })
 		})
 		if err != nil && h.isIsolated() {
 			return ErrDatabase

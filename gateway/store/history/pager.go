@@ -60,7 +60,7 @@ func (h *History) newPager(q *Query, usesTable bool) *pager {
 func (p *pager) read(ctx context.Context, q *Query, anchor *message.Message) (page Page, err error) {
 	// The anchor may be a copy whose row has another position. The page must begin at the row.
 	if p.usesTable && anchor != nil && (dedupe.IsOutboxID(anchor.MID) || q.Around != "" && anchor.Key != "") {
-		if anchor, err = p.atRowPosition(ctx, anchor); err != nil {
+		if anchor, err = p.rows.atRowPosition(ctx, anchor); err != nil {
 			return Page{}, err
 		}
 	}

@@ -93,9 +93,9 @@ func (h *History) publishedPage(ctx context.Context, q Query) (Page, error) {
 func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error) {
 	switch {
 	case !h.IsKept(q.Channel) && q.Limit > 0:
-		err = h.gather(ctx)
+		err = h.barrier.gather(ctx)
 	case q.Related != nil && *q.Related == 0: // counts don't show whether they are ahead of the offset
-		_ = h.gather(ctx)
+		_ = h.barrier.gather(ctx)
 	default:
 		h.CatchUp(ctx, q.Channel)
 	}
@@ -122,7 +122,7 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 		if !canDoWithout {
 			return p.read(ctx, q, anchor)
 		}
-		err = h.tryRead(ctx, func(ctx context.Context) (err error) {
+		err = h.rows.tryRead(ctx, func(ctx context.Context) (err error) {
 			page, err = p.read(ctx, q, anchor)
 			return err
 		})
@@ -135,7 +135,7 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 	// request, and can be left out.
 	canBeExact := false
 	if err == nil && first.isAhead {
-		syncErr := h.sync(ctx)
+		syncErr := h.barrier.sync(ctx)
 		canBeExact = syncErr == nil
 	}
 	if canBeExact {
@@ -156,7 +156,7 @@ func (h *History) readPage(ctx context.Context, q *Query) (page Page, err error)
 func (h *History) readWithoutTable(
 	ctx context.Context, q *Query, anchor *message.Message, failure error,
 ) (Page, error) {
-	if err := h.sync(ctx); err != nil {
+	if err := h.barrier.sync(ctx); err != nil {
 		return Page{}, failure
 	}
 	page, err := h.newPager(q, false).read(ctx, q, anchor)

@@ -39,8 +39,8 @@ func (h *History) MarkRead(ctx context.Context, member, channel, mid string) (re
 		return marks.Read{}, false, ErrDatabase
 	}
 	if m.Key != "" && (dedupe.IsOutboxID(m.MID) || h.mayBeStale(m)) { // its row may come later
-		_ = h.tryRead(ctx, func(ctx context.Context) error {
-			row, err := h.atRowPosition(ctx, m)
+		_ = h.rows.tryRead(ctx, func(ctx context.Context) error {
+			row, err := h.rows.atRowPosition(ctx, m)
 			if row.Compare(read.Position) > 0 || dedupe.IsOutboxID(m.MID) {
 				read.Position = row.Position
 			}
@@ -234,7 +234,7 @@ func (h *History) storedReads(ctx context.Context, member string, channels []str
 	}
 	isMissing := func(channel string) bool { return !h.archiver.KnowsRead(member, channel) }
 	isInMemory := h.trustsMemory() && !slices.ContainsFunc(kept, isMissing)
-	if isInMemory && h.isAway() {
+	if isInMemory && h.rows.isAway() {
 		return rows, nil
 	}
 	if err := h.AwaitLostRows(ctx); err != nil {

@@ -2,10 +2,8 @@ package history
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
@@ -15,80 +13,6 @@ import (
 // The table decides what a kept channel has. Readers add its tail: the messages in memory that are
 // not written yet. They read the tail first, so a message that is written meanwhile is among the
 // rows.
-
-const (
-	// [History.tryRead] gives up after tryTimeout. While the table still returns pages to other
-	// requests, it is only busy, so the read gets up to tryLongest.
-	tryTimeout, tryLongest = 200 * time.Millisecond, time.Second
-	// syncTimeout limits [awaitOthers].
-	syncTimeout = time.Second
-)
-
-// ErrBehind means that this gateway may lack messages of other gateways.
-var ErrBehind = errors.New("other gateways do not answer")
-
-// sync waits until this gateway has everything that any gateway has accepted so far, or returns
-// [ErrBehind]. It ignores the deadline of ctx, which others may have used up.
-func (h *History) sync(ctx context.Context) error {
-	if h.others == nil {
-		return nil
-	}
-	return awaitOthers(ctx, &h.syncs, func(ctx context.Context) bool {
-		isSynced := h.log.Sync()
-		return await(ctx, func() bool { return isSynced() || h.log.IsCutOff() }) && isSynced()
-	})
-}
-
-// awaitOthers returns [ErrBehind] unless a wait for other gateways succeeds within syncTimeout.
-// Concurrent callers share one.
-func awaitOthers(ctx context.Context, s *shared[struct{}, struct{}], wait func(context.Context) bool) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), syncTimeout)
-	defer cancel()
-	_, err := s.do(ctx, struct{}{}, func(ctx context.Context) (none struct{}, _ error) {
-		if !wait(ctx) {
-			return none, ErrBehind
-		}
-		return none, nil
-	})
-	if err != nil {
-		return ErrBehind
-	}
-	return nil
-}
-
-// isAway reports whether this gateway cannot connect to the database.
-func (h *History) isAway() bool {
-	f := h.archiver.Failure()
-	return f != nil && !h.archiver.Reaches() && postgres.Reason(f.Err) == postgres.ErrUnavailable
-}
-
-// tryRead runs a read of the table that a client can do without. A database that hangs hardly
-// delays the client, and one that is away not at all. It ignores the deadline of ctx, which others
-// may have used up.
-func (h *History) tryRead(ctx context.Context, read func(ctx context.Context) error) error {
-	if h.isAway() {
-		return ErrDatabase
-	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), tryLongest)
-	defer cancel()
-	var giveUp func()
-	giveUp = func() {
-		last := h.lastTablePage.Load()
-		isOnlyBusy := last != nil && time.Since(*last) < tryTimeout
-		if isOnlyBusy && ctx.Err() == nil {
-			time.AfterFunc(tryTimeout-time.Since(*last), giveUp)
-		} else {
-			cancel()
-		}
-	}
-	timer := time.AfterFunc(tryTimeout, giveUp)
-	defer timer.Stop()
-	err := read(ctx)
-	if !errors.Is(err, ErrBehind) { // that is no fault of the database
-		h.archiver.Count(err)
-	}
-	return err
-}
 
 // fromTable returns messages of a kept channel in the order of a query, and whether more follow.
 func (h *History) fromTable(ctx context.Context, q postgres.Query) (list []message.Message, more bool, err error) {
@@ -148,8 +72,8 @@ func (h *History) readPart(
 	if err != nil {
 		return nil, nil, err
 	}
-	h.lastTablePage.Store(new(time.Now()))
-	h.learnKeysOf(page.Messages)
+	h.rows.notePage()
+	h.keys.learnKeysOf(page.Messages)
 	if page.More && len(page.Messages) == 0 { // the query only asks whether there are any
 		return nil, &q.From, nil
 	}

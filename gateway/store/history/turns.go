@@ -30,7 +30,7 @@ func (h *History) RepeatsStoredTurn(ctx context.Context, channel, from string, k
 		return false, false
 	}
 	for _, key := range keys {
-		err := h.tryRead(ctx, func(ctx context.Context) error {
+		err := h.rows.tryRead(ctx, func(ctx context.Context) error {
 			rows, err := h.cfg.DB.TurnsWithKey(ctx, channel, key)
 			repeats = repeatsTurn(rows, from, key)
 			return err

@@ -76,7 +76,7 @@ func TestRecordsAreChecked(t *testing.T) {
 		messages := records(numbered(stopped, "a", number, s.now))
 		r := &Records{Origin: stopped, From: number - 1, To: number, Messages: messages}
 		var want error
-		if !s.cluster.known(from).hasLeft {
+		if s.hasCrashed(from) {
 			want = ErrGivenUp
 		}
 		require.ErrorIs(t, s.ReceiveRecords(from, r), want)

@@ -388,10 +388,10 @@ func TestNewGatewaysMakeNoMajorityAtOnce(t *testing.T) {
 	}
 	s.Work()
 	require.True(t, s.IsCutOff())
-	require.False(t, s.HasCrashed(other))
+	require.False(t, s.hasCrashed(other))
 	require.Equal(t, 5, s.GatewayCount())
 	s.wait(connectTime)
-	require.True(t, s.HasCrashed(other), "they replace machines that have vanished")
+	require.True(t, s.hasCrashed(other), "they replace machines that have vanished")
 }
 
 // A client comes from the other side of a split. It would get its messages again when that heals.

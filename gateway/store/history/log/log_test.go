@@ -121,6 +121,11 @@ func newTestStore(t testing.TB) *testStore {
 	return s
 }
 
+func (s *testStore) hasCrashed(boot hub.Boot) bool {
+	o := s.cluster.known(boot)
+	return o.state >= incomplete && !o.hasLeft
+}
+
 // tell receives a frame of the other gateway, which says what it has of the stopped one's log.
 func (s *testStore) tell(h *Inventory, has uint64, state State, age time.Duration) {
 	h.Logs = []Extent{{Boot: other, State: live}, {Boot: stopped, State: state, Has: has, Age: age}}

@@ -53,7 +53,7 @@ func (c *churn) requireNoSilentLoss() {
 func TestRecoveryWithFullMemory(t *testing.T) {
 	for _, prefix := range []string{"short", "long"} {
 		t.Run(prefix, func(t *testing.T) {
-			c := &churn{cluster: newTestCluster(t, 3), prefix: prefix}
+			c := &churn{testCluster: newTestCluster(t, 3), prefix: prefix}
 			c.run(time.Minute)
 			for round := range 6 {
 				first, fresh := c.nodes[0], fmt.Sprint("fresh", round)
@@ -84,7 +84,7 @@ func TestRecoveryWithFullMemory(t *testing.T) {
 // A message in a quiet room is replayed long after later channels were forgotten, also when every
 // gateway only has a copy of a copy.
 func TestOldMessageOutlivesForgottenChannels(t *testing.T) {
-	c := &churn{cluster: newTestCluster(t, 3), prefix: "short"}
+	c := &churn{testCluster: newTestCluster(t, 3), prefix: "short"}
 	c.run(time.Minute)
 	before := c.nodes[0].Offset("quiet")
 	after := c.nodes[1].publish("quiet", "old")
@@ -102,7 +102,7 @@ func TestOldMessageOutlivesForgottenChannels(t *testing.T) {
 // A client that has missed a forgotten message gets a gap, even if the room has new messages.
 func TestForgottenMessageIsAGap(t *testing.T) {
 	for _, prefix := range []string{"short", "long"} {
-		c := &churn{cluster: newTestCluster(t, 3), prefix: prefix}
+		c := &churn{testCluster: newTestCluster(t, 3), prefix: prefix}
 		room := prefix + "-room"
 		before := c.nodes[0].publish(room, "seen")
 		c.nodes[1].publish(room, "missed")
@@ -173,7 +173,7 @@ func TestOffsetsStayShortInALargeCluster(t *testing.T) {
 // continues with version 2.
 func TestSavedOffsetsOfVersion1(t *testing.T) {
 	for _, full := range []time.Duration{0, time.Minute} {
-		c := &churn{cluster: newTestCluster(t, 3), prefix: "short"}
+		c := &churn{testCluster: newTestCluster(t, 3), prefix: "short"}
 		n := c.nodes[2]
 		start := version1(n.Log, "room")
 		n.publish("room", "1")
@@ -197,7 +197,7 @@ func TestSavedOffsetsOfVersion1(t *testing.T) {
 // No client with an offset of version 1 recovers without its messages, when channels are forgotten.
 func TestVersion1WithFullMemory(t *testing.T) {
 	for _, prefix := range []string{"short", "long"} {
-		c := &churn{cluster: newTestCluster(t, 2), prefix: prefix, isVersion1: true}
+		c := &churn{testCluster: newTestCluster(t, 2), prefix: prefix, isVersion1: true}
 		c.run(time.Minute)
 		for range 3 {
 			c.join()
