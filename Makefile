@@ -153,7 +153,7 @@ cover: ## Write the test coverage to coverage.html
 ##@ Develop
 
 .PHONY: lint
-lint: ## Check the code, its formatting and the scripts (SINCE=main leaves out unaffected Go packages)
+lint: ## Check the code, its formatting and the scripts
 	@hack/lint.sh
 
 .PHONY: fmt
@@ -177,8 +177,8 @@ check-generated: ## Fail if generated files, go.mod or go.sum are out of date
 	@hack/check-generated.sh
 
 .PHONY: check-compat
-check-compat: ## Check that what users of the releases rely on still works (RELEASES=all also builds older ones; SKIP=regexp)
-	CHECK_COMPAT=$(or $(RELEASES),latest) go test -vet=off -count=1 -parallel 4 -timeout 1h -skip '$(SKIP)' ./test/compat
+check-compat: ## Check that what users of the releases rely on still works (RELEASES=all also builds older ones)
+	CHECK_COMPAT=$(or $(RELEASES),latest) go test -vet=off -count=1 -parallel 4 -timeout 1h ./test/compat
 
 .PHONY: check-platforms
 check-platforms: ## Type-check the code for macOS and Windows

@@ -1,7 +1,5 @@
 #!/usr/bin/env bash
 # Fails if `make generate` changes a file, or if go.mod and go.sum are not tidy.
-#
-#   ONLY_JS=1   only check the files of `make js`
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
@@ -12,14 +10,12 @@ fingerprint() {
   done | xargs -0 cksum
 }
 
-target=generate
-[ -z "${ONLY_JS:-}" ] || target=js
-say "make $target"
+say "make generate"
 before=$(fingerprint)
-make --no-print-directory "$target"
+make --no-print-directory generate
 if ! changed=$(diff <(printf '%s\n' "$before") <(fingerprint)); then
   printf '%s\n' "$changed"
-  die "generated files are out of date: run make $target and commit the changes"
+  die "generated files are out of date: run make generate and commit the changes"
 fi
 
 say "go.mod and go.sum"

@@ -6,7 +6,6 @@
 #   RACE=on|off       use the race detector, and run all tests (default: off in "quick", which leaves out
 #                     long ones, load tests, and those of development tools)
 #   PKG, RUN          packages and test names for the Go tests
-#   EXCEPT            packages to leave out
 #   CHECKS            number of random specs that the operator is tested with
 #   RAPID_SEED        seed of the property tests; 0 is a random one (default: 1)
 #   CI=true           fail instead of skipping tests
@@ -55,8 +54,6 @@ go_tests() {
   # PKG may name several packages.
   # shellcheck disable=SC2086
   packages=$(go list $PKG)
-  # shellcheck disable=SC2086
-  [ -z "${EXCEPT:-}" ] || packages=$(grep -vxF "$(go list $EXCEPT)" <<<"$packages" || true)
   # Many tests mostly wait, so more run at a time than there are cores.
   cores=$(getconf _NPROCESSORS_ONLN)
   case ${RACE:-on} in

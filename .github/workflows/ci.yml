@@ -8,18 +8,13 @@ permissions:
   contents: read
 
 concurrency:
-  # A push only gets the slow checks of what it changes, so no run on main may be cancelled.
-  group: ci-${{ github.event_name == 'push' && github.sha || github.ref }}
+  group: ci-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
   ci:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        job: [tests, code, browser, clusters]
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:
@@ -34,7 +29,5 @@ jobs:
         with:
           node-version: 20 # the oldest one that the client supports
       - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
-      # The end-to-end tests start a Kubernetes cluster, which needs root.
-      - run: sudo --preserve-env env "PATH=$PATH" .ci/run ${{ matrix.job }}
-        env:
-          SINCE: ${{ github.event.pull_request.base.sha || github.event.before }}
+      # It installs missing packages, which needs root.
+      - run: sudo --preserve-env env "PATH=$PATH" .ci/run

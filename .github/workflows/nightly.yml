@@ -15,7 +15,7 @@ jobs:
       fail-fast: false
       matrix:
         command:
-          - SINCE=ever .ci/run
+          - .ci/run night
           - make vuln
           - make simulate SEEDS=20000
           - make fuzz FUZZTIME=2m
