@@ -344,7 +344,7 @@ func TestArchive(t *testing.T) {
 	names := slices.Sorted(maps.Keys(archiveTroubles))
 	scenarios, seed := []string{"crash", "partition", "wild"}, *first
 	if !testing.Short() {
-		scenarios = append(scenarios, "idleTicks", "rollout", "scale", "memory", "loop", "bridge")
+		scenarios = append(scenarios, "calm", "rollout", "scale", "memory", "loop", "bridge")
 	}
 	for _, scenario := range scenarios {
 		for _, trouble := range names {
@@ -370,7 +370,7 @@ func TestArchive(t *testing.T) {
 // written and removed meanwhile.
 func TestWrittenMessagesAreNotRecordedAsLost(t *testing.T) {
 	for seed := range uint64(10) {
-		s := simulate(t, "idleTicks", seed, func(s *simulation) {
+		s := simulate(t, "calm", seed, func(s *simulation) {
 			s.size, s.db, s.limits.Keep, s.limits.Messages = 5, newDatabase(s), time.Hour, 5
 			s.at(8*time.Second, func() {
 				all := slices.SortedFunc(slices.Values(s.alive()), func(a, b *simGateway) int {
@@ -393,7 +393,7 @@ func TestWrittenMessagesAreNotRecordedAsLost(t *testing.T) {
 // Both gateways store their own messages during a split, and remove most of them from memory.
 func TestAHealedSplitLeavesNoGapInTheArchive(t *testing.T) {
 	for seed := range uint64(20) {
-		s := simulate(t, "idleTicks", seed, func(s *simulation) {
+		s := simulate(t, "calm", seed, func(s *simulation) {
 			s.size, s.db, s.limits.Keep, s.limits.Messages = 2, newDatabase(s), time.Hour, 5
 			s.at(8*time.Second, func() { s.split(1, 15*time.Second) })
 		})

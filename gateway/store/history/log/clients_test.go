@@ -441,7 +441,7 @@ func (s *simulation) outnumberVanished() {
 	}
 }
 
-// finish lets everything idleTicks down and looks for messages that are missing without notice.
+// finish lets everything calm down and looks for messages that are missing without notice.
 func (s *simulation) finish() {
 	s.run(s.end)
 	for _, a := range s.gateways {

@@ -145,8 +145,8 @@ func (s *simulation) between(a, b time.Duration) time.Duration {
 
 func (s *simulation) time() time.Time { return simulationStart.Add(s.now) }
 
-// idleTicks is how long after a change everybody can recover again.
-const idleTicks = 15 * time.Second
+// calm is how long after a change everybody can recover again.
+const calm = 15 * time.Second
 
 // wasDisturbed reports whether clients may be disappointed because of a recent change, or because
 // so many machines have vanished that the others cannot know whether they are the smaller side.
@@ -159,7 +159,7 @@ func (s *simulation) wasDisturbed() bool {
 			up++
 		}
 	}
-	return len(s.cuts) > 0 || s.now < s.troubled+idleTicks || vanished >= up
+	return len(s.cuts) > 0 || s.now < s.troubled+calm || vanished >= up
 }
 
 func (s *simulation) chance(percent int) bool { return s.r.IntN(100) < percent }
@@ -717,7 +717,7 @@ func (g *simGateway) OffsetAll() {
 func (g *simGateway) hears(p *simGateway) bool {
 	s := g.s
 	since := max(s.healed[between(g.id, p.id)], g.born, p.born)
-	return g.up && p.up && !s.isCut(g, p) && s.now > since+idleTicks
+	return g.up && p.up && !s.isCut(g, p) && s.now > since+calm
 }
 
 // GivenUp implements [log.Host].

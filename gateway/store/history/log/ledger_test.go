@@ -91,7 +91,7 @@ func (l *ledger) lacksACopy(channel int, p position) bool {
 // checkResult reports clients that were not recovered without need.
 func (l *ledger) checkResult(g *simGateway, j *simJoin, result log.Result) {
 	wasLongAway := l.s.scarce && l.s.now-j.c.left > l.s.moment
-	followsTrouble := l.lossAt < l.s.troubled+idleTicks || l.returned > 0 && l.lossAt < l.returned+3*time.Second
+	followsTrouble := l.lossAt < l.s.troubled+calm || l.returned > 0 && l.lossAt < l.returned+3*time.Second
 	wasAwayAtLoss := j.c.left <= l.lossAt && followsTrouble
 	lacksBroken := func(m *simMessage) bool { return j.c.misses(m) && slices.Contains(g.store.Breaks(), uint64(m.boot)) }
 	switch {

@@ -28,7 +28,7 @@ var (
 // scenarios are what can happen to a cluster.
 var scenarios = map[string]func(*simulation){
 	// Only clients lose their connections.
-	"idleTicks": func(s *simulation) { s.begin(0) },
+	"calm": func(s *simulation) { s.begin(0) },
 	// All gateways are replaced, one by one.
 	"rollout": func(s *simulation) {
 		s.begin(0)
@@ -563,7 +563,7 @@ func TestEverySafeguardIsNeeded(t *testing.T) {
 // Most machines vanish for good, so the last gateway believes that it is cut off. A rollout ends
 // that: the new gateways do not wait for those that only the old one knew.
 func TestRolloutEndsTheWaitForVanishedMachines(t *testing.T) {
-	s := simulate(t, "idleTicks", 0, func(s *simulation) {
+	s := simulate(t, "calm", 0, func(s *simulation) {
 		s.size = 4
 		s.at(8*time.Second, func() {
 			for _, g := range s.alive()[1:] {
@@ -580,7 +580,7 @@ func TestRolloutEndsTheWaitForVanishedMachines(t *testing.T) {
 }
 
 // undisturbed are the scenarios in which everybody recovers.
-var undisturbed = []string{"bursts", "idleTicks", "clocks", "crash", "loop", "rollout", "scale", "slow"}
+var undisturbed = []string{"bursts", "calm", "clocks", "crash", "loop", "rollout", "scale", "slow"}
 
 func (r *result) add(x *result) {
 	r.publishes += x.publishes
@@ -616,7 +616,7 @@ func (r *result) String() string {
 func TestClientsRecoverWhenTheMemoryFirstFills(t *testing.T) {
 	for seed := range uint64(8) {
 		s := simulate(t, "memory", seed, func(s *simulation) {
-			s.at(6*time.Second, func() { s.troubled = -idleTicks }) // the start excuses no gap
+			s.at(6*time.Second, func() { s.troubled = -calm }) // the start excuses no gap
 			s.every(300*ms, 400*ms, func() {
 				if c := s.clients[len(s.clients)-1]; c.live && s.moment > 0 {
 					c.disconnect(s.moment / 2)
