@@ -78,8 +78,8 @@ func (c *Client) Unread(ctx context.Context, channels []string) (map[string]Unre
 	if err != nil {
 		return nil, fmt.Errorf("counting unread messages: %w", err)
 	}
-	unread := make(map[string]Unread, len(b.Unread))
-	for name, count := range b.Unread {
+	unread := make(map[string]Unread, len(b.Unread.byChannel))
+	for name, count := range b.Unread.byChannel {
 		unread[name] = Unread{Count: count, Read: b.Read[name]}
 	}
 	return unread, nil

@@ -66,6 +66,7 @@ type Channel struct {
 	endErr  error // why the channel has ended
 	entered bool  // the first join has succeeded
 	info    JoinInfo
+	allowed []Action
 	gap     *Gap         // to report after the next join, unless it is recovered
 	offset  string       // the position in the history up to which messages have arrived, if any
 	seed    maphash.Seed // for the message ids in recentIDs
@@ -250,7 +251,7 @@ func (ch *Channel) endLocally(err error) {
 	if ch.endErr != nil {
 		return
 	}
-	ch.endErr = err
+	ch.endErr, ch.allowed = err, nil
 	if !ch.entered {
 		ch.joinErr = err
 		close(ch.answered)

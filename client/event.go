@@ -6,7 +6,7 @@ import (
 )
 
 // An Event is a [Message], [Edited], [Deleted], [Appended], [Read], [Seen], [Presence], [Typing],
-// [Count], [Gap] or [Ended].
+// [Count], [Allowed], [MembershipsChanged], [Gap] or [Ended].
 type Event interface {
 	// ChannelName returns the channel's name, or "" for events of [Options.OnDirect].
 	ChannelName() string
@@ -55,7 +55,8 @@ type Edited struct {
 // Deleted reports that a message was deleted.
 type Deleted struct {
 	Channel, MID string
-	// Type, From and Time are those of the deleted message.
+	// Type, From and Time are those of the deleted message. If the channel has forgotten it, Type is
+	// "unknown", and the others are zero.
 	Type, From string
 	Time       time.Time
 	// By is the member who deleted it; empty if a backend did.

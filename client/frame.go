@@ -60,18 +60,19 @@ type body struct {
 	RetryAfterMs int64  `json:"retryAfterMs"`
 
 	// replies
-	MID          string `json:"mid"`
-	NewlyPresent bool   `json:"newlyPresent"`
-	Partial      bool   `json:"partial"`
-	NowAbsent    bool   `json:"nowAbsent"`
-	Recovered    bool   `json:"recovered"`
-	Offset       string `json:"offset"` // also in gap, starling:position and changes
+	MID          string   `json:"mid"`
+	NewlyPresent bool     `json:"newlyPresent"`
+	Partial      bool     `json:"partial"`
+	NowAbsent    bool     `json:"nowAbsent"`
+	Recovered    bool     `json:"recovered"`
+	Offset       string   `json:"offset"` // also in gap, starling:position and changes
+	Allow        []Action `json:"allow"`  // also in starling:allowed
 	// Messages, More and Newer answer a history request.
 	Messages []frame `json:"messages"`
 	More     bool    `json:"more"`
 	Newer    *bool   `json:"newer"`
 	// Unread and Read answer an unread request.
-	Unread map[string]int    `json:"unread"`
+	Unread unreadCounts      `json:"unread"`
 	Read   map[string]string `json:"read"`
 	// Channels answer an inbox request and Memberships a memberships request. Next is for both.
 	Channels    []inboxEntry `json:"channels"`
@@ -94,6 +95,24 @@ type body struct {
 	typingMembers []string
 	isTyping      bool
 	memberData    map[string]json.RawMessage
+}
+
+// unreadCounts is an object in the reply to an unread request, and a number in that to an inbox.
+type unreadCounts struct {
+	byChannel map[string]int
+	total     int
+}
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (u *unreadCounts) UnmarshalJSON(data []byte) error {
+	var into any = &u.total
+	if data[0] == '{' {
+		into = &u.byChannel
+	}
+	if err := json.Unmarshal(data, into); err != nil {
+		return fmt.Errorf("parsing unread: %w", err)
+	}
+	return nil
 }
 
 // parseFrame parses a frame.
@@ -159,7 +178,8 @@ func hasBody(typ string) bool {
 	switch typ {
 	case "welcome", "reply", "error", "reconnect", "gap", "typing",
 		"presence:snapshot", "presence:join", "presence:leave", "presence:update", "presence:count", "starling:position",
-		"starling:edited", "starling:deleted", "starling:appended", "starling:read":
+		"starling:edited", "starling:deleted", "starling:appended", "starling:read", "starling:allowed",
+		"starling:memberships":
 		return true
 	}
 	return false
@@ -179,9 +199,11 @@ func (f *frame) change() Event {
 	case "starling:edited":
 		return Edited{Channel: b.Channel, MID: b.MID, Rev: b.Rev, Payload: b.Payload, By: b.By, About: b.About}
 	case "starling:deleted":
-		return Deleted{
-			Channel: b.Channel, MID: b.MID, Type: b.Type, From: b.From, Time: time.UnixMilli(b.At), By: b.By, About: b.About,
+		e := Deleted{Channel: b.Channel, MID: b.MID, Type: b.Type, From: b.From, By: b.By, About: b.About}
+		if b.At != 0 {
+			e.Time = time.UnixMilli(b.At)
 		}
+		return e
 	default:
 		return Read{Channel: b.Channel, MID: b.MID}
 	}

@@ -20,6 +20,10 @@ type InboxEntry struct {
 	Last *Message
 	// Time is that of the last message, or when the member was added if that is later.
 	Time time.Time
+	// Data is the JSON that the backend has stored with the membership, or empty.
+	Data string
+	// Muted reports whether the room is muted: see [Client.Mute].
+	Muted bool
 }
 
 func (e InboxEntry) compare(other InboxEntry) int {
@@ -28,15 +32,20 @@ func (e InboxEntry) compare(other InboxEntry) int {
 
 // An inboxEntry is an [InboxEntry] in a frame.
 type inboxEntry struct {
-	Channel string `json:"channel"`
-	Unread  int    `json:"unread"`
-	Read    string `json:"read"`
-	Last    *frame `json:"last"`
-	TS      int64  `json:"ts"`
+	Channel string          `json:"channel"`
+	Unread  int             `json:"unread"`
+	Read    string          `json:"read"`
+	Last    *frame          `json:"last"`
+	TS      int64           `json:"ts"`
+	Data    json.RawMessage `json:"data"`
+	Muted   bool            `json:"muted"`
 }
 
 func (e *inboxEntry) parsed() InboxEntry {
-	entry := InboxEntry{Channel: e.Channel, Unread: Unread{e.Unread, e.Read}, Time: time.UnixMilli(e.TS)}
+	entry := InboxEntry{
+		Channel: e.Channel, Unread: Unread{e.Unread, e.Read}, Time: time.UnixMilli(e.TS),
+		Data: string(e.Data), Muted: e.Muted,
+	}
 	if e.Last != nil {
 		e.Last.Channel = e.Channel
 		entry.Last = new(e.Last.message())
@@ -60,57 +69,33 @@ const (
 //	for entries, err := range c.Inbox(ctx, 50) { … }
 func (c *Client) Inbox(ctx context.Context, limit int) iter.Seq2[[]InboxEntry, error] {
 	return func(yield func([]InboxEntry, error) bool) {
-		in := &inbox{
-			c: c, limit: cmp.Or(max(0, limit), maxMemberships), wake: make(chan struct{}, 1),
-			rooms: map[string]*openRoom{}, changed: map[string]InboxEntry{}, missed: names{},
-			tails: map[string]*openRoom{},
-		}
-		c.mu.Lock()
-		c.inboxes = append(c.inboxes, in)
-		in.invalidate(nil)
-		c.mu.Unlock()
-		defer func() {
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			c.inboxes = without(c.inboxes, in)
-		}()
-		for hasYielded := false; ; {
-			err := in.update(ctx)
-			if err != nil && !errors.Is(err, ErrMemberChanged) {
-				yield(nil, fmt.Errorf("reading the inbox: %w", err))
-				return
-			}
-			c.mu.Lock()
-			outdated := in.outdated
-			in.outdated = false
-			c.mu.Unlock()
-			if outdated {
-				in.entries = nil
-			}
-			if outdated && !hasYielded {
-				continue
-			}
-			hasYielded = true
-			if !yield(slices.Clone(in.entries), nil) {
-				return
-			}
+		in := c.newInbox(cmp.Or(max(0, limit), maxMemberships))
+		err := in.run(ctx, func() bool { return yield(slices.Clone(in.entries), nil) })
+		if err != nil {
+			yield(nil, fmt.Errorf("reading the inbox: %w", err))
 		}
 	}
 }
 
-// An inbox is a running [Client.Inbox].
+// An inbox is a running [Client.Inbox] or [Client.TotalUnread].
 type inbox struct {
 	c     *Client
 	limit int
 	// entries are in order, and more is set if others follow.
 	entries []InboxEntry
 	more    bool
+	// total is the number of all unread messages, if wantsTotal is set. isCounted means that it
+	// has needed a request.
+	total                 int
+	wantsTotal, isCounted bool
 
 	// stale has the channels to request again, unless allStale is set. outdated means that entries
-	// may be those of the previous member. Client.mu protects them, and the following maps.
+	// may be those of the previous member. Client.mu protects them, and the following fields.
 	stale    []string
 	allStale bool
 	outdated bool
+	// totalStale is set if the total is wanted, and the gateway may have another.
+	totalStale bool
 	// rooms has the entries that events keep up to date, and changed those that they have changed.
 	// missed has the channels with events that the current request may lack.
 	rooms   map[string]*openRoom
@@ -121,6 +106,50 @@ type inbox struct {
 	tails  map[string]*openRoom
 	latest int64
 	wake   chan struct{}
+}
+
+func (c *Client) newInbox(limit int) *inbox {
+	return &inbox{
+		c: c, limit: limit, wake: make(chan struct{}, 1),
+		rooms: map[string]*openRoom{}, changed: map[string]InboxEntry{}, missed: names{}, tails: map[string]*openRoom{},
+	}
+}
+
+// run calls show whenever the inbox may have changed, until that returns false.
+func (in *inbox) run(ctx context.Context, show func() bool) error {
+	c := in.c
+	c.mu.Lock()
+	c.inboxes = append(c.inboxes, in)
+	in.invalidate(nil)
+	c.mu.Unlock()
+	defer func() {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		c.inboxes = without(c.inboxes, in)
+	}()
+	for hasShown := false; ; {
+		err := in.update(ctx)
+		if err == nil && in.wantsTotal {
+			err = in.count(ctx)
+		}
+		if err != nil && !errors.Is(err, ErrMemberChanged) {
+			return err
+		}
+		c.mu.Lock()
+		outdated := in.outdated
+		in.outdated = false
+		if outdated {
+			in.entries, in.total, in.totalStale = nil, 0, in.wantsTotal
+		}
+		c.mu.Unlock()
+		if outdated && !hasShown {
+			continue
+		}
+		hasShown = true
+		if !show() {
+			return nil
+		}
+	}
 }
 
 func (c *Client) handleInbox(cn *conn, f *frame) {
@@ -135,6 +164,9 @@ func (c *Client) handleInbox(cn *conn, f *frame) {
 		})
 		if len(stale) > 0 || len(event.Channels) == 0 {
 			in.invalidate(stale)
+		} else if in.wantsTotal {
+			in.totalStale = true
+			signal(in.wake)
 		}
 	}
 }
@@ -186,6 +218,7 @@ func (in *inbox) follow(f *frame) {
 // invalidate makes the inbox request some entries again, or all if there are no channels. The
 // caller holds the lock.
 func (in *inbox) invalidate(channels []string) {
+	in.totalStale = in.wantsTotal
 	in.stale = slices.Compact(slices.Sorted(slices.Values(append(in.stale, channels...))))
 	if in.allStale = in.allStale || len(channels) == 0 || len(in.stale) > maxInboxPage; in.allStale {
 		in.stale = nil
@@ -195,7 +228,7 @@ func (in *inbox) invalidate(channels []string) {
 	signal(in.wake)
 }
 
-// update waits until entries have changed, and requests those that are stale.
+// update waits until entries or the total have changed, and requests the entries that are stale.
 func (in *inbox) update(ctx context.Context) error {
 	for {
 		select {
@@ -212,6 +245,7 @@ func (in *inbox) update(ctx context.Context) error {
 			return ErrMemberChanged
 		}
 		stale, all, changed := in.stale, in.allStale, slices.Collect(maps.Values(in.changed))
+		totalStale := in.totalStale
 		in.stale, in.allStale = nil, false
 		clear(in.changed)
 		in.c.mu.Unlock()
@@ -228,6 +262,8 @@ func (in *inbox) update(ctx context.Context) error {
 			return in.replace(ctx, append(changed, list...), stale)
 		case len(changed) > 0:
 			return in.replace(ctx, changed, nil)
+		case totalStale:
+			return nil
 		}
 	}
 }
@@ -296,26 +332,31 @@ func (in *inbox) merge(list []InboxEntry, removed []string) {
 	slices.SortFunc(in.entries, InboxEntry.compare)
 }
 
-// request repeats a request for as long as the gateway asks to try again later.
 func (in *inbox) request(ctx context.Context, r listRequest) (list []InboxEntry, next string, _ error) {
+	b, err := in.ask(ctx, r)
+	return in.answered(b.Channels), b.Next, err
+}
+
+// ask repeats a request for as long as the gateway asks to try again later.
+func (in *inbox) ask(ctx context.Context, r listRequest) (body, error) {
 	for {
 		b, err := in.c.list(ctx, "inbox", r)
 		refused, ok := errors.AsType[*Error](err)
 		if !ok || !refused.temporary() {
-			return in.answered(b.Channels), b.Next, err
+			return b, err
 		}
 		select {
 		case <-time.After(max(refused.RetryAfter, inboxRetry)):
 		case <-in.c.done:
-			return nil, "", in.c.Err()
+			return body{}, in.c.Err()
 		case <-ctx.Done():
-			return nil, "", context.Cause(ctx)
+			return body{}, context.Cause(ctx)
 		}
 		in.c.mu.Lock()
 		outdated := in.outdated
 		in.c.mu.Unlock()
 		if outdated {
-			return nil, "", ErrMemberChanged
+			return body{}, ErrMemberChanged
 		}
 	}
 }

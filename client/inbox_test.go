@@ -45,7 +45,7 @@ func (r *busyRoom) seconds(t *testing.T, count int) (requests string) {
 		r.p.say(`{"type":"starling:inbox","payload":{"channels":["r"],"since":{"r":%d}},"ts":%d}`, 100*(r.named+1), 100*r.last)
 		r.named = r.last
 		r.write(1)
-		stored := fmt.Sprintf(`{"channel":"r","unread":%d,"read":%q,"last":{"mid":"g-%d","payload":1,"ts":%d},"ts":%[4]d}`,
+		stored := fmt.Sprintf(`{"channel":"r","data":[1],"muted":true,"unread":%d,"read":%q,"last":{"mid":"g-%d","payload":1,"ts":%d},"ts":%[4]d}`,
 			min(r.last-r.read, 100), r.readMID(), r.last, 100*r.last)
 		r.write(1)
 		synctest.Wait()
@@ -59,6 +59,7 @@ func (r *busyRoom) seconds(t *testing.T, count int) (requests string) {
 			require.Equal(t, client.Unread{Count: min(r.last-r.read, 100), Read: r.readMID()}, e.Unread)
 			require.Equal(t, fmt.Sprint("g-", r.last), e.Last.MID)
 			require.Equal(t, e.Last.Time, e.Time)
+			require.Equal(t, []any{"[1]", true}, []any{e.Data, e.Muted})
 		}
 		requests += fmt.Sprint(n)
 	}

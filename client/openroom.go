@@ -65,9 +65,11 @@ func (r *openRoom) isKnown() bool {
 	return e.Last != nil && (!r.lacksCount || isCounted)
 }
 
-// learn gives a tail the read position of an answer, unless an event has brought one.
+// learn gives a tail the membership of an answer, and its read position unless an event has
+// brought one.
 func (r *openRoom) learn(answer InboxEntry) {
 	r.isAnswered = true
+	r.base.Data, r.base.Muted = answer.Data, answer.Muted
 	if r.read == "" {
 		r.base.Unread.Read = answer.Unread.Read
 	}

@@ -36,7 +36,7 @@ type Page struct {
 type Item struct {
 	Message
 	// Related has the latest events about the message, oldest first. Counts has their number by type,
-	// of the latest 1,000. Both require [PageOptions.Related].
+	// up to 1,000 of each. Both require [PageOptions.Related].
 	Related []Message
 	Counts  map[string]int
 }

@@ -45,7 +45,7 @@ func (c *Client) Ping(ctx context.Context) (time.Duration, error) {
 	return time.Since(begin), nil
 }
 
-// A query is a request without side effects. It is sent again if the answer is lost.
+// A query is a request that is safe to repeat. It is sent again if the answer is lost.
 type query struct {
 	typ     string
 	payload []byte

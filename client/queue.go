@@ -126,18 +126,20 @@ type summary struct {
 	channel string
 	dropped *atomic.Int64
 
-	lost      int
-	gaps      []Gap
-	members   changes // true: joined
-	typing    changes // true: started
-	updated   changes // true: data has changed
-	returned  names   // left and joined again
-	initial   bool
-	truncated bool
-	count     *Count
-	read      *Read
-	seen      map[string]Seen // by member
-	ended     *Ended
+	lost        int
+	gaps        []Gap
+	members     changes // true: joined
+	typing      changes // true: started
+	updated     changes // true: data has changed
+	returned    names   // left and joined again
+	initial     bool
+	truncated   bool
+	count       *Count
+	read        *Read
+	seen        map[string]Seen // by member
+	allowed     *Allowed
+	memberships *MembershipsChanged
+	ended       *Ended
 }
 
 func newSummary(channel string, dropped *atomic.Int64) *summary {
@@ -175,6 +177,10 @@ func (s *summary) add(e Event) {
 		s.count = &e
 	case Read:
 		s.read = &e
+	case Allowed:
+		s.allowed = &e
+	case MembershipsChanged:
+		s.memberships = &e
 	case Seen:
 		if !e.Time.Before(s.seen[e.Member].Time) {
 			s.seen[e.Member] = e
@@ -222,6 +228,12 @@ func (s *summary) take() []Event {
 	}
 	for _, member := range slices.Sorted(maps.Keys(s.seen)) {
 		events = append(events, s.seen[member])
+	}
+	if s.allowed != nil {
+		events = append(events, *s.allowed)
+	}
+	if s.memberships != nil {
+		events = append(events, *s.memberships)
 	}
 	if s.ended != nil {
 		events = append(events, *s.ended)

@@ -154,6 +154,10 @@ func (c *Client) handleChannelFrame(cn *conn, f *frame) {
 	case "starling:appended":
 		ch.setOffset(s, b.Offset)
 		ch.addPiece(Appended{Channel: ch.name, MID: b.MID, At: int(max(b.At, 0)), Items: b.Items})
+	case "starling:allowed":
+		ch.setAllowed(s, b.Allow)
+	case "starling:memberships":
+		ch.emit(MembershipsChanged{Channel: ch.name})
 	case "starling:position":
 		ch.setOffset(s, b.Offset)
 	case "gap":

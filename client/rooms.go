@@ -14,6 +14,9 @@ type Membership struct {
 	// are zero if the member has read nothing, or if the channel does not share read positions.
 	Read string
 	Time time.Time
+	// Role is "member", unless the backend has set another. It is empty in a [Seen], and if the
+	// gateway is too old for roles.
+	Role string
 }
 
 // Seen reports how far another member has read. It requires [PresenceFull], and is not repeated
@@ -29,27 +32,41 @@ func (e Seen) ChannelName() string { return e.Channel }
 
 func (e Seen) size() int { return eventBytes + len(e.Channel) + len(e.Member) + len(e.Read) }
 
+// MembershipsChanged reports that members were added or removed, or have another role: call
+// [Channel.Memberships] again. It comes at most once a second, and is not repeated after a
+// reconnect.
+type MembershipsChanged struct {
+	Channel string
+}
+
+// ChannelName implements [Event].
+func (e MembershipsChanged) ChannelName() string { return e.Channel }
+
+func (e MembershipsChanged) size() int { return eventBytes + len(e.Channel) }
+
 // A membership is a [Membership] or a [Seen] in a frame.
 type membership struct {
 	Channel string `json:"channel"`
 	Member  string `json:"member"`
+	Role    string `json:"role"`
 	Read    string `json:"read"`
 	At      int64  `json:"at"`
 }
 
 func (m membership) parsed() Membership {
 	if m.Read == "" {
-		return Membership{Member: m.Member}
+		return Membership{Member: m.Member, Role: m.Role}
 	}
-	return Membership{Member: m.Member, Read: m.Read, Time: time.UnixMilli(m.At)}
+	return Membership{Member: m.Member, Role: m.Role, Read: m.Read, Time: time.UnixMilli(m.At)}
 }
 
 // A listRequest is the payload of a request for a list.
 type listRequest struct {
 	Channel  string   `json:"channel,omitempty"`
-	Channels []string `json:"channels,omitempty"`
+	Channels []string `json:"channels,omitzero"`
 	Cursor   string   `json:"cursor,omitempty"`
 	Limit    int      `json:"limit,omitempty"`
+	Total    bool     `json:"total,omitempty"`
 }
 
 func (c *Client) list(ctx context.Context, typ string, r listRequest) (body, error) {
@@ -71,6 +88,27 @@ func (ch *Channel) Memberships(
 		list = append(list, m.parsed())
 	}
 	return list, b.Next, nil
+}
+
+// Mute mutes a room on all devices of the member, or ends that. A muted room causes no notices, and
+// does not count for [Client.TotalUnread]. The client need not have joined it. Without a
+// connection, it waits for one. Without a membership, the [*Error] has [CodeNotFound].
+func (c *Client) Mute(ctx context.Context, channel string, muted bool) error {
+	return c.updateMembership(ctx, channel, "muted", muted)
+}
+
+// Hide takes a room out of the inbox until its next message, or shows it again. Otherwise it is
+// like [Client.Mute].
+func (c *Client) Hide(ctx context.Context, channel string, hidden bool) error {
+	return c.updateMembership(ctx, channel, "hidden", hidden)
+}
+
+func (c *Client) updateMembership(ctx context.Context, channel, field string, value bool) error {
+	payload := fmt.Appendf(nil, `{"channel":%s,%q:%t}`, quote(channel), field, value)
+	if _, err := c.query(ctx, "membership", payload); err != nil {
+		return fmt.Errorf("changing whether %q is %s: %w", channel, field, err)
+	}
+	return nil
 }
 
 func (c *Client) handleSeen(cn *conn, f *frame) {

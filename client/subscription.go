@@ -16,6 +16,7 @@ type subscription struct {
 	joined bool
 	// joinedAt is the gateway's time of the last reply to a join, in Unix milliseconds.
 	joinedAt int64
+	allowed  []Action
 	// after is the offset in the last join, and latest whether it requested the latest messages.
 	after  string
 	latest bool
@@ -136,6 +137,7 @@ func (ch *Channel) joinWithNewToken(s *subscription, forbidden answer) {
 func (ch *Channel) joinConfirmed(s *subscription, b *body) {
 	s.joined, s.recovered, s.joinedAt = true, b.Recovered, s.conn.answeredAt
 	s.setAnswered()
+	ch.setAllowed(s, b.Allow)
 	first := !ch.entered
 	ch.entered = true
 	// After a recovered join, an older connection may already be ahead of the reply.
@@ -195,6 +197,7 @@ func (ch *Channel) connEnded(cn *conn) {
 		return other != s && ch.isComplete(other)
 	})
 	ch.removeSubscription(s)
+	ch.showAllowed()
 	other, gap := ch.firstJoined(), Gap{Channel: ch.name, Cause: GapReconnect}
 	if other == nil && s.joined {
 		ch.gap = &gap

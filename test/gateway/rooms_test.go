@@ -649,6 +649,7 @@ func TestSeenBy(t *testing.T) {
 	cid.ask("read", `{"channel":"chat:1","mid":%q}`, sent.MID)
 	want := client.Membership{Member: "cid", Read: sent.MID, Time: time.UnixMilli(sent.TS)}
 	require.Equal(t, client.Seen{Channel: "chat:1", Membership: want}, <-events)
+	want.Role = "member"
 	eventually(t, func() bool {
 		list, _, err := room.Memberships(t.Context(), page.Next, 0)
 		return err == nil && slices.Equal(list, []client.Membership{want})
