@@ -64,6 +64,13 @@ def test_an_exception_fails_only_its_own_check(respond, caplog):
     assert len(caplog.records) == 2
 
 
+def test_only_its_own_function_answers_a_deletion(respond):
+    request = signed({"kind": "deletion", "checks": [{"type": "offer"}, {"type": "message"}]})
+    checks = Checks(WEBHOOK_SECRET, deletion=lambda check: check["type"] != "offer")
+    assert respond(checks, *request).body == {"results": [{"accept": False}, {"accept": True}]}
+    assert respond(Checks(WEBHOOK_SECRET, message=lambda _: True), *request).body == {"results": [None, None]}
+
+
 def test_a_notice_fails_alone(respond):
     sent = []
     webhooks = Webhooks(WEBHOOK_SECRET, lambda event: sent.append(event["member"]))

@@ -47,6 +47,15 @@ def _send(_: type[R], call: Call) -> Steps[R]:
     return cast("R", (yield call))
 
 
+def _delete_all(to: str) -> Steps[t.Erased]:
+    deleted = 0
+    while True:
+        part = yield Call("DELETE", to)
+        deleted += cast("int", part["deleted"])
+        if not part.get("more"):
+            return {"deleted": deleted}
+
+
 def _body(fields: Mapping[str, object]) -> bytes:
     return encode({name: value for name, value in _with_ids(fields).items() if value is not None})
 
@@ -184,6 +193,12 @@ class _Api:
         return _send(t.Unread, Call("POST", path("members/{}/unread", member), body))
 
     @_Request
+    def inbox(self, member: t.Id, *, limit: int | None = None, cursor: str | None = None) -> Steps[t.InboxPage]:
+        """Returns a member's rooms, latest first, and the number of all unread messages, such as for a badge."""
+        query = {"limit": limit, "cursor": cursor}
+        return _send(t.InboxPage, Call("GET", path("members/{}/inbox", member), query=query))
+
+    @_Request
     def mark_read(self, member: t.Id, channel: t.Id, mid: str | None = None) -> Steps[t.MarkedRead]:
         """Marks a channel as read for a member, up to a message or else the newest one."""
         body = encode({"channel": text_of(channel)} | ({} if mid is None else {"mid": mid}))
@@ -203,12 +218,12 @@ class _Api:
     @_Request
     def delete_member_messages(self, member: t.Id) -> Steps[t.Erased]:
         """Deletes all stored messages of a member, with as many requests as that takes."""
-        deleted = 0
-        while True:
-            part = yield Call("DELETE", path("members/{}/messages", member))
-            deleted += cast("int", part["deleted"])
-            if not part.get("more"):
-                return {"deleted": deleted}
+        return _delete_all(path("members/{}/messages", member))
+
+    @_Request
+    def delete_channel_messages(self, channel: t.Id) -> Steps[t.Erased]:
+        """Deletes all stored messages of a channel, with as many requests as that takes."""
+        return _delete_all(path("channels/{}/messages", channel))
 
     @_Request
     def channels(
@@ -244,8 +259,31 @@ class _Api:
 
     @_Request
     def add_membership(self, channel: t.Id, member: t.Id) -> Steps[t.MembershipAdded]:
-        """Stores that a member belongs to a channel."""
+        """Stores that a member belongs to a channel. An existing membership stays as it is."""
         return _send(t.MembershipAdded, Call("PUT", path("channels/{}/memberships/{}", channel, member)))
+
+    @_Request
+    def set_membership(
+        self,
+        channel: t.Id,
+        member: t.Id,
+        *,
+        role: str | None = None,
+        data: object = ...,
+        muted: bool | None = None,
+        caught_up: bool | None = None,
+    ) -> Steps[t.MembershipAdded]:
+        """Changes a membership, and adds it if necessary. Omitted fields stay as they are.
+
+        data is up to 2 KiB of JSON for this member's inbox entry and notices; None removes it. With caught_up,
+        earlier messages don't count as unread for a new member.
+        """
+        optional = {"role": role, "muted": muted, "caughtUp": caught_up}
+        fields: dict[str, object] = {name: value for name, value in optional.items() if value is not None}
+        if data is not ...:
+            fields["data"] = data
+        to = path("channels/{}/memberships/{}", channel, member)
+        return _send(t.MembershipAdded, Call("PUT", to, encode(fields)))
 
     @_Request
     def remove_membership(self, channel: t.Id, member: t.Id) -> Steps[t.MembershipRemoved]:

@@ -9,7 +9,7 @@ from typing import NamedTuple, TypeAlias, TypeVar, cast
 
 from ._json import id_of
 from ._signing import Headers, SignatureError, keys_of, verify
-from .types import AccessCheck, Action, DataCheck, Json, MessageCheck, Verdict, WebhookEvent
+from .types import AccessCheck, Action, DataCheck, DeletionCheck, Json, MessageCheck, Verdict, WebhookEvent
 
 A = TypeVar("A")
 R = TypeVar("R")
@@ -86,7 +86,7 @@ class Webhooks:
 class Checks:
     """Answers the kinds of checks that the manifest enables. A request has under two seconds.
 
-    access returns what the member may do in the channel; an empty list for nothing. message and data
+    access returns what the member may do in the channel; an empty list for nothing. The others
     return True, False or {"accept": False, "reason": "..."}. An exception is logged and fails only its
     own check, so that one member's odd payload does not affect others.
     """
@@ -97,11 +97,12 @@ class Checks:
         *,
         access: _Function[AccessCheck, Collection[Action]] | None = None,
         message: _Function[MessageCheck, Verdict] | None = None,
+        deletion: _Function[DeletionCheck, Verdict] | None = None,
         data: _Function[DataCheck, Verdict] | None = None,
     ) -> None:
         keys_of(secret)
         self._secret = secret
-        self._functions = {"access": access, "message": message, "data": data}
+        self._functions = {"access": access, "message": message, "deletion": deletion, "data": data}
 
     def respond(self, headers: Headers, body: bytes | str) -> Response:
         """Answers a request, given its body as it was sent. Its checks run one after the other."""

@@ -48,7 +48,7 @@ def sign_token(
         member: The member id.
         info: What others see of the member, such as its name.
         channels: Permissions in addition to the rules. Strings and keys are patterns, so write names that come from
-            users as {"name": name}. The default is everything except edit.
+            users as {"name": name}. The default is everything except edit and delete.
         claims: Other claims, such as iss, aud or those that your rules use.
         seconds: How long the token is valid.
         key_id: The kid, if gateways have a JWK Set.

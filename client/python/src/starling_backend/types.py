@@ -7,7 +7,7 @@ from uuid import UUID
 Json: TypeAlias = "dict[str, Json] | list[Json] | str | int | float | bool | None"
 Id: TypeAlias = str | int | UUID
 """Names a member or a channel. Responses, webhooks and checks have it as a string."""
-Action: TypeAlias = Literal["join", "publish", "presence", "typing", "history", "edit", "stop"]
+Action: TypeAlias = Literal["join", "publish", "presence", "typing", "history", "edit", "stop", "delete"]
 End: TypeAlias = Literal["done", "failed", "stopped"]
 State: TypeAlias = Literal["open", "done", "failed", "stopped", "lost"]
 
@@ -82,17 +82,22 @@ class Sent(_Gathered):
     connections: int
 
 
-class StoredMessage(_From):
+class LastMessage(_From):
+    """A message in an inbox, whose entry names the channel."""
+
     type: str
-    channel: str
     mid: str
     payload: Json
     ts: int
     info: NotRequired[dict[str, Json]]
     about: NotRequired[str]
     rev: NotRequired[int]
-    deleted: NotRequired[bool]
     opened: NotRequired[bool]
+
+
+class StoredMessage(LastMessage):
+    channel: str
+    deleted: NotRequired[bool]
     related: NotRequired[list["StoredMessage"]]
     counts: NotRequired[dict[str, int]]
 
@@ -109,6 +114,24 @@ class HistoryPage(TypedDict):
 class Unread(TypedDict):
     unread: dict[str, int]
     read: dict[str, str]
+
+
+class InboxEntry(TypedDict):
+    channel: str
+    unread: int
+    ts: int
+    read: NotRequired[str]
+    last: NotRequired[LastMessage]
+    data: NotRequired[Json]
+    muted: NotRequired[bool]
+
+
+class InboxPage(TypedDict):
+    """unread is the sum over all rooms that are neither muted nor hidden, up to 1,000."""
+
+    entries: list[InboxEntry]
+    unread: int
+    next: NotRequired[str]
 
 
 class MarkedRead(TypedDict):
@@ -154,6 +177,9 @@ class MemberInfo(_Gathered):
 
 class Membership(TypedDict):
     member: str
+    role: NotRequired[str]
+    data: NotRequired[Json]
+    muted: NotRequired[bool]
     read: NotRequired[str]
     at: NotRequired[int]
 
@@ -214,6 +240,7 @@ class WebhookEvent(_From):
     message: NotRequired[Content]
     unread: NotRequired[int]
     first: NotRequired[Missed]
+    data: NotRequired[Json]
 
 
 class AccessCheck(TypedDict):
@@ -221,13 +248,21 @@ class AccessCheck(TypedDict):
     channel: str
 
 
-class MessageCheck(AccessCheck):
+class MessageCheck(AccessCheck, _From):
     """A publish, signal or edit. The payload is whatever the client has sent."""
 
     type: str
     payload: Json
     about: NotRequired[str]
     mid: NotRequired[str]
+    store: NotRequired[bool]
+
+
+class DeletionCheck(AccessCheck, _From):
+    """type and from are those of the message. If the channel has forgotten it, the type is "unknown", without from."""
+
+    mid: str
+    type: str
 
 
 class DataCheck(AccessCheck):
