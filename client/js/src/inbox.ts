@@ -57,7 +57,8 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
         for (const channel of channels ?? []) {
           if (!this.#applyTail(channel, since?.[channel])) this.#stale.add(channel);
         }
-        if (channels) this.#recount();
+        if (this.#total) this.#total._isStale = true;
+        if (channels) this._run();
         else this.reload();
       }),
     );
@@ -151,11 +152,6 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
     await this.#client.channel(channel).updateMembership(change);
     // The gateway's event can take a second.
     this.#stale.add(channel);
-    this.#recount();
-  }
-
-  #recount(): void {
-    if (this.#total) this.#total._isStale = true;
     this._run();
   }
 
