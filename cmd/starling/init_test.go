@@ -72,6 +72,23 @@ func TestInitWritesPrivateSecretsAndPrintsOnlyTheirNames(t *testing.T) {
 	require.Equal(t, url, string(inShell))
 }
 
+func TestInitWritesRolesSharedReadsAndAWebhook(t *testing.T) {
+	dir := t.TempDir()
+	initialize(t, dir, "--database=postgres:///chat", "--webhook=http://app/events")
+	cluster, err := manifest.ReadFile(filepath.Join(dir, "cluster.yaml"), nil)
+	require.NoError(t, err)
+	allowed := map[string]string{}
+	for _, rule := range cluster.Settings.Auth.Rules {
+		allowed[strings.Join(rule.To.Roles, " ")] = strings.Join(rule.Allow, " ")
+	}
+	require.Equal(t, map[string]string{"": "join presence history", "member moderator": "publish typing", "moderator": "delete"}, allowed)
+	require.True(t, cluster.Settings.History.Rules[0].ShareReads)
+	hook := cluster.Settings.Webhooks[0]
+	require.Equal(t, "http://app/events", hook.URL)
+	require.EqualValues(t, "messages_unread", hook.Events[0])
+	require.Contains(t, variables(t, dir)[hook.SecretRef.Key], "whsec_")
+}
+
 func TestInitOnlyAdds(t *testing.T) {
 	dir := t.TempDir()
 	const own = "DATABASE_URL=postgres:///mine\r\nSTARLING_KEY=\r\nOTHER=1"

@@ -27,7 +27,9 @@ func TestOurOwnManifestsCauseNoWarning(t *testing.T) {
 		require.NoError(t, err)
 		require.Empty(t, manifest.Warnings(cluster.Settings), path)
 	}
-	for _, flags := range []string{"", "--checks=http://app", "--checks=http://app --database=postgres:///chat"} {
+	for _, flags := range []string{
+		"", "--checks=http://app", "--webhook=http://app", "--checks=http://app --webhook=http://app --database=postgres:///chat",
+	} {
 		require.NotContains(t, initialize(t, t.TempDir(), strings.Fields(flags)...), "Warning:")
 	}
 }

@@ -26,10 +26,11 @@ import (
 
 // Options configure [Run] and [Print].
 type Options struct {
-	// Name, Origins and Checks go into a new manifest. All are optional.
+	// Name, Origins, Checks and Webhook go into a new manifest. All are optional.
 	Name    string
 	Origins []string
 	Checks  string
+	Webhook string
 	// Database is the URL of PostgreSQL. With it, a new manifest keeps messages. Optional.
 	Database string
 	// Random is the source of secrets.
@@ -127,7 +128,7 @@ func lock(dir string) (unlock func()) {
 // Print reads a manifest, and prints new secrets for it as lines of NAME=VALUE.
 func Print(in io.Reader, opts Options, out io.Writer) error {
 	if opts.describeManifest() {
-		return errors.New("--name, --origin and --checks are only for a new manifest")
+		return errors.New("--name, --origin, --checks and --webhook are only for a new manifest")
 	}
 	cluster, err := manifest.ReadFile("-", in)
 	if err != nil {
@@ -141,7 +142,9 @@ func Print(in io.Reader, opts Options, out io.Writer) error {
 	return err
 }
 
-func (o Options) describeManifest() bool { return o.Name != "" || len(o.Origins) > 0 || o.Checks != "" }
+func (o Options) describeManifest() bool {
+	return o.Name != "" || len(o.Origins) > 0 || o.Checks != "" || o.Webhook != ""
+}
 
 // manifestAt returns the manifest that exists at a path, or else a new one.
 func manifestAt(path string, opts Options) (text []byte, isNew bool, err error) {
@@ -158,7 +161,7 @@ func manifestAt(path string, opts Options) (text []byte, isNew bool, err error) 
 	case errors.Is(err, fs.ErrNotExist):
 		return wanted, true, nil
 	case err == nil && opts.describeManifest() && !bytes.Equal(text, wanted):
-		err = fmt.Errorf("%s already exists, and --name, --origin and --checks are only for a new manifest: "+
+		err = fmt.Errorf("%s already exists, and --name, --origin, --checks and --webhook are only for a new manifest: "+
 			"edit it, or delete it first", path)
 	}
 	return text, false, err
