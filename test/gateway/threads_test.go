@@ -129,8 +129,8 @@ func (r *room) check(q postQuery) {
 func (r *room) attach(p *post, limit int) {
 	events := slices.DeleteFunc(slices.Clone(r.posts), func(e post) bool { return e.Deleted || e.About != p.MID })
 	p.Counts, p.Related = map[string]int{}, events[max(0, len(events)-limit):]
-	for _, e := range events[max(0, len(events)-1000):] {
-		p.Counts[e.Type]++
+	for _, e := range events {
+		p.Counts[e.Type] = min(p.Counts[e.Type]+1, 1000)
 	}
 }
 
@@ -225,6 +225,8 @@ func testRandomPages(t *testing.T, r *room) {
 func testManyReactions(t *testing.T, r *room) {
 	t.Helper()
 	last := r.add(60, post{Type: "message", From: "cy"})
+	r.add(6, post{Type: "message", From: "ben", About: last})
+	r.delete(60)
 	r.add(500, post{Type: "like", From: "ben", About: last})
 	r.check(postQuery{limit: 50, related: 20})
 	r.check(postQuery{limit: 50, related: -1})
@@ -232,9 +234,11 @@ func testManyReactions(t *testing.T, r *room) {
 	r.retried("POST", "/v1/members/ann/unread", `{"channels":["`+r.name+`"]}`).ok(&got)
 	require.Equal(t, 60, got.Unread[r.name])
 
-	r.add(600, post{Type: "vote", About: last})
+	// Likes hide neither replies nor other reactions.
+	r.add(700, post{Type: "like", About: last})
+	r.add(30, post{Type: "👍", About: last})
 	r.check(postQuery{limit: 2, related: 100})
-	require.Equal(t, map[string]int{"like": 400, "vote": 600}, r.page("limit=1&related=0").Messages[0].Counts)
+	require.Equal(t, map[string]int{"message": 5, "like": 1000, "👍": 30}, r.page("limit=1&related=0").Messages[0].Counts)
 }
 
 // Pages that are too large lose messages, and then related events, but no counts.

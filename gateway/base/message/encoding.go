@@ -247,6 +247,15 @@ func (r Record) Skim() (from, mid, key []byte) {
 	return fields.Bytes(), fields.Bytes(), fields.Bytes()
 }
 
+// Type returns [Message.Type] of a valid record without allocating. It aliases the record.
+func (r Record) Type() []byte {
+	fields := codec.Reader{Rest: r.Unplaced()}
+	fields.Uvarint() // Seq
+	fields.Uvarint() // At
+	fields.Skip(1)   // Channel
+	return fields.Bytes()
+}
+
 // About returns [Message.About] of a valid record without allocating. It aliases the record.
 func (r Record) About() []byte {
 	fields := codec.Reader{Rest: r.Unplaced()}

@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// maxCounted is how many events about a message are counted, and maxTypes how many types are
-	// listed.
+	// maxCounted is how many events of each type are counted for a message, and maxTypes how many
+	// types are listed.
 	maxCounted, maxTypes = 1000, 100
 	// relateAtOnce limits the messages whose events are read before the page's size is checked.
 	relateAtOnce = 50
@@ -51,9 +51,7 @@ fill:
 		list := make([]*postgres.Related, len(part))
 		for j, i := range part {
 			mid := s.messages[i].MID
-			related[i] = &postgres.Related{
-				MID: mid, Count: maxCounted - len(recent[mid]), Limit: limit, Counts: make(map[string]int),
-			}
+			related[i] = &postgres.Related{MID: mid, Count: maxCounted, Limit: limit, Counts: make(map[string]int)}
 			list[j] = related[i]
 		}
 		if p.usesTable {
@@ -97,7 +95,7 @@ func (p *pager) recentEvents(
 	}
 	add := func(s log.Stored) bool {
 		about := s.Record.About()
-		if list, isWanted := events[string(about)]; isWanted && !s.IsDeleted && !s.IsChange && len(list) < maxCounted {
+		if list, isWanted := events[string(about)]; isWanted && !s.IsDeleted && !s.IsChange {
 			events[string(about)] = append(list, s)
 		}
 		return true
@@ -136,10 +134,11 @@ func (p *pager) recentEvents(
 // addRecent adds events from the memory, newest first, to those from the table.
 func addRecent(r *postgres.Related, recent []log.Stored) {
 	for i, s := range recent {
-		m := s.Message()
-		r.Counts[m.Type]++
+		if typ := s.Record.Type(); r.Counts[string(typ)] < maxCounted {
+			r.Counts[string(typ)]++
+		}
 		if i < r.Limit {
-			r.Events = append(r.Events, m)
+			r.Events = append(r.Events, s.Message())
 		}
 	}
 	slices.SortFunc(r.Events, func(m, x message.Message) int { return x.Compare(m.Position) })

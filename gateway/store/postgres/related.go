@@ -10,8 +10,8 @@ import (
 // Related has the undeleted events about a message, such as its reactions. The caller sets the
 // first three fields and makes the map, and [DB.Relate] fills in the rest.
 type Related struct {
-	// MID is the message's ID. With a Count of 1000 and a Limit of 20, the latest 1,000 events are
-	// counted, and the latest 20 are returned.
+	// MID is the message's ID. With a Count of 1000 and a Limit of 20, up to 1,000 events of each
+	// type are counted, and the latest 20 of all are returned.
 	MID          string
 	Count, Limit int
 
@@ -24,7 +24,12 @@ type Related struct {
 // countRelatedSQL omits the rows of the messages in $2, even if a row has the ID of another copy.
 // It must look up these IDs itself, because a copy can be written at any moment. For ANY, see
 // [Query.next].
+//
+// If a message has more events than the limit, its likes could hide its replies. So the query then
+// skips from type to type in the index messages_types, and counts each one up to the limit.
 func countRelatedSQL() string {
+	const events = `starling.messages m WHERE about = ANY (ARRAY[r.mid]) AND channel = $1 AND payload IS NOT NULL
+		AND m.mid <> ALL ((TABLE omitted)::text[])`
 	return `WITH omitted AS MATERIALIZED (
 		SELECT $2::text[] || ARRAY(
 			SELECT coalesce((SELECT k.mid FROM starling.keys k WHERE k.hash = t.hash
@@ -32,12 +37,21 @@ func countRelatedSQL() string {
 			FROM unnest($6::bytea[], $7::timestamptz[]) t (hash, at)) AS ids)
 	SELECT counts, mids
 	FROM unnest($3::text[], $4::bigint[], $5::bigint[]) r (mid, most, wanted), LATERAL (
-		WITH latest AS MATERIALIZED (
-			SELECT m.mid, type FROM starling.messages m
-			WHERE about = ANY (ARRAY[r.mid]) AND channel = $1 AND payload IS NOT NULL
-				AND m.mid <> ALL ((TABLE omitted)::text[])
-			ORDER BY about DESC, at DESC, boot DESC, number DESC LIMIT r.most)
-		SELECT (SELECT json_object_agg(type, n) FROM (SELECT type, count(*) n FROM latest GROUP BY type) types) counts,
+		WITH RECURSIVE latest AS MATERIALIZED (
+			SELECT m.mid, type FROM ` + events + `
+			ORDER BY about DESC, at DESC, boot DESC, number DESC LIMIT r.most),
+		types (name, nth) AS (
+			SELECT '' COLLATE "C", 0
+			UNION ALL
+			SELECT (SELECT type COLLATE "C" FROM ` + events + ` AND type <> '' AND type COLLATE "C" > name
+				ORDER BY about, type COLLATE "C" LIMIT 1), nth + 1
+			FROM types WHERE name IS NOT NULL AND nth < r.most)
+		SELECT CASE WHEN (SELECT count(*) FROM latest) < r.most
+			THEN (SELECT json_object_agg(type, n) FROM (SELECT type, count(*) n FROM latest GROUP BY type) few)
+			ELSE (SELECT json_object_agg(name, (SELECT count(*) FROM (
+					SELECT FROM ` + events + ` AND type <> '' AND type COLLATE "C" BETWEEN name AND name
+					ORDER BY about, type COLLATE "C" LIMIT r.most) many))
+				FROM types WHERE name <> '') END counts,
 			ARRAY(SELECT mid FROM latest LIMIT r.wanted) mids
 	) c`
 }

@@ -125,6 +125,11 @@ func indexes() []index {
 		{"messages_undeleted", "messages", "(channel, at, boot, (number + 0)) WHERE payload IS NOT NULL"},
 		{"changes_member", "changes", "(member) WHERE member IS NOT NULL"},
 		{"messages_about", "messages", "(about, channel, at, boot, number) WHERE about IS NOT NULL"},
+		// No type is empty. The condition keeps statements that lack it from choosing this index.
+		{
+			"messages_types", "messages",
+			`(about, channel, type COLLATE "C") WHERE about IS NOT NULL AND payload IS NOT NULL AND type <> ''`,
+		},
 		// Each message without about is in one of these two.
 		{"messages_main", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NOT NULL"},
 		{"messages_main_deleted", "messages", "(channel, at, boot, (number - 0)) WHERE about IS NULL AND payload IS NULL"},
