@@ -59,7 +59,7 @@ func (b *builder) newChecks(answer checks.Func) *checker.Checker {
 	}
 	c := checker.New(b.ctx, checker.Options{
 		Name: name, Answer: answer, Messages: auth.MatchChannels(cfg.Messages), Data: auth.MatchChannels(cfg.Data),
-		Logger: b.clientLog, Registerer: b.registry,
+		Deletions: auth.MatchChannels(cfg.Deletions), Logger: b.clientLog, Registerer: b.registry,
 	})
 	b.tasks.start(func() {
 		<-b.ctx.Done()

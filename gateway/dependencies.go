@@ -89,6 +89,8 @@ func (b *builder) watchChecks() {
 		kind = checks.Message
 	case len(cfg.Data) > 0:
 		kind = checks.Data
+	case len(cfg.Deletions) > 0:
+		kind = checks.Deletion
 	}
 	if endpoint := b.checksEndpoint; endpoint != nil {
 		d.Probe = func(ctx context.Context) error { return endpoint.Probe(ctx, kind) }

@@ -19,18 +19,24 @@ const (
 	Message Kind = "message"
 	// Data asks whether a member's data is accepted.
 	Data Kind = "data"
+	// Deletion asks whether a member may delete a message.
+	Deletion Kind = "deletion"
 )
 
 // A Check is one question. Fields that its kind does not have are empty.
 type Check struct {
 	Member  string `json:"member"`
 	Channel string `json:"channel"`
-	// Type and Payload are those of a message. MID is the message that an edit changes, and About the
-	// one that a new message belongs to.
+	// Type and Payload are those of a message. MID is its ID if it is edited or deleted. About is the
+	// message that a new or edited one belongs to.
 	Type    string          `json:"type,omitempty"`
 	Payload json.RawMessage `json:"payload,omitempty"`
 	MID     string          `json:"mid,omitempty"`
 	About   string          `json:"about,omitempty"`
+	// From is the author of a message that is edited or deleted, if it has one.
+	From string `json:"from,omitempty"`
+	// Store points to false for a signal, and is nil otherwise.
+	Store *bool `json:"store,omitempty"`
 	// Data is the member's new data, or "null" to remove it.
 	Data json.RawMessage `json:"data,omitempty"`
 }

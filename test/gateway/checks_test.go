@@ -295,8 +295,8 @@ func TestRejectedContentReachesNobody(t *testing.T) {
 	require.Equal(t, []string{
 		`message ` + from + `"type":"message","payload":"hello"}`,
 		`message ` + from + `"type":"message","payload":"555","about":"m1"}`,
-		`message ` + from + `"type":"cursor","payload":555}`,
-		`message ` + from + `"type":"message","payload":"555","mid":"` + mid + `"}`,
+		`message ` + from + `"type":"cursor","payload":555,"store":false}`,
+		`message ` + from + `"type":"message","payload":"555","mid":"` + mid + `","from":"ann"}`,
 		`data ` + from + `"data":{"status":555}}`,
 		`data ` + from + `"data":[555]}`,
 		`data {"member":"cem","channel":"chat:1","data":"555"}`,

@@ -27,20 +27,29 @@ type ChangeRequest struct {
 	OnCopied func()
 }
 
+// forOthers returns the permission that the change needs, unless the message is the member's own.
+func (r *ChangeRequest) forOthers() auth.Action {
+	if r.Payload == nil {
+		return auth.Delete
+	}
+	return auth.Edit
+}
+
 // AdmitChange checks the rates for [Client.Change], and pauses clients that send faster than others
 // can read.
-func (c *Client) AdmitChange(channel string, bytes int) *protocol.Error {
-	if !c.has(auth.Edit, channel) {
-		if err := c.borrowIfNeeded(auth.Edit|auth.Publish, channel); err != nil {
+func (c *Client) AdmitChange(change ChangeRequest) *protocol.Error {
+	channel, action := change.Channel, change.forOthers()
+	if !c.has(action, channel) {
+		if err := c.borrowIfNeeded(action|auth.Publish, channel); err != nil {
 			return err
 		}
 	}
-	if !c.has(auth.Edit, channel) {
+	if !c.has(action, channel) {
 		if err := c.Allow(auth.Publish, channel); err != nil {
 			return err
 		}
 	}
-	return c.admit(auth.Publish, channel, bytes)
+	return c.admit(auth.Publish, channel, len(change.Payload))
 }
 
 // ErrMustWait means that a change has had no effect, because it would have to wait.
@@ -48,7 +57,7 @@ var ErrMustWait = &protocol.Error{Code: protocol.CodeUnavailable}
 
 // Change returns a function that changes a message, after AdmitChange has succeeded. Any goroutine
 // may call it. Authors may change their own messages where they may publish. The messages of others
-// need the permission [auth.Edit]. Without mayBlock, the error can be [ErrMustWait].
+// need [auth.Edit] or [auth.Delete]. Without mayBlock, the error can be [ErrMustWait].
 func (c *Client) Change(change ChangeRequest) func(ctx context.Context, mayBlock bool) *protocol.Error {
 	change.By = c.memberIn(change.Channel)
 	check := c.mayChange(change)
@@ -64,7 +73,7 @@ type changeCheck func(target *message.Message) *protocol.Error
 // the current permissions.
 func (c *Client) mayChange(change ChangeRequest) changeCheck {
 	channel, member := change.Channel, c.memberIn(change.Channel)
-	mayOwn, mayAll := c.may.IsVerified() && c.has(auth.Publish, channel), c.has(auth.Edit, channel)
+	mayOwn, mayAll := c.may.IsVerified() && c.has(auth.Publish, channel), c.has(change.forOthers(), channel)
 	return func(target *message.Message) *protocol.Error {
 		switch {
 		case mayAll:
@@ -77,8 +86,8 @@ func (c *Client) mayChange(change ChangeRequest) changeCheck {
 		}
 		return protocol.Errorf(protocol.CodeForbidden,
 			`permission denied in channel %q: `+
-				`only its author with a token, or members with the permission "edit", can change the message`,
-			channel)
+				`only its author with a token, or members with the permission %q, can change the message`,
+			channel, change.forOthers().Names()[0])
 	}
 }
 
@@ -114,6 +123,13 @@ func (a *Actions) findTarget(
 		}
 	}
 	target, err := a.opts.History.FindTarget(ctx, change.Channel, change.MID)
+	if errors.Is(err, history.ErrNotFound) && change.Payload == nil {
+		// Its author is unknown, so only moderators and backends pass the check.
+		forgotten, ok := a.opts.History.Forgotten(change.Channel, change.MID)
+		if ok && check(forgotten.Message) == nil {
+			return forgotten, nil
+		}
+	}
 	if err != nil {
 		return target, changeRefused(change, err)
 	}
@@ -151,7 +167,7 @@ func (a *Actions) change(
 	return nil
 }
 
-// Erase deletes all messages of a member: see [history.History.Erase]. It sets request.Pace.
+// Erase deletes a member's or a channel's messages with [history.History.Erase], and sets the pace.
 func (a *Actions) Erase(ctx context.Context, request history.Erasure) (deleted int, more bool, err *protocol.Error) {
 	request.Pace = a.paceErasure
 	deleted, more, failed := a.opts.History.Erase(ctx, request)
@@ -162,8 +178,9 @@ func (a *Actions) Erase(ctx context.Context, request history.Erasure) (deleted i
 }
 
 // EraseRest is [history.History.EraseRest].
-func (a *Actions) EraseRest(ctx context.Context, member string) (deleted int, more bool, err error) {
-	return a.opts.History.EraseRest(ctx, member, a.paceErasure)
+func (a *Actions) EraseRest(ctx context.Context, request history.Erasure) (deleted int, more bool, err error) {
+	request.Pace = a.paceErasure
+	return a.opts.History.EraseRest(ctx, request)
 }
 
 // paceErasure limits all erasures together to one send queue a second, in channels with members.

@@ -49,7 +49,7 @@ func TestWhoMayChangeMessages(t *testing.T) {
 		conn.client = f.Client(conn, tt.member, "", r.For(subject), "")
 		_, refused := conn.client.Join(Join{Channel: "r", Presence: hub.PresenceNone, Signed: tt.signed})
 		require.Nil(t, refused)
-		require.Equal(t, tt.admitted, conn.client.AdmitChange("r", 1) == nil, "%+v", tt)
+		require.Equal(t, tt.admitted, conn.client.AdmitChange(ChangeRequest{Channel: "r"}) == nil, "%+v", tt)
 		require.Equal(t, tt.admitted, f.peers.waits == 1, "for room in the queues to other gateways")
 		for i, payload := range []json.RawMessage{json.RawMessage("2"), nil} {
 			refused = conn.client.Change(ChangeRequest{Channel: "r", MID: mid, Payload: payload})(t.Context(), true)
@@ -135,6 +135,11 @@ func TestUnconfirmedChanges(t *testing.T) {
 // Subscribers get at most one send queue of deletions a second, and a long erasure needs several
 // requests.
 func TestErasuresArePaced(t *testing.T) {
+	testPacedErasure(t, history.Erasure{Member: "ann", ForgetReads: func() {}})
+	testPacedErasure(t, history.Erasure{Channel: "r"})
+}
+
+func testPacedErasure(t *testing.T, request history.Erasure) {
 	synctest.Test(t, func(t *testing.T) {
 		const messages, eventBytes = 2000, 200
 		f := withHistory(t, messages)
@@ -146,7 +151,7 @@ func TestErasuresArePaced(t *testing.T) {
 		for more := true; more; requests++ {
 			var deleted int
 			var err *protocol.Error
-			deleted, more, err = f.Erase(t.Context(), history.Erasure{Member: "ann", ForgetReads: func() {}})
+			deleted, more, err = f.Erase(t.Context(), request)
 			require.Nil(t, err)
 			total += deleted
 		}

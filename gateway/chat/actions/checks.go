@@ -15,6 +15,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/checker"
 	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/gateway/store/history"
 )
 
 // A Waiter is a connection whose requests can wait for checks. With [Options.Checks] or
@@ -90,6 +91,8 @@ func (c *Client) MayAwaitCheck(r *protocol.Request) bool {
 		return c.needsCheck(Join{Channel: r.Channel, Data: r.Data})
 	case protocol.Edit:
 		return backend.Covers(checks.Message, r.Channel) || c.mustAsk(anyAction, r.Channel)
+	case protocol.Delete:
+		return backend.Covers(checks.Deletion, r.Channel) || c.mustAsk(anyAction, r.Channel)
 	default:
 		mustAsk := func(channel string) bool { return c.mustAsk(anyAction, channel) }
 		return r.Channel != "" && mustAsk(r.Channel) || slices.ContainsFunc(r.Channels, mustAsk)
@@ -285,6 +288,9 @@ func (c *Client) CheckPublish(m *Message) *protocol.Error {
 	if len(check.Payload) == 0 {
 		check.Payload = json.RawMessage("null")
 	}
+	if m.Scope.Signal != nil {
+		check.Store = new(false)
+	}
 	if f := c.failureIn(m.Channel); c.isBefore(f.heldUntil) {
 		return f.refusal()
 	}
@@ -307,36 +313,44 @@ func (c *Client) checkUpdate(channel string, data json.RawMessage) *protocol.Err
 	return c.allowMessage(auth.Presence, channel)
 }
 
-// CheckEdit waits until the backend has accepted an edit, if its channel is checked. Call it
-// between [Client.AdmitChange] and [Client.Change]. The backend only sees edits that the member may
-// make.
-func (c *Client) CheckEdit(change ChangeRequest) *protocol.Error {
-	a := c.actions
-	if change.Payload == nil || !a.opts.Checks.Covers(checks.Message, change.Channel) {
+// CheckChange waits until the backend has accepted an edit or a deletion, if its channel is
+// checked. Call it between [Client.AdmitChange] and [Client.Change]. The backend only sees changes
+// that the member may make.
+func (c *Client) CheckChange(change ChangeRequest) *protocol.Error {
+	a, kind := c.actions, checks.Message
+	if change.Payload == nil {
+		kind = checks.Deletion
+	}
+	if !a.opts.Checks.Covers(kind, change.Channel) {
 		return nil
 	}
-	check := checks.Check{
-		Member: c.memberIn(change.Channel), Channel: change.Channel, MID: change.MID, Payload: change.Payload,
-	}
 	mayChange, wasJoined := c.mayChange(change), c.channels.has(change.Channel)
-	var refused *protocol.Error
+	var (
+		target  history.Target
+		refused *protocol.Error
+	)
 	err := c.await(change.Channel, func() error {
 		ctx, cancel := context.WithTimeout(fair.For(a.ctx, c.member), MaxWait)
 		defer cancel()
-		target, err := a.findTarget(ctx, change, true, mayChange)
-		if refused = err; err == nil {
-			check.Type = target.Type
-		}
+		target, refused = a.findTarget(ctx, change, true, mayChange)
 		return nil
 	})
 	if err = cmp.Or(err, refused); err != nil {
 		return err
 	}
-	if err := c.submit(a.ctx, checks.Message, check); err != nil {
+	check := checks.Check{
+		Member: c.memberIn(change.Channel), Channel: change.Channel, MID: change.MID, Type: target.Type, From: target.From,
+	}
+	if kind == checks.Message {
+		check.Payload, check.About = change.Payload, target.About
+	} else if target.IsDeleted() {
+		return nil // a retry must not be refused after it has taken effect
+	}
+	if err := c.submit(a.ctx, kind, check); err != nil {
 		return err
 	}
 	if wasJoined || c.checked.version != c.version() { // it has no grant any more if it was removed
-		return c.borrow(auth.Edit|auth.Publish, change.Channel)
+		return c.borrow(change.forOthers()|auth.Publish, change.Channel)
 	}
 	return nil // Change tests the permissions again
 }

@@ -46,8 +46,8 @@ type Options struct {
 	// Name identifies the backend in logs. It must not contain secrets.
 	Name   string
 	Answer checks.Func
-	// Messages and Data report whether a channel's messages and data are checked.
-	Messages, Data func(channel string) bool
+	// Messages, Data and Deletions report whether a channel has checks of that kind.
+	Messages, Data, Deletions func(channel string) bool
 	// Logger gets a message for each failed request, so it should sample.
 	Logger     *slog.Logger
 	Registerer prometheus.Registerer
@@ -78,7 +78,7 @@ func New(ctx context.Context, opts Options) *Checker {
 		Buckets: []float64{.001, .0025, .005, .01, .025, .05, .1, .25, .5, 1, 2.5},
 	}, []string{"kind"})
 	c := &Checker{opts: opts, kinds: make(map[checks.Kind]*asker)}
-	for _, kind := range []checks.Kind{checks.Access, checks.Message, checks.Data} {
+	for _, kind := range []checks.Kind{checks.Access, checks.Message, checks.Data, checks.Deletion} {
 		label := string(kind)
 		c.kinds[kind] = &asker{
 			allowed: results.WithLabelValues(label, "allowed"), refused: results.WithLabelValues(label, "refused"),
@@ -103,8 +103,8 @@ func keysOf(c checks.Check) []fair.Key {
 
 // size returns at least the length of the encoded check. Escapes in names take up to six bytes.
 func size(c checks.Check) int {
-	const fieldNames = 96
-	return fieldNames + 6*(len(c.Member)+len(c.Channel)+len(c.Type)+len(c.MID)+len(c.About)) +
+	const fieldNames = 120
+	return fieldNames + 6*(len(c.Member)+len(c.Channel)+len(c.Type)+len(c.MID)+len(c.About)+len(c.From)) +
 		len(c.Payload) + len(c.Data)
 }
 
@@ -115,9 +115,11 @@ func (c *Checker) Wait() {
 	}
 }
 
-// Covers reports whether a channel's messages, or its members' data, are checked. c may be nil.
+// Covers reports whether a channel's messages, data or deletions are checked. c may be nil.
 func (c *Checker) Covers(kind checks.Kind, channel string) bool {
-	return c != nil && (kind == checks.Message && c.opts.Messages(channel) || kind == checks.Data && c.opts.Data(channel))
+	return c != nil && (kind == checks.Message && c.opts.Messages(channel) ||
+		kind == checks.Data && c.opts.Data(channel) ||
+		kind == checks.Deletion && c.opts.Deletions(channel))
 }
 
 // Ask returns one result for each of a member's checks, at the latest when ctx is done. It does not

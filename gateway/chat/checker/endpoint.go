@@ -30,7 +30,7 @@ type Endpoint struct {
 // NewEndpoint returns an endpoint. private permits addresses that are not public. keys returns the
 // current result of [webhooks.ParseSecret], and nextID a unique ID for each request.
 func NewEndpoint(url string, private bool, roots trust.Roots, keys func() [][]byte, nextID func() string) *Endpoint {
-	const kinds = 3
+	const kinds = 4
 	return &Endpoint{
 		url: url, format: webhooks.Native(keys), client: webhooks.NewClient(private, kinds*maxOpen, roots), nextID: nextID,
 	}

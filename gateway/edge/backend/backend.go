@@ -31,6 +31,7 @@ const (
 	askRenew       ask.Kind[memberRequest, countReply]            = "member.renew"
 	askForget      ask.Kind[memberRequest, struct{}]              = "member.forget"
 	askEraseRest   ask.Kind[memberRequest, erasedReply]           = "member.erase"
+	askClearRest   ask.Kind[memberRequest, erasedReply]           = "channel.erase"
 	askRecheck     ask.Kind[memberRequest, countReply]            = "member.recheck"
 	askLock        ask.Kind[lockRequest, lockReply]               = "opening.claim"
 )
@@ -87,6 +88,7 @@ func New(opts Options) *Backend {
 	askRenew.Handle(opts.Answers, withChecks(b.handleRenew))
 	askForget.Handle(opts.Answers, b.handleForget)
 	askEraseRest.Handle(opts.Answers, b.handleEraseRest)
+	askClearRest.Handle(opts.Answers, b.handleEraseRest)
 	askRecheck.Handle(opts.Answers, withChecks(b.handleRecheck))
 	askLock.Answer(opts.Answers, b.handleLock)
 	return b

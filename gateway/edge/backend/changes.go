@@ -73,7 +73,16 @@ func (b *Backend) Erase(ctx context.Context, member string) (httpapi.Erased, err
 			// If a gateway does not answer, the erasure is not confirmed either.
 			_, _ = Each(ctx, b, askForget, memberRequest{Member: member}, func(struct{}) {})
 		},
-		EraseRest: func(gateway hub.Boot) (int, bool, error) { return b.eraseRest(ctx, member, gateway) },
+		EraseRest: b.eraseRest(ctx, askEraseRest, memberRequest{Member: member}),
+	})
+	return httpapi.Erased{Deleted: deleted, More: more}, problemOf(err)
+}
+
+// EraseChannel implements [httpapi.Backend].
+func (b *Backend) EraseChannel(ctx context.Context, channel string) (httpapi.Erased, error) {
+	deleted, more, err := b.opts.Actions.Erase(ctx, history.Erasure{
+		// Not askEraseRest: gateways of 570d626c would erase all messages without an author.
+		Channel: channel, EraseRest: b.eraseRest(ctx, askClearRest, memberRequest{Channel: channel}),
 	})
 	return httpapi.Erased{Deleted: deleted, More: more}, problemOf(err)
 }
@@ -83,21 +92,25 @@ type erasedReply struct {
 	More    bool `json:"more,omitempty"`
 }
 
-// eraseRest is [history.Erasure.EraseRest].
-func (b *Backend) eraseRest(ctx context.Context, member string, on hub.Boot) (deleted int, more bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-	results, err := askEraseRest.Ask(ctx, b.opts.Cluster, memberRequest{Member: member}, on)
-	if len(results) == 0 || errors.Is(results[0].Err, ask.ErrUnknownKind) { // ba286212 lacks the question
-		return 0, false, err
+// eraseRest returns a [history.Erasure.EraseRest] that asks a question.
+func (b *Backend) eraseRest(
+	ctx context.Context, kind ask.Kind[memberRequest, erasedReply], q memberRequest,
+) func(hub.Boot) (deleted int, more bool, err error) {
+	return func(on hub.Boot) (int, bool, error) {
+		ctx, cancel := context.WithTimeout(ctx, askTimeout)
+		defer cancel()
+		results, err := kind.Ask(ctx, b.opts.Cluster, q, on)
+		if len(results) == 0 || errors.Is(results[0].Err, ask.ErrUnknownKind) { // an earlier release
+			return 0, false, err
+		}
+		return results[0].Answer.Deleted, results[0].Answer.More, results[0].Err
 	}
-	return results[0].Answer.Deleted, results[0].Answer.More, results[0].Err
 }
 
-// handleEraseRest erases the messages of a member that this gateway still has in memory.
+// handleEraseRest erases the messages of a member or a channel that are still in memory here.
 func (b *Backend) handleEraseRest(ctx context.Context, _ string, q memberRequest) (erasedReply, error) {
 	ask.MakeRoom(ctx) // a job that deletes many members must not be refused here
-	deleted, more, err := b.opts.Actions.EraseRest(ctx, q.Member)
+	deleted, more, err := b.opts.Actions.EraseRest(ctx, history.Erasure{Member: q.Member, Channel: q.Channel})
 	return erasedReply{Deleted: deleted, More: more}, err
 }
 

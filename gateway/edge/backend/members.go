@@ -23,7 +23,7 @@ type memberRequest struct {
 	Reason string `json:"reason,omitempty"`
 	// App limits a disconnect to the connections to one Pusher app.
 	App string `json:"app,omitempty"`
-	// Channel is the one from which to remove the connections.
+	// Channel is the one from which to remove the connections, or whose messages to delete.
 	Channel string `json:"channel,omitempty"`
 	// IssuedFrom is from when on their tokens must have been issued, in Unix milliseconds.
 	IssuedFrom int64 `json:"issuedFrom,omitempty"`

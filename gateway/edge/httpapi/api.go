@@ -90,6 +90,7 @@ func operations() []operation {
 		{"editMessage", put, message, auth.Edit, (*API).editMessage, nil},
 		{"deleteMessage", remove, message, auth.Edit, (*API).deleteMessage, nil},
 		{"deleteMemberMessages", remove, member + "/messages", auth.Edit, (*API).eraseMember, nil},
+		{"deleteChannelMessages", remove, channel + "/messages", auth.Edit, (*API).eraseChannel, nil},
 		{"openMessage", post, channel + "/open", auth.Publish, (*API).open, nil},
 		{opAppend, post, message + "/append", auth.Publish, (*API).append, nil},
 		{"getMember", get, member, auth.Members, (*API).getMember, nil},

@@ -52,6 +52,8 @@ type Backend interface {
 	IsOpen(channel, mid string) bool
 	// Erase deletes all messages of a member.
 	Erase(ctx context.Context, memberID string) (Erased, error)
+	// EraseChannel deletes all messages of a channel.
+	EraseChannel(ctx context.Context, channel string) (Erased, error)
 	// Member returns a member's connections.
 	Member(ctx context.Context, memberID string) (Member, error)
 	// Unread counts what a member has not read of each channel.
@@ -160,7 +162,7 @@ type MarkedRead struct {
 	Partial bool `json:"partial,omitempty"`
 }
 
-// Erased is the result of deleting a member's messages.
+// Erased is the result of deleting a member's or a channel's messages.
 type Erased struct {
 	Deleted int `json:"deleted"`
 	// More reports whether there may be others, so that the request has to be repeated.

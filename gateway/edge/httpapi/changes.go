@@ -35,3 +35,15 @@ func (a *API) eraseMember(c *call) (any, error) {
 	a.audit(c, "delete messages of member", "deleted", result.Deleted, "more", result.More)
 	return result, nil
 }
+
+func (a *API) eraseChannel(c *call) (any, error) {
+	if err := c.noBody(); err != nil { // a caller who lists some messages must not lose all
+		return nil, err
+	}
+	result, err := a.opts.Backend.EraseChannel(c.Context(), c.channel)
+	if err != nil {
+		return nil, err
+	}
+	a.audit(c, "delete messages of channel", "channel", c.channel, "deleted", result.Deleted, "more", result.More)
+	return result, nil
+}

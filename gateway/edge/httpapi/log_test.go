@@ -120,6 +120,7 @@ func everyRequest() map[string]string {
 		`POST /v1/channels/orders:1/messages/m/append {"at":0}`:            "publish",
 		`DELETE /v1/channels/orders:1/messages/m `:                         "edit",
 		`DELETE /v1/members/ann/messages `:                                 "edit",
+		`DELETE /v1/channels/orders:1/messages `:                           "edit",
 		`GET /v1/members/ann `:                                             "members",
 		`POST /v1/members/ann/disconnect `:                                 "members",
 		`POST /v1/members/ann/recheck `:                                    "members",

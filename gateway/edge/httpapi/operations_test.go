@@ -46,6 +46,7 @@ func TestOperations(t *testing.T) {
 		{"PUT /v1/channels/r%2F1/messages/m1", `{"payload":{"n": 1}}`, `edit shop r/1 m1 {"n": 1}`},
 		{"DELETE /v1/channels/r%2F1/messages/m1", "", "delete r/1 m1"},
 		{"DELETE /v1/members/ann/messages", "", "erase ann"},
+		{"DELETE /v1/channels/r/messages", "", "erase channel r"},
 		{"POST /v1/channels/r/open", `{"type":"m"}`, `publish by shop k1: r m {"state":"open","items":[]} from  except  and  for 15s`},
 		{
 			"POST /v1/channels/r/open", `{"type":"m","payload":{ "q": 1 },"from":"ann","leaseSeconds":600}`,

@@ -194,6 +194,11 @@ func (b *backend) Erase(_ context.Context, member string) (httpapi.Erased, error
 	return httpapi.Erased{Deleted: 3}, b.err
 }
 
+func (b *backend) EraseChannel(_ context.Context, channel string) (httpapi.Erased, error) {
+	b.note("erase channel %s", channel)
+	return httpapi.Erased{Deleted: 3}, b.err
+}
+
 func ask(api *httpapi.API, method, path string, body io.Reader) (status int) {
 	return serve(api, httptest.NewRequest(method, path, body))
 }

@@ -69,7 +69,7 @@ func newGranter(t *testing.T, query ...string) *granter {
 				return slices.Repeat([]checks.Result{{Accept: true}}, len(list)), nil
 			},
 			Messages: func(string) bool { return true }, Logger: slog.New(slog.DiscardHandler),
-			Registerer: prometheus.NewRegistry(),
+			Deletions: func(string) bool { return false }, Registerer: prometheus.NewRegistry(),
 		})
 	})
 	g.conn = dialPipe(t, g.srv, &g.srv.webSocket, strings.Join(query, "&"))

@@ -315,14 +315,14 @@ func (s *Session) publish(r *protocol.Request) *protocol.Error {
 
 // change edits or deletes a message.
 func (s *Session) change(r *protocol.Request) *protocol.Error {
-	if err := s.client.AdmitChange(r.Channel, len(r.Payload)); err != nil {
-		return err
-	}
 	change := actions.ChangeRequest{Channel: r.Channel, MID: r.MID}
 	if r.Type == protocol.Edit {
 		change.Payload = bytes.Clone(r.Payload)
 	}
-	if err := s.client.CheckEdit(change); err != nil {
+	if err := s.client.AdmitChange(change); err != nil {
+		return err
+	}
+	if err := s.client.CheckChange(change); err != nil {
 		return err
 	}
 	id, request := r.ID, r.Type // capturing r would keep the frame

@@ -22,13 +22,14 @@ const (
 	eraseRestTime = time.Second
 )
 
-// An Erasure deletes all messages of a member. [History.Erase] needs all fields.
+// An Erasure deletes all messages of a member, or of a channel.
 type Erasure struct {
-	Member string
+	// Either Member or Channel is set.
+	Member, Channel string
 	// Pace is called before each deletion, with about the size of its event. It pauses, so that
 	// subscribers can keep up.
 	Pace func(channel string, bytes int)
-	// ForgetReads calls [History.ForgetReads] on all gateways.
+	// ForgetReads calls [History.ForgetReads] on all gateways. A channel does not need it.
 	ForgetReads func()
 	// EraseRest calls [History.EraseRest] on another gateway.
 	EraseRest func(gateway hub.Boot) (deleted int, more bool, err error)
@@ -47,27 +48,18 @@ type eraser struct {
 }
 
 // Erase deletes all messages of a member in all channels, and removes the member from the deleted
-// ones. It returns the number of messages that were not deleted before. more is set if it has to be
-// called again.
+// ones. Or it deletes those of a channel, whose placeholders keep their authors. It returns the
+// number of messages that were not deleted before. more is set if it has to be called again.
 func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more bool, err error) {
 	if h == nil {
 		return 0, false, nil
 	}
-	request.ForgetReads()
-	began := time.Now()
-	hasFoundAll := h.awaitMessages(ctx, request.Member)
-	e := &eraser{History: h, Erasure: request, until: time.Now().Add(eraseTime)}
-	err = e.inMemory(ctx, h.log.Channels())
-	if err == nil && !e.more && h.archiver != nil {
-		isNoted := h.noteErasure(ctx, request.Member, began)
-		isWritten := e.awaitStored(ctx) // otherwise, a row of the member can appear after the search
-		hasFoundAll = hasFoundAll && isNoted && isWritten
-		request.ForgetReads() // again, for those that were on their way between gateways
-		err = e.inArchive(ctx)
-		if err == nil {
-			request.ForgetReads() // for inboxes, and for those that were loaded in the meantime
-		}
+	e := &eraser{History: h, Erasure: request}
+	eraseAll := e.ofMember
+	if request.Channel != "" {
+		eraseAll = e.ofChannel
 	}
+	hasFoundAll, err := eraseAll(ctx)
 	if err == nil {
 		err = e.underOtherIDs(ctx)
 	}
@@ -88,6 +80,49 @@ func (h *History) Erase(ctx context.Context, request Erasure) (deleted int, more
 		err = e.onOtherGateways()
 	}
 	return e.deleted, e.more && err == nil, err
+}
+
+// ofMember erases a member's messages and read positions, in this gateway's memory and the archive.
+func (e *eraser) ofMember(ctx context.Context) (hasFoundAll bool, err error) {
+	e.Erasure.ForgetReads()
+	began := time.Now()
+	hasFoundAll = e.awaitMessages(ctx)
+	e.until = time.Now().Add(eraseTime)
+	err = e.inMemory(ctx, e.channels())
+	if err != nil || e.more || e.archiver == nil {
+		return hasFoundAll, err
+	}
+	isNoted := e.noteErasure(ctx, e.Member, began)
+	isWritten := e.awaitStored(ctx) // otherwise, a row of the member can appear after the search
+	e.Erasure.ForgetReads()         // again, for those that were on their way between gateways
+	err = e.inArchive(ctx, e.Member, e.cfg.DB.By, e.cfg.DB.Erase)
+	if err == nil {
+		e.Erasure.ForgetReads() // for inboxes, and for those that were loaded in the meantime
+	}
+	return hasFoundAll && isNoted && isWritten, err
+}
+
+// ofChannel deletes a channel's messages, in this gateway's memory and the archive.
+func (e *eraser) ofChannel(ctx context.Context) (hasFoundAll bool, err error) {
+	if e.IsKept(e.Channel) && !e.archiver.CanArchive() {
+		return false, ErrDatabase
+	}
+	hasFoundAll = e.awaitMessages(ctx)
+	e.until = time.Now().Add(eraseTime)
+	err = e.inMemory(ctx, e.channels())
+	if err != nil || e.more || e.archiver == nil {
+		return hasFoundAll, err
+	}
+	isWritten := e.awaitStored(ctx) // otherwise, a row can appear after the search
+	return hasFoundAll && isWritten, e.inArchive(ctx, e.Channel, e.cfg.DB.Undeleted, e.cfg.DB.DeleteIn)
+}
+
+// channels returns those whose memory can have messages to erase.
+func (e *eraser) channels() []string {
+	if e.Channel != "" {
+		return []string{e.Channel}
+	}
+	return e.log.Channels()
 }
 
 // onOtherGateways asks the other gateways to erase the messages that have already left this one's
@@ -111,14 +146,12 @@ func (e *eraser) onOtherGateways() error {
 
 // EraseRest finishes another gateway's [History.Erase] in the channels that are not kept. Gateways
 // don't remove a message from their memory at the same moment, so this one may still have some.
-func (h *History) EraseRest(
-	ctx context.Context, member string, pace func(channel string, bytes int),
-) (deleted int, more bool, err error) {
+func (h *History) EraseRest(ctx context.Context, request Erasure) (deleted int, more bool, err error) {
 	if h == nil {
 		return 0, false, nil
 	}
-	e := &eraser{History: h, Erasure: Erasure{Member: member, Pace: pace}, until: time.Now().Add(eraseRestTime)}
-	err = e.inMemory(ctx, slices.DeleteFunc(h.log.Channels(), h.IsKept))
+	e := &eraser{History: h, Erasure: request, until: time.Now().Add(eraseRestTime)}
+	err = e.inMemory(ctx, slices.DeleteFunc(e.channels(), h.IsKept))
 	if err == nil && e.deleted > 0 {
 		isConfirmed := e.awaitStored(ctx)
 		if !isConfirmed {
@@ -128,18 +161,22 @@ func (h *History) EraseRest(
 	return e.deleted, e.more, err
 }
 
-// awaitMessages waits until this gateway has all messages that a member has sent so far, also to
+// awaitMessages waits until this gateway has all messages that have been sent so far, also to
 // other gateways and to the outbox.
-func (h *History) awaitMessages(ctx context.Context, member string) (arrived bool) {
+func (e *eraser) awaitMessages(ctx context.Context) (arrived bool) {
 	ctx, cancel := context.WithTimeout(ctx, eraseWait)
 	defer cancel()
-	if h.archiver != nil {
-		if err := h.cfg.DB.AwaitOutbox(ctx, member); err != nil {
+	if e.archiver != nil {
+		awaitOutbox, name := e.cfg.DB.AwaitOutbox, e.Member
+		if e.Channel != "" {
+			awaitOutbox, name = e.cfg.DB.AwaitOutboxIn, e.Channel
+		}
+		if err := awaitOutbox(ctx, name); err != nil {
 			return false
 		}
 	}
-	h.CatchUp(ctx) // also borrows the last batch of a gateway that hangs
-	return await(ctx, h.log.Sync())
+	e.CatchUp(ctx) // also borrows the last batch of a gateway that hangs
+	return await(ctx, e.log.Sync())
 }
 
 // noteErasure records an erasure in the database, which then refuses the member's messages up to
@@ -169,18 +206,33 @@ func (e *eraser) awaitStored(ctx context.Context) bool {
 
 func (e *eraser) inMemory(ctx context.Context, channels []string) error {
 	for _, name := range channels {
-		if _, err := e.erase(ctx, e.log.From(name, e.Member)); err != nil || e.more {
+		if _, err := e.erase(ctx, e.remaining(name)); err != nil || e.more {
 			return err
 		}
 	}
 	return nil
 }
 
-func (e *eraser) inArchive(ctx context.Context) error {
+// remaining returns the messages in a channel's memory that are still to be erased.
+func (e *eraser) remaining(channel string) []message.Message {
+	if e.Channel == "" {
+		return e.log.From(channel, e.Member)
+	}
+	all := e.log.Select(channel, func(_, _ []byte) bool { return true })
+	return slices.DeleteFunc(all, func(m message.Message) bool { return m.IsDeleted() })
+}
+
+// inArchive erases the rows that find returns for a member's or a channel's name. After remove,
+// find must no longer return them.
+func (e *eraser) inArchive(
+	ctx context.Context, name string,
+	find func(ctx context.Context, name string, limit int) ([]message.Message, error),
+	remove func(ctx context.Context, name string, list []message.Message) error,
+) error {
 	for {
-		list, err := e.cfg.DB.By(ctx, e.Member, eraseBatch)
+		list, err := find(ctx, name, eraseBatch)
 		if err != nil {
-			return fmt.Errorf("reading the member's messages: %w", err)
+			return fmt.Errorf("reading the messages: %w", err)
 		}
 		n, err := e.erase(ctx, list)
 		if err != nil {
@@ -189,8 +241,8 @@ func (e *eraser) inArchive(ctx context.Context) error {
 		if err := e.underOtherIDs(ctx); err != nil {
 			return err
 		}
-		if err := e.cfg.DB.Erase(ctx, e.Member, list[:n]); err != nil {
-			return fmt.Errorf("deleting the member's messages: %w", err)
+		if err := remove(ctx, name, list[:n]); err != nil {
+			return fmt.Errorf("deleting the messages: %w", err)
 		}
 		if e.more || len(list) < eraseBatch {
 			return nil
@@ -201,7 +253,7 @@ func (e *eraser) inArchive(ctx context.Context) error {
 // underOtherIDs repeats the erasures so far under the other IDs of their messages.
 func (e *eraser) underOtherIDs(ctx context.Context) error {
 	if err := e.applyToOtherIDs(ctx, e.erased); err != nil {
-		return fmt.Errorf("reading the member's messages: %w", err)
+		return fmt.Errorf("reading the messages: %w", err)
 	}
 	e.erased = nil
 	return nil
@@ -221,6 +273,9 @@ func (e *eraser) erase(ctx context.Context, list []message.Message) (n int, err 
 			}
 			e.Pace(m.Channel, eventBytes+len(m.Channel)+len(m.Type)+len(m.MID))
 			change := message.Change{Kind: message.Erase}
+			if e.Channel != "" {
+				change.Kind = message.Delete
+			}
 			if err := e.apply(m, &change, nil); err != nil {
 				return n, err
 			}

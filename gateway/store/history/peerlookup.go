@@ -3,9 +3,13 @@ package history
 import (
 	"context"
 	"errors"
+	"regexp"
 	"slices"
 
+	"github.com/cespare/xxhash/v2"
+
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -50,6 +54,21 @@ func (h *History) FindTarget(ctx context.Context, channel, mid string) (Target, 
 		return Target{}, err
 	}
 	return h.findPublished(ctx, channel, mid)
+}
+
+// gatewayMID matches the IDs that gateways create: a random boot ID and a counter, in base 36.
+var gatewayMID = regexp.MustCompile(`^[0-9a-z]{6,13}-[0-9a-z]{1,13}$`)
+
+// Forgotten returns a target for deleting a message that [History.FindTarget] has not found, but
+// that subscribers may still show. It returns false if the channel is kept, or mid is no message ID.
+func (h *History) Forgotten(channel, mid string) (_ Target, ok bool) {
+	if h.IsKept(channel) || !gatewayMID.MatchString(mid) && !dedupe.IsOutboxID(mid) {
+		return Target{}, false
+	}
+	// Logs tell changes apart by their message's position, so all gateways must make up the same one.
+	// They refuse entries without a type.
+	position := message.Position{Number: xxhash.Sum64String(channel + " " + mid)}
+	return Target{Message: &message.Message{Position: position, Channel: channel, MID: mid, Type: "unknown"}}, true
 }
 
 // findPublished is [History.FindTarget] without the outbox.

@@ -101,6 +101,13 @@ func TestCostsInBlocks(t *testing.T) {
 		"delete": func() {
 			require.NoError(t, s.Delete(ctx, []message.Message{changed(nth("long", 1), message.Delete, 0, "", 1)}))
 		},
+		"empty a channel": func() {
+			for _, channel := range []string{"deleted", "long", "large"} {
+				list, err := s.Undeleted(ctx, channel, 5)
+				require.NoError(t, err)
+				require.Len(t, list, 5)
+			}
+		},
 		"erase": func() {
 			list, err := s.By(ctx, "ann", 2)
 			require.NoError(t, err)

@@ -18,6 +18,30 @@ func (db *DB) By(ctx context.Context, sender string, limit int) (list []message.
 	return list, err
 }
 
+// Undeleted returns the latest messages of a channel that are not deleted, without their payloads.
+func (db *DB) Undeleted(ctx context.Context, channel string, limit int) (list []message.Message, err error) {
+	// For the condition and the order, see [Query.next].
+	const messages = `SELECT ` + columns + `, NULL::json FROM starling.messages m
+		WHERE channel = ANY (ARRAY[$1]) AND payload IS NOT NULL
+		ORDER BY channel DESC, at DESC, boot DESC, number + 0 DESC LIMIT $2`
+	var r row
+	err = db.chores.use(ctx, "reading a channel's messages", func(c *conn) error {
+		return c.query(ctx, messages, []any{channel, limit}, r.into(), func() { list = append(list, r.message()) })
+	})
+	return list, err
+}
+
+// DeleteIn deletes the listed messages of a channel.
+func (db *DB) DeleteIn(ctx context.Context, channel string, list []message.Message) error {
+	deletions := make([]message.Message, len(list))
+	for i, m := range list {
+		deletions[i] = message.Message{
+			Position: m.Position, Channel: channel, MID: m.MID, Change: message.Change{Kind: message.Delete, Rev: m.Change.Rev},
+		}
+	}
+	return db.Delete(ctx, deletions)
+}
+
 // Delete applies deletions and erasures to the messages that are stored, and ignores the others.
 // Repeating it writes nothing.
 func (db *DB) Delete(ctx context.Context, list []message.Message) error {

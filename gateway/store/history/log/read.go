@@ -29,11 +29,12 @@ func (s Stored) Message() message.Message {
 func (l *Log) Find(channel, mid string) (m message.Message, found bool) {
 	hash := hashOf(mid)
 	for _, x := range l.search(channel, func(e *entry) bool { return e.mid == hash }) {
-		if x.MID == mid {
-			return x, true
+		// The deletion of an unknown ID has no time. It must not stand for a message that came later.
+		if x.MID == mid && m.At == 0 {
+			m, found = x, true
 		}
 	}
-	return m, false
+	return m, found
 }
 
 // PositionOf returns the position of a message in memory. Unlike [Log.Find], it is quick for one
