@@ -85,6 +85,7 @@ func TestForgottenMessagesLeaveTheScreens(t *testing.T) {
 	j.connect(0, "troll").remove(mids[0]).expectError(protocol.CodeNotFound)
 	mod := j.moderator("edit")
 	mod.request("edit", `"channel":"chat:1","mid":%q,"payload":1`, mids[0]).expectError(protocol.CodeNotFound)
+	mod.request("delete", `"channel":"chat:2","mid":%q`, mids[0]).expectError(protocol.CodeNotFound)
 	mod.remove("undefined").expectError(protocol.CodeNotFound)
 	for range 2 { // the second time changes nothing
 		mod.remove(mids[0]).expect("reply")

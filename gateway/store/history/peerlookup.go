@@ -60,9 +60,10 @@ func (h *History) FindTarget(ctx context.Context, channel, mid string) (Target, 
 var gatewayMID = regexp.MustCompile(`^[0-9a-z]{6,13}-[0-9a-z]{1,13}$`)
 
 // Forgotten returns a target for deleting a message that [History.FindTarget] has not found, but
-// that subscribers may still show. It returns false if the channel is kept, or mid is no message ID.
+// that subscribers may still show. It returns false if there can be no such message.
 func (h *History) Forgotten(channel, mid string) (_ Target, ok bool) {
-	if h.IsKept(channel) || !gatewayMID.MatchString(mid) && !dedupe.IsOutboxID(mid) {
+	isID := gatewayMID.MatchString(mid) || dedupe.IsOutboxID(mid)
+	if !isID || h.IsKept(channel) || !h.log.MayHaveForgotten(channel) {
 		return Target{}, false
 	}
 	// Logs tell changes apart by their message's position, so all gateways must make up the same one.

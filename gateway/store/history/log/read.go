@@ -75,6 +75,14 @@ func (l *Log) IsInMemory(p message.Position) bool {
 	return l.cluster.at(p) != nil
 }
 
+// MayHaveForgotten reports whether a channel may have had messages that have left the memory.
+func (l *Log) MayHaveForgotten(channel string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	c := l.memory.channels[channel]
+	return l.unknownUntil(c) > 0 || c != nil && c.cutAt > 0
+}
+
 // IsHidden reports whether the message at a position is in memory, but hidden as a retry.
 func (l *Log) IsHidden(p message.Position) bool {
 	l.mu.Lock()
