@@ -16,6 +16,7 @@
     "export type UsedMessages<*": *room
     "export type UsedInbox<*": also has unread, mute and hide
     "export type Seen = *": names the same type, now that a membership has a role
+    "MembershipPage: memberships: *": also has the optional fields role, data and muted
 ba286212:
   CustomResourceDefinition:
     "*.history.rules.items.keep.pattern: *": also accepts days
