@@ -142,6 +142,8 @@ type peer struct {
 	welcome frame
 	// ignored is a type of frames that next skips.
 	ignored string
+	// followsRoles makes next return the events about permissions and members, which come at any time.
+	followsRoles bool
 }
 
 type frame raw.Frame
@@ -192,7 +194,8 @@ func (p *peer) say(format string, args ...any) {
 func (p *peer) next() frame {
 	p.t.Helper()
 	f := frame(p.Next())
-	if p.ignored != "" && f.Type == p.ignored {
+	isAboutRoles := f.Type == protocol.TypeAllowed || f.Type == protocol.TypeMemberships
+	if p.ignored != "" && f.Type == p.ignored || isAboutRoles && !p.followsRoles {
 		return p.next()
 	}
 	return f

@@ -125,6 +125,9 @@ func TestRenewalRevokesPermissions(t *testing.T) {
 	p.say(`{"type":"auth","id":1,"payload":{"token":%q}}`, sign(map[string]any{
 		"a": []string{"join", "presence"}, "b": []string{"join"}, "d": []string{"join", "presence"},
 	}))
+	p.followsRoles = true
+	require.JSONEq(t, `{"channel":"a","allow":["join","presence"]}`, string(p.expect(protocol.TypeAllowed).Payload))
+	p.followsRoles = false
 	lost := map[any]string{}
 	for range 2 {
 		f := p.expect("error")

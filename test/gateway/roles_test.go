@@ -43,6 +43,7 @@ func TestARoleAppliesWithoutAReconnect(t *testing.T) {
 	r := startRooms(t, 2, set(roleRules))
 	r.setMember("chat:1", "ann", "")
 	ann := r.connect(1, "ann")
+	ann.followsRoles = true
 	publish := func() frame { return ann.ask("publish", `{"channel":"chat:1","type":"chat"}`) }
 	allowed := func(f frame) string { return fmt.Sprint(f.get(t, "allow")) }
 	require.Nil(t, result[protocol.JoinReply](t, ann.ask("join", `{"channel":"chat:1"}`)).Allow, "the usual permissions")
@@ -90,6 +91,7 @@ func TestMembersSeeRolesAndNothingPrivate(t *testing.T) {
 	r.db.SQL(`INSERT INTO starling.memberships (channel, member, role) VALUES
 		('chat:1', 'ann', 'member'), ('chat:2', 'ann', 'member'), ('chat:1', 'ben', 'member'), ('chat:1', 'cid', 'invited')`)
 	ann, cid := r.connect(1, "ann"), r.connect(1, "cid")
+	ann.followsRoles, cid.followsRoles = true, true
 	result[any](t, ann.ask("join", `{"channel":"chat:1"}`))
 	result[any](t, ann.ask("join", `{"channel":"chat:2"}`))
 	result[any](t, cid.ask("join", `{"channel":"chat:1","presence":"none"}`))

@@ -559,11 +559,11 @@ func TestMembershipsOverHTTP(t *testing.T) {
 		{"PUT", "/ben", `{"added":false}`},
 		{"PUT", "/ann", `{"added":true}`},
 		{"PUT", "/a%2Fb'", `{"added":true}`},
-		{"GET", "", `{"memberships":[{"member":"a/b'"},{"member":"ann"},{"member":"ben"}]}`},
+		{"GET", "", `{"memberships":[{"member":"a/b'","role":"member"},{"member":"ann","role":"member"},{"member":"ben","role":"member"}]}`},
 		{"DELETE", "/a%2Fb'", `{"removed":true}`},
 		{"DELETE", "/a%2Fb'", `{"removed":false}`},
-		{"GET", "?limit=1", `{"memberships":[{"member":"ann"}],"next":"YW5u"}`},
-		{"GET", "?limit=1&cursor=YW5u", `{"memberships":[{"member":"ben"}]}`},
+		{"GET", "?limit=1", `{"memberships":[{"member":"ann","role":"member"}],"next":"YW5u"}`},
+		{"GET", "?limit=1&cursor=YW5u", `{"memberships":[{"member":"ben","role":"member"}]}`},
 	} {
 		require.JSONEq(t, step[2], string(s.retried(step[0], path+step[1], "").Body), step)
 	}
@@ -628,11 +628,11 @@ func TestSeenBy(t *testing.T) {
 			require.NotEqual(t, protocol.TypeSeen, f.Type)
 		}
 	}
-	require.JSONEq(t, `{"memberships":[{"member":"ann"},{"member":"ben"},{"member":"cid"}]}`,
+	require.JSONEq(t, `{"memberships":[{"member":"ann","role":"member"},{"member":"ben","role":"member"},{"member":"cid","role":"member"}]}`,
 		string(ann.ask("memberships", `{"channel":"quiet:1"}`).Payload))
 	page := result[protocol.MembershipsReply](t, ann.ask("memberships", `{"channel":"chat:1","limit":2}`))
-	require.Equal(t, []protocol.Membership{{Member: "ann"}, {Member: "ben", Read: sent.MID, At: sent.TS}}, page.Memberships)
-	require.JSONEq(t, `{"memberships":[{"member":"cid"}]}`,
+	require.Equal(t, []protocol.Membership{{Member: "ann", Role: "member"}, {Member: "ben", Role: "member", Read: sent.MID, At: sent.TS}}, page.Memberships)
+	require.JSONEq(t, `{"memberships":[{"member":"cid","role":"member"}]}`,
 		string(ann.ask("memberships", `{"channel":"chat:1","cursor":%q}`, page.Next).Payload))
 	require.Equal(t, "forbidden", ann.ask("memberships", `{"channel":"secret:1"}`).get(t, "code"))
 

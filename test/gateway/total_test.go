@@ -1,9 +1,12 @@
 package gateway_test
 
 import (
+	"flag"
 	"fmt"
 	"net/http"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -62,6 +65,38 @@ func TestTheTotalCoversAllPages(t *testing.T) {
 		result[any](t, ann.ask("membership", `{"channel":%q,"hidden":true}`, e.Channel))
 	}
 	require.Equal(t, top[2:], ann.inbox(`{"limit":1}`).Channels, "hidden rooms don't use up a page")
+}
+
+var storedMessages = flag.Int("stored-messages", 0, "time the total of 5,000 rooms, with this many stored messages")
+
+// Each room has an equal share of the messages, spread over the table. Few are unread, so the total
+// cannot stop early.
+func TestTheTotalOfTheLargestInbox(t *testing.T) {
+	const rooms, step = 5000, 50_000
+	if *storedMessages < step {
+		t.Skip("a measurement: see docs/performance.md")
+	}
+	r := startRooms(t, 1)
+	stored := 0
+	for ; stored < *storedMessages; stored += step {
+		r.db.SQL(fmt.Sprintf(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
+			SELECT n, 'chat:' || n %% %d, now() - interval '1 day' + n * interval '1 ms', 0, n, 'chat', 'ben', '"hello"', 0
+			FROM generate_series(%d, %d) n`, rooms, stored+1, stored+step))
+	}
+	r.db.SQL(fmt.Sprintf(`INSERT INTO starling.reads SELECT 'ann', channel, mid, at, boot, number
+			FROM starling.messages ORDER BY at DESC OFFSET 900 LIMIT %d;
+		INSERT INTO starling.memberships SELECT channel, member FROM starling.reads`, rooms))
+	ann := r.connect(0, "ann")
+	ann.inbox(`{}`)
+	times := make([]time.Duration, 21)
+	for i := range times {
+		time.Sleep(time.Second) // the gateway would wait for the rest of it
+		begin := time.Now()
+		require.Equal(t, 900, ann.inbox(`{"channels":[],"total":true}`).Unread)
+		times[i] = time.Since(begin)
+	}
+	slices.Sort(times)
+	t.Logf("fastest %v, median %v, slowest %v", times[0], times[len(times)/2], times[len(times)-1])
 }
 
 func TestMembersMuteAndHideRoomsOnAllDevices(t *testing.T) {

@@ -380,6 +380,7 @@ func TestConcurrentJoinsRespectRechecksAndTheLimit(t *testing.T) {
 		g.join(t, "revoked")
 		g.set(auth.Join, 0)
 		g.srv.Recheck(auth.FromBackend, "ann", nil, nil)
+		require.Contains(t, <-g.frames, `"starling:allowed"`)
 		g.join(t, "other")
 		require.Contains(t, <-g.frames, `"reply"`)
 		g.set(0, 0)

@@ -68,6 +68,10 @@ func columnsOf(list []Membership) (channels, members []string) {
 // SetMember adds a membership if necessary, sets its fields, and reports whether it is new. The
 // error can be [ErrTooManyMemberships].
 func (db *DB) SetMember(ctx context.Context, m Membership, f MemberFields) (added bool, err error) {
+	if f.Role == nil && f.Data == nil && f.Muted == nil && !f.CaughtUp {
+		// A gateway that does not own the tables may have been granted only this function.
+		return db.changeMembership(ctx, m.Channel, `SELECT starling.add_member($1, $2)`, m.Channel, m.Member)
+	}
 	// The subquery sees the table as it was before the call.
 	const set = `SELECT changed AND NOT EXISTS (SELECT FROM starling.memberships WHERE channel = $1 AND member = $2)
 		FROM starling.set_member($1, $2, $3, nullif($4::text, ''), $5, $6) changed`

@@ -238,6 +238,9 @@ func TestTablesOfAnotherRole(t *testing.T) {
 		require.NoError(t, call(), name)
 	}
 	s.take(t, s.outbox(1000), 1)
+	_, err = s.SetMember(t.Context(), postgres.Membership{Channel: "c", Member: "ben"}, postgres.MemberFields{CaughtUp: true})
+	require.NoError(t, err)
+	server.SQL("REVOKE EXECUTE ON FUNCTION starling.set_member FROM chat") // as after an upgrade
 	add := func(ctx context.Context, m postgres.Membership) (bool, error) {
 		return s.SetMember(ctx, m, postgres.MemberFields{})
 	}
