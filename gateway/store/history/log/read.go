@@ -80,7 +80,7 @@ func (l *Log) MayHaveForgotten(channel string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	c := l.memory.channels[channel]
-	return l.unknownUntil(c) > 0 || c != nil && c.cutAt > 0
+	return l.memory.unknownUntil(c) > 0 || c != nil && c.cutAt > 0
 }
 
 // IsHidden reports whether the message at a position is in memory, but hidden as a retry.
