@@ -92,7 +92,7 @@ test('gateways keep messages, memberships and functions in it, also when everyth
   for (const member of ['ann', 'ben']) assert.deepEqual(await first.addMembership('chat', member), { added: true });
   assert.deepEqual(await first.removeMembership('chat', 'ben'), { removed: true });
   // Gateways create all of their functions in one transaction, or none. Without them, they work more slowly.
-  const functions = async () => (await pool.query("SELECT proname FROM pg_proc WHERE proname ~ '^gateway_write_[0-9a-f]+$'")).rows;
+  const functions = async () => (await pool.query("SELECT proname FROM pg_proc WHERE proname ~ '^gateway_write_one_[0-9a-f]+$'")).rows;
   const [{ proname }] = await until(functions, (rows) => rows.length === 1, 'the functions');
   await pool.query(`ALTER FUNCTION starling.${proname} SET application_name = 'function'`);
   await pool.query("ALTER TABLE starling.messages ADD writer text DEFAULT current_setting('application_name')");

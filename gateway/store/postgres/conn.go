@@ -44,7 +44,7 @@ type conn struct {
 	scanning sync.Mutex
 }
 
-// A trip is a request to the server that runs in a goroutine of its own, with its own context. With
+// A trip is a request to the server that runs in the link's goroutine, with its own context. With
 // the operation's context, pgx would close the connection at a timeout, and the next login would
 // make a slow database even slower.
 type trip struct {
@@ -71,7 +71,7 @@ func (c *conn) roundTrip(ctx context.Context, fn func(ctx context.Context) error
 	}
 	own, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	t := &trip{begin: time.Now(), cancel: cancel, done: make(chan error, 1)}
-	go func() { t.done <- fn(own) }()
+	c.link.trips <- func() { t.done <- fn(own) }
 	select {
 	case err := <-t.done:
 		cancel()

@@ -53,6 +53,7 @@ func TestManyRows(t *testing.T) { //nolint:tparallel // the subtests share a ser
 		"large count":    testCountOfALargeTable,
 		"two writers":    testTwoWriters,
 		"keys":           testKeysOfTwoWriters,
+		"one message":    testSingleMessages,
 		"page and write": testPageAndWrite,
 		"progress":       testProgress,
 	})

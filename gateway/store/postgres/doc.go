@@ -52,7 +52,8 @@
 //
 // Messages:
 //
-//   - write.go stores batches. progress.go detects lost ones, and metrics.go counts the losses.
+//   - write.go stores batches, and writeone.go those of one message. progress.go detects lost
+//     ones, and metrics.go counts the losses.
 //   - keys.go gives copies one row, erase.go deletes messages, and open.go finds open ones.
 //   - load.go, page.go and related.go read messages, and row.go converts rows to messages.
 //   - expire.go deletes old messages. retention.go delays a shorter keep, and shortening.go warns

@@ -40,6 +40,7 @@ const byHash = noScans + ` SET enable_nestloop = off
 func frequent() []function {
 	list := []function{
 		{"write", writeSQL(""), byHash},
+		{"write_one", writeOneSQL, noScans},
 		{"write_changes", writeSQL(rareSteps()), byHash},
 		{"keyed_rows", keyedRowsSQL, byHash},
 		{"check", checkSQL(), noScans},

@@ -21,6 +21,9 @@ func (s *store) chat(t *testing.T, n int) {
 	ctx, m := t.Context(), nth("room", n)
 	m.Key = "key of " + m.MID
 	token := s.write(t, postgres.Batch{Messages: []message.Message{m}})
+	other := nth("other", n)
+	other.Key, other.At = other.MID+"'s key", time.Now().UnixMilli()
+	token = s.write(t, postgres.Batch{After: token, Messages: []message.Message{other}})
 	_, err := s.Check(ctx, token)
 	require.NoError(t, err)
 	_, err = s.SaveReads(ctx, []postgres.Read{{Member: "ann", Channel: "room", MID: m.MID, Position: m.Position}})
@@ -104,7 +107,7 @@ func TestADirectConnectionPlansNothingForAChat(t *testing.T) {
 	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "starling"}
 	s := &store{open(t, cfg), server, cfg}
 	s.sql("SELECT $.add_member('room', 'ann')")
-	const planned = `SELECT query FROM pg_stat_statements WHERE plans > 0 AND query ~ 'gateway_|^SELECT set_config'`
+	const planned = `SELECT query FROM pg_stat_statements WHERE plans > 0 AND query ~ 'gateway_|set_config'`
 	// The server plans the first five executions of a statement on each connection.
 	n := 0
 	eventually(t, func() bool {

@@ -84,6 +84,15 @@ type link struct {
 	checked time.Time
 	// described has the statements whose types pgx knows.
 	described map[string]bool
+	// trips takes each [trip]. They share a goroutine, because a new one would have to grow its stack.
+	trips chan func()
+}
+
+// run makes the trips until the link is discarded.
+func (l *link) run() {
+	for next := range l.trips {
+		next()
+	}
 }
 
 // A waiter is an operation that needs a connection. done is closed once link or err is set.
@@ -273,6 +282,8 @@ func (p *pool) add(ctx context.Context, c *pgx.Conn) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	l := &link{Conn: c, generation: -1, opened: time.Now(), described: make(map[string]bool)}
+	l.trips = make(chan func())
+	p.running.Go(l.run)
 	p.all++
 	if ctx.Err() == nil {
 		l.generation = p.generation
@@ -333,6 +344,7 @@ func (p *pool) closeIdle(isConcerned func(*link) bool) {
 // discard closes a connection in the background. It frees its slot then, or after [closingFor].
 func (p *pool) discard(l *link) {
 	l.expiry.Stop()
+	close(l.trips)
 	if l.generation == p.generation {
 		p.open--
 	}

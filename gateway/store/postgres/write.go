@@ -174,6 +174,10 @@ func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 	if err := c.noteLateCopies(ctx, versions); err != nil {
 		return err
 	}
+	isWritten, err := c.writeOne(ctx, b, token)
+	if isWritten || err != nil {
+		return err
+	}
 	originals, err := c.upsert(ctx, b, token, versions)
 	for i := 0; i < len(b.Messages) && len(originals) > 0 && b.OnCopy != nil; i++ {
 		if m := &b.Messages[i]; !m.IsChange && originals[m.MID] != "" {
@@ -235,7 +239,7 @@ func (c *conn) upsert(
 		return c.query(ctx, writeSQL(steps), args, []any{&originals}, func() { written = true })
 	}
 	err = try()
-	if answer, ok := errors.AsType[*pgconn.PgError](err); ok && answer.Code == "54001" { // max_stack_depth
+	if isTooDeep(err) {
 		for _, m := range versions {
 			m.Payload = shallowJSON(m.Payload)
 		}
@@ -245,6 +249,12 @@ func (c *conn) upsert(
 		return nil, failf(ErrLost, "the database has lost the batch before")
 	}
 	return originals, err
+}
+
+// isTooDeep reports whether the server has refused JSON because of its max_stack_depth.
+func isTooDeep(err error) bool {
+	answer, ok := errors.AsType[*pgconn.PgError](err)
+	return ok && answer.Code == "54001"
 }
 
 // fold merges all versions of each message into one, as a statement may only change a row once.
