@@ -152,7 +152,7 @@ func (b *builder) newOutbox() *outbox.Outbox {
 		IsDeleted: b.history.IsDeleted, HasLeft: b.history.HasLeft, PositionOf: b.history.PositionOf,
 		MessageBytes: messageBytes, Logger: b.clientLog, Registerer: b.registry,
 	})
-	b.rooms.Follow(table, o.NoteRemoval)
+	b.rooms.Follow(table, o.NoteChange)
 	return o
 }
 

@@ -39,9 +39,10 @@ func (u *usage) quiet() time.Duration {
 	return min(time.Since(u.last), idleAfter)
 }
 
-// NoteRemoval reports that the last poll has found a removed membership. That counts as a use of
-// SQL, unless a gateway has asked for the poll, as it does after a removal over HTTP.
-func (o *Outbox) NoteRemoval() {
+// NoteChange reports that the last poll has found an urgent change of a membership, such as a
+// removal. That counts as a use of SQL, unless a gateway has asked for the poll, as it does after a
+// change over HTTP.
+func (o *Outbox) NoteChange() {
 	if !o.wasAsked.Load() {
 		o.turn.usage.note(0)
 		sleep.Wake(o.asked)

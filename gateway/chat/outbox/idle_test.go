@@ -20,7 +20,7 @@ func (w *world) looksIn(d time.Duration) (looks int) {
 func TestPollsAreOnlyQuickWhileBackendsUseSQL(t *testing.T) {
 	for name, use := range map[string]func(*world){
 		"a message": func(w *world) { w.add("plain") },
-		"a removal": func(w *world) { w.gateways[0].NoteRemoval() },
+		"a removal": func(w *world) { w.gateways[0].NoteChange() },
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -55,7 +55,7 @@ func TestChangesByAnyGatewayNeedNoQuickPolls(t *testing.T) {
 			g.changed <- struct{}{}
 			w.after(0)
 			w.set(func() { require.Equal(t, 1, w.looks, "it is found at once") })
-			w.gateways[0].NoteRemoval()
+			w.gateways[0].NoteChange()
 			require.Equal(t, 60, w.looksIn(time.Minute))
 		}
 	})

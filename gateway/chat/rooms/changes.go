@@ -41,8 +41,8 @@ type follower struct {
 	inboxes *inboxes
 	lists   *changedLists
 	failed  func(operation string, err error) bool
-	// onRemoval is that of [Rooms.Follow].
-	onRemoval func()
+	// onUrgent is that of [Rooms.Follow].
+	onUrgent func()
 
 	applied, reloads  prometheus.Counter
 	committed, missed signal
@@ -118,10 +118,11 @@ func newFollower(opts *Options, in *inboxes, failed func(string, error) bool, au
 }
 
 // Follow makes this gateway pass on changes of memberships while it polls an outbox. The outbox's
-// rows then wait for the removals before them. onRemoval is called when a poll has found one.
-func (r *Rooms) Follow(outbox *postgres.Outbox, onRemoval func()) {
+// rows then wait for the removals before them. onUrgent is called when a poll has found a change
+// that may alter what a connection is allowed to do.
+func (r *Rooms) Follow(outbox *postgres.Outbox, onUrgent func()) {
 	f := r.changes
-	f.onRemoval = onRemoval
+	f.onUrgent = onUrgent
 	outbox.OnPoll, outbox.OnRest, outbox.OnRestart, outbox.OnRead = f.polled, f.rest, f.rewind, r.awaitRemovals
 }
 
@@ -219,8 +220,8 @@ func (f *follower) poll(ctx context.Context, mustLook bool) error {
 	if len(changes.List) == 0 {
 		return nil
 	}
-	if slices.ContainsFunc(changes.List, func(c postgres.Change) bool { return !c.Added }) {
-		f.onRemoval()
+	if slices.ContainsFunc(changes.List, f.isUrgent) {
+		f.onUrgent()
 	}
 	b := batch{After: changes.After, Version: f.opts.Random(), Changes: changes.List}
 	s := spread{changes, make(chan struct{})}
@@ -243,6 +244,12 @@ func (f *follower) poll(ctx context.Context, mustLook bool) error {
 		f.feed.Rewind()
 	}
 	return err
+}
+
+// isUrgent reports whether connections may be waiting for a change. A new member's joins need no
+// poll, because they read the table.
+func (f *follower) isUrgent(c postgres.Change) bool {
+	return !c.Added || f.opts.Grants != nil && f.opts.Hub.IsPresent(c.Channel, c.Member)
 }
 
 func (f *follower) read(ctx context.Context, mustLook bool) (postgres.Changes, error) {
