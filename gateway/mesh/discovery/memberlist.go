@@ -33,7 +33,8 @@ func (d *Discovery) memberlistConfig() *memberlist.Config {
 	c.EnableCompression = false
 	c.ProbeInterval, c.ProbeTimeout = 500*time.Millisecond, 200*time.Millisecond
 	c.SuspicionMult, c.SuspicionMaxTimeoutMult = 3, 1
-	c.GossipInterval = 100 * time.Millisecond
+	// Each round wakes the process, even without news. So rounds are few, and reach many nodes.
+	c.GossipInterval, c.GossipNodes = c.ProbeInterval/2, 8
 	c.PushPullInterval = d.cfg.PushPull
 	c.TCPTimeout = 2 * time.Second
 	c.Delegate, c.Events = &delegate{d}, &delegate{d}
