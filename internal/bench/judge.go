@@ -43,6 +43,7 @@ func (r *run) traffic(rate float64) {
 		Latency: quantiles(res.Latency), Lateness: quantiles(res.Lateness),
 		Replies: quantiles(res.Replies), Asked: r.Server.Backend.asked(),
 	}
+	t.BytesPerMessage = float64(res.Bytes) / float64(max(1, res.SentInWindow))
 	rep.Traffic = t
 	if rep.Server != nil {
 		rep.Server.divide(res.InWindow)

@@ -29,7 +29,8 @@ type Report struct {
 	// that did not receive all of them count as NotOpened.
 	Missed int     `json:"missed,omitempty"`
 	Memory *Memory `json:"memory,omitempty"`
-	// RestingCores is the server's CPU while the connections are open but nothing is published.
+	// RestingCores is the server's CPU while the connections are open but nothing is published. It
+	// includes the database's, if that is known.
 	RestingCores float64 `json:"restingCores,omitempty"`
 	// Traffic is nil if nothing was published.
 	Traffic *Traffic `json:"traffic,omitempty"`
@@ -80,6 +81,8 @@ type Traffic struct {
 	// Deliveries is the number of messages received during the measurement.
 	Deliveries          uint64  `json:"deliveries"`
 	DeliveriesPerSecond float64 `json:"deliveriesPerSecond"`
+	// BytesPerMessage is what all clients receive because of one message. Only [App] sets it.
+	BytesPerMessage float64 `json:"bytesPerMessage,omitempty"`
 	// Expected and Missing count deliveries of the whole run, including the warm-up.
 	Expected uint64     `json:"expected"`
 	Missing  int64      `json:"missing"`

@@ -117,12 +117,17 @@ func (r *run) rest(ctx context.Context) error {
 	if !known {
 		return nil
 	}
+	databaseBefore, err := r.databaseCPU()
+	if err != nil {
+		return err
+	}
 	if err := pause(ctx, r.Duration); err != nil {
 		return err
 	}
 	after, _ := r.usage()
-	r.report.RestingCores = newCost(after.Since(before), r.Duration).Cores
-	return nil
+	databaseAfter, err := r.databaseCPU()
+	r.report.RestingCores = seconds(after.Since(before).CPU+databaseAfter-databaseBefore) / seconds(r.Duration)
+	return err
 }
 
 // storm closes all connections and waits until they have reconnected.

@@ -112,17 +112,6 @@ func BenchmarkThroughput(b *testing.B) {
 	require.NoError(b, group.Wait())
 }
 
-// Measures what an idle outbox costs the database.
-func BenchmarkIdle(b *testing.B) {
-	db := begin(b, func() {})
-	const window = 20 * time.Second
-	for b.Loop() {
-		before := cpu(b, db)
-		time.Sleep(window)
-		b.ReportMetric(100*(cpu(b, db)-before)/window.Seconds(), "%core")
-	}
-}
-
 // cpu returns the processor time of the server's processes, in seconds.
 func cpu(b *testing.B, db *postgrestest.Server) (seconds float64) {
 	b.Helper()

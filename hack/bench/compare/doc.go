@@ -15,7 +15,8 @@
 // The workload "app" is a whole chat, for Starling and Tinode. Tinode's programs tinode and
 // tinode-db must be built with the tag postgres, and be in one folder. Each measurement gets a new
 // PostgreSQL, whose CPU counts too. It has default settings, except for max_connections. The system
-// "filled" is Starling with ten million stored messages and a million memberships.
+// "filled" is Starling with ten million stored messages and a million memberships. In "libraries",
+// clients update the inbox entries of joined rooms from events, as Starling's own libraries do.
 //
 // The system "bare" shows the minimum cost: a server with the same WebSocket library that writes
 // each publish to each subscriber and does nothing else.

@@ -26,6 +26,7 @@ type options struct {
 	rounds, nodes, size, roomSize                                     int
 	rate, share                                                       float64
 	duration                                                          time.Duration
+	rest                                                              bool
 }
 
 func main() {
@@ -38,7 +39,7 @@ func main() {
 	var o options
 	flag.StringVar(&o.work, "work", "fanout", "workload: fanout, rooms, chat, app, idle or recovery")
 	flag.StringVar(&o.systems, "systems", "starling,centrifugo,socketio",
-		"comma-separated systems to measure, in this order; also centrifugo+redis, tinode, baseline, filled and bare")
+		"comma-separated systems to measure, in order; also centrifugo+redis, tinode, baseline, libraries, filled and bare")
 	flag.StringVar(&o.starling, "starling", "bin/starling", "path of starling")
 	flag.StringVar(&o.baseline, "baseline", "", "path of another build of starling, for the system baseline")
 	flag.StringVar(&o.centrifugo, "centrifugo", "centrifugo", "path of centrifugo")
@@ -55,6 +56,7 @@ func main() {
 	flag.Float64Var(&o.share, "share", 0,
 		"publish at this share of the system's maximum rate, measured first; 0: use --rate")
 	flag.DurationVar(&o.duration, "duration", 10*time.Second, "duration of each measurement")
+	flag.BoolVar(&o.rest, "rest", false, "also measure the CPU without traffic, for --work app")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -74,6 +76,7 @@ func dialects() map[string]dialect.Dialect {
 		"starling": dialect.Starling{}, "centrifugo": centrifugo{}, redisName: centrifugo{}, "socketio": socketio{},
 		bareName: dialect.Starling{}, baselineName: dialect.Starling{}, repliesName: dialect.Starling{Replies: true},
 		appName: dialect.NewStarlingApp(), filledName: dialect.NewStarlingApp(), tinodeName: tinode{},
+		librariesName: dialect.StarlingApp{Starling: dialect.Starling{Replies: true}, LikeLibraries: true},
 	}
 }
 
@@ -115,6 +118,7 @@ func compare(ctx context.Context, o *options) error {
 
 // check returns an error if a system cannot be measured.
 func (o *options) check(name string) error {
+	needsApp := name == tinodeName || name == filledName || name == librariesName
 	switch {
 	case dialects()[name] == nil || name == repliesName || name == appName:
 		return fmt.Errorf("--systems: unknown system %q", name)
@@ -122,9 +126,9 @@ func (o *options) check(name string) error {
 		return errors.New("--baseline: must be the path of another build of starling")
 	case o.work == "chat" && (name == "socketio" || name == bareName):
 		return fmt.Errorf("--systems: %s has no history, which --work chat needs", name)
-	case o.work == "app" && name != "starling" && name != baselineName && name != filledName && name != tinodeName:
-		return fmt.Errorf("--systems: must be starling, baseline, filled or tinode for --work app, not %s", name)
-	case (name == tinodeName || name == filledName) && o.work != "app":
+	case o.work == "app" && name != "starling" && name != baselineName && !needsApp:
+		return fmt.Errorf("--systems: must be starling, baseline, libraries, filled or tinode for --work app, not %s", name)
+	case needsApp && o.work != "app":
 		return fmt.Errorf("--systems: %s requires --work app", name)
 	case name == tinodeName:
 		return o.findTinode()
@@ -185,7 +189,9 @@ func (o *options) scenario() (bench.Scenario, error) {
 		return bench.Chat(n, rate, payload), nil
 	case "app":
 		n, rate := pick(600, 100)
-		return bench.App(n, o.roomSize, rate, payload)
+		s, err := bench.App(n, o.roomSize, rate, payload)
+		s.Rest = o.rest
+		return s, err
 	case "idle":
 		n, _ := pick(20_000, 0)
 		return bench.Idle(n, n/10, 10*time.Second, false), nil

@@ -53,8 +53,11 @@ func (o *options) startApp(
 		server, stopGateways, err = o.startStarling(ctx, name, s, gateways.AppHistory,
 			"--secrets="+dir, "--set=storage.postgres.urlSecretRef={name: db, key: uri}")
 		server.Dialect, server.Prepare = appName, db.addMembers
-		if name == filledName {
+		switch name {
+		case filledName:
 			server.Prepare = db.fill
+		case librariesName:
+			server.Dialect = librariesName
 		}
 	}
 	if err != nil {

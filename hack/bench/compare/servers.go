@@ -69,6 +69,8 @@ const (
 	baselineName = "baseline"
 	// filledName is Starling with large tables: see [database.fill].
 	filledName = "filled"
+	// librariesName is Starling with clients that save requests for their inbox.
+	librariesName = "libraries"
 	// repliesName is Starling's dialect with replies to publishes.
 	repliesName = "starling-replies"
 	// appName is Starling's dialect for a whole chat.

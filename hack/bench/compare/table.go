@@ -35,6 +35,12 @@ func columns() []column {
 			}
 			return 100 * r.Server.DatabaseCPU / (r.Server.CPU + r.Server.DatabaseCPU), true
 		}},
+		{"bytes/message", func(r *bench.Report) (float64, bool) {
+			if r.Traffic == nil {
+				return 0, false
+			}
+			return r.Traffic.BytesPerMessage, r.Traffic.BytesPerMessage > 0
+		}},
 		{"writes/delivery", func(r *bench.Report) (float64, bool) {
 			if r.Server == nil || r.Traffic == nil {
 				return 0, false

@@ -5,12 +5,16 @@ import (
 	"fmt"
 )
 
-// StarlingApp implements [App] for starling.v1. It requests every inbox entry that the gateway
-// names, although the client libraries save these requests for channels that they have joined.
-type StarlingApp struct{ Starling }
+// StarlingApp implements [App] for starling.v1.
+type StarlingApp struct {
+	Starling
+	// LikeLibraries saves the requests for inbox entries whose changes came as events of a joined
+	// channel, as the client libraries do. Otherwise, every entry that the gateway names is requested.
+	LikeLibraries bool
+}
 
 // NewStarlingApp returns the dialect, with replies to publishes.
-func NewStarlingApp() App { return StarlingApp{Starling{Replies: true}} }
+func NewStarlingApp() App { return StarlingApp{Starling: Starling{Replies: true}} }
 
 // followUpID is the ID of the requests that events cause. It is neither a join's nor a publish's.
 const followUpID = mostIDs
@@ -27,6 +31,7 @@ func (s StarlingApp) Read(msg []byte) Message {
 		Type, Channel, MID string
 		Payload            struct {
 			Channels json.RawMessage
+			Since    map[string]int64
 			Partial  bool
 		}
 	}
@@ -37,6 +42,11 @@ func (s StarlingApp) Read(msg []byte) Message {
 	case event.Type == "starling:inbox" && event.Payload.Channels == nil:
 		return followUp(Answer, "inbox", "")
 	case event.Type == "starling:inbox":
+		var channels []string
+		_ = json.Unmarshal(event.Payload.Channels, &channels) // the gateway refuses an invalid list
+		if s.LikeLibraries && len(channels) == len(event.Payload.Since) {
+			return Message{}
+		}
 		return followUp(Answer, "inbox", `"channels":`+string(event.Payload.Channels))
 	case event.Type == "reply" && event.ID == followUpID:
 		return Message{Partial: event.Payload.Partial}

@@ -24,6 +24,9 @@ func (c *conn) message(msg []byte, now int64) {
 	if c.e.app == nil && c.takeMarks(msg, now) {
 		return
 	}
+	if c.e.app != nil && c.e.window.holds(now) {
+		c.e.result.Bytes += uint64(len(msg))
+	}
 	m := c.e.dialect.Read(msg)
 	if m.Partial && (c.e.app != nil || c.e.window.holds(m.At)) {
 		c.e.result.Partial++

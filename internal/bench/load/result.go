@@ -32,6 +32,8 @@ type Result struct {
 	// messages sent.
 	InWindow     uint64 `json:"inWindow"`
 	SentInWindow uint64 `json:"sentInWindow"`
+	// Bytes is the size of all messages that a [dialect.App] has received during the measurement.
+	Bytes uint64 `json:"bytes"`
 	// Reordered messages arrived after a later one of the same stream, Duplicates arrived again,
 	// and Untracked ones were not expected on that connection.
 	Reordered  uint64 `json:"reordered"`
@@ -80,6 +82,7 @@ func (r *Result) Merge(o *Result) {
 	}
 	r.InWindow += o.InWindow
 	r.SentInWindow += o.SentInWindow
+	r.Bytes += o.Bytes
 	r.Reordered += o.Reordered
 	r.Duplicates += o.Duplicates
 	r.Untracked += o.Untracked
