@@ -99,6 +99,8 @@ type DB struct {
 	losses    losses
 	lookups   lookups
 	functions functions
+	// lastCheck is nil unless the last [DB.Check] has succeeded.
+	lastCheck atomic.Pointer[checkResult]
 	// pending is the channel of [Outbox.Pending].
 	pending chan struct{}
 	// expired counts the messages that were deleted because of their age.

@@ -32,8 +32,6 @@ const (
 	// lockOutbox takes the lock that gateways of the first release hold for five seconds at a time.
 	lockOutbox = `SELECT pg_try_advisory_xact_lock(hashtextextended($1, 7236832785617907810)),
 		pg_current_snapshot()::text, ` + serverID
-	// serverID changes when another server or database answers, or the same one after a restart.
-	serverID = `to_hex(hashtextextended(concat(pg_postmaster_start_time(), current_database()), 0))`
 	// limitOutbox sets the largest payload that starling.publish accepts. It also fails if the
 	// database has become read-only, so that the gateway looks for another server.
 	limitOutbox = `UPDATE starling.format SET message_bytes = $1 WHERE message_bytes <> $1`
@@ -134,6 +132,8 @@ type Outbox struct {
 	// nextSweep is when to look at all rows again. Those from a dump or a replication can be older
 	// than any snapshot.
 	nextSweep time.Time
+	// emptyAt is the snapshot of the last such look that has found nothing.
+	emptyAt string
 	// backlog has the rows that looks have read, but not returned.
 	backlog *backlog
 }
@@ -165,6 +165,13 @@ func (o *Outbox) Look(ctx context.Context) (ids []OutboxRef, mine bool, err erro
 	if o.backlog.isExhausted() {
 		o.seen = ""
 	}
+	if o.seen != "" && o.seen == o.emptyAt && o.outbox.isUnchanged(ctx, o.seen+o.server) {
+		if o.OnPoll != nil {
+			o.OnPoll(o.seen)
+		}
+		return nil, true, nil
+	}
+	o.emptyAt = ""
 	known := []string{}
 	if o.seen == "" { // reading all rows is only worth it with the lock
 		o.backlog = newBacklog(backlogSize)
@@ -187,7 +194,8 @@ func (o *Outbox) Look(ctx context.Context) (ids []OutboxRef, mine bool, err erro
 	list := []statement{{newOutboxRows, []any{maxLook, o.seen}, into, each}}
 	server := o.server
 	begin := time.Now()
-	if o.seen == "" || begin.After(o.nextSweep) && len(o.backlog.ids) == 0 {
+	isSweep := o.seen == "" || begin.After(o.nextSweep) && len(o.backlog.ids) == 0
+	if isSweep {
 		list = []statement{
 			{sql: limitOutbox, args: []any{o.messageBytes}}, {allOutboxRows, []any{maxLook, known, o.cfg.Schema}, into, each},
 		}
@@ -203,6 +211,9 @@ func (o *Outbox) Look(ctx context.Context) (ids []OutboxRef, mine bool, err erro
 		return o.Look(ctx)
 	}
 	o.seen = snapshot
+	if isSweep && found == 0 {
+		o.emptyAt = snapshot
+	}
 	o.backlog.isFull = o.backlog.isFull || found == maxLook
 	return o.backlog.next(known), true, nil
 }

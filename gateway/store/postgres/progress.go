@@ -75,11 +75,18 @@ type Checked struct {
 	Others []Progress
 }
 
+// A checkResult is what [DB.Check] has found for a token, at a [stateID].
+type checkResult struct {
+	Checked
+	token Token
+	state string
+}
+
 // checkSQL only reads the latest batches. During a backup, PostgreSQL cannot vacuum deleted rows,
 // so reading all of them would be slow.
 func checkSQL() string {
 	return `SELECT extract(epoch FROM pg_postmaster_start_time())::text, pg_is_in_recovery(), ` + hasBatch("$1") + `,
-			other.token, other.logs, other.clean IS true
+			other.token, other.logs, other.clean IS true, ` + stateID + `
 		FROM (SELECT) one LEFT JOIN (
 			SELECT * FROM starling.progress WHERE n = ANY (ARRAY(
 				SELECT max(n) FROM starling.progress WHERE right(token::text, 8) <> $2
@@ -89,9 +96,15 @@ func checkSQL() string {
 }
 
 // Check returns [ErrLost] if the database no longer has a batch, unless the token is zero. It is
-// one cheap read.
+// a cheap read. The caller must not change the result.
 func (db *DB) Check(ctx context.Context, t Token) (checked Checked, err error) {
 	db.expectBatch(t)
+	last := db.lastCheck.Swap(nil)
+	if last != nil && last.token == t && db.writers.isUnchanged(ctx, last.state) {
+		db.lastCheck.Store(last)
+		return last.Checked, nil
+	}
+	state := ""
 	err = db.writers.use(ctx, "checking the archive", func(c *conn) error {
 		var (
 			replica, found bool
@@ -99,7 +112,7 @@ func (db *DB) Check(ctx context.Context, t Token) (checked Checked, err error) {
 			other          Progress
 		)
 		checked.Others = nil
-		into := []any{&checked.Server, &replica, &found, &token, &other.Logs, &other.Clean}
+		into := []any{&checked.Server, &replica, &found, &token, &other.Logs, &other.Clean, &state}
 		err := c.query(ctx, checkSQL(), []any{t.param(), hex.EncodeToString(db.id[:])}, into, func() {
 			if token.Valid {
 				other.Token = token.Bytes
@@ -115,6 +128,7 @@ func (db *DB) Check(ctx context.Context, t Token) (checked Checked, err error) {
 		case !found:
 			return errLost()
 		}
+		db.lastCheck.Store(&checkResult{checked, t, state})
 		return nil
 	})
 	return checked, err
