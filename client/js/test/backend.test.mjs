@@ -100,15 +100,19 @@ test("it makes every request of the OpenAPI document, with every field", async (
   assert.equal((await api.append(channel, answer.mid, { at: 0, items: ["a"], end: "failed", final: [] })).state, "failed");
   assert.equal(await answer.end(), "failed");
 
+  assert.ok((await api.deleteChannelMessages(channel)).deleted > 0);
+  assert.deepEqual(await mids(), []);
+
   const page = { limit: 1, cursor: "" };
   assert.equal((await api.channels({ prefix: "chat:a/", ...page })).channels[0].name, channel);
   assert.equal((await api.channel(channel)).memberCount, 1);
   assert.deepEqual((await api.members(channel, page)).data, { [ann]: { name: "Änn 🙂" } });
   assert.deepEqual((await api.member(ann)).connections[0].channels, [channel]);
   assert.equal((await api.send(ann, { type: "notice", payload: 1, from: "ben", channel })).connections, 1);
-  // These gateways have no database. The test of the chat's database has one.
+  // These gateways have no database. Those of roles.test.mjs have one.
   for (const call of [
     () => api.addMembership(channel, ann), () => api.removeMembership(channel, ann), () => api.memberships(channel, page),
+    () => api.setMembership(channel, ann, { role: "guest", data: null, muted: true, caughtUp: true }), () => api.inbox(ann, page),
   ]) {
     await assert.rejects(call, { code: "bad_request", message: /postgres/ });
   }

@@ -42,7 +42,15 @@ def test_it_makes_every_request_of_the_openapi_document_with_every_field(cluster
     assert answer.end() == "failed"
 
     assert api.add_membership(channel, ann) == {"added": True}
-    assert api.memberships(channel, limit=1, cursor="")["memberships"] == [{"member": ann}]
+    assert api.memberships(channel, limit=1, cursor="")["memberships"] == [{"member": ann, "role": "member"}]
+    assert api.set_membership(channel, ann, data={"title": "Ü"}, muted=True, caught_up=False) == {"added": False}
+    api.set_membership(channel, ann, role="guest")
+    inbox = api.inbox(ann, limit=1, cursor="")
+    assert (inbox["unread"], inbox["entries"][0]["data"], inbox["entries"][0]["muted"]) == (0, {"title": "Ü"}, True)
+    api.set_membership(channel, ann, data=None, muted=False)
+    assert api.memberships(channel)["memberships"] == [{"member": ann, "role": "guest"}]
+    assert api.delete_channel_messages(channel)["deleted"] > 0
+    assert mids() == []
     assert api.remove_membership(channel, ann) == {"removed": True}
 
     with client(cluster.urls[1], sign_token(TOKEN_SECRET + "\n", ann, info={"name": "Änn"}, channels=[channel])) as ask:
