@@ -27,7 +27,7 @@ func hasOwnSession(c *pgconn.PgConn, pid, version string) bool {
 // size of a table, such as the call of a [function].
 func (c *conn) hasStablePlan(sql string) bool {
 	switch sql {
-	case c.settings, countTablesSQL, lockOutbox, limitOutbox, snapshotSQL, unchangedSQL:
+	case c.settings, countTablesSQL, formatSQL, lockOutbox, limitOutbox, snapshotSQL, unchangedSQL:
 		return true
 	default:
 		return strings.HasPrefix(sql, callPrefix)

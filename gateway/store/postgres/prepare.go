@@ -37,17 +37,19 @@ func (c *conn) format(ctx context.Context) (format, error) {
 const countTablesSQL = `SELECT CASE WHEN NOT bool_or(relname = 'format') THEN 0 ELSE count(*) END
 	FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1 AND relname IN ('format', 'owner')`
 
+const formatSQL = `SELECT version, needs, cluster, coalesce((SELECT namespace FROM starling.owner), '')
+	FROM starling.format`
+
 func (c *conn) readFormat(ctx context.Context) (f format, err error) {
 	err = c.query(ctx, countTablesSQL, []any{c.db.cfg.Schema}, []any{&f.tables}, nil)
 	if err != nil || f.tables == 0 {
 		return f, err
 	}
-	namespace := `''`
-	if f.tables > 1 {
-		namespace = `coalesce((SELECT namespace FROM starling.owner), '')`
+	sql := formatSQL
+	if f.tables == 1 {
+		sql = `SELECT version, needs, cluster, '' FROM starling.format`
 	}
-	err = c.query(ctx, `SELECT version, needs, cluster, `+namespace+` FROM starling.format`, nil,
-		[]any{&f.version, &f.needs, &f.cluster, &f.namespace}, nil)
+	err = c.query(ctx, sql, nil, []any{&f.version, &f.needs, &f.cluster, &f.namespace}, nil)
 	return f, err
 }
 
