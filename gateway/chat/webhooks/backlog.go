@@ -27,8 +27,8 @@ type channel struct {
 	failures int
 	// lastFailed is the position of its last event in its latest failed request.
 	lastFailed uint64
-	// refusedSince is when it was first in a request that got a 4xx. refusals counts those for its next
-	// event alone, and refusedCanaries those for the events behind it.
+	// refusedSince is when it was first in a request that got a 4xx. refusals counts those for its
+	// next event alone, and refusedCanaries those for the events behind it.
 	refusedSince              time.Time
 	refusals, refusedCanaries int
 }

@@ -143,7 +143,7 @@ func TestAnOutageCostsFewRequests(t *testing.T) {
 		requests int64
 	}{
 		"errors":   {http.StatusInternalServerError, 200 * time.Millisecond, 260},
-		"timeouts": {0, requestTimeout, 160},
+		"timeouts": {0, requestTimeout, 260}, // each part that times out adds up to 20
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -14,13 +14,13 @@ type report struct {
 	Messages   []pushed   `json:"messages,omitempty"`
 	Sent       uint64     `json:"sent"`
 	Mismatches []mismatch `json:"doubts,omitempty"`
-	// OnlyAsks is set if the follower has known no other leader, and so no other events. Its mismatches
-	// need no correction: it has guessed wrong what was reported before it started.
+	// OnlyAsks is set if the follower has known no other leader, and so no other events. Its
+	// mismatches need no correction: it has guessed wrong what was reported before it started.
 	OnlyAsks bool `json:"onlyAsks,omitempty"`
 }
 
-// A mismatch is a subject's state that a follower has seen for a while, although the last event said
-// the opposite. This happens after a partition in which each side had its own leader.
+// A mismatch is a subject's state that a follower has seen for a while, although the last event
+// said the opposite. This happens after a partition in which each side had its own leader.
 type mismatch struct {
 	Channel string `json:"channel"`
 	Member  string `json:"member,omitempty"`
@@ -95,7 +95,7 @@ func (j *journal) dismiss(agreed []mismatch) {
 	}
 }
 
-// take adds a follower's messages, and an event for each mismatch that matches what this gateway sees.
+// take adds a follower's messages, and an event for each mismatch that this gateway sees too.
 // after is the position after the messages. leading is false if this gateway does not lead.
 func (j *journal) take(r report, look look) (after uint64, leading bool) {
 	for _, d := range r.Mismatches {

@@ -43,7 +43,7 @@ type request struct {
 	// events lacks the entries whose messages were deleted.
 	events []Event
 	begin  time.Time
-	// isLastAttempt is set if a refusal drops its event. canary has at most one event: see refusals.go.
+	// isLastAttempt is set if a refusal drops its event. For canary, see refusals.go.
 	isLastAttempt bool
 	canary        []Event
 }

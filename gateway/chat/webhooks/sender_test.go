@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -130,7 +131,10 @@ func TestBadEventsDoNotBlockTheOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got []string
 		requests, refusals := 0, make(map[string]int)
+		var mu sync.Mutex // lanes send at the same time
 		w := run(t, func(body []byte, _ http.Header) (int, error) {
+			mu.Lock()
+			defer mu.Unlock()
 			requests++
 			if strings.Contains(string(body), `"id":"bad`) {
 				if events := eventsIn(t, body); len(events) == 1 {
@@ -174,7 +178,10 @@ func TestWhichStatusesRefuseAnEvent(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var got []string
 				failures := 0
+				var mu sync.Mutex // lanes send at the same time
 				w := run(t, func(body []byte, _ http.Header) (int, error) {
+					mu.Lock()
+					defer mu.Unlock()
 					if e := eventsIn(t, body)[0]; e.ID != "late" || failures >= 6 {
 						got = append(got, e.ID)
 						return http.StatusOK, nil
@@ -261,7 +268,10 @@ func TestBatches(t *testing.T) {
 func TestEndpointRecoversAfterARefusal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var got []string
+		var mu sync.Mutex // lanes send at the same time
 		w := run(t, func(body []byte, _ http.Header) (int, error) {
+			mu.Lock()
+			defer mu.Unlock()
 			e := eventsIn(t, body)[0]
 			if e.ID == "first" && len(got) == 0 {
 				return http.StatusNotFound, nil
