@@ -28,6 +28,8 @@ interface Wanted {
   after: string | undefined;
   /** How many of the latest messages to get if there is no such offset, until joined. */
   limit: number | undefined;
+  /** The actions that the client has last heard of. */
+  allow?: string[];
 }
 
 /** A transport for the option `fallback`. */
@@ -270,11 +272,13 @@ class Receiver {
       const fromAny = isEvent(frame) || type === "gap" || payload.mid;
       const outdated = () =>
         this.#retired.has(stream) || (stream === this.#current && this.#next?.snapshots.has(payload.channel));
-      if (fromAny || !outdated()) this.#message(text);
+      if (!fromAny && outdated()) return;
+      if (wanted && type === "starling:allowed") wanted.allow = payload.allow;
+      this.#message(text);
     }
   }
 
-  #joined(stream: Stream, payload: { channel: string; partial?: boolean; recovered?: boolean; allow?: unknown }): void {
+  #joined(stream: Stream, payload: { channel: string; partial?: boolean; recovered?: boolean; allow?: string[] }): void {
     stream.joining.delete(payload.channel);
     const wanted = this.#wanted.get(payload.channel);
     if (wanted?.id !== undefined && stream.wanted.get(payload.channel)?.id === wanted.id) {
@@ -284,9 +288,10 @@ class Receiver {
       const { channel, allow, partial, recovered } = payload;
       // Permissions may have changed between the streams. A pending join learns them from its reply.
       const allowed = { type: "starling:allowed", payload: { channel, allow } };
-      if (wanted?.id === undefined) this.#message(JSON.stringify(allowed));
+      if (wanted?.id === undefined && `${allow}` !== `${wanted?.allow}`) this.#message(JSON.stringify(allowed));
       if (partial && !recovered) this.#message(JSON.stringify({ type: "gap", payload: { channel, gateway: "*" } }));
     }
+    if (wanted) wanted.allow = payload.allow;
     if (stream.joining.size === 0) this.#replace(stream);
   }
 

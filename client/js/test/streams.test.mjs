@@ -196,15 +196,14 @@ for (const [status, attempts] of [[403, 1], [500, 1], [429, 5], [503, 5]]) {
 
 test("a stream does not answer a join that was repeated after its request", async (t) => {
   const { streams, send, change, tick, got } = await joined(t);
-  const replies = async () => (await got()).filter((frame) => frame !== "starling:allowed");
   for (const [id, answer] of [[2, (stream) => stream.refuse(403)], [4, (stream) => stream.accept()]]) {
     const outdated = await change("join", id, { channel: "other" });
     send("join", id + 1, { channel: "other", presence: "none" });
     answer(outdated);
-    assert.deepEqual(await replies(), []);
+    assert.deepEqual(await got(), []);
     await tick(5);
     streams.at(-1).accept();
-    assert.deepEqual(await replies(), [`reply ${id + 1}`]);
+    assert.deepEqual(await got(), [`reply ${id + 1}`]);
   }
 });
 
@@ -249,7 +248,7 @@ test("events come from all streams, and presence from the newest one with a snap
   assert.deepEqual(await got(), ["presence:snapshot"]);
   assert.deepEqual(await passed(current), events);
   next.send("starling:joined", { channel: "room" });
-  assert.deepEqual(await passed(next), ["starling:allowed", "presence:join", ...events]);
+  assert.deepEqual(await passed(next), ["presence:join", ...events]);
   assert.deepEqual(await passed(current), events);
 });
 
@@ -295,4 +294,15 @@ test("close() aborts all streams, and nothing follows", async (t) => {
   send("join", 5, { channel: "c" });
   await tick(5_000);
   assert.deepEqual(streams.map(({ signal }) => signal.aborted), [true, true, true, true]);
+});
+
+test("a new stream reports permissions that differ from those of the previous one", async (t) => {
+  const { change, got } = await joined(t);
+  for (const [allow, frames] of [[["join"], ["starling:allowed"]], [["join"], []], [undefined, ["starling:allowed"]]]) {
+    const next = await change("leave", 2, { channel: "other" });
+    next.accept([]);
+    await got();
+    next.send("starling:joined", { channel: "room", allow });
+    assert.deepEqual(await got(), frames);
+  }
 });
