@@ -278,7 +278,9 @@ class Receiver {
     }
   }
 
-  #joined(stream: Stream, payload: { channel: string; partial?: boolean; recovered?: boolean; allow?: string[] }): void {
+  #joined(
+    stream: Stream, payload: { channel: string; partial?: boolean; recovered?: boolean; allow?: string[] },
+  ): void {
     stream.joining.delete(payload.channel);
     const wanted = this.#wanted.get(payload.channel);
     if (wanted?.id !== undefined && stream.wanted.get(payload.channel)?.id === wanted.id) {
