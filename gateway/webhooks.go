@@ -81,7 +81,7 @@ func (b *builder) reportChange(e *hub.Event) {
 // reportEnd does the same for the end of an open message: see [history.Config].
 func (b *builder) reportEnd(e *hub.Event) {
 	if b.webhooks != nil {
-		b.webhooks.End(changeOf(e), e.UnixMilli, false)
+		b.webhooks.End(changeOf(e), e.UnixMilli)
 	}
 }
 

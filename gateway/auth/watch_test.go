@@ -55,16 +55,16 @@ func TestWatchNoticesThatMostClientsAreRefused(t *testing.T) {
 	require.Equal(t, &Refusals{Count: minRefused + 1, Error: "token has expired"}, w.Refusals())
 }
 
-// The operator holds a rollout while there is a doubt, and until the gateway accepts tokens.
-func TestOnlyAcceptedTokensEndTheDoubtInTheKeys(t *testing.T) {
+// The operator holds a rollout while the keys seem wrong, and until the gateway accepts tokens.
+func TestOnlyAcceptedTokensEndTheWarningAboutTheKeys(t *testing.T) {
 	wrongKey := invalidToken("%s", describe(jwt.ErrTokenSignatureInvalid))
 	type burst struct {
 		n   int
 		err error
 	}
 	for name, test := range map[string]struct {
-		bursts           []burst
-		doubts, accepted bool
+		bursts          []burst
+		warns, accepted bool
 	}{
 		"no clients":               {nil, false, false},
 		"the right key":            {[]burst{{3, nil}}, false, true},
@@ -86,13 +86,13 @@ func TestOnlyAcceptedTokensEndTheDoubtInTheKeys(t *testing.T) {
 				}
 			}
 			now = now.Add(24 * time.Hour)
-			require.Equal(t, test.doubts, w.Misconfiguration() != nil)
+			require.Equal(t, test.warns, w.Misconfiguration() != nil)
 			require.Equal(t, test.accepted, w.Accepts())
 		})
 	}
 }
 
-func TestRenewalsOfTheClientsThatGotInDoNotEndTheDoubt(t *testing.T) {
+func TestRenewalsOfTheClientsThatGotInDoNotEndTheWarning(t *testing.T) {
 	now, verifier := time.Unix(1e9, 0), &scripted{err: invalidToken("%s", describe(jwt.ErrTokenSignatureInvalid))}
 	w := NewWatch(verifier, func() time.Time { return now })
 	for i := range minRefused {

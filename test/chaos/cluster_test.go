@@ -54,8 +54,9 @@ type cluster struct {
 	gaps         map[[2]string]bool // the rows of starling.gaps so far
 	// failedOver is when the last failover ended, or never during one.
 	failedOver atomic.Int64
-	// hadStranger is set if a gateway may have stored messages without the others since the last calm.
-	hadStranger atomic.Bool
+	// hadExternalWriter is set if a gateway may have stored messages without the others since the last
+	// calm.
+	hadExternalWriter atomic.Bool
 }
 
 func startCluster(t *testing.T, r *report, program string, size int) *cluster {
@@ -277,7 +278,7 @@ func (c *cluster) calm() {
 		return ok && len(rows) == 0
 	})
 	c.awaitProbes(begin)
-	if c.hadStranger.Swap(false) && !c.report.isSeveral.Load() {
+	if c.hadExternalWriter.Swap(false) && !c.report.isSeveral.Load() {
 		c.awaitLastGap()
 	}
 	c.note(func() { c.calms = append(c.calms, span{begin, c.now()}) })

@@ -55,7 +55,7 @@ func (e *episode) deploy(g *gateway) {
 		e.stop(syscall.SIGTERM, old)
 		finish()
 	}
-	e.hadStranger.Store(true)
+	e.hadExternalWriter.Store(true)
 }
 
 // intrude runs an instance beside the mesh.
@@ -63,7 +63,7 @@ func (e *episode) intrude(g *gateway) {
 	e.run(e.outsider)
 	e.share(g)
 	e.stop(syscall.SIGTERM, e.outsider)
-	e.hadStranger.Store(true)
+	e.hadExternalWriter.Store(true)
 }
 
 // share lets two more members use both g and the outsider, in a room of their own.

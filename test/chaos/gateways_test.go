@@ -140,7 +140,7 @@ func (c *cluster) revive() {
 		}
 		c.t.Logf("%s %s was given up", seconds(c.now()), g.Name)
 		c.trouble(trouble{span{since, c.now()}, g.Name + " is given up", split | givenUp, ""})
-		c.hadStranger.Store(true)
+		c.hadExternalWriter.Store(true)
 		c.launch(g)
 	}
 }

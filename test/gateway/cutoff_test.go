@@ -66,7 +66,7 @@ func TestAnInboxIsRefusedRightAfterAFailoverDuringASplit(t *testing.T) {
 	eventually(t, func() bool {
 		r.db.SQL("DELETE FROM starling.progress")
 		return isRefused()
-	}, "the gateway doubts the table")
+	}, "the gateway refuses to read the table")
 	require.Equal(t, []string{`chat:1 1 ben "hi"`}, ann.inbox(`{}`).lines(), "retries succeed")
 }
 

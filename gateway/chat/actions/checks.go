@@ -82,11 +82,11 @@ func (c *Client) MayAwaitCheck(r *protocol.Request) bool {
 	case protocol.Leave, protocol.Inbox, protocol.SetMembership, protocol.Ping, protocol.Auth:
 		return false
 	case protocol.Typing:
-		return c.doubtsRefusal(auth.Typing, r.Channel)
+		return c.mustRecheck(auth.Typing, r.Channel)
 	case protocol.Publish:
-		return backend.Covers(checks.Message, r.Channel) || c.doubtsRefusal(auth.Publish, r.Channel)
+		return backend.Covers(checks.Message, r.Channel) || c.mustRecheck(auth.Publish, r.Channel)
 	case protocol.Update:
-		return backend.Covers(checks.Data, r.Channel) || c.doubtsRefusal(auth.Presence, r.Channel)
+		return backend.Covers(checks.Data, r.Channel) || c.mustRecheck(auth.Presence, r.Channel)
 	case protocol.Join:
 		return c.needsCheck(Join{Channel: r.Channel, Data: r.Data})
 	case protocol.Edit:

@@ -237,7 +237,7 @@ func Removed(channel string) *protocol.Error {
 // clients that send faster than others can read. Call it before [Client.Publish],
 // [Client.SetTyping] and [Client.Update].
 func (c *Client) AdmitMessage(action auth.Action, channel string, bytes int) *protocol.Error {
-	if c.doubtsRefusal(action, channel) {
+	if c.mustRecheck(action, channel) {
 		if err := c.borrowIfNeeded(action, channel); err != nil {
 			return err
 		}
@@ -248,8 +248,8 @@ func (c *Client) AdmitMessage(action auth.Action, channel string, bytes int) *pr
 	return c.admit(action, channel, bytes)
 }
 
-// doubtsRefusal reports whether a message has to look for a new membership before it is refused.
-func (c *Client) doubtsRefusal(action auth.Action, channel string) bool {
+// mustRecheck reports whether a message has to look for a new membership before it is refused.
+func (c *Client) mustRecheck(action auth.Action, channel string) bool {
 	return c.mustAskSource(auth.FromMemberships, action, channel) && c.channels.has(channel)
 }
 

@@ -44,7 +44,7 @@ func (u *usage) quiet() time.Duration {
 // change over HTTP.
 func (o *Outbox) NoteChange() {
 	if !o.wasAsked.Load() {
-		o.turn.usage.note(0)
+		o.election.usage.note(0)
 		sleep.Wake(o.asked)
 	}
 }
@@ -53,7 +53,7 @@ func (o *Outbox) NoteChange() {
 // gateway asks for a poll, but no longer than for the beat of idlePause.
 func (o *Outbox) pause(ctx context.Context, period time.Duration) {
 	earliest, wasAsked := time.Now().Add(sleep.ToBeat(period)), false
-	if o.turn.usage.quiet() == idleAfter {
+	if o.election.usage.quiet() == idleAfter {
 		select {
 		case <-o.asked:
 			wasAsked = true
@@ -79,7 +79,7 @@ func (o *Outbox) askForPolls(ctx context.Context) {
 			return
 		}
 		sleep.Wake(o.asked)
-		if others := o.turn.claimants(); len(others) > 0 {
+		if others := o.election.pollers(); len(others) > 0 {
 			asking, cancel := context.WithTimeout(ctx, idlePause)
 			_, _ = askPoll.Ask(asking, o.opts.Cluster, ask.None{}, others...) // or its next poll finds them
 			cancel()

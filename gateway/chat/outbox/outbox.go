@@ -1,8 +1,8 @@
 // Package outbox publishes the messages that backends have put into the database in transactions
 // of their own, with starling.publish.
 //
-// One gateway polls for all, and the others hold no connection: see turn.go. A row is deleted once
-// the other gateways have its message, and once that is stored, if its channel is kept. If the
+// One gateway polls for all, and the others hold no connection: see election.go. A row is deleted
+// once the other gateways have its message, and once that is stored, if its channel is kept. If the
 // gateway stops in between, the next one publishes the message again, with its ID as idempotency
 // key. Nobody gets it twice, because:
 //
@@ -117,9 +117,9 @@ type Options struct {
 
 // An Outbox publishes messages from the database.
 type Outbox struct {
-	opts    Options
-	refused prometheus.Counter
-	turn    turn
+	opts     Options
+	refused  prometheus.Counter
+	election election
 	// queue has the rows to publish next, patience limits the look for more, and unixMilli is that of
 	// the last row. isLate is set if the last rows were stale at once. Only [Outbox.poll] uses them.
 	queue     []postgres.OutboxRef
@@ -155,9 +155,9 @@ func New(opts Options) *Outbox {
 	o := &Outbox{
 		opts: opts, patience: timeout, works: time.Now(),
 		published: make(chan struct{}, 1), asked: make(chan struct{}, 1),
-		turn: turn{
+		election: election{
 			cluster: opts.Cluster, boot: opts.Boot.String(), isArchiver: opts.IsArchiver, yields: opts.Yields,
-			claims: make(map[string]claim),
+			heartbeats: make(map[string]heartbeat),
 		},
 		refused: meter.NewSet(opts.Registerer, "starling_outbox_").Counter("refused_total",
 			"Messages that were deleted from the outbox because they were invalid. The log says why."),
@@ -166,7 +166,7 @@ func New(opts Options) *Outbox {
 		Logger: opts.Logger, Level: slog.LevelError, Failed: "outbox failed", Recovered: "outbox works again",
 		Cause: func(err error) string { return string(postgres.Reason(err)) },
 	}
-	ask.Hear(askClaim, opts.Answers, o.turn.hear)
+	ask.Hear(askHeartbeat, opts.Answers, o.election.hear)
 	ask.Hear(askPoll, opts.Answers, func(ask.None) { sleep.Wake(o.asked) })
 	opts.Registerer.MustRegister(postgres.BehindGauge("outbox", o.Behind))
 	return o
@@ -199,7 +199,7 @@ func (o *Outbox) Run(ctx context.Context) {
 	ending, end := context.WithCancel(context.WithoutCancel(ctx))
 	var confirming, telling sync.WaitGroup
 	confirming.Go(func() { o.confirm(ending) })
-	telling.Go(func() { o.turn.renew(ending) })
+	telling.Go(func() { o.election.renew(ending) })
 	telling.Go(func() { o.askForPolls(ctx) })
 	o.poll(ctx)
 	close(o.published)
@@ -216,9 +216,9 @@ func (o *Outbox) poll(ctx context.Context) {
 			return
 		}
 	}
-	o.turn.waiting = time.Now()
+	o.election.waiting = time.Now()
 	for rests := false; ctx.Err() == nil; {
-		mine, taken, others := o.turn.check()
+		mine, taken, others := o.election.check()
 		if !mine {
 			if !rests {
 				o.opts.Table.Rest()
@@ -229,7 +229,7 @@ func (o *Outbox) poll(ctx context.Context) {
 		}
 		rests = false
 		if busy, err := o.step(ctx); o.record(ctx, err) != nil {
-			o.turn.giveUp()
+			o.election.giveUp()
 			o.queue = nil
 			sleep.For(ctx, max(retryPause, time.Duration(others)*tryPause))
 		} else if !busy {
@@ -246,12 +246,12 @@ func (o *Outbox) prepare(ctx context.Context) error {
 	}
 	wasUsed, err := o.opts.Table.WasUsed(ctx)
 	if wasUsed {
-		o.turn.usage.note(0)
+		o.election.usage.note(0)
 	}
 	return err
 }
 
-// standBy waits until the turn must be checked again. taken is set if another gateway polls.
+// standBy waits until the election must be checked again. taken is set if another gateway polls.
 func (o *Outbox) standBy(ctx context.Context, taken bool) {
 	if !taken {
 		sleep.For(ctx, sleep.ToBeat(tryPause))
@@ -259,7 +259,7 @@ func (o *Outbox) standBy(ctx context.Context, taken bool) {
 	}
 	_ = o.record(ctx, nil)
 	o.pause(ctx, tryPause)
-	o.turn.waiting = time.Now().Add(-tryPause) // or all gateways would be due after an idle pause
+	o.election.waiting = time.Now().Add(-tryPause) // or all gateways would be due after an idle pause
 }
 
 // record records whether the outbox could be read, and returns the error.
@@ -304,7 +304,7 @@ func (o *Outbox) step(ctx context.Context) (busy bool, err error) {
 	if len(rows) > 0 {
 		o.opts.Actions.AwaitRoom()
 	}
-	o.turn.hold(ctx, staleAfter)
+	o.election.hold(ctx, staleAfter)
 	// One late result can mean that this process was paused, so the rows are read again. If that is
 	// late, too, the database or the clients are slow, and hold has just asked the other gateways.
 	wasLate := o.isLate
@@ -317,7 +317,7 @@ func (o *Outbox) step(ctx context.Context) (busy bool, err error) {
 		if i > 0 {
 			o.opts.Actions.AwaitRoom()
 		}
-		if ctx.Err() != nil || o.turn.challenged.Load() || time.Since(begin) > staleAfter {
+		if ctx.Err() != nil || o.election.challenged.Load() || time.Since(begin) > staleAfter {
 			done = slices.Index(batch, d.OutboxRef)
 			break
 		}
@@ -349,12 +349,12 @@ func (o *Outbox) look(ctx context.Context) error {
 		return err
 	}
 	// The lock may belong to a gateway of an earlier release. Then this one tries for all others.
-	o.turn.hold(ctx, idlePause+staleAfter/2)
+	o.election.hold(ctx, idlePause+staleAfter/2)
 	if len(ids) == 0 {
 		o.patience = timeout
 		return nil
 	}
-	o.turn.usage.note(0)
+	o.election.usage.note(0)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	pending := make(map[string]bool, len(o.pending))

@@ -101,20 +101,3 @@ func TestPushesKeepTheirEvents(t *testing.T) {
 	j.forget("m")
 	require.Equal(t, edit, p.Records[0].record(now).Event)
 }
-
-// Another gateway repeats the end of an open message. That only counts if the first report is
-// missing, and both have one ID.
-func TestRepeatedEndIsReportedOnce(t *testing.T) {
-	h := &hook{key: "h", wants: func(settings.WebhookEvent, string) bool { return true }}
-	end := Event{Type: settings.MessageEdited, Channel: "r", MID: "m", Rev: 1}
-	var ids []string
-	for _, repeats := range [][]bool{{false, true}, {true}} {
-		w := &Webhooks{journal: newJournal(1, []*hook{h}, nil, time.Now), wake: make(chan struct{}, 1)}
-		for _, isRepeat := range repeats {
-			w.End(end, 1000, isRepeat)
-		}
-		require.Len(t, w.journal.queue, 1)
-		ids = append(ids, w.journal.queue[0].ID)
-	}
-	require.Equal(t, ids[0], ids[1])
-}

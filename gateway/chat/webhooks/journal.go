@@ -196,14 +196,6 @@ func (j *journal) publish(e Event) {
 	}
 }
 
-// hasEdit reports whether a revision of a message is among the latest events.
-func (j *journal) hasEdit(mid string, rev uint64) bool {
-	j.mu.Lock()
-	defer j.mu.Unlock()
-	is := func(r record) bool { return r.MID == mid && r.Rev == rev }
-	return slices.ContainsFunc(j.records, is) || slices.ContainsFunc(j.queue, is)
-}
-
 // removeSent removes the first messages of the queue. The lock is held.
 func (j *journal) removeSent(n int) {
 	for i := range n {

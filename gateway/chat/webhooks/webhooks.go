@@ -125,11 +125,11 @@ func (w *Webhooks) Change(e Event) {
 	}
 }
 
-// End is like Change for the end of an open message at a time. Its ID is the same on all gateways.
-// isRepeat says that another one may have reported it.
-func (w *Webhooks) End(e Event, at int64, isRepeat bool) {
+// End is like Change for the end of an open message at a time. Its ID is the same on all gateways,
+// because those of release 570d626c report it again if this one crashes.
+func (w *Webhooks) End(e Event, at int64) {
 	e.ID, e.TS = e.MID+"-"+strconv.FormatInt(at, 36), time.Now().UnixMilli()
-	if w.Wants(e.Type, e.Channel) && (!isRepeat || !w.journal.hasEdit(e.MID, e.Rev)) {
+	if w.Wants(e.Type, e.Channel) {
 		w.journal.publish(e)
 		w.poke()
 	}

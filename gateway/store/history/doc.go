@@ -17,9 +17,9 @@
 //     or that a message is deleted: see [marks.Table].
 //   - The outbox is the database table in which messages from the SQL function starling.publish
 //     wait until a gateway publishes them.
-//   - An instance outside the mesh writes to the same tables, but its messages never reach this
-//     memory. An example is the old instance during a deployment without a mesh. While it runs, the
-//     archive is shared: see archiver/overlap.go.
+//   - An instance outside the mesh, or external writer, writes to the same tables, but its messages
+//     never reach this memory. An example is the old instance during a deployment without a mesh.
+//     While it runs, the archive is shared: see archiver/overlap.go.
 //
 // # Where to read on
 //

@@ -72,7 +72,7 @@ func (h *History) watchKept(ctx context.Context) {
 
 // endKept ends the abandoned messages of kept channels. One that has ended in the table gets that
 // end, and the others end as lost. If the table fails, a message stays open if it may be stale
-// ([log.Log.MayBeStale]) and not evicted.
+// ([log.Log.MayBeStale]) and is not evicted.
 func (h *History) endKept(ctx context.Context) {
 	abandoned, _ := h.abandoned()
 	var (

@@ -11,6 +11,16 @@ import (
 	"github.com/starling-realtime/starling/hub"
 )
 
+// Hosting platforms start the new instance before they stop the old one. The two share the tables,
+// but no mesh, so each is an external writer to the other:
+//
+//  1. About once a second, each reads the other writers' last batches: see [Archiver.check].
+//  2. A new batch from a gateway that it does not know makes the archive shared. It then writes a
+//     batch at each check, even an empty one, so that the other instance notices it, too.
+//  3. While the archive is shared, joins and edits read the table: see ../staleness.go. Every few
+//     seconds, subscribers get a gap if the other instance has stored messages, and load those.
+//  4. That ends when the other instance marks its last batch as clean, or stops writing batches.
+
 const (
 	// externalFor is how long an external writer counts as running after its last batch.
 	externalFor = 5 * time.Second
