@@ -411,6 +411,7 @@ func TestRecheckAppliesOnAllGateways(t *testing.T) {
 	j.grant("ann", "doc:1", "join publish")
 	require.JSONEq(t, `{"connections":2}`, j.recheck("ann"))
 	require.Equal(t, "presence", ann.expect("error").get(t, "request"))
+	require.Equal(t, []any{"join", "publish", "stop"}, stream.expect(protocol.TypeAllowed).get(t, "allow"))
 	stream.expect("error")
 	ann.post("doc:1", "1")
 	stream.expect("message")
