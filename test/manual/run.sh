@@ -26,4 +26,4 @@ if command -v micromamba >/dev/null; then
 fi
 
 export PAGES="$*"
-node_test blocks.test.mjs
+node_test --test-concurrency=1 blocks.test.mjs moderation.test.mjs
