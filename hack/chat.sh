@@ -10,4 +10,5 @@ build_client client/js
 build_client client/cli
 npm_install examples/chat
 cd examples/chat
+export SAMPLES=${SAMPLES:-on}
 exec node start.mjs

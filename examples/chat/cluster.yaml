@@ -13,11 +13,19 @@ spec:
           secretRef: {name: chat, key: TOKEN_SECRET}
     # Your backend's keys for the HTTP API.
     apiKeysSecretRef: {name: chat, key: STARLING_KEY}
-    # Only a room's members may use it. They can always edit and delete their own messages.
+    # Only a room's members may use it.
     rules:
       - channels: ["chat:*"]
-        allow: [join, publish, presence, typing, history]
+        allow: [join, presence, history]
         to: {type: Membership}
+      # All but the silenced may write, and edit and delete their own messages.
+      - channels: ["chat:*"]
+        allow: [publish, typing]
+        to: {type: Membership, roles: [member, moderator]}
+      # A room's owner is its moderator, and may delete the messages of others.
+      - channels: ["chat:*"]
+        allow: [delete]
+        to: {type: Membership, roles: [moderator]}
   storage:
     postgres:
       urlSecretRef: {name: chat, key: DATABASE_URL}

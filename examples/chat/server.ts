@@ -10,6 +10,7 @@ import { files } from "./backend/files";
 import { answerError } from "./backend/http";
 import { people } from "./backend/people";
 import { rooms } from "./backend/rooms";
+import { createSamples } from "./backend/samples";
 import { createTables } from "./backend/schema";
 import { search } from "./backend/search";
 import { WEBHOOK_SECRET } from "./backend/services";
@@ -17,6 +18,7 @@ import { signIn } from "./backend/sign-in";
 import { handleEvent } from "./backend/webhooks";
 
 await createTables();
+await createSamples();
 
 const app = express();
 app.set("trust proxy", process.env.NODE_ENV === "production" ? 1 : false);

@@ -2,7 +2,7 @@
 //
 //   test/browser/run.sh units.test.mjs   # installs the dependencies
 //
-// Of the chat, while `DATA=$(mktemp -d) make chat` runs in another terminal:
+// Of the chat, while `SAMPLES=off DATA=$(mktemp -d) make chat` runs in another terminal:
 //
 //   node test/browser/screenshots.mjs chat
 //

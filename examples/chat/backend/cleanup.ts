@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { cleanUpActivity } from "./activity";
 import { cleanUpFiles } from "./files";
 import { updateIndex } from "./search-index";
-import { deleteMessage, sql, starling } from "./services";
+import { sql, starling } from "./services";
 import { catchUp } from "./webhooks";
 
 /** Gateways accept messages for up to a second after a removal, and a check can take two more. */
@@ -44,12 +44,7 @@ async function emptyDeletedRooms(): Promise<void> {
   const rooms = await sql<{ channel: string }>("SELECT channel FROM chat_deleted_rooms");
   if (rooms.length > 0) await sleep(LAST_MESSAGES_MS);
   for (const { channel } of rooms) {
-    let cursor: string | undefined;
-    do {
-      const page = await starling.history(channel, { cursor });
-      for (const { mid } of page.messages) await deleteMessage(channel, mid);
-      cursor = page.next;
-    } while (cursor);
+    await starling.deleteChannelMessages(channel);
     await sql("DELETE FROM chat_deleted_rooms WHERE channel = $1", channel);
   }
 }

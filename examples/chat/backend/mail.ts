@@ -70,7 +70,6 @@ async function aboutRoom({ member, channel, mid, unread = 1, first }: Unread): P
          AND told.at BETWEEN (SELECT at FROM starling.messages WHERE mid = $4) AND message.at) AS "inActivity"
      FROM starling.messages message JOIN starling.memberships USING (channel)
      WHERE member = $1 AND channel = $2 AND mid IN ($3, $4) AND type = 'message' AND payload IS NOT NULL
-       AND NOT EXISTS (SELECT FROM chat_mutes WHERE channel = $2 AND person = $1)
      ORDER BY mid = $3 DESC`, member, channel, mid, first?.mid ?? mid);
   // Mentions have an e-mail of their own.
   return !message || message.inActivity >= unread ? undefined : missed(message);

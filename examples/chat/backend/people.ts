@@ -23,13 +23,9 @@ people.get("/directory", async (req, res) => {
   const id = visitor(req)?.id;
   const everybody = id ? await allPeople() : [];
   const rooms = await sql<Room>(
-    `SELECT channel, name, owner, since,
-       EXISTS (SELECT FROM chat_mutes WHERE channel = room.channel AND person = $1) AS muted,
-       (SELECT json_object_agg(member, since) FROM starling.memberships WHERE channel = mine.channel AND since > (
-         SELECT max(at) FROM starling.messages WHERE channel = mine.channel AND about IS NULL)) AS newcomers,
-       CASE WHEN name IS NULL THEN
-         (SELECT member FROM starling.memberships WHERE channel = mine.channel AND member <> $1) END AS person
-     FROM starling.memberships mine JOIN chat_rooms room USING (channel) WHERE member = $1`, id);
+    `SELECT channel, name, since, muted, NULL AS newcomers, data->>'person' AS person,
+       (SELECT min(member) FROM starling.memberships WHERE channel = mine.channel AND role = 'moderator') AS owner
+     FROM starling.memberships mine JOIN chat_rooms USING (channel) WHERE member = $1`, id);
   res.json({ me: everybody.find((person) => person.id === id), people: everybody, rooms } satisfies Directory);
 });
 

@@ -1,12 +1,14 @@
-// Rooms and their members. Starling lets only members into a room's channel.
+// Rooms and their members. Starling lets only members into a room's channel. A membership has
+// the room's title as its data, and a role: see cluster.yaml. The owner is the room's moderator.
 
-import { createHash, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import express, { type Request } from "express";
 import { NOTICES } from "../shared/events";
 import { cleanUp } from "./cleanup";
+import { directRoom } from "./direct";
 import { field, line, Refusal } from "./http";
 import { refreshPages, requireMember } from "./people";
-import { type Sql, sql, starling, transaction } from "./services";
+import { type Sql, sql, transaction } from "./services";
 import { signedIn } from "./sign-in";
 import { nameFrom } from "./words";
 
@@ -17,27 +19,23 @@ export const rooms = express.Router();
 // One statement is one transaction: a room never exists without its members.
 rooms.post("/rooms", async (req, res) => {
   const [me, channel] = [signedIn(req), `chat:${randomUUID()}`];
-  await sql("INSERT INTO chat_rooms VALUES ($1, $2, $3) RETURNING starling.add_member(channel, owner)",
+  await sql(
+    `INSERT INTO chat_rooms VALUES ($1, $2)
+     RETURNING starling.set_member(channel, $3, role => 'moderator', data => jsonb_build_object('title', name))`,
     channel, nameFrom(field(req, "name")), me.id);
   res.json(channel);
 });
 
 rooms.post("/direct", async (req, res) => {
-  const pair = await sql<{ id: string }>(
-    "SELECT id FROM chat_people WHERE id IN ($1, $2) ORDER BY id", signedIn(req).id, line(field(req, "person")));
-  if (pair.length < 2) throw new Refusal(400, "Choose another person.");
-  const channel = `chat:${createHash("sha256").update(JSON.stringify(pair)).digest("hex").slice(0, 32)}`;
-  await sql(
-    `INSERT INTO chat_rooms VALUES ($1) ON CONFLICT DO NOTHING
-     RETURNING starling.add_member(channel, $2), starling.add_member(channel, $3)`,
-    channel, ...pair.map(({ id }) => id));
-  res.json(channel);
+  res.json(await directRoom(signedIn(req).id, line(field(req, "person"))));
 });
 
-// Members may invite others, and leave. Only the owner may remove others.
+// Members may invite others, and leave. Only the owner may remove or silence others.
 rooms.post("/members", async (req, res) => {
-  const id = line(field(req, "person"));
-  await (field(req, "remove") === true ? remove(req, id) : invite(req, id));
+  const [id, silenced] = [line(field(req, "person")), field(req, "silenced")];
+  if (field(req, "remove") === true) await remove(req, id);
+  else if (typeof silenced === "boolean") await setRole(req, id, silenced ? "silenced" : "member");
+  else await invite(req, id);
   res.json(null);
 });
 
@@ -46,6 +44,8 @@ rooms.post("/rooms/rename", async (req, res) => {
     if (!room.isMine) throw new Refusal(403, FORBIDDEN);
     const name = nameFrom(field(req, "name"));
     await sql("UPDATE chat_rooms SET name = $2 WHERE channel = $1", room.channel, name);
+    await sql("SELECT starling.set_member($1, member, data => $3::jsonb) FROM unnest($2::text[]) member",
+      room.channel, room.members, { title: name });
     await announce(sql, room, `${isolate(signedIn(req).name)} renamed the room to ${isolate(name)}`);
   });
   res.json(null);
@@ -64,25 +64,30 @@ rooms.post("/rooms/delete", async (req, res) => {
 rooms.post("/rooms/mute", async (req, res) => {
   const [me, channel] = [signedIn(req), line(field(req, "channel"))];
   await requireMember(channel, me.id);
-  await sql(field(req, "muted") === true
-    ? "INSERT INTO chat_mutes VALUES ($1, $2) ON CONFLICT DO NOTHING"
-    : "DELETE FROM chat_mutes WHERE channel = $1 AND person = $2", channel, me.id);
+  await sql(
+    `SELECT starling.set_member(channel, member, muted => $3) FROM starling.memberships
+     WHERE channel = $1 AND member = $2`, channel, me.id, field(req, "muted") === true);
   refreshPages([me.id]);
   res.json(null);
 });
 
 async function invite(req: Request, id: string): Promise<void> {
-  const { channel, members } = await lockRoom(sql, req);
   const name = await nameOf(id);
-  if (members.includes(id)) return;
-  // Earlier messages are not unread for a new member. This comes first, so that no badge flashes.
-  await starling.markRead(id, channel);
   await change(req, async (sql, room) => {
     if (room.members.includes(id)) return;
-    await sql("SELECT starling.add_member($1, $2)", channel, id);
+    // With caught_up, earlier messages are not unread for the new member.
+    await sql("SELECT starling.set_member($1, $2, data => $3::jsonb, caught_up => true)",
+      room.channel, id, { title: room.name });
     await announce(sql, room, `${isolate(signedIn(req).name)} invited ${isolate(name)}`);
   });
   refreshPages([id]);
+}
+
+async function setRole(req: Request, id: string, role: "member" | "silenced"): Promise<void> {
+  await change(req, async (sql, room) => {
+    if (!room.isMine || id === signedIn(req).id || !room.members.includes(id)) throw new Refusal(403, FORBIDDEN);
+    await sql("SELECT starling.set_member($1, $2, role => $3)", room.channel, id, role);
+  });
 }
 
 async function remove(req: Request, id: string): Promise<void> {
@@ -101,8 +106,7 @@ async function remove(req: Request, id: string): Promise<void> {
 
 async function handOver(sql: Sql, room: LockedRoom, heir: string): Promise<void> {
   const [owner] = await sql<{ name: string }>(
-    "UPDATE chat_rooms SET owner = id FROM chat_people heir WHERE channel = $1 AND id = $2 RETURNING heir.name",
-    room.channel, heir);
+    "SELECT name, starling.set_member($1, id, role => 'moderator') FROM chat_people WHERE id = $2", room.channel, heir);
   if (owner) await announce(sql, room, `${isolate(owner.name)} is now the owner`);
 }
 
@@ -114,9 +118,10 @@ async function deleteRoom(sql: Sql, { channel }: LockedRoom): Promise<void> {
 
 interface LockedRoom {
   channel: string;
+  name: string;
   /** Whether the request is from the owner. */
   isMine: boolean;
-  /** Their ids, in the order in which they joined. */
+  /** Their ids, in the order in which they joined. The silenced come last. */
   members: string[];
 }
 
@@ -136,13 +141,14 @@ async function change(req: Request, run: (sql: Sql, room: LockedRoom) => Promise
  */
 async function lockRoom(sql: Sql, req: Request): Promise<LockedRoom> {
   const [me, channel] = [signedIn(req), line(field(req, "channel"))];
-  const [room] = await sql<{ owner: string | null }>(
-    "SELECT owner FROM chat_rooms WHERE channel = $1 FOR NO KEY UPDATE", channel);
-  const rows = await sql<{ member: string }>(
-    "SELECT member FROM starling.memberships WHERE channel = $1 ORDER BY since, member", channel);
-  const members = rows.map(({ member }) => member);
-  if (!room?.owner || !members.includes(me.id)) throw new Refusal(403, FORBIDDEN);
-  return { channel, isMine: room.owner === me.id, members };
+  const [room] = await sql<{ name: string }>(
+    "SELECT name FROM chat_rooms WHERE channel = $1 FOR NO KEY UPDATE", channel);
+  const rows = await sql<{ member: string; role: string }>(
+    "SELECT member, role FROM starling.memberships WHERE channel = $1 ORDER BY role = 'silenced', since, member",
+    channel);
+  const mine = rows.find(({ member }) => member === me.id);
+  if (!room || !mine || !rows.some(({ role }) => role === "moderator")) throw new Refusal(403, FORBIDDEN);
+  return { channel, name: room.name, isMine: mine.role === "moderator", members: rows.map(({ member }) => member) };
 }
 
 async function nameOf(id: string): Promise<string> {

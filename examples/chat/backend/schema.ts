@@ -8,10 +8,8 @@ const TABLES = `
   CREATE TABLE IF NOT EXISTS chat_people (
     id text PRIMARY KEY, login text UNIQUE NOT NULL, password bytea NOT NULL, name text NOT NULL, avatar text NOT NULL);
 
-  -- A room without a name holds the direct messages of two people. General has no owner.
-  CREATE TABLE IF NOT EXISTS chat_rooms (channel text PRIMARY KEY, name text, owner text);
-  CREATE TABLE IF NOT EXISTS chat_mutes (
-    channel text REFERENCES chat_rooms ON DELETE CASCADE, person text, PRIMARY KEY (channel, person));
+  -- A room without a name holds the direct messages of two people.
+  CREATE TABLE IF NOT EXISTS chat_rooms (channel text PRIMARY KEY, name text);
   -- Their messages are still to be deleted.
   CREATE TABLE IF NOT EXISTS chat_deleted_rooms (channel text PRIMARY KEY);
 
@@ -46,6 +44,20 @@ const TABLES = `
     person text, channel text, mid text NOT NULL, ts bigint NOT NULL, PRIMARY KEY (person, channel));
   ALTER TABLE chat_mails ADD COLUMN IF NOT EXISTS sending_until timestamptz;`;
 
+/** Earlier versions of the chat had titles, owners and muted rooms only in their own tables. */
+const MOVE_TO_MEMBERSHIPS = `
+  CREATE TABLE IF NOT EXISTS chat_mutes (channel text, person text);
+  SELECT starling.set_member(channel, member,
+    role => CASE WHEN owner IS NOT NULL
+      AND row_number() OVER (PARTITION BY channel ORDER BY member <> owner, since) = 1 THEN 'moderator' END,
+    muted => EXISTS (SELECT FROM chat_mutes WHERE channel = mine.channel AND person = member),
+    data => CASE WHEN name IS NOT NULL THEN jsonb_build_object('title', name) ELSE (
+      SELECT jsonb_build_object('title', name, 'avatar', avatar, 'person', id)
+      FROM starling.memberships JOIN chat_people ON id = member WHERE channel = mine.channel AND id <> mine.member) END)
+  FROM starling.memberships mine JOIN chat_rooms USING (channel);
+  DROP TABLE chat_mutes;
+  ALTER TABLE chat_rooms DROP owner;`;
+
 /** Creates what is missing, also in a database from an earlier version of the chat. */
 export async function createTables(): Promise<void> {
   await transaction(async (sql) => {
@@ -56,10 +68,7 @@ export async function createTables(): Promise<void> {
       `SELECT starling.add_member($1, id), starling.add_member($2 || id, id) FROM chat_people
        WHERE NOT EXISTS (SELECT FROM starling.memberships WHERE channel = $1 AND member = id)`,
       ONLINE, activityOf(""));
-    await sql(
-      `UPDATE chat_rooms room SET owner = oldest.member
-       FROM (SELECT DISTINCT ON (channel) channel, member FROM starling.memberships ORDER BY channel, since) oldest
-       WHERE oldest.channel = room.channel AND owner IS NOT NULL
-         AND NOT EXISTS (SELECT FROM starling.memberships WHERE channel = room.channel AND member = owner)`);
+    const old = await sql("SELECT FROM pg_attribute WHERE attrelid = 'chat_rooms'::regclass AND attname = 'owner'");
+    if (old.length > 0) await sql(MOVE_TO_MEMBERSHIPS);
   });
 }

@@ -9,7 +9,8 @@ import express, { type Request } from "express";
 import type { Person } from "../shared/api";
 import { activityOf, GENERAL, ONLINE } from "../shared/events";
 import { field, Refusal } from "./http";
-import { sql, starling, TOKEN_SECRET } from "./services";
+import { joinSamples } from "./samples";
+import { sql, TOKEN_SECRET } from "./services";
 import { loginOf, nameFrom } from "./words";
 
 const TAKEN = "This name is taken, and has another password.";
@@ -58,10 +59,12 @@ async function createAccount(name: string, password: string, picture: unknown): 
   const number = [1, 2, 3, 4, 5, 6, 7, 8].find((n) => n === picture || `${n}` === picture) ?? 1;
   const person = { id: randomUUID(), name, avatar: `/avatars/${number}.svg` };
   const hashed = await hash(password, person.id, 32);
-  await starling.markRead(person.id, GENERAL); // Earlier messages are not unread for a newcomer.
   const added = await sql(
     `INSERT INTO chat_people VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING
-     RETURNING starling.add_member($6, id), starling.add_member($7, id), starling.add_member($8, id)`,
+     RETURNING starling.set_member($6, id, data => '{"title": "General"}', caught_up => true),
+       starling.add_member($7, id), starling.add_member($8, id)`,
     person.id, loginOf(name), hashed, name, person.avatar, GENERAL, ONLINE, activityOf(person.id));
-  return added.length > 0 ? person : findAccount(name, password);
+  if (added.length === 0) return findAccount(name, password);
+  await joinSamples(person);
+  return person;
 }

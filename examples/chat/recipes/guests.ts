@@ -4,7 +4,10 @@
 import { randomUUID } from "node:crypto";
 import { signToken } from "@starling/client/backend";
 import express, { type Router } from "express";
-import { sql, TOKEN_SECRET } from "../backend/services";
+import { type Sql, TOKEN_SECRET, transaction } from "../backend/services";
+
+/** A member can be in 5,000 rooms, so the team only stays in those of the latest visitors. */
+const OPEN_ROOMS = 2000;
 
 /** POST /guest returns a token, and the channel of the visitor's room with the people in `team`. */
 export function guests(team: string[]): Router {
@@ -13,10 +16,29 @@ export function guests(team: string[]): Router {
     const id = (req.session?.guest as string | undefined) ?? `guest-${randomUUID()}`;
     req.session = { ...req.session, guest: id };
     const [channel, name] = [`chat:${id}`, `Guest ${id.slice(-4)}`];
-    await sql(
-      `WITH added AS (INSERT INTO chat_rooms VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING channel)
-       SELECT starling.add_member(channel, member) FROM added, unnest($3::text[]) member`,
-      channel, name, [id, ...team]);
+    await transaction(async (sql) => {
+      await sql("SELECT pg_advisory_xact_lock(hashtext('chat_guests'))"); // Visits change the same rows.
+      await sql("INSERT INTO chat_rooms VALUES ($1, $2) ON CONFLICT DO NOTHING", channel, name);
+      await setMember(sql, channel, id, { title: "Support", visited: new Date() });
+      for (const member of team) {
+        await leaveOldRooms(sql, member);
+        await setMember(sql, channel, member, { title: name });
+      }
+    });
     res.json({ channel, token: await signToken(TOKEN_SECRET, { sub: id, info: { name } }) });
   });
+}
+
+async function setMember(sql: Sql, channel: string, member: string, data: object): Promise<void> {
+  await sql("SELECT starling.set_member($1, $2, data => $3::jsonb)", channel, member, data);
+}
+
+/** The guests keep their rooms and messages, and their next visit brings the team back. */
+async function leaveOldRooms(sql: Sql, member: string): Promise<void> {
+  await sql(
+    `SELECT starling.remove_member(channel, $1) FROM (
+       SELECT channel FROM starling.memberships mine WHERE member = $1 AND channel LIKE 'chat:guest-%'
+       ORDER BY (SELECT max(data->>'visited') FROM starling.memberships WHERE channel = mine.channel) DESC NULLS LAST,
+         since DESC
+       OFFSET $2) old`, member, OPEN_ROOMS);
 }

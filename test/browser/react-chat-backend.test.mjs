@@ -1,0 +1,86 @@
+// The backend of examples/chat, with the samples of `make chat`: titles, roles and guests.
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { screenshot, until } from './lib/browser.mjs';
+import { HOST } from './lib/page.mjs';
+
+process.env.SAMPLES = 'on';
+const { EXAMPLE, call, connect, createRoom, databaseUrl, get, secrets, signIn, sql, visit } = await import('./lib/team-chat.mjs');
+
+async function runInBackend(code) {
+  const env = { ...process.env, ...secrets(), DATABASE_URL: databaseUrl(), STARLING_URL: `http://${HOST}:8080` };
+  const args = ['--import', 'tsx', '--input-type=module', '--eval', `${code}; process.exit()`];
+  return (await promisify(execFile)('node', args, { cwd: EXAMPLE, env })).stdout;
+}
+
+const roomsOf = async ({ id }) => (await sql(
+  `SELECT concat_ws(' ', data->>'title', role, CASE WHEN muted THEN 'muted' END) AS room FROM starling.memberships
+   WHERE member = $1 AND data IS NOT NULL AND channel NOT LIKE 'chat:sample-%' AND data::text NOT LIKE '%sample-%' ORDER BY 1`, id,
+)).map(({ room }) => room);
+
+test('a new account finds rooms and messages, and nobody can sign in as their authors', async () => {
+  const ada = await signIn('Ada');
+  await visit(ada, 'chat:general');
+  for (const text of ['Is the rollout done?', '3 replies', 'Agenda.txt', 'Launch', 'Design', 'Welcome!']) await ada.getByText(text).first().waitFor();
+  await screenshot(ada, 'react-chat-samples');
+  const [file] = await sql('SELECT id FROM chat_files');
+  assert.match(await (await call(ada, `files/${file.id}`)).text(), /Lunch/);
+  assert.equal((await call(ada, 'session', { name: 'Grace (demo)', password: 'any password' })).status(), 403);
+});
+
+test('only the owner deletes the messages of others and silences them, and titles follow a new name', async (t) => {
+  const [olga, ben, cy] = [await signIn('Olga'), await signIn('Ben'), await signIn('Cy')];
+  const channel = await createRoom('Plans', olga, ben, cy);
+  const [hers, his] = [(await connect(t, olga)).channel(channel), (await connect(t, ben)).channel(channel)];
+  for (const room of [hers, his]) await room.join();
+  const say = async (room) => (await room.publish('message', { text: 'Hi' })).mid;
+  await hers.delete(await say(his));
+  await assert.rejects(his.delete(await say(hers)), { code: 'forbidden' });
+
+  for (const [by, person] of [[ben, cy.id], [olga, olga.id], [olga, 'sample-ada']]) {
+    assert.equal((await call(by, 'members', { channel, person, silenced: true })).status(), 403);
+  }
+  await call(olga, 'members', { channel, person: ben.id, silenced: true });
+  await until(() => his.may('publish'), (may) => !may, 'the new role');
+  await assert.rejects(say(his), { code: 'forbidden' });
+  await call(olga, 'rooms/rename', { channel, name: 'Results' });
+  await call(olga, 'members', { channel, person: olga.id, remove: true });
+  await call(ben, 'direct', { person: cy.id });
+  assert.deepEqual(await roomsOf(ben), ['Cy member', 'General member', 'Results silenced']);
+  assert.deepEqual(await roomsOf(cy), ['Ben member', 'General member', 'Results moderator']);
+});
+
+test('a database from before roles keeps its titles, owners and muted rooms', async () => {
+  const [dan, eve] = [await signIn('Dan'), await signIn('Eve')];
+  const channel = await createRoom('Old', dan, eve);
+  await get(dan, 'direct', { person: eve.id });
+  await sql(`SELECT starling.set_member(channel, member, role => 'member', data => 'null') FROM starling.memberships;
+    ALTER TABLE chat_rooms ADD owner text;
+    UPDATE chat_rooms SET owner = '${eve.id}' WHERE channel = '${channel}';
+    CREATE TABLE chat_mutes AS SELECT '${channel}' AS channel, '${dan.id}' AS person`);
+  await runInBackend('for (const _ of [1, 2]) await (await import("./backend/schema.ts")).createTables()');
+  assert.deepEqual(await roomsOf(dan), ['Eve member', 'General member', 'Old member muted']);
+  assert.deepEqual(await roomsOf(eve), ['Dan member', 'General member', 'Old moderator']);
+});
+
+test('new and returning guests reach the team after 5,000 visitors', async () => {
+  await sql(`SELECT starling.add_member('chat:team', 'agent'), starling.add_member('chat:guest-first', 'agent')`);
+  await sql(`SELECT count(starling.add_member('chat:guest-' || n, 'agent')) FROM generate_series(3, 5000) n`);
+  const channels = JSON.parse(await runInBackend(`const { default: express } = await import("express");
+    const { guests } = await import("./recipes/guests.ts");
+    const session = (req, _, next) => { req.session = req.query; next(); };
+    const server = express().use(session, guests(["agent"])).listen(0, "127.0.0.1");
+    await new Promise((listening) => server.on("listening", listening));
+    const channels = [];
+    for (const query of ["", "guest=guest-first", ""]) {
+      const response = await fetch("http://127.0.0.1:" + server.address().port + "/guest?" + query, { method: "POST" });
+      channels.push((await response.json()).channel);
+    }
+    console.log(JSON.stringify(channels))`));
+  const open = (await sql(`SELECT channel FROM starling.memberships WHERE member = 'agent'`)).map(({ channel }) => channel);
+  for (const channel of ['chat:team', 'chat:guest-first', ...channels]) assert.ok(open.includes(channel), channel);
+  assert.ok(open.length < 2100, `${open.length} rooms`);
+});
