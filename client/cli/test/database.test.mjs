@@ -42,6 +42,21 @@ test('it needs the password', async () => {
   await assert.rejects(new Client(url.replace(/:\w+@/, ':wrong@')).connect(), { code: '28P01' });
 });
 
+test('it refuses what PGlite cannot do, and goes on', async () => {
+  await assert.rejects(new Client(url.replace('/postgres?', '/shop_test?')).connect(), { code: '3D000' });
+  await pool.query('CREATE TABLE copies (n int)');
+  await assert.rejects(pool.query('COPY copies (n) FROM STDIN WITH (FORMAT csv)'), /use INSERT/);
+  assert.equal((await pool.query('SELECT FROM copies')).rowCount, 0);
+});
+
+test('if its session ends, it exits instead of hanging', async () => {
+  await assert.rejects(pool.query('/* unnoticed */ COPY copies FROM STDIN'));
+  assert.equal(await server.ended, 1);
+  assert.match(server.output, /Start again/);
+  await pool.end();
+  await start();
+});
+
 test('connections can use the same name for a prepared statement, which ends with them', async () => {
   const clients = [await pool.connect(), await pool.connect()];
   for (const n of [0, 1, 0, 1]) {

@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { parse } from "dotenv";
 import { messageOf } from "../errors.js";
@@ -19,11 +20,13 @@ export interface Database {
   close(): Promise<void>;
 }
 
-/** Serves the database in a folder, on loopback. It creates both if necessary. */
+/** Serves the database in a folder, on loopback. If the database crashes, the process exits. */
 export async function startDatabase(folder: string): Promise<Database> {
   const unlock = await lock(folder);
   try {
     const settings = await settingsOf(folder);
+    // Otherwise, V8 spends half of the start's CPU time on optimizing code that hardly runs again.
+    setFlagsFromString("--wasm-tiering-budget=1000000000");
     // PGlite crashes if it overflows the stack, and that of the main thread is too small for deep JSON.
     const worker = new Worker(new URL("worker.js", import.meta.url), {
       workerData: settings, execArgv: [], resourceLimits: { stackSizeMb: 64 },
@@ -31,13 +34,14 @@ export async function startDatabase(folder: string): Promise<Database> {
     await once(worker, "message").catch((cause: unknown) => {
       throw new Error(`cannot open the database: ${messageOf(cause)}. To start anew, delete ${folder}`, { cause });
     });
+    worker.on("exit", crash);
     const login = `postgres:${encodeURIComponent(settings.password)}`;
     return {
       url: `postgres://${login}@${HOST}:${settings.port}/postgres?sslmode=disable`,
       async close() {
         worker.postMessage("close");
         await once(worker, "message");
-        await worker.terminate();
+        await worker.off("exit", crash).terminate();
         unlock();
       },
     };
@@ -45,6 +49,11 @@ export async function startDatabase(folder: string): Promise<Database> {
     unlock();
     throw error;
   }
+}
+
+function crash(): never {
+  console.error("error: PostgreSQL has ended the embedded database's only session. Start again: the data is kept");
+  process.exit(1);
 }
 
 async function settingsOf(folder: string): Promise<Settings> {

@@ -1,5 +1,9 @@
 import { frame } from "./wire.js";
 
+/** PGlite can't wait for the data, and would end its session. */
+const COPY_IN = /(?<=^|;)\s{0,100}COPY\s[^;']{1,2000}\sFROM\s+STDIN\b[^;\p{Cc}]*/imu;
+const REFUSAL = "DO 'BEGIN RAISE ''the embedded database cannot COPY FROM STDIN: use INSERT''; END'";
+
 /** Adapts the statements of one connection to a session that it shares with others. */
 export class Statements {
   readonly #prefix: string;
@@ -12,7 +16,7 @@ export class Statements {
 
   rewrite(type: string, message: Buffer): Buffer {
     let body = message.toString("latin1", 5);
-    if (type === "P" || type === "Q") body = disarm(body);
+    if (type === "P" || type === "Q") body = disarm(body).replace(COPY_IN, REFUSAL);
     if (type === "Q") return frame(type, this.#deallocate(body));
 
     const at = nameOffset(type, body);

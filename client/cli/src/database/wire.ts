@@ -44,6 +44,11 @@ export async function* messagesOf(socket: Duplex, password: string): AsyncGenera
     socket.write(fatal("28P01", "password authentication failed"));
     return;
   }
+  // PGlite ignores the name, so a tool that empties its database for tests would empty the only one.
+  if (/\0database\0(?!postgres\0)/.test(startup.toString("latin1"))) {
+    socket.write(fatal("3D000", 'the database must be "postgres": the embedded PostgreSQL has no other'));
+    return;
+  }
   yield { type: "startup", bytes: startup };
 
   for (;;) {

@@ -42,8 +42,7 @@ class Session {
       for await (const { type, bytes } of messagesOf(socket, password)) {
         socket.setTimeout(0);
         release ??= await this.#turn();
-        // PGlite reuses its buffer, so the answer needs a copy.
-        await this.#run(statements.rewrite(type, bytes), (data) => socket.write(Buffer.from(data)));
+        await this.#run(statements.rewrite(type, bytes), (data) => socket.write(data));
         if (["startup", "S", "Q"].includes(type) && !this.#db.isInTransaction()) {
           release();
           release = undefined;
@@ -67,8 +66,14 @@ class Session {
     await this.#db.close();
   }
 
-  #run(message: Buffer, onRawData: (data: Uint8Array) => void = () => {}): Promise<void> {
-    return this.#db.execProtocolRawStream(message, { onRawData });
+  #run(message: Buffer, answer?: (data: Buffer) => void): Promise<void> {
+    return this.#db.execProtocolRawStream(message, {
+      onRawData(data) {
+        const copy = Buffer.from(data); // PGlite reuses its buffer
+        answer?.(copy);
+        if (copy.includes("SFATAL\0VFATAL\0")) process.exit(1); // ends this thread, which would hang
+      },
+    });
   }
 
   /** Waits for the session, and returns a function that passes it on. */
