@@ -19,6 +19,14 @@ chat: build-starling ## Start the chat of examples/chat (needs node; DATABASE_UR
 ai-chat: build-starling ## Start the AI chat of examples/ai-chat (needs node 22)
 	@hack/ai-chat.sh
 
+.PHONY: next
+next: build-starling ## Start the marketplace of examples/next (needs node)
+	@hack/next.sh
+
+.PHONY: npm-install
+npm-install: ## Build the npm packages, and install them in your app (APP=~/my-app; needs node)
+	@hack/npm-install.sh
+
 # See hack/demo.sh for variables such as DEMO_PORT and KUBE_NODES.
 .PHONY: demo
 demo: ## Run the demo on Kubernetes (needs KUBECONFIG, or docker, kind and kubectl, or root on Linux)
@@ -89,6 +97,10 @@ test-python: ## Test the Python package (needs micromamba)
 .PHONY: test-browser
 test-browser: ## Test the web pages and the quick start in headless Chromium (needs chromium and node)
 	@hack/test.sh browser
+
+.PHONY: test-next
+test-next: ## Build examples/next, and test it in headless Chromium (needs chromium and node)
+	@test/browser/run.sh next/marketplace.test.mjs
 
 .PHONY: test-charts
 test-charts: ## Test the Helm charts and the image (needs micromamba)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the files of a release in bin/release: programs, the container image, Helm charts, the
-# JavaScript client, the Python package, the kubectl plugin, SBOMs, checksums and release notes. The
+# npm packages, the Python package, the kubectl plugin, SBOMs, checksums and release notes. The
 # same commit always results in the same files.
 #
 #   VERSION    the release, for example v1.2.3
@@ -51,15 +51,8 @@ for chart in "$work"/charts/*; do
   tool helm package "$chart" --version "$number" --app-version "$VERSION" --destination "$out"
 done
 
-say "JavaScript client"
-CI=true client/js/run.sh build
-mkdir "$work/npm"
-cp -R client/js/{package.json,README.md,LICENSE,dist} "$work/npm"
-(
-  cd "$work/npm"
-  npm version --no-git-tag-version --allow-same-version "$number"
-  npm pack --silent --ignore-scripts --pack-destination "$out"
-)
+say "npm packages"
+hack/npm-pack.sh "$number" "$out" "$work"/programs/*/starling
 
 say "Python package"
 client/python/build.sh "$number" "$out"
@@ -80,7 +73,8 @@ previous=$(git describe --tags --abbrev=0 --match 'v*' --exclude "$VERSION" 2>/d
     docker run -p 8080:8080 $image
     helm install starling oci://ghcr.io/starling-realtime/charts/starling --version $number \\
       --namespace starling-system --create-namespace
-    npm install @starling/client@$number
+    npm install @starling/client@$number @starling/ui@$number
+    npm install --save-dev @starling/cli@$number
     pip install "git+https://github.com/starling-realtime/starling@$VERSION#subdirectory=client/python"
 
 [How to verify the files](https://github.com/starling-realtime/starling/blob/$VERSION/SECURITY.md#verify-a-release)

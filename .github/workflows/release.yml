@@ -54,9 +54,7 @@ jobs:
             --notes-file notes.md bin/release/*
         env:
           GH_TOKEN: ${{ github.token }}
-      - name: Publish the JavaScript client
-        run: |
-          npm publish "./bin/release/starling-client-${VERSION#v}.tgz" --access public --provenance \
-            --tag ${{ contains(github.ref_name, '-') && 'next' || 'latest' }}
+      - name: Publish the npm packages
+        run: hack/npm-publish.sh "${VERSION#v}" bin/release --provenance
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }} # only used until npm trusts this workflow

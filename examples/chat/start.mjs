@@ -14,7 +14,8 @@ import { parseEnv } from "node:util";
 import { startDatabase } from "@starling/cli/database";
 import { Backend } from "@starling/client/backend";
 
-const { DATABASE_URL, DATA = "data", HOST = "127.0.0.1", STARLING = "../../bin/starling" } = process.env;
+const program = existsSync("../../client/cli") ? "../../bin/starling" : "node_modules/.bin/starling";
+const { DATABASE_URL, DATA = "data", HOST = "127.0.0.1", STARLING = program } = process.env;
 
 const running = [];
 let stopped = false;

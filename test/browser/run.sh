@@ -20,7 +20,7 @@ build_starling
 
 chosen=$#
 if [ "$chosen" -eq 0 ] && [ -n "${SHORT:-}" ]; then
-  set -- {cluster,echo,outbox,quickstart}.test.mjs
+  set -- {cluster,echo,outbox,quickstart,tutorial}.test.mjs
 elif [ "$chosen" -eq 0 ]; then
   set -- *.test.mjs
 fi
@@ -51,7 +51,13 @@ case " $* " in
     ;;
 esac
 case " $* " in
-  *quickstart*)
+  *tutorial* | *marketplace*) for package in js ui cli; do build_client "../../client/$package"; done ;;
+esac
+case " $* " in
+  *marketplace*) npm_install ../../examples/next ;;
+esac
+case " $* " in
+  *tutorial*)
     # Without it, the guide's page in Vue is tested with its backend in Node.
     if command -v micromamba >/dev/null; then
       PYTHON=$(bash -c '. ../../hack/lib.sh && python_tools')/python

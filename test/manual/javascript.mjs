@@ -6,6 +6,7 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { transformSync } from "esbuild";
 import { compileScript, parse } from "vue/compiler-sfc";
+import { blocksOf } from "./pages.mjs";
 import { run } from "./run.mjs";
 
 const here = fileURLToPath(new URL(".", import.meta.url));
@@ -37,10 +38,13 @@ function moduleOf({ language, code }) {
   return `import { ${free(script, [...defined, ...declared]).join(", ")} } from "../../../app.js"; ${script}`;
 }
 
+/** The tutorial's pages share their files. */
+const isTutorial = ({ page }) => page === "docs/build-a-chat.md" || page.startsWith("docs/tutorial/");
+
 /** Returns what a block needs that Node and the gateways lack, if anything. */
 export function needs(block) {
   if (!["js", "ts"].includes(block.language)) return "a browser";
-  if (block.file && block.page === "docs/build-a-chat.md") return "the other files"; // test/browser runs them together
+  if (block.file && isTutorial(block)) return "the other files"; // test/browser runs them together
   const packages = [...block.code.matchAll(/^import .*"(.+)";/gm)].map(([, name]) => name);
   return packages.find((name) => !/^(@starling\/client|node:|svelte\/store$)|\/assets\/starling\.js$/.test(name))
     ?? free(block.code, [...declared, ...BROWSER])[0];
@@ -59,6 +63,7 @@ export class Project {
   async check(blocks) {
     const errors = new Map(blocks.map((block) => [block, []]));
     const byPath = new Map();
+    const client = blocksOf("docs/build-a-chat.md").find(({ file }) => file === "chat.js");
     for (const block of blocks) {
       const folder = block.page.replaceAll("/", "_");
       try {
@@ -67,6 +72,7 @@ export class Project {
       } catch (err) {
         errors.get(block).push(err.message);
       }
+      if (block.page.startsWith("docs/tutorial/")) this.#write(`${folder}/chat.ts`, client.code);
       if (block.file?.endsWith(".js")) this.#write(`${folder}/${block.file.replace(/js$/, "ts")}`, `export * from "./${block.line}";`);
     }
     // JavaScript has no way to annotate parameters, or to say what an empty ref or store will hold.
