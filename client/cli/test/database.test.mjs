@@ -99,17 +99,22 @@ test('gateways keep messages, memberships and functions in it, also when everyth
     t.after(() => gateways.stop());
     return [new Backend({ url: `http://127.0.0.1:${gateways.list[0].client}`, key: KEY, retries: 30 }), gateways];
   };
-  const [first, gateways] = await backend();
+  // Gateways create all of their functions when they start. If that times out, they go without them for minutes.
+  let first;
+  let gateways;
+  const writers = await until(async () => {
+    await gateways?.stop();
+    [first, gateways] = await backend();
+    await first.history('chat');
+    return (await pool.query("SELECT proname FROM pg_proc WHERE proname ~ '^gateway_write_'")).rows;
+  }, (rows) => rows.length > 0, 'the functions');
   const payloads = async (api) => (await api.history('chat')).messages.map(({ payload }) => payload);
   await first.publish('chat', { type: 'message', payload: 'HTTP' });
   await pool.query(`SELECT starling.publish('chat', 'message', '"SQL"'::text)`);
   await until(() => payloads(first), (all) => all.length === 2, 'the message from the outbox');
   for (const member of ['ann', 'ben']) assert.deepEqual(await first.addMembership('chat', member), { added: true });
   assert.deepEqual(await first.removeMembership('chat', 'ben'), { removed: true });
-  // Gateways create all of their functions in one transaction, or none. Without them, they work more slowly.
-  const functions = async () => (await pool.query("SELECT proname FROM pg_proc WHERE proname ~ '^gateway_write_one_[0-9a-f]+$'")).rows;
-  const [{ proname }] = await until(functions, (rows) => rows.length === 1, 'the functions');
-  await pool.query(`ALTER FUNCTION starling.${proname} SET application_name = 'function'`);
+  for (const { proname } of writers) await pool.query(`ALTER FUNCTION starling.${proname} SET application_name = 'function'`);
   await pool.query("ALTER TABLE starling.messages ADD writer text DEFAULT current_setting('application_name')");
   const writer = async () => {
     await first.publish('other', { type: 'message', payload: 1 });

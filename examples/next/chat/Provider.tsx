@@ -8,6 +8,7 @@ import { type ReactNode, useEffect, useState } from "react";
 import { Offer, Viewer } from "./Offer";
 
 const renderers = { offer: Offer };
+const labels = { backend: "Market" };
 
 async function getToken(): Promise<string> {
   const response = await fetch("/starling/token");
@@ -34,7 +35,7 @@ export function Provider({ url, user, children }: { url: string; user?: string; 
 
   return (
     <StarlingProvider client={starling}>
-      <ChatProvider renderers={renderers}><Viewer value={user}>{children}</Viewer></ChatProvider>
+      <ChatProvider renderers={renderers} labels={labels}><Viewer value={user}>{children}</Viewer></ChatProvider>
     </StarlingProvider>
   );
 }

@@ -8,7 +8,7 @@ import { continuation, read } from "../files.js";
 export function secretsFile(): string {
   const file = [".env", ".env.local"].find((name) => (
     statSync(name, { throwIfNoEntry: false })?.isFile() !== false && !git("ls-files", "--error-unmatch", name)));
-  if (!file) throw new Error(".env or .env.local must be a file that Git does not track: run git rm --cached .env.local");
+  if (!file) throw new Error(".env or .env.local must be a file that Git does not track, because it gets secrets");
   return file;
 }
 

@@ -113,8 +113,9 @@ class DevServer {
   }
 
   #setAddress(name: string, url: string): void {
-    const isSet = setAddress(this.#secretsFile, name, url);
-    if (!isSet) console.error(`warning: ${name} in ${this.#secretsFile} has another address: delete it to get the one below`);
+    const file = this.#secretsFile;
+    const isSet = setAddress(file, name, url);
+    if (!isSet) console.error(`warning: ${name} in ${file} has another address: delete it to get the one below`);
   }
 
   async #startDatabase(): Promise<string> {
