@@ -107,6 +107,8 @@ test("in private rooms", { skip }, async (t) => {
     const [first, second] = await meet("chat:slow");
     const { mid } = await say(first);
     await assert.rejects(say(first), { code: "rejected", message: /Slow mode/ });
+    await assert.rejects(first.publish("reaction", { text: "Hi" }), { code: "rejected" });
+    await first.publish("reaction", { text: "👍" }, { about: mid });
     await first.edit(mid, { text: "Hello" });
     await say(second);
     for (const expire of timers) expire();
