@@ -26,7 +26,7 @@ var excuses = []struct {
 	{(*model).keyForgotten, "http-api.md", "For two minutes, no gateway publishes it again"},
 	{(*model).storedAfter, "failures.md", "A retry of a lost message counts as a new message"},
 	{(*model).republished, "transactions.md", "must ignore a `mid` that they have seen"},
-	{(*model).republishedOutside, "transactions.md", "or while two instances overlap, it can be published again"},
+	{(*model).republishedOutside, "transactions.md", "two instances overlap, a message can be published again"},
 	{(*model).storedByTwo, "transactions.md", "The history can then list them in another order"},
 	{(*model).elsewhere, "failures.md", "in its history, but does not deliver them live"},
 	{(*model).mayGap, "failures.md", "get a gap until it heals"},
