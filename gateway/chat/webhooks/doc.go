@@ -9,5 +9,8 @@
 // For each webhook, a [sender] reads the journal into a [backlog]. A scheduler of the package fair
 // chooses the channels for each request, and isolates those that fail. A [throttle] limits the size
 // and rate of requests, and an [endpoint] makes them. [Notices] use the same three, but come from a
-// table instead of the journal.
+// table instead of the journal: see ../rooms/noticesender.go.
+//
+// To follow a failed request, start at [sender.retry] for events, or [Notices.Finish] for notices.
+// Events that keep failing expire in [journal.trim]. refusals.go drops them sooner after a 4xx.
 package webhooks

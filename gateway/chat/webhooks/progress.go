@@ -5,8 +5,10 @@ import "slices"
 // maxAsideBytes limits what all webhooks together set aside, because each push carries it.
 const maxAsideBytes = 256 << 10
 
-// An aside has the channels that are behind the others of a webhook. journal.delivered is the
-// lowest of its positions, so an earlier release that takes over repeats events, but misses none.
+// An aside is a webhook's progress, which the leader copies to the other gateways. If event 7 of
+// "order:42" keeps failing while all other channels are delivered up to 99, Channels is
+// {"order:42": 7} and Others is 100. journal.delivered is then 7, so an earlier release that takes
+// over repeats events, but misses none.
 type aside struct {
 	// Channels has the position of each one's next event, and Others that of all other channels.
 	Channels map[string]uint64 `json:"channels"`

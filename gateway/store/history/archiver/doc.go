@@ -8,4 +8,6 @@
 // Each batch gets a token, and names the token of the batch before it. If the database has lost
 // that one, as in a failover, it refuses the new batch. The gateways then write again what they
 // still have: entries in memory, read positions and recent deletions.
+//
+// During a deployment without a mesh, two instances write at once: see overlap.go.
 package archiver

@@ -20,6 +20,10 @@ import (
 //  3. While the archive is shared, joins and edits read the table: see ../staleness.go. Every few
 //     seconds, subscribers get a gap if the other instance has stored messages, and load those.
 //  4. That ends when the other instance marks its last batch as clean, or stops writing batches.
+//
+// Meanwhile, each instance sends the webhook events of its own clients. Both send notices, and
+// leases keep them apart: see chat/rooms/noticesender.go. Other packages learn of an overlap from
+// ../rooms.go. In a rollout within one mesh, none of this happens: see ../log/start.go.
 
 const (
 	// externalFor is how long an external writer counts as running after its last batch.
@@ -38,8 +42,8 @@ const (
 // messages never reach this cluster's memory. So while it runs, joins read the table and nobody
 // resumes. Subscribers get a gap when it has stored messages.
 type externalWriter struct {
-	// suspected is when this gateway began a history whose last writer had not stopped cleanly. That
-	// one may still run, and then answers this cluster's first batch with one of its own.
+	// suspected is when this gateway started from an archive whose last batch was not clean. Its
+	// writer has either crashed, or still runs and will soon write another batch.
 	suspected time.Time
 	// tokens identify the batches of the last [State.Examine], and examined is when that was.
 	tokens   []postgres.Token
