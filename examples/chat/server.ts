@@ -1,7 +1,6 @@
 // The chat's backend. It knows people, rooms and files. Starling delivers and stores the messages.
 
 import { checkHandler, webhookHandler } from "@starling/client/backend";
-import emojis from "emoji-picker-element-data/en/emojibase/data.json";
 import express from "express";
 import { activity } from "./backend/activity";
 import { checkMessage } from "./backend/checks";
@@ -28,7 +27,6 @@ app.post("/starling/checks", checkHandler(WEBHOOK_SECRET, { message: checkMessag
 app.post("/starling/events", webhookHandler(WEBHOOK_SECRET, handleEvent).node);
 
 // The requests of the page.
-app.get("/api/emojis", (_, res) => res.json(emojis));
 app.use("/api", signIn, files, express.json(), people, rooms, activity, search);
 app.use(answerError);
 

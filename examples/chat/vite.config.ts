@@ -7,7 +7,7 @@ export default defineConfig({
   plugins: [react()],
   // Two chats that start at the same time would replace each other's files.
   cacheDir: `node_modules/.vite/${host}`,
-  // @starling/client is a link into this repository, where it has a React of its own for its tests.
+  // Our packages are links into this repository, where each has a React of its own.
   resolve: { dedupe: ["react", "react-dom"] },
   server: {
     strictPort: true,

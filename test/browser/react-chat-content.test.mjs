@@ -19,7 +19,7 @@ const MB = 1024 * 1024;
 const upload = (page, channel, name, data, type = 'image/png') => page.request.post(`${ORIGIN}/api/files`, {
   params: { channel, name }, data, headers: { 'content-type': type },
 });
-const choose = (page, name, buffer) => page.locator('main input[type=file]').setInputFiles({ name, buffer, mimeType: '' });
+const choose = (page, name, buffer) => page.locator('.st-main input[type=file]').setInputFiles({ name, buffer, mimeType: '' });
 const status = async (page, { id }) => (await call(page, `files/${id}`)).status();
 const activity = async (page) => (await get(page, 'activity')).map(({ reason, payload }) => `${reason}: ${payload.text}`);
 const hasActivity = (page, expected) => until(() => activity(page), (list) => `${list}` === `${expected}`, `the activity ${expected}`);
@@ -30,7 +30,7 @@ const transfer = (page, how, name, bytes) => field(page).evaluate((node, given) 
   data.items.add(new File([Uint8Array.from(atob(given.base64), (c) => c.charCodeAt(0))], given.name));
   const init = { bubbles: true, cancelable: true, clipboardData: data, dataTransfer: data };
   if (given.how === 'paste') node.dispatchEvent(new ClipboardEvent('paste', init));
-  else document.querySelector('.messages').dispatchEvent(new DragEvent('drop', init));
+  else document.querySelector('.st-messages').dispatchEvent(new DragEvent('drop', init));
 }, { how, name, base64: bytes.toString('base64') });
 
 async function join(t, page, channel) {
@@ -61,7 +61,7 @@ test('messages show Markdown, links, code and emojis, and nothing runs or loads 
   ada.on('request', (request) => request.url().startsWith(ORIGIN) || request.url().startsWith('blob:') || foreign.push(request.url()));
   await say(ada, '**Bold** :thumbsup: https://example.com/a, and `x`\n```js\nconst n = 1;\n```\n| a | b |\n|-|-|\n| 1 | 2 |');
   const first = message(ada, 'Bold 👍');
-  for (const part of ['strong', 'a[href="https://example.com/a"][target=_blank]', 'pre .hljs-keyword', 'td:text("2")']) {
+  for (const part of ['strong', 'a[href="https://example.com/a"][target=_blank]', 'pre .st-hl-keyword', 'td:text("2")']) {
     await first.locator(part).waitFor();
   }
 
@@ -77,30 +77,30 @@ test('messages show Markdown, links, code and emojis, and nothing runs or loads 
     await publish(channel, { payload: { text }, from: 'bot', info: { name: 'Bot', avatar: elsewhere } });
   }
   await message(ada, 'pixel').waitFor();
-  assert.deepEqual((await ada.locator('main .text').allTextContents()).slice(1, -1), literal);
-  assert.equal(await ada.locator('main .text :is(script, img, a:not([href^=http]))').count(), 0);
+  assert.deepEqual((await ada.locator('.st-main .st-text').allTextContents()).slice(1, -1), literal);
+  assert.equal(await ada.locator('.st-main .st-text :is(script, img, a:not([href^=http]))').count(), 0);
 
   await say(ada, '3. yes:+1::tada:\n7. no');
   await message(ada, 'yes👍🎉').locator('li[value="7"]').waitFor();
 
   const yaml = 'spec:\n  auth:\n    type: JWT\n\n  replicas: 3';
   await say(ada, yaml.replace('auth', '**auth**'));
-  assert.equal(await message(ada, 'replicas').locator('.text').innerText(), yaml);
+  assert.equal(await message(ada, 'replicas').locator('.st-text').innerText(), yaml);
 
   await say(ada, '```\nmake\nmake test```\n**after** the code');
   await message(ada, 'make test').locator('strong').waitFor();
 
   await act(first, 'React');
   await button(ada, 'More emojis').click();
-  await ada.getByRole('combobox', { name: 'Search' }).fill('rocket');
-  await ada.getByRole('option', { name: /rocket/ }).first().waitFor();
+  await ada.getByRole('searchbox', { name: 'Search' }).fill('rocket');
+  await button(ada, '🚀').waitFor();
   await looksGood(ada, 'emojis');
-  await ada.getByRole('option', { name: /^🚀/ }).click();
-  await ada.locator('.message[data-status=sent] .reaction', { hasText: '🚀 1' }).waitFor();
+  await button(ada, '🚀').click();
+  await ada.locator('.st-message[data-status=sent] .st-reaction', { hasText: '🚀 1' }).waitFor();
   await field(ada).fill('Done ');
   await button(ada, 'Add an emoji').click();
-  await ada.getByRole('menuitem', { name: /^😀/ }).first().click();
-  await ada.locator('.composer textarea:focus').waitFor();
+  await button(ada, '😀').click();
+  await ada.locator('.starling-composer textarea:focus').waitFor();
   await ada.keyboard.type('!\n');
   await sent(ada, 'Done 😀!');
   assert.deepEqual([foreign, await ada.title()], [[], 'Starling chat']);
@@ -110,7 +110,7 @@ test('a long text folds, and one that is too long is not cut', async () => {
   const [, ada] = await meet('Logs', 'Ada');
   const log = (lines) => Array.from({ length: lines }, (_, i) => `12:00:00 line ${i + 1} of a log, which has much to say.`).join('\n');
   await say(ada, log(50));
-  const height = async () => (await ada.locator('main .text').boundingBox()).height;
+  const height = async () => (await ada.locator('.st-main .st-text').boundingBox()).height;
   await button(ada, 'Show more').waitFor();
   const folded = await height();
   await say(ada, log(100));
@@ -120,7 +120,7 @@ test('a long text folds, and one that is too long is not cut', async () => {
   assert.ok(await height() > 3 * folded);
   await button(ada, 'Attach it as a file').click();
   await field(ada).press('Enter');
-  const href = await ada.locator('[data-status=sent] a.file').getAttribute('href');
+  const href = await ada.locator('[data-status=sent] a.st-file').getAttribute('href');
   assert.equal(await (await ada.request.get(ORIGIN + href)).text(), log(100));
 });
 
@@ -128,7 +128,7 @@ test('files are pasted, dropped or chosen, and an upload says how it goes', asyn
   const [, ada, ben] = await meet('Pictures', 'Ada', ['Ben', PHONE]);
   await transfer(ada, 'paste', 'image.png', PNG);
   await transfer(ada, 'drop', '議事録 100%.pdf', Buffer.from('%PDF-1.7'));
-  await ada.locator('.uploads img').waitFor();
+  await ada.locator('.st-uploads img').waitFor();
   await ada.getByText('8 bytes').waitFor();
   await ada.reload();
   await choose(ada, 'film.mp4', Buffer.alloc(10 * MB + 1));
@@ -148,7 +148,7 @@ test('files are pasted, dropped or chosen, and an upload says how it goes', asyn
   await ada.getByText('It is sent when the upload is done.').waitFor();
   await (await held).continue();
   const shown = message(ben, 'Have a look');
-  await until(() => shown.locator('.picture img').evaluate((img) => img.naturalWidth), Boolean, 'the preview');
+  await until(() => shown.locator('.st-picture img').evaluate((img) => img.naturalWidth), Boolean, 'the preview');
   await looksGood(ben, 'files');
   const [download] = await Promise.all([ben.waitForEvent('download'), shown.getByRole('link', { name: /議事録/ }).click()]);
   assert.equal(readFileSync(await download.path(), 'utf8'), '%PDF-1.7');
@@ -215,20 +215,20 @@ test('mentions and replies reach people in their activity and by e-mail, but not
   await cora.goto(`${ORIGIN}/#activity`);
   await link(cora, 'Noise').getByLabel('1 unread').waitFor();
   await link(cora, 'Release').waitFor();
-  assert.deepEqual([await cora.locator('nav .badge').count(), await cora.title()], [1, 'Starling chat']);
-  await ben.locator('.notice', { hasText: /invited .Cora/ }).waitFor();
+  assert.deepEqual([await cora.locator('nav .starling-badge').count(), await cora.title()], [1, 'Starling chat']);
+  await ben.locator('.st-notice', { hasText: /invited .Cora/ }).waitFor();
   await ben.getByText('Seen by Cora').waitFor({ state: 'detached' });
 
   await act(message(ben, 'Any objections?'), 'Reply in a thread');
   await reply(ben, 'Friday does not work');
   await link(ann, 'Activity').getByLabel('1 unread').waitFor();
-  assert.deepEqual([await ann.title(), await link(ann, 'Release').locator('.badge').count()], ['(1) Starling chat', 0]);
+  assert.deepEqual([await ann.title(), await link(ann, 'Release').locator('.starling-badge').count()], ['(1) Starling chat', 0]);
   const mail = await until(() => mails('Ann Meyer').find((text) => text.includes('Friday')), Boolean, 'the e-mail', 2 * PATIENCE_MS);
   assert.match(mail, /"Friday does not work" \S+ \(Bert replied in a thread\)/);
   assert.deepEqual([mails('Cora'), mails('Ann Meyer').filter((text) => text.includes(channel))], [[], [mail]]);
   await ann.goto(ORIGIN + mail.match(/\/#\S+/)[0]);
-  await ann.locator('.thread [data-target=true]', { hasText: 'Friday' }).waitFor();
-  await link(ann, 'Activity').locator('.badge').waitFor({ state: 'detached' });
+  await ann.locator('.st-thread [data-target=true]', { hasText: 'Friday' }).waitFor();
+  await link(ann, 'Activity').locator('.starling-badge').waitFor({ state: 'detached' });
 
   await open(ann, 'General');
   await field(ben).pressSequentially('Over to you, @mey');
@@ -238,10 +238,10 @@ test('mentions and replies reach people in their activity and by e-mail, but not
   await link(ann, 'Activity').getByLabel('1 unread').waitFor();
   await open(ann, 'Activity');
   await ann.locator('[data-new=true]', { hasText: /mentioned you.*Over to you, @Ann Meyer please/ }).waitFor();
-  await link(ann, 'Activity').locator('.badge').waitFor({ state: 'detached' });
+  await link(ann, 'Activity').locator('.starling-badge').waitFor({ state: 'detached' });
   await looksGood(ann, 'activity');
   await ann.getByRole('link', { name: /mentioned you/ }).click();
-  await ann.locator('[data-target=true] .mention.me', { hasText: '@Ann Meyer' }).waitFor();
+  await ann.locator('[data-target=true] .st-mention[data-me=true]', { hasText: '@Ann Meyer' }).waitFor();
 
   await open(ann, 'Activity');
   await ann.locator('.results').getByText('Over to you').waitFor();
@@ -421,7 +421,7 @@ test('an upload says that a proxy has refused it, or that a reload has ended it'
   await button(ada, 'Try again').click();
   await ada.getByLabel('Uploading notes.txt').waitFor();
   await ada.reload();
-  await ada.locator('.uploads li', { hasText: /notes.txt.*Not uploaded. Attach it again./ }).waitFor();
+  await ada.locator('.st-uploads li', { hasText: /notes.txt.*Not uploaded. Attach it again./ }).waitFor();
 });
 
 test('a message waits for its upload while its author is in another room, who learns of a refusal', async () => {
@@ -547,7 +547,7 @@ test('a database from before files and mentions gets what it lacks', async () =>
 
   assert.equal((await get(old, 'directory')).rooms.find((room) => room.channel === channel).owner, old.id);
   await visit(old, channel);
-  await old.locator('.notice', { hasText: 'Founder left' }).waitFor();
+  await old.locator('.st-notice', { hasText: 'Founder left' }).waitFor();
   await old.locator('aside footer [data-online=true]').waitFor();
   await visit(gone, 'chat:general');
   await say(gone, 'Hello @Veteran');

@@ -43,7 +43,7 @@ test('two people chat, edit and delete', async (t) => {
   await field(ada).press('ArrowUp');
   await ada.keyboard.type(', edited twice\n');
   await all([ada, ben], ['Hello', 'One line, edited twice (edited)']);
-  await ada.locator('.composer textarea:focus').waitFor();
+  await ada.locator('.starling-composer textarea:focus').waitFor();
   await act(message(ben, 'Hello'), 'Delete');
   await button(ben, 'Cancel').click();
   await remove(ben, 'Hello');
@@ -84,7 +84,7 @@ test('three people: a private room appears with an invitation, and disappears wi
   await cleo.getByText('You are no longer in Surprise').waitFor();
   await link(cleo, 'Surprise').waitFor({ state: 'detached' });
   assert.deepEqual(await stirring(cleo), { changes: 0, tokens: 0 }, 'after a removal');
-  await ben.locator('.notice', { hasText: /Ada. removed .Cleo/ }).waitFor();
+  await ben.locator('.st-notice', { hasText: /Ada. removed .Cleo/ }).waitFor();
   await ben.getByTitle('Members').click();
   await button(ben, 'Leave').click();
   await button(ben.getByRole('dialog', { name: 'Leave Surprise?' }), 'Leave').click();
@@ -112,12 +112,12 @@ test('a direct message is counted in the sidebar and mailed, until it is seen', 
   await dan.goto(ORIGIN + await until(mail, Boolean, 'the e-mail', 2 * PATIENCE_MS));
   await ben.getByText('Seen by Dan').waitFor();
   await open(dan, 'General');
-  await entry.locator('.badge').waitFor({ state: 'detached' });
+  await entry.locator('.starling-badge').waitFor({ state: 'detached' });
   await say(ben, 'Two');
   await entry.getByLabel('1 unread').waitFor();
   assert.equal(await ben.getByText('Seen by').count(), 0);
   await entry.click();
-  await dan.locator('.unread + .message', { hasText: 'Two' }).waitFor();
+  await dan.locator('.st-unread + .st-message', { hasText: 'Two' }).waitFor();
   await dan.goto('about:blank');
   await ben.locator('main header').getByText('Away').waitFor({ timeout: 2 * PATIENCE_MS });
 });
@@ -139,11 +139,11 @@ test('reactions and replies belong to their message, also after a reload, and ca
   await ben.getByLabel('Reply', { exact: true }).fill('With anchovies');
   await ben.getByLabel('Reply', { exact: true }).press('Enter');
   await ada.getByRole('link', { name: '1 reply' }).click();
-  await act(ada.locator('.thread .message', { hasText: 'anchovies' }), 'React');
+  await act(ada.locator('.st-thread .st-message', { hasText: 'anchovies' }), 'React');
   await button(ada, '👀').click();
   await ben.reload();
-  await button(ben.locator('.thread'), '👀 1').waitFor();
-  assert.equal(await button(ben.locator('main'), '👍 1').getAttribute('aria-pressed'), 'true');
+  await button(ben.locator('.st-thread'), '👀 1').waitFor();
+  assert.equal(await button(ben.locator('.st-main'), '👍 1').getAttribute('aria-pressed'), 'true');
   await all([ada, ben], ['Pizza at noon?']);
   for (const [page, name] of [[ada, 'thread'], [ben, 'thread-dark']]) await looksGood(page, name);
   assert.match(await link(cleo, 'Lunch').textContent(), /Pizza at noon\?$/, 'they are neither unread nor the last message');
@@ -153,7 +153,7 @@ test('reactions and replies belong to their message, also after a reload, and ca
   await cleo.locator('.results a').waitFor();
   await looksGood(cleo, 'search');
   await cleo.locator('.results a').click();
-  await cleo.locator('.thread [data-target=true]', { hasText: 'With anchovies' }).waitFor();
+  await cleo.locator('.st-thread [data-target=true]', { hasText: 'With anchovies' }).waitFor();
   assert.ok(cleo.url().includes(channel));
 });
 
@@ -267,23 +267,23 @@ test('a copied link shows its message, others load while scrolling, and the visi
   const channel = await createRoom('Long', page);
   const mids = [];
   for (let i = 1; i <= 220; i += 1) mids[i] = await publish(channel, { payload: { text: `Message ${i}.` } });
-  const numbered = (n) => page.locator('main').getByText(`Message ${n}.`);
-  /** Scrolls, waits for another message, and checks that message n is where it was. */
-  const staysInPlace = async (n, to, next) => {
-    const before = await numbered(n).evaluate((node, where) => {
-      const frame = node.closest('.messages');
-      const top = frame.clientHeight - frame.scrollHeight;
-      frame.scrollTop = { near: top + 100, top, end: 0 }[where];
-      return node.getBoundingClientRect().top;
-    }, to);
-    await numbered(next).waitFor({ state: 'attached' });
-    const after = await numbered(n).evaluate((node) => node.getBoundingClientRect().top);
-    assert.ok(Math.abs(after - before) < 5, `message ${n} moved from ${before} to ${after}`);
-  };
+  const numbered = (n) => page.locator('.st-main').getByText(`Message ${n}.`);
+  /** Scrolls to an end until message n is there, and checks that more messages move nothing. */
+  const scrollTo = (n, end) => until(async () => {
+    const moved = await page.getByRole('log').evaluate(async (frame, isUp) => {
+      frame.scrollTop = isUp ? -frame.scrollHeight : 0;
+      const row = [...frame.querySelectorAll('.st-message')].at(isUp ? 3 : -3);
+      const before = row.getBoundingClientRect().top;
+      for (const _ of [1, 2, 3]) await new Promise(requestAnimationFrame);
+      return row.getBoundingClientRect().top - before;
+    }, end === 'top');
+    assert.ok(Math.abs(moved) < 2, `a message has moved by ${moved} px`);
+    return numbered(n).count();
+  }, Boolean, `message ${n}`);
   await visit(page, channel);
   await numbered(220).waitFor();
   assert.ok(await inView(numbered(220)));
-  for (const [first, to] of [[171, 'near'], [121, 'top'], [71, 'top']]) await staysInPlace(first + 3, to, first - 50);
+  await scrollTo(60, 'top');
   await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await act(message(page, 'Message 60.'), 'Copy the link');
   await page.getByText('The link is copied').waitFor();
@@ -292,14 +292,14 @@ test('a copied link shows its message, others load while scrolling, and the visi
   await field(page).press('Enter');
   await until(() => inView(message(page, 'About that one')), Boolean, 'the own message in view');
 
-  await message(page, 'About that one').locator('.text a').click();
+  await message(page, 'About that one').locator('.st-text a').click();
   await page.locator('[data-target=true]', { hasText: 'Message 60.' }).waitFor();
   assert.deepEqual(page.context().pages().map((tab) => tab.url()), [`${ORIGIN}/#${channel}?message=${mids[60]}`]);
   assert.deepEqual([await inView(numbered(60)), await numbered(100).count()], [true, 0]);
   await looksGood(page, 'link');
-  for (const last of [84, 134]) await staysInPlace(last - 3, 'end', last + 50);
+  await scrollTo(135, 'end');
   assert.equal(await numbered(220).count(), 0);
-  await page.getByRole('link', { name: 'Latest messages' }).click();
+  await button(page, 'Latest messages').click();
   await until(() => inView(message(page, 'About that one')), Boolean, 'the latest message in view');
   await page.goBack();
   await numbered(60).waitFor();
@@ -333,7 +333,7 @@ test('a phone: the rooms are behind a button, a thread fills the screen, and a r
   const [, page] = await meet('Pocket', ['Ada', { ...PHONE, colorScheme: 'dark' }]);
   const long = 'A long word: '.padEnd(200, 'x');
   await say(page, long);
-  await page.locator('.message[data-status=sent]').waitFor();
+  await page.locator('.st-message[data-status=sent]').waitFor();
   await page.reload();
   await all([page], [long]);
   assert.equal(await page.locator('textarea:focus').count(), 0, 'no keyboard covers the messages');
@@ -342,7 +342,7 @@ test('a phone: the rooms are behind a button, a thread fills the screen, and a r
   await page.getByLabel('Reply in a thread').tap();
   await page.getByLabel('Reply', { exact: true }).fill('Short');
   await button(page, 'Send').tap();
-  await page.locator('.thread .message[data-status=sent]', { hasText: 'Short' }).waitFor();
+  await page.locator('.st-thread .st-message[data-status=sent]', { hasText: 'Short' }).waitFor();
   await looksGood(page, 'phone-thread');
   await button(page, 'Close the thread').tap();
   await button(page, 'Rooms').tap();
@@ -356,16 +356,16 @@ test('a keyboard reaches messages, reactions, threads and dialogs, and keeps its
   const focused = (selector) => page.locator(`${selector}:focus`).waitFor();
   for (const text of ['First', 'Second']) {
     await page.keyboard.type(`${text}\n`);
-    await page.locator('.message[data-status=sent]', { hasText: text }).waitFor();
+    await page.locator('.st-message[data-status=sent]', { hasText: text }).waitFor();
   }
   await press('Shift+Tab', 'ArrowUp', 'Tab', 'Enter', 'Tab', 'Enter');
   await button(message(page, 'First'), '👍 1').waitFor();
   await press('Tab', 'Tab', 'Tab', 'Enter');
-  await focused('.thread textarea');
+  await focused('.st-thread textarea');
   await page.keyboard.type('A reply\n');
   await page.getByRole('link', { name: '1 reply' }).waitFor();
   await press('Escape');
-  await focused('.message:has-text("First")');
+  await focused('.st-message:has-text("First")');
   await press('Shift+Tab', 'Shift+Tab', 'Enter');
   await page.getByRole('dialog', { name: 'Members' }).waitFor();
   await press('Escape');
@@ -406,7 +406,7 @@ test('a message that is written offline is sent from another room, or after a re
   await open(ada, 'General');
   assert.equal(await field(ada).inputValue(), '');
   await open(ada, 'Later');
-  await ada.locator('.message[data-status=sending]', { hasText: 'See you' }).waitFor();
+  await ada.locator('.st-message[data-status=sending]', { hasText: 'See you' }).waitFor();
   await all([ada], ['Earlier', 'See you']);
   assert.equal(await ada.getByText('0 here').count(), 0);
   await open(ada, 'General');
@@ -505,7 +505,7 @@ test('a message whose answer was lost is not repeated after an edit or a deletio
     await visit(ada, channel);
     await message(ada, 'Secret').getByText('Not sent').waitFor();
     await say(ada, `Last ${published.length}`);
-    await ada.locator('.message[data-status=sending]').waitFor({ state: 'detached' });
+    await ada.locator('.st-message[data-status=sending]').waitFor({ state: 'detached' });
   }
   assert.deepEqual(published, ['Last', 'Last']);
 });
@@ -523,15 +523,15 @@ test('a person who is removed while messages wait learns that they were not sent
   for (const channel of channels) await call(ben, 'members', { channel, person: ada.id, remove: true });
   await ada.context().setOffline(false);
   await ada.getByText('You are no longer in Open').waitFor();
-  for (const text of ['My report', 'My question']) await ada.locator('.unsent', { hasText: text }).getByText('Not sent').waitFor();
+  for (const text of ['My report', 'My question']) await ada.locator('.st-unsent', { hasText: text }).getByText('Not sent').waitFor();
   await looksGood(ada, 'removed-unsent');
   await ada.reload();
-  await button(ada.locator('.unsent', { hasText: 'My report' }), 'Discard').click();
-  await ada.locator('.unsent', { hasText: 'My question' }).waitFor();
+  await button(ada.locator('.st-unsent', { hasText: 'My report' }), 'Discard').click();
+  await ada.locator('.st-unsent', { hasText: 'My question' }).waitFor();
   await call(ben, 'members', { channel: channels[1], person: ada.id });
   await button(message(ada, 'My question'), 'Try again').click();
   await sent(ada, 'My question');
-  await until(() => ada.locator('.unsent').count(), (count) => count === 0, 'the unsent messages');
+  await until(() => ada.locator('.st-unsent').count(), (count) => count === 0, 'the unsent messages');
 });
 
 test('an edit or a deletion that fails is reported in another room, and after a reload', async () => {
@@ -568,24 +568,24 @@ test('an edit or a deletion that fails is reported in another room, and after a 
 
 test("what arrives behind a phone's menu or a dialog stays unread", async () => {
   const [, pia, ben] = await meet('Covered', ['Pia', PHONE], 'Ben');
-  const badge = (name) => pia.locator('nav a', { hasText: name }).locator('.badge');
+  const badge = (name) => pia.locator('nav a', { hasText: name }).locator('.starling-badge');
   async function mentionBehindMenu(text) {
     await button(pia, 'Rooms').tap();
     await say(ben, `@Pia ${text}`);
-    await pia.locator('main .text', { hasText: text }).waitFor();
+    await pia.locator('.st-main .st-text', { hasText: text }).waitFor();
     await badge('Covered').waitFor();
     await badge('Activity').waitFor();
   }
   await mentionBehindMenu('one');
   await open(pia, 'General');
   await button(pia, 'Rooms').tap();
-  assert.deepEqual(await pia.locator('nav .badge').allTextContents(), ['1', '1']);
+  assert.deepEqual(await pia.locator('nav .starling-badge').allTextContents(), ['1', '1']);
   await open(pia, 'Activity');
   await badge('Activity').waitFor({ state: 'detached' });
   await mentionBehindMenu('two');
   await open(pia, 'Covered');
   await ben.getByText('Seen by Pia').waitFor();
-  await pia.locator('nav .badge').first().waitFor({ state: 'detached' });
+  await pia.locator('nav .starling-badge').first().waitFor({ state: 'detached' });
 
   await pia.getByText('2 here').tap();
   await pia.getByRole('dialog').waitFor();
@@ -600,7 +600,7 @@ test('a message that is written before the first connection has its author', asy
   await ada.routeWebSocket(/:8080/, (route) => route.close());
   await ada.goto(ORIGIN);
   await say(ada, 'Too early');
-  assert.equal(await message(ada, 'Too early').locator('.author bdi').textContent(), 'Ada');
+  assert.equal(await message(ada, 'Too early').locator('.st-author bdi').textContent(), 'Ada');
 });
 
 test('a message from before the first token is not sent as somebody who has signed in meanwhile', async () => {
@@ -618,7 +618,7 @@ test('a message from before the first token is not sent as somebody who has sign
   });
   await call(page, 'session', { name: 'Ben', password: PASSWORD });
   await page.unroute('**/api/token*');
-  await page.locator('aside footer').getByText('Ben').or(page.locator('.message[data-status=sent]')).first().waitFor();
+  await page.locator('aside footer').getByText('Ben').or(page.locator('.st-message[data-status=sent]')).first().waitFor();
   assert.doesNotMatch(published.join(), /By Ada/);
   excuse(page, /status of 401/);
 });
@@ -630,12 +630,12 @@ test('in a narrow window, Escape closes emojis, a thread and the menu, and retur
     await ada.locator(`${selector}:focus`).waitFor();
   };
   await say(ada, 'Hello');
-  await ada.locator('.message[data-mid]').focus();
+  await ada.locator('.st-message[data-mid]').focus();
   await button(ada, 'React').press('Enter');
-  await escapeTo('main .message');
+  await escapeTo('.st-main .st-message');
   await ada.getByLabel('Reply in a thread').press('Enter');
-  await ada.locator('.thread textarea:focus').waitFor();
-  await escapeTo('main .message');
+  await ada.locator('.st-thread textarea:focus').waitFor();
+  await escapeTo('.st-main .st-message');
   await button(ada, 'Rooms').press('Enter');
   await ada.locator('aside :focus').waitFor();
   await escapeTo('.menu');
@@ -655,7 +655,7 @@ test('no payload breaks the page', async () => {
   await page.goto(`${ORIGIN}/#${channel}?thread=${about}&message=unknown`);
   await page.reload();
   await message(page, 'Still here').waitFor();
-  await page.locator('.thread').getByText('a reply').waitFor();
+  await page.locator('.st-thread').getByText('a reply').waitFor();
 });
 
 test('people sign in with their names, in any script, and get tokens that can be renewed', async () => {
@@ -667,12 +667,12 @@ test('people sign in with their names, in any script, and get tokens that can be
     await page.goto('about:blank');
     await page.goto(ORIGIN);
     await say(page, text);
-    await page.locator('.message[data-status=sent]', { hasText: name }).waitFor();
+    await page.locator('.st-message[data-status=sent]', { hasText: name }).waitFor();
   }
   const token = await get(page, 'token');
   assert.equal(typeof JSON.parse(Buffer.from(token.split('.')[1], 'base64url')).iat, 'number');
   await field(page).fill('שלום!');
-  for (const node of [field(page), page.locator('main').getByText('مرحبا')]) {
+  for (const node of [field(page), page.locator('.st-main').getByText('مرحبا')]) {
     assert.equal(await node.evaluate((shown) => getComputedStyle(shown).direction), 'rtl');
   }
   for (const width of [390, 1180]) {
@@ -724,7 +724,7 @@ test('new messages are counted while scrolled up, and in the title of a hidden t
   for (let i = 1; i <= 40; i += 1) await publish(channel, { payload: { text: `Message ${i}.` } });
   await message(ada, 'Message 40.').waitFor();
   await message(ada, 'Message 1.').scrollIntoViewIfNeeded();
-  await until(() => inView(ada.locator('.messages .edge')), (seen) => !seen, 'the end out of view');
+  await until(() => inView(ada.locator('.st-messages .st-edge')), (seen) => !seen, 'the end out of view');
   for (const text of ['Psst', 'Hello?']) await publish(channel, { payload: { text } });
   await link(ada, 'Busy').getByLabel('2 unread').waitFor();
   assert.deepEqual([await ada.title(), await inView(message(ada, 'Message 1.'))], ['(1) Starling chat', true]);
@@ -780,7 +780,7 @@ test('an owner renames a room, leaves it to a member, and that one deletes it', 
   await button(ada, 'Settings').click();
   await button(ada, 'Leave').click();
   await button(ada.getByRole('dialog', { name: 'Leave Final?' }), 'Leave').click();
-  await ben.locator('.notice', { hasText: /Ben. is now the owner/ }).waitFor();
+  await ben.locator('.st-notice', { hasText: /Ben. is now the owner/ }).waitFor();
   await button(ben, 'Settings').click();
   await button(ben, 'Delete the room').click();
   await looksGood(ben, 'confirm');

@@ -31,6 +31,13 @@ case " $* " in
   *client-*) build_client ../../client/js ;;
 esac
 case " $* " in
+  *" ui"*)
+    build_client ../../client/js
+    build_client ../../client/ui
+    npm_install ui
+    ;;
+esac
+case " $* " in
   *nginx*) find_nginx ;;
 esac
 case " $* " in
@@ -40,6 +47,7 @@ case " $* " in
   *react-chat* | *quickstart*)
     build_client ../../client/js
     build_client ../../client/cli
+    build_client ../../client/ui
     npm_install ../../examples/chat
     ;;
 esac

@@ -82,7 +82,7 @@ async function chat(browser) {
       && !document.querySelector('[data-status=sending]'));
   };
   const act = async (page, text, label) => {
-    const message = page.locator('main .message', { hasText: text });
+    const message = page.locator('.st-main .st-message', { hasText: text });
     await message.hover();
     await message.getByLabel(label, { exact: true }).click();
   };
@@ -100,12 +100,12 @@ async function chat(browser) {
   for (const page of [Ada, Edsger, Grace]) await show(page, launchRoom);
   for (const [name, text, file] of TALK) {
     const files = file ? [{ name: file, mimeType: 'application/pdf', buffer: Buffer.alloc(284_000) }] : [];
-    await pages[name].locator('main input[type=file]').setInputFiles(files);
+    await pages[name].locator('.st-main input[type=file]').setInputFiles(files);
     await say(pages[name], text);
   }
   for (const page of [Ada, Edsger]) {
     await act(page, 'nobody lost', 'React');
-    await page.locator('.actions').getByRole('button', { name: '🎉' }).click();
+    await page.locator('.st-actions').getByRole('button', { name: '🎉' }).click();
   }
   await act(Grace, 'Morning', 'Reply in a thread');
   await say(Grace, 'One gateway at a time, in four minutes.', 'Reply');
@@ -122,7 +122,7 @@ async function chat(browser) {
   await Ada.getByLabel('Message', { exact: true }).focus();
   for (const page of [Ada, Grace]) await page.mouse.move(0, 0);
   await Edsger.getByLabel('Message', { exact: true }).pressSequentially('Thanks');
-  await Edsger.evaluate(() => setInterval(() => document.querySelector('main textarea')
+  await Edsger.evaluate(() => setInterval(() => document.querySelector('.st-main textarea')
     .dispatchEvent(new Event('input', { bubbles: true })), 1_000));
   await Ada.getByText('is typing').waitFor();
 

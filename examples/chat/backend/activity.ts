@@ -2,10 +2,10 @@
 // that, so Starling counts what is unread there and reports it for an e-mail. Its events only point
 // to messages: texts are read when they are shown, with the reader's rights at that time.
 
+import { mentionedIn } from "@starling/ui/text";
 import express from "express";
 import { type ActivityItem, MAX_ACTIVITY, type Reason, type Stored } from "../shared/api";
 import { activityOf, textOf } from "../shared/events";
-import { mentionedIn } from "../shared/mentions";
 import { field, line } from "./http";
 import { allPeople, refreshPages } from "./people";
 import { deleteMessage, slowSql, sql, transaction } from "./services";

@@ -1,16 +1,11 @@
 // What the page shows is in its address, such as /#chat:general?message=…, so that people can share
 // it.
 
-export interface Place {
-  /** A room's channel, or ACTIVITY. */
-  channel: string;
-  /** The mid of the message to show in the room, instead of the latest ones. */
-  message?: string;
-  /** The mid of the message whose thread is open, and that of the reply to show there. */
-  thread?: string;
-  reply?: string;
-}
+import type { Place } from "@starling/ui";
 
+export type { Place };
+
+/** Takes the place of a channel in the address of the activity. */
 export const ACTIVITY = "activity";
 
 export function linkTo({ channel, ...mids }: Place): string {

@@ -1,12 +1,11 @@
 import { useSeen } from "@starling/client/react";
-import { type ReactNode, useEffect, useState } from "react";
+import { Icon, Preview, type RendererProps, useOffline } from "@starling/ui";
+import { type ReactNode, use, useEffect, useState } from "react";
 import { type ActivityItem, MAX_ACTIVITY, REASONS } from "../shared/api";
 import { summaryOf } from "../shared/events";
-import { Markdown } from "./Markdown";
-import { MessageLink } from "./messages/MessageLink";
-import { Icon } from "./parts";
-import type { UsedActivity } from "./state/activity";
-import { api, useOffline } from "./state/chat";
+import { MessageLink } from "./MessageLink";
+import { ActivityContext, type UsedActivity } from "./state/activity";
+import { api } from "./state/chat";
 import { useDirectory } from "./state/directory";
 import { usePageVisible } from "./state/place";
 
@@ -54,7 +53,7 @@ export function Activity({ activity, children }: { activity: UsedActivity; child
           {items.map((item) => (
             <li key={item.entry} data-new={fresh.includes(item.mid)}>
               <MessageLink message={item} action={REASONS[item.reason]}>
-                <Markdown text={summaryOf(item)} plain />
+                <Preview text={summaryOf(item)} />
               </MessageLink>
             </li>
           ))}
@@ -63,4 +62,12 @@ export function Activity({ activity, children }: { activity: UsedActivity; child
       )}
     </main>
   );
+}
+
+/** Takes a mention or a reply out of the unread activity when the user sees it in its room. */
+export function InActivity({ message: { mid = "" }, children }: RendererProps & { children: ReactNode }) {
+  const activity = use(ActivityContext);
+  const isVisible = usePageVisible();
+  const ref = useSeen(() => activity?.see(mid));
+  return <>{children}{isVisible && activity?.unread.includes(mid) && <span ref={ref} className="in-activity" />}</>;
 }

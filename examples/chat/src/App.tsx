@@ -1,28 +1,22 @@
-import { useInbox } from "@starling/client/react";
+import { Dialog, Icon, IconButton, Room, type RoomInfo, RoomList, UnreadBadge, useRooms } from "@starling/ui";
 import { useEffect, useRef, useState } from "react";
 import type { Person } from "../shared/api";
-import type { Chat } from "../shared/events";
-import { ACTIVITY } from "../shared/links";
+import { ACTIVITY, type Place } from "../shared/links";
 import { Activity } from "./Activity";
-import { Dialog } from "./Dialog";
-import { Badge, Icon, IconButton, OnlineAvatar } from "./parts";
+import { OnlineAvatar } from "./parts";
+import { MenuButton } from "./rooms/Header";
 import { NewChat } from "./rooms/NewChat";
-import { Room } from "./rooms/Room";
-import { Rooms } from "./rooms/Rooms";
 import { Search } from "./Search";
 import { ActivityContext, useActivity } from "./state/activity";
-import { signOut, UNREACHABLE, useOffline } from "./state/chat";
+import { signOut, UNREACHABLE } from "./state/chat";
 import { useDirectory } from "./state/directory";
-import { usePageVisible, usePlace } from "./state/place";
-import { Outbox } from "./writing/Outbox";
+import { goTo, usePlace } from "./state/place";
 
 export function App({ me }: { me: Person }) {
   const place = usePlace();
-  const inbox = useInbox<Chat>({ whileHidden: true }); // for the count in the title
+  const { rooms } = useRooms({ whileHidden: true }); // for the count in the title
   const activity = useActivity(me.id);
-  const { room } = useDirectory();
-  const [isOffline, isVisible] = [useOffline(), usePageVisible()];
-  const [isAtEnd, setAtEnd] = useState(true);
+  const { room } = useDirectory(rooms.map(({ channel }) => channel));
   // On a phone, the rooms are behind a button.
   const [menu, setMenu] = useState(false);
   const [dialog, setDialog] = useState<"search" | "new" | "still signed in">();
@@ -42,16 +36,24 @@ export function App({ me }: { me: Person }) {
     setDialog(undefined);
   }
 
-  // What arrives in front of the user's eyes is about to be marked as read.
-  const watched = isAtEnd && isVisible ? place.channel : undefined;
-  const unreadRooms = inbox.entries.filter(({ channel, unread }) => (
-    unread > 0 && channel !== watched && room(channel)?.muted === false));
+  function open(to: Place) {
+    goTo(to);
+    close();
+  }
+
+  /** Direct messages appear for the other person with the first one. */
+  function isListed({ channel, last }: RoomInfo): boolean {
+    const known = room(channel);
+    return known !== undefined && (!known.person || last !== undefined || channel === place.channel);
+  }
+
+  const unreadRooms = rooms.filter((one) => isListed(one) && one.unread > 0 && !one.muted);
   const unread = unreadRooms.length + (activity.count > 0 ? 1 : 0);
   const menuButton = (
     <IconButton className="menu" icon="menu" label="Rooms" data-unread={unread > 0} onClick={() => setMenu(true)} />
   );
   return (
-    <div className="app" data-menu={menu}>
+    <div className="app starling" data-menu={menu}>
       <title>{unread > 0 ? `(${unread}) Starling chat` : "Starling chat"}</title>
       <aside ref={aside} onKeyDown={({ key }) => key === "Escape" && setMenu(false)}>
         <header>
@@ -59,18 +61,16 @@ export function App({ me }: { me: Person }) {
           <IconButton icon="plus" label="New chat" onClick={() => setDialog("new")} />
         </header>
         <button className="search" onClick={() => setDialog("search")}><Icon name="search" /> Search</button>
-        <nav aria-label="Rooms">
+        <RoomList selected={place.channel} filter={isListed} onNavigate={open}>
           <a
             className="activity" href={`#${ACTIVITY}`} onClick={close}
             aria-current={place.channel === ACTIVITY ? "page" : undefined}
           >
             <span className="avatar"><Icon name="at" /></span>
             <span className="name">Activity</span>
-            <Badge count={activity.count} />
+            <UnreadBadge count={activity.count} />
           </a>
-          <Rooms inbox={inbox} open={place.channel} watched={watched} onOpen={close} />
-        </nav>
-        <Outbox open={place} onOpen={close} />
+        </RoomList>
         <footer>
           <OnlineAvatar person={me} />
           <span className="name"><bdi>{me.name}</bdi></span>
@@ -83,12 +83,11 @@ export function App({ me }: { me: Person }) {
       <ActivityContext value={activity}>
         {place.channel === ACTIVITY
           ? <Activity activity={activity}>{menuButton}</Activity>
-          : <Room key={place.channel} place={place} onAtEnd={setAtEnd}>{menuButton}</Room>}
+          : <main><MenuButton value={menuButton}><Room {...place} onNavigate={goTo} autoFocus /></MenuButton></main>}
       </ActivityContext>
       {dialog === "search" && <Search onClose={close} />}
       {dialog === "new" && <NewChat onClose={close} />}
       {dialog === "still signed in" && <Dialog title="You are still signed in" onClose={close}>{UNREACHABLE}</Dialog>}
-      {isOffline && <p className="offline" role="status">You are offline. Messages are sent later.</p>}
     </div>
   );
 }

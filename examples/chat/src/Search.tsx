@@ -1,10 +1,10 @@
+import { Dialog } from "@starling/ui";
+import { plainOf } from "@starling/ui/text";
 import { memo, useEffect, useState } from "react";
 import { MAX_QUERY, MAX_RESULTS, type Stored } from "../shared/api";
 import { filesOf, textOf } from "../shared/events";
-import { plainOf } from "../shared/markdown";
 import { patternsOf } from "../shared/patterns";
-import { Dialog } from "./Dialog";
-import { MessageLink } from "./messages/MessageLink";
+import { MessageLink } from "./MessageLink";
 import { api } from "./state/chat";
 
 const PAUSE_MS = 200;

@@ -1,12 +1,12 @@
 import { StarlingProvider } from "@starling/client/react";
 import { StrictMode } from "react";
 import { createRoot } from "react-dom/client";
+import "@starling/ui/styles.css";
 import "./styles/colors.css";
 import "./styles/base.css";
 import "./styles/layout.css";
-import "./styles/messages.css";
-import "./styles/writing.css";
 import { App } from "./App";
+import { Options } from "./Options";
 import { SignIn } from "./SignIn";
 import { starling } from "./state/chat";
 import { me } from "./state/directory";
@@ -20,6 +20,6 @@ for (const type of ["dragover", "drop"] as const) {
 
 createRoot(document.getElementById("root")!).render(
   <StrictMode>
-    {me ? <StarlingProvider client={starling}><App me={me} /></StarlingProvider> : <SignIn />}
+    {me ? <StarlingProvider client={starling}><Options><App me={me} /></Options></StarlingProvider> : <SignIn />}
   </StrictMode>,
 );

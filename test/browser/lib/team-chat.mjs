@@ -128,8 +128,8 @@ export const reply = async (page, text) => {
   await page.getByLabel('Reply', { exact: true }).fill(text);
   await page.getByLabel('Reply', { exact: true }).press('Enter');
 };
-export const texts = (page) => page.locator('main .message .text').allTextContents();
-export const message = (page, text) => page.locator('main .message', { hasText: text });
+export const texts = (page) => page.locator('.st-main .st-message .st-text').allTextContents();
+export const message = (page, text) => page.locator('.st-main .st-message', { hasText: text });
 export const link = (page, name) => page.getByRole('navigation').getByRole('link', { name });
 export const button = (within, name) => within.getByRole('button', { name, exact: true });
 
@@ -146,7 +146,7 @@ export async function act(row, label) {
 
 export async function looksGood(page, name) {
   await screenshot(page, `react-chat-${name}`, { animations: 'disabled' });
-  assert.deepEqual([await sticksOut(page, 'aside, pre, .table'), await page.evaluate(lowContrast)], [[], []], name);
+  assert.deepEqual([await sticksOut(page, 'aside, pre, .st-table'), await page.evaluate(lowContrast)], [[], []], name);
 }
 
 /** Waits until all pages show exactly these messages. */
@@ -164,7 +164,7 @@ export async function edit(page, from, to) {
 }
 
 /** Waits until a page has sent a message, and returns its mid. */
-export const sent = (page, text) => page.locator('.message[data-status=sent]', { hasText: text }).last().getAttribute('data-mid');
+export const sent = (page, text) => page.locator('.st-message[data-status=sent]', { hasText: text }).last().getAttribute('data-mid');
 
 export async function remove(page, text) {
   await act(message(page, text), 'Delete');

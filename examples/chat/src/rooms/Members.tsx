@@ -1,9 +1,9 @@
 import { type UsedMemberships, usePresence } from "@starling/client/react";
+import { Dialog, Icon, useOffline } from "@starling/ui";
 import { useState } from "react";
 import type { Person } from "../../shared/api";
-import { Dialog } from "../Dialog";
-import { Avatar, Icon, OnlineAvatar, useOnline } from "../parts";
-import { api, useOffline } from "../state/chat";
+import { Avatar, OnlineAvatar, useOnline } from "../parts";
+import { api } from "../state/chat";
 import { me, reloadDirectory, type TitledRoom, useDirectory } from "../state/directory";
 import { Leave } from "./Settings";
 
@@ -17,15 +17,16 @@ export function Members({ room, members }: { room: TitledRoom; members: UsedMemb
   const [error, setError] = useState("");
   const inside = members.entries.map(({ member }) => person(member)).sort((a, b) => a.name.localeCompare(b.name));
   const outside = owner && !members.more ? people.filter(({ id }) => !inside.some((known) => known.id === id)) : [];
+  const isSilenced = ({ id }: Person) => members.entries.find(({ member }) => member === id)?.role === "silenced";
 
   function show() {
     setDialog("members");
     void reloadDirectory();
   }
 
-  function change({ id }: Person, remove: boolean) {
+  function change({ id }: Person, how?: { remove: true } | { silenced: boolean }) {
     setError("");
-    api("members", { channel, person: id, remove }).catch(({ message }: Error) => setError(message));
+    api("members", { channel, person: id, ...how }).catch(({ message }: Error) => setError(message));
   }
 
   return (
@@ -46,7 +47,12 @@ export function Members({ room, members }: { room: TitledRoom; members: UsedMemb
                 {member.id === owner && <small>owner</small>}
                 {owner && member.id === me?.id && <button onClick={() => setDialog("leave")}>Leave</button>}
                 {owner === me?.id && member.id !== owner && (
-                  <button onClick={() => change(member, true)}>Remove</button>
+                  <>
+                    <button onClick={() => change(member, { silenced: !isSilenced(member) })}>
+                      {isSilenced(member) ? "Let write" : "Silence"}
+                    </button>
+                    <button onClick={() => change(member, { remove: true })}>Remove</button>
+                  </>
                 )}
               </li>
             ))}
@@ -57,7 +63,7 @@ export function Members({ room, members }: { room: TitledRoom; members: UsedMemb
             {outside.map((other) => (
               <li key={other.id}>
                 <Row person={other} />
-                <button className="primary" onClick={() => change(other, false)}>Invite</button>
+                <button className="primary" onClick={() => change(other)}>Invite</button>
               </li>
             ))}
           </ul>

@@ -1,5 +1,5 @@
+import { Dialog } from "@starling/ui";
 import { type SyntheticEvent, useEffect, useState } from "react";
-import { Dialog } from "../Dialog";
 import { OnlineAvatar } from "../parts";
 import { api } from "../state/chat";
 import { me, reloadDirectory, useDirectory } from "../state/directory";

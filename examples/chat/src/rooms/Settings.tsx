@@ -1,13 +1,14 @@
+import { useInbox } from "@starling/client/react";
+import { Confirm, Dialog, Icon, IconButton } from "@starling/ui";
 import { type SyntheticEvent, useState } from "react";
 import { GENERAL } from "../../shared/events";
-import { Confirm, Dialog } from "../Dialog";
-import { Icon, IconButton } from "../parts";
 import { api } from "../state/chat";
 import { me, reloadDirectory, type TitledRoom } from "../state/directory";
 import { goTo } from "../state/place";
 
-/** Lets everybody mute or leave a room, and its owner rename or delete it. */
-export function Settings({ room }: { room: TitledRoom }) {
+/** Lets everybody mute, hide or leave a room, and its owner rename or delete it. */
+export function Settings({ room, muted }: { room: TitledRoom; muted: boolean }) {
+  const inbox = useInbox();
   const [dialog, setDialog] = useState<"settings" | "leave" | "delete">();
   const [error, setError] = useState("");
   const isMine = room.owner === me?.id;
@@ -17,16 +18,17 @@ export function Settings({ room }: { room: TitledRoom }) {
     setError("");
   }
 
-  function change(path: string, body: object) {
-    api(`rooms/${path}`, { channel: room.channel, ...body })
-      .then(reloadDirectory).then(close, ({ message }: Error) => setError(message));
+  function finish(request: Promise<unknown>) {
+    request.then(close, ({ message }: Error) => setError(message));
   }
+
+  const hide = () => inbox.hide(room.channel).then(() => goTo({ channel: GENERAL }));
 
   function rename(event: SyntheticEvent<HTMLFormElement>) {
     event.preventDefault();
     const name = new FormData(event.currentTarget).get("name");
     if (name === room.name) close();
-    else change("rename", { name });
+    else finish(api("rooms/rename", { channel: room.channel, name }).then(reloadDirectory));
   }
 
   return (
@@ -43,12 +45,17 @@ export function Settings({ room }: { room: TitledRoom }) {
             </form>
           )}
           {error && <p role="alert">{error}</p>}
-          <button className="row" data-focus onClick={() => change("mute", { muted: !room.muted })}>
+          <button className="row" data-focus onClick={() => finish(inbox.mute(room.channel, !muted))}>
             <Icon name="muted" />
             <span>
-              {room.muted ? "Unmute" : "Mute"} <small>While muted, only mentions and replies notify you.</small>
+              {muted ? "Unmute" : "Mute"} <small>While muted, only mentions and replies notify you.</small>
             </span>
           </button>
+          {room.channel !== GENERAL && (
+            <button className="row" onClick={() => finish(hide())}>
+              <Icon name="hide" /> <span>Hide <small>It returns with its next message.</small></span>
+            </button>
+          )}
           {room.owner && <button className="row" onClick={() => setDialog("leave")}><Icon name="out" /> Leave</button>}
           {isMine && (
             <button className="row danger" onClick={() => setDialog("delete")}>

@@ -2,23 +2,14 @@
 
 import { Starling } from "@starling/client";
 import type { Chat } from "../../shared/events";
-import { createStore, useStore } from "./store";
 
 export const UNREACHABLE = "The server can't be reached. Try again later.";
-/** A connection that is back within this time is not worth a word. */
-const OFFLINE_MS = 1_000;
-
-let clockAheadMs = 0;
-
-/** Converts a time of this device, whose clock may be ahead, to the server's. */
-export const serverTime = (ts: number) => ts - clockAheadMs;
 
 /** Calls the backend, with POST if there is a body. Rejects with a text for the user. */
 export async function api<T>(path: string, body?: object, init?: RequestInit): Promise<T> {
   const post = body && { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) };
   const response = await fetch(`/api/${path}`, { ...post, ...init }).catch(() => undefined);
   if (!response || response.status >= 500) throw new Error(UNREACHABLE);
-  clockAheadMs = Math.max(0, Date.now() - Date.parse(response.headers.get("Date") ?? "")) || 0;
   if (response.status === 401) void restart("Your session has ended.");
   if (!response.ok) throw new Error(refusalOf(await response.text()));
   return response.json() as Promise<T>;
@@ -41,19 +32,6 @@ export const starling = new Starling<Chat, { directory: null }>(
   import.meta.env.VITE_STARLING_URL as string, { getToken });
 // The client keeps trying, and the components show what the user needs to know.
 starling.on("error", console.warn);
-
-const offline = createStore(false);
-starling.on("status", ({ phase }) => {
-  if (phase === "online") offline.set(false);
-  else if (!offline.get()) setTimeout(() => offline.set(isCutOff()), OFFLINE_MS);
-});
-
-function isCutOff(): boolean {
-  const { phase, error } = starling.status;
-  return phase === "waiting" || phase === "failed" || (phase === "connecting" && error !== null);
-}
-
-export const useOffline = () => useStore(offline);
 
 // All tabs share one session.
 const tabs = new BroadcastChannel("session");

@@ -23,19 +23,6 @@ export function createStore<T>(initial: T): Store<T> {
   };
 }
 
-/** Holds a list that also survives a reload of this tab. */
-export function createSavedList<T>(name: string): Store<readonly T[]> {
-  const store = createStore(JSON.parse(sessionStorage.getItem(name) ?? "[]") as readonly T[]);
-  store.subscribe(() => {
-    try {
-      sessionStorage.setItem(name, JSON.stringify(store.get()));
-    } catch {
-      sessionStorage.removeItem(name); // The storage is full, and an older list would be wrong.
-    }
-  });
-  return store;
-}
-
 export function useStore<T>({ subscribe, get }: Store<T>): T {
   return useSyncExternalStore(subscribe, get);
 }

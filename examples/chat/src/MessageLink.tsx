@@ -1,8 +1,9 @@
+import { Time } from "@starling/ui";
 import type { ReactNode } from "react";
-import type { Stored } from "../../shared/api";
-import { linkToMessage } from "../../shared/links";
-import { Avatar, Time } from "../parts";
-import { useDirectory } from "../state/directory";
+import type { Stored } from "../shared/api";
+import { linkToMessage } from "../shared/links";
+import { Avatar } from "./parts";
+import { useDirectory } from "./state/directory";
 
 /** Shows a message outside of its room, and leads there. `action` says what its author did. */
 export function MessageLink({ message, action, children }: { message: Stored; action?: string; children: ReactNode }) {

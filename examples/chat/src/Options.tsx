@@ -1,0 +1,44 @@
+import { type ChatOptions, ChatProvider, Icon, type RoomInfo } from "@starling/ui";
+import { type ReactNode, useMemo } from "react";
+import type { Person } from "../shared/api";
+import { GENERAL } from "../shared/events";
+import { linkTo } from "../shared/links";
+import { InActivity } from "./Activity";
+import { files } from "./files";
+import { OnlineAvatar } from "./parts";
+import { Header } from "./rooms/Header";
+import { useDirectory } from "./state/directory";
+
+const COMPONENTS = { RoomAvatar, RoomHeader: Header, Message: InActivity };
+const LABELS = { locked: "This room is private, or was deleted. Ask a member to invite you." };
+
+/** Tells the components of @starling/ui what is special about this chat. */
+export function Options({ children }: { children: ReactNode }) {
+  const { people, person } = useDirectory();
+  const directory = useMemo((): ChatOptions => ({
+    person: (id, info) => person(id, info as object | undefined),
+    findPeople: (typed, { members }) => suggest(typed, people, members),
+    mentionable: people,
+  }), [people]);
+  return (
+    <ChatProvider {...files} {...directory} linkTo={linkTo} components={COMPONENTS} labels={LABELS}>
+      {children}
+    </ChatProvider>
+  );
+}
+
+function RoomAvatar({ room: { channel } }: { room: RoomInfo }) {
+  const { room, person } = useDirectory();
+  const partner = room(channel)?.person;
+  if (partner) return <OnlineAvatar person={person(partner)} />;
+  return <span className="avatar"><Icon name={channel === GENERAL ? "hash" : "lock"} /></span>;
+}
+
+/** Returns the members with a matching first or last name, unless a name is complete. */
+function suggest(typed: string, people: Person[], members: readonly string[] | undefined): Person[] {
+  const plain = (text: string) => text.normalize("NFD").replace(/[\u0300-\u036f]/g, "").toLowerCase();
+  if (people.some(({ name }) => name.toLowerCase() === typed.trim().toLowerCase())) return [];
+  return people
+    .filter(({ id }) => members?.includes(id) ?? true)
+    .filter(({ name }) => ` ${plain(name)}`.includes(` ${plain(typed)}`));
+}

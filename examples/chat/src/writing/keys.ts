@@ -1,9 +1,0 @@
-import type { KeyboardEvent } from "react";
-
-/**
- * Reports whether a key belongs to an input method, such as one for Japanese. Safari ends the
- * composition before the key that confirms it, which only its keyCode reveals.
- */
-export function isComposing({ nativeEvent }: KeyboardEvent): boolean {
-  return nativeEvent.isComposing || nativeEvent.keyCode === 229;
-}
