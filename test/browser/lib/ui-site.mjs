@@ -1,0 +1,162 @@
+// Serves ui/App.jsx, with a real gateway and database. Each page is rendered on the server, and has
+// a Content-Security-Policy that allows nothing inline.
+
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { gzipSync } from 'node:zlib';
+import { build } from 'esbuild';
+import { WebSocket } from 'ws';
+import { Backend, signToken } from '../../../client/js/dist/esm/backend.js';
+import { Starling } from '../../../client/js/dist/esm/index.js';
+import { OUT, launch, newPage, until } from './browser.mjs';
+import { Cluster } from './cluster.mjs';
+import { startPostgres } from './postgres.mjs';
+
+export const ROOT = new URL('../../../', import.meta.url).pathname;
+export const PHONE = { viewport: { width: 375, height: 700 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
+const APP = `${ROOT}test/browser/ui/`;
+const REACT = { 18: `${APP}node_modules`, 19: `${ROOT}client/ui/node_modules` };
+const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws://127.0.0.1:*; "
+  + "require-trusted-types-for 'script'";
+const FILES = {
+  '/styles.css': `${ROOT}client/ui/dist/styles.css`,
+  '/page.css': `${APP}page.css`,
+  '/tailwind.css': `${APP}node_modules/tailwindcss/preflight.css`,
+  '/files/chart.png': `${ROOT}docs/images/dashboard-light.png`,
+};
+const TYPES = { css: 'text/css', js: 'text/javascript', png: 'image/png', svg: 'image/svg+xml' };
+
+/** Returns the gzipped bytes of JavaScript that an import loads at once, and those of each later file. */
+export async function sizeOf(component) {
+  const { metafile, outputFiles } = await build({
+    stdin: {
+      contents: `export { ${component} } from "@starling/ui"; export { Starling } from "@starling/client";
+        export { StarlingProvider } from "@starling/client/react";`,
+      resolveDir: `${ROOT}client/ui`,
+    },
+    bundle: true, minify: true, splitting: true, format: 'esm', external: ['react', 'react-dom'],
+    absWorkingDir: ROOT, outdir: '.', write: false, metafile: true,
+  });
+  const first = new Set(['stdin.js']);
+  for (const name of first) {
+    for (const { path, kind, external } of metafile.outputs[name].imports) if (!external && kind !== 'dynamic-import') first.add(path);
+  }
+  const sizes = outputFiles.map(({ path, contents }) => [path.slice(ROOT.length), gzipSync(contents).length]);
+  const bytes = sizes.filter(([name]) => first.has(name)).reduce((sum, [, size]) => sum + size, 0);
+  return { bytes, later: Object.fromEntries(sizes.filter(([name]) => !first.has(name))) };
+}
+
+export class Site {
+  pages = [];
+  #clients = [];
+  #renderers = {};
+  #rooms = 0;
+
+  /** In the mode "development", React has its warnings and StrictMode. */
+  static async start(mode = 'development') {
+    const site = new Site();
+    const [TOKEN_SECRET, STARLING_KEY] = [1, 2].map(() => randomBytes(24).toString('hex'));
+    Object.assign(process.env, { TOKEN_SECRET, STARLING_KEY, DATABASE_URL: 'postgres:///postgres' });
+    site.mode = mode;
+    site.server = createServer((request, response) => void site.#serve(request, response)).listen(0, '127.0.0.1').unref();
+    await once(site.server, 'listening');
+    site.origin = `http://127.0.0.1:${site.server.address().port}`;
+    site.stopPostgres = await startPostgres();
+    try {
+      site.cluster = await Cluster.start(['-f', `${APP}cluster.yaml`, '--secrets-from-env', '--allowed-origins', site.origin]);
+      site.gateway = `${site.cluster.origin}/ws`;
+      site.backend = new Backend({ url: site.cluster.origin, key: STARLING_KEY });
+      await until(() => site.backend.history('chat:0').then(() => true, () => false), Boolean, 'the tables');
+      site.browser = await launch();
+    } catch (error) {
+      await site.stop();
+      throw error;
+    }
+    return site;
+  }
+
+  /** Closes all pages and clients, and returns the problems that the browser has reported. */
+  async clear() {
+    const problems = this.pages.flatMap((page) => page.problems);
+    for (const page of this.pages.splice(0)) await page.context().close();
+    for (const client of this.#clients.splice(0)) await client.close();
+    return problems;
+  }
+
+  async stop() {
+    await this.clear();
+    await this.browser?.close();
+    await this.cluster?.stop();
+    await this.stopPostgres();
+    this.server.close();
+  }
+
+  /** Returns what a member's token says about them: "ann" is called "Ann". */
+  infoOf = (id) => ({ name: id[0].toUpperCase() + id.slice(1) });
+
+  #tokenOf = (id) => signToken(process.env.TOKEN_SECRET, { sub: id, info: this.infoOf(id) });
+
+  /** Creates a room, and returns its channel. */
+  async room(title, ...members) {
+    const channel = `chat:${++this.#rooms}`;
+    for (const member of members) await this.backend.setMembership(channel, member, { data: { title } });
+    return channel;
+  }
+
+  /** Publishes a text in a member's name, and returns its mid. */
+  async say(channel, from, text, rest) {
+    return (await this.backend.publish(channel, { type: 'message', from, info: this.infoOf(from), payload: { text }, ...rest })).mid;
+  }
+
+  /** Joins a room without a page. */
+  async join(member, channel, options) {
+    const client = new Starling(this.gateway, { WebSocket, token: await this.#tokenOf(member) });
+    this.#clients.push(client);
+    await client.channel(channel).join(options);
+    return client.channel(channel);
+  }
+
+  signIn(page, member) {
+    return page.context().addCookies([{ name: 'member', value: member, url: this.origin }]);
+  }
+
+  /** Shows a scene to a member. `prepare` gets the page before it loads. */
+  async open(member, scene, props = {}, { react = 19, dir = 'ltr', prepare, ...options } = {}) {
+    this.#renderers[react] ??= await this.#build(react);
+    const page = await newPage(this.browser, options);
+    this.pages.push(page);
+    await this.signIn(page, member);
+    await prepare?.(page);
+    await page.goto(`${this.origin}/?${new URLSearchParams({ scene, react, dir, gateway: this.gateway, props: JSON.stringify(props) })}`);
+    return page;
+  }
+
+  async #build(react) {
+    const outdir = `${OUT}ui/${this.mode}-${react}`;
+    const common = {
+      bundle: true, jsx: 'automatic', nodePaths: [REACT[19]], define: { 'process.env.NODE_ENV': `"${this.mode}"` },
+      alias: { '@starling/ui': `${ROOT}client/ui/dist/index.js`, react: `${REACT[react]}/react`, 'react-dom': `${REACT[react]}/react-dom` },
+    };
+    await build({ ...common, entryPoints: [`${APP}browser.jsx`], format: 'esm', splitting: true, outdir });
+    await build({ ...common, entryPoints: [`${APP}server.jsx`], platform: 'node', outfile: `${outdir}/server.cjs` });
+    return (await import(`${outdir}/server.cjs`)).default.render;
+  }
+
+  async #serve({ url, headers }, response) {
+    const { pathname, searchParams: query } = new URL(url, this.origin);
+    if (pathname === '/token') return response.end(await this.#tokenOf(headers.cookie.split('=')[1]));
+    if (pathname !== '/') {
+      const file = FILES[pathname] ?? (pathname.startsWith('/avatars/') ? `${ROOT}examples/chat/public` : `${OUT}ui`) + pathname;
+      if (!existsSync(file)) return response.writeHead(204).end();
+      return response.writeHead(200, { 'content-type': TYPES[file.split('.').at(-1)] }).end(readFileSync(file));
+    }
+    response.writeHead(200, { 'content-type': 'text/html; charset=utf-8', 'content-security-policy': POLICY });
+    return response.end(`<!doctype html><html lang="en" dir="${query.get('dir')}"><title>App</title>
+      <meta name="viewport" content="width=device-width, initial-scale=1">
+      <link rel="stylesheet" href="/styles.css"><link rel="stylesheet" href="/page.css">
+      <main><h1>App</h1><div id="root">${this.#renderers[query.get('react')](query)}</div></main>
+      <script type="module" src="/${this.mode}-${query.get('react')}/browser.js"></script>`);
+  }
+}

@@ -1,0 +1,56 @@
+// Measures the size and the longest tasks of @starling/ui, for docs/components.md. It takes about
+// five minutes, and needs a quiet machine:
+//
+//   test/browser/run.sh ui-measure.mjs
+
+import { readFileSync } from 'node:fs';
+import { cpus, loadavg } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
+import { fill, readAbove, scrollUntil, TEXTS } from './lib/ui-load.mjs';
+import { ROOT, Site, sizeOf } from './lib/ui-site.mjs';
+
+const COUNT = Number(process.env.MESSAGES ?? 10_000);
+const [PER_SECOND, SECONDS] = [20, 20];
+
+for (const name of ['Chat', 'UnreadBadge']) console.log(name, await sizeOf(name));
+console.log('styles.css', gzipSync(readFileSync(`${ROOT}client/ui/dist/styles.css`)).length);
+
+const site = await Site.start('production');
+try {
+  console.log(`${cpus().length} × ${cpus()[0].model}, Chromium ${site.browser.version()}`);
+  const channel = await site.room('Long', 'ann');
+  fill(channel, COUNT);
+  const page = await site.open('ann', 'plain');
+  const list = page.getByRole('log');
+  await page.locator('.st-hl-keyword').first().waitFor();
+  await (await page.context().newCDPSession(page)).send('Emulation.setCPUThrottlingRate', { rate: 4 });
+  await page.evaluate(() => {
+    globalThis.tasks = [];
+    new PerformanceObserver((found) => globalThis.tasks.push(...found.getEntries().map(({ duration }) => duration)))
+      .observe({ type: 'longtask' });
+  });
+
+  async function report(what, more) {
+    const tasks = await page.evaluate(() => globalThis.tasks.splice(0));
+    const over100ms = tasks.filter((ms) => ms > 100).length;
+    console.log(what, JSON.stringify({ longestMs: Math.max(0, ...tasks), over50ms: tasks.length, over100ms, ...more, load: loadavg()[0] }));
+  }
+
+  async function flood() {
+    const start = Date.now();
+    for (let i = 0; i < PER_SECOND * SECONDS; i += 1) {
+      await sleep(Math.max(0, start + i * 1000 / PER_SECOND - Date.now()));
+      await site.say(channel, `p${i % 5}`, TEXTS[i % TEXTS.length]);
+    }
+    return { perSecond: Math.round(PER_SECOND * SECONDS * 1000 / (Date.now() - start)) };
+  }
+
+  await report('receiving at the end', await flood());
+  await list.evaluate(readAbove);
+  await report('receiving while reading above', { ...await flood(), jump: await page.evaluate(() => globalThis.drift) });
+  await report(`scrolling through ${COUNT}`, await list.evaluate(scrollUntil, { step: -400, text: 'No. 1:' }));
+  await report('receiving with all of them loaded', await flood());
+} finally {
+  await site.stop();
+}

@@ -1,0 +1,70 @@
+// Takes the pictures of docs/components.md:
+//
+//   test/browser/run.sh ui-pictures.mjs
+
+import { PHONE, ROOT, Site } from './lib/ui-site.mjs';
+
+const AVATARS = { ada: 2, edsger: 4, grace: 5 };
+const site = await Site.start('production');
+const { backend, infoOf } = site;
+site.infoOf = (id) => ({ ...infoOf(id), avatar: `/avatars/${AVATARS[id]}.svg` });
+
+/** Opens a scene, and takes its picture once it has these texts. */
+async function picture(name, [width, height], scene, props, texts, { member = 'ada', act, ...options } = {}) {
+  const page = await site.open(member, scene, props, { ...options, viewport: { width, height }, deviceScaleFactor: 2 });
+  await page.locator('#root').evaluate(({ style }) => Object.assign(style, {
+    boxSizing: 'border-box', border: '1px solid #8886', borderRadius: '12px', overflow: 'hidden', background: '#fff padding-box',
+  }));
+  await act?.(page);
+  for (const text of texts) await page.getByText(text).last().waitFor();
+  if (await page.locator('.st-code').count() > 0) await page.locator('.st-hl-attr').first().waitFor({ state: 'attached' });
+  await page.waitForFunction(() => [...document.images].every(({ complete }) => complete));
+  await page.screenshot({ path: `${ROOT}docs/images/ui-${name}.png`, omitBackground: true, animations: 'disabled' });
+  await page.close();
+}
+
+try {
+  const room = (title) => site.room(title, ...Object.keys(AVATARS));
+  const [lunch, bike, design, direct, launch] = [
+    await room('Lunch'), await room('Road bike, 56 cm'), await room('Design'), await room('Ada'), await room('Launch'),
+  ];
+  await backend.setMembership(lunch, 'ada', { muted: true });
+  await backend.setMembership(direct, 'ada', { data: { title: 'Grace', avatar: '/avatars/5.svg' } });
+  await site.say(lunch, 'edsger', 'Pizza at noon?');
+  await site.say(bike, 'ada', 'Is it still available? I could pick it up today.');
+  await site.say(bike, 'grace', 'It is! Here is my best price.');
+  await backend.publish(bike, { type: 'offer', info: { name: 'Market' }, payload: { price: 420, text: 'An offer of €420' } });
+  await backend.markRead('ada', bike);
+  for (const text of ['I have uploaded them.', 'Do you like the new icons?']) await site.say(design, 'edsger', text);
+  await site.say(direct, 'grace', 'Got a minute later?');
+  const mid = await site.say(launch, 'ada', 'Morning! Is the **rollout** done?');
+  const done = await site.say(launch, 'grace', 'Yes, and I only had to change this:\n```yaml\nreplicas: 5 # was 3\n```');
+  await site.say(launch, 'edsger', '', {
+    payload: {
+      text: '@Ada here are the numbers.', mentions: [{ id: 'ada', name: 'Ada' }],
+      files: [{ id: '1', name: 'Load test.pdf', size: 284_000, type: 'application/pdf' }],
+    },
+  });
+  for (const [from, text] of [['ada', '🎉'], ['edsger', '🎉'], ['edsger', '🚀']]) await site.say(launch, from, text, { type: 'reaction', about: done });
+  await site.say(launch, 'grace', 'One gateway at a time, in four minutes.', { about: mid });
+  await site.say(launch, 'edsger', 'I was on the train, and did not even notice it 😎', { about: mid });
+  for (const member of ['ada', 'grace']) await backend.markRead(member, launch);
+  for (const channel of [launch, bike]) await site.join('grace', channel);
+  (await site.join('edsger', launch)).typing.start(600_000);
+
+  const texts = ['Seen by', 'is typing'];
+  await picture('chat', [1180, 640], 'chat', { place: { channel: launch, thread: mid } }, [...texts, 'on the train']);
+  await picture('phone', [360, 640], 'chat', { place: { channel: launch }, theme: 'dark' }, texts, PHONE);
+  await picture('room', [480, 440], 'room', { channel: bike }, ['€420', 'Road bike']);
+  await picture('rooms', [340, 320], 'rooms', { selected: launch }, ['Pizza']);
+  await picture('thread', [420, 380], 'thread', { channel: launch, mid }, ['Morning', 'on the train']);
+  await picture('badge', [340, 58], 'badge', {}, ['3']);
+  await picture('composer', [480, 162], 'composer', { channel: bike }, ['KB'], {
+    async act(page) {
+      await page.getByRole('textbox').fill('Here is the receipt. Thank you!');
+      await page.locator('input').setInputFiles({ name: 'Receipt.pdf', mimeType: 'application/pdf', buffer: Buffer.alloc(48_000) });
+    },
+  });
+} finally {
+  await site.stop();
+}
