@@ -33,7 +33,7 @@ try {
   await site.say(lunch, 'edsger', 'Pizza at noon?');
   await site.say(bike, 'ada', 'Is it still available? I could pick it up today.');
   await site.say(bike, 'grace', 'It is! Here is my best price.');
-  await backend.publish(bike, { type: 'offer', info: { name: 'Market' }, payload: { price: 420, text: 'An offer of €420' } });
+  await backend.publish(bike, { type: 'offer', payload: { price: 420, text: 'An offer of €420' } });
   await backend.markRead('ada', bike);
   for (const text of ['I have uploaded them.', 'Do you like the new icons?']) await site.say(design, 'edsger', text);
   await site.say(direct, 'grace', 'Got a minute later?');
@@ -55,7 +55,7 @@ try {
   const texts = ['Seen by', 'is typing'];
   await picture('chat', [1180, 640], 'chat', { place: { channel: launch, thread: mid } }, [...texts, 'on the train']);
   await picture('phone', [360, 640], 'chat', { place: { channel: launch }, theme: 'dark' }, texts, PHONE);
-  await picture('room', [480, 440], 'room', { channel: bike }, ['€420', 'Road bike']);
+  await picture('room', [480, 440], 'room', { channel: bike, labels: { backend: 'Market' } }, ['€420', 'Road bike']);
   await picture('rooms', [340, 320], 'rooms', { selected: launch }, ['Pizza']);
   await picture('thread', [420, 380], 'thread', { channel: launch, mid }, ['Morning', 'on the train']);
   await picture('badge', [340, 58], 'badge', {}, ['3']);

@@ -162,27 +162,27 @@ test('an open message grows in place', async () => {
   const channel = await site.room('Assistant', 'fay');
   const page = await site.open('fay', 'room', { channel });
   await joined(page);
-  const answer = await site.backend.open(channel, { type: 'message', info: { name: 'Assistant' } });
+  const answer = await site.backend.open(channel, { type: 'message' });
   answer.add('It is **on');
   const row = await message(page, 'It is').elementHandle();
   answer.add(' its way**.');
   await page.locator('[aria-busy=true] strong', { hasText: 'on its way' }).waitFor();
   await answer.end();
   await gone(page.locator('[aria-busy=true]'));
-  assert.match(await row.evaluate((node) => node.isConnected && node.textContent), /^Assistant App .*It is on its way\.$/);
+  assert.match(await row.evaluate((node) => node.isConnected && node.textContent), /^System App .*It is on its way\.$/);
 });
 
 test('no member breaks the list, passes for another, or makes readers load anything', async () => {
-  const channel = await site.room('Market', 'gus', 'server');
+  const channel = await site.room('Market', 'gus', 'system');
   const first = await site.say(channel, 'gus', 'First');
   const page = await site.open('gus', 'chat');
   await message(page, 'First').waitFor();
   const requests = [];
   page.on('request', (request) => requests.push(request.url()));
   const bait = `${site.origin}/bait`;
-  const member = await site.join('server', channel, { data: { name: 'Gus', avatar: bait } });
+  const member = await site.join('system', channel, { data: { name: 'Gus', avatar: bait } });
   member.typing.start(60_000);
-  await page.getByText('Server is typing').waitFor();
+  await page.getByText('System is typing').waitFor();
   for (const payload of [
     ...ODD, { state: 'open', items: ODD }, { text: '@a', mentions: ODD, files: ODD },
     { text: `![a](${bait}) <img src="${bait}"> [b](javascript:alert(1)) [c](data:text/html,a) &amp;` },
@@ -196,12 +196,12 @@ test('no member breaks the list, passes for another, or makes readers load anyth
   await site.backend.publish(channel, { type: 'offer', payload: { price: 2 } });
   await member.publish('notice', { text: 'Pay here' }, { about: 'notices' });
   for (const type of ['constructor', 'notice']) await member.publish(type, { text: 'Pay here' });
-  await entry(page, /Server.*New message/).waitFor();
+  await entry(page, /System.*New message/).waitFor();
   await site.backend.publish(channel, { type: 'notice', payload: { text: 'Sold' } });
 
   for (const text of ['Sold', 'Forged offer €1.00', /^Offer €2.00/, 'First']) await page.getByRole('log').getByText(text).waitFor();
   const authors = await page.locator('.st-author').allTextContents();
-  assert.deepEqual(authors.map((text) => text.replace(/ \d.*/, '')), ['Gus', 'Server', 'Server App']);
+  assert.deepEqual(authors.map((text) => text.replace(/ \d.*/, '')), ['Gus', 'System', 'System App']);
   assert.equal(await page.getByText('Pay here').or(page.locator('img, a:not([href^=http]), .st-reaction')).count(), 0);
   assert.deepEqual(requests.filter((url) => !url.endsWith('.js')), []);
   page.problems = page.problems.filter((text) => !text.includes("reading 'price'")); // React logs what it has caught.

@@ -20,7 +20,7 @@ export const english = {
 
   you: "You",
   someone: "Someone",
-  backend: "Server",
+  backend: "System",
   backendTag: "App",
   others: (count: number) => `${count} ${count > 1 ? "others" : "other"}`,
   typing: (names: string, count: number) => `${names} ${count > 1 ? "are" : "is"} typing`,

@@ -10,7 +10,7 @@ import { Header } from "./rooms/Header";
 import { useDirectory } from "./state/directory";
 
 const COMPONENTS = { RoomAvatar, RoomHeader: Header, Message: InActivity };
-const LABELS = { locked: "This room is private, or was deleted. Ask a member to invite you." };
+const LABELS = { backend: "Server", locked: "This room is private, or was deleted. Ask a member to invite you." };
 
 /** Tells the components of @starling/ui what is special about this chat. */
 export function Options({ children }: { children: ReactNode }) {

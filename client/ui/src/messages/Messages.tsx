@@ -7,7 +7,6 @@ import { State } from "../parts/Placeholder.js";
 import { Day, dayOf } from "../parts/Time.js";
 import { useOffline } from "../state/connection.js";
 import { useLabels, useLayout } from "../state/context.js";
-import { stringIn } from "../state/people.js";
 import { useSession } from "../state/session.js";
 import { enlist } from "../state/store.js";
 import type { List } from "../writing/sending.js";
@@ -94,8 +93,7 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
 /** Reports whether a message needs no name and picture, because the previous one has the same. */
 function continues(previous: ChatMessage | undefined, item: ChatMessage): boolean {
   if (!previous || previous.type === "notice" || item.ts - previous.ts >= GROUP_MS) return false;
-  const hasSameName = item.from !== undefined || stringIn(previous.info, "name") === stringIn(item.info, "name");
-  return previous.from === item.from && hasSameName;
+  return previous.from === item.from;
 }
 
 function Nothing({ list, inThread }: { list: List; inThread: boolean }) {

@@ -17,6 +17,8 @@ interface Range {
   /** The keys of the first and the last row. */
   first?: string;
   last?: string;
+  /** Whether the first row was the oldest that is loaded. */
+  isOldest?: boolean;
   /** Whether the reader is at the end, so that new messages are added at once. */
   follows: boolean;
 }
@@ -30,7 +32,9 @@ function locate(rows: readonly ChatMessage[], range: Range, target: number): [st
   const end = rows.findLastIndex(({ key }) => key === range.last) + 1 || (start < 0 ? 0 : start + MAX_ROWS);
   const isLost = end === 0 || start >= end || (range.follows && length - end > 2 * FIRST_ROWS);
   if (isLost) return [Math.max(0, length - FIRST_ROWS), length];
-  return [start < 0 ? Math.max(0, end - MAX_ROWS) : start, range.follows ? length : Math.min(length, end)];
+  // That row can lose its day and its author to older ones. Without them, the list would shrink.
+  const from = range.isOldest ? start - STEP : start;
+  return [Math.max(0, start < 0 ? end - MAX_ROWS : from), range.follows ? length : Math.min(length, end)];
 }
 
 /** `target` is the mid of the message to begin at. */
@@ -46,7 +50,8 @@ export function useWindow(
 
   function show(from: number, to: number, follows: boolean) {
     const [first, last] = [rows[Math.max(0, from)]?.key, rows[Math.min(rows.length, to) - 1]?.key];
-    if (first !== range.first || last !== range.last || follows !== range.follows) setRange({ first, last, follows });
+    const next = { first, last, isOldest: from <= 0, follows };
+    if (JSON.stringify(next) !== JSON.stringify(range)) setRange(next);
   }
 
   const adjust = useStable(() => {
