@@ -224,7 +224,7 @@ test('the check refuses all that the components never send', () => {
 test('a draft survives a reload, but neither a sign-out nor another member', async () => {
   const channel = await site.room('Shared', 'hal', 'ida');
   const page = await site.open('hal', 'room', { channel });
-  const traces = () => page.evaluate(() => JSON.stringify([sessionStorage, localStorage, document.querySelector('textarea').value]));
+  const traces = () => page.evaluate(() => JSON.stringify([sessionStorage, localStorage, document.querySelector('textarea')?.value]));
   for (const [next, leave] of [
     ['ida', () => page.evaluate(() => globalThis.starling.connect())],
     ['hal', () => page.reload()],
@@ -258,6 +258,7 @@ test('each list says that it is loading, offline or has failed', async () => {
   await page.getByText('Say hello!').waitFor();
   await site.backend.disconnect('jo');
   await page.getByText("Your rooms can't be loaded").waitFor();
+  await page.getByText('You are not connected').waitFor();
   await audit(page, 'failed');
   await button(page.getByRole('log'), 'Try again').click();
   await entry(page, 'Away').waitFor();

@@ -25,7 +25,7 @@ export function Chat({ place, onNavigate, filter, header, ...options }: ChatProp
 
 function Panes({ place: given, onNavigate, filter, header }: OwnProps) {
   const labels = useLabels();
-  const { rooms } = useRooms();
+  const { inbox, rooms } = useRooms();
   const [side, content] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
   const [chosen, setChosen] = useState<Place | null>();
   const [isAutomatic, setAutomatic] = useState(true);
@@ -54,7 +54,7 @@ function Panes({ place: given, onNavigate, filter, header }: OwnProps) {
   }, [place?.channel]);
 
   return (
-    <div className="st-panes" data-open={Boolean(place)}>
+    <div className="st-panes" data-open={Boolean(place)} data-empty={!place && !latest && !inbox.loading}>
       <div ref={side} className="st-side">
         <div className="st-header">{header ?? <h2 className="st-title">{labels.rooms}</h2>}</div>
         <RoomList selected={place?.channel} filter={filter} onNavigate={navigate} />

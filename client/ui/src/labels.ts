@@ -35,6 +35,7 @@ export const english = {
   removed: (title: string) => `You are no longer in ${title}`,
   roomFailed: "The messages can't be loaded right now.",
   offline: "You are offline. Messages are sent later.",
+  disconnected: "You are not connected.",
   today: "Today",
   yesterday: "Yesterday",
   firstUnread: "New",
@@ -105,7 +106,7 @@ export const english = {
   tooLarge: (max: string) => `Too large: a file can have up to ${max}.`,
   download: (size: string) => `Download, ${size}`,
   size: (bytes: number): string => {
-    if (bytes < 1024) return `${bytes} bytes`;
+    if (bytes < 1024) return bytes === 1 ? "1 byte" : `${bytes} bytes`;
     return bytes < 1024 ** 2 ? `${Math.round(bytes / 1024)} KB` : `${Number((bytes / 1024 ** 2).toFixed(1))} MB`;
   },
 

@@ -100,9 +100,9 @@ export function RoomListItem({ room }: { room: RoomInfo }) {
           {last && <Time ts={last.ts} orDate />}
         </span>
         <span className="st-line">
-          <span className="st-cut st-last">
-            {author && author !== title && <><bdi>{author}</bdi>: </>}
-            <bdi>{last ? <Preview text={summary || labels.otherMessage} /> : labels.noPreview}</bdi>
+          <span className="st-last">
+            {author && author !== title && <><bdi className="st-cut st-by">{author}</bdi>: </>}
+            <bdi className="st-cut">{last ? <Preview text={summary || labels.otherMessage} /> : labels.noPreview}</bdi>
           </span>
           <UnreadBadge count={unread} />
         </span>

@@ -1,4 +1,4 @@
-import { useChannel, useTyping } from "@starling/client/react";
+import { useChannel, useStarling, useStatus, useTyping } from "@starling/client/react";
 import {
   type ClipboardEvent, createContext, type KeyboardEvent, memo, useContext, useEffect, useRef, useState,
 } from "react";
@@ -38,19 +38,32 @@ export const EditLastContext = createContext<(() => void) | undefined>(undefined
 /** The field to write a message. In a room, it shows who else is typing. */
 export const Composer = memo(function Composer({ channel, thread, placeholder, autoFocus, ...options }: ComposerProps) {
   const { state, allowed, may } = useChannel(channel);
+  const { phase } = useStatus();
+  // A client that has stopped may continue as another member.
+  const isStopped = phase === "failed" || phase === "closed";
   // Until the first join, the rights are unknown, and people can begin to write.
-  const mayWrite = state !== "refused" && (allowed.length === 0 || may("publish"));
+  const mayWrite = !isStopped && state !== "refused" && (allowed.length === 0 || may("publish"));
   return (
     <Root name="composer" options={options}>
       {!thread && <FailedIn channel={channel} />}
       <Status channel={channel} thread={thread} />
-      {mayWrite ? <Form {...{ channel, thread, placeholder, autoFocus }} mayType={may("typing")} /> : <ReadOnly />}
+      {mayWrite && <Form {...{ channel, thread, placeholder, autoFocus }} mayType={may("typing")} />}
+      {!mayWrite && (isStopped ? <Disconnected mayRetry={phase === "failed"} /> : <ReadOnly />)}
     </Root>
   );
 });
 
 function ReadOnly() {
   return <div className="st-read-only" role="status"><Icon name="lock" /> {useLabels().readOnly}</div>;
+}
+
+function Disconnected({ mayRetry }: { mayRetry: boolean }) {
+  const [labels, client] = [useLabels(), useStarling()];
+  return (
+    <div className="st-read-only" role="status">
+      {labels.disconnected} {mayRetry && <TextButton onClick={() => client.connect()}>{labels.retry}</TextButton>}
+    </div>
+  );
 }
 
 /** Says who is typing, or that there is no connection. */
