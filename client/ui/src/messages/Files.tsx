@@ -57,7 +57,9 @@ function Download({ name, size, url }: Props) {
   return (
     <a className="st-file" href={url} download={name} target="_blank" rel="noreferrer" title={name}>
       <span className="st-thumbnail"><Icon name="file" /></span>
-      <span className="st-name"><bdi className="st-cut">{name}</bdi> <bdi className="st-small">{labels.size(size)}</bdi></span>
+      <span className="st-name">
+        <bdi className="st-cut">{name}</bdi> <bdi className="st-small">{labels.size(size)}</bdi>
+      </span>
     </a>
   );
 }

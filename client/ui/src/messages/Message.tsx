@@ -97,14 +97,18 @@ export const Message = memo(function Message(props: Props) {
         <div className="st-below">
           {!item.deleted && <Reactions item={item} writer={writer} mayReact={mayReact} />}
           {replies > 0 && (
-            <PlaceLink className="st-button st-quiet" to={thread}><Icon name="reply" /> {labels.replies(replies)}</PlaceLink>
+            <PlaceLink className="st-button st-quiet" to={thread}>
+              <Icon name="reply" /> {labels.replies(replies)}
+            </PlaceLink>
           )}
         </div>
       )}
       {wasVisited && !item.deleted && !isEditing && item.status !== "failed" && (
         <Toolbar item={item} writer={writer} mayReact={mayReact} row={row}>
           {mayReact && !place.thread && (
-            <PlaceLink className="st-button st-square" to={thread} aria-label={labels.replyInThread} title={labels.reply}>
+            <PlaceLink
+              className="st-button st-square" to={thread} aria-label={labels.replyInThread} title={labels.reply}
+            >
               <Icon name="reply" />
             </PlaceLink>
           )}

@@ -82,7 +82,9 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
         </div>
       </Scroller>
       {!follows && (
-        <button type="button" className="st-button st-jump" data-new={missed > 0} onClick={list.newer ? onLatest : jumpToEnd}>
+        <button
+          type="button" className="st-button st-jump" data-new={missed > 0} onClick={list.newer ? onLatest : jumpToEnd}
+        >
           <Icon name="down" /> {missed > 0 ? labels.newMessages(missed) : labels.latest}
         </button>
       )}
@@ -100,11 +102,16 @@ function Nothing({ list, inThread }: { list: List; inThread: boolean }) {
   const [labels, client, { phase }, isOffline] = [useLabels(), useStarling(), useStatus(), useOffline()];
   const of = inThread ? "thread" : "room";
   if (phase === "closed") return null;
-  if (phase === "failed") return <State of={of} state="failed" text={labels.roomFailed} onRetry={() => client.connect()} />;
+  if (phase === "failed") {
+    return <State of={of} state="failed" text={labels.roomFailed} onRetry={() => client.connect()} />;
+  }
   if (list.state === "refused") return <State of={of} state="failed" text={labels.locked} />;
-  if (list.loading || list.more) return <State of={of} state="loading" text={isOffline ? labels.loadsLater : undefined} />;
+  if (list.loading || list.more) {
+    return <State of={of} state="loading" text={isOffline ? labels.loadsLater : undefined} />;
+  }
   if (inThread) return <State of={of} state="empty" text={labels.noReplies} />;
-  return <State of={of} state="empty" title={labels.noMessages} text={list.may("publish") ? labels.noMessagesHint : ""} />;
+  const hint = list.may("publish") ? labels.noMessagesHint : undefined;
+  return <State of={of} state="empty" title={labels.noMessages} text={hint} />;
 }
 
 /** Marks a list as read while its end can be seen. Returns the ref for an element there. */
@@ -138,8 +145,9 @@ function useReading(list: List, { channel, thread }: Place, isAtEnd: boolean) {
 function useMissed({ items, newer }: List, follows: boolean): number {
   const seenUntil = useRef(Infinity);
   useEffect(() => {
+    const latest = items.findLast(({ mid }) => mid)?.ts ?? Infinity;
     if (newer) seenUntil.current = Infinity;
-    else if (follows || seenUntil.current === Infinity) seenUntil.current = items.findLast(({ mid }) => mid)?.ts ?? Infinity;
+    else if (follows || seenUntil.current === Infinity) seenUntil.current = latest;
   });
   return follows ? 0 : items.filter(({ own, deleted, ts }) => ts > seenUntil.current && !own && !deleted).length;
 }

@@ -48,7 +48,9 @@ export function Reactions(props: Props) {
 }
 
 /** A message's buttons. While the first one is open, emojis take the place of the others. */
-export function Toolbar({ row, children, ...props }: Props & { row: RefObject<HTMLElement | null>; children: ReactNode }) {
+export function Toolbar(
+  { row, children, ...props }: Props & { row: RefObject<HTMLElement | null>; children: ReactNode },
+) {
   const labels = useLabels();
   const [isOpen, setOpen] = useState(false);
   const [anchor, setAnchor] = useState<DOMRect>();
@@ -79,7 +81,9 @@ export function Toolbar({ row, children, ...props }: Props & { row: RefObject<HT
           )}
           {!isOpen && children}
           {isOpen && FAVORITES.map((emoji) => (
-            <button key={emoji} type="button" className="st-button st-square" onClick={() => pick(emoji)}>{emoji}</button>
+            <button key={emoji} type="button" className="st-button st-square" onClick={() => pick(emoji)}>
+              {emoji}
+            </button>
           ))}
           {isOpen && (
             <IconButton

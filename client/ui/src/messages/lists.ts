@@ -41,8 +41,12 @@ export function useList(channel: string, options: { thread?: string; around?: st
   const isWaiting = wasOffline && list.loading && !list.items.some(({ mid }) => mid);
   const earlier = isWaiting ? remembered.get(key) : undefined;
   const items = useMemo(() => [...earlier ?? [], ...list.items].filter(isShown), [earlier, list.items]);
-  return { ...list, items };
+  const areRightsUnknown = list.state === "joining" && list.allowed.length === 0;
+  return { ...list, items, may: areRightsUnknown ? mayOffline : list.may };
 }
+
+/** Until a room is joined, people can work on their own messages. */
+const mayOffline: List["may"] = (action) => action === "publish";
 
 /** A notice has no author beside it, so only the backend's count. */
 const isShown = (item: ChatMessage) => item.type !== "notice" || (item.from === undefined && Boolean(textOf(item)));

@@ -89,7 +89,9 @@ function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place
         )}
       </div>
       {thread && !isRefused && (
-        <ThreadPane key={thread} channel={channel} mid={thread} reply={reply} room={list} onClose={closeThread} autoFocus />
+        <ThreadPane
+          key={thread} channel={channel} mid={thread} reply={reply} room={list} onClose={closeThread} autoFocus
+        />
       )}
     </MembersContext.Provider>
   );

@@ -53,7 +53,9 @@ function Entries({ selected, filter, children }: OwnProps) {
   function state() {
     if (inbox.error) return <State of="rooms" state="failed" text={labels.roomsFailed} onRetry={retry} />;
     if (listed.length > 0 || phase === "closed") return null;
-    if (inbox.loading || inbox.more) return <State of="rooms" state="loading" text={isOffline ? labels.loadsLater : ""} />;
+    if (inbox.loading || inbox.more) {
+      return <State of="rooms" state="loading" text={isOffline ? labels.loadsLater : ""} />;
+    }
     return <State of="rooms" state="empty" title={labels.noRooms} text={labels.noRoomsHint} />;
   }
 

@@ -27,7 +27,9 @@ export type ThreadProps = OwnProps & ChatOptions;
 /** A message, the replies to it, and the field to write one. */
 export function Thread({ channel, mid, reply, onClose, autoFocus, ...options }: ThreadProps) {
   return (
-    <Root name="thread" options={options}><ThreadPane key={mid} {...{ channel, mid, reply, onClose, autoFocus }} /></Root>
+    <Root name="thread" options={options}>
+      <ThreadPane key={mid} {...{ channel, mid, reply, onClose, autoFocus }} />
+    </Root>
   );
 }
 

@@ -42,7 +42,8 @@ export function CodeBlock({ code, label }: { code: string; label: string }) {
       {label && <div className="st-language">{label}</div>}
       <pre ref={pre} className="st-pre" tabIndex={0}>{done?.nodes}{code.slice(done?.code.length)}</pre>
       <IconButton
-        icon={isCopied ? "check" : "copy"} label={isCopied ? labels.copied : labels.copyCode} onClick={() => void copy()}
+        icon={isCopied ? "check" : "copy"} label={isCopied ? labels.copied : labels.copyCode}
+        onClick={() => void copy()}
       />
     </div>
   );

@@ -12,8 +12,8 @@ const PREVIEW_LENGTH = 300;
 export function Markdown({ text, mentions = [] }: { text: string; mentions?: readonly Mention[] }) {
   const me = useMe();
   const { emojis } = useEmojis(hasShortcodes(text));
-  const words = (part: string) => splitMentions(withEmojis(part, emojis), mentions).map(({ text: shown, person }, i) => (
-    person ? <bdi key={i} className="st-mention" data-me={person.id === me}>{shown}</bdi> : shown));
+  const words = (part: string) => splitMentions(withEmojis(part, emojis), mentions).map((one, i) => (
+    one.person ? <bdi key={i} className="st-mention" data-me={one.person.id === me}>{one.text}</bdi> : one.text));
   return useMemo(() => renderMarkdown(text, words), [text, emojis, me, JSON.stringify(mentions)]);
 }
 

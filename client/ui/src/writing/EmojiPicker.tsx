@@ -57,7 +57,9 @@ export function EmojiPicker({ onPick, ...props }: Props) {
             {withTone(emoji, tone)}
           </button>
         ))}
-        {found.length === 0 && <div className="st-placeholder" role="status">{hasFailed ? labels.wentWrong : status}</div>}
+        {found.length === 0 && (
+          <div className="st-placeholder" role="status">{hasFailed ? labels.wentWrong : status}</div>
+        )}
       </div>
       <div className="st-emoji-groups">
         {GROUPS.map((emoji, i) => (

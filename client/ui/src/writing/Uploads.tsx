@@ -39,7 +39,9 @@ export function Uploads({ channel, uploads, onRemove }: Props) {
 }
 
 /** Takes the files that are dropped on the room or thread around it. */
-export function DropZone({ within, onFiles }: { within: RefObject<HTMLElement | null>; onFiles: (files: File[]) => void }) {
+export function DropZone(
+  { within, onFiles }: { within: RefObject<HTMLElement | null>; onFiles: (files: File[]) => void },
+) {
   const { labels } = useOptions();
   const [isAbove, setAbove] = useState(false);
   const take = useStable(onFiles);
