@@ -22,10 +22,13 @@ const parseCode = parserWithout([...UNWANTED, "attention", "labelStartImage", "l
 const NESTING = /[ \t]*(?:>|(?:[-+*]|\d+[.)])(?:[ \t]|$))/gy;
 const [MAX_DEPTH, MAX_NESTING] = [16, 300];
 const MAX_LENGTH = 20_000;
+/** What else is slow to parse, and how much of it a text may have. */
+const COSTLY = [[/\r\n?|\n/g, 500], [/www\.|:\/\/|@|```/gi, 200], [/[_<.]/g, 1_500]] as const;
 
 /** Reports whether a text would freeze the page, with deep nesting, or countless marks or cells. */
 export function isTooIntricate(text: string): boolean {
   if (text.length > MAX_LENGTH) return true;
+  if (COSTLY.some(([pattern, most]) => (text.match(pattern)?.length ?? 0) > most)) return true;
   const lines = text.split(/[\r\n]/);
   const columns = lines.reduce((most, line) => Math.max(most, line.split("|").length), 0);
   if (columns * lines.length > 10_000 || isTooNested(text) || /[*_~]{200}/.test(text)) return true;
