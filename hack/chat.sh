@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Starts the chat in examples/chat with bin/starling and this repository's JavaScript client.
+# Starts the chat in examples/chat with bin/starling and this repository's JavaScript packages.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -8,6 +8,7 @@ cd "$(dirname "$0")/.."
 CI=true need_node "the chat's page and backend"
 build_client client/js
 build_client client/cli
+build_client client/ui
 npm_install examples/chat
 cd examples/chat
 export SAMPLES=${SAMPLES:-on}

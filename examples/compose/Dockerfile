@@ -32,6 +32,9 @@ USER node
 WORKDIR /home/node/client/js
 COPY --chown=node client/js ./
 RUN npm ci --ignore-scripts --no-audit --no-fund && node scripts/build.mjs
+WORKDIR /home/node/client/ui
+COPY --chown=node client/ui ./
+RUN npm ci --ignore-scripts --no-audit --no-fund && node scripts/build.mjs
 WORKDIR /home/node/examples/chat
 COPY --chown=node examples/chat/package*.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund

@@ -21,6 +21,7 @@ const upload = (page, channel, name, data, type = 'image/png') => page.request.p
 });
 const choose = (page, name, buffer) => page.locator('.st-main input[type=file]').setInputFiles({ name, buffer, mimeType: '' });
 const status = async (page, { id }) => (await call(page, `files/${id}`)).status();
+const mute = ({ id }, channel, muted) => sql('SELECT starling.set_member($1, $2, muted => $3)', channel, id, muted);
 const activity = async (page) => (await get(page, 'activity')).map(({ reason, payload }) => `${reason}: ${payload.text}`);
 const hasActivity = (page, expected) => until(() => activity(page), (list) => `${list}` === `${expected}`, `the activity ${expected}`);
 
@@ -209,7 +210,7 @@ test('mentions and replies reach people in their activity and by e-mail, but not
   // Cora joins late, mutes one room, and only gets notices in the other.
   const cora = await signIn('Cora');
   const muted = await createRoom('Noise', ben, cora);
-  await call(cora, 'rooms/mute', { channel: muted, muted: true });
+  await mute(cora, muted, true);
   await call(ben, 'members', { channel, person: cora.id });
   await publish(muted, { payload: { text: 'Chatter' } });
   await cora.goto(`${ORIGIN}/#activity`);
@@ -339,7 +340,7 @@ test('a mention without a webhook arrives once, and mentions cause no second e-m
   const [yan, zoe] = [await signIn('Yan'), await signIn('Zoe')];
   const channel = await createRoom('Crashed', yan, zoe);
   // Until the mentions are known, a gateway's own notice would cause an e-mail.
-  await call(zoe, 'rooms/mute', { channel, muted: true });
+  await mute(zoe, channel, true);
   const since = new Date();
   const mids = [];
   for (const text of ['@Zoe one', '@Zoe two', 'Three', 'Gone']) mids.push(await publish(channel, { from: yan.id, payload: { text } }));
@@ -353,7 +354,7 @@ test('a mention without a webhook arrives once, and mentions cause no second e-m
   const entries = () => sql('SELECT FROM starling.messages WHERE channel = $1', `chat:activity:${zoe.id}`);
   await until(entries, (rows) => rows.length === 2, 'two entries');
 
-  await call(zoe, 'rooms/mute', { channel, muted: false });
+  await mute(zoe, channel, false);
   // These times are ahead of the gateways' own notices, which then cause no further e-mail.
   const notice = (first, last, mid = mids[last]) => ({
     type: 'messages_unread', id: `n${last}`, channel, member: zoe.id, mid, ts: Date.now() + 60_000 + last,

@@ -414,7 +414,7 @@ test('a message that is written offline is sent from another room, or after a re
   await message(ben, 'See you').waitFor();
   await open(ada, 'Later');
   await ada.reload();
-  assert.equal(await field(ada).inputValue(), '東京');
+  await until(() => field(ada).inputValue(), (text) => text === '東京', 'the draft, once a token has named its author');
 
   await act(message(ada, 'See you'), 'Edit');
   for (const key of ['Enter', 'Escape']) await confirmLikeSafari(ada.getByLabel('Edit the message'), key);
@@ -572,7 +572,7 @@ test("what arrives behind a phone's menu or a dialog stays unread", async () => 
   async function mentionBehindMenu(text) {
     await button(pia, 'Rooms').tap();
     await say(ben, `@Pia ${text}`);
-    await pia.locator('.st-main .st-text', { hasText: text }).waitFor();
+    await pia.locator('main :is(.st-text, .text)', { hasText: text }).waitFor();
     await badge('Covered').waitFor();
     await badge('Activity').waitFor();
   }
@@ -763,6 +763,18 @@ test('a message that a gateway accepts just after its room was deleted is delete
   await until(() => sql('SELECT FROM chat_deleted_rooms WHERE channel = $1', channel), (rows) => rows.length === 0, 'the clean-up');
   const left = await sql('SELECT payload FROM starling.messages WHERE channel = $1 AND payload IS NOT NULL', channel);
   if (wasInTime) assert.deepEqual(left, []);
+});
+
+test('an owner silences a member, who hides the room', async () => {
+  const [, ada, ben] = await meet('Heated', 'Ada', 'Ben');
+  await ada.getByTitle('Members').click();
+  await button(ada, 'Silence').click();
+  await ben.getByText("You can't write in this room.").waitFor();
+  await button(ada, 'Let write').click();
+  await field(ben).waitFor();
+  await button(ben, 'Settings').click();
+  await ben.getByRole('button', { name: /^Hide / }).click();
+  await link(ben, 'Heated').waitFor({ state: 'detached' });
 });
 
 test('an owner renames a room, leaves it to a member, and that one deletes it', async () => {

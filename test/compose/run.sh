@@ -21,9 +21,9 @@ await() {
 # fill_npm_cache downloads the packages of the chat, unless it has done so for the same ones.
 fill_npm_cache() {
   local wanted package
-  wanted=$(cat client/js/package-lock.json examples/chat/package-lock.json | sha256sum)
+  wanted=$(cat client/{js,ui}/package-lock.json examples/chat/package-lock.json | sha256sum)
   [ "$(cat "$NPM_CACHE/filled" 2>/dev/null)" != "$wanted" ] || return 0
-  for package in client/js examples/chat; do
+  for package in client/js client/ui examples/chat; do
     mkdir -p "$temp/packages/$package"
     cp "$package/package-lock.json" "$temp/packages/$package"
     jq 'del(.scripts)' "$package/package.json" >"$temp/packages/$package/package.json"

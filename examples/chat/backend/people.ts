@@ -23,7 +23,7 @@ people.get("/directory", async (req, res) => {
   const id = visitor(req)?.id;
   const everybody = id ? await allPeople() : [];
   const rooms = await sql<Room>(
-    `SELECT channel, name, since, muted, NULL AS newcomers, data->>'person' AS person,
+    `SELECT channel, name, data->>'person' AS person,
        (SELECT min(member) FROM starling.memberships WHERE channel = mine.channel AND role = 'moderator') AS owner
      FROM starling.memberships mine JOIN chat_rooms USING (channel) WHERE member = $1`, id);
   res.json({ me: everybody.find((person) => person.id === id), people: everybody, rooms } satisfies Directory);

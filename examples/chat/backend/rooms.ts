@@ -7,7 +7,7 @@ import { NOTICES } from "../shared/events";
 import { cleanUp } from "./cleanup";
 import { directRoom } from "./direct";
 import { field, line, Refusal } from "./http";
-import { refreshPages, requireMember } from "./people";
+import { refreshPages } from "./people";
 import { type Sql, sql, transaction } from "./services";
 import { signedIn } from "./sign-in";
 import { nameFrom } from "./words";
@@ -57,17 +57,6 @@ rooms.post("/rooms/delete", async (req, res) => {
     await deleteRoom(sql, room);
   });
   cleanUp();
-  res.json(null);
-});
-
-// A muted room causes no e-mails, except for mentions and replies.
-rooms.post("/rooms/mute", async (req, res) => {
-  const [me, channel] = [signedIn(req), line(field(req, "channel"))];
-  await requireMember(channel, me.id);
-  await sql(
-    `SELECT starling.set_member(channel, member, muted => $3) FROM starling.memberships
-     WHERE channel = $1 AND member = $2`, channel, me.id, field(req, "muted") === true);
-  refreshPages([me.id]);
   res.json(null);
 });
 

@@ -12,11 +12,6 @@ export interface Room {
   name: string | null;
   owner: string | null;
   person: string | null;
-  muted: boolean;
-  /** When the signed-in person became a member. */
-  since: string;
-  /** Who has joined since the last message, and when. They count as having read it, unseen. */
-  newcomers: Record<string, string> | null;
 }
 
 export interface Directory {

@@ -2,7 +2,7 @@ import { useStatus } from "@starling/client/react";
 import { useEffect, useState } from "react";
 
 /** A connection that is back within this time is not worth a word. */
-const OFFLINE_MS = 1_000;
+const OFFLINE_MS = 2_000;
 
 /** Reports whether the client has been trying to connect for a while. */
 export function useOffline(): boolean {
