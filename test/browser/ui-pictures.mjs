@@ -37,7 +37,7 @@ try {
   await backend.markRead('ada', bike);
   for (const text of ['I have uploaded them.', 'Do you like the new icons?']) await site.say(design, 'edsger', text);
   await site.say(direct, 'grace', 'Got a minute later?');
-  const mid = await site.say(launch, 'ada', 'Morning! Is the **rollout** done?');
+  const mid = await site.say(launch, 'ada', 'Hi all! Is the **rollout** done?');
   const done = await site.say(launch, 'grace', 'Yes, and I only had to change this:\n```yaml\nreplicas: 5 # was 3\n```');
   await site.say(launch, 'edsger', '', {
     payload: {
@@ -57,7 +57,7 @@ try {
   await picture('phone', [360, 640], 'chat', { place: { channel: launch }, theme: 'dark' }, texts, PHONE);
   await picture('room', [480, 440], 'room', { channel: bike, labels: { backend: 'Market' } }, ['€420', 'Road bike']);
   await picture('rooms', [340, 320], 'rooms', { selected: launch }, ['Pizza']);
-  await picture('thread', [420, 380], 'thread', { channel: launch, mid }, ['Morning', 'on the train']);
+  await picture('thread', [420, 380], 'thread', { channel: launch, mid }, ['Hi all', 'on the train']);
   await picture('badge', [340, 58], 'badge', {}, ['3']);
   await picture('composer', [480, 162], 'composer', { channel: bike }, ['KB'], {
     async act(page) {

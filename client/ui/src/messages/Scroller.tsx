@@ -83,7 +83,12 @@ function isWorkLeaving(frame: HTMLElement, view: DOMRect): boolean {
 
 function rowsIn(frame: HTMLElement, view: DOMRect): Element[] {
   const rows = [...frame.querySelectorAll(".st-message, .st-notice")];
-  const first = rows.findIndex((row) => row.getBoundingClientRect().bottom > view.top);
+  let [first, last] = [0, rows.length - 1];
+  while (first < last) {
+    const middle = (first + last) >> 1;
+    if ((rows[middle]?.getBoundingClientRect().bottom ?? 0) > view.top) last = middle;
+    else first = middle + 1;
+  }
   // The very first row can lose its author when older ones load.
   const start = first === 0 && rows.length > 1 ? 1 : first;
   return rows.slice(start, start + 3);
