@@ -274,7 +274,7 @@ test('a copied link shows its message, others load while scrolling, and the visi
       frame.scrollTop = isUp ? -frame.scrollHeight : 0;
       const row = [...frame.querySelectorAll('.st-message')].at(isUp ? 3 : -3);
       const before = row.getBoundingClientRect().top;
-      for (const _ of [1, 2, 3]) await new Promise(requestAnimationFrame);
+      for (let i = 0; i < 3; i += 1) await new Promise(requestAnimationFrame);
       return row.getBoundingClientRect().top - before;
     }, end === 'top');
     assert.ok(Math.abs(moved) < 2, `a message has moved by ${moved} px`);

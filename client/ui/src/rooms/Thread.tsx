@@ -59,7 +59,7 @@ function First({ place, room }: { place: Place; room: List | undefined }) {
   const { channel, thread } = place;
   const listed = room?.items.some(({ mid }) => mid === thread) ? room : undefined;
   const own = useMessages<Events>(listed ? null : channel, { around: thread, limit: 1, related: RELATED });
-  useEffect(() => void own.keep());
+  useEffect(() => own.keep());
   const [editing, setEditing] = useState<string>();
   const list = listed ?? own;
   const item = list.items.find(({ mid }) => mid === thread);
