@@ -52,7 +52,7 @@ func (p *Permissions) Granted(source Source, g Grant, channel string) Action {
 	if g.Allow == 0 {
 		return 0
 	}
-	hasRole := func(r *rule) bool { return r.to.Roles == nil || slices.Contains(r.to.Roles, g.Role) }
+	hasRole := func(r *rule) bool { return r.hasRole(g.Role) }
 	return g.Allow.withIncluded() & p.fromSource(source, channel, hasRole)
 }
 
@@ -66,12 +66,27 @@ func (p *Permissions) fromSource(source Source, channel string, applies func(*ru
 }
 
 // Withholds reports whether the rules reserve an action in a channel for other roles than a
-// member's. It knows no token, which could still allow the action. r may be nil.
+// member's. It has no token, so it assumes claims that fit the rules for memberships, and that
+// allow nothing else. r may be nil.
 func (r *Rules) Withholds(action Action, member, role, channel string) bool {
-	if r == nil || !slices.ContainsFunc(r.list, func(x rule) bool { return x.to.Roles != nil }) {
+	if r == nil {
 		return false
 	}
-	p := r.For(&Subject{member: member, verified: true})
-	has := p.Among(action, channel) | p.Granted(FromMemberships, MembershipGrant(role), channel)
-	return action&p.Grantable(FromMemberships, channel)&^has != 0
+	who, isReserved := &Subject{member: member, verified: true}, false
+	matches := func(p pattern) bool { return p.forAnyToken().matches(channel, who) }
+	for i := range r.list {
+		x := &r.list[i]
+		if x.grantable[FromMemberships]&action == 0 || !slices.ContainsFunc(x.patterns, matches) {
+			continue
+		}
+		if x.hasRole(role) {
+			return false
+		}
+		isReserved = true
+	}
+	return isReserved && !new(r.For(who)).Allow(action, channel)
+}
+
+func (r *rule) hasRole(role string) bool {
+	return r.to.Roles == nil || slices.Contains(r.to.Roles, role)
 }

@@ -139,6 +139,20 @@ func (p pattern) appendClaims(claims []string) []string {
 	return claims
 }
 
+// forAnyToken returns the pattern with a star in place of each claim, except {sub}.
+func (p pattern) forAnyToken() (wide pattern) {
+	for _, parts := range p.sections {
+		start := 0
+		for i, x := range parts {
+			if x.claim != "" && x.claim != "sub" {
+				wide.sections, start = append(wide.sections, parts[start:i]), i+1
+			}
+		}
+		wide.sections = append(wide.sections, parts[start:])
+	}
+	return wide
+}
+
 // value returns the text that the part stands for, or "" if it can't match.
 func (x part) value(who *Subject) string {
 	if x.claim == "" {

@@ -219,6 +219,17 @@ func TestPermissions(t *testing.T) {
 	require.False(t, empty.Allow(Join, "x"))
 }
 
+func TestRulesWithholdHistoryFromOtherRoles(t *testing.T) {
+	rules := rulesOf(t, `[{"channels": ["chat:open"], "allow": ["history"]}, {"allow": ["history"],
+		"channels": ["chat:*", "{org}:{team}*:room", "own:{sub}"], "to": {"type": "Membership", "roles": ["member"]}}]`)
+	for channel, want := range map[string]bool{
+		"chat:1": true, "acme:sales:room": true, "own:ann": true, "own:ben": false, "chat:open": false, "other": false,
+	} {
+		require.Equal(t, want, rules.Withholds(History, "ann", "invited", channel), channel)
+		require.False(t, rules.Withholds(History, "ann", "member", channel), channel)
+	}
+}
+
 // rulesOf converts rules from JSON.
 func rulesOf(t testing.TB, text string) *Rules {
 	t.Helper()
