@@ -23,10 +23,10 @@ type backendInbox struct {
 // requireTotal checks the total that a connection of Ann gets, and the one that a backend gets.
 func (r *roomsTest) requireTotal(ann *peer, want int) {
 	r.t.Helper()
-	require.Equal(r.t, want, ann.inbox(`{"channels":[],"total":true}`).Unread)
 	var got backendInbox
 	r.gws[0].retried("GET", "/v1/members/ann/inbox?limit=1", "").ok(&got)
 	require.Equal(r.t, want, got.Unread)
+	eventually(r.t, func() bool { return ann.inbox(`{"channels":[],"total":true}`).Unread == want }, "the next total")
 }
 
 func TestTheTotalCoversAllPages(t *testing.T) {
@@ -90,7 +90,7 @@ func TestTheTotalOfTheLargestInbox(t *testing.T) {
 	ann.inbox(`{}`)
 	times := make([]time.Duration, 21)
 	for i := range times {
-		time.Sleep(time.Second) // the gateway would wait for the rest of it
+		time.Sleep(time.Second) // or the gateway would repeat its last total
 		begin := time.Now()
 		require.Equal(t, 900, ann.inbox(`{"channels":[],"total":true}`).Unread)
 		times[i] = time.Since(begin)
@@ -123,7 +123,7 @@ func TestMembersMuteAndHideRoomsOnAllDevices(t *testing.T) {
 
 	mid = r.post("chat:1", "ben", "again")
 	eventually(t, func() bool { return len(phone.awaitEntry("chat:1")) == 1 }, "the room returns")
-	r.requireTotal(phone, 2)
+	require.Equal(t, 2, phone.inbox(`{"channels":[],"total":true}`).Unread, "after an event, the total is new")
 	r.gws[0].retried("DELETE", "/v1/channels/chat:1/messages/"+mid, "").ok(new(any))
 	require.Len(t, phone.inbox(`{}`).Channels, 1, "it stays")
 }

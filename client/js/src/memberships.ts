@@ -13,6 +13,8 @@ export type { Membership };
 const LIMIT = 100;
 // The most memberships that a request may ask for.
 const MAX_LIMIT = 1_000;
+// After a change, the clients of a room reload at about this rate together.
+const RELOADS_PER_SECOND = 100;
 
 /**
  * The members of a channel, present or not, sorted by id. It loads them whenever the channel is joined, and
@@ -22,6 +24,7 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
   #channel: Channel<E>;
   /** The furthest positions from events, by member. A page may be older. */
   #seen = new Map<string, Seen>();
+  #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** limit is how many members to load at once, up to 1000. Default: 100. */
   constructor(channel: Channel<E>, { limit = LIMIT }: { limit?: number } = {}) {
@@ -34,7 +37,8 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
         this._clear();
       }),
       channel.on("join", reload),
-      channel.on("starling:memberships", reload),
+      channel.on("starling:memberships", () => this.#reloadSoon()),
+      () => clearTimeout(this.#timer),
       channel.on("gap", ({ reason }) => {
         this.#seen.clear();
         if (reason === "lost") reload();
@@ -72,6 +76,16 @@ export class Memberships<E extends object = Record<string, unknown>> extends Pag
   override _merged(entry: Membership): Membership {
     const seen = this.#seen.get(entry.member);
     return seen && seen.at >= (entry.at ?? 0) ? { ...entry, ...seen } : entry;
+  }
+
+  /** Everybody in the room hears of a change at once, so a crowd spreads its requests. */
+  #reloadSoon(): void {
+    const seconds = Math.floor(this.#channel.presence.size / RELOADS_PER_SECOND);
+    if (seconds === 0) return this.reload();
+    this.#timer ??= setTimeout(() => {
+      this.#timer = undefined;
+      this.reload();
+    }, Math.random() * seconds * 1_000);
   }
 
   #read({ member, read, at }: Seen): void {

@@ -134,7 +134,13 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#newest = around;
     this.#unsent = Unsent.of(this.#channel);
     this.#reading = new Reading(channel, () => this.#changed());
+    let mayRead = channel.may("history");
     this.#ends = [
+      channel.on("starling:allowed", () => {
+        const couldRead = mayRead;
+        mayRead = channel.may("history");
+        if (mayRead && !couldRead && !this.#stale) this.#load();
+      }),
       this.#channel.on("starling:reset", () => this.#reset(around)),
       channel.on("*", (_, event) => this.#received(event)),
       // A gateway that was behind delivers a message that its page has lacked.

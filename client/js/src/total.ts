@@ -3,7 +3,7 @@
 import type { StarlingError } from "./errors.js";
 import type { Starling } from "./starling.js";
 
-/** Requests the total, one request at a time. A gateway may take a second, so entries don't wait for it. */
+/** Requests the total, one request at a time. It is separate from the entries, which work even if it is refused. */
 export class Total {
   /** The latest answer. Undefined before the first, and if the gateway cannot count. */
   _value: number | undefined;

@@ -332,6 +332,23 @@ test("a new inbox connects a closed client", async (t) => {
   inbox.close();
 });
 
+test("in a room of 5,000, many changes of members cause one reload, at a random time", async (t) => {
+  const { room, conn, tick } = await simulateJoined(t);
+  const live = new Memberships(room);
+  conn.reply(conn.last("memberships"), { memberships: [{ member: "ada", role: "member" }] });
+  conn.snapshot("room", ["ada"], { memberCount: 5_000, truncated: true });
+  await tick();
+  t.mock.method(Math, "random", () => 0.1);
+  const requests = [];
+  for (let i = 0; i < 3; i++) {
+    conn.send("starling:memberships", { channel: "room" });
+    await tick(2_000);
+    requests.push(conn.all("memberships").length);
+  }
+  assert.deepEqual(requests, [1, 1, 2]);
+  live.close();
+});
+
 test("memberships keep the furthest positions, and load again for a new member of an old gateway, and after a reconnect", async (t) => {
   const { room, conn, conns, tick } = await simulateJoined(t);
   const live = new Memberships(room);

@@ -30,7 +30,8 @@ describe("rooms with roles", { skip: skip || Boolean(process.env.SHORT), concurr
     gateways = await Gateways.start(2, [
       "--set", "storage.postgres.urlSecretRef={name: app, key: url}",
       "--set", 'history.rules=[{channels: ["chat:*"], keep: 24h, shareReads: true}, {channels: ["live"], messages: 2}]',
-      "--set", `auth.rules=[{channels: ["*"], allow: [join, presence, history], to: {type: Membership}},
+      "--set", `auth.rules=[{channels: ["*"], allow: [join, presence], to: {type: Membership}},
+        {channels: ["*"], allow: [history], to: {type: Membership, roles: [member, moderator, silenced]}},
         {channels: ["*"], allow: [publish, typing], to: {type: Membership, roles: [member, moderator]}},
         {channels: ["*"], allow: [delete], to: {type: Membership, roles: [moderator]}}]`,
       "--set", `checks={url: "http://127.0.0.1:${checks.address().port}", secretRef: {name: app, key: checks},
@@ -90,6 +91,15 @@ describe("rooms with roles", { skip: skip || Boolean(process.env.SHORT), concurr
       await becomes(() => may, "");
     });
   }
+
+  test("a list loads earlier messages once the role may read them", async (t) => {
+    await post("chat:past");
+    const list = new MessageList(await enter(t, "chat:past", "guest", "invited"));
+    await becomes(() => list.loading, false);
+    assert.equal(list.items.length, 0);
+    await backend.setMembership("chat:past", "guest", { role: "member" });
+    await becomes(() => list.items.length, 1);
+  });
 
   test("the list of members follows additions, roles, reads and removals", async (t) => {
     const room = await enter(t, "chat:team", "ann");

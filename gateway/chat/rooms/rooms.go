@@ -23,6 +23,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/base/coalesce"
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
@@ -80,6 +81,8 @@ type Rooms struct {
 	changes       *follower
 	inboxes       *inboxes
 	notices       *notifier
+	// lists is for the crowd that reloads a list of members after each change.
+	lists coalesce.Group[ListQuery, []postgres.Member]
 }
 
 // New returns the rooms. They follow no changes before [Rooms.Run]. All waits end when ctx is done.
@@ -206,7 +209,9 @@ type ListQuery struct {
 func (r *Rooms) List(ctx context.Context, q ListQuery) (list []protocol.Membership, last string, _ *protocol.Error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	found, err := r.opts.DB.Members(ctx, q.Channel, q.After, q.Limit+1, q.ForBackend)
+	found, err := r.lists.Do(ctx, q, func(ctx context.Context) ([]postgres.Member, error) {
+		return r.opts.DB.Members(ctx, q.Channel, q.After, q.Limit+1, q.ForBackend)
+	})
 	if r.failed("list", err) {
 		return nil, "", unavailable("memberships cannot be read")
 	}

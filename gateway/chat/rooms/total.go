@@ -7,7 +7,6 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
-	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -29,10 +28,19 @@ func newTotals(in *inboxes) *fair.Batcher[postgres.TotalQuery, int] {
 }
 
 // total adds up the unread counts of the inbox, which must be loaded. It also returns how many
-// channels it has looked at.
+// channels it has looked at. Calls must not overlap.
+//
+// For a second, it repeats its last result. The connection's next event waits for that second, too,
+// so a request that follows an event always gets a new total.
 func (w *Watcher) total() (total, channels int, err error) {
 	in, member := w.all, w.inbox.member
-	sleep.For(in.ctx, w.reserveTotal())
+	now := time.Now()
+	if now.Sub(w.summed) < eventEvery {
+		return w.sum, 0, nil
+	}
+	in.mu.Lock()
+	w.notified = now
+	in.mu.Unlock()
 	for some := range slices.Chunk(w.channels(), maxSummed) {
 		q := postgres.TotalQuery{Member: member, Limit: protocol.MaxTotal - total, Reads: make([]postgres.Read, len(some))}
 		for i, channel := range some {
@@ -45,17 +53,8 @@ func (w *Watcher) total() (total, channels int, err error) {
 			break
 		}
 	}
+	if err == nil {
+		w.sum, w.summed = total, now
+	}
 	return total, channels, err
-}
-
-// reserveTotal returns how long a request must wait, so that the total is computed at most once a
-// second. The next event waits for that second, too: a client that asks once for each event is then
-// answered at once, and its later requests are not held up.
-func (w *Watcher) reserveTotal() time.Duration {
-	w.all.mu.Lock()
-	defer w.all.mu.Unlock()
-	wait := max(0, eventEvery-time.Since(w.summed))
-	w.summed = time.Now().Add(wait)
-	w.notified = w.summed
-	return wait
 }

@@ -65,10 +65,13 @@ type Watcher struct {
 	all   *inboxes
 	inbox *inbox
 	conn  Conn
+	// sum is the last total, and summed its time.
+	sum    int
+	summed time.Time
 	// inboxes.mu protects the other fields.
 	may Filter
-	// notified is the time of the last event, and summed that of the last total.
-	notified, summed time.Time
+	// notified is the time of the last event or total.
+	notified time.Time
 }
 
 // An inbox belongs to a member with watchers.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/base/coalesce"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/store/history/log"
@@ -23,7 +24,7 @@ type barrier struct {
 	log *log.Log
 	// others is nil if the gateway is standalone.
 	others         replica.Peers
-	syncs, gathers shared[struct{}, struct{}]
+	syncs, gathers coalesce.Group[struct{}, struct{}]
 }
 
 // sync waits until this gateway has everything that any gateway has accepted so far, or returns
@@ -57,10 +58,10 @@ func (b *barrier) gather(ctx context.Context) error {
 
 // awaitOthers returns [ErrBehind] unless a wait for other gateways succeeds within syncTimeout.
 // Concurrent callers share one.
-func awaitOthers(ctx context.Context, s *shared[struct{}, struct{}], wait func(context.Context) bool) error {
+func awaitOthers(ctx context.Context, s *coalesce.Group[struct{}, struct{}], wait func(context.Context) bool) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), syncTimeout)
 	defer cancel()
-	_, err := s.do(ctx, struct{}{}, func(ctx context.Context) (none struct{}, _ error) {
+	_, err := s.Do(ctx, struct{}{}, func(ctx context.Context) (none struct{}, _ error) {
 		if !wait(ctx) {
 			return none, ErrBehind
 		}

@@ -41,7 +41,7 @@
 //     has read positions and unread counts.
 //   - pages.go chooses the memory or the table for a page, pager.go reads the page, and related.go
 //     adds the events about its messages, such as reactions.
-//   - table.go merges rows with the tail, and coalesce.go lets concurrent requests share one read.
+//   - table.go merges rows with the tail.
 //     rows.go reads single rows, and barrier.go waits for the other gateways.
 //   - staleness.go says when the memory may lack rows, and failover.go when the table may.
 //

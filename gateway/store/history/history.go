@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/starling-realtime/starling/gateway/base/coalesce"
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/sleep"
@@ -98,8 +99,8 @@ type History struct {
 	// unstored is set by [History.Leave].
 	unstored int
 	// These let concurrent requests share one read of the table.
-	pages  shared[pageKey, Page]
-	latest shared[latestKey, []message.Message]
+	pages  coalesce.Group[pageKey, Page]
+	latest coalesce.Group[latestKey, []message.Message]
 	// finds limits the questions for messages that only other gateways may have.
 	finds *fair.Gate
 	// hub is set by Start. others is set by Connect, unless the gateway is standalone.

@@ -156,7 +156,7 @@ func (r *Replay) readTable(ctx context.Context) (isComplete bool) {
 func (r *Replay) latestRows(ctx context.Context, key latestKey) ([]message.Message, error) {
 	h := r.history
 	// The read has its own timeout. That of ctx may be used up by the wait for other gateways.
-	return h.latest.do(context.WithoutCancel(ctx), key, func(ctx context.Context) (rows []message.Message, _ error) {
+	return h.latest.Do(context.WithoutCancel(ctx), key, func(ctx context.Context) (rows []message.Message, _ error) {
 		leave := admit(ctx, r.client.Admit)
 		defer leave()
 		err := h.rows.tryRead(ctx, func(ctx context.Context) (err error) {

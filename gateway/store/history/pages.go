@@ -81,7 +81,7 @@ func (h *History) publishedPage(ctx context.Context, q Query) (Page, error) {
 	if q.Related != nil {
 		key.related = *q.Related
 	}
-	return h.pages.do(ctx, key, func(ctx context.Context) (Page, error) {
+	return h.pages.Do(ctx, key, func(ctx context.Context) (Page, error) {
 		leave := admit(ctx, q.Admit)
 		defer leave()
 		return h.readPage(ctx, &q)

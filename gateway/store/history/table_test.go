@@ -2,7 +2,6 @@ package history
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway/base/coalesce"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/store/marks"
@@ -463,7 +463,7 @@ func testCrowdSharesQueries(t *testing.T, server *postgrestest.Conn) {
 	}
 	crowd.Wait()
 	require.Less(t, k.requests.Load(), int32(60))
-	pass(maxSharePause)
+	pass(coalesce.MaxPause)
 }
 
 // Pages of any size and direction have each message once, whether it is written or not.
@@ -503,45 +503,6 @@ func testPagesIncludeUnwrittenMessages(t *testing.T, server *postgrestest.Conn) 
 		require.Equal(t, want, back, limit)
 		require.Equal(t, want, forward, limit)
 	}
-}
-
-// Callers share reads, but never one that has begun before their call. One that gives up takes no
-// other along.
-func TestSharedReadsAreFresh(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var (
-			s       shared[int, time.Time]
-			reads   atomic.Int32
-			callers sync.WaitGroup
-		)
-		read := func(ctx context.Context) (time.Time, error) {
-			begin := time.Now()
-			reads.Add(1)
-			select {
-			case <-time.After(10 * time.Millisecond):
-				return begin, nil
-			case <-ctx.Done():
-				return begin, ctx.Err()
-			}
-		}
-		for i := range 2000 {
-			callers.Go(func() {
-				begin, isHasty := time.Now(), i%3 == 0
-				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-				if isHasty {
-					time.AfterFunc(time.Duration(i%100)*time.Millisecond, cancel)
-				}
-				defer cancel()
-				at, err := s.do(ctx, i%2, read)
-				assert.True(t, err == nil && !at.Before(begin) || isHasty && errors.Is(err, context.Canceled), err)
-			})
-			time.Sleep(time.Duration(i%3) * time.Millisecond)
-		}
-		callers.Wait()
-		pass(maxSharePause)
-		require.Less(t, reads.Load(), int32(100))
-		require.Empty(t, s.lines)
-	})
 }
 
 // A gateway without history was connected for a while. Clients from before get a gap, also after

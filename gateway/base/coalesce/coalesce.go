@@ -1,4 +1,5 @@
-package history
+// Package coalesce lets concurrent callers share one read of the database.
+package coalesce
 
 import (
 	"context"
@@ -6,13 +7,17 @@ import (
 	"time"
 )
 
-// After a read that several callers have shared, the next one waits pausePerCaller for each of
-// them, and maxSharePause at most. So the larger a crowd is, the fewer reads it causes.
-const pausePerCaller, maxSharePause = 5 * time.Millisecond, 100 * time.Millisecond
+const (
+	// After a read that several callers have shared, the next one waits pausePerCaller for each of
+	// them. So the larger a crowd is, the fewer reads it causes.
+	pausePerCaller = 5 * time.Millisecond
+	// MaxPause limits that wait.
+	MaxPause = 100 * time.Millisecond
+)
 
-// shared lets callers with the same key share one read. They never share a read that has begun
+// A Group lets callers with the same key share one read. They never share a read that has begun
 // before their call, so each sees everything that was stored by then. The zero value is ready.
-type shared[K comparable, V any] struct {
+type Group[K comparable, V any] struct {
 	mu    sync.Mutex
 	lines map[K]*line[V]
 }
@@ -37,16 +42,16 @@ type round[V any] struct {
 	isAborted bool
 }
 
-// do returns the result of read, or of the same read by another caller. Callers must not modify it.
-func (s *shared[K, V]) do(ctx context.Context, key K, read func(context.Context) (V, error)) (none V, _ error) {
+// Do returns the result of read, or of the same read by another caller. Callers must not modify it.
+func (g *Group[K, V]) Do(ctx context.Context, key K, read func(context.Context) (V, error)) (none V, _ error) {
 	for {
-		l, r := s.enter(key)
+		l, r := g.enter(key)
 		select {
 		case <-r.done:
 		case <-l.turn:
-			s.run(ctx, key, l, r, read)
+			g.run(ctx, key, l, r, read)
 		case <-ctx.Done():
-			s.leave(key, l, r)
+			g.leave(key, l, r)
 			return none, ctx.Err()
 		}
 		if !r.isAborted || ctx.Err() != nil {
@@ -55,17 +60,17 @@ func (s *shared[K, V]) do(ctx context.Context, key K, read func(context.Context)
 	}
 }
 
-func (s *shared[K, V]) enter(key K) (*line[V], *round[V]) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	l := s.lines[key]
+func (g *Group[K, V]) enter(key K) (*line[V], *round[V]) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	l := g.lines[key]
 	if l == nil {
-		if s.lines == nil {
-			s.lines = make(map[K]*line[V])
+		if g.lines == nil {
+			g.lines = make(map[K]*line[V])
 		}
 		l = &line[V]{turn: make(chan struct{}, 1)}
 		l.turn <- struct{}{}
-		s.lines[key] = l
+		g.lines[key] = l
 	}
 	if l.next == nil {
 		l.next = &round[V]{done: make(chan struct{})}
@@ -76,45 +81,45 @@ func (s *shared[K, V]) enter(key K) (*line[V], *round[V]) {
 
 // leave removes a caller that has given up. A round that has not begun is dropped with its last
 // caller.
-func (s *shared[K, V]) leave(key K, l *line[V], r *round[V]) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (g *Group[K, V]) leave(key K, l *line[V], r *round[V]) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
 	r.callers--
 	if r.callers > 0 || l.next != r {
 		return
 	}
 	l.next = nil
 	if len(l.turn) > 0 {
-		delete(s.lines, key)
+		delete(g.lines, key)
 	}
 }
 
 // run does the read of a round, and then passes the turn on.
-func (s *shared[K, V]) run(ctx context.Context, key K, l *line[V], r *round[V], read func(context.Context) (V, error)) {
-	s.mu.Lock()
+func (g *Group[K, V]) run(ctx context.Context, key K, l *line[V], r *round[V], read func(context.Context) (V, error)) {
+	g.mu.Lock()
 	isDue, callers := l.next == r, r.callers // otherwise, another caller has run it already
 	if isDue {
 		l.next = nil
 	}
-	s.mu.Unlock()
+	g.mu.Unlock()
 	if isDue {
 		r.value, r.err = read(ctx)
 		r.isAborted = r.err != nil && ctx.Err() != nil
 		close(r.done)
 	}
 	if !isDue || callers == 1 {
-		s.passOn(key, l)
+		g.passOn(key, l)
 		return
 	}
-	time.AfterFunc(min(time.Duration(callers)*pausePerCaller, maxSharePause), func() { s.passOn(key, l) })
+	time.AfterFunc(min(time.Duration(callers)*pausePerCaller, MaxPause), func() { g.passOn(key, l) })
 }
 
-func (s *shared[K, V]) passOn(key K, l *line[V]) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (g *Group[K, V]) passOn(key K, l *line[V]) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
 	if l.next != nil {
 		l.turn <- struct{}{}
-	} else if s.lines[key] == l {
-		delete(s.lines, key)
+	} else if g.lines[key] == l {
+		delete(g.lines, key)
 	}
 }
