@@ -38,6 +38,9 @@ jobs:
           cosign-release: v3.0.4
       - run: make vuln
       - run: make release
+      - run: go test -tags release -run TestNpm ./test/release
+        env:
+          PLATFORMS: linux/amd64 linux/arm64 darwin/amd64 darwin/arm64
       - uses: actions/attest-build-provenance@977bb373ede98d70efdf65b84cb5f73e068dcc2a # v3.0.0
         with:
           subject-checksums: bin/release/checksums.txt

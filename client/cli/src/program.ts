@@ -32,14 +32,14 @@ export interface Running {
 }
 
 /**
- * Starts a program that never outlives this process. It only gets the signals that the caller sends:
+ * Starts a process group that never outlives this process. It only gets the signals that the caller sends:
  * if it also got the terminal's, it would take one Ctrl-C for two, and exit without draining.
  */
 export function startProgram(program: string, args: string[], options: SpawnOptions): Running {
   const child = spawn(program, args, { ...options, detached: true });
   if (child.pid !== undefined) {
     // The kernel closes the guard's input when this process ends, even after kill -9.
-    const guard = spawn("/bin/sh", ["-c", `read line || kill -9 ${child.pid}`], {
+    const guard = spawn("/bin/sh", ["-c", `read line || kill -9 -${child.pid}`], {
       detached: true, stdio: ["pipe", "ignore", "ignore"],
     });
     guard.on("error", () => {}); // an image without a shell

@@ -139,6 +139,20 @@ test('--database selects another database, and a committed .env gets no secrets'
   assert.equal(statSync(join(app.folder, '.env.local')).mode & 0o777, 0o600);
 });
 
+test('a command starts when .env is complete, and they end together', async (t) => {
+  const app = new Project(t);
+  const script = 'fetch(`${process.env.STARLING_URL}/readyz`).then(({ status }) => process.exit(status))';
+  const first = await app.dev(['--', 'sh', '-c', `node --env-file=.env -e '${script}'`]);
+  assert.equal(await first.ended, 200, first.output);
+  for (const [signal, end] of [['SIGINT', 0], ['SIGKILL', 'SIGKILL']]) {
+    const dev = await app.dev(['--', 'sh', '-c', '(sleep 100; echo left behind) & echo started; wait']);
+    await dev.prints(/started/);
+    dev.process.kill(signal);
+    assert.equal(await dev.ended, end);
+    assert.doesNotMatch(dev.output, /left behind/);
+  }
+});
+
 test('files that it cannot use get an error that names them, and stay as they are', async (t) => {
   for (const [name, content, error] of [
     ['cluster.yaml', 'kind: Cluster\n', /cluster.yaml: .*must be a RealtimeCluster/],
@@ -147,6 +161,16 @@ test('files that it cannot use get an error that names them, and stay as they ar
     const app = new Project(t, { [name]: content });
     await fails(app.starling(['dev', '--port', '0']), error);
     assert.equal(app.read(name), content);
+  }
+});
+
+test('its addresses stay current after an editor has changed the line breaks', (t) => {
+  for (const newline of ['\r\n', '\r', ' \n']) {
+    const app = new Project(t);
+    setAddress(join(app.folder, '.env'), 'URL', 'http://old');
+    app.write('.env', app.read('.env').replaceAll('\n', newline));
+    setAddress(join(app.folder, '.env'), 'URL', 'http://new');
+    assert.equal(app.env.URL, 'http://new');
   }
 });
 

@@ -11,6 +11,7 @@ pool.on("error", (error) => console.error(`database: ${error.message}`));
 let hasTables = false;
 
 export async function transaction<T>(work: (db: PoolClient) => Promise<T>): Promise<T> {
+  if (!pool.options.connectionString) throw new Error("STARLING_DATABASE_URL must be set: use npm run dev");
   const db = await pool.connect();
   try {
     if (!hasTables) await db.query(TABLES);

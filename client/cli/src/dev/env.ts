@@ -25,7 +25,7 @@ export function setAddress(file: string, name: string, url: string): boolean {
   if (!values[name]) {
     append(file, text, [MARK, line]);
   } else if (values[name] !== value) {
-    const updated = text.replace(new RegExp(`(?<=${MARK}\\r?\\n)${name}=.*`, "g"), line);
+    const updated = text.replace(new RegExp(`(?<=${MARK}\\s+)${name}=.*`, "g"), line);
     if (updated !== text) writeFileSync(file, updated, "latin1");
   }
   return load(file).values[name] === value;

@@ -9,6 +9,7 @@ import { read } from "../files.js";
 import { lock } from "../lock.js";
 import { freePort, HOST, isFree } from "../ports.js";
 import { onStop } from "../signals.js";
+import { App } from "./app.js";
 import { addSecrets, setAddress } from "./env.js";
 import { Gateway, type Settings } from "./gateway.js";
 import { ignore, secretsFile } from "./git.js";
@@ -32,7 +33,7 @@ export async function dev(program: string, args: string[]): Promise<void> {
   const server = new DevServer(program, options, stopping.signal);
   const unlock = await lock(FOLDER);
   try {
-    await server.run();
+    process.exitCode = await server.run();
   } catch (error) {
     if (!stopping.signal.aborted) throw error;
   } finally {
@@ -47,6 +48,7 @@ class DevServer {
   readonly #secretsFile = secretsFile();
   #database: Database | undefined;
   #gateway: Gateway | undefined;
+  #app: App | undefined;
 
   constructor(program: string, options: Options, signal: AbortSignal) {
     this.#program = program;
@@ -54,8 +56,8 @@ class DevServer {
     this.#signal = signal;
   }
 
-  /** Serves until the signal or a failure, and throws for both. */
-  async run(): Promise<never> {
+  /** Serves until the app ends, and returns its exit code. Throws after the signal or a failure. */
+  async run(): Promise<number> {
     const { file } = this.#options;
     reportAdded(ignore([this.#secretsFile, `${FOLDER}/`]), ".gitignore");
     const port = this.#options.port || await freePort();
@@ -79,15 +81,19 @@ class DevServer {
     };
     let gateway = await this.#startGateway(settings, manifest);
     console.log(summary(settings, file));
+    const [command, ...args] = this.#options.command;
+    if (command) this.#app = new App(command, args);
 
-    for (;;) {
+    while (this.#app?.exitCode === undefined) {
       await sleep(POLL_MS, undefined, { signal: this.#signal });
       gateway.check();
       if (hasChanged()) gateway = await this.#apply(settings, gateway);
     }
+    return this.#app.exitCode;
   }
 
   async close(): Promise<void> {
+    await this.#app?.stop();
     await this.#gateway?.stop();
     await this.#database?.close();
   }
