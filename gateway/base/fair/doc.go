@@ -21,4 +21,6 @@
 //
 // Lanes never share a batch, and work as bulkheads: some of the concurrent batches are reserved for
 // healthy items. Each [Key] has a limit too, so Eve cannot take all that suspects may use.
+//
+// If an endpoint is slow for everybody, most items are suspects. They still share batches.
 package fair

@@ -140,3 +140,29 @@ func TestACrowdWaitsWhileCallsSucceed(t *testing.T) {
 		})
 	}
 }
+
+func TestSuspectedRoomsStillTakeTurns(t *testing.T) {
+	s, now := fair.NewScheduler(fair.SchedulerOptions[string]{
+		Open: 3, SuspectFor: time.Minute, Limit: func(fair.Lane, time.Time) int { return 4 },
+	}), time.Now()
+	for _, room := range []string{"a", "b"} {
+		key := fair.Key{Kind: "room", Name: room, Share: 1}
+		s.MarkFailing(key, now)
+		for i := range 100 {
+			member := fmt.Sprint(room, i)
+			s.Push(fair.Item[string]{Owner: member, Group: room, Keys: []fair.Key{{Name: member, Share: 1}, key}})
+		}
+		var open []*fair.Batch[string]
+		for b := s.Next(now); b != nil; b = s.Next(now) {
+			open = append(open, b)
+		}
+		for _, b := range open {
+			s.Release(b)
+		}
+	}
+	var rooms []string
+	for _, item := range s.Next(now).Items {
+		rooms = append(rooms, item.Group)
+	}
+	require.ElementsMatch(t, []string{"a", "a", "b", "b"}, rooms)
+}

@@ -2,6 +2,7 @@ package fair
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"time"
 )
@@ -25,13 +26,17 @@ const (
 // An Item is a piece of work that waits for a batch.
 type Item[T any] struct {
 	Value T
-	// Owner takes turns with the other owners in a lane. Group, if set, replaces it in [Healthy].
+	// Owner takes turns with the other owners in a lane. Group, if set, replaces it for a first
+	// attempt, as long as the first key, which must be the owner's, is healthy.
 	Owner, Group string
 	Keys         []Key
 	Cost         int
 	Lane         Lane
 	// limit is the size of its next batch in [Split].
 	limit int
+	// health is that of its keys when it got its place in [Suspect], and line the name of that place.
+	health health
+	line   string
 }
 
 // A Batch has the items of one request. It is open until it is passed to [Scheduler.Succeed],
@@ -105,6 +110,9 @@ func (s *Scheduler[T]) Push(item Item[T]) {
 	if item.Lane == Healthy {
 		owner = cmp.Or(item.Group, owner)
 	}
+	if item.Lane == Suspect {
+		owner = item.line
+	}
 	queue.Push(owner, item)
 }
 
@@ -117,7 +125,7 @@ func (s *Scheduler[T]) Next(now time.Time) *Batch[T] {
 			continue
 		}
 		b := &Batch[T]{Lane: lane, Limit: limit, Overdue: now.Add(s.opts.Slow), keys: make(map[Key]int)}
-		s.waiting[lane].Offer(func(item Item[T]) Verdict { return s.place(b, item, now) })
+		s.fill(b, now)
 		if b.Size == 0 {
 			continue
 		}
@@ -138,15 +146,36 @@ func (s *Scheduler[T]) hasRoom(lane Lane) bool {
 		(lane != Retry || s.open[Retry] < s.opts.Open-2*s.opts.Reserved)
 }
 
-// place adds an item to a batch if it belongs there.
-func (s *Scheduler[T]) place(b *Batch[T], item Item[T], now time.Time) Verdict {
-	h := s.healthOf(item.Keys, now)
+// fill offers a lane's items to a batch. New items whose health has changed move to another line
+// first. Each line of [Suspect] has one health, or a batch would end at the first that differs.
+func (s *Scheduler[T]) fill(b *Batch[T], now time.Time) {
+	var changed []Item[T]
+	s.waiting[b.Lane].Offer(func(item Item[T]) Verdict {
+		h := s.healthOf(item.Keys, now)
+		if h == item.health || b.Lane == Split || b.Lane == Retry {
+			return s.place(b, item, h)
+		}
+		item.health = h
+		changed = append(changed, item)
+		return Take
+	})
+	for _, item := range changed {
+		owner := item.Owner
+		if s.healthOf(item.Keys[:1], now) == healthy {
+			owner = cmp.Or(item.Group, owner)
+		}
+		item.Lane, item.line = Suspect, fmt.Sprint(item.health, " ", owner)
+		s.Push(item)
+	}
+	if len(changed) > 0 && !b.isFull {
+		s.fill(b, now)
+	}
+}
+
+// place adds an item with some health to a batch if it belongs there.
+func (s *Scheduler[T]) place(b *Batch[T], item Item[T], h health) Verdict {
 	switch {
 	case s.opts.IsObsolete(item.Value):
-		return Take
-	case b.Lane == Healthy && h != healthy:
-		item.Lane = Suspect
-		s.Push(item)
 		return Take
 	case b.Size == b.Limit || b.Size > 0 && b.cost+item.Cost > s.opts.MaxCost:
 		b.isFull = true

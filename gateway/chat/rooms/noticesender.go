@@ -15,7 +15,7 @@ import (
 
 const (
 	// leaseFor is how long other gateways leave notices to the one that sends them. It is longer than
-	// a request's timeout.
+	// a request, unless that waits behind others at the endpoint.
 	leaseFor = 15 * time.Second
 	// overlapLeaseFor replaces it while instances overlap. Both send notices then, and a long pass
 	// can keep one from saving the endpoint's answer.

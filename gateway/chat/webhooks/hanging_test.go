@@ -2,6 +2,7 @@ package webhooks
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"net/http"
 	"slices"
 	"sync"
@@ -245,5 +246,19 @@ func TestBusyChannelsRecoverFromHoursOfTimeouts(t *testing.T) {
 		time.Sleep(lastRetry + 2*requestTimeout)
 		got := e.take()
 		require.Empty(t, slices.DeleteFunc(last, func(id string) bool { return slices.Contains(got, id) }))
+	})
+}
+
+// Every request is overdue, so the member's channels are a mix of suspects and new ones.
+func TestASlowEndpointKeepsUpWithAMemberInManyChannels(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e, rooms := &picky{latency: time.Second}, rand.New(rand.NewPCG(1, 2))
+		w := run(t, e.answer(t))
+		for i := range 1200 {
+			w.postAs("bot", fmt.Sprint(rooms.IntN(1000)), fmt.Sprint(i))
+			time.Sleep(50 * time.Millisecond)
+		}
+		time.Sleep(6 * time.Second)
+		require.Len(t, e.take(), 1200)
 	})
 }

@@ -17,7 +17,7 @@ const (
 	maxBatch, maxBatchBytes = 500, 256 << 10
 	// firstRetry is the backoff after one failure. It doubles with each further one, up to lastRetry.
 	firstRetry, lastRetry = 500 * time.Millisecond, 30 * time.Second
-	// shortPause is how long a lane waits after a failure that one bad event can explain.
+	// shortPause is how long a lane waits after a failure, unless the endpoint seems to be down.
 	shortPause = 50 * time.Millisecond
 )
 
@@ -137,7 +137,7 @@ func (t *throttle[T]) slowDown(in fair.Lane, err error, begin, end time.Time) {
 	case asksToWait(err):
 		t.pauses++
 		t.pausedUntil = later(t.pausedUntil, end.Add(max(t.jitter(backoff(t.pauses)), pauseAfter(err, end))))
-	case mayBeBadEvent(err):
+	case mayBeBadEvent(err) || begin.Sub(t.accepted) < time.Second:
 		l.pausedUntil = end.Add(shortPause)
 	default:
 		l.pausedUntil = begin.Add(t.jitter(firstRetry))
