@@ -47,7 +47,7 @@ test('getting started: a chat gets a message from a backend, keeps it, and also 
     await window.getByRole('button', { name: 'Create account' }).click();
     await window.getByText('1 here').waitFor();
   };
-  const lunch = window.locator('.message', { hasText: /Kitchen.*Lunch is ready/ });
+  const lunch = window.locator('.st-message', { hasText: /Kitchen.*Lunch is ready/ });
 
   page.start();
   await open();
@@ -65,10 +65,11 @@ test('getting started: a chat gets a message from a backend, keeps it, and also 
   page.start();
   await open();
   await signUp();
-  await window.getByText('Say hello').waitFor();
+  await window.locator('.st-message').first().waitFor(); // a sample
+  assert.equal(await lunch.count(), 0);
   await window.getByLabel('Message', { exact: true }).fill('Kept');
   await window.getByLabel('Message', { exact: true }).press('Enter');
-  await window.locator('.message[data-status=sent]', { hasText: 'Kept' }).waitFor();
+  await window.locator('.st-message[data-status=sent]', { hasText: 'Kept' }).waitFor();
   await page.stop();
   assert.match(execFileSync('psql', ['chat', '-c', 'SELECT payload FROM starling.messages'], { encoding: 'utf8' }), /Kept/);
   assert.equal(page.left, 0);

@@ -16,6 +16,7 @@ const message = (window, text) => window.locator('.st-message', { hasText: text 
 const press = (window, name) => window.getByRole('button', { name, exact: true }).click();
 
 async function say(window, text) {
+  await window.getByText(/\d here/).waitFor(); // the server's HTML has the input before React handles it
   await window.getByLabel('Message', { exact: true }).fill(text);
   await press(window, 'Send');
 }
