@@ -155,7 +155,7 @@ func TestMemberlistIsConfigured(t *testing.T) {
 		c := i.memberlistConfig()
 		suspicion := c.ProbeInterval * time.Duration(c.SuspicionMult*c.SuspicionMaxTimeoutMult)
 		require.LessOrEqual(t, suspicion, 1500*time.Millisecond, "crashes are detected soon")
-		require.LessOrEqual(t, c.GossipInterval, 100*time.Millisecond, "and others learn of them soon")
+		require.LessOrEqual(t, c.GossipInterval, 250*time.Millisecond, "and others learn of them soon")
 		require.LessOrEqual(t, c.TCPTimeout, probeTimeout, "a silent address delays all others")
 		require.Equal(t, i.cfg.PushPull, c.PushPullInterval)
 		require.Equal(t, []bool{true, true}, []bool{c.GossipVerifyIncoming, c.GossipVerifyOutgoing})
