@@ -43,7 +43,9 @@ func (r *run) traffic(rate float64) {
 		Latency: quantiles(res.Latency), Lateness: quantiles(res.Lateness),
 		Replies: quantiles(res.Replies), Asked: r.Server.Backend.asked(),
 	}
-	t.BytesPerMessage = float64(res.Bytes) / float64(max(1, res.SentInWindow))
+	if r.Scenario.App {
+		t.BytesPerMessage = float64(res.Bytes) * r.Scenario.Receivers() / float64(max(1, res.InWindow))
+	}
 	rep.Traffic = t
 	if rep.Server != nil {
 		rep.Server.divide(res.InWindow)
