@@ -36,15 +36,15 @@ export interface Running {
  * if it also got the terminal's, it would take one Ctrl-C for two, and exit without draining.
  */
 export function startProgram(program: string, args: string[], options: SpawnOptions): Running {
+  // The kernel closes the guard's input when this process ends, even after kill -9.
+  const guard = spawn("/bin/sh", ["-c", "read group && { read end; kill -9 -$group; }"], {
+    detached: true, stdio: ["pipe", "ignore", "ignore"],
+  });
+  guard.on("error", () => {}).stdin.on("error", () => {}); // an image without a shell
   const child = spawn(program, args, { ...options, detached: true });
-  if (child.pid !== undefined) {
-    // The kernel closes the guard's input when this process ends, even after kill -9.
-    const guard = spawn("/bin/sh", ["-c", `read line || kill -9 -${child.pid}`], {
-      detached: true, stdio: ["pipe", "ignore", "ignore"],
-    });
-    guard.on("error", () => {}); // an image without a shell
-    child.on("exit", () => guard.kill());
-  }
+  if (child.pid === undefined) guard.stdin.end();
+  else guard.stdin.write(`${child.pid}\n`);
+  child.on("exit", () => guard.kill());
   const ended: Running["ended"] = new Promise((resolve, reject) => {
     child.on("error", reject).on("close", (code, signal) => resolve(signal ?? code ?? 1));
   });

@@ -67,6 +67,15 @@ test('connections can use the same name for a prepared statement, which ends wit
   await until(() => pool.query('SELECT FROM pg_prepared_statements'), ({ rowCount }) => rowCount === 0, 'statements');
 });
 
+test('settings end with their connection', async () => {
+  for (const sql of ["SELECT pg_catalog.set_config('search_path', '', false)", 'SET SESSION CHARACTERISTICS AS TRANSACTION READ ONLY']) {
+    const client = await pool.connect();
+    await client.query(sql);
+    client.release(true);
+    await until(() => pool.query('DELETE FROM copies').then(() => '', String), (error) => !error, 'the error');
+  }
+});
+
 test('a transaction that is idle for too long, and then abandoned, harms nobody', async () => {
   await pool.query('CREATE TABLE notes (n int)');
   const client = await pool.connect();

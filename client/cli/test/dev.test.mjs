@@ -120,7 +120,7 @@ test('starling dev in an app that has its own database', async (t) => {
 });
 
 test('--database selects another database, and a committed .env gets no secrets', async (t) => {
-  const app = new Project(t, { '.env': 'TITLE=Shop\n' });
+  const app = new Project(t, { '.env': 'TITLE=Shop\n', '.env.development.local': 'TOKEN_SECRET=other' });
   git(app, 'init');
   git(app, 'add', '.env');
   const database = await startDatabase(join(app.folder, 'other'));
@@ -128,6 +128,7 @@ test('--database selects another database, and a committed .env gets no secrets'
     const dev = await app.dev(['--database', database.url]);
     assert.equal(await dev.stop(), 0);
     assert.ok(!dev.output.includes(new URL(database.url).password));
+    assert.match(dev.output, /warning: .env.development.local has another TOKEN_SECRET/);
     await query(database.url, 'SELECT FROM starling.messages');
   } finally {
     await database.close();
@@ -145,8 +146,8 @@ test('a command starts when .env is complete, and they end together', async (t) 
   const first = await app.dev(['--', 'sh', '-c', `node --env-file=.env -e '${script}'`]);
   assert.equal(await first.ended, 200, first.output);
   for (const [signal, end] of [['SIGINT', 0], ['SIGKILL', 'SIGKILL']]) {
-    const dev = await app.dev(['--', 'sh', '-c', '(sleep 100; echo left behind) & echo started; wait']);
-    await dev.prints(/started/);
+    const dev = await app.dev(['--', 'sh', '-c', '(trap "" TERM; echo started; sleep 100; echo left behind) & wait']);
+    await until(() => dev.output, (output) => /^started/m.test(output), 'the command');
     dev.process.kill(signal);
     assert.equal(await dev.ended, end);
     assert.doesNotMatch(dev.output, /left behind/);

@@ -4,10 +4,14 @@ import { frame } from "./wire.js";
 const COPY_IN = /(?<=^|;)\s{0,100}COPY\s[^;']{1,2000}\sFROM\s+STDIN\b[^;\p{Cc}]*/imu;
 const REFUSAL = "DO 'BEGIN RAISE ''the embedded database cannot COPY FROM STDIN: use INSERT''; END'";
 
+/** May change a setting beyond its transaction, as pg_dump does. */
+const SET = /(^|;)\s{0,100}SET\s(?!LOCAL)|set_config\([^)]{0,1000}false/im;
+
 /** Adapts the statements of one connection to a session that it shares with others. */
 export class Statements {
   readonly #prefix: string;
   readonly #prepared = new Set<string>();
+  #hasSettings = false;
 
   /** Drivers use the same names for prepared statements on all connections, so each needs a prefix. */
   constructor(prefix: string) {
@@ -16,7 +20,10 @@ export class Statements {
 
   rewrite(type: string, message: Buffer): Buffer {
     let body = message.toString("latin1", 5);
-    if (type === "P" || type === "Q") body = disarm(body).replace(COPY_IN, REFUSAL);
+    if (type === "P" || type === "Q") {
+      this.#hasSettings ||= SET.test(body);
+      body = disarm(body).replace(COPY_IN, REFUSAL);
+    }
     if (type === "Q") return frame(type, this.#deallocate(body));
 
     const at = nameOffset(type, body);
@@ -28,9 +35,10 @@ export class Statements {
     return frame(type, body.slice(0, at) + this.#prefix + body.slice(at));
   }
 
-  /** Returns the messages that free the connection's prepared statements. */
+  /** Returns the messages that free the connection's prepared statements, and undo its settings. */
   closeAll(): Buffer[] {
     const messages = [...this.#prepared].map((name) => frame("C", `S${this.#prefix}${name}\0`));
+    if (this.#hasSettings) messages.push(frame("Q", "RESET ROLE; RESET ALL\0"));
     return messages.length > 0 ? [...messages, frame("S")] : [];
   }
 

@@ -1,5 +1,8 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { hasCode, messageOf } from "../errors.js";
 import { type Running, startProgram } from "../program.js";
+
+const STOP_MS = 3000;
 
 /** The command after --. Started beside `starling dev`, it could read .env before that is complete. */
 export class App {
@@ -18,13 +21,19 @@ export class App {
 
   /** Stops it, and the processes that it has started. */
   async stop(): Promise<void> {
-    const { child: { pid }, ended } = this.#running;
-    if (pid === undefined) return;
+    const deadline = performance.now() + STOP_MS;
+    this.#signal("SIGTERM");
+    while (this.#signal(0) && performance.now() < deadline) await sleep(50);
+    this.#signal("SIGKILL");
+  }
+
+  /** Reports whether any of the processes is left. */
+  #signal(signal: NodeJS.Signals | 0): boolean {
+    const { pid } = this.#running.child;
     try {
-      process.kill(-pid, "SIGTERM");
+      return pid !== undefined && process.kill(-pid, signal);
     } catch {
-      // All of them have ended.
+      return false;
     }
-    await ended;
   }
 }

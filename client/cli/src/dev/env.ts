@@ -1,10 +1,11 @@
 // The app's .env. Whatever the app has written there stays as it is, byte for byte.
 
-import { appendFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, statSync, writeFileSync } from "node:fs";
 import { parse } from "dotenv";
 import { continuation, read } from "../files.js";
 
 const MARK = "# starling dev keeps the next line up to date.";
+const BY_PRECEDENCE = [".env.development.local", ".env.development", ".env.local", ".env"];
 
 type Variables = Record<string, string>;
 
@@ -29,6 +30,16 @@ export function setAddress(file: string, name: string, url: string): boolean {
     if (updated !== text) writeFileSync(file, updated, "latin1");
   }
   return load(file).values[name] === value;
+}
+
+/** Returns a warning for each variable that Next.js and Vite would take from another file. */
+export function overrides(file: string, names: string[]): string[] {
+  const { values } = load(file);
+  return BY_PRECEDENCE.slice(0, BY_PRECEDENCE.indexOf(file))
+    .filter((other) => statSync(other, { throwIfNoEntry: false })?.isFile())
+    .flatMap((other) => Object.entries(parse(read(other)))
+      .filter(([name, value]) => names.includes(name) && value !== values[name])
+      .map(([name]) => `${other} has another ${name}, which your app may prefer: Starling uses the one in ${file}`));
 }
 
 function load(file: string): { text: string; values: Variables } {

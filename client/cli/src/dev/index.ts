@@ -10,7 +10,7 @@ import { lock } from "../lock.js";
 import { freePort, HOST, isFree } from "../ports.js";
 import { onStop } from "../signals.js";
 import { App } from "./app.js";
-import { addSecrets, setAddress } from "./env.js";
+import { addSecrets, overrides, setAddress } from "./env.js";
 import { Gateway, type Settings } from "./gateway.js";
 import { ignore, secretsFile } from "./git.js";
 import { DATABASE_VARIABLE, newSecrets, watch, writeManifest } from "./manifest.js";
@@ -80,9 +80,9 @@ class DevServer {
       isEmbedded: this.#database !== undefined,
     };
     let gateway = await this.#startGateway(settings, manifest);
-    console.log(summary(settings, file));
     const [command, ...args] = this.#options.command;
     if (command) this.#app = new App(command, args);
+    console.log(summary(settings, file));
 
     while (this.#app?.exitCode === undefined) {
       await sleep(POLL_MS, undefined, { signal: this.#signal });
@@ -114,7 +114,9 @@ class DevServer {
     const { file } = this.#options;
     if (!existsSync(file)) throw new Error(`not found: ${file}`);
     const manifest = read(file);
-    reportAdded(addSecrets(this.#secretsFile, newSecrets(this.#program, file, manifest)), this.#secretsFile);
+    const secrets = newSecrets(this.#program, file, manifest);
+    reportAdded(addSecrets(this.#secretsFile, secrets), this.#secretsFile);
+    this.#warnOfOverrides(Object.keys(secrets));
     return manifest;
   }
 
@@ -122,6 +124,11 @@ class DevServer {
     const file = this.#secretsFile;
     const isSet = setAddress(file, name, url);
     if (!isSet) console.error(`warning: ${name} in ${file} has another address: delete it to get the one below`);
+    this.#warnOfOverrides([name]);
+  }
+
+  #warnOfOverrides(names: string[]): void {
+    for (const warning of overrides(this.#secretsFile, names)) console.error(`warning: ${warning}`);
   }
 
   async #startDatabase(): Promise<string> {
