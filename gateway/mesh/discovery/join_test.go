@@ -156,6 +156,7 @@ func TestMemberlistIsConfigured(t *testing.T) {
 		suspicion := c.ProbeInterval * time.Duration(c.SuspicionMult*c.SuspicionMaxTimeoutMult)
 		require.LessOrEqual(t, suspicion, 1500*time.Millisecond, "crashes are detected soon")
 		require.LessOrEqual(t, c.GossipInterval, 250*time.Millisecond, "and others learn of them soon")
+		require.GreaterOrEqual(t, float64(c.GossipNodes)/c.GossipInterval.Seconds(), 30.0, "also in a large cluster")
 		require.LessOrEqual(t, c.TCPTimeout, probeTimeout, "a silent address delays all others")
 		require.Equal(t, i.cfg.PushPull, c.PushPullInterval)
 		require.Equal(t, []bool{true, true}, []bool{c.GossipVerifyIncoming, c.GossipVerifyOutgoing})
