@@ -6,6 +6,8 @@ import (
 	"net"
 	"os"
 	"time"
+
+	"github.com/hashicorp/memberlist"
 )
 
 // The first byte of memberlist's streams is one of its message types, or starts a label.
@@ -33,15 +35,26 @@ const (
 	DropTooMany DropReason = "too_many"
 )
 
-// accept serves incoming streams until the NetTransport has shut down.
+// DialTimeout implements [memberlist.Transport].
+func (t *Transport) DialTimeout(address string, timeout time.Duration) (net.Conn, error) {
+	dialer := net.Dialer{Timeout: timeout}
+	return dialer.DialContext(t.ctx, "tcp", address)
+}
+
+// DialAddressTimeout implements [memberlist.NodeAwareTransport].
+func (t *Transport) DialAddressTimeout(to memberlist.Address, timeout time.Duration) (net.Conn, error) {
+	return t.DialTimeout(to.Addr, timeout)
+}
+
+// accept serves incoming streams until the shutdown.
 func (t *Transport) accept() {
-	for {
-		select {
-		case conn := <-t.NetTransport.StreamCh():
-			t.running.Go(func() { t.Serve(conn) })
-		case <-t.innerDone:
-			return
+	for t.ctx.Err() == nil {
+		conn, err := t.tcp.Accept()
+		if err != nil {
+			t.pauseAfter(err)
+			continue
 		}
+		t.running.Go(func() { t.Serve(conn) })
 	}
 }
 

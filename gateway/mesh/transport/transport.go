@@ -12,6 +12,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
+	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/mesh/pending"
 )
 
@@ -31,7 +32,7 @@ type Config struct {
 	// MaxPending limits the streams that have not sent their first byte, or that memberlist has not
 	// accepted. Default 256.
 	MaxPending int
-	// Logger gets memberlist's transport errors. Default: no logs.
+	// Logger gets the errors of the port. Default: no logs.
 	Logger *slog.Logger
 }
 
@@ -62,19 +63,20 @@ func (c *Config) complete() error {
 
 // A Transport is a [memberlist.NodeAwareTransport]. All methods are safe for concurrent use.
 type Transport struct {
-	*memberlist.NetTransport
+	tcp     *net.TCPListener
+	udp     *net.UDPConn
+	port    int
 	cfg     Config
 	pending *pending.Set
-	// streams passes memberlist its streams.
+	// streams and packets are for memberlist.
 	streams chan net.Conn
+	packets chan *memberlist.Packet
 
 	ctx    context.Context
 	cancel context.CancelFunc
-	// running counts the accept loop and the goroutine of each stream.
-	running sync.WaitGroup
-	// innerDone is closed when the NetTransport has shut down.
-	innerDone chan struct{}
-	shutdown  sync.Once
+	// running counts the loops that read the port, and the goroutine of each stream.
+	running  sync.WaitGroup
+	shutdown sync.Once
 }
 
 var _ memberlist.NodeAwareTransport = (*Transport)(nil)
@@ -84,46 +86,48 @@ func New(cfg Config) (*Transport, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
 	}
-	inner, err := listen(cfg)
-	if err != nil {
-		return nil, err
-	}
 	t := &Transport{
-		cfg:          cfg,
-		NetTransport: inner,
-		pending:      pending.NewSet(cfg.MaxPending),
-		streams:      make(chan net.Conn),
-		innerDone:    make(chan struct{}),
+		cfg: cfg, pending: pending.NewSet(cfg.MaxPending),
+		streams: make(chan net.Conn), packets: make(chan *memberlist.Packet),
+	}
+	const attempts = 20 // a port that was picked for TCP may be taken for UDP
+	err := t.listen()
+	for i := 1; err != nil && cfg.Bind.Port() == 0 && i < attempts; i++ {
+		err = t.listen()
+	}
+	if err != nil {
+		return nil, fmt.Errorf("binding the mesh port on %s: %w", cfg.Bind, err)
 	}
 	t.ctx, t.cancel = context.WithCancel(context.Background())
 	t.running.Go(t.accept)
+	t.running.Go(t.readPackets)
 	return t, nil
 }
 
-// listen binds the port for TCP and UDP. A port that was picked for TCP may be taken for UDP, so it
-// tries several.
-func listen(cfg Config) (*memberlist.NetTransport, error) {
-	host := "" // all addresses, IPv4 and IPv6
-	if cfg.Bind.Addr().IsValid() {
-		host = cfg.Bind.Addr().Unmap().String()
+// listen binds the port for TCP and UDP.
+func (t *Transport) listen() (err error) {
+	ip := t.cfg.Bind.Addr().Unmap().AsSlice() // nil means all addresses, IPv4 and IPv6
+	t.tcp, err = net.ListenTCP("tcp", &net.TCPAddr{IP: ip, Port: int(t.cfg.Bind.Port())})
+	if err != nil {
+		return err
 	}
-	attempts := 1
-	if cfg.Bind.Port() == 0 {
-		attempts = 20
+	if bound, ok := t.tcp.Addr().(*net.TCPAddr); ok {
+		t.port = bound.Port
 	}
-	var err error
-	for range attempts {
-		var inner *memberlist.NetTransport
-		inner, err = memberlist.NewNetTransport(&memberlist.NetTransportConfig{
-			BindAddrs: []string{host},
-			BindPort:  int(cfg.Bind.Port()),
-			Logger:    slog.NewLogLogger(cfg.Logger.Handler(), slog.LevelWarn),
-		})
-		if err == nil {
-			return inner, nil
-		}
+	t.udp, err = net.ListenUDP("udp", &net.UDPAddr{IP: ip, Port: t.port})
+	if err != nil {
+		return errors.Join(err, t.tcp.Close())
 	}
-	return nil, fmt.Errorf("binding the mesh port on %s: %w", cfg.Bind, err)
+	_ = t.udp.SetReadBuffer(2 << 20) // for bursts of gossip; the default works, too
+	return nil
+}
+
+// pauseAfter logs an error of the port, such as too many open files, and gives it time to pass.
+func (t *Transport) pauseAfter(err error) {
+	if t.ctx.Err() == nil {
+		t.cfg.Logger.Warn("mesh port failed", "error", err)
+		sleep.For(t.ctx, 250*time.Millisecond)
+	}
 }
 
 // Shutdown closes the port and all pending streams, cancels the handlers' contexts, and returns
@@ -133,25 +137,10 @@ func (t *Transport) Shutdown() error {
 	t.shutdown.Do(func() {
 		t.cancel()
 		t.pending.Close()
-		var drain sync.WaitGroup
-		drain.Go(t.discardPackets)
-		err = t.NetTransport.Shutdown()
-		close(t.innerDone)
-		drain.Wait()
+		err = errors.Join(t.tcp.Close(), t.udp.Close())
 	})
 	t.running.Wait()
 	return err
-}
-
-// discardPackets unblocks the packet listener, which cannot end while it delivers a packet.
-func (t *Transport) discardPackets() {
-	for {
-		select {
-		case <-t.PacketCh():
-		case <-t.innerDone:
-			return
-		}
-	}
 }
 
 // Addr returns the bound address and port, never port 0. The address is unspecified if the
@@ -161,7 +150,7 @@ func (t *Transport) Addr() netip.AddrPort {
 	if !addr.IsValid() {
 		addr = netip.IPv6Unspecified()
 	}
-	return netip.AddrPortFrom(addr, uint16(t.GetAutoBindPort()))
+	return netip.AddrPortFrom(addr, uint16(t.port))
 }
 
 // FinalAdvertiseAddr implements [memberlist.Transport]. Without an ip, it returns the bound
@@ -174,7 +163,7 @@ func (t *Transport) FinalAdvertiseAddr(ip string, port int) (net.IP, int, error)
 			return nil, 0, fmt.Errorf("advertise address %q must be an IP address: %w", ip, err)
 		}
 		if port == 0 {
-			port = t.GetAutoBindPort()
+			port = t.port
 		}
 		return addr.Unmap().AsSlice(), port, nil
 	}
@@ -189,7 +178,7 @@ func (t *Transport) FinalAdvertiseAddr(ip string, port int) (net.IP, int, error)
 	if err != nil {
 		return nil, 0, err
 	}
-	return best.AsSlice(), t.GetAutoBindPort(), nil
+	return best.AsSlice(), t.port, nil
 }
 
 // pickAdvertise returns the first address with the highest rank.

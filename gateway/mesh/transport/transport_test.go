@@ -78,7 +78,7 @@ func TestMain(m *testing.M) {
 	buf := make([]byte, 1<<20)
 	for deadline := time.Now().Add(patience); ; time.Sleep(10 * time.Millisecond) {
 		stacks := string(buf[:runtime.Stack(buf, true)])
-		if !strings.Contains(stacks, "(*Transport)") && !strings.Contains(stacks, "(*NetTransport)") {
+		if !strings.Contains(stacks, "(*Transport)") {
 			os.Exit(code)
 		}
 		if time.Now().After(deadline) {
@@ -246,7 +246,7 @@ func TestFirstByteTimeoutEnds(t *testing.T) {
 // isDeliveringPacket reports whether a transport waits for somebody to take a packet.
 func isDeliveringPacket() bool {
 	buf := make([]byte, 1<<20)
-	return regexp.MustCompile(`chan send.*\n.*udpListen`).Match(buf[:runtime.Stack(buf, true)])
+	return regexp.MustCompile(`select.*\n.*readPackets`).Match(buf[:runtime.Stack(buf, true)])
 }
 
 func TestShutdownEndsEverything(t *testing.T) {
