@@ -40,34 +40,33 @@ func (u *usage) quiet() time.Duration {
 }
 
 // NoteChange reports that the last poll has found an urgent change of a membership, such as a
-// removal. That counts as a use of SQL, unless a gateway has asked for the poll, as it does after a
-// change over HTTP.
+// removal. That counts as a use of SQL, unless a gateway has just asked for a poll, as it does for
+// a change over HTTP.
 func (o *Outbox) NoteChange() {
-	if !o.wasAsked.Load() {
+	if at := o.askedAt.Load(); at == nil || time.Since(*at) > idlePause/2 {
 		o.election.usage.note(0)
 		sleep.Wake(o.asked)
 	}
 }
 
+// pollSoon ends an idle pause, because a gateway knows of rows.
+func (o *Outbox) pollSoon() {
+	o.askedAt.Store(new(time.Now()))
+	sleep.Wake(o.asked)
+}
+
 // pause waits for the next beat of a period. While the outbox is idle, it first waits until a
 // gateway asks for a poll, but no longer than for the beat of idlePause.
 func (o *Outbox) pause(ctx context.Context, period time.Duration) {
-	earliest, wasAsked := time.Now().Add(sleep.ToBeat(period)), false
+	earliest := time.Now().Add(sleep.ToBeat(period))
 	if o.election.usage.quiet() == idleAfter {
 		select {
 		case <-o.asked:
-			wasAsked = true
 		case <-time.After(sleep.ToBeat(idlePause)):
 		case <-ctx.Done():
 		}
 	}
 	sleep.For(ctx, time.Until(earliest))
-	select {
-	case <-o.asked:
-		wasAsked = true
-	default:
-	}
-	o.wasAsked.Store(wasAsked)
 }
 
 // askForPolls wakes the gateway that polls whenever this one knows of rows, until ctx is done.
@@ -78,7 +77,7 @@ func (o *Outbox) askForPolls(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		sleep.Wake(o.asked)
+		o.pollSoon()
 		if others := o.election.pollers(); len(others) > 0 {
 			asking, cancel := context.WithTimeout(ctx, idlePause)
 			_, _ = askPoll.Ask(asking, o.opts.Cluster, ask.None{}, others...) // or its next poll finds them

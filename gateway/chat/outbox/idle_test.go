@@ -49,14 +49,16 @@ func TestPollsAreQuickAfterARestartIfSQLWasEverUsed(t *testing.T) {
 func TestChangesByAnyGatewayNeedNoQuickPolls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := start(t, 3, func(*world) {})
-		w.after(time.Minute + idlePause/2)
+		w.after(time.Minute + idlePause - pollPause)
 		for _, g := range w.gateways {
 			w.set(func() { w.looks = 0 })
 			g.changed <- struct{}{}
 			w.after(0)
 			w.set(func() { require.Equal(t, 1, w.looks, "it is found at once") })
+			w.after(2 * pollPause) // a regular poll comes before the change is read
 			w.gateways[0].NoteChange()
 			require.Equal(t, 60, w.looksIn(time.Minute))
+			w.after(idlePause - 2*pollPause)
 		}
 	})
 }

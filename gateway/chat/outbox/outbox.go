@@ -128,9 +128,9 @@ type Outbox struct {
 	isLate    bool
 	// published wakes [Outbox.confirm].
 	published chan struct{}
-	// asked ends an idle pause. wasAsked is set if a gateway has asked for the last poll.
-	asked    chan struct{}
-	wasAsked atomic.Bool
+	// asked ends an idle pause. askedAt is when a gateway last asked for a poll.
+	asked   chan struct{}
+	askedAt atomic.Pointer[time.Time]
 
 	mu sync.Mutex
 	// pending has the rows that were published, but not deleted, oldest first.
@@ -167,7 +167,7 @@ func New(opts Options) *Outbox {
 		Cause: func(err error) string { return string(postgres.Reason(err)) },
 	}
 	ask.Hear(askHeartbeat, opts.Answers, o.election.hear)
-	ask.Hear(askPoll, opts.Answers, func(ask.None) { sleep.Wake(o.asked) })
+	ask.Hear(askPoll, opts.Answers, func(ask.None) { o.pollSoon() })
 	opts.Registerer.MustRegister(postgres.BehindGauge("outbox", o.Behind))
 	return o
 }

@@ -122,7 +122,8 @@ func (f *ChangeFeed) Look(ctx context.Context) error {
 	}
 	f.looks++
 	isSweep := !f.HasMore() && time.Now().After(f.nextSweep)
-	if isSweep || server != f.server || len(f.spans) > maxWaitingSpans {
+	hasRestarted := server != f.server || next < f.next // recovery from a crash keeps the start time
+	if isSweep || hasRestarted || len(f.spans) > maxWaitingSpans {
 		f.spans = nil
 		f.next, f.running = 0, nil
 		f.nextSweep = time.Time{}

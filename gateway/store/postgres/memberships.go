@@ -121,6 +121,7 @@ func (db *DB) changeMembership(ctx context.Context, owner, sql string, args ...a
 	const pause = 100 * time.Millisecond
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	sleep.Wake(db.pending) // or a poll right after the commit would take the change for a backend's
 	defer sleep.Wake(db.pending)
 	var firstAnswer time.Time
 	for ; ; sleep.For(ctx, pause) {

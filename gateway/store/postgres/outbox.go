@@ -153,7 +153,7 @@ func (o *Outbox) WasUsed(ctx context.Context) (wasUsed bool, err error) {
 	return wasUsed, err
 }
 
-// Pending returns a channel that gets a value when this gateway has changed a membership, or waits
+// Pending returns a channel that gets a value when this gateway changes a membership, or waits
 // for rows of the outbox. The next poll should then come soon.
 func (o *Outbox) Pending() <-chan struct{} { return o.pending }
 
