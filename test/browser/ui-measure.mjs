@@ -11,7 +11,8 @@ import { fill, readAbove, scrollUntil, TEXTS } from './lib/ui-load.mjs';
 import { ROOT, Site, sizeOf } from './lib/ui-site.mjs';
 
 const COUNT = Number(process.env.MESSAGES ?? 10_000);
-const [PER_SECOND, SECONDS] = [20, 20];
+const SLOWDOWN = Number(process.env.SLOWDOWN ?? 4);
+const [PER_SECOND, SECONDS] = [20, 15];
 
 for (const name of ['Chat', 'UnreadBadge']) console.log(name, await sizeOf(name));
 console.log('styles.css', gzipSync(readFileSync(`${ROOT}client/ui/dist/styles.css`)).length);
@@ -24,17 +25,20 @@ try {
   const page = await site.open('ann', 'plain');
   const list = page.getByRole('log');
   await page.locator('.st-hl-keyword').first().waitFor();
-  await (await page.context().newCDPSession(page)).send('Emulation.setCPUThrottlingRate', { rate: 4 });
-  await page.evaluate(() => {
-    globalThis.tasks = [];
-    new PerformanceObserver((found) => globalThis.tasks.push(...found.getEntries().map(({ duration }) => duration)))
-      .observe({ type: 'longtask' });
-  });
+  await (await page.context().newCDPSession(page)).send('Emulation.setCPUThrottlingRate', { rate: SLOWDOWN });
 
-  async function report(what, more) {
-    const tasks = await page.evaluate(() => globalThis.tasks.splice(0));
-    const over100ms = tasks.filter((ms) => ms > 100).length;
-    console.log(what, JSON.stringify({ longestMs: Math.max(0, ...tasks), over50ms: tasks.length, over100ms, ...more, load: loadavg()[0] }));
+  /** Prints how long the page's tasks take during some work, on the clock and on the CPU. */
+  async function report(what, work) {
+    await site.browser.startTracing(page, { categories: ['-*', 'disabled-by-default-devtools.timeline'] });
+    const result = await work();
+    const { traceEvents } = JSON.parse(await site.browser.stopTracing());
+    const threads = traceEvents.filter(({ args }) => args?.name === 'CrRendererMain').map(({ tid }) => tid);
+    const tasks = traceEvents.filter(({ name, tid }) => name === 'RunTask' && threads.includes(tid));
+    const longest = (field) => tasks.map((task) => Math.round((task[field] ?? 0) / 1000)).sort((a, b) => b - a).slice(0, 5);
+    const over100ms = tasks.filter(({ dur }) => dur > 100_000).length;
+    console.log(what, JSON.stringify({
+      tasks: tasks.length, over100ms, longestMs: longest('dur'), longestCpuMs: longest('tdur'), ...result, load: loadavg()[0],
+    }));
   }
 
   async function flood() {
@@ -46,11 +50,11 @@ try {
     return { perSecond: Math.round(PER_SECOND * SECONDS * 1000 / (Date.now() - start)) };
   }
 
-  await report('receiving at the end', await flood());
+  await report('receiving at the end', flood);
   await list.evaluate(readAbove);
-  await report('receiving while reading above', { ...await flood(), jump: await page.evaluate(() => globalThis.drift) });
-  await report(`scrolling through ${COUNT}`, await list.evaluate(scrollUntil, { step: -400, text: 'No. 1:' }));
-  await report('receiving with all of them loaded', await flood());
+  await report('receiving while reading above', async () => ({ ...await flood(), jump: await page.evaluate(() => globalThis.drift) }));
+  await report(`scrolling through ${COUNT}`, () => list.evaluate(scrollUntil, { step: -400, text: 'No. 1:' }));
+  await report('receiving with all of them loaded', flood);
 } finally {
   await site.stop();
 }

@@ -19,7 +19,7 @@ interface Range {
   last?: string;
   /** Whether the first row was the oldest that is loaded. */
   isOldest?: boolean;
-  /** Whether the reader is at the end, so that new messages are added at once. */
+  /** Whether the reader is at the end, so that new messages are added. */
   follows: boolean;
 }
 
@@ -34,7 +34,7 @@ function locate(rows: readonly ChatMessage[], range: Range, target: number): [st
   if (isLost) return [Math.max(0, length - FIRST_ROWS), length];
   // That row can lose its day and its author to older ones. Without them, the list would shrink.
   const from = range.isOldest ? start - STEP : start;
-  return [Math.max(0, start < 0 ? end - MAX_ROWS : from), range.follows ? length : Math.min(length, end)];
+  return [Math.max(0, start < 0 ? end - MAX_ROWS : from), Math.min(length, range.follows ? end + STEP : end)];
 }
 
 /** `target` is the mid of the message to begin at. */
@@ -46,7 +46,7 @@ export function useWindow(
   const [jumps, setJumps] = useState(0);
   const found = sought ? rows.findIndex(({ mid }) => mid === sought) : -1;
   const [start, end] = locate(rows, range, found);
-  const hasLatest = end === rows.length && !list.newer;
+  const hasLatest = (end === rows.length || (range.follows && found < 0)) && !list.newer;
 
   function show(from: number, to: number, follows: boolean) {
     const [first, last] = [rows[Math.max(0, from)]?.key, rows[Math.min(rows.length, to) - 1]?.key];
@@ -61,7 +61,7 @@ export function useWindow(
     const above = element.scrollHeight / element.clientHeight - 1 - below;
     const isShort = end - start < MIN_ROWS;
     let [from, to] = [start, end];
-    if (end < rows.length && (below < AHEAD || isShort)) to += STEP;
+    if (!hasLatest && end < rows.length && (below < AHEAD || isShort)) to += STEP;
     else if (above < AHEAD || isShort) from -= STEP;
     if (end - start > MAX_ROWS) {
       // Only rows that are far away are removed, or they would be added again.
@@ -76,7 +76,8 @@ export function useWindow(
 
     if (!follows) list.keep();
     if (list.loading) return;
-    if (start === 0 && above < (follows ? 0.5 : AHEAD) && list.more) void list.loadOlder();
+    const isNearOldest = follows ? start === 0 && above < 0.5 : start < 3 * STEP && above < 2 * AHEAD;
+    if (isNearOldest && list.more) void list.loadOlder();
     if (end === rows.length && below < 0.5 && list.newer) void list.loadNewer();
   });
 
