@@ -443,7 +443,8 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     const items = [...this.#events.values()].filter((other) => other !== item);
     // Without history, the clocks of gateways may differ, and there are no pages to agree with.
     const index = this.#hasHistory ? insert(items, item) : items.push(item) - 1;
-    this.#setEvents(items);
+    // A new message is usually in its place already, and a long list is slow to copy.
+    if (known || index < items.length - 1) this.#setEvents(items);
     return items[index - 1]?.mid ?? "";
   }
 

@@ -96,6 +96,7 @@ export class Related {
       const related = groups.get(message.mid) ?? [];
       const omitted = lastOmitted.get(message.mid);
       if (omitted) this.#omitted.set(message.mid, omitted);
+      else if (related.length === 0) return message;
       const byType = new Map(omitted?.counts);
       for (const { type, status } of related) if (status !== "failed") add(byType, type, 1);
       if (related.length + byType.size === 0 || (message.deleted && !alsoDeleted)) return message;
