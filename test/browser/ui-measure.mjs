@@ -53,7 +53,7 @@ try {
   await report('receiving at the end', flood);
   await list.evaluate(readAbove);
   await report('receiving while reading above', async () => ({ ...await flood(), jump: await page.evaluate(() => globalThis.drift) }));
-  await report(`scrolling through ${COUNT}`, () => list.evaluate(scrollUntil, { step: -400, text: 'No. 1:' }));
+  await report(`scrolling through ${COUNT}`, () => list.evaluate(scrollUntil, { step: -250, text: 'No. 1:' }));
   await report('receiving with all of them loaded', flood);
 } finally {
   await site.stop();

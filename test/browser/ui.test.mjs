@@ -122,6 +122,7 @@ test('the parts work alone, and muting and hiding reach all of them', async () =
   const composer = await site.open('eli', 'composer', { channel });
   await field(composer).pressSequentially('Ask @gr');
   await composer.getByRole('option', { name: 'Grace' }).waitFor();
+  assert.ok((await composer.getByRole('listbox').boundingBox()).y > 0);
   await audit(composer, 'mention');
   await composer.keyboard.press('Enter');
   await composer.locator('input').setInputFiles({ name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('a') });
@@ -289,8 +290,9 @@ test('a phone shows one part at a time, and keeps the composer above its keyboar
   });
   const { y, height } = await field(page, 'Reply').boundingBox();
   assert.ok(y > 300 && y + height <= 400, `the field is at ${y}`);
+  await page.keyboard.type('\n2');
   await button(page, 'Send').tap();
-  assert.equal((await stored(channel, 2))[1].payload.text, '東京');
+  assert.equal((await stored(channel, 2))[1].payload.text, '東京\n2');
   await page.locator('textarea:focus').waitFor();
   await audit(page, 'phone-thread');
   await button(page, 'Close the thread').tap();
@@ -309,7 +311,9 @@ test('a right-to-left page is mirrored, and the app supplies words, names, title
 
   const own = await site.open('lev', 'own', { channel });
   await own.getByRole('heading', { name: 'Re: الطلب 42' }).waitFor();
-  await message(own, /P5.*Fine by me/).locator('.own-avatar').waitFor();
+  await message(own, /P5.*Fine by me/).locator('.own-avatar').hover();
+  await button(own, 'React').waitFor();
+  assert.equal(await button(own, 'Reply in a thread').count(), 0);
 });
 
 test("the styles follow variables, stay inside, and look the same after Tailwind's reset", async () => {
@@ -354,7 +358,7 @@ test('a long room has few rows in the document, and nothing jumps or is cut off'
     const { jump, most } = await list.evaluate(scrollUntil, way);
     assert.ok(jump < 2 && most < 150, `a jump of ${jump} px, and ${most} rows`);
   }
-  const row = message(page, 'No. 172:');
+  const row = message(page, 'No. 180:');
   await row.evaluate((node) => node.scrollIntoView());
   await row.focus();
   assert.ok((await button(row, 'React').boundingBox()).y >= (await list.boundingBox()).y, 'the topmost toolbar');
@@ -376,6 +380,51 @@ test('a reader keeps their place while more messages arrive than a list holds', 
   assert.ok(await page.evaluate(() => globalThis.drift) < 2);
   await field(page).press('Enter');
   await until(() => inView(message(page, 'New 260.')), Boolean, 'the latest message in view');
+});
+
+test('a closed popup reads nothing', async () => {
+  const channel = await site.room('Corner', 'pam');
+  const page = await site.open('pam', 'chat');
+  await joined(page);
+  const badge = entry(page, 'Corner').getByLabel('1 unread');
+  const style = (css) => page.locator('.st-content').evaluate((node, text) => { node.style.cssText = text; }, css);
+  for (const css of ['visibility: hidden', 'opacity: 0', 'scale: 0']) {
+    await style(css);
+    await site.say(channel, 'ben', css);
+    await badge.waitFor();
+    await style('');
+    await until(() => site.backend.unread('pam', [channel]), ({ unread }) => !unread[channel], 'the unread messages');
+  }
+});
+
+test('Tab passes a long list in one stop, and a button leads to its first unread message', async () => {
+  const channel = await site.room('Links', 'quin');
+  await site.backend.markRead('quin', channel, await site.say(channel, 'ben', 'Read'));
+  for (let i = 1; i <= 30; i += 1) await site.say(channel, `p${i % 2}`, `No. ${i}: https://example.com`);
+  const page = await site.open('quin', 'room', { channel });
+  const [last, up] = [message(page, 'No. 30:'), button(page, 'First unread message')];
+  await up.waitFor();
+  await field(page).focus();
+  for (const [keys, expected] of [
+    [['Shift+Tab'], last], [['Shift+Tab'], up], [['Tab'], last], [['ArrowUp', 'Tab', 'Tab', 'Tab', 'Tab'], field(page)],
+  ]) {
+    for (const key of keys) await page.keyboard.press(key);
+    await expected.and(page.locator(':focus')).waitFor();
+  }
+  await up.click();
+  await button(page, 'Latest messages').waitFor();
+  assert.ok(await inView(message(page, 'No. 1:')));
+});
+
+test('typed characters stay, also those from before the script, and a link reveals another host', async () => {
+  const channel = await site.room('Typed', 'rae');
+  const literal = ['\\\\server\\_old\\.git', '¯\\_(ツ)_/¯', '__init__.py', '>= 5', 'rm *.js and src/**/*.ts', '#', '>', 'www.a.example b@a.example'];
+  for (const text of [...literal, '[bank.example](https://other.example)', '> Quote\nAnswer']) await site.say(channel, 'ben', text);
+  const prepare = (early) => early.route('**/browser.js', (route) => field(early).fill('Early').then(() => route.continue()));
+  const page = await site.open('rae', 'room', { channel }, { prepare });
+  assert.equal(await page.locator('blockquote').textContent(), 'Quote');
+  assert.deepEqual(await page.locator('.st-text').allTextContents(), [...literal, 'bank.example (https://other.example)', 'QuoteAnswer']);
+  assert.equal(await field(page).inputValue(), 'Early');
 });
 
 test('<Chat> loads at most 100 kB, with the client', async () => {

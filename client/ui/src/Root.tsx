@@ -9,6 +9,7 @@ export function ChatProvider({ children, ...own }: ChatOptions & { children?: Re
   const options = useShallow({
     ...outer,
     ...own,
+    locale: own.locale?.replaceAll("_", "-") ?? outer.locale,
     labels: useShallow({ ...outer.labels, ...own.labels }),
     renderers: useShallow({ ...outer.renderers, ...own.renderers }),
     components: useShallow({ ...outer.components, ...own.components }),

@@ -40,7 +40,10 @@ const FILE_ID = /^[\w-][\w.-]{0,199}$/;
 /** Notices that are `about` this made-up message are shown in their room, but never unread. */
 export const NOTICES = "notices";
 
-export const isEmoji = (text: string): boolean => /^\p{RGI_Emoji}$/v.test(text);
+export function isEmoji(text: string): boolean {
+  if ("unicodeSets" in RegExp.prototype) return new RegExp("^\\p{RGI_Emoji}$", "v").test(text);
+  return /^[\p{Extended_Pictographic}\p{RI}]\P{L}{0,10}$/u.test(text); // Safari 16
+}
 
 /** Returns the fields of any JSON. Only an object has some. */
 export function fieldsOf(json: unknown): Readonly<Record<string, unknown>> {

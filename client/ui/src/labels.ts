@@ -39,6 +39,7 @@ export const english = {
   today: "Today",
   yesterday: "Yesterday",
   firstUnread: "New",
+  toFirstUnread: "First unread message",
   newMessages: (count: number) => `${count} new ${count > 1 ? "messages" : "message"}`,
   latest: "Latest messages",
   deleted: "This message was deleted.",

@@ -113,6 +113,8 @@ export interface ChatOptions {
   ) => readonly Person[] | Promise<readonly Person[]>;
   /** People whose "@name" is a mention even if it was typed or pasted without a suggestion. */
   mentionable?: readonly Person[];
+  /** Whether members can begin threads. Replies never count as unread. Default: true. */
+  threads?: boolean;
   /** Your own types of message. Other types are skipped. */
   renderers?: Readonly<Record<string, ComponentType<RendererProps>>>;
   components?: Partial<Components>;

@@ -19,7 +19,9 @@ const OPTIONS = {
 };
 const OWN = {
   person: async (id) => ({ name: id.toUpperCase() }),
-  room: (_, data) => ({ title: `Re: ${data?.title}` }),
+  threads: false,
+  // It throws until the inbox has loaded.
+  room: (_, data) => ({ title: `Re: ${data.title.trim()}` }),
   components: { Avatar: ({ person }) => <i className="own-avatar">{person.name[0]}</i> },
 };
 

@@ -48,7 +48,7 @@ function mayDelete({ mid, own }: ChatMessage, may: List["may"]): boolean {
 export const Message = memo(function Message(props: Props) {
   const { item, writer, may, place, isGrouped, isTarget, isTabStop, isEditing, onEditing } = props;
   const { channel } = place;
-  const { labels, components: { Message: Frame, MessageActions } = {}, linkTo } = useOptions();
+  const { labels, components: { Message: Frame, MessageActions } = {}, linkTo, threads = true } = useOptions();
   const row = useRef<HTMLDivElement>(null);
   // Most messages never need their toolbar.
   const [wasVisited, setVisited] = useState(false);
@@ -69,6 +69,7 @@ export const Message = memo(function Message(props: Props) {
   const content = (
     <>
       <Author item={item} isGrouped={isGrouped} />
+      {isGrouped && wasVisited && <span className="st-gutter" aria-live="off"><Time ts={item.ts} /></span>}
       {isEditing && !item.deleted
         ? <Editor channel={channel} message={item} unsaved={failure?.content} onSave={save} onEnd={endEditing} />
         : <Body {...rendered} />}
@@ -105,7 +106,7 @@ export const Message = memo(function Message(props: Props) {
       )}
       {wasVisited && !item.deleted && !isEditing && item.status !== "failed" && (
         <Toolbar item={item} writer={writer} mayReact={mayReact} row={row}>
-          {mayReact && !place.thread && (
+          {threads && mayReact && !place.thread && (
             <PlaceLink
               className="st-button st-square" to={thread} aria-label={labels.replyInThread} title={labels.reply}
             >

@@ -1,5 +1,5 @@
 import { useStarling, useStatus } from "@starling/client/react";
-import { Fragment, type KeyboardEvent, type ReactNode, useEffect, useRef, useState } from "react";
+import { Fragment, type ReactNode, useRef } from "react";
 import { textOf } from "../check.js";
 import type { ChatMessage, Place } from "../options.js";
 import { Icon } from "../parts/Icon.js";
@@ -7,11 +7,11 @@ import { State } from "../parts/Placeholder.js";
 import { Day, dayOf } from "../parts/Time.js";
 import { useOffline } from "../state/connection.js";
 import { useLabels, useLayout } from "../state/context.js";
-import { useSession } from "../state/session.js";
-import { enlist } from "../state/store.js";
 import type { List } from "../writing/sending.js";
+import { enterList, moveFocus } from "./keyboard.js";
 import { useWithNotices } from "./lists.js";
 import { Message } from "./Message.js";
+import { useMissed, useReading, useUnreadLine } from "./reading.js";
 import { Scroller } from "./Scroller.js";
 import { useWindow } from "./window.js";
 
@@ -37,9 +37,10 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
   const labels = useLabels();
   const frame = useRef<HTMLDivElement>(null);
   const rows = useWithNotices(place.thread ? null : place.channel, list);
-  const { start, end, hasLatest, follows, isSettled, adjustSoon, jumpToEnd } = useWindow(frame, rows, list, target);
+  const { start, end, hasLatest, follows, isSettled, adjustSoon, jumpToEnd, seek } = useWindow(frame, rows, list, target);
   const edge = useReading(list, place, hasLatest && follows);
   const missed = useMissed(list, follows);
+  const [unreadLine, isUnreadAbove] = useUnreadLine(list.firstUnread);
 
   const last = rows.at(-1);
   const written = last?.status === "sending" && !last.mid ? last.key : undefined;
@@ -51,8 +52,14 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
   const tabStop = shown.findLast(({ type }) => type !== "notice");
   return (
     <div className="st-list">
+      {follows && isUnreadAbove && (
+        <button type="button" className="st-button st-jump st-up" data-new onClick={() => seek(list.firstUnread)}>
+          <Icon name="send" /> {labels.toFirstUnread}
+        </button>
+      )}
+      <span tabIndex={-1} />
       <Scroller
-        frame={frame} hasLatest={hasLatest} onChange={adjustSoon} onKeyDown={moveFocus}
+        frame={frame} hasLatest={hasLatest} onChange={adjustSoon} onKeyDown={moveFocus} onFocus={enterList}
         role="log" aria-label={labels.messages} aria-live={follows && isSettled ? "polite" : "off"}
       >
         <div className="st-rows">
@@ -65,7 +72,7 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
             return (
               <Fragment key={item.key}>
                 {isNewDay && <div className="st-divider"><Day ts={item.ts} /></div>}
-                {isFirstUnread && <div className="st-divider st-unread">{labels.firstUnread}</div>}
+                {isFirstUnread && <div ref={unreadLine} className="st-divider st-unread">{labels.firstUnread}</div>}
                 {item.type === "notice" ? <div className="st-notice" dir="auto">{textOf(item)}</div> : (
                   <Message
                     item={item} writer={list.room} may={list.may} place={place}
@@ -81,6 +88,7 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
           <div ref={edge} className="st-edge" />
         </div>
       </Scroller>
+      <span tabIndex={-1} />
       {!follows && (
         <button
           type="button" className="st-button st-jump" data-new={missed > 0} onClick={list.newer ? onLatest : jumpToEnd}
@@ -112,52 +120,4 @@ function Nothing({ list, inThread }: { list: List; inThread: boolean }) {
   if (inThread) return <State of={of} state="empty" text={labels.noReplies} />;
   const hint = list.may("publish") ? labels.noMessagesHint : undefined;
   return <State of={of} state="empty" title={labels.noMessages} text={hint} />;
-}
-
-/** Marks a list as read while its end can be seen. Returns the ref for an element there. */
-function useReading(list: List, { channel, thread }: Place, isAtEnd: boolean) {
-  const { watched } = useSession();
-  const edge = useRef<HTMLDivElement>(null);
-  const [isInView, setInView] = useState(false);
-  const [isHidden, setHidden] = useState(false);
-  useEffect(() => {
-    const observer = new IntersectionObserver((changes) => setInView(changes.at(-1)?.isIntersecting ?? false));
-    if (edge.current) observer.observe(edge.current);
-    const update = () => setHidden(document.hidden);
-    document.addEventListener("visibilitychange", update);
-    update();
-    return () => {
-      observer.disconnect();
-      document.removeEventListener("visibilitychange", update);
-    };
-  }, []);
-
-  const isReading = isAtEnd && isInView && !isHidden;
-  useEffect(() => (isReading && !thread ? enlist(watched, channel) : undefined), [watched, channel, thread, isReading]);
-  // After each rendering, because a type that the list skips only changes the inbox.
-  useEffect(() => {
-    if (isReading && edge.current?.offsetHeight) list.markRead();
-  });
-  return edge;
-}
-
-/** Returns how many messages of others have arrived since the reader has left the end. */
-function useMissed({ items, newer }: List, follows: boolean): number {
-  const seenUntil = useRef(Infinity);
-  useEffect(() => {
-    const latest = items.findLast(({ mid }) => mid)?.ts ?? Infinity;
-    if (newer) seenUntil.current = Infinity;
-    else if (follows || seenUntil.current === Infinity) seenUntil.current = latest;
-  });
-  return follows ? 0 : items.filter(({ own, deleted, ts }) => ts > seenUntil.current && !own && !deleted).length;
-}
-
-/** Tab stops at the last message, and the arrow keys lead to the others. */
-function moveFocus(event: KeyboardEvent<HTMLElement>) {
-  const messages = [...event.currentTarget.querySelectorAll<HTMLElement>(".st-message")];
-  const index = messages.indexOf(event.target as HTMLElement);
-  const next = index >= 0 && { ArrowUp: messages[index - 1], ArrowDown: messages[index + 1] }[event.key];
-  if (!next) return;
-  event.preventDefault();
-  next.focus();
 }

@@ -12,6 +12,7 @@ import { enlist } from "../state/store.js";
 import { type List, useOrderedMessages } from "../writing/sending.js";
 
 const REMEMBERED = 50;
+const MAX_FORGED = 50;
 /** How many reactions and replies load with each message. */
 export const RELATED = 100;
 
@@ -58,9 +59,11 @@ export function useWithNotices(channel: string | null, room: List): readonly Cha
   const until = room.newer ? room.items.at(-1)?.ts ?? -Infinity : Infinity;
   const isLoading = room.loading && room.items.length === 0;
   const oldest = items[0]?.ts ?? -Infinity;
+  // Without a check, members can fill the thread.
+  const isFlooded = items.filter(({ from }) => from !== undefined).length >= MAX_FORGED;
   useEffect(() => {
-    if (more && !isLoading && oldest > since) void loadOlder();
-  }, [more, isLoading, oldest, since, loadOlder]);
+    if (more && !isFlooded && !isLoading && oldest > since) void loadOlder();
+  }, [more, isFlooded, isLoading, oldest, since, loadOlder]);
 
   return useMemo(() => {
     const notices = items.filter((item) => isShown(item) && item.ts >= since && item.ts <= until);

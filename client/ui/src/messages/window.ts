@@ -1,15 +1,15 @@
 // Chooses the rows that are in the document: those around the reader. They are added a few in each
 // frame, so that neither a long list nor a new page blocks a slow phone.
 
-import { type RefObject, useEffect, useRef, useState } from "react";
+import { type RefObject, startTransition, useEffect, useRef, useState } from "react";
 import type { ChatMessage } from "../options.js";
 import { useLayout, useStable } from "../state/context.js";
 import type { List } from "../writing/sending.js";
 import { isAtEnd } from "./Scroller.js";
 
 const FIRST_ROWS = 16;
-const STEP = 6;
-const [MIN_ROWS, MAX_ROWS] = [50, 100];
+const STEP = 4;
+const [MIN_ROWS, MAX_ROWS] = [50, 64];
 /** How many heights of the frame are ready above and below it. */
 const AHEAD = 1.5;
 
@@ -51,7 +51,10 @@ export function useWindow(
   function show(from: number, to: number, follows: boolean) {
     const [first, last] = [rows[Math.max(0, from)]?.key, rows[Math.min(rows.length, to) - 1]?.key];
     const next = { first, last, isOldest: from <= 0, follows };
-    if (JSON.stringify(next) !== JSON.stringify(range)) setRange(next);
+    if (JSON.stringify(next) === JSON.stringify(range)) return;
+    // Rows out of view can wait, so React may render them in several tasks.
+    if (follows || range.follows || found >= 0) setRange(next);
+    else startTransition(() => setRange((now) => (now === range ? next : now)));
   }
 
   const adjust = useStable(() => {
@@ -76,7 +79,7 @@ export function useWindow(
 
     if (!follows) list.keep();
     if (list.loading) return;
-    const isNearOldest = follows ? start === 0 && above < 0.5 : start < 3 * STEP && above < 2 * AHEAD;
+    const isNearOldest = follows ? start === 0 && above < 0.5 : start < FIRST_ROWS && above < 2 * AHEAD;
     if (isNearOldest && list.more) void list.loadOlder();
     if (end === rows.length && below < 0.5 && list.newer) void list.loadNewer();
   });
@@ -90,7 +93,7 @@ export function useWindow(
   useEffect(() => () => cancelAnimationFrame(request.current), []);
 
   useLayout(() => {
-    const row = found >= 0 && frame.current?.querySelector("[data-target=true]");
+    const row = found >= 0 && frame.current?.querySelector(`[data-mid="${CSS.escape(sought ?? "")}"]`);
     if (!row || !frame.current) return;
     // scrollIntoView would also scroll the app's page.
     const [view, { top, height }] = [frame.current.getBoundingClientRect(), row.getBoundingClientRect()];
@@ -109,5 +112,5 @@ export function useWindow(
   }
 
   const isSettled = !list.loading && (start === 0 || end - start >= MIN_ROWS);
-  return { start, end, hasLatest, follows: range.follows, isSettled, adjustSoon, jumpToEnd };
+  return { start, end, hasLatest, follows: range.follows, isSettled, adjustSoon, jumpToEnd, seek: setSought };
 }

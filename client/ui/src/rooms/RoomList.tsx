@@ -103,7 +103,7 @@ export function RoomListItem({ room }: { room: RoomInfo }) {
         </span>
         <span className="st-line">
           <span className="st-last">
-            {author && author !== title && <><bdi className="st-cut st-by">{author}</bdi>: </>}
+            {author && author !== title && <><bdi className="st-cut st-by">{author.split(" ")[0]}</bdi>: </>}
             <bdi className="st-cut">{last ? <Preview text={summary || labels.otherMessage} /> : labels.noPreview}</bdi>
           </span>
           <UnreadBadge count={unread} />

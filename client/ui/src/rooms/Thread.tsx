@@ -26,6 +26,7 @@ export type ThreadProps = OwnProps & ChatOptions;
 
 /** A message, the replies to it, and the field to write one. */
 export function Thread({ channel, mid, reply, onClose, autoFocus, ...options }: ThreadProps) {
+  if (typeof mid !== "string") throw new TypeError(`Thread: mid must be a string, not ${String(mid)}`);
   return (
     <Root name="thread" options={options}>
       <ThreadPane key={mid} {...{ channel, mid, reply, onClose, autoFocus }} />

@@ -8,6 +8,16 @@ export const OptionsContext = createContext<Options>({ labels: english });
 export const useOptions = () => useContext(OptionsContext);
 export const useLabels = () => useOptions().labels;
 
+/** Calls a function of the app. If it throws, the default applies instead of an empty page. */
+export function attempt<T>(call: () => T): T | undefined {
+  try {
+    return call();
+  } catch (error) {
+    console.warn(error);
+    return undefined;
+  }
+}
+
 /** Opens a place. Without it, links lead there. */
 export const NavigateContext = createContext<((place: Place) => void) | undefined>(undefined);
 

@@ -5,11 +5,12 @@ import { usePresence } from "@starling/client/react";
 import { useEffect } from "react";
 import { fieldsOf } from "../check.js";
 import type { ChatMessage, Person } from "../options.js";
-import { useOptions } from "./context.js";
+import { attempt, useOptions } from "./context.js";
 import { useMe, useSession } from "./session.js";
 import { useStore } from "./store.js";
 
 const MAX_NAMES = 3;
+const RETRY_MS = 10_000;
 
 /** Returns a field of any JSON, if it is a text that is not empty. */
 export function stringIn(json: unknown, field: string): string | undefined {
@@ -31,14 +32,17 @@ export function useAuthors(): (id: string | undefined, info: unknown) => Person 
 
   function profileOf(id: string, info: unknown): unknown {
     if (profiles.has(id)) return profiles.get(id);
-    const profile = person?.(id, info);
+    const profile = attempt(() => person?.(id, info ?? {}));
     if (!(profile instanceof Promise)) return profile;
     profiles.set(id, profile);
     profile.then((loaded) => {
       if (profiles.get(id) !== profile) return;
       profiles.set(id, loaded);
       profilesLoaded.set(profilesLoaded.get() + 1);
-    }, console.error);
+    }, (error: unknown) => {
+      console.error(error);
+      setTimeout(() => profiles.delete(id), RETRY_MS);
+    });
     return undefined;
   }
 

@@ -4,7 +4,7 @@ import type { InboxEntry } from "@starling/client";
 import { type UsedInbox, useInbox, useStarling, useStatus } from "@starling/client/react";
 import { useEffect, useMemo, useState } from "react";
 import type { RoomInfo } from "../options.js";
-import { type Options, useOptions } from "./context.js";
+import { attempt, type Options, useOptions } from "./context.js";
 import { stringIn } from "./people.js";
 import { type Events, useSession, useSignOut } from "./session.js";
 import { useStore } from "./store.js";
@@ -13,7 +13,7 @@ type Entry = InboxEntry<Events>;
 
 function describe(channel: string, entry: Entry | undefined, { room }: Options, isWatched: boolean): RoomInfo {
   const { data, last, unread = 0, muted = false, hidden = false } = entry ?? {};
-  const own = room?.(channel, data);
+  const own = attempt(() => room?.(channel, data ?? {}));
   return {
     channel, data, last, muted, hidden,
     title: own?.title ?? stringIn(data, "title") ?? (entry ? channel : ""),

@@ -4,9 +4,9 @@ import type { Mention } from "../check.js";
 import { without } from "./syntax.js";
 
 /** A letter or digit of a script that puts spaces between its words. */
-const LETTER = /[[\p{L}\p{N}]--[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}]]/v;
+const LETTER = /(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}])[\p{L}\p{N}]/u;
 /** An address ends where the Markdown around it may go on. */
-const ADDRESS = /(?:https?:\/\/|\bwww\.)[[!-~]--[<>\|\)\]]]+/gv;
+const ADDRESS = /(?:https?:\/\/|\bwww\.)(?:(?![<>|)\]])[!-~])+/g;
 
 /** Splits a text into parts, of which the mentions have a person. The longest name wins. */
 export function splitMentions<P extends Mention>(text: string, people: readonly P[]): { text: string; person?: P }[] {

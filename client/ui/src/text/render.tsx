@@ -7,7 +7,7 @@ import { gfmFromMarkdown } from "mdast-util-gfm";
 import { gfm } from "micromark-extension-gfm";
 import { Fragment, type ReactNode } from "react";
 import { CodeBlock } from "./CodeBlock.js";
-import { isTooIntricate, UNWANTED } from "./syntax.js";
+import { isTooIntricate, UNWANTED, wordsIn } from "./syntax.js";
 
 const SYNTAX = {
   // One tilde is no mark, or "20~25, 30~35" would lose both.
@@ -47,10 +47,13 @@ function inside({ children }: Parents, context: Context): ReactNode {
 
 function render(node: Nodes, context: Context): ReactNode {
   const typed = typedIn(node, context.source);
-  if (wouldLoseText(node)) return paragraph(typed);
-  if (isProduct(node, context.source)) return typed;
+  if (wouldLoseText(node, typed)) return paragraph(typed);
+  if (isProduct(node, context.source) || isPath(node, typed)) return typed;
   switch (node.type) {
     case "text": {
+      // Most backslashes are part of a path or a shrug.
+      const keepsBackslashes = context.lines && !context.inLink && typed.includes("\\");
+      if (keepsBackslashes) return context.words(typed.replace(/\\([*`[\]])/g, "$1"));
       const lines = node.value.split("\n").map((line, i) => (i > 0 ? indentation(node, i, context) : "") + line);
       return context.inLink ? node.value : context.words(lines.join("\n"));
     }
@@ -60,7 +63,12 @@ function render(node: Nodes, context: Context): ReactNode {
     case "strong": return <strong>{inside(node, context)}</strong>;
     case "emphasis": return <em>{inside(node, context)}</em>;
     case "delete": return <del>{inside(node, context)}</del>;
-    case "blockquote": return <blockquote className="st-quote">{inside(node, context)}</blockquote>;
+    case "blockquote": {
+      // Markdown would make the answer in the next line part of the quote.
+      const parts = node.position?.start.column === 1 ? typed.split(/(?<=^>.*)\n(?!>)/m) : [];
+      if (parts.length < 2) return <blockquote className="st-quote">{inside(node, context)}</blockquote>;
+      return parts.map((part, i) => <Fragment key={i}>{renderMarkdown(part, context.words)}</Fragment>);
+    }
     case "break": return "\n";
     case "thematicBreak": return <hr className="st-rule" />;
     case "inlineCode": return <code className="st-inline-code">{node.value}</code>;
@@ -71,6 +79,8 @@ function render(node: Nodes, context: Context): ReactNode {
     case "link": {
       if (context.inLink) return inside(node, context);
       const isLabelled = node.url !== typed && node.children.length > 0;
+      const label = wordsIn(node);
+      if (isLabelled && namesOtherHost(label, node.url)) return <>{label} ({link(node.url, node.url)})</>;
       if (isLabelled) return link(node.url, inside(node, { ...context, inLink: true }));
       // In Chinese and Japanese, no space follows an address.
       const [url = "", ...rest] = node.url.split(/([、。，！？（）「」])/);
@@ -119,8 +129,9 @@ function table({ align, children }: Table, context: Context): ReactNode {
   return <div className="st-table" tabIndex={0}><table><tbody>{rows}</tbody></table></div>;
 }
 
-/** Reports whether a node is a list without text, such as "42.", or a table with surplus cells. */
-function wouldLoseText(node: Nodes): boolean {
+/** Reports whether a node only looks like Markdown, as "42." or ">= 5", or has surplus cells. */
+function wouldLoseText(node: Nodes, typed: string): boolean {
+  if (node.type === "heading" || node.type === "blockquote") return !node.children[0] || /^>[^\s>]/.test(typed);
   if (node.type === "list") return node.children.every((item) => item.children.length === 0);
   return node.type === "table" && node.children.some((row) => row.children.length > (node.align?.length ?? 0));
 }
@@ -130,4 +141,15 @@ function isProduct({ type, position }: Nodes, source: string): boolean {
   if ((type !== "emphasis" && type !== "strong") || position?.start.line !== position?.end.line) return false;
   const around = source.charAt((position?.start.offset ?? 0) - 1) + source.charAt(position?.end.offset ?? 0);
   return /^[a-z\d]{2}$/i.test(around);
+}
+
+/** Reports whether marks are part of a file's name, as in "__init__.py" or "*.js and *.ts". */
+function isPath({ type }: Nodes, typed: string): boolean {
+  return (type === "emphasis" || type === "strong") && /^__\w+__$|^\*+[./]|\/\*+$/.test(typed);
+}
+
+/** Reports whether the label of a link looks like an address, but not like the one it leads to. */
+function namesOtherHost(label: string, url: string): boolean {
+  const hostOf = (text: string) => /^(?:\w+:\/\/|mailto:)?(?:www\.)?([^/?#\s]*)/.exec(text.trim().toLowerCase())?.[1];
+  return /\.\p{L}{2}/u.test(hostOf(label) ?? "") && hostOf(label) !== hostOf(url);
 }

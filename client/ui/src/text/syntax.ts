@@ -58,10 +58,10 @@ export function without(types: ("code" | "inlineCode")[], text: string): string 
 
 /** Returns a text without its marks, and without the addresses of labelled links. */
 export function plainOf(text: string): string {
-  if (isTooIntricate(text)) return text;
-  function wordsIn(node: Nodes): string {
-    if (!("children" in node)) return "value" in node ? node.value : " ";
-    return node.children.map(wordsIn).join(["root", "blockquote", "list", "listItem"].includes(node.type) ? " " : "");
-  }
-  return wordsIn(parse(text));
+  return isTooIntricate(text) ? text : wordsIn(parse(text));
+}
+
+export function wordsIn(node: Nodes): string {
+  if (!("children" in node)) return "value" in node ? node.value : " ";
+  return node.children.map(wordsIn).join(["root", "blockquote", "list", "listItem"].includes(node.type) ? " " : "");
 }

@@ -6,7 +6,7 @@ import type { Person } from "../options.js";
 import { Portrait } from "../parts/Avatar.js";
 import { MembersContext, useLabels, useLayout, useOptions } from "../state/context.js";
 import { useMe } from "../state/session.js";
-import { isComposing } from "./keys.js";
+import { hasScreenKeyboard, isComposing } from "./keys.js";
 
 const MAX_SUGGESTIONS = 6;
 
@@ -32,6 +32,11 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
   const index = chosen % suggestions.length;
   const active = suggestions[index];
 
+  // In a page from the server, people can type before the script has loaded.
+  useLayout(() => {
+    if (!value && field.current?.value) onChange(field.current.value, []);
+  }, []);
+
   useLayout(() => {
     if (!field.current || CSS.supports("field-sizing", "content")) return;
     field.current.style.height = "auto";
@@ -49,7 +54,7 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
   /** Returns what a key does here, if anything. */
   function actionOf({ key, shiftKey }: KeyboardEvent): (() => void) | undefined {
     if (shiftKey) return undefined;
-    if (!active) return key === "Enter" ? onEnter : undefined;
+    if (!active) return key === "Enter" && !hasScreenKeyboard() ? onEnter : undefined;
     return {
       Enter: () => complete(active),
       Tab: () => complete(active),
@@ -71,7 +76,7 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
   return (
     <>
       <textarea
-        ref={field} className="st-field" rows={1} dir={value ? "auto" : undefined} value={value} enterKeyHint="send"
+        ref={field} className="st-field" rows={1} dir={value ? "auto" : undefined} value={value}
         aria-autocomplete="list" aria-controls={active && id} aria-activedescendant={active && `${id}${index}`}
         {...props} onKeyDown={handleKey} onBlur={() => setCaret(undefined)}
         onSelect={({ currentTarget }) => setCaret(currentTarget.selectionStart)}
@@ -83,7 +88,7 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
       />
       {active && (
         <div
-          id={id} className="st-suggestions" role="listbox" aria-label={labels.people}
+          ref={keepInWindow} id={id} className="st-suggestions" role="listbox" aria-label={labels.people}
           onMouseDown={(event) => event.preventDefault()} // The field keeps the focus.
         >
           {suggestions.map((person, i) => (
@@ -98,6 +103,10 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
       )}
     </>
   );
+}
+
+function keepInWindow(list: HTMLElement | null): void {
+  if (list && list.getBoundingClientRect().top < 0) list.dataset.below = "";
 }
 
 function useSuggestions(channel: string, typed: string | undefined): readonly Person[] {

@@ -10,3 +10,6 @@ export function isComposing({ nativeEvent }: KeyboardEvent): boolean {
 
 /** Reports whether focusing a field opens no keyboard, which would cover the messages. */
 export const hasMouse = () => !matchMedia("(pointer: coarse)").matches;
+
+/** Reports whether a keyboard covers part of the screen. It has no Shift+Enter for a new line. */
+export const hasScreenKeyboard = () => !hasMouse() && (window.visualViewport?.height ?? 0) < screen.height * 0.7;

@@ -1,0 +1,68 @@
+// What the reader of a list has seen.
+
+import { useEffect, useRef, useState } from "react";
+import type { Place } from "../options.js";
+import { useSession } from "../state/session.js";
+import { enlist } from "../state/store.js";
+import type { List } from "../writing/sending.js";
+
+/** No event tells that a style has hidden or revealed a list. */
+const LOOK_MS = 500;
+
+/** A closed popup often keeps its place, and is only transparent, invisible or scaled to nothing. */
+function canBeSeen(element: Element | null): boolean {
+  if (document.hidden || !element?.getBoundingClientRect().height) return false;
+  return element.checkVisibility?.({ visibilityProperty: true, opacityProperty: true }) ?? true;
+}
+
+/** Marks a list as read while its end can be seen. Returns the ref for an element there. */
+export function useReading(list: List, { channel, thread }: Place, isAtEnd: boolean) {
+  const { watched } = useSession();
+  const edge = useRef<HTMLDivElement>(null);
+  const [isInView, setInView] = useState(false);
+  const [isHidden, setHidden] = useState(false);
+  useEffect(() => {
+    const observer = new IntersectionObserver((changes) => setInView(changes.at(-1)?.isIntersecting ?? false));
+    if (edge.current) observer.observe(edge.current);
+    const update = () => setHidden(!canBeSeen(edge.current));
+    const timer = setInterval(update, LOOK_MS);
+    document.addEventListener("visibilitychange", update);
+    update();
+    return () => {
+      observer.disconnect();
+      clearInterval(timer);
+      document.removeEventListener("visibilitychange", update);
+    };
+  }, []);
+
+  const isReading = isAtEnd && isInView && !isHidden;
+  useEffect(() => (isReading && !thread ? enlist(watched, channel) : undefined), [watched, channel, thread, isReading]);
+  // After each rendering, because a type that the list skips only changes the inbox.
+  useEffect(() => {
+    if (isReading && canBeSeen(edge.current)) list.markRead();
+  });
+  return edge;
+}
+
+/** Returns how many messages of others have arrived since the reader has left the end. */
+export function useMissed({ items, newer }: List, follows: boolean): number {
+  const seenUntil = useRef(Infinity);
+  useEffect(() => {
+    const latest = items.findLast(({ mid }) => mid)?.ts ?? Infinity;
+    if (newer) seenUntil.current = Infinity;
+    else if (follows || seenUntil.current === Infinity) seenUntil.current = latest;
+  });
+  return follows ? 0 : items.filter(({ own, deleted, ts }) => ts > seenUntil.current && !own && !deleted).length;
+}
+
+/** Returns a ref for the line above the first unread message, and whether it has yet to be in view. */
+export function useUnreadLine(mid: string | undefined) {
+  const [line, setLine] = useState<Element | null>(null);
+  const [seen, setSeen] = useState<string>();
+  useEffect(() => {
+    const observer = new IntersectionObserver((changes) => changes.some((one) => one.isIntersecting) && setSeen(mid));
+    if (line) observer.observe(line);
+    return () => observer.disconnect();
+  }, [line, mid]);
+  return [setLine, mid !== undefined && mid !== seen] as const;
+}
