@@ -1,5 +1,5 @@
 // Measures the size and the longest tasks of @starling/ui, for docs/components.md. It takes about
-// five minutes, and needs a quiet machine:
+// eight minutes, and needs a quiet machine:
 //
 //   test/browser/run.sh ui-measure.mjs
 
