@@ -47,6 +47,7 @@ class Fake {
     return () => {};
   }
   onState() { return () => {}; }
+  may() { return true; }
   typing = { stop() {} };
   presence = { data: new Map() };
   history() { return new Promise((resolve, reject) => { [this.reply, this.refuse] = [resolve, reject]; }); }
