@@ -94,17 +94,19 @@ func (s *Settings) check() error {
 		}
 	}
 	for i, rule := range s.Auth.Rules {
-		if to := rule.To; to != nil {
-			isClaim := to.Type == AudienceClaim
-			require(isClaim == (to.Claim != "") && isClaim == (len(to.Values) > 0), fmt.Sprintf("auth.rules[%d].to", i),
-				"claim and values are required when type is Claim and forbidden otherwise")
-			require(to.Type == AudienceMembership || to.Roles == nil, fmt.Sprintf("auth.rules[%d].to", i),
-				"roles requires type Membership")
-			require(to.Type != AudienceMembership || s.Auth.Type == JWT, fmt.Sprintf("auth.rules[%d].to", i),
-				"type Membership requires auth.type JWT, which proves who a member is")
-			require(to.Type != AudienceMembership || s.Storage.Postgres != nil, fmt.Sprintf("auth.rules[%d].to", i),
-				"type Membership requires storage.postgres, the database that has the memberships")
+		to := rule.To
+		if to == nil {
+			continue
 		}
+		isClaim := to.Type == AudienceClaim
+		require(isClaim == (to.Claim != "") && isClaim == (len(to.Values) > 0), fmt.Sprintf("auth.rules[%d].to", i),
+			"claim and values are required when type is Claim and forbidden otherwise")
+		require(to.Type == AudienceMembership || to.Roles == nil, fmt.Sprintf("auth.rules[%d].to", i),
+			"roles requires type Membership")
+		require(to.Type != AudienceMembership || s.Auth.Type == JWT, fmt.Sprintf("auth.rules[%d].to", i),
+			"type Membership requires auth.type JWT, which proves who a member is")
+		require(to.Type != AudienceMembership || s.Storage.Postgres != nil, fmt.Sprintf("auth.rules[%d].to", i),
+			"type Membership requires storage.postgres, the database that has the memberships")
 	}
 	for i, rule := range s.History.Rules {
 		most := *s.Capacity.HistoryBytes

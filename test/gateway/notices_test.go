@@ -134,13 +134,16 @@ func TestNoticesFollowTheMembership(t *testing.T) {
 	r := startRooms(t, 1, e.notify, func(c *gateway.Config, _ *gateway.Options) { configure(c, roleRules) })
 	r.gws[0].Stop()
 	r.db.SQL(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
-		SELECT 'm' || n, 'chat:1', now() - (64 - n) * interval '1 s', 0, n, 'chat', 'ben', '1', 0 FROM generate_series(1, 3) n;
+		SELECT 'm' || n, 'chat:1', now() - (64 - n) * interval '1 s', 0, n, 'chat', 'ben', '1', 0
+		FROM generate_series(1, 3) n;
 		SELECT starling.set_member('chat:1', 'ann', data => '{"title": "Launch"}'),
 			starling.set_member('chat:1', 'muted', muted => true), starling.set_member('chat:1', 'muted later', muted => true),
-			starling.set_member('chat:1', 'banned', role => 'banned'), starling.set_member('chat:1', 'silenced', role => 'silenced'),
+			starling.set_member('chat:1', 'banned', role => 'banned'),
+			starling.set_member('chat:1', 'silenced', role => 'silenced'),
 			starling.set_member('chat:1', 'caught up', caught_up => true), starling.add_member('chat:1', 'partly');
 		UPDATE starling.memberships SET since = now() - interval '1 day';
-		UPDATE starling.memberships SET caught_up = (SELECT at FROM starling.messages WHERE mid = 'm1') WHERE member = 'partly';
+		UPDATE starling.memberships SET caught_up = (SELECT at FROM starling.messages WHERE mid = 'm1')
+		WHERE member = 'partly';
 		INSERT INTO starling.notices VALUES ('chat:1', 'muted later', 'epoch', now());
 		INSERT INTO starling.membership_progress (notices) VALUES (now() - interval '2 minutes')
 			ON CONFLICT (one) DO UPDATE SET notices = excluded.notices`)

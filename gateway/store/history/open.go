@@ -156,7 +156,7 @@ func (h *History) finish(ctx context.Context, a *Addition, state message.State) 
 	if o, isOpen := h.log.Opened(a.Channel, a.MID, false); isOpen && state != "" {
 		o = h.copyWithWriter(o)
 		isRepeated, ended = false, o.Message().MID
-		if err := h.applyMissedEnd(ctx, o, a); err != nil {
+		if err := h.applyMissedEnd(ctx, o); err != nil {
 			return Grown{}, err
 		}
 		if err := h.end(o, state, a); err != nil && !errors.Is(err, ErrNotFound) {
@@ -218,7 +218,7 @@ func (h *History) growRow(ctx context.Context, m *message.Message, a *Addition) 
 // applyMissedEnd applies an end of an open message that this gateway has missed: that of a copy or,
 // if the memory may be stale, that in the row. Otherwise, this gateway would add a second end,
 // which could replace one that was confirmed.
-func (h *History) applyMissedEnd(ctx context.Context, o log.Opened, a *Addition) error {
+func (h *History) applyMissedEnd(ctx context.Context, o log.Opened) error {
 	m := o.Message()
 	other, found := h.endedCopy(&m)
 	if !found && h.mayBeStale(&m) {

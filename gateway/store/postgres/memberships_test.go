@@ -284,7 +284,7 @@ func TestSetMember(t *testing.T) {
 		{`, role => 'moderator', data => '{"a":1}'`, `moderator {"a":1} f`},
 		{`, 'moderator', '{"a":1}', NULL, true`, `moderator {"a":1} f`},
 		{", muted => true", `moderator {"a":1} t`},
-		{", NULL, NULL, NULL", `moderator {"a":1} t`},
+		{", NULL, data => NULL, muted => NULL", `moderator {"a":1} t`},
 		{", data => jsonb_build_array(2)", "moderator [2] t"},
 		{", data => json_build_array(3)", "moderator [3] t"},
 		{", data => 'null'", "moderator t"},

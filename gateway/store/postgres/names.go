@@ -34,7 +34,7 @@ func (c *conn) hasStablePlan(sql string) bool {
 	}
 }
 
-// prepareCalls prepares the statements with a stable plan, unless the connection has done so before.
+// prepareCalls prepares the statements with a stable plan, once for each connection.
 func (c *conn) prepareCalls(ctx context.Context, list []statement) error {
 	_, isOwn := c.link.PgConn().CustomData()[ownSession]
 	if !isOwn || c.db.sharesSessions.Load() {

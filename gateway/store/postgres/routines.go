@@ -29,6 +29,7 @@ func routines() []routine {
 		routine{signature: "check_name(text, text)", sql: checkNameFunction},
 		routine{signature: "next_change()", sql: nextChangeFunction, isPublic: true},
 		routine{signature: "add_member(text, text)", sql: addMemberFunction},
+		//nolint:dupword // types repeat
 		routine{signature: "set_member(text, text, text, anycompatible, boolean, boolean)", sql: setMemberFunction},
 		routine{signature: "remove_member(text, text)", sql: removeMemberFunction},
 		routine{signature: "words(json)", sql: searchFunction, isPublic: true},

@@ -96,5 +96,5 @@ const setPreferencesSQL = `WITH updated AS (
 		WHERE channel = $1 AND member = $2 RETURNING channel, member
 	), noted AS (
 		INSERT INTO starling.membership_changes (added, private, id, channel, member)
-		SELECT true, true, starling.next_change(), channel, member FROM updated
+		SELECT true AS added, true AS private, starling.next_change(), channel, member FROM updated
 	) SELECT count(*) > 0 FROM updated`
