@@ -5,6 +5,7 @@
   CustomResourceDefinition:
     "*.spec.x-kubernetes-validations: added has(self.storage)*": no gateway starts with such a spec, and stored ones can still be changed
     "*.service.x-kubernetes-validations: added !has(self.loadBalancerSourceRanges)*": only checks a new field
+    "*.to.x-kubernetes-validations: added self.type == 'Membership' || !has(self.roles)": only checks a new field
   TypeScript:
     "BackendOptions: key: *": &missing also accepts undefined, so that a build needs no secrets
     "BackendOptions: url: *": *missing

@@ -131,9 +131,12 @@ func newDatabase(t *testing.T, program string) *postgrestest.Server {
 	return c.db
 }
 
-// tables returns the statements that create the schema, without its rows.
+// tables returns the statements that create the schema, without its rows. It leaves out the
+// gateway_ functions: they belong to no format, and those of earlier releases stay for a rollback.
 func tables(db *postgrestest.Server) []string {
 	text := strings.ReplaceAll(string(db.Dump("starling")), `"starling".`, "starling.") // in the text of functions
+	text = regexp.MustCompile(`(?s)CREATE FUNCTION starling\.gateway_.*?\nCOMMENT ON FUNCTION [^\n]*\n`).
+		ReplaceAllString(text, "")
 	return slices.DeleteFunc(strings.Split(text, "\n"),
 		regexp.MustCompile(`^(INSERT INTO |SELECT pg_catalog.setval)`).MatchString)
 }

@@ -445,6 +445,7 @@ func testDatabaseFails(t *testing.T, server *postgrestest.Conn) {
 	k.markRead("eve", "r", "m0")
 	pass(saveEvery)
 	require.Equal(t, "1 1", k.rows())
+	pass(saveEvery) // the maintenance that follows a start and a read
 	k.requests.Store(0)
 	pass(10 * time.Second)
 	require.EqualValues(t, 10*time.Second/checkEvery, k.requests.Load(), "an idle gateway only checks the last batch")
@@ -803,7 +804,7 @@ func TestDatabaseIsAway(t *testing.T) {
 		_, err = h.Page(t.Context(), Query{Channel: "r", Before: "old", Limit: 10, Bytes: 1 << 20})
 		require.ErrorIs(t, err, postgres.ErrURL)
 		_, _, err = erase(t.Context(), h, "ann")
-		require.ErrorContains(t, err, "reading the member's messages")
+		require.ErrorContains(t, err, "reading the messages")
 		k.publish(0, MaxUnread)
 		_, _, _, err = h.Unread(t.Context(), "eve", []string{"r"})
 		require.ErrorIs(t, err, postgres.ErrURL, "the database may know how far the member has read")

@@ -289,7 +289,7 @@ func testEraseInTheDatabase(t *testing.T, server *postgrestest.Conn) {
 	server.SQL(`UPDATE starling.messages SET channel = 'old';
 		ALTER TABLE starling.messages ADD CHECK (false) NOT VALID`)
 	_, _, err = erase(t.Context(), k.History, "ann")
-	require.ErrorContains(t, err, "deleting the member's messages")
+	require.ErrorContains(t, err, "deleting the messages")
 }
 
 func testErasureOutlivesAFailover(t *testing.T, server *postgrestest.Conn) {
