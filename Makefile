@@ -63,7 +63,7 @@ RUN ?=
 FUZZTIME ?= 10s
 
 .PHONY: test
-test: ## Test the product in a few minutes (RACE=on also runs long tests, and most with the race detector)
+test: ## Test the product in a few minutes (ALL=1 also runs long tests, and RACE=on adds the race detector to that)
 	@hack/test.sh quick
 
 .PHONY: test-go

@@ -5,6 +5,7 @@
 #
 #   RACE=on|off       use the race detector, and run all tests (default: off in "quick", which leaves out
 #                     long ones, load tests, and those of development tools)
+#   ALL=1             run all tests, also with RACE=off
 #   PKG, RUN          packages and test names for the Go tests
 #   CHECKS            number of random specs that the operator is tested with
 #   RAPID_SEED        seed of the property tests; 0 is a random one (default: 1)
@@ -40,7 +41,7 @@ race_works() { CGO_ENABLED=1 go test -race -run '^$' errors >/dev/null 2>&1; }
 raced='/starling/(client|gateway|hub|internal/localcluster)(/|$)'
 raceless='gateway/store/history/log$|gateway/edge/drain/rebalance$'
 
-# These run gateways in real time, with the race detector. They come last, one at a time and with all cores:
+# These run gateways in real time. They come last, one at a time and with all cores:
 # on a busy machine, gateways rightly report lost connections and expired leases.
 alone='/starling/(gateway|test/gateway|test/drain)$'
 
@@ -72,6 +73,11 @@ go_tests() {
       some_tests "$packages"
       ;;
     off)
+      if [ -n "${ALL:-}" ]; then
+        some_tests "$(grep -Ev "$alone" <<<"$packages" || true)" -p $((cores + 1))
+        some_tests "$(grep -E "$alone" <<<"$packages" || true)" -p 1
+        return
+      fi
       some_tests "$(grep -Ev "$left_out" <<<"$packages" || true)" -short -p $((3 * cores)) -parallel $((4 * cores))
       ;;
     *) die "RACE=$RACE: must be on or off" ;;
@@ -198,7 +204,7 @@ case ${1:-} in
     beside web go_tests
     ;;
   web)
-    if [ "${RACE:-off}" = off ]; then export SHORT=1; fi
+    if [ "${RACE:-off}" = off ] && [ -z "${ALL:-}" ]; then export SHORT=1; fi
     client_js
     if ! in_ci; then demo_page; fi # CI has a step for the pages
     ;;
