@@ -74,7 +74,7 @@ var storedMessages = flag.Int("stored-messages", 0, "time the total of 5,000 roo
 func TestTheTotalOfTheLargestInbox(t *testing.T) {
 	const rooms, step = 5000, 50_000
 	if *storedMessages < step {
-		t.Skip("a measurement: see docs/performance.md")
+		t.Skip("a measurement: run it with -stored-messages 10000000")
 	}
 	r := startRooms(t, 1)
 	stored := 0
