@@ -126,6 +126,17 @@ const CASES = {
     const { channels } = await client.inbox({ channels: [it.name] });
     return [entries.length, more, paused.loading, channels.map(({ channel }) => channel === it.name)];
   }, [1, true, true, [true]]],
+  'InboxOptions.hidden InboxOptions.total': [async () => {
+    await it.api('PUT', `memberships/${it.name}`);
+    await it.say(1, 2);
+    const client = it.as(it.name);
+    const inbox = new it.Inbox(client);
+    await it.until(() => inbox.entries[0]?.unread === 2);
+    const { unread } = await client.inbox({ total: true });
+    await inbox.hide(it.name);
+    const pages = [await client.inbox(), await client.inbox({ hidden: true })];
+    return [unread, ...pages.map(({ channels }) => channels.length)];
+  }, [2, 0, 1]],
 
   'ChannelOptions.presence ChannelOptions.on ChannelOptions.history': [async () => {
     const vue = await import('vue');
