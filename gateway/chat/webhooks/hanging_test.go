@@ -69,16 +69,18 @@ func TestEventsThatShareARequestThatHangsLoseAtMostTwoTimeouts(t *testing.T) {
 
 func TestTheNextLeaderRepeatsOnlyTheRequestThatHangs(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		e, n := &picky{fails: isBad}, new(network)
+		e, n := &picky{fails: isBad, latency: 200 * time.Millisecond}, new(network)
 		first := n.start(t, e.answer(t))
 		synctest.Wait()
 		n.start(t, e.answer(t))
 		time.Sleep(2 * beat)
+		first.post("d1")
+		time.Sleep(e.latency / 2) // the next two wait for this request, and so share one
 		first.post("abad", "b1")
 		time.Sleep(time.Second)
 		first.post("a1", "b2", "c1")
 		time.Sleep(time.Second)
-		require.Equal(t, []string{"c1"}, e.take())
+		require.Equal(t, []string{"d1", "c1"}, e.take())
 		first.crash()
 		time.Sleep(silence + 2*beat)
 		require.Equal(t, []string{"b1", "b2"}, e.recover())
