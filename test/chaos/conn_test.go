@@ -67,6 +67,8 @@ type event struct {
 	Related                          []event
 	Channels                         []string
 	received                         moment
+	// isForgotten marks the deletion of a message of which the gateways know only the ID.
+	isForgotten bool
 }
 
 func (e event) sight() sight {
@@ -132,6 +134,7 @@ func (n *conn) read(onEvent func(event)) {
 		if frame := e; e.Type == "gap" || strings.HasPrefix(e.Type, "starling:") {
 			e = event{}
 			_ = json.Unmarshal(frame.Payload, &e)
+			e.isForgotten = frame.Type == "starling:deleted" && e.Type == "unknown"
 			e.Type = frame.Type
 		}
 		if parts := strings.Split(e.Offset, "."); len(parts) == 3 {

@@ -88,6 +88,10 @@ func aboutLasts(j judge, r *room) {
 	}
 	for _, v := range r.views() {
 		for _, s := range slices.DeleteFunc(slices.Clone(v.sights), func(s sight) bool { return s.of == nil }) {
+			if s.isForgotten {
+				j.that(!r.kept && s.About == "", s.of, "%s has a deletion of unknown type, about %q", v, s.About)
+				continue
+			}
 			j.that(same(s.About, s.of.about), s.of, "%s has it about %q instead of %q", v, s.About, s.of.about)
 			j.that(v.about == nil || same(s.About, *v.about), s.of, "%s has it, but it is about %q", v, s.About)
 		}
