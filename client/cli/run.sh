@@ -2,6 +2,7 @@
 # Tests @starling/cli.
 #
 #   run.sh [FILES]            run all tests, or only these files
+#   SHORT=1                   only the quick tests
 #   STARLING=/path/starling   test with this binary instead of building one
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -9,6 +10,7 @@ cd "$(dirname "$0")"
 . ../../hack/node.sh
 
 need_node "the tests of @starling/cli"
+command -v git >/dev/null || missing git
 build_starling
 build_client ../js
 build_client .

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Client, Pool } from 'pg';
 import { Backend } from '../../js/dist/esm/backend.js';
 import { Gateways, KEY, withTokens } from '../../js/test/lib/gateways.mjs';
-import { Program, until } from './lib.mjs';
+import { Program, SLOW, until } from './lib.mjs';
 
 const folder = mkdtempSync(join(tmpdir(), 'starling-pglite-'));
 const SERVE = `import { startDatabase } from '@starling/cli/database';
@@ -49,7 +49,7 @@ test('it refuses what PGlite cannot do, and goes on', async () => {
   assert.equal((await pool.query('SELECT FROM copies')).rowCount, 0);
 });
 
-test('if its session ends, it exits instead of hanging', async () => {
+test('if its session ends, it exits instead of hanging', SLOW, async () => {
   await assert.rejects(pool.query('/* unnoticed */ COPY copies FROM STDIN'));
   assert.equal(await server.ended, 1);
   assert.match(server.output, /Start again/);
@@ -98,7 +98,7 @@ test('a second process cannot open the folder', async () => {
   await until(() => second.output, (text) => text.includes(`already running as process ${server.process.pid}`), 'the refusal');
 });
 
-test('gateways keep messages, memberships and functions in it, also when everything is killed', async (t) => {
+test('gateways keep messages, memberships and functions in it, also when everything is killed', SLOW, async (t) => {
   const backend = async () => {
     const gateways = await Gateways.start(2, ['--set', 'history.rules=[{channels: ["*"], keep: 1h}]'], (dir) => {
       mkdirSync(join(dir, 'db'));

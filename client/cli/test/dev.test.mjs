@@ -11,7 +11,7 @@ import { Backend, signToken } from '../../js/dist/esm/backend.js';
 import { startDatabase } from '../dist/database/index.js';
 import { addSecrets, setAddress } from '../dist/dev/env.js';
 import { occupy } from '../dist/ports.js';
-import { Project, until } from './lib.mjs';
+import { Project, SLOW, until } from './lib.mjs';
 
 const backendOf = ({ env }) => new Backend({ url: env.STARLING_URL, key: env.STARLING_KEY });
 const payloads = async (app) => (await backendOf(app).history('chat:1')).messages.map(({ payload }) => payload).join();
@@ -99,7 +99,7 @@ test('starling dev in an app that has its own database', async (t) => {
     assert.equal(await demo(), false);
   });
 
-  await t.test('leaves no process after kill -9, and opens its data again at the same URL', async () => {
+  await t.test('leaves no process after kill -9, and opens its data again at the same URL', SLOW, async () => {
     await backendOf(app).publish('chat:1', { type: 'message', payload: 'last' });
     const before = app.read('.env');
     dev.process.kill('SIGKILL');
@@ -112,14 +112,14 @@ test('starling dev in an app that has its own database', async (t) => {
     assert.equal(await dev.stop(), 0, dev.output);
   });
 
-  await t.test("says what to do if the database's port is in use", async () => {
+  await t.test("says what to do if the database's port is in use", SLOW, async () => {
     const other = await occupy(Number(new URL(env.STARLING_DATABASE_URL).port));
     t.after(() => other.close());
     await fails(app.starling(['dev', '--port', port]), /already in use.*change PORT in .starling\/database\/.env/);
   });
 });
 
-test('--database selects another database, and a committed .env gets no secrets', async (t) => {
+test('--database selects another database, and a committed .env gets no secrets', SLOW, async (t) => {
   const app = new Project(t, { '.env': 'TITLE=Shop\n', '.env.development.local': 'TOKEN_SECRET=other' });
   git(app, 'init');
   git(app, 'add', '.env');
@@ -140,7 +140,7 @@ test('--database selects another database, and a committed .env gets no secrets'
   assert.equal(statSync(join(app.folder, '.env.local')).mode & 0o777, 0o600);
 });
 
-test('a command starts when .env is complete, and they end together', async (t) => {
+test('a command starts when .env is complete, and they end together', SLOW, async (t) => {
   const app = new Project(t);
   const script = 'fetch(`${process.env.STARLING_URL}/readyz`).then(({ status }) => process.exit(status))';
   const first = await app.dev(['--', 'sh', '-c', `node --env-file=.env -e '${script}'`]);

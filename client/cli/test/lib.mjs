@@ -7,6 +7,9 @@ import { parse } from 'dotenv';
 
 export const CLI = join(import.meta.dirname, '../bin/starling.js');
 
+/** The options of a test that a run with SHORT=1 leaves out. */
+export const SLOW = { skip: process.env.SHORT === '1' && 'slow' };
+
 /** Waits until is() accepts the result of get(), and returns it. */
 export async function until(get, is, what) {
   for (const deadline = Date.now() + 120_000; ; await sleep(25)) {
