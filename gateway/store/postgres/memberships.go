@@ -78,6 +78,13 @@ func (db *DB) SetMember(ctx context.Context, m Membership, f MemberFields) (adde
 	return db.changeMembership(ctx, m.Channel, set, m.Channel, m.Member, f.Role, string(f.Data), f.Muted, f.CaughtUp)
 }
 
+// UpdateMember sets the fields of a membership, except CaughtUp, and reports whether it exists. It
+// never adds one.
+func (db *DB) UpdateMember(ctx context.Context, m Membership, f MemberFields) (exists bool, err error) {
+	const update = `SELECT starling.update_member($1, $2, $3, nullif($4::text, ''), $5) IS NOT NULL`
+	return db.changeMembership(ctx, m.Channel, update, m.Channel, m.Member, f.Role, string(f.Data), f.Muted)
+}
+
 // RemoveMember removes a membership, and reports whether it existed.
 func (db *DB) RemoveMember(ctx context.Context, m Membership) (removed bool, err error) {
 	return db.changeMembership(ctx, m.Channel, `SELECT starling.remove_member($1, $2)`, m.Channel, m.Member)

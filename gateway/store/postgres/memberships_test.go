@@ -312,6 +312,67 @@ func TestSetMember(t *testing.T) {
 	}
 }
 
+func TestUpdateMember(t *testing.T) {
+	t.Parallel()
+	server := postgrestest.Start(t)
+	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "starling"}
+	s := &store{open(t, cfg), server, cfg}
+	const ann = "SELECT concat_ws(' ', role, data, muted) FROM $.memberships WHERE member = 'ann'"
+	update := func(args string) string {
+		return s.sql("SELECT coalesce($.update_member('c', 'ann'" + args + ")::text, 'NULL')")[0]
+	}
+
+	t.Run("changes only a member", func(t *testing.T) {
+		require.Equal(t, "NULL", update(", role => 'moderator'"))
+		require.Empty(t, s.sql(ann))
+		s.sql("SELECT $.add_member('c', 'ann'); DELETE FROM $.membership_changes")
+		for _, step := range [][3]string{
+			{"", "false", "member f"},
+			{`, role => 'moderator', data => '{"a":1}'`, "true", `moderator {"a":1} f`},
+			{", role => 'reader', if_role => 'member'", "false", `moderator {"a":1} f`},
+			{`, muted => true, if_role => 'moderator' COLLATE "POSIX"`, "true", `moderator {"a":1} t`},
+			{", data => 'null'::jsonb", "true", "moderator t"},
+		} {
+			require.Equal(t, step[1], update(step[0]), step[0])
+			require.Equal(t, step[2:], s.sql(ann), step[0])
+		}
+		m := postgres.Membership{Channel: "c", Member: "ann"}
+		private := postgres.Change{Membership: m, Added: true, IsPrivate: true}
+		require.Equal(t, []postgres.Change{{Membership: m}, private, private}, poll(t, s.ChangeFeed()).List)
+	})
+
+	t.Run("needs a grant and valid arguments", func(t *testing.T) {
+		s.sql("CREATE ROLE shop; GRANT USAGE ON SCHEMA starling TO shop")
+		shop := s.begin(t, "SELECT 1")
+		require.NoError(t, shop("COMMIT; SET ROLE shop"))
+		require.ErrorContains(t, shop("SELECT starling.update_member('c', 'ann')"), "permission denied")
+		s.sql("GRANT EXECUTE ON FUNCTION $.update_member TO shop")
+		require.NoError(t, shop("SELECT starling.update_member('c', 'ann', 'member')"))
+		for args, want := range map[string]string{
+			"NULL": "member is empty", "'ann', ''": "must be 1 to 64 letters", "'ann', data => ROW(1)": "must be json, jsonb",
+		} {
+			require.ErrorContains(t, shop("SELECT starling.update_member('c', "+args+")"), want)
+		}
+	})
+
+	for other, want := range map[string][]string{
+		"remove_member('c', 'ann')": nil, "update_member('c', 'ann', 'silenced')": {"silenced f"},
+	} {
+		t.Run("does not undo a concurrent "+other, func(t *testing.T) {
+			s.sql("SELECT $.remove_member('c', 'ann'), $.add_member('c', 'ann')")
+			moderator, closing, done := s.begin(t, "SELECT $."+other), s.begin(t, "SELECT 1"), make(chan error)
+			go func() {
+				done <- closing(`SELECT starling.update_member(channel, member, role => 'reader', if_role => 'member')
+					FROM starling.memberships; COMMIT`)
+			}()
+			eventually(t, func() bool { return len(s.sql("SELECT 1 FROM pg_locks WHERE NOT granted")) > 0 })
+			require.NoError(t, moderator("COMMIT"))
+			require.NoError(t, <-done)
+			require.ElementsMatch(t, want, s.sql(ann))
+		})
+	}
+}
+
 func TestReactionsCostAnInboxNothing(t *testing.T) {
 	t.Parallel()
 	c := startCosts(t)

@@ -24,13 +24,18 @@ type routine struct {
 	grantsOf string
 }
 
+//nolint:dupword // types repeat
 func routines() []routine {
+	const setMember = "set_member(text, text, text, anycompatible, boolean, boolean)"
 	return append(publishRoutines(),
 		routine{signature: "check_name(text, text)", sql: checkNameFunction},
 		routine{signature: "next_change()", sql: nextChangeFunction, isPublic: true},
 		routine{signature: "add_member(text, text)", sql: addMemberFunction},
-		//nolint:dupword // types repeat
-		routine{signature: "set_member(text, text, text, anycompatible, boolean, boolean)", sql: setMemberFunction},
+		routine{signature: setMember, sql: setMemberFunction},
+		routine{
+			signature: "update_member(text, text, text, anycompatible, boolean, text)", sql: updateMemberFunction,
+			grantsOf: setMember,
+		},
 		routine{signature: "remove_member(text, text)", sql: removeMemberFunction},
 		routine{signature: "words(json)", sql: searchFunction, isPublic: true},
 		routine{signature: "note_old_messages()", sql: noteOldMessagesFunction},

@@ -67,6 +67,7 @@ func migrations() []string {
 		"", // replaces the functions, which differed between databases of the formats 5 to 7
 		"", // replaces starling.words, which now also finds the words in file names and paths
 		roleColumns,
+		"", // adds starling.update_member
 	}
 }
 

@@ -39,14 +39,12 @@ const isHidden = `CASE WHEN s.hidden IS NULL THEN false ELSE (
 	SELECT true FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND m.at > s.hidden AND m.about IS NULL
 	ORDER BY m.channel, m.at, m.boot, m.number LIMIT 1) IS NULL END`
 
-// setMemberFunction takes data as text, json or jsonb, without overloads, so that GRANT needs only
-// its name. It refuses other types before it converts them, because a cast could run the caller's
-// code with the owner's rights. A new role can take permissions away, so it counts as a removal.
-const setMemberFunction = `
-	CREATE OR REPLACE FUNCTION starling.set_member(
-		channel text, member text, role text DEFAULT NULL, data anycompatible DEFAULT NULL::text,
-		muted boolean DEFAULT NULL, caught_up boolean DEFAULT NULL
-	) RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp
+// These are the parts that [setMemberFunction] and [updateMemberFunction] share.
+const (
+	// checkFields begins a function. It takes data as text, json or jsonb, without overloads, so that
+	// GRANT needs only the function's name. It refuses other types before it converts them, because a
+	// cast could run the caller's code with the owner's rights.
+	checkFields = ` RETURNS boolean LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp
 	SET enable_seqscan = off SET enable_bitmapscan = off SET jit = off AS $function$
 	DECLARE
 		new_role text COLLATE "C" := role;
@@ -65,16 +63,31 @@ const setMemberFunction = `
 		IF octet_length(new_data) > 2048 THEN
 			RAISE invalid_parameter_value USING
 				MESSAGE = format('data has %s bytes, over the limit of 2048', octet_length(new_data));
-		END IF;
-		FOR attempt IN 1..100 LOOP -- another transaction may remove the member between these statements
-			is_new := starling.add_member($1, $2);
+		END IF;`
+	// lockMember waits for a transaction that changes or removes the membership, and reads the result.
+	lockMember = `
 			SELECT s.role, s.data::text, s.muted INTO was FROM starling.memberships s
-			WHERE s.channel = $1 COLLATE "C" AND s.member = $2 COLLATE "C" FOR NO KEY UPDATE;
-			EXIT WHEN FOUND;
-		END LOOP;
+			WHERE s.channel = $1 COLLATE "C" AND s.member = $2 COLLATE "C" FOR NO KEY UPDATE;`
+	// keepOmitted gives omitted fields their stored values.
+	keepOmitted = `
 		new_role := coalesce(new_role, was.role);
 		new_data := CASE WHEN json_typeof(new_data::json) = 'null' THEN NULL ELSE coalesce(new_data, was.data) END;
-		muted := coalesce(muted, was.muted);
+		muted := coalesce(muted, was.muted);`
+	// noteUpdate tells the gateways. A new role can take permissions away, so it counts as a removal.
+	noteUpdate = `
+			INSERT INTO starling.membership_changes (added, private, id, channel, member)
+			VALUES (new_role = was.role, new_role = was.role, starling.next_change(), $1, $2);`
+)
+
+const setMemberFunction = `
+	CREATE OR REPLACE FUNCTION starling.set_member(
+		channel text, member text, role text DEFAULT NULL, data anycompatible DEFAULT NULL::text,
+		muted boolean DEFAULT NULL, caught_up boolean DEFAULT NULL
+	)` + checkFields + `
+		FOR attempt IN 1..100 LOOP -- another transaction may remove the member between these statements
+			is_new := starling.add_member($1, $2);` + lockMember + `
+			EXIT WHEN FOUND;
+		END LOOP;` + keepOmitted + `
 		caught_up := is_new AND caught_up IS true;
 		IF (new_role, new_data, muted) IS NOT DISTINCT FROM (was.role, was.data, was.muted) AND NOT caught_up THEN
 			RETURN is_new;
@@ -82,10 +95,30 @@ const setMemberFunction = `
 		UPDATE starling.memberships s SET role = new_role, data = new_data::json, muted = $5,
 			caught_up = CASE WHEN $6 THEN ` + newestTime + ` ELSE s.caught_up END
 		WHERE s.channel = $1 COLLATE "C" AND s.member = $2 COLLATE "C";
-		IF NOT is_new THEN
-			INSERT INTO starling.membership_changes (added, private, id, channel, member)
-			VALUES (new_role = was.role, new_role = was.role, starling.next_change(), $1, $2);
+		IF NOT is_new THEN` + noteUpdate + `
 		END IF;
+		RETURN true;
+	END $function$;`
+
+// updateMemberFunction never adds a member, and returns NULL if there is no membership. It compares
+// if_role while the row is locked: a caller's own WHERE would see the role from before a concurrent
+// change, and locking rows needs a right that backends don't have.
+const updateMemberFunction = `
+	CREATE OR REPLACE FUNCTION starling.update_member(
+		channel text, member text, role text DEFAULT NULL, data anycompatible DEFAULT NULL::text,
+		muted boolean DEFAULT NULL, if_role text DEFAULT NULL
+	)` + checkFields + `
+		PERFORM starling.check_name('channel', channel), starling.check_name('member', member);` + lockMember + `
+		IF NOT FOUND THEN
+			RETURN NULL;
+		END IF;` + keepOmitted + `
+		IF was.role <> if_role COLLATE "C"
+			OR (new_role, new_data, muted) IS NOT DISTINCT FROM (was.role, was.data, was.muted)
+		THEN
+			RETURN false;
+		END IF;
+		UPDATE starling.memberships s SET role = new_role, data = new_data::json, muted = $5
+		WHERE s.channel = $1 COLLATE "C" AND s.member = $2 COLLATE "C";` + noteUpdate + `
 		RETURN true;
 	END $function$;`
 
