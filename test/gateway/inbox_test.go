@@ -335,7 +335,7 @@ func TestInboxNamesChangedEntries(t *testing.T) {
 }
 
 // After random publishes, deletions, reads, removals and stops of gateways and the database, the
-// live inbox equals a fresh one.
+// live inbox and its total equal fresh ones.
 func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 3)
@@ -363,6 +363,7 @@ func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 	seed := rand.Uint64()
 	t.Log("seed", seed)
 	random, reader, mids := rand.New(rand.NewPCG(seed, 0)), r.connect(0, "ann"), map[string][]string{}
+	reader.total()
 	faults := []func(){func() {}}
 	if !testing.Short() {
 		faults = append(faults, func() { serving.Store(1); r.gws[2].Stop() }, func() { r.db.Kill(); r.db.Start() }, func() {})
@@ -383,6 +384,7 @@ func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 				r.gws[0].retried("DELETE", "/v1/channels/"+channel+"/messages/"+sent[random.IntN(len(sent))], "")
 			default:
 				reader.ask("read", `{"channel":%q,"mid":%q}`, channel, sent[random.IntN(len(sent))])
+				reader.total()
 			}
 		}
 		var fresh []client.InboxEntry
@@ -397,12 +399,15 @@ func TestLiveInboxEqualsAFreshOne(t *testing.T) {
 				slices.EqualFunc(*first, fresh[:min(3, len(fresh))], same)
 		}, "the live inbox equals a fresh one")
 		require.Equal(t, fmt.Sprint(len(fresh)), r.db.SQL("SELECT count(*) FROM starling.memberships")[0])
+		total := 0
 		for _, e := range fresh {
+			total += e.Unread.Count
 			unread, err := c.Unread(t.Context(), []string{e.Channel})
 			require.NoError(t, err)
 			require.Equal(t, unread[e.Channel], e.Unread)
 			require.Zero(t, r.gws[0].Hub().MemberCount(e.Channel))
 		}
+		r.requireTotal(reader, total)
 	}
 }
 

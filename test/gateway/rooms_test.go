@@ -37,7 +37,14 @@ type roomsTest struct {
 
 func startRooms(t *testing.T, gateways int, edits ...func(*gateway.Config, *gateway.Options)) *roomsTest {
 	t.Helper()
-	r := &roomsTest{t: t, db: postgrestest.Start(t)}
+	return startRoomsOn(t, postgrestest.Start(t), gateways, edits...)
+}
+
+func startRoomsOn(
+	t *testing.T, db *postgrestest.Server, gateways int, edits ...func(*gateway.Config, *gateway.Options),
+) *roomsTest {
+	t.Helper()
+	r := &roomsTest{t: t, db: db}
 	keep := keepIn(t, r.db.URL())
 	useTokens, sign := tokens(t)
 	r.sign, r.edit = sign, func(c *gateway.Config, o *gateway.Options) {

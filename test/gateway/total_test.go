@@ -5,13 +5,16 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
+	"github.com/golang-jwt/jwt/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 type backendInbox struct {
@@ -20,13 +23,18 @@ type backendInbox struct {
 	Next    string
 }
 
+func (p *peer) total() int {
+	p.t.Helper()
+	return p.inbox(`{"channels":[],"total":true}`).Unread
+}
+
 // requireTotal checks the total that a connection of Ann gets, and the one that a backend gets.
 func (r *roomsTest) requireTotal(ann *peer, want int) {
 	r.t.Helper()
 	var got backendInbox
 	r.gws[0].retried("GET", "/v1/members/ann/inbox?limit=1", "").ok(&got)
 	require.Equal(r.t, want, got.Unread)
-	eventually(r.t, func() bool { return ann.inbox(`{"channels":[],"total":true}`).Unread == want }, "the next total")
+	eventually(r.t, func() bool { return ann.total() == want }, "the next total")
 }
 
 func TestTheTotalCoversAllPages(t *testing.T) {
@@ -58,13 +66,72 @@ func TestTheTotalCoversAllPages(t *testing.T) {
 	result[any](t, ann.ask("read", `{"channel":"chat:1","mid":"c140"}`))
 	r.requireTotal(ann, 599+10)
 	store("d", "n", "ben", 600)
+	ann.inbox(`{}`) // no event names what the test has inserted
 	r.requireTotal(ann, protocol.MaxTotal)
+	for _, channel := range []string{"chat:1", "chat:10", "chat:100"} {
+		result[any](t, ann.ask("membership", `{"channel":%q,"muted":true}`, channel))
+		ann.awaitEntry(channel)
+		require.Equal(t, protocol.MaxTotal, ann.total(), "rooms that were not counted take its place")
+	}
 
 	top := ann.inbox(`{"limit":3}`).Channels
 	for _, e := range top[:2] {
 		result[any](t, ann.ask("membership", `{"channel":%q,"hidden":true}`, e.Channel))
 	}
 	require.Equal(t, top[2:], ann.inbox(`{"limit":1}`).Channels, "hidden rooms don't use up a page")
+}
+
+func TestAMessageOnlyRecountsItsRoom(t *testing.T) {
+	t.Parallel()
+	db := postgrestest.Start(t, "fsync=off", "shared_preload_libraries=pg_stat_statements", "pg_stat_statements.track=all")
+	r := startRoomsOn(t, db, 1)
+	r.db.SQL(`CREATE EXTENSION pg_stat_statements;
+		INSERT INTO starling.memberships SELECT 'chat:' || n, 'ann' FROM generate_series(1, 500) n`)
+	r.setMember("chat:2", "ann", `{"muted":true}`)
+	r.awaitChanges()
+	ann := r.connect(0, "ann")
+	blocksForTotal := func(want int) int {
+		t.Helper()
+		r.db.SQL("SELECT pg_stat_statements_reset()")
+		require.Equal(t, want, ann.total())
+		blocks, err := strconv.Atoi(r.db.SQL(`SELECT coalesce(sum(shared_blks_hit + shared_blks_read), 0)
+			FROM pg_stat_statements WHERE query ~ 'NOT muted'`)[0])
+		require.NoError(t, err)
+		return blocks
+	}
+	all := blocksForTotal(0)
+	require.Greater(t, all, 500)
+	for _, step := range []struct {
+		channel string
+		total   int
+	}{{"chat:1", 1}, {"chat:2", 1}, {"chat:1", 2}} {
+		r.post(step.channel, "ben", "hi")
+		ann.awaitEntry(step.channel)
+		require.Less(t, blocksForTotal(step.total), all/10, step.channel)
+	}
+}
+
+func TestJoinsAndPagesDoNotWaitForATotal(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1)
+	r.add("chat:1", "ann")
+	r.post("chat:1", "ben", "hi")
+	ann := r.gws[0].dialRaw("answers=unordered", bearer(r.sign(jwt.MapClaims{"sub": "ann"})))
+	ann.expect("welcome")
+	ann.inbox(`{}`)
+	blocker := postgrestest.Connect(t, r.db.URL())
+	blocker.SQL("BEGIN; LOCK starling.reads") // only the total needs it
+	for _, request := range []string{"join", "history"} {
+		// On a busy machine, the total can time out first.
+		eventually(t, func() bool {
+			ann.say(`{"type":"inbox","id":1,"payload":{"channels":[],"total":true}}`)
+			ann.say(`{"type":%q,"id":2,"payload":{"channel":"chat:1","limit":10}}`, request)
+			first, second := ann.reply(), ann.reply()
+			return string(first.ID) == "2" && first.Type == "reply" && second.Type == "error"
+		}, request)
+	}
+	blocker.SQL("COMMIT")
+	require.Equal(t, 1, ann.total())
 }
 
 var storedMessages = flag.Int("stored-messages", 0, "time the total of 5,000 rooms, with this many stored messages")
@@ -87,12 +154,11 @@ func TestTheTotalOfTheLargestInbox(t *testing.T) {
 			FROM starling.messages ORDER BY at DESC OFFSET 900 LIMIT %d;
 		INSERT INTO starling.memberships SELECT channel, member FROM starling.reads`, rooms))
 	ann := r.connect(0, "ann")
-	ann.inbox(`{}`)
 	times := make([]time.Duration, 21)
 	for i := range times {
-		time.Sleep(time.Second) // or the gateway would repeat its last total
+		ann.inbox(`{}`) // or the gateway would repeat its last total
 		begin := time.Now()
-		require.Equal(t, 900, ann.inbox(`{"channels":[],"total":true}`).Unread)
+		require.Equal(t, 900, ann.total())
 		times[i] = time.Since(begin)
 	}
 	slices.Sort(times)
@@ -123,7 +189,7 @@ func TestMembersMuteAndHideRoomsOnAllDevices(t *testing.T) {
 
 	mid = r.post("chat:1", "ben", "again")
 	eventually(t, func() bool { return len(phone.awaitEntry("chat:1")) == 1 }, "the room returns")
-	require.Equal(t, 2, phone.inbox(`{"channels":[],"total":true}`).Unread, "after an event, the total is new")
+	require.Equal(t, 2, phone.total(), "after an event, the total is new")
 	r.gws[0].retried("DELETE", "/v1/channels/chat:1/messages/"+mid, "").ok(new(any))
 	require.Len(t, phone.inbox(`{}`).Channels, 1, "it stays")
 }

@@ -4795,7 +4795,7 @@ spec:
                       maxConnections:
                         description: |-
                           maxConnections limits each gateway's connections to the database. One of them is reserved for
-                          storing messages. Defaults to 13, which is all that a gateway can use.
+                          storing messages. Defaults to 14, which is all that a gateway can use.
                         maximum: 1000
                         minimum: 2
                         type: integer

@@ -76,8 +76,9 @@ func newBatcher[Q, A any](
 // errOverLimit means that the gateway cannot watch another inbox.
 var errOverLimit = errors.New("too many channels are watched")
 
-// Read returns entries of the inbox. It also returns the cost of that, even if it fails. Unless
-// ctx is done already, it waits for as long as the database answers, up to a limit.
+// Read returns entries of the inbox. It also returns their cost, even if it fails. Unless ctx is
+// done already, it waits for as long as the database answers, up to a limit. Calls that request the
+// total must not overlap each other. It has no cost, because totals only wait for other totals.
 func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxReply, cost int, _ *protocol.Error) {
 	in, err := w.all, ctx.Err()
 	if err == nil {
@@ -93,9 +94,8 @@ func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxR
 		out, err = in.requests.Ask(in.ctx, r.Member, r) //nolint:contextcheck // the same
 	}
 	if err == nil && q.WithTotal {
-		var total, summed int
-		total, summed, err = w.total()
-		out.Unread, cost = &total, cost+roomCost*summed
+		out.Unread = new(int)
+		*out.Unread, err = w.total()
 	}
 	switch {
 	case errors.Is(err, errOverLimit):
@@ -132,6 +132,11 @@ func (*noConn) LiveSince() int64 { return 0 }
 func (w *Watcher) prepare(q InboxQuery) (r *request, sorted int, err error) {
 	in, box := w.all, w.inbox
 	isFirstPage := q.Channels == nil && q.After.Name == ""
+	if isFirstPage { // a reload also shows what was changed in the tables without a gateway
+		in.mu.Lock()
+		w.outdate(everything)
+		in.mu.Unlock()
+	}
 	if isFirstPage || !in.isLoaded(box) {
 		if _, err := in.loads.Ask(in.ctx, box.member, box); err != nil {
 			return nil, in.size(box), err

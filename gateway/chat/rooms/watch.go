@@ -65,13 +65,13 @@ type Watcher struct {
 	all   *inboxes
 	inbox *inbox
 	conn  Conn
-	// sum is the last total, and summed its time.
-	sum    int
-	summed time.Time
+	tally tally
 	// inboxes.mu protects the other fields.
 	may Filter
-	// notified is the time of the last event or total.
+	// notified is the time of the last event.
 	notified time.Time
+	// outdated has the channels that have changed since the last total. nil stands for all.
+	outdated map[string]bool
 }
 
 // An inbox belongs to a member with watchers.
@@ -131,7 +131,7 @@ type inboxes struct {
 	loads    *fair.Batcher[*inbox, struct{}]
 	rankings *fair.Batcher[*inbox, *ranking]
 	requests *fair.Batcher[*request, response]
-	totals   *fair.Batcher[postgres.TotalQuery, int]
+	totals   *fair.Batcher[postgres.TotalQuery, []int]
 	// wake is for the events, and wakeStale for loading stale inboxes.
 	wake, wakeStale signal
 	// watchers and watched count the connections, and the channels of all inboxes.
@@ -433,6 +433,7 @@ func (in *inboxes) tellAs(box *inbox, channel, role string, at int64) {
 
 // name adds a channel to a watcher's next event.
 func (in *inboxes) name(w *Watcher, channel string, at int64) {
+	w.outdate(channel)
 	due := in.due[w]
 	_, isDue := due[channel]
 	switch {

@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
@@ -34,6 +35,9 @@ type job struct {
 	// alone is set for a read that must wait for the same kind of read of the member's other
 	// connections: see [actions.Budget.Enter].
 	alone bool
+	// aside is set for a slow job that other requests must not wait for. It needs a client that accepts
+	// answers in any order.
+	aside bool
 	// bytes is the memory that the job holds, without jobBytes.
 	bytes int
 
@@ -178,11 +182,15 @@ func (s *Session) push(j *job) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	q := s.queue.Load()
+	place := &s.queue
+	if j.aside {
+		place = &s.sideQueue
+	}
+	q := place.Load()
 	if q == nil {
 		q = &queue{shrunk: make(chan struct{}, 1)}
-		s.queue.Store(q)
-		go s.work(q) // finish waits for it
+		place.Store(q)
+		go s.work(place) // finish waits for it
 	}
 	j.queued = time.Now()
 	q.jobs = append(q.jobs, j)
@@ -239,8 +247,9 @@ func (s *Session) isChanging(mid string) bool {
 }
 
 // work does the jobs of a queue until there are none.
-func (s *Session) work(q *queue) {
+func (s *Session) work(place *atomic.Pointer[queue]) {
 	var timedOut time.Time
+	q := place.Load()
 	s.mu.Lock()
 	for len(q.jobs) > 0 {
 		j := q.jobs[0]
@@ -259,7 +268,7 @@ func (s *Session) work(q *queue) {
 		q.bytes -= jobBytes + j.bytes
 		sleep.Wake(q.shrunk)
 	}
-	s.queue.Store(nil)
+	place.Store(nil)
 	close(q.shrunk)
 	s.mu.Unlock()
 }
@@ -304,9 +313,13 @@ func (s *Session) complete(j *job, timedOut time.Time) time.Time {
 	return timedOut
 }
 
-// awaitQueue pauses reading requests while the queue is full. The caller must not hold turn.
-func (s *Session) awaitQueue() {
-	q := s.queue.Load()
+// awaitQueues pauses reading requests while a queue is full. The caller must not hold turn.
+func (s *Session) awaitQueues() {
+	s.awaitQueue(s.queue.Load())
+	s.awaitQueue(s.sideQueue.Load())
+}
+
+func (s *Session) awaitQueue(q *queue) {
 	if q == nil {
 		return
 	}
@@ -323,9 +336,11 @@ func (s *Session) awaitQueue() {
 	}
 }
 
-// awaitWorker waits until the queue is empty.
-func (s *Session) awaitWorker() {
-	for q := s.queue.Load(); q != nil; q = s.queue.Load() {
-		<-q.shrunk
+// awaitWorkers waits until the queues are empty.
+func (s *Session) awaitWorkers() {
+	for _, place := range []*atomic.Pointer[queue]{&s.queue, &s.sideQueue} {
+		for q := place.Load(); q != nil; q = place.Load() {
+			<-q.shrunk
+		}
 	}
 }

@@ -152,7 +152,7 @@ func (s *Session) frame(kind int, data []byte, backToBack bool) protocol.Request
 	s.waitlist.setOvertaking(false)
 	full := s.fullWaitlist()
 	s.endTurn()
-	s.awaitQueue()
+	s.awaitQueues()
 	s.awaitRoomIn(full)
 	return request
 }

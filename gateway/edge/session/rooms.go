@@ -111,8 +111,12 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}}
+	j.aside = r.Total && s.unordered // a total can wait for those of a crowd
 	for _, channel := range r.Channels {
 		j.bytes += stringBytes + len(channel)
+	}
+	if r.Channels != nil && len(r.Channels) == 0 { // without entries, it needs no turn among heavy readers
+		return s.inOrder(r, j)
 	}
 	return s.budgeted(r, j)
 }

@@ -109,7 +109,8 @@ type Session struct {
 	// goroutine. See do.
 	turn sync.Mutex
 	// queue is nil unless answers wait for an earlier request. It only changes while mu is held.
-	queue atomic.Pointer[queue]
+	// sideQueue is the same for jobs that keep no order with the others.
+	queue, sideQueue atomic.Pointer[queue]
 
 	mu      sync.Mutex
 	closed  bool
@@ -339,7 +340,7 @@ func (s *Session) finish() {
 		fn()
 	}
 	s.endTurn()
-	s.awaitWorker()
+	s.awaitWorkers()
 	s.server.members.remove(s)
 	s.server.sessions.remove(s)
 	closing := s.closing.Load()

@@ -192,7 +192,7 @@ func (s *Session) begin(l *waitlist, e *waiter) {
 
 // runEntry handles a request of the waitlist, and begins those that have waited for it.
 func (s *Session) runEntry(l *waitlist, e *waiter) {
-	s.awaitQueue()
+	s.awaitQueues()
 	s.turn.Lock()
 	l.current = e
 	if !s.isAbandoned() {

@@ -84,9 +84,9 @@ type DB struct {
 	pool pool
 	// Each kind of work has its own share of the connections, so that it never waits for another.
 	writers, chores, readers, outbox, builder quota
-	// access is for permissions, inbox for a member's list of rooms, and rooms for notices and for
-	// backends that change memberships.
-	access, inbox, rooms quota
+	// access is for permissions, inbox for a member's list of rooms, totals for the sum of their
+	// unread counts, and rooms for notices and for backends that change memberships.
+	access, inbox, totals, rooms quota
 	// isAdmitted is set once [conn.admit] has accepted the tables. After that, they may become
 	// empty.
 	isAdmitted atomic.Bool
@@ -144,6 +144,7 @@ func Open(cfg Config) (*DB, error) {
 	db.builder.role = building
 	db.access = db.newQuota(2, timeouts+byIndex)
 	db.inbox = db.newQuota(1, timeouts+byIndex)
+	db.totals = db.newQuota(1, timeouts+byIndex)
 	db.rooms = db.newQuota(2, timeouts+byIndex+durable)
 	_, _ = rand.Read(db.id[:]) // never fails
 	db.lookups = db.newLookups()

@@ -176,9 +176,10 @@ type TotalQuery struct {
 }
 
 // totalsSQL counts like [countRange], but stops at the query's limit.
-const totalsSQL = `SELECT (SELECT count(*) FROM (
-		SELECT FROM unnest(($5::text[])[q.first:q.last], ($6::timestamptz[])[q.first:q.last],
-			($7::bigint[])[q.first:q.last], ($8::bigint[])[q.first:q.last]) c (channel, at, boot, number), LATERAL (
+const totalsSQL = `SELECT ARRAY(
+		SELECT c.n - 1 FROM unnest(($5::text[])[q.first:q.last], ($6::timestamptz[])[q.first:q.last],
+			($7::bigint[])[q.first:q.last], ($8::bigint[])[q.first:q.last])
+			WITH ORDINALITY c (channel, at, boot, number, n), LATERAL (
 			SELECT member, channel, caught_up FROM starling.memberships s
 			WHERE s.member = q.member AND s.channel = c.channel AND NOT muted AND NOT ` + isHidden + ` LIMIT 1
 		) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, LATERAL (
@@ -190,15 +191,16 @@ const totalsSQL = `SELECT (SELECT count(*) FROM (
 					AND ` + newestMain + ` LIMIT ` + countScan + `
 			) m WHERE sender IS DISTINCT FROM q.member LIMIT $9
 		) unread LIMIT q.most
-	) unread) FROM unnest($1::text[], $2::int[], $3::int[], $4::int[]) q (member, first, last, most)`
+	) FROM unnest($1::text[], $2::int[], $3::int[], $4::int[]) q (member, first, last, most)`
 
-// Totals returns the sum for each query. With 100 for most, each channel adds at most 100.
-func (db *DB) Totals(ctx context.Context, queries []TotalQuery, most int) (totals []int, err error) {
+// Totals returns a list for each query, with the index of a channel for each unread message. With
+// 100 for most, each channel adds at most 100.
+func (db *DB) Totals(ctx context.Context, queries []TotalQuery, most int) (totals [][]int, err error) {
 	var (
 		members, channels   []string
 		first, last, limits []int
 		read                positions
-		total               int
+		total               []int
 	)
 	for _, q := range queries {
 		members, limits = append(members, q.Member), append(limits, q.Limit)
@@ -210,8 +212,8 @@ func (db *DB) Totals(ctx context.Context, queries []TotalQuery, most int) (total
 		last = append(last, len(channels))
 	}
 	args := []any{members, first, last, limits, channels, read.at, read.boot, read.number, most}
-	err = db.readers.use(ctx, "adding up unread messages", func(c *conn) error {
-		return c.query(ctx, totalsSQL, args, []any{&total}, func() { totals = append(totals, total) })
+	err = db.totals.use(ctx, "adding up unread messages", func(c *conn) error {
+		return c.query(ctx, totalsSQL, args, []any{&total}, func() { totals = append(totals, slices.Clone(total)) })
 	})
 	return totals, err
 }
