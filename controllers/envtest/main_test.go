@@ -268,9 +268,11 @@ func setStatus(t *testing.T, object client.Object, change func()) {
 	require.NoError(t, api.Status().Patch(t.Context(), object, before))
 }
 
-// awaitCondition waits until a condition has this status and reason, and returns it.
+// awaitCondition waits until a condition has this status and reason, and a message with all texts.
+// The message can change while the reason stays.
 func awaitCondition(
 	t *testing.T, cluster *v1alpha1.RealtimeCluster, kind string, status metav1.ConditionStatus, reason string,
+	texts ...string,
 ) metav1.Condition {
 	t.Helper()
 	var found metav1.Condition
@@ -281,6 +283,11 @@ func awaitCondition(
 		c := meta.FindStatusCondition(cluster.Status.Conditions, kind)
 		if c == nil || c.Status != status || c.Reason != reason || c.ObservedGeneration != cluster.Generation {
 			return fmt.Errorf("condition %s is %+v, want %s/%s for generation %d", kind, c, status, reason, cluster.Generation)
+		}
+		for _, text := range texts {
+			if !strings.Contains(c.Message, text) {
+				return fmt.Errorf("condition %s has the message %q, which lacks %q", kind, c.Message, text)
+			}
 		}
 		found = *c
 		return nil

@@ -240,8 +240,8 @@ func TestForeignObjectsAreNotChanged(t *testing.T) {
 	require.NoError(t, api.Create(t.Context(), foreign))
 	version := foreign.ResourceVersion
 	cluster := create(t, ns, "chat", minimal)
-	c := awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonNameConflict)
-	require.Contains(t, c.Message, "Service chat-gateway already exists and does not belong to this cluster")
+	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonNameConflict,
+		"Service chat-gateway already exists and does not belong to this cluster")
 	require.NoError(t, api.Get(t.Context(), client.ObjectKeyFromObject(foreign), foreign))
 	require.Equal(t, version, foreign.ResourceVersion)
 	deployment(t, cluster) // exists in spite of the conflict
@@ -256,8 +256,8 @@ func TestForeignSecretIsNotUsedAsMeshKey(t *testing.T) {
 	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: resources.MeshKeySecretName("chat")}}
 	require.NoError(t, api.Create(t.Context(), foreign))
 	cluster := create(t, ns, "chat", minimal)
-	c := awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonNameConflict)
-	require.Contains(t, c.Message, "spec.mesh.keySecretRef")
+	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonNameConflict,
+		"spec.mesh.keySecretRef")
 }
 
 func TestTwoClustersInOneNamespace(t *testing.T) {
@@ -330,8 +330,8 @@ func TestLabelsCannotAddGatewaysToAnotherService(t *testing.T) {
 	}
 	require.NoError(t, api.Create(t.Context(), shop))
 	cluster := create(t, ns, "chat", `{auth: {type: Anonymous}, pod: {labels: {app: shop, team: a}}}`)
-	c := awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonNotAllowed)
-	require.Contains(t, c.Message, "app=shop would add the gateways to the Service shop")
+	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonNotAllowed,
+		"app=shop would add the gateways to the Service shop")
 
 	change(t, cluster, func(s *v1alpha1.RealtimeClusterSpec) {
 		s.Pod.Labels = map[string]v1alpha1.LabelValue{"app": "chat"}

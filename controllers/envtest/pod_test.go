@@ -77,8 +77,7 @@ func TestARefusedPodLeavesTheGatewaysAlone(t *testing.T) {
 			s.Pod = *valid.DeepCopy()
 			test.edit(&s.Pod)
 		})
-		c := awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, test.reason)
-		require.Contains(t, c.Message, test.message)
+		awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, test.reason, test.message)
 		awaitCondition(t, cluster, v1alpha1.ConditionStalled, metav1.ConditionTrue, test.reason)
 		require.Equal(t, before.Generation, deployment(t, cluster).Generation)
 	}

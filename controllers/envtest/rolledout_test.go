@@ -88,8 +88,8 @@ func TestScaleSubresourceAcceptsShortDrains(t *testing.T) {
 
 func TestImagesAndSecretsAreRestricted(t *testing.T) {
 	cluster := create(t, namespace(t), "chat", `{pod: {image: "evil:v1"}, auth: {type: Anonymous}}`)
-	c := awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonNotAllowed)
-	require.Contains(t, c.Message, "spec.pod.image: evil:v1 is not allowed by the operator's --allowed-images")
+	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonNotAllowed,
+		"spec.pod.image: evil:v1 is not allowed by the operator's --allowed-images")
 	awaitCondition(t, cluster, v1alpha1.ConditionRolledOut, metav1.ConditionFalse, controllers.ReasonNotAllowed)
 	awaitCondition(t, cluster, v1alpha1.ConditionReady, metav1.ConditionFalse, controllers.ReasonNotDeployed)
 	change(t, cluster, func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.Image = "" })

@@ -63,8 +63,8 @@ func TestRolloutIsHeldWhileTheMeshIsSplit(t *testing.T) {
 	cluster, p, fresh := halfWay(t, "10.4.0")
 	p.mesh(fresh.Name)
 	awaitPaused(t, cluster, true)
-	c := awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonRolloutHeld)
-	require.Contains(t, c.Message, "is not connected to "+fresh.Name)
+	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonRolloutHeld,
+		"is not connected to "+fresh.Name)
 	awaitCondition(t, cluster, v1alpha1.ConditionProgressing, metav1.ConditionFalse, controllers.ReasonRolloutHeld)
 	p.status(1) // the Deployment controller has seen the change
 	p.mesh()

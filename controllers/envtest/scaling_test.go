@@ -206,8 +206,8 @@ func TestScaleDownRemovesOneGatewayAtATime(t *testing.T) {
 	require.Equal(t, []string{all[1].Name}, p.marked(), "must be the gateway with the fewest connections")
 	p.steady(3) // the ReplicaSet controller has not removed it yet
 	p.end(all[1])
-	c := awaitCondition(t, cluster, v1alpha1.ConditionProgressing, metav1.ConditionTrue, controllers.ReasonScaling)
-	require.Contains(t, c.Message, "scaling from 3 to 2 gateways")
+	awaitCondition(t, cluster, v1alpha1.ConditionProgressing, metav1.ConditionTrue, controllers.ReasonScaling,
+		"scaling from 3 to 2 gateways")
 	p.steady(3) // it is draining
 	p.remove(all[1])
 

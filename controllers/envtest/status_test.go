@@ -127,8 +127,8 @@ func TestMissingSecretIsReported(t *testing.T) {
 		LastTimestamp: metav1.Now(), FirstTimestamp: metav1.Now(), Type: corev1.EventTypeWarning,
 	}
 	require.NoError(t, api.Create(t.Context(), event))
-	c := awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonMissingSecret)
-	require.Contains(t, c.Message, `secret "nowhere" not found`)
+	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonMissingSecret,
+		`secret "nowhere" not found`)
 }
 
 func TestExceededQuotaIsReported(t *testing.T) {
@@ -142,8 +142,8 @@ func TestExceededQuotaIsReported(t *testing.T) {
 		quota.Status = corev1.ResourceQuotaStatus{Hard: quota.Spec.Hard, Used: quota.Spec.Hard}
 	})
 	cluster := create(t, ns, "chat", minimal)
-	c := awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonQuota)
-	require.Contains(t, c.Message, "exceeded quota: small")
+	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonQuota,
+		"exceeded quota: small")
 }
 
 func TestRejectedPodsAndStuckRolloutAreReported(t *testing.T) {
@@ -255,8 +255,8 @@ func TestLostGatewayLeavesItsService(t *testing.T) {
 
 	fleet.remove(b.Status.PodIP)
 	p.mesh(b.Name)
-	c := awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonGatewayLost)
-	require.Contains(t, c.Message, "gateway "+b.Name+" on node node does not respond")
+	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionTrue, controllers.ReasonGatewayLost,
+		"gateway "+b.Name+" on node node does not respond")
 	awaitReady(t, b, corev1.ConditionFalse)
 
 	// The kubelet is alive and sets the condition back. The operator must not change it again.

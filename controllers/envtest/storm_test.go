@@ -50,13 +50,12 @@ func (c *errorCounter) Handle(_ context.Context, r slog.Record) error {
 	return nil
 }
 
-// storm changes a cluster and its objects constantly until it is stopped. It
-// returns the number of changes.
-func storm(t *testing.T, cluster *v1alpha1.RealtimeCluster, workers int) (stop func() int64) {
+// storm changes a cluster and its objects constantly until it is stopped, and counts the changes.
+func storm(t *testing.T, cluster *v1alpha1.RealtimeCluster, workers int) (changes *atomic.Int64, stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())
 	var group sync.WaitGroup
-	var changes atomic.Int64
+	changes = new(atomic.Int64)
 	at := metav1.ObjectMeta{Namespace: cluster.Namespace, Name: resources.GatewayName(cluster.Name)}
 	realtimeCluster := metav1.ObjectMeta{Namespace: cluster.Namespace, Name: cluster.Name}
 	for worker := range workers {
@@ -88,10 +87,9 @@ func storm(t *testing.T, cluster *v1alpha1.RealtimeCluster, workers int) (stop f
 			}
 		})
 	}
-	return func() int64 {
+	return changes, func() {
 		cancel()
 		group.Wait()
-		return changes.Load()
 	}
 }
 
@@ -117,20 +115,28 @@ func TestConcurrentChanges(t *testing.T) {
 	// worse than any real case.
 	cluster := create(t, namespace(t), "chat", minimal)
 	awaitOwned(t, cluster.Namespace, "chat")
-	stop := storm(t, cluster, 4)
-	for end := time.Now().Add(6 * time.Second); time.Now().Before(end); time.Sleep(time.Second) {
+	changes, stop := storm(t, cluster, 4)
+	defer stop()
+	for round := range 6 {
 		change(t, cluster, func(s *v1alpha1.RealtimeClusterSpec) {
-			s.Presence.NodeGrace = settings.Duration(fmt.Sprintf("%ds", 10+time.Now().Second()))
+			s.Presence.NodeGrace = settings.Duration(fmt.Sprintf("%ds", 10+round))
+		})
+		want := changes.Load() + 5 // a fast machine makes many more in this second
+		time.Sleep(time.Second)
+		await(t, func() error {
+			if n := changes.Load(); n < want {
+				return fmt.Errorf("%d changes, want %d", n, want)
+			}
+			return nil
 		})
 	}
-	changes := stop()
-	require.Greater(t, changes, int64(20))
+	stop()
 	change(t, cluster, func(s *v1alpha1.RealtimeClusterSpec) {
 		s.Typing.TTL, s.Presence.NodeGrace = "7s", "33s"
 	})
 	await(t, func() error { return checkObjects(t, cluster) })
 	awaitCondition(t, cluster, v1alpha1.ConditionDegraded, metav1.ConditionFalse, controllers.ReasonAsExpected)
-	require.Zero(t, errs.n.Load(), "error after %d changes: %v", changes, errs.last.Load())
+	require.Zero(t, errs.n.Load(), "error after %d changes: %v", changes.Load(), errs.last.Load())
 
 	// In the end, nothing is written any more.
 	await(t, func() error {
