@@ -104,5 +104,5 @@ compile() {
 # is the newest commit that test/compat counts as released.
 previous_release() {
   local commit=${PREVIOUS:-$(git describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null)}
-  echo "${commit:-570d626c91cb97c0e1718811a8b4f197252ad3ed}"
+  echo "${commit:-95f8e31eec361f6bfacc92bd290270944bd250c8}"
 }

@@ -1,6 +1,9 @@
 # Differences from a release that were accepted, with the reason. They are also accepted for earlier
 # releases. * stands for any text. `make check-compat` finds differences. docs/upgrades.md says
 # what must not change.
+95f8e31e:
+  defaults:
+    "storage.postgres.maxConnections: changed from 13, * to 14, *": it is still all that a gateway can use, and a limit that was set stays
 570d626c:
   CustomResourceDefinition:
     "*.spec.x-kubernetes-validations: added has(self.storage)*": no gateway starts with such a spec, and stored ones can still be changed

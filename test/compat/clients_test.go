@@ -88,9 +88,9 @@ func TestJavaScriptClients(t *testing.T) {
 		if r == firstWithStorage {
 			t.Run("open messages", func(t *testing.T) { testOpenMessages(t, folder, starling) })
 		}
-		old := published(t, client+"/dist/esm")
+		old := clientTypes(t, folder)
 		require.Greater(t, len(old), 100)
-		r.check(t, "TypeScript", missing(old, alsoWithoutPartial(published(t, root+"/client/js/dist/esm"))))
+		r.check(t, "TypeScript", missing(old, alsoWithoutPartial(clientTypes(t, root))))
 		if !r.isBefore(firstWithRooms) { // the API grows, so a released client lacks some of its fields
 			amend(t, client+"/test/backend.test.mjs", "assert.deepEqual(forgotten, []);", "")
 		}
@@ -107,6 +107,14 @@ func TestJavaScriptClients(t *testing.T) {
 		t.Parallel()
 		eachSince(t, firstWithRooms, func(t *testing.T, r release) { testJavaScriptPrograms(t, r, node) })
 	})
+}
+
+// clientTypes returns what programs can import from the built client in a folder with Starling's
+// code.
+func clientTypes(t *testing.T, folder string) map[string]string {
+	t.Helper()
+	return published(t, folder+"/client/js/dist/esm", "ai.d.ts", "ai-sdk.d.ts", "backend.d.ts", "inbox.d.ts",
+		"index.d.ts", "memberships.d.ts", "messages.d.ts", "react.d.ts", "sse.d.ts", "vue.d.ts")
 }
 
 // testJavaScriptPrograms runs the tests of a release with its own gateway and today's client.
@@ -143,6 +151,19 @@ func needsJavaScript(t *testing.T) (node string) {
 	buildingClient.Lock()
 	defer buildingClient.Unlock()
 	return locate(t, `. hack/node.sh; build_client client/js; need_node_22 "AI chats"; command -v node`)
+}
+
+// needsPackage builds today's package in client/NAME, unless it is up to date.
+func needsPackage(t *testing.T, name string) {
+	t.Helper()
+	needsJavaScript(t)
+	buildPackage(t, root, name)
+}
+
+// buildPackage builds client/NAME in a folder with Starling's code, with its own dependencies.
+func buildPackage(t *testing.T, folder, name string) {
+	t.Helper()
+	run(t, folder, "bash", "-ec", ". hack/node.sh; build_client client/"+name)
 }
 
 // buildingClient keeps tests from building today's client at the same time.

@@ -1,9 +1,9 @@
 package compat
 
 import (
+	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -134,24 +134,24 @@ func set(names []string) map[string]string {
 	return out
 }
 
-// published returns the declarations of a built package that programs can import, and those of
-// their base types.
-func published(t *testing.T, folder string) map[string]string {
+// published returns the declarations of a built package that programs can import from some entry
+// points, and those of their base types.
+func published(t *testing.T, folder string, entries ...string) map[string]string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(folder, "*.d.ts"))
-	require.NoError(t, err)
 	inner, found, names := []string{}, []string{}, " "
-	for _, file := range files {
-		text, err := os.ReadFile(file)
-		require.NoError(t, err)
-		switch filepath.Base(file) {
-		case "ai.d.ts", "ai-sdk.d.ts", "backend.d.ts", "inbox.d.ts", "index.d.ts", "memberships.d.ts", "messages.d.ts",
-			"react.d.ts", "sse.d.ts", "vue.d.ts":
+	files := os.DirFS(folder)
+	require.NoError(t, fs.WalkDir(files, ".", func(path string, _ fs.DirEntry, err error) error {
+		if err != nil || !strings.HasSuffix(path, ".d.ts") {
+			return err
+		}
+		text, err := fs.ReadFile(files, path)
+		if slices.Contains(entries, path) {
 			found = append(found, declarations(string(text))...)
-		default:
+		} else {
 			inner = append(inner, declarations(string(text))...)
 		}
-	}
+		return err
+	}))
 	for _, declaration := range slices.Concat(found, inner) {
 		if name, ok := strings.CutPrefix(declaration, "export "); ok && !strings.Contains(name, " ") {
 			names += name + " "

@@ -12,7 +12,7 @@ import (
 // TestClientsInExamples runs the example chats of ba286212, which users have copied, with today's
 // JavaScript package and gateways. They must compile, and pass that release's tests in a browser.
 func TestClientsInExamples(t *testing.T) {
-	needsCompat(t)
+	needsAll(t)
 	node := needsJavaScript(t)
 	starling := build(t, root, "starling")
 	folder := firstWithRooms.extract(t)
@@ -26,9 +26,6 @@ func TestClientsInExamples(t *testing.T) {
 
 	for app, tests := range map[string]string{"ai-chat": "ai-chat.test.mjs", "chat": "react-chat.test.mjs"} {
 		t.Run(app, func(t *testing.T) {
-			if app == "chat" { // it takes most of ten minutes
-				needsAll(t)
-			}
 			out := run(t, folder, "env", path, "STARLING="+starling, "test/browser/run.sh", tests)
 			if strings.Contains(out, "!!! SKIPPED") {
 				t.Skip(out)

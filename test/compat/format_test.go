@@ -37,6 +37,7 @@ func TestFormats(t *testing.T) {
 		{"format-1", firstWithStorage, fillMessages, messageAnswers},
 		{"format-4", firstWithRooms, fillRooms, roomAnswers},
 		{"format-7", firstWithNotices, fillRooms, roomAnswers},
+		{"format-10", firstWithRoles, fillRoles, roleAnswers},
 	} {
 		t.Run(d.name, func(t *testing.T) {
 			t.Parallel()

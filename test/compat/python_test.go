@@ -29,7 +29,9 @@ func testPythonPackage(t *testing.T, r release, python string) {
 		folder := r.extract(t)
 		// The API grows, so a released package lacks some of its fields.
 		amend(t, folder+"/client/python/tests/test_backend.py", "assert list(forgotten(", "_ = list(forgotten(")
-		amend(t, folder+"/client/python/tests/test_backend.py", `[{"member": ann}]`, `[{"member": ann, "role": "member"}]`)
+		if r.isBefore(firstWithRoles) {
+			amend(t, folder+"/client/python/tests/test_backend.py", `[{"member": ann}]`, `[{"member": ann, "role": "member"}]`)
+		}
 		testPython(t, python, folder, build(t, root, "starling"))
 	})
 	t.Run("released gateway", func(t *testing.T) {

@@ -20,7 +20,9 @@ type release string
 const (
 	// latest is the only release whose gateways must work together with today's. hack/lib.sh names
 	// it, too.
-	latest = firstWithNotices
+	latest = firstWithRoles
+	// firstWithRoles has tables of format 10, the components and `starling dev`.
+	firstWithRoles release = "95f8e31e"
 	// firstWithNotices has tables of format 7, and the gateway's packages in groups.
 	firstWithNotices release = "570d626c"
 	// firstWithRooms is the first release with tables of format 4, AI chats and the Python package.
@@ -33,7 +35,7 @@ const (
 
 // releases returns the releases to compare with, newest first.
 func releases() []release {
-	return []release{firstWithNotices, firstWithRooms, firstWithStorage, "63557ec"}
+	return []release{firstWithRoles, firstWithNotices, firstWithRooms, firstWithStorage, "63557ec"}
 }
 
 // eachRelease runs a test for each release.

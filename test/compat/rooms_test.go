@@ -137,6 +137,32 @@ func roomAnswers(t *testing.T, folder string, g *gateway) object {
 	return all
 }
 
+// fillRoles adds all that a membership can have to what fillRooms stores.
+func fillRoles(t *testing.T, folder string, c *cluster) {
+	t.Helper()
+	fillRooms(t, folder, c)
+	g := c.gateways[0]
+	g.api(t, http.MethodPut, "/channels/kept:thread/memberships/cy", object{"role": "moderator", "caughtUp": true}, nil)
+	g.api(t, http.MethodPut, "/channels/kept:short/memberships/cy", object{"data": object{"title": "ü 🐦"}}, nil)
+	c.db.SQL(`SELECT starling.set_member('kept:long', 'cy', muted => true), starling.set_member('kept:empty', 'cy')`)
+	cy := g.connect(t, "cy")
+	defer cy.close()
+	cy.request(t, "membership", object{"channel": "kept:empty", "hidden": true})
+}
+
+// roleAnswers returns what a gateway shows of fillRoles.
+func roleAnswers(t *testing.T, folder string, g *gateway) object {
+	t.Helper()
+	all := roomAnswers(t, folder, g)
+	cy := g.connect(t, "cy")
+	defer cy.close()
+	all["inbox with hidden rooms"] = cy.request(t, "inbox", object{"hidden": true}).Channels
+	var inbox object
+	g.api(t, http.MethodGet, "/members/cy/inbox", nil, &inbox)
+	all["inbox with its total"] = inbox
+	return all
+}
+
 // runChats runs testdata/chats.mjs with the packages in a folder.
 func runChats(t *testing.T, node, folder string, g *gateway, args ...string) string {
 	t.Helper()

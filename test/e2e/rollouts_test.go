@@ -20,7 +20,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/starling-realtime/starling/api/settings"
@@ -54,7 +53,6 @@ func TestHoldsAndScaling(t *testing.T) {
 	r.steps(t, []step{
 		{"create a cluster with the previous release", r.create},
 		{"upgrade only the operator", r.upgradeOperator},
-		{"change a stored cluster that is now refused", r.stricterSchema},
 		{"hold a rollout with a wrong key", r.wrongKey},
 		{"neither grow nor rebalance during the hold", r.standStill},
 		{"keep the hold without evidence", r.forget},
@@ -85,27 +83,9 @@ func (r *rollouts) create(t *testing.T) {
 	rtc.Spec.Drain = settings.Drain{Window: "10s", Close: "2s"}
 	useKey(&rtc.Spec, firstKey)
 	require.NoError(t, r.api.Create(t.Context(), rtc))
-	require.NoError(t, r.api.Create(t.Context(), withoutDatabase("stored")))
 	r.awaitSettled(t, 2)
 	require.NoError(t, r.lookUp(t.Context()))
 	r.crowd.add(t, 14)
-}
-
-// withoutDatabase returns an invalid cluster that the API server has accepted up to 570d626c.
-func withoutDatabase(name string) *v1alpha1.RealtimeCluster {
-	rtc := &v1alpha1.RealtimeCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
-	rtc.Spec.Auth.Type = settings.Anonymous
-	rtc.Spec.History.Rules = []settings.HistoryRule{{Channels: []string{"*"}, Keep: "1d"}}
-	return rtc
-}
-
-// stricterSchema checks that new rules of the schema leave stored clusters alone.
-func (r *rollouts) stricterSchema(t *testing.T) {
-	err := r.api.Create(t.Context(), withoutDatabase("new"), client.DryRunAll)
-	require.ErrorContains(t, err, "keep and shareReads require storage.postgres")
-	stored, scale := withoutDatabase("stored"), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"replicas":1}}`))
-	require.NoError(t, r.api.Patch(t.Context(), stored, scale))
-	require.NoError(t, r.api.Delete(t.Context(), stored))
 }
 
 // upgradeOperator upgrades the operator of a cluster that names its image. Whatever fields the new
