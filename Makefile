@@ -71,8 +71,8 @@ test-go: ## Run the Go tests (PKG=./hub/... RUN=TestName RACE=on|off)
 	@PKG='$(PKG)' RUN='$(RUN)' hack/test.sh go
 
 .PHONY: test-envtest
-test-envtest: ## Test the operator on a real kube-apiserver and etcd
-	@hack/test.sh envtest
+test-envtest: ## Test the operator on a real kube-apiserver and etcd (RUN=TestName)
+	@RUN='$(RUN)' hack/test.sh envtest
 
 .PHONY: test-examples
 test-examples: ## Run every program in examples/

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs tests: "quick" proves the product in minutes, with Go, the JavaScript client and the demo page.
-# "go", "envtest", "examples", "js" and "browser" run one part. It continues after a failure and ends
-# with a summary.
+# Runs tests: "quick" proves the product in minutes, with Go, the operator on a real API server, the npm
+# packages and the demo page. "go", "envtest", "examples", "js" and "browser" run one part. It continues
+# after a failure and ends with a summary.
 #
 #   RACE=on|off       use the race detector, and run all tests (default: off in "quick", which leaves out
 #                     long ones, load tests, and those of development tools)
@@ -104,17 +104,33 @@ go_test() {
   CGO_ENABLED=$cgo GOGC=400 go test -vet=off -timeout 20m "$@" 2>&1 | tee -a "$log"
 }
 
-# envtest tests the operator on a real kube-apiserver and etcd.
+# The operator creates a cluster, reports its state, changes it, scales it and deletes it.
+main_path='TestObjectsAreCreated|TestStatusHasTheGatewaysReadings|TestKubectlWaitsForTheRollout'
+main_path+='|TestRolloutIsHeldWhileTheMeshIsSplit|TestScaleDownRemovesOneGatewayAtATime|TestDeletionWorksWithoutTheOperator'
+
+# envtest [FLAG...] tests the operator on the kube-apiserver and etcd in KUBEBUILDER_ASSETS.
 envtest() {
   say "operator on a real kube-apiserver"
-  record "go test -tags envtest ./controllers/envtest" envtest_test
+  record "operator on a real kube-apiserver" go_test -tags envtest ./controllers/envtest -rapid.checks "${CHECKS:-25}" "$@"
 }
 
-# shellcheck disable=SC2317 # record calls it
-envtest_test() {
-  local assets
-  assets=$(hack/envtest.sh) || return 1
-  KUBEBUILDER_ASSETS=$assets go_test -tags envtest ./controllers/envtest -rapid.checks "${CHECKS:-25}"
+find_api_server() {
+  KUBEBUILDER_ASSETS=$(hack/envtest.sh) || return
+  export KUBEBUILDER_ASSETS
+}
+
+operator() {
+  if find_api_server; then
+    envtest ${short:+-run "^($main_path)\$"}
+  else
+    skip "operator on a real kube-apiserver: needs micromamba on Linux, a download of Kubernetes, or KUBEBUILDER_ASSETS"
+  fi
+}
+
+# CI has a step for the operator.
+servers() {
+  go_tests
+  if ! in_ci; then operator; fi
 }
 
 # Examples that serve a page until Ctrl-C exit after a test with -check.
@@ -175,6 +191,8 @@ logged() { "$@" 2>&1 | tee "$node_log"; }
 
 client_js() { with_node "JavaScript client" client/js/run.sh test; }
 demo_page() { with_node "demo page in a browser" test/browser/run.sh chat.test.mjs; }
+components() { with_node "@starling/ui in a browser" test/browser/run.sh ui.test.mjs; }
+cli() { with_node "@starling/cli" client/cli/run.sh; }
 pusher() { with_node "Pusher's clients" test/pusher/run.sh; }
 browser() { with_node "browser test" test/browser/run.sh; }
 
@@ -191,6 +209,10 @@ beside() {
 $(sed '1,/^==> Tests:/d' "$other_log")"
 }
 
+# Only "quick" and its part "web" use this.
+short=""
+if [ "${RACE:-off}" = off ] && [ -z "${ALL:-}" ]; then short=1; fi
+
 log=$(mktemp)
 node_log=$(mktemp)
 other_log=$(mktemp)
@@ -201,19 +223,26 @@ case ${1:-} in
     RACE=${RACE:-off}
     # Development tools, examples, helpers of tests, and load tests.
     left_out='/(hack|examples|internal/(bench|freeport|postgrestest)|test/(charts|demo|drain|e2e))(/|$)'
-    beside web go_tests
+    beside web servers
     ;;
   web)
-    if [ "${RACE:-off}" = off ] && [ -z "${ALL:-}" ]; then export SHORT=1; fi
+    export SHORT=$short
     client_js
-    if ! in_ci; then demo_page; fi # CI has a step for the pages
+    if ! in_ci; then # CI has steps for these
+      demo_page
+      components
+      cli
+    fi
     ;;
   js)
     client_js
     pusher
     ;;
   go) go_tests ;;
-  envtest) envtest ;;
+  envtest)
+    find_api_server
+    envtest ${RUN:+-run "$RUN"}
+    ;;
   examples) examples ;;
   browser) browser ;;
   *) die "usage: hack/test.sh quick|go|envtest|examples|js|browser" ;;

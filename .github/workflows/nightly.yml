@@ -25,7 +25,6 @@ jobs:
           - make chaos TIME=20m SEED=0 GATEWAYS=3,6
           - make chaos TIME=20m SEED=0 GATEWAYS=1,2 FAILURES=several
           - make chaos TIME=20m SEED=0 GATEWAYS=3,6 FAILURES=several
-          - make check-compat RELEASES=all
           - go test ./gateway/mesh -run TestPresenceInTroubledClusters -simulate 30m -timeout 1h
           - go test -race -cpu 1 -timeout 2h ./... # see hack/test.sh for -cpu
           - make e2e-full

@@ -13,16 +13,16 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
-// fakeMake records its targets, and fails the first time that it gets the one in $FAILS.
+// fakeMake records its arguments, and fails the first time that it gets the one in $FAILS.
 const fakeMake = `
-echo "$1" >>"$HOME/targets"
+echo "$@" >>"$HOME/targets"
 if [ "$1" = "$FAILS" ] && mkdir "$HOME/failed"; then
   echo "--- FAIL: TestSomething (0.01s)"
   exit 1
 fi`
 
-// runCI runs a copy of .ci/run in which a target fails once. It returns the targets as they have
-// ended, and the output from the results on.
+// runCI runs a copy of .ci/run in which a target fails once. It returns the arguments of each
+// make, and the output from the results on.
 func runCI(t *testing.T, fails string, args ...string) (targets []string, results string, err error) {
 	t.Helper()
 	home := t.TempDir()
@@ -73,6 +73,7 @@ func TestEachCheckRunsForEveryChangeOrAtNight(t *testing.T) {
 	change, results, err := runCI(t, "")
 	require.NoError(t, err, results)
 	require.Subset(t, change, []string{"test", "lint", "check-compat", "test-browser", "chaos"})
+	require.Subset(t, change, []string{"RACE=on", "test-envtest", "test-charts"}, "these must not wait for the night")
 	night, results, err := runCI(t, "", "night")
 	require.NoError(t, err, results)
 
