@@ -1,4 +1,4 @@
-// Takes the pictures of docs/components.md:
+// Takes the pictures of docs/components.md and the README:
 //
 //   test/browser/run.sh ui-pictures.mjs
 
