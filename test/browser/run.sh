@@ -4,7 +4,7 @@
 #
 #   CHROMIUM=/path/to/chromium   use this browser
 #   STARLING=/path/to/starling   test this program instead of building one
-#   SHORT=1                      only follow the guides, and try the pages briefly with real gateways
+#   SHORT=1                      only follow the guides, try the pages briefly with real gateways, and skip long tests
 #   test/browser/run.sh chat.test.mjs looks.test.mjs   run only these files
 set -euo pipefail
 cd "$(dirname "$0")"

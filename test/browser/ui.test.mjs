@@ -10,6 +10,8 @@ import { inView, ODD, PEOPLE } from './lib/people.mjs';
 import { fill, readAbove, scrollUntil } from './lib/ui-load.mjs';
 import { PHONE, Site, sizeOf } from './lib/ui-site.mjs';
 
+const LONG = { skip: Boolean(process.env.SHORT) };
+
 let site;
 before(async () => { site = await Site.start(); });
 after(() => site?.stop());
@@ -46,7 +48,7 @@ async function audit(page, name) {
 }
 
 for (const [react, colorScheme, me] of [[18, 'dark', 'ada'], [19, 'light', 'ann']]) {
-  test(`<Chat> alone is a chat in React ${react}, rendered on a server, with a strict policy`, async (t) => {
+  test(`<Chat> alone is a chat in React ${react}, rendered on a server, with a strict policy`, react === 18 ? LONG : {}, async (t) => {
     const warnings = t.mock.method(console, 'error');
     const loaded = [];
     const prepare = (page) => page.on('request', (request) => loaded.push(request.url()));
@@ -115,7 +117,7 @@ test('a member is offered only what their role allows, without a reload', async 
   await audit(page, 'removed');
 });
 
-test('the parts work alone, and muting and hiding reach all of them', async () => {
+test('the parts work alone, and muting and hiding reach all of them', LONG, async () => {
   const [channel, other] = [await site.room('Order', 'dee', 'eli'), await site.room('Other', 'dee')];
   await site.say(other, 'ben', 'Elsewhere');
   const [badge, rooms] = [await site.open('dee', 'badge'), await site.open('dee', 'rooms')];
@@ -159,7 +161,7 @@ test('the parts work alone, and muting and hiding reach all of them', async () =
   await gone(badge.getByRole('img'));
 });
 
-test('an open message grows in place', async () => {
+test('an open message grows in place', LONG, async () => {
   const channel = await site.room('Assistant', 'fay');
   const page = await site.open('fay', 'room', { channel });
   await joined(page);
@@ -173,7 +175,7 @@ test('an open message grows in place', async () => {
   assert.match(await row.evaluate((node) => node.isConnected && node.textContent), /^System App .*It is on its way\.$/);
 });
 
-test('no member breaks the list, passes for another, or makes readers load anything', async () => {
+test('no member breaks the list, passes for another, or makes readers load anything', LONG, async () => {
   const channel = await site.room('Market', 'gus', 'system');
   const first = await site.say(channel, 'gus', 'First');
   const page = await site.open('gus', 'chat');
@@ -242,7 +244,7 @@ test('a draft survives a reload, but neither a sign-out nor another member', asy
   assert.equal(await page.evaluate(() => globalThis.starling.status.phase), 'closed');
 });
 
-test('each list says that it is loading, offline or has failed', async () => {
+test('each list says that it is loading, offline or has failed', LONG, async () => {
   const channel = await site.room('Away', 'jo');
   let [socket, handle] = [undefined, (route) => { socket = route; }];
   const prepare = (page) => page.routeWebSocket(/\/ws/, (route) => handle(route));
@@ -265,7 +267,7 @@ test('each list says that it is loading, offline or has failed', async () => {
   await entry(page, 'Away').waitFor();
 });
 
-test('a phone shows one part at a time, and keeps the composer above its keyboard', async () => {
+test('a phone shows one part at a time, and keeps the composer above its keyboard', LONG, async () => {
   const channel = await site.room('Pocket', 'kim');
   await site.say(channel, 'ben', '', { payload: { text: 'Look at this', files: [FILE] } });
   const page = await site.open('kim', 'chat', {}, PHONE);
@@ -300,7 +302,7 @@ test('a phone shows one part at a time, and keeps the composer above its keyboar
   await entry(page, 'Pocket').and(page.locator(':focus')).waitFor();
 });
 
-test('a right-to-left page is mirrored, and the app supplies words, names, titles and parts', async () => {
+test('a right-to-left page is mirrored, and the app supplies words, names, titles and parts', LONG, async () => {
   const channel = await site.room('الطلب 42', 'lev');
   for (const [i, [name, text]] of PEOPLE.entries()) await site.say(channel, `p${i}`, text, { info: { name } });
   const page = await site.open('lev', 'plain', { locale: 'ar', labels: { send: 'إرسال', rooms: 'المحادثات' } }, { dir: 'rtl' });
@@ -316,7 +318,7 @@ test('a right-to-left page is mirrored, and the app supplies words, names, title
   assert.equal(await button(own, 'Reply in a thread').count(), 0);
 });
 
-test("the styles follow variables, stay inside, and look the same after Tailwind's reset", async () => {
+test("the styles follow variables, stay inside, and look the same after Tailwind's reset", LONG, async () => {
   const channel = await site.room('Styles', 'max');
   await site.say(channel, 'max', '', { payload: { text: RICH, files: [{ ...FILE, type: '' }] } });
   const page = await site.open('max', 'chat', { theme: 'light' }, { colorScheme: 'dark' });
@@ -348,7 +350,7 @@ test("the styles follow variables, stay inside, and look the same after Tailwind
   assert.deepEqual(await page.locator('.starling-room').boundingBox(), { x: 0, y: 0, width: 360, height: 640 });
 });
 
-test('a long room has few rows in the document, and nothing jumps or is cut off', async () => {
+test('a long room has few rows in the document, and nothing jumps or is cut off', LONG, async () => {
   const channel = await site.room('Long', 'ned');
   fill(channel, 300);
   const page = await site.open('ned', 'room', { channel });
@@ -366,7 +368,7 @@ test('a long room has few rows in the document, and nothing jumps or is cut off'
   await until(() => inView(message(page, 'No. 300:')), Boolean, 'the latest message in view');
 });
 
-test('a reader keeps their place while more messages arrive than a list holds', async () => {
+test('a reader keeps their place while more messages arrive than a list holds', LONG, async () => {
   const channel = await site.room('Busy', 'oda');
   fill(channel, 45);
   const page = await site.open('oda', 'room', { channel });
@@ -382,7 +384,7 @@ test('a reader keeps their place while more messages arrive than a list holds', 
   await until(() => inView(message(page, 'New 260.')), Boolean, 'the latest message in view');
 });
 
-test('a closed popup reads nothing', async () => {
+test('a closed popup reads nothing', LONG, async () => {
   const channel = await site.room('Corner', 'pam');
   const page = await site.open('pam', 'chat');
   await joined(page);
@@ -397,7 +399,7 @@ test('a closed popup reads nothing', async () => {
   }
 });
 
-test('Tab passes a long list in one stop, and a button leads to its first unread message', async () => {
+test('Tab passes a long list in one stop, and a button leads to its first unread message', LONG, async () => {
   const channel = await site.room('Links', 'quin');
   await site.backend.markRead('quin', channel, await site.say(channel, 'ben', 'Read'));
   for (let i = 1; i <= 30; i += 1) await site.say(channel, `p${i % 2}`, `No. ${i}: https://example.com`);
@@ -416,7 +418,7 @@ test('Tab passes a long list in one stop, and a button leads to its first unread
   assert.ok(await inView(message(page, 'No. 1:')));
 });
 
-test('typed characters stay, also those from before the script, and a link reveals another host', async () => {
+test('typed characters stay, also those from before the script, and a link reveals another host', LONG, async () => {
   const channel = await site.room('Typed', 'rae');
   const literal = ['\\\\server\\_old\\.git', '¯\\_(ツ)_/¯', '__init__.py', '>= 5', 'rm *.js and src/**/*.ts', '#', '>', 'www.a.example b@a.example'];
   for (const text of [...literal, '[bank.example](https://other.example)', '> Quote\nAnswer']) await site.say(channel, 'ben', text);
