@@ -23,6 +23,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/codec"
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/mesh/link"
 	"github.com/starling-realtime/starling/gateway/mesh/replica"
 	"github.com/starling-realtime/starling/gateway/mesh/roster"
@@ -537,6 +538,50 @@ func TestRetriesAreDeletedToo(t *testing.T) {
 		_, isKnown := late.keys.remember("ann", "r", "key-1", "m4")
 		require.True(t, isKnown)
 	})
+}
+
+// The first attempt of a publish reaches a gateway while a client reads the retry there.
+func TestReadersGetOneCopyIfTheFirstAttemptArrivesMeanwhile(t *testing.T) {
+	page := func(selection protocol.Selection) func(*testing.T, *node, func()) []*hub.Event {
+		return func(t *testing.T, n *node, arrive func()) []*hub.Event {
+			q := &Query{Channel: "r", Limit: 10, Bytes: 1000, Selection: selection}
+			anchor, pager := n.find(cmp.Or(selection.Around, "before")), n.newPager(q, false)
+			arrive()
+			p, err := pager.read(t.Context(), q, anchor)
+			require.NoError(t, err)
+			missed, _, recovered := n.After(t.Context(), Query{Channel: "r", After: p.Offset, Limit: 10, Bytes: 1000})
+			require.True(t, recovered)
+			return append(p.Messages, missed...)
+		}
+	}
+	for name, read := range map[string]func(t *testing.T, n *node, arrive func()) []*hub.Event{
+		"join": func(t *testing.T, n *node, arrive func()) []*hub.Event {
+			replay := n.Resume(t.Context(), Resumption{Channel: "r", Limit: 10})
+			first, _, _ := replay.Next(1)
+			second, _, _ := replay.Next(1)
+			arrive()
+			return slices.Concat(first, second, eventsOf(t, replay))
+		},
+		"latest page":           page(protocol.Selection{}),
+		"page around the retry": page(protocol.Selection{Around: "retry"}),
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				c, a, b := startPair(t)
+				for _, x := range []struct {
+					*node
+					mid, key string
+				}{{a, "first", "1"}, {b, "before", "2"}, {b, "retry", "1"}, {b, "after", "3"}} {
+					time.Sleep(time.Millisecond)
+					x.keys.remember("ann", "r", x.key, x.mid)
+					_, err := x.hub.Publish("r", "chat", 1, hub.PublishOptions{MID: x.mid, From: "ann", Key: x.key})
+					require.NoError(t, err)
+				}
+				require.Equal(t, []string{"before=1", "retry=1", "after=1"}, textsOf(read(t, b, c.settle)))
+				require.Equal(t, a.page(false), b.page(false), "later pages agree")
+			})
+		})
+	}
 }
 
 // Two gateways can publish the same message from the outbox. A third one shows it once.

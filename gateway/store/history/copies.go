@@ -50,12 +50,12 @@ func (h *History) isErasedCopy(m *message.Message) bool {
 }
 
 // listedCopy returns a message or, if the memory hides it, the copy that it lists instead.
-func (h *History) listedCopy(m *message.Message) *message.Message {
-	if !h.log.IsHidden(m.Position) {
+func (p *pager) listedCopy(m *message.Message) *message.Message {
+	if !p.current.IsHidden(m.Position) {
 		return m
 	}
-	for _, x := range h.copiesOf(m) {
-		if !h.log.IsHidden(x.Position) {
+	for _, x := range p.copiesOf(m) {
+		if !p.current.IsHidden(x.Position) {
 			return &x
 		}
 	}

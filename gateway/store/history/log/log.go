@@ -102,6 +102,7 @@ type Log struct {
 	changes changes
 	open    openMessages
 	losses  losses
+	swaps   swaps
 	start   start
 	stats   Stats
 }
@@ -118,6 +119,7 @@ func New(cfg Config) *Log {
 		changes: newChanges(gateways, cfg.Bytes/replacedShare),
 		open:    openMessages{byMID: make(map[string]*growing), maxSavedBytes: cfg.Bytes / savedShare},
 		losses:  losses{hiddenByBroken: make(map[*entry]bool)},
+		swaps:   swaps{entries: make(map[*entry]swapped)},
 	}
 }
 

@@ -196,6 +196,7 @@ func (l *Log) removeFromLog(e *entry) {
 	e.channel.bytes -= e.ruleSize()
 	l.open.forget(e)
 	delete(l.losses.hiddenByBroken, e)
+	delete(l.swaps.entries, e)
 	switch {
 	case e.piece:
 		e.channel.pieces--

@@ -42,7 +42,7 @@ func (l *Log) Find(channel, mid string) (m message.Message, found bool) {
 func (l *Log) PositionOf(channel, mid string) (p message.Position, found bool) {
 	hash := hashOf(mid)
 	l.backwards(channel, message.Position{}, func(e *entry) bool {
-		if e.mid != hash {
+		if e.hidden || e.mid != hash {
 			return true
 		}
 		_, id, _ := e.record.Skim()
@@ -91,16 +91,6 @@ func (l *Log) IsHidden(p message.Position) bool {
 	return e != nil && e.hidden
 }
 
-// Prefer shows a hidden retry instead of its copy. Subscribers get neither again.
-func (l *Log) Prefer(hidden, shown message.Position) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if e, x := l.cluster.at(hidden), l.cluster.at(shown); e != nil && x != nil && e.hidden && !x.hidden {
-		e.hidden, x.hidden = false, true
-		l.noteHiddenByBroken(e.channel)
-	}
-}
-
 // search returns the messages whose entry matches, oldest first. A change stands for its message if
 // that is not stored.
 func (l *Log) search(channel string, matches func(*entry) bool) []message.Message {
@@ -133,9 +123,10 @@ func (l *Log) Channels() []string {
 // false. The zero position starts at the newest message. fn must be fast, because the log is
 // locked. If the channel is kept, the archive may have earlier messages.
 func (l *Log) Backwards(channel string, before message.Position, fn func(Stored) bool) {
-	l.backwards(channel, before, func(e *entry) bool { return fn(e.stored()) })
+	l.backwards(channel, before, func(e *entry) bool { return e.hidden || fn(e.stored()) })
 }
 
+// backwards is like [Log.Backwards], but includes hidden retries.
 func (l *Log) backwards(channel string, before message.Position, fn func(*entry) bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -152,7 +143,7 @@ func (l *Log) backwards(channel string, before message.Position, fn func(*entry)
 		list = list[:end]
 	}
 	for _, e := range slices.Backward(list) {
-		if !e.hidden && !e.change && !fn(e) {
+		if !e.change && !fn(e) {
 			return
 		}
 	}

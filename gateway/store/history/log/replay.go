@@ -99,6 +99,8 @@ type Replay struct {
 	unknownUntil int64
 	// releasedKeys is how many keys the log had released at the start: see [Log.releaseKeys].
 	releasedKeys int64
+	// swaps is the count of [swaps] at the start.
+	swaps int
 	// latest is set for a replay of the latest messages, which includes those of broken logs.
 	latest bool
 	// begin is the channel's end when such a replay started. Changes up to there are left out, because
@@ -133,7 +135,7 @@ func (l *Log) Resume(channel, after string) (*Replay, Result) {
 	if result != Recovered {
 		return nil, result
 	}
-	r := &Replay{log: l, channel: channel}
+	r := &Replay{log: l, channel: channel, swaps: l.swaps.count}
 	var missed []*entry
 	if c := l.memory.channels[channel]; c != nil {
 		for _, e := range slices.Backward(c.entries) {
@@ -158,7 +160,8 @@ func (l *Log) Resume(channel, after string) (*Replay, Result) {
 func (l *Log) Latest(channel string, limit int) *Replay {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	r := &Replay{log: l, channel: channel, latest: true, begin: l.end(channel, l.cfg.Now(), l.clock.watermark, nil)}
+	r := &Replay{log: l, channel: channel, swaps: l.swaps.count, latest: true}
+	r.begin = l.end(channel, l.cfg.Now(), l.clock.watermark, nil)
 	var latest []*entry
 	if c := l.memory.channels[channel]; c != nil {
 		l.expire(c, l.cfg.Now())
@@ -201,7 +204,8 @@ func (r *Replay) restart(lacked []*entry) {
 		watermark = min(watermark, first.at-1)
 	}
 	r.at, r.unknownUntil = l.end(r.channel, l.cfg.Now(), watermark, nil), l.memory.unknownUntil(c)
-	r.lastBroken, r.late, r.releasedKeys = nil, nil, l.losses.releasedKeys.Load()
+	r.lastBroken, r.late = nil, nil
+	r.releasedKeys, r.swaps = l.losses.releasedKeys.Load(), l.swaps.count
 	for _, e := range lacked {
 		r.at.set(e.origin, e.number-1, e.at)
 		if r.lastBroken == nil && e.origin.state == broken && !e.hidden {
@@ -304,9 +308,7 @@ func (r *Replay) Next(bytes int) (list []Replayed, more, cut bool) {
 // shows reports whether the client gets an entry that it lacks: see Replay.begin.
 func (r *Replay) shows(e *entry) bool {
 	switch {
-	case e.hidden:
-		return r.owes(e)
-	case slices.Contains(r.known, e):
+	case r.hides(e) || slices.Contains(r.known, e):
 		return false
 	case !e.change || !r.begin.has(e.origin, e.number, e.at):
 		return true
@@ -318,7 +320,7 @@ func (r *Replay) shows(e *entry) bool {
 // needsGapFor reports whether the client must get a gap instead of an entry that it lacks: an edit
 // that may be outdated, or a hidden message whose shown copy may be lost.
 func (r *Replay) needsGapFor(e *entry) bool {
-	mayBeStale := e.hidden && r.log.losses.hiddenByBroken[e] || e.change && r.log.changes.outdated[e]
+	mayBeStale := r.hides(e) && r.log.losses.hiddenByBroken[e] || e.change && r.log.changes.outdated[e]
 	return mayBeStale && !r.begin.has(e.origin, e.number, e.at)
 }
 
@@ -337,6 +339,6 @@ func (r *Replay) raise(rest []*entry) {
 // Backwards is like [Log.Backwards], without the messages that Next has yet to return.
 func (r *Replay) Backwards(before message.Position, fn func(Stored) bool) {
 	r.log.backwards(r.channel, before, func(e *entry) bool {
-		return !r.at.has(e.origin, e.number, e.at) || fn(e.stored())
+		return r.hides(e) || !r.at.has(e.origin, e.number, e.at) || fn(e.stored())
 	})
 }

@@ -172,11 +172,79 @@ func TestAClientNeverMissesBothCopiesWithoutAGap(t *testing.T) {
 	require.Equal(t, between.Position, list[0].Position)
 	require.Equal(t, Broken, resume(list[0].Offset))
 
-	s.Prefer(earlier.Position, later.Position) // the table has chosen the copy that the replay has skipped
+	s.Prefer(earlier.Position, later.Position) // pages now list the copy that the replay has skipped
 	list, _, _ = r.Next(1000)
 	require.Len(t, list, 1)
 	require.Equal(t, later.Position, list[0].Position)
 	require.Equal(t, Recovered, resume(list[0].Offset))
+}
+
+// A client reads one message at a time, while earlier attempts of one of them arrive and replace
+// it. Its connection may break, too. Each letter is a step: "a" lets an attempt arrive, "p" prefers
+// it, "j" joins, "r" resumes, and "n" reads the next message.
+func TestAReplayHasOneCopyWheneverTheyAreSwapped(t *testing.T) {
+	var orders []string
+	var mix func(order, writer, reader string)
+	mix = func(order, writer, reader string) {
+		if writer == "" || reader == "" {
+			orders = append(orders, order+writer+reader)
+			return
+		}
+		mix(order+writer[:1], writer[1:], reader)
+		mix(order+reader[:1], writer, reader[1:])
+	}
+	for _, reader := range []string{"jnnn", "rnnn", "jnrn", "jnnrn"} {
+		mix("", "apap", reader)
+	}
+	for _, order := range orders {
+		s := newTestStore(t)
+		s.cfg.CopyWindow = time.Minute
+		offset := s.Offset("a")
+		attempts := []*message.Message{
+			numbered(other, "a", 1, s.now.Add(2*time.Second)), numbered(4, "a", 1, s.now.Add(time.Second)),
+		}
+		s.Up(4)
+		s.answer(4)
+		s.now = s.now.Add(3 * time.Second)
+		s.publish("a")
+		shown := sized("a", 10, s.now)
+		shown.Key = "retry"
+		require.True(t, s.accept(shown, nil))
+		s.publish("a")
+
+		var r *Replay
+		var keys []string
+		result := Recovered
+		next := func(bytes int) {
+			list, _, cut := r.Next(bytes)
+			require.False(t, cut, order)
+			for _, m := range list {
+				keys, offset = append(keys, m.Message().Key), m.Offset
+			}
+		}
+		for i := 0; i < len(order) && result == Recovered; i++ {
+			switch order[i] {
+			case 'a':
+				attempts[0].Key = "retry"
+				require.NoError(t, s.arrive(attempts[0]))
+			case 'p':
+				s.Prefer(attempts[0].Position, shown.Position)
+				shown, attempts = attempts[0], attempts[1:]
+			case 'j':
+				r = s.Latest("a", 10)
+			case 'r':
+				r, result = s.Resume("a", offset)
+			case 'n':
+				next(1)
+			}
+		}
+		if result != Recovered {
+			require.Equal(t, []string{""}, keys, "%s: only a client between two copies gets a gap", order)
+			continue
+		}
+		next(1000)
+		require.ElementsMatch(t, []string{"", "retry", ""}, keys, order)
+	}
 }
 
 // resumed returns what a client gets after an offset, or isGap.

@@ -144,6 +144,47 @@ func (l *Log) releaseKeys(c *channel, isDiscarded func(*entry) bool) {
 	}
 }
 
+// swaps records the calls of [Log.Prefer], so that each replay can ignore those after its start.
+// It may have sent or skipped one of the copies by then, and would end up with both or neither.
+type swaps struct {
+	count   int
+	entries map[*entry]swapped
+}
+
+// swapped has the numbers of the swaps that have shown and hidden an entry, or 0.
+type swapped struct{ shownBy, hiddenBy int }
+
+// Prefer shows a hidden retry instead of its copy. That only affects readers that start later.
+func (l *Log) Prefer(hidden, shown message.Position) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if e, x := l.cluster.at(hidden), l.cluster.at(shown); e != nil && x != nil && e.hidden && !x.hidden {
+		e.hidden, x.hidden = false, true
+		s := &l.swaps
+		s.count++
+		s.entries[e] = swapped{shownBy: s.count}
+		s.entries[x] = swapped{shownBy: s.entries[x].shownBy, hiddenBy: s.count}
+		l.noteHiddenByBroken(e.channel)
+	}
+}
+
+// hides reports whether an entry is hidden from this replay: see [swaps].
+func (r *Replay) hides(e *entry) bool {
+	if r.swaps == r.log.swaps.count {
+		return e.hidden
+	}
+	s := r.log.swaps.entries[e]
+	return s.shownBy > r.swaps || e.hidden && s.hiddenBy <= r.swaps
+}
+
+// IsHidden is like [Log.IsHidden], but ignores [Log.Prefer] since the replay's start.
+func (r *Replay) IsHidden(p message.Position) bool {
+	r.log.mu.Lock()
+	defer r.log.mu.Unlock()
+	e := r.log.cluster.at(p)
+	return e != nil && r.hides(e)
+}
+
 // A lateCopy is a message that this gateway shows, although its hidden copy is sorted before it.
 // Other gateways may show the earlier one instead. So a client that gets past the first copy here,
 // and resumes there before the second, would get neither.
@@ -157,14 +198,15 @@ func (r *Replay) noteLateCopies(c *channel, i int) {
 	}
 	hidden := make(map[publish]*entry)
 	for j, e := range c.entries {
-		if !e.hidden && (j < i || len(hidden) == 0) {
+		isHidden := r.hides(e)
+		if !isHidden && (j < i || len(hidden) == 0) {
 			continue
 		}
 		p, ok := e.publish()
 		switch {
-		case ok && e.hidden:
+		case ok && isHidden:
 			hidden[p] = e
-		case ok && hidden[p] != nil && !r.owes(e) && !slices.Contains(r.known, e):
+		case ok && hidden[p] != nil && !slices.Contains(r.late, lateCopy{hidden[p], e}) && !slices.Contains(r.known, e):
 			r.late = append(r.late, lateCopy{hidden[p], e})
 		}
 	}
@@ -172,12 +214,6 @@ func (r *Replay) noteLateCopies(c *channel, i int) {
 
 // isBetween reports whether the client is past the hidden copy, and still lacks the shown one.
 func (r *Replay) isBetween(x lateCopy) bool { return !r.lacks(x.hidden) && r.lacks(x.shown) }
-
-// owes reports whether an entry is the second message of a [lateCopy]. A client that has passed the
-// first one gets it even if [Log.Prefer] has swapped the two since.
-func (r *Replay) owes(e *entry) bool {
-	return slices.ContainsFunc(r.late, func(x lateCopy) bool { return x.shown == e })
-}
 
 // knownCopies returns the missed messages that a client has got at another gateway, as the copy
 // that is hidden here. It leaves out open and changed ones, whose later entries need their own ID.
