@@ -11,7 +11,7 @@ import { build } from "esbuild";
 /** The minified bundles, and their largest sizes when gzipped. */
 const MINIFIED = {
   "starling.min.js": { from: "index.ts", max: 11_200 },
-  "starling-messages.min.js": { from: "messages.ts", max: 7_600 },
+  "starling-messages.min.js": { from: "messages.ts", max: 7_700 },
 };
 const root = new URL("../", import.meta.url);
 const path = (name) => fileURLToPath(new URL(name, root));

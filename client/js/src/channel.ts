@@ -449,14 +449,14 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   }
 
   /** Handles a piece, an edit, a deletion or a read position. */
-  #changed({ type, payload }: Frame): void {
+  #changed({ type, payload, ts }: Frame): void {
     // During a move, the other connection can be behind.
     const ended = `${this.#gaps} ended ${payload.mid}`;
     if (type === "starling:appended") return this._mids.has(ended) ? undefined : this.#pieces._add(payload);
     if (type !== "starling:read" && this.#pieces._end(payload.mid)) this._isNew(ended);
     // Simultaneous edits at two gateways differ only in their payload, which is too large to remember.
     const id = `${this.#gaps} ${type} ${payload.mid} ${payload.rev} ${hashOf(payload.payload)}`;
-    if (this._isNew(id)) this._emit(type, payload);
+    if (this._isNew(id)) this._emit(type, payload, ts);
   }
 
   #gap(subscription: Subscription, { gateway, offset }: { gateway: string; offset?: string }): void {

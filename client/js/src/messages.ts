@@ -148,7 +148,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       channel.on("gap", (gap) => this.#load(gap)),
       channel.on("starling:edited", ({ mid, rev, payload }) => this.#change(mid, { rev, payload })),
       channel.on("starling:appended", (piece) => this.#appended(piece)),
-      channel.on("starling:deleted", (event) => this.#deleted(event)),
+      channel.on("starling:deleted", (event: Deleted, ts?: number) => this.#deleted(event, ts)),
       channel.on("starling:read", ({ mid }) => this.#reading._elsewhere(mid, [...this.#events.keys()])),
       channel.onState((state) => {
         if (state === "left" || state === "refused") this.#stale = true;
@@ -486,18 +486,23 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #follow(item: Item, reply: Reply): void {
     const { key } = item;
     const resets = this.#resets;
+    const lastLoad = this.#lastLoad;
     this.#outgoing.set(key, item);
     this.#changed();
     reply.then(({ mid }) => {
       if (resets !== this.#resets) return;
       const arrived = this.#arrived.get(key);
       this.#arrived.delete(key);
-      if (this.#get(mid)) this.#unconfirmed.delete(mid);
-      if (arrived === mid) return;
-      this.#forget(key);
-      const sent = { ...item, key: arrived ? mid : key, mid, status: "sent" } as const;
-      if (!this.#get(mid)) this.#set(apply(sent, this.#changes.get(mid)));
-      this.#changed();
+      const isConfirmed = this.#get(mid) && !this.#unconfirmed.has(mid) && (arrived || mid) === mid;
+      if (arrived !== mid) {
+        this.#forget(key);
+        const sent = { ...item, key: arrived ? mid : key, mid, status: "sent" } as const;
+        if (!this.#get(mid)) this.#set(apply(sent, this.#changes.get(mid)));
+        this.#changed();
+      }
+      // After a gap, the reply may name a copy of a message that pages list under the mid of another attempt.
+      const isFollowing = this.#hasHistory && !this.#stale && this.#ends.length > 0;
+      if (!isConfirmed && lastLoad !== this.#lastLoad && isFollowing) this.#load();
     }, (error: StarlingError) => {
       if (resets !== this.#resets) return;
       const arrived = this.#arrived.get(key);
@@ -541,7 +546,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     // A reply can't tell which of two simultaneous edits has won, but a page can.
     if (!isEvent || (event && !this.#unconfirmed.has(mid))) return;
     const known = this.#changes.get(mid);
-    if (!known?.deleted && !((known?.rev ?? 0) > (change.rev ?? 0))) remember(this.#changes, mid, change);
+    if (!known?.deleted && !((known?.rev ?? 0) > (change.rev ?? Infinity))) remember(this.#changes, mid, change);
   }
 
   #appended(piece: Appended): void {
@@ -552,8 +557,11 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#changed();
   }
 
-  /** After a reconnect, deletions also take the place of messages that this client has not received. */
-  #deleted(event: Deleted): void {
+  /**
+   * After a reconnect, deletions also take the place of messages that this client has not received. Those have
+   * the message's time. A later one may name another copy of a retried message, which has its place already.
+   */
+  #deleted(event: Deleted, ts?: number): void {
     const { mid, type, from, at, about } = event;
     if (about && this.loading && this.#query.related !== undefined) this.#miscounted.add(about);
     this.#change(mid, { payload: null, deleted: true });
@@ -563,7 +571,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     const isNewer = first ? at >= first.ts : !this.#more;
     if (this.#isRelated(event)) {
       this.#related._uncount(event);
-    } else if (isNewer && this.#isListed(event) && !this.#newest) {
+    } else if (isNewer && ts === at && this.#isListed(event) && !this.#newest) {
       this.#hasHistory = true;
       this.#place(this.#item({ mid, type, from, ts: at, about }));
     } else {

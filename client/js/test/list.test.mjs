@@ -39,6 +39,9 @@ async function opened(t, options) {
     position: shown((mid) => conn.reply(conn.last("unread"), { read: mid === undefined ? {} : { room: mid } })),
     events: shown((...specs) => specs.map(message).forEach((event) => conn.send(event.type, event.payload, event))),
     frame: shown((type, payload) => conn.send(type, { channel: "room", ...payload })),
+    /** Sends what a replay has instead of a deleted message. */
+    missed: shown((mid, at, type = "message") => (
+      conn.send("starling:deleted", { channel: "room", mid, at, type }, { ts: at }))),
     reports: () => conn.all("read").map(({ payload }) => payload.mid).join(" "),
   };
 }
@@ -176,8 +179,8 @@ test("after a gap, the page decides between edits with the same revision", async
 });
 
 test("a deletion of a message before the first page leaves no hole", async (t) => {
-  const { answer, frame } = await opened(t);
-  for (const n of [1, 7]) await frame("starling:deleted", { mid: `m-${n}`, at: n, type: "message" });
+  const { answer, missed } = await opened(t);
+  for (const n of [1, 7]) await missed(`m-${n}`, n);
   assert.equal(await answer([5, 6], true), "5 6 x");
 });
 
@@ -206,6 +209,32 @@ for (const [outcome, status] of [["is accepted", "sent"], ["times out", "failed"
     if (status === "sent") conn.reply(conn.last("publish"), { mid: "m-2" });
     await tick(100_000);
     assert.deepEqual(shown(), [[key, status]]);
+  });
+}
+
+// Two gateways have accepted the message. The table has it as m-1, and the reply names m-2.
+for (const order of [
+  "copy gap reply page", "copy gap page reply page", "gap reply page", "gap page reply page",
+  "row gap copy reply page", "row gap copy page reply page",
+]) {
+  test(`an own message is shown once if the reply names its copy: ${order}`, async (t) => {
+    const { fake, list, conn, tick, answer, events, frame } = await opened(t);
+    const [row, copy] = [1, 2].map((n) => [n, { from: "ada", payload: "hi", offset: "o" }]);
+    const steps = {
+      row: () => events(row),
+      copy: () => events(copy),
+      gap: () => frame("gap"),
+      page: () => answer([row]),
+      reply: () => conn.reply(conn.last("publish"), { mid: "m-2" }),
+    };
+    fake.answers.delete("publish");
+    await answer([]);
+    list.send("message", "hi");
+    for (const step of order.split(" ")) {
+      await tick();
+      await steps[step]();
+    }
+    assert.deepEqual([list.items.map(({ mid }) => mid), list.loading], [["m-1"], false]);
   });
 }
 
@@ -359,8 +388,7 @@ test("a list with exactly five pages has nothing more to load", async (t) => {
 });
 
 test("missed deletions take their place among the shown messages", async (t) => {
-  const { answer, events, frame } = await opened(t, { types: ["message"], about: { reaction: "mid" } });
-  const deleted = (mid, at, type = "message") => frame("starling:deleted", { mid, at, type });
+  const { answer, events, missed: deleted } = await opened(t, { types: ["message"], about: { reaction: "mid" } });
   await answer([], true);
   assert.equal(await deleted("older", 1), "");
   await events(2, 4);
@@ -368,6 +396,21 @@ test("missed deletions take their place among the shown messages", async (t) => 
   assert.equal(await deleted("oldest", 1), "2 4");
   assert.equal(await deleted("same time", 2), "2 x 4");
   assert.equal(await deleted("m-4", 3), "2 x x");
+});
+
+test("a message that is deleted under the mids of both its copies has one place", async (t) => {
+  const { answer, frame } = await opened(t);
+  await answer([1, 2, 4]);
+  await frame("starling:edited", { mid: "m-3", rev: 1, payload: "edited" });
+  assert.equal(await frame("starling:deleted", { mid: "m-3", at: 3, type: "message" }), "1 2 4");
+  assert.equal(await frame("starling:deleted", { mid: "m-2", at: 2, type: "message" }), "1 x 4");
+});
+
+test("a message that is edited and deleted while its page loads stays deleted", async (t) => {
+  const { answer, frame } = await opened(t);
+  await frame("starling:edited", { mid: "m-1", rev: 1, payload: "secret" });
+  await frame("starling:deleted", { mid: "m-1", at: 1, type: "message" });
+  assert.equal(await answer([1, 2]), "x 2");
 });
 
 test("the deletion of a message that the channel has forgotten removes it, and adds no place", async (t) => {
@@ -389,9 +432,9 @@ test("after keep(), old messages stay until the next markRead()", async (t) => {
 });
 
 test("an empty list shows a missed deletion, and a page does not undo changes", async (t) => {
-  const { answer, events, frame } = await opened(t);
+  const { answer, events, frame, missed } = await opened(t);
   await answer([]);
-  assert.equal(await frame("starling:deleted", { mid: "m-1", at: 1, type: "message" }), "x");
+  assert.equal(await missed("m-1", 1), "x");
   for (const payload of ["loser", "winner"]) await frame("starling:edited", { mid: "m-2", rev: 1, payload });
   assert.equal(await events(2, 3, 4), "x winner 3 4");
   await frame("gap");

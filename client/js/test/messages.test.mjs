@@ -343,8 +343,8 @@ test("after close, it neither listens nor changes", async () => {
 
 /** Sends the frame of a change. */
 const edited = (conn, n, rev, payload) => conn.send("starling:edited", { channel: "room", mid: `m-${n}`, rev, payload });
-const deleted = (conn, n, more = {}) => (
-  conn.send("starling:deleted", { channel: "room", mid: `m-${n}`, type: "message", from: "ben", at: n, ...more }));
+const deleted = (conn, n, more = {}) => conn.send(
+  "starling:deleted", { channel: "room", mid: `m-${n}`, type: "message", from: "ben", at: n, ...more }, { ts: n });
 
 test("messages change in their place, whatever arrives first", async () => {
   const { conn, list } = await opened(page(11, 13));

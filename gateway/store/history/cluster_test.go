@@ -533,6 +533,10 @@ func TestRetriesAreDeletedToo(t *testing.T) {
 		for _, n := range c.nodes {
 			require.Equal(t, []string{"m3", "m5"}, slices.Sorted(maps.Keys(n.page(false))))
 		}
+		replayed := eventsOf(t, b.Resume(t.Context(), Resumption{Channel: "r", Limit: 10}))
+		deletions := slices.DeleteFunc(replayed, func(e *hub.Event) bool { return e.Type != hub.TypeDeleted })
+		require.Len(t, deletions, 1)
+		require.Equal(t, deletions[0].Change.At, deletions[0].UnixMilli, "by that, clients know that it needs a place")
 		require.Len(t, a.reported, 4)
 		require.ElementsMatch(t, a.reported, b.reported)
 		_, isKnown := late.keys.remember("ann", "r", "key-1", "m4")
