@@ -147,6 +147,14 @@ func unavailable(what string) *protocol.Error {
 func (r *Rooms) Set(
 	ctx context.Context, m postgres.Membership, fields *postgres.MemberFields,
 ) (changed, partial bool, _ *protocol.Error) {
+	if fields != nil && fields.CaughtUp && r.opts.History.IsKept(m.Channel) && !r.AwaitOutbox(ctx, m.Channel) {
+		// Adding the member now would leave earlier messages unread, and no retry could correct that.
+		exists, partial, err := r.Update(ctx, m, *fields)
+		if err == nil && !exists {
+			err = unavailable("earlier messages are still in the outbox, so the member cannot be added with caughtUp")
+		}
+		return false, partial, err
+	}
 	var err error
 	if fields == nil {
 		changed, err = r.opts.DB.RemoveMember(ctx, m)
@@ -161,15 +169,32 @@ func (r *Rooms) Set(
 	if r.failed("change", err) {
 		return false, false, unavailable("memberships cannot be changed")
 	}
-	if r.opts.Grants == nil {
-		return changed, false, nil
+	isConfirmed := r.confirm(ctx, postgres.Change{Membership: m, Added: fields != nil && (changed || fields.Role == nil)})
+	return changed, !isConfirmed, nil
+}
+
+// Update is like [Rooms.Set], but never adds the member. It reports whether the membership exists.
+func (r *Rooms) Update(
+	ctx context.Context, m postgres.Membership, fields postgres.MemberFields,
+) (exists, partial bool, _ *protocol.Error) {
+	exists, err := r.opts.DB.UpdateMember(ctx, m, fields)
+	if r.failed("change", err) {
+		return false, false, unavailable("memberships cannot be changed")
 	}
-	c := postgres.Change{Membership: m, Added: fields != nil && (changed || fields.Role == nil)}
-	// Even if nothing has changed: an earlier request may not have applied yet.
+	isConfirmed := r.confirm(ctx, postgres.Change{Membership: m, Added: fields.Role == nil})
+	return exists, !isConfirmed, nil
+}
+
+// confirm applies a change on all gateways, and reports whether that has worked. Call it even if
+// nothing has changed: an earlier request may not have applied yet.
+func (r *Rooms) confirm(ctx context.Context, c postgres.Change) bool {
+	if r.opts.Grants == nil {
+		return true
+	}
 	isComplete, _ := r.confirmations.Ask(ctx, c.Channel, c)
 	h := r.opts.History
 	mayLeak := !c.Added && h.MayOverlap()
-	return changed, !isComplete || h.HasUnreachableGateways() || mayLeak, nil
+	return isComplete && !h.HasUnreachableGateways() && !mayLeak
 }
 
 // SetPreferences mutes or hides a member's room. Nil leaves a setting as it is.
@@ -185,7 +210,8 @@ func (r *Rooms) SetPreferences(ctx context.Context, channel, member string, mute
 }
 
 // AwaitOutbox waits until all gateways have what starling.publish has committed in a channel so
-// far. It returns false if that takes too long, or the database fails. r may be nil.
+// far. In a kept channel, the table then has it, too. It returns false if that takes too long, or
+// the database fails. r may be nil.
 func (r *Rooms) AwaitOutbox(ctx context.Context, channel string) bool {
 	const patience = 2 * time.Second
 	if r == nil {

@@ -20,6 +20,18 @@ func (b *Backend) SetMembership(
 	return changed, partial, problemOf(err)
 }
 
+// UpdateMembership implements [httpapi.Backend].
+func (b *Backend) UpdateMembership(
+	ctx context.Context, channel, memberID string, fields postgres.MemberFields,
+) (exists, partial bool, _ error) {
+	if b.opts.Rooms == nil {
+		return false, false, problemOf(rooms.NoDatabase())
+	}
+	m := postgres.Membership{Channel: channel, Member: memberID}
+	exists, partial, err := b.opts.Rooms.Update(ctx, m, fields)
+	return exists, partial, problemOf(err)
+}
+
 // Memberships implements [httpapi.Backend].
 func (b *Backend) Memberships(
 	ctx context.Context, channel, after string, limit int,

@@ -104,6 +104,7 @@ func operations() []operation {
 		{"sendToMember", post, member + "/send", auth.Members, (*API).send, nil},
 		{"listMemberships", get, channel + "/memberships", auth.Members, (*API).listMemberships, paged},
 		{"addMembership", put, membership, auth.Members, (*API).addMembership, nil},
+		{"updateMembership", http.MethodPatch, membership, auth.Members, (*API).updateMembership, nil},
 		{"removeMembership", remove, membership, auth.Members, (*API).removeMembership, nil},
 	}
 }

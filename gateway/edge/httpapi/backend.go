@@ -36,6 +36,10 @@ type Backend interface {
 	SetMembership(
 		ctx context.Context, channel, memberID string, fields *postgres.MemberFields,
 	) (changed, partial bool, _ error)
+	// UpdateMembership is like SetMembership, but never adds the member, and ignores CaughtUp.
+	UpdateMembership(
+		ctx context.Context, channel, memberID string, fields postgres.MemberFields,
+	) (exists, partial bool, _ error)
 	// Inbox returns a page of a member's inbox and its total, within the channels that may accepts.
 	Inbox(
 		ctx context.Context, memberID string, after protocol.Cursor, limit int, may func(channel string) bool,

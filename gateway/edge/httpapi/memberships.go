@@ -21,22 +21,52 @@ func (a *API) listMemberships(c *call) (any, error) {
 	return protocol.MembershipsReply{Memberships: list, Next: cursor(last)}, err
 }
 
-func (a *API) addMembership(c *call) (any, error) {
-	var body postgres.MemberFields
+// memberFields returns the valid fields in the body, which is optional.
+func (c *call) memberFields() (body postgres.MemberFields, _ error) {
 	if err := c.decodeOptional(&body); err != nil {
-		return nil, err
+		return body, err
 	}
 	if body.Role != nil && !validRole.MatchString(*body.Role) {
-		return nil, badField("/role", "role is %.80q: must be 1 to 64 letters, digits, - or _", *body.Role)
+		return body, badField("/role", "role is %.80q: must be 1 to 64 letters, digits, - or _", *body.Role)
 	}
 	if len(body.Data) > maxMemberData {
-		return nil, badField("/data", "data has %d bytes, over the limit of %d", len(body.Data), maxMemberData)
+		return body, badField("/data", "data has %d bytes, over the limit of %d", len(body.Data), maxMemberData)
+	}
+	return body, nil
+}
+
+func (a *API) addMembership(c *call) (any, error) {
+	body, err := c.memberFields()
+	if err != nil {
+		return nil, err
 	}
 	result, err := a.setMembership(c, "add membership", "added", &body)
-	if err == nil && body.Role != nil {
-		a.audit(c, "set role", "member", c.member, "channel", c.channel, "role", *body.Role)
+	if err == nil {
+		a.auditRole(c, body.Role)
 	}
 	return result, err
+}
+
+// updateMembership never adds a member. Gateways of earlier releases refuse its method.
+func (a *API) updateMembership(c *call) (any, error) {
+	body, err := c.memberFields()
+	if err != nil {
+		return nil, err
+	}
+	if body.CaughtUp {
+		return nil, badField("/caughtUp", "caughtUp only applies to a new member: use PUT to add one")
+	}
+	exists, partial, err := a.opts.Backend.UpdateMembership(c.Context(), c.channel, c.member, body)
+	if exists {
+		a.auditRole(c, body.Role)
+	}
+	return membershipResult("updated", exists, partial), err
+}
+
+func (a *API) auditRole(c *call, role *string) {
+	if role != nil {
+		a.audit(c, "set role", "member", c.member, "channel", c.channel, "role", *role)
+	}
 }
 
 func (a *API) removeMembership(c *call) (any, error) {
@@ -52,11 +82,15 @@ func (a *API) setMembership(c *call, action, field string, fields *postgres.Memb
 	if changed {
 		a.audit(c, action, "member", c.member, "channel", c.channel)
 	}
-	result := map[string]bool{field: changed}
+	return membershipResult(field, changed, partial), err
+}
+
+func membershipResult(field string, value, partial bool) map[string]bool {
+	result := map[string]bool{field: value}
 	if partial {
 		result["partial"] = true
 	}
-	return result, err
+	return result
 }
 
 func (a *API) getInbox(c *call) (any, error) {

@@ -156,6 +156,13 @@ func (b *backend) SetMembership(
 	return b.err == nil, !exists, b.err
 }
 
+func (b *backend) UpdateMembership(
+	_ context.Context, channel, member string, _ postgres.MemberFields,
+) (exists, partial bool, _ error) {
+	b.note("update of %s in %s", member, channel)
+	return b.err == nil, false, b.err
+}
+
 func (b *backend) Memberships(
 	_ context.Context, channel, after string, limit int,
 ) ([]protocol.Membership, string, error) {
