@@ -27,6 +27,9 @@ const (
 type Check struct {
 	Member  string `json:"member"`
 	Channel string `json:"channel"`
+	// Role is the member's role in the channel, if their permissions there depend on a membership.
+	// [Access] checks have none.
+	Role string `json:"role,omitempty"`
 	// Type and Payload are those of a message. MID is its ID if it is edited or deleted. About is the
 	// message that a new or edited one belongs to.
 	Type    string          `json:"type,omitempty"`

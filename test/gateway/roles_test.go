@@ -1,6 +1,7 @@
 package gateway_test
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"strings"
@@ -8,7 +9,10 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/checks"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
 // With roleRules, the role "invited" may only join, and "banned" may do nothing.
@@ -64,6 +68,97 @@ func TestARoleAppliesWithoutAReconnect(t *testing.T) {
 	r.db.SQL(`SELECT starling.set_member('chat:1', 'ann', role => 'banned')`)
 	ann.awaitRemoval("chat:1")
 	require.Equal(t, "forbidden", ann.ask("history", `{"channel":"chat:1"}`).get(t, "code"))
+}
+
+func TestAnUpdateAddsNobody(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2, set(roleRules))
+	const path = "/v1/channels/chat:1/memberships/ann"
+	silence := func() (updated bool) {
+		var answer struct{ Updated, Partial bool }
+		eventually(t, func() bool {
+			answer.Partial = false
+			r.gws[0].retried("PATCH", path, `{"role":"silenced"}`).ok(&answer)
+			return !answer.Partial
+		}, "a confirmed change")
+		return answer.Updated
+	}
+	r.setMember("chat:1", "ann", `{"data":1}`)
+	ann := r.connect(1, "ann")
+	ann.followsRoles = true
+	result[any](t, ann.ask("join", `{"channel":"chat:1"}`))
+	require.True(t, silence())
+	require.Equal(t, "forbidden", ann.ask("publish", `{"channel":"chat:1","type":"chat"}`).get(t, "code"))
+	require.True(t, silence(), "a retry gets the same answer")
+	require.Equal(t, []string{"silenced 1"}, r.db.SQL("SELECT role || ' ' || data FROM starling.memberships"))
+
+	r.remove("chat:1", "ann")
+	require.False(t, silence())
+	require.Empty(t, r.db.SQL("SELECT member FROM starling.memberships"))
+	for _, body := range []string{`{"role":"a b"}`, `{"caughtUp":true}`} {
+		r.gws[0].api("PATCH", path, body).problem(http.StatusBadRequest, "bad_request")
+	}
+}
+
+func TestChecksHaveTheMembersRole(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, set(roleRules), func(c *gateway.Config, o *gateway.Options) {
+		all := []string{"chat:*"}
+		c.Checks.Messages, c.Checks.Data, c.Checks.Deletions = all, all, all
+		o.Check = func(_ context.Context, kind checks.Kind, list []checks.Check) (results []checks.Result, _ error) {
+			for _, check := range list {
+				results = append(results, checks.Result{Reason: string(kind) + " by " + check.Role})
+			}
+			return results, nil
+		}
+	})
+	r.add("chat:1", "ann")
+	mid, ann := r.post("chat:1", "ann", "hi"), r.connect(0, "ann")
+	ann.followsRoles = true
+	reason := func(request, fields string) any {
+		return ann.ask(request, `{"channel":"chat:1",%s}`, fields).get(t, "message")
+	}
+	changes := func(role string) {
+		require.Equal(t, "message by "+role, reason("edit", `"mid":"`+mid+`","payload":1`))
+		require.Equal(t, "deletion by "+role, reason("delete", `"mid":"`+mid+`"`))
+	}
+	changes("member") // before she joins
+	require.Equal(t, "data by member", reason("join", `"data":{"status":"away"}`))
+	result[any](t, ann.ask("join", `{"channel":"chat:1"}`))
+	for _, role := range []string{"member", "moderator"} {
+		r.setMember("chat:1", "ann", `{"role":"`+role+`"}`)
+		require.Equal(t, "message by "+role, reason("publish", `"type":"chat"`))
+		require.Equal(t, "data by "+role, reason("update", `"data":{"status":"away"}`))
+		changes(role)
+	}
+}
+
+func TestCaughtUpCoversWhatSQLHasJustPublished(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2)
+	const (
+		publish = `SELECT starling.publish('chat:1', 'chat', n) FROM generate_series(1, 20) n`
+		unread  = `SELECT count(*) FROM starling.messages, starling.memberships WHERE messages.channel = 'chat:1'
+			AND at > coalesce(caught_up, '-infinity') AND member = `
+	)
+	requireCaughtUp := func(member string) {
+		r.setMember("chat:1", member, `{"caughtUp":true}`)
+		eventually(t, func() bool { return len(r.db.SQL("SELECT id FROM starling.outbox")) == 0 }, "an empty outbox")
+		require.Equal(t, []string{"0"}, r.db.SQL(unread+"'"+member+"'"))
+	}
+	r.db.SQL(publish)
+	requireCaughtUp("ann")
+
+	// Rows stay in the outbox until the table has their messages.
+	blocker := postgrestest.Connect(t, r.db.URL())
+	blocker.SQL("BEGIN; LOCK starling.messages IN SHARE MODE")
+	r.db.SQL(publish)
+	r.gws[0].api("PUT", "/v1/channels/chat:1/memberships/ben", `{"caughtUp":true}`).
+		problem(http.StatusServiceUnavailable, "unavailable")
+	r.gws[0].retried("PUT", "/v1/channels/chat:1/memberships/ann", `{"caughtUp":true,"role":"moderator"}`).ok(new(any))
+	require.Equal(t, []string{"ann moderator"}, r.db.SQL("SELECT member || ' ' || role FROM starling.memberships"))
+	blocker.SQL("COMMIT")
+	requireCaughtUp("ben")
 }
 
 func TestNoMessageReachesARoleThatMayNoLongerJoin(t *testing.T) {

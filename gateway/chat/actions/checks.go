@@ -175,15 +175,16 @@ func (c *Client) isHeld(channel string) bool {
 // maxReasonBytes limits the reason that a client gets for a rejection.
 const maxReasonBytes = 200
 
-// submit returns an error unless the backend accepts all checks.
+// submit adds the member's roles to checks, and returns an error unless the backend accepts all.
 func (c *Client) submit(ctx context.Context, kind checks.Kind, list ...checks.Check) (rejected *protocol.Error) {
 	if len(list) == 0 {
 		return nil
 	}
-	for _, check := range list {
+	for i, check := range list {
 		if err := check.Validate(); err != nil {
 			return &protocol.Error{Code: protocol.CodeRejected, Message: err.Error(), Channel: check.Channel}
 		}
+		list[i].Role = c.grants.in(check.Channel)[auth.FromMemberships].Role
 	}
 	err := c.await(list[0].Channel, func() error {
 		for i, r := range c.actions.opts.Checks.Ask(ctx, kind, list...) {

@@ -105,7 +105,7 @@ func keysOf(c checks.Check) []fair.Key {
 func size(c checks.Check) int {
 	const fieldNames = 120
 	return fieldNames + 6*(len(c.Member)+len(c.Channel)+len(c.Type)+len(c.MID)+len(c.About)+len(c.From)) +
-		len(c.Payload) + len(c.Data)
+		len(c.Role) + len(c.Payload) + len(c.Data)
 }
 
 // Wait waits for the open requests, after the checker's context is done.
