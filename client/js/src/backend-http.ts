@@ -53,7 +53,7 @@ export class BackendError extends StarlingError {
 }
 
 export interface Call {
-  method: "GET" | "POST" | "PUT" | "DELETE";
+  method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   /** The part after /v1/. */
   path: string;
   query?: object;

@@ -40,8 +40,13 @@ export interface AccessCheck {
   channel: string;
 }
 
+interface WithRole extends AccessCheck {
+  /** The member's role in the room, if their permissions there depend on a membership. */
+  role?: string;
+}
+
 /** A publish, signal or edit. `payload` is whatever the client has sent. */
-export interface MessageCheck extends AccessCheck, Content {
+export interface MessageCheck extends WithRole, Content {
   /** The message that is edited. */
   mid?: string;
   /** Its author, if it has one. */
@@ -51,14 +56,14 @@ export interface MessageCheck extends AccessCheck, Content {
 }
 
 /** A member wants to delete a message. */
-export interface DeletionCheck extends AccessCheck {
+export interface DeletionCheck extends WithRole {
   mid: string;
   /** The message's type and author. If the channel has forgotten it: "unknown", and none. */
   type: string;
   from?: string;
 }
 
-export interface DataCheck extends AccessCheck {
+export interface DataCheck extends WithRole {
   data: unknown;
 }
 

@@ -161,6 +161,13 @@ export class Backend {
     return this.#change("PUT", path`channels/${channel}/memberships/${member}`, settings);
   }
 
+  /** Changes a membership, but never adds it, so it can't undo a ban. `updated` is false if there is none. */
+  async updateMembership(
+    channel: string, member: string, settings: Omit<MembershipSettings, "caughtUp">,
+  ): Promise<{ updated: boolean; partial?: boolean }> {
+    return this.#change("PATCH", path`channels/${channel}/memberships/${member}`, settings);
+  }
+
   /** Deletes a membership, and with it the member's access. After `partial`, a gateway may not know yet. */
   async removeMembership(channel: string, member: string): Promise<{ removed: boolean; partial?: boolean }> {
     return this.#change("DELETE", path`channels/${channel}/memberships/${member}`);

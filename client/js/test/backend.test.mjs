@@ -113,6 +113,7 @@ test("it makes every request of the OpenAPI document, with every field", async (
   for (const call of [
     () => api.addMembership(channel, ann), () => api.removeMembership(channel, ann), () => api.memberships(channel, page),
     () => api.setMembership(channel, ann, { role: "guest", data: null, muted: true, caughtUp: true }), () => api.inbox(ann, page),
+    () => api.updateMembership(channel, ann, { role: "guest", data: null, muted: true }),
   ]) {
     await assert.rejects(call, { code: "bad_request", message: /postgres/ });
   }

@@ -113,7 +113,7 @@ class Proxy(contextlib.ExitStack):
                         self.end_headers()
                         self.wfile.write(response.content)
 
-            do_GET = do_POST = do_PUT = do_DELETE = forward
+            do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = forward
 
             def log_message(self, *_):
                 pass

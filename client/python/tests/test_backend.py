@@ -49,6 +49,9 @@ def test_it_makes_every_request_of_the_openapi_document_with_every_field(cluster
     assert (inbox["unread"], inbox["entries"][0]["data"], inbox["entries"][0]["muted"]) == (0, {"title": "Ü"}, True)
     api.set_membership(channel, ann, data=None, muted=False)
     assert api.memberships(channel)["memberships"] == [{"member": ann, "role": "guest"}]
+    assert api.update_membership(channel, ann, role="reader", data=1, muted=True) == {"updated": True}
+    assert api.update_membership(channel, "nobody", role="reader") == {"updated": False}
+    assert api.memberships(channel)["memberships"] == [{"member": ann, "role": "reader", "data": 1, "muted": True}]
     assert api.delete_channel_messages(channel)["deleted"] > 0
     assert mids() == []
     assert api.remove_membership(channel, ann) == {"removed": True}

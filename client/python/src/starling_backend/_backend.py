@@ -43,6 +43,14 @@ class _Request(Generic[P, R]):
         return function if api is None else MethodType(function, api)
 
 
+def _membership(data: object, **optional: object) -> bytes:
+    """Encodes the fields that were given. Only for data, None is a value."""
+    fields = {name: value for name, value in optional.items() if value is not None}
+    if data is not ...:
+        fields["data"] = data
+    return encode(fields)
+
+
 def _send(_: type[R], call: Call) -> Steps[R]:
     return cast("R", (yield call))
 
@@ -278,12 +286,16 @@ class _Api:
         data is up to 2 KiB of JSON for this member's inbox entry and notices; None removes it. With caught_up,
         earlier messages don't count as unread for a new member.
         """
-        optional = {"role": role, "muted": muted, "caughtUp": caught_up}
-        fields: dict[str, object] = {name: value for name, value in optional.items() if value is not None}
-        if data is not ...:
-            fields["data"] = data
-        to = path("channels/{}/memberships/{}", channel, member)
-        return _send(t.MembershipAdded, Call("PUT", to, encode(fields)))
+        body = _membership(data, role=role, muted=muted, caughtUp=caught_up)
+        return _send(t.MembershipAdded, Call("PUT", path("channels/{}/memberships/{}", channel, member), body))
+
+    @_Request
+    def update_membership(
+        self, channel: t.Id, member: t.Id, *, role: str | None = None, data: object = ..., muted: bool | None = None
+    ) -> Steps[t.MembershipUpdated]:
+        """Changes a membership, but never adds it, so it can't undo a ban. updated is False if there is none."""
+        body = _membership(data, role=role, muted=muted)
+        return _send(t.MembershipUpdated, Call("PATCH", path("channels/{}/memberships/{}", channel, member), body))
 
     @_Request
     def remove_membership(self, channel: t.Id, member: t.Id) -> Steps[t.MembershipRemoved]:

@@ -194,6 +194,11 @@ class MembershipAdded(TypedDict):
     partial: NotRequired[bool]
 
 
+class MembershipUpdated(TypedDict):
+    updated: bool
+    partial: NotRequired[bool]
+
+
 class MembershipRemoved(TypedDict):
     removed: bool
     partial: NotRequired[bool]
@@ -248,7 +253,12 @@ class AccessCheck(TypedDict):
     channel: str
 
 
-class MessageCheck(AccessCheck, _From):
+class _WithRole(AccessCheck):
+    role: NotRequired[str]
+    """The member's role in the room, if their permissions there depend on a membership."""
+
+
+class MessageCheck(_WithRole, _From):
     """A publish, signal or edit. The payload is whatever the client has sent."""
 
     type: str
@@ -258,14 +268,14 @@ class MessageCheck(AccessCheck, _From):
     store: NotRequired[bool]
 
 
-class DeletionCheck(AccessCheck, _From):
+class DeletionCheck(_WithRole, _From):
     """type and from are those of the message. If the channel has forgotten it, the type is "unknown", without from."""
 
     mid: str
     type: str
 
 
-class DataCheck(AccessCheck):
+class DataCheck(_WithRole):
     data: Json
 
 
