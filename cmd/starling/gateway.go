@@ -29,6 +29,8 @@ type gatewayFlags struct {
 	old             *oldFlags
 	anonymous, demo bool
 	supervisorDir   string
+	// warnings are those about the manifest that the gateway can't find in its settings.
+	warnings []string
 }
 
 func (f *gatewayFlags) bind(fs *pflag.FlagSet) {
@@ -71,7 +73,7 @@ func (f *gatewayFlags) config(
 		cfg.Cluster = cluster.Name
 	}
 	cfg.Namespace = cmp.Or(cfg.Namespace, cluster.Namespace)
-	cfg.SecretFiles = f.old.secretFiles
+	cfg.SecretFiles, f.warnings = f.old.secretFiles, cluster.TextWarnings
 	if !fs.Changed("mesh-listen") && cfg.MeshKeyFile == "" && cfg.MeshAdvertise == "" && len(cfg.Join) == 0 {
 		cfg.MeshListen = ""
 	}
@@ -110,7 +112,11 @@ func newGateway(std streams) *cobra.Command {
 			if flags.supervisorDir != "" {
 				lifeline.Follow(std.in, flags.supervisorDir, stop)
 			}
-			return gateway.Run(ctx, cfg, newLogger(std, cfg))
+			logger := newLogger(std, cfg)
+			for _, warning := range flags.warnings {
+				logger.Warn("probable mistake in the manifest", "problem", warning)
+			}
+			return gateway.Run(ctx, cfg, logger)
 		},
 	}
 	cmd.Flags().SortFlags = false

@@ -38,8 +38,10 @@ func (f *manifestFlags) bind(fs *pflag.FlagSet) {
 // from [specVariable]. The --set flags override set.
 func (f *manifestFlags) read(std streams, set ...string) (*manifest.Cluster, error) {
 	set = append(set, f.set...)
-	cluster := &manifest.Cluster{}
-	var err error
+	var (
+		cluster *manifest.Cluster
+		err     error
+	)
 	switch {
 	case f.file != "":
 		cluster, err = manifest.ReadFile(f.file, std.in, set...)
@@ -50,7 +52,7 @@ func (f *manifestFlags) read(std streams, set ...string) (*manifest.Cluster, err
 		if spec == "" && len(set) == 0 {
 			return nil, errors.New("auth.type must be set: use -f FILE, or --anonymous to try it out")
 		}
-		if cluster.Settings, err = manifest.Settings([]byte(spec), set...); err != nil && spec != "" {
+		if cluster, err = manifest.ParseSpec([]byte(spec), set...); err != nil && spec != "" {
 			err = fmt.Errorf("%s: %w", specVariable, err)
 		}
 	}

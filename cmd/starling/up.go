@@ -16,7 +16,6 @@ import (
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/internal/localcluster"
 	"github.com/starling-realtime/starling/internal/localcluster/view"
-	"github.com/starling-realtime/starling/internal/manifest"
 )
 
 // upFlags are the flags of `starling up`.
@@ -90,7 +89,7 @@ func (f *upFlags) options(set *pflag.FlagSet, std streams) (opts localcluster.Op
 	if err != nil {
 		return opts, err
 	}
-	for _, warning := range manifest.Warnings(cluster.Settings) { // the table does not show the gateways' logs
+	for _, warning := range cluster.Warnings() { // the table does not show the gateways' logs
 		fmt.Fprintf(std.err, "warning: %s\n", warning)
 	}
 	if set.Changed("replicas") {

@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/internal/manifest"
+	"github.com/starling-realtime/starling/internal/setup"
 )
 
 func TestOurOwnManifestsCauseNoWarning(t *testing.T) {
@@ -25,7 +26,7 @@ func TestOurOwnManifestsCauseNoWarning(t *testing.T) {
 	for _, path := range append(samples, examples...) {
 		cluster, err := manifest.ReadFile(path, nil)
 		require.NoError(t, err)
-		require.Empty(t, manifest.Warnings(cluster.Settings), path)
+		require.Empty(t, cluster.Warnings(), path)
 	}
 	for _, flags := range []string{
 		"", "--checks=http://app", "--webhook=http://app", "--checks=http://app --webhook=http://app --database=postgres:///chat",
@@ -60,6 +61,26 @@ func TestAManifestWithAProbableMistakeStartsWithAWarning(t *testing.T) {
 	i.awaitHealth()
 	eventually(t, "the gateway warns", func() error {
 		if log := i.process.Output(); !regexp.MustCompile("level=WARN.*" + want).MatchString(log) {
+			return errors.New(log)
+		}
+		return nil
+	})
+}
+
+func TestRolesWithoutAValueFailTheCheckButStillStart(t *testing.T) {
+	dir := t.TempDir()
+	initialize(t, dir, "--database=postgres:///chat")
+	file := filepath.Join(dir, "cluster.yaml")
+	text := strings.Replace(contentOf(t, file), "roles: [moderator]", "roles: ", 1)
+	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	const want = "spec.auth.rules[2].to.roles has no value"
+	require.Contains(t, initialize(t, dir), want)
+	require.ErrorContains(t, setup.Check(file), want)
+
+	args := []string{"gateway", "--file=" + file, "--secrets-from-env", "--listen=env:PORT"}
+	i := launchInstance(t, dir, asItIs, args, nil)
+	eventually(t, "the gateway warns and starts", func() error {
+		if log := i.process.Output(); !strings.Contains(log, want) || !strings.Contains(log, "gateway started") {
 			return errors.New(log)
 		}
 		return nil

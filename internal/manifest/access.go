@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -17,6 +18,32 @@ func audience(rule settings.ChannelRule) settings.AudienceType {
 	return rule.To.Type
 }
 
+// dropEmptyRoles removes each roles without a value from a spec, as the API server does. It returns
+// a warning for each rule that therefore applies to all members.
+func dropEmptyRoles(spec any) (warnings []string) {
+	field := func(value any, name string) any {
+		object, _ := value.(map[string]any)
+		return object[name]
+	}
+	rules, _ := field(field(spec, "auth"), "rules").([]any)
+	for i, rule := range rules {
+		to, _ := field(rule, "to").(map[string]any)
+		if roles, exists := to["roles"]; !exists || roles != nil {
+			continue
+		}
+		delete(to, "roles")
+		if to["type"] == string(settings.AudienceMembership) {
+			warnings = append(warnings, fmt.Sprintf("spec.auth.rules[%d].to.roles has no value, so the rule applies to "+
+				"all members: list the roles, or remove the whole rule", i))
+		}
+	}
+	return warnings
+}
+
+func isForAll(rule settings.ChannelRule) bool {
+	return audience(rule) == settings.AudienceEveryone || audience(rule) == settings.AudienceMember
+}
+
 // openedRules finds rules that were meant to protect channels, which another rule opens to all.
 // Permissions only add up, unlike those of most firewalls and proxies.
 func (r *review) openedRules() {
@@ -26,25 +53,59 @@ func (r *review) openedRules() {
 			if j := slices.IndexFunc(r.Auth.Rules, opens); j >= 0 {
 				r.warn("%s does not protect its channels, because auth.rules[%d] opens them to everybody: "+
 					"narrow that rule's channels, or allow each action in only one of the two", p, j)
+			} else if j, action := r.bypass(rule, p.text); j >= 0 {
+				r.warn("%s reserves %s for some roles, but auth.rules[%d] gives it to all others, too: "+
+					"remove it from that rule, or narrow that rule's channels", p, action, j)
 			}
 		}
 	}
+}
+
+// covering returns a rule's pattern that matches all channels of another pattern.
+func (r *review) covering(rule settings.ChannelRule, text string) (wide string, found bool) {
+	for _, wide := range rule.Channels {
+		if covers(wide, text) && r.isSigned(wide) == r.isSigned(text) {
+			return wide, true
+		}
+	}
+	return "", false
+}
+
+// bypass returns the index of a rule that makes a rule for some roles or claims useless in the
+// channels of a pattern, or -1, and an action that both allow. A rule for few may repeat the actions
+// of all if it adds some. But typing alone is not enough, because silenced members could still write.
+func (r *review) bypass(reserved settings.ChannelRule, text string) (index int, action string) {
+	hasRoles := reserved.To != nil && reserved.To.Roles != nil
+	if !hasRoles && audience(reserved) != settings.AudienceClaim {
+		return -1, ""
+	}
+	giver := func(action string) int {
+		return slices.IndexFunc(r.Auth.Rules, func(rule settings.ChannelRule) bool {
+			_, isCovered := r.covering(rule, text)
+			isForAllMembers := hasRoles && audience(rule) == settings.AudienceMembership && rule.To.Roles == nil
+			allows := slices.Contains(rule.Allow, action) || action == "delete" && slices.Contains(rule.Allow, "edit")
+			return isCovered && allows && (isForAll(rule) || isForAllMembers)
+		})
+	}
+	actions := reserved.Allow
+	if slices.Contains(actions, "publish") {
+		isMinor := func(action string) bool { return action == "typing" || action == "stop" }
+		actions = slices.DeleteFunc(append([]string{"publish"}, actions...), isMinor)
+	}
+	if len(actions) == 0 || slices.ContainsFunc(actions, func(action string) bool { return giver(action) < 0 }) {
+		return -1, ""
+	}
+	return giver(actions[0]), actions[0]
 }
 
 // opens reports whether one rule gives everybody what another reserves in the channels of a
 // pattern. A rule for few often repeats the actions of one for all, and adds some. That is only
 // suspicious if the rule for all reaches private rooms by accident, with a wider pattern.
 func (r *review) opens(open, reserved settings.ChannelRule, text string) bool {
-	isForAll := func(rule settings.ChannelRule) bool {
-		return audience(rule) == settings.AudienceEveryone || audience(rule) == settings.AudienceMember
-	}
-	i := slices.IndexFunc(open.Channels, func(wide string) bool {
-		return covers(wide, text) && r.isSigned(wide) == r.isSigned(text)
-	})
-	if i < 0 || !isForAll(open) {
+	wide, isCovered := r.covering(open, text)
+	if !isCovered || !isForAll(open) {
 		return false
 	}
-	wide := open.Channels[i]
 	added := slices.DeleteFunc(slices.Clone(reserved.Allow), func(action string) bool {
 		return slices.Contains(open.Allow, action)
 	})

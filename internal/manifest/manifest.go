@@ -33,7 +33,12 @@ type Cluster struct {
 	Settings settings.Settings
 	// Ignored are the paths of the fields that only the operator uses.
 	Ignored []string
+	// TextWarnings are about mistakes that Settings no longer show, so that [Warnings] misses them.
+	TextWarnings []string
 }
+
+// Warnings returns the TextWarnings, and the [Warnings] about the settings.
+func (c *Cluster) Warnings() []string { return slices.Concat(c.TextWarnings, Warnings(c.Settings)) }
 
 // ReadFile reads a RealtimeCluster from a YAML or JSON file, or from stdin if path is "-". See
 // [Parse].
@@ -109,6 +114,7 @@ func parse(text []byte, set []string) (*Cluster, error) {
 	if len(problems) > 0 {
 		return nil, list(problems)
 	}
+	warnings := dropEmptyRoles(spec)
 	metadata, _ := object["metadata"].(map[string]any)
 	name, _ := metadata["name"].(string)
 	if !clusterName.MatchString(name) {
@@ -123,6 +129,7 @@ func parse(text []byte, set []string) (*Cluster, error) {
 	namespace, _ := metadata["namespace"].(string)
 	return &Cluster{
 		Name: name, Namespace: namespace, Replicas: decoded.Replicas, Settings: decoded.Settings, Ignored: ignored(spec),
+		TextWarnings: warnings,
 	}, err
 }
 
@@ -130,23 +137,33 @@ func parse(text []byte, set []string) (*Cluster, error) {
 // in set replaces a field: PATH=VALUE, such as capacity.connections=5000, with the value in YAML.
 // PATH?=VALUE only sets fields that are missing.
 func Settings(text []byte, set ...string) (settings.Settings, error) {
+	cluster, err := ParseSpec(text, set...)
+	if err != nil {
+		return settings.Settings{}, err
+	}
+	return cluster.Settings, nil
+}
+
+// ParseSpec is like [Settings], but returns a cluster that has only settings and warnings.
+func ParseSpec(text []byte, set ...string) (*Cluster, error) {
 	if len(bytes.TrimSpace(text)) == 0 {
 		text = []byte("{}")
 	}
 	spec, err := decode(text)
 	if err != nil {
-		return settings.Settings{}, err
+		return nil, err
 	}
 	dropEmpty(spec, []string{"spec"})
 	problems := change(spec, set)
+	warnings := dropEmptyRoles(spec)
 	if len(problems) == 0 {
 		problems = check(spec, "spec")
 	}
 	if len(problems) > 0 {
-		return settings.Settings{}, list(problems)
+		return nil, list(problems)
 	}
 	decoded, err := convert(spec)
-	return decoded.Settings, err
+	return &Cluster{Settings: decoded.Settings, TextWarnings: warnings}, err
 }
 
 // Check checks settings that a program has set.
@@ -188,14 +205,15 @@ func dropEmpty(value any, path []string) {
 }
 
 // mayBeEmpty is false for unknown fields: YAML reads {keep:365d} as an empty field of that name. It
-// is also false for rules and to, whose default lets everybody in.
+// is also false for rules and to, whose default lets everybody in, and for roles, which are left to
+// [dropEmptyRoles].
 func mayBeEmpty(path []string, name string) bool {
 	node, _ := load().at(path)
 	properties, isObject := node["properties"].(map[string]any)
 	if !isObject {
 		return true
 	}
-	return properties[name] != nil && name != "rules" && name != "to"
+	return properties[name] != nil && name != "rules" && name != "to" && name != "roles"
 }
 
 // A clusterSpec is the part of a spec that is used outside Kubernetes.

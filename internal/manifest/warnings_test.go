@@ -17,13 +17,14 @@ func warningsOf(t *testing.T, changes string) []string {
 auth: {type: JWT, jwt: {keys: [{name: a, secretRef: {name: a, key: a}}]}}
 storage: {postgres: {urlSecretRef: {name: a, key: b}}}`))
 	require.NoError(t, err)
-	s, err := Settings(spec, strings.Split(changes, " & ")...)
+	cluster, err := ParseSpec(spec, strings.Split(changes, " & ")...)
 	require.NoError(t, err, changes)
-	return Warnings(s)
+	return cluster.Warnings()
 }
 
 const (
 	rooms     = `{channels: ["chat:*"], allow: [join, publish, history], to: {type: Membership}}`
+	writers   = `{channels: ["chat:*"], allow: [publish, typing], to: {type: Membership, roles: [member, moderator]}}`
 	withRooms = "auth.rules=[" + rooms + "] & "
 	anonymous = "auth.type=Anonymous & auth.jwt= & "
 	app       = "pusher.apps=[{id: a, key: a, secretRef: {name: a, key: c}}] & "
@@ -79,6 +80,18 @@ func TestLostProtectionCausesAWarning(t *testing.T) {
 			`auth.rules=[{channels: ["*"], allow: [join]}, {channels: [staff], allow: [join], to: {type: Claim, claim: a, values: [b]}}]`,
 			app + `auth.rules=[{channels: ["room*"], allow: [join]}, {channels: ["room-1"], allow: [join], to: {type: Member}}]`,
 		},
+		"auth.rules[0].to.roles has no value": {`auth.rules=[{channels: [a], allow: [delete], to: {type: Membership, roles: }}]`},
+		"reserves publish for some roles, but auth.rules[0] gives it": {
+			"auth.rules=[" + rooms + ", " + writers + "]",
+			`auth.rules=[{channels: ["*"], allow: [publish, typing], to: {type: Membership}}, ` + writers + "]",
+			`auth.rules=[{channels: ["chat:*"], allow: [publish]}, ` + writers + "]",
+			`auth.rules=[{channels: [a], allow: [publish], to: {type: Membership}}, {channels: [a], allow: [join], to: {type: Membership}},
+				{channels: [a], allow: [join, publish], to: {type: Membership, roles: [member]}}]`,
+			`auth.rules=[{channels: [a], allow: [publish]}, {channels: [a], allow: [publish, typing], to: {type: Claim, claim: a, values: [b]}}]`,
+		},
+		"reserves delete": {
+			`auth.rules=[{channels: [a], allow: [edit], to: {type: Membership}}, {channels: [a], allow: [delete], to: {type: Membership, roles: [b]}}]`,
+		},
 		"without a token":     {app + "demo=false"},
 		"anybody can publish": {anonymous + app + "demo=false"},
 		"also lets Pusher's clients join": {
@@ -117,6 +130,10 @@ func TestCorrectManifestsCauseNoWarning(t *testing.T) {
 		`auth.rules=[{channels: ["*"], allow: [join]}, {channels: [news], allow: [join, publish], to: {type: Claim, claim: a, values: [b]}}]`,
 		`auth.rules=[{channels: ["user:*"], allow: [join]}, {channels: ["user:{sub}"], allow: [join, publish]}]`,
 		anonymous + `auth.rules=[{channels: ["user:{sub}"], allow: [join]}]`,
+		"auth.rules=[" + rooms + `, {channels: ["chat:*"], allow: [join, publish, delete], to: {type: Membership, roles: [moderator]}}]`,
+		"auth.rules=[" + rooms + `, {channels: ["chat:*"], allow: [publish], to: {type: Claim, claim: a, values: [b]}}]`,
+		`auth.rules=[{channels: ["chat:lobby"], allow: [publish], to: {type: Membership}}, ` + writers + "]",
+		`auth.rules=[{channels: [a], allow: [join], to: {type: Member, roles: }}]`,
 		// Pusher's clients can't ask for names with a colon, and private channels need a signature.
 		app + `auth.rules=[{channels: ["chat:*", "private-*", "user-{sub}"], allow: [join, publish]}]`,
 		app + `auth.rules=[{channels: ["public-*"], allow: [join, history]}, ` + rooms + "]",

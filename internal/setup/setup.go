@@ -64,7 +64,7 @@ func Run(path string, opts Options, out io.Writer) error {
 		return err
 	}
 	parts := []string{report(path, isNew, place, secrets)}
-	for _, warning := range manifest.Warnings(cluster.Settings) {
+	for _, warning := range cluster.Warnings() {
 		parts = append(parts, "Warning: "+warning+"\n")
 	}
 	_, err = io.WriteString(out, strings.Join(parts, "\n"))
@@ -84,7 +84,7 @@ func Check(path string) error {
 	}
 	place := placeOf(cluster, filepath.Dir(path))
 	var problems []error
-	for _, warning := range manifest.Warnings(cluster.Settings) {
+	for _, warning := range cluster.Warnings() {
 		problems = append(problems, fmt.Errorf("%s: %s", path, warning))
 	}
 	for _, ref := range cluster.Settings.SecretRefs() {
