@@ -66,7 +66,8 @@ test('a database from before roles keeps its titles, owners and muted rooms', as
   assert.deepEqual(await roomsOf(eve), ['Dan member', 'General member', 'Old moderator']);
 });
 
-test('new and returning guests reach the team after 5,000 visitors', async () => {
+test('new and returning guests reach the team after 5,000 visitors, and a banned one stays out', async () => {
+  await sql(`INSERT INTO chat_rooms VALUES ('chat:guest-banned', 'Guest')`); // a room whose guest was removed
   await sql(`SELECT starling.add_member('chat:team', 'agent'), starling.add_member('chat:guest-first', 'agent')`);
   await sql(`SELECT count(starling.add_member('chat:guest-' || n, 'agent')) FROM generate_series(3, 5000) n`);
   const channels = JSON.parse(await runInBackend(`const { default: express } = await import("express");
@@ -75,7 +76,7 @@ test('new and returning guests reach the team after 5,000 visitors', async () =>
     const server = express().use(session, guests(["agent"])).listen(0, "127.0.0.1");
     await new Promise((listening) => server.on("listening", listening));
     const channels = [];
-    for (const query of ["", "guest=guest-first", ""]) {
+    for (const query of ["", "guest=guest-first", "guest=guest-banned", ""]) {
       const response = await fetch("http://127.0.0.1:" + server.address().port + "/guest?" + query, { method: "POST" });
       channels.push((await response.json()).channel);
     }
@@ -83,4 +84,6 @@ test('new and returning guests reach the team after 5,000 visitors', async () =>
   const open = (await sql(`SELECT channel FROM starling.memberships WHERE member = 'agent'`)).map(({ channel }) => channel);
   for (const channel of ['chat:team', 'chat:guest-first', ...channels]) assert.ok(open.includes(channel), channel);
   assert.ok(open.length < 2100, `${open.length} rooms`);
+  const inside = await sql(`SELECT channel FROM starling.memberships WHERE channel = 'chat:' || member AND data->>'title' = 'Support'`);
+  assert.deepEqual(inside.map(({ channel }) => channel).sort(), channels.filter((name) => name !== 'chat:guest-banned').sort());
 });

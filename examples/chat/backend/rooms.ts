@@ -44,7 +44,7 @@ rooms.post("/rooms/rename", async (req, res) => {
     if (!room.isMine) throw new Refusal(403, FORBIDDEN);
     const name = nameFrom(field(req, "name"));
     await sql("UPDATE chat_rooms SET name = $2 WHERE channel = $1", room.channel, name);
-    await sql("SELECT starling.set_member($1, member, data => $3::jsonb) FROM unnest($2::text[]) member",
+    await sql("SELECT starling.update_member($1, member, data => $3::jsonb) FROM unnest($2::text[]) member",
       room.channel, room.members, { title: name });
     await announce(sql, room, `${isolate(signedIn(req).name)} renamed the room to ${isolate(name)}`);
   });
@@ -75,7 +75,7 @@ async function invite(req: Request, id: string): Promise<void> {
 async function setRole(req: Request, id: string, role: "member" | "silenced"): Promise<void> {
   await change(req, async (sql, room) => {
     if (!room.isMine || id === signedIn(req).id || !room.members.includes(id)) throw new Refusal(403, FORBIDDEN);
-    await sql("SELECT starling.set_member($1, $2, role => $3)", room.channel, id, role);
+    await sql("SELECT starling.update_member($1, $2, role => $3)", room.channel, id, role);
   });
 }
 
@@ -95,7 +95,8 @@ async function remove(req: Request, id: string): Promise<void> {
 
 async function handOver(sql: Sql, room: LockedRoom, heir: string): Promise<void> {
   const [owner] = await sql<{ name: string }>(
-    "SELECT name, starling.set_member($1, id, role => 'moderator') FROM chat_people WHERE id = $2", room.channel, heir);
+    "SELECT name, starling.update_member($1, id, role => 'moderator') FROM chat_people WHERE id = $2",
+    room.channel, heir);
   if (owner) await announce(sql, room, `${isolate(owner.name)} is now the owner`);
 }
 

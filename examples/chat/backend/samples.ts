@@ -26,7 +26,7 @@ export async function createSamples(): Promise<void> {
       await sql("SELECT starling.set_member(channel, $1, muted => true) FROM chat_rooms", id);
     }
     for (const channel of [LAUNCH, DESIGN]) {
-      await sql("SELECT starling.set_member($1, $2, role => 'moderator')", channel, ADA.id);
+      await sql("SELECT starling.update_member($1, $2, role => 'moderator')", channel, ADA.id);
     }
     await writerIn(sql, DESIGN)(EDSGER, { text: "Do you like the new icons? They work in the _dark_, too 🌙" });
     await writerIn(sql, LAUNCH)(ADA, { text: "Left for Friday:\n\n1. Write the announcement\n2. Order the cake 🍰" });

@@ -18,19 +18,18 @@ export function guests(team: string[]): Router {
     const [channel, name] = [`chat:${id}`, `Guest ${id.slice(-4)}`];
     await transaction(async (sql) => {
       await sql("SELECT pg_advisory_xact_lock(hashtext('chat_guests'))"); // Visits change the same rows.
-      await sql("INSERT INTO chat_rooms VALUES ($1, $2) ON CONFLICT DO NOTHING", channel, name);
-      await setMember(sql, channel, id, { title: "Support", visited: new Date() });
+      // Only the first visit adds the guest, so that a later one can't undo a ban.
+      await sql("INSERT INTO chat_rooms VALUES ($1, $2) ON CONFLICT DO NOTHING RETURNING starling.add_member($1, $3)",
+        channel, name, id);
+      await sql("SELECT starling.update_member($1, $2, data => $3::jsonb)",
+        channel, id, { title: "Support", visited: new Date() });
       for (const member of team) {
         await leaveOldRooms(sql, member);
-        await setMember(sql, channel, member, { title: name });
+        await sql("SELECT starling.set_member($1, $2, data => $3::jsonb)", channel, member, { title: name });
       }
     });
     res.json({ channel, token: await signToken(TOKEN_SECRET, { sub: id, info: { name } }) });
   });
-}
-
-async function setMember(sql: Sql, channel: string, member: string, data: object): Promise<void> {
-  await sql("SELECT starling.set_member($1, $2, data => $3::jsonb)", channel, member, data);
 }
 
 /** The guests keep their rooms and messages, and their next visit brings the team back. */
