@@ -1,4 +1,5 @@
-// The blocks of docs/moderation.md do what the page says, on a gateway with the page's rules.
+// The blocks of docs/moderation.md do what the page says, on a gateway with the page's rules. So
+// does the one for binding offers in docs/checks.md.
 
 import assert from "node:assert/strict";
 import { once } from "node:events";
@@ -18,10 +19,10 @@ import { run } from "./run.mjs";
 const PAGE = "docs/moderation.md";
 const WEBHOOK_SECRET = `whsec_${Buffer.alloc(32, "w").toString("base64")}`;
 const FORBIDDEN = { code: "forbidden" };
-const skip = process.env.PAGES && !process.env.PAGES.includes(PAGE) ? "another page" : withoutPostgres;
+const skip = process.env.PAGES && !/moderation|checks/.test(process.env.PAGES) ? "another page" : withoutPostgres;
 const AsyncFunction = (async () => {}).constructor;
 
-const codeOf = (heading, index = 0) => blocksOf(PAGE, read(PAGE).split(`# ${heading}`)[1])[index].code;
+const codeOf = (heading, index = 0, page = PAGE) => blocksOf(page, read(page).split(`# ${heading}`)[1])[index].code;
 const evaluate = (code, names) => AsyncFunction(...Object.keys(names), code.replace(/^import .*/, ""))(...Object.values(names));
 const say = (room) => room.publish("message", { text: "Hi" });
 
@@ -49,9 +50,13 @@ async function start(t, manifest, settings = [], secrets = {}) {
 
 test("in private rooms", { skip }, async (t) => {
   const timers = [];
-  const checks = await evaluate(`${codeOf("Slow a room")}; return checks`, {
-    checkHandler, process: { env: { WEBHOOK_SECRET } }, setTimeout: (expire) => timers.push(expire),
+  const functionsOf = (code) => evaluate(`${code}; return checks`, {
+    checkHandler: (_, functions) => functions, process, setTimeout: (expire) => timers.push(expire),
   });
+  const blocks = [codeOf("Slow a room"), codeOf("Silence", 2), codeOf("Deletions", 1, "docs/checks.md")];
+  const [slow, { data }, offers] = await Promise.all(blocks.map(functionsOf));
+  const message = (check) => (check.channel === "chat:slow" ? slow : offers).message(check);
+  const checks = checkHandler(WEBHOOK_SECRET, { message, data, deletion: offers.deletion });
   const server = createServer(checks.node).listen(0, "127.0.0.1");
   t.after(() => server.close());
   await once(server, "listening");
@@ -59,7 +64,7 @@ test("in private rooms", { skip }, async (t) => {
   const { backend, enter } = await start(t, codeOf("How do I"), [
     "storage.postgres.urlSecretRef={name: api, key: database}",
     `checks={url: "http://127.0.0.1:${server.address().port}", secretRef: {name: api, key: checks},
-      allowPrivateNetworks: true, messages: ["chat:slow"]}`,
+      allowPrivateNetworks: true, messages: ["chat:slow", "chat:shop"], deletions: ["chat:shop"], data: ["chat:*"]}`,
   ], { database: postgres.url, checks: WEBHOOK_SECRET }).finally(() => t.after(postgres.stop));
   await until(() => backend.history("chat:9").catch(() => false), "the tables");
   const meet = (channel) => Promise.all(["ann", "ben"].map(async (member) => {
@@ -84,7 +89,7 @@ test("in private rooms", { skip }, async (t) => {
     await until(() => input.disabled, "a disabled input");
     for (const request of [() => say(ben), () => ben.edit(mid, {}), () => ben.delete(mid)]) await assert.rejects(request, FORBIDDEN);
     assert.equal((await ben.history()).messages.at(-1).mid, mid);
-    await backend.setMembership("chat:9", "ben", { role: "member" });
+    await backend.updateMembership("chat:9", "ben", { role: "member" });
     await until(() => !input.disabled, "an enabled input");
     await say(ben);
   });
@@ -98,12 +103,26 @@ test("in private rooms", { skip }, async (t) => {
 
   await t.test("nobody writes after a block", async () => {
     const both = await meet("chat:ann-ben");
+    await both[0].update({ status: "Any text" });
     await evaluate(codeOf("Let people block"), { backend });
     await until(() => !both.some((room) => room.may("publish")), "the new roles");
-    for (const room of both) await assert.rejects(say(room), FORBIDDEN);
+    for (const room of both) {
+      await assert.rejects(say(room), FORBIDDEN);
+      await assert.rejects(room.update({ status: "Answer me" }), { code: "rejected" });
+      await room.update({ status: "away" });
+    }
   });
 
-  await t.test("slow mode counts for each member", async () => {
+  await t.test("an author can neither delete nor empty an offer", async () => {
+    const [room] = await meet("chat:shop");
+    const [offer, other] = [await room.publish("offer", { price: 5 }), await say(room)];
+    await assert.rejects(room.delete(offer.mid), { code: "rejected" });
+    await assert.rejects(room.edit(offer.mid, {}), { code: "rejected" });
+    await room.edit(other.mid, {});
+    await room.delete(other.mid);
+  });
+
+  await t.test("slow mode counts for each member, except moderators", async () => {
     const [first, second] = await meet("chat:slow");
     const { mid } = await say(first);
     await assert.rejects(say(first), { code: "rejected", message: /Slow mode/ });
@@ -113,11 +132,15 @@ test("in private rooms", { skip }, async (t) => {
     await say(second);
     for (const expire of timers) expire();
     await say(first);
+    await backend.updateMembership("chat:slow", "ann", { role: "moderator" });
+    await until(() => first.may("delete"), "the new role");
+    await say(first);
   });
 
   await t.test("a banned member stays out, and an emptied room has no messages", async () => {
     const authors = async () => (await ann.history()).messages.map(({ from }) => from);
     await evaluate(codeOf("Ban"), { backend });
+    await evaluate(codeOf("Silence"), { backend });
     await assert.rejects(enter("chat:9", "ben"), FORBIDDEN);
     await evaluate(codeOf("Ban", 1), { backend });
     assert.deepEqual(await authors(), ["ann"]);
@@ -129,7 +152,7 @@ test("in private rooms", { skip }, async (t) => {
 test("in a livestream, tokens have the roles", { skip }, async (t) => {
   const { backend, enter } = await start(t, codeOf("Moderate a livestream"));
   const claims = { role: "viewer" };
-  const [ann, ben] = [await enter("chat:9", "ann", { role: "moderator" }), await enter("chat:9", "ben", claims)];
+  const [ann, ben] = [await enter("live:9", "ann", { role: "moderator" }), await enter("live:9", "ben", claims)];
   await ann.delete((await say(ben)).mid);
   claims.role = "silenced";
   await backend.renew("ben");
