@@ -23,7 +23,7 @@ import (
 // Readers add examples to the manifest that they have. Permissions only add up, so one rule can
 // open all private rooms.
 func TestNoExampleOfTheManualOpensRoomsOrUndoesSilencing(t *testing.T) {
-	blocks, examples := regexp.MustCompile("(?ms)^ *```ya?ml[^\n]*\n(.*?)^ *```"), 0
+	blocks, examples := regexp.MustCompile("(?s)```ya?ml[^\n]*\n(.*?\n) *```"), 0
 	for page, text := range pages(t) {
 		for _, block := range blocks.FindAllStringSubmatch(text, -1) {
 			for _, spec := range specsIn(t, block[1]) {

@@ -312,7 +312,7 @@ func TestSetMember(t *testing.T) {
 	}
 }
 
-func TestUpdateMember(t *testing.T) {
+func TestUpdateMember(t *testing.T) { //nolint:tparallel // the subtests share a membership
 	t.Parallel()
 	server := postgrestest.Start(t)
 	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "starling"}
