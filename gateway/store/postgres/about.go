@@ -1,6 +1,6 @@
 package postgres
 
-// aboutColumns is the third migration. It runs after [conn.lockMessages].
+// aboutColumns is the third migration. It runs after [locksSQL].
 const aboutColumns = `
 	ALTER TABLE starling.messages ADD IF NOT EXISTS about text COLLATE "C";
 	COMMENT ON COLUMN starling.messages.about IS 'Id of the message that this reaction or reply belongs to';

@@ -44,6 +44,9 @@ const (
 	ErrOther Error = "other"
 )
 
+// ErrRights comes with [ErrDenied] if the login has worked, but the user lacks a right.
+var ErrRights = errors.New("missing rights")
+
 // Error implements error.
 func (e Error) Error() string { return string(e) }
 
@@ -59,7 +62,7 @@ func Reason(err error) Error {
 // A failure is an error with a text of its own.
 type failure struct {
 	text string
-	// causes are an Error and, if the context has ended, its error.
+	// causes are an Error, and perhaps [ErrRights] or the error of the context.
 	causes []error
 	// obstacle is the result of [Obstacle].
 	obstacle string
@@ -70,6 +73,10 @@ func (f *failure) Unwrap() []error { return f.causes }
 
 func failf(reason Error, format string, args ...any) error {
 	return &failure{text: fmt.Sprintf(format, args...), causes: []error{reason}}
+}
+
+func lacksRights(format string, args ...any) error {
+	return &failure{text: fmt.Sprintf(format, args...), causes: []error{ErrDenied, ErrRights}}
 }
 
 func errReplica() error { return failf(ErrReadOnly, "the server is a replica: must be the primary") }
@@ -111,7 +118,8 @@ func explainAnswer(err *pgconn.PgError) error {
 	case isCrowded(err):
 		reason, hint = ErrUnavailable, ": allow more connections, or lower storage.postgres.maxConnections"
 	case err.Code == "42501":
-		reason, hint = ErrDenied, ": the user must own the schema, or be allowed to create it"
+		return lacksRights("%s (%s): the user must own the schema, be allowed to create it, or get the grants in "+
+			"docs/database.md", err.Message, err.Code)
 	case err.Code == "42P07": // a table exists
 		hint = ", but Starling has not created it: choose another schema"
 	case err.Code == "23503":

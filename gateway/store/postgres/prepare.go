@@ -98,17 +98,15 @@ func (db *DB) Prepare(ctx context.Context) error {
 	})
 }
 
+// lockMigrations has an arbitrary number. The timeout is short, because writes queue behind a
+// migration that waits for a table. It must exceed the second after which autovacuum gives way.
+const lockMigrations = `SELECT pg_advisory_xact_lock(7236832785617907809); SET LOCAL lock_timeout = '2s'`
+
 func (db *DB) migrate(ctx context.Context, c *conn) error {
-	const (
-		// The lock's number is arbitrary. The timeout is short, because writes queue behind a
-		// migration that waits for a table. It must exceed the second after which autovacuum gives
-		// way.
-		lock  = `SELECT pg_advisory_xact_lock(7236832785617907809); SET LOCAL lock_timeout = '2s'`
-		claim = `WITH owner AS (INSERT INTO starling.owner VALUES ($3) ON CONFLICT DO NOTHING)
-			INSERT INTO starling.format AS f (version, needs, cluster) VALUES ($1, 1, $2)
-			ON CONFLICT (one) DO UPDATE SET version = greatest(f.version, $1)`
-	)
-	if err := c.exec(ctx, lock); err != nil {
+	const claim = `WITH owner AS (INSERT INTO starling.owner VALUES ($3) ON CONFLICT DO NOTHING)
+		INSERT INTO starling.format AS f (version, needs, cluster) VALUES ($1, 1, $2)
+		ON CONFLICT (one) DO UPDATE SET version = greatest(f.version, $1)`
+	if err := c.exec(ctx, lockMigrations); err != nil {
 		return err
 	}
 	f, err := c.format(ctx)
@@ -149,19 +147,33 @@ func (c *conn) update(ctx context.Context, f format) error {
 		return c.exec(ctx, creation(c.db.schema))
 	case f.version >= int64(len(migrations())): // a later release's functions must stay
 		return nil
-	case f.version < aboutFormat:
-		if err := c.lockMessages(ctx); err != nil {
-			return err
-		}
-	case f.version > aboutFormat && f.version < rolesFormat:
-		if err := c.lockTables(ctx, "memberships", "membership_changes"); err != nil {
-			return err
-		}
+	}
+	if err := c.checkOwner(ctx, f.version); err != nil {
+		return err
+	}
+	if err := c.exec(ctx, locksSQL(c.db.schema, f.version)); err != nil {
+		return err
 	}
 	if err := c.replaceRoutines(ctx); err != nil {
 		return err
 	}
 	return c.exec(ctx, migrationsSQL(f.version))
+}
+
+// checkOwner returns an error if only another role could update the tables.
+func (c *conn) checkOwner(ctx context.Context, version int64) error {
+	const find = `SELECT pg_has_role(relowner, 'USAGE'), pg_get_userbyid(relowner)::text FROM pg_class
+		WHERE oid = 'starling.format'::regclass`
+	isOwn, owner := false, ""
+	if err := c.query(ctx, find, nil, []any{&isOwn, &owner}, nil); err != nil || isOwn {
+		return err
+	}
+	command := "starling schema"
+	if c.db.cfg.Schema != defaultSchema {
+		command += " --schema " + c.db.cfg.Schema
+	}
+	return lacksRights("schema %q has format %d, but this gateway needs %d, and cannot update the tables of role %q: "+
+		"run the SQL of `%s` as that role", c.db.cfg.Schema, version, len(migrations()), owner, command)
 }
 
 var (
@@ -170,22 +182,30 @@ var (
 	column        = regexp.MustCompile(`[(,]\s*([a-z_]+) [a-z]`)
 )
 
-// checkTables returns an error if the app has a table with a name that a pending migration uses,
-// such as its own "memberships". The migration would adopt it, and gateways would delete its rows.
-func (c *conn) checkTables(ctx context.Context, version int64) error {
-	const foreign = `SELECT coalesce(string_agg(DISTINCT name, ', '), '')
-		FROM unnest($2::text[], $3::text[]) own(name, col)
-		JOIN pg_class c ON relname = name JOIN pg_namespace n ON n.oid = relnamespace
-		WHERE nspname = $1 AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attname = col)`
-	var tables, columns []string
-	missing := migrations()[min(int(version), len(migrations())):]
-	for _, table := range optionalTable.FindAllStringSubmatch(strings.Join(missing, "\n"), -1) {
+// optionalColumns returns the columns of the tables that migrations only create if they are
+// missing, and the table of each.
+func optionalColumns(sql string) (tables, columns []string) {
+	for _, table := range optionalTable.FindAllStringSubmatch(sql, -1) {
 		for _, match := range column.FindAllStringSubmatch(table[2], -1) {
 			tables, columns = append(tables, table[1]), append(columns, match[1])
 		}
 	}
+	return tables, columns
+}
+
+// foreignTablesSQL lists the tables that exist, but lack one of their [optionalColumns].
+const foreignTablesSQL = `SELECT coalesce(string_agg(DISTINCT name, ', '), '')
+	FROM unnest($2::text[], $3::text[]) own(name, col)
+	JOIN pg_class c ON relname = name JOIN pg_namespace n ON n.oid = relnamespace
+	WHERE nspname = $1 AND NOT EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND attname = col)`
+
+// checkTables returns an error if the app has a table with a name that a pending migration uses,
+// such as its own "memberships". The migration would adopt it, and gateways would delete its rows.
+func (c *conn) checkTables(ctx context.Context, version int64) error {
+	missing := migrations()[min(int(version), len(migrations())):]
+	tables, columns := optionalColumns(strings.Join(missing, "\n"))
 	names := ""
-	err := c.query(ctx, foreign, []any{c.db.cfg.Schema, tables, columns}, []any{&names}, nil)
+	err := c.query(ctx, foreignTablesSQL, []any{c.db.cfg.Schema, tables, columns}, []any{&names}, nil)
 	if err != nil || names == "" {
 		return err
 	}
@@ -220,37 +240,41 @@ func (c *conn) checkUnused(ctx context.Context) error {
 	return nil
 }
 
+// guessVersionSQL lists a column of each of the first seven migrations. Later ones leave a comment.
+const guessVersionSQL = `SELECT greatest(count(*),
+		max(substring(obj_description(c.oid, 'pg_class') FROM '^Format ([0-9]{1,9})$')::bigint))
+	FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
+	JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1
+	AND relname || '.' || attname IN ('format.version', 'owner.namespace', 'messages.about', 'memberships.member',
+		'notices.member', 'keys.hash', 'retention.due')`
+
 // guessVersion returns how many migrations the tables show. Repeating one would need their owner's
 // rights, and block the backends.
 func (c *conn) guessVersion(ctx context.Context) (version int64, err error) {
-	// The list has a column of each of the first seven migrations. Later ones leave a comment.
-	const shown = `SELECT greatest(count(*),
-			max(substring(obj_description(c.oid, 'pg_class') FROM '^Format ([0-9]{1,9})$')::bigint))
-		FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
-		JOIN pg_namespace n ON n.oid = relnamespace WHERE nspname = $1
-		AND relname || '.' || attname IN ('format.version', 'owner.namespace', 'messages.about', 'memberships.member',
-			'notices.member', 'keys.hash', 'retention.due')`
-	err = c.query(ctx, shown, []any{c.db.cfg.Schema}, []any{&version}, nil)
+	err = c.query(ctx, guessVersionSQL, []any{c.db.cfg.Schema}, []any{&version}, nil)
 	return version, err
 }
 
-// lockMessages locks the messages and the outbox. It first waits for gateways of early releases,
-// which read the outbox for five seconds at a time.
-func (c *conn) lockMessages(ctx context.Context) error {
-	const gateways = `SELECT FROM pg_advisory_xact_lock(hashtextextended($1, 7236832785617907810))`
-	if err := c.exec(ctx, `SET LOCAL lock_timeout = 0`); err != nil {
-		return err
+// locksSQL returns the statements that must precede the migrations after a format, if any. schema
+// is quoted.
+func locksSQL(schema string, version int64) string {
+	switch {
+	case version < aboutFormat:
+		// Gateways of early releases read the outbox for five seconds at a time.
+		const gateways = `SET LOCAL lock_timeout = 0;
+		SELECT FROM pg_advisory_xact_lock(hashtextextended('%s', 7236832785617907810));`
+		return fmt.Sprintf(gateways, schema) + lockTables("messages", "outbox")
+	case version > aboutFormat && version < rolesFormat:
+		return lockTables("memberships", "membership_changes")
+	default:
+		return ""
 	}
-	if err := c.exec(ctx, gateways, c.db.schema); err != nil {
-		return err
-	}
-	return c.lockTables(ctx, "messages", "outbox")
 }
 
-// lockTables locks two tables for a migration. Backends queue behind a request for these locks, so
-// it first waits for everything that could hold them for long, and blocks nobody meanwhile: for
-// autovacuum, and for up to a second for other transactions.
-func (c *conn) lockTables(ctx context.Context, first, second string) error {
+// lockTables returns statements that lock two tables. Backends queue behind a request for these
+// locks, so they first wait for everything that could hold them for long, and block nobody
+// meanwhile: for autovacuum, and for up to a second for other transactions.
+func lockTables(first, second string) string {
 	const lock = `SET LOCAL lock_timeout = '2s';
 		LOCK starling.%[1]s, starling.%[2]s IN SHARE UPDATE EXCLUSIVE MODE;
 		DO $do$
@@ -270,7 +294,7 @@ func (c *conn) lockTables(ctx context.Context, first, second string) error {
 		END $do$;
 		SET LOCAL lock_timeout = '400ms';
 		LOCK starling.%[1]s, starling.%[2]s`
-	return c.exec(ctx, fmt.Sprintf(lock, first, second))
+	return fmt.Sprintf(lock, first, second)
 }
 
 // buildPause is the time between a failed build of an index and the next one.

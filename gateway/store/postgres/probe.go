@@ -13,15 +13,30 @@ import (
 
 // ProbeMessages returns an error if messages could not be stored. It writes none.
 func (db *DB) ProbeMessages(ctx context.Context) error {
-	probe := func(c *conn) error { return c.mayChange(ctx, tableNames(false)) }
-	err := db.access.use(ctx, "checking the database", probe)
-	if !errors.Is(err, ErrNotPrepared) {
+	return db.prepared(ctx, func() error {
+		return db.access.use(ctx, "checking the database", func(c *conn) error {
+			return c.mayChange(ctx, tableNames(false))
+		})
+	})
+}
+
+// ProbeRoles returns an error if the roles of members could not be read.
+func (db *DB) ProbeRoles(ctx context.Context) error {
+	return db.prepared(ctx, func() error {
+		_, err := db.Roles(ctx, []Membership{{}})
+		return err
+	})
+}
+
+// prepared calls probe. If the tables are missing or outdated, it prepares them, and calls it again.
+func (db *DB) prepared(ctx context.Context, probe func() error) error {
+	if err := probe(); !errors.Is(err, ErrNotPrepared) {
 		return err
 	}
 	if err := db.Prepare(ctx); err != nil {
 		return err
 	}
-	return db.access.use(ctx, "checking the database", probe)
+	return probe()
 }
 
 // ProbeMemberships returns an error if memberships could not be read or changed.
