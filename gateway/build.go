@@ -229,7 +229,9 @@ func (b *builder) connect(opts Options) error {
 		askFind.Answer(b.answers, b.history.AnswerFind)
 	}
 	b.watchDependencies()
+	awaitRights := b.holdForRights()
 	if b.cluster == nil {
+		b.tasks.start(awaitRights)
 		if b.history != nil {
 			b.history.Begin()
 			b.tasks.start(func() { b.history.Run(b.ctx) })
@@ -250,6 +252,7 @@ func (b *builder) connect(opts Options) error {
 		if b.meshKeys != nil && b.ready.reached.Load() {
 			b.meshKeys.Serve()
 		}
+		b.tasks.start(awaitRights) // only now can the others say whether empty tables are a mistake
 		b.tasks.start(b.runOutbox)
 		b.runWebhooks()
 	})

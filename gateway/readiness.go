@@ -3,9 +3,15 @@ package gateway
 import (
 	"cmp"
 	"context"
+	"errors"
 	"log/slog"
 	"sync/atomic"
 	"time"
+
+	"github.com/starling-realtime/starling/api/settings"
+	"github.com/starling-realtime/starling/gateway/base/failure"
+	"github.com/starling-realtime/starling/gateway/base/sleep"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
 // readyFallback is how long a gateway waits to sync with its peers before it accepts clients
@@ -22,6 +28,8 @@ type readiness struct {
 	// mustWait reports whether to postpone the fallback, because other gateways refuse this one or are
 	// still sending it the history. Optional.
 	mustWait func() bool
+	// obstacle is set until [Gateway.awaitRights] is done. Clients that come anyway are served.
+	obstacle atomic.Pointer[string]
 }
 
 // await waits until ready is closed or a fallback time has passed. It returns early if ctx is done.
@@ -55,8 +63,42 @@ func (r *readiness) state() (ready bool, reason string) {
 	if r.draining() {
 		return false, "draining"
 	}
-	if r.reached.Load() {
-		return true, ""
+	if !r.reached.Load() {
+		return false, cmp.Or(r.waiting(), "starting")
 	}
-	return false, cmp.Or(r.waiting(), "starting")
+	if obstacle := r.obstacle.Load(); obstacle != nil {
+		return false, *obstacle
+	}
+	return true, ""
+}
+
+// awaitRights keeps a new gateway unready while it would refuse every join of a member, because its
+// role in the database lacks a right. An outage is no such reason: other gateways would do no better.
+func (g *Gateway) awaitRights() {
+	defer g.ready.obstacle.Store(nil)
+	log := failure.Tracker{Messages: failure.Messages{
+		Logger: g.logger, Level: slog.LevelError,
+		Failed: "not ready, database rights missing", Recovered: "database rights granted",
+	}}
+	for g.ctx.Err() == nil {
+		err := sleep.AtMost(g.ctx, probeTimeout, g.db.ProbeRoles)
+		if errors.Is(err, postgres.ErrRights) {
+			g.ready.obstacle.Store(new(err.Error()))
+		} else if log.Err() == nil {
+			return
+		}
+		if hasRecovered := log.Note(err); hasRecovered {
+			return
+		}
+		sleep.For(g.ctx, time.Second)
+	}
+}
+
+// holdForRights keeps the gateway unready until the returned task ends: see [Gateway.awaitRights].
+func (b *builder) holdForRights() func() {
+	if b.db == nil || !b.hasRuleFor(settings.AudienceMembership) {
+		return func() {}
+	}
+	b.ready.obstacle.Store(new("checking the database"))
+	return b.awaitRights
 }

@@ -21,6 +21,7 @@ import (
 
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/gateway/base/overview"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/gatewaytest"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -165,6 +166,36 @@ func TestGatewaysTryTheirDatabaseWithoutTraffic(t *testing.T) {
 		require.Contains(t, s.awaitDependency(test.dependency, true).Error, test.want)
 		s.Stop()
 	}
+}
+
+// The role admin owns the tables, which are of an earlier release.
+func TestAGatewayIsNotReadyUntilItMayReadMemberships(t *testing.T) {
+	t.Parallel()
+	db := postgrestest.Start(t)
+	dump, err := os.ReadFile("../../gateway/store/postgres/testdata/format-7.sql")
+	require.NoError(t, err)
+	db.SQL("CREATE ROLE admin SUPERUSER; SET LOCAL ROLE admin;" + string(dump) + `RESET ROLE;
+		CREATE ROLE chat LOGIN PASSWORD 'chat'; GRANT USAGE ON SCHEMA starling TO chat;
+		GRANT ALL ON ALL TABLES IN SCHEMA starling TO chat; REVOKE ALL ON starling.memberships FROM chat`)
+	keep := keepIn(t, "postgres://chat:chat@"+db.Address+"/postgres")
+	s := serve(t, func(c *gateway.Config, o *gateway.Options) {
+		keep(c, o)
+		c.Cluster = "chat"
+		useTokens, _ := tokens(t)
+		useTokens(c)
+		configure(c, `auth.rules=[{channels: ["chat:*"], allow: [join], to: {type: Membership}}]`)
+	})
+	for _, step := range []struct{ reason, remedy string }{
+		{"run the SQL of `starling schema`", postgres.Script("starling")},
+		{"permission denied for table memberships", "GRANT ALL ON starling.memberships TO chat"},
+	} {
+		eventually(t, func() bool {
+			status, body := s.get("/readyz")
+			return status == http.StatusServiceUnavailable && strings.Contains(body, step.reason)
+		}, step.reason)
+		db.SQL(step.remedy)
+	}
+	eventually(t, func() bool { ready, _ := s.Ready(); return ready }, "the gateway is ready")
 }
 
 func TestAGatewayWorksWithTwoConnections(t *testing.T) {
