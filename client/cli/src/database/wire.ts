@@ -22,6 +22,17 @@ export function frame(type: string, body = ""): Buffer {
   return bytes;
 }
 
+/** Separates complete messages. */
+export function split(bytes: Buffer): Buffer[] {
+  const messages: Buffer[] = [];
+  for (let start = 0; start < bytes.length;) {
+    const end = start + 1 + bytes.readUInt32BE(start + 1);
+    messages.push(bytes.subarray(start, end));
+    start = end;
+  }
+  return messages;
+}
+
 /** Encodes an error that ends a connection. */
 export function fatal(code: string, text: string): Buffer {
   return frame("E", `SFATAL\0VFATAL\0C${code}\0M${text}\0\0`);

@@ -11,7 +11,7 @@ import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import { PGlite } from "@electric-sql/pglite";
 import { messageOf } from "../errors.js";
 import { HOST } from "../ports.js";
-import { Statements } from "./statements.js";
+import { restore, Statements } from "./statements.js";
 import { fatal, frame, messagesOf } from "./wire.js";
 
 export interface Settings {
@@ -25,6 +25,9 @@ const IDLE_MS = 10_000;
 
 /** Ends a transaction in any state. A Sync alone would commit one that has no BEGIN. */
 const ABORT = [frame("Q", "ROLLBACK\0"), frame("S"), frame("Q", "ROLLBACK\0")];
+
+/** Ends an answer after which no transaction is open. */
+const READY = frame("Z", "I");
 
 class Session {
   readonly #db: PGlite;
@@ -42,8 +45,9 @@ class Session {
       for await (const { type, bytes } of messagesOf(socket, password)) {
         socket.setTimeout(0);
         release ??= await this.#turn();
-        await this.#run(statements.rewrite(type, bytes), (data) => socket.write(data));
-        if (["startup", "S", "Q"].includes(type) && !this.#db.isInTransaction()) {
+        const answer = await this.#run(statements.rewrite(type, bytes));
+        socket.write(restore(type, answer));
+        if (["startup", "S", "Q"].includes(type) && answer.subarray(-READY.length).equals(READY)) {
           release();
           release = undefined;
         } else {
@@ -66,14 +70,16 @@ class Session {
     await this.#db.close();
   }
 
-  #run(message: Buffer, answer?: (data: Buffer) => void): Promise<void> {
-    return this.#db.execProtocolRawStream(message, {
+  async #run(message: Buffer): Promise<Buffer> {
+    const answer: Buffer[] = [];
+    await this.#db.execProtocolRawStream(message, {
       onRawData(data) {
         const copy = Buffer.from(data); // PGlite reuses its buffer
-        answer?.(copy);
+        answer.push(copy);
         if (copy.includes("SFATAL\0VFATAL\0")) process.exit(1); // ends this thread, which would hang
       },
     });
+    return Buffer.concat(answer);
   }
 
   /** Waits for the session, and returns a function that passes it on. */
