@@ -10,7 +10,7 @@ cd "$(dirname "$0")"
 . ../../hack/node.sh
 
 need_node "the tests of @starling/cli"
-command -v git >/dev/null || missing git
+for program in git ps; do command -v "$program" >/dev/null || missing "$program"; done
 build_starling
 build_client ../js
 build_client .

@@ -15,13 +15,19 @@ func main() {
 }
 
 // untilSignal returns a context that ends on the first SIGINT, SIGTERM or SIGHUP. SIGHUP stays
-// ignored under nohup. A second signal kills the process.
+// ignored under nohup. A second SIGINT or SIGTERM kills the process.
+//
+// SIGHUP is not counted, because @starling/cli stops the program with it. That package cannot know
+// whether the program has got a signal of its own, as it does under systemd.
 func untilSignal(parent context.Context) (context.Context, context.CancelFunc) {
-	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) {
-		signals = append(signals, syscall.SIGHUP)
+	counted, stopCounting := signal.NotifyContext(parent, os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(counted, stopCounting)
+	if signal.Ignored(syscall.SIGHUP) {
+		return counted, stopCounting
 	}
-	ctx, stop := signal.NotifyContext(parent, signals...)
-	context.AfterFunc(ctx, stop)
-	return ctx, stop
+	ctx, stop := signal.NotifyContext(counted, syscall.SIGHUP)
+	return ctx, func() {
+		stop()
+		stopCounting()
+	}
 }

@@ -3,11 +3,15 @@
 import { constants } from "node:os";
 import { messageOf, UsageError } from "./errors.js";
 import { findProgram, startProgram } from "./program.js";
-import { onStop } from "./signals.js";
+import { onStop, STOP } from "./signals.js";
 
 async function passOn(program: string, args: string[]): Promise<void> {
   const { child, ended } = startProgram(program, args, { stdio: "inherit" });
-  onStop((signal) => child.kill(signal));
+  let received: NodeJS.Signals | undefined;
+  onStop((signal) => {
+    child.kill(received ? "SIGKILL" : STOP);
+    received = signal;
+  });
   for (const signal of ["SIGQUIT", "SIGCONT", "SIGWINCH"] as const) process.on(signal, () => child.kill(signal));
   process.on("SIGTSTP", () => {
     child.kill("SIGSTOP");
@@ -17,8 +21,9 @@ async function passOn(program: string, args: string[]): Promise<void> {
   if (typeof end === "number") {
     process.exitCode = end;
   } else {
-    process.exitCode = 128 + constants.signals[end]; // for those that Node ignores, such as SIGPIPE
-    process.removeAllListeners(end).kill(process.pid, end);
+    const signal = received ?? end;
+    process.exitCode = 128 + constants.signals[signal]; // for those that Node ignores, such as SIGPIPE
+    process.removeAllListeners(signal).kill(process.pid, signal);
   }
 }
 

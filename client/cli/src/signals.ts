@@ -3,19 +3,27 @@ import { readFileSync } from "node:fs";
 /** One Ctrl-C can arrive twice within this time: from the terminal, and from npm. */
 const ECHO_MS = 200;
 
+/**
+ * Asks the program to stop in order. It exits at once at the second SIGINT or SIGTERM, but does not
+ * count this signal. So it does no harm if systemd has also signalled the program itself.
+ */
+export const STOP = "SIGHUP";
+
 /** Calls a function for each request to stop. */
 export function onStop(stop: (signal: NodeJS.Signals) => void): void {
+  const isInNpm = Boolean(process.env.npm_lifecycle_event);
   let last = -Infinity;
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.on(signal, () => {
       if (performance.now() - last < ECHO_MS) return;
+      if (isInNpm && signal !== "SIGINT" && last > -Infinity) return; // on a busy machine, npm's echo is late
       last = performance.now();
       stop(signal);
     });
   }
 
   // npm runs commands in a shell, which may not pass signals on. So the end of either counts as one.
-  if (!process.env.npm_lifecycle_event) return;
+  if (!isInNpm) return;
   const first = parents();
   const timer = setInterval(() => {
     if (parents() === first) return;

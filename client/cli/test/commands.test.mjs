@@ -1,7 +1,11 @@
 // The program's commands, through the package.
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { WebSocket } from 'ws';
 import { freePort, isFree } from '../dist/ports.js';
 import { CLI, Project, until } from './lib.mjs';
 
@@ -52,6 +56,45 @@ for (const signal of ['SIGTERM', 'SIGKILL']) {
     await until(() => isFree(port), Boolean, 'the port');
   });
 }
+
+/** Starts a gateway that does not finish its drain until its client resumes. */
+async function busyGateway(t, env) {
+  const { program, port } = await gateway((args) => new Project(t).starling([...args, '--set=drain.close=30s'], env));
+  const client = new WebSocket(`ws://127.0.0.1:${port}/ws?member=ann`).on('error', () => {});
+  t.after(() => client.terminate());
+  await once(client, 'open');
+  client.pause();
+  const isReady = () => fetch(`http://127.0.0.1:${port}/readyz`).then(({ ok }) => ok, () => false);
+  return { program, client, drains: () => until(isReady, (ok) => !ok, 'the drain') };
+}
+
+function childrenOf(pid) {
+  const rows = execFileSync('ps', ['-A', '-o', 'pid=', '-o', 'ppid='], { encoding: 'utf8' }).matchAll(/(\d+) +(\d+)/g);
+  return [...rows].filter(([, , parent]) => Number(parent) === pid).map(([, child]) => Number(child));
+}
+
+// That is what systemd does. The command gets the signal twice, because npm passes on its own.
+for (const order of [['command', 'children', 'command'], ['children', 'command', 'command']]) {
+  test(`a gateway stops in order after SIGTERM to ${order.join(', ')}`, async (t) => {
+    const { program, client, drains } = await busyGateway(t, { npm_lifecycle_event: 'start' });
+    const pids = { command: [program.process.pid], children: childrenOf(program.process.pid) };
+    for (const target of order) {
+      for (const pid of pids[target]) process.kill(pid, 'SIGTERM');
+      await drains();
+      await sleep(300); // signals that follow each other closely would count as one anyway
+    }
+    client.resume();
+    assert.equal(await program.ended, 0, program.output);
+  });
+}
+
+test('a second Ctrl-C ends a gateway at once', async (t) => {
+  const { program, drains } = await busyGateway(t);
+  program.stop();
+  await drains();
+  const again = setInterval(() => program.stop(), 300);
+  assert.equal(await program.ended.finally(() => clearInterval(again)), 'SIGINT');
+});
 
 test('a signal that ends the program also ends the command', async (t) => {
   assert.equal(await new Project(t).starling(['-c', 'kill -TERM $$'], { STARLING: '/bin/sh' }).ended, 'SIGTERM');
