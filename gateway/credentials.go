@@ -39,6 +39,13 @@ type credentials struct {
 // CheckSecrets returns an error if a Secret that the settings refer to is missing or invalid, or if
 // the database for messages cannot be used. Its tables are created if they do not exist.
 func (c Config) CheckSecrets() error {
+	ctx, cancel := context.WithTimeout(context.Background(), databaseTimeout)
+	defer cancel()
+	return c.CheckSecretsContext(ctx)
+}
+
+// CheckSecretsContext is like [Config.CheckSecrets], but waits for the database until ctx is done.
+func (c Config) CheckSecretsContext(ctx context.Context) error {
 	c, err := c.complete()
 	if err != nil {
 		return err
@@ -55,8 +62,6 @@ func (c Config) CheckSecrets() error {
 		return nil
 	}
 	defer database.Close()
-	ctx, cancel := context.WithTimeout(context.Background(), databaseTimeout)
-	defer cancel()
 	if err := database.Prepare(ctx); err != nil {
 		return fmt.Errorf("spec.storage.postgres: %w", err)
 	}

@@ -2,16 +2,21 @@ package main
 
 import (
 	"cmp"
+	"context"
+	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"os"
 	"runtime/debug"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/localcluster/lifeline"
 )
 
@@ -22,6 +27,9 @@ const gcPercent = 50
 // supervisorDirFlag is only set by `starling up`: see package lifeline.
 const supervisorDirFlag = "supervisor-dir"
 
+// prepareFlag is only set by `starling dev`: see [prepare].
+const prepareFlag = "prepare"
+
 // gatewayFlags are the flags of `starling gateway`.
 type gatewayFlags struct {
 	manifestFlags
@@ -29,6 +37,7 @@ type gatewayFlags struct {
 	old             *oldFlags
 	anonymous, demo bool
 	supervisorDir   string
+	prepare         bool
 	// warnings are those about the manifest that the gateway can't find in its settings.
 	warnings []string
 }
@@ -41,7 +50,8 @@ func (f *gatewayFlags) bind(fs *pflag.FlagSet) {
 	f.cfg.BindFlags(fs)
 	fs.AddFlagSet(f.old.FlagSet)
 	fs.StringVar(&f.supervisorDir, supervisorDirFlag, "", "")
-	if err := fs.MarkHidden(supervisorDirFlag); err != nil {
+	fs.BoolVar(&f.prepare, prepareFlag, false, "")
+	if err := errors.Join(fs.MarkHidden(supervisorDirFlag), fs.MarkHidden(prepareFlag)); err != nil {
 		panic(err) // only fails for unknown flags
 	}
 }
@@ -92,7 +102,7 @@ func newGateway(std streams) *cobra.Command {
 			"cluster's other gateways. Without --join and the --mesh flags, it runs alone, and needs no mesh key.\n\n" +
 			"Settings come from a RealtimeCluster manifest and --set: see docs/configuration.md. All flags except\n" +
 			"--set have an environment variable, such as STARLING_NODE_NAME for --node-name.\n\n" +
-			"On SIGTERM, the gateway moves its clients to other gateways and exits. On a second signal, it exits\n" +
+			"On SIGTERM, the gateway moves its clients to other gateways and exits. On a second SIGTERM, it exits\n" +
 			"immediately.",
 		Example: "  starling gateway --anonymous --demo --admin-listen 127.0.0.1:9090\n" +
 			"  starling gateway -f cluster.yaml --secrets .env\n" +
@@ -100,6 +110,9 @@ func newGateway(std streams) *cobra.Command {
 			"  starling gateway -f cluster.yaml --secrets secrets --set capacity.connections=5000 --mesh-key-file keys",
 		Args: usage(cobra.NoArgs),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if flags.prepare {
+				return prepare(cmd.Context(), &flags, cmd.Flags(), std)
+			}
 			cfg, err := flags.config(cmd.Flags(), os.LookupEnv, std)
 			if err != nil {
 				return err
@@ -122,6 +135,31 @@ func newGateway(std streams) *cobra.Command {
 	cmd.Flags().SortFlags = false
 	flags.bind(cmd.Flags())
 	return cmd
+}
+
+// prepare creates or updates the tables, and returns an error if a gateway could not use them or
+// its secrets. A gateway would never give up, and allows each attempt only seconds.
+func prepare(ctx context.Context, flags *gatewayFlags, fs *pflag.FlagSet, std streams) error {
+	// limit is for a slow machine, and patience for a database that is starting.
+	const limit, patience, pause = 5 * time.Minute, 30 * time.Second, 500 * time.Millisecond
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	quiet := streams{in: std.in, out: std.out, err: io.Discard} // the gateway prints the warnings
+	cfg, err := flags.config(fs, os.LookupEnv, quiet)
+	if err != nil {
+		return err
+	}
+	err = cfg.CheckSecretsContext(ctx)
+	deadline := time.Now().Add(patience)
+	mayPass := func() bool { return errors.Is(err, postgres.ErrUnavailable) && ctx.Err() == nil }
+	if mayPass() {
+		fmt.Fprintf(std.err, "Trying again for up to %v: %v\n", patience, err)
+	}
+	for mayPass() && time.Now().Before(deadline) {
+		time.Sleep(pause)
+		err = cfg.CheckSecretsContext(ctx)
+	}
+	return err
 }
 
 // publicFlags returns the flags that environment variables can set.

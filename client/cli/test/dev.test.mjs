@@ -1,16 +1,18 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, statSync } from 'node:fs';
-import { connect } from 'node:net';
+import { existsSync, mkdirSync, statSync, symlinkSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import { WebSocket } from 'ws';
 import { Backend, signToken } from '../../js/dist/esm/backend.js';
 import { startDatabase } from '../dist/database/index.js';
-import { addSecrets, setAddress } from '../dist/dev/env.js';
-import { occupy } from '../dist/ports.js';
+import { addSecrets, expansions, setAddress } from '../dist/dev/env.js';
+import { exposures, ignore } from '../dist/dev/git.js';
+import { freePort, occupy } from '../dist/ports.js';
 import { Project, SLOW, until } from './lib.mjs';
 
 const backendOf = ({ env }) => new Backend({ url: env.STARLING_URL, key: env.STARLING_KEY });
@@ -92,11 +94,20 @@ test('starling dev in an app that has its own database', async (t) => {
     const before = app.read('.env');
     app.write('.env', `${before}OTHER_SECRET=short\n`);
     app.write('cluster.yaml', manifest.replace('TOKEN_SECRET', 'OTHER_SECRET'));
-    await dev.prints(/error: .*OTHER_SECRET.*Still running/s);
+    await dev.prints(/error: .*OTHER_SECRET.*choose another key.*remove it from .env.*Still running/s);
     assert.equal(await demo(), true);
     app.write('.env', before);
     await dev.prints(/Added OTHER_SECRET.*Applied/s);
     assert.equal(await demo(), false);
+  });
+
+  await t.test('keeps serving while the manifest names another cluster than the database', async () => {
+    const good = app.read('cluster.yaml');
+    app.write('cluster.yaml', good.replace(/^ {2}name: chat$/m, '  name: desk'));
+    await dev.prints(/error: .*belongs to cluster "chat".*restore the manifest's metadata.*Still running/s);
+    assert.equal(await payloads(app), 'COMMIT');
+    app.write('cluster.yaml', `${good}  demo: true\n`);
+    await dev.prints(/Applied/);
   });
 
   await t.test('leaves no process after kill -9, and opens its data again at the same URL', SLOW, async () => {
@@ -105,7 +116,7 @@ test('starling dev in an app that has its own database', async (t) => {
     dev.process.kill('SIGKILL');
     await dev.ended;
     // Another process may have its ID by now.
-    app.write('.starling/lock', app.read('.starling/lock').replace(/\d+$/, process.pid));
+    app.write('.starling/lock', app.read('.starling/lock').replace(/ \d+/, ` ${process.pid}`));
     dev = await app.dev(['--port', port]);
     await until(() => payloads(app), (all) => all === 'COMMIT,last', 'the messages');
     assert.equal(app.read('.env'), before);
@@ -116,6 +127,18 @@ test('starling dev in an app that has its own database', async (t) => {
     const other = await occupy(Number(new URL(env.STARLING_DATABASE_URL).port));
     t.after(() => other.close());
     await fails(app.starling(['dev', '--port', port]), /already in use.*change PORT in .starling\/database\/.env/);
+    app.write('.starling/database/.env', app.read('.starling/database/.env').replace(/PORT=\d+/, `PORT=${await freePort()}`));
+    dev = await app.dev();
+    await query(app.env.STARLING_DATABASE_URL, 'SELECT FROM starling.messages');
+  });
+
+  await t.test('stops although a statement never ends', SLOW, async () => {
+    const client = new pg.Client(app.env.STARLING_DATABASE_URL).on('error', () => {});
+    await client.connect();
+    await client.query('BEGIN');
+    const endless = assert.rejects(client.query('DO $$ BEGIN LOOP END LOOP; END $$'));
+    assert.equal(await dev.stop(), 0, dev.output);
+    await endless;
   });
 });
 
@@ -138,6 +161,79 @@ test('--database selects another database, and a committed .env gets no secrets'
   assert.ok(app.read('.env.local').includes(database.url));
   assert.equal(git(app, 'check-ignore', '.env.local'), '.env.local\n');
   assert.equal(statSync(join(app.folder, '.env.local')).mode & 0o777, 0o600);
+});
+
+test('it waits for a database that is starting or slow, but not for one that refuses it', SLOW, async (t) => {
+  const app = new Project(t);
+  const database = await startDatabase(join(app.folder, 'other'));
+  const slow = createServer(async (client) => {
+    const server = connect(new URL(database.url).port, '127.0.0.1').on('error', () => {});
+    server.pipe(client);
+    try {
+      for await (const data of client) {
+        if (data.includes('CREATE SCHEMA')) await sleep(6000); // more than a gateway allows
+        server.write(data);
+      }
+    } catch {} // the gateway has given up
+    server.end();
+  });
+  try {
+    await fails(app.starling(['dev', '--port', '0', '--database', database.url.replace(/:\w+@/, ':wrong@')]), /password authentication failed/);
+    const url = Object.assign(new URL(database.url), { port: await freePort() });
+    app.write('.env', '');
+    const dev = app.starling(['dev', '--port', '0', '--database', url.href]);
+    await dev.prints(/Trying again.*connection refused/);
+    slow.listen(url.port, '127.0.0.1');
+    await dev.prints(/is ready/);
+    assert.equal(await dev.stop(), 0);
+  } finally {
+    slow.close();
+    await database.close();
+  }
+});
+
+test('Git ignores the database whatever .gitignore looks like, and the secrets unless there is a warning', (t) => {
+  const cwd = process.cwd();
+  for (const [text, isExposed] of [
+    ['dist\r\n\r\nlogs\r\n'], ['dist\rlogs\r'], ['\xef\xbb\xbf.starling'], ['*\n!*/\n!*.conf\n'], ['.env\n.starling/\n!.*\n'],
+    ['\xff\xfed\0\r\0\n\0', true], ['link', true],
+  ]) {
+    for (const isRepository of text === 'link' ? [true] : [true, false]) {
+      const app = new Project(t, { [text === 'link' ? 'shared' : '.gitignore']: text, '.env': '' });
+      if (text === 'link') symlinkSync('shared', join(app.folder, '.gitignore'));
+      mkdirSync(join(app.folder, '.starling'));
+      app.write('.starling/postgresql.conf', '');
+      if (isRepository) git(app, 'init');
+      process.chdir(app.folder);
+      ignore('.env', '.starling');
+      const [again, warnings] = [ignore('.env', '.starling'), exposures('.env', '.starling')];
+      process.chdir(cwd);
+      git(app, 'init');
+      const status = git(app, 'status', '--porcelain');
+      assert.deepEqual([again, status.includes('.starling'), status.includes('.env'), warnings.length > 0], [[], false, !!isExposed, !!isExposed], text);
+    }
+  }
+});
+
+test('if Git tracks the database, its advice ends that', (t) => {
+  const app = new Project(t);
+  mkdirSync(join(app.folder, '.starling'));
+  app.write('.starling/lock', 'committed');
+  git(app, 'init');
+  git(app, 'add', '.');
+  app.write('.starling/lock', 'changed');
+  const cwd = process.cwd();
+  process.chdir(app.folder);
+  ignore('.env', '.starling');
+  git(app, .../"git (.*)"/.exec(exposures('.env', '.starling'))[1].split(' '));
+  const warnings = exposures('.env', '.starling');
+  process.chdir(cwd);
+  assert.deepEqual([warnings, app.read('.starling/lock')], [[], 'changed']);
+});
+
+test('it warns of a secret that Next.js and Vite would expand', (t) => {
+  const app = new Project(t, { '.env': "PLAIN=abc\nQUOTED='ab$cd'\nOF_THE_APP=$HOME\n" });
+  assert.match(expansions(join(app.folder, '.env'), ['PLAIN', 'QUOTED']).join('\n'), /^QUOTED in .* contains a \$.*$/);
 });
 
 test('a command starts when .env is complete, and they end together', SLOW, async (t) => {

@@ -13,10 +13,12 @@ import { lock } from "../lock.js";
 import { freePort, HOST, isFree } from "../ports.js";
 import type { Settings } from "./worker.js";
 
+const CLOSE_MS = 10_000;
+
 export interface Database {
   /** It has a random port and password, which stay the same for a folder. */
   url: string;
-  /** Waits for an open transaction, and then closes the files. */
+  /** Waits up to 10 s for an open transaction or a running statement, and then closes the files. */
   close(): Promise<void>;
 }
 
@@ -40,7 +42,10 @@ export async function startDatabase(folder: string): Promise<Database> {
       url: `postgres://${login}@${HOST}:${settings.port}/postgres?sslmode=disable`,
       async close() {
         worker.postMessage("close");
-        await once(worker, "message");
+        // Otherwise, the next start recovers as after a crash.
+        await once(worker, "message", { signal: AbortSignal.timeout(CLOSE_MS) }).catch(() => {
+          console.error(`database: ended a transaction that still ran after ${CLOSE_MS} ms`);
+        });
         await worker.off("exit", crash).terminate();
         unlock();
       },

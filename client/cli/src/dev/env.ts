@@ -42,6 +42,13 @@ export function overrides(file: string, names: string[]): string[] {
       .map(([name]) => `${other} has another ${name}, which your app may prefer: Starling uses the one in ${file}`));
 }
 
+/** Returns a warning for each secret that Next.js and Vite would change. Quotes don't prevent that. */
+export function expansions(file: string, names: string[]): string[] {
+  const { values } = load(file);
+  return names.filter((name) => values[name]?.includes("$")).map((name) => (
+    `${name} in ${file} contains a $, which Next.js and Vite read differently: delete the line to get a new secret`));
+}
+
 function load(file: string): { text: string; values: Variables } {
   const bytes = read(file);
   if (bytes.includes(0)) throw new Error(`${file}: must be saved as UTF-8, so that lines can be added`);

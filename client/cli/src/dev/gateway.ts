@@ -4,7 +4,16 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { HOST } from "../ports.js";
 import { type Running, startProgram } from "../program.js";
+import { STOP } from "../signals.js";
 import { DATABASE_VARIABLE } from "./manifest.js";
+
+/** The tables exist by then, so only a database that has failed since takes this long. */
+const READY_MS = 60_000;
+/** More than a gateway waits for its clients and its database. */
+const STOP_MS = 20_000;
+
+/** An error about the value of a secret, without its advice to create another one. */
+const SECRET_ERROR = /^(?<problem>.*: (?:\.env(?:\.local)?\/|env:)(?<name>[A-Z]\w*).*? must .*?)(?:: create .*)?$/;
 
 export interface Settings {
   program: string;
@@ -21,10 +30,23 @@ export class Gateway {
   readonly #running: Running;
   #failure: string | undefined;
 
-  constructor(settings: Settings, manifest: Buffer) {
+  /**
+   * Creates or updates the tables, however slow the machine is. Throws if a gateway could not use
+   * its secrets or its database. Another gateway can serve meanwhile.
+   */
+  static async prepare(settings: Settings, manifest: Buffer, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    const trial = new Gateway(settings, manifest, ["--prepare"]);
+    const kill = (): boolean => trial.#running.child.kill("SIGKILL");
+    signal.addEventListener("abort", kill);
+    const end = await trial.#running.ended.finally(() => signal.removeEventListener("abort", kill));
+    if (end !== 0) trial.check();
+  }
+
+  constructor(settings: Settings, manifest: Buffer, moreFlags: string[] = []) {
     this.manifest = manifest;
     this.#port = settings.port;
-    this.#running = startProgram(settings.program, flags(settings), {
+    this.#running = startProgram(settings.program, [...flags(settings), ...moreFlags], {
       env: environment(settings), stdio: ["pipe", "inherit", "pipe"],
     });
     const { child: { stdin, stderr }, ended } = this.#running;
@@ -37,7 +59,10 @@ export class Gateway {
         else console.error(line);
       });
     }
-    void ended.catch(String).then((end) => { this.#failure = error.join("\n") || `the gateway has ended: ${end}`; });
+    const fail = (end: unknown): void => {
+      this.#failure = advise(error.join("\n"), settings) || `the gateway has ended: ${String(end)}`;
+    };
+    ended.then(fail, fail);
   }
 
   /** Throws if the process has ended. */
@@ -47,7 +72,7 @@ export class Gateway {
 
   /** Waits until the gateway has reached its database. Meanwhile, it logs what is wrong. */
   async ready(signal: AbortSignal): Promise<void> {
-    for (;;) {
+    for (const deadline = performance.now() + READY_MS; performance.now() < deadline;) {
       const response = await fetch(`http://${HOST}:${this.#port}/readyz`, {
         method: "HEAD", signal: AbortSignal.timeout(1000),
       }).catch(() => undefined);
@@ -55,13 +80,30 @@ export class Gateway {
       if (response?.ok) return;
       await sleep(50, undefined, { signal });
     }
+    throw new Error(`the gateway is not ready after ${READY_MS / 1000} s: see its log above`);
   }
 
   /** Stops it, after it has stored its last messages. */
   async stop(): Promise<void> {
-    this.#running.child.kill("SIGTERM");
-    await this.#running.ended.catch(() => {});
+    const { child, ended } = this.#running;
+    const timer = setTimeout(() => child.kill("SIGKILL"), STOP_MS);
+    child.kill(STOP);
+    await ended.catch(() => {});
+    clearTimeout(timer);
   }
+}
+
+/** Replaces advice that is meant for production. */
+function advise(error: string, { secretsFile, isEmbedded }: Settings): string {
+  const secret = SECRET_ERROR.exec(error)?.groups;
+  if (secret) {
+    return `${secret.problem}. If your app uses ${secret.name} for something else, choose another key in the ` +
+      `manifest. Otherwise, remove it from ${secretsFile} and your environment to get a new one`;
+  }
+  if (!isEmbedded) return error;
+  // The database stops with the gateway, so nobody could run SQL in between.
+  return error.replace(/choose another storage.postgres.schema\. To take over.*/,
+    "restore the manifest's metadata. To start without its data instead, stop starling dev, and delete .starling");
 }
 
 /** The manifest also serves production, so these replace what must differ on a developer's machine. */

@@ -10,9 +10,9 @@ import { lock } from "../lock.js";
 import { freePort, HOST, isFree } from "../ports.js";
 import { onStop } from "../signals.js";
 import { App } from "./app.js";
-import { addSecrets, overrides, setAddress } from "./env.js";
+import { addSecrets, expansions, overrides, setAddress } from "./env.js";
 import { Gateway, type Settings } from "./gateway.js";
-import { ignore, secretsFile } from "./git.js";
+import { exposures, ignore, secretsFile } from "./git.js";
 import { DATABASE_VARIABLE, newSecrets, watch, writeManifest } from "./manifest.js";
 import { DEFAULT_PORT, HELP, type Options, parseOptions } from "./options.js";
 
@@ -59,7 +59,8 @@ class DevServer {
   /** Serves until the app ends, and returns its exit code. Throws after the signal or a failure. */
   async run(): Promise<number> {
     const { file } = this.#options;
-    reportAdded(ignore([this.#secretsFile, `${FOLDER}/`]), ".gitignore");
+    reportAdded(ignore(this.#secretsFile, FOLDER), ".gitignore");
+    warn(exposures(this.#secretsFile, FOLDER));
     const port = this.#options.port || await freePort();
     if (!await isFree(port)) {
       throw new Error(`port ${port} is already in use: stop the other program, or choose another one with --port`);
@@ -116,19 +117,16 @@ class DevServer {
     const manifest = read(file);
     const secrets = newSecrets(this.#program, file, manifest);
     reportAdded(addSecrets(this.#secretsFile, secrets), this.#secretsFile);
-    this.#warnOfOverrides(Object.keys(secrets));
+    warn(overrides(this.#secretsFile, Object.keys(secrets)));
+    warn(expansions(this.#secretsFile, Object.keys(secrets)));
     return manifest;
   }
 
   #setAddress(name: string, url: string): void {
     const file = this.#secretsFile;
     const isSet = setAddress(file, name, url);
-    if (!isSet) console.error(`warning: ${name} in ${file} has another address: delete it to get the one below`);
-    this.#warnOfOverrides([name]);
-  }
-
-  #warnOfOverrides(names: string[]): void {
-    for (const warning of overrides(this.#secretsFile, names)) console.error(`warning: ${warning}`);
+    if (!isSet) warn([`${name} in ${file} has another address: to get the one below, delete it and start again`]);
+    warn(overrides(file, [name]));
   }
 
   async #startDatabase(): Promise<string> {
@@ -137,6 +135,7 @@ class DevServer {
   }
 
   async #startGateway(settings: Settings, manifest: Buffer): Promise<Gateway> {
+    await Gateway.prepare(settings, manifest, this.#signal);
     await this.#gateway?.stop();
     this.#signal.throwIfAborted();
     this.#gateway = new Gateway(settings, manifest);
@@ -155,12 +154,16 @@ class DevServer {
     } catch (error) {
       this.#signal.throwIfAborted();
       console.error(`error: ${messageOf(error)}`);
-      // Only a gateway that starts finds some mistakes, such as a malformed secret.
+      // Only a gateway that starts finds some mistakes.
       const gateway = this.#gateway === previous ? previous : await this.#startGateway(settings, previous.manifest);
       console.error("Still running with the previous manifest.");
       return gateway;
     }
   }
+}
+
+function warn(warnings: string[]): void {
+  for (const warning of warnings) console.error(`warning: ${warning}`);
 }
 
 function reportAdded(names: string[], file: string): void {
