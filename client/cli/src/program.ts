@@ -20,8 +20,10 @@ export function findProgram(): string {
   try {
     return createRequire(import.meta.url).resolve(`@starling/cli-${platform}/starling`);
   } catch (cause) {
-    throw new Error(`not found: the package @starling/cli-${platform}. Delete node_modules, and run ` +
-      '"npm install --include=optional" on this machine', { cause });
+    // npm 10 can write a lock file that only has its author's platform, and never adds another.
+    throw new Error(`not found: the package @starling/cli-${platform}. Delete node_modules and package-lock.json, ` +
+      'and run "npm install --include=optional" on this machine. If you have the folder starling-packages, ' +
+      'repeat "make npm-install" on this machine instead', { cause });
   }
 }
 

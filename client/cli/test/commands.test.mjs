@@ -101,7 +101,7 @@ test('a signal that ends the program also ends the command', async (t) => {
 });
 
 test('without a program for the platform, it says what to do', async (t) => {
-  for (const [platform, advice] of [['win32', /use WSL/], ['freebsd', /must be one of/], ['darwin', /--include=optional/]]) {
+  for (const [platform, advice] of [['win32', /use WSL/], ['freebsd', /must be one of/], ['darwin', /package-lock.json.*--include=optional/]]) {
     const pretend = `data:text/javascript,Object.defineProperty(process, 'platform', { value: '${platform}' })`;
     const program = new Project(t).run('node', ['--import', pretend, CLI, 'dev'], { STARLING: '' });
     assert.equal(await program.ended, 1);
