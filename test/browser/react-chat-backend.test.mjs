@@ -64,6 +64,14 @@ test('a database from before roles keeps its titles, owners and muted rooms', as
   await runInBackend('for (const _ of [1, 2]) await (await import("./backend/schema.ts")).createTables()');
   assert.deepEqual(await roomsOf(dan), ['Eve member', 'General member', 'Old member muted']);
   assert.deepEqual(await roomsOf(eve), ['Dan member', 'General member', 'Old moderator']);
+
+  // The earlier version still finds its tables, and later starts undo nothing that has changed since.
+  await sql(`SELECT owner FROM chat_rooms, chat_mutes;
+    SELECT starling.update_member(channel, member, muted => false, role => CASE member WHEN '${dan.id}' THEN 'moderator' ELSE 'member' END)
+    FROM starling.memberships WHERE channel = '${channel}'`);
+  await runInBackend('await (await import("./backend/schema.ts")).createTables()');
+  assert.deepEqual(await roomsOf(dan), ['Eve member', 'General member', 'Old moderator']);
+  assert.deepEqual(await roomsOf(eve), ['Dan member', 'General member', 'Old member']);
 });
 
 test('new and returning guests reach the team after 5,000 visitors, and a banned one stays out', async () => {

@@ -44,19 +44,21 @@ const TABLES = `
     person text, channel text, mid text NOT NULL, ts bigint NOT NULL, PRIMARY KEY (person, channel));
   ALTER TABLE chat_mails ADD COLUMN IF NOT EXISTS sending_until timestamptz;`;
 
-/** Earlier versions of the chat had titles, owners and muted rooms only in their own tables. */
-const MOVE_TO_MEMBERSHIPS = `
+/**
+ * Earlier versions of the chat had titles, owners and muted rooms only in their own tables. Those
+ * stay, so that you can go back to such a version. The memberships that it adds have no data.
+ */
+const COPY_TO_MEMBERSHIPS = `
   CREATE TABLE IF NOT EXISTS chat_mutes (channel text, person text);
-  SELECT starling.set_member(channel, member,
+  SELECT starling.update_member(channel, member,
     role => CASE WHEN owner IS NOT NULL
+      AND NOT EXISTS (SELECT FROM starling.memberships s WHERE s.channel = mine.channel AND s.role = 'moderator')
       AND row_number() OVER (PARTITION BY channel ORDER BY member <> owner, since) = 1 THEN 'moderator' END,
-    muted => EXISTS (SELECT FROM chat_mutes WHERE channel = mine.channel AND person = member),
+    muted => (SELECT true FROM chat_mutes WHERE channel = mine.channel AND person = member),
     data => CASE WHEN name IS NOT NULL THEN jsonb_build_object('title', name) ELSE (
       SELECT jsonb_build_object('title', name, 'avatar', avatar, 'person', id)
       FROM starling.memberships JOIN chat_people ON id = member WHERE channel = mine.channel AND id <> mine.member) END)
-  FROM starling.memberships mine JOIN chat_rooms USING (channel);
-  DROP TABLE chat_mutes;
-  ALTER TABLE chat_rooms DROP owner;`;
+  FROM starling.memberships mine JOIN chat_rooms USING (channel) WHERE mine.data IS NULL;`;
 
 /** Creates what is missing, also in a database from an earlier version of the chat. */
 export async function createTables(): Promise<void> {
@@ -69,6 +71,6 @@ export async function createTables(): Promise<void> {
        WHERE NOT EXISTS (SELECT FROM starling.memberships WHERE channel = $1 AND member = id)`,
       ONLINE, activityOf(""));
     const old = await sql("SELECT FROM pg_attribute WHERE attrelid = 'chat_rooms'::regclass AND attname = 'owner'");
-    if (old.length > 0) await sql(MOVE_TO_MEMBERSHIPS);
+    if (old.length > 0) await sql(COPY_TO_MEMBERSHIPS);
   });
 }
