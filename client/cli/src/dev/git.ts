@@ -9,7 +9,10 @@ import { continuation, read } from "../files.js";
 export function secretsFile(): string {
   const file = [".env", ".env.local"].find((name) => (
     statSync(name, { throwIfNoEntry: false })?.isFile() !== false && !git("ls-files", "--error-unmatch", name)));
-  if (!file) throw new Error(".env or .env.local must be a file that Git does not track, because it gets secrets");
+  if (!file) {
+    throw new Error(".env or .env.local must be a file that Git does not track, because it gets secrets: " +
+      'run "git rm --cached .env.local"');
+  }
   return file;
 }
 
