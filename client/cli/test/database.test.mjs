@@ -81,7 +81,7 @@ async function rawConnection(t) {
   const send = async (...messages) => {
     input = Buffer.alloc(0);
     socket.write(Buffer.concat(messages.flat()));
-    while (!/Z\0\0\0\x05.$/.test(input.toString('latin1'))) await once(socket, 'data');
+    while (input.toString('latin1').slice(-6, -1) !== 'Z\0\0\0\x05') await once(socket, 'data');
     return split(input).flatMap((message) => {
       const [type, body] = [message.toString('latin1', 0, 1), message.toString('utf8', 5)];
       return { D: body.slice(6), C: body.slice(0, -1), E: /\0C(\w+)/.exec(body)?.[1], N: 'notice', 3: 'closed' }[type] ?? [];
