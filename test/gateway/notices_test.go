@@ -301,7 +301,7 @@ func TestRecipientsWhoseEmailsHangHoldUpNobody(t *testing.T) {
 	}
 	for name, rooms := range map[string]string{
 		"in other rooms": `SELECT 'chat:' || n, 'guest' || n FROM generate_series(1, 14) n UNION ALL SELECT 'chat:z', 'zoe'`,
-		"in her room":    `SELECT 'chat:z', 'guest' || n FROM generate_series(1, 2) n UNION ALL SELECT 'chat:z', 'zoe'`,
+		"in her room":    `SELECT 'chat:z', 'guest' || n FROM generate_series(1, 14) n UNION ALL SELECT 'chat:z', 'zoe'`,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

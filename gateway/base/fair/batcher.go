@@ -11,10 +11,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/sleep"
 )
 
-// outageAfter is how many calls with several questions may fail without a success in between. After
-// that, no single question seems to be the cause, and splitting would only multiply the calls.
-const outageAfter = 8
-
 // BatchOptions configure a [Batcher] for questions of type Q and answers of type A.
 type BatchOptions[Q, A any] struct {
 	// Call answers a batch, with one answer for each question, in order.
@@ -35,8 +31,8 @@ type BatchOptions[Q, A any] struct {
 	Hold time.Duration
 	// Keys returns what can make a question fail or hang, such as its member and its room. Optional.
 	Keys func(Q) []Key
-	// Reserved and Parts are those of [SchedulerOptions]. Without Parts, a failed call fails all of
-	// its questions.
+	// Reserved is that of [SchedulerOptions]. Parts is into how many calls a failed one is split.
+	// Without Parts, it fails all of its questions.
 	Reserved, Parts int
 }
 
@@ -49,9 +45,10 @@ type Batcher[Q, A any] struct {
 
 	mu        sync.Mutex
 	scheduler *Scheduler[slot[Q, A]]
-	// succeeded is the time of the last successful call. splits counts the calls split since then.
+	// succeeded is the time of the last successful call. failures counts the failed calls with several
+	// questions since then.
 	succeeded time.Time
-	splits    int
+	failures  int
 }
 
 // An order has the questions of one caller. Batcher.mu protects it.
@@ -82,12 +79,21 @@ func NewBatcher[Q, A any](ctx context.Context, opts BatchOptions[Q, A]) *Batcher
 	if opts.Keys == nil {
 		opts.Keys = func(Q) []Key { return nil }
 	}
-	return &Batcher[Q, A]{ctx: ctx, opts: opts, scheduler: NewScheduler(SchedulerOptions[slot[Q, A]]{
-		Open: opts.Open, Reserved: opts.Reserved, MaxCost: opts.MaxCost, Parts: opts.Parts,
-		Slow: opts.Timeout / 4, SuspectFor: time.Minute,
-		Limit:      func(Lane, time.Time) int { return opts.Items },
+	b := &Batcher[Q, A]{ctx: ctx, opts: opts}
+	b.scheduler = NewScheduler(SchedulerOptions[slot[Q, A]]{
+		Open: opts.Open, Reserved: opts.Reserved, MaxCost: opts.MaxCost,
+		Slow: opts.Timeout / 4, SuspectFor: time.Minute, Limit: b.limit,
 		IsObsolete: func(s slot[Q, A]) bool { return s.order.done == nil || time.Until(s.order.deadline) <= 0 },
-	})}
+	})
+	return b
+}
+
+// limit sends one part at a time after a part has failed, too, until a call succeeds.
+func (b *Batcher[Q, A]) limit(lane Lane, _ time.Time) int {
+	if lane == Split && b.failures > 1 && b.scheduler.open[Split] > 0 {
+		return 0
+	}
+	return b.opts.Items
 }
 
 // Ask is [Batcher.Do] for one question.
@@ -164,7 +170,7 @@ func (b *Batcher[Q, A]) add(owner string, o *order[Q, A]) {
 	for i, question := range o.questions {
 		keys := b.opts.Keys(question)
 		b.scheduler.Push(Item[slot[Q, A]]{Value: slot[Q, A]{o, i}, Owner: owner, Keys: keys, Cost: b.opts.Cost(question)})
-		mayStart = mayStart || b.scheduler.haveShare(keys)
+		mayStart = mayStart || b.scheduler.haveShare(keys, time.Now())
 	}
 	if mayStart {
 		b.start()
@@ -195,7 +201,9 @@ func (b *Batcher[Q, A]) start() {
 	}
 }
 
-func (b *Batcher[Q, A]) maySplit() bool { return b.opts.Parts > 0 && b.splits < outageAfter }
+// maySplit is false once a call and all of its parts have failed. No single question seems to be
+// the cause then, and splitting would only multiply the calls.
+func (b *Batcher[Q, A]) maySplit() bool { return b.opts.Parts > 0 && b.failures <= b.opts.Parts }
 
 // run makes a call, and then starts the next ones.
 func (b *Batcher[Q, A]) run(batch *Batch[slot[Q, A]], questions []Q, deadline time.Time) {
@@ -205,13 +213,16 @@ func (b *Batcher[Q, A]) run(batch *Batch[slot[Q, A]], questions []Q, deadline ti
 
 	b.mu.Lock()
 	if err == nil {
-		b.succeeded, b.splits = end, 0
+		b.succeeded, b.failures = end, 0
+	} else if batch.Size > 1 {
+		b.failures++
 	}
 	willSplit := err != nil && b.ctx.Err() == nil && batch.Size > 1 && b.maySplit()
-	if willSplit {
-		b.splits++
-	} else {
-		b.answer(batch, answers, err)
+	if !willSplit {
+		b.answer(batch.Items, answers, err)
+	}
+	if err != nil && !b.maySplit() {
+		b.answer(b.scheduler.drain(Split), nil, err)
 	}
 	b.mu.Unlock()
 
@@ -225,7 +236,7 @@ func (b *Batcher[Q, A]) run(batch *Batch[slot[Q, A]], questions []Q, deadline ti
 	case err == nil:
 		b.scheduler.Succeed(batch, end)
 	case willSplit || batch.Size == 1:
-		b.scheduler.Fail(batch, end)
+		b.scheduler.Fail(batch, b.opts.Parts, end)
 	default:
 		b.scheduler.Release(batch)
 	}
@@ -243,8 +254,8 @@ func (b *Batcher[Q, A]) call(questions []Q, deadline time.Time) ([]A, error) {
 }
 
 // answer passes on the result of a call. The caller holds mu.
-func (b *Batcher[Q, A]) answer(batch *Batch[slot[Q, A]], answers []A, err error) {
-	for i, item := range batch.Items {
+func (b *Batcher[Q, A]) answer(items []Item[slot[Q, A]], answers []A, err error) {
+	for i, item := range items {
 		s := item.Value
 		o := s.order
 		if o.done == nil {

@@ -147,7 +147,7 @@ func TestSuspectedRoomsStillTakeTurns(t *testing.T) {
 	}), time.Now()
 	for _, room := range []string{"a", "b"} {
 		key := fair.Key{Kind: "room", Name: room, Share: 1}
-		s.MarkFailing(key, now)
+		s.MarkFailing(key, 0, now)
 		for i := range 100 {
 			member := fmt.Sprint(room, i)
 			s.Push(fair.Item[string]{Owner: member, Group: room, Keys: []fair.Key{{Name: member, Share: 1}, key}})

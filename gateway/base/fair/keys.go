@@ -18,7 +18,7 @@ type health uint
 
 const (
 	healthy health = iota
-	// suspected keys were in a slow or failed batch, which another key may have caused.
+	// suspected keys were in a slow batch, which another key may have caused.
 	suspected
 	// failing keys belong to every item of a failed batch.
 	failing
@@ -35,6 +35,8 @@ type healthTable struct {
 type healthEntry struct {
 	health  health
 	expires time.Time
+	// heldUntil is when the key may be in a batch again.
+	heldUntil time.Time
 }
 
 func (t *healthTable) get(k Key, now time.Time) health {
@@ -49,7 +51,7 @@ func (t *healthTable) set(k Key, h health, now time.Time, ttl time.Duration) {
 		delete(t.entries, k)
 		return
 	}
-	t.entries[k] = healthEntry{h, now.Add(ttl)}
+	t.entries[k] = healthEntry{health: h, expires: now.Add(ttl)}
 	if len(t.entries) > t.sweepAt {
 		maps.DeleteFunc(t.entries, func(_ Key, e healthEntry) bool { return !e.expires.After(now) })
 		t.sweepAt = 2 * len(t.entries)
@@ -70,14 +72,20 @@ func (s *Scheduler[T]) healthOf(keys []Key, now time.Time) (all health) {
 }
 
 // haveShare reports whether all keys may be in one more batch.
-func (s *Scheduler[T]) haveShare(keys []Key) bool {
-	return !slices.ContainsFunc(keys, func(k Key) bool { return len(s.openByKey[k]) >= k.Share })
+func (s *Scheduler[T]) haveShare(keys []Key, now time.Time) bool {
+	return !slices.ContainsFunc(keys, func(k Key) bool { return len(s.openByKey[k]) >= k.Share || s.isHeld(k, now) })
+}
+
+func (s *Scheduler[T]) isHeld(k Key, now time.Time) bool {
+	return s.health.entries[k].heldUntil.After(now)
 }
 
 // IsFailing reports whether a key's latest batch has failed, and all of its items had that key.
 func (s *Scheduler[T]) IsFailing(k Key, now time.Time) bool { return s.health.get(k, now) == failing }
 
-// MarkFailing records that an item with a key has failed, although its batch has succeeded.
-func (s *Scheduler[T]) MarkFailing(k Key, now time.Time) {
+// MarkFailing keeps a key's items apart from others, whatever has become of its batch. They also
+// wait for some time, which must be less than SuspectFor.
+func (s *Scheduler[T]) MarkFailing(k Key, wait time.Duration, now time.Time) {
 	s.health.set(k, failing, now, s.opts.SuspectFor)
+	s.health.entries[k] = healthEntry{failing, now.Add(s.opts.SuspectFor), now.Add(wait)}
 }

@@ -13,7 +13,7 @@ type Lane int
 const (
 	// Healthy has all items while nothing fails or hangs.
 	Healthy Lane = iota
-	// Suspect has new items with a key that was in a slow or failed batch.
+	// Suspect has new items with a key that was in a slow batch, or has failed a whole one.
 	Suspect
 	// Split has the items of failed batches, which are sent again in smaller ones.
 	Split
@@ -32,8 +32,8 @@ type Item[T any] struct {
 	Keys         []Key
 	Cost         int
 	Lane         Lane
-	// limit is the size of its next batch in [Split].
-	limit int
+	// Limit is the size of its next batch in [Split]. If it is 0, only the lane has a limit.
+	Limit int
 	// health is that of its keys when it got its place in [Suspect], and line the name of that place.
 	health health
 	line   string
@@ -69,8 +69,8 @@ type SchedulerOptions[T any] struct {
 	Limit func(lane Lane, now time.Time) int
 	// MaxCost limits the total cost of a batch with several items.
 	MaxCost int
-	// Parts is into how many batches a failed one is split.
-	Parts int
+	// PerOwner limits the items in a batch that have the same first key. Optional.
+	PerOwner func(owner string) int
 	// Slow is the time after which a batch is overdue. SuspectFor is how long the keys of a slow or
 	// failed batch are remembered.
 	Slow, SuspectFor time.Duration
@@ -86,6 +86,8 @@ type Scheduler[T any] struct {
 	open      [Lanes]int
 	openByKey map[Key][]*Batch[T]
 	health    healthTable
+	// turns has the lanes other than [Healthy], the one that has waited longest first.
+	turns []Lane
 }
 
 // NewScheduler returns a scheduler without items.
@@ -95,6 +97,7 @@ func NewScheduler[T any](opts SchedulerOptions[T]) *Scheduler[T] {
 	}
 	return &Scheduler[T]{
 		opts: opts, openByKey: make(map[Key][]*Batch[T]), health: healthTable{entries: make(map[Key]healthEntry)},
+		turns: []Lane{Retry, Split, Suspect},
 	}
 }
 
@@ -119,7 +122,7 @@ func (s *Scheduler[T]) Push(item Item[T]) {
 // Next opens a batch, or returns nil if none can begin now.
 func (s *Scheduler[T]) Next(now time.Time) *Batch[T] {
 	// Older items go first. Suspect comes twice, because filling a healthy batch moves items there.
-	for _, lane := range [...]Lane{Retry, Split, Suspect, Healthy, Suspect} {
+	for _, lane := range [...]Lane{s.turns[0], s.turns[1], s.turns[2], Healthy, Suspect} {
 		limit := s.opts.Limit(lane, now)
 		if limit == 0 || s.waiting[lane].isEmpty() || !s.hasRoom(lane) {
 			continue
@@ -130,6 +133,9 @@ func (s *Scheduler[T]) Next(now time.Time) *Batch[T] {
 			continue
 		}
 		s.open[lane]++
+		if i := slices.Index(s.turns, lane); i >= 0 {
+			s.turns = append(slices.Delete(s.turns, i, i+1), lane)
+		}
 		for k := range b.keys {
 			s.openByKey[k] = append(s.openByKey[k], b)
 		}
@@ -149,16 +155,23 @@ func (s *Scheduler[T]) hasRoom(lane Lane) bool {
 // fill offers a lane's items to a batch. New items whose health has changed move to another line
 // first. Each line of [Suspect] has one health, or a batch would end at the first that differs.
 func (s *Scheduler[T]) fill(b *Batch[T], now time.Time) {
-	var changed []Item[T]
+	var changed, surplus []Item[T]
 	s.waiting[b.Lane].Offer(func(item Item[T]) Verdict {
 		h := s.healthOf(item.Keys, now)
-		if h == item.health || b.Lane == Split || b.Lane == Retry {
-			return s.place(b, item, h)
+		switch {
+		case h != item.health && b.Lane < Split:
+			item.health = h
+			changed = append(changed, item)
+		case s.opts.PerOwner != nil && b.Size < b.Limit && b.keys[item.Keys[0]] >= s.opts.PerOwner(item.Owner):
+			surplus = append(surplus, item) // skipping it would hold up the rest of its group
+		default:
+			return s.place(b, item, h, now)
 		}
-		item.health = h
-		changed = append(changed, item)
 		return Take
 	})
+	for _, item := range surplus {
+		s.Push(item)
+	}
 	for _, item := range changed {
 		owner := item.Owner
 		if s.healthOf(item.Keys[:1], now) == healthy {
@@ -173,22 +186,22 @@ func (s *Scheduler[T]) fill(b *Batch[T], now time.Time) {
 }
 
 // place adds an item with some health to a batch if it belongs there.
-func (s *Scheduler[T]) place(b *Batch[T], item Item[T], h health) Verdict {
+func (s *Scheduler[T]) place(b *Batch[T], item Item[T], h health, now time.Time) Verdict {
 	switch {
 	case s.opts.IsObsolete(item.Value):
 		return Take
 	case b.Size == b.Limit || b.Size > 0 && b.cost+item.Cost > s.opts.MaxCost:
 		b.isFull = true
 		return Stop
-	case !s.haveShare(item.Keys) || b.Size > 0 && (h != b.health || item.limit != b.Items[0].limit):
+	case !s.haveShare(item.Keys, now) || b.Size > 0 && h != b.health || item.Limit > 0 && b.Size >= item.Limit:
 		return Skip
 	}
 	b.Items = append(b.Items, item)
 	b.Size++
 	b.cost += item.Cost
 	b.health = h
-	if b.Lane == Split {
-		b.Limit = item.limit
+	if item.Limit > 0 {
+		b.Limit = min(b.Limit, item.Limit)
 	}
 	for _, k := range item.Keys {
 		b.keys[k]++
@@ -208,25 +221,50 @@ func (s *Scheduler[T]) Succeed(b *Batch[T], now time.Time) {
 	}
 }
 
-// Fail ends a batch that has failed, and queues its items for smaller ones. If its size was 1, Fail
-// returns false instead: the caller then gives the item up, or pushes it into [Retry] later.
-func (s *Scheduler[T]) Fail(b *Batch[T], now time.Time) (isSplit bool) {
+// Fail ends a batch that has failed, and queues its items for a number of smaller ones. If its size
+// was 1, it returns false instead: the caller then gives the item up, or pushes it into [Retry].
+func (s *Scheduler[T]) Fail(b *Batch[T], parts int, now time.Time) (isSplit bool) {
 	s.Release(b)
 	for k, items := range b.keys {
-		h := max(s.health.get(k, now), suspected)
 		if items == len(b.Items) {
-			h = failing
+			s.health.set(k, failing, now, s.opts.SuspectFor)
+		} else if b.IsOverdue(now) {
+			s.health.set(k, max(s.health.get(k, now), suspected), now, s.opts.SuspectFor)
 		}
-		s.health.set(k, h, now, s.opts.SuspectFor)
 	}
 	if b.Size == 1 {
 		return false
 	}
 	for _, item := range b.Items {
-		item.Lane, item.limit = Split, (b.Size+s.opts.Parts-1)/s.opts.Parts
+		item.Lane, item.Limit = Split, (b.Size+parts-1)/parts
 		s.Push(item)
 	}
 	return true
+}
+
+// Forgive takes back the failures of the waiting items that were not their cause. Their keys are
+// healthy again unless they must wait, and they share large batches, though only with each other.
+func (s *Scheduler[T]) Forgive(isInnocent func(Item[T]) bool, now time.Time) {
+	for _, item := range append(s.drain(Split), s.drain(Retry)...) {
+		if isInnocent(item) {
+			for _, k := range item.Keys {
+				if !s.isHeld(k, now) {
+					delete(s.health.entries, k)
+				}
+			}
+			item.Lane, item.Limit = Split, 0
+		}
+		s.Push(item)
+	}
+}
+
+// drain removes and returns the items that wait in a lane.
+func (s *Scheduler[T]) drain(lane Lane) (items []Item[T]) {
+	s.waiting[lane].Offer(func(item Item[T]) Verdict {
+		items = append(items, item)
+		return Take
+	})
+	return items
 }
 
 // Release ends a batch whose result says nothing about its items. The caller may push them again.

@@ -191,7 +191,7 @@ func TestACheckThatFailsItsRequestFailsAlone(t *testing.T) {
 		"a slow endpoint":      {kind: "poison", every: 100, failures: 1, mostRequests: 21, latency: 900 * time.Millisecond},
 		"several checks":       {kind: "poison", every: 34, failures: 3, mostRequests: 41, latency: 400 * time.Millisecond},
 		"one check that hangs": {kind: "slow", every: 100, failures: 1, mostRequests: 21, latency: 400 * time.Millisecond},
-		"an outage":            {kind: "poison", every: 1, failures: 100, mostRequests: 81},
+		"an outage":            {kind: "poison", every: 1, failures: 100, mostRequests: 11},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -231,7 +231,7 @@ func TestRequestsDoNotMultiplyDuringAnOutage(t *testing.T) {
 					b.Ask(t.Context(), checks.Access, slices.Repeat([]checks.Check{check}, 100)...)
 					time.Sleep(10 * time.Second)
 				}
-				require.LessOrEqual(t, len(b.takeBatches()), 50+80, "only the first eight are split")
+				require.LessOrEqual(t, len(b.takeBatches()), 50+10, "only the first one is repeated in parts")
 			})
 		})
 	}

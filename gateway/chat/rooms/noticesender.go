@@ -152,21 +152,18 @@ func (n *notifier) prepare(r *webhooks.NoticeRequest, notice *webhooks.Notice, r
 		n.opts.Notices.Drop()
 		notice.IsDone = true
 	case notice.First.IsDeleted() || notice.Last.IsDeleted(): // wait until the database knows
-		notice.Backoff = retryPause
+		row.Due = time.Now().Add(retryPause).UnixMilli()
 	default:
 		r.Add(notice)
 	}
 }
 
-// settle ends a lease. It saves which notices are done, and when the others are due.
+// settle ends a lease. It saves which notices are done, and the attempts of the others.
 func (n *notifier) settle(ctx context.Context, rows []*postgres.Notice, notices []webhooks.Notice) {
 	var done, again []*postgres.Notice
 	for i, row := range rows {
 		notice := notices[i]
 		row.Attempts = notice.Attempts
-		if notice.Backoff > 0 {
-			row.Due = time.Now().Add(notice.Backoff).UnixMilli()
-		}
 		if notice.IsDropped {
 			n.opts.Logger.Warn("notice given up", "channel", row.Channel, "member", row.Member, "attempts", row.Attempts)
 		}

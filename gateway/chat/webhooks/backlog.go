@@ -23,8 +23,7 @@ type channel struct {
 	name      string
 	waiting   []entry
 	isSending bool
-	// failures counts how often in a row its next event has failed alone.
-	failures int
+	blame
 	// lastFailed is the position of its last event in its latest failed request.
 	lastFailed uint64
 	// refusedSince is when it was first in a request that got a 4xx. refusals counts those for its
@@ -72,7 +71,7 @@ func (b *backlog) remove(c *channel) {
 // failingChannels counts those whose next event has failed alone.
 func (b *backlog) failingChannels() (n int) {
 	for _, c := range b.channels {
-		if c.failures > 0 {
+		if c.tries > 0 {
 			n++
 		}
 	}

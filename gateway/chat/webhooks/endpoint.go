@@ -83,6 +83,9 @@ func (e *endpoint) attempt(ctx context.Context, events []Event) error {
 	e.mu.Unlock()
 
 	err := e.send(limited, events)
+	if err != nil && limited.Err() != nil {
+		err = context.Cause(limited)
+	}
 	if err == nil {
 		e.delivered.Add(uint64(len(events)))
 	} else if ctx.Err() == nil {

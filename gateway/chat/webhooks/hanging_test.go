@@ -41,7 +41,7 @@ func TestEventsOvertakeARequestThatHangs(t *testing.T) {
 	}
 }
 
-func TestEventsThatShareARequestThatHangsLoseAtMostTwoTimeouts(t *testing.T) {
+func TestEventsThatShareARequestThatHangsLoseOneTimeout(t *testing.T) {
 	for _, bad := range []int{0, 57, 199} {
 		synctest.Test(t, func(t *testing.T) {
 			e := &picky{fails: isBad, latency: 10 * time.Millisecond}
@@ -60,9 +60,7 @@ func TestEventsThatShareARequestThatHangsLoseAtMostTwoTimeouts(t *testing.T) {
 			time.Sleep(time.Second)
 			require.Len(t, e.take(), 200, "their members' other channels don't wait")
 			time.Sleep(requestTimeout + time.Second)
-			require.Len(t, e.take(), 192, "all but one part")
-			time.Sleep(requestTimeout)
-			require.Len(t, e.take(), 7)
+			require.Len(t, e.take(), 199)
 		})
 	}
 }
@@ -99,7 +97,7 @@ func (n *node) chat() (events int) {
 }
 
 func TestADeadEndpointIsNotFlooded(t *testing.T) {
-	for status, most := range map[int]float64{0: 12 * maxOpen, 429: 10, 500: 2000, 503: 500} {
+	for status, most := range map[int]float64{0: 30, 429: 10, 500: 2000, 503: 500} {
 		t.Run(fmt.Sprint(status), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				e := &picky{status: status, latency: 20 * time.Millisecond, fails: func(string) bool { return true }}
@@ -146,7 +144,7 @@ func TestAnOutageCostsFewRequests(t *testing.T) {
 		requests int64
 	}{
 		"errors":   {http.StatusInternalServerError, 200 * time.Millisecond, 260},
-		"timeouts": {0, requestTimeout, 260}, // each part that times out adds up to 20
+		"timeouts": {0, requestTimeout, 100},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -170,7 +168,7 @@ func TestAnOutageCostsFewRequests(t *testing.T) {
 					w.postAs(fmt.Sprint("member", i%997), fmt.Sprint("room", i), fmt.Sprint(i))
 					time.Sleep(5 * time.Millisecond)
 				}
-				require.LessOrEqual(t, open.peak(), maxOpen)
+				require.LessOrEqual(t, open.peak(), 3)
 				isDown.Store(false)
 				time.Sleep(requestTimeout)
 				require.EqualValues(t, 5001, metricsOf(w)["delivered"])
@@ -207,7 +205,7 @@ func TestASlowEndpointIsNotFlooded(t *testing.T) {
 				time.Sleep(3 * time.Minute)
 				require.EqualValues(t, events, metricsOf(w)["delivered"])
 				require.Zero(t, metricsOf(w)["failures"])
-				require.LessOrEqual(t, open.peak(), maxOpen)
+				require.LessOrEqual(t, open.peak(), 3)
 			})
 		})
 	}

@@ -17,8 +17,11 @@ const (
 	// firstNotices limits the first request, and noticeTime is how long a request should take. After a
 	// timeout, an endpoint may have sent e-mails that it is asked for again.
 	firstNotices, noticeTime = 8, 3 * time.Second
-	// maxFailures is how often a notice must fail before it is dropped. That takes about 30 seconds.
-	maxFailures = 7
+	// maxStrikes is how often a notice must fail before it is dropped. That takes about 30 seconds.
+	maxStrikes = 7
+	// After a notice has taken slowNotice or more, its member's next one waits holdFactor times as
+	// long. That leaves most of the time of an endpoint with one worker to the others.
+	slowNotice, holdFactor = 2 * time.Second, 3
 )
 
 // Notices deliver the event messages_unread. They wait in the caller's table. The queue only has
@@ -28,17 +31,23 @@ type Notices struct {
 	hook *hook
 	// endpoint is not shared with the webhook's other events, so neither waits for the other.
 	endpoint *endpoint
-	queue    *throttle[Recipient]
+	queue    *queue[*waitingNotice]
 	// queued has the recipients in the queue or in a request.
 	queued map[Recipient]bool
-	// failingSince has the first failure of each notice that will be retried.
-	failingSince map[Recipient]time.Time
+	// recent counts each member's notices in the latest quick request, which ended at recentAt.
+	recent   map[string]int
+	recentAt time.Time
 	// each is how long a notice has taken in each lane's latest successful request.
 	each [fair.Lanes]time.Duration
 }
 
 // A Recipient identifies a waiting notice.
 type Recipient struct{ Channel, Member string }
+
+type waitingNotice struct {
+	Recipient
+	blame
+}
 
 func (to Recipient) memberKey() fair.Key { return fair.Key{Kind: "member", Name: to.Member, Share: 1} }
 
@@ -49,11 +58,11 @@ type Notice struct {
 	First, Last *message.Message
 	// Data is that of the membership, as JSON.
 	Data []byte
-	// Attempts counts its failures. [Notices.Finish] updates it, and sets the following fields.
+	// Attempts counts its failures outside outages. [Notices.Finish] sets this and the following
+	// fields.
 	Attempts int
-	// IsDone is set if it was delivered or dropped. Otherwise, it is due again after Backoff.
+	// IsDone is set if it was delivered or dropped. Otherwise, it stays in the queue.
 	IsDone, IsDropped bool
-	Backoff           time.Duration
 }
 
 // A NoticeRequest is one request with notices.
@@ -61,24 +70,29 @@ type NoticeRequest struct {
 	// Recipients are those whose notices the caller should add, if they are still needed.
 	Recipients []Recipient
 
-	batch   *fair.Batch[Recipient]
+	attempt *attempt[*waitingNotice]
+	// After Begin, notices and events are in the order of the attempt's items.
 	notices []*Notice
 	events  []Event
 	bytes   int
-	// accepted is that of the throttle when the request began. A later success may only mean that an
-	// outage has just ended.
-	accepted   time.Time
-	begin, end time.Time
-	err        error
+	end     time.Time
+	err     error
 }
 
 func newNotices(h *hook, e *endpoint) *Notices {
-	// A failed request is split into single notices, since each further round could repeat e-mails.
-	opts := fair.SchedulerOptions[Recipient]{Parts: maxBatch, SuspectFor: time.Hour}
-	return &Notices{
-		hook: h, endpoint: e, queue: newThrottle(opts, firstNotices, 1, e.opts.Random),
-		queued: make(map[Recipient]bool), failingSince: make(map[Recipient]time.Time),
+	n := &Notices{hook: h, endpoint: e, queued: make(map[Recipient]bool)}
+	n.queue = newQueue(fair.SchedulerOptions[*waitingNotice]{SuspectFor: time.Hour, PerOwner: n.perMember},
+		pace{first: firstNotices, small: firstNotices, overtaking: 1, load: maxOpen, repeatsOnce: true}, e.opts.Random)
+	return n
+}
+
+// perMember limits a member's notices in a request, in case each of them hangs. It is one, and
+// doubles while they are being delivered.
+func (n *Notices) perMember(member string) int {
+	if time.Since(n.recentAt) > time.Second {
+		return 1
 	}
+	return max(1, 2*n.recent[member])
 }
 
 // Notices returns nil if no webhook gets notices. w may be nil.
@@ -95,7 +109,6 @@ func (n *Notices) Idle() {
 	if n != nil {
 		n.endpoint.client.CloseIdleConnections()
 		n.endpoint.failing.Forget()
-		clear(n.failingSince)
 	}
 }
 
@@ -111,7 +124,8 @@ func (n *Notices) Push(to Recipient, group string, attempts int) {
 		return
 	}
 	keys := []fair.Key{to.memberKey(), {Kind: "channel", Name: to.Channel, Share: maxShare}}
-	item := fair.Item[Recipient]{Value: to, Owner: to.Member, Group: group, Keys: keys}
+	w := &waitingNotice{to, blame{strikes: attempts}}
+	item := fair.Item[*waitingNotice]{Value: w, Owner: to.Member, Group: group, Keys: keys}
 	if attempts > 0 {
 		item.Lane = fair.Retry
 	}
@@ -120,16 +134,17 @@ func (n *Notices) Push(to Recipient, group string, attempts int) {
 }
 
 // Next returns the next request, to be passed to Begin. If none can begin now, it returns a timer
-// for the next call instead, or nil if only Push or Finish can change that.
+// for the next call instead, which may be nil. Call it every few seconds anyway, for members who
+// wait.
 func (n *Notices) Next() (*NoticeRequest, <-chan time.Time) {
 	now := time.Now()
 	b := n.queue.begin(now)
 	if b == nil {
 		return nil, n.queue.nextOpening(now)
 	}
-	r := &NoticeRequest{batch: b}
+	r := &NoticeRequest{attempt: b}
 	for _, item := range b.Items {
-		r.Recipients = append(r.Recipients, item.Value)
+		r.Recipients = append(r.Recipients, item.Value.Recipient)
 	}
 	return r, nil
 }
@@ -153,24 +168,22 @@ func (r *NoticeRequest) IsFull() bool { return r.bytes >= maxBatchBytes }
 // Begin reports whether a request has any notices. If so, call Send and then Finish. The recipients
 // whose notices were not added leave the queue.
 func (n *Notices) Begin(r *NoticeRequest) bool {
-	b, added := r.batch, make(map[Recipient]bool)
+	a, items := r.attempt, make(map[Recipient]fair.Item[*waitingNotice])
+	for _, item := range a.Items {
+		items[item.Value.Recipient] = item
+		delete(n.queued, item.Value.Recipient)
+	}
+	a.Items, a.Size = a.Items[:0], len(r.notices)
 	for _, notice := range r.notices {
-		added[notice.Recipient] = true
+		a.Items = append(a.Items, items[notice.Recipient])
+		n.queued[notice.Recipient] = true
 	}
-	for _, to := range r.Recipients {
-		if !added[to] {
-			delete(n.queued, to)
-			delete(n.failingSince, to)
-		}
-	}
-	if len(added) == 0 {
-		n.queue.cancel(b)
+	if a.Size == 0 {
+		n.queue.cancel(a)
 		return false
 	}
-	b.Items = slices.DeleteFunc(b.Items, func(item fair.Item[Recipient]) bool { return !added[item.Value] })
-	b.Size = len(b.Items)
-	r.begin, r.accepted = time.Now(), n.queue.accepted
-	b.Overdue = r.begin.Add(max(time.Second, 2*n.each[b.Lane]*time.Duration(b.Size)))
+	a.begin = time.Now()
+	a.Overdue = a.begin.Add(max(time.Second, 2*n.each[a.Lane]*time.Duration(a.Size)))
 	return true
 }
 
@@ -185,86 +198,100 @@ func (n *Notices) Send(ctx context.Context, r *NoticeRequest) {
 
 // Finish records the result of a request in its notices.
 func (n *Notices) Finish(r *NoticeRequest) {
-	named := failedIDs(r.err)
-	hasFailed := func(e Event) bool { return slices.Contains(named, e.ID) }
+	a, named := r.attempt, failedIDs(r.err)
+	isNamed := func(e Event) bool { return slices.Contains(named, e.ID) }
+	hasNames := slices.ContainsFunc(r.events, isNamed) && (a.Size > 1 || !asksToWait(r.err))
 	switch {
 	case r.err == nil:
 		n.succeed(r)
-	case len(r.events) > 1 && slices.ContainsFunc(r.events, hasFailed): // no need to split it
-		n.finishNamed(r, hasFailed)
-	default:
-		isQueued := n.queue.finish(r.batch, r.err, r.begin, r.end)
-		if isQueued {
-			if refusesOneOf(len(r.events), r.err) {
-				n.noteFailing(r.end, r.notices...)
-			}
-			return
-		}
-		hasFailed = func(Event) bool { return true }
+	case hasNames && a.Size > 1: // no need to split it
+		n.finishNamed(r, isNamed)
+	case n.queue.fail(a, r.err, r.end):
+		n.holdAll(r)
+		return
+	}
+	var hold time.Duration
+	if took := a.took(r.end); took >= slowNotice {
+		hold = holdFactor * min(took, requestTimeout)
 	}
 	for i, notice := range r.notices {
-		notice.IsDone = true
-		if hasFailed(r.events[i]) {
-			n.retry(r, notice)
+		hasFailed := r.err != nil && (!hasNames || isNamed(r.events[i]))
+		if hasFailed || a.Size == 1 && hold > 0 {
+			n.queue.MarkFailing(notice.memberKey(), hold, r.end)
 		}
-		delete(n.queued, notice.Recipient)
+		notice.IsDropped = hasFailed && n.strike(r, i)
+		notice.IsDone = notice.IsDropped || !hasFailed
 		if notice.IsDone {
-			delete(n.failingSince, notice.Recipient)
+			delete(n.queued, notice.Recipient)
+		} else {
+			n.queue.retry(a.Items[i], hasNames, r.end)
 		}
 	}
 }
 
-// succeed ends a batch, and limits the lane's next one to what the endpoint handles in noticeTime.
-func (n *Notices) succeed(r *NoticeRequest) {
-	n.queue.finish(r.batch, nil, r.begin, r.end)
-	size, l := len(r.events), &n.queue.lanes[r.batch.Lane]
-	each := max(r.end.Sub(r.begin)/time.Duration(size), time.Microsecond)
-	n.each[r.batch.Lane] = each
-	inTime := int(math.Ceil(float64(noticeTime) / float64(each)))
-	inBytes := max(1, size*maxBatchBytes/r.bytes)
-	l.limit = min(l.limit, inTime, inBytes, firstNotices*size) // small requests say little about large ones
+// holdAll lets a request's members wait if it has timed out and later ones hang too. A single
+// worker may still be busy with it, and the others would wait for the same e-mail twice.
+func (n *Notices) holdAll(r *NoticeRequest) {
+	q, a := n.queue, r.attempt
+	isStuck := len(q.open) > 0 && r.end.Sub(q.open[0].begin) >= time.Second && !q.isOvertaken(a)
+	if isTimeout(r.err) && isStuck && a.took(r.end) >= slowNotice {
+		for _, notice := range r.notices {
+			q.MarkFailing(notice.memberKey(), 2*requestTimeout, r.end)
+		}
+	}
 }
 
-// finishNamed ends a batch whose response names the failed notices.
-func (n *Notices) finishNamed(r *NoticeRequest, hasFailed func(Event) bool) {
+// succeed ends an attempt, and limits the lane's next one to what the endpoint handles in
+// noticeTime.
+func (n *Notices) succeed(r *NoticeRequest) {
+	a := r.attempt
+	took, l := a.took(r.end), &n.queue.lanes[a.Lane]
+	before := l.limit
+	n.queue.succeed(a, r.end)
+	each := max(took/time.Duration(a.Size), time.Microsecond)
+	n.each[a.Lane] = r.end.Sub(a.begin) / time.Duration(a.Size)
+	inTime := int(math.Ceil(float64(noticeTime) / float64(each)))
+	inBytes := max(1, a.Size*maxBatchBytes/r.bytes)
+	l.limit = min(l.limit, inTime, inBytes, firstNotices*a.Size) // small requests say little about large ones
+	if took < slowNotice {
+		l.limit = max(l.limit, before) // it may have overtaken a larger one
+		n.recent, n.recentAt = make(map[string]int), r.end
+		for _, notice := range r.notices {
+			n.recent[notice.Member]++
+		}
+	}
+}
+
+// finishNamed ends an attempt whose response names the failed notices.
+func (n *Notices) finishNamed(r *NoticeRequest, isNamed func(Event) bool) {
 	var delivered uint64
 	for i, e := range slices.Backward(r.events) {
-		if !hasFailed(e) {
+		if !isNamed(e) {
 			delivered++
-		} else if delivered > 0 { // the endpoint has gone on, so this request counts as a later success
-			n.noteFailing(r.begin.Add(-1), r.notices[i])
+		} else if delivered > 0 { // the endpoint has gone on, so it has not broken down halfway
+			r.attempt.Items[i].Value.isProven = true
 		}
 	}
 	n.endpoint.delivered.Add(delivered)
 	if delivered > 0 {
 		n.succeed(r)
 	} else {
-		n.queue.cancel(r.batch)
+		n.queue.cancel(r.attempt)
 	}
 	if delivered == 0 || asksToWait(r.err) {
-		n.queue.slowDown(r.batch.Lane, r.err, r.begin, r.end)
+		n.queue.slowDown(r.attempt, r.err, r.end)
 	}
 }
 
-// retry gives a failed notice its backoff, or drops it. As with other events, that requires that
-// the endpoint has accepted another one meanwhile, so an outage drops nothing.
-func (n *Notices) retry(r *NoticeRequest, notice *Notice) {
-	n.queue.MarkFailing(notice.memberKey(), r.end)
-	n.noteFailing(r.end, notice)
-	notice.Attempts++
-	isExhausted := notice.Attempts >= maxFailures || refuses(r.err) && notice.Attempts >= maxRefusals
-	if !isExhausted || !r.accepted.After(n.failingSince[notice.Recipient]) {
-		notice.IsDone, notice.Backoff = false, backoff(notice.Attempts)
-		return
+// strike records the failure of one of a request's notices, and reports whether that drops it.
+func (n *Notices) strike(r *NoticeRequest, index int) (isDropped bool) {
+	w := r.attempt.Items[index].Value
+	before := w.strikes
+	n.queue.strike(r.attempt, &w.blame, r.err, r.end)
+	r.notices[index].Attempts = w.strikes
+	isDropped = w.strikes > before && (w.strikes >= maxStrikes || refuses(r.err) && w.strikes >= maxRefusals)
+	if isDropped {
+		n.Drop()
 	}
-	n.Drop()
-	notice.IsDropped = true
-}
-
-func (n *Notices) noteFailing(since time.Time, notices ...*Notice) {
-	for _, notice := range notices {
-		if n.failingSince[notice.Recipient].IsZero() {
-			n.failingSince[notice.Recipient] = since
-		}
-	}
+	return isDropped
 }

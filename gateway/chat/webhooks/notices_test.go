@@ -1,12 +1,15 @@
 package webhooks
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -14,42 +17,93 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/base/sleep"
 )
 
-// sendNotices stands in for the table, with a notice for each of the members "0", "1" and so on. It
-// makes one request at a time, until all notices are done or the time is over.
-func sendNotices(t *testing.T, s *sender, members int, limit time.Duration) {
+// A table stands in for the database and the notifier of the package rooms.
+type table struct {
+	mu      sync.Mutex
+	notices *Notices
+	rows    map[Recipient]bool
+	wake    chan struct{}
+}
+
+// startTable sends notices to a sender's endpoint until the test ends.
+func startTable(t *testing.T, s *sender) *table {
 	t.Helper()
-	n, m := newNotices(s.hook, s.endpoint), &message.Message{Payload: []byte("1")}
-	attempts, due := make(map[Recipient]int), make(map[Recipient]time.Time)
-	for i := range members {
-		to := Recipient{Member: strconv.Itoa(i)}
-		due[to] = time.Now()
-		n.Push(to, "room", 0)
-	}
-	for begin := time.Now(); len(due) > 0 && time.Since(begin) < limit; {
-		for to, at := range due {
-			if time.Until(at) <= 0 {
-				n.Push(to, "room", attempts[to])
+	tb := &table{notices: newNotices(s.hook, s.endpoint), rows: make(map[Recipient]bool), wake: make(chan struct{}, 1)}
+	var running sync.WaitGroup
+	t.Cleanup(running.Wait)
+	running.Go(func() {
+		for t.Context().Err() == nil {
+			select {
+			case <-tb.sendAll(t.Context(), &running):
+			case <-tb.wake:
+			case <-time.After(time.Second):
 			}
 		}
-		r, _ := n.Next()
+	})
+	return tb
+}
+
+func (tb *table) sendAll(ctx context.Context, running *sync.WaitGroup) <-chan time.Time {
+	tb.mu.Lock()
+	defer tb.mu.Unlock()
+	for {
+		r, next := tb.notices.Next()
 		if r == nil {
-			time.Sleep(shortPause)
-			continue
+			return next
 		}
 		for _, to := range r.Recipients {
-			r.Add(&Notice{Recipient: to, First: m, Last: m, Attempts: attempts[to]})
+			m := &message.Message{MID: to.Channel, Payload: []byte("1")}
+			r.Add(&Notice{Recipient: to, First: m, Last: m})
 		}
-		require.True(t, n.Begin(r))
-		n.Send(t.Context(), r)
-		n.Finish(r)
-		for _, notice := range r.notices {
-			attempts[notice.Recipient], due[notice.Recipient] = notice.Attempts, time.Now().Add(notice.Backoff)
-			if notice.IsDone {
-				delete(due, notice.Recipient)
+		tb.notices.Begin(r)
+		running.Go(func() {
+			defer sleep.Wake(tb.wake)
+			tb.notices.Send(ctx, r)
+			tb.mu.Lock()
+			defer tb.mu.Unlock()
+			tb.notices.Finish(r)
+			for _, notice := range r.notices {
+				if notice.IsDone {
+					delete(tb.rows, notice.Recipient)
+				}
 			}
-		}
+		})
+	}
+}
+
+// add is a pass that finds some recipients.
+func (tb *table) add(recipients ...Recipient) {
+	tb.mu.Lock()
+	defer tb.mu.Unlock()
+	for _, to := range recipients {
+		tb.rows[to] = true
+		tb.notices.Push(to, to.Channel, 0)
+	}
+	sleep.Wake(tb.wake)
+}
+
+func (tb *table) isEmpty() bool {
+	tb.mu.Lock()
+	defer tb.mu.Unlock()
+	return len(tb.rows) == 0
+}
+
+// sendNotices sends a notice to each of the members "0", "1" and so on. It returns when all are
+// done or the time is over.
+func sendNotices(t *testing.T, s *sender, members int, limit time.Duration) {
+	t.Helper()
+	recipients := make([]Recipient, members)
+	for i := range recipients {
+		recipients[i].Member = strconv.Itoa(i)
+	}
+	tb := startTable(t, s)
+	tb.add(recipients...)
+	for begin := time.Now(); !tb.isEmpty() && time.Since(begin) < limit; {
+		time.Sleep(shortPause)
+		synctest.Wait()
 	}
 }
 
@@ -65,7 +119,7 @@ func TestNoticesFitIntoWhatAnEndpointCanTake(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				handled := 0
+				var handled atomic.Int64
 				s := run(t, func(body []byte, _ http.Header) (int, error) {
 					n := len(eventsIn(t, body))
 					if n > tt.most {
@@ -74,12 +128,12 @@ func TestNoticesFitIntoWhatAnEndpointCanTake(t *testing.T) {
 					took := tt.latency + time.Duration(n)*tt.each
 					require.Less(t, took, requestTimeout/2)
 					time.Sleep(took)
-					handled += n
+					handled.Add(int64(n))
 					return http.StatusOK, nil
 				}).senders[0]
 				begin := time.Now()
 				sendNotices(t, s, 450, time.Hour)
-				require.Equal(t, 450, handled)
+				require.EqualValues(t, 450, handled.Load())
 				require.LessOrEqual(t, time.Since(begin), tt.within)
 			})
 		})
@@ -89,11 +143,16 @@ func TestNoticesFitIntoWhatAnEndpointCanTake(t *testing.T) {
 func TestNoticesAreSentSinglyAfterATimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var sizes []int
+		var mu sync.Mutex
 		s := run(t, func(body []byte, _ http.Header) (int, error) {
+			mu.Lock()
+			defer mu.Unlock()
 			sizes = append(sizes, len(eventsIn(t, body)))
 			return 0, nil
 		}).senders[0]
 		sendNotices(t, s, 100, time.Minute)
+		mu.Lock()
+		defer mu.Unlock()
 		require.Equal(t, []int{firstNotices, 1}, slices.Compact(sizes))
 	})
 }

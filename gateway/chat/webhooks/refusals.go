@@ -15,7 +15,7 @@ const maxRefusals = 4
 // quiet cluster, the only other events wait behind it. One of them is then sent ahead as a canary.
 func (s *sender) prepareForRefusal(r *request) {
 	c := r.entries[0].channel
-	if r.batch.Size > 1 || len(r.events) == 0 || c.refusals+1 < maxRefusals {
+	if r.Size > 1 || len(r.events) == 0 || c.refusals+1 < maxRefusals {
 		return
 	}
 	r.isLastAttempt = s.queue.accepted.After(c.refusedSince) && r.begin.Sub(s.queue.accepted) < time.Minute
@@ -38,11 +38,11 @@ func (s *sender) attemptWithCanary(ctx context.Context, r *request) error {
 	defer s.mu.Unlock()
 	switch c := r.entries[0].channel; {
 	case canaryErr == nil:
-		s.queue.accepted, c.failures = time.Now(), 0 // the last attempt needs no long backoff
+		s.queue.accepted, c.blame = time.Now(), blame{} // the last attempt needs no long backoff
 	case refuses(canaryErr):
 		c.refusedCanaries++
 	default:
-		s.queue.slowDown(r.batch.Lane, canaryErr, r.begin, time.Now())
+		s.queue.slowDown(r.attempt, canaryErr, time.Now())
 	}
 	return err
 }

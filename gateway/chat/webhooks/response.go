@@ -1,6 +1,7 @@
 package webhooks
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -20,6 +21,21 @@ type statusError struct {
 }
 
 func (e *statusError) Error() string { return "endpoint returned " + e.status }
+
+// statusOf returns the status of the response that has caused an error, or 0.
+func statusOf(err error) int {
+	if e, ok := errors.AsType[*statusError](err); ok {
+		return e.code
+	}
+	return 0
+}
+
+func isTimeout(err error) bool { return errors.Is(err, context.DeadlineExceeded) }
+
+// mayPass reports whether an error is likely to have nothing to do with the request's events.
+func mayPass(err error) bool {
+	return !mayBeBadEvent(err) && !isTimeout(err) && statusOf(err) != http.StatusGatewayTimeout
+}
 
 // refuses reports whether an error means that the endpoint will never accept the events. All other
 // errors can be temporary.
@@ -44,14 +60,12 @@ func mayBeBadEvent(err error) bool {
 // refusesOneOf is like refuses for a request with a number of events. If there are several, "too
 // large" says nothing about any of them.
 func refusesOneOf(events int, err error) bool {
-	e, _ := errors.AsType[*statusError](err)
-	return refuses(err) && (events == 1 || e.code != http.StatusRequestEntityTooLarge)
+	return refuses(err) && (events == 1 || statusOf(err) != http.StatusRequestEntityTooLarge)
 }
 
 // asksToWait reports whether an error means that the endpoint wants no requests at all for now.
 func asksToWait(err error) bool {
-	e, ok := errors.AsType[*statusError](err)
-	return ok && e.code == http.StatusTooManyRequests || pauseAfter(err, time.Now()) > 0
+	return statusOf(err) == http.StatusTooManyRequests || pauseAfter(err, time.Now()) > 0
 }
 
 // pauseAfter returns how long to wait before the next request, or 0 if the endpoint did not say.

@@ -141,7 +141,7 @@ func TestAMemberWhoseEventsHangInManyChannelsHoldsUpNobody(t *testing.T) {
 		bob := func(id, channel string) { w.Publish(id, channel, "bob", Message{Payload: json.RawMessage("1")}) }
 		failing := w.postIn(300, "bad")
 		bob("1", "b")
-		time.Sleep(2*requestTimeout + time.Second)
+		time.Sleep(requestTimeout + time.Second)
 		require.Equal(t, []string{"1"}, e.take())
 
 		bob("2", "c")
@@ -151,7 +151,7 @@ func TestAMemberWhoseEventsHangInManyChannelsHoldsUpNobody(t *testing.T) {
 		time.Sleep(time.Second)
 		require.Equal(t, []string{"2", "4"}, e.recover())
 
-		time.Sleep(3 * requestTimeout) // too short for a request for each channel
+		time.Sleep(2 * requestTimeout) // too short for a request for each channel
 		got := e.take()
 		require.ElementsMatch(t, append(failing, "cbad", "3"), got)
 		require.Less(t, slices.Index(got, "cbad"), slices.Index(got, "3"))
@@ -209,7 +209,7 @@ func TestAllChannelsRecoverFromAnOutage(t *testing.T) {
 	}
 }
 
-func TestAChannelThatWorksAgainTakesTurnsWithThoseThatHang(t *testing.T) {
+func TestAChannelThatWorksAgainWaitsForNoneThatHang(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		blips := 1
 		e := &picky{fails: func(id string) bool {
@@ -228,7 +228,7 @@ func TestAChannelThatWorksAgainTakesTurnsWithThoseThatHang(t *testing.T) {
 		w.post("z1")
 		time.Sleep(time.Second)
 		w.post("z2", "z3", "z4")
-		time.Sleep(2*requestTimeout + time.Second)
+		time.Sleep(requestTimeout + time.Second)
 		require.Equal(t, []string{"z1", "z2", "z3", "z4"}, e.take())
 	})
 }

@@ -14,8 +14,8 @@ import (
 const (
 	// overdueAfter is how long a request delays the next one, which then has up to smallBatch events.
 	overdueAfter, smallBatch = 250 * time.Millisecond, 32
-	// eventParts is into how many requests a failed one is split. Two rounds find one event in 500.
-	eventParts = 25
+	// maxLoad limits the requests while the endpoint may be too busy to answer them.
+	maxLoad = 3
 )
 
 // A sender delivers the journal's events to one endpoint. It schedules channels instead of events.
@@ -31,18 +31,15 @@ type sender struct {
 	mu sync.Mutex
 	// backlog is nil unless this gateway leads. queue has its channels.
 	backlog *backlog
-	queue   *throttle[*channel]
-	// open counts the requests.
-	open int
+	queue   *queue[*channel]
 }
 
 // A request has the first events of some channels, in the order of the journal.
 type request struct {
-	batch   *fair.Batch[*channel]
+	*attempt[*channel]
 	entries []entry
 	// events lacks the entries whose messages were deleted.
 	events []Event
-	begin  time.Time
 	// isLastAttempt is set if a refusal drops its event. For canary, see refusals.go.
 	isLastAttempt bool
 	canary        []Event
@@ -78,9 +75,8 @@ func (s *sender) plan() (requests []*request, next <-chan time.Time) {
 		return nil, nil
 	}
 	now := time.Now()
-	for b := s.queue.begin(now); b != nil; b = s.queue.begin(now) {
-		requests = append(requests, s.newRequest(b, now))
-		s.open++
+	for a := s.queue.begin(now); a != nil; a = s.queue.begin(now) {
+		requests = append(requests, s.newRequest(a))
 	}
 	return requests, s.queue.nextOpening(now)
 }
@@ -88,26 +84,27 @@ func (s *sender) plan() (requests []*request, next <-chan time.Time) {
 // refill queues the channels with new events. It returns false if this gateway may send none.
 func (s *sender) refill() bool {
 	for s.backlog == nil || !s.journal.refill(s.hook, s.backlog) {
-		if s.open > 0 { // new requests could overtake those of an earlier term
+		if s.queue != nil && len(s.queue.open) > 0 { // new requests could overtake those of an earlier term
 			return false
 		}
 		s.backlog = s.journal.openBacklog(s.hook)
 		if s.backlog == nil {
 			return false
 		}
-		s.queue = newThrottle(fair.SchedulerOptions[*channel]{
-			MaxCost: maxBatchBytes, Parts: eventParts, Slow: overdueAfter, SuspectFor: time.Minute,
+		s.queue = newQueue(fair.SchedulerOptions[*channel]{
+			MaxCost: maxBatchBytes, Slow: overdueAfter, SuspectFor: time.Minute,
 			IsObsolete: func(c *channel) bool { return len(c.waiting) == 0 },
-		}, maxBatch, smallBatch, s.opts.Random)
-		s.queueAdded(fair.Retry) // any of them may have failed for the previous leader
+		}, pace{first: maxBatch, small: smallBatch, overtaking: smallBatch, load: maxLoad}, s.opts.Random)
+		// Any of these may have failed for the previous leader.
+		s.queueAdded(turn{Lane: fair.Split, Limit: 1 + len(s.backlog.added)/smallBatch})
 	}
-	s.queueAdded(fair.Healthy)
+	s.queueAdded(turn{})
 	return true
 }
 
-func (s *sender) queueAdded(l fair.Lane) {
-	for _, c := range s.backlog.added {
-		s.push(turn{Value: c, Lane: l})
+func (s *sender) queueAdded(t turn) {
+	for _, t.Value = range s.backlog.added {
+		s.push(t)
 	}
 	s.backlog.added = nil
 }
@@ -129,18 +126,18 @@ func memberKey(member string) fair.Key {
 }
 
 // newRequest takes the next event of each channel in a batch, and further ones if there is room.
-func (s *sender) newRequest(b *fair.Batch[*channel], now time.Time) *request {
+func (s *sender) newRequest(b *attempt[*channel]) *request {
 	channels := make([]*channel, len(b.Items))
 	for i, t := range b.Items {
 		channels[i], t.Value.isSending = t.Value, true
 	}
-	r := &request{batch: b, begin: now}
+	r := &request{attempt: b}
 	r.fill(channels, b.Limit, func(e entry, index int) bool {
 		if b.Lane == fair.Retry {
 			return index == 0
 		}
 		// The scheduler has only seen the first member. A failing one must not get in behind it.
-		return e.member == e.channel.waiting[0].member || !s.queue.IsFailing(memberKey(e.member), now)
+		return e.member == e.channel.waiting[0].member || !s.queue.IsFailing(memberKey(e.member), b.begin)
 	})
 	b.Size = max(b.Size, len(r.entries))
 	r.events = s.journal.events(s.backlog, r.entries)
@@ -177,16 +174,15 @@ func (s *sender) deliver(ctx context.Context, r *request) {
 	defer sleep.Wake(s.wake)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.open--
-	for _, t := range r.batch.Items {
+	for _, t := range r.Items {
 		t.Value.isSending = false
 	}
 	switch {
 	case len(r.events) == 0:
-		s.queue.cancel(r.batch)
+		s.queue.cancel(r.attempt)
 		s.complete(r)
 	case err == nil:
-		s.queue.finish(r.batch, nil, r.begin, time.Now())
+		s.queue.succeed(r.attempt, time.Now())
 		s.complete(r)
 	case ctx.Err() == nil:
 		s.retry(r, err)
@@ -196,9 +192,9 @@ func (s *sender) deliver(ctx context.Context, r *request) {
 // complete removes events that were delivered or given up, and queues their channels again.
 func (s *sender) complete(r *request) {
 	s.journal.complete(s.hook, s.backlog, r.entries)
-	for _, t := range r.batch.Items {
+	for _, t := range r.Items {
 		c := t.Value
-		c.failures = 0
+		c.blame = blame{}
 		// A channel stays in its lane while the event that has failed a request may still be ahead.
 		if t.Lane != fair.Split || len(c.waiting) == 0 || c.waiting[0].position > c.lastFailed {
 			t, c.refusedSince = turn{Value: c}, time.Time{}
@@ -221,7 +217,7 @@ func (s *sender) retry(r *request, err error) {
 			e.channel.refusedSince = cmp.Or(e.channel.refusedSince, now)
 		}
 	}
-	isQueued := s.queue.finish(r.batch, err, r.begin, now)
+	isQueued := s.queue.fail(r.attempt, err, now)
 	if isQueued {
 		return
 	}
@@ -231,19 +227,12 @@ func (s *sender) retry(r *request, err error) {
 		s.complete(r)
 		return
 	}
-	c, b := r.entries[0].channel, s.backlog
-	c.failures++
+	t := r.Items[0]
 	if refuses(err) {
-		c.refusals++
+		t.Value.refusals++
 	}
-	time.AfterFunc(s.queue.jitter(backoff(c.failures)), func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		if s.backlog == b {
-			s.push(turn{Value: c, Lane: fair.Retry})
-			sleep.Wake(s.wake)
-		}
-	})
+	s.queue.strike(r.attempt, &t.Value.blame, err, now)
+	s.queue.retry(t, false, now)
 }
 
 // isSettled reports whether a stopping gateway has delivered what the endpoint is likely to accept.

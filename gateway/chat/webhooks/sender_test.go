@@ -119,7 +119,7 @@ func TestEventsAreRetriedForFiveMinutes(t *testing.T) {
 		log := w.log.String()
 		require.Equal(t, 1, strings.Count(log, `msg="webhook failed" webhook=shop.example error="connection refused"`), log)
 		require.Equal(t, 1, strings.Count(log, `msg="webhook works again" webhook=shop.example after=6m`), log)
-		for i, seconds := range []float64{0, 0.5, 1.5, 3.5, 7.5, 15.5} {
+		for i, seconds := range []float64{0, 0.5, 1.5, 3.5, 5.5, 7.5} {
 			require.InDelta(t, seconds, attempts[i].Seconds(), 1, "%v", attempts)
 		}
 		require.Less(t, attempts[len(attempts)-1]-attempts[len(attempts)-2], 31*time.Second)
