@@ -293,7 +293,7 @@ func wrongChecksURL(t *testing.T, w *world) {
 // The database has a message that is older than the rules allow.
 func shorterKeep(t *testing.T, w *world) {
 	db := postgrestest.Start(t)
-	db.SQL(postgres.SQL("starling"))
+	db.SQL(postgres.Script("starling"))
 	db.SQL(`INSERT INTO starling.messages VALUES ('m', 'kept', now() - interval '30 days', 1, 1, 'm', NULL, NULL, '1', 0)`)
 	c := w.cluster(t, "keep", "{auth: {type: Anonymous}, "+archiveSpec+"}")
 	c.start(1, secretFile(t, "db", db.URL()))

@@ -48,7 +48,7 @@ func (o *outboxTest) exchange(n int) {
 
 // subscribe copies a server's tables to another one, and keeps them up to date.
 func subscribe(to, from *postgrestest.Server) {
-	to.SQL(postgres.SQL("starling"))
+	to.SQL(postgres.Script("starling"))
 	from.SQL("CREATE PUBLICATION move FOR ALL TABLES")
 	to.SQL("CREATE SUBSCRIPTION move CONNECTION $url$" + from.URL() + "$url$ PUBLICATION move")
 }

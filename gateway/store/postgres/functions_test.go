@@ -144,7 +144,7 @@ func TestLostStatementsFailOneOperation(t *testing.T) {
 func TestStatementsWorkWithoutTheirFunctions(t *testing.T) {
 	t.Parallel()
 	server := postgrestest.Start(t)
-	server.SQL(postgres.SQL("starling") + `CREATE ROLE chat LOGIN PASSWORD 'chat'; GRANT USAGE ON SCHEMA starling TO chat;
+	server.SQL(postgres.Script("starling") + `CREATE ROLE chat LOGIN PASSWORD 'chat'; GRANT USAGE ON SCHEMA starling TO chat;
 		GRANT ALL ON ALL TABLES IN SCHEMA starling TO chat; GRANT ALL ON ALL SEQUENCES IN SCHEMA starling TO chat;
 		ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC; SELECT starling.add_member('room', 'ann')`)
 	var output bytes.Buffer

@@ -72,7 +72,7 @@ func testUpdateKeepsGrants(t *testing.T, server *postgrestest.Server) {
 // After a rollback, gateways leave the functions of the later release alone, even when they claim
 // its tables.
 func testLaterFunctionsStay(t *testing.T, server *postgrestest.Server) {
-	server.SQL(postgres.SQL("later") + `COMMENT ON TABLE later.format IS 'Format 99';
+	server.SQL(postgres.Script("later") + `COMMENT ON TABLE later.format IS 'Format 99';
 		CREATE OR REPLACE FUNCTION later.remove_member(channel text, member text) RETURNS boolean RETURN true`)
 	for _, rows := range []string{"DELETE FROM later.format", "UPDATE later.format SET version = 99"} {
 		server.SQL(rows + "; DELETE FROM later.owner")

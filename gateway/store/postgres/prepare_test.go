@@ -364,8 +364,8 @@ func testTablesOfTheApp(t *testing.T, server *postgrestest.Server) {
 		server.SQL("DROP TABLE app." + table)
 	}
 
-	server.SQL("CREATE TABLE app.notices (id int)")
-	server.SQL(postgres.SQL("app"))
+	server.SQL(postgres.Script("app"))
+	server.SQL("DROP TABLE app.notices; CREATE TABLE app.notices (id int)")
 	require.ErrorContains(t, db.Prepare(t.Context()), "(notices)", "the printed schema")
 	server.SQL("INSERT INTO app.format VALUES (4, 1, 'chat')")
 	require.ErrorContains(t, db.Prepare(t.Context()), "(notices)", "an upgrade")
@@ -396,9 +396,9 @@ func testMisspelledSchema(t *testing.T, server *postgrestest.Server) {
 // The printed schema works without a gateway. Losing rows, gaps and sequences is noticed or
 // repaired.
 func testAdoption(t *testing.T, server *postgrestest.Server) {
-	server.SQL(postgres.SQL("printed"))
+	server.SQL(postgres.Script("printed"))
 	server.SQL("SELECT printed.publish('c', 't', '1')")
-	server.SQL(postgres.SQL("printed")) // as in a script that runs before each test
+	server.SQL(postgres.Script("printed")) // as in a script that runs before each test
 	cfg := postgres.Config{URL: fixed(server.URL()), Schema: "printed"}
 	s := &store{open(t, cfg), server, cfg}
 	gaps := postgres.Batch{Gaps: []postgres.Gap{{1, 2}}}

@@ -2,10 +2,7 @@ package postgres
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
-
-	"github.com/jackc/pgx/v5"
 )
 
 // Never change a released migration: add one, and run TestPrepare with -update. During an upgrade,
@@ -140,16 +137,6 @@ func indexes() []index {
 
 func (i index) create(mode string) string {
 	return "CREATE INDEX" + mode + " " + i.name + " ON starling." + i.table + " " + i.definition
-}
-
-// SQL returns the statements that create a schema with everything in it, but without rows. The
-// first cluster that uses the tables adopts them. If the tables exist, the statements change
-// nothing: only gateways update them. name must match ^[a-z_][a-z0-9_]*$.
-func SQL(name string) string {
-	schema := pgx.Identifier{name}.Sanitize()
-	sql := "DO $all$ BEGIN\nIF to_regclass('starling.format') IS NOT NULL THEN RETURN; END IF;\nEXECUTE $sql$\n" +
-		creation(schema) + "$sql$;\nEND $all$;\n"
-	return regexp.MustCompile(`(?m)^\t\t?`).ReplaceAllString(inSchema(schema, sql), "")
 }
 
 // inSchema inserts a quoted schema into statements.

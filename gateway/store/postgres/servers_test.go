@@ -230,7 +230,7 @@ func TestTablesOfAnotherRole(t *testing.T) {
 	require.NoError(t, err)
 	grants := regexp.MustCompile("(?s)```sql\n(GRANT USAGE ON SCHEMA starling TO chat;.*?)```").FindSubmatch(page)
 	require.NotNil(t, grants)
-	server.SQL(postgres.SQL("starling") + "CREATE ROLE chat LOGIN PASSWORD 'chat';" + string(grants[1]))
+	server.SQL(postgres.Script("starling") + "CREATE ROLE chat LOGIN PASSWORD 'chat';" + string(grants[1]))
 	cfg := postgres.Config{URL: fixed("postgres://chat:chat@" + server.Address + "/postgres"), Schema: "starling"}
 	s := &store{open(t, cfg), server, cfg}
 	s.sql("SELECT $.publish('c', 't', '1')")

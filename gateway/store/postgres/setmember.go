@@ -2,7 +2,7 @@ package postgres
 
 import "encoding/json"
 
-// roleColumns is the tenth migration. It runs after [conn.lockTables]. hidden and caught_up
+// roleColumns is the tenth migration. It runs after [locksSQL]. hidden and caught_up
 // are copied from messages, so that no statement compares two clocks.
 const roleColumns = `
 	ALTER TABLE starling.memberships
