@@ -115,6 +115,20 @@ func TestKilledUpLeavesNothingRunning(t *testing.T) {
 	up.requireNothingLeft()
 }
 
+// That is how systemd stops a service.
+func TestUpStopsInOrderIfAllItsProcessesGetTheSignal(t *testing.T) {
+	t.Parallel()
+	up := startUp(t, anonymous)
+	alice := connect(t, up.address(), "alice", nil)
+	require.NoError(t, syscall.Kill(up.pid(alice.gateway), syscall.SIGTERM))
+	up.await("draining")
+	require.NoError(t, up.Signal(syscall.SIGTERM))
+	ended := alice.awaitEnd()
+	require.True(t, websocket.IsCloseError(ended, websocket.CloseServiceRestart, websocket.CloseGoingAway), "%v", ended)
+	require.NoError(t, up.Wait())
+	up.requireNothingLeft()
+}
+
 func TestSecondSignalStopsImmediately(t *testing.T) {
 	t.Parallel()
 	up := startUp(t, anonymous, "--shutdown-timeout=10m")

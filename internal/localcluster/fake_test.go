@@ -70,7 +70,7 @@ func fakeGateway(args []string) int {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 	terminated := make(chan os.Signal, 1)
-	signal.Notify(terminated, syscall.SIGTERM)
+	signal.Notify(terminated, syscall.SIGTERM, syscall.SIGHUP)
 	lifeline.Follow(os.Stdin, *dir, stop)
 	go serveFake(*listen, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, *node) })
 	var polls atomic.Int32

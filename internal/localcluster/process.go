@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
+	"os/signal"
 	"syscall"
 	"time"
 )
@@ -56,7 +57,12 @@ func (p *process) exit() string {
 // stop asks the process to exit and waits for it. After the timeout, it kills the process and
 // returns true.
 func (p *process) stop(timeout time.Duration) (killed bool) {
-	_ = p.cmd.Process.Signal(syscall.SIGTERM)
+	// The gateway may have got a SIGTERM of its own, and a second one would end it at once.
+	request := syscall.SIGHUP
+	if signal.Ignored(request) { // under nohup, the gateway ignores it as well
+		request = syscall.SIGTERM
+	}
+	_ = p.cmd.Process.Signal(request)
 	select {
 	case <-p.done:
 		return false
