@@ -81,6 +81,7 @@ func TestDatabase(t *testing.T) {
 		{"join with an edited row and its copy", testJoinGetsAnEditedRowOnce},
 		{"count with a copy", testRetryIsCountedOnce},
 		{"gap for a copy", testRefusedRetryCausesOneGap},
+		{"gap for a copy from across a split", testRetryAcrossASplitCausesAGap},
 		{"gap for a skipped copy", testSkippedRetryCausesAGap},
 		{"copy at a new gateway", testNewGatewaysShowARetryOnce},
 		{"message after its change", testMessageArrivesAfterItsChangeHasGone},

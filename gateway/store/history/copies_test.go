@@ -307,6 +307,46 @@ func testRefusedRetryCausesOneGap(t *testing.T, server *postgrestest.Conn) {
 	assert.NotContains(t, second.told, hub.TypeGap)
 }
 
+// A gateway that reaches neither the others nor the database delivers a retry. The writer has both
+// copies in memory when the table refuses that one.
+func testRetryAcrossASplitCausesAGap(t *testing.T, server *postgrestest.Conn) {
+	mesh := startMesh(t, server, 0, 2)
+	writer, other := mesh[0], mesh[1]
+	for n, tt := range []struct {
+		name               string
+		split, retry, away time.Duration
+		needsGap           bool
+	}{
+		{"both at once", 50 * time.Millisecond, 10 * time.Millisecond, 0, false},
+		{"both at once, during an outage", 50 * time.Millisecond, 10 * time.Millisecond, 3 * time.Second, false},
+		{"early in a split", 2 * time.Second, 10 * time.Millisecond, 0, true},
+		{"at the end of a split", 2 * time.Second, 1990 * time.Millisecond, 0, true},
+	} {
+		subscriber := other.subscribe()
+		accept := func(p *peer, mid string) {
+			opts := hub.PublishOptions{MID: fmt.Sprint(mid, n), From: "ann", Key: tt.name}
+			p.cache.Remember("ann", "r", opts.Key, opts.MID)
+			_, err := p.hub.Publish("r", "chat", "text", opts)
+			require.NoError(t, err)
+		}
+		writer.isDown.Store(tt.away > 0)
+		other.isDown.Store(true)
+		other.delay.Store(int64(tt.split))
+		accept(writer, "first")
+		time.Sleep(tt.retry)
+		other.lag.Store(int64(tt.split - tt.retry))
+		accept(other, "retry")
+		other.delay.Store(0)
+		other.lag.Store(0)
+		pass(tt.split + tt.away + time.Second)
+		writer.isDown.Store(false)
+		other.isDown.Store(false)
+		pass(10 * time.Second)
+		require.Contains(t, subscriber.view, fmt.Sprint("retry", n), tt.name)
+		assert.Equal(t, tt.needsGap, slices.Contains(subscriber.told, hub.TypeGap), tt.name)
+	}
+}
+
 // The first writer's memory was full, so it skipped a retry. The next writer still has that.
 func testSkippedRetryCausesAGap(t *testing.T, server *postgrestest.Conn) {
 	old := startMesh(t, server, 0, 1)[0]

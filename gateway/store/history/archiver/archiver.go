@@ -282,13 +282,13 @@ func (a *Archiver) write(ctx context.Context, b *Batch, clean bool) (written boo
 		Logs: encodeProgress(&b.Status, losses{a.cfg.Log.Breaks(), a.cfg.Log.Lapses()}),
 	}
 	// The table refuses m because it is a retry. If its original has left the memory, m was not
-	// hidden, and subscribers have got both.
+	// hidden, and subscribers have got both. During a split, they may have got m, and loaded the row.
 	out.OnCopy = func(m *message.Message, original string) {
 		first, found := a.cfg.Log.Find(m.Channel, original)
-		isInMemory := found && a.cfg.Log.IsInMemory(first.Position)
+		mayHaveBoth := !found || !a.cfg.Log.IsInMemory(first.Position) || a.cfg.Log.WereSplit(m.Channel, m.At, first.At)
 		isArchived, isMissed := a.cfg.Log.IsArchived([]message.Position{m.Position})
 		isReported := isArchived && !isMissed // a new archiver repeats the latest messages
-		if !isInMemory && !isReported && !slices.Contains(b.Doubled, m.Channel) {
+		if mayHaveBoth && !isReported && !slices.Contains(b.Doubled, m.Channel) {
 			b.Doubled = append(b.Doubled, m.Channel)
 		}
 	}

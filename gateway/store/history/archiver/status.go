@@ -30,8 +30,9 @@ type Status struct {
 	Token [16]byte
 	Logs  []log.Progress
 	// Doubled are the channels whose subscribers have got a message twice, and need a gap. A retry
-	// was delivered as new, because its first attempt was no longer in memory, and only the table
-	// has refused it. Each gateway gets such a report once, and again if it may have missed it.
+	// was delivered as new, because its first attempt was no longer in memory or across a split,
+	// and only the table has refused it. Each gateway gets such a report once, and again if it may
+	// have missed it.
 	Doubled []string
 }
 

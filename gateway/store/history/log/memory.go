@@ -47,6 +47,8 @@ type channel struct {
 	// retriedUntil is the time up to which messages may have a second copy. If a retry is hidden here,
 	// or refused by the archive, while the newest entry is from 10:00, it becomes 10:00.
 	retriedUntil int64
+	// delayedUntil is the time of the newest hidden retry that took [AnswerAfter] or more to arrive.
+	delayedUntil int64
 	// unknownUntil is the time up to which the channel may have had messages before it was forgotten.
 	// isVouchedFor is set if a replica has confirmed that time: see [memory.unknownUntil].
 	unknownUntil int64
@@ -170,6 +172,9 @@ func (l *Log) add(c *channel, o *gateway, m *message.Message, r message.Record, 
 	if hidden {
 		c.retriedUntil = c.entries[len(c.entries)-1].at
 		c.retries++
+		if l.cluster.replica && l.cfg.Now().UnixMilli()-e.at >= AnswerAfter.Milliseconds() {
+			c.delayedUntil = max(c.delayedUntil, e.at)
+		}
 		l.noteHiddenByBroken(c)
 	}
 	l.memory.messages++

@@ -247,6 +247,18 @@ func TestAReplayHasOneCopyWheneverTheyAreSwapped(t *testing.T) {
 	}
 }
 
+// A new gateway gets old copies late, and may write them again. Clients need no gap for that.
+func TestCopiesFromBeforeTheStartAreNoSplit(t *testing.T) {
+	s := newTestStore(t)
+	old := numbered(other, "a", 1, s.now.Add(-time.Minute))
+	old.Key = "retry"
+	require.NoError(t, s.arrive(old))
+	require.False(t, s.WereSplit("a", old.At, old.At+1))
+	require.False(t, s.WereSplit("a", old.At, old.At+5000))
+	require.False(t, s.WereSplit("a", s.now.UnixMilli(), s.now.UnixMilli()+1))
+	require.True(t, s.WereSplit("a", old.At, s.now.UnixMilli()))
+}
+
 // resumed returns what a client gets after an offset, or isGap.
 func (s *testStore) resumed(offset string) (list []Replayed, isGap bool) {
 	r, result := s.Resume("a", offset)

@@ -38,6 +38,17 @@ func (l *Log) MayBeRetried(channel string, at int64) bool {
 	return c != nil && at <= c.retriedUntil
 }
 
+// WereSplit reports whether the gateways that accepted two copies, at the given times, did not hear
+// each other for [AnswerAfter] or more. It ignores copies from before this gateway's start, which
+// it may write again after a change of the rules.
+func (l *Log) WereSplit(channel string, at, otherAt int64) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	c, first, last := l.memory.channels[channel], min(at, otherAt), max(at, otherAt)
+	isDelayed := c != nil && first <= c.delayedUntil
+	return last >= l.clock.started && (last-first >= AnswerAfter.Milliseconds() || isDelayed)
+}
+
 // A publish is what two copies have in common.
 type publish struct{ from, key string }
 
