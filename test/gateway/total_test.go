@@ -111,6 +111,27 @@ func TestAMessageOnlyRecountsItsRoom(t *testing.T) {
 	}
 }
 
+func TestAnInboxLearnsWhatWasReadOnAnOverlappingInstance(t *testing.T) {
+	if testing.Short() {
+		t.Skip("waits for the instances to notice each other")
+	}
+	t.Parallel()
+	r := startRooms(t, 1)
+	r.add("chat:1", "ann")
+	mid := r.post("chat:1", "ben", "hi")
+	old, phone := r.gws[0], r.connect(0, "ann")
+	r.start(1)
+	time.Sleep(6 * time.Second) // the start of an overlap also makes inboxes reload
+	laptop := r.connect(0, "ann")
+	require.Equal(t, 1, laptop.total())
+	result[any](t, phone.ask("read", `{"channel":"chat:1","mid":%q}`, mid))
+	old.Stop()
+	eventually(t, func() bool {
+		laptop.await(protocol.TypeInbox)
+		return laptop.total() == 0
+	}, "an event, and the new total")
+}
+
 func TestJoinsAndPagesDoNotWaitForATotal(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 1)

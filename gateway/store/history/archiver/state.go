@@ -41,7 +41,8 @@ type StateConfig struct {
 	// Wake makes the owner call [State.NextBatch] soon.
 	Wake func()
 	// OnUnseenChange is called when rows of any channel may have changed: the archive has lost
-	// messages, or a slow write has stored some that counted as lost. It must not block. Optional.
+	// messages, a slow write has stored some that counted as lost, or an overlap has ended. It must
+	// not block. Optional.
 	OnUnseenChange func()
 }
 
@@ -76,8 +77,9 @@ type State struct {
 	stalled    time.Time
 	ownWritten uint64
 	external   externalWriter
-	// lastShared is when [State.IsShared] was last true.
+	// lastShared is when [State.IsShared] was last true, and wasShared its result in the last Work.
 	lastShared time.Time
+	wasShared  bool
 	// gapSettles is when all writes from before the latest [log.Gap] have timed out, or zero. Until
 	// then, a slow one can still store messages that count as lost.
 	gapSettles time.Time
@@ -305,9 +307,13 @@ func (s *State) Work() {
 		s.gapSettles = time.Time{}
 		s.reportUnseenChange()
 	}
-	if s.isShared() {
+	isShared := s.isShared()
+	if isShared {
 		s.lastShared = s.cfg.Now()
+	} else if s.wasShared { // members may have read channels on the other instance
+		s.reportUnseenChange()
 	}
+	s.wasShared = isShared
 	s.handOverOverlap()
 	s.tell(nil)
 	if s.late && len(s.cfg.Log.Waiting("")) == 0 {
