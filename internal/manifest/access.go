@@ -55,7 +55,7 @@ func (r *review) openedRules() {
 					"narrow that rule's channels, or allow each action in only one of the two", p, j)
 			} else if j, action := r.bypass(rule, p.text); j >= 0 {
 				r.warn("%s reserves %s for some roles, but auth.rules[%d] gives it to all others, too: "+
-					"remove it from that rule, or narrow that rule's channels", p, action, j)
+					"allow it in only one of the two, or narrow that rule's channels", p, action, j)
 			}
 		}
 	}
@@ -72,8 +72,9 @@ func (r *review) covering(rule settings.ChannelRule, text string) (wide string, 
 }
 
 // bypass returns the index of a rule that makes a rule for some roles or claims useless in the
-// channels of a pattern, or -1, and an action that both allow. A rule for few may repeat the actions
-// of all if it adds some. But typing alone is not enough, because silenced members could still write.
+// channels of a pattern, or -1, and an action that both allow. A rule for few may repeat the
+// actions of all if it adds some. But a rule that gives publish to the default role is there to
+// silence the other roles, whatever else it allows.
 func (r *review) bypass(reserved settings.ChannelRule, text string) (index int, action string) {
 	hasRoles := reserved.To != nil && reserved.To.Roles != nil
 	if !hasRoles && audience(reserved) != settings.AudienceClaim {
@@ -88,9 +89,8 @@ func (r *review) bypass(reserved settings.ChannelRule, text string) (index int, 
 		})
 	}
 	actions := reserved.Allow
-	if slices.Contains(actions, "publish") {
-		isMinor := func(action string) bool { return action == "typing" || action == "stop" }
-		actions = slices.DeleteFunc(append([]string{"publish"}, actions...), isMinor)
+	if hasRoles && slices.Contains(reserved.To.Roles, "member") && slices.Contains(actions, "publish") {
+		actions = []string{"publish"}
 	}
 	if len(actions) == 0 || slices.ContainsFunc(actions, func(action string) bool { return giver(action) < 0 }) {
 		return -1, ""

@@ -87,7 +87,8 @@ func TestLostProtectionCausesAWarning(t *testing.T) {
 			`auth.rules=[{channels: ["chat:*"], allow: [publish]}, ` + writers + "]",
 			`auth.rules=[{channels: [a], allow: [publish], to: {type: Membership}}, {channels: [a], allow: [join], to: {type: Membership}},
 				{channels: [a], allow: [join, publish], to: {type: Membership, roles: [member]}}]`,
-			`auth.rules=[{channels: [a], allow: [publish]}, {channels: [a], allow: [publish, typing], to: {type: Claim, claim: a, values: [b]}}]`,
+			`auth.rules=[{channels: [a], allow: [join, publish], to: {type: Membership}},
+				{channels: [a], allow: [publish, history], to: {type: Membership, roles: [member, moderator]}}]`,
 		},
 		"reserves delete": {
 			`auth.rules=[{channels: [a], allow: [edit], to: {type: Membership}}, {channels: [a], allow: [delete], to: {type: Membership, roles: [b]}}]`,
@@ -134,6 +135,8 @@ func TestCorrectManifestsCauseNoWarning(t *testing.T) {
 		"auth.rules=[" + rooms + `, {channels: ["chat:*"], allow: [publish], to: {type: Claim, claim: a, values: [b]}}]`,
 		`auth.rules=[{channels: ["chat:lobby"], allow: [publish], to: {type: Membership}}, ` + writers + "]",
 		`auth.rules=[{channels: [a], allow: [join], to: {type: Member, roles: }}]`,
+		`auth.rules=[{channels: [a], allow: [publish]}, {channels: [a], allow: [publish, typing], to: {type: Claim, claim: a, values: [b]}}]`,
+		"auth.rules=[" + rooms + `, {channels: ["chat:*"], allow: [publish, typing], to: {type: Membership, roles: [agent]}}]`,
 		// Pusher's clients can't ask for names with a colon, and private channels need a signature.
 		app + `auth.rules=[{channels: ["chat:*", "private-*", "user-{sub}"], allow: [join, publish]}]`,
 		app + `auth.rules=[{channels: ["public-*"], allow: [join, history]}, ` + rooms + "]",
