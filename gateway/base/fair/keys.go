@@ -84,8 +84,9 @@ func (s *Scheduler[T]) isHeld(k Key, now time.Time) bool {
 func (s *Scheduler[T]) IsFailing(k Key, now time.Time) bool { return s.health.get(k, now) == failing }
 
 // MarkFailing keeps a key's items apart from others, whatever has become of its batch. They also
-// wait for some time, which must be less than SuspectFor.
+// wait for some time, which must be less than SuspectFor, unless they must wait longer already.
 func (s *Scheduler[T]) MarkFailing(k Key, wait time.Duration, now time.Time) {
+	wait = max(wait, s.health.entries[k].heldUntil.Sub(now))
 	s.health.set(k, failing, now, s.opts.SuspectFor)
 	s.health.entries[k] = healthEntry{failing, now.Add(s.opts.SuspectFor), now.Add(wait)}
 }

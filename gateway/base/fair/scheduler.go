@@ -242,15 +242,13 @@ func (s *Scheduler[T]) Fail(b *Batch[T], parts int, now time.Time) (isSplit bool
 	return true
 }
 
-// Forgive takes back the failures of the waiting items that were not their cause. Their keys are
-// healthy again unless they must wait, and they share large batches, though only with each other.
+// Forgive takes back the failures of the waiting items that were not their cause, unless a key must
+// wait. Their keys are healthy again, and they share large batches, though only with each other.
 func (s *Scheduler[T]) Forgive(isInnocent func(Item[T]) bool, now time.Time) {
 	for _, item := range append(s.drain(Split), s.drain(Retry)...) {
-		if isInnocent(item) {
+		if isInnocent(item) && !slices.ContainsFunc(item.Keys, func(k Key) bool { return s.isHeld(k, now) }) {
 			for _, k := range item.Keys {
-				if !s.isHeld(k, now) {
-					delete(s.health.entries, k)
-				}
+				delete(s.health.entries, k)
 			}
 			item.Lane, item.Limit = Split, 0
 		}

@@ -39,6 +39,8 @@ type Notices struct {
 	recentAt time.Time
 	// each is how long a notice has taken in each lane's latest successful request.
 	each [fair.Lanes]time.Duration
+	// stuck has the notices of the request that a single worker may still be busy with.
+	stuck []*Notice
 }
 
 // A Recipient identifies a waiting notice.
@@ -201,6 +203,9 @@ func (n *Notices) Finish(r *NoticeRequest) {
 	a, named := r.attempt, failedIDs(r.err)
 	isNamed := func(e Event) bool { return slices.Contains(named, e.ID) }
 	hasNames := slices.ContainsFunc(r.events, isNamed) && (a.Size > 1 || !asksToWait(r.err))
+	if isTimeout(r.err) {
+		n.hold(n.stuck, r.end)
+	}
 	switch {
 	case r.err == nil:
 		n.succeed(r)
@@ -210,6 +215,7 @@ func (n *Notices) Finish(r *NoticeRequest) {
 		n.holdAll(r)
 		return
 	}
+	n.holdAll(r)
 	var hold time.Duration
 	if took := a.took(r.end); took >= slowNotice {
 		hold = holdFactor * min(took, requestTimeout)
@@ -230,14 +236,23 @@ func (n *Notices) Finish(r *NoticeRequest) {
 }
 
 // holdAll lets a request's members wait if it has timed out and later ones hang too. A single
-// worker may still be busy with it, and the others would wait for the same e-mail twice.
+// worker may still be busy with it, and the others would wait for the same e-mail twice. For the
+// first such request, the wait restarts with each timeout and the next success, so the backlog goes
+// first.
 func (n *Notices) holdAll(r *NoticeRequest) {
 	q, a := n.queue, r.attempt
 	isStuck := len(q.open) > 0 && r.end.Sub(q.open[0].begin) >= time.Second && !q.isOvertaken(a)
 	if isTimeout(r.err) && isStuck && a.took(r.end) >= slowNotice {
-		for _, notice := range r.notices {
-			q.MarkFailing(notice.memberKey(), 2*requestTimeout, r.end)
+		n.hold(r.notices, r.end)
+		if n.stuck == nil {
+			n.stuck = r.notices
 		}
+	}
+}
+
+func (n *Notices) hold(notices []*Notice, now time.Time) {
+	for _, notice := range notices {
+		n.queue.MarkFailing(notice.memberKey(), 2*requestTimeout, now)
 	}
 }
 
@@ -247,6 +262,8 @@ func (n *Notices) succeed(r *NoticeRequest) {
 	a := r.attempt
 	took, l := a.took(r.end), &n.queue.lanes[a.Lane]
 	before := l.limit
+	n.hold(n.stuck, r.end)
+	n.stuck = nil
 	n.queue.succeed(a, r.end)
 	each := max(took/time.Duration(a.Size), time.Microsecond)
 	n.each[a.Lane] = r.end.Sub(a.begin) / time.Duration(a.Size)
