@@ -35,6 +35,8 @@ type backend struct {
 	waiting map[string]time.Time
 	delays  []time.Duration
 	repeats int
+	// sharedWithEve counts the requests that had events of both Eve and others.
+	sharedWithEve int
 }
 
 // onBothBackends runs a test with a concurrent backend, and with one that has a single worker.
@@ -71,6 +73,10 @@ func (b *backend) RoundTrip(r *http.Request) (*http.Response, error) {
 	b.mu.Lock()
 	if b.status != nil {
 		response.Code = b.status()
+	}
+	isEve := func(e Event) bool { return e.Member == "eve" }
+	if slices.ContainsFunc(request.Events, isEve) && len(slices.DeleteFunc(slices.Clone(request.Events), isEve)) > 0 {
+		b.sharedWithEve++
 	}
 	b.mu.Unlock()
 	if response.Code == 0 {
@@ -153,19 +159,20 @@ func (b *backend) finish(t *testing.T) (p99, longest time.Duration) {
 	return p99, longest
 }
 
-// A load makes events of 40 members in 4,000 rooms, or notices for members in these rooms.
+// A load makes events of 40 members in many rooms, or notices for members in these rooms.
 type load struct {
 	backend *backend
 	node    *node
 	// table is nil for events.
 	table  *table
 	random *rand.Rand
-	made   int
+	// rooms is 4,000 unless a test changes it.
+	rooms, made int
 }
 
 func newLoad(t *testing.T, kind string, b *backend, w *node) *load {
 	t.Helper()
-	l := &load{backend: b, node: w, random: rand.New(rand.NewPCG(1, 2))}
+	l := &load{backend: b, node: w, rooms: 4000, random: rand.New(rand.NewPCG(1, 2))}
 	if kind == "notices" {
 		l.table = startTable(t, w.senders[0])
 	}
@@ -176,14 +183,14 @@ func newLoad(t *testing.T, kind string, b *backend, w *node) *load {
 func (l *load) run(perSecond, seconds int) {
 	for range perSecond * seconds {
 		l.made++
-		id, room := strconv.Itoa(l.made), l.random.IntN(4000)
+		id, room := strconv.Itoa(l.made), l.random.IntN(l.rooms)
 		l.backend.mu.Lock()
 		l.backend.waiting[id] = time.Now()
 		l.backend.mu.Unlock()
 		if l.table != nil {
 			l.table.add(Recipient{Channel: fmt.Sprint("room", room), Member: id})
 		} else {
-			l.node.postAs(fmt.Sprint("member", room/100), fmt.Sprint("room", room), id)
+			l.node.postAs(fmt.Sprint("member", room*40/l.rooms), fmt.Sprint("room", room), id)
 		}
 		time.Sleep(time.Second / time.Duration(perSecond))
 	}
@@ -233,6 +240,21 @@ func TestAllRoomsCatchUpAfterADeployment(t *testing.T) {
 				})
 			}
 		}
+	}
+}
+
+func TestAllRoomsCatchUpAfterHalfOfTheRequestsHaveFailed(t *testing.T) {
+	for seed := range uint64(6) {
+		onBothBackends(t, fmt.Sprint(seed), func(t *testing.T, b *backend, w *node) {
+			l, random := newLoad(t, "events", b, w), rand.New(rand.NewPCG(seed, 4))
+			l.rooms = 100
+			l.run(80, 3)
+			b.setStatus(func() int { return []int{http.StatusOK, http.StatusBadGateway}[random.IntN(2)] })
+			l.run(80, 30)
+			b.setStatus(nil)
+			l.run(80, 5)
+			require.Less(t, b.oldest(), 5*time.Second)
+		})
 	}
 }
 
@@ -306,6 +328,23 @@ func TestAnEmailThatHangsDelaysOthersByAtMost20Seconds(t *testing.T) {
 				require.Less(t, longest, 20*time.Second)
 			})
 		}
+	}
+}
+
+// A single worker does nothing else while it hangs. Eve's first notice shares a request with others.
+func TestOthersWaitOnlyOnceForAnEmailThatOutlastsTheTimeout(t *testing.T) {
+	for _, seconds := range []time.Duration{15, 25, 30, 45} {
+		onBothBackends(t, fmt.Sprint(seconds*time.Second), func(t *testing.T, b *backend, w *node) {
+			b.latency, b.each, b.eve, b.eveFails = 20*time.Millisecond, 50*time.Millisecond, seconds*time.Second, true
+			l := newLoad(t, "notices", b, w)
+			l.run(2, 3)
+			l.table.add(Recipient{Member: "ann"}, Recipient{Member: "eve"}, Recipient{Member: "bob"})
+			l.run(2, 150)
+			time.Sleep(b.eve)
+			_, longest := b.finish(t)
+			require.Less(t, longest, b.eve+3*time.Second)
+			require.Equal(t, 1, b.sharedWithEve)
+		})
 	}
 }
 

@@ -16,6 +16,9 @@ const (
 	outageRetry, outageTries = 2 * time.Second, 150
 	// outageAfter is how many requests must fail in a row for the endpoint to count as down.
 	outageAfter = 6
+	// forgiveAfter is how many split requests must succeed in a row to show that random failures have
+	// ended. The search for a bad item has at most two.
+	forgiveAfter = 3
 	// maxSingles is how many notices are sent one by one after a timeout. More would take too long.
 	maxSingles = 64
 )
@@ -43,6 +46,9 @@ func backoff(failures int) time.Duration {
 
 func (q *queue[T]) isDown() bool { return q.failures >= outageAfter }
 
+// isFlaky reports whether requests have recently failed without a bad item.
+func (q *queue[T]) isFlaky(now time.Time) bool { return now.Sub(q.recovered) < lastRetry }
+
 // succeed ends an attempt that the endpoint has accepted.
 func (q *queue[T]) succeed(a *attempt[T], end time.Time) {
 	q.leave(a, end)
@@ -52,11 +58,18 @@ func (q *queue[T]) succeed(a *attempt[T], end time.Time) {
 	if took := end.Sub(a.begin); took < q.latency || a.Size <= q.small || q.latency == 0 {
 		q.latency = max(min(took, 2*cmp.Or(q.latency, took)), time.Millisecond)
 	}
-	if first := a.Items[0]; q.isDown() {
+	if a.Lane == fair.Split {
+		q.streak++
+	}
+	switch {
+	case q.isDown():
 		q.wake(end.Add(2 * lastRetry))
-		q.forgive(end, func(string) bool { return true })
-	} else if first.Value.failures().tries > 0 { // so its member's other failures may have passed, too
-		q.forgive(end, func(owner string) bool { return owner == first.Owner })
+		q.forgive(end)
+	case a.Items[0].Value.failures().tries > 0: // so the other failures may have passed, too
+		q.recovered = end
+		q.forgive(end)
+	case q.streak == forgiveAfter && q.isFlaky(end):
+		q.forgive(end)
 	}
 	if a.Lane == fair.Healthy {
 		q.working = a.Limit
@@ -67,9 +80,9 @@ func (q *queue[T]) succeed(a *attempt[T], end time.Time) {
 	q.accepted, q.failures, q.pauses = later(q.accepted, a.begin), 0, 0
 }
 
-// forgive lets the items of some owners share large requests again, unless they are proven bad.
-func (q *queue[T]) forgive(now time.Time, isRecovered func(owner string) bool) {
-	q.Forgive(func(i fair.Item[T]) bool { return isRecovered(i.Owner) && !i.Value.failures().isProven }, now)
+// forgive lets the waiting items share large requests again, unless they are proven bad.
+func (q *queue[T]) forgive(now time.Time) {
+	q.Forgive(func(i fair.Item[T]) bool { return !i.Value.failures().isProven }, now)
 	for l := range fair.Retry {
 		q.lanes[l].limit, q.lanes[l].pausedUntil = max(q.lanes[l].limit, q.small, q.working), time.Time{}
 	}
@@ -117,6 +130,7 @@ func (q *queue[T]) parts(a *attempt[T], err error, end time.Time) int {
 // further failures, or a few bad events would stop all others.
 func (q *queue[T]) slowDown(a *attempt[T], err error, end time.Time) {
 	l := &q.lanes[a.Lane]
+	q.streak = 0
 	if !a.Items[0].Value.failures().isProven {
 		q.failures++
 	}
@@ -151,7 +165,10 @@ func (q *queue[T]) strike(a *attempt[T], r *blame, err error, end time.Time) {
 	if hasWorked && !r.isProven {
 		r.isProven, q.failures = true, max(0, q.failures-1)
 	}
-	if hasWorked || r.isProven && mayBeBadEvent(err) && a.failures == 0 {
+	// While requests fail at random, some events fail often by chance, and their channels must not
+	// wait long. Notices hold up no others, and need the backoff to last until their final strike.
+	mayBeChance := q.isFlaky(end) && !isTimeout(err) && !q.repeatsOnce
+	if !mayBeChance && (hasWorked || r.isProven && mayBeBadEvent(err) && a.failures == 0) {
 		r.strikes++
 	}
 	r.tries, r.strikes, r.failed = r.tries+1, max(r.strikes, 1), end

@@ -48,6 +48,10 @@ type queue[T item] struct {
 	pauses, failures int
 	// accepted is when the latest successful request began, and hung when an overtaken one timed out.
 	accepted, hung time.Time
+	// recovered is when an item that had failed alone last succeeded, outside outages.
+	recovered time.Time
+	// streak counts the successful split requests since the last failure.
+	streak int
 	// working is the limit of the latest healthy request that has succeeded. It applies after an
 	// outage.
 	working int
