@@ -333,9 +333,9 @@ func TestAnEmailThatHangsDelaysOthersByAtMost20Seconds(t *testing.T) {
 
 // A single worker does nothing else while it hangs. Eve's first notice shares a request with others.
 func TestOthersWaitOnlyOnceForAnEmailThatOutlastsTheTimeout(t *testing.T) {
-	for _, seconds := range []time.Duration{15, 25, 30, 45} {
-		onBothBackends(t, fmt.Sprint(seconds*time.Second), func(t *testing.T, b *backend, w *node) {
-			b.latency, b.each, b.eve, b.eveFails = 20*time.Millisecond, 50*time.Millisecond, seconds*time.Second, true
+	for _, hang := range []time.Duration{15 * time.Second, 25 * time.Second, 30 * time.Second, 45 * time.Second} {
+		onBothBackends(t, hang.String(), func(t *testing.T, b *backend, w *node) {
+			b.latency, b.each, b.eve, b.eveFails = 20*time.Millisecond, 50*time.Millisecond, hang, true
 			l := newLoad(t, "notices", b, w)
 			l.run(2, 3)
 			l.table.add(Recipient{Member: "ann"}, Recipient{Member: "eve"}, Recipient{Member: "bob"})

@@ -39,8 +39,10 @@ type Notices struct {
 	recentAt time.Time
 	// each is how long a notice has taken in each lane's latest successful request.
 	each [fair.Lanes]time.Duration
-	// stuck has the notices of the request that a single worker may still be busy with.
-	stuck []*Notice
+	// stuck has the notices of the request that a single worker may still be busy with. It
+	// timed out at stuckAt.
+	stuck   []*Notice
+	stuckAt time.Time
 }
 
 // A Recipient identifies a waiting notice.
@@ -245,7 +247,10 @@ func (n *Notices) holdAll(r *NoticeRequest) {
 	if isTimeout(r.err) && isStuck && a.took(r.end) >= slowNotice {
 		n.hold(r.notices, r.end)
 		if n.stuck == nil {
-			n.stuck = r.notices
+			n.stuckAt = r.end
+		}
+		if r.end.Sub(n.stuckAt) < shortPause { // either of two may have reached the worker first
+			n.stuck = append(n.stuck, r.notices...)
 		}
 	}
 }

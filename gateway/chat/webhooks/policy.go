@@ -46,8 +46,11 @@ func backoff(failures int) time.Duration {
 
 func (q *queue[T]) isDown() bool { return q.failures >= outageAfter }
 
-// isFlaky reports whether requests have recently failed without a bad item.
-func (q *queue[T]) isFlaky(now time.Time) bool { return now.Sub(q.recovered) < lastRetry }
+// isFlaky reports whether requests with events have recently failed without a bad one. Notices keep
+// their limits and backoffs, because repeating them can send e-mails twice, or drop them early.
+func (q *queue[T]) isFlaky(now time.Time) bool {
+	return !q.repeatsOnce && now.Sub(q.recovered) < lastRetry
+}
 
 // succeed ends an attempt that the endpoint has accepted.
 func (q *queue[T]) succeed(a *attempt[T], end time.Time) {
@@ -165,9 +168,8 @@ func (q *queue[T]) strike(a *attempt[T], r *blame, err error, end time.Time) {
 	if hasWorked && !r.isProven {
 		r.isProven, q.failures = true, max(0, q.failures-1)
 	}
-	// While requests fail at random, some events fail often by chance, and their channels must not
-	// wait long. Notices hold up no others, and need the backoff to last until their final strike.
-	mayBeChance := q.isFlaky(end) && !isTimeout(err) && !q.repeatsOnce
+	// While requests fail at random, some events fail often by chance, and must not wait long.
+	mayBeChance := q.isFlaky(end) && !isTimeout(err)
 	if !mayBeChance && (hasWorked || r.isProven && mayBeBadEvent(err) && a.failures == 0) {
 		r.strikes++
 	}
