@@ -119,6 +119,7 @@ find_api_server() {
   export KUBEBUILDER_ASSETS
 }
 
+# shellcheck disable=SC2317 # beside calls it
 operator() {
   if find_api_server; then
     envtest ${short:+-run "^($main_path)\$"}
@@ -128,6 +129,7 @@ operator() {
 }
 
 # CI has a step for the operator.
+# shellcheck disable=SC2317 # beside calls it
 servers() {
   go_tests
   if ! in_ci; then operator; fi

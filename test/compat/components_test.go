@@ -55,10 +55,10 @@ type Fits<Now extends Before, Before> = Now;
 func componentBreaks(t *testing.T, before, now string) []string {
 	t.Helper()
 	declared := regexp.MustCompile(`^export (?:declare )?(const|function|interface|type) (\w+)`)
-	program, lines := typeChecks, make([]string, strings.Count(typeChecks, "\n")+1)
+	program, lines := typeChecks, map[int]string{}
 	check := func(what, format string, args ...any) {
 		program += fmt.Sprintf("type T%d = ", len(lines)) + fmt.Sprintf(format, args...) + ";\n"
-		lines = append(lines, what)
+		lines[strings.Count(program, "\n")] = what
 	}
 	for declaration := range published(t, before, "index.d.ts", "check.d.ts", "text/index.d.ts", "options.d.ts") {
 		match := declared.FindStringSubmatch(declaration)
