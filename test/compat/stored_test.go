@@ -71,7 +71,7 @@ func testSamples(t *testing.T, r release) {
 	require.NotEmpty(t, files)
 	for _, path := range files {
 		before, _ := r.both(t, path)
-		if strings.Contains(string(before), "kind: RealtimeCluster") {
+		if strings.Contains(string(before), "\nkind: RealtimeCluster") { // an autoscaler only refers to one
 			_, err := manifest.Parse(before)
 			require.NoError(t, err, path)
 		}
