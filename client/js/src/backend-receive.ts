@@ -40,13 +40,10 @@ export interface AccessCheck {
   channel: string;
 }
 
-interface WithRole extends AccessCheck {
+/** A publish, signal or edit. `payload` is whatever the client has sent. */
+export interface MessageCheck extends AccessCheck, Content {
   /** The member's role in the room, if their permissions there depend on a membership. */
   role?: string;
-}
-
-/** A publish, signal or edit. `payload` is whatever the client has sent. */
-export interface MessageCheck extends WithRole, Content {
   /** The message that is edited. */
   mid?: string;
   /** Its author, if it has one. */
@@ -56,14 +53,18 @@ export interface MessageCheck extends WithRole, Content {
 }
 
 /** A member wants to delete a message. */
-export interface DeletionCheck extends WithRole {
+export interface DeletionCheck extends AccessCheck {
+  /** As in a `MessageCheck`. */
+  role?: string;
   mid: string;
   /** The message's type and author. If the channel has forgotten it: "unknown", and none. */
   type: string;
   from?: string;
 }
 
-export interface DataCheck extends WithRole {
+export interface DataCheck extends AccessCheck {
+  /** As in a `MessageCheck`. */
+  role?: string;
   data: unknown;
 }
 
