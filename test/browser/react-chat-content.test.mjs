@@ -542,6 +542,7 @@ test('a database from before files and mentions gets what it lacks', async () =>
   const channel = await createRoom('Orphan', gone, old);
   await publish(channel, { type: 'notice', payload: { text: 'Founder left' } });
   await sql('SELECT starling.remove_member($1, $2)', channel, gone.id);
+  await sql("SELECT starling.update_member($1, $2, data => 'null'::jsonb)", channel, old.id); // that version set none
   await sql(`ALTER TABLE chat_rooms ADD owner text; UPDATE chat_rooms SET owner = '${gone.id}' WHERE channel = '${channel}'`);
   for (const name of ['chat:online', `chat:activity:${old.id}`]) await sql('SELECT starling.remove_member($1, $2)', name, old.id);
   await runInBackend('await (await import("./backend/schema.ts")).createTables()');
