@@ -40,8 +40,9 @@ test('the page shows the latest messages, older ones when scrolling up, and all 
   const second = await it.fake.conn(1);
   second.event('m-a', 'Ada', { text: 'accepted' });
   second.reply(await second.received('publish'), { mid: 'm-a' });
-  second.reply(await second.received('history'), pageOf(201, 250));
-  second.reply(await second.received('history', 1), pageOf(41, 200));
+  // The reply may name a copy of a retried message, so the list begins to load again.
+  for (const index of [0, 1]) second.reply(await second.received('history', index), pageOf(201, 250));
+  second.reply(await second.received('history', 2), pageOf(41, 200));
   await shows(page, [...texts(51, 250), 'accepted', 'waiting']);
   second.reply(await second.received('publish', 1), { mid: 'm-b' });
   await until(() => page.locator('.message[data-state="sending"]').count(), (count) => count === 0, 'messages on their way');
