@@ -41,7 +41,9 @@ test('the page shows the latest messages, older ones when scrolling up, and all 
   second.event('m-a', 'Ada', { text: 'accepted' });
   second.reply(await second.received('publish'), { mid: 'm-a' });
   // The reply may name a copy of a retried message, so the list begins to load again.
-  for (const index of [0, 1]) second.reply(await second.received('history', index), pageOf(201, 250));
+  const newest = pageOf(201, 250);
+  newest.messages.push({ ...event(251), mid: 'm-a', payload: { text: 'accepted' } });
+  for (const index of [0, 1]) second.reply(await second.received('history', index), newest);
   second.reply(await second.received('history', 2), pageOf(41, 200));
   await shows(page, [...texts(51, 250), 'accepted', 'waiting']);
   second.reply(await second.received('publish', 1), { mid: 'm-b' });
