@@ -54,6 +54,13 @@ func (b *backend) takeBatches() (batches [][]checks.Check) {
 	return batches
 }
 
+// peak returns the most requests that were open at once.
+func (b *backend) peak() int {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.mostOpen
+}
+
 func (b *backend) answer(ctx context.Context, _ checks.Kind, list []checks.Check) ([]checks.Result, error) {
 	b.mu.Lock()
 	b.open++
@@ -96,7 +103,7 @@ func TestAStormArrivesInBatches(t *testing.T) {
 			})
 		}
 		all.Wait()
-		require.Equal(t, 8, b.mostOpen)
+		require.Equal(t, 8, b.peak())
 		require.Len(t, b.takeBatches(), 8+20, "the first ones do not wait for others")
 	})
 }
@@ -259,7 +266,7 @@ func TestAFailingMemberGetsNobodyRefusedByABusyEndpoint(t *testing.T) {
 					})
 				}
 				all.Wait()
-				require.Equal(t, maxOpen, b.mostOpen)
+				require.Equal(t, maxOpen, b.peak())
 			})
 		})
 	}
