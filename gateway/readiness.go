@@ -73,7 +73,7 @@ func (r *readiness) state() (ready bool, reason string) {
 }
 
 // awaitRights keeps a new gateway unready while it would refuse every join of a member, because its
-// role in the database lacks a right. An outage is no such reason: other gateways would do no better.
+// role in the database lacks a right. An outage does not count: other gateways would do no better.
 func (g *Gateway) awaitRights() {
 	defer g.ready.obstacle.Store(nil)
 	log := failure.Tracker{Messages: failure.Messages{

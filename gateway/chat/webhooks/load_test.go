@@ -331,7 +331,7 @@ func TestAnEmailThatHangsDelaysOthersByAtMost20Seconds(t *testing.T) {
 	}
 }
 
-// A single worker does nothing else while it hangs. Eve's first notice shares a request with others.
+// A single worker does nothing else while it hangs. Eve's first notice shares its request.
 func TestOthersWaitOnlyOnceForAnEmailThatOutlastsTheTimeout(t *testing.T) {
 	for _, hang := range []time.Duration{15 * time.Second, 25 * time.Second, 30 * time.Second, 45 * time.Second} {
 		onBothBackends(t, hang.String(), func(t *testing.T, b *backend, w *node) {

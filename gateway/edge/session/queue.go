@@ -35,8 +35,8 @@ type job struct {
 	// alone is set for a read that must wait for the same kind of read of the member's other
 	// connections: see [actions.Budget.Enter].
 	alone bool
-	// aside is set for a slow job that other requests must not wait for. It needs a client that accepts
-	// answers in any order.
+	// aside is set for a slow job that other requests must not wait for. It needs a client that
+	// accepts answers in any order.
 	aside bool
 	// bytes is the memory that the job holds, without jobBytes.
 	bytes int

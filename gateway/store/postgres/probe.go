@@ -28,7 +28,7 @@ func (db *DB) ProbeRoles(ctx context.Context) error {
 	})
 }
 
-// prepared calls probe. If the tables are missing or outdated, it prepares them, and calls it again.
+// prepared calls probe. If the tables are missing or outdated, it prepares them and tries again.
 func (db *DB) prepared(ctx context.Context, probe func() error) error {
 	if err := probe(); !errors.Is(err, ErrNotPrepared) {
 		return err
