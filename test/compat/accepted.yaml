@@ -14,6 +14,10 @@
     "BackendOptions: url: *": *missing
     "export declare function signToken(*": *missing
     "export declare function verify(*": *missing
+    "export declare function checkHandler(*": *missing
+    "export declare function webhookHandler(*": *missing
+    "export type Action = *": has more actions
+    "export type WebhookEvent = *": some events have more optional fields
     "Claims: channels?: *": also accepts channels by name
     "export type ClientErrorCode*": has another code, and new ones can follow
     "export type UsedChannel<*": &room also has room, allowed and may
@@ -43,6 +47,7 @@ ba286212:
     "export type ClientErrorCode*": has another code, and new ones can follow
     "Inbox: constructor(*": has another optional option
     "export declare function useInbox<*": has another optional option
+    "Handler: node(*": accepts more kinds of request and response
     "Backend: open(*": has another optional option
     "export type Item<*": also has the optional field opened
 49e675d:

@@ -113,8 +113,9 @@ func TestJavaScriptClients(t *testing.T) {
 // code.
 func clientTypes(t *testing.T, folder string) map[string]string {
 	t.Helper()
-	return published(t, folder+"/client/js/dist/esm", "ai.d.ts", "ai-sdk.d.ts", "backend.d.ts", "inbox.d.ts",
-		"index.d.ts", "memberships.d.ts", "messages.d.ts", "react.d.ts", "sse.d.ts", "vue.d.ts")
+	return published(t, folder+"/client/js/dist/esm", "ai.d.ts", "ai-sdk.d.ts", "backend.d.ts",
+		"backend-receive.d.ts", "backend-types.d.ts", // backend.d.ts exports all of these two
+		"inbox.d.ts", "index.d.ts", "memberships.d.ts", "messages.d.ts", "react.d.ts", "sse.d.ts", "vue.d.ts")
 }
 
 // testJavaScriptPrograms runs the tests of a release with its own gateway and today's client.
