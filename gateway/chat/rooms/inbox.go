@@ -78,7 +78,7 @@ var errOverLimit = errors.New("too many channels are watched")
 
 // Read returns entries of the inbox. It also returns their cost, even if it fails. Unless ctx is
 // done already, it waits for as long as the database answers, up to a limit. Calls that request the
-// total must not overlap each other. It has no cost, because totals only wait for other totals.
+// total must not overlap. A total adds no cost, because it can only delay other totals.
 func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxReply, cost int, _ *protocol.Error) {
 	in, err := w.all, ctx.Err()
 	if err == nil {

@@ -111,7 +111,7 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}}
-	j.aside = r.Total && s.unordered // a total can wait for those of a crowd
+	j.aside = r.Total && s.unordered // a total is slow while many members request theirs
 	for _, channel := range r.Channels {
 		j.bytes += stringBytes + len(channel)
 	}
