@@ -58,7 +58,9 @@ build_tool() {
 tool() {
   local path
   path=$(tool_path "$1") || return
-  "$path" "${@:2}"
+  # The linter caches its findings with absolute paths, and cannot apply its exclusions to those of a
+  # checkout that was removed. So each checkout has its own cache.
+  GOLANGCI_LINT_CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/starling/lint-$(pwd -P | cksum | cut -d' ' -f1) "$path" "${@:2}"
 }
 
 # conda NAME PACKAGE... prints the folder of programs from conda-forge, and installs them first if
