@@ -160,7 +160,7 @@ const CASES = {
 /** Returns the public fields of the option types that pages use. Those of the AI chat are the AI SDK's. */
 function declaredOptions() {
   const folder = new URL('../../client/js/src/', import.meta.url);
-  const source = readdirSync(folder).filter((name) => !/^(ai|backend)\b/.test(name))
+  const source = readdirSync(folder, { recursive: true }).filter((name) => /^(?!(ai|backend)\b).*\.ts$/.test(name))
     .map((name) => readFileSync(new URL(name, folder), 'utf8')).join('\n')
     .replace(/@internal \*\/\n.*/g, '*/').replace(/\/\*.*?\*\//gs, '');
   const types = [...source.matchAll(/^export interface (\w*Options)\b.*?\{\n(.*?)^\}/gms)].flatMap(([, type, body]) => {

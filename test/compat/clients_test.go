@@ -114,7 +114,8 @@ func TestJavaScriptClients(t *testing.T) {
 func clientTypes(t *testing.T, folder string) map[string]string {
 	t.Helper()
 	return published(t, folder+"/client/js/dist/esm", "ai.d.ts", "ai-sdk.d.ts", "backend.d.ts",
-		"backend-receive.d.ts", "backend-types.d.ts", // backend.d.ts exports all of these two
+		// backend.d.ts exports all of these. The first two are their names until 95f8e31e.
+		"backend-receive.d.ts", "backend-types.d.ts", "backend/receive.d.ts", "backend/types.d.ts",
 		"inbox.d.ts", "index.d.ts", "memberships.d.ts", "messages.d.ts", "react.d.ts", "sse.d.ts", "vue.d.ts")
 }
 
@@ -125,6 +126,8 @@ func testJavaScriptPrograms(t *testing.T, r release, node string) {
 	buildJavaScript(t, client) // some tests import its private modules
 	require.NoError(t, os.RemoveAll(client+"/dist"))
 	require.NoError(t, os.CopyFS(client+"/dist", os.DirFS(root+"/client/js/dist")))
+	// This test reads private declarations, which are now in a folder.
+	amend(t, client+"/test/backend.test.mjs", "readdirSync(dist)", "readdirSync(dist, { recursive: true })")
 	if r == firstWithRooms {
 		// A question whose request has failed no longer vanishes with the next one.
 		amend(t, client+"/test/ai.test.mjs", `length === 4, "the model's error"`, `length === 5, "the model's error"`)

@@ -3,7 +3,8 @@
 // from Git must not, and sizes depend on the version of Node.
 
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
@@ -27,12 +28,11 @@ const bundled = {
     "ai", "ai-sdk", "backend", "inbox", "index", "memberships", "messages", "react", "sharing", "sse", "vue",
   ].map((name) => `src/${name}.ts`),
 };
-const modules = readdirSync(path("src")).map((name) => `src/${name}`);
 
 for (const dir of ["dist", "build"]) rmSync(path(dir), { recursive: true, force: true });
 await build({ ...bundled, format: "esm", outdir: "dist/esm" });
 await build({ ...bundled, format: "cjs", outdir: "dist/cjs" });
-await build({ ...common, format: "esm", entryPoints: modules, outdir: "build" });
+await build({ ...common, format: "esm", entryPoints: ["src/**/*.ts"], outdir: "build" });
 for (const [name, { from }] of Object.entries(MINIFIED)) {
   await build({
     ...common, bundle: true, minify: true, mangleProps: /^_/, format: "esm",
@@ -45,9 +45,10 @@ execFileSync(process.execPath, [
   "--noEmit", "false", "--emitDeclarationOnly", "--outDir", path("dist/esm"),
 ], { stdio: "inherit" });
 // Each format needs its own declarations, since TypeScript looks at the package.json next to them.
-for (const name of readdirSync(path("dist/esm")).filter((file) => file.endsWith(".d.ts"))) {
+for (const name of readdirSync(path("dist/esm"), { recursive: true }).filter((file) => file.endsWith(".d.ts"))) {
   // Vue's types for reactive objects drop private fields, and would not fit otherwise.
   const types = readFileSync(path(`dist/esm/${name}`), "utf8").replace(/^ *#private;\n/gm, "");
+  mkdirSync(dirname(path(`dist/cjs/${name}`)), { recursive: true });
   for (const format of ["esm", "cjs"]) writeFileSync(path(`dist/${format}/${name}`), types);
 }
 writeFileSync(path("dist/cjs/package.json"), '{"type":"commonjs"}\n');

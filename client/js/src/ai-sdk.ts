@@ -8,13 +8,13 @@
 import type { UIMessage } from "ai";
 import { useEffect, useMemo, useReducer } from "react";
 import { type ChatOptions, StarlingChat, type TurnRequest } from "./ai.js";
-import type { Channel } from "./channel.js";
-import { ClosedError } from "./errors.js";
-import { hold } from "./hold.js";
+import type { Channel } from "./channel/channel.js";
+import { ClosedError } from "./base/errors.js";
+import { hold } from "./hooks/hold.js";
 import { useStarling } from "./react.js";
-import { shared } from "./shared.js";
-import type { Starling } from "./starling.js";
-import { memberOf } from "./unsent.js";
+import { shared } from "./base/shared.js";
+import type { Starling } from "./connection/starling.js";
+import { memberOf } from "./list/unsent.js";
 
 export type { TurnRequest };
 

@@ -9,16 +9,16 @@ import {
   type AbstractChat, type ChatInit, type ChatState, type ChatStatus, convertFileListToFileUIParts, isToolUIPart,
   type UIMessage, type UIMessageChunk,
 } from "ai";
-import { Locks } from "./ai-locks.js";
-import type { ToolResult, TurnRequest } from "./ai-payload.js";
-import { type Call, NEWS_MS, OPENING_MS, Request } from "./ai-request.js";
-import type { SendOptions } from "./ai-route.js";
-import { Chat, chatState, type Turn } from "./ai-turn.js";
-import { View } from "./ai-view.js";
-import type { Channel } from "./channel.js";
-import { Emitter } from "./emitter.js";
-import { StarlingError } from "./errors.js";
-import { randomId } from "./platform.js";
+import { Locks } from "./ai/locks.js";
+import type { ToolResult, TurnRequest } from "./ai/payload.js";
+import { type Call, NEWS_MS, OPENING_MS, Request } from "./ai/request.js";
+import type { SendOptions } from "./ai/route.js";
+import { Chat, chatState, type Turn } from "./ai/turn.js";
+import { View } from "./ai/view.js";
+import type { Channel } from "./channel/channel.js";
+import { Emitter } from "./base/emitter.js";
+import { StarlingError } from "./base/errors.js";
+import { randomId } from "./base/platform.js";
 
 export type { TurnRequest };
 

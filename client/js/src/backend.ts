@@ -1,20 +1,20 @@
 // @starling/client/backend: tokens, the HTTP API, webhooks and checks. It needs only fetch and Web
 // Crypto. Never import it in a page: it holds your secrets.
 
-import { BackendError, type BackendOptions, type Call, Http, invalid, path } from "./backend-http.js";
+import { BackendError, type BackendOptions, type Call, Http, invalid, path } from "./backend/http.js";
 import type {
   Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, Gathered, HistoryPage, HistoryQuery, InboxPage,
   MemberInfo, MemberPage, MembershipPage, MembershipSettings, Message, Opening, PageQuery, Piece, Published, Unread,
-} from "./backend-types.js";
-import { INTERVAL_MS, Writer } from "./backend-writer.js";
-import { randomId } from "./platform.js";
+} from "./backend/types.js";
+import { INTERVAL_MS, Writer } from "./backend/writer.js";
+import { randomId } from "./base/platform.js";
 
-export { BackendError, type BackendOptions } from "./backend-http.js";
-export * from "./backend-receive.js";
-export { type Claims, type RequestHeaders, signToken, type TokenOptions, verify } from "./backend-signing.js";
-export type * from "./backend-types.js";
-export type { Writer } from "./backend-writer.js";
-export { StarlingError } from "./errors.js";
+export { BackendError, type BackendOptions } from "./backend/http.js";
+export * from "./backend/receive.js";
+export { type Claims, type RequestHeaders, signToken, type TokenOptions, verify } from "./backend/signing.js";
+export type * from "./backend/types.js";
+export type { Writer } from "./backend/writer.js";
+export { StarlingError } from "./base/errors.js";
 
 export interface Once {
   /** Pass your own key if you repeat the call yourself, as job queues do. Default: a random one. */

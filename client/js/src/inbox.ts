@@ -4,11 +4,11 @@
  * @packageDocumentation
  */
 
-import { changedBy, OpenRoom } from "./open-room.js";
-import { Paged } from "./paged.js";
-import type { Starling } from "./starling.js";
-import { Total } from "./total.js";
-import type { Frame, InboxEntry, MembershipChange, PageOptions, Status } from "./types.js";
+import { changedBy, OpenRoom } from "./rooms/open-room.js";
+import { Paged } from "./rooms/paged.js";
+import type { Starling } from "./connection/starling.js";
+import { Total } from "./rooms/total.js";
+import type { Frame, InboxEntry, MembershipChange, PageOptions, Status } from "./base/types.js";
 
 export type { InboxEntry };
 

@@ -4,7 +4,7 @@
  * @packageDocumentation
  */
 
-export { Channel } from "./channel.js";
+export { Channel } from "./channel/channel.js";
 export {
   type ClientErrorCode,
   ClosedError,
@@ -14,10 +14,10 @@ export {
   StarlingError,
   TimeoutError,
   TokenError,
-} from "./errors.js";
-export { Presence, type PresenceChange, type PresenceEvents } from "./presence.js";
-export { Starling } from "./starling.js";
-export type { Dial, Target, Transport, WebSocketConstructor, WebSocketLike } from "./transport.js";
+} from "./base/errors.js";
+export { Presence, type PresenceChange, type PresenceEvents } from "./channel/presence.js";
+export { Starling } from "./connection/starling.js";
+export type { Dial, Target, Transport, WebSocketConstructor, WebSocketLike } from "./connection/transport.js";
 export type {
   Action,
   Appended,
@@ -55,5 +55,5 @@ export type {
   Status,
   TokenRequest,
   Unread,
-} from "./types.js";
-export { Typing, type TypingEvents } from "./typing.js";
+} from "./base/types.js";
+export { Typing, type TypingEvents } from "./channel/typing.js";

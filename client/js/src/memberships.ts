@@ -4,9 +4,9 @@
  * @packageDocumentation
  */
 
-import type { Channel } from "./channel.js";
-import { Paged } from "./paged.js";
-import type { Membership, PageOptions, Seen } from "./types.js";
+import type { Channel } from "./channel/channel.js";
+import { Paged } from "./rooms/paged.js";
+import type { Membership, PageOptions, Seen } from "./base/types.js";
 
 export type { Membership };
 

@@ -1,16 +1,16 @@
 // What a chat shows of a channel: its messages, and the own ones that are on their way.
 
-import type { Channel } from "./channel.js";
-import { Emitter } from "./emitter.js";
-import type { StarlingError } from "./errors.js";
-import { apply, type Change, isSame, type Item, type ItemOf, NONE, remember } from "./item.js";
-import { insert } from "./order.js";
-import { grow } from "./pieces.js";
-import { randomId } from "./platform.js";
-import { isHidden, onVisibility, Reading } from "./reading.js";
-import { Related } from "./related.js";
-import type { Appended, Deleted, Gap, HistoryOptions, Page, Published } from "./types.js";
-import { memberOf, type Reply, Unsent } from "./unsent.js";
+import type { Channel } from "./channel/channel.js";
+import { Emitter } from "./base/emitter.js";
+import type { StarlingError } from "./base/errors.js";
+import { apply, type Change, isSame, type Item, type ItemOf, NONE, remember } from "./list/item.js";
+import { insert } from "./list/order.js";
+import { grow } from "./channel/pieces.js";
+import { randomId } from "./base/platform.js";
+import { isHidden, onVisibility, Reading } from "./list/reading.js";
+import { Related } from "./list/related.js";
+import type { Appended, Deleted, Gap, HistoryOptions, Page, Published } from "./base/types.js";
+import { memberOf, type Reply, Unsent } from "./list/unsent.js";
 
 export type { Item, ItemOf };
 

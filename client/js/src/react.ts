@@ -22,27 +22,27 @@ import {
   useState,
   useSyncExternalStore,
 } from "react";
-import type { Channel } from "./channel.js";
+import type { Channel } from "./channel/channel.js";
 import {
   type ChannelOptions, delegate, type Handlers, IDLE, type InboxActions, inboxActions, LIST_ACTIONS, type ListAction,
   type Live, observe, type Opened, owned, PAGED_ACTIONS, type PagedAction, type UsedPresence,
-} from "./components.js";
-import type { RefusedError } from "./errors.js";
-import { type Counts, followLatest, followUnread } from "./follow.js";
+} from "./hooks/components.js";
+import type { RefusedError } from "./base/errors.js";
+import { type Counts, followLatest, followUnread } from "./hooks/follow.js";
 import {
   type ChannelHandle, channelHandle, componentHandle, placeOf, resetsOf, type RoomHandle, showList,
-} from "./handle.js";
-import { hold } from "./hold.js";
+} from "./hooks/handle.js";
+import { hold } from "./hooks/hold.js";
 import type { Inbox, InboxListOptions } from "./inbox.js";
 import { Memberships } from "./memberships.js";
 import type { ListOptions, MessageList } from "./messages.js";
-import { now } from "./platform.js";
-import { shared } from "./shared.js";
+import { now } from "./base/platform.js";
+import { shared } from "./base/shared.js";
 import { holdInbox } from "./sharing.js";
-import type { Starling } from "./starling.js";
+import type { Starling } from "./connection/starling.js";
 import type {
   Action, ChannelState, PresenceMode, Published, PublishedOf, PublishOptions, Sent, Status,
-} from "./types.js";
+} from "./base/types.js";
 
 export type { ChannelHandle, ChannelOptions, Handlers, RoomHandle, UsedPresence };
 

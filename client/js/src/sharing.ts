@@ -4,14 +4,14 @@
  * @packageDocumentation
  */
 
-import type { Channel } from "./channel.js";
-import { type ChannelHandle, listHandle, type RoomHandle } from "./handle.js";
+import type { Channel } from "./channel/channel.js";
+import { type ChannelHandle, listHandle, type RoomHandle } from "./hooks/handle.js";
 import { Inbox, type InboxListOptions } from "./inbox.js";
 import type { MessageList } from "./messages.js";
-import { shared } from "./shared.js";
-import type { Starling } from "./starling.js";
+import { shared } from "./base/shared.js";
+import type { Starling } from "./connection/starling.js";
 
-export { hold } from "./hold.js";
+export { hold } from "./hooks/hold.js";
 export type { ChannelHandle, RoomHandle };
 
 interface SharedInbox<E extends object> {

@@ -5,8 +5,8 @@
  * @packageDocumentation
  */
 
-import { isEvent } from "./connection.js";
-import type { Dial, Target } from "./transport.js";
+import { isEvent } from "./connection/connection.js";
+import type { Dial, Target } from "./connection/transport.js";
 
 // Joins within this time share a stream.
 const BATCH_MS = 5;

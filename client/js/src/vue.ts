@@ -9,24 +9,24 @@ import {
   type App, computed, type ComputedRef, inject, type InjectionKey, type MaybeRefOrGetter, onScopeDispose, onUpdated,
   ref, type ShallowRef, shallowRef, toValue, watch, watchPostEffect,
 } from "vue";
-import type { Channel } from "./channel.js";
+import type { Channel } from "./channel/channel.js";
 import {
   type ChannelOptions, delegate, type Handlers, IDLE, type InboxActions, inboxActions, LIST_ACTIONS, type ListAction,
   type Live, observe, type Opened, owned, PAGED_ACTIONS, type PagedAction, type UsedPresence,
-} from "./components.js";
-import type { RefusedError } from "./errors.js";
-import { type Counts, followLatest, followUnread } from "./follow.js";
+} from "./hooks/components.js";
+import type { RefusedError } from "./base/errors.js";
+import { type Counts, followLatest, followUnread } from "./hooks/follow.js";
 import {
   type ChannelHandle, channelHandle, componentHandle, placeOf, resetsOf, type RoomHandle, showList,
-} from "./handle.js";
-import { hold } from "./hold.js";
+} from "./hooks/handle.js";
+import { hold } from "./hooks/hold.js";
 import type { Inbox, InboxListOptions } from "./inbox.js";
 import { Memberships } from "./memberships.js";
 import type { ListOptions, MessageList } from "./messages.js";
-import type { Paged } from "./paged.js";
+import type { Paged } from "./rooms/paged.js";
 import { holdInbox } from "./sharing.js";
-import type { Starling } from "./starling.js";
-import type { Action, ChannelState, InboxEntry, Membership, PresenceMode, PublishedOf, Sent, Status } from "./types.js";
+import type { Starling } from "./connection/starling.js";
+import type { Action, ChannelState, InboxEntry, Membership, PresenceMode, PublishedOf, Sent, Status } from "./base/types.js";
 
 export type { ChannelHandle, ChannelOptions, Handlers, RoomHandle };
 

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Starling } from "@starling/client";
 import * as exported from "@starling/client/backend";
 import { WebSocket } from "ws";
-import { packer, unpacker } from "../build/pack.js";
+import { packer, unpacker } from "../build/base/pack.js";
 import { Gateways, KEY, withTokens } from "./lib/gateways.mjs";
 import { until } from "./lib/until.mjs";
 
@@ -125,7 +125,7 @@ test("it makes every request of the OpenAPI document, with every field", async (
   const { paths, components } = await (await fetch(`${urls[0]}/v1/openapi.json`)).json();
   const follow = (node) => node?.$ref?.split("/").slice(2).reduce((at, name) => at[name], components) ?? node;
   const dist = new URL("../dist/esm/", import.meta.url);
-  const types = readdirSync(dist).filter((name) => /^backend.*\.d\.ts$/.test(name))
+  const types = readdirSync(dist, { recursive: true }).filter((name) => /^backend.*\.d\.ts$/.test(name))
     .map((name) => readFileSync(new URL(name, dist), "utf8")).join();
   const propertiesOf = (body) => Object.keys(follow(body?.content["application/json"].schema)?.properties ?? {});
   const forgotten = [];

@@ -8,7 +8,7 @@ import { Backend } from "@starling/client/backend";
 import { Inbox } from "@starling/client/inbox";
 import { Memberships } from "@starling/client/memberships";
 import { MessageList } from "@starling/client/messages";
-import { followLatest } from "../build/follow.js";
+import { followLatest } from "../build/hooks/follow.js";
 import { device, network, says, skip as skipAI } from "./lib/ai.mjs";
 import { Gateways, KEY, withKey } from "./lib/gateways.mjs";
 import { skip, startPostgres } from "./lib/postgres.mjs";

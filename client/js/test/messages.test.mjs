@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { MessageList } from "@starling/client/messages";
-import { remember } from "../build/item.js";
+import { remember } from "../build/list/item.js";
 import { suite } from "./lib/suite.mjs";
 import { until } from "./lib/until.mjs";
 

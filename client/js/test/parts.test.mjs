@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Backoff } from "../build/connector.js";
-import { Emitter, Receiver } from "../build/emitter.js";
-import { RefusedError } from "../build/errors.js";
-import { Queue } from "../build/queue.js";
-import { Tokens } from "../build/token.js";
-import { Typing } from "../build/typing.js";
+import { Backoff } from "../build/connection/connector.js";
+import { Emitter, Receiver } from "../build/base/emitter.js";
+import { RefusedError } from "../build/base/errors.js";
+import { Queue } from "../build/connection/queue.js";
+import { Tokens } from "../build/connection/token.js";
+import { Typing } from "../build/channel/typing.js";
 
 test("the backoff doubles up to 30 s, on top of the minimum", () => {
   const longest = new Backoff(() => 1);

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
-import { Presence, View } from "../build/presence.js";
+import { Presence, View } from "../build/channel/presence.js";
 
 let presence;
 let log;

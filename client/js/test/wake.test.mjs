@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { afterEach, test } from "node:test";
-import { onWake } from "../build/connector.js";
+import { onWake } from "../build/connection/connector.js";
 import { suite } from "./lib/suite.mjs";
 import { until } from "./lib/until.mjs";
 

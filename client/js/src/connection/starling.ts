@@ -1,0 +1,325 @@
+// The client: channels over one connection.
+
+import { Channel } from "../channel/channel.js";
+import { type Connection, isEvent } from "./connection.js";
+import { Connector, onWake } from "./connector.js";
+import { Emitter, Receiver } from "../base/emitter.js";
+import { ClosedError, RefusedError, type StarlingError } from "../base/errors.js";
+import { Queue, type Request } from "./queue.js";
+import type { ClientEvents, Direct, Frame, InboxOptions, InboxPage, Options, Status, Unread } from "../base/types.js";
+
+const LEAVE_MS = 1_000;
+// How long a signal waits until it is known who is signed in.
+const SIGNAL_MS = 2_000;
+/** The types of requests about something that the member has seen. The next member never takes them over. */
+const IS_PERSONAL = /^(edit|delete|stop|read|membership)$/;
+
+/**
+ * A Starling client. It connects when a channel is joined, or with `connect`, and uses one
+ * connection for all channels until `close`. E has the payload types of channel events, and D those
+ * of direct events.
+ */
+export class Starling<E extends object = Record<string, any>, D extends object = any> extends Emitter<ClientEvents> {
+  /** Events that a backend sends to this member on all devices. They need no channel. */
+  readonly direct: Direct<D> = new Receiver<any>() as any;
+  #channels = new Map<string, Channel<any>>();
+  /** The channels to be in, each with `asked` at the time of its join. */
+  #wanted = new Map<Channel<any>, number>();
+  #connector: Connector;
+  #queue: Queue;
+  #phase: "idle" | "on" | "failed" | "closed" = "idle";
+  #error: StarlingError | null = null;
+  #status!: Status;
+  /** Whether getToken failed when it was last asked who is signed in. */
+  #isInDoubt = false;
+  /** `asked` after the latest `connect` of a running client. */
+  #connectAsked = 0;
+  #stopWatching: (() => void) | undefined;
+  /** The member that the options name, if nobody else can sign in. @internal */
+  declare fixed: string | undefined;
+  /** The member whose data the client has, also while there is no connection, or "". @internal */
+  member = "";
+  /** How often the client has asked who is signed in. @internal */
+  asked = 0;
+  /** The latest of these questions that is settled. What the program does after a later one waits. @internal */
+  known = 0;
+  /** During a `reset`: what the program has done since this question belongs to the next member. @internal */
+  declare kept: number;
+
+  /**
+   * url is the address of /ws: ws, wss, http or https, or relative to the page. The client needs
+   * neither a page nor a WebSocket before it connects, so servers can create one, too.
+   */
+  constructor(url: string | URL, options: Options = {}) {
+    super();
+    this.fixed = options.getToken ? undefined : options.member;
+    this.#queue = new Queue(options.maxQueued, options.publishTimeoutMs ?? undefined);
+    this.#connector = new Connector(`${url}`, options, this);
+    this._changed();
+  }
+
+  /** The state of the connection. Each change creates a new object. */
+  get status(): Status {
+    return this.#status;
+  }
+
+  /** `asked` while it is unknown who is signed in, and 0 otherwise. @internal */
+  get asking(): number {
+    return this.#phase === "on" && this.asked > this.known ? this.asked : 0;
+  }
+
+  /** The `sub` of the latest token, which is known before a gateway answers. @internal */
+  get subject(): string | number | undefined {
+    return this.#connector._subject as string | number | undefined;
+  }
+
+  /** The gateway's time in its latest answer, if there is a connection. @internal */
+  get answeredAt(): number | undefined {
+    return this.#connector._current?._answeredAt;
+  }
+
+  /** Returns the channel with this name, always the same object, without joining it. */
+  channel<C extends object = E>(name: string): Channel<C> {
+    let channel = this.#channels.get(name);
+    if (!channel) this.#channels.set(name, (channel = new Channel<any>(name, this, this.#connector)));
+    return channel;
+  }
+
+  /**
+   * Connects, also after `close` or a failure. An online client moves to a new connection. Later joins and
+   * requests wait until `getToken` has shown who is signed in. While it fails, the member stays the same.
+   */
+  connect(): void {
+    if (this.#phase === "on") {
+      void this.#identify();
+      this.#connectAsked = this.asked;
+    } else {
+      // `close` may still be waiting, with the connection of the previous member.
+      this.#connector._stop();
+      const stopped = this.#phase;
+      this.#phase = "on";
+      this.#error = null;
+      // Nobody knows yet who is signed in now, or who has written while the client was stopped.
+      this.asked += 1;
+      if (stopped !== "idle" && !this.fixed) this.#forget("", stopped === "failed");
+      this.known = this.asked;
+      this.#stopWatching = onWake((online) => this.#connector._check(online), () => this.#connector._pause());
+    }
+    this.#connector._start();
+  }
+
+  async #identify(): Promise<void> {
+    const answer = this.#connector._identify();
+    if (!answer) return;
+    const asked = ++this.asked;
+    this.#isInDoubt = false;
+    const isAnswered = await answer;
+    const { known } = this;
+    if (asked <= known || this.#phase !== "on") return;
+    this.known = asked;
+    this.#isInDoubt = !isAnswered;
+    for (const connection of this.#connector._usable) this.#subscribe(connection, known);
+    for (const [channel] of this.#wanted) channel.typing._repeat();
+    this.#queue._flush();
+    this._changed();
+  }
+
+  /** Returns the question for which a new join or request must wait. */
+  #question(): number {
+    if (this.#isInDoubt) void this.#identify();
+    return this.asked;
+  }
+
+  /** Joins the channels that have waited for a later question than after, and need not wait any more. */
+  #subscribe(connection: Connection, after: number): void {
+    for (const [channel, asked] of this.#wanted) {
+      if (asked > after && asked <= this.known) channel._subscribe(connection);
+    }
+  }
+
+  /**
+   * Leaves all channels, closes the connection, and forgets the member and its token. Pending publishes
+   * fail with a ClosedError. Resolves when the gateway has confirmed it, or after a second.
+   */
+  async close(): Promise<void> {
+    const left = this._stopped("closed");
+    await Promise.race([left, new Promise((resolve) => setTimeout(resolve, LEAVE_MS))]);
+    if (this.#phase !== "closed") return;
+    this.#connector._stop();
+    this._changed();
+  }
+
+  /**
+   * Returns how many messages of each channel this member has not read, up to 100, and the mid of the
+   * last one that it has read, if any. The channels need not be joined.
+   */
+  unread(channels: string[]): Promise<Unread> {
+    return this._request({ _type: "unread", _via: () => this.#connector._current }, { channels });
+  }
+
+  /**
+   * Loads a page of this member's rooms, with their last messages and unread counts, without joining them.
+   * `Inbox` of "@starling/client/inbox" keeps them up to date.
+   */
+  inbox<C extends object = E>(options: InboxOptions = {}): Promise<InboxPage<C>> {
+    return this._request({ _type: "inbox", _via: () => this.#connector._current }, options);
+  }
+
+  // What channels call: see Owner.
+
+  /** @internal */
+  async _request(request: Request, payload: object): Promise<any> {
+    if (this.#phase === "idle") this.connect();
+    else if (this.#phase !== "on") throw this.#error ?? new ClosedError("client is closed");
+    const asked = this.#question();
+    const via = () => (asked > this.known ? undefined : request._via());
+    const waitMs = request._once && via() !== request._via() ? SIGNAL_MS : 0;
+    const author = IS_PERSONAL.test(request._type) ? 0 : (request._progress?.author ?? asked);
+    if (request._type === "publish" && !request._once) this.#connector._written(author > this.known);
+    return this.#queue._add({ ...request, _via: via, _waitMs: waitMs, _author: author, _asked: asked }, payload);
+  }
+
+  /** @internal */
+  _join(channel: Channel<any>): void {
+    const asked = this.#wanted.get(channel) ?? this.#question();
+    this.#wanted.set(channel, asked);
+    if (this.#phase !== "on") this.connect();
+    else if (asked <= this.known) for (const connection of this.#connector._usable) channel._subscribe(connection);
+  }
+
+  /** @internal */
+  _left(channel: Channel<any>, err: StarlingError): void {
+    this.#wanted.delete(channel);
+    this.#queue._clear(err, channel.name);
+    this.#finishMove();
+  }
+
+  /** @internal */
+  _answered(): void {
+    this.#queue._flush();
+    this.#finishMove();
+  }
+
+  /** A new connection takes over when it has joined all channels. */
+  #finishMove(): void {
+    const next = this.#connector._next;
+    if (next && [...this.#wanted].every(([channel]) => channel._isOn(next))) this.#connector._takeOver();
+  }
+
+  // What the connector calls: see ConnectorListener.
+
+  /** @internal */
+  _welcomed(connection: Connection): void {
+    this.member = connection._welcome.memberId;
+    this.#subscribe(connection, -1);
+    this.#finishMove();
+  }
+
+  /** @internal */
+  _replaced(asked = this.asked): void {
+    const kept = this.asking ? Math.max(asked, this.known + 1) : Infinity;
+    this.#queue._clear(new ClosedError("the token is of another member"), undefined, kept);
+    this.#reset("", true, kept);
+  }
+
+  /** @internal */
+  _unknownBefore(asked: number): void {
+    // The client asks again after a failure, too, but only `connect` announces a sign-in.
+    const since = Math.min(asked, this.#connectAsked);
+    this.#queue._failWritesBefore(since, new ClosedError("the token may be of another member"));
+  }
+
+  /** Forgets the previous member, but not the joins since a question. */
+  #reset(member: string, tellAll: boolean, kept = Infinity): void {
+    for (const channel of this.#channels.values()) if ((this.#wanted.get(channel) ?? 0) < kept) channel._reset();
+    this.#forget(member, tellAll, kept);
+  }
+
+  /** Empties the message lists. With tellAll, the program and its other lists forget the member, too. */
+  #forget(member: string, tellAll: boolean, kept = Infinity): void {
+    this.member = member;
+    this.kept = kept;
+    for (const channel of this.#channels.values()) channel._emit("starling:reset", this.#phase === "on");
+    if (tellAll) this._emit("reset");
+  }
+
+  /** @internal */
+  _activated(connection: Connection): void {
+    this.#error = null;
+    for (const [channel] of [...this.#wanted]) channel._use(connection);
+    this.#queue._flush();
+  }
+
+  /** @internal */
+  _received(connection: Connection, frame: Frame): void {
+    if (this.#phase !== "on") return;
+    const { type, payload } = frame;
+    const isCurrent = connection === this.#connector._current;
+    if (isCurrent) this._emit("starling:frame", frame);
+    const channel = this.#channels.get(isEvent(frame) ? frame.channel : payload.channel);
+    if (isEvent(frame) && frame.channel === undefined) {
+      this.direct._event(frame, isCurrent);
+    } else if (type === "error" && !isEvent(frame)) {
+      const err = new RefusedError(payload);
+      channel?._refused(connection, err);
+      this._failed(err);
+    } else if (type === "starling:inbox") {
+      this._emit(type, payload);
+    } else {
+      channel?._received(connection, frame);
+    }
+  }
+
+  /** @internal */
+  _failed(err: StarlingError): void {
+    if (!this.#connector._current) this.#error = err;
+    // Without a listener, developers would not see why nothing happens.
+    if (!this._emit("error", err)) console.error(err);
+  }
+
+  /** @internal */
+  _ended(connection: Connection): void {
+    for (const [channel] of [...this.#wanted]) channel._drop(connection);
+  }
+
+  /** Leaves all channels. Resolves when the gateway has confirmed it. @internal */
+  _stopped(phase: "failed" | "closed", err: StarlingError | null = null): Promise<unknown> | undefined {
+    const wasClosed = this.#phase === "closed";
+    // At a sign-out, the backend may disconnect the member while `close` waits.
+    if (wasClosed && err) return undefined;
+    this.#phase = phase;
+    this.#error = err;
+    this.#isInDoubt = false;
+    this.#stopWatching?.();
+    const why = err ?? new ClosedError("client is closed");
+    const left = [...this.#wanted].map(([channel]) => channel._leave(why));
+    this.#queue._clear(why);
+    if (phase === "closed") this.#reset(this.fixed ? this.member : "", !wasClosed);
+    this._changed();
+    if (err) this._failed(err);
+    return Promise.all(left);
+  }
+
+  /** @internal */
+  _changed(): void {
+    const { _current, _next, _retryAt, _welcome } = this.#connector;
+    this.#status = {
+      ..._welcome,
+      phase: this.#phase !== "on" ? this.#phase : _current ? "online" : _next ? "connecting" : "waiting",
+      moving: Boolean(_current && _next),
+      rttMs: _current?._rttMs ?? null,
+      retryAt: _retryAt,
+      error: this.#error,
+    };
+    for (const channel of this.#channels.values()) channel._emit("starling:status");
+    this._emit("status", this.#status);
+  }
+}
+
+// Declared here, because channel.ts does not import this file.
+declare module "../channel/channel.js" {
+  interface Channel<E extends object = Record<string, any>> {
+    /** The client that has created it. */
+    readonly client: Starling<any>;
+  }
+}

@@ -1,0 +1,156 @@
+// What the member has read of a channel: reports it to the gateway, and remembers where the unread
+// messages begin.
+
+import type { Channel } from "../channel/channel.js";
+import { remember } from "./item.js";
+import { gatewayOf, type Placed } from "./order.js";
+
+const REPORT_MS = 2_000;
+// A visible page has this long to mark a new message as read. Otherwise it is shown as unread.
+const GLANCE_MS = 1_000;
+
+export const isHidden = () => typeof document !== "undefined" && document.hidden;
+
+/** Calls changed when the page is hidden or shown. Returns a function that stops it. */
+export function onVisibility(changed: () => void): () => void {
+  globalThis.addEventListener?.("visibilitychange", changed);
+  return () => globalThis.removeEventListener?.("visibilitychange", changed);
+}
+
+export class Reading {
+  /**
+   * The latest events of others, of any type: of those with the highest time, the last of each gateway.
+   * All are reported, because a client can't always tell which of them comes last.
+   */
+  #newest: Placed[] = [];
+  /** The event before the unread messages, or "" if there is none. Undefined if no message is marked. */
+  #until: string | undefined;
+  /** The events before those that the list skips. The member may have read until one of these. */
+  #skipped = new Map<string, string>();
+  #isUnread = false;
+  #glance: ReturnType<typeof setTimeout> | undefined;
+  #seen: string[] = [];
+  #reported: string[] = [];
+  /** Whether gateways may have lost what was reported. */
+  #mustRepeat = false;
+  #reports: ReturnType<typeof setTimeout> | undefined;
+  #channel: Channel<any>;
+  #changed: () => void;
+
+  constructor(channel: Channel<any>, changed: () => void) {
+    this.#channel = channel;
+    this.#changed = changed;
+  }
+
+  get _until(): string | undefined {
+    return this.#skipped.get(this.#until!) ?? this.#until;
+  }
+
+  /** Loads what the member has read, on any device. A mark stays unless another device has read since. */
+  async _load(): Promise<void> {
+    const { name, client } = this.#channel;
+    try {
+      const [until, reported] = [this.#until, this.#reported];
+      const { read } = await client.unread([name]);
+      if (!(name in read) || (this.#until !== until && this.#until !== undefined)) return;
+      if (this.#until !== undefined && [...reported, ...this.#reported].includes(read[name]!)) return;
+      this.#until = read[name];
+      this.#isUnread = true;
+      this.#changed();
+    } catch {
+      // The gateway does not store it.
+    }
+  }
+
+  /** The list does not show an event, which follows previous. */
+  _skip(mid: string, previous: string | undefined): void {
+    if (previous) remember(this.#skipped, mid, previous);
+  }
+
+  /** Forgets the latest events before they are loaded again: gateways may have lost them. */
+  _reset(isGap: boolean): void {
+    this.#newest = [];
+    this.#mustRepeat ||= isGap;
+  }
+
+  /** Notes an event of somebody else, and returns whether it is one of the latest. */
+  _note(event: Placed): boolean {
+    if (this.#newest.some(({ ts }) => ts > event.ts)) return false;
+    const rivals = this.#newest.filter((other) => other.ts === event.ts && gatewayOf(other) !== gatewayOf(event));
+    this.#newest = [...rivals, event];
+    return true;
+  }
+
+  /** Notes the last of the loaded events of others, which are in the order of the history. */
+  _loaded(events: readonly Placed[]): void {
+    // Of simultaneous events at one gateway, those that are already noted are the later ones.
+    for (const event of [...events.slice(-1), ...this.#newest]) this._note(event);
+  }
+
+  /** A message of somebody else has arrived after previous. */
+  _arrived(previous: string): void {
+    if (this.#isUnread) return;
+    this.#isUnread = true;
+    const show = () => {
+      this.#until = previous;
+      this.#changed();
+    };
+    if (isHidden()) show();
+    else this.#glance = setTimeout(show, GLANCE_MS);
+  }
+
+  /** The user sees the latest message. keep says whether the unread messages stay marked. */
+  _see(keep: boolean): void {
+    clearTimeout(this.#glance);
+    this.#isUnread = false;
+    if (!keep) this.#until = undefined;
+  }
+
+  /** Reports everything as read, soon. */
+  _report(): void {
+    this.#seen = this.#newest.map(({ mid }) => mid!);
+    this.#flush();
+  }
+
+  /** The member has read until mid, here or on another device. order has the mids in the list. */
+  _elsewhere(mid: string, order: readonly string[]): void {
+    const place = (read: string) => order.indexOf(this.#skipped.get(read) ?? read);
+    if (place(mid) <= Math.max(-1, ...this.#reported.map(place))) return;
+    clearTimeout(this.#glance);
+    this.#reported = [mid];
+    this.#until = mid;
+    this.#isUnread = true;
+    this.#changed();
+  }
+
+  /** Reports the rest at once. */
+  _hurry(): void {
+    clearTimeout(this.#reports);
+    this.#reports = undefined;
+    this.#flush();
+  }
+
+  /** Stops. With report, it reports the rest first. */
+  _close(report = true): void {
+    clearTimeout(this.#glance);
+    if (!report) this.#seen = [];
+    this._hurry();
+    clearTimeout(this.#reports);
+  }
+
+  #flush(): void {
+    const seen = this.#seen;
+    const due = seen.filter((mid) => this.#mustRepeat || !this.#reported.includes(mid));
+    if (this.#reports || due.length === 0) return;
+    this.#reported = seen;
+    this.#seen = [];
+    this.#mustRepeat = false;
+    for (const mid of due) {
+      // After a refusal, a timeout or close(), the next _report tries again.
+      this.#channel.markRead(mid).catch(() => {
+        this.#reported = this.#reported.filter((other) => other !== mid);
+      });
+    }
+    this.#reports = setTimeout(() => this._hurry(), REPORT_MS);
+  }
+}
