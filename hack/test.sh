@@ -192,6 +192,7 @@ with_node() {
 logged() { "$@" 2>&1 | tee "$node_log"; }
 
 client_js() { with_node "JavaScript client" client/js/run.sh test; }
+component_logic() { with_node "@starling/ui without a browser" client/ui/run.sh; }
 demo_page() { with_node "demo page in a browser" test/browser/run.sh chat.test.mjs; }
 components() { with_node "@starling/ui in a browser" test/browser/run.sh ui.test.mjs; }
 cli() { with_node "@starling/cli" client/cli/run.sh; }
@@ -230,6 +231,7 @@ case ${1:-} in
   web)
     export SHORT=$short
     client_js
+    component_logic
     if ! in_ci; then # CI has steps for these
       demo_page
       components
@@ -238,6 +240,7 @@ case ${1:-} in
     ;;
   js)
     client_js
+    component_logic
     pusher
     ;;
   go) go_tests ;;

@@ -87,7 +87,7 @@ test('three people: a private room appears with an invitation, and disappears wi
   await ben.locator('.st-notice', { hasText: /Ada. removed .Cleo/ }).waitFor();
   await ben.getByTitle('Members').click();
   await button(ben, 'Leave').click();
-  await button(ben.getByRole('dialog', { name: 'Leave Surprise?' }), 'Leave').click();
+  await button(ben.getByRole('alertdialog', { name: 'Leave Surprise?' }), 'Leave').click();
   await ben.getByRole('heading', { name: 'General' }).waitFor();
   await link(ben, 'Surprise').waitFor({ state: 'detached' });
   await looksGood(cleo, 'removed');
@@ -791,12 +791,12 @@ test('an owner renames a room, leaves it to a member, and that one deletes it', 
 
   await button(ada, 'Settings').click();
   await button(ada, 'Leave').click();
-  await button(ada.getByRole('dialog', { name: 'Leave Final?' }), 'Leave').click();
+  await button(ada.getByRole('alertdialog', { name: 'Leave Final?' }), 'Leave').click();
   await ben.locator('.st-notice', { hasText: /Ben. is now the owner/ }).waitFor();
   await button(ben, 'Settings').click();
   await button(ben, 'Delete the room').click();
   await looksGood(ben, 'confirm');
-  await button(ben.getByRole('dialog'), 'Delete').click();
+  await button(ben.getByRole('alertdialog'), 'Delete').click();
   await link(cleo, 'Final').waitFor({ state: 'detached' });
   const left = () => sql('SELECT payload FROM starling.messages WHERE channel = $1 AND payload IS NOT NULL', channel);
   await until(left, (rows) => rows.length === 0, 'the messages of the room');

@@ -17,7 +17,7 @@ const [PER_SECOND, SECONDS] = [20, 15];
 for (const name of ['Chat', 'UnreadBadge']) console.log(name, await sizeOf(name));
 console.log('styles.css', gzipSync(readFileSync(`${ROOT}client/ui/dist/styles.css`)).length);
 
-const site = await Site.start('production');
+const site = await Site.start({ mode: 'production' });
 try {
   console.log(`${cpus().length} × ${cpus()[0].model}, Chromium ${site.browser.version()}`);
   const channel = await site.room('Long', 'ann');

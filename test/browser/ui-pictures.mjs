@@ -5,7 +5,7 @@
 import { PHONE, ROOT, Site } from './lib/ui-site.mjs';
 
 const AVATARS = { ada: 2, edsger: 4, grace: 5 };
-const site = await Site.start('production');
+const site = await Site.start({ mode: 'production' });
 const { backend, infoOf } = site;
 site.infoOf = (id) => ({ ...infoOf(id), avatar: `/avatars/${AVATARS[id]}.svg` });
 

@@ -2,13 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
-import axe from 'axe-core';
 import { checkMessage } from '../../client/ui/dist/check.js';
-import { screenshot, until } from './lib/browser.mjs';
-import { sticksOut } from './lib/layout.mjs';
+import { until } from './lib/browser.mjs';
 import { inView, ODD, PEOPLE } from './lib/people.mjs';
 import { fill, readAbove, scrollUntil } from './lib/ui-load.mjs';
 import { PHONE, Site, sizeOf } from './lib/ui-site.mjs';
+import { act, audit, button, entry, field, gone, joined, message, say } from './lib/ui-steps.mjs';
 
 const LONG = { skip: Boolean(process.env.SHORT) };
 
@@ -17,35 +16,10 @@ before(async () => { site = await Site.start(); });
 after(() => site?.stop());
 afterEach(async () => assert.deepEqual(await site.clear(), [], 'the browser reported problems'));
 
-const button = (within, name) => within.getByRole('button', { name, exact: true });
-const field = (page, name = 'Message') => page.getByRole('textbox', { name, exact: true });
-const message = (page, text) => page.getByRole('log').getByRole('article').filter({ hasText: text });
-const entry = (page, name) => page.getByRole('navigation').getByRole('button', { name });
-const gone = (locator) => locator.waitFor({ state: 'hidden' });
-const joined = (page) => page.getByText(/\d here/).waitFor();
 const stored = (channel, count) => until(
   async () => (await site.backend.history(channel)).messages, ({ length }) => length >= count, 'the messages');
 const RICH = '# Plan\n**Bold** :tada: https://example.com `code`\n\n> quoted\n\n- [x] one\n- [ ] two\n\n```js\nconst n = 1;\n```\n| a | b |\n|-|-|\n| 1 | 2 |';
 const FILE = { id: 'chart.png', name: 'Chart.png', size: 84_000, type: 'image/png' };
-
-async function say(page, text, name) {
-  await field(page, name).fill(text);
-  await field(page, name).press('Enter');
-}
-
-async function act(row, name) {
-  await row.hover();
-  await button(row, name).click();
-}
-
-/** Takes a screenshot, and checks the page with all rules that axe enables. */
-async function audit(page, name) {
-  await screenshot(page, `ui-${name}`, { caret: 'initial' });
-  if (!await page.evaluate(() => 'axe' in globalThis)) await page.evaluate(axe.source);
-  const { violations } = await page.evaluate(() => globalThis.axe.run({ resultTypes: ['violations'] }));
-  const findings = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 150)}`));
-  assert.deepEqual([findings, await sticksOut(page, '.st-pre, .st-table, .st-cut')], [[], []], name);
-}
 
 for (const [react, colorScheme, me] of [[18, 'dark', 'ada'], [19, 'light', 'ann']]) {
   test(`<Chat> alone is a chat in React ${react}, rendered on a server, with a strict policy`, react === 18 ? LONG : {}, async (t) => {
@@ -110,7 +84,7 @@ test('a member is offered only what their role allows, without a reload', async 
   await offers('React,Reply in a thread,Delete');
   await act(message(page, 'Spam'), 'Delete');
   await audit(page, 'confirm');
-  await button(page.getByRole('dialog'), 'Delete').click();
+  await button(page.getByRole('alertdialog'), 'Delete').click();
   await page.locator('[data-status=sent]', { hasText: 'This message was deleted.' }).waitFor();
   await site.backend.removeMembership(channel, 'cai');
   await page.getByText('You are no longer in Stream').waitFor();

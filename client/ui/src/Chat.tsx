@@ -1,67 +1,97 @@
-import { type ReactNode, useRef, useState } from "react";
-import type { ChatOptions, Place } from "./options.js";
+import { forwardRef, type ReactNode, useRef, useState } from "react";
+import type { ChatOptions, Place, StyleProps } from "./options.js";
+import { Foreign } from "./parts/Boundary.js";
 import { State } from "./parts/Placeholder.js";
 import { Room } from "./rooms/Room.js";
-import { RoomList, type RoomListProps } from "./rooms/RoomList.js";
+import { RoomList, type RoomListProps, useFilter } from "./rooms/RoomList.js";
 import { Root } from "./Root.js";
-import { useLabels, useLayout } from "./state/context.js";
+import { useLayout, useOptions } from "./state/context.js";
+import { attempt } from "./state/guard.js";
+import { useSignOut } from "./state/owner.js";
 import { useRooms } from "./state/rooms.js";
-import { useSignOut } from "./state/session.js";
 
-interface OwnProps extends Pick<RoomListProps, "filter"> {
+interface OwnProps extends Pick<RoomListProps, "filter" | "children"> {
   /** What is open, or null for nothing. Default: the chat remembers that itself. */
   place?: Place | null;
   onNavigate?: (place: Place | null) => void;
   /** Takes the place of the heading above the rooms. */
   header?: ReactNode;
+  /** Appears below the rooms. */
+  footer?: ReactNode;
+  /** Takes the place of the open room, such as a page of your own. */
+  content?: ReactNode;
 }
 
-export type ChatProps = OwnProps & ChatOptions;
+export type ChatProps = OwnProps & ChatOptions & StyleProps;
 
 /** The member's rooms, the open one and its thread: side by side, or one at a time if it is narrow. */
-export function Chat({ place, onNavigate, filter, header, ...options }: ChatProps) {
-  return <Root name="chat" options={options}><Panes {...{ place, onNavigate, filter, header }} /></Root>;
-}
+export const Chat = forwardRef<HTMLDivElement, ChatProps>(function Chat(props, ref) {
+  const { place, onNavigate, filter, header, footer, content, children, ...options } = props;
+  return (
+    <Root name="chat" options={options} forwarded={ref}>
+      <Panes {...{ place, onNavigate, filter, header, footer, content, children }} />
+    </Root>
+  );
+});
 
-function Panes({ place: given, onNavigate, filter, header }: OwnProps) {
-  const labels = useLabels();
+function Panes({ place: given, onNavigate, filter, header, footer, content, children }: OwnProps) {
+  const { labels, report } = useOptions();
   const { inbox, rooms } = useRooms();
-  const [side, content] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
+  const [side, main] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
   const [chosen, setChosen] = useState<Place | null>();
   const [isAutomatic, setAutomatic] = useState(true);
   const place = given === undefined ? chosen : given;
+  const room = content ? undefined : place;
+  const isOpen = Boolean(content || place);
   useSignOut(() => setChosen(undefined));
 
   function navigate(to: Place | null) {
     setChosen(to);
     setAutomatic(false);
-    onNavigate?.(to);
+    attempt(report, "onNavigate", () => onNavigate?.(to));
   }
 
-  // If there is space beside the list, the latest room opens.
-  const latest = rooms.find((room) => filter?.(room) ?? true)?.channel;
+  // Once there is space beside the list, the latest room opens. That marks it as read, so it is no muted one.
+  const listed = rooms.filter(useFilter(filter));
+  const latest = place === undefined && listed.find(({ muted }) => !muted)?.channel;
   useLayout(() => {
-    if (place === undefined && latest && content.current?.offsetWidth) setChosen({ channel: latest });
-  }, [place, latest]);
+    if (!latest || !main.current) return undefined;
+    const open = () => (main.current?.offsetWidth ? setChosen({ channel: latest }) : undefined);
+    const observer = new ResizeObserver(open);
+    observer.observe(main.current);
+    open();
+    return () => observer.disconnect();
+  }, [latest]);
 
   // In a narrow chat, the element with the focus has just vanished.
   const opener = useRef<HTMLElement | null | undefined>(null);
   useLayout(() => {
-    if (place) opener.current = side.current?.querySelector<HTMLElement>("[aria-current]");
+    if (isOpen) opener.current = side.current?.querySelector<HTMLElement>("[aria-current]");
     if (isAutomatic) return;
-    if (!place) opener.current?.focus();
-    else if (!side.current?.offsetWidth) content.current?.focus({ preventScroll: true });
-  }, [place?.channel]);
+    if (!isOpen) opener.current?.focus();
+    else if (!side.current?.offsetWidth) main.current?.focus({ preventScroll: true });
+  }, [room?.channel, isOpen]);
 
+  const heading = <h2 className="st-title">{labels.rooms}</h2>;
+  const failure = <State of="room" state="failed" text={labels.wentWrong} />;
   return (
-    <div className="st-panes" data-open={Boolean(place)} data-empty={!place && !latest && !inbox.loading}>
+    <div className="st-panes" data-open={isOpen} data-empty={!isOpen && listed.length === 0 && !inbox.loading}>
       <div ref={side} className="st-side">
-        <div className="st-header">{header ?? <h2 className="st-title">{labels.rooms}</h2>}</div>
-        <RoomList selected={place?.channel} filter={filter} onNavigate={navigate} />
+        <div className="st-header">
+          {header == null ? heading : <Foreign source="header" input={header} fallback={heading}>{header}</Foreign>}
+        </div>
+        <RoomList selected={room?.channel} filter={filter} onNavigate={navigate}>{children}</RoomList>
+        {footer && <Foreign source="footer" input={footer}>{footer}</Foreign>}
       </div>
-      <div ref={content} className="st-content" tabIndex={-1}>
-        {place && <Room {...place} autoFocus={!isAutomatic} onNavigate={navigate} onBack={() => navigate(null)} />}
-        {!place && latest && <State of="room" state="empty" title={labels.chooseRoom} />}
+      <div ref={main} className="st-content" tabIndex={-1}>
+        {content && <Foreign source="content" input={content} fallback={failure}>{content}</Foreign>}
+        {room && (
+          <Room
+            channel={room.channel} message={room.message} thread={room.thread} reply={room.reply}
+            autoFocus={!isAutomatic} onNavigate={navigate} onBack={() => navigate(null)}
+          />
+        )}
+        {!isOpen && listed.length > 0 && <State of="room" state="empty" title={labels.chooseRoom} />}
       </div>
     </div>
   );

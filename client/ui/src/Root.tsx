@@ -1,34 +1,52 @@
-import { createContext, type ReactNode, type RefObject, useContext, useEffect, useRef } from "react";
-import type { ChatOptions } from "./options.js";
-import { OptionsContext, useOptions, useShallow } from "./state/context.js";
-import { Outbox } from "./writing/Outbox.js";
-
-/** Gives options to all components below it, and keeps sending while none of them is shown. */
-export function ChatProvider({ children, ...own }: ChatOptions & { children?: ReactNode }) {
-  const outer = useOptions();
-  const options = useShallow({
-    ...outer,
-    ...own,
-    locale: own.locale?.replaceAll("_", "-") ?? outer.locale,
-    labels: useShallow({ ...outer.labels, ...own.labels }),
-    renderers: useShallow({ ...outer.renderers, ...own.renderers }),
-    components: useShallow({ ...outer.components, ...own.components }),
-  });
-  return <OptionsContext.Provider value={options}>{children}<Outbox /></OptionsContext.Provider>;
-}
+import {
+  createContext, type ForwardedRef, type ReactNode, type RefObject, useContext, useEffect, useImperativeHandle,
+  useRef, useState,
+} from "react";
+import type { ChatOptions, StyleProps } from "./options.js";
+import { Boundary } from "./parts/Boundary.js";
+import { useEscapeClaim } from "./parts/escape.js";
+import { Placeholder } from "./parts/Placeholder.js";
+import { usePageScheme } from "./parts/scheme.js";
+import { useLabels, useOptions } from "./state/context.js";
+import { useOwner } from "./state/owner.js";
+import { ChatProvider } from "./state/provider.js";
 
 const InsideContext = createContext(false);
 
-/** The outermost element of a component. The styles only apply inside of it. */
-export function Root({ name, options, children }: { name: string; options: ChatOptions; children: ReactNode }) {
+interface Props {
+  name: "chat" | "rooms" | "room" | "thread" | "composer";
+  options: ChatOptions & StyleProps;
+  forwarded: ForwardedRef<HTMLDivElement>;
+  /** When it changes, children that have failed get another chance. */
+  input?: unknown;
+  children: ReactNode;
+}
+
+/** The outermost element of a component. The styles only apply inside of it, and no failure leaves it. */
+export function Root({ name, options: { className, style, ...options }, forwarded, input, children }: Props) {
   const ref = useRef<HTMLDivElement>(null);
-  const { theme } = useOptions();
-  useKeyboardInset(ref, !useContext(InsideContext));
+  useImperativeHandle(forwarded, () => ref.current as HTMLDivElement, []);
+  const outer = useOptions();
+  const theme = options.theme ?? outer.theme;
+  const isOutermost = !useContext(InsideContext);
+  useKeyboardInset(ref, isOutermost);
+  useEscapeClaim(ref);
+  usePageScheme(ref, theme);
   return (
-    <div ref={ref} className={`starling starling-${name}`} data-starling-theme={options.theme ?? theme}>
-      <InsideContext.Provider value><ChatProvider {...options}>{children}</ChatProvider></InsideContext.Provider>
+    <div ref={ref} className={`starling starling-${name} ${className ?? ""}`} style={style} data-starling-theme={theme}>
+      <InsideContext.Provider value>
+        <ChatProvider {...options}><Content {...{ name, input }}>{children}</Content></ChatProvider>
+      </InsideContext.Provider>
     </div>
   );
+}
+
+function Content({ name, input, children }: Pick<Props, "name" | "input" | "children">) {
+  const [labels, owner] = [useLabels(), useOwner()];
+  const [attempts, setAttempts] = useState(1);
+  const retry = () => setAttempts(attempts + 1);
+  const fallback = <Placeholder of="thread" state="failed" text={labels.wentWrong} onRetry={retry} />;
+  return <Boundary key={`${owner} ${attempts}`} source={name} input={input} fallback={fallback}>{children}</Boundary>;
 }
 
 /** A phone's keyboard covers the page without resizing it. This keeps the content above it. */

@@ -1,8 +1,8 @@
 // What an app can tell the components.
 
 import type { Item } from "@starling/client/messages";
-import type { ComponentType, ReactNode } from "react";
-import type { Attachment } from "./check.js";
+import type { ComponentType, CSSProperties, ReactNode } from "react";
+import type { Attachment, Content } from "./check.js";
 import type { Labels } from "./labels.js";
 
 /** A message of a room or a thread. Its payload can be any JSON. */
@@ -14,6 +14,9 @@ export interface Person {
   /** The address of a picture. */
   avatar?: string;
 }
+
+/** A person whose id may be a number, as in many databases. */
+export type FoundPerson = Omit<Person, "id"> & { id: string | number };
 
 /** One of the member's rooms. */
 export interface RoomInfo {
@@ -86,12 +89,29 @@ export interface UploadContext {
   onProgress: (share: number) => void;
 }
 
-type Profile = { name?: string; avatar?: string } | undefined;
+export type Profile = { name?: string; avatar?: string } | undefined;
+
+/** A message that a gateway has accepted from this page. */
+export interface SentMessage {
+  channel: string;
+  mid: string;
+  /** The mid of the message that it replies to. */
+  thread?: string;
+  payload: Content & Readonly<Record<string, unknown>>;
+}
+
+/** They apply to a component's outermost element, which is also its `ref`. */
+export interface StyleProps {
+  className?: string;
+  style?: CSSProperties;
+}
 
 /** Each component takes these, and passes them on to those inside it. So does `ChatProvider`. */
 export interface ChatOptions {
-  /** Default: system. */
-  theme?: "light" | "dark" | "system";
+  /** "page" follows the page's `color-scheme`. Default: system. */
+  theme?: "light" | "dark" | "system" | "page";
+  /** "bubbles" puts one's own messages on the other side, as suits a chat of two. Default: rows. */
+  layout?: "rows" | "bubbles";
   labels?: Partial<Labels>;
   /** For dates, times and lists of names, such as "de". Default: the browser's. */
   locale?: string;
@@ -102,7 +122,7 @@ export interface ChatOptions {
   /** Stores a file. If it rejects, the user sees the error's message, and can try again. */
   upload?: (file: File, context: UploadContext) => Promise<Pick<Attachment, "id"> & Partial<Attachment>>;
   /** Returns the address of a file. Any member can put any id into a message. */
-  fileUrl?: (id: string, channel: string) => string;
+  fileUrl?: (id: string, channel: string) => string | Promise<string>;
   /** Learns that the user has removed an uploaded file instead of sending it. */
   onDiscardFile?: (id: string) => void;
   /** Default: no limit. */
@@ -110,11 +130,29 @@ export interface ChatOptions {
   /** Returns whom to suggest after "@". `members` has the ids in the room, up to 100 of them. */
   findPeople?: (
     query: string, room: { channel: string; members: readonly string[] | undefined },
-  ) => readonly Person[] | Promise<readonly Person[]>;
+  ) => readonly FoundPerson[] | Promise<readonly FoundPerson[]>;
   /** People whose "@name" is a mention even if it was typed or pasted without a suggestion. */
   mentionable?: readonly Person[];
   /** Whether members can begin threads. Replies never count as unread. Default: true. */
   threads?: boolean;
+  /** Whether members are offered to edit messages. Only a check can forbid it. Default: true. */
+  edits?: boolean;
+  /** Whether members are offered to delete messages. Only a check can forbid it. Default: true. */
+  deletions?: boolean;
+  /** Whether reactions are shown and offered. Default: true. */
+  reactions?: boolean;
+  /** Whether members are offered to mute rooms. Default: true. */
+  muting?: boolean;
+  /** Whether members are offered to hide rooms, and to list the hidden ones. Default: true. */
+  hiding?: boolean;
+  /** While it is false, no message is marked as read. Default: true. */
+  markRead?: boolean;
+  /** Returns fields to add to the payload of a new message. They can't replace ours, and edits keep them. */
+  payloadFields?: (content: Content, place: Place) => object | undefined;
+  /** Learns that a gateway has accepted a message, even if its component is gone by then. */
+  onSent?: (message: SentMessage) => void;
+  /** Learns that one of your options or parts has failed. `source` names it. Default: a warning in the console. */
+  onError?: (error: Error, source: string) => void;
   /** Your own types of message. Other types are skipped. */
   renderers?: Readonly<Record<string, ComponentType<RendererProps>>>;
   components?: Partial<Components>;

@@ -168,7 +168,7 @@ export const sent = (page, text) => page.locator('.st-message[data-status=sent]'
 
 export async function remove(page, text) {
   await act(message(page, text), 'Delete');
-  await button(page.getByRole('dialog'), 'Delete').click();
+  await button(page.getByRole('alertdialog'), 'Delete').click();
 }
 
 /** Returns the e-mails to a person so far. */

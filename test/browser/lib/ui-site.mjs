@@ -54,18 +54,18 @@ export class Site {
   #renderers = {};
   #rooms = 0;
 
-  /** In the mode "development", React has its warnings and StrictMode. */
-  static async start(mode = 'development') {
+  /** `scenes` names a file in ui/scenes. In the mode "development", React has its warnings and StrictMode. */
+  static async start({ scenes = 'basic', mode = 'development', manifest = 'cluster.yaml', policy = POLICY } = {}) {
     const site = new Site();
     const [TOKEN_SECRET, STARLING_KEY] = [1, 2].map(() => randomBytes(24).toString('hex'));
     Object.assign(process.env, { TOKEN_SECRET, STARLING_KEY, DATABASE_URL: 'postgres:///postgres' });
-    site.mode = mode;
+    Object.assign(site, { scenes, mode, policy });
     site.server = createServer((request, response) => void site.#serve(request, response)).listen(0, '127.0.0.1').unref();
     await once(site.server, 'listening');
     site.origin = `http://127.0.0.1:${site.server.address().port}`;
     site.stopPostgres = await startPostgres();
     try {
-      site.cluster = await Cluster.start(['-f', `${APP}cluster.yaml`, '--secrets-from-env', '--allowed-origins', site.origin]);
+      site.cluster = await Cluster.start(['-f', APP + manifest, '--secrets-from-env', '--allowed-origins', site.origin]);
       site.gateway = `${site.cluster.origin}/ws`;
       site.backend = new Backend({ url: site.cluster.origin, key: STARLING_KEY });
       await until(() => site.backend.history('chat:0').then(() => true, () => false), Boolean, 'the tables');
@@ -134,10 +134,13 @@ export class Site {
   }
 
   async #build(react) {
-    const outdir = `${OUT}ui/${this.mode}-${react}`;
+    const outdir = `${OUT}ui/${this.scenes}-${this.mode}-${react}`;
     const common = {
       bundle: true, jsx: 'automatic', nodePaths: [REACT[19]], define: { 'process.env.NODE_ENV': `"${this.mode}"` },
-      alias: { '@starling/ui': `${ROOT}client/ui/dist/index.js`, react: `${REACT[react]}/react`, 'react-dom': `${REACT[react]}/react-dom` },
+      alias: {
+        scenes: `${APP}scenes/${this.scenes}.jsx`, '@starling/ui': `${ROOT}client/ui/dist/index.js`,
+        react: `${REACT[react]}/react`, 'react-dom': `${REACT[react]}/react-dom`,
+      },
     };
     await build({ ...common, entryPoints: [`${APP}browser.jsx`], format: 'esm', splitting: true, outdir });
     await build({ ...common, entryPoints: [`${APP}server.jsx`], platform: 'node', outfile: `${outdir}/server.cjs` });
@@ -152,11 +155,11 @@ export class Site {
       if (!existsSync(file)) return response.writeHead(204).end();
       return response.writeHead(200, { 'content-type': TYPES[file.split('.').at(-1)] }).end(readFileSync(file));
     }
-    response.writeHead(200, { 'content-type': 'text/html; charset=utf-8', 'content-security-policy': POLICY });
+    response.writeHead(200, { 'content-type': 'text/html; charset=utf-8', 'content-security-policy': this.policy });
     return response.end(`<!doctype html><html lang="en" dir="${query.get('dir')}"><title>App</title>
       <meta name="viewport" content="width=device-width, initial-scale=1">
       <link rel="stylesheet" href="/styles.css"><link rel="stylesheet" href="/page.css">
       <main><h1>App</h1><div id="root">${this.#renderers[query.get('react')](query)}</div></main>
-      <script type="module" src="/${this.mode}-${query.get('react')}/browser.js"></script>`);
+      <script type="module" src="/${this.scenes}-${this.mode}-${query.get('react')}/browser.js"></script>`);
   }
 }

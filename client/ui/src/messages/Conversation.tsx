@@ -1,4 +1,6 @@
 import { useRef, useState } from "react";
+import { Part } from "../parts/Boundary.js";
+import { focused } from "../parts/escape.js";
 import { useOptions, useStable } from "../state/context.js";
 import { Composer, EditLastContext } from "../writing/Composer.js";
 import { mayEdit } from "./Message.js";
@@ -12,12 +14,13 @@ interface Props extends Omit<MessagesProps, "editing" | "onEditing"> {
 /** The messages of a room or a thread, and the field to write one. */
 export function Conversation({ placeholder, autoFocus, ...props }: Props) {
   const { list, place: { channel, thread }, target } = props;
-  const Shown = useOptions().components?.Composer ?? Composer;
+  const { edits = true } = useOptions();
+  const composer = { channel, thread, placeholder, autoFocus };
   const [editing, setEditing] = useState<string>();
   const returnTo = useRef<HTMLElement | null>(null);
 
   const editLast = useStable(() => {
-    returnTo.current = document.activeElement as HTMLElement | null;
+    returnTo.current = focused();
     setEditing(list.items.findLast((item) => item.mid && mayEdit(item, list.may))?.key);
   });
 
@@ -28,9 +31,9 @@ export function Conversation({ placeholder, autoFocus, ...props }: Props) {
   });
 
   return (
-    <EditLastContext.Provider value={editLast}>
+    <EditLastContext.Provider value={edits ? editLast : undefined}>
       <Messages key={target} {...props} editing={editing} onEditing={onEditing} />
-      <Shown {...{ channel, thread, placeholder, autoFocus }} />
+      <Part name="Composer" props={composer} usual={Composer} />
     </EditLastContext.Provider>
   );
 }

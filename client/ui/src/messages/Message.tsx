@@ -1,14 +1,14 @@
-import { memo, useEffect, useRef, useState } from "react";
+import { memo, type ReactNode, useEffect, useRef, useState } from "react";
 import { type Content, filesOf, textOf } from "../check.js";
 import type { ChatMessage, Place, RendererProps } from "../options.js";
 import { Portrait } from "../parts/Avatar.js";
-import { Boundary } from "../parts/Boundary.js";
+import { Boundary, Foreign, Part } from "../parts/Boundary.js";
 import { Confirm } from "../parts/Dialog.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { PlaceLink } from "../parts/PlaceLink.js";
 import { Time } from "../parts/Time.js";
-import { useLabels, useOptions } from "../state/context.js";
-import { useAuthors } from "../state/people.js";
+import { useOptions } from "../state/context.js";
+import { useAuthors, useDistinct } from "../state/people.js";
 import { useMe, useSession } from "../state/session.js";
 import { useSelected } from "../state/store.js";
 import { type Failure, forget, outcomeOf, reasonOf, track } from "../writing/changes.js";
@@ -40,15 +40,11 @@ export function mayEdit(item: ChatMessage, may: List["may"]): boolean {
   return item.own && item.type === "message" && textOf(item) !== undefined && may("publish");
 }
 
-function mayDelete({ mid, own }: ChatMessage, may: List["may"]): boolean {
-  return !mid || may("delete") || (own && may("publish"));
-}
-
 /** Keep the props the same between renders, or each new message renders all others again. */
 export const Message = memo(function Message(props: Props) {
   const { item, writer, may, place, isGrouped, isTarget, isTabStop, isEditing, onEditing } = props;
   const { channel } = place;
-  const { labels, components: { Message: Frame, MessageActions } = {}, linkTo, threads = true } = useOptions();
+  const { labels, layout, linkTo, threads = true, edits = true, deletions = true, reactions = true } = useOptions();
   const row = useRef<HTMLDivElement>(null);
   // Most messages never need their toolbar.
   const [wasVisited, setVisited] = useState(false);
@@ -58,7 +54,10 @@ export const Message = memo(function Message(props: Props) {
   const rendered = { channel, message: item, payload: item.payload, fromBackend: item.from === undefined };
   const replies = place.thread ? 0 : item.counts?.message ?? 0;
   const thread = { ...place, thread: item.mid };
-  const mayReact = Boolean(item.mid) && may("publish");
+  const mayAnswer = Boolean(item.mid) && may("publish");
+  const mayReact = reactions && mayAnswer;
+  const mayDelete = !item.mid || (deletions && (may("delete") || (item.own && may("publish"))));
+  const body = <Body {...rendered} />;
   const edit = () => onEditing(item.key);
 
   function endEditing() {
@@ -72,10 +71,15 @@ export const Message = memo(function Message(props: Props) {
       {isGrouped && wasVisited && <span className="st-gutter" aria-live="off"><Time ts={item.ts} /></span>}
       {isEditing && !item.deleted
         ? <Editor channel={channel} message={item} unsaved={failure?.content} onSave={save} onEnd={endEditing} />
-        : <Body {...rendered} />}
+        : layout === "bubbles" ? <div className="st-bubble">{body}</div> : body}
+      {item.status === "sending" && !item.mid && (
+        <span className="st-pending" role="img" aria-label={labels.sending} title={labels.sending}>
+          <Icon name="clock" />
+        </span>
+      )}
       {item.status === "failed" && (
         <div className="st-failed st-error" role="alert">
-          {labels.because(labels.notSent, reasonOf(item.error, labels))}
+          <div>{labels.because(labels.notSent, reasonOf(item.error, labels))}</div>
           <span>
             {item.error?.code === "rejected"
               ? mayEdit(item, may) && <TextButton onClick={edit}>{labels.edit}</TextButton>
@@ -86,7 +90,7 @@ export const Message = memo(function Message(props: Props) {
       )}
       {failure && (
         <div className="st-failed st-error" role="alert">
-          {labels.because(outcomeOf(failure, labels), reasonOf(failure.error, labels))}
+          <div>{labels.because(outcomeOf(failure, labels), reasonOf(failure.error, labels))}</div>
           <span>
             <TextButton onClick={failure.content ? edit : remove}>{labels.retry}</TextButton>
             <TextButton onClick={keep}>{labels.keep}</TextButton>
@@ -96,17 +100,17 @@ export const Message = memo(function Message(props: Props) {
       {note && <div className="st-note" role="status">{note}</div>}
       {item.counts && (
         <div className="st-below">
-          {!item.deleted && <Reactions item={item} writer={writer} mayReact={mayReact} />}
+          {reactions && !item.deleted && <Reactions item={item} writer={writer} mayReact={mayReact} />}
           {replies > 0 && (
             <PlaceLink className="st-button st-quiet" to={thread}>
-              <Icon name="reply" /> {labels.replies(replies)}
+              <Icon name="reply" /><span>{labels.replies(replies)}</span>
             </PlaceLink>
           )}
         </div>
       )}
       {wasVisited && !item.deleted && !isEditing && item.status !== "failed" && (
         <Toolbar item={item} writer={writer} mayReact={mayReact} row={row}>
-          {threads && mayReact && !place.thread && (
+          {threads && mayAnswer && !place.thread && (
             <PlaceLink
               className="st-button st-square" to={thread} aria-label={labels.replyInThread} title={labels.reply}
             >
@@ -114,9 +118,9 @@ export const Message = memo(function Message(props: Props) {
             </PlaceLink>
           )}
           {item.mid && linkTo && <IconButton icon="link" label={labels.copyLink} onClick={() => void copyLink()} />}
-          {item.mid && MessageActions && <MessageActions {...rendered} />}
-          {item.mid && mayEdit(item, may) && <IconButton icon="edit" label={labels.edit} onClick={edit} />}
-          {mayDelete(item, may) && <IconButton icon="delete" label={labels.delete} onClick={() => setDeleting(true)} />}
+          {item.mid && <Part name="MessageActions" props={rendered} />}
+          {edits && item.mid && mayEdit(item, may) && <IconButton icon="edit" label={labels.edit} onClick={edit} />}
+          {mayDelete && <IconButton icon="delete" label={labels.delete} onClick={() => setDeleting(true)} />}
         </Toolbar>
       )}
     </>
@@ -126,10 +130,10 @@ export const Message = memo(function Message(props: Props) {
     <div
       ref={row} className="st-message" role="article" tabIndex={isTabStop ? 0 : -1} data-own={item.own}
       data-mid={item.mid} data-grouped={isGrouped} data-status={item.status} data-target={isTarget}
-      onPointerMove={() => setVisited(true)} onFocus={() => setVisited(true)}
+      data-layout={layout} onPointerMove={() => setVisited(true)} onFocus={() => setVisited(true)}
     >
-      <Boundary input={item} fallback={<div className="st-text st-deleted">{labels.unreadable}</div>}>
-        {Frame ? <Frame {...rendered}>{content}</Frame> : content}
+      <Boundary source="message" input={item} fallback={<Unreadable />}>
+        <Part name="Message" props={{ ...rendered, children: content }} usual={Unframed} />
       </Boundary>
       {isDeleting && (
         <Confirm
@@ -143,16 +147,23 @@ export const Message = memo(function Message(props: Props) {
   );
 });
 
+const Unframed = ({ children }: { children: ReactNode }) => children;
+const Unreadable = () => <div className="st-text st-deleted">{useOptions().labels.unreadable}</div>;
+
 function Author({ item, isGrouped }: Pick<Props, "item" | "isGrouped">) {
-  const [labels, me] = [useLabels(), useMe()];
+  const [{ labels, layout }, me] = [useOptions(), useMe()];
   const author = useAuthors()(item.own ? me : item.from, item.info);
-  if (isGrouped) return <span className="st-spoken" data-words={author.name} />;
+  const name = useDistinct()([author])[0]?.name;
+  const spoken = <span className="st-spoken" data-words={name} />;
+  if (isGrouped) return spoken;
+  if (layout === "bubbles" && item.own) return <div className="st-author">{spoken}<Time ts={item.ts} /></div>;
   return (
     <>
       <span className="st-face"><Portrait person={author} /></span>
       <div className="st-author">
-        <bdi className="st-cut">{author.name}</bdi>
-        {item.from === undefined && <> <span className="st-tag">{labels.backendTag}</span></>} <Time ts={item.ts} />
+        <bdi className="st-cut" translate="no">{name}</bdi>{" "}
+        {item.from === undefined && <span className="st-tag">{`${labels.backendTag} `}</span>}
+        <Time ts={item.ts} />
       </div>
     </>
   );
@@ -163,12 +174,10 @@ function Body(props: RendererProps) {
   const { labels, renderers = {} } = useOptions();
   const { type, deleted } = props.message;
   if (deleted) return <div className="st-text st-deleted">{labels.deleted}</div>;
-  const Renderer = (Object.hasOwn(renderers, type) && renderers[type]) || MessageBody;
-  return (
-    <Boundary input={props.message} fallback={<div className="st-text st-deleted">{labels.unreadable}</div>}>
-      <Renderer {...props} />
-    </Boundary>
-  );
+  const Renderer = Object.hasOwn(renderers, type) && renderers[type];
+  const guard = { input: props.message, fallback: <Unreadable /> };
+  if (Renderer) return <Foreign source={`renderers.${type}`} {...guard}><Renderer {...props} /></Foreign>;
+  return <Boundary source="message" {...guard}><MessageBody {...props} /></Boundary>;
 }
 
 /** What the user can do with a message, and what has come of it. */

@@ -54,7 +54,7 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
     <div className="st-list">
       {follows && isUnreadAbove && (
         <button type="button" className="st-button st-jump st-up" data-new onClick={() => seek(list.firstUnread)}>
-          <Icon name="send" /> {labels.toFirstUnread}
+          <Icon name="send" /><span>{labels.toFirstUnread}</span>
         </button>
       )}
       <span tabIndex={-1} />
@@ -93,7 +93,7 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
         <button
           type="button" className="st-button st-jump" data-new={missed > 0} onClick={list.newer ? onLatest : jumpToEnd}
         >
-          <Icon name="down" /> {missed > 0 ? labels.newMessages(missed) : labels.latest}
+          <Icon name="down" /><span>{missed > 0 ? labels.newMessages(missed) : labels.latest}</span>
         </button>
       )}
     </div>
@@ -103,7 +103,7 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
 /** Reports whether a message needs no name and picture, because the previous one has the same. */
 function continues(previous: ChatMessage | undefined, item: ChatMessage): boolean {
   if (!previous || previous.type === "notice" || item.ts - previous.ts >= GROUP_MS) return false;
-  return previous.from === item.from;
+  return previous.from === item.from && (item.deleted || !previous.deleted);
 }
 
 function Nothing({ list, inThread }: { list: List; inThread: boolean }) {

@@ -1,6 +1,7 @@
-import { type KeyboardEvent, type ReactNode, type RefObject, useState } from "react";
+import { type ReactNode, type RefObject, useState } from "react";
 import { isEmoji, textOf } from "../check.js";
 import type { ChatMessage } from "../options.js";
+import { closable } from "../parts/escape.js";
 import { IconButton } from "../parts/Icon.js";
 import { useLabels } from "../state/context.js";
 import { useAuthors, useNames } from "../state/people.js";
@@ -41,7 +42,7 @@ export function Reactions(props: Props) {
         disabled={!props.mayReact} title={namesOf(same.map(({ from, info }) => authorOf(from, info)))}
         onClick={() => toggle(props, emoji)}
       >
-        {emoji} {same.length}
+        {`${emoji} ${same.length}`}
       </button>
     );
   });
@@ -66,16 +67,10 @@ export function Toolbar(
     close();
   }
 
-  function onKeyDown(event: KeyboardEvent) {
-    if (!isOpen || event.key !== "Escape") return;
-    event.stopPropagation(); // Escape would also close the thread.
-    close();
-  }
-
   return (
     <>
       <div className="st-track" aria-live="off">
-        <div className="st-actions" onKeyDown={onKeyDown}>
+        <div className="st-actions" {...closable(isOpen ? close : undefined)}>
           {props.mayReact && (
             <IconButton icon="react" label={labels.react} aria-expanded={isOpen} onClick={() => setOpen(!isOpen)} />
           )}

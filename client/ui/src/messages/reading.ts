@@ -2,6 +2,7 @@
 
 import { useEffect, useRef, useState } from "react";
 import type { Place } from "../options.js";
+import { useOptions } from "../state/context.js";
 import { useSession } from "../state/session.js";
 import { enlist } from "../state/store.js";
 import type { List } from "../writing/sending.js";
@@ -17,7 +18,7 @@ function canBeSeen(element: Element | null): boolean {
 
 /** Marks a list as read while its end can be seen. Returns the ref for an element there. */
 export function useReading(list: List, { channel, thread }: Place, isAtEnd: boolean) {
-  const { watched } = useSession();
+  const [{ watched }, { markRead = true }] = [useSession(), useOptions()];
   const edge = useRef<HTMLDivElement>(null);
   const [isInView, setInView] = useState(false);
   const [isHidden, setHidden] = useState(false);
@@ -35,7 +36,7 @@ export function useReading(list: List, { channel, thread }: Place, isAtEnd: bool
     };
   }, []);
 
-  const isReading = isAtEnd && isInView && !isHidden;
+  const isReading = markRead && isAtEnd && isInView && !isHidden;
   useEffect(() => (isReading && !thread ? enlist(watched, channel) : undefined), [watched, channel, thread, isReading]);
   // After each rendering, because a type that the list skips only changes the inbox.
   useEffect(() => {

@@ -1,6 +1,7 @@
 import { useState } from "react";
 import type { Person, RoomInfo } from "../options.js";
-import { useOptions } from "../state/context.js";
+import { useShallow } from "../state/context.js";
+import { Part } from "./Boundary.js";
 
 const HUES = 6;
 
@@ -21,11 +22,10 @@ export function RoomAvatar({ room }: { room: RoomInfo }) {
 
 /** The app's `Avatar` or ours, in a frame that gives it its size. */
 export function Portrait({ person }: { person: Person }) {
-  const Shown = useOptions().components?.Avatar ?? Avatar;
-  return <span className="st-portrait"><Shown person={person} /></span>;
+  const props = { person: useShallow(person) };
+  return <span className="st-portrait"><Part name="Avatar" props={props} usual={Avatar} /></span>;
 }
 
 export function RoomPortrait({ room }: { room: RoomInfo }) {
-  const Shown = useOptions().components?.RoomAvatar ?? RoomAvatar;
-  return <span className="st-portrait st-of-room"><Shown room={room} /></span>;
+  return <span className="st-portrait st-of-room"><Part name="RoomAvatar" props={{ room }} usual={RoomAvatar} /></span>;
 }

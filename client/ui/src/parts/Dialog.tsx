@@ -1,6 +1,9 @@
-import { type MouseEvent, type ReactNode, type RefObject, useEffect, useRef, useState } from "react";
+import { type MouseEvent, type ReactNode, type RefObject, useEffect, useId, useRef, useState } from "react";
+import { fieldsOf } from "../check.js";
 import { useLabels, useOptions } from "../state/context.js";
+import { closable, focused, useEscapeClaim } from "./escape.js";
 import { IconButton } from "./Icon.js";
+import { usePageScheme } from "./scheme.js";
 
 const GAP_PX = 8;
 
@@ -12,15 +15,19 @@ interface Props {
   onClose: () => void;
   /** What gets the focus afterwards. Default: what had it before. */
   returnTo?: RefObject<HTMLElement | null>;
+  /** The id of the text that needs an answer. It makes the dialog an alert. */
+  question?: string;
   children?: ReactNode;
 }
 
 /** A modal dialog. It keeps the focus, and closes on Escape or a click beside it. */
-export function Dialog({ title, className = "", anchor, onClose, returnTo, children }: Props) {
+export function Dialog({ title, className = "", anchor, onClose, returnTo, question, children }: Props) {
   const { labels, theme } = useOptions();
   const ref = useRef<HTMLDialogElement>(null);
-  const [opener] = useState(() => globalThis.document?.activeElement as HTMLElement | null);
+  const [opener] = useState(focused);
   const beganBeside = useRef(false);
+  useEscapeClaim(ref);
+  usePageScheme(ref, theme);
   useEffect(() => {
     const dialog = ref.current;
     if (!dialog) return undefined;
@@ -34,12 +41,22 @@ export function Dialog({ title, className = "", anchor, onClose, returnTo, child
     };
   }, []);
 
+  const escape = closable(() => ref.current?.close());
   // React passes events on to what surrounds the dialog, which must not close, too.
   return (
     <dialog
       ref={ref} className={`starling starling-dialog ${className}`} aria-label={title}
-      data-starling-theme={theme} data-anchored={Boolean(anchor)} onKeyDown={(event) => event.stopPropagation()}
-      onClose={({ target }) => target === ref.current && onClose()}
+      data-starling-theme={theme} data-anchored={Boolean(anchor)} role={question && "alertdialog"}
+      aria-describedby={question} {...escape}
+      onKeyDown={(event) => {
+        event.stopPropagation();
+        escape?.onKeyDown(event);
+      }}
+      onCancel={(event) => event.stopPropagation()}
+      onClose={(event) => {
+        event.stopPropagation();
+        if (event.target === ref.current) onClose();
+      }}
       onPointerDown={(event) => void (beganBeside.current = isBeside(event))}
       onClick={(event) => beganBeside.current && isBeside(event) && ref.current?.close()}
     >
@@ -76,20 +93,28 @@ interface ConfirmProps extends Pick<Props, "title" | "onClose" | "returnTo" | "c
 
 /** Asks before something that can't be undone. */
 export function Confirm({ action, onConfirm, children, ...props }: ConfirmProps) {
-  const { cancel } = useLabels();
+  const [{ cancel, wentWrong }, id] = [useLabels(), useId()];
   const [error, setError] = useState("");
 
-  function confirm() {
-    Promise.resolve(onConfirm()).then(props.onClose, ({ message }: Error) => setError(message));
+  async function confirm() {
+    try {
+      await onConfirm();
+      props.onClose();
+    } catch (failure) {
+      const { message } = fieldsOf(failure);
+      setError(typeof message === "string" && message ? message : wentWrong);
+    }
   }
 
   return (
-    <Dialog className="st-confirm" {...props}>
-      <div>{children}</div>
+    <Dialog className="st-confirm" question={id} {...props}>
+      <div id={id}>{children}</div>
       {error && <div className="st-error" role="alert">{error}</div>}
       <div className="st-choices">
         <button type="button" className="st-button st-secondary" data-focus onClick={props.onClose}>{cancel}</button>
-        <button type="button" className="st-button st-primary st-danger" onClick={confirm}>{action}</button>
+        <button type="button" className="st-button st-primary st-danger" onClick={() => void confirm()}>
+          {action}
+        </button>
       </div>
     </Dialog>
   );

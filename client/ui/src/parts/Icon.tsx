@@ -5,6 +5,7 @@ const ICONS = {
   attach: "M19.5 11.5l-7.3 7.3a4.8 4.8 0 01-6.8-6.8l7.6-7.6a3.2 3.2 0 014.5 4.5L10 16.4a1.6 1.6 0 01-2.3-2.3l6.8-6.8",
   back: "M15 5l-7 7 7 7",
   check: "M5 12.5l4.5 4.5L19 7.5",
+  clock: "M3 12a9 9 0 1018 0 9 9 0 10-18 0M12 7v5l3.5 2",
   close: "M6 6l12 12M18 6L6 18",
   copy: "M9 9h11v11H9zM15 9V4H4v11h5",
   delete: "M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13M10 11v5M14 11v5",
@@ -19,6 +20,7 @@ const ICONS = {
   more: "M4.5 12a.5.5 0 101 0 .5.5 0 10-1 0M11.5 12a.5.5 0 101 0 .5.5 0 10-1 0M18.5 12a.5.5 0 101 0 .5.5 0 10-1 0",
   muted: "M9 4.8A6 6 0 0118 10v3M6.2 8.5L6 10v4l-2 3h13M10 20.5h4M3.5 3.5l17 17",
   out: "M10 4H5v16h5M10 12h10M16 8l4 4-4 4",
+  people: "M5.5 8a3.5 3.5 0 107 0 3.5 3.5 0 10-7 0M3 20a6 6 0 0112 0M16 4.7a3.5 3.5 0 010 6.6M18 14.8a6 6 0 013 5.2",
   plus: "M12 5v14M5 12h14",
   react: "M3 12a9 9 0 1018 0 9 9 0 10-18 0M8.5 14.5q3.5 3.5 7 0M9 9.5v.5M15 9.5v.5",
   reply: "M4 5h16v11H10l-4 4v-4H4z",
@@ -27,7 +29,7 @@ const ICONS = {
   warning: "M3 12a9 9 0 1018 0 9 9 0 10-18 0M12 7.5V13M12 16v.5",
 };
 
-type IconName = keyof typeof ICONS;
+export type IconName = keyof typeof ICONS;
 
 export function Icon({ name }: { name: IconName }) {
   return <svg className="st-icon" viewBox="0 0 24 24" aria-hidden><path d={ICONS[name]} /></svg>;

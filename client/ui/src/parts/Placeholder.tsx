@@ -1,6 +1,11 @@
+import { useEffect, useState } from "react";
 import type { PlaceholderProps } from "../options.js";
-import { useLabels, useOptions } from "../state/context.js";
+import { useLabels } from "../state/context.js";
+import { Part } from "./Boundary.js";
 import { Icon } from "./Icon.js";
+
+/** After this time, a list says that it is still loading. The database may be away. */
+const SLOW_MS = 5_000;
 
 /** Takes the place of a list that is empty, is loading or has failed. */
 export function Placeholder({ of, state, title, text, onRetry, children }: PlaceholderProps) {
@@ -25,6 +30,16 @@ export function Placeholder({ of, state, title, text, onRetry, children }: Place
 
 /** The app's `Placeholder`, or ours. */
 export function State(props: PlaceholderProps) {
-  const Shown = useOptions().components?.Placeholder ?? Placeholder;
-  return <Shown {...props} />;
+  const labels = useLabels();
+  const [isSlow, setSlow] = useState(false);
+  useEffect(() => {
+    if (props.state !== "loading") return undefined;
+    const timer = setTimeout(() => setSlow(true), SLOW_MS);
+    return () => {
+      clearTimeout(timer);
+      setSlow(false);
+    };
+  }, [props.state]);
+  const text = props.text || (isSlow && props.state === "loading" ? labels.slow : undefined);
+  return <Part name="Placeholder" props={{ ...props, text }} usual={Placeholder} />;
 }

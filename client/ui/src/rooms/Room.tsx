@@ -1,19 +1,21 @@
 import type { InboxEntry } from "@starling/client";
-import { useMemberships } from "@starling/client/react";
-import { useEffect, useMemo, useRef, useState } from "react";
+import { forwardRef, useEffect, useMemo, useRef, useState } from "react";
 import { Conversation } from "../messages/Conversation.js";
 import { useList } from "../messages/lists.js";
-import type { ChatOptions, Place } from "../options.js";
-import { Portrait } from "../parts/Avatar.js";
+import type { ChatOptions, Place, StyleProps } from "../options.js";
+import { Part } from "../parts/Boundary.js";
 import { State } from "../parts/Placeholder.js";
 import { Root } from "../Root.js";
 import { MembersContext, NavigateContext, useLabels, useOptions, useShallow, useStable } from "../state/context.js";
-import { isolate, useNames, usePeople } from "../state/people.js";
+import { attempt } from "../state/guard.js";
+import { useSignOut } from "../state/owner.js";
+import { AuthorsContext, isolate, useAuthorsOf } from "../state/people.js";
 import { useRoom } from "../state/rooms.js";
-import { type Events, useSignOut } from "../state/session.js";
+import type { Events } from "../state/session.js";
 import { FailedIn } from "../writing/Problems.js";
 import type { List } from "../writing/sending.js";
 import { RoomHeader } from "./RoomHeader.js";
+import { SeenBy, useMembers } from "./SeenBy.js";
 import { ThreadPane } from "./Thread.js";
 
 interface OwnProps {
@@ -24,32 +26,44 @@ interface OwnProps {
   autoFocus?: boolean;
 }
 
-export type RoomProps = Place & OwnProps & ChatOptions;
+export type RoomProps = Place & OwnProps & ChatOptions & StyleProps;
 
 /** A room's header, its messages, the field to write one, and the open thread. */
-export function Room({ channel, message, thread, reply, onNavigate, onBack, autoFocus, ...options }: RoomProps) {
-  if (typeof channel !== "string") throw new TypeError(`Room: channel must be a string, not ${String(channel)}`);
-  const given = useShallow({ channel, message, thread, reply });
-  const [chosen, setChosen] = useState<{ after: Place; place: Place }>();
-  const navigate = useStable(onNavigate ?? ((place: Place) => setChosen({ after: given, place })));
-  useSignOut(() => setChosen(undefined));
-  const place = chosen?.after === given ? chosen.place : given;
+export const Room = forwardRef<HTMLDivElement, RoomProps>(function Room(props, ref) {
+  const { channel, message, thread, reply, onNavigate, onBack, autoFocus, ...options } = props;
+  // URLSearchParams has null for what an address lacks.
+  const place = useShallow({
+    channel, message: message || undefined, thread: thread || undefined, reply: reply || undefined,
+  });
   return (
-    <Root name="room" options={options}>
-      <NavigateContext.Provider value={navigate}>
-        <Panes key={channel} place={place} navigate={navigate} onBack={onBack} autoFocus={autoFocus} />
-      </NavigateContext.Provider>
+    <Root name="room" options={options} forwarded={ref} input={place}>
+      <Navigation given={place} {...{ onNavigate, onBack, autoFocus }} />
     </Root>
+  );
+});
+
+function Navigation({ given, onNavigate, onBack, autoFocus }: OwnProps & { given: Place }) {
+  const { report } = useOptions();
+  const [chosen, setChosen] = useState<{ after: Place; place: Place }>();
+  const navigate = useStable((place: Place) => (
+    onNavigate ? attempt(report, "onNavigate", () => onNavigate(place)) : setChosen({ after: given, place })));
+  useSignOut(() => setChosen(undefined));
+  const back = onBack && (() => attempt(report, "onBack", onBack));
+  const place = chosen?.after === given ? chosen.place : given;
+  if (typeof place.channel !== "string") throw new TypeError(`channel must be a string, not ${typeof place.channel}`);
+  return (
+    <NavigateContext.Provider value={navigate}>
+      <Panes key={place.channel} place={place} navigate={navigate} onBack={back} autoFocus={autoFocus} />
+    </NavigateContext.Provider>
   );
 }
 
 function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place; navigate: (to: Place) => void }) {
   const { channel, message, thread, reply } = place;
-  const { labels, components } = useOptions();
-  const Header = components?.RoomHeader ?? RoomHeader;
+  const labels = useLabels();
   const list = useList(channel, { around: message });
   const [room, entry] = useRoom(channel);
-  const members = useMemberships(list.may("presence") ? channel : null);
+  const members = useMembers(list.may("presence") ? channel : null);
   const ids = useShallow(members.entries.map(({ member }) => member));
   const here = useMemo(() => ({ channel, message }), [channel, message]);
   const pane = useRef<HTMLDivElement>(null);
@@ -73,26 +87,29 @@ function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place
     navigate(here);
   }
 
+  const authors = useAuthorsOf(list.items);
   const isRefused = list.state === "refused";
   return (
     <MembersContext.Provider value={ids.length > 0 && !members.more ? ids : undefined}>
-      <div ref={pane} className="st-pane st-main" tabIndex={-1} data-covered={Boolean(thread) && !isRefused}>
-        <Header room={room} onBack={onBack} />
-        {isRefused ? <Refused channel={channel} list={list} title={title} /> : (
-          <Conversation
-            list={list} place={here} target={message} autoFocus={autoFocus}
-            placeholder={room.title ? labels.messageTo(isolate(room.title)) : undefined}
-            onLatest={() => navigate({ ...place, message: undefined })}
-          >
-            <SeenBy channel={channel} ids={members.seenBy(list.items.at(-1))} />
-          </Conversation>
+      <AuthorsContext.Provider value={authors}>
+        <div ref={pane} className="st-pane st-main" tabIndex={-1} data-covered={Boolean(thread) && !isRefused}>
+          <Part name="RoomHeader" props={{ room, onBack }} usual={RoomHeader} />
+          {isRefused ? <Refused channel={channel} list={list} title={title} /> : (
+            <Conversation
+              list={list} place={here} target={message} autoFocus={autoFocus}
+              placeholder={room.title ? labels.messageTo(isolate(room.title)) : undefined}
+              onLatest={() => navigate({ ...place, message: undefined })}
+            >
+              <SeenBy channel={channel} ids={members.seenBy(list.items.at(-1))} />
+            </Conversation>
+          )}
+        </div>
+        {thread && !isRefused && (
+          <ThreadPane
+            key={thread} channel={channel} mid={thread} reply={reply} room={list} onClose={closeThread} autoFocus
+          />
         )}
-      </div>
-      {thread && !isRefused && (
-        <ThreadPane
-          key={thread} channel={channel} mid={thread} reply={reply} room={list} onClose={closeThread} autoFocus
-        />
-      )}
+      </AuthorsContext.Provider>
     </MembersContext.Provider>
   );
 }
@@ -118,19 +135,6 @@ function Refused({ channel, list, title }: { channel: string; list: List; title:
         text={isLocked ? labels.locked : labels.roomFailed} onRetry={() => void list.channel?.join().catch(() => {})}
       />
       <FailedIn channel={channel} />
-    </>
-  );
-}
-
-function SeenBy({ channel, ids }: { channel: string; ids: readonly string[] }) {
-  const [labels, namesOf, personOf] = [useLabels(), useNames(), usePeople(channel)];
-  if (ids.length === 0) return null;
-  const readers = ids.map(personOf);
-  const named = readers.filter(({ name }) => name !== labels.someone);
-  return (
-    <>
-      <span className="st-cut">{labels.seenBy(named.length > 0 ? namesOf(readers) : labels.others(ids.length))}</span>
-      {named.slice(0, 3).map((reader) => <Portrait key={reader.id} person={reader} />)}
     </>
   );
 }

@@ -1,18 +1,19 @@
-import { useInbox, usePresence } from "@starling/client/react";
-import { type ReactNode, useState } from "react";
+import { useChannel, useInbox, usePresence } from "@starling/client/react";
+import { type ReactNode, useRef, useState } from "react";
 import type { RoomHeaderProps, RoomInfo } from "../options.js";
 import { Portrait, RoomPortrait } from "../parts/Avatar.js";
 import { Dialog } from "../parts/Dialog.js";
-import { Icon, IconButton } from "../parts/Icon.js";
+import { Icon, IconButton, type IconName } from "../parts/Icon.js";
 import { useOffline } from "../state/connection.js";
-import { useLabels } from "../state/context.js";
+import { useLabels, useOptions } from "../state/context.js";
 import { usePeople } from "../state/people.js";
 import { useRoom } from "../state/rooms.js";
 import { type Failure, reasonOf } from "../writing/changes.js";
+import { Members, People } from "./Members.js";
 
 const MAX_LISTED = 100;
 
-/** A room's title, who is here, and the menu to mute or hide it. `children` come before that. */
+/** A room's title, who is here, and the menu of the room. `children` come before that. */
 export function RoomHeader({ room, onBack, children }: RoomHeaderProps & { children?: ReactNode }) {
   const labels = useLabels();
   const [, entry] = useRoom(room.channel);
@@ -46,11 +47,7 @@ function Here({ channel }: { channel: string }) {
       </button>
       {anchor && (
         <Dialog title={labels.people} className="st-menu" anchor={anchor} onClose={() => setAnchor(undefined)}>
-          {members.slice(0, MAX_LISTED).map(personOf).map((person) => (
-            <div key={person.id} className="st-option">
-              <Portrait person={person} /> <bdi className="st-cut">{person.name}</bdi>
-            </div>
-          ))}
+          <People channel={channel} ids={members.slice(0, MAX_LISTED)} />
         </Dialog>
       )}
     </>
@@ -58,7 +55,10 @@ function Here({ channel }: { channel: string }) {
 }
 
 function Menu({ room: { channel, muted, hidden }, onHidden }: { room: RoomInfo; onHidden: (() => void) | undefined }) {
-  const [labels, inbox] = [useLabels(), useInbox()];
+  const [{ labels, muting = true, hiding = true }, inbox] = [useOptions(), useInbox()];
+  const mayList = useChannel(channel).may("presence");
+  const opener = useRef<HTMLElement>(null);
+  const [isListing, setListing] = useState(false);
   const [anchor, setAnchor] = useState<DOMRect>();
   const [error, setError] = useState<Failure>();
 
@@ -67,25 +67,40 @@ function Menu({ room: { channel, muted, hidden }, onHidden }: { room: RoomInfo; 
     setError(undefined);
   }
 
+  function list() {
+    close();
+    setListing(true);
+  }
+
   const mute = () => void inbox.mute(channel, !muted).then(close, setError);
   const hide = () => void inbox.hide(channel, !hidden).then(() => hidden || onHidden?.()).then(close, setError);
+  if (!mayList && !muting && !hiding) return null;
   return (
     <>
       <IconButton
         icon="more" label={labels.settings} aria-haspopup="dialog"
-        onClick={({ currentTarget }) => setAnchor(currentTarget.getBoundingClientRect())}
+        onClick={({ currentTarget }) => {
+          opener.current = currentTarget;
+          setAnchor(currentTarget.getBoundingClientRect());
+        }}
       />
+      {isListing && <Members channel={channel} returnTo={opener} onClose={() => setListing(false)} />}
       {anchor && (
         <Dialog title={labels.settings} className="st-menu" anchor={anchor} onClose={close}>
-          <button type="button" className="st-button st-option" onClick={mute}>
-            <Icon name="muted" /> {muted ? labels.unmute : labels.mute}
-          </button>
-          <button type="button" className="st-button st-option" onClick={hide}>
-            <Icon name="hide" /> {hidden ? labels.unhide : labels.hide}
-          </button>
+          {mayList && <MenuItem icon="people" onClick={list}>{labels.members}</MenuItem>}
+          {muting && <MenuItem icon="muted" onClick={mute}>{muted ? labels.unmute : labels.mute}</MenuItem>}
+          {hiding && <MenuItem icon="hide" onClick={hide}>{hidden ? labels.unhide : labels.hide}</MenuItem>}
           {error && <div className="st-option st-error" role="alert">{reasonOf(error, labels)}</div>}
         </Dialog>
       )}
     </>
+  );
+}
+
+function MenuItem({ icon, onClick, children }: { icon: IconName; onClick: () => void; children: string }) {
+  return (
+    <button type="button" className="st-button st-option" onClick={onClick}>
+      <Icon name={icon} /><span>{children}</span>
+    </button>
   );
 }

@@ -1,21 +1,23 @@
 import { useSeen, useStarling, useStatus } from "@starling/client/react";
-import { memo, type ReactNode } from "react";
+import { forwardRef, memo, type ReactNode } from "react";
 import { summaryOf } from "../check.js";
-import type { ChatOptions, Place, RoomInfo } from "../options.js";
+import type { ChatOptions, Place, RoomInfo, StyleProps } from "../options.js";
 import { RoomPortrait } from "../parts/Avatar.js";
-import { Boundary } from "../parts/Boundary.js";
+import { Boundary, Foreign, Part } from "../parts/Boundary.js";
 import { Icon } from "../parts/Icon.js";
 import { State } from "../parts/Placeholder.js";
 import { PlaceLink } from "../parts/PlaceLink.js";
 import { Time } from "../parts/Time.js";
 import { Root } from "../Root.js";
 import { useOffline } from "../state/connection.js";
-import { NavigateContext, useLabels, useOptions, useStable } from "../state/context.js";
+import { NavigateContext, useLabels, useOptions, useShallow, useStable } from "../state/context.js";
+import { attempt } from "../state/guard.js";
 import { useAuthors } from "../state/people.js";
 import { useRooms } from "../state/rooms.js";
 import { useMe } from "../state/session.js";
 import { Preview } from "../text/Markdown.js";
 import { Problems } from "../writing/Problems.js";
+import { HiddenRooms } from "./HiddenRooms.js";
 import { UnreadBadge } from "./UnreadBadge.js";
 
 interface OwnProps {
@@ -29,25 +31,33 @@ interface OwnProps {
   children?: ReactNode;
 }
 
-export type RoomListProps = OwnProps & ChatOptions;
+export type RoomListProps = OwnProps & ChatOptions & StyleProps;
 
 /** The member's rooms, with the last message and the number of unread ones. */
-export function RoomList({ selected, onNavigate, filter, children, ...options }: RoomListProps) {
-  const navigate = useStable((place: Place) => onNavigate?.(place));
+export const RoomList = forwardRef<HTMLDivElement, RoomListProps>(function RoomList(props, ref) {
+  const { selected, onNavigate, filter, children, ...options } = props;
   return (
-    <Root name="rooms" options={options}>
-      <NavigateContext.Provider value={onNavigate && navigate}>
-        <Entries selected={selected} filter={filter}>{children}</Entries>
-      </NavigateContext.Provider>
+    <Root name="rooms" options={options} forwarded={ref}>
+      <Entries {...{ selected, onNavigate, filter, children }} />
     </Root>
   );
+});
+
+/** Returns the app's filter, which leaves out a room if it fails. */
+export function useFilter(filter: OwnProps["filter"]): (room: RoomInfo) => unknown {
+  const { report } = useOptions();
+  return (room) => !filter || attempt(report, "filter", () => filter(room));
 }
 
-function Entries({ selected, filter, children }: OwnProps) {
-  const [labels, client, { phase }, isOffline] = [useLabels(), useStarling(), useStatus(), useOffline()];
+function Entries({ selected, onNavigate, filter, children }: OwnProps) {
+  const { labels, hiding = true, report } = useOptions();
+  const [client, { phase }, isOffline, isListed] = [useStarling(), useStatus(), useOffline(), useFilter(filter)];
+  const navigate = useStable((place: Place) => attempt(report, "onNavigate", () => onNavigate?.(place)));
   const { inbox, rooms } = useRooms();
   const end = useSeen(inbox.loadMore);
-  const listed = filter ? rooms.filter(filter) : rooms;
+  const entriesOf = (some: RoomInfo[]) => some.filter(isListed)
+    .map((room) => <Entry key={room.channel} {...room} isSelected={room.channel === selected} />);
+  const listed = entriesOf(rooms);
   const retry = () => (phase === "failed" ? client.connect() : inbox.reload());
 
   function state() {
@@ -60,27 +70,35 @@ function Entries({ selected, filter, children }: OwnProps) {
   }
 
   return (
-    <>
+    <NavigateContext.Provider value={onNavigate && navigate}>
       <nav className="st-rooms" aria-label={labels.rooms}>
-        {children}
-        {listed.map((room) => <Entry key={room.channel} {...room} isSelected={room.channel === selected} />)}
+        {children && <Foreign source="children" input={children}>{children}</Foreign>}
+        {listed}
         {state()}
+        {hiding && !inbox.loading && !inbox.more && !inbox.error && (
+          <HiddenRooms others={rooms}>{entriesOf}</HiddenRooms>
+        )}
         <div ref={end} className="st-end" />
       </nav>
+      <div className="st-status" role="status">
+        {isOffline && listed.length > 0 && <span className="st-offline st-cut">{labels.connecting}</span>}
+      </div>
       <Problems rooms={rooms} open={selected} />
-    </>
+    </NavigateContext.Provider>
   );
 }
 
 /** It takes the room's fields, so that it only renders if one of them changes. */
-const Entry = memo(function Entry({ isSelected, ...room }: RoomInfo & { isSelected: boolean }) {
-  const Item = useOptions().components?.RoomListItem ?? RoomListItem;
+const Entry = memo(function Entry({ isSelected, ...fields }: RoomInfo & { isSelected: boolean }) {
+  const room = useShallow(fields);
   return (
     <PlaceLink
       className="st-entry" to={{ channel: room.channel }} aria-current={isSelected || undefined}
       data-muted={room.muted} data-unread={room.unread > 0}
     >
-      <Boundary input={room.last} fallback={room.title}><Item room={room} /></Boundary>
+      <Boundary source="rooms" input={room} fallback={<bdi className="st-cut">{room.title}</bdi>}>
+        <Part name="RoomListItem" props={{ room }} usual={RoomListItem} />
+      </Boundary>
     </PlaceLink>
   );
 });
@@ -103,7 +121,9 @@ export function RoomListItem({ room }: { room: RoomInfo }) {
         </span>
         <span className="st-line">
           <span className="st-last">
-            {author && author !== title && <><bdi className="st-cut st-by">{author.split(" ")[0]}</bdi>: </>}
+            {author && author !== title && (
+              <><bdi className="st-cut st-by" translate="no">{author.split(" ")[0]}</bdi><span>{": "}</span></>
+            )}
             <bdi className="st-cut">{last ? <Preview text={summary || labels.otherMessage} /> : labels.noPreview}</bdi>
           </span>
           <UnreadBadge count={unread} />

@@ -1,14 +1,16 @@
 import { useMessages } from "@starling/client/react";
-import { useEffect, useMemo, useState } from "react";
+import { forwardRef, useEffect, useMemo, useState } from "react";
 import { Conversation } from "../messages/Conversation.js";
 import { RELATED, useList } from "../messages/lists.js";
 import { Message } from "../messages/Message.js";
-import type { ChatOptions, Place } from "../options.js";
+import type { ChatOptions, Place, StyleProps } from "../options.js";
+import { closable } from "../parts/escape.js";
 import { IconButton } from "../parts/Icon.js";
 import { Root } from "../Root.js";
-import { useLabels } from "../state/context.js";
+import { useOptions } from "../state/context.js";
+import { attempt } from "../state/guard.js";
+import { AuthorsContext, useAuthorsOf } from "../state/people.js";
 import type { Events } from "../state/session.js";
-import { isComposing } from "../writing/keys.js";
 import type { List } from "../writing/sending.js";
 
 interface OwnProps {
@@ -22,35 +24,36 @@ interface OwnProps {
   autoFocus?: boolean;
 }
 
-export type ThreadProps = OwnProps & ChatOptions;
+export type ThreadProps = OwnProps & ChatOptions & StyleProps;
 
 /** A message, the replies to it, and the field to write one. */
-export function Thread({ channel, mid, reply, onClose, autoFocus, ...options }: ThreadProps) {
-  if (typeof mid !== "string") throw new TypeError(`Thread: mid must be a string, not ${String(mid)}`);
+export const Thread = forwardRef<HTMLDivElement, ThreadProps>(function Thread(props, ref) {
+  const { channel, mid, reply, onClose, autoFocus, ...options } = props;
   return (
-    <Root name="thread" options={options}>
+    <Root name="thread" options={options} forwarded={ref} input={`${channel} ${mid}`}>
       <ThreadPane key={mid} {...{ channel, mid, reply, onClose, autoFocus }} />
     </Root>
   );
-}
+});
 
 export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room }: OwnProps & { room?: List }) {
-  const labels = useLabels();
+  if (typeof mid !== "string") throw new TypeError(`mid must be a string, not ${typeof mid}`);
+  const { labels, report } = useOptions();
   const [left, setLeft] = useState<string>();
   const target = reply === left ? undefined : reply;
   const list = useList(channel, { thread: mid, around: target });
   const place = useMemo(() => ({ channel, thread: mid }), [channel, mid]);
+  const close = onClose && (() => attempt(report, "onClose", onClose));
   return (
-    <section
-      className="st-pane st-thread" aria-label={labels.thread}
-      onKeyDown={(event) => event.key === "Escape" && !isComposing(event) && onClose?.()}
-    >
+    <section className="st-pane st-thread" aria-label={labels.thread} {...closable(close)}>
       <div className="st-header">
         <h2 className="st-title">{labels.thread}</h2>
-        {onClose && <IconButton icon="close" label={labels.closeThread} onClick={onClose} />}
+        {close && <IconButton icon="close" label={labels.closeThread} onClick={close} />}
       </div>
-      <First place={place} room={room} />
-      <Conversation list={list} place={place} target={target} autoFocus={autoFocus} onLatest={() => setLeft(reply)} />
+      <AuthorsContext.Provider value={useAuthorsOf(list.items)}>
+        <First place={place} room={room} />
+        <Conversation list={list} place={place} target={target} autoFocus={autoFocus} onLatest={() => setLeft(reply)} />
+      </AuthorsContext.Provider>
     </section>
   );
 }

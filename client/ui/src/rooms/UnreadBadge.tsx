@@ -1,8 +1,13 @@
-import type { ChatOptions } from "../options.js";
+import { type ForwardedRef, forwardRef, useImperativeHandle, useRef } from "react";
+import type { ChatOptions, StyleProps } from "../options.js";
+import { Boundary } from "../parts/Boundary.js";
+import { usePageScheme } from "../parts/scheme.js";
 import { useOptions } from "../state/context.js";
+import { attempt } from "../state/guard.js";
+import { useOwner } from "../state/owner.js";
 import { useRoom, useRooms } from "../state/rooms.js";
 
-type Look = Pick<ChatOptions, "theme" | "labels">;
+interface Look extends Pick<ChatOptions, "theme" | "labels">, StyleProps {}
 
 export interface UnreadBadgeProps extends Look {
   /** Counts only this room. Default: all that are neither muted nor hidden. */
@@ -11,30 +16,50 @@ export interface UnreadBadgeProps extends Look {
   count?: number;
 }
 
+type Props = Look & { forwarded: ForwardedRef<HTMLSpanElement> };
+
 /** The number of unread messages, or nothing. */
-export function UnreadBadge({ channel, count, ...look }: UnreadBadgeProps) {
-  if (count !== undefined) return <Badge count={count} {...look} />;
-  return channel ? <OfRoom channel={channel} {...look} /> : <OfAll {...look} />;
+export const UnreadBadge = forwardRef<HTMLSpanElement, UnreadBadgeProps>(function UnreadBadge(props, forwarded) {
+  const { channel, count, ...look } = props;
+  if (count !== undefined) return <Count count={count} forwarded={forwarded} {...look} />;
+  return <Counted {...{ channel, forwarded }} {...look} />;
+});
+
+function Counted({ channel, ...props }: Props & { channel: string | undefined }) {
+  return (
+    <Boundary key={useOwner()} source="badge" input={channel}>
+      {channel ? <OfRoom channel={channel} {...props} /> : <OfAll {...props} />}
+    </Boundary>
+  );
 }
 
-function OfRoom({ channel, ...look }: Look & { channel: string }) {
-  return <Badge count={useRoom(channel)[0].unread} {...look} />;
+function OfRoom({ channel, ...props }: Props & { channel: string }) {
+  return <Count count={useRoom(channel)[0].unread} {...props} />;
 }
 
-function OfAll(look: Look) {
+function OfAll(props: Props) {
   const { inbox, rooms } = useRooms();
   const sum = (all: readonly { unread: number; muted?: boolean }[]) => (
     all.reduce((total, { unread, muted }) => total + (muted ? 0 : unread), 0));
   const watched = sum(inbox.entries) - sum(rooms);
-  return <Badge count={inbox.unread - watched} {...look} />;
+  return <Count count={inbox.unread - watched} {...props} />;
 }
 
-function Badge({ count, theme, labels }: Look & { count: number }) {
+function Count(props: Props & { count: number }) {
+  return props.count > 0 ? <Badge {...props} /> : null;
+}
+
+function Badge({ count, labels, className, style, forwarded, ...own }: Props & { count: number }) {
   const outer = useOptions();
-  if (count <= 0) return null;
-  const label = (labels?.unread ?? outer.labels.unread)(count);
+  const [ref, theme] = [useRef<HTMLSpanElement>(null), own.theme ?? outer.theme];
+  useImperativeHandle(forwarded, () => ref.current as HTMLSpanElement, []);
+  usePageScheme(ref, theme);
+  const label = attempt(outer.report, "labels.unread", () => labels?.unread?.(count)) ?? outer.labels.unread(count);
   return (
-    <span className="starling starling-badge" data-starling-theme={theme ?? outer.theme} role="img" aria-label={label}>
+    <span
+      ref={ref} className={`starling starling-badge ${className ?? ""}`} style={style} data-starling-theme={theme}
+      role="img" aria-label={label}
+    >
       {count > 99 ? "99+" : count}
     </span>
   );

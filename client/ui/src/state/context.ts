@@ -1,22 +1,11 @@
 import { createContext, useContext, useEffect, useLayoutEffect, useRef } from "react";
-import { english, type Labels } from "../labels.js";
-import type { ChatOptions, Place } from "../options.js";
+import { english } from "../labels.js";
+import type { Place } from "../options.js";
+import type { Options } from "./guard.js";
 
-export type Options = Omit<ChatOptions, "labels"> & { labels: Labels };
-
-export const OptionsContext = createContext<Options>({ labels: english });
+export const OptionsContext = createContext<Options>({ labels: english, report: console.warn });
 export const useOptions = () => useContext(OptionsContext);
 export const useLabels = () => useOptions().labels;
-
-/** Calls a function of the app. If it throws, the default applies instead of an empty page. */
-export function attempt<T>(call: () => T): T | undefined {
-  try {
-    return call();
-  } catch (error) {
-    console.warn(error);
-    return undefined;
-  }
-}
 
 /** Opens a place. Without it, links lead there. */
 export const NavigateContext = createContext<((place: Place) => void) | undefined>(undefined);

@@ -2,10 +2,11 @@
 // presence data, so no picture ever comes from there.
 
 import { usePresence } from "@starling/client/react";
-import { useEffect } from "react";
+import { createContext, useContext, useEffect, useMemo } from "react";
 import { fieldsOf } from "../check.js";
 import type { ChatMessage, Person } from "../options.js";
-import { attempt, useOptions } from "./context.js";
+import { useOptions } from "./context.js";
+import { hasNamesake, type Names, namesOf, tagOf } from "./namesakes.js";
 import { useMe, useSession } from "./session.js";
 import { useStore } from "./store.js";
 
@@ -26,27 +27,26 @@ export function isolate(name: string): string {
 /** Returns a function that describes the author of a message. Without an id, that is the backend. */
 export function useAuthors(): (id: string | undefined, info: unknown) => Person {
   const { person, labels } = useOptions();
-  const { profiles, profilesLoaded } = useSession();
+  const { infos, profiles, profilesLoaded } = useSession();
   const me = useMe();
+  const known = useStore(infos);
   useStore(profilesLoaded);
 
   function profileOf(id: string, info: unknown): unknown {
     if (profiles.has(id)) return profiles.get(id);
-    const profile = attempt(() => person?.(id, info ?? {}));
+    const profile = person?.(id, info ?? {});
     if (!(profile instanceof Promise)) return profile;
     profiles.set(id, profile);
     profile.then((loaded) => {
       if (profiles.get(id) !== profile) return;
       profiles.set(id, loaded);
       profilesLoaded.set(profilesLoaded.get() + 1);
-    }, (error: unknown) => {
-      console.error(error);
-      setTimeout(() => profiles.delete(id), RETRY_MS);
-    });
+    }, () => setTimeout(() => profiles.delete(id), RETRY_MS));
     return undefined;
   }
 
-  return (id, info) => {
+  return (id, own) => {
+    const info = own ?? known.get(id ?? ""); // A deleted message has none.
     const profile = (id ? profileOf(id, info) : undefined) ?? info;
     const unnamed = id === me ? labels.you : labels.someone;
     return {
@@ -82,17 +82,41 @@ export function usePeople(channel: string): (id: string) => Person {
 
   return (id) => {
     if (id === me || known.get(id)) return authorOf(id, known.get(id) ?? data.get(id));
-    const name = (hasNames && stringIn(data.get(id), "name")) || names.get(id);
-    const isTaken = [...known.values()].some((info) => stringIn(info, "name") === name);
-    return authorOf(id, isTaken ? undefined : { name });
+    return authorOf(id, { name: (hasNames && stringIn(data.get(id), "name")) || names.get(id) });
+  };
+}
+
+/** The names of those who have written in the open room or its thread. */
+export const AuthorsContext = createContext<Names>(new Map());
+
+/** Returns a value for AuthorsContext, which adds the authors of some messages. */
+export function useAuthorsOf(items: readonly ChatMessage[]): Names {
+  const [outer, authorOf] = [useContext(AuthorsContext), useAuthors()];
+  const infos = useMemo(() => new Map(items.filter(({ mid, deleted }) => mid && !deleted)
+    .map(({ from, info }) => [from, info])), [items]);
+  const authors = [...infos].flatMap(([id, info]) => (id === undefined ? [] : authorOf(id, info)));
+  return useMemo(() => namesOf(authors, outer), [outer, JSON.stringify(authors)]);
+}
+
+/** Returns a function that adds a tag to the names that another of the people, or an author, has too. */
+export function useDistinct(): (people: readonly Person[]) => Person[] {
+  const [{ labels }, written] = [useOptions(), useContext(AuthorsContext)];
+  return (people) => {
+    const listed = namesOf(people);
+    return people.map((person) => {
+      const { id, name } = person;
+      const isAmbiguous = id && name !== labels.someone && [listed, written].some((all) => hasNamesake(person, all));
+      return isAmbiguous ? { ...person, name: labels.namesake(name, tagOf(id), id) } : person;
+    });
   };
 }
 
 /** Returns a function that makes "Ada, Ben, and 3 others". */
-export function useNames(): (people: readonly Pick<Person, "name">[]) => string {
-  const { labels, locale = "en" } = useOptions();
+export function useNames(): (people: readonly Person[]) => string {
+  const [{ labels, locale = "en" }, distinct] = [useOptions(), useDistinct()];
   return (people) => {
-    const names = people.map(({ name }) => isolate(name)).filter((name) => name !== labels.someone).slice(0, MAX_NAMES);
+    const names = distinct(people).filter(({ name }) => name !== labels.someone).slice(0, MAX_NAMES)
+      .map(({ name }) => isolate(name));
     if (people.length === 1) return names[0] ?? labels.someone;
     const rest = people.length - names.length;
     return new Intl.ListFormat(locale).format(rest > 0 ? [...names, labels.others(rest)] : names);

@@ -4,16 +4,18 @@ import type { InboxEntry } from "@starling/client";
 import { type UsedInbox, useInbox, useStarling, useStatus } from "@starling/client/react";
 import { useEffect, useMemo, useState } from "react";
 import type { RoomInfo } from "../options.js";
-import { attempt, type Options, useOptions } from "./context.js";
+import { useOptions, useShallow } from "./context.js";
+import type { Options } from "./guard.js";
+import { useSignOut } from "./owner.js";
 import { stringIn } from "./people.js";
-import { type Events, useSession, useSignOut } from "./session.js";
+import { type Events, useSession } from "./session.js";
 import { useStore } from "./store.js";
 
 type Entry = InboxEntry<Events>;
 
-function describe(channel: string, entry: Entry | undefined, { room }: Options, isWatched: boolean): RoomInfo {
+export function describe(channel: string, entry: Entry | undefined, { room }: Options, isWatched: boolean): RoomInfo {
   const { data, last, unread = 0, muted = false, hidden = false } = entry ?? {};
-  const own = attempt(() => room?.(channel, data ?? {}));
+  const own = room?.(channel, data ?? {});
   return {
     channel, data, last, muted, hidden,
     title: own?.title ?? stringIn(data, "title") ?? (entry ? channel : ""),
@@ -33,7 +35,10 @@ export function useRooms(inboxOptions?: { whileHidden?: boolean }): { inbox: Use
   return { inbox, rooms };
 }
 
-/** Returns a room, and its entry if the member has one, even if that is hidden or on a later page. */
+/**
+ * Returns a room, and its entry if the member has one, even if that is hidden or on a later page.
+ * Its component must begin anew for each person: see `useOwner`.
+ */
 export function useRoom(channel: string): [RoomInfo, Entry | undefined] {
   const client = useStarling<Events>();
   const { connId } = useStatus();
@@ -59,5 +64,6 @@ export function useRoom(channel: string): [RoomInfo, Entry | undefined] {
   }, [client, channel, isMissing, connId]);
 
   const entry = known?.channel === channel ? known : undefined;
-  return [describe(channel, entry, useOptions(), useStore(useSession().watched).includes(channel)), entry];
+  const isWatched = useStore(useSession().watched).includes(channel);
+  return [useShallow(describe(channel, entry, useOptions(), isWatched)), entry];
 }

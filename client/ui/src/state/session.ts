@@ -143,9 +143,3 @@ export function useSession(): Session {
 }
 
 export const useMe = () => useStore(useSession().me);
-
-/** Calls a function at each sign-out. */
-export function useSignOut(forget: () => void): void {
-  const client = useStarling();
-  useEffect(() => client.on("reset", forget));
-}

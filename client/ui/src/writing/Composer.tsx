@@ -1,10 +1,10 @@
 import { useChannel, useStarling, useStatus, useTyping } from "@starling/client/react";
 import {
-  type ClipboardEvent, createContext, type KeyboardEvent, memo, useContext, useEffect, useRef, useState,
+  type ClipboardEvent, createContext, forwardRef, type KeyboardEvent, memo, useContext, useEffect, useRef, useState,
 } from "react";
 import { flushSync } from "react-dom";
 import { MAX_FILES } from "../check.js";
-import type { ChatOptions, Person } from "../options.js";
+import type { ChatOptions, Person, StyleProps } from "../options.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { Root } from "../Root.js";
 import { useOffline } from "../state/connection.js";
@@ -30,13 +30,22 @@ interface OwnProps {
   autoFocus?: boolean;
 }
 
-export type ComposerProps = OwnProps & ChatOptions;
+export type ComposerProps = OwnProps & ChatOptions & StyleProps;
 
 /** Edits the member's last message in the list above the composer. */
 export const EditLastContext = createContext<(() => void) | undefined>(undefined);
 
 /** The field to write a message. In a room, it shows who else is typing. */
-export const Composer = memo(function Composer({ channel, thread, placeholder, autoFocus, ...options }: ComposerProps) {
+export const Composer = memo(forwardRef<HTMLDivElement, ComposerProps>(function Composer(props, ref) {
+  const { channel, thread, placeholder, autoFocus, ...options } = props;
+  return (
+    <Root name="composer" options={options} forwarded={ref} input={channel}>
+      <Content {...{ channel, thread, placeholder, autoFocus }} />
+    </Root>
+  );
+}));
+
+function Content({ channel, thread, placeholder, autoFocus }: OwnProps) {
   const { state, allowed, may } = useChannel(channel);
   const { phase } = useStatus();
   // A client that has stopped may continue as another member.
@@ -44,24 +53,25 @@ export const Composer = memo(function Composer({ channel, thread, placeholder, a
   // Until the first join, the rights are unknown, and people can begin to write.
   const mayWrite = !isStopped && state !== "refused" && (allowed.length === 0 || may("publish"));
   return (
-    <Root name="composer" options={options}>
+    <>
       {!thread && <FailedIn channel={channel} />}
       <Status channel={channel} thread={thread} />
       {mayWrite && <Form {...{ channel, thread, placeholder, autoFocus }} mayType={may("typing")} />}
       {!mayWrite && (isStopped ? <Disconnected mayRetry={phase === "failed"} /> : <ReadOnly />)}
-    </Root>
+    </>
   );
-});
+}
 
 function ReadOnly() {
-  return <div className="st-read-only" role="status"><Icon name="lock" /> {useLabels().readOnly}</div>;
+  return <div className="st-read-only" role="status"><Icon name="lock" /><span>{useLabels().readOnly}</span></div>;
 }
 
 function Disconnected({ mayRetry }: { mayRetry: boolean }) {
   const [labels, client] = [useLabels(), useStarling()];
   return (
     <div className="st-read-only" role="status">
-      {labels.disconnected} {mayRetry && <TextButton onClick={() => client.connect()}>{labels.retry}</TextButton>}
+      <span>{labels.disconnected}</span>
+      {mayRetry && <TextButton onClick={() => client.connect()}>{labels.retry}</TextButton>}
     </div>
   );
 }
@@ -190,7 +200,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
       {refusal && <div className="st-hint st-error" role="alert">{refusal}</div>}
       {excess && (
         <div className="st-hint st-error" role="alert">
-          {excess} {options.upload && <TextButton onClick={attachText}>{labels.attachText}</TextButton>}
+          <span>{excess}</span>{options.upload && <TextButton onClick={attachText}>{labels.attachText}</TextButton>}
         </div>
       )}
       {isWaiting && hasFailed && <div className="st-hint st-error" role="alert">{labels.lacksUpload}</div>}

@@ -1,7 +1,9 @@
-import { type KeyboardEvent, useEffect, useRef, useState } from "react";
+import { useEffect, useRef, useState } from "react";
 import { type Content, filesOf, MAX_TEXT, mentionsOf, textOf } from "../check.js";
 import type { ChatMessage } from "../options.js";
-import { type Options, useOptions } from "../state/context.js";
+import { closable } from "../parts/escape.js";
+import { useOptions } from "../state/context.js";
+import type { Options } from "../state/guard.js";
 import { contentOf } from "./drafts.js";
 import { Field } from "./Field.js";
 import { Uploads } from "./Uploads.js";
@@ -43,14 +45,8 @@ export function Editor({ channel, message, unsaved, onSave, onEnd }: Props) {
     if (!message.mid || changed.text !== textOf(message) || files.length !== filesOf(message).length) onSave(changed);
   }
 
-  function cancelOnEscape(event: KeyboardEvent) {
-    if (event.key !== "Escape") return;
-    event.stopPropagation(); // Escape would also close the thread.
-    onEnd();
-  }
-
   return (
-    <div className="st-editor">
+    <div className="st-editor" {...closable(onEnd)}>
       <div className="st-box">
         <Uploads
           channel={channel} uploads={files.map((done, key) => ({ key, name: done.name, done }))}
@@ -58,7 +54,7 @@ export function Editor({ channel, message, unsaved, onSave, onEnd }: Props) {
         />
         <Field
           field={field} channel={channel} aria-label={labels.editMessage} value={text}
-          onEnter={save} onKeyDown={cancelOnEscape}
+          onEnter={save}
           onChange={(value, mentioned) => {
             setText(value);
             setPeople([...mentioned, ...people]);

@@ -78,7 +78,7 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
       <textarea
         ref={field} className="st-field" rows={1} dir={value ? "auto" : undefined} value={value}
         aria-autocomplete="list" aria-controls={active && id} aria-activedescendant={active && `${id}${index}`}
-        {...props} onKeyDown={handleKey} onBlur={() => setCaret(undefined)}
+        data-escape={active && ""} {...props} onKeyDown={handleKey} onBlur={() => setCaret(undefined)}
         onSelect={({ currentTarget }) => setCaret(currentTarget.selectionStart)}
         onChange={({ target }) => {
           onChange(target.value, []);
@@ -96,7 +96,7 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
               key={person.id} id={`${id}${i}`} className="st-option" role="option" aria-selected={i === index}
               onClick={() => complete(person)}
             >
-              <Portrait person={person} /> <bdi className="st-cut">{person.name}</bdi>
+              <Portrait person={person} /><bdi className="st-cut">{person.name}</bdi>
             </div>
           ))}
         </div>
@@ -115,8 +115,8 @@ function useSuggestions(channel: string, typed: string | undefined): readonly Pe
   useEffect(() => {
     if (typed === undefined || !findPeople) return undefined;
     let isCurrent = true;
-    const find = async () => findPeople(typed, { channel, members });
-    find().then((people) => isCurrent && setFound({ query: typed, people }), console.error);
+    void Promise.resolve(findPeople(typed, { channel, members })).catch(() => undefined)
+      .then((people = []) => isCurrent && setFound({ query: typed, people }));
     return () => {
       isCurrent = false;
     };

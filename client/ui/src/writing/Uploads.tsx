@@ -1,5 +1,5 @@
 import { type RefObject, useEffect, useState } from "react";
-import { isImage } from "../messages/Files.js";
+import { isImage, useFileUrl } from "../messages/Files.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { useOptions, useStable } from "../state/context.js";
 import type { Upload } from "./drafts.js";
@@ -12,7 +12,7 @@ interface Props {
 
 /** The files of a draft, with their progress or why they have failed. */
 export function Uploads({ channel, uploads, onRemove }: Props) {
-  const { labels, fileUrl } = useOptions();
+  const { labels } = useOptions();
   if (uploads.length === 0) return null;
   return (
     <ul className="st-uploads">
@@ -20,9 +20,7 @@ export function Uploads({ channel, uploads, onRemove }: Props) {
         const { key, name, progress, done, error = labels.uploadLost, retry, cancel } = upload;
         return (
           <li key={key} className="st-file" title={name}>
-            {done && fileUrl && isImage(done)
-              ? <img className="st-thumbnail" src={fileUrl(done.id, channel)} alt="" />
-              : <span className="st-thumbnail"><Icon name="file" /></span>}
+            <Thumbnail channel={channel} id={done && isImage(done) ? done.id : undefined} />
             <span className="st-name">
               <bdi className="st-cut">{name}</bdi>
               {done && <span className="st-small">{labels.size(done.size)}</span>}
@@ -36,6 +34,12 @@ export function Uploads({ channel, uploads, onRemove }: Props) {
       })}
     </ul>
   );
+}
+
+function Thumbnail({ channel, id }: { channel: string; id: string | undefined }) {
+  const { url } = useFileUrl(channel, id);
+  if (url) return <img className="st-thumbnail" src={url} alt="" />;
+  return <span className="st-thumbnail"><Icon name="file" /></span>;
 }
 
 /** Takes the files that are dropped on the room or thread around it. */

@@ -3,7 +3,7 @@
 
 import { type Attachment, type Content, filesOf, MAX_MENTIONS, type Mention } from "../check.js";
 import type { Place } from "../options.js";
-import type { Options } from "../state/context.js";
+import type { Options } from "../state/guard.js";
 import { keyOf, type Session } from "../state/session.js";
 import { mentionedIn } from "../text/mentions.js";
 import { enqueue } from "./sending.js";
@@ -78,7 +78,7 @@ export function attach(session: Session, place: Place, file: File, options: Opti
     } catch (error) {
       // A TypeError is from fetch, or a mistake in the app. Neither is written for users.
       const isReadable = error instanceof Error && !(error instanceof TypeError);
-      if (!isReadable) console.error(error);
+      if (!isReadable) options.report(error, "upload");
       update({ error: (isReadable && error.message) || labels.uploadFailed, retry: () => void start() });
     }
     isRunning = false;

@@ -1,0 +1,32 @@
+// What a user does and sees in the components.
+
+import assert from 'node:assert/strict';
+import axe from 'axe-core';
+import { screenshot } from './browser.mjs';
+import { sticksOut } from './layout.mjs';
+
+export const button = (within, name) => within.getByRole('button', { name, exact: true });
+export const field = (page, name = 'Message') => page.getByRole('textbox', { name, exact: true });
+export const message = (page, text) => page.getByRole('log').getByRole('article').filter({ hasText: text });
+export const entry = (page, name) => page.getByRole('navigation').getByRole('button', { name });
+export const gone = (locator) => locator.waitFor({ state: 'hidden' });
+export const joined = (page) => page.getByText(/\d here/).waitFor();
+
+export async function say(page, text, name) {
+  await field(page, name).fill(text);
+  await field(page, name).press('Enter');
+}
+
+export async function act(row, name) {
+  await row.hover();
+  await button(row, name).click();
+}
+
+/** Takes a screenshot, and checks the page with all rules that axe enables. */
+export async function audit(page, name) {
+  await screenshot(page, `ui-${name}`, { caret: 'initial' });
+  if (!await page.evaluate(() => 'axe' in globalThis)) await page.evaluate(axe.source);
+  const { violations } = await page.evaluate(() => globalThis.axe.run({ resultTypes: ['violations'] }));
+  const findings = violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html.slice(0, 150)}`));
+  assert.deepEqual([findings, await sticksOut(page, '.st-pre, .st-table, .st-cut')], [[], []], name);
+}
