@@ -5,14 +5,15 @@ import { Emitter } from "./base/emitter.js";
 import type { StarlingError } from "./base/errors.js";
 import { apply, type Change, isSame, type Item, type ItemOf, NONE, remember } from "./list/item.js";
 import { insert } from "./list/order.js";
+import { type Accepted, Outgoing, type SendOptions } from "./list/outgoing.js";
 import { grow } from "./channel/pieces.js";
 import { randomId } from "./base/platform.js";
 import { isHidden, onVisibility, Reading } from "./list/reading.js";
 import { Related } from "./list/related.js";
 import type { Appended, Deleted, Gap, HistoryOptions, Page, Published } from "./base/types.js";
-import { memberOf, type Reply, Unsent } from "./list/unsent.js";
+import { memberOf } from "./list/unsent.js";
 
-export type { Item, ItemOf };
+export type { Item, ItemOf, SendOptions };
 
 const LIMIT = 50;
 // Older messages are dropped when there are this many pages.
@@ -43,6 +44,11 @@ export interface ListOptions<E extends object = Record<string, any>> {
   thread?: string;
   /** The mid of a message to begin at, if it exists, instead of the latest ones: see `newer`. */
   around?: string;
+  /**
+   * Whether new messages wait for the earlier ones, and for a connection, without a time limit. Default: each is
+   * sent at once, and fails after `publishTimeoutMs`.
+   */
+  ordered?: boolean;
 }
 
 export interface ListEvents {
@@ -70,16 +76,8 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   /** The messages that gateways have accepted, by mid and in order. */
   #events = new Map<string, Item>();
   #related = new Related((item) => this.#aboutOf(item));
-  /** The own messages that are not accepted yet, by key. */
-  #outgoing = new Map<string, Item>();
-  #unsent: Unsent;
-  /** The keys of own messages that were taken back before they were sent, until they are deleted. */
-  #withdrawn = new Set<string>();
-  /**
-   * The mids of own messages whose events have arrived before the reply, by key. They may be those of the
-   * same text from another device. The mid is "" if the gateways have lost that event.
-   */
-  #arrived = new Map<string, string>();
+  /** The own messages that are not accepted yet. */
+  #outgoing: Outgoing;
   /** Messages that this client is changing, by mid. */
   #changing = new Map<string, Item>();
   /** Changes of messages that are not loaded, by mid. They may arrive before their message. */
@@ -92,8 +90,6 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   #items: readonly Item[] | undefined;
   /** This member's info, from the last own message. */
   #info: unknown;
-  /** How often the list has forgotten its member. */
-  #resets = 0;
 
   #more = false;
   /** The mid before which older messages begin. */
@@ -123,8 +119,10 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   /** The items for which `markRead` was called while the page was hidden. */
   #seenLater: readonly unknown[] | undefined;
 
-  constructor(channel: Channel<E>, { limit = LIMIT, types, about = {}, related, thread, around }: ListOptions<E> = {}) {
+  constructor(channel: Channel<E>, { limit, types, about, related, thread, around }?: ListOptions<E>);
+  constructor(channel: Channel<E>, options: ListOptions<E> = {}) {
     super();
+    const { limit = LIMIT, types, about = {}, related, thread, around } = options;
     this.#channel = channel;
     this.#limit = limit;
     this.#types = types && new Set(types);
@@ -132,7 +130,15 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#thread = thread;
     this.#query = { limit, deleted: true, related, about: thread };
     this.#newest = around;
-    this.#unsent = Unsent.of(this.#channel);
+    this.#outgoing = new Outgoing(this.#channel, options, {
+      _shows: (item) => this.#isListed(item) || this.#isRelated(item),
+      _aboutOf: (item) => this.#aboutOf(item),
+      _hasHistory: () => this.#hasHistory,
+      _expect: () => this.#expect(),
+      _midOf: (key) => [...this.#events.values(), ...this.#related._all].find((item) => item.key === key)?.mid,
+      _delete: (item) => this.#delete(item),
+      _changed: () => this.#changed(),
+    });
     this.#reading = new Reading(channel, () => this.#changed());
     let mayRead = channel.may("history");
     this.#ends = [
@@ -154,7 +160,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
         if (state === "left" || state === "refused") this.#stale = true;
         else if (state === "joined" && this.#stale) this.#load();
         else if (this.#stale) this.#changed();
-        if (state === "refused") this.#adopt();
+        if (state === "refused") this.#outgoing._adopt();
       }),
       onVisibility(() => {
         // A hidden page may be closed or frozen at any time.
@@ -162,7 +168,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
         else if (this.#seenLater === this.items) this.markRead();
       }),
     ];
-    this.#adopt();
+    this.#outgoing._adopt();
     if (channel.state === "joined") this.#load();
   }
 
@@ -204,11 +210,9 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
    * the channel's next list. The member is no longer typing, and the list goes to the latest messages.
    * With `about`, the mid of another message, it is shown in the `related` of that one instead.
    */
-  send<K extends keyof E & string>(type: K, payload: E[K], options: {
-    about?: string;
-    /** See `Progress`. Default: whoever is signed in now. @internal */
-    author?: number;
-  } = {}): void {
+  send<K extends keyof E & string>(type: K, payload: E[K], options?: { about?: string }): void;
+  send<K extends keyof E & string>(type: K, payload: E[K], options?: SendOptions): void;
+  send<K extends keyof E & string>(type: K, payload: E[K], options: SendOptions = {}): void {
     const { typing, presence } = this.#channel;
     const { about = this.#about.has(type) ? undefined : this.#thread } = options;
     const from = memberOf(this.#channel);
@@ -222,20 +226,17 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       typing.stop();
       if (this.#newest) this.#jumpToLatest();
     }
-    this.#publish(item, options.author);
+    this.#outgoing._send(item, options);
   }
 
   /** Sends a failed message again. */
   retry({ key }: Pick<Item, "key">): void {
-    const item = this.#outgoing.get(key);
-    if (item?.status === "failed") this.#publish({ ...item, status: "sending", error: undefined });
+    this.#outgoing._retry(key);
   }
 
   /** Removes a failed message. */
   discard({ key }: Pick<Item, "key">): void {
-    if (this.#outgoing.get(key)?.status !== "failed") return;
-    this.#forget(key);
-    this.#changed();
+    this.#outgoing._discard(key);
   }
 
   /** Changes a message and shows it at once. Rejects if that fails, and then shows the message as before. */
@@ -253,21 +254,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
    * code `too_late` if it may stay published.
    */
   async delete(item: Item): Promise<void> {
-    if (item.mid) return this.#delete(item);
-    const { key } = item;
-    if (this.#withdrawn.has(key)) return;
-    this.#withdrawn.add(key);
-    const accepted = this.#unsent.withdraw(key);
-    this.#outgoing.delete(key);
-    this.#changed();
-    try {
-      const known = () => [...this.#events.values(), ...this.#related._all].find((sent) => sent.key === key)?.mid;
-      const mid = (await accepted) ?? known();
-      if (mid) await this.#delete({ ...item, mid });
-    } finally {
-      this.#withdrawn.delete(key);
-      this.#changed();
-    }
+    return item.mid ? this.#delete(item) : this.#outgoing._withdraw(item);
   }
 
   #delete(item: Item): Promise<void> {
@@ -316,13 +303,12 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#latest = undefined;
     clearTimeout(this.#partialTimer);
     this.#reading._close();
+    this.#outgoing._close();
   }
 
   /** Forgets everything of the previous member. */
   #reset(around: string | undefined): void {
-    for (const map of [this.#events, this.#outgoing, this.#arrived, this.#changing, this.#changes, this.#ahead]) {
-      map.clear();
-    }
+    for (const map of [this.#events, this.#changing, this.#changes, this.#ahead]) map.clear();
     this.#unconfirmed.clear();
     this.#related = new Related((item) => this.#aboutOf(item));
     this.#reading._close(false);
@@ -332,8 +318,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#more = false;
     this.#stale = true;
     this.#keepUntil = 0;
-    this.#resets += 1;
-    this.#adopt();
+    this.#outgoing._reset();
     this.#changed();
   }
 
@@ -344,8 +329,9 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
 
   #build(): readonly Item[] {
     const changed = (item: Item) => this.#changing.get(item.mid!) ?? item;
-    const shown = (items: Iterable<Item>) => [...items].filter(({ key }) => !this.#withdrawn.has(key)).map(changed);
-    const outgoing = shown(this.#outgoing.values());
+    const isShown = ({ key }: Item) => !this.#outgoing._isWithdrawn(key);
+    const shown = (items: Iterable<Item>) => [...items].filter(isShown).map(changed);
+    const outgoing = shown(this.#outgoing._items);
     const rows = [...shown(this.#events.values()), ...outgoing.filter((item) => !this.#isRelated(item))];
     this.#firstUnread = rows.slice(this.#readCount(rows)).find(({ own, deleted }) => !own && !deleted)?.mid;
     const related = [...shown(this.#related._all), ...outgoing.filter((item) => this.#isRelated(item))];
@@ -413,12 +399,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     let item = this.#item(event);
     const mid = item.mid!;
     const isNew = !this.#get(mid);
-    const sent = isNew && item.own && this.#sentAs(item);
-    if (sent) {
-      this.#forget(sent.key);
-      if (sent.status === "sending") this.#arrived.set(sent.key, mid);
-      item = { ...item, key: sent.key };
-    }
+    if (isNew && item.own) item = this.#outgoing._received(item);
     if (isListed) {
       const previous = this.#place(item);
       // While the list loads, messages from the history may arrive.
@@ -458,68 +439,19 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#events = new Map(items.map((item) => [item.mid!, item]));
   }
 
-  /** Returns the own message whose event has arrived, which may be before the reply. */
-  #sentAs(event: Item): Item | undefined {
-    const content = (item: Item) => JSON.stringify([item.type, item.payload, this.#aboutOf(item)]);
-    const json = content(event);
-    return [...this.#outgoing.values()].find((item) => content(item) === json);
-  }
-
-  #forget(key: string): void {
-    this.#outgoing.delete(key);
-    this.#unsent.delete(key);
-  }
-
-  #publish(item: Item, author?: number): void {
-    const reply = this.#unsent.publish(item, this.#hasHistory ? this.#aboutOf(item) : undefined, author);
-    this.#follow(item, reply);
-  }
-
-  /** Shows the messages that earlier lists, or this page before a reload, have not sent. */
-  #adopt(): void {
-    for (const [item, reply] of this.#unsent.all()) {
-      if (!this.#outgoing.has(item.key) && (this.#isListed(item) || this.#isRelated(item))) this.#follow(item, reply);
-    }
-  }
-
-  /** Shows an own message as being sent, until there is a reply. */
-  #follow(item: Item, reply: Reply): void {
-    const { key } = item;
-    const resets = this.#resets;
+  /** Returns the function that shows an own message when a gateway has accepted it. */
+  #expect(): Accepted {
     const lastLoad = this.#lastLoad;
-    this.#outgoing.set(key, item);
-    this.#changed();
-    reply.then(({ mid }) => {
-      if (resets !== this.#resets) return;
-      const arrived = this.#arrived.get(key);
-      this.#arrived.delete(key);
-      const isConfirmed = this.#get(mid) && !this.#unconfirmed.has(mid) && (arrived || mid) === mid;
-      if (arrived !== mid) {
-        this.#forget(key);
-        const sent = { ...item, key: arrived ? mid : key, mid, status: "sent" } as const;
+    return (mid, sent, isOther) => {
+      const isConfirmed = this.#get(mid) && !this.#unconfirmed.has(mid) && !isOther;
+      if (sent) {
         if (!this.#get(mid)) this.#set(apply(sent, this.#changes.get(mid)));
         this.#changed();
       }
       // After a gap, the reply may name a copy of a message that pages list under the mid of another attempt.
       const isFollowing = this.#hasHistory && !this.#stale && this.#ends.length > 0;
       if (!isConfirmed && lastLoad !== this.#lastLoad && isFollowing) this.#load();
-    }, (error: StarlingError) => {
-      if (resets !== this.#resets) return;
-      const arrived = this.#arrived.get(key);
-      this.#arrived.delete(key);
-      // Without an answer, the event was probably that of this message.
-      if (arrived && error.name !== "RefusedError") return;
-      // The member has taken it back, or has signed out after this list was closed.
-      if (!this.#unsent.has(key) && arrived === undefined) {
-        this.#outgoing.delete(key);
-        this.#changed();
-        return;
-      }
-      const failed = { ...item, key: arrived ? randomId() : key, status: "failed", error } as const;
-      this.#outgoing.set(failed.key, failed);
-      this.#unsent.set({ ...item, key: failed.key }, reply, error);
-      this.#changed();
-    });
+    };
   }
 
   /** Shows a change while a request makes it. */
@@ -601,7 +533,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#changes.clear();
     this.#ahead.clear();
     this.#reading._reset(Boolean(gap));
-    if (this.#stale) this.#adopt();
+    if (this.#stale) this.#outgoing._adopt();
     if ((this.#stale || gap?.reason === "away") && !this.#thread) void this.#reading._load();
     this.#changed();
     try {
@@ -693,10 +625,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       if (!item) continue;
       this.#events.delete(mid!);
       this.#related._delete(mid);
-      if (this.#arrived.get(item.key) !== mid) continue;
-      // The client is still repeating this own message.
-      this.#arrived.set(item.key, "");
-      this.#outgoing.set(item.key, { ...item, mid: undefined, status: "sending" });
+      this.#outgoing._lost(item);
     }
   }
 
