@@ -20,21 +20,23 @@ interface OwnProps extends Pick<RoomListProps, "filter" | "children"> {
   footer?: ReactNode;
   /** Takes the place of the open room, such as a page of your own. */
   content?: ReactNode;
+  /** Puts the cursor into the composer at first. Otherwise that happens when the user opens a room. */
+  autoFocus?: boolean;
 }
 
 export type ChatProps = OwnProps & ChatOptions & StyleProps;
 
 /** The member's rooms, the open one and its thread: side by side, or one at a time if it is narrow. */
 export const Chat = forwardRef<HTMLDivElement, ChatProps>(function Chat(props, ref) {
-  const { place, onNavigate, filter, header, footer, content, children, ...options } = props;
+  const { place, onNavigate, filter, header, footer, content, autoFocus, children, ...options } = props;
   return (
     <Root name="chat" options={options} forwarded={ref}>
-      <Panes {...{ place, onNavigate, filter, header, footer, content, children }} />
+      <Panes {...{ place, onNavigate, filter, header, footer, content, autoFocus, children }} />
     </Root>
   );
 });
 
-function Panes({ place: given, onNavigate, filter, header, footer, content, children }: OwnProps) {
+function Panes({ place: given, onNavigate, filter, header, footer, content, autoFocus, children }: OwnProps) {
   const { labels, report } = useOptions();
   const { inbox, rooms } = useRooms();
   const [side, main] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
@@ -76,7 +78,7 @@ function Panes({ place: given, onNavigate, filter, header, footer, content, chil
   const failure = <State of="room" state="failed" text={labels.wentWrong} />;
   return (
     <div className="st-panes" data-open={isOpen} data-empty={!isOpen && listed.length === 0 && !inbox.loading}>
-      <div ref={side} className="st-side">
+      <div ref={side} className="st-side" onClick={() => setAutomatic(false)}>
         <div className="st-header">
           {header == null ? heading : <Foreign source="header" input={header} fallback={heading}>{header}</Foreign>}
         </div>
@@ -88,7 +90,7 @@ function Panes({ place: given, onNavigate, filter, header, footer, content, chil
         {room && (
           <Room
             channel={room.channel} message={room.message} thread={room.thread} reply={room.reply}
-            autoFocus={!isAutomatic} onNavigate={navigate} onBack={() => navigate(null)}
+            autoFocus={autoFocus || !isAutomatic} onNavigate={navigate} onBack={() => navigate(null)}
           />
         )}
         {!isOpen && listed.length > 0 && <State of="room" state="empty" title={labels.chooseRoom} />}

@@ -11,7 +11,7 @@ export { Icon, IconButton } from "./parts/Icon.js";
 export { Placeholder } from "./parts/Placeholder.js";
 export { Time } from "./parts/Time.js";
 export { Room, type RoomProps } from "./rooms/Room.js";
-export { RoomHeader } from "./rooms/RoomHeader.js";
+export { BackButton, RoomHeader } from "./rooms/RoomHeader.js";
 export { RoomList, RoomListItem, type RoomListProps } from "./rooms/RoomList.js";
 export { Thread, type ThreadProps } from "./rooms/Thread.js";
 export { UnreadBadge, type UnreadBadgeProps } from "./rooms/UnreadBadge.js";

@@ -50,6 +50,7 @@ export const english = {
   toFirstUnread: "First unread message",
   newMessages: (count: number) => `${count} new ${count > 1 ? "messages" : "message"}`,
   latest: "Latest messages",
+  loadMore: "Load more messages",
   deleted: "This message was deleted.",
   deletedMany: (count: number) => `${count} messages were deleted.`,
   unreadable: "This message can't be shown.",

@@ -19,7 +19,7 @@ export function RoomHeader({ room, onBack, children }: RoomHeaderProps & { child
   const [, entry] = useRoom(room.channel);
   return (
     <div className="st-header">
-      {onBack && <IconButton className="st-back" icon="back" label={labels.back} onClick={onBack} />}
+      {onBack && <BackButton onClick={onBack} />}
       {room.title && <RoomPortrait room={room} />}
       <h2 className="st-title">
         <bdi className="st-cut">{room.title || labels.untitled}</bdi>{room.muted && <Icon name="muted" />}
@@ -29,6 +29,11 @@ export function RoomHeader({ room, onBack, children }: RoomHeaderProps & { child
       {entry && <Menu room={room} onHidden={onBack} />}
     </div>
   );
+}
+
+/** Leads to the rooms. In a `Chat`, it only appears if they are not beside it, with a dot if they have news. */
+export function BackButton({ onClick }: { onClick?: () => void }) {
+  return <IconButton className="st-back" icon="back" label={useLabels().back} onClick={onClick} />;
 }
 
 function Here({ channel }: { channel: string }) {
