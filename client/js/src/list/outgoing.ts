@@ -21,6 +21,8 @@ export interface Host {
   /** Returns the mid that a message is about, from its own field or from its payload. */
   _aboutOf(item: Item): string | undefined;
   _hasHistory(): boolean;
+  /** Does what follows a new own message, such as going to the latest ones. */
+  _wrote?(item: Item): void;
   /** Returns the function to call when a gateway has accepted a message that is on its way now. */
   _expect(): Accepted;
   /** Returns the mid of the message with this key, if its event has arrived. */
