@@ -137,6 +137,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       _expect: () => this.#expect(),
       _midOf: (key) => [...this.#events.values(), ...this.#related._all].find((item) => item.key === key)?.mid,
       _delete: (item) => this.#delete(item),
+      _wrote: (item) => this.#wrote(item),
       _changed: () => this.#changed(),
     });
     this.#reading = new Reading(channel, () => this.#changed());
@@ -213,20 +214,22 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
   send<K extends keyof E & string>(type: K, payload: E[K], options?: { about?: string }): void;
   send<K extends keyof E & string>(type: K, payload: E[K], options?: SendOptions): void;
   send<K extends keyof E & string>(type: K, payload: E[K], options: SendOptions = {}): void {
-    const { typing, presence } = this.#channel;
     const { about = this.#about.has(type) ? undefined : this.#thread } = options;
     const from = memberOf(this.#channel);
-    const info = this.#info ?? presence.data.get(from);
+    const info = this.#info ?? this.#channel.presence.data.get(from);
     const item: Item = {
       key: randomId(), mid: undefined, type, from, own: true, info, ts: Date.now(), rev: 0, status: "sending",
       error: undefined, related: NONE, deleted: false, payload: copy(payload), ...(about && { about }),
     };
-    if (!this.#isRelated(item)) {
-      this.#reading._see(false);
-      typing.stop();
-      if (this.#newest) this.#jumpToLatest();
-    }
+    this.#wrote(item);
     this.#outgoing._send(item, options);
+  }
+
+  #wrote(item: Item): void {
+    if (this.#isRelated(item)) return;
+    this.#reading._see(false);
+    this.#channel.typing.stop();
+    if (this.#newest) this.#jumpToLatest();
   }
 
   /** Sends a failed message again. */
