@@ -550,7 +550,7 @@ test('a database from before files and mentions gets what it lacks', async () =>
   assert.equal((await get(old, 'directory')).rooms.find((room) => room.channel === channel).owner, old.id);
   await visit(old, channel);
   await old.locator('.st-notice', { hasText: 'Founder left' }).waitFor();
-  await old.locator('aside footer [data-online=true]').waitFor();
+  await old.locator('footer [data-online=true]').waitFor();
   await visit(gone, 'chat:general');
   await say(gone, 'Hello @Veteran');
   await link(old, 'Activity').getByLabel('1 unread').waitFor();

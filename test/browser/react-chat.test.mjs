@@ -17,8 +17,8 @@ async function stirring(page) {
   page.on('request', (request) => { tokens += Number(request.url().endsWith('/api/token')); });
   await page.evaluate(() => {
     globalThis.changes = 0;
-    // React can replace <main> itself. The sidebar shows other rooms, which may change.
-    const count = (list) => { globalThis.changes += list.filter(({ target }) => !target.closest('aside')).length; };
+    // The sidebar shows other rooms, which may change.
+    const count = (list) => { globalThis.changes += list.filter(({ target }) => !target.closest('.st-side')).length; };
     new MutationObserver(count).observe(document.querySelector('.app'), { childList: true, subtree: true });
   });
   for (let second = 0; second < 10; second += 1) {
@@ -107,7 +107,7 @@ test('a direct message is counted in the sidebar and mailed, until it is seen', 
   await entry.getByLabel('1 unread').waitFor();
   assert.match(await entry.textContent(), /One/);
   assert.equal(await dan.title(), '(1) Starling chat');
-  await ben.locator('main header').getByText('Online').waitFor();
+  await ben.locator('header').getByText('Online').waitFor();
   const mail = () => program.output.match(/E-mail to Dan: you have missed "One" (\S+)/)?.[1];
   await dan.goto(ORIGIN + await until(mail, Boolean, 'the e-mail', 2 * PATIENCE_MS));
   await ben.getByText('Seen by Dan').waitFor();
@@ -119,7 +119,7 @@ test('a direct message is counted in the sidebar and mailed, until it is seen', 
   await entry.click();
   await dan.locator('.st-unread + .st-message', { hasText: 'Two' }).waitFor();
   await dan.goto('about:blank');
-  await ben.locator('main header').getByText('Away').waitFor({ timeout: 2 * PATIENCE_MS });
+  await ben.locator('header').getByText('Away').waitFor({ timeout: 2 * PATIENCE_MS });
 });
 
 test('reactions and replies belong to their message, also after a reload, and can be searched', async () => {
@@ -345,7 +345,7 @@ test('a phone: the rooms are behind a button, a thread fills the screen, and a r
   await page.locator('.st-thread .st-message[data-status=sent]', { hasText: 'Short' }).waitFor();
   await looksGood(page, 'phone-thread');
   await button(page, 'Close the thread').tap();
-  await button(page, 'Rooms').tap();
+  await button(page, 'Back to the rooms').tap();
   await looksGood(page, 'phone-rooms');
   await open(page, 'General');
 });
@@ -389,7 +389,7 @@ test('a phone without network: what it writes is shown at once, and it catches u
   await looksGood(ada, 'offline');
   await ada.context().setOffline(false);
   await all([ada, ben], ['hello (edited)', 'Where are you?', 'In a tunnel']);
-  await button(ada, 'Rooms').tap();
+  await button(ada, 'Back to the rooms').tap();
   await link(ada, /Meanwhile.*You have missed this/).waitFor();
 });
 
@@ -566,23 +566,25 @@ test('an edit or a deletion that fails is reported in another room, and after a 
   assert.equal(await ada.getByRole('alert').count(), 0);
 });
 
-test("what arrives behind a phone's menu or a dialog stays unread", async () => {
+test("what arrives behind a phone's rooms or a dialog stays unread", async () => {
   const [, pia, ben] = await meet('Covered', ['Pia', PHONE], 'Ben');
   const badge = (name) => pia.locator('nav a', { hasText: name }).locator('.starling-badge');
-  async function mentionBehindMenu(text) {
-    await button(pia, 'Rooms').tap();
+  async function mentionBehindRooms(text) {
+    await button(pia, 'Back to the rooms').tap();
     await say(ben, `@Pia ${text}`);
-    await pia.locator('main :is(.st-text, .text)', { hasText: text }).waitFor();
+    await link(pia, new RegExp(`Covered.*${text}`)).waitFor();
     await badge('Covered').waitFor();
     await badge('Activity').waitFor();
   }
-  await mentionBehindMenu('one');
+  await mentionBehindRooms('one');
   await open(pia, 'General');
-  await button(pia, 'Rooms').tap();
+  const dot = await button(pia, 'Back to the rooms').evaluate((node) => getComputedStyle(node, '::after').content);
+  assert.equal(dot, '""', 'the button tells of news in other rooms');
+  await button(pia, 'Back to the rooms').tap();
   assert.deepEqual(await pia.locator('nav .starling-badge').allTextContents(), ['1', '1']);
   await open(pia, 'Activity');
   await badge('Activity').waitFor({ state: 'detached' });
-  await mentionBehindMenu('two');
+  await mentionBehindRooms('two');
   await open(pia, 'Covered');
   await ben.getByText('Seen by Pia').waitFor();
   await pia.locator('nav .starling-badge').first().waitFor({ state: 'detached' });
@@ -618,12 +620,12 @@ test('a message from before the first token is not sent as somebody who has sign
   });
   await call(page, 'session', { name: 'Ben', password: PASSWORD });
   await page.unroute('**/api/token*');
-  await page.locator('aside footer').getByText('Ben').or(page.locator('.st-message[data-status=sent]')).first().waitFor();
+  await page.locator('footer').getByText('Ben').or(page.locator('.st-message[data-status=sent]')).first().waitFor();
   assert.doesNotMatch(published.join(), /By Ada/);
   excuse(page, /status of 401/);
 });
 
-test('in a narrow window, Escape closes emojis, a thread and the menu, and returns the focus', async () => {
+test('in a narrow window, Escape closes emojis and a thread, and the focus returns', async () => {
   const [, ada] = await meet('Narrow', ['Ada', { viewport: PHONE.viewport }]);
   const escapeTo = async (selector) => {
     await ada.keyboard.press('Escape');
@@ -636,9 +638,8 @@ test('in a narrow window, Escape closes emojis, a thread and the menu, and retur
   await ada.getByLabel('Reply in a thread').press('Enter');
   await ada.locator('.st-thread textarea:focus').waitFor();
   await escapeTo('.st-main .st-message');
-  await button(ada, 'Rooms').press('Enter');
-  await ada.locator('aside :focus').waitFor();
-  await escapeTo('.menu');
+  await button(ada, 'Back to the rooms').press('Enter');
+  await link(ada, 'Narrow').and(ada.locator(':focus')).waitFor();
 });
 
 test('no payload breaks the page', async () => {
@@ -715,7 +716,7 @@ test('the page asks before it creates an account, and signing out reaches the ot
   await page.getByLabel('Password').fill(PASSWORD);
   await button(page, 'Join').click();
   await button(page, 'Create account').click();
-  await other.locator('aside footer').getByText('Newcomer').waitFor();
+  await other.locator('footer').getByText('Newcomer').waitFor();
   excuse(page, /status of 401/);
 });
 

@@ -69,6 +69,8 @@ function Panes({ place: given, onNavigate, filter, header, footer, content, auto
   const opener = useRef<HTMLElement | null | undefined>(null);
   useLayout(() => {
     if (isOpen) opener.current = side.current?.querySelector<HTMLElement>("[aria-current]");
+  });
+  useLayout(() => {
     if (isAutomatic) return;
     if (!isOpen) opener.current?.focus();
     else if (!side.current?.offsetWidth) main.current?.focus({ preventScroll: true });

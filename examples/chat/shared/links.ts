@@ -8,6 +8,9 @@ export type { Place };
 /** Takes the place of a channel in the address of the activity. */
 export const ACTIVITY = "activity";
 
+/** The address of the list of rooms, which a phone shows alone. */
+export const ROOMS = "rooms";
+
 export function linkTo({ channel, ...mids }: Place): string {
   const query = new URLSearchParams(Object.entries(mids).filter(([, mid]) => mid)).toString();
   return query ? `#${channel}?${query}` : `#${channel}`;

@@ -1,5 +1,5 @@
 import { useSeen } from "@starling/client/react";
-import { Icon, Preview, type RendererProps, useOffline } from "@starling/ui";
+import { BackButton, Icon, Preview, type RendererProps, useOffline } from "@starling/ui";
 import { type ReactNode, use, useEffect, useState } from "react";
 import { type ActivityItem, MAX_ACTIVITY, REASONS } from "../shared/api";
 import { summaryOf } from "../shared/events";
@@ -7,7 +7,7 @@ import { MessageLink } from "./MessageLink";
 import { ActivityContext, type UsedActivity } from "./state/activity";
 import { api } from "./state/chat";
 import { useDirectory } from "./state/directory";
-import { usePageVisible } from "./state/place";
+import { goTo, usePageVisible } from "./state/place";
 
 interface Result {
   items?: ActivityItem[];
@@ -17,7 +17,7 @@ interface Result {
 }
 
 /** Lists the messages that mention this person, and the replies in their threads. */
-export function Activity({ activity, children }: { activity: UsedActivity; children: ReactNode }) {
+export function Activity({ activity }: { activity: UsedActivity }) {
   const [{ items, error, markRead }, setResult] = useState<Result>({});
   const seen = useSeen(() => markRead?.());
   // The backend has the directory reloaded when one of the messages changes, or a room is lost.
@@ -39,8 +39,8 @@ export function Activity({ activity, children }: { activity: UsedActivity; child
   }, [activity.entries, people, isOffline, isVisible]);
 
   return (
-    <main>
-      <header>{children}<h2>Activity</h2></header>
+    <section className="page">
+      <header><BackButton onClick={() => goTo(null)} /><h2>Activity</h2></header>
       {isVisible && activity.count > 0 && <span ref={seen} className="in-activity" />}
       {error && !items && <p className="empty" role="alert">{error}</p>}
       {items?.length === 0 && (
@@ -60,7 +60,7 @@ export function Activity({ activity, children }: { activity: UsedActivity; child
           {items.length === MAX_ACTIVITY && <li className="empty">These are the latest {MAX_ACTIVITY}.</li>}
         </ul>
       )}
-    </main>
+    </section>
   );
 }
 

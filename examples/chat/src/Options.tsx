@@ -21,7 +21,7 @@ export function Options({ children }: { children: ReactNode }) {
     mentionable: people,
   }), [people]);
   return (
-    <ChatProvider {...files} {...directory} linkTo={linkTo} components={COMPONENTS} labels={LABELS}>
+    <ChatProvider {...files} {...directory} theme="page" linkTo={linkTo} components={COMPONENTS} labels={LABELS}>
       {children}
     </ChatProvider>
   );

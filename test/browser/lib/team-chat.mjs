@@ -146,7 +146,7 @@ export async function act(row, label) {
 
 export async function looksGood(page, name) {
   await screenshot(page, `react-chat-${name}`, { animations: 'disabled' });
-  assert.deepEqual([await sticksOut(page, 'aside, pre, .st-table'), await page.evaluate(lowContrast)], [[], []], name);
+  assert.deepEqual([await sticksOut(page, '.st-cut, pre, .st-table'), await page.evaluate(lowContrast)], [[], []], name);
 }
 
 /** Waits until all pages show exactly these messages. */

@@ -1,28 +1,24 @@
 import { useMemberships } from "@starling/client/react";
-import type { RoomHeaderProps } from "@starling/ui";
-import { createContext, type ReactNode, use } from "react";
+import { BackButton, type RoomHeaderProps } from "@starling/ui";
 import type { Person } from "../../shared/api";
 import { OnlineAvatar, useOnline } from "../parts";
 import { useDirectory } from "../state/directory";
 import { Members } from "./Members";
 import { Settings } from "./Settings";
 
-/** The button that shows the rooms on a phone. */
-export const MenuButton = createContext<ReactNode>(null);
-
 /** Replaces the usual header of a room, to add invitations and the owner's settings. */
-export function Header({ room: { channel, muted } }: RoomHeaderProps) {
+export function Header({ room: { channel, muted, hidden }, onBack }: RoomHeaderProps) {
   const members = useMemberships(channel);
   const directory = useDirectory([channel, ...members.entries.map(({ member }) => member)]);
   const room = directory.room(channel);
   const partner = room?.person ? directory.person(room.person) : undefined;
   return (
     <header>
-      {use(MenuButton)}
+      <BackButton onClick={onBack} />
       {partner && <OnlineAvatar person={partner} />}
       {room && <h2><bdi>{room.title}</bdi></h2>}
       {partner ? <Status person={partner} /> : room && <Members room={room} members={members} />}
-      {room && <Settings room={room} muted={muted} />}
+      {room && <Settings room={room} muted={muted} hidden={hidden} />}
     </header>
   );
 }

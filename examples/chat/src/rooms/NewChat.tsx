@@ -29,7 +29,7 @@ export function NewChat({ onClose }: { onClose: () => void }) {
 
   return (
     <Dialog title="New chat" onClose={onClose}>
-      <h3>Create a private room</h3>
+      <h3 className="first">Create a private room</h3>
       <form onSubmit={create}>
         <input name="name" dir="auto" aria-label="Name of the room" placeholder="Name" required maxLength={100} />
         <button className="primary">Create</button>

@@ -7,7 +7,7 @@ import { me, reloadDirectory, type TitledRoom } from "../state/directory";
 import { goTo } from "../state/place";
 
 /** Lets everybody mute, hide or leave a room, and its owner rename or delete it. */
-export function Settings({ room, muted }: { room: TitledRoom; muted: boolean }) {
+export function Settings({ room, muted, hidden }: { room: TitledRoom; muted: boolean; hidden: boolean }) {
   const inbox = useInbox();
   const [dialog, setDialog] = useState<"settings" | "leave" | "delete">();
   const [error, setError] = useState("");
@@ -51,7 +51,12 @@ export function Settings({ room, muted }: { room: TitledRoom; muted: boolean }) 
               {muted ? "Unmute" : "Mute"} <small>While muted, only mentions and replies notify you.</small>
             </span>
           </button>
-          {room.channel !== GENERAL && (
+          {hidden && (
+            <button className="row" onClick={() => finish(inbox.hide(room.channel, false))}>
+              <Icon name="hide" /> Show in the list
+            </button>
+          )}
+          {!hidden && room.channel !== GENERAL && (
             <button className="row" onClick={() => finish(hide())}>
               <Icon name="hide" /> <span>Hide <small>It returns with its next message.</small></span>
             </button>
