@@ -34,15 +34,22 @@ export const MAX_TEXT = 4000;
 export const MAX_FILES = 10;
 export const MAX_MENTIONS = 50;
 const MAX_NAME = 255;
+const MAX_EMOJI = 32;
 /** It is safe in the path or the query of an address, without escaping. */
 const FILE_ID = /^[\w-][\w.-]{0,199}$/;
 
 /** Notices that are `about` this made-up message are shown in their room, but never unread. */
 export const NOTICES = "notices";
 
+/** It is slow to compile, so that happens once, at the first use. */
+let emoji: RegExp | undefined;
+
 export function isEmoji(text: string): boolean {
-  if ("unicodeSets" in RegExp.prototype) return new RegExp("^\\p{RGI_Emoji}$", "v").test(text);
-  return /^[\p{Extended_Pictographic}\p{RI}]\P{L}{0,10}$/u.test(text); // Safari 16
+  if (text.length > MAX_EMOJI) return false;
+  emoji ??= "unicodeSets" in RegExp.prototype
+    ? new RegExp("^\\p{RGI_Emoji}$", "v")
+    : /^[\p{Extended_Pictographic}\p{RI}]\P{L}{0,10}$/u; // Safari 16
+  return emoji.test(text);
 }
 
 /** Returns the fields of any JSON. Only an object has some. */
@@ -70,7 +77,7 @@ export function mentionsOf({ payload }: WithPayload): Mention[] {
   return Array.isArray(mentions) ? mentions.slice(0, MAX_MENTIONS).filter(isMention) : [];
 }
 
-/** Returns a message's text, or else the names of its files. */
+/** Returns a message's Markdown, or else the names of its files. For an e-mail, pass that to `plainOf`. */
 export function summaryOf(message: WithPayload): string {
   return textOf(message) || filesOf(message).map(({ name }) => `📎 ${name}`).join(" ");
 }
@@ -81,20 +88,25 @@ interface Check extends WithPayload {
   store?: boolean;
 }
 
+interface CheckOptions {
+  /** The names that your `payloadFields` adds to a message. Their values can be any JSON. */
+  fields?: readonly string[];
+}
+
 /** Accepts the messages, reactions and edits that the components send, and nothing else. */
-export function checkMessage(check: Check): { accept: boolean; reason?: string } {
-  const reason = objection(check);
+export function checkMessage(check: Check, options?: CheckOptions): { accept: boolean; reason?: string } {
+  const reason = objection(check, options?.fields ?? []);
   return reason ? { accept: false, reason } : { accept: true };
 }
 
-function objection(check: Check): string | undefined {
+function objection(check: Check, fields: readonly string[]): string | undefined {
   const { type, about, store, payload } = check;
   const { text, files = [], mentions = [] } = fieldsOf(payload);
   if (type !== "message" && type !== "reaction") return 'The type must be "message" or "reaction"';
   if (store === false) return "A message must be stored";
   if (about === NOTICES) return "Only the backend can publish notices";
-  if (typeof text !== "string" || !hasOnly(payload, "text", "files", "mentions")) {
-    return "The payload must be { text }, and can have files and mentions";
+  if (typeof text !== "string" || !hasOnly(payload, "text", "files", "mentions", ...fields)) {
+    return `The payload must be { text }, and can have ${[...fields, "files"].join(", ")} and mentions`;
   }
   if (type === "reaction") {
     const isValid = about && isEmoji(text) && hasOnly(payload, "text");
