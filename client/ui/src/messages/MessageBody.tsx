@@ -1,13 +1,16 @@
-import { useRef, useState } from "react";
-import { fieldsOf, filesOf, mentionsOf, textOf } from "../check.js";
+import { useMemo, useRef, useState } from "react";
+import { fieldsOf, filesOf, MAX_TEXT, mentionsOf, textOf } from "../check.js";
 import type { ChatMessage, RendererProps } from "../options.js";
 import { TextButton } from "../parts/Icon.js";
 import { useLabels, useLayout, useOptions } from "../state/context.js";
 import { Markdown } from "../text/Markdown.js";
+import { withMentionable } from "../text/mentions.js";
 import { Files } from "./Files.js";
 
 /** A higher text is folded. The style shows less of it, so unfolding is worth it. */
 const FOLD_PX = 400;
+/** Of a folded text, the page has about this many lines, and at most MAX_TEXT characters. */
+const FOLDED_LINES = 50;
 
 /** The renderer of the type `message`: its text and its files. */
 export function MessageBody({ channel, message }: RendererProps) {
@@ -25,8 +28,8 @@ export function MessageBody({ channel, message }: RendererProps) {
 }
 
 function Text({ text, message }: { text: string; message: ChatMessage }) {
-  const { labels, mentionable = [] } = useOptions();
-  const { state } = fieldsOf(message.payload);
+  const { labels, mentionable } = useOptions();
+  const { state, items } = fieldsOf(message.payload);
   const ref = useRef<HTMLDivElement>(null);
   const [isLong, setLong] = useState(false);
   const [isUnfolded, setUnfolded] = useState(false);
@@ -45,17 +48,25 @@ function Text({ text, message }: { text: string; message: ChatMessage }) {
     return () => observer.disconnect();
   }, [text, mayBeLong]);
 
-  const canFold = mayBeLong && isLong;
-  // The end of an open message counts as its first edit.
-  const isEdited = message.rev > (typeof state === "string" ? 1 : 0);
+  // A payload can have a megabyte. The browser only lays that out if the reader asks for it.
+  const start = text.slice(0, MAX_TEXT).split(/\r\n?|\n/, FOLDED_LINES + 1);
+  const isCut = text.length > MAX_TEXT || start.length > FOLDED_LINES;
+  const shown = isCut && !isUnfolded ? start.join("\n") : text;
+  const mentions = useMemo(
+    () => (shown.includes("@") ? withMentionable(shown, mentionsOf(message), mentionable) : undefined),
+    [shown, message.payload, mentionable]);
+  const canFold = isCut || (mayBeLong && isLong);
+  // The end of an open message counts as an edit. Members can imitate its payload, but not without `from`.
+  const wasOpen = message.from === undefined && typeof state === "string" && Array.isArray(items);
+  const isEdited = message.rev > (wasOpen ? 1 : 0);
   return (
     <>
       <div
         ref={ref} className="st-text" dir="auto" data-folded={canFold && !isUnfolded} aria-busy={state === "open"}
         data-large={text.length < 30 && /^[\p{Extended_Pictographic}\p{EMod}\p{RI}\p{Join_C}\p{VS} ]+$/u.test(text)}
       >
-        <Markdown text={text} mentions={text.includes("@") ? [...mentionable, ...mentionsOf(message)] : undefined} />
-        {isEdited && <> <bdi className="st-small">{labels.edited}</bdi></>}
+        <Markdown text={shown} mentions={mentions} />
+        {isEdited && <span className="st-small"> <bdi>{labels.edited}</bdi></span>}
       </div>
       {canFold && (
         <TextButton aria-expanded={isUnfolded} onClick={() => setUnfolded(!isUnfolded)}>

@@ -1,29 +1,14 @@
-import { type ReactNode, useEffect, useRef, useState } from "react";
+import { type ReactNode, useRef, useState } from "react";
 import { IconButton } from "../parts/Icon.js";
 import { useLabels } from "../state/context.js";
+import type { Token } from "./colors.js";
 
-/** Highlighting longer code could block the page. */
-const MAX_HIGHLIGHTED = 4_000;
 const COPIED_MS = 2_000;
 
-/** `label` begins with the name of the language, if there is one. */
-export function CodeBlock({ code, label }: { code: string; label: string }) {
+export function CodeBlock({ code, language, tokens }: { code: string; language: string; tokens: readonly Token[] }) {
   const labels = useLabels();
   const pre = useRef<HTMLPreElement>(null);
   const [isCopied, setCopied] = useState(false);
-  const [colored, setColored] = useState<{ code: string; nodes: ReactNode }>();
-
-  useEffect(() => {
-    const [language] = label.toLowerCase().split(" ");
-    if (!language || code.length > MAX_HIGHLIGHTED) return undefined;
-    let isCurrent = true;
-    // If it can't be loaded, the code has no colours.
-    import("./highlight.js").then(({ highlight }) => highlight(language, code))
-      .then((nodes) => isCurrent && setColored({ code, nodes }), () => {});
-    return () => {
-      isCurrent = false;
-    };
-  }, [code, label]);
 
   async function copy() {
     try {
@@ -35,12 +20,14 @@ export function CodeBlock({ code, label }: { code: string; label: string }) {
     }
   }
 
-  // Code that grows keeps its colours.
-  const done = colored && code.startsWith(colored.code) ? colored : undefined;
+  const colored = tokens.flatMap(({ kind, start, end }, i): ReactNode[] => [
+    code.slice(tokens[i - 1]?.end ?? 0, start),
+    <span key={i} className={`st-hl-${kind}`}>{code.slice(start, end)}</span>,
+  ]);
   return (
     <div className="st-code" dir="ltr">
-      {label && <div className="st-language">{label}</div>}
-      <pre ref={pre} className="st-pre" tabIndex={0}>{done?.nodes}{code.slice(done?.code.length)}</pre>
+      {language && <div className="st-language" translate="no">{language}</div>}
+      <pre ref={pre} className="st-pre" tabIndex={0} translate="no">{colored}{code.slice(tokens.at(-1)?.end)}</pre>
       <IconButton
         icon={isCopied ? "check" : "copy"} label={isCopied ? labels.copied : labels.copyCode}
         onClick={() => void copy()}

@@ -1,24 +1,35 @@
 import { useMemo } from "react";
-import type { Mention } from "../check.js";
+import { fieldsOf, type Mention } from "../check.js";
 import { useMe } from "../state/session.js";
-import { hasShortcodes, useEmojis, withEmojis } from "./emojis.js";
-import { splitMentions } from "./mentions.js";
-import { renderMarkdown } from "./render.js";
-import { plainOf } from "./syntax.js";
+import { parse, wordsOf } from "./blocks.js";
+import { hasShortcodes, useEmojis } from "./emojis.js";
+import { finderOf } from "./mentions.js";
+import { renderBlocks } from "./render.js";
 
 const PREVIEW_LENGTH = 300;
 
+/** Apps pass fields of payloads, which can be any JSON. */
+const stringOf = (text: unknown) => (typeof text === "string" ? text : "");
+/** No script puts more than 30 accents on a letter, and the time to draw them grows with their square. */
+const drawable = (text: string) => text.replace(/([\p{M}\p{Cf}]{30})[\p{M}\p{Cf}]+/gu, "$1");
+const isNamed = (person: unknown) => typeof fieldsOf(person).name === "string";
+
+const useEmojisOf = (text: string) => useEmojis(useMemo(() => hasShortcodes(text), [text])).emojis?.byName;
+
 /** Shows Markdown that anybody may have written. */
-export function Markdown({ text, mentions = [] }: { text: string; mentions?: readonly Mention[] }) {
-  const me = useMe();
-  const { emojis } = useEmojis(hasShortcodes(text));
-  const words = (part: string) => splitMentions(withEmojis(part, emojis), mentions).map((one, i) => (
-    one.person ? <bdi key={i} className="st-mention" data-me={one.person.id === me}>{one.text}</bdi> : one.text));
-  return useMemo(() => renderMarkdown(text, words), [text, emojis, me, JSON.stringify(mentions)]);
+export function Markdown({ text, mentions }: { text: string; mentions?: readonly Mention[] }) {
+  const source = stringOf(text);
+  const [me, emojis] = [useMe(), useEmojisOf(source)];
+  return useMemo(() => {
+    const personAt = Array.isArray(mentions) ? finderOf<Mention>(mentions.filter(isNamed)) : undefined;
+    return renderBlocks(parse(drawable(source), { personAt, emojis }), me);
+  }, [source, mentions, emojis, me]);
 }
 
 /** Shows the first words of Markdown, without its marks. */
 export function Preview({ text }: { text: string }) {
-  const plain = useMemo(() => plainOf(text.slice(0, PREVIEW_LENGTH)), [text]);
-  return withEmojis(plain, useEmojis(hasShortcodes(plain)).emojis);
+  const start = stringOf(text).slice(0, PREVIEW_LENGTH);
+  const emojis = useEmojisOf(start);
+  const words = useMemo(() => wordsOf(parse(drawable(start), { emojis })), [start, emojis]);
+  return <span key={words}>{words}</span>;
 }

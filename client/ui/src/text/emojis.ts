@@ -3,9 +3,6 @@
 import { useEffect, useState } from "react";
 import { createStore, useStore } from "../state/store.js";
 
-/** Names of emojis that begin or end a word. Those inside of "std::thread::spawn" are none. */
-const SHORTCODES = /(?<![\w:])(?::[-+\w]+:)+|(?::[-+\w]+:)+(?![\w:])/g;
-
 interface Emoji {
   emoji: string;
   names: string[];
@@ -37,9 +34,3 @@ export function useEmojis(isNeeded: boolean): { emojis: Emojis | undefined; hasF
 }
 
 export const hasShortcodes = (text: string) => /:[-+\w]{1,50}:(?![\w:])|(?<![\w:]):[-+\w]{1,50}:/.test(text);
-
-export function withEmojis(text: string, emojis: Emojis | undefined): string {
-  if (!emojis) return text;
-  return text.replace(SHORTCODES, (run) => (
-    run.replace(/:([^:]+):/g, (typed, name: string) => emojis.byName.get(name) ?? typed)));
-}

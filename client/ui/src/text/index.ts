@@ -1,4 +1,4 @@
 // Reads Markdown as the components do, for a backend's search, e-mails and mentions. It needs no React.
 
+export { plainOf } from "./blocks.js";
 export { mentionedIn } from "./mentions.js";
-export { plainOf } from "./syntax.js";

@@ -1,151 +1,99 @@
 // Turns Markdown that anybody may have written into elements. HTML stays text, and images become
-// links, so no text can run a script or load an address. People see all that they have typed.
+// links, so no text can run a script or load an address.
 
-import type { List, Nodes, Parents, Table } from "mdast";
-import { fromMarkdown } from "mdast-util-from-markdown";
-import { gfmFromMarkdown } from "mdast-util-gfm";
-import { gfm } from "micromark-extension-gfm";
-import { Fragment, type ReactNode } from "react";
+import type { ReactNode } from "react";
 import { CodeBlock } from "./CodeBlock.js";
-import { isTooIntricate, UNWANTED, wordsIn } from "./syntax.js";
+import { tokensOf } from "./colors.js";
+import { type Block, type Inline, type Item, wordsIn } from "./tree.js";
 
-const SYNTAX = {
-  // One tilde is no mark, or "20~25, 30~35" would lose both.
-  extensions: [gfm({ singleTilde: false }), { disable: { null: UNWANTED } }],
-  mdastExtensions: [gfmFromMarkdown()],
-};
-/** A text without these is one plain line, and needs no parser. */
-const SPECIAL = /[\n\r*_~`[\]<\\@]|:\/\/|www\.|^[\s\d#>+-]/i;
+/** How many parts of a message's code get a colour. */
+const MAX_COLORED = 1_000;
 
 interface Context {
-  source: string;
-  /** Renders a text outside of code and links. */
-  words: (text: string) => ReactNode;
-  /** The lines of the source, in a paragraph that is not part of a quote or a list. */
-  lines?: string[];
-  inLink?: boolean;
+  me: string;
+  colorsLeft: number;
 }
 
-export function renderMarkdown(source: string, words: Context["words"]): ReactNode {
-  if (isTooIntricate(source)) return paragraph(source);
-  if (!SPECIAL.test(source)) return paragraph(words(source));
-  try {
-    const lines = source.split(/\r\n?|\n/);
-    return fromMarkdown(source, SYNTAX).children.map((node, i) => (
-      <Fragment key={i}>{render(node, { source, words, ...(node.type === "paragraph" && { lines }) })}</Fragment>));
-  } catch {
-    return paragraph(source);
-  }
+/** `me` is the reader, whose mentions stand out. */
+export function renderBlocks(blocks: readonly Block[], me: string): ReactNode {
+  const context = { me, colorsLeft: MAX_COLORED };
+  return blocks.map((one, i) => block(one, i, context, "auto"));
 }
 
-const paragraph = (content: ReactNode) => <p className="st-p" dir="auto">{content}</p>;
-const typedIn = ({ position }: Nodes, source: string) => source.slice(position?.start.offset, position?.end.offset);
+/**
+ * A browser's translation replaces the text nodes that React would update. So an element with text
+ * gets a new key when that changes. Of a growing message, this only replaces the last paragraph.
+ */
+const keyOf = (index: number, nodes: readonly Inline[]) => `${index} ${JSON.stringify(nodes)}`;
 
-function inside({ children }: Parents, context: Context): ReactNode {
-  return children.map((child, i) => <Fragment key={i}>{render(child, context)}</Fragment>);
-}
-
-function render(node: Nodes, context: Context): ReactNode {
-  const typed = typedIn(node, context.source);
-  if (wouldLoseText(node, typed)) return paragraph(typed);
-  if (isProduct(node, context.source) || isPath(node, typed)) return typed;
+/** Only the outermost blocks have `dir`. The browser ignores the text inside of another element with one. */
+function block(node: Block, key: number, context: Context, dir?: "auto"): ReactNode {
+  const inside = (blocks: readonly Block[]) => blocks.map((one, i) => block(one, i, context));
   switch (node.type) {
-    case "text": {
-      // Most backslashes are part of a path or a shrug.
-      const keepsBackslashes = context.lines && !context.inLink && typed.includes("\\");
-      if (keepsBackslashes) return context.words(typed.replace(/\\([*`[\]])/g, "$1"));
-      const lines = node.value.split("\n").map((line, i) => (i > 0 ? indentation(node, i, context) : "") + line);
-      return context.inLink ? node.value : context.words(lines.join("\n"));
+    case "rule": return <hr key={key} className="st-rule" />;
+    case "quote": return <blockquote key={key} className="st-quote" dir={dir}>{inside(node.blocks)}</blockquote>;
+    case "fence": {
+      const tokens = tokensOf(node.language, node.text, context.colorsLeft);
+      context.colorsLeft -= tokens.length;
+      return <CodeBlock key={key} code={node.text} language={node.language} tokens={tokens} />;
     }
-    case "paragraph": return paragraph(<>{indentation(node, 0, context)}{inside(node, context)}</>);
-    // A member's heading is not part of the page's outline.
-    case "heading": return <p className="st-p st-heading" dir="auto">{inside(node, context)}</p>;
-    case "strong": return <strong>{inside(node, context)}</strong>;
-    case "emphasis": return <em>{inside(node, context)}</em>;
-    case "delete": return <del>{inside(node, context)}</del>;
-    case "blockquote": {
-      // Markdown would make the answer in the next line part of the quote.
-      const parts = node.position?.start.column === 1 ? typed.split(/(?<=^>.*)\n(?!>)/m) : [];
-      if (parts.length < 2) return <blockquote className="st-quote">{inside(node, context)}</blockquote>;
-      return parts.map((part, i) => <Fragment key={i}>{renderMarkdown(part, context.words)}</Fragment>);
+    case "list": {
+      const start = node.items[0]?.number;
+      // Markdown would show "3." and "7." as 3 and 4. Only a repeated first number counts on.
+      const item = ({ number, done, blocks }: Item, i: number) => (
+        <li key={i} className="st-item" value={number === start ? undefined : number} data-done={done}>
+          {inside(blocks)}
+        </li>
+      );
+      if (start === undefined) return <ul key={key} className="st-bullets" dir={dir}>{node.items.map(item)}</ul>;
+      return <ol key={key} className="st-numbers" start={start} dir={dir}>{node.items.map(item)}</ol>;
     }
-    case "break": return "\n";
-    case "thematicBreak": return <hr className="st-rule" />;
-    case "inlineCode": return <code className="st-inline-code">{node.value}</code>;
-    case "code": return <CodeBlock code={node.value} label={[node.lang, node.meta].join(" ").trim()} />;
-    case "list": return list(node, context);
-    case "table": return table(node, context);
-    case "image": return context.inLink ? node.alt || node.url : link(node.url, node.alt || node.url);
-    case "link": {
-      if (context.inLink) return inside(node, context);
-      const isLabelled = node.url !== typed && node.children.length > 0;
-      const label = wordsIn(node);
-      if (isLabelled && namesOtherHost(label, node.url)) return <>{label} ({link(node.url, node.url)})</>;
-      if (isLabelled) return link(node.url, inside(node, { ...context, inLink: true }));
-      // In Chinese and Japanese, no space follows an address.
-      const [url = "", ...rest] = node.url.split(/([、。，！？（）「」])/);
-      return <>{link(url, url)}{context.words(rest.join(""))}</>;
+    case "table": {
+      const rows = node.rows.map((cells, y) => (
+        <tr key={y}>
+          {cells.map((cell, x) => {
+            const Cell = y === 0 && cell.length > 0 ? "th" : "td";
+            const content = inline(cell, context.me);
+            return <Cell key={keyOf(x, cell)} className="st-cell" data-align={node.align[x]}>{content}</Cell>;
+          })}
+        </tr>
+      ));
+      return <div key={key} className="st-table" tabIndex={0} dir={dir}><table><tbody>{rows}</tbody></table></div>;
     }
-    default: return typed;
+    default: {
+      // A member's heading is not part of the page's outline.
+      const className = node.type === "heading" ? "st-p st-heading" : "st-p";
+      return <p key={keyOf(key, node.children)} className={className} dir={dir}>{inline(node.children, context.me)}</p>;
+    }
   }
 }
 
-/** Markdown drops the spaces before a line, which pasted code or YAML needs. */
-function indentation({ position }: Nodes, line: number, { lines }: Context): string {
-  return (position && lines?.[position.start.line + line - 1]?.match(/^[ \t]+/)?.[0]) ?? "";
+function inline(nodes: readonly Inline[], me: string, isInLink = false): ReactNode[] {
+  return nodes.map((node, key) => {
+    if (typeof node === "string") return node;
+    switch (node.type) {
+      case "code": return <code key={key} className="st-inline-code" translate="no">{node.text}</code>;
+      case "mention":
+        return <bdi key={key} className="st-mention" data-me={node.person.id === me} translate="no">{node.text}</bdi>;
+      case "link": {
+        const { href, text, children } = node;
+        if (!children) return isInLink ? text : link(key, href, text);
+        const label = inline(children, me, true);
+        if (!namesOtherHost(wordsIn(children), href)) return link(key, href, label);
+        return <span key={key}>{label} ({link(key, href, href)})</span>;
+      }
+      default: return <node.type key={key}>{inline(node.children, me, isInLink)}</node.type>;
+    }
+  });
 }
 
 /** Only links into this page stay in its tab. The title reveals where a link leads. */
-function link(href: string, content: ReactNode): ReactNode {
-  if (!/^(https?:\/\/|mailto:)/i.test(href)) return <>{content}{href && href !== content && ` (${href})`}</>;
+function link(key: number, href: string, content: ReactNode): ReactNode {
   const isHere = typeof location !== "undefined" && href.startsWith(`${location.origin}${location.pathname}#`);
   const target = isHere ? undefined : "_blank";
-  return <a className="st-link" href={href} title={href} target={target} rel="noreferrer nofollow">{content}</a>;
-}
-
-function list({ ordered, start, children }: List, context: Context): ReactNode {
-  const items = children.map((item, i) => {
-    // Markdown would show "3." and "7." as 3 and 4. Only a repeated first number counts on.
-    const number = Number.parseInt(typedIn(item, context.source), 10);
-    return (
-      <li key={i} className="st-item" value={ordered && number !== start ? number : undefined} data-done={item.checked}>
-        {inside(item, context)}
-      </li>
-    );
-  });
-  if (!ordered) return <ul className="st-bullets">{items}</ul>;
-  return <ol className="st-numbers" start={start ?? 1}>{items}</ol>;
-}
-
-function table({ align, children }: Table, context: Context): ReactNode {
-  const rows = children.map((row, y) => (
-    <tr key={y}>
-      {row.children.map((cell, x) => {
-        const Cell = y === 0 && cell.children.length > 0 ? "th" : "td";
-        return <Cell key={x} className="st-cell" data-align={align?.[x]}>{inside(cell, context)}</Cell>;
-      })}
-    </tr>
-  ));
-  return <div className="st-table" tabIndex={0}><table><tbody>{rows}</tbody></table></div>;
-}
-
-/** Reports whether a node only looks like Markdown, as "42." or ">= 5", or has surplus cells. */
-function wouldLoseText(node: Nodes, typed: string): boolean {
-  if (node.type === "heading" || node.type === "blockquote") return !node.children[0] || /^>[^\s>]/.test(typed);
-  if (node.type === "list") return node.children.every((item) => item.children.length === 0);
-  return node.type === "table" && node.children.some((row) => row.children.length > (node.align?.length ?? 0));
-}
-
-/** Reports whether asterisks are inside of a word, as in "2*3*4". */
-function isProduct({ type, position }: Nodes, source: string): boolean {
-  if ((type !== "emphasis" && type !== "strong") || position?.start.line !== position?.end.line) return false;
-  const around = source.charAt((position?.start.offset ?? 0) - 1) + source.charAt(position?.end.offset ?? 0);
-  return /^[a-z\d]{2}$/i.test(around);
-}
-
-/** Reports whether marks are part of a file's name, as in "__init__.py" or "*.js and *.ts". */
-function isPath({ type }: Nodes, typed: string): boolean {
-  return (type === "emphasis" || type === "strong") && /^__\w+__$|^\*+[./]|\/\*+$/.test(typed);
+  return (
+    <a key={key} className="st-link" href={href} title={href} target={target} rel="noreferrer nofollow">{content}</a>
+  );
 }
 
 /** Reports whether the label of a link looks like an address, but not like the one it leads to. */

@@ -1,0 +1,59 @@
+// What a message consists of, once its Markdown has been read.
+
+import type { Mention } from "../check.js";
+
+export type Inline =
+  | string
+  | { type: "strong" | "em" | "del"; children: Inline[] }
+  | { type: "code"; text: string }
+  | { type: "mention"; text: string; person: Mention }
+  /** Without `children`, the link shows its address as it was typed, which is `text`. */
+  | { type: "link"; href: string; text: string; children?: Inline[] };
+
+export interface Item {
+  number: number | undefined;
+  /** Whether the box of a task is ticked. */
+  done: boolean | undefined;
+  blocks: Block[];
+}
+
+export type Block =
+  | { type: "paragraph" | "heading"; children: Inline[] }
+  | { type: "quote"; blocks: Block[] }
+  | { type: "list"; items: Item[] }
+  | { type: "table"; align: (string | undefined)[]; rows: Inline[][][] }
+  | { type: "fence"; language: string; text: string }
+  | { type: "rule" };
+
+/** What the parser needs while it reads one message. */
+export interface Context {
+  /** Pays for marks or blocks before they are read. It throws if the message has had its share. */
+  spend: (count?: number) => void;
+  /** Returns the person whose name begins at an index. */
+  personAt?: (text: string, index: number) => Mention | undefined;
+  emojis?: ReadonlyMap<string, string>;
+}
+
+/** Returns the lines, headings and cells of some blocks, in order. */
+export function linesIn(blocks: readonly Block[]): Inline[][] {
+  return blocks.flatMap((block) => {
+    switch (block.type) {
+      case "quote": return linesIn(block.blocks);
+      case "list": return block.items.flatMap((item) => linesIn(item.blocks));
+      case "table": return block.rows.flat();
+      case "fence": return [[block.text]];
+      case "rule": return [];
+      default: return [block.children];
+    }
+  });
+}
+
+/** Returns the parts of a line that have no others inside them. */
+export function leavesOf(nodes: readonly Inline[]): Inline[] {
+  return nodes.flatMap((node) => (
+    typeof node !== "string" && "children" in node && node.children ? leavesOf(node.children) : node));
+}
+
+export function wordsIn(nodes: readonly Inline[]): string {
+  return leavesOf(nodes).map((leaf) => (typeof leaf === "string" ? leaf : "text" in leaf ? leaf.text : "")).join("");
+}

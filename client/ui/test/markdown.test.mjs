@@ -1,0 +1,208 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { gemoji } from "gemoji";
+import { renderToStaticMarkup } from "react-dom/server";
+import { checkMessage } from "../dist/check.js";
+import { parse } from "../dist/text/blocks.js";
+import { hasShortcodes } from "../dist/text/emojis.js";
+import { mentionedIn, plainOf } from "../dist/text/index.js";
+import { chosenAfter, finderOf, withMentionable } from "../dist/text/mentions.js";
+import { renderBlocks } from "../dist/text/render.js";
+
+const emojis = new Map(gemoji.flatMap(({ emoji, names }) => names.map((name) => [name, emoji])));
+const [ANN, KIM1, KIM2] = [["ann", "Ann"], ["kim1", "Kim"], ["kim2", "Kim"]].map(([id, name]) => ({ id, name }));
+
+const elementsOf = (text, people = [ANN]) => renderBlocks(parse(text, { emojis, personAt: finderOf(people) }), "ann");
+const markupOf = (text, people) => renderToStaticMarkup(elementsOf(text, people));
+const ENTITIES = { amp: "&", lt: "<", gt: ">", quot: '"', "#x27": "'" };
+const decode = (html) => html.replace(/&(.*?);/g, (_, name) => ENTITIES[name]);
+const shown = (text) => decode(markupOf(text).replace(/<[^>]*>/g, ""));
+/** Returns the markup without what is only for styles. */
+const outline = (text) => decode(markupOf(text).replace(/<button.*?<\/button>|<\/?(p|div|tbody)\b[^>]*>/g, "")
+  .replace(/ (class|dir|translate|title|target|rel|tabindex)="[^"]*"/g, ""));
+
+function seeded(seed) {
+  let state = seed;
+  return (count) => {
+    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
+    return Math.floor(state / 2 ** 32 * count);
+  };
+}
+
+test("Markdown is shown", () => {
+  for (const [text, expected] of [
+    ["*a* _b c_, **d**-e ~~f~~ (*g*)", "<em>a</em> <em>b c</em>, <strong>d</strong>-e <del>f</del> (<em>g</em>)"],
+    ["***a*** **b *c***", "<em><strong>a</strong></em> <strong>b <em>c</em></strong>"],
+    ["***a** b* _**c**_", "<em><strong>a</strong> b</em> <em><strong>c</strong></em>"],
+    ['**Note:** press "**OK**", **`a`** **5 %**', '<strong>Note:</strong> press "<strong>OK</strong>", <strong><code>a</code></strong> <strong>5 %</strong>'],
+    ["这是**重要**的。**注意：**好 «*oui*» *é*", "这是<strong>重要</strong>的。<strong>注意：</strong>好 «<em>oui</em>» <em>é</em>"],
+    ["`*a*`s `` ` `` ```b``` `{` *c* `}`", "<code>*a*</code>s <code>`</code> <code>b</code> <code>{</code> <em>c</em> <code>}</code>"],
+    ["[*a* b](https://x.example/a_(b)) ![c](http://y.example)", '<a href="https://x.example/a_(b)"><em>a</em> b</a> <a href="http://y.example">c</a>'],
+    ["[https://x.example](https://x.example)", '<a href="https://x.example">https://x.example</a>'],
+    ["[bank.example](https://x.example)", '<span>bank.example (<a href="https://x.example">https://x.example</a>)</span>'],
+    [":tada: yes:+1::tada: `:tada:` :nothing:", "🎉 yes👍🎉 <code>:tada:</code> :nothing:"],
+    ["**@ann**, @Anna", '<strong><bdi data-me="true">@ann</bdi></strong>, @Anna'],
+    ["# a\n---\n> b\n> > c\nd", "a<hr/><blockquote>b<blockquote>c</blockquote></blockquote>d"],
+    ["a\n- b\n    - c\n\n  d\n* [x] e\nf", 'a<ul><li>b<ul><li>c</li></ul>d</li><li data-done="true">e</li></ul>f'],
+    ["3. a\n\n7) b\n   ```\n   c\n   ```", '<ol start="3"><li>a</li><li value="7">b<pre>c</pre></li></ol>'],
+    ["a\n| b | c |\n|-|-:|\n| d\\|e |", 'a<table><tr><th>b</th><th data-align="right">c</th></tr><tr><td>d|e</td><td data-align="right"></td></tr></table>'],
+    ["````text\n```\n*a*\n````\nb", "text<pre>```\n*a*</pre>b"],
+    ["```SELECT name\nFROM a\n```", "<pre>SELECT name\nFROM a</pre>"],
+    ["```SELECT\n1\n```", "<pre>SELECT\n1</pre>"],
+    ["```{\n}\n```", "<pre>{\n}</pre>"],
+    ["~~~\nstill growing", "<pre>still growing</pre>"],
+  ]) assert.equal(outline(text), expected);
+});
+
+test("pasted queries, paths, formulas and JSON keep all their characters", () => {
+  for (const text of [
+    "SELECT count(*) FROM a UNION SELECT count(*) FROM b", "SELECT a.*, b.* FROM a, b WHERE c LIKE '_x_' /* d */ OR e LIKE '%\\_%'",
+    "SELECT *\nFROM a -- all\nWHERE (b, c) = (SELECT *, 2*3 FROM d)", " id | n\n----+---\n  1 | 2",
+    "\\\\files\\team\\_old\\*.txt", "C:\\a\\[b]\\#c\\", "/tmp/_a_/b ~/c ~/d", "__init__.py", 'if __name__ == "__main__":', "rm *.js src/**/*.ts",
+    "**/node_modules/** *.min.*", 'find . -name "*foo*"', "*/5 * * * * job", "* * * * * job", "main.go:100: a_b_c", "std::thread::spawn",
+    "(a+b)*c*(d+e)", "2*3*4 = 2 * 3 * 4", "x**2 + y**2", "f(*args, **kwargs) + g(*a)*2", "a[i](x) + (*p)*(*q)", "长*宽*高", "\\[ x_1 + y_1 \\]",
+    "20~25, 30~35", ">= 5", ">>> 1", "42.", "#", "```", "¯\\_(ツ)_/¯", "[INFO]: <br> &amp;",
+    '{"a": "*b* `c` :tada: [d](https://e.example)", "_f_": ["**g**", "h\\n\\"i\\""]}', '{\n  "a": "b **c** d",\n  "e": [\n    1\n  ]\n}',
+    '["*a*", "_b_"]', 'Open "www.example.com" and save it in C:\\temp', "Ann <ann@example.com>",
+  ]) {
+    assert.equal(shown(text), text);
+    assert.equal(plainOf(text), text);
+    if (!text.includes("\n") && !text.startsWith("* ")) assert.equal(shown(`- ${text}`), text);
+  }
+});
+
+test("an address ends where its sentence goes on", () => {
+  const address = "https://example.org/a_(b)?c[]=d#é";
+  for (const around of ["A.", "(A)", "[A]", "<A>", '"A",', "**A**的", "_A_", "【A】好", "地址A；明天", "A，谢谢", "A، نعم", "A\\n", "A🎉", '{"a":"A"}']) {
+    assert.equal(/href="(.*?)"/.exec(markupOf(around.replace("A", address)))?.[1], address, around);
+  }
+  assert.deepEqual(markupOf("www.a.example/b，c.d@e.example. f@1.2 [g](javascript:h)").match(/href=".*?"/g),
+    ['href="http://www.a.example/b"', 'href="mailto:c.d@e.example"']);
+});
+
+test("each letter and digit of a message appears once, in order", () => {
+  const MARKS = [
+    ..."*_~`[](){}<>|\\\"'#-+!.,:@&；", " ", " ", " ", "  ", "\t", "\n", "\n", "\n\n", "\r\n", "\u2028", "**", "***", " *", "* ", " **", "** ",
+    " _", "_ ", "~~", "\n```", "\n```\n", "\n~~~", "\n> ", "\n- ", "\n  - ", "\n# ", "\n---", "\n|", "|\n|-|-|\n|", " | ", " @Ann ",
+    " www.", " https://", "@b.cd", "\n```js\n", "\n```sql\n", "//", "/*",
+  ];
+  // What may vanish has letters and digits of its own, which the comparison leaves out.
+  const VANISHING = ["](HTTP://Q)", "](HTTP://Q) ", "\n9. ", "\n- [X] ", " :8ball: "];
+  const lettersOf = (text) => text.replace(/HTTP|8ball|[QX9]|[^\p{L}\p{N}]/gu, "");
+  const random = seeded(95);
+  const tags = new Set();
+  for (let round = 0; round < 4_000; round += 1) {
+    // Some are beyond the parser's budget.
+    const text = Array.from({ length: round % 200 === 0 ? 8_000 : 1 + random(50) }, (_, i) => {
+      const choices = [MARKS, MARKS, MARKS, MARKS, VANISHING, [`k${i}`], [`k${i}`], ["é", "中", "ب", "7 "]][random(8)];
+      return choices[random(choices.length)];
+    }).join("");
+    const markup = markupOf(text);
+    for (const tag of markup.match(/<\w+/g) ?? []) tags.add(tag.slice(1));
+    assert.equal(lettersOf(decode(markup.replace(/<[^>]*>/g, ""))), lettersOf(text), JSON.stringify(text));
+    assert.doesNotMatch(markup, /href="(?!https?:\/\/|mailto:)|<a [^>]*>(?:(?!<\/a>)[^])*<a /i);
+  }
+  for (const tag of "em strong del code a bdi ul ol blockquote td pre span hr".split(" ")) assert.ok(tags.has(tag), tag);
+});
+
+const FILLERS = [
+  ..."*_~`[]{}@:|>#\n\\ .-a", "*a ", "*a* ", "***a*** ", "*a _b ", "a* ", "![a", "](b)", "[a](http://b) ", "[a](http://(", "`a` ", "{a",
+  "> ", "> a\n\n", "- ", "- a\n", "- a\n  ", "1. ", "- > ", "a\n\n", "a\n", "# a\n", "---\n", "```\n", "|a", "|a|\n|-|\n", "a|b\n", "www.a.b\\ ",
+  "www.", "http://", "http://a(", "a@b.cd ", "a.", "a@", "a_", "@Ann ", "@a", ":a:", ":tada: ", ":a", "a<b> ", "1 ", '"', '"\\', "/*", "<!--", "'",
+];
+const STARTS = ["", "http://a", "a|b\n-|-\n", "- a\n", "> - > - > - ", ...["cs", "py", "html", "yaml", "diff"].map((name) => `\`\`\`${name}\n`)];
+const CROWD = [ANN, ...Array.from({ length: 49 }, (_, i) => ({ id: `${i}`, name: `${"a@".repeat(78 + i)}b` }))];
+const filled = (start, filler, length) => start + filler.repeat(length / filler.length);
+
+test("no message makes more than a few thousand elements, or nests them deeply", () => {
+  for (const start of ["", "a|b\n-|-\n", "```cs\n"]) {
+    for (const filler of FILLERS) {
+      const tags = markupOf(filled(start, filler, 20_000)).match(/<\/?\w+[^>]*>/g) ?? [];
+      let [count, depth, deepest] = [0, 0, 0];
+      for (const tag of tags) {
+        if (tag[1] !== "/") count += 1;
+        if (!tag.endsWith("/>")) depth += tag[1] === "/" ? -1 : 1;
+        deepest = Math.max(deepest, depth);
+      }
+      assert.ok(count <= 3_000 && deepest <= 30, `${JSON.stringify(start + filler)}: ${count} elements, ${deepest} deep`);
+    }
+  }
+});
+
+// Patterns can't count their steps. At this length, quadratic work takes many seconds of the CPU's
+// time, and linear work some milliseconds. Other processes don't add to that time.
+test("the work for a message grows no faster than its length", () => {
+  for (const start of STARTS) {
+    for (const filler of FILLERS) {
+      const text = `${filled(start, filler, 65_000)}x`;
+      const before = process.cpuUsage();
+      hasShortcodes(text);
+      elementsOf(text, CROWD);
+      const ms = process.cpuUsage(before).user / 1000;
+      assert.ok(ms < 500, `${JSON.stringify(start + filler)}: ${ms} ms`);
+    }
+  }
+});
+
+test("what is beyond the limits stays as typed, and what is before them keeps its form", () => {
+  for (const rest of ["- b\n".repeat(2_000), `${"> ".repeat(20)}b`, `*b* ${"c".repeat(1_000_000)}`, "*b*\nc".repeat(20_000)]) {
+    assert.equal(outline(`*a*\n\n${rest}`), `<em>a</em>${rest}`);
+  }
+});
+
+test("code has colours", () => {
+  for (const [language, code, expected] of [
+    ["js", 'const a = f("//b\\"", 1) // c', ["keyword const", "title f", 'string "//b\\""', "number 1", "comment // c"]],
+    ["Python", "def a(): # it's\n  return None", ["keyword def", "title a", "comment # it's", "keyword return", "number None"]],
+    ["sql", "Select 'a' -- b", ["keyword Select", "string 'a'", "comment -- b"]],
+    ["json", '{"a": "b"}', ['attr "a"', 'string "b"']],
+    ["yaml", "a-b: http://c#d", ["attr a-b"]],
+    ["html", '<a b="c">it\'s</a>', ["keyword a", "attr b", 'string "c"', "keyword a"]],
+    ["diff", "-a\n+b-c", ["deletion -a", "addition +b-c"]],
+    ["constructor", "if 1", []],
+  ]) {
+    const spans = [...markupOf(`\`\`\`${language}\n${code}`).matchAll(/st-hl-(\w+)">(.*?)</g)];
+    assert.deepEqual(spans.map(([, kind, text]) => `${kind} ${decode(text)}`), expected);
+  }
+});
+
+test("plainOf removes all marks", () => {
+  assert.equal(plainOf("# **a** ~~b~~ [c](https://d.example)\n- `e`\n\n|f|g|\n|-|-|\n```js\nh\n```"), "a b c e f g h");
+});
+
+test("only code and addresses hide a mention", () => {
+  for (const text of ["www.example.com/@Ann", "``a`b @Ann``", "> ~~~\n> @Ann", "b@Ann", "@Anna"]) assert.deepEqual(mentionedIn(text, [ANN]), [], text);
+  for (const text of ["Use ``` here, @ann", "\\` @Ann \\`", "[a](https://b.example),@Ann", "你好@Ann你好", "_@Ann_", "{@Ann}"]) {
+    assert.deepEqual(mentionedIn(text, [ANN]), [ANN], text);
+  }
+  const odd = ["Ann Lee", "Ann *Star*", "ann@example.com"].map((name) => ({ id: name, name }));
+  assert.deepEqual(mentionedIn(odd.map(({ name }) => `@${name}`).join(" "), [ANN, ...odd]), odd);
+});
+
+test("each mention of a namesake is the one who was chosen for it", () => {
+  /** Each step is a text with "|" at the caret, and perhaps whom its author has just chosen. */
+  function mentionedAfter(...steps) {
+    let [before, people] = ["", []];
+    for (const [typed, chosen] of steps) {
+      const text = typed.replace("|", "");
+      [before, people] = [text, chosenAfter(before, people, { text, caret: typed.indexOf("|"), chosen })];
+    }
+    return mentionedIn(before, withMentionable(before, people, [KIM1, KIM2]));
+  }
+  const both = [["@Kim |", KIM1], ["@Kim @Kim|"], ["@Kim @Kim |", KIM2]];
+  assert.deepEqual(mentionedAfter(...both), [KIM1, KIM2]);
+  assert.deepEqual(mentionedAfter(...both, ["|@Kim "]), [KIM2]);
+  assert.deepEqual(mentionedAfter(...both, ["@Kim |"]), [KIM1]);
+  assert.deepEqual(mentionedAfter(...both, ["@Kim @Ki| "], ["@Kim @Kim| "]), [KIM1, KIM2]);
+  assert.deepEqual(mentionedAfter(["@Kim |", KIM1], ["@|@Kim "], ["@Kim |@Kim ", KIM2]), [KIM2, KIM1]);
+  assert.deepEqual(mentionedAfter(["@Kim |", KIM1], ["@K|"], ["@Kim |", KIM2], ["@Kim @Kim|"]), [KIM2]);
+  assert.deepEqual(mentionedAfter(["@Kim @Kim|"]), [KIM1]);
+});
+
+test("the check accepts the fields that an app names, and only in messages", () => {
+  const [payload, options] = [{ text: "👍", order: 9 }, { fields: ["order"] }];
+  assert.deepEqual(checkMessage({ type: "message", payload }, options), { accept: true });
+  assert.equal(checkMessage({ type: "message", payload }).accept, false);
+  assert.match(checkMessage({ type: "message", payload: { ...payload, other: 1 } }, options).reason, /order, files and mentions/);
+  assert.equal(checkMessage({ type: "reaction", about: "a", payload }, options).accept, false);
+});
