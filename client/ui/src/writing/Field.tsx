@@ -5,6 +5,7 @@ import { flushSync } from "react-dom";
 import type { Person } from "../options.js";
 import { Portrait } from "../parts/Avatar.js";
 import { MembersContext, useLabels, useLayout, useOptions } from "../state/context.js";
+import { useDistinct } from "../state/people.js";
 import { useMe } from "../state/session.js";
 import { hasScreenKeyboard, isComposing } from "./keys.js";
 
@@ -14,8 +15,8 @@ interface Props extends Omit<ComponentPropsWithoutRef<"textarea">, "onChange"> {
   field: RefObject<HTMLTextAreaElement | null>;
   channel: string;
   value: string;
-  /** Also gets the person whose name was completed, if any. */
-  onChange: (value: string, mentioned: Person[]) => void;
+  /** Also gets the person whose name was completed, if any, and where the change ends. */
+  onChange: (value: string, mentioned: Person[], caret?: number) => void;
   onEnter: () => void;
 }
 
@@ -25,10 +26,15 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
   const [caret, setCaret] = useState<number>();
   const [chosen, setChosen] = useState(0);
   const [dismissed, setDismissed] = useState<string>();
+  /** The text up to the end of the last completed name. */
+  const [finished, setFinished] = useState("");
 
   const isSuggesting = caret !== undefined && value !== dismissed;
-  const typed = isSuggesting ? /(?<!\w)@(?! )([^@\n]{0,40})$/.exec(value.slice(0, caret))?.[1] : undefined;
+  const written = value.slice(0, caret);
+  const unfinished = written.startsWith(finished) ? written.slice(finished.length) : written;
+  const typed = isSuggesting ? /(?<!\w)@(?! )([^@\n]{0,40})$/.exec(unfinished)?.[1] : undefined;
   const suggestions = useSuggestions(channel, typed);
+  const distinct = useDistinct()(suggestions);
   const index = chosen % suggestions.length;
   const active = suggestions[index];
 
@@ -46,9 +52,10 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
   function complete(person: Person) {
     const before = `${value.slice(0, (caret ?? 0) - (typed?.length ?? 0))}${person.name} `;
     const completed = before + value.slice(caret);
-    flushSync(() => onChange(completed, [person]));
+    flushSync(() => onChange(completed, [person], before.length));
     field.current?.setSelectionRange(before.length, before.length);
     setDismissed(completed);
+    setFinished(before);
   }
 
   /** Returns what a key does here, if anything. */
@@ -81,9 +88,10 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
         data-escape={active && ""} {...props} onKeyDown={handleKey} onBlur={() => setCaret(undefined)}
         onSelect={({ currentTarget }) => setCaret(currentTarget.selectionStart)}
         onChange={({ target }) => {
-          onChange(target.value, []);
+          onChange(target.value, [], target.selectionStart);
           setCaret(target.selectionStart);
           setChosen(0);
+          if (!target.value.startsWith(finished)) setFinished("");
         }}
       />
       {active && (
@@ -96,7 +104,7 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
               key={person.id} id={`${id}${i}`} className="st-option" role="option" aria-selected={i === index}
               onClick={() => complete(person)}
             >
-              <Portrait person={person} /><bdi className="st-cut">{person.name}</bdi>
+              <Portrait person={person} /><bdi className="st-cut" translate="no">{distinct[i]?.name}</bdi>
             </div>
           ))}
         </div>
@@ -112,15 +120,17 @@ function keepInWindow(list: HTMLElement | null): void {
 function useSuggestions(channel: string, typed: string | undefined): readonly Person[] {
   const [{ findPeople }, members, me] = [useOptions(), useContext(MembersContext), useMe()];
   const [found, setFound] = useState<{ query: string; people: readonly Person[] }>();
+  // If a whole word has found nobody, what follows it is the rest of the sentence.
+  const isOver = found?.people.length === 0 && found.query.includes(" ") && typed?.startsWith(found.query);
   useEffect(() => {
-    if (typed === undefined || !findPeople) return undefined;
+    if (typed === undefined || !findPeople || isOver) return undefined;
     let isCurrent = true;
     void Promise.resolve(findPeople(typed, { channel, members })).catch(() => undefined)
       .then((people = []) => isCurrent && setFound({ query: typed, people }));
     return () => {
       isCurrent = false;
     };
-  }, [typed, channel, members, findPeople]);
+  }, [typed, isOver, channel, members, findPeople]);
 
   if (typed === undefined || !found) return [];
   // Until the answer is there, Enter must not choose somebody who no longer matches.
