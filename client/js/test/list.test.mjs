@@ -440,7 +440,7 @@ test("an empty list shows a missed deletion, and a page does not undo changes", 
   await frame("gap");
   await frame("starling:deleted", { mid: "m-2", at: 2, type: "message" });
   for (const mid of ["m-3", "m-4"]) await frame("starling:edited", { mid, rev: 1, payload: "edited" });
-  assert.equal(await answer([2, 3, [4, { rev: 2, payload: "final" }]]), "x edited final");
+  assert.equal(await answer([0, 2, 3, [4, { rev: 2, payload: "final" }]]), "0 x edited final");
 });
 
 test("only sent messages can be changed, and only failed ones discarded", async (t) => {
@@ -598,3 +598,31 @@ test("a closed list reports no changes", async (t) => {
   list.close();
   assert.equal(await answer([1]), "2");
 });
+
+for (const [how, want, leave] of [
+  ["for a minute", "1 2 3", ({ tick }) => tick(58_000)],
+  ["for over a minute", "3", ({ tick }) => tick(61_000)],
+  ["in a sleep, during which only the wall clock runs", "3", (_, t) => {
+    const awake = Date.now() + 3_600_000;
+    t.mock.method(Date, "now", () => awake);
+  }],
+]) {
+  test(`messages that are older than the history, after an absence ${how}`, async (t) => {
+    const simulation = await opened(t);
+    const { fake, list, conn, conns, tick, answer } = simulation;
+    await answer([1, 2]);
+    await tick(600_000);
+    fake.answers.delete("join");
+    conn.socket.terminate();
+    await leave(simulation, t);
+    await tick(1_000);
+    const next = conns.at(-1);
+    next.joined(next.last("join"));
+    await tick();
+    next.send("gap", { channel: "room" }); // another gap changes nothing
+    await tick();
+    next.reply(next.last("history"), { messages: [message(3)], more: false });
+    await tick();
+    assert.equal(list.items.map(({ payload }) => payload).join(" "), want);
+  });
+}

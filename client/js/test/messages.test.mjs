@@ -240,7 +240,7 @@ test("after a gap, it shows what the history has", async () => {
   for (const [n, answer, want, more] of [
     [1, page(1, 5), "1 2 3 4 5", false],
     [2, page(20, 34), range(20, 34).join(" "), true], // five pages, and a hole that loadOlder fills
-    [3, page(40, 40, false), "40", false], // all gateways had restarted
+    [3, { messages: [message(19), message(40)], more: false }, "19 40", false], // a backup was restored
   ]) {
     conn.send("gap", { channel: "room", gateway: "*" });
     conn.reply(await conn.received("history", n), answer);
@@ -603,7 +603,7 @@ test("unread messages that are not loaded are marked once they are", async () =>
   const { conn, list } = await unread("m-8", page(11, 14));
   assert.equal(list.firstUnread, undefined);
   const older = list.loadOlder();
-  conn.reply(await conn.received("history", 1), page(7, 10));
+  conn.reply(await conn.received("history", 2), page(7, 10)); // the request for the first one gets no answer
   await older;
   assert.equal(list.firstUnread, "m-9");
 });

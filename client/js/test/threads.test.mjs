@@ -295,3 +295,54 @@ test("a thread loads on, in growing pages, while reactions hide its replies", as
   assert.equal(await answer([reply(4), reply(5), like(6, 1), like(7, 1)], { more: true }), "4 5");
   assert.deepEqual([list.loading, list.more], [false, true]);
 });
+
+const likes = (first, count, about, fieldsOf) => Array.from({ length: count }, (_, i) => (
+  like(first + i, about, fieldsOf?.(i))));
+const fans = (i) => ({ from: `fan-${i}` });
+
+test("a live flood erases no events of others at a watched message, and is still counted", async (t) => {
+  const { list, answer, events } = await opened(t, { related: 5 });
+  await answer([message(1)]);
+  list.watchRelated(list.items[0], "like");
+  await events(...likes(10, 500, 1, fans));
+  await events(...likes(1_000, 12_000, 1, (i) => ({ from: "milo", type: i % 2 ? "like" : `type-${i % 10}` })));
+  await events(like(20_000, 1, { from: "late" }));
+  const [{ related, counts }] = list.items;
+  assert.deepEqual([related.filter(({ from }) => from !== "milo").length, counts.like], [501, 6_501]);
+  assert.ok(related.length <= 3_000, `${related.length} events`);
+});
+
+test("beyond 10,000 events, only messages that are not watched lose some, until they are", async (t) => {
+  const { list, conn, tick, asked, answer, events } = await opened(t, { related: 5 });
+  const numbers = Array.from({ length: 13 }, (_, i) => i + 1);
+  await answer(numbers.map((n) => message(n)));
+  const ends = list.items.slice(0, 11).map((item) => list.watchRelated(item, "like"));
+  for (const n of numbers) await events(...likes(n * 1_000, 1_000, n, fans));
+  const sizes = () => list.items.map(({ related }) => related.length);
+  assert.deepEqual(sizes().slice(0, 12), [...Array(11).fill(1_000), 0]);
+  assert.ok(list.items.every(({ counts }) => counts.like === 1_000));
+  assert.equal(conn.all("history").length, 1);
+
+  for (const end of ends) end();
+  list.watchRelated(list.items[11], "like");
+  await tick();
+  assert.equal(asked().about, "m-12");
+  await answer(likes(12_000, 1_000, 12, fans));
+  assert.deepEqual([sizes()[11], list.items[11].counts], [1_000, { like: 1_000 }]);
+  assert.ok(sizes().reduce((sum, size) => sum + size) <= 10_000);
+});
+
+test("earlier events are right if a deletion or a gap overtakes their page", async (t) => {
+  const { list, conn, tick, answer, frame } = await opened(t, { related: 1 });
+  const page = (count) => [message(1, { related: [like(9, 1)], counts: { like: count } })];
+  await answer(page(4));
+  list.watchRelated(list.items[0], "like");
+  await tick();
+  const slow = conn.last("history");
+  await frame("gap");
+  await answer(page(3));
+  conn.reply(slow, { messages: likes(6, 4, 1), newer: false });
+  await tick();
+  assert.equal(await frame("starling:deleted", { mid: "m-7", at: 7, type: "like", about: "m-1" }), "1(9; like 2)");
+  assert.equal(await answer(likes(7, 3, 1)), "1(8 9; like 2)");
+});

@@ -26,3 +26,14 @@ export function insert<M extends Placed>(messages: M[], message: M): number {
   messages.splice(index, 0, message);
   return index;
 }
+
+/** Returns sorted messages with others that have arrived since. Unlike many calls of insert, it takes linear time. */
+export function merge<M extends Placed>(sorted: readonly M[], others: readonly M[]): M[] {
+  const [first, second, all] = [[...sorted], [] as M[], [] as M[]];
+  // They are sorted, too, except for own messages with the time of this device.
+  for (const message of others) insert(second, message);
+  while (first.length > 0 && second.length > 0) {
+    all.push((isBefore(second.at(-1)!, first.at(-1)!) ? first : second).pop()!);
+  }
+  return first.concat(second, all.reverse());
+}

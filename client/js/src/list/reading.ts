@@ -8,6 +8,8 @@ import { gatewayOf, type Placed } from "./order.js";
 const REPORT_MS = 2_000;
 // A visible page has this long to mark a new message as read. Otherwise it is shown as unread.
 const GLANCE_MS = 1_000;
+// Gateways count up to this many unread messages.
+const MAX_COUNT = 100;
 
 export const isHidden = () => typeof document !== "undefined" && document.hidden;
 
@@ -17,14 +19,29 @@ export function onVisibility(changed: () => void): () => void {
   return () => globalThis.removeEventListener?.("visibilitychange", changed);
 }
 
+/** Where the unread messages begin. When that moves, there is a new object. */
+export interface Mark {
+  /** The event before them, or "" if there is none. */
+  _until: string;
+  /** If the member has never read the channel: how many messages a gateway has counted, and at what time. */
+  readonly _count?: number;
+  readonly _countedAt?: number;
+  /** The mid of the first unread message, once that is known. */
+  _first?: string;
+  /** Whether a gateway was asked for it. */
+  _isSought?: boolean;
+}
+
 export class Reading {
   /**
    * The latest events of others, of any type: of those with the highest time, the last of each gateway.
    * All are reported, because a client can't always tell which of them comes last.
    */
   #newest: Placed[] = [];
-  /** The event before the unread messages, or "" if there is none. Undefined if no message is marked. */
-  #until: string | undefined;
+  /** Undefined if no message is marked. */
+  #mark: Mark | undefined;
+  /** The mark of a member who has never read the channel, until they begin to: see `_begin`. */
+  #newcomer: Mark | undefined;
   /** The events before those that the list skips. The member may have read until one of these. */
   #skipped = new Map<string, string>();
   #isUnread = false;
@@ -42,20 +59,28 @@ export class Reading {
     this.#changed = changed;
   }
 
-  get _until(): string | undefined {
-    return this.#skipped.get(this.#until!) ?? this.#until;
+  get _mark(): Mark | undefined {
+    const mark = this.#mark;
+    if (mark) mark._until = this.#skipped.get(mark._until) ?? mark._until;
+    return mark;
   }
 
-  /** Loads what the member has read, on any device. A mark stays unless another device has read since. */
+  /** Loads what the member has read, on any device. A mark stays unless newer messages were read or are unread. */
   async _load(): Promise<void> {
     const { name, client } = this.#channel;
     try {
-      const [until, reported] = [this.#until, this.#reported];
-      const { read } = await client.unread([name]);
-      if (!(name in read) || (this.#until !== until && this.#until !== undefined)) return;
-      if (this.#until !== undefined && [...reported, ...this.#reported].includes(read[name]!)) return;
-      this.#until = read[name];
-      this.#isUnread = true;
+      const [mark, reported] = [this.#mark, this.#reported];
+      const { read, unread } = await client.unread([name]);
+      const [until, count] = [read[name], unread?.[name]];
+      if (until === undefined) {
+        if (!count || reported.length > 0) return;
+        const _count = count < MAX_COUNT ? count : Infinity;
+        this.#newcomer = { _until: "", _count, _countedAt: client.answeredAt };
+      } else {
+        const isKnown = [...reported, ...this.#reported].includes(until) && (this.#isUnread || !count);
+        if (this.#mark && (this.#mark !== mark || isKnown)) return;
+        this.#move(until);
+      }
       this.#changed();
     } catch {
       // The gateway does not store it.
@@ -71,6 +96,7 @@ export class Reading {
   _reset(isGap: boolean): void {
     this.#newest = [];
     this.#mustRepeat ||= isGap;
+    if (this.#mark) this.#mark._isSought = false;
   }
 
   /** Notes an event of somebody else, and returns whether it is one of the latest. */
@@ -92,18 +118,37 @@ export class Reading {
     if (this.#isUnread) return;
     this.#isUnread = true;
     const show = () => {
-      this.#until = previous;
+      this.#mark = { _until: previous };
       this.#changed();
     };
     if (isHidden()) show();
     else this.#glance = setTimeout(show, GLANCE_MS);
   }
 
+  /** A message that is not loaded was deleted. */
+  _deleted(mid: string): void {
+    if (this.#mark?._first !== mid) return;
+    this.#mark = { _until: mid };
+    this.#changed();
+  }
+
+  /**
+   * The user begins to read. To a member who never has, everything is new, so a mark only helps if there is more
+   * than the list shows: shown returns how many unread messages that is. Returns whether there is a new mark.
+   */
+  _begin(shown: () => number): boolean {
+    const mark = this.#newcomer;
+    this.#newcomer = undefined;
+    if (!mark || mark._count! <= shown()) return false;
+    this.#mark = mark;
+    return true;
+  }
+
   /** The user sees the latest message. keep says whether the unread messages stay marked. */
   _see(keep: boolean): void {
     clearTimeout(this.#glance);
     this.#isUnread = false;
-    if (!keep) this.#until = undefined;
+    if (!keep) this.#mark = this.#newcomer = undefined;
   }
 
   /** Reports everything as read, soon. */
@@ -112,14 +157,13 @@ export class Reading {
     this.#flush();
   }
 
-  /** The member has read until mid, here or on another device. order has the mids in the list. */
-  _elsewhere(mid: string, order: readonly string[]): void {
-    const place = (read: string) => order.indexOf(this.#skipped.get(read) ?? read);
+  /** The member has read until mid, here or on another device. indexOf finds a mid in the list. */
+  _elsewhere(mid: string, indexOf: (mid: string) => number): void {
+    const place = (read: string) => indexOf(this.#skipped.get(read) ?? read);
     if (place(mid) <= Math.max(-1, ...this.#reported.map(place))) return;
     clearTimeout(this.#glance);
     this.#reported = [mid];
-    this.#until = mid;
-    this.#isUnread = true;
+    this.#move(mid);
     this.#changed();
   }
 
@@ -136,6 +180,12 @@ export class Reading {
     if (!report) this.#seen = [];
     this._hurry();
     clearTimeout(this.#reports);
+  }
+
+  #move(until: string): void {
+    if (this._mark?._until !== until) this.#mark = { _until: until };
+    this.#newcomer = undefined;
+    this.#isUnread = true;
   }
 
   #flush(): void {
