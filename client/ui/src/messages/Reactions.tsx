@@ -1,15 +1,16 @@
-import { type ReactNode, type RefObject, useState } from "react";
-import { isEmoji, textOf } from "../check.js";
+import { type ReactNode, type RefObject, useMemo, useState } from "react";
+import { textOf } from "../check.js";
 import type { ChatMessage } from "../options.js";
 import { closable } from "../parts/escape.js";
 import { IconButton } from "../parts/Icon.js";
 import { useLabels } from "../state/context.js";
+import { useCrowd } from "../state/crowd.js";
 import { useAuthors, useNames } from "../state/people.js";
 import { EmojiPicker } from "../writing/EmojiPicker.js";
 import type { Writer } from "../writing/sending.js";
+import { isReaction, tally } from "./tally.js";
 
 const FAVORITES = ["👍", "❤️", "😄", "🎉", "👀", "🙏"];
-const MAX_KINDS = 30;
 
 interface Props {
   item: ChatMessage;
@@ -17,35 +18,26 @@ interface Props {
   mayReact: boolean;
 }
 
-function reactionsTo(item: ChatMessage): ChatMessage[] {
-  return item.related.filter(({ type, status }) => type === "reaction" && status !== "failed");
-}
-
 /** Adds this person's reaction to a message, or takes it back. */
 function toggle({ item, writer }: Props, emoji: string) {
-  const own = reactionsTo(item).filter((reaction) => reaction.own && textOf(reaction) === emoji);
+  const own = item.related.filter((event) => event.own && isReaction(event) && textOf(event) === emoji);
   if (own.length === 0) writer.send("reaction", { text: emoji }, { about: item.mid });
   // If that fails, the reaction is shown again.
   for (const reaction of own) writer.delete(reaction).catch(() => {});
 }
 
-/** A message's reactions. Each person counts once, also if a modified client repeats one. */
-export function Reactions(props: Props) {
-  const [authorOf, namesOf] = [useAuthors(), useNames()];
-  const reactions = reactionsTo(props.item);
-  const emojis = [...new Set(reactions.map((reaction) => textOf(reaction) ?? ""))].filter(isEmoji);
-  return emojis.slice(0, MAX_KINDS).map((emoji) => {
-    const same = [...new Map(reactions.filter((one) => textOf(one) === emoji).map((one) => [one.from, one])).values()];
-    return (
-      <button
-        key={emoji} type="button" className="st-button st-reaction" aria-pressed={same.some(({ own }) => own)}
-        disabled={!props.mayReact} title={namesOf(same.map(({ from, info }) => authorOf(from, info)))}
-        onClick={() => toggle(props, emoji)}
-      >
-        {`${emoji} ${same.length}`}
-      </button>
-    );
-  });
+export function Reactions(props: Props & { row?: RefObject<HTMLElement | null> }) {
+  const [authorOf, crowdOf, namesOf] = [useAuthors(), useCrowd(), useNames()];
+  const kinds = useMemo(() => tally(props.item.related), [props.item.related]);
+  return kinds.map(([emoji, same]) => (
+    <button
+      key={emoji} type="button" className="st-button st-reaction" aria-pressed={same.some(({ own }) => own)}
+      disabled={!props.mayReact} title={namesOf(crowdOf(same, ({ from, info }) => authorOf(from, info)))}
+      onClick={() => toggle(props, emoji)}
+    >
+      {`${emoji} ${same.length}`}
+    </button>
+  ));
 }
 
 /** A message's buttons. While the first one is open, emojis take the place of the others. */
