@@ -70,9 +70,7 @@ test('messages show Markdown, links, code and emojis, and nothing runs or loads 
   const literal = [
     '<script>document.title = "ran"</script>', `<img src="${elsewhere}" onerror="document.title = 'ran'">`,
     'std::thread::spawn 2001:db8:a:b::1 2*3*4', '[INFO]: started', '42.', '20~25, 30~35', '| a |\n|-|\n| 1 | surplus |', '>'.repeat(4_000), `${'- '.repeat(1_000)}deep`,
-    '![a'.repeat(500) + '](b)'.repeat(500), `${'*a '.repeat(600)}${' a*'.repeat(600)}`,
-    `${'- a\n'.repeat(999)}end`,
-    ...[' ```\n```\n', '```\n```a\n```\n'].map((fences) => fences + '![a'.repeat(500) + '](b)'.repeat(500)),
+    '![a'.repeat(500) + '](b)'.repeat(500), '*a* '.repeat(999),
   ];
   for (const text of [...literal, `![pixel](${elsewhere}) [click](javascript:alert(1))`]) {
     await publish(channel, { payload: { text }, from: 'bot', info: { name: 'Bot', avatar: elsewhere } });

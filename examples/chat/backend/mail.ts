@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { WebhookEvent } from "@starling/client/backend";
+import { plainOf } from "@starling/ui/text";
 import { REASONS, type Stored } from "../shared/api";
 import { isActivity, summaryOf } from "../shared/events";
 import { linkToMessage } from "../shared/links";
@@ -76,5 +77,5 @@ async function aboutRoom({ member, channel, mid, unread = 1, first }: Unread): P
 }
 
 function missed(message: Stored): string {
-  return `you have missed ${JSON.stringify(summaryOf(message))} /${linkToMessage(message.channel, message)}`;
+  return `you have missed ${JSON.stringify(plainOf(summaryOf(message)))} /${linkToMessage(message.channel, message)}`;
 }
