@@ -1,7 +1,7 @@
 import { type MouseEvent, type ReactNode, type RefObject, useEffect, useId, useRef, useState } from "react";
 import { fieldsOf } from "../check.js";
-import { useLabels, useOptions } from "../state/context.js";
-import { closable, focused, useEscapeClaim } from "./escape.js";
+import { useLabels, useLayout, useOptions } from "../state/context.js";
+import { closable, useEscapeClaim } from "./escape.js";
 import { IconButton } from "./Icon.js";
 import { usePageScheme } from "./scheme.js";
 
@@ -24,7 +24,6 @@ interface Props {
 export function Dialog({ title, className = "", anchor, onClose, returnTo, question, children }: Props) {
   const { labels, theme } = useOptions();
   const ref = useRef<HTMLDialogElement>(null);
-  const [opener] = useState(focused);
   const beganBeside = useRef(false);
   useEscapeClaim(ref);
   usePageScheme(ref, theme);
@@ -35,10 +34,13 @@ export function Dialog({ title, className = "", anchor, onClose, returnTo, quest
     if (anchor) placeAt(dialog, anchor);
     (dialog.querySelector<HTMLElement>("[data-focus]") ?? dialog.querySelector("input"))?.focus();
     return () => {
-      if (dialog.isConnected) return;
-      if (returnTo) returnTo.current?.focus();
-      else if (document.activeElement === document.body) opener?.focus();
+      if (!dialog.isConnected) returnTo?.current?.focus();
     };
+  }, []);
+  // Closing it returns the focus. If it were just removed, the app's dialog around it would take that.
+  useLayout(() => {
+    const dialog = ref.current;
+    return () => dialog?.close();
   }, []);
 
   const escape = closable(() => ref.current?.close());
@@ -55,7 +57,8 @@ export function Dialog({ title, className = "", anchor, onClose, returnTo, quest
       onCancel={(event) => event.stopPropagation()}
       onClose={(event) => {
         event.stopPropagation();
-        if (event.target === ref.current) onClose();
+        // StrictMode closes it, and opens it again.
+        if (event.target === ref.current && !ref.current.open) onClose();
       }}
       onPointerDown={(event) => void (beganBeside.current = isBeside(event))}
       onClick={(event) => beganBeside.current && isBeside(event) && ref.current?.close()}
