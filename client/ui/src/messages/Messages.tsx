@@ -1,8 +1,8 @@
 import { useStarling, useStatus } from "@starling/client/react";
-import { Fragment, type ReactNode, useRef } from "react";
+import { Fragment, type ReactNode, useMemo, useRef } from "react";
 import { textOf } from "../check.js";
-import type { ChatMessage, Place } from "../options.js";
-import { Icon } from "../parts/Icon.js";
+import type { Place } from "../options.js";
+import { Icon, TextButton } from "../parts/Icon.js";
 import { State } from "../parts/Placeholder.js";
 import { Day, dayOf } from "../parts/Time.js";
 import { useOffline } from "../state/connection.js";
@@ -12,10 +12,9 @@ import { enterList, moveFocus } from "./keyboard.js";
 import { useWithNotices } from "./lists.js";
 import { Message } from "./Message.js";
 import { useMissed, useReading, useUnreadLine } from "./reading.js";
+import { continues, has, indexOf, rowsOf } from "./rows.js";
 import { Scroller } from "./Scroller.js";
 import { useWindow } from "./window.js";
-
-const GROUP_MS = 5 * 60_000;
 
 export interface MessagesProps {
   list: List;
@@ -23,6 +22,10 @@ export interface MessagesProps {
   place: Place;
   /** The mid of the message to scroll to. */
   target: string | undefined;
+  /** The mid of the target, if it is the first unread message: see `useStart`. */
+  unread?: string | undefined;
+  /** Makes the first unread message the target, because it is not loaded. */
+  onUnread?: (mid: string) => void;
   /** Ends showing the target, while the latest messages are not loaded. */
   onLatest: () => void;
   /** The key of the message that is being edited. */
@@ -33,11 +36,15 @@ export interface MessagesProps {
 }
 
 /** The scrollable list of a room or a thread. */
-export function Messages({ list, place, target, onLatest, editing, onEditing, children }: MessagesProps) {
+export function Messages(props: MessagesProps) {
+  const { list, place, target, unread, onUnread, onLatest, editing, onEditing, children } = props;
   const labels = useLabels();
-  const frame = useRef<HTMLDivElement>(null);
-  const rows = useWithNotices(place.thread ? null : place.channel, list);
-  const { start, end, hasLatest, follows, isSettled, adjustSoon, jumpToEnd, seek } = useWindow(frame, rows, list, target);
+  const scroller = useRef<Scroller>(null);
+  const items = useWithNotices(place.thread ? null : place.channel, list);
+  const rows = useMemo(() => rowsOf(items), [items]);
+  const {
+    start, end, hasLatest, follows, isSettled, adjustSoon, jumpToEnd, seek, resumeAt,
+  } = useWindow(scroller, rows, list, { mid: target, takesFocus: Boolean(unread) });
   const edge = useReading(list, place, hasLatest && follows);
   const missed = useMissed(list, follows);
   const [unreadLine, isUnreadAbove] = useUnreadLine(list.firstUnread);
@@ -48,45 +55,51 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
     if (written) jumpToEnd();
   }, [written]);
 
+  function toUnread() {
+    const mid = list.firstUnread;
+    if (indexOf(rows, "mid", mid) >= 0) seek({ mid, takesFocus: true });
+    else if (mid) onUnread?.(mid);
+  }
+
   const shown = rows.slice(start, end);
   const tabStop = shown.findLast(({ type }) => type !== "notice");
   return (
     <div className="st-list">
       {follows && isUnreadAbove && (
-        <button type="button" className="st-button st-jump st-up" data-new onClick={() => seek(list.firstUnread)}>
+        <button type="button" className="st-button st-jump st-up" data-new onClick={toUnread}>
           <Icon name="send" /><span>{labels.toFirstUnread}</span>
         </button>
       )}
       <span tabIndex={-1} />
       <Scroller
-        frame={frame} hasLatest={hasLatest} onChange={adjustSoon} onKeyDown={moveFocus} onFocus={enterList}
+        ref={scroller} hasLatest={hasLatest} hasOlder={start > 0 || list.more} onChange={adjustSoon}
+        onKeyDown={moveFocus} onFocus={enterList}
         role="log" aria-label={labels.messages} aria-live={follows && isSettled ? "polite" : "off"}
       >
-        <div className="st-rows">
-          {rows.length === 0 && <Nothing list={list} inThread={Boolean(place.thread)} />}
-          {rows.length > 0 && list.more && <div className="st-older" />}
-          {shown.map((item, i) => {
-            const previous = rows[start + i - 1];
-            const isNewDay = previous ? dayOf(previous.ts) !== dayOf(item.ts) : !place.thread;
-            const isFirstUnread = item.mid !== undefined && item.mid === list.firstUnread;
-            return (
-              <Fragment key={item.key}>
-                {isNewDay && <div className="st-divider"><Day ts={item.ts} /></div>}
-                {isFirstUnread && <div ref={unreadLine} className="st-divider st-unread">{labels.firstUnread}</div>}
-                {item.type === "notice" ? <div className="st-notice" dir="auto">{textOf(item)}</div> : (
+        {rows.length === 0 && <Nothing list={list} inThread={Boolean(place.thread)} />}
+        {rows[0] && list.more && !resumeAt(rows[0]) && <div className="st-older" />}
+        {shown.map((item, i) => {
+          const previous = rows[start + i - 1];
+          const isNewDay = previous ? dayOf(previous.ts) !== dayOf(item.ts) : !place.thread;
+          const isFirstUnread = has(item, "mid", list.firstUnread ?? unread);
+          const common = { isTarget: !unread && has(item, "mid", target), isTabStop: item === tabStop };
+          return (
+            <Fragment key={item.key}>
+              {isNewDay && <div className="st-divider"><Day ts={item.ts} /></div>}
+              {isFirstUnread && <div ref={unreadLine} className="st-divider st-unread">{labels.firstUnread}</div>}
+              {item.run ? <Run count={item.run.length} onMore={resumeAt(item)} {...common} />
+                : item.type === "notice" ? <div className="st-notice" dir="auto">{textOf(item)}</div> : (
                   <Message
-                    item={item} writer={list.room} may={list.may} place={place}
+                    item={item} writer={list.room} may={list.may} place={place} {...common}
                     isGrouped={!isNewDay && !isFirstUnread && continues(previous, item)}
-                    isTarget={target !== undefined && item.mid === target} isTabStop={item === tabStop}
                     isEditing={item.key === editing} onEditing={onEditing}
                   />
                 )}
-              </Fragment>
-            );
-          })}
-          <div className="st-seen" aria-live="off" data-latest={hasLatest}>{children}</div>
-          <div ref={edge} className="st-edge" />
-        </div>
+            </Fragment>
+          );
+        })}
+        <div className="st-seen" aria-live="off" data-latest={hasLatest}>{children}</div>
+        <div ref={edge} className="st-edge" />
       </Scroller>
       <span tabIndex={-1} />
       {!follows && (
@@ -100,10 +113,32 @@ export function Messages({ list, place, target, onLatest, editing, onEditing, ch
   );
 }
 
-/** Reports whether a message needs no name and picture, because the previous one has the same. */
-function continues(previous: ChatMessage | undefined, item: ChatMessage): boolean {
-  if (!previous || previous.type === "notice" || item.ts - previous.ts >= GROUP_MS) return false;
-  return previous.from === item.from && (item.deleted || !previous.deleted);
+interface RunProps {
+  count: number;
+  isTarget: boolean;
+  isTabStop: boolean;
+  /** Loads the messages beyond it. */
+  onMore: (() => void) | undefined;
+}
+
+/** One line for several deleted messages. */
+function Run({ count, isTarget, isTabStop, onMore }: RunProps) {
+  const [labels, row] = [useLabels(), useRef<HTMLDivElement>(null)];
+
+  function loadMore() {
+    row.current?.focus({ preventScroll: true });
+    onMore?.();
+  }
+
+  return (
+    <div
+      ref={row} className="st-message st-run" role="article" aria-live="off" tabIndex={isTabStop ? 0 : -1}
+      data-target={isTarget}
+    >
+      <div className="st-deleted" dir="auto">{labels.deletedMany(count)}</div>
+      {onMore && <TextButton onClick={loadMore}>{labels.loadMore}</TextButton>}
+    </div>
+  );
 }
 
 function Nothing({ list, inThread }: { list: List; inThread: boolean }) {

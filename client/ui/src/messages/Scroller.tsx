@@ -1,50 +1,107 @@
 // Keeps what the reader sees in place, whatever changes around it.
 //
-// The style reverses the frame: scrollTop is 0 at the end, and negative above. So a list stays at
-// its end, and in place while older messages load, without a script that would stop a finger's
-// swipe. This class makes up for the changes below the reader.
+// The frame scrolls like any other element, from 0 at its top: the scroll locks of dialogs and drawers
+// rely on that. A host may scale it in an animation, so only sizes from the layout count.
 
-import { Component, type HTMLAttributes, type RefObject } from "react";
+import { Component, createRef, type HTMLAttributes } from "react";
+import { focused } from "../parts/escape.js";
+import type { View } from "./range.js";
 
 /** Browsers round how far a list scrolls. */
 const END_PX = 4;
+/**
+ * On iOS, setting scrollTop ends a swipe's momentum. So a touch screen has this much empty space above
+ * the rows, which older ones use up instead. It is renewed when the list has been at rest for a while.
+ */
+const RESERVE_PX = 20_000;
+const REST_MS = 250;
 
 interface Props extends Omit<HTMLAttributes<HTMLDivElement>, "onChange"> {
-  frame: RefObject<HTMLDivElement | null>;
   /** Whether the last row is the latest message. A reader at that end sees new ones. */
   hasLatest: boolean;
+  /** Whether rows can be added above. */
+  hasOlder: boolean;
   /** Called after each change of the rows, of their sizes, or of the position. */
   onChange: () => void;
 }
 
-export const isAtEnd = (frame: HTMLElement) => frame.scrollTop > -END_PX;
-
 export class Scroller extends Component<Props> {
-  /** The rows in view, each with its position, which scrolling does not change. */
-  #anchors: [row: Element, position: number][] = [];
+  #frame = createRef<HTMLDivElement>();
+  #content = createRef<HTMLDivElement>();
+  #observer: ResizeObserver | undefined;
+  #touchScreen: MediaQueryList | undefined;
+
+  /** What stays in place: the end, or else the first of these rows that is still there. */
+  #follows = true;
+  #anchors: [row: HTMLElement, top: number][] = [];
+  /** The last known scrollTop, and its maximum. */
+  #position = 0;
+  #end = 0;
   /** What the browser has rounded away. It would add up in a busy room. */
   #remainder = 0;
-  #observer: ResizeObserver | undefined;
+  #reserve = 0;
+  #isTouched = false;
+  #restTimer: ReturnType<typeof setTimeout> | undefined;
+  #wasHidden = false;
+  /** The row to center, once the frame is shown. */
+  #wanted: HTMLElement | undefined;
 
   override componentDidMount() {
-    const frame = this.props.frame.current;
+    this.#touchScreen = matchMedia("(pointer: coarse)");
     this.#observer = new ResizeObserver(this.#changed);
-    for (const element of frame ? [frame, ...frame.children] : []) this.#observer.observe(element);
+    for (const { current } of [this.#frame, this.#content]) if (current) this.#observer.observe(current);
   }
 
   override componentWillUnmount() {
     this.#observer?.disconnect();
+    clearTimeout(this.#restTimer);
   }
 
   override getSnapshotBeforeUpdate({ hasLatest }: Props) {
     this.#settle(hasLatest);
-    // If rows are removed, the browser may reduce it.
-    return this.props.frame.current?.scrollTop ?? 0;
+    const row = focused()?.closest<HTMLElement>(".st-message");
+    return row && this.#content.current?.contains(row) ? [row, row.offsetTop] : null;
   }
 
-  override componentDidUpdate(_props: Props, _state: unknown, scrollTop: number) {
-    this.#settle(this.props.hasLatest, scrollTop);
+  override componentDidUpdate(_props: Props, _state: unknown, focus: [row: HTMLElement, top: number] | null) {
+    // If rows were removed, the browser may have reduced scrollTop.
+    const moved = this.#settle(this.props.hasLatest, true);
+    if (focus && !focus[0].isConnected) {
+      const rows = this.#rows(".st-message");
+      rows[indexAt(rows, focus[1] + moved)]?.focus({ preventScroll: true });
+    }
     this.props.onChange();
+  }
+
+  /** Returns where the reader is, unless the frame is hidden. */
+  look(): View | undefined {
+    this.#settle(this.props.hasLatest);
+    const height = this.#frame.current?.clientHeight;
+    if (!height) return undefined;
+    const top = this.#position - this.#reserve;
+    const below = this.#end - this.#position;
+    return {
+      above: top / height, below: below / height, follows: this.props.hasLatest && below < END_PX,
+      distanceTo: (n) => ((this.#rows()[n]?.offsetTop ?? top) - top) / height,
+    };
+  }
+
+  /** Scrolls to the end, and stays there. */
+  follow(): void {
+    this.#follows = true;
+    this.#end = -1;
+    this.#settle(this.props.hasLatest, true);
+  }
+
+  /** Scrolls the nth row to the middle. scrollIntoView would also scroll the app's page. */
+  center(n: number, takesFocus = false): void {
+    this.#wanted = this.#rows()[n];
+    if (takesFocus) this.#wanted?.focus({ preventScroll: true });
+    this.#settle(this.props.hasLatest, true);
+  }
+
+  #rows(selector = ".st-message, .st-notice"): HTMLElement[] {
+    return [...this.#content.current?.children ?? []].filter((child): child is HTMLElement => child.matches(selector));
   }
 
   #changed = () => {
@@ -52,44 +109,115 @@ export class Scroller extends Component<Props> {
     this.props.onChange();
   };
 
-  /** Scrolls by as much as the rows in view have moved, and notes where they are now. */
-  #settle(hasLatest: boolean, scrollTop?: number): void {
-    const frame = this.props.frame.current;
-    if (!frame?.clientHeight) return;
-    const view = frame.getBoundingClientRect();
-    const positionOf = (row: Element) => row.getBoundingClientRect().top - view.top + frame.scrollTop;
-    const [anchor, before = 0] = this.#anchors.find(([row]) => row.isConnected) ?? [];
-    const moved = anchor ? positionOf(anchor) - before : 0;
-    if (Math.abs(moved) > 0.1) {
-      const wanted = (scrollTop ?? frame.scrollTop) + moved + this.#remainder;
-      frame.scrollTop = wanted;
-      this.#remainder = Math.abs(wanted - frame.scrollTop) < 1 ? wanted - frame.scrollTop : 0;
+  #scrolled = () => {
+    clearTimeout(this.#restTimer);
+    this.#restTimer = setTimeout(() => {
+      this.#restTimer = undefined;
+      this.#changed();
+    }, REST_MS);
+    this.#changed();
+  };
+
+  #touched = ({ touches }: { touches: { length: number } }) => {
+    this.#isTouched = touches.length > 0;
+    this.#scrolled();
+  };
+
+  /**
+   * Scrolls by as much as the rows in view have moved, and returns that. With `isStill`, the reader
+   * can't have scrolled since the last call.
+   */
+  #settle(hasLatest: boolean, isStill = false): number {
+    const [frame, content] = [this.#frame.current, this.#content.current];
+    if (!frame?.clientHeight || !content) {
+      this.#wasHidden = true;
+      return 0;
     }
-    const follows = hasLatest && isAtEnd(frame) && !isWorkLeaving(frame, view);
-    this.#anchors = follows ? [] : rowsIn(frame, view).map((row) => [row, positionOf(row)]);
+    const endOf = () => frame.scrollHeight - frame.clientHeight;
+    if (!isStill && !this.#wasHidden && frame.scrollTop !== this.#position) {
+      this.#position = frame.scrollTop;
+      this.#follows = hasLatest && this.#position > Math.min(this.#end, endOf()) - END_PX;
+    }
+
+    const [anchor, before = 0] = this.#anchors.find(([row]) => row.isConnected) ?? [];
+    const moved = anchor && !this.#follows ? topOf(anchor, content) - before : 0;
+    // How far the frame's top is below that of the rows.
+    let top = this.#position + this.#remainder - this.#reserve + moved;
+    const wanted = this.#wanted;
+    if (wanted) top = Math.max(0, wanted.offsetTop - Math.max(0, frame.clientHeight - wanted.offsetHeight) / 2);
+    const reserve = this.#reserveFor(top, moved, frame.clientHeight);
+    const isChanged = Math.abs(moved) > 0.1 || reserve !== this.#reserve || this.#wasHidden || wanted;
+    if (reserve !== this.#reserve) content.style.marginTop = `${reserve}px`;
+    this.#reserve = reserve;
+
+    if (this.#follows && !wanted) {
+      if (isChanged || endOf() !== this.#end) this.#scrollTo(frame, endOf());
+    } else if (isChanged) {
+      this.#scrollTo(frame, reserve + top);
+    }
+    this.#note(frame, content, hasLatest);
+    return moved;
+  }
+
+  #reserveFor(top: number, moved: number, height: number): number {
+    const left = this.#reserve && Math.max(0, this.#reserve - moved);
+    if (this.#isTouched) return left;
+    const isNeeded = this.props.hasOlder && this.#touchScreen?.matches;
+    // A swipe that has outrun the rows ends there.
+    if (top <= -1) return isNeeded ? Math.min(left, -top, height / 2) : 0;
+    if (this.#restTimer) return left;
+    return isNeeded ? RESERVE_PX : 0;
+  }
+
+  #scrollTo(frame: HTMLElement, position: number): void {
+    if (Math.abs(position - frame.scrollTop) >= 0.5) frame.scrollTop = position;
+    this.#remainder = Math.abs(position - frame.scrollTop) < 1 ? position - frame.scrollTop : 0;
+  }
+
+  /** Notes where the reader is now. */
+  #note(frame: HTMLElement, content: HTMLElement, hasLatest: boolean): void {
+    this.#position = frame.scrollTop;
+    this.#end = frame.scrollHeight - frame.clientHeight;
+    this.#wasHidden = false;
+    this.#wanted = undefined;
+    const top = this.#position - this.#reserve;
+    // New messages must not push away one that the user is editing or reacting to.
+    const work = focused()?.closest(".st-editor, dialog")?.closest<HTMLElement>(".st-message");
+    const isWorkLeaving = work && content.contains(work) && work.offsetTop < top + frame.clientHeight / 3;
+    this.#follows = hasLatest && this.#position > this.#end - END_PX && !isWorkLeaving;
+    const rows = this.#rows();
+    // The very first row can lose its author when older ones load.
+    const first = Math.max(indexAt(rows, top), Math.min(1, rows.length - 1));
+    this.#anchors = rows.slice(first, first + 3).map((row) => [row, topOf(row, content)]);
   }
 
   override render() {
-    const { frame, hasLatest, onChange, ...props } = this.props;
-    return <div ref={frame} className="st-messages" onScroll={this.#changed} {...props} />;
+    const { hasLatest, hasOlder, onChange, children, ...props } = this.props;
+    return (
+      <div
+        ref={this.#frame} className="st-messages" onScroll={this.#scrolled} onTouchStart={this.#touched}
+        onTouchEnd={this.#touched} onTouchCancel={this.#touched} {...props}
+      >
+        <div ref={this.#content} className="st-rows">{children}</div>
+      </div>
+    );
   }
 }
 
-/** Reports whether new messages are about to push away one that the user is editing or reacting to. */
-function isWorkLeaving(frame: HTMLElement, view: DOMRect): boolean {
-  const row = document.activeElement?.closest(".st-editor, dialog")?.closest(".st-message");
-  return Boolean(row && frame.contains(row) && row.getBoundingClientRect().top < view.top + view.height / 3);
+/** Returns a row's offsetTop, with the fraction of a pixel unless a transform distorts that. */
+function topOf(row: HTMLElement, content: HTMLElement): number {
+  const exact = row.getBoundingClientRect().top - content.getBoundingClientRect().top;
+  return Math.abs(exact - row.offsetTop) < 1 ? exact : row.offsetTop;
 }
 
-function rowsIn(frame: HTMLElement, view: DOMRect): Element[] {
-  const rows = [...frame.querySelectorAll(".st-message, .st-notice")];
+/** Returns the index of the first row that ends below a position, or else of the last row. */
+function indexAt(rows: readonly HTMLElement[], top: number): number {
   let [first, last] = [0, rows.length - 1];
   while (first < last) {
     const middle = (first + last) >> 1;
-    if ((rows[middle]?.getBoundingClientRect().bottom ?? 0) > view.top) last = middle;
+    const { offsetTop = 0, offsetHeight = 0 } = rows[middle] ?? {};
+    if (offsetTop + offsetHeight > top) last = middle;
     else first = middle + 1;
   }
-  // The very first row can lose its author when older ones load.
-  const start = first === 0 && rows.length > 1 ? 1 : first;
-  return rows.slice(start, start + 3);
+  return first;
 }

@@ -13,7 +13,20 @@ const LOOK_MS = 500;
 /** A closed popup often keeps its place, and is only transparent, invisible or scaled to nothing. */
 function canBeSeen(element: Element | null): boolean {
   if (document.hidden || !element?.getBoundingClientRect().height) return false;
+  // Radix hides everything behind its dialogs except live regions, so ask the list's neighbour.
+  if (isBehindModal(element.closest("[role=log]")?.previousElementSibling ?? element)) return false;
   return element.checkVisibility?.({ visibilityProperty: true, opacityProperty: true }) ?? true;
+}
+
+/** Libraries mark what is behind their dialogs. Our menus and questions leave the list in view. */
+function isBehindModal(element: Element): boolean {
+  if (element.closest("[inert], [aria-hidden=true]")) return true;
+  const root = element.getRootNode() as Document | ShadowRoot;
+  const isInModal = Boolean(element.closest("dialog:modal"));
+  // Of two modal dialogs, the upper one has the focus.
+  const covers = (dialog: Element) => !dialog.contains(element) && (!isInModal || dialog.contains(root.activeElement));
+  const dialogs = root.querySelectorAll("dialog:modal:not([data-anchored=true], .st-confirm)");
+  return [...dialogs].some(covers) || (root instanceof ShadowRoot && isBehindModal(root.host));
 }
 
 /** Marks a list as read while its end can be seen. Returns the ref for an element there. */
@@ -66,4 +79,15 @@ export function useUnreadLine(mid: string | undefined) {
     return () => observer.disconnect();
   }, [line, mid]);
   return [setLine, mid !== undefined && mid !== seen] as const;
+}
+
+/**
+ * Returns the message at which a room's list begins: that of its place, or the first unread one after
+ * `onUnread`. A new list can't tell which that was, because the room has been marked as read by then.
+ */
+export function useStart(message: string | undefined) {
+  const [chosen, setChosen] = useState<{ after: string | undefined; mid: string | undefined }>();
+  if (chosen && chosen.after !== message) setChosen(undefined);
+  const onUnread = (mid: string | undefined) => setChosen({ after: message, mid });
+  return { target: chosen?.mid ?? message, unread: chosen?.mid, onUnread };
 }

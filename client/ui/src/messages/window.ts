@@ -1,56 +1,38 @@
-// Chooses the rows that are in the document: those around the reader. They are added a few in each
-// frame, so that neither a long list nor a new page blocks a slow phone.
+// Moves the rows in the document along with the reader, and loads the pages that they need.
 
 import { type RefObject, startTransition, useEffect, useRef, useState } from "react";
-import type { ChatMessage } from "../options.js";
 import { useLayout, useStable } from "../state/context.js";
 import type { List } from "../writing/sending.js";
-import { isAtEnd } from "./Scroller.js";
+import { advance, isFilled, isNearOldest, locate, type Range, rangeOf, type Span } from "./range.js";
+import { indexOf, type Row } from "./rows.js";
+import type { Scroller } from "./Scroller.js";
 
-const FIRST_ROWS = 16;
-const STEP = 4;
-const [MIN_ROWS, MAX_ROWS] = [50, 64];
-/** How many heights of the frame are ready above and below it. */
-const AHEAD = 1.5;
+/** Deleted messages never fill the frame. So after this many in a row, only the reader loads more. */
+const PATIENCE = 250;
 
-interface Range {
-  /** The keys of the first and the last row. */
-  first?: string;
-  last?: string;
-  /** Whether the first row was the oldest that is loaded. */
-  isOldest?: boolean;
-  /** Whether the reader is at the end, so that new messages are added. */
-  follows: boolean;
+/** A message to scroll to. */
+interface Target {
+  mid: string | undefined;
+  takesFocus: boolean;
 }
 
-/** Returns the index of the first row to show, and of the one after the last. */
-function locate(rows: readonly ChatMessage[], range: Range, target: number): [start: number, end: number] {
-  const { length } = rows;
-  if (target >= 0) return [Math.max(0, target - FIRST_ROWS), Math.min(length, target + FIRST_ROWS)];
-  const start = rows.findLastIndex(({ key }) => key === range.first);
-  // A row vanishes when it leaves the queue, or is discarded.
-  const end = rows.findLastIndex(({ key }) => key === range.last) + 1 || (start < 0 ? 0 : start + MAX_ROWS);
-  const isLost = end === 0 || start >= end || (range.follows && length - end > 2 * FIRST_ROWS);
-  if (isLost) return [Math.max(0, length - FIRST_ROWS), length];
-  // That row can lose its day and its author to older ones. Without them, the list would shrink.
-  const from = range.isOldest ? start - STEP : start;
-  return [Math.max(0, start < 0 ? end - MAX_ROWS : from), Math.min(length, range.follows ? end + STEP : end)];
-}
-
-/** `target` is the mid of the message to begin at. */
-export function useWindow(
-  frame: RefObject<HTMLElement | null>, rows: readonly ChatMessage[], list: List, target: string | undefined,
-) {
+/** Begins at the target, or else at the end. */
+export function useWindow(scroller: RefObject<Scroller | null>, rows: readonly Row[], list: List, target: Target) {
   const [range, setRange] = useState<Range>({ follows: true });
-  const [sought, setSought] = useState(target);
+  const [sought, setSought] = useState<Target | undefined>(target);
   const [jumps, setJumps] = useState(0);
-  const found = sought ? rows.findIndex(({ mid }) => mid === sought) : -1;
-  const [start, end] = locate(rows, range, found);
+  const [patience, setPatience] = useState(PATIENCE);
+  const found = indexOf(rows, "mid", sought?.mid);
+  const span = locate(rows, range, found);
+  const [start, end] = span;
   const hasLatest = (end === rows.length || (range.follows && found < 0)) && !list.newer;
 
-  function show(from: number, to: number, follows: boolean) {
-    const [first, last] = [rows[Math.max(0, from)]?.key, rows[Math.min(rows.length, to) - 1]?.key];
-    const next = { first, last, isOldest: from <= 0, follows };
+  const isEndless = (row: Row | undefined) => (row?.run?.length ?? 0) >= patience;
+  const pausesAbove = list.more && isEndless(rows[0]);
+  const pausesBelow = list.newer && isEndless(rows.at(-1));
+
+  function show(wanted: Span, follows: boolean) {
+    const next = rangeOf(rows, wanted, follows);
     if (JSON.stringify(next) === JSON.stringify(range)) return;
     // Rows out of view can wait, so React may render them in several tasks.
     if (follows || range.follows || found >= 0) setRange(next);
@@ -58,30 +40,13 @@ export function useWindow(
   }
 
   const adjust = useStable(() => {
-    const element = frame.current;
-    if (!element?.clientHeight) return;
-    const below = -element.scrollTop / element.clientHeight;
-    const above = element.scrollHeight / element.clientHeight - 1 - below;
-    const isShort = end - start < MIN_ROWS;
-    let [from, to] = [start, end];
-    if (!hasLatest && end < rows.length && (below < AHEAD || isShort)) to += STEP;
-    else if (above < AHEAD || isShort) from -= STEP;
-    if (end - start > MAX_ROWS) {
-      // Only rows that are far away are removed, or they would be added again.
-      const shown = element.querySelectorAll(".st-message, .st-notice");
-      const { top, height } = element.getBoundingClientRect();
-      const screensTo = (i: number) => ((shown[i]?.getBoundingClientRect().top ?? top) - top) / height;
-      if (screensTo(3 * STEP) < -AHEAD) from = start + 3 * STEP;
-      if (screensTo(shown.length - 3 * STEP) > 1 + AHEAD) to = end - 3 * STEP;
-    }
-    const follows = hasLatest && isAtEnd(element);
-    show(from, to, follows);
-
-    if (!follows) list.keep();
+    const view = scroller.current?.look();
+    if (!view) return;
+    show(advance(span, view, !hasLatest && end < rows.length), view.follows);
+    if (!view.follows) list.keep();
     if (list.loading) return;
-    const isNearOldest = follows ? start === 0 && above < 0.5 : start < FIRST_ROWS && above < 2 * AHEAD;
-    if (isNearOldest && list.more) void list.loadOlder();
-    if (end === rows.length && below < 0.5 && list.newer) void list.loadNewer();
+    if (list.more && !pausesAbove && isNearOldest(span, view)) void list.loadOlder();
+    if (list.newer && !pausesBelow && end === rows.length && view.below < 0.5) void list.loadNewer();
   });
 
   const request = useRef(0);
@@ -93,17 +58,14 @@ export function useWindow(
   useEffect(() => () => cancelAnimationFrame(request.current), []);
 
   useLayout(() => {
-    const row = found >= 0 && frame.current?.querySelector(`[data-mid="${CSS.escape(sought ?? "")}"]`);
-    if (!row || !frame.current) return;
-    // scrollIntoView would also scroll the app's page.
-    const [view, { top, height }] = [frame.current.getBoundingClientRect(), row.getBoundingClientRect()];
-    frame.current.scrollTop += top - view.top - Math.max(0, view.height - height) / 2;
-    show(start, end, false);
+    if (found < 0) return;
+    scroller.current?.center(found - start, sought?.takesFocus);
+    show(span, false);
     setSought(undefined);
   }, [found]);
 
   useLayout(() => {
-    if (jumps > 0 && frame.current) frame.current.scrollTop = 0;
+    if (jumps > 0) scroller.current?.follow();
   }, [jumps]);
 
   function jumpToEnd() {
@@ -111,6 +73,12 @@ export function useWindow(
     setJumps(jumps + 1);
   }
 
-  const isSettled = !list.loading && (start === 0 || end - start >= MIN_ROWS);
-  return { start, end, hasLatest, follows: range.follows, isSettled, adjustSoon, jumpToEnd, seek: setSought };
+  /** Returns a function that goes on loading, if that has stopped at a row. */
+  function resumeAt(row: Row) {
+    const isPaused = (pausesAbove && row === rows[0]) || (pausesBelow && row === rows.at(-1));
+    return isPaused ? () => setPatience(4 * (row.run?.length ?? 0)) : undefined;
+  }
+
+  const isSettled = !list.loading && isFilled(span);
+  return { start, end, hasLatest, follows: range.follows, isSettled, adjustSoon, jumpToEnd, seek: setSought, resumeAt };
 }

@@ -1,0 +1,48 @@
+// The rows of a list. Each is a message, or stands for several deleted ones.
+
+import type { ChatMessage } from "../options.js";
+
+const MIN_RUN = 3;
+const GROUP_MS = 5 * 60_000;
+
+/** A row with a `run` has the fields of its last message, so it keeps its key while older ones load. */
+export type Row = ChatMessage & { run?: readonly ChatMessage[] };
+
+/** A deletion that is not confirmed may fail, and a message with replies leads to its thread. */
+const isGone = ({ deleted, status, counts }: ChatMessage) => deleted && status === "sent" && !counts?.message;
+
+/** Returns a row for each message, but only one for a run of deleted ones. */
+export function rowsOf(items: readonly ChatMessage[]): readonly Row[] {
+  if (!items.some(isGone)) return items;
+  const rows: Row[] = [];
+  let run: ChatMessage[] = [];
+  for (const item of [...items, undefined]) {
+    if (item && isGone(item)) {
+      run.push(item);
+      continue;
+    }
+    const last = run.at(-1);
+    if (last) {
+      rows.push(...(run.length < MIN_RUN ? run : [{ ...last, run }]));
+      run = [];
+    }
+    if (item) rows.push(item);
+  }
+  return rows;
+}
+
+/** Reports whether a row stands for the message with a key or a mid. */
+export function has(row: Row, field: "key" | "mid", value: string | undefined): boolean {
+  return value !== undefined && (row.run ? row.run.some((item) => item[field] === value) : row[field] === value);
+}
+
+/** Returns the index of the row that has a message, or -1. */
+export function indexOf(rows: readonly Row[], field: "key" | "mid", value: string | undefined): number {
+  return value === undefined ? -1 : rows.findLastIndex((row) => has(row, field, value));
+}
+
+/** Reports whether a message needs no name and picture, because the previous one has the same. */
+export function continues(previous: Row | undefined, item: Row): boolean {
+  if (!previous || previous.run || previous.type === "notice" || item.ts - previous.ts >= GROUP_MS) return false;
+  return previous.from === item.from && (item.deleted || !previous.deleted);
+}
