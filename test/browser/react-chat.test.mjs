@@ -271,7 +271,7 @@ test('a copied link shows its message, others load while scrolling, and the visi
   /** Scrolls to an end until message n is there, and checks that more messages move nothing. */
   const scrollTo = (n, end) => until(async () => {
     const moved = await page.getByRole('log').evaluate(async (frame, isUp) => {
-      frame.scrollTop = isUp ? -frame.scrollHeight : 0;
+      frame.scrollTop = isUp ? 0 : frame.scrollHeight;
       const row = [...frame.querySelectorAll('.st-message')].at(isUp ? 3 : -3);
       const before = row.getBoundingClientRect().top;
       for (let i = 0; i < 3; i += 1) await new Promise(requestAnimationFrame);

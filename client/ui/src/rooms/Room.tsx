@@ -2,6 +2,7 @@ import type { InboxEntry } from "@starling/client";
 import { forwardRef, useEffect, useMemo, useRef, useState } from "react";
 import { Conversation } from "../messages/Conversation.js";
 import { useList } from "../messages/lists.js";
+import { useStart } from "../messages/reading.js";
 import type { ChatOptions, Place, StyleProps } from "../options.js";
 import { Part } from "../parts/Boundary.js";
 import { State } from "../parts/Placeholder.js";
@@ -17,6 +18,9 @@ import type { List } from "../writing/sending.js";
 import { RoomHeader } from "./RoomHeader.js";
 import { SeenBy, useMembers } from "./SeenBy.js";
 import { ThreadPane } from "./Thread.js";
+
+/** The most ids that `findPeople` gets. An app may put them into an address. */
+const MAX_IDS = 100;
 
 interface OwnProps {
   /** Asks you to change `thread`, `message` and `reply`. Default: the room remembers them itself. */
@@ -61,7 +65,8 @@ function Navigation({ given, onNavigate, onBack, autoFocus }: OwnProps & { given
 function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place; navigate: (to: Place) => void }) {
   const { channel, message, thread, reply } = place;
   const labels = useLabels();
-  const list = useList(channel, { around: message });
+  const start = useStart(message);
+  const list = useList(channel, { around: start.target });
   const [room, entry] = useRoom(channel);
   const members = useMembers(list.may("presence") ? channel : null);
   const ids = useShallow(members.entries.map(({ member }) => member));
@@ -82,6 +87,11 @@ function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place
     closed.current = undefined;
   }, [thread]);
 
+  function toLatest() {
+    start.onUnread(undefined);
+    if (message) navigate({ ...place, message: undefined });
+  }
+
   function closeThread() {
     closed.current = thread;
     navigate(here);
@@ -90,15 +100,15 @@ function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place
   const authors = useAuthorsOf(list.items);
   const isRefused = list.state === "refused";
   return (
-    <MembersContext.Provider value={ids.length > 0 && !members.more ? ids : undefined}>
+    <MembersContext.Provider value={ids.length > 0 && ids.length <= MAX_IDS ? ids : undefined}>
       <AuthorsContext.Provider value={authors}>
         <div ref={pane} className="st-pane st-main" tabIndex={-1} data-covered={Boolean(thread) && !isRefused}>
           <Part name="RoomHeader" props={{ room, onBack }} usual={RoomHeader} />
           {isRefused ? <Refused channel={channel} list={list} title={title} /> : (
             <Conversation
-              list={list} place={here} target={message} autoFocus={autoFocus}
+              list={list} place={here} {...start} autoFocus={autoFocus}
               placeholder={room.title ? labels.messageTo(isolate(room.title)) : undefined}
-              onLatest={() => navigate({ ...place, message: undefined })}
+              onLatest={toLatest}
             >
               <SeenBy channel={channel} ids={members.seenBy(list.items.at(-1))} />
             </Conversation>
