@@ -1,5 +1,5 @@
 /**
- * What the hooks use to share channels and the inbox between components, for other frameworks.
+ * What the hooks use to share channels, the inbox and the outbox between components, for other frameworks.
  *
  * @packageDocumentation
  */
@@ -12,6 +12,8 @@ import { shared } from "./base/shared.js";
 import type { Starling } from "./connection/starling.js";
 
 export { hold } from "./hooks/hold.js";
+export { type Outbox, type OutboxEvents, type OutboxItem, outboxOf } from "./list/outbox.js";
+export type { Prepare } from "./list/unsent.js";
 export type { ChannelHandle, RoomHandle };
 
 interface SharedInbox<E extends object> {

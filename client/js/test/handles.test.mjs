@@ -18,6 +18,7 @@ const react = await import("@starling/client/react");
 const vue = await import("@starling/client/vue");
 const { sign } = await import("./lib/gateways.mjs");
 const { outcome, simulateJoined } = await import("./lib/simulation.mjs");
+const { openTab } = await import("./lib/tab.mjs");
 
 // Each mounts a component that calls a hook with the argument of `show`. `got` returns its plain values.
 const FRAMEWORKS = {
@@ -82,6 +83,36 @@ for (const [framework, { act, mount }] of Object.entries(FRAMEWORKS)) describe(f
     }
     return { ...simulation, tick, open };
   }
+
+  test("with `ordered`, messages are sent in order after an hour offline, a reload and unmounting", async (t) => {
+    const tab = openTab(t);
+    const tick = (ms) => act(() => tab.tick(ms));
+    async function open(name) {
+      const view = mount(tab.load(), (hooks, argument) => hooks.useMessages(argument(), { ordered: true }));
+      await act(() => view.show(name));
+      await tick(1_000);
+      return view;
+    }
+    const before = await open("a");
+    const { room } = before.got();
+    tab.gateway.line = "dead";
+    await act(() => room.send("message", "one"));
+    await act(() => tab.gateway.cut());
+    await act(() => before.show("b"));
+    await act(() => [room.send("message", "two"), before.got().send("message", "three")]);
+    await tick(3_600_000);
+    assert.deepEqual(shown(before), ["three sending"]);
+    await act(before.unmount);
+
+    const after = await open("b");
+    await act(() => after.got().room.send("message", "four"));
+    assert.deepEqual(shown(after), ["three sending", "four sending"]);
+    await act(after.unmount);
+    tab.gateway.line = "online";
+    await tick(60_000);
+    assert.deepEqual(tab.gateway.stored.toSorted((a, b) => a[4].localeCompare(b[4])),
+      ["ada a one", "ada a two", "ada b three", "ada b four"]);
+  });
 
   for (const [hook, method] of [["useMessages", "send"], ["useMessages", "publish"], ["useChannel", "publish"]]) {
     for (const when of ["a switch", "unmounting"]) {

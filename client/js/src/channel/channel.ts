@@ -142,6 +142,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
     }
     const { presence = "full", history = this.#history, after = this.#after } = options;
     const state = this.#state;
+    this._emit("starling:join");
     this.#history = history;
     const same = presence === this.#mode;
     if (state === "joined" && same) return Promise.resolve();

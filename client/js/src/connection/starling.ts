@@ -43,6 +43,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   asked = 0;
   /** The latest of these questions that is settled. What the program does after a later one waits. @internal */
   known = 0;
+  /** No token has shown who was signed in before this question. @internal */
+  doubted = 0;
   /** During a `reset`: what the program has done since this question belongs to the next member. @internal */
   declare kept: number;
 
@@ -128,6 +130,14 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   #question(): number {
     if (this.#isInDoubt) void this.#identify();
     return this.asked;
+  }
+
+  /** Notes that a message was written which is published later. Returns its question. @internal */
+  written(author?: number): number {
+    if (this.#phase === "idle") this.connect();
+    const asked = this.#question();
+    this.#connector._written((author ?? asked) > this.known);
+    return asked;
   }
 
   /** Joins the channels that have waited for a later question than after, and need not wait any more. */
@@ -225,8 +235,8 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** @internal */
   _unknownBefore(asked: number): void {
     // The client asks again after a failure, too, but only `connect` announces a sign-in.
-    const since = Math.min(asked, this.#connectAsked);
-    this.#queue._failWritesBefore(since, new ClosedError("the token may be of another member"));
+    this.doubted = Math.min(asked, this.#connectAsked);
+    this.#queue._failWritesBefore(this.doubted, new ClosedError("the token may be of another member"));
   }
 
   /** Forgets the previous member, but not the joins since a question. */

@@ -19,7 +19,10 @@ export interface ChannelHandle<E extends object> extends Pick<Channel<E>, "publi
 
 /** Like ChannelHandle, with the functions of a `MessageList` that write. In a thread, `send` stays there. */
 export interface RoomHandle<E extends object>
-  extends ChannelHandle<E>, Pick<MessageList<E>, "send" | "retry" | "discard" | "edit" | "delete"> {}
+  extends ChannelHandle<E>, Pick<MessageList<E>, "send" | "retry" | "discard" | "edit" | "delete"> {
+  /** See `MessageList.watchRelated`. It applies to the list that the component has now, so call it in an effect. */
+  watchRelated: MessageList<E>["watchRelated"];
+}
 
 /** Calls a function with a message list, and returns its result. */
 type WithList<E extends object> = <R>(use: (list: MessageList<E>) => R) => R;
@@ -102,12 +105,13 @@ export function listHandle<E extends object>(
     discard: (item) => withFailed(item.key, (list) => list.discard(item)),
     edit: (item, payload) => during(enter, () => withList((list) => list.edit(item, payload))),
     delete: (item) => during(enter, () => withList((list) => list.delete(item))),
+    watchRelated: (item, type) => (channel ? withList((list) => list.watchRelated(item, type)) : () => {}),
   };
 }
 
-/** Returns, as JSON, the options that decide where a message belongs. Lists that agree on them can swap handles. */
-export const placeOf = <E extends object>({ thread, about, types }: ListOptions<E>): string =>
-  JSON.stringify({ thread, about, types });
+/** Returns, as JSON, the options that decide where and how a message is sent. Lists that agree can swap handles. */
+export const placeOf = <E extends object>({ thread, about, types, ordered }: ListOptions<E>): string =>
+  JSON.stringify({ thread, about, types, ordered });
 
 /** The lists that components show, each with its place. */
 const shownIn = <E extends object>(channel: Channel<E>) =>

@@ -19,6 +19,8 @@ interface Users {
   ours: boolean;
   /** The number of publishes on their way, which leaving would drop. */
   sending: number;
+  /** Whether a queue has needed the channel: see `borrow`. */
+  isBorrowed?: boolean;
   /** Stops watching the client and the channel. Undefined while nothing uses the channel. */
   end?: () => void;
 }
@@ -48,6 +50,34 @@ export function hold<E extends object>(held: Channel<E>, presence: PresenceMode 
   };
 }
 
+export const isStopped = ({ status }: Channel["client"]): boolean => /failed|closed/.test(status.phase);
+
+/**
+ * Keeps a channel joined for messages that wait, until the returned function is called. It never connects a
+ * client that has stopped. If the program joins the channel meanwhile, it stays joined.
+ */
+export function borrow(channel: Channel): () => void {
+  const users = usersOf(channel);
+  users.end ??= watch(channel, users);
+  users.isBorrowed = true;
+  users.sending += 1;
+  let isNeeded = true;
+  const join = () => {
+    if (!isNeeded || channel.state !== "left" || isStopped(channel.client)) return;
+    void channel.join({ presence: modeOf(users) ?? "none" });
+    users.ours = true;
+  };
+  const joinSoon = () => void Promise.resolve().then(join);
+  const ends = [channel.onState(joinSoon), channel.client.on("status", joinSoon)];
+  join();
+  return () => {
+    isNeeded = false;
+    for (const end of ends) end();
+    users.sending -= 1;
+    updateSoon(channel, users);
+  };
+}
+
 /** A page that mounts its components anew after a failure would otherwise connect and fail without end. */
 function mayConnect({ client }: Channel): boolean {
   if (client.status.phase !== "failed") return true;
@@ -67,28 +97,30 @@ const modeOf = ({ counts }: Users) => (["full", "count", "none"] as const).find(
 
 function watch(channel: Channel, users: Users): () => void {
   const { client } = channel;
-  const isStopped = () => client.status.phase === "failed" || client.status.phase === "closed";
   let hasRestarted = false;
   const join = () => {
     hasRestarted = false;
-    if (!users.end || isStopped()) return;
+    if (!users.end || isStopped(client)) return;
     users.ours ||= channel.state === "left";
     if (users.ours && channel.state === "refused") void channel.leave();
     update(channel, users, true);
   };
   // The program may join the channel itself, right after connect().
   const joinSoon = () => void Promise.resolve().then(join);
-  let wasStopped = isStopped();
+  let wasStopped = isStopped(client);
   users.ours = channel.state === "left";
   const ends = [
     client.on("status", () => {
-      if (wasStopped && !isStopped()) {
+      if (wasStopped && !isStopped(client)) {
         hasRestarted = true;
         joinSoon();
       }
-      wasStopped = isStopped();
+      wasStopped = isStopped(client);
     }),
     client.on("reset", joinSoon),
+    channel.on("starling:join", () => {
+      if (users.isBorrowed && !modeOf(users)) users.ours = false;
+    }),
     channel.on("starling:request", () => hasRestarted && join()),
     channel.on("starling:publish", (published: Promise<unknown>) => {
       users.sending += 1;
@@ -113,7 +145,7 @@ function update(channel: Channel, users: Users, mayEnter: boolean): void {
     if (users.ours && state !== "refused" && (mayEnter || state !== "left")) void channel.join({ presence });
   } else if (users.sending === 0) {
     users.end?.();
-    users.end = undefined;
+    users.end = users.isBorrowed = undefined;
     if (users.ours) void channel.leave();
   }
 }

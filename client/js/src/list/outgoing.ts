@@ -4,12 +4,18 @@ import type { Channel } from "../channel/channel.js";
 import type { StarlingError } from "../base/errors.js";
 import type { Item } from "./item.js";
 import { randomId } from "../base/platform.js";
-import { type Reply, Unsent } from "./unsent.js";
+import { outboxOf } from "./outbox.js";
+import { type News, type Prepare, queuesOf, type Reply, Unsent } from "./unsent.js";
 
 /** The options of `send`. */
 export interface SendOptions {
   /** The mid of another message, in whose `related` this one is shown. */
   about?: string;
+  /**
+   * Returns the payload to send, for example after an upload. Until then, the message is shown with the given
+   * one, and later ones wait. It makes the message `ordered`. If it rejects, `retry` calls it again.
+   */
+  prepare?: Prepare;
   /** See `Progress`. Default: whoever is signed in now. @internal */
   author?: number;
 }
@@ -41,7 +47,14 @@ export type Accepted = (mid: string, sent: Item | undefined, isOther: boolean) =
 export class Outgoing {
   #unsent: Unsent;
   #list: Host;
-  /** By key. */
+  #isOrdered: boolean;
+  /** Stops following the ordered messages, which only the queue has. */
+  _close: () => void;
+  /** For each ordered message that is on its way, by key. */
+  #expected = new Map<string, Accepted>();
+  /** The ordered messages that are shown. */
+  #ordered: readonly Item[] = [];
+  /** The plain messages, by key. */
   #items = new Map<string, Item>();
   /** The keys of messages that were taken back before they were sent, until they are deleted. */
   #withdrawn = new Set<string>();
@@ -53,33 +66,44 @@ export class Outgoing {
   /** How often the list has forgotten its member. */
   #resets = 0;
 
-  constructor(channel: Channel, _options: { ordered?: boolean }, list: Host) {
+  constructor(channel: Channel, { ordered = false }: { ordered?: boolean }, list: Host) {
+    if (ordered) outboxOf(channel.client);
     this.#unsent = Unsent.of(channel);
     this.#list = list;
+    this.#isOrdered = ordered;
+    const { listeners } = queuesOf(channel.client);
+    const listener = (name: string, news: News) => name === channel.name && this.#learn(news);
+    listeners.add(listener);
+    this._close = () => void listeners.delete(listener);
   }
 
   get _items(): Iterable<Item> {
-    return this.#items.values();
+    const { ordered } = this.#unsent;
+    const arrived = ordered.filter(({ item, copy }) => copy && this.#list._midOf(item.key)).map(({ item }) => item);
+    return [...this.#items.values(), ...this.#ordered.filter((item) => !arrived.includes(item))];
   }
 
   _isWithdrawn(key: string): boolean {
     return this.#withdrawn.has(key);
   }
 
-  _send(item: Item, { author }: SendOptions = {}): void {
-    const about = this.#list._hasHistory() ? this.#list._aboutOf(item) : undefined;
-    this.#follow(item, this.#unsent.publish(item, about, author));
+  _send(item: Item, { author, prepare }: SendOptions = {}): void {
+    const about = this.#aboutOf(item);
+    if (this.#isOrdered || prepare) this.#unsent.enqueue(item, { about, author, prepare });
+    else this.#follow(item, this.#unsent.publish(item, about, author));
   }
 
   _retry(key: string): void {
-    const item = this.#items.get(key);
-    if (item?.status === "failed") this._send({ ...item, status: "sending", error: undefined });
+    const failed = this.#items.get(key);
+    if (failed?.status !== "failed") return this.#unsent.retry(key);
+    const item = { ...failed, status: "sending", error: undefined } as const;
+    return this.#follow(item, this.#unsent.publish(item, this.#aboutOf(item)));
   }
 
   _discard(key: string): void {
-    if (this.#items.get(key)?.status !== "failed") return;
+    if (this.#items.get(key)?.status !== "failed") return this.#unsent.discard(key);
     this.#forget(key);
-    this.#list._changed();
+    return this.#list._changed();
   }
 
   /** Takes a message back, and deletes it if a gateway has accepted it. */
@@ -101,6 +125,8 @@ export class Outgoing {
 
   /** Notes a new own event, which may arrive before the reply. Returns it with the key of its message. */
   _received(event: Item): Item {
+    const original = this.#unsent.ordered.find(({ copy }) => copy === event.mid);
+    if (original) return { ...event, key: original.item.key };
     const content = (item: Item) => JSON.stringify([item.type, item.payload, this.#list._aboutOf(item)]);
     const json = content(event);
     const sent = [...this.#items.values()].find((item) => content(item) === json);
@@ -128,18 +154,39 @@ export class Outgoing {
   _reset(): void {
     this.#items.clear();
     this.#arrived.clear();
+    this.#expected.clear();
     this.#resets += 1;
     this._adopt();
   }
 
-  _close(): void {}
+  #aboutOf(item: Item): string | undefined {
+    return this.#list._hasHistory() ? this.#list._aboutOf(item) : undefined;
+  }
+
+  #learn(news: News): void {
+    const ordered = this.#unsent.ordered.map(({ item }) => item).filter((item) => this.#list._shows(item));
+    const isSame = ordered.length === this.#ordered.length && ordered.every((item, i) => item === this.#ordered[i]);
+    this.#ordered = ordered;
+    if (news.kind && this.#list._shows(news.item)) {
+      const { key, mid } = news.item;
+      if (news.kind === "written") this.#list._wrote?.(news.item);
+      if (news.kind === "publishing") this.#expected.set(key, this.#list._expect());
+      // One that was found gets its place from its event or page.
+      if (news.kind === "sent" && !news.isFound) {
+        const isOther = (news.copy ?? mid) !== mid;
+        (this.#expected.get(key) ?? this.#list._expect())(mid!, { ...news.item, key: isOther ? mid! : key }, isOther);
+      }
+    }
+    for (const key of this.#expected.keys()) if (!this.#unsent.has(key)) this.#expected.delete(key);
+    if (!isSame) this.#list._changed();
+  }
 
   #forget(key: string): void {
     this.#items.delete(key);
     this.#unsent.delete(key);
   }
 
-  /** Shows a message as being sent, until there is a reply. */
+  /** Shows a plain message as being sent, until there is a reply. */
   #follow(item: Item, reply: Reply): void {
     const { key } = item;
     const resets = this.#resets;
@@ -167,7 +214,7 @@ export class Outgoing {
       }
       const failed = { ...item, key: arrived ? randomId() : key, status: "failed", error } as const;
       this.#items.set(failed.key, failed);
-      this.#unsent.set({ ...item, key: failed.key }, reply, error);
+      this.#unsent.fail({ ...item, key: failed.key }, reply, error);
       this.#list._changed();
     });
   }

@@ -6,7 +6,7 @@ import { mockClock } from "./clock.mjs";
 import { FakeGateway } from "./fake.mjs";
 
 /** Returns a WebSocket class that connects to the gateway in memory. */
-function socketsTo(fake) {
+export function socketsTo(fake) {
   return class extends EventEmitter {
     readyState = 1;
     addEventListener = this.on;

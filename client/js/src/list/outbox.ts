@@ -1,0 +1,122 @@
+// The ordered messages of all channels of a client.
+
+import type { Channel } from "../channel/channel.js";
+import { Emitter } from "../base/emitter.js";
+import { type Item, NONE } from "./item.js";
+import { randomId } from "../base/platform.js";
+import { channelsOf, hideOthers, upgrade } from "./saved.js";
+import { shared } from "../base/shared.js";
+import type { Starling } from "../connection/starling.js";
+import { ownerOf, type Prepare, queuesOf, Unsent } from "./unsent.js";
+
+/** A message of a list with the option `ordered`, and the name of its channel. */
+export type OutboxItem = Item<unknown> & { readonly channel: string };
+
+export interface OutboxEvents {
+  /** `member` or `items` has changed. */
+  change: void;
+  /** A gateway has accepted a message, which now has its `mid`. */
+  sent: OutboxItem;
+}
+
+/** Shows and sends the ordered messages of all channels, without a list. Get it from `outboxOf`. */
+export class Outbox extends Emitter<OutboxEvents> {
+  #client: Starling;
+  #member = "";
+  #items: readonly OutboxItem[] = [];
+  /** What `#items` was made of. */
+  #sources: readonly Item[] = [];
+
+  /** @internal */
+  constructor(client: Starling) {
+    super();
+    this.#client = client;
+    upgrade();
+    const { all, listeners } = queuesOf(client);
+    listeners.add((channel, news) => {
+      this.#update();
+      if (news.kind === "sent") this._emit("sent", { ...news.item, channel });
+    });
+    client.on("status", () => this.#identify());
+    client.on("reset", () => this.#setMember(""));
+    // The Back button can restore a page whose messages a later one has sent.
+    if (typeof document !== "undefined") globalThis.addEventListener?.("pageshow", ({ persisted }) => {
+      if (!persisted) return;
+      for (const queue of all.values()) queue.reread();
+      this.#resume();
+    });
+    this.#identify();
+  }
+
+  /** Who is signed in, or "". A token from `getToken` reveals that before there is a connection. */
+  get member(): string {
+    return this.#member;
+  }
+
+  /** The messages that wait or have failed. Each change creates a new array. */
+  get items(): readonly OutboxItem[] {
+    return this.#items;
+  }
+
+  /** Like `send` of a list with the option `ordered`. Returns the message's key. */
+  send(name: string, type: string, payload: unknown, options: { about?: string; prepare?: Prepare } = {}): string {
+    const [channel, from, { about, prepare }] = [this.#client.channel(name), this.#member, options];
+    const item: Item = {
+      key: randomId(), mid: undefined, type, from, own: true, info: channel.presence.data.get(from), ts: Date.now(),
+      rev: 0, status: "sending", error: undefined, related: NONE, deleted: false,
+      payload: JSON.parse(JSON.stringify(payload ?? null)), ...(about && { about }),
+    };
+    if (!about) channel.typing.stop();
+    Unsent.of(channel).enqueue(item, { prepare });
+    return item.key;
+  }
+
+  /** Sends a failed message again. `prepare` replaces the function of `send`, which a reload loses. */
+  retry({ key }: Pick<Item, "key">, { prepare }: { prepare?: Prepare } = {}): void {
+    for (const queue of queuesOf(this.#client).all.values()) queue.retry(key, prepare);
+  }
+
+  /** Removes a message that has failed, or is waiting for `prepare`. */
+  discard({ key }: Pick<Item, "key">): void {
+    for (const queue of queuesOf(this.#client).all.values()) queue.discard(key);
+  }
+
+  #identify(): void {
+    const isClosed = this.#client.status.phase === "closed";
+    // A client that has given up may have forgotten its token.
+    const member = isClosed ? "" : ownerOf(this.#client) || this.#member;
+    if (isClosed) hideOthers("");
+    if (member === this.#member) return;
+    this.#member = member;
+    this.#resume();
+    this.#setMember(member);
+  }
+
+  #setMember(member: string): void {
+    this.#member = member;
+    this._emit("change");
+  }
+
+  #resume(): void {
+    if (!this.#member) return;
+    hideOthers(this.#member);
+    for (const name of channelsOf(this.#member)) Unsent.of(this.#client.channel(name) as Channel).resume();
+  }
+
+  #update(): void {
+    const all = [...queuesOf(this.#client).all].flatMap(([channel, { ordered }]) => (
+      ordered.map(({ item }) => ({ item, channel }))));
+    if (all.length === this.#sources.length && all.every(({ item }, i) => item === this.#sources[i])) return;
+    this.#sources = all.map(({ item }) => item);
+    this.#items = all.map(({ item, channel }) => ({ ...item, channel }));
+    this._emit("change");
+  }
+}
+
+/**
+ * Returns the client's outbox, always the same object. From the first call on, the ordered messages from before
+ * a reload are sent as soon as the client has their author.
+ */
+export function outboxOf<E extends object>(client: Starling<E>): Outbox {
+  return shared(client, "outbox", () => new Outbox(client as unknown as Starling));
+}
