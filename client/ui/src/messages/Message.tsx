@@ -1,5 +1,5 @@
 import { memo, type ReactNode, useEffect, useRef, useState } from "react";
-import { type Content, filesOf, textOf } from "../check.js";
+import { type Content, textOf } from "../check.js";
 import type { ChatMessage, Place, RendererProps } from "../options.js";
 import { Portrait } from "../parts/Avatar.js";
 import { Boundary, Foreign, Part } from "../parts/Boundary.js";
@@ -12,8 +12,10 @@ import { useAuthors, useDistinct } from "../state/people.js";
 import { useMe, useSession } from "../state/session.js";
 import { useSelected } from "../state/store.js";
 import { type Failure, forget, outcomeOf, reasonOf, track } from "../writing/changes.js";
+import { draftIn, removeDraft } from "../writing/drafts.js";
 import { Editor } from "../writing/Editor.js";
-import type { List, Writer } from "../writing/sending.js";
+import { discardFiles, type List, send, type Writer } from "../writing/sending.js";
+import { Unsent } from "../writing/Unsent.js";
 import { placeOfMessage } from "./lists.js";
 import { MessageBody } from "./MessageBody.js";
 import { Reactions, Toolbar } from "./Reactions.js";
@@ -31,6 +33,7 @@ interface Props {
   /** Whether the user has followed a link to it. */
   isTarget?: boolean;
   isTabStop: boolean;
+  /** Whether the user has asked to edit it. An unfinished edit is shown without that. */
   isEditing: boolean;
   /** Gets the key of the message to edit, or undefined at the end. */
   onEditing: (key: string | undefined) => void;
@@ -42,14 +45,16 @@ export function mayEdit(item: ChatMessage, may: List["may"]): boolean {
 
 /** Keep the props the same between renders, or each new message renders all others again. */
 export const Message = memo(function Message(props: Props) {
-  const { item, writer, may, place, isGrouped, isTarget, isTabStop, isEditing, onEditing } = props;
+  const { item, writer, may, place, isGrouped, isTarget, isTabStop, onEditing } = props;
   const { channel } = place;
   const { labels, layout, linkTo, threads = true, edits = true, deletions = true, reactions = true } = useOptions();
   const row = useRef<HTMLDivElement>(null);
   // Most messages never need their toolbar.
   const [wasVisited, setVisited] = useState(false);
   const [isDeleting, setDeleting] = useState(false);
-  const { note, failure, save, remove, discard, copyLink, keep } = useActions(channel, item, writer);
+  const { note, failure, save, remove, copyLink, keep } = useActions(channel, item, writer);
+  const { slot, hasDraft } = useEdit(place, item);
+  const isEditing = (props.isEditing || hasDraft) && !item.deleted;
 
   const rendered = { channel, message: item, payload: item.payload, fromBackend: item.from === undefined };
   const replies = place.thread ? 0 : item.counts?.message ?? 0;
@@ -69,24 +74,20 @@ export const Message = memo(function Message(props: Props) {
     <>
       <Author item={item} isGrouped={isGrouped} />
       {isGrouped && wasVisited && <span className="st-gutter" aria-live="off"><Time ts={item.ts} /></span>}
-      {isEditing && !item.deleted
-        ? <Editor channel={channel} message={item} unsaved={failure?.content} onSave={save} onEnd={endEditing} />
-        : layout === "bubbles" ? <div className="st-bubble">{body}</div> : body}
+      {isEditing && (
+        <Editor
+          slot={slot} message={item} unsaved={failure?.content} isAsked={props.isEditing} onSave={save}
+          onEnd={endEditing}
+        />
+      )}
+      {!isEditing && (layout === "bubbles" ? <div className="st-bubble">{body}</div> : body)}
       {item.status === "sending" && !item.mid && (
         <span className="st-pending" role="img" aria-label={labels.sending} title={labels.sending}>
           <Icon name="clock" />
         </span>
       )}
-      {item.status === "failed" && (
-        <div className="st-failed st-error" role="alert">
-          <div>{labels.because(labels.notSent, reasonOf(item.error, labels))}</div>
-          <span>
-            {item.error?.code === "rejected"
-              ? mayEdit(item, may) && <TextButton onClick={edit}>{labels.edit}</TextButton>
-              : <TextButton onClick={() => writer.retry(item)}>{labels.retry}</TextButton>}
-            <TextButton onClick={discard}>{labels.discard}</TextButton>
-          </span>
-        </div>
+      {!item.mid && (
+        <Unsent channel={channel} item={item} writer={writer} onEdit={mayEdit(item, may) ? edit : undefined} />
       )}
       {failure && (
         <div className="st-failed st-error" role="alert">
@@ -100,7 +101,7 @@ export const Message = memo(function Message(props: Props) {
       {note && <div className="st-note" role="status">{note}</div>}
       {item.counts && (
         <div className="st-below">
-          {reactions && !item.deleted && <Reactions item={item} writer={writer} mayReact={mayReact} />}
+          {reactions && !item.deleted && <Reactions item={item} writer={writer} mayReact={mayReact} row={row} />}
           {replies > 0 && (
             <PlaceLink className="st-button st-quiet" to={thread}>
               <Icon name="reply" /><span>{labels.replies(replies)}</span>
@@ -180,14 +181,25 @@ function Body(props: RendererProps) {
   return <Boundary source="message" {...guard}><MessageBody {...props} /></Boundary>;
 }
 
+/** Returns where the draft of an edit is kept. It ends with its message. */
+function useEdit({ channel, thread }: Place, item: ChatMessage) {
+  const session = useSession();
+  const slot = { place: { channel, thread }, edited: item.mid ?? item.key };
+  const hasDraft = useSelected(session.drafts, (drafts) => draftIn(drafts, slot) !== undefined);
+  useEffect(() => {
+    if (hasDraft && item.deleted) removeDraft(session, slot);
+  });
+  return { slot, hasDraft };
+}
+
 /** What the user can do with a message, and what has come of it. */
 function useActions(channel: string, item: ChatMessage, writer: Writer) {
   const { mid, about } = item;
-  const [session, { labels, linkTo, onDiscardFile }] = [useSession(), useOptions()];
+  const [session, options] = [useSession(), useOptions()];
+  const { labels, linkTo } = options;
   const [note, setNote] = useState("");
   const failure = useSelected(session.changes, (changes) => changes.find((one) => one.error && one.mid === mid));
   const keep = () => failure && forget(session, failure);
-  const discardFiles = () => filesOf(item).forEach(({ id }) => onDiscardFile?.(id));
 
   // Only the answer may have been lost, or another device has done the same.
   useEffect(() => {
@@ -199,18 +211,15 @@ function useActions(channel: string, item: ChatMessage, writer: Writer) {
     setNote("");
     if (mid) return track(session, { channel, mid, about, content }, writer.edit(item, content));
     writer.discard(item);
-    writer.send("message", content);
+    send(session, { channel, thread: about }, content, options);
   }
 
   function remove() {
     const request = writer.delete(item);
     if (mid) return track(session, { channel, mid, about }, request);
-    request.then(discardFiles, (error: Failure) => setNote(labels.because(labels.notDeleted, reasonOf(error, labels))));
-  }
-
-  function discard() {
-    writer.discard(item);
-    if (item.error?.code !== "timeout") discardFiles(); // It may have arrived.
+    request.then(
+      () => discardFiles(session, item, options),
+      (error: Failure) => setNote(labels.because(labels.notDeleted, reasonOf(error, labels))));
   }
 
   async function copyLink() {
@@ -224,5 +233,5 @@ function useActions(channel: string, item: ChatMessage, writer: Writer) {
     }
   }
 
-  return { note, failure, save, remove, discard, copyLink, keep };
+  return { note, failure, save, remove, copyLink, keep };
 }

@@ -9,7 +9,7 @@ import { useOptions } from "../state/context.js";
 import { useLearning } from "../state/people.js";
 import { type Events, keyOf, useSession } from "../state/session.js";
 import { enlist } from "../state/store.js";
-import { type List, useOrderedMessages } from "../writing/sending.js";
+import type { List } from "../writing/sending.js";
 
 const REMEMBERED = 50;
 const MAX_FORGED = 50;
@@ -25,7 +25,7 @@ export function placeOfMessage(channel: string, { mid, about }: { mid?: string; 
 export function useList(channel: string, options: { thread?: string; around?: string }): List {
   const { remembered, shown } = useSession();
   const types = ["message", "notice", ...Object.keys(useOptions().renderers ?? {})];
-  const list = useOrderedMessages(channel, { types, related: RELATED, ...options });
+  const list = useMessages<Events>(channel, { types, related: RELATED, ordered: true, ...options });
   const isOffline = useOffline();
   const [wasOffline, setWasOffline] = useState(false);
   if (isOffline && !wasOffline) setWasOffline(true);

@@ -62,7 +62,9 @@ export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room }: Ow
 function First({ place, room }: { place: Place; room: List | undefined }) {
   const { channel, thread } = place;
   const listed = room?.items.some(({ mid }) => mid === thread) ? room : undefined;
-  const own = useMessages<Events>(listed ? null : channel, { around: thread, limit: 1, related: RELATED });
+  const own = useMessages<Events>(listed ? null : channel, {
+    around: thread, limit: 1, related: RELATED, ordered: true,
+  });
   useEffect(() => own.keep());
   const [editing, setEditing] = useState<string>();
   const list = listed ?? own;

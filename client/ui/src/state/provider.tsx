@@ -1,9 +1,9 @@
-import { createContext, type ReactNode, useContext, useRef, useState } from "react";
+import { createContext, type ReactNode, useContext, useEffect, useRef, useState } from "react";
 import { fieldsOf } from "../check.js";
 import type { ChatOptions } from "../options.js";
-import { Outbox } from "../writing/Outbox.js";
 import { OptionsContext, useShallow, useStable } from "./context.js";
 import { attempt, guardOption, type Options, type Report } from "./guard.js";
+import { useSession } from "./session.js";
 
 /** A source is reported once in this time, so an `onError` that sets a state causes no loop. */
 const QUIET_MS = 1_000;
@@ -23,9 +23,12 @@ export function ChatProvider({ children, ...own }: ChatOptions & { children?: Re
     components: useShallow({ ...outer.given.components, ...present(own.components) }),
   });
   const options = useGuarded(given, useReport(given.onError, reported));
+  const [session, onSent] = [useSession(), useStable(options.onSent ?? (() => {}))];
+  const hasOnSent = Boolean(options.onSent);
+  useEffect(() => session.provide(hasOnSent ? onSent : undefined), [session, hasOnSent, onSent]);
   return (
     <GivenContext.Provider value={useShallow({ given, reported })}>
-      <OptionsContext.Provider value={options}>{children}<Outbox /></OptionsContext.Provider>
+      <OptionsContext.Provider value={options}>{children}</OptionsContext.Provider>
     </GivenContext.Provider>
   );
 }

@@ -3,25 +3,18 @@
 
 import type { Starling } from "@starling/client";
 import { useStarling } from "@starling/client/react";
+import { type Outbox, type OutboxItem, outboxOf } from "@starling/client/sharing";
 import { useEffect } from "react";
-import type { ChatMessage, Place } from "../options.js";
+import type { ChatMessage, Place, SentMessage } from "../options.js";
 import type { Change } from "../writing/changes.js";
 import type { Draft } from "../writing/drafts.js";
-import type { Problem } from "../writing/Outbox.js";
-import { createStore, type Store, useStore } from "./store.js";
-
-const STORAGE = "starling-ui";
+import { createStore, enlist, useStore } from "./store.js";
+import { earlierWork, keepWork, saveWork } from "./work.js";
 
 /** The payloads by type. Nothing is known about them. */
 export type Events = Record<string, unknown>;
 
-/** What the client does not declare for apps. Both packages are released together. */
-interface Internals {
-  member?: string;
-  subject?: string | number;
-  fixed?: string;
-  answeredAt?: number;
-}
+type OnSent = (message: SentMessage) => unknown;
 
 /** Identifies a room or a thread. */
 export const keyOf = ({ channel, thread }: Place) => JSON.stringify([channel, thread]);
@@ -29,16 +22,14 @@ export const keyOf = ({ channel, thread }: Place) => JSON.stringify([channel, th
 const list = <T>() => createStore<readonly T[]>([]);
 
 export class Session {
-  /** The member's id, which a token reveals before there is a connection, or "". */
+  readonly outbox: Outbox;
+  /** The outbox's `member` and `items`. */
   readonly me = createStore("");
+  readonly unsent = list<OutboxItem>();
   readonly drafts = list<Draft>();
-  /** The messages that wait for their turn. */
-  readonly waiting = list<ChatMessage & { channel: string }>();
-  /** The keys of the messages that may have arrived. Only the user repeats these. */
-  readonly doubtful = list<string>();
-  /** The rooms and threads that have unsent messages. */
-  readonly unsent = list<Place>();
   readonly changes = list<Change>();
+  /** The `onSent` of the component in which a message was written, by its key. */
+  readonly senders = new Map<string, OnSent>();
 
   /** The `info` of the latest message of each author. */
   readonly infos = createStore<ReadonlyMap<string, unknown>>(new Map());
@@ -51,84 +42,79 @@ export class Session {
   readonly remembered = new Map<string, readonly ChatMessage[]>();
 
   // Components add themselves to these while they are mounted.
-  readonly outboxes = list<object>();
-  readonly problems = list<Problem>();
+  readonly providers = list<{ onSent: OnSent | undefined }>();
   /** The keys of the rooms and threads on the page. */
   readonly shown = list<string>();
   /** The channels whose latest message is in view. */
   readonly watched = list<string>();
 
-  readonly #client: Starling<Events> & Internals;
-  readonly #saved: Record<string, Store<readonly unknown[]>> = {
-    drafts: this.drafts, waiting: this.waiting, doubtful: this.doubtful, unsent: this.unsent, changes: this.changes,
-  };
+  readonly #client: Starling<Events>;
+  /** The `onSent` of the last provider that had one and is gone. */
+  #lastOnSent: OnSent | undefined;
   #isStarted = false;
 
   constructor(client: Starling<Events>) {
     this.#client = client;
+    this.outbox = outboxOf(client);
   }
 
   /** Follows the client from now on, also without components, so that no sign-out is missed. */
   start(): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
-    this.#client.on("status", () => this.#identify());
+    this.outbox.on("change", () => this.#follow());
+    this.outbox.on("sent", (item) => this.#sent(item));
     this.#client.on("reset", () => this.#forget());
-    for (const store of Object.values(this.#saved)) store.subscribe(() => this.#save());
-    this.#identify();
+    for (const store of [this.drafts, this.changes]) store.subscribe(() => this.me.get() && saveWork());
+    this.#follow();
   }
 
-  /** Converts a time of this device, whose clock may be ahead. Call it right after an answer. */
-  gatewayTime(ts: number): number {
-    return ts - Math.max(0, Date.now() - (this.#client.answeredAt ?? Infinity));
+  /** Notes a provider, until the returned function is called. */
+  provide(onSent: OnSent | undefined): () => void {
+    const remove = enlist(this.providers, { onSent });
+    if (this.me.get()) keepWork(this, this.me.get());
+    return () => {
+      remove();
+      this.#lastOnSent = onSent ?? this.#lastOnSent;
+    };
   }
 
-  #identify(): void {
-    const { member, subject, fixed, status } = this.#client;
-    const id = member || `${subject ?? fixed ?? ""}`;
-    if (!id || id === this.me.get() || status.phase === "closed") return;
-    if (this.me.get()) this.#forget();
-    this.#restore(id);
-    this.me.set(id);
-    this.#save();
+  #sent({ key, type, channel, mid = "", about, payload }: OutboxItem): void {
+    // After a reload, nobody knows the component.
+    const onSent = this.senders.get(key) ?? this.providers.get().find((one) => one.onSent)?.onSent ?? this.#lastOnSent;
+    this.senders.delete(key);
+    if (type !== "message") return;
+    onSent?.({ channel, mid, ...(about && { thread: about }), payload: payload as SentMessage["payload"] });
+  }
+
+  #follow(): void {
+    const { member, items } = this.outbox;
+    if (member !== this.me.get()) {
+      if (this.me.get()) this.#forget();
+      if (member) this.#restore(member);
+    }
+    this.unsent.set(items);
+  }
+
+  #restore(member: string): void {
+    const { drafts = [], changes = [] } = earlierWork(member);
+    const error = { code: "reloaded", message: "" };
+    this.drafts.set([...drafts, ...this.drafts.get()]);
+    this.changes.set([...changes.map((change) => ({ error, ...change })), ...this.changes.get()]);
+    this.me.set(member);
+    keepWork(this, member);
   }
 
   #forget(): void {
-    const uploads = this.drafts.get().flatMap((draft) => draft.uploads);
+    const [member, uploads] = [this.me.get(), this.drafts.get().flatMap((draft) => draft.uploads)];
     this.me.set("");
-    for (const store of Object.values(this.#saved)) store.set([]);
-    for (const map of [this.names, this.profiles, this.remembered]) map.clear();
+    this.drafts.set([]);
+    this.changes.set([]);
+    for (const map of [this.names, this.profiles, this.remembered, this.senders]) map.clear();
     for (const upload of uploads) upload.cancel?.();
     this.infos.set(new Map());
-    withStorage((storage) => storage.removeItem(STORAGE));
-  }
-
-  #save(): void {
-    if (!this.me.get()) return;
-    const lists = Object.fromEntries(Object.entries(this.#saved).map(([name, store]) => [name, store.get()]));
-    withStorage((storage) => {
-      storage.removeItem(STORAGE); // If the storage is full, an older state would be wrong.
-      storage.setItem(STORAGE, JSON.stringify({ member: this.me.get(), lists }));
-    });
-  }
-
-  #restore(id: string): void {
-    withStorage((storage) => {
-      const { member, lists } = JSON.parse(storage.getItem(STORAGE) ?? "{}") as {
-        member?: string; lists: Record<string, unknown[]>;
-      };
-      if (member !== id) return;
-      for (const [name, store] of Object.entries(this.#saved)) store.set([...lists[name] ?? [], ...store.get()]);
-      this.changes.set(this.changes.get().map((change) => ({ error: { code: "reloaded", message: "" }, ...change })));
-    });
-  }
-}
-
-function withStorage(use: (storage: Storage) => void): void {
-  try {
-    use(sessionStorage);
-  } catch {
-    // It is blocked or full, so nothing survives a reload.
+    this.#lastOnSent = undefined;
+    keepWork(this, member);
   }
 }
 

@@ -12,13 +12,15 @@ import { MembersContext, useLabels, useOptions } from "../state/context.js";
 import { useNames, usePeople } from "../state/people.js";
 import { useMe, useSession } from "../state/session.js";
 import { useSelected } from "../state/store.js";
-import { mentionedIn } from "../text/mentions.js";
-import { attach, detach, draftIn, updateDraft } from "./drafts.js";
+import { chosenAfter, mentionedIn, withMentionable } from "../text/mentions.js";
+import { draftIn, EMPTY, updateDraft } from "./drafts.js";
 import { tooLong } from "./Editor.js";
 import { EmojiPicker } from "./EmojiPicker.js";
 import { Field } from "./Field.js";
 import { hasMouse } from "./keys.js";
-import { FailedIn } from "./Problems.js";
+import { FailedIn, WaitingIn } from "./Problems.js";
+import { sendDraft } from "./sending.js";
+import { abandon, attach, hasFailed } from "./uploading.js";
 import { DropZone, Uploads } from "./Uploads.js";
 
 interface OwnProps {
@@ -54,7 +56,8 @@ function Content({ channel, thread, placeholder, autoFocus }: OwnProps) {
   const mayWrite = !isStopped && state !== "refused" && (allowed.length === 0 || may("publish"));
   return (
     <>
-      {!thread && <FailedIn channel={channel} />}
+      <FailedIn channel={channel} thread={thread} />
+      <WaitingIn channel={channel} thread={thread} />
       <Status channel={channel} thread={thread} />
       {mayWrite && <Form {...{ channel, thread, placeholder, autoFocus }} mayType={may("typing")} />}
       {!mayWrite && (isStopped ? <Disconnected mayRetry={phase === "failed"} /> : <ReadOnly />)}
@@ -94,11 +97,11 @@ function Status({ channel, thread }: OwnProps) {
 // It is no <form>, so that it works inside of the app's own.
 function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & { mayType: boolean }) {
   const [options, session, namesOf] = [useOptions(), useSession(), useNames()];
-  const { labels, mentionable = [] } = options;
+  const { labels, mentionable } = options;
   const [members, editLast] = [useContext(MembersContext), useContext(EditLastContext)];
   const typing = useTyping(thread || !mayType ? null : channel);
   const place = { channel, thread };
-  const { text, people, uploads, isWaiting } = useSelected(session.drafts, (drafts) => draftIn(drafts, place));
+  const { text, people, uploads } = useSelected(session.drafts, (drafts) => draftIn(drafts, { place })) ?? EMPTY;
   const field = useRef<HTMLTextAreaElement>(null);
   const chooser = useRef<HTMLInputElement>(null);
   const [picker, setPicker] = useState<DOMRect>();
@@ -108,22 +111,24 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
   }, [channel, thread]);
 
   const excess = tooLong(text.trim(), options);
-  const hasFailed = uploads.some(({ done, cancel }) => !done && !cancel);
-  const mentioned = excess ? [] : mentionedIn(text, [...people, ...mentionable]);
+  const mentioned = excess ? [] : mentionedIn(text, withMentionable(text, people, mentionable));
   const outsiders = members ? mentioned.filter(({ id }) => !members.includes(id)) : [];
+  if (refusal && refusal === labels.lacksUpload && !uploads.some(hasFailed)) setRefusal("");
   const label = thread ? labels.reply : labels.message;
 
-  function setText(value: string, added: Person[] = []) {
-    updateDraft(session, place, { text: value, people: [...added, ...people], isWaiting: false });
+  function setText(value: string, [chosen]: Person[] = [], caret?: number) {
+    updateDraft(session, { place }, { text: value, people: chosenAfter(text, people, { text: value, caret, chosen }) });
     setRefusal("");
     if (value) typing.start();
     else typing.stop();
   }
 
   function send() {
-    if (excess) return;
-    setRefusal("");
-    updateDraft(session, place, { people: mentioned, isWaiting: true });
+    const draft = draftIn(session.drafts.get(), { place });
+    if (excess || !draft) return;
+    const isComplete = !draft.uploads.some(hasFailed);
+    setRefusal(isComplete ? "" : labels.lacksUpload);
+    if (isComplete) sendDraft(session, { ...draft, people: mentioned }, options);
   }
 
   /** Returns whether there was room for the files. */
@@ -167,7 +172,8 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
         <Uploads
           channel={channel} uploads={uploads}
           onRemove={(upload) => {
-            detach(session, place, upload, options);
+            updateDraft(session, { place }, { uploads: uploads.filter(({ key }) => key !== upload.key) });
+            abandon(upload, options);
             setRefusal("");
           }}
         />
@@ -203,8 +209,6 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
           <span>{excess}</span>{options.upload && <TextButton onClick={attachText}>{labels.attachText}</TextButton>}
         </div>
       )}
-      {isWaiting && hasFailed && <div className="st-hint st-error" role="alert">{labels.lacksUpload}</div>}
-      {isWaiting && !hasFailed && <div className="st-hint" role="status">{labels.waitsForUpload}</div>}
       {outsiders.length > 0 && (
         <div className="st-hint" role="status">{labels.outsiders(namesOf(outsiders), outsiders.length)}</div>
       )}

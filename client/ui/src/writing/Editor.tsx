@@ -1,18 +1,24 @@
-import { useEffect, useRef, useState } from "react";
+import { useEffect, useRef } from "react";
 import { type Content, filesOf, MAX_TEXT, mentionsOf, textOf } from "../check.js";
 import type { ChatMessage } from "../options.js";
 import { closable } from "../parts/escape.js";
 import { useOptions } from "../state/context.js";
 import type { Options } from "../state/guard.js";
-import { contentOf } from "./drafts.js";
+import { useSession } from "../state/session.js";
+import { useSelected } from "../state/store.js";
+import { chosenAfter, withMentionable } from "../text/mentions.js";
+import { contentOf, type Draft, draftIn, otherFields, removeDraft, type Slot, updateDraft } from "./drafts.js";
 import { Field } from "./Field.js";
+import { doneIn } from "./uploading.js";
 import { Uploads } from "./Uploads.js";
 
 interface Props {
-  channel: string;
+  slot: Slot;
   message: ChatMessage;
   /** What to begin with instead, after a failed edit. */
   unsaved: Content | undefined;
+  /** Whether the user has asked for it, and it is not only shown because it has a draft. */
+  isAsked: boolean;
   onSave: (content: Content) => void;
   onEnd: () => void;
 }
@@ -22,47 +28,63 @@ export function tooLong({ length }: string, { labels, locale = "en" }: Options):
   return length > MAX_TEXT && labels.tooLong(length.toLocaleString(locale), MAX_TEXT.toLocaleString(locale));
 }
 
-/** Changes a message's text, and removes its files. */
-export function Editor({ channel, message, unsaved, onSave, onEnd }: Props) {
-  const options = useOptions();
-  const { labels, mentionable = [] } = options;
+/** Changes a message's text, and removes its files. It keeps a draft until it ends. */
+export function Editor({ slot, message, unsaved, isAsked, onSave, onEnd }: Props) {
+  const [options, session] = [useOptions(), useSession()];
+  const { labels, mentionable } = options;
+  const { channel } = slot.place;
   const field = useRef<HTMLTextAreaElement>(null);
+  const draft = useSelected(session.drafts, (drafts) => draftIn(drafts, slot));
   const start = unsaved ? { payload: unsaved } : message;
-  const [text, setText] = useState(textOf(start) ?? "");
-  const [files, setFiles] = useState(filesOf(start));
-  const [people, setPeople] = useState(mentionsOf(start));
+  const { text, people, uploads } = draft ?? {
+    text: textOf(start) ?? "", people: mentionsOf(start),
+    uploads: filesOf(start).map((done, key) => ({ key, name: done.name, done })),
+  };
+  const files = doneIn(uploads);
+  const update = (change: Partial<Draft>) => (
+    updateDraft(session, slot, { text, people, uploads, isUntouched: false, ...change }));
+
+  // An editor that comes back with its row must not take the focus.
+  const isBack = useRef(Boolean(draft));
   useEffect(() => {
+    isBack.current &&= isAsked;
+    if (!isAsked || isBack.current) return;
+    if (!draft) update({ isUntouched: true });
     field.current?.focus();
     field.current?.setSelectionRange(text.length, text.length);
-  }, []);
+  }, [isAsked]);
+
+  function end() {
+    removeDraft(session, slot);
+    onEnd();
+  }
 
   const problem = !text.trim() && files.length === 0 ? labels.emptyMessage : tooLong(text.trim(), options);
 
   function save() {
     if (problem) return;
-    onEnd();
-    const changed = contentOf(text, files, [...people, ...mentionable]);
+    end();
+    const content = contentOf(text, files, withMentionable(text, people, mentionable));
+    const changed = { ...otherFields(message.payload), ...content };
     if (!message.mid || changed.text !== textOf(message) || files.length !== filesOf(message).length) onSave(changed);
   }
 
   return (
-    <div className="st-editor" {...closable(onEnd)}>
+    <div className="st-editor" {...closable(end)}>
       <div className="st-box">
         <Uploads
-          channel={channel} uploads={files.map((done, key) => ({ key, name: done.name, done }))}
-          onRemove={({ done }) => setFiles(files.filter((file) => file !== done))}
+          channel={channel} uploads={uploads}
+          onRemove={(removed) => update({ uploads: uploads.filter((upload) => upload !== removed) })}
         />
         <Field
           field={field} channel={channel} aria-label={labels.editMessage} value={text}
           onEnter={save}
-          onChange={(value, mentioned) => {
-            setText(value);
-            setPeople([...mentioned, ...people]);
-          }}
+          onChange={(value, [chosen], caret) => (
+            update({ text: value, people: chosenAfter(text, people, { text: value, caret, chosen }) }))}
         />
       </div>
       <button type="button" className="st-button st-primary" onClick={save}>{labels.save}</button>
-      <button type="button" className="st-button st-secondary" onClick={onEnd}>{labels.cancel}</button>
+      <button type="button" className="st-button st-secondary" onClick={end}>{labels.cancel}</button>
       {problem && <div className="st-error" role="alert">{problem}</div>}
     </div>
   );

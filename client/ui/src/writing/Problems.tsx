@@ -1,23 +1,50 @@
-// Shows what has failed outside of the lists on the page.
+// Shows what has failed, or is waiting for an upload, outside of the lists on the page.
 
+import type { OutboxItem } from "@starling/client/sharing";
 import { summaryOf } from "../check.js";
 import { placeOfMessage } from "../messages/lists.js";
 import type { Place, RoomInfo } from "../options.js";
 import { TextButton } from "../parts/Icon.js";
 import { PlaceLink } from "../parts/PlaceLink.js";
-import { useLabels } from "../state/context.js";
+import { useLabels, useOptions } from "../state/context.js";
 import { isolate } from "../state/people.js";
 import { keyOf, useSession } from "../state/session.js";
 import { useStore } from "../state/store.js";
-import { outcomeOf, reasonOf } from "./changes.js";
-import type { Problem } from "./Outbox.js";
+import { outcomeOf, whyNotSent } from "./changes.js";
+import { discard, retry } from "./sending.js";
+import { Awaited, Unsent } from "./Unsent.js";
+
+/** The failed messages of a room or a thread. */
+interface Problem {
+  place: Place;
+  failed: OutboxItem[];
+}
+
+const placeOf = ({ channel, about }: OutboxItem): Place => ({ channel, thread: about });
+
+/** Reports whether the member was no longer in the room. */
+const isStranded = ({ error }: OutboxItem) => (
+  error?.code === "forbidden" && "request" in error && error.request !== "publish");
+
+/** Returns the unsent messages that no list shows. */
+function useHidden(): OutboxItem[] {
+  const { unsent, shown } = useSession();
+  const keys = useStore(shown);
+  return useStore(unsent).filter((item) => item.type === "message" && !keys.includes(keyOf(placeOf(item))));
+}
+
+function useProblems(): Problem[] {
+  const problems = new Map<string, Problem>();
+  for (const item of useHidden().filter(({ status }) => status === "failed")) {
+    const place = placeOf(item);
+    problems.set(keyOf(place), { place, failed: [...problems.get(keyOf(place))?.failed ?? [], item] });
+  }
+  return [...problems.values()];
+}
 
 /** Links to the rooms in which something has failed. The open room shows its own messages. */
 export function Problems({ rooms, open }: { rooms: readonly RoomInfo[]; open: string | undefined }) {
-  const [session, labels] = [useSession(), useLabels()];
-  const [problems, changes] = [useStore(session.problems), useStore(session.changes)];
-  const stuck = useStore(session.drafts).filter(({ place, isWaiting, uploads }) => (
-    isWaiting && place.channel !== open && uploads.some(({ done, cancel }) => !done && !cancel)));
+  const [problems, changes, labels] = [useProblems(), useStore(useSession().changes), useLabels()];
 
   function link(to: Place, outcome: string) {
     const room = rooms.find(({ channel }) => channel === to.channel);
@@ -30,31 +57,43 @@ export function Problems({ rooms, open }: { rooms: readonly RoomInfo[]; open: st
 
   return (
     <>
-      {problems.map((problem) => (problem.isRefused
-        ? problem.place.channel !== open && <Failed key={keyOf(problem.place)} {...problem} />
-        : link(problem.place, labels.notSent)))}
-      {stuck.map(({ place }) => link(place, labels.notSent))}
+      {problems.map(({ place, failed }) => (!failed.some(isStranded) && link(place, labels.notSent))
+        || (place.channel !== open && <Failed key={keyOf(place)} failed={failed} />))}
       {changes.map((change) => change.error && link(placeOfMessage(change.channel, change), outcomeOf(change, labels)))}
     </>
   );
 }
 
-/** The failed messages of a room that no list shows, with their texts to copy. */
-export function FailedIn({ channel }: { channel: string }) {
-  const problems = useStore(useSession().problems).filter(({ place }) => place.channel === channel);
-  return problems.map((problem) => <Failed key={keyOf(problem.place)} {...problem} />);
+/** The failed messages of a room, or only of a thread, that no list shows, with their texts to copy. */
+export function FailedIn({ channel, thread }: Place) {
+  return useProblems().filter(({ place }) => place.channel === channel && (!thread || place.thread === thread))
+    .map(({ place, failed }) => <Failed key={keyOf(place)} failed={failed} />);
 }
 
-function Failed({ failed, isRefused, writer }: Problem) {
-  const labels = useLabels();
+/** The messages that wait for their uploads, above a composer without a list. */
+export function WaitingIn(place: Place) {
+  const drafts = useStore(useSession().drafts);
+  return useHidden().filter((item) => item.status === "sending" && keyOf(placeOf(item)) === keyOf(place)
+    && drafts.some(({ sent }) => sent === item.key)).map((item) => (
+    <div key={item.key} className="st-queued">
+      <div className="st-cut" dir="auto">{summaryOf(item)}</div>
+      <Unsent channel={item.channel} item={item} />
+    </div>
+  ));
+}
+
+function Failed({ failed }: Pick<Problem, "failed">) {
+  const [session, options] = [useSession(), useOptions()];
+  const { labels } = options;
+  const isRefused = failed.some(isStranded);
+  const forAll = (action: typeof retry) => () => failed.forEach((item) => action(session, item, options));
   return (
     <div className="st-unsent">
-      <div className="st-error" role="alert">
-        {isRefused ? labels.stranded : labels.because(labels.notSent, reasonOf(failed[0]?.error, labels))}
-      </div>
+      <div className="st-error" role="alert">{isRefused ? labels.stranded : whyNotSent(failed[0], labels)}</div>
       <blockquote className="st-lost" dir="auto" tabIndex={0}>{failed.map(summaryOf).join("\n")}</blockquote>
-      {!isRefused && <TextButton onClick={() => failed.forEach((one) => writer.retry(one))}>{labels.retry}</TextButton>}
-      <TextButton onClick={() => failed.forEach((one) => writer.discard(one))}>{labels.discard}</TextButton>
+      {failed.map((item) => <Awaited key={item.key} channel={item.channel} item={item} />)}
+      {!isRefused && <TextButton onClick={forAll(retry)}>{labels.retry}</TextButton>}
+      <TextButton onClick={forAll(discard)}>{labels.discard}</TextButton>
     </div>
   );
 }

@@ -3,6 +3,7 @@
 
 import type { Content } from "../check.js";
 import type { Labels } from "../labels.js";
+import type { ChatMessage } from "../options.js";
 import type { Session } from "../state/session.js";
 
 export interface Failure {
@@ -14,7 +15,7 @@ export interface Change {
   channel: string;
   mid: string;
   about?: string;
-  /** What an edit puts into the message. A deletion has none. */
+  /** The payload of an edit. A deletion has none. */
   content?: Content;
   error?: Failure;
 }
@@ -31,6 +32,11 @@ export function forget({ changes }: Session, change: Change): void {
 }
 
 export const outcomeOf = ({ content }: Change, labels: Labels) => (content ? labels.notChanged : labels.notDeleted);
+
+export function whyNotSent(item: ChatMessage | undefined, labels: Labels): string {
+  const error = item?.error;
+  return error?.code === "unprepared" ? labels.lacksUpload : labels.because(labels.notSent, reasonOf(error, labels));
+}
 
 /** Only the backend's refusals are written for users. */
 export function reasonOf(error: Failure | undefined, labels: Labels): string {

@@ -1,12 +1,9 @@
-// What a person has typed and attached, but not sent. It stays while they are in another room,
-// where its uploads go on.
+// What a person has typed and attached, but not finished. It stays while they are elsewhere.
 
-import { type Attachment, type Content, filesOf, MAX_MENTIONS, type Mention } from "../check.js";
+import { type Attachment, type Content, fieldsOf, MAX_MENTIONS, type Mention } from "../check.js";
 import type { Place } from "../options.js";
-import type { Options } from "../state/guard.js";
-import { keyOf, type Session } from "../state/session.js";
+import type { Session } from "../state/session.js";
 import { mentionedIn } from "../text/mentions.js";
-import { enqueue } from "./sending.js";
 
 export interface Upload {
   key: number;
@@ -21,22 +18,42 @@ export interface Upload {
   cancel?: () => void;
 }
 
-export interface Draft {
+/** Identifies a draft. That of a composer has only a place. */
+export interface Slot {
   place: Place;
+  /** The mid of the message that is being edited, or its key if it has failed. */
+  edited?: string;
+  /** The key of the queued message that is waiting for the uploads. */
+  sent?: string;
+}
+
+export interface Draft extends Slot {
   text: string;
   /** The people whom the text may mention. */
   people: readonly Mention[];
   uploads: readonly Upload[];
-  /** The user has pressed Enter before the uploads were done. */
-  isWaiting?: boolean;
+  /** Whether an editor was only opened, which is not worth storing. */
+  isUntouched?: boolean;
 }
 
-const EMPTY: Omit<Draft, "place"> = { text: "", people: [], uploads: [] };
+export const EMPTY: Omit<Draft, keyof Slot> = { text: "", people: [], uploads: [] };
 /** A block of code whose closing fence ends its last line, as in Slack. Markdown would not close it. */
 const UNCLOSED = /^(```[^`\n]*\n(?:(?!```)[^])*[^\s`])```$/gm;
 
-export function draftIn(drafts: readonly Draft[], place: Place): Omit<Draft, "place"> {
-  return drafts.findLast((draft) => keyOf(draft.place) === keyOf(place)) ?? EMPTY;
+const isSame = (a: Slot, b: Slot) => (
+  a.edited === b.edited && a.sent === b.sent && a.place.channel === b.place.channel
+  && a.place.thread === b.place.thread);
+
+export const draftIn = (drafts: readonly Draft[], slot: Slot) => drafts.findLast((draft) => isSame(draft, slot));
+
+export function updateDraft({ drafts }: Session, slot: Slot, change: Partial<Draft>): void {
+  const draft = { ...EMPTY, ...slot, ...draftIn(drafts.get(), slot), ...change };
+  const isKept = draft.text || draft.uploads.length > 0 || draft.edited || draft.sent;
+  drafts.set([...drafts.get().filter((other) => !isSame(other, slot)), ...isKept ? [draft] : []]);
+}
+
+export function removeDraft({ drafts }: Session, slot: Slot): void {
+  drafts.set(drafts.get().filter((other) => !isSame(other, slot)));
 }
 
 export function contentOf(typed: string, files: Attachment[], people: readonly Mention[]): Content {
@@ -45,60 +62,10 @@ export function contentOf(typed: string, files: Attachment[], people: readonly M
   return { text, ...(files.length > 0 && { files }), ...(mentions.length > 0 && { mentions }) };
 }
 
-/** Changes a draft. If the user has finished it and no file is missing, it is sent. */
-export function updateDraft(session: Session, place: Place, change: Partial<Draft>): void {
-  const { drafts } = session;
-  const draft = { ...draftIn(drafts.get(), place), ...change, place };
-  const files = draft.uploads.flatMap(({ done }) => done ?? []);
-  const isReady = draft.isWaiting && files.length === draft.uploads.length;
-  const others = drafts.get().filter((other) => keyOf(other.place) !== keyOf(place));
-  drafts.set(isReady || (!draft.text && draft.uploads.length === 0) ? others : [...others, draft]);
-  if (!isReady) return;
-  const content = contentOf(draft.text, files, draft.people);
-  if (content.text || content.files) enqueue(session, place, content);
-}
-
-/** Adds a file to a draft, and uploads it. */
-export function attach(session: Session, place: Place, file: File, options: Options): void {
-  const { upload, maxFileBytes = Infinity, labels } = options;
-  const key = Math.random();
-  const uploads = () => draftIn(session.drafts.get(), place).uploads;
-  const update = (state: Partial<Upload>) => updateDraft(session, place, {
-    uploads: uploads().map((one) => (one.key === key ? { key, name: file.name, ...state } : one)),
-  });
-
-  async function start() {
-    const controller = new AbortController();
-    let isRunning = true;
-    const onProgress = (progress?: number) => isRunning && update({ progress, cancel: () => controller.abort() });
-    onProgress();
-    try {
-      const stored = await upload?.(file, { channel: place.channel, signal: controller.signal, onProgress });
-      update({ done: describe(file, stored) });
-    } catch (error) {
-      // A TypeError is from fetch, or a mistake in the app. Neither is written for users.
-      const isReadable = error instanceof Error && !(error instanceof TypeError);
-      if (!isReadable) options.report(error, "upload");
-      update({ error: (isReadable && error.message) || labels.uploadFailed, retry: () => void start() });
-    }
-    isRunning = false;
-  }
-
-  updateDraft(session, place, { uploads: [...uploads(), { key, name: file.name }] });
-  if (file.size > maxFileBytes) update({ error: labels.tooLarge(labels.size(maxFileBytes)) });
-  else void start();
-}
-
-function describe(file: File, stored: Partial<Attachment> = {}): Attachment {
-  const { id, name = file.name, size = file.size, type = file.type } = stored;
-  const [valid] = filesOf({ payload: { files: [{ id, name, size, type }] } });
-  if (valid) return valid;
-  throw new TypeError(`upload: must return { id } with a string of letters, digits, "-", "_" and ".", not ${id}`);
-}
-
-export function detach(session: Session, place: Place, { key, done, cancel }: Upload, options: Options): void {
-  const uploads = draftIn(session.drafts.get(), place).uploads.filter((upload) => upload.key !== key);
-  updateDraft(session, place, { uploads, isWaiting: false });
-  cancel?.();
-  if (done) options.onDiscardFile?.(done.id);
+/** Returns the fields of a payload that are not ours. The items of an open message count as its text. */
+export function otherFields(payload: unknown): object {
+  const fields = fieldsOf(payload);
+  const isOpen = typeof fields.state === "string" && Array.isArray(fields.items);
+  const ours = ["text", "files", "mentions", ...isOpen ? ["state", "items"] : []];
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => !ours.includes(name)));
 }

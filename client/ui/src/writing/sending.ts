@@ -1,146 +1,91 @@
-// Sends the messages of a room or a thread in the order in which they were written.
-//
-// The client gives up on a message after 100 seconds, because gateways then no longer recognize a
-// repetition, and goes on with the later ones. So it gets one message at a time, and only while it
-// is online. The others wait here, without a time limit.
+// Hands finished drafts to the client's outbox, which sends them in order, whatever is on the page.
 
-import type { ListOptions } from "@starling/client/messages";
-import { type RoomHandle, type UsedMessages, useMessages, useStatus } from "@starling/client/react";
-import { useEffect, useMemo, useState } from "react";
+import type { RoomHandle, UsedMessages } from "@starling/client/react";
+import { type Content, fieldsOf, filesOf } from "../check.js";
 import type { ChatMessage, Place } from "../options.js";
-import { type Events, keyOf, type Session, useMe, useSession } from "../state/session.js";
-import { useStore } from "../state/store.js";
-
-/** How many of a room's latest events are searched for a message whose answer was lost. */
-const SEARCHED = 500;
-/** How far the clocks of the gateways may differ. */
-const SKEW_MS = 60_000;
+import type { Options } from "../state/guard.js";
+import type { Events, Session } from "../state/session.js";
+import { contentOf, type Draft, otherFields, removeDraft, updateDraft } from "./drafts.js";
+import { abandon, doneIn, hasFailed } from "./uploading.js";
 
 export type List = UsedMessages<Events>;
 /** Writes in one room or thread, and stays the same between renders. */
 export type Writer = RoomHandle<Events>;
 
-/** Adds a message to the queue. The list of its place sends it, or else the outbox does. */
-export function enqueue(session: Session, place: Place, payload: unknown): void {
-  const { waiting, me, infos } = session;
-  waiting.set([...waiting.get(), {
-    channel: place.channel, about: place.thread, payload, key: `${Math.random()}`, ts: Date.now(), from: me.get(),
-    info: infos.get().get(me.get()), own: true, type: "message", status: "sending", mid: undefined, error: undefined,
-    rev: 0, related: [], deleted: false,
-  }]);
-  noteUnsent(session, place, true);
+/** Returns the draft that has the uploads of a message, until they are done. */
+export const draftOf = (drafts: readonly Draft[], { key }: ChatMessage) => drafts.find(({ sent }) => sent === key);
+
+/** Queues a message, and returns its key. */
+export function send(session: Session, place: Place, payload: unknown, options: Options, waits = false): string {
+  const prepare = waits ? afterUploads(session, options) : undefined;
+  const key = session.outbox.send(place.channel, "message", payload, { about: place.thread, prepare });
+  if (options.onSent) session.senders.set(key, options.onSent);
+  return key;
 }
 
-/** Removes and returns a message, if it is still waiting. */
-function dequeue({ waiting }: Session, { key }: { key: string }): ChatMessage | undefined {
-  const found = waiting.get().find((item) => item.key === key);
-  if (found) waiting.set(waiting.get().filter((item) => item !== found));
-  return found;
+/** Sends a composer's draft, unless it is empty. Its uploads go on. */
+export function sendDraft(session: Session, draft: Draft, options: Options): void {
+  const { place, text, people, uploads } = draft;
+  const waits = uploads.some(({ done }) => !done);
+  const content = contentOf(text, waits ? [] : doneIn(uploads), people);
+  if (waits) updateDraft(session, { place, sent: send(session, place, content, options, true) }, { uploads });
+  else if (content.text || content.files) send(session, place, payloadOf(content, place, options), options);
+  removeDraft(session, draft);
 }
 
-function noteUnsent({ unsent }: Session, place: Place, hasUnsent: boolean): void {
-  const others = unsent.get().filter((other) => keyOf(other) !== keyOf(place));
-  unsent.set(hasUnsent ? [...others, place] : others);
+function payloadOf(content: Content, place: Place, { payloadFields }: Options): Content {
+  return { ...otherFields(payloadFields?.(structuredClone(content), { ...place })), ...content };
 }
 
-/** Like `useMessages`, but a new message waits for the earlier ones. */
-export function useOrderedMessages(channel: string, options: ListOptions<Events>): List {
-  const [session, me] = [useSession(), useMe()];
-  const list = useMessages<Events>(channel, options);
-  const { thread } = options;
-  const all = useStore(session.waiting);
-  const queue = useMemo(
-    () => all.filter((item) => item.channel === channel && item.about === thread), [all, channel, thread]);
-
-  // An effect opens the list. Until then, it lacks the message that is on its way.
-  const name = JSON.stringify([channel, options]);
-  const [opened, setOpened] = useState("");
-  useEffect(() => setOpened(name), [name]);
-  const isOnline = useStatus().phase === "online" && list.state === "joined" && opened === name;
-
-  // A person who was removed sees these as not sent, so a later invitation must not send them.
-  const first = queue.find(({ status }) => status === "sending");
-  useEffect(() => {
-    if (!first || list.state !== "refused") return;
-    session.waiting.set(session.waiting.get().map((one) => (queue.includes(one) ? { ...one, status: "failed" } : one)));
-  }, [first, list.state]);
-
-  const isRepeating = useRepeating(list, isOnline);
-  const isBusy = isRepeating || list.items.some(({ mid, status }) => !mid && status === "sending");
-  // Before the first token, only the client can keep a message from being sent as somebody else.
-  const next = (isOnline && !isBusy) || !me ? first : undefined;
-  useEffect(() => {
-    const taken = next && dequeue(session, next); // A room can have two lists.
-    if (taken) list.room.send("message", taken.payload);
-  }, [next]);
-
-  const items = useMemo(() => (queue.length > 0 ? [...list.items, ...queue] : list.items), [list.items, queue]);
-  const hasUnsent = items.some(({ mid }) => !mid);
-  // Messages from before a reload appear once the list has loaded.
-  const isKnown = hasUnsent || (opened === name && list.state === "refused") || (isOnline && !list.loading);
-  useEffect(() => {
-    if (isKnown) noteUnsent(session, { channel, thread }, hasUnsent);
-  }, [session, channel, thread, isKnown, hasUnsent]);
-
-  const room = useMemo(() => queued(session, list.room, { channel, thread }), [session, list.room, channel, thread]);
-  return { ...list, items, room };
+/** Returns a function that adds the files to a message's payload, or rejects once one of them has failed. */
+function afterUploads(session: Session, options: Options) {
+  return (item: ChatMessage) => new Promise<Content>((resolve, reject) => {
+    const stop = session.drafts.subscribe(check);
+    check();
+    function check() {
+      const draft = draftOf(session.drafts.get(), item);
+      const isLost = !draft || draft.uploads.some(hasFailed);
+      if (!isLost && draft.uploads.some(({ done }) => !done)) return;
+      stop();
+      if (isLost) return reject(new Error("a file is not uploaded"));
+      const files = doneIn(draft.uploads);
+      resolve(payloadOf({ ...item.payload as Content, ...(files.length > 0 && { files }) }, draft.place, options));
+      removeDraft(session, draft);
+    }
+  });
 }
 
-/** Returns a handle that puts new messages into the queue. */
-function queued(session: Session, room: Writer, place: Place): Writer {
-  return {
-    ...room,
-    send(type, payload, options) {
-      if (type === "message") enqueue(session, place, payload);
-      else room.send(type, payload, options);
-    },
-    retry(item) {
-      const failed = dequeue(session, item);
-      if (failed) enqueue(session, place, failed.payload);
-      else room.retry(item);
-    },
-    discard(item) {
-      dequeue(session, item);
-      room.discard(item);
-    },
-    async delete(item) {
-      const taken = dequeue(session, item);
-      if (!taken) await room.delete(item);
-    },
-  };
+/** Sends a failed message again, and repeats its uploads that have failed. */
+export function retry(session: Session, item: ChatMessage, options: Options, writer?: Writer): void {
+  const draft = draftOf(session.drafts.get(), item);
+  if (!draft) return (writer ?? session.outbox).retry(item);
+  for (const upload of draft.uploads) upload.retry?.();
+  session.outbox.retry(item, { prepare: afterUploads(session, options) });
 }
 
-/** Repeats a message that has timed out, if the room lacks it. Returns whether that is undecided. */
-function useRepeating(list: List, isOnline: boolean): boolean {
-  const session = useSession();
-  const { doubtful } = session;
-  const decided = useStore(doubtful);
-  const expired = list.items.find(({ key, error }) => error?.code === "timeout" && !decided.includes(key));
-  useEffect(() => {
-    if (!isOnline || !expired) return undefined;
-    let isCurrent = true;
-    void isMissing(session, list, expired).then((isSafe) => {
-      if (!isCurrent) return;
-      if (isSafe) list.room.retry(expired);
-      else doubtful.set([...doubtful.get(), expired.key]);
-    });
-    return () => {
-      isCurrent = false;
-    };
-  }, [isOnline, expired]);
-  return expired !== undefined;
+/** Removes a message that has failed, or is waiting for its uploads. */
+export function discard(session: Session, item: ChatMessage, options: Options, writer?: Writer): void {
+  (writer ?? session.outbox).discard(item);
+  session.drafts.set(session.drafts.get().filter(({ edited }) => edited !== item.key));
+  if (item.error?.code !== "timeout") discardFiles(session, item, options); // It may have arrived.
 }
 
-/** Reports whether the room certainly lacks a message. */
-async function isMissing(session: Session, { channel }: List, item: ChatMessage): Promise<boolean> {
-  const page = await channel?.history({ limit: SEARCHED, deleted: true }).catch(console.warn);
-  if (!page) return false;
-  const since = session.gatewayTime(item.ts) - SKEW_MS;
-  const isCovered = !page.more || (page.messages[0]?.ts ?? Infinity) < since;
-  const candidates = page.messages.filter(({ type, from, ts, about }) => (
-    type === item.type && from === session.me.get() && ts >= since && about === item.about));
-  // Another device may have edited or deleted it since.
-  const mayHaveArrived = candidates.some(({ payload, rev, deleted }) => (
-    deleted || rev || JSON.stringify(payload) === JSON.stringify(item.payload)));
-  return isCovered && !mayHaveArrived;
+/** Gives up the files of a message that won't be sent. */
+export function discardFiles(session: Session, item: ChatMessage, options: Options): void {
+  const draft = draftOf(session.drafts.get(), item);
+  if (draft) removeDraft(session, draft);
+  for (const upload of draft?.uploads ?? []) abandon(upload, options);
+  for (const { id } of filesOf(item)) options.onDiscardFile?.(id);
+}
+
+/** Goes on without one of a message's uploads. */
+export function sendWithout(session: Session, item: ChatMessage, key: number, options: Options): void {
+  const draft = draftOf(session.drafts.get(), item);
+  const removed = draft?.uploads.find((upload) => upload.key === key);
+  if (!draft || !removed) return;
+  const uploads = draft.uploads.filter((upload) => upload !== removed);
+  if (uploads.length === 0 && !fieldsOf(item.payload).text) return discard(session, item, options);
+  updateDraft(session, draft, { uploads });
+  abandon(removed, options);
+  if (item.error?.code === "unprepared" && !uploads.some(hasFailed)) retry(session, item, options);
 }

@@ -1,0 +1,62 @@
+// Runs the app's `upload`. It goes on without a component, and follows its draft into the queue.
+
+import { type Attachment, fieldsOf, filesOf } from "../check.js";
+import type { Place } from "../options.js";
+import type { Options } from "../state/guard.js";
+import type { Session } from "../state/session.js";
+import { draftIn, updateDraft, type Upload } from "./drafts.js";
+
+export const hasFailed = ({ done, cancel }: Upload) => !done && !cancel;
+export const doneIn = (uploads: readonly Upload[]) => uploads.flatMap(({ done }) => done ?? []);
+
+/** Adds a file to a composer's draft, and uploads it. */
+export function attach(session: Session, place: Place, file: File, options: Options): void {
+  const { upload, maxFileBytes = Infinity, labels } = options;
+  const key = Math.random();
+
+  function update(state: Partial<Upload>) {
+    const draft = session.drafts.get().find(({ uploads }) => uploads.some((one) => one.key === key));
+    const uploads = draft?.uploads.map((one) => (one.key === key ? { key, name: file.name, ...state } : one));
+    if (draft) updateDraft(session, draft, { uploads });
+  }
+
+  async function start() {
+    const controller = new AbortController();
+    const { signal } = controller;
+    let isRunning = true;
+    const onProgress = (share?: number) => {
+      if (isRunning) update({ progress: Number.isFinite(share) ? share : undefined, cancel: () => controller.abort() });
+    };
+    onProgress();
+    try {
+      update({ done: describe(file, await upload?.(file, { channel: place.channel, signal, onProgress })) });
+    } catch (error) {
+      if (!signal.aborted) options.report(error, "upload");
+      // A TypeError is from fetch, or a mistake in the app. Neither is written for users.
+      const isReadable = error instanceof Error && !(error instanceof TypeError) && typeof error.message === "string";
+      update({ error: (isReadable && error.message) || labels.uploadFailed, retry: () => void start() });
+    }
+    isRunning = false;
+  }
+
+  const { uploads = [] } = draftIn(session.drafts.get(), { place }) ?? {};
+  updateDraft(session, { place }, { uploads: [...uploads, { key, name: file.name }] });
+  if (file.size > maxFileBytes) update({ error: labels.tooLarge(labels.size(maxFileBytes)) });
+  else void start();
+}
+
+function describe(file: File, result: unknown): Attachment {
+  const { id, name, size, type } = fieldsOf(result);
+  const [valid] = filesOf({ payload: { files: [{
+    id: Number.isSafeInteger(id) ? `${Number(id)}` : id, // Databases often have numbers as ids.
+    name: name ?? file.name, size: size ?? file.size, type: type ?? file.type,
+  }] } });
+  if (valid) return valid;
+  throw new TypeError('must return { id, name?, size?, type? }, with an id of letters, digits, "-", "_" and "."');
+}
+
+/** Ends an upload that the user has removed, or tells the app that its file is not needed. */
+export function abandon({ done, cancel }: Upload, options: Options): void {
+  cancel?.();
+  if (done) options.onDiscardFile?.(done.id);
+}

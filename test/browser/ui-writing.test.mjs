@@ -1,0 +1,181 @@
+// What a person writes in the components: messages with uploads, edits, and whose they are.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { after, afterEach, before, test } from 'node:test';
+import { signToken } from '../../client/js/dist/esm/backend.js';
+import { until } from './lib/browser.mjs';
+import { ROOT, Site } from './lib/ui-site.mjs';
+import { act, audit, button, entry, field, gone, joined, message, say } from './lib/ui-steps.mjs';
+
+let site;
+before(async () => { site = await Site.start({ scenes: 'writing' }); });
+after(() => site?.stop());
+afterEach(async () => assert.deepEqual(await site.clear(), [], 'the browser reported problems'));
+
+const payloads = (channel, count) => until(
+  async () => (await site.backend.history(channel)).messages.map(({ payload }) => payload),
+  ({ length }) => length >= count, 'the messages');
+const texts = async (channel, count) => (await payloads(channel, count)).map(({ text }) => text);
+const attach = (page, ...names) => page.locator('input[type=file]').first()
+  .setInputFiles(names.map((name) => ({ name, mimeType: 'text/plain', buffer: Buffer.from('Hi') })));
+const finish = (page, name) => page.evaluate((id) => globalThis.uploads[id].resolve({ id }), name);
+const refuse = (page, name) => page.evaluate((id) => globalThis.uploads[id].reject(new Error('The disk is full.')), name);
+const logged = (page, count) => until(() => page.evaluate(() => globalThis.log), ({ length }) => length >= count, 'the log');
+const storage = (page) => page.evaluate(() => JSON.stringify(sessionStorage));
+const editor = (page) => field(page, 'Edit the message');
+
+async function open(scene, props) {
+  const channel = await site.room('Support', 'ann');
+  return [await site.open('ann', scene, { channel, ...props }), channel];
+}
+
+test('what the released components have saved in a tab is sent, and their draft is shown', async () => {
+  const { components } = JSON.parse(readFileSync(`${ROOT}client/js/test/lib/released-storage.json`, 'utf8'));
+  const [one, two] = [await site.room('One', 'ada'), await site.room('Two', 'ada')];
+  const saved = JSON.stringify(components).replace(/chat:[12]/g, (name) => (name === 'chat:1' ? one : two));
+  const prepare = (page) => page.addInitScript((json) => Object.assign(sessionStorage, JSON.parse(json)), saved);
+  const page = await site.open('ada', 'room', { channel: two }, { prepare });
+  assert.deepEqual([await texts(one, 3), await texts(two, 1)], [['First', 'Second', 'Third'], ['Elsewhere']]);
+  assert.equal(await field(page).inputValue(), 'A draft');
+  assert.deepEqual((await logged(page, 4)).sort(), ['Elsewhere', 'First', 'Second', 'Third'].map((text) => `sent ${text} string`));
+});
+
+test('a message waits for its upload in the list, and is sent with later ones after the popup is closed', async () => {
+  const [page, channel] = await open('popup');
+  await joined(page);
+  await attach(page, 'receipt.txt');
+  await say(page, 'My receipt');
+  assert.equal(await field(page).inputValue(), '');
+  await say(page, 'Is it enough?');
+  await page.evaluate(() => globalThis.uploads['receipt.txt'].onProgress(0.4));
+  await message(page, 'My receipt').locator('progress[value="0.4"]').waitFor();
+  await message(page, 'My receipt').getByText('It is sent when the upload is done.').waitFor();
+  await audit(page, 'waiting');
+  await button(page, 'Toggle').click();
+  await gone(field(page));
+  await finish(page, 'receipt.txt');
+  assert.deepEqual(await payloads(channel, 2), [
+    { order: `${channel} 1`, text: 'My receipt', files: [{ id: 'receipt.txt', name: 'receipt.txt', size: 2, type: 'text/plain' }] },
+    { order: `${channel} 0`, text: 'Is it enough?' },
+  ]);
+  assert.deepEqual(await logged(page, 2), ['sent My receipt string', 'sent Is it enough? string']);
+  await until(() => storage(page), (all) => !/receipt|enough/.test(all), 'an empty storage');
+});
+
+test('a failed upload lets later messages pass, and can be repeated, left out or taken back', async () => {
+  const [page, channel] = await open('room', { layout: 'bubbles' });
+  await joined(page);
+  await attach(page, 'a.txt');
+  await say(page, 'Repeated');
+  await say(page, 'Passing');
+  await refuse(page, 'a.txt');
+  await message(page, 'Repeated').getByText('The disk is full.').waitFor();
+  await payloads(channel, 1);
+  await audit(page, 'upload-failed');
+  await button(message(page, 'Repeated'), 'Try again').click();
+  await finish(page, 'a.txt');
+  await payloads(channel, 2);
+
+  await attach(page, 'b.txt', 'c.txt');
+  await say(page, 'Taken back');
+  await finish(page, 'b.txt');
+  await button(message(page, 'Taken back'), 'Discard').click();
+  await gone(message(page, 'Taken back'));
+  assert.deepEqual((await logged(page, 5)).filter((line) => /\.txt/.test(line)), ['discarded b.txt', 'aborted c.txt']);
+
+  await attach(page, 'd.txt', 'e.txt');
+  await say(page, 'Reloaded');
+  await finish(page, 'd.txt');
+  await page.reload();
+  await message(page, 'Reloaded').getByText('Not uploaded. Attach it again.').waitFor();
+  await button(page, 'Remove e.txt').click();
+  assert.deepEqual((await payloads(channel, 3)).map(({ text, files = [] }) => `${text} ${files.map(({ id }) => id)}`),
+    ['Passing ', 'Repeated a.txt', 'Reloaded d.txt']);
+});
+
+test('a composer alone shows what waits or has failed, and nonsense from upload costs only its file', async () => {
+  const [page, channel] = await open('composer');
+  await attach(page, 'null.txt', 'seven.txt', 'throws.txt', 'slow.txt');
+  await page.getByText('The upload has failed.').nth(1).waitFor();
+  assert.deepEqual(await logged(page, 1), ['error upload']);
+  await page.evaluate(() => globalThis.uploads['slow.txt'].onProgress(globalThis));
+  await say(page, 'Files');
+  await page.getByText('Not sent: a file is not uploaded.').waitFor();
+  for (const name of ['null.txt', 'throws.txt']) await button(page, `Remove ${name}`).click();
+  await field(page).press('Enter');
+  await page.getByText('It is sent when the upload is done.').waitFor();
+  await audit(page, 'composer-waiting');
+  await refuse(page, 'slow.txt');
+  await button(page, 'Try again').click();
+  await finish(page, 'slow.txt');
+  assert.deepEqual((await payloads(channel, 1))[0].files.map(({ id }) => id), ['7', 'slow.txt']);
+});
+
+test('a new message leads from an old one to the latest', async () => {
+  const channel = await site.room('Long', 'ann');
+  const mids = [];
+  for (let i = 0; i < 80; i++) mids.push(await site.say(channel, 'ben', `Number ${i}.`));
+  const page = await site.open('ann', 'room', { channel, message: mids[0] });
+  await message(page, 'Number 0.').waitFor();
+  await say(page, 'Mine');
+  await message(page, 'Number 79.').waitFor();
+  await page.locator('.st-message[data-status=sent]', { hasText: 'Mine' }).waitFor();
+});
+
+test('an unfinished edit survives another room, scrolling and a reload, but not a sign-out', async () => {
+  const [, channel] = [await site.room('Other', 'eve'), await site.room('Edits', 'eve')];
+  for (let i = 0; i < 150; i++) await site.say(channel, 'ben', `Number ${i}.`);
+  await site.say(channel, 'eve', '', { payload: { text: 'At ten', order: 9 } });
+  const page = await site.open('eve', 'chat');
+  const isKept = () => until(() => editor(page).inputValue(), (text) => text === 'At noon', 'the edit');
+  await act(message(page, 'At ten'), 'Edit');
+  await editor(page).fill('At noon');
+  for (const room of [/Other/, /Edits/]) await entry(page, room).click();
+  await isKept();
+  await field(page).focus();
+  await until(async () => {
+    await page.getByRole('log').evaluate((log) => log.scrollBy(0, -1500));
+    return editor(page).count();
+  }, (count) => count === 0, 'the row to leave the document');
+  await button(page, 'Latest messages').click();
+  await isKept();
+  assert.equal(await editor(page).evaluate((element) => element.matches(':focus')), false);
+  await page.reload();
+  await isKept();
+  await editor(page).press('Enter');
+  await until(async () => (await payloads(channel, 1)).at(-1), ({ text, order }) => text === 'At noon' && order === 9, 'the edit');
+  await gone(editor(page));
+
+  await act(message(page, 'At noon'), 'Edit');
+  await editor(page).fill('Private');
+  await attach(page, 'private.txt');
+  await say(page, 'Private, too');
+  await page.evaluate(() => globalThis.starling.close());
+  assert.deepEqual(await logged(page, 1), ['aborted private.txt']);
+  assert.doesNotMatch(await storage(page) + await page.content(), /private/i);
+});
+
+test('two clients of a page keep their own drafts, and a new client gets nothing of the previous one', async () => {
+  const channel = await site.room('Shared', 'hal', 'ida', 'joe');
+  const prepare = (page) => page.exposeFunction('tokenOf', (sub) => signToken(process.env.TOKEN_SECRET, { sub }));
+  const page = await site.open('hal', 'clients', { channel }, { prepare });
+  const drafts = (...expected) => until(
+    () => field(page).evaluateAll((all) => all.map(({ value }) => value)), (all) => `${all}` === `${expected}`, 'the drafts');
+  async function show(...members) {
+    await until(() => page.evaluate(() => 'show' in globalThis), Boolean, 'the script');
+    await page.evaluate((all) => globalThis.show(...all), members);
+  }
+  await show('hal', 'ida');
+  await field(page).first().fill('By Hal');
+  await field(page).last().fill('By Ida');
+  await attach(page, 'hal.txt');
+  await until(() => storage(page), (all) => /By Hal/.test(all) && /By Ida/.test(all), 'the storage');
+  await page.reload();
+  await show('hal', 'ida');
+  await drafts('By Hal', 'By Ida');
+  await show('joe', 'ida');
+  await until(() => storage(page), (all) => !/Hal|hal\.txt/.test(all), 'the storage');
+  await drafts('', 'By Ida');
+  assert.equal(await page.getByText('hal.txt').count(), 0);
+});
