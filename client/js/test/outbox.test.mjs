@@ -126,6 +126,19 @@ for (const [why, doubt] of [
   });
 }
 
+test("a message whose event has arrived is shown once if the reloaded list lacks it", async (t) => {
+  const tab = openTab(t);
+  const { say, list } = await open(tab);
+  t.mock.method(tab.gateway.conns[0], "reply", () => {});
+  say("one");
+  await tab.tick();
+  assert.deepEqual(shown(list), ["one sent"]);
+  tab.gateway.cut();
+  Object.assign(tab.gateway, { events: [{}], publishMs: 10 });
+  await online(tab);
+  assert.deepEqual(list.items.map(({ mid }) => mid), ["m-1"]);
+});
+
 test("a refused message holds no other back, and one that is taken back is not sent or deleted", async (t) => {
   const tab = openTab(t);
   const { say, list, client } = await open(tab);

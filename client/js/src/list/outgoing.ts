@@ -138,6 +138,7 @@ export class Outgoing {
 
   /** Notes that the gateways have lost an event. If the client is still repeating it, it is shown again. */
   _lost(item: Item): void {
+    this.#unsent.lost(item.mid);
     if (this.#arrived.get(item.key) !== item.mid) return;
     this.#arrived.set(item.key, "");
     this.#items.set(item.key, { ...item, mid: undefined, status: "sending" });

@@ -197,6 +197,11 @@ export class Unsent {
       .catch((cause) => Promise.reject(errorOf(TOO_LATE, cause)));
   }
 
+  /** Notes that the gateways have lost an event, which may have been that of an ordered message. */
+  lost(mid: string | undefined): void {
+    for (const entry of this.#ordered) if (entry.copy === mid) entry.copy = undefined;
+  }
+
   /** Takes over the member's ordered messages from before a reload. */
   resume(): void {
     this.#load();

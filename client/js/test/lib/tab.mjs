@@ -15,6 +15,8 @@ class Gateway extends FakeGateway {
   line = "online";
   events = [];
   hasHistory = true;
+  /** How long a publish takes. */
+  publishMs = 0;
   /** The channels that can't be joined. */
   closed = new Set();
 
@@ -26,7 +28,11 @@ class Gateway extends FakeGateway {
     socket.send = (data) => this.line === "online" && send(data);
     conn.query.set("member", JSON.parse(Buffer.from(conn.token.split(".")[1], "base64url")).sub);
     conn.welcome();
-    return socket.on("message", (data) => /online|deaf/.test(this.line) && this.#answer(conn, JSON.parse(data)));
+    return socket.on("message", (data) => {
+      const frame = JSON.parse(data);
+      if (frame.type === "publish" && this.publishMs) setTimeout(() => this.#answer(conn, frame), this.publishMs);
+      else if (/online|deaf/.test(this.line)) this.#answer(conn, frame);
+    });
   }
 
   /** Returns the stored messages as "member channel payload". */
