@@ -250,7 +250,6 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
         if (mayRead && !couldRead && !pages._stale) pages._load();
       }),
       channel.on("starling:reset", () => this.#reset()),
-      channel.on("starling:status", () => pages._noteStatus()),
       channel.on("*", (_, event) => this.#received(event)),
       // A gateway that was behind delivers a message that its page has lacked.
       channel.on("starling:repeated", (event) => events._unconfirmed.has(event.mid) && this.#received(event)),

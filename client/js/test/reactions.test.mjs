@@ -66,6 +66,16 @@ describe("without keep", () => {
     assert.deepEqual([list.items.map((item) => likesOf(item).length), requests.length], [[0, 100, 5], 1]);
   });
 
+  test("a flood of types, which hides the reactions even from the counts, erases none", async () => {
+    const about = await it.say("types", "vote");
+    await it.fill("types", 2, likes(about));
+    await it.fill("types", 300, (i) => ({ about, from: "milo", type: `type-${i % 100}` }));
+    const { list } = await it.open("types", options);
+    assert.equal(list.items[0].counts.reaction, undefined);
+    list.watchRelated(list.items[0], "reaction");
+    await becomes(() => list.items[0].counts.reaction, 2);
+  });
+
   test("it loads them again with the list", async () => {
     const about = await it.say("again", "news");
     const mids = await it.fill("again", 150, likes(about));

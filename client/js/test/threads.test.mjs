@@ -332,6 +332,12 @@ test("beyond 10,000 events, only messages that are not watched lose some, until 
   assert.ok(sizes().reduce((sum, size) => sum + size) <= 10_000);
 });
 
+test("events about unknown messages are dropped before all others", async (t) => {
+  const { answer, events } = await opened(t, { related: 5 });
+  await answer([message(1, { related: [like(2, 1), like(3, 1)], counts: { like: 2 } })]);
+  assert.equal(await events(...likes(10, 12_000, 0, (i) => ({ about: `unknown-${i}` }))), "1(2 3; like 2)");
+});
+
 test("earlier events are right if a deletion or a gap overtakes their page", async (t) => {
   const { list, conn, tick, answer, frame } = await opened(t, { related: 1 });
   const page = (count) => [message(1, { related: [like(9, 1)], counts: { like: count } })];

@@ -3,6 +3,7 @@
 import type { Channel } from "../channel/channel.js";
 import type { StarlingError } from "../base/errors.js";
 import type { Events } from "./events.js";
+import { Forgotten } from "./forgotten.js";
 import type { Item } from "./item.js";
 import type { Gap, HistoryOptions, Page, Published } from "../base/types.js";
 
@@ -14,10 +15,6 @@ const MISSED_PAGES = 20;
 const MAX_PAGE = 10_000;
 // The shortest pause before a partial page is loaded again.
 const PARTIAL_MS = 10_000;
-// After a longer absence, messages that the history lacks may have been deleted, and have expired since.
-const AWAY_MS = 60_000;
-// A connection that works has a sign of life this often.
-const HEARTBEAT_MS = 30_000;
 
 /** What loading needs from its list. */
 interface Host {
@@ -66,12 +63,8 @@ export class Pages {
   /** The mids of messages from partial pages, whose related events may be incomplete. */
   #partial = new Set<string | undefined>();
   #partialTimer: ReturnType<typeof setTimeout> | undefined;
-  /** When the connection was last known to work, by the wall clock, which goes on while the device sleeps. */
-  #heardAt = Date.now();
-  /** Whether the list may have missed so much that only what it loads again can stay. */
-  #wasAway = true;
-  /** Whether the channel is known to have `keep`. Undefined until a gateway was asked. */
-  #isKept: boolean | undefined;
+  #forgotten: Forgotten;
+  #stopListening: () => void;
   #isClosed = false;
 
   constructor(
@@ -83,6 +76,8 @@ export class Pages {
     this.#limit = limit;
     this.#around = this._newest = around;
     this.#query = { limit, deleted: true, related, about: events._thread };
+    this.#forgotten = new Forgotten(channel);
+    this.#stopListening = this.#forgotten._listen();
   }
 
   get _isLoading(): boolean {
@@ -98,16 +93,8 @@ export class Pages {
 
   /** Loads the latest messages, or those around one: at first, after a gap, and after joining anew. */
   _load(gap?: Gap): void {
-    // After a sleep, `awayMs` only begins when the client finds its connection dead.
-    const awayMs = Math.max(gap?.awayMs ?? 0, Date.now() - this.#heardAt - HEARTBEAT_MS);
-    this.#wasAway ||= this._stale || (gap?.reason === "away" && awayMs > AWAY_MS);
+    this.#forgotten._loading(gap, this._stale);
     this._lastLoad = this.#reload(gap, this.#events._rows[0]);
-  }
-
-  /** The client's status has changed, as it does with each heartbeat. */
-  _noteStatus(): void {
-    const { state, client: { status } } = this.#channel;
-    if (state === "joined" && status.phase === "online" && !status.moving) this.#heardAt = Date.now();
   }
 
   _jumpToLatest(): void {
@@ -151,6 +138,7 @@ export class Pages {
     this.#isClosed = true;
     this._latest = undefined;
     clearTimeout(this.#partialTimer);
+    this.#stopListening();
   }
 
   /** Replaces all messages. It loads back to first, if that is given, so that the reader keeps their place. */
@@ -235,23 +223,12 @@ export class Pages {
     return this._more ? undefined : beginning;
   }
 
-  /**
-   * Drops what the history lacks. But a channel without `keep` forgets its oldest messages, or all at a restart,
-   * so those from before its beginning stay.
-   */
-  #dropUnconfirmed(beginning = -Infinity): void {
-    const keepUntil = this.#wasAway || this.#isKept ? -Infinity : beginning;
-    this.#wasAway = false;
-    const hasOlder = this.#events._dropUnconfirmed(keepUntil, (item) => this.#list._lost(item));
-    if (!hasOlder || this.#isKept !== undefined) return;
-    this.#isKept = false;
-    // A kept channel gets here only if its first messages are lost or have expired. Gateways don't say
-    // which channels are kept, but an inbox has no others.
-    const { client, name } = this.#channel;
-    client.inbox({ channels: [name], hidden: true }).then(({ channels }) => {
-      this.#isKept = channels.length > 0;
-      if (this.#isKept && !this._stale && !this.#isClosed) this._load();
-    }, () => {}); // There is no database.
+  #dropUnconfirmed(beginning: number | undefined): void {
+    const keepUntil = this.#forgotten._loaded(beginning);
+    if (!this.#events._dropUnconfirmed(keepUntil, (item) => this.#list._lost(item))) return;
+    this.#forgotten._verify(() => {
+      if (!this._stale && !this.#isClosed) this._load();
+    });
   }
 
   /** Notes where a page ends. After the last one, the list follows the channel. */

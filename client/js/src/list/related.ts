@@ -12,11 +12,15 @@ const MAX_OF_MEMBER = 30;
 const MAX_OF_MESSAGE = 2_500;
 /** Gateways, too, count up to this many events of each type. */
 export const MAX_OF_TYPE = 1_000;
+// Gateways, too, count only so many types: the most frequent ones.
+const MAX_TYPES = 100;
 
 /** The events about a message that are counted, but not stored. */
 export interface Omitted {
   /** By type. */
-  readonly _counts: Map<string, number>;
+  _counts: Map<string, number>;
+  /** Whether there may be other types, too. */
+  _hasOthers?: boolean;
   /** None of them is later. */
   _until: number;
   /** The types of which no more are to be loaded. */
@@ -37,6 +41,7 @@ interface Group {
 /** What related events need from their list. */
 interface Host {
   _aboutOf(event: Item): string | undefined;
+  _get(mid: string | undefined): Item | undefined;
   _isWatched(mid: string | undefined): boolean;
   /** Whether pages attach events to their messages, and count them: see the option `related`. */
   readonly _isCounted: boolean;
@@ -100,6 +105,7 @@ export class Related {
       const listed = related.map(toItem);
       const omitted = new Map(Object.entries(counts));
       if (omitted.size + listed.length === 0 && !this.#groups.has(mid)) continue;
+      const hasOthers = omitted.size >= MAX_TYPES;
       for (const { type } of listed) add(omitted, type, -1);
       const [first] = listed;
       const group = this.#group(mid);
@@ -110,8 +116,9 @@ export class Related {
       const rest = known.slice(known.findIndex((event) => event.mid === first?.mid) + 1);
       const late = rest.filter((event) => !before.has(event) && !listed.some((other) => other.mid === event.mid)
         && (first ? !isBefore(event, first) : omitted.size === 0));
-      const until = first?.ts ?? Infinity;
-      group._omitted = omitted.size > 0 ? { _counts: omitted, _until: until, _done: new Set() } : undefined;
+      group._omitted = omitted.size > 0 || hasOthers
+        ? { _counts: omitted, _hasOthers: hasOthers, _until: first?.ts ?? Infinity, _done: new Set() }
+        : undefined;
       for (const event of [...listed, ...late]) this._set(event);
     }
   }
@@ -199,6 +206,10 @@ export class Related {
       add(omitted._counts, type, 1);
       omitted._until = Math.max(omitted._until, ts);
     }
+    const omitted = group._omitted;
+    if (!omitted || omitted._counts.size <= MAX_TYPES) return;
+    omitted._counts = new Map([...omitted._counts].sort(([, a], [, b]) => b - a).slice(0, MAX_TYPES));
+    omitted._hasOthers = true;
   }
 
   /** Omits the later events of a flood, so that it erases nobody else's. */
@@ -212,16 +223,21 @@ export class Related {
     });
   }
 
-  /** Omits the oldest events of the messages that have the most. They are loaded again when those are watched. */
+  /**
+   * Omits the oldest events: those of messages that are not loaded, and then of those that have the most.
+   * They are loaded again when their message is watched.
+   */
   #shrink(): void {
-    const groups = [...this.#groups].sort(([, a], [, b]) => b._events.length - a._events.length);
-    for (const [mid, group] of groups) {
+    const all = [...this.#groups];
+    const loaded = all.filter(([mid]) => this.#list._get(mid));
+    loaded.sort(([, a], [, b]) => b._events.length - a._events.length);
+    for (const [mid, group] of [...all.filter(([about]) => !this.#list._get(about)), ...loaded]) {
       const excess = this.#events.size - 0.9 * MAX_EVENTS;
       if (excess <= 0) break;
       if (this.#list._isWatched(mid)) continue;
       this.#omit(group, (_, index) => index < excess);
       group._omitted?._done.clear();
-      if (!group._omitted && group._events.length === 0) this.#groups.delete(mid);
+      if (group._events.length === 0 && !this.#list._get(mid)) this.#groups.delete(mid);
     }
     this.#shrinkAt = Math.max(MAX_EVENTS, this.#events.size + 0.1 * MAX_EVENTS);
   }

@@ -31,7 +31,7 @@ export class Watched {
     if (this.#isBusy || !this.#pages._isSettled) return;
     for (const { _mid: mid, _type: type } of this.#events._watched) {
       const omitted = mid && this.#events._related._of(mid)?._omitted;
-      if (!omitted || !omitted._counts.has(type) || omitted._done.has(type)) continue;
+      if (!omitted || !(omitted._counts.has(type) || omitted._hasOthers) || omitted._done.has(type)) continue;
       this.#isBusy = true;
       void this.#loadOne(mid, type, omitted).catch((err: StarlingError) => {
         if (err.name !== "TimeoutError") omitted._done.add(type);
@@ -48,7 +48,7 @@ export class Watched {
     const [events, pages] = [this.#events, this.#pages];
     const [related, lastLoad] = [events._related, pages._lastLoad];
     const stored = related._of(about)?._events.filter((event) => event.type === type && !event.deleted) ?? [];
-    const isCountExact = stored.length + (omitted._counts.get(type) ?? 0) < MAX_OF_TYPE;
+    const isCountExact = !omitted._hasOthers && stored.length + (omitted._counts.get(type) ?? 0) < MAX_OF_TYPE;
     const simultaneous = stored.filter(({ ts }) => ts === omitted._until);
     // A message from SQL can be newer than its events.
     let from: HistoryOptions = { around: about };
