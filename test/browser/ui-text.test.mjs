@@ -1,0 +1,111 @@
+// The text of messages in @starling/ui. client/ui/test/markdown.test.mjs tests how Markdown is read.
+
+import assert from 'node:assert/strict';
+import { after, afterEach, before, test } from 'node:test';
+import { until } from './lib/browser.mjs';
+import { Site } from './lib/ui-site.mjs';
+import { audit, button, entry, field, gone, joined, message } from './lib/ui-steps.mjs';
+
+let site;
+before(async () => { site = await Site.start({ scenes: 'text' }); });
+after(() => site?.stop());
+afterEach(async () => assert.deepEqual(await site.clear(), [], 'the browser reported problems'));
+
+/** Does what Chrome's translation does: it puts an element in the place of each text. */
+const translate = (page) => page.evaluate(() => {
+  const [walker, texts] = [document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), []];
+  while (walker.nextNode()) texts.push(walker.currentNode);
+  for (const text of texts.filter(({ parentElement }) => parentElement.translate && !parentElement.closest('font, textarea'))) {
+    text.replaceWith(Object.assign(document.createElement('font'), { textContent: text.data.toUpperCase() }));
+  }
+});
+
+test('a translated page shows edits, previews and growing messages, and keeps what has not changed', async () => {
+  const channel = await site.room('Translated', 'ann', 'ben');
+  const textWith = (time) => `At ${time} **sharp**\n- or ${time} *too*\n\n|a|\n|-|\n|by ${time} \`x\`|\n\`\`\`js\nlet ${time} = 1\n\`\`\``;
+  const mid = await site.say(channel, 'ben', textWith('five'));
+  const page = await site.open('ann', 'chat');
+  await message(page, 'five').waitFor();
+  await entry(page, 'five').waitFor();
+  const ben = await site.join('ben', channel);
+  for (const time of ['nine', 'ten']) {
+    await translate(page);
+    await ben.edit(mid, { text: textWith(time) });
+    await entry(page, `At ${time}`).waitFor();
+    const text = await message(page, `At ${time}`).locator('.st-text').textContent();
+    assert.equal(text.toLowerCase(), `at ${time} sharpor ${time} tooaby ${time} xjslet ${time} = 1 (edited)`);
+  }
+
+  const answer = await site.backend.open(channel, { type: 'message' });
+  answer.add('The start\n\nIt is **on');
+  await message(page, 'It is').waitFor();
+  await translate(page);
+  answer.add(' its way** :tada:');
+  await answer.end();
+  await message(page, 'way 🎉').waitFor();
+  await gone(page.locator('[aria-busy=true]'));
+  assert.equal(await message(page, 'way').locator('.st-text').textContent(), 'THE STARTIt is on its way 🎉');
+});
+
+test('no payload hides that a member has edited it', async () => {
+  const channel = await site.room('Edits', 'cat', 'ben');
+  const [page, ben] = [await site.open('cat', 'room', { channel }), await site.join('ben', channel)];
+  for (const [i, fields] of [{ state: 'CA' }, { state: 'done', items: [] }].entries()) {
+    const { mid } = await ben.publish('message', { text: 'Ten', ...fields });
+    await ben.edit(mid, { text: `Offer ${i}`, ...fields });
+    await message(page, `Offer ${i} (edited)`).waitFor();
+  }
+});
+
+test('of a huge text, the page only has the start until the reader unfolds it', async () => {
+  const channel = await site.room('Huge', 'dan');
+  const text = `${'*a* '.repeat(15_000)}end`;
+  for (const one of [text, '- b\n'.repeat(400), `c${'\u0301'.repeat(3_000)}`]) await site.say(channel, 'ben', one);
+  const page = await site.open('dan', 'room', { channel });
+  await button(page, 'Show more').nth(1).waitFor();
+  assert.deepEqual((await page.locator('.st-text').allTextContents()).map(({ length }) => length), [4_000, 51, 31]);
+  await button(page, 'Show more').first().click();
+  assert.equal(await message(page, 'end').locator('.st-text').textContent(), text);
+});
+
+test('two namesakes are told apart, mentioned and marked, and a finished mention asks for nobody', async () => {
+  const channel = await site.room('Kims', 'eve', 'kim1', 'kim2');
+  const page = await site.open('eve', 'room', { channel });
+  await joined(page);
+  for (const [index, rest] of [[1, 'and '], [0, 'please look']]) {
+    await field(page).pressSequentially('@K');
+    await page.getByRole('option').nth(1).waitFor();
+    const names = await page.getByRole('option').locator('bdi').allTextContents();
+    assert.equal(new Set(names.filter((name) => /^Kim #\d{4}$/.test(name))).size, 2);
+    await page.getByRole('option').nth(index).click();
+    await field(page).pressSequentially(rest);
+  }
+  assert.deepEqual(await page.evaluate(() => [...new Set(globalThis.queries)]), ['', 'K']);
+  await field(page).pressSequentially(', @Lee too');
+  assert.equal(await page.evaluate(() => globalThis.queries.at(-1)), 'Lee ');
+  await field(page).press('Enter');
+
+  const [{ payload }] = await until(async () => (await site.backend.history(channel)).messages, ({ length }) => length, 'the message');
+  assert.deepEqual([payload.text, payload.mentions.map(({ id }) => id)], ['@Kim and @Kim please look, @Lee too', ['kim2', 'kim1', 'lee']]);
+  const kim = await site.open('kim1', 'room', { channel });
+  await kim.locator('.st-mention[data-me=true]').waitFor();
+  assert.deepEqual(await kim.locator('.st-mention').evaluateAll((all) => all.map(({ dataset }) => dataset.me)), ['false', 'true', 'false']);
+});
+
+test('lists and quotes have their marks on the side where their text begins', async () => {
+  const channel = await site.room('Sides', 'fay');
+  for (const word of ['مرحبا بكم', 'Hello']) await site.say(channel, 'ben', `${word}\n- ${word}\n  - ${word}\n1. ${word}\n> ${word}`);
+  for (const dir of ['ltr', 'rtl']) {
+    const page = await site.open('fay', 'room', { channel }, { dir });
+    await message(page, 'Hello').waitFor();
+    const sides = await page.locator('.st-item, .st-quote').evaluateAll((all) => all.map((one) => getComputedStyle(one).direction));
+    assert.equal(sides.join(' '), 'rtl rtl rtl rtl ltr ltr ltr ltr');
+    await audit(page, `sides-${dir}`);
+  }
+});
+
+test('Markdown and Preview show nothing for a text that is no string', async () => {
+  const page = await site.open('gus', 'texts', { texts: [null, 5, {}, [null, {}], '*a*'] });
+  await page.waitForFunction(() => globalThis.starling);
+  assert.deepEqual(await page.locator('.own').allTextContents(), ['', '', '', '', 'aa']);
+});
