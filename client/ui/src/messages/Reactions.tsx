@@ -1,4 +1,4 @@
-import { type ReactNode, type RefObject, useMemo, useState } from "react";
+import { type ReactNode, type RefObject, useEffect, useMemo, useState } from "react";
 import { textOf } from "../check.js";
 import type { ChatMessage } from "../options.js";
 import { closable } from "../parts/escape.js";
@@ -16,6 +16,8 @@ interface Props {
   item: ChatMessage;
   writer: Writer;
   mayReact: boolean;
+  /** The message's element. */
+  row: RefObject<HTMLElement | null>;
 }
 
 /** Adds this person's reaction to a message, or takes it back. */
@@ -26,7 +28,22 @@ function toggle({ item, writer }: Props, emoji: string) {
   for (const reaction of own) writer.delete(reaction).catch(() => {});
 }
 
-export function Reactions(props: Props & { row?: RefObject<HTMLElement | null> }) {
+/** A page has only a message's latest events. This adds the earlier reactions while it is in view. */
+function useEarlierReactions({ item, writer, row }: Props): void {
+  const [isInView, setInView] = useState(false);
+  const hasAny = Boolean(item.counts?.reaction);
+  useEffect(() => {
+    if (!hasAny || !row.current) return undefined;
+    const observer = new IntersectionObserver((changes) => setInView(changes.at(-1)?.isIntersecting ?? false));
+    observer.observe(row.current);
+    return () => observer.disconnect();
+  }, [hasAny, row]);
+  // Another item may be that of a new list.
+  useEffect(() => (isInView ? writer.watchRelated(item, "reaction") : undefined), [isInView, writer, item]);
+}
+
+export function Reactions(props: Props) {
+  useEarlierReactions(props);
   const [authorOf, crowdOf, namesOf] = [useAuthors(), useCrowd(), useNames()];
   const kinds = useMemo(() => tally(props.item.related), [props.item.related]);
   return kinds.map(([emoji, same]) => (
@@ -41,9 +58,8 @@ export function Reactions(props: Props & { row?: RefObject<HTMLElement | null> }
 }
 
 /** A message's buttons. While the first one is open, emojis take the place of the others. */
-export function Toolbar(
-  { row, children, ...props }: Props & { row: RefObject<HTMLElement | null>; children: ReactNode },
-) {
+export function Toolbar({ children, ...props }: Props & { children: ReactNode }) {
+  const { row } = props;
   const labels = useLabels();
   const [isOpen, setOpen] = useState(false);
   const [anchor, setAnchor] = useState<DOMRect>();
