@@ -31,13 +31,12 @@ function toggle({ item, writer }: Props, emoji: string) {
 /** A page has only a message's latest events. This adds the earlier reactions while it is in view. */
 function useEarlierReactions({ item, writer, row }: Props): void {
   const [isInView, setInView] = useState(false);
-  const hasAny = Boolean(item.counts?.reaction);
   useEffect(() => {
-    if (!hasAny || !row.current) return undefined;
+    if (!row.current) return undefined;
     const observer = new IntersectionObserver((changes) => setInView(changes.at(-1)?.isIntersecting ?? false));
     observer.observe(row.current);
     return () => observer.disconnect();
-  }, [hasAny, row]);
+  }, [row]);
   // Another item may be that of a new list.
   useEffect(() => (isInView ? writer.watchRelated(item, "reaction") : undefined), [isInView, writer, item]);
 }
