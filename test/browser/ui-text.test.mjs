@@ -47,7 +47,7 @@ test('a translated page shows edits, previews and growing messages, and keeps wh
   assert.equal(await message(page, 'way').locator('.st-text').textContent(), 'THE STARTIt is on its way 🎉');
 });
 
-test('no payload hides that a member has edited it', async () => {
+test('a field named state hides no edit, and the end of a bot's answer is none', async () => {
   const channel = await site.room('Edits', 'cat', 'ben');
   const [page, ben] = [await site.open('cat', 'room', { channel }), await site.join('ben', channel)];
   for (const [i, fields] of [{ state: 'CA' }, { state: 'done', items: [] }].entries()) {
@@ -55,6 +55,12 @@ test('no payload hides that a member has edited it', async () => {
     await ben.edit(mid, { text: `Offer ${i}`, ...fields });
     await message(page, `Offer ${i} (edited)`).waitFor();
   }
+  const answer = await site.backend.open(channel, { type: 'message', from: 'bot' });
+  answer.add('An answer');
+  await page.locator('[aria-busy=true]').waitFor();
+  await answer.end();
+  await gone(page.locator('[aria-busy=true]'));
+  assert.equal(await message(page, 'An answer').locator('.st-text').textContent(), 'An answer');
 });
 
 test('of a huge text, the page only has the start until the reader unfolds it', async () => {

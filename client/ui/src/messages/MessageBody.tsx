@@ -56,8 +56,8 @@ function Text({ text, message }: { text: string; message: ChatMessage }) {
     () => (shown.includes("@") ? withMentionable(shown, mentionsOf(message), mentionable) : undefined),
     [shown, message.payload, mentionable]);
   const canFold = isCut || (mayBeLong && isLong);
-  // The end of an open message counts as an edit. Members can imitate its payload, but not without `from`.
-  const wasOpen = message.from === undefined && typeof state === "string" && Array.isArray(items);
+  // The end of an open message counts as an edit. Only a check keeps members from imitating its payload.
+  const wasOpen = typeof state === "string" && Array.isArray(items) && (items.length > 0 || message.from === undefined);
   const isEdited = message.rev > (wasOpen ? 1 : 0);
   return (
     <>
