@@ -55,7 +55,7 @@ for (const [rowsPerScreen, speed] of [[3, 1], [12, 3], [60, 4]]) {
       const [start, end] = span;
       const distanceTo = (n) => (start + n - top) / rowsPerScreen;
       const view = { above: -distanceTo(0), below: distanceTo(end - start) - 1, follows: false, distanceTo };
-      span = locate(rows, { ...rangeOf(rows, advance(span, view, end < rows.length), false), isOldest: false }, -1);
+      span = locate(rows, rangeOf(rows, advance(span, view, end < rows.length), false), -1);
       assert.ok(start - span[0] + span[1] - end <= 4, "a frame adds too many");
       assert.ok(span[1] - span[0] <= Math.max(68, 4 * rowsPerScreen + 32), `${span}`);
       return Math.abs(start - span[0]) + Math.abs(span[1] - end);

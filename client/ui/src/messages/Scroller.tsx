@@ -30,6 +30,7 @@ export class Scroller extends Component<Props> {
   #content = createRef<HTMLDivElement>();
   #observer: ResizeObserver | undefined;
   #touchScreen: MediaQueryList | undefined;
+  #rows: HTMLElement[] = [];
 
   /** What stays in place: the end, or else the first of these rows that is still there. */
   #follows = true;
@@ -47,6 +48,7 @@ export class Scroller extends Component<Props> {
   #wanted: HTMLElement | undefined;
 
   override componentDidMount() {
+    this.#findRows();
     this.#touchScreen = matchMedia("(pointer: coarse)");
     this.#observer = new ResizeObserver(this.#changed);
     for (const { current } of [this.#frame, this.#content]) if (current) this.#observer.observe(current);
@@ -64,10 +66,11 @@ export class Scroller extends Component<Props> {
   }
 
   override componentDidUpdate(_props: Props, _state: unknown, focus: [row: HTMLElement, top: number] | null) {
+    this.#findRows();
     // If rows were removed, the browser may have reduced scrollTop.
     const moved = this.#settle(this.props.hasLatest, true);
     if (focus && !focus[0].isConnected) {
-      const rows = this.#rows(".st-message");
+      const rows = this.#rows.filter((row) => row.matches(".st-message"));
       rows[indexAt(rows, focus[1] + moved)]?.focus({ preventScroll: true });
     }
     this.props.onChange();
@@ -82,7 +85,7 @@ export class Scroller extends Component<Props> {
     const below = this.#end - this.#position;
     return {
       above: top / height, below: below / height, follows: this.props.hasLatest && below < END_PX,
-      distanceTo: (n) => ((this.#rows()[n]?.offsetTop ?? top) - top) / height,
+      distanceTo: (n) => ((this.#rows[n]?.offsetTop ?? top) - top) / height,
     };
   }
 
@@ -95,13 +98,14 @@ export class Scroller extends Component<Props> {
 
   /** Scrolls the nth row to the middle. scrollIntoView would also scroll the app's page. */
   center(n: number, takesFocus = false): void {
-    this.#wanted = this.#rows()[n];
+    this.#wanted = this.#rows[n];
     if (takesFocus) this.#wanted?.focus({ preventScroll: true });
     this.#settle(this.props.hasLatest, true);
   }
 
-  #rows(selector = ".st-message, .st-notice"): HTMLElement[] {
-    return [...this.#content.current?.children ?? []].filter((child): child is HTMLElement => child.matches(selector));
+  #findRows(): void {
+    const children = [...this.#content.current?.children ?? []] as HTMLElement[];
+    this.#rows = children.filter((child) => child.matches(".st-message, .st-notice"));
   }
 
   #changed = () => {
@@ -185,7 +189,7 @@ export class Scroller extends Component<Props> {
     const work = focused()?.closest(".st-editor, dialog")?.closest<HTMLElement>(".st-message");
     const isWorkLeaving = work && content.contains(work) && work.offsetTop < top + frame.clientHeight / 3;
     this.#follows = hasLatest && this.#position > this.#end - END_PX && !isWorkLeaving;
-    const rows = this.#rows();
+    const rows = this.#rows;
     // The very first row can lose its author when older ones load.
     const first = Math.max(indexAt(rows, top), Math.min(1, rows.length - 1));
     this.#anchors = rows.slice(first, first + 3).map((row) => [row, topOf(row, content)]);

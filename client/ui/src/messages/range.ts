@@ -17,8 +17,8 @@ export interface Range {
   /** The keys of the first and the last row. */
   first?: string;
   last?: string;
-  /** Whether the first row was the oldest that is loaded. */
-  isOldest?: boolean;
+  /** Where those were. They usually still are, and a long list is slow to search. */
+  span?: Span;
   /** Whether the reader is at the end, so that new messages are added. */
   follows: boolean;
 }
@@ -35,21 +35,23 @@ export interface View {
 }
 
 export function rangeOf(rows: readonly Row[], [start, end]: Span, follows: boolean): Range {
-  const [first, last] = [rows[Math.max(0, start)]?.key, rows[Math.min(rows.length, end) - 1]?.key];
-  return { first, last, isOldest: start <= 0, follows };
+  const span: Span = [Math.max(0, start), Math.min(rows.length, end)];
+  return { first: rows[span[0]]?.key, last: rows[span[1] - 1]?.key, span, follows };
 }
 
 /** Returns the rows to show: those around the index `target`, or else those of a range. */
 export function locate(rows: readonly Row[], range: Range, target: number): Span {
   const { length } = rows;
   if (target >= 0) return [Math.max(0, target - FIRST_ROWS), Math.min(length, target + FIRST_ROWS)];
-  const start = indexOf(rows, "key", range.first);
+  const [oldStart = -1, oldEnd = 0] = range.span ?? [];
+  const find = (key: string | undefined, i: number) => (key && rows[i]?.key === key ? i : indexOf(rows, "key", key));
+  const start = find(range.first, oldStart);
   // A row vanishes when it leaves the queue, or is discarded.
-  const end = indexOf(rows, "key", range.last) + 1 || (start < 0 ? 0 : start + MAX_ROWS);
+  const end = find(range.last, oldEnd - 1) + 1 || (start < 0 ? 0 : start + MAX_ROWS);
   const isLost = end === 0 || start >= end || (range.follows && length - end > 2 * FIRST_ROWS);
   if (isLost) return [Math.max(0, length - FIRST_ROWS), length];
-  // That row can lose its day and its author to older ones. Without them, the list would shrink.
-  const from = range.isOldest ? start - STEP : start;
+  // The oldest row can lose its day and its author to older ones. Without them, the list would shrink.
+  const from = oldStart === 0 ? start - STEP : start;
   return [Math.max(0, start < 0 ? end - MAX_ROWS : from), Math.min(length, range.follows ? end + STEP : end)];
 }
 

@@ -66,7 +66,9 @@ export function useMissed({ items, newer }: List, follows: boolean): number {
     if (newer) seenUntil.current = Infinity;
     else if (follows || seenUntil.current === Infinity) seenUntil.current = latest;
   });
-  return follows ? 0 : items.filter(({ own, deleted, ts }) => ts > seenUntil.current && !own && !deleted).length;
+  if (follows) return 0;
+  const seen = items.findLastIndex(({ own, ts }) => !own && ts <= seenUntil.current);
+  return items.slice(seen + 1).filter(({ own, deleted }) => !own && !deleted).length;
 }
 
 /** Returns a ref for the line above the first unread message, and whether it has yet to be in view. */

@@ -44,7 +44,13 @@ export function useWindow(scroller: RefObject<Scroller | null>, rows: readonly R
     if (!view) return;
     show(advance(span, view, !hasLatest && end < rows.length), view.follows);
     if (!view.follows) list.keep();
-    if (list.loading) return;
+    // Loading renders the whole room again, which is too much for the task that paints this frame.
+    setTimeout(loadPages);
+  });
+
+  const loadPages = useStable(() => {
+    const view = !list.loading && scroller.current?.look();
+    if (!view) return;
     if (list.more && !pausesAbove && isNearOldest(span, view)) void list.loadOlder();
     if (list.newer && !pausesBelow && end === rows.length && view.below < 0.5) void list.loadNewer();
   });
