@@ -271,15 +271,15 @@ test("useChannel shows what the history has after a gap, and exceeds its limit i
   const event = (i) => next.send("message", i, { channel: "room", from: "ben", mid: `m-${i}`, ts: i });
   await answerHistory(next, 0);
   event(5);
-  await text("joined 5");
+  await text("joined 4,5"); // 4 is older than the whole history.
   void client.channel("room").history({ before: "m-5" });
   await answerHistory(next, 1, 2, 3);
   event(6);
   event(7);
-  await text("joined 5,6,7");
+  await text("joined 4,5,6,7");
   event(6); // A copy, which the client drops.
   next.send("gap", { channel: "room", gateway: "*" });
-  await answerHistory(next, 2, 3, 5, 7, 8); // The program shows 3 itself, and 6 is gone.
+  await answerHistory(next, 2, 3, 5, 7, 8); // The program shows 3 itself, and 4 and 6 are gone.
   await text("joined 5,7,8");
 });
 

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { MessageList } from "@starling/client/messages";
+import { followLatest } from "../build/hooks/follow.js";
 import { skip } from "./lib/postgres.mjs";
 import { becomes, rooms } from "./lib/rooms.mjs";
 import { until } from "./lib/until.mjs";
@@ -55,6 +56,20 @@ describe("without keep", () => {
       thread.close();
     });
   }
+
+  test("so do the latest events of useChannel, until the client leaves", async (t) => {
+    await it.fill("latest", 2);
+    const { room, list } = await it.open("latest");
+    let latest = "";
+    t.after(followLatest(room, 5, (events) => { latest = events.map(({ payload }) => payload).join(" "); }));
+    await becomes(() => latest, "0 1");
+    await afterGap({ room, settle: () => room.history() }, [list], () => it.restart());
+    await it.say("latest", "new");
+    await becomes(() => latest, "0 1 new");
+    await room.leave();
+    await room.join();
+    await becomes(() => latest, "new");
+  });
 
   test("their author is told that they can no longer be changed", async () => {
     await it.say("changes", "a", { from: "ada" });

@@ -1,12 +1,13 @@
 // Keeps the values of `useUnread` and `useChannel` up to date.
 
 import type { Channel } from "../channel/channel.js";
+import { Forgotten } from "../list/forgotten.js";
 import { hold } from "./hold.js";
 import { remember } from "../list/item.js";
 import { insert, isBefore } from "../list/order.js";
-import { grow } from "../channel/pieces.js";
+import { abandon, grow } from "../channel/pieces.js";
 import type { Starling } from "../connection/starling.js";
-import type { Published } from "../base/types.js";
+import type { Gap, Published } from "../base/types.js";
 
 const MAX_UNREAD = 100;
 // The most messages that a request may ask for.
@@ -106,20 +107,26 @@ export function followLatest(
   // The mids from before the last request that no page or event has confirmed since.
   let unconfirmed = new Set<string | undefined>();
   let request: object | undefined;
-  const load = () => {
+  const forgotten = new Forgotten(channel);
+  const load = (gap?: Gap, hadLeft = false) => {
     const own = (request = {});
+    forgotten._loading(gap, hadLeft);
     unconfirmed = new Set([...[...unconfirmed].slice(-limit), ...all.map(({ mid }) => mid)]);
     changes.clear();
     const count = continued ? Math.min(MAX_PAGE, limit + all.length) : limit;
-    channel.history({ limit: count, deleted: true }).then(({ messages }) => {
+    channel.history({ limit: count, deleted: true }).then(({ messages, more }) => {
       if (own !== request) return;
       // The program shows the events before the first one itself.
       const page: Published[] = messages.filter(({ ts }) => !continued || ts >= (all[0]?.ts ?? -Infinity));
       const known = new Set(page.map(({ mid }) => mid));
-      for (const event of all) if (!known.has(event.mid) && !unconfirmed.has(event.mid)) insert(page, event);
+      const others = all.filter(({ mid }) => !known.has(mid));
+      for (const event of others) if (!unconfirmed.has(event.mid)) insert(page, event);
+      const keepUntil = forgotten._loaded(more ? undefined : messages[0]?.ts ?? Infinity);
+      const older = others.filter(({ mid, ts }) => unconfirmed.has(mid) && ts <= keepUntil).map(abandon);
+      if (older.length > 0) forgotten._verify(() => request && load());
       for (const mid of known) unconfirmed.delete(mid);
       hasHistory = true;
-      show(page);
+      show([...older, ...page]);
     }, () => {}); // The channel has no history, or this member may not read it.
   };
   // After a gap, the latest events may arrive again.
@@ -141,7 +148,8 @@ export function followLatest(
       show(all.map((event) => (event.mid === piece.mid ? grow(event, piece) : event)));
     }),
     channel.on("starling:deleted", ({ mid }) => change(mid, { deleted: true })),
-    channel.on("gap", load),
+    channel.on("gap", (gap) => load(gap)),
+    forgotten._listen(),
     channel.client.on("reset", () => {
       if (channel.client.member) return; // Nobody else can sign in.
       [request, continued, wasLeft] = [undefined, false, true];
@@ -152,7 +160,7 @@ export function followLatest(
       continued ||= all.some(({ mid }) => mid === before);
     }),
     channel.onState((state) => {
-      if (state === "joined" && wasLeft) load();
+      if (state === "joined" && wasLeft) load(undefined, true);
       wasLeft = state === "left" || state === "refused" || (wasLeft && state !== "joined");
     }),
   ];
