@@ -47,7 +47,7 @@ test('a translated page shows edits, previews and growing messages, and keeps wh
   assert.equal(await message(page, 'way').locator('.st-text').textContent(), 'THE STARTIt is on its way 🎉');
 });
 
-test('a field named state hides no edit, and the end of a bot's answer is none', async () => {
+test("a field named state hides no edit, and the end of a bot's answer is none", async () => {
   const channel = await site.room('Edits', 'cat', 'ben');
   const [page, ben] = [await site.open('cat', 'room', { channel }), await site.join('ben', channel)];
   for (const [i, fields] of [{ state: 'CA' }, { state: 'done', items: [] }].entries()) {
