@@ -123,3 +123,20 @@ test('while a finger scrolls, older messages arrive without a script moving the 
   await list.evaluate((frame) => { frame.scrollTop = 0; });
   await comesIntoView(message(page, 'No. 1:'));
 });
+
+test('new messages push away neither an open editor nor the emojis of a message', async () => {
+  const channel = await site.room('Busy', 'fay');
+  const page = await site.open('fay', 'room', { channel });
+  for (const [action, control] of [['Edit', field(page, 'Edit the message')], ['React', page.getByRole('searchbox')]]) {
+    await say(page, `To ${action}`);
+    const row = page.locator('[data-own=true][data-mid]', { hasText: `To ${action}` });
+    await act(row, action);
+    if (action === 'React') await button(page, 'More emojis').click();
+    await control.and(page.locator(':focus')).waitFor();
+    for (let i = 1; i <= 80; i += 1) await site.say(channel, `p${i % 2}`, `New ${i}.`);
+    await button(page, /\d+ new messages/).waitFor();
+    await frames(page, 30);
+    assert.ok(await inView(row), action);
+    await control.and(page.locator(':focus')).press('Escape');
+  }
+});
