@@ -13,7 +13,7 @@ import type { Starling } from "./connection/starling.js";
 
 export { hold } from "./hooks/hold.js";
 export { type Outbox, type OutboxEvents, type OutboxItem, outboxOf } from "./list/outbox.js";
-export type { Prepare } from "./list/unsent.js";
+export type { Prepare } from "./list/item.js";
 export type { ChannelHandle, RoomHandle };
 
 interface SharedInbox<E extends object> {

@@ -122,7 +122,7 @@ export function followLatest(
       const others = all.filter(({ mid }) => !known.has(mid));
       for (const event of others) if (!unconfirmed.has(event.mid)) insert(page, event);
       const keepUntil = forgotten._loaded(more ? undefined : messages[0]?.ts ?? Infinity);
-      const older = others.filter(({ mid, ts }) => unconfirmed.has(mid) && ts <= keepUntil).map(abandon);
+      const older = others.filter(({ mid, ts }) => unconfirmed.has(mid) && ts < keepUntil).map(abandon);
       if (older.length > 0) forgotten._verify(() => request && load());
       for (const mid of known) unconfirmed.delete(mid);
       hasHistory = true;

@@ -192,11 +192,11 @@ export class Events {
     };
     this.#setRows(this._rows.flatMap((row) => {
       if (!this._unconfirmed.has(row.mid)) return row;
-      return settle(row, row.ts <= keepUntil) ? abandon(row) : [];
+      return settle(row, row.ts < keepUntil) ? abandon(row) : [];
     }));
     for (const event of this._related._all.filter(({ mid }) => this._unconfirmed.has(mid))) {
       // Pages that attach events to their messages say nothing about those of other messages.
-      const mayStay = kept.has(this._aboutOf(event)) && (this._isCounted || event.ts <= keepUntil);
+      const mayStay = kept.has(this._aboutOf(event)) && (this._isCounted || event.ts < keepUntil);
       if (!settle(event, mayStay)) this._related._delete(event.mid);
     }
     return kept.size > 0;

@@ -40,7 +40,7 @@ export class Forgotten {
 
   /**
    * They are loaded. beginning is the time of the history's oldest event, if the pages have reached it, and
-   * Infinity if it is empty. Returns the time up to which other messages stay.
+   * Infinity if it is empty. Returns the time before which other messages stay.
    */
   _loaded(beginning = -Infinity): number {
     const until = this.#wasAway || this.#isKept ? -Infinity : beginning;

@@ -71,3 +71,6 @@ export function remember<V>(map: Map<string | undefined, V>, mid: string, value:
   map.set(mid, value);
   if (map.size > MAX_REMEMBERED) map.delete(map.keys().next().value!);
 }
+
+/** Returns the payload to send instead of the one that is shown so far, for example after an upload. */
+export type Prepare = (item: Item) => Promise<unknown>;

@@ -2,12 +2,12 @@
 
 import type { Channel } from "../channel/channel.js";
 import { Emitter } from "../base/emitter.js";
-import { type Item, NONE } from "./item.js";
+import { type Item, NONE, type Prepare } from "./item.js";
 import { randomId } from "../base/platform.js";
 import { channelsOf, hideOthers, upgrade } from "./saved.js";
 import { shared } from "../base/shared.js";
 import type { Starling } from "../connection/starling.js";
-import { ownerOf, type Prepare, queuesOf, Unsent } from "./unsent.js";
+import { ownerOf, queuesOf, Unsent } from "./unsent.js";
 
 /** A message of a list with the option `ordered`, and the name of its channel. */
 export type OutboxItem = Item<unknown> & { readonly channel: string };

@@ -2,10 +2,10 @@
 
 import type { Channel } from "../channel/channel.js";
 import type { StarlingError } from "../base/errors.js";
-import type { Item } from "./item.js";
+import type { Item, Prepare } from "./item.js";
 import { randomId } from "../base/platform.js";
 import { outboxOf } from "./outbox.js";
-import { type News, type Prepare, queuesOf, type Reply, Unsent } from "./unsent.js";
+import { type News, queuesOf, type Reply, Unsent } from "./unsent.js";
 
 /** The options of `send`. */
 export interface SendOptions {

@@ -10,7 +10,7 @@ import type { Channel } from "../channel/channel.js";
 import { findWithdrawn, hasSameContent, mayBe, memberOf, RESEND_MS, search, SKEW_MS } from "./doubt.js";
 import type { StarlingError } from "../base/errors.js";
 import { borrow, isStopped } from "../hooks/hold.js";
-import { type Item, NONE, remember } from "./item.js";
+import { type Item, NONE, remember, type Prepare } from "./item.js";
 import { randomId } from "../base/platform.js";
 import { claim, type Failure, nameOf, read, RELOADED, type Saved, write } from "./saved.js";
 import { shared } from "../base/shared.js";
@@ -27,9 +27,6 @@ const UNPREPARED = { name: "StarlingError", code: "unprepared", message: "prepar
 
 /** The outcome of an attempt to publish. */
 export type Reply = Promise<{ mid: string }>;
-
-/** Returns the payload to send instead of the one that is shown so far, for example after an upload. */
-export type Prepare = (item: Item) => Promise<unknown>;
 
 /** What is known about all attempts to publish a message. */
 interface Trail extends Progress {
