@@ -2,6 +2,8 @@
 # releases. * stands for any text. `make check-compat` finds differences. docs/upgrades.md says
 # what must not change.
 95f8e31e:
+  TypeScript:
+    'export * from "./backend-*.js";: removed': the files have moved, and their declarations are compared
   defaults:
     "storage.postgres.maxConnections: changed from 13, * to 14, *": it is still all that a gateway can use, and a limit that was set stays
 570d626c:

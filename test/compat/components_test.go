@@ -47,6 +47,9 @@ func cssVariables(t *testing.T, dist string) map[string]string {
 // typeChecks begins a program in which each further line is a check of one exported name.
 const typeChecks = `import type { ComponentProps, JSXElementConstructor as Component } from "react";
 type Props<C> = C extends Component<any> ? ComponentProps<C> : {};
+// A component is only used in JSX, where any component with the same props will do.
+type AsUsed<T, Name extends string> =
+  Name extends Capitalize<Name> ? T extends Component<infer P> ? Component<P> : T : T;
 type Fits<Now extends Before, Before> = Now;
 `
 
@@ -72,7 +75,7 @@ func componentBreaks(t *testing.T, before, now string) []string {
 			if match[1] == "interface" || match[1] == "type" {
 				check(name+": lost a field", "Fits<keyof %s, keyof %s>", old, today)
 			} else {
-				check(name+": has another type", "Fits<typeof %s, typeof %s>", today, old)
+				check(name+": has another type", "Fits<typeof %s, AsUsed<typeof %s, %q>>", today, old, match[2])
 				check(name+": lost a prop", "Fits<keyof Props<typeof %s>, keyof Props<typeof %s>>", old, today)
 			}
 		}
