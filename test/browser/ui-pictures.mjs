@@ -17,7 +17,6 @@ async function picture(name, [width, height], scene, props, texts, { member = 'a
   }));
   await act?.(page);
   for (const text of texts) await page.getByText(text).last().waitFor();
-  if (await page.locator('.st-code').count() > 0) await page.locator('.st-hl-attr').first().waitFor({ state: 'attached' });
   await page.waitForFunction(() => [...document.images].every(({ complete }) => complete));
   await page.screenshot({ path: `${ROOT}docs/images/ui-${name}.png`, omitBackground: true, animations: 'disabled' });
   await page.close();
@@ -56,9 +55,12 @@ try {
   await picture('chat', [1180, 640], 'chat', { place: { channel: launch, thread: mid } }, [...texts, 'on the train']);
   await picture('phone', [360, 640], 'chat', { place: { channel: launch }, theme: 'dark' }, texts, PHONE);
   await picture('room', [480, 440], 'room', { channel: bike, labels: { backend: 'Market' } }, ['€420', 'Road bike']);
-  await picture('rooms', [340, 320], 'rooms', { selected: launch }, ['Pizza']);
+  await picture('rooms', [340, 360], 'rooms', { selected: launch }, ['Pizza']);
   await picture('thread', [420, 380], 'thread', { channel: launch, mid }, ['Hi all', 'on the train']);
   await picture('badge', [340, 58], 'badge', {}, ['3']);
+  await site.say(direct, 'ada', 'Sure! How about three?');
+  await site.say(direct, 'ada', '👍', { type: 'reaction', about: await site.say(direct, 'grace', 'Perfect, see you then.') });
+  await picture('bubbles', [480, 440], 'room', { channel: direct, layout: 'bubbles' }, ['Perfect']);
   await picture('composer', [480, 162], 'composer', { channel: bike }, ['KB'], {
     async act(page) {
       await page.getByRole('textbox').fill('Here is the receipt. Thank you!');
