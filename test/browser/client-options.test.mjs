@@ -110,6 +110,17 @@ const CASES = {
     return [first.related.map(({ type }) => type), rest, counts, it.payloads(await it.list({ thread: mid }))];
   }, [['m', 'like'], [], { m: 1 }, ['answer']]],
 
+  'ListOptions.ordered SendOptions.prepare SendOptions.about': [async () => {
+    const list = await it.loaded(new it.MessageList(await it.joined('ann'), { ordered: true }));
+    list.send('m', 0, { prepare: async () => 1 });
+    list.send('m', 2);
+    await it.until(() => list.items.filter(({ status }) => status === 'sent').length === 2);
+    list.send('m', 3, { about: list.items[0].mid });
+    await it.until(() => list.items[0].related[0]?.status === 'sent');
+    const items = await it.list();
+    return [it.payloads(items), it.payloads(items[0].related)];
+  }, [[1, 2], [3]]],
+
   'PageOptions.limit PageOptions.cursor MembershipsOptions.limit': [async () => {
     for (const member of ['ann', 'ben']) await it.api('PUT', `memberships/${member}`);
     const room = await it.joined('ann');

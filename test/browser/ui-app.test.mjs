@@ -212,6 +212,7 @@ test("authors keep their names, namesakes are told apart, and a room's menu list
   await until(authors, (found) => `${found}` === 'Ben,Ben,Kim', 'the authors');
   (await site.join('kim2', channel)).typing.start(60_000);
   const second = (await page.getByText(/Kim #\d{4} is typing/).textContent()).replace(' is typing', '');
+  await until(authors, (found) => /Kim #/.test(found[2]), 'the author whose namesake is present');
   await site.say(channel, 'kim2', 'Second');
   const [, , first, last] = await until(authors, (found) => found.length === 4, 'the authors');
   assert.ok(/^Kim #\d{4}$/.test(first) && last === second && first !== second, `${first} and ${last}`);
@@ -223,6 +224,9 @@ test("authors keep their names, namesakes are told apart, and a room's menu list
   await audit(page, 'members');
   await page.keyboard.press('Escape');
   await button(page, 'Settings').and(page.locator(':focus')).waitFor();
+
+  await site.say(channel, 'kim2', 'Renamed', { info: { name: 'Lee' } });
+  await page.getByText('Lee is typing').waitFor();
 });
 
 test('with another client in the provider, nothing of the previous person is ever shown', async () => {

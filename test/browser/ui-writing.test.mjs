@@ -179,3 +179,44 @@ test('two clients of a page keep their own drafts, and a new client gets nothing
   await drafts('', 'By Ida');
   assert.equal(await page.getByText('hal.txt').count(), 0);
 });
+
+test('a draft and an upload outlast a client that gives up, if the same member returns', async () => {
+  const [page, channel] = await open('room');
+  await joined(page);
+  await attach(page, 'contract.txt');
+  await say(page, 'The contract');
+  await field(page).fill('Unfinished');
+  await site.backend.disconnect('ann');
+  await button(page.locator('.starling-composer'), 'Try again').click();
+  await until(() => field(page).inputValue(), (text) => text === 'Unfinished', 'the draft');
+  await finish(page, 'contract.txt');
+  await button(message(page, 'The contract'), 'Try again').click();
+  assert.deepEqual((await payloads(channel, 1)).map(({ files }) => files[0].id), ['contract.txt']);
+
+  await site.backend.disconnect('ann');
+  await site.backend.setMembership(channel, 'ben', {});
+  await site.signIn(page, 'ben');
+  await button(page.locator('.starling-composer'), 'Try again').click();
+  await page.waitForFunction(() => globalThis.starling.status.memberId === 'ben');
+  assert.deepEqual([await field(page).inputValue(), (await storage(page)).includes('Unfinished')], ['', false]);
+});
+
+test("cancelling the file chooser does not reach the app's dialog, and a refused reaction is forgotten", async () => {
+  const [page, channel] = await open('room');
+  await site.say(channel, 'ben', 'Hello');
+  await act(message(page, 'Hello'), 'React');
+  const hasBubbled = await page.locator('input[type=file]').evaluate((input) => {
+    let heard = false;
+    document.addEventListener('cancel', () => { heard = true; });
+    input.dispatchEvent(new Event('cancel', { bubbles: true }));
+    return heard;
+  });
+  assert.equal(hasBubbled, false);
+  await page.context().setOffline(true);
+  await page.getByText('You are offline').waitFor();
+  await button(page, '🎉').click();
+  await until(() => storage(page), (all) => all.includes('🎉'), 'the reaction');
+  await site.backend.setMembership(channel, 'ann', { role: 'silenced' });
+  await page.context().setOffline(false);
+  await until(() => storage(page), (all) => !all.includes('🎉'), 'an empty storage');
+});

@@ -2,6 +2,7 @@ import {
   createContext, type ForwardedRef, type ReactNode, type RefObject, useContext, useEffect, useImperativeHandle,
   useRef, useState,
 } from "react";
+import { fieldsOf } from "./check.js";
 import type { ChatOptions, StyleProps } from "./options.js";
 import { Boundary } from "./parts/Boundary.js";
 import { useEscapeClaim } from "./parts/escape.js";
@@ -33,7 +34,10 @@ export function Root({ name, options: { className, style, ...options }, forwarde
   useEscapeClaim(ref);
   usePageScheme(ref, theme);
   return (
-    <div ref={ref} className={`starling starling-${name} ${className ?? ""}`} style={style} data-starling-theme={theme}>
+    <div
+      ref={ref} className={`starling starling-${name} ${className ?? ""}`} style={fieldsOf(style)}
+      data-starling-theme={theme}
+    >
       <InsideContext.Provider value>
         <ChatProvider {...options}><Content {...{ name, input }}>{children}</Content></ChatProvider>
       </InsideContext.Provider>

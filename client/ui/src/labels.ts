@@ -113,7 +113,7 @@ export const english = {
   uploadFailed: "The upload has failed.",
   uploadLost: "Not uploaded. Attach it again.",
   waitsForUpload: "It is sent when the upload is done.",
-  lacksUpload: "Not sent: a file is not uploaded. Try again, or remove it.",
+  lacksUpload: "Not sent: a file is not uploaded.",
   tooManyFiles: (max: number) => `Not attached: a message can have up to ${max} files.`,
   tooLarge: (max: string) => `Too large: a file can have up to ${max}.`,
   download: (size: string) => `Download, ${size}`,

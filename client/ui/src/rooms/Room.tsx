@@ -97,7 +97,7 @@ function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place
     navigate(here);
   }
 
-  const authors = useAuthorsOf(list.items);
+  const authors = useAuthorsOf(channel, list.items);
   const isRefused = list.state === "refused";
   return (
     <MembersContext.Provider value={ids.length > 0 && ids.length <= MAX_IDS ? ids : undefined}>

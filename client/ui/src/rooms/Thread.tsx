@@ -50,7 +50,7 @@ export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room }: Ow
         <h2 className="st-title">{labels.thread}</h2>
         {close && <IconButton icon="close" label={labels.closeThread} onClick={close} />}
       </div>
-      <AuthorsContext.Provider value={useAuthorsOf(list.items)}>
+      <AuthorsContext.Provider value={useAuthorsOf(channel, list.items)}>
         <First place={place} room={room} />
         <Conversation list={list} place={place} target={target} autoFocus={autoFocus} onLatest={() => setLeft(reply)} />
       </AuthorsContext.Provider>

@@ -1,4 +1,5 @@
 import { type ForwardedRef, forwardRef, useImperativeHandle, useRef } from "react";
+import { fieldsOf } from "../check.js";
 import type { ChatOptions, StyleProps } from "../options.js";
 import { Boundary } from "../parts/Boundary.js";
 import { usePageScheme } from "../parts/scheme.js";
@@ -46,7 +47,7 @@ function OfAll(props: Props) {
 }
 
 function Count(props: Props & { count: number }) {
-  return props.count > 0 ? <Badge {...props} /> : null;
+  return typeof props.count === "number" && props.count > 0 ? <Badge {...props} /> : null;
 }
 
 function Badge({ count, labels, className, style, forwarded, ...own }: Props & { count: number }) {
@@ -54,11 +55,12 @@ function Badge({ count, labels, className, style, forwarded, ...own }: Props & {
   const [ref, theme] = [useRef<HTMLSpanElement>(null), own.theme ?? outer.theme];
   useImperativeHandle(forwarded, () => ref.current as HTMLSpanElement, []);
   usePageScheme(ref, theme);
-  const label = attempt(outer.report, "labels.unread", () => labels?.unread?.(count)) ?? outer.labels.unread(count);
+  const given = attempt(outer.report, "labels.unread", () => labels?.unread?.(count));
+  const label = typeof given === "string" ? given : outer.labels.unread(count);
   return (
     <span
-      ref={ref} className={`starling starling-badge ${className ?? ""}`} style={style} data-starling-theme={theme}
-      role="img" aria-label={label}
+      ref={ref} className={`starling starling-badge ${className ?? ""}`} style={fieldsOf(style)}
+      data-starling-theme={theme} role="img" aria-label={label}
     >
       {count > 99 ? "99+" : count}
     </span>

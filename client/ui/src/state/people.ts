@@ -11,6 +11,8 @@ import { useMe, useSession } from "./session.js";
 import { useStore } from "./store.js";
 
 const MAX_NAMES = 3;
+/** If more are present, asking the app for their names would cost too much. */
+const MAX_COMPARED = 20;
 const RETRY_MS = 10_000;
 
 /** Returns a field of any JSON, if it is a text that is not empty. */
@@ -59,14 +61,20 @@ export function useAuthors(): (id: string | undefined, info: unknown) => Person 
 
 /** Remembers the authors of messages, for where there are only ids. */
 export function useLearning(items: readonly ChatMessage[]): void {
-  const { infos } = useSession();
+  const { infos, infoTimes } = useSession();
   useEffect(() => {
     const news = new Map<string, unknown>();
-    for (const { from, info, mid, own, deleted } of items) {
-      if (from && mid && !deleted && (info || !own) && !infos.get().has(from)) news.set(from, info);
+    for (const { from, info, mid, own, deleted, ts } of items) {
+      if (!from || !mid || deleted || (own && !info) || ts <= (infoTimes.get(from) ?? -1)) continue;
+      infoTimes.set(from, ts);
+      news.set(from, info);
+    }
+    // A new map renders all names again.
+    for (const [from, info] of news) {
+      if (infos.get().has(from) && JSON.stringify(info) === JSON.stringify(infos.get().get(from))) news.delete(from);
     }
     if (news.size > 0) infos.set(new Map([...infos.get(), ...news]));
-  }, [items, infos]);
+  }, [items, infos, infoTimes]);
 }
 
 /** Returns a function that describes a member of a room. */
@@ -86,16 +94,20 @@ export function usePeople(channel: string): (id: string) => Person {
   };
 }
 
-/** The names of those who have written in the open room or its thread. */
+/** The names of those who have written in the open room or its thread, or are present there. */
 export const AuthorsContext = createContext<Names>(new Map());
 
-/** Returns a value for AuthorsContext, which adds the authors of some messages. */
-export function useAuthorsOf(items: readonly ChatMessage[]): Names {
-  const [outer, authorOf] = [useContext(AuthorsContext), useAuthors()];
+/** Returns a value for AuthorsContext, which adds those who are present, and the authors of some messages. */
+export function useAuthorsOf(channel: string, items: readonly ChatMessage[]): Names {
+  const [outer, authorOf, personOf] = [useContext(AuthorsContext), useAuthors(), usePeople(channel)];
   const infos = useMemo(() => new Map(items.filter(({ mid, deleted }) => mid && !deleted)
     .map(({ from, info }) => [from, info])), [items]);
-  const authors = [...infos].flatMap(([id, info]) => (id === undefined ? [] : authorOf(id, info)));
-  return useMemo(() => namesOf(authors, outer), [outer, JSON.stringify(authors)]);
+  const present = usePresence(channel).members;
+  const people = [
+    ...[...infos].flatMap(([id, info]) => (id === undefined ? [] : authorOf(id, info))),
+    ...(present.length <= MAX_COMPARED ? present : []).filter((id) => !infos.has(id)).map(personOf),
+  ];
+  return useMemo(() => namesOf(people, outer), [outer, JSON.stringify(people)]);
 }
 
 /** Returns a function that adds a tag to the names that another of the people, or an author, has too. */

@@ -28,11 +28,15 @@ export class Session {
   readonly unsent = list<OutboxItem>();
   readonly drafts = list<Draft>();
   readonly changes = list<Change>();
+  /** The drafts while a client that had given up connects again. They return if the same member does. */
+  readonly aside = list<Draft>();
   /** The `onSent` of the component in which a message was written, by its key. */
   readonly senders = new Map<string, OnSent>();
 
   /** The `info` of the latest message of each author. */
   readonly infos = createStore<ReadonlyMap<string, unknown>>(new Map());
+  /** The times of those messages. */
+  readonly infoTimes = new Map<string, number>();
   /** The names that people had in a room's presence. */
   readonly names = new Map<string, string>();
   /** The results of the option `person`, if it returns promises. */
@@ -51,6 +55,7 @@ export class Session {
   readonly #client: Starling<Events>;
   /** The `onSent` of the last provider that had one and is gone. */
   #lastOnSent: OnSent | undefined;
+  #asideOf: { member: string; changes: readonly Change[] } | undefined;
   #isStarted = false;
 
   constructor(client: Starling<Events>) {
@@ -65,6 +70,7 @@ export class Session {
     this.outbox.on("change", () => this.#follow());
     this.outbox.on("sent", (item) => this.#sent(item));
     this.#client.on("reset", () => this.#forget());
+    this.#client.on("status", ({ phase }) => phase === "closed" && this.#dropAside());
     for (const store of [this.drafts, this.changes]) store.subscribe(() => this.me.get() && saveWork());
     this.#follow();
   }
@@ -94,10 +100,16 @@ export class Session {
       if (member) this.#restore(member);
     }
     this.unsent.set(items);
+    // Nothing shows a reaction that has failed, so nobody else would remove it.
+    const refused = items.find(({ type, status }) => type === "reaction" && status === "failed");
+    if (refused && this.providers.get().length > 0) this.outbox.discard(refused);
   }
 
   #restore(member: string): void {
-    const { drafts = [], changes = [] } = earlierWork(member);
+    const own = this.#asideOf?.member === member && { drafts: this.aside.get(), changes: this.#asideOf.changes };
+    if (own) this.aside.set([]);
+    this.#dropAside();
+    const { drafts = [], changes = [] } = own || earlierWork(member);
     const error = { code: "reloaded", message: "" };
     this.drafts.set([...drafts, ...this.drafts.get()]);
     this.changes.set([...changes.map((change) => ({ error, ...change })), ...this.changes.get()]);
@@ -106,15 +118,28 @@ export class Session {
   }
 
   #forget(): void {
-    const [member, uploads] = [this.me.get(), this.drafts.get().flatMap((draft) => draft.uploads)];
+    const member = this.me.get();
+    const mayReturn = member !== "" && this.#client.status.phase === "failed";
+    const uploads = mayReturn ? [] : this.drafts.get().flatMap((draft) => draft.uploads);
+    if (mayReturn) {
+      this.#asideOf = { member, changes: this.changes.get() };
+      this.aside.set(this.drafts.get());
+    }
     this.me.set("");
     this.drafts.set([]);
     this.changes.set([]);
-    for (const map of [this.names, this.profiles, this.remembered, this.senders]) map.clear();
+    for (const map of [this.infoTimes, this.names, this.profiles, this.remembered, this.senders]) map.clear();
     for (const upload of uploads) upload.cancel?.();
     this.infos.set(new Map());
     this.#lastOnSent = undefined;
     keepWork(this, member);
+  }
+
+  #dropAside(): void {
+    const uploads = this.aside.get().flatMap((draft) => draft.uploads);
+    this.#asideOf = undefined;
+    this.aside.set([]);
+    for (const upload of uploads) upload.cancel?.();
   }
 }
 

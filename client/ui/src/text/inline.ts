@@ -129,11 +129,10 @@ class Line {
     return this.#add(start, end, { type: "mention", text: this.#text.slice(start, end), person });
   }
 
-  /** Names of emojis begin or end a word. Those in "std::thread::spawn" and "main.go:100:" are none. */
+  /** Like marks, names of emojis only count as whole words. Those in "user:lock:*" and "x[1:-1:]" are none. */
   #emojis(start: number, end: number): number | undefined {
     const names = this.#text.slice(start, end);
-    const [begins, ends] = [start - 1, end].map((index) => !/[\w:]/.test(this.#text.charAt(index)));
-    if (!begins && (!ends || /^:\d/.test(names))) return undefined;
+    if (/[\w:[]/.test(this.#text.charAt(start - 1)) || /[\w:{]/.test(this.#text.charAt(end))) return undefined;
     const shown = names.replace(/:([^:]+):/g, (typed, name: string) => this.#context.emojis?.get(name) ?? typed);
     return shown === names ? undefined : this.#add(start, end, shown);
   }

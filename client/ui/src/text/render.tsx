@@ -39,9 +39,10 @@ function block(node: Block, key: number, context: Context, dir?: "auto"): ReactN
     }
     case "list": {
       const start = node.items[0]?.number;
-      // Markdown would show "3." and "7." as 3 and 4. Only a repeated first number counts on.
+      // Markdown would show "3." and "7." as 3 and 4. Only a list of equal numbers counts on.
+      const countsOn = node.items.every(({ number }) => number === start);
       const item = ({ number, done, blocks }: Item, i: number) => (
-        <li key={i} className="st-item" value={number === start ? undefined : number} data-done={done}>
+        <li key={i} className="st-item" value={countsOn || i === 0 ? undefined : number} data-done={done}>
           {inside(blocks)}
         </li>
       );
@@ -96,8 +97,10 @@ function link(key: number, href: string, content: ReactNode): ReactNode {
   );
 }
 
-/** Reports whether the label of a link looks like an address, but not like the one it leads to. */
+/** Reports whether the label of a link has something like an address, but not that to which it leads. */
 function namesOtherHost(label: string, url: string): boolean {
-  const hostOf = (text: string) => /^(?:\w+:\/\/|mailto:)?(?:www\.)?([^/?#\s]*)/.exec(text.trim().toLowerCase())?.[1];
-  return /\.\p{L}{2}/u.test(hostOf(label) ?? "") && hostOf(label) !== hostOf(url);
+  const hostOf = (word: string) => /^\P{L}*(?:\w+:\/\/|mailto:)?(?:www\.)?([^/?#]*)/u.exec(word)?.[1] ?? "";
+  const own = hostOf(url.toLowerCase());
+  const hosts = label.normalize("NFKC").toLowerCase().replace(/\p{DI}/gu, "").split(/\s+/).map(hostOf);
+  return hosts.some((host) => /\.\p{L}{2}/u.test(host) && host !== own);
 }

@@ -110,6 +110,13 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
     if (autoFocus && hasMouse()) field.current?.focus({ preventScroll: true });
   }, [channel, thread]);
 
+  // A dialog of the app would take the cancellation of the file chooser for its own.
+  useEffect(() => {
+    const controller = new AbortController();
+    chooser.current?.addEventListener("cancel", (event) => event.stopPropagation(), { signal: controller.signal });
+    return () => controller.abort();
+  }, [Boolean(options.upload)]);
+
   const excess = tooLong(text.trim(), options);
   const mentioned = excess ? [] : mentionedIn(text, withMentionable(text, people, mentionable));
   const outsiders = members ? mentioned.filter(({ id }) => !members.includes(id)) : [];

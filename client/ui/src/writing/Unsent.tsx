@@ -6,7 +6,7 @@ import { useOptions } from "../state/context.js";
 import { useSession } from "../state/session.js";
 import { useSelected } from "../state/store.js";
 import { whyNotSent } from "./changes.js";
-import { discard, draftOf, retry, sendWithout, type Writer } from "./sending.js";
+import { canRetry, discard, draftOf, retry, sendWithout, type Writer } from "./sending.js";
 import { Uploads } from "./Uploads.js";
 
 interface Props {
@@ -22,6 +22,8 @@ export function Unsent({ channel, item, writer, onEdit }: Props) {
   const [session, options] = [useSession(), useOptions()];
   const { labels } = options;
   const uploads = useSelected(session.drafts, (drafts) => draftOf(drafts, item)?.uploads);
+  const mayRetry = useSelected(session.drafts, (drafts) => canRetry(drafts, item));
+  const again = () => retry(session, item, options, writer);
   const remove = <TextButton onClick={() => discard(session, item, options, writer)}>{labels.discard}</TextButton>;
   return (
     <>
@@ -35,7 +37,7 @@ export function Unsent({ channel, item, writer, onEdit }: Props) {
           <span>
             {item.error?.code === "rejected"
               ? onEdit && <TextButton onClick={onEdit}>{labels.edit}</TextButton>
-              : <TextButton onClick={() => retry(session, item, options, writer)}>{labels.retry}</TextButton>}
+              : mayRetry && <TextButton onClick={again}>{labels.retry}</TextButton>}
             {remove}
           </span>
         </div>

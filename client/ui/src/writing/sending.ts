@@ -55,9 +55,16 @@ function afterUploads(session: Session, options: Options) {
   });
 }
 
+/** Reports whether a failed message still has its files. A reload loses those that were not uploaded. */
+export function canRetry(drafts: readonly Draft[], item: ChatMessage): boolean {
+  const uploads = draftOf(drafts, item)?.uploads;
+  return uploads ? uploads.every((one) => !hasFailed(one) || one.retry) : item.error?.code !== "unprepared";
+}
+
 /** Sends a failed message again, and repeats its uploads that have failed. */
 export function retry(session: Session, item: ChatMessage, options: Options, writer?: Writer): void {
   const draft = draftOf(session.drafts.get(), item);
+  if (!canRetry(session.drafts.get(), item)) return undefined;
   if (!draft) return (writer ?? session.outbox).retry(item);
   for (const upload of draft.uploads) upload.retry?.();
   session.outbox.retry(item, { prepare: afterUploads(session, options) });

@@ -15,9 +15,12 @@ export function attach(session: Session, place: Place, file: File, options: Opti
   const key = Math.random();
 
   function update(state: Partial<Upload>) {
-    const draft = session.drafts.get().find(({ uploads }) => uploads.some((one) => one.key === key));
-    const uploads = draft?.uploads.map((one) => (one.key === key ? { key, name: file.name, ...state } : one));
-    if (draft) updateDraft(session, draft, { uploads });
+    const changed = (one: Upload) => (one.key === key ? { key, name: file.name, ...state } : one);
+    for (const store of [session.drafts, session.aside]) {
+      const draft = store.get().find(({ uploads }) => uploads.some((one) => one.key === key));
+      if (!draft) continue;
+      store.set(store.get().map((one) => (one === draft ? { ...draft, uploads: draft.uploads.map(changed) } : one)));
+    }
   }
 
   async function start() {

@@ -13,7 +13,7 @@ const all = (names, value) => Object.fromEntries(names.map((name) => [name, valu
 
 const broken = (Part) => ({
   ...all(FUNCTIONS, Part), components: all(PARTS, Part), renderers: { offer: Part }, header: <Part />, footer: <Part />,
-  children: <Part />, labels: { send: {}, messageTo: Part }, locale: 'no such', mentionable: 5,
+  children: <Part />, labels: { send: {}, messageTo: Part }, locale: 'no such', style: 'height: 1px', mentionable: 5,
 });
 const OPTIONS = {
   throwing: broken(fail),
