@@ -17,6 +17,7 @@ func (b *builder) watchDependencies() {
 	b.watchChecks()
 	b.watchWebhooks()
 	b.watchTokens()
+	b.watchOrigins()
 	if len(b.secrets) == 0 && b.cfg.MeshKeyFile == "" {
 		return
 	}
@@ -138,13 +139,26 @@ func (b *builder) watchTokens() {
 // refusals are enough to hold a rollout, but not to raise an alarm.
 func (g *Gateway) tokenFailure() (since time.Time, err error) {
 	since = time.Now().Add(-time.Minute)
-	if refused := g.refusedClients(); refused != nil {
+	if refused := g.tokens.Refusals(); refused != nil {
 		return since, errors.New(refused.Error)
 	}
 	if err := g.tokens.Misconfiguration(); err != nil {
 		return since, dependency.Unsure(err)
 	}
 	return since, nil
+}
+
+func (b *builder) watchOrigins() {
+	pages := b.sessions.Pages()
+	b.dependencies.Add(dependency.Dependency{
+		Name: "auth.allowedOrigins", Reason: "ClientsRefused", Problem: "most pages are refused", Optional: true,
+		Failure: func() (since time.Time, err error) {
+			if refused := pages.Refusals(); refused != nil {
+				return time.Now().Add(-time.Minute), errors.New(refused.Error)
+			}
+			return since, nil
+		},
+	})
 }
 
 // secretFailure returns the error of the first Secret that cannot be reloaded.

@@ -50,8 +50,10 @@ type Status struct {
 	Peers        []PeerStatus          `json:"peers"`
 	// Refusals has the gateways that answer, but that this one cannot connect to.
 	Refusals []Refusal `json:"refusals,omitempty"`
-	// RefusedClients is set if most clients were refused in the last minute because of their tokens.
+	// RefusedClients is set if most clients were refused lately because of their tokens or origins.
 	RefusedClients *auth.Refusals `json:"refusedClients,omitempty"`
+	// Origins are those from which members have connected in the last day, or tried to.
+	Origins []string `json:"origins,omitempty"`
 	// Figures cover the last few seconds. They are nil right after the start.
 	Figures *overview.Step `json:"figures,omitempty"`
 	// MeshKeys are the IDs of the accepted mesh keys, primary first. They are not secret.
@@ -73,7 +75,7 @@ func (g *Gateway) Status() Status {
 		Channels:        counts.Channels, LocalChannels: counts.LocalChannels, Members: counts.Members,
 		PresenceEntries: counts.PresenceEntries, LocalEntries: counts.LocalEntries,
 		Peers: []PeerStatus{}, Figures: g.sampler.history.Last(), Rebalance: g.rebalancer.Status(),
-		Dependencies: g.dependencies.Report(),
+		Dependencies: g.dependencies.Report(), Origins: g.sessions.Pages().Origins(),
 	}
 	if g.history != nil || g.db != nil {
 		s.Stored = &overview.Stored{MaxBytes: *g.cfg.Capacity.HistoryBytes, Complete: true, Archive: g.archiveStatus()}
@@ -120,8 +122,8 @@ func (g *Gateway) archiveStatus() *overview.Archive {
 }
 
 func (g *Gateway) refusedClients() *auth.Refusals {
-	if g.tokens == nil {
-		return nil
+	if refused := g.sessions.Pages().Refusals(); refused != nil || g.tokens == nil {
+		return refused
 	}
 	return g.tokens.Refusals()
 }

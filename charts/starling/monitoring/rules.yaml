@@ -119,6 +119,7 @@ groups:
           summary: "Gateway {{ $labels.pod }} refuses most clients: {{ $labels.error }}."
           description: >-
             Check that your backend signs tokens with a key that the gateways have, and that the tokens are current.
+            If the error names an origin, check spec.auth.allowedOrigins.
       - alert: StarlingChecksFailing
         expr: >-
           sum by (namespace, realtime_starling_dev_cluster, kind) (rate(starling_checks_total{result="failed"}[2m]))

@@ -110,6 +110,7 @@ type Server struct {
 	webSocket webSocketWire
 	sessions  sessionSet
 	members   memberSessions
+	pages     Pages
 	buffers   sync.Pool // *bytes.Buffer for the messages being handled
 	// unfinished is the number of buffered bytes that belong to incomplete messages.
 	unfinished atomic.Int64

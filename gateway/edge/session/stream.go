@@ -398,7 +398,7 @@ func (srv *Server) allowOrigin(w http.ResponseWriter, r *http.Request) {
 // with a token in a header.
 func (srv *Server) serveEventsPreflight(w http.ResponseWriter, r *http.Request) {
 	if err := srv.opts.Origins.Check(r); err != nil {
-		srv.refuseStream(w, r, refusalOf(err, "origin"))
+		srv.refuseStream(w, r, refuseOrigin(err))
 		return
 	}
 	srv.allowOrigin(w, r)

@@ -141,10 +141,14 @@ func (srv *Server) refuseWhileDraining() *refusal {
 
 // identify checks the origin, the credentials and the session parameter.
 func (srv *Server) identify(r *http.Request) (auth.Identity, *refusal) {
-	if err := srv.opts.Origins.Check(r); err != nil {
-		return auth.Identity{}, refusalOf(err, "origin")
-	}
 	identity, err := srv.opts.Auth.Authenticate(r)
+	wrongOrigin := srv.opts.Origins.Check(r)
+	if err == nil { // anybody can forge an origin
+		srv.pages.note(r, identity.MemberID, wrongOrigin)
+	}
+	if wrongOrigin != nil {
+		return auth.Identity{}, refuseOrigin(wrongOrigin)
+	}
 	if err != nil {
 		return auth.Identity{}, refusalOf(err, "credentials")
 	}
@@ -256,6 +260,16 @@ func refusalOf(err error, label string) *refusal {
 		return unavailable(label, said.Message, time.Second)
 	}
 	return &refusal{said.Status, protocol.ErrorCode(said.Code), said.Message, label, 0, said.SetHeader, 0}
+}
+
+// originRetry is the minimum delay before a page whose origin was refused tries again.
+const originRetry = 10 * time.Second
+
+// refuseOrigin names a time for the retry, because the settings may have a typo.
+func refuseOrigin(err error) *refusal {
+	refused := refusalOf(err, "origin")
+	refused.retryAfter = originRetry + rand.N(originRetry)
+	return refused
 }
 
 // maxCloseNotices limits how many connections may exist only to deliver a close notice, and
