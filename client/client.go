@@ -25,6 +25,9 @@ type Client struct {
 	stopCallbacks  context.CancelFunc
 	done           chan struct{} // closed when the client has ended
 	firstConnected chan struct{}
+	// firstForbidden is closed when a gateway has refused the client for now. wasForbidden needs mu.
+	firstForbidden chan struct{}
+	wasForbidden   bool
 
 	statuses  *queue[Status] // nil without OnStatus
 	dropped   atomic.Int64
@@ -67,7 +70,8 @@ func New(url string, opts Options) (*Client, error) {
 	c := &Client{
 		opts: opts, url: target, keyPrefix: rand.Text() + "-",
 		done: make(chan struct{}), firstConnected: make(chan struct{}), flushed: make(chan struct{}),
-		channels: map[string]*Channel{}, timers: map[*timer]struct{}{}, queries: map[*query]struct{}{},
+		firstForbidden: make(chan struct{}),
+		channels:       map[string]*Channel{}, timers: map[*timer]struct{}{}, queries: map[*query]struct{}{},
 		throttle: newThrottle(), tokenLimiter: newTokenLimiter(),
 	}
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())
@@ -85,7 +89,7 @@ func New(url string, opts Options) (*Client, error) {
 }
 
 // Connect is like [New], but waits for the first connection. It retries until ctx ends or an error
-// that no retry can fix. Then it closes the client and returns the last attempt's error.
+// that needs another setting. Then it closes the client and returns the last attempt's error.
 func Connect(ctx context.Context, url string, opts Options) (*Client, error) {
 	c, err := New(url, opts)
 	if err != nil {
@@ -98,18 +102,25 @@ func Connect(ctx context.Context, url string, opts Options) (*Client, error) {
 	return c, nil
 }
 
-// AwaitConnected waits for the client's first connection.
+// AwaitConnected waits for the client's first connection. It returns an error at once if a gateway
+// refuses the client's origin, although the client keeps trying.
 func (c *Client) AwaitConnected(ctx context.Context) error {
 	select {
 	case <-c.firstConnected:
 		return nil
 	case <-c.done:
 		return c.Err()
+	case <-c.firstForbidden:
 	case <-ctx.Done():
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.lastErr != nil {
+	switch {
+	case c.wasForbidden && c.stats.Connects > 0:
+		return nil
+	case c.wasForbidden:
+		return fmt.Errorf("connecting to %s: %w", c.publicURL(), c.lastErr)
+	case c.lastErr != nil:
 		return fmt.Errorf("connecting: %w; last attempt: %w", context.Cause(ctx), c.lastErr)
 	}
 	return fmt.Errorf("connecting: %w", context.Cause(ctx))

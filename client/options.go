@@ -77,8 +77,9 @@ type Options struct {
 }
 
 // Backoff is a backoff with full jitter: each wait is random, up to a limit that starts at First
-// and doubles with each failure up to Max. A gateway's Retry-After is added to it. If neither
-// field is set, the limit stays at 3 s or less for 15 s after a gateway has announced its stop.
+// and doubles with each failure up to Max. A gateway's Retry-After is added to it; with one of 5 s
+// or more, the limit is First. If neither field is set, the limit stays at 3 s or less for 15 s
+// after a gateway has announced its stop.
 type Backoff struct {
 	First time.Duration // default: 1 s
 	Max   time.Duration // default: 30 s

@@ -25,6 +25,10 @@ const (
 	restartWait = 3 * time.Second
 )
 
+// longRequest is a wait that needs no growing backoff on top. After a full gateway, the next attempt
+// may reach one with room.
+const longRequest = 5 * time.Second
+
 // errStopped ends run when the client is closed.
 var errStopped = errors.New("stopped")
 
@@ -84,6 +88,10 @@ func (c *Client) backOff(err error, retry *retrier, s Status, wake <-chan struct
 	c.mu.Lock()
 	c.lastErr = err
 	closing, refusedBefore := c.err != nil, c.tokenRefused
+	if d.isForbidden && !c.wasForbidden {
+		c.wasForbidden = true
+		close(c.firstForbidden)
+	}
 	if d.newToken {
 		c.token, c.tokenRefused = "", true
 	}
@@ -273,9 +281,12 @@ func (r *retrier) limit() time.Duration {
 // asked for.
 func (r *retrier) next(requested time.Duration) time.Duration {
 	limit := r.limit()
-	if limit > restartWait && time.Now().Before(r.restartUntil) {
+	switch {
+	case requested >= longRequest:
+		limit = min(r.backoff.First, r.backoff.Max)
+	case limit > restartWait && time.Now().Before(r.restartUntil):
 		limit = restartWait
-	} else {
+	default:
 		r.failures++
 	}
 	return min(requested, maxRetryAfter) + r.jitter(limit)
@@ -303,6 +314,8 @@ type decision struct {
 	permanent string
 	// newToken means that the token was refused.
 	newToken bool
+	// isForbidden means that only a change of the gateway's settings can help.
+	isForbidden bool
 	// after is how long the gateway asks to wait.
 	after time.Duration
 }
@@ -327,6 +340,8 @@ func decideStatus(e *HandshakeError, canRenew bool) decision {
 	case e.Status == http.StatusRequestTimeout, e.Status == http.StatusTooEarly,
 		e.Status == http.StatusTooManyRequests, e.Status >= 500:
 		return decision{after: e.RetryAfter}
+	case e.Status == http.StatusForbidden && e.RetryAfter > 0:
+		return decision{after: e.RetryAfter, isForbidden: true}
 	case e.Status == http.StatusForbidden:
 		return decision{permanent: "access is forbidden"}
 	case e.Status >= 300 && e.Status < 400:

@@ -226,6 +226,31 @@ func TestChannelsAreJoinedAgainInOrder(t *testing.T) {
 	})
 }
 
+func TestARefusedOriginIsReportedAtOnceAndTriedAgain(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		s.refuse(refusal{403, "10"}, refusal{403, "10"})
+		begin := time.Now()
+		c := s.client(client.Options{})
+		var refused *client.HandshakeError
+		require.ErrorAs(t, c.AwaitConnected(t.Context()), &refused)
+		require.Equal(t, begin, time.Now())
+		s.welcome("a")
+		synctest.Wait()
+		require.NoError(t, c.AwaitConnected(t.Context()))
+		require.GreaterOrEqual(t, time.Since(begin), 20*time.Second)
+	})
+}
+
+func TestFullGatewaysDecideHowLongToWait(t *testing.T) {
+	play(t, func(t *testing.T, s *script) {
+		s.refuse(slices.Repeat([]refusal{{503, "7"}}, 10)...)
+		begin := time.Now()
+		s.client(client.Options{})
+		s.welcome("a")
+		require.LessOrEqual(t, time.Since(begin), 10*8*time.Second)
+	})
+}
+
 func TestRetryAfter(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		statuses := make(chan client.Status, 100)

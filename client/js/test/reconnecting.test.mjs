@@ -337,3 +337,25 @@ test("a page that the browser keeps retries no joins and renews no tokens", asyn
   await tick();
   assert.deepEqual([client.status.phase, timers.size], ["waiting", 0]);
 });
+
+test("a refused origin is reported at once, and tried again if the gateway names a time", async (t) => {
+  const { fake, client, tick, errors } = await simulate(t);
+  fake.refusal = { code: 1008, error: { code: "forbidden", message: "wrong origin", retryAfterMs: 10_000 } };
+  client.connect();
+  await tick();
+  assert.deepEqual([client.status.phase, client.status.error.message, errors.length], ["waiting", "wrong origin", 1]);
+  fake.refusal = undefined;
+  await tick(11_000);
+  assert.equal(client.status.phase, "online");
+});
+
+test("full gateways decide how long to wait, however often they refuse", async (t) => {
+  const { fake, client, tick } = await simulate(t);
+  fake.refusal = { ...FULL, error: { ...FULL.error, retryAfterMs: 7_000 } };
+  client.connect();
+  await tick();
+  for (let attempt = 0; attempt < 8; attempt += 1) {
+    assert.equal(client.status.retryAt - Date.now(), 8_000);
+    await tick(8_000);
+  }
+});

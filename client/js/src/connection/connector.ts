@@ -26,6 +26,8 @@ const LIKELY_CAUSES = "check the url, the network, and that proxies pass on WebS
 // A gateway that has closed in an orderly way is probably restarting. For this long, waits are short.
 const RESTART_MS = 15_000;
 const RESTART_WAIT_MS = 3_000;
+// Such a wait needs no growing backoff on top. After a full gateway, the next attempt may reach one with room.
+const LONG_WAIT_MS = 5_000;
 
 export interface ConnectorListener {
   /** The member of the earlier connections, or "". */
@@ -281,8 +283,8 @@ export class Connector {
     if (connection !== current && connection !== next) return;
     const err = refusal ? new RefusedError(refusal, code) : new ClosedError(reason || `close code ${code}`, code);
     if (refusal) this.#isExplained = true;
-    // Policy violation, or invalid credentials.
-    if (code === 1008 || code === 4001) {
+    // Policy violation, or invalid credentials. A refused origin has a time, as the settings may have a typo.
+    if ((code === 1008 && !(refusal?.code === "forbidden" && refusal.retryAfterMs)) || code === 4001) {
       this.#refused(err, code === 4001 && this.#tokens._refused());
       return;
     }
@@ -434,7 +436,8 @@ export class Backoff {
   /** Returns the next wait in milliseconds: a random time on top of minMs. */
   _next(minMs = 0): number {
     let limit = Math.min(this.#maxMs, this.#firstMs * 2 ** this._attempt);
-    if (now() < this.#restartUntil && limit > RESTART_WAIT_MS) limit = RESTART_WAIT_MS;
+    if (minMs >= LONG_WAIT_MS) limit = Math.min(limit, this.#firstMs);
+    else if (now() < this.#restartUntil && limit > RESTART_WAIT_MS) limit = RESTART_WAIT_MS;
     else this._attempt += 1;
     return Math.round(minMs + this.#random() * limit);
   }
