@@ -51,7 +51,7 @@ func balanced(all []gateways.Observation) metav1.Condition {
 		return condition(kind, metav1.ConditionFalse, ReasonRebalancing,
 			"moving clients to gateways with fewer connections, from %s", list(rebalanceShedding))
 	case len(reports[""]) > 0:
-		return condition(kind, metav1.ConditionUnknown, ReasonRebalanceResting, "rebalancing is on hold: %s", list(""))
+		return condition(kind, metav1.ConditionUnknown, ReasonRebalanceResting, "rebalancing rests: %s", list(""))
 	case len(reports) == 0:
 		return condition(kind, metav1.ConditionUnknown, ReasonNotObserved, "no gateway has reported yet")
 	default:
@@ -59,7 +59,7 @@ func balanced(all []gateways.Observation) metav1.Condition {
 	}
 }
 
-// describeBalance returns a gateway's rebalancing state, empty while on hold, and a
+// describeBalance returns a gateway's rebalancing state, empty while it rests, and a
 // description for the condition.
 func describeBalance(g gateways.Observation) (state, text string) {
 	r := g.Reading.Rebalance

@@ -55,11 +55,11 @@ func TestBalanced(t *testing.T) {
 				reports("a", "even", "", 0), {Target: gateways.Target{Pod: "b"}, Reading: &gateways.Reading{}}, off,
 			},
 			condition("Balanced", metav1.ConditionUnknown, ReasonRebalanceResting,
-				"rebalancing is on hold: b does not have this setting yet; c does not have this setting yet"),
+				"rebalancing rests: b does not have this setting yet; c does not have this setting yet"),
 		},
-		"on hold": {
+		"resting": {
 			[]gateways.Observation{reports("a", "resting", "new gateways", 0), reports("b", "even", "", 0)},
-			condition("Balanced", metav1.ConditionUnknown, ReasonRebalanceResting, "rebalancing is on hold: a: new gateways"),
+			condition("Balanced", metav1.ConditionUnknown, ReasonRebalanceResting, "rebalancing rests: a: new gateways"),
 		},
 	} {
 		require.Equal(t, tt.want, balanced(tt.seen), name)

@@ -3,11 +3,14 @@ package controllers
 import (
 	"encoding/json"
 	"fmt"
+	"hash/crc32"
 	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
 
+	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/controllers/gateways"
 )
 
@@ -22,14 +25,42 @@ const (
 	noticeWithin = 15
 )
 
-// A cause is a dependency that a new gateway could not use, although the old ones could.
+// A cause is a dependency that a new gateway could not use, although the old ones could. Or it is an
+// origin that only the old ones allow.
 type cause struct {
-	Name string `json:"name"`
+	Name   string `json:"name,omitempty"`
+	Origin string `json:"origin,omitempty"`
 	// Error and Since describe the first failure. Later ones would only make the Deployment change.
 	Error string    `json:"error"`
-	Since time.Time `json:"since"`
+	Since time.Time `json:"since,omitzero"`
 	// InUse is set if real use has failed. Then only real use can show that it works.
 	InUse bool `json:"inUse,omitempty"`
+	// History is a checksum of spec.history, for a removed keep.
+	History uint32 `json:"history,omitempty"`
+	// Previous has the revisions of the gateways that the hold protects. It is the same in all causes.
+	Previous []string `json:"previous,omitempty"`
+}
+
+func (c cause) isOrigin() bool { return c.Origin != "" }
+
+func (c cause) protects(pod *corev1.Pod) bool {
+	return pod.DeletionTimestamp == nil && slices.Contains(c.Previous, revisionOf(pod))
+}
+
+// previous returns [cause.Previous].
+func previous(o *observation) (revisions []string) {
+	if stored := storedCauses(o.deployment); len(stored) > 0 && len(stored[0].Previous) > 0 {
+		return stored[0].Previous
+	}
+	for i := range o.pods {
+		pod := &o.pods[i]
+		isHeld := held(o.deployment) && revisionOf(pod) == o.revision
+		if revisionOf(pod) != "" && !isHeld && !isNew(o, pod) {
+			revisions = append(revisions, revisionOf(pod))
+		}
+	}
+	slices.Sort(revisions)
+	return slices.Compact(revisions)
 }
 
 // storedCauses returns the causes for which a rollout is held.
@@ -44,11 +75,17 @@ func storedCauses(d *appsv1.Deployment) (all []cause) {
 type comparison struct {
 	fresh, old []gateways.Observation
 	now        time.Time
+	spec       *v1alpha1.RealtimeClusterSpec
 }
 
 func compareGenerations(o *observation) comparison {
 	fresh, old := generations(o)
-	return comparison{fresh, slices.DeleteFunc(old, isAbsent), o.now}
+	return comparison{fresh, slices.DeleteFunc(old, isAbsent), o.now, &o.cluster.Spec}
+}
+
+func (c comparison) history() uint32 {
+	text, _ := json.Marshal(c.spec.History) //nolint:errchkjson // it came from JSON
+	return crc32.ChecksumIEEE(text)
 }
 
 func isAbsent(g gateways.Observation) bool { return g.Reading == nil || !g.Reading.Ready }
@@ -56,22 +93,39 @@ func isAbsent(g gateways.Observation) bool { return g.Reading == nil || !g.Readi
 // causes returns the stored causes that have not been disproved, and any new ones.
 func causes(o *observation) []cause {
 	c := compareGenerations(o)
-	if len(c.old) == 0 && !held(o.deployment) {
-		return nil // there is nothing to protect
-	}
 	all := slices.DeleteFunc(storedCauses(o.deployment), c.isOver)
+	if len(c.old) > 0 || held(o.deployment) { // otherwise, there is nothing to protect
+		all = c.withFailures(all)
+	}
+	for _, found := range lockedOut(o) {
+		if len(all) < maxCauses && !slices.ContainsFunc(all, func(known cause) bool { return known.Origin == found.Origin }) {
+			all = append(all, found)
+		}
+	}
+	for i := range all {
+		all[i].Previous = previous(o)
+	}
+	return all
+}
+
+// withFailures adds the dependencies that only new gateways cannot use.
+func (c comparison) withFailures(all []cause) []cause {
 	for _, g := range c.fresh {
 		if isAbsent(g) {
 			continue
 		}
 		for _, d := range g.Reading.Needs() {
 			switch i := slices.IndexFunc(all, func(known cause) bool { return known.Name == d.Name }); {
-			case d.Error == "":
+			case d.Error == "" || d.Name == gateways.Origins:
 			case i >= 0:
 				all[i].InUse = all[i].InUse || d.FailsInUse()
 			case c.isRegression(d) && len(all) < maxCauses:
 				since := c.now.Add(-time.Duration(d.FailingSeconds * float64(time.Second))).UTC().Truncate(time.Second)
-				all = append(all, cause{d.Name, clip(d.Error, maxCauseError), since, d.FailsInUse()})
+				found := cause{Name: d.Name, Error: clip(d.Error, maxCauseError), Since: since, InUse: d.FailsInUse()}
+				if d.Name == gateways.Keep {
+					found.History = c.history()
+				}
+				all = append(all, found)
 			}
 		}
 	}
@@ -81,6 +135,9 @@ func causes(o *observation) []cause {
 // isOver reports whether the new gateways have shown that they can use a dependency, or the old
 // ones that they cannot either. That no gateway complains any more shows neither.
 func (c comparison) isOver(known cause) bool {
+	if known.isOrigin() {
+		return allowsOrigin(c.spec.Auth.AllowedOrigins, known.Origin)
+	}
 	if d := c.failure(known.Name); d != nil {
 		longest := *d // the gateway forgets when it restarts
 		longest.FailingSeconds = max(d.FailingSeconds, c.now.Sub(known.Since).Seconds())
@@ -90,8 +147,11 @@ func (c comparison) isOver(known cause) bool {
 	if len(c.fresh) == 0 || c.silent() != "" {
 		return false
 	}
-	return !known.InUse || slices.ContainsFunc(c.fresh, func(g gateways.Observation) bool {
-		return g.Reading.HasProven(known.Name)
+	// Nothing can prove a keep, but a gateway with other rules reviews them when it starts.
+	hasOtherRules := known.History != 0 && known.History != c.history()
+	return !known.InUse || hasOtherRules || slices.ContainsFunc(c.fresh, func(g gateways.Observation) bool {
+		isRemoved := g.Reading.Dependencies != nil && g.Reading.Need(known.Name) == nil
+		return isRemoved || g.Reading.HasProven(known.Name)
 	})
 }
 
@@ -146,6 +206,9 @@ func (c comparison) amongOld(d gateways.Dependency) (works, isShared bool) {
 func regression(o *observation) string {
 	c := compareGenerations(o)
 	if all := causes(o); len(all) > 0 {
+		if i := slices.IndexFunc(all, cause.isOrigin); i >= 0 {
+			return all[i].Error
+		}
 		// One that fails now is the most useful to know.
 		first := all[max(0, slices.IndexFunc(all, func(known cause) bool { return c.failure(known.Name) != nil }))]
 		if d := c.failure(first.Name); d != nil {

@@ -10,6 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/api/v1alpha1"
 	"github.com/starling-realtime/starling/controllers/gateways"
 	"github.com/starling-realtime/starling/controllers/scaling"
@@ -81,8 +82,9 @@ func TestAHoldOutlastsItsEvidence(t *testing.T) {
 
 func TestWhatEndsAHold(t *testing.T) {
 	for name, end := range map[string]func(*fakeAPI){
-		"another spec": func(f *fakeAPI) {
+		"the previous spec": func(f *fakeAPI) {
 			f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.Image = "" })
+			f.goBack()
 		},
 		"an override": func(f *fakeAPI) {
 			f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Rollout.Guard = v1alpha1.GuardNone })
@@ -100,8 +102,78 @@ func TestWhatEndsAHold(t *testing.T) {
 			f := wrongKey(t)
 			end(f)
 			require.False(t, f.paused())
+			require.False(t, held(f.deployment()))
 		})
 	}
+}
+
+// tryAnother changes the spec during a hold, and plays the Deployment controller, which replaces the
+// held gateway d by one of the same name.
+func (f *fakeAPI) tryAnother(change func(*v1alpha1.RealtimeClusterSpec), reports needs) {
+	f.t.Helper()
+	f.change(change)
+	require.False(f.t, f.paused(), "a paused Deployment would start no gateway")
+	require.True(f.t, held(f.deployment()))
+	template := f.deployment().Spec.Template
+	edit(f, "d", func(p *corev1.Pod) { p.Annotations, p.Spec = template.Annotations, template.Spec })
+	f.revise("new", "3")
+	f.reports(reports, "d")
+	f.paused()
+}
+
+func TestAnotherTemplateInheritsAHold(t *testing.T) {
+	debug := func(s *v1alpha1.RealtimeClusterSpec) { s.Observability.LogLevel = "Debug" }
+	otherRules := func(s *v1alpha1.RealtimeClusterSpec) {
+		s.History.Rules = []settings.HistoryRule{{Channels: []string{"chat:*"}}}
+	}
+	keep := func(use, problem string) needs {
+		return needs{{Name: gateways.Keep, Optional: true, Use: use, Error: problem}}
+	}
+	wrong, removed := refusing(gateways.UseFailing), keep(gateways.UseFailing, "chat:* has no keep")
+	for name, test := range map[string]struct {
+		first  needs
+		change func(*v1alpha1.RealtimeClusterSpec)
+		then   needs
+		stays  bool
+	}{
+		"the key is still wrong":      {wrong, debug, wrong, true},
+		"no client has come":          {wrong, debug, tokens(gateways.UseUnknown), true},
+		"the key is right":            {wrong, debug, tokens(gateways.UseWorking), false},
+		"tokens are no longer needed": {wrong, debug, needs{{Name: gateways.Origins}}, false},
+		"the warning has ended":       {removed, debug, keep(gateways.UseUnknown, ""), true},
+		"the keep is back":            {removed, otherRules, keep(gateways.UseUnknown, ""), false},
+		"the keep is still missing":   {removed, otherRules, removed, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := upgrading(t, needs{{Name: test.first[0].Name}}, test.first)
+			require.True(t, f.paused())
+			f.tryAnother(test.change, test.then)
+			require.Equal(t, test.stays, held(f.deployment()))
+			require.Equal(t, test.stays, f.deployment().Spec.MinReadySeconds > 3600, "old gateways are protected")
+		})
+	}
+}
+
+func TestAnotherTemplateWaitsUntilTheOldGatewaysAreAvailable(t *testing.T) {
+	f := wrongKey(t)
+	edit(f, "a", func(p *corev1.Pod) { p.Status.Conditions[0].LastTransitionTime.Time = f.now })
+	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.Image = "starling:v3" })
+	require.True(t, f.paused())
+	edit(f, "chat-gateway", func(d *appsv1.Deployment) { d.Status.UpdatedReplicas = 0 })
+	require.True(t, f.paused())
+	require.Less(t, f.settle(), time.Minute)
+	f.now = f.now.Add(time.Minute)
+	require.False(t, f.paused())
+}
+
+func TestAHoldThatProtectsNothingIsNotInherited(t *testing.T) {
+	f := wrongKey(t)
+	for _, name := range []string{"a", "b", "c"} {
+		f.terminate(read[corev1.Pod](f, name))
+	}
+	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.Image = "starling:v3" })
+	require.False(t, f.paused())
+	require.False(t, held(f.deployment()))
 }
 
 func TestARolloutWithoutClientsNeedsNoProof(t *testing.T) {
@@ -205,6 +277,7 @@ func TestGrowingWaitsForTheEndOfAHold(t *testing.T) {
 			require.False(t, f.poll(), "waiting is no work")
 
 			f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.Image = "" })
+			f.goBack()
 			require.EqualValues(t, 3, replicas())
 			require.EqualValues(t, 3, replicas(), "Kubernetes would still scale the faulty ReplicaSet")
 			progress("DeploymentResumed")

@@ -89,7 +89,7 @@ func (r *Reconciler) recordRollout(cluster *v1alpha1.RealtimeCluster, old *metav
 	r.event(cluster, corev1.EventTypeNormal, c)
 }
 
-// recordRebalancing does not record that rebalancing is on hold or continues, which happens in
+// recordRebalancing does not record that rebalancing rests or continues, which happens in
 // every rollout and scaling.
 func (r *Reconciler) recordRebalancing(cluster *v1alpha1.RealtimeCluster, old *metav1.Condition, c metav1.Condition) {
 	switch {

@@ -23,23 +23,54 @@ import (
 // of the wanted pod template.
 //
 // The hash of a held template is stored in an annotation of the Deployment, so that a restarted
-// operator knows who paused it. The hold ends when its causes are disproved, or when another
-// template is wanted, which may be the fix. That template is held in turn only if it starts
-// gateways of its own. A user's pause does not end a hold, which would forget its causes.
+// operator knows who paused it. The hold ends when its causes are disproved, or when the previous
+// template is wanted again. Any other template inherits the causes, unless no gateway is left to
+// protect. A user's pause does not end a hold, which would forget its causes.
 func holdRollout(o *observation, template string, now time.Time) bool {
 	d, spec := o.deployment, &o.cluster.Spec
 	if d == nil || spec.Rollout.Guard == v1alpha1.GuardNone {
 		return false
 	}
-	mesh := o.snapshot.Mesh
-	if held(d) {
-		return d.Annotations[resources.AnnotationHeld] == template &&
-			(mesh.Status != metav1.ConditionTrue || regression(o) != "")
+	mesh, all := o.snapshot.Mesh, causes(o)
+	switch {
+	case slices.ContainsFunc(all, cause.isOrigin):
+		return true
+	case held(d) && hasGoneBack(o):
+		return false
+	case held(d) && d.Annotations[resources.AnnotationHeld] != template:
+		return len(all) > 0 && slices.ContainsFunc(o.pods, func(pod corev1.Pod) bool { return all[0].protects(&pod) })
+	case held(d):
+		return mesh.Status != metav1.ConditionTrue || regression(o) != ""
 	}
 	broken := mesh.Status == metav1.ConditionFalse &&
 		(mesh.Reason == gateways.ReasonSplit || mesh.Reason == gateways.ReasonGhost)
 	return spec.Rollout.Policy != v1alpha1.RolloutPaused && rolling(d) &&
 		(broken && startsGateways(o, now) || regression(o) != "")
+}
+
+// hasGoneBack reports whether the gateways that a hold protects have the wanted template.
+func hasGoneBack(o *observation) bool {
+	stored := storedCauses(o.deployment)
+	return len(stored) > 0 && slices.ContainsFunc(o.pods, func(pod corev1.Pod) bool {
+		return stored[0].protects(&pod) && isNew(o, &pod)
+	})
+}
+
+// triesTemplate reports whether a template has inherited a hold, and so needs a gateway with which
+// to disprove its causes. A missing origin is certain without one.
+func triesTemplate(o *observation, template string, all []cause) bool {
+	d := o.deployment
+	if !held(d) || len(all) == 0 || slices.ContainsFunc(all, cause.isOrigin) {
+		return false
+	}
+	// Kubernetes would replace a protected gateway that does not count as available yet.
+	const margin = 5 * time.Second
+	available := o.now.Add(-margin - time.Duration(resources.TimesOf(&o.cluster.Spec).MinReady)*time.Second)
+	isYoung := func(pod corev1.Pod) bool {
+		return all[0].protects(&pod) && podReady(&pod) && readySince(&pod, o.now).After(available)
+	}
+	return !slices.ContainsFunc(o.pods, isYoung) &&
+		(d.Annotations[resources.AnnotationHeld] != template || !d.Spec.Paused || d.Status.UpdatedReplicas == 0)
 }
 
 // blocksGrowth reports whether more replicas would start gateways with a held template. Kubernetes
@@ -70,11 +101,14 @@ func build(in resources.Input, causes []cause) ([]resources.Desired, error) {
 
 // isNew reports whether a pod has the wanted template.
 func isNew(o *observation, pod *corev1.Pod) bool {
-	if o.revision != "" && pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey] != o.revision {
+	if o.revision != "" && revisionOf(pod) != o.revision {
 		return false
 	}
 	return !resources.Outdated(o.input, pod)
 }
+
+// revisionOf returns Kubernetes' hash of a pod's template.
+func revisionOf(pod *corev1.Pod) string { return pod.Labels[appsv1.DefaultDeploymentUniqueLabelKey] }
 
 // readRevision finds out which pods are new, if that matters. Their settings alone do not tell
 // after `kubectl rollout restart`, or a change of spec.pod.
@@ -98,9 +132,11 @@ func (r *Reconciler) readRevision(ctx context.Context, o *observation) error {
 	return wrap(err, "listing the ReplicaSets")
 }
 
-// held reports whether the operator has paused the rollout of a Deployment.
+// held reports whether the operator holds the rollout of a Deployment. With causes, it need not be
+// paused: see [triesTemplate].
 func held(d *appsv1.Deployment) bool {
-	return d != nil && d.Spec.Paused && d.Annotations[resources.AnnotationHeld] != ""
+	return d != nil && d.Annotations[resources.AnnotationHeld] != "" &&
+		(d.Spec.Paused || d.Annotations[annotationCauses] != "")
 }
 
 // rolling reports whether a Deployment has pods to replace. It is false until the Deployment

@@ -122,6 +122,9 @@ func (f *fakeAPI) startNew(change func(*v1alpha1.RealtimeClusterSpec), archive *
 	f.t.Helper()
 	const revision = "deployment.kubernetes.io/revision"
 	f.settle()
+	for name := range f.readings {
+		edit(f, name, func(p *corev1.Pod) { p.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = "old" })
+	}
 	f.change(change)
 	f.settle()
 	f.run(map[string]int{"d": 0})
@@ -147,6 +150,22 @@ func (f *fakeAPI) startNew(change func(*v1alpha1.RealtimeClusterSpec), archive *
 		}
 	}
 	f.readings["d"].Stored.Archive = archive
+}
+
+// goBack plays the Deployment controller after the first template is wanted again.
+func (f *fakeAPI) goBack() {
+	f.t.Helper()
+	f.settle()
+	f.revise("old", "9")
+	f.settle()
+}
+
+// revise makes a ReplicaSet the Deployment's current one.
+func (f *fakeAPI) revise(set, number string) {
+	f.t.Helper()
+	const revision = "deployment.kubernetes.io/revision"
+	edit(f, set, func(s *appsv1.ReplicaSet) { s.Annotations[revision] = number })
+	edit(f, "chat-gateway", func(d *appsv1.Deployment) { d.Annotations[revision] = number })
 }
 
 // stores changes what a gateway says about its database.
@@ -218,12 +237,14 @@ func TestHoldEndsOnlyWhenNewGatewaysCanStore(t *testing.T) {
 	require.True(t, f.paused())
 
 	f.stores("d", &gateways.Archive{})
+	require.Empty(t, f.out())
 	require.False(t, f.paused())
 	f.stores("d", &gateways.Archive{Error: "no such host"})
 	require.True(t, f.paused())
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Storage.Postgres.URLSecretRef.Name = "db" })
+	f.goBack()
 	require.False(t, f.paused(), "going back")
-	require.False(t, f.paused())
+	require.False(t, held(f.deployment()))
 }
 
 // Kubernetes replaces unavailable pods first, and otherwise the oldest. So a second bad manifest
@@ -238,7 +259,11 @@ func TestHeldGatewaysNeverBecomeAvailable(t *testing.T) {
 	require.Greater(t, *spec.ProgressDeadlineSeconds, spec.MinReadySeconds, "or the API server refuses it")
 
 	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Storage.Postgres.URLSecretRef.Name = "another-typo" })
-	require.False(t, f.paused())
+	require.False(t, f.paused(), "it may replace the held gateway")
+	require.Equal(t, spec.MinReadySeconds, f.deployment().Spec.MinReadySeconds)
+
+	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Storage.Postgres.URLSecretRef.Name = "db" })
+	f.goBack()
 	require.Equal(t, usual, f.deployment().Spec.MinReadySeconds)
 }
 

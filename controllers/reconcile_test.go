@@ -80,7 +80,7 @@ func newFakeAPI(t *testing.T, spec string, others ...client.Object) *fakeAPI {
 	now := func() time.Time { return f.now }
 	f.r = &Reconciler{
 		Client: f.intercepted(), Reader: f.intercepted(), Recorder: f.events, DefaultImage: "starling:v1", Now: now,
-		Namespace: "operators", Loads: NewLoads(), Metrics: NewMetrics(nil),
+		TakeOut: f.takeOut, Namespace: "operators", Loads: NewLoads(), Metrics: NewMetrics(nil),
 		Poller: gateways.NewPoller(func(_ context.Context, target gateways.Target) (*gateways.Reading, error) {
 			if r := f.readings[target.Address]; r != nil {
 				return r, nil

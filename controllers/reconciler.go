@@ -45,6 +45,7 @@ type Reconciler struct {
 	Reader   client.Reader
 	Recorder events.EventRecorder
 	Poller   *gateways.Poller
+	TakeOut  gateways.TakeOut
 	Loads    *Loads
 	Metrics  *Metrics
 	// Kinds tracks the optional kinds. If nil, all count as installed.
@@ -129,7 +130,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (resul
 	}()
 	var errs []error
 	for _, phase := range []func(context.Context, *scope) error{
-		r.settleReplicas, r.markLost, r.plan, r.ensureObjects, r.diagnose,
+		r.settleReplicas, r.markLost, r.plan, r.ensureObjects, r.takeOut, r.diagnose,
 	} {
 		errs = append(errs, phase(ctx, s))
 	}

@@ -29,8 +29,10 @@ func (r *Reconciler) plan(ctx context.Context, s *scope) error {
 		r.decide(s)
 		return nil
 	}
-	s.seen.input.HoldRollout = holdRollout(&s.seen, resources.TemplateHash(s.seen.input), r.Now())
+	template := resources.TemplateHash(s.seen.input)
 	s.causes = causes(&s.seen)
+	s.seen.input.HoldRollout = holdRollout(&s.seen, template, r.Now())
+	s.seen.input.TryTemplate = triesTemplate(&s.seen, template, s.causes)
 	r.decide(s)
 	s.step = scaling.Plan(r.scaleState(s, s.seen.pods))
 	s.seen.scaleWait = s.step.Wait

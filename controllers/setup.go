@@ -49,6 +49,8 @@ type Options struct {
 	Namespace string
 	// Fetch reads a gateway's status. The default reads it from the admin port.
 	Fetch gateways.Fetch
+	// TakeOut drains a held gateway. The default asks its admin port.
+	TakeOut gateways.TakeOut
 	// PollEvery is the interval between polls of the gateways. The default of 2 s is short enough to
 	// notice a lost gateway before its clients reconnect.
 	PollEvery time.Duration
@@ -65,6 +67,9 @@ type Options struct {
 func (o *Options) setDefaults() {
 	if o.Fetch == nil {
 		o.Fetch = gateways.NewFetch(resources.AdminPort)
+	}
+	if o.TakeOut == nil {
+		o.TakeOut = gateways.NewTakeOut(resources.AdminPort)
 	}
 	o.PollEvery = cmp.Or(o.PollEvery, 2*time.Second)
 	o.DiscoverEvery = cmp.Or(o.DiscoverEvery, 30*time.Second)
@@ -114,6 +119,7 @@ func Setup(mgr manager.Manager, options Options) error {
 		Client: mgr.GetClient(), Reader: mgr.GetAPIReader(),
 		Recorder: loggedRecorder{mgr.GetEventRecorder(resources.ManagedBy), mgr.GetLogger()},
 		Poller:   gateways.NewPoller(options.Fetch, time.Now), Loads: NewLoads(), Kinds: kinds,
+		TakeOut:      options.TakeOut,
 		DefaultImage: options.DefaultImage, Allowed: options.Allowed, Namespace: options.Namespace, Now: time.Now,
 		Monitoring: options.Monitoring, Metrics: NewMetrics(options.Metrics),
 	}

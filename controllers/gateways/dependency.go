@@ -44,13 +44,19 @@ const (
 	UseUnknown = "unknown"
 )
 
-// Earlier gateways don't say that the failures of these dependencies expire.
-const tokens, keep = "auth.jwt", "storage.postgres/keep"
+// The dependencies that the operator knows by name.
+const (
+	// Earlier gateways don't say that the failures of tokens and Keep expire.
+	tokens = "auth.jwt"
+	Keep   = "storage.postgres/keep"
+	// Origins holds no rollout, because members can make origins up. [Reading.Origins] is used instead.
+	Origins = "auth.allowedOrigins"
+)
 
 // FailsInUse reports whether the dependency has a failure whose end proves nothing: see
 // [Reading.HasProven].
 func (d *Dependency) FailsInUse() bool {
-	return d.Use == UseFailing || d.Use == "" && d.Error != "" && (d.Name == tokens || d.Name == keep)
+	return d.Use == UseFailing || d.Use == "" && d.Error != "" && (d.Name == tokens || d.Name == Keep)
 }
 
 // HasProven reports whether real use of a dependency succeeds on the gateway.

@@ -153,7 +153,7 @@ func sameGateway(a, b Observation) bool {
 		a.Reading.Ready == b.Reading.Ready && a.Reading.Draining == b.Reading.Draining &&
 		a.Reading.phase() == b.Reading.phase() && slices.Equal(a.Reading.Refusals, b.Reading.Refusals) &&
 		a.Reading.rebalance() == b.Reading.rebalance() && a.Reading.Losses() == b.Reading.Losses() &&
-		a.Reading.Shortening() == b.Reading.Shortening() &&
+		a.Reading.Shortening() == b.Reading.Shortening() && slices.Equal(a.Reading.Origins, b.Reading.Origins) &&
 		slices.EqualFunc(a.Reading.Needs(), b.Reading.Needs(), sameState)
 }
 

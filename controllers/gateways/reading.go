@@ -42,6 +42,8 @@ type Reading struct {
 	Refusals []Refusal `json:"refusals"`
 	// Dependencies is nil if there are none, and for gateways of ba286212. Use [Reading.Needs].
 	Dependencies []Dependency `json:"dependencies"`
+	// Origins are those from which members connect, or try to. Gateways of 95f8e31e don't report them.
+	Origins []string `json:"origins"`
 	// Stored is the message history.
 	Stored struct {
 		// Archive is nil if no messages are kept in a database.
@@ -176,6 +178,7 @@ func (r *Reading) rebalance() string {
 type Drain struct {
 	// Phase is defined by the gateway.
 	Phase   string `json:"phase"`
+	Reason  string `json:"reason"`
 	AtStart int    `json:"atStart"`
 	Forced  int    `json:"forced"`
 }
@@ -201,17 +204,22 @@ type Peer struct {
 // A Fetch reads the status of a gateway.
 type Fetch func(ctx context.Context, target Target) (*Reading, error)
 
-// NewFetch returns a [Fetch] that sends an HTTP request to the admin port. It uses no proxy and
-// follows no redirects. The request makes the gateway try its dependencies.
-func NewFetch(port int) Fetch {
+// newClient returns a client for admin ports, which uses no proxy and follows no redirects.
+func newClient() *http.Client {
 	transport := &http.Transport{
 		MaxIdleConnsPerHost: 1, IdleConnTimeout: 30 * time.Second, MaxResponseHeaderBytes: 16 << 10,
 	}
-	client := &http.Client{
+	return &http.Client{
 		Timeout:       FetchTimeout,
 		Transport:     transport,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
+}
+
+// NewFetch returns a [Fetch] that sends an HTTP request to the admin port. The request makes the
+// gateway try its dependencies.
+func NewFetch(port int) Fetch {
+	client := newClient()
 	return func(ctx context.Context, target Target) (*Reading, error) {
 		url := "http://" + net.JoinHostPort(target.Address, strconv.Itoa(port)) + "/status?probe"
 		if target.Held {

@@ -2,6 +2,7 @@ package resources
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 
@@ -48,6 +49,8 @@ type Input struct {
 	Replicas int32
 	// HoldRollout pauses the rollout regardless of the spec.
 	HoldRollout bool
+	// TryTemplate lets a held rollout replace one held gateway, instead of pausing it.
+	TryTemplate bool
 	// Portable makes gateways join the mesh of the namespace that they run in, instead of naming the
 	// cluster's: see [CanBePortable].
 	Portable bool
@@ -149,6 +152,19 @@ func plain[V ~string](values map[string]V) map[string]string {
 		out[key] = string(value)
 	}
 	return out
+}
+
+// AllowedOrigins returns spec.auth.allowedOrigins of a gateway's pod.
+func AllowedOrigins(pod *corev1.Pod) []string {
+	var own settings.Settings
+	for i := range pod.Spec.Containers {
+		for _, variable := range pod.Spec.Containers[i].Env {
+			if pod.Spec.Containers[i].Name == gatewayContainer && variable.Name == settingsVariable {
+				_ = json.Unmarshal([]byte(variable.Value), &own) // the operator has written it
+			}
+		}
+	}
+	return own.Auth.AllowedOrigins
 }
 
 // SameSettings reports whether a gateway's pod has the flags and settings of new pods.

@@ -26,7 +26,8 @@ const (
 	secretsFolder = ownFolder + "/secrets"
 	secretsVolume = "secrets"
 
-	nodeVariable = "KUBERNETES_NODE_NAME"
+	nodeVariable     = "KUBERNETES_NODE_NAME"
+	settingsVariable = "STARLING_SPEC"
 )
 
 // args returns the gateway's flags. What differs between the pods of a cluster is in their
@@ -81,7 +82,7 @@ func (b *builder) container() *corev1ac.ContainerApplyConfiguration {
 	c := corev1ac.Container().WithName(gatewayContainer).WithImage(b.in.Image()).
 		WithCommand(Program).WithArgs(b.args(namespace)...).
 		// Kubernetes replaces $(NAME) in values.
-		WithEnv(corev1ac.EnvVar().WithName("STARLING_SPEC").WithValue(strings.ReplaceAll(b.settings(), "$", "$$"))).
+		WithEnv(corev1ac.EnvVar().WithName(settingsVariable).WithValue(strings.ReplaceAll(b.settings(), "$", "$$"))).
 		WithEnv(environment(resources)...).
 		WithEnv(b.tracingEnvironment()...).
 		WithResources(convert[corev1ac.ResourceRequirementsApplyConfiguration](resources)).

@@ -17,7 +17,8 @@ const revisionHistory = 3
 
 // neverAvailable is minReadySeconds during a hold: ten years. Kubernetes copies it to the held
 // ReplicaSet only, where it stays if another template follows. That rollout then replaces the held
-// pods first, as unavailable ones, instead of the oldest, which work.
+// pods first, as unavailable ones, instead of the oldest, which work. While it inherits the
+// hold, its own pods are never available either, so it stops there.
 const neverAvailable = 10 * 365 * 24 * 3600
 
 // deployment replaces one gateway at a time and starts the new one first. It always sets replicas,
@@ -32,7 +33,7 @@ func (b *builder) deployment() *appsv1ac.DeploymentApplyConfiguration {
 	return d.
 		WithSpec(appsv1ac.DeploymentSpec().
 			WithReplicas(b.in.Replicas).
-			WithPaused(b.in.HoldRollout || b.spec.Rollout.Policy == v1alpha1.RolloutPaused).
+			WithPaused(b.in.HoldRollout && !b.in.TryTemplate || b.spec.Rollout.Policy == v1alpha1.RolloutPaused).
 			WithRevisionHistoryLimit(revisionHistory).
 			WithMinReadySeconds(times.MinReady).
 			WithProgressDeadlineSeconds(times.ProgressDeadline).

@@ -48,6 +48,11 @@ func OldMeshKeys(in Input, deployment *appsv1.Deployment, pods []corev1.Pod) []s
 	return slices.DeleteFunc(slices.Compact(used), func(ref settings.SecretKeyReference) bool { return ref == wanted })
 }
 
+// MeshKeyOf returns the Secret with the mesh keys of a gateway's pod.
+func MeshKeyOf(pod *corev1.Pod) settings.SecretKeyReference {
+	return cmp.Or(mountedKeys(&pod.Spec, meshKeyVolume)...)
+}
+
 // mountedKeys returns the Secrets in one of the volumes for mesh keys.
 func mountedKeys(pod *corev1.PodSpec, volume string) (refs []settings.SecretKeyReference) {
 	for i := range pod.Volumes {

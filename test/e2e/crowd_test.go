@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -25,6 +26,8 @@ type crowd struct {
 	ctx   context.Context
 	// key signs their tokens.
 	key atomic.Pointer[string]
+	// origin is that of their page, if they have one.
+	origin string
 	// delay is how long they take to connect, in nanoseconds.
 	delay atomic.Int64
 
@@ -61,8 +64,13 @@ func (c *crowd) add(t *testing.T, n int) {
 }
 
 func (c *crowd) connect(ctx context.Context, name string) error {
+	header := http.Header{}
+	if c.origin != "" {
+		header.Set("Origin", c.origin)
+	}
 	client, err := starling.Connect(ctx, "ws://"+*c.suite.address.Load()+"/ws", starling.Options{
 		TokenFunc:   func(context.Context) (string, error) { return raw.Token(*c.key.Load(), name, nil), nil },
+		Header:      header,
 		DialTimeout: 10 * time.Second, Backoff: starling.Backoff{First: 100 * time.Millisecond, Max: time.Second},
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
 			pause(ctx, time.Duration(c.delay.Load()))

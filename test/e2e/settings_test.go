@@ -110,7 +110,7 @@ func (s *suite) settings(t *testing.T) {
 }
 
 // requireBalanced waits until every gateway has reported that rebalancing is enabled. No client
-// moves, because there are too few and rebalancing is on hold after a change.
+// moves, because there are too few and rebalancing rests after a change.
 func (s *suite) requireBalanced(t *testing.T) {
 	t.Helper()
 	t.Log("rebalance: enabled on every gateway")

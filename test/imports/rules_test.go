@@ -38,7 +38,7 @@ func rules() []rule {
 		{"hub", ".", "hub", "the hub imports no other package of this module"},
 		{"client", ". k8s.io sigs.k8s.io github.com/prometheus", "client", "the client must stay small"},
 		{"api", ". k8s.io/client-go sigs.k8s.io/controller-runtime", "api", "the API types must stay small"},
-		{"controllers", "cmd gateway hub", "", "the operator talks to gateways over HTTP"},
+		{"controllers", "cmd gateway hub", "gateway/auth gateway/base gateway/mesh/keyring hub", "the operator talks to gateways over HTTP, and only shares their origins and admin token"},
 		{"cmd/starling", "controllers", "", "gateways run without Kubernetes"},
 		{"cmd/starling gateway", "k8s.io sigs.k8s.io", "sigs.k8s.io/yaml", "gateways run without Kubernetes"},
 		{"cmd client examples hack", "github.com/stretchr/testify pgregory.net/rapid", "", "only tests may import it"},

@@ -93,7 +93,7 @@ func Load(path string) ([]Key, error) {
 // openFile reads a key file, which can then be checked for changes.
 func openFile(path string) (*reload.Files[[]Key], error) {
 	return reload.Open("the mesh key file", []string{path}, func(contents [][]byte) ([]Key, error) {
-		keys, err := parse(contents[0])
+		keys, err := Parse(contents[0])
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", path, err)
 		}
@@ -101,8 +101,8 @@ func openFile(path string) (*reload.Files[[]Key], error) {
 	})
 }
 
-// parse parses a key file. Errors have the line's number, but not its text.
-func parse(text []byte) ([]Key, error) {
+// Parse parses the text of a key file: see [Load]. Errors have the line's number, but not its text.
+func Parse(text []byte) ([]Key, error) {
 	var keys []Key
 	lines := make(map[Key]int)
 	number := 0

@@ -51,7 +51,7 @@ func TestParse(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			got, err := parse([]byte(tt.text))
+			got, err := Parse([]byte(tt.text))
 			if tt.err != "" {
 				require.ErrorContains(t, err, tt.err)
 				require.NotContains(t, err.Error(), "secret")
@@ -102,7 +102,7 @@ func TestLoad(t *testing.T) {
 func TestKeyEncodesAndParses(t *testing.T) {
 	k := NewKey()
 	require.NotEqual(t, k, NewKey())
-	keys, err := parse([]byte(k.Encode()))
+	keys, err := Parse([]byte(k.Encode()))
 	require.NoError(t, err)
 	require.Equal(t, []Key{k}, keys)
 }
@@ -145,7 +145,7 @@ func FuzzParse(f *testing.F) {
 	f.Add([]byte(keyOf(1).Encode() + "\n# x\n\n" + keyOf(2).Encode()))
 	f.Add([]byte("ce77d9b1"))
 	f.Fuzz(func(t *testing.T, text []byte) {
-		keys, err := parse(text)
+		keys, err := Parse(text)
 		if err != nil {
 			require.Empty(t, keys)
 			return
@@ -155,7 +155,7 @@ func FuzzParse(f *testing.F) {
 		for _, k := range keys {
 			fmt.Fprintln(&again, k.Encode())
 		}
-		same, err := parse([]byte(again.String()))
+		same, err := Parse([]byte(again.String()))
 		require.NoError(t, err)
 		require.Equal(t, keys, same)
 	})

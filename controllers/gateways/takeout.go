@@ -1,0 +1,54 @@
+package gateways
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// TakeOutLease is how long a gateway stays out unless the operator repeats it. Without an operator,
+// nobody would notice that it has become the last one.
+const TakeOutLease = 2 * time.Minute
+
+// takenOut is the reason of the operator's drains, which tells them from those of users.
+const takenOut = "its rollout is held"
+
+// IsTakenOut reports whether the operator has drained the gateway.
+func (r *Reading) IsTakenOut() bool {
+	return r.Draining && r.Drain != nil && r.Drain.Reason == takenOut
+}
+
+// A TakeOut drains the gateway at an address for [TakeOutLease], or cancels that. It needs the
+// cluster's admin token.
+type TakeOut func(ctx context.Context, address, token string, isOut bool) error
+
+// NewTakeOut returns a [TakeOut] that sends an HTTP request to the admin port.
+func NewTakeOut(port int) TakeOut {
+	client := newClient()
+	return func(ctx context.Context, address, token string, isOut bool) error {
+		method, body := http.MethodDelete, ""
+		if isOut {
+			method = http.MethodPost
+			body = fmt.Sprintf(`{"reason": %q, "leaseSeconds": %.0f}`, takenOut, TakeOutLease.Seconds())
+		}
+		url := "http://" + net.JoinHostPort(address, strconv.Itoa(port)) + "/drain"
+		request, err := http.NewRequestWithContext(ctx, method, url, strings.NewReader(body))
+		if err != nil {
+			return fmt.Errorf("%s /drain: %w", method, err)
+		}
+		request.Header.Set("Authorization", "Bearer "+token)
+		response, err := client.Do(request)
+		if err != nil {
+			return fmt.Errorf("%s /drain: %w", method, err)
+		}
+		defer response.Body.Close()
+		if response.StatusCode != http.StatusOK && response.StatusCode != http.StatusAccepted {
+			return fmt.Errorf("%s /drain: %s", method, response.Status)
+		}
+		return nil
+	}
+}

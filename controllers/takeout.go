@@ -1,0 +1,89 @@
+package controllers
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/starling-realtime/starling/api/v1alpha1"
+	"github.com/starling-realtime/starling/controllers/gateways"
+	"github.com/starling-realtime/starling/controllers/resources"
+	"github.com/starling-realtime/starling/gateway/mesh/keyring"
+)
+
+// takeOutRetry is the time until a gateway that has not obeyed is asked again.
+const takeOutRetry = 3 * time.Second
+
+// takeOut drains the held gateways that cannot serve their clients, and lets them return once they
+// can. A drain makes a gateway unready, so it leaves the Service, and moves its clients to others.
+func (r *Reconciler) takeOut(ctx context.Context, s *scope) error {
+	if s.cluster.Spec.ReconcilePolicy == v1alpha1.ReconcilePaused {
+		return nil // the leases end
+	}
+	out := unfit(&s.seen)
+	for i := range s.seen.pods {
+		pod := &s.seen.pods[i]
+		reading, isOut := gateways.ReadingOf(s.seen.snapshot.Gateways, pod.Name), slices.Contains(out, pod.Name)
+		if reading == nil || pod.DeletionTimestamp != nil || !isOut && !reading.IsTakenOut() {
+			continue
+		}
+		s.requeue(gateways.TakeOutLease / 4)
+		if err := r.setTakenOut(ctx, pod, isOut); err != nil {
+			log.FromContext(ctx).Error(err, "cannot change whether a held gateway serves", "pod", pod.Name, "out", isOut)
+			s.requeue(takeOutRetry)
+		}
+	}
+	return nil
+}
+
+// unfit returns the pods that should have no clients. It is empty unless another gateway serves.
+func unfit(o *observation) (out []string) {
+	all, isServed := storedCauses(o.deployment), false
+	for i := range o.pods {
+		pod := &o.pods[i]
+		reading := gateways.ReadingOf(o.snapshot.Gateways, pod.Name)
+		if reading == nil || pod.DeletionTimestamp != nil || reading.Draining && !reading.IsTakenOut() {
+			continue
+		}
+		fails := func(c cause) bool { return c.keepsFromServing(o, pod, reading) }
+		// After the hold, one with an abandoned template stays out until it is replaced.
+		if slices.ContainsFunc(all, fails) || reading.IsTakenOut() && !isNew(o, pod) {
+			out = append(out, pod.Name)
+		} else if reading.Ready && podReady(pod) {
+			isServed = true
+		}
+	}
+	if !isServed {
+		return nil
+	}
+	return out
+}
+
+// keepsFromServing reports whether a gateway has the cause now, and fails its clients because of it.
+// One that refuses tokens may stay: clients try another, and only they can show that its keys work.
+func (c cause) keepsFromServing(o *observation, pod *corev1.Pod, reading *gateways.Reading) bool {
+	if c.Origin != "" {
+		return !allowsOrigin(resources.AllowedOrigins(pod), c.Origin)
+	}
+	d := reading.Need(c.Name)
+	isHeld := isNew(o, pod) || len(c.Previous) > 0 && !c.protects(pod)
+	return isHeld && d != nil && d.Error != "" && !d.Optional
+}
+
+func (r *Reconciler) setTakenOut(ctx context.Context, pod *corev1.Pod, isOut bool) error {
+	ref := resources.MeshKeyOf(pod)
+	var secret corev1.Secret
+	if err := r.Reader.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: ref.Name}, &secret); err != nil {
+		return wrap(err, "reading Secret "+ref.Name)
+	}
+	keys, err := keyring.Parse(secret.Data[ref.Key])
+	if err != nil {
+		return fmt.Errorf("reading the mesh key in Secret %s: %w", ref.Name, err)
+	}
+	return r.TakeOut(ctx, pod.Status.PodIP, keys[0].AdminToken(), isOut)
+}

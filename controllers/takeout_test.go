@@ -1,0 +1,141 @@
+package controllers
+
+import (
+	"context"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/starling-realtime/starling/api/v1alpha1"
+	"github.com/starling-realtime/starling/controllers/gateways"
+	"github.com/starling-realtime/starling/controllers/resources"
+	"github.com/starling-realtime/starling/gateway/mesh/keyring"
+)
+
+// takeOut plays a gateway's admin port.
+func (f *fakeAPI) takeOut(_ context.Context, pod, token string, isOut bool) error {
+	keys, err := keyring.Parse(read[corev1.Secret](f, resources.MeshKeySecretName("chat")).Data[resources.MeshKeyEntry])
+	require.NoError(f.t, err)
+	require.Equal(f.t, keys[0].AdminToken(), token)
+	r := *f.readings[pod]
+	r.Ready, r.Draining, r.Drain = !isOut, isOut, nil
+	if isOut {
+		r.Drain = &gateways.Drain{Phase: "drained", Reason: "its rollout is held"}
+	}
+	f.readings[pod] = &r
+	return nil
+}
+
+// out lets the operator act, and returns the gateways that it has taken out.
+func (f *fakeAPI) out() (pods []string) {
+	f.paused()
+	f.paused()
+	for name, r := range f.readings {
+		if r.IsTakenOut() {
+			pods = append(pods, name)
+		}
+	}
+	slices.Sort(pods)
+	return pods
+}
+
+func TestAHeldGatewayIsOutUntilItsTestsPass(t *testing.T) {
+	works := needs{{Name: "queue"}}
+	f := upgrading(t, works, needs{fails("queue", 1)})
+	require.Equal(t, []string{"d"}, f.out())
+	require.Less(t, f.settle(), gateways.TakeOutLease/2, "the lease is renewed in time")
+
+	f.now = f.now.Add(gateways.Patience)
+	f.reports(needs{fails("queue", 1)}, "a")
+	require.Equal(t, []string{"d"}, f.out(), "a protected gateway stays in")
+
+	f.reports(works, "a", "d")
+	require.Empty(t, f.out())
+	require.False(t, held(f.deployment()))
+}
+
+func TestWhichGatewaysStayInTheService(t *testing.T) {
+	for name, test := range map[string]struct {
+		change func(*fakeAPI)
+		out    []string
+	}{
+		"the last one that serves": {func(f *fakeAPI) {
+			f.terminate(read[corev1.Pod](f, "a"))
+			delete(f.readings, "b")
+			edit(f, "c", func(p *corev1.Pod) { p.Status.Conditions = nil })
+		}, nil},
+		"after an override": {func(f *fakeAPI) {
+			f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Rollout.Guard = v1alpha1.GuardNone })
+		}, nil},
+		"not one that waits to be replaced": {func(f *fakeAPI) {
+			f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Pod.Image = "" })
+			f.goBack()
+		}, []string{"d"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := upgrading(t, needs{{Name: "queue"}}, needs{fails("queue", 1)})
+			require.Equal(t, []string{"d"}, f.out())
+			test.change(f)
+			require.Equal(t, test.out, f.out())
+		})
+	}
+	require.Empty(t, wrongKey(t).out(), "one that only refuses tokens")
+}
+
+const shop = "https://app.shop.test"
+
+func allow(origins ...string) func(*v1alpha1.RealtimeClusterSpec) {
+	return func(s *v1alpha1.RealtimeClusterSpec) { s.Auth.AllowedOrigins = origins }
+}
+
+// shopCluster returns a cluster whose gateways allow the subdomains of the shop.
+func shopCluster(t *testing.T) *fakeAPI {
+	t.Helper()
+	f := newFakeAPI(t, `{auth: {type: Anonymous, allowedOrigins: ["https://*.shop.test"]}, replicas: 3}`)
+	f.settle()
+	f.run(map[string]int{"a": 30, "b": 10, "c": 20})
+	return f
+}
+
+func (f *fakeAPI) sees(pod string, origins ...string) {
+	r := *f.readings[pod]
+	r.Origins, f.readings[pod] = origins, &r
+}
+
+func TestATypoInTheOriginsStartsNoGateway(t *testing.T) {
+	f := shopCluster(t)
+	f.sees("a", shop, "https://forged.test")
+	require.False(t, f.paused())
+	f.change(allow("https://ap.shop.test"))
+	f.settle()
+	require.True(t, f.deployment().Spec.Paused, "together with the template")
+	_, message := f.condition(v1alpha1.ConditionDegraded)
+	require.Contains(t, message, "until spec.auth.allowedOrigins allows "+shop+" again")
+
+	f.sees("a")
+	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Observability.LogLevel = "Debug" })
+	require.True(t, f.paused(), "after a restart of the gateway, and another change")
+	require.Empty(t, f.out())
+
+	f.change(allow(shop))
+	require.False(t, f.paused())
+	require.False(t, held(f.deployment()))
+}
+
+func TestAGatewayThatRefusesAnOriginOfTheOldOnesIsTakenOut(t *testing.T) {
+	f := shopCluster(t)
+	f.startNew(allow("https://ap.shop.test"), nil)
+	f.sees("d", "https://forged.test")
+	f.reports(needs{fails(gateways.Origins, 60)}, "d")
+	require.False(t, f.paused(), "the old gateways refuse it, too")
+
+	f.sees("d", shop)
+	require.True(t, f.paused())
+	require.Equal(t, []string{"d"}, f.out())
+
+	f.change(func(s *v1alpha1.RealtimeClusterSpec) { s.Rollout.Guard = v1alpha1.GuardNone })
+	require.False(t, f.paused())
+	require.Empty(t, f.out())
+}
