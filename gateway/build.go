@@ -176,6 +176,9 @@ func (b *builder) connect(opts Options) error {
 	if b.db, err = openDB(b.cfg, b.logger, b.registry, b.othersHaveData(opts)); err != nil {
 		return err
 	}
+	if b.db != nil {
+		b.secrets = append(b.secrets, b.db.URLFailure)
+	}
 	b.history = b.newHistory()
 	if opts.NewCluster != nil {
 		cluster, err := opts.NewCluster(b.clusterHost())

@@ -1,7 +1,6 @@
 package gateway_test
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"log/slog"
@@ -261,15 +260,14 @@ func TestStatusSaysWhyMessagesAreNotKept(t *testing.T) {
 	ann.say(`{"type":"delete","id":1,"payload":{"channel":"chat","mid":"old"}}`)
 	require.Equal(t, "messages cannot be changed now: the database is not available: try again later",
 		ann.reply().get(t, "message"), "members don't learn the cause")
-	good, err := os.ReadFile(file)
-	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(file, bytes.Replace(good, []byte(":pa"), []byte(":secret"), 1), 0o600))
 	db.Start()
+	db.SQL("ALTER ROLE postgres PASSWORD 'secret'")
+	db.SQL(disconnectGateways)
 	eventually(t, func() bool { return status().Reason == "denied" }, "the refused password")
 	_, body := s.get("/status")
 	require.Contains(t, body, "password authentication failed")
-	require.NotContains(t, body, "secret")
-	require.NoError(t, os.WriteFile(file, good, 0o600))
+	require.NotContains(t, body, "w0rd") // the end of the previous password
+	require.NoError(t, os.WriteFile(file, []byte("postgres://postgres:secret@"+db.Address+"/postgres"), 0o600))
 	eventually(t, works, "the archive after the URL was corrected")
 }
 

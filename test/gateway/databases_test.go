@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/base/reload"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
@@ -84,6 +85,79 @@ func TestMoveByLogicalReplication(t *testing.T) {
 	for _, g := range o.gws {
 		g.metric("starling_archive_resets_total 0")
 	}
+}
+
+// awaitTypo waits until all gateways report why they keep their previous URL.
+func (o *outboxTest) awaitTypo(cause string) {
+	o.t.Helper()
+	for _, g := range o.gws {
+		eventually(o.t, func() bool {
+			got := g.awaitDependency("keyFiles", true)
+			require.Equal(o.t, "SecretInvalid", got.Reason)
+			require.NotContains(o.t, got.Error, "hunter2")
+			return strings.Contains(got.Error, cause)
+		}, cause)
+	}
+}
+
+// awaitUser waits until the gateways report no typo, and all their connections are a user's.
+func (o *outboxTest) awaitUser(user string) {
+	o.t.Helper()
+	for _, g := range o.gws {
+		g.awaitDependency("keyFiles", false)
+	}
+	o.await("SELECT string_agg(DISTINCT usename, ',') FROM pg_stat_activity WHERE application_name = 'starling'", user)
+}
+
+const disconnectGateways = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = 'starling'"
+
+func TestATypoInTheDatabaseURLIsSurvived(t *testing.T) {
+	t.Parallel()
+	db := postgrestest.Start(t)
+	db.SQL("CREATE ROLE guest LOGIN PASSWORD 'hunter2'")
+	empty, staging := postgrestest.Start(t), postgrestest.Start(t)
+	staging.SQL(postgres.Script("starling"))
+	staging.SQL("DELETE FROM starling.format")
+	staging.SQL("INSERT INTO starling.format (version, needs, cluster) VALUES (1, 1, 'staging')")
+	o, move := startMovable(t, db, db.URL())
+	o.exchange(1)
+	for i, typo := range []struct{ url, cause string }{
+		{"postgres://postgres:hunter2@" + db.Address + "/postgres", "password authentication failed"},
+		{"postgres://postgres:hunter2@127.0.0.1:port/postgres", "invalid database URL"},
+		{strings.Repeat("hunter2", reload.MaxBytes), "reading the database URL"},
+		{"postgres://guest:hunter2@" + db.Address + "/postgres", "permission denied"},
+		{staging.URL(), `belongs to cluster "staging"`},
+		{empty.URL(), "is empty at the new URL"},
+	} {
+		move(typo.url)
+		o.awaitTypo(typo.cause)
+		db.SQL(disconnectGateways) // new connections use the previous URL, too
+		o.exchange(3 + 2*i)
+	}
+	require.Empty(t, empty.SQL("SELECT nspname FROM pg_namespace WHERE nspname = 'starling'"))
+	move(db.URL())
+	o.awaitUser("postgres")
+}
+
+func TestTheDatabasePasswordCanBeRotatedInEitherOrder(t *testing.T) {
+	t.Parallel()
+	db := postgrestest.Start(t)
+	db.SQL("CREATE ROLE chat SUPERUSER LOGIN PASSWORD 'first'")
+	with := func(password string) string { return "postgres://chat:" + password + "@" + db.Address + "/postgres" }
+	o, move := startMovable(t, db, with("first"))
+	o.exchange(1)
+
+	move(with("second"))
+	o.awaitTypo("password authentication failed")
+	db.SQL("ALTER ROLE chat PASSWORD 'second'")
+	o.awaitUser("chat")
+	db.SQL(disconnectGateways)
+	o.exchange(3)
+
+	db.SQL("ALTER ROLE chat PASSWORD 'third'")
+	db.SQL(disconnectGateways)
+	move(with("third"))
+	o.exchange(5)
 }
 
 // Storing and the outbox use the host that accepts writes, also when that changes.

@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -535,21 +533,22 @@ func TestAGatewayWithoutTheDatabaseLearnsOfMissedRemovalsFromItsPeers(t *testing
 	r.add("chat:1", "ann")
 	r.awaitChanges()
 	r.gws[0].Stop()
-	var files []string
-	shared := r.edit
+	shared, users := r.edit, 0
 	r.edit = func(c *gateway.Config, o *gateway.Options) {
 		shared(c, o)
-		file := filepath.Join(t.TempDir(), "uri")
-		require.NoError(t, os.WriteFile(file, []byte(r.db.URL()), 0o600))
-		configure(c, "storage.postgres.urlSecretRef="+secret(c, file))
-		files = append(files, file)
+		user := fmt.Sprint("gateway", users)
+		users++
+		r.db.SQL("CREATE ROLE " + user + " SUPERUSER LOGIN PASSWORD 'chat'")
+		url := "postgres://" + user + ":chat@" + r.db.Address + "/postgres"
+		configure(c, "storage.postgres.urlSecretRef="+secretWith(t, c, url))
 	}
 	r.start(2)
 	ann := r.connect(1, "ann")
 	result[any](t, ann.ask("join", `{"channel":"chat:1","presence":"none"}`))
 
-	require.NoError(t, os.WriteFile(files[1], []byte(strings.Replace(r.db.URL(), "/postgres?", "/missing?", 1)), 0o600))
+	r.db.SQL("ALTER ROLE gateway1 NOLOGIN")
 	eventually(t, func() bool {
+		r.db.SQL(disconnectGateways + " AND usename = 'gateway1'")
 		return r.gws[1].api("GET", "/v1/channels/chat:1/memberships", "").Status == http.StatusServiceUnavailable
 	}, "the gateway has lost the database")
 	r.db.SQL(`BEGIN; SELECT starling.remove_member('chat:1', 'ann'); DELETE FROM starling.membership_changes;

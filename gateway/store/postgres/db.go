@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/prometheus/client_golang/prometheus"
 
+	failures "github.com/starling-realtime/starling/gateway/base/failure"
 	"github.com/starling-realtime/starling/gateway/base/reload"
 )
 
@@ -24,8 +25,9 @@ const defaultSchema = "starling"
 // Config configures a [DB]. URL and Cluster are required.
 type Config struct {
 	// URL returns the database's URL, such as postgres://user:password@host:5432/database. It is
-	// called before each operation: when the URL changes, the DB connects again. See
-	// [URLFile].
+	// called before each operation. When the URL changes, the DB connects again, if the new one works:
+	// see [DB.URLFailure]. An [ErrURL], as from [URLFile], counts as a URL that does not work. Any
+	// other error fails the operation.
 	URL func() (string, error)
 	// CAFile has the certificates that may sign the server's. It is read for each new connection, and
 	// makes verify-full the default of sslmode. Optional.
@@ -62,7 +64,7 @@ func URLFile(path string) func() (string, error) {
 		if time.Since(read) >= time.Second {
 			b, err := reload.Read(path)
 			if err != nil {
-				return "", err
+				return "", failf(ErrURL, "reading the database URL: %v", err)
 			}
 			url, read = strings.TrimSpace(string(reload.Text(b))), time.Now()
 		}
@@ -82,6 +84,9 @@ type DB struct {
 	// id is random, and part of each [Token], so that this gateway recognizes its own batches.
 	id   [4]byte
 	pool pool
+	// isTryingURL is set while a new URL has not replaced the pool's. urlFailure says why.
+	isTryingURL atomic.Bool
+	urlFailure  failures.Tracker
 	// Each kind of work has its own share of the connections, so that it never waits for another.
 	writers, chores, readers, outbox, builder quota
 	// access is for permissions, inbox for a member's list of rooms, totals for the sum of their
@@ -130,6 +135,10 @@ func Open(cfg Config) (*DB, error) {
 	}
 	cfg.Logger = cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler))
 	db := &DB{cfg: cfg, schema: pgx.Identifier{cfg.Schema}.Sanitize(), pending: make(chan struct{}, 1)}
+	db.urlFailure.Messages = failures.Messages{
+		Logger: cfg.Logger, Level: slog.LevelError, Failed: "new database URL ignored", Recovered: "database URL valid again",
+		Cause: func(err error) string { return sourcePort.ReplaceAllString(err.Error(), "") },
+	}
 	db.pool.caFile, db.pool.limit = cfg.CAFile, cfg.MaxConnections
 	db.pool.ctx, db.pool.cancel = context.WithCancel(context.Background()) //nolint:fatcontext // only once
 	// A write needs one connection. The other one is for its repetition, while a database that does

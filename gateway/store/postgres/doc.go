@@ -41,6 +41,7 @@
 //   - db.go opens a DB. quota.go gives each kind of work a share of the connections in pool.go.
 //   - conn.go runs statements, and functions.go and names.go make frequent ones cheaper.
 //   - url.go parses the URL, errors.go explains failures, and probe.go has the health checks.
+//   - newurl.go tries a changed URL before it replaces the working one.
 //   - unchanged.go saves polls while nothing is committed.
 //   - blocked.go finds the session that holds up a write.
 //

@@ -47,6 +47,9 @@ const (
 // ErrRights comes with [ErrDenied] if the login has worked, but the user lacks a right.
 var ErrRights = errors.New("missing rights")
 
+// errCrowded comes with [ErrUnavailable] if the server allows no more connections.
+var errCrowded = errors.New("too many connections")
+
 // Error implements error.
 func (e Error) Error() string { return string(e) }
 
@@ -62,7 +65,7 @@ func Reason(err error) Error {
 // A failure is an error with a text of its own.
 type failure struct {
 	text string
-	// causes are an Error, and perhaps [ErrRights] or the error of the context.
+	// causes are an Error, and perhaps [ErrRights], [errCrowded] or the error of the context.
 	causes []error
 	// obstacle is the result of [Obstacle].
 	obstacle string
@@ -116,7 +119,8 @@ func explainAnswer(err *pgconn.PgError) error {
 	class := err.Code[:min(2, len(err.Code))]
 	switch {
 	case isCrowded(err):
-		reason, hint = ErrUnavailable, ": allow more connections, or lower storage.postgres.maxConnections"
+		const advice = "%s (%s): allow more connections, or lower storage.postgres.maxConnections"
+		return &failure{text: fmt.Sprintf(advice, err.Message, err.Code), causes: []error{ErrUnavailable, errCrowded}}
 	case err.Code == "42501":
 		return lacksRights("%s (%s): the user must own the schema, be allowed to create it, or get the grants in "+
 			"docs/database.md", err.Message, err.Code)

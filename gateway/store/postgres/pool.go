@@ -58,6 +58,8 @@ type pool struct {
 
 	mu  sync.Mutex
 	url string
+	// hasLoggedIn is set once any URL has.
+	hasLoggedIn bool
 	// generation increases when all connections are replaced, and open counts those of the latest.
 	generation, open int
 	// all counts the connections of all generations, also those that are being closed. ordinary counts
@@ -123,10 +125,27 @@ func (p *pool) background(fn func(ctx context.Context)) {
 	}
 }
 
+func (p *pool) currentURL() (url string, hasLoggedIn bool) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.url, p.hasLoggedIn
+}
+
+// setURL replaces all connections if the URL differs.
+func (p *pool) setURL(url string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if url != p.url {
+		p.url = url
+		p.nextGeneration()
+		p.serve()
+	}
+}
+
 // acquire returns a connection, which the caller must release.
-func (p *pool) acquire(ctx context.Context, url string, r role) (*link, error) {
+func (p *pool) acquire(ctx context.Context, r role) (*link, error) {
 	w := &waiter{role: r, done: make(chan struct{})}
-	p.enqueue(w, url)
+	p.enqueue(w)
 	select {
 	case <-w.done:
 		return w.link, w.err
@@ -141,13 +160,9 @@ func (p *pool) acquire(ctx context.Context, url string, r role) (*link, error) {
 	return nil, ctx.Err()
 }
 
-func (p *pool) enqueue(w *waiter, url string) {
+func (p *pool) enqueue(w *waiter) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if url != p.url {
-		p.url = url
-		p.nextGeneration()
-	}
 	at := len(p.waiting)
 	for w.role == writing && at > 0 && p.waiting[at-1].role != writing {
 		at--
@@ -286,7 +301,7 @@ func (p *pool) add(ctx context.Context, c *pgx.Conn) {
 	p.running.Go(l.run)
 	p.all++
 	if ctx.Err() == nil {
-		l.generation = p.generation
+		l.generation, p.hasLoggedIn = p.generation, true
 		p.open++
 	}
 	if len(p.waiting) == 0 {
@@ -339,6 +354,16 @@ func (p *pool) closeIdle(isConcerned func(*link) bool) {
 		p.discard(l)
 		return true
 	})
+}
+
+// closeSpare closes an unused connection, unless it is the only one.
+func (p *pool) closeSpare() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.idle) > 0 && p.open > 1 {
+		p.discard(p.idle[0])
+		p.idle = slices.Delete(p.idle, 0, 1)
+	}
 }
 
 // discard closes a connection in the background. It frees its slot then, or after [closingFor].

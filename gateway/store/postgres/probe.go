@@ -83,11 +83,11 @@ func (c *conn) mayChange(ctx context.Context, tables []string) error {
 // ProbeLogin returns an error if no new connection could be opened. Open ones keep working after a
 // password was changed or a certificate has expired.
 func (db *DB) ProbeLogin(ctx context.Context) error {
-	url, err := db.cfg.URL()
-	if err != nil {
-		return failf(ErrURL, "reading the database URL: %v", err)
+	if err := db.followURL(); err != nil {
+		return err
 	}
-	err = db.pool.tryLogin(ctx, url)
+	url, _ := db.pool.currentURL()
+	err := db.pool.tryLogin(ctx, url)
 	answer, ok := errors.AsType[*pgconn.PgError](err)
 	if err == nil || ok && isCrowded(answer) {
 		return nil

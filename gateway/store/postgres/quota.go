@@ -121,11 +121,10 @@ func (q quota) run(ctx context.Context, fn func(c *conn) error) error {
 }
 
 func (q quota) connect(ctx context.Context) (*conn, error) {
-	url, err := q.db.cfg.URL()
-	if err != nil {
-		return nil, failf(ErrURL, "reading the database URL: %v", err)
+	if err := q.db.followURL(); err != nil {
+		return nil, err
 	}
-	acquired, err := q.db.pool.acquire(ctx, url, q.role)
+	acquired, err := q.db.pool.acquire(ctx, q.role)
 	if err != nil {
 		return nil, err
 	}
