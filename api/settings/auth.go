@@ -17,6 +17,7 @@ const (
 //
 // +union
 // +kubebuilder:validation:XValidation:rule="(self.type == 'JWT') == has(self.jwt)",message="jwt is required when type is JWT and forbidden otherwise"
+// +kubebuilder:validation:XValidation:rule="self.type == 'JWT' || !has(self.rules) || !self.rules.exists(r, has(r.to) && r.to.type in ['Backend', 'Membership']) || oldSelf.?type.orValue('JWT') != 'JWT' && self.rules == oldSelf.?rules.orValue([])",optionalOldSelf=true,message="the types Backend and Membership require auth.type JWT, which proves who a member is",fieldPath=".rules"
 type Auth struct {
 	// type is Anonymous (clients choose their own member ID) or JWT (a signed token contains it).
 	// +required
@@ -170,6 +171,7 @@ type Tokens struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=2048
 	// +kubebuilder:validation:Pattern=`^(https://[^/?#@\s,]+|http://(localhost|127\.0\.0\.1|\[::1\])(:[0-9]+)?)(/[^\s#,]*)?$`
+	// +kubebuilder:validation:XValidation:rule="isURL(self) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="must be a valid URL"
 	JWKSURL string `json:"jwksURL,omitempty"`
 
 	// issuer is the required iss claim of tokens. Defaults to any.

@@ -13,6 +13,7 @@ type Checks struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=2048
 	// +kubebuilder:validation:Pattern=`^https?://([a-zA-Z0-9._-]+|\[[0-9a-fA-F:.]+\])(:[0-9]{1,5})?([/?][^\s#]*)?$`
+	// +kubebuilder:validation:XValidation:rule="isURL(self) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="must be a valid URL"
 	URL string `json:"url,omitempty"`
 
 	// secretRef refers to the key that signs the requests, as for webhooks: whsec_ followed by 24 to
@@ -56,7 +57,7 @@ type Checks struct {
 	Deletions []string `json:"deletions,omitempty"`
 }
 
-// checkChecks calls require with every rule about checks that the schema cannot express.
+// checkChecks calls require with every rule about checks.
 func (s *Settings) checkChecks(require func(ok bool, path, message string)) {
 	_, err := url.Parse(s.Checks.URL)
 	require(err == nil, "checks.url", "must be a valid URL")

@@ -6,6 +6,9 @@
 // Kubernetes. Don't give a field a default in its marker: [Default] has the defaults, so that a new
 // one does not restart all gateways when the operator is upgraded.
 //
+// A new CEL rule must accept unchanged values, with optionalOldSelf, so that stored clusters can
+// still be updated. It can only use the functions of Kubernetes 1.29, because 1.30 allows no others.
+//
 // +kubebuilder:object:generate=true
 package settings
 
@@ -39,6 +42,11 @@ type Settings struct {
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:XValidation:rule="self.all(w, isURL(w.url)) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="each url must be a valid URL"
+	// +kubebuilder:validation:XValidation:rule="self.all(a, self.exists_one(b, a.url == b.url && (has(a.app) ? has(b.app) && a.app == b.app : !has(b.app)))) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="each webhook must differ from the others in url or app"
+	// +kubebuilder:validation:XValidation:rule="size(self.filter(w, 'messages_unread' in w.events)) < 2 || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="only one webhook may have messages_unread"
+	// +kubebuilder:validation:XValidation:rule="self.all(w, !has(w.unreadAfter) || 'messages_unread' in w.events) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="unreadAfter requires the event messages_unread"
+	// +kubebuilder:validation:XValidation:rule="self.all(w, !has(w.app) || !w.events.exists(e, e in ['message_edited', 'message_deleted', 'messages_unread'])) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="message_edited, message_deleted and messages_unread require secretRef: Pusher's format does not have them"
 	Webhooks []Webhook `json:"webhooks,omitempty"`
 
 	// checks lets your backend decide what members may do, and refuse their messages and data.
@@ -74,6 +82,7 @@ type Settings struct {
 	// +kubebuilder:validation:items:MinLength=4
 	// +kubebuilder:validation:items:MaxLength=43
 	// +kubebuilder:validation:items:Pattern=`^[0-9a-fA-F.:]+/[0-9]{1,3}$`
+	// +kubebuilder:validation:XValidation:rule="self.all(n, n.matches('^(((25[0-5]|(2[0-4]|1[0-9]|[1-9])?[0-9])[.]){3}(25[0-5]|(2[0-4]|1[0-9]|[1-9])?[0-9])/(3[0-2]|[12]?[0-9])|.*:.*:.*/(12[0-8]|(1[01]|[1-9])?[0-9]))$')) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="each must be a network such as 10.0.0.0/8 or fd00::/8"
 	TrustedProxies []string `json:"trustedProxies,omitempty"`
 
 	// drain configures how a stopping gateway moves its clients to other gateways.

@@ -87,7 +87,7 @@ func (w *Webhook) complete() {
 	}
 }
 
-// checkWebhooks calls require with every rule that the schema cannot express.
+// checkWebhooks calls require with every rule about webhooks.
 func (s *Settings) checkWebhooks(require func(ok bool, path, message string)) {
 	for i, hook := range s.Webhooks {
 		path := fmt.Sprintf("webhooks[%d]", i)

@@ -7,7 +7,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
+// Kubernetes' types don't limit their lists and strings, so a rule about all ports or mounts would
+// exceed the API server's cost budget. Such rules check the first eight, and the operator all.
+
 // PodSpec configures the gateways' pods.
+//
+// +kubebuilder:validation:XValidation:rule="!has(self.volumeMounts) || self.volumeMounts.all(m, has(self.volumes) && m.name in self.volumes.map(v, v.name)) || self.volumeMounts == oldSelf.?volumeMounts.orValue([]) && (has(self.volumes) ? self.volumes == oldSelf.?volumes.orValue([]) : !oldSelf.?volumes.hasValue())",optionalOldSelf=true,message="each mount must name one of spec.pod.volumes",fieldPath=".volumeMounts"
+// +kubebuilder:validation:XValidation:rule="!has(self.sidecars) || self.sidecars.all(c, !has(c.volumeMounts) || [0, 1, 2, 3, 4, 5, 6, 7].all(i, i >= size(c.volumeMounts) || has(self.volumes) && c.volumeMounts[i].name in self.volumes.map(v, v.name))) || self.sidecars == oldSelf.?sidecars.orValue([]) && (has(self.volumes) ? self.volumes == oldSelf.?volumes.orValue([]) : !oldSelf.?volumes.hasValue())",optionalOldSelf=true,message="each mount must name one of spec.pod.volumes",fieldPath=".sidecars"
+// +kubebuilder:validation:XValidation:rule="!has(self.initContainers) || self.initContainers.all(c, !has(c.volumeMounts) || [0, 1, 2, 3, 4, 5, 6, 7].all(i, i >= size(c.volumeMounts) || has(self.volumes) && c.volumeMounts[i].name in self.volumes.map(v, v.name))) || self.initContainers == oldSelf.?initContainers.orValue([]) && (has(self.volumes) ? self.volumes == oldSelf.?volumes.orValue([]) : !oldSelf.?volumes.hasValue())",optionalOldSelf=true,message="each mount must name one of spec.pod.volumes",fieldPath=".initContainers"
+// +kubebuilder:validation:XValidation:rule="!has(self.sidecars) || !has(self.initContainers) || !self.sidecars.exists(s, s.name in self.initContainers.map(c, c.name)) || self.sidecars == oldSelf.?sidecars.orValue([]) && (has(self.initContainers) ? self.initContainers == oldSelf.?initContainers.orValue([]) : !oldSelf.?initContainers.hasValue())",optionalOldSelf=true,message="names must differ from those of initContainers",fieldPath=".sidecars"
 type PodSpec struct {
 	// image is the gateways' container image. Defaults to the operator's own image, so upgrading
 	// the operator also upgrades the gateways.
@@ -101,6 +109,7 @@ type PodSpec struct {
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=32
 	// +kubebuilder:validation:items:XValidation:rule="self.name != 'mesh-key' && self.name != 'old-mesh-keys' && self.name != 'secrets'",message="the names mesh-key, old-mesh-keys and secrets are reserved for the operator's volumes"
+	// +kubebuilder:validation:items:XValidation:rule="size(dyn(self)) > 1 || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="must have a source, such as emptyDir: {}"
 	Volumes []corev1.Volume `json:"volumes,omitempty"`
 
 	// volumeMounts mount some of these volumes in the gateway's container. They must not hide
@@ -109,6 +118,7 @@ type PodSpec struct {
 	// +listType=map
 	// +listMapKey=mountPath
 	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:XValidation:rule="![0, 1, 2, 3, 4, 5, 6, 7].exists(i, i < size(self) && (self[i].mountPath in ['/', '/usr', '/usr/local', '/usr/local/bin', '/usr/local/bin/starling', '/etc', '/etc/starling', '/proc', '/usr/', '/usr/local/', '/usr/local/bin/', '/usr/local/bin/starling/', '/etc/'] || (self[i].mountPath.startsWith('/etc/starling/') || self[i].mountPath.startsWith('/proc/')) && !self[i].mountPath.contains('..'))) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="must not hide or change /usr/local/bin/starling, /etc/starling or /proc, which the gateway needs"
 	VolumeMounts []corev1.VolumeMount `json:"volumeMounts,omitempty"`
 
 	// sidecars are containers that run beside the gateway, such as a database proxy. They start
@@ -118,6 +128,10 @@ type PodSpec struct {
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=8
 	// +kubebuilder:validation:items:XValidation:rule="self.name != 'gateway'",message="the name gateway is reserved: use spec.pod's other fields to change the gateway's container"
+	// +kubebuilder:validation:items:XValidation:rule="has(self.image) && size(self.image) > 0 || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="image is required"
+	// +kubebuilder:validation:items:XValidation:rule="!has(self.ports) || ![0, 1, 2, 3, 4, 5, 6, 7].exists(i, i < size(self.ports) && (self.ports[i].containerPort in [8080, 9090, 7946] || has(self.ports[i].name) && self.ports[i].name in ['client', 'admin', 'mesh', 'mesh-udp'])) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="the gateway already has the ports 8080, 9090 and 7946, and the port names client, admin, mesh and mesh-udp"
+	// +kubebuilder:validation:items:XValidation:rule="!(self.?startupProbe.httpGet.port.orValue(self.?startupProbe.tcpSocket.port.orValue(0)) in [8080, 9090, 7946]) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="startupProbe must not use a port of the gateway, which only starts after this probe has succeeded"
+	// +kubebuilder:validation:items:XValidation:rule="!has(self.restartPolicy) || self.restartPolicy == 'Always' || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="restartPolicy must be Always: use initContainers for a container that ends"
 	Sidecars []corev1.Container `json:"sidecars,omitempty"`
 
 	// initContainers run in order, before the sidecars and the gateway start.
@@ -126,6 +140,9 @@ type PodSpec struct {
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=8
 	// +kubebuilder:validation:items:XValidation:rule="self.name != 'gateway'",message="the name gateway is reserved: use spec.pod's other fields to change the gateway's container"
+	// +kubebuilder:validation:items:XValidation:rule="has(self.image) && size(self.image) > 0 || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="image is required"
+	// +kubebuilder:validation:items:XValidation:rule="!has(self.ports) || ![0, 1, 2, 3, 4, 5, 6, 7].exists(i, i < size(self.ports) && (self.ports[i].containerPort in [8080, 9090, 7946] || has(self.ports[i].name) && self.ports[i].name in ['client', 'admin', 'mesh', 'mesh-udp'])) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="the gateway already has the ports 8080, 9090 and 7946, and the port names client, admin, mesh and mesh-udp"
+	// +kubebuilder:validation:items:XValidation:rule="!(self.?startupProbe.httpGet.port.orValue(self.?startupProbe.tcpSocket.port.orValue(0)) in [8080, 9090, 7946]) || oldSelf.hasValue() && self == oldSelf.value()",optionalOldSelf=true,message="startupProbe must not use a port of the gateway, which only starts after this probe has succeeded"
 	InitContainers []corev1.Container `json:"initContainers,omitempty"`
 
 	// serviceAccountName is an existing ServiceAccount for the pods, for example with an identity at

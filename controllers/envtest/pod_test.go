@@ -65,8 +65,8 @@ func TestARefusedPodLeavesTheGatewaysAlone(t *testing.T) {
 			controllers.ReasonNotAllowed, `--pod-security=restricted: hostPort (container "proxy" uses hostPort 5432)`,
 		},
 		{
-			func(p *v1alpha1.PodSpec) { p.Sidecars[0].Ports[0].ContainerPort = 9090 },
-			controllers.ReasonInvalidSpec, "spec.pod.sidecars[0].ports[0]: the gateway already listens on 9090",
+			func(p *v1alpha1.PodSpec) { p.VolumeMounts[0].MountPath = "/sockets/../etc" },
+			controllers.ReasonInvalidSpec, "spec.pod.volumeMounts[0].mountPath: /sockets/../etc would hide",
 		},
 		{
 			func(p *v1alpha1.PodSpec) { p.Sidecars[0].Name = "My Proxy" },

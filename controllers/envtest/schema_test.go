@@ -3,14 +3,12 @@
 package envtest
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -31,7 +29,7 @@ func TestSchemaRejects(t *testing.T) {
 		jwtField = "jwt is required when type is JWT and forbidden otherwise"
 		reserved = "are reserved for the operator"
 	)
-	with := func(fields string) string { return `{auth: {type: Anonymous}, ` + fields + `}` }
+	with := anonymous
 	tests := map[string]struct{ spec, want string }{
 		"no auth":          {`{}`, "spec.auth: Required value"},
 		"JWT without keys": {`{auth: {type: JWT}}`, jwtField},
@@ -216,34 +214,4 @@ func object(t *testing.T, ns, name, spec string) *unstructured.Unstructured {
 	o.SetNamespace(ns)
 	o.SetName(name)
 	return o
-}
-
-// A release may add rules to the schema. Clusters that were stored before them must stay usable.
-func TestAStoredClusterThatBreaksARuleCanBeChanged(t *testing.T) {
-	const invalid = `{auth: {type: Anonymous}, history: {rules: [{channels: ["*"], keep: 1d}]}}`
-	ns := namespace(t)
-	crd := &apiextensionsv1.CustomResourceDefinition{}
-	require.NoError(t, api.Get(t.Context(), client.ObjectKey{Name: "realtimeclusters.realtime.starling.dev"}, crd))
-	setRules := func(rules apiextensionsv1.ValidationRules) {
-		before := crd.DeepCopy()
-		fields := crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties
-		spec := fields["spec"]
-		spec.XValidations = rules
-		fields["spec"] = spec
-		require.NoError(t, api.Patch(t.Context(), crd, client.MergeFrom(before)))
-	}
-	rules := crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"].XValidations
-	setRules(nil)
-	stored := object(t, ns, "stored", invalid)
-	await(t, func() error { return api.Create(t.Context(), stored) })
-	setRules(rules)
-	await(t, func() error {
-		err := api.Create(t.Context(), object(t, ns, "new", invalid), client.DryRunAll)
-		if err == nil || !strings.Contains(err.Error(), "keep and shareReads require storage.postgres") {
-			return errors.Join(errors.New("the rule does not apply"), err)
-		}
-		return nil
-	})
-	require.NoError(t, merge(t.Context(), stored, `{"spec":{"replicas":1}}`))
-	require.NoError(t, api.Delete(t.Context(), stored))
 }

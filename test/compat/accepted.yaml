@@ -4,6 +4,9 @@
 95f8e31e:
   TypeScript:
     'export * from "./backend-*.js";: removed': the files have moved, and their declarations are compared
+  CustomResourceDefinition:
+    "*.x-kubernetes-validations: added * || oldSelf.hasValue() && self == oldSelf.value()": &refused no gateway starts with such a spec, and stored ones can still be changed
+    "*.x-kubernetes-validations: added * == oldSelf.?*.orValue([])*": *refused
   defaults:
     "storage.postgres.maxConnections: changed from 13, * to 14, *": it is still all that a gateway can use, and a limit that was set stays
 570d626c:

@@ -157,6 +157,10 @@ spec:
                         minLength: 1
                         pattern: ^(https://[^/?#@\s,]+|http://(localhost|127\.0\.0\.1|\[::1\])(:[0-9]+)?)(/[^\s#,]*)?$
                         type: string
+                        x-kubernetes-validations:
+                        - message: must be a valid URL
+                          optionalOldSelf: true
+                          rule: isURL(self) || oldSelf.hasValue() && self == oldSelf.value()
                       keys:
                         description: |-
                           keys are the keys that verify tokens. A token must match one of them, so you can rotate keys
@@ -359,6 +363,13 @@ spec:
                 x-kubernetes-validations:
                 - message: jwt is required when type is JWT and forbidden otherwise
                   rule: (self.type == 'JWT') == has(self.jwt)
+                - fieldPath: .rules
+                  message: the types Backend and Membership require auth.type JWT,
+                    which proves who a member is
+                  optionalOldSelf: true
+                  rule: self.type == 'JWT' || !has(self.rules) || !self.rules.exists(r,
+                    has(r.to) && r.to.type in ['Backend', 'Membership']) || oldSelf.?type.orValue('JWT')
+                    != 'JWT' && self.rules == oldSelf.?rules.orValue([])
               autoscaling:
                 description: |-
                   autoscaling adjusts the number of gateways to their client connections. Without it, the
@@ -656,6 +667,10 @@ spec:
                     minLength: 1
                     pattern: ^https?://([a-zA-Z0-9._-]+|\[[0-9a-fA-F:.]+\])(:[0-9]{1,5})?([/?][^\s#]*)?$
                     type: string
+                    x-kubernetes-validations:
+                    - message: must be a valid URL
+                      optionalOldSelf: true
+                      rule: isURL(self) || oldSelf.hasValue() && self == oldSelf.value()
                 required:
                 - secretRef
                 - url
@@ -2488,6 +2503,24 @@ spec:
                       - message: 'the name gateway is reserved: use spec.pod''s other
                           fields to change the gateway''s container'
                         rule: self.name != 'gateway'
+                      - message: image is required
+                        optionalOldSelf: true
+                        rule: has(self.image) && size(self.image) > 0 || oldSelf.hasValue()
+                          && self == oldSelf.value()
+                      - message: the gateway already has the ports 8080, 9090 and
+                          7946, and the port names client, admin, mesh and mesh-udp
+                        optionalOldSelf: true
+                        rule: '!has(self.ports) || ![0, 1, 2, 3, 4, 5, 6, 7].exists(i,
+                          i < size(self.ports) && (self.ports[i].containerPort in
+                          [8080, 9090, 7946] || has(self.ports[i].name) && self.ports[i].name
+                          in [''client'', ''admin'', ''mesh'', ''mesh-udp''])) ||
+                          oldSelf.hasValue() && self == oldSelf.value()'
+                      - message: startupProbe must not use a port of the gateway,
+                          which only starts after this probe has succeeded
+                        optionalOldSelf: true
+                        rule: '!(self.?startupProbe.httpGet.port.orValue(self.?startupProbe.tcpSocket.port.orValue(0))
+                          in [8080, 9090, 7946]) || oldSelf.hasValue() && self ==
+                          oldSelf.value()'
                     maxItems: 8
                     type: array
                     x-kubernetes-list-map-keys:
@@ -3397,6 +3430,29 @@ spec:
                       - message: 'the name gateway is reserved: use spec.pod''s other
                           fields to change the gateway''s container'
                         rule: self.name != 'gateway'
+                      - message: image is required
+                        optionalOldSelf: true
+                        rule: has(self.image) && size(self.image) > 0 || oldSelf.hasValue()
+                          && self == oldSelf.value()
+                      - message: the gateway already has the ports 8080, 9090 and
+                          7946, and the port names client, admin, mesh and mesh-udp
+                        optionalOldSelf: true
+                        rule: '!has(self.ports) || ![0, 1, 2, 3, 4, 5, 6, 7].exists(i,
+                          i < size(self.ports) && (self.ports[i].containerPort in
+                          [8080, 9090, 7946] || has(self.ports[i].name) && self.ports[i].name
+                          in [''client'', ''admin'', ''mesh'', ''mesh-udp''])) ||
+                          oldSelf.hasValue() && self == oldSelf.value()'
+                      - message: startupProbe must not use a port of the gateway,
+                          which only starts after this probe has succeeded
+                        optionalOldSelf: true
+                        rule: '!(self.?startupProbe.httpGet.port.orValue(self.?startupProbe.tcpSocket.port.orValue(0))
+                          in [8080, 9090, 7946]) || oldSelf.hasValue() && self ==
+                          oldSelf.value()'
+                      - message: 'restartPolicy must be Always: use initContainers
+                          for a container that ends'
+                        optionalOldSelf: true
+                        rule: '!has(self.restartPolicy) || self.restartPolicy == ''Always''
+                          || oldSelf.hasValue() && self == oldSelf.value()'
                     maxItems: 8
                     type: array
                     x-kubernetes-list-map-keys:
@@ -3515,6 +3571,17 @@ spec:
                     x-kubernetes-list-map-keys:
                     - mountPath
                     x-kubernetes-list-type: map
+                    x-kubernetes-validations:
+                    - message: must not hide or change /usr/local/bin/starling, /etc/starling
+                        or /proc, which the gateway needs
+                      optionalOldSelf: true
+                      rule: '![0, 1, 2, 3, 4, 5, 6, 7].exists(i, i < size(self) &&
+                        (self[i].mountPath in [''/'', ''/usr'', ''/usr/local'', ''/usr/local/bin'',
+                        ''/usr/local/bin/starling'', ''/etc'', ''/etc/starling'',
+                        ''/proc'', ''/usr/'', ''/usr/local/'', ''/usr/local/bin/'',
+                        ''/usr/local/bin/starling/'', ''/etc/''] || (self[i].mountPath.startsWith(''/etc/starling/'')
+                        || self[i].mountPath.startsWith(''/proc/'')) && !self[i].mountPath.contains(''..'')))
+                        || oldSelf.hasValue() && self == oldSelf.value()'
                   volumes:
                     description: |-
                       volumes are more volumes, as in a pod. Types other than configMap, downwardAPI, emptyDir, image,
@@ -4385,12 +4452,50 @@ spec:
                           reserved for the operator's volumes
                         rule: self.name != 'mesh-key' && self.name != 'old-mesh-keys'
                           && self.name != 'secrets'
+                      - message: 'must have a source, such as emptyDir: {}'
+                        optionalOldSelf: true
+                        rule: size(dyn(self)) > 1 || oldSelf.hasValue() && self ==
+                          oldSelf.value()
                     maxItems: 32
                     type: array
                     x-kubernetes-list-map-keys:
                     - name
                     x-kubernetes-list-type: map
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .volumeMounts
+                  message: each mount must name one of spec.pod.volumes
+                  optionalOldSelf: true
+                  rule: '!has(self.volumeMounts) || self.volumeMounts.all(m, has(self.volumes)
+                    && m.name in self.volumes.map(v, v.name)) || self.volumeMounts
+                    == oldSelf.?volumeMounts.orValue([]) && (has(self.volumes) ? self.volumes
+                    == oldSelf.?volumes.orValue([]) : !oldSelf.?volumes.hasValue())'
+                - fieldPath: .sidecars
+                  message: each mount must name one of spec.pod.volumes
+                  optionalOldSelf: true
+                  rule: '!has(self.sidecars) || self.sidecars.all(c, !has(c.volumeMounts)
+                    || [0, 1, 2, 3, 4, 5, 6, 7].all(i, i >= size(c.volumeMounts) ||
+                    has(self.volumes) && c.volumeMounts[i].name in self.volumes.map(v,
+                    v.name))) || self.sidecars == oldSelf.?sidecars.orValue([]) &&
+                    (has(self.volumes) ? self.volumes == oldSelf.?volumes.orValue([])
+                    : !oldSelf.?volumes.hasValue())'
+                - fieldPath: .initContainers
+                  message: each mount must name one of spec.pod.volumes
+                  optionalOldSelf: true
+                  rule: '!has(self.initContainers) || self.initContainers.all(c, !has(c.volumeMounts)
+                    || [0, 1, 2, 3, 4, 5, 6, 7].all(i, i >= size(c.volumeMounts) ||
+                    has(self.volumes) && c.volumeMounts[i].name in self.volumes.map(v,
+                    v.name))) || self.initContainers == oldSelf.?initContainers.orValue([])
+                    && (has(self.volumes) ? self.volumes == oldSelf.?volumes.orValue([])
+                    : !oldSelf.?volumes.hasValue())'
+                - fieldPath: .sidecars
+                  message: names must differ from those of initContainers
+                  optionalOldSelf: true
+                  rule: '!has(self.sidecars) || !has(self.initContainers) || !self.sidecars.exists(s,
+                    s.name in self.initContainers.map(c, c.name)) || self.sidecars
+                    == oldSelf.?sidecars.orValue([]) && (has(self.initContainers)
+                    ? self.initContainers == oldSelf.?initContainers.orValue([]) :
+                    !oldSelf.?initContainers.hasValue())'
               presence:
                 description: presence configures how long members stay present after
                   losing their connection.
@@ -4847,6 +4952,11 @@ spec:
                 maxItems: 32
                 type: array
                 x-kubernetes-list-type: set
+                x-kubernetes-validations:
+                - message: each must be a network such as 10.0.0.0/8 or fd00::/8
+                  optionalOldSelf: true
+                  rule: self.all(n, n.matches('^(((25[0-5]|(2[0-4]|1[0-9]|[1-9])?[0-9])[.]){3}(25[0-5]|(2[0-4]|1[0-9]|[1-9])?[0-9])/(3[0-2]|[12]?[0-9])|.*:.*:.*/(12[0-8]|(1[01]|[1-9])?[0-9]))$'))
+                    || oldSelf.hasValue() && self == oldSelf.value()
               typing:
                 description: typing configures typing indicators.
                 properties:
@@ -4965,6 +5075,30 @@ spec:
                 maxItems: 16
                 type: array
                 x-kubernetes-list-type: atomic
+                x-kubernetes-validations:
+                - message: each url must be a valid URL
+                  optionalOldSelf: true
+                  rule: self.all(w, isURL(w.url)) || oldSelf.hasValue() && self ==
+                    oldSelf.value()
+                - message: each webhook must differ from the others in url or app
+                  optionalOldSelf: true
+                  rule: 'self.all(a, self.exists_one(b, a.url == b.url && (has(a.app)
+                    ? has(b.app) && a.app == b.app : !has(b.app)))) || oldSelf.hasValue()
+                    && self == oldSelf.value()'
+                - message: only one webhook may have messages_unread
+                  optionalOldSelf: true
+                  rule: size(self.filter(w, 'messages_unread' in w.events)) < 2 ||
+                    oldSelf.hasValue() && self == oldSelf.value()
+                - message: unreadAfter requires the event messages_unread
+                  optionalOldSelf: true
+                  rule: self.all(w, !has(w.unreadAfter) || 'messages_unread' in w.events)
+                    || oldSelf.hasValue() && self == oldSelf.value()
+                - message: 'message_edited, message_deleted and messages_unread require
+                    secretRef: Pusher''s format does not have them'
+                  optionalOldSelf: true
+                  rule: self.all(w, !has(w.app) || !w.events.exists(e, e in ['message_edited',
+                    'message_deleted', 'messages_unread'])) || oldSelf.hasValue()
+                    && self == oldSelf.value()
             required:
             - auth
             type: object
@@ -4987,6 +5121,34 @@ spec:
                 || !has(self.auth.rules) || !self.auth.rules.exists(r, r.?to.type.orValue('Member')
                 == 'Membership') || !oldSelf.?storage.postgres.hasValue() && self.auth.rules
                 == oldSelf.?auth.rules.orValue([])
+            - fieldPath: .auth.rules
+              message: type Backend requires checks.url, the endpoint that decides
+              optionalOldSelf: true
+              rule: has(self.checks) || !has(self.auth) || !has(self.auth.rules) ||
+                !self.auth.rules.exists(r, has(r.to) && r.to.type == 'Backend') ||
+                !oldSelf.?checks.hasValue() && self.auth.rules == oldSelf.?auth.rules.orValue([])
+            - fieldPath: .history.rules
+              message: bytes must be at most capacity.historyBytes
+              optionalOldSelf: true
+              rule: '!self.?capacity.historyBytes.hasValue() || !self.?history.rules.hasValue()
+                || self.history.rules.all(r, !has(r.bytes) || r.bytes <= self.capacity.historyBytes)
+                || self.capacity.historyBytes == oldSelf.?capacity.historyBytes.orValue(0)
+                && self.history.rules == oldSelf.?history.rules.orValue([])'
+            - fieldPath: .webhooks
+              message: each app must be the id of one of pusher.apps
+              optionalOldSelf: true
+              rule: '!has(self.webhooks) || self.webhooks.all(w, !has(w.app) || self.?pusher.apps.hasValue()
+                && self.pusher.apps.exists(a, a.id == w.app)) || self.webhooks ==
+                oldSelf.?webhooks.orValue([]) && (self.?pusher.apps.hasValue() ? self.pusher.apps
+                == oldSelf.?pusher.apps.orValue([]) : !oldSelf.?pusher.apps.hasValue())'
+            - fieldPath: .webhooks
+              message: messages_unread requires a rule in history.rules with keep
+              optionalOldSelf: true
+              rule: '!has(self.webhooks) || !self.webhooks.exists(w, ''messages_unread''
+                in w.events) || self.?history.rules.hasValue() && self.history.rules.exists(r,
+                has(r.keep)) || self.webhooks == oldSelf.?webhooks.orValue([]) &&
+                (self.?history.rules.hasValue() ? self.history.rules == oldSelf.?history.rules.orValue([])
+                : !oldSelf.?history.rules.hasValue())'
           status:
             default:
               conditions:
