@@ -7,7 +7,7 @@
 // one does not restart all gateways when the operator is upgraded.
 //
 // A new CEL rule must accept unchanged values, with optionalOldSelf, so that stored clusters can
-// still be updated. It can only use the functions of Kubernetes 1.29, because 1.30 allows no others.
+// still be updated. For Kubernetes 1.30, it may only use functions that 1.29 has.
 //
 // +kubebuilder:object:generate=true
 package settings
