@@ -47,6 +47,11 @@ func (c cause) protects(pod *corev1.Pod) bool {
 	return pod.DeletionTimestamp == nil && slices.Contains(c.Previous, revisionOf(pod))
 }
 
+// holds reports whether a pod has a template that has been held.
+func (c cause) holds(o *observation, pod *corev1.Pod) bool {
+	return !c.protects(pod) && (len(c.Previous) > 0 || isNew(o, pod))
+}
+
 // previous returns [cause.Previous].
 func previous(o *observation) (revisions []string) {
 	if stored := storedCauses(o.deployment); len(stored) > 0 && len(stored[0].Previous) > 0 {
@@ -142,7 +147,10 @@ func (c comparison) isOver(known cause) bool {
 		longest := *d // the gateway forgets when it restarts
 		longest.FailingSeconds = max(d.FailingSeconds, c.now.Sub(known.Since).Seconds())
 		works, isShared := c.amongOld(longest)
-		return d.Name == known.Name && isShared && !works
+		// A probe that is only unsure would not have begun a hold either.
+		if isShared || c.isRegression(longest) {
+			return d.Name == known.Name && isShared && !works
+		}
 	}
 	if len(c.fresh) == 0 || c.silent() != "" {
 		return false

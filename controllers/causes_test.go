@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -118,7 +119,7 @@ func (f *fakeAPI) tryAnother(change func(*v1alpha1.RealtimeClusterSpec), reports
 	edit(f, "d", func(p *corev1.Pod) { p.Annotations, p.Spec = template.Annotations, template.Spec })
 	f.revise("new", "3")
 	f.reports(reports, "d")
-	f.paused()
+	f.out()
 }
 
 func TestAnotherTemplateInheritsAHold(t *testing.T) {
@@ -130,6 +131,8 @@ func TestAnotherTemplateInheritsAHold(t *testing.T) {
 		return needs{{Name: gateways.Keep, Optional: true, Use: use, Error: problem}}
 	}
 	wrong, removed := refusing(gateways.UseFailing), keep(gateways.UseFailing, "chat:* has no keep")
+	unsure := fails("queue", 1)
+	unsure.Unsure = true
 	for name, test := range map[string]struct {
 		first  needs
 		change func(*v1alpha1.RealtimeClusterSpec)
@@ -140,12 +143,13 @@ func TestAnotherTemplateInheritsAHold(t *testing.T) {
 		"no client has come":          {wrong, debug, tokens(gateways.UseUnknown), true},
 		"the key is right":            {wrong, debug, tokens(gateways.UseWorking), false},
 		"tokens are no longer needed": {wrong, debug, needs{{Name: gateways.Origins}}, false},
+		"only a new probe is unsure":  {needs{fails("queue", 1)}, debug, needs{unsure}, false},
 		"the warning has ended":       {removed, debug, keep(gateways.UseUnknown, ""), true},
 		"the keep is back":            {removed, otherRules, keep(gateways.UseUnknown, ""), false},
 		"the keep is still missing":   {removed, otherRules, removed, true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := upgrading(t, needs{{Name: test.first[0].Name}}, test.first)
+			f := upgrading(t, slices.Concat(tokens(gateways.UseWorking), keep("", "")), test.first)
 			require.True(t, f.paused())
 			f.tryAnother(test.change, test.then)
 			require.Equal(t, test.stays, held(f.deployment()))

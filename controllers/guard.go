@@ -63,11 +63,11 @@ func triesTemplate(o *observation, template string, all []cause) bool {
 	if !held(d) || len(all) == 0 || slices.ContainsFunc(all, cause.isOrigin) {
 		return false
 	}
-	// Kubernetes would replace a protected gateway that does not count as available yet.
+	// Kubernetes would replace a protected gateway that does not count as available.
 	const margin = 5 * time.Second
 	available := o.now.Add(-margin - time.Duration(resources.TimesOf(&o.cluster.Spec).MinReady)*time.Second)
 	isYoung := func(pod corev1.Pod) bool {
-		return all[0].protects(&pod) && podReady(&pod) && readySince(&pod, o.now).After(available)
+		return all[0].protects(&pod) && readySince(&pod, o.now).After(available)
 	}
 	return !slices.ContainsFunc(o.pods, isYoung) &&
 		(d.Annotations[resources.AnnotationHeld] != template || !d.Spec.Paused || d.Status.UpdatedReplicas == 0)

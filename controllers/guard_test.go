@@ -128,7 +128,9 @@ func (f *fakeAPI) startNew(change func(*v1alpha1.RealtimeClusterSpec), archive *
 	f.change(change)
 	f.settle()
 	f.run(map[string]int{"d": 0})
-	edit(f, "d", func(p *corev1.Pod) { p.Labels[appsv1.DefaultDeploymentUniqueLabelKey] = "new" })
+	edit(f, "d", func(p *corev1.Pod) {
+		p.Labels[appsv1.DefaultDeploymentUniqueLabelKey], p.CreationTimestamp = "new", metav1.NewTime(f.now)
+	})
 	edit(f, "chat-gateway", func(d *appsv1.Deployment) {
 		d.Annotations = map[string]string{revision: "2"}
 		d.Status.Replicas, d.Status.ReadyReplicas = 4, 4
@@ -142,7 +144,7 @@ func (f *fakeAPI) startNew(change func(*v1alpha1.RealtimeClusterSpec), archive *
 		require.NoError(f.t, f.Create(f.t.Context(), set))
 	}
 	for name, r := range f.readings {
-		r.Stored.Archive, r.Peers = &gateways.Archive{}, nil
+		r.Stored.Archive, r.Peers, r.MaxConnections = &gateways.Archive{}, nil, 1000
 		for other := range f.readings {
 			if other != name {
 				r.Peers = append(r.Peers, gateways.Peer{Node: other, Boot: other, LinkedIn: true, LinkedOut: true})

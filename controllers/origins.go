@@ -17,9 +17,14 @@ func allowsOrigin(allowed []string, origin string) bool {
 	return err == nil && policy.Check(&http.Request{Header: http.Header{"Origin": {origin}}}) == nil
 }
 
-// lockedOut returns a cause for each origin that members use and a running gateway allows, but the
+// lockedOut returns a cause for each origin that members use and the old gateways allow, but the
 // wanted settings do not. That is known before a gateway with those settings has started.
 func lockedOut(o *observation) (all []cause) {
+	oldest := oldestWorking(o)
+	if oldest == nil {
+		return nil
+	}
+	before := resources.AllowedOrigins(oldest)
 	var used []string
 	for _, g := range o.snapshot.Gateways {
 		if g.Reading != nil {
@@ -28,14 +33,26 @@ func lockedOut(o *observation) (all []cause) {
 	}
 	slices.Sort(used)
 	for _, origin := range slices.Compact(used) {
-		allows := func(pod corev1.Pod) bool {
-			return pod.DeletionTimestamp == nil && allowsOrigin(resources.AllowedOrigins(&pod), origin)
-		}
-		if !allowsOrigin(o.cluster.Spec.Auth.AllowedOrigins, origin) && slices.ContainsFunc(o.pods, allows) {
+		if allowsOrigin(before, origin) && !allowsOrigin(o.cluster.Spec.Auth.AllowedOrigins, origin) {
 			all = append(all, cause{Origin: origin, Error: fmt.Sprintf(
 				"spec.auth.allowedOrigins allows %s again, from which members connect; "+
 					"if you mean to lock them out, set spec.rollout.guard to None", origin)})
 		}
 	}
 	return all
+}
+
+// oldestWorking returns a pod from before the rollout, or nil. An origin that only the rollout has
+// added must not keep anybody from going back.
+func oldestWorking(o *observation) (oldest *corev1.Pod) {
+	stored := storedCauses(o.deployment)
+	for i := range o.pods {
+		pod := &o.pods[i]
+		isHeld := len(stored) > 0 && stored[0].holds(o, pod)
+		if pod.DeletionTimestamp == nil && !isHeld &&
+			(oldest == nil || pod.CreationTimestamp.Before(&oldest.CreationTimestamp)) {
+			oldest = pod
+		}
+	}
+	return oldest
 }

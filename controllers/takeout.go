@@ -41,38 +41,45 @@ func (r *Reconciler) takeOut(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// unfit returns the pods that should have no clients. It is empty unless another gateway serves.
+// unfit returns the pods that should have no clients, as far as working gateways have room for them.
 func unfit(o *observation) (out []string) {
-	all, isServed := storedCauses(o.deployment), false
+	all, room, isServed := storedCauses(o.deployment), 0, false
+	var suspects []*corev1.Pod
 	for i := range o.pods {
 		pod := &o.pods[i]
 		reading := gateways.ReadingOf(o.snapshot.Gateways, pod.Name)
-		if reading == nil || pod.DeletionTimestamp != nil || reading.Draining && !reading.IsTakenOut() {
-			continue
-		}
-		fails := func(c cause) bool { return c.keepsFromServing(o, pod, reading) }
-		// After the hold, one with an abandoned template stays out until it is replaced.
-		if slices.ContainsFunc(all, fails) || reading.IsTakenOut() && !isNew(o, pod) {
-			out = append(out, pod.Name)
-		} else if reading.Ready && podReady(pod) {
-			isServed = true
+		switch {
+		case reading == nil || pod.DeletionTimestamp != nil:
+		case len(all) > 0 && all[0].holds(o, pod), reading.IsTakenOut():
+			suspects = append(suspects, pod)
+		case reading.Ready && podReady(pod):
+			room, isServed = room+reading.MaxConnections-reading.Connections, true
 		}
 	}
 	if !isServed {
 		return nil
 	}
+	for _, pod := range suspects {
+		reading := gateways.ReadingOf(o.snapshot.Gateways, pod.Name)
+		fails := slices.ContainsFunc(all, func(c cause) bool { return c.keepsFromServing(pod, reading, len(suspects)) })
+		// After the hold, one with an abandoned template stays out until it is replaced.
+		if reading.IsTakenOut() && (fails || !isNew(o, pod)) || fails && !reading.Draining && reading.Connections <= room {
+			out, room = append(out, pod.Name), room-reading.Staying()
+		}
+	}
 	return out
 }
 
-// keepsFromServing reports whether a gateway has the cause now, and fails its clients because of it.
+// keepsFromServing reports whether one of some held gateways fails its clients because of the cause.
 // One that refuses tokens may stay: clients try another, and only they can show that its keys work.
-func (c cause) keepsFromServing(o *observation, pod *corev1.Pod, reading *gateways.Reading) bool {
-	if c.Origin != "" {
-		return !allowsOrigin(resources.AllowedOrigins(pod), c.Origin)
+func (c cause) keepsFromServing(pod *corev1.Pod, reading *gateways.Reading, held int) bool {
+	if !c.isOrigin() {
+		d := reading.Need(c.Name)
+		return d != nil && d.Fails() && !d.Optional
 	}
-	d := reading.Need(c.Name)
-	isHeld := isNew(o, pod) || len(c.Previous) > 0 && !c.protects(pod)
-	return isHeld && d != nil && d.Error != "" && !d.Optional
+	// Late in a rollout, a single page must not drain most of the cluster.
+	d := reading.Need(gateways.Origins)
+	return !allowsOrigin(resources.AllowedOrigins(pod), c.Origin) && (held == 1 || d != nil && d.Fails())
 }
 
 func (r *Reconciler) setTakenOut(ctx context.Context, pod *corev1.Pod, isOut bool) error {

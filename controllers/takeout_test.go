@@ -139,3 +139,50 @@ func TestAGatewayThatRefusesAnOriginOfTheOldOnesIsTakenOut(t *testing.T) {
 	require.False(t, f.paused())
 	require.Empty(t, f.out())
 }
+
+func TestARolloutThatAddsAnOriginCanBeTakenBack(t *testing.T) {
+	const added = "https://new.test"
+	for name, reports := range map[string]needs{
+		"it works": nil, "with a wrong key": refusing(gateways.UseFailing), "with a wrong queue": {fails("queue", 1)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := shopCluster(t)
+			f.startNew(allow("https://*.shop.test", added), nil)
+			f.reports(reports, "d")
+			f.sees("a", added)
+			require.Equal(t, reports != nil, f.paused())
+			f.change(allow("https://*.shop.test"))
+			f.goBack()
+			require.Subset(t, []string{"d"}, f.out())
+			require.False(t, held(f.deployment()))
+		})
+	}
+}
+
+func TestLateInARolloutGatewaysOnlyLeaveIfThatHelps(t *testing.T) {
+	for name, test := range map[string]struct {
+		reports needs
+		room    int
+		out     []string
+	}{
+		"one stray page":         {nil, 900, nil},
+		"most pages are refused": {needs{fails(gateways.Origins, 60)}, 900, []string{"d", "e"}},
+		"room for one":           {needs{fails(gateways.Origins, 60)}, 150, []string{"d"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := shopCluster(t)
+			f.startNew(allow("https://ap.shop.test"), nil)
+			second := read[corev1.Pod](f, "d")
+			second.Name, second.UID, second.ResourceVersion, second.Status.PodIP = "e", "e", "", "e"
+			require.NoError(t, f.Create(t.Context(), second))
+			for name, connections := range map[string]int{"a": 1000 - test.room, "b": 1000, "c": 1000, "d": 100, "e": 100} {
+				r := *f.readings["d"]
+				r.Connections, f.readings[name] = connections, &r
+			}
+			f.sees("a", shop)
+			f.reports(test.reports, "d", "e")
+			require.True(t, f.paused())
+			require.Equal(t, test.out, f.out())
+		})
+	}
+}

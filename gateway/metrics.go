@@ -85,7 +85,7 @@ func (g *Gateway) scrape(s meter.Scrape) {
 		float64(balance.Excess))
 	s.Gauge("starling_rebalance_stopped", "1 while rebalancing is stopped because moving clients did not help.",
 		meter.OneIf(balance.State == string(rebalance.StateStopped)))
-	refused := s.Gauges("starling_clients_refused", "Clients refused because of their tokens in the last minute, "+
+	refused := s.Gauges("starling_clients_refused", "Clients refused lately because of their tokens or origins, "+
 		"with the latest error. Only present while most clients are refused.", "error")
 	if clients := g.refusedClients(); clients != nil {
 		refused(float64(clients.Count), clients.Error)
