@@ -63,7 +63,7 @@ test('a change that the gateway refuses is undone, and the reason is shown', asy
 });
 
 test('the page goes on if the message under the mouse disappears', async () => {
-  it.fake.messages = [{ type: 'chat', channel: 'lobby', from: 'Ben', mid: 'm-1', payload: { text: 'old' }, ts: 1 }];
+  it.fake.messages = [{ type: 'chat', channel: 'lobby', from: 'Ben', mid: 'm-1', payload: { text: 'old' }, ts: 10 }];
   const { page, conn } = await it.joined();
   await message(page, 'old').hover();
   await page.locator('#tools').waitFor();

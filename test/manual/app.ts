@@ -55,6 +55,8 @@ export async function interact(): Promise<void> {
 
 export declare function upload(file: File): Promise<string>;
 export declare const name: string;
+export declare const text: string;
+export declare const file: File;
 export declare const App: import("vue").Component;
 export declare const createApp: typeof import("vue").createApp;
 export declare const defineProps: typeof import("vue").defineProps;

@@ -40,7 +40,7 @@ test("Markdown is shown", () => {
     ["[*a* b](https://x.example/a_(b)) ![c](http://y.example)", '<a href="https://x.example/a_(b)"><em>a</em> b</a> <a href="http://y.example">c</a>'],
     ["[https://x.example](https://x.example)", '<a href="https://x.example">https://x.example</a>'],
     ["[bank.example](https://x.example)", '<span>bank.example (<a href="https://x.example">https://x.example</a>)</span>'],
-    [":tada: yes :+1::tada: `:tada:` :nothing:", "🎉 yes 👍🎉 <code>:tada:</code> :nothing:"],
+    [":tada: yes:+1::tada: `:tada:` :nothing:", "🎉 yes👍🎉 <code>:tada:</code> :nothing:"],
     ["[\u200bbank.example](https://x.example)", '<span>\u200bbank.example (<a href="https://x.example">https://x.example</a>)</span>'],
     ["[to (bank.example)](https://x.example)", '<span>to (bank.example) (<a href="https://x.example">https://x.example</a>)</span>'],
     ["1. a\n2. b\n\n1. c", '<ol start="1"><li>a</li><li value="2">b</li><li value="1">c</li></ol>'],

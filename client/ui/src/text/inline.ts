@@ -129,10 +129,12 @@ class Line {
     return this.#add(start, end, { type: "mention", text: this.#text.slice(start, end), person });
   }
 
-  /** Like marks, names of emojis only count as whole words. Those in "user:lock:*" and "x[1:-1:]" are none. */
+  /** Names of emojis begin or end a word. Those in "user:lock:*" and "x[1:-1:]" are none. */
   #emojis(start: number, end: number): number | undefined {
     const names = this.#text.slice(start, end);
-    if (/[\w:[]/.test(this.#text.charAt(start - 1)) || /[\w:{]/.test(this.#text.charAt(end))) return undefined;
+    const begins = !/[\w:[]/.test(this.#text.charAt(start - 1));
+    const ends = !/[\w:*{[\]<$%]/.test(this.#text.charAt(end));
+    if (!begins && (!ends || /^:\d/.test(names))) return undefined;
     const shown = names.replace(/:([^:]+):/g, (typed, name: string) => this.#context.emojis?.get(name) ?? typed);
     return shown === names ? undefined : this.#add(start, end, shown);
   }
