@@ -122,7 +122,10 @@ func olderChart(t *testing.T) string {
 	require.NoError(t, yaml.Unmarshal(content, &crd))
 	spec := crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"].Properties
 	delete(spec, "demo")
-	delete(spec["pod"].Properties, "sidecars")
+	pod := spec["pod"]
+	delete(pod.Properties, "sidecars")
+	pod.XValidations = nil // some are about sidecars
+	spec["pod"] = pod
 	action := spec["auth"].Properties["rules"].Items.Schema.Properties["allow"].Items.Schema
 	action.Enum = slices.DeleteFunc(action.Enum, func(v apiextensions.JSON) bool { return string(v.Raw) == `"edit"` })
 	window := spec["drain"].Properties["window"]
