@@ -25,8 +25,8 @@ const (
 	restartWait = 3 * time.Second
 )
 
-// longRequest is a wait that needs no growing backoff on top. After a full gateway, the next attempt
-// may reach one with room.
+// longRequest is a wait that needs no growing backoff on top. After a full gateway, the next
+// attempt may reach one with room.
 const longRequest = 5 * time.Second
 
 // errStopped ends run when the client is closed.

@@ -25,8 +25,8 @@ const (
 	noticeWithin = 15
 )
 
-// A cause is a dependency that a new gateway could not use, although the old ones could. Or it is an
-// origin that only the old ones allow.
+// A cause is a dependency that a new gateway could not use, although the old ones could. Or it is
+// an origin that only the old ones allow.
 type cause struct {
 	Name   string `json:"name,omitempty"`
 	Origin string `json:"origin,omitempty"`

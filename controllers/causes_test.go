@@ -108,8 +108,8 @@ func TestWhatEndsAHold(t *testing.T) {
 	}
 }
 
-// tryAnother changes the spec during a hold, and plays the Deployment controller, which replaces the
-// held gateway d by one of the same name.
+// tryAnother changes the spec during a hold, and plays the Deployment controller, which replaces
+// the held gateway d by one of the same name.
 func (f *fakeAPI) tryAnother(change func(*v1alpha1.RealtimeClusterSpec), reports needs) {
 	f.t.Helper()
 	f.change(change)

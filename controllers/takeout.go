@@ -41,7 +41,7 @@ func (r *Reconciler) takeOut(ctx context.Context, s *scope) error {
 	return nil
 }
 
-// unfit returns the pods that should have no clients, as far as working gateways have room for them.
+// unfit returns the pods that should have no clients, as far as working gateways have room.
 func unfit(o *observation) (out []string) {
 	all, room, isServed := storedCauses(o.deployment), 0, false
 	var suspects []*corev1.Pod
@@ -70,7 +70,7 @@ func unfit(o *observation) (out []string) {
 	return out
 }
 
-// keepsFromServing reports whether one of some held gateways fails its clients because of the cause.
+// keepsFromServing reports whether a held gateway fails its clients because of the cause.
 // One that refuses tokens may stay: clients try another, and only they can show that its keys work.
 func (c cause) keepsFromServing(pod *corev1.Pod, reading *gateways.Reading, held int) bool {
 	if !c.isOrigin() {

@@ -49,7 +49,7 @@ const (
 	// Earlier gateways don't say that the failures of tokens and Keep expire.
 	tokens = "auth.jwt"
 	Keep   = "storage.postgres/keep"
-	// Origins holds no rollout, because members can make origins up. [Reading.Origins] is used instead.
+	// Origins holds no rollout, because members can make origins up: see [Reading.Origins].
 	Origins = "auth.allowedOrigins"
 )
 

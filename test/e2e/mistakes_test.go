@@ -168,7 +168,7 @@ func (m *mistakes) rollOutUnguarded(t *testing.T, change func(*v1alpha1.Realtime
 	return func() { scale("1") }
 }
 
-// serveChecks starts an endpoint that accepts all messages once it is deployed, and returns its URL.
+// serveChecks returns the URL of an endpoint that accepts all messages once it is deployed.
 func (m *mistakes) serveChecks(t *testing.T, isDeployed *atomic.Bool) string {
 	t.Helper()
 	pods, err := m.pods(t.Context())

@@ -78,8 +78,8 @@ func (k *talk) stop() {
 	k.tasks.Wait()
 }
 
-// requireComplete requires that all messages so far were accepted and have arrived once, and that no
-// connection has broken.
+// requireComplete requires that all messages so far were accepted and have arrived once, and that
+// no connection has broken.
 func (k *talk) requireComplete(t *testing.T) {
 	t.Helper()
 	k.stop()

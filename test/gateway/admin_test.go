@@ -44,6 +44,7 @@ func TestStatus(t *testing.T) {
 		Connections: 5, MaxConnections: 20_000, AcceptPerSecond: 1000,
 		Channels: 7, LocalChannels: 2, Members: 6, PresenceEntries: 9, LocalEntries: 4,
 		Peers: []gateway.PeerStatus{{Node: "gw-1", LinkedOut: true}}, Refusals: cluster.refusals,
+		Dependencies: []overview.Dependency{{Name: "auth.allowedOrigins", Optional: true}},
 	}, got)
 	for name, n := range map[string]int{
 		"connections": 5, "joined_connections": 3, "channels": 7, "local_channels": 2, "members": 6,

@@ -256,3 +256,16 @@ func TestAnEmptySchemaIsRefusedWhileOtherGatewaysHaveData(t *testing.T) {
 		fresh.Stop()
 	}
 }
+
+func TestAGatewayThatRefusesMostPagesSaysSo(t *testing.T) {
+	t.Parallel()
+	s := serve(t, nil).ready()
+	s.refused("", http.Header{"Origin": {"https://no-credentials.test"}})
+	for _, member := range []string{"ann", "ben", "cem"} {
+		response := s.refused("member="+member, http.Header{"Origin": {"https://app.test"}})
+		require.Equal(t, http.StatusForbidden, response.StatusCode)
+		require.NotEmpty(t, response.Header.Get("Retry-After"))
+	}
+	require.Contains(t, s.awaitDependency("auth.allowedOrigins", true).Error, "https://app.test")
+	require.Equal(t, []string{"https://app.test"}, s.Status().Origins)
+}
