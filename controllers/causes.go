@@ -25,8 +25,8 @@ const (
 	noticeWithin = 15
 )
 
-// A cause is a dependency that a new gateway could not use, although the old ones could. Or it is
-// an origin that only the old ones allow.
+// A cause is a reason to hold a rollout: a dependency that only the old gateways could use, or an
+// origin that only they allow.
 type cause struct {
 	Name   string `json:"name,omitempty"`
 	Origin string `json:"origin,omitempty"`
@@ -107,8 +107,9 @@ func causes(o *observation) []cause {
 			all = append(all, found)
 		}
 	}
+	protected := previous(o)
 	for i := range all {
-		all[i].Previous = previous(o)
+		all[i].Previous = protected
 	}
 	return all
 }
@@ -155,7 +156,7 @@ func (c comparison) isOver(known cause) bool {
 	if len(c.fresh) == 0 || c.silent() != "" {
 		return false
 	}
-	// Nothing can prove a keep, but a gateway with other rules reviews them when it starts.
+	// Real use never proves a keep, but a gateway reviews changed history rules when it starts.
 	hasOtherRules := known.History != 0 && known.History != c.history()
 	return !known.InUse || hasOtherRules || slices.ContainsFunc(c.fresh, func(g gateways.Observation) bool {
 		isRemoved := g.Reading.Dependencies != nil && g.Reading.Need(known.Name) == nil

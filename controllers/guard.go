@@ -57,7 +57,7 @@ func hasGoneBack(o *observation) bool {
 }
 
 // triesTemplate reports whether a template has inherited a hold, and so needs a gateway with which
-// to disprove its causes. A missing origin is certain without one.
+// to disprove its causes. A missing origin needs no gateway: the spec shows it.
 func triesTemplate(o *observation, template string, all []cause) bool {
 	d := o.deployment
 	if !held(d) || len(all) == 0 || slices.ContainsFunc(all, cause.isOrigin) {

@@ -16,7 +16,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 )
 
-// takeOutRetry is the time until a gateway that has not obeyed is asked again.
+// takeOutRetry is the time until a failed request to a gateway is sent again.
 const takeOutRetry = 3 * time.Second
 
 // takeOut drains the held gateways that cannot serve their clients, and lets them return once they
@@ -63,7 +63,9 @@ func unfit(o *observation) (out []string) {
 		reading := gateways.ReadingOf(o.snapshot.Gateways, pod.Name)
 		fails := slices.ContainsFunc(all, func(c cause) bool { return c.keepsFromServing(pod, reading, len(suspects)) })
 		// After the hold, one with an abandoned template stays out until it is replaced.
-		if reading.IsTakenOut() && (fails || !isNew(o, pod)) || fails && !reading.Draining && reading.Connections <= room {
+		staysOut := reading.IsTakenOut() && (fails || !isNew(o, pod))
+		canLeave := !reading.Draining && reading.Connections <= room
+		if staysOut || fails && canLeave {
 			out, room = append(out, pod.Name), room-reading.Staying()
 		}
 	}
@@ -72,14 +74,14 @@ func unfit(o *observation) (out []string) {
 
 // keepsFromServing reports whether a held gateway fails its clients because of the cause.
 // One that refuses tokens may stay: clients try another, and only they can show that its keys work.
-func (c cause) keepsFromServing(pod *corev1.Pod, reading *gateways.Reading, held int) bool {
+func (c cause) keepsFromServing(pod *corev1.Pod, reading *gateways.Reading, suspects int) bool {
 	if !c.isOrigin() {
 		d := reading.Need(c.Name)
 		return d != nil && d.Fails() && !d.Optional
 	}
 	// Late in a rollout, a single page must not drain most of the cluster.
 	d := reading.Need(gateways.Origins)
-	return !allowsOrigin(resources.AllowedOrigins(pod), c.Origin) && (held == 1 || d != nil && d.Fails())
+	return !allowsOrigin(resources.AllowedOrigins(pod), c.Origin) && (suspects == 1 || d != nil && d.Fails())
 }
 
 func (r *Reconciler) setTakenOut(ctx context.Context, pod *corev1.Pod, isOut bool) error {
