@@ -1,6 +1,7 @@
 // The own messages that one list shows until a gateway has accepted them.
 
 import type { Channel } from "../channel/channel.js";
+import { hasSameContent } from "./doubt.js";
 import type { StarlingError } from "../base/errors.js";
 import type { Item, Prepare } from "./item.js";
 import { randomId } from "../base/platform.js";
@@ -127,9 +128,8 @@ export class Outgoing {
   _received(event: Item): Item {
     const original = this.#unsent.ordered.find(({ copy }) => copy === event.mid);
     if (original) return { ...event, key: original.item.key };
-    const content = (item: Item) => JSON.stringify([item.type, item.payload, this.#list._aboutOf(item)]);
-    const json = content(event);
-    const sent = [...this.#items.values()].find((item) => content(item) === json);
+    const sent = [...this.#items.values()].find((item) => (
+      hasSameContent(item, event) && this.#list._aboutOf(item) === this.#list._aboutOf(event)));
     if (!sent) return event;
     this.#forget(sent.key);
     if (sent.status === "sending") this.#arrived.set(sent.key, event.mid!);

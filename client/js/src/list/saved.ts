@@ -127,7 +127,7 @@ export function upgrade(): void {
     store(name, all.map((saved) => {
       const { item, failure, ordered } = saved;
       if (ordered !== undefined) return saved;
-      // The components repeated what had timed out. After RELOADED, the author may be unknown.
+      // Older components resent messages that timed out. After RELOADED, the author may be unknown.
       const isRepeated = member === old?.member && failure?.code === "timeout"
         && failure.message !== RELOADED.message && !old.lists?.doubtful?.includes(item.key);
       const tried = failure?.name === "RefusedError" ? undefined : { at: item.ts };

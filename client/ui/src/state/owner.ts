@@ -4,7 +4,7 @@ import { useStarling } from "@starling/client/react";
 import { useEffect, useState } from "react";
 import { useMe, useSession } from "./session.js";
 
-/** Returns a key that changes with another member or client. It waits for them, as mounting connects a client. */
+/** Returns a key that changes once another member or client is known. It waits because mounting connects a client. */
 export function useOwner(): number {
   const [session, me] = [useSession(), useMe()];
   const [owner, setOwner] = useState({ session, me, key: 0 });
