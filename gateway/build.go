@@ -18,6 +18,7 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
+	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/overview"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
@@ -281,7 +282,7 @@ func (b *builder) newHistory() *history.History {
 	for _, r := range b.cfg.History.Rules {
 		rules = append(rules, history.Rule{
 			Channels: r.Channels, Messages: *r.Messages, Age: time.Duration(*r.Seconds) * time.Second, Bytes: *r.Bytes,
-			Keep: r.Keep.Duration(), ShareReads: r.ShareReads,
+			Keep: r.Keep.Duration(), ShareReads: r.ShareReads, Hints: message.Hints{Mentions: r.Notify},
 		})
 	}
 	for _, app := range b.access.apps { // after the user's rules, so that these can keep more

@@ -116,6 +116,8 @@ func (s *Settings) check() error {
 			"requires storage.postgres, the database that keeps the messages")
 		require(!rule.ShareReads || s.Storage.Postgres != nil, fmt.Sprintf("history.rules[%d].shareReads", i),
 			"requires storage.postgres, the database that has the memberships")
+		require(!rule.Notify || rule.Keep != "", fmt.Sprintf("history.rules[%d].notify", i),
+			"requires keep, such as keep: 365d")
 	}
 	s.Pusher.check(require)
 	s.checkWebhooks(require)

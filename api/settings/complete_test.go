@@ -94,6 +94,7 @@ func TestContradictions(t *testing.T) {
 		{to(`type: Membership`), "spec.auth.rules[0].to: type Membership requires auth.type JWT"},
 		{to(`type: Membership`), "type Membership requires storage.postgres"},
 		{`history: {rules: [{shareReads: true}]}`, "spec.history.rules[0].shareReads: requires storage.postgres"},
+		{`history: {rules: [{notify: true}]}`, "spec.history.rules[0].notify: requires keep"},
 		{notices(``), ""},
 		{notices(`unreadAfter: 15m`), ""},
 		{notices(`unreadAfter: 4s`), "spec.webhooks[0]: unreadAfter must be 5s to 15m"},

@@ -12,6 +12,8 @@ type History struct {
 
 // HistoryRule sets how many messages some channels keep. When a channel exceeds one of the limits,
 // its oldest messages are removed.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.keep) || !self.?notify.orValue(false)",message="notify requires keep"
 type HistoryRule struct {
 	// channels are patterns for channel names: 1 to 200 characters without braces and with at most
 	// four *, which must not be adjacent. Use * for any characters.
@@ -53,6 +55,11 @@ type HistoryRule struct {
 	// requires storage.postgres.
 	// +optional
 	ShareReads bool `json:"shareReads,omitempty"`
+
+	// notify tells the members that a payload names in mentions or notify, in their inbox and with a
+	// notice. It requires keep.
+	// +optional
+	Notify bool `json:"notify,omitempty"`
 }
 
 // complete sets the fields that are omitted to their defaults.

@@ -91,6 +91,7 @@ func TestSchemaRejects(t *testing.T) {
 			with(`history: {rules: [{channels: [a]}, {channels: [b], keep: 1d}]}`),
 			"keep and shareReads require storage.postgres",
 		},
+		"notify without keep": {with(`history: {rules: [{channels: [a], notify: true}]}`), "notify requires keep"},
 		"shareReads without a database": {
 			with(`storage: {}, history: {rules: [{channels: [a], shareReads: true}]}`), "require storage.postgres",
 		},

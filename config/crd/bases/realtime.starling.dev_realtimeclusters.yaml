@@ -772,6 +772,11 @@ spec:
                           maximum: 100000
                           minimum: 1
                           type: integer
+                        notify:
+                          description: |-
+                            notify tells the members that a payload names in mentions or notify, in their inbox and with a
+                            notice. It requires keep.
+                          type: boolean
                         seconds:
                           description: seconds is how long messages stay in memory.
                             Defaults to 300.
@@ -786,6 +791,9 @@ spec:
                       required:
                       - channels
                       type: object
+                      x-kubernetes-validations:
+                      - message: notify requires keep
+                        rule: has(self.keep) || !self.?notify.orValue(false)
                     maxItems: 32
                     type: array
                     x-kubernetes-list-type: atomic

@@ -159,14 +159,20 @@ func encoded(t *testing.T, typ string, id protocol.ID, payload json.RawMessage, 
 	}
 }
 
-// encodedList returns nil unless the reply is an inbox or a list of memberships.
+// encodedList returns nil unless the reply is an inbox, or a list of memberships or mentions.
 func encodedList(t *testing.T, id protocol.ID, payload json.RawMessage, ts int64) []byte {
 	t.Helper()
 	var r struct {
 		protocol.MembershipsReply
 		Channels []protocol.InboxEntry
+		Channel  string
+		Messages []documentedMessage
 	}
 	require.NoError(t, json.Unmarshal(payload, &r))
+	if r.Channel == "" && r.Messages != nil {
+		found := protocol.Found{Event: pageOf(r.Messages).Messages[0], Unread: r.Messages[0].Unread}
+		return protocol.FoundReply{Messages: []protocol.Found{found}}.Frame(id, ts)
+	}
 	if r.Memberships != nil {
 		return r.MembershipsReply.Frame(id, ts)
 	}
@@ -234,6 +240,7 @@ type documentedMessage struct {
 	TS                              int64
 	Counts                          map[string]int
 	Related                         []documentedMessage
+	Unread                          bool
 }
 
 func pageOf(messages []documentedMessage) (p protocol.Page) {

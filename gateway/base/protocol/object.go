@@ -186,7 +186,7 @@ func appendStrings(dst []byte, list []string) []byte {
 type fields struct {
 	channel, presence, data, typ, payload, except, key, store, latest, typing, token []byte
 	after, before, limit, deleted, mid, channels, about, afterMID, around, related   []byte
-	cursor, total, muted, hidden                                                     []byte
+	cursor, total, muted, hidden, mentions                                           []byte
 }
 
 func parseFields(payload []byte) (f fields, _ *Error) {
@@ -260,6 +260,8 @@ func (f *fields) named(name []byte) *[]byte {
 		return &f.muted
 	case "hidden":
 		return &f.hidden
+	case "mentions":
+		return &f.mentions
 	case "channels":
 		return &f.channels
 	}

@@ -31,7 +31,7 @@ func (r *Request) parsePayload(payload []byte) *Error {
 		r.Payload = orNull(payload)
 		return nil
 	}
-	if r.Type == Inbox && payload == nil { // all fields are optional
+	if (r.Type == Inbox || r.Type == Mentions) && payload == nil { // all fields are optional
 		payload = []byte("{}")
 	}
 	f, err := parseFields(payload)
@@ -45,6 +45,8 @@ func (r *Request) parsePayload(payload []byte) *Error {
 		return r.setChannels(f.channels, MaxUnreadChannels)
 	case Inbox:
 		return r.setInbox(f)
+	case Mentions:
+		return r.setPage(f, DefaultLimit, MaxFound)
 	}
 	if err := r.setChannel(f); err != nil {
 		return err
@@ -82,8 +84,10 @@ func (r *Request) setOwn(f fields) *Error {
 		return r.setData(f.data)
 	case Publish:
 		return r.setPublish(f)
-	case Edit, Delete, Stop, Read:
+	case Edit, Delete, Stop:
 		return r.setChange(f)
+	case Read:
+		return r.setRead(f)
 	case History:
 		return r.setHistory(f)
 	case Memberships:
@@ -106,6 +110,22 @@ func (r *Request) setChange(f fields) (err *Error) {
 			return Errorf(CodeBadRequest, "payload.payload is missing: must be the message's new content")
 		}
 		r.Payload = f.payload
+	}
+	return nil
+}
+
+func (r *Request) setRead(f fields) (err *Error) {
+	if r.About, err = optionalMID("payload.about", f.about); err != nil {
+		return err
+	}
+	if r.ClearsMentions, err = flag("payload.mentions", f.mentions); err != nil {
+		return err
+	}
+	if !r.ClearsMentions {
+		return r.setChange(f)
+	}
+	if r.About != "" || orNull(f.mid)[0] != 'n' {
+		return Errorf(CodeBadRequest, "payload.mentions cannot be used with payload.mid or payload.about")
 	}
 	return nil
 }

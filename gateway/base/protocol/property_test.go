@@ -66,11 +66,11 @@ func TestRequestRoundTrip(t *testing.T) {
 			needsID = true
 			want.Channel, want.Channels = "", rapid.SliceOfN(name, 1, 20).Draw(t, "channels")
 			fields["channels"] = want.Channels
-		case protocol.Inbox, protocol.Memberships:
+		case protocol.Inbox, protocol.Mentions, protocol.Memberships:
 			needsID, want.Limit = true, rapid.IntRange(1, protocol.MaxInbox).Draw(t, "limit")
 			want.Cursor = protocol.Cursor{Name: name.Draw(t, "after"), UnixMilli: rapid.Int64Range(0, 1<<42).Draw(t, "ts")}
 			fields["limit"], fields["cursor"] = want.Limit, want.Cursor.String()
-			if want.Type == protocol.Inbox {
+			if want.Type != protocol.Memberships {
 				want.Channel = ""
 			}
 		case protocol.SetMembership:

@@ -37,6 +37,8 @@ const (
 	Unread RequestType = "unread"
 	// Inbox lists the channels to which the member belongs.
 	Inbox RequestType = "inbox"
+	// Mentions lists the messages that name the member.
+	Mentions RequestType = "mentions"
 	// Memberships lists the members that belong to a channel.
 	Memberships RequestType = "memberships"
 	// SetMembership mutes or hides one of the member's channels.
@@ -50,8 +52,8 @@ const (
 // RequestTypes returns all request types in the order of the documentation.
 func RequestTypes() []RequestType {
 	return []RequestType{
-		Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Inbox, Memberships,
-		SetMembership, Ping, Auth,
+		Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Inbox, Mentions,
+		Memberships, SetMembership, Ping, Auth,
 	}
 }
 
@@ -101,7 +103,7 @@ type Request struct {
 	Type RequestType
 	// ID requests exactly one reply with this id. Without an id, only errors are reported.
 	ID ID
-	// Channel is a valid name, or empty for Unread, Inbox, Ping and Auth.
+	// Channel is a valid name, or empty for Unread, Inbox, Mentions, Ping and Auth.
 	Channel string
 	// Presence is a Join's mode.
 	Presence hub.PresenceMode
@@ -112,14 +114,14 @@ type Request struct {
 	Limit int
 	// Before is the id of the message before which a History ends, or empty for the latest messages.
 	Before string
-	// Selection applies to a History. Its About is also that of a Publish.
+	// Selection applies to a History. Its About is also that of a Publish or Read.
 	Selection
 	// Deleted includes deleted messages in a History. Released clients don't set it, because apps
 	// expect a payload in each message.
 	Deleted bool
 	// Channels are the valid names in an Unread or Inbox.
 	Channels []string
-	// Cursor is where the page of an Inbox or Memberships begins, and Limit is its length.
+	// Cursor is where the page of an Inbox, Mentions or Memberships begins, and Limit is its length.
 	Cursor Cursor
 	// Total requests the sum of all unread counts with an Inbox.
 	Total bool
@@ -131,6 +133,8 @@ type Request struct {
 	// MID is the id of the message that an Edit, Delete or Stop changes, or up to which a Read marks
 	// the channel.
 	MID string
+	// ClearsMentions is set for a Read that marks all mentions in the channel as read. It has no MID.
+	ClearsMentions bool
 	// Payload is the payload of a Publish, Edit or Ping, or "null" without one. It points into the
 	// parsed frame.
 	Payload json.RawMessage

@@ -20,6 +20,8 @@ type Welcome struct {
 	// MaxMessageBytes limits client messages. A larger message closes the connection with
 	// [CloseTooBig].
 	MaxMessageBytes int64
+	// Offers has the features that depend on the rules, such as "mentions".
+	Offers []string
 }
 
 // Frame returns the welcome as a text frame. unixMilli is the time in the envelope, like in all
@@ -33,7 +35,11 @@ func (w Welcome) Frame(unixMilli int64) []byte {
 	b = strconv.AppendInt(b, w.HeartbeatMs, 10)
 	b = append(b, `,"maxMessageBytes":`...)
 	b = strconv.AppendInt(b, w.MaxMessageBytes, 10)
-	return end(append(b, `,"features":["about"]}`...), unixMilli)
+	b = append(b, `,"features":["about"`...)
+	for _, name := range w.Offers {
+		b = appendField(b, ",", name)
+	}
+	return end(append(b, "]}"...), unixMilli)
 }
 
 // JoinReply answers a join.
@@ -51,6 +57,8 @@ type JoinReply struct {
 	Offset string
 	// Allow has the names of the client's permissions in the channel. Nil stands for the usual ones.
 	Allow []string
+	// Features has those of [Welcome.Offers] that the channel has, or is nil.
+	Features []string
 }
 
 // Frame returns the reply as a text frame.
@@ -69,6 +77,9 @@ func (r JoinReply) frame(typ string, id ID, unixMilli int64) []byte {
 	b = appendOptional(b, `,"offset":`, r.Offset)
 	if r.Allow != nil {
 		b = appendStrings(append(b, `,"allow":`...), r.Allow)
+	}
+	if r.Features != nil {
+		b = appendStrings(append(b, `,"features":`...), r.Features)
 	}
 	return end(append(b, '}'), unixMilli)
 }

@@ -134,11 +134,18 @@ type InboxEntry struct {
 	// Data is what the backend has set for this member, or nil.
 	Data          json.RawMessage
 	Muted, Hidden bool
+	// Mentions is the number of unread mentions, or nil if the channel has no such feature. Threads
+	// has the IDs of the messages whose threads contain some of them.
+	Mentions *int
+	Threads  []string
 }
 
 // Size returns about the length of the encoded entry.
 func (e *InboxEntry) Size() int {
-	size := 64 + len(e.Channel) + len(e.Read) + len(e.Data)
+	size := 80 + len(e.Channel) + len(e.Read) + len(e.Data)
+	for _, about := range e.Threads {
+		size += len(about) + len(`"",`)
+	}
 	if e.Last != nil {
 		size += eventSize(e.Last)
 	}
@@ -151,6 +158,10 @@ type InboxReply struct {
 	Next    Cursor
 	// Unread is the sum of all unread counts, if it was requested.
 	Unread *int
+	// Mentions is then the sum of the unread mentions, if any channel has that feature. Mentioned has
+	// up to [MaxInbox] of the channels that they are in.
+	Mentions  *int
+	Mentioned []string
 }
 
 // Frame returns the reply as a text frame.
@@ -177,12 +188,25 @@ func (r InboxReply) appendObject(b []byte, start string) []byte {
 	if r.Unread != nil {
 		b = strconv.AppendInt(append(b, `,"unread":`...), int64(*r.Unread), 10)
 	}
+	b = appendMentions(b, r.Mentions, `,"mentioned":`, r.Mentioned)
 	return append(appendOptional(b, `,"next":`, r.Next.String()), '}')
+}
+
+// appendMentions appends a number of mentions, and a list of where they are, unless that is empty.
+func appendMentions(b []byte, count *int, listStart string, list []string) []byte {
+	if count != nil {
+		b = strconv.AppendInt(append(b, `,"mentions":`...), int64(*count), 10)
+	}
+	if len(list) > 0 {
+		b = appendStrings(append(b, listStart...), list)
+	}
+	return b
 }
 
 func (e *InboxEntry) appendObject(b []byte) []byte {
 	b = appendField(b, `{"channel":`, e.Channel)
 	b = strconv.AppendInt(append(b, `,"unread":`...), int64(e.Unread), 10)
+	b = appendMentions(b, e.Mentions, `,"threads":`, e.Threads)
 	b = appendOptional(b, `,"read":`, e.Read)
 	if e.Data != nil {
 		b = append(append(b, `,"data":`...), e.Data...)

@@ -44,6 +44,9 @@ func (a *Actions) HasHistory(channel string) bool { return a.opts.History.HasHis
 // IsKept reports whether a channel's messages are kept in the archive.
 func (a *Actions) IsKept(channel string) bool { return a.opts.History.IsKept(channel) }
 
+// Offers returns [protocol.Welcome.Offers].
+func (a *Actions) Offers() []string { return a.opts.History.AllHints().Features() }
+
 // WhenStored calls answered once all messages of a channel with history are safe: see
 // [history.History.WhenStored].
 func (a *Actions) WhenStored(channel string, answered func(partial bool)) {
@@ -143,7 +146,7 @@ func (p *Joining) Finish() {
 	p.resume.Reply(protocol.JoinReply{
 		Channel: channel, NewlyPresent: p.result.NewlyPresent, Partial: p.replay.Partial,
 		Resumes: p.resume.After != "", Recovered: p.replay.Recovered, Offset: p.replay.Offset,
-		Allow: c.AllowedAtJoin(channel),
+		Allow: c.AllowedAtJoin(channel), Features: a.opts.History.Hints(channel).Features(),
 	})
 	if c.held[channel] != p.held {
 		a.budget.Spend(p.wanted.Member, CostOfLimit(p.wanted.Limit))

@@ -29,13 +29,18 @@ func (a *Actions) MarkRead(
 	ctx, cancel := context.WithTimeout(ctx, MaxWait)
 	defer cancel()
 	position, partial, err := a.opts.History.MarkRead(ctx, member, channel, mid)
-	switch {
-	case errors.Is(err, history.ErrNotFound):
-		return "", false, protocol.Errorf(protocol.CodeNotFound, "no message %.80q in channel %q", mid, channel)
-	case err != nil:
-		return "", false, unavailable("the message cannot be found now: try again later")
+	if err != nil {
+		return "", false, NotLocated(channel, mid, err)
 	}
 	return position.MID, partial, nil
+}
+
+// NotLocated returns what a client hears of an error from [history.History.Find].
+func NotLocated(channel, mid string, err error) *protocol.Error {
+	if errors.Is(err, history.ErrNotFound) {
+		return protocol.Errorf(protocol.CodeNotFound, "no message %.80q in channel %q", mid, channel)
+	}
+	return unavailable("the message cannot be found now: try again later")
 }
 
 // MarkJustRead is [history.History.MarkJustRead].

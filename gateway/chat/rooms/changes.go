@@ -249,7 +249,7 @@ func (f *follower) poll(ctx context.Context, mustLook bool) error {
 // isUrgent reports whether connections may be waiting for a change. A new member's joins need no
 // poll, because they read the table.
 func (f *follower) isUrgent(c postgres.Change) bool {
-	return !c.Added || f.opts.Grants != nil && f.opts.Hub.IsPresent(c.Channel, c.Member)
+	return !c.Added || !c.IsPrivate && f.opts.Grants != nil && f.opts.Hub.IsPresent(c.Channel, c.Member)
 }
 
 func (f *follower) read(ctx context.Context, mustLook bool) (postgres.Changes, error) {

@@ -94,8 +94,7 @@ func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxR
 		out, err = in.requests.Ask(in.ctx, r.Member, r) //nolint:contextcheck // the same
 	}
 	if err == nil && q.WithTotal {
-		out.Unread = new(int)
-		*out.Unread, err = w.total()
+		err = w.addTotals(&out.InboxReply)
 	}
 	switch {
 	case errors.Is(err, errOverLimit):
@@ -111,12 +110,17 @@ func (w *Watcher) Read(ctx context.Context, q InboxQuery) (reply protocol.InboxR
 func (r *Rooms) Inbox(
 	ctx context.Context, member string, q InboxQuery, may func(channel string) bool,
 ) (protocol.InboxReply, *protocol.Error) {
-	w := r.Watch(member, new(noConn), func(channel, role string) bool {
-		return may(channel) && (role == actions.AnyRole || !r.opts.Rules.Withholds(auth.History, member, role, channel))
-	})
+	w := r.Watch(member, new(noConn), r.BackendFilter(member, may))
 	defer w.close()
 	reply, _, err := w.Read(ctx, q)
 	return reply, err
+}
+
+// BackendFilter returns the filter for a backend that may read some channels, and acts for a member.
+func (r *Rooms) BackendFilter(member string, may func(channel string) bool) Filter {
+	return func(channel, role string) bool {
+		return may(channel) && (role == actions.AnyRole || !r.opts.Rules.Withholds(auth.History, member, role, channel))
+	}
 }
 
 // A noConn stands in for a connection during a backend's request. Its field makes pointers differ.
@@ -168,7 +172,8 @@ func (w *Watcher) prepare(q InboxQuery) (r *request, sorted int, err error) {
 	return r, sorted + len(r.Channels), err
 }
 
-// answer answers requests with one statement, unless read positions are on their way to the table.
+// answer answers requests with one statement. It needs another one if read positions are on their
+// way to the table, and one if there are unread mentions.
 func (in *inboxes) answer(ctx context.Context, list []*request) ([]response, error) {
 	queries := make([]postgres.InboxQuery, len(list))
 	for i, r := range list {
@@ -177,6 +182,9 @@ func (in *inboxes) answer(ctx context.Context, list []*request) ([]response, err
 	found, err := in.opts.DB.Inboxes(ctx, queries, in.opts.ReplyBytes, history.MaxUnread)
 	if err == nil {
 		err = in.recount(ctx, found)
+	}
+	if err == nil {
+		err = in.countMentions(ctx, found)
 	}
 	if err != nil {
 		return nil, err
@@ -239,7 +247,10 @@ func (in *inboxes) fill(r *request, found []postgres.Entry) (out response) {
 		}
 		entry := protocol.InboxEntry{
 			Channel: e.Read.Channel, Read: e.Read.MID, UnixMilli: e.At, Unread: e.Unread,
-			Data: e.Data, Muted: e.IsMuted, Hidden: e.IsHidden,
+			Data: e.Data, Muted: e.IsMuted, Hidden: e.IsHidden, Threads: e.Threads,
+		}
+		if notifies(in.opts.History, entry.Channel) {
+			entry.Mentions = &e.Mentions
 		}
 		isCut := e.Last.MID != "" && e.Last.Payload == nil
 		if e.Last.Payload != nil {
@@ -257,12 +268,12 @@ func (in *inboxes) fill(r *request, found []postgres.Entry) (out response) {
 			continue
 		}
 		if !fits { // clients would take a missing entry for a removal
-			entry.Last, entry.Data = nil, nil
+			entry.Last, entry.Data, entry.Threads = nil, nil, nil
 			in.again(r.watcher, entry.Channel)
 		}
 		size += entry.Size()
 		out.Entries = append(out.Entries, entry)
-		out.cost += entry.Size() + actions.CostOfUnread(1, e.Scanned)
+		out.cost += entry.Size() + actions.CostOfUnread(1, e.Scanned+e.Mentions)
 	}
 	return out
 }

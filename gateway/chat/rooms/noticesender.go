@@ -137,6 +137,7 @@ func (n *notifier) lease(ctx context.Context, recipients []webhooks.Recipient) (
 func (n *notifier) prepare(r *webhooks.NoticeRequest, notice *webhooks.Notice, row *postgres.Notice) {
 	*notice = webhooks.Notice{
 		Recipient: webhooks.Recipient(row.Membership), Unread: row.Unread, Data: []byte(row.Data), Attempts: row.Attempts,
+		IsMention: row.IsMention, IsMuted: row.IsMuted,
 		// A role that may not read the room must not get its messages by e-mail either.
 		IsDone: row.Unread == 0 || n.opts.Rules.Withholds(auth.History, row.Member, row.Role, row.Channel),
 	}
@@ -145,13 +146,15 @@ func (n *notifier) prepare(r *webhooks.NoticeRequest, notice *webhooks.Notice, r
 	}
 	h := n.opts.History
 	notice.First, notice.Last = h.Current(*row.First), h.Current(*row.Last)
-	switch read := h.LatestRead(postgres.Read{Member: row.Member, Channel: row.Channel}); {
-	case read.Compare(notice.Last.Position) >= 0: // the database does not know yet
+	read := h.LatestRead(postgres.Read{Member: row.Member, Channel: row.Channel})
+	isRead := notice.Last.About == "" && read.Compare(notice.Last.Position) >= 0 // the database does not know yet
+	switch {
+	case isRead && !row.IsMention: // other messages can follow a mention
 		notice.IsDone = true
 	case time.Since(time.UnixMilli(notice.Last.At)) > n.opts.UnreadAfter+maxLate:
 		n.opts.Notices.Drop()
 		notice.IsDone = true
-	case notice.First.IsDeleted() || notice.Last.IsDeleted(): // wait until the database knows
+	case isRead || notice.First.IsDeleted() || notice.Last.IsDeleted(): // wait until the database knows
 		row.Due = time.Now().Add(retryPause).UnixMilli()
 	default:
 		r.Add(notice)

@@ -1,13 +1,13 @@
 // Package rooms implements what follows from memberships: who may enter a channel, a member's
-// inbox, who has seen a message, and notices about unread ones.
+// inbox and mentions, who has seen a message, and notices about unread ones.
 //
 // The database is the only source. Gateways keep no memberships, counts or previews, only which
 // connection watches which channel, and the order of a large inbox while its pages are read.
 //
 // Files: rooms.go changes and lists memberships, access.go looks them up, changes.go passes changes
 // to all gateways, removals.go makes messages wait for them, inbox.go reads an inbox, ranking.go
-// sorts a large one, watch.go says when to read it again, notices.go finds notices, and
-// noticesender.go sends them.
+// sorts a large one, total.go adds it up, watch.go says when to read it again, mentions.go lists
+// and clears mentions, notices.go finds notices, and noticesender.go sends them.
 package rooms
 
 import (

@@ -2,6 +2,7 @@ package rooms
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
@@ -14,21 +15,24 @@ import (
 // the others.
 const maxSummed = 500
 
-func newTotals(in *inboxes) *fair.Batcher[postgres.TotalQuery, []int] {
+// A counter returns the index of a query's channel for each thing that it counts.
+type counter = fair.Batcher[postgres.TotalQuery, []int]
+
+func newCounter(in *inboxes, count func(context.Context, []postgres.TotalQuery, int) ([][]int, error)) *counter {
 	return fair.NewBatcher(in.ctx, fair.BatchOptions[postgres.TotalQuery, []int]{
 		Open: 1, Hold: batchEvery, Items: maxRequests, Timeout: timeout, Patience: patience,
 		MaxCost: maxSummed, Cost: func(q postgres.TotalQuery) int { return len(q.Reads) },
 		Call: func(ctx context.Context, list []postgres.TotalQuery) ([][]int, error) {
-			totals, err := in.opts.DB.Totals(ctx, list, history.MaxUnread)
+			totals, err := count(ctx, list, history.MaxUnread)
 			in.failed("inbox", err)
 			return totals, err
 		},
 	})
 }
 
-// A tally has the unread counts that make up a connection's total.
+// A tally has the counts that make up one of a connection's totals.
 type tally struct {
-	// counts has the channels with unread messages. Their sum is at most [protocol.MaxTotal].
+	// counts has the channels whose count is not 0. Their sum is at most [protocol.MaxTotal].
 	counts map[string]int
 	sum    int
 	// isExact is set if all channels were counted to their end. Otherwise, counts are lower bounds.
@@ -36,6 +40,17 @@ type tally struct {
 }
 
 func newTally() tally { return tally{counts: make(map[string]int)} }
+
+// forget removes the counts of some channels, or of all for nil.
+func (t *tally) forget(channels map[string]bool) {
+	if channels == nil {
+		*t = newTally()
+	}
+	for channel := range channels {
+		t.sum -= t.counts[channel]
+		delete(t.counts, channel)
+	}
+}
 
 // outdate makes the next total count a channel again, or everything. The caller holds inboxes.mu.
 func (w *Watcher) outdate(channel string) {
@@ -60,41 +75,54 @@ func (w *Watcher) takeOutdated() (outdated map[string]bool, readable []string) {
 	return outdated, readable
 }
 
-// total adds up the unread counts of the inbox, which must be loaded. It only counts the channels
-// that have changed since its last call. Calls must not overlap.
-func (w *Watcher) total() (int, error) {
-	t := &w.tally
+// addTotals adds up the counts of the inbox, which must be loaded. It only counts the channels that
+// have changed since its last call. Calls must not overlap.
+func (w *Watcher) addTotals(reply *protocol.InboxReply) error {
+	in, h := w.all, w.all.opts.History
+	hasMentions := h.AllHints().Mentions
 	outdated, readable := w.takeOutdated()
-	if outdated == nil {
-		*t = newTally()
+	w.unread.forget(outdated)
+	w.mentions.forget(outdated)
+	err := w.complete(&w.unread, readable, func(channels []string) error {
+		return w.count(&w.unread, in.totals, channels)
+	})
+	if err == nil && hasMentions {
+		err = w.complete(&w.mentions, readable, func(channels []string) error {
+			channels = slices.DeleteFunc(channels, func(channel string) bool { return !notifies(h, channel) })
+			return w.count(&w.mentions, in.mentionTotals, channels)
+		})
 	}
-	for channel := range outdated {
-		t.sum -= t.counts[channel]
-		delete(t.counts, channel)
-	}
-	if err := w.count(readable); err != nil {
-		w.all.mu.Lock()
-		defer w.all.mu.Unlock()
+	if err != nil {
+		in.mu.Lock()
+		defer in.mu.Unlock()
 		for channel := range outdated {
 			w.outdate(channel)
 		}
-		return 0, err
+		return err
 	}
-	if t.isExact || t.sum == protocol.MaxTotal {
-		return t.sum, nil
+	reply.Unread = new(w.unread.sum)
+	if hasMentions {
+		channels := slices.Sorted(maps.Keys(w.mentions.counts))
+		reply.Mentions, reply.Mentioned = new(w.mentions.sum), channels[:min(len(channels), protocol.MaxInbox)]
+	}
+	return nil
+}
+
+// complete counts the changed channels of a tally. If that is not enough, it counts all again.
+func (w *Watcher) complete(t *tally, changed []string, count func(channels []string) error) error {
+	if err := count(changed); err != nil || t.isExact || t.sum == protocol.MaxTotal {
+		return err
 	}
 	*t = newTally()
 	t.isExact = true
-	if err := w.count(w.channels()); err != nil {
-		t.isExact = false
-		return 0, err
-	}
-	return t.sum, nil
+	err := count(w.channels())
+	t.isExact = t.isExact && err == nil
+	return err
 }
 
-// count adds channels that the tally lacks, until its sum is [protocol.MaxTotal].
-func (w *Watcher) count(channels []string) error {
-	in, member, t := w.all, w.inbox.member, &w.tally
+// count adds channels that a tally lacks, until its sum is [protocol.MaxTotal].
+func (w *Watcher) count(t *tally, c *counter, channels []string) error {
+	in, member := w.all, w.inbox.member
 	for some := range slices.Chunk(channels, maxSummed) {
 		if t.sum == protocol.MaxTotal {
 			break
@@ -103,7 +131,7 @@ func (w *Watcher) count(channels []string) error {
 		for i, channel := range some {
 			q.Reads[i] = in.opts.History.LatestRead(postgres.Read{Member: member, Channel: channel})
 		}
-		unread, err := in.totals.Ask(in.ctx, member, q)
+		unread, err := c.Ask(in.ctx, member, q)
 		if err != nil {
 			return err
 		}

@@ -65,7 +65,8 @@ type Watcher struct {
 	all   *inboxes
 	inbox *inbox
 	conn  Conn
-	tally tally
+	// unread and mentions make up its totals.
+	unread, mentions tally
 	// inboxes.mu protects the other fields.
 	may Filter
 	// notified is the time of the last event.
@@ -131,7 +132,8 @@ type inboxes struct {
 	loads    *fair.Batcher[*inbox, struct{}]
 	rankings *fair.Batcher[*inbox, *ranking]
 	requests *fair.Batcher[*request, response]
-	totals   *fair.Batcher[postgres.TotalQuery, []int]
+	// totals and mentionTotals take turns on another connection.
+	totals, mentionTotals *counter
 	// wake is for the events, and wakeStale for loading stale inboxes.
 	wake, wakeStale signal
 	// watchers and watched count the connections, and the channels of all inboxes.
@@ -164,7 +166,7 @@ func newInboxes(ctx context.Context, opts *Options, failed func(string, error) b
 	in.loads = newBatcher(in, maxRequests, func(box *inbox) int { return in.size(box) / loadsPerWork }, in.load)
 	in.rankings = newBatcher(in, maxRequests, in.size, in.rank)
 	in.requests = newBatcher(in, maxRequests, (*request).work, in.answer)
-	in.totals = newTotals(in)
+	in.totals, in.mentionTotals = newCounter(in, opts.DB.Totals), newCounter(in, opts.DB.MentionTotals)
 	auto.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "starling_inbox_connections", Help: "Connections that have requested their inbox.",
 	}, func() float64 { return float64(in.watchers.Load()) })
@@ -468,6 +470,7 @@ func (in *inboxes) run(ctx context.Context) {
 	in.rankings.Wait()
 	in.requests.Wait()
 	in.totals.Wait()
+	in.mentionTotals.Wait()
 }
 
 // awaitArchive makes the channels due whose changes the database has. Changes that come while a

@@ -30,6 +30,9 @@ type Event struct {
 	// Unread is the number of the member's unread messages up to that one, and First the oldest.
 	Unread int     `json:"unread,omitempty"`
 	First  *Missed `json:"first,omitempty"`
+	// Mention is set if that message names the member, and Muted if the member has muted the room.
+	Mention bool `json:"mention,omitempty"`
+	Muted   bool `json:"muted,omitempty"`
 	// Data is what the backend has stored with that member's membership.
 	Data json.RawMessage `json:"data,omitempty"`
 }

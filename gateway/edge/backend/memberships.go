@@ -2,9 +2,12 @@ package backend
 
 import (
 	"context"
+	"time"
 
+	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
+	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
@@ -53,4 +56,36 @@ func (b *Backend) Inbox(
 	}
 	reply, err := b.opts.Rooms.Inbox(ctx, memberID, rooms.InboxQuery{After: after, Limit: limit, WithTotal: true}, may)
 	return reply, problemOf(err)
+}
+
+// Mentions implements [httpapi.Backend].
+func (b *Backend) Mentions(
+	ctx context.Context, memberID string, after protocol.Cursor, limit int, may func(channel string) bool,
+) (protocol.FoundReply, error) {
+	r := b.opts.Rooms
+	if r == nil {
+		return protocol.FoundReply{}, problemOf(rooms.NoDatabase())
+	}
+	ctx, cancel := context.WithTimeout(fair.For(ctx, memberID), mentionsTimeout)
+	defer cancel()
+	reply, _, err := r.Mentions(ctx, memberID, after, limit, r.BackendFilter(memberID, may))
+	return reply, problemOf(err)
+}
+
+// mentionsTimeout limits a request that lists or clears mentions.
+const mentionsTimeout = 3 * time.Second
+
+// ReadMentions implements [httpapi.Backend].
+func (b *Backend) ReadMentions(ctx context.Context, memberID, channel, about, mid string) error {
+	r := b.opts.Rooms
+	mayBeInOutbox := b.opts.Actions.IsKept(channel) && (mid == "" || dedupe.IsOutboxID(mid))
+	if mayBeInOutbox && !r.AwaitOutbox(ctx, channel) {
+		return problemOf(stillInOutbox())
+	}
+	ctx, cancel := context.WithTimeout(fair.For(ctx, memberID), mentionsTimeout)
+	defer cancel()
+	if about == "" {
+		return problemOf(r.ClearMentions(ctx, memberID, channel))
+	}
+	return problemOf(r.ReadThread(ctx, memberID, channel, about, mid))
 }

@@ -91,8 +91,12 @@ func (b *Backend) MarkRead(ctx context.Context, memberID, channel, mid string) (
 	}
 	read, partial, err := b.opts.Actions.MarkRead(ctx, memberID, channel, mid)
 	if err != nil && err.Code == protocol.CodeNotFound && isBehind {
-		err = protocol.Errorf(protocol.CodeUnavailable, "the message may still be in the outbox: try again later").
-			WithRetryAfter(time.Second.Milliseconds())
+		err = stillInOutbox()
 	}
 	return httpapi.MarkedRead{Read: read, Partial: partial || isNewest && isBehind}, problemOf(err)
+}
+
+func stillInOutbox() *protocol.Error {
+	return protocol.Errorf(protocol.CodeUnavailable, "the message may still be in the outbox: try again later").
+		WithRetryAfter(time.Second.Milliseconds())
 }

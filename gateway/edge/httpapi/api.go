@@ -97,6 +97,7 @@ func operations() []operation {
 		{"disconnectMember", post, member + "/disconnect", auth.Members, (*API).disconnect, nil},
 		{"countUnread", post, member + "/unread", auth.History, (*API).unread, nil},
 		{"getInbox", get, member + "/inbox", auth.History, (*API).getInbox, paged},
+		{"listMentions", get, member + "/mentions", auth.History, (*API).listMentions, paged},
 		{"markRead", post, member + "/read", auth.Members, (*API).markRead, nil},
 		{"removeMember", post, channel + "/members/{member}/remove", auth.Members, (*API).remove, nil},
 		{"renewMember", post, member + "/renew", auth.Members, (*API).renew, nil},

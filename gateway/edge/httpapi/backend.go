@@ -44,6 +44,13 @@ type Backend interface {
 	Inbox(
 		ctx context.Context, memberID string, after protocol.Cursor, limit int, may func(channel string) bool,
 	) (protocol.InboxReply, error)
+	// Mentions is like Inbox for the messages that name the member.
+	Mentions(
+		ctx context.Context, memberID string, after protocol.Cursor, limit int, may func(channel string) bool,
+	) (protocol.FoundReply, error)
+	// ReadMentions records that a member has read a thread up to a message. Without about and mid, it
+	// marks all of the member's mentions in the channel as read.
+	ReadMentions(ctx context.Context, memberID, channel, about, mid string) error
 	// History returns stored messages of a channel. Channels without history are a [*Problem].
 	History(ctx context.Context, q history.Query) (HistoryPage, error)
 	// Edit replaces the payload of a stored message, and Delete removes it.

@@ -84,8 +84,10 @@ func (a *API) unread(c *call) (any, error) {
 }
 
 type readRequest struct {
-	Channel string  `json:"channel"`
-	MID     *string `json:"mid"`
+	Channel  string  `json:"channel"`
+	MID      *string `json:"mid"`
+	About    string  `json:"about"`
+	Mentions bool    `json:"mentions"`
 }
 
 func (a *API) markRead(c *call) (any, error) {
@@ -103,7 +105,19 @@ func (a *API) markRead(c *call) (any, error) {
 			return nil, badField("/mid", "mid has %d bytes: must have 1 to %d, or be left out", len(mid), protocol.MaxMIDBytes)
 		}
 	}
-	return a.opts.Backend.MarkRead(c.Context(), c.member, body.Channel, mid)
+	if err := protocol.CheckMID("about", body.About); err != nil {
+		return nil, badField("/about", "%v", err)
+	}
+	switch {
+	case body.Mentions && mid+body.About != "":
+		return nil, badField("/mentions", "mentions cannot be used with mid or about")
+	case body.About != "" && mid == "":
+		return nil, badField("/mid", "mid is missing: required with about")
+	case body.Mentions || body.About != "":
+		return MarkedRead{}, a.opts.Backend.ReadMentions(c.Context(), c.member, body.Channel, body.About, mid)
+	default:
+		return a.opts.Backend.MarkRead(c.Context(), c.member, body.Channel, mid)
+	}
 }
 
 func (a *API) remove(c *call) (any, error) {

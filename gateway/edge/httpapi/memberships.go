@@ -93,14 +93,30 @@ func membershipResult(field string, value, partial bool) map[string]bool {
 	return result
 }
 
-func (a *API) getInbox(c *call) (any, error) {
-	limit, err := c.limit(1, protocol.DefaultLimit, protocol.MaxInbox)
-	if err != nil {
-		return nil, err
+// cursorPage returns the query's cursor and limit, for an inbox or a list of messages.
+func (c *call) cursorPage(maxLimit int) (after protocol.Cursor, limit int, err error) {
+	if limit, err = c.limit(1, protocol.DefaultLimit, maxLimit); err != nil {
+		return after, 0, err
 	}
 	after, ok := protocol.ParseCursor(c.URL.Query().Get("cursor"))
 	if !ok {
-		return nil, badParameter("cursor", "cursor must be the next value of an earlier page")
+		return after, 0, badParameter("cursor", "cursor must be the next value of an earlier page")
+	}
+	return after, limit, nil
+}
+
+func (a *API) getInbox(c *call) (any, error) {
+	after, limit, err := c.cursorPage(protocol.MaxInbox)
+	if err != nil {
+		return nil, err
 	}
 	return a.opts.Backend.Inbox(c.Context(), c.member, after, limit, c.key.AllowsChannel)
+}
+
+func (a *API) listMentions(c *call) (any, error) {
+	after, limit, err := c.cursorPage(protocol.MaxFound)
+	if err != nil {
+		return nil, err
+	}
+	return a.opts.Backend.Mentions(c.Context(), c.member, after, limit, c.key.AllowsChannel)
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
+	"github.com/starling-realtime/starling/hub"
 )
 
 // A backend has a few channels and members, and records the latest request.
@@ -138,6 +139,19 @@ func (b *backend) Remove(_ context.Context, channel, member string) (httpapi.Rem
 func (b *backend) Recheck(_ context.Context, member string) (httpapi.Renewed, error) {
 	b.note("recheck %s", member)
 	return httpapi.Renewed{Connections: 1, Missing: make([]httpapi.Missing, 1)}, b.err
+}
+
+func (b *backend) Mentions(
+	_ context.Context, member string, _ protocol.Cursor, limit int, _ func(string) bool,
+) (protocol.FoundReply, error) {
+	b.note("mentions of %s, %d", member, limit)
+	event := &hub.Event{Type: "message", Channel: "r", MID: "m1", Payload: []byte("1"), UnixMilli: 7}
+	return protocol.FoundReply{Messages: []protocol.Found{{Event: event, Unread: true}}}, b.err
+}
+
+func (b *backend) ReadMentions(_ context.Context, member, channel, about, mid string) error {
+	b.note("%s has read the thread %q of %s up to %q", member, about, channel, mid)
+	return b.err
 }
 
 func (b *backend) Inbox(

@@ -48,6 +48,8 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 		return s.unread(r)
 	case protocol.Inbox:
 		return s.inbox(r)
+	case protocol.Mentions:
+		return s.mentions(r)
 	case protocol.Memberships:
 		return s.memberships(r)
 	case protocol.SetMembership:
@@ -173,6 +175,9 @@ func (s *Session) history(r *protocol.Request) *protocol.Error {
 func (s *Session) markRead(r *protocol.Request) *protocol.Error {
 	if err := s.client.AdmitRead(r.Channel); err != nil {
 		return err
+	}
+	if r.About != "" || r.ClearsMentions {
+		return s.readMentions(r)
 	}
 	a, id, channel, mid := s.server.opts.Actions, r.ID, r.Channel, r.MID
 	if saving := a.MarkJustRead(s.member, channel, mid); saving != nil { // so a connection's reads share a commit

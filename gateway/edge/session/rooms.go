@@ -121,6 +121,43 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 	return s.budgeted(r, j)
 }
 
+// mentions sends the messages that name the member.
+func (s *Session) mentions(r *protocol.Request) *protocol.Error {
+	if s.server.opts.Rooms == nil {
+		return rooms.NoDatabase()
+	}
+	if err := s.client.AdmitInbox(); err != nil {
+		return err
+	}
+	id, after, limit, may := r.ID, r.Cursor, r.Limit, s.client.InboxFilter()
+	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+		reply, cost, err := s.server.opts.Rooms.Mentions(ctx, s.member, after, limit, may)
+		s.server.opts.Actions.Budget().Spend(s.member, cost)
+		if err != nil {
+			return nil, err
+		}
+		return reply.Frame(id, nowMs()), nil
+	}
+	return s.budgeted(r, &job{run: run, slow: true, bytes: len(after.Name)})
+}
+
+// readMentions marks a thread as read, or all mentions in a channel.
+func (s *Session) readMentions(r *protocol.Request) *protocol.Error {
+	id, channel, about, mid := r.ID, r.Channel, r.About, r.MID
+	run := func(ctx context.Context) (_ []byte, err *protocol.Error) {
+		if about == "" {
+			err = s.server.opts.Rooms.ClearMentions(ctx, s.member, channel)
+		} else {
+			err = s.server.opts.Rooms.ReadThread(ctx, s.member, channel, about, mid)
+		}
+		if err != nil || id == "" {
+			return nil, err
+		}
+		return protocol.EmptyReplyFrame(id, nowMs()), nil
+	}
+	return s.inOrder(r, &job{run: run, slow: true, writes: true, bytes: len(about)})
+}
+
 // setMembership mutes or hides one of the member's rooms.
 func (s *Session) setMembership(r *protocol.Request) *protocol.Error {
 	if s.server.opts.Rooms == nil {

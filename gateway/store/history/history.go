@@ -147,6 +147,7 @@ func New(cfg Config) *History {
 	h.wakeKept = make(chan struct{}, 1)
 	h.metrics = newMetrics(h.log, cfg.Registerer)
 	if cfg.DB != nil {
+		cfg.DB.Hints = h.Hints
 		h.deletions = marks.New[marks.Deletion](cfg.Bytes/deletionsShare, nil)
 		h.archiver = archiver.New(archiver.Config{
 			Self: cfg.Boot, Log: h.log, Rules: cfg.Rules, DB: cfg.DB, Bytes: cfg.Bytes / loadShare,

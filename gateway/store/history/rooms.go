@@ -36,6 +36,24 @@ func (h *History) SharesReads(channel string) bool {
 	return r != nil && r.ShareReads
 }
 
+// Hints returns those that a channel's rule asks for. h may be nil.
+func (h *History) Hints(channel string) message.Hints {
+	if h.AllHints() != (message.Hints{}) { // saves matching the channel
+		if r := h.log.Rule(channel); r != nil {
+			return r.Hints
+		}
+	}
+	return message.Hints{}
+}
+
+// AllHints returns those that any rule asks for. h may be nil.
+func (h *History) AllHints() (all message.Hints) {
+	for i := 0; h != nil && i < len(h.cfg.Rules); i++ {
+		all = all.Or(h.cfg.Rules[i].Hints)
+	}
+	return all
+}
+
 // LatestRead returns a read position from the archive, or the one in memory if that is further.
 func (h *History) LatestRead(r postgres.Read) postgres.Read {
 	if own, ok := h.reads.Get(r.Member, r.Channel); ok && own.Compare(r.Position) > 0 {

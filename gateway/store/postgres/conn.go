@@ -64,6 +64,8 @@ type statement struct {
 	each       func()
 }
 
+func (s statement) hasResult() bool { return s.into != nil || s.each != nil }
+
 // roundTrip calls fn, which may use the link, and waits for it until ctx is done.
 func (c *conn) roundTrip(ctx context.Context, fn func(ctx context.Context) error) error {
 	if c.late != nil {
@@ -119,19 +121,23 @@ func (c *conn) script(sql string) func(context.Context) error {
 
 // query runs a [statement] in one round trip.
 func (c *conn) query(ctx context.Context, sql string, args, into []any, each func()) error {
-	s := statement{sql, args, into, each}
+	return c.queryAll(ctx, statement{sql, args, into, each})
+}
+
+// queryAll runs statements in one round trip and one transaction.
+func (c *conn) queryAll(ctx context.Context, list ...statement) error {
 	if c.inTransaction() { // call no function: a missing one would abort the transaction
-		return c.send(ctx, s)
+		return c.send(ctx, list...)
 	}
 	_, isStrict := c.link.PgConn().CustomData()[strictIsolation]
 	if isStrict {
-		return c.readCommitted(ctx, s)
+		return c.readCommitted(ctx, list...)
 	}
-	return c.db.functions.run([]statement{s}, func(list ...statement) error {
-		if c.isNew(list[0]) {
+	return c.db.functions.run(list, func(list ...statement) error {
+		if slices.ContainsFunc(list, c.isNew) {
 			return c.transaction(ctx, "", func() error { return c.send(ctx, list...) })
 		}
-		return c.send(ctx, statement{sql: c.settings}, list[0]) // a batch is a transaction
+		return c.send(ctx, append([]statement{{sql: c.settings}}, list...)...) // a batch is a transaction
 	})
 }
 
@@ -144,7 +150,6 @@ func (c *conn) isNew(s statement) bool { return c.late == nil && !c.link.describ
 const readCommittedMode = "ISOLATION LEVEL READ COMMITTED"
 
 // readCommitted runs statements in one round trip, and in one transaction with [readCommittedMode].
-// Only the last statement may have a callback for its rows.
 func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
 	return c.db.functions.run(list, func(list ...statement) error {
 		if slices.ContainsFunc(list, c.isNew) {
@@ -168,7 +173,7 @@ func (c *conn) send(ctx context.Context, list ...statement) error {
 	var b pgx.Batch
 	for _, s := range list {
 		queued := b.Queue(c.db.sql(s.sql), cleanAll(s.args)...)
-		if s.into == nil && s.each == nil {
+		if !s.hasResult() {
 			continue
 		}
 		queued.Query(func(rows pgx.Rows) (err error) {

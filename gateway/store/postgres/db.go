@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	failures "github.com/starling-realtime/starling/gateway/base/failure"
+	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/reload"
 )
 
@@ -78,6 +79,8 @@ type DB struct {
 	// OnExpired gets the channels in which [DB.ExpireMessages] has deleted messages. Optional.
 	// Set it before the first use.
 	OnExpired func(channels []string)
+	// Hints returns those that a channel's rule asks for. Optional. Set it before the first write.
+	Hints func(channel string) message.Hints
 
 	cfg    Config
 	schema string // quoted

@@ -29,6 +29,7 @@
 // history/doc.go explains the archive, the tail, copies and the outbox. Besides:
 //
 //   - A format is a version of the tables: format 3 means that three migrations have run.
+//   - A hint is a row that points to a message because of its payload, such as a mention.
 //   - A keep is how long a history rule stores messages, as in "keep: 720h".
 //   - A look is one query for new rows of the outbox, or for new changes of memberships. A sweep of
 //     these tables is a look at all of their rows.
@@ -58,6 +59,7 @@
 //     ones, and metrics.go counts the losses.
 //   - keys.go gives copies one row, erase.go deletes messages, and open.go finds open ones.
 //   - load.go, page.go and related.go read messages, and row.go converts rows to messages.
+//   - hints.go adds hints to a write, and deletes outdated ones.
 //   - expire.go deletes old messages. retention.go delays a shorter keep, and shortening.go warns
 //     of it.
 //   - outbox.go reads the outbox, backlog.go lets its channels take turns, and outboxwaits.go waits
@@ -68,4 +70,5 @@
 //   - memberships.go has the members of channels, and changes.go reads who was added or removed.
 //   - reads.go has read positions and unread counts, inbox.go lists a member's rooms, and
 //     notices.go queues notices.
+//   - mentions.go adds and clears mentions, and mentionlists.go counts and lists them.
 package postgres

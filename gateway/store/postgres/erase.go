@@ -48,10 +48,16 @@ func (db *DB) Delete(ctx context.Context, list []message.Message) error {
 	return db.chores.use(ctx, "deleting messages", func(c *conn) error { return c.delete(ctx, list, "") })
 }
 
+// forgetMember has the steps that delete what is stored about the member $1 as a reader.
+const forgetMember = `reads AS (DELETE FROM starling.reads WHERE member = $1),
+	threads AS (DELETE FROM starling.thread_reads WHERE member = $1),
+	mentions AS (DELETE FROM starling.mentions WHERE ctid = ANY (ARRAY(
+		SELECT ctid FROM starling.mentions WHERE member = ANY (ARRAY[$1]) ORDER BY member, at)))`
+
 // NoteErasure records that a sender's messages up to a time are erased: see [Batch.IsOwn]. The same
-// commit deletes how far the sender has read.
+// commit deletes the sender's mentions and read positions.
 func (db *DB) NoteErasure(ctx context.Context, sender string, until time.Time) error {
-	const note = `WITH reads AS (DELETE FROM starling.reads WHERE member = $1)
+	const note = `WITH ` + forgetMember + `
 		INSERT INTO starling.erasures AS e VALUES (sha256(convert_to($1, 'UTF8')), $2)
 		ON CONFLICT (hash) DO UPDATE SET at = greatest(e.at, excluded.at)`
 	return db.chores.use(ctx, "noting an erasure", func(c *conn) error {
@@ -85,11 +91,10 @@ func (db *DB) LostErasures(ctx context.Context, noted map[string]time.Time) (los
 }
 
 // Erase deletes the listed messages of a sender, and removes the sender from them and from all
-// changes. It also deletes how far the sender has read. A message loses its idempotency key, unless
-// it is already erased in the list: then the row gets the key that it has there.
+// changes. It also deletes the sender's mentions and read positions. A message loses its
+// idempotency key, unless it is already erased in the list: then the row gets the key from there.
 func (db *DB) Erase(ctx context.Context, sender string, list []message.Message) error {
-	const member = `WITH changes AS (UPDATE starling.changes SET member = NULL WHERE member = $1)
-		DELETE FROM starling.reads WHERE member = $1`
+	const member = `WITH ` + forgetMember + ` UPDATE starling.changes SET member = NULL WHERE member = $1`
 	erased := make([]message.Message, len(list))
 	for i, m := range list {
 		message.Apply(&m, &message.Message{Change: message.Change{Kind: message.Erase, Rev: m.Change.Rev}})

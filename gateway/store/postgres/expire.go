@@ -181,7 +181,9 @@ func (e *expiry) sweep(ctx context.Context, since, until millis) (next millis, m
 						SELECT mid FROM starling.messages m WHERE m.channel = ANY (ARRAY[e.channel]) AND at >= $3 AND at < e.before
 						ORDER BY channel, at LIMIT $4
 					) old LIMIT $4
-				)) RETURNING true
+				)) RETURNING mid
+			), mentions AS (
+				DELETE FROM starling.mentions WHERE mid = ANY (ARRAY(TABLE removed))
 			) SELECT count(*) FROM removed`
 		spare = `UPDATE starling.retention SET spared = spared + $1`
 	)

@@ -42,6 +42,8 @@ func frequent() []function {
 		{"write", writeSQL(""), byHash},
 		{"write_one", writeOneSQL, noScans},
 		{"write_changes", writeSQL(rareSteps()), byHash},
+		{"add_mentions", addMentionsSQL(), noScans},
+		{"revise_mentions", reviseMentionsSQL(), noScans},
 		{"keyed_rows", keyedRowsSQL, byHash},
 		{"check", checkSQL(), noScans},
 		{"written", writtenSQL(), ""},
@@ -57,6 +59,9 @@ func frequent() []function {
 		{"channels", channelsSQL, ""},
 		{"ranks", ranksSQL, ""},
 		{"totals", totalsSQL, ""},
+		{"count_mentions", countMentionsSQL(), ""},
+		{"list_mentions", listMentionsSQL(), ""},
+		{"messages", messagesSQL, ""},
 		{"roles", rolesSQL, ""},
 		{"members", membersSQL, ""},
 		{"membership_changes", readChangesSQL, ""},
@@ -115,8 +120,8 @@ func (fs *functions) define(schema string) {
 }
 
 // run calls send with the statements, which use their functions if possible. If one turns out to be
-// missing, send is called again with the plain SQL. So send must run a transaction of its own, and
-// only the last statement may have a callback for its rows.
+// missing, send is called again with the plain SQL. So send must run a transaction of its own. If an
+// earlier statement than the last may have passed on its rows, run returns the error instead.
 func (fs *functions) run(list []statement, send func(list ...statement) error) error {
 	short, hasCalls := slices.Clone(list), false
 	for i, s := range list {
@@ -129,6 +134,9 @@ func (fs *functions) run(list []statement, send func(list ...statement) error) e
 		return err
 	}
 	fs.exist.Store(false)
+	if slices.ContainsFunc(list[:len(list)-1], statement.hasResult) {
+		return err
+	}
 	return send(list...)
 }
 

@@ -83,6 +83,11 @@ type Entry struct {
 	Last message.Message
 	// Counted has the number of messages after the read position.
 	Counted
+	// MayHaveMentions is set if [DB.UnreadMentions] may find some. The caller can then set their
+	// number, and the threads that have any.
+	MayHaveMentions bool
+	Mentions        int
+	Threads         []string
 }
 
 // previewColumns are those of an undeleted message m, which may be missing, except its payload.
@@ -97,7 +102,8 @@ func (r *row) intoPreview() []any {
 }
 
 const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.role, m.data, m.muted, m.is_hidden, m.caught_up,
-		m.channel, m.ts, ` + previewColumns + `, CASE WHEN fits THEN payload END, counted, scanned
+		m.channel, m.ts, ` + previewColumns + `, CASE WHEN fits THEN payload END, counted, scanned, (
+			SELECT true FROM (SELECT q.member, m.channel, m.since, m.muted) s, ` + mayBeUnread + ` LIMIT 1) IS true
 	FROM unnest($1::text[], $2::int[], $3::int[], $4::timestamptz[], $5::text[], $6::int[], $10::boolean[])
 		WITH ORDINALITY q (member, first, last, at, channel, most, with_hidden, n), LATERAL (
 		SELECT *, sum(pg_column_size(payload)) OVER (ROWS UNBOUNDED PRECEDING) - pg_column_size(payload) < $8 AS fits FROM (
@@ -156,11 +162,12 @@ func (db *DB) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int
 	)
 	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, most, withHidden}
 	into := slices.Concat([]any{&n}, e.into(), []any{&e.IsHidden, (*millis)(&e.Read.CaughtUp)},
-		[]any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(), []any{&e.Unread, &e.Scanned})
+		[]any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(), []any{&e.Unread, &e.Scanned, &e.MayHaveMentions})
 	err = db.inbox.use(ctx, "reading inboxes", func(c *conn) error {
 		return c.query(ctx, inboxesSQL, args, into, func() {
 			e.Read.Member, preview.m.Channel = members[n-1], e.Read.Channel
-			found[n-1] = append(found[n-1], Entry{e.Member, e.IsHidden, e.At, preview.message(), e.Counted})
+			e.Last = preview.message()
+			found[n-1] = append(found[n-1], e)
 		})
 	})
 	return found, err
@@ -175,11 +182,13 @@ type TotalQuery struct {
 	Limit int
 }
 
+// channelsOfTotal lists the channels c of a query q, with their positions.
+const channelsOfTotal = `unnest(($5::text[])[q.first:q.last], ($6::timestamptz[])[q.first:q.last],
+	($7::bigint[])[q.first:q.last], ($8::bigint[])[q.first:q.last]) WITH ORDINALITY c (channel, at, boot, number, n)`
+
 // totalsSQL counts like [countRange], but stops at the query's limit.
 const totalsSQL = `SELECT ARRAY(
-		SELECT c.n - 1 FROM unnest(($5::text[])[q.first:q.last], ($6::timestamptz[])[q.first:q.last],
-			($7::bigint[])[q.first:q.last], ($8::bigint[])[q.first:q.last])
-			WITH ORDINALITY c (channel, at, boot, number, n), LATERAL (
+		SELECT c.n - 1 FROM ` + channelsOfTotal + `, LATERAL (
 			SELECT member, channel, caught_up FROM starling.memberships s
 			WHERE s.member = q.member AND s.channel = c.channel AND NOT muted AND NOT ` + isHidden + ` LIMIT 1
 		) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, LATERAL (
@@ -196,11 +205,21 @@ const totalsSQL = `SELECT ARRAY(
 // Totals returns a list for each query, with the index of a channel for each unread message. With
 // 100 for most, each channel adds at most 100.
 func (db *DB) Totals(ctx context.Context, queries []TotalQuery, most int) (totals [][]int, err error) {
+	var total []int
+	err = db.totals.use(ctx, "adding up unread messages", func(c *conn) error {
+		return c.query(ctx, totalsSQL, totalArgs(queries, most), []any{&total}, func() {
+			totals = append(totals, slices.Clone(total))
+		})
+	})
+	return totals, err
+}
+
+// totalArgs returns the arguments of [totalsSQL].
+func totalArgs(queries []TotalQuery, most int) []any {
 	var (
 		members, channels   []string
 		first, last, limits []int
 		read                positions
-		total               []int
 	)
 	for _, q := range queries {
 		members, limits = append(members, q.Member), append(limits, q.Limit)
@@ -211,9 +230,5 @@ func (db *DB) Totals(ctx context.Context, queries []TotalQuery, most int) (total
 		}
 		last = append(last, len(channels))
 	}
-	args := []any{members, first, last, limits, channels, read.at, read.boot, read.number, most}
-	err = db.totals.use(ctx, "adding up unread messages", func(c *conn) error {
-		return c.query(ctx, totalsSQL, args, []any{&total}, func() { totals = append(totals, slices.Clone(total)) })
-	})
-	return totals, err
+	return []any{members, first, last, limits, channels, read.at, read.boot, read.number, most}
 }

@@ -59,12 +59,15 @@ func (db *DB) ForgetNoticed(ctx context.Context) error {
 	})
 }
 
-// Queued names a channel that has got notices, and the sender of their message, if it has one.
+// Queued names a channel that has got notices, and the sender of their message, if it has one. A
+// channel with mentions can be named twice.
 type Queued struct{ Channel, Sender string }
 
 // Pass queues the notices of a period in the wanted channels, and returns the channels that got
 // any. For each member, it takes the newest undeleted message of somebody else that is not about
 // another one. Members get a notice if they belonged to the channel by then, and have not read it.
+// They also get one for an unread mention.
+//
 // The period must begin at [DB.Noticed], which moves to its end. Otherwise, Pass fails.
 func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bool) (queued []Queued, err error) {
 	const (
@@ -104,8 +107,12 @@ func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bo
 			channels = slices.DeleteFunc(channels, func(channel string) bool { return !wanted(channel) })
 			slices.Sort(channels)
 			for some := range slices.Chunk(channels, someChannels) {
-				err = c.query(ctx, queue, []any{after, until, some}, into, func() { queued = append(queued, q) })
-				if err != nil {
+				add := func() { queued = append(queued, q) }
+				list := []statement{{queue, []any{after, until, some}, into, add}}
+				if notifying := db.notifying(some); len(notifying) > 0 {
+					list = append(list, statement{queueMentionsSQL(), []any{after, until, notifying}, into, add})
+				}
+				if err = c.queryAll(ctx, list...); err != nil {
 					return err
 				}
 			}
@@ -117,6 +124,28 @@ func (db *DB) Pass(ctx context.Context, p Period, wanted func(channel string) bo
 		})
 	})
 	return queued, err
+}
+
+// notifying returns those of the channels that have mentions.
+func (db *DB) notifying(channels []string) []string {
+	return slices.DeleteFunc(slices.Clone(channels), func(channel string) bool { return !db.hintsOf(channel).Mentions })
+}
+
+// queueMentionsSQL queues notices for the unread mentions between $1 and $2 in the channels $3. It
+// returns each channel that has any, with one of their senders.
+func queueMentionsSQL() string {
+	return `WITH due AS MATERIALIZED (
+			SELECT x.channel, x.member, m.sender FROM unnest($3::text[]) p (channel), LATERAL (
+				SELECT mid, sender FROM starling.messages m
+				WHERE m.channel = ANY (ARRAY[p.channel]) AND m.at > $1 AND m.at <= $2 ORDER BY m.channel, m.at OFFSET 0
+			) m, LATERAL (SELECT * FROM starling.mentions x WHERE x.mid = m.mid OFFSET 0) x,
+			LATERAL (` + membershipOfMention + `) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
+			WHERE ` + isDueMention() + `
+		), queued AS (
+			INSERT INTO starling.notices (channel, member, after, until)
+			SELECT channel, member, $1, $2 FROM due GROUP BY channel, member ORDER BY channel, member
+			ON CONFLICT (channel, member) DO UPDATE SET until = excluded.until
+		) SELECT channel, coalesce(max(sender), '') FROM due GROUP BY channel`
 }
 
 // WaitingNotices returns up to limit notices without their content. Channels take turns: the first
@@ -140,6 +169,8 @@ type Notice struct {
 	Unread int
 	// Role and Data are those of the membership. Data is JSON, or empty.
 	Role, Data string
+	// IsMention is set if Last names the member. Only then can IsMuted be set.
+	IsMention, IsMuted bool
 	// First and Last are the oldest and the newest unread message. Several notices can point to the
 	// same one. Either is nil if it did not fit into [NoticeLease.Bytes].
 	First, Last *message.Message
@@ -164,18 +195,26 @@ type NoticeLease struct {
 // LeaseNotices returns notices for sending. Pass them to [DB.SettleNotices] afterwards.
 func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Notice, err error) {
 	// The UPDATE itself checks due: PostgreSQL 16.4 does not recheck ctid after waiting for a lock.
-	const take = `WITH leased AS (
+	// A notice is about the newest mention of its period, or else about the newest message.
+	take := `WITH leased AS (
 			UPDATE starling.notices SET due = $4 WHERE due <= $3 AND ctid = ANY (ARRAY(
 				SELECT n.ctid FROM unnest($1::text[], $2::text[]) c (channel, member), LATERAL (
 					SELECT ctid FROM starling.notices n WHERE n.channel = c.channel AND n.member = c.member LIMIT 1
 				) n
 			)) RETURNING *
 		) SELECT p.channel, p.member, p.until, p.attempts, coalesce(u.role, ''), coalesce(u.data::text, ''),
-			coalesce(u.unread, 0), coalesce(u.first, ''), coalesce(u.last, '')
+			coalesce(u.unread, 0), coalesce(u.first, ''), coalesce(u.last, ''), u.is_mention IS true, u.muted IS true
 		FROM leased p LEFT JOIN LATERAL (
-			SELECT u.*, m.mid AS last, s.role, s.data FROM (
+			SELECT least(u.unread + (m.about <> '')::int, $5::int) AS unread, coalesce(u.first, m.mid) AS first,
+				m.mid AS last, m.is_mention, s.role, s.data, s.muted
+			FROM (
 				SELECT * FROM starling.memberships s WHERE s.channel = p.channel AND s.member = p.member LIMIT 1
-			) s CROSS JOIN LATERAL (` + missedInPeriod + `) m LEFT JOIN LATERAL (` + readOfMembership + `) r ON true, LATERAL (
+			) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true CROSS JOIN LATERAL ((
+				SELECT x.at, x.boot, x.number, x.mid, x.about, true AS is_mention FROM starling.mentions x
+				WHERE p.channel = ANY ($6::text[]) AND x.member = ANY (ARRAY[s.member]) AND x.at > p.after AND x.at <= p.until
+					AND (x.channel = s.channel AND x.since = s.since AND ` + isDueMention() + `) IS true
+				ORDER BY x.member DESC, x.at DESC, x.boot DESC, x.number DESC LIMIT 1
+			) UNION ALL SELECT at, boot, number, mid, '', false FROM (` + missedInPeriod + `) m LIMIT 1) m, LATERAL (
 				SELECT count(*) unread, (array_agg(mid))[1] AS first FROM (
 					SELECT mid FROM (
 						SELECT mid, sender FROM starling.messages x
@@ -190,13 +229,16 @@ func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Noti
 			) u
 		) u ON true ORDER BY p.channel, p.member`
 	channels, members := columnsOf(lease.Recipients)
-	args := []any{channels, members, millis(lease.Now), millis(lease.Until), lease.MaxUnread}
+	args := []any{channels, members, millis(lease.Now), millis(lease.Until), lease.MaxUnread, db.notifying(channels)}
 	err = db.rooms.use(ctx, "reading notices", func(c *conn) error {
 		n := Notice{leasedUntil: millis(lease.Until)}
-		into := []any{&n.Channel, &n.Member, &n.until, &n.Attempts, &n.Role, &n.Data, &n.Unread, &n.firstMID, &n.lastMID}
+		into := []any{
+			&n.Channel, &n.Member, &n.until, &n.Attempts, &n.Role, &n.Data, &n.Unread, &n.firstMID, &n.lastMID,
+			&n.IsMention, &n.IsMuted,
+		}
 		err := c.readCommitted(ctx, statement{take, args, into, func() {
 			if n.lastMID != "" && n.Unread == 0 { // the member has sent all that were looked at
-				n.Unread, n.firstMID = 1, n.lastMID
+				n.Unread = 1
 			}
 			list = append(list, new(n))
 		}})
@@ -211,26 +253,16 @@ func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Noti
 // addMessages reads the messages of notices, up to a limit in bytes for all payloads together. The
 // first notice always gets its messages.
 func (c *conn) addMessages(ctx context.Context, list []*Notice, bytes int) error {
-	const read = `SELECT ` + columns + `, payload FROM (
-			SELECT m.*, n, sum(octet_length(payload::text)) OVER (ROWS UNBOUNDED PRECEDING) used
-			FROM unnest($1::text[]) WITH ORDINALITY w (mid, n),
-				LATERAL (SELECT * FROM starling.messages m WHERE m.mid = w.mid LIMIT 1) m
-		) m WHERE n <= 2 OR used <= $2`
 	var mids []string
-	found := make(map[string]*message.Message)
+	isListed := make(map[string]bool)
 	for _, n := range list {
 		for _, mid := range [...]string{n.firstMID, n.lastMID} {
-			if _, isListed := found[mid]; mid != "" && !isListed {
-				mids = append(mids, mid)
-				found[mid] = nil
+			if mid != "" && !isListed[mid] {
+				mids, isListed[mid] = append(mids, mid), true
 			}
 		}
 	}
-	if len(mids) == 0 {
-		return nil
-	}
-	var r row
-	err := c.query(ctx, read, []any{mids, bytes}, r.into(), func() { found[r.m.MID] = new(r.message()) })
+	found, err := c.messages(ctx, mids, bytes)
 	for _, n := range list {
 		n.First, n.Last = found[n.firstMID], found[n.lastMID]
 	}

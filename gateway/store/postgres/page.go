@@ -140,6 +140,32 @@ func (db *DB) Find(ctx context.Context, channel, mid string) (message.Message, e
 	return r.message(), err
 }
 
+const messagesSQL = `SELECT ` + columns + `, payload FROM (
+		SELECT m.*, n, sum(octet_length(payload::text)) OVER (ROWS UNBOUNDED PRECEDING) used
+		FROM unnest($1::text[]) WITH ORDINALITY w (mid, n),
+			LATERAL (SELECT * FROM starling.messages m WHERE m.mid = w.mid LIMIT 1) m
+	) m WHERE n <= 2 OR used <= $2`
+
+// Messages returns the rows with some IDs, by ID. After the first two, it leaves out those with
+// which the payloads would exceed a number of bytes.
+func (db *DB) Messages(ctx context.Context, mids []string, bytes int) (found map[string]*message.Message, err error) {
+	err = db.readers.use(ctx, "reading messages", func(c *conn) error {
+		found, err = c.messages(ctx, mids, bytes)
+		return err
+	})
+	return found, err
+}
+
+func (c *conn) messages(ctx context.Context, mids []string, bytes int) (map[string]*message.Message, error) {
+	found := make(map[string]*message.Message, len(mids))
+	if len(mids) == 0 {
+		return found, nil
+	}
+	var r row
+	err := c.query(ctx, messagesSQL, []any{mids, bytes}, r.into(), func() { found[r.m.MID] = new(r.message()) })
+	return found, err
+}
+
 func lastChangesSQL() string {
 	return `SELECT at, boot, number, given.mid FROM unnest($1::text[]) given (mid), LATERAL (
 		SELECT at, boot, number FROM starling.changes last WHERE last.mid = ` + rowID("given.mid") + ` LIMIT 1) found`

@@ -65,6 +65,7 @@ func migrations() []string {
 		"", // replaces starling.words, which now also finds the words in file names and paths
 		roleColumns,
 		"", // adds starling.update_member
+		mentionTables,
 	}
 }
 

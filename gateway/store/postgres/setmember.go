@@ -33,10 +33,12 @@ type MemberFields struct {
 const newestTime = `(SELECT m.at FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel])
 	ORDER BY m.channel DESC, m.at DESC, m.boot DESC, m.number DESC LIMIT 1)`
 
-// isHidden is the condition that a membership s is hidden. A deleted message counts, too, or a room
-// that has returned would vanish again.
+// isHidden is the condition that a membership s is hidden. A deleted message ends that, too, or a
+// room that has returned would vanish again. So does a reply that mentions the member directly.
 const isHidden = `CASE WHEN s.hidden IS NULL THEN false ELSE (
-	SELECT true FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND m.at > s.hidden AND m.about IS NULL
+	SELECT true FROM starling.messages m WHERE m.channel = ANY (ARRAY[s.channel]) AND m.at > s.hidden
+		AND (m.about IS NULL OR (
+			SELECT is_direct FROM starling.mentions named WHERE named.mid = m.mid AND (named.member = s.member) IS true))
 	ORDER BY m.channel, m.at, m.boot, m.number LIMIT 1) IS NULL END`
 
 // These are the parts that [setMemberFunction] and [updateMemberFunction] share.
@@ -127,7 +129,5 @@ const setPreferencesSQL = `WITH updated AS (
 		UPDATE starling.memberships s SET muted = coalesce($3, muted), hidden = CASE
 			WHEN $4::boolean THEN coalesce(` + newestTime + `, '-infinity') WHEN $4 IS NULL THEN hidden END
 		WHERE channel = $1 AND member = $2 RETURNING channel, member
-	), noted AS (
-		INSERT INTO starling.membership_changes (added, private, id, channel, member)
-		SELECT true AS added, true AS private, starling.next_change(), channel, member FROM updated
-	) SELECT count(*) > 0 FROM updated`
+	), noted AS (` + wakeInboxes + `updated)
+	SELECT count(*) > 0 FROM updated`

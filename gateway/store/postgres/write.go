@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 )
 
@@ -168,17 +169,21 @@ func (db *DB) Rewrite(ctx context.Context, versions []message.Message) error {
 	})
 }
 
-// write stores a batch, and then applies the changes of copies to their rows.
+// write stores a batch with its hints, and then applies the changes of copies to their rows.
 func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 	versions := fold(b.Messages)
 	if err := c.noteLateCopies(ctx, versions); err != nil {
 		return err
 	}
-	isWritten, err := c.writeOne(ctx, b, token)
+	hints := c.db.newHintWrite(b.Messages, versions)
+	if hints.mentions.hasReplies {
+		defer sleep.Wake(c.db.pending)
+	}
+	isWritten, err := c.writeOne(ctx, b, token, hints.statements())
 	if isWritten || err != nil {
 		return err
 	}
-	originals, err := c.upsert(ctx, b, token, versions)
+	originals, err := c.upsert(ctx, b, token, versions, hints.statements())
 	for i := 0; i < len(b.Messages) && len(originals) > 0 && b.OnCopy != nil; i++ {
 		if m := &b.Messages[i]; !m.IsChange && originals[m.MID] != "" {
 			b.OnCopy(m, originals[m.MID])
@@ -205,14 +210,16 @@ func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 		changed = append(changed, *m)
 	}
 	if err == nil && len(changed) > 0 {
-		_, err = c.upsert(ctx, &Batch{IsOwn: b.IsOwn}, Token{}, fold(changed))
+		versions = fold(changed)
+		_, err = c.upsert(ctx, &Batch{IsOwn: b.IsOwn}, Token{}, versions, c.db.newHintWrite(nil, versions).statements())
 	}
 	return err
 }
 
-// upsert runs [writeSQL]. It returns a map from the ID of each copy to the ID of its original.
+// upsert runs [writeSQL], and then hints. It returns a map from the ID of each copy to the ID of
+// its original.
 func (c *conn) upsert(
-	ctx context.Context, b *Batch, token Token, versions []*message.Message,
+	ctx context.Context, b *Batch, token Token, versions []*message.Message, hints []statement,
 ) (originals map[string]string, err error) {
 	var since, until []millis
 	for _, g := range b.Gaps {
@@ -236,7 +243,8 @@ func (c *conn) upsert(
 	try := func() error {
 		args := slices.Concat([]any{token.param(), b.Logs, b.Clean, b.After.param()}, messageArgs(versions),
 			[]any{about, keys, dedupe.CopyWindow, b.IsOwn}, rareArgs)
-		return c.query(ctx, writeSQL(steps), args, []any{&originals}, func() { written = true })
+		write := statement{writeSQL(steps), args, []any{&originals}, func() { written = true }}
+		return c.queryAll(ctx, append([]statement{write}, hints...)...)
 	}
 	err = try()
 	if isTooDeep(err) {

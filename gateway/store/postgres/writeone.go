@@ -32,8 +32,8 @@ INSERT INTO starling.progress (token, logs, clean) SELECT $1, $2, $3 FROM allowe
 
 const progressSequence = `to_regclass('starling.progress_n_seq')`
 
-// writeOne tries to store a batch with [writeOneSQL].
-func (c *conn) writeOne(ctx context.Context, b *Batch, token Token) (isWritten bool, err error) {
+// writeOne tries to store a batch with [writeOneSQL], and then runs hints.
+func (c *conn) writeOne(ctx context.Context, b *Batch, token Token, hints []statement) (isWritten bool, err error) {
 	if len(b.Messages) != 1 || len(b.Gaps) > 0 || b.IsOwn || b.After == (Token{}) {
 		return false, nil
 	}
@@ -46,7 +46,8 @@ func (c *conn) writeOne(ctx context.Context, b *Batch, token Token) (isWritten b
 		token.param(), b.Logs, b.Clean, b.After.param(), m.MID, m.Channel, millis(m.At), boot(m.Boot), int64(m.Number),
 		m.Type, m.From, validJSON([]byte(m.Info)), validJSON(m.Payload), extraOf(m), m.About, keyHash(m),
 	}
-	err = c.query(ctx, writeOneSQL, args, []any{&isWritten}, nil)
+	write := statement{sql: writeOneSQL, args: args, into: []any{&isWritten}}
+	err = c.queryAll(ctx, append([]statement{write}, hints...)...)
 	if isTooDeep(err) {
 		return false, nil
 	}

@@ -19,6 +19,8 @@ const (
 	// expireEvery and expireReadsEvery are the times between two passes over messages and over read
 	// positions.
 	expireEvery, expireReadsEvery = time.Minute, time.Hour
+	// sweepEvery is the time between two passes over the hints.
+	sweepEvery = 24 * time.Hour
 	// openEvery is the time between two looks for open rows, and openRows limits each.
 	openEvery, openRows = 15 * time.Second, 1000
 	// blockedRetry is the pause of a pass that a [postgres.Obstacle] has stopped. If none has stopped
@@ -96,7 +98,10 @@ func (a *Archiver) reviewRules(ctx context.Context) {
 
 func (a *Archiver) runMaintenance(ctx context.Context) {
 	retention := Retention(a.cfg.Rules, a.cfg.Compile)
-	var read postgres.Read
+	var (
+		read  postgres.Read
+		sweep postgres.HintSweep
+	)
 	expiries := []expiry{
 		{every: expireEvery, step: func(ctx context.Context) (more bool, err error) {
 			return a.cfg.DB.ExpireMessages(ctx, retention)
@@ -109,6 +114,9 @@ func (a *Archiver) runMaintenance(ctx context.Context) {
 		{every: expireReadsEvery, step: func(ctx context.Context) (more bool, err error) {
 			read, err = a.cfg.DB.ExpireReads(ctx, read, retention)
 			return read != postgres.Read{}, err
+		}},
+		{every: sweepEvery, step: func(ctx context.Context) (more bool, err error) {
+			return a.cfg.DB.SweepHints(ctx, &sweep)
 		}},
 	}
 	for pause, seen := saveEvery, uint64(0); sleep.For(ctx, pause); {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -19,6 +20,8 @@ type Rule struct {
 	Keep time.Duration
 	// ShareReads lets members see how far the others have read.
 	ShareReads bool
+	// Hints says what the archive stores beside the messages.
+	Hints message.Hints
 	// IsFormer is set if the rule has left the settings, perhaps by a typo. If "chat:*" becomes
 	// "chta:*", "chat:*" still applies for a while: see history.Config.AddFormerRules.
 	IsFormer bool

@@ -1,0 +1,89 @@
+package message
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+
+	"github.com/starling-realtime/starling/hub"
+)
+
+// Hints says which fields of a kept channel's payloads gateways read. For each, they store rows
+// that point to the message.
+type Hints struct {
+	// Mentions are the fields "mentions" and "notify": see [Message.Names].
+	Mentions bool
+}
+
+// Or returns the hints that are in h, in other, or in both.
+func (h Hints) Or(other Hints) Hints {
+	return Hints{Mentions: h.Mentions || other.Mentions}
+}
+
+// Features returns the names by which clients know the hints, or nil if there are none.
+func (h Hints) Features() (names []string) {
+	if h.Mentions {
+		names = append(names, "mentions")
+	}
+	return names
+}
+
+// MaxNames is how many members a message can name.
+const MaxNames = 50
+
+// A Name is a member whom a message names. IsDirect is set for those in "mentions", and not for
+// those who are only in "notify".
+type Name struct {
+	Member   string
+	IsDirect bool
+}
+
+// Names returns the first [MaxNames] members that the payload names, each once, and without the
+// sender. It ignores everything that is not a valid member ID in the right place.
+func (m *Message) Names() (names []Name) {
+	add := func(id json.RawMessage, isDirect bool) {
+		member := textOf(id)
+		isKnown := slices.ContainsFunc(names, func(n Name) bool { return n.Member == member })
+		if !isKnown && member != m.From && hub.CheckName("member", member) == nil {
+			names = append(names, Name{member, isDirect})
+		}
+	}
+	fields := m.fieldsIfAny(`"mentions"`, `"notify"`)
+	for list := listOf(fields["mentions"]); len(list) > 0 && len(names) < MaxNames; list = list[1:] {
+		add(fieldsOf(list[0])["id"], true)
+	}
+	for list := listOf(fields["notify"]); len(list) > 0 && len(names) < MaxNames; list = list[1:] {
+		add(list[0], false)
+	}
+	return names
+}
+
+// fieldsIfAny returns the payload's fields. It saves the parsing, and returns nil, if the payload
+// contains none of the quoted names.
+func (m *Message) fieldsIfAny(quoted ...string) map[string]json.RawMessage {
+	const escapedLetter = `\u00`
+	has := func(text string) bool { return bytes.Contains(m.Payload, []byte(text)) }
+	if !slices.ContainsFunc(quoted, has) && !has(escapedLetter) {
+		return nil
+	}
+	return fieldsOf(m.Payload)
+}
+
+// fieldsOf returns nil for anything but an object. Unlike a struct, and like JavaScript, a map only
+// matches names in the same case.
+func fieldsOf(value json.RawMessage) (fields map[string]json.RawMessage) {
+	_ = json.Unmarshal(value, &fields) // otherwise, it stays empty
+	return fields
+}
+
+// listOf returns nil for anything but an array.
+func listOf(value json.RawMessage) (list []json.RawMessage) {
+	_ = json.Unmarshal(value, &list) // otherwise, it stays empty
+	return list
+}
+
+// textOf returns "" for anything but a string.
+func textOf(value json.RawMessage) (text string) {
+	_ = json.Unmarshal(value, &text) // otherwise, it stays empty
+	return text
+}

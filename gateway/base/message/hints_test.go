@@ -1,0 +1,61 @@
+package message_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway/base/message"
+	"github.com/starling-realtime/starling/hub"
+)
+
+// named lists whom Eve's payload names, with "@" for those in mentions.
+func named(payload string) string {
+	var list []string
+	for _, n := range (&message.Message{From: "eve", Payload: []byte(payload)}).Names() {
+		if n.IsDirect {
+			n.Member = "@" + n.Member
+		}
+		list = append(list, n.Member)
+	}
+	return strings.Join(list, " ")
+}
+
+func TestAPayloadNamesMembers(t *testing.T) {
+	for payload, want := range map[string]string{
+		`{"notify":["ben","ann","ben"],"mentions":[{"id":"ann","name":"Ann"}]}`:      "@ann ben",
+		`{"mentions":[{"id":"eve"}],"notify":["eve"]}`:                               "",
+		`{"mentions":["ann",{"id":1},null,{"ID":"cid"},{"id":"ben"}],"notify":[{}]}`: "@ben",
+		`{"notify":["","a\u0000b","` + strings.Repeat("x", 201) + `",7,"ann"]}`:      "ann",
+		`{"n\u006ftify":["ann"]}`:                                              "ann",
+		`{"notify":["ann"],"notify":["ben"]}`:                                  "ben",
+		`{"Notify":["ann"],"text":{"notify":["ben"]},"mentions":{"id":"cid"}}`: "",
+		`["notify",["ann"]]`:                                                   "",
+		`{"notify":["ann"]`:                                                    "",
+	} {
+		require.Equal(t, want, named(payload), payload)
+	}
+}
+
+func TestAMessageNamesAtMostFiftyMembers(t *testing.T) {
+	var ids []string
+	for i := range 60 {
+		ids = append(ids, fmt.Sprintf(`"m%d"`, i))
+	}
+	names := strings.Fields(named(`{"notify":[` + strings.Join(ids, ",") + `],"mentions":[{"id":"last"}]}`))
+	require.Len(t, names, message.MaxNames)
+	require.Equal(t, []string{"@last", "m48"}, []string{names[0], names[49]})
+}
+
+func FuzzNames(f *testing.F) {
+	f.Add([]byte(`{"mentions":[{"id":"ann"}],"notify":["ben","\ud800"]}`))
+	f.Fuzz(func(t *testing.T, payload []byte) {
+		names := (&message.Message{Payload: payload}).Names()
+		require.LessOrEqual(t, len(names), message.MaxNames)
+		for _, n := range names {
+			require.NoError(t, hub.CheckName("member", n.Member))
+		}
+	})
+}

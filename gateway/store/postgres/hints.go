@@ -1,0 +1,124 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/starling-realtime/starling/gateway/base/message"
+)
+
+// A hint is a row that points to a message because of a field in its payload, such as a mention.
+// Hints are written after their message, in the same transaction, and have no foreign keys. They
+// can be outdated, so each read also checks the message and the membership. Gateways with other
+// rules write none.
+
+// hintsOf returns the hints that a channel's rule asks for.
+func (db *DB) hintsOf(channel string) message.Hints {
+	if db.Hints == nil {
+		return message.Hints{}
+	}
+	return db.Hints(channel)
+}
+
+// A hintWrite collects the hints of a batch.
+type hintWrite struct {
+	mentions mentionWrite
+}
+
+// newHintWrite takes the result of [fold] for a batch's messages.
+func (db *DB) newHintWrite(list []message.Message, versions []*message.Message) *hintWrite {
+	w := new(hintWrite)
+	var isNew map[string]bool
+	for _, m := range versions {
+		hints := db.hintsOf(m.Channel)
+		if hints == (message.Hints{}) {
+			continue
+		}
+		if isNew == nil {
+			isNew = newMessages(list)
+		}
+		if hints.Mentions {
+			w.mentions.add(m, isNew[m.MID])
+		}
+	}
+	return w
+}
+
+// newMessages returns the IDs for which a list has the message itself, and not only changes.
+func newMessages(list []message.Message) map[string]bool {
+	ids := make(map[string]bool, len(list))
+	for i := range list {
+		if !list[i].IsChange {
+			ids[list[i].MID] = true
+		}
+	}
+	return ids
+}
+
+// statements returns those that follow the batch's own. They have no results, and do nothing for
+// messages without a row.
+func (w *hintWrite) statements() []statement {
+	return w.mentions.statements()
+}
+
+// hasMessage returns the SQL condition that a message is stored, and not deleted.
+func hasMessage(mid string) string {
+	return `(SELECT payload IS NOT NULL FROM starling.messages WHERE mid = ` + mid + `) IS true`
+}
+
+// A sweptTable has rows x that nothing needs once isDead holds. key has the columns of its primary
+// key, which are all text.
+type sweptTable struct {
+	name, isDead string
+	key          []string
+}
+
+func sweptTables() []sweptTable {
+	return []sweptTable{
+		{"mentions", `NOT (` + hasMessage("x.mid") + ` AND EXISTS (` + membershipOfMention + `))`, []string{"mid", "member"}},
+		{ // its message may still be on its way to the table
+			"thread_reads", `x.at < now() - interval '1 day' AND NOT EXISTS (
+				SELECT FROM starling.messages WHERE mid = ` + rowID("x.mid") + ` OFFSET 0)`,
+			[]string{"member", "channel", "about"},
+		},
+	}
+}
+
+// A HintSweep is a pass over all hints and positions in threads. The zero value is at its start.
+type HintSweep struct {
+	table int
+	after []string
+}
+
+// SweepHints deletes rows whose message or membership is gone. Deleting a message usually removes
+// its hints at once, so this only finds the rest. One call takes a short step: call it again while
+// it returns true.
+func (db *DB) SweepHints(ctx context.Context, s *HintSweep) (more bool, err error) {
+	const rows = 1000
+	const sweep = `WITH checked AS MATERIALIZED (
+			SELECT ctid AS place, * FROM starling.%[1]s WHERE (%[2]s) > (%[3]s) ORDER BY %[2]s LIMIT $2
+		), removed AS (
+			DELETE FROM starling.%[1]s WHERE ctid = ANY (ARRAY(SELECT place FROM checked x WHERE %[4]s))
+		) SELECT ARRAY[%[2]s] FROM checked OFFSET $2 - 1`
+	t := sweptTables()[s.table]
+	after, params := make([]string, len(t.key)), make([]string, len(t.key))
+	copy(after, s.after)
+	for i := range params {
+		params[i] = fmt.Sprintf("($1::text[])[%d]", i+1)
+	}
+	sql := fmt.Sprintf(sweep, t.name, strings.Join(t.key, ", "), strings.Join(params, ", "), t.isDead)
+	var last []string
+	err = db.chores.use(ctx, "deleting outdated hints", func(c *conn) error {
+		return c.query(ctx, sql, []any{after, rows}, []any{&last}, nil)
+	})
+	if err != nil {
+		return false, err
+	}
+	s.after = slices.Clone(last)
+	if last == nil {
+		s.table = (s.table + 1) % len(sweptTables())
+	}
+	return last != nil || s.table > 0, nil
+}

@@ -1,0 +1,98 @@
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/starling-realtime/starling/gateway/base/message"
+)
+
+// countMentionsSQL takes the arguments of [totalsSQL]. For each query, it returns the index of the
+// channel and the thread of each unread mention. Its first step leaves out most channels.
+func countMentionsSQL() string {
+	return `SELECT coalesce(channels, '{}'), coalesce(threads, '{}')
+	FROM unnest($1::text[], $2::int[], $3::int[], $4::int[]) q (member, first, last, most), LATERAL (
+		SELECT array_agg(n - 1) AS channels, array_agg(about) AS threads FROM (
+			SELECT c.n, unread.about FROM ` + channelsOfTotal + `, LATERAL (
+				SELECT member, channel FROM starling.mentions x
+				WHERE x.member = q.member AND x.channel = c.channel AND NOT x.is_read ORDER BY x.since LIMIT 1
+			) x, LATERAL (
+				SELECT member, channel, since, muted FROM starling.memberships s
+				WHERE s.member = x.member AND s.channel = x.channel AND NOT ` + isHidden + ` LIMIT 1
+			) s, LATERAL (
+				SELECT c.at, c.boot, c.number UNION ALL SELECT at, boot, number FROM (` + readOfMembership + `) r
+				ORDER BY at DESC, boot DESC, number DESC LIMIT 1
+			) r, LATERAL (
+				SELECT x.about FROM ` + mayBeUnread + `
+				WHERE (x.about = '' OR NOT ` + isReadInThread + `) AND ` + hasMessage("x.mid") + ` LIMIT $9
+			) unread LIMIT q.most
+		) found
+	) found`
+}
+
+// MentionTotals is like [DB.Totals] for unread mentions, which also count in muted channels.
+func (db *DB) MentionTotals(ctx context.Context, queries []TotalQuery, most int) (totals [][]int, err error) {
+	var total []int
+	err = db.totals.use(ctx, "adding up mentions", func(c *conn) error {
+		return c.query(ctx, countMentionsSQL(), totalArgs(queries, most), []any{&total, nil}, func() {
+			totals = append(totals, slices.Clone(total))
+		})
+	})
+	return totals, err
+}
+
+// UnreadMentions returns a list for each read position, with the thread of each unread mention in
+// its channel, or "" for one outside threads. Each list has up to most entries.
+func (db *DB) UnreadMentions(ctx context.Context, reads []Read, most int) (lists [][]string, err error) {
+	queries := make([]TotalQuery, len(reads))
+	for i, r := range reads {
+		queries[i] = TotalQuery{Member: r.Member, Reads: reads[i : i+1], Limit: most}
+	}
+	var threads []string
+	err = db.inbox.use(ctx, "counting mentions", func(c *conn) error {
+		return c.query(ctx, countMentionsSQL(), totalArgs(queries, most), []any{nil, &threads}, func() {
+			lists = append(lists, slices.Clone(threads))
+		})
+	})
+	return lists, err
+}
+
+// A Mention is a hint that a message names a member.
+type Mention struct {
+	message.Position
+	Channel, MID, About string
+	// Role is the member's role in the channel. It is empty if the mention does not count, as after a
+	// deletion or a removal.
+	Role     string
+	IsUnread bool
+}
+
+func listMentionsSQL() string {
+	return `SELECT x.at, x.boot, x.number, x.channel, x.mid, x.about, coalesce(s.role, ''), s.is_unread IS true FROM (
+			SELECT * FROM starling.mentions x
+			WHERE (x.member, x.at, x.boot, x.number) < ($1::text, $2::timestamptz, $3::bigint, $4::bigint) AND x.member >= $1
+			ORDER BY x.member DESC, x.at DESC, x.boot DESC, x.number DESC LIMIT $5
+		) x LEFT JOIN LATERAL (
+			SELECT s.role, NOT s.is_hidden AND ` + isUnreadMention + ` AS is_unread
+			FROM (SELECT *, ` + isHidden + ` AS is_hidden FROM (` + membershipOfMention + `) s OFFSET 0) s
+			LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
+			WHERE (x.is_direct OR NOT (s.muted OR s.is_hidden)) AND ` + hasMessage("x.mid") + ` LIMIT 1
+		) s ON true`
+}
+
+// Mentions returns up to limit of a member's mentions before a position, newest first, including
+// those that don't count. A zero position selects the newest ones.
+func (db *DB) Mentions(ctx context.Context, member string, before message.Position, limit int) ([]Mention, error) {
+	var (
+		list []Mention
+		m    Mention
+	)
+	before = cmp.Or(before, message.Position{At: never})
+	args := []any{member, millis(before.At), boot(before.Boot), int64(before.Number), limit}
+	err := db.readers.use(ctx, "listing mentions", func(c *conn) error {
+		into := append(intoPosition(&m.Position), &m.Channel, &m.MID, &m.About, &m.Role, &m.IsUnread)
+		return c.query(ctx, listMentionsSQL(), args, into, func() { list = append(list, m) })
+	})
+	return list, err
+}
