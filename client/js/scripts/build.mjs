@@ -11,7 +11,7 @@ import { build } from "esbuild";
 
 /** The minified bundles, and their largest sizes when gzipped. */
 const MINIFIED = {
-  "starling.min.js": { from: "index.ts", max: 11_200 },
+  "starling.min.js": { from: "index.ts", max: 11_450 },
   "starling-messages.min.js": { from: "messages.ts", max: 14_500 },
 };
 const root = new URL("../", import.meta.url);
@@ -25,7 +25,8 @@ const bundled = {
   // ai-sdk must share the context of the hooks.
   external: ["ai", "react", "vue", "./react.js"],
   entryPoints: [
-    "ai", "ai-sdk", "backend", "inbox", "index", "memberships", "messages", "react", "sharing", "sse", "vue",
+    "ai", "ai-sdk", "backend", "inbox", "index", "memberships", "mentions", "messages", "react", "sharing", "sse",
+    "vue",
   ].map((name) => `src/${name}.ts`),
 };
 

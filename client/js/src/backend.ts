@@ -4,7 +4,8 @@
 import { BackendError, type BackendOptions, type Call, Http, invalid, path } from "./backend/http.js";
 import type {
   Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, Gathered, HistoryPage, HistoryQuery, InboxPage,
-  MemberInfo, MemberPage, MembershipPage, MembershipSettings, Message, Opening, PageQuery, Piece, Published, Unread,
+  MemberInfo, MemberPage, MembershipPage, MembershipSettings, MentionPage, Message, Opening, PageQuery, Piece,
+  Published, Unread,
 } from "./backend/types.js";
 import { INTERVAL_MS, Writer } from "./backend/writer.js";
 import { randomId } from "./base/platform.js";
@@ -99,9 +100,24 @@ export class Backend {
     return this.#get(path`members/${member}/inbox`, query);
   }
 
-  /** Marks a channel as read for a member, up to a message or else the newest one. */
-  async markRead(member: string, channel: string, mid?: string): Promise<{ read?: string; partial?: boolean }> {
-    return this.#change("POST", path`members/${member}/read`, { channel, mid });
+  /** Returns the messages that name a member, in all rooms, newest first. */
+  async mentions(member: string, query?: PageQuery): Promise<MentionPage> {
+    return this.#get(path`members/${member}/mentions`, query);
+  }
+
+  /**
+   * Marks a channel as read for a member, up to a message or else the newest one. With `about`, it marks only the
+   * thread of that message, up to the reply mid, and resolves to `{}`.
+   */
+  async markRead(
+    member: string, channel: string, mid?: string, { about }: { about?: string } = {},
+  ): Promise<{ read?: string; partial?: boolean }> {
+    return this.#change("POST", path`members/${member}/read`, { channel, mid, about });
+  }
+
+  /** Marks all of a member's mentions in a channel as read, but no messages. */
+  async clearMentions(member: string, channel: string): Promise<void> {
+    await this.#change("POST", path`members/${member}/read`, { channel, mentions: true });
   }
 
   /** Replaces the payload of a stored message. */

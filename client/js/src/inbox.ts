@@ -43,12 +43,19 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   #tails = new Map<string, { room: OpenRoom; isAnswered: boolean }>();
   /** The latest time of any frame. */
   #latest = 0;
-  /** Undefined until the program reads `unread`. */
-  #total: Total | undefined;
+  #total: Total;
+  /** The totals that the program has read. */
+  #used = new Set<"unread" | "mentions">();
+  /** The entries with unread mentions that belong to pages which are not loaded, by channel. */
+  #mentioned = new Map<string, InboxEntry<E>>();
 
   constructor(client: Starling<E>, { limit = LIMIT, whileHidden }: InboxListOptions = {}) {
     super(limit, MAX_LIMIT, whileHidden);
     this.#client = client;
+    this.#total = new Total(client, (hasChanged) => {
+      if (hasChanged) this._changed();
+      this.#findMentioned();
+    });
     this._ends.push(
       client.on("status", (status) => this.#follow(status)),
       client.on("reset", () => this._clear()),
@@ -57,7 +64,7 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
         for (const channel of channels ?? []) {
           if (!this.#applyTail(channel, since?.[channel])) this.#stale.add(channel);
         }
-        if (this.#total) this.#total._isStale = true;
+        this.#total._isStale = true;
         if (channels) this._run();
         else this.reload();
       }),
@@ -72,15 +79,15 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
    * a gateway that is too old, only the loaded ones count.
    */
   get unread(): number {
-    if (!this.#total) {
-      this.#total = new Total(this.#client, (hasChanged) => {
-        if (hasChanged) this._changed();
-        this._run();
-      });
-      queueMicrotask(() => this._run()); // The caller may be rendering.
-    }
-    const total = this.more ? this.#total._value : undefined;
-    return total ?? Math.min(MAX_TOTAL, this.entries.reduce((sum, { unread, muted }) => sum + (muted ? 0 : unread), 0));
+    return this.#sum("unread", ({ unread, muted }) => (muted ? 0 : unread));
+  }
+
+  /**
+   * The number of unread mentions in all rooms, up to 1000. Otherwise like `unread`. After its first use, `entries`
+   * also has the rooms with unread mentions from pages that are not loaded.
+   */
+  get mentions(): number {
+    return this.#sum("mentions", ({ mentions = 0 }) => mentions);
   }
 
   /** Mutes a room on all devices, or ends that. It causes no notices, and does not count for `unread`. */
@@ -102,22 +109,25 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   async _page(options: PageOptions): Promise<[[string, InboxEntry<E>][], string | undefined]> {
     if (options.cursor === undefined) {
       for (const names of [this.#stale, this.#rooms, this.#missed, this.#tails]) names.clear();
-      this.#total?._retry();
+      for (const name of this.#mentioned.keys()) this.#stale.add(name);
+      this.#total._retry();
     }
     const { channels, next } = await this.#client.inbox(options);
+    if (options.cursor === undefined) this._emit("starling:watching");
     this.#until = channels.at(-1)?.ts ?? this.#until;
     return [channels.map((entry) => [entry.channel, entry]), next];
   }
 
   /** @internal */
   override _sorted(entries: InboxEntry<E>[]): InboxEntry<E>[] {
-    return entries.sort((a, b) => b.ts - a.ts || (a.channel < b.channel ? -1 : 1));
+    return [...entries, ...this.#mentioned.values()].sort((a, b) => b.ts - a.ts || (a.channel < b.channel ? -1 : 1));
   }
 
   /** @internal */
   override _merged(entry: InboxEntry<E>): InboxEntry<E> {
     const { channel } = entry;
     const { member, answeredAt } = this.#client;
+    this.#mentioned.delete(channel);
     const tail = this.#tails.get(channel);
     if (tail) {
       tail.room._learn(entry as InboxEntry);
@@ -136,16 +146,33 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   override _clear(): void {
     this.#rooms.clear();
     this.#tails.clear();
-    this.#total?._clear();
+    this.#mentioned.clear();
+    this.#total._clear();
     super._clear();
   }
 
   /** @internal */
   override _update(): Promise<void> | undefined {
     const request = this.#stale.size > 0 ? this.#refresh([...this.#stale].slice(0, MAX_LIMIT)) : undefined;
-    if (this.more) this.#total?._update();
-    else this.#total?._clear();
+    if (!this.more) this.#total._clear();
+    else if (this.#used.has("unread") || (this.#used.size > 0 && this.#client.offers("mentions"))) this.#total._update();
     return request;
+  }
+
+  #sum(name: "unread" | "mentions", countOf: (entry: InboxEntry<E>) => number): number {
+    if (!this.#used.has(name)) {
+      this.#used.add(name);
+      queueMicrotask(() => this.#findMentioned()); // The caller may be rendering.
+    }
+    const total = this.more ? this.#total._value?.[name] : undefined;
+    return total ?? Math.min(MAX_TOTAL, this.entries.reduce((sum, entry) => sum + countOf(entry), 0));
+  }
+
+  /** Requests the rooms that the total names and `entries` lacks, and whatever else is due. */
+  #findMentioned(): void {
+    const names = this.#used.has("mentions") ? this.#total._value?.mentioned : undefined;
+    for (const name of names ?? []) if (!this._loaded.has(name) && !this.#mentioned.has(name)) this.#stale.add(name);
+    this._run();
   }
 
   async #change(channel: string, change: MembershipChange): Promise<void> {
@@ -164,11 +191,19 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
       if (tail) tail.isAnswered = false;
     }
     const { channels } = await this.#client.inbox({ channels: names });
-    for (const name of names) this._loaded.delete(name);
-    // An older entry belongs to a page that is not loaded yet.
-    for (const entry of channels) {
-      if (!this.more || entry.ts >= this.#until) this._loaded.set(entry.channel, this._merged(entry));
+    const changes = names.map((channel) => ({
+      channel,
+      before: this._loaded.get(channel) ?? this.#mentioned.get(channel),
+      after: channels.find((entry) => entry.channel === channel),
+    }));
+    for (const { channel, after } of changes) {
+      this._loaded.delete(channel);
+      this.#mentioned.delete(channel);
+      // An older entry belongs to a page that is not loaded yet.
+      if (after && (!this.more || after.ts >= this.#until)) this._loaded.set(channel, this._merged(after));
+      else if (after?.mentions && this.#used.has("mentions")) this.#mentioned.set(channel, after);
     }
+    for (const change of changes) this._emit("starling:entry", change);
   }
 
   #received(frame: Frame): void {
@@ -188,6 +223,7 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
 
   #show(name: string, room: OpenRoom): void {
     this._loaded.set(name, room._entry as InboxEntry<E>);
+    this.#mentioned.delete(name);
     this._changed();
   }
 

@@ -5,6 +5,7 @@ import type { Channel } from "./channel/channel.js";
 import { Emitter } from "./base/emitter.js";
 import { Events } from "./list/events.js";
 import { type Change, type Item, type ItemOf, NONE, remember } from "./list/item.js";
+import { mayMention } from "./base/names.js";
 import { type Accepted, Outgoing, type SendOptions } from "./list/outgoing.js";
 import { Pages } from "./list/pages.js";
 import { grow } from "./channel/pieces.js";
@@ -105,7 +106,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#pages = pages;
     this.#watched = new Watched(channel, events, pages, changed);
     this.#unread = new FirstUnread(channel, events, pages, changed);
-    this.#reading = new Reading(channel, changed);
+    this.#reading = new Reading(channel, changed, options.thread);
     this.#ends = this.#listen();
     outgoing._adopt();
     if (channel.state === "joined") pages._load();
@@ -213,7 +214,8 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
 
   /**
    * Marks all messages as read on all devices of the member. Call it whenever the latest message can
-   * be seen. While the page is hidden, it waits. It marks nothing in a thread, or while there are `newer` ones.
+   * be seen. While the page is hidden, it waits. It marks nothing while there are `newer` ones. In a thread, it
+   * clears the member's mentions there, and leaves the room's position alone.
    */
   markRead(): void {
     const [events, pages, reading] = [this.#events, this.#pages, this.#reading];
@@ -221,7 +223,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     if (this.#seenLater || pages._latest || pages._stale || pages._newest) return;
     const isNew = reading._begin(() => (pages._more ? events._rows.filter(mayBeUnread).length : Infinity));
     reading._see(Boolean(this.firstUnread) || this.#unread._isOlder(reading._mark));
-    if (events._hasHistory) reading._report();
+    if (events._hasHistory && (!events._thread || this.#channel.offers("mentions"))) reading._report();
     if (events._rows.length >= pages._keepUntil) pages._keepUntil = 0;
     if (pages._trim() || isNew) this.#changed();
   }
@@ -255,7 +257,11 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       channel.on("starling:repeated", (event) => events._unconfirmed.has(event.mid) && this.#received(event)),
       channel.on("gap", (gap) => pages._load(gap)),
       channel.on("starling:edited", ({ mid, rev, payload }) => {
-        if (events._change(mid, { rev, payload })) this.#changed();
+        if (!events._change(mid, { rev, payload })) return;
+        // An edit that overtakes its message's row can add a mention.
+        const item = events._get(mid)!;
+        if (this.#isThreadMention(item)) this.#reading._note(item);
+        this.#changed();
       }),
       channel.on("starling:appended", (piece) => this.#appended(piece)),
       channel.on("starling:deleted", (event: Deleted, ts?: number) => this.#deleted(event, ts)),
@@ -279,7 +285,7 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     this.#events._reset();
     this.#pages._reset();
     this.#reading._close(false);
-    this.#reading = new Reading(this.#channel, () => this.#changed());
+    this.#reading = new Reading(this.#channel, () => this.#changed(), this.#events._thread);
     this.#seenLater = undefined;
     this.#outgoing._reset();
     this.#changed();
@@ -360,7 +366,17 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
       if (this.#events._isListed(event)) previous = event.mid;
       else this.#reading._skip(event.mid!, previous);
     }
-    this.#reading._loaded(page.filter((event) => this.#isCountedAsUnread(event)));
+    const { _thread: thread } = this.#events;
+    // Older pages of a thread may have mentions, too.
+    const hidesMentions = ({ about }: Published) => thread !== undefined && about === thread && this.#pages._more;
+    this.#reading._loaded(page.filter((event) => (
+      this.#isCountedAsUnread(event) || this.#isThreadMention(event) || hidesMentions(event))));
+  }
+
+  /** A position in a thread only clears mentions, so other replies are not worth a write. */
+  #isThreadMention(event: Pick<Published, "about" | "from" | "payload">): boolean {
+    const { _thread: thread } = this.#events;
+    return thread !== undefined && event.about === thread && mayMention(event, memberOf(this.#channel));
   }
 
   /** Whether gateways count an event until the member has read it, also if the list skips it. */
@@ -375,8 +391,10 @@ export class MessageList<E extends object = Record<string, any>> extends Emitter
     const isListed = events._isListed(event);
     if (isListed && pages._newest) return remember(pages._ahead, event.mid!, event);
     const isLatest = this.#isCountedAsUnread(event) && reading._note(event);
+    const isMention = this.#isThreadMention(event) && reading._note(event);
     if (!isListed) reading._skip(event.mid!, events._rows.at(-1)?.mid);
-    if (!isListed && !events._isRelated(event)) return;
+    // A program calls `markRead` after a change.
+    if (!isListed && !events._isRelated(event)) return isMention ? this.#changed() : undefined;
     let item = events._item(event);
     const isNew = !events._get(item.mid);
     if (isNew && item.own) item = this.#outgoing._received(item);

@@ -35,6 +35,7 @@ import {
 import { hold } from "./hooks/hold.js";
 import type { Inbox, InboxListOptions } from "./inbox.js";
 import { Memberships } from "./memberships.js";
+import { Mentions } from "./mentions.js";
 import type { ListOptions, MessageList } from "./messages.js";
 import { now } from "./base/platform.js";
 import { shared } from "./base/shared.js";
@@ -153,7 +154,7 @@ export function useMessages<E extends object = Record<string, any>>(
 
 /** A member's rooms. The functions do not change between renders. */
 export type UsedInbox<E extends object> =
-  Pick<Inbox<E>, "entries" | "unread" | "more" | "loading" | "error" | PagedAction> & InboxActions;
+  Pick<Inbox<E>, "entries" | "unread" | "mentions" | "more" | "loading" | "error" | PagedAction> & InboxActions;
 
 /**
  * Returns this member's rooms, with their last messages and unread counts, without joining them. Components with
@@ -173,7 +174,24 @@ export function useInbox<E extends object = Record<string, any>>(
     get unread() {
       return inbox?.unread ?? 0;
     },
+    get mentions() {
+      return inbox?.mentions ?? 0;
+    },
   };
+}
+
+/** A member's mentions. The functions do not change between renders. */
+export type UsedMentions<E extends object> = Pick<Mentions<E>, "entries" | "more" | "loading" | "error" | PagedAction>;
+
+/** Returns the messages that name this member, in all rooms, newest first. */
+export function useMentions<E extends object = Record<string, unknown>>(
+  { limit }: { limit?: number } = {},
+): UsedMentions<E> {
+  const client = useStarling<E>();
+  const open = useCallback(() => owned(new Mentions(client, { limit })), [client, limit]);
+  const [live, actions] = useLive(open, PAGED_ACTIONS, ({ entries }) => entries);
+  const { entries = NOTHING, more = false, loading = true, error } = live ?? {};
+  return { entries, more, loading, error, ...actions };
 }
 
 /** A room's members. Only `seenBy` changes between renders. */

@@ -22,6 +22,7 @@ import {
 import { hold } from "./hooks/hold.js";
 import type { Inbox, InboxListOptions } from "./inbox.js";
 import { Memberships } from "./memberships.js";
+import { type Mention, Mentions } from "./mentions.js";
 import type { ListOptions, MessageList } from "./messages.js";
 import type { Paged } from "./rooms/paged.js";
 import { holdInbox } from "./sharing.js";
@@ -136,7 +137,8 @@ export function useMessages<E extends object = Untyped>(
 type UsedPaged<T> = Refs<Pick<Paged<T>, "entries" | "more" | "loading" | "error">> & Pick<Paged<T>, PagedAction>;
 
 /** A member's rooms. */
-export type UsedInbox<E extends object> = UsedPaged<InboxEntry<E>> & Refs<Pick<Inbox<E>, "unread">> & InboxActions;
+export type UsedInbox<E extends object> =
+  UsedPaged<InboxEntry<E>> & Refs<Pick<Inbox<E>, "unread" | "mentions">> & InboxActions;
 
 /**
  * Returns this member's rooms, with their last messages and unread counts, without joining them. Components with
@@ -148,8 +150,18 @@ export function useInbox<E extends object = Untyped>(options: InboxListOptions =
   return {
     ...usePaged(inbox, () => true),
     unread: computed(() => inbox()?.unread ?? 0),
+    mentions: computed(() => inbox()?.mentions ?? 0),
     ...inboxActions(client, inbox),
   };
+}
+
+/** A member's mentions. */
+export type UsedMentions<E extends object> = UsedPaged<Mention<E>>;
+
+/** Returns the messages that name this member, in all rooms, newest first. */
+export function useMentions<E extends object = Untyped>(options: { limit?: number } = {}): UsedMentions<E> {
+  const client = useStarling<E>();
+  return usePaged(useLive(() => [], () => owned(new Mentions(client, options))), () => true);
 }
 
 /** A room's members. */

@@ -114,8 +114,12 @@ test("it makes every request of the OpenAPI document, with every field", async (
     () => api.addMembership(channel, ann), () => api.removeMembership(channel, ann), () => api.memberships(channel, page),
     () => api.setMembership(channel, ann, { role: "guest", data: null, muted: true, caughtUp: true }), () => api.inbox(ann, page),
     () => api.updateMembership(channel, ann, { role: "guest", data: null, muted: true }),
+    () => api.mentions(ann, page),
   ]) {
     await assert.rejects(call, { code: "bad_request", message: /postgres/ });
+  }
+  for (const call of [() => api.markRead(ann, channel, "m-2", { about: "m-1" }), () => api.clearMentions(ann, channel)]) {
+    await assert.rejects(call, { code: "bad_request", message: /notify/ });
   }
   assert.equal((await api.recheck(ann)).connections, 1);
   assert.equal((await api.removeFromChannel(channel, ann)).removed, 1);

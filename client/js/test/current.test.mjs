@@ -237,6 +237,23 @@ test("with whileHidden, the inboxes of React and Vue load in a hidden page", asy
   await until(() => limits() === "2,3", "the requests");
 });
 
+test("React and Vue show the mentions and their sum", async (t) => {
+  it.fake.features = ["mentions"];
+  const { client, conn } = await it.joined();
+  let inVue;
+  mount(t, client, () => { inVue = [vue.useInbox().mentions, vue.useMentions().entries]; });
+  const { show, text } = renderer(t, client);
+  show(h(() => `${react.useInbox().mentions} ${react.useMentions().entries.map(({ mid }) => mid)}`));
+  const answered = new Set();
+  const replies = { inbox: { channels: [{ channel: "a", unread: 0, mentions: 2, ts: 1 }] }, mentions: { messages: [{ mid: "m-1" }] } };
+  await until(() => {
+    for (const frame of conn.frames) if (replies[frame.type] && !answered.has(frame)) conn.reply(frame, replies[frame.type]);
+    conn.frames.forEach((frame) => answered.add(frame));
+    return inVue[0].value === 2 && inVue[1].value.length === 1;
+  }, "the answers");
+  await text("2 m-1");
+});
+
 test("after close(), hooks show nothing of the member, and unmounting one does not connect again", async (t) => {
   const client = it.client({ getToken: () => "a.b.c" });
   const Composer = () => void react.useTyping("room");

@@ -19,7 +19,8 @@ describe("an inbox with open rooms", { skip: skip || Boolean(process.env.SHORT),
   before(async () => {
     postgres = await startPostgres();
     gateways = await Gateways.start(2, [
-      "--set", "storage.postgres.urlSecretRef={name: db, key: url}", "--set", 'history.rules=[{channels: ["*"], keep: 24h}]',
+      "--set", "storage.postgres.urlSecretRef={name: db, key: url}",
+      "--set", 'history.rules=[{channels: ["named-*"], keep: 24h, notify: true}, {channels: ["*"], keep: 24h}]',
       "--set", "rateLimits.perConnection={joinsPerSecond: 1000, messagesPerSecond: 1000}",
     ], (dir) => {
       mkdirSync(join(dir, "db"));
@@ -107,27 +108,86 @@ describe("an inbox with open rooms", { skip: skip || Boolean(process.env.SHORT),
     }
   });
 
+  test("needs no request if every message has a mention, also beside an unread one in a thread", async (t) => {
+    const it = await opened(t, "di", ["named-a"]);
+    const room = it.client.channel("named-a");
+    await room.join();
+    const [direct, indirect] = [{ mentions: [{ id: "di" }] }, { notify: ["di"] }];
+    const round = async () => {
+      const { events } = it;
+      const mids = [await post("named-a", direct), await post("named-a", indirect), await post("named-a", direct)];
+      await room.publish("message", direct, { except: "none" });
+      await it.device.channel("named-a").markRead(mids[0]);
+      await backends[1].editMessage("named-a", mids[1], { ...indirect, text: "edited" });
+      await backends[1].deleteMessage("named-a", mids[2]);
+      await until(() => it.events > events, "starling:inbox");
+      await it.equalsFresh();
+      return mids[0];
+    };
+    const withoutRequest = () => until(async () => {
+      const { requests } = it;
+      for (let i = 0; i < 3; i++) await round();
+      return it.requests === requests;
+    }, "three rounds without a request");
+    await withoutRequest();
+    assert.deepEqual([it.inbox.entries[0].mentions, it.inbox.mentions], [1, 1]);
+
+    await it.inbox.mute("named-a");
+    const about = await round();
+    await post("named-a", direct, { about });
+    await withoutRequest();
+    assert.deepEqual([it.inbox.entries[0].mentions, it.inbox.entries[0].threads], [1, [about]]);
+  });
+
+  test("counts mentions up to 100, and back", async (t) => {
+    const it = await opened(t, "ed", ["named-many"]);
+    await it.client.channel("named-many").join();
+    const message = { channel: "named-many", type: "message", payload: { notify: ["ed"] } };
+    const mids = [];
+    for (let i = 0; i < 3; i++) {
+      mids.push(...(await backends[1].publishBatch(Array(40).fill(message))).results.map(({ mid }) => mid));
+    }
+    for (const [read, count] of [[5, 100], [30, 89], [119, 0]]) {
+      await it.equalsFresh();
+      await it.device.channel("named-many").markRead(mids[read]);
+      await until(() => it.inbox.entries[0].read === mids[read] && it.inbox.mentions === count, `${count} mentions`);
+    }
+  });
+
   const first = Number(process.env.SEED ?? 1);
-  for (let seed = first; seed < first + 4; seed++) {
+  for (let seed = first; seed < first + 8; seed++) {
     test(`equals a fresh one after random changes, with the seed ${seed}`, async (t) => {
       let state = seed * 7_919;
       const random = (n) => (state = state * 48_271 % 0x7fff_ffff) % n;
       const member = `member-${seed}`;
-      const sent = new Map([0, 1, 2].map((i) => [`room-${seed}-${i}`, []]));
+      const sent = new Map([0, 1, 2].map((i) => [`${i ? "named" : "room"}-${seed}-${i}`, []]));
       const it = await opened(t, member, sent.keys());
       const ifFound = (err) => assert.equal(err.code, "not_found");
+      const others = (count) => Array.from({ length: count }, (_, i) => `other-${i}`);
+      const payloads = [
+        { mentions: [{ id: member }] }, { notify: [member] }, { mentions: [null, { id: "ben" }], notify: [7, member] },
+        { mentions: [{ id: member }], notify: [member] }, { mentions: [member], notify: [[member], { id: member }] },
+        { notify: [...others(49), member] }, { notify: [...others(50), member] }, { notify: [...Array(60).fill("ben"), member] },
+        { mentions: { id: member }, notify: member }, null, "text", {},
+      ];
+      const threads = new Map();
       const step = async (name, n) => {
+        const payload = payloads[random(payloads.length)];
         const [mids, room, backend] = [sent.get(name), it.client.channel(name), backends[random(2)]];
         const recent = mids.at(-1 - random(Math.min(mids.length, 4) || 1));
-        const kind = random(66);
+        const kind = random(74);
         if (room.state === "left" && kind < 40) await room.join({ history: random(3) || undefined });
-        else if (kind < 16 || !recent || room.state === "left") mids.push(await post(name, n, {}, backend));
-        else if (kind < 19) mids.push(...await Promise.all(backends.map((each) => post(name, n, {}, each))));
-        else if (kind < 24) mids.push((await room.publish("message", n, { except: "none" })).mid);
-        else if (kind < 25) mids.push((await room.publish("message", n)).mid);
-        else if (kind < 26) mids.push(await post(name, n, { exceptMember: member }));
-        else if (kind < 30) mids.push(await post(name, n, { about: recent }));
-        else if (kind < 37) await backend.editMessage(name, recent, n).catch(ifFound);
+        else if (kind < 16 || !recent || room.state === "left") mids.push(await post(name, payload, {}, backend));
+        else if (kind < 19) mids.push(...await Promise.all(backends.map((each) => post(name, payload, {}, each))));
+        else if (kind < 24) mids.push((await room.publish("message", payload, { except: "none" })).mid);
+        else if (kind < 25) mids.push((await room.publish("message", payload)).mid);
+        else if (kind < 26) mids.push(await post(name, payload, { exceptMember: member }));
+        else if (kind < 30 || kind >= 70) {
+          mids.push(await post(name, payload, { about: recent }));
+          threads.set(name, [mids.at(-1), { about: recent }]);
+        } else if (kind === 69) await it.device.channel(name).clearMentions();
+        else if (kind >= 66) await (threads.has(name) && room.markRead(...threads.get(name)).catch(ifFound));
+        else if (kind < 37) await backend.editMessage(name, recent, payload).catch(ifFound);
         else if (kind < 44) await backend.deleteMessage(name, recent).catch(ifFound);
         else if (kind < 55) await [room, it.device.channel(name)][random(2)].markRead(recent).catch(ifFound);
         else if (kind < 57) await (await backend.open(name, { type: "answer" })).pipe(ReadableStream.from(["a", "b"]));

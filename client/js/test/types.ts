@@ -5,6 +5,7 @@ import { Inbox } from "@starling/client/inbox";
 import { Memberships } from "@starling/client/memberships";
 import { type Item, MessageList } from "@starling/client/messages";
 import { StarlingProvider, useChannel, useDirect, useMessages, usePresence, useSeen } from "@starling/client/react";
+import { Mentions } from "@starling/client/mentions";
 import { hold, holdInbox, roomHandle } from "@starling/client/sharing";
 import * as vue from "@starling/client/vue";
 import { createApp } from "vue";
@@ -119,6 +120,11 @@ thread.send("reaction", { mid: "m-2", emoji: "+" }, { about: "m-2" });
 if (thread.newer) void thread.loadNewer();
 void new Memberships(forum).seenBy(thread.items[0]!).join();
 for (const { last } of new Inbox(client).entries) void (last?.type === "message" && last.payload.text);
+for (const { type, payload, channel, mid, about, unread } of new Mentions(client).entries) {
+  if (unread && type === "message" && payload.text) void client.channel(channel).markRead(mid, { about });
+}
+// @ts-expect-error: not a feature
+void forum.offers("about");
 
 hold(forum)();
 roomHandle(forum, thread).send("message", { text: "hello" });

@@ -33,6 +33,8 @@ export type WebhookEvent =
     unread?: number; first?: { mid: string; from?: string; ts: number; message: Content };
     /** The `data` of the membership, if any. */
     data?: unknown;
+    /** Whether the message names the member. Then it can be a reply, with `about`, and the room can be muted. */
+    mention?: boolean; about?: string; muted?: boolean;
   };
 
 export interface AccessCheck {

@@ -172,6 +172,10 @@ export interface InboxEntry {
   channel: string;
   /** The number of unread messages, up to 100. */
   unread: number;
+  /** The number of unread mentions, up to 100, if the room's history rule has `notify`. */
+  mentions?: number;
+  /** The `mid` of each message whose thread has some of those mentions. */
+  threads?: string[];
   /** The `mid` of the last message that the member has read. */
   read?: string;
   /** The time of `last` or of the membership, whichever is later, in milliseconds since 1970. */
@@ -185,6 +189,16 @@ export interface InboxPage {
   entries: InboxEntry[];
   /** The sum of the counts of all rooms that are neither muted nor hidden, up to 1,000. */
   unread: number;
+  /** If a history rule has `notify`: the sum of all rooms' `mentions`, up to 1,000, and up to 100 of those rooms. */
+  mentions?: number;
+  mentioned?: string[];
+  next?: string;
+}
+
+export interface MentionPage {
+  /** The newest comes first. */
+  messages: (StoredMessage & { unread?: boolean })[];
+  /** A short or empty page can have it, too. */
   next?: string;
 }
 

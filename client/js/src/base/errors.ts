@@ -10,6 +10,7 @@ export type ServerErrorCode =
   | "forbidden"
   | "rejected"
   | "too_large"
+  | "quota_exceeded"
   | "rate_limited"
   | "too_many_channels"
   | "unavailable";
@@ -17,7 +18,7 @@ export type ServerErrorCode =
 /** Error codes of the client itself. */
 export type ClientErrorCode =
   | "closed" | "timeout" | "queue_full" | "not_joined" | "too_large" | "token" | "dropped" | "too_late"
-  | "unreachable";
+  | "unreachable" | "unsupported";
 
 /** The base class of this package's errors. */
 export class StarlingError extends Error {

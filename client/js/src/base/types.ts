@@ -12,6 +12,9 @@ export type Except = "connection" | "member" | "none";
 /** What a member may do in a channel. `edit` and `delete` are about the messages of others. */
 export type Action = "join" | "publish" | "presence" | "typing" | "history" | "edit" | "stop" | "delete";
 
+/** What a history rule can turn on: `mentions` with `notify`, and `files` with `files`. */
+export type Feature = "mentions" | "files";
+
 /** The argument of `getToken`. */
 export interface TokenRequest {
   /**
@@ -230,7 +233,7 @@ export interface MembershipChange {
 }
 
 export interface PageOptions {
-  /** How many to load: up to 100 entries of the inbox (default: 50), or 1000 memberships (default: 100). */
+  /** How many to load: up to 100 mentions or entries of the inbox (default: 50), or 1000 memberships (default: 100). */
   limit?: number;
   /** The `next` of the previous page. */
   cursor?: string;
@@ -257,6 +260,10 @@ export interface InboxEntry<E extends object = Record<string, any>> {
   readonly channel: string;
   /** The number of unread messages, up to 100. */
   readonly unread: number;
+  /** The number of unread mentions, up to 100, including those in threads. Undefined if the room offers none. */
+  readonly mentions?: number;
+  /** The mid of each message whose thread has some of those mentions, if any. */
+  readonly threads?: readonly string[];
   /** The mid of the last message that the member has read, if any. */
   readonly read?: string;
   /** The time of `last` or of the membership, whichever is later, in milliseconds since 1970. */
@@ -275,7 +282,23 @@ export interface InboxPage<E extends object = Record<string, any>> {
   readonly channels: InboxEntry<E>[];
   /** With the option `total`: the sum of the counts of all rooms that are neither muted nor hidden, up to 1000. */
   readonly unread?: number;
+  /** With that option, if the gateway offers mentions: the sum of all rooms' `mentions`, up to 1000. */
+  readonly mentions?: number;
+  /** Up to 100 of the rooms that have those mentions. */
+  readonly mentioned?: string[];
   /** The cursor of the next page, if there is one. */
+  readonly next?: string;
+}
+
+/** A message that names this member. It has `unread` until the member has read it. */
+export type Mention<E extends object = Record<string, unknown>> =
+  PublishedOf<E> & { readonly mid: string; readonly unread?: boolean };
+
+/** A page of messages from several channels. */
+export interface FoundPage<M> {
+  /** The newest comes first. */
+  readonly messages: M[];
+  /** The cursor of the next page, if there is one. A short or empty page can have it, too. */
   readonly next?: string;
 }
 

@@ -10,8 +10,8 @@ import { Presence } from "./presence.js";
 import { NEEDS_NO_JOIN, type Request } from "../connection/queue.js";
 import { Subscription } from "./subscription.js";
 import type {
-  Action, ChannelEvents, ChannelState, Frame, HistoryOptions, JoinOptions, MembershipChange, MembershipPage, OpenState,
-  Page, PageOptions, PresenceMode, Published, PublishedOf, PublishOptions,
+  Action, ChannelEvents, ChannelState, Feature, Frame, HistoryOptions, JoinOptions, MembershipChange, MembershipPage,
+  OpenState, Page, PageOptions, PresenceMode, Published, PublishedOf, PublishOptions,
 } from "../base/types.js";
 import { Typing } from "./typing.js";
 
@@ -61,6 +61,7 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   #state: ChannelState = "left";
   #error: RefusedError | undefined;
   #allowed: readonly Action[] = [];
+  #features: string[] | undefined;
   // The resolve and reject functions of pending joins.
   #joins: [() => void, (err: StarlingError) => void][] = [];
   #lostAt = 0;
@@ -119,6 +120,14 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   /** Reports whether `allowed` has an action, so that a page can disable what a gateway would refuse. */
   may(action: Action): boolean {
     return this.#allowed.includes(action);
+  }
+
+  /**
+   * Reports whether the channel's history rule has a feature. Like `allowed`, it needs a join, and stays while there
+   * is no connection. A change calls the listeners of `onState`.
+   */
+  offers(feature: Feature): boolean {
+    return Boolean(this.#features?.includes(feature));
   }
 
   /**
@@ -203,9 +212,19 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   /**
    * Marks the messages up to this one as read, on all of this member's devices. Resolves to the
    * member's position, which may be further. Otherwise like `edit`.
+   *
+   * With `about`, it marks only the thread of that message, and resolves to the given mid. That rejects with
+   * `unsupported` if the gateway offers no mentions.
    */
-  markRead(mid: string): Promise<{ mid: string; partial?: boolean }> {
-    return this.#request("read", { mid });
+  markRead(mid: string, options?: { about?: string }): Promise<{ mid: string; partial?: boolean }> {
+    const about = options?.about;
+    if (!about) return this.#request("read", { mid });
+    return this.#request("read", { mid, about }, { _needs: "mentions" }).then(() => ({ mid }));
+  }
+
+  /** Marks all of this member's mentions here as read, but no messages. Otherwise like `markRead` with `about`. */
+  async clearMentions(): Promise<void> {
+    await this.#request("read", { mentions: true }, { _needs: "mentions" });
   }
 
   /**
@@ -253,6 +272,11 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   /** Calls the listener when `state` changes. Returns a function that removes the listener. */
   onState(listener: (state: ChannelState) => void): () => void {
     return this.on("" as any, listener as any);
+  }
+
+  /** Sends a request for another entry point of this package. @internal */
+  request<R>(type: string, payload: object): Promise<R> {
+    return this.#request(type, payload);
   }
 
   /** Whether the channel is joined on a connection. @internal */
@@ -481,6 +505,10 @@ export class Channel<E extends object = Record<string, any>> extends Receiver<an
   }
 
   #showAllowed(): void {
+    const before = `${this.#features}`;
+    this.#features = this.#last?._reply!.features;
+    // Otherwise, the state is about to change anyway.
+    if (this.#current && this.#state === "joined" && `${this.#features}` !== before) this._emit("", this.#state);
     const allow = this.#last ? (this.#last._reply!.allow ?? USUAL) : [];
     if (`${allow}` === `${this.#allowed}`) return;
     this.#allowed = allow;

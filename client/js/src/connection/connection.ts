@@ -42,7 +42,7 @@ export class Connection {
 
   /** Undefined while the client waits for a token. */
   _transport: Transport | undefined;
-  _welcome = NO_WELCOME;
+  _welcome: typeof NO_WELCOME & { features?: string[] } = NO_WELCOME;
   /** Whether the gateway has welcomed it, and it has not ended. */
   _open = false;
   /** The gateway's time in its welcome or latest answer, in milliseconds since 1970. */

@@ -4,7 +4,7 @@
 import type { Connection } from "./connection.js";
 import { QueueFullError, type RefusedError, StarlingError, TimeoutError } from "../base/errors.js";
 import { now, sizeOf } from "../base/platform.js";
-import type { Progress } from "../base/types.js";
+import type { Feature, Progress } from "../base/types.js";
 
 const DEFAULT_PAUSE_MS = 1_000;
 // This long after a pause, the rate limit is no longer what requests wait for.
@@ -13,10 +13,10 @@ const MAX_MS = 110_000;
 // The envelope around the payload, with type and id.
 const ENVELOPE_BYTES = 64;
 /** The types of requests that need a connection, but no join. */
-export const NEEDS_NO_JOIN = /edit|delete|stop|read|membership/;
+export const NEEDS_NO_JOIN = /edit|delete|stop|read|membership|upload|file/;
 /** The types of requests that need no order, and so never wait for a channel's messages. */
-const OVERTAKES = /history|unread|inbox|memberships|stop/;
-const READS = /history|unread|inbox|memberships/;
+const OVERTAKES = /history|unread|inbox|memberships|mentions|upload|file|stop/;
+const READS = /history|unread|inbox|memberships|mentions|upload|file/;
 
 export interface Request {
   /** Undefined if the request is about several channels. */
@@ -38,6 +38,8 @@ export interface Request {
   _timeoutMs?: number;
   /** The payload to send instead if the gateways are too old for `about`. */
   _withoutAbout?: string;
+  /** It fails at a gateway without this feature, which might misunderstand it. */
+  _needs?: Feature;
 }
 
 interface Item extends Request {
@@ -214,6 +216,10 @@ export class Queue {
     if (bytes > limit) {
       // The gateway would close the connection.
       this.#fail(item, new StarlingError("too_large", `${bytes} bytes are over the limit of ${limit}`));
+      return;
+    }
+    if (item._needs && !connection._welcome.features?.includes(item._needs)) {
+      this.#fail(item, new StarlingError("unsupported", `the gateway offers no ${item._needs}`));
       return;
     }
     item._inFlight = connection;

@@ -6,13 +6,15 @@ import { Connector, onWake } from "./connector.js";
 import { Emitter, Receiver } from "../base/emitter.js";
 import { ClosedError, RefusedError, type StarlingError } from "../base/errors.js";
 import { Queue, type Request } from "./queue.js";
-import type { ClientEvents, Direct, Frame, InboxOptions, InboxPage, Options, Status, Unread } from "../base/types.js";
+import type {
+  ClientEvents, Direct, Feature, FoundPage, Frame, InboxOptions, InboxPage, Mention, Options, PageOptions, Status, Unread,
+} from "../base/types.js";
 
 const LEAVE_MS = 1_000;
 // How long a signal waits until it is known who is signed in.
 const SIGNAL_MS = 2_000;
 /** The types of requests about something that the member has seen. The next member never takes them over. */
-const IS_PERSONAL = /^(edit|delete|stop|read|membership)$/;
+const IS_PERSONAL = /^(edit|delete|stop|read|membership|upload|file)$/;
 
 /**
  * A Starling client. It connects when a channel is joined, or with `connect`, and uses one
@@ -30,6 +32,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   #phase: "idle" | "on" | "failed" | "closed" = "idle";
   #error: StarlingError | null = null;
   #status!: Status;
+  #features: string[] | undefined;
   /** Whether getToken failed when it was last asked who is signed in. */
   #isInDoubt = false;
   /** `asked` after the latest `connect` of a running client. */
@@ -78,6 +81,14 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** The gateway's time in its latest answer, if there is a connection. @internal */
   get answeredAt(): number | undefined {
     return this.#connector._current?._answeredAt;
+  }
+
+  /**
+   * Reports whether the gateway offers a feature in some channels. That is false until the client is online, and
+   * stays while there is no connection. A change emits `status`.
+   */
+  offers(feature: Feature): boolean {
+    return Boolean(this.#features?.includes(feature));
   }
 
   /** Returns the channel with this name, always the same object, without joining it. */
@@ -175,6 +186,14 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     return this._request({ _type: "inbox", _via: () => this.#connector._current }, options);
   }
 
+  /**
+   * Loads a page of the messages that name this member, in all rooms. `Mentions` of "@starling/client/mentions"
+   * keeps them up to date.
+   */
+  mentions<C extends object = E>(options: PageOptions = {}): Promise<FoundPage<Mention<C>>> {
+    return this._request({ _type: "mentions", _via: () => this.#connector._current }, options);
+  }
+
   // What channels call: see Owner.
 
   /** @internal */
@@ -256,6 +275,7 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   /** @internal */
   _activated(connection: Connection): void {
     this.#error = null;
+    this.#features = connection._welcome.features;
     for (const [channel] of [...this.#wanted]) channel._use(connection);
     this.#queue._flush();
   }

@@ -37,7 +37,7 @@ export const IDLE: Status = {
   retryAt: 0, error: null,
 };
 
-/** A message list, an inbox, or memberships. */
+/** A message list, an inbox, mentions, or memberships. */
 export interface Live {
   on(type: "change", listener: () => void): () => void;
   close(): void;
@@ -55,7 +55,7 @@ export const LIST_ACTIONS = [
 ] as const;
 export type ListAction = (typeof LIST_ACTIONS)[number];
 
-/** The methods that components get of an inbox, or of memberships. */
+/** The methods that components get of an inbox, mentions or memberships. */
 export const PAGED_ACTIONS = ["loadMore", "reload"] as const;
 export type PagedAction = (typeof PAGED_ACTIONS)[number];
 

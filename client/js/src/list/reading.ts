@@ -53,8 +53,11 @@ export class Reading {
   #reports: ReturnType<typeof setTimeout> | undefined;
   #channel: Channel<any>;
   #changed: () => void;
+  #thread: string | undefined;
 
-  constructor(channel: Channel<any>, changed: () => void) {
+  /** With a thread, it reports the position in that. */
+  constructor(channel: Channel<any>, changed: () => void, thread?: string) {
+    this.#thread = thread;
     this.#channel = channel;
     this.#changed = changed;
   }
@@ -160,7 +163,7 @@ export class Reading {
   /** The member has read until mid, here or on another device. indexOf finds a mid in the list. */
   _elsewhere(mid: string, indexOf: (mid: string) => number): void {
     const place = (read: string) => indexOf(this.#skipped.get(read) ?? read);
-    if (place(mid) <= Math.max(-1, ...this.#reported.map(place))) return;
+    if (this.#thread || place(mid) <= Math.max(-1, ...this.#reported.map(place))) return;
     clearTimeout(this.#glance);
     this.#reported = [mid];
     this.#move(mid);
@@ -197,7 +200,7 @@ export class Reading {
     this.#mustRepeat = false;
     for (const mid of due) {
       // After a refusal, a timeout or close(), the next _report tries again.
-      this.#channel.markRead(mid).catch(() => {
+      this.#channel.markRead(mid, { about: this.#thread }).catch(() => {
         this.#reported = this.#reported.filter((other) => other !== mid);
       });
     }

@@ -2,6 +2,7 @@
 // docs/protocol.md.
 
 import { remember } from "../list/item.js";
+import { MentionCount } from "./mention-count.js";
 import { gatewayOf, insert, isBefore } from "../list/order.js";
 import type { Deleted, Edited, Frame, InboxEntry, Sent } from "../base/types.js";
 
@@ -32,6 +33,7 @@ export class OpenRoom {
   /** The unknown messages that were changed. They are older, or still on their way. */
   #changed: Map<string | undefined, true> | undefined;
   #member: string;
+  #mentions: MentionCount;
   /** The gateway's time of the answer, or after which a tail begins. */
   #at: number;
   #isTail = false;
@@ -42,6 +44,7 @@ export class OpenRoom {
     this.#base = answer;
     this.#read = answer.read;
     this.#member = member;
+    this.#mentions = new MentionCount(member, answer);
     this.#at = at;
   }
 
@@ -49,24 +52,28 @@ export class OpenRoom {
   static _tail(channel: string, member: string, at: number): OpenRoom {
     const tail = new OpenRoom({ channel, unread: 0, ts: 0 }, member, at);
     tail.#isTail = tail.#lacksCount = true;
+    tail.#mentions = new MentionCount(member);
     return tail;
   }
 
   get _entry(): InboxEntry {
-    return this.#with(this.#added);
+    return { ...this.#with(this.#added), ...this.#mentions._with(this.#added, this.#indexOf(this.#read)) };
   }
 
-  /** Whether the entry is known. It always is, except in a tail. */
+  /** Whether the entry is known. Apart from its mentions, it always is, except in a tail. */
   get _isKnown(): boolean {
+    const { last, unread, mentions } = this._entry;
+    if (Number.isNaN(mentions)) return false;
     if (!this.#isTail) return true;
-    const { last, unread } = this._entry;
     // A read of an unknown message can be that of a reply in the midst of the tail.
     const isCounted = this.#read === undefined ? unread === MAX_UNREAD : this.#indexOf(this.#read) >= 0;
     return last !== undefined && (!this.#lacksCount || isCounted);
   }
 
   /** Gives a tail the membership of an answer, and its read position unless an event has brought one. */
-  _learn({ read, data, muted }: InboxEntry): void {
+  _learn(answer: InboxEntry): void {
+    const { read, data, muted } = answer;
+    this.#mentions._learn(answer);
     const { data: _data, muted: _muted, ...base } = this.#base;
     this.#base = { ...base, ...(data !== undefined && { data }), ...(muted && { muted }) };
     if (read && !this.#read) this.#base = { ...this.#base, read };
@@ -123,7 +130,8 @@ export class OpenRoom {
     if (this.#lacksCount && this.#read !== undefined && !isRead) return false;
     const oldest = this.#added.splice(0, 1);
     this.#base = this.#with(oldest);
-    if (oldest[0]!.mid === this.#read) this.#lacksCount = false;
+    this.#mentions._drop(oldest[0]!);
+    if (oldest[0]!.mid === this.#read) this.#passBase();
     // Gateways count only among the latest 1,000 messages, so own ones push unread ones out.
     return isRead || this.#base.unread === 0 || oldest[0]!.from !== this.#member;
   }
@@ -133,6 +141,7 @@ export class OpenRoom {
     const edited = <M extends Sent>(message: M) => (rev >= (message.rev ?? 0) ? { ...message, rev, payload } : message);
     const { last } = this.#base;
     const index = this.#indexOf(mid);
+    this.#mentions._edit(this.#added[index], payload);
     if (index >= 0) this.#added[index] = edited(this.#added[index]!);
     else if (last?.mid === mid) this.#base = { ...this.#base, last: edited(last) };
     else remember(this.#changed ??= new Map(), mid, true);
@@ -154,12 +163,18 @@ export class OpenRoom {
     const { last } = this.#base;
     if (mid === last?.mid) {
       this.#base = { ...this.#base, read: mid, unread: 0 };
-      this.#lacksCount = false;
+      this.#passBase();
     } else if (mid !== this.#read && this.#indexOf(mid) < 0) {
       // The message is before the tail, on its way, or a reply, unless the tail has dropped some.
       if (!this.#lacksCount || last) return false;
     }
     this.#read = mid;
     return true;
+  }
+
+  /** The member has read everything before the added messages. */
+  #passBase(): void {
+    this.#lacksCount = false;
+    this.#mentions._readOlder();
   }
 }

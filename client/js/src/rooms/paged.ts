@@ -1,14 +1,18 @@
-// What the inbox and a room's memberships share: a list that is loaded in pages, and kept up to date with
-// one request at a time.
+// What the inbox, the mentions and a room's memberships share: a list that is loaded in pages, and kept up to date
+// with one request at a time.
 
 import { Emitter } from "../base/emitter.js";
 import type { StarlingError } from "../base/errors.js";
 import { isHidden, onVisibility } from "../list/reading.js";
-import type { PageOptions } from "../base/types.js";
+import type { InboxEntry, PageOptions } from "../base/types.js";
 
 export interface PagedEvents {
-  /** `entries`, `more`, `loading`, `error` or an inbox's `unread` may have changed. */
+  /** `entries`, `more`, `loading`, `error` or an inbox's totals may have changed. */
   change: void;
+  /** An inbox has got its first page, and the gateway reports changes from now on. @internal */
+  "starling:watching": void;
+  /** An inbox has requested an entry again. @internal */
+  "starling:entry": { channel: string; before: InboxEntry | undefined; after: InboxEntry | undefined };
 }
 
 /** A list of T that is loaded in pages, and stays up to date until `close`. */
@@ -163,6 +167,7 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
     if (this.#isOutdated) return;
     for (const [key, entry] of entries) this._loaded.set(key, this._merged(entry));
     this.#next = next;
-    this.#wantsMore = false;
+    // An empty page would look like the end to a list that loads more when it is scrolled.
+    this.#wantsMore = entries.length === 0 && this.more;
   }
 }

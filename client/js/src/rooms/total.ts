@@ -1,12 +1,15 @@
-// The number of all unread messages, for an inbox that has not loaded all of its pages.
+// The numbers of all unread messages and mentions, for an inbox that has not loaded all of its pages.
 
 import type { StarlingError } from "../base/errors.js";
 import type { Starling } from "../connection/starling.js";
+import type { InboxPage } from "../base/types.js";
+
+type Totals = Pick<InboxPage, "unread" | "mentions" | "mentioned">;
 
 /** Requests the total, one request at a time. It is separate from the entries, which work even if it is refused. */
 export class Total {
   /** The latest answer. Undefined before the first, and if the gateway cannot count. */
-  _value: number | undefined;
+  _value: Totals | undefined;
   /** Whether it may have changed since the latest request. */
   _isStale = true;
   #request: Promise<unknown> | undefined;
@@ -25,7 +28,7 @@ export class Total {
     this._isStale = false;
     const request = this.#client.inbox({ channels: [], total: true });
     this.#request = request;
-    const end = (value: number | undefined, error?: StarlingError) => {
+    const end = (value: Totals | undefined, error?: StarlingError) => {
       if (this.#request !== request) return;
       const before = this._value;
       this.#request = undefined;
@@ -33,11 +36,11 @@ export class Total {
         this._isStale = true;
       } else {
         this._value = value;
-        this.#isRefused = value === undefined;
+        this.#isRefused = value?.unread === undefined;
       }
-      this.#answered(this._value !== before);
+      this.#answered(this._value?.unread !== before?.unread || this._value?.mentions !== before?.mentions);
     };
-    request.then(({ unread }) => end(unread), (error: StarlingError) => end(undefined, error));
+    request.then(end, (error: StarlingError) => end(undefined, error));
   }
 
   /** Makes a request due, even after a refusal: the next gateway may be a newer one. */

@@ -88,10 +88,10 @@ class FakeConn {
   }
 
   welcome() {
-    const { heartbeatMs, maxMessageBytes } = this.fake;
-    this.send(
-      "welcome", { connId: this.id, memberId: this.query.get("member"), gateway: this.gateway, heartbeatMs, maxMessageBytes },
-    );
+    const { heartbeatMs, maxMessageBytes, features } = this.fake;
+    this.send("welcome", {
+      connId: this.id, memberId: this.query.get("member"), gateway: this.gateway, heartbeatMs, maxMessageBytes, features,
+    });
   }
 
   /** Sends an application event. */
