@@ -62,14 +62,15 @@ type Channel struct {
 	answered chan struct{}
 
 	// The client's lock protects the following fields.
-	joinErr error // why the first join failed
-	endErr  error // why the channel has ended
-	entered bool  // the first join has succeeded
-	info    JoinInfo
-	allowed []Action
-	gap     *Gap         // to report after the next join, unless it is recovered
-	offset  string       // the position in the history up to which messages have arrived, if any
-	seed    maphash.Seed // for the message ids in recentIDs
+	joinErr  error // why the first join failed
+	endErr   error // why the channel has ended
+	entered  bool  // the first join has succeeded
+	info     JoinInfo
+	allowed  []Action
+	features []Feature
+	gap      *Gap         // to report after the next join, unless it is recovered
+	offset   string       // the position in the history up to which messages have arrived, if any
+	seed     maphash.Seed // for the message ids in recentIDs
 	// changeSeed is for the changes in recentIDs. After a gap, each is new again: gateways may have
 	// lost it, as by a restored backup.
 	changeSeed maphash.Seed

@@ -49,6 +49,7 @@ type Client struct {
 	queued       int           // bytes of publishes without an answer
 	flushed      chan struct{} // closed when queued becomes 0
 	member       string        // of the last connection
+	features     []Feature     // of the last connection
 	token        string        // the last one, unless it was refused
 	tokenRefused bool          // since the last stable connection
 	renewalLost  bool          // the connection ended during a renewal

@@ -33,6 +33,7 @@ type conn struct {
 	gateway   string
 	heartbeat time.Duration
 	maxBytes  int // per message
+	features  []Feature
 	since     time.Time
 	// clockAhead is how far the gateway's clock is ahead of this machine's.
 	clockAhead time.Duration
@@ -80,7 +81,7 @@ func newConn(c *Client, ws *websocket.Conn, f *frame) *conn {
 	welcome := f.body
 	cn := &conn{
 		c: c, ws: ws, id: welcome.ConnID, member: welcome.MemberID, gateway: welcome.Gateway, since: time.Now(),
-		heartbeat: millis(welcome.HeartbeatMs, time.Hour), maxBytes: welcome.MaxMessageBytes,
+		heartbeat: millis(welcome.HeartbeatMs, time.Hour), maxBytes: welcome.MaxMessageBytes, features: welcome.Features,
 		ended: make(chan struct{}), ready: make(chan struct{}), moveRequested: make(chan struct{}),
 		offsets: make(map[string]string), pending: map[uint64]answerFunc{},
 	}

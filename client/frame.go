@@ -23,6 +23,8 @@ type frame struct {
 	// Related and Counts are only in pages.
 	Related []frame        `json:"related"`
 	Counts  map[string]int `json:"counts"`
+	// Unread is only in a list of mentions.
+	Unread bool `json:"unread"`
 
 	id   uint64 // ID as a number, or 0 if it is not one
 	body body   // the payload, unless it is an application's
@@ -37,6 +39,8 @@ type body struct {
 	Gateway         string `json:"gateway"` // also in gap
 	HeartbeatMs     int64  `json:"heartbeatMs"`
 	MaxMessageBytes int    `json:"maxMessageBytes"`
+	// Features are also in the reply to a join.
+	Features []Feature `json:"features"`
 
 	// presence and typing
 	MemberID    string   `json:"memberId"`
@@ -78,6 +82,8 @@ type body struct {
 	Channels    []inboxEntry `json:"channels"`
 	Memberships []membership `json:"memberships"`
 	Next        string       `json:"next"`
+	// Mentions is the total in the reply to an inbox request.
+	Mentions int `json:"mentions"`
 
 	// starling:edited and starling:deleted; MID is also in replies
 	Rev     int             `json:"rev"`

@@ -9,6 +9,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -24,6 +25,23 @@ type InboxEntry struct {
 	Data string
 	// Muted reports whether the room is muted: see [Client.Mute].
 	Muted bool
+	// Mentions is the number of unread mentions, up to 100, also in threads. It requires
+	// [FeatureMentions].
+	Mentions int
+
+	// threads are joined by threadSeparator, so that entries can be compared with ==.
+	threads string
+}
+
+// threadSeparator is in no message id, because the database could not store it.
+const threadSeparator = "\x00"
+
+// Threads returns the id of each message whose thread has some of the unread mentions.
+func (e InboxEntry) Threads() []string {
+	if e.threads == "" {
+		return nil
+	}
+	return strings.Split(e.threads, threadSeparator)
 }
 
 func (e InboxEntry) compare(other InboxEntry) int {
@@ -39,12 +57,18 @@ type inboxEntry struct {
 	TS      int64           `json:"ts"`
 	Data    json.RawMessage `json:"data"`
 	Muted   bool            `json:"muted"`
+	// Mentions is nil in a room without them.
+	Mentions *int     `json:"mentions"`
+	Threads  []string `json:"threads"`
 }
 
 func (e *inboxEntry) parsed() InboxEntry {
 	entry := InboxEntry{
 		Channel: e.Channel, Unread: Unread{e.Unread, e.Read}, Time: time.UnixMilli(e.TS),
-		Data: string(e.Data), Muted: e.Muted,
+		Data: string(e.Data), Muted: e.Muted, threads: strings.Join(e.Threads, threadSeparator),
+	}
+	if e.Mentions != nil {
+		entry.Mentions = *e.Mentions
 	}
 	if e.Last != nil {
 		e.Last.Channel = e.Channel
@@ -77,16 +101,15 @@ func (c *Client) Inbox(ctx context.Context, limit int) iter.Seq2[[]InboxEntry, e
 	}
 }
 
-// An inbox is a running [Client.Inbox] or [Client.TotalUnread].
+// An inbox is a running [Client.Inbox], [Client.TotalUnread] or [Client.TotalMentions].
 type inbox struct {
 	c     *Client
 	limit int
 	// entries are in order, and more is set if others follow.
 	entries []InboxEntry
 	more    bool
-	// total is the number of all unread messages, if wantsTotal is set. isCounted means that it
-	// has needed a request.
-	total                 int
+	// total is only known if wantsTotal is set. isCounted means that it has needed a request.
+	total                 total
 	wantsTotal, isCounted bool
 
 	// stale has the channels to request again, unless allStale is set. outdated means that entries
@@ -139,7 +162,7 @@ func (in *inbox) run(ctx context.Context, show func() bool) error {
 		outdated := in.outdated
 		in.outdated = false
 		if outdated {
-			in.entries, in.total, in.totalStale = nil, 0, in.wantsTotal
+			in.entries, in.total, in.totalStale = nil, total{}, in.wantsTotal
 		}
 		c.mu.Unlock()
 		if outdated && !hasShown {
@@ -367,14 +390,16 @@ func (in *inbox) answered(entries []inboxEntry) (list []InboxEntry) {
 	defer in.c.mu.Unlock()
 	cn := in.c.newest()
 	for i := range entries {
-		e := entries[i].parsed()
+		e, mentions := entries[i].parsed(), countOf(&entries[i])
 		if tail := in.tails[e.Channel]; tail != nil {
-			tail.learn(e)
+			tail.learn(e, mentions)
 		}
 		if room := in.rooms[e.Channel]; room != nil { // a later page may lack what an event has brought
 			e = room.entry()
 		} else if cn != nil && !in.allStale && !in.missed.has(e.Channel) {
-			in.rooms[e.Channel] = &openRoom{base: e, read: e.Unread.Read, member: cn.member, at: cn.answeredAt}
+			in.rooms[e.Channel] = &openRoom{
+				base: e, mentions: mentions, read: e.Unread.Read, member: cn.member, at: cn.answeredAt,
+			}
 		}
 		list = append(list, e)
 	}

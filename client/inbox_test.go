@@ -23,14 +23,22 @@ type busyRoom struct {
 	readsBehind int
 	// readReply is the ID of a reply after the message read, if the member has read up to there.
 	readReply string
+	// mentionsAll makes each message name the member.
+	mentionsAll bool
 }
+
+func (r *busyRoom) unread() int { return min(r.last-r.read, 100) }
 
 func (r *busyRoom) readMID() string { return cmp.Or(r.readReply, fmt.Sprint("g-", r.read)) }
 
 func (r *busyRoom) write(count int) {
 	for range count {
 		r.last++
-		r.p.say(`{"type":"m","channel":"r","from":"bob","mid":"g-%d","offset":"o","payload":1,"ts":%d}`, r.last, 100*r.last)
+		payload := "1"
+		if r.mentionsAll {
+			payload = `{"mentions":[{"id":"ann"}]}`
+		}
+		r.p.say(`{"type":"m","channel":"r","from":"bob","mid":"g-%d","offset":"o","payload":%s,"ts":%d}`, r.last, payload, 100*r.last)
 		if r.readsBehind > 0 && r.last-r.readsBehind > r.read {
 			r.read++
 			r.p.tell("starling:read", fmt.Sprintf(`"mid":"g-%d"`, r.read))
@@ -46,7 +54,10 @@ func (r *busyRoom) seconds(t *testing.T, count int) (requests string) {
 		r.named = r.last
 		r.write(1)
 		stored := fmt.Sprintf(`{"channel":"r","data":[1],"muted":true,"unread":%d,"read":%q,"last":{"mid":"g-%d","payload":1,"ts":%d},"ts":%[4]d}`,
-			min(r.last-r.read, 100), r.readMID(), r.last, 100*r.last)
+			r.unread(), r.readMID(), r.last, 100*r.last)
+		if r.mentionsAll {
+			stored = fmt.Sprintf(`{"mentions":%d,%s`, r.unread(), stored[1:])
+		}
 		r.write(1)
 		synctest.Wait()
 		n := len(r.p.in)
@@ -56,10 +67,11 @@ func (r *busyRoom) seconds(t *testing.T, count int) (requests string) {
 		r.write(8)
 		synctest.Wait()
 		if e := r.shown.Load(); n == 0 {
-			require.Equal(t, client.Unread{Count: min(r.last-r.read, 100), Read: r.readMID()}, e.Unread)
+			require.Equal(t, client.Unread{Count: r.unread(), Read: r.readMID()}, e.Unread)
 			require.Equal(t, fmt.Sprint("g-", r.last), e.Last.MID)
 			require.Equal(t, e.Last.Time, e.Time)
 			require.Equal(t, []any{"[1]", true}, []any{e.Data, e.Muted})
+			require.Equal(t, map[bool]int{true: r.unread()}[r.mentionsAll], e.Mentions)
 		}
 		requests += fmt.Sprint(n)
 	}
@@ -92,13 +104,15 @@ func withBusyRoom(t *testing.T, fn func(t *testing.T, r *busyRoom)) {
 
 func TestABusyRoomStopsNeedingInboxRequests(t *testing.T) {
 	for readsBehind, want := range map[int]string{3: "^1{1,3}0+$", 0: "^1{10,12}0+$"} {
-		withBusyRoom(t, func(t *testing.T, r *busyRoom) {
-			r.readsBehind = readsBehind
-			for range 2 {
-				r.p.tell("starling:position", `"offset":"o"`) // only the gateway knows the entry
-				require.Regexp(t, want, r.seconds(t, 15))
-			}
-		})
+		for _, mentionsAll := range []bool{false, true} {
+			withBusyRoom(t, func(t *testing.T, r *busyRoom) {
+				r.readsBehind, r.mentionsAll = readsBehind, mentionsAll
+				for range 2 {
+					r.p.tell("starling:position", `"offset":"o"`) // only the gateway knows the entry
+					require.Regexp(t, want, r.seconds(t, 15))
+				}
+			})
+		}
 	}
 }
 

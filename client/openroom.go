@@ -34,10 +34,11 @@ func changedBy(f *frame) string {
 // In a busy room, each answer crosses events that it may or may not include. A tail has only the
 // messages after a time instead. They are enough once the member has read one, or 100 are unread.
 type openRoom struct {
-	// base is the entry without the added messages.
-	base InboxEntry
+	// base is the entry without the added messages, and mentions replaces its count of those.
+	base     InboxEntry
+	mentions mentionCount
 	// added has later messages in order. The payload of a deleted one is nil.
-	added []Message
+	added []addedMessage
 	read  string
 	// changed has the IDs of unknown messages that were changed. They are older, or on their way.
 	changed []string
@@ -47,6 +48,13 @@ type openRoom struct {
 	// lacksCount is set while the base of a tail lacks the unread messages before it, and isAnswered
 	// once the last request for its entry has been answered.
 	isTail, lacksCount, isAnswered bool
+	// lacksMentions is set if those unread messages may include mentions.
+	lacksMentions bool
+}
+
+type addedMessage struct {
+	Message
+	naming naming
 }
 
 // newTail returns a tail. No frame so far may be later than at.
@@ -54,50 +62,64 @@ func newTail(channel, member string, at int64) *openRoom {
 	return &openRoom{base: InboxEntry{Channel: channel}, member: member, at: at, isTail: true, lacksCount: true}
 }
 
-// isKnown reports whether the entry is known. It always is, except in a tail.
+// isKnown reports whether the entry is known.
 func (r *openRoom) isKnown() bool {
+	e := r.entry()
+	isAtLimit := e.Mentions == maxUnread
+	if isAtLimit && e.threads != "" { // the gateway only lists the threads that it has counted
+		return false
+	}
 	if !r.isTail {
 		return true
 	}
-	e := r.entry()
 	// A read of an unknown message can be that of a reply in the midst of the tail.
-	isCounted := r.read == "" && e.Unread.Count == maxUnread || r.find(r.read) != nil
-	return e.Last != nil && (!r.lacksCount || isCounted)
+	isRead := !r.lacksCount || r.find(r.read) != nil
+	isCounted := isRead || r.read == "" && e.Unread.Count == maxUnread
+	hasMentions := isAtLimit || r.mentions.isSplit && (isRead || !r.lacksMentions)
+	return e.Last != nil && isCounted && hasMentions
 }
 
-// learn gives a tail the membership of an answer, and its read position unless an event has
-// brought one.
-func (r *openRoom) learn(answer InboxEntry) {
-	r.isAnswered = true
-	r.base.Data, r.base.Muted = answer.Data, answer.Muted
+// learn gives a tail the membership and the threads of an answer, and its read position unless an
+// event has brought one.
+func (r *openRoom) learn(answer InboxEntry, mentions mentionCount) {
+	r.isAnswered, r.lacksMentions = true, mentions.hasOutside()
+	r.base.Data, r.base.Muted, r.base.threads = answer.Data, answer.Muted, answer.threads
+	mentions.outside = r.mentions.outside // the answer may include some of the tail
+	r.mentions = mentions
 	if r.read == "" {
 		r.base.Unread.Read = answer.Unread.Read
 	}
 }
 
-func (r *openRoom) entry() InboxEntry { return r.with(r.added) }
+func (r *openRoom) entry() InboxEntry {
+	e, _ := r.with(r.added)
+	return e
+}
 
-func (r *openRoom) with(added []Message) InboxEntry {
-	e := r.base
+func (r *openRoom) with(added []addedMessage) (InboxEntry, mentionCount) {
+	e, mentions := r.base, r.mentions
 	e.Unread.Read = cmp.Or(r.read, e.Unread.Read)
 	for _, m := range added {
 		if m.Payload != nil {
-			e.Last = &m
+			e.Last = &m.Message
 		}
 		if m.MID == r.read {
 			e.Unread.Count = 0
+			mentions.clearOutside()
 		} else if m.Payload != nil && m.From != r.member {
 			e.Unread.Count = min(e.Unread.Count+1, maxUnread)
+			mentions.outside[m.naming]++
 		}
 	}
 	if e.Last != nil && e.Last.Time.After(e.Time) {
 		e.Time = e.Last.Time
 	}
-	return e
+	e.Mentions = mentions.total(e.Muted)
+	return e, mentions
 }
 
-func (r *openRoom) find(mid string) *Message {
-	if i := slices.IndexFunc(r.added, func(m Message) bool { return m.MID == mid }); i >= 0 {
+func (r *openRoom) find(mid string) *addedMessage {
+	if i := slices.IndexFunc(r.added, func(m addedMessage) bool { return m.MID == mid }); i >= 0 {
 		return &r.added[i]
 	}
 	return nil
@@ -130,15 +152,16 @@ func (r *openRoom) add(m Message) bool {
 	switch {
 	case r.isLast(m.MID), r.find(m.MID) != nil, r.isTail && m.Time.UnixMilli() <= r.at:
 		return true
-	case last != nil && isRival(*last), slices.ContainsFunc(r.added, isRival):
+	case last != nil && isRival(*last),
+		slices.ContainsFunc(r.added, func(a addedMessage) bool { return isRival(a.Message) }):
 		return false
 	case last != nil && compareMessages(m, *last) < 0: // the answer may have counted it, or not
 		return r.isLast(r.base.Unread.Read)
 	case m.Time.UnixMilli() <= r.at, slices.Contains(r.changed, m.MID):
 		return false
 	}
-	r.added = append(r.added, m)
-	slices.SortStableFunc(r.added, compareMessages)
+	r.added = append(r.added, addedMessage{m, namingOf(r.member, m.From, m.Payload)})
+	slices.SortStableFunc(r.added, func(a, b addedMessage) int { return compareMessages(a.Message, b.Message) })
 	if len(r.added) <= maxAdded {
 		return true
 	}
@@ -146,7 +169,7 @@ func (r *openRoom) add(m Message) bool {
 	if r.lacksCount && r.read != "" && !isRead { // only a new tail can count after such a read
 		return false
 	}
-	r.base = r.with(r.added[:1])
+	r.base, r.mentions = r.with(r.added[:1])
 	r.lacksCount = r.lacksCount && r.added[0].MID != r.read
 	r.added = slices.Delete(r.added, 0, 1)
 	// Gateways count only among the latest 1,000 messages, so own ones push unread ones out.
@@ -154,7 +177,11 @@ func (r *openRoom) add(m Message) bool {
 }
 
 func (r *openRoom) edit(b *body) bool {
-	m := r.find(b.MID)
+	var m *Message
+	added := r.find(b.MID)
+	if added != nil {
+		m = &added.Message
+	}
 	if r.isLast(b.MID) {
 		m = new(*r.base.Last) // the program may have the old one
 		r.base.Last = m
@@ -164,7 +191,22 @@ func (r *openRoom) edit(b *body) bool {
 	} else if m.Payload != nil && b.Rev >= m.Rev { // of simultaneous edits, the winner arrives last
 		m.Rev, m.Payload = b.Rev, b.Payload
 	}
-	return true
+	return !r.mayChangeMentions(added, b)
+}
+
+// mayChangeMentions takes an edit, and its message if that is an added one. An edit can remove a
+// mention. It only adds one if it is stored together with its message, which no event says.
+func (r *openRoom) mayChangeMentions(m *addedMessage, edit *body) bool {
+	switch {
+	case !r.mentions.isOffered && r.mentions.isSplit: // otherwise, a tail has yet to learn it
+		return false
+	case m != nil:
+		return namingOf(r.member, m.From, edit.Payload) != m.naming
+	case r.find(r.read) != nil:
+		return false
+	default:
+		return r.mentions.hasOutside() || r.base.Unread.Count > 0 && namingOf(r.member, "", edit.Payload) != unnamed
+	}
 }
 
 func (r *openRoom) delete(b *body) bool {
@@ -173,7 +215,8 @@ func (r *openRoom) delete(b *body) bool {
 		return true
 	}
 	r.remember(b.MID)
-	wasCounted := r.base.Unread.Count > 0 && b.From != r.member && r.find(r.read) == nil
+	hasUnread := r.base.Unread.Count > 0 || r.mentions.hasOutside()
+	wasCounted := hasUnread && b.From != r.member && r.find(r.read) == nil
 	return !wasCounted && !r.isLast(b.MID)
 }
 
@@ -183,8 +226,11 @@ func (r *openRoom) remember(mid string) {
 
 func (r *openRoom) markRead(mid string) bool {
 	switch {
+	case !r.isTail && !r.mentions.isSplit: // it is unknown how many mentions remain
+		return false
 	case r.isLast(mid):
 		r.base.Unread, r.lacksCount = Unread{Read: mid}, false
+		r.mentions.clearOutside()
 	case mid == r.read, r.find(mid) != nil:
 	case r.lacksCount && r.base.Last == nil: // before the tail, on its way, or a reply
 	default:

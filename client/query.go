@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -47,6 +48,7 @@ func (c *Client) Ping(ctx context.Context) (time.Duration, error) {
 
 // A query is a request that is safe to repeat. It is sent again if the answer is lost.
 type query struct {
+	needs   Feature // optional
 	typ     string
 	payload []byte
 	done    chan answer // buffered
@@ -54,7 +56,13 @@ type query struct {
 }
 
 func (c *Client) query(ctx context.Context, typ string, payload []byte) (body, error) {
-	q := &query{typ: typ, payload: payload, done: make(chan answer, 1)}
+	return c.queryFeature(ctx, "", typ, payload)
+}
+
+// queryFeature is like query, but never sends the request to a gateway that lacks a feature. An
+// older one would ignore the new fields, and do something else.
+func (c *Client) queryFeature(ctx context.Context, needs Feature, typ string, payload []byte) (body, error) {
+	q := &query{needs: needs, typ: typ, payload: payload, done: make(chan answer, 1)}
 	c.mu.Lock()
 	if c.err != nil {
 		c.mu.Unlock()
@@ -79,6 +87,11 @@ func (c *Client) query(ctx context.Context, typ string, payload []byte) (body, e
 func (c *Client) send(q *query) {
 	cn := c.newest()
 	if cn == nil || q.sent {
+		return
+	}
+	if q.needs != "" && !slices.Contains(cn.features, q.needs) {
+		delete(c.queries, q)
+		q.done <- answer{err: fmt.Errorf("the gateway does not offer %s: %w", q.needs, errors.ErrUnsupported)}
 		return
 	}
 	q.sent = true

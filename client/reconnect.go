@@ -140,7 +140,7 @@ func (c *Client) use(cn *conn) bool {
 	for _, old := range c.conns {
 		c.tasks.Go(func() { c.retire(old, cn) })
 	}
-	c.conns = append(c.conns, cn)
+	c.conns, c.features = append(c.conns, cn), cn.features
 	c.stats.Connects++
 	c.lastErr = nil
 	c.direct.connected()

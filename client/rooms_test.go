@@ -23,6 +23,13 @@ import (
 // serveRooms starts a gateway with a database and rules for roles, and connects Ann.
 func serveRooms(t *testing.T) (*postgrestest.Server, *client.Client) {
 	t.Helper()
+	db, s, token := startRooms(t)
+	return db, connect(t, s.url(), client.Options{Token: token})
+}
+
+// startRooms starts that gateway, and returns Ann's token. The channels "plain*" have no features.
+func startRooms(t *testing.T) (_ *postgrestest.Server, _ *server, token string) {
+	t.Helper()
 	db, key := postgrestest.Start(t), strings.Repeat("0123456789abcdef", 2)
 	s := serve(t, func(cfg *gateway.Config, _ *gateway.Options) {
 		keys := []settings.TokenKey{{Name: "key", SecretRef: *gatewaytest.Secret(t, cfg, key)}}
@@ -31,7 +38,9 @@ func serveRooms(t *testing.T) (*postgrestest.Server, *client.Client) {
 		require.NoError(t, os.WriteFile(filepath.Join(cfg.Secrets, secret, "url"), []byte(db.URL()), 0o600))
 		require.NoError(t, json.Unmarshal(fmt.Appendf(nil, `{
 			"storage": {"postgres": {"urlSecretRef": {"name": %q, "key": "url"}}},
-			"history": {"rules": [{"channels": ["*"], "keep": "1h"}]},
+			"history": {"rules": [
+				{"channels": ["plain*"], "keep": "1h"}, {"channels": ["*"], "keep": "1h", "notify": true}
+			]},
 			"auth": {"rules": [
 				{"channels": ["*"], "allow": ["join", "presence", "history"], "to": {"type": "Membership"}},
 				{"channels": ["*"], "allow": ["delete"], "to": {"type": "Membership", "roles": ["moderator"]}}
@@ -42,7 +51,7 @@ func serveRooms(t *testing.T) (*postgrestest.Server, *client.Client) {
 	claims := jwt.MapClaims{"sub": "ann", "exp": time.Now().Add(time.Hour).Unix()}
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(key))
 	require.NoError(t, err)
-	return db, connect(t, s.url(), client.Options{Token: token})
+	return db, s, token
 }
 
 func TestANewRoleReachesAJoinedClient(t *testing.T) {
@@ -68,7 +77,7 @@ func TestTheTotalLeavesOutMutedAndHiddenRooms(t *testing.T) {
 	db, c := serveRooms(t)
 	db.SQL(`SELECT starling.set_member('r' || i, 'ann', data => to_jsonb(i)) FROM generate_series(1, 120) i`)
 	db.SQL(`SELECT starling.publish('r' || i, 'message', '{}', 'ben') FROM generate_series(1, 120) i`)
-	total := followTotal(t, c)
+	total := followTotal(t, c.TotalUnread)
 	becomes := func(want int64) {
 		t.Helper()
 		eventually(t, func() bool { return total.Load() == want }, "a total of %d", want)

@@ -137,6 +137,9 @@ func (ch *Channel) joinWithNewToken(s *subscription, forbidden answer) {
 func (ch *Channel) joinConfirmed(s *subscription, b *body) {
 	s.joined, s.recovered, s.joinedAt = true, b.Recovered, s.conn.answeredAt
 	s.setAnswered()
+	if s.conn == ch.newestJoined() {
+		ch.features = b.Features
+	}
 	ch.setAllowed(s, b.Allow)
 	first := !ch.entered
 	ch.entered = true

@@ -7,24 +7,37 @@ import (
 	"iter"
 )
 
-// maxTotal is where gateways stop adding up unread messages.
+// maxTotal is where gateways stop adding up unread messages and mentions.
 const maxTotal = 1000
+
+// A total has the sums of a whole inbox.
+type total struct{ unread, mentions int }
 
 // TotalUnread yields the number of unread messages in all rooms that are neither muted nor hidden,
 // up to 1,000, and again whenever it changes. With a gateway that is too old to count them, only
 // the latest 100 rooms count. Otherwise it is like [Client.Inbox].
 func (c *Client) TotalUnread(ctx context.Context) iter.Seq2[int, error] {
+	return c.followTotal(ctx, "messages", func(t total) int { return t.unread })
+}
+
+// TotalMentions is like [Client.TotalUnread] for the sum of [InboxEntry.Mentions], which includes
+// muted rooms. It is 0 without [FeatureMentions].
+func (c *Client) TotalMentions(ctx context.Context) iter.Seq2[int, error] {
+	return c.followTotal(ctx, "mentions", func(t total) int { return t.mentions })
+}
+
+func (c *Client) followTotal(ctx context.Context, what string, part func(total) int) iter.Seq2[int, error] {
 	return func(yield func(int, error) bool) {
 		in := c.newInbox(maxInboxPage)
 		in.wantsTotal = true
 		last := -1
 		err := in.run(ctx, func() bool {
-			isSame := in.total == last
-			last = in.total
-			return isSame || yield(in.total, nil)
+			isSame := part(in.total) == last
+			last = part(in.total)
+			return isSame || yield(last, nil)
 		})
 		if err != nil {
-			yield(0, fmt.Errorf("counting all unread messages: %w", err))
+			yield(0, fmt.Errorf("counting all unread %s: %w", what, err))
 		}
 	}
 }
@@ -43,14 +56,16 @@ func (in *inbox) count(ctx context.Context) error {
 		b, err := in.ask(ctx, listRequest{Channels: []string{}, Total: true})
 		refused, ok := errors.AsType[*Error](err)
 		if isOldGateway := ok && refused.Code == "bad_request"; !isOldGateway {
-			in.total = b.Unread.total
+			in.total = total{unread: b.Unread.total, mentions: b.Mentions}
 			return err
 		}
 	}
-	in.total = 0
+	in.total = total{}
 	for i := range in.entries {
-		if e := &in.entries[i]; !e.Muted {
-			in.total = min(in.total+e.Unread.Count, maxTotal)
+		e := &in.entries[i]
+		in.total.mentions = min(in.total.mentions+e.Mentions, maxTotal)
+		if !e.Muted {
+			in.total.unread = min(in.total.unread+e.Unread.Count, maxTotal)
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package client_test
 import (
 	"context"
 	"fmt"
+	"iter"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -10,12 +11,10 @@ import (
 	"testing/synctest"
 
 	"github.com/stretchr/testify/require"
-
-	"github.com/starling-realtime/starling/client"
 )
 
-// followTotal has the latest total of a client until the test ends.
-func followTotal(t *testing.T, c *client.Client) *atomic.Int64 {
+// followTotal has the latest of a client's totals until the test ends.
+func followTotal(t *testing.T, totals func(context.Context) iter.Seq2[int, error]) *atomic.Int64 {
 	t.Helper()
 	var (
 		total   atomic.Int64
@@ -23,7 +22,7 @@ func followTotal(t *testing.T, c *client.Client) *atomic.Int64 {
 	)
 	ctx, cancel := context.WithCancel(t.Context())
 	running.Go(func() {
-		for n := range c.TotalUnread(ctx) {
+		for n := range totals(ctx) {
 			total.Store(int64(n))
 		}
 	})
@@ -37,7 +36,7 @@ func followTotal(t *testing.T, c *client.Client) *atomic.Int64 {
 func TestTheTotalNeedsARequestOnlyWithFurtherRooms(t *testing.T) {
 	play(t, func(t *testing.T, s *script) {
 		c := s.client(numberedTokens())
-		p, total := s.welcome("a"), followTotal(t, c)
+		p, total := s.welcome("a"), followTotal(t, c.TotalUnread)
 		entries := make([]string, 100)
 		for i := range entries {
 			entries[i] = fmt.Sprintf(`{"channel":"r%d","unread":2,"muted":%t,"ts":1}`, i, i < 10)

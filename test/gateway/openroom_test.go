@@ -3,6 +3,7 @@ package gateway_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"net"
@@ -95,15 +96,17 @@ func TestAnOpenRoomNeedsNoInboxRequest(t *testing.T) {
 		t.Skip("waits a second for each event")
 	}
 	t.Parallel()
-	r := startRooms(t, 2)
+	r := startRooms(t, 2, withMentions)
 	r.add("chat:1", "ann")
 	r.awaitChanges()
 	in, other, ctx := r.openInbox(0), r.openInbox(0), t.Context()
 	room, err := in.Join(ctx, "chat:1", client.JoinOptions{})
 	require.NoError(t, err)
+	r.write("chat:1", r.post("chat:1", "ben", "question"), forAnn) // stays unread
 	round := func() {
-		first := r.post("chat:1", "ben", "first")
+		first := r.write("chat:1", "", atAnn)
 		second := r.post("chat:1", "ben", "second")
+		r.write("chat:1", "", forAnn)
 		require.NoError(t, room.MarkRead(ctx, first))
 		own, err := room.Publish(ctx, "chat", "own", client.PublishOptions{Except: client.ExceptNone})
 		require.NoError(t, err)
@@ -114,6 +117,8 @@ func TestAnOpenRoomNeedsNoInboxRequest(t *testing.T) {
 	}
 	// Changes in the same millisecond as an answer need a request, and so do those that cross it.
 	eventually(t, func() bool {
+		in.awaitEvent(func() { require.NoError(t, room.MarkRead(ctx, r.post("chat:1", "ben", "read"))) })
+		in.awaitFresh(other, 0)
 		before := in.answers.Load()
 		for range 2 {
 			in.awaitEvent(round)
@@ -122,6 +127,7 @@ func TestAnOpenRoomNeedsNoInboxRequest(t *testing.T) {
 		in.awaitEvent(func() { r.post("chat:1", "ben", "last") })
 		return in.answers.Load() == before
 	}, "two rounds without a request")
+	require.Equal(t, 2, (*in.live.Load())[0].Mentions, "one in the thread, and one after the read position")
 
 	in.awaitEvent(func() { r.remove("chat:1", "ann") })
 	in.awaitFresh(other, 0)
@@ -130,7 +136,7 @@ func TestAnOpenRoomNeedsNoInboxRequest(t *testing.T) {
 
 func TestEntriesOfOpenRoomsEqualFreshOnes(t *testing.T) {
 	t.Parallel()
-	r := startRooms(t, 2)
+	r := startRooms(t, 2, withMentions)
 	const limit = 2
 	in, other, reader, ctx := r.openInbox(limit), r.openInbox(limit), r.connect(0, "ann"), t.Context()
 	seed := rand.Uint64()
@@ -139,31 +145,35 @@ func TestEntriesOfOpenRoomsEqualFreshOnes(t *testing.T) {
 	for i := range 3 {
 		r.add(fmt.Sprint("chat:", i), "ann")
 	}
-	rounds := 6
+	rounds := 10
 	if testing.Short() {
 		rounds = 2
 	}
 	for range rounds {
-		for step := range 20 {
+		for step := range 1 + random.IntN(20) {
 			channel := fmt.Sprint("chat:", random.IntN(3))
 			sent, room, path := mids[channel], rooms[channel], "/v1/channels/"+channel
 			recent := func() string { return sent[max(0, len(sent)-1-random.IntN(4))] }
-			switch kind := random.IntN(40); {
+			payload := json.RawMessage([]string{fmt.Sprint(step), atAnn, forAnn}[random.IntN(3)])
+			switch kind := random.IntN(48); {
 			case room == nil && kind < 30:
 				joined, err := in.Join(ctx, channel, client.JoinOptions{History: random.IntN(3)})
 				require.NoError(t, err)
 				rooms[channel] = joined
 			case kind < 14 || len(sent) == 0 || room == nil:
-				mids[channel] = append(sent, r.post(channel, []string{"ann", "ben", "ben"}[random.IntN(3)], fmt.Sprint(step)))
+				var got struct{ MID string }
+				from := []string{"ann", "ben", "ben"}[random.IntN(3)]
+				r.gws[0].api("POST", path+"/publish", fmt.Sprintf(`{"type":"chat","from":%q,"payload":%s}`, from, payload)).ok(&got)
+				mids[channel] = append(sent, got.MID)
 			case kind < 20:
 				opts := []client.PublishOptions{
 					{}, {Except: client.ExceptNone}, {Except: client.ExceptNone}, {Except: client.ExceptNone, About: recent()},
 				}[random.IntN(4)]
-				mid, err := room.Publish(ctx, "chat", step, opts)
+				mid, err := room.Publish(ctx, "chat", payload, opts)
 				require.NoError(t, err)
 				mids[channel] = append(sent, mid)
 			case kind < 25:
-				r.gws[0].retried("PUT", path+"/messages/"+recent(), fmt.Sprintf(`{"payload":%d}`, step))
+				r.gws[0].retried("PUT", path+"/messages/"+recent(), fmt.Sprintf(`{"payload":%s}`, payload))
 			case kind < 30:
 				r.gws[0].retried("DELETE", path+"/messages/"+recent(), "")
 			case kind < 38:
@@ -171,6 +181,16 @@ func TestEntriesOfOpenRoomsEqualFreshOnes(t *testing.T) {
 			case kind < 39:
 				r.remove(channel, "ann")
 				r.add(channel, "ann")
+			case kind < 43:
+				about := recent()
+				reply := r.write(channel, about, string(payload))
+				if mids[channel] = append(sent, reply); random.IntN(3) == 0 {
+					reader.ask("read", `{"channel":%q,"about":%q,"mid":%q}`, channel, about, reply)
+				}
+			case kind < 44:
+				reader.ask("read", `{"channel":%q,"mentions":true}`, channel)
+			case kind < 46:
+				reader.ask("membership", `{"channel":%q,"muted":%t}`, channel, kind == 44)
 			default:
 				require.NoError(t, room.Leave(ctx))
 				delete(rooms, channel)
