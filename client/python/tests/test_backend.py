@@ -9,7 +9,7 @@ from pathlib import Path
 import httpx2
 import pytest
 
-from cluster import KEY, TOKEN_SECRET, client, free_ports
+from cluster import KEY, TOKEN_SECRET, client, free_ports, until
 from starling_backend import Backend, BackendError, Checks, sign_token, types
 
 
@@ -52,6 +52,20 @@ def test_it_makes_every_request_of_the_openapi_document_with_every_field(cluster
     assert api.update_membership(channel, ann, role="reader", data=1, muted=True) == {"updated": True}
     assert api.update_membership(channel, "nobody", role="reader") == {"updated": False}
     assert api.memberships(channel)["memberships"] == [{"member": ann, "role": "reader", "data": 1, "muted": True}]
+
+    at_ann = {"mentions": [{"id": ann}]}
+    question = api.publish(channel, "message", at_ann, member="ben")["mid"]
+    reply = api.publish(channel, "message", at_ann, member="ben", about=question)["mid"]
+    inbox = until(lambda: (page := api.inbox(ann))["mentions"] == 2 and page)
+    assert (inbox["mentioned"], inbox["entries"][0]["threads"]) == ([channel], [question])
+    api.mark_read(ann, channel, reply, about=question)
+    first = api.mentions(ann, limit=1)
+    listed = first["messages"] + api.mentions(ann, cursor=first["next"])["messages"]
+    assert [(each["mid"], each.get("unread")) for each in listed] == [(reply, None), (question, True)]
+    api.clear_mentions(ann, channel)
+    assert api.inbox(ann)["mentions"] == 0
+    assert api.unread(ann, [channel])["read"] == {}
+
     assert api.delete_channel_messages(channel)["deleted"] > 0
     assert mids() == []
     assert api.remove_membership(channel, ann) == {"removed": True}

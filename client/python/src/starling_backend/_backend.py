@@ -207,9 +207,26 @@ class _Api:
         return _send(t.InboxPage, Call("GET", path("members/{}/inbox", member), query=query))
 
     @_Request
-    def mark_read(self, member: t.Id, channel: t.Id, mid: str | None = None) -> Steps[t.MarkedRead]:
-        """Marks a channel as read for a member, up to a message or else the newest one."""
-        body = encode({"channel": text_of(channel)} | ({} if mid is None else {"mid": mid}))
+    def mentions(self, member: t.Id, *, limit: int | None = None, cursor: str | None = None) -> Steps[t.MentionPage]:
+        """Returns the messages that name a member, newest first. A page with next can be short or empty."""
+        query = {"limit": limit, "cursor": cursor}
+        return _send(t.MentionPage, Call("GET", path("members/{}/mentions", member), query=query))
+
+    @_Request
+    def mark_read(
+        self, member: t.Id, channel: t.Id, mid: str | None = None, *, about: str | None = None
+    ) -> Steps[t.MarkedRead]:
+        """Marks a channel as read for a member, up to a message or else the newest one.
+
+        With about, it only marks the thread about that message, up to the reply mid.
+        """
+        body = _body({"channel": channel, "mid": mid, "about": about})
+        return _send(t.MarkedRead, Call("POST", path("members/{}/read", member), body))
+
+    @_Request
+    def clear_mentions(self, member: t.Id, channel: t.Id) -> Steps[t.MarkedRead]:
+        """Marks all of a member's mentions in a channel as read. The read position stays."""
+        body = _body({"channel": channel, "mentions": True})
         return _send(t.MarkedRead, Call("POST", path("members/{}/read", member), body))
 
     @_Request

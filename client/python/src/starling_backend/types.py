@@ -124,6 +124,10 @@ class InboxEntry(TypedDict):
     last: NotRequired[LastMessage]
     data: NotRequired[Json]
     muted: NotRequired[bool]
+    mentions: NotRequired[int]
+    """The number of unread mentions, if the room's rule has notify."""
+    threads: NotRequired[list[str]]
+    """The messages whose threads have some of them."""
 
 
 class InboxPage(TypedDict):
@@ -131,6 +135,22 @@ class InboxPage(TypedDict):
 
     entries: list[InboxEntry]
     unread: int
+    mentions: NotRequired[int]
+    """The sum of the unread mentions in all rooms, up to 1,000."""
+    mentioned: NotRequired[list[str]]
+    """Up to 100 of the rooms that have some."""
+    next: NotRequired[str]
+
+
+class Mention(LastMessage):
+    """A message that names a member."""
+
+    channel: str
+    unread: NotRequired[bool]
+
+
+class MentionPage(TypedDict):
+    messages: list[Mention]
     next: NotRequired[str]
 
 
@@ -245,6 +265,10 @@ class WebhookEvent(_From):
     message: NotRequired[Content]
     unread: NotRequired[int]
     first: NotRequired[Missed]
+    mention: NotRequired[bool]
+    """Whether a notice is about a message that names the member. If that is a reply, about has its thread."""
+    muted: NotRequired[bool]
+    """Whether the member has muted the room of such a notice."""
     data: NotRequired[Json]
 
 
