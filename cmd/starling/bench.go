@@ -27,6 +27,7 @@ const (
 	dialectStarling = "starling"
 	dialectReplies  = "starling-replies"
 	dialectApp      = "starling-app"
+	dialectThreads  = "starling-threads"
 )
 
 func newBench(std streams) *cobra.Command {
@@ -85,7 +86,8 @@ func newBenchLoad(std streams) *cobra.Command {
 		RunE: func(*cobra.Command, []string) error {
 			return load.Serve(std.in, std.out, map[string]dialect.Dialect{
 				dialectStarling: dialect.Starling{}, dialectReplies: dialect.Starling{Replies: true},
-				dialectApp: dialect.NewStarlingApp(),
+				dialectApp:     dialect.NewStarlingApp(),
+				dialectThreads: dialect.StarlingApp{Starling: dialect.Starling{Replies: true, About: "thread"}},
 			})
 		},
 	}

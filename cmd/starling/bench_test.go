@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -120,6 +121,35 @@ func TestBenchAppLeavesTheDatabaseAsItWas(t *testing.T) {
 
 	require.Equal(t, before, db.SQL(schemas))
 	require.Equal(t, []string{"hello"}, db.SQL("TABLE mine.messages"))
+}
+
+func TestBenchAppMentionsOtherMembersOfTheRoom(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("a load test")
+	}
+	db, secrets := postgrestest.Start(t), filepath.Join(t.TempDir(), ".env")
+	require.NoError(t, os.WriteFile(secrets, []byte("DB="+db.URL()), 0o600))
+	// Before the run drops its schema, this notes the mentions, and the threads that were read.
+	db.SQL(`CREATE TABLE seen (mentions bigint, replies bigint, threads bigint);
+		CREATE FUNCTION note() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN
+			EXECUTE format('INSERT INTO public.seen SELECT count(*), count(*) FILTER (WHERE length(about) > 0),
+				(SELECT count(*) FROM %1$I.thread_reads) FROM %1$I.mentions',
+				(SELECT nspname FROM pg_namespace WHERE nspname LIKE 'starling_bench_%'));
+		END $$;
+		CREATE EVENT TRIGGER note ON ddl_command_start WHEN TAG IN ('DROP SCHEMA') EXECUTE FUNCTION note()`)
+	for threads, want := range map[bool]string{false: "11 0 false", true: "11 11 true"} {
+		cmd := exec.CommandContext(t.Context(), program(t), "bench", "app", "--members=6", "--room-size=3", "--rate=20",
+			"--rule=notify: true", "--mentions", fmt.Sprint("--threads=", threads), "--gateways=1", "--warm-up=25ms",
+			"--duration=500ms", "--", "--secrets="+secrets, "--set=storage.postgres.urlSecretRef={name: db, key: DB}")
+		out, err := cmd.CombinedOutput()
+		seen := db.SQL("DELETE FROM seen RETURNING mentions || ' ' || replies || ' ' || (threads > 0)")
+		if err != nil {
+			require.Regexp(t, "may not be stored|try again later|unavailable", string(out), "only a slow database may cause faults")
+			continue
+		}
+		require.Equal(t, []string{want}, seen)
+	}
 }
 
 func TestBenchAppSaysWhatItNeeds(t *testing.T) {

@@ -28,7 +28,20 @@ func benchApp(f *scenarioFlags) scenarioFunc {
 	members := f.count("members", 600, "number of members; each belongs to two rooms")
 	roomSize := f.count("room-size", 2, "number of members per room")
 	rate, payload := f.traffic(100)
-	return func() (bench.Scenario, error) { return bench.App(*members, *roomSize, *rate, *payload) }
+	rule := f.String("rule", "", "more fields for the history rule, such as 'notify: true'")
+	mentions := f.Bool("mentions", false, "each payload mentions another member of its room, which counts with notify")
+	threads := f.Bool("threads", false, "each message is a reply, and members read its thread instead of the room")
+	return func() (bench.Scenario, error) {
+		s, err := bench.App(*members, *roomSize, *rate, *payload)
+		if err != nil {
+			return s, err
+		}
+		if *mentions && *roomSize < 2 {
+			return s, errors.New("--room-size is 1, must be at least 2 with --mentions")
+		}
+		s.Rule, s.InThreads, s.Pacing.Mentions = *rule, *threads, *mentions
+		return s, nil
+	}
 }
 
 // startApp starts gateways that use a new schema, so that they can't touch the database's other
@@ -63,6 +76,9 @@ func (f *benchFlags) startApp(
 		return nil, errors.Join(err, drop())
 	}
 	opts.Server.Dialect = dialectApp
+	if opts.Scenario.InThreads {
+		opts.Server.Dialect = dialectThreads
+	}
 	opts.Server.Prepare = func(ctx context.Context, plan *load.Plan) error {
 		return db.use(ctx, func(conn *pgx.Conn) error { return bench.AddMembers(ctx, conn, schema, plan) })
 	}
@@ -84,7 +100,7 @@ func findBenchDatabase(s *bench.Scenario, args []string) (db benchDatabase, err 
 		return db, errors.New("the scenario app needs a database: add gateway flags such as " +
 			"-- --secrets=secrets --set='storage.postgres.urlSecretRef={name: chat-db, key: uri}'")
 	}
-	cfg, err = benchConfig(append([]string{gateways.AppHistory}, args...)) // only valid with a database
+	cfg, err = benchConfig(append([]string{gateways.AppHistoryWith(s.Rule)}, args...)) // only valid with a database
 	if err != nil {
 		return db, err
 	}

@@ -183,7 +183,7 @@ func roomyFlags(s *bench.Scenario) []string {
 	}
 	switch {
 	case s.App:
-		flags = append(flags, gateways.AppHistory)
+		flags = append(flags, gateways.AppHistoryWith(s.Rule))
 	case s.History:
 		flags = append(flags, gateways.DefaultHistory)
 	case s.Replies || s.Cold:

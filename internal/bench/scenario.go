@@ -20,6 +20,10 @@ type Scenario struct {
 	History bool
 	// App is set for a whole chat: see [App].
 	App bool
+	// Rule has more fields for the history rule of a whole chat, such as "notify: true".
+	Rule string
+	// InThreads makes each message of a whole chat a reply, whose readers read its thread.
+	InThreads bool
 	// Checking is set if the gateways ask a backend: see [Server].Backend.
 	Checking *Checking
 	// Probe is a second load that publishes while the first one opens its connections. Optional.

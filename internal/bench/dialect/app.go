@@ -37,6 +37,8 @@ func (s StarlingApp) Read(msg []byte) Message {
 	}
 	_ = json.Unmarshal(msg, &event) // other events may use these names for other types
 	switch {
+	case event.Type == "bench" && s.About != "":
+		return followUp(Delivery, "read", fmt.Sprintf(`"channel":%q,"about":%q,"mid":%q`, event.Channel, s.About, event.MID))
 	case event.Type == "bench":
 		return followUp(Delivery, "read", fmt.Sprintf(`"channel":%q,"mid":%q`, event.Channel, event.MID))
 	case event.Type == "starling:inbox" && event.Payload.Channels == nil:

@@ -44,6 +44,15 @@ func AppendPayload(dst []byte, m Mark, size int) []byte {
 	return append(dst, `"}`...)
 }
 
+// AppendMentioning is like [AppendPayload], but the object also mentions a member, whose ID needs no
+// escaping. The mention replaces some of the padding.
+func AppendMentioning(dst []byte, m Mark, size int, member string) []byte {
+	const start, end = `,"mentions":[{"id":"`, `"}]`
+	dst = AppendPayload(dst, m, size-len(start)-len(member)-len(end))
+	dst = append(dst[:len(dst)-len("}")], start...)
+	return append(append(dst, member...), end+"}"...)
+}
+
 // FindMark returns the first mark in a message, and what follows it.
 func FindMark(msg []byte) (m Mark, rest []byte, ok bool) {
 	i := bytes.Index(msg, []byte(marker))

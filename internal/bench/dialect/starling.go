@@ -13,6 +13,8 @@ import (
 type Starling struct {
 	// Replies requests replies to publishes, see [Stored], and gives them idempotency keys.
 	Replies bool
+	// About makes each message a reply to this ID, which needs no escaping. Optional.
+	About string
 }
 
 var _ Dialect = Starling{}
@@ -63,6 +65,9 @@ func (s Starling) Publish(dst []byte, _ int, channel string, payload []byte, ech
 	if id > 0 {
 		dst = strconv.AppendUint(append(dst, `,"key":"`...), uint64(m.Stream), 10)
 		dst = append(strconv.AppendUint(append(dst, '-'), uint64(m.Seq), 10), '"')
+	}
+	if s.About != "" {
+		dst = append(append(append(dst, `,"about":"`...), s.About...), '"')
 	}
 	if echo {
 		dst = append(dst, `,"except":"none"`...)

@@ -51,6 +51,14 @@ const DefaultHistory = `--set=history.rules=[{channels: ["*"]}]`
 // AppHistory is a flag for gateways that also keep all channels in a database, and share reads.
 const AppHistory = `--set=history.rules=[{channels: ["*"], keep: 720h, shareReads: true}]`
 
+// AppHistoryWith is like [AppHistory], with more fields for its rule, such as "notify: true".
+func AppHistoryWith(fields string) string {
+	if fields == "" {
+		return AppHistory
+	}
+	return strings.TrimSuffix(AppHistory, "}]") + ", " + fields + "}]"
+}
+
 // Start starts n gateways with additional flags and waits until all are ready. command is the
 // program and its arguments before the flags.
 func Start(ctx context.Context, n int, command, flags []string) (s *Set, err error) {

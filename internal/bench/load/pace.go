@@ -27,6 +27,8 @@ type turn struct {
 	conn   *conn
 	stream int
 	name   string
+	// mentioned is the member whom its messages mention, or empty.
+	mentioned string
 }
 
 // mostPending is the number of queued bytes at which a publisher waits for the server.
@@ -46,7 +48,7 @@ func (e *engine) pace(ctx context.Context, spec Pacing) {
 		p.turns = e.joiners()
 		rate *= 2 // one leave per join
 	} else {
-		p.turns = e.publishers()
+		p.turns = e.publishers(spec.Mentions)
 		if e.plan.Streams > 0 {
 			rate *= float64(len(p.turns)) / float64(e.plan.Streams)
 		}
@@ -58,12 +60,19 @@ func (e *engine) pace(ctx context.Context, spec Pacing) {
 }
 
 // publishers returns a turn for each stream of this process, in random order.
-func (e *engine) publishers() []turn {
-	var turns []turn
+func (e *engine) publishers(mentions bool) []turn {
+	var (
+		turns     []turn
+		neighbors map[seat]string
+	)
+	if mentions {
+		neighbors = e.plan.neighbors()
+	}
 	for _, c := range e.conns {
 		first, end := c.publishes()
 		for s := first; s < end; s++ {
-			turns = append(turns, turn{c, s, e.plan.name(s % e.plan.Channels)})
+			n := s % e.plan.Channels
+			turns = append(turns, turn{c, s, e.plan.name(n), neighbors[seat{c.group.member(c.number), n}]})
 		}
 	}
 	r := rand.New(rand.NewPCG(1, 2)) // the same in every run
@@ -75,7 +84,7 @@ func (e *engine) joiners() []turn {
 	var turns []turn
 	for _, c := range e.conns {
 		if c.group.Toggles {
-			turns = append(turns, turn{c, len(turns), ChannelName(c.number)})
+			turns = append(turns, turn{conn: c, stream: len(turns), name: ChannelName(c.number)})
 		}
 	}
 	return turns
@@ -115,7 +124,11 @@ func (p *pacer) run(ctx context.Context, rate float64) {
 func (p *pacer) publish(t *turn, due int64) {
 	p.streams[t.stream]++
 	mark := dialect.Mark{Stream: uint32(t.stream), Seq: p.streams[t.stream], At: due}
-	p.payload = dialect.AppendPayload(p.payload[:0], mark, p.spec.Payload)
+	if t.mentioned == "" {
+		p.payload = dialect.AppendPayload(p.payload[:0], mark, p.spec.Payload)
+	} else {
+		p.payload = dialect.AppendMentioning(p.payload[:0], mark, p.spec.Payload, t.mentioned)
+	}
 	t.conn.nextID++ // safe because all joins have finished
 	p.msg = p.e.dialect.Publish(p.msg[:0], t.conn.nextID, t.name, p.payload, p.spec.Echo)
 	p.buf = frame.Append(p.buf[:0], frame.Text, p.msg)

@@ -51,6 +51,28 @@ func (p *Plan) Members() []Member {
 	return all
 }
 
+// neighbors returns, for each member and channel, the next member of that channel.
+func (p *Plan) neighbors() map[seat]string {
+	members, next := make([][]string, p.Channels), map[seat]string{}
+	for _, m := range p.Members() {
+		for _, n := range m.Channels {
+			members[n] = append(members[n], m.ID)
+		}
+	}
+	for n, list := range members {
+		for i, member := range list {
+			next[seat{member, n}] = list[(i+1)%len(list)]
+		}
+	}
+	return next
+}
+
+// A seat is a member in the channel with some number.
+type seat struct {
+	member  string
+	channel int
+}
+
 // A Group is a set of connections that behave the same. Connection i joins PerConnection channels,
 // starting with number i*PerConnection, modulo the plan's channels.
 type Group struct {
@@ -167,6 +189,8 @@ type Pacing struct {
 	Payload int `json:"payload"`
 	// Echo sends publishers their own messages if they are in the channel.
 	Echo bool `json:"echo"`
+	// Mentions makes each payload mention another member of its channel.
+	Mentions bool `json:"mentions,omitempty"`
 	// Toggle joins and leaves channels instead of publishing.
 	Toggle bool `json:"toggle"`
 }
