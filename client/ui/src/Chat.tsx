@@ -1,14 +1,18 @@
 import { forwardRef, type ReactNode, useRef, useState } from "react";
+import { Mentions } from "./found/Mentions.js";
 import type { ChatOptions, Place, StyleProps } from "./options.js";
 import { Foreign } from "./parts/Boundary.js";
+import { Icon } from "./parts/Icon.js";
 import { State } from "./parts/Placeholder.js";
 import { Room } from "./rooms/Room.js";
 import { RoomList, type RoomListProps, useFilter } from "./rooms/RoomList.js";
+import { UnreadBadge } from "./rooms/UnreadBadge.js";
 import { Root } from "./Root.js";
-import { useLayout, useOptions } from "./state/context.js";
+import { useLabels, useLayout, useOptions } from "./state/context.js";
 import { attempt } from "./state/guard.js";
+import { useOffers } from "./state/offers.js";
 import { useSignOut } from "./state/owner.js";
-import { useRooms } from "./state/rooms.js";
+import { useRooms, useTotal } from "./state/rooms.js";
 
 interface OwnProps extends Pick<RoomListProps, "filter" | "children"> {
   /** What is open, or null for nothing. Default: the chat remembers that itself. */
@@ -45,7 +49,13 @@ function Panes({ place: given, onNavigate, filter, header, footer, content, auto
   const place = given === undefined ? chosen : given;
   const room = content ? undefined : place;
   const isOpen = Boolean(content || place);
-  useSignOut(() => setChosen(undefined));
+  const hasMentions = useOffers("mentions");
+  const [wantsMentions, setWantsMentions] = useState<boolean>();
+  const showsMentions = hasMentions && Boolean(wantsMentions);
+  useSignOut(() => {
+    setChosen(undefined);
+    setWantsMentions(undefined);
+  });
 
   function navigate(to: Place | null) {
     setChosen(to);
@@ -68,23 +78,32 @@ function Panes({ place: given, onNavigate, filter, header, footer, content, auto
   // In a narrow chat, the element with the focus has just vanished.
   const opener = useRef<HTMLElement | null | undefined>(null);
   useLayout(() => {
-    if (isOpen) opener.current = side.current?.querySelector<HTMLElement>("[aria-current]");
+    const current = showsMentions ? ".st-mentions [aria-current]" : "[aria-current]";
+    if (isOpen) opener.current = side.current?.querySelector<HTMLElement>(current) ?? opener.current;
   });
   useLayout(() => {
     if (isAutomatic) return;
     if (!isOpen) opener.current?.focus();
     else if (!side.current?.offsetWidth) main.current?.focus({ preventScroll: true });
   }, [room?.channel, isOpen]);
+  useLayout(() => {
+    if (wantsMentions === undefined) return;
+    side.current?.querySelector<HTMLElement>(wantsMentions ? ".st-leave" : ".st-to-mentions")?.focus();
+  }, [wantsMentions]);
 
   const heading = <h2 className="st-title">{labels.rooms}</h2>;
   const failure = <State of="room" state="failed" text={labels.wentWrong} />;
   return (
     <div className="st-panes" data-open={isOpen} data-empty={!isOpen && listed.length === 0 && !inbox.loading}>
-      <div ref={side} className="st-side" onClick={() => setAutomatic(false)}>
+      <div ref={side} className="st-side" data-mentions={showsMentions} onClick={() => setAutomatic(false)}>
         <div className="st-header">
           {header == null ? heading : <Foreign source="header" input={header} fallback={heading}>{header}</Foreign>}
         </div>
-        <RoomList selected={room?.channel} filter={filter} onNavigate={navigate}>{children}</RoomList>
+        <RoomList selected={room?.channel} filter={filter} onNavigate={navigate}>
+          {hasMentions && rooms.length > 0 && <ToMentions onClick={() => setWantsMentions(true)} />}
+          {children}
+        </RoomList>
+        {showsMentions && <Mentions selected={room} onNavigate={navigate} onClose={() => setWantsMentions(false)} />}
         {footer && <Foreign source="footer" input={footer}>{footer}</Foreign>}
       </div>
       <div ref={main} className="st-content" tabIndex={-1}>
@@ -98,5 +117,16 @@ function Panes({ place: given, onNavigate, filter, header, footer, content, auto
         {!isOpen && listed.length > 0 && <State of="room" state="empty" title={labels.chooseRoom} />}
       </div>
     </div>
+  );
+}
+
+function ToMentions({ onClick }: { onClick: () => void }) {
+  const [labels, count] = [useLabels(), useTotal("mentions")];
+  return (
+    <button type="button" className="st-entry st-to-mentions" onClick={onClick}>
+      <span className="st-thumbnail"><Icon name="at" /></span>
+      <span className="st-cut st-lines st-room-title">{labels.mentions}</span>{" "}
+      <UnreadBadge count={count} labels={{ unread: labels.unreadMentions }} />
+    </button>
   );
 }

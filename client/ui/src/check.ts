@@ -7,6 +7,8 @@ export interface Content {
   files?: Attachment[];
   /** Whom the text mentions as "@name", according to its author. */
   mentions?: Mention[];
+  /** The ids of those whom it concerns. A reply has those who have written in its thread. */
+  notify?: string[];
 }
 
 /** An uploaded file. */
@@ -101,12 +103,12 @@ export function checkMessage(check: Check, options?: CheckOptions): { accept: bo
 
 function objection(check: Check, fields: readonly string[]): string | undefined {
   const { type, about, store, payload } = check;
-  const { text, files = [], mentions = [] } = fieldsOf(payload);
+  const { text, files = [], mentions = [], notify = [] } = fieldsOf(payload);
   if (type !== "message" && type !== "reaction") return 'The type must be "message" or "reaction"';
   if (store === false) return "A message must be stored";
   if (about === NOTICES) return "Only the backend can publish notices";
-  if (typeof text !== "string" || !hasOnly(payload, "text", "files", "mentions", ...fields)) {
-    return `The payload must be { text }, and can have ${[...fields, "files"].join(", ")} and mentions`;
+  if (typeof text !== "string" || !hasOnly(payload, "text", "files", "mentions", "notify", ...fields)) {
+    return `The payload must be { text }, and can have ${[...fields, "files", "mentions"].join(", ")} and notify`;
   }
   if (type === "reaction") {
     const isValid = about && isEmoji(text) && hasOnly(payload, "text");
@@ -119,6 +121,9 @@ function objection(check: Check, fields: readonly string[]): string | undefined 
   const isInText = ({ name }: Mention) => text.toLowerCase().includes(`@${name.toLowerCase()}`);
   if (!isList(mentions, MAX_MENTIONS, (one) => isMention(one) && hasOnly(one, "id", "name") && isInText(one))) {
     return `A message can have up to ${MAX_MENTIONS} mentions, each with an id and a name from its text`;
+  }
+  if (!fields.includes("notify") && !isList(notify, MAX_MENTIONS, isShort)) {
+    return `A message can notify up to ${MAX_MENTIONS} members, by their ids`;
   }
   return text.trim() || filesOf(check).length > 0 ? undefined : "A message must have a text or a file";
 }

@@ -22,6 +22,19 @@ export const english = {
   present: "here",
   here: (count: number) => `${count} here`,
 
+  mentions: "Mentions",
+  unreadMentions: (count: number) => `${count} unread ${count > 1 ? "mentions" : "mention"}`,
+  noMentions: "No mentions yet",
+  noMentionsHint: "Messages that name you, and replies in your threads, appear here.",
+  mentionsFailed: "Your mentions can't be loaded right now.",
+  threadIn: (title: string) => `Thread in ${title}`,
+  reacted: (emoji: string) => `Reacted with ${emoji}`,
+  markRead: "Mark as read",
+  markAllRead: "Mark all as read",
+  notMarked: "Not marked as read",
+  newForYou: "New for you",
+  threadsForYou: (count: number) => (count > 1 ? `${count} threads with news for you` : "A thread with news for you"),
+
   you: "You",
   someone: "Someone",
   /** `tag` has four digits that stand for the id. */

@@ -29,6 +29,8 @@ export interface RoomInfo {
   hidden: boolean;
   /** Up to 100. It is 0 while the member is looking at the latest message. */
   unread: number;
+  /** The unread mentions, up to 100, if the room's rule has `notify`. They also count in threads, and while muted. */
+  mentions?: number;
   last?: { type: string; payload: unknown; from: string | undefined; info?: unknown; ts: number };
 }
 
@@ -127,13 +129,16 @@ export interface ChatOptions {
   onDiscardFile?: (id: string) => void;
   /** Default: no limit. */
   maxFileBytes?: number;
-  /** Returns whom to suggest after "@". `members` has the ids in the room, up to 100 of them. */
+  /**
+   * Returns whom to suggest after "@". `members` has the ids in the room, up to 100 of them. Default: the members
+   * whose names are known, if the room's rule has `notify`.
+   */
   findPeople?: (
     query: string, room: { channel: string; members: readonly string[] | undefined },
   ) => readonly FoundPerson[] | Promise<readonly FoundPerson[]>;
   /** People whose "@name" is a mention even if it was typed or pasted without a suggestion. */
   mentionable?: readonly Person[];
-  /** Whether members can begin threads. Replies never count as unread. Default: true. */
+  /** Whether members can begin threads. Replies never count as unread, but can be mentions. Default: true. */
   threads?: boolean;
   /** Whether members are offered to edit messages. Only a check can forbid it. Default: true. */
   edits?: boolean;

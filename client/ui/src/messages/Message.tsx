@@ -32,6 +32,8 @@ interface Props {
   isGrouped?: boolean;
   /** Whether the user has followed a link to it. */
   isTarget?: boolean;
+  /** Whether its thread has unread mentions. */
+  hasMentions?: boolean;
   isTabStop: boolean;
   /** Whether the user has asked to edit it. An unfinished edit is shown without that. */
   isEditing: boolean;
@@ -45,7 +47,7 @@ export function mayEdit(item: ChatMessage, may: List["may"]): boolean {
 
 /** Keep the props the same between renders, or each new message renders all others again. */
 export const Message = memo(function Message(props: Props) {
-  const { item, writer, may, place, isGrouped, isTarget, isTabStop, onEditing } = props;
+  const { item, writer, may, place, isGrouped, isTarget, hasMentions, isTabStop, onEditing } = props;
   const { channel } = place;
   const { labels, layout, linkTo, threads = true, edits = true, deletions = true, reactions = true } = useOptions();
   const row = useRef<HTMLDivElement>(null);
@@ -99,12 +101,13 @@ export const Message = memo(function Message(props: Props) {
         </div>
       )}
       {note && <div className="st-note" role="status">{note}</div>}
-      {item.counts && (
+      {(item.counts || hasMentions) && (
         <div className="st-below">
           {reactions && !item.deleted && <Reactions item={item} writer={writer} mayReact={mayReact} row={row} />}
-          {replies > 0 && (
+          {(replies > 0 || hasMentions) && (
             <PlaceLink className="st-button st-quiet" to={thread}>
-              <Icon name="reply" /><span>{labels.replies(replies)}</span>
+              <Icon name="reply" /><span>{replies > 0 ? labels.replies(replies) : labels.thread}</span>
+              {hasMentions && <span className="st-for-you"><Icon name="at" /><span>{labels.newForYou}</span></span>}
             </PlaceLink>
           )}
         </div>

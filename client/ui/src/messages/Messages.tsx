@@ -1,17 +1,18 @@
 import { useStarling, useStatus } from "@starling/client/react";
-import { Fragment, type ReactNode, useMemo, useRef } from "react";
-import { textOf } from "../check.js";
+import { Fragment, type ReactNode, useContext, useEffect, useMemo, useRef } from "react";
+import { NOTICES, textOf } from "../check.js";
 import type { Place } from "../options.js";
 import { Icon, TextButton } from "../parts/Icon.js";
 import { State } from "../parts/Placeholder.js";
+import { PlaceLink } from "../parts/PlaceLink.js";
 import { Day, dayOf } from "../parts/Time.js";
 import { useOffline } from "../state/connection.js";
-import { useLabels, useLayout } from "../state/context.js";
+import { MentionedContext, useLabels, useLayout } from "../state/context.js";
 import type { List } from "../writing/sending.js";
 import { enterList, moveFocus } from "./keyboard.js";
 import { useWithNotices } from "./lists.js";
 import { Message } from "./Message.js";
-import { useMissed, useReading, useUnreadLine } from "./reading.js";
+import { useMissed, useReading, useReadMention, useUnreadLine } from "./reading.js";
 import { continues, has, indexOf, rowsOf } from "./rows.js";
 import { Scroller } from "./Scroller.js";
 import { useWindow } from "./window.js";
@@ -40,12 +41,17 @@ export function Messages(props: MessagesProps) {
   const { list, place, target, unread, onUnread, onLatest, editing, onEditing, children } = props;
   const labels = useLabels();
   const scroller = useRef<Scroller>(null);
-  const items = useWithNotices(place.thread ? null : place.channel, list);
+  const [items, markNotices] = useWithNotices(place.thread ? null : place.channel, list);
   const rows = useMemo(() => rowsOf(items), [items]);
   const {
     start, end, hasLatest, follows, isSettled, adjustSoon, jumpToEnd, seek, resumeAt,
   } = useWindow(scroller, rows, list, { mid: target, takesFocus: Boolean(unread) });
-  const edge = useReading(list, place, hasLatest && follows);
+  const { edge, isReading, mayMark } = useReading(list, place, hasLatest && follows);
+  useReadMention(list, mayMark ? rows[indexOf(rows, "mid", target)] : undefined);
+  const mentioned = useContext(MentionedContext);
+  useEffect(() => {
+    if (isReading && mentioned.includes(NOTICES)) markNotices();
+  });
   const missed = useMissed(list, follows);
   const [unreadLine, isUnreadAbove] = useUnreadLine(list.firstUnread);
 
@@ -88,10 +94,13 @@ export function Messages(props: MessagesProps) {
               {isNewDay && <div className="st-divider"><Day ts={item.ts} /></div>}
               {isFirstUnread && <div ref={unreadLine} className="st-divider st-unread">{labels.firstUnread}</div>}
               {item.run ? <Run count={item.run.length} onMore={resumeAt(item)} {...common} />
-                : item.type === "notice" ? <div className="st-notice" dir="auto">{textOf(item)}</div> : (
+                : item.type === "notice" ? (
+                  <div className="st-notice" dir="auto" data-target={common.isTarget}>{textOf(item)}</div>
+                ) : (
                   <Message
                     item={item} writer={list.room} may={list.may} place={place} {...common}
                     isGrouped={!isNewDay && !isFirstUnread && continues(previous, item)}
+                    hasMentions={item.mid !== undefined && mentioned.includes(item.mid)}
                     isEditing={item.key === editing} onEditing={onEditing}
                   />
                 )}
@@ -102,6 +111,7 @@ export function Messages(props: MessagesProps) {
         <div ref={edge} className="st-edge" />
       </Scroller>
       <span tabIndex={-1} />
+      <ForYou place={place} threads={mentioned.filter((mid) => mid !== NOTICES)} />
       {!follows && (
         <button
           type="button" className="st-button st-jump" data-new={missed > 0} onClick={list.newer ? onLatest : jumpToEnd}
@@ -110,6 +120,17 @@ export function Messages(props: MessagesProps) {
         </button>
       )}
     </div>
+  );
+}
+
+/** Leads to a thread with unread mentions. Its first message may be far above, or not exist at all. */
+function ForYou({ place, threads }: { place: Place; threads: readonly string[] }) {
+  const label = useLabels().threadsForYou(threads.length);
+  const thread = threads[0];
+  return thread && (
+    <PlaceLink className="st-button st-jump st-at" to={{ ...place, thread }} data-new aria-label={label} title={label}>
+      <Icon name="at" />{threads.length > 1 && <span>{threads.length}</span>}
+    </PlaceLink>
   );
 }
 

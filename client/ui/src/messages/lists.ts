@@ -52,9 +52,9 @@ const mayOffline: List["may"] = (action) => action === "publish";
 /** A notice has no author beside it, so only the backend's count. */
 const isShown = (item: ChatMessage) => item.type !== "notice" || (item.from === undefined && Boolean(textOf(item)));
 
-/** Returns a room's messages with the notices from their time, which are a thread of their own. */
-export function useWithNotices(channel: string | null, room: List): readonly ChatMessage[] {
-  const { items, more, loadOlder } = useMessages<Events>(channel, { types: ["notice"], thread: NOTICES });
+/** Returns a room's messages with the notices from their time, and the `markRead` of the notices' own thread. */
+export function useWithNotices(channel: string | null, room: List): [readonly ChatMessage[], () => void] {
+  const { items, more, loadOlder, markRead } = useMessages<Events>(channel, { types: ["notice"], thread: NOTICES });
   const since = room.more ? room.items[0]?.ts ?? Infinity : -Infinity;
   const until = room.newer ? room.items.at(-1)?.ts ?? -Infinity : Infinity;
   const isLoading = room.loading && room.items.length === 0;
@@ -65,10 +65,11 @@ export function useWithNotices(channel: string | null, room: List): readonly Cha
     if (more && !isFlooded && !isLoading && oldest > since) void loadOlder();
   }, [more, isFlooded, isLoading, oldest, since, loadOlder]);
 
-  return useMemo(() => {
+  const all = useMemo(() => {
     const notices = items.filter((item) => isShown(item) && item.ts >= since && item.ts <= until);
     return isLoading || notices.length === 0 ? room.items : merge(room.items, notices);
   }, [room.items, items, isLoading, since, until]);
+  return [all, markRead];
 }
 
 /** Puts each notice before the first message that is newer, or not sent yet. */

@@ -1,9 +1,10 @@
 // What the reader of a list has seen.
 
 import { useEffect, useRef, useState } from "react";
-import type { Place } from "../options.js";
+import { fieldsOf, mentionsOf } from "../check.js";
+import type { ChatMessage, Place } from "../options.js";
 import { useOptions } from "../state/context.js";
-import { useSession } from "../state/session.js";
+import { keyOf, useMe, useSession } from "../state/session.js";
 import { enlist } from "../state/store.js";
 import type { List } from "../writing/sending.js";
 
@@ -29,12 +30,12 @@ function isBehindModal(element: Element): boolean {
   return [...dialogs].some(covers) || (root instanceof ShadowRoot && isBehindModal(root.host));
 }
 
-/** Marks a list as read while its end can be seen. Returns the ref for an element there. */
-export function useReading(list: List, { channel, thread }: Place, isAtEnd: boolean) {
+/** Marks a list as read while its end can be seen. `edge` is the ref for an element there. */
+export function useReading(list: List, place: Place, isAtEnd: boolean) {
   const [{ watched }, { markRead = true }] = [useSession(), useOptions()];
   const edge = useRef<HTMLDivElement>(null);
   const [isInView, setInView] = useState(false);
-  const [isHidden, setHidden] = useState(false);
+  const [isHidden, setHidden] = useState(true);
   useEffect(() => {
     const observer = new IntersectionObserver((changes) => setInView(changes.at(-1)?.isIntersecting ?? false));
     if (edge.current) observer.observe(edge.current);
@@ -49,13 +50,28 @@ export function useReading(list: List, { channel, thread }: Place, isAtEnd: bool
     };
   }, []);
 
-  const isReading = markRead && isAtEnd && isInView && !isHidden;
-  useEffect(() => (isReading && !thread ? enlist(watched, channel) : undefined), [watched, channel, thread, isReading]);
+  const mayMark = markRead && !isHidden;
+  const isReading = mayMark && isAtEnd && isInView;
+  const key = keyOf(place);
+  useEffect(() => (isReading ? enlist(watched, key) : undefined), [watched, key, isReading]);
   // After each rendering, because a type that the list skips only changes the inbox.
   useEffect(() => {
     if (isReading && canBeSeen(edge.current)) list.markRead();
   });
-  return edge;
+  return { edge, isReading, mayMark };
+}
+
+/** Marks a list as read up to the message that a link has led to, if that names the member. */
+export function useReadMention({ channel }: List, target: ChatMessage | undefined): void {
+  const me = useMe();
+  const { notify } = fieldsOf(target?.payload);
+  const isMentioned = target && mentionsOf(target).some(({ id }) => id === me);
+  const isNamed = isMentioned || (Array.isArray(notify) && notify.includes(me));
+  const mid = isNamed && channel?.offers("mentions") ? target?.mid : undefined;
+  useEffect(() => {
+    // If that fails, the mention stays marked.
+    if (mid) channel?.markRead(mid, { about: target?.about }).catch(() => {});
+  }, [channel, mid]);
 }
 
 /** Returns how many messages of others have arrived since the reader has left the end. */

@@ -25,7 +25,7 @@ export function HiddenRooms({ others, children }: Props) {
   // For a member without other rooms, it is cheap to find out whether the button is needed.
   const { entries, state, loadMore } = useHidden(isOpen || others.length === 0, others);
   const end = useSeen(loadMore);
-  const shown = children(entries.map((entry) => describe(entry.channel, entry, options, false)));
+  const shown = children(entries.map((entry) => describe(entry.channel, entry, options)));
   if (others.length === 0 && entries.length === 0) return null;
   const done = shown.length === 0 && labels.noHiddenRooms;
   const note = { loading: labels.loading, failed: labels.roomsFailed, done }[state];

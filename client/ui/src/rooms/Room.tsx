@@ -7,12 +7,15 @@ import type { ChatOptions, Place, StyleProps } from "../options.js";
 import { Part } from "../parts/Boundary.js";
 import { State } from "../parts/Placeholder.js";
 import { Root } from "../Root.js";
-import { MembersContext, NavigateContext, useLabels, useOptions, useShallow, useStable } from "../state/context.js";
+import {
+  MembersContext, MentionedContext, NavigateContext, useLabels, useOptions, useShallow, useStable,
+} from "../state/context.js";
 import { attempt } from "../state/guard.js";
 import { useSignOut } from "../state/owner.js";
 import { AuthorsContext, isolate, useAuthorsOf } from "../state/people.js";
-import { useRoom } from "../state/rooms.js";
-import type { Events } from "../state/session.js";
+import { threadsOf, useRoom } from "../state/rooms.js";
+import { type Events, useSession } from "../state/session.js";
+import { useStore } from "../state/store.js";
 import { FailedIn } from "../writing/Problems.js";
 import type { List } from "../writing/sending.js";
 import { RoomHeader } from "./RoomHeader.js";
@@ -70,6 +73,7 @@ function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place
   const [room, entry] = useRoom(channel);
   const members = useMembers(list.may("presence") ? channel : null);
   const ids = useShallow(members.entries.map(({ member }) => member));
+  const mentioned = useShallow(threadsOf(entry, useStore(useSession().watched)).filter((mid) => mid !== thread));
   const here = useMemo(() => ({ channel, message }), [channel, message]);
   const pane = useRef<HTMLDivElement>(null);
   useRejoining(list, entry);
@@ -105,13 +109,15 @@ function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place
         <div ref={pane} className="st-pane st-main" tabIndex={-1} data-covered={Boolean(thread) && !isRefused}>
           <Part name="RoomHeader" props={{ room, onBack }} usual={RoomHeader} />
           {isRefused ? <Refused channel={channel} list={list} title={title} /> : (
-            <Conversation
-              list={list} place={here} {...start} autoFocus={autoFocus}
-              placeholder={room.title ? labels.messageTo(isolate(room.title)) : undefined}
-              onLatest={toLatest}
-            >
-              <SeenBy channel={channel} ids={members.seenBy(list.items.at(-1))} />
-            </Conversation>
+            <MentionedContext.Provider value={mentioned}>
+              <Conversation
+                list={list} place={here} {...start} autoFocus={autoFocus}
+                placeholder={room.title ? labels.messageTo(isolate(room.title)) : undefined}
+                onLatest={toLatest}
+              >
+                <SeenBy channel={channel} ids={members.seenBy(list.items.at(-1))} />
+              </Conversation>
+            </MentionedContext.Provider>
           )}
         </div>
         {thread && !isRefused && (

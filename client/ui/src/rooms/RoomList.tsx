@@ -1,5 +1,5 @@
 import { useSeen, useStarling, useStatus } from "@starling/client/react";
-import { forwardRef, memo, type ReactNode } from "react";
+import { forwardRef, memo, type ReactNode, useState } from "react";
 import { summaryOf } from "../check.js";
 import type { ChatOptions, Place, RoomInfo, StyleProps } from "../options.js";
 import { RoomPortrait } from "../parts/Avatar.js";
@@ -54,10 +54,12 @@ function Entries({ selected, onNavigate, filter, children }: OwnProps) {
   const [client, { phase }, isOffline, isListed] = [useStarling(), useStatus(), useOffline(), useFilter(filter)];
   const navigate = useStable((place: Place) => attempt(report, "onNavigate", () => onNavigate?.(place)));
   const { inbox, rooms } = useRooms();
+  // Asking for the sum also loads the rooms with mentions that belong to later pages.
+  void inbox.mentions;
   const end = useSeen(inbox.loadMore);
   const entriesOf = (some: RoomInfo[]) => some.filter(isListed)
     .map((room) => <Entry key={room.channel} {...room} isSelected={room.channel === selected} />);
-  const listed = entriesOf(rooms);
+  const listed = entriesOf(useMentionedFirst(rooms, selected));
   const retry = () => (phase === "failed" ? client.connect() : inbox.reload());
 
   function state() {
@@ -88,6 +90,15 @@ function Entries({ selected, onNavigate, filter, children }: OwnProps) {
   );
 }
 
+/** Puts the rooms with mentions first. The open one stays there when they are read, instead of moving away. */
+function useMentionedFirst(rooms: RoomInfo[], selected: string | undefined): RoomInfo[] {
+  const [kept, setKept] = useState<string>();
+  const isFirst = ({ channel, mentions }: RoomInfo) => Boolean(mentions) || (channel === kept && kept === selected);
+  const wanted = rooms.some((room) => room.channel === selected && isFirst(room)) ? selected : undefined;
+  if (wanted !== kept) setKept(wanted);
+  return [...rooms.filter(isFirst), ...rooms.filter((room) => !isFirst(room))];
+}
+
 /** It takes the room's fields, so that it only renders if one of them changes. */
 const Entry = memo(function Entry({ isSelected, ...fields }: RoomInfo & { isSelected: boolean }) {
   const room = useShallow(fields);
@@ -106,7 +117,7 @@ const Entry = memo(function Entry({ isSelected, ...fields }: RoomInfo & { isSele
 /** The content of a room's entry. */
 export function RoomListItem({ room }: { room: RoomInfo }) {
   const [labels, me, authorOf] = [useLabels(), useMe(), useAuthors()];
-  const { title, muted, unread, last } = room;
+  const { title, muted, unread, mentions, last } = room;
   const author = last?.from && (last.from === me ? labels.you : authorOf(last.from, last.info).name);
   // Other types may only be meant for the backend, so a member's get no words.
   const summary = last && (last.type === "message" || last.from === undefined) ? summaryOf(last) : "";
@@ -126,6 +137,7 @@ export function RoomListItem({ room }: { room: RoomInfo }) {
             )}
             <bdi className="st-cut">{last ? <Preview text={summary || labels.otherMessage} /> : labels.noPreview}</bdi>
           </span>
+          <UnreadBadge count={0} mentions={mentions} />
           <UnreadBadge count={unread} />
         </span>
       </span>

@@ -3,14 +3,16 @@ import { forwardRef, useEffect, useMemo, useState } from "react";
 import { Conversation } from "../messages/Conversation.js";
 import { RELATED, useList } from "../messages/lists.js";
 import { Message } from "../messages/Message.js";
-import type { ChatOptions, Place, StyleProps } from "../options.js";
+import type { ChatMessage, ChatOptions, Place, StyleProps } from "../options.js";
 import { closable } from "../parts/escape.js";
 import { IconButton } from "../parts/Icon.js";
 import { Root } from "../Root.js";
 import { useOptions } from "../state/context.js";
 import { attempt } from "../state/guard.js";
 import { AuthorsContext, useAuthorsOf } from "../state/people.js";
-import type { Events } from "../state/session.js";
+import { type Events, keyOf, useSession } from "../state/session.js";
+import { enlist } from "../state/store.js";
+import { Participants } from "../writing/notifying.js";
 import type { List } from "../writing/sending.js";
 
 interface OwnProps {
@@ -51,7 +53,7 @@ export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room }: Ow
         {close && <IconButton icon="close" label={labels.closeThread} onClick={close} />}
       </div>
       <AuthorsContext.Provider value={useAuthorsOf(channel, list.items)}>
-        <First place={place} room={room} />
+        <First place={place} room={room} replies={list} />
         <Conversation list={list} place={place} target={target} autoFocus={autoFocus} onLatest={() => setLeft(reply)} />
       </AuthorsContext.Provider>
     </section>
@@ -59,7 +61,7 @@ export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room }: Ow
 }
 
 /** The message that begins a thread. It is loaded, unless the room's list has it. */
-function First({ place, room }: { place: Place; room: List | undefined }) {
+function First({ place, room, replies }: { place: Place; room: List | undefined; replies: List }) {
   const { channel, thread } = place;
   const listed = room?.items.some(({ mid }) => mid === thread) ? room : undefined;
   const own = useMessages<Events>(listed ? null : channel, {
@@ -69,6 +71,7 @@ function First({ place, room }: { place: Place; room: List | undefined }) {
   const [editing, setEditing] = useState<string>();
   const list = listed ?? own;
   const item = list.items.find(({ mid }) => mid === thread);
+  useParticipants(place, item, replies);
   return item && (
     <div className="st-first">
       <Message
@@ -77,4 +80,17 @@ function First({ place, room }: { place: Place; room: List | undefined }) {
       />
     </div>
   );
+}
+
+/** Tells replies whom to notify, while their thread is on the page. */
+function useParticipants(place: Place, first: ChatMessage | undefined, { items, loading, more, newer }: List): void {
+  const [{ threads }, key] = [useSession(), keyOf(place)];
+  const participants = useMemo(() => new Participants(), [key]);
+  useEffect(() => enlist(threads, { key, participants }), [threads, key, participants]);
+  useEffect(() => participants.add(items), [participants, items]);
+  useEffect(() => {
+    participants.author ??= first?.from;
+    participants.isCurrent = Boolean(first) && !loading && !newer;
+    participants.hasEarlier ||= participants.isCurrent && !more;
+  });
 }

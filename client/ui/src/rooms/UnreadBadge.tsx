@@ -6,7 +6,7 @@ import { usePageScheme } from "../parts/scheme.js";
 import { useOptions } from "../state/context.js";
 import { attempt } from "../state/guard.js";
 import { useOwner } from "../state/owner.js";
-import { useRoom, useRooms } from "../state/rooms.js";
+import { useRoom, useTotal } from "../state/rooms.js";
 
 interface Look extends Pick<ChatOptions, "theme" | "labels">, StyleProps {}
 
@@ -15,14 +15,16 @@ export interface UnreadBadgeProps extends Look {
   channel?: string;
   /** Shows this number instead. */
   count?: number;
+  /** Beside `count`: the number of unread mentions. */
+  mentions?: number;
 }
 
 type Props = Look & { forwarded: ForwardedRef<HTMLSpanElement> };
 
-/** The number of unread messages, or nothing. */
+/** The number of unread messages. Without any, it shows "@" if there are unread mentions, or else nothing. */
 export const UnreadBadge = forwardRef<HTMLSpanElement, UnreadBadgeProps>(function UnreadBadge(props, forwarded) {
-  const { channel, count, ...look } = props;
-  if (count !== undefined) return <Count count={count} forwarded={forwarded} {...look} />;
+  const { channel, count, mentions, ...look } = props;
+  if (count !== undefined) return <Count count={count} mentions={mentions} forwarded={forwarded} {...look} />;
   return <Counted {...{ channel, forwarded }} {...look} />;
 });
 
@@ -35,34 +37,41 @@ function Counted({ channel, ...props }: Props & { channel: string | undefined })
 }
 
 function OfRoom({ channel, ...props }: Props & { channel: string }) {
-  return <Count count={useRoom(channel)[0].unread} {...props} />;
+  const [{ unread, mentions }] = useRoom(channel);
+  return <Count count={unread} mentions={mentions} {...props} />;
 }
 
 function OfAll(props: Props) {
-  const { inbox, rooms } = useRooms();
-  const sum = (all: readonly { unread: number; muted?: boolean }[]) => (
-    all.reduce((total, { unread, muted }) => total + (muted ? 0 : unread), 0));
-  const watched = sum(inbox.entries) - sum(rooms);
-  return <Count count={inbox.unread - watched} {...props} />;
+  return <Count count={useTotal("unread")} mentions={useTotal("mentions")} {...props} />;
 }
 
-function Count(props: Props & { count: number }) {
-  return typeof props.count === "number" && props.count > 0 ? <Badge {...props} /> : null;
+const positive = (value: unknown) => (typeof value === "number" && value > 0 ? value : 0);
+
+function Count(props: Props & { count: number; mentions: number | undefined }) {
+  const [count, mentions] = [positive(props.count), positive(props.mentions)];
+  return count + mentions > 0 ? <Badge {...props} count={count} mentions={mentions} /> : null;
 }
 
-function Badge({ count, labels, className, style, forwarded, ...own }: Props & { count: number }) {
+function Badge(props: Props & { count: number; mentions: number }) {
+  const { count, mentions, labels, className, style, forwarded, ...own } = props;
   const outer = useOptions();
   const [ref, theme] = [useRef<HTMLSpanElement>(null), own.theme ?? outer.theme];
   useImperativeHandle(forwarded, () => ref.current as HTMLSpanElement, []);
   usePageScheme(ref, theme);
-  const given = attempt(outer.report, "labels.unread", () => labels?.unread?.(count));
-  const label = typeof given === "string" ? given : outer.labels.unread(count);
+
+  function wordsFor(name: "unread" | "unreadMentions", number: number): string[] {
+    if (number === 0) return [];
+    const given = attempt(outer.report, `labels.${name}`, () => labels?.[name]?.(number));
+    return [typeof given === "string" ? given : outer.labels[name](number)];
+  }
+
+  const label = [...wordsFor("unread", count), ...wordsFor("unreadMentions", mentions)].join(", ");
   return (
     <span
       ref={ref} className={`starling starling-badge ${className ?? ""}`} style={fieldsOf(style)}
-      data-starling-theme={theme} role="img" aria-label={label}
+      data-starling-theme={theme} data-mentions={mentions > 0 || undefined} role="img" aria-label={label}
     >
-      {count > 99 ? "99+" : count}
+      {count > 99 ? "99+" : count || "@"}
     </span>
   );
 }

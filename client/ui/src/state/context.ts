@@ -13,6 +13,9 @@ export const NavigateContext = createContext<((place: Place) => void) | undefine
 /** The ids of the room's members, if all are known. */
 export const MembersContext = createContext<readonly string[] | undefined>(undefined);
 
+/** The mids of the room's messages whose threads have unread mentions. */
+export const MentionedContext = createContext<readonly string[]>([]);
+
 /** React 18 warns about layout effects on servers. */
 export const useLayout = typeof document === "undefined" ? useEffect : useLayoutEffect;
 

@@ -8,13 +8,26 @@ import { useOptions, useShallow } from "./context.js";
 import type { Options } from "./guard.js";
 import { useSignOut } from "./owner.js";
 import { stringIn } from "./people.js";
-import { type Events, useSession } from "./session.js";
+import { type Events, keyOf, useSession } from "./session.js";
 import { useStore } from "./store.js";
 
 type Entry = InboxEntry<Events>;
 
-export function describe(channel: string, entry: Entry | undefined, { room }: Options, isWatched: boolean): RoomInfo {
-  const { data, last, unread = 0, muted = false, hidden = false } = entry ?? {};
+/** The most rooms that a request may name. */
+const MAX_NAMED = 100;
+
+/** Returns the threads with unread mentions, without those that the user is reading. */
+export function threadsOf(entry: Entry | undefined, watched: readonly string[]): string[] {
+  return entry?.threads?.filter((thread) => !watched.includes(keyOf({ channel: entry.channel, thread }))) ?? [];
+}
+
+export function describe(
+  channel: string, entry: Entry | undefined, { room }: Options, watched: readonly string[] = [],
+): RoomInfo {
+  const { data, last, unread = 0, mentions, muted = false, hidden = false } = entry ?? {};
+  const isWatched = watched.includes(keyOf({ channel }));
+  const hasThreads = Boolean(entry?.threads?.length);
+  const areMentionsWatched = (isWatched || (hasThreads && !unread)) && threadsOf(entry, watched).length === 0;
   const own = room?.(channel, data ?? {});
   return {
     channel, data, last, muted, hidden,
@@ -22,6 +35,7 @@ export function describe(channel: string, entry: Entry | undefined, { room }: Op
     avatar: own?.avatar ?? stringIn(data, "avatar"),
     // What arrives in front of the user's eyes is about to be marked as read.
     unread: isWatched ? 0 : unread,
+    ...(mentions !== undefined && { mentions: areMentionsWatched ? 0 : mentions }),
   };
 }
 
@@ -30,7 +44,7 @@ export function useRooms(inboxOptions?: { whileHidden?: boolean }): { inbox: Use
   const inbox = useInbox<Events>(inboxOptions);
   const [options, watched] = [useOptions(), useStore(useSession().watched)];
   const rooms = useMemo(
-    () => inbox.entries.map((entry) => describe(entry.channel, entry, options, watched.includes(entry.channel))),
+    () => inbox.entries.map((entry) => describe(entry.channel, entry, options, watched)),
     [inbox.entries, options, watched]);
   return { inbox, rooms };
 }
@@ -64,6 +78,36 @@ export function useRoom(channel: string): [RoomInfo, Entry | undefined] {
   }, [client, channel, isMissing, connId]);
 
   const entry = known?.channel === channel ? known : undefined;
-  const isWatched = useStore(useSession().watched).includes(channel);
-  return [useShallow(describe(channel, entry, useOptions(), isWatched)), entry];
+  return [useShallow(describe(channel, entry, useOptions(), useStore(useSession().watched))), entry];
+}
+
+/** Returns the unread messages or mentions of all rooms, without those that the user is reading. */
+export function useTotal(of: "unread" | "mentions"): number {
+  const { inbox, rooms } = useRooms();
+  const sum = (all: readonly (Entry | RoomInfo)[]) => (
+    all.reduce((total, room) => total + (of === "unread" && room.muted ? 0 : room[of] ?? 0), 0));
+  return inbox[of] - (sum(inbox.entries) - sum(rooms));
+}
+
+/** Returns a function that tells the titles of some rooms, even if they are hidden or on a later page. */
+export function useTitles(channels: readonly string[]): (channel: string) => string {
+  const [client, { connId }, options] = [useStarling<Events>(), useStatus(), useOptions()];
+  const { entries, loading } = useInbox<Events>();
+  const [asked, setAsked] = useState<ReadonlyMap<string, Entry | undefined>>(new Map());
+  useSignOut(() => setAsked(new Map()));
+  const known = new Map([...asked, ...entries.map((entry) => [entry.channel, entry] as const)]);
+  const missing = loading ? [] : [...new Set(channels)].filter((channel) => !known.has(channel)).slice(0, MAX_NAMED);
+  useEffect(() => {
+    if (missing.length === 0 || !connId) return undefined;
+    let isCurrent = true;
+    // After a failure, the rooms have no titles.
+    client.inbox({ channels: missing, hidden: true }).then(({ channels: found }) => {
+      const answers = missing.map((name) => [name, found.find(({ channel }) => channel === name)] as const);
+      if (isCurrent) setAsked((before) => new Map([...before, ...answers]));
+    }, () => {});
+    return () => {
+      isCurrent = false;
+    };
+  }, [client, connId, JSON.stringify(missing)]);
+  return (channel) => describe(channel, known.get(channel), options).title;
 }

@@ -8,6 +8,7 @@ import { useEffect } from "react";
 import type { ChatMessage, Place, SentMessage } from "../options.js";
 import type { Change } from "../writing/changes.js";
 import type { Draft } from "../writing/drafts.js";
+import { afterLoading, type Participants } from "../writing/notifying.js";
 import { createStore, enlist, useStore } from "./store.js";
 import { earlierWork, keepWork, saveWork } from "./work.js";
 
@@ -22,6 +23,7 @@ export const keyOf = ({ channel, thread }: Place) => JSON.stringify([channel, th
 const list = <T>() => createStore<readonly T[]>([]);
 
 export class Session {
+  readonly client: Starling<Events>;
   readonly outbox: Outbox;
   /** The outbox's `member` and `items`. */
   readonly me = createStore("");
@@ -49,17 +51,18 @@ export class Session {
   readonly providers = list<{ onSent: OnSent | undefined }>();
   /** The keys of the rooms and threads on the page. */
   readonly shown = list<string>();
-  /** The channels whose latest message is in view. */
+  /** The keys of those whose latest message is in view. */
   readonly watched = list<string>();
+  /** The people of the threads on the page. */
+  readonly threads = list<{ key: string; participants: Participants }>();
 
-  readonly #client: Starling<Events>;
   /** The `onSent` of the last provider that had one and is gone. */
   #lastOnSent: OnSent | undefined;
   #asideOf: { member: string; changes: readonly Change[] } | undefined;
   #isStarted = false;
 
   constructor(client: Starling<Events>) {
-    this.#client = client;
+    this.client = client;
     this.outbox = outboxOf(client);
   }
 
@@ -69,8 +72,8 @@ export class Session {
     this.#isStarted = true;
     this.outbox.on("change", () => this.#follow());
     this.outbox.on("sent", (item) => this.#sent(item));
-    this.#client.on("reset", () => this.#forget());
-    this.#client.on("status", ({ phase }) => phase === "closed" && this.#dropAside());
+    this.client.on("reset", () => this.#forget());
+    this.client.on("status", ({ phase }) => phase === "closed" && this.#dropAside());
     for (const store of [this.drafts, this.changes]) store.subscribe(() => this.me.get() && saveWork());
     this.#follow();
   }
@@ -83,6 +86,10 @@ export class Session {
       remove();
       this.#lastOnSent = onSent ?? this.#lastOnSent;
     };
+  }
+
+  participantsOf(place: Place): Participants | undefined {
+    return this.threads.get().find(({ key }) => key === keyOf(place))?.participants;
   }
 
   #sent({ key, type, channel, mid = "", about, payload }: OutboxItem): void {
@@ -103,6 +110,15 @@ export class Session {
     // Nothing shows a reaction that has failed, so nobody else would remove it.
     const refused = items.find(({ type, status }) => type === "reaction" && status === "failed");
     if (refused && this.providers.get().length > 0) this.outbox.discard(refused);
+    else this.#resumeReply(items);
+  }
+
+  /** A reload fails the replies that were waiting for their `notify`. Each retry leads here again, for the next. */
+  #resumeReply(items: readonly OutboxItem[]): void {
+    const isMarked = (key: string) => this.drafts.get().some(({ sent, uploads }) => sent === key && !uploads.length);
+    const reply = items.find(({ key, error }) => error?.code === "unprepared" && isMarked(key));
+    if (!reply?.about) return;
+    this.outbox.retry(reply, { prepare: afterLoading(this, { channel: reply.channel, thread: reply.about }) });
   }
 
   #restore(member: string): void {
@@ -119,7 +135,7 @@ export class Session {
 
   #forget(): void {
     const member = this.me.get();
-    const mayReturn = member !== "" && this.#client.status.phase === "failed";
+    const mayReturn = member !== "" && this.client.status.phase === "failed";
     const uploads = mayReturn ? [] : this.drafts.get().flatMap((draft) => draft.uploads);
     if (mayReturn) {
       this.#asideOf = { member, changes: this.changes.get() };

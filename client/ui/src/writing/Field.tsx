@@ -1,15 +1,11 @@
-import {
-  type ComponentPropsWithoutRef, type KeyboardEvent, type RefObject, useContext, useEffect, useId, useState,
-} from "react";
+import { type ComponentPropsWithoutRef, type KeyboardEvent, type RefObject, useId, useState } from "react";
 import { flushSync } from "react-dom";
 import type { Person } from "../options.js";
 import { Portrait } from "../parts/Avatar.js";
-import { MembersContext, useLabels, useLayout, useOptions } from "../state/context.js";
+import { useLabels, useLayout } from "../state/context.js";
 import { useDistinct } from "../state/people.js";
-import { useMe } from "../state/session.js";
 import { hasScreenKeyboard, isComposing } from "./keys.js";
-
-const MAX_SUGGESTIONS = 6;
+import { useSuggestions } from "./suggestions.js";
 
 interface Props extends Omit<ComponentPropsWithoutRef<"textarea">, "onChange"> {
   field: RefObject<HTMLTextAreaElement | null>;
@@ -115,25 +111,4 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
 
 function keepInWindow(list: HTMLElement | null): void {
   if (list && list.getBoundingClientRect().top < 0) list.dataset.below = "";
-}
-
-function useSuggestions(channel: string, typed: string | undefined): readonly Person[] {
-  const [{ findPeople }, members, me] = [useOptions(), useContext(MembersContext), useMe()];
-  const [found, setFound] = useState<{ query: string; people: readonly Person[] }>();
-  // If a whole word has found nobody, what follows it is the rest of the sentence.
-  const isOver = found?.people.length === 0 && found.query.includes(" ") && typed?.startsWith(found.query);
-  useEffect(() => {
-    if (typed === undefined || !findPeople || isOver) return undefined;
-    let isCurrent = true;
-    void Promise.resolve(findPeople(typed, { channel, members })).catch(() => undefined)
-      .then((people = []) => isCurrent && setFound({ query: typed, people }));
-    return () => {
-      isCurrent = false;
-    };
-  }, [typed, isOver, channel, members, findPeople]);
-
-  if (typed === undefined || !found) return [];
-  // Until the answer is there, Enter must not choose somebody who no longer matches.
-  const matches = ({ name }: Person) => found.query === typed || name.toLowerCase().includes(typed.toLowerCase());
-  return found.people.filter((person) => person.id !== me && matches(person)).slice(0, MAX_SUGGESTIONS);
 }

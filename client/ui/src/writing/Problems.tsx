@@ -74,7 +74,7 @@ export function FailedIn({ channel, thread }: Place) {
 export function WaitingIn(place: Place) {
   const drafts = useStore(useSession().drafts);
   return useHidden().filter((item) => item.status === "sending" && keyOf(placeOf(item)) === keyOf(place)
-    && drafts.some(({ sent }) => sent === item.key)).map((item) => (
+    && drafts.some(({ sent, uploads }) => sent === item.key && uploads.length > 0)).map((item) => (
     <div key={item.key} className="st-queued">
       <div className="st-cut" dir="auto">{summaryOf(item)}</div>
       <Unsent channel={item.channel} item={item} />

@@ -28,8 +28,10 @@ export function Unsent({ channel, item, writer, onEdit }: Props) {
   return (
     <>
       <Awaited channel={channel} item={item} />
-      {uploads && item.status === "sending" && (
-        <div className="st-failed st-awaiting"><div role="status">{labels.waitsForUpload}</div><span>{remove}</span></div>
+      {uploads?.[0] && item.status === "sending" && (
+        <div className="st-failed st-awaiting">
+          <div role="status">{labels.waitsForUpload}</div><span>{remove}</span>
+        </div>
       )}
       {item.status === "failed" && (
         <div className="st-failed st-error" role="alert">

@@ -23,7 +23,7 @@ export interface Slot {
   place: Place;
   /** The mid of the message that is being edited, or its key if it has failed. */
   edited?: string;
-  /** The key of the queued message that is waiting for the uploads. */
+  /** The key of the queued message that is waiting for the uploads. Without any, it waits for its `notify`. */
   sent?: string;
 }
 

@@ -6,6 +6,7 @@ import type { ChatMessage, Place } from "../options.js";
 import type { Options } from "../state/guard.js";
 import type { Events, Session } from "../state/session.js";
 import { contentOf, type Draft, otherFields, removeDraft, updateDraft } from "./drafts.js";
+import { afterLoading, notifying, notifyingNow } from "./notifying.js";
 import { abandon, doneIn, hasFailed } from "./uploading.js";
 
 export type List = UsedMessages<Events>;
@@ -15,12 +16,13 @@ export type Writer = RoomHandle<Events>;
 /** Returns the draft that has the uploads of a message, until they are done. */
 export const draftOf = (drafts: readonly Draft[], { key }: ChatMessage) => drafts.find(({ sent }) => sent === key);
 
-/** Queues a message, and returns its key. */
-export function send(session: Session, place: Place, payload: unknown, options: Options, waits = false): string {
-  const prepare = waits ? afterUploads(session, options) : undefined;
-  const key = session.outbox.send(place.channel, "message", payload, { about: place.thread, prepare });
+/** Queues a message. It waits for `uploads`, and a reply may wait for the people of its thread. */
+export function send(session: Session, place: Place, content: Content, options: Options, uploads?: Draft["uploads"]) {
+  const ready = uploads ? undefined : notifyingNow(session, place, content);
+  const prepare = ready ? undefined : uploads ? afterUploads(session, options) : afterLoading(session, place);
+  const key = session.outbox.send(place.channel, "message", ready ?? content, { about: place.thread, prepare });
+  if (prepare) updateDraft(session, { place, sent: key }, { uploads: uploads ?? [] });
   if (options.onSent) session.senders.set(key, options.onSent);
-  return key;
 }
 
 /** Sends a composer's draft, unless it is empty. Its uploads go on. */
@@ -28,7 +30,7 @@ export function sendDraft(session: Session, draft: Draft, options: Options): voi
   const { place, text, people, uploads } = draft;
   const waits = uploads.some(({ done }) => !done);
   const content = contentOf(text, waits ? [] : doneIn(uploads), people);
-  if (waits) updateDraft(session, { place, sent: send(session, place, content, options, true) }, { uploads });
+  if (waits) send(session, place, content, options, uploads);
   else if (content.text || content.files) send(session, place, payloadOf(content, place, options), options);
   removeDraft(session, draft);
 }
@@ -39,7 +41,18 @@ function payloadOf(content: Content, place: Place, { payloadFields }: Options): 
 
 /** Returns a function that adds the files to a message's payload, or rejects once one of them has failed. */
 function afterUploads(session: Session, options: Options) {
-  return (item: ChatMessage) => new Promise<Content>((resolve, reject) => {
+  return async (item: ChatMessage): Promise<Content> => {
+    const draft = await whenUploaded(session, item);
+    const files = doneIn(draft.uploads);
+    const payload = payloadOf({ ...item.payload as Content, ...(files.length > 0 && { files }) }, draft.place, options);
+    const content = await notifying(session, draft.place, payload);
+    removeDraft(session, draft);
+    return content;
+  };
+}
+
+function whenUploaded(session: Session, item: ChatMessage): Promise<Draft> {
+  return new Promise((resolve, reject) => {
     const stop = session.drafts.subscribe(check);
     check();
     function check() {
@@ -47,10 +60,8 @@ function afterUploads(session: Session, options: Options) {
       const isLost = !draft || draft.uploads.some(hasFailed);
       if (!isLost && draft.uploads.some(({ done }) => !done)) return;
       stop();
-      if (isLost) return reject(new Error("a file is not uploaded"));
-      const files = doneIn(draft.uploads);
-      resolve(payloadOf({ ...item.payload as Content, ...(files.length > 0 && { files }) }, draft.place, options));
-      removeDraft(session, draft);
+      if (isLost) reject(new Error("a file is not uploaded"));
+      else resolve(draft);
     }
   });
 }

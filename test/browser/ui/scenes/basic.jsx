@@ -1,4 +1,4 @@
-import { Chat, ChatProvider, Composer, Room, RoomList, Thread, UnreadBadge } from '@starling/ui';
+import { Chat, ChatProvider, Composer, Mentions, Room, RoomList, Thread, UnreadBadge } from '@starling/ui';
 
 /** It trusts the payload on purpose, so that a wrong one makes it throw. */
 function Offer({ payload, fromBackend }) {
@@ -27,6 +27,9 @@ export const SCENES = {
   own: (props) => <ChatProvider {...OWN}><Room {...props} /></ChatProvider>,
   rooms: RoomList,
   thread: Thread,
+  mentions: (props) => <Mentions onNavigate={(place) => Object.assign(globalThis, { place })} {...props} />,
+  bare: Room,
+  alone: Composer,
   composer: (props) => <div className="padded"><Composer {...OPTIONS} {...props} /></div>,
   badge: (props) => <p className="bar">Listings <span>Orders</span> <b>Inbox <UnreadBadge {...props} /></b></p>,
 };

@@ -1,0 +1,101 @@
+// A list of messages from several rooms, each of which leads to its place.
+
+import { useSeen } from "@starling/client/react";
+import type { ReactNode } from "react";
+import { NOTICES, summaryOf, textOf } from "../check.js";
+import { placeOfMessage } from "../messages/lists.js";
+import type { Place } from "../options.js";
+import { Portrait } from "../parts/Avatar.js";
+import { Boundary } from "../parts/Boundary.js";
+import { PlaceLink } from "../parts/PlaceLink.js";
+import { Time } from "../parts/Time.js";
+import { useLabels } from "../state/context.js";
+import { isolate, useAuthors } from "../state/people.js";
+import { useTitles } from "../state/rooms.js";
+import { Preview } from "../text/Markdown.js";
+
+/** A message of any type, as the gateway lists it. */
+export interface Found {
+  channel: string;
+  mid?: string;
+  about?: string;
+  type: string;
+  from?: string | undefined;
+  info?: unknown;
+  payload: unknown;
+  ts: number;
+  unread?: boolean;
+}
+
+interface Props<T extends Found> {
+  label: string;
+  messages: readonly T[];
+  /** What is open. */
+  selected: Place | null | undefined;
+  /** Called while the end of the list can be seen. */
+  onEnd: () => void;
+  /** Learns that the user follows a message's link. */
+  onOpen?: (message: T) => void;
+  /** Returns the buttons beside a message. */
+  actionsOf?: (message: T) => ReactNode;
+  /** What follows the last message. */
+  children?: ReactNode;
+}
+
+/** Returns where to look at a message. Reactions and notices are shown in the room, although they have `about`. */
+export function placeOfFound({ channel, mid, about, type }: Found): Place {
+  if (about === NOTICES && type === "notice") return { channel, message: mid };
+  return about && type === "reaction" ? { channel, message: about } : placeOfMessage(channel, { mid, about });
+}
+
+export function FoundList<T extends Found>(props: Props<T>) {
+  const { label, messages, selected, onEnd, onOpen, actionsOf, children } = props;
+  const [labels, end] = [useLabels(), useSeen(onEnd)];
+  const titleOf = useTitles(messages.map(({ channel }) => channel));
+  const isSelected = ({ channel, message, reply }: Place) => (
+    selected?.channel === channel && selected.message === message && selected.reply === reply);
+  return (
+    <nav className="st-rooms" aria-label={label}>
+      {messages.map((message) => {
+        const place = placeOfFound(message);
+        return (
+          <div key={message.mid} className="st-found" data-unread={Boolean(message.unread)}>
+            <PlaceLink
+              className="st-entry" to={place} aria-current={isSelected(place) || undefined}
+              onClickCapture={() => onOpen?.(message)}
+            >
+              <Boundary source="message" input={message} fallback={<span>{labels.unreadable}</span>}>
+                <Summary message={message} title={titleOf(message.channel)} isReply={Boolean(place.thread)} />
+              </Boundary>
+            </PlaceLink>
+            {actionsOf?.(message)}
+          </div>
+        );
+      })}
+      {children}
+      <div ref={end} className="st-end" />
+    </nav>
+  );
+}
+
+function Summary({ message, title, isReply }: { message: Found; title: string; isReply: boolean }) {
+  const [labels, author] = [useLabels(), useAuthors()(message.from, message.info)];
+  const emoji = message.type === "reaction" && textOf(message);
+  const room = isolate(title || labels.untitled);
+  return (
+    <>
+      <Portrait person={author} />
+      <span className="st-lines">
+        <span className="st-line">
+          <bdi className="st-cut st-room-title" translate="no">{author.name}</bdi>{" "}
+          {message.from === undefined && <span className="st-tag">{`${labels.backendTag} `}</span>}
+          <Time ts={message.ts} orDate />
+        </span>{" "}
+        <span className="st-cut st-small">{isReply ? labels.threadIn(room) : room}</span>{" "}
+        <bdi className="st-excerpt">
+          <Preview text={emoji ? labels.reacted(emoji) : summaryOf(message) || labels.otherMessage} />
+        </bdi>
+      </span>
+    </>
+  );
+}

@@ -1,0 +1,28 @@
+// What the gateway offers. The components use nothing else, because an older gateway may misread it.
+
+import type { Channel } from "@starling/client";
+import { useStarling } from "@starling/client/react";
+import { useCallback, useSyncExternalStore } from "react";
+import type { Events } from "./session.js";
+
+/** Reports whether a room offers a feature, once it is joined. Without a room, it asks whether any may. */
+export function useOffers(feature: "mentions" | "files", channel?: string): boolean {
+  const client = useStarling<Events>();
+  const room = channel === undefined ? undefined : client.channel(channel);
+  const subscribe = useCallback(
+    (changed: () => void) => room?.onState(changed) ?? client.on("status", changed), [client, room]);
+  return useSyncExternalStore(subscribe, () => (room ?? client).offers(feature), () => false);
+}
+
+/** Resolves once a channel is joined. Something else must join it. */
+export function whenJoined(channel: Channel<Events>): Promise<void> {
+  return new Promise((resolve) => {
+    const stop = channel.onState(check);
+    check();
+    function check() {
+      if (channel.state !== "joined") return;
+      stop();
+      resolve();
+    }
+  });
+}

@@ -1,0 +1,93 @@
+// A reply's `notify` names the author of its thread, and those who have replied.
+
+import type { Channel } from "@starling/client";
+import { type Content, MAX_MENTIONS } from "../check.js";
+import type { ChatMessage, Place } from "../options.js";
+import { whenJoined } from "../state/offers.js";
+import type { Events, Session } from "../state/session.js";
+
+/** How many of a thread's latest events are searched for its people. */
+const MAX_SEARCHED = 1_000;
+/** A reply waits no longer for them, so that people can talk while the database is away. */
+const PATIENCE_MS = 3_000;
+
+type Written = Partial<Pick<ChatMessage, "type" | "from" | "deleted">>;
+
+/** The people of a thread. */
+export class Participants {
+  author: string | undefined;
+  /** Whether the list of the open thread has the first message and the latest replies. */
+  isCurrent = false;
+  /** Whether the earlier replies are known, too. */
+  hasEarlier = false;
+  /** The latest comes last. */
+  #repliers = new Set<string>();
+
+  /** The author comes first, and then those who have replied last. */
+  get ids(): string[] {
+    return [...this.author === undefined ? [] : [this.author], ...[...this.#repliers].reverse()];
+  }
+
+  add(events: readonly Written[]): void {
+    for (const { type, from, deleted } of events) {
+      if (from === undefined || deleted || type === "reaction") continue;
+      this.#repliers.delete(from);
+      this.#repliers.add(from);
+    }
+  }
+
+  /** Asks the gateway. If that fails, those who are known must do. */
+  async load(channel: Channel<Events>, thread: string): Promise<void> {
+    const first = channel.history({ around: thread, limit: 1, related: 0, deleted: true }).then(({ messages }) => {
+      this.author ??= messages.find(({ mid }) => mid === thread)?.from;
+    });
+    const replies = channel.history({ about: thread, limit: MAX_SEARCHED }).then(({ messages }) => {
+      this.add(messages);
+      this.hasEarlier = true;
+    });
+    await Promise.race([Promise.allSettled([first, replies]), new Promise((end) => setTimeout(end, PATIENCE_MS))]);
+  }
+}
+
+/** Returns a payload that also names these people, as far as a message has room for them. */
+export function naming(content: Content, ids: readonly string[], me: string): Content {
+  // The app's `payloadFields` may have set it.
+  const { notify: own = [], mentions = [] } = content;
+  if (!Array.isArray(own)) return content;
+  // Somebody who is also mentioned takes no room, and stays if an edit removes the mention.
+  const named = new Set(mentions.map(({ id }) => id));
+  const notify = [...new Set([...own, ...ids.filter((id) => id !== me)])]
+    .filter((id) => named.has(id) || (named.size < MAX_MENTIONS && named.add(id)));
+  return notify.length > 0 ? { ...content, notify } : content;
+}
+
+/** Returns a payload with its `notify`, or undefined if that takes a request or a connection. */
+export function notifyingNow(session: Session, { channel, thread }: Place, content: Content): Content | undefined {
+  const room = session.client.channel(channel);
+  const isAnswered = room.allowed.length > 0;
+  if (!thread || (isAnswered && !room.offers("mentions"))) return content;
+  const known = session.participantsOf({ channel, thread });
+  const isComplete = room.state === "joined" && known?.isCurrent && known.hasEarlier;
+  return isComplete ? naming(content, known.ids, session.me.get()) : undefined;
+}
+
+/** Resolves to a payload with its `notify`. It never rejects. The outbox joins the room meanwhile. */
+export async function notifying(session: Session, place: Place, content: Content): Promise<Content> {
+  const ready = notifyingNow(session, place, content);
+  if (ready || !place.thread) return ready ?? content;
+  const room = session.client.channel(place.channel);
+  const known = session.participantsOf(place) ?? new Participants();
+  await whenJoined(room);
+  if (!room.offers("mentions")) return content;
+  await known.load(room, place.thread);
+  return naming(content, known.ids, session.me.get());
+}
+
+/** Returns the `prepare` of a reply that only waits for its `notify`. A draft without uploads marks it as such. */
+export function afterLoading(session: Session, place: Place) {
+  return async ({ key, payload }: ChatMessage): Promise<Content> => {
+    const content = await notifying(session, place, payload as Content);
+    session.drafts.set(session.drafts.get().filter(({ sent }) => sent !== key));
+    return content;
+  };
+}

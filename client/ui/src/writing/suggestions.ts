@@ -1,0 +1,71 @@
+// Whom to suggest after "@": those whom the app finds, or else the room's members whose names are known.
+
+import { useChannel, useMemberships, usePresence } from "@starling/client/react";
+import { useContext, useEffect, useState } from "react";
+import type { Person } from "../options.js";
+import { MembersContext, useOptions } from "../state/context.js";
+import { useOffers } from "../state/offers.js";
+import { usePeople } from "../state/people.js";
+import { keyOf, useMe, useSession } from "../state/session.js";
+
+const MAX_SUGGESTIONS = 6;
+const MAX_MEMBERS = 500;
+/** The app's `person` may send a request, so it is asked about no more members. */
+const MAX_ASKED = 100;
+
+/** `typed` is what follows the "@", while the user is writing a name. */
+export function useSuggestions(channel: string, typed: string | undefined): readonly Person[] {
+  const [{ findPeople }, me, hasMentions] = [useOptions(), useMe(), useOffers("mentions", channel)];
+  const found = useFound(channel, typed);
+  const known = useKnown(channel, !findPeople && hasMentions ? typed : undefined);
+  return [...found, ...known].filter(({ id }) => id !== me).slice(0, MAX_SUGGESTIONS);
+}
+
+function useFound(channel: string, typed: string | undefined): readonly Person[] {
+  const [{ findPeople }, members] = [useOptions(), useContext(MembersContext)];
+  const [found, setFound] = useState<{ query: string; people: readonly Person[] }>();
+  // If a whole word has found nobody, what follows it is the rest of the sentence.
+  const isOver = found?.people.length === 0 && found.query.includes(" ") && typed?.startsWith(found.query);
+  useEffect(() => {
+    if (typed === undefined || !findPeople || isOver) return undefined;
+    let isCurrent = true;
+    void Promise.resolve(findPeople(typed, { channel, members })).catch(() => undefined)
+      .then((people = []) => isCurrent && setFound({ query: typed, people }));
+    return () => {
+      isCurrent = false;
+    };
+  }, [typed, isOver, channel, members, findPeople]);
+
+  if (typed === undefined || !found) return [];
+  // Until the answer is there, Enter must not choose somebody who no longer matches.
+  return found.people.filter(({ name }) => found.query === typed || name.toLowerCase().includes(typed.toLowerCase()));
+}
+
+/** Those who have written last come first, and then those who are present. */
+function useKnown(channel: string, typed: string | undefined): readonly Person[] {
+  const [{ labels, person, mentionable }, { remembered }] = [useOptions(), useSession()];
+  const [personOf, present, { may }] = [usePeople(channel), usePresence(channel).members, useChannel(channel)];
+  const given = useContext(MembersContext);
+  const [wasNeeded, setNeeded] = useState(false);
+  if (typed !== undefined && !given && !wasNeeded) setNeeded(true);
+  const { entries, more } = useMemberships(wasNeeded && may("presence") ? channel : null, { limit: MAX_MEMBERS });
+  if (typed === undefined) return [];
+
+  const members = new Set(given ?? entries.map(({ member }) => member));
+  const hasAll = Boolean(given) || (members.size > 0 && !more);
+  const authors = (remembered.get(keyOf({ channel })) ?? []).flatMap(({ from }) => from ?? []).reverse();
+  const seen = [...authors, ...present].filter((id) => !hasAll || members.has(id));
+  const listed = new Map(mentionable?.map((one) => [one.id, one]));
+  return [...new Set([...seen, ...members])].slice(0, person ? MAX_ASKED : undefined).map(personOf)
+    .flatMap((one) => (one.name === labels.someone ? listed.get(one.id) ?? [] : one))
+    .filter(({ name }) => hasWord(name, typed));
+}
+
+const plain = (text: string) => text.normalize("NFKD").replace(/[\u0300-\u036f]/g, "").toLowerCase();
+
+/** Reports whether a word of a name begins with a text. In scripts without spaces, it can begin anywhere. */
+function hasWord(name: string, start: string): boolean {
+  const [whole, part] = [plain(name), plain(start)];
+  const at = whole.indexOf(part);
+  return at === 0 || (at > 0 && whole.split(part).slice(0, -1).some((before) => !/\p{Cased}$/u.test(before)));
+}

@@ -1,0 +1,25 @@
+# Like cluster.yaml, but its rooms have mentions, except those that begin with "chat:plain".
+apiVersion: realtime.starling.dev/v1alpha1
+kind: RealtimeCluster
+metadata:
+  name: components
+spec:
+  replicas: 1
+  auth:
+    type: JWT
+    jwt:
+      keys:
+        - name: primary
+          secretRef: {name: chat, key: TOKEN_SECRET}
+    apiKeysSecretRef: {name: chat, key: STARLING_KEY}
+    rules:
+      - {channels: ["chat:*"], allow: [join, presence, history], to: {type: Membership}}
+      - {channels: ["chat:*"], allow: [publish, typing], to: {type: Membership, roles: [member, moderator]}}
+      - {channels: ["chat:*"], allow: [delete], to: {type: Membership, roles: [moderator]}}
+  storage:
+    postgres:
+      urlSecretRef: {name: chat, key: DATABASE_URL}
+  history:
+    rules:
+      - {channels: ["chat:plain*"], keep: 8760h, shareReads: true}
+      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true}
