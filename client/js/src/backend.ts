@@ -3,9 +3,9 @@
 
 import { BackendError, type BackendOptions, type Call, Http, invalid, path } from "./backend/http.js";
 import type {
-  Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, Gathered, HistoryPage, HistoryQuery, InboxPage,
-  MemberInfo, MemberPage, MembershipPage, MembershipSettings, MentionPage, Message, Opening, PageQuery, Piece,
-  Published, Unread,
+  Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, FileAddress, FileInfo, Gathered, HistoryPage,
+  HistoryQuery, InboxPage, MemberInfo, MemberPage, MembershipPage, MembershipSettings, MentionPage, Message, Opening,
+  PageQuery, Piece, Published, Unread,
 } from "./backend/types.js";
 import { INTERVAL_MS, Writer } from "./backend/writer.js";
 import { randomId } from "./base/platform.js";
@@ -120,6 +120,29 @@ export class Backend {
     await this.#change("POST", path`members/${member}/read`, { channel, mentions: true });
   }
 
+  /**
+   * Uploads a file, and resolves to what a message lists in its payload's `files`. For a message with `from`, pass
+   * the same member here.
+   */
+  async upload(
+    channel: string, bytes: Blob | ArrayBuffer | Uint8Array, { name, from }: { name: string; from?: string },
+  ): Promise<FileInfo> {
+    const blob = bytes instanceof Blob ? bytes : new Blob([bytes as BlobPart]);
+    const announced = { name, size: blob.size, from };
+    return this.#transfer(() => this.#change("POST", path`channels/${channel}/files`, announced), blob);
+  }
+
+  /** Returns a file with an address that needs no key, and expires. With mid, that message must list the file. */
+  async file(channel: string, id: string, query?: { mid?: string }): Promise<FileAddress> {
+    const file = await this.#get<FileAddress>(path`channels/${channel}/files/${id}`, query);
+    return { ...file, url: this.#http.absolute(file.url) };
+  }
+
+  /** Returns the bytes of a file. Otherwise like `file`. */
+  async download(channel: string, id: string, query?: { mid?: string }): Promise<Uint8Array> {
+    return this.#transfer(() => this.#get(path`channels/${channel}/files/${id}`, query));
+  }
+
   /** Replaces the payload of a stored message. */
   async editMessage(channel: string, mid: string, payload: unknown): Promise<Changed> {
     return this.#change("PUT", path`channels/${channel}/messages/${mid}`, { payload });
@@ -219,6 +242,17 @@ export class Backend {
 
   #keyed<T>(to: string, body: object, { idempotencyKey = randomId() }: Once = {}): Promise<T> {
     return this.#http.send({ method: "POST", path: to, body: JSON.stringify(body), idempotencyKey });
+  }
+
+  /** Gets an address and uses it. If it has expired, or its upload is gone, it begins once more. */
+  async #transfer<T>(begin: () => Promise<FileAddress>, body?: Blob): Promise<T> {
+    const { url } = await begin();
+    try {
+      return await this.#http.transfer<T>(url, body);
+    } catch (err) {
+      if (!(err instanceof BackendError && (err.code === "forbidden" || err.code === "not_found"))) throw err;
+      return this.#http.transfer((await begin()).url, body);
+    }
   }
 
   async #deleteAll(to: string): Promise<{ deleted: number }> {

@@ -1,6 +1,7 @@
 // What TypeScript must accept and reject. It is compiled with the package, but never run.
 
 import { type Channel, RefusedError, Starling, type Status } from "@starling/client";
+import { fileAddress, uploadFile } from "@starling/client/files";
 import { Inbox } from "@starling/client/inbox";
 import { Memberships } from "@starling/client/memberships";
 import { type Item, MessageList } from "@starling/client/messages";
@@ -123,6 +124,8 @@ for (const { last } of new Inbox(client).entries) void (last?.type === "message"
 for (const { type, payload, channel, mid, about, unread } of new Mentions(client).entries) {
   if (unread && type === "message" && payload.text) void client.channel(channel).markRead(mid, { about });
 }
+void uploadFile(forum, new Blob([]), { onProgress: (fraction) => fraction.toFixed() })
+  .then((file) => fileAddress(forum, file)).then(({ url }) => url.length);
 // @ts-expect-error: not a feature
 void forum.offers("about");
 

@@ -3,6 +3,7 @@
 import { parseJson } from "./json.js";
 import { StarlingError } from "../base/errors.js";
 import { now } from "../base/platform.js";
+import { transfer } from "../base/transfer.js";
 
 export interface BackendOptions {
   /** The address of the gateways, such as https://chat.example.com. With several, a failure selects the next. */
@@ -11,7 +12,7 @@ export interface BackendOptions {
   key: string | undefined;
   /** How often to repeat a request that may succeed later. Default: 5. */
   retries?: number;
-  /** The time limit of each attempt. Default: 10,000. */
+  /** The time limit of each attempt. A file may take any time, and stall six times as long. Default: 10,000. */
   timeoutMs?: number;
   /** Replaces the global `fetch`. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
@@ -66,6 +67,8 @@ export interface Call {
 
 /** Gateways remember idempotency keys for two minutes, so a later retry could publish twice. */
 const RETRY_FOR_MS = 100_000;
+/** With the default timeout, that is as long as gateways let a transfer stall, or wait for its turn. */
+const STALL_FACTOR = 6;
 
 export const invalid = (message: string): StarlingError => new StarlingError("invalid_options", message);
 
@@ -90,7 +93,7 @@ export class Http {
   readonly #key: string;
   readonly #retries: number;
   readonly #timeoutMs: number;
-  readonly #fetch: NonNullable<BackendOptions["fetch"]>;
+  readonly #fetch: BackendOptions["fetch"];
   #current = 0;
 
   constructor({ url, key, retries = 5, timeoutMs = 10_000, fetch: send }: BackendOptions) {
@@ -104,17 +107,45 @@ export class Http {
     if (!(timeoutMs > 0 && timeoutMs < 2 ** 31)) throw invalid(`timeoutMs must be 1 to 2147483647, not ${timeoutMs}`);
     this.#retries = retries;
     this.#timeoutMs = timeoutMs;
-    this.#fetch = (address, init) => (send ?? fetch)(address, init);
+    this.#fetch = send;
   }
 
   /** Sends a request until it succeeds. `check` may throw a temporary error to repeat it. */
-  async send<T>(call: Call, check?: (response: T) => void): Promise<T> {
-    const deadline = now() + RETRY_FOR_MS;
+  send<T>(call: Call, check?: (response: T) => void): Promise<T> {
+    return this.#repeat(now() + RETRY_FOR_MS, async () => {
+      const response = await this.once<T>(call, this.#timeoutMs);
+      check?.(response);
+      return response;
+    });
+  }
+
+  /** Makes one attempt. */
+  once<T>(call: Call, timeoutMs: number): Promise<T> {
+    return this.#atGateway((url) => this.#exchange(`${url}/v1/`, call, timeoutMs) as Promise<T>);
+  }
+
+  /** Returns the absolute form of a file's address. */
+  absolute(address: string): string {
+    return `${this.#urls[this.#current]}/${address}`;
+  }
+
+  /** Uploads to a file's address, and resolves to the response. Without a body, it resolves to the file's bytes. */
+  transfer<T>(address: string, body?: Blob): Promise<T> {
+    return this.#repeat(Infinity, () => this.#atGateway(async (url) => {
+      const call = { url: `${url}/${address}`, body, stallMs: STALL_FACTOR * this.#timeoutMs, fetch: this.#fetch };
+      const { status, retryAfterMs, body: content } = await transfer(call).catch((cause: unknown) => {
+        throw unreachable(`${url}/v1/files/`, cause);
+      });
+      const result = typeof content === "string" ? parse(content) : content;
+      if (status === 200 && result) return result as T;
+      throw new BackendError(status, { retryAfterMs, ...(typeof content === "string" && result) });
+    }));
+  }
+
+  async #repeat<T>(deadline: number, attempt: () => Promise<T>): Promise<T> {
     for (let failures = 0; ; failures++) {
       try {
-        const response = await this.once<T>(call, this.#timeoutMs);
-        check?.(response);
-        return response;
+        return await attempt();
       } catch (err) {
         if (!(err instanceof BackendError && err.temporary) || failures >= this.#retries) throw err;
         const wait = Math.max(err.retryAfterMs ?? 0, Math.min(100 * 2 ** failures, 2_000)) * (1 + Math.random() / 2);
@@ -124,13 +155,13 @@ export class Http {
     }
   }
 
-  /** Makes one attempt. */
-  async once<T>(call: Call, timeoutMs: number): Promise<T> {
+  /** Calls attempt with the current address. A temporary error selects the next. */
+  async #atGateway<T>(attempt: (url: string) => Promise<T>): Promise<T> {
     if (this.#urls.length === 0) throw missing("the Backend's url");
     if (!this.#key) throw missing("the Backend's key");
     const index = this.#current;
     try {
-      return await this.#exchange(`${this.#urls[index]}/v1/`, call, timeoutMs) as T;
+      return await attempt(this.#urls[index]!);
     } catch (err) {
       if (err instanceof BackendError && err.temporary) this.#current = (index + 1) % this.#urls.length;
       throw err;
@@ -152,11 +183,10 @@ export class Http {
     let text: string;
     try {
       const { method, body } = call;
-      response = await this.#fetch(url, { method, headers, body, redirect: "manual", signal: limit.signal });
+      response = await (this.#fetch ?? fetch)(url, { method, headers, body, redirect: "manual", signal: limit.signal });
       text = await response.text();
     } catch (cause) {
-      const detail = `no response from ${base}: ${String(cause)}`;
-      throw new BackendError(0, { code: "unreachable", detail }, { cause });
+      throw unreachable(base, cause);
     } finally {
       clearTimeout(timer);
     }
@@ -166,6 +196,9 @@ export class Http {
     throw new BackendError(response.status, { retryAfterMs, ...json });
   }
 }
+
+const unreachable = (base: string, cause: unknown): BackendError => (
+  new BackendError(0, { code: "unreachable", detail: `no response from ${base}: ${String(cause)}` }, { cause }));
 
 /** Returns the object in a response. Proxies answer with other things. */
 function parse(text: string): object | undefined {

@@ -1,6 +1,6 @@
 // The requests and responses of the HTTP API. docs/http-api.md describes their fields.
 
-export type { Action } from "../base/types.js";
+export type { Action, FileAddress, FileInfo } from "../base/types.js";
 
 /** An event that a backend publishes. */
 export interface Message {

@@ -95,6 +95,11 @@ export class Connector {
     return this._current?._welcome ?? NO_WELCOME;
   }
 
+  /** The address of /ws, with the scheme http or https, or "" before the first attempt. */
+  get _address(): string {
+    return this.#route?._address ?? "";
+  }
+
   get _subject(): unknown {
     return this.#running ? this.#tokens._subject : undefined;
   }

@@ -78,6 +78,11 @@ export class Starling<E extends object = Record<string, any>, D extends object =
     return this.#connector._subject as string | number | undefined;
   }
 
+  /** The absolute address of /ws, once a gateway has answered. @internal */
+  get address(): string {
+    return this.#connector._address;
+  }
+
   /** The gateway's time in its latest answer, if there is a connection. @internal */
   get answeredAt(): number | undefined {
     return this.#connector._current?._answeredAt;

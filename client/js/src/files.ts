@@ -1,0 +1,9 @@
+/**
+ * Uploads files to a channel whose history rule has `files`, and gets their addresses.
+ *
+ * @packageDocumentation
+ */
+
+export { fileAddress } from "./files/addresses.js";
+export type { FileAddress, FileInfo } from "./base/types.js";
+export { uploadFile } from "./files/upload.js";

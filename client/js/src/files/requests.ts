@@ -1,0 +1,93 @@
+// The requests for addresses. They count as joins for the gateway's rate limit, so they take turns, and leave room
+// for the joins and pages that the user is waiting for.
+
+import type { Channel } from "../channel/channel.js";
+import { ClosedError } from "../base/errors.js";
+import { now } from "../base/platform.js";
+import { shared } from "../base/shared.js";
+import type { Starling } from "../connection/starling.js";
+import type { FileAddress } from "../base/types.js";
+
+// By default, gateways allow 100 at once, and then 20 a second.
+const BURST = 60;
+const GAP_MS = 1_000 / 15;
+const MAX_IN_FLIGHT = 8;
+// Gateways promise this much.
+const MIN_LIFETIME_MS = 15 * 60_000;
+
+export const sleep = (ms: number): Promise<void> => new Promise((resume) => setTimeout(resume, ms));
+
+export const signedOut = (): ClosedError => new ClosedError("the member who began this has signed out");
+
+/** A reply with an absolute address. */
+export interface Lease<R> {
+  reply: R;
+  /** Returns how long the address still works. */
+  leftMs(): number;
+}
+
+/** What a client has for the files of one member. */
+export interface Session {
+  /** Whether the client has forgotten the member, and the functions that it calls then. */
+  hasEnded: boolean;
+  readonly onEnd: Set<() => void>;
+  /** Addresses, and the requests for them. */
+  readonly addresses: Map<string | undefined, Promise<Lease<FileAddress>>>;
+  inFlight: number;
+  readonly waiting: (() => void)[];
+  /** When the latest request was due, as of now(). It is in the past while a burst is allowed. */
+  dueAt: number;
+}
+
+export function sessionOf(client: Pick<Starling, "on">): Session {
+  const holder = shared(client, "files", () => {
+    const created: { session?: Session } = {};
+    client.on("reset", () => {
+      const { session } = created;
+      created.session = undefined;
+      if (!session) return;
+      session.hasEnded = true;
+      for (const end of session.onEnd) end();
+    });
+    return created;
+  });
+  return (holder.session ??= {
+    hasEnded: false, onEnd: new Set(), addresses: new Map(), inFlight: 0, waiting: [], dueAt: -Infinity,
+  });
+}
+
+/** Sends the request `upload` or `file` when it is its turn, unless signal has aborted by then. */
+export async function requestAddress<R extends Pick<FileAddress, "url" | "expiresAt">, E extends object>(
+  channel: Channel<E>, type: "upload" | "file", payload: object, signal?: AbortSignal,
+): Promise<Lease<R>> {
+  const { client } = channel;
+  const session = sessionOf(client);
+  if (session.inFlight < MAX_IN_FLIGHT) session.inFlight += 1;
+  else await new Promise<void>((resume) => session.waiting.push(resume));
+  try {
+    const isWanted = () => !session.hasEnded && !signal?.aborted;
+    session.dueAt = Math.max(session.dueAt, now() - BURST * GAP_MS) + GAP_MS;
+    if (session.dueAt > now() && isWanted()) await sleep(session.dueAt - now());
+    if (!isWanted()) throw signedOut();
+    const reply = await channel.request<R>(type, payload);
+    if (!isWanted()) throw signedOut();
+    return { reply: { ...reply, url: absolute(client.address, reply.url) }, leftMs: countdown(client, reply.expiresAt) };
+  } finally {
+    const next = session.waiting.shift();
+    if (next) next();
+    else session.inFlight -= 1;
+  }
+}
+
+/** Resolves an address against that of /ws, without URL, which React Native has only in part. */
+function absolute(ws: string, relative: string): string {
+  const [, origin, folder = ""] = /^(\w+:\/\/[^/?]*)([^?]*(?=\/))?/.exec(ws)!;
+  return `${origin}${folder}/${relative}`;
+}
+
+/** Counts down to a time of the gateway. The device's clock may be wrong, and its timer may stop while it sleeps. */
+function countdown({ answeredAt }: Pick<Starling, "answeredAt">, expiresAt: number): () => number {
+  const lifetime = answeredAt ? expiresAt - answeredAt : MIN_LIFETIME_MS;
+  const [timer, clock] = [now(), Date.now()];
+  return () => lifetime - Math.max(now() - timer, Math.abs(Date.now() - clock));
+}

@@ -1,0 +1,128 @@
+// Uploads a file, also through a deployment or a bad network.
+
+import type { Channel } from "../channel/channel.js";
+import { RefusedError, StarlingError } from "../base/errors.js";
+import { now, sizeOf } from "../base/platform.js";
+import { type Lease, requestAddress, sessionOf, signedOut, sleep } from "./requests.js";
+import { type Answer, transfer } from "../base/transfer.js";
+import type { FileAddress, FileInfo } from "../base/types.js";
+
+// As long as gateways wait by default.
+const STALL_MS = 60_000;
+// It gives up if attempts have got no further for this long.
+const RETRY_FOR_MS = 100_000;
+const FIRST_WAIT_MS = 500;
+const MAX_WAIT_MS = 8_000;
+// Each new beginning counts for the member's daily allowance.
+const MAX_BEGINNINGS = 3;
+const MAX_NAME_BYTES = 255;
+// Browsers hide why a request has failed.
+const LIKELY_CAUSES = "check the network, and that proxies pass on /v1/files/ with bodies of this size";
+
+type Ticket = Lease<Pick<FileAddress, "url" | "expiresAt">>;
+
+/**
+ * Uploads a file, and resolves to what a message lists in its payload's `files`. It needs no join. It rejects like
+ * `publish`, also with `quota_exceeded`, with `unreachable` if the bytes do not get through, or with the signal's
+ * reason.
+ */
+export function uploadFile<E extends object>(channel: Channel<E>, blob: Blob, options: {
+  /** Default: that of the File. A name of over 255 bytes is shortened. */
+  name?: string;
+  /** Gets a number from 0 to 1. It begins anew if the transfer is repeated. */
+  onProgress?: (fraction: number) => void;
+  signal?: AbortSignal;
+} = {}): Promise<FileInfo> {
+  const { name = (blob as File).name, onProgress, signal } = options;
+  const session = sessionOf(channel.client);
+  const own = new AbortController();
+  return new Promise((resolve, reject) => {
+    const stop = () => {
+      reject(session.hasEnded ? signedOut() : (signal?.reason ?? new Error("the upload was aborted")));
+      finish();
+    };
+    const finish = () => {
+      signal?.removeEventListener("abort", stop);
+      session.onEnd.delete(stop);
+      own.abort();
+    };
+    if (signal?.aborted) return stop();
+    const payload = { name: validName(name ?? ""), size: blob.size };
+    signal?.addEventListener("abort", stop);
+    session.onEnd.add(stop);
+    const begin = (): Promise<Ticket> => requestAddress(channel, "upload", payload, own.signal);
+    const report = (fraction: number) => own.signal.aborted || onProgress?.(fraction);
+    void upload(begin, blob, report, own.signal).then(resolve, reject).then(finish);
+  });
+}
+
+/** Replaces what gateways refuse, and keeps the extension. */
+function validName(name: string): string {
+  // The class has lone surrogates.
+  const chars = [...name].map((char) => (/^[\0-\x1f\x7f-\x9f\ud800-\udfff]$/.test(char) ? " " : char));
+  const [extension = ""] = /\.\w{1,16}$/.exec(name) ?? [];
+  const stem = chars.slice(0, Math.min(chars.length - extension.length, MAX_NAME_BYTES));
+  while (sizeOf(stem.join("") + extension) > MAX_NAME_BYTES) stem.pop();
+  return stem.join("") + extension || "file";
+}
+
+async function upload(
+  begin: () => Promise<Ticket>, blob: Blob, report: (fraction: number) => void, signal: AbortSignal,
+): Promise<FileInfo> {
+  let ticket: Ticket | undefined;
+  let [beginnings, failures, furthest, deadline] = [0, 0, -1, 0];
+  while (!signal.aborted) {
+    // A gateway that refuses a large body closes the connection, which can hide its 403.
+    if (!ticket || ticket.leftMs() <= 0) {
+      ticket = await begin();
+      beginnings += 1;
+    }
+    let sent = 0;
+    const onSent = (bytes: number) => {
+      sent = bytes;
+      if (bytes < blob.size) report(bytes / blob.size);
+    };
+    onSent(0);
+    if (signal.aborted) break;
+    const outcome = await transfer({ url: ticket.reply.url, body: blob, stallMs: STALL_MS, signal, onSent })
+      .then(outcomeOf, (cause: Error) => ({ error: unreachable(cause), next: "repeat", waitMs: 0 } as const));
+    if ("file" in outcome) {
+      report(1);
+      return outcome.file;
+    }
+    if (outcome.next === "begin" && beginnings < MAX_BEGINNINGS) {
+      ticket = undefined;
+      continue;
+    }
+    if (sent > furthest) [furthest, deadline, failures] = [sent, now() + RETRY_FOR_MS, Math.min(failures, 2)];
+    const backoff = Math.min(MAX_WAIT_MS, FIRST_WAIT_MS * 2 ** failures++) * (0.5 + Math.random() / 2);
+    const waitMs = outcome.waitMs + backoff;
+    if (outcome.next !== "repeat" || now() + waitMs > deadline || signal.aborted) throw outcome.error;
+    // A file that was changed or deleted on the device fails like the network. This throws the real reason.
+    await blob.slice(0, 1).arrayBuffer?.();
+    await sleep(waitMs);
+  }
+  throw signal.reason;
+}
+
+const unreachable = (cause: Error) => (
+  new StarlingError("unreachable", `the upload has failed (${cause.message}): ${LIKELY_CAUSES}`, { cause }));
+
+type Outcome = { file: FileInfo } | { error: StarlingError; next: "repeat" | "begin" | "fail"; waitMs: number };
+
+function outcomeOf({ status, retryAfterMs, body }: Answer): Outcome {
+  let json: Partial<FileInfo & { code: string; detail: string }> | null = null;
+  try {
+    json = JSON.parse(body as string);
+  } catch {
+    // A proxy has answered.
+  }
+  if (status === 200 && json?.id) return { file: json as FileInfo };
+  const { code, detail: message } = json ?? {};
+  const isTemporary = status === 408 || status === 429 || status >= 500;
+  const next = isTemporary ? "repeat" : code && (status === 403 || status === 404) ? "begin" : "fail";
+  const error = code ? new RefusedError({ code, message, request: "upload" })
+    : status === 413 ? new StarlingError("too_large", "the file is over the limit of a proxy")
+    : unreachable(new Error(`status ${status}`));
+  return { error, next, waitMs: retryAfterMs };
+}
