@@ -70,6 +70,9 @@ func New(cfg Config, opts Options) (*Gateway, error) {
 	if g.rooms != nil {
 		g.tasks.start(func() { g.rooms.Run(g.ctx) })
 	}
+	if g.files != nil {
+		g.tasks.start(func() { g.files.Run(g.ctx) })
+	}
 	if keys := b.access.tokenKeys; keys != nil {
 		g.tasks.start(func() { keys.Run(g.ctx) })
 	}
@@ -219,6 +222,9 @@ func (b *builder) connect(opts Options) error {
 	if b.history != nil {
 		b.history.Start(b.hub)
 	}
+	if err := b.openFiles(); err != nil {
+		return err
+	}
 	b.checks = b.newChecks(opts.Check)
 	b.rooms = b.newRooms()
 	b.actions = b.newActions()
@@ -282,7 +288,7 @@ func (b *builder) newHistory() *history.History {
 	for _, r := range b.cfg.History.Rules {
 		rules = append(rules, history.Rule{
 			Channels: r.Channels, Messages: *r.Messages, Age: time.Duration(*r.Seconds) * time.Second, Bytes: *r.Bytes,
-			Keep: r.Keep.Duration(), ShareReads: r.ShareReads, Hints: message.Hints{Mentions: r.Notify},
+			Keep: r.Keep.Duration(), ShareReads: r.ShareReads, Hints: message.Hints{Mentions: r.Notify, Files: r.Files},
 		})
 	}
 	for _, app := range b.access.apps { // after the user's rules, so that these can keep more
@@ -347,7 +353,7 @@ func (b *builder) newSessions() *session.Server {
 	return session.New(b.ctx, session.Options{
 		Node: b.node, Heartbeat: conn.Heartbeat.Duration(), HandshakeTimeout: conn.HandshakeTimeout.Duration(),
 		Auth: b.access.clients, Rules: b.access.rules, Origins: b.access.origins,
-		Hub: b.hub, Actions: b.actions, Rooms: b.rooms, Pool: b.pool, Drainer: b.drainer,
+		Hub: b.hub, Actions: b.actions, Rooms: b.rooms, Files: b.files, Pool: b.pool, Drainer: b.drainer,
 		Proxies: b.proxies, Addresses: b.rates.addresses, Slots: b.slots, Queue: b.queue,
 		Ready: b.ready.reached.Load, Clock: b.clock, NextID: b.ids.next, Enter: b.tasks.enter, Exit: b.tasks.exit,
 		ValidFrom: func(member string) int64 {
@@ -368,7 +374,7 @@ func (b *builder) newBackend() *backend.Backend {
 	return backend.New(backend.Options{
 		Node: b.node, Hub: b.hub, Actions: b.actions, Sessions: b.sessions, Pool: b.pool, Keys: b.keys, Rooms: b.rooms,
 		Cluster: b.cluster, Answers: b.answers, Renewals: b.renewals, HasApps: len(b.access.apps) > 0,
-		NextID: b.ids.next, Clock: b.clock, Logger: b.clientLog, Tracer: b.tracer,
+		Files: b.files, NextID: b.ids.next, Clock: b.clock, Logger: b.clientLog, Tracer: b.tracer,
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 // these names, so never change one. List each reason in docs/troubleshooting.md.
 func (b *builder) watchDependencies() {
 	b.watchDatabase()
+	b.watchBucket()
 	b.watchChecks()
 	b.watchWebhooks()
 	b.watchTokens()

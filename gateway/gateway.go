@@ -15,6 +15,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/chat/checker"
+	"github.com/starling-realtime/starling/gateway/chat/files"
 	"github.com/starling-realtime/starling/gateway/chat/outbox"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
 	"github.com/starling-realtime/starling/gateway/chat/webhooks"
@@ -25,8 +26,10 @@ import (
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/gateway/edge/pusher"
 	"github.com/starling-realtime/starling/gateway/edge/session"
+	"github.com/starling-realtime/starling/gateway/edge/transfer"
 	"github.com/starling-realtime/starling/gateway/mesh/keyring"
 	"github.com/starling-realtime/starling/gateway/ops/admin"
+	"github.com/starling-realtime/starling/gateway/store/bucket"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/hub"
@@ -47,24 +50,27 @@ type Gateway struct {
 	sampler    sampler
 	tracer     *telemetry.Tracer // nil if tracing is off
 
-	hub      *hub.Hub
-	pool     *fanout.Pool
-	actions  *actions.Actions
-	sessions *session.Server
-	pending  *limits.Pending
-	slots    *limits.Slots
-	queue    *limits.AcceptQueue
-	backend  *backend.Backend
-	api      *httpapi.API
-	pusher   *pusher.Server // nil without apps
-	apiKeys  *auth.APIKeys  // nil turns the HTTP API off
-	tokens   *auth.Watch    // nil without tokens
-	admin    *admin.Admin
+	hub       *hub.Hub
+	pool      *fanout.Pool
+	actions   *actions.Actions
+	sessions  *session.Server
+	pending   *limits.Pending
+	slots     *limits.Slots
+	queue     *limits.AcceptQueue
+	backend   *backend.Backend
+	api       *httpapi.API
+	transfers *transfer.Handler
+	pusher    *pusher.Server // nil without apps
+	apiKeys   *auth.APIKeys  // nil turns the HTTP API off
+	tokens    *auth.Watch    // nil without tokens
+	admin     *admin.Admin
 
 	history  *history.History   // nil if no channel has history
 	db       *postgres.DB       // nil without a database
 	outbox   *outbox.Outbox     // nil without a database
 	rooms    *rooms.Rooms       // nil without a database
+	files    *files.Files       // nil if no channel is kept
+	bucket   *bucket.Bucket     // nil if files are in the database
 	webhooks *webhooks.Webhooks // nil if there are none
 	checks   *checker.Checker   // nil if there are none
 	meshKeys *keyring.Keyring   // nil if there are none

@@ -11,13 +11,14 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
+	"github.com/starling-realtime/starling/gateway/chat/files"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/gateway/edge/pusher"
 	"github.com/starling-realtime/starling/gateway/ops/demo"
 )
 
-// Handler returns the handler for clients and backends: /ws, /v1/events, the HTTP API under /v1/,
-// /healthz, /readyz and, if enabled, the demo page. It also serves them below
+// Handler returns the handler for clients and backends: /ws, /v1/events, /v1/files/, the HTTP API
+// under /v1/, /healthz, /readyz and, if enabled, the demo page. It also serves them below
 // [Config.PathPrefix].
 func (g *Gateway) Handler() http.Handler {
 	mux := http.NewServeMux()
@@ -34,6 +35,8 @@ func (g *Gateway) Handler() http.Handler {
 		switch path := r.URL.Path; {
 		case path == httpapi.EventsPath:
 			g.sessions.ServeEvents(w, r)
+		case strings.HasPrefix(path, files.Path):
+			g.transfers.ServeHTTP(w, r)
 		case g.pusher != nil && strings.HasPrefix(path, pusher.ClientPath):
 			g.pusher.ServeWebSocket(w, r)
 		case g.pusher != nil && strings.HasPrefix(path, pusher.APIPath):

@@ -132,8 +132,12 @@ func (g *Gateway) mayKeepFewer() bool {
 	return !isKnown || removed != nil
 }
 
-// closeDB closes the database's connections, after everything that uses them has stopped.
+// closeDB closes the connections to the database and the bucket, after everything that uses them
+// has stopped.
 func (g *Gateway) closeDB() {
+	if g.bucket != nil {
+		g.bucket.Close()
+	}
 	if g.db != nil {
 		g.db.Close()
 	}

@@ -55,6 +55,7 @@ go_tests() {
   # PKG may name several packages.
   # shellcheck disable=SC2086
   packages=$(go list $PKG)
+  if [ "${RACE:-on}" = on ] || [ -n "${ALL:-}" ]; then find_seaweed "$packages"; fi
   # Many tests mostly wait, so more run at a time than there are cores.
   cores=$(getconf _NPROCESSORS_ONLN)
   case ${RACE:-on} in
@@ -82,6 +83,16 @@ go_tests() {
       ;;
     *) die "RACE=$RACE: must be on or off" ;;
   esac
+}
+
+# find_seaweed PACKAGES installs an S3 server, if the tests of some packages need one.
+find_seaweed() {
+  if has weed || ! grep -q '/test/gateway$' <<<"$1"; then return; fi
+  if has micromamba; then
+    PATH=$PATH:$(conda seaweedfs seaweedfs=4.18)
+  else
+    skip "files in a bucket: needs micromamba, or SeaweedFS"
+  fi
 }
 
 # some_tests PACKAGES FLAG... runs the tests of some packages, if there are any.

@@ -116,9 +116,12 @@ func (s *Settings) check() error {
 			"requires storage.postgres, the database that keeps the messages")
 		require(!rule.ShareReads || s.Storage.Postgres != nil, fmt.Sprintf("history.rules[%d].shareReads", i),
 			"requires storage.postgres, the database that has the memberships")
-		require(!rule.Notify || rule.Keep != "", fmt.Sprintf("history.rules[%d].notify", i),
-			"requires keep, such as keep: 365d")
+		const needsKeep = "requires keep, such as keep: 365d"
+		require(!rule.Notify || rule.Keep != "", fmt.Sprintf("history.rules[%d].notify", i), needsKeep)
+		require(!rule.Files || rule.Keep != "", fmt.Sprintf("history.rules[%d].files", i), needsKeep)
 	}
+	require(s.Storage.Files == nil || s.Storage.Postgres != nil, "storage.files",
+		"requires storage.postgres, the database that lists the files")
 	s.Pusher.check(require)
 	s.checkWebhooks(require)
 	s.checkChecks(require)

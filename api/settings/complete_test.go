@@ -95,6 +95,8 @@ func TestContradictions(t *testing.T) {
 		{to(`type: Membership`), "type Membership requires storage.postgres"},
 		{`history: {rules: [{shareReads: true}]}`, "spec.history.rules[0].shareReads: requires storage.postgres"},
 		{`history: {rules: [{notify: true}]}`, "spec.history.rules[0].notify: requires keep"},
+		{`history: {rules: [{files: true}]}`, "spec.history.rules[0].files: requires keep"},
+		{`storage: {files: {maxBytes: 1}}`, "spec.storage.files: requires storage.postgres"},
 		{notices(``), ""},
 		{notices(`unreadAfter: 15m`), ""},
 		{notices(`unreadAfter: 4s`), "spec.webhooks[0]: unreadAfter must be 5s to 15m"},

@@ -14,6 +14,7 @@ type History struct {
 // its oldest messages are removed.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.keep) || !self.?notify.orValue(false)",message="notify requires keep"
+// +kubebuilder:validation:XValidation:rule="has(self.keep) || !self.?files.orValue(false)",message="files requires keep"
 type HistoryRule struct {
 	// channels are patterns for channel names: 1 to 200 characters without braces and with at most
 	// four *, which must not be adjacent. Use * for any characters.
@@ -60,6 +61,11 @@ type HistoryRule struct {
 	// notice. It requires keep.
 	// +optional
 	Notify bool `json:"notify,omitempty"`
+
+	// files lets members upload files, and serves them while a message lists them. It requires keep.
+	// See storage.files for the limits.
+	// +optional
+	Files bool `json:"files,omitempty"`
 }
 
 // complete sets the fields that are omitted to their defaults.

@@ -6,12 +6,18 @@ import (
 	"time"
 )
 
-// Storage configures where messages are kept.
+// Storage configures where messages and files are kept.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.postgres) || !has(self.files)",message="files requires postgres"
 type Storage struct {
 	// postgres is a PostgreSQL database, version 14 or newer, that keeps the messages of channels with
 	// history.rules[].keep. Backends can publish in its transactions, with starling.publish.
 	// +optional
 	Postgres *Postgres `json:"postgres,omitempty"`
+
+	// files has the limits for files, and can name a bucket for them. It requires postgres.
+	// +optional
+	Files *Files `json:"files,omitempty"`
 }
 
 // Postgres configures a PostgreSQL database.
@@ -35,7 +41,7 @@ type Postgres struct {
 	Schema string `json:"schema,omitempty"`
 
 	// maxConnections limits each gateway's connections to the database. One of them is reserved for
-	// storing messages. Defaults to 14, which is all that a gateway can use.
+	// storing messages. Defaults to 16, which is all that a gateway can use.
 	// +optional
 	// +kubebuilder:validation:Minimum=2
 	// +kubebuilder:validation:Maximum=1000

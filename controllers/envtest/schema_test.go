@@ -91,7 +91,9 @@ func TestSchemaRejects(t *testing.T) {
 			with(`history: {rules: [{channels: [a]}, {channels: [b], keep: 1d}]}`),
 			"keep and shareReads require storage.postgres",
 		},
-		"notify without keep": {with(`history: {rules: [{channels: [a], notify: true}]}`), "notify requires keep"},
+		"notify without keep":      {with(`history: {rules: [{channels: [a], notify: true}]}`), "notify requires keep"},
+		"files without keep":       {with(`history: {rules: [{channels: [a], files: true}]}`), "files requires keep"},
+		"files without a database": {with(`storage: {files: {maxBytes: 1}}`), "files requires postgres"},
 		"shareReads without a database": {
 			with(`storage: {}, history: {rules: [{channels: [a], shareReads: true}]}`), "require storage.postgres",
 		},

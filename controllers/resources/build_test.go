@@ -117,6 +117,20 @@ func TestDatabaseURLIsMounted(t *testing.T) {
 	require.NotContains(t, text, "Egress")
 }
 
+func TestTheIngressLetsFilesThrough(t *testing.T) {
+	const spec = `{auth: {type: Anonymous}, ingress: {host: chat.example.com, annotations: {%s}},
+		storage: {postgres: {urlSecretRef: {name: db, key: uri}}, files: {s3: {endpoint: "https://s3.example.com", bucket: chat,
+			accessKeyIDSecretRef: {name: s3, key: id}, secretAccessKeySecretRef: {name: s3, key: secret}}}},
+		history: {rules: [{channels: [a], keep: 1d, files: %t}]}}`
+	const limit = "nginx.ingress.kubernetes.io/proxy-body-size: "
+	text := render(t, input(t, fmt.Sprintf(spec, "", true)))
+	for _, want := range []string{limit + `"25000000"`, "path: s3/id\n", "path: s3/secret\n"} {
+		require.Contains(t, text, want)
+	}
+	require.Contains(t, render(t, input(t, fmt.Sprintf(spec, limit+"1g", true))), limit+"1g")
+	require.NotContains(t, render(t, input(t, fmt.Sprintf(spec, "", false))), limit)
+}
+
 func TestSharedSecretIsMountedOnce(t *testing.T) {
 	text := render(t, input(t, `{auth: {type: JWT, jwt: {keys: [
 		{name: a, secretRef: {name: s, key: k}}, {name: b, secretRef: {name: s, key: k}}]}}}`))

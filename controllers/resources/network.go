@@ -2,6 +2,8 @@ package resources
 
 import (
 	"cmp"
+	"slices"
+	"strconv"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -10,6 +12,7 @@ import (
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
 	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
 
+	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/api/v1alpha1"
 )
 
@@ -88,6 +91,18 @@ func (b *builder) ingress() *networkingv1ac.IngressApplyConfiguration {
 		spec.WithTLS(networkingv1ac.IngressTLS().WithHosts(string(i.Host)).WithSecretName(i.TLS.SecretName))
 	}
 	return networkingv1ac.Ingress(b.name(), b.cluster.Namespace).
-		WithLabels(b.labels()).WithOwnerReferences(b.owner()).WithAnnotations(plain(i.Annotations)).
-		WithSpec(spec)
+		WithLabels(b.labels()).WithOwnerReferences(b.owner()).
+		WithAnnotations(b.fileAnnotations()).WithAnnotations(plain(i.Annotations)).WithSpec(spec)
+}
+
+// fileAnnotations let ingress-nginx stream files. By default, it refuses bodies over 1 MB.
+func (b *builder) fileAnnotations() map[string]string {
+	if !slices.ContainsFunc(b.spec.History.Rules, func(r settings.HistoryRule) bool { return r.Files }) {
+		return nil
+	}
+	const prefix, usualLimit = "nginx.ingress.kubernetes.io/", 1 << 20
+	limit := max(usualLimit, *b.spec.Storage.Files.Complete().MaxBytes)
+	return map[string]string{
+		prefix + "proxy-body-size": strconv.FormatInt(limit, 10), prefix + "proxy-request-buffering": "off",
+	}
 }

@@ -38,6 +38,10 @@ func KindOf(ref settings.SecretRef) SecretKind {
 		return SecretKind{What: "the certificate of the database's authority", Command: "cat CA.pem"}
 	case strings.HasPrefix(field, "spec.storage.postgres"):
 		return SecretKind{What: "the database's URL", Command: "echo postgres://USER:PASSWORD@localhost:5432/DATABASE"}
+	case strings.HasSuffix(field, "accessKeyIDSecretRef"):
+		return SecretKind{What: "the ID of the bucket's access key", Command: "echo KEY_ID"}
+	case strings.HasPrefix(field, "spec.storage.files"):
+		return SecretKind{What: "the secret of the bucket's access key", Command: "echo SECRET_KEY"}
 	case strings.HasPrefix(field, "spec.pusher"):
 		return SecretKind{"the secret of a Pusher app", randomHex, hex.EncodeToString}
 	default:

@@ -50,6 +50,7 @@ func states() map[string]func(*testing.T, *world) {
 		"closed": closedPorts, "crash": crash, "frozen": frozen, "webhook": stuckWebhook, "slow": slowClients,
 		"returning": returningClients, "drain": forcedDrain, "archive": brokenArchive, "emptied": emptiedArchive,
 		"checks": failingChecks, "memberships": revokedMemberships, "typo": wrongChecksURL, "keep": shorterKeep,
+		"files": nearlyFullFiles,
 		// The operator.
 		"empty": noGateways, "unscraped": unscraped, "split": splitMesh, "surplus": surplus, "errors": reconcileErrors,
 		"conflict": nameConflict, "meshkey": invalidMeshKey, "killed": killedPods,

@@ -302,6 +302,17 @@ func shorterKeep(t *testing.T, w *world) {
 	w.fires(t, "StarlingClusterDegraded", "namespace=keep", "cluster=chat", "reason=KeepShortened")
 }
 
+func nearlyFullFiles(t *testing.T, w *world) {
+	db := postgrestest.Start(t)
+	db.SQL(postgres.Script("starling"))
+	db.SQL(`INSERT INTO starling.file_state VALUES ('key', 0);
+		INSERT INTO starling.files (id, channel, name, size, in_bucket) VALUES ('f', 'kept', 'film', 4100000000, false)`)
+	c := w.cluster(t, "files", "{auth: {type: Anonymous}, "+strings.Replace(archiveSpec, "messages: 1", "files: true", 1)+"}")
+	c.start(1, secretFile(t, "db", db.URL()))
+	c.awaitReady(1)
+	w.fires(t, "StarlingFilesNearLimit", "namespace=files", "realtime_starling_dev_cluster=chat")
+}
+
 // archiveSpec keeps the messages of a channel in a database, whose URL is in the Secret db.
 const archiveSpec = "storage: {postgres: {urlSecretRef: {name: db, key: key}}}, " +
 	"history: {rules: [{channels: [kept], keep: 1h, messages: 1}]}"

@@ -69,6 +69,8 @@ starling_ready{namespace="chat",pod="room-gateway-2",realtime_starling_dev_clust
 	{"StarlingArchiveGap", 1, `starling_archive_gaps_total{G} 1`}, // before the first scrape
 	{"StarlingKeepShortened", 1, `starling_archive_shortening_messages{G} 0
 starling_archive_shortening_timestamp_seconds{G} 86400`},
+	{"StarlingFilesNearLimit", 1, `starling_files_postgres_bytes{G} 81
+starling_files_postgres_limit_bytes{G} 100`},
 	{"StarlingPeersUnseen", 3, `starling_mesh_unseen_peers{G} 1`},
 	{"StarlingRebalanceStopped", 11, `starling_rebalance_stopped{G} 1`},
 	{"StarlingSlowConsumers", 11, `starling_fanout_slow_closes_total{G,reason="slow"} 0+100`},

@@ -238,6 +238,16 @@ groups:
           description: >-
             To cancel, restore history.rules. If the number is 0, channels may have lost their keep, and their new
             messages are not stored. The condition Degraded says what has changed, and when.
+      - alert: StarlingFilesNearLimit
+        expr: >-
+          max by (namespace, realtime_starling_dev_cluster)
+          (starling_files_postgres_bytes / starling_files_postgres_limit_bytes) > 0.8
+        labels: {severity: warning}
+        annotations:
+          summary: >-
+            The files of {{ $labels.namespace }}/{{ $labels.realtime_starling_dev_cluster }} take
+            {{ $value | humanizePercentage }} of their space in PostgreSQL.
+          description: "At 100 %, uploads are refused. Raise storage.files.postgresBytes, or set storage.files.s3."
       - alert: StarlingPeersUnseen
         expr: starling_mesh_unseen_peers > 0
         for: 2m

@@ -758,6 +758,11 @@ spec:
                           minItems: 1
                           type: array
                           x-kubernetes-list-type: set
+                        files:
+                          description: |-
+                            files lets members upload files, and serves them while a message lists them. It requires keep.
+                            See storage.files for the limits.
+                          type: boolean
                         keep:
                           description: |-
                             keep is how long messages are kept in storage.postgres, in days or hours, such as 365d or 12h.
@@ -794,6 +799,8 @@ spec:
                       x-kubernetes-validations:
                       - message: notify requires keep
                         rule: has(self.keep) || !self.?notify.orValue(false)
+                      - message: files requires keep
+                        rule: has(self.keep) || !self.?files.orValue(false)
                     maxItems: 32
                     type: array
                     x-kubernetes-list-type: atomic
@@ -4879,6 +4886,112 @@ spec:
                 description: storage configures the database for messages that are
                   kept.
                 properties:
+                  files:
+                    description: files has the limits for files, and can name a bucket
+                      for them. It requires postgres.
+                    properties:
+                      bytesPerDay:
+                        description: |-
+                          bytesPerDay limits what a member uploads in 24 hours. Defaults to ten times maxBytes, and at
+                          least 250000000.
+                        format: int64
+                        maximum: 1000000000000000
+                        minimum: 1
+                        type: integer
+                      maxBytes:
+                        description: maxBytes limits each file. Defaults to 25000000.
+                        format: int64
+                        maximum: 2000000000
+                        minimum: 1
+                        type: integer
+                      postgresBytes:
+                        description: |-
+                          postgresBytes limits all files in the database together, so that they cannot fill its disk.
+                          Defaults to 5000000000.
+                        format: int64
+                        maximum: 1000000000000000
+                        minimum: 1
+                        type: integer
+                      s3:
+                        description: s3 is a bucket for new files. Those in the database
+                          stay there. Defaults to the database.
+                        properties:
+                          accessKeyIDSecretRef:
+                            description: |-
+                              accessKeyIDSecretRef refers to the ID of a key that may put, get and delete objects. It can
+                              change while gateways run.
+                            properties:
+                              key:
+                                description: key is the key in the Secret's data.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[-._a-zA-Z0-9]+$
+                                type: string
+                              name:
+                                description: name is the Secret's name.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                type: string
+                            required:
+                            - key
+                            - name
+                            type: object
+                          bucket:
+                            description: bucket is the name of a private bucket, which
+                              must exist.
+                            maxLength: 63
+                            minLength: 3
+                            pattern: ^[a-z0-9][a-z0-9._-]*[a-z0-9]$
+                            type: string
+                          endpoint:
+                            description: endpoint is the server without the bucket,
+                              such as https://s3.eu-central-1.amazonaws.com.
+                            maxLength: 300
+                            minLength: 1
+                            pattern: ^https?://([a-zA-Z0-9._-]+|\[[0-9a-fA-F:.]+\])(:[0-9]{1,5})?/?$
+                            type: string
+                          prefix:
+                            description: prefix begins the key of each object, such
+                              as chat/. Defaults to none.
+                            maxLength: 200
+                            minLength: 1
+                            pattern: ^[A-Za-z0-9_-][A-Za-z0-9._/-]*$
+                            type: string
+                          region:
+                            description: region is the bucket's region, such as eu-central-1.
+                              Defaults to what the server says.
+                            maxLength: 63
+                            minLength: 1
+                            pattern: ^[A-Za-z0-9_-]+$
+                            type: string
+                          secretAccessKeySecretRef:
+                            description: secretAccessKeySecretRef refers to that key's
+                              secret. It can change while gateways run.
+                            properties:
+                              key:
+                                description: key is the key in the Secret's data.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[-._a-zA-Z0-9]+$
+                                type: string
+                              name:
+                                description: name is the Secret's name.
+                                maxLength: 253
+                                minLength: 1
+                                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                type: string
+                            required:
+                            - key
+                            - name
+                            type: object
+                        required:
+                        - accessKeyIDSecretRef
+                        - bucket
+                        - endpoint
+                        - secretAccessKeySecretRef
+                        type: object
+                    type: object
                   postgres:
                     description: |-
                       postgres is a PostgreSQL database, version 14 or newer, that keeps the messages of channels with
@@ -4908,7 +5021,7 @@ spec:
                       maxConnections:
                         description: |-
                           maxConnections limits each gateway's connections to the database. One of them is reserved for
-                          storing messages. Defaults to 14, which is all that a gateway can use.
+                          storing messages. Defaults to 16, which is all that a gateway can use.
                         maximum: 1000
                         minimum: 2
                         type: integer
@@ -4945,6 +5058,9 @@ spec:
                     - urlSecretRef
                     type: object
                 type: object
+                x-kubernetes-validations:
+                - message: files requires postgres
+                  rule: has(self.postgres) || !has(self.files)
               trustedProxies:
                 description: |-
                   trustedProxies are the networks of the proxies in front of the gateways, such as 10.0.0.0/8

@@ -13,17 +13,22 @@ import (
 type Hints struct {
 	// Mentions are the fields "mentions" and "notify": see [Message.Names].
 	Mentions bool
+	// Files is the field "files": see [Message.Files].
+	Files bool
 }
 
 // Or returns the hints that are in h, in other, or in both.
 func (h Hints) Or(other Hints) Hints {
-	return Hints{Mentions: h.Mentions || other.Mentions}
+	return Hints{Mentions: h.Mentions || other.Mentions, Files: h.Files || other.Files}
 }
 
 // Features returns the names by which clients know the hints, or nil if there are none.
 func (h Hints) Features() (names []string) {
 	if h.Mentions {
 		names = append(names, "mentions")
+	}
+	if h.Files {
+		names = append(names, "files")
 	}
 	return names
 }
@@ -57,6 +62,26 @@ func (m *Message) Names() (names []Name) {
 	}
 	return names
 }
+
+// MaxFiles is how many entries of a payload's "files" count.
+const MaxFiles = 100
+
+// Files returns the IDs of the files that the payload lists, and those of their previews.
+func (m *Message) Files() (ids []string) {
+	list := listOf(m.fieldsIfAny(`"files"`)["files"])
+	for _, file := range list[:min(len(list), MaxFiles)] {
+		fields := fieldsOf(file)
+		for _, id := range [...]string{textOf(fields["id"]), textOf(fields["preview"])} {
+			if hub.CheckName("id", id) == nil && !slices.Contains(ids, id) {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids
+}
+
+// Lists reports whether a file is among [Message.Files].
+func (m *Message) Lists(id string) bool { return slices.Contains(m.Files(), id) }
 
 // fieldsIfAny returns the payload's fields. It saves the parsing, and returns nil, if the payload
 // contains none of the quoted names.

@@ -49,10 +49,19 @@ func TestAMessageNamesAtMostFiftyMembers(t *testing.T) {
 	require.Equal(t, []string{"@last", "m48"}, []string{names[0], names[49]})
 }
 
-func FuzzNames(f *testing.F) {
-	f.Add([]byte(`{"mentions":[{"id":"ann"}],"notify":["ben","\ud800"]}`))
+func TestAPayloadListsFiles(t *testing.T) {
+	m := message.Message{Payload: []byte(`{"files":[{"id":"a","preview":"b"},"c",{"id":"a"},{"id":"d\ne"},{"ID":"f"}]}`)}
+	require.Equal(t, []string{"a", "b"}, m.Files())
+}
+
+func FuzzHints(f *testing.F) {
+	f.Add([]byte(`{"mentions":[{"id":"ann"}],"notify":["ben","\ud800"],"files":[{"id":"a","preview":"b"}]}`))
 	f.Fuzz(func(t *testing.T, payload []byte) {
-		names := (&message.Message{Payload: payload}).Names()
+		m := message.Message{Payload: payload}
+		for _, id := range m.Files() {
+			require.NoError(t, hub.CheckName("id", id))
+		}
+		names := m.Names()
 		require.LessOrEqual(t, len(names), message.MaxNames)
 		for _, n := range names {
 			require.NoError(t, hub.CheckName("member", n.Member))

@@ -150,6 +150,10 @@ func encoded(t *testing.T, typ string, id protocol.ID, payload json.RawMessage, 
 		read(&e)
 		return e.Frame(ts)
 	case "reply":
+		var file protocol.FileReply
+		if read(&file); file.ID != "" {
+			return file.Frame(id, ts)
+		}
 		if frame := encodedList(t, id, payload, ts); frame != nil {
 			return frame
 		}

@@ -30,6 +30,8 @@ const (
 	CodeNotFound ErrorCode = "not_found"
 	// CodeTooLarge rejects a message that is over a size limit.
 	CodeTooLarge ErrorCode = "too_large"
+	// CodeQuotaExceeded rejects a file for which the member or the cluster has no space left.
+	CodeQuotaExceeded ErrorCode = "quota_exceeded"
 	// CodeRateLimited rejects a request that is over a rate limit. Retry after retryAfterMs.
 	CodeRateLimited ErrorCode = "rate_limited"
 	// CodeTooManyChannels rejects a join that would exceed the limit of channels per connection or per
@@ -44,7 +46,7 @@ const (
 func ErrorCodes() []ErrorCode {
 	return []ErrorCode{
 		CodeBadRequest, CodeUnknownType, CodeReservedType, CodeNotJoined, CodeForbidden, CodeRejected,
-		CodeNotFound, CodeTooLarge, CodeRateLimited, CodeTooManyChannels, CodeUnavailable,
+		CodeNotFound, CodeTooLarge, CodeQuotaExceeded, CodeRateLimited, CodeTooManyChannels, CodeUnavailable,
 	}
 }
 

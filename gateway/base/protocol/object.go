@@ -186,7 +186,7 @@ func appendStrings(dst []byte, list []string) []byte {
 type fields struct {
 	channel, presence, data, typ, payload, except, key, store, latest, typing, token []byte
 	after, before, limit, deleted, mid, channels, about, afterMID, around, related   []byte
-	cursor, total, muted, hidden, mentions                                           []byte
+	cursor, total, muted, hidden, mentions, name, size, id                           []byte
 }
 
 func parseFields(payload []byte) (f fields, _ *Error) {
@@ -262,6 +262,12 @@ func (f *fields) named(name []byte) *[]byte {
 		return &f.hidden
 	case "mentions":
 		return &f.mentions
+	case "name":
+		return &f.name
+	case "size":
+		return &f.size
+	case "id":
+		return &f.id
 	case "channels":
 		return &f.channels
 	}

@@ -94,6 +94,10 @@ func (r *Request) setOwn(f fields) *Error {
 		return r.setPage(f, DefaultMemberships, MaxMemberships)
 	case SetMembership:
 		return r.setMembership(f)
+	case Upload:
+		return r.setUpload(f)
+	case File:
+		return r.setFile(f)
 	}
 	return nil
 }

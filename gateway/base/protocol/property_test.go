@@ -76,6 +76,12 @@ func TestRequestRoundTrip(t *testing.T) {
 		case protocol.SetMembership:
 			want.Muted, want.Hidden = new(rapid.Bool().Draw(t, "muted")), rapid.Ptr(rapid.Bool(), true).Draw(t, "hidden")
 			fields["muted"], fields["hidden"] = want.Muted, want.Hidden
+		case protocol.Upload:
+			needsID, want.FileName, want.FileSize = true, name.Draw(t, "name"), rapid.Int64Min(0).Draw(t, "size")
+			fields["name"], fields["size"] = want.FileName, want.FileSize
+		case protocol.File:
+			needsID, want.FileID, want.MID = true, name.Draw(t, "file"), "m"+mid.Draw(t, "mid")
+			fields["id"], fields["mid"] = want.FileID, want.MID
 		case protocol.Auth:
 			want.Channel, want.Token = "", name.Draw(t, "token")
 			fields["token"] = want.Token

@@ -43,6 +43,10 @@ const (
 	Memberships RequestType = "memberships"
 	// SetMembership mutes or hides one of the member's channels.
 	SetMembership RequestType = "membership"
+	// Upload requests the address to which to send a new file.
+	Upload RequestType = "upload"
+	// File requests the address of a file.
+	File RequestType = "file"
 	// Ping requests a pong with the same payload.
 	Ping RequestType = "ping"
 	// Auth renews the connection's credentials.
@@ -53,7 +57,7 @@ const (
 func RequestTypes() []RequestType {
 	return []RequestType{
 		Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Inbox, Mentions,
-		Memberships, SetMembership, Ping, Auth,
+		Memberships, SetMembership, Upload, File, Ping, Auth,
 	}
 }
 
@@ -131,7 +135,7 @@ type Request struct {
 	// Event is the event type of a Publish: a valid name that is not reserved.
 	Event string
 	// MID is the id of the message that an Edit, Delete or Stop changes, or up to which a Read marks
-	// the channel.
+	// the channel. In a File, it is optional.
 	MID string
 	// ClearsMentions is set for a Read that marks all mentions in the channel as read. It has no MID.
 	ClearsMentions bool
@@ -149,6 +153,9 @@ type Request struct {
 	// Data is the member's new data in a Join or Update, or "null" to remove it. A Join without data
 	// has nil. It points into the parsed frame.
 	Data json.RawMessage
+	// FileName and FileSize are those of an Upload, and FileID is that of a File.
+	FileName, FileID string
+	FileSize         int64
 	// Token has the new credentials of an Auth. It is a secret.
 	Token string
 }

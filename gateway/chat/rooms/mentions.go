@@ -6,7 +6,6 @@ import (
 
 	"github.com/starling-realtime/starling/gateway/base/message"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
-	"github.com/starling-realtime/starling/gateway/base/sleep"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/store/history"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
@@ -172,13 +171,11 @@ func (r *Rooms) ClearMentions(ctx context.Context, member, channel string) *prot
 	if err := r.checkKept(channel); err != nil {
 		return err
 	}
-	r.opts.History.CatchUp(ctx, channel)
-	for isArchived := r.opts.History.Archived(channel); !isArchived(); {
-		if !sleep.For(ctx, workPause/5) {
-			return unavailable("mentions cannot be cleared")
-		}
+	err := r.opts.History.AwaitArchived(ctx, channel)
+	if err == nil {
+		err = r.opts.DB.ClearMentions(ctx, postgres.Membership{Channel: channel, Member: member})
 	}
-	if r.failed("mentions", r.opts.DB.ClearMentions(ctx, postgres.Membership{Channel: channel, Member: member})) {
+	if r.failed("mentions", err) {
 		return unavailable("mentions cannot be cleared")
 	}
 	return nil

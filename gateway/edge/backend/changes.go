@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
@@ -125,6 +124,5 @@ func problemOf(err *protocol.Error) error {
 	if err == nil {
 		return nil
 	}
-	retryAfter := time.Duration(err.RetryAfterMs) * time.Millisecond
-	return &httpapi.Problem{Code: httpapi.Code(err.Code), Detail: err.Message, RetryAfter: retryAfter}
+	return httpapi.ProblemOf(err)
 }

@@ -66,14 +66,14 @@ func (b *Backend) Mentions(
 	if r == nil {
 		return protocol.FoundReply{}, problemOf(rooms.NoDatabase())
 	}
-	ctx, cancel := context.WithTimeout(fair.For(ctx, memberID), mentionsTimeout)
+	ctx, cancel := context.WithTimeout(fair.For(ctx, memberID), databaseTimeout)
 	defer cancel()
 	reply, _, err := r.Mentions(ctx, memberID, after, limit, r.BackendFilter(memberID, may))
 	return reply, problemOf(err)
 }
 
-// mentionsTimeout limits a request that lists or clears mentions.
-const mentionsTimeout = 3 * time.Second
+// databaseTimeout limits a request for mentions or files.
+const databaseTimeout = 3 * time.Second
 
 // ReadMentions implements [httpapi.Backend].
 func (b *Backend) ReadMentions(ctx context.Context, memberID, channel, about, mid string) error {
@@ -82,7 +82,7 @@ func (b *Backend) ReadMentions(ctx context.Context, memberID, channel, about, mi
 	if mayBeInOutbox && !r.AwaitOutbox(ctx, channel) {
 		return problemOf(stillInOutbox())
 	}
-	ctx, cancel := context.WithTimeout(fair.For(ctx, memberID), mentionsTimeout)
+	ctx, cancel := context.WithTimeout(fair.For(ctx, memberID), databaseTimeout)
 	defer cancel()
 	if about == "" {
 		return problemOf(r.ClearMentions(ctx, memberID, channel))

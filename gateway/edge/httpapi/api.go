@@ -93,6 +93,8 @@ func operations() []operation {
 		{"deleteChannelMessages", remove, channel + "/messages", auth.Edit, (*API).eraseChannel, nil},
 		{"openMessage", post, channel + "/open", auth.Publish, (*API).open, nil},
 		{opAppend, post, message + "/append", auth.Publish, (*API).append, nil},
+		{"uploadFile", post, channel + "/files", auth.Publish, (*API).upload, nil},
+		{"getFile", get, channel + "/files/{file}", auth.History, (*API).getFile, []string{"mid"}},
 		{"getMember", get, member, auth.Members, (*API).getMember, nil},
 		{"disconnectMember", post, member + "/disconnect", auth.Members, (*API).disconnect, nil},
 		{"countUnread", post, member + "/unread", auth.History, (*API).unread, nil},
@@ -143,9 +145,7 @@ func (a *API) rejectOthers() {
 	}
 	for path, allowed := range methods {
 		a.mux.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) {
-			a.reject(w, r, &Problem{
-				Code: CodeMethodNotAllowed, Detail: r.Method + " is not supported for this path", allow: allowed,
-			})
+			a.reject(w, r, MethodNotAllowed(r.Method, allowed...))
 		})
 	}
 	for _, path := range []string{"/v1", "/"} {
@@ -297,6 +297,7 @@ func Document() []byte { return document }
 func OperationIDs() map[string]string {
 	ids := map[string]string{
 		http.MethodGet + " " + DocumentPath: "getDocument", http.MethodGet + " " + EventsPath: "streamEvents",
+		http.MethodPut + " " + FilePath: "putBytes", http.MethodGet + " " + FilePath: "getBytes",
 	}
 	for _, op := range operations() {
 		ids[op.method+" "+op.path] = op.id

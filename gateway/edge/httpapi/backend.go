@@ -51,6 +51,10 @@ type Backend interface {
 	// ReadMentions records that a member has read a thread up to a message. Without about and mid, it
 	// marks all of the member's mentions in the channel as read.
 	ReadMentions(ctx context.Context, memberID, channel, about, mid string) error
+	// Upload returns the address for a new file's bytes.
+	Upload(ctx context.Context, channel string, upload Upload) (protocol.FileReply, error)
+	// File returns a file of a channel, with its address. If mid is set, that message must list it.
+	File(ctx context.Context, channel, id, mid string) (protocol.FileReply, error)
 	// History returns stored messages of a channel. Channels without history are a [*Problem].
 	History(ctx context.Context, q history.Query) (HistoryPage, error)
 	// Edit replaces the payload of a stored message, and Delete removes it.

@@ -60,7 +60,7 @@ func TestDocumentedPathsAreRouted(t *testing.T) {
 		api.ServeHTTP(w, r)
 		want := http.StatusForbidden
 		switch id {
-		case "streamEvents":
+		case "streamEvents", "putBytes", "getBytes":
 			continue // served and tested by package gateway
 		case "getDocument":
 			want = http.StatusOK

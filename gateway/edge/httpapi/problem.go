@@ -7,6 +7,8 @@ import (
 	"net/http"
 	"strconv"
 	"time"
+
+	"github.com/starling-realtime/starling/gateway/base/protocol"
 )
 
 // A Code identifies a kind of problem. Codes are never removed.
@@ -21,6 +23,7 @@ const (
 	CodeNotFound         Code = "not_found"
 	CodeMethodNotAllowed Code = "method_not_allowed"
 	CodeTooLarge         Code = "too_large"
+	CodeQuotaExceeded    Code = "quota_exceeded"
 	CodeMediaType        Code = "unsupported_media_type"
 	CodeReservedType     Code = "reserved_type"
 	CodeKeyReused        Code = "idempotency_key_reused"
@@ -75,6 +78,10 @@ func Kinds() []Kind {
 			"`detail` names the limit that the body or a payload exceeds. Send less at a time.",
 		},
 		{
+			CodeQuotaExceeded, http.StatusRequestEntityTooLarge, "No space left for files",
+			"Delete messages with files, or [add space](files.md#limits).",
+		},
+		{
 			CodeMediaType, http.StatusUnsupportedMediaType, "Unsupported media type",
 			"Send `Content-Type: application/json`, in UTF-8 and without `Content-Encoding`.",
 		},
@@ -118,6 +125,16 @@ type Problem struct { //nolint:errname // RFC 9457 calls it a problem
 // Problemf returns a problem.
 func Problemf(code Code, format string, args ...any) *Problem {
 	return &Problem{Code: code, Detail: fmt.Sprintf(format, args...)}
+}
+
+// ProblemOf returns the problem for an error of the protocol.
+func ProblemOf(err *protocol.Error) *Problem {
+	return &Problem{Code: Code(err.Code), Detail: err.Message, RetryAfter: time.Duration(err.RetryAfterMs) * time.Millisecond}
+}
+
+// MethodNotAllowed returns the problem for a path that only has other methods.
+func MethodNotAllowed(method string, allowed ...string) *Problem {
+	return &Problem{Code: CodeMethodNotAllowed, Detail: method + " is not supported for this path", allow: allowed}
 }
 
 // badParameter returns the problem of an invalid part of the path, the query or the header.

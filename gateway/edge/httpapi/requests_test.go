@@ -154,6 +154,17 @@ func (b *backend) ReadMentions(_ context.Context, member, channel, about, mid st
 	return b.err
 }
 
+func (b *backend) Upload(_ context.Context, channel string, u httpapi.Upload) (protocol.FileReply, error) {
+	b.note("upload %s of %d bytes to %s for %q", u.Name, *u.Size, channel, u.From)
+	return protocol.FileReply{ID: "f1", Address: &protocol.Address{URL: "v1/files/f1", ExpiresAt: 7}}, b.err
+}
+
+func (b *backend) File(_ context.Context, channel, id, mid string) (protocol.FileReply, error) {
+	b.note("file %s of %q in %s", id, mid, channel)
+	info := &protocol.FileInfo{Name: "a.png", Size: 3, Type: "image/png"}
+	return protocol.FileReply{ID: id, FileInfo: info, Address: &protocol.Address{URL: "v1/files/f1", ExpiresAt: 7}}, b.err
+}
+
 func (b *backend) Inbox(
 	_ context.Context, member string, _ protocol.Cursor, limit int, _ func(string) bool,
 ) (protocol.InboxReply, error) {

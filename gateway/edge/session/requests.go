@@ -54,6 +54,10 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 		return s.memberships(r)
 	case protocol.SetMembership:
 		return s.setMembership(r)
+	case protocol.Upload:
+		return s.upload(r)
+	case protocol.File:
+		return s.file(r)
 	case protocol.Auth:
 		return s.renew(r)
 	case protocol.Ping:

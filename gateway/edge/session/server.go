@@ -24,6 +24,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
+	"github.com/starling-realtime/starling/gateway/chat/files"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
@@ -49,6 +50,8 @@ type Options struct {
 	Hub     *hub.Hub
 	Actions *actions.Actions
 	Rooms   *rooms.Rooms // nil without a database
+	// Files is nil if no channel is kept.
+	Files   *files.Files
 	Pool    *fanout.Pool
 	Drainer *drain.Drainer
 

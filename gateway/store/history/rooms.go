@@ -1,6 +1,7 @@
 package history
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -75,6 +76,15 @@ func (h *History) Update(m *message.Message) {
 func (h *History) Current(m message.Message) *message.Message {
 	h.update(&m)
 	return h.assembled(&m)
+}
+
+// AwaitArchived waits until the archive has the messages of a channel that were answered so far.
+func (h *History) AwaitArchived(ctx context.Context, channel string) error {
+	h.CatchUp(ctx, channel)
+	if !await(ctx, h.Archived(channel)) {
+		return ErrDatabase
+	}
+	return nil
 }
 
 // Archived returns a function that reports whether the archive has everything that this gateway has

@@ -71,4 +71,5 @@
 //   - reads.go has read positions and unread counts, inbox.go lists a member's rooms, and
 //     notices.go queues notices.
 //   - mentions.go adds and clears mentions, and mentionlists.go counts and lists them.
+//   - files.go stores files, and fileuses.go finds and deletes those that no message lists.
 package postgres

@@ -48,8 +48,10 @@ func (db *DB) Delete(ctx context.Context, list []message.Message) error {
 	return db.chores.use(ctx, "deleting messages", func(c *conn) error { return c.delete(ctx, list, "") })
 }
 
-// forgetMember has the steps that delete what is stored about the member $1 as a reader.
+// forgetMember has the steps that delete the read positions and mentions of the member $1. It also
+// makes the member's uploads due, which then only stay if a backend's message lists them.
 const forgetMember = `reads AS (DELETE FROM starling.reads WHERE member = $1),
+	files AS (UPDATE starling.files SET uploader = NULL, due = now() WHERE uploader = $1),
 	threads AS (DELETE FROM starling.thread_reads WHERE member = $1),
 	mentions AS (DELETE FROM starling.mentions WHERE ctid = ANY (ARRAY(
 		SELECT ctid FROM starling.mentions WHERE member = ANY (ARRAY[$1]) ORDER BY member, at)))`

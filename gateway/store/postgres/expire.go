@@ -184,6 +184,8 @@ func (e *expiry) sweep(ctx context.Context, since, until millis) (next millis, m
 				)) RETURNING mid
 			), mentions AS (
 				DELETE FROM starling.mentions WHERE mid = ANY (ARRAY(TABLE removed))
+			), uses AS (
+				UPDATE starling.file_uses SET dropped = now() WHERE mid = ANY (ARRAY(TABLE removed))
 			) SELECT count(*) FROM removed`
 		spare = `UPDATE starling.retention SET spared = spared + $1`
 	)

@@ -25,6 +25,7 @@ func (db *DB) hintsOf(channel string) message.Hints {
 // A hintWrite collects the hints of a batch.
 type hintWrite struct {
 	mentions mentionWrite
+	uses     useWrite
 }
 
 // newHintWrite takes the result of [fold] for a batch's messages.
@@ -41,6 +42,9 @@ func (db *DB) newHintWrite(list []message.Message, versions []*message.Message) 
 		}
 		if hints.Mentions {
 			w.mentions.add(m, isNew[m.MID])
+		}
+		if hints.Files {
+			w.uses.add(m)
 		}
 	}
 	return w
@@ -60,7 +64,7 @@ func newMessages(list []message.Message) map[string]bool {
 // statements returns those that follow the batch's own. They have no results, and do nothing for
 // messages without a row.
 func (w *hintWrite) statements() []statement {
-	return w.mentions.statements()
+	return append(w.mentions.statements(), w.uses.statements()...)
 }
 
 // hasMessage returns the SQL condition that a message is stored, and not deleted.
@@ -68,20 +72,31 @@ func hasMessage(mid string) string {
 	return `(SELECT payload IS NOT NULL FROM starling.messages WHERE mid = ` + mid + `) IS true`
 }
 
-// A sweptTable has rows x that nothing needs once isDead holds. key has the columns of its primary
-// key, which are all text.
+// A sweptTable has rows x that are outdated once isDead holds.
 type sweptTable struct {
 	name, isDead string
-	key          []string
+	// key has the columns of its primary key, which are all text.
+	key []string
+	// action begins the statement for such rows.
+	action string
 }
 
 func sweptTables() []sweptTable {
 	return []sweptTable{
-		{"mentions", `NOT (` + hasMessage("x.mid") + ` AND EXISTS (` + membershipOfMention + `))`, []string{"mid", "member"}},
-		{ // its message may still be on its way to the table
-			"thread_reads", `x.at < now() - interval '1 day' AND NOT EXISTS (
+		{
+			name: "mentions", key: []string{"mid", "member"}, action: `DELETE FROM starling.mentions`,
+			isDead: `NOT (` + hasMessage("x.mid") + ` AND EXISTS (` + membershipOfMention + `))`,
+		},
+		{
+			name: "thread_reads", key: []string{"member", "channel", "about"}, action: `DELETE FROM starling.thread_reads`,
+			// A recent message may still be on its way to the table.
+			isDead: `x.at < now() - interval '1 day' AND NOT EXISTS (
 				SELECT FROM starling.messages WHERE mid = ` + rowID("x.mid") + ` OFFSET 0)`,
-			[]string{"member", "channel", "about"},
+		},
+		{
+			name: "file_uses", key: []string{"mid", "id"}, action: `UPDATE starling.file_uses SET dropped = now()`,
+			isDead: `x.dropped IS NULL
+				AND (SELECT strpos(payload::text, x.id) > 0 FROM starling.messages WHERE mid = x.mid) IS NOT true`,
 		},
 	}
 }
@@ -92,15 +107,15 @@ type HintSweep struct {
 	after []string
 }
 
-// SweepHints deletes rows whose message or membership is gone. Deleting a message usually removes
-// its hints at once, so this only finds the rest. One call takes a short step: call it again while
-// it returns true.
+// SweepHints removes hints whose message or membership is gone. Deleting a message usually does
+// that at once, so this only finds the rest. One call takes a short step: call it again while it
+// returns true.
 func (db *DB) SweepHints(ctx context.Context, s *HintSweep) (more bool, err error) {
 	const rows = 1000
 	const sweep = `WITH checked AS MATERIALIZED (
 			SELECT ctid AS place, * FROM starling.%[1]s WHERE (%[2]s) > (%[3]s) ORDER BY %[2]s LIMIT $2
 		), removed AS (
-			DELETE FROM starling.%[1]s WHERE ctid = ANY (ARRAY(SELECT place FROM checked x WHERE %[4]s))
+			%[5]s WHERE ctid = ANY (ARRAY(SELECT place FROM checked x WHERE %[4]s))
 		) SELECT ARRAY[%[2]s] FROM checked OFFSET $2 - 1`
 	t := sweptTables()[s.table]
 	after, params := make([]string, len(t.key)), make([]string, len(t.key))
@@ -108,9 +123,9 @@ func (db *DB) SweepHints(ctx context.Context, s *HintSweep) (more bool, err erro
 	for i := range params {
 		params[i] = fmt.Sprintf("($1::text[])[%d]", i+1)
 	}
-	sql := fmt.Sprintf(sweep, t.name, strings.Join(t.key, ", "), strings.Join(params, ", "), t.isDead)
+	sql := fmt.Sprintf(sweep, t.name, strings.Join(t.key, ", "), strings.Join(params, ", "), t.isDead, t.action)
 	var last []string
-	err = db.chores.use(ctx, "deleting outdated hints", func(c *conn) error {
+	err = db.upkeep.use(ctx, "deleting outdated hints", func(c *conn) error {
 		return c.query(ctx, sql, []any{after, rows}, []any{&last}, nil)
 	})
 	if err != nil {

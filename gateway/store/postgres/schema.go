@@ -66,6 +66,7 @@ func migrations() []string {
 		roleColumns,
 		"", // adds starling.update_member
 		mentionTables,
+		fileTables,
 	}
 }
 

@@ -1,0 +1,198 @@
+package files
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/gabriel-vasile/mimetype"
+
+	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/store/bucket"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
+)
+
+// sniffBytes is how much of a file decides its type.
+const sniffBytes = 3072
+
+var errNoBucket = errors.New("the file is in a bucket, but storage.files.s3 is not set")
+
+// keyIn returns the key of an attempt in the bucket. Each has its own, so that a late one cannot
+// replace the bytes of a complete file.
+func keyIn(id string, attempt int) string { return fmt.Sprintf("%s-%d", id, attempt) }
+
+// Put stores the bytes of an upload, and returns the complete file. If it was complete before, it
+// stays as it is. length is that of body, or -1 if it is unknown.
+func (f *Files) Put(ctx context.Context, id string, body io.Reader, length int64) (*postgres.File, *protocol.Error) {
+	file, err := f.opts.DB.File(ctx, id)
+	switch {
+	case err != nil:
+	case length >= 0 && length != file.Size:
+		return nil, wrongSize(file)
+	case file.Type != "":
+		return file, nil
+	case file.InBucket && f.opts.Bucket == nil: // as during a rollout
+		err = errNoBucket
+	default:
+		if file, err = f.opts.DB.BeginPut(ctx, id); err == nil {
+			return f.putAttempt(ctx, file, body)
+		}
+	}
+	if errors.Is(err, postgres.ErrUnknown) {
+		return nil, protocol.Errorf(protocol.CodeNotFound, "upload %q not found: begin a new one", id)
+	}
+	return nil, f.failed("put", err)
+}
+
+func wrongSize(file *postgres.File) *protocol.Error {
+	return protocol.Errorf(protocol.CodeBadRequest, "the body must have the %d bytes that the upload has announced", file.Size)
+}
+
+func (f *Files) putAttempt(ctx context.Context, file *postgres.File, body io.Reader) (*postgres.File, *protocol.Error) {
+	counted := &exactReader{body: body, left: file.Size}
+	content := bufio.NewReaderSize(counted, sniffBytes)
+	head, _ := content.Peek(sniffBytes) // counted repeats its error
+	file.Type, _, _ = strings.Cut(mimetype.Detect(head).String(), ";")
+	var err error
+	if file.InBucket {
+		err = f.opts.Bucket.Put(ctx, keyIn(file.ID, file.Attempt), content, file.Size)
+	} else {
+		err = f.putParts(ctx, file, content)
+	}
+	bodyErr := counted.finish(err == nil)
+	if file.InBucket && bodyErr == nil && ctx.Err() == nil {
+		f.bucketFailure.Note(err)
+	}
+	if err == nil && bodyErr == nil {
+		err = f.opts.DB.CompletePut(ctx, file)
+	}
+	switch {
+	case errors.Is(bodyErr, errWrongSize):
+		return nil, wrongSize(file)
+	case bodyErr != nil:
+		return nil, protocol.Errorf(protocol.CodeUnavailable, "the upload was interrupted or has stalled: repeat it")
+	case errors.Is(err, postgres.ErrUnknown):
+		if file.InBucket {
+			_ = f.opts.Bucket.Delete(ctx, keyIn(file.ID, file.Attempt)) // or it goes with the file
+		}
+		return nil, protocol.Errorf(protocol.CodeUnavailable, "another PUT has replaced this one: repeat it")
+	case err != nil:
+		return nil, f.failed("put", err)
+	}
+	return file, nil
+}
+
+// putParts only takes a connection to the database once it has all of a part.
+func (f *Files) putParts(ctx context.Context, file *postgres.File, content io.Reader) error {
+	part := make([]byte, min(file.Size, postgres.PartBytes))
+	for n, left := 0, file.Size; left > 0; n, left = n+1, left-postgres.PartBytes {
+		part = part[:min(left, postgres.PartBytes)]
+		if _, err := io.ReadFull(content, part); err != nil {
+			return err
+		}
+		if err := f.opts.DB.PutPart(ctx, file, n, part); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// A Content reads the bytes of a file. It only begins at the first Read after a Seek.
+type Content struct {
+	ctx    context.Context //nolint:containedctx // io.Reader has no context
+	files  *Files
+	file   *postgres.File
+	offset int64
+	// object is the open one in the bucket, and part the unread rest of a row. Both begin at offset.
+	object io.ReadCloser
+	part   []byte
+	// Err is why a Read has failed, or nil.
+	Err *protocol.Error
+}
+
+// Open returns the content of a file, which the caller must close.
+func (f *Files) Open(ctx context.Context, file *postgres.File) *Content {
+	return &Content{ctx: ctx, files: f, file: file}
+}
+
+// Seek implements [io.Seeker].
+func (c *Content) Seek(offset int64, whence int) (int64, error) {
+	switch whence {
+	case io.SeekCurrent:
+		offset += c.offset
+	case io.SeekEnd:
+		offset += c.file.Size
+	}
+	c.Close()
+	c.offset = offset
+	return offset, nil
+}
+
+// Close frees the connection to the bucket.
+func (c *Content) Close() {
+	if c.object != nil {
+		_ = c.object.Close() // it was only read
+	}
+	c.object, c.part = nil, nil
+}
+
+// Read implements [io.Reader].
+func (c *Content) Read(p []byte) (n int, err error) {
+	switch {
+	case c.offset >= c.file.Size:
+		return 0, io.EOF
+	case c.file.InBucket:
+		n, err = c.readObject(p)
+	default:
+		n, err = c.readPart(p)
+	}
+	c.offset += int64(n)
+	switch {
+	case err == nil || c.offset == c.file.Size:
+		return n, nil
+	case errors.Is(err, postgres.ErrUnknown) || errors.Is(err, bucket.ErrNotFound):
+		c.Err = notFound(c.file.ID)
+	default:
+		c.Err = c.files.failed("get", err)
+	}
+	return n, err
+}
+
+func (c *Content) readObject(p []byte) (n int, err error) {
+	f := c.files
+	if f.opts.Bucket == nil {
+		f.bucketFailure.Note(errNoBucket)
+		return 0, errNoBucket
+	}
+	if c.object == nil {
+		object, err := f.opts.Bucket.Get(c.ctx, keyIn(c.file.ID, c.file.Attempt), c.offset)
+		if c.ctx.Err() == nil && !errors.Is(err, bucket.ErrNotFound) {
+			f.bucketFailure.Note(err)
+		}
+		if err != nil {
+			return 0, err
+		}
+		c.object = object
+	}
+	return c.object.Read(p)
+}
+
+func (c *Content) readPart(p []byte) (int, error) {
+	if len(c.part) == 0 {
+		part, err := c.files.opts.DB.Part(c.ctx, c.file.ID, int(c.offset/postgres.PartBytes))
+		if err != nil {
+			return 0, err
+		}
+		start := c.offset % postgres.PartBytes
+		if start >= int64(len(part)) {
+			return 0, io.ErrUnexpectedEOF
+		}
+		c.part = part[start:]
+	}
+	n := copy(p, c.part)
+	c.part = c.part[n:]
+	return n, nil
+}

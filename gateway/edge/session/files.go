@@ -1,0 +1,45 @@
+package session
+
+import (
+	"context"
+
+	"github.com/starling-realtime/starling/gateway/auth"
+	"github.com/starling-realtime/starling/gateway/base/protocol"
+	"github.com/starling-realtime/starling/gateway/chat/files"
+)
+
+// upload sends the address for a new file's bytes.
+func (s *Session) upload(r *protocol.Request) *protocol.Error {
+	if err := s.client.AdmitQuery(auth.Publish, r.Channel); err != nil {
+		return err
+	}
+	id, upload := r.ID, files.Upload{Channel: r.Channel, Member: s.member, Name: r.FileName, Size: r.FileSize}
+	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+		reply, err := s.server.opts.Files.Upload(ctx, upload)
+		if err != nil {
+			return nil, err
+		}
+		return reply.Frame(id, nowMs()), nil
+	}
+	return s.inOrder(r, &job{run: run, slow: true, aside: s.unordered, bytes: len(upload.Name)})
+}
+
+// file sends the address of a file.
+func (s *Session) file(r *protocol.Request) *protocol.Error {
+	guard := s.client.Guard(r.Channel)
+	if err := s.client.AdmitQuery(auth.History, r.Channel); err != nil {
+		return err
+	}
+	id, query := r.ID, files.Query{Channel: r.Channel, ID: r.FileID, MID: r.MID, Member: s.member}
+	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+		reply, err := s.server.opts.Files.Address(ctx, query)
+		if err == nil {
+			err = guard()
+		}
+		if err != nil {
+			return nil, err
+		}
+		return reply.Frame(id, nowMs()), nil
+	}
+	return s.inOrder(r, &job{run: run, slow: true, aside: s.unordered, bytes: len(query.ID)})
+}

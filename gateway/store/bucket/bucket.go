@@ -1,0 +1,132 @@
+// Package bucket stores objects in Amazon S3, or in a server that speaks its protocol.
+package bucket
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+
+	"github.com/starling-realtime/starling/gateway/base/trust"
+)
+
+// ErrNotFound means that the bucket lacks an object.
+var ErrNotFound = errors.New("object not found")
+
+// Config configures a [Bucket].
+type Config struct {
+	// Endpoint is a URL without a path. Region is optional, and so is Prefix, which begins each key.
+	Endpoint, Name, Region, Prefix string
+	// Keys returns the current credentials.
+	Keys func() (id, secret string)
+	// Roots is nil for the system's authorities.
+	Roots trust.Roots
+}
+
+// A Bucket is safe for concurrent use. Its methods return once their context is done.
+type Bucket struct {
+	cfg       Config
+	client    *minio.Core
+	transport *http.Transport
+}
+
+// Open returns a bucket. It does not connect yet.
+func Open(cfg Config) (*Bucket, error) {
+	endpoint, err := url.Parse(cfg.Endpoint)
+	if err != nil {
+		return nil, fmt.Errorf("endpoint: %w", err)
+	}
+	const connectTimeout, idle = 5 * time.Second, 16
+	b := &Bucket{cfg: cfg, transport: &http.Transport{
+		Proxy: http.ProxyFromEnvironment, DialContext: (&net.Dialer{Timeout: connectTimeout}).DialContext,
+		MaxIdleConnsPerHost: idle, IdleConnTimeout: 15 * time.Second, DisableCompression: true,
+	}}
+	b.client, err = minio.NewCore(endpoint.Host, &minio.Options{
+		Creds: credentials.New(keys(cfg.Keys)), Secure: endpoint.Scheme == "https", Region: cfg.Region,
+		Transport: trust.Transport(b.transport, cfg.Roots), MaxRetries: 2,
+	})
+	if err != nil {
+		return nil, fmt.Errorf("endpoint: %w", err)
+	}
+	return b, nil
+}
+
+// Close closes the idle connections.
+func (b *Bucket) Close() { b.transport.CloseIdleConnections() }
+
+// Put streams an object of a known size.
+func (b *Bucket) Put(ctx context.Context, key string, content io.Reader, size int64) error {
+	// Several parts, or a hash of the content, would need buffers.
+	options := minio.PutObjectOptions{DisableMultipart: true, DisableContentSha256: true}
+	_, err := b.client.Client.PutObject(ctx, b.cfg.Name, b.cfg.Prefix+key, content, size, options)
+	return b.explain("writing to", err)
+}
+
+// Get returns an object from an offset on. The error can be [ErrNotFound].
+func (b *Bucket) Get(ctx context.Context, key string, offset int64) (io.ReadCloser, error) {
+	var options minio.GetObjectOptions
+	if offset > 0 {
+		options.Set("Range", fmt.Sprintf("bytes=%d-", offset))
+	}
+	content, _, _, err := b.client.GetObject(ctx, b.cfg.Name, b.cfg.Prefix+key, options)
+	return content, b.explain("reading from", err)
+}
+
+// Delete removes an object, if it exists.
+func (b *Bucket) Delete(ctx context.Context, key string) error {
+	err := b.explain("deleting from", b.client.RemoveObject(ctx, b.cfg.Name, b.cfg.Prefix+key, minio.RemoveObjectOptions{}))
+	if errors.Is(err, ErrNotFound) {
+		return nil
+	}
+	return err
+}
+
+// Probe writes, reads and deletes a small object.
+func (b *Bucket) Probe(ctx context.Context) error {
+	key := "probe-" + rand.Text()
+	if err := b.Put(ctx, key, strings.NewReader("ok"), 2); err != nil {
+		return err
+	}
+	content, err := b.Get(ctx, key, 0)
+	if err == nil {
+		err = content.Close()
+	}
+	return errors.Join(err, b.Delete(ctx, key))
+}
+
+// explain leaves out the object's address, so that the same failure always has the same text.
+func (b *Bucket) explain(action string, err error) error {
+	if err == nil {
+		return nil
+	}
+	answer := minio.ToErrorResponse(err)
+	if request, ok := errors.AsType[*url.Error](err); ok {
+		err = request.Err
+	} else if answer.Code == minio.NoSuchKey {
+		err = ErrNotFound
+	} else if answer.Code != "" {
+		err = fmt.Errorf("%s: %w", answer.Code, err)
+	}
+	return fmt.Errorf("%s bucket %q at %s: %w", action, b.cfg.Name, b.cfg.Endpoint, err)
+}
+
+// keys is a [credentials.Provider] that asks for the keys before each request.
+type keys func() (id, secret string)
+
+func (k keys) Retrieve() (credentials.Value, error) { return k.RetrieveWithCredContext(nil) }
+
+func (k keys) RetrieveWithCredContext(*credentials.CredContext) (credentials.Value, error) {
+	id, secret := k()
+	return credentials.Value{AccessKeyID: id, SecretAccessKey: secret, SignerType: credentials.SignatureV4}, nil
+}
+
+func (keys) IsExpired() bool { return true }

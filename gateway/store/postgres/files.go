@@ -1,0 +1,216 @@
+package postgres
+
+import (
+	"context"
+	"time"
+)
+
+// fileTables is the thirteenth migration.
+//
+// A row in files begins as a reservation, and has a type once its bytes are complete. Each PUT
+// counts up attempt, so that an earlier one that still runs can no longer write. due is when to
+// check whether anything uses the file.
+//
+// file_uses has the hints. dropped is when its message may have stopped listing the file.
+const fileTables = `
+	CREATE TABLE IF NOT EXISTS starling.files (
+		id text COLLATE "C" PRIMARY KEY,
+		channel text COLLATE "C" NOT NULL,
+		uploader text COLLATE "C",
+		name text NOT NULL,
+		size bigint NOT NULL,
+		type text,
+		created timestamptz(3) NOT NULL DEFAULT now(),
+		in_bucket boolean NOT NULL,
+		attempt integer NOT NULL DEFAULT 0,
+		is_gone boolean NOT NULL DEFAULT false,
+		due timestamptz(3)
+	);
+	CREATE INDEX IF NOT EXISTS files_uploader ON starling.files (uploader, created) WHERE uploader IS NOT NULL;
+	CREATE INDEX IF NOT EXISTS files_due ON starling.files (due) WHERE due IS NOT NULL;
+	CREATE TABLE IF NOT EXISTS starling.file_parts (
+		id text COLLATE "C" NOT NULL, n integer NOT NULL, bytes bytea NOT NULL, PRIMARY KEY (id, n)
+	);
+	ALTER TABLE starling.file_parts ALTER bytes SET STORAGE EXTERNAL;
+	CREATE TABLE IF NOT EXISTS starling.file_uses (
+		mid text COLLATE "C" NOT NULL, id text COLLATE "C" NOT NULL, dropped timestamptz(3), PRIMARY KEY (mid, id)
+	);
+	CREATE INDEX IF NOT EXISTS file_uses_id ON starling.file_uses (id);
+	CREATE INDEX IF NOT EXISTS file_uses_dropped ON starling.file_uses (dropped) WHERE dropped IS NOT NULL;
+	CREATE TABLE IF NOT EXISTS starling.file_state (
+		key bytea NOT NULL, used bigint NOT NULL, one boolean PRIMARY KEY DEFAULT true CHECK (one)
+	);
+	COMMENT ON TABLE starling.files IS 'Files that members and backends have uploaded';
+	COMMENT ON TABLE starling.file_parts IS 'Bytes of the files that are not in a bucket';
+	COMMENT ON TABLE starling.file_uses IS 'Messages that may list a file';
+	COMMENT ON TABLE starling.file_state IS 'Secret key for the addresses of files, and their size in this database';`
+
+const (
+	// PartBytes is the size of each part of a file, except the last one. It is part of the format.
+	PartBytes = 128 << 10
+	// MaxAttempts limits the PUTs of one upload, because each leaves dead rows or an object behind.
+	MaxAttempts = 20
+	// chargedSize is what a file counts for the limits. Even an empty one takes some space.
+	chargedSize = `greatest(size, 10000)`
+	// usedSpace adds up the files in the database.
+	usedSpace = `(SELECT coalesce(sum(` + chargedSize + `), 0) FROM starling.files WHERE NOT in_bucket)`
+)
+
+// A File is an upload.
+type File struct {
+	// Uploader is empty for a backend's own file.
+	ID, Channel, Uploader, Name string
+	Size                        int64
+	// Type is empty until all bytes are stored.
+	Type     string
+	Created  time.Time
+	InBucket bool
+	// Attempt is the number of the latest PUT.
+	Attempt int
+	// IsDropped is set if messages have listed the file, and no longer do. Only [DB.File] sets it.
+	IsDropped bool
+}
+
+const fileColumns = `f.id, f.channel, coalesce(f.uploader, ''), f.name, f.size, coalesce(f.type, ''), f.created,
+	f.in_bucket, f.attempt`
+
+// into returns where to scan [fileColumns].
+func (f *File) into() []any {
+	return []any{&f.ID, &f.Channel, &f.Uploader, &f.Name, &f.Size, &f.Type, &f.Created, &f.InBucket, &f.Attempt}
+}
+
+// FileKey returns the key that signs addresses. If there is none yet, it stores the given one.
+func (db *DB) FileKey(ctx context.Context, first []byte) (key []byte, err error) {
+	const (
+		read   = `SELECT key FROM starling.file_state`
+		create = `INSERT INTO starling.file_state (key, used) SELECT $1, ` + usedSpace + ` ON CONFLICT DO NOTHING`
+	)
+	err = db.readers.use(ctx, "reading the key for files", func(c *conn) error {
+		err := c.query(ctx, read, nil, []any{&key}, nil)
+		if err != nil || key != nil {
+			return err
+		}
+		return c.readCommitted(ctx, statement{sql: create, args: []any{first}}, statement{sql: read, into: []any{&key}})
+	})
+	return key, err
+}
+
+// FileLimits are in bytes. PerDay applies to each uploader's last 24 hours, unless it is 0.
+// InDatabase applies to all files that are not in a bucket.
+type FileLimits struct{ PerDay, InDatabase int64 }
+
+// A Reservation says which limit has refused a file, if any.
+type Reservation struct{ IsOverDaily, IsOverTotal bool }
+
+// ReserveFile adds a file without bytes, unless that would exceed a limit. It is deleted if no PUT
+// begins within an hour. [DB.FileKey] must have succeeded.
+func (db *DB) ReserveFile(ctx context.Context, f *File, limits FileLimits) (r Reservation, err error) {
+	// The lock has its own statement, so that the next one sees all earlier reservations.
+	const lock = `SELECT FROM starling.file_state FOR UPDATE`
+	const reserve = `WITH new AS (
+			SELECT charge, NOT $6 AND charge + (SELECT used FROM starling.file_state) > $8 AS is_over_total,
+				$7::bigint > 0 AND charge + (
+					SELECT coalesce(sum(` + chargedSize + `), 0) FROM starling.files
+					WHERE uploader = $3 AND created > now() - interval '1 day'
+				) > $7 AS is_over_daily
+			FROM (SELECT ` + chargedSize + ` AS charge FROM (SELECT $5::bigint AS size) f) f
+		), added AS (
+			INSERT INTO starling.files (id, channel, uploader, name, size, in_bucket, due)
+			SELECT $1, $2, nullif($3, ''), $4, $5, $6, now() + interval '1 hour' FROM new
+			WHERE NOT (is_over_daily OR is_over_total) ON CONFLICT DO NOTHING RETURNING true
+		), counted AS (
+			UPDATE starling.file_state SET used = used + (SELECT charge FROM new) WHERE NOT $6 AND EXISTS (TABLE added)
+		) SELECT is_over_daily, is_over_total FROM new`
+	args := []any{f.ID, f.Channel, f.Uploader, f.Name, f.Size, f.InBucket, limits.PerDay, limits.InDatabase}
+	err = db.rooms.use(ctx, "reserving a file", func(c *conn) error {
+		return c.readCommitted(ctx, statement{sql: lock},
+			statement{sql: reserve, args: args, into: []any{&r.IsOverDaily, &r.IsOverTotal}})
+	})
+	return r, err
+}
+
+const findFileSQL = `SELECT ` + fileColumns + `,
+		(SELECT bool_and(dropped IS NOT NULL) FROM (
+			SELECT dropped FROM starling.file_uses u WHERE u.id = ANY (ARRAY[f.id]) ORDER BY u.id LIMIT 1000) u) IS true
+	FROM starling.files f WHERE id = $1 AND NOT is_gone`
+
+// File returns a file. If there is none, the error is [ErrUnknown].
+func (db *DB) File(ctx context.Context, id string) (*File, error) {
+	f := new(File)
+	err := db.readers.use(ctx, "looking up a file", func(c *conn) error {
+		return c.oneRow(ctx, findFileSQL, []any{id}, append(f.into(), &f.IsDropped))
+	})
+	return f, err
+}
+
+// oneRow runs a statement about a file. If it returns no row, the error is [ErrUnknown].
+func (c *conn) oneRow(ctx context.Context, sql string, args, into []any) error {
+	found := false
+	err := c.query(ctx, sql, args, into, func() { found = true })
+	if err == nil && !found {
+		return failf(ErrUnknown, "the file is gone, or has another upload")
+	}
+	return err
+}
+
+// BeginPut returns a file with a new attempt. If the file is complete or gone, or has had
+// [MaxAttempts], the error is [ErrUnknown].
+func (db *DB) BeginPut(ctx context.Context, id string) (*File, error) {
+	const begin = `UPDATE starling.files f SET attempt = attempt + 1, due = now() + interval '1 day'
+		WHERE id = $1 AND type IS NULL AND NOT is_gone AND attempt < $2 RETURNING ` + fileColumns
+	f := new(File)
+	err := db.files.use(ctx, "beginning an upload", func(c *conn) error {
+		return c.oneRow(ctx, begin, []any{id, MaxAttempts}, f.into())
+	})
+	return f, err
+}
+
+// isLatestPut is the condition that $2 is the running attempt of the file $1.
+const isLatestPut = `id = $1 AND attempt = $2 AND type IS NULL AND NOT is_gone`
+
+const putPartSQL = `INSERT INTO starling.file_parts (id, n, bytes)
+	SELECT id, $3::int, $4::bytea FROM (SELECT id FROM starling.files WHERE ` + isLatestPut + ` FOR SHARE) f
+	ON CONFLICT (id, n) DO UPDATE SET bytes = excluded.bytes RETURNING true`
+
+// PutPart stores the part n of a file, counting from 0. If the file is gone or has a later attempt,
+// the error is [ErrUnknown]. After any error, it may still read the bytes.
+func (db *DB) PutPart(ctx context.Context, f *File, n int, bytes []byte) error {
+	return db.files.use(ctx, "storing a file", func(c *conn) error {
+		return c.oneRow(ctx, putPartSQL, []any{f.ID, f.Attempt, n, bytes}, []any{nil})
+	})
+}
+
+// CompletePut stores a file's type, after which its bytes never change. The error is also
+// [ErrUnknown] if a failover has lost some parts.
+func (db *DB) CompletePut(ctx context.Context, f *File) error {
+	const complete = `UPDATE starling.files SET type = $3, due = now() + interval '1 day' WHERE ` + isLatestPut + `
+		AND (in_bucket OR size = (SELECT coalesce(sum(octet_length(bytes)), 0) FROM starling.file_parts WHERE id = $1))
+		RETURNING true`
+	return db.files.use(ctx, "completing an upload", func(c *conn) error {
+		return c.oneRow(ctx, complete, []any{f.ID, f.Attempt, f.Type}, []any{nil})
+	})
+}
+
+const findPartSQL = `SELECT bytes FROM starling.file_parts WHERE id = $1 AND n = $2`
+
+// Part returns the part n of a file. If it is gone, the error is [ErrUnknown].
+func (db *DB) Part(ctx context.Context, id string, n int) (bytes []byte, err error) {
+	err = db.files.use(ctx, "reading a file", func(c *conn) error {
+		return c.oneRow(ctx, findPartSQL, []any{id, n}, []any{&bytes})
+	})
+	return bytes, err
+}
+
+// FileSpace returns the bytes that count for [FileLimits.InDatabase]. With recount, it first adds
+// up all files again, in case somebody has deleted rows by hand.
+func (db *DB) FileSpace(ctx context.Context, recount bool) (used int64, err error) {
+	// Both numbers are from one snapshot, so their difference stays right without a lock.
+	const correct = `UPDATE starling.file_state
+		SET used = used + (SELECT ` + usedSpace + ` - used FROM starling.file_state) RETURNING used`
+	sql := `SELECT used FROM starling.file_state`
+	if recount {
+		sql = correct
+	}
+	err = db.upkeep.use(ctx, "adding up files", func(c *conn) error { return c.query(ctx, sql, nil, []any{&used}, nil) })
+	return used, err
+}

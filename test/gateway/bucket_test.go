@@ -1,0 +1,135 @@
+package gateway_test
+
+import (
+	"bytes"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/internal/freeport"
+	"github.com/starling-realtime/starling/internal/gatewaytest"
+)
+
+const bucketKeyID, bucketSecret = "starling-key", "s3cret/of+the/bucket"
+
+// An s3Server is SeaweedFS with the bucket "chat".
+type s3Server struct {
+	t       *testing.T
+	address string
+	client  *minio.Client
+	process *gatewaytest.Process
+}
+
+func startS3(t *testing.T) *s3Server {
+	t.Helper()
+	weed, err := exec.LookPath("weed")
+	if testing.Short() || err != nil && os.Getenv("CI") != "true" {
+		t.Skip("needs SeaweedFS, which `make test ALL=1` installs")
+	}
+	require.NoError(t, err)
+	dir := t.TempDir()
+	identities := fmt.Sprintf(`{"identities":[{"name":"chat","credentials":[{"accessKey":%q,"secretKey":%q}],
+		"actions":["Admin","Read","Write","List"]}]}`, bucketKeyID, bucketSecret)
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "s3.json"), []byte(identities), 0o600))
+	args := []string{
+		"server", "-dir=.", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false", "-master.peers=none",
+		"-master.volumeSizeLimitMB=64", "-volume.max=100", "-volume.minFreeSpace=10MiB", "-s3", "-s3.config=s3.json",
+		"-s3.port.iceberg=0",
+	}
+	flags := strings.Fields("s3.port s3.port.grpc master.port master.port.grpc volume.port volume.port.grpc filer.port filer.port.grpc")
+	addresses, err := freeport.Pick(len(flags))
+	require.NoError(t, err)
+	for i, flag := range flags {
+		_, port, _ := net.SplitHostPort(addresses[i])
+		args = append(args, "-"+flag+"="+port)
+	}
+	cmd := exec.CommandContext(t.Context(), weed, args...)
+	cmd.Dir = dir
+	s := &s3Server{t: t, address: addresses[0], process: gatewaytest.Run(t, cmd)}
+	s.client, err = minio.New(s.address, &minio.Options{Creds: credentials.NewStaticV4(bucketKeyID, bucketSecret, ""), MaxRetries: 1})
+	require.NoError(t, err)
+	eventually(t, func() bool { return s.client.MakeBucket(t.Context(), "chat", minio.MakeBucketOptions{}) == nil }, "the bucket")
+	return s
+}
+
+func (s *s3Server) use(bucket, secret string) func(*gateway.Config, *gateway.Options) {
+	return func(c *gateway.Config, _ *gateway.Options) {
+		configure(c, fmt.Sprintf(`storage.files.s3={endpoint: "http://%s", bucket: %s, prefix: files/, `+
+			"accessKeyIDSecretRef: %s, secretAccessKeySecretRef: %s}",
+			s.address, bucket, secretWith(s.t, c, "\ufeff"+bucketKeyID+"\r\n"), secretWith(s.t, c, secret)))
+	}
+}
+
+func (s *s3Server) keys() (keys []string) {
+	s.t.Helper()
+	for object := range s.client.ListObjectsIter(s.t.Context(), "chat", minio.ListObjectsOptions{Recursive: true}) {
+		require.NoError(s.t, object.Err)
+		keys = append(keys, object.Key)
+	}
+	return keys
+}
+
+func TestFilesMoveToABucket(t *testing.T) {
+	t.Parallel()
+	s3, r := startS3(t), startRooms(t, 1, withFiles)
+	r.add("chat:1", "ben")
+	earlier := r.upload(r.connect(0, "ben"), "earlier", photo(10)).ID
+	earlierMID := r.write("chat:1", "", listing(earlier))
+	inDatabase := r.edit
+	restart := func(bucket, secret string) *server {
+		r.gws[0].Stop()
+		r.edit = func(c *gateway.Config, o *gateway.Options) {
+			inDatabase(c, o)
+			s3.use(bucket, secret)(c, o)
+		}
+		r.start(1)
+		return r.gws[0]
+	}
+	wrongKey := restart("chat", "wrong-"+bucketSecret).awaitDependency("storage.files.s3", true)
+	require.False(t, wrongKey.Optional, "it holds a rollout")
+	require.Contains(t, wrongKey.Error, "SignatureDoesNotMatch")
+	require.NotContains(t, wrongKey.Error, bucketSecret)
+	ben := r.connect(0, "ben")
+	r.gws[0].transfer("PUT", result[fileReply](t, ben.announce("a", 2)).URL, strings.NewReader("hi")).problem(503, "unavailable")
+	require.Contains(t, restart("caht", bucketSecret).awaitDependency("storage.files.s3", true).Error, `bucket "caht"`)
+	restart("chat", bucketSecret).awaitDependency("storage.files.s3", false)
+
+	ben = r.connect(0, "ben")
+	content := photo(160 * postgres.PartBytes)
+	upload := result[fileReply](t, ben.announce("a", len(content)))
+	broken := beginPut(t, r.gws[0].Address(), upload.URL, len(content))
+	_, err := broken.Write(content[:postgres.PartBytes])
+	require.NoError(t, err)
+	eventually(t, func() bool {
+		return r.db.SQL("SELECT attempt FROM starling.files WHERE id = '" + upload.ID + "'")[0] == "1"
+	}, "the PUT")
+	require.NoError(t, broken.Close())
+	r.gws[0].transfer("PUT", upload.URL, bytes.NewReader(content)).ok(&upload)
+	empty, deleted := r.upload(ben, "empty", nil).ID, r.upload(ben, "deleted", photo(20)).ID
+	mid := r.write("chat:1", "", listing(upload.ID, empty))
+	require.Equal(t, "image/png", upload.Type)
+	require.True(t, bytes.Equal(content, r.download(ben, upload.ID, mid)))
+	require.Empty(t, r.download(ben, empty, mid))
+	require.Equal(t, photo(10), r.download(ben, earlier, earlierMID))
+	url := result[fileReply](t, ben.file(upload.ID, mid)).URL
+	r.requireRanges(url, content)
+	require.Equal(t, []string{earlier}, r.db.SQL("SELECT id FROM starling.file_parts"))
+
+	r.gws[0].retried("DELETE", "/v1/channels/chat:1/messages/"+r.write("chat:1", "", listing(deleted)), "").ok(&struct{}{})
+	r.awaitFiles(earlier, upload.ID, empty)
+	require.ElementsMatch(t, []string{"files/" + upload.ID + "-2", "files/" + empty + "-1"}, s3.keys())
+
+	s3.process.Kill()
+	r.gws[0].transfer("GET", url, nil).problem(503, "unavailable")
+	require.Equal(t, photo(10), r.download(ben, earlier, earlierMID))
+}
