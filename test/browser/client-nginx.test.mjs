@@ -8,11 +8,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { freePorts, Gateways, KEY, sign, withTokens } from '../../client/js/test/lib/gateways.mjs';
+import { startPostgres } from '../../client/js/test/lib/postgres.mjs';
 import { launch, newPage, until } from './lib/browser.mjs';
 import { startSite } from './lib/client-site.mjs';
 
 const manual = readFileSync(new URL('../../docs/nginx.md', import.meta.url), 'utf8');
-const [plain, underPath] = [...manual.matchAll(/^```nginx\n(.*?)^```/gms)].map(([, text]) => text);
+const [plain, hiding, underPath] = [...manual.matchAll(/^```nginx\n(.*?)^```/gms)].map(([, text]) => text);
 const LOCATION = /location \/ \{.*?\}/s;
 
 /** Returns a token that has the largest size that gateways accept, or nearly. */
@@ -24,29 +25,39 @@ function longestToken() {
 }
 
 describe('behind nginx', { skip: !process.env.NGINX_PROGRAM && 'needs nginx' }, () => {
-  let dir, site, gateways, browser;
+  let dir, site, postgres, gateways, browser;
   before(async () => {
     dir = mkdtempSync(join(tmpdir(), 'starling-nginx-'));
     execFileSync('openssl', ['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes',
       '-subj', '/CN=test', '-keyout', 'privkey.pem', '-out', 'fullchain.pem'], { cwd: dir, stdio: 'ignore' });
     site = await startSite();
-    gateways = await Gateways.start(1, [], withTokens);
+    postgres = await startPostgres();
+    gateways = await Gateways.start(1, [
+      '--set', 'storage.postgres.urlSecretRef={name: api, key: database}',
+      '--set', 'history.rules=[{channels: ["files"], keep: 1d, files: true}]',
+    ], (secrets) => {
+      const flags = withTokens(secrets);
+      writeFileSync(join(secrets, 'api', 'database'), postgres.url);
+      return flags;
+    });
     browser = await launch();
   });
   after(async () => {
     await browser?.close();
     site?.stop();
     await gateways?.stop();
+    await postgres?.stop();
     rmSync(dir, { recursive: true, force: true });
   });
 
   /** Starts nginx, which also serves the site, and opens a page there. */
   async function open(t, configuration) {
     const [port] = await freePorts(1);
-    const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${dir};`);
+    const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${dir}/temp;`);
     const local = configuration.replace('127.0.0.1:8080', `127.0.0.1:${gateways.list[0].client}`)
       .replaceAll('/etc/ssl/chat.example.com', dir)
-      .replace(/listen 443(.*)/, `listen 127.0.0.1:${port}$1 location ~ ^/(page|dist/) { proxy_pass ${site.origin}; }`);
+      .replace(/listen 443(.*)/, `listen 127.0.0.1:${port}$1
+        location ~ ^/(page|dist/) { proxy_buffering off; proxy_pass ${site.origin}; }`);
     writeFileSync(join(dir, 'nginx.conf'), `daemon off; master_process off; pid ${dir}/pid; events {}
       ${process.getuid() === 0 ? 'user root;' : ''} http { access_log off; ${folders.join(' ')}\n${local} }`);
     const nginx = spawn(process.env.NGINX_PROGRAM, ['-e', 'stderr', '-c', join(dir, 'nginx.conf')], { stdio: 'inherit' });
@@ -56,6 +67,7 @@ describe('behind nginx', { skip: !process.env.NGINX_PROGRAM && 'needs nginx' }, 
       if (nginx.kill()) await once(nginx, 'exit');
     });
     await until(() => page.request.get('/page').then(() => true, () => false), Boolean, 'nginx');
+    rmSync(join(dir, 'temp'), { recursive: true }); // Now, whatever nginx does not stream fails.
     await page.goto('/page');
     return page;
   }
@@ -85,6 +97,29 @@ describe('behind nginx', { skip: !process.env.NGINX_PROGRAM && 'needs nginx' }, 
       assert.ok(response.ok(), await response.text());
       await page.waitForFunction(() => globalThis.got.length === 8);
       assert.deepEqual(page.problems, []);
+    });
+  }
+
+  for (const [name, configuration, path] of [
+    ['at the top', plain.replace('location / {', (start) => start + hiding), ''],
+    ['under a path', plain.replace(LOCATION, () => underPath.replace('{', () => `{${hiding.replace('^/', '^/realtime/')}`)), '/realtime'],
+  ]) {
+    test(`${name}, a file of 25 MB is streamed up and down, although the HTTP API is hidden`, async (t) => {
+      const page = await open(t, configuration);
+      const result = await page.evaluate(async ([url, token]) => {
+        const { Starling } = await import('@starling/client');
+        const { fileAddress, uploadFile } = await import('@starling/client/files');
+        const room = new Starling(url, { token }).channel('files');
+        await room.join();
+        const bytes = new Uint8Array(25_000_000).map((_, i) => i % 251);
+        const address = await fileAddress(room, await uploadFile(room, new Blob([bytes]), { name: 'large' }));
+        const loaded = new Uint8Array(await (await fetch(address.url)).arrayBuffer());
+        const part = await fetch(address.url, { headers: { Range: 'bytes=-5' }, cache: 'no-store' });
+        return [loaded.length, loaded.every((byte, i) => byte === bytes[i]), part.status];
+      }, [`${path}/ws`, sign('ann', 600)]);
+      assert.deepEqual([result, page.problems], [[25_000_000, true, 206], []]);
+      const status = async (route) => (await page.request.get(path + route, { headers: { Authorization: `Bearer ${KEY}` } })).status();
+      assert.deepEqual([await status('/v1/channels'), await status('/v1/events') === 404], [404, false]);
     });
   }
 
