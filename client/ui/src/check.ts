@@ -20,6 +20,11 @@ export interface Attachment {
   size: number;
   /** Such as "image/png". */
   type: string;
+  /** Of a picture or a video, in pixels as it is displayed. */
+  width?: number;
+  height?: number;
+  /** The id of a second file, with a small version of the picture. */
+  preview?: string;
 }
 
 export interface Mention {
@@ -36,6 +41,7 @@ export const MAX_TEXT = 4000;
 export const MAX_FILES = 10;
 export const MAX_MENTIONS = 50;
 const MAX_NAME = 255;
+const MAX_PIXELS = 1_000_000;
 const MAX_EMOJI = 32;
 /** It is safe in the path or the query of an address, without escaping. */
 const FILE_ID = /^[\w-][\w.-]{0,199}$/;
@@ -70,7 +76,10 @@ export function textOf({ payload }: WithPayload): string | undefined {
 /** Returns the files of a message that are well-formed. */
 export function filesOf({ payload }: WithPayload): Attachment[] {
   const { files } = fieldsOf(payload);
-  return Array.isArray(files) ? files.slice(0, MAX_FILES).filter(isAttachment) : [];
+  return (Array.isArray(files) ? files.slice(0, MAX_FILES).filter(isAttachment) : []).map((file) => {
+    const { width, height, preview, ...rest } = file;
+    return isPictured(file) ? file : rest;
+  });
 }
 
 /** Returns the mentions of a message that are well-formed. The people may not be in its room. */
@@ -115,8 +124,11 @@ function objection(check: Check, fields: readonly string[]): string | undefined 
     return isValid ? undefined : "A reaction must be one emoji about a message";
   }
   if (text.length > MAX_TEXT) return `A message can have up to ${MAX_TEXT} characters`;
-  if (!isList(files, MAX_FILES, (file) => isAttachment(file) && hasOnly(file, "id", "name", "size", "type"))) {
-    return `A message can have up to ${MAX_FILES} files, each with id, name, size and type`;
+  const isFile = (file: unknown) => isAttachment(file) && isPictured(file)
+    && hasOnly(file, "id", "name", "size", "type", "width", "height", "preview");
+  if (!isList(files, MAX_FILES, isFile)) {
+    return `A message can have up to ${MAX_FILES} files, each with id, name, size and type, `
+      + "and perhaps width, height and preview";
   }
   const isInText = ({ name }: Mention) => text.toLowerCase().includes(`@${name.toLowerCase()}`);
   if (!isList(mentions, MAX_MENTIONS, (one) => isMention(one) && hasOnly(one, "id", "name") && isInText(one))) {
@@ -139,6 +151,13 @@ function isAttachment(file: unknown): file is Attachment {
   const { id, name, size, type } = fieldsOf(file);
   return isShort(id) && FILE_ID.test(id) && isShort(name) && isShort(type) && Number.isSafeInteger(size)
     && Number(size) >= 0;
+}
+
+/** Reports whether the fields that a picture can add are well-formed. */
+function isPictured(file: unknown): boolean {
+  const { width = 1, height = 1, preview = "id" } = fieldsOf(file);
+  const isSide = (side: unknown) => Number.isInteger(side) && Number(side) > 0 && Number(side) <= MAX_PIXELS;
+  return isSide(width) && isSide(height) && isShort(preview) && FILE_ID.test(preview);
 }
 
 function isMention(mention: unknown): mention is Mention {

@@ -129,6 +129,10 @@ export const english = {
   lacksUpload: "Not sent: a file is not uploaded.",
   tooManyFiles: (max: number) => `Not attached: a message can have up to ${max} files.`,
   tooLarge: (max: string) => `Too large: a file can have up to ${max}.`,
+  fileTooLarge: "This file is too large.",
+  noSpace: "No space for this file: your daily allowance is used up, or the storage is full.",
+  notUploaded: "Not uploaded",
+  fileMissing: "This file is not available.",
   download: (size: string) => `Download, ${size}`,
   size: (bytes: number): string => {
     if (bytes < 1024) return bytes === 1 ? "1 byte" : `${bytes} bytes`;

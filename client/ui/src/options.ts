@@ -121,11 +121,17 @@ export interface ChatOptions {
   person?: (id: string, info: unknown) => Profile | Promise<Profile>;
   /** Default: `title` and `avatar` of the membership's `data`. */
   room?: (channel: string, data: unknown) => { title?: string; avatar?: string } | undefined;
-  /** Stores a file. If it rejects, the user sees the error's message, and can try again. */
+  /**
+   * Stores a file. If it rejects, the user sees the error's message, and can try again. Default: the gateway does,
+   * if the room's rule has `files`.
+   */
   upload?: (file: File, context: UploadContext) => Promise<Pick<Attachment, "id"> & Partial<Attachment>>;
-  /** Returns the address of a file. Any member can put any id into a message. */
+  /**
+   * Returns the address of a file. Any member can put any id into a message. Without `upload`, it only gets the
+   * files that the gateway does not have.
+   */
   fileUrl?: (id: string, channel: string) => string | Promise<string>;
-  /** Learns that the user has removed an uploaded file instead of sending it. */
+  /** Learns that the user has removed a file of your `upload` instead of sending it. */
   onDiscardFile?: (id: string) => void;
   /** Default: no limit. */
   maxFileBytes?: number;

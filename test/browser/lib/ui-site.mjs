@@ -20,6 +20,8 @@ const APP = `${ROOT}test/browser/ui/`;
 const REACT = { 18: `${APP}node_modules`, 19: `${ROOT}client/ui/node_modules` };
 const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws://127.0.0.1:*; "
   + "require-trusted-types-for 'script'";
+/** Also lets the page load and upload the gateway's files. */
+export const FILES_POLICY = `${POLICY.replace(/(img|connect)-src/g, '$& http://127.0.0.1:*')}; media-src http://127.0.0.1:*`;
 const FILES = {
   '/styles.css': `${ROOT}client/ui/dist/styles.css`,
   '/page.css': `${APP}page.css`,

@@ -1,4 +1,4 @@
-# Like cluster.yaml, but its rooms have mentions, except those that begin with "chat:plain".
+# Like cluster.yaml, but its rooms have mentions and files, except those that begin with "chat:plain".
 apiVersion: realtime.starling.dev/v1alpha1
 kind: RealtimeCluster
 metadata:
@@ -19,7 +19,8 @@ spec:
   storage:
     postgres:
       urlSecretRef: {name: chat, key: DATABASE_URL}
+    files: {maxBytes: 12000000, bytesPerDay: 15000000}
   history:
     rules:
       - {channels: ["chat:plain*"], keep: 8760h, shareReads: true}
-      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true}
+      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true, files: true}

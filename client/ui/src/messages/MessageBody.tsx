@@ -1,11 +1,11 @@
 import { useMemo, useRef, useState } from "react";
 import { fieldsOf, filesOf, MAX_TEXT, mentionsOf, textOf } from "../check.js";
+import { Files } from "../files/Files.js";
 import type { ChatMessage, RendererProps } from "../options.js";
 import { TextButton } from "../parts/Icon.js";
 import { useLabels, useLayout, useOptions } from "../state/context.js";
 import { Markdown } from "../text/Markdown.js";
 import { withMentionable } from "../text/mentions.js";
-import { Files } from "./Files.js";
 
 /** A higher text is folded. The style shows less of it, so unfolding is worth it. */
 const FOLD_PX = 400;
@@ -15,14 +15,14 @@ const FOLDED_LINES = 50;
 /** The renderer of the type `message`: its text and its files. */
 export function MessageBody({ channel, message }: RendererProps) {
   const labels = useLabels();
-  const text = textOf(message);
+  const [text, files] = [textOf(message), filesOf(message)];
   const { state } = fieldsOf(message.payload);
   if (text === undefined) return <div className="st-text st-deleted">{labels.unreadable}</div>;
   return (
     <>
       {(text || state === "open") && <Text text={text} message={message} />}
       {(state === "failed" || state === "lost") && <div className="st-small">{labels.unfinished}</div>}
-      <Files channel={channel} files={filesOf(message)} />
+      {files.length > 0 && <Files channel={channel} mid={message.mid} files={files} />}
     </>
   );
 }

@@ -9,6 +9,7 @@ import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { Root } from "../Root.js";
 import { useOffline } from "../state/connection.js";
 import { MembersContext, useLabels, useOptions } from "../state/context.js";
+import { useOffers } from "../state/offers.js";
 import { useNames, usePeople } from "../state/people.js";
 import { useMe, useSession } from "../state/session.js";
 import { useSelected } from "../state/store.js";
@@ -100,6 +101,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
   const { labels, mentionable } = options;
   const [members, editLast] = [useContext(MembersContext), useContext(EditLastContext)];
   const typing = useTyping(thread || !mayType ? null : channel);
+  const hasFiles = useOffers("files", channel) || Boolean(options.upload);
   const place = { channel, thread };
   const { text, people, uploads } = useSelected(session.drafts, (drafts) => draftIn(drafts, { place })) ?? EMPTY;
   const field = useRef<HTMLTextAreaElement>(null);
@@ -115,7 +117,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
     const controller = new AbortController();
     chooser.current?.addEventListener("cancel", (event) => event.stopPropagation(), { signal: controller.signal });
     return () => controller.abort();
-  }, [Boolean(options.upload)]);
+  }, [hasFiles]);
 
   const excess = tooLong(text.trim(), options);
   const mentioned = excess ? [] : mentionedIn(text, withMentionable(text, people, mentionable));
@@ -155,7 +157,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
   function onPaste(event: ClipboardEvent) {
     const { files, types } = event.clipboardData;
     // Office programs add a picture of the text that was copied.
-    if (!options.upload || files.length === 0 || (types.includes("text/html") && types.includes("text/plain"))) return;
+    if (!hasFiles || files.length === 0 || (types.includes("text/html") && types.includes("text/plain"))) return;
     event.preventDefault();
     addFiles([...files]);
   }
@@ -188,7 +190,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
           field={field} channel={channel} value={text} placeholder={placeholder ?? label} aria-label={label}
           onChange={setText} onEnter={send} onKeyDown={onKeyDown} onPaste={onPaste}
         />
-        {options.upload && <IconButton icon="attach" label={labels.attach} onClick={() => chooser.current?.click()} />}
+        {hasFiles && <IconButton icon="attach" label={labels.attach} onClick={() => chooser.current?.click()} />}
         <IconButton
           icon="react" label={labels.addEmoji}
           onClick={({ currentTarget }) => setPicker(currentTarget.getBoundingClientRect())}
@@ -198,7 +200,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
           onClick={send} onMouseDown={(event) => event.preventDefault()} // A phone's keyboard stays open.
         />
       </div>
-      {options.upload && (
+      {hasFiles && (
         <>
           <input
             ref={chooser} type="file" multiple hidden
@@ -213,7 +215,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
       {refusal && <div className="st-hint st-error" role="alert">{refusal}</div>}
       {excess && (
         <div className="st-hint st-error" role="alert">
-          <span>{excess}</span>{options.upload && <TextButton onClick={attachText}>{labels.attachText}</TextButton>}
+          <span>{excess}</span>{hasFiles && <TextButton onClick={attachText}>{labels.attachText}</TextButton>}
         </div>
       )}
       {outsiders.length > 0 && (

@@ -1,5 +1,7 @@
 import { type RefObject, useEffect, useState } from "react";
-import { isImage, useFileUrl } from "../messages/Files.js";
+import type { Attachment } from "../check.js";
+import { useAddress, useFileUrl, useStored } from "../files/addresses.js";
+import { isImage, StoredImage } from "../files/Picture.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { useOptions, useStable } from "../state/context.js";
 import type { Upload } from "./drafts.js";
@@ -20,7 +22,7 @@ export function Uploads({ channel, uploads, onRemove }: Props) {
         const { key, name, progress, done, error = labels.uploadLost, retry, cancel } = upload;
         return (
           <li key={key} className="st-file" title={name}>
-            <Thumbnail channel={channel} id={done && isImage(done) ? done.id : undefined} />
+            {done && (isImage(done) || done.preview) ? <Thumbnail channel={channel} file={done} /> : NO_THUMBNAIL}
             <span className="st-name">
               <bdi className="st-cut">{name}</bdi>
               {done && <span className="st-small">{labels.size(done.size)}</span>}
@@ -36,10 +38,14 @@ export function Uploads({ channel, uploads, onRemove }: Props) {
   );
 }
 
-function Thumbnail({ channel, id }: { channel: string; id: string | undefined }) {
-  const { url } = useFileUrl(channel, id);
-  if (url) return <img className="st-thumbnail" src={url} alt="" />;
-  return <span className="st-thumbnail"><Icon name="file" /></span>;
+const NO_THUMBNAIL = <span className="st-thumbnail"><Icon name="file" /></span>;
+
+function Thumbnail({ channel, file }: { channel: string; file: Attachment }) {
+  const isStored = useStored(channel);
+  const source = useAddress({ channel, id: file.preview ?? file.id }, isStored);
+  const { url } = useFileUrl(channel, isStored && source.address !== null ? undefined : file.id);
+  if (source.address && !source.isBroken) return <StoredImage source={source} className="st-thumbnail" alt="" />;
+  return url ? <img className="st-thumbnail" src={url} alt="" /> : NO_THUMBNAIL;
 }
 
 /** Takes the files that are dropped on the room or thread around it. */

@@ -93,7 +93,7 @@ export function discardFiles(session: Session, item: ChatMessage, options: Optio
   const draft = draftOf(session.drafts.get(), item);
   if (draft) removeDraft(session, draft);
   for (const upload of draft?.uploads ?? []) abandon(upload, options);
-  for (const { id } of filesOf(item)) options.onDiscardFile?.(id);
+  for (const { id } of options.upload ? filesOf(item) : []) options.onDiscardFile?.(id);
 }
 
 /** Goes on without one of a message's uploads. */

@@ -1,6 +1,8 @@
-// Runs the app's `upload`. It goes on without a component, and follows its draft into the queue.
+// Uploads a file, with the app's `upload` or to the gateway. It goes on without a component, and follows its draft
+// into the queue.
 
 import { type Attachment, fieldsOf, filesOf } from "../check.js";
+import { refusalOf, store } from "../files/storing.js";
 import type { Place } from "../options.js";
 import type { Options } from "../state/guard.js";
 import type { Session } from "../state/session.js";
@@ -23,6 +25,12 @@ export function attach(session: Session, place: Place, file: File, options: Opti
     }
   }
 
+  function wordsOf(error: unknown): string {
+    // A TypeError is from fetch, or a mistake in the app. Neither is written for users.
+    const isReadable = error instanceof Error && !(error instanceof TypeError) && typeof error.message === "string";
+    return (upload && isReadable && error.message) || labels.uploadFailed;
+  }
+
   async function start() {
     const controller = new AbortController();
     const { signal } = controller;
@@ -31,13 +39,13 @@ export function attach(session: Session, place: Place, file: File, options: Opti
       if (isRunning) update({ progress: Number.isFinite(share) ? share : undefined, cancel: () => controller.abort() });
     };
     onProgress();
+    const context = { channel: place.channel, signal, onProgress };
     try {
-      update({ done: describe(file, await upload?.(file, { channel: place.channel, signal, onProgress })) });
+      update({ done: upload ? describe(file, await upload(file, context)) : await store(session, file, context) });
     } catch (error) {
-      if (!signal.aborted) options.report(error, "upload");
-      // A TypeError is from fetch, or a mistake in the app. Neither is written for users.
-      const isReadable = error instanceof Error && !(error instanceof TypeError) && typeof error.message === "string";
-      update({ error: (isReadable && error.message) || labels.uploadFailed, retry: () => void start() });
+      const refusal = !upload && refusalOf(error, labels);
+      if (!signal.aborted && !refusal) options.report(error, "upload");
+      update(refusal ? { error: refusal } : { error: wordsOf(error), retry: () => void start() });
     }
     isRunning = false;
   }
@@ -61,5 +69,5 @@ function describe(file: File, result: unknown): Attachment {
 /** Ends an upload that the user has removed, or tells the app that its file is not needed. */
 export function abandon({ done, cancel }: Upload, options: Options): void {
   cancel?.();
-  if (done) options.onDiscardFile?.(done.id);
+  if (done && options.upload) options.onDiscardFile?.(done.id);
 }

@@ -30,6 +30,8 @@ export const SCENES = {
   mentions: (props) => <Mentions onNavigate={(place) => Object.assign(globalThis, { place })} {...props} />,
   bare: Room,
   alone: Composer,
+  moved: (props) => <Room fileUrl={(id) => (globalThis.asked ??= new Set()).add(id) && `/files/${id}`} {...props} />,
+  dialog: (props) => <dialog className="host" ref={(node) => void (node?.open || node?.showModal())}><Room {...props} /></dialog>,
   composer: (props) => <div className="padded"><Composer {...OPTIONS} {...props} /></div>,
   badge: (props) => <p className="bar">Listings <span>Orders</span> <b>Inbox <UnreadBadge {...props} /></b></p>,
 };

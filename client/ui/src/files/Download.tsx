@@ -1,0 +1,64 @@
+import { type ComponentPropsWithoutRef, type MouseEvent, useEffect, useState } from "react";
+import type { Attachment } from "../check.js";
+import { Icon } from "../parts/Icon.js";
+import { useLabels } from "../state/context.js";
+import { isFresh, type UsedAddress } from "./addresses.js";
+
+/** Where a file is: at the gateway, or else at the app's address, if there is one. */
+export type Origin = UsedAddress | string | undefined;
+
+interface Props {
+  /** What the message claims. The gateway's name and size replace those. */
+  file: Attachment;
+  origin: Origin;
+}
+
+/** Returns a file's name and size as they are shown. */
+export function describe({ file, origin }: Props): Pick<Attachment, "name" | "size"> {
+  const { id, name, size } = (typeof origin === "object" && origin.address) || file;
+  // These could disguise the name's ending.
+  return { name: name.replace(/\p{Bidi_Control}/gu, "").trim() || id, size };
+}
+
+/** A file that is not shown in place. */
+export function Download(props: Props) {
+  const [labels, { name, size }] = [useLabels(), describe(props)];
+  const isMissing = typeof props.origin === "object" && props.origin.address === null;
+  return (
+    <SaveLink {...props} className="st-file" title={name}>
+      <span className="st-thumbnail"><Icon name={isMissing ? "warning" : "file"} /></span>
+      <span className="st-name">
+        <bdi className="st-cut" translate="no">{name}</bdi>{" "}
+        <bdi className="st-small">{isMissing ? labels.fileMissing : labels.size(size)}</bdi>
+      </span>
+    </SaveLink>
+  );
+}
+
+/** A link that saves a file. If its address may have expired, a click waits for a new one. */
+export function SaveLink({ file, origin, ...props }: Props & ComponentPropsWithoutRef<"a">) {
+  const { name } = describe({ file, origin });
+  const { address, refresh } = typeof origin === "object" ? origin : {} as Partial<UsedAddress>;
+  const href = typeof origin === "string" ? origin : address ? `${address.url}&download` : undefined;
+  const [isWaiting, setWaiting] = useState(false);
+  useEffect(() => {
+    if (!isWaiting || (address && !isFresh(address))) return;
+    setWaiting(false);
+    // This late, browsers would block a new tab. An attachment leaves the page as it is.
+    if (href) Object.assign(document.createElement("a"), { href, download: name, rel: "noreferrer" }).click();
+  }, [isWaiting, address]);
+
+  function onClick(event: MouseEvent) {
+    if (!address || isFresh(address)) return;
+    event.preventDefault();
+    setWaiting(true);
+    refresh?.();
+  }
+
+  return (
+    <a
+      href={href} download={name} target="_blank" rel="noreferrer" aria-busy={isWaiting || undefined}
+      onClick={onClick} onPointerEnter={refresh} onFocus={refresh} {...props}
+    />
+  );
+}

@@ -1,0 +1,127 @@
+// The addresses of files: those of the app's `fileUrl`, and those of the gateway, which expire.
+
+import { fileAddress } from "@starling/client/files";
+import { useEffect, useMemo, useRef, useState } from "react";
+import { type Attachment, fieldsOf } from "../check.js";
+import { useOptions, useStable } from "../state/context.js";
+import { useOffers } from "../state/offers.js";
+import { type Session, useSession } from "../state/session.js";
+
+/** An address lasts at least 15 minutes. Its `expiresAt` is of no use, because this device has another clock. */
+const FRESH_MS = 10 * 60_000;
+const RETRY_MS = 5_000;
+/** If a file fails again this soon after a renewal, its address was not the reason. */
+const BROKEN_MS = 10_000;
+
+/** A file as the gateway describes it. */
+export interface Address extends Attachment {
+  url: string;
+  /** When it has arrived, on the clock that keeps going while a device sleeps. */
+  at: number;
+}
+
+/** Identifies a file. Without a mid, only its uploader gets it. */
+export interface Listed {
+  channel: string;
+  mid?: string | undefined;
+  id: string;
+}
+
+export const isFresh = ({ at }: Address) => Math.abs(Date.now() - at) < FRESH_MS;
+
+/** Reports whether a room's files are the gateway's. They are not if the app both stores and serves its own. */
+export function useStored(channel: string): boolean {
+  const { upload, fileUrl } = useOptions();
+  return useOffers("files", channel) && !(upload && fileUrl);
+}
+
+const keyOf = ({ channel, mid, id }: Listed) => JSON.stringify([channel, mid, id]);
+
+/** Resolves to null if the gateway does not have the file for this member. */
+async function ask({ client, addresses }: Session, listed: Listed): Promise<Address | null> {
+  try {
+    const address = { ...await fileAddress(client.channel(listed.channel), listed), at: Date.now() };
+    for (const [key, known] of addresses) if (!isFresh(known)) addresses.delete(key);
+    addresses.set(keyOf(listed), address);
+    return address;
+  } catch (error) {
+    if (/^(not_found|forbidden|bad_request|unsupported)$/.test(`${fieldsOf(error).code}`)) return null;
+    throw error;
+  }
+}
+
+export interface UsedAddress {
+  /** Undefined until the gateway has answered, and null if it does not have the file. Each renewal is a new object. */
+  address: Address | null | undefined;
+  /** Whether the browser can't show the file, even from a new address. */
+  isBroken: boolean;
+  /** Asks for a new address, unless it is fresh. */
+  refresh: () => void;
+  /** Call it when the browser has failed to load the address. */
+  onError: () => void;
+}
+
+/** Returns the gateway's address of a file. It only asks while `isWanted`. Begin anew for another id. */
+export function useAddress(listed: Listed, isWanted = true): UsedAddress {
+  const session = useSession();
+  const [address, setAddress] = useState<UsedAddress["address"]>(() => {
+    const known = session.addresses.get(keyOf(listed));
+    return known && isFresh(known) ? known : undefined;
+  });
+  const [need, setNeed] = useState<"first" | "stale" | "failed" | undefined>(address ? undefined : "first");
+  const [isBroken, setBroken] = useState(false);
+  const repairedAt = useRef(-Infinity);
+
+  useEffect(() => {
+    if (!need || !isWanted) return undefined;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    let isCurrent = true;
+    const load = () => void ask(session, listed).then((answer) => {
+      if (!isCurrent) return;
+      repairedAt.current = need === "failed" ? Date.now() : -Infinity;
+      setAddress(answer);
+      setNeed(undefined);
+    }, () => {
+      if (isCurrent) timer = setTimeout(load, RETRY_MS);
+    });
+    // Each request counts for the rate limit, so a row that has already left again sends none.
+    timer = setTimeout(load);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [session, keyOf(listed), need, isWanted]);
+
+  const refresh = useStable(() => setNeed(need ?? (address && !isFresh(address) ? "stale" : undefined)));
+  const onError = useStable(() => {
+    if (Math.abs(Date.now() - repairedAt.current) < BROKEN_MS) setBroken(true);
+    else setNeed(need ?? "failed");
+  });
+  return { address, isBroken, refresh, onError };
+}
+
+/** Returns the address of a file, if the app has one. A promise is awaited once while the file is shown. */
+export function useFileUrl(channel: string, id: string | undefined): { url: string | undefined; isPending: boolean } {
+  const { fileUrl } = useOptions();
+  const key = JSON.stringify([channel, id]);
+  const asked = useRef<{ key: string; promise: Promise<string | undefined> }>(undefined);
+  const result = useMemo(() => {
+    // An app that defines the function inline passes another one in each rendering.
+    if (asked.current?.key === key) return asked.current.promise;
+    const own = id === undefined ? undefined : fileUrl?.(id, channel);
+    if (own instanceof Promise) asked.current = { key, promise: own };
+    return own;
+  }, [fileUrl, key]);
+
+  const [settled, setSettled] = useState<{ of: unknown; url?: string }>();
+  useEffect(() => {
+    if (!(result instanceof Promise)) return undefined;
+    let isCurrent = true;
+    void result.catch(() => undefined).then((url) => isCurrent && setSettled({ of: result, url }));
+    return () => {
+      isCurrent = false;
+    };
+  }, [result]);
+  if (!(result instanceof Promise)) return { url: result, isPending: false };
+  return settled?.of === result ? { url: settled.url, isPending: false } : { url: undefined, isPending: true };
+}

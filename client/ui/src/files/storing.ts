@@ -1,0 +1,61 @@
+// Uploads a file to the gateway: a photo without its location, and with a preview.
+
+import { uploadFile } from "@starling/client/files";
+import { type Attachment, fieldsOf } from "../check.js";
+import type { Labels } from "../labels.js";
+import type { UploadContext } from "../options.js";
+import type { Session } from "../state/session.js";
+
+const MAX_NAME_BYTES = 255;
+/** A name that is too long keeps this many of its last characters, which have its extension. */
+const ENDING = 16;
+
+export async function store({ client }: Session, original: File, context: UploadContext): Promise<Attachment> {
+  const { signal, onProgress } = context;
+  const channel = client.channel(context.channel);
+  // Offline, the import would fail, and browsers remember that.
+  await whenOnline(client, signal);
+  const { file, preview, ...size } = await (await import("./photo.js")).preparePhoto(original);
+  const name = allowedName(file.name);
+  const total = file.size + (preview?.size ?? 0) || 1;
+  const stored = await uploadFile(channel, file, {
+    name, signal, onProgress: (share) => onProgress(share * file.size / total),
+  });
+  // Without a preview, lists show the picture itself.
+  const small = preview && await uploadFile(channel, preview, { name: "preview", signal }).catch(() => undefined);
+  signal.throwIfAborted();
+  return { ...stored, ...size, ...(small && { preview: small.id }) };
+}
+
+function whenOnline(client: Session["client"], signal: AbortSignal): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const stop = client.on("status", check);
+    signal.addEventListener("abort", check);
+    check();
+    function check() {
+      if (client.status.phase !== "online" && !signal.aborted) return;
+      stop();
+      if (signal.aborted) reject(signal.reason);
+      else resolve();
+    }
+  });
+}
+
+function allowedName(given: string): string {
+  const letters = [...given.toWellFormed().replace(/\p{Cc}/gu, " ").trim() || "file"];
+  const isTooLong = () => new Blob(letters).size > MAX_NAME_BYTES;
+  while (isTooLong()) letters.splice(-ENDING - 1, 1);
+  return letters.join("");
+}
+
+/** Returns the words for the gateway's refusal of a file, if trying again would not help. */
+export function refusalOf(error: unknown, labels: Labels): string | undefined {
+  const { code, message } = fieldsOf(error);
+  const limit = /limit of ([\d.]+ \w+)/.exec(`${message}`)?.[1];
+  switch (code) {
+    case "too_large": return limit ? labels.tooLarge(limit) : labels.fileTooLarge;
+    case "quota_exceeded": return labels.noSpace;
+    case "forbidden": return labels.because(labels.notUploaded, labels.forbidden);
+    default: return undefined;
+  }
+}
