@@ -77,7 +77,13 @@ async function videoOf(page) {
   }));
 }
 
-/** Stands between a page and the files. After `expire`, it refuses them until the page has asked for an address. */
+/** Moves a page's clock on by an hour, without running its timers. */
+const sleep = (page) => page.evaluate(() => {
+  const { now } = Date;
+  Date.now = () => now() + 3_600_000;
+});
+
+/** Stands between a page and the files. With `isExpired`, an hour passes, and it refuses them until the page asks for an address. */
 function expiring() {
   const state = { isExpired: false, refused: 0, asked: 0 };
   state.prepare = async (page) => {
@@ -87,7 +93,11 @@ function expiring() {
       if (state.refused > 0) state.isExpired = false;
     }));
     await page.route(TRANSFERS, async (route) => {
-      if (state.isExpired) return (state.refused += 1) && route.fulfill({ status: 403 });
+      if (state.isExpired) {
+        state.refused += 1;
+        await sleep(page);
+        return route.fulfill({ status: 403 });
+      }
       // Short ranges keep the browser from loading all at once.
       const headers = route.request().headers();
       const start = /^bytes=(\d+)-$/.exec(headers.range)?.[1];
@@ -266,6 +276,13 @@ test('an address that expires while a file plays is renewed, and it goes on wher
   await audio.evaluate((node) => { node.currentTime = 500; });
   await until(() => audio.evaluate((node) => node.currentTime), (time) => time > 501, 'playing again');
   assert.deepEqual([gate.refused > 0, await audio.evaluate((node) => node.playbackRate)], [true, 2]);
+
+  const { asked } = gate;
+  await audio.evaluate((node) => node.pause());
+  await sleep(page);
+  await audio.evaluate((node) => Object.assign(node, { currentTime: 250 }).play().catch(() => {}));
+  await until(() => audio.evaluate((node) => node.currentTime), (time) => time > 251 && time < 500, 'playing after a sleep');
+  assert.equal(gate.asked, asked + 1);
 });
 
 test('a picture whose address has expired loads, and so does a download after a sleep', async () => {
@@ -281,10 +298,7 @@ test('a picture whose address has expired loads, and so does a download after a 
   await link.waitFor();
   await page.unroute(TRANSFERS);
   const { asked } = gate;
-  await page.evaluate(() => {
-    const { now } = Date;
-    Date.now = () => now() + 3_600_000;
-  });
+  await sleep(page);
   const [download] = await Promise.all([page.waitForEvent('download'), link.dispatchEvent('click')]);
   assert.deepEqual([gate.asked - asked, download.suggestedFilename()], [1, 'Plan.pdf']);
   await say(page, 'Still here');

@@ -147,7 +147,7 @@ test('the list shows each mention, whatever its type or thread, and opening it c
   const channel = await site.room('Launch', 'lia');
   let left = await awkward(channel, 'lia');
   const page = await site.open('lia', 'plain', { threads: false }, PHONE);
-  await entry(page, /^Mentions 7 unread mentions/).click();
+  await button(page, 'Mentions 7 unread mentions').click();
   await found(page, 'Below a deleted one').getByText('Thread in Launch').waitFor();
   await audit(page, 'mentions-phone');
   const shows = {
@@ -172,7 +172,7 @@ test('a jump finds an old mention, and a link to one clears it, unless nothing i
   const mid = await mention(channel, 'jo', 'please look');
   for (let i = 0; i < 80; i++) await site.say(channel, 'ben', `No. ${i}`);
   const watcher = await site.open('jo', 'plain', { markRead: false }, { colorScheme: 'dark' });
-  await entry(watcher, /^Mentions/).click();
+  await button(watcher, 'Mentions 1 unread mention').click();
   await found(watcher, 'please look').locator('.st-entry').click();
   await comesIntoView(message(watcher, 'please look').and(watcher.locator('[data-target=true]')));
   assert.equal(await watcher.getByRole('button', { name: /^Mark/ }).count(), 0);
@@ -194,7 +194,7 @@ test('muted rooms and those of later pages come first, and one click clears all'
   const page = await site.open('max', 'plain', { place: null });
   await until(() => titles(page), (all) => `${all.slice(0, 2)}` === 'Muted,Old', 'the first rooms');
   await audit(page, 'mentions-rooms');
-  await entry(page, /^Mentions 56 unread/).click();
+  await button(page, 'Mentions 56 unread mentions').click();
   await found(page, 'Reply 54').getByText('Thread in Old').waitFor();
   await button(page, 'Mark all as read').click();
   await counts('max', 0);

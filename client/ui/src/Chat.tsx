@@ -99,10 +99,8 @@ function Panes({ place: given, onNavigate, filter, header, footer, content, auto
         <div className="st-header">
           {header == null ? heading : <Foreign source="header" input={header} fallback={heading}>{header}</Foreign>}
         </div>
-        <RoomList selected={room?.channel} filter={filter} onNavigate={navigate}>
-          {hasMentions && rooms.length > 0 && <ToMentions onClick={() => setWantsMentions(true)} />}
-          {children}
-        </RoomList>
+        {hasMentions && rooms.length > 0 && <ToMentions onClick={() => setWantsMentions(true)} />}
+        <RoomList selected={room?.channel} filter={filter} onNavigate={navigate}>{children}</RoomList>
         {showsMentions && <Mentions selected={room} onNavigate={navigate} onClose={() => setWantsMentions(false)} />}
         {footer && <Foreign source="footer" input={footer}>{footer}</Foreign>}
       </div>

@@ -1,14 +1,16 @@
 // The addresses of files: those of the app's `fileUrl`, and those of the gateway, which expire.
 
+import type { Channel } from "@starling/client";
 import { fileAddress } from "@starling/client/files";
+import { useStarling, useStatus } from "@starling/client/react";
 import { useEffect, useMemo, useRef, useState } from "react";
 import { type Attachment, fieldsOf } from "../check.js";
 import { useOptions, useStable } from "../state/context.js";
 import { useOffers } from "../state/offers.js";
-import { type Session, useSession } from "../state/session.js";
+import type { Events } from "../state/session.js";
 
-/** An address lasts at least 15 minutes. Its `expiresAt` is of no use, because this device has another clock. */
-const FRESH_MS = 10 * 60_000;
+/** An address from `fileAddress` works for at least five minutes. */
+const FRESH_MS = 4 * 60_000;
 const RETRY_MS = 5_000;
 /** If a file fails again this soon after a renewal, its address was not the reason. */
 const BROKEN_MS = 10_000;
@@ -35,15 +37,10 @@ export function useStored(channel: string): boolean {
   return useOffers("files", channel) && !(upload && fileUrl);
 }
 
-const keyOf = ({ channel, mid, id }: Listed) => JSON.stringify([channel, mid, id]);
-
 /** Resolves to null if the gateway does not have the file for this member. */
-async function ask({ client, addresses }: Session, listed: Listed): Promise<Address | null> {
+async function ask(channel: Channel<Events>, listed: Listed): Promise<Address | null> {
   try {
-    const address = { ...await fileAddress(client.channel(listed.channel), listed), at: Date.now() };
-    for (const [key, known] of addresses) if (!isFresh(known)) addresses.delete(key);
-    addresses.set(keyOf(listed), address);
-    return address;
+    return { ...await fileAddress(channel, listed), at: Date.now() };
   } catch (error) {
     if (/^(not_found|forbidden|bad_request|unsupported)$/.test(`${fieldsOf(error).code}`)) return null;
     throw error;
@@ -63,20 +60,21 @@ export interface UsedAddress {
 
 /** Returns the gateway's address of a file. It only asks while `isWanted`. Begin anew for another id. */
 export function useAddress(listed: Listed, isWanted = true): UsedAddress {
-  const session = useSession();
-  const [address, setAddress] = useState<UsedAddress["address"]>(() => {
-    const known = session.addresses.get(keyOf(listed));
-    return known && isFresh(known) ? known : undefined;
-  });
-  const [need, setNeed] = useState<"first" | "stale" | "failed" | undefined>(address ? undefined : "first");
-  const [isBroken, setBroken] = useState(false);
+  const [client, { phase, connId }] = [useStarling<Events>(), useStatus()];
+  const [address, setAddress] = useState<UsedAddress["address"]>();
+  const [need, setNeed] = useState<"first" | "stale" | "failed" | undefined>("first");
+  /** The connection during which it has failed twice. That may be the network's fault, so the next one tries again. */
+  const [brokenOn, setBrokenOn] = useState<string>();
   const repairedAt = useRef(-Infinity);
+  const isOnline = phase === "online";
+  if (brokenOn !== undefined && isOnline && brokenOn !== connId) setBrokenOn(undefined);
 
+  const isDue = need !== undefined && isWanted && (isOnline || need !== "failed");
   useEffect(() => {
-    if (!need || !isWanted) return undefined;
+    if (!isDue) return undefined;
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isCurrent = true;
-    const load = () => void ask(session, listed).then((answer) => {
+    const load = () => void ask(client.channel(listed.channel), listed).then((answer) => {
       if (!isCurrent) return;
       repairedAt.current = need === "failed" ? Date.now() : -Infinity;
       setAddress(answer);
@@ -84,20 +82,19 @@ export function useAddress(listed: Listed, isWanted = true): UsedAddress {
     }, () => {
       if (isCurrent) timer = setTimeout(load, RETRY_MS);
     });
-    // Each request counts for the rate limit, so a row that has already left again sends none.
-    timer = setTimeout(load);
+    load();
     return () => {
       isCurrent = false;
       clearTimeout(timer);
     };
-  }, [session, keyOf(listed), need, isWanted]);
+  }, [client, listed.channel, listed.mid, listed.id, need, isDue]);
 
   const refresh = useStable(() => setNeed(need ?? (address && !isFresh(address) ? "stale" : undefined)));
   const onError = useStable(() => {
-    if (Math.abs(Date.now() - repairedAt.current) < BROKEN_MS) setBroken(true);
+    if (isOnline && Math.abs(Date.now() - repairedAt.current) < BROKEN_MS) setBrokenOn(connId);
     else setNeed(need ?? "failed");
   });
-  return { address, isBroken, refresh, onError };
+  return { address, isBroken: brokenOn !== undefined, refresh, onError };
 }
 
 /** Returns the address of a file, if the app has one. A promise is awaited once while the file is shown. */

@@ -6,21 +6,15 @@ import type { Labels } from "../labels.js";
 import type { UploadContext } from "../options.js";
 import type { Session } from "../state/session.js";
 
-const MAX_NAME_BYTES = 255;
-/** A name that is too long keeps this many of its last characters, which have its extension. */
-const ENDING = 16;
-
 export async function store({ client }: Session, original: File, context: UploadContext): Promise<Attachment> {
   const { signal, onProgress } = context;
   const channel = client.channel(context.channel);
   // Offline, the import would fail, and browsers remember that.
   await whenOnline(client, signal);
   const { file, preview, ...size } = await (await import("./photo.js")).preparePhoto(original);
-  const name = allowedName(file.name);
   const total = file.size + (preview?.size ?? 0) || 1;
-  const stored = await uploadFile(channel, file, {
-    name, signal, onProgress: (share) => onProgress(share * file.size / total),
-  });
+  const report = (share: number) => onProgress(share * file.size / total);
+  const stored = await uploadFile(channel, file, { signal, onProgress: report });
   // Without a preview, lists show the picture itself.
   const small = preview && await uploadFile(channel, preview, { name: "preview", signal }).catch(() => undefined);
   signal.throwIfAborted();
@@ -39,13 +33,6 @@ function whenOnline(client: Session["client"], signal: AbortSignal): Promise<voi
       else resolve();
     }
   });
-}
-
-function allowedName(given: string): string {
-  const letters = [...given.toWellFormed().replace(/\p{Cc}/gu, " ").trim() || "file"];
-  const isTooLong = () => new Blob(letters).size > MAX_NAME_BYTES;
-  while (isTooLong()) letters.splice(-ENDING - 1, 1);
-  return letters.join("");
 }
 
 /** Returns the words for the gateway's refusal of a file, if trying again would not help. */

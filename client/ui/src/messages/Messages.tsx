@@ -47,7 +47,7 @@ export function Messages(props: MessagesProps) {
     start, end, hasLatest, follows, isSettled, adjustSoon, jumpToEnd, seek, resumeAt,
   } = useWindow(scroller, rows, list, { mid: target, takesFocus: Boolean(unread) });
   const { edge, isReading, mayMark } = useReading(list, place, hasLatest && follows);
-  useReadMention(list, mayMark ? rows[indexOf(rows, "mid", target)] : undefined);
+  useReadMention(list, mayMark ? rows[indexOf(rows, "mid", target)] : undefined, edge);
   const mentioned = useContext(MentionedContext);
   useEffect(() => {
     if (isReading && mentioned.includes(NOTICES)) markNotices();

@@ -1,6 +1,6 @@
 // What the reader of a list has seen.
 
-import { useEffect, useRef, useState } from "react";
+import { type RefObject, useEffect, useRef, useState } from "react";
 import { fieldsOf, mentionsOf } from "../check.js";
 import type { ChatMessage, Place } from "../options.js";
 import { useOptions } from "../state/context.js";
@@ -35,7 +35,7 @@ export function useReading(list: List, place: Place, isAtEnd: boolean) {
   const [{ watched }, { markRead = true }] = [useSession(), useOptions()];
   const edge = useRef<HTMLDivElement>(null);
   const [isInView, setInView] = useState(false);
-  const [isHidden, setHidden] = useState(true);
+  const [isHidden, setHidden] = useState(false);
   useEffect(() => {
     const observer = new IntersectionObserver((changes) => setInView(changes.at(-1)?.isIntersecting ?? false));
     if (edge.current) observer.observe(edge.current);
@@ -62,7 +62,9 @@ export function useReading(list: List, place: Place, isAtEnd: boolean) {
 }
 
 /** Marks a list as read up to the message that a link has led to, if that names the member. */
-export function useReadMention({ channel }: List, target: ChatMessage | undefined): void {
+export function useReadMention(
+  { channel }: List, target: ChatMessage | undefined, edge: RefObject<Element | null>,
+): void {
   const me = useMe();
   const { notify } = fieldsOf(target?.payload);
   const isMentioned = target && mentionsOf(target).some(({ id }) => id === me);
@@ -70,7 +72,7 @@ export function useReadMention({ channel }: List, target: ChatMessage | undefine
   const mid = isNamed && channel?.offers("mentions") ? target?.mid : undefined;
   useEffect(() => {
     // If that fails, the mention stays marked.
-    if (mid) channel?.markRead(mid, { about: target?.about }).catch(() => {});
+    if (mid && canBeSeen(edge.current)) channel?.markRead(mid, { about: target?.about }).catch(() => {});
   }, [channel, mid]);
 }
 

@@ -5,7 +5,6 @@ import type { Starling } from "@starling/client";
 import { useStarling } from "@starling/client/react";
 import { type Outbox, type OutboxItem, outboxOf } from "@starling/client/sharing";
 import { useEffect } from "react";
-import type { Address } from "../files/addresses.js";
 import type { ChatMessage, Place, SentMessage } from "../options.js";
 import type { Change } from "../writing/changes.js";
 import type { Draft } from "../writing/drafts.js";
@@ -47,8 +46,6 @@ export class Session {
   readonly profilesLoaded = createStore(0);
   /** The last messages of the rooms and threads that were open, by key. */
   readonly remembered = new Map<string, readonly ChatMessage[]>();
-  /** The gateway's addresses of files, so that a row that returns needs no request. */
-  readonly addresses = new Map<string, Address>();
 
   // Components add themselves to these while they are mounted.
   readonly providers = list<{ onSent: OnSent | undefined }>();
@@ -148,7 +145,6 @@ export class Session {
     this.drafts.set([]);
     this.changes.set([]);
     for (const map of [this.infoTimes, this.names, this.profiles, this.remembered, this.senders]) map.clear();
-    this.addresses.clear();
     for (const upload of uploads) upload.cancel?.();
     this.infos.set(new Map());
     this.#lastOnSent = undefined;
