@@ -2,10 +2,11 @@
 //
 //   test/browser/run.sh ui-pictures.mjs
 
-import { PHONE, ROOT, Site } from './lib/ui-site.mjs';
+import { readFileSync } from 'node:fs';
+import { FILES_POLICY, PHONE, ROOT, Site } from './lib/ui-site.mjs';
 
 const AVATARS = { ada: 2, edsger: 4, grace: 5 };
-const site = await Site.start({ mode: 'production' });
+const site = await Site.start({ mode: 'production', manifest: 'features.yaml', policy: FILES_POLICY });
 const { backend, infoOf } = site;
 site.infoOf = (id) => ({ ...infoOf(id), avatar: `/avatars/${AVATARS[id]}.svg` });
 
@@ -34,7 +35,8 @@ try {
   await site.say(bike, 'grace', 'It is! Here is my best price.');
   await backend.publish(bike, { type: 'offer', payload: { price: 420, text: 'An offer of €420' } });
   await backend.markRead('ada', bike);
-  for (const text of ['I have uploaded them.', 'Do you like the new icons?']) await site.say(design, 'edsger', text);
+  await site.say(design, 'edsger', 'I have uploaded them.');
+  await site.say(design, 'edsger', '', { payload: { text: '@Ada do you like the new icons?', mentions: [{ id: 'ada', name: 'Ada' }] } });
   await site.say(direct, 'grace', 'Got a minute later?');
   const mid = await site.say(launch, 'ada', 'Hi all! Is the **rollout** done?');
   const done = await site.say(launch, 'grace', 'Yes, and I only had to change this:\n```yaml\nreplicas: 5 # was 3\n```');
@@ -61,12 +63,23 @@ try {
   await site.say(direct, 'ada', 'Sure! How about three?');
   await site.say(direct, 'ada', '👍', { type: 'reaction', about: await site.say(direct, 'grace', 'Perfect, see you then.') });
   await picture('bubbles', [480, 440], 'room', { channel: direct, layout: 'bubbles' }, ['Perfect']);
+  await site.say(launch, 'grace', '', { about: mid, payload: { text: 'Shall we do the same in Tokyo tomorrow?', notify: ['ada'] } });
+  await picture('mentions', [340, 330], 'mentions', {}, ['Tokyo', 'Design']);
   await picture('composer', [480, 162], 'composer', { channel: bike }, ['KB'], {
     async act(page) {
       await page.getByRole('textbox').fill('Here is the receipt. Thank you!');
       await page.locator('input').setInputFiles({ name: 'Receipt.pdf', mimeType: 'application/pdf', buffer: Buffer.alloc(48_000) });
     },
   });
+  const report = await room('Load test');
+  const share = async (from, text, name, bytes, size) => site.say(report, from, '', {
+    payload: { text, files: [{ ...await backend.upload(report, bytes, { name, from }), ...size }] },
+  });
+  const chart = readFileSync(`${ROOT}docs/images/dashboard-light.png`);
+  await share('grace', 'All three are ready.', 'Dashboard.png', chart, { width: chart.readUInt32BE(16), height: chart.readUInt32BE(20) });
+  await share('ada', 'Thanks! Here is the report.', 'Load test.pdf', Buffer.from('%PDF-'.padEnd(284_000)));
+  await backend.markRead('ada', report);
+  await picture('files', [480, 600], 'bare', { channel: report }, ['KB'], { act: (page) => page.locator('.st-picture img[src]').waitFor() });
 } finally {
   await site.stop();
 }
