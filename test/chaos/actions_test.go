@@ -211,11 +211,11 @@ func (m *member) end(o *op, answer reply) {
 
 func (m *member) newMessage(r *room, via string, sequence int64) *message {
 	x := &message{room: r, from: m.name, sequence: sequence, number: m.ids.Add(1)}
-	if via != "an old row" {
-		x.about = m.subject(r)
-	}
 	x.text, x.publish = fmt.Sprint("m", x.number), m.begin("publish", via, x)
 	x.publish.text = x.text
+	if via != "an old row" {
+		x.about, x.publish.names = m.subject(r), m.someGuests()
+	}
 	add(r, &r.messages, x)
 	return x
 }
@@ -238,7 +238,8 @@ func (m *member) publishOnSocket(r *room) {
 		x := m.newMessage(r, m.conn.gateway.Name, m.conn.id)
 		m.keys[r]++
 		request := object{
-			"channel": r.channel, "type": messageType, "payload": x.text, "except": "none", "key": fmt.Sprint(m.keys[r]),
+			"channel": r.channel, "type": messageType, "payload": x.publish.payload(), "except": "none",
+			"key": fmt.Sprint(m.keys[r]),
 		}
 		if x.about != "" {
 			request["about"] = x.about
@@ -292,7 +293,7 @@ func together(tasks ...func()) {
 }
 
 func (m *member) post(g *gateway, x *message) reply {
-	body := object{"type": messageType, "payload": x.text, "from": x.from, "about": x.about}
+	body := object{"type": messageType, "payload": x.publish.payload(), "from": x.from, "about": x.about}
 	if x.except != "" {
 		body["exceptMember"] = x.except
 	}
@@ -324,8 +325,8 @@ func (m *member) publishInSQL(r *room) {
 	for range n {
 		x := m.newMessage(r, "SQL", sequence)
 		x.inSQL, list = true, append(list, x)
-		calls = append(calls, fmt.Sprintf(`starling.publish('%s', '%s', '%q', '%s', NULL, nullif('%s', ''))`,
-			r.channel, messageType, x.text, x.from, x.about))
+		calls = append(calls, fmt.Sprintf(`starling.publish('%s', '%s', '%s', '%s', NULL, nullif('%s', ''))`,
+			r.channel, messageType, marshal(x.publish.payload()), x.from, x.about))
 	}
 	mids, ok := m.sql.query("BEGIN; SELECT " + strings.Join(calls, ", "))
 	time.Sleep(time.Duration(m.rand.IntN(100)) * time.Millisecond) // so that transactions overtake each other
@@ -366,7 +367,10 @@ func (m *member) changeOnce(target *op, verb string) {
 	if verb == "edit" {
 		// The letter keeps a later edit from winning only because its text sorts last.
 		o.text = fmt.Sprintf("%s/%c%d", o.message.text, 'a'+m.rand.IntN(26), m.ids.Add(1))
-		method, request["payload"], body = "PUT", o.text, object{"payload": o.text}
+		if o.names = o.message.publish.names; m.oneIn(4) {
+			o.names = m.someGuests()
+		}
+		method, request["payload"], body = "PUT", o.payload(), object{"payload": o.payload()}
 	}
 	if m.conn == nil || m.oneIn(2) {
 		m.end(o, m.api(g, method, "channels/"+r.channel+"/messages/"+o.mid, "", body))

@@ -147,7 +147,7 @@ func newEpisode(c *cluster, n int, random *rand.Rand) *episode {
 		}
 	}
 	for i := range c.gateways {
-		e.guests = append(e.guests, newGuest(e, n, i))
+		e.guests = append(e.guests, newGuest(e, n, i), newResident(e, n, len(c.gateways)+i))
 	}
 	e.screens = newScreens(e, n)
 	return e
@@ -197,7 +197,9 @@ func (e *episode) suffer(f fault) {
 	e.calm()
 	e.checkGaps(span{begin, e.now()})
 	for _, g := range e.guests {
-		g.checkRemovals()
+		if !g.isResident {
+			g.checkRemovals()
+		}
 	}
 	e.screens.look(e.report.isSeveral.Load())
 	e.fillUp()
@@ -226,6 +228,7 @@ func (e *episode) finish() {
 	}
 	for _, g := range e.guests {
 		g.checkInbox()
+		g.checkMentions()
 	}
 }
 

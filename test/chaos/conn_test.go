@@ -39,7 +39,7 @@ type reply struct {
 	Unread                          map[string]int
 	Read                            map[string]string
 	State                           string
-	Length                          int
+	Length, Mentions                int
 }
 
 func (r reply) outcome() outcome {
@@ -66,16 +66,25 @@ type event struct {
 	Counts                           map[string]int
 	Related                          []event
 	Channels                         []string
+	Unread                           bool // in a list of mentions
 	received                         moment
 	// isForgotten marks the deletion of a message of which the gateways know only the ID.
 	isForgotten bool
 }
 
 func (e event) sight() sight {
-	s := sight{event: e}
-	_ = json.Unmarshal(e.Payload, &s.text)
+	s := sight{event: e, text: textOf(e.Payload)}
 	s.Payload, s.Offset, s.Related = nil, "", nil
 	return s
+}
+
+// textOf returns the text of a payload, which is an object if it names anybody.
+func textOf(payload []byte) string {
+	var named struct{ Text string }
+	if json.Unmarshal(payload, &named) != nil {
+		_ = json.Unmarshal(payload, &named.Text)
+	}
+	return named.Text
 }
 
 // A conn is a connection that checks the order of its answers, and expands short offsets.

@@ -77,7 +77,8 @@ type op struct {
 	verb     string // publish, repeat, edit, delete, erase, read or look up
 	who, via string
 	message  *message
-	text     string // of a publish or edit
+	text     string   // of a publish or edit
+	names    []string // the guests that its payload names
 	mid      string
 	outcome  outcome
 	code     string // of an error

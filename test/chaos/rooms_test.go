@@ -45,6 +45,12 @@ type guest struct {
 	inbox  map[string]inboxEntry
 	// removed says since when the guest surely has no membership, by channel.
 	removed map[string]moment
+	// isResident is set if it belongs to all kept rooms all along.
+	isResident bool
+	// reads are its requests that clear mentions, by channel. lastRemoval says when it sent the last
+	// removal that was confirmed.
+	reads       map[string][]*op
+	lastRemoval map[string]moment
 
 	mu     sync.Mutex
 	joined map[string]bool
@@ -52,15 +58,17 @@ type guest struct {
 }
 
 type inboxEntry struct {
-	Channel, Read string
-	Unread        int
-	TS            int64
-	Last          *event
+	Channel, Read    string
+	Unread, Mentions int
+	Threads          []string
+	TS               int64
+	Last             *event
 }
 
 func newGuest(e *episode, n, index int) *guest {
 	g := &guest{
-		episode: e, name: fmt.Sprint(guestPrefix, n, "-", index), gateway: e.gateways[index], sql: database{url: e.sql.url},
+		episode: e, name: fmt.Sprint(guestPrefix, n, "-", index), gateway: e.gateways[index%len(e.gateways)],
+		sql: database{url: e.sql.url}, reads: map[string][]*op{}, lastRemoval: map[string]moment{},
 		rand: rand.New(rand.NewPCG(e.report.seed+1, uint64(n*memberCount+index))), removed: map[string]moment{},
 	}
 	for _, r := range e.rooms {
@@ -86,15 +94,19 @@ func (g *guest) act() {
 	}
 	switch last := g.inbox[r.channel].Last; g.rand.IntN(5) {
 	case 0, 1:
-		g.change(r.channel, g.rand.IntN(2) == 0)
+		if g.isResident {
+			g.readMention(r)
+		} else {
+			g.change(r.channel, g.rand.IntN(2) == 0)
+		}
 	case 2:
-		if last != nil {
+		if last != nil && (!g.isResident || g.rand.IntN(4) == 0) { // so that some mentions stay unread
 			g.conn.ask("read", object{"channel": r.channel, "mid": last.MID})
 		}
 	default:
 		g.join(r.channel)
 	}
-	if g.rand.IntN(10) == 0 {
+	if !g.isResident && g.rand.IntN(10) == 0 {
 		g.probeRemoval(g.gateways[g.rand.IntN(len(g.gateways))])
 		answer := g.conn.ask("join", object{"channel": "kept:private", "presence": "none"})
 		g.judge(noPermission).that(answer.Code != "", nil, "at %s, %s has joined kept:private", seconds(g.now()), g.name)
@@ -149,7 +161,7 @@ func (g *guest) change(channel string, add bool) {
 		method, function = "PUT", "add_member"
 	}
 	call := fmt.Sprintf("SELECT starling.%s('%s', '%s')", function, channel, g.name)
-	var ok bool
+	sent, ok := g.now(), false
 	switch g.rand.IntN(3) {
 	case 0:
 		g.sql.try("BEGIN; " + call + "; ROLLBACK")
@@ -158,6 +170,9 @@ func (g *guest) change(channel string, add bool) {
 		ok = g.sql.try(call)
 	default:
 		ok = g.api(g.gateway, method, "channels/"+channel+"/memberships/"+g.name, "", nil).outcome() == done
+	}
+	if !add && ok {
+		g.lastRemoval[channel] = sent
 	}
 	if since, wasRemoved := g.removed[channel]; add && !ok {
 		g.removed[channel] = never // the request may take effect at any time

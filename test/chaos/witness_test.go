@@ -28,7 +28,7 @@ func (m *member) witness(o *op) {
 		case o.verb == "read":
 			m.readPosition(r)
 		default: // a copy has another mid
-			m.readTable(&m.sql, r, fmt.Sprintf(`mid = '%s' OR payload::text ~ '^"%s["/]'`, o.mid, x.text), x)
+			m.readTable(&m.sql, r, fmt.Sprintf(`mid = '%s' OR payload::text ~ '"%s["/]'`, o.mid, x.text), x)
 		}
 	})
 }
