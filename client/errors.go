@@ -42,9 +42,11 @@ const (
 	CodeForbidden       Code = "forbidden"
 	CodeNotFound        Code = "not_found"
 	CodeNotJoined       Code = "not_joined"
+	CodeQuotaExceeded   Code = "quota_exceeded"
 	CodeRateLimited     Code = "rate_limited"
 	CodeRejected        Code = "rejected" // by the app's backend, with its reason as the message
 	CodeReservedType    Code = "reserved_type"
+	CodeTooLarge        Code = "too_large"
 	CodeTooManyChannels Code = "too_many_channels"
 	CodeUnavailable     Code = "unavailable"
 )

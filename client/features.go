@@ -9,6 +9,8 @@ type Feature string
 const (
 	// FeatureMentions is for [Client.Mentions] and [InboxEntry.Mentions]. It requires notify.
 	FeatureMentions Feature = "mentions"
+	// FeatureFiles is for [Channel.Upload] and [Channel.Download]. It requires files.
+	FeatureFiles Feature = "files"
 )
 
 // Offers reports whether the gateway has a feature in any of its channels. That stays while there

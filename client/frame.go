@@ -85,6 +85,13 @@ type body struct {
 	// Mentions is the total in the reply to an inbox request.
 	Mentions int `json:"mentions"`
 
+	// replies to upload and file, with Type
+	ID        string `json:"id"`
+	Name      string `json:"name"`
+	Size      int64  `json:"size"`
+	URL       string `json:"url"`
+	ExpiresAt int64  `json:"expiresAt"`
+
 	// starling:edited and starling:deleted; MID is also in replies
 	Rev     int             `json:"rev"`
 	Payload json.RawMessage `json:"payload"`

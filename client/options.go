@@ -31,7 +31,7 @@ type Options struct {
 
 	// Session links this client's overlapping connections. Default: a random string.
 	Session string
-	// Header is sent with every handshake.
+	// Header is sent with every handshake, upload and download.
 	Header http.Header
 	// TLSConfig applies to wss URLs.
 	TLSConfig *tls.Config
@@ -44,7 +44,7 @@ type Options struct {
 	DialTimeout time.Duration
 	// HandshakeTimeout limits the time from then until the gateway's welcome. Default: 10 s.
 	HandshakeTimeout time.Duration
-	// Backoff is the wait between attempts to connect.
+	// Backoff is the wait between attempts to connect, or to transfer a file.
 	Backoff Backoff
 
 	// PublishQueueBytes limits the publishes without an answer, in all channels. Those of a channel

@@ -39,10 +39,11 @@ func startRooms(t *testing.T) (_ *postgrestest.Server, _ *server, token string) 
 		require.NoError(t, json.Unmarshal(fmt.Appendf(nil, `{
 			"storage": {"postgres": {"urlSecretRef": {"name": %q, "key": "url"}}},
 			"history": {"rules": [
-				{"channels": ["plain*"], "keep": "1h"}, {"channels": ["*"], "keep": "1h", "notify": true}
+				{"channels": ["plain*"], "keep": "1h"}, {"channels": ["*"], "keep": "1h", "notify": true, "files": true}
 			]},
 			"auth": {"rules": [
 				{"channels": ["*"], "allow": ["join", "presence", "history"], "to": {"type": "Membership"}},
+				{"channels": ["files"], "allow": ["publish"], "to": {"type": "Membership"}},
 				{"channels": ["*"], "allow": ["delete"], "to": {"type": "Membership", "roles": ["moderator"]}}
 			]}
 		}`, secret), &cfg.Settings))
