@@ -66,6 +66,12 @@ def test_it_makes_every_request_of_the_openapi_document_with_every_field(cluster
     assert api.inbox(ann)["mentions"] == 0
     assert api.unread(ann, [channel])["read"] == {}
 
+    file = api.upload(channel, b"hello", name="ü.txt", member="ben")
+    assert (file["name"], file["size"]) == ("ü.txt", 5)
+    shared = api.publish(channel, "message", {"files": [file]}, member="ben")["mid"]
+    assert api.download(channel, file["id"], mid=shared) == b"hello"
+    assert httpx2.get(api.file(channel, file["id"])["url"]).content == b"hello"
+
     assert api.delete_channel_messages(channel)["deleted"] > 0
     assert mids() == []
     assert api.remove_membership(channel, ann) == {"removed": True}

@@ -9,7 +9,7 @@ from types import MethodType
 from typing import Concatenate, Generic, ParamSpec, Self, TypeVar, cast, overload
 
 from . import types as t
-from ._http import Call, Http, Steps, path
+from ._http import BackendError, Call, Http, Reply, Steps, path
 from ._json import encode, id_of, text_of
 from ._writer import AsyncWriter, Sender, Writer
 
@@ -64,6 +64,25 @@ def _delete_all(to: str) -> Steps[t.Erased]:
             return {"deleted": deleted}
 
 
+def _transfer(begin: Call, method: str, content: bytes | None = None) -> Steps[Reply]:
+    """Gets an address, and uses it. If it has expired meanwhile, or its upload is gone, this begins again, once."""
+
+    def use(address: Reply) -> Call:
+        return Call(method, str(address["url"]).removeprefix("v1/"), content, transfer=True)
+
+    address = yield begin
+    try:
+        return (yield use(address))
+    except BackendError as error:
+        if error.code not in ("forbidden", "not_found"):
+            raise
+    return (yield use((yield begin)))
+
+
+def _find_file(channel: t.Id, id: str, mid: str | None) -> Call:
+    return Call("GET", path("channels/{}/files/{}", channel, id), query={"mid": mid})
+
+
 def _body(fields: Mapping[str, object]) -> bytes:
     return encode({name: value for name, value in _with_ids(fields).items() if value is not None})
 
@@ -92,7 +111,7 @@ class _Api:
             url: The address of the gateways. With several, a failure selects the next.
             key: An API key.
             retries: How often to repeat a request that may succeed later.
-            timeout: The seconds that each attempt may take.
+            timeout: The seconds that each attempt may take, or that the transfer of a file may stall.
             tls: The certificates to trust, instead of the system's.
         """
         self._http = Http(url, key, retries, timeout, tls)
@@ -228,6 +247,28 @@ class _Api:
         """Marks all of a member's mentions in a channel as read. The read position stays."""
         body = _body({"channel": channel, "mentions": True})
         return _send(t.MarkedRead, Call("POST", path("members/{}/read", member), body))
+
+    @_Request
+    def upload(self, channel: t.Id, content: bytes, *, name: str, member: t.Id | None = None) -> Steps[t.File]:
+        """Stores a file. List the result in the files of a payload, and publish that with the same member."""
+        if not isinstance(content, bytes | bytearray | memoryview):
+            raise TypeError(f"content must be bytes, not {type(content).__name__}")
+        content = bytes(content)
+        body = _body({"name": name, "size": len(content), "from": member})
+        begin = Call("POST", path("channels/{}/files", channel), body)
+        return cast("t.File", (yield from _transfer(begin, "PUT", content)))
+
+    @_Request
+    def file(self, channel: t.Id, id: str, *, mid: str | None = None) -> Steps[t.FileAddress]:
+        """Returns a file's address. With mid, that only works while this message lists the file."""
+        file = yield _find_file(channel, id, mid)
+        return cast("t.FileAddress", file | {"url": self._http.absolute(str(file["url"]))})
+
+    @_Request
+    def download(self, channel: t.Id, id: str, *, mid: str | None = None) -> Steps[bytes]:
+        """Returns the bytes of a file. With mid, that message must list it."""
+        reply = yield from _transfer(_find_file(channel, id, mid), "GET")
+        return cast("bytes", reply["content"])
 
     @_Request
     def edit_message(self, channel: t.Id, mid: str, payload: object) -> Steps[t.Changed]:

@@ -9,7 +9,7 @@ import ssl
 import threading
 import time
 import urllib.request
-from collections.abc import AsyncGenerator, Iterable, Mapping
+from collections.abc import AsyncGenerator, AsyncIterator, Callable, Iterable, Mapping
 from concurrent.futures import Future
 from contextvars import ContextVar
 from urllib.parse import urlsplit
@@ -20,8 +20,11 @@ import httpx2
 # Each writer needs a connection, and must not wait for one.
 _LIMITS = httpx2.Limits(max_connections=None, max_keepalive_connections=100)
 
-# When the blocking request of this thread must end.
-_deadline: ContextVar[float] = ContextVar("deadline")
+# Bodies are written in pieces, each with its own timeout.
+_WRITE_BYTES = 16 * 1024
+
+# Returns how long the blocking request of this thread may still wait.
+_seconds_left: ContextVar[Callable[[], float]] = ContextVar("seconds_left")
 
 
 class Connections:
@@ -34,16 +37,24 @@ class Connections:
         self._blocking: dict[int, httpx2.Client] = {}
         self._async: dict[tuple[int, asyncio.AbstractEventLoop], _LoopClient] = {}
 
-    def send(self, request: httpx2.Request, timeout: float) -> httpx2.Response:
-        """Returns the whole response within timeout seconds, or raises a RequestError."""
+    def send(self, request: httpx2.Request, timeout: float, *, patient: bool) -> httpx2.Response:
+        """Returns the whole response within timeout seconds, or raises a RequestError.
+
+        If it is patient, it only times out after that long without progress.
+        """
         pid = os.getpid()
         client = self._blocking.get(pid) or self._blocking.setdefault(pid, self._new_client())
-        _deadline.set(time.monotonic() + timeout)
+        deadline = time.monotonic() + timeout
+        _seconds_left.set(lambda: timeout if patient else deadline - time.monotonic())
         return client.send(request)
 
-    async def send_async(self, request: httpx2.Request, seconds: float) -> httpx2.Response:
+    async def send_async(self, request: httpx2.Request, seconds: float, *, patient: bool) -> httpx2.Response:
         """Like send."""
         client = await self._loop_client()
+        if patient:
+            request.stream = _Pieces(request.content)
+            request.extensions = {"timeout": httpx2.Timeout(seconds).as_dict()}
+            return await client.send(request)
         try:
             async with asyncio.timeout(seconds):
                 return await client.send(request)
@@ -80,6 +91,17 @@ class Connections:
         own = self._async[key] = _LoopClient(client)
         await anext(own.lifetime)
         return client
+
+
+class _Pieces(httpx2.AsyncByteStream):
+    """A body whose pieces each get the whole timeout for writing."""
+
+    def __init__(self, content: bytes) -> None:
+        self._content = content
+
+    async def __aiter__(self) -> AsyncIterator[bytes]:
+        for start in range(0, len(self._content), _WRITE_BYTES):
+            yield self._content[start : start + _WRITE_BYTES]
 
 
 class _LoopClient:
@@ -135,7 +157,7 @@ class _Transport(httpx2.HTTPTransport):
 
 
 def _left() -> float:
-    seconds = _deadline.get() - time.monotonic()
+    seconds = _seconds_left.get()()
     if seconds <= 0:
         raise httpcore2.ReadTimeout("timed out")
     return seconds
@@ -185,9 +207,8 @@ class _Stream(httpcore2.NetworkStream):
 
     def write(self, buffer: bytes, *_: object, **__: object) -> None:
         # A large write would get its timeout anew each time that it has to wait.
-        size = 16 * 1024
-        for start in range(0, len(buffer), size):
-            self._stream.write(buffer[start : start + size], _left())
+        for start in range(0, len(buffer), _WRITE_BYTES):
+            self._stream.write(buffer[start : start + _WRITE_BYTES], _left())
 
     def start_tls(
         self, ssl_context: ssl.SSLContext, server_hostname: str | None = None, *_: object, **__: object

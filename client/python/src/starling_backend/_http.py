@@ -67,11 +67,13 @@ class Call:
     """Whether to repeat the request until no gateway is missing."""
     writer: str | None = None
     """Tells the retries of an opening from other calls with the same key."""
+    transfer: bool = False
+    """Whether it moves the bytes of a file. Its path has the credential, and a GET's reply is {"content": bytes}."""
 
 
 Reply: TypeAlias = dict[str, object]
 Steps: TypeAlias = Generator[Call, Reply, R]
-"""Yields requests, gets their responses, and returns the result."""
+"""Yields requests, gets their responses or errors, and returns the result."""
 
 
 def path(template: str, *names: Id) -> str:
@@ -109,7 +111,12 @@ class Http:
         try:
             call = next(steps)
             while True:
-                call = steps.send(self._send(call))
+                try:
+                    reply = self._send(call)
+                except BackendError as error:
+                    call = steps.throw(error)
+                else:
+                    call = steps.send(reply)
         except StopIteration as done:
             return cast("R", done.value)
 
@@ -117,15 +124,24 @@ class Http:
         try:
             call = next(steps)
             while True:
-                call = steps.send(await self._send_async(call))
+                try:
+                    reply = await self._send_async(call)
+                except BackendError as error:
+                    call = steps.throw(error)
+                else:
+                    call = steps.send(reply)
         except StopIteration as done:
             return cast("R", done.value)
+
+    def absolute(self, address: str) -> str:
+        """Resolves the address of a file."""
+        return f"{self._urls[self._current]}/{address}"
 
     def once(self, call: Call, timeout: float) -> Reply:
         """Makes one attempt."""
         index = self._current
         try:
-            response = self.connections.send(self._request(index, call), timeout)
+            response = self.connections.send(self._request(index, call), timeout, patient=call.transfer)
         except httpx2.RequestError as error:
             raise self._unreachable(index, error) from error
         return self._reply(index, call, response)
@@ -133,7 +149,8 @@ class Http:
     async def _once_async(self, call: Call) -> Reply:
         index = self._current
         try:
-            response = await self.connections.send_async(self._request(index, call), self._timeout)
+            request = self._request(index, call)
+            response = await self.connections.send_async(request, self._timeout, patient=call.transfer)
         except httpx2.RequestError as error:
             raise self._unreachable(index, error) from error
         return self._reply(index, call, response)
@@ -144,7 +161,7 @@ class Http:
             try:
                 return self.once(call, self._timeout)
             except BackendError as error:
-                time.sleep(self._pause(error, failures, began))
+                time.sleep(self._pause(call, error, failures, began))
                 failures += 1
 
     async def _send_async(self, call: Call) -> Reply:
@@ -153,18 +170,23 @@ class Http:
             try:
                 return await self._once_async(call)
             except BackendError as error:
-                await asyncio.sleep(self._pause(error, failures, began))
+                await asyncio.sleep(self._pause(call, error, failures, began))
                 failures += 1
 
-    def _pause(self, error: BackendError, failures: int, began: float) -> float:
+    def _pause(self, call: Call, error: BackendError, failures: int, began: float) -> float:
         """Returns the seconds until the next attempt, or raises the error if there is none."""
+        if call.transfer:  # it has no key, and can take any time
+            began = time.monotonic()
         wait = max(error.retry_after, backoff(0.1, failures, 2)) * random.uniform(1, 1.5)
         if not error.temporary or failures >= self._retries or time.monotonic() + wait > began + _RETRY_FOR:
             raise error
         return wait
 
     def _request(self, index: int, call: Call) -> httpx2.Request:
-        headers = {"Authorization": f"Bearer {self._key}", "User-Agent": "starling-backend"}
+        url, headers = f"{self._urls[index]}/v1/{call.path}", {"User-Agent": "starling-backend"}
+        if call.transfer:
+            return httpx2.Request(call.method, url, headers=headers, content=call.body)
+        headers["Authorization"] = f"Bearer {self._key}"
         if call.body is not None:
             headers["Content-Type"] = "application/json"
         if call.idempotency_key is not None:
@@ -174,10 +196,11 @@ class Http:
         if call.writer is not None:
             headers["Starling-Writer"] = call.writer
         query = {name: value for name, value in call.query.items() if value is not None}
-        url = f"{self._urls[index]}/v1/{call.path}"
         return httpx2.Request(call.method, url, params=query, headers=headers, content=call.body)
 
     def _reply(self, index: int, call: Call, response: httpx2.Response) -> Reply:
+        if call.transfer and call.method == "GET" and response.is_success:
+            return {"content": response.content}
         try:
             body = decode(response.content)
         except ValueError:  # proxies answer with other things

@@ -159,6 +159,22 @@ class MarkedRead(TypedDict):
     partial: NotRequired[bool]
 
 
+class File(TypedDict):
+    """An upload, as a payload lists it in files. The gateway has found type in the first bytes."""
+
+    id: str
+    name: str
+    size: int
+    type: str
+
+
+class FileAddress(File):
+    """Anybody can download url until expiresAt, which is in Unix milliseconds."""
+
+    url: str
+    expiresAt: int
+
+
 class ChannelCount(TypedDict):
     name: str
     memberCount: int
