@@ -214,7 +214,7 @@ func (m *member) newMessage(r *room, via string, sequence int64) *message {
 	x.text, x.publish = fmt.Sprint("m", x.number), m.begin("publish", via, x)
 	x.publish.text = x.text
 	if via != "an old row" {
-		x.about, x.publish.names = m.subject(r), m.someGuests()
+		x.about, x.publish.names = m.subject(r), m.someGuests(r)
 	}
 	add(r, &r.messages, x)
 	return x
@@ -368,7 +368,7 @@ func (m *member) changeOnce(target *op, verb string) {
 		// The letter keeps a later edit from winning only because its text sorts last.
 		o.text = fmt.Sprintf("%s/%c%d", o.message.text, 'a'+m.rand.IntN(26), m.ids.Add(1))
 		if o.names = o.message.publish.names; m.oneIn(4) {
-			o.names = m.someGuests()
+			o.names = m.someGuests(r)
 		}
 		method, request["payload"], body = "PUT", o.payload(), object{"payload": o.payload()}
 	}

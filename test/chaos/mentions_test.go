@@ -26,7 +26,10 @@ func newResident(e *episode, n, index int) *guest {
 }
 
 // someGuests returns those that a payload names. Often, that is nobody.
-func (m *member) someGuests() (names []string) {
+func (m *member) someGuests(r *room) (names []string) {
+	if !slices.Contains(m.episode.rooms, r) { // screens only show texts
+		return nil
+	}
 	for _, i := range m.rand.Perm(len(m.guests)) {
 		if m.oneIn(4) {
 			names = append(names, m.guests[i].name)

@@ -161,7 +161,8 @@ func (g *guest) change(channel string, add bool) {
 		method, function = "PUT", "add_member"
 	}
 	call := fmt.Sprintf("SELECT starling.%s('%s', '%s')", function, channel, g.name)
-	sent, ok := g.now(), false
+	var ok bool
+	sent := g.now()
 	switch g.rand.IntN(3) {
 	case 0:
 		g.sql.try("BEGIN; " + call + "; ROLLBACK")
