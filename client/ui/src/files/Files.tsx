@@ -19,7 +19,7 @@ interface Props {
 /** A message's pictures, audio and video, and links to its other files. A payload never supplies an address. */
 export function Files({ channel, mid, files }: Pick<Props, "channel" | "mid"> & { files: Attachment[] }) {
   const ref = useRef<HTMLDivElement>(null);
-  const isStored = useStored(channel);
+  const isStored = useStored();
   const isNear = useNear(ref, isStored);
   const common = { channel, mid, maxHeight: files.length > 1 ? BESIDE_PX : ALONE_PX };
   return (

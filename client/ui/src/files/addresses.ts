@@ -31,10 +31,13 @@ export interface Listed {
 
 export const isFresh = ({ at }: Address) => Math.abs(Date.now() - at) < FRESH_MS;
 
-/** Reports whether a room's files are the gateway's. They are not if the app both stores and serves its own. */
-export function useStored(channel: string): boolean {
+/**
+ * Reports whether to ask the gateway for files, unless the app both stores and serves its own. The room does not
+ * matter: it may not be joined, or may have files from before its rule was changed.
+ */
+export function useStored(): boolean {
   const { upload, fileUrl } = useOptions();
-  return useOffers("files", channel) && !(upload && fileUrl);
+  return useOffers("files") && !(upload && fileUrl);
 }
 
 /** Resolves to null if the gateway does not have the file for this member. */

@@ -41,7 +41,7 @@ export function Uploads({ channel, uploads, onRemove }: Props) {
 const NO_THUMBNAIL = <span className="st-thumbnail"><Icon name="file" /></span>;
 
 function Thumbnail({ channel, file }: { channel: string; file: Attachment }) {
-  const isStored = useStored(channel);
+  const isStored = useStored();
   const source = useAddress({ channel, id: file.preview ?? file.id }, isStored);
   const { url } = useFileUrl(channel, isStored && source.address !== null ? undefined : file.id);
   if (source.address && !source.isBroken) return <StoredImage source={source} className="st-thumbnail" alt="" />;
