@@ -54,6 +54,10 @@ test('a reply reaches the author of its thread, who finds it, and reading clears
   await counts('ann', 1);
   await button(ann, '2 replies New for you').click();
   await counts('ann', 0);
+  for (const type of ['message', 'poll']) {
+    const live = await notify(channel, 'ann', 'While it is open', { type, about: mid });
+    await until(() => site.backend.mentions('ann'), ({ messages: [first] }) => first.mid === live && !first.unread, `the ${type} read`);
+  }
   await gone(badge.getByRole('img'));
   await gone(ann.locator('.starling-badge, .st-for-you, .st-at').first());
   assert.deepEqual(await titles(ann), ['Launch', 'Lunch'], 'the open room stays in its place');
