@@ -5,5 +5,5 @@
  */
 
 export { fileAddress } from "./files/addresses.js";
-export type { FileAddress, FileInfo } from "./base/types.js";
+export type { FileAddress, FileInfo } from "./files/types.js";
 export { uploadFile } from "./files/upload.js";

@@ -21,7 +21,8 @@ const RECHECK_MS = 15_000;
 // The first `starling:inbox` after an event may still be about earlier changes.
 const EVENTS_UNTIL_STORED = 2;
 
-const stateOf = (entry: InboxEntry | undefined) => `${entry?.mentions ?? 0} ${entry?.threads} ${entry?.muted}`;
+const stateOf = (entry: InboxEntry | undefined) => (
+  JSON.stringify([entry?.mentions ?? 0, entry?.threads, entry?.muted]));
 
 /**
  * This member's mentions, read or not, newest first. It connects the client, joins nothing, and stays up to date

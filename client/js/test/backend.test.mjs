@@ -121,6 +121,11 @@ test("it makes every request of the OpenAPI document, with every field", async (
   for (const call of [() => api.markRead(ann, channel, "m-2", { about: "m-1" }), () => api.clearMentions(ann, channel)]) {
     await assert.rejects(call, { code: "bad_request", message: /notify/ });
   }
+  for (const call of [
+    () => api.upload(channel, new Uint8Array(1), { name: "a", from: ann }), () => api.file(channel, "a".repeat(26), { mid }),
+  ]) {
+    await assert.rejects(call, { code: "bad_request", message: /keep and files/ });
+  }
   assert.equal((await api.recheck(ann)).connections, 1);
   assert.equal((await api.removeFromChannel(channel, ann)).removed, 1);
   assert.equal((await api.disconnect(ann, { reason: "signed out" })).disconnected, 1);
@@ -129,7 +134,7 @@ test("it makes every request of the OpenAPI document, with every field", async (
   const { paths, components } = await (await fetch(`${urls[0]}/v1/openapi.json`)).json();
   const follow = (node) => node?.$ref?.split("/").slice(2).reduce((at, name) => at[name], components) ?? node;
   const dist = new URL("../dist/esm/", import.meta.url);
-  const types = readdirSync(dist, { recursive: true }).filter((name) => /^backend.*\.d\.ts$/.test(name))
+  const types = readdirSync(dist, { recursive: true }).filter((name) => /^(backend.*|files.types)\.d\.ts$/.test(name))
     .map((name) => readFileSync(new URL(name, dist), "utf8")).join();
   const propertiesOf = (body) => Object.keys(follow(body?.content["application/json"].schema)?.properties ?? {});
   const forgotten = [];

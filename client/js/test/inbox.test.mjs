@@ -257,8 +257,11 @@ test("an event that crosses an answer is not lost", async (t) => {
   assert.equal(await name(), 2);
 });
 
-/** Ben writes ten messages a second, so each answer crosses some. second() returns the number of requests. */
-async function busyRoom(t, readsBehind) {
+/**
+ * Ben writes ten messages a second, so each answer crosses some. second() returns the number of requests.
+ * If the room has mentions, isNamed gets the number of each message, and says whether it names the member.
+ */
+async function busyRoom(t, readsBehind, isNamed) {
   const it = await openRoom(t);
   const { conn, tick, post, send, name, inbox } = it;
   const state = { channel: "room", unread: 0, read: "m-1", data: { title: "Busy" }, muted: true };
@@ -269,10 +272,13 @@ async function busyRoom(t, readsBehind) {
   const write = async () => {
     await tick(100);
     const [mid, ts] = [`m-${++count}`, Date.now()];
-    post(mid);
+    const payload = isNamed?.(count) ? { mentions: [{ id: "ada" }] } : mid;
+    post(mid, { payload });
     if (readsBehind && count - readsBehind > read) send("starling:read", { mid: `m-${read = count - readsBehind}` });
-    const last = { type: "message", payload: mid, from: "ben", mid, ts };
+    const last = { type: "message", payload, from: "ben", mid, ts };
     Object.assign(state, { last, ts, read: readReply ?? `m-${read}`, unread: Math.min(100, count - read) });
+    const unread = Array.from({ length: count - read }, (_, i) => count - i);
+    if (isNamed) state.mentions = Math.min(100, unread.filter(isNamed).length);
     await tick();
   };
   let since = 0;
@@ -313,6 +319,17 @@ test("a busy room needs no more requests once 100 messages are unread, until the
   for (let n = count(); n > count() - 50; n--) send("starling:deleted", { mid: `m-${n}`, from: "ben" });
   assert.deepEqual([await name(), inbox.entries[0].unread], [before + 1, 100]);
 });
+
+for (const [which, isNamed] of Object.entries({ no: () => false, each: () => true, "every third": (n) => n % 3 === 0 })) {
+  test(`a busy room needs no more requests if ${which} message has a mention`, async (t) => {
+    assert.match(await (await busyRoom(t, 3, isNamed)).seconds(15), /^1{1,3}0+$/);
+  });
+
+  test(`a busy room that the member never reads stays exact if ${which} message has a mention`, async (t) => {
+    // A tail can't tell how many mentions came before it, unless there are none, or it has 100 itself.
+    assert.match(await (await busyRoom(t, 0, isNamed)).seconds(25), which === "every third" ? /^1+$/ : /^1{10,12}0+$/);
+  });
+}
 
 test("a busy room's count is requested after a read up to a reply, until 100 later messages are unread", async (t) => {
   const { seconds, send, post, readAll } = await busyRoom(t, 0);

@@ -1,6 +1,7 @@
 // The requests and responses of the HTTP API. docs/http-api.md describes their fields.
 
-export type { Action, FileAddress, FileInfo } from "../base/types.js";
+export type { Action } from "../base/types.js";
+export type { FileAddress, FileInfo } from "../files/types.js";
 
 /** An event that a backend publishes. */
 export interface Message {

@@ -80,10 +80,23 @@ async function withFetch(call: Transfer, signal: AbortSignal, moved: Moved): Pro
   return answerOf(status, headers.get("Retry-After"), content);
 }
 
-function uploadOf({ fetch: custom, onSent }: Transfer, blob: Blob, moved: Moved): RequestInit & { duplex?: "half" } {
-  const { process } = globalThis as { process?: { versions?: { node?: string } } };
-  // Other implementations of fetch may refuse a stream, or send "[object ReadableStream]".
-  if (custom || !process?.versions?.node) {
+/** Whether fetch can send a stream, as in Node. Some send "[object ReadableStream]" instead. */
+function sendsStreams(url: string): boolean {
+  // In a browser's service worker, that needs HTTP/2.
+  if ("importScripts" in globalThis || typeof ReadableStream === "undefined") return false;
+  let isSupported = false;
+  const { headers } = new Request(url, {
+    method: "PUT", body: new ReadableStream(),
+    get duplex() {
+      isSupported = true;
+      return "half";
+    },
+  } as RequestInit);
+  return isSupported && !headers.has("Content-Type");
+}
+
+function uploadOf(call: Transfer, blob: Blob, moved: Moved): RequestInit & { duplex?: "half" } {
+  if (call.fetch || !sendsStreams(call.url)) {
     moved(blob.size / MIN_BYTES_PER_MS);
     return { method: "PUT", body: blob };
   }
@@ -91,7 +104,7 @@ function uploadOf({ fetch: custom, onSent }: Transfer, blob: Blob, moved: Moved)
   const body = new ReadableStream<Uint8Array>({
     async pull(stream) {
       moved();
-      onSent?.(sent);
+      call.onSent?.(sent);
       if (sent === blob.size) return stream.close();
       const chunk = blob.slice(sent, sent + CHUNK_BYTES);
       sent += chunk.size;

@@ -3,7 +3,7 @@
 import type { Channel } from "../channel/channel.js";
 import { remember } from "../list/item.js";
 import { requestAddress, sessionOf, signedOut } from "./requests.js";
-import type { FileAddress } from "../base/types.js";
+import type { FileAddress } from "./types.js";
 
 // An address is renewed this long before it expires, so that the caller has time to use it.
 const MARGIN_MS = 5 * 60_000;

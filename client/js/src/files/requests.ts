@@ -6,7 +6,7 @@ import { ClosedError } from "../base/errors.js";
 import { now } from "../base/platform.js";
 import { shared } from "../base/shared.js";
 import type { Starling } from "../connection/starling.js";
-import type { FileAddress } from "../base/types.js";
+import type { FileAddress } from "./types.js";
 
 // By default, gateways allow 100 at once, and then 20 a second.
 const BURST = 60;
@@ -23,7 +23,7 @@ export const signedOut = (): ClosedError => new ClosedError("the member who bega
 export interface Lease<R> {
   reply: R;
   /** Returns how long the address still works. */
-  leftMs(): number;
+  leftMs: () => number;
 }
 
 /** What a client has for the files of one member. */

@@ -2,10 +2,10 @@
 
 import type { Channel } from "../channel/channel.js";
 import { RefusedError, StarlingError } from "../base/errors.js";
-import { now, sizeOf } from "../base/platform.js";
+import { now } from "../base/platform.js";
 import { type Lease, requestAddress, sessionOf, signedOut, sleep } from "./requests.js";
 import { type Answer, transfer } from "../base/transfer.js";
-import type { FileAddress, FileInfo } from "../base/types.js";
+import type { FileAddress, FileInfo } from "./types.js";
 
 // As long as gateways wait by default.
 const STALL_MS = 60_000;
@@ -15,7 +15,8 @@ const FIRST_WAIT_MS = 500;
 const MAX_WAIT_MS = 8_000;
 // Each new beginning counts for the member's daily allowance.
 const MAX_BEGINNINGS = 3;
-const MAX_NAME_BYTES = 255;
+// Gateways refuse control characters and lone surrogates, which some file systems allow in a name.
+const INVALID = /[\p{Cc}\p{Cs}]/gu;
 // Browsers hide why a request has failed.
 const LIKELY_CAUSES = "check the network, and that proxies pass on /v1/files/ with bodies of this size";
 
@@ -27,7 +28,7 @@ type Ticket = Lease<Pick<FileAddress, "url" | "expiresAt">>;
  * reason.
  */
 export function uploadFile<E extends object>(channel: Channel<E>, blob: Blob, options: {
-  /** Default: that of the File. A name of over 255 bytes is shortened. */
+  /** Default: that of the File. */
   name?: string;
   /** Gets a number from 0 to 1. It begins anew if the transfer is repeated. */
   onProgress?: (fraction: number) => void;
@@ -47,23 +48,13 @@ export function uploadFile<E extends object>(channel: Channel<E>, blob: Blob, op
       own.abort();
     };
     if (signal?.aborted) return stop();
-    const payload = { name: validName(name ?? ""), size: blob.size };
+    const payload = { name: (name || "file").replace(INVALID, " "), size: blob.size };
     signal?.addEventListener("abort", stop);
     session.onEnd.add(stop);
     const begin = (): Promise<Ticket> => requestAddress(channel, "upload", payload, own.signal);
     const report = (fraction: number) => own.signal.aborted || onProgress?.(fraction);
     void upload(begin, blob, report, own.signal).then(resolve, reject).then(finish);
   });
-}
-
-/** Replaces what gateways refuse, and keeps the extension. */
-function validName(name: string): string {
-  // The class has lone surrogates.
-  const chars = [...name].map((char) => (/^[\0-\x1f\x7f-\x9f\ud800-\udfff]$/.test(char) ? " " : char));
-  const [extension = ""] = /\.\w{1,16}$/.exec(name) ?? [];
-  const stem = chars.slice(0, Math.min(chars.length - extension.length, MAX_NAME_BYTES));
-  while (sizeOf(stem.join("") + extension) > MAX_NAME_BYTES) stem.pop();
-  return stem.join("") + extension || "file";
 }
 
 async function upload(
