@@ -3,6 +3,7 @@
 package compose
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -34,8 +35,9 @@ func TestOneServer(t *testing.T) {
 	s := newServer(t)
 	s.run("cd ../..\n" + s.commands("one-server.md", "# How do I"))
 	ann := s.signIn("Ann")
-	ann.say("first")
+	file := ann.sendFile("first")
 	s.requireHistory(ann, "first")
+	ann.requireFile(file)
 
 	s.step("only the page and the routes for clients are public")
 	status, page := ann.request("GET", "/", "")
@@ -102,7 +104,9 @@ func TestOneServer(t *testing.T) {
 	s.run("docker compose rm --stop --force gateway chat postgres backup; docker volume rm starling-server_postgres")
 	s.run("touch backups/daily-2020-01-{01..20}.dump; cd ../..\n" + s.commands("one-server.md", "# How do I"))
 	s.run("./restore.sh " + regexp.MustCompile(`Saved (\S+)`).FindStringSubmatch(output)[1])
-	s.requireHistory(s.signIn("Ann"), append(saved, "after the backup")...)
+	ann = s.signIn("Ann")
+	s.requireHistory(ann, append(saved, "after the backup")...)
+	ann.requireFile(file)
 	require.Equal(t, "14\n", s.run("ls backups/daily-* | wc -l"))
 	require.Equal(t, "600\n", s.run("stat -c %a "+backup))
 }
@@ -225,6 +229,32 @@ func (p *person) say(text string) {
 		_, err := p.room.Publish(p.t.Context(), "message", map[string]string{"text": text}, client.PublishOptions{Key: text})
 		assert.NoError(c, err)
 	}, patience, 200*time.Millisecond)
+}
+
+// A sentFile is a file that the message mid lists.
+type sentFile struct {
+	mid, id string
+	content []byte
+}
+
+// sendFile publishes a message with a file of the largest size.
+func (p *person) sendFile(text string) sentFile {
+	p.t.Helper()
+	content := bytes.Repeat([]byte("0123456789"), 2_500_000)
+	file, err := p.room.Upload(p.t.Context(), "large.txt", bytes.NewReader(content), int64(len(content)))
+	require.NoError(p.t, err)
+	payload := map[string]any{"text": text, "files": []client.File{file}}
+	mid, err := p.room.Publish(p.t.Context(), "message", payload, client.PublishOptions{})
+	require.NoError(p.t, err)
+	return sentFile{mid: mid, id: file.ID, content: content}
+}
+
+func (p *person) requireFile(want sentFile) {
+	p.t.Helper()
+	var got bytes.Buffer
+	_, err := p.room.Download(p.t.Context(), want.mid, want.id, &got)
+	require.NoError(p.t, err)
+	require.True(p.t, bytes.Equal(want.content, got.Bytes()), "the file has changed")
 }
 
 // requireHistory checks the messages that a person gets, and those in the database.
