@@ -31,20 +31,20 @@ spec:
       urlSecretRef: {name: chat, key: DATABASE_URL}
   history:
     rules:
-      # Keep messages for a year, and show who has seen them.
-      - {channels: ["chat:*"], keep: 8760h, shareReads: true}
+      # Keep messages for a year, show who has seen them, tell people about mentions and replies, and allow files.
+      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true, files: true}
   # The backend approves each message and edit before anybody sees it.
   checks:
     url: http://127.0.0.1:3001/starling/checks
     secretRef: {name: chat, key: WEBHOOK_SECRET}
     allowPrivateNetworks: true
     messages: ["chat:*"]
-  # It also learns of messages and their changes, for mentions and files, and who has missed one.
+  # It also learns of changed messages, for its search, and who has missed one.
   webhooks:
     - url: http://127.0.0.1:3001/starling/events
       secretRef: {name: chat, key: WEBHOOK_SECRET}
       allowPrivateNetworks: true
-      events: [client_event, message_edited, message_deleted, messages_unread]
+      events: [message_edited, message_deleted, messages_unread]
       unreadAfter: 10s # in production, a few minutes
   rateLimits:
     perMember: {messagesPerSecond: 10, messageBurst: 100}

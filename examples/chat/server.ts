@@ -1,12 +1,11 @@
-// The chat's backend. It knows people, rooms and files. Starling delivers and stores the messages.
+// The chat's backend. It knows people and rooms. Starling has the messages, files and mentions.
 
 import { checkHandler, webhookHandler } from "@starling/client/backend";
 import express from "express";
-import { activity } from "./backend/activity";
 import { checkMessage } from "./backend/checks";
 import { startJobs } from "./backend/cleanup";
-import { files } from "./backend/files";
 import { answerError } from "./backend/http";
+import { oldFiles } from "./backend/old-files";
 import { people } from "./backend/people";
 import { rooms } from "./backend/rooms";
 import { createSamples } from "./backend/samples";
@@ -27,7 +26,7 @@ app.post("/starling/checks", checkHandler(WEBHOOK_SECRET, { message: checkMessag
 app.post("/starling/events", webhookHandler(WEBHOOK_SECRET, handleEvent).node);
 
 // The requests of the page.
-app.use("/api", signIn, files, express.json(), people, rooms, activity, search);
+app.use("/api", signIn, express.json(), people, rooms, search, oldFiles);
 app.use(answerError);
 
 app.listen(3001, process.env.HOST ?? "127.0.0.1");

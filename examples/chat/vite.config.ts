@@ -1,10 +1,23 @@
 import react from "@vitejs/plugin-react";
-import { defineConfig } from "vite";
+import { defineConfig, type Plugin } from "vite";
 
 const host = process.env.HOST ?? "127.0.0.1";
 
+/** Lets the page's Content-Security-Policy allow files from the gateways. */
+function allowFiles(): Plugin {
+  let files = "";
+  return {
+    name: "allow-files",
+    configResolved({ env }) {
+      const url = String(env.VITE_STARLING_URL);
+      if (URL.canParse(url)) files = new URL("v1/files/", url.replace(/^ws/, "http")).href;
+    },
+    transformIndexHtml: (html) => html.replaceAll("FILES_URL", files),
+  };
+}
+
 export default defineConfig({
-  plugins: [react()],
+  plugins: [react(), allowFiles()],
   // Two chats that start at the same time would replace each other's files.
   cacheDir: `node_modules/.vite/${host}`,
   // Our packages are links into this repository, where each has a React of its own.

@@ -8,7 +8,7 @@ import { screenshot, until } from './lib/browser.mjs';
 import { HOST } from './lib/page.mjs';
 
 process.env.SAMPLES = 'on';
-const { EXAMPLE, call, connect, createRoom, databaseUrl, get, secrets, signIn, sql, visit } = await import('./lib/team-chat.mjs');
+const { EXAMPLE, call, connect, createRoom, databaseUrl, download, get, secrets, signIn, sql, visit } = await import('./lib/team-chat.mjs');
 
 async function runInBackend(code) {
   const env = { ...process.env, ...secrets(), DATABASE_URL: databaseUrl(), STARLING_URL: `http://${HOST}:8080` };
@@ -26,8 +26,7 @@ test('a new account finds rooms and messages, and nobody can sign in as their au
   await visit(ada, 'chat:general');
   for (const text of ['Is the rollout done?', '3 replies', 'Agenda.txt', 'Launch', 'Design', 'Welcome!']) await ada.getByText(text).first().waitFor();
   await screenshot(ada, 'react-chat-samples');
-  const [file] = await sql('SELECT id FROM chat_files');
-  assert.match(await (await call(ada, `files/${file.id}`)).text(), /Lunch/);
+  assert.match(await download(ada, ada.getByRole('link', { name: /Agenda.txt/ })), /Lunch/);
   assert.equal((await call(ada, 'session', { name: 'Grace (demo)', password: 'any password' })).status(), 403);
 });
 

@@ -2,28 +2,22 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { createHmac, randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { createHmac } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { PATIENCE_MS, until } from './lib/browser.mjs';
+import { OUT, PATIENCE_MS, until } from './lib/browser.mjs';
 import { HOST } from './lib/page.mjs';
 import {
-  act, button, call, connect, createRoom, databaseUrl, edit, EXAMPLE, excuse, field, get, link, looksGood, mails, meet,
-  message, open, ORIGIN, PHONE, publish, remove, reply, say, secrets, sent, signIn, sql, visit,
+  act, button, call, connect, createRoom, databaseUrl, download, EXAMPLE, excuse, field, get, link, looksGood, mails,
+  meet, message, open, ORIGIN, PHONE, publish, remove, reply, say, secrets, sent, signIn, sql, visit,
 } from './lib/team-chat.mjs';
 
 const PNG = readFileSync(new URL('../../docs/images/dashboard-light.png', import.meta.url));
-const MB = 1024 * 1024;
+const UPLOADS = '**/v1/files/*';
 
-const upload = (page, channel, name, data, type = 'image/png') => page.request.post(`${ORIGIN}/api/files`, {
-  params: { channel, name }, data, headers: { 'content-type': type },
-});
 const choose = (page, name, buffer) => page.locator('.st-main input[type=file]').setInputFiles({ name, buffer, mimeType: '' });
-const status = async (page, { id }) => (await call(page, `files/${id}`)).status();
 const mute = ({ id }, channel, muted) => sql('SELECT starling.set_member($1, $2, muted => $3)', channel, id, muted);
-const activity = async (page) => (await get(page, 'activity')).map(({ reason, payload }) => `${reason}: ${payload.text}`);
-const hasActivity = (page, expected) => until(() => activity(page), (list) => `${list}` === `${expected}`, `the activity ${expected}`);
 
 /** Pastes or drops a file, as a browser reports it. */
 const transfer = (page, how, name, bytes) => field(page).evaluate((node, given) => {
@@ -119,8 +113,7 @@ test('a long text folds, and one that is too long is not cut', async () => {
   assert.ok(await height() > 3 * folded);
   await button(ada, 'Attach it as a file').click();
   await field(ada).press('Enter');
-  const href = await ada.locator('[data-status=sent] a.st-file').getAttribute('href');
-  assert.equal(await (await ada.request.get(ORIGIN + href)).text(), log(100));
+  assert.equal(await download(ada, ada.locator('[data-status=sent] a.st-file[href]')), log(100));
 });
 
 test('files are pasted, dropped or chosen, and an upload says how it goes', async () => {
@@ -129,19 +122,18 @@ test('files are pasted, dropped or chosen, and an upload says how it goes', asyn
   await transfer(ada, 'drop', '議事録 100%.pdf', Buffer.from('%PDF-1.7'));
   await ada.locator('.st-uploads img').waitFor();
   await ada.getByText('8 bytes').waitFor();
+  await until(() => ada.getByRole('progressbar').count(), (count) => count === 0, 'the uploads');
   await ada.reload();
-  await choose(ada, 'film.mp4', Buffer.alloc(10 * MB + 1));
-  await ada.getByText('Too large: a file can have up to 10 MB.').waitFor();
-  await ada.route('**/api/files?*', (route) => route.abort(), { times: 1 });
-  await choose(ada, 'notes.txt', Buffer.from('Notes'));
-  await ada.getByText('The upload has failed.').waitFor();
+  writeFileSync(`${OUT}film.mp4`, Buffer.alloc(25_000_001));
+  await ada.locator('.st-main input[type=file]').setInputFiles(`${OUT}film.mp4`);
+  await ada.locator('.st-uploads').getByText(/25 MB/).waitFor();
   await say(ada, 'Have a look');
   await ada.getByText('Not sent: a file is not uploaded.').waitFor();
   await looksGood(ada, 'uploads');
 
   await button(ada, 'Remove film.mp4').click();
-  const held = new Promise((resolve) => void ada.route('**/api/files?*', resolve, { times: 1 }));
-  await button(ada, 'Try again').click();
+  const held = new Promise((resolve) => void ada.route(UPLOADS, resolve, { times: 1 }));
+  await choose(ada, 'notes.txt', Buffer.from('Notes'));
   await ada.getByRole('progressbar', { name: 'Uploading notes.txt' }).waitFor();
   await field(ada).press('Enter');
   await ada.getByText('It is sent when the upload is done.').waitFor();
@@ -149,55 +141,51 @@ test('files are pasted, dropped or chosen, and an upload says how it goes', asyn
   const shown = message(ben, 'Have a look');
   await until(() => shown.locator('.st-picture img').evaluate((img) => img.naturalWidth), Boolean, 'the preview');
   await looksGood(ben, 'files');
-  const [download] = await Promise.all([ben.waitForEvent('download'), shown.getByRole('link', { name: /議事録/ }).click()]);
-  assert.equal(readFileSync(await download.path(), 'utf8'), '%PDF-1.7');
+  assert.equal(await download(ben, shown.getByRole('link', { name: /議事録/ })), '%PDF-1.7');
   await shown.getByRole('button', { name: 'image.png' }).click();
   await ben.getByRole('dialog').getByRole('link', { name: /Download/ }).waitFor();
-  excuse(ada, /ERR_FAILED/);
 });
 
-test('only the members of a room get its files, never as a page, and only while a message has them', async (t) => {
-  const [ada, ben, eve] = [await signIn('Ada'), await signIn('Ben'), await signIn('Eve')];
-  const [channel, other] = [await createRoom('Vault', ada, ben), await createRoom('Lobby', ada, eve)];
-  const bytes = Buffer.concat([PNG, randomBytes(MB)]);
-  const files = [];
-  for (const [name, data, type] of [
-    ['a.png', bytes, 'application/json'], ['b.svg', '<svg xmlns="http://www.w3.org/2000/svg" onload="alert(1)"/>', 'image/svg+xml'],
-    ['../..\\c"\r\n\u202egnp.html', '<script>alert(1)</script>', 'text/html'], ['d.png', '<html>'], ['empty', Buffer.alloc(0)],
-  ]) files.push(await (await upload(ada, channel, name, data, type)).json());
-  assert.deepEqual(files.map(({ name }) => name), ['a.png', 'b.svg', 'c" gnp.html', 'd.png', 'empty']);
-  const [picture, svg] = files;
-
-  const [room, lobby] = [await join(t, ada, channel), await join(t, ada, other)];
-  for (const [by, file] of [[await join(t, ben, channel), picture], [lobby, picture], [room, { ...svg, type: 'image/png' }]]) {
-    await assert.rejects(by.publish('message', { text: '', files: [file] }), { code: 'rejected' });
+test('the files of an earlier version reach the members of their room, and only while their message has them', async (t) => {
+  const [channel, ada, ben] = await meet('Vault', 'Ada', 'Ben');
+  const status = async (page, { id }) => (await call(page, `files/${id}`)).status();
+  const [picture, notes, drafted] = [['a.png', 'image/png'], ['b.html'], ['c.txt']].map(([name, type = 'application/octet-stream']) => (
+    { id: crypto.randomUUID(), name, size: PNG.length, type }));
+  assert.equal(await status(ada, picture), 404, 'a new database has no such tables');
+  await sql(`CREATE TABLE chat_files (id text PRIMARY KEY, channel text COLLATE "C" REFERENCES chat_rooms ON DELETE CASCADE,
+      owner text COLLATE "C", name text, type text, size int, mid text COLLATE "C", at timestamptz DEFAULT now());
+    CREATE TABLE chat_file_parts (file text REFERENCES chat_files ON DELETE CASCADE, start int, bytes bytea)`);
+  for (const { id, name, type, size } of [picture, notes, drafted]) {
+    await sql('INSERT INTO chat_files VALUES ($1, $2, $3, $4, $5, $6)', id, channel, ada.id, name, type, size);
+    await sql('INSERT INTO chat_file_parts VALUES ($1, 0, $2), ($1, 100, $3)', id, PNG.subarray(0, 100), PNG.subarray(100));
   }
-  const { mid } = await room.publish('message', { text: '', files });
-  for (const file of files) {
-    const headers = (await call(ben, `files/${file.id}`)).headers();
-    assert.equal(headers['content-type'], file === picture ? 'image/png' : 'application/octet-stream');
-    assert.match(`${headers['content-disposition']} ${headers['x-content-type-options']}`, /^attachment.* nosniff$/);
-  }
-  assert.ok(bytes.equals(await (await call(ben, `files/${picture.id}`)).body()));
-  assert.deepEqual([await status(eve, picture), (await upload(eve, channel, 'a', 'a')).status()], [404, 403]);
+  const room = await join(t, ada, channel);
+  const { mid } = await room.publish('message', { text: 'Old', files: [picture, notes] });
+  await sql('UPDATE chat_files SET mid = $1 WHERE id <> $2', mid, drafted.id);
+  await until(() => status(ben, notes), (code) => code === 200, 'the stored message');
+  await ben.reload();
+  await until(() => message(ben, 'Old').locator('.st-picture img').evaluate((img) => img.naturalWidth), Boolean, 'the picture');
+  const response = await call(ben, `files/${notes.id}`);
+  assert.ok(PNG.equals(await response.body()));
+  assert.match(response.headers()['content-disposition'], /^attachment/);
+  assert.deepEqual([await status(await signIn('Eve'), picture), await status(ben, drafted)], [404, 404]);
+  await room.publish('message', { text: 'From a draft', files: [drafted] });
+  await until(() => status(ben, drafted), (code) => code === 200, 'the file of a draft');
 
-  await call(ada, 'members', { channel, person: ben.id, remove: true });
-  const cached = await ben.request.get(`${ORIGIN}/api/files/${picture.id}`, { headers: { 'if-none-match': `"${picture.id}"` } });
-  assert.equal(cached.status(), 404);
+  // Another message that lists them does not keep them alive.
+  await (await join(t, ben, channel)).publish('message', { text: 'Mine', files: [picture, notes] });
   await room.edit(mid, { text: 'Only one', files: [picture] });
-  assert.deepEqual([await status(ada, picture), await status(ada, svg)], [200, 404]);
+  await until(() => status(ben, notes), (code) => code === 404, 'the dropped file');
+  const [cleanUp] = readFileSync(new URL('README.md', EXAMPLE), 'utf8').match(/DELETE FROM chat_files[^`]+/);
+  assert.deepEqual(await sql(`${cleanUp} RETURNING name`), [{ name: 'b.html' }]);
+  await call(ada, 'members', { channel, person: ben.id, remove: true });
+  assert.deepEqual([await status(ada, picture), await status(ben, picture)], [200, 404]);
   await room.delete(mid);
-  assert.equal(await status(ada, picture), 404);
-
-  // Without a length, the backend has to count.
-  const cookie = (await ada.context().cookies()).map(({ name, value }) => `${name}=${value}`).join('; ');
-  const body = ReadableStream.from(Array.from({ length: 11 }, () => Buffer.alloc(MB)));
-  const url = `http://${HOST}:3001/api/files?${new URLSearchParams({ channel, name: 'large' })}`;
-  assert.equal((await fetch(url, { method: 'POST', headers: { cookie }, body, duplex: 'half' })).status, 413);
-  await until(() => sql('SELECT name FROM chat_files WHERE channel = $1', channel), (rows) => rows.length === 0, 'the stored files');
+  await until(() => status(ada, picture), (code) => code === 404, 'the deleted file');
+  for (const page of [ada, ben]) excuse(page, /404/);
 });
 
-test('mentions and replies reach people in their activity and by e-mail, but notices and old messages do not', async () => {
+test('mentions and replies reach people in the page and by e-mail, but notices and old messages do not', async () => {
   const [channel, ann, ben] = await meet('Release', 'Ann Meyer', 'Bert');
   await say(ann, 'Any objections?');
   await sent(ann, 'Any objections?');
@@ -211,7 +199,7 @@ test('mentions and replies reach people in their activity and by e-mail, but not
   await mute(cora, muted, true);
   await call(ben, 'members', { channel, person: cora.id });
   await publish(muted, { payload: { text: 'Chatter' } });
-  await cora.goto(`${ORIGIN}/#activity`);
+  await cora.goto(`${ORIGIN}/#rooms`);
   await link(cora, 'Noise').getByLabel('1 unread').waitFor();
   await link(cora, 'Release').waitFor();
   assert.deepEqual([await cora.locator('nav .starling-badge').count(), await cora.title()], [1, 'Starling chat']);
@@ -220,175 +208,57 @@ test('mentions and replies reach people in their activity and by e-mail, but not
 
   await act(message(ben, 'Any objections?'), 'Reply in a thread');
   await reply(ben, 'Friday does not work');
-  await link(ann, 'Activity').getByLabel('1 unread').waitFor();
-  assert.deepEqual([await ann.title(), await link(ann, 'Release').locator('.starling-badge').count()], ['(1) Starling chat', 0]);
+  const badge = link(ann, 'Release').getByLabel('1 unread mention');
+  await badge.waitFor();
+  await until(() => ann.title(), (title) => title === '(1) Starling chat', 'the title');
   const mail = await until(() => mails('Ann Meyer').find((text) => text.includes('Friday')), Boolean, 'the e-mail', 2 * PATIENCE_MS);
   assert.match(mail, /"Friday does not work" \S+ \(Bert replied in a thread\)/);
   assert.deepEqual([mails('Cora'), mails('Ann Meyer').filter((text) => text.includes(channel))], [[], [mail]]);
   await ann.goto(ORIGIN + mail.match(/\/#\S+/)[0]);
   await ann.locator('.st-thread [data-target=true]', { hasText: 'Friday' }).waitFor();
-  await link(ann, 'Activity').locator('.starling-badge').waitFor({ state: 'detached' });
+  await badge.waitFor({ state: 'detached' });
 
   await open(ann, 'General');
   await field(ben).pressSequentially('Over to you, @mey');
   await ben.getByRole('option', { name: 'Ann Meyer' }).waitFor();
   await looksGood(ben, 'suggestions');
   await ben.keyboard.type('\nplease\n');
-  await link(ann, 'Activity').getByLabel('1 unread').waitFor();
-  await open(ann, 'Activity');
-  await ann.locator('[data-new=true]', { hasText: /mentioned you.*Over to you, @Ann Meyer please/ }).waitFor();
-  await link(ann, 'Activity').locator('.starling-badge').waitFor({ state: 'detached' });
-  await looksGood(ann, 'activity');
-  await ann.getByRole('link', { name: /mentioned you/ }).click();
+  await badge.waitFor();
+  await ann.getByRole('button', { name: /^Mentions/ }).click();
+  const found = ann.getByRole('navigation', { name: 'Mentions' }).getByRole('link', { name: /Over to you, @Ann Meyer please/ });
+  await found.waitFor();
+  await looksGood(ann, 'mentions');
+  await found.click();
   await ann.locator('[data-target=true] .st-mention[data-me=true]', { hasText: '@Ann Meyer' }).waitFor();
-
-  await open(ann, 'Activity');
-  await ann.locator('.results').getByText('Over to you').waitFor();
+  await until(() => ann.title(), (title) => title === 'Starling chat', 'the title');
   await remove(ben, 'Over to you');
-  await ann.locator('.results').getByText('Over to you').waitFor({ state: 'detached' });
-  await say(ben, 'Thanks, all');
-  await edit(ben, 'Thanks, all', 'Thanks, @Cora');
-  await cora.locator('.results').getByText('Thanks, @Cora').waitFor();
+  await found.waitFor({ state: 'detached' });
+
+  // A name that is typed without a suggestion counts, too.
+  await say(ben, 'Thanks, @Cora');
+  await link(cora, 'Release').getByLabel('1 unread mention').waitFor();
 });
 
-test('the activity follows edits, deletions and removals, and repeated webhooks change nothing', async (t) => {
-  const [kim, lee, leeAnn, out] = [await signIn('Kim'), await signIn('Lee'), await signIn('Lee Ann'), await signIn('山田')];
-  const channel = await createRoom('Team', kim, lee, leeAnn);
-  const [room, direct] = [await join(t, kim, channel), await join(t, kim, await get(kim, 'direct', { person: out.id }))];
-  const entries = async ({ id }) => (
-    await sql('SELECT mid, at, payload::text FROM starling.messages WHERE channel = $1 AND payload IS NOT NULL', `chat:activity:${id}`));
-  const hasEntries = (page, count) => until(() => entries(page), (rows) => rows.length === count, `${count} entries`);
+test('an e-mail says why it comes, once, and in a muted room only for a mention', async () => {
+  const [yan, zoe] = [await signIn('Yan'), await signIn('Zoe')];
+  const channel = await createRoom('Quiet', yan, zoe);
+  await mute(zoe, channel, true);
+  const mentions = [{ id: zoe.id, name: 'Zoe' }];
+  const about = await publish(channel, { from: yan.id, payload: { text: 'Chatter' } });
+  const mid = await publish(channel, { from: yan.id, about, payload: { text: '@Zoe look', mentions } });
+  await until(() => mails('Zoe'), (all) => all.length > 0, 'the e-mail', 2 * PATIENCE_MS);
 
-  const text = '@lee ann and @山田, not me@Lee, `@Lee`, @Leeds or @Kim';
-  const { mid } = await room.publish('message', { text });
-  await direct.publish('message', { text: 'お願い@山田さん, and @Lee' });
-  await hasActivity(leeAnn, [`mention: ${text}`]);
-  await hasActivity(out, ['mention: お願い@山田さん, and @Lee']);
-  assert.deepEqual([await activity(lee), await activity(kim)], [[], []]);
-  assert.equal((await hasEntries(leeAnn, 1))[0].payload, JSON.stringify({ mid }), 'an entry has no text');
-
-  await room.edit(mid, { text: '@Lee instead' });
-  await hasActivity(lee, ['mention: @Lee instead']);
-  await hasEntries(leeAnn, 0);
-  const [entry] = await hasEntries(lee, 1);
-  const original = { type: 'client_event', id: mid, channel, member: kim.id, ts: Date.now(), message: { type: 'message', payload: { text } } };
-  const unread = {
-    type: 'messages_unread', id: 'one', channel: `chat:activity:${lee.id}`, member: lee.id, mid: entry.mid, ts: entry.at.getTime(),
-    message: { type: 'activity', payload: { mid } },
-  };
-  await Promise.all([1, 2, 3].map(() => webhook([original, unread])));
-  await until(() => mails('Lee'), (all) => all.some((mail) => mail.includes('(Kim mentioned you)')), 'the e-mail');
-  assert.equal(mails('Lee').filter((mail) => mail.includes('(Kim mentioned you)')).length, 1);
-  assert.deepEqual([await activity(leeAnn), (await get(lee, 'activity')).map((item) => item.entry)], [[], [entry.mid]]);
-
-  await call(kim, 'members', { channel, person: lee.id, remove: true });
-  assert.deepEqual(await activity(lee), []);
-  await hasEntries(lee, 0);
-
-  // These are deleted while their entries are still on their way.
-  for (let i = 0; i < 5; i += 1) await room.delete((await room.publish('message', { text: '@Lee Ann oops' })).mid);
-  await room.publish('message', { text: '@Lee Ann last' });
-  const [last] = await until(() => get(leeAnn, 'activity'), (items) => items[0]?.payload.text.endsWith('last'), 'the last one');
-  await until(() => entries(leeAnn), (rows) => `${rows.map((row) => row.mid)}` === last.entry, 'only its entry');
-
-  // The trigger acts like a deletion whose webhook is handled just before the entry is made.
-  await sql(`CREATE FUNCTION overtake() RETURNS trigger LANGUAGE plpgsql
-    AS 'BEGIN UPDATE starling.messages SET payload = NULL WHERE mid = NEW.mid; RETURN NEW; END';
-    CREATE TRIGGER overtake BEFORE INSERT ON chat_activity FOR EACH ROW WHEN (NEW.channel = '${channel}')
-    EXECUTE FUNCTION overtake()`);
-  const overtaken = await room.publish('message', { text: '@Lee Ann too late' });
-  const deleted = 'SELECT FROM starling.messages WHERE mid = $1 AND payload IS NULL';
-  await until(() => sql(deleted, overtaken.mid), (rows) => rows.length === 1, 'the deletion');
-  await until(() => sql('SELECT FROM chat_activity WHERE mid = $1', overtaken.mid), (rows) => rows.length === 0, 'no entry');
-
-  const since = Date.now();
-  const untold = await publish(channel, { from: kim.id, payload: { text: '@Lee Ann without a webhook' } });
-  await runInBackend(`await (await import("./backend/webhooks.ts")).catchUp(new Date(${since}), new Date())`);
-  assert.equal((await sql(deleted, untold)).length, 1);
-  await until(() => sql('SELECT FROM chat_activity WHERE mid = $1', untold), (rows) => rows.length === 0, 'no entry either');
+  const notice = { type: 'messages_unread', id: 'again', channel, member: zoe.id, ts: Date.now(), mention: true, unread: 2, first: { mid: about } };
+  await Promise.all([1, 2].map(() => webhook([{ ...notice, mid, about, muted: true }, { ...notice, mid: 'deleted', muted: true }])));
+  await webhook([{ ...notice, mid: 'deleted', about }]);
+  await until(() => mails('Zoe'), (all) => all.length > 1, 'the e-mail about the message that is left');
+  assert.deepEqual(mails('Zoe'), [
+    `you have missed "@Zoe look" /#${channel}?message=${about}&thread=${about}&reply=${mid} (Yan mentioned you)`,
+    `you have missed "Chatter" /#${channel}?message=${about} and 1 more`,
+  ]);
 
   // Gateways must send a deletion again if the database still has the text.
   await webhook([{ type: 'message_deleted', id: 'early', channel, mid, ts: Date.now() }], 500);
-});
-
-test('a reply reaches all whom its thread concerns, and only code and links hide a mention', async (t) => {
-  const [uma, vic] = [await signIn('Uma'), await signIn('Vic')];
-  const [room, direct] = [await join(t, uma, await createRoom('Reach', uma, vic)), await join(t, uma, await get(uma, 'direct', { person: vic.id }))];
-  const send = async (to, text, about) => (await to.publish('message', { text }, { about })).mid;
-  await send(direct, 'To the other one', await send(direct, 'A plan'));
-  await hasActivity(vic, ['reply: To the other one']);
-  await send(room, 'To nobody', await send(room, 'A note'));
-  await send(room, 'To the mentioned', await send(room, '@Vic?'));
-  for (const text of ['www.example.com/@Vic', '``a`b @Vic``', '````\n```\n@Vic', '> ~~~\n> @Vic']) await send(room, text);
-  const mentions = [
-    'Use ``` for code, @Vic', 'Wow ~~~ @Vic', '```\ncode\n```\n@Vic', '1. ```\n   make\n   ```\n2. Ask @Vic', '> ```\n> quoted\n\n@Vic',
-    '`two\nlines` @Vic `more`', '\\` @Vic \\`', '[Plan](https://example.com),@Vic', '|a|b|\n|-|-|\n|https://example.com|@Vic|',
-  ];
-  for (const text of mentions) await send(room, text);
-  await hasActivity(vic, [
-    'reply: To the other one', 'mention: @Vic?', 'reply: To the mentioned', ...mentions.map((text) => `mention: ${text}`),
-  ].reverse());
-
-  // After an outage of the database, an old event can arrive before its message is stored.
-  const message = { type: 'message', payload: { text: '@Vic' } };
-  await webhook([{ type: 'client_event', id: 'late', channel: room.name, member: uma.id, ts: Date.now() - 120_000, message }], 500);
-});
-
-test('a mention without a webhook arrives once, and mentions cause no second e-mail about their room', async () => {
-  const [yan, zoe] = [await signIn('Yan'), await signIn('Zoe')];
-  const channel = await createRoom('Crashed', yan, zoe);
-  // Until the mentions are known, a gateway's own notice would cause an e-mail.
-  await mute(zoe, channel, true);
-  const since = new Date();
-  const mids = [];
-  for (const text of ['@Zoe one', '@Zoe two', 'Three', 'Gone']) mids.push(await publish(channel, { from: yan.id, payload: { text } }));
-  await publish(channel, { about: mids[2], from: yan.id, payload: { text: '@Latecomer' } });
-  const late = await signIn('Latecomer');
-  await call(yan, 'members', { channel, person: late.id });
-  await runInBackend(`const { catchUp } = await import("./backend/webhooks.ts");
-    for (const _ of [1, 2]) await catchUp(new Date(${since.getTime()}), new Date())`);
-  assert.deepEqual(await activity(zoe), ['mention: @Zoe two', 'mention: @Zoe one']);
-  assert.deepEqual(await activity(late), [], 'a new member gets no earlier mentions');
-  const entries = () => sql('SELECT FROM starling.messages WHERE channel = $1', `chat:activity:${zoe.id}`);
-  await until(entries, (rows) => rows.length === 2, 'two entries');
-
-  await mute(zoe, channel, false);
-  // These times are ahead of the gateways' own notices, which then cause no further e-mail.
-  const notice = (first, last, mid = mids[last]) => ({
-    type: 'messages_unread', id: `n${last}`, channel, member: zoe.id, mid, ts: Date.now() + 60_000 + last,
-    unread: last - first + 1, first: { mid: mids[first] },
-  });
-  await webhook([notice(0, 1), notice(2, 3, 'deleted')]);
-  await until(() => mails('Zoe').join(), (all) => all.includes('"Three"'), 'the e-mail');
-  assert.deepEqual(mails('Zoe').filter((mail) => mail.includes('@Zoe') && !mail.includes('mentioned you')), []);
-});
-
-test('a mention that was seen is not unread, although an older one is', async (t) => {
-  const [channel, wes] = await meet('Now', 'Wes');
-  const xia = await signIn('Xia');
-  await call(wes, 'members', { channel, person: xia.id });
-  await (await join(t, xia, await createRoom('Before', xia, wes))).publish('message', { text: '@Wes old' });
-  await link(wes, 'Activity').getByLabel('1 unread').waitFor();
-  const seen = wes.waitForResponse('**/api/activity/seen');
-  await (await join(t, xia, channel)).publish('message', { text: '@Wes new' });
-  await seen;
-  const name = `chat:activity:${wes.id}`;
-  assert.equal((await (await connect(t, wes)).unread([name])).unread[name], 1);
-  await link(wes, 'Activity').getByLabel('1 unread').waitFor();
-  await hasActivity(wes, ['mention: @Wes new', 'mention: @Wes old']);
-});
-
-test('an open activity follows the edit and the deletion of a mention that was seen', async () => {
-  const [, ivy, jon] = await meet('Oops', 'Ivy', 'Jon');
-  const seen = ivy.waitForResponse('**/api/activity/seen');
-  await say(jon, '@Ivy the password');
-  await seen;
-  await open(ivy, 'Activity');
-  await ivy.locator('.results').getByText('the password').waitFor();
-  await edit(jon, 'the password', '@Ivy never mind');
-  await ivy.locator('.results').getByText('never mind').waitFor();
-  await remove(jon, 'never mind');
-  await ivy.getByText('Nothing yet').waitFor();
 });
 
 test('the database does not wait for an e-mail, which is sent once, also after a failure', async () => {
@@ -410,23 +280,10 @@ test('the database does not wait for an e-mail, which is sent once, also after a
   assert.deepEqual(printed.trim().split('\n').sort(), ['attempt', 'attempt', 'failed']);
 });
 
-test('an upload says that a proxy has refused it, or that a reload has ended it', async () => {
-  const [, ada] = await meet('Uploads', 'Ada');
-  await ada.route('**/api/files?*', (route) => route.fulfill({ status: 429, body: '<html>nginx</html>' }));
-  await choose(ada, 'notes.txt', Buffer.from('Notes'));
-  await ada.getByText('The server has refused this.').waitFor();
-  excuse(ada, /429/);
-  await ada.route('**/api/files?*', () => {});
-  await button(ada, 'Try again').click();
-  await ada.getByLabel('Uploading notes.txt').waitFor();
-  await ada.reload();
-  await ada.locator('.st-uploads li', { hasText: /notes.txt.*Not uploaded. Attach it again./ }).waitFor();
-});
-
 test('a message waits for its upload while its author is in another room, who learns of a refusal', async () => {
-  const [channel, ada] = await meet('Slow', 'Ada');
+  const [, ada] = await meet('Slow', 'Ada');
   async function sendAndLeave(text) {
-    const held = new Promise((resolve) => void ada.route('**/api/files?*', resolve, { times: 1 }));
+    const held = new Promise((resolve) => void ada.route(UPLOADS, resolve, { times: 1 }));
     await choose(ada, 'notes.txt', Buffer.from('Notes'));
     await say(ada, text);
     await open(ada, 'General');
@@ -440,7 +297,6 @@ test('a message waits for its upload while its author is in another room, who le
   await looksGood(ada, 'unsent');
   await ada.getByText('Not sent in Slow').click();
   await button(ada, 'Discard').click();
-  await until(() => sql('SELECT FROM chat_files WHERE channel = $1', channel), (rows) => rows.length === 1, 'the files');
 });
 
 test('search finds parts of words in every script, also among many messages, and marks them', async (t) => {
@@ -535,21 +391,22 @@ test('the recipes for guests and bots work as they are', async (t) => {
   assert.equal(await message(ada, /Clock.*It is/).count(), 1);
 });
 
-test('a database from before files and mentions gets what it lacks', async () => {
+test('a database of an earlier version gets what it lacks, and loses its rooms for mentions', async () => {
   const [old, gone] = [await signIn('Veteran'), await signIn('Founder')];
   const channel = await createRoom('Orphan', gone, old);
   await publish(channel, { type: 'notice', payload: { text: 'Founder left' } });
   await sql('SELECT starling.remove_member($1, $2)', channel, gone.id);
   await sql("SELECT starling.update_member($1, $2, data => 'null'::jsonb)", channel, old.id); // that version set none
   await sql(`ALTER TABLE chat_rooms ADD owner text; UPDATE chat_rooms SET owner = '${gone.id}' WHERE channel = '${channel}'`);
-  for (const name of ['chat:online', `chat:activity:${old.id}`]) await sql('SELECT starling.remove_member($1, $2)', name, old.id);
+  await sql(`SELECT starling.remove_member('chat:present', $1), starling.add_member('chat:online', $1),
+    starling.add_member('chat:activity:' || $1, $1)`, old.id);
   await runInBackend('await (await import("./backend/schema.ts")).createTables()');
+  // Without "chat:online", the earlier version adds both again.
+  const rooms = await sql('SELECT channel FROM starling.memberships WHERE member = $1', old.id);
+  assert.deepEqual(rooms.map((room) => room.channel).sort(), [channel, 'chat:general', 'chat:present'].sort());
 
   assert.equal((await get(old, 'directory')).rooms.find((room) => room.channel === channel).owner, old.id);
   await visit(old, channel);
   await old.locator('.st-notice', { hasText: 'Founder left' }).waitFor();
   await old.locator('footer [data-online=true]').waitFor();
-  await visit(gone, 'chat:general');
-  await say(gone, 'Hello @Veteran');
-  await link(old, 'Activity').getByLabel('1 unread').waitFor();
 });

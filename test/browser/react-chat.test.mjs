@@ -208,17 +208,15 @@ test('a modified client gains nothing', async (t) => {
     }
   }
   assert.deepEqual(await get(eve, `search?q=${'zq+'.repeat(4_000)}`), []);
-  for (const path of ['token', 'search?q=treasure', 'activity', 'files/1']) assert.equal((await call(nobody, path)).status(), 401);
+  for (const path of ['token', 'search?q=treasure', 'files/1']) assert.equal((await call(nobody, path)).status(), 401);
   for (const path of ['checks', 'events']) {
     assert.equal((await fetch(`http://${HOST}:3001/starling/${path}`, { method: 'POST', body: '{}' })).status, 401);
   }
 
   const client = await connect(t, eve);
-  for (const name of [`chat:activity:${eve.id}`, 'chat:online']) {
-    await client.channel(name).join();
-    await assert.rejects(client.channel(name).publish('message', { text: 'Hello' }), { code: 'rejected' });
-  }
-  for (const name of [secret, direct, `chat:activity:${ada.id}`, 'elsewhere']) {
+  await client.channel('chat:present').join();
+  await assert.rejects(client.channel('chat:present').publish('message', { text: 'Hello' }), { code: 'rejected' });
+  for (const name of [secret, direct, 'elsewhere']) {
     await assert.rejects(client.channel(name).join(), { code: 'forbidden' });
     await assert.rejects(client.channel(name).memberships(), { code: 'forbidden' });
   }
@@ -569,22 +567,14 @@ test('an edit or a deletion that fails is reported in another room, and after a 
 test("what arrives behind a phone's rooms or a dialog stays unread", async () => {
   const [, pia, ben] = await meet('Covered', ['Pia', PHONE], 'Ben');
   const badge = (name) => pia.locator('nav a', { hasText: name }).locator('.starling-badge');
-  async function mentionBehindRooms(text) {
-    await button(pia, 'Back to the rooms').tap();
-    await say(ben, `@Pia ${text}`);
-    await link(pia, new RegExp(`Covered.*${text}`)).waitFor();
-    await badge('Covered').waitFor();
-    await badge('Activity').waitFor();
-  }
-  await mentionBehindRooms('one');
+  await button(pia, 'Back to the rooms').tap();
+  await say(ben, '@Pia one');
+  await link(pia, /Covered.*one/).getByLabel('1 unread mention').waitFor();
   await open(pia, 'General');
   const dot = await button(pia, 'Back to the rooms').evaluate((node) => getComputedStyle(node, '::after').content);
   assert.equal(dot, '""', 'the button tells of news in other rooms');
   await button(pia, 'Back to the rooms').tap();
-  assert.deepEqual(await pia.locator('nav .starling-badge').allTextContents(), ['1', '1']);
-  await open(pia, 'Activity');
-  await badge('Activity').waitFor({ state: 'detached' });
-  await mentionBehindRooms('two');
+  assert.deepEqual(await badge('Covered').allTextContents(), ['@', '1']);
   await open(pia, 'Covered');
   await ben.getByText('Seen by Pia').waitFor();
   await pia.locator('nav .starling-badge').first().waitFor({ state: 'detached' });

@@ -1,42 +1,22 @@
-// The work in the background. It deletes what nobody can read any more, indexes messages, and
-// catches up on webhooks that the backend has missed.
+// The work in the background. It empties deleted rooms, and indexes messages.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { cleanUpActivity } from "./activity";
-import { cleanUpFiles } from "./files";
 import { updateIndex } from "./search-index";
 import { sql, starling } from "./services";
-import { catchUp } from "./webhooks";
 
 /** Gateways accept messages for up to a second after a removal, and a check can take two more. */
 const LAST_MESSAGES_MS = 3_000;
-/** The webhook of a newer message may still be on its way. */
-const WEBHOOK_MS = 10_000;
-const [MINUTE_MS, HOUR_MS] = [60_000, 3600_000];
-const JOBS = [cleanUpActivity, cleanUpFiles, emptyDeletedRooms].map(oneAtATime);
+const HOUR_MS = 3600_000;
 
-/** Runs all jobs now, and then regularly. */
+/** Starts to empty the deleted rooms in the background. What fails is left for the next time. */
+export const cleanUp = oneAtATime(emptyDeletedRooms);
+
+/** Runs all jobs now, and then every hour. */
 export function startJobs(): void {
-  // After an outage, gateways may store their messages just after a run. So the next one overlaps.
-  let [since, next] = [Date.now() - HOUR_MS, Date.now() - HOUR_MS];
-  const catchUpOnMentions = oneAtATime(async () => {
-    const until = Date.now() - WEBHOOK_MS;
-    await catchUp(new Date(since), new Date(until));
-    [since, next] = [next, until];
-  });
-  repeat(catchUpOnMentions, MINUTE_MS);
-  repeat(oneAtATime(updateIndex), HOUR_MS);
-  repeat(cleanUp, HOUR_MS);
-}
-
-function repeat(start: () => void, everyMs: number): void {
-  start();
-  setInterval(start, everyMs);
-}
-
-/** Starts to clean up in the background. What fails is left for the next time. */
-export function cleanUp(): void {
-  for (const start of JOBS) start();
+  for (const start of [oneAtATime(updateIndex), cleanUp]) {
+    start();
+    setInterval(start, HOUR_MS);
+  }
 }
 
 /** Gateways have copies of messages in memory, so they must do the deleting. */

@@ -2,12 +2,10 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { WebhookEvent } from "@starling/client/backend";
+import { mentionsOf } from "@starling/ui/check";
 import { plainOf } from "@starling/ui/text";
-import { REASONS, type Stored } from "../shared/api";
-import { isActivity, summaryOf } from "../shared/events";
+import { summaryOf } from "../shared/events";
 import { linkToMessage } from "../shared/links";
-import { activityFor } from "./activity";
-import { allPeople } from "./people";
 import { sql } from "./services";
 
 type Unread = Extract<WebhookEvent, { type: "messages_unread" }>;
@@ -19,15 +17,15 @@ async function sendMail(name: string, text: string): Promise<void> {
 
 /** Sends one e-mail, however often an event is repeated. No transaction waits for the provider. */
 export async function mailUnread(event: Unread, send = sendMail): Promise<void> {
-  const { member, channel, mid, unread = 1 } = event;
-  const text = await (isActivity(channel) ? aboutActivity(event) : aboutRoom(event));
+  const { member, channel, mid } = event;
+  const text = await describe(event);
   const name = text && await claim(event);
   if (!name) return;
   const release = (until: string | null) => sql(
     "UPDATE chat_mails SET sending_until = $4 WHERE person = $1 AND channel = $2 AND mid = $3",
     member, channel, mid, until);
   try {
-    await send(name, unread > 1 ? `${text} and ${unread - 1} more` : text);
+    await send(name, text);
   } catch (error) {
     await release("-infinity"); // The gateway repeats the event.
     throw error;
@@ -55,27 +53,26 @@ async function claim({ member, channel, mid, ts }: Unread): Promise<string | nul
   }
 }
 
-async function aboutActivity({ member, mid }: Unread): Promise<string | undefined> {
-  const message = (await activityFor(member)).find(({ entry }) => entry === mid);
-  if (!message) return undefined;
-  const author = (await allPeople()).find(({ id }) => id === message.sender);
-  return `${missed(message)} (${author?.name ?? "Someone"} ${REASONS[message.reason]})`;
-}
-
-async function aboutRoom({ member, channel, mid, unread = 1, first }: Unread): Promise<string | undefined> {
-  // Since the event, the newest message may have been deleted, or the person removed.
-  const [message] = await sql<Stored & { inActivity: number }>(
-    `SELECT channel, mid, payload, (
-       SELECT count(*)::int FROM starling.messages told JOIN chat_activity USING (mid, channel)
-       WHERE person = $1 AND channel = $2 AND about IS NULL
-         AND told.at BETWEEN (SELECT at FROM starling.messages WHERE mid = $4) AND message.at) AS "inActivity"
-     FROM starling.messages message JOIN starling.memberships USING (channel)
+/** Returns the text of the e-mail, unless there is nothing left to tell. */
+async function describe(event: Unread): Promise<string | undefined> {
+  const { member, channel, mention, about, muted, unread = 1 } = event;
+  // In a muted room, only the mention is worth an e-mail.
+  const first = muted ? undefined : event.first?.mid;
+  // Since the event, its message may have been deleted, or the person removed.
+  const [message] = await sql<{ mid: string; payload: unknown; author: string | null }>(
+    `SELECT mid, payload, (SELECT name FROM chat_people WHERE id = sender) AS author
+     FROM starling.messages JOIN starling.memberships USING (channel)
      WHERE member = $1 AND channel = $2 AND mid IN ($3, $4) AND type = 'message' AND payload IS NOT NULL
-     ORDER BY mid = $3 DESC`, member, channel, mid, first?.mid ?? mid);
-  // Mentions have an e-mail of their own.
-  return !message || message.inActivity >= unread ? undefined : missed(message);
-}
+     ORDER BY mid = $3 DESC`, member, channel, event.mid, first);
+  if (!message) return undefined;
 
-function missed(message: Stored): string {
-  return `you have missed ${JSON.stringify(plainOf(summaryOf(message)))} /${linkToMessage(message.channel, message)}`;
+  const { mid, author } = message;
+  const isNewest = mid === event.mid;
+  const link = linkToMessage(channel, isNewest ? { mid, about } : { mid });
+  const isAddressed = !about || mentionsOf(message).some(({ id }) => id === member);
+  return [
+    `you have missed ${JSON.stringify(plainOf(summaryOf(message)))} /${link}`,
+    mention && isNewest && `(${author ?? "Someone"} ${isAddressed ? "mentioned you" : "replied in a thread"})`,
+    !muted && unread > 1 && `and ${unread - 1} more`,
+  ].filter(Boolean).join(" ");
 }

@@ -29,15 +29,8 @@ people.get("/directory", async (req, res) => {
   res.json({ me: everybody.find((person) => person.id === id), people: everybody, rooms } satisfies Directory);
 });
 
-export function allPeople(): Promise<Person[]> {
+function allPeople(): Promise<Person[]> {
   return sql<Person>("SELECT id, name, avatar FROM chat_people ORDER BY name");
-}
-
-export async function requireMember(channel: string, person: string): Promise<void> {
-  const found = await sql(
-    "SELECT FROM starling.memberships JOIN chat_rooms USING (channel) WHERE channel = $1 AND member = $2",
-    channel, person);
-  if (found.length === 0) throw new Refusal(403, "You are not in this room.");
 }
 
 /**

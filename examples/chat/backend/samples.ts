@@ -1,11 +1,11 @@
 // Made-up people, rooms and messages, so that a first visit has something to try. They only appear
 // with SAMPLES=on, which `make chat` sets. Your own app does not need this file.
 
-import { randomBytes, randomUUID } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import type { Person } from "../shared/api";
-import { type Content, GENERAL } from "../shared/events";
+import { type Attachment, type Content, GENERAL } from "../shared/events";
 import { directRoom } from "./direct";
-import { type Sql, sql, transaction } from "./services";
+import { type Sql, sql, starling, transaction } from "./services";
 import { loginOf } from "./words";
 
 const IS_ON = process.env.SAMPLES === "on";
@@ -17,6 +17,8 @@ const [LAUNCH, DESIGN] = ["chat:sample-launch", "chat:sample-design"];
 /** Fills a chat that has no accounts yet. */
 export async function createSamples(): Promise<void> {
   if (!IS_ON || (await sql("SELECT FROM chat_people LIMIT 1")).length > 0) return;
+  const bytes = Buffer.from("1. The rollout\n2. The launch\n3. Lunch\n");
+  const agenda = await starling.upload(GENERAL, bytes, { name: "Agenda.txt", from: EDSGER.id });
   await transaction(async (sql) => {
     await sql("INSERT INTO chat_rooms VALUES ($1, 'Launch'), ($2, 'Design')", LAUNCH, DESIGN);
     for (const { id, name, avatar } of [ADA, GRACE, EDSGER]) {
@@ -31,7 +33,7 @@ export async function createSamples(): Promise<void> {
     await writerIn(sql, DESIGN)(EDSGER, { text: "Do you like the new icons? They work in the _dark_, too 🌙" });
     await writerIn(sql, LAUNCH)(ADA, { text: "Left for Friday:\n\n1. Write the announcement\n2. Order the cake 🍰" });
     await writerIn(sql, LAUNCH)(GRACE, { text: "I'll take the cake." });
-    await talkInGeneral(sql);
+    await talkInGeneral(sql, agenda);
   });
 }
 
@@ -46,7 +48,7 @@ export async function joinSamples({ id }: Person): Promise<void> {
   await say(GRACE, { text: "Welcome! I'm made up. For a real answer, create a second account in a private window." });
 }
 
-async function talkInGeneral(sql: Sql): Promise<void> {
+async function talkInGeneral(sql: Sql, agenda: Attachment): Promise<void> {
   const [say, react] = [writerIn(sql, GENERAL), writerIn(sql, GENERAL, "reaction")];
   const question = await say(ADA, { text: "Morning! Is the **rollout** done?" });
   await say(GRACE, { text: "One gateway at a time, in four minutes." }, question);
@@ -56,13 +58,7 @@ async function talkInGeneral(sql: Sql): Promise<void> {
     text: "Yes, and nobody lost a message. I only had to change this:\n```yaml\nreplicas: 5 # was 3\n```",
   });
   for (const person of [ADA, EDSGER]) await react(person, { text: "🎉" }, answer);
-
-  const bytes = Buffer.from("1. The rollout\n2. The launch\n3. Lunch\n");
-  const file = { id: randomUUID(), name: "Agenda.txt", size: bytes.length, type: "application/octet-stream" };
-  const mid = await say(EDSGER, { text: `@${ADA.name} here is the agenda for the review.`, files: [file] });
-  await sql("INSERT INTO chat_files VALUES ($1, $2, $3, $4, $5, $6, $7)",
-    file.id, GENERAL, EDSGER.id, file.name, file.type, file.size, mid);
-  await sql("INSERT INTO chat_file_parts VALUES ($1, 0, $2)", file.id, bytes);
+  await say(EDSGER, { text: `@${ADA.name} here is the agenda for the review.`, files: [agenda] });
 }
 
 /** Returns a function that publishes in somebody's name, and resolves to the mid. */

@@ -1,7 +1,7 @@
 // The chat's own tables. Gateways create those of messages and memberships, in the schema
 // "starling".
 
-import { activityOf, GENERAL, ONLINE } from "../shared/events";
+import { GENERAL, ONLINE } from "../shared/events";
 import { transaction } from "./services";
 
 const TABLES = `
@@ -12,21 +12,6 @@ const TABLES = `
   CREATE TABLE IF NOT EXISTS chat_rooms (channel text PRIMARY KEY, name text);
   -- Their messages are still to be deleted.
   CREATE TABLE IF NOT EXISTS chat_deleted_rooms (channel text PRIMARY KEY);
-
-  -- size is NULL during the upload, and mid until a message has the file.
-  CREATE TABLE IF NOT EXISTS chat_files (
-    id text PRIMARY KEY, channel text COLLATE "C" NOT NULL REFERENCES chat_rooms ON DELETE CASCADE,
-    owner text COLLATE "C" NOT NULL, name text NOT NULL, type text, size int, mid text COLLATE "C",
-    at timestamptz NOT NULL DEFAULT now());
-  CREATE INDEX IF NOT EXISTS chat_files_mid ON chat_files (mid);
-  CREATE TABLE IF NOT EXISTS chat_file_parts (
-    file text REFERENCES chat_files ON DELETE CASCADE, start int, bytes bytea NOT NULL, PRIMARY KEY (file, start));
-
-  -- Who was notified of which message. entry is the mid of the event in the person's activity channel.
-  CREATE TABLE IF NOT EXISTS chat_activity (
-    mid text COLLATE "C", person text COLLATE "C", channel text COLLATE "C" NOT NULL, reason text NOT NULL,
-    entry text, at timestamptz NOT NULL DEFAULT now(), PRIMARY KEY (mid, person));
-  CREATE INDEX IF NOT EXISTS chat_activity_person ON chat_activity (person, at);
 
   -- The index for search, and the time for which it has all messages of a room.
   CREATE TABLE IF NOT EXISTS chat_search (
@@ -60,6 +45,15 @@ const COPY_TO_MEMBERSHIPS = `
       FROM starling.memberships JOIN chat_people ON id = member WHERE channel = mine.channel AND id <> mine.member) END)
   FROM starling.memberships mine JOIN chat_rooms USING (channel) WHERE mine.data IS NULL;`;
 
+/**
+ * Earlier versions gave each person a room for their mentions. If you go back to one, it adds that
+ * again for those who are not in "chat:online", which is why ONLINE has another name now. Its tables
+ * stay, too.
+ */
+const LEAVE_OLD_CHANNELS = `
+  SELECT starling.remove_member(channel, member) FROM chat_people JOIN starling.memberships
+    ON member = id AND channel IN ('chat:online', 'chat:activity:' || id)`;
+
 /** Creates what is missing, also in a database from an earlier version of the chat. */
 export async function createTables(): Promise<void> {
   await transaction(async (sql) => {
@@ -67,9 +61,9 @@ export async function createTables(): Promise<void> {
     await sql(TABLES);
     await sql("INSERT INTO chat_rooms VALUES ($1, 'General') ON CONFLICT DO NOTHING", GENERAL);
     await sql(
-      `SELECT starling.add_member($1, id), starling.add_member($2 || id, id) FROM chat_people
-       WHERE NOT EXISTS (SELECT FROM starling.memberships WHERE channel = $1 AND member = id)`,
-      ONLINE, activityOf(""));
+      `SELECT starling.add_member($1, id) FROM chat_people
+       WHERE NOT EXISTS (SELECT FROM starling.memberships WHERE channel = $1 AND member = id)`, ONLINE);
+    await sql(LEAVE_OLD_CHANNELS);
     const old = await sql("SELECT FROM pg_attribute WHERE attrelid = 'chat_rooms'::regclass AND attname = 'owner'");
     if (old.length > 0) await sql(COPY_TO_MEMBERSHIPS);
   });

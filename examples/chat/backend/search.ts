@@ -4,7 +4,6 @@
 
 import express from "express";
 import { MAX_RESULTS, type Stored } from "../shared/api";
-import { activityOf } from "../shared/events";
 import { patternsOf, piecesOf, wordsOf } from "../shared/patterns";
 import { line } from "./http";
 import { TEXT } from "./search-index";
@@ -23,7 +22,7 @@ const MATCHES = `CASE WHEN strpos(payload::text, chr(92)) > 0 OR payload::text ~
 const UNINDEXED = `(SELECT channel, span.*
   FROM starling.memberships LEFT JOIN chat_search_spans indexed USING (channel),
   LATERAL (VALUES ('-infinity', indexed.since), (coalesce(indexed.until, '-infinity'), 'infinity')) span (since, until)
-  WHERE member = $1 AND channel <> '${activityOf("")}' || member AND span.until IS NOT NULL) span`;
+  WHERE member = $1 AND span.until IS NOT NULL) span`;
 
 type Found = Omit<Stored, "at"> & { at: Date };
 

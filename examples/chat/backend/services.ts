@@ -1,21 +1,12 @@
 // The backend's secrets, and its connections to Starling and the database.
 
-import { Backend, BackendError } from "@starling/client/backend";
+import { Backend } from "@starling/client/backend";
 import pg from "pg";
 
 const { DATABASE_URL, STARLING_URL = "", STARLING_KEY = "" } = process.env;
 export const { TOKEN_SECRET = "", WEBHOOK_SECRET = "" } = process.env;
 
 export const starling = new Backend({ url: STARLING_URL, key: STARLING_KEY });
-
-/** Deletes a message, unless it is gone already. */
-export async function deleteMessage(channel: string, mid: string): Promise<void> {
-  try {
-    await starling.deleteMessage(channel, mid);
-  } catch (error) {
-    if (!(error instanceof BackendError && error.code === "not_found")) throw error;
-  }
-}
 
 /** Runs a statement, and returns its rows. */
 export type Sql = <Row = object>(query: string, ...values: unknown[]) => Promise<Row[]>;

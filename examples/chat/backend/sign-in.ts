@@ -1,13 +1,13 @@
 // REPLACE THIS FILE with your own way to sign in. Here, everybody may create an account, and wrong
 // passwords are not limited. The other files only need `visitor` and `signedIn`, and that each
-// person has a row in chat_people and the three memberships of `createAccount`.
+// person has a row in chat_people and the two memberships of `createAccount`.
 
 import { randomUUID, scrypt, timingSafeEqual } from "node:crypto";
 import { promisify } from "node:util";
 import session from "cookie-session";
 import express, { type Request } from "express";
 import type { Person } from "../shared/api";
-import { activityOf, GENERAL, ONLINE } from "../shared/events";
+import { GENERAL, ONLINE } from "../shared/events";
 import { field, Refusal } from "./http";
 import { joinSamples } from "./samples";
 import { sql, TOKEN_SECRET } from "./services";
@@ -62,8 +62,8 @@ async function createAccount(name: string, password: string, picture: unknown): 
   const added = await sql(
     `INSERT INTO chat_people VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING
      RETURNING starling.set_member($6, id, data => '{"title": "General"}', caught_up => true),
-       starling.add_member($7, id), starling.add_member($8, id)`,
-    person.id, loginOf(name), hashed, name, person.avatar, GENERAL, ONLINE, activityOf(person.id));
+       starling.add_member($7, id)`,
+    person.id, loginOf(name), hashed, name, person.avatar, GENERAL, ONLINE);
   if (added.length === 0) return findAccount(name, password);
   await joinSamples(person);
   return person;

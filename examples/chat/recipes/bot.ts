@@ -1,5 +1,5 @@
 // A bot that answers "!time". The chat does not use this file. To do so, call `answerCommand` in
-// backend/webhooks.ts.
+// backend/webhooks.ts, and add `client_event` to the webhook's events in cluster.yaml.
 
 import type { WebhookEvent } from "@starling/client/backend";
 import { starling } from "../backend/services";

@@ -31,15 +31,5 @@ export interface Stored {
   payload: unknown;
 }
 
-/** A message in somebody's activity. `entry` is the mid of the event that points to it. */
-export interface ActivityItem extends Stored {
-  entry: string;
-  reason: Reason;
-}
-
-export type Reason = "mention" | "reply";
-export const REASONS: Record<Reason, string> = { mention: "mentioned you", reply: "replied in a thread" };
-
-export const MAX_ACTIVITY = 100;
 export const MAX_RESULTS = 50;
 export const MAX_QUERY = 100;

@@ -12,18 +12,7 @@ export interface Chat {
   notice: { text: string };
 }
 
-/** The events of a person's activity channel. They only point to a message, without its text. */
-export interface Activity {
-  activity: { mid: string };
-}
-
 /** The room that everybody is in. */
 export const GENERAL = "chat:general";
 /** Each open page joins this channel, so its presence says who is online. */
-export const ONLINE = "chat:online";
-/** Returns the channel with a person's mentions and replies. */
-export const activityOf = (person: string) => `chat:activity:${person}`;
-export const isActivity = (channel: string) => channel.startsWith(activityOf(""));
-
-export const MAX_FILE_MB = 10;
-export const MAX_FILE_BYTES = MAX_FILE_MB * 1024 * 1024;
+export const ONLINE = "chat:present";

@@ -5,9 +5,6 @@ import type { Place } from "@starling/ui";
 
 export type { Place };
 
-/** Takes the place of a channel in the address of the activity. */
-export const ACTIVITY = "activity";
-
 /** The address of the list of rooms, which a phone shows alone. */
 export const ROOMS = "rooms";
 

@@ -3,14 +3,14 @@ import { type ReactNode, useMemo } from "react";
 import type { Person } from "../shared/api";
 import { GENERAL } from "../shared/events";
 import { linkTo } from "../shared/links";
-import { InActivity } from "./Activity";
-import { files } from "./files";
 import { OnlineAvatar } from "./parts";
 import { Header } from "./rooms/Header";
 import { useDirectory } from "./state/directory";
 
-const COMPONENTS = { RoomAvatar, RoomHeader: Header, Message: InActivity };
+const COMPONENTS = { RoomAvatar, RoomHeader: Header };
 const LABELS = { backend: "Server", locked: "This room is private, or was deleted. Ask a member to invite you." };
+/** The components ask for this if the gateways don't know a file: see backend/old-files.ts. */
+const fileUrl = (id: string) => `/api/files/${id}`;
 
 /** Tells the components of @starling/ui what is special about this chat. */
 export function Options({ children }: { children: ReactNode }) {
@@ -21,7 +21,7 @@ export function Options({ children }: { children: ReactNode }) {
     mentionable: people,
   }), [people]);
   return (
-    <ChatProvider {...files} {...directory} theme="page" linkTo={linkTo} components={COMPONENTS} labels={LABELS}>
+    <ChatProvider {...directory} theme="page" linkTo={linkTo} fileUrl={fileUrl} components={COMPONENTS} labels={LABELS}>
       {children}
     </ChatProvider>
   );

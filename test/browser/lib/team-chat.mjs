@@ -171,6 +171,12 @@ export async function remove(page, text) {
   await button(page.getByRole('alertdialog'), 'Delete').click();
 }
 
+/** Clicks the link of a file, and returns its text. */
+export async function download(page, file) {
+  const [saved] = await Promise.all([page.waitForEvent('download'), file.click()]);
+  return readFileSync(await saved.path(), 'utf8');
+}
+
 /** Returns the e-mails to a person so far. */
 export const mails = (name) => [...program.output.matchAll(new RegExp(`E-mail to ${name}: (.*)`, 'g'))].map(([, text]) => text);
 

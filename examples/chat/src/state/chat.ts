@@ -16,7 +16,7 @@ export async function api<T>(path: string, body?: object, init?: RequestInit): P
 }
 
 /** Returns the backend's words for a refusal. A proxy sends a page instead, or nothing. */
-export const refusalOf = (body: string) => (/^\s*(<|$)/.test(body) ? "The server has refused this." : body);
+const refusalOf = (body: string) => (/^\s*(<|$)/.test(body) ? "The server has refused this." : body);
 
 let owner = "";
 

@@ -1,14 +1,13 @@
-// Where the user is: at which address, and whether they can see the page.
+// Where the user is, according to the page's address.
 
 import { useMemo, useSyncExternalStore } from "react";
 import { GENERAL } from "../../shared/events";
 import { linkTo, type Place, ROOMS } from "../../shared/links";
 
-const listenTo = (type: string) => (listener: () => void) => {
-  addEventListener(type, listener);
-  return () => removeEventListener(type, listener);
-};
-const [onHashChange, onVisibilityChange] = [listenTo("hashchange"), listenTo("visibilitychange")];
+function onHashChange(listener: () => void): () => void {
+  addEventListener("hashchange", listener);
+  return () => removeEventListener("hashchange", listener);
+}
 
 export function usePlace(): Place | null {
   const hash = useSyncExternalStore(onHashChange, () => location.hash);
@@ -24,8 +23,4 @@ function placeOf(hash: string): Place | null {
 
 export function goTo(place: Place | null): void {
   location.hash = linkTo(place ?? { channel: ROOMS });
-}
-
-export function usePageVisible(): boolean {
-  return useSyncExternalStore(onVisibilityChange, () => !document.hidden);
 }
