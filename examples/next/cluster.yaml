@@ -31,8 +31,8 @@ spec:
       urlSecretRef: {name: chat, key: STARLING_DATABASE_URL}
   history:
     rules:
-      # Keep messages for a year, and show who has seen them.
-      - {channels: ["chat:*"], keep: 8760h, shareReads: true}
+      # Keep messages for a year, show who has seen them, tell people about mentions and replies, and allow files.
+      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true, files: true}
   # Your backend approves each message and edit.
   checks:
     url: "http://127.0.0.1:3000/starling/checks"

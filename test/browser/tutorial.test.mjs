@@ -111,6 +111,13 @@ test('from npm to a message between two browsers', async (t) => {
   await say(ann, 'Welcome');
   await ben.locator('.st-message', { hasText: /Ann.*Welcome/ }).waitFor();
   assert.equal(await ben.getByText('Darn').count(), 0);
+  await ann.locator('input[type=file]').setInputFiles(new URL('../../docs/images/ui-badge.png', import.meta.url).pathname);
+  await say(ann, 'The invitation');
+  await until(() => ben.locator('.st-picture img').evaluate((img) => img.naturalWidth), Boolean, 'the picture');
+  await ann.getByLabel('Message', { exact: true }).pressSequentially('@B');
+  await ann.getByRole('option', { name: 'Ben' }).click();
+  await ann.keyboard.type('look\n');
+  await ben.locator('.st-mention[data-me=true]').waitFor();
   await screenshot(ann, 'tutorial');
   for (const file of ['.env', '.starling/database/.env']) assert.equal((await fetch(`${site}/${file}?raw`)).status, 403);
   assert.deepEqual([...ann.problems, ...ben.problems], []);
