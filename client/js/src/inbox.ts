@@ -154,8 +154,9 @@ export class Inbox<E extends object = Record<string, unknown>> extends Paged<Inb
   /** @internal */
   override _update(): Promise<void> | undefined {
     const request = this.#stale.size > 0 ? this.#refresh([...this.#stale].slice(0, MAX_LIMIT)) : undefined;
+    const isUsed = this.#used.has("unread") || (this.#used.has("mentions") && this.#client.offers("mentions"));
     if (!this.more) this.#total._clear();
-    else if (this.#used.has("unread") || (this.#used.size > 0 && this.#client.offers("mentions"))) this.#total._update();
+    else if (isUsed) this.#total._update();
     return request;
   }
 

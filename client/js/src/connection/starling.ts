@@ -7,7 +7,8 @@ import { Emitter, Receiver } from "../base/emitter.js";
 import { ClosedError, RefusedError, type StarlingError } from "../base/errors.js";
 import { Queue, type Request } from "./queue.js";
 import type {
-  ClientEvents, Direct, Feature, FoundPage, Frame, InboxOptions, InboxPage, Mention, Options, PageOptions, Status, Unread,
+  ClientEvents, Direct, Feature, FoundPage, Frame, InboxOptions, InboxPage, Mention, Options, PageOptions, Status,
+  Unread,
 } from "../base/types.js";
 
 const LEAVE_MS = 1_000;

@@ -71,7 +71,8 @@ export async function requestAddress<R extends Pick<FileAddress, "url" | "expire
     if (!isWanted()) throw signedOut();
     const reply = await channel.request<R>(type, payload);
     if (!isWanted()) throw signedOut();
-    return { reply: { ...reply, url: absolute(client.address, reply.url) }, leftMs: countdown(client, reply.expiresAt) };
+    const url = absolute(client.address, reply.url);
+    return { reply: { ...reply, url }, leftMs: countdown(client, reply.expiresAt) };
   } finally {
     const next = session.waiting.shift();
     if (next) next();
