@@ -146,7 +146,7 @@ func TestBenchAppMentionsOtherMembersOfTheRoom(t *testing.T) {
 		seen := db.SQL("DELETE FROM seen RETURNING mentions || ' ' || replies || ' ' || (threads > 0)")
 		if err != nil {
 			require.Regexp(t, "may not be stored|try again later|unavailable", string(out), "only a slow database may cause faults")
-			continue
+			t.Skipf("the database was too slow:\n%s", out)
 		}
 		require.Equal(t, []string{want}, seen)
 	}
