@@ -178,7 +178,7 @@ test('files are pasted and dropped, show their progress, and their message waits
       return data;
     };
     const init = { bubbles: true, cancelable: true };
-    node.dispatchEvent(new ClipboardEvent('paste', { ...init, clipboardData: transfer(new File(['pasted'], `${'ü'.repeat(200)}\n.txt`)) }));
+    node.dispatchEvent(new ClipboardEvent('paste', { ...init, clipboardData: transfer(new File(['pasted'], `${'ü'.repeat(300)}\n.txt`)) }));
     node.dispatchEvent(new DragEvent('drop', { ...init, dataTransfer: transfer(new File([], 'empty.txt')) }));
   });
   await page.getByRole('progressbar', { name: 'Uploading empty.txt' }).waitFor();
@@ -186,7 +186,7 @@ test('files are pasted and dropped, show their progress, and their message waits
   await page.getByText('It is sent when the upload is done.').waitFor();
   release();
   const { files } = (await stored(channel))[0].payload;
-  assert.deepEqual(files.map(({ name, size }) => [name, size]), [[`${'ü'.repeat(125)}.txt`, 6], ['empty.txt', 0]]);
+  assert.deepEqual(files.map(({ name, size }) => [name, size]), [[`${'ü'.repeat(250)} .txt`, 6], ['empty.txt', 0]]);
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: /6 bytes/ }).click()]);
   assert.equal(readFileSync(await download.path(), 'utf8'), 'pasted');
 });

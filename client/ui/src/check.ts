@@ -40,7 +40,7 @@ interface WithPayload {
 export const MAX_TEXT = 4000;
 export const MAX_FILES = 10;
 export const MAX_MENTIONS = 50;
-const MAX_NAME = 255;
+export const MAX_NAME = 255;
 const MAX_PIXELS = 1_000_000;
 const MAX_EMOJI = 32;
 /** It is safe in the path or the query of an address, without escaping. */

@@ -1,7 +1,7 @@
 // Uploads a file to the gateway: a photo without its location, and with a preview.
 
 import { uploadFile } from "@starling/client/files";
-import { type Attachment, fieldsOf } from "../check.js";
+import { type Attachment, fieldsOf, MAX_NAME } from "../check.js";
 import type { Labels } from "../labels.js";
 import type { UploadContext } from "../options.js";
 import type { Session } from "../state/session.js";
@@ -14,7 +14,8 @@ export async function store({ client }: Session, original: File, context: Upload
   const { file, preview, ...size } = await (await import("./photo.js")).preparePhoto(original);
   const total = file.size + (preview?.size ?? 0) || 1;
   const report = (share: number) => onProgress(share * file.size / total);
-  const stored = await uploadFile(channel, file, { signal, onProgress: report });
+  // Gateways accept longer names than a payload does. The end has the extension.
+  const stored = await uploadFile(channel, file, { name: file.name.slice(-MAX_NAME), signal, onProgress: report });
   // Without a preview, lists show the picture itself.
   const small = preview && await uploadFile(channel, preview, { name: "preview", signal }).catch(() => undefined);
   signal.throwIfAborted();
