@@ -13,7 +13,7 @@ import { useOffline } from "../state/connection.js";
 import { NavigateContext, useLabels, useOptions, useShallow, useStable } from "../state/context.js";
 import { attempt } from "../state/guard.js";
 import { useAuthors } from "../state/people.js";
-import { useRooms } from "../state/rooms.js";
+import { useRooms, useTotal } from "../state/rooms.js";
 import { useMe } from "../state/session.js";
 import { Preview } from "../text/Markdown.js";
 import { Problems } from "../writing/Problems.js";
@@ -55,7 +55,7 @@ function Entries({ selected, onNavigate, filter, children }: OwnProps) {
   const navigate = useStable((place: Place) => attempt(report, "onNavigate", () => onNavigate?.(place)));
   const { inbox, rooms } = useRooms();
   // Asking for the sum also loads the rooms with mentions that belong to later pages.
-  void inbox.mentions;
+  useTotal("mentions");
   const end = useSeen(inbox.loadMore);
   const entriesOf = (some: RoomInfo[]) => some.filter(isListed)
     .map((room) => <Entry key={room.channel} {...room} isSelected={room.channel === selected} />);
