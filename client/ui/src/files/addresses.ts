@@ -45,7 +45,7 @@ async function ask(channel: Channel<Events>, listed: Listed): Promise<Address | 
   try {
     return { ...await fileAddress(channel, listed), at: Date.now() };
   } catch (error) {
-    if (/^(not_found|forbidden|bad_request|unsupported)$/.test(`${fieldsOf(error).code}`)) return null;
+    if (/^(not_found|forbidden|bad_request|unsupported)$/.test(String(fieldsOf(error).code))) return null;
     throw error;
   }
 }
