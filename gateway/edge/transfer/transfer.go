@@ -91,7 +91,7 @@ func (h *Handler) allowOrigin(header http.Header, r *http.Request) error {
 	err := h.opts.Origins.Check(r)
 	if origin := r.Header.Get("Origin"); origin != "" && err == nil {
 		header.Set("Access-Control-Allow-Origin", origin)
-		header.Set("Access-Control-Expose-Headers", "*")
+		header.Set("Access-Control-Expose-Headers", "Accept-Ranges, Content-Disposition, Content-Range, Etag, Retry-After")
 	}
 	return err
 }

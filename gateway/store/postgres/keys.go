@@ -129,10 +129,11 @@ func identify(list []message.Message) (mids []string, hashes pgtype.FlatArray[[]
 	return mids, hashes, times
 }
 
-// rowID returns the SQL for the ID of a message's row: its own, or for a copy, the original's.
+// rowID returns the SQL for the ID of a message's row: its own, or for a copy, the original's. Its
+// aliases must not hide those of its argument.
 func rowID(mid string) string {
-	return `coalesce((SELECT original FROM starling.copies c WHERE c.mid = ` + mid + `
-		AND NOT EXISTS (SELECT FROM starling.messages own WHERE own.mid = c.mid)), ` + mid + `)`
+	return `coalesce((SELECT original FROM starling.copies the_copy WHERE the_copy.mid = ` + mid + `
+		AND NOT EXISTS (SELECT FROM starling.messages its_row WHERE its_row.mid = the_copy.mid)), ` + mid + `)`
 }
 
 // otherIDsSQL finds the row and the copies of each message. Copies have no place in a log.
