@@ -24,6 +24,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/telemetry"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/chat/checker"
+	"github.com/starling-realtime/starling/gateway/chat/search"
 	"github.com/starling-realtime/starling/gateway/edge/backend"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
@@ -70,8 +71,9 @@ func New(cfg Config, opts Options) (*Gateway, error) {
 	if g.rooms != nil {
 		g.tasks.start(func() { g.rooms.Run(g.ctx) })
 	}
-	if g.files != nil {
+	if g.history.HasKeptChannels() {
 		g.tasks.start(func() { g.files.Run(g.ctx) })
+		g.tasks.start(func() { b.search.Run(g.ctx) })
 	}
 	if keys := b.access.tokenKeys; keys != nil {
 		g.tasks.start(func() { keys.Run(g.ctx) })
@@ -100,6 +102,8 @@ type builder struct {
 	rates     rates
 	proxies   limits.Proxies
 	watched   *overview.Recent
+	// search is nil if no channel is kept.
+	search *search.Search
 	// checksEndpoint is nil unless checks are answered over HTTP.
 	checksEndpoint *checker.Endpoint
 	// answers has the handlers for requests from other gateways, by kind. It must be complete
@@ -227,6 +231,7 @@ func (b *builder) connect(opts Options) error {
 	}
 	b.checks = b.newChecks(opts.Check)
 	b.rooms = b.newRooms()
+	b.search = b.newSearch()
 	b.actions = b.newActions()
 	b.sessions = b.newSessions()
 	b.backend = b.newBackend()
@@ -288,7 +293,8 @@ func (b *builder) newHistory() *history.History {
 	for _, r := range b.cfg.History.Rules {
 		rules = append(rules, history.Rule{
 			Channels: r.Channels, Messages: *r.Messages, Age: time.Duration(*r.Seconds) * time.Second, Bytes: *r.Bytes,
-			Keep: r.Keep.Duration(), ShareReads: r.ShareReads, Hints: message.Hints{Mentions: r.Notify, Files: r.Files},
+			Keep: r.Keep.Duration(), ShareReads: r.ShareReads,
+			Hints: message.Hints{Mentions: r.Notify, Files: r.Files, Search: r.Search},
 		})
 	}
 	for _, app := range b.access.apps { // after the user's rules, so that these can keep more
@@ -353,7 +359,7 @@ func (b *builder) newSessions() *session.Server {
 	return session.New(b.ctx, session.Options{
 		Node: b.node, Heartbeat: conn.Heartbeat.Duration(), HandshakeTimeout: conn.HandshakeTimeout.Duration(),
 		Auth: b.access.clients, Rules: b.access.rules, Origins: b.access.origins,
-		Hub: b.hub, Actions: b.actions, Rooms: b.rooms, Files: b.files, Pool: b.pool, Drainer: b.drainer,
+		Hub: b.hub, Actions: b.actions, Rooms: b.rooms, Files: b.files, Search: b.search, Pool: b.pool, Drainer: b.drainer,
 		Proxies: b.proxies, Addresses: b.rates.addresses, Slots: b.slots, Queue: b.queue,
 		Ready: b.ready.reached.Load, Clock: b.clock, NextID: b.ids.next, Enter: b.tasks.enter, Exit: b.tasks.exit,
 		ValidFrom: func(member string) int64 {
@@ -374,7 +380,7 @@ func (b *builder) newBackend() *backend.Backend {
 	return backend.New(backend.Options{
 		Node: b.node, Hub: b.hub, Actions: b.actions, Sessions: b.sessions, Pool: b.pool, Keys: b.keys, Rooms: b.rooms,
 		Cluster: b.cluster, Answers: b.answers, Renewals: b.renewals, HasApps: len(b.access.apps) > 0,
-		Files: b.files, NextID: b.ids.next, Clock: b.clock, Logger: b.clientLog, Tracer: b.tracer,
+		Files: b.files, Search: b.search, NextID: b.ids.next, Clock: b.clock, Logger: b.clientLog, Tracer: b.tracer,
 	})
 }
 

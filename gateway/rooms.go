@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"time"
 
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
+	"github.com/starling-realtime/starling/gateway/chat/search"
 	"github.com/starling-realtime/starling/gateway/edge/session"
 	"github.com/starling-realtime/starling/gateway/store/marks"
 	"github.com/starling-realtime/starling/hub"
@@ -49,6 +51,17 @@ func (b *builder) newRooms() *rooms.Rooms {
 		opts.UnreadAfter += hook.UnreadAfter.Duration() // only one has it
 	}
 	return rooms.New(b.ctx, opts)
+}
+
+// newSearch returns nil if no channel is kept. Without a rule, it only removes an earlier index.
+func (b *builder) newSearch() *search.Search {
+	if !b.history.HasKeptChannels() {
+		return nil
+	}
+	return search.New(search.Options{
+		DB: b.db, History: b.history, ReplyBytes: *b.cfg.Capacity.SendQueueBytes / 2, Now: time.Now,
+		Logger: b.clientLog, Registerer: b.registry,
+	})
 }
 
 // memberRead reports that a member has read more of a channel, on any gateway.

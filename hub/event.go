@@ -83,7 +83,7 @@ type Change struct {
 	// By is the member who changed it, or empty if a backend did.
 	By string
 	// Type and At are those of the message, in a [TypeEdited] or [TypeDeleted], which has its own. At
-	// is in Unix milliseconds.
+	// is in Unix milliseconds, and also set in a [TypeAppended].
 	Type string
 	At   int64
 	// Index is that of the first item of a [TypeAppended].

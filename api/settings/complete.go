@@ -119,6 +119,7 @@ func (s *Settings) check() error {
 		const needsKeep = "requires keep, such as keep: 365d"
 		require(!rule.Notify || rule.Keep != "", fmt.Sprintf("history.rules[%d].notify", i), needsKeep)
 		require(!rule.Files || rule.Keep != "", fmt.Sprintf("history.rules[%d].files", i), needsKeep)
+		require(!rule.Search || rule.Keep != "", fmt.Sprintf("history.rules[%d].search", i), needsKeep)
 	}
 	require(s.Storage.Files == nil || s.Storage.Postgres != nil, "storage.files",
 		"requires storage.postgres, the database that lists the files")

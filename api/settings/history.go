@@ -15,6 +15,7 @@ type History struct {
 //
 // +kubebuilder:validation:XValidation:rule="has(self.keep) || !self.?notify.orValue(false)",message="notify requires keep"
 // +kubebuilder:validation:XValidation:rule="has(self.keep) || !self.?files.orValue(false)",message="files requires keep"
+// +kubebuilder:validation:XValidation:rule="has(self.keep) || !self.?search.orValue(false)",message="search requires keep"
 type HistoryRule struct {
 	// channels are patterns for channel names: 1 to 200 characters without braces and with at most
 	// four *, which must not be adjacent. Use * for any characters.
@@ -66,6 +67,10 @@ type HistoryRule struct {
 	// See storage.files for the limits.
 	// +optional
 	Files bool `json:"files,omitempty"`
+
+	// search lets members search the messages of their rooms. It requires keep.
+	// +optional
+	Search bool `json:"search,omitempty"`
 }
 
 // complete sets the fields that are omitted to their defaults.

@@ -37,6 +37,8 @@ type Grant struct {
 	Allow Action
 	// Role is the member's role, if the source is [FromMemberships].
 	Role string
+	// HiddenUntil is the time up to which that membership shows no messages, in Unix milliseconds.
+	HiddenUntil int64
 }
 
 // MembershipGrant returns the grant of a member with a role. An empty role means no membership.

@@ -88,10 +88,7 @@ func TestFilesMoveToABucket(t *testing.T) {
 	inDatabase := r.edit
 	restart := func(bucket, secret string) *server {
 		r.gws[0].Stop()
-		r.edit = func(c *gateway.Config, o *gateway.Options) {
-			inDatabase(c, o)
-			s3.use(bucket, secret)(c, o)
-		}
+		r.edit = chain(inDatabase, s3.use(bucket, secret))
 		r.start(1)
 		return r.gws[0]
 	}

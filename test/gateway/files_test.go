@@ -320,10 +320,7 @@ func TestAFileLivesWhileAMessageListsIt(t *testing.T) {
 		INSERT INTO starling.messages SELECT 'm' || n, 'chat:1', now() - interval '30 minutes', 1, n, 'chat', 'cid', NULL, '1', 0
 		FROM generate_series(1, 2500) n`, expired, old))
 	withRule := r.edit
-	r.edit = func(c *gateway.Config, o *gateway.Options) {
-		withRule(c, o)
-		c.History.Rules[0].Files = false
-	}
+	r.edit = chain(withRule, func(c *gateway.Config, _ *gateway.Options) { c.History.Rules[0].Files = false })
 	r.start(1)
 	withoutHint := r.write("chat:1", "", listing(unhinted))
 	call("PUT", messages+"/"+old, `{"payload":`+listing(byEdit)+"}")

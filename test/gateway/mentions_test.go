@@ -246,6 +246,7 @@ func TestNoMentionOutlivesItsReason(t *testing.T) {
 	ann := r.connect(1, "ann")
 	r.add("chat:1", "ann")
 	question := r.write("chat:1", "", "1")
+	r.db.SQL("INSERT INTO starling.copies SELECT 'copy' || n, 'other', now() FROM generate_series(1, 2) n")
 	ann.mentionInbox()
 	call := func(method, path, body string) { r.gws[0].retried(method, path, body).ok(&struct{}{}) }
 	const room = "/v1/channels/chat:1"
@@ -273,9 +274,10 @@ func TestNoMentionOutlivesItsReason(t *testing.T) {
 		}
 	}
 
+	call("PUT", room+"/messages/"+r.write("chat:1", "", "1"), `{"payload":`+atAnn+"}")
 	mid := r.write("chat:1", question, atAnn)
 	call("PUT", room+"/messages/"+mid, `{"payload":`+forAnn+"}")
-	require.Equal(t, []string{mid + "*"}, ann.mentions(50), "an edit that still names her")
+	require.Equal(t, []string{mid + "*"}, ann.mentions(50), "edits add none, and keep those that they still name")
 	result[struct{}](t, ann.ask("read", `{"channel":"chat:1","about":%q,"mid":%q}`, question, mid))
 	call("DELETE", "/v1/members/ann/messages", "")
 	require.Empty(t, r.db.SQL("SELECT member FROM starling.mentions UNION ALL SELECT member FROM starling.thread_reads"))

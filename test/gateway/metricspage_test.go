@@ -61,7 +61,7 @@ func metricsTable(t *testing.T) string {
 	serve(t, func(cfg *gateway.Config, opts *gateway.Options) {
 		api(cfg, opts)
 		keepIn(t, "")(cfg, opts) // never connects
-		cfg.History.Rules[0].Files = true
+		cfg.History.Rules[0].Files, cfg.History.Rules[0].Search = true, true
 		configure(cfg, "auth.type=JWT", "auth.jwt.jwksURL="+jwks.URL)
 		cfg.Observability.Tracing.Endpoint = jwks.URL
 		newEndpoint(t).use(cfg)

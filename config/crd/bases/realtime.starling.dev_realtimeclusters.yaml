@@ -782,6 +782,10 @@ spec:
                             notify tells the members that a payload names in mentions or notify, in their inbox and with a
                             notice. It requires keep.
                           type: boolean
+                        search:
+                          description: search lets members search the messages of
+                            their rooms. It requires keep.
+                          type: boolean
                         seconds:
                           description: seconds is how long messages stay in memory.
                             Defaults to 300.
@@ -801,6 +805,8 @@ spec:
                         rule: has(self.keep) || !self.?notify.orValue(false)
                       - message: files requires keep
                         rule: has(self.keep) || !self.?files.orValue(false)
+                      - message: search requires keep
+                        rule: has(self.keep) || !self.?search.orValue(false)
                     maxItems: 32
                     type: array
                     x-kubernetes-list-type: atomic
@@ -5021,7 +5027,7 @@ spec:
                       maxConnections:
                         description: |-
                           maxConnections limits each gateway's connections to the database. One of them is reserved for
-                          storing messages. Defaults to 16, which is all that a gateway can use.
+                          storing messages. Defaults to 17, which is all that a gateway can use.
                         maximum: 1000
                         minimum: 2
                         type: integer

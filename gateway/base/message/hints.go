@@ -15,11 +15,13 @@ type Hints struct {
 	Mentions bool
 	// Files is the field "files": see [Message.Files].
 	Files bool
+	// Search is all that [Message.Text] returns.
+	Search bool
 }
 
 // Or returns the hints that are in h, in other, or in both.
 func (h Hints) Or(other Hints) Hints {
-	return Hints{Mentions: h.Mentions || other.Mentions, Files: h.Files || other.Files}
+	return Hints{Mentions: h.Mentions || other.Mentions, Files: h.Files || other.Files, Search: h.Search || other.Search}
 }
 
 // Features returns the names by which clients know the hints, or nil if there are none.
@@ -29,6 +31,9 @@ func (h Hints) Features() (names []string) {
 	}
 	if h.Files {
 		names = append(names, "files")
+	}
+	if h.Search {
+		names = append(names, "search")
 	}
 	return names
 }
@@ -83,6 +88,29 @@ func (m *Message) Files() (ids []string) {
 // Lists reports whether a file is among [Message.Files].
 func (m *Message) Lists(id string) bool { return slices.Contains(m.Files(), id) }
 
+// maxText limits the result of [Message.Text], in bytes.
+const maxText = 256 << 10
+
+// Text returns what a search reads: the payload's "text", the strings of an open message, which
+// continue that text, and the names of its files.
+func (m *Message) Text() string {
+	fields := fieldsOf(m.Payload)
+	text := []byte(textOf(fields["text"]))
+	if textOf(fields["state"]) != "" {
+		for _, item := range listOf(fields["items"]) {
+			if isText(item) {
+				text = append(text, textOf(item)...)
+			} else {
+				text = append(text, ' ')
+			}
+		}
+	}
+	for _, file := range listOf(fields["files"]) {
+		text = append(append(text, ' '), textOf(fieldsOf(file)["name"])...)
+	}
+	return string(text[:min(len(text), maxText)])
+}
+
 // fieldsIfAny returns the payload's fields. It saves the parsing, and returns nil, if the payload
 // contains none of the quoted names.
 func (m *Message) fieldsIfAny(quoted ...string) map[string]json.RawMessage {
@@ -103,12 +131,16 @@ func fieldsOf(value json.RawMessage) (fields map[string]json.RawMessage) {
 
 // listOf returns nil for anything but an array.
 func listOf(value json.RawMessage) (list []json.RawMessage) {
-	_ = json.Unmarshal(value, &list) // otherwise, it stays empty
+	if value != nil { // saves allocating an error
+		_ = json.Unmarshal(value, &list) // otherwise, it stays empty
+	}
 	return list
 }
 
 // textOf returns "" for anything but a string.
 func textOf(value json.RawMessage) (text string) {
-	_ = json.Unmarshal(value, &text) // otherwise, it stays empty
+	if value != nil {
+		_ = json.Unmarshal(value, &text) // otherwise, it stays empty
+	}
 	return text
 }

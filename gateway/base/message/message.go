@@ -158,7 +158,7 @@ func (m *Message) Event() *hub.Event {
 // SetEvent is like Event, for an empty event that the hub is about to deliver.
 func (m *Message) SetEvent(e *hub.Event) {
 	if m.setItem(e); m.IsPiece() {
-		e.Type, e.UnixMilli, e.Change = hub.TypeAppended, m.Logged().At, &hub.Change{Index: m.Growth.Index}
+		e.Type, e.UnixMilli, e.Change = hub.TypeAppended, m.Logged().At, &hub.Change{Index: m.Growth.Index, At: m.At}
 		return
 	}
 	if e.Change == nil || !m.IsChange && !m.IsDeleted() {

@@ -10,6 +10,24 @@ import (
 // MaxFound limits the messages of a [FoundReply].
 const MaxFound = 100
 
+// MaxQueryBytes limits the query of a search.
+const MaxQueryBytes = 1000
+
+func (r *Request) setSearch(f fields) (err *Error) {
+	if r.Query, err = required("payload.query", f.query); err != nil {
+		return err
+	}
+	if len(r.Query) > MaxQueryBytes {
+		return Errorf(CodeBadRequest, "payload.query has %d bytes, over the limit of %d", len(r.Query), MaxQueryBytes)
+	}
+	if orNull(f.channel)[0] != 'n' {
+		if err := r.setChannel(f); err != nil {
+			return err
+		}
+	}
+	return r.setPage(f, DefaultLimit, MaxFound)
+}
+
 // A Found is a message in a list that covers several channels.
 type Found struct {
 	*hub.Event
@@ -29,6 +47,8 @@ func (f Found) Size() int {
 type FoundReply struct {
 	Messages []Found
 	Next     Cursor
+	// Partial is set for a search while earlier messages are being indexed.
+	Partial bool
 }
 
 // Frame returns the reply as a text frame.
@@ -54,7 +74,7 @@ func (r FoundReply) appendObject(b []byte) []byte {
 			b = append(b[:len(b)-1], `,"unread":true}`...)
 		}
 	}
-	return append(appendOptional(append(b, ']'), `,"next":`, r.Next.String()), '}')
+	return append(appendOptional(appendPartial(append(b, ']'), r.Partial), `,"next":`, r.Next.String()), '}')
 }
 
 // CursorAt returns the cursor for the messages before a position.

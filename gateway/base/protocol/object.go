@@ -186,7 +186,7 @@ func appendStrings(dst []byte, list []string) []byte {
 type fields struct {
 	channel, presence, data, typ, payload, except, key, store, latest, typing, token []byte
 	after, before, limit, deleted, mid, channels, about, afterMID, around, related   []byte
-	cursor, total, muted, hidden, mentions, name, size, id                           []byte
+	cursor, total, muted, hidden, mentions, name, size, id, query                    []byte
 }
 
 func parseFields(payload []byte) (f fields, _ *Error) {
@@ -268,6 +268,8 @@ func (f *fields) named(name []byte) *[]byte {
 		return &f.size
 	case "id":
 		return &f.id
+	case "query":
+		return &f.query
 	case "channels":
 		return &f.channels
 	}

@@ -45,6 +45,8 @@ func (r *Request) parsePayload(payload []byte) *Error {
 		return r.setChannels(f.channels, MaxUnreadChannels)
 	case Inbox:
 		return r.setInbox(f)
+	case Search:
+		return r.setSearch(f)
 	case Mentions:
 		return r.setPage(f, DefaultLimit, MaxFound)
 	}

@@ -76,6 +76,9 @@ func TestRequestRoundTrip(t *testing.T) {
 		case protocol.SetMembership:
 			want.Muted, want.Hidden = new(rapid.Bool().Draw(t, "muted")), rapid.Ptr(rapid.Bool(), true).Draw(t, "hidden")
 			fields["muted"], fields["hidden"] = want.Muted, want.Hidden
+		case protocol.Search:
+			needsID, want.Limit, want.Query = true, protocol.DefaultLimit, name.Draw(t, "query")
+			fields["query"] = want.Query
 		case protocol.Upload:
 			needsID, want.FileName, want.FileSize = true, name.Draw(t, "name"), rapid.Int64Min(0).Draw(t, "size")
 			fields["name"], fields["size"] = want.FileName, want.FileSize

@@ -39,6 +39,8 @@ const (
 	Inbox RequestType = "inbox"
 	// Mentions lists the messages that name the member.
 	Mentions RequestType = "mentions"
+	// Search finds messages in the member's channels.
+	Search RequestType = "search"
 	// Memberships lists the members that belong to a channel.
 	Memberships RequestType = "memberships"
 	// SetMembership mutes or hides one of the member's channels.
@@ -57,7 +59,7 @@ const (
 func RequestTypes() []RequestType {
 	return []RequestType{
 		Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Inbox, Mentions,
-		Memberships, SetMembership, Upload, File, Ping, Auth,
+		Search, Memberships, SetMembership, Upload, File, Ping, Auth,
 	}
 }
 
@@ -107,7 +109,8 @@ type Request struct {
 	Type RequestType
 	// ID requests exactly one reply with this id. Without an id, only errors are reported.
 	ID ID
-	// Channel is a valid name, or empty for Unread, Inbox, Mentions, Ping and Auth.
+	// Channel is a valid name, or empty for Unread, Inbox, Mentions, Ping and Auth. In a Search, it is
+	// optional.
 	Channel string
 	// Presence is a Join's mode.
 	Presence hub.PresenceMode
@@ -125,7 +128,9 @@ type Request struct {
 	Deleted bool
 	// Channels are the valid names in an Unread or Inbox.
 	Channels []string
-	// Cursor is where the page of an Inbox, Mentions or Memberships begins, and Limit is its length.
+	// Query is the text of a Search.
+	Query string
+	// Cursor is where the page of a list, such as an Inbox, begins. Limit is its length.
 	Cursor Cursor
 	// Total requests the sum of all unread counts with an Inbox.
 	Total bool

@@ -131,8 +131,8 @@ type InboxEntry struct {
 	UnixMilli int64
 	// Last is the last message, without a channel. Optional.
 	Last *hub.Event
-	// Data is what the backend has set for this member, or nil.
-	Data          json.RawMessage
+	// Data is what the backend has set for this member, and Room for all members. Both are optional.
+	Data, Room    json.RawMessage
 	Muted, Hidden bool
 	// Mentions is the number of unread mentions, or nil if the channel has no such feature. Threads
 	// has the IDs of the messages whose threads contain some of them.
@@ -142,7 +142,7 @@ type InboxEntry struct {
 
 // Size returns about the length of the encoded entry.
 func (e *InboxEntry) Size() int {
-	size := 80 + len(e.Channel) + len(e.Read) + len(e.Data)
+	size := 80 + len(e.Channel) + len(e.Read) + len(e.Data) + len(e.Room)
 	for _, about := range e.Threads {
 		size += len(about) + len(`"",`)
 	}
@@ -211,6 +211,9 @@ func (e *InboxEntry) appendObject(b []byte) []byte {
 	if e.Data != nil {
 		b = append(append(b, `,"data":`...), e.Data...)
 	}
+	if e.Room != nil {
+		b = append(append(b, `,"room":`...), e.Room...)
+	}
 	if e.Muted {
 		b = append(b, `,"muted":true`...)
 	}
@@ -245,9 +248,10 @@ type Membership struct {
 	// Optional.
 	Read string `json:"read,omitempty"`
 	At   int64  `json:"at,omitempty"`
-	// Data and Muted are only for backends.
-	Data  json.RawMessage `json:"data,omitempty"`
-	Muted bool            `json:"muted,omitempty"`
+	// The other fields are only for backends. Messages up to HiddenUntil are hidden from the member.
+	Data        json.RawMessage `json:"data,omitempty"`
+	Muted       bool            `json:"muted,omitempty"`
+	HiddenUntil int64           `json:"hiddenUntil,omitempty"`
 }
 
 // A MembershipsReply answers a memberships request.

@@ -79,7 +79,8 @@ func (c *Client) state() *checked {
 func (c *Client) MayAwaitCheck(r *protocol.Request) bool {
 	backend := c.actions.opts.Checks
 	switch r.Type {
-	case protocol.Leave, protocol.Inbox, protocol.Mentions, protocol.SetMembership, protocol.Ping, protocol.Auth:
+	case protocol.Leave, protocol.Inbox, protocol.Mentions, protocol.Search, protocol.SetMembership, protocol.Ping,
+		protocol.Auth:
 		return false
 	case protocol.Typing:
 		return c.mustRecheck(auth.Typing, r.Channel)

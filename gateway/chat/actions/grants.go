@@ -38,6 +38,8 @@ type grants struct {
 	byChannel map[string][auth.Sources]grant
 	// questions counts the questions, and losses the answers that have taken something away.
 	questions, losses uint32
+	// hidesPast is set once any grant has had [auth.Grant.HiddenUntil].
+	hidesPast atomic.Bool
 }
 
 func (g *grants) in(channel string) [auth.Sources]grant {

@@ -82,6 +82,9 @@ func (q *Question) Store() (forbidden []string) {
 		}
 		held, own := g.byChannel[channel], may.Among(anyAction, channel)
 		q.had[channel] = own | granted(may, held, channel)
+		if answer.HiddenUntil > 0 {
+			g.hidesPast.Store(true)
+		}
 		if held[q.source].question < q.number {
 			held[q.source] = grant{Grant: answer, question: q.number}
 		}

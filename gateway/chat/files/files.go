@@ -165,6 +165,8 @@ type Query struct {
 	MID string
 	// Member is empty for a backend, which gets all files of the channel.
 	Member string
+	// HiddenUntil is the time up to which messages don't count, in Unix milliseconds.
+	HiddenUntil int64
 }
 
 // Address returns a file with the address of its bytes. The caller has checked the permission.
@@ -173,7 +175,7 @@ func (f *Files) Address(ctx context.Context, q Query) (reply protocol.FileReply,
 	if f == nil || !f.opts.History.IsKept(q.Channel) {
 		return reply, f.check(q.Channel)
 	}
-	file, refusal := f.find(ctx, q.ID, q.MID, func(file *postgres.File) bool {
+	file, refusal := f.find(ctx, q, func(file *postgres.File) bool {
 		return file.Channel == q.Channel && (q.MID != "" || q.Member == "" || q.Member == file.Uploader)
 	})
 	if refusal != nil {
@@ -193,28 +195,26 @@ func InfoOf(file *postgres.File) *protocol.FileInfo {
 
 // Find returns the file of a download, if it may still be served.
 func (f *Files) Find(ctx context.Context, t Ticket) (*postgres.File, *protocol.Error) {
-	return f.find(ctx, t.ID, t.MID, func(*postgres.File) bool { return true })
+	return f.find(ctx, Query{ID: t.ID, MID: t.MID}, func(*postgres.File) bool { return true })
 }
 
-// find returns a complete file that isAllowed accepts, and that the message mid lists. All refusals
-// look the same, so that nobody learns whether an ID exists.
-func (f *Files) find(
-	ctx context.Context, id, mid string, isAllowed func(*postgres.File) bool,
-) (*postgres.File, *protocol.Error) {
-	file, err := f.opts.DB.File(ctx, id)
+// find returns a complete file that isAllowed accepts, and that the query's message lists. All
+// refusals look the same, so that nobody learns whether an ID exists.
+func (f *Files) find(ctx context.Context, q Query, isAllowed func(*postgres.File) bool) (*postgres.File, *protocol.Error) {
+	file, err := f.opts.DB.File(ctx, q.ID)
 	isFound := err == nil && file.Type != "" && isAllowed(file)
-	if isFound && mid == "" {
+	if isFound && q.MID == "" {
 		isFound = !file.IsDropped
 	} else if isFound {
 		var target history.Target
-		target, err = f.opts.History.FindTarget(ctx, file.Channel, mid)
-		isFound = err == nil && file.IsListedBy(target.Message)
+		target, err = f.opts.History.FindTarget(ctx, file.Channel, q.MID)
+		isFound = err == nil && target.At > q.HiddenUntil && file.IsListedBy(target.Message)
 	}
 	switch {
 	case isFound:
 		return file, nil
 	case err == nil || errors.Is(err, postgres.ErrUnknown) || errors.Is(err, history.ErrNotFound):
-		return nil, notFound(id)
+		return nil, notFound(q.ID)
 	default:
 		return nil, f.failed("lookup", err)
 	}

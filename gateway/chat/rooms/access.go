@@ -30,10 +30,10 @@ type Grants interface {
 	Recheck(member string, channels map[string]bool, mayHaveLost bool)
 }
 
-func (r *Rooms) newLookups(ctx context.Context) *fair.Batcher[postgres.Membership, string] {
-	return fair.NewBatcher(ctx, fair.BatchOptions[postgres.Membership, string]{
+func (r *Rooms) newLookups(ctx context.Context) *fair.Batcher[postgres.Membership, postgres.Room] {
+	return fair.NewBatcher(ctx, fair.BatchOptions[postgres.Membership, postgres.Room]{
 		Open: 1, Items: maxLookups, Timeout: checker.Timeout, Patience: checker.Patience,
-		Call: func(ctx context.Context, list []postgres.Membership) ([]string, error) {
+		Call: func(ctx context.Context, list []postgres.Membership) ([]postgres.Room, error) {
 			roles, err := r.opts.DB.Roles(ctx, list)
 			r.failed("lookup", err)
 			return roles, err
@@ -54,7 +54,9 @@ func (r *Rooms) Access(ctx context.Context, member string, channels []string) (_
 		if errs[i] != nil {
 			err = errs[i]
 		} else {
-			allowed[channel] = auth.MembershipGrant(roles[i])
+			grant := auth.MembershipGrant(roles[i].Role)
+			grant.HiddenUntil = roles[i].HiddenUntil
+			allowed[channel] = grant
 		}
 	}
 	return allowed, err

@@ -247,7 +247,7 @@ func (in *inboxes) fill(r *request, found []postgres.Entry) (out response) {
 		}
 		entry := protocol.InboxEntry{
 			Channel: e.Read.Channel, Read: e.Read.MID, UnixMilli: e.At, Unread: e.Unread,
-			Data: e.Data, Muted: e.IsMuted, Hidden: e.IsHidden, Threads: e.Threads,
+			Data: e.Data, Muted: e.IsMuted, Hidden: e.IsHidden, Threads: e.Threads, Room: e.RoomData,
 		}
 		if notifies(in.opts.History, entry.Channel) {
 			entry.Mentions = &e.Mentions
@@ -268,7 +268,7 @@ func (in *inboxes) fill(r *request, found []postgres.Entry) (out response) {
 			continue
 		}
 		if !fits { // clients would take a missing entry for a removal
-			entry.Last, entry.Data, entry.Threads = nil, nil, nil
+			entry.Last, entry.Data, entry.Room, entry.Threads = nil, nil, nil, nil
 			in.again(r.watcher, entry.Channel)
 		}
 		size += entry.Size()

@@ -137,7 +137,7 @@ func (n *notifier) lease(ctx context.Context, recipients []webhooks.Recipient) (
 func (n *notifier) prepare(r *webhooks.NoticeRequest, notice *webhooks.Notice, row *postgres.Notice) {
 	*notice = webhooks.Notice{
 		Recipient: webhooks.Recipient(row.Membership), Unread: row.Unread, Data: []byte(row.Data), Attempts: row.Attempts,
-		IsMention: row.IsMention, IsMuted: row.IsMuted,
+		IsMention: row.IsMention, IsMuted: row.IsMuted, Room: []byte(row.RoomData),
 		// A role that may not read the room must not get its messages by e-mail either.
 		IsDone: row.Unread == 0 || n.opts.Rules.Withholds(auth.History, row.Member, row.Role, row.Channel),
 	}

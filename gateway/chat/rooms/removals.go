@@ -129,7 +129,7 @@ func (r *Rooms) clear(ctx context.Context, q clearing) {
 	roles, _ := r.lookups.Do(ctx, "", relied) // failed ones are checked again
 	var removed []postgres.Change
 	for i, m := range relied {
-		if roles[i] == "" || slices.ContainsFunc(held[i], func(role string) bool { return role != roles[i] }) {
+		if roles[i].Role == "" || slices.ContainsFunc(held[i], func(role string) bool { return role != roles[i].Role }) {
 			removed = append(removed, postgres.Change{Membership: m})
 		}
 	}

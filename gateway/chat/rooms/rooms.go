@@ -7,11 +7,13 @@
 // Files: rooms.go changes and lists memberships, access.go looks them up, changes.go passes changes
 // to all gateways, removals.go makes messages wait for them, inbox.go reads an inbox, ranking.go
 // sorts a large one, total.go adds it up, watch.go says when to read it again, mentions.go lists
-// and clears mentions, notices.go finds notices, and noticesender.go sends them.
+// and clears mentions, past.go hides a room's past, notices.go finds notices, and noticesender.go
+// sends them.
 package rooms
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"slices"
@@ -76,7 +78,7 @@ type Options struct {
 type Rooms struct {
 	opts          Options
 	errors        *prometheus.CounterVec
-	lookups       *fair.Batcher[postgres.Membership, string]
+	lookups       *fair.Batcher[postgres.Membership, postgres.Room]
 	confirmations *fair.Batcher[postgres.Change, bool]
 	changes       *follower
 	inboxes       *inboxes
@@ -97,6 +99,7 @@ func New(ctx context.Context, opts Options) *Rooms {
 	r.notices = &notifier{opts: &r.opts, failed: r.failed, started: time.Now(), wake: make(signal, 1)}
 	ask.Hear(askClear, r.opts.Answers, func(q clearing) { r.clear(ctx, q) })
 	ask.Hear(askExpired, r.opts.Answers, r.inboxes.expired)
+	ask.Hear(askHidesPast, r.opts.Answers, func(ask.None) {})
 	opts.DB.OnExpired = func(channels []string) {
 		r.inboxes.expired(channels)
 		for some := range slices.Chunk(channels, maxChanges) {
@@ -147,6 +150,9 @@ func unavailable(what string) *protocol.Error {
 func (r *Rooms) Set(
 	ctx context.Context, m postgres.Membership, fields *postgres.MemberFields,
 ) (changed, partial bool, _ *protocol.Error) {
+	if fields != nil && fields.HidePast != nil && *fields.HidePast {
+		return r.addWithoutPast(ctx, m, *fields)
+	}
 	if fields != nil && fields.CaughtUp && r.opts.History.IsKept(m.Channel) && !r.AwaitOutbox(ctx, m.Channel) {
 		// Adding the member now would leave earlier messages unread, and no retry could correct that.
 		exists, partial, err := r.Update(ctx, m, *fields)
@@ -161,23 +167,44 @@ func (r *Rooms) Set(
 	} else {
 		changed, err = r.opts.DB.SetMember(ctx, m, *fields)
 	}
-	if errors.Is(err, postgres.ErrTooManyMemberships) {
-		r.opts.OnLimit("membershipsPerMember")
-		_, message, _ := strings.Cut(err.Error(), ": ")
-		return false, false, protocol.Errorf(protocol.CodeBadRequest, "%s", message)
+	if err == nil && fields != nil && fields.HidePast != nil {
+		err = r.opts.DB.ShowPast(ctx, m)
 	}
-	if r.failed("change", err) {
-		return false, false, unavailable("memberships cannot be changed")
+	if err := r.refusalOf(err); err != nil {
+		return false, false, err
 	}
 	isConfirmed := r.confirm(ctx, postgres.Change{Membership: m, Added: fields != nil && (changed || fields.Role == nil)})
 	return changed, !isConfirmed, nil
 }
 
-// Update is like [Rooms.Set], but never adds the member. It reports whether the membership exists.
+// refusalOf returns what a backend hears of a failed change, or nil.
+func (r *Rooms) refusalOf(err error) *protocol.Error {
+	if errors.Is(err, postgres.ErrTooManyMemberships) {
+		r.opts.OnLimit("membershipsPerMember")
+		_, message, _ := strings.Cut(err.Error(), ": ")
+		return protocol.Errorf(protocol.CodeBadRequest, "%s", message)
+	}
+	if r.failed("change", err) {
+		return unavailable("memberships cannot be changed")
+	}
+	return nil
+}
+
+// SetData stores a room's data, or removes it if that is "null". It reports whether it has changed.
+func (r *Rooms) SetData(ctx context.Context, channel string, data json.RawMessage) (changed bool, _ *protocol.Error) {
+	changed, err := r.opts.DB.SetRoom(ctx, channel, data)
+	return changed, r.refusalOf(err)
+}
+
+// Update is like [Rooms.Set], but never adds the member, and so cannot hide the past. It reports
+// whether the membership exists.
 func (r *Rooms) Update(
 	ctx context.Context, m postgres.Membership, fields postgres.MemberFields,
 ) (exists, partial bool, _ *protocol.Error) {
 	exists, err := r.opts.DB.UpdateMember(ctx, m, fields)
+	if err == nil && fields.HidePast != nil && !*fields.HidePast {
+		err = r.opts.DB.ShowPast(ctx, m)
+	}
 	if r.failed("change", err) {
 		return false, false, unavailable("memberships cannot be changed")
 	}
@@ -245,7 +272,9 @@ func (r *Rooms) List(ctx context.Context, q ListQuery) (list []protocol.Membersh
 	withPositions := h.SharesReads(q.Channel) || q.ForBackend && h.HasHistory(q.Channel)
 	list = make([]protocol.Membership, 0, len(found))
 	for i, row := range found {
-		m := protocol.Membership{Member: row.Read.Member, Role: row.Role, Data: row.Data, Muted: row.IsMuted}
+		m := protocol.Membership{
+			Member: row.Read.Member, Role: row.Role, Data: row.Data, Muted: row.IsMuted, HiddenUntil: max(0, row.HiddenUntil),
+		}
 		if withPositions {
 			read := h.LatestRead(row.Read)
 			m.Read, m.At = read.MID, read.At

@@ -388,11 +388,16 @@ func (in *inboxes) read(member, channel string) {
 	}
 }
 
-// changed reports memberships that were added, updated or removed.
+// changed reports memberships that were added, updated or removed, and rooms with new data.
 func (in *inboxes) changed(list []postgres.Change) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	for _, m := range list {
+		if r := in.rooms[m.Channel]; r != nil && m.Member == "" {
+			for _, box := range r.inboxes {
+				in.tell(box, m.Channel, noEvent)
+			}
+		}
 		if box := in.byMember[m.Member]; box != nil && in.opts.History.IsKept(m.Channel) {
 			if !m.IsPrivate {
 				in.markStale(box)

@@ -35,6 +35,8 @@ type Event struct {
 	Muted   bool `json:"muted,omitempty"`
 	// Data is what the backend has stored with that member's membership.
 	Data json.RawMessage `json:"data,omitempty"`
+	// Room is what it has stored for the room.
+	Room json.RawMessage `json:"room,omitempty"`
 }
 
 // Missed is an unread message, with the same fields as in an [Event].
@@ -58,7 +60,7 @@ type Message struct {
 
 // size is the approximate memory of an event, in bytes.
 func (e *Event) size() int {
-	n := 256 + len(e.ID) + len(e.Channel) + len(e.Member) + len(e.About) + len(e.Data)
+	n := 256 + len(e.ID) + len(e.Channel) + len(e.Member) + len(e.About) + len(e.Data) + len(e.Room)
 	if e.Message != nil {
 		n += len(e.Message.Payload) + len(e.Message.Type) + len(e.Message.About)
 	}

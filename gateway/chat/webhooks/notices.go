@@ -62,8 +62,8 @@ type Notice struct {
 	First, Last *message.Message
 	// IsMention is set if Last names the member, and IsMuted if the member has muted the room.
 	IsMention, IsMuted bool
-	// Data is that of the membership, as JSON.
-	Data []byte
+	// Data is that of the membership, and Room that of the room, as JSON.
+	Data, Room []byte
 	// Attempts counts its failures outside outages. [Notices.Finish] sets this and the following
 	// fields.
 	Attempts int
@@ -162,7 +162,7 @@ func (r *NoticeRequest) Add(n *Notice) {
 	e := Event{
 		ID: base64.RawURLEncoding.EncodeToString(id[:18]), Type: settings.MessagesUnread, Channel: n.Channel,
 		Member: n.Member, MID: last.MID, From: last.From, TS: last.At, Unread: n.Unread, Data: n.Data,
-		Mention: n.IsMention, Muted: n.IsMuted, About: last.About,
+		Mention: n.IsMention, Muted: n.IsMuted, About: last.About, Room: n.Room,
 		Message: &Message{Type: last.Type, Payload: last.Payload},
 		First:   &Missed{first.MID, first.From, first.At, Message{Type: first.Type, Payload: first.Payload}},
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/chat/files"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
+	"github.com/starling-realtime/starling/gateway/chat/search"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/gateway/edge/session"
@@ -50,8 +51,9 @@ type Options struct {
 	Keys     *dedupe.Cache
 	// Rooms is nil without a database.
 	Rooms *rooms.Rooms
-	// Files is nil if no channel is kept.
-	Files *files.Files
+	// Files and Search are nil if no channel is kept.
+	Files  *files.Files
+	Search *search.Search
 	// Renewals are from when on members' tokens must have been issued.
 	Renewals *marks.Table[marks.Renewal]
 	// HasApps is set if there are Pusher apps, whose users have permissions but no tokens.

@@ -2,11 +2,14 @@ package backend
 
 import (
 	"context"
+	"encoding/json"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
+	"github.com/starling-realtime/starling/gateway/chat/search"
+	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/gateway/store/dedupe"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
@@ -72,7 +75,7 @@ func (b *Backend) Mentions(
 	return reply, problemOf(err)
 }
 
-// databaseTimeout limits a request for mentions or files.
+// databaseTimeout limits a request for mentions, files or a search.
 const databaseTimeout = 3 * time.Second
 
 // ReadMentions implements [httpapi.Backend].
@@ -88,4 +91,26 @@ func (b *Backend) ReadMentions(ctx context.Context, memberID, channel, about, mi
 		return problemOf(r.ClearMentions(ctx, memberID, channel))
 	}
 	return problemOf(r.ReadThread(ctx, memberID, channel, about, mid))
+}
+
+// Search implements [httpapi.Backend].
+func (b *Backend) Search(
+	ctx context.Context, memberID string, q httpapi.Search, may func(channel string) bool,
+) (protocol.FoundReply, error) {
+	ctx, cancel := context.WithTimeout(fair.For(ctx, memberID), databaseTimeout)
+	defer cancel()
+	reply, _, err := b.opts.Search.Find(ctx, search.Query{
+		Member: memberID, Text: q.Query, Channel: q.Channel, After: q.After, Limit: q.Limit,
+		May: b.opts.Rooms.BackendFilter(memberID, may),
+	})
+	return reply, problemOf(err)
+}
+
+// SetRoom implements [httpapi.Backend].
+func (b *Backend) SetRoom(ctx context.Context, channel string, data json.RawMessage) (changed bool, _ error) {
+	if b.opts.Rooms == nil {
+		return false, problemOf(rooms.NoDatabase())
+	}
+	changed, err := b.opts.Rooms.SetData(ctx, channel, data)
+	return changed, problemOf(err)
 }

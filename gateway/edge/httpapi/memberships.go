@@ -1,13 +1,15 @@
 package httpapi
 
 import (
+	"encoding/json"
 	"regexp"
 
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/store/postgres"
+	"github.com/starling-realtime/starling/hub"
 )
 
-// starling.set_member has the same limits for data and roles.
+// The SQL functions have the same limits for data and roles.
 const maxMemberData = 2048
 
 var validRole = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
@@ -42,7 +44,7 @@ func (a *API) addMembership(c *call) (any, error) {
 	}
 	result, err := a.setMembership(c, "add membership", "added", &body)
 	if err == nil {
-		a.auditRole(c, body.Role)
+		a.auditFields(c, &body)
 	}
 	return result, err
 }
@@ -56,17 +58,39 @@ func (a *API) updateMembership(c *call) (any, error) {
 	if body.CaughtUp {
 		return nil, badField("/caughtUp", "caughtUp only applies to a new member: use PUT to add one")
 	}
+	if body.HidePast != nil && *body.HidePast {
+		return nil, badField("/hidePast", "hidePast: true only applies to a new member: use PUT to add one")
+	}
 	exists, partial, err := a.opts.Backend.UpdateMembership(c.Context(), c.channel, c.member, body)
 	if exists {
-		a.auditRole(c, body.Role)
+		a.auditFields(c, &body)
 	}
 	return membershipResult("updated", exists, partial), err
 }
 
-func (a *API) auditRole(c *call, role *string) {
-	if role != nil {
-		a.audit(c, "set role", "member", c.member, "channel", c.channel, "role", *role)
+// auditFields logs the fields that change what a member may do.
+func (a *API) auditFields(c *call, f *postgres.MemberFields) {
+	if f.Role != nil {
+		a.audit(c, "set role", "member", c.member, "channel", c.channel, "role", *f.Role)
 	}
+	if f.HidePast != nil {
+		a.audit(c, "set past", "member", c.member, "channel", c.channel, "hidden", *f.HidePast)
+	}
+}
+
+func (a *API) setRoom(c *call) (any, error) {
+	var body struct {
+		Data json.RawMessage `json:"data"`
+	}
+	if err := c.decode(&body); err != nil {
+		return nil, err
+	}
+	if len(body.Data) == 0 || len(body.Data) > maxMemberData {
+		return nil, badField("/data", "data has %d bytes: must be JSON of up to %d, or null to remove it",
+			len(body.Data), maxMemberData)
+	}
+	changed, err := a.opts.Backend.SetRoom(c.Context(), c.channel, body.Data)
+	return map[string]bool{"changed": changed}, err
 }
 
 func (a *API) removeMembership(c *call) (any, error) {
@@ -119,4 +143,26 @@ func (a *API) listMentions(c *call) (any, error) {
 		return nil, err
 	}
 	return a.opts.Backend.Mentions(c.Context(), c.member, after, limit, c.key.AllowsChannel)
+}
+
+// A Search is a page of a search. Channel is optional.
+type Search struct {
+	Query, Channel string
+	After          protocol.Cursor
+	Limit          int
+}
+
+func (a *API) search(c *call) (_ any, err error) {
+	parameters := c.URL.Query()
+	q := Search{Query: parameters.Get("query"), Channel: parameters.Get("channel")}
+	if !parameters.Has("query") || len(q.Query) > protocol.MaxQueryBytes {
+		return nil, badParameter("query", "query is required, and must have at most %d bytes", protocol.MaxQueryBytes)
+	}
+	if err := hub.CheckName("channel", q.Channel); err != nil && parameters.Has("channel") {
+		return nil, badParameter("channel", "%v", err)
+	}
+	if q.After, q.Limit, err = c.cursorPage(protocol.MaxFound); err != nil {
+		return nil, err
+	}
+	return a.opts.Backend.Search(c.Context(), c.member, q, c.key.AllowsChannel)
 }

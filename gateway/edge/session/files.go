@@ -30,7 +30,9 @@ func (s *Session) file(r *protocol.Request) *protocol.Error {
 	if err := s.client.AdmitQuery(auth.History, r.Channel); err != nil {
 		return err
 	}
-	id, query := r.ID, files.Query{Channel: r.Channel, ID: r.FileID, MID: r.MID, Member: s.member}
+	id, query := r.ID, files.Query{
+		Channel: r.Channel, ID: r.FileID, MID: r.MID, Member: s.member, HiddenUntil: s.client.HiddenUntil(r.Channel),
+	}
 	run := func(ctx context.Context) ([]byte, *protocol.Error) {
 		reply, err := s.server.opts.Files.Address(ctx, query)
 		if err == nil {

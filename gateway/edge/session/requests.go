@@ -50,6 +50,8 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 		return s.inbox(r)
 	case protocol.Mentions:
 		return s.mentions(r)
+	case protocol.Search:
+		return s.search(r)
 	case protocol.Memberships:
 		return s.memberships(r)
 	case protocol.SetMembership:
@@ -160,8 +162,9 @@ func (s *Session) history(r *protocol.Request) *protocol.Error {
 		Channel: r.Channel, Before: r.Before, Limit: r.Limit, Bytes: s.server.opts.Limits.SendQueueBytes / 2,
 		Deleted: r.Deleted, Selection: r.Selection,
 	}
+	hiddenUntil := s.client.HiddenUntil(r.Channel)
 	run := func(ctx context.Context) ([]byte, *protocol.Error) {
-		page, err := a.Page(ctx, query)
+		page, err := a.PageAfter(ctx, query, hiddenUntil)
 		if err != nil {
 			a.Budget().Spend(s.member, actions.CostOfLimit(query.Limit))
 			return nil, err

@@ -9,6 +9,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/base/protocol"
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
+	"github.com/starling-realtime/starling/gateway/chat/search"
 )
 
 // Memberships returns the grants that connections hold because of memberships. sessions is called
@@ -139,6 +140,25 @@ func (s *Session) mentions(r *protocol.Request) *protocol.Error {
 		return reply.Frame(id, nowMs()), nil
 	}
 	return s.budgeted(r, &job{run: run, slow: true, bytes: len(after.Name)})
+}
+
+// search sends the messages of the member's rooms that match a query.
+func (s *Session) search(r *protocol.Request) *protocol.Error {
+	if err := s.client.AdmitInbox(); err != nil {
+		return err
+	}
+	id, query := r.ID, search.Query{
+		Member: s.member, Text: r.Query, Channel: r.Channel, After: r.Cursor, Limit: r.Limit, May: s.client.InboxFilter(),
+	}
+	run := func(ctx context.Context) ([]byte, *protocol.Error) {
+		reply, cost, err := s.server.opts.Search.Find(ctx, query)
+		s.server.opts.Actions.Budget().Spend(s.member, cost)
+		if err != nil {
+			return nil, err
+		}
+		return reply.Frame(id, nowMs()), nil
+	}
+	return s.budgeted(r, &job{run: run, slow: true, alone: true, aside: s.unordered, bytes: len(r.Query) + len(r.Cursor.Name)})
 }
 
 // readMentions marks a thread as read, or all mentions in a channel.

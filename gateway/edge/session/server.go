@@ -26,6 +26,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/chat/actions"
 	"github.com/starling-realtime/starling/gateway/chat/files"
 	"github.com/starling-realtime/starling/gateway/chat/rooms"
+	"github.com/starling-realtime/starling/gateway/chat/search"
 	"github.com/starling-realtime/starling/gateway/edge/drain"
 	"github.com/starling-realtime/starling/gateway/edge/fanout"
 	"github.com/starling-realtime/starling/hub"
@@ -50,8 +51,9 @@ type Options struct {
 	Hub     *hub.Hub
 	Actions *actions.Actions
 	Rooms   *rooms.Rooms // nil without a database
-	// Files is nil if no channel is kept.
+	// Files and Search are nil if no channel is kept.
 	Files   *files.Files
+	Search  *search.Search
 	Pool    *fanout.Pool
 	Drainer *drain.Drainer
 

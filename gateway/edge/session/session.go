@@ -232,6 +232,12 @@ func (s *Session) Deliver(e *hub.Event) error {
 	if e.Signal != nil {
 		return s.deliverSignal(e)
 	}
+	if s.client.Hides(e) {
+		if e.Offset == "" {
+			return nil
+		}
+		e = hub.NewPosition(e.Channel, e.Offset) // the next offset may build on this one
+	}
 	if s.stream != nil && s.stream.offsets != nil {
 		return s.stream.offsets.deliver(e)
 	}

@@ -78,6 +78,16 @@ func (h *History) Current(m message.Message) *message.Message {
 	return h.assembled(&m)
 }
 
+// Rules returns all rules, including former ones. The caller must not modify them.
+func (h *History) Rules() []Rule { return h.cfg.Rules }
+
+// AwaitOthers waits until this gateway has all that the others have accepted in a channel, even
+// without an answer. It returns false if ctx is done first.
+func (h *History) AwaitOthers(ctx context.Context, channel string) bool {
+	h.CatchUp(ctx, channel)
+	return await(ctx, h.log.Sync())
+}
+
 // AwaitArchived waits until the archive has the messages of a channel that were answered so far.
 func (h *History) AwaitArchived(ctx context.Context, channel string) error {
 	h.CatchUp(ctx, channel)

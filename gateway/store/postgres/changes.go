@@ -24,7 +24,8 @@ type Change struct {
 	Membership
 	// Added is false if the member may have lost permissions, by a removal or a new role.
 	Added bool `json:"added,omitempty"`
-	// IsPrivate is set if only the member's own inbox is affected.
+	// IsPrivate is set if only the member's own inbox is affected. Without a member, the room's data
+	// has changed.
 	IsPrivate bool `json:"private,omitempty"`
 }
 

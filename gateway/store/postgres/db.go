@@ -95,8 +95,8 @@ type DB struct {
 	// access is for permissions, inbox for a member's list of rooms, totals for the sum of their
 	// unread counts, and rooms for notices and for backends that change memberships.
 	access, inbox, totals, rooms quota
-	// files is for the bytes of files, and upkeep for work that nobody waits for.
-	files, upkeep quota
+	// files is for the bytes of files, search for searches, and upkeep for work that nobody waits for.
+	files, search, upkeep quota
 	// isAdmitted is set once [conn.admit] has accepted the tables. After that, they may become
 	// empty.
 	isAdmitted atomic.Bool
@@ -161,6 +161,7 @@ func Open(cfg Config) (*DB, error) {
 	db.totals = db.newQuota(1, timeouts+byIndex)
 	db.rooms = db.newQuota(2, timeouts+byIndex+durable)
 	db.files = db.newQuota(1, timeouts+byIndex+durable)
+	db.search = db.newQuota(1, timeouts+byIndex)
 	db.upkeep = db.newQuota(1, timeouts+byIndex+durable)
 	_, _ = rand.Read(db.id[:]) // never fails
 	db.lookups = db.newLookups()

@@ -113,12 +113,15 @@ func (db *DB) Erase(ctx context.Context, sender string, list []message.Message) 
 // delete applies the deletions and erasures in a list. If a sender is given, it only changes the
 // rows of that sender. It locks rows in the same order as a write.
 func (c *conn) delete(ctx context.Context, list []message.Message, sender string) error {
-	update := `UPDATE starling.messages m SET payload = NULL, info = NULL, rev = greatest(m.rev, d.rev),
+	update := `WITH removed AS (
+		UPDATE starling.messages m SET payload = NULL, info = NULL, rev = greatest(m.rev, d.rev),
 			sender = CASE WHEN NOT d.erases THEN m.sender END, extra = CASE WHEN d.erases THEN d.extra ELSE m.extra END
 		FROM unnest($1::text[], $2::text[], $3::bigint[], $4::boolean[], $5::bytea[]) d (mid, channel, rev, erases, extra)
 		WHERE m.mid = ANY (ARRAY[` + rowID("d.mid") + `])
 			AND (m.channel = d.channel AND (m.payload IS NOT NULL OR d.erases AND m.sender IS NOT NULL)
-			AND $6 IN ('', m.sender)) IS true -- so that only the primary key is used`
+			AND $6 IN ('', m.sender)) IS true -- so that only the primary key is used
+		RETURNING m.channel, m.at, m.boot, m.number
+	) ` + queueDeleted
 	var (
 		mid, channel []string
 		rev          []int64

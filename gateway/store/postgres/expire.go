@@ -181,11 +181,12 @@ func (e *expiry) sweep(ctx context.Context, since, until millis) (next millis, m
 						SELECT mid FROM starling.messages m WHERE m.channel = ANY (ARRAY[e.channel]) AND at >= $3 AND at < e.before
 						ORDER BY channel, at LIMIT $4
 					) old LIMIT $4
-				)) RETURNING mid
+				)) RETURNING mid, channel, at, boot, number
+			), words AS (` + queueDeleted + `
 			), mentions AS (
-				DELETE FROM starling.mentions WHERE mid = ANY (ARRAY(TABLE removed))
+				DELETE FROM starling.mentions WHERE mid = ANY (ARRAY(SELECT mid FROM removed))
 			), uses AS (
-				UPDATE starling.file_uses SET dropped = now() WHERE mid = ANY (ARRAY(TABLE removed))
+				UPDATE starling.file_uses SET dropped = now() WHERE mid = ANY (ARRAY(SELECT mid FROM removed))
 			) SELECT count(*) FROM removed`
 		spare = `UPDATE starling.retention SET spared = spared + $1`
 	)

@@ -26,45 +26,36 @@ func (db *DB) hintsOf(channel string) message.Hints {
 type hintWrite struct {
 	mentions mentionWrite
 	uses     useWrite
+	// late has the messages that the index may have passed.
+	late []string
 }
 
 // newHintWrite takes the result of [fold] for a batch's messages.
-func (db *DB) newHintWrite(list []message.Message, versions []*message.Message) *hintWrite {
+func (db *DB) newHintWrite(b *Batch, versions []*message.Message) *hintWrite {
 	w := new(hintWrite)
-	var isNew map[string]bool
 	for _, m := range versions {
 		hints := db.hintsOf(m.Channel)
-		if hints == (message.Hints{}) {
-			continue
-		}
-		if isNew == nil {
-			isNew = newMessages(list)
-		}
 		if hints.Mentions {
-			w.mentions.add(m, isNew[m.MID])
+			w.mentions.add(m)
 		}
 		if hints.Files {
 			w.uses.add(m)
+		}
+		if hints.Search && (b.IsOwn || m.Logged().At < db.cfg.Now().Add(-LateAfter).UnixMilli()) {
+			w.late = append(w.late, m.MID)
 		}
 	}
 	return w
 }
 
-// newMessages returns the IDs for which a list has the message itself, and not only changes.
-func newMessages(list []message.Message) map[string]bool {
-	ids := make(map[string]bool, len(list))
-	for i := range list {
-		if !list[i].IsChange {
-			ids[list[i].MID] = true
-		}
-	}
-	return ids
-}
-
 // statements returns those that follow the batch's own. They have no results, and do nothing for
 // messages without a row.
 func (w *hintWrite) statements() []statement {
-	return append(w.mentions.statements(), w.uses.statements()...)
+	list := append(w.mentions.statements(), w.uses.statements()...)
+	if len(w.late) > 0 {
+		list = append(list, statement{sql: queueLateSQL(), args: []any{w.late}})
+	}
+	return list
 }
 
 // hasMessage returns the SQL condition that a message is stored, and not deleted.

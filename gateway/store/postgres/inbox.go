@@ -19,7 +19,12 @@ const channelsSQL = `SELECT channels, roles FROM unnest($1::text[]) wanted (memb
 	) s`
 
 // A Room is a channel to which a member belongs, and its role there.
-type Room struct{ Channel, Role string }
+type Room struct {
+	Channel, Role string
+	// HiddenUntil is 0 unless the past is hidden from the member: the messages up to this time, in Unix
+	// milliseconds. It is negative if the room had none. [DB.RoomsOf] does not set it.
+	HiddenUntil int64
+}
 
 // RoomsOf returns the rooms of each member, in order.
 func (db *DB) RoomsOf(ctx context.Context, members []string) (rooms [][]Room, err error) {
@@ -28,7 +33,7 @@ func (db *DB) RoomsOf(ctx context.Context, members []string) (rooms [][]Room, er
 		return c.query(ctx, channelsSQL, []any{members, maxRooms}, []any{&channels, &roles}, func() {
 			list := make([]Room, len(channels))
 			for i, channel := range channels {
-				list[i] = Room{channel, roles[i]}
+				list[i] = Room{Channel: channel, Role: roles[i]}
 			}
 			rooms = append(rooms, list)
 		})
@@ -76,6 +81,8 @@ type InboxQuery struct {
 type Entry struct {
 	Member
 	IsHidden bool
+	// RoomData is JSON, or nil.
+	RoomData []byte
 	// At is the time of the last message, or of the membership if that is later, in Unix milliseconds.
 	At int64
 	// Last is the newest undeleted message that is not about another one. Its MID is empty if there is
@@ -103,18 +110,19 @@ func (r *row) intoPreview() []any {
 
 const inboxesSQL = `SELECT q.n, ` + readColumns + `, m.role, m.data, m.muted, m.is_hidden, m.caught_up,
 		m.channel, m.ts, ` + previewColumns + `, CASE WHEN fits THEN payload END, counted, scanned, (
-			SELECT true FROM (SELECT q.member, m.channel, m.since, m.muted) s, ` + mayBeUnread + ` LIMIT 1) IS true
+			SELECT true FROM (SELECT q.member, m.channel, m.since, m.muted) s, ` + mayBeUnread + ` LIMIT 1) IS true,
+		(SELECT data FROM starling.room_data d WHERE d.channel = m.channel)
 	FROM unnest($1::text[], $2::int[], $3::int[], $4::timestamptz[], $5::text[], $6::int[], $10::boolean[])
 		WITH ORDINALITY q (member, first, last, at, channel, most, with_hidden, n), LATERAL (
 		SELECT *, sum(pg_column_size(payload)) OVER (ROWS UNBOUNDED PRECEDING) - pg_column_size(payload) < $8 AS fits FROM (
 			SELECT s.*, greatest(s.since, m.at) AS ts, m.*
 			FROM unnest(($7::text[])[q.first:q.last]) c (channel), LATERAL (
-				SELECT channel, since, role, data, muted, caught_up, ` + isHidden + ` is_hidden
+				SELECT channel, since, role, data, muted, caught_up, hidden_until, ` + isHidden + ` is_hidden
 				FROM starling.memberships s WHERE s.member = q.member AND s.channel = c.channel LIMIT 1
 			) s LEFT JOIN LATERAL (
 				SELECT at, boot, number, mid, type, sender, info, rev, extra, payload FROM starling.messages m
 				WHERE m.channel = ANY (ARRAY[s.channel]) AND ` + newestMain + ` LIMIT 1
-			) m ON true
+			) m ON (m.at > s.hidden_until) IS NOT false
 			WHERE (greatest(s.since, m.at), q.channel) < (q.at, s.channel) AND (q.with_hidden OR NOT is_hidden)
 			ORDER BY ts DESC, s.channel LIMIT q.most
 		) m
@@ -162,7 +170,7 @@ func (db *DB) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int
 	)
 	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, most, withHidden}
 	into := slices.Concat([]any{&n}, e.into(), []any{&e.IsHidden, (*millis)(&e.Read.CaughtUp)},
-		[]any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(), []any{&e.Unread, &e.Scanned, &e.MayHaveMentions})
+		[]any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(), []any{&e.Unread, &e.Scanned, &e.MayHaveMentions, &e.RoomData})
 	err = db.inbox.use(ctx, "reading inboxes", func(c *conn) error {
 		return c.query(ctx, inboxesSQL, args, into, func() {
 			e.Read.Member, preview.m.Channel = members[n-1], e.Read.Channel

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgconn"
@@ -105,6 +106,8 @@ const changeTimeout, changePatience = 3 * time.Second, 20 * time.Second
 type changeRequest struct {
 	sql  string
 	args []any
+	// first has statements that run before it, in the same transaction.
+	first []statement
 	// ended is closed once the caller has stopped waiting.
 	ended <-chan struct{}
 }
@@ -122,17 +125,22 @@ func (db *DB) newChanges() *fair.Batcher[changeRequest, attempt] {
 	})
 }
 
-// changeMembership holds no connection while a backend's transaction has locked the membership, so
-// that other changes need not wait.
 func (db *DB) changeMembership(ctx context.Context, owner, sql string, args ...any) (changed bool, err error) {
+	return db.change(ctx, owner, changeRequest{sql: sql, args: args})
+}
+
+// change holds no connection while a backend's transaction has locked the membership, so that other
+// changes need not wait.
+func (db *DB) change(ctx context.Context, owner string, request changeRequest) (changed bool, err error) {
 	const pause = 100 * time.Millisecond
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	sleep.Wake(db.pending) // or a poll right after the commit would take the change for a backend's
 	defer sleep.Wake(db.pending)
+	request.ended = ctx.Done()
 	var firstAnswer time.Time
 	for ; ; sleep.For(ctx, pause) {
-		answers, err := lookUp(ctx, db.lookups.changes, owner, []changeRequest{{sql, args, ctx.Done()}})
+		answers, err := lookUp(ctx, db.lookups.changes, owner, []changeRequest{request})
 		if err != nil {
 			return false, err
 		}
@@ -162,7 +170,8 @@ func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, e
 	change := statement{sql: request.sql, args: request.args, into: []any{&result.changed}}
 	err := db.rooms.use(ctx, "changing a membership", func(c *conn) error {
 		defer c.rollBack(ctx)
-		err := c.begin(ctx, statement{sql: impatient}, statement{sql: lock, args: request.args[:2]}, change)
+		locking := []statement{{sql: impatient}, {sql: lock, args: request.args[:2]}}
+		err := c.begin(ctx, slices.Concat(locking, request.first, []statement{change})...)
 		answer, ok := errors.AsType[*pgconn.PgError](err)
 		if ok && answer.Code == "54000" { // program_limit_exceeded
 			return failf(ErrTooManyMemberships, "%s", answer.Message)
@@ -185,18 +194,20 @@ func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, e
 	return []attempt{result}, err
 }
 
-const rolesSQL = `SELECT n, role FROM unnest($1::text[], $2::text[]) WITH ORDINALITY wanted (channel, member, n),
-	LATERAL (SELECT role FROM starling.memberships m
+const rolesSQL = `SELECT n, role, hidden_until
+	FROM unnest($1::text[], $2::text[]) WITH ORDINALITY wanted (channel, member, n),
+	LATERAL (SELECT role, hidden_until FROM starling.memberships m
 		WHERE m.channel = wanted.channel AND m.member = wanted.member LIMIT 1) m`
 
-// Roles returns the role of each membership, or an empty string if it does not exist.
-func (db *DB) Roles(ctx context.Context, list []Membership) (roles []string, err error) {
+// Roles returns each membership, without its channel. Its Role is empty if it does not exist.
+func (db *DB) Roles(ctx context.Context, list []Membership) (rooms []Room, err error) {
 	channels, members := columnsOf(list)
-	roles, n, role := make([]string, len(list)), 0, ""
+	rooms, n, r := make([]Room, len(list)), 0, Room{}
 	err = db.access.use(ctx, "looking up memberships", func(c *conn) error {
-		return c.query(ctx, rolesSQL, []any{channels, members}, []any{&n, &role}, func() { roles[n-1] = role })
+		into := []any{&n, &r.Role, (*millis)(&r.HiddenUntil)}
+		return c.query(ctx, rolesSQL, []any{channels, members}, into, func() { rooms[n-1] = r })
 	})
-	return roles, err
+	return rooms, err
 }
 
 // A Member is a membership with its fields.
@@ -206,23 +217,27 @@ type Member struct {
 	Role    string
 	Data    json.RawMessage
 	IsMuted bool
+	// HiddenUntil is that of [Room]. Only [DB.Members] sets it.
+	HiddenUntil int64
 }
 
 // into returns where to scan [readColumns], role, data and muted.
 func (m *Member) into() []any { return append(m.Read.into(), &m.Role, (*[]byte)(&m.Data), &m.IsMuted) }
 
-const membersSQL = `SELECT ` + readColumns + `, s.role, CASE WHEN $4::boolean THEN s.data END, s.muted AND $4, s.member
+const membersSQL = `SELECT ` + readColumns + `, s.role, CASE WHEN $4::boolean THEN s.data END, s.muted AND $4, s.member,
+		CASE WHEN $4 THEN s.hidden_until END
 	FROM starling.memberships s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
 	WHERE s.channel = ANY (ARRAY[$1]) AND s.member > $2 ORDER BY s.channel, s.member LIMIT $3`
 
 // Members returns up to limit members of a channel in the order of their IDs. With "bob" for after,
-// the list begins with the member that follows bob. Data and IsMuted need withPrivate.
+// the list begins with the member that follows bob. Only Read and Role are set without
+// withPrivate.
 func (db *DB) Members(ctx context.Context, channel, after string, limit int, withPrivate bool) ([]Member, error) {
 	var list []Member
 	m := Member{Read: Read{Channel: channel}}
 	err := db.readers.use(ctx, "listing memberships", func(c *conn) error {
-		return c.query(ctx, membersSQL, []any{channel, after, limit, withPrivate}, append(m.into(), &m.Read.Member),
-			func() { list = append(list, m) })
+		into := append(m.into(), &m.Read.Member, (*millis)(&m.HiddenUntil))
+		return c.query(ctx, membersSQL, []any{channel, after, limit, withPrivate}, into, func() { list = append(list, m) })
 	})
 	return list, err
 }

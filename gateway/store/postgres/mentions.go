@@ -73,7 +73,9 @@ func isDueMention() string {
 	return isUnreadMention + ` AND (x.is_direct OR NOT s.muted) AND NOT ` + isHidden + ` AND ` + hasMessage("x.mid")
 }
 
-// addMentionsSQL takes the message, the member and is_direct of each name.
+// addMentionsSQL takes the message, the member and is_direct of each name. It only covers rows that
+// this transaction has inserted, which xmin and xmax tell. So an edit adds no mention, and neither
+// does a new archiver that repeats the latest messages.
 func addMentionsSQL() string {
 	return `WITH added AS (
 		INSERT INTO starling.mentions (mid, member, channel, since, about, at, boot, number, is_direct, is_read)
@@ -81,7 +83,7 @@ func addMentionsSQL() string {
 			x.about <> '' AND ` + isReadInThread + `
 		FROM unnest($1::text[], $2::text[], $3::boolean[]) n (mid, member, is_direct), LATERAL (
 			SELECT mid, n.member, channel, coalesce(about, '') AS about, at, boot, number FROM starling.messages m
-			WHERE m.mid = n.mid AND (payload IS NOT NULL) IS true LIMIT 1
+			WHERE m.mid = n.mid AND (payload IS NOT NULL AND xmin = pg_current_xact_id()::xid AND xmax = 0) IS true LIMIT 1
 		) x, LATERAL (
 			SELECT since, caught_up FROM starling.memberships s WHERE s.channel = x.channel AND s.member = x.member LIMIT 1
 		) s WHERE (x.at > s.caught_up) IS NOT false AND NOT ` + isErased("x.member", "x.at") + `
@@ -119,17 +121,14 @@ type mentionWrite struct {
 	hasReplies bool
 }
 
-// add takes a version of a message. Only a new one adds mentions: an edit can only drop them.
-func (w *mentionWrite) add(m *message.Message, isNew bool) {
+func (w *mentionWrite) add(m *message.Message) {
 	names, isChanged := m.Names(), m.Change.Kind != message.Original
 	members := make([]string, len(names))
 	for i, name := range names {
 		members[i] = name.Member
-		if isNew {
-			w.added.mids = append(w.added.mids, m.MID)
-			w.added.members = append(w.added.members, name.Member)
-			w.added.isDirect = append(w.added.isDirect, name.IsDirect)
-		}
+		w.added.mids = append(w.added.mids, m.MID)
+		w.added.members = append(w.added.members, name.Member)
+		w.added.isDirect = append(w.added.isDirect, name.IsDirect)
 	}
 	if isChanged {
 		w.revised.mids = append(w.revised.mids, m.MID)

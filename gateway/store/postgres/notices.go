@@ -169,6 +169,8 @@ type Notice struct {
 	Unread int
 	// Role and Data are those of the membership. Data is JSON, or empty.
 	Role, Data string
+	// RoomData is JSON, or empty.
+	RoomData string
 	// IsMention is set if Last names the member. Only then can IsMuted be set.
 	IsMention, IsMuted bool
 	// First and Last are the oldest and the newest unread message. Several notices can point to the
@@ -203,7 +205,8 @@ func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Noti
 				) n
 			)) RETURNING *
 		) SELECT p.channel, p.member, p.until, p.attempts, coalesce(u.role, ''), coalesce(u.data::text, ''),
-			coalesce(u.unread, 0), coalesce(u.first, ''), coalesce(u.last, ''), u.is_mention IS true, u.muted IS true
+			coalesce(u.unread, 0), coalesce(u.first, ''), coalesce(u.last, ''), u.is_mention IS true, u.muted IS true,
+			coalesce((SELECT data::text FROM starling.room_data d WHERE d.channel = p.channel), '')
 		FROM leased p LEFT JOIN LATERAL (
 			SELECT least(u.unread + (m.about <> '')::int, $5::int) AS unread, coalesce(u.first, m.mid) AS first,
 				m.mid AS last, m.is_mention, s.role, s.data, s.muted
@@ -234,7 +237,7 @@ func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Noti
 		n := Notice{leasedUntil: millis(lease.Until)}
 		into := []any{
 			&n.Channel, &n.Member, &n.until, &n.Attempts, &n.Role, &n.Data, &n.Unread, &n.firstMID, &n.lastMID,
-			&n.IsMention, &n.IsMuted,
+			&n.IsMention, &n.IsMuted, &n.RoomData,
 		}
 		err := c.readCommitted(ctx, statement{take, args, into, func() {
 			if n.lastMID != "" && n.Unread == 0 { // the member has sent all that were looked at

@@ -264,7 +264,7 @@ func locksSQL(schema string, version int64) string {
 		const gateways = `SET LOCAL lock_timeout = 0;
 		SELECT FROM pg_advisory_xact_lock(hashtextextended('%s', 7236832785617907810));`
 		return fmt.Sprintf(gateways, schema) + lockTables("messages", "outbox")
-	case version > aboutFormat && version < rolesFormat:
+	case version > aboutFormat && version < roomsFormat:
 		return lockTables("memberships", "membership_changes")
 	default:
 		return ""

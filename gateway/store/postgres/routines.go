@@ -36,6 +36,7 @@ func routines() []routine {
 			signature: "update_member(text, text, text, anycompatible, boolean, text)", sql: updateMemberFunction,
 			grantsOf: setMember,
 		},
+		routine{signature: "set_room(text, anycompatible)", sql: setRoomFunction, grantsOf: setMember},
 		routine{signature: "remove_member(text, text)", sql: removeMemberFunction},
 		routine{signature: "words(json)", sql: searchFunction, isPublic: true},
 		routine{signature: "note_old_messages()", sql: noteOldMessagesFunction},

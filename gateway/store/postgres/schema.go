@@ -67,6 +67,7 @@ func migrations() []string {
 		"", // adds starling.update_member
 		mentionTables,
 		fileTables,
+		roomTables + searchTables,
 	}
 }
 

@@ -16,9 +16,6 @@ const roleColumns = `
 	COMMENT ON COLUMN starling.memberships.hidden IS 'The inbox leaves the channel out until it has a later message';
 	COMMENT ON COLUMN starling.memberships.caught_up IS 'Messages up to this time do not count as unread';`
 
-// rolesFormat is the format that [roleColumns] leads to.
-const rolesFormat = 10
-
 // MemberFields are what a backend sets in a membership. Nil leaves a field as it is.
 type MemberFields struct {
 	Role *string `json:"role"`
@@ -27,6 +24,8 @@ type MemberFields struct {
 	Muted *bool           `json:"muted"`
 	// CaughtUp lets a new member start without unread messages.
 	CaughtUp bool `json:"caughtUp"`
+	// HidePast is for [DB.AddWithoutPast] and [DB.ShowPast]. The other methods ignore it.
+	HidePast *bool `json:"hidePast"`
 }
 
 // newestTime selects the time of the newest message in the channel of a membership s.

@@ -175,7 +175,7 @@ func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 	if err := c.noteLateCopies(ctx, versions); err != nil {
 		return err
 	}
-	hints := c.db.newHintWrite(b.Messages, versions)
+	hints := c.db.newHintWrite(b, versions)
 	if hints.mentions.hasReplies {
 		defer sleep.Wake(c.db.pending)
 	}
@@ -210,8 +210,8 @@ func (c *conn) write(ctx context.Context, b *Batch, token Token) error {
 		changed = append(changed, *m)
 	}
 	if err == nil && len(changed) > 0 {
-		versions = fold(changed)
-		_, err = c.upsert(ctx, &Batch{IsOwn: b.IsOwn}, Token{}, versions, c.db.newHintWrite(nil, versions).statements())
+		b, versions = &Batch{IsOwn: b.IsOwn}, fold(changed)
+		_, err = c.upsert(ctx, b, Token{}, versions, c.db.newHintWrite(b, versions).statements())
 	}
 	return err
 }

@@ -1,0 +1,260 @@
+package postgres
+
+import (
+	"context"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgtype"
+
+	"github.com/starling-realtime/starling/gateway/base/message"
+)
+
+// The index follows the tables messages and changes by their time, so an ordinary write does
+// nothing for it. search_state.until says how far it is. What happens before that time goes into
+// search_queue: rows that are written late, and deletions without a change, such as an expiry.
+//
+// Whenever the rules change, a pass goes through all channels in order. It adds the earlier
+// messages, and removes the channels that are no longer searched. The other columns of search_state
+// say where it is, and channel is NULL after it.
+
+const (
+	// LateAfter is the age from which a write queues its messages. [IndexStep.Until] must be earlier.
+	LateAfter = time.Second
+	// indexRows is how many messages a step takes from each source.
+	indexRows = 1000
+)
+
+// queueDeleted is a step that queues the rows of "removed", if their channel has an index.
+const queueDeleted = `INSERT INTO starling.search_queue (channel, at, boot, number)
+	SELECT channel, at, boot, number FROM removed m WHERE (
+		SELECT true FROM starling.search_blocks b WHERE b.channel = ANY (ARRAY[m.channel]) ORDER BY b.channel LIMIT 1)`
+
+func queueLateSQL() string {
+	return `INSERT INTO starling.search_queue (channel, at, boot, number)
+	SELECT channel, at, boot, number FROM unnest($1::text[]) late (mid), LATERAL (
+		SELECT * FROM starling.messages m WHERE m.mid = ` + rowID("late.mid") + ` LIMIT 1) m RETURNING true`
+}
+
+// A Block has the entries of a channel's messages, from its place up to that of the next block.
+type Block struct {
+	Place
+	Filter, Entries []byte
+}
+
+// An IndexStep is the argument of [DB.Index].
+type IndexStep struct {
+	// Rules changes whenever other channels are searched, or texts get other entries. It is empty if
+	// none are searched.
+	Rules      string
+	IsSearched func(channel string) bool
+	// Until is a time up to which all messages are written, or will count as late. Unix milliseconds.
+	Until int64
+	// Add gets the payload of the message at places[i], unless that is deleted or gone.
+	Add func(i int, payload []byte)
+	// Merge then gets the places, and the blocks that cover any of them. It returns the blocks that
+	// have changed. One without entries is deleted.
+	Merge func(places []Place, blocks []Block) []Block
+}
+
+// indexState is the row of search_state.
+type indexState struct {
+	rules string
+	until millis
+	// pass is where the pass continues, unless isComplete is set.
+	pass       Place
+	isComplete bool
+}
+
+// hasIndexWorkSQL also asks for a step each hour, so that an old time means that nobody has indexed.
+const hasIndexWorkSQL = `SELECT coalesce((
+	SELECT rules <> $1 OR channel IS NOT NULL OR until < $2::timestamptz - interval '1 hour'
+		OR (SELECT at <= $2 FROM starling.messages WHERE at > until ORDER BY at LIMIT 1) IS true
+		OR (SELECT at <= $2 FROM starling.changes WHERE at > until ORDER BY at LIMIT 1) IS true
+		OR (SELECT true FROM starling.search_queue ORDER BY channel, at LIMIT 1) IS true
+	FROM starling.search_state), $1 <> '')`
+
+// Index brings the index up to date with some messages, in one transaction. Call it again soon if
+// it returns true.
+func (db *DB) Index(ctx context.Context, step *IndexStep) (more bool, err error) {
+	err = db.upkeep.use(ctx, "indexing messages", func(c *conn) error {
+		hasWork := false
+		err := c.query(ctx, hasIndexWorkSQL, []any{step.Rules, millis(step.Until)}, []any{&hasWork}, nil)
+		if err != nil || !hasWork {
+			return err
+		}
+		return c.transaction(ctx, readCommittedMode, func() error {
+			x := indexing{conn: c, IndexStep: step}
+			defer func() { more = x.more }()
+			return x.run(ctx)
+		})
+	})
+	return more && err == nil, err
+}
+
+// An indexing is a call of [DB.Index].
+type indexing struct {
+	*conn
+	*IndexStep
+	state indexState
+	// places are those to index again. more is set if a source has further ones.
+	places []Place
+	more   bool
+}
+
+func (x *indexing) run(ctx context.Context) error {
+	for _, part := range []func(context.Context) error{x.lockState, x.follow, x.continuePass, x.rewrite} {
+		if err := part(ctx); err != nil {
+			return err
+		}
+	}
+	s := &x.state
+	if s.isComplete && s.rules == "" {
+		return x.exec(ctx, `WITH queue AS (DELETE FROM starling.search_queue) DELETE FROM starling.search_state`)
+	}
+	const save = `UPDATE starling.search_state SET rules = $1, until = $2,
+		channel = CASE WHEN NOT $3 THEN $4 END, at = $5, boot = $6, number = $7`
+	p := s.pass
+	return x.exec(ctx, save, s.rules, s.until, s.isComplete, p.Channel, millis(p.At), boot(p.Boot), int64(p.Number))
+}
+
+// lockState keeps a second instance from indexing at the same time. It begins a pass if the rules
+// are new, or if the table changes may have lost rows since the last step.
+func (x *indexing) lockState(ctx context.Context) error {
+	const lock = `INSERT INTO starling.search_state AS s VALUES ('', $1, '', 'epoch', 0, 0)
+		ON CONFLICT (one) DO UPDATE SET rules = s.rules
+		RETURNING rules, until, channel IS NULL, coalesce(channel, ''), at, boot, number`
+	s := &x.state
+	into := append([]any{&s.rules, &s.until, &s.isComplete}, s.pass.into()...)
+	if err := x.query(ctx, lock, []any{millis(x.Until)}, into, nil); err != nil {
+		return err
+	}
+	if s.rules != x.Rules || int64(s.until) < x.Until-changesAge.Milliseconds()/2 {
+		*s = indexState{rules: x.Rules, until: millis(x.Until)}
+	}
+	return nil
+}
+
+// follow collects the new messages, the changed ones, and the queue.
+func (x *indexing) follow(ctx context.Context) error {
+	// Each row has the time up to which its source is complete if it ends there.
+	const sources = `(
+		SELECT 0, at, channel, at, boot, number FROM starling.messages WHERE at > $1 AND at <= $2
+		ORDER BY 2 FETCH FIRST $3 ROWS WITH TIES
+	) UNION ALL (
+		SELECT 1, c.at, coalesce(m.channel, ''), m.at, m.boot, coalesce(m.number, 0) FROM (
+			SELECT mid, at FROM starling.changes WHERE at > $1 AND at <= $2 ORDER BY at FETCH FIRST $3 ROWS WITH TIES
+		) c LEFT JOIN LATERAL (SELECT * FROM starling.messages m WHERE m.mid = c.mid LIMIT 1) m ON true
+	) UNION ALL SELECT 2, $2, * FROM taken`
+	const take = `WITH taken AS (
+		DELETE FROM starling.search_queue WHERE ctid = ANY (ARRAY(
+			SELECT ctid FROM starling.search_queue ORDER BY channel, at LIMIT $3)) RETURNING channel, at, boot, number
+	) `
+	var (
+		source int
+		at     millis
+		p      Place
+		counts [3]int
+		latest [3]millis
+	)
+	until := max(millis(x.Until), x.state.until) // a clock may have been set back
+	args := []any{x.state.until, until, indexRows}
+	err := x.query(ctx, take+sources, args, append([]any{&source, &at}, p.into()...), func() {
+		counts[source]++
+		latest[source] = max(latest[source], at)
+		if x.IsSearched(p.Channel) {
+			x.places = append(x.places, p)
+		}
+	})
+	for source, n := range counts {
+		if n >= indexRows {
+			until, x.more = min(until, latest[source]), true
+		}
+	}
+	x.state.until = until
+	return err
+}
+
+// continuePass collects the next earlier messages, and deletes the blocks of other channels.
+func (x *indexing) continuePass(ctx context.Context) error {
+	const (
+		next = `SELECT channel, at, boot, number FROM starling.messages
+			WHERE (channel, at, boot, number) > ($1, $2, $3, $4) ORDER BY channel, at, boot, number LIMIT $5`
+		drop = `DELETE FROM starling.search_blocks WHERE channel = ANY ($1)`
+	)
+	s := &x.state
+	if s.isComplete {
+		return nil
+	}
+	var (
+		p      = &s.pass
+		others []string
+		count  int
+	)
+	args := []any{p.Channel, millis(p.At), boot(p.Boot), int64(p.Number), indexRows}
+	err := x.query(ctx, next, args, p.into(), func() {
+		count++
+		if x.IsSearched(p.Channel) {
+			x.places = append(x.places, *p)
+		} else {
+			others = append(others, p.Channel)
+			p.Position = message.Position{At: never, Number: math.MaxInt64} // skips the rest of the channel
+		}
+	})
+	s.isComplete = count < indexRows
+	x.more = x.more || !s.isComplete
+	if err != nil || len(others) == 0 {
+		return err
+	}
+	return x.exec(ctx, drop, slices.Compact(others))
+}
+
+// rewrite gives the blocks the current messages at the places.
+func (x *indexing) rewrite(ctx context.Context) error {
+	const (
+		payloads = `SELECT p.n - 1, m.payload FROM ` + givenPlaces + `, ` + messageAtPlace
+		covering = `SELECT channel, at, boot, number, entries FROM starling.search_blocks WHERE ctid = ANY (ARRAY(
+			SELECT b.ctid FROM ` + givenPlaces + `, LATERAL (
+				SELECT ctid FROM starling.search_blocks b
+				WHERE (b.channel, b.at, b.boot, b.number) <= (p.channel, p.at, p.boot, p.number) AND b.channel >= p.channel
+				ORDER BY b.channel DESC, b.at DESC, b.boot DESC, b.number DESC LIMIT 1
+			) b))`
+		save = `WITH given AS (
+			SELECT * FROM unnest($1::text[], $2::timestamptz[], $3::bigint[], $4::bigint[], $5::bytea[], $6::bytea[])
+				p (channel, at, boot, number, filter, entries)
+		), emptied AS (
+			DELETE FROM starling.search_blocks WHERE ctid = ANY (ARRAY(
+				SELECT (SELECT ctid FROM starling.search_blocks b
+					WHERE b.channel = p.channel AND b.at = p.at AND b.boot = p.boot AND b.number = p.number)
+				FROM given p WHERE entries IS NULL))
+		) INSERT INTO starling.search_blocks SELECT * FROM given WHERE entries IS NOT NULL
+		ON CONFLICT (channel, at, boot, number) DO UPDATE SET filter = excluded.filter, entries = excluded.entries`
+	)
+	if len(x.places) == 0 {
+		return nil
+	}
+	var (
+		i       int
+		payload []byte
+		b       Block
+		blocks  []Block
+	)
+	args := placeArgs(x.places)
+	err := x.queryAll(ctx, statement{payloads, args, []any{&i, &payload}, func() { x.Add(i, payload) }},
+		statement{covering, args, append(b.into(), &b.Entries), func() { blocks = append(blocks, b) }})
+	if err != nil {
+		return err
+	}
+	var (
+		places           []Place
+		filters, entries pgtype.FlatArray[[]byte]
+	)
+	for _, b := range x.Merge(x.places, blocks) {
+		places, filters, entries = append(places, b.Place), append(filters, b.Filter), append(entries, b.Entries)
+	}
+	if len(places) == 0 {
+		return nil
+	}
+	return x.exec(ctx, save, placeArgs(places, filters, entries)...)
+}

@@ -1,0 +1,220 @@
+package gateway_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/url"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway"
+)
+
+// withSearch lets members search the channels "chat:*". The role "blind" may not read them.
+func withSearch(c *gateway.Config, o *gateway.Options) {
+	withMentions(c, o)
+	c.History.Rules[0].Notify, c.History.Rules[0].Search = false, true
+}
+
+type searchPage struct {
+	mentionPage
+	Partial bool
+}
+
+// search lists the IDs on all pages. fields are further ones of the request.
+func (p *peer) search(query string, limit int, fields ...string) (mids []string, isPartial bool) {
+	p.t.Helper()
+	for cursor := "null"; cursor != `""`; {
+		f := p.ask("search", `{"query":%q,"limit":%d,"cursor":%s%s}`, query, limit, cursor, strings.Join(fields, ""))
+		page := result[searchPage](p.t, f)
+		require.LessOrEqual(p.t, len(page.Messages), limit)
+		for _, m := range page.Messages {
+			mids = append(mids, m.MID)
+		}
+		cursor, isPartial = fmt.Sprintf("%q", page.Next), isPartial || page.Partial
+	}
+	return mids, isPartial
+}
+
+func (p *peer) finds(query string) []string {
+	p.t.Helper()
+	mids, _ := p.search(query, 50)
+	return mids
+}
+
+// awaitIndex waits until the index has all messages and changes so far.
+func (r *roomsTest) awaitIndex() {
+	r.t.Helper()
+	const done = `SELECT 1 FROM starling.search_state WHERE channel IS NULL AND rules <> ''
+		AND until >= greatest((SELECT max(at) FROM starling.messages), (SELECT max(at) FROM starling.changes))
+		AND NOT EXISTS (SELECT FROM starling.search_queue)`
+	eventually(r.t, func() bool { return len(r.db.SQL(done)) == 1 }, "the index")
+}
+
+func text(s string) string { return fmt.Sprintf(`{"text":%q}`, s) }
+
+func TestMembersSearchTheirRooms(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 2, withSearch)
+	for _, channel := range []string{"chat:1", "chat:2", "chat:blind", "quiet:1"} {
+		r.add(channel, "ann")
+	}
+	r.db.SQL("SELECT starling.update_member('chat:blind', 'ann', role => 'blind')")
+	ann := r.connect(1, "ann")
+	require.Equal(t, []any{"search"}, ann.ask("join", `{"channel":"chat:1"}`).get(t, "features"))
+	first := r.write("chat:1", "", text("Two INVOICES from Zürich"))
+	reply := r.write("chat:1", first, `{"text":"请把发票发给我","files":[{"name":"invoice_7.pdf","type":"application/pdf"}]}`)
+	fromSQL := r.db.SQL(`SELECT starling.publish('chat:2', 'chat', '{"text":"an invoice\u0000"}')`)[0]
+	r.awaitRow(fromSQL)
+	for _, channel := range []string{"chat:blind", "chat:others", "quiet:1"} {
+		r.write(channel, "", text("invoice"))
+	}
+	var open struct{ MID string }
+	r.gws[0].api("POST", "/v1/channels/chat:2/open", `{"type":"message","payload":{"text":"The inv"}}`).ok(&open)
+	r.gws[0].api("POST", "/v1/channels/chat:2/messages/"+open.MID+"/append",
+		`{"at":0,"items":["oice is ","paid"],"end":"done"}`).ok(&struct{}{})
+	r.awaitIndex()
+
+	all := []string{open.MID, fromSQL, reply, first}
+	for query, want := range map[string][]string{
+		"invoice": all, "zurich inv": {first}, "发票": {reply}, "7.pdf": {reply}, "paid": {open.MID},
+		"application": nil, "in": nil, "'); DROP TABLE x; --": nil, "": nil,
+	} {
+		require.Equal(t, want, ann.finds(query), query)
+	}
+	paged, isPartial := ann.search("invoice", 1)
+	require.Equal(t, []any{all, false}, []any{paged, isPartial})
+	inRoom, _ := ann.search("invoice", 1, `,"channel":"chat:1"`)
+	require.Equal(t, all[2:], inRoom)
+	foreign, _ := ann.search("invoice", 1, `,"channel":"chat:others"`)
+	require.Empty(t, foreign)
+	require.Equal(t, "bad_request", ann.ask("search", `{"query":"invoice","channel":"quiet:1"}`).get(t, "code"))
+	var page searchPage
+	r.gws[0].retried("GET", "/v1/members/ann/search?query="+url.QueryEscape("发票"), "").ok(&page)
+	require.Equal(t, []string{"chat:1", reply, first}, []string{page.Messages[0].Channel, page.Messages[0].MID, page.Messages[0].About})
+
+	const messages = "/v1/channels/chat:1/messages/"
+	r.gws[0].retried("PUT", messages+first, `{"payload":`+text("Two receipts")+"}").ok(&struct{}{})
+	r.gws[0].retried("DELETE", messages+reply, "").ok(&struct{}{})
+	r.remove("chat:2", "ann")
+	require.Empty(t, ann.finds("invoice"), "at once")
+	r.awaitIndex()
+	require.Equal(t, []string{first}, ann.finds("receipt"))
+	r.gws[0].retried("DELETE", "/v1/members/ben/messages", "").ok(&struct{}{})
+	r.awaitIndex()
+	require.Equal(t, []string{"chat:2"}, r.db.SQL("SELECT channel FROM starling.search_blocks"), "no word of Ben's is left")
+}
+
+// Rooms of very different sizes have messages from before the rule, and old ones that expire.
+func TestASearchEqualsReadingAllMessages(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withSearch)
+	r.gws[0].Stop()
+	random, vocabulary := rand.New(rand.NewPCG(1, 2)), strings.Fields("common often sometimes seldom rare unique")
+	type stored struct{ mid, channel, text string }
+	var (
+		all  []stored
+		rows []string
+	)
+	for n := range 6000 {
+		m := stored{mid: fmt.Sprint("m", n), channel: fmt.Sprint("chat:", random.IntN(1+random.IntN(30))), text: fmt.Sprint("n", n)}
+		for i, word := range vocabulary {
+			if random.IntN(1<<(2*i)) == 0 {
+				m.text += " " + word
+			}
+		}
+		all = append(all, m)
+		rows = append(rows, fmt.Sprintf(`('%s', '%s', now() - interval '9 days' + %d * interval '1 ms', 1, %d, 'm', NULL, NULL, '%s', 0)`,
+			m.mid, m.channel, n/3, n, text(m.text)))
+	}
+	slices.Reverse(all)
+	r.db.SQL(`INSERT INTO starling.messages VALUES ` + strings.Join(rows, ",") + `;
+		DELETE FROM starling.search_state;
+		SELECT starling.add_member('chat:' || n, 'ann') FROM generate_series(0, 29) n WHERE n <> 1;
+		ALTER TABLE starling.search_blocks ADD CONSTRAINT away CHECK (false)`)
+	r.start(1)
+	ann := r.connect(0, "ann")
+	_, isPartial := ann.search("common", 50)
+	require.True(t, isPartial)
+	r.db.SQL("ALTER TABLE starling.search_blocks DROP CONSTRAINT away")
+	r.awaitIndex()
+	requireSame := func(query string, limit int) {
+		t.Helper()
+		var want []string
+		for _, m := range all {
+			lacks := func(word string) bool { return !slices.Contains(strings.Fields(m.text), word) }
+			if m.channel != "chat:1" && !slices.ContainsFunc(strings.Fields(query), lacks) {
+				want = append(want, m.mid)
+			}
+		}
+		got, isPartial := ann.search(query, limit)
+		require.Equal(t, want, got, query)
+		require.False(t, isPartial)
+	}
+	for query, limit := range map[string]int{
+		"often": 100, "sometimes": 37, "seldom often": 3, "rare": 1, "unique": 50, "n17 common": 1, "missing": 9,
+	} {
+		requireSame(query, limit)
+	}
+
+	r.gws[0].Stop()
+	r.edit = chain(r.edit, func(c *gateway.Config, _ *gateway.Options) { c.History.Rules[0].Keep = "2d" })
+	r.start(1)
+	eventually(t, func() bool {
+		r.db.SQL("UPDATE starling.retention SET due = now() WHERE due > now()")
+		return len(r.db.SQL("SELECT 1 FROM starling.search_blocks")) == 0
+	}, "expired words go")
+}
+
+func chain(edits ...func(*gateway.Config, *gateway.Options)) func(*gateway.Config, *gateway.Options) {
+	return func(c *gateway.Config, o *gateway.Options) {
+		for _, edit := range edits {
+			edit(c, o)
+		}
+	}
+}
+
+func TestTheIndexFollowsLateRowsAndTheRules(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withSearch)
+	r.add("chat:1", "ann")
+	early := r.write("chat:1", "", text("early bird"))
+	r.awaitIndex()
+	r.db.SQL("ALTER TABLE starling.progress ADD CONSTRAINT away CHECK (false) NOT VALID")
+	var late struct{ MID string }
+	r.gws[0].api("POST", "/v1/channels/chat:1/publish", `{"type":"chat","payload":`+text("late bird")+"}").ok(&late)
+	r.db.SQL(`UPDATE starling.search_state SET until = now(); -- as another instance would
+		ALTER TABLE starling.progress DROP CONSTRAINT away`)
+	r.awaitRow(late.MID)
+	r.awaitIndex()
+	require.Equal(t, []string{late.MID, early}, r.connect(0, "ann").finds("bird"))
+
+	r.gws[0].Stop()
+	r.edit = chain(r.edit, func(c *gateway.Config, _ *gateway.Options) { c.History.Rules[0].Search = false })
+	r.start(1)
+	const rows = "SELECT 1 FROM starling.search_blocks UNION ALL SELECT 1 FROM starling.search_state"
+	eventually(t, func() bool { return len(r.db.SQL(rows)) == 0 }, "the index is removed with its rule")
+	require.Equal(t, "bad_request", r.connect(0, "ann").ask("search", `{"query":"bird"}`).get(t, "code"))
+}
+
+func TestTurningOnSearchUnderLoad(t *testing.T) {
+	t.Parallel()
+	r, rollOut := startRollout(t, withSearch)
+	r.add("chat:1", "ann")
+	old := r.gws
+	var sent []string
+	for i := range 120 {
+		switch i {
+		case 30:
+			r.gws = []*server{rollOut()}
+		case 60, 90:
+			old[i/90].Stop()
+		}
+		sent = slices.Insert(sent, 0, r.write("chat:1", "", `{"text":"load","files":[7,{"name":null}],"items":1}`))
+	}
+	r.awaitIndex()
+	require.Equal(t, sent, r.connect(0, "ann").finds("load"))
+}
