@@ -25,8 +25,8 @@ const bundled = {
   // ai-sdk must share the context of the hooks.
   external: ["ai", "react", "vue", "./react.js"],
   entryPoints: [
-    "ai", "ai-sdk", "backend", "files", "inbox", "index", "memberships", "mentions", "messages", "react", "sharing",
-    "sse", "vue",
+    "ai", "ai-sdk", "backend", "files", "inbox", "index", "memberships", "mentions", "messages", "react", "search",
+    "sharing", "sse", "vue",
   ].map((name) => `src/${name}.ts`),
 };
 

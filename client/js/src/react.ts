@@ -33,11 +33,13 @@ import {
   type ChannelHandle, channelHandle, componentHandle, placeOf, resetsOf, type RoomHandle, showList,
 } from "./hooks/handle.js";
 import { hold } from "./hooks/hold.js";
+import { resultsOf, SearchField, type SearchResults } from "./hooks/search-field.js";
 import type { Inbox, InboxListOptions } from "./inbox.js";
 import { Memberships } from "./memberships.js";
 import { Mentions } from "./mentions.js";
 import type { ListOptions, MessageList } from "./messages.js";
 import { now } from "./base/platform.js";
+import type { Search, SearchListOptions } from "./search.js";
 import { shared } from "./base/shared.js";
 import { holdInbox } from "./sharing.js";
 import type { Starling } from "./connection/starling.js";
@@ -192,6 +194,23 @@ export function useMentions<E extends object = Record<string, unknown>>(
   const [live, actions] = useLive(open, PAGED_ACTIONS, ({ entries }) => entries);
   const { entries = NOTHING, more = false, loading = true, error } = live ?? {};
   return { entries, more, loading, error, ...actions };
+}
+
+/** The results of a search. The functions do not change between renders. */
+export type UsedSearch<E extends object> = SearchResults<E> & Pick<Search<E>, PagedAction>;
+
+/**
+ * Searches this member's rooms, or one, after a pause in typing. It keeps the previous results until new ones
+ * arrive. An empty query has none, and causes no request.
+ */
+export function useSearch<E extends object = Record<string, unknown>>(
+  query: string, { channel, limit }: SearchListOptions = {},
+): UsedSearch<E> {
+  const client = useStarling<E>();
+  const open = useCallback(() => owned(new SearchField(client, { channel, limit })), [client, channel, limit]);
+  const [field, actions] = useLive(open, PAGED_ACTIONS, ({ results }) => results.entries);
+  useEffect(() => field?.type(query), [field, query]);
+  return { ...resultsOf(field, query), ...actions };
 }
 
 /** A room's members. Only `seenBy` changes between renders. */

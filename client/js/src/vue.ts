@@ -20,11 +20,13 @@ import {
   type ChannelHandle, channelHandle, componentHandle, placeOf, resetsOf, type RoomHandle, showList,
 } from "./hooks/handle.js";
 import { hold } from "./hooks/hold.js";
+import { resultsOf, SearchField, type SearchResults } from "./hooks/search-field.js";
 import type { Inbox, InboxListOptions } from "./inbox.js";
 import { Memberships } from "./memberships.js";
 import { type Mention, Mentions } from "./mentions.js";
 import type { ListOptions, MessageList } from "./messages.js";
 import type { Paged } from "./rooms/paged.js";
+import type { Search, SearchListOptions } from "./search.js";
 import { holdInbox } from "./sharing.js";
 import type { Starling } from "./connection/starling.js";
 import type { Action, ChannelState, InboxEntry, Membership, PresenceMode, PublishedOf, Sent, Status } from "./base/types.js";
@@ -162,6 +164,32 @@ export type UsedMentions<E extends object> = UsedPaged<Mention<E>>;
 export function useMentions<E extends object = Untyped>(options: { limit?: number } = {}): UsedMentions<E> {
   const client = useStarling<E>();
   return usePaged(useLive(() => [], () => owned(new Mentions(client, options))), () => true);
+}
+
+/** The results of a search. */
+export type UsedSearch<E extends object> = Refs<SearchResults<E>> & Pick<Search<E>, PagedAction>;
+
+/**
+ * Searches this member's rooms, or one, after a pause in typing. It keeps the previous results until new ones
+ * arrive. An empty query has none, and causes no request.
+ */
+export function useSearch<E extends object = Untyped>(
+  query: MaybeRefOrGetter<string>, options: MaybeRefOrGetter<SearchListOptions> = {},
+): UsedSearch<E> {
+  const client = useStarling<E>();
+  const live = useLive(
+    () => [toValue(options).channel, toValue(options).limit], () => owned(new SearchField(client, toValue(options))));
+  follow(() => [live(), toValue(query)], undefined, ([field, typed]) => void field?.type(typed));
+  const results = computed(() => resultsOf(live(), toValue(query)));
+  return {
+    entries: computed(() => results.value.entries),
+    query: computed(() => results.value.query),
+    more: computed(() => results.value.more),
+    loading: computed(() => results.value.loading),
+    partial: computed(() => results.value.partial),
+    error: computed(() => results.value.error),
+    ...delegate(live, PAGED_ACTIONS),
+  };
 }
 
 /** A room's members. */

@@ -12,8 +12,8 @@ export type Except = "connection" | "member" | "none";
 /** What a member may do in a channel. `edit` and `delete` are about the messages of others. */
 export type Action = "join" | "publish" | "presence" | "typing" | "history" | "edit" | "stop" | "delete";
 
-/** What a history rule can turn on: `mentions` with `notify`, and `files` with `files`. */
-export type Feature = "mentions" | "files";
+/** What a history rule can turn on: `mentions` with `notify`, and the others with the field of their name. */
+export type Feature = "mentions" | "files" | "search";
 
 /** The argument of `getToken`. */
 export interface TokenRequest {
@@ -233,7 +233,7 @@ export interface MembershipChange {
 }
 
 export interface PageOptions {
-  /** How many to load: up to 100 mentions or entries of the inbox (default: 50), or 1000 memberships (default: 100). */
+  /** How many to load: up to 100 messages or entries of the inbox (default: 50), or 1000 memberships (default: 100). */
   limit?: number;
   /** The `next` of the previous page. */
   cursor?: string;
@@ -270,8 +270,10 @@ export interface InboxEntry<E extends object = Record<string, any>> {
   readonly ts: number;
   /** The newest message that is neither deleted nor about another one, if any. */
   readonly last?: SentOf<E>;
-  /** What your backend has stored with this member's membership, if anything, such as the room's title. */
+  /** What your backend has stored with this member's membership, if anything. */
   readonly data?: unknown;
+  /** What your backend has stored for the room, if anything, such as its title. All members get the same. */
+  readonly room?: unknown;
   readonly muted?: boolean;
   /** Only in pages with the option `hidden`. */
   readonly hidden?: boolean;
@@ -300,6 +302,19 @@ export interface FoundPage<M> {
   readonly messages: M[];
   /** The cursor of the next page, if there is one. A short or empty page can have it, too. */
   readonly next?: string;
+}
+
+export interface SearchOptions extends PageOptions {
+  /** The only room to search. Default: all of the member's rooms. */
+  channel?: string;
+}
+
+/** A message that a search has found. */
+export type Found<E extends object = Record<string, unknown>> = PublishedOf<E> & { readonly mid: string };
+
+export interface SearchPage<E extends object = Record<string, unknown>> extends FoundPage<Found<E>> {
+  /** Whether messages may be missing, because the gateways are still indexing earlier ones. */
+  readonly partial?: boolean;
 }
 
 /** What a member has not read, by channel. */

@@ -15,8 +15,8 @@ const ENVELOPE_BYTES = 64;
 /** The types of requests that need a connection, but no join. */
 export const NEEDS_NO_JOIN = /edit|delete|stop|read|membership|upload|file/;
 /** The types of requests that need no order, and so never wait for a channel's messages. */
-const OVERTAKES = /history|unread|inbox|memberships|mentions|upload|file|stop/;
-const READS = /history|unread|inbox|memberships|mentions|upload|file/;
+const OVERTAKES = /history|unread|inbox|memberships|mentions|search|upload|file|stop/;
+const READS = /history|unread|inbox|memberships|mentions|search|upload|file/;
 
 export interface Request {
   /** Undefined if the request is about several channels. */

@@ -7,8 +7,8 @@ import { Emitter, Receiver } from "../base/emitter.js";
 import { ClosedError, RefusedError, type StarlingError } from "../base/errors.js";
 import { Queue, type Request } from "./queue.js";
 import type {
-  ClientEvents, Direct, Feature, FoundPage, Frame, InboxOptions, InboxPage, Mention, Options, PageOptions, Status,
-  Unread,
+  ClientEvents, Direct, Feature, FoundPage, Frame, InboxOptions, InboxPage, Mention, Options, PageOptions,
+  SearchOptions, SearchPage, Status, Unread,
 } from "../base/types.js";
 
 const LEAVE_MS = 1_000;
@@ -198,6 +198,15 @@ export class Starling<E extends object = Record<string, any>, D extends object =
    */
   mentions<C extends object = E>(options: PageOptions = {}): Promise<FoundPage<Mention<C>>> {
     return this._request({ _type: "mentions", _via: () => this.#connector._current }, options);
+  }
+
+  /**
+   * Loads a page of the messages in this member's rooms that have all words of a query. `Search` of
+   * "@starling/client/search" fills short pages. It fails with `unsupported` if the gateway offers no search.
+   */
+  search<C extends object = E>(query: string, options: SearchOptions = {}): Promise<SearchPage<C>> {
+    return this._request(
+      { _type: "search", _needs: "search", _via: () => this.#connector._current }, { ...options, query });
   }
 
   // What channels call: see Owner.

@@ -70,12 +70,14 @@ export class OpenRoom {
     return last !== undefined && (!this.#lacksCount || isCounted);
   }
 
-  /** Gives a tail the membership of an answer, and its read position unless an event has brought one. */
+  /** Gives a tail the membership and room of an answer, and its read position unless an event has brought one. */
   _learn(answer: InboxEntry): void {
-    const { read, data, muted } = answer;
+    const { read, data, room, muted } = answer;
     this.#mentions._learn(answer);
-    const { data: _data, muted: _muted, ...base } = this.#base;
-    this.#base = { ...base, ...(data !== undefined && { data }), ...(muted && { muted }) };
+    const { data: _data, room: _room, muted: _muted, ...base } = this.#base;
+    this.#base = {
+      ...base, ...(data !== undefined && { data }), ...(room !== undefined && { room }), ...(muted && { muted }),
+    };
     if (read && !this.#read) this.#base = { ...this.#base, read };
   }
 

@@ -1,5 +1,5 @@
-// What the inbox, the mentions and a room's memberships share: a list that is loaded in pages, and kept up to date
-// with one request at a time.
+// What the inbox, mentions, searches and a room's memberships share: a list that is loaded in pages, and kept up to
+// date with one request at a time.
 
 import { Emitter } from "../base/emitter.js";
 import type { StarlingError } from "../base/errors.js";
@@ -23,6 +23,8 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
   _ends = [onVisibility(() => this._run())];
   /** Whether a hidden page sends requests, too. @internal */
   _whileHidden: boolean;
+  /** Whether it shows a short page at once, and requests the rest of it. @internal */
+  _fills = false;
   #limit: number;
   #maxLimit: number;
   #entries: readonly T[] | undefined;
@@ -31,6 +33,8 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
   #isFirst = true;
   #isStale = true;
   #wantsMore = false;
+  /** How many entries the page that is wanted still lacks. */
+  #missing = 0;
   #isBusy = false;
   /** Whether the current request is from before `_clear`. */
   #isOutdated = false;
@@ -67,6 +71,7 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
   loadMore(): void {
     if (!this.more || this.#wantsMore) return;
     this.#wantsMore = true;
+    this.#missing = this.#limit;
     this._changed();
     this._run();
   }
@@ -155,6 +160,11 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
       if (this.#isOutdated) return; // Earlier pages may be those of another member.
       all.push(...entries);
       cursor = next;
+      if (this._fills && this.#isFirst && all.length > 0) {
+        this.#missing = count - all.length;
+        this.#wantsMore = this.#missing > 0;
+        break;
+      }
     } while (cursor !== undefined && all.length < count && this._ends.length > 0);
     this._loaded = new Map(all.map(([key, entry]) => [key, this._merged(entry)]));
     this.#next = cursor;
@@ -163,11 +173,12 @@ export abstract class Paged<T> extends Emitter<PagedEvents> {
   }
 
   async #loadMore(): Promise<void> {
-    const [entries, next] = await this._page({ limit: this.#limit, cursor: this.#next });
+    const [entries, next] = await this._page({ limit: Math.min(this.#missing, this.#maxLimit), cursor: this.#next });
     if (this.#isOutdated) return;
     for (const [key, entry] of entries) this._loaded.set(key, this._merged(entry));
     this.#next = next;
+    this.#missing -= entries.length;
     // An empty page would look like the end to a list that loads more when it is scrolled.
-    this.#wantsMore = entries.length === 0 && this.more;
+    this.#wantsMore = (this._fills ? this.#missing > 0 : entries.length === 0) && this.more;
   }
 }
