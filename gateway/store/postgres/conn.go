@@ -64,8 +64,6 @@ type statement struct {
 	each       func()
 }
 
-func (s statement) hasResult() bool { return s.into != nil || s.each != nil }
-
 // roundTrip calls fn, which may use the link, and waits for it until ctx is done.
 func (c *conn) roundTrip(ctx context.Context, fn func(ctx context.Context) error) error {
 	if c.late != nil {
@@ -173,7 +171,7 @@ func (c *conn) send(ctx context.Context, list ...statement) error {
 	var b pgx.Batch
 	for _, s := range list {
 		queued := b.Queue(c.db.sql(s.sql), cleanAll(s.args)...)
-		if !s.hasResult() {
+		if s.into == nil && s.each == nil {
 			continue
 		}
 		queued.Query(func(rows pgx.Rows) (err error) {

@@ -58,7 +58,9 @@ func testUpdateKeepsGrants(t *testing.T, server *postgrestest.Server) {
 		{"7", "FUNCTION starling.remove_member TO backend", []string{"next_change 1", "remove_member 1", "words 1"}},
 		{"7", "FUNCTION starling.add_member TO PUBLIC", []string{"add_member 1", "next_change 1", "words 1"}},
 		{"10", "FUNCTION starling.add_member TO backend", []string{"add_member 1", "next_change 1", "words 1"}},
-		{"10", "FUNCTION starling.set_member TO backend", []string{"next_change 1", "set_member 1", "update_member 1", "words 1"}},
+		{"10", "FUNCTION starling.set_member TO backend", []string{
+			"next_change 1", "set_member 1", "set_room 1", "update_member 1", "words 1",
+		}},
 	} {
 		dump, err := os.ReadFile("testdata/format-" + tt.format + ".sql")
 		require.NoError(t, err)

@@ -46,7 +46,7 @@ func (c *conn) writeOne(ctx context.Context, b *Batch, token Token, hints []stat
 		token.param(), b.Logs, b.Clean, b.After.param(), m.MID, m.Channel, millis(m.At), boot(m.Boot), int64(m.Number),
 		m.Type, m.From, validJSON([]byte(m.Info)), validJSON(m.Payload), extraOf(m), m.About, keyHash(m),
 	}
-	write := statement{sql: writeOneSQL, args: args, into: []any{&isWritten}}
+	write := statement{writeOneSQL, args, []any{new(bool)}, func() { isWritten = true }}
 	err = c.queryAll(ctx, append([]statement{write}, hints...)...)
 	if isTooDeep(err) {
 		return false, nil
