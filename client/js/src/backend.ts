@@ -5,7 +5,7 @@ import { BackendError, type BackendOptions, type Call, Http, invalid, path } fro
 import type {
   Appended, Changed, ChannelInfo, ChannelPage, DirectMessage, FileAddress, FileInfo, Gathered, HistoryPage,
   HistoryQuery, InboxPage, MemberInfo, MemberPage, MembershipPage, MembershipSettings, MentionPage, Message, Opening,
-  PageQuery, Piece, Published, Unread,
+  PageQuery, Piece, Published, SearchPage, SearchQuery, Unread,
 } from "./backend/types.js";
 import { INTERVAL_MS, Writer } from "./backend/writer.js";
 import { randomId } from "./base/platform.js";
@@ -105,6 +105,11 @@ export class Backend {
     return this.#get(path`members/${member}/mentions`, query);
   }
 
+  /** Returns the messages that have all words of a query, among those that a member may read. */
+  async search(member: string, query: string, options?: SearchQuery): Promise<SearchPage> {
+    return this.#get(path`members/${member}/search`, { ...options, query });
+  }
+
   /**
    * Marks a channel as read for a member, up to a message or else the newest one. With `about`, it marks only the
    * thread of that message, up to the reply mid, and resolves to `{}`.
@@ -202,7 +207,7 @@ export class Backend {
 
   /** Changes a membership, but never adds it, so it can't undo a ban. `updated` is false if there is none. */
   async updateMembership(
-    channel: string, member: string, settings: Omit<MembershipSettings, "caughtUp">,
+    channel: string, member: string, settings: Omit<MembershipSettings, "caughtUp" | "hidePast"> & { hidePast?: false },
   ): Promise<{ updated: boolean; partial?: boolean }> {
     return this.#change("PATCH", path`channels/${channel}/memberships/${member}`, settings);
   }
@@ -210,6 +215,11 @@ export class Backend {
   /** Deletes a membership, and with it the member's access. After `partial`, a gateway may not know yet. */
   async removeMembership(channel: string, member: string): Promise<{ removed: boolean; partial?: boolean }> {
     return this.#change("DELETE", path`channels/${channel}/memberships/${member}`);
+  }
+
+  /** Replaces up to 2 KiB of JSON that all members get as `room` in their inbox and notices. null removes it. */
+  async setRoom(channel: string, data: unknown): Promise<{ changed: boolean }> {
+    return this.#change("PUT", path`channels/${channel}/room`, { data });
   }
 
   /** Makes gateways repeat their access checks for a member. Call it after you change permissions. */

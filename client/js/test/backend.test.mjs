@@ -112,8 +112,9 @@ test("it makes every request of the OpenAPI document, with every field", async (
   // These gateways have no database. Those of roles.test.mjs have one.
   for (const call of [
     () => api.addMembership(channel, ann), () => api.removeMembership(channel, ann), () => api.memberships(channel, page),
-    () => api.setMembership(channel, ann, { role: "guest", data: null, muted: true, caughtUp: true }), () => api.inbox(ann, page),
-    () => api.updateMembership(channel, ann, { role: "guest", data: null, muted: true }),
+    () => api.setMembership(channel, ann, { role: "guest", data: null, muted: true, caughtUp: true, hidePast: false }),
+    () => api.inbox(ann, page), () => api.setRoom(channel, null),
+    () => api.updateMembership(channel, ann, { role: "guest", data: null, muted: true, hidePast: false }),
     () => api.mentions(ann, page),
   ]) {
     await assert.rejects(call, { code: "bad_request", message: /postgres/ });
@@ -126,6 +127,7 @@ test("it makes every request of the OpenAPI document, with every field", async (
   ]) {
     await assert.rejects(call, { code: "bad_request", message: /keep and files/ });
   }
+  await assert.rejects(api.search(ann, "a", { channel, ...page }), { code: "bad_request", message: /keep and search/ });
   assert.equal((await api.recheck(ann)).connections, 1);
   assert.equal((await api.removeFromChannel(channel, ann)).removed, 1);
   assert.equal((await api.disconnect(ann, { reason: "signed out" })).disconnected, 1);

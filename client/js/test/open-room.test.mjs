@@ -175,7 +175,7 @@ describe("an inbox with open rooms", { skip: skip || Boolean(process.env.SHORT),
         const payload = payloads[random(payloads.length)];
         const [mids, room, backend] = [sent.get(name), it.client.channel(name), backends[random(2)]];
         const recent = mids.at(-1 - random(Math.min(mids.length, 4) || 1));
-        const kind = random(74);
+        const kind = random(78);
         if (room.state === "left" && kind < 40) await room.join({ history: random(3) || undefined });
         else if (kind < 16 || !recent || room.state === "left") mids.push(await post(name, payload, {}, backend));
         else if (kind < 19) mids.push(...await Promise.all(backends.map((each) => post(name, payload, {}, each))));
@@ -196,6 +196,7 @@ describe("an inbox with open rooms", { skip: skip || Boolean(process.env.SHORT),
         else if (kind < 61) await it.device.channel(name).updateMembership({ muted: n % 2 === 0 });
         else if (kind < 63) await it.inbox.hide(name, n % 3 > 0);
         else if (kind < 65) await backend.setMembership(name, member, { data: n % 3 || null });
+        else if (kind < 69) await backend.setRoom(name, n % 3 || null);
         else it.socket.terminate();
       };
       for (let round = 0; round < 8; round++) {

@@ -7,6 +7,7 @@ import { Memberships } from "@starling/client/memberships";
 import { type Item, MessageList } from "@starling/client/messages";
 import { StarlingProvider, useChannel, useDirect, useMessages, usePresence, useSeen } from "@starling/client/react";
 import { Mentions } from "@starling/client/mentions";
+import { Search } from "@starling/client/search";
 import { hold, holdInbox, roomHandle } from "@starling/client/sharing";
 import * as vue from "@starling/client/vue";
 import { createApp } from "vue";
@@ -124,6 +125,7 @@ for (const { last } of new Inbox(client).entries) void (last?.type === "message"
 for (const { type, payload, channel, mid, about, unread } of new Mentions(client).entries) {
   if (unread && type === "message" && payload.text) void client.channel(channel).markRead(mid, { about });
 }
+for (const { type, payload, mid } of new Search(client, "a").entries) void (type === "message" && payload.text + mid);
 void uploadFile(forum, new Blob([]), { onProgress: (fraction) => fraction.toFixed() })
   .then((file) => fileAddress(forum, file)).then(({ url }) => url.length);
 // @ts-expect-error: not a feature

@@ -31,8 +31,8 @@ export type WebhookEvent =
     member: string; mid: string; from?: string; message: Content;
     /** The number of unread messages up to this one, at most 100, and the oldest of them. */
     unread?: number; first?: { mid: string; from?: string; ts: number; message: Content };
-    /** The `data` of the membership, if any. */
-    data?: unknown;
+    /** The `data` of the membership, and that of the room, if any. */
+    data?: unknown; room?: unknown;
     /** Whether the message names the member. Then it can be a reply, with `about`, and the room can be muted. */
     mention?: boolean; about?: string; muted?: boolean;
   };

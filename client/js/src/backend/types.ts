@@ -152,7 +152,11 @@ export interface MemberInfo extends Gathered {
 
 export interface MembershipPage {
   /** `read` is the `mid` of the last message that the member has read, and `at` its `ts`. */
-  memberships: { member: string; role?: string; data?: unknown; muted?: boolean; read?: string; at?: number }[];
+  memberships: {
+    member: string; role?: string; data?: unknown; muted?: boolean; read?: string; at?: number;
+    /** The messages up to this `ts` are hidden from the member. */
+    hiddenUntil?: number;
+  }[];
   next?: string;
 }
 
@@ -166,6 +170,11 @@ export interface MembershipSettings {
   muted?: boolean;
   /** If the member is new, earlier messages don't count as unread. */
   caughtUp?: boolean;
+  /**
+   * true hides all earlier messages from a new member, and false shows them again. true fails for a member who
+   * sees them, and at a gateway that is too old for it.
+   */
+  hidePast?: boolean;
 }
 
 /** A channel to which a member belongs. */
@@ -183,6 +192,8 @@ export interface InboxEntry {
   ts: number;
   last?: Omit<StoredMessage, "channel">;
   data?: unknown;
+  /** What `setRoom` has stored. */
+  room?: unknown;
   muted?: boolean;
 }
 
@@ -201,6 +212,20 @@ export interface MentionPage {
   messages: (StoredMessage & { unread?: boolean })[];
   /** A short or empty page can have it, too. */
   next?: string;
+}
+
+export interface SearchQuery extends PageQuery {
+  /** The only room to search. Default: all of the member's rooms. */
+  channel?: string;
+}
+
+export interface SearchPage {
+  /** The newest comes first. */
+  messages: StoredMessage[];
+  /** A short or empty page can have it, too. */
+  next?: string;
+  /** Messages may be missing, because earlier ones are still being indexed. */
+  partial?: boolean;
 }
 
 /** Unread counts, and the `mid` of the last message read, by channel. */

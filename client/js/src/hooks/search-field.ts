@@ -84,7 +84,7 @@ export class SearchField<E extends object> extends Emitter<{ change: void }> {
     const search = (this.#search = new Search(this.#client, this.query, this.#options));
     const follow = () => {
       const { entries, query, more, loading, partial, error } = search;
-      const isWaiting = loading && entries.length === 0 && this.results.query !== query;
+      const isWaiting = loading && entries.length === 0;
       this.#show(isWaiting ? { loading, error } : { entries, query, more, loading, partial, error });
     };
     search.on("change", follow);
