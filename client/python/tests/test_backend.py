@@ -66,6 +66,29 @@ def test_it_makes_every_request_of_the_openapi_document_with_every_field(cluster
     assert api.inbox(ann)["mentions"] == 0
     assert api.unread(ann, [channel])["read"] == {}
 
+    assert [api.set_room(channel, {"title": "Ü"})["changed"] for _ in range(2)] == [True, False]
+    assert api.inbox(ann)["entries"][0]["room"] == {"title": "Ü"}
+    api.set_room(channel, None)
+    assert "room" not in api.inbox(ann)["entries"][0]
+
+    def found(member, **query):
+        page = api.search(member, "zurich & #invoi", **query)
+        rest = found(member, **query | {"cursor": page["next"]}) if "next" in page else []
+        return [message["mid"] for message in page["messages"]] + rest
+
+    sue, invoice = f"sue{run}", {"text": "Invoices for Zürich"}
+    old = api.publish(channel, "message", invoice)["mid"]
+    assert api.set_membership(channel, sue, hide_past=True)["added"]
+    with pytest.raises(BackendError, match="already"):
+        api.set_membership(channel, ann, hide_past=True)
+    new = api.publish(channel, "message", invoice)["mid"]
+    until(lambda: found(ann, channel=channel, limit=1) == [new, old])
+    assert found(sue) == [new]
+    before, after = api.history(channel, limit=2)["messages"]
+    assert before["ts"] <= api.memberships(channel)["memberships"][1]["hiddenUntil"] < after["ts"]
+    api.update_membership(channel, sue, hide_past=False)
+    assert found(sue) == [new, old]
+
     file = api.upload(channel, b"hello", name="ü.txt", member="ben")
     assert (file["name"], file["size"]) == ("ü.txt", 5)
     shared = api.publish(channel, "message", {"files": [file]}, member="ben")["mid"]

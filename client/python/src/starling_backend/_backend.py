@@ -6,7 +6,7 @@ import uuid
 from collections.abc import Callable, Coroutine, Generator, Mapping, Sequence
 from dataclasses import replace
 from types import MethodType
-from typing import Concatenate, Generic, ParamSpec, Self, TypeVar, cast, overload
+from typing import Concatenate, Generic, Literal, ParamSpec, Self, TypeVar, cast, overload
 
 from . import types as t
 from ._http import BackendError, Call, Http, Reply, Steps, path
@@ -232,6 +232,24 @@ class _Api:
         return _send(t.MentionPage, Call("GET", path("members/{}/mentions", member), query=query))
 
     @_Request
+    def search(
+        self,
+        member: t.Id,
+        query: str,
+        *,
+        channel: t.Id | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Steps[t.SearchPage]:
+        """Returns the messages that have all words of a query, among those that a member may read, newest first.
+
+        A page with next can be short or empty.
+        """
+        room = None if channel is None else id_of(channel)
+        fields = {"query": query, "channel": room, "limit": limit, "cursor": cursor}
+        return _send(t.SearchPage, Call("GET", path("members/{}/search", member), query=fields))
+
+    @_Request
     def mark_read(
         self, member: t.Id, channel: t.Id, mid: str | None = None, *, about: str | None = None
     ) -> Steps[t.MarkedRead]:
@@ -338,27 +356,41 @@ class _Api:
         data: object = ...,
         muted: bool | None = None,
         caught_up: bool | None = None,
+        hide_past: bool | None = None,
     ) -> Steps[t.MembershipAdded]:
         """Changes a membership, and adds it if necessary. Omitted fields stay as they are.
 
         data is up to 2 KiB of JSON for this member's inbox entry and notices; None removes it. With caught_up,
-        earlier messages don't count as unread for a new member.
+        earlier messages don't count as unread for a new member. hide_past=True hides them from a new member, and
+        fails for one who sees them, or at a gateway that is too old. False shows them again.
         """
-        body = _membership(data, role=role, muted=muted, caughtUp=caught_up)
+        body = _membership(data, role=role, muted=muted, caughtUp=caught_up, hidePast=hide_past)
         return _send(t.MembershipAdded, Call("PUT", path("channels/{}/memberships/{}", channel, member), body))
 
     @_Request
     def update_membership(
-        self, channel: t.Id, member: t.Id, *, role: str | None = None, data: object = ..., muted: bool | None = None
+        self,
+        channel: t.Id,
+        member: t.Id,
+        *,
+        role: str | None = None,
+        data: object = ...,
+        muted: bool | None = None,
+        hide_past: Literal[False] | None = None,
     ) -> Steps[t.MembershipUpdated]:
         """Changes a membership, but never adds it, so it can't undo a ban. updated is False if there is none."""
-        body = _membership(data, role=role, muted=muted)
+        body = _membership(data, role=role, muted=muted, hidePast=hide_past)
         return _send(t.MembershipUpdated, Call("PATCH", path("channels/{}/memberships/{}", channel, member), body))
 
     @_Request
     def remove_membership(self, channel: t.Id, member: t.Id) -> Steps[t.MembershipRemoved]:
         """Deletes a membership, and with it the member's access. After partial, a gateway may not know yet."""
         return _send(t.MembershipRemoved, Call("DELETE", path("channels/{}/memberships/{}", channel, member)))
+
+    @_Request
+    def set_room(self, channel: t.Id, data: object) -> Steps[t.RoomChanged]:
+        """Replaces up to 2 KiB of JSON that all members get as room in their inbox and notices. None removes it."""
+        return _send(t.RoomChanged, Call("PUT", path("channels/{}/room", channel), encode({"data": data})))
 
     @_Request
     def recheck(self, member: t.Id) -> Steps[t.Reached]:

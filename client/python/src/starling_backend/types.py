@@ -123,6 +123,8 @@ class InboxEntry(TypedDict):
     read: NotRequired[str]
     last: NotRequired[LastMessage]
     data: NotRequired[Json]
+    room: NotRequired[Json]
+    """What set_room has stored."""
     muted: NotRequired[bool]
     mentions: NotRequired[int]
     """The number of unread mentions, if the room's rule has notify."""
@@ -152,6 +154,13 @@ class Mention(LastMessage):
 class MentionPage(TypedDict):
     messages: list[Mention]
     next: NotRequired[str]
+
+
+class SearchPage(TypedDict):
+    messages: list[StoredMessage]
+    next: NotRequired[str]
+    partial: NotRequired[bool]
+    """Whether messages may be missing, because earlier ones are still being indexed."""
 
 
 class MarkedRead(TypedDict):
@@ -218,6 +227,8 @@ class Membership(TypedDict):
     muted: NotRequired[bool]
     read: NotRequired[str]
     at: NotRequired[int]
+    hiddenUntil: NotRequired[int]
+    """The messages up to this ts are hidden from the member."""
 
 
 class MembershipPage(TypedDict):
@@ -238,6 +249,10 @@ class MembershipUpdated(TypedDict):
 class MembershipRemoved(TypedDict):
     removed: bool
     partial: NotRequired[bool]
+
+
+class RoomChanged(TypedDict):
+    changed: bool
 
 
 class Reached(TypedDict):
@@ -286,6 +301,7 @@ class WebhookEvent(_From):
     muted: NotRequired[bool]
     """Whether the member has muted the room of such a notice."""
     data: NotRequired[Json]
+    room: NotRequired[Json]
 
 
 class AccessCheck(TypedDict):
