@@ -11,6 +11,8 @@ const (
 	FeatureMentions Feature = "mentions"
 	// FeatureFiles is for [Channel.Upload] and [Channel.Download]. It requires files.
 	FeatureFiles Feature = "files"
+	// FeatureSearch is for [Client.Search]. It requires search.
+	FeatureSearch Feature = "search"
 )
 
 // Offers reports whether the gateway has a feature in any of its channels. That stays while there

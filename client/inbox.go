@@ -23,6 +23,8 @@ type InboxEntry struct {
 	Time time.Time
 	// Data is the JSON that the backend has stored with the membership, or empty.
 	Data string
+	// Room is the JSON that the backend has stored for the room and all its members, or empty.
+	Room string
 	// Muted reports whether the room is muted: see [Client.Mute].
 	Muted bool
 	// Mentions is the number of unread mentions, up to 100, also in threads. It requires
@@ -56,6 +58,7 @@ type inboxEntry struct {
 	Last    *frame          `json:"last"`
 	TS      int64           `json:"ts"`
 	Data    json.RawMessage `json:"data"`
+	Room    json.RawMessage `json:"room"`
 	Muted   bool            `json:"muted"`
 	// Mentions is nil in a room without them.
 	Mentions *int     `json:"mentions"`
@@ -65,7 +68,7 @@ type inboxEntry struct {
 func (e *inboxEntry) parsed() InboxEntry {
 	entry := InboxEntry{
 		Channel: e.Channel, Unread: Unread{e.Unread, e.Read}, Time: time.UnixMilli(e.TS),
-		Data: string(e.Data), Muted: e.Muted, threads: strings.Join(e.Threads, threadSeparator),
+		Data: string(e.Data), Room: string(e.Room), Muted: e.Muted, threads: strings.Join(e.Threads, threadSeparator),
 	}
 	if e.Mentions != nil {
 		entry.Mentions = *e.Mentions

@@ -79,11 +79,11 @@ func (r *openRoom) isKnown() bool {
 	return e.Last != nil && isCounted && hasMentions
 }
 
-// learn gives a tail the membership and the threads of an answer, and its read position unless an
+// learn gives a tail the membership, room and threads of an answer, and its read position unless an
 // event has brought one.
 func (r *openRoom) learn(answer InboxEntry, mentions mentionCount) {
 	r.isAnswered, r.lacksMentions = true, mentions.hasOutside()
-	r.base.Data, r.base.Muted, r.base.threads = answer.Data, answer.Muted, answer.threads
+	r.base.Data, r.base.Room, r.base.Muted, r.base.threads = answer.Data, answer.Room, answer.Muted, answer.threads
 	mentions.outside = r.mentions.outside // the answer may include some of the tail
 	r.mentions = mentions
 	if r.read == "" {

@@ -2,6 +2,7 @@ package gateway_test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -129,6 +130,14 @@ func TestAnOpenRoomNeedsNoInboxRequest(t *testing.T) {
 	}, "two rounds without a request")
 	require.Equal(t, 2, (*in.live.Load())[0].Mentions, "one in the thread, and one after the read position")
 
+	// No event of the channel says that its data has changed.
+	for _, data := range []string{`"Launch"`, "null"} {
+		in.awaitEvent(func() { r.gws[0].retried("PUT", "/v1/channels/chat:1/room", `{"data":`+data+`}`).ok(new(any)) })
+		in.awaitEvent(round)
+		in.awaitFresh(other, 0)
+		require.Equal(t, data, cmp.Or((*in.live.Load())[0].Room, "null"))
+	}
+
 	in.awaitEvent(func() { r.remove("chat:1", "ann") })
 	in.awaitFresh(other, 0)
 	require.Empty(t, *in.live.Load(), "the token keeps her in the channel")
@@ -155,7 +164,7 @@ func TestEntriesOfOpenRoomsEqualFreshOnes(t *testing.T) {
 			sent, room, path := mids[channel], rooms[channel], "/v1/channels/"+channel
 			recent := func() string { return sent[max(0, len(sent)-1-random.IntN(4))] }
 			payload := json.RawMessage([]string{fmt.Sprint(step), atAnn, forAnn}[random.IntN(3)])
-			switch kind := random.IntN(48); {
+			switch kind := random.IntN(52); {
 			case room == nil && kind < 30:
 				joined, err := in.Join(ctx, channel, client.JoinOptions{History: random.IntN(3)})
 				require.NoError(t, err)
@@ -191,6 +200,9 @@ func TestEntriesOfOpenRoomsEqualFreshOnes(t *testing.T) {
 				reader.ask("read", `{"channel":%q,"mentions":true}`, channel)
 			case kind < 46:
 				reader.ask("membership", `{"channel":%q,"muted":%t}`, channel, kind == 44)
+			case kind < 50:
+				data := []string{"null", fmt.Sprintf(`{"title":"%d"}`, step), fmt.Sprint(step)}[random.IntN(3)]
+				r.gws[0].retried("PUT", path+"/room", `{"data":`+data+`}`).ok(new(any))
 			default:
 				require.NoError(t, room.Leave(ctx))
 				delete(rooms, channel)
