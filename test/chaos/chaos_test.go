@@ -229,6 +229,7 @@ func (e *episode) finish() {
 	for _, g := range e.guests {
 		g.checkInbox()
 		g.checkMentions()
+		g.checkSearches()
 	}
 }
 

@@ -71,7 +71,7 @@ func startCluster(t *testing.T, r *report, program string, size int) *cluster {
 	for _, k := range roomKinds {
 		rule := object{"channels": []string{k.name + ":*"}, "messages": k.capacity, "seconds": 3600, "bytes": 1 << 20}
 		if k.kept {
-			rule["keep"], rule["notify"] = "8760h", true
+			rule["keep"], rule["notify"], rule["search"] = "8760h", true, true
 		}
 		c.rules = append(c.rules, rule)
 	}

@@ -10,7 +10,8 @@
 //     confirmed write at once: in the table, and on another gateway. At the end of the episode,
 //     each promise is checked against this record. answers_test.go has their open messages.
 //   - Guests get into rooms through memberships, and follow their inboxes. See rooms_test.go.
-//     Messages name them, and mentions_test.go checks their mentions.
+//     Messages name them, and mentions_test.go checks their mentions. search_test.go checks what
+//     they find.
 //
 // With one failure at a time, all promises hold, except for the excuses. With several at once, only
 // those in several_test.go do.

@@ -39,6 +39,7 @@ var excuses = []struct {
 	{(*model).noticedAgain, "failures.md", "The latest unread notices can arrive again"},
 	{(*model).removedLate, "failures.md", "later messages from SQL, which are only held back for 2.5 s"},
 	{(*episode).mayHaveLostCommits, "failures.md", "Recent membership changes are undone"},
+	{(*episode).mayHaveLostCommits, "failures.md", "just cleared, or read in a thread, can be unread again"},
 }
 
 func TestEachExcuseIsDocumented(t *testing.T) {
@@ -261,5 +262,6 @@ func (m *model) noticedAgain(s span) bool {
 // removedLate: the outbox does not wait long for a gateway that does not answer.
 func (m *model) removedLate(s span) bool { return m.harmed(split, s.sent, s.answered) }
 
-// mayHaveLostCommits: a failover since some moment can have undone a change of a membership.
+// mayHaveLostCommits: a failover since some moment can have undone a change of a membership, or
+// the reading of a mention.
 func (e *episode) mayHaveLostCommits(since moment) bool { return moment(e.failedOver.Load()) >= since }

@@ -123,7 +123,7 @@ func (r *report) summarize() {
 		validRequests, answersOrder, liveMessages, bulkOnce, countsOfEvents, oneOpening, answersEnd, oneEnd, answersLast,
 		survivorStores, outsiderGap, overloadEnds, healing, onlyMembers, removalsApply, inboxIsLive, noticesArrive,
 		noticesOnce, noLateMessage, membersGetIn, noPermission, answersMove, screensAreRight, reloadIsRight, sentOnce,
-		mentionsAreListed, mentionsAreRead, mentionsAreCounted,
+		mentionsAreListed, mentionsAreRead, mentionsAreCounted, searchesAreRight,
 	}
 	for _, p := range promises {
 		all = append(all, p.words)
