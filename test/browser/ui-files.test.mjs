@@ -344,3 +344,17 @@ test("checkMessage accepts a picture's size and preview, and filesOf drops wrong
     assert.deepEqual([checkMessage(messageWith(wrong)).accept, filesOf(messageWith(wrong))], [false, [file]]);
   }
 });
+
+// It replaces the gateway, so it comes last.
+test('earlier files still load when no rule has files any more', async () => {
+  const channel = await site.room('Archive', 'ann');
+  const file = await site.backend.upload(channel, Buffer.from('Kept'), { name: 'Minutes.txt', from: 'ann' });
+  await site.say(channel, 'ann', '', { payload: { text: '', files: [file, { ...file, id: 'of-an-app', name: 'Lost.txt' }] } });
+  await site.startGateway('cluster.yaml');
+  const page = await site.open('ann', 'bare', { channel });
+  const link = page.getByRole('link', { name: /Minutes.txt/ });
+  const address = await until(() => link.getAttribute('href'), Boolean, 'the address');
+  assert.equal(await (await fetch(address)).text(), 'Kept');
+  await page.getByText('This file is not available.').waitFor();
+  assert.deepEqual([await page.getByRole('link').count(), await button(page, 'Attach files').count()], [1, 0]);
+});

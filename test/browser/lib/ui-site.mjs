@@ -67,16 +67,22 @@ export class Site {
     site.origin = `http://127.0.0.1:${site.server.address().port}`;
     site.stopPostgres = await startPostgres();
     try {
-      site.cluster = await Cluster.start(['-f', APP + manifest, '--secrets-from-env', '--allowed-origins', site.origin]);
-      site.gateway = `${site.cluster.origin}/ws`;
-      site.backend = new Backend({ url: site.cluster.origin, key: STARLING_KEY });
-      await until(() => site.backend.history('chat:0').then(() => true, () => false), Boolean, 'the tables');
+      await site.startGateway(manifest);
       site.browser = await launch();
     } catch (error) {
       await site.stop();
       throw error;
     }
     return site;
+  }
+
+  /** Starts the gateway, or replaces it. The database stays. */
+  async startGateway(manifest) {
+    await this.cluster?.stop();
+    this.cluster = await Cluster.start(['-f', APP + manifest, '--secrets-from-env', '--allowed-origins', this.origin]);
+    this.gateway = `${this.cluster.origin}/ws`;
+    this.backend = new Backend({ url: this.cluster.origin, key: process.env.STARLING_KEY });
+    await until(() => this.backend.history('chat:0').then(() => true, () => false), Boolean, 'the tables');
   }
 
   /** Closes all pages and clients, and returns the problems that the browser has reported. */

@@ -32,12 +32,12 @@ export interface Listed {
 export const isFresh = ({ at }: Address) => Math.abs(Date.now() - at) < FRESH_MS;
 
 /**
- * Reports whether to ask the gateway for files, unless the app both stores and serves its own. The room does not
- * matter: it may not be joined, or may have files from before its rule was changed.
+ * Reports whether to ask the gateway for files. The room does not matter: it may not be joined, or may have files
+ * from before its rule was changed. Even a gateway that offers no files any more serves the earlier ones.
  */
 export function useStored(): boolean {
   const { upload, fileUrl } = useOptions();
-  return useOffers("files") && !(upload && fileUrl);
+  return (useOffers("files") && !upload) || !fileUrl;
 }
 
 /** Resolves to null if the gateway does not have the file for this member. */
