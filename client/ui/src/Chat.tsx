@@ -1,5 +1,6 @@
 import { forwardRef, type ReactNode, useRef, useState } from "react";
 import { Mentions } from "./found/Mentions.js";
+import { Search } from "./found/Search.js";
 import type { ChatOptions, Place, StyleProps } from "./options.js";
 import { Foreign } from "./parts/Boundary.js";
 import { Icon } from "./parts/Icon.js";
@@ -26,21 +27,24 @@ interface OwnProps extends Pick<RoomListProps, "filter" | "children"> {
   content?: ReactNode;
   /** Puts the cursor into the composer at first. Otherwise that happens when the user opens a room. */
   autoFocus?: boolean;
+  /** Whether there is a search field, if the gateway offers search. Default: true. */
+  search?: boolean;
 }
 
 export type ChatProps = OwnProps & ChatOptions & StyleProps;
 
 /** The member's rooms, the open one and its thread: side by side, or one at a time if it is narrow. */
 export const Chat = forwardRef<HTMLDivElement, ChatProps>(function Chat(props, ref) {
-  const { place, onNavigate, filter, header, footer, content, autoFocus, children, ...options } = props;
+  const { place, onNavigate, filter, header, footer, content, autoFocus, search, children, ...options } = props;
   return (
     <Root name="chat" options={options} forwarded={ref}>
-      <Panes {...{ place, onNavigate, filter, header, footer, content, autoFocus, children }} />
+      <Panes {...{ place, onNavigate, filter, header, footer, content, autoFocus, search, children }} />
     </Root>
   );
 });
 
-function Panes({ place: given, onNavigate, filter, header, footer, content, autoFocus, children }: OwnProps) {
+function Panes(props: OwnProps) {
+  const { place: given, onNavigate, filter, header, footer, content, autoFocus, search = true, children } = props;
   const { labels, report } = useOptions();
   const { inbox, rooms } = useRooms();
   const [side, main] = [useRef<HTMLDivElement>(null), useRef<HTMLDivElement>(null)];
@@ -49,6 +53,7 @@ function Panes({ place: given, onNavigate, filter, header, footer, content, auto
   const place = given === undefined ? chosen : given;
   const room = content ? undefined : place;
   const isOpen = Boolean(content || place);
+  const hasSearch = useOffers("search") && search;
   const hasMentions = useOffers("mentions");
   const [wantsMentions, setWantsMentions] = useState<boolean>();
   const showsMentions = hasMentions && Boolean(wantsMentions);
@@ -78,8 +83,8 @@ function Panes({ place: given, onNavigate, filter, header, footer, content, auto
   // In a narrow chat, the element with the focus has just vanished.
   const opener = useRef<HTMLElement | null | undefined>(null);
   useLayout(() => {
-    const current = showsMentions ? ".st-mentions [aria-current]" : "[aria-current]";
-    if (isOpen) opener.current = side.current?.querySelector<HTMLElement>(current) ?? opener.current;
+    const list = side.current?.querySelector(".st-mentions, .st-results") ?? side.current;
+    if (isOpen) opener.current = list?.querySelector<HTMLElement>("[aria-current]") ?? opener.current;
   });
   useLayout(() => {
     if (isAutomatic) return;
@@ -99,6 +104,7 @@ function Panes({ place: given, onNavigate, filter, header, footer, content, auto
         <div className="st-header">
           {header == null ? heading : <Foreign source="header" input={header} fallback={heading}>{header}</Foreign>}
         </div>
+        {hasSearch && rooms.length > 0 && <Search selected={room} filter={filter} onNavigate={navigate} />}
         {hasMentions && rooms.length > 0 && <ToMentions onClick={() => setWantsMentions(true)} />}
         <RoomList selected={room?.channel} filter={filter} onNavigate={navigate}>{children}</RoomList>
         {showsMentions && <Mentions selected={room} onNavigate={navigate} onClose={() => setWantsMentions(false)} />}

@@ -3,6 +3,7 @@
 export { Chat, type ChatProps } from "./Chat.js";
 export type { Attachment, Content, Mention } from "./check.js";
 export { Mentions, type MentionsProps } from "./found/Mentions.js";
+export { Search, type SearchProps } from "./found/Search.js";
 export { english, type Labels } from "./labels.js";
 export { MessageBody } from "./messages/MessageBody.js";
 export type * from "./options.js";

@@ -35,6 +35,18 @@ export const english = {
   newForYou: "New for you",
   threadsForYou: (count: number) => (count > 1 ? `${count} threads with news for you` : "A thread with news for you"),
 
+  search: "Search rooms and messages",
+  searchRoom: "Search this room",
+  clearSearch: "Clear the search",
+  searchResults: "Search results",
+  /** Screen readers announce it. */
+  results: (count: number, hasMore: boolean) => `${hasMore ? "At least " : ""}${count} result${count > 1 ? "s" : ""}`,
+  noResults: "Nothing found",
+  noResultsHint: "Check the spelling, or try fewer words.",
+  partialResults: "Earlier messages are still being prepared for search, so some may be missing.",
+  searchFailed: "Messages can't be searched right now.",
+  searchesLater: "Messages are searched when you are back online.",
+
   you: "You",
   someone: "Someone",
   /** `tag` has four digits that stand for the id. */
@@ -67,6 +79,7 @@ export const english = {
   deleted: "This message was deleted.",
   deletedMany: (count: number) => `${count} messages were deleted.`,
   unreadable: "This message can't be shown.",
+  messageMissing: "This message is not available.",
   unfinished: "This message was not finished.",
   edited: "(edited)",
   showMore: "Show more",
@@ -78,6 +91,7 @@ export const english = {
   closeThread: "Close the thread",
   replyInThread: "Reply in a thread",
   replies: (count: number) => `${count} ${count > 1 ? "replies" : "reply"}`,
+  threadStartMissing: "The first message of this thread is not available.",
   noReplies: "No replies yet.",
 
   react: "React",

@@ -23,7 +23,7 @@ export interface RoomInfo {
   channel: string;
   title: string;
   avatar?: string;
-  /** The `data` of the membership. */
+  /** The data of the room. That of the membership takes precedence, field by field. */
   data: unknown;
   muted: boolean;
   hidden: boolean;
@@ -119,7 +119,7 @@ export interface ChatOptions {
   locale?: string;
   /** Default: `name` and `avatar` of the token's `info`. A promise is awaited once for each id. */
   person?: (id: string, info: unknown) => Profile | Promise<Profile>;
-  /** Default: `title` and `avatar` of the membership's `data`. */
+  /** Default: `title` and `avatar` of `data`, which is as in `RoomInfo`. */
   room?: (channel: string, data: unknown) => { title?: string; avatar?: string } | undefined;
   /**
    * Stores a file. If it rejects, the user sees the error's message, and can try again. Default: the gateway does,

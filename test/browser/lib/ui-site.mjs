@@ -118,10 +118,16 @@ export class Site {
     return (await this.backend.publish(channel, { type: 'message', from, info: this.infoOf(from), payload: { text }, ...rest })).mid;
   }
 
-  /** Joins a room without a page. */
-  async join(member, channel, options) {
+  /** Returns a member's client, without a page. */
+  async connect(member) {
     const client = new Starling(this.gateway, { WebSocket, token: await this.#tokenOf(member) });
     this.#clients.push(client);
+    return client;
+  }
+
+  /** Joins a room without a page. */
+  async join(member, channel, options) {
+    const client = await this.connect(member);
     await client.channel(channel).join(options);
     return client.channel(channel);
   }

@@ -1,4 +1,4 @@
-# Like cluster.yaml, but its rooms have mentions and files, except those that begin with "chat:plain".
+# Like cluster.yaml, but its rooms have mentions, files and search, except those that begin with "chat:plain".
 apiVersion: realtime.starling.dev/v1alpha1
 kind: RealtimeCluster
 metadata:
@@ -23,4 +23,4 @@ spec:
   history:
     rules:
       - {channels: ["chat:plain*"], keep: 8760h, shareReads: true}
-      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true, files: true}
+      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true, files: true, search: true}

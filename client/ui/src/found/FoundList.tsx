@@ -38,6 +38,10 @@ interface Props<T extends Found> {
   onOpen?: (message: T) => void;
   /** Returns the buttons beside a message. */
   actionsOf?: (message: T) => ReactNode;
+  /** Returns what to show of a message. Default: its beginning. */
+  excerptOf?: (message: T) => ReactNode;
+  /** What precedes the first message. */
+  start?: ReactNode;
   /** What follows the last message. */
   children?: ReactNode;
 }
@@ -49,13 +53,14 @@ export function placeOfFound({ channel, mid, about, type }: Found): Place {
 }
 
 export function FoundList<T extends Found>(props: Props<T>) {
-  const { label, messages, selected, onEnd, onOpen, actionsOf, children } = props;
+  const { label, messages, selected, onEnd, onOpen, actionsOf, excerptOf, start, children } = props;
   const [labels, end] = [useLabels(), useSeen(onEnd)];
   const titleOf = useTitles(messages.map(({ channel }) => channel));
   const isSelected = ({ channel, message, reply }: Place) => (
     selected?.channel === channel && selected.message === message && selected.reply === reply);
   return (
     <nav className="st-rooms" aria-label={label}>
+      {start}
       {messages.map((message) => {
         const place = placeOfFound(message);
         return (
@@ -65,7 +70,9 @@ export function FoundList<T extends Found>(props: Props<T>) {
               onClickCapture={() => onOpen?.(message)}
             >
               <Boundary source="message" input={message} fallback={<span>{labels.unreadable}</span>}>
-                <Summary message={message} title={titleOf(message.channel)} isReply={Boolean(place.thread)} />
+                <Summary message={message} title={titleOf(message.channel)} isReply={Boolean(place.thread)}>
+                  {excerptOf?.(message)}
+                </Summary>
               </Boundary>
             </PlaceLink>
             {actionsOf?.(message)}
@@ -78,7 +85,8 @@ export function FoundList<T extends Found>(props: Props<T>) {
   );
 }
 
-function Summary({ message, title, isReply }: { message: Found; title: string; isReply: boolean }) {
+function Summary(props: { message: Found; title: string; isReply: boolean; children: ReactNode }) {
+  const { message, title, isReply, children } = props;
   const [labels, author] = [useLabels(), useAuthors()(message.from, message.info)];
   const emoji = message.type === "reaction" && textOf(message);
   const room = isolate(title || labels.untitled);
@@ -92,9 +100,11 @@ function Summary({ message, title, isReply }: { message: Found; title: string; i
           <Time ts={message.ts} orDate />
         </span>{" "}
         <span className="st-cut st-small">{isReply ? labels.threadIn(room) : room}</span>{" "}
-        <bdi className="st-excerpt">
-          <Preview text={emoji ? labels.reacted(emoji) : summaryOf(message) || labels.otherMessage} />
-        </bdi>
+        {children ?? (
+          <bdi className="st-excerpt">
+            <Preview text={emoji ? labels.reacted(emoji) : summaryOf(message) || labels.otherMessage} />
+          </bdi>
+        )}
       </span>
     </>
   );

@@ -1,8 +1,8 @@
 import { useStarling, useStatus } from "@starling/client/react";
-import { Fragment, type ReactNode, useContext, useEffect, useMemo, useRef } from "react";
+import { Fragment, type MouseEvent, type ReactNode, useContext, useEffect, useMemo, useRef } from "react";
 import { NOTICES, textOf } from "../check.js";
 import type { Place } from "../options.js";
-import { Icon, TextButton } from "../parts/Icon.js";
+import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { State } from "../parts/Placeholder.js";
 import { PlaceLink } from "../parts/PlaceLink.js";
 import { Day, dayOf } from "../parts/Time.js";
@@ -44,7 +44,7 @@ export function Messages(props: MessagesProps) {
   const [items, markNotices] = useWithNotices(place.thread ? null : place.channel, list);
   const rows = useMemo(() => rowsOf(items), [items]);
   const {
-    start, end, hasLatest, follows, isSettled, adjustSoon, jumpToEnd, seek, resumeAt,
+    start, end, hasLatest, follows, isSettled, lacksTarget, adjustSoon, jumpToEnd, seek, resumeAt,
   } = useWindow(scroller, rows, list, { mid: target, takesFocus: Boolean(unread) });
   const { edge, isReading, mayMark } = useReading(list, place, hasLatest && follows);
   useReadMention(list, mayMark ? rows[indexOf(rows, "mid", target)] : undefined, edge);
@@ -67,10 +67,21 @@ export function Messages(props: MessagesProps) {
     else if (mid) onUnread?.(mid);
   }
 
+  function dropTarget({ currentTarget }: MouseEvent) {
+    // The button is about to vanish.
+    currentTarget.closest(".st-pane")?.querySelector<HTMLElement>('[role=article][tabindex="0"], textarea')?.focus();
+    seek(undefined);
+  }
+
   const shown = rows.slice(start, end);
   const tabStop = shown.findLast(({ type }) => type !== "notice");
   return (
     <div className="st-list">
+      {lacksTarget && !unread && (
+        <div className="st-missing" role="status">
+          <span>{labels.messageMissing}</span><IconButton icon="close" label={labels.close} onClick={dropTarget} />
+        </div>
+      )}
       {follows && isUnreadAbove && (
         <button type="button" className="st-button st-jump st-up" data-new onClick={toUnread}>
           <Icon name="send" /><span>{labels.toFirstUnread}</span>

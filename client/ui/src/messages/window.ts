@@ -86,5 +86,9 @@ export function useWindow(scroller: RefObject<Scroller | null>, rows: readonly R
   }
 
   const isSettled = !list.loading && isFilled(span);
-  return { start, end, hasLatest, follows: range.follows, isSettled, adjustSoon, jumpToEnd, seek: setSought, resumeAt };
+  const lacksTarget = sought?.mid !== undefined && found < 0 && list.state === "joined" && !list.loading;
+  return {
+    start, end, hasLatest, follows: range.follows, isSettled, lacksTarget, adjustSoon, jumpToEnd, seek: setSought,
+    resumeAt,
+  };
 }

@@ -1,14 +1,9 @@
-import type { InboxEntry } from "@starling/client";
-import { useSeen, useStarling, useStatus } from "@starling/client/react";
-import { type ReactNode, useEffect, useState } from "react";
+import { useSeen } from "@starling/client/react";
+import { type ReactNode, useState } from "react";
 import type { RoomInfo } from "../options.js";
 import { Icon } from "../parts/Icon.js";
 import { useOptions } from "../state/context.js";
-import { describe } from "../state/rooms.js";
-import type { Events } from "../state/session.js";
-
-/** The most entries that a request may ask for. */
-const PAGE = 100;
+import { describe, useAllEntries } from "../state/rooms.js";
 
 interface Props {
   /** The rooms that are not hidden. */
@@ -40,36 +35,9 @@ export function HiddenRooms({ others, children }: Props) {
   );
 }
 
-interface Hidden {
-  entries: readonly InboxEntry<Events>[];
-  state: "loading" | "failed" | "done";
-  /** Loads the next page, which may have no hidden rooms. */
-  loadMore: () => void;
-}
-
-const NONE: Hidden = { entries: [], state: "loading", loadMore() {} };
-
-function useHidden(isWanted: boolean, others: readonly RoomInfo[]): Hidden {
-  const [client, { connId }] = [useStarling<Events>(), useStatus()];
-  const [hidden, setHidden] = useState(NONE);
+function useHidden(isWanted: boolean, others: readonly RoomInfo[]) {
   // A room that is hidden or shown again leaves or joins the others.
   const names = isWanted ? others.map(({ channel }) => channel).sort() : [];
-  useEffect(() => {
-    if (!isWanted || !connId) return undefined;
-    let isCurrent = true;
-    async function load(earlier: Hidden["entries"], cursor?: string) {
-      const page = await client.inbox({ hidden: true, limit: PAGE, cursor }).catch(() => undefined);
-      if (!isCurrent) return;
-      if (!page) return setHidden({ ...NONE, entries: earlier, state: "failed" });
-      const entries = [...earlier, ...page.channels.filter((entry) => entry.hidden)];
-      let request: Promise<void> | undefined;
-      const loadMore = () => void (request ??= page.next ? load(entries, page.next) : undefined);
-      setHidden({ entries, state: page.next ? "loading" : "done", loadMore });
-    }
-    void load([]);
-    return () => {
-      isCurrent = false;
-    };
-  }, [client, connId, isWanted, JSON.stringify(names)]);
-  return { ...hidden, entries: hidden.entries.filter(({ channel }) => !names.includes(channel)) };
+  const all = useAllEntries(isWanted, JSON.stringify(names));
+  return { ...all, entries: all.entries.filter(({ channel, hidden }) => hidden && !names.includes(channel)) };
 }

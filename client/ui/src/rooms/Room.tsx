@@ -98,7 +98,8 @@ function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place
 
   function closeThread() {
     closed.current = thread;
-    navigate(here);
+    // A thread can lack its first message, and has said so.
+    navigate(message === thread && !list.loading && !list.items.some(({ mid }) => mid === thread) ? { channel } : here);
   }
 
   const authors = useAuthorsOf(channel, list.items);

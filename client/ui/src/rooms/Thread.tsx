@@ -7,7 +7,7 @@ import type { ChatMessage, ChatOptions, Place, StyleProps } from "../options.js"
 import { closable } from "../parts/escape.js";
 import { IconButton } from "../parts/Icon.js";
 import { Root } from "../Root.js";
-import { useOptions } from "../state/context.js";
+import { useLabels, useOptions } from "../state/context.js";
 import { attempt } from "../state/guard.js";
 import { AuthorsContext, useAuthorsOf } from "../state/people.js";
 import { type Events, keyOf, useSession } from "../state/session.js";
@@ -62,7 +62,7 @@ export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room }: Ow
 
 /** The message that begins a thread. It is loaded, unless the room's list has it. */
 function First({ place, room, replies }: { place: Place; room: List | undefined; replies: List }) {
-  const { channel, thread } = place;
+  const [{ channel, thread }, labels] = [place, useLabels()];
   const listed = room?.items.some(({ mid }) => mid === thread) ? room : undefined;
   const own = useMessages<Events>(listed ? null : channel, {
     around: thread, limit: 1, related: RELATED, ordered: true,
@@ -72,7 +72,12 @@ function First({ place, room, replies }: { place: Place; room: List | undefined;
   const list = listed ?? own;
   const item = list.items.find(({ mid }) => mid === thread);
   useParticipants(place, item, replies);
-  return item && (
+  if (!item) {
+    // It has expired, or is in a past that is hidden from the member.
+    const isMissing = own.state === "joined" && !own.loading;
+    return isMissing && <div className="st-first"><div className="st-aside">{labels.threadStartMissing}</div></div>;
+  }
+  return (
     <div className="st-first">
       <Message
         item={item} writer={list.room} may={list.may} place={place} isTabStop

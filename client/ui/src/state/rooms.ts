@@ -3,6 +3,7 @@
 import type { InboxEntry } from "@starling/client";
 import { type UsedInbox, useInbox, useStarling, useStatus } from "@starling/client/react";
 import { useEffect, useMemo, useState } from "react";
+import { fieldsOf } from "../check.js";
 import type { RoomInfo } from "../options.js";
 import { useOptions, useShallow } from "./context.js";
 import type { Options } from "./guard.js";
@@ -13,8 +14,19 @@ import { useStore } from "./store.js";
 
 type Entry = InboxEntry<Events>;
 
-/** The most rooms that a request may name. */
+/** The most rooms that a request may name, or ask for. */
 const MAX_NAMED = 100;
+
+/** Keeps the result for an entry the same, so that nothing renders again because of it. */
+const merged = new WeakMap<Entry, object>();
+
+/** Returns the room's data with the fields of the membership's. JSON that is no object has no fields, and wins whole. */
+function dataOf(entry: Entry | undefined): unknown {
+  const { room, data } = entry ?? {};
+  if (!entry || fieldsOf(room) !== room || fieldsOf(data) !== data) return data ?? room;
+  if (!merged.has(entry)) merged.set(entry, { ...fieldsOf(room), ...fieldsOf(data) });
+  return merged.get(entry);
+}
 
 /** Returns the threads with unread mentions, without those that the user is reading. */
 export function threadsOf(entry: Entry | undefined, watched: readonly string[]): string[] {
@@ -24,7 +36,8 @@ export function threadsOf(entry: Entry | undefined, watched: readonly string[]):
 export function describe(
   channel: string, entry: Entry | undefined, { room }: Options, watched: readonly string[] = [],
 ): RoomInfo {
-  const { data, last, unread = 0, mentions, muted = false, hidden = false } = entry ?? {};
+  const data = dataOf(entry);
+  const { last, unread = 0, mentions, muted = false, hidden = false } = entry ?? {};
   const isWatched = watched.includes(keyOf({ channel }));
   const hasThreads = Boolean(entry?.threads?.length);
   const areMentionsWatched = (isWatched || (hasThreads && !unread)) && threadsOf(entry, watched).length === 0;
@@ -110,4 +123,38 @@ export function useTitles(channels: readonly string[]): (channel: string) => str
     };
   }, [client, connId, JSON.stringify(missing)]);
   return (channel) => describe(channel, known.get(channel), options).title;
+}
+
+interface AllEntries {
+  entries: readonly Entry[];
+  state: "loading" | "failed" | "done";
+  /** Loads the next page. */
+  loadMore: () => void;
+}
+
+const NONE: AllEntries = { entries: [], state: "loading", loadMore() {} };
+
+/** Returns the inbox with its hidden rooms, page by page. It is only loaded again when `version` changes. */
+export function useAllEntries(isWanted: boolean, version?: string): AllEntries {
+  const [client, { connId }] = [useStarling<Events>(), useStatus()];
+  const [all, setAll] = useState(NONE);
+  useSignOut(() => setAll(NONE));
+  useEffect(() => {
+    if (!isWanted || !connId) return undefined;
+    let isCurrent = true;
+    async function load(earlier: readonly Entry[], cursor?: string) {
+      const page = await client.inbox({ hidden: true, limit: MAX_NAMED, cursor }).catch(() => undefined);
+      if (!isCurrent) return;
+      if (!page) return setAll({ ...NONE, entries: earlier, state: "failed" });
+      const entries = [...earlier, ...page.channels];
+      let request: Promise<void> | undefined;
+      const loadMore = () => void (request ??= page.next ? load(entries, page.next) : undefined);
+      setAll({ entries, state: page.next ? "loading" : "done", loadMore });
+    }
+    void load([]);
+    return () => {
+      isCurrent = false;
+    };
+  }, [client, connId, isWanted, version]);
+  return all;
 }

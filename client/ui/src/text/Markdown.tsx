@@ -11,7 +11,7 @@ const PREVIEW_LENGTH = 300;
 /** Apps pass fields of payloads, which can be any JSON. */
 const stringOf = (text: unknown) => (typeof text === "string" ? text : "");
 /** No script puts more than 30 accents on a letter, and the time to draw them grows with their square. */
-const drawable = (text: string) => text.replace(/([\p{M}\p{Cf}]{30})[\p{M}\p{Cf}]+/gu, "$1");
+export const drawable = (text: string) => text.replace(/([\p{M}\p{Cf}]{30})[\p{M}\p{Cf}]+/gu, "$1");
 const isNamed = (person: unknown) => typeof fieldsOf(person).name === "string";
 
 const useEmojisOf = (text: string) => useEmojis(useMemo(() => hasShortcodes(text), [text])).emojis?.byName;

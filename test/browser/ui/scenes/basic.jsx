@@ -1,4 +1,4 @@
-import { Chat, ChatProvider, Composer, Mentions, Room, RoomList, Thread, UnreadBadge } from '@starling/ui';
+import { Chat, ChatProvider, Composer, Mentions, Room, RoomList, Search, Thread, UnreadBadge } from '@starling/ui';
 
 /** It trusts the payload on purpose, so that a wrong one makes it throw. */
 function Offer({ payload, fromBackend }) {
@@ -28,6 +28,8 @@ export const SCENES = {
   rooms: RoomList,
   thread: Thread,
   mentions: (props) => <Mentions onNavigate={(place) => Object.assign(globalThis, { place })} {...props} />,
+  search: (props) => <Search onNavigate={(place) => Object.assign(globalThis, { place })} {...props} />,
+  data: () => <RoomList room={(_, { title, topic }) => ({ title: `${title}, ${topic}` })} filter={({ data }) => !data?.closed} />,
   bare: Room,
   alone: Composer,
   moved: (props) => <Room fileUrl={(id) => (globalThis.asked ??= new Set()).add(id) && `/files/${id}`} {...props} />,

@@ -1,0 +1,150 @@
+import { useSearch, useStarling, useStatus } from "@starling/client/react";
+import { forwardRef, type KeyboardEvent, useRef, useState } from "react";
+import type { ChatOptions, Place, RoomInfo, StyleProps } from "../options.js";
+import { closable } from "../parts/escape.js";
+import { Icon, IconButton } from "../parts/Icon.js";
+import { State } from "../parts/Placeholder.js";
+import { useFilter } from "../rooms/RoomList.js";
+import { Root } from "../Root.js";
+import { useOffline } from "../state/connection.js";
+import { NavigateContext, useLabels, useLayout, useOptions, useStable } from "../state/context.js";
+import { attempt } from "../state/guard.js";
+import { useSignOut } from "../state/owner.js";
+import type { Events } from "../state/session.js";
+import { hasMouse, isComposing } from "../writing/keys.js";
+import { Excerpt } from "./Excerpt.js";
+import { FoundList } from "./FoundList.js";
+import { FoundRooms, useFoundRooms } from "./FoundRooms.js";
+
+/** A gateway takes 1,000 bytes. */
+const MAX_QUERY = 300;
+const PAGE = 20;
+
+interface OwnProps {
+  /** Only searches the messages of this room. Default: the titles and messages of all rooms. */
+  channel?: string;
+  /** What is open. The result that leads there is marked. */
+  selected?: Place | null;
+  /** Opens a result's place. Without it, the links of the option `linkTo` do. */
+  onNavigate?: (place: Place) => void;
+  /** Returns whether to list a room whose title matches. Default: all. */
+  filter?: (room: RoomInfo) => boolean;
+  autoFocus?: boolean;
+}
+
+export type SearchProps = OwnProps & ChatOptions & StyleProps;
+
+/** A field that finds rooms and messages as the member types. */
+export const Search = forwardRef<HTMLDivElement, SearchProps>(function Search(props, ref) {
+  const { channel, selected, onNavigate, filter, autoFocus, ...options } = props;
+  return (
+    <Root name="search" options={options} forwarded={ref} input={channel}>
+      <Pane channel={channel || undefined} {...{ selected, onNavigate, filter, autoFocus }} />
+    </Root>
+  );
+});
+
+function Pane({ onNavigate, autoFocus, ...props }: OwnProps) {
+  const { labels, report } = useOptions();
+  const field = useRef<HTMLInputElement>(null);
+  // It includes what an input method is composing: Android composes every word, and Korean its last syllable.
+  const [typed, setTyped] = useState("");
+  const query = typed.trim();
+  useSignOut(() => setTyped(""));
+
+  function clear() {
+    setTyped("");
+    field.current?.focus();
+  }
+
+  const navigate = useStable((place: Place) => {
+    // People go through several messages, but look for one room.
+    if (!place.message) {
+      setTyped("");
+      if (hasMouse()) field.current?.focus();
+    }
+    attempt(report, "onNavigate", () => onNavigate?.(place));
+  });
+
+  const escape = closable(typed ? clear : undefined);
+  function onKeyDown(event: KeyboardEvent) {
+    escape?.onKeyDown(event);
+    moveFocus(event);
+  }
+
+  const label = props.channel ? labels.searchRoom : labels.search;
+  return (
+    <div className="st-search" role="search" aria-label={label} {...escape} onKeyDown={onKeyDown}>
+      <div className="st-query">
+        <Icon name="search" />
+        <input
+          ref={field} className="st-input" type="search" aria-label={label} placeholder={label}
+          dir={query ? "auto" : undefined} enterKeyHint="search" autoComplete="off" autoFocus={autoFocus}
+          maxLength={MAX_QUERY} value={typed} onChange={({ target }) => setTyped(target.value)}
+        />
+        {typed && <IconButton icon="close" label={labels.clearSearch} onClick={clear} />}
+      </div>
+      <NavigateContext.Provider value={onNavigate && navigate}>
+        {query && <Results key={props.channel} query={query} {...props} />}
+      </NavigateContext.Provider>
+    </div>
+  );
+}
+
+/** The arrows move between the field and the results. So does Enter in the field, which closes a phone's keyboard. */
+function moveFocus(event: KeyboardEvent): void {
+  const { key, target, currentTarget, shiftKey, altKey, metaKey } = event;
+  const stops = [...currentTarget.querySelectorAll<HTMLElement>(".st-input, .st-entry, .st-quiet")];
+  const index = stops.indexOf(target as HTMLElement);
+  const step = key === "ArrowDown" || (key === "Enter" && index === 0) ? 1 : key === "ArrowUp" ? -1 : 0;
+  if (!step || index < 0 || shiftKey || altKey || metaKey || isComposing(event)) return;
+  event.preventDefault();
+  stops[index + step]?.focus();
+}
+
+function Results({ query, channel, selected, filter }: OwnProps & { query: string }) {
+  const [labels, client, { phase }, isOffline] = [useLabels(), useStarling(), useStatus(), useOffline()];
+  const list = useSearch<Events>(query, { channel, limit: PAGE });
+  const found = useFoundRooms(channel ? "" : query);
+  const rooms = found.rooms.filter(useFilter(filter));
+  const ref = useRef<HTMLDivElement>(null);
+  useLayout(() => {
+    ref.current?.querySelector("nav")?.scrollTo(0, 0);
+  }, [list.query]);
+
+  const count = rooms.length + list.entries.length;
+  const hasFailed = Boolean(list.error);
+  const isBusy = !hasFailed && (list.loading || found.loading || (list.more && list.entries.length === 0));
+  const retry = () => (phase === "failed" ? client.connect() : list.reload());
+
+  function state() {
+    if (hasFailed) return <State of="rooms" state="failed" text={labels.searchFailed} onRetry={retry} />;
+    if (isBusy && isOffline) return <State of="rooms" state="loading" text={labels.searchesLater} />;
+    if (isBusy) return list.entries.length === 0 && <State of="rooms" state="loading" />;
+    return count === 0 && <State of="rooms" state="empty" title={labels.noResults} text={labels.noResultsHint} />;
+  }
+
+  const start = (
+    <>
+      {rooms.length > 0 && <FoundRooms rooms={rooms} query={query} />}
+      {rooms.length > 0 && list.entries.length > 0 && <div className="st-group">{labels.messages}</div>}
+    </>
+  );
+  const summary = count === 0 ? labels.noResults : labels.results(count, list.more);
+  return (
+    <div ref={ref} className="st-results">
+      <div role="status">
+        {!isBusy && !hasFailed && <span className="st-spoken">{`${summary} `}</span>}
+        {list.partial && <div className="st-aside">{labels.partialResults}</div>}
+        {found.hasFailed && !hasFailed && <div className="st-aside">{labels.roomsFailed}</div>}
+      </div>
+      <FoundList
+        label={labels.searchResults} messages={list.entries} selected={selected}
+        onEnd={list.loadMore} start={start}
+        excerptOf={({ payload }) => <Excerpt payload={payload} query={list.query} />}
+      >
+        {state()}
+      </FoundList>
+    </div>
+  );
+}
