@@ -97,3 +97,16 @@ func checkRequest(t *testing.T, req protocol.Request) {
 		t.Fatal("accepted a request for history without an id")
 	}
 }
+
+// A position has exactly one cursor.
+func FuzzCursorPosition(f *testing.F) {
+	for _, name := range []string{"7-1a", "07-1", "ffffffffffffffff-0", "-1--1", "chat:9"} {
+		f.Add(name, int64(1767225600123))
+	}
+	f.Fuzz(func(t *testing.T, name string, at int64) {
+		c := protocol.Cursor{Name: name, UnixMilli: at}
+		if p, ok := c.Position(); ok && name != "" && protocol.CursorAt(p) != c {
+			t.Fatalf("%+v was read as %+v", c, p)
+		}
+	})
+}

@@ -43,7 +43,11 @@ func TestCostsInBlocks(t *testing.T) {
 		INSERT INTO $.messages (mid, channel, at, boot, number, type, payload, rev, about)
 		SELECT 'v' || n, 'voted', ` + month + `, 2, n, 'm', CASE WHEN n % 2 = 0 THEN '1'::json END, 0, 'poll'
 		FROM generate_series(1, 20000) n`)
-	s.sql("VACUUM $.messages")
+	s.sql(`SELECT $.add_member('long', 'ann');
+		INSERT INTO $.mentions SELECT mid, 'ann', channel, since, coalesce(about, ''), at, boot, number, true, false
+			FROM $.messages JOIN $.memberships USING (channel);
+		INSERT INTO $.search_blocks SELECT channel, at, boot, number, '\xff', '' FROM $.messages`)
+	s.sql("VACUUM $.messages, $.mentions")
 	k := keeps{"hour": time.Hour, "week": 7 * 24 * time.Hour, "year": 8760 * time.Hour}
 	s.expire(t, k)
 	long, err := s.Page(ctx, postgres.Query{Channel: "long", Limit: 3, Bytes: 100})
@@ -107,6 +111,22 @@ func TestCostsInBlocks(t *testing.T) {
 				require.NoError(t, err)
 				require.Len(t, list, 5)
 			}
+		},
+		"count mentions": func() {
+			lists, err := s.UnreadMentions(ctx, []postgres.Read{{Member: "ann", Channel: "long"}}, 5)
+			require.NoError(t, err)
+			require.Len(t, lists[0], 5)
+		},
+		"list mentions": func() {
+			list, err := s.Mentions(ctx, "ann", long.Messages[2].Position, 3)
+			require.NoError(t, err)
+			require.Len(t, list, 3)
+		},
+		"search": func() {
+			found, before := 0, []postgres.Place{{Channel: "long", Position: long.Messages[2].Position}}
+			require.NoError(t, s.ScanBlocks(ctx, before, 9, [postgres.Probes]uint32{}, func(*postgres.ScannedBlock) { found++ }))
+			require.NoError(t, s.MessagesAt(ctx, before, func(message.Message) { found++ }))
+			require.Equal(t, 10, found)
 		},
 		"erase": func() {
 			list, err := s.By(ctx, "ann", 2)
