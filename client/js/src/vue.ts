@@ -179,7 +179,10 @@ export function useSearch<E extends object = Untyped>(
   const client = useStarling<E>();
   const live = useLive(
     () => [toValue(options).channel, toValue(options).limit], () => owned(new SearchField(client, toValue(options))));
-  follow(() => [live(), toValue(query)], undefined, ([field, typed]) => void field?.type(typed));
+  follow(() => [live(), toValue(query)], undefined, ([field, typed]) => {
+    field?.type(typed);
+    return undefined;
+  });
   const results = computed(() => resultsOf(live(), toValue(query)));
   return {
     entries: computed(() => results.value.entries),
