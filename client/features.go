@@ -9,7 +9,7 @@ type Feature string
 const (
 	// FeatureMentions is for [Client.Mentions] and [InboxEntry.Mentions]. It requires notify.
 	FeatureMentions Feature = "mentions"
-	// FeatureFiles is for [Channel.Upload] and [Channel.Download]. It requires files.
+	// FeatureFiles is for [Channel.Upload]. It requires files.
 	FeatureFiles Feature = "files"
 	// FeatureSearch is for [Client.Search]. It requires search.
 	FeatureSearch Feature = "search"

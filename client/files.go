@@ -60,8 +60,7 @@ func (ch *Channel) Upload(ctx context.Context, name string, content io.ReaderAt,
 // FileAddress returns the address of a file that the message mid lists. With an empty mid, only the
 // uploader gets it. It requires [ActionHistory]. Without a connection, it waits for one.
 //
-// The error wraps [errors.ErrUnsupported] if the gateway lacks [FeatureFiles], or an [*Error], such
-// as with [CodeNotFound].
+// The error may wrap an [*Error], such as with [CodeNotFound].
 func (ch *Channel) FileAddress(ctx context.Context, mid, id string) (FileAddress, error) {
 	address, err := ch.c.fileAddress(ctx, "file", ch.filePayload(mid, id))
 	if err != nil {
@@ -111,7 +110,11 @@ func (ch *Channel) filePayload(mid, id string) []byte {
 
 // fileAddress sends the request upload or file. The reply's address is relative to the gateway's.
 func (c *Client) fileAddress(ctx context.Context, typ string, payload []byte) (FileAddress, error) {
-	b, err := c.queryFeature(ctx, FeatureFiles, typ, payload)
+	needs := FeatureFiles
+	if typ == "file" { // earlier files stay readable after their rule has gone
+		needs = ""
+	}
+	b, err := c.queryFeature(ctx, needs, typ, payload)
 	if err != nil {
 		return FileAddress{}, err
 	}

@@ -432,15 +432,7 @@ func TestATransferOnlyTimesOutWhenItStalls(t *testing.T) {
 	const size = 110
 	ben := r.connect(0, "ben")
 	slowURL, stalledURL := result[fileReply](t, ben.announce("a", size)).URL, result[fileReply](t, ben.announce("b", size)).URL
-	r.gws[0].Stop()
-	c, book, opts := valid(), new(logBook), new(gateway.Options)
-	r.edit(&c, opts)
-	logged(t, book, slog.LevelInfo)(&c, opts)
-	c.Listen, c.AdminListen, c.Drain.Deregister = "127.0.0.1:0", "127.0.0.1:0", "0s"
-	var running sync.WaitGroup
-	running.Go(func() { _ = gateway.Run(t.Context(), c, opts.Logger) })
-	t.Cleanup(running.Wait)
-	address := book.await("gateway started")["clients"].(string)
+	address := r.runListening()
 
 	slow, stalled := beginPut(t, address, slowURL, size), beginPut(t, address, stalledURL, size)
 	for range size {
@@ -450,4 +442,38 @@ func TestATransferOnlyTimesOutWhenItStalls(t *testing.T) {
 	}
 	require.Equal(t, http.StatusOK, statusOn(t, slow))
 	require.Equal(t, http.StatusServiceUnavailable, statusOn(t, stalled))
+}
+
+// nginx sends "Connection: close", and reads no faster than its client.
+func TestTheEndOfADownloadWaitsForASlowProxy(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("pauses a download")
+	}
+	r, content := startRooms(t, 1, withFiles), photo(1_000_000)
+	r.add("chat:1", "ben")
+	ben := r.connect(0, "ben")
+	url := result[fileReply](t, ben.file(r.upload(ben, "a.png", content).ID, "")).URL
+	conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", r.runListening())
+	require.NoError(t, err)
+	defer conn.Close()
+	_, err = fmt.Fprintf(conn, "GET /%s HTTP/1.0\r\n\r\n", url)
+	require.NoError(t, err)
+	time.Sleep(9 * time.Second)
+	got, err := io.ReadAll(conn)
+	require.NoError(t, err)
+	require.True(t, bytes.HasSuffix(got, content))
+}
+
+// runListening replaces the gateway with one that has its own HTTP server, and returns its address.
+func (r *roomsTest) runListening() string {
+	r.gws[0].Stop()
+	c, book, opts := valid(), new(logBook), new(gateway.Options)
+	r.edit(&c, opts)
+	logged(r.t, book, slog.LevelInfo)(&c, opts)
+	c.Listen, c.AdminListen, c.Drain.Deregister = "127.0.0.1:0", "127.0.0.1:0", "0s"
+	var running sync.WaitGroup
+	running.Go(func() { _ = gateway.Run(r.t.Context(), c, opts.Logger) })
+	r.t.Cleanup(running.Wait)
+	return book.await("gateway started")["clients"].(string)
 }

@@ -11,6 +11,7 @@ import (
 	"net"
 	"net/http"
 	"net/netip"
+	"sync/atomic"
 	"time"
 )
 
@@ -25,6 +26,8 @@ type pendingConn struct {
 	*net.TCPConn
 	pending *Pending
 	addr    netip.Addr
+
+	isAuthenticated atomic.Bool
 
 	// Protected by pending.mu.
 	arrival  uint64
@@ -66,7 +69,11 @@ func (c *pendingConn) Read(p []byte) (int, error) {
 
 // Close implements [net.Conn].
 func (c *pendingConn) Close() error {
-	setUserTimeout(c.TCPConn, unreadTime)
+	timeout := unreadTime
+	if c.isAuthenticated.Load() {
+		timeout = slowReaderTime
+	}
+	setUserTimeout(c.TCPConn, timeout)
 	return c.TCPConn.Close()
 }
 
@@ -118,6 +125,9 @@ const (
 	unreadBytes = 64 << 10
 	// unreadTime is how long the kernel keeps unread data after a connection is closed.
 	unreadTime = 5 * time.Second
+	// slowReaderTime replaces it after an authenticated request. A proxy asks to close the connection
+	// after the response, and then reads the last megabytes of a file as slowly as its client.
+	slowReaderTime = 2 * time.Minute
 )
 
 type pendingKey struct{}
@@ -130,6 +140,7 @@ func withPending(ctx context.Context, conn net.Conn) context.Context {
 // from now on.
 func MarkAuthenticated(r *http.Request) {
 	if c, ok := r.Context().Value(pendingKey{}).(*pendingConn); ok { // false if an embedding program has its own server
+		c.isAuthenticated.Store(true)
 		c.pending.leave(c)
 	}
 }

@@ -126,6 +126,7 @@ func (n *notifier) lease(ctx context.Context, recipients []webhooks.Recipient) (
 	}
 	lease := postgres.NoticeLease{
 		Now: n.dueBy(), Until: time.Now().Add(length).UnixMilli(), MaxUnread: history.MaxUnread, Bytes: leaseBytes,
+		MentionsAfter: time.Now().Add(-n.opts.UnreadAfter - maxLate).UnixMilli(),
 	}
 	for _, to := range recipients {
 		lease.Recipients = append(lease.Recipients, postgres.Membership(to))

@@ -190,6 +190,8 @@ type NoticeLease struct {
 	// Now is the latest due time to select. Until is when the lease expires, and other leases can
 	// take the notices again. Both are Unix milliseconds.
 	Now, Until int64
+	// MentionsAfter leaves out the mentions that are too old for a notice.
+	MentionsAfter int64
 	// MaxUnread is where counts stop. Bytes is roughly the limit for the messages.
 	MaxUnread, Bytes int
 }
@@ -214,7 +216,8 @@ func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Noti
 				SELECT * FROM starling.memberships s WHERE s.channel = p.channel AND s.member = p.member LIMIT 1
 			) s LEFT JOIN LATERAL (` + readOfMembership + `) r ON true CROSS JOIN LATERAL ((
 				SELECT x.at, x.boot, x.number, x.mid, x.about, true AS is_mention FROM starling.mentions x
-				WHERE p.channel = ANY ($6::text[]) AND x.member = ANY (ARRAY[s.member]) AND x.at > p.after AND x.at <= p.until
+				WHERE p.channel = ANY ($6::text[]) AND x.member = ANY (ARRAY[s.member])
+					AND x.at > greatest(p.after, $7) AND x.at <= p.until
 					AND (x.channel = s.channel AND x.since = s.since AND ` + isDueMention() + `) IS true
 				ORDER BY x.member DESC, x.at DESC, x.boot DESC, x.number DESC LIMIT 1
 			) UNION ALL SELECT at, boot, number, mid, '', false FROM (` + missedInPeriod + `) m LIMIT 1) m, LATERAL (
@@ -232,7 +235,10 @@ func (db *DB) LeaseNotices(ctx context.Context, lease NoticeLease) (list []*Noti
 			) u
 		) u ON true ORDER BY p.channel, p.member`
 	channels, members := columnsOf(lease.Recipients)
-	args := []any{channels, members, millis(lease.Now), millis(lease.Until), lease.MaxUnread, db.notifying(channels)}
+	args := []any{
+		channels, members, millis(lease.Now), millis(lease.Until), lease.MaxUnread,
+		db.notifying(channels), millis(lease.MentionsAfter),
+	}
 	err = db.rooms.use(ctx, "reading notices", func(c *conn) error {
 		n := Notice{leasedUntil: millis(lease.Until)}
 		into := []any{
