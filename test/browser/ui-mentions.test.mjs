@@ -243,6 +243,19 @@ test('after "@", the members whose names are known are suggested, and a choice r
   await counts('zoë', 1);
 });
 
+test('a thread suggests its authors in a large room, and a name that is typed in full counts', async () => {
+  const channel = await site.room('Large', 'al', 'zoe');
+  await Promise.all(Array.from({ length: 110 }, (_, i) => site.backend.setMembership(channel, `m${i}`, {})));
+  const mid = await site.say(channel, 'al', 'Question');
+  await site.say(channel, 'zoe', 'Answer', { about: mid });
+  const page = await site.open('al', 'own', { channel, thread: mid });
+  await message(page, 'Answer').waitFor();
+  await field(page, 'Reply').pressSequentially('@Zoe');
+  await page.getByRole('option').waitFor();
+  await field(page, 'Reply').pressSequentially(', thanks\n');
+  assert.deepEqual((await sent(channel, '@Zoe, thanks', mid)).payload.mentions.map(({ id }) => id), ['zoe']);
+});
+
 test('checkMessage accepts up to 50 ids in notify', () => {
   const accepts = (value, options) => checkMessage({ type: 'message', payload: { text: 'Hi', notify: value } }, options).accept;
   const wrong = [null, 'ann', [7], [{ id: 'ann' }], Array(51).fill('ann'), ['a'.repeat(256)]];

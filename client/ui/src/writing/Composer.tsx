@@ -187,7 +187,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
           }}
         />
         <Field
-          field={field} channel={channel} value={text} placeholder={placeholder ?? label} aria-label={label}
+          field={field} place={place} value={text} placeholder={placeholder ?? label} aria-label={label}
           onChange={setText} onEnter={send} onKeyDown={onKeyDown} onPaste={onPaste}
         />
         {hasFiles && <IconButton icon="attach" label={labels.attach} onClick={() => chooser.current?.click()} />}

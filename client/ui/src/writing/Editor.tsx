@@ -77,7 +77,7 @@ export function Editor({ slot, message, unsaved, isAsked, onSave, onEnd }: Props
           onRemove={(removed) => update({ uploads: uploads.filter((upload) => upload !== removed) })}
         />
         <Field
-          field={field} channel={channel} aria-label={labels.editMessage} value={text}
+          field={field} place={slot.place} aria-label={labels.editMessage} value={text}
           onEnter={save}
           onChange={(value, [chosen], caret) => (
             update({ text: value, people: chosenAfter(text, people, { text: value, caret, chosen }) }))}

@@ -1,15 +1,16 @@
 import { type ComponentPropsWithoutRef, type KeyboardEvent, type RefObject, useId, useState } from "react";
 import { flushSync } from "react-dom";
-import type { Person } from "../options.js";
+import type { Person, Place } from "../options.js";
 import { Portrait } from "../parts/Avatar.js";
 import { useLabels, useLayout } from "../state/context.js";
 import { useDistinct } from "../state/people.js";
+import { LETTER } from "../text/inline.js";
 import { hasScreenKeyboard, isComposing } from "./keys.js";
 import { useSuggestions } from "./suggestions.js";
 
 interface Props extends Omit<ComponentPropsWithoutRef<"textarea">, "onChange"> {
   field: RefObject<HTMLTextAreaElement | null>;
-  channel: string;
+  place: Place;
   value: string;
   /** Also gets the person whose name was completed, if any, and where the change ends. */
   onChange: (value: string, mentioned: Person[], caret?: number) => void;
@@ -17,7 +18,7 @@ interface Props extends Omit<ComponentPropsWithoutRef<"textarea">, "onChange"> {
 }
 
 /** The field for a message's text. It completes names. Shift+Enter starts a new line. */
-export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...props }: Props) {
+export function Field({ field, place, value, onChange, onEnter, onKeyDown, ...props }: Props) {
   const [id, labels] = [useId(), useLabels()];
   const [caret, setCaret] = useState<number>();
   const [chosen, setChosen] = useState(0);
@@ -29,7 +30,7 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
   const written = value.slice(0, caret);
   const unfinished = written.startsWith(finished) ? written.slice(finished.length) : written;
   const typed = isSuggesting ? /(?<!\w)@(?! )([^@\n]{0,40})$/.exec(unfinished)?.[1] : undefined;
-  const suggestions = useSuggestions(channel, typed);
+  const suggestions = useSuggestions(place, typed);
   const distinct = useDistinct()(suggestions);
   const index = chosen % suggestions.length;
   const active = suggestions[index];
@@ -52,6 +53,14 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
     field.current?.setSelectionRange(before.length, before.length);
     setDismissed(completed);
     setFinished(before);
+  }
+
+  /** Returns the only person whose whole name was typed, if a change ends it with a space or the like. */
+  function spelledOut({ value: next, selectionStart }: HTMLTextAreaElement): Person[] {
+    const end = written.length;
+    const isEnd = selectionStart === end + 1 && next.startsWith(written) && !LETTER.test(next.charAt(end));
+    const named = suggestions.filter(({ name }) => isEnd && name.toLowerCase() === typed?.toLowerCase());
+    return named.length === 1 ? named : [];
   }
 
   /** Returns what a key does here, if anything. */
@@ -84,7 +93,7 @@ export function Field({ field, channel, value, onChange, onEnter, onKeyDown, ...
         data-escape={active && ""} {...props} onKeyDown={handleKey} onBlur={() => setCaret(undefined)}
         onSelect={({ currentTarget }) => setCaret(currentTarget.selectionStart)}
         onChange={({ target }) => {
-          onChange(target.value, [], target.selectionStart);
+          onChange(target.value, spelledOut(target), target.selectionStart);
           setCaret(target.selectionStart);
           setChosen(0);
           if (!target.value.startsWith(finished)) setFinished("");

@@ -2,7 +2,7 @@
 
 import { useChannel, useMemberships, usePresence } from "@starling/client/react";
 import { useContext, useEffect, useState } from "react";
-import type { Person } from "../options.js";
+import type { Person, Place } from "../options.js";
 import { MembersContext, useOptions } from "../state/context.js";
 import { useOffers } from "../state/offers.js";
 import { usePeople } from "../state/people.js";
@@ -14,10 +14,11 @@ const MAX_MEMBERS = 500;
 const MAX_ASKED = 100;
 
 /** `typed` is what follows the "@", while the user is writing a name. */
-export function useSuggestions(channel: string, typed: string | undefined): readonly Person[] {
+export function useSuggestions(place: Place, typed: string | undefined): readonly Person[] {
+  const { channel } = place;
   const [{ findPeople }, me, hasMentions] = [useOptions(), useMe(), useOffers("mentions", channel)];
   const found = useFound(channel, typed);
-  const known = useKnown(channel, !findPeople && hasMentions ? typed : undefined);
+  const known = useKnown(place, !findPeople && hasMentions ? typed : undefined);
   return [...found, ...known].filter(({ id }) => id !== me).slice(0, MAX_SUGGESTIONS);
 }
 
@@ -41,8 +42,8 @@ function useFound(channel: string, typed: string | undefined): readonly Person[]
   return found.people.filter(({ name }) => found.query === typed || name.toLowerCase().includes(typed.toLowerCase()));
 }
 
-/** Those who have written last come first, and then those who are present. */
-function useKnown(channel: string, typed: string | undefined): readonly Person[] {
+/** Those who have written last come first, beginning with the thread, and then those who are present. */
+function useKnown({ channel, thread }: Place, typed: string | undefined): readonly Person[] {
   const [{ labels, person, mentionable }, { remembered }] = [useOptions(), useSession()];
   const [personOf, present, { may }] = [usePeople(channel), usePresence(channel).members, useChannel(channel)];
   const given = useContext(MembersContext);
@@ -53,7 +54,8 @@ function useKnown(channel: string, typed: string | undefined): readonly Person[]
 
   const members = new Set(given ?? entries.map(({ member }) => member));
   const hasAll = Boolean(given) || (members.size > 0 && !more);
-  const authors = (remembered.get(keyOf({ channel })) ?? []).flatMap(({ from }) => from ?? []).reverse();
+  const authors = [{ channel }, { channel, thread }].flatMap((place) => remembered.get(keyOf(place)) ?? [])
+    .flatMap(({ from }) => from ?? []).reverse();
   const seen = [...authors, ...present].filter((id) => !hasAll || members.has(id));
   const listed = new Map(mentionable?.map((one) => [one.id, one]));
   return [...new Set([...seen, ...members])].slice(0, person ? MAX_ASKED : undefined).map(personOf)
