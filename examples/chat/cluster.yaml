@@ -31,20 +31,21 @@ spec:
       urlSecretRef: {name: chat, key: DATABASE_URL}
   history:
     rules:
-      # Keep messages for a year, show who has seen them, tell people about mentions and replies, and allow files.
-      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true, files: true}
+      # Keep messages for a year, show who has seen them, tell people about mentions and replies, and allow
+      # files and search.
+      - {channels: ["chat:*"], keep: 8760h, shareReads: true, notify: true, files: true, search: true}
   # The backend approves each message and edit before anybody sees it.
   checks:
     url: http://127.0.0.1:3001/starling/checks
     secretRef: {name: chat, key: WEBHOOK_SECRET}
     allowPrivateNetworks: true
     messages: ["chat:*"]
-  # It also learns of changed messages, for its search, and who has missed one.
+  # It also learns who has missed a message.
   webhooks:
     - url: http://127.0.0.1:3001/starling/events
       secretRef: {name: chat, key: WEBHOOK_SECRET}
       allowPrivateNetworks: true
-      events: [message_edited, message_deleted, messages_unread]
+      events: [messages_unread]
       unreadAfter: 10s # in production, a few minutes
   rateLimits:
     perMember: {messagesPerSecond: 10, messageBurst: 100}

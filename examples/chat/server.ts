@@ -1,16 +1,15 @@
-// The chat's backend. It knows people and rooms. Starling has the messages, files and mentions.
+// The chat's backend. It knows people and rooms. Starling has the messages, files, mentions and search.
 
 import { checkHandler, webhookHandler } from "@starling/client/backend";
 import express from "express";
 import { checkMessage } from "./backend/checks";
-import { startJobs } from "./backend/cleanup";
+import { cleanUp } from "./backend/cleanup";
 import { answerError } from "./backend/http";
 import { oldFiles } from "./backend/old-files";
 import { people } from "./backend/people";
 import { rooms } from "./backend/rooms";
 import { createSamples } from "./backend/samples";
 import { createTables } from "./backend/schema";
-import { search } from "./backend/search";
 import { WEBHOOK_SECRET } from "./backend/services";
 import { signIn } from "./backend/sign-in";
 import { handleEvent } from "./backend/webhooks";
@@ -26,10 +25,11 @@ app.post("/starling/checks", checkHandler(WEBHOOK_SECRET, { message: checkMessag
 app.post("/starling/events", webhookHandler(WEBHOOK_SECRET, handleEvent).node);
 
 // The requests of the page.
-app.use("/api", signIn, express.json(), people, rooms, search, oldFiles);
+app.use("/api", signIn, express.json(), people, rooms, oldFiles);
 app.use(answerError);
 
 app.listen(3001, process.env.HOST ?? "127.0.0.1");
 process.on("SIGTERM", () => process.exit());
 
-startJobs();
+cleanUp();
+setInterval(cleanUp, 3600_000);

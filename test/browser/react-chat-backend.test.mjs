@@ -17,8 +17,9 @@ async function runInBackend(code) {
 }
 
 const roomsOf = async ({ id }) => (await sql(
-  `SELECT concat_ws(' ', data->>'title', role, CASE WHEN muted THEN 'muted' END) AS room FROM starling.memberships
-   WHERE member = $1 AND data IS NOT NULL AND channel NOT LIKE 'chat:sample-%' AND data::text NOT LIKE '%sample-%' ORDER BY 1`, id,
+  `SELECT concat_ws(' ', coalesce(mine.data, room.data)->>'title', role, CASE WHEN muted THEN 'muted' END) AS room
+   FROM starling.memberships mine JOIN chat_rooms USING (channel) LEFT JOIN starling.room_data room USING (channel)
+   WHERE member = $1 AND concat(channel, mine.data) NOT LIKE '%sample-%' ORDER BY 1`, id,
 )).map(({ room }) => room);
 
 test('a new account finds rooms and messages, and nobody can sign in as their authors', async () => {
@@ -45,6 +46,8 @@ test('only the owner deletes the messages of others and silences them, and title
   await call(olga, 'members', { channel, person: ben.id, silenced: true });
   await until(() => his.may('publish'), (may) => !may, 'the new role');
   await assert.rejects(say(his), { code: 'forbidden' });
+  // An earlier version has given this membership a title.
+  await sql(`SELECT starling.update_member($1, $2, data => '{"title": "Plans"}')`, channel, ben.id);
   await call(olga, 'rooms/rename', { channel, name: 'Results' });
   await call(olga, 'members', { channel, person: olga.id, remove: true });
   await call(ben, 'direct', { person: cy.id });
@@ -57,6 +60,7 @@ test('a database from before roles keeps its titles, owners and muted rooms', as
   const channel = await createRoom('Old', dan, eve);
   await get(dan, 'direct', { person: eve.id });
   await sql(`SELECT starling.set_member(channel, member, role => 'member', data => 'null') FROM starling.memberships;
+    SELECT starling.set_room(channel, 'null') FROM chat_rooms;
     ALTER TABLE chat_rooms ADD owner text;
     UPDATE chat_rooms SET owner = '${eve.id}' WHERE channel = '${channel}';
     CREATE TABLE chat_mutes AS SELECT '${channel}' AS channel, '${dan.id}' AS person`);

@@ -85,7 +85,7 @@ test('messages show Markdown, links, code and emojis, and nothing runs or loads 
 
   await act(first, 'React');
   await button(ada, 'More emojis').click();
-  await ada.getByRole('searchbox', { name: 'Search' }).fill('rocket');
+  await ada.getByRole('searchbox', { name: 'Search', exact: true }).fill('rocket');
   await button(ada, '🚀').waitFor();
   await looksGood(ada, 'emojis');
   await button(ada, '🚀').click();
@@ -299,69 +299,15 @@ test('a message waits for its upload while its author is in another room, who le
   await button(ada, 'Discard').click();
 });
 
-test('search finds parts of words in every script, also among many messages, and marks them', async (t) => {
+test('search finds a room, and marks the words of messages and files', async (t) => {
   const [channel, ada] = await meet('Babel', 'Seeker');
-  const found = {
-    'The Deployment has no objections': ['deploy', 'OBJECTION', 'ployment obj'], 'See https://shop.example/checkout?a=1': ['checkout', '?a=1'],
-    '明日の会議は十時です': ['会議', '十'], '我们明天开会': ['明天'], 'พรุ่งนี้มีประชุมทำงาน': ['ประชุม', 'ทำ'], '내일 회의가 있어요': ['회의'],
-    'أَهْلاً، الاجتماع غداً': ['اهلا', 'اجتماع'], 'Café in der Straße': ['cafe', 'CAFÉ', 'strasse', 'straß'], 'Re\u0301sume\u0301 か\u3099': ['résumé', 'が'],
-    'ПРИВЕТ, ΟΔΟΣ, İstanbul': ['привет', 'οδός', 'istanbul'], '100% sure': ['0%', '%'], 'snake_case': ['_', 'e_c'],
-    'C:\\users [a-z]^ (.*)': ['\\u', '[a-z]^', '(.*)'], 'null\0 \ud800 party 🎉': ['party', '🎉'],
-  };
-  for (const text of Object.keys(found)) await publish(channel, { payload: { text } });
+  for (const text of ['A **café** in [the plan](https://example.com)', '明日の会議は十時です']) await publish(channel, { payload: { text } });
   await publish(channel, { payload: { text: '', files: [{ id: '0'.repeat(36), name: 'Budget.xlsx', size: 1, type: '' }] } });
-  const search = async (q) => (await get(ada, `search?${new URLSearchParams({ q })}`)).map(({ payload }) => payload.text);
-  await until(() => search('budget'), (texts) => texts.length === 1, 'the name of a file');
-  async function findsAll() {
-    for (const [text, queries] of Object.entries(found)) {
-      for (const query of queries) assert.deepEqual(await search(query), [text.toWellFormed()], query);
-    }
-    for (const query of ['text', 'd%t', 's_re', 'deploy 会議', 'ปรีชุม', '\u0301']) assert.deepEqual(await search(query), [], query);
-  }
-  const addOld = (from, to) => sql(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
-    SELECT 'old-' || n, $1, now() - n * interval '2 hours', 1, n, 'message',
-      json_build_object('text', CASE n WHEN $3 THEN 'A haystack needle ' || n ELSE 'Filler ' || n END), 0
-    FROM generate_series($2::int, $3) n`, channel, from, to);
-  const fillers = Array.from({ length: 50 }, (_, i) => `Filler ${i + 1}`);
-  await addOld(1, 1_200);
-  await findsAll();
-  assert.deepEqual([await search('stack need'), await search('filler')], [['A haystack needle 1200'], fillers]);
-
-  await runInBackend('await (await import("./backend/search-index.ts")).updateIndex()');
-  await addOld(1_201, 1_300);
-  await findsAll();
-  assert.deepEqual(await search('stack need'), ['A haystack needle 1200', 'A haystack needle 1300']);
-  assert.deepEqual([await search('filler'), await search('hay ne')], [fillers, await search('ys')]);
-  // From here on, results can only come from the index.
-  await sql(`UPDATE chat_search_spans SET since = '-infinity', until = 'infinity' WHERE channel = $1`, channel);
-  assert.deepEqual(await search('stack need'), ['A haystack needle 1200']);
-  await findsAll();
-  const room = await join(t, ada, channel);
-  const { mid } = await room.publish('message', { text: 'A walrus' });
-  await room.edit(mid, { text: 'A zebra' });
-  await until(() => search('zebr'), (texts) => `${texts}` === 'A zebra', 'the edit');
-  await room.delete(mid);
-  assert.deepEqual(await search('zebr'), []);
-  await until(() => sql('SELECT FROM chat_search WHERE mid = $1', mid), (rows) => rows.length === 0, 'its pieces');
-  assert.deepEqual(await get(await signIn('Stranger'), 'search?q=haystack'), []);
-
-  await button(ada, 'Search').click();
-  for (const [query, marked] of [['deploy objection', 'Deploy,objection'], ['会議', '会議'], ['cafe strasse', 'Café,Straße'], ['اهلا', 'أَهْلاً'], ['🎉', '🎉']]) {
-    await ada.getByLabel('Words to search for').fill(query);
-    await until(() => ada.locator('.results mark').allTextContents(), (marks) => `${marks}` === marked, `the marks ${marked}`);
-  }
-});
-
-test('search results show no Markdown, unless the match is in it', async () => {
-  const [channel, ada] = await meet('Marks', 'Marker');
-  const text = 'A **quokka** in [the plan](https://example.com/wombat)\n```js\nhop()\n```';
-  await publish(channel, { payload: { text } });
-  await until(() => get(ada, 'search?q=quokka'), (found) => found.length === 1, 'the message');
-  await button(ada, 'Search').click();
-  for (const [query, shown] of [['quokka', 'A quokka in the plan hop()'], ['example.com/wombat', text]]) {
-    await ada.getByLabel('Words to search for').fill(query);
-    await ada.locator('.results mark', { hasText: query }).waitFor();
-    assert.equal(await ada.locator('.results .text').textContent(), shown);
+  const client = await connect(t, ada);
+  await until(() => client.search('budget'), ({ messages }) => messages.length === 1, 'the index');
+  for (const [query, marked] of [['cafe plan', 'café,plan'], ['会議', '会議'], ['budget', 'Budget'], ['bab', 'Bab']]) {
+    await ada.getByRole('searchbox').fill(query);
+    await until(() => ada.locator('mark').allTextContents(), (marks) => `${marks}` === marked, `the marks ${marked}`);
   }
 });
 
@@ -396,7 +342,7 @@ test('a database of an earlier version gets what it lacks, and loses its rooms f
   const channel = await createRoom('Orphan', gone, old);
   await publish(channel, { type: 'notice', payload: { text: 'Founder left' } });
   await sql('SELECT starling.remove_member($1, $2)', channel, gone.id);
-  await sql("SELECT starling.update_member($1, $2, data => 'null'::jsonb)", channel, old.id); // that version set none
+  await sql("SELECT starling.set_room($1, 'null')", channel); // that version set no data
   await sql(`ALTER TABLE chat_rooms ADD owner text; UPDATE chat_rooms SET owner = '${gone.id}' WHERE channel = '${channel}'`);
   await sql(`SELECT starling.remove_member('chat:present', $1), starling.add_member('chat:online', $1),
     starling.add_member('chat:activity:' || $1, $1)`, old.id);

@@ -122,7 +122,7 @@ test('a direct message is counted in the sidebar and mailed, until it is seen', 
   await ben.locator('header').getByText('Away').waitFor({ timeout: 2 * PATIENCE_MS });
 });
 
-test('reactions and replies belong to their message, also after a reload, and can be searched', async () => {
+test('reactions and replies belong to their message, also after a reload, and can be searched', async (t) => {
   const [channel, ada, ben, cleo] = await meet('Lunch', 'Ada', ['Ben', { colorScheme: 'dark' }], 'Cleo');
   await say(ada, 'Pizza at noon?');
   for (const page of [ben, cleo]) {
@@ -148,11 +148,12 @@ test('reactions and replies belong to their message, also after a reload, and ca
   for (const [page, name] of [[ada, 'thread'], [ben, 'thread-dark']]) await looksGood(page, name);
   assert.match(await link(cleo, 'Lunch').textContent(), /Pizza at noon\?$/, 'they are neither unread nor the last message');
 
-  await button(cleo, 'Search').click();
-  await cleo.getByLabel('Words to search for').fill('Anchovies');
-  await cleo.locator('.results a').waitFor();
+  const client = await connect(t, cleo);
+  await until(() => client.search('anchovies'), ({ messages }) => messages.length > 0, 'the index');
+  await cleo.getByRole('searchbox').fill('Anchovies');
+  await cleo.locator('.st-results a').waitFor();
   await looksGood(cleo, 'search');
-  await cleo.locator('.results a').click();
+  await cleo.locator('.st-results a').click();
   await cleo.locator('.st-thread [data-target=true]', { hasText: 'With anchovies' }).waitFor();
   assert.ok(cleo.url().includes(channel));
 });
@@ -191,8 +192,9 @@ test('a modified client gains nothing', async (t) => {
       assert.equal((await call(eve, path, { channel, name: 'Mine' })).status(), 403, `${path} ${channel}`);
     }
   }
-  await until(() => get(ben, 'search?q=treasure'), (found) => found.length === 1, "a member's search");
-  assert.deepEqual([await get(eve, 'search?q=treasure'), await get(eve, 'search?q=%00&q=a')], [[], []]);
+  const [member, stranger] = [await connect(t, ben), await connect(t, eve)];
+  await until(() => member.search('treasure'), ({ messages }) => messages.length === 1, "a member's search");
+  assert.deepEqual((await stranger.search('treasure')).messages, []);
   assert.ok(!JSON.stringify(await get(eve, 'directory')).includes('Secret'));
   assert.deepEqual(await get(nobody, 'directory'), { people: [], rooms: [] });
   await signIn('Cleo');
@@ -207,8 +209,7 @@ test('a modified client gains nothing', async (t) => {
       assert.ok(!response.ok || (await response.text()).startsWith('<!doctype html>'), file + query);
     }
   }
-  assert.deepEqual(await get(eve, `search?q=${'zq+'.repeat(4_000)}`), []);
-  for (const path of ['token', 'search?q=treasure', 'files/1']) assert.equal((await call(nobody, path)).status(), 401);
+  for (const path of ['token', 'files/1']) assert.equal((await call(nobody, path)).status(), 401);
   for (const path of ['checks', 'events']) {
     assert.equal((await fetch(`http://${HOST}:3001/starling/${path}`, { method: 'POST', body: '{}' })).status, 401);
   }

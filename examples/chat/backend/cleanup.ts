@@ -1,23 +1,13 @@
-// The work in the background. It empties deleted rooms, and indexes messages.
+// Empties deleted rooms in the background.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { updateIndex } from "./search-index";
 import { sql, starling } from "./services";
 
 /** Gateways accept messages for up to a second after a removal, and a check can take two more. */
 const LAST_MESSAGES_MS = 3_000;
-const HOUR_MS = 3600_000;
 
 /** Starts to empty the deleted rooms in the background. What fails is left for the next time. */
 export const cleanUp = oneAtATime(emptyDeletedRooms);
-
-/** Runs all jobs now, and then every hour. */
-export function startJobs(): void {
-  for (const start of [oneAtATime(updateIndex), cleanUp]) {
-    start();
-    setInterval(start, HOUR_MS);
-  }
-}
 
 /** Gateways have copies of messages in memory, so they must do the deleting. */
 async function emptyDeletedRooms(): Promise<void> {

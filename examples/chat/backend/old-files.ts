@@ -5,7 +5,7 @@ import { pipeline } from "node:stream/promises";
 import express from "express";
 import type { Attachment } from "../shared/events";
 import { line, Refusal } from "./http";
-import { slowSql, sql } from "./services";
+import { sql } from "./services";
 import { signedIn } from "./sign-in";
 
 const GONE = "This file was deleted, or belongs to a room that you are not in.";
@@ -46,7 +46,7 @@ async function findReadable(id: string, person: string): Promise<Attachment | un
 
 async function* load({ id, size }: Attachment): AsyncGenerator<Buffer> {
   for (let start = 0; start < size;) {
-    const [part] = await slowSql<{ bytes: Buffer }>(
+    const [part] = await sql<{ bytes: Buffer }>(
       "SELECT bytes FROM chat_file_parts WHERE file = $1 AND start = $2", id, start);
     if (!part) throw new Refusal(404, GONE);
     start += part.bytes.length;

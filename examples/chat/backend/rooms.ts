@@ -1,5 +1,5 @@
-// Rooms and their members. Starling lets only members into a room's channel. A membership has
-// the room's title as its data, and a role: see cluster.yaml. The owner is the room's moderator.
+// Rooms and their members. Starling lets only members into a room's channel. A room has its
+// title as its data, and a membership has a role: see cluster.yaml. The owner is the moderator.
 
 import { randomUUID } from "node:crypto";
 import express, { type Request } from "express";
@@ -20,8 +20,9 @@ export const rooms = express.Router();
 rooms.post("/rooms", async (req, res) => {
   const [me, channel] = [signedIn(req), `chat:${randomUUID()}`];
   await sql(
-    `INSERT INTO chat_rooms VALUES ($1, $2)
-     RETURNING starling.set_member(channel, $3, role => 'moderator', data => jsonb_build_object('title', name))`,
+    `INSERT INTO chat_rooms VALUES ($1, $2) RETURNING
+       starling.set_room(channel, jsonb_build_object('title', name)),
+       starling.set_member(channel, $3, role => 'moderator')`,
     channel, nameFrom(field(req, "name")), me.id);
   res.json(channel);
 });
@@ -44,8 +45,11 @@ rooms.post("/rooms/rename", async (req, res) => {
     if (!room.isMine) throw new Refusal(403, FORBIDDEN);
     const name = nameFrom(field(req, "name"));
     await sql("UPDATE chat_rooms SET name = $2 WHERE channel = $1", room.channel, name);
-    await sql("SELECT starling.update_member($1, member, data => $3::jsonb) FROM unnest($2::text[]) member",
-      room.channel, room.members, { title: name });
+    await sql("SELECT starling.set_room($1, $2::jsonb)", room.channel, { title: name });
+    // Earlier versions of the chat copied the title to each membership, where it takes precedence.
+    await sql(
+      `SELECT starling.update_member(channel, member, data => 'null')
+       FROM starling.memberships WHERE channel = $1 AND data IS NOT NULL`, room.channel);
     await announce(sql, room, `${isolate(signedIn(req).name)} renamed the room to ${isolate(name)}`);
   });
   res.json(null);
@@ -65,8 +69,7 @@ async function invite(req: Request, id: string): Promise<void> {
   await change(req, async (sql, room) => {
     if (room.members.includes(id)) return;
     // With caught_up, earlier messages are not unread for the new member.
-    await sql("SELECT starling.set_member($1, $2, data => $3::jsonb, caught_up => true)",
-      room.channel, id, { title: room.name });
+    await sql("SELECT starling.set_member($1, $2, caught_up => true)", room.channel, id);
     await announce(sql, room, `${isolate(signedIn(req).name)} invited ${isolate(name)}`);
   });
   refreshPages([id]);
@@ -102,13 +105,13 @@ async function handOver(sql: Sql, room: LockedRoom, heir: string): Promise<void>
 
 async function deleteRoom(sql: Sql, { channel }: LockedRoom): Promise<void> {
   await sql("SELECT starling.remove_member(channel, member) FROM starling.memberships WHERE channel = $1", channel);
+  await sql("SELECT starling.set_room($1, 'null')", channel);
   await sql("DELETE FROM chat_rooms WHERE channel = $1", channel);
   await sql("INSERT INTO chat_deleted_rooms VALUES ($1)", channel);
 }
 
 interface LockedRoom {
   channel: string;
-  name: string;
   /** Whether the request is from the owner. */
   isMine: boolean;
   /** Their ids, in the order in which they joined. The silenced come last. */
@@ -131,14 +134,13 @@ async function change(req: Request, run: (sql: Sql, room: LockedRoom) => Promise
  */
 async function lockRoom(sql: Sql, req: Request): Promise<LockedRoom> {
   const [me, channel] = [signedIn(req), line(field(req, "channel"))];
-  const [room] = await sql<{ name: string }>(
-    "SELECT name FROM chat_rooms WHERE channel = $1 FOR NO KEY UPDATE", channel);
+  const [room] = await sql("SELECT FROM chat_rooms WHERE channel = $1 FOR NO KEY UPDATE", channel);
   const rows = await sql<{ member: string; role: string }>(
     "SELECT member, role FROM starling.memberships WHERE channel = $1 ORDER BY role = 'silenced', since, member",
     channel);
   const mine = rows.find(({ member }) => member === me.id);
   if (!room || !mine || !rows.some(({ role }) => role === "moderator")) throw new Refusal(403, FORBIDDEN);
-  return { channel, name: room.name, isMine: mine.role === "moderator", members: rows.map(({ member }) => member) };
+  return { channel, isMine: mine.role === "moderator", members: rows.map(({ member }) => member) };
 }
 
 async function nameOf(id: string): Promise<string> {

@@ -20,7 +20,9 @@ export async function createSamples(): Promise<void> {
   const bytes = Buffer.from("1. The rollout\n2. The launch\n3. Lunch\n");
   const agenda = await starling.upload(GENERAL, bytes, { name: "Agenda.txt", from: EDSGER.id });
   await transaction(async (sql) => {
-    await sql("INSERT INTO chat_rooms VALUES ($1, 'Launch'), ($2, 'Design')", LAUNCH, DESIGN);
+    await sql(
+      `INSERT INTO chat_rooms VALUES ($1, 'Launch'), ($2, 'Design')
+       RETURNING starling.set_room(channel, jsonb_build_object('title', name))`, LAUNCH, DESIGN);
     for (const { id, name, avatar } of [ADA, GRACE, EDSGER]) {
       // No password has this hash, and muted rooms cause no e-mails.
       await sql("INSERT INTO chat_people VALUES ($1, $2, $3, $4, $5)",
@@ -41,8 +43,7 @@ export async function createSamples(): Promise<void> {
 export async function joinSamples({ id }: Person): Promise<void> {
   if (!IS_ON) return;
   const joined = await sql(
-    `SELECT starling.set_member(channel, $1, data => jsonb_build_object('title', name))
-     FROM chat_rooms WHERE channel IN ($2, $3)`, id, LAUNCH, DESIGN);
+    "SELECT starling.set_member(channel, $1) FROM chat_rooms WHERE channel IN ($2, $3)", id, LAUNCH, DESIGN);
   if (joined.length === 0) return;
   const say = writerIn(sql, await directRoom(id, GRACE.id));
   await say(GRACE, { text: "Welcome! I'm made up. For a real answer, create a second account in a private window." });

@@ -13,37 +13,34 @@ const TABLES = `
   -- Their messages are still to be deleted.
   CREATE TABLE IF NOT EXISTS chat_deleted_rooms (channel text PRIMARY KEY);
 
-  -- The index for search, and the time for which it has all messages of a room.
-  CREATE TABLE IF NOT EXISTS chat_search (
-    mid text COLLATE "C" PRIMARY KEY, channel text COLLATE "C" NOT NULL, at timestamptz NOT NULL, rev bigint NOT NULL,
-    pieces int[] NOT NULL);
-  CREATE INDEX IF NOT EXISTS chat_search_pieces ON chat_search USING gin (pieces) WITH (gin_pending_list_limit = 256);
-  CREATE INDEX IF NOT EXISTS chat_search_at ON chat_search (at, mid);
-  CREATE INDEX IF NOT EXISTS chat_search_channel ON chat_search (channel, at);
-  CREATE TABLE IF NOT EXISTS chat_search_spans (
-    channel text COLLATE "C" PRIMARY KEY REFERENCES chat_rooms ON DELETE CASCADE,
-    since timestamptz NOT NULL, until timestamptz NOT NULL);
+  -- The index for search of earlier versions, which build it again if you go back.
+  DROP TABLE IF EXISTS chat_search, chat_search_spans;
 
   -- The message of each person's last e-mail about a channel. sending_until is NULL once it is sent.
   CREATE TABLE IF NOT EXISTS chat_mails (
     person text, channel text, mid text NOT NULL, ts bigint NOT NULL, PRIMARY KEY (person, channel));
   ALTER TABLE chat_mails ADD COLUMN IF NOT EXISTS sending_until timestamptz;`;
 
+/** Gives rooms their titles, and returns those that lacked them: General, or rooms of earlier versions. */
+const SET_TITLES = `
+  SELECT channel FROM chat_rooms
+  WHERE CASE WHEN name IS NOT NULL THEN starling.set_room(channel, jsonb_build_object('title', name)) END`;
+
 /**
- * Earlier versions of the chat had titles, owners and muted rooms only in their own tables. Those
- * stay, so that you can go back to such a version. The memberships that it adds have no data.
+ * Earlier versions of the chat had owners and muted rooms only in their own tables. Those stay, so
+ * that you can go back to such a version. The memberships that it adds have no data.
  */
 const COPY_TO_MEMBERSHIPS = `
-  CREATE TABLE IF NOT EXISTS chat_mutes (channel text, person text);
   SELECT starling.update_member(channel, member,
     role => CASE WHEN owner IS NOT NULL
       AND NOT EXISTS (SELECT FROM starling.memberships s WHERE s.channel = mine.channel AND s.role = 'moderator')
       AND row_number() OVER (PARTITION BY channel ORDER BY member <> owner, since) = 1 THEN 'moderator' END,
     muted => (SELECT true FROM chat_mutes WHERE channel = mine.channel AND person = member),
-    data => CASE WHEN name IS NOT NULL THEN jsonb_build_object('title', name) ELSE (
+    data => CASE WHEN name IS NULL THEN (
       SELECT jsonb_build_object('title', name, 'avatar', avatar, 'person', id)
       FROM starling.memberships JOIN chat_people ON id = member WHERE channel = mine.channel AND id <> mine.member) END)
-  FROM starling.memberships mine JOIN chat_rooms USING (channel) WHERE mine.data IS NULL;`;
+  FROM starling.memberships mine JOIN chat_rooms USING (channel)
+  WHERE mine.data IS NULL AND (name IS NULL OR channel = ANY($1))`;
 
 /**
  * Earlier versions gave each person a room for their mentions. If you go back to one, it adds that
@@ -64,7 +61,10 @@ export async function createTables(): Promise<void> {
       `SELECT starling.add_member($1, id) FROM chat_people
        WHERE NOT EXISTS (SELECT FROM starling.memberships WHERE channel = $1 AND member = id)`, ONLINE);
     await sql(LEAVE_OLD_CHANNELS);
+    const untitled = await sql<{ channel: string }>(SET_TITLES);
     const old = await sql("SELECT FROM pg_attribute WHERE attrelid = 'chat_rooms'::regclass AND attname = 'owner'");
-    if (old.length > 0) await sql(COPY_TO_MEMBERSHIPS);
+    if (old.length === 0) return;
+    await sql("CREATE TABLE IF NOT EXISTS chat_mutes (channel text, person text)");
+    await sql(COPY_TO_MEMBERSHIPS, untitled.map(({ channel }) => channel));
   });
 }

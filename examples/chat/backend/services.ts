@@ -15,14 +15,9 @@ function sqlOf(database: pg.Pool | pg.PoolClient): Sql {
   return async <Row>(query: string, ...values: unknown[]) => (await database.query(query, values)).rows as Row[];
 }
 
-const connect = (max: number) => new pg.Pool({ connectionString: DATABASE_URL, max }).on("error", console.error);
-const pool = connect(4);
+const pool = new pg.Pool({ connectionString: DATABASE_URL, max: 4 }).on("error", console.error);
 
 export const sql = sqlOf(pool);
-/**
- * For statements that can take long. They have their own connections, so that they delay no others.
- */
-export const slowSql = sqlOf(connect(2));
 
 /**
  * Runs statements in a transaction. Don't call `starling` in it: with PGlite, gateways wait for its

@@ -61,8 +61,7 @@ async function createAccount(name: string, password: string, picture: unknown): 
   const hashed = await hash(password, person.id, 32);
   const added = await sql(
     `INSERT INTO chat_people VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING
-     RETURNING starling.set_member($6, id, data => '{"title": "General"}', caught_up => true),
-       starling.add_member($7, id)`,
+     RETURNING starling.set_member($6, id, caught_up => true), starling.add_member($7, id)`,
     person.id, loginOf(name), hashed, name, person.avatar, GENERAL, ONLINE);
   if (added.length === 0) return findAccount(name, password);
   await joinSamples(person);

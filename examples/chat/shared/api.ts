@@ -19,17 +19,3 @@ export interface Directory {
   people: Person[];
   rooms: Room[];
 }
-
-/** A row of the table starling.messages. */
-export interface Stored {
-  channel: string;
-  mid: string;
-  about: string | null;
-  sender: string | null;
-  info: object | null;
-  at: string;
-  payload: unknown;
-}
-
-export const MAX_RESULTS = 50;
-export const MAX_QUERY = 100;

@@ -2,7 +2,7 @@
 
 import type { Content } from "@starling/ui/check";
 
-export { type Attachment, type Content, filesOf, NOTICES, summaryOf, textOf } from "@starling/ui/check";
+export { type Attachment, type Content, NOTICES, summaryOf, textOf } from "@starling/ui/check";
 
 /** The events of a room, with their payloads. Reactions and replies are `about` a message. */
 export interface Chat {

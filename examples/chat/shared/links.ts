@@ -14,6 +14,6 @@ export function linkTo({ channel, ...mids }: Place): string {
 }
 
 /** Returns the link to a message, which is in a thread if it is about another one. */
-export function linkToMessage(channel: string, { mid, about }: { mid?: string; about?: string | null }): string {
+export function linkToMessage(channel: string, { mid, about }: { mid?: string; about?: string }): string {
   return linkTo(about ? { channel, message: about, thread: about, reply: mid } : { channel, message: mid });
 }

@@ -3,17 +3,16 @@ import { useState } from "react";
 import type { Person } from "../shared/api";
 import { OnlineAvatar } from "./parts";
 import { NewChat } from "./rooms/NewChat";
-import { Search } from "./Search";
 import { signOut, UNREACHABLE } from "./state/chat";
 import { useDirectory } from "./state/directory";
 import { goTo, usePlace } from "./state/place";
 
-/** Adds search, new rooms and an account to <Chat>. */
+/** Adds new rooms and an account to <Chat>. */
 export function App({ me }: { me: Person }) {
   const place = usePlace();
   const { rooms } = useRooms({ whileHidden: true }); // for the count in the title
   const { room } = useDirectory(rooms.map(({ channel }) => channel));
-  const [dialog, setDialog] = useState<"search" | "new" | "still signed in">();
+  const [dialog, setDialog] = useState<"new" | "still signed in">();
   const close = () => setDialog(undefined);
 
   /** Direct messages appear for the other person with the first one. */
@@ -26,7 +25,6 @@ export function App({ me }: { me: Person }) {
   const header = (
     <>
       <h1>Starling chat</h1>
-      <IconButton icon="search" label="Search" onClick={() => setDialog("search")} />
       <IconButton icon="plus" label="New chat" onClick={() => setDialog("new")} />
     </>
   );
@@ -41,7 +39,6 @@ export function App({ me }: { me: Person }) {
     <main className="app">
       <title>{unread > 0 ? `(${unread}) Starling chat` : "Starling chat"}</title>
       <Chat place={place} onNavigate={goTo} filter={isListed} header={header} footer={footer} autoFocus />
-      {dialog === "search" && <Search onClose={close} />}
       {dialog === "new" && <NewChat onClose={close} />}
       {dialog === "still signed in" && <Dialog title="You are still signed in" onClose={close}>{UNREACHABLE}</Dialog>}
     </main>
