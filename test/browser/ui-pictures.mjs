@@ -3,6 +3,7 @@
 //   test/browser/run.sh ui-pictures.mjs
 
 import { readFileSync } from 'node:fs';
+import { until } from './lib/browser.mjs';
 import { FILES_POLICY, PHONE, ROOT, Site } from './lib/ui-site.mjs';
 
 const AVATARS = { ada: 2, edsger: 4, grace: 5 };
@@ -65,6 +66,11 @@ try {
   await picture('bubbles', [480, 440], 'room', { channel: direct, layout: 'bubbles' }, ['Perfect']);
   await site.say(launch, 'grace', '', { about: mid, payload: { text: 'Shall we do the same in Tokyo tomorrow?', notify: ['ada'] } });
   await picture('mentions', [340, 330], 'mentions', {}, ['Tokyo', 'Design']);
+  await site.say(design, 'grace', 'The launch page needs the new icons, too.');
+  await site.say(launch, 'edsger', '', { about: mid, payload: { text: 'For Friday.', files: [{ id: '2', name: 'Launch plan.pdf', size: 9_000, type: '' }] } });
+  const client = await site.connect('ada');
+  await until(() => client.search('launch'), ({ messages, partial }) => messages.length === 2 && !partial, 'the index');
+  await picture('search', [340, 400], 'search', {}, ['For Friday', 'Design'], { act: (page) => page.getByRole('searchbox').fill('launch') });
   await picture('composer', [480, 162], 'composer', { channel: bike }, ['KB'], {
     async act(page) {
       await page.getByRole('textbox').fill('Here is the receipt. Thank you!');
