@@ -35,7 +35,8 @@ export const english = {
   newForYou: "New for you",
   threadsForYou: (count: number) => (count > 1 ? `${count} threads with news for you` : "A thread with news for you"),
 
-  search: "Search rooms and messages",
+  search: "Search",
+  searchAll: "Search rooms and messages",
   searchRoom: "Search this room",
   clearSearch: "Clear the search",
   searchResults: "Search results",

@@ -44,8 +44,10 @@ export function FoundRooms({ rooms, query }: { rooms: readonly RoomInfo[]; query
         >
           <RoomPortrait room={room} />
           <span className="st-lines st-line">
-            <bdi className="st-cut st-room-title"><Marked text={room.title} matches={inTitle(room.title, query)} /></bdi>
-            {" "}<UnreadBadge count={room.unread} />
+            <bdi className="st-cut st-room-title">
+              <Marked text={room.title} matches={inTitle(room.title, query)} />
+            </bdi>{" "}
+            <UnreadBadge count={room.unread} />
           </span>
         </PlaceLink>
       ))}

@@ -72,13 +72,13 @@ function Pane({ onNavigate, autoFocus, ...props }: OwnProps) {
     moveFocus(event);
   }
 
-  const label = props.channel ? labels.searchRoom : labels.search;
+  const label = props.channel ? labels.searchRoom : labels.searchAll;
   return (
     <div className="st-search" role="search" aria-label={label} {...escape} onKeyDown={onKeyDown}>
       <div className="st-query">
         <Icon name="search" />
         <input
-          ref={field} className="st-input" type="search" aria-label={label} placeholder={label}
+          ref={field} className="st-input" type="search" aria-label={label} placeholder={labels.search}
           dir={query ? "auto" : undefined} enterKeyHint="search" autoComplete="off" autoFocus={autoFocus}
           maxLength={MAX_QUERY} value={typed} onChange={({ target }) => setTyped(target.value)}
         />
@@ -135,7 +135,7 @@ function Results({ query, channel, selected, filter }: OwnProps & { query: strin
     <div ref={ref} className="st-results">
       <div role="status">
         {!isBusy && !hasFailed && <span className="st-spoken">{`${summary} `}</span>}
-        {list.partial && <div className="st-aside">{labels.partialResults}</div>}
+        {list.partial && <div className="st-aside"><bdi>{labels.partialResults}</bdi></div>}
         {found.hasFailed && !hasFailed && <div className="st-aside">{labels.roomsFailed}</div>}
       </div>
       <FoundList

@@ -79,7 +79,7 @@ export function Messages(props: MessagesProps) {
     <div className="st-list">
       {lacksTarget && !unread && (
         <div className="st-missing" role="status">
-          <span>{labels.messageMissing}</span><IconButton icon="close" label={labels.close} onClick={dropTarget} />
+          <bdi>{labels.messageMissing}</bdi><IconButton icon="close" label={labels.close} onClick={dropTarget} />
         </div>
       )}
       {follows && isUnreadAbove && (

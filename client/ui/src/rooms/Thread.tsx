@@ -75,7 +75,7 @@ function First({ place, room, replies }: { place: Place; room: List | undefined;
   if (!item) {
     // It has expired, or is in a past that is hidden from the member.
     const isMissing = own.state === "joined" && !own.loading;
-    return isMissing && <div className="st-first"><div className="st-aside">{labels.threadStartMissing}</div></div>;
+    return isMissing && <div className="st-first"><bdi className="st-aside">{labels.threadStartMissing}</bdi></div>;
   }
   return (
     <div className="st-first">

@@ -20,7 +20,7 @@ const MAX_NAMED = 100;
 /** Keeps the result for an entry the same, so that nothing renders again because of it. */
 const merged = new WeakMap<Entry, object>();
 
-/** Returns the room's data with the fields of the membership's. JSON that is no object has no fields, and wins whole. */
+/** Returns the room's data with the fields of the membership's. Only two objects are merged. */
 function dataOf(entry: Entry | undefined): unknown {
   const { room, data } = entry ?? {};
   if (!entry || fieldsOf(room) !== room || fieldsOf(data) !== data) return data ?? room;
