@@ -15,14 +15,20 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
-// These tests print the figures of docs/performance.md.
-func measuring(t *testing.T) {
+// measuring starts a gateway, and a database with PostgreSQL's defaults. These tests print the
+// figures of docs/performance.md.
+func measuring(t *testing.T, edit func(*gateway.Config, *gateway.Options)) *roomsTest {
 	t.Helper()
 	if os.Getenv("MEASURE") == "" {
 		t.Skip("set MEASURE=1")
 	}
+	db := postgrestest.Start(t, "fsync=on", "full_page_writes=on", "autovacuum=on", "shared_buffers=128MB")
+	return startRoomsOn(t, db, 1, edit)
 }
 
 // timed calls a function until isDone, and describes the times.
@@ -41,8 +47,7 @@ func timed(call func(), isDone func(calls int) bool) string {
 func after(n int) func(int) bool { return func(calls int) bool { return calls == n } }
 
 func TestMeasureManyMentions(t *testing.T) { //nolint:paralleltest // it needs the machine
-	measuring(t)
-	r := startRooms(t, 1, withMentions)
+	r := measuring(t, withMentions)
 	r.db.SQL("SELECT starling.add_member('chat:' || n, unnest('{ann,cy}'::text[])) FROM generate_series(0, 19) n")
 	r.db.SQL(`SELECT starling.publish('chat:' || n % 20, 'chat', '` + atAnn + `') FROM generate_series(1, 10000) n`)
 	eventually(t, func() bool { return r.db.SQL("SELECT count(*) FROM starling.mentions")[0] == "10000" }, "all rows")
@@ -58,9 +63,8 @@ func TestMeasureManyMentions(t *testing.T) { //nolint:paralleltest // it needs t
 }
 
 func TestMeasureUploads(t *testing.T) { //nolint:paralleltest // it needs the machine
-	measuring(t)
 	const uploads, size = 50, 25_000_000
-	r, content := startRooms(t, 1, withFiles), photo(size)
+	r, content := measuring(t, withFiles), photo(size)
 	var urls []string
 	for n := range uploads {
 		r.add("chat:1", fmt.Sprint("m", n))
@@ -92,9 +96,8 @@ func TestMeasureUploads(t *testing.T) { //nolint:paralleltest // it needs the ma
 
 // The messages have twelve words from a vocabulary with Zipf's distribution.
 func TestMeasureSearch(t *testing.T) { //nolint:paralleltest // it needs the machine
-	measuring(t)
 	const messages, rooms = 10_000_000, 5000
-	r := startRooms(t, 1, withSearch)
+	r := measuring(t, withSearch)
 	r.gws[0].Stop()
 	random, vocabulary := rand.New(rand.NewPCG(1, 2)), make([]string, 200_000)
 	for i := range vocabulary {
@@ -105,6 +108,9 @@ func TestMeasureSearch(t *testing.T) { //nolint:paralleltest // it needs the mac
 	zipf, first, n := rand.NewZipf(random, 1.1, 2, uint64(len(vocabulary)-1)), time.Now().Add(-20*24*time.Hour), 0
 	conn, err := pgx.Connect(t.Context(), r.db.URL())
 	require.NoError(t, err)
+	const indexes = `FROM pg_indexes WHERE tablename = 'messages' AND indexname <> 'messages_pkey'`
+	create := r.db.SQL("SELECT string_agg(indexdef, ';') " + indexes)[0] // that is faster after the rows
+	r.db.SQL(r.db.SQL("SELECT 'DROP INDEX ' || string_agg('starling.' || indexname, ',') " + indexes)[0])
 	columns := strings.Fields("mid channel at boot number type sender payload rev")
 	_, err = conn.CopyFrom(t.Context(), pgx.Identifier{"starling", "messages"}, columns, pgx.CopyFromFunc(func() ([]any, error) {
 		if n++; n > messages {
@@ -118,7 +124,7 @@ func TestMeasureSearch(t *testing.T) { //nolint:paralleltest // it needs the mac
 		return []any{fmt.Sprintf("3w5e11264sgsf-%08d", n), fmt.Sprint("chat:", random.IntN(rooms)), at, 1, n, "message", "ben", payload, 0}, nil
 	}))
 	require.NoError(t, err)
-	_, err = conn.Exec(t.Context(), `ANALYZE; DELETE FROM starling.search_state;
+	_, err = conn.Exec(t.Context(), "SET maintenance_work_mem = '1GB';"+create+`; ANALYZE; DELETE FROM starling.search_state;
 		SELECT starling.add_member('chat:' || n, 'ann') FROM generate_series(1, 200) n`)
 	require.NoError(t, err)
 	require.NoError(t, conn.Close(t.Context()))

@@ -169,6 +169,24 @@ func TestASearchEqualsReadingAllMessages(t *testing.T) {
 	}, "expired words go")
 }
 
+// The index cannot tell "error" from the beginning of "errors", so all these messages are read.
+func TestLongMessagesAreSearchedInSteps(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withSearch)
+	r.add("chat:1", "ann")
+	var want []string
+	for n := range 40 {
+		log := strings.Repeat("Zürich: errors after a timeout ", 1500)
+		if n%9 == 0 {
+			want = slices.Insert(want, 0, r.write("chat:1", "", text(log+"error")))
+		} else {
+			r.write("chat:1", "", text(log))
+		}
+	}
+	r.awaitIndex()
+	require.Equal(t, want, r.connect(0, "ann").finds(strings.Repeat("a ", 480)+"error timeout"))
+}
+
 func chain(edits ...func(*gateway.Config, *gateway.Options)) func(*gateway.Config, *gateway.Options) {
 	return func(c *gateway.Config, o *gateway.Options) {
 		for _, edit := range edits {

@@ -80,27 +80,30 @@ func isUnspaced(r rune) bool {
 		unicode.Hangul, unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar))
 }
 
-// split returns the words of a text. Everything but letters, marks and digits separates them.
-func split(text string) (list []word) {
-	text = fold(text)
-	start, isRun := -1, false
-	for i, r := range text + " " {
-		isInWord := unicode.IsLetter(r) || unicode.IsNumber(r) || r >= utf8.RuneSelf && unicode.IsMark(r)
-		if start >= 0 && (!isInWord || isUnspaced(r) != isRun) {
-			list, start = append(list, word{text[start:i], isRun}), -1
-		}
-		if start < 0 && isInWord {
-			start, isRun = i, isUnspaced(r)
+// split returns the words of a folded text. All but letters, marks and digits separates them.
+func split(text string) iter.Seq[word] {
+	return func(yield func(word) bool) {
+		start, isRun := -1, false
+		for i, r := range text + " " {
+			isInWord := unicode.IsLetter(r) || unicode.IsNumber(r) || r >= utf8.RuneSelf && unicode.IsMark(r)
+			if start >= 0 && (!isInWord || isUnspaced(r) != isRun) {
+				if !yield(word{text[start:i], isRun}) {
+					return
+				}
+				start = -1
+			}
+			if start < 0 && isInWord {
+				start, isRun = i, isUnspaced(r)
+			}
 		}
 	}
-	return list
 }
 
 // Terms returns those of a text. They can repeat.
 func Terms(text string) iter.Seq[string] {
 	return func(yield func(string) bool) {
 		var terms []string
-		for _, w := range split(text) {
+		for w := range split(fold(text)) {
 			if w.isRun {
 				terms = appendPairs(append(terms[:0], strings.Split(w.text, "")...), w.text)
 			} else {
@@ -146,7 +149,7 @@ func appendPairs(terms []string, text string) []string {
 type Query struct{ words []word }
 
 // Parse returns the query for any text.
-func Parse(text string) Query { return Query{split(text)} }
+func Parse(text string) Query { return Query{slices.Collect(split(fold(text)))} }
 
 // isPrefix reports whether a word of the query may be the beginning of a longer one.
 func (q Query) isPrefix(i int) bool {
@@ -170,18 +173,25 @@ func (q Query) Terms() (terms []string) {
 
 // Matches reports whether a text has all words of the query.
 func (q Query) Matches(text string) bool {
-	all := split(text)
-	for i, wanted := range q.words {
-		isPrefix := q.isPrefix(i)
-		fits := func(w word) bool {
-			if wanted.isRun {
-				return strings.Contains(w.text, wanted.text)
-			}
-			return w.text == wanted.text || isPrefix && strings.HasPrefix(w.text, wanted.text)
-		}
-		if !slices.ContainsFunc(all, fits) {
+	folded, missing, prefix := fold(text), make(map[string]bool, len(q.words)), ""
+	for i, w := range q.words {
+		switch {
+		case w.isRun && !strings.Contains(folded, w.text):
 			return false
+		case w.isRun:
+		case q.isPrefix(i):
+			prefix = w.text
+		default:
+			missing[w.text] = true
 		}
 	}
-	return len(q.words) > 0
+	for w := range split(folded) {
+		if len(missing) == 0 && prefix == "" {
+			break
+		}
+		if delete(missing, w.text); strings.HasPrefix(w.text, prefix) {
+			prefix = ""
+		}
+	}
+	return len(q.words) > 0 && len(missing) == 0 && prefix == ""
 }

@@ -13,10 +13,12 @@ import (
 )
 
 const (
-	// A request begins no further round after workTime, and reads up to maxCandidates messages.
+	// A request begins no further step after workTime, and reads up to maxCandidates messages.
 	workTime, maxCandidates = 150 * time.Millisecond, 1000
 	// A statement looks at up to maxBlocks blocks in up to maxRooms rooms, so that others get a turn.
 	maxBlocks, maxRooms = 5000, 1000
+	// A statement reads about batchBytes of messages.
+	batchBytes = 256 << 10
 	// growth is how many times more blocks of each room a round looks at than the one before.
 	growth = 4
 	// Costs are in bytes, as for other reads.
@@ -40,6 +42,7 @@ type scan struct {
 	probes [postgres.Probes]uint32
 	before message.Position
 	limit  int
+	end    time.Time
 
 	rooms []*room
 	// candidates have all hashes, and were not read yet. They are newest first after each round.
@@ -80,7 +83,7 @@ func (x *scan) listRooms(ctx context.Context, q *Query) error {
 
 // run fills the reply. After the first round, the next page always begins earlier than this one.
 func (x *scan) run(ctx context.Context) error {
-	end := x.opts.Now().Add(workTime)
+	x.end = x.opts.Now().Add(workTime)
 	for depth := 1; ; depth = min(growth*depth, maxBlocks) {
 		if err := x.round(ctx, depth); err != nil {
 			return err
@@ -96,12 +99,14 @@ func (x *scan) run(ctx context.Context) error {
 		switch {
 		case err != nil || isFull || horizon == (message.Position{}):
 			return err
-		case !x.opts.Now().Before(end):
+		case x.isOver():
 			x.reply.Next = protocol.CursorAt(horizon)
 			return nil
 		}
 	}
 }
+
+func (x *scan) isOver() bool { return x.read >= maxCandidates || !x.opts.Now().Before(x.end) }
 
 // round looks at further blocks of the rooms that can still have a message of this page.
 func (x *scan) round(ctx context.Context, depth int) error {
@@ -157,15 +162,19 @@ func (x *scan) verify(ctx context.Context, horizon message.Position) (isFull boo
 		for x.candidates[n-1].Compare(horizon) < 0 {
 			n--
 		}
+		rows, isCut, err := x.opts.DB.MessagesAt(ctx, x.candidates[:n], batchBytes)
+		if err != nil {
+			return false, err
+		}
+		for isCut && x.candidates[n-1].Position != rows[len(rows)-1].Position {
+			n--
+		}
 		last := x.candidates[n-1].Position
-		err := x.opts.DB.MessagesAt(ctx, x.candidates[:n], func(m message.Message) {
+		for _, m := range rows {
 			x.cost += len(m.Payload)
 			if !isFull && x.take(m) {
 				isFull, last = true, m.Position
 			}
-		})
-		if err != nil {
-			return false, err
 		}
 		x.read += n
 		isLast := horizon == (message.Position{}) && x.dropped == (message.Position{}) &&
@@ -174,7 +183,7 @@ func (x *scan) verify(ctx context.Context, horizon message.Position) (isFull boo
 		if isLast {
 			return true, nil
 		}
-		if isFull || x.read >= maxCandidates {
+		if isFull || x.isOver() {
 			x.reply.Next = protocol.CursorAt(last)
 			return true, nil
 		}

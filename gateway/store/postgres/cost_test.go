@@ -125,8 +125,9 @@ func TestCostsInBlocks(t *testing.T) {
 		"search": func() {
 			found, before := 0, []postgres.Place{{Channel: "long", Position: long.Messages[2].Position}}
 			require.NoError(t, s.ScanBlocks(ctx, before, 9, [postgres.Probes]uint32{}, func(*postgres.ScannedBlock) { found++ }))
-			require.NoError(t, s.MessagesAt(ctx, before, func(message.Message) { found++ }))
-			require.Equal(t, 10, found)
+			list, isCut, err := s.MessagesAt(ctx, append(before, before...), 1)
+			require.NoError(t, err)
+			require.Equal(t, []any{9, 1, true}, []any{found, len(list), isCut})
 		},
 		"erase": func() {
 			list, err := s.By(ctx, "ann", 2)

@@ -139,12 +139,18 @@ func (db *DB) ScanBlocks(
 	})
 }
 
-const messagesAtSQL = `SELECT ` + columns + `, payload FROM ` + givenPlaces + `, ` + messageAtPlace
+const messagesAtSQL = `SELECT ` + columns + `, payload, used >= $5 FROM (
+		SELECT m.*, size, sum(size) OVER (ROWS UNBOUNDED PRECEDING) used
+		FROM ` + givenPlaces + `, ` + messageAtPlace + `, octet_length(m.payload::text) size
+	) m WHERE used - size < $5`
 
-// MessagesAt passes on the undeleted messages at some places, in their order.
-func (db *DB) MessagesAt(ctx context.Context, places []Place, each func(message.Message)) error {
+// MessagesAt returns the undeleted messages at some places, in their order. It stops, and sets isCut,
+// once their payloads have a number of bytes.
+func (db *DB) MessagesAt(ctx context.Context, places []Place, bytes int) (list []message.Message, isCut bool, _ error) {
 	var r row
-	return db.search.use(ctx, "reading search results", func(c *conn) error {
-		return c.query(ctx, messagesAtSQL, placeArgs(places), r.into(), func() { each(r.message()) })
+	err := db.search.use(ctx, "reading search results", func(c *conn) error {
+		add := func() { list = append(list, r.message()) }
+		return c.query(ctx, messagesAtSQL, placeArgs(places, bytes), append(r.into(), &isCut), add)
 	})
+	return list, isCut, err
 }
