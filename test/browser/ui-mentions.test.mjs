@@ -187,6 +187,54 @@ test('a jump finds an old mention, and a link to one clears it, unless nothing i
   assert.equal((await site.backend.unread('jo', [channel])).unread[channel], 80);
 });
 
+test('an unseen mention is not cleared by the opening of a chat or a long thread', async () => {
+  const quiet = await site.room('Quiet', 'fay');
+  await site.say(quiet, 'ben', 'Nothing new');
+  const channel = await site.room('Launch', 'fay');
+  const mid = await site.say(channel, 'ben', 'Root');
+  await mention(channel, 'fay', 'decide this', { about: mid });
+  for (let i = 0; i < 80; i++) await site.say(channel, 'cy', `No. ${i}`, { about: mid });
+  await notify(channel, 'fay', 'The last word', { about: mid });
+  await counts('fay', 2);
+  const page = await site.open('fay', 'plain');
+  await message(page, 'Nothing new').waitFor();
+  await entry(page, /Launch/).click();
+  await button(page, 'A thread with news for you').click();
+  await comesIntoView(message(page, 'decide this'));
+  await thread(page).getByText('New', { exact: true }).waitFor();
+  await counts('fay', 1);
+
+  await button(page, /^Mentions/).click();
+  for (let i = 0; i < 3; i++) {
+    await button(thread(page), 'Latest messages').click();
+    await comesIntoView(message(page, 'The last word'));
+    await found(page, 'decide this').locator('.st-entry').click();
+    await comesIntoView(message(page, 'decide this'));
+  }
+  await counts('fay', 0);
+});
+
+test('a link with only the mid of a reply opens its thread', async () => {
+  const channel = await site.room('Launch', 'lin');
+  const message = await notify(channel, 'lin', 'The answer', { about: await site.say(channel, 'lin', 'Root') });
+  await counts('lin', 1);
+  const page = await site.open('lin', 'bare', { channel, message });
+  await thread(page).locator('[data-target=true]', { hasText: 'The answer' }).waitFor();
+  await counts('lin', 0);
+  await button(page, 'Close the thread').click();
+  await gone(thread(page));
+});
+
+test('one click clears the mentions of over 100 rooms', async () => {
+  await Promise.all(Array.from({ length: 130 }, async () => notify(await site.room('Room', 'man'), 'man', 'Hi', { about: 'x' })));
+  const total = (count) => until(() => site.backend.inbox('man'), ({ mentions }) => mentions === count, `${count} mentions`);
+  await total(130);
+  const page = await site.open('man', 'mentions');
+  await found(page, 'Hi').first().waitFor();
+  await button(page, 'Mark all as read').click();
+  await total(0);
+});
+
 test('muted rooms and those of later pages come first, and one click clears all', async () => {
   const [old, muted] = [await site.room('Old', 'max'), await site.room('Muted', 'max')];
   const mid = await site.say(old, 'max', 'Long ago');

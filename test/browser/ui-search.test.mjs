@@ -187,6 +187,7 @@ test('a member with a hidden past reads, answers and clears a thread whose first
   await notify('> A quote\n\nWhen can you deliver?');
   const page = await site.open('sue', 'plain');
   await unreadMentions('sue', 1);
+  await entry(page, /Order/).click();
   await button(page, 'A thread with news for you').click();
   await thread(page).getByText('The first message of this thread is not available.').waitFor();
   await message(thread(page), 'deliver').waitFor();

@@ -68,9 +68,10 @@ function Panes(props: OwnProps) {
     attempt(report, "onNavigate", () => onNavigate?.(to));
   }
 
-  // Once there is space beside the list, the latest room opens. That marks it as read, so it is no muted one.
+  // Once there is space beside the list, the latest room opens. That marks it as read, so it is not muted, and
+  // has no mentions, which may be far above its end.
   const listed = rooms.filter(useFilter(filter));
-  const latest = place === undefined && listed.find(({ muted }) => !muted)?.channel;
+  const latest = place === undefined && listed.find(({ muted, mentions }) => !muted && !mentions)?.channel;
   useLayout(() => {
     if (!latest || !main.current) return undefined;
     const open = () => (main.current?.offsetWidth ? setChosen({ channel: latest }) : undefined);

@@ -12,6 +12,7 @@ import { Time } from "../parts/Time.js";
 import { useLabels } from "../state/context.js";
 import { isolate, useAuthors } from "../state/people.js";
 import { useTitles } from "../state/rooms.js";
+import { useSession } from "../state/session.js";
 import { Preview } from "../text/Markdown.js";
 
 /** A message of any type, as the gateway lists it. */
@@ -54,7 +55,7 @@ export function placeOfFound({ channel, mid, about, type }: Found): Place {
 
 export function FoundList<T extends Found>(props: Props<T>) {
   const { label, messages, selected, onEnd, onOpen, actionsOf, excerptOf, start, children } = props;
-  const [labels, end] = [useLabels(), useSeen(onEnd)];
+  const [labels, end, { followed }] = [useLabels(), useSeen(onEnd), useSession()];
   const titleOf = useTitles(messages.map(({ channel }) => channel));
   const isSelected = ({ channel, message, reply }: Place) => (
     selected?.channel === channel && selected.message === message && selected.reply === reply);
@@ -67,7 +68,10 @@ export function FoundList<T extends Found>(props: Props<T>) {
           <div key={message.mid} className="st-found" data-unread={Boolean(message.unread)}>
             <PlaceLink
               className="st-entry" to={place} aria-current={isSelected(place) || undefined}
-              onClickCapture={() => onOpen?.(message)}
+              onClickCapture={() => {
+                followed.set({ ...place });
+                onOpen?.(message);
+              }}
             >
               <Boundary source="message" input={message} fallback={<span>{labels.unreadable}</span>}>
                 <Summary message={message} title={titleOf(message.channel)} isReply={Boolean(place.thread)}>

@@ -108,13 +108,23 @@ function useClearing(entries: readonly Found[]) {
     show(unread.filter(covers), client.channel(channel).markRead(mid, { about }));
   }
 
-  /** The inbox also knows of mentions on the pages that are not loaded. */
-  function clearAll() {
-    const rooms = inbox.entries.filter(({ mentions }) => mentions);
-    for (const channel of new Set([...unread, ...rooms].map((one) => one.channel))) {
-      show(unread.filter((one) => one.channel === channel), client.channel(channel).clearMentions());
+  /** The inbox also knows of mentions on the pages that are not loaded, but only of 100 rooms at a time. */
+  async function clearAll() {
+    const done = new Set<string>();
+    const { memberId } = client.status;
+    let channels = [...unread, ...inbox.entries.filter(({ mentions }) => mentions)].map(({ channel }) => channel);
+    while (channels.length > 0 && client.status.memberId === memberId) {
+      await Promise.all([...new Set(channels)].map((channel) => {
+        const request = client.channel(channel).clearMentions();
+        show(unread.filter((one) => one.channel === channel), request);
+        done.add(channel);
+        return request;
+      }));
+      const { mentioned = [] } = await client.inbox({ limit: 1, total: true });
+      channels = mentioned.filter((channel) => !done.has(channel));
     }
   }
 
-  return { messages, hasUnread: inbox.mentions > 0 || unread.length > 0, error, clear, clearAll };
+  const hasUnread = inbox.mentions > 0 || unread.length > 0;
+  return { messages, hasUnread, error, clear, clearAll: () => void clearAll().catch(setError) };
 }

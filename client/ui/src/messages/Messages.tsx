@@ -8,6 +8,7 @@ import { PlaceLink } from "../parts/PlaceLink.js";
 import { Day, dayOf } from "../parts/Time.js";
 import { useOffline } from "../state/connection.js";
 import { MentionedContext, useLabels, useLayout } from "../state/context.js";
+import { useSession } from "../state/session.js";
 import type { List } from "../writing/sending.js";
 import { enterList, moveFocus } from "./keyboard.js";
 import { useWithNotices } from "./lists.js";
@@ -54,6 +55,13 @@ export function Messages(props: MessagesProps) {
   });
   const missed = useMissed(list, follows);
   const [unreadLine, isUnreadAbove] = useUnreadLine(list.firstUnread);
+
+  // A second click on the same result changes no prop, but the reader may have scrolled away.
+  const { followed } = useSession();
+  useEffect(() => followed.subscribe(() => {
+    const mid = followed.get()?.[place.thread ? "reply" : "message"];
+    if (mid === target && indexOf(rows, "mid", mid) >= 0) seek({ mid, takesFocus: false });
+  }));
 
   const last = rows.at(-1);
   const written = last?.status === "sending" && !last.mid ? last.key : undefined;

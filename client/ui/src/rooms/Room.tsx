@@ -1,5 +1,7 @@
 import type { InboxEntry } from "@starling/client";
 import { forwardRef, useEffect, useMemo, useRef, useState } from "react";
+import { NOTICES } from "../check.js";
+import { placeOfFound } from "../found/FoundList.js";
 import { Conversation } from "../messages/Conversation.js";
 import { useList } from "../messages/lists.js";
 import { useStart } from "../messages/reading.js";
@@ -56,16 +58,29 @@ function Navigation({ given, onNavigate, onBack, autoFocus }: OwnProps & { given
     onNavigate ? attempt(report, "onNavigate", () => onNavigate(place)) : setChosen({ after: given, place })));
   useSignOut(() => setChosen(undefined));
   const back = onBack && (() => attempt(report, "onBack", onBack));
-  const place = chosen?.after === given ? chosen.place : given;
+  const asked = chosen?.after === given ? chosen.place : given;
+  // It does not navigate, because the browser's Back button would then return to the same link.
+  const [corrected, setCorrected] = useState<{ after: Place; place: Place }>();
+  const place = corrected?.after === asked ? corrected.place : asked;
   if (typeof place.channel !== "string") throw new TypeError(`channel must be a string, not ${typeof place.channel}`);
   return (
     <NavigateContext.Provider value={navigate}>
-      <Panes key={place.channel} place={place} navigate={navigate} onBack={back} autoFocus={autoFocus} />
+      <Panes
+        key={place.channel} place={place} navigate={navigate} onBack={back} autoFocus={autoFocus}
+        correct={(to) => setCorrected({ after: asked, place: to })}
+      />
     </NavigateContext.Provider>
   );
 }
 
-function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place; navigate: (to: Place) => void }) {
+interface PanesProps extends OwnProps {
+  place: Place;
+  navigate: (to: Place) => void;
+  /** Shows another place instead of this one. */
+  correct: (to: Place) => void;
+}
+
+function Panes({ place, navigate, correct, onBack, autoFocus }: PanesProps) {
   const { channel, message, thread, reply } = place;
   const labels = useLabels();
   const start = useStart(message);
@@ -77,6 +92,7 @@ function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place
   const here = useMemo(() => ({ channel, message }), [channel, message]);
   const pane = useRef<HTMLDivElement>(null);
   useRejoining(list, entry);
+  useLinkToReply(list, place, correct);
 
   // The inbox forgets a room when its member is removed.
   const [title, setTitle] = useState("");
@@ -124,11 +140,32 @@ function Panes({ place, navigate, onBack, autoFocus }: OwnProps & { place: Place
         {thread && !isRefused && (
           <ThreadPane
             key={thread} channel={channel} mid={thread} reply={reply} room={list} onClose={closeThread} autoFocus
+            mentions={entry?.threads?.includes(thread) ? entry.mentions : 0}
+            onLatest={() => navigate({ ...place, reply: undefined })}
           />
         )}
       </AuthorsContext.Provider>
     </MembersContext.Provider>
   );
+}
+
+/** A link from an e-mail may have only the mid of a reply or a reaction. This finds out where that is shown. */
+function useLinkToReply(list: List, place: Place, correct: PanesProps["correct"]): void {
+  const { channel, message, thread } = place;
+  const isLoaded = list.state === "joined" && !list.loading;
+  const isMissing = Boolean(message) && !thread && isLoaded && !list.items.some(({ mid }) => mid === message);
+  useEffect(() => {
+    if (!isMissing) return undefined;
+    let isCurrent = true;
+    // After a failure, the room says that the message is not available.
+    list.channel?.history({ around: message, limit: 1 }).then(({ messages }) => {
+      const found = messages.find(({ mid, about }) => mid === message && about && about !== NOTICES);
+      if (found && isCurrent) correct(placeOfFound({ ...found, channel }));
+    }, () => {});
+    return () => {
+      isCurrent = false;
+    };
+  }, [place, isMissing]);
 }
 
 /** An invitation may arrive while the room is open. Each is used once, so a refusal can't loop. */

@@ -1,4 +1,4 @@
-import { useMessages } from "@starling/client/react";
+import { useMessages, useStarling } from "@starling/client/react";
 import { forwardRef, useEffect, useMemo, useState } from "react";
 import { Conversation } from "../messages/Conversation.js";
 import { RELATED, useList } from "../messages/lists.js";
@@ -6,6 +6,7 @@ import { Message } from "../messages/Message.js";
 import type { ChatMessage, ChatOptions, Place, StyleProps } from "../options.js";
 import { closable } from "../parts/escape.js";
 import { IconButton } from "../parts/Icon.js";
+import { State } from "../parts/Placeholder.js";
 import { Root } from "../Root.js";
 import { useLabels, useOptions } from "../state/context.js";
 import { attempt } from "../state/guard.js";
@@ -14,6 +15,9 @@ import { type Events, keyOf, useSession } from "../state/session.js";
 import { enlist } from "../state/store.js";
 import { Participants } from "../writing/notifying.js";
 import type { List } from "../writing/sending.js";
+
+/** After this many pages of mentions, or this time, a thread opens without knowing its first unread one. */
+const [MAX_PAGES, LOOKUP_MS] = [5, 3_000];
 
 interface OwnProps {
   channel: string;
@@ -38,14 +42,33 @@ export const Thread = forwardRef<HTMLDivElement, ThreadProps>(function Thread(pr
   );
 });
 
-export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room }: OwnProps & { room?: List }) {
+interface PaneProps extends OwnProps {
+  room?: List;
+  /** The number of the room's unread mentions, if some of them are in this thread. */
+  mentions?: number;
+  /** Learns that the reader has left `reply` for the latest ones. */
+  onLatest?: () => void;
+}
+
+export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room, mentions, onLatest }: PaneProps) {
   if (typeof mid !== "string") throw new TypeError(`mid must be a string, not ${typeof mid}`);
   const { labels, report } = useOptions();
-  const [left, setLeft] = useState<string>();
-  const target = reply === left ? undefined : reply;
+  const [left, setLeft] = useState<{ reply: string | undefined }>();
+  const { isLooking, unread } = useFirstMention({ channel, thread: mid }, reply ? 0 : mentions ?? 0);
+  const [wasLinked, setLinked] = useState(false);
+  if (reply && !wasLinked) setLinked(true);
+  if (left && left.reply !== reply) setLeft(undefined);
+  const wanted = wasLinked ? reply : unread;
+  const target = left ? undefined : wanted;
   const list = useList(channel, { thread: mid, around: target });
   const place = useMemo(() => ({ channel, thread: mid }), [channel, mid]);
   const close = onClose && (() => attempt(report, "onClose", onClose));
+
+  function toLatest() {
+    setLeft({ reply });
+    if (reply) onLatest?.();
+  }
+
   return (
     <section className="st-pane st-thread" aria-label={labels.thread} {...closable(close)}>
       <div className="st-header">
@@ -54,10 +77,41 @@ export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room }: Ow
       </div>
       <AuthorsContext.Provider value={useAuthorsOf(channel, list.items)}>
         <First place={place} room={room} replies={list} />
-        <Conversation list={list} place={place} target={target} autoFocus={autoFocus} onLatest={() => setLeft(reply)} />
+        {isLooking ? <State of="thread" state="loading" /> : (
+          <Conversation
+            list={list} place={place} target={target} unread={wasLinked ? undefined : target} autoFocus={autoFocus}
+            onLatest={toLatest}
+          />
+        )}
       </AuthorsContext.Provider>
     </section>
   );
+}
+
+/** Finds a thread's first unread mention, once. Opening it at its end would clear those that are never seen. */
+function useFirstMention({ channel, thread }: Place, mentions: number): { isLooking: boolean; unread?: string } {
+  const client = useStarling<Events>();
+  const [result, setResult] = useState<{ isLooking: boolean; unread?: string }>({ isLooking: mentions > 0 });
+  useEffect(() => {
+    if (!result.isLooking) return undefined;
+    let [isCurrent, left] = [true, mentions];
+    let unread: string | undefined;
+    const finish = () => isCurrent && setResult({ isLooking: false, unread });
+    async function look(pages: number, cursor?: string): Promise<void> {
+      const { messages, next } = await client.mentions({ limit: 100, cursor });
+      const own = messages.filter((one) => one.unread && one.channel === channel);
+      unread = own.findLast(({ about, type }) => about === thread && type === "message")?.mid ?? unread;
+      left -= own.length;
+      if (isCurrent && next && left > 0 && pages > 1) await look(pages - 1, next);
+    }
+    const timer = setTimeout(finish, LOOKUP_MS);
+    look(MAX_PAGES).then(finish, finish);
+    return () => {
+      isCurrent = false;
+      clearTimeout(timer);
+    };
+  }, [client, result]);
+  return result;
 }
 
 /** The message that begins a thread. It is loaded, unless the room's list has it. */

@@ -46,6 +46,8 @@ export class Session {
   readonly profilesLoaded = createStore(0);
   /** The last messages of the rooms and threads that were open, by key. */
   readonly remembered = new Map<string, readonly ChatMessage[]>();
+  /** Where the latest click on a mention or a search result leads. Each is a new object. */
+  readonly followed = createStore<Place | undefined>(undefined);
 
   // Components add themselves to these while they are mounted.
   readonly providers = list<{ onSent: OnSent | undefined }>();
