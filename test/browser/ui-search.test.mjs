@@ -132,6 +132,23 @@ test('rooms are found on later pages and among the hidden ones', async () => {
   await until(() => result(page, /Room 10/).count(), (count) => count === 11, 'all rooms');
 });
 
+test('results only have what a filter and the rooms show, and Enter searches again', async () => {
+  const [channel, closed] = [await site.room('Open', 'flo'), await site.room('Walrus', 'flo')];
+  await site.backend.setRoom(closed, { closed: true });
+  await site.say(closed, 'ben', 'A walrus');
+  for (const type of ['notice', 'poll', 'offer']) await site.say(channel, 'ben', `The walrus ${type}`, { type });
+  const mid = await site.say(channel, 'ben', 'Another walrus');
+  await indexed('flo', 'walrus', 5);
+  const page = await site.open('flo', 'open');
+  await box(page).fill('walrus');
+  await marks(page, 'walrus,walrus');
+  await site.backend.deleteMessage(channel, mid);
+  await indexed('flo', 'walrus', 4);
+  await box(page).press('Enter');
+  await marks(page, 'walrus');
+  await result(page, /walrus offer/).waitFor();
+});
+
 test('on a phone, from right to left and in the dark, the way back leads to the result', async () => {
   const channel = await site.room('الاجتماع', 'pia');
   await site.say(channel, 'ben', 'متى يبدأ الاجتماع غداً؟');

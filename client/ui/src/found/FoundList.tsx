@@ -4,14 +4,13 @@ import { useSeen } from "@starling/client/react";
 import type { ReactNode } from "react";
 import { NOTICES, summaryOf, textOf } from "../check.js";
 import { placeOfMessage } from "../messages/lists.js";
-import type { Place } from "../options.js";
+import type { Place, RoomInfo } from "../options.js";
 import { Portrait } from "../parts/Avatar.js";
 import { Boundary } from "../parts/Boundary.js";
 import { PlaceLink } from "../parts/PlaceLink.js";
 import { Time } from "../parts/Time.js";
 import { useLabels } from "../state/context.js";
 import { isolate, useAuthors } from "../state/people.js";
-import { useTitles } from "../state/rooms.js";
 import { useSession } from "../state/session.js";
 import { Preview } from "../text/Markdown.js";
 
@@ -31,6 +30,8 @@ export interface Found {
 interface Props<T extends Found> {
   label: string;
   messages: readonly T[];
+  /** See `useRoomsOf`. */
+  roomOf: (channel: string) => RoomInfo;
   /** What is open. */
   selected: Place | null | undefined;
   /** Called while the end of the list can be seen. */
@@ -54,9 +55,8 @@ export function placeOfFound({ channel, mid, about, type }: Found): Place {
 }
 
 export function FoundList<T extends Found>(props: Props<T>) {
-  const { label, messages, selected, onEnd, onOpen, actionsOf, excerptOf, start, children } = props;
+  const { label, messages, roomOf, selected, onEnd, onOpen, actionsOf, excerptOf, start, children } = props;
   const [labels, end, { followed }] = [useLabels(), useSeen(onEnd), useSession()];
-  const titleOf = useTitles(messages.map(({ channel }) => channel));
   const isSelected = ({ channel, message, reply }: Place) => (
     selected?.channel === channel && selected.message === message && selected.reply === reply);
   return (
@@ -74,7 +74,7 @@ export function FoundList<T extends Found>(props: Props<T>) {
               }}
             >
               <Boundary source="message" input={message} fallback={<span>{labels.unreadable}</span>}>
-                <Summary message={message} title={titleOf(message.channel)} isReply={Boolean(place.thread)}>
+                <Summary message={message} title={roomOf(message.channel).title} isReply={Boolean(place.thread)}>
                   {excerptOf?.(message)}
                 </Summary>
               </Boundary>

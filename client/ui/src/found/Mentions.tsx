@@ -8,6 +8,7 @@ import { Root } from "../Root.js";
 import { useOffline } from "../state/connection.js";
 import { NavigateContext, useLabels, useOptions, useStable } from "../state/context.js";
 import { attempt } from "../state/guard.js";
+import { useRoomsOf } from "../state/rooms.js";
 import type { Events } from "../state/session.js";
 import { type Failure, reasonOf } from "../writing/changes.js";
 import { type Found, FoundList } from "./FoundList.js";
@@ -39,6 +40,7 @@ function Pane({ selected, onNavigate, onClose }: OwnProps) {
   const close = onClose && (() => attempt(report, "onClose", onClose));
   const list = useMentions<Events>();
   const { messages, hasUnread, error, clear, clearAll } = useClearing(list.entries);
+  const roomOf = useRoomsOf(messages.map(({ channel }) => channel));
 
   function onClear({ currentTarget }: MouseEvent, message: Found) {
     // The button is about to vanish.
@@ -64,7 +66,7 @@ function Pane({ selected, onNavigate, onClose }: OwnProps) {
       )}
       <NavigateContext.Provider value={onNavigate && navigate}>
         <FoundList
-          label={labels.mentions} messages={messages} selected={selected} onEnd={list.loadMore}
+          label={labels.mentions} messages={messages} roomOf={roomOf} selected={selected} onEnd={list.loadMore}
           {...markRead && { onOpen: clear, actionsOf }}
         >
           <Status list={list} />

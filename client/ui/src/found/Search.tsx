@@ -1,5 +1,5 @@
 import { useSearch, useStarling, useStatus } from "@starling/client/react";
-import { forwardRef, type KeyboardEvent, useRef, useState } from "react";
+import { forwardRef, type KeyboardEvent, type RefObject, useImperativeHandle, useRef, useState } from "react";
 import type { ChatOptions, Place, RoomInfo, StyleProps } from "../options.js";
 import { closable } from "../parts/escape.js";
 import { Icon, IconButton } from "../parts/Icon.js";
@@ -10,10 +10,11 @@ import { useOffline } from "../state/connection.js";
 import { NavigateContext, useLabels, useLayout, useOptions, useStable } from "../state/context.js";
 import { attempt } from "../state/guard.js";
 import { useSignOut } from "../state/owner.js";
+import { useRoomsOf } from "../state/rooms.js";
 import type { Events } from "../state/session.js";
 import { hasMouse, isComposing } from "../writing/keys.js";
 import { Excerpt } from "./Excerpt.js";
-import { FoundList } from "./FoundList.js";
+import { type Found, FoundList } from "./FoundList.js";
 import { FoundRooms, useFoundRooms } from "./FoundRooms.js";
 
 /** A gateway takes 1,000 bytes. */
@@ -27,7 +28,7 @@ interface OwnProps {
   selected?: Place | null;
   /** Opens a result's place. Without it, the links of the option `linkTo` do. */
   onNavigate?: (place: Place) => void;
-  /** Returns whether to list a room whose title matches. Default: all. */
+  /** Returns whether to list a room and its messages. Default: all. */
   filter?: (room: RoomInfo) => boolean;
   autoFocus?: boolean;
 }
@@ -66,9 +67,11 @@ function Pane({ onNavigate, autoFocus, ...props }: OwnProps) {
     attempt(report, "onNavigate", () => onNavigate?.(place));
   });
 
+  const results = useRef<{ refresh: () => void }>(null);
   const escape = closable(typed ? clear : undefined);
   function onKeyDown(event: KeyboardEvent) {
     escape?.onKeyDown(event);
+    if (event.key === "Enter" && event.target === field.current && !isComposing(event)) results.current?.refresh();
     moveFocus(event);
   }
 
@@ -85,7 +88,7 @@ function Pane({ onNavigate, autoFocus, ...props }: OwnProps) {
         {typed && <IconButton icon="close" label={labels.clearSearch} onClick={clear} />}
       </div>
       <NavigateContext.Provider value={onNavigate && navigate}>
-        {query && <Results key={props.channel} query={query} {...props} />}
+        {query && <Results key={props.channel} query={query} handle={results} {...props} />}
       </NavigateContext.Provider>
     </div>
   );
@@ -102,32 +105,45 @@ function moveFocus(event: KeyboardEvent): void {
   stops[index + step]?.focus();
 }
 
-function Results({ query, channel, selected, filter }: OwnProps & { query: string }) {
+interface ResultsProps extends OwnProps {
+  query: string;
+  handle: RefObject<{ refresh: () => void } | null>;
+}
+
+function Results({ query, handle, channel, selected, filter }: ResultsProps) {
   const [labels, client, { phase }, isOffline] = [useLabels(), useStarling(), useStatus(), useOffline()];
   const list = useSearch<Events>(query, { channel, limit: PAGE });
   const found = useFoundRooms(channel ? "" : query);
-  const rooms = found.rooms.filter(useFilter(filter));
+  useImperativeHandle(handle, () => ({ refresh: () => list.loading || list.reload() }));
+  const [isListed, { renderers = {} }] = [useFilter(filter), useOptions()];
+  const roomOf = useRoomsOf(list.entries.map((message) => message.channel));
+  // A result must lead to something that its room shows. A room has no title until it is loaded.
+  const isShown = ({ type, from }: Found) => (
+    type === "message" || (type === "notice" ? from === undefined : Object.hasOwn(renderers, type)));
+  const passes = (room: RoomInfo) => !filter || (room.title && isListed(room));
+  const messages = list.entries.filter((message) => isShown(message) && passes(roomOf(message.channel)));
+  const rooms = found.rooms.filter(isListed);
   const ref = useRef<HTMLDivElement>(null);
   useLayout(() => {
     ref.current?.querySelector("nav")?.scrollTo(0, 0);
   }, [list.query]);
 
-  const count = rooms.length + list.entries.length;
+  const count = rooms.length + messages.length;
   const hasFailed = Boolean(list.error);
-  const isBusy = !hasFailed && (list.loading || found.loading || (list.more && list.entries.length === 0));
+  const isBusy = !hasFailed && (list.loading || found.loading || (list.more && messages.length === 0));
   const retry = () => (phase === "failed" ? client.connect() : list.reload());
 
   function state() {
     if (hasFailed) return <State of="rooms" state="failed" text={labels.searchFailed} onRetry={retry} />;
     if (isBusy && isOffline) return <State of="rooms" state="loading" text={labels.searchesLater} />;
-    if (isBusy) return list.entries.length === 0 && <State of="rooms" state="loading" />;
+    if (isBusy) return messages.length === 0 && <State of="rooms" state="loading" />;
     return count === 0 && <State of="rooms" state="empty" title={labels.noResults} text={labels.noResultsHint} />;
   }
 
   const start = (
     <>
       {rooms.length > 0 && <FoundRooms rooms={rooms} query={query} />}
-      {rooms.length > 0 && list.entries.length > 0 && <div className="st-group">{labels.messages}</div>}
+      {rooms.length > 0 && messages.length > 0 && <div className="st-group">{labels.messages}</div>}
     </>
   );
   const summary = count === 0 ? labels.noResults : labels.results(count, list.more);
@@ -139,7 +155,7 @@ function Results({ query, channel, selected, filter }: OwnProps & { query: strin
         {found.hasFailed && !hasFailed && <div className="st-aside">{labels.roomsFailed}</div>}
       </div>
       <FoundList
-        label={labels.searchResults} messages={list.entries} selected={selected}
+        label={labels.searchResults} messages={messages} roomOf={roomOf} selected={selected}
         onEnd={list.loadMore} start={start}
         excerptOf={({ payload }) => <Excerpt payload={payload} query={list.query} />}
       >

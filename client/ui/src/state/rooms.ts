@@ -102,8 +102,8 @@ export function useTotal(of: "unread" | "mentions"): number {
   return inbox[of] - (sum(inbox.entries) - sum(rooms));
 }
 
-/** Returns a function that tells the titles of some rooms, even if they are hidden or on a later page. */
-export function useTitles(channels: readonly string[]): (channel: string) => string {
+/** Returns a function that describes some rooms, even if they are hidden or on a later page. */
+export function useRoomsOf(channels: readonly string[]): (channel: string) => RoomInfo {
   const [client, { connId }, options] = [useStarling<Events>(), useStatus(), useOptions()];
   const { entries, loading } = useInbox<Events>();
   const [asked, setAsked] = useState<ReadonlyMap<string, Entry | undefined>>(new Map());
@@ -122,7 +122,7 @@ export function useTitles(channels: readonly string[]): (channel: string) => str
       isCurrent = false;
     };
   }, [client, connId, JSON.stringify(missing)]);
-  return (channel) => describe(channel, known.get(channel), options).title;
+  return (channel) => describe(channel, known.get(channel), options);
 }
 
 interface AllEntries {

@@ -29,6 +29,7 @@ export const SCENES = {
   thread: Thread,
   mentions: (props) => <Mentions onNavigate={(place) => Object.assign(globalThis, { place })} {...props} />,
   search: (props) => <Search onNavigate={(place) => Object.assign(globalThis, { place })} {...props} />,
+  open: () => <Search {...OPTIONS} filter={({ data }) => !data.closed} />,
   data: () => <RoomList room={(_, { title, topic }) => ({ title: `${title}, ${topic}` })} filter={({ data }) => !data?.closed} />,
   bare: Room,
   alone: Composer,
