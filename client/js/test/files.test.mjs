@@ -314,3 +314,20 @@ test("an upload that gets nowhere gives up after 100 s", async (t) => {
   assert.equal(result.is, "unreachable");
   assert.ok(Date.now() - start > 90_000 && requests.length < 30, `${requests.length} attempts`);
 });
+
+test("three files are uploaded at a time, and the others wait without a time limit", async (t) => {
+  const { room, tick, answer } = await simulated(t);
+  const [requests, controller] = [mockXhr(t), new AbortController()];
+  const results = [0, 1, 2, 3, 4, 5].map((i) => (
+    outcome(uploadFile(room, new Blob([new Uint8Array(100)]), { signal: i === 3 ? controller.signal : undefined }))));
+  await answer("upload");
+  for (let loaded = 1; loaded < 10; loaded++) {
+    for (const request of requests) request.upload.onprogress({ loaded });
+    await tick(59_000);
+  }
+  assert.deepEqual([requests.length, results.filter(({ is }) => is)], [3, []]);
+  controller.abort();
+  Object.assign(requests[0], { status: 200, responseText: '{"id":"a"}', getResponseHeader: () => null }).onload();
+  await answer("upload");
+  assert.equal(requests.length, 4);
+});

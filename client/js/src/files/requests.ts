@@ -12,6 +12,8 @@ import type { FileAddress } from "./types.js";
 const BURST = 60;
 const GAP_MS = 1_000 / 15;
 const MAX_IN_FLIGHT = 8;
+// With HTTP/1.1, browsers hold back a host's seventh request, which would look like a stall. Downloads need some, too.
+const MAX_UPLOADS = 3;
 // Gateways promise this much.
 const MIN_LIFETIME_MS = 15 * 60_000;
 
@@ -26,6 +28,24 @@ export interface Lease<R> {
   leftMs: () => number;
 }
 
+/** Runs a task when it is its turn. */
+type InTurn = <T>(task: () => Promise<T>) => Promise<T>;
+
+function turns(free: number): InTurn {
+  const waiting: (() => void)[] = [];
+  return async (task) => {
+    if (free > 0) free -= 1;
+    else await new Promise<void>((resume) => waiting.push(resume));
+    try {
+      return await task();
+    } finally {
+      const next = waiting.shift();
+      if (next) next();
+      else free += 1;
+    }
+  };
+}
+
 /** What a client has for the files of one member. */
 export interface Session {
   /** Whether the client has forgotten the member, and the functions that it calls then. */
@@ -33,8 +53,8 @@ export interface Session {
   readonly onEnd: Set<() => void>;
   /** Addresses, and the requests for them. */
   readonly addresses: Map<string | undefined, Promise<Lease<FileAddress>>>;
-  inFlight: number;
-  readonly waiting: (() => void)[];
+  readonly request: InTurn;
+  readonly upload: InTurn;
   /** When the latest request was due, as of now(). It is in the past while a burst is allowed. */
   dueAt: number;
 }
@@ -52,19 +72,18 @@ export function sessionOf(client: Pick<Starling, "on">): Session {
     return created;
   });
   return (holder.session ??= {
-    hasEnded: false, onEnd: new Set(), addresses: new Map(), inFlight: 0, waiting: [], dueAt: -Infinity,
+    hasEnded: false, onEnd: new Set(), addresses: new Map(), dueAt: -Infinity,
+    request: turns(MAX_IN_FLIGHT), upload: turns(MAX_UPLOADS),
   });
 }
 
 /** Sends the request `upload` or `file` when it is its turn, unless signal has aborted by then. */
-export async function requestAddress<R extends Pick<FileAddress, "url" | "expiresAt">, E extends object>(
+export function requestAddress<R extends Pick<FileAddress, "url" | "expiresAt">, E extends object>(
   channel: Channel<E>, type: "upload" | "file", payload: object, signal?: AbortSignal,
 ): Promise<Lease<R>> {
   const { client } = channel;
   const session = sessionOf(client);
-  if (session.inFlight < MAX_IN_FLIGHT) session.inFlight += 1;
-  else await new Promise<void>((resume) => session.waiting.push(resume));
-  try {
+  return session.request(async () => {
     const isWanted = () => !session.hasEnded && !signal?.aborted;
     session.dueAt = Math.max(session.dueAt, now() - BURST * GAP_MS) + GAP_MS;
     if (session.dueAt > now() && isWanted()) await sleep(session.dueAt - now());
@@ -73,11 +92,7 @@ export async function requestAddress<R extends Pick<FileAddress, "url" | "expire
     if (!isWanted()) throw signedOut();
     const url = absolute(client.address, reply.url);
     return { reply: { ...reply, url }, leftMs: countdown(client, reply.expiresAt) };
-  } finally {
-    const next = session.waiting.shift();
-    if (next) next();
-    else session.inFlight -= 1;
-  }
+  });
 }
 
 /** Resolves an address against that of /ws, without URL, which React Native has only in part. */

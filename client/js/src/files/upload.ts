@@ -53,7 +53,7 @@ export function uploadFile<E extends object>(channel: Channel<E>, blob: Blob, op
     session.onEnd.add(stop);
     const begin = (): Promise<Ticket> => requestAddress(channel, "upload", payload, own.signal);
     const report = (fraction: number) => own.signal.aborted || onProgress?.(fraction);
-    void upload(begin, blob, report, own.signal).then(resolve, reject).then(finish);
+    void session.upload(() => upload(begin, blob, report, own.signal)).then(resolve, reject).then(finish);
   });
 }
 
