@@ -76,6 +76,14 @@ export class Outbox extends Emitter<OutboxEvents> {
     for (const queue of queuesOf(this.#client).all.values()) queue.retry(key, prepare);
   }
 
+  /**
+   * Sets the function that sees each message when it is its turn, also after a reload. If the payload may be out of
+   * date, it returns a `prepare`, which then runs first. It must not throw. The components use it for old uploads.
+   */
+  beforeSend(review: (item: OutboxItem) => Prepare | undefined): void {
+    queuesOf(this.#client).review = (channel, item) => review({ ...item, channel });
+  }
+
   /** Removes a message that has failed, or is waiting for `prepare`. */
   discard({ key }: Pick<Item, "key">): void {
     for (const queue of queuesOf(this.#client).all.values()) queue.discard(key);

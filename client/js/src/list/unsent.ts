@@ -42,6 +42,8 @@ interface Entry extends Saved {
   asked?: number;
   /** It stays until it has returned the payload. */
   prepare?: Prepare;
+  /** Whether the outbox's `beforeSend` has seen it for the coming attempt. */
+  isReviewed?: boolean;
   /** What the message is waiting for, apart from its turn. */
   step?: "prepare" | "publish" | "search";
   /** The mid of an event that is probably this message, and has arrived before the reply. */
@@ -60,6 +62,7 @@ type Client = Channel["client"];
 /** Returns the queues of a client by channel, and the functions that get their news. */
 export const queuesOf = (client: Client) => shared(client, "queues", () => ({
   all: new Map<string, Unsent>(), listeners: new Set<(channel: string, news: News) => void>(),
+  review: undefined as ((channel: string, item: Item) => Prepare | undefined) | undefined,
 }));
 
 /** Returns the member whose messages a client has, also if no gateway can be reached, or "". */
@@ -161,6 +164,7 @@ export class Unsent {
     // The user takes the risk of a second copy.
     if (!entry.isDue && isOld(entry)) entry.tried = undefined;
     entry.prepare = prepare ?? entry.prepare;
+    entry.isReviewed = false;
     this.#begin(entry);
   }
 
@@ -289,8 +293,13 @@ export class Unsent {
       if (entry.step === "publish" && isOld(entry)) entry.trail.cancel?.();
       const isFirst = !busy.has(entry.item.about);
       busy.add(entry.item.about);
+      if (state !== "joined") entry.isReviewed = false;
       if (!isFirst || entry.step || state !== "joined" || this.#isHeld(entry)) continue;
-      if (isOld(entry)) void this.#step(entry, "search", () => this.#search(entry));
+      // One that may have arrived must stay as it is.
+      if (!entry.tried && !entry.isReviewed) entry.prepare ??= queuesOf(client).review?.(this.#channel.name, entry.item);
+      entry.isReviewed = Boolean(entry.prepare);
+      if (entry.prepare) void this.#step(entry, "prepare", () => this.#prepare(entry));
+      else if (isOld(entry)) void this.#step(entry, "search", () => this.#search(entry));
       else void this.#step(entry, "publish", () => this.#send(entry));
     }
     return undefined;
