@@ -9,6 +9,7 @@ import type { ChatMessage, Place, SentMessage } from "../options.js";
 import type { Change } from "../writing/changes.js";
 import type { Draft } from "../writing/drafts.js";
 import { afterLoading, type Participants } from "../writing/notifying.js";
+import { forgetListed, renewing, type Unlisted } from "../writing/renewing.js";
 import { createStore, enlist, useStore } from "./store.js";
 import { earlierWork, keepWork, saveWork } from "./work.js";
 
@@ -30,6 +31,7 @@ export class Session {
   readonly unsent = list<OutboxItem>();
   readonly drafts = list<Draft>();
   readonly changes = list<Change>();
+  readonly unlisted = list<Unlisted>();
   /** The drafts while a client that had given up connects again. They return if the same member does. */
   readonly aside = list<Draft>();
   /** The `onSent` of the component in which a message was written, by its key. */
@@ -60,7 +62,7 @@ export class Session {
 
   /** The `onSent` of the last provider that had one and is gone. */
   #lastOnSent: OnSent | undefined;
-  #asideOf: { member: string; changes: readonly Change[] } | undefined;
+  #asideOf: { member: string; changes: readonly Change[]; unlisted: readonly Unlisted[] } | undefined;
   #isStarted = false;
 
   constructor(client: Starling<Events>) {
@@ -74,6 +76,7 @@ export class Session {
     this.#isStarted = true;
     this.outbox.on("change", () => this.#follow());
     this.outbox.on("sent", (item) => this.#sent(item));
+    this.outbox.beforeSend((item) => renewing(this, item));
     this.client.on("reset", () => this.#forget());
     this.client.on("status", ({ phase }) => phase === "closed" && this.#dropAside());
     for (const store of [this.drafts, this.changes]) store.subscribe(() => this.me.get() && saveWork());
@@ -99,6 +102,7 @@ export class Session {
     const onSent = this.senders.get(key) ?? this.providers.get().find((one) => one.onSent)?.onSent ?? this.#lastOnSent;
     this.senders.delete(key);
     if (type !== "message") return;
+    forgetListed(this);
     onSent?.({ channel, mid, ...(about && { thread: about }), payload: payload as SentMessage["payload"] });
   }
 
@@ -124,13 +128,14 @@ export class Session {
   }
 
   #restore(member: string): void {
-    const own = this.#asideOf?.member === member && { drafts: this.aside.get(), changes: this.#asideOf.changes };
+    const own = this.#asideOf?.member === member && { drafts: this.aside.get(), ...this.#asideOf };
     if (own) this.aside.set([]);
     this.#dropAside();
-    const { drafts = [], changes = [] } = own || earlierWork(member);
+    const { drafts = [], changes = [], unlisted = [] } = own || earlierWork(member);
     const error = { code: "reloaded", message: "" };
     this.drafts.set([...drafts, ...this.drafts.get()]);
     this.changes.set([...changes.map((change) => ({ error, ...change })), ...this.changes.get()]);
+    this.unlisted.set([...unlisted, ...this.unlisted.get()]);
     this.me.set(member);
     keepWork(this, member);
   }
@@ -140,12 +145,13 @@ export class Session {
     const mayReturn = member !== "" && this.client.status.phase === "failed";
     const uploads = mayReturn ? [] : this.drafts.get().flatMap((draft) => draft.uploads);
     if (mayReturn) {
-      this.#asideOf = { member, changes: this.changes.get() };
+      this.#asideOf = { member, changes: this.changes.get(), unlisted: this.unlisted.get() };
       this.aside.set(this.drafts.get());
     }
     this.me.set("");
     this.drafts.set([]);
     this.changes.set([]);
+    this.unlisted.set([]);
     for (const map of [this.infoTimes, this.names, this.profiles, this.remembered, this.senders]) map.clear();
     for (const upload of uploads) upload.cancel?.();
     this.infos.set(new Map());

@@ -2,6 +2,7 @@
 
 import type { Change } from "../writing/changes.js";
 import type { Draft } from "../writing/drafts.js";
+import type { Unlisted } from "../writing/renewing.js";
 import type { Session } from "./session.js";
 
 const NAME = "starling-ui";
@@ -9,6 +10,7 @@ const NAME = "starling-ui";
 interface Work {
   drafts?: readonly Draft[];
   changes?: readonly Change[];
+  unlisted?: readonly Unlisted[];
 }
 
 /** The sessions whose work is stored. */
@@ -16,8 +18,8 @@ const kept = new Set<Session>();
 /** The work that waits for its member. A second client of the page may learn its member later. */
 let waiting: Map<string, Work> | undefined;
 
-const workOf = ({ drafts, changes }: Session): Work => (
-  { drafts: drafts.get().filter(({ isUntouched }) => !isUntouched), changes: changes.get() });
+const workOf = ({ drafts, changes, unlisted }: Session): Work => (
+  { drafts: drafts.get().filter(({ isUntouched }) => !isUntouched), changes: changes.get(), unlisted: unlisted.get() });
 
 function load(): Map<string, Work> {
   try {

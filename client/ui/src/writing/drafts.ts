@@ -14,7 +14,7 @@ export interface Upload {
   done?: Attachment;
   error?: string;
   retry?: () => void;
-  /** Exists while the upload is running, and so not after a reload. */
+  /** Exists while the upload is running or being checked, and so not after a reload. */
   cancel?: () => void;
 }
 
@@ -54,6 +54,16 @@ export function updateDraft({ drafts }: Session, slot: Slot, change: Partial<Dra
 
 export function removeDraft({ drafts }: Session, slot: Slot): void {
   drafts.set(drafts.get().filter((other) => !isSame(other, slot)));
+}
+
+/** Replaces the state of an upload, in whichever draft has it. */
+export function updateUpload(session: Session, key: number, state: Partial<Upload>): void {
+  const changed = (one: Upload) => (one.key === key ? { key, name: one.name, ...state } : one);
+  for (const store of [session.drafts, session.aside]) {
+    const draft = store.get().find(({ uploads }) => uploads.some((one) => one.key === key));
+    if (!draft) continue;
+    store.set(store.get().map((one) => (one === draft ? { ...draft, uploads: draft.uploads.map(changed) } : one)));
+  }
 }
 
 export function contentOf(typed: string, files: Attachment[], people: readonly Mention[]): Content {

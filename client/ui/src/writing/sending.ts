@@ -43,22 +43,27 @@ function payloadOf(content: Content, place: Place, { payloadFields }: Options): 
 function afterUploads(session: Session, options: Options) {
   return async (item: ChatMessage): Promise<Content> => {
     const draft = await whenUploaded(session, item);
-    const files = doneIn(draft.uploads);
-    const payload = payloadOf({ ...item.payload as Content, ...(files.length > 0 && { files }) }, draft.place, options);
+    const payload = payloadOf(withFiles(item, draft), draft.place, options);
     const content = await notifying(session, draft.place, payload);
     removeDraft(session, draft);
     return content;
   };
 }
 
-function whenUploaded(session: Session, item: ChatMessage): Promise<Draft> {
+/** Returns a message's payload with a draft's files instead of its own. */
+export function withFiles(item: ChatMessage, { uploads }: Draft): Content {
+  const { files, ...rest } = item.payload as Content;
+  return uploads.length > 0 ? { ...rest, files: doneIn(uploads) } : rest;
+}
+
+export function whenUploaded(session: Session, item: ChatMessage): Promise<Draft> {
   return new Promise((resolve, reject) => {
     const stop = session.drafts.subscribe(check);
     check();
     function check() {
       const draft = draftOf(session.drafts.get(), item);
       const isLost = !draft || draft.uploads.some(hasFailed);
-      if (!isLost && draft.uploads.some(({ done }) => !done)) return;
+      if (!isLost && draft.uploads.some(({ cancel }) => cancel)) return;
       stop();
       if (isLost) reject(new Error("a file is not uploaded"));
       else resolve(draft);

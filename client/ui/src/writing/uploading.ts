@@ -6,7 +6,7 @@ import { refusalOf, store } from "../files/storing.js";
 import type { Place } from "../options.js";
 import type { Options } from "../state/guard.js";
 import type { Session } from "../state/session.js";
-import { draftIn, updateDraft, type Upload } from "./drafts.js";
+import { draftIn, updateDraft, updateUpload, type Upload } from "./drafts.js";
 
 export const hasFailed = ({ done, cancel }: Upload) => !done && !cancel;
 export const doneIn = (uploads: readonly Upload[]) => uploads.flatMap(({ done }) => done ?? []);
@@ -15,15 +15,7 @@ export const doneIn = (uploads: readonly Upload[]) => uploads.flatMap(({ done })
 export function attach(session: Session, place: Place, file: File, options: Options): void {
   const { upload, maxFileBytes = Infinity, labels } = options;
   const key = Math.random();
-
-  function update(state: Partial<Upload>) {
-    const changed = (one: Upload) => (one.key === key ? { key, name: file.name, ...state } : one);
-    for (const store of [session.drafts, session.aside]) {
-      const draft = store.get().find(({ uploads }) => uploads.some((one) => one.key === key));
-      if (!draft) continue;
-      store.set(store.get().map((one) => (one === draft ? { ...draft, uploads: draft.uploads.map(changed) } : one)));
-    }
-  }
+  const update = (state: Partial<Upload>) => updateUpload(session, key, state);
 
   function wordsOf(error: unknown): string {
     // A TypeError is from fetch, or a mistake in the app. Neither is written for users.
@@ -41,7 +33,10 @@ export function attach(session: Session, place: Place, file: File, options: Opti
     onProgress();
     const context = { channel: place.channel, signal, onProgress };
     try {
-      update({ done: upload ? describe(file, await upload(file, context)) : await store(session, file, context) });
+      const done = upload ? describe(file, await upload(file, context)) : await store(session, file, context);
+      const unlisted = { id: done.id, key, at: Date.now(), again: () => void start() };
+      if (!upload) session.unlisted.set([...session.unlisted.get(), unlisted]);
+      update({ done });
     } catch (error) {
       const refusal = !upload && refusalOf(error, labels);
       if (!signal.aborted && !refusal) options.report(error, "upload");
