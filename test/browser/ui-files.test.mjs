@@ -1,8 +1,10 @@
 // Files that the gateway stores. ui-writing.test.mjs tests those of an app's own `upload`.
 
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { after, afterEach, before, test } from 'node:test';
+import { crc32, deflateSync } from 'node:zlib';
 import { checkMessage, filesOf } from '../../client/ui/dist/check.js';
 import { exif, SECRET, taggedJpeg } from '../../client/ui/test/lib/pictures.mjs';
 import { until } from './lib/browser.mjs';
@@ -17,7 +19,7 @@ let site;
 before(async () => { site = await Site.start({ manifest: 'features.yaml', policy: FILES_POLICY }); });
 after(() => site?.stop());
 afterEach(async () => {
-  const problems = (await site.clear()).filter((problem) => !/status of 403/.test(problem));
+  const problems = (await site.clear()).filter((problem) => !/status of (403|503)/.test(problem));
   assert.deepEqual(problems, [], 'the browser reported problems');
 });
 
@@ -49,6 +51,24 @@ async function photoOf(page) {
   });
   return Buffer.from(taggedJpeg(Buffer.from(url.split(',')[1], 'base64'), exif(6)));
 }
+
+/** Returns a black PNG of one bit per pixel. */
+function png(width, height, { isAnimated } = {}) {
+  const numbers = (...values) => Buffer.from(values.map((value) => value.toString(16).padStart(8, '0')).join(''), 'hex');
+  const chunk = (type, ...data) => {
+    const body = Buffer.concat([Buffer.from(type), ...data]);
+    return [numbers(body.length - 4), body, numbers(crc32(body))];
+  };
+  return Buffer.concat([
+    CHART.subarray(0, 8), ...chunk('IHDR', numbers(width, height), Buffer.from([1, 0, 0, 0, 0])),
+    ...isAnimated ? [...chunk('acTL', numbers(1, 0)), ...chunk('fcTL', numbers(0, width, height, 0, 0, 0x10001), Buffer.alloc(2))] : [],
+    ...chunk('IDAT', deflateSync(Buffer.alloc((1 + Math.ceil(width / 8)) * height))), ...chunk('IEND'),
+  ]);
+}
+
+/** Deletes a room's uploads, as the gateway does after a day. */
+const lose = (channel, name = '%') => execFileSync('psql', [
+  '-qc', `DELETE FROM starling.files WHERE channel = '${channel}' AND name LIKE '${name}'`]);
 
 /** Returns ten minutes of silence. */
 function wave() {
@@ -303,6 +323,94 @@ test('a picture whose address has expired loads, and so does a download after a 
   assert.deepEqual([gate.asked - asked, download.suggestedFilename()], [1, 'Plan.pdf']);
   await say(page, 'Still here');
   await stored(channel, 3);
+});
+
+test('an old draft uploads its picture again if the preview is gone, and keeps a file that is still there', async () => {
+  const [page, channel] = await open('fay');
+  await choose(page, 'Beach.jpg', await photoOf(page));
+  await choose(page, 'Plan.pdf', Buffer.from('%PDF-1.4'));
+  await until(() => page.locator('.st-uploads .st-small').count(), (count) => count === 2, 'the uploads');
+  await widthOf(page.locator('img.st-thumbnail'));
+  lose(channel, 'preview');
+  let puts = 0;
+  page.on('request', (request) => { puts += request.method() === 'PUT'; });
+  await sleep(page);
+  await say(page, 'From Friday');
+  const [photo, plan] = (await stored(channel))[0].payload.files;
+  for (const id of [photo.id, photo.preview, plan.id]) assert.ok((await bytesOf(channel, id)).length > 0);
+  assert.equal(puts, 2);
+  await gone(page.locator('.st-uploads'));
+});
+
+test('an old upload that is gone after a reload is not sent, from a draft or from the outbox', async () => {
+  let [isOnline, socket] = [true];
+  const prepare = (page) => page.routeWebSocket(/\/ws/, (ws) => (isOnline ? (socket = ws).connectToServer() : ws.close()));
+  const [page, channel] = await open('gus', 'bare', { prepare });
+  for (const isQueued of [false, true]) {
+    const text = isQueued ? 'Queued' : 'Drafted';
+    await choose(page, 'Contract.pdf', Buffer.from('%PDF-1.4'));
+    await page.locator('.st-uploads .st-small').waitFor();
+    if (isQueued) {
+      isOnline = false;
+      await socket.close();
+      await page.getByText('You are offline').waitFor();
+      await say(page, text);
+      await message(page, text).waitFor();
+    }
+    lose(channel);
+    await page.reload();
+    isOnline = true;
+    await joined(page);
+    if (!isQueued) await say(page, text);
+    await message(page, text).getByText('Not uploaded. Attach it again.').waitFor();
+    await message(page, text).getByText('Not sent: a file is not uploaded.').waitFor();
+    assert.equal((await site.backend.history(channel)).messages.length, Number(isQueued));
+    await button(page, 'Remove Contract.pdf').click();
+    assert.deepEqual((await stored(channel, 1 + isQueued)).at(-1).payload, { text });
+  }
+});
+
+test('a huge picture or preview waits for a click, whatever its payload claims', async () => {
+  const [page, channel] = await open('hal');
+  await page.evaluate(() => document.addEventListener('load', ({ target }) => {
+    if (target.naturalWidth > 4032 && target.checkVisibility({ visibilityProperty: true })) globalThis.wasPainted = true;
+  }, true));
+  const [huge, photo] = [await upload(channel, 'Huge.png', png(6000, 6000)), await upload(channel, 'Photo.png', png(4032, 3024))];
+  await share(channel, '', { ...huge, width: 100, height: 100 }, { ...photo, name: 'Bait.png', preview: huge.id }, photo);
+  for (const name of ['Huge.png', 'Bait.png']) await button(page, name).getByTitle('Show large picture').waitFor();
+  await button(page, 'Photo.png').locator('img').waitFor();
+  assert.deepEqual([await page.locator('.st-picture img').count(), await page.evaluate(() => globalThis.wasPainted)], [1, undefined]);
+  await audit(page, 'files-huge');
+  await button(page, 'Huge.png').click();
+  assert.equal(await widthOf(viewer(page, 'Huge.png').getByRole('img')), 6000);
+});
+
+test('an animated PNG is a picture', async () => {
+  const [page, channel] = await open('amy');
+  const file = await upload(channel, 'Wave.png', png(64, 64, { isAnimated: true }));
+  assert.match(file.type, /apng$/);
+  await share(channel, '', file);
+  assert.equal(await widthOf(button(page, 'Wave.png').locator('img')), 64);
+});
+
+test('a picture returns after an outage', async () => {
+  const [page, channel] = await open('oda');
+  let refused = 0;
+  await page.route(TRANSFERS, (route) => (refused++ < 4 ? route.fulfill({ status: 503 }) : route.continue()));
+  await share(channel, '', await upload(channel, 'Chart.png', CHART));
+  await page.getByRole('link', { name: /Chart.png/ }).waitFor();
+  await widthOf(button(page, 'Chart.png').locator('img'));
+});
+
+test('an old link that fails during an outage leaves the chat in its tab', async () => {
+  const [page, channel] = await open('tia', 'bare', PHONE);
+  await share(channel, '', await upload(channel, 'Plan.pdf', '%PDF-1.4'));
+  await page.locator('a.st-file[href]').waitFor();
+  await page.context().route(TRANSFERS, (route) => route.fulfill({ status: 503, json: { code: 'unavailable' } }));
+  await sleep(page);
+  const [tab] = await Promise.all([page.context().waitForEvent('page'), page.locator('a.st-file').dispatchEvent('click')]);
+  await tab.waitForURL(TRANSFERS);
+  assert.ok(page.url().startsWith(site.origin));
 });
 
 test('a long list of pictures only asks for those near the reader', async () => {

@@ -147,6 +147,7 @@ export const english = {
   fileTooLarge: "This file is too large.",
   noSpace: "No space for this file: your daily allowance is used up, or the storage is full.",
   notUploaded: "Not uploaded",
+  largePicture: "Show large picture",
   fileMissing: "This file is not available.",
   download: (size: string) => `Download, ${size}`,
   size: (bytes: number): string => {

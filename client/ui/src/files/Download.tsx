@@ -44,8 +44,9 @@ export function SaveLink({ file, origin, ...props }: Props & ComponentPropsWitho
   useEffect(() => {
     if (!isWaiting || (address && !isFresh(address))) return;
     setWaiting(false);
-    // This late, browsers would block a new tab. An attachment leaves the page as it is.
-    if (href) Object.assign(document.createElement("a"), { href, download: name, rel: "noreferrer" }).click();
+    // In this tab, an error would replace the app. If the browser blocks a new one this late, the next click works.
+    const link = { href, download: name, target: "_blank", rel: "noreferrer" };
+    if (href) Object.assign(document.createElement("a"), link).click();
   }, [isWaiting, address]);
 
   function onClick(event: MouseEvent) {

@@ -3,7 +3,7 @@ import type { Attachment } from "../check.js";
 import { useOptions } from "../state/context.js";
 import { useAddress, useFileUrl, useStored } from "./addresses.js";
 import { describe, Download } from "./Download.js";
-import { boxOf, isImage, Picture, StoredImage, StoredViewer, Viewer } from "./Picture.js";
+import { boxOf, CheckedImage, isImage, Large, Picture, StoredImage, StoredViewer, Viewer } from "./Picture.js";
 import { Player } from "./Player.js";
 
 /** How high a picture is at most: alone, and beside other files. */
@@ -66,8 +66,9 @@ function StoredFile({ isNear, ...props }: Props & { isNear: boolean }) {
   const isUsable = whole.address !== null && !whole.isBroken;
   if (hasPreview || (isUsable && isImage(actual))) {
     const [shown, { name }] = [hasPreview ? preview : whole, describe({ file, origin: whole })];
+    const image = <StoredImage source={shown} className="st-image" alt={name} instead={<Large />} />;
     return (
-      <Picture name={name} box={box} image={<StoredImage source={shown} className="st-image" alt={name} />}>
+      <Picture name={name} box={box} image={image}>
         {(onClose) => <StoredViewer {...{ file, listed, shown, onClose }} />}
       </Picture>
     );
@@ -82,7 +83,11 @@ function AppFile({ channel, file, maxHeight }: Props) {
   const [isBroken, setBroken] = useState(false);
   if (isBroken || !(url || isPending) || !isImage(file)) return <Download file={file} origin={url} />;
   const { name } = describe({ file, origin: url });
-  const image = url && <img className="st-image" src={url} alt={name} loading="lazy" onError={() => setBroken(true)} />;
+  const image = url && (
+    <CheckedImage
+      className="st-image" src={url} alt={name} loading="lazy" instead={<Large />} onError={() => setBroken(true)}
+    />
+  );
   return (
     <Picture name={name} box={boxOf(file, maxHeight)} image={image}>
       {(onClose) => (

@@ -1,4 +1,7 @@
-import { type ComponentPropsWithoutRef, type CSSProperties, type ReactNode, useEffect, useRef, useState } from "react";
+import {
+  type ComponentPropsWithoutRef, type CSSProperties, forwardRef, type ReactNode, type SyntheticEvent, useEffect, useRef,
+  useState,
+} from "react";
 import type { Attachment } from "../check.js";
 import { Dialog } from "../parts/Dialog.js";
 import { Icon } from "../parts/Icon.js";
@@ -8,8 +11,11 @@ import { describe, type Origin, SaveLink } from "./Download.js";
 
 const MAX_WIDTH = 416;
 const MIN_SIDE = 48;
+/** Enough for a phone's ordinary photo. A file of a few kB can have ten times as many, and take seconds to decode. */
+const MAX_PIXELS = 17_000_000;
 
-export const isImage = ({ type }: Attachment) => /^image\/(png|jpeg|gif|webp|avif|bmp)$/.test(type);
+export const isImage = ({ type }: Attachment) => (
+  /^image\/(a?png|vnd\.mozilla\.apng|jpeg|gif|webp|avif|bmp)$/.test(type));
 
 /** Returns the size of a picture or a video in the list, if its message tells. */
 export function boxOf({ width, height }: Attachment, maxHeight: number): CSSProperties | undefined {
@@ -84,14 +90,40 @@ export function StoredViewer({ file, listed, shown, onClose }: WholeProps) {
     <Viewer file={file} origin={whole} onClose={onClose}>
       {!isLoaded && <StoredImage source={shown} className="st-image st-interim" style={style} alt={name} />}
       {whole.address?.type.startsWith("image/") && !whole.isBroken && (
-        <StoredImage source={whole} className="st-image" alt={name} hidden={!isLoaded} onLoad={() => setLoaded(true)} />
+        <StoredImage
+          source={whole} className="st-image" alt={name} maxPixels={Infinity} hidden={!isLoaded}
+          onLoad={() => setLoaded(true)}
+        />
       )}
     </Viewer>
   );
 }
 
+interface ImageProps extends ComponentPropsWithoutRef<"img"> {
+  maxPixels?: number;
+  /** Replaces an image with more pixels. */
+  instead?: ReactNode;
+}
+
+/** An image that is invisible until its true size is known, because browsers only decode what they paint. */
+export const CheckedImage = forwardRef<HTMLImageElement, ImageProps>(function CheckedImage(props, ref) {
+  const { maxPixels = MAX_PIXELS, instead, onLoad, ...rest } = props;
+  const [pixels, setPixels] = useState<number>();
+  function measure(event: SyntheticEvent<HTMLImageElement>) {
+    setPixels(event.currentTarget.naturalWidth * event.currentTarget.naturalHeight);
+    onLoad?.(event);
+  }
+  if (pixels !== undefined && pixels > maxPixels) return instead;
+  return <img ref={ref} data-unchecked={pixels === undefined ? "" : undefined} onLoad={measure} {...rest} />;
+});
+
+/** Stands in the list for a picture that is only shown after a click. */
+export function Large() {
+  return <span className="st-thumbnail" title={useLabels().largePicture}><Icon name="search" /></span>;
+}
+
 /** An image from the gateway. If it fails, it loads again from a new address. */
-export function StoredImage({ source, ...props }: { source: UsedAddress } & ComponentPropsWithoutRef<"img">) {
+export function StoredImage({ source, ...props }: { source: UsedAddress } & ImageProps) {
   const { address, onError } = source;
   const ref = useRef<HTMLImageElement>(null);
   useEffect(() => {
@@ -99,5 +131,5 @@ export function StoredImage({ source, ...props }: { source: UsedAddress } & Comp
     // A new address can equal the old one, so React would not set it. What has loaded needs none.
     if (image && address && !image.naturalWidth) image.src = address.url;
   }, [address]);
-  return address && <img ref={ref} onError={onError} {...props} />;
+  return address && <CheckedImage key={address.id} ref={ref} onError={onError} {...props} />;
 }

@@ -14,6 +14,7 @@ const FRESH_MS = 4 * 60_000;
 const RETRY_MS = 5_000;
 /** If a file fails again this soon after a renewal, its address was not the reason. */
 const BROKEN_MS = 10_000;
+const [FIRST_PROBE_MS, MAX_PROBE_MS] = [1_000, 60_000];
 
 /** A file as the gateway describes it. */
 export interface Address extends Attachment {
@@ -50,6 +51,17 @@ async function ask(channel: Channel<Events>, listed: Listed): Promise<Address | 
   }
 }
 
+/** Asks for a file's first byte, with a backoff, until there is no outage. Resolves to whether there was one. */
+async function outlastOutage(url: string, signal: AbortSignal): Promise<boolean> {
+  for (let failures = 0; !signal.aborted; failures++) {
+    const response = await fetch(url, { headers: { Range: "bytes=0-0" }, cache: "no-store", signal }).catch(() => {});
+    if (response && response.status < 500 && response.status !== 429) return failures > 0;
+    const waitMs = Math.min(MAX_PROBE_MS, FIRST_PROBE_MS * 2 ** failures) * (0.5 + Math.random() / 2);
+    await new Promise((resume) => setTimeout(resume, waitMs));
+  }
+  return false;
+}
+
 export interface UsedAddress {
   /** Undefined until the gateway has answered, and null if it does not have the file. Each renewal is a new object. */
   address: Address | null | undefined;
@@ -71,6 +83,19 @@ export function useAddress(listed: Listed, isWanted = true): UsedAddress {
   const repairedAt = useRef(-Infinity);
   const isOnline = phase === "online";
   if (brokenOn !== undefined && isOnline && brokenOn !== connId) setBrokenOn(undefined);
+
+  // Elements don't tell an outage from a damaged file. One may have just ended, so each file gets one more try.
+  const hasSpareTry = useRef(true);
+  useEffect(() => {
+    if (brokenOn === undefined || !address) return undefined;
+    const controller = new AbortController();
+    void outlastOutage(address.url, controller.signal).then((wasOutage) => {
+      if (controller.signal.aborted || !(wasOutage || hasSpareTry.current)) return;
+      hasSpareTry.current = wasOutage;
+      setBrokenOn(undefined);
+    });
+    return () => controller.abort();
+  }, [brokenOn, address]);
 
   const isDue = need !== undefined && isWanted && (isOnline || need !== "failed");
   useEffect(() => {

@@ -1,7 +1,7 @@
 import { type RefObject, useEffect, useState } from "react";
 import type { Attachment } from "../check.js";
 import { useAddress, useFileUrl, useStored } from "../files/addresses.js";
-import { isImage, StoredImage } from "../files/Picture.js";
+import { CheckedImage, isImage, StoredImage } from "../files/Picture.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { useOptions, useStable } from "../state/context.js";
 import type { Upload } from "./drafts.js";
@@ -44,8 +44,9 @@ function Thumbnail({ channel, file }: { channel: string; file: Attachment }) {
   const isStored = useStored();
   const source = useAddress({ channel, id: file.preview ?? file.id }, isStored);
   const { url } = useFileUrl(channel, isStored && source.address !== null ? undefined : file.id);
-  if (source.address && !source.isBroken) return <StoredImage source={source} className="st-thumbnail" alt="" />;
-  return url ? <img className="st-thumbnail" src={url} alt="" /> : NO_THUMBNAIL;
+  const props = { className: "st-thumbnail", alt: "", instead: NO_THUMBNAIL };
+  if (source.address && !source.isBroken) return <StoredImage source={source} {...props} />;
+  return url ? <CheckedImage src={url} {...props} /> : NO_THUMBNAIL;
 }
 
 /** Takes the files that are dropped on the room or thread around it. */
