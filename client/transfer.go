@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// maxTransferFailures limits the failures of a transfer without progress. With the default backoff,
-	// they take longer than a restart of all gateways.
+	// maxTransferFailures limits the failures of a transfer without progress. With the default
+	// backoff, they take longer than a restart of all gateways.
 	maxTransferFailures = 10
 	// stallTimeout is how long a transfer may move no bytes.
 	stallTimeout = time.Minute

@@ -317,7 +317,8 @@ func TestAFileLivesWhileAMessageListsIt(t *testing.T) {
 	r.gws[0].Stop()
 	r.db.SQL(fmt.Sprintf(`UPDATE starling.messages SET at = at - interval '1 year' WHERE mid = '%s';
 		UPDATE starling.messages SET at = at - interval '9 days' WHERE mid = '%s';
-		INSERT INTO starling.messages SELECT 'm' || n, 'chat:1', now() - interval '30 minutes', 1, n, 'chat', 'cid', NULL, '1', 0
+		INSERT INTO starling.messages SELECT 'm' || n, 'chat:1', now() - interval '30 minutes',
+			1, n, 'chat', 'cid', NULL, '1', 0
 		FROM generate_series(1, 2500) n`, expired, old))
 	withRule := r.edit
 	r.edit = chain(withRule, func(c *gateway.Config, _ *gateway.Options) { c.History.Rules[0].Files = false })

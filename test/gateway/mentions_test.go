@@ -384,7 +384,8 @@ func TestAnOldMentionDoesNotDropTheNoticeOfANewMessage(t *testing.T) {
 	require.Equal(t, []any{last, false}, []any{got[0].MID, got[0].Mention})
 }
 
-// startRollout starts two gateways whose rules ask for no hints. rollOut adds one with other settings.
+// startRollout starts two gateways whose rules ask for no hints. rollOut adds one with other
+// settings.
 func startRollout(t *testing.T, edit func(*gateway.Config, *gateway.Options)) (_ *roomsTest, rollOut func() *server) {
 	t.Helper()
 	r, api, isNew := startRooms(t, 1, edit), withAPI(t), false

@@ -66,7 +66,8 @@ type Address struct {
 	ExpiresAt int64 `json:"expiresAt"`
 }
 
-// A FileReply answers a file request. That for an upload lacks FileInfo, and that for a PUT Address.
+// A FileReply answers a file request. That for an upload lacks FileInfo, and that for a PUT
+// Address.
 type FileReply struct {
 	ID string `json:"id"`
 	*FileInfo

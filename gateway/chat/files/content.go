@@ -48,7 +48,8 @@ func (f *Files) Put(ctx context.Context, id string, body io.Reader, length int64
 }
 
 func wrongSize(file *postgres.File) *protocol.Error {
-	return protocol.Errorf(protocol.CodeBadRequest, "the body must have the %d bytes that the upload has announced", file.Size)
+	return protocol.Errorf(protocol.CodeBadRequest, "the body must have the %d bytes that the upload has announced",
+		file.Size)
 }
 
 func (f *Files) putAttempt(ctx context.Context, file *postgres.File, body io.Reader) (*postgres.File, *protocol.Error) {

@@ -200,7 +200,9 @@ func (f *Files) Find(ctx context.Context, t Ticket) (*postgres.File, *protocol.E
 
 // find returns a complete file that isAllowed accepts, and that the query's message lists. All
 // refusals look the same, so that nobody learns whether an ID exists.
-func (f *Files) find(ctx context.Context, q Query, isAllowed func(*postgres.File) bool) (*postgres.File, *protocol.Error) {
+func (f *Files) find(
+	ctx context.Context, q Query, isAllowed func(*postgres.File) bool,
+) (*postgres.File, *protocol.Error) {
 	file, err := f.opts.DB.File(ctx, q.ID)
 	isFound := err == nil && file.Type != "" && isAllowed(file)
 	if isFound && q.MID == "" {
@@ -221,5 +223,6 @@ func (f *Files) find(ctx context.Context, q Query, isAllowed func(*postgres.File
 }
 
 func notFound(id string) *protocol.Error {
-	return protocol.Errorf(protocol.CodeNotFound, "file %.80q not found: it was deleted, or its message does not list it", id)
+	return protocol.Errorf(protocol.CodeNotFound,
+		"file %.80q not found: it was deleted, or its message does not list it", id)
 }

@@ -116,7 +116,8 @@ func (r *Rooms) Inbox(
 	return reply, err
 }
 
-// BackendFilter returns the filter for a backend that may read some channels, and acts for a member.
+// BackendFilter returns the filter for a backend that may read some channels, and acts for a
+// member.
 func (r *Rooms) BackendFilter(member string, may func(channel string) bool) Filter {
 	return func(channel, role string) bool {
 		return may(channel) && (role == actions.AnyRole || !r.opts.Rules.Withholds(auth.History, member, role, channel))

@@ -10,7 +10,8 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 )
 
-// Whatever a block contains, its entries can be tested, and are the same once they are stored again.
+// Whatever a block contains, its entries can be tested, and are the same once they are stored
+// again.
 func FuzzEntries(f *testing.F) {
 	start := postgres.Place{Channel: "chat:1", Position: message.Position{At: 1767225600123, Boot: 7, Number: 3}}
 	first := entry{start.Position, hashesOf([]byte(`{"text":"Two invoices"}`))}

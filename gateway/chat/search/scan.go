@@ -73,7 +73,8 @@ func (x *scan) listRooms(ctx context.Context, q *Query) error {
 	list, isPartial, err := x.opts.DB.SearchRooms(ctx, q.Member, q.Channel, x.rules)
 	for i, r := range list {
 		if x.isSearched(r.Channel) && q.May(r.Channel, r.Role) {
-			x.rooms = append(x.rooms, &room{Place: postgres.Place{Channel: r.Channel, Position: x.before}, hiddenUntil: r.HiddenUntil})
+			start := postgres.Place{Channel: r.Channel, Position: x.before}
+			x.rooms = append(x.rooms, &room{Place: start, hiddenUntil: r.HiddenUntil})
 			x.reply.Partial = x.reply.Partial || isPartial[i]
 		}
 	}

@@ -53,7 +53,8 @@ type Backend interface {
 	ReadMentions(ctx context.Context, memberID, channel, about, mid string) error
 	// Search is like Inbox for the messages that match a query.
 	Search(ctx context.Context, memberID string, q Search, may func(channel string) bool) (protocol.FoundReply, error)
-	// SetRoom stores a room's data, or removes it if that is "null", and reports whether it has changed.
+	// SetRoom stores a room's data, or removes it if that is "null", and reports whether it has
+	// changed.
 	SetRoom(ctx context.Context, channel string, data json.RawMessage) (changed bool, _ error)
 	// Upload returns the address for a new file's bytes.
 	Upload(ctx context.Context, channel string, upload Upload) (protocol.FileReply, error)

@@ -129,7 +129,8 @@ func Problemf(code Code, format string, args ...any) *Problem {
 
 // ProblemOf returns the problem for an error of the protocol.
 func ProblemOf(err *protocol.Error) *Problem {
-	return &Problem{Code: Code(err.Code), Detail: err.Message, RetryAfter: time.Duration(err.RetryAfterMs) * time.Millisecond}
+	retryAfter := time.Duration(err.RetryAfterMs) * time.Millisecond
+	return &Problem{Code: Code(err.Code), Detail: err.Message, RetryAfter: retryAfter}
 }
 
 // MethodNotAllowed returns the problem for a path that only has other methods.

@@ -165,7 +165,9 @@ func (b *backend) File(_ context.Context, channel, id, mid string) (protocol.Fil
 	return protocol.FileReply{ID: id, FileInfo: info, Address: &protocol.Address{URL: "v1/files/f1", ExpiresAt: 7}}, b.err
 }
 
-func (b *backend) Search(_ context.Context, member string, q httpapi.Search, _ func(string) bool) (protocol.FoundReply, error) {
+func (b *backend) Search(
+	_ context.Context, member string, q httpapi.Search, _ func(string) bool,
+) (protocol.FoundReply, error) {
 	b.note("%s searches %q in %q, %d", member, q.Query, q.Channel, q.Limit)
 	return protocol.FoundReply{Partial: true}, b.err
 }

@@ -158,7 +158,8 @@ func (s *Session) search(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}
-	return s.budgeted(r, &job{run: run, slow: true, alone: true, aside: s.unordered, bytes: len(r.Query) + len(r.Cursor.Name)})
+	bytes := len(r.Query) + len(r.Cursor.Name)
+	return s.budgeted(r, &job{run: run, slow: true, alone: true, aside: s.unordered, bytes: bytes})
 }
 
 // readMentions marks a thread as read, or all mentions in a channel.

@@ -130,7 +130,8 @@ func (h *Handler) upload(ctx context.Context, t *transfer, r *http.Request, tick
 	_, _ = io.CopyN(io.Discard, t, file.Size) // a repeated PUT would otherwise miss the response
 	t.Header().Set("Content-Type", "application/json")
 	t.Header().Set("X-Content-Type-Options", "nosniff")
-	_ = json.NewEncoder(t).Encode(protocol.FileReply{ID: file.ID, FileInfo: files.InfoOf(file)}) // or the client repeats it
+	reply := protocol.FileReply{ID: file.ID, FileInfo: files.InfoOf(file)}
+	_ = json.NewEncoder(t).Encode(reply) // or the client repeats it
 	return nil
 }
 
@@ -152,7 +153,8 @@ func (h *Handler) download(ctx context.Context, t *transfer, r *http.Request, ti
 	header.Set("Content-Security-Policy", policy)
 	header.Set("Cross-Origin-Resource-Policy", "cross-origin")
 	header.Set("Etag", `"`+file.ID+`"`)
-	header.Set("Cache-Control", fmt.Sprintf("private, immutable, max-age=%.0f", ticket.ExpiresAt.Sub(h.opts.Now()).Seconds()))
+	maxAge := ticket.ExpiresAt.Sub(h.opts.Now())
+	header.Set("Cache-Control", fmt.Sprintf("private, immutable, max-age=%.0f", maxAge.Seconds()))
 	if strings.Contains(r.Header.Get("Range"), ",") { // each range would read a whole part
 		r = r.Clone(ctx)
 		r.Header.Del("Range")

@@ -83,7 +83,8 @@ func (b *Bucket) Get(ctx context.Context, key string, offset int64) (io.ReadClos
 
 // Delete removes an object, if it exists.
 func (b *Bucket) Delete(ctx context.Context, key string) error {
-	err := b.explain("deleting from", b.client.RemoveObject(ctx, b.cfg.Name, b.cfg.Prefix+key, minio.RemoveObjectOptions{}))
+	err := b.explain("deleting from",
+		b.client.RemoveObject(ctx, b.cfg.Name, b.cfg.Prefix+key, minio.RemoveObjectOptions{}))
 	if errors.Is(err, ErrNotFound) {
 		return nil
 	}

@@ -126,8 +126,8 @@ func (fs *functions) define(schema string) {
 }
 
 // run calls send with the statements, which use their functions if possible. If one turns out to be
-// missing, send is called again with the plain SQL. So send must run a transaction of its own. If an
-// earlier statement than the last has a callback for its rows, run returns the error instead.
+// missing, send is called again with the plain SQL. So send must run a transaction of its own. If
+// an earlier statement than the last has a callback for its rows, run returns the error instead.
 func (fs *functions) run(list []statement, send func(list ...statement) error) error {
 	short, hasCalls := slices.Clone(list), false
 	for i, s := range list {

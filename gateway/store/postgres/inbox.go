@@ -21,8 +21,8 @@ const channelsSQL = `SELECT channels, roles FROM unnest($1::text[]) wanted (memb
 // A Room is a channel to which a member belongs, and its role there.
 type Room struct {
 	Channel, Role string
-	// HiddenUntil is 0 unless the past is hidden from the member: the messages up to this time, in Unix
-	// milliseconds. It is negative if the room had none. [DB.RoomsOf] does not set it.
+	// HiddenUntil is 0 unless the past is hidden from the member: the messages up to this time, in
+	// Unix milliseconds. It is negative if the room had none. [DB.RoomsOf] does not set it.
 	HiddenUntil int64
 }
 
@@ -170,7 +170,8 @@ func (db *DB) Inboxes(ctx context.Context, queries []InboxQuery, bytes, most int
 	)
 	args := []any{members, first, last, afterAt, afterChannels, limits, channels, bytes, most, withHidden}
 	into := slices.Concat([]any{&n}, e.into(), []any{&e.IsHidden, (*millis)(&e.Read.CaughtUp)},
-		[]any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(), []any{&e.Unread, &e.Scanned, &e.MayHaveMentions, &e.RoomData})
+		[]any{&e.Read.Channel, (*millis)(&e.At)}, preview.intoPreview(),
+		[]any{&e.Unread, &e.Scanned, &e.MayHaveMentions, &e.RoomData})
 	err = db.inbox.use(ctx, "reading inboxes", func(c *conn) error {
 		return c.query(ctx, inboxesSQL, args, into, func() {
 			e.Read.Member, preview.m.Channel = members[n-1], e.Read.Channel

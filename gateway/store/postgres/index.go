@@ -67,7 +67,8 @@ type indexState struct {
 	isComplete bool
 }
 
-// hasIndexWorkSQL also asks for a step each hour, so that an old time means that nobody has indexed.
+// hasIndexWorkSQL also asks for a step each hour, so that an old time means that nobody has
+// indexed.
 const hasIndexWorkSQL = `SELECT coalesce((
 	SELECT rules <> $1 OR channel IS NOT NULL OR until < $2::timestamptz - interval '1 hour'
 		OR (SELECT at <= $2 FROM starling.messages WHERE at > until ORDER BY at LIMIT 1) IS true

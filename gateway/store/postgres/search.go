@@ -75,7 +75,9 @@ const messageAtPlace = `LATERAL (
 
 // SearchRooms returns a member's rooms in order, or only one of them if channel is set. It also
 // reports for each whether earlier messages are still being indexed for some rules.
-func (db *DB) SearchRooms(ctx context.Context, member, channel, rules string) (rooms []Room, isPartial []bool, err error) {
+func (db *DB) SearchRooms(
+	ctx context.Context, member, channel, rules string,
+) (rooms []Room, isPartial []bool, err error) {
 	const list = `SELECT s.channel, s.role, s.hidden_until,
 			(SELECT (s.channel >= channel) IS true FROM starling.search_state WHERE rules = $3) IS NOT false
 		FROM starling.memberships s WHERE s.member = ANY (ARRAY[$1]) AND $2 IN ('', s.channel)
@@ -144,8 +146,8 @@ const messagesAtSQL = `SELECT ` + columns + `, payload, used >= $5 FROM (
 		FROM ` + givenPlaces + `, ` + messageAtPlace + `, octet_length(m.payload::text) size
 	) m WHERE used - size < $5`
 
-// MessagesAt returns the undeleted messages at some places, in their order. It stops, and sets isCut,
-// once their payloads have a number of bytes.
+// MessagesAt returns the undeleted messages at some places, in their order. It stops, and sets
+// isCut, once their payloads have a number of bytes.
 func (db *DB) MessagesAt(ctx context.Context, places []Place, bytes int) (list []message.Message, isCut bool, _ error) {
 	var r row
 	err := db.search.use(ctx, "reading search results", func(c *conn) error {

@@ -44,8 +44,8 @@ func AppendPayload(dst []byte, m Mark, size int) []byte {
 	return append(dst, `"}`...)
 }
 
-// AppendMentioning is like [AppendPayload], but the object also mentions a member, whose ID needs no
-// escaping. The mention replaces some of the padding.
+// AppendMentioning is like [AppendPayload], but the object also mentions a member, whose ID needs
+// no escaping. The mention replaces some of the padding.
 func AppendMentioning(dst []byte, m Mark, size int, member string) []byte {
 	const start, end = `,"mentions":[{"id":"`, `"}]`
 	dst = AppendPayload(dst, m, size-len(start)-len(member)-len(end))
