@@ -1,4 +1,4 @@
-// A new manifest's mentions and files, on a database with only one session.
+// A new manifest's mentions, files and search, on a database with only one session.
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -9,7 +9,7 @@ import { fileAddress, uploadFile } from '../../js/dist/esm/files.js';
 import { Starling } from '../../js/dist/esm/index.js';
 import { Project, SLOW, until } from './lib.mjs';
 
-test('starling dev has mentions and files without any setting', SLOW, async (t) => {
+test('starling dev has mentions, files and search without any setting', SLOW, async (t) => {
   const app = new Project(t);
   const dev = await app.dev();
   const { STARLING_URL, STARLING_KEY, TOKEN_SECRET } = app.env;
@@ -34,6 +34,14 @@ test('starling dev has mentions and files without any setting', SLOW, async (t) 
     await until(unread, (mids) => mids === mid, 'the mention');
     await ann.markRead(mid, { about });
     await until(unread, (mids) => mids === '', 'no unread mention');
+  });
+
+  await t.test('members find a message, except for one whose past is hidden', async () => {
+    await ann.publish('message', { text: 'Two invoices' });
+    await backend.setMembership('chat:1', 'sue', { hidePast: true });
+    const count = async (member) => (await backend.search(member, 'invoice')).messages.length;
+    await until(() => count('ben'), (found) => found === 1, 'the index');
+    assert.equal(await count('sue'), 0);
   });
 
   await t.test('a file of 25 MB goes up and down, and messages are stored while it is on its way', async () => {

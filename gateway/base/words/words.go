@@ -36,7 +36,7 @@ func fold(text string) string {
 		return strings.ToLower(text)
 	}
 	var b strings.Builder
-	for _, r := range cases.Fold().String(norm.NFKD.String(text)) {
+	for _, r := range cases.Fold().String(norm.NFKD.String(strings.Map(spaceForSymbol, text))) {
 		if plain := withoutStroke(r); plain != "" {
 			b.WriteString(plain)
 		} else if !isAccent(r) {
@@ -44,6 +44,14 @@ func fold(text string) string {
 		}
 	}
 	return norm.NFC.String(b.String())
+}
+
+// spaceForSymbol keeps the likes of "™" and the frame of a keycap from becoming part of a word.
+func spaceForSymbol(r rune) rune {
+	if r >= utf8.RuneSelf && unicode.In(r, unicode.So, unicode.Me) {
+		return ' '
+	}
+	return r
 }
 
 // isAccent includes the optional vowels of Hebrew and Arabic, and invisible characters in words.

@@ -34,6 +34,7 @@ func TestQueriesFindTextsAsPeopleTypeThem(t *testing.T) {
 		{"กรุณาส่งใบแจ้งหนี้ให้ฉัน", []string{"ใบแจ้งหนี้", "ส่ง"}, []string{"สง", "ใบเสร็จ"}},
 		{"회의를 시작합니다", []string{"회의"}, []string{"회사"}},
 		{"مَرْحَبًا नमस्ते", []string{"مرحبا", "नमस्ते"}, []string{"नमसत"}},
+		{"Acme™ pricing: 1️⃣first step", []string{"acme pricing", "first step", "Acme™ 1"}, nil},
 		{"a OR b", []string{"a or b", `"a" -b`, "a:* & !b"}, []string{"", " ", "%", "*", "c OR b", "🎉"}},
 	} {
 		for _, query := range test.found {

@@ -84,6 +84,8 @@ func (q *Question) Store() (forbidden []string) {
 		q.had[channel] = own | granted(may, held, channel)
 		if answer.HiddenUntil > 0 {
 			g.hidesPast.Store(true)
+		} else if answer == (auth.Grant{}) { // a removed member gets events until they are expelled
+			answer.HiddenUntil = held[q.source].HiddenUntil
 		}
 		if held[q.source].question < q.number {
 			held[q.source] = grant{Grant: answer, question: q.number}

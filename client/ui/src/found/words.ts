@@ -17,8 +17,8 @@ const WORD = new RegExp(`((?:(?=${UNSPACED})[\\p{L}\\p{N}\\p{M}])+)|(?:(?!${UNSP
 /** Removes the case and the accents of one letter. The way through upper case turns "ß" into "ss". */
 function fold(letter: string): string {
   if (letter.length === 1 && letter < "\x80") return letter.toLowerCase();
-  return letter.normalize("NFKD").toLowerCase().toUpperCase().toLowerCase().replace(ACCENT, "")
-    .replace(/[øłđæœ]/, (stroked) => STROKED[stroked] ?? stroked).normalize();
+  return letter.replace(/[\p{So}\p{Me}]/gu, " ").normalize("NFKD").toLowerCase().toUpperCase().toLowerCase()
+    .replace(ACCENT, "").replace(/[øłđæœ]/, (stroked) => STROKED[stroked] ?? stroked).normalize();
 }
 
 /** Returns a text's folded words, and a function that tells from where in the text a part of them comes. */
