@@ -17,6 +17,8 @@
 // PostgreSQL, whose CPU counts too. It has default settings, except for max_connections. The system
 // "filled" is Starling with ten million stored messages and a million memberships. In "libraries",
 // clients update the inbox entries of joined rooms from events, as Starling's own libraries do.
+// "notify" has mentions and files in its rule, but not in its messages. In "mentions", each message
+// has one, and "search" indexes them all.
 //
 // The system "bare" shows the minimum cost: a server with the same WebSocket library that writes
 // each publish to each subscriber and does nothing else.

@@ -39,7 +39,8 @@ func main() {
 	var o options
 	flag.StringVar(&o.work, "work", "fanout", "workload: fanout, rooms, chat, app, idle or recovery")
 	flag.StringVar(&o.systems, "systems", "starling,centrifugo,socketio",
-		"comma-separated systems to measure, in order; also centrifugo+redis, tinode, baseline, libraries, filled and bare")
+		"comma-separated systems to measure, in order; also centrifugo+redis, tinode, baseline, libraries, filled, "+
+			"notify, mentions, search and bare")
 	flag.StringVar(&o.starling, "starling", "bin/starling", "path of starling")
 	flag.StringVar(&o.baseline, "baseline", "", "path of another build of starling, for the system baseline")
 	flag.StringVar(&o.centrifugo, "centrifugo", "centrifugo", "path of centrifugo")
@@ -76,6 +77,7 @@ func dialects() map[string]dialect.Dialect {
 		"starling": dialect.Starling{}, "centrifugo": centrifugo{}, redisName: centrifugo{}, "socketio": socketio{},
 		bareName: dialect.Starling{}, baselineName: dialect.Starling{}, repliesName: dialect.Starling{Replies: true},
 		appName: dialect.NewStarlingApp(), filledName: dialect.NewStarlingApp(), tinodeName: tinode{},
+		notifyName: dialect.NewStarlingApp(), mentionsName: dialect.NewStarlingApp(), searchName: dialect.NewStarlingApp(),
 		librariesName: dialect.StarlingApp{Starling: dialect.Starling{Replies: true}, LikeLibraries: true},
 	}
 }
@@ -118,7 +120,7 @@ func compare(ctx context.Context, o *options) error {
 
 // check returns an error if a system cannot be measured.
 func (o *options) check(name string) error {
-	needsApp := name == tinodeName || name == filledName || name == librariesName
+	needsApp := name == tinodeName || name == filledName || name == librariesName || ruleOf(name) != ""
 	switch {
 	case dialects()[name] == nil || name == repliesName || name == appName:
 		return fmt.Errorf("--systems: unknown system %q", name)
@@ -127,7 +129,8 @@ func (o *options) check(name string) error {
 	case o.work == "chat" && (name == "socketio" || name == bareName):
 		return fmt.Errorf("--systems: %s has no history, which --work chat needs", name)
 	case o.work == "app" && name != "starling" && name != baselineName && !needsApp:
-		return fmt.Errorf("--systems: must be starling, baseline, libraries, filled or tinode for --work app, not %s", name)
+		return fmt.Errorf("--systems: must be starling, baseline, libraries, filled, notify, mentions, search or tinode "+
+			"for --work app, not %s", name)
 	case needsApp && o.work != "app":
 		return fmt.Errorf("--systems: %s requires --work app", name)
 	case name == tinodeName:
@@ -147,6 +150,10 @@ const centrifugoReleases = "https://github.com/centrifugal/centrifugo/releases"
 
 // once measures a system at --rate, or at --share of its maximum rate.
 func (o *options) once(ctx context.Context, name string, s bench.Scenario) (*bench.Report, error) {
+	if name == mentionsName {
+		s.Pacing = new(*s.Pacing)
+		s.Pacing.Mentions = true
+	}
 	if o.share == 0 {
 		return o.measure(ctx, name, s)
 	}

@@ -50,7 +50,7 @@ func (o *options) startApp(
 	if err == nil && name == tinodeName {
 		server, err = o.startTinode(ctx, group, db)
 	} else if err == nil {
-		server, stopGateways, err = o.startStarling(ctx, name, s, gateways.AppHistory,
+		server, stopGateways, err = o.startStarling(ctx, name, s, gateways.AppHistoryWith(ruleOf(name)),
 			"--secrets="+dir, "--set=storage.postgres.urlSecretRef={name: db, key: uri}")
 		server.Dialect, server.Prepare = appName, db.addMembers
 		switch name {
@@ -65,6 +65,13 @@ func (o *options) startApp(
 	}
 	server.DatabasePID = db.pid
 	return server, func() error { return errors.Join(stopGateways(), group.close()) }, nil
+}
+
+// ruleOf returns what a system adds to the history rule.
+func ruleOf(name string) string {
+	return map[string]string{
+		notifyName: "notify: true, files: true", mentionsName: "notify: true", searchName: "search: true",
+	}[name]
 }
 
 // A database is a PostgreSQL server on 127.0.0.1, with the user postgres.

@@ -69,6 +69,8 @@ const (
 	baselineName = "baseline"
 	// filledName is Starling with large tables: see [database.fill].
 	filledName = "filled"
+	// These are Starling with more fields in its history rule: see [ruleOf].
+	notifyName, mentionsName, searchName = "notify", "mentions", "search"
 	// librariesName is Starling with clients that save requests for their inbox.
 	librariesName = "libraries"
 	// repliesName is Starling's dialect with replies to publishes.

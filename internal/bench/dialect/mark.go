@@ -25,7 +25,7 @@ const (
 )
 
 // LeastPayload is the size of the smallest payload with a mark.
-const LeastPayload = len(`{"mark":"","pad":""}`) + markLength
+const LeastPayload = len(`{"tag":"","text":""}`) + markLength
 
 // AppendPayload appends a JSON object with the mark. It has size bytes, but at least
 // [LeastPayload].
@@ -34,9 +34,9 @@ func AppendPayload(dst []byte, m Mark, size int) []byte {
 	binary.BigEndian.PutUint32(raw[:], m.Stream)
 	binary.BigEndian.PutUint32(raw[4:], m.Seq)
 	binary.BigEndian.PutUint64(raw[8:], uint64(m.At))
-	dst = append(dst, `{"mark":"`+marker...)
+	dst = append(dst, `{"tag":"`+marker...)
 	dst = hex.AppendEncode(dst, raw[:])
-	dst = append(dst, `","pad":"`...)
+	dst = append(dst, `","text":"`...)
 	const words = "the quick brown fox jumps over the lazy dog "
 	for left := size - LeastPayload; left > 0; left -= len(words) {
 		dst = append(dst, words[:min(left, len(words))]...)
