@@ -279,7 +279,7 @@ export class Unsent {
 
   /** Takes the next step for the first due message of each room or thread. */
   #advance(): void {
-    const { client, state, error } = this.#channel;
+    const { client, name, state, error } = this.#channel;
     const due = this.#ordered.filter(({ isDue }) => isDue);
     // A member who was removed sees them as failed, so a later invitation must not send them.
     const lost = due.filter(({ asked, step }) => step !== "publish" && (error || asked! < client.doubted));
@@ -296,7 +296,7 @@ export class Unsent {
       if (state !== "joined") entry.isReviewed = false;
       if (!isFirst || entry.step || state !== "joined" || this.#isHeld(entry)) continue;
       // One that may have arrived must stay as it is.
-      if (!entry.tried && !entry.isReviewed) entry.prepare ??= queuesOf(client).review?.(this.#channel.name, entry.item);
+      if (!entry.tried && !entry.isReviewed) entry.prepare ??= queuesOf(client).review?.(name, entry.item);
       entry.isReviewed = Boolean(entry.prepare);
       if (entry.prepare) void this.#step(entry, "prepare", () => this.#prepare(entry));
       else if (isOld(entry)) void this.#step(entry, "search", () => this.#search(entry));

@@ -43,7 +43,7 @@ export function renewing(session: Session, item: OutboxItem): (() => Promise<Con
 async function renew(session: Session, channel: string, done: Attachment, { key, again }: Unlisted): Promise<void> {
   const controller = new AbortController();
   updateUpload(session, key, { done, cancel: () => controller.abort() });
-  const ask = (id?: string) => id && fileAddress(session.client.channel(channel), { id, fresh: true });
+  const ask = async (id?: string) => id && fileAddress(session.client.channel(channel), { id, fresh: true });
   while (!controller.signal.aborted) {
     try {
       await Promise.all([done.id, done.preview].map(ask));
