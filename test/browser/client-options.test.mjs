@@ -148,6 +148,15 @@ const CASES = {
     const pages = [await client.inbox(), await client.inbox({ hidden: true })];
     return [unread, ...pages.map(({ channels }) => channels.length)];
   }, [2, 0, 1]],
+  'SearchOptions.channel': [async () => {
+    for (const channel of [it.name, `${it.name}b`]) {
+      await it.api('PUT', `memberships/${it.name}`, undefined, channel);
+      await it.api('POST', 'publish', { type: 'm', payload: { text: 'Two invoices' } }, channel);
+    }
+    const client = it.as(it.name);
+    while ((await client.search('invoice')).messages.length < 2) await new Promise((resume) => setTimeout(resume, 200));
+    return (await client.search('invoice', { channel: it.name })).messages.map(({ channel }) => channel === it.name);
+  }, [true]],
 
   'ChannelOptions.presence ChannelOptions.on ChannelOptions.history': [async () => {
     const vue = await import('vue');
@@ -286,7 +295,7 @@ describe('in Chromium', { skip }, () => {
     const origins = ['--set', `auth.allowedOrigins=["${site.origin}"]`];
     gateways = await Gateways.start(1, [
       ...origins, '--set', 'storage.postgres.urlSecretRef={name: db, key: url}',
-      '--set', 'history.rules=[{channels: ["*"], keep: 24h}]',
+      '--set', 'history.rules=[{channels: ["*"], keep: 24h, search: true}]',
     ], (dir) => {
       mkdirSync(join(dir, 'db'));
       writeFileSync(join(dir, 'db', 'url'), postgres.url);

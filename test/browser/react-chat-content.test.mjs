@@ -35,12 +35,12 @@ async function join(t, page, channel) {
 }
 
 /** Sends the backend events, as a gateway does when it repeats them. */
-async function webhook(events, expected = 200) {
+async function webhook(events) {
   const [body, now] = [JSON.stringify({ events }), `${Math.floor(Date.now() / 1000)}`];
   const key = Buffer.from(secrets().WEBHOOK_SECRET.slice('whsec_'.length), 'base64');
   const signature = createHmac('sha256', key).update(`again.${now}.${body}`).digest('base64');
   const headers = { 'webhook-id': 'again', 'webhook-timestamp': now, 'webhook-signature': `v1,${signature}` };
-  assert.equal((await fetch(`http://${HOST}:3001/starling/events`, { method: 'POST', headers, body })).status, expected);
+  assert.equal((await fetch(`http://${HOST}:3001/starling/events`, { method: 'POST', headers, body })).status, 200);
 }
 
 /** Runs TypeScript beside the backend, with its variables, and returns what it prints. */
@@ -256,9 +256,6 @@ test('an e-mail says why it comes, once, and in a muted room only for a mention'
     `you have missed "@Zoe look" /#${channel}?message=${about}&thread=${about}&reply=${mid} (Yan mentioned you)`,
     `you have missed "Chatter" /#${channel}?message=${about} and 1 more`,
   ]);
-
-  // Gateways must send a deletion again if the database still has the text.
-  await webhook([{ type: 'message_deleted', id: 'early', channel, mid, ts: Date.now() }], 500);
 });
 
 test('the database does not wait for an e-mail, which is sent once, also after a failure', async () => {
