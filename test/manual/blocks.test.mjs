@@ -126,7 +126,7 @@ async function checkManifest(block) {
   writeFileSync(join(cwd, "cluster.yaml"), manifest);
   // `starling init` can't make these up.
   const given = { url: "postgres:///chat", ca: rootCertificates[0] };
-  writeFileSync(join(cwd, ".env"), `DATABASE_URL=${given.url}\n`);
+  writeFileSync(join(cwd, ".env"), `DATABASE_URL=${given.url}\nS3_KEY_ID=id\nS3_SECRET_KEY=secret\n`);
   for (const [, kind, name, key] of manifest.matchAll(/(url|ca)SecretRef:[\s{]*name: ([\w-]+),?\s*key: ([\w.-]+)/g)) {
     if (key === "DATABASE_URL" && !/key: [a-z]/.test(manifest)) continue;
     mkdirSync(join(cwd, "secrets", name), { recursive: true });
