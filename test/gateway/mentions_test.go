@@ -424,7 +424,7 @@ func TestTurningOnMentionsUnderLoad(t *testing.T) {
 	)
 	next := rollOut()
 	writing.Go(func() {
-		for i := 0; i < 2000; i++ {
+		for i := range 2000 {
 			select {
 			case <-done:
 				return

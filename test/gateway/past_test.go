@@ -177,7 +177,7 @@ func TestANewMemberSeesNothingOfAHiddenPast(t *testing.T) {
 func (r *roomsTest) stream(member, query, until string) (all string) {
 	r.t.Helper()
 	query, lastID, _ := strings.Cut(query, "lastEventId=")
-	request, err := http.NewRequestWithContext(r.t.Context(), "GET", r.gws[1].client.URL+"/v1/events?channel=chat:1&"+query, nil)
+	request, err := http.NewRequestWithContext(r.t.Context(), http.MethodGet, r.gws[1].client.URL+"/v1/events?channel=chat:1&"+query, nil)
 	require.NoError(r.t, err)
 	request.Header = bearer(r.sign(jwt.MapClaims{"sub": member}))
 	if lastID != "" {

@@ -127,7 +127,7 @@ func TestASearchEqualsReadingAllMessages(t *testing.T) {
 			}
 		}
 		all = append(all, m)
-		rows = append(rows, fmt.Sprintf(`('%s', '%s', now() - interval '9 days' + %d * interval '1 ms', 1, %d, 'm', NULL, NULL, '%s', 0)`,
+		rows = append(rows, fmt.Sprintf(`('%s', '%s', now() - interval '9 days' + %d * interval '1 ms', 1, %d, 'm', 'ben', NULL, '%s', 0)`,
 			m.mid, m.channel, n/3, n, text(m.text)))
 	}
 	slices.Reverse(all)

@@ -54,11 +54,11 @@ type Search struct {
 // New returns a search. It indexes nothing before [Search.Run].
 func New(opts Options) *Search {
 	s := &Search{opts: opts}
-	listed := fmt.Sprint("version ", words.Version)
+	listed := fmt.Append(nil, "version ", words.Version)
 	for _, r := range opts.History.Rules() { // an earlier rule without search can exclude channels
-		listed += fmt.Sprintf(", %q %t", r.Channels, r.Hints.Search)
+		listed = fmt.Appendf(listed, ", %q %t", r.Channels, r.Hints.Search)
 		if r.Hints.Search {
-			s.rules = listed
+			s.rules = string(listed)
 		}
 	}
 	if s.rules == "" {

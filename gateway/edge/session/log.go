@@ -46,8 +46,7 @@ func (s *Session) logError(err *protocol.Error, span *telemetry.Span) {
 	level := slog.LevelDebug
 	switch err.Code {
 	case protocol.CodeForbidden, protocol.CodeRateLimited, protocol.CodeTooManyChannels, protocol.CodeTooLarge,
-		protocol.CodeQuotaExceeded,
-		protocol.CodeUnavailable, protocol.CodeRejected:
+		protocol.CodeQuotaExceeded, protocol.CodeUnavailable, protocol.CodeRejected:
 		level = slog.LevelInfo
 	default:
 	}

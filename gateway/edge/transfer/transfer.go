@@ -131,7 +131,7 @@ func (h *Handler) upload(ctx context.Context, t *transfer, r *http.Request, tick
 	t.Header().Set("Content-Type", "application/json")
 	t.Header().Set("X-Content-Type-Options", "nosniff")
 	reply := protocol.FileReply{ID: file.ID, FileInfo: files.InfoOf(file)}
-	_ = json.NewEncoder(t).Encode(reply) // or the client repeats it
+	_ = json.NewEncoder(t).Encode(reply) //nolint:errchkjson // the client repeats it
 	return nil
 }
 

@@ -58,10 +58,8 @@ func (w *hintWrite) statements() []statement {
 	return list
 }
 
-// hasMessage returns the SQL condition that a message is stored, and not deleted.
-func hasMessage(mid string) string {
-	return `(SELECT payload IS NOT NULL FROM starling.messages WHERE mid = ` + mid + `) IS true`
-}
+// hasMessage is the condition that the message of a hint x is stored, and not deleted.
+const hasMessage = `(SELECT payload IS NOT NULL FROM starling.messages WHERE mid = x.mid) IS true`
 
 // A sweptTable has rows x that are outdated once isDead holds.
 type sweptTable struct {
@@ -76,7 +74,7 @@ func sweptTables() []sweptTable {
 	return []sweptTable{
 		{
 			name: "mentions", key: []string{"mid", "member"}, action: `DELETE FROM starling.mentions`,
-			isDead: `NOT (` + hasMessage("x.mid") + ` AND EXISTS (` + membershipOfMention + `))`,
+			isDead: `NOT (` + hasMessage + ` AND EXISTS (` + membershipOfMention + `))`,
 		},
 		{
 			name: "thread_reads", key: []string{"member", "channel", "about"}, action: `DELETE FROM starling.thread_reads`,

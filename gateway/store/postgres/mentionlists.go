@@ -25,7 +25,7 @@ func countMentionsSQL() string {
 				ORDER BY at DESC, boot DESC, number DESC LIMIT 1
 			) r, LATERAL (
 				SELECT x.about FROM ` + mayBeUnread + `
-				WHERE (x.about = '' OR NOT ` + isReadInThread + `) AND ` + hasMessage("x.mid") + ` LIMIT $9
+				WHERE (x.about = '' OR NOT ` + isReadInThread + `) AND ` + hasMessage + ` LIMIT $9
 			) unread LIMIT q.most
 		) found
 	) found`
@@ -77,7 +77,7 @@ func listMentionsSQL() string {
 			SELECT s.role, NOT s.is_hidden AND ` + isUnreadMention + ` AS is_unread
 			FROM (SELECT *, ` + isHidden + ` AS is_hidden FROM (` + membershipOfMention + `) s OFFSET 0) s
 			LEFT JOIN LATERAL (` + readOfMembership + `) r ON true
-			WHERE (x.is_direct OR NOT (s.muted OR s.is_hidden)) AND ` + hasMessage("x.mid") + ` LIMIT 1
+			WHERE (x.is_direct OR NOT (s.muted OR s.is_hidden)) AND ` + hasMessage + ` LIMIT 1
 		) s ON true`
 }
 

@@ -70,7 +70,7 @@ const (
 
 // isDueMention returns the SQL condition that a mention x deserves a notice.
 func isDueMention() string {
-	return isUnreadMention + ` AND (x.is_direct OR NOT s.muted) AND NOT ` + isHidden + ` AND ` + hasMessage("x.mid")
+	return isUnreadMention + ` AND (x.is_direct OR NOT s.muted) AND NOT ` + isHidden + ` AND ` + hasMessage
 }
 
 // addMentionsSQL takes the message, the member and is_direct of each name. It only covers rows that
