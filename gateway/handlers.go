@@ -12,14 +12,15 @@ import (
 	"github.com/starling-realtime/starling/gateway/auth"
 	"github.com/starling-realtime/starling/gateway/base/limits"
 	"github.com/starling-realtime/starling/gateway/chat/files"
+	"github.com/starling-realtime/starling/gateway/edge/elements"
 	"github.com/starling-realtime/starling/gateway/edge/httpapi"
 	"github.com/starling-realtime/starling/gateway/edge/pusher"
 	"github.com/starling-realtime/starling/gateway/ops/demo"
 )
 
 // Handler returns the handler for clients and backends: /ws, /v1/events, /v1/files/, the HTTP API
-// under /v1/, /healthz, /readyz and, if enabled, the demo page. It also serves them below
-// [Config.PathPrefix].
+// under /v1/, /healthz, /readyz, the custom elements at /starling-ui.js and /starling-ui/ and, if
+// enabled, the demo page. It also serves them below [Config.PathPrefix].
 func (g *Gateway) Handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /ws", g.sessions.ServeWebSocket)
@@ -27,6 +28,9 @@ func (g *Gateway) Handler() http.Handler {
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, r *http.Request) {
 		writeHealth(w, g.takesClients(r.Context()))
 	})
+	scripts := elements.Handler()
+	mux.Handle(elements.ScriptPath, scripts)
+	mux.Handle(elements.PartsPath, scripts)
 	if g.cfg.Demo {
 		mux.Handle("/", demo.Handler())
 	}

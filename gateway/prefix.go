@@ -18,7 +18,7 @@ func checkPathPrefix(prefix string) error {
 }
 
 // ownPath matches the paths that [Gateway.Handler] serves.
-var ownPath = regexp.MustCompile(`^/(ws|healthz|readyz|v1|(v1|app|apps|demo)/.*)?$`)
+var ownPath = regexp.MustCompile(`^/(ws|healthz|readyz|v1|starling-ui\.js|(v1|app|apps|demo|starling-ui)/.*)?$`)
 
 // alsoBelow serves next's paths also below a prefix. They remain at the root, for backends that
 // don't pass the proxy. A prefix such as /v1 hides none of them.

@@ -104,7 +104,7 @@ describe('behind nginx', { skip: !process.env.NGINX_PROGRAM && 'needs nginx' }, 
     ['at the top', plain.replace('location / {', (start) => start + hiding), ''],
     ['under a path', plain.replace(LOCATION, () => underPath.replace('{', () => `{${hiding.replace('^/', '^/realtime/')}`)), '/realtime'],
   ]) {
-    test(`${name}, a file of 25 MB is streamed up and down, although the HTTP API is hidden`, async (t) => {
+    test(`${name}, a file of 25 MB is streamed up and down, and the elements load, although the HTTP API is hidden`, async (t) => {
       const page = await open(t, configuration);
       const result = await page.evaluate(async ([url, token]) => {
         const { Starling } = await import('@starling/client');
@@ -120,6 +120,7 @@ describe('behind nginx', { skip: !process.env.NGINX_PROGRAM && 'needs nginx' }, 
       assert.deepEqual([result, page.problems], [[25_000_000, true, 206], []]);
       const status = async (route) => (await page.request.get(path + route, { headers: { Authorization: `Bearer ${KEY}` } })).status();
       assert.deepEqual([await status('/v1/channels'), await status('/v1/events') === 404], [404, false]);
+      assert.deepEqual([await status('/starling-ui.js'), await status('/starling-ui/chat.js?retry=1')], [200, 200]);
     });
   }
 

@@ -51,6 +51,10 @@ func TestOneServer(t *testing.T) {
 	}
 	status, _ = ann.request("GET", "/readyz", "")
 	require.Equal(t, http.StatusOK, status)
+	for _, path := range []string{"/starling-ui.js", "/starling-ui/chat.js"} {
+		status, _ := ann.request("GET", path, "")
+		require.Equal(t, http.StatusOK, status, path)
+	}
 	_, err := ann.room.Publish(t.Context(), "message", map[string]string{"text": "darn"}, client.PublishOptions{})
 	require.ErrorContains(t, err, "mind your language", "the gateway asks the backend")
 	require.Equal(t, "600\n", s.run("stat -c %a .env"))

@@ -12,7 +12,7 @@ import (
 
 func TestAGatewayIsAlsoReachedBelowItsPathPrefix(t *testing.T) {
 	t.Parallel()
-	for _, prefix := range []string{"/realtime", "/a/b", "/v1", "/v1/chat", "/ws"} {
+	for _, prefix := range []string{"/realtime", "/a/b", "/v1", "/v1/chat", "/ws", "/starling", "/starling-ui"} {
 		t.Run(prefix, func(t *testing.T) {
 			t.Parallel()
 			s := serve(t, func(c *gateway.Config, _ *gateway.Options) { c.PathPrefix, c.Demo = prefix, true })
@@ -23,7 +23,7 @@ func TestAGatewayIsAlsoReachedBelowItsPathPrefix(t *testing.T) {
 				return response.StatusCode
 			}
 			for _, base := range []string{"", prefix} {
-				for _, path := range []string{"/", "/demo/app.js", "/healthz"} {
+				for _, path := range []string{"/", "/demo/app.js", "/healthz", "/starling-ui.js", "/starling-ui/chat.js"} {
 					require.Equal(t, http.StatusOK, status(base+path), base+path)
 				}
 				const history = "/v1/channels/a%2Fb/history"
@@ -38,6 +38,16 @@ func TestAGatewayIsAlsoReachedBelowItsPathPrefix(t *testing.T) {
 				require.Equal(t, http.StatusOK, status(prefix), "the demo page")
 			}
 		})
+	}
+}
+
+func TestTheElementsNeedNeitherTheDemoNorTheHTTPAPI(t *testing.T) {
+	t.Parallel()
+	handler := embedded(t).Handler().ServeHTTP
+	for path, status := range map[string]int{
+		"/starling-ui.js": 200, "/starling-ui/chat.js": 200, "/": 404, "/v1/channels": 403,
+	} {
+		require.HTTPStatusCode(t, handler, http.MethodGet, path, nil, status)
 	}
 }
 
