@@ -13,6 +13,7 @@ go run ./hack/chart shorten config/crd/bases/realtime.starling.dev_realtimeclust
 
 say "ClusterRole of the operator"
 tool controller-gen rbac:roleName=starling-operator paths=./controllers/... output:rbac:dir=config/rbac
+mark_generated config/crd/bases/*.yaml config/rbac/role.yaml
 
 # Without node, the script skips this, or fails in CI.
 say "JavaScript client of the demo page"
