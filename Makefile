@@ -169,8 +169,9 @@ lint: ## Check the code, its formatting and the scripts
 	@hack/lint.sh
 
 .PHONY: fmt
-fmt: ## Format the Go code
+fmt: ## Format the Go code, and the TypeScript that is not in hack/lint/unformatted.txt
 	hack/tool.sh golangci-lint fmt
+	hack/lint-code.sh fmt
 
 .PHONY: fix
 fix: ## Apply the linters' fixes, and format

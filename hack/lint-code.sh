@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # Lints TypeScript, JavaScript and Python, and checks the types of everything but tests. It covers
-# all files except those in hack/lint/older.txt, which are older than these checks.
+# all files except generated ones, and those in hack/lint/older.txt, which are older than these checks.
+# Those in hack/lint/unformatted.txt are older than the formatter for TypeScript.
 #
 #   hack/lint-code.sh js|python [FOLDER...]
+#   hack/lint-code.sh fmt [FOLDER...]   format the TypeScript
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 . hack/node.sh
@@ -12,12 +14,31 @@ shift || true
 folders=("${@:-.}")
 tests='(^|/)(tests?|testdata)/|\.test\.|(^|/)test_[^/]*$'
 
+exempt() {
+  cat hack/lint/older.txt
+  git ls-files --cached --others --exclude-standard -- ':(attr:linguist-generated)'
+}
+
 # files REGEX prints the files to check.
 files() {
   git ls-files --cached --others --exclude-standard -- "${folders[@]}" | grep -E "$1" | sort -u |
-    grep -vxFf hack/lint/older.txt | while read -r file; do
+    grep -vxFf <(exempt) | while read -r file; do
     if [ -f "$file" ]; then printf '%s\n' "$file"; fi
   done || true
+}
+
+# prettier --check|--write
+prettier() {
+  local new
+  new=$(files '\.[cm]?tsx?$' | grep -vxFf hack/lint/unformatted.txt || true)
+  # shellcheck disable=SC2086 # the list is meant to be split
+  [ -z "$new" ] || hack/lint/node_modules/.bin/prettier --no-config --print-width 120 --log-level warn "$1" $new
+}
+
+fmt() {
+  need_node "the TypeScript files"
+  npm_install hack/lint
+  prettier --write
 }
 
 # The lists of files are meant to be split.
@@ -45,6 +66,9 @@ $unchecked"
   untyped=$(files '\.([cm]?[jt]sx?|vue|svelte)$' | grep -vxF "$typed" || true)
   [ -z "$typed" ] || $oxlint --type-aware $typed
   [ -z "$untyped" ] || $oxlint $untyped
+
+  say "prettier"
+  prettier --check || die "these files are not formatted: run make fmt"
 }
 
 # shellcheck disable=SC2086
@@ -65,6 +89,6 @@ python() {
 }
 
 case $language in
-  js | python) "$language" ;;
-  *) die "usage: hack/lint-code.sh js|python [FOLDER...]" ;;
+  js | python | fmt) "$language" ;;
+  *) die "usage: hack/lint-code.sh js|python|fmt [FOLDER...]" ;;
 esac

@@ -33,6 +33,7 @@ fi
 
 hack/lint-code.sh js
 hack/lint-code.sh python
+hack/lint-packages.sh
 
 say "GitHub workflows"
 tool actionlint

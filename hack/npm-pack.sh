@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Packs @starling/client, @starling/ui, @starling/cli, and a package for each program that it is given.
 #
-#   hack/npm-pack.sh VERSION FOLDER PROGRAM...
+#   hack/npm-pack.sh VERSION FOLDER [PROGRAM...]
 #
 # VERSION is like 1.2.3. Each PROGRAM is a path that ends in GOOS-GOARCH/starling. Paths are absolute.
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 . hack/node.sh
 
-[ $# -ge 3 ] || die "usage: hack/npm-pack.sh VERSION FOLDER PROGRAM..."
+[ $# -ge 2 ] || die "usage: hack/npm-pack.sh VERSION FOLDER [PROGRAM...]"
 CI=true need_node "the npm packages"
 for package in js ui cli; do build_client "client/$package"; done
 
