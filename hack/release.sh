@@ -15,7 +15,9 @@ image=ghcr.io/starling-realtime/starling:$VERSION
 out=$PWD/bin/release
 work=$PWD/bin/release-work
 
-[[ $VERSION =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$ ]] || die "VERSION is \"$VERSION\": must be like v1.2.3"
+# PyPI would refuse other prereleases, after everything else is published.
+[[ $VERSION =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-(alpha|beta|rc)(\.?[0-9]+)?)?$ ]] ||
+  die "VERSION is \"$VERSION\": must be like v1.2.3, v1.2.3-alpha.1, v1.2.3-beta.1 or v1.2.3-rc.1"
 has npm || die "npm is missing: install node 20 or later"
 has micromamba || die "micromamba is missing: it installs the tools that build the Python package"
 rm -rf "$out" "$work"
@@ -75,7 +77,7 @@ previous=$(git describe --tags --abbrev=0 --match 'v*' --exclude "$VERSION" 2>/d
       --namespace starling-system --create-namespace
     npm install @starling/client@$number @starling/ui@$number
     npm install --save-dev @starling/cli@$number
-    pip install "git+https://github.com/starling-realtime/starling@$VERSION#subdirectory=client/python"
+    pip install starling-backend==$number
 
 [How to verify the files](https://github.com/starling-realtime/starling/blob/$VERSION/SECURITY.md#verify-a-release)
 END

@@ -61,3 +61,20 @@ jobs:
         run: hack/npm-publish.sh "${VERSION#v}" bin/release --provenance
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }} # only used until npm trusts this workflow
+
+  # PyPI trusts only this job, which runs none of the build's dependencies.
+  pypi:
+    needs: release
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    environment: pypi
+    permissions:
+      contents: read
+      id-token: write # trusted publishing
+    steps:
+      - run: gh release download "$GITHUB_REF_NAME" --repo "$GITHUB_REPOSITORY" --pattern 'starling_backend-*' --dir dist
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - uses: pypa/gh-action-pypi-publish@dc37677b2e1c63e2034f94d8a5b11f265b73ba33 # v1.14.2
+        with:
+          skip-existing: true # so that you can run it again after a failure
