@@ -14,15 +14,11 @@ shift || true
 folders=("${@:-.}")
 tests='(^|/)(tests?|testdata)/|\.test\.|(^|/)test_[^/]*$'
 
-exempt() {
-  cat hack/lint/older.txt
-  git ls-files --cached --others --exclude-standard -- ':(attr:linguist-generated)'
-}
-
 # files REGEX prints the files to check.
 files() {
   git ls-files --cached --others --exclude-standard -- "${folders[@]}" | grep -E "$1" | sort -u |
-    grep -vxFf <(exempt) | while read -r file; do
+    git check-attr --stdin linguist-generated | sed -n 's/: linguist-generated: unspecified$//p' |
+    grep -vxFf hack/lint/older.txt | while read -r file; do
     if [ -f "$file" ]; then printf '%s\n' "$file"; fi
   done || true
 }
