@@ -27,6 +27,10 @@ next: build-starling ## Start the marketplace of examples/next (needs node)
 npm-install: ## Build the npm packages, and install them in your app (APP=~/my-app; needs node)
 	@hack/npm-install.sh
 
+.PHONY: docs
+docs: ## Serve the manual as a site with search, at http://127.0.0.1:4173 (needs node)
+	@hack/docs/run.sh serve
+
 # See hack/demo.sh for variables such as DEMO_PORT and KUBE_NODES.
 .PHONY: demo
 demo: ## Run the demo on Kubernetes (needs KUBECONFIG, or docker, kind and kubectl, or root on Linux)
@@ -89,6 +93,10 @@ test-cli: ## Test @starling/cli, with `starling dev` and its database (needs nod
 .PHONY: test-manual
 test-manual: ## Test the code blocks of the manual (PAGES=docs/messages.md; needs node, PostgreSQL and micromamba)
 	@test/manual/run.sh $(PAGES)
+
+.PHONY: test-docs
+test-docs: ## Build the manual's site in bin/docs, and check its links (needs node)
+	@hack/docs/run.sh test
 
 .PHONY: test-python
 test-python: ## Test the Python package (needs micromamba)
