@@ -1,4 +1,4 @@
-// Takes the README's screenshots of the dashboard, while `make run` runs; its log shows the admin
+// Takes the manual's screenshots of the dashboard, while `make run` runs; its log shows the admin
 // addresses. Before that, 150 members publish for ten minutes to fill the charts:
 //
 //   test/browser/run.sh units.test.mjs   # installs the dependencies

@@ -19,9 +19,9 @@ import (
 	"github.com/starling-realtime/starling/client"
 )
 
-// The README's docker command serves the demo and accepts clients from any local page.
+// The manual's docker command serves the demo and accepts clients from any local page.
 func TestContainer(t *testing.T) {
-	commands := commands(t, "README.md", "(?s)`(docker run .*?)`")
+	commands := commands(t, "docs/install.md", "(?s)`(docker run .*?)`")
 	require.Len(t, commands, 1)
 	start(t, "", strings.ReplaceAll(commands[0], "\n", " "))
 	var page string
