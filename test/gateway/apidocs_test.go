@@ -55,7 +55,7 @@ func TestAPIPageCommands(t *testing.T) {
 		require.Equal(t, shape(want), shape(have), "%s\nanswered %s", example[1], got)
 	}
 	for _, typ := range []string{
-		"order.paid", "order.sent", "notice", protocol.TypeRead, hub.TypeEdited, hub.TypeDeleted, hub.TypeDeleted,
+		"order.paid", "order.sent", "order.sent", protocol.TypeRead, hub.TypeEdited, hub.TypeDeleted, hub.TypeDeleted,
 		protocol.TypeRenew, "error",
 	} {
 		ann.expect(typ)
