@@ -1,0 +1,17 @@
+package links
+
+import (
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+// The tests in test/frameworks run the guide's HTML in a browser.
+func TestReadmeHasTheHTMLOfTheGuide(t *testing.T) {
+	root := filepath.Join("..", "..")
+	block := regexp.MustCompile("(?s)```html\n.*?```").FindString(read(t, filepath.Join(root, "README.md")))
+	require.NotEmpty(t, block)
+	require.Contains(t, read(t, filepath.Join(root, "docs", "any-page.md")), block)
+}
