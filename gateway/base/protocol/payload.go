@@ -94,8 +94,8 @@ func (r *Request) setOwn(f fields) *Error {
 		return r.setHistory(f)
 	case Memberships:
 		return r.setPage(f, DefaultMemberships, MaxMemberships)
-	case SetMembership:
-		return r.setMembership(f)
+	case SetPreferences:
+		return r.setPreferences(f)
 	case Upload:
 		return r.setUpload(f)
 	case File:

@@ -73,7 +73,7 @@ func TestRequestRoundTrip(t *testing.T) {
 			if want.Type != protocol.Memberships {
 				want.Channel = ""
 			}
-		case protocol.SetMembership:
+		case protocol.SetPreferences:
 			want.Muted, want.Hidden = new(rapid.Bool().Draw(t, "muted")), rapid.Ptr(rapid.Bool(), true).Draw(t, "hidden")
 			fields["muted"], fields["hidden"] = want.Muted, want.Hidden
 		case protocol.Search:

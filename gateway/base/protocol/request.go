@@ -43,8 +43,8 @@ const (
 	Search RequestType = "search"
 	// Memberships lists the members that belong to a channel.
 	Memberships RequestType = "memberships"
-	// SetMembership mutes or hides one of the member's channels.
-	SetMembership RequestType = "membership"
+	// SetPreferences mutes or hides one of the member's channels.
+	SetPreferences RequestType = "membership"
 	// Upload requests the address to which to send a new file.
 	Upload RequestType = "upload"
 	// File requests the address of a file.
@@ -59,7 +59,7 @@ const (
 func RequestTypes() []RequestType {
 	return []RequestType{
 		Join, Leave, Publish, Edit, Delete, Stop, Typing, Update, Presence, History, Read, Unread, Inbox, Mentions,
-		Search, Memberships, SetMembership, Upload, File, Ping, Auth,
+		Search, Memberships, SetPreferences, Upload, File, Ping, Auth,
 	}
 }
 
@@ -134,7 +134,7 @@ type Request struct {
 	Cursor Cursor
 	// Total requests the sum of all unread counts with an Inbox.
 	Total bool
-	// Muted and Hidden are what a SetMembership changes, or nil. In an Inbox, Hidden includes the
+	// Muted and Hidden are what a SetPreferences changes, or nil. In an Inbox, Hidden includes the
 	// hidden channels.
 	Muted, Hidden *bool
 	// Event is the event type of a Publish: a valid name that is not reserved.

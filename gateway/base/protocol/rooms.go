@@ -73,7 +73,7 @@ func (r *Request) setCursor(value []byte) *Error {
 	return nil
 }
 
-func (r *Request) setMembership(f fields) (err *Error) {
+func (r *Request) setPreferences(f fields) (err *Error) {
 	if r.Muted, err = optionalBool("payload.muted", f.muted); err != nil {
 		return err
 	}

@@ -141,7 +141,7 @@ func (b *Budget) Enter(ctx context.Context, reader string, patience time.Duratio
 func (b *Budget) Refuse() *protocol.Error {
 	b.actions.opts.OnLimit("storedReads")
 	return protocol.Errorf(protocol.CodeRateLimited, "too many stored messages were requested: try again later").
-		WithRetryAfter(spread(time.Second))
+		WithRetryAfter(jitter(time.Second))
 }
 
 // Spend records the cost of a read.

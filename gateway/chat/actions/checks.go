@@ -37,8 +37,8 @@ type Waiter interface {
 // checked is the state of a client that has needed a check.
 type checked struct {
 	request
-	// borrowed counts the entries of lent of all requests, by channel.
-	borrowed map[string]int
+	// pins counts how often running requests have pinned the grants in each channel.
+	pins map[string]int
 	// tokens counts the new tokens.
 	tokens uint32
 	// failures has the latest failed check of each channel. The empty name is for those of several.
@@ -52,8 +52,8 @@ type checked struct {
 
 // A request is the part of [checked] that belongs to the current request.
 type request struct {
-	// lent has the channels that it has asked about, perhaps without joining them.
-	lent []string
+	// pinned has the channels that it has asked about, perhaps without joining them.
+	pinned []string
 	// version is [Client.version] at the time of its grants.
 	version uint32
 }
@@ -79,7 +79,7 @@ func (c *Client) state() *checked {
 func (c *Client) MayAwaitCheck(r *protocol.Request) bool {
 	backend := c.actions.opts.Checks
 	switch r.Type {
-	case protocol.Leave, protocol.Inbox, protocol.Mentions, protocol.Search, protocol.SetMembership, protocol.Ping,
+	case protocol.Leave, protocol.Inbox, protocol.Mentions, protocol.Search, protocol.SetPreferences, protocol.Ping,
 		protocol.Auth:
 		return false
 	case protocol.Typing:
@@ -114,7 +114,7 @@ func (c *Client) await(channel string, check func() error) *protocol.Error {
 	state, begin := c.state(), c.actions.opts.Clock()
 	if waiter := c.conn.(Waiter); !waiter.IsOverdue() && !c.isBefore(state.staleBefore) {
 		own := state.request
-		state.lent = nil
+		state.pinned = nil
 		err := waiter.Await(func() { failed = check() })
 		state.request = own
 		c.noteTimeout(channel, failed != nil, begin)

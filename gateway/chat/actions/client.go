@@ -404,7 +404,7 @@ func (c *Client) limitReads(joins int) *protocol.Error {
 	reservation := a.joins.ReserveN(now, min(joins, a.joins.Burst()))
 	if wait := reservation.DelayFrom(now); wait > 0 {
 		reservation.CancelAt(now)
-		return a.rateLimited("capacity.joinsPerSecond", "the clients of this gateway join", spread(wait))
+		return a.rateLimited("capacity.joinsPerSecond", "the clients of this gateway join", jitter(wait))
 	}
 	return nil
 }
@@ -422,10 +422,10 @@ func (c *Client) limitMessages(channel string) *protocol.Error {
 	}
 	now := time.Now()
 	if wait := a.opts.Members.Take(c.memberIn(channel), now); wait > 0 {
-		return c.tooOften("rateLimits.perMember.messagesPerSecond", "this member sends", spread(wait))
+		return c.tooOften("rateLimits.perMember.messagesPerSecond", "this member sends", jitter(wait))
 	}
 	if wait := a.opts.Channels.Take(channel, now); wait > 0 {
-		return c.tooOften("rateLimits.perChannel.messagesPerSecond", "the members of this channel send", spread(wait))
+		return c.tooOften("rateLimits.perChannel.messagesPerSecond", "the members of this channel send", jitter(wait))
 	}
 	return nil
 }
@@ -461,11 +461,11 @@ func (a *Actions) rateLimited(limit, who string, waitMs int64) *protocol.Error {
 		WithRetryAfter(waitMs)
 }
 
-// minSpread is the shortest period over which the retries of clients that share a limit are spread.
-const minSpread = 100 * time.Millisecond
+// minJitter is the shortest period over which the retries of clients that share a limit are spread.
+const minJitter = 100 * time.Millisecond
 
-// spread returns the retry delay in milliseconds, with a random part. If clients that share a limit
+// jitter returns the retry delay in milliseconds, with a random part. If clients that share a limit
 // retried in step, only one of them would succeed each time.
-func spread(wait time.Duration) int64 {
-	return (wait + rand.N(max(wait, minSpread))).Milliseconds() + 1
+func jitter(wait time.Duration) int64 {
+	return (wait + rand.N(max(wait, minJitter))).Milliseconds() + 1
 }

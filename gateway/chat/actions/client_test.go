@@ -99,7 +99,7 @@ func TestRetriesAreSpread(t *testing.T) {
 	for wait, most := range map[time.Duration]int64{0: 101, 50 * time.Millisecond: 151, time.Second: 2001} {
 		seen, latest := map[int64]bool{}, int64(0)
 		for range 100 {
-			ms := spread(wait)
+			ms := jitter(wait)
 			require.Greater(t, ms, wait.Milliseconds())
 			require.LessOrEqual(t, ms, most)
 			seen[ms], latest = true, max(latest, ms)

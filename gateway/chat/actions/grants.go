@@ -240,7 +240,7 @@ func (c *Client) obtain(ctx context.Context, channels []string, wanted func(auth
 				continue
 			}
 			q.Store()
-			c.checked.lend(q.channels)
+			c.checked.pinGrants(q.channels)
 			q.Enforce()
 		}
 		if version == c.version() { // otherwise, a refresh may have missed these grants
@@ -250,15 +250,15 @@ func (c *Client) obtain(ctx context.Context, channels []string, wanted func(auth
 	}
 }
 
-// lend keeps the grants in some channels until the current request ends.
-func (c *checked) lend(channels []string) {
-	if c.borrowed == nil {
-		c.borrowed = make(map[string]int)
+// pinGrants keeps the grants in some channels until the current request ends.
+func (c *checked) pinGrants(channels []string) {
+	if c.pins == nil {
+		c.pins = make(map[string]int)
 	}
 	for _, channel := range channels {
-		c.borrowed[channel]++
+		c.pins[channel]++
 	}
-	c.lent = append(c.lent, channels...)
+	c.pinned = append(c.pinned, channels...)
 }
 
 // EndRequest drops the grants for channels that the client has not joined. Call it after each
@@ -267,19 +267,19 @@ func (c *Client) EndRequest() {
 	if c.checked == nil {
 		return
 	}
-	for _, channel := range c.checked.lent {
-		c.checked.borrowed[channel]--
-		if c.checked.borrowed[channel] > 0 {
+	for _, channel := range c.checked.pinned {
+		c.checked.pins[channel]--
+		if c.checked.pins[channel] > 0 {
 			continue
 		}
-		delete(c.checked.borrowed, channel)
+		delete(c.checked.pins, channel)
 		if !c.channels.has(channel) {
 			c.grants.drop(channel)
 		}
 	}
-	c.checked.lent = nil
-	if len(c.checked.borrowed) == 0 {
-		c.checked.borrowed = nil // maps never shrink
+	c.checked.pinned = nil
+	if len(c.checked.pins) == 0 {
+		c.checked.pins = nil // maps never shrink
 	}
 }
 

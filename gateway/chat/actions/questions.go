@@ -117,7 +117,7 @@ func (q *Question) Enforce() {
 			if lost != nil {
 				c.conn.(Waiter).Notify(lost)
 			}
-		case c.state().borrowed[channel] == 0:
+		case c.state().pins[channel] == 0:
 			c.grants.drop(channel)
 		}
 	}

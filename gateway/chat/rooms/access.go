@@ -76,7 +76,7 @@ func recheck(grants Grants, list []postgres.Change) {
 			channels[c.Member] = make(map[string]bool)
 		}
 		channels[c.Member][c.Channel] = true
-		removed[c.Member] = removed[c.Member] || !c.Added
+		removed[c.Member] = removed[c.Member] || c.MayRevoke()
 	}
 	var running sync.WaitGroup
 	for member := range channels {

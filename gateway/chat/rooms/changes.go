@@ -54,9 +54,9 @@ type follower struct {
 	// skip millions of deleted rows after a takeover.
 	looked   time.Time
 	patience time.Duration
-	// spreading has the changes that some gateway may not have applied yet.
-	spreading []spread
-	spreaders sync.WaitGroup
+	// broadcasts has the changes that some gateway may not have applied yet.
+	broadcasts   []broadcast
+	broadcasting sync.WaitGroup
 	// despiteUnread and despiteMissed have the channels whose messages need not wait for removals that
 	// the feed has yet to read, or that a gateway outside the mesh has deleted.
 	despiteUnread, despiteMissed cleared
@@ -73,15 +73,15 @@ type follower struct {
 	hasVersion bool
 }
 
-// A spread passes changes to all gateways. done is closed when they have answered, or timed out.
-type spread struct {
+// A broadcast passes changes to all gateways. done is closed when they have answered, or timed out.
+type broadcast struct {
 	postgres.Changes
 	done chan struct{}
 }
 
-func (s spread) isDone() bool {
+func (b broadcast) isDone() bool {
 	select {
-	case <-s.done:
+	case <-b.done:
 		return true
 	default:
 		return false
@@ -179,7 +179,7 @@ func (f *follower) run(ctx context.Context) {
 	running.Wait()
 	f.polling.Lock()
 	defer f.polling.Unlock()
-	f.spreaders.Wait()
+	f.broadcasting.Wait()
 }
 
 // step polls if that is this gateway's job, and returns the time until the next step.
@@ -212,7 +212,7 @@ func (f *follower) poll(ctx context.Context, mustLook bool) error {
 	if err != nil {
 		return err
 	}
-	if ctx.Err() != nil { // run may have stopped waiting for spreaders
+	if ctx.Err() != nil { // run may have stopped waiting for broadcasts
 		f.feed.Rewind()
 		return ctx.Err()
 	}
@@ -224,17 +224,17 @@ func (f *follower) poll(ctx context.Context, mustLook bool) error {
 		f.onUrgent()
 	}
 	b := batch{After: changes.After, Version: f.opts.Random(), Changes: changes.List}
-	s := spread{changes, make(chan struct{})}
-	f.spreading = append(slices.DeleteFunc(f.spreading, spread.isDone), s)
-	f.spreaders.Go(func() {
-		defer close(s.done)
+	sent := broadcast{changes, make(chan struct{})}
+	f.broadcasts = append(slices.DeleteFunc(f.broadcasts, broadcast.isDone), sent)
+	f.broadcasting.Go(func() {
+		defer close(sent.done)
 		var own sync.WaitGroup
 		own.Go(func() { f.apply(b) })
 		askAll(context.WithoutCancel(ctx), f.opts.Cluster, askChanges, b)
 		own.Wait()
 	})
 	select {
-	case <-s.done:
+	case <-sent.done:
 	case <-time.After(holdFor):
 	}
 	err = sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
@@ -249,7 +249,7 @@ func (f *follower) poll(ctx context.Context, mustLook bool) error {
 // isUrgent reports whether connections may be waiting for a change. A new member's joins need no
 // poll, because they read the table.
 func (f *follower) isUrgent(c postgres.Change) bool {
-	return !c.Added || !c.IsPrivate && f.opts.Grants != nil && f.opts.Hub.IsPresent(c.Channel, c.Member)
+	return c.MayRevoke() || !c.IsPrivate && f.opts.Grants != nil && f.opts.Hub.IsPresent(c.Channel, c.Member)
 }
 
 func (f *follower) read(ctx context.Context, mustLook bool) (postgres.Changes, error) {

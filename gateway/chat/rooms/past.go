@@ -43,7 +43,7 @@ func (r *Rooms) addWithoutPast(
 	if !added {
 		return false, false, unavailable("another request has just added the member, so the past cannot be hidden")
 	}
-	return true, !r.confirm(ctx, postgres.Change{Membership: m, Added: true}), nil
+	return true, !r.confirm(ctx, postgres.Change{Membership: m, EndsNoRole: true}), nil
 }
 
 // awaitPast waits until the table has all of a channel's messages so far. It fails unless all

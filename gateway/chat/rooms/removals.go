@@ -45,8 +45,8 @@ func (r *Rooms) awaitRemovals(ctx context.Context, rows []postgres.OutboxRow) er
 		askAll(ctx, r.opts.Cluster, askClear, unsure)
 		own.Wait()
 	}
-	for _, s := range pending {
-		<-s.done
+	for _, sent := range pending {
+		<-sent.done
 	}
 	return err
 }
@@ -55,7 +55,7 @@ func (r *Rooms) awaitRemovals(ctx context.Context, rows []postgres.OutboxRow) er
 // that are on their way, and those of the channels that may have unread ones.
 func (f *follower) pollFor(
 	ctx context.Context, xids []uint64, channels map[string]bool,
-) (pending []spread, unsure clearing, err error) {
+) (pending []broadcast, unsure clearing, err error) {
 	f.polling.Lock()
 	defer f.polling.Unlock()
 	isNew := slices.ContainsFunc(xids, f.feed.IsNew)
@@ -67,9 +67,9 @@ func (f *follower) pollFor(
 	if f.feed.HasMore() {
 		f.committed.raise()
 	}
-	for _, s := range f.spreading {
-		if !s.isDone() && s.RemovesFrom(channels) {
-			pending = append(pending, s)
+	for _, sent := range f.broadcasts {
+		if !sent.isDone() && sent.RemovesFrom(channels) {
+			pending = append(pending, sent)
 		}
 	}
 	f.despiteUnread.add(&unsure, channels, f.feed.UnreadRemovals())

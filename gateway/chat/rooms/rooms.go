@@ -145,36 +145,41 @@ func unavailable(what string) *protocol.Error {
 	return err
 }
 
-// Set adds or updates a membership, or removes it if fields is nil. It reports whether the member
-// was added or removed, and returns once the result applies on all gateways, unless partial is set.
+// Set adds or updates a membership, and reports whether the member was added. It returns
+// once the result applies on all gateways, unless partial is set.
 func (r *Rooms) Set(
-	ctx context.Context, m postgres.Membership, fields *postgres.MemberFields,
-) (changed, partial bool, _ *protocol.Error) {
-	if fields != nil && fields.HidePast != nil && *fields.HidePast {
-		return r.addWithoutPast(ctx, m, *fields)
+	ctx context.Context, m postgres.Membership, fields postgres.MemberFields,
+) (added, partial bool, _ *protocol.Error) {
+	if fields.HidePast != nil && *fields.HidePast {
+		return r.addWithoutPast(ctx, m, fields)
 	}
-	if fields != nil && fields.CaughtUp && r.opts.History.IsKept(m.Channel) && !r.AwaitOutbox(ctx, m.Channel) {
+	if fields.CaughtUp && r.opts.History.IsKept(m.Channel) && !r.AwaitOutbox(ctx, m.Channel) {
 		// Adding the member now would leave earlier messages unread, and no retry could correct that.
-		exists, partial, err := r.Update(ctx, m, *fields)
+		exists, partial, err := r.Update(ctx, m, fields)
 		if err == nil && !exists {
 			err = unavailable("earlier messages are still in the outbox, so the member cannot be added with caughtUp")
 		}
 		return false, partial, err
 	}
-	var err error
-	if fields == nil {
-		changed, err = r.opts.DB.RemoveMember(ctx, m)
-	} else {
-		changed, err = r.opts.DB.SetMember(ctx, m, *fields)
-	}
-	if err == nil && fields != nil && fields.HidePast != nil {
+	added, err := r.opts.DB.SetMember(ctx, m, fields)
+	if err == nil && fields.HidePast != nil {
 		err = r.opts.DB.ShowPast(ctx, m)
 	}
 	if err := r.refusalOf(err); err != nil {
 		return false, false, err
 	}
-	isConfirmed := r.confirm(ctx, postgres.Change{Membership: m, Added: fields != nil && (changed || fields.Role == nil)})
-	return changed, !isConfirmed, nil
+	isConfirmed := r.confirm(ctx, postgres.Change{Membership: m, EndsNoRole: added || fields.Role == nil})
+	return added, !isConfirmed, nil
+}
+
+// Remove ends a membership, and reports whether it existed. It waits as [Rooms.Set] does.
+func (r *Rooms) Remove(ctx context.Context, m postgres.Membership) (removed, partial bool, _ *protocol.Error) {
+	removed, err := r.opts.DB.RemoveMember(ctx, m)
+	if err := r.refusalOf(err); err != nil {
+		return false, false, err
+	}
+	isConfirmed := r.confirm(ctx, postgres.Change{Membership: m})
+	return removed, !isConfirmed, nil
 }
 
 // refusalOf returns what a backend hears of a failed change, or nil.
@@ -208,7 +213,7 @@ func (r *Rooms) Update(
 	if r.failed("change", err) {
 		return false, false, unavailable("memberships cannot be changed")
 	}
-	isConfirmed := r.confirm(ctx, postgres.Change{Membership: m, Added: fields.Role == nil})
+	isConfirmed := r.confirm(ctx, postgres.Change{Membership: m, EndsNoRole: fields.Role == nil})
 	return exists, !isConfirmed, nil
 }
 
@@ -220,7 +225,7 @@ func (r *Rooms) confirm(ctx context.Context, c postgres.Change) bool {
 	}
 	isComplete, _ := r.confirmations.Ask(ctx, c.Channel, c)
 	h := r.opts.History
-	mayLeak := !c.Added && h.MayOverlap()
+	mayLeak := c.MayRevoke() && h.MayOverlap()
 	return isComplete && !h.HasUnreachableGateways() && !mayLeak
 }
 

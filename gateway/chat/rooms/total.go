@@ -68,7 +68,7 @@ func (w *Watcher) takeOutdated() (outdated map[string]bool, readable []string) {
 	defer w.all.mu.Unlock()
 	outdated, w.outdated = w.outdated, make(map[string]bool)
 	for channel := range outdated {
-		if s := w.inbox.seatIn(channel); s != nil && w.may(channel, s.role) {
+		if ref := w.inbox.findRoom(channel); ref != nil && w.may(channel, ref.role) {
 			readable = append(readable, channel)
 		}
 	}

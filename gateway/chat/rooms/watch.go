@@ -80,7 +80,7 @@ type inbox struct {
 	member   string
 	watchers []*Watcher
 	// rooms are the member's kept channels in order, once isLoaded is set.
-	rooms    []seat
+	rooms    []roomRef
 	isLoaded bool
 	// isLoading is set while they are read.
 	isLoading bool
@@ -88,17 +88,18 @@ type inbox struct {
 	ranking *ranking
 }
 
-// A seat is an inbox's place in room.inboxes, so that leaving a large room needs no search.
-type seat struct {
+// A roomRef is one of an inbox's rooms. It has the inbox's index in room.inboxes, so that leaving a
+// large room needs no search.
+type roomRef struct {
 	*room
 	index int
 	role  string
 }
 
-// seatIn returns nil if the inbox lacks the channel.
-func (box *inbox) seatIn(channel string) *seat {
-	i, isFound := slices.BinarySearchFunc(box.rooms, channel, func(s seat, name string) int {
-		return strings.Compare(s.name, name)
+// findRoom returns nil if the inbox lacks the channel.
+func (box *inbox) findRoom(channel string) *roomRef {
+	i, isFound := slices.BinarySearchFunc(box.rooms, channel, func(ref roomRef, name string) int {
+		return strings.Compare(ref.name, name)
 	})
 	if !isFound {
 		return nil
@@ -107,12 +108,12 @@ func (box *inbox) seatIn(channel string) *seat {
 }
 
 // leave removes an inbox from its room.
-func (s seat) leave() {
-	last := len(s.inboxes) - 1
-	moved := s.inboxes[last]
-	moved.seatIn(s.name).index = s.index
-	s.inboxes[s.index], s.inboxes[last] = moved, nil
-	s.inboxes = s.inboxes[:last]
+func (ref roomRef) leave() {
+	last := len(ref.inboxes) - 1
+	moved := ref.inboxes[last]
+	moved.findRoom(ref.name).index = ref.index
+	ref.inboxes[ref.index], ref.inboxes[last] = moved, nil
+	ref.inboxes = ref.inboxes[:last]
 }
 
 // A room is a channel that is in an inbox.
@@ -263,9 +264,9 @@ func (w *Watcher) channels() (names []string) {
 	w.all.mu.Lock()
 	rooms, may := slices.Clone(w.inbox.rooms), w.may
 	w.all.mu.Unlock()
-	for _, s := range rooms {
-		if may(s.name, s.role) {
-			names = append(names, s.name)
+	for _, ref := range rooms {
+		if may(ref.name, ref.role) {
+			names = append(names, ref.name)
 		}
 	}
 	return names
@@ -318,14 +319,14 @@ func (in *inboxes) load(ctx context.Context, requested []*inbox) ([]struct{}, er
 // setRooms replaces the channels of an inbox with others, which are in order, and returns those
 // that nobody watched before.
 func (in *inboxes) setRooms(box *inbox, channels []postgres.Room) (created []string) {
-	old, rooms := box.rooms, make([]seat, 0, len(channels))
+	old, rooms := box.rooms, make([]roomRef, 0, len(channels))
 	for len(old) > 0 || len(channels) > 0 {
 		var r *room
 		switch {
 		case len(old) > 0 && len(channels) > 0 && old[0].name == channels[0].Channel:
 			was, role := old[0], channels[0].Role
 			r = was.room
-			rooms, old, channels = append(rooms, seat{r, was.index, role}), old[1:], channels[1:]
+			rooms, old, channels = append(rooms, roomRef{r, was.index, role}), old[1:], channels[1:]
 			if role == was.role {
 				continue
 			}
@@ -340,7 +341,7 @@ func (in *inboxes) setRooms(box *inbox, channels []postgres.Room) (created []str
 				r = &room{name: channels[0].Channel}
 				in.rooms[r.name], created = r, append(created, r.name)
 			}
-			rooms, channels = append(rooms, seat{r, len(r.inboxes), channels[0].Role}), channels[1:]
+			rooms, channels = append(rooms, roomRef{r, len(r.inboxes), channels[0].Role}), channels[1:]
 			r.inboxes = append(r.inboxes, box)
 		}
 		in.tellAs(box, r.name, actions.AnyRole, noEvent)
@@ -383,7 +384,7 @@ func (in *inboxes) read(member, channel string) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	box := in.byMember[member]
-	if box != nil && (channel == everything || box.seatIn(channel) != nil) {
+	if box != nil && (channel == everything || box.findRoom(channel) != nil) {
 		in.tell(box, channel, time.Now().UnixMilli())
 	}
 }
@@ -422,8 +423,8 @@ func (in *inboxes) again(w *Watcher, channel string) {
 // tell names a channel to the watchers of an inbox that may read it.
 func (in *inboxes) tell(box *inbox, channel string, at int64) {
 	role := actions.AnyRole
-	if s := box.seatIn(channel); s != nil {
-		role = s.role
+	if ref := box.findRoom(channel); ref != nil {
+		role = ref.role
 	}
 	in.tellAs(box, channel, role, at)
 }

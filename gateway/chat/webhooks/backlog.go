@@ -12,7 +12,7 @@ type backlog struct {
 	channels map[string]*channel
 	// added has the new channels, until the sender queues them.
 	added []*channel
-	// bytes is the size of an [aside] with all its channels.
+	// bytes is the size of a [progress] with all its channels.
 	bytes int
 	// read is the position of the next event to add. No event from position ahead on was delivered.
 	read, ahead uint64
@@ -41,8 +41,8 @@ type entry struct {
 	bytes  int
 }
 
-// asideBytes returns the most that a channel adds to a push.
-func asideBytes(name string) int {
+// progressBytes returns the most that a channel adds to a push.
+func progressBytes(name string) int {
 	encoded, _ := json.Marshal(name) //nolint:errchkjson // never fails
 	return len(encoded) + len(":999999999999,")
 }
@@ -53,7 +53,7 @@ func (b *backlog) add(e *Event, position uint64) {
 	if c == nil {
 		c = &channel{name: e.Channel}
 		b.channels[c.name], b.added = c, append(b.added, c)
-		b.bytes += asideBytes(c.name)
+		b.bytes += progressBytes(c.name)
 	}
 	c.waiting = append(c.waiting, entry{c, position, cmp.Or(e.Member, e.Channel), e.size()})
 }
@@ -64,7 +64,7 @@ func (b *backlog) remove(c *channel) {
 	c.waiting, c.refusals, c.refusedCanaries = c.waiting[1:], 0, 0
 	if len(c.waiting) == 0 {
 		delete(b.channels, c.name)
-		b.bytes -= asideBytes(c.name)
+		b.bytes -= progressBytes(c.name)
 	}
 }
 
@@ -95,25 +95,25 @@ func (b *backlog) expire(names []string, position uint64) (skipped []string) {
 }
 
 // progress lists only the channels that others have overtaken, which is usually none.
-func (b *backlog) progress() aside {
-	a := aside{Channels: make(map[string]uint64, len(b.channels)), Others: b.read}
+func (b *backlog) progress() progress {
+	p := progress{Channels: make(map[string]uint64, len(b.channels)), Others: b.read}
 	for _, c := range b.channels {
 		if next := c.waiting[0].position; next < b.ahead {
-			a.Channels[c.name] = next
+			p.Channels[c.name] = next
 		} else {
-			a.Others = min(a.Others, next)
+			p.Others = min(p.Others, next)
 		}
 	}
-	return a
+	return p
 }
 
-// openBacklog returns what a webhook had set aside when this gateway took over. It returns nil if
+// openBacklog returns a webhook's lagging channels as of this gateway's takeover. It returns nil if
 // this gateway does not lead, or may not deliver those events yet.
 func (j *journal) openBacklog(h *hook) *backlog {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	others := j.progress(h).Others
-	if !j.isLeading() || len(j.aside[h.key].Channels) > 0 && j.stored < others {
+	if !j.isLeading() || len(j.lagging[h.key].Channels) > 0 && j.stored < others {
 		return nil
 	}
 	b := &backlog{epoch: j.epoch, channels: make(map[string]*channel), read: others, ahead: others}
@@ -143,7 +143,7 @@ func (j *journal) refill(h *hook, b *backlog) bool {
 		if r.forgotten || !h.wants(r.Type, r.Channel) {
 			continue
 		}
-		if b.channels[r.Channel] == nil && b.bytes >= maxAsideBytes/len(j.hooks) {
+		if b.channels[r.Channel] == nil && b.bytes >= maxProgressBytes/len(j.hooks) {
 			break
 		}
 		b.add(&r.Event, b.read)
@@ -175,11 +175,11 @@ func (j *journal) complete(h *hook, b *backlog, entries []entry) {
 	for _, e := range entries {
 		b.remove(e.channel)
 	}
-	a := b.progress()
+	p := b.progress()
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if j.epoch == b.epoch {
-		j.setProgress(h, a)
+		j.setProgress(h, p)
 		j.deliveries++
 	}
 }

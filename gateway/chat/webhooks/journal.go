@@ -64,8 +64,8 @@ type journal struct {
 	released chan struct{}
 	// delivered maps a webhook's key to the position of the next event to deliver.
 	delivered map[string]uint64
-	// aside has the details for the webhooks that have set channels aside.
-	aside map[string]aside
+	// lagging has the progress of the webhooks in which some channels are behind the others.
+	lagging map[string]progress
 	// deliveries counts the changes of both.
 	deliveries uint64
 	// followers are the gateways that replied to the last push. taken has the number of the next
@@ -127,7 +127,7 @@ type record struct {
 func newJournal(self hub.Boot, hooks []*hook, newID func() string, now func() time.Time) *journal {
 	return &journal{
 		self: self, hooks: hooks, newID: newID, now: now, released: make(chan struct{}),
-		delivered: make(map[string]uint64), aside: make(map[string]aside),
+		delivered: make(map[string]uint64), lagging: make(map[string]progress),
 		differs:   make(map[subject]difference),
 		followers: make(map[hub.Boot]follower), taken: make(map[hub.Boot]uint64), deleted: make(map[string]time.Time),
 	}

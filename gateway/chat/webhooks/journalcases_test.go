@@ -281,15 +281,15 @@ func TestRemovedWebhooksAreForgotten(t *testing.T) {
 	j.receive(push{
 		Epoch: epoch{1, 1}, Records: []pushed{{Event: event}, {Event: event}}, Resigned: true,
 		Delivered: map[string]uint64{"a": 2, "removed": 0},
-		Aside:     map[string]aside{"removed": {Channels: map[string]uint64{"room": 0}, Others: 2}},
+		Lagging:   map[string]progress{"removed": {Channels: map[string]uint64{"room": 0}, Others: 2}},
 	}, nil)
 	require.True(t, j.elect(nil))
 	p, _ := j.heartbeat()
-	require.Contains(t, p.Aside, "removed", "a rollback would repeat the second event")
+	require.Contains(t, p.Lagging, "removed", "a rollback would repeat the second event")
 	now = now.Add(retryFor + 1)
 	j.publish(event)
 	p, _ = j.heartbeat()
-	require.Empty(t, p.Aside)
+	require.Empty(t, p.Lagging)
 	require.Equal(t, map[string]uint64{"a": 2}, p.Delivered)
 }
 

@@ -17,11 +17,11 @@ type push struct {
 	Previous epoch `json:"previous"`
 	// First is the position of the oldest event in the leader's journal. From is the position of the
 	// first event in Records.
-	First     uint64            `json:"first"`
-	From      uint64            `json:"from"`
-	Records   []pushed          `json:"records,omitempty"`
-	Delivered map[string]uint64 `json:"delivered,omitempty"`
-	Aside     map[string]aside  `json:"aside,omitempty"`
+	First     uint64              `json:"first"`
+	From      uint64              `json:"from"`
+	Records   []pushed            `json:"records,omitempty"`
+	Delivered map[string]uint64   `json:"delivered,omitempty"`
+	Lagging   map[string]progress `json:"aside,omitempty"`
 	// Resigned is set if the leader is about to stop.
 	Resigned bool `json:"resigned,omitempty"`
 
@@ -90,7 +90,7 @@ func (j *journal) heartbeat() (push, bool) {
 func (j *journal) emptyPush() push {
 	return push{
 		Epoch: j.epoch, Previous: j.previous, First: j.first, From: j.end(), Delivered: maps.Clone(j.delivered),
-		Aside: cloneAside(j.aside, math.MaxUint64), deliveries: j.deliveries,
+		Lagging: cloneProgress(j.lagging, math.MaxUint64), deliveries: j.deliveries,
 	}
 }
 
@@ -179,7 +179,7 @@ func (j *journal) follow(c, previous epoch) {
 	j.records, j.first, j.bytes, j.stored = nil, 0, 0, 0
 	clear(j.followers)
 	clear(j.delivered)
-	clear(j.aside)
+	clear(j.lagging)
 }
 
 // requeue prepares to report all undelivered events to the new leader, which may not have them.
@@ -248,7 +248,7 @@ func (j *journal) accept(p push) []record {
 		j.records, j.first, j.bytes = nil, p.First, 0
 	}
 	maps.Copy(j.delivered, p.Delivered)
-	j.aside = cloneAside(p.Aside, math.MaxUint64)
+	j.lagging = cloneProgress(p.Lagging, math.MaxUint64)
 	if p.From > j.end() || p.From+uint64(len(p.Records)) <= j.end() {
 		return nil
 	}
@@ -290,7 +290,7 @@ func (j *journal) lead(term uint64) {
 	for key, position := range j.delivered {
 		j.delivered[key] = min(position, j.end()) // the previous leader had more events
 	}
-	j.aside = cloneAside(j.aside, j.end())
+	j.lagging = cloneProgress(j.lagging, j.end())
 	for _, s := range slices.SortedFunc(maps.Keys(j.differs), j.reportOrder) {
 		j.report(s, j.differs[s].present)
 	}

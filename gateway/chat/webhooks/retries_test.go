@@ -158,7 +158,7 @@ func TestAMemberWhoseEventsHangInManyChannelsHoldsUpNobody(t *testing.T) {
 	})
 }
 
-func TestWhatIsSetAsideFitsIntoAPush(t *testing.T) {
+func TestLaggingChannelsFitIntoAPush(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e := &picky{status: http.StatusInternalServerError, fails: isBad}
 		w := run(t, e.answer(t))
@@ -170,7 +170,7 @@ func TestWhatIsSetAsideFitsIntoAPush(t *testing.T) {
 		p, _ := w.journal.heartbeat()
 		encoded, err := json.Marshal(p)
 		require.NoError(t, err)
-		require.InEpsilon(t, maxAsideBytes, len(encoded), 0.01)
+		require.InEpsilon(t, maxProgressBytes, len(encoded), 0.01)
 		got := e.recover()
 		time.Sleep(time.Minute)
 		require.Len(t, append(got, e.take()...), 600)
@@ -341,7 +341,7 @@ func TestAMemberWhoIsBusyInManyChannelsHoldsUpNobody(t *testing.T) {
 	})
 }
 
-func TestTheNextLeaderKnowsWhatWasSetAside(t *testing.T) {
+func TestTheNextLeaderKnowsTheLaggingChannels(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		e, n := &picky{status: http.StatusInternalServerError, fails: isBad}, new(network)
 		first := n.start(t, e.answer(t))
@@ -357,7 +357,7 @@ func TestTheNextLeaderKnowsWhatWasSetAside(t *testing.T) {
 	})
 }
 
-// Requests fail at random, while channels are set aside and come back, and the leader changes.
+// Requests fail at random, while channels fall behind and catch up, and the leader changes.
 func TestNoEventIsLostOrOvertakenWhileRequestsFail(t *testing.T) {
 	for seed := range uint64(20) {
 		synctest.Test(t, func(t *testing.T) {

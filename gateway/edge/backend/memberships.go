@@ -16,14 +16,23 @@ import (
 
 // SetMembership implements [httpapi.Backend].
 func (b *Backend) SetMembership(
-	ctx context.Context, channel, memberID string, fields *postgres.MemberFields,
-) (changed, partial bool, _ error) {
+	ctx context.Context, channel, memberID string, fields postgres.MemberFields,
+) (added, partial bool, _ error) {
 	if b.opts.Rooms == nil {
 		return false, false, problemOf(rooms.NoDatabase())
 	}
 	m := postgres.Membership{Channel: channel, Member: memberID}
-	changed, partial, err := b.opts.Rooms.Set(ctx, m, fields)
-	return changed, partial, problemOf(err)
+	added, partial, err := b.opts.Rooms.Set(ctx, m, fields)
+	return added, partial, problemOf(err)
+}
+
+// RemoveMembership implements [httpapi.Backend].
+func (b *Backend) RemoveMembership(ctx context.Context, channel, memberID string) (removed, partial bool, _ error) {
+	if b.opts.Rooms == nil {
+		return false, false, problemOf(rooms.NoDatabase())
+	}
+	removed, partial, err := b.opts.Rooms.Remove(ctx, postgres.Membership{Channel: channel, Member: memberID})
+	return removed, partial, problemOf(err)
 }
 
 // UpdateMembership implements [httpapi.Backend].

@@ -31,11 +31,13 @@ type Backend interface {
 	// Memberships returns up to limit members that belong to a channel, sorted by id, after the given
 	// one. If more follow, it also returns the last id.
 	Memberships(ctx context.Context, channel, after string, limit int) (_ []protocol.Membership, last string, _ error)
-	// SetMembership adds or updates a membership, or removes it if fields is nil, and reports whether
-	// the member was added or removed. partial is set unless all gateways have confirmed the result.
+	// SetMembership adds or updates a membership, and reports whether the member was added.
+	// partial is set unless all gateways have confirmed the result.
 	SetMembership(
-		ctx context.Context, channel, memberID string, fields *postgres.MemberFields,
-	) (changed, partial bool, _ error)
+		ctx context.Context, channel, memberID string, fields postgres.MemberFields,
+	) (added, partial bool, _ error)
+	// RemoveMembership ends a membership, and reports whether it existed.
+	RemoveMembership(ctx context.Context, channel, memberID string) (removed, partial bool, _ error)
 	// UpdateMembership is like SetMembership, but never adds the member, and ignores CaughtUp.
 	UpdateMembership(
 		ctx context.Context, channel, memberID string, fields postgres.MemberFields,

@@ -42,11 +42,14 @@ func (a *API) addMembership(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	result, err := a.setMembership(c, "add membership", "added", &body)
+	added, partial, err := a.opts.Backend.SetMembership(c.Context(), c.channel, c.member, body)
+	if added {
+		a.audit(c, "add membership", "member", c.member, "channel", c.channel)
+	}
 	if err == nil {
 		a.auditFields(c, &body)
 	}
-	return result, err
+	return membershipResult("added", added, partial), err
 }
 
 // updateMembership never adds a member. Gateways of earlier releases refuse its method.
@@ -97,16 +100,11 @@ func (a *API) removeMembership(c *call) (any, error) {
 	if err := c.noBody(); err != nil {
 		return nil, err
 	}
-	return a.setMembership(c, "remove membership", "removed", nil)
-}
-
-// setMembership returns an object whose field says whether the member was added or removed.
-func (a *API) setMembership(c *call, action, field string, fields *postgres.MemberFields) (map[string]bool, error) {
-	changed, partial, err := a.opts.Backend.SetMembership(c.Context(), c.channel, c.member, fields)
-	if changed {
-		a.audit(c, action, "member", c.member, "channel", c.channel)
+	removed, partial, err := a.opts.Backend.RemoveMembership(c.Context(), c.channel, c.member)
+	if removed {
+		a.audit(c, "remove membership", "member", c.member, "channel", c.channel)
 	}
-	return membershipResult(field, changed, partial), err
+	return membershipResult("removed", removed, partial), err
 }
 
 func membershipResult(field string, value, partial bool) map[string]bool {

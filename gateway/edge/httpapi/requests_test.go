@@ -186,11 +186,15 @@ func (b *backend) Inbox(
 }
 
 func (b *backend) SetMembership(
-	_ context.Context, channel, member string, fields *postgres.MemberFields,
+	_ context.Context, channel, member string, _ postgres.MemberFields,
 ) (_, partial bool, _ error) {
-	exists := fields != nil
-	b.note("membership of %s in %s: %t", member, channel, exists)
-	return b.err == nil, !exists, b.err
+	b.note("membership of %s in %s: true", member, channel)
+	return b.err == nil, false, b.err
+}
+
+func (b *backend) RemoveMembership(_ context.Context, channel, member string) (_, partial bool, _ error) {
+	b.note("membership of %s in %s: false", member, channel)
+	return b.err == nil, true, b.err
 }
 
 func (b *backend) UpdateMembership(

@@ -35,9 +35,9 @@ type job struct {
 	// alone is set for a read that must wait for the same kind of read of the member's other
 	// connections: see [actions.Budget.Enter].
 	alone bool
-	// aside is set for a slow job that other requests must not wait for. It needs a client that
+	// unordered is set for a slow job that other requests must not wait for. It needs a client that
 	// accepts answers in any order.
-	aside bool
+	unordered bool
 	// bytes is the memory that the job holds, without jobBytes.
 	bytes int
 
@@ -183,7 +183,7 @@ func (s *Session) push(j *job) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	place := &s.queue
-	if j.aside {
+	if j.unordered {
 		place = &s.sideQueue
 	}
 	q := place.Load()

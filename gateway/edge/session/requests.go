@@ -54,8 +54,8 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 		return s.search(r)
 	case protocol.Memberships:
 		return s.memberships(r)
-	case protocol.SetMembership:
-		return s.setMembership(r)
+	case protocol.SetPreferences:
+		return s.setPreferences(r)
 	case protocol.Upload:
 		return s.upload(r)
 	case protocol.File:

@@ -112,7 +112,7 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}}
-	j.aside = r.Total && s.unordered // a total is slow while many members request theirs
+	j.unordered = r.Total && s.unordered // a total is slow while many members request theirs
 	for _, channel := range r.Channels {
 		j.bytes += stringBytes + len(channel)
 	}
@@ -159,7 +159,7 @@ func (s *Session) search(r *protocol.Request) *protocol.Error {
 		return reply.Frame(id, nowMs()), nil
 	}
 	bytes := len(r.Query) + len(r.Cursor.Name)
-	return s.budgeted(r, &job{run: run, slow: true, alone: true, aside: s.unordered, bytes: bytes})
+	return s.budgeted(r, &job{run: run, slow: true, alone: true, unordered: s.unordered, bytes: bytes})
 }
 
 // readMentions marks a thread as read, or all mentions in a channel.
@@ -179,8 +179,8 @@ func (s *Session) readMentions(r *protocol.Request) *protocol.Error {
 	return s.inOrder(r, &job{run: run, slow: true, writes: true, bytes: len(about)})
 }
 
-// setMembership mutes or hides one of the member's rooms.
-func (s *Session) setMembership(r *protocol.Request) *protocol.Error {
+// setPreferences mutes or hides one of the member's rooms.
+func (s *Session) setPreferences(r *protocol.Request) *protocol.Error {
 	if s.server.opts.Rooms == nil {
 		return rooms.NoDatabase()
 	}

@@ -171,14 +171,14 @@ func (m *Messages) Forward(e *hub.Event, opts hub.PublishOptions, to []hub.Boot)
 	}
 	span.End()
 	if opts.Key != "" {
-		m.spreadKey(e, opts, to, peers)
+		m.shareKey(e, opts, to, peers)
 	}
 }
 
-// spreadKey sends a publish's key to the gateways that did not get the publish. If a queue is full,
+// shareKey sends a publish's key to the gateways that did not get the publish. If a queue is full,
 // the key is dropped; a retry through that gateway may then be delivered twice. Keys never
 // wait for a batch: a crash would lose them, just when clients retry.
-func (m *Messages) spreadKey(e *hub.Event, opts hub.PublishOptions, reached []hub.Boot, peers map[hub.Boot]*Peer) {
+func (m *Messages) shareKey(e *hub.Event, opts hub.PublishOptions, reached []hub.Boot, peers map[hub.Boot]*Peer) {
 	body := keyFrame{member: opts.From, channel: e.Channel, key: opts.Key, mid: opts.MID}.encode()
 	for boot, p := range peers {
 		if slices.Contains(reached, boot) {

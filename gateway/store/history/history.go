@@ -227,7 +227,8 @@ func (h *History) HasHistory(channel string) bool { return h != nil && h.log.Rul
 // rollout of other rules, they may not. Messages can then neither be changed nor opened.
 func (h *History) AllHaveHistory(channel string) bool { return h.log.AllHaveHistory(channel) }
 
-// Keeps implements [hub.History]. Everything else calls [History.HasHistory].
+// Keeps is [History.HasHistory], not [History.IsKept]. It only exists for [hub.History], whose
+// names are public.
 func (h *History) Keeps(channel string) bool { return h.HasHistory(channel) }
 
 // IsKept reports whether a channel's messages are kept in the archive.

@@ -22,12 +22,17 @@ const (
 // A Change says that a membership was added, updated or removed. A later one may have undone that.
 type Change struct {
 	Membership
-	// Added is false if the member may have lost permissions, by a removal or a new role.
-	Added bool `json:"added,omitempty"`
+	// EndsNoRole is set unless the member was removed or may have another role. The table and the
+	// frames between gateways call it "added".
+	EndsNoRole bool `json:"added,omitempty"`
 	// IsPrivate is set if only the member's own inbox is affected. Without a member, the room's data
 	// has changed.
 	IsPrivate bool `json:"private,omitempty"`
 }
+
+// MayRevoke reports whether the member may have lost permissions. Roles have no order, so that
+// includes a promotion.
+func (c Change) MayRevoke() bool { return !c.EndsNoRole }
 
 // Changes are additions and removals of members that gateways have yet to apply.
 type Changes struct {
@@ -40,7 +45,7 @@ type Changes struct {
 
 // RemovesFrom reports whether a member is removed from one of the given channels.
 func (c *Changes) RemovesFrom(channels map[string]bool) bool {
-	return slices.ContainsFunc(c.List, func(change Change) bool { return !change.Added && channels[change.Channel] })
+	return slices.ContainsFunc(c.List, func(change Change) bool { return change.MayRevoke() && channels[change.Channel] })
 }
 
 // xidOf returns the number of the transaction that has made a change, from the change's ID.
@@ -228,7 +233,7 @@ func (db *DB) DeleteChanges(ctx context.Context, changes Changes, next int64) er
 		ON CONFLICT (one) DO UPDATE SET changes = CASE WHEN p.changes IN ($2, $3) THEN $3 ELSE ~$3 END`
 	added := make([]bool, len(changes.List))
 	for i, c := range changes.List {
-		added[i] = c.Added
+		added[i] = c.EndsNoRole
 	}
 	return db.access.use(ctx, "deleting changes of memberships", func(c *conn) error {
 		return c.readCommitted(ctx, statement{sql: remove, args: []any{changes.ids, changes.After, next, added}})

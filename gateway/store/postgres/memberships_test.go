@@ -55,7 +55,8 @@ func TestMembershipFunctions(t *testing.T) {
 	require.ErrorContains(t, try("TABLE starling.memberships"), "permission denied")
 	changes := poll(t, a.ChangeFeed())
 	m := postgres.Membership{Channel: "c", Member: "ann"}
-	require.Equal(t, []postgres.Change{{Membership: m}, {Membership: m, Added: true}}, changes.List, "removals come first")
+	require.Equal(t, []postgres.Change{{Membership: m}, {Membership: m, EndsNoRole: true}}, changes.List,
+		"removals come first")
 
 	// Two gateways have read the same changes, and neither may take the other's for its own.
 	require.NoError(t, a.DeleteChanges(t.Context(), changes, 1))
@@ -176,7 +177,7 @@ func TestChangesAreReadAtTheirOwnCost(t *testing.T) {
 
 	c.sql("INSERT INTO $.membership_changes (added, channel, member) VALUES (true, 'old', 'format 4')")
 	old := postgres.Membership{Channel: "old", Member: "format 4"}
-	require.Contains(t, next(), postgres.Change{Membership: old, Added: true})
+	require.Contains(t, next(), postgres.Change{Membership: old, EndsNoRole: true})
 }
 
 func TestAddingAMemberToManyRoomsIsLinear(t *testing.T) {
@@ -337,7 +338,7 @@ func TestUpdateMember(t *testing.T) { //nolint:tparallel // the subtests share a
 			require.Equal(t, step[2:], s.sql(ann), step[0])
 		}
 		m := postgres.Membership{Channel: "c", Member: "ann"}
-		private := postgres.Change{Membership: m, Added: true, IsPrivate: true}
+		private := postgres.Change{Membership: m, EndsNoRole: true, IsPrivate: true}
 		require.Equal(t, []postgres.Change{{Membership: m}, private, private}, poll(t, s.ChangeFeed()).List)
 	})
 

@@ -149,7 +149,7 @@ func (l *Log) AppendFor(
 	m.Place(message.Position{At: at, Boot: l.self.boot, Number: n}, r)
 	l.add(c, l.self, m, r, false)
 	isAwaited := copied != nil || c.rule.Keep > 0
-	l.spread(c, r, isAwaited, needs)
+	l.broadcast(c, r, isAwaited, needs)
 	if copied != nil {
 		l.acks.awaitOne(unconfirmed{number: n, copied: copied}, l.cfg.Now())
 	}

@@ -22,10 +22,10 @@ const (
 // lateAfter is how long a publish waits for one gateway before all are asked to confirm it.
 const lateAfter = 20 * time.Millisecond
 
-// spread sends this gateway's newest entry to all gateways that are not behind. It goes at once to
-// those that need it, to the one that writes the archive, and to a witness, whose acknowledgement
-// lets the publish be answered. The others get it with the next batch.
-func (l *Log) spread(c *channel, r message.Record, isAwaited bool, needs func(hub.Boot) bool) {
+// broadcast sends this gateway's newest entry to all gateways that are not behind. It goes at once
+// to those that need it, to the one that writes the archive, and to a witness, whose
+// acknowledgement lets the publish be answered. The others get it with the next batch.
+func (l *Log) broadcast(c *channel, r message.Record, isAwaited bool, needs func(hub.Boot) bool) {
 	var writer *gateway
 	if c.rule.Keep > 0 {
 		writer = l.cluster.writer()
