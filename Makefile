@@ -186,7 +186,7 @@ fix: ## Apply the linters' fixes, and format
 	hack/tool.sh golangci-lint run --fix ./...
 
 .PHONY: js
-js: ## Build the JavaScript client and its copy in the demo page (needs node)
+js: ## Build the JavaScript client, the components, and the copies that gateways serve (needs node)
 	@client/js/run.sh build
 
 .PHONY: generate

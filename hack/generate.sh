@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Generates deepcopy methods, the CustomResourceDefinition, the operator's ClusterRole, parts of the
-# Helm charts, and the demo page's copy of the JavaScript client.
+# Helm charts, and the JavaScript that gateways serve.
 set -euo pipefail
 . "$(dirname "$0")/lib.sh"
 
@@ -16,7 +16,7 @@ tool controller-gen rbac:roleName=starling-operator paths=./controllers/... outp
 mark_generated config/crd/bases/*.yaml config/rbac/role.yaml
 
 # Without node, the script skips this, or fails in CI.
-say "JavaScript client of the demo page"
+say "JavaScript client of the demo page, and the custom elements"
 client/js/run.sh build
 
 # Last, because the charts depend on the previous steps.

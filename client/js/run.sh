@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds or tests the JavaScript client.
 #
-#   run.sh build              build dist/ and the copy in the demo page
+#   run.sh build              build dist/, the components, and the copies that gateways serve
 #   run.sh test [FILES]       run all tests, or only these files
 #   SHORT=1                   leave out long tests, and those of the npm package
 #   STARLING=/path/starling   test with this binary instead of building one
@@ -15,7 +15,9 @@ need_node "the JavaScript client and its tests"
 case ${1:-} in
   build)
     npm_install .
-    exec node scripts/build.mjs --demo
+    npm_install ../ui
+    node scripts/build.mjs --demo
+    exec node ../ui/scripts/build.mjs --gateway
     ;;
   test) shift ;;
   *)

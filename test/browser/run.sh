@@ -38,6 +38,12 @@ case " $* " in
     ;;
 esac
 case " $* " in
+  *" elements"*)
+    for package in js ui; do build_client "../../client/$package"; done
+    for folder in ui elements; do npm_install "$folder"; done
+    ;;
+esac
+case " $* " in
   *nginx*) find_nginx ;;
 esac
 case " $* " in

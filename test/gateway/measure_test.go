@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"runtime/debug"
 	"runtime/metrics"
 	"slices"
 	"strings"
@@ -27,6 +28,8 @@ func measuring(t *testing.T, edit func(*gateway.Config, *gateway.Options)) *room
 	if os.Getenv("MEASURE") == "" {
 		t.Skip("set MEASURE=1")
 	}
+	percent := debug.SetGCPercent(50) // as in cmd/starling
+	t.Cleanup(func() { debug.SetGCPercent(percent) })
 	db := postgrestest.Start(t, "fsync=on", "full_page_writes=on", "autovacuum=on", "shared_buffers=128MB")
 	return startRoomsOn(t, db, 1, edit)
 }

@@ -11,7 +11,7 @@ import { build } from "esbuild";
 
 /** The minified bundles, and their largest sizes when gzipped. */
 const MINIFIED = {
-  "starling.min.js": { from: "index.ts", max: 11_450 },
+  "starling.min.js": { from: "index.ts", max: 11_500 },
   "starling-messages.min.js": { from: "messages.ts", max: 14_500 },
 };
 const root = new URL("../", import.meta.url);

@@ -1,14 +1,16 @@
+import { english as first } from "./firstLabels.js";
+
 /** All words of the components. The option `labels` replaces any of them. */
 export const english = {
+  ...first,
+
   rooms: "Rooms",
-  untitled: "Chat",
   noRooms: "No chats yet",
   noRoomsHint: "Your conversations appear here.",
   roomsFailed: "Your rooms can't be loaded right now.",
   chooseRoom: "Choose a chat",
   noPreview: "No messages yet",
   otherMessage: "New message",
-  unread: (count: number) => `${count} unread`,
   back: "Back to the rooms",
   settings: "Settings",
   mute: "Mute",
@@ -23,7 +25,6 @@ export const english = {
   here: (count: number) => `${count} here`,
 
   mentions: "Mentions",
-  unreadMentions: (count: number) => `${count} unread ${count > 1 ? "mentions" : "mention"}`,
   noMentions: "No mentions yet",
   noMentionsHint: "Messages that name you, and replies in your threads, appear here.",
   mentionsFailed: "Your mentions can't be loaded right now.",
@@ -59,7 +60,6 @@ export const english = {
   seenBy: (names: string) => `Seen by ${names}`,
 
   messages: "Messages",
-  loading: "Loading…",
   loadsLater: "Messages load when you are back online.",
   slow: "This takes longer than usual. Still trying…",
   noMessages: "No messages yet",
@@ -106,7 +106,6 @@ export const english = {
   save: "Save",
   cancel: "Cancel",
   close: "Close",
-  retry: "Try again",
   discard: "Discard",
   keep: "Keep it as it is",
 

@@ -1,71 +1,11 @@
 // What an app can tell the components.
 
-import type { Item } from "@starling/client/messages";
 import type { ComponentType, CSSProperties, ReactNode } from "react";
-import type { Attachment, Content } from "./check.js";
-import type { Labels } from "./labels.js";
+import type { CommonOptions, Person, PlaceholderState, RendererProps, RoomHeaderProps, RoomInfo } from "./types.js";
 
-/** A message of a room or a thread. Its payload can be any JSON. */
-export type ChatMessage = Item<unknown>;
+export type * from "./types.js";
 
-export interface Person {
-  id: string;
-  name: string;
-  /** The address of a picture. */
-  avatar?: string;
-}
-
-/** A person whose id may be a number, as in many databases. */
-export type FoundPerson = Omit<Person, "id"> & { id: string | number };
-
-/** One of the member's rooms. */
-export interface RoomInfo {
-  channel: string;
-  title: string;
-  avatar?: string;
-  /** The data of the room. That of the membership takes precedence, field by field. */
-  data: unknown;
-  muted: boolean;
-  hidden: boolean;
-  /** Up to 100. It is 0 while the member is looking at the latest message. */
-  unread: number;
-  /** The unread mentions, up to 100, if the room's rule has `notify`. They also count in threads, and while muted. */
-  mentions?: number;
-  last?: { type: string; payload: unknown; from: string | undefined; info?: unknown; ts: number };
-}
-
-/** What is open. */
-export interface Place {
-  channel: string;
-  /** The mid of the message to show, instead of the latest ones. */
-  message?: string;
-  /** The mid of the message whose thread is open. */
-  thread?: string;
-  /** The mid of the reply to show there. */
-  reply?: string;
-}
-
-export interface RendererProps {
-  channel: string;
-  message: ChatMessage;
-  /** Any JSON, unless your backend has published or checked it. */
-  payload: unknown;
-  /** Whether the message has no `from`. Members can publish any type, but never without `from`. */
-  fromBackend: boolean;
-}
-
-export interface RoomHeaderProps {
-  room: RoomInfo;
-  /** Leads to the list of rooms, if that is not beside the room. */
-  onBack?: () => void;
-}
-
-export interface PlaceholderProps {
-  of: "rooms" | "room" | "thread";
-  state: "empty" | "loading" | "failed";
-  title?: string;
-  text?: string;
-  onRetry?: () => void;
+export interface PlaceholderProps extends PlaceholderState {
   children?: ReactNode;
 }
 
@@ -83,25 +23,6 @@ export interface Components {
   Placeholder: ComponentType<PlaceholderProps>;
 }
 
-export interface UploadContext {
-  channel: string;
-  /** Aborts if the user removes the file or signs out. */
-  signal: AbortSignal;
-  /** Takes a number from 0 to 1. */
-  onProgress: (share: number) => void;
-}
-
-export type Profile = { name?: string; avatar?: string } | undefined;
-
-/** A message that a gateway has accepted from this page. */
-export interface SentMessage {
-  channel: string;
-  mid: string;
-  /** The mid of the message that it replies to. */
-  thread?: string;
-  payload: Content & Readonly<Record<string, unknown>>;
-}
-
 /** They apply to a component's outermost element, which is also its `ref`. */
 export interface StyleProps {
   className?: string;
@@ -109,64 +30,8 @@ export interface StyleProps {
 }
 
 /** Each component takes these, and passes them on to those inside it. So does `ChatProvider`. */
-export interface ChatOptions {
-  /** "page" follows the page's `color-scheme`. Default: system. */
-  theme?: "light" | "dark" | "system" | "page";
-  /** "bubbles" puts one's own messages on the other side, as suits a chat of two. Default: rows. */
-  layout?: "rows" | "bubbles";
-  labels?: Partial<Labels>;
-  /** For dates, times and lists of names, such as "de". Default: the browser's. */
-  locale?: string;
-  /** Default: `name` and `avatar` of the token's `info`. A promise is awaited once for each id. */
-  person?: (id: string, info: unknown) => Profile | Promise<Profile>;
-  /** Default: `title` and `avatar` of `data`, which is as in `RoomInfo`. */
-  room?: (channel: string, data: unknown) => { title?: string; avatar?: string } | undefined;
-  /**
-   * Stores a file. If it rejects, the user sees the error's message, and can try again. Default: the gateway does,
-   * if the room's rule has `files`.
-   */
-  upload?: (file: File, context: UploadContext) => Promise<Pick<Attachment, "id"> & Partial<Attachment>>;
-  /**
-   * Returns the address of a file. Any member can put any id into a message. Without `upload`, it only gets the
-   * files that the gateway does not have.
-   */
-  fileUrl?: (id: string, channel: string) => string | Promise<string>;
-  /** Learns that the user has removed a file of your `upload` instead of sending it. */
-  onDiscardFile?: (id: string) => void;
-  /** Default: no limit. */
-  maxFileBytes?: number;
-  /**
-   * Returns whom to suggest after "@". `members` has the ids in the room, up to 100 of them. Default: the members
-   * whose names are known, if the room's rule has `notify`.
-   */
-  findPeople?: (
-    query: string, room: { channel: string; members: readonly string[] | undefined },
-  ) => readonly FoundPerson[] | Promise<readonly FoundPerson[]>;
-  /** People whose "@name" is a mention even if it was typed or pasted without a suggestion. */
-  mentionable?: readonly Person[];
-  /** Whether members can begin threads. Replies never count as unread, but can be mentions. Default: true. */
-  threads?: boolean;
-  /** Whether members are offered to edit messages. Only a check can forbid it. Default: true. */
-  edits?: boolean;
-  /** Whether members are offered to delete messages. Only a check can forbid it. Default: true. */
-  deletions?: boolean;
-  /** Whether reactions are shown and offered. Default: true. */
-  reactions?: boolean;
-  /** Whether members are offered to mute rooms. Default: true. */
-  muting?: boolean;
-  /** Whether members are offered to hide rooms, and to list the hidden ones. Default: true. */
-  hiding?: boolean;
-  /** While it is false, no message is marked as read. Default: true. */
-  markRead?: boolean;
-  /** Returns fields to add to the payload of a new message. They can't replace ours, and edits keep them. */
-  payloadFields?: (content: Content, place: Place) => object | undefined;
-  /** Learns that a gateway has accepted a message, even if its component is gone by then. */
-  onSent?: (message: SentMessage) => void;
-  /** Learns that one of your options or parts has failed. `source` names it. Default: a warning in the console. */
-  onError?: (error: Error, source: string) => void;
+export interface ChatOptions extends CommonOptions {
   /** Your own types of message. Other types are skipped. */
   renderers?: Readonly<Record<string, ComponentType<RendererProps>>>;
   components?: Partial<Components>;
-  /** Returns your address of a place. Then rooms and threads are links, and messages have one. */
-  linkTo?: (place: Place) => string;
 }

@@ -177,6 +177,18 @@ export class Starling<E extends object = Record<string, any>, D extends object =
   }
 
   /**
+   * Closes the connection, but keeps the member, the channels and unsent messages. The client is then idle, and
+   * the next join, request or `connect` connects it again.
+   */
+  disconnect(): void {
+    if (this.#phase !== "on") return;
+    this.#phase = "idle";
+    this.#stopWatching?.();
+    this.#connector._stop();
+    this._changed();
+  }
+
+  /**
    * Returns how many messages of each channel this member has not read, up to 100, and the mid of the
    * last one that it has read, if any. The channels need not be joined.
    */

@@ -6,6 +6,7 @@ import type { ChatMessage, Place } from "../options.js";
 import { useOptions } from "../state/context.js";
 import { keyOf, useMe, useSession } from "../state/session.js";
 import { enlist } from "../state/store.js";
+import { watchedOf } from "../state/watched.js";
 import type { List } from "../writing/sending.js";
 
 /** No event tells that a style has hidden or revealed a list. */
@@ -32,7 +33,7 @@ function isBehindModal(element: Element): boolean {
 
 /** Marks a list as read while its end can be seen. `edge` is the ref for an element there. */
 export function useReading(list: List, place: Place, isAtEnd: boolean) {
-  const [{ watched }, { markRead = true }] = [useSession(), useOptions()];
+  const [watched, { markRead = true }] = [watchedOf(useSession().client), useOptions()];
   const edge = useRef<HTMLDivElement>(null);
   const [isInView, setInView] = useState(false);
   const [isHidden, setHidden] = useState(false);

@@ -1,7 +1,7 @@
 import { createContext, type ReactNode, useContext, useEffect, useRef, useState } from "react";
 import { fieldsOf } from "../check.js";
 import type { ChatOptions } from "../options.js";
-import { OptionsContext, useShallow, useStable } from "./context.js";
+import { OptionsContext, useOptions, useShallow, useStable } from "./context.js";
 import { attempt, guardOption, type Options, type Report } from "./guard.js";
 import { useSession } from "./session.js";
 
@@ -13,6 +13,19 @@ const GivenContext = createContext<{ given: ChatOptions; reported?: Set<string> 
 
 /** Gives options to all components below it, and notices a sign-out while none of them is shown. */
 export function ChatProvider({ children, ...own }: ChatOptions & { children?: ReactNode }) {
+  return <OptionsProvider {...own}>{children}<InSession /></OptionsProvider>;
+}
+
+function InSession() {
+  const options = useOptions();
+  const [session, onSent] = [useSession(), useStable(options.onSent ?? (() => {}))];
+  const hasOnSent = Boolean(options.onSent);
+  useEffect(() => session.provide(hasOnSent ? onSent : undefined), [session, hasOnSent, onSent]);
+  return null;
+}
+
+/** Only gives the options. It needs no client, and none of the code that sends messages. */
+export function OptionsProvider({ children, ...own }: ChatOptions & { children?: ReactNode }) {
   const outer = useContext(GivenContext);
   const [reported] = useState(() => outer.reported ?? new Set<string>());
   const given = useShallow({
@@ -23,9 +36,6 @@ export function ChatProvider({ children, ...own }: ChatOptions & { children?: Re
     components: useShallow({ ...outer.given.components, ...present(own.components) }),
   });
   const options = useGuarded(given, useReport(given.onError, reported));
-  const [session, onSent] = [useSession(), useStable(options.onSent ?? (() => {}))];
-  const hasOnSent = Boolean(options.onSent);
-  useEffect(() => session.provide(hasOnSent ? onSent : undefined), [session, hasOnSent, onSent]);
   return (
     <GivenContext.Provider value={useShallow({ given, reported })}>
       <OptionsContext.Provider value={options}>{children}</OptionsContext.Provider>

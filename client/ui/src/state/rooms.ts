@@ -9,8 +9,8 @@ import { useOptions, useShallow } from "./context.js";
 import type { Options } from "./guard.js";
 import { useSignOut } from "./owner.js";
 import { stringIn } from "./people.js";
-import { type Events, keyOf, useSession } from "./session.js";
-import { useStore } from "./store.js";
+import { type Events, keyOf } from "./session.js";
+import { useWatched } from "./watched.js";
 
 type Entry = InboxEntry<Events>;
 
@@ -55,7 +55,7 @@ export function describe(
 /** Like `useInbox`, with the rooms as the components show them. */
 export function useRooms(inboxOptions?: { whileHidden?: boolean }): { inbox: UsedInbox<Events>; rooms: RoomInfo[] } {
   const inbox = useInbox<Events>(inboxOptions);
-  const [options, watched] = [useOptions(), useStore(useSession().watched)];
+  const [options, watched] = [useOptions(), useWatched()];
   const rooms = useMemo(
     () => inbox.entries.map((entry) => describe(entry.channel, entry, options, watched)),
     [inbox.entries, options, watched]);
@@ -91,7 +91,7 @@ export function useRoom(channel: string): [RoomInfo, Entry | undefined] {
   }, [client, channel, isMissing, connId]);
 
   const entry = known?.channel === channel ? known : undefined;
-  return [useShallow(describe(channel, entry, useOptions(), useStore(useSession().watched))), entry];
+  return [useShallow(describe(channel, entry, useOptions(), useWatched())), entry];
 }
 
 /** Returns the unread messages or mentions of all rooms, without those that the user is reading. */

@@ -55,8 +55,6 @@ export class Session {
   readonly providers = list<{ onSent: OnSent | undefined }>();
   /** The keys of the rooms and threads on the page. */
   readonly shown = list<string>();
-  /** The keys of those whose latest message is in view. */
-  readonly watched = list<string>();
   /** The people of the threads on the page. */
   readonly threads = list<{ key: string; participants: Participants }>();
 

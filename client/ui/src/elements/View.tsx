@@ -1,0 +1,157 @@
+// What an element shows without the chat's code: a badge, a popup's frame, or a placeholder.
+
+import type { Starling } from "@starling/client";
+import { StarlingProvider, useInbox } from "@starling/client/react";
+import { type ReactNode, useEffect, useRef, useState, useSyncExternalStore } from "react";
+import { onLangChange, useLanguage } from "../language.js";
+import { Placeholder } from "../parts/Placeholder.js";
+import { usePageScheme } from "../parts/scheme.js";
+import { Frame, Loading } from "../popup/Frame.js";
+import { Badge, Counter } from "../rooms/Badge.js";
+import { useLabels, useLayout, useOptions } from "../state/context.js";
+import { useLoaded } from "../state/loaded.js";
+import { OptionsProvider } from "../state/provider.js";
+import type { Counts, Place, SentMessage } from "../types.js";
+import type * as ChatFile from "./chat.js";
+import type { Controller } from "./controller.js";
+import { hasUnsent } from "./storage.js";
+import type { ElementOptions } from "./types.js";
+
+export type Kind = "chat" | "room" | "badge" | "popup";
+
+interface Props {
+  host: Controller;
+  /** Null if nobody is signed in, and undefined while that is unknown. */
+  client: Starling | null | undefined;
+  hasMember: boolean;
+  channel: string | undefined;
+  options: ElementOptions;
+}
+
+let chatFile: typeof ChatFile | undefined;
+const loadChat = async () => (chatFile = await import("./chat.js"));
+
+export const isSending = (client: Starling) => chatFile?.isSending(client) ?? false;
+
+function langOf(element: Element): string | undefined {
+  const root = element.getRootNode();
+  return element.closest<HTMLElement>("[lang]")?.lang ?? (root instanceof ShadowRoot ? langOf(root.host) : undefined);
+}
+
+export function View({ options: { whileHidden, ...own }, ...props }: Props) {
+  const { host, client, channel } = props;
+  const language = useLanguage(useSyncExternalStore(onLangChange, () => langOf(host.element)));
+  const [counts, setCounts] = useState<Counts>();
+  const [hadUnsent] = useState(hasUnsent);
+  // The app's own client can get another member.
+  useEffect(() => client?.on("reset", () => (host.place = undefined)), [client]);
+
+  function onCount(next: Counts) {
+    setCounts(next);
+    host.emit("starling-unread", next);
+  }
+
+  function onSent(message: SentMessage) {
+    host.emit("starling-sent", message);
+    return own.onSent?.(message);
+  }
+
+  const look = { theme: own.theme ?? "page", labels: { ...language.labels, ...own.labels }, onError: host.report };
+  const options = { ...own, ...look, locale: own.locale ?? language.locale, onSent };
+  const counted = host.kind === "room" ? host.place?.channel : host.kind === "chat" ? undefined : channel;
+  return (
+    <OptionsProvider {...look}>
+      {client && (
+        <StarlingProvider client={client}>
+          <Counter channel={counted} show={(now) => <Tell {...now} {...{ whileHidden, onCount }} />} />
+        </StarlingProvider>
+      )}
+      <Body {...props} options={options} badge={<Badge {...counts} />} />
+      {hadUnsent && <Island {...props} options={options} shows="nothing" />}
+    </OptionsProvider>
+  );
+}
+
+/** Reports the counts once they are known, and each change. */
+function Tell({
+  unread,
+  mentions,
+  whileHidden,
+  onCount,
+}: Counts & { whileHidden?: boolean; onCount: (counts: Counts) => void }) {
+  const { loading } = useInbox({ whileHidden });
+  const isKnown = useRef(false);
+  isKnown.current ||= !loading;
+  useEffect(() => {
+    if (isKnown.current) onCount({ unread, mentions });
+  }, [unread, mentions, isKnown.current]);
+  return null;
+}
+
+function Body({ badge, ...props }: Props & { badge: ReactNode }) {
+  const { host, client, hasMember, channel, options } = props;
+  if (host.kind === "badge") return badge;
+  if (host.kind !== "popup") return client === null ? <SignedOut /> : <Island {...props} shows={host.kind} />;
+  // The button neither blinks during a navigation, nor appears for a visitor who is not signed in.
+  if (!client && !hasMember) return null;
+
+  function toggle(open: boolean) {
+    host.open = open;
+    host.emit("starling-toggle", { open });
+  }
+
+  return (
+    <Frame isOpen={host.open} onToggle={toggle} badge={badge}>
+      {(autoFocus) => <Island {...props} options={{ autoFocus, ...options }} shows={channel ? "room" : "chat"} />}
+    </Frame>
+  );
+}
+
+/** Loads the chat's file, and lets it render. That has its own copy of Preact, so no context reaches it. */
+function Island({ host, client, options, shows }: Props & Pick<ChatFile.Scene, "shows">) {
+  const { value: file, retry } = useLoaded("script", loadChat);
+  const ref = useRef<HTMLDivElement>(null);
+  const mounted = useRef<ChatFile.Mounted>(undefined);
+  useLayout(() => {
+    mounted.current = client && ref.current ? file?.mount(ref.current, client) : undefined;
+    return mounted.current?.unmount;
+  }, [file, client]);
+
+  function onNavigate(place: Place | null) {
+    host.place = place;
+    host.emit("starling-navigate", { place });
+  }
+
+  useLayout(() => mounted.current?.render({ shows, place: host.place, onNavigate, options }));
+  return (
+    <>
+      <div ref={ref} className="contents" />
+      {!(file && client) && shows !== "nothing" && (
+        <Waiting>
+          <Loading retry={retry} />
+        </Waiting>
+      )}
+    </>
+  );
+}
+
+function SignedOut() {
+  const { signedOut } = useLabels();
+  return (
+    <Waiting>
+      <slot name="signed-out">
+        <Placeholder of="room" state="empty" text={signedOut} />
+      </slot>
+    </Waiting>
+  );
+}
+
+function Waiting({ children }: { children: ReactNode }) {
+  const [{ theme }, ref] = [useOptions(), useRef<HTMLDivElement>(null)];
+  usePageScheme(ref, theme);
+  return (
+    <div ref={ref} className="starling starling-waiting" data-starling-theme={theme}>
+      {children}
+    </div>
+  );
+}

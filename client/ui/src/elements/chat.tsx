@@ -1,0 +1,73 @@
+// The file with the components, which the elements load when they first show a chat.
+//
+// During a rollout, the first file and its client may be one release older or newer than this one. So only add to
+// these exports, and check that a client has a new method before using it.
+
+import type { Starling } from "@starling/client";
+import { StarlingProvider } from "@starling/client/react";
+import { outboxOf } from "@starling/client/sharing";
+import { useSyncExternalStore } from "react";
+import { createRoot } from "react-dom/client";
+import { Chat } from "../Chat.js";
+import { Room } from "../rooms/Room.js";
+import { ChatProvider } from "../state/provider.js";
+import type { Place } from "../types.js";
+import styles from "./chat.css";
+import { componentsOf, Slots, SlotsContext } from "./nodes.js";
+import { setStyles } from "./styles.js";
+import type { ElementOptions } from "./types.js";
+
+export interface Scene {
+  /** With "nothing", it still sends the messages from before a reload. */
+  shows: "chat" | "room" | "nothing";
+  place: Place | null | undefined;
+  onNavigate: (place: Place | null) => void;
+  options: ElementOptions;
+}
+
+export interface Mounted {
+  render: (scene: Scene) => void;
+  unmount: () => void;
+}
+
+/** The container must be in the shadow root of an element. */
+export function mount(container: HTMLElement, client: Starling): Mounted {
+  const shadow = container.getRootNode() as ShadowRoot;
+  const [root, slots] = [createRoot(container), new Slots(shadow.host)];
+  setStyles(shadow, styles);
+  return {
+    render: (scene) =>
+      root.render(
+        <StarlingProvider client={client}>
+          <SlotsContext.Provider value={slots}>
+            <Content {...scene} slots={slots} />
+          </SlotsContext.Provider>
+        </StarlingProvider>,
+      ),
+    unmount: () => root.unmount(),
+  };
+}
+
+/** Reports whether messages are waiting for the connection. */
+export const isSending = (client: Starling) => outboxOf(client).items.some(({ status }) => status === "sending");
+
+function Content({ shows, place, onNavigate, options, slots }: Scene & { slots: Slots }) {
+  const { filter, search, autoFocus, renderers, components, ...common } = options;
+  const filled = useSyncExternalStore(slots.subscribe, slots.filled).split(" ");
+  const slot = (name: string) => (filled.includes(name) ? <slot name={name} /> : undefined);
+  return (
+    <ChatProvider {...common} renderers={componentsOf(renderers)} components={componentsOf(components)}>
+      {shows === "room" && place && <Room {...place} {...{ onNavigate, autoFocus }} />}
+      {shows === "chat" && (
+        <Chat
+          {...{ place, onNavigate, filter, search, autoFocus }}
+          header={slot("header")}
+          footer={slot("footer")}
+          content={slot("content")}
+        >
+          {slot("rooms")}
+        </Chat>
+      )}
+    </ChatProvider>
+  );
+}

@@ -1,0 +1,143 @@
+// The state and the life cycle of one element.
+
+import type { Starling } from "@starling/client";
+import { createRoot, type Root } from "react-dom/client";
+import type { Place } from "../types.js";
+import styles from "./first.css";
+import { keepScrolling, keepTyping } from "./isolation.js";
+import type { Host, Page } from "./page.js";
+import { flag, type Properties, read } from "./properties.js";
+import { setStyles } from "./styles.js";
+import type { StarlingEventMap } from "./types.js";
+import { type Kind, View } from "./View.js";
+
+/** An element that returns within this time has only moved, as Turbo's permanent ones do. */
+const MOVE_MS = 200;
+
+export class Controller implements Host {
+  readonly own: Properties = {};
+  readonly element: HTMLElement;
+  readonly kind: Kind;
+  #page: Page;
+  #container = Object.assign(document.createElement("div"), { className: "reset" });
+  #root: Root | undefined;
+  #restoreScrolling: () => void;
+  #removal: ReturnType<typeof setTimeout> | undefined;
+  #isDue = false;
+  /** The client of the last rendering that knew who is signed in. */
+  #client: Starling | null = null;
+  /** It takes precedence over the properties of a place, until one of those is set. */
+  #chosen: Place | null | undefined;
+
+  constructor(element: HTMLElement, kind: Kind, page: Page) {
+    [this.element, this.kind, this.#page] = [element, kind, page];
+    const shadow = element.attachShadow({ mode: "open" });
+    shadow.append(this.#container);
+    keepTyping(shadow);
+    this.#restoreScrolling = keepScrolling(shadow);
+  }
+
+  get place(): Place | null | undefined {
+    const { channel, message, thread, reply } = this.own;
+    return this.#chosen === undefined && channel ? { channel, message, thread, reply } : this.#chosen;
+  }
+
+  set place(place: Place | null | undefined) {
+    this.#chosen = place;
+    this.updateSoon();
+  }
+
+  get open(): boolean {
+    return flag(this.element.getAttribute("open") ?? "false");
+  }
+
+  set open(value: unknown) {
+    if (typeof value === "string" ? flag(value) : value) this.element.setAttribute("open", "");
+    else this.element.removeAttribute("open");
+  }
+
+  set(name: keyof Properties, given: unknown): void {
+    const value = read(name, given);
+    const closesRoom = name === "channel" && this.own.channel && !value;
+    if (/^(channel|message|thread|reply)$/.test(name)) this.#chosen = closesRoom ? null : undefined;
+    if (value === undefined) delete this.own[name];
+    else Reflect.set(this.own, name, value);
+    this.updateSoon();
+  }
+
+  connected(): void {
+    clearTimeout(this.#removal);
+    if (this.#root) {
+      this.#restoreScrolling();
+    } else {
+      setStyles(this.element.shadowRoot as ShadowRoot, styles);
+      this.#root = createRoot(this.#container);
+      this.#page.add(this);
+    }
+    this.updateSoon();
+  }
+
+  disconnected(): void {
+    clearTimeout(this.#removal);
+    this.#removal = setTimeout(() => {
+      this.#root?.unmount();
+      this.#root = undefined;
+      this.#page.remove(this);
+    }, MOVE_MS);
+  }
+
+  /** Applies all changes of this task together. */
+  updateSoon(): void {
+    if (this.#isDue || !this.#root) return;
+    this.#isDue = true;
+    queueMicrotask(() => {
+      this.#isDue = false;
+      this.#page.update();
+    });
+  }
+
+  render(): void {
+    const client = this.#page.clientOf(this);
+    if (client !== undefined && client !== this.#client) {
+      if (this.#client) this.#forget();
+      this.#client = client;
+    }
+    const { url, tokenUrl, getToken, client: _, channel, message, thread, reply, ...options } = this.#options;
+    this.#root?.render(<View host={this} hasMember={this.#page.hasMember} {...{ client, channel, options }} />);
+  }
+
+  /** Removes what the previous member has left on the screen. */
+  #forget(): void {
+    this.#root?.render(null);
+    this.place = undefined;
+    this.emit("starling-unread", { unread: 0, mentions: 0 });
+  }
+
+  /** Returns false if a listener has called preventDefault. */
+  emit<Type extends keyof StarlingEventMap>(type: Type, detail: StarlingEventMap[Type]["detail"]): boolean {
+    const event = new CustomEvent(type, {
+      detail,
+      bubbles: true,
+      composed: true,
+      cancelable: type === "starling-error",
+    });
+    return (this.element.isConnected || type !== "starling-sent" ? this.element : document).dispatchEvent(event);
+  }
+
+  readonly report = (error: Error, source: string): void => {
+    const { onError } = this.#options;
+    const isUnhandled = this.emit("starling-error", { error, source });
+    // If it throws, that must not stop our caller.
+    if (onError) queueMicrotask(() => onError(error, source));
+    else if (isUnhandled) console.warn(`<${this.element.localName}>: ${source}:`, error);
+  };
+
+  get #options() {
+    const [all, own] = [this.#page.configuration, this.own];
+    const [labels, components] = [
+      { ...all.labels, ...own.labels },
+      { ...all.components, ...own.components },
+    ];
+    return { ...all, ...own, labels, components, renderers: { ...all.renderers, ...own.renderers } };
+  }
+}

@@ -1,0 +1,24 @@
+// Defines <starling-chat>, <starling-room>, <starling-badge> and <starling-popup>.
+
+import { define } from "./define.js";
+import { Page } from "./page.js";
+import type { Configuration } from "./types.js";
+import { isSending } from "./View.js";
+
+export type { Labels } from "../labels.js";
+export type * from "../types.js";
+export type * from "./types.js";
+
+const page = new Page(isSending);
+for (const kind of ["chat", "room", "badge", "popup"] as const) define(kind, page);
+
+/** Sets the gateway's address, and options for all elements. Fields that you leave out stay as they are. */
+export function configure(configuration: Configuration): void {
+  if (typeof document !== "undefined") page.configure(configuration);
+}
+
+/** Asks for a token again. Call it after a sign-in without a navigation. */
+export const signIn = (): void => page.signIn();
+
+/** Disconnects the elements of all tabs, and deletes their drafts. End the user's session first. */
+export const signOut = (): Promise<void> => page.signOut();

@@ -1,0 +1,42 @@
+// Notices when somebody else may be signed in, although the page was not loaded again.
+
+import { fieldsOf } from "../check.js";
+
+const EVENTS = [
+  "popstate",
+  "turbo:render",
+  "turbo:submit-end",
+  "turbolinks:render",
+  "livewire:navigated",
+  "htmx:pushedIntoHistory",
+  "htmx:after:history:push",
+];
+
+/** Calls a function after each navigation, and when the user returns to the page, until the signal aborts. */
+export function onNavigation(navigated: () => void, signal: AbortSignal): void {
+  const options = { signal, capture: true };
+  for (const type of EVENTS) addEventListener(type, navigated, options);
+  addEventListener("pageshow", ({ persisted }) => persisted && navigated(), options);
+  addEventListener("visibilitychange", () => document.hidden || navigated(), options);
+  for (const type of ["htmx:afterRequest", "htmx:after:request"]) {
+    addEventListener(type, (event) => isGet(event) || navigated(), options);
+  }
+
+  // This covers all routers, in browsers that have it. Some pages change their query with each keystroke.
+  const { navigation } = globalThis as { navigation?: EventTarget };
+  let path = location.pathname;
+  navigation?.addEventListener(
+    "currententrychange",
+    (event) => {
+      if (path !== location.pathname || fieldsOf(event).navigationType === "push") navigated();
+      path = location.pathname;
+    },
+    options,
+  );
+}
+
+/** Reads an event of htmx 2 or 4. A form may sign the user in or out, but pages also poll. */
+function isGet(event: Event): boolean {
+  const { requestConfig, ctx } = fieldsOf(fieldsOf(event).detail);
+  return fieldsOf(requestConfig).verb === "get" || fieldsOf(fieldsOf(ctx).request).method === "GET";
+}

@@ -1,0 +1,61 @@
+// The properties of the elements, and their attributes.
+
+import type { Place } from "../types.js";
+import type { ElementOptions } from "./types.js";
+
+export type Properties = ElementOptions & Partial<Place>;
+
+const text = (value: string) => value || undefined;
+export const flag = (value: string) => value !== "false";
+
+/** How each property reads a string. Those with null have no attribute. */
+const READERS: Record<keyof Properties, ((value: string) => unknown) | null> = {
+  channel: text,
+  message: text,
+  thread: text,
+  reply: text,
+  tokenUrl: text,
+  theme: text,
+  layout: text,
+  locale: text,
+  maxFileBytes: Number,
+  threads: flag,
+  edits: flag,
+  deletions: flag,
+  reactions: flag,
+  muting: flag,
+  hiding: flag,
+  markRead: flag,
+  search: flag,
+  autoFocus: flag,
+  whileHidden: flag,
+  getToken: null,
+  client: null,
+  labels: null,
+  person: null,
+  room: null,
+  upload: null,
+  fileUrl: null,
+  onDiscardFile: null,
+  findPeople: null,
+  mentionable: null,
+  payloadFields: null,
+  onSent: null,
+  onError: null,
+  renderers: null,
+  components: null,
+  linkTo: null,
+  filter: null,
+};
+
+export const PROPERTIES = Object.keys(READERS) as (keyof Properties)[];
+
+export const ATTRIBUTES = new Map(
+  PROPERTIES.filter((name) => READERS[name]).map((name) => [name.replace(/[A-Z]/g, "-$&").toLowerCase(), name]),
+);
+
+/** Returns a property's value. Vue and Svelte pass the strings of their templates to properties, too. */
+export function read(name: keyof Properties, value: unknown): unknown {
+  const reader = READERS[name];
+  return reader && typeof value === "string" ? reader(value) : (value ?? undefined);
+}

@@ -1,0 +1,59 @@
+// Asks the app who is signed in.
+
+import type { TokenRequest } from "@starling/client";
+import { fieldsOf } from "../check.js";
+import type { GetToken } from "./types.js";
+
+/** The app's function, or the address of its route. */
+export type TokenSource = GetToken | string;
+
+export interface Identity {
+  token: string;
+  member: string;
+}
+
+/** Resolves to null if nobody is signed in. Rejects if the app does not say. */
+export async function identify(source: TokenSource, request: TokenRequest): Promise<Identity | null> {
+  const { signal } = request;
+  const late = new Promise<never>((_, reject) => {
+    signal.addEventListener("abort", () => reject(new Error("no token has arrived in time")));
+  });
+  const answer = await Promise.race([
+    late,
+    typeof source === "string" ? fetchToken(source, signal) : call(source, request),
+  ]);
+  if (answer === null) return null;
+  const identity = identityOf(answer);
+  if (identity) return identity;
+  throw new TypeError(`${typeof source === "string" ? "token-url" : "getToken"} must return a JWT with "sub"`);
+}
+
+const call = async (getToken: GetToken, request: TokenRequest) => getToken(request);
+
+async function fetchToken(address: string, signal: AbortSignal): Promise<string | null> {
+  // Otherwise, injected markup could sign the user in as somebody else.
+  if (new URL(address, document.baseURI).origin !== origin) {
+    throw new TypeError("token-url must have the page's origin: for another one, use getToken");
+  }
+  // Asked for JSON, Laravel and Rails answer 401 instead of redirecting.
+  const headers = { Accept: "application/json, text/plain" };
+  const response = await fetch(address, { mode: "same-origin", cache: "no-store", headers, signal });
+  if (response.status === 401 || response.status === 403) return null;
+  if (!response.ok) throw new Error(`token-url has answered ${response.status}`);
+  const body = await response.text();
+  const isSignInPage = response.redirected && !identityOf(body);
+  return isSignInPage ? null : body;
+}
+
+/** Reads a token as text, as a JSON string, or as the field `token` of a JSON object. */
+function identityOf(answer: string): Identity | undefined {
+  try {
+    const json: unknown = /^\s*["{]/.test(answer) ? JSON.parse(answer) : answer;
+    const token = ((fieldsOf(json).token ?? json) as string).trim();
+    const [, claims = ""] = /^[\w-]+\.([\w-]+)\.[\w-]+$/.exec(token) ?? [];
+    const { sub } = fieldsOf(JSON.parse(atob(claims.replaceAll("-", "+").replaceAll("_", "/"))));
+    return typeof sub === "string" || typeof sub === "number" ? { token, member: `${sub}` } : undefined;
+  } catch {
+    return undefined;
+  }
+}

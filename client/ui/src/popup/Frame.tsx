@@ -1,0 +1,116 @@
+// The button in the corner, and the panel that it opens.
+
+import { type ForwardedRef, type ReactNode, useId, useImperativeHandle, useRef } from "react";
+import { fieldsOf } from "../check.js";
+import type { StyleProps } from "../options.js";
+import { closable, focused, useEscapeClaim } from "../parts/escape.js";
+import { Icon, IconButton } from "../parts/Icon.js";
+import { Placeholder } from "../parts/Placeholder.js";
+import { usePageScheme } from "../parts/scheme.js";
+import { useLabels, useLayout, useOptions } from "../state/context.js";
+
+/** A phone, upright or on its side. */
+const PHONE = "(max-width: 520px), (max-height: 480px)";
+
+interface Props extends StyleProps {
+  isOpen: boolean;
+  onToggle: (isOpen: boolean) => void;
+  badge: ReactNode;
+  forwarded?: ForwardedRef<HTMLDivElement>;
+  /** Returns the content. It should take the focus only if the user has opened it. */
+  children: (takesFocus: boolean) => ReactNode;
+}
+
+export function Frame({ isOpen, onToggle, badge, forwarded, className, style, children }: Props) {
+  const [{ labels, theme }, badgeId] = [useOptions(), useId()];
+  const [ref, launcher] = [useRef<HTMLDivElement>(null), useRef<HTMLButtonElement>(null)];
+  const isByUser = useRef(false);
+  useImperativeHandle(forwarded, () => ref.current as HTMLDivElement, []);
+  usePageScheme(ref, theme);
+  useEscapeClaim(ref);
+  useLayout(() => {
+    if (isOpen || !isByUser.current) return;
+    isByUser.current = false;
+    launcher.current?.focus();
+  }, [isOpen]);
+
+  function toggle() {
+    isByUser.current = true;
+    onToggle(!isOpen);
+  }
+
+  return (
+    <div
+      ref={ref}
+      className={`starling starling-popup ${className ?? ""}`}
+      style={fieldsOf(style)}
+      data-starling-theme={theme}
+    >
+      <button
+        ref={launcher}
+        type="button"
+        part="launcher"
+        className="st-button st-primary st-launcher"
+        onClick={toggle}
+        aria-label={labels.openChat}
+        aria-describedby={badgeId}
+        aria-haspopup="dialog"
+        aria-expanded={isOpen}
+      >
+        <Icon name={isOpen ? "fold" : "reply"} />
+      </button>
+      <span id={badgeId} className="st-corner">
+        {badge}
+      </span>
+      {isOpen && (
+        <Panel takesFocus={isByUser.current} onClose={toggle}>
+          {children(isByUser.current)}
+        </Panel>
+      )}
+    </div>
+  );
+}
+
+/** On a phone, it is a modal dialog that fills the screen. Elsewhere, the page stays usable beside it. */
+function Panel({ takesFocus, onClose, children }: { takesFocus: boolean; onClose: () => void; children: ReactNode }) {
+  const [labels, ref] = [useLabels(), useRef<HTMLDialogElement>(null)];
+  useLayout(() => {
+    const [dialog, phone] = [ref.current as HTMLDialogElement, matchMedia(PHONE)];
+    function show() {
+      if (!dialog.isConnected) return;
+      const own = dialog.matches(":focus-within") ? focused() : null;
+      dialog.close();
+      if (phone.matches) dialog.showModal();
+      else dialog.open = true; // show() would take the focus
+      own?.focus();
+    }
+    show();
+    if (takesFocus) dialog.focus();
+    phone.addEventListener("change", show);
+    return () => {
+      phone.removeEventListener("change", show);
+      dialog.close();
+    };
+  }, []);
+  return (
+    <dialog
+      ref={ref}
+      part="panel"
+      className="st-panel"
+      aria-label={labels.untitled}
+      tabIndex={-1}
+      {...closable(onClose)}
+      // Android's Back button closes a modal dialog.
+      onClose={({ target }) => target === ref.current && !ref.current.open && onClose()}
+    >
+      {children}
+      <IconButton className="st-fold" icon="fold" label={labels.closeChat} onClick={onClose} />
+    </dialog>
+  );
+}
+
+/** Takes the place of a chat whose code is loading, or has failed to. */
+export function Loading({ retry }: { retry?: () => void }) {
+  const { chatFailed } = useLabels();
+  return <Placeholder of="room" state={retry ? "failed" : "loading"} text={retry && chatFailed} onRetry={retry} />;
+}

@@ -1,0 +1,55 @@
+import { type ForwardedRef, forwardRef, useState } from "react";
+import type { ChatOptions, StyleProps } from "../options.js";
+import { UnreadBadge } from "../rooms/UnreadBadge.js";
+import { useOptions } from "../state/context.js";
+import { attempt } from "../state/guard.js";
+import { useLoaded } from "../state/loaded.js";
+import { useSignOut } from "../state/owner.js";
+import { ChatProvider } from "../state/provider.js";
+import { Frame, Loading } from "./Frame.js";
+
+interface OwnProps extends StyleProps {
+  /** The room to open. Default: the list of all the member's rooms. */
+  channel?: string;
+  /** Default: the popup remembers that itself. */
+  open?: boolean;
+  /** Learns that the user opens or closes it. */
+  onToggle?: (open: boolean) => void;
+}
+
+export type PopupProps = OwnProps & ChatOptions;
+
+/** A button in the corner with the unread count. It opens a chat, whose code only loads then. */
+export const Popup = forwardRef<HTMLDivElement, PopupProps>(function Popup(props, forwarded) {
+  const { channel, open, onToggle, className, style, ...options } = props;
+  return (
+    <ChatProvider {...options}>
+      <Toggle {...{ channel, open, onToggle, className, style, forwarded }} />
+    </ChatProvider>
+  );
+});
+
+function Toggle({ channel, open, onToggle, ...look }: OwnProps & { forwarded: ForwardedRef<HTMLDivElement> }) {
+  const { report } = useOptions();
+  const [chosen, setChosen] = useState(false);
+  useSignOut(() => setChosen(false));
+
+  function toggle(isOpen: boolean) {
+    setChosen(isOpen);
+    attempt(report, "onToggle", () => onToggle?.(isOpen));
+  }
+
+  return (
+    <Frame isOpen={open ?? chosen} onToggle={toggle} badge={<UnreadBadge channel={channel} />} {...look}>
+      {(autoFocus) => <Content channel={channel} autoFocus={autoFocus} />}
+    </Frame>
+  );
+}
+
+const loadContent = () => import("./content.js");
+
+function Content({ channel, autoFocus }: { channel: string | undefined; autoFocus: boolean }) {
+  const { value, retry } = useLoaded("popup", loadContent);
+  if (!value) return <Loading retry={retry} />;
+  return channel ? <value.Room channel={channel} autoFocus={autoFocus} /> : <value.Chat />;
+}

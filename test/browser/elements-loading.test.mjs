@@ -1,0 +1,153 @@
+// The ways to load the elements: from gateways, also during a rollout, and with a bundler.
+
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { cpSync, rmSync } from 'node:fs';
+import { test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import vue from '@vitejs/plugin-vue';
+import { build } from 'vite';
+import { compile } from './elements/node_modules/svelte/src/compiler/index.js';
+import { OUT } from './lib/browser.mjs';
+import { badge, connections, emitted, useApp } from './lib/elements-site.mjs';
+import { ROOT } from './lib/ui-site.mjs';
+import { button, entry, field, gone, message, say } from './lib/ui-steps.mjs';
+
+const app = useApp();
+const APPS = `${ROOT}test/browser/elements`;
+const ASSETS = 'gateway/edge/elements/assets';
+const popup = (channel) => `<starling-popup token-url="/token" channel="${channel}"></starling-popup>`;
+
+// The packages as npm would install them, without React.
+for (const [name, folder] of Object.entries({ ui: 'ui', client: 'js' })) {
+  const to = `${APPS}/node_modules/@starling/${name}`;
+  rmSync(to, { recursive: true, force: true });
+  for (const file of ['dist', 'package.json']) cpSync(`${ROOT}client/${folder}/${file}`, `${to}/${file}`, { recursive: true });
+}
+
+test('a badge or a closed popup loads at most 35 kB, and a chat 130 kB', async (t) => {
+  const sizes = {};
+  for (const name of ['', '/chat', '/ar', '/emojis', '/photo']) {
+    sizes[name || 'first'] = gzipSync(await (await fetch(app.script.replace('.js', `${name}.js`))).text()).length;
+  }
+  t.diagnostic(JSON.stringify(sizes));
+  assert.ok(sizes.first <= 35_000 && sizes.first + sizes['/chat'] + sizes['/ar'] <= 130_000, JSON.stringify(sizes));
+});
+
+/** Returns a file of the latest release. Until a release has the elements, that is their first version. */
+function released(path) {
+  const run = (program, ...args) => execFileSync(program, args, { cwd: ROOT, encoding: 'utf8' }).trim();
+  const [release, file] = [run('bash', '-c', '. hack/lib.sh && previous_release'), `${ASSETS}/starling-ui/de.js`];
+  const commit = run('git', 'ls-tree', release, file) ? release : run('git', 'log', '-1', '--diff-filter=A', '--format=%H', file);
+  return run('git', 'show', `${commit}:${ASSETS}${path}`);
+}
+
+for (const [name, pattern] of [['the first file', /starling-ui\.js/], ['the later files', /starling-ui\//]]) {
+  test(`during a rollout, ${name} can come from the previous release`, async () => {
+    const { member, channel } = await app.member();
+    const prepare = (page) => page.route(pattern, (route) => route.fulfill({
+      body: released(new URL(route.request().url()).pathname), contentType: 'text/javascript',
+      headers: { 'access-control-allow-origin': '*' },
+    }));
+    const page = await app.open(member, popup(''), { prepare, lang: 'de' });
+    await page.getByRole('img', { name: /1 ungelesen/ }).waitFor();
+    await page.getByRole('button').click();
+    await page.getByRole('searchbox').fill('launch');
+    await page.locator('.st-found-room').click();
+    await message(page, 'Welcome').waitFor();
+    await page.locator('input[type=file]').setInputFiles(`${ROOT}docs/images/ui-room.png`);
+    await say(page, 'Hallo :tada:', 'Nachricht');
+    await message(page, 'Hallo 🎉').getByRole('img', { name: 'ui-room.png' }).waitFor();
+    assert.equal((await emitted(page, 'sent')).channel, channel);
+    await gone(page.getByRole('img', { name: /ungelesen/ }));
+    await app.call(page, 'signOut');
+    await connections(page, 0);
+  });
+}
+
+test('a file that fails to load is tried again, at last with a button', async () => {
+  const { member, channel } = await app.member();
+  const page = await app.open(member, popup(channel));
+  await page.route(/chat\.js/, (route) => route.abort());
+  await button(page, 'Open the chat').click();
+  await page.getByText("The chat can't be loaded right now.").waitFor();
+  assert.match(await emitted(page, 'error'), /^script: /);
+  await page.unrouteAll();
+  await page.route(/chat\.js/, (route) => route.abort(), { times: 1 });
+  await button(page, 'Try again').click();
+  await message(page, 'Welcome').waitFor();
+});
+
+test('the script finds its gateway behind a path prefix', async () => {
+  const { member, channel } = await app.member();
+  const prepare = (page) => page.route(/realtime\/starling-ui/, async (route) => (
+    route.fulfill({ response: await route.fetch({ url: route.request().url().replace('/realtime', '') }) })));
+  const page = await app.open(member, popup(channel), { prepare, script: app.script.replace('/starling', '/realtime$&') });
+  await Promise.all([page.waitForRequest(/realtime\/starling-ui\/chat/), button(page, 'Open the chat').click()]);
+  await field(page).waitFor();
+  assert.equal(new URL((page.sockets[0] ?? await page.waitForEvent('websocket')).url()).pathname, '/realtime/ws');
+});
+
+/** Builds an app of elements/ for production, and returns the address of its script. */
+async function bundle(file, channel, alias) {
+  const svelte = { name: 'svelte', transform: (source, id) => (id.endsWith('.svelte') ? compile(source, {}).js : undefined) };
+  await build({
+    root: APPS, base: `/${file}/`, logLevel: 'error', resolve: { alias },
+    plugins: [svelte, vue({ template: { compilerOptions: { isCustomElement: (tag) => tag.startsWith('starling-') } } })],
+    define: { GATEWAY: JSON.stringify(app.site.gateway), CHANNEL: JSON.stringify(channel) },
+    build: {
+      outDir: `${OUT}elements/${file}`, emptyOutDir: true,
+      rolldownOptions: { input: `${APPS}/${file}`, output: { entryFileNames: 'app.js', assetFileNames: 'app[extname]' } },
+    },
+  });
+  return `/${file}/app.js`;
+}
+
+for (const framework of ['Vue', 'Svelte']) {
+  test(`${framework} binds the properties and events`, async () => {
+    const { member, channel } = await app.member();
+    const other = await app.site.room('Other', member);
+    await app.site.say(other, 'ben', 'Elsewhere');
+    const script = await bundle(`${framework.toLowerCase()}.js`, channel);
+    const page = await app.open(member, '<div id="app"></div>', { script, head: ' ' });
+    await message(page, 'Welcome').hover();
+    await button(page, 'React').waitFor();
+    assert.equal(await button(page, 'Reply in a thread').count(), 0);
+    await page.getByText(`1 unread beside ${channel}`).waitFor();
+    await entry(page, 'Other').click();
+    await page.getByText(`0 unread beside ${other}`).waitFor();
+    await button(page, 'Home').click();
+    await message(page, 'Welcome').waitFor();
+    await field(page).fill('Hello');
+    await button(page, 'Go').click();
+    assert.equal((await emitted(page, 'sent')).channel, channel);
+    await button(page, 'Hide').click();
+    await connections(page, 0);
+  });
+}
+
+test("React's popup loads the chat when it is opened, and the page's language if the app asks", async () => {
+  const { member, channel } = await app.member();
+  const alias = Object.fromEntries(['react', 'react-dom', 'gemoji'].map((name) => [name, `${ROOT}client/ui/node_modules/${name}`]));
+  const [script, bodies] = [await bundle('react.jsx', channel, alias), []];
+  const prepare = (page) => page.on('response', (response) => response.url().endsWith('.js') && bodies.push(response.text()));
+  const head = '<link rel="stylesheet" href="/react.jsx/app.css">';
+  const page = await app.open(member, '<div id="app"></div>', { script, prepare, head });
+  const hasChat = async () => (await Promise.all(bodies)).some((code) => code.includes('st-messages'));
+  await badge(page, 1).waitFor();
+  assert.equal(await hasChat(), false);
+  await button(page, 'Open the chat').click();
+  await message(page, 'Welcome').waitFor();
+  assert.equal(await hasChat(), true);
+  await gone(badge(page, 1));
+  await page.evaluate(() => { document.documentElement.lang = 'de'; });
+  await field(page, 'Nachricht').press('Escape');
+  await gone(page.getByRole('dialog'));
+});
+
+test('a server can import the elements, and TypeScript knows them without the types of React', async () => {
+  (await import(`${APPS}/node_modules/@starling/ui/dist/elements/index.js`)).configure({ url: '/ws' });
+  const flags = '--ignoreConfig --noEmit --strict --module nodenext --target es2022 types.ts'.split(' ');
+  const { status, stdout } = spawnSync(`${ROOT}client/ui/node_modules/.bin/tsc`, flags, { cwd: APPS, encoding: 'utf8' });
+  assert.deepEqual([stdout, status], ['', 0]);
+});

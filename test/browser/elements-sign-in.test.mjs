@@ -1,0 +1,170 @@
+// Whose chat the elements show, across navigations, tabs and failures.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { until } from './lib/browser.mjs';
+import { badge, connections, emitted, hasValue, useApp } from './lib/elements-site.mjs';
+import { button, field, gone, message, say } from './lib/ui-steps.mjs';
+
+const app = useApp();
+const CHAT = '<starling-chat token-url="/token"></starling-chat>';
+const BADGE = '<starling-badge token-url="/token"></starling-badge>';
+const signedOut = (page) => page.getByText('Sign in to chat.').waitFor();
+const stored = (page) => page.evaluate(() => JSON.stringify(sessionStorage));
+const forgets = (page) => until(() => stored(page), (all) => !all.includes('Secret'), 'the storage');
+
+async function draft(page) {
+  await field(page).fill('Secret draft');
+  await until(() => stored(page), (all) => all.includes('Secret'), 'the storage');
+}
+
+const NAVIGATIONS = [
+  ['Turbo', 'turbo', ''], ['Turbo and a permanent element', 'turbo', 'id="chat" data-turbo-permanent'],
+  ['htmx', 'htmx', ''], ['htmx and a preserved element', 'htmx', 'id="chat" hx-preserve'],
+  ['htmx 4 and a preserved element', 'htmx4', 'id="chat" hx-preserve'],
+];
+for (const [name, library, attributes] of NAVIGATIONS) {
+  test(`with ${name}, a draft survives a navigation, but not its member`, async () => {
+    const [ann, cy] = [await app.member('Private'), await app.member('Public')];
+    const head = `<script type="module" src="/${library}.js"></script>`;
+    const body = (step, next) => `<a hx-boost="true" href="${next}">Step ${step}</a>${CHAT.replace('>', ` ${attributes}>`)}`;
+    const second = [4, 3, 2].reduce((next, step) => app.add(body(step, next), { head }), '/');
+    // Older browsers only have the libraries' events.
+    const prepare = (page) => page.addInitScript(() => { globalThis.navigation = undefined; });
+    const page = await app.open(ann.member, body(1, second), { head, prepare });
+    await page.evaluate(() => { globalThis.isSamePage = true; });
+    await draft(page);
+    await page.getByText('Step 1').click();
+    await page.getByText('Step 2').waitFor();
+    await hasValue(field(page), 'Secret draft');
+    assert.equal(page.sockets.length, 1);
+
+    await app.site.signIn(page, cy.member);
+    await page.getByText('Step 2').click();
+    await message(page, 'Public').waitFor();
+    assert.deepEqual([await page.getByText('Private').count(), await field(page).inputValue()], [0, '']);
+    await forgets(page);
+    await connections(page, 1);
+
+    await draft(page);
+    await page.context().clearCookies();
+    await page.getByText('Step 3').click();
+    await signedOut(page);
+    await forgets(page);
+    await connections(page, 0);
+    assert.equal(await page.evaluate('globalThis.isSamePage'), true);
+  });
+}
+
+test('a new element shows nothing until the token route has said who is signed in', async () => {
+  const { member } = await app.member('Private');
+  const page = await app.open(member, CHAT);
+  await message(page, 'Private').waitFor();
+  const held = [];
+  await page.route('**/token', (route) => held.push(route));
+  await page.locator('starling-chat').evaluate((chat) => chat.replaceWith(chat.cloneNode()));
+  await until(() => held.length, Boolean, 'a request');
+  await page.getByRole('status', { name: 'Loading…' }).waitFor();
+  assert.equal(await page.getByText('Private').count(), 0);
+  await held[0].fulfill({ status: 401 });
+  await signedOut(page);
+});
+
+test('a failing token route signs nobody out, and is asked again', async () => {
+  const { member } = await app.member();
+  const fail = (page) => page.route('**/token', (route) => route.fulfill({ status: 503 }));
+  const page = await app.open(member, CHAT, { prepare: fail });
+  assert.match(await emitted(page, 'error'), /token-url has answered 503/);
+  await page.unrouteAll();
+  await draft(page);
+  await fail(page);
+  await page.evaluate('events = []; history.pushState(null, "", "/next")');
+  await emitted(page, 'error');
+  await hasValue(field(page), 'Secret draft');
+  await page.context().clearCookies();
+  await page.unrouteAll();
+  await signedOut(page);
+});
+
+test('code signs out and in, in all tabs', async () => {
+  const { member } = await app.member();
+  const page = await app.open(member, `${CHAT}<starling-popup></starling-popup>`);
+  const other = await page.context().newPage();
+  await other.goto(page.url());
+  for (const tab of [page, other]) await draft(tab);
+  await app.call(page, 'signOut');
+  for (const tab of [page, other]) await Promise.all([signedOut(tab), forgets(tab), gone(button(tab, 'Open the chat'))]);
+  await connections(page, 0);
+  await app.call(page, 'signIn');
+  for (const tab of [page, other]) await hasValue(field(tab), '');
+});
+
+test("a page with only a badge deletes the previous member's drafts", async () => {
+  const [ann, cy] = [await app.member(), await app.member()];
+  const page = await app.open(ann.member, CHAT);
+  await draft(page);
+  await page.reload();
+  await hasValue(field(page), 'Secret draft');
+  await app.site.signIn(page, cy.member);
+  await page.goto(app.site.origin + app.add(BADGE));
+  await badge(page, 1).waitFor();
+  await forgets(page);
+});
+
+const LEAVING = {
+  'its element is removed': (page) => page.locator('starling-room').evaluate((room) => room.remove()).then(() => page.waitForTimeout(1500)),
+  'the next page only has a badge': (page) => page.goto(app.site.origin + app.add(BADGE)),
+};
+for (const [name, leave] of Object.entries(LEAVING)) {
+  test(`a waiting message is sent although ${name}`, async () => {
+    const { member, channel } = await app.member();
+    let isDown = true;
+    const prepare = (page) => page.routeWebSocket(/ws/, (socket) => (isDown ? socket.close() : socket.connectToServer()));
+    const page = await app.open(member, `<starling-room token-url="/token" channel="${channel}"></starling-room>`, { prepare });
+    await say(page, 'From the tunnel');
+    await leave(page);
+    isDown = false;
+    await emitted(page, 'sent');
+    const { messages } = await app.site.backend.history(channel);
+    assert.deepEqual(messages.filter(({ from }) => from === member).map(({ payload }) => payload.text), ['From the tunnel']);
+  });
+}
+
+test('a route may answer JSON, and redirect to a sign-in page', async () => {
+  const page = await app.open('', '<starling-chat token-url="/token/json"><a slot="signed-out">Log in</a></starling-chat>');
+  await page.getByText('Log in').waitFor();
+  await app.site.signIn(page, (await app.member()).member);
+  await app.call(page, 'signIn');
+  await message(page, 'Welcome').waitFor();
+  await gone(page.getByText('Log in'));
+});
+
+test('a property takes getToken, or a client that stays open', async () => {
+  const { member } = await app.member();
+  const page = await app.open(member, '<starling-chat></starling-chat>');
+  assert.equal(await emitted(page, 'error'), 'configure: no token: set token-url, getToken or client');
+  const chat = page.locator('starling-chat');
+  await chat.evaluate((node) => { node.getToken = async () => (await fetch('/token')).text(); });
+  await message(page, 'Welcome').waitFor();
+  await chat.evaluate(async (node, script) => {
+    const { Starling } = await import(script);
+    node.client = globalThis.own = new Starling(new URL('ws', script), { getToken: node.getToken });
+  }, app.script);
+  await page.waitForFunction(() => globalThis.own.status.phase === 'online');
+  await say(page, 'With my client');
+  await emitted(page, 'sent');
+  await connections(page, 1);
+  await chat.evaluate((node) => node.remove());
+  await page.waitForTimeout(1500);
+  assert.equal(await page.evaluate('own.status.phase'), 'online');
+});
+
+test('markup can neither choose the gateway, nor take tokens from another origin', async () => {
+  const { member } = await app.member();
+  const other = app.site.origin.replace('127.0.0.1', 'localhost');
+  const page = await app.open(member, `<starling-chat url="${other}" token-url="${other}/token"></starling-chat>`);
+  assert.match(await emitted(page, 'error'), /token-url must have the page's origin/);
+  await page.locator('starling-chat').evaluate((chat) => chat.setAttribute('token-url', '/token'));
+  await message(page, 'Welcome').waitFor();
+  assert.deepEqual(page.sockets.map((socket) => new URL(socket.url()).host), [new URL(app.script).host]);
+});

@@ -1,0 +1,231 @@
+// The custom elements in plain HTML.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { until } from './lib/browser.mjs';
+import { badge, connections, emitted, hasValue, set, useApp } from './lib/elements-site.mjs';
+import { inView } from './lib/people.mjs';
+import { fill, frames } from './lib/ui-load.mjs';
+import { PHONE, ROOT } from './lib/ui-site.mjs';
+import { act, audit, button, entry, field, gone, joined, message, say } from './lib/ui-steps.mjs';
+
+const app = useApp();
+const CHAT = '<starling-chat token-url="/token"></starling-chat>';
+const tag = (name, channel, rest = '') => `<starling-${name} token-url="/token" channel="${channel}" ${rest}></starling-${name}>`;
+const styleOf = (locator, name) => locator.evaluate((node, property) => getComputedStyle(node)[property], name);
+const hasFocus = (locator) => locator.and(locator.page().locator(':focus')).waitFor();
+
+test('one tag is a whole chat, under a strict policy', async () => {
+  const { member, channel, mid } = await app.member();
+  const [, snippet] = /```html\n(.*?)```/s.exec(readFileSync(`${ROOT}docs/elements.md`, 'utf8'));
+  const page = await app.open(member, snippet.replace('https://chat.example.com', app.site.cluster.origin).replace('/api', ''));
+  await message(page, 'Welcome').waitFor();
+  assert.deepEqual(page.files, ['starling-ui.js', 'starling-ui/chat.js']);
+  assert.equal((await page.locator('.starling-chat').boundingBox()).height, 640);
+  await say(page, 'Thanks :tada:');
+  await message(page, 'Thanks 🎉').waitFor();
+  assert.equal((await emitted(page, 'sent')).channel, channel);
+  await page.locator('input[type=file]').setInputFiles(`${ROOT}docs/images/ui-room.png`);
+  await say(page, 'A picture');
+  await message(page, 'A picture').getByRole('img', { name: 'ui-room.png' }).waitFor();
+  await act(message(page, 'Welcome'), 'Reply in a thread');
+  assert.equal((await emitted(page, 'navigate')).place.thread, mid);
+  await say(page, 'An answer', 'Reply');
+  await emitted(page, 'sent', ({ thread }) => thread === mid);
+  await audit(page, 'element-chat');
+});
+
+test('attributes and properties change at any time, also before the script has loaded', async () => {
+  const { member, channel } = await app.member();
+  const other = await app.site.room('Other', member);
+  await app.site.say(other, member, 'Elsewhere');
+  const page = await app.open(member, tag('room', 'chat:unknown', 'threads="false"'), { script: '/none.js' });
+  const room = page.locator('starling-room');
+  await set(room, { channel, labels: { send: 'Go' } });
+  await app.call(page, 'signIn');
+  await button(page, 'Go').waitFor();
+  await message(page, 'Welcome').hover();
+  await button(page, 'React').waitFor();
+  assert.equal(await button(page, 'Reply in a thread').count(), 0);
+  await room.evaluate((node) => node.removeAttribute('threads'));
+  await act(message(page, 'Welcome'), 'Reply in a thread');
+  await field(page, 'Reply').waitFor();
+  await room.evaluate((node, name) => node.setAttribute('channel', name), other);
+  await message(page, 'Elsewhere').waitFor();
+  await gone(field(page, 'Reply'));
+  await set(room, { place: { channel }, labels: null });
+  await message(page, 'Welcome').waitFor();
+  await button(page, 'Send').waitFor();
+  page.problems = page.problems.filter((text) => !/MIME/.test(text));
+});
+
+test('elements share a connection, which ends with the last one, and a draft outlasts it', async () => {
+  const { member, channel } = await app.member();
+  await app.site.say(await app.site.room('Other', member), 'ben', 'Unread');
+  const page = await app.open(member, `<starling-badge></starling-badge>${tag('room', channel)}<starling-popup></starling-popup>`);
+  await field(page).fill('Half a thought');
+  await badge(page.locator('starling-badge'), 1).waitFor();
+  await emitted(page, 'unread', ({ unread }) => unread === 1);
+  assert.equal(page.sockets.length, 1);
+  const copy = await page.locator('starling-room').evaluateHandle((node) => node.cloneNode());
+  await page.locator('main').evaluate((main) => main.replaceChildren());
+  await connections(page, 0);
+  await app.site.say(channel, 'ben', 'Meanwhile');
+  await copy.evaluate((node) => document.body.append(node));
+  await message(page, 'Meanwhile').waitFor();
+  await hasValue(field(page), 'Half a thought');
+  await connections(page, 1);
+});
+
+test('a moved element keeps its draft, and its place in the list', async () => {
+  const { member, channel } = await app.member();
+  fill(channel, 40);
+  await app.site.say(channel, member, 'The end');
+  const page = await app.open(member, tag('room', channel));
+  await field(page).fill('Half a thought');
+  await until(() => inView(message(page, 'The end')), Boolean, 'the end in view');
+  await frames(page);
+  await page.locator('starling-room').evaluate((node) => document.body.prepend(node));
+  await app.site.say(channel, 'ben', 'Later');
+  await until(() => inView(message(page, 'Later')), Boolean, 'the new message in view');
+  await hasValue(field(page), 'Half a thought');
+  assert.equal(page.sockets.length, 1);
+});
+
+test('a popup counts while it is closed, and loads the chat when it is opened', async () => {
+  const { member, channel } = await app.member('Support');
+  const page = await app.open(member, `<input aria-label="Name">${tag('popup', channel, 'layout="bubbles"')}`);
+  await badge(page, 1).waitFor();
+  await audit(page, 'element-popup-closed');
+  assert.deepEqual(page.files, ['starling-ui.js']);
+  await button(page, 'Open the chat').click();
+  await hasFocus(field(page));
+  await gone(badge(page, 1));
+  await say(page, 'Where is my order?');
+  await emitted(page, 'sent');
+  await audit(page, 'element-popup');
+  await field(page, 'Name').fill('The page still works');
+  await button(page, 'Settings').click();
+  await button(page, 'Mute').press('Escape');
+  await field(page).fill('And also');
+  await field(page).press('Escape');
+  await hasFocus(button(page, 'Open the chat'));
+  await emitted(page, 'toggle', ({ open }) => !open);
+  await app.site.say(channel, 'ben', 'On its way');
+  await badge(page, 1).waitFor();
+  await set(page.locator('starling-popup'), { open: true });
+  await hasValue(field(page), 'And also');
+  await hasFocus(button(page, 'Open the chat'));
+});
+
+test("a popup fills a phone's screen, and lists all rooms without a channel", async () => {
+  const { member, channel } = await app.member('Support');
+  const page = await app.open(member, tag('popup', ''), { browser: PHONE });
+  await button(page, 'Open the chat').tap();
+  await entry(page, 'Support').tap();
+  await message(page, 'Welcome').waitFor();
+  assert.deepEqual(await page.getByRole('dialog').boundingBox(), { x: 0, y: 0, ...PHONE.viewport });
+  await until(() => app.site.backend.unread(member, [channel]), ({ unread }) => !unread[channel], 'the read position');
+  await audit(page, 'element-popup-phone');
+  await button(page, 'Close the chat').tap();
+  await gone(page.getByRole('dialog'));
+});
+
+test("the page's styles don't reach the chat, nor its styles the page", async () => {
+  const { member, channel } = await app.member();
+  await app.site.say(channel, 'ben', '# Title\n- a [link](https://example.com)\n\n```js\nlet x = 1;\n```');
+  const head = '<style>starling-chat { position: fixed; top: 0; left: 0; width: 900px; height: 500px }</style>';
+  const page = await app.open(member, `${CHAT}<b class="starling starling-badge">Ours</b>`, { head });
+  await message(page, 'let x').waitFor();
+  await joined(page);
+  assert.equal(await styleOf(page.getByText('Ours'), 'display'), 'inline');
+  const content = `html { font-size: 62.5% }
+    * { color: red !important; font: italic small-caps 900 9px/4 serif !important; letter-spacing: 4px; word-spacing: 9px;
+      text-transform: uppercase; text-align: center; text-indent: 2em; white-space: nowrap; text-shadow: 1px 1px red }
+    div, button, textarea, a, svg { border: 5px solid lime !important; padding: 20px !important }`;
+  await page.addStyleTag({ url: '/bootstrap.css' });
+  await page.addStyleTag({ url: '/tailwind.css' });
+  await page.addStyleTag({ content });
+  async function picture(isStyled) {
+    await page.evaluate((on) => [...document.styleSheets].slice(1).forEach((sheet) => { sheet.disabled = !on; }), isStyled);
+    return page.locator('starling-chat').screenshot();
+  }
+  await until(async () => (await picture(true)).equals(await picture(false)), Boolean, 'equal pictures');
+});
+
+test("typing triggers none of the page's shortcuts, and submits none of its forms", async () => {
+  const { member, channel } = await app.member();
+  const page = await app.open(member, `<form action="/elsewhere">${tag('room', channel)}</form>`);
+  await page.evaluate(() => addEventListener('keydown', (event) => event.key === '/' && event.preventDefault()));
+  await field(page).pressSequentially('and/or\n');
+  assert.equal((await emitted(page, 'sent')).payload.text, 'and/or');
+});
+
+test("the chat follows the page's color-scheme, variables and parts", async () => {
+  const { member } = await app.member();
+  const head = '<style>:root { --starling-text: teal } ::part(message own), ::part(sidebar) { background: gold }</style>';
+  const page = await app.open(member, CHAT, { head, browser: { colorScheme: 'dark' } });
+  await say(page, 'Mine');
+  await emitted(page, 'sent');
+  const background = (locator) => styleOf(locator, 'backgroundColor');
+  assert.equal(await background(page.locator('.starling-chat')), 'rgb(255, 255, 255)');
+  assert.equal(await styleOf(message(page, 'Mine'), 'color'), 'rgb(0, 128, 128)');
+  for (const part of [message(page, 'Mine'), page.locator('.st-side')]) assert.equal(await background(part), 'rgb(255, 215, 0)');
+  assert.notEqual(await background(message(page, 'Welcome')), 'rgb(255, 215, 0)');
+  await page.evaluate(() => { document.documentElement.style.colorScheme = 'dark'; });
+  await until(() => background(page.locator('.starling-chat')), (color) => color === 'rgb(23, 24, 28)', 'the dark look');
+});
+
+test("the app's nodes have the page's styles, keep their state, and fail alone", async () => {
+  const { member, channel } = await app.member();
+  const { mid } = await app.site.backend.publish(channel, { type: 'offer', payload: { price: 9 } });
+  await app.site.backend.publish(channel, { type: 'broken', payload: {} });
+  const body = CHAT.replace('></', '><b slot="header">My inbox</b></');
+  const page = await app.open(member, body, { head: '<style>.offer { color: green }</style>' });
+  await page.locator('starling-chat').evaluate((chat) => {
+    const node = (name, fields) => Object.assign(document.createElement(name), fields);
+    chat.renderers = {
+      offer: ({ payload }) => node('input', { className: 'offer', ariaLabel: 'Price', value: payload.price }),
+      broken: () => ({}),
+    };
+    chat.components = {
+      RoomListItem: ({ room }) => `<i>${room.title}`,
+      Message({ children }) {
+        const section = node('section', { title: 'Around' });
+        section.append(children);
+        return section;
+      },
+    };
+  });
+  await page.getByText('My inbox').waitFor();
+  await page.getByText('<i>Launch').waitFor();
+  await page.getByTitle('Around').getByText('Welcome').waitFor();
+  await page.getByText("This message can't be shown.").waitFor();
+  assert.match(await emitted(page, 'error'), /^renderers.broken: must return a DOM node/);
+  assert.equal(await styleOf(field(page, 'Price'), 'color'), 'rgb(0, 128, 0)');
+  await field(page, 'Price').fill('8');
+  await app.site.say(channel, 'ben', '👍', { type: 'reaction', about: mid });
+  await page.getByRole('button', { name: /👍/ }).waitFor();
+  // Morphing removes the children that the server's HTML lacks.
+  await page.locator('starling-chat').evaluate((chat) => chat.replaceChildren());
+  await hasValue(field(page, 'Price'), '8');
+  await page.getByRole('heading', { name: 'Rooms' }).waitFor();
+  await app.site.backend.editMessage(channel, mid, { price: 7 });
+  await hasValue(field(page, 'Price'), '7');
+});
+
+test("the chat speaks the page's language", async () => {
+  const { member } = await app.member();
+  const page = await app.open(member, CHAT, { lang: 'de-AT' });
+  await button(page, 'Senden').waitFor();
+  assert.deepEqual(page.files.filter((name) => /\/..\.js/.test(name)), ['starling-ui/de.js']);
+  for (const lang of ['fr', 'es', 'pt-BR', 'ja', 'zh-Hans', 'ar']) {
+    const { labels } = await import(`${ROOT}client/ui/dist/languages/${lang.slice(0, 2)}.js`);
+    await set(page.locator('html'), { lang, dir: lang === 'ar' ? 'rtl' : 'ltr' });
+    await field(page, labels.message).waitFor();
+  }
+  await audit(page, 'element-arabic');
+  await set(page.locator('starling-chat'), { lang: 'fi' });
+  await button(page, 'Send').waitFor();
+});
