@@ -65,7 +65,7 @@ case " $* " in
     ;;
 esac
 case " $* " in
-  *tutorial* | *marketplace*) for package in js ui cli; do build_client "../../client/$package"; done ;;
+  *tutorial* | *marketplace* | *guides*) for package in js ui cli; do build_client "../../client/$package"; done ;;
 esac
 case " $* " in
   *marketplace*) npm_install ../../examples/next ;;

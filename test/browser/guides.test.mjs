@@ -1,0 +1,237 @@
+// The pages of docs/guides do what they say, on top of the manifest that `starling dev` writes.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { screenshot, until } from './lib/browser.mjs';
+import { Guide } from './lib/guide.mjs';
+import { startPushService } from './lib/push-service.mjs';
+
+const FORBIDDEN = { code: 'forbidden' };
+
+const message = (page, text) => page.locator('.st-message', { hasText: text });
+const room = (page, title) => page.getByRole('navigation', { name: 'Rooms' }).getByText(title, { exact: true });
+const click = (page, name) => page.getByRole('button', { name, exact: true }).click();
+const submit = (page, name) => Promise.all([page.waitForEvent('load'), click(page, name)]);
+const post = async (page, path, options) => (await page.request.post(new URL(path, page.url()).href, options)).status();
+
+async function say(page, text) {
+  await page.getByLabel('Message', { exact: true }).fill(text);
+  await page.keyboard.press('Enter');
+}
+
+/** Runs in the page. Chromium would subscribe at Google. */
+function mockSubscribing(subscription) {
+  PushManager.prototype.getSubscription = async () => (localStorage.serverKey ? subscription : null);
+  PushManager.prototype.subscribe = async ({ applicationServerKey }) => {
+    localStorage.serverKey = applicationServerKey;
+    return subscription;
+  };
+}
+
+/** Runs in the service worker. Headless Chromium has no notifications, so this records and clicks them. */
+function mockNotifications() {
+  self.clients.openWindow = async (url) => { self.opened = url; };
+  self.registration.showNotification = async (title, options) => {
+    self.shown = { title, ...options };
+    self.dispatchEvent(Object.assign(new Event('notificationclick'), { notification: { ...options, close() {} }, waitUntil() {} }));
+  };
+}
+
+test('push notifications', async (t) => {
+  const service = await startPushService(t, { gone: [410], busy: [503] });
+  const guide = await Guide.follow(t, 'push.md', (text) => text.replace(/\(fcm.*\\\.com/, service.host));
+  await guide.startServer({ NODE_EXTRA_CA_CERTS: service.certificate });
+  const { backend, site } = guide;
+  const subscribe = (user, subscription) => fetch(`${site}/api/push`, {
+    method: 'POST', headers: { Cookie: `user=${user}`, 'Content-Type': 'application/json' }, body: JSON.stringify(subscription),
+  });
+  const pushed = (name, text) => until(() => service.pushesTo(name).find(({ data }) => data.includes(text)), Boolean, `a push to ${name}`);
+
+  const ann = await guide.visit('ann', (page) => page.addInitScript(mockSubscribing, service.subscription('ann')));
+  await click(ann, 'Notify me');
+  await ann.getByText('Notifications are on').waitFor();
+  const serverKey = await ann.evaluate(() => localStorage.serverKey);
+  await ann.goto('about:blank');
+  await backend.addMembership('chat:launch', 'dan');
+  await backend.setMembership('chat:launch', 'cleo', { muted: true });
+  for (const [user, name] of [['ann', 'gone'], ['dan', 'busy'], ['cleo', 'muted'], ['ann', 'shared'], ['eve', 'shared']]) {
+    assert.equal((await subscribe(user, service.subscription(name))).status, 200);
+  }
+  const publish = (channel, text) => backend.publish(channel, { type: 'message', from: 'ben', payload: { text, notify: ['cleo'] } });
+  await publish('chat:launch', 'We are **live**');
+  const push = await pushed('ann', 'live');
+  assert.equal(push.serverKey, serverKey);
+
+  await t.test('only listed push services are accepted', async () => {
+    const unlisted = service.host.replace('127.0.0.1', 'localhost');
+    for (const endpoint of [`http://${service.host}/`, `https://${unlisted}/`, `https://${service.host}@${unlisted}/`, null]) {
+      assert.equal((await subscribe('eve', { endpoint })).status, 400, String(endpoint));
+    }
+  });
+
+  await t.test('a failed push is repeated', () => until(() => service.pushesTo('busy').length, (n) => n > 1, 'the attempts'));
+
+  await t.test('a long message fits, and nothing goes to an ended subscription, a muted room or the next user', async () => {
+    await publish('chat:launch', '長'.repeat(4000));
+    assert.ok(Buffer.byteLength((await pushed('ann', '長')).data) < 3900);
+    assert.deepEqual(['gone', 'muted', 'shared'].map((name) => service.pushesTo(name).length), [1, 0, 0]);
+  });
+
+  await t.test('the worker shows the push, and a click opens its room', async () => {
+    const [worker] = ann.context().serviceWorkers();
+    await worker.evaluate(mockNotifications);
+    const devtools = await ann.context().newCDPSession(ann);
+    const registrations = [];
+    devtools.on('ServiceWorker.workerRegistrationUpdated', (event) => registrations.push(...event.registrations));
+    await devtools.send('ServiceWorker.enable');
+    const { registrationId } = await until(() => registrations[0], Boolean, 'the registration');
+    await devtools.send('ServiceWorker.deliverPushMessage', { origin: site, registrationId, data: push.data });
+    const opened = await until(() => worker.evaluate(() => self.opened), Boolean, 'the new window');
+    assert.deepEqual(await worker.evaluate(() => self.shown), { title: 'Launch', body: 'We are live', tag: 'chat:launch' });
+
+    await backend.setMembership('chat:newer', 'ann', { data: { title: 'Newer' } });
+    await publish('chat:newer', 'Elsewhere');
+    await ann.goto(site + opened);
+    await ann.getByText('Notifications are on').waitFor();
+    await message(ann, '長').waitFor();
+    await room(ann, 'Newer').click();
+    await message(ann, 'Elsewhere').waitFor();
+  });
+});
+
+test('a support desk', async (t) => {
+  const guide = await Guide.follow(t, 'support-desk.md');
+  await guide.startServer();
+  const [cleo, ann, ben, sue] = [await guide.visit('cleo'), await guide.visit('ann'), await guide.visit('ben'), await guide.visit('sue')];
+  const queue = async () => (await (await ben.request.get(ben.url())).text()).match(/\w+: \w+, \w+/g)?.join() ?? '';
+  const queueIs = (text) => until(queue, (value) => value === text, `the queue "${text}"`);
+  const isOutside = async (page) => assert.rejects((await guide.connect(page)).channel('chat:support:cleo').join(), FORBIDDEN);
+
+  await cleo.locator('starling-popup').getByRole('button').click();
+  assert.equal(await queue(), '');
+  await say(cleo, 'Where is my order?');
+  await queueIs('cleo: waiting, unassigned');
+  assert.equal(await post(sue, '/desk/cleo/take'), 403);
+
+  await ann.reload();
+  await submit(ann, 'Take');
+  assert.equal(await post(ben, '/desk/cleo/take'), 409);
+  await isOutside(ben);
+  await room(ann, 'Ticket of cleo').click();
+  await message(ann, 'Where is my order?').waitFor();
+  await say(ann, 'I will ask');
+  await message(cleo, 'I will ask').waitFor();
+  await cleo.getByRole('heading', { name: 'Support' }).waitFor();
+  await queueIs('cleo: answered, ann');
+
+  await submit(ann, 'Invite Sue');
+  await say(cleo, 'Any news?');
+  await queueIs('cleo: waiting, ann');
+  await sue.goto(`${guide.site}/supplier`);
+  await room(sue, 'Ticket of cleo').click();
+  await message(sue, 'Any news?').waitFor();
+  assert.equal(await message(sue, /my order|will ask/).count(), 0);
+  await screenshot(cleo, 'guide-customer');
+  await screenshot(ann, 'guide-desk');
+
+  await submit(ann, 'Close');
+  assert.equal(await queue(), '');
+  for (const page of [ann, sue]) await isOutside(page);
+  await say(cleo, 'One more thing');
+  await queueIs('cleo: waiting, unassigned');
+  await ben.reload();
+  await submit(ben, 'Take');
+  for (const page of [ben, cleo]) await message(page, 'Where is my order?').waitFor();
+});
+
+test('several tenants', async (t) => {
+  const guide = await Guide.follow(t, 'tenants.md');
+  await guide.startServer();
+  const { backend } = guide;
+  const [ann, ben, namesake] = [await guide.visit('acme.ann'), await guide.visit('acme.ben'), await guide.visit('globex.ben')];
+  await ann.getByPlaceholder('Colleague').fill('ben');
+  await submit(ann, 'Write to');
+  await say(ann, 'Our secret');
+  await room(ben, 'ann').click();
+  await message(ben, 'Our secret').waitFor();
+
+  const found = async (member) => (await backend.search(member, 'secret')).messages;
+  const { channel } = await until(async () => (await found('acme.ben'))[0], Boolean, 'the search');
+  assert.deepEqual((await backend.inbox('globex.ben')).entries, []);
+  assert.equal(await post(namesake, '/api/direct', { form: { colleague: 'acme.ann' } }), 400);
+  assert.equal(await post(namesake, '/api/direct', { form: { colleague: 'ann' } }), 200);
+  assert.deepEqual(await found('globex.ben'), []);
+
+  const [outsider, colleague] = [await guide.connect(namesake), await guide.connect(await guide.visit('acme.cleo'))];
+  const join = (client, name) => client.channel(name).join({ presence: 'none' });
+  for (const client of [outsider, colleague]) await assert.rejects(join(client, channel), FORBIDDEN);
+  await assert.rejects(join(outsider, 'tenant:acme:news'), FORBIDDEN);
+  await join(colleague, 'tenant:acme:news');
+  await assert.rejects(colleague.channel('tenant:acme:news').publish('news', {}), FORBIDDEN);
+});
+
+test('a live dashboard', async (t) => {
+  const guide = await Guide.follow(t, 'dashboard.md');
+  await guide.startServer();
+  const order = () => guide.run(guide.commands[1]);
+  const ann = await guide.visit('ann');
+  const shows = (orders) => ann.getByRole('heading', { name: `Orders: ${orders}`, exact: true }).waitFor();
+  await shows(0);
+  await order();
+  await shows(1);
+
+  await t.test('only staff watch, and nobody forges figures', async () => {
+    await (await guide.visit('ben')).getByText('Not available: forbidden').waitFor();
+    const sales = (await guide.connect(ann)).channel('dashboard:sales');
+    await sales.join({ presence: 'none' });
+    await assert.rejects(sales.publish('figures', {}), FORBIDDEN);
+  });
+
+  await t.test('the page catches up after a restart', async () => {
+    await guide.dev.stop();
+    await ann.getByText('Offline').waitFor();
+    await order();
+    await guide.startStarling();
+    await ann.evaluate(() => dispatchEvent(new Event('online'))); // ends the pause between attempts
+    await shows(2);
+    assert.equal(await ann.getByText('Offline').count(), 0);
+  });
+
+  await t.test('a new page gets the latest figures without an update, and ignores older ones', async () => {
+    await guide.server.stop();
+    guide.project.write('server.mjs', guide.project.read('server.mjs').replace('while (true)', 'while (false)'));
+    await guide.startServer();
+    await ann.reload();
+    await shows(2);
+    await ann.locator('#orders').evaluate((node) => {
+      window.shown = [];
+      new MutationObserver((changes) => window.shown.push(...changes.map(({ addedNodes }) => addedNodes[0].data)))
+        .observe(node, { childList: true });
+    });
+    for (const payload of [{ at: 1, orders: 1 }, { at: Date.now(), orders: 3 }]) {
+      await guide.backend.publish('dashboard:sales', { type: 'figures', payload });
+    }
+    await shows(3);
+    assert.deepEqual(await ann.evaluate(() => window.shown), ['3']);
+  });
+});
+
+test('testing your own app', async (t) => {
+  const guide = await Guide.follow(t, 'testing.md', (text) => text.replace('launch()', 'launch({ executablePath: process.env.CHROMIUM })'));
+  const { project, commands: [command] } = guide;
+
+  await t.test('its tests pass beside `starling dev`, whose files stay as they are', async () => {
+    const files = () => ['.env', 'cluster.yaml'].map((name) => project.read(name));
+    const before = files();
+    assert.match(await guide.run(command), /pass 3\n/);
+    assert.deepEqual(files(), before);
+  });
+
+  await t.test('they find a manifest that opens rooms, and checks nothing', async () => {
+    await guide.dev.stop();
+    project.write('cluster.yaml', project.read('cluster.yaml').replace('to: {type: Membership}', '').replace(/ {2}checks:\n( {4}.*\n)+/, ''));
+    const output = await guide.run(`${command} --test-name-pattern='outsiders|spam'`, 1);
+    assert.match(output, /fail 2\n/);
+    assert.match(output, /Missing expected rejection[^]*Missing expected rejection/);
+  });
+});
