@@ -64,6 +64,7 @@ try {
   await site.say(direct, 'ada', 'Sure! How about three?');
   await site.say(direct, 'ada', '👍', { type: 'reaction', about: await site.say(direct, 'grace', 'Perfect, see you then.') });
   await picture('bubbles', [480, 440], 'room', { channel: direct, layout: 'bubbles' }, ['Perfect']);
+  await picture('popup', [540, 560], 'popup', { channel: direct, layout: 'bubbles', open: true }, ['Perfect']);
   await site.say(launch, 'grace', '', { about: mid, payload: { text: 'Shall we do the same in Tokyo tomorrow?', notify: ['ada'] } });
   await picture('mentions', [340, 330], 'mentions', {}, ['Tokyo', 'Design']);
   await site.say(design, 'grace', 'The launch page needs the new icons, too.');

@@ -32,6 +32,18 @@ test("the status follows each step of a reconnect", async (t) => {
   assert.equal(client.status.rttMs, 40);
 });
 
+test("a disconnected client rests, and returns to its channels when it is used", async (t) => {
+  const { client, room, conns, tick } = await simulateJoined(t);
+  client.on("reset", () => assert.fail("the member was forgotten"));
+  client.disconnect();
+  await tick(60_000);
+  assert.deepEqual([client.status.phase, conns.length], ["idle", 1]);
+  const published = room.publish("chat", "back");
+  await tick();
+  await published;
+  assert.deepEqual([room.state, conns[1].last("publish").payload.payload], ["joined", "back"]);
+});
+
 test("the backoff grows until a connection lasts ten seconds", async (t) => {
   const { conns, tick, takes } = await simulateJoined(t);
   for (const [lastsMs, waitMs] of [[0, 1_000], [0, 2_000], [9_999, 4_000], [10_000, 1_000]]) {

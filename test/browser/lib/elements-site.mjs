@@ -26,7 +26,7 @@ export function useApp() {
   });
   after(() => app.site?.stop());
   afterEach(async () => {
-    const problems = (await app.site.clear()).filter((text) => !/^Failed to load resource/.test(text));
+    const problems = (await app.site.clear()).filter((text) => !text.startsWith('Failed to load resource'));
     assert.deepEqual(problems, [], 'the browser reported problems');
   });
   return app;

@@ -1,4 +1,4 @@
-import { Chat, ChatProvider, Composer, Mentions, Room, RoomList, Search, Thread, UnreadBadge } from '@starling/ui';
+import { Chat, ChatProvider, Composer, Mentions, Popup, Room, RoomList, Search, Thread, UnreadBadge } from '@starling/ui';
 
 /** It trusts the payload on purpose, so that a wrong one makes it throw. */
 function Offer({ payload, fromBackend }) {
@@ -25,6 +25,7 @@ export const SCENES = {
   chat: (props) => <Chat {...OPTIONS} {...props} />,
   room: (props) => <Room {...OPTIONS} {...props} />,
   own: (props) => <ChatProvider {...OWN}><Room {...props} /></ChatProvider>,
+  popup: Popup,
   rooms: RoomList,
   thread: Thread,
   mentions: (props) => <Mentions onNavigate={(place) => Object.assign(globalThis, { place })} {...props} />,
