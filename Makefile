@@ -106,6 +106,10 @@ test-python: ## Test the Python package (needs micromamba)
 test-browser: ## Test the web pages and the quick start in headless Chromium (needs chromium and node)
 	@hack/test.sh browser
 
+.PHONY: test-preact
+test-preact: ## Run the components' browser tests on Preact, which the elements use (needs chromium and node)
+	@cd test/browser && PREACT=1 ./run.sh ui*.test.mjs
+
 .PHONY: test-next
 test-next: ## Build examples/next, and test it in headless Chromium (needs chromium and node)
 	@test/browser/run.sh next/marketplace.test.mjs

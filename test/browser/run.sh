@@ -5,6 +5,7 @@
 #   CHROMIUM=/path/to/chromium   use this browser
 #   STARLING=/path/to/starling   test this program instead of building one
 #   SHORT=1                      only follow the guides, try the pages briefly with real gateways, and skip long tests
+#   PREACT=1                     run ui*.test.mjs on preact/compat instead of React
 #   test/browser/run.sh chat.test.mjs looks.test.mjs   run only these files
 set -euo pipefail
 cd "$(dirname "$0")"

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before, test } from 'node:test';
 import { until } from './lib/browser.mjs';
-import { PHONE, Site } from './lib/ui-site.mjs';
+import { onlyReact, PHONE, PREACT, Site } from './lib/ui-site.mjs';
 import { act, audit, button, entry, field, gone, joined, message, say } from './lib/ui-steps.mjs';
 
 let site;
@@ -23,7 +23,9 @@ function excuse(page, pattern) {
 }
 
 for (const [options, react, me] of [['throwing', 19, 'ada'], ['nonsense', 19, 'ann'], ['throwing', 18, 'amy']]) {
-  test(`with ${options} in all options and parts, React ${react} shows the usual chat, and reports each`, async (t) => {
+  const reason = react === 18 ? 'it repeats a test for React 18' : options === 'nonsense' && 'only React throws for an object as a child';
+  const library = PREACT && !reason ? 'Preact' : `React ${react}`;
+  test(`with ${options} in all options and parts, ${library} shows the usual chat, and reports each`, onlyReact(reason), async (t) => {
     t.mock.method(console, 'error', () => {});
     const channel = await site.room('Launch', me);
     await site.say(channel, 'ben', '', { payload: { text: 'Look', files: [FILE] } });
@@ -59,7 +61,7 @@ test('a part that fails until its data has loaded comes back, and so does a room
   excuse(page, /reading 'title'|channel must be a string/);
 });
 
-test("a part of the app is hydrated without a complaint, also in React 18", async () => {
+test("a part of the app is hydrated without a complaint, also in React 18", onlyReact('the elements never hydrate'), async () => {
   const channel = await site.room('Quiet', 'bo');
   for (const react of [18, 19]) {
     const page = await site.open('bo', 'chat', { header: 'Mine', footer: 'Also mine', place: { channel } }, { react });

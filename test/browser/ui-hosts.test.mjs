@@ -5,7 +5,7 @@ import { after, afterEach, before, test } from 'node:test';
 import { until } from './lib/browser.mjs';
 import { inView } from './lib/people.mjs';
 import { fill, frames, midOf, swipe } from './lib/ui-load.mjs';
-import { PHONE, Site } from './lib/ui-site.mjs';
+import { PHONE, PREACT, Site } from './lib/ui-site.mjs';
 import { act, button, field, gone, joined, message, say } from './lib/ui-steps.mjs';
 
 const HOSTS = {
@@ -101,6 +101,46 @@ for (const [host, name] of Object.entries(HOSTS)) {
     await gone(page.locator('.starling-room'));
   });
 }
+
+const SLOTS = { skip: !PREACT && 'only the elements have slots, which the events of React do not follow' };
+test("the keyboard treats an app's nodes in a slot as part of their message", SLOTS, async () => {
+  const channel = await site.room('Offers', 'sue');
+  const about = await site.say(channel, 'ben', 'Any offers?');
+  await site.backend.publish(channel, { type: 'offer', payload: {}, about });
+  await site.say(channel, 'ben', 'Later', { about });
+  const page = await site.open('sue', 'slotted');
+  await button(page, 'Open').click();
+  await button(page, '1 reply').click();
+  await hasFocus(field(page, 'Reply'));
+  const row = page.getByRole('article').filter({ has: page.locator('slot') });
+  await row.focus();
+  for (const next of [button(page, 'Accept'), button(page, 'Decline'), button(row, 'React')]) {
+    await page.keyboard.press('Tab');
+    await hasFocus(next);
+  }
+  await button(page, 'Accept').press('Escape');
+  await gone(field(page, 'Reply'));
+  await hasFocus(message(page, 'Any offers?'));
+});
+
+test('a page styles the parts in a shadow DOM with ::part', async () => {
+  const channel = await site.room('Parts', 'pam');
+  const about = await site.say(channel, 'pam', 'Mine');
+  await site.say(channel, 'ben', '👍', { type: 'reaction', about });
+  const page = await site.open('pam', 'slotted');
+  await button(page, 'Open').click();
+  await act(message(page, 'Mine'), 'Reply in a thread');
+  await act(page.locator('.st-first').getByRole('article'), 'Delete');
+  const parts = {
+    sidebar: '.st-side', header: '.st-main > .st-header', 'room-entry selected': '[aria-current]', messages: '[role=log]',
+    'message own': '[role=article]', 'message-body': ':has(> .st-text)', avatar: '.st-avatar', reaction: '[aria-pressed]',
+    thread: 'section', composer: ':has(> textarea)', input: 'textarea', send: '[aria-label=Send]', dialog: 'dialog',
+  };
+  await page.addStyleTag({ content: Object.keys(parts).map((name, i) => `::part(${name}) { order: ${i + 1} }`).join('') });
+  for (const [i, [name, selector]] of Object.entries(parts).entries()) {
+    assert.equal(await page.locator(selector).first().evaluate((node) => getComputedStyle(node).order), `${i + 1}`, name);
+  }
+});
 
 test('a hidden room reads nothing, and is shown at its latest message or where the reader was', async () => {
   const [page, channel] = await prepare('inside', 'hidden', 45);

@@ -115,3 +115,14 @@ test('Markdown and Preview show nothing for a text that is no string', async () 
   await page.waitForFunction(() => globalThis.starling);
   assert.deepEqual(await page.locator('.own').allTextContents(), ['', '', '', '', 'aa']);
 });
+
+test('the suggestions follow the caret', async () => {
+  const page = await site.open('cat', 'room', { channel: await site.room('Caret', 'cat') });
+  await field(page).pressSequentially('Hi @Le');
+  await page.getByRole('option', { name: 'Lee' }).waitFor();
+  await page.keyboard.press('Home');
+  await page.getByRole('listbox').waitFor({ state: 'hidden' });
+  await field(page).click();
+  await page.getByRole('option', { name: 'Lee' }).click();
+  assert.equal(await field(page).inputValue(), 'Hi @Lee ');
+});

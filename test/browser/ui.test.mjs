@@ -6,7 +6,7 @@ import { checkMessage } from '../../client/ui/dist/check.js';
 import { until } from './lib/browser.mjs';
 import { inView, ODD, PEOPLE } from './lib/people.mjs';
 import { fill, readAbove, scrollUntil } from './lib/ui-load.mjs';
-import { PHONE, Site, sizeOf } from './lib/ui-site.mjs';
+import { PHONE, PREACT, Site, sizeOf } from './lib/ui-site.mjs';
 import { act, audit, button, entry, field, gone, joined, message, say } from './lib/ui-steps.mjs';
 
 const LONG = { skip: Boolean(process.env.SHORT) };
@@ -22,14 +22,16 @@ const RICH = '# Plan\n**Bold** :tada: https://example.com `code`\n\n> quoted\n\n
 const FILE = { id: 'chart.png', name: 'Chart.png', size: 84_000, type: 'image/png' };
 
 for (const [react, colorScheme, me] of [[18, 'dark', 'ada'], [19, 'light', 'ann']]) {
-  test(`<Chat> alone is a chat in React ${react}, rendered on a server, with a strict policy`, react === 18 ? LONG : {}, async (t) => {
+  const library = PREACT ? `Preact, ${colorScheme}` : `React ${react}, rendered on a server`;
+  test(`<Chat> alone is a chat in ${library}, with a strict policy`, react === 18 ? LONG : {}, async (t) => {
     const warnings = t.mock.method(console, 'error');
     const loaded = [];
     const prepare = (page) => page.on('request', (request) => loaded.push(request.url()));
     const page = await site.open(me, 'plain', {}, { react, colorScheme, prepare });
-    assert.match(await (await fetch(page.url())).text(), /aria-label="Loading…"/);
+    if (!PREACT) assert.match(await (await fetch(page.url())).text(), /aria-label="Loading…"/);
     await page.getByText('No chats yet').waitFor();
-    assert.equal(await page.evaluate(() => Number.parseInt(globalThis.version, 10)), react);
+    if (PREACT) assert.ok(await page.locator('#root').evaluate((root) => '__k' in root), "Preact's tree");
+    else assert.equal(await page.evaluate(() => Number.parseInt(globalThis.version, 10)), react);
     await audit(page, `no-rooms-${colorScheme}`);
 
     const channel = await site.room('Launch', me, 'ben');
@@ -397,10 +399,10 @@ test('typed characters stay, also those from before the script, and a link revea
   const literal = ['\\\\server\\_old\\.git', '¯\\_(ツ)_/¯', '__init__.py', '>= 5', 'rm *.js and src/**/*.ts', '#', '>', 'www.a.example b@a.example'];
   for (const text of [...literal, '[bank.example](https://other.example)', '> Quote\nAnswer']) await site.say(channel, 'ben', text);
   const prepare = (early) => early.route('**/browser.js', (route) => field(early).fill('Early').then(() => route.continue()));
-  const page = await site.open('rae', 'room', { channel }, { prepare });
+  const page = await site.open('rae', 'room', { channel }, PREACT ? {} : { prepare }); // Only React renders on a server.
   assert.equal(await page.locator('blockquote').textContent(), 'Quote');
   assert.deepEqual(await page.locator('.st-text').allTextContents(), [...literal, 'bank.example (https://other.example)', 'QuoteAnswer']);
-  assert.equal(await field(page).inputValue(), 'Early');
+  if (!PREACT) assert.equal(await field(page).inputValue(), 'Early');
 });
 
 test('<Chat> loads at most 100 kB, with the client', async () => {

@@ -101,8 +101,10 @@ function Panes(props: OwnProps) {
   const failure = <State of="room" state="failed" text={labels.wentWrong} />;
   return (
     <div className="st-panes" data-open={isOpen} data-empty={!isOpen && listed.length === 0 && !inbox.loading}>
-      <div ref={side} className="st-side" data-mentions={showsMentions} onClick={() => setAutomatic(false)}>
-        <div className="st-header">
+      <div
+        ref={side} className="st-side" part="sidebar" data-mentions={showsMentions} onClick={() => setAutomatic(false)}
+      >
+        <div className="st-header" part="header">
           {header == null ? heading : <Foreign source="header" input={header} fallback={heading}>{header}</Foreign>}
         </div>
         {hasSearch && rooms.length > 0 && <Search selected={room} filter={filter} onNavigate={navigate} />}

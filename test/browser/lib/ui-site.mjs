@@ -1,5 +1,6 @@
 // Serves ui/App.jsx, with a real gateway and database. Each page is rendered on the server, and has
-// a Content-Security-Policy that allows nothing inline.
+// a Content-Security-Policy that allows nothing inline. With PREACT=1, only the browser renders it,
+// with preact/compat, as in the custom elements.
 
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -16,6 +17,9 @@ import { startPostgres } from './postgres.mjs';
 
 export const ROOT = new URL('../../../', import.meta.url).pathname;
 export const PHONE = { viewport: { width: 375, height: 700 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
+export const PREACT = Boolean(process.env.PREACT);
+/** Returns the options of a test that is about React itself. */
+export const onlyReact = (reason) => (PREACT ? { skip: reason } : {});
 const APP = `${ROOT}test/browser/ui/`;
 const REACT = { 18: `${APP}node_modules`, 19: `${ROOT}client/ui/node_modules` };
 const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self' ws://127.0.0.1:*; "
@@ -137,7 +141,8 @@ export class Site {
   }
 
   /** Shows a scene to a member. `prepare` gets the page before it loads. */
-  async open(member, scene, props = {}, { react = 19, dir = 'ltr', prepare, ...options } = {}) {
+  async open(member, scene, props = {}, { react: major = 19, dir = 'ltr', prepare, ...options } = {}) {
+    const react = PREACT ? 'preact' : major;
     this.#renderers[react] ??= await this.#build(react);
     const page = await newPage(this.browser, options);
     this.pages.push(page);
@@ -151,12 +156,16 @@ export class Site {
     const outdir = `${OUT}ui/${this.scenes}-${this.mode}-${react}`;
     const common = {
       bundle: true, jsx: 'automatic', nodePaths: [REACT[19]], define: { 'process.env.NODE_ENV': `"${this.mode}"` },
+      absWorkingDir: `${ROOT}client/ui`,
       alias: {
         scenes: `${APP}scenes/${this.scenes}.jsx`, '@starling/ui': `${ROOT}client/ui/dist/index.js`,
-        react: `${REACT[react]}/react`, 'react-dom': `${REACT[react]}/react-dom`,
+        ...PREACT ? { react: 'preact/compat', 'react-dom': 'preact/compat' }
+          : { react: `${REACT[react]}/react`, 'react-dom': `${REACT[react]}/react-dom` },
       },
     };
-    await build({ ...common, entryPoints: [`${APP}browser.jsx`], format: 'esm', splitting: true, outdir });
+    const browser = APP + (PREACT ? 'preact.jsx' : 'browser.jsx');
+    await build({ ...common, entryPoints: { browser }, format: 'esm', splitting: true, outdir });
+    if (PREACT) return () => '';
     await build({ ...common, entryPoints: [`${APP}server.jsx`], platform: 'node', outfile: `${outdir}/server.cjs` });
     return (await import(`${outdir}/server.cjs`)).default.render;
   }

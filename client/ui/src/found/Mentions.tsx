@@ -52,7 +52,7 @@ function Pane({ selected, onNavigate, onClose }: OwnProps) {
     <IconButton icon="check" label={labels.markRead} onClick={(event) => onClear(event, message)} />);
   return (
     <section className="st-mentions" aria-label={labels.mentions} {...closable(close)}>
-      <div className="st-header">
+      <div className="st-header" part="header">
         {close && <IconButton className="st-leave" icon="back" label={labels.back} onClick={close} />}
         <h2 className="st-title">{labels.mentions}</h2>
         {markRead && messages.length > 0 && (

@@ -52,6 +52,10 @@ function Pane({ onNavigate, autoFocus, ...props }: OwnProps) {
   const [typed, setTyped] = useState("");
   const query = typed.trim();
   useSignOut(() => setTyped(""));
+  // Preact leaves `autoFocus` to the browser, which only follows it once for each page.
+  useLayout(() => {
+    if (autoFocus) field.current?.focus();
+  }, []);
 
   function clear() {
     setTyped("");
@@ -81,8 +85,8 @@ function Pane({ onNavigate, autoFocus, ...props }: OwnProps) {
       <div className="st-query">
         <Icon name="search" />
         <input
-          ref={field} className="st-input" type="search" aria-label={label} placeholder={labels.search}
-          dir={query ? "auto" : undefined} enterKeyHint="search" autoComplete="off" autoFocus={autoFocus}
+          ref={field} className="st-input" part="search" type="search" aria-label={label} placeholder={labels.search}
+          dir={query ? "auto" : undefined} enterKeyHint="search" autoComplete="off"
           maxLength={MAX_QUERY} value={typed} onChange={({ target }) => setTyped(target.value)}
         />
         {typed && <IconButton icon="close" label={labels.clearSearch} onClick={clear} />}

@@ -82,7 +82,7 @@ export const Message = memo(function Message(props: Props) {
           onEnd={endEditing}
         />
       )}
-      {!isEditing && (layout === "bubbles" ? <div className="st-bubble">{body}</div> : body)}
+      {!isEditing && <div className={layout === "bubbles" ? "st-bubble" : "st-body"} part="message-body">{body}</div>}
       {item.status === "sending" && !item.mid && (
         <span className="st-pending" role="img" aria-label={labels.sending} title={labels.sending}>
           <Icon name="clock" />
@@ -134,7 +134,8 @@ export const Message = memo(function Message(props: Props) {
     <div
       ref={row} className="st-message" role="article" tabIndex={isTabStop ? 0 : -1} data-own={item.own}
       data-mid={item.mid} data-grouped={isGrouped} data-status={item.status} data-target={isTarget}
-      data-layout={layout} onPointerMove={() => setVisited(true)} onFocus={() => setVisited(true)}
+      part={item.own ? "message own" : "message"} data-layout={layout}
+      onPointerMove={() => setVisited(true)} onFocus={() => setVisited(true)}
     >
       <Boundary source="message" input={item} fallback={<Unreadable />}>
         <Part name="Message" props={{ ...rendered, children: content }} usual={Unframed} />

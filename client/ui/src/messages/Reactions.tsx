@@ -49,7 +49,7 @@ export function Reactions(props: Props) {
     <button
       key={emoji} type="button" className="st-button st-reaction" aria-pressed={same.some(({ own }) => own)}
       disabled={!props.mayReact} title={namesOf(crowdOf(same, ({ from, info }) => authorOf(from, info)))}
-      onClick={() => toggle(props, emoji)}
+      part="reaction" onClick={() => toggle(props, emoji)}
     >
       {`${emoji} ${same.length}`}
     </button>

@@ -4,6 +4,7 @@
 // rely on that. A host may scale it in an animation, so only sizes from the layout count.
 
 import { Component, createRef, type HTMLAttributes } from "react";
+import { closest } from "../parts/dom.js";
 import { focused } from "../parts/escape.js";
 import type { View } from "./range.js";
 
@@ -52,6 +53,10 @@ export class Scroller extends Component<Props> {
     this.#touchScreen = matchMedia("(pointer: coarse)");
     this.#observer = new ResizeObserver(this.#changed);
     for (const { current } of [this.#frame, this.#content]) if (current) this.#observer.observe(current);
+    // Preact's listeners are not passive, so a swipe would wait for them.
+    for (const type of ["touchstart", "touchend", "touchcancel"] as const) {
+      this.#frame.current?.addEventListener(type, this.#touched, { passive: true });
+    }
   }
 
   override componentWillUnmount() {
@@ -61,7 +66,7 @@ export class Scroller extends Component<Props> {
 
   override getSnapshotBeforeUpdate({ hasLatest }: Props) {
     this.#settle(hasLatest);
-    const row = focused()?.closest<HTMLElement>(".st-message");
+    const row = closest(focused(), ".st-message");
     return row && this.#content.current?.contains(row) ? [row, row.offsetTop] : null;
   }
 
@@ -98,6 +103,7 @@ export class Scroller extends Component<Props> {
 
   /** Scrolls the nth row to the middle. scrollIntoView would also scroll the app's page. */
   center(n: number, takesFocus = false): void {
+    this.#findRows(); // Preact runs the caller's layout effect before componentDidUpdate.
     this.#wanted = this.#rows[n];
     if (takesFocus) this.#wanted?.focus({ preventScroll: true });
     this.#settle(this.props.hasLatest, true);
@@ -186,7 +192,7 @@ export class Scroller extends Component<Props> {
     this.#wanted = undefined;
     const top = this.#position - this.#reserve;
     // New messages must not push away one that the user is editing or reacting to.
-    const work = focused()?.closest(".st-editor, dialog")?.closest<HTMLElement>(".st-message");
+    const work = closest(closest(focused(), ".st-editor, dialog"), ".st-message");
     const isWorkLeaving = work && content.contains(work) && work.offsetTop < top + frame.clientHeight / 3;
     this.#follows = hasLatest && this.#position > this.#end - END_PX && !isWorkLeaving;
     const rows = this.#rows;
@@ -198,10 +204,7 @@ export class Scroller extends Component<Props> {
   override render() {
     const { hasLatest, hasOlder, onChange, children, ...props } = this.props;
     return (
-      <div
-        ref={this.#frame} className="st-messages" onScroll={this.#scrolled} onTouchStart={this.#touched}
-        onTouchEnd={this.#touched} onTouchCancel={this.#touched} {...props}
-      >
+      <div ref={this.#frame} className="st-messages" part="messages" onScroll={this.#scrolled} {...props}>
         <div ref={this.#content} className="st-rows">{children}</div>
       </div>
     );

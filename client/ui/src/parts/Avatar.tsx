@@ -9,11 +9,11 @@ const HUES = 6;
 export function Avatar({ person: { id, name, avatar } }: { person: Person }) {
   const [broken, setBroken] = useState<string>();
   if (avatar && avatar !== broken) {
-    return <img className="st-avatar" src={avatar} alt="" onError={() => setBroken(avatar)} />;
+    return <img className="st-avatar" part="avatar" src={avatar} alt="" onError={() => setBroken(avatar)} />;
   }
   const hue = Array.from(id).reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 9973, 0) % HUES;
   const initial = /[\p{L}\p{N}\p{Emoji_Presentation}]/u.exec(name)?.[0].toUpperCase();
-  return <span className="st-avatar" data-hue={hue} data-initial={initial} aria-hidden />;
+  return <span className="st-avatar" part="avatar" data-hue={hue} data-initial={initial} aria-hidden />;
 }
 
 export function RoomAvatar({ room }: { room: RoomInfo }) {

@@ -33,9 +33,10 @@ export function Dialog({ title, className = "", anchor, onClose, returnTo, quest
     dialog.showModal();
     if (anchor) placeAt(dialog, anchor);
     (dialog.querySelector<HTMLElement>("[data-focus]") ?? dialog.querySelector("input"))?.focus();
-    return () => {
+    // Preact cleans up before it removes the element.
+    return () => queueMicrotask(() => {
       if (!dialog.isConnected) returnTo?.current?.focus();
-    };
+    });
   }, []);
   // Closing it returns the focus. If it were just removed, the app's dialog around it would take that.
   useLayout(() => {
@@ -47,7 +48,7 @@ export function Dialog({ title, className = "", anchor, onClose, returnTo, quest
   // React passes events on to what surrounds the dialog, which must not close, too.
   return (
     <dialog
-      ref={ref} className={`starling starling-dialog ${className}`} aria-label={title}
+      ref={ref} className={`starling starling-dialog ${className}`} part="dialog" aria-label={title}
       data-starling-theme={theme} data-anchored={Boolean(anchor)} role={question && "alertdialog"}
       aria-describedby={question} {...escape}
       onKeyDown={(event) => {

@@ -2,6 +2,7 @@
 
 import { type KeyboardEvent, type RefObject, useEffect } from "react";
 import { isComposing } from "../writing/keys.js";
+import { closest, contains } from "./dom.js";
 
 /** What Escape closes: our elements, and those that the app may render inside of them. */
 const LAYERS = "[data-escape], dialog, [role$=dialog], [role=menu], [role=listbox], [popover]";
@@ -18,7 +19,7 @@ export function closable(close: (() => void) | undefined) {
   return close && {
     "data-escape": "",
     onKeyDown(event: KeyboardEvent) {
-      if (event.key !== "Escape" || (event.target as Element).closest(LAYERS) !== event.currentTarget) return;
+      if (event.key !== "Escape" || closest(event.target, LAYERS) !== event.currentTarget) return;
       event.stopPropagation();
       if (!isComposing(event)) close();
     },
@@ -34,8 +35,8 @@ export function useEscapeClaim(ref: RefObject<HTMLElement | null>): void {
     const controller = new AbortController();
     addEventListener("keydown", (event) => {
       const root = ref.current?.getRootNode() as Document | ShadowRoot | undefined;
-      const layer = event.key === "Escape" && root?.activeElement?.closest(LAYERS);
-      if (layer && layer.hasAttribute("data-escape") && ref.current?.contains(layer)) event.preventDefault();
+      const layer = event.key === "Escape" && closest(root?.activeElement ?? focused(), LAYERS);
+      if (layer && layer.hasAttribute("data-escape") && contains(ref.current, layer)) event.preventDefault();
     }, { capture: true, signal: controller.signal });
     return () => controller.abort();
   }, [ref]);

@@ -18,7 +18,7 @@ export function RoomHeader({ room, onBack, children }: RoomHeaderProps & { child
   const labels = useLabels();
   const [, entry] = useRoom(room.channel);
   return (
-    <div className="st-header">
+    <div className="st-header" part="header">
       {onBack && <BackButton onClick={onBack} />}
       {room.title && <RoomPortrait room={room} />}
       <h2 className="st-title">

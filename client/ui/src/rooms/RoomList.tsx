@@ -105,7 +105,7 @@ const Entry = memo(function Entry({ isSelected, ...fields }: RoomInfo & { isSele
   return (
     <PlaceLink
       className="st-entry" to={{ channel: room.channel }} aria-current={isSelected || undefined}
-      data-muted={room.muted} data-unread={room.unread > 0}
+      part={isSelected ? "room-entry selected" : "room-entry"} data-muted={room.muted} data-unread={room.unread > 0}
     >
       <Boundary source="rooms" input={room} fallback={<bdi className="st-cut">{room.title}</bdi>}>
         <Part name="RoomListItem" props={{ room }} usual={RoomListItem} />

@@ -70,8 +70,8 @@ export function ThreadPane({ channel, mid, reply, onClose, autoFocus, room, ment
   }
 
   return (
-    <section className="st-pane st-thread" aria-label={labels.thread} {...closable(close)}>
-      <div className="st-header">
+    <section className="st-pane st-thread" part="thread" aria-label={labels.thread} {...closable(close)}>
+      <div className="st-header" part="header">
         <h2 className="st-title">{labels.thread}</h2>
         {close && <IconButton icon="close" label={labels.closeThread} onClick={close} />}
       </div>

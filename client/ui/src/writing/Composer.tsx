@@ -177,7 +177,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
 
   return (
     <>
-      <div className="st-box">
+      <div className="st-box" part="composer">
         <Uploads
           channel={channel} uploads={uploads}
           onRemove={(upload) => {
@@ -197,7 +197,7 @@ function Form({ channel, thread, placeholder, autoFocus, mayType }: OwnProps & {
         />
         <IconButton
           className="st-primary st-send" icon="send" label={labels.send} data-idle={!text && uploads.length === 0}
-          onClick={send} onMouseDown={(event) => event.preventDefault()} // A phone's keyboard stays open.
+          part="send" onClick={send} onMouseDown={(event) => event.preventDefault()} // A phone's keyboard stays open.
         />
       </div>
       {hasFiles && (

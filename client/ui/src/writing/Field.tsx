@@ -46,6 +46,9 @@ export function Field({ field, place, value, onChange, onEnter, onKeyDown, ...pr
     if (value) field.current.style.height = `${field.current.scrollHeight}px`;
   }, [field, value]);
 
+  // Only React's `onSelect` also reports a caret that moves without selecting.
+  const noteCaret = () => setCaret(field.current?.selectionStart);
+
   function complete(person: Person) {
     const before = `${value.slice(0, (caret ?? 0) - (typed?.length ?? 0))}${person.name} `;
     const completed = before + value.slice(caret);
@@ -88,10 +91,10 @@ export function Field({ field, place, value, onChange, onEnter, onKeyDown, ...pr
   return (
     <>
       <textarea
-        ref={field} className="st-field" rows={1} dir={value ? "auto" : undefined} value={value}
+        ref={field} className="st-field" part="input" rows={1} dir={value ? "auto" : undefined} value={value}
         aria-autocomplete="list" aria-controls={active && id} aria-activedescendant={active && `${id}${index}`}
         data-escape={active && ""} {...props} onKeyDown={handleKey} onBlur={() => setCaret(undefined)}
-        onSelect={({ currentTarget }) => setCaret(currentTarget.selectionStart)}
+        onSelect={noteCaret} onKeyUp={noteCaret} onClick={noteCaret}
         onChange={({ target }) => {
           onChange(target.value, spelledOut(target), target.selectionStart);
           setCaret(target.selectionStart);

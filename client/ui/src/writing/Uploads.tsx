@@ -2,6 +2,7 @@ import { type RefObject, useEffect, useState } from "react";
 import type { Attachment } from "../check.js";
 import { useAddress, useFileUrl, useStored } from "../files/addresses.js";
 import { CheckedImage, isImage, StoredImage } from "../files/Picture.js";
+import { contains } from "../parts/dom.js";
 import { Icon, IconButton, TextButton } from "../parts/Icon.js";
 import { useOptions, useStable } from "../state/context.js";
 import type { Upload } from "./drafts.js";
@@ -66,7 +67,7 @@ export function DropZone(
         handle(event);
       }, { signal: controller.signal }));
     listen("dragover", () => setAbove(true));
-    listen("dragleave", ({ relatedTarget }) => setAbove(area?.contains(relatedTarget as Node | null) ?? false));
+    listen("dragleave", ({ relatedTarget }) => setAbove(contains(area, relatedTarget)));
     listen("drop", ({ dataTransfer }) => {
       setAbove(false);
       take([...dataTransfer?.files ?? []]);

@@ -3,7 +3,7 @@
 import Drawer from '@mui/material/Drawer';
 import * as Dialog from '@radix-ui/react-dialog';
 import { StarlingProvider, useStarling } from '@starling/client/react';
-import { Room } from '@starling/ui';
+import { Chat as WholeChat, Room } from '@starling/ui';
 import { useRef, useState } from 'react';
 import { createRoot } from 'react-dom/client';
 
@@ -66,19 +66,26 @@ function Popup({ children }) {
   );
 }
 
-function Shadow({ children }) {
+function Shadow({ children, slotted }) {
   const client = useStarling();
   function mount(host) {
     if (!host || host.shadowRoot) return;
     createRoot(host.attachShadow({ mode: 'open' })).render(
       <StarlingProvider client={client}><link rel="stylesheet" href="/styles.css" />{children}</StarlingProvider>);
   }
-  return <Popup><div ref={mount} style={{ height: '100%' }} /></Popup>;
+  return <Popup><div ref={mount} style={{ height: '100%' }}>{slotted}</div></Popup>;
 }
 
 const HOSTS = { radix: Radix, native: Native, mui: Mui, shadow: Shadow, hidden: Popup };
 
+const renderers = { offer: () => <slot /> };
+
 export const SCENES = {
+  slotted: () => (
+    <Shadow slotted={<p><button type="button">Accept</button><button type="button">Decline</button></p>}>
+      <WholeChat renderers={renderers} />
+    </Shadow>
+  ),
   inside({ host, ...props }) {
     const Host = HOSTS[host];
     return <Host><Chat {...props} /></Host>;
