@@ -14,8 +14,11 @@ import { ChatProvider } from "../state/provider.js";
 import type { Place } from "../types.js";
 import styles from "./chat.css";
 import { componentsOf, Slots, SlotsContext } from "./nodes.js";
+import { surviveTranslation } from "./preact.js";
 import { setStyles } from "./styles.js";
 import type { ElementOptions } from "./types.js";
+
+surviveTranslation();
 
 export interface Scene {
   /** With "nothing", it still sends the messages from before a reload. */

@@ -6,6 +6,7 @@ import type { Place } from "../types.js";
 import styles from "./first.css";
 import { keepScrolling, keepTyping } from "./isolation.js";
 import type { Host, Page } from "./page.js";
+import { surviveTranslation } from "./preact.js";
 import { flag, type Properties, read } from "./properties.js";
 import { setStyles } from "./styles.js";
 import type { StarlingEventMap } from "./types.js";
@@ -13,6 +14,8 @@ import { type Kind, View } from "./View.js";
 
 /** An element that returns within this time has only moved, as Turbo's permanent ones do. */
 const MOVE_MS = 200;
+
+surviveTranslation();
 
 export class Controller implements Host {
   readonly own: Properties = {};
