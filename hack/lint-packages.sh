@@ -25,4 +25,4 @@ types client --exclude-entrypoints min
 types client --profile esm-only --entrypoints min
 types cli --profile esm-only
 # It skips exports with a wildcard, unless it gets an example.
-types ui --profile esm-only
+types ui --profile esm-only --include-entrypoints languages/de
