@@ -5,7 +5,7 @@ import { formatsOf, sentence } from "./lib/formats.js";
 
 const { fileSize, number, plural } = formatsOf("ar");
 
-export const labels: Labels & Record<string, unknown> = {
+export const labels: Labels = {
   rooms: "المحادثات",
   untitled: "محادثة",
   noRooms: "لا توجد محادثات بعد",

@@ -5,7 +5,7 @@ import { formatsOf, sentence } from "./lib/formats.js";
 
 const { fileSize, number, plural } = formatsOf("es");
 
-export const labels: Labels & Record<string, unknown> = {
+export const labels: Labels = {
   rooms: "Chats",
   untitled: "Chat",
   noRooms: "Aún no hay chats",

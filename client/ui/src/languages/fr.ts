@@ -5,7 +5,7 @@ import { formatsOf, sentence } from "./lib/formats.js";
 
 const { fileSize, number, plural } = formatsOf("fr");
 
-export const labels: Labels & Record<string, unknown> = {
+export const labels: Labels = {
   rooms: "Conversations",
   untitled: "Conversation",
   noRooms: "Aucune conversation",

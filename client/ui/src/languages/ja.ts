@@ -5,7 +5,7 @@ import { formatsOf, sentence } from "./lib/formats.js";
 
 const { fileSize, number } = formatsOf("ja");
 
-export const labels: Labels & Record<string, unknown> = {
+export const labels: Labels = {
   rooms: "チャット一覧",
   untitled: "チャット",
   noRooms: "チャットはまだありません",

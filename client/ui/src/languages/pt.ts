@@ -5,7 +5,7 @@ import { formatsOf, sentence } from "./lib/formats.js";
 
 const { fileSize, number, plural } = formatsOf("pt");
 
-export const labels: Labels & Record<string, unknown> = {
+export const labels: Labels = {
   rooms: "Conversas",
   untitled: "Conversa",
   noRooms: "Nenhuma conversa ainda",

@@ -5,7 +5,7 @@ import { formatsOf, sentence } from "./lib/formats.js";
 
 const { fileSize, number } = formatsOf("zh");
 
-export const labels: Labels & Record<string, unknown> = {
+export const labels: Labels = {
   rooms: "聊天列表",
   untitled: "聊天",
   noRooms: "暂无聊天",
