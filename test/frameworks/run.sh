@@ -8,7 +8,9 @@ cd "$(dirname "$0")"
 
 need_node_22 "the tests of frameworks"
 need_chromium
+build_starling
 build_client ../../client/js
+build_client ../../client/cli
 npm_install ../browser
 npm_install .
 # A copy, as in an app: through a link, it would find the Vue of its own tests.
@@ -16,5 +18,10 @@ package=node_modules/@starling/client
 rm -rf "$package"
 mkdir -p "$package"
 cp -R ../../client/js/{package.json,dist} "$package"
+
+if command -v micromamba >/dev/null; then
+  PYTHON=$(bash -c '. ../../hack/lib.sh && python_tools')/python
+  export PYTHON
+fi
 
 node_test ./*.test.mjs
