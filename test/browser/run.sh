@@ -45,7 +45,7 @@ case " $* " in
     ;;
 esac
 case " $* " in
-  *nginx*) find_nginx ;;
+  *nginx* | *tutorial*) find_nginx ;;
 esac
 case " $* " in
   *echo*) npm_install ../../examples/laravel-echo ;;
@@ -73,7 +73,7 @@ case " $* " in
 esac
 case " $* " in
   *tutorial*)
-    # Without it, the guide's page in Vue is tested with its backend in Node.
+    # Without it, the tutorial for Python is skipped.
     if command -v micromamba >/dev/null; then
       PYTHON=$(bash -c '. ../../hack/lib.sh && python_tools')/python
       export PYTHON

@@ -9,6 +9,7 @@ interface Notice {
 }
 
 interface ImportMeta {
+  readonly env: { VITE_STARLING_URL?: string };
   readonly hot?: { dispose(callback: () => unknown): void; accept(): void };
 }
 
