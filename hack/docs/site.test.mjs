@@ -11,7 +11,7 @@ import { REPOSITORY } from "./links.mjs";
 const FILES = {
   "main.go": "",
   "docs/README.md": "# Manual\n\n## Start\n\n- [Chat](build-a-chat.md)\n  - [Vue](tutorial/vue.md)\n",
-  "docs/build-a-chat.md": "# Chat\n\n## 2 rooms' `spec.pod`\n\n`{{ user }}` in user:{sub}\n",
+  "docs/build-a-chat.md": "# Chat\n\n## 2 rooms' `spec.pod`\n\n**Use**\n`{{ user }}` in user:{sub}\n",
   "docs/forgotten.md": "# Forgotten\n",
   "docs/tutorial/vue.md": `# Vue
 
@@ -54,6 +54,6 @@ test("links to source files lead to the repository", () => {
   assert.ok(html("tutorial/vue.html").includes(`href="${REPOSITORY}/blob/main/main.go"`));
 });
 
-test("braces are shown as they are written", () => {
-  assert.ok(html("build-a-chat.html").includes("<code>{{ user }}</code> in user:{sub}"));
+test("braces and line breaks are shown as on GitHub", () => {
+  assert.ok(html("build-a-chat.html").includes("<strong>Use</strong> <code>{{ user }}</code> in user:{sub}"));
 });

@@ -41,6 +41,7 @@ export default defineConfig({
     attrs: { disable: true },
     config(markdown) {
       markdown.use(adaptLinks);
+      markdown.renderer.rules.softbreak = () => " "; // Vue would drop a line break between two tags
       markdown.renderer.rules.code_inline = (tokens, index) =>
         `<code v-pre>${markdown.utils.escapeHtml(tokens[index].content)}</code>`;
     },
