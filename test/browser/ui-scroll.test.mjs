@@ -129,7 +129,8 @@ test('new messages push away neither an open editor nor the emojis of a message'
   const page = await site.open('fay', 'room', { channel });
   for (const [action, control] of [['Edit', field(page, 'Edit the message')], ['React', page.getByRole('searchbox')]]) {
     await say(page, `To ${action}`);
-    const row = page.locator('[data-own=true][data-mid]', { hasText: `To ${action}` });
+    const mid = await page.locator('[data-own=true][data-mid]', { hasText: `To ${action}` }).getAttribute('data-mid');
+    const row = page.locator(`[data-mid="${mid}"]`);
     await act(row, action);
     if (action === 'React') await button(page, 'More emojis').click();
     await control.and(page.locator(':focus')).waitFor();

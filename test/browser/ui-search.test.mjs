@@ -100,7 +100,8 @@ test('what the gateway finds is marked in every script, as text, and an input me
   let mid;
   for (const [text] of cases) mid = await site.say(channel, 'ben', text);
   await indexed('bo', 'babel', 2);
-  const page = await site.open('bo', 'search', { channel, labels: { noResults: 'Nichts' } }, { react: 18 });
+  const page = await site.open('bo', 'search', { channel, autoFocus: true, labels: { noResults: 'Nichts' } }, { react: 18 });
+  await box(page).and(page.locator('[part=search]:focus')).waitFor();
   for (const [, query, expected] of cases) {
     await box(page).fill(query);
     await marks(page, expected);
