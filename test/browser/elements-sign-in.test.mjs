@@ -75,6 +75,7 @@ test('a failing token route signs nobody out, and is asked again', async () => {
   const fail = (page) => page.route('**/token', (route) => route.fulfill({ status: 503 }));
   const page = await app.open(member, CHAT, { prepare: fail });
   assert.match(await emitted(page, 'error'), /token-url has answered 503/);
+  await page.getByText("The chat can't be loaded right now.").waitFor();
   await page.unrouteAll();
   await draft(page);
   await fail(page);
@@ -139,11 +140,23 @@ test('a route may answer JSON, and redirect to a sign-in page', async () => {
   await gone(page.getByText('Log in'));
 });
 
+test('a redirect to the sign-in page of another origin signs the member out', async () => {
+  const page = await app.open((await app.member()).member, CHAT, { head: ' ' });
+  await draft(page);
+  const headers = { location: app.site.origin.replace('127.0.0.1', 'localhost') };
+  await page.route('**/token', (route) => route.fulfill({ status: 302, headers }));
+  await page.evaluate('history.pushState(null, "", "/next")');
+  await Promise.all([signedOut(page), forgets(page)]);
+  page.problems = page.problems.filter((text) => !/same-origin|Unsafe attempt/.test(text));
+});
+
 test('a property takes getToken, or a client that stays open', async () => {
   const { member } = await app.member();
   const page = await app.open(member, '<starling-chat></starling-chat>');
   assert.equal(await emitted(page, 'error'), 'configure: no token: set token-url, getToken or client');
   const chat = page.locator('starling-chat');
+  await chat.evaluate((node) => { node.getToken = () => null; });
+  await signedOut(page);
   await chat.evaluate((node) => { node.getToken = async () => (await fetch('/token')).text(); });
   await message(page, 'Welcome').waitFor();
   await chat.evaluate(async (node, script) => {
@@ -159,7 +172,7 @@ test('a property takes getToken, or a client that stays open', async () => {
   assert.equal(await page.evaluate('own.status.phase'), 'online');
 });
 
-test('markup can neither choose the gateway, nor take tokens from another origin', async () => {
+test('markup can neither choose the gateway, nor take tokens from elsewhere', async () => {
   const { member } = await app.member();
   const other = app.site.origin.replace('127.0.0.1', 'localhost');
   const page = await app.open(member, `<starling-chat url="${other}" token-url="${other}/token"></starling-chat>`);
@@ -167,4 +180,6 @@ test('markup can neither choose the gateway, nor take tokens from another origin
   await page.locator('starling-chat').evaluate((chat) => chat.setAttribute('token-url', '/token'));
   await message(page, 'Welcome').waitFor();
   assert.deepEqual(page.sockets.map((socket) => new URL(socket.url()).host), [new URL(app.script).host]);
+  await page.evaluate(() => document.body.appendChild(document.createElement('starling-badge')).setAttribute('token-url', '/upload'));
+  await emitted(page, 'error', (text) => text.includes('token-url must be the same'));
 });

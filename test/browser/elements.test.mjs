@@ -40,7 +40,7 @@ test('attributes and properties change at any time, also before the script has l
   const { member, channel } = await app.member();
   const other = await app.site.room('Other', member);
   await app.site.say(other, member, 'Elsewhere');
-  const page = await app.open(member, tag('room', 'chat:unknown', 'threads="false"'), { script: '/none.js' });
+  const page = await app.open(member, tag('room', 'chat:unknown', 'threads="False"'), { script: '/none.js' });
   const room = page.locator('starling-room');
   await set(room, { channel, labels: { send: 'Go' } });
   await app.call(page, 'signIn');
@@ -78,7 +78,7 @@ test('elements share a connection, which ends with the last one, and a draft out
   await connections(page, 1);
 });
 
-test('a moved element keeps its draft, and its place in the list', async () => {
+test('a moved element keeps its draft, the focus, and its place in the list', async () => {
   const { member, channel } = await app.member();
   fill(channel, 40);
   await app.site.say(channel, member, 'The end');
@@ -89,6 +89,7 @@ test('a moved element keeps its draft, and its place in the list', async () => {
   await page.locator('starling-room').evaluate((node) => document.body.prepend(node));
   await app.site.say(channel, 'ben', 'Later');
   await until(() => inView(message(page, 'Later')), Boolean, 'the new message in view');
+  await hasFocus(field(page));
   await hasValue(field(page), 'Half a thought');
   assert.equal(page.sockets.length, 1);
 });
@@ -117,6 +118,12 @@ test('a popup counts while it is closed, and loads the chat when it is opened', 
   await set(page.locator('starling-popup'), { open: true });
   await hasValue(field(page), 'And also');
   await hasFocus(button(page, 'Open the chat'));
+  // Turbo would cache the attribute, and remove it when it morphs the page.
+  assert.equal(await page.locator('starling-popup').getAttribute('open'), null);
+  await act(message(page, 'Welcome'), 'Reply in a thread');
+  await button(page, 'Close the chat').click();
+  await button(page, 'Open the chat').click();
+  await hasFocus(field(page));
 });
 
 test("a popup fills a phone's screen, and lists all rooms without a channel", async () => {
@@ -128,6 +135,13 @@ test("a popup fills a phone's screen, and lists all rooms without a channel", as
   assert.deepEqual(await page.getByRole('dialog').boundingBox(), { x: 0, y: 0, ...PHONE.viewport });
   await until(() => app.site.backend.unread(member, [channel]), ({ unread }) => !unread[channel], 'the read position');
   await audit(page, 'element-popup-phone');
+  const [popup, modal] = [page.locator('starling-popup'), page.locator(':modal')];
+  await popup.evaluate((node) => document.body.prepend(node));
+  await modal.waitFor();
+  await set(popup, { hidden: true });
+  await page.getByRole('heading', { name: 'App' }).tap();
+  await set(popup, { hidden: false });
+  await modal.waitFor();
   await button(page, 'Close the chat').tap();
   await gone(page.getByRole('dialog'));
 });
@@ -152,6 +166,16 @@ test("the page's styles don't reach the chat, nor its styles the page", async ()
     return page.locator('starling-chat').screenshot();
   }
   await until(async () => (await picture(true)).equals(await picture(false)), Boolean, 'equal pictures');
+});
+
+test('a room has the size that the page gives it, and stays inside its container', async () => {
+  const { member, channel } = await app.member();
+  const page = await app.open(member, `<div class="row"><div class="col"><h2>Chat</h2>${tag('room', channel)}</div></div>
+    <div class="d-flex">${tag('room', channel, 'style="width: 360px; height: 300px"')}</div>
+    <div style="height: 400px">${tag('room', channel)}</div>`, { head: '<link rel="stylesheet" href="/bootstrap.css">' });
+  const boxes = await Promise.all([0, 1, 2].map((n) => page.locator('.starling-room').nth(2).waitFor()
+    .then(() => page.locator('.starling-room').nth(n).boundingBox())));
+  assert.deepEqual([boxes.map(({ height }) => height), boxes[1].width], [[640, 300, 400], 360]);
 });
 
 test("typing triggers none of the page's shortcuts, and submits none of its forms", async () => {
@@ -201,6 +225,7 @@ test("the app's nodes have the page's styles, keep their state, and fail alone",
   await page.getByText('My inbox').waitFor();
   await page.getByText('<i>Launch').waitFor();
   await page.getByTitle('Around').getByText('Welcome').waitFor();
+  assert.match(await page.getByTitle('Around').first().textContent(), /Ben.*Welcome/);
   await page.getByText("This message can't be shown.").waitFor();
   assert.match(await emitted(page, 'error'), /^renderers.broken: must return a DOM node/);
   assert.equal(await styleOf(field(page, 'Price'), 'color'), 'rgb(0, 128, 0)');

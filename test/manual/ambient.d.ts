@@ -4,10 +4,6 @@ interface Order {
   total: number;
 }
 
-interface Notice {
-  text: string;
-}
-
 interface ImportMeta {
   readonly env: { VITE_STARLING_URL?: string };
   readonly hot?: { dispose(callback: () => unknown): void; accept(): void };

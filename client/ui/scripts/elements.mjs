@@ -33,11 +33,11 @@ function plugin(folder, importer) {
   };
 }
 
-/** Leaves out of the first file what only a chat needs: most words, and the imitation of React's DOM. */
+/** Leaves out of the first file what only a chat needs: most words and icons, and the imitation of React's DOM. */
 const lighter = {
   name: "lighter",
   setup({ onResolve }) {
-    onResolve({ filter: /\/labels\.js$/ }, () => ({ path: resolve("src/firstLabels.ts") }));
+    onResolve({ filter: /\/(labels|icons)\.js$/ }, () => ({ path: resolve("src/first.ts") }));
     onResolve({ filter: /^react(-dom\/client|\/jsx-runtime)?$/ }, () => ({ path: resolve("scripts/preact-core.mjs") }));
   },
 };

@@ -1,4 +1,4 @@
-import { english as first } from "./firstLabels.js";
+import { english as first } from "./first.js";
 
 /** All words of the components. The option `labels` replaces any of them. */
 export const english = {

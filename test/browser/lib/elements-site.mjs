@@ -96,8 +96,9 @@ class App {
       return response.end(rest === 'json' ? JSON.stringify({ token }) : token);
     }
     const file = FILES[url] ?? `${OUT}elements${url}`;
-    if (!existsSync(file)) return response.writeHead(204).end();
-    return response.writeHead(200, { 'content-type': TYPES[file.split('.').at(-1)] }).end(readFileSync(file));
+    const type = TYPES[file.split('.').at(-1)];
+    if (!type || !existsSync(file)) return response.writeHead(204).end();
+    return response.writeHead(200, { 'content-type': type }).end(readFileSync(file));
   }
 }
 

@@ -14,6 +14,7 @@ import { OptionsProvider } from "../state/provider.js";
 import type { Counts, Place, SentMessage } from "../types.js";
 import type * as ChatFile from "./chat.js";
 import type { Controller } from "./controller.js";
+import type { Page } from "./page.js";
 import { hasUnsent } from "./storage.js";
 import type { ElementOptions } from "./types.js";
 
@@ -23,7 +24,7 @@ interface Props {
   host: Controller;
   /** Null if nobody is signed in, and undefined while that is unknown. */
   client: Starling | null | undefined;
-  hasMember: boolean;
+  page: Page;
   channel: string | undefined;
   options: ElementOptions;
 }
@@ -89,26 +90,26 @@ function Tell({
 }
 
 function Body({ badge, ...props }: Props & { badge: ReactNode }) {
-  const { host, client, hasMember, channel, options } = props;
+  const { host, client, page, channel, options } = props;
   if (host.kind === "badge") return badge;
   if (host.kind !== "popup") return client === null ? <SignedOut /> : <Island {...props} shows={host.kind} />;
   // The button neither blinks during a navigation, nor appears for a visitor who is not signed in.
-  if (!client && !hasMember) return null;
+  if (!client && !page.hasMember) return null;
 
   function toggle(open: boolean) {
-    host.open = open;
+    host.set("open", open);
     host.emit("starling-toggle", { open });
   }
 
   return (
-    <Frame isOpen={host.open} onToggle={toggle} badge={badge}>
+    <Frame isOpen={Boolean(host.own.open)} onToggle={toggle} badge={badge}>
       {(autoFocus) => <Island {...props} options={{ autoFocus, ...options }} shows={channel ? "room" : "chat"} />}
     </Frame>
   );
 }
 
 /** Loads the chat's file, and lets it render. That has its own copy of Preact, so no context reaches it. */
-function Island({ host, client, options, shows }: Props & Pick<ChatFile.Scene, "shows">) {
+function Island({ host, page, client, options, shows }: Props & Pick<ChatFile.Scene, "shows">) {
   const { value: file, retry } = useLoaded("script", loadChat);
   const ref = useRef<HTMLDivElement>(null);
   const mounted = useRef<ChatFile.Mounted>(undefined);
@@ -128,7 +129,7 @@ function Island({ host, client, options, shows }: Props & Pick<ChatFile.Scene, "
       <div ref={ref} className="contents" />
       {!(file && client) && shows !== "nothing" && (
         <Waiting>
-          <Loading retry={retry} />
+          <Loading retry={!client && page.hasFailed ? () => page.check() : retry} />
         </Waiting>
       )}
     </>

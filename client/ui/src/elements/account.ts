@@ -14,7 +14,7 @@ export interface AccountListener {
 }
 
 export class Account {
-  /** It exists unless the user is signed out, or the first question is open. */
+  /** It exists while a member is known. Without one, drafts and messages would not survive a reload. */
   client: Starling | undefined;
   /** The numbers of the latest question, and of the latest one that has an answer or has failed. */
   asked = 0;
@@ -38,7 +38,6 @@ export class Account {
       if (question > this.#answered) this.#accept(question, identity, url);
     } catch (error) {
       if (question < this.#answered) return;
-      this.client ??= this.#create(url); // It keeps asking.
       this.#settle(question);
       throw error;
     }

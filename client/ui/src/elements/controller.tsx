@@ -4,10 +4,10 @@ import type { Starling } from "@starling/client";
 import { createRoot, type Root } from "react-dom/client";
 import type { Place } from "../types.js";
 import styles from "./first.css";
-import { keepScrolling, keepTyping } from "./isolation.js";
+import { keepFocus, keepScrolling, keepTyping } from "./isolation.js";
 import type { Host, Page } from "./page.js";
 import { surviveTranslation } from "./preact.js";
-import { flag, type Properties, read } from "./properties.js";
+import { type Properties, read } from "./properties.js";
 import { setStyles } from "./styles.js";
 import type { StarlingEventMap } from "./types.js";
 import { type Kind, View } from "./View.js";
@@ -18,13 +18,13 @@ const MOVE_MS = 200;
 surviveTranslation();
 
 export class Controller implements Host {
-  readonly own: Properties = {};
+  readonly own: Properties = { open: false };
   readonly element: HTMLElement;
   readonly kind: Kind;
   #page: Page;
   #container = Object.assign(document.createElement("div"), { className: "reset" });
   #root: Root | undefined;
-  #restoreScrolling: () => void;
+  #afterMove: (() => void)[];
   #removal: ReturnType<typeof setTimeout> | undefined;
   #isDue = false;
   /** The client of the last rendering that knew who is signed in. */
@@ -37,7 +37,7 @@ export class Controller implements Host {
     const shadow = element.attachShadow({ mode: "open" });
     shadow.append(this.#container);
     keepTyping(shadow);
-    this.#restoreScrolling = keepScrolling(shadow);
+    this.#afterMove = [keepScrolling(shadow), keepFocus(shadow)];
   }
 
   get place(): Place | null | undefined {
@@ -47,37 +47,30 @@ export class Controller implements Host {
 
   set place(place: Place | null | undefined) {
     this.#chosen = place;
-    this.updateSoon();
-  }
-
-  get open(): boolean {
-    return flag(this.element.getAttribute("open") ?? "false");
-  }
-
-  set open(value: unknown) {
-    if (typeof value === "string" ? flag(value) : value) this.element.setAttribute("open", "");
-    else this.element.removeAttribute("open");
+    this.#updateSoon();
   }
 
   set(name: keyof Properties, given: unknown): void {
-    const value = read(name, given);
+    const value = name === "open" ? Boolean(read(name, given)) : read(name, given);
+    // A popup opens at the latest messages again.
+    if (name === "open" && this.own.open && !value) this.#chosen &&= { channel: this.#chosen.channel };
     const closesRoom = name === "channel" && this.own.channel && !value;
     if (/^(channel|message|thread|reply)$/.test(name)) this.#chosen = closesRoom ? null : undefined;
     if (value === undefined) delete this.own[name];
     else Reflect.set(this.own, name, value);
-    this.updateSoon();
+    this.#updateSoon();
   }
 
   connected(): void {
     clearTimeout(this.#removal);
     if (this.#root) {
-      this.#restoreScrolling();
+      for (const restore of this.#afterMove) restore();
     } else {
       setStyles(this.element.shadowRoot as ShadowRoot, styles);
       this.#root = createRoot(this.#container);
       this.#page.add(this);
     }
-    this.updateSoon();
+    this.#updateSoon();
   }
 
   disconnected(): void {
@@ -90,7 +83,7 @@ export class Controller implements Host {
   }
 
   /** Applies all changes of this task together. */
-  updateSoon(): void {
+  #updateSoon(): void {
     if (this.#isDue || !this.#root) return;
     this.#isDue = true;
     queueMicrotask(() => {
@@ -105,8 +98,8 @@ export class Controller implements Host {
       if (this.#client) this.#forget();
       this.#client = client;
     }
-    const { url, tokenUrl, getToken, client: _, channel, message, thread, reply, ...options } = this.#options;
-    this.#root?.render(<View host={this} hasMember={this.#page.hasMember} {...{ client, channel, options }} />);
+    const { url, tokenUrl, getToken, client: _, channel, message, thread, reply, open, ...options } = this.#options;
+    this.#root?.render(<View host={this} page={this.#page} {...{ client, channel, options }} />);
   }
 
   /** Removes what the previous member has left on the screen. */

@@ -5,15 +5,12 @@ import type { Page } from "./page.js";
 import { ATTRIBUTES, PROPERTIES } from "./properties.js";
 import type { Kind } from "./View.js";
 
-/** The properties that the user changes, too. */
-const STATE = ["place", "open"] as const;
-
 export function define(kind: Kind, page: Page): void {
   // A server has no elements, and a page may load the script twice.
   if (typeof customElements === "undefined" || customElements.get(`starling-${kind}`)) return;
 
   class StarlingElement extends HTMLElement {
-    static observedAttributes = [...ATTRIBUTES.keys(), "open"];
+    static observedAttributes = [...ATTRIBUTES.keys()];
     #controller = new Controller(this, kind, page);
 
     static {
@@ -27,21 +24,19 @@ export function define(kind: Kind, page: Page): void {
           },
         });
       }
-      for (const name of STATE) {
-        Object.defineProperty(this.prototype, name, {
-          get(this: StarlingElement) {
-            return this.#controller[name];
-          },
-          set(this: StarlingElement, value: unknown) {
-            Reflect.set(this.#controller, name, value);
-          },
-        });
-      }
+    }
+
+    get place() {
+      return this.#controller.place;
+    }
+
+    set place(place) {
+      this.#controller.place = place;
     }
 
     connectedCallback() {
       // Properties that were set before this script had loaded hide our accessors.
-      for (const name of [...PROPERTIES, ...STATE].filter((one) => Object.hasOwn(this, one))) {
+      for (const name of [...PROPERTIES, "place"].filter((one) => Object.hasOwn(this, one))) {
         const value: unknown = Reflect.get(this, name);
         Reflect.deleteProperty(this, name);
         Reflect.set(this, name, value);
@@ -56,7 +51,6 @@ export function define(kind: Kind, page: Page): void {
     attributeChangedCallback(attribute: string, _before: string | null, value: string | null) {
       const name = ATTRIBUTES.get(attribute);
       if (name) this.#controller.set(name, value);
-      else this.#controller.updateSoon();
     }
   }
 

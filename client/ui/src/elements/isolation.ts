@@ -27,3 +27,16 @@ export function keepScrolling(root: ShadowRoot): () => void {
     for (const [element, top] of positions) element.scrollTop = top;
   };
 }
+
+/** A moved element also loses the focus. Returns a function that gives it back. */
+export function keepFocus(root: ShadowRoot): () => void {
+  let last: HTMLElement | undefined;
+  const note = () => {
+    if (root.host.isConnected) last = (root.activeElement as HTMLElement | null) ?? undefined;
+  };
+  root.addEventListener("focusin", note);
+  root.addEventListener("focusout", () => setTimeout(note));
+  return () => {
+    if (document.activeElement === document.body) last?.focus({ preventScroll: true });
+  };
+}

@@ -3,6 +3,7 @@
 import { fieldsOf } from "../check.js";
 
 const EVENTS = [
+  "online",
   "popstate",
   "turbo:render",
   "turbo:submit-end",
@@ -12,7 +13,7 @@ const EVENTS = [
   "htmx:after:history:push",
 ];
 
-/** Calls a function after each navigation, and when the user returns to the page, until the signal aborts. */
+/** Calls a function after each navigation, and when the user or the network returns, until the signal aborts. */
 export function onNavigation(navigated: () => void, signal: AbortSignal): void {
   const options = { signal, capture: true };
   for (const type of EVENTS) addEventListener(type, navigated, options);

@@ -38,6 +38,7 @@ export class Slots {
     const wrapper = document.createElement("starling-slot");
     wrapper.slot = slot.name = `${PREFIX}${++count}`;
     wrapper.style.display = "contents";
+    wrapper.setAttribute("hx-history", "false"); // htmx would keep the messages in its storage after a sign-out.
     wrapper.append(content);
     for (const set of [wrappers, this.#shown]) set.add(wrapper);
     this.#host.append(wrapper);
@@ -96,7 +97,7 @@ function Nodes({ render, props }: { render: Render<Props>; props: Props }) {
   return (
     <>
       <slot ref={ref} name={PREFIX} />
-      {usual && createPortal(props.children as ReactNode, usual)}
+      {usual && createPortal(<div className="contents">{props.children as ReactNode}</div>, usual)}
     </>
   );
 }

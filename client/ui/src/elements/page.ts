@@ -12,7 +12,16 @@ const LINGER_MS = 1_000;
 const GATHER_MS = 20;
 const TOKEN_MS = 10_000;
 const RETRY_MS = 3_000;
-const NO_TOKEN = "no token: set token-url, getToken or client";
+const MAX_RETRY_MS = 30_000;
+const NEW_FUNCTION_MS = 1_000;
+
+function missing(): never {
+  throw new Error("no token: set token-url, getToken or client");
+}
+
+function conflicting(): never {
+  throw new Error("token-url must be the same in all elements of a page");
+}
 
 /** An element, as the page sees it. */
 export interface Host {
@@ -34,7 +43,7 @@ export class Page {
   /** It stays when its element goes. */
   #source: TokenSource | undefined;
   #account = new Account({
-    source: () => this.#source ?? (() => Promise.reject(new Error(NO_TOKEN))),
+    source: () => this.#source ?? missing,
     changed: () => this.#render(),
     switched: () => this.#tabs?.postMessage("check"),
     failed: (error) => this.#report(error, "connection"),
@@ -42,8 +51,9 @@ export class Page {
   /** These exist while there is an element or a connection. */
   #watching: AbortController | undefined;
   #tabs: BroadcastChannel | undefined;
-  #checkTimer: Timer | undefined;
+  #planned: { at: number; timer: Timer } | undefined;
   #restTimer: Timer | undefined;
+  #failures = 0;
   #isSending: (client: Starling) => boolean;
 
   constructor(isSending: (client: Starling) => boolean) {
@@ -55,7 +65,7 @@ export class Page {
     const isMoved = `${configuration.url ?? url}` !== `${url}`;
     this.configuration = { ...this.configuration, ...configuration };
     if (isMoved && this.#account.client) void this.#account.signOut();
-    if (isMoved) this.check();
+    if (isMoved || configuration.getToken) this.check();
     this.update();
   }
 
@@ -72,13 +82,11 @@ export class Page {
 
   /** Applies changed properties. */
   update(): void {
-    const own = this.#first("getToken") ?? this.#first("tokenUrl") ?? this.#source;
-    const source = this.#first("client") ? undefined : own;
+    const before = this.#source;
+    this.#source = this.#first("client") ? undefined : (this.#first("getToken") ?? this.#tokenUrl() ?? before);
     // Templates create a new function with each rendering.
-    const isSame = source === this.#source || (typeof source === "function" && typeof this.#source === "function");
-    this.#source = source;
-    if (!isSame) this.check();
-    if (!source) this.#account.client?.disconnect();
+    if (this.#source !== before) this.check(typeof before === "function" ? NEW_FUNCTION_MS : GATHER_MS);
+    if (!this.#source) this.#account.client?.disconnect();
     this.#render();
   }
 
@@ -86,8 +94,9 @@ export class Page {
   clientOf(host: Host): Starling | null | undefined {
     const given = host.own.client ?? this.#first("client");
     if (given) return given as Starling;
-    const { client = null, settled } = this.#account;
-    return settled >= (this.#hosts.get(host) ?? Infinity) ? client : undefined;
+    const { client, identity, settled } = this.#account;
+    if (settled < (this.#hosts.get(host) ?? Infinity)) return undefined;
+    return identity && client;
   }
 
   /** Whether somebody was signed in when the page last asked. */
@@ -95,9 +104,17 @@ export class Page {
     return Boolean(this.#account.identity);
   }
 
-  /** Asks soon who is signed in. */
-  check(): void {
-    this.#plan(GATHER_MS, () => void this.#ask());
+  /** Whether all attempts to learn who is signed in have failed. */
+  get hasFailed(): boolean {
+    return this.#account.identity === undefined && this.#account.settled > 0;
+  }
+
+  /** Asks who is signed in, within a time. */
+  check(ms = GATHER_MS): void {
+    const at = performance.now() + ms;
+    if (!this.#watching || (this.#planned && this.#planned.at <= at)) return;
+    this.#cancelCheck();
+    this.#planned = { at, timer: setTimeout(() => void this.#ask(), ms) };
   }
 
   signIn(): void {
@@ -112,7 +129,7 @@ export class Page {
   }
 
   #signOutHere(): Promise<unknown> {
-    clearTimeout(this.#checkTimer);
+    this.#cancelCheck();
     return Promise.all([this.#account.signOut(), this.#first("client")?.close()]);
   }
 
@@ -120,24 +137,32 @@ export class Page {
     return this.configuration[name] ?? [...this.#hosts.keys()].sort(byPresence).find(({ own }) => own[name])?.own[name];
   }
 
-  #plan(ms: number, step: () => void): void {
-    clearTimeout(this.#checkTimer);
-    if (this.#watching) this.#checkTimer = setTimeout(step, ms);
+  /** If one of several addresses won, injected markup could choose the member. */
+  #tokenUrl(): TokenSource | undefined {
+    const url = this.#first("tokenUrl");
+    const differs = ({ element, own }: Host) => element.isConnected && (own.tokenUrl ?? url) !== url;
+    return !this.configuration.tokenUrl && [...this.#hosts.keys()].some(differs) ? conflicting : url;
+  }
+
+  #cancelCheck(): void {
+    clearTimeout(this.#planned?.timer);
+    this.#planned = undefined;
   }
 
   async #ask(): Promise<void> {
     const { url } = this.configuration;
-    if (!url || !this.#source) {
-      // The page's own script may still provide it.
-      const missing = url ? NO_TOKEN : "no gateway: call configure({ url })";
-      return this.#plan(RETRY_MS, () => this.#first("client") ?? this.#report(new Error(missing), "configure"));
-    }
+    this.#cancelCheck();
+    if (this.#first("client")) return;
     try {
+      if (!url) throw new Error("no gateway: call configure({ url })");
+      if (!this.#source) missing();
       await this.#account.ask(url, { reason: "connect", signal: AbortSignal.timeout(TOKEN_MS) });
-    } catch (error) {
-      this.#report(error instanceof Error ? error : new Error("getToken has failed", { cause: error }), "token");
-      // A client that has a token would go on as a member who may have signed out.
-      if (this.hasMember) this.#plan(RETRY_MS, () => void this.#ask());
+      this.#failures = 0;
+    } catch (cause) {
+      const error = cause instanceof Error ? cause : new Error("getToken has failed", { cause });
+      if (url && this.#source) this.#report(error, "token");
+      else if (this.#failures > 0) this.#report(error, "configure"); // At first, the page's script may be late.
+      this.check(Math.min(++this.#failures * RETRY_MS, MAX_RETRY_MS));
     }
   }
 
@@ -170,7 +195,7 @@ export class Page {
     if (this.#hosts.size > 0) return;
     if (client && this.#isSending(client)) return this.#restSoon();
     client?.disconnect();
-    clearTimeout(this.#checkTimer);
+    this.#cancelCheck();
     this.#watching?.abort();
     this.#tabs?.close();
     this.#watching = this.#tabs = undefined;

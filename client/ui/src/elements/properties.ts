@@ -3,10 +3,11 @@
 import type { Place } from "../types.js";
 import type { ElementOptions } from "./types.js";
 
-export type Properties = ElementOptions & Partial<Place>;
+export type Properties = ElementOptions & Partial<Place> & { open?: boolean };
 
 const text = (value: string) => value || undefined;
-export const flag = (value: string) => value !== "false";
+/** Python prints "False", and PHP "0". */
+const flag = (value: string) => !/^(false|0)$/i.test(value);
 
 /** How each property reads a string. Those with null have no attribute. */
 const READERS: Record<keyof Properties, ((value: string) => unknown) | null> = {
@@ -19,6 +20,7 @@ const READERS: Record<keyof Properties, ((value: string) => unknown) | null> = {
   layout: text,
   locale: text,
   maxFileBytes: Number,
+  open: flag,
   threads: flag,
   edits: flag,
   deletions: flag,

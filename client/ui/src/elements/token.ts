@@ -37,8 +37,10 @@ async function fetchToken(address: string, signal: AbortSignal): Promise<string 
   }
   // Asked for JSON, Laravel and Rails answer 401 instead of redirecting.
   const headers = { Accept: "application/json, text/plain" };
-  const response = await fetch(address, { mode: "same-origin", cache: "no-store", headers, signal });
-  if (response.status === 401 || response.status === 403) return null;
+  const options = { mode: "same-origin", cache: "no-store", headers, signal } as const;
+  // A redirect to a sign-in page of another origin looks like a failure of the network.
+  const response = await fetch(address, options).catch(() => fetch(address, { ...options, redirect: "manual" }));
+  if (response.status === 401 || response.status === 403 || response.type === "opaqueredirect") return null;
   if (!response.ok) throw new Error(`token-url has answered ${response.status}`);
   const body = await response.text();
   const isSignInPage = response.redirected && !identityOf(body);

@@ -76,18 +76,25 @@ function Panel({ takesFocus, onClose, children }: { takesFocus: boolean; onClose
   const [labels, ref] = [useLabels(), useRef<HTMLDialogElement>(null)];
   useLayout(() => {
     const [dialog, phone] = [ref.current as HTMLDialogElement, matchMedia(PHONE)];
+    const frame = dialog.parentElement as HTMLElement;
     function show() {
-      if (!dialog.isConnected) return;
+      // A hidden dialog would block the page.
+      const isModal = phone.matches && frame.offsetWidth > 0;
+      if (!dialog.isConnected || (dialog.open && dialog.matches(":modal") === isModal)) return;
       const own = dialog.matches(":focus-within") ? focused() : null;
       dialog.close();
-      if (phone.matches) dialog.showModal();
+      if (isModal) dialog.showModal();
       else dialog.open = true; // show() would take the focus
       own?.focus();
     }
     show();
     if (takesFocus) dialog.focus();
+    // The sizes change when the page hides the popup, or moves it, which ends a dialog's modality.
+    const observer = new ResizeObserver(() => setTimeout(show));
+    for (const element of [frame, dialog]) observer.observe(element);
     phone.addEventListener("change", show);
     return () => {
+      observer.disconnect();
       phone.removeEventListener("change", show);
       dialog.close();
     };

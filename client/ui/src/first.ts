@@ -1,4 +1,6 @@
-/** The words of a badge and of a closed popup. In the elements' first file, this takes the place of labels.ts. */
+// The words and icons of a badge and of a closed popup. In the elements' first file, this takes the place of
+// labels.ts and parts/icons.ts.
+
 export const english = {
   untitled: "Chat",
   unread: (count: number) => `${count} unread`,
@@ -9,4 +11,10 @@ export const english = {
   chatFailed: "The chat can't be loaded right now.",
   loading: "Loading…",
   retry: "Try again",
+};
+
+export const ICONS = {
+  fold: "M5 9l7 7 7-7",
+  reply: "M4 5h16v11H10l-4 4v-4H4z",
+  warning: "M3 12a9 9 0 1018 0 9 9 0 10-18 0M12 7.5V13M12 16v.5",
 };
