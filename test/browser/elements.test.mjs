@@ -78,6 +78,13 @@ test('elements share a connection, which ends with the last one, and a draft out
   await connections(page, 1);
 });
 
+test('only the element of a refused room reports that', async () => {
+  const page = await app.open((await app.member()).member, `<starling-badge></starling-badge>${tag('room', 'chat:private')}`);
+  await page.getByText('This room is private').waitFor();
+  await emitted(page, 'error');
+  assert.equal((await page.evaluate('events')).filter(([type]) => type === 'error').length, 1);
+});
+
 test('a moved element keeps its draft, the focus, and its place in the list', async () => {
   const { member, channel } = await app.member();
   fill(channel, 40);

@@ -1,6 +1,7 @@
 // What all elements of a page share: their configuration, who is signed in, and one connection.
 
 import type { Starling } from "@starling/client";
+import type { Place } from "../types.js";
 import { Account } from "./account.js";
 import { onNavigation } from "./navigation.js";
 import type { TokenSource } from "./token.js";
@@ -27,6 +28,7 @@ function conflicting(): never {
 export interface Host {
   readonly own: ElementOptions;
   readonly element: Element;
+  readonly place: Place | null | undefined;
   render(): void;
   report(error: Error, source: string): void;
 }
@@ -173,7 +175,9 @@ export class Page {
   }
 
   #report(error: Error, source: string): void {
-    for (const host of this.#hosts.keys()) host.report(error, source);
+    const [all, { channel }] = [[...this.#hosts.keys()], error as { channel?: string }];
+    const concerned = all.filter(({ place }) => channel && place?.channel === channel);
+    for (const host of concerned.length > 0 ? concerned : all) host.report(error, source);
   }
 
   #watch(): void {
