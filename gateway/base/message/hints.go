@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/starling-realtime/starling/gateway/base/rawjson"
 	"github.com/starling-realtime/starling/hub"
 )
 
@@ -41,6 +42,10 @@ func (h Hints) Features() (names []string) {
 // MaxNames is how many members a message can name.
 const MaxNames = 50
 
+// maxEntries is how much of "mentions" and of "notify" is read, valid or not. All rooms wait for
+// the one writer that reads them.
+const maxEntries = 4 * MaxNames
+
 // A Name is a member whom a message names. IsDirect is set for those in "mentions", and not for
 // those who are only in "notify".
 type Name struct {
@@ -51,19 +56,19 @@ type Name struct {
 // Names returns the first [MaxNames] members that the payload names, each once, and without the
 // sender. It ignores everything that is not a valid member ID in the right place.
 func (m *Message) Names() (names []Name) {
-	add := func(id json.RawMessage, isDirect bool) {
-		member := textOf(id)
+	add := func(id []byte, isDirect bool) {
+		member := string(rawjson.Text(id))
 		isKnown := slices.ContainsFunc(names, func(n Name) bool { return n.Member == member })
-		if !isKnown && member != m.From && hub.CheckName("member", member) == nil {
+		if len(names) < MaxNames && !isKnown && member != m.From && hub.CheckName("member", member) == nil {
 			names = append(names, Name{member, isDirect})
 		}
 	}
-	fields := m.fieldsIfAny(`"mentions"`, `"notify"`)
-	for list := listOf(fields["mentions"]); len(list) > 0 && len(names) < MaxNames; list = list[1:] {
-		add(fieldsOf(list[0])["id"], true)
+	payload := m.payloadIfAny(`"mentions"`, `"notify"`)
+	for mention := range rawjson.Elements(rawjson.Field(payload, "mentions"), maxEntries) {
+		add(rawjson.Field(mention, "id"), true)
 	}
-	for list := listOf(fields["notify"]); len(list) > 0 && len(names) < MaxNames; list = list[1:] {
-		add(list[0], false)
+	for id := range rawjson.Elements(rawjson.Field(payload, "notify"), maxEntries) {
+		add(id, false)
 	}
 	return names
 }
@@ -73,10 +78,8 @@ const MaxFiles = 100
 
 // Files returns the IDs of the files that the payload lists, and those of their previews.
 func (m *Message) Files() (ids []string) {
-	list := listOf(m.fieldsIfAny(`"files"`)["files"])
-	for _, file := range list[:min(len(list), MaxFiles)] {
-		fields := fieldsOf(file)
-		for _, id := range [...]string{textOf(fields["id"]), textOf(fields["preview"])} {
+	for file := range rawjson.Elements(rawjson.Field(m.payloadIfAny(`"files"`), "files"), MaxFiles) {
+		for _, id := range [...]string{textIn(file, "id"), textIn(file, "preview")} {
 			if hub.CheckName("id", id) == nil && !slices.Contains(ids, id) {
 				ids = append(ids, id)
 			}
@@ -94,53 +97,35 @@ const maxText = 256 << 10
 // Text returns what a search reads: the payload's "text", the strings of an open message, which
 // continue that text, and the names of its files.
 func (m *Message) Text() string {
-	fields := fieldsOf(m.Payload)
-	text := []byte(textOf(fields["text"]))
-	if textOf(fields["state"]) != "" {
-		for _, item := range listOf(fields["items"]) {
+	payload := m.payloadIfAny(`"text"`, `"items"`, `"files"`)
+	text := []byte(textIn(payload, "text"))
+	if textIn(payload, "state") != "" {
+		for item := range rawjson.Elements(rawjson.Field(payload, "items"), maxText) {
 			if isText(item) {
-				text = append(text, textOf(item)...)
+				text = append(text, rawjson.Text(item)...)
 			} else {
 				text = append(text, ' ')
 			}
 		}
 	}
-	for _, file := range listOf(fields["files"]) {
-		text = append(append(text, ' '), textOf(fieldsOf(file)["name"])...)
+	for file := range rawjson.Elements(rawjson.Field(payload, "files"), MaxFiles) {
+		text = append(append(text, ' '), textIn(file, "name")...)
 	}
 	return string(text[:min(len(text), maxText)])
 }
 
-// fieldsIfAny returns the payload's fields. It saves the parsing, and returns nil, if the payload
-// contains none of the quoted names.
-func (m *Message) fieldsIfAny(quoted ...string) map[string]json.RawMessage {
+// payloadIfAny returns the payload if it is valid JSON. It saves the parsing, and returns nil, if
+// the payload contains none of the quoted names.
+func (m *Message) payloadIfAny(quoted ...string) []byte {
 	const escapedLetter = `\u00`
 	has := func(text string) bool { return bytes.Contains(m.Payload, []byte(text)) }
-	if !slices.ContainsFunc(quoted, has) && !has(escapedLetter) {
+	if !slices.ContainsFunc(quoted, has) && !has(escapedLetter) || !json.Valid(m.Payload) {
 		return nil
 	}
-	return fieldsOf(m.Payload)
+	return m.Payload
 }
 
-// fieldsOf returns nil for anything but an object. Unlike a struct, and like JavaScript, a map only
-// matches names in the same case.
-func fieldsOf(value json.RawMessage) (fields map[string]json.RawMessage) {
-	_ = json.Unmarshal(value, &fields) // otherwise, it stays empty
-	return fields
-}
-
-// listOf returns nil for anything but an array.
-func listOf(value json.RawMessage) (list []json.RawMessage) {
-	if value != nil { // saves allocating an error
-		_ = json.Unmarshal(value, &list) // otherwise, it stays empty
-	}
-	return list
-}
-
-// textOf returns "" for anything but a string.
-func textOf(value json.RawMessage) (text string) {
-	if value != nil {
-		_ = json.Unmarshal(value, &text) // otherwise, it stays empty
-	}
-	return text
+// textIn returns a field of valid JSON, or "" if that is no string.
+func textIn(value []byte, name string) string {
+	return string(rawjson.Text(rawjson.Field(value, name)))
 }

@@ -54,13 +54,23 @@ func TestAPayloadListsFiles(t *testing.T) {
 	require.Equal(t, []string{"a", "b"}, m.Files())
 }
 
+func TestJunkInAPayloadCostsLittle(t *testing.T) {
+	junk := "[" + strings.Repeat(`0,{"a":1},"x",`, 5000) + "0]"
+	for _, field := range []string{"mentions", "notify", "files", "items"} {
+		m := message.Message{Payload: fmt.Appendf(nil, `{"state":"done",%s%q:%s}`, strings.Repeat(`"b":0,`, 5000), field, junk)}
+		require.Less(t, testing.AllocsPerRun(1, func() { _, _, _ = m.Names(), m.Files(), m.Text() }), 2000.0, field)
+	}
+}
+
 func FuzzHints(f *testing.F) {
 	f.Add([]byte(`{"mentions":[{"id":"ann"}],"notify":["ben","\ud800"],"files":[{"id":"a","preview":"b"}]}`))
+	f.Add([]byte(` { "text" : "a" , "state" : "done" , "items" : [ "b" , [ ] , 1 ] , "files" : [ ] } `))
 	f.Fuzz(func(t *testing.T, payload []byte) {
 		m := message.Message{Payload: payload}
 		for _, id := range m.Files() {
 			require.NoError(t, hub.CheckName("id", id))
 		}
+		require.LessOrEqual(t, len(m.Text()), 3*len(payload))
 		names := m.Names()
 		require.LessOrEqual(t, len(names), message.MaxNames)
 		for _, n := range names {

@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/starling-realtime/starling/gateway/base/clip"
+	"github.com/starling-realtime/starling/gateway/base/rawjson"
 )
 
 // ParseRequest parses a text frame from a client. The request's Payload points into data, in which
@@ -68,13 +69,13 @@ type envelope struct {
 // parseEnvelope returns the readable fields even if it fails, so that the error can have the id.
 func parseEnvelope(data []byte) (envelope, *Error) {
 	var env envelope
-	obj, ok := newObject(data)
+	obj, ok := rawjson.NewObject(data)
 	if !ok {
 		return env, Errorf(CodeBadRequest, `frame must be a JSON object like {"type": …, "payload": …}`)
 	}
 	var first *Error
 	var seen seen
-	for name, value, ok := obj.next(); ok; name, value, ok = obj.next() {
+	for name, value, ok := obj.Next(); ok; name, value, ok = obj.Next() {
 		if err := env.set(name, value, &seen); err != nil && first == nil {
 			first = err
 		}
@@ -121,7 +122,7 @@ func parseID(value []byte) (ID, *Error) {
 	case c == 'n':
 		return "", nil
 	case c == '"':
-		if n := len(unquote(value)); n > MaxIDBytes {
+		if n := len(rawjson.Text(value)); n > MaxIDBytes {
 			return "", Errorf(CodeBadRequest, "id has %d bytes, over the limit of %d", n, MaxIDBytes)
 		}
 		return ID(value), nil
@@ -152,7 +153,7 @@ func describe(value []byte) string {
 func stringField(name string, value []byte) (string, *Error) {
 	switch value[0] {
 	case '"':
-		return string(unquote(value)), nil
+		return string(rawjson.Text(value)), nil
 	case 'n':
 		return "", nil
 	default:
