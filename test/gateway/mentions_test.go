@@ -232,12 +232,18 @@ func TestMentionsInMutedAndHiddenRooms(t *testing.T) {
 	ann.awaitBadges("chat:1 1, chat:2 3")
 	require.Equal(t, []string{inHidden + "*", inMuted + "*", concerning + "*", two + "*"}, ann.mentions(50))
 
+	r.gws[0].retried("PUT", "/v1/channels/chat:1/messages/"+inMuted, `{"payload":`+forAnn+"}").ok(&struct{}{})
+	ann.awaitBadges("chat:2 3")
+
 	result[struct{}](t, ann.ask("read", `{"channel":"chat:1","mentions":true}`))
 	result[struct{}](t, ann.ask("read", `{"channel":"chat:2","mentions":true}`))
 	result[struct{}](t, ann.ask("membership", `{"channel":"chat:1","muted":false}`))
 	box = ann.mentionInbox()
 	require.Len(t, box.Channels, 2, "the room stays once its mention is read")
 	require.Empty(t, box.badges())
+	r.gws[0].retried("DELETE", "/v1/channels/chat:2/messages/"+inHidden, "").ok(&struct{}{})
+	r.write("chat:2", two, forAnn)
+	ann.awaitBadges("chat:2 1") // the room also stays once that is deleted
 }
 
 func TestNoMentionOutlivesItsReason(t *testing.T) {

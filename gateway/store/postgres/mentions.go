@@ -91,19 +91,30 @@ func addMentionsSQL() string {
 	) ` + wakeInboxes + `added WHERE about <> '' RETURNING true`
 }
 
-// reviseMentionsSQL takes changed messages, their revisions, and the members whom they still name,
-// one on each line. It never waits for a row that a member is marking as read.
+// reviseMentionsSQL takes changed messages, their revisions, the members whom they still name, and
+// those of them in "mentions", one on each line. A hidden room that a mention has brought back
+// stays. It never waits for a row that somebody else is changing.
 func reviseMentionsSQL() string {
 	return `WITH found AS MATERIALIZED (
-		SELECT x.*, m.is_deleted OR x.member <> ALL (string_to_array(c.members, chr(10))) AS is_dropped
-		FROM unnest($1::text[], $2::bigint[], $3::text[]) c (mid, rev, members), LATERAL (
+		SELECT x.*, m.is_deleted OR x.member <> ALL (string_to_array(c.members, chr(10))) AS is_dropped,
+			x.is_direct AND x.member <> ALL (string_to_array(c.direct, chr(10))) AS is_lowered
+		FROM unnest($1::text[], $2::bigint[], $3::text[], $4::text[]) c (mid, rev, members, direct), LATERAL (
 			SELECT mid, payload IS NULL AS is_deleted FROM starling.messages m
 			WHERE m.mid = ` + rowID("c.mid") + ` AND (payload IS NULL OR m.rev = c.rev) IS true LIMIT 1
 		) m, LATERAL (
-			SELECT ctid AS place, channel, member, about FROM starling.mentions x WHERE x.mid = m.mid FOR UPDATE SKIP LOCKED
+			SELECT ctid AS place, channel, member, about, at, is_direct FROM starling.mentions x
+			WHERE x.mid = m.mid FOR UPDATE SKIP LOCKED
 		) x
 	), dropped AS (
 		DELETE FROM starling.mentions WHERE ctid = ANY (ARRAY(SELECT place FROM found WHERE is_dropped))
+	), lowered AS (
+		UPDATE starling.mentions SET is_direct = false
+		WHERE ctid = ANY (ARRAY(SELECT place FROM found WHERE is_lowered AND NOT is_dropped))
+	), shown AS (
+		UPDATE starling.memberships SET hidden = NULL WHERE ctid = ANY (ARRAY(SELECT s.ctid FROM found x, LATERAL (
+			SELECT ctid FROM starling.memberships s WHERE s.channel = x.channel AND s.member = x.member AND s.hidden < x.at
+			FOR UPDATE SKIP LOCKED
+		) s WHERE x.is_lowered))
 	) ` + wakeInboxes + `found WHERE about <> '' RETURNING true`
 }
 
@@ -114,8 +125,8 @@ type mentionWrite struct {
 		isDirect      []bool
 	}
 	revised struct {
-		mids, members []string
-		revs          []int64
+		mids, members, direct []string
+		revs                  []int64
 	}
 	// hasReplies is set if the statements may wake inboxes.
 	hasReplies bool
@@ -124,7 +135,11 @@ type mentionWrite struct {
 func (w *mentionWrite) add(m *message.Message) {
 	names, isChanged := m.Names(), m.Change.Kind != message.Original
 	members := make([]string, len(names))
+	var direct []string
 	for i, name := range names {
+		if name.IsDirect {
+			direct = append(direct, name.Member)
+		}
 		members[i] = name.Member
 		w.added.mids = append(w.added.mids, m.MID)
 		w.added.members = append(w.added.members, name.Member)
@@ -134,6 +149,7 @@ func (w *mentionWrite) add(m *message.Message) {
 		w.revised.mids = append(w.revised.mids, m.MID)
 		w.revised.revs = append(w.revised.revs, int64(m.Change.Rev))
 		w.revised.members = append(w.revised.members, strings.Join(members, "\n"))
+		w.revised.direct = append(w.revised.direct, strings.Join(direct, "\n"))
 	}
 	w.hasReplies = w.hasReplies || m.About != "" && (isChanged || len(names) > 0)
 }
@@ -143,7 +159,7 @@ func (w *mentionWrite) statements() (list []statement) {
 		list = append(list, statement{sql: addMentionsSQL(), args: []any{a.mids, a.members, a.isDirect}})
 	}
 	if r := &w.revised; len(r.mids) > 0 {
-		list = append(list, statement{sql: reviseMentionsSQL(), args: []any{r.mids, r.revs, r.members}})
+		list = append(list, statement{sql: reviseMentionsSQL(), args: []any{r.mids, r.revs, r.members, r.direct}})
 	}
 	return list
 }
