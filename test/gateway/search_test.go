@@ -187,6 +187,32 @@ func TestLongMessagesAreSearchedInSteps(t *testing.T) {
 	require.Equal(t, want, r.connect(0, "ann").finds(strings.Repeat("a ", 480)+"error timeout"))
 }
 
+func TestOneRoomsLongMessagesDoNotHoldUpTheIndexOfOthers(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withSearch)
+	r.add("chat:1", "ann")
+	r.add("chat:2", "ann")
+	for range 40 {
+		r.write("chat:1", "", text("needle"+strings.Repeat(" ", 60_000)))
+	}
+	short, ann := r.write("chat:2", "", text("needle")), r.connect(0, "ann")
+	r.awaitRow(short)
+	r.awaitIndex()
+	// The index starts again, and only its first step succeeds.
+	r.db.SQL(`DELETE FROM starling.search_state; DELETE FROM starling.search_blocks;
+		CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE ''no''; END';
+		CREATE TRIGGER refuse BEFORE DELETE ON starling.search_queue FOR EACH ROW EXECUTE FUNCTION refuse()`)
+	eventually(t, func() bool { return slices.Contains(ann.finds("needle"), short) }, "the other room")
+	found, isPartial := ann.search("needle", 50)
+	require.Less(t, len(found), 41)
+	require.True(t, isPartial)
+	r.db.SQL("DROP FUNCTION refuse CASCADE")
+	r.awaitIndex()
+	found, isPartial = ann.search("needle", 50)
+	require.Len(t, found, 41)
+	require.False(t, isPartial)
+}
+
 func chain(edits ...func(*gateway.Config, *gateway.Options)) func(*gateway.Config, *gateway.Options) {
 	return func(c *gateway.Config, o *gateway.Options) {
 		for _, edit := range edits {

@@ -46,9 +46,10 @@ func fold(text string) string {
 	return norm.NFC.String(b.String())
 }
 
-// spaceForSymbol keeps the likes of "™" and the frame of a keycap from becoming part of a word.
+// spaceForSymbol keeps the likes of "™" and the frame of a keycap from becoming part of a word. It
+// includes two Arabic ligatures of whole phrases, which would make a text up to 18 times as long.
 func spaceForSymbol(r rune) rune {
-	if r >= utf8.RuneSelf && unicode.In(r, unicode.So, unicode.Me) {
+	if r >= utf8.RuneSelf && (unicode.In(r, unicode.So, unicode.Me) || r == '\ufdfa' || r == '\ufdfb') {
 		return ' '
 	}
 	return r
@@ -56,9 +57,9 @@ func spaceForSymbol(r rune) rune {
 
 // isAccent includes the optional vowels of Hebrew and Arabic, and invisible characters in words.
 func isAccent(r rune) bool {
-	const softHyphen, tatweel = '\u00ad', '\u0640'
+	const tatweel = '\u0640'
 	isMark := 0x300 <= r && r <= 0x36f || 0x591 <= r && r <= 0x6ed && unicode.Is(unicode.Mn, r)
-	return isMark || r == softHyphen || r == tatweel || unicode.Is(unicode.Variation_Selector, r)
+	return isMark || r == tatweel || r >= utf8.RuneSelf && unicode.In(r, unicode.Cf, unicode.Variation_Selector)
 }
 
 // withoutStroke returns how people type a letter that Unicode does not decompose, or "".

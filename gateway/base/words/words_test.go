@@ -35,6 +35,8 @@ func TestQueriesFindTextsAsPeopleTypeThem(t *testing.T) {
 		{"회의를 시작합니다", []string{"회의"}, []string{"회사"}},
 		{"مَرْحَبًا नमस्ते", []string{"مرحبا", "नमस्ते"}, []string{"नमसत"}},
 		{"Acme™ pricing: 1️⃣first step", []string{"acme pricing", "first step", "Acme™ 1"}, nil},
+		{"ใบ\u200bแจ้ง می\u200cخواهم in\u00advoice", []string{"ใบแจ้ง", "میخواهم", "invoice"}, nil},
+		{"محمد\ufdfa", []string{"محمد"}, []string{"عليه"}},
 		{"a OR b", []string{"a or b", `"a" -b`, "a:* & !b"}, []string{"", " ", "%", "*", "c OR b", "🎉"}},
 	} {
 		for _, query := range test.found {

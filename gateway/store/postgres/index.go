@@ -13,7 +13,8 @@ import (
 
 // The index follows the tables messages and changes by their time, so an ordinary write does
 // nothing for it. search_state.until says how far it is. What happens before that time goes into
-// search_queue: rows that are written late, and deletions without a change, such as an expiry.
+// search_queue: rows that are written late, deletions without a change, such as an expiry, and
+// messages for which a step had no room.
 //
 // Whenever the rules change, a pass goes through all channels in order. It adds the earlier
 // messages, and removes the channels that are no longer searched. The other columns of search_state
@@ -24,6 +25,8 @@ const (
 	LateAfter = time.Second
 	// indexRows is how many messages a step takes from each source.
 	indexRows = 1000
+	// A step reads payloadRows messages at a time, and queues the rest once it has had indexBytes.
+	payloadRows, indexBytes = 100, 1 << 20
 )
 
 // queueDeleted is a step that queues the rows of "removed", if their channel has an index.
@@ -51,7 +54,7 @@ type IndexStep struct {
 	IsSearched func(channel string) bool
 	// Until is a time up to which all messages are written, or will count as late. Unix milliseconds.
 	Until int64
-	// Add gets the payload of the message at places[i], unless that is deleted or gone.
+	// Add gets the payload of the message at places[i], or nil if that is deleted or gone.
 	Add func(i int, payload []byte)
 	// Merge then gets the places, and the blocks that cover any of them. It returns the blocks that
 	// have changed. One without entries is deleted.
@@ -105,7 +108,7 @@ type indexing struct {
 }
 
 func (x *indexing) run(ctx context.Context) error {
-	for _, part := range []func(context.Context) error{x.lockState, x.follow, x.continuePass, x.rewrite} {
+	for _, part := range []func(context.Context) error{x.lockState, x.follow, x.continuePass, x.read, x.rewrite} {
 		if err := part(ctx); err != nil {
 			return err
 		}
@@ -185,7 +188,7 @@ func (x *indexing) continuePass(ctx context.Context) error {
 		drop = `DELETE FROM starling.search_blocks WHERE channel = ANY ($1)`
 	)
 	s := &x.state
-	if s.isComplete {
+	if s.isComplete || x.more { // or the queue could grow to all messages
 		return nil
 	}
 	var (
@@ -211,10 +214,53 @@ func (x *indexing) continuePass(ctx context.Context) error {
 	return x.exec(ctx, drop, slices.Compact(others))
 }
 
+// read passes the messages at the places to Add. If they are too long for one step, each channel
+// gets a share, and the other places return to the queue.
+func (x *indexing) read(ctx context.Context) error {
+	const (
+		payloads = `SELECT m.payload FROM ` + givenPlaces + ` LEFT JOIN ` + messageAtPlace + ` ON true ORDER BY p.n`
+		postpone = `INSERT INTO starling.search_queue (channel, at, boot, number)
+			SELECT channel, at, boot, number FROM ` + givenPlaces
+	)
+	var (
+		done, size int
+		payload    []byte
+	)
+	all := inTurns(x.places)
+	for done < len(all) && size < indexBytes {
+		some := all[done:min(len(all), done+payloadRows)]
+		err := x.query(ctx, payloads, placeArgs(some), []any{&payload}, func() {
+			if size < indexBytes {
+				x.Add(done, payload)
+				done, size = done+1, size+len(payload)
+			}
+		})
+		if err != nil {
+			return err
+		}
+	}
+	x.places = all[:done]
+	if done == len(all) {
+		return nil
+	}
+	x.more = true
+	return x.exec(ctx, postpone, placeArgs(all[done:])...)
+}
+
+// inTurns returns the first place of each channel, then the second one of each, and so on.
+func inTurns(places []Place) []Place {
+	turns, counts := make([][]Place, len(places)), make(map[string]int)
+	for _, p := range places {
+		turn := counts[p.Channel]
+		turns[turn] = append(turns[turn], p)
+		counts[p.Channel]++
+	}
+	return slices.Concat(turns...)
+}
+
 // rewrite gives the blocks the current messages at the places.
 func (x *indexing) rewrite(ctx context.Context) error {
 	const (
-		payloads = `SELECT p.n - 1, m.payload FROM ` + givenPlaces + `, ` + messageAtPlace
 		covering = `SELECT channel, at, boot, number, entries FROM starling.search_blocks WHERE ctid = ANY (ARRAY(
 			SELECT b.ctid FROM ` + givenPlaces + `, LATERAL (
 				SELECT ctid FROM starling.search_blocks b
@@ -236,14 +282,11 @@ func (x *indexing) rewrite(ctx context.Context) error {
 		return nil
 	}
 	var (
-		i       int
-		payload []byte
-		b       Block
-		blocks  []Block
+		b      Block
+		blocks []Block
 	)
-	args := placeArgs(x.places)
-	err := x.queryAll(ctx, statement{payloads, args, []any{&i, &payload}, func() { x.Add(i, payload) }},
-		statement{covering, args, append(b.into(), &b.Entries), func() { blocks = append(blocks, b) }})
+	add := func() { blocks = append(blocks, b) }
+	err := x.query(ctx, covering, placeArgs(x.places), append(b.into(), &b.Entries), add)
 	if err != nil {
 		return err
 	}

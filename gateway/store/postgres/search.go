@@ -79,7 +79,10 @@ func (db *DB) SearchRooms(
 	ctx context.Context, member, channel, rules string,
 ) (rooms []Room, isPartial []bool, err error) {
 	const list = `SELECT s.channel, s.role, s.hidden_until,
-			(SELECT (s.channel >= channel) IS true FROM starling.search_state WHERE rules = $3) IS NOT false
+			(SELECT (s.channel >= channel) IS true FROM starling.search_state WHERE rules = $3) IS NOT false OR (
+				SELECT true FROM (
+					SELECT * FROM starling.search_queue q WHERE q.channel = ANY (ARRAY[s.channel]) ORDER BY q.channel, q.at LIMIT 1
+				) p, ` + messageAtPlace + `) IS true
 		FROM starling.memberships s WHERE s.member = ANY (ARRAY[$1]) AND $2 IN ('', s.channel)
 		ORDER BY s.member, s.channel LIMIT $4`
 	var (
