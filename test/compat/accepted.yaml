@@ -4,11 +4,20 @@
 95f8e31e:
   TypeScript:
     'export * from "./backend-*.js";: removed': the files have moved, and their declarations are compared
+    "Backend: markRead(*": has another optional parameter
+    "Channel: markRead(*": has another optional parameter
+    "MembershipPage: memberships: *": also has the optional fields role, data, muted and hiddenUntil
+    "export type ClientErrorCode*": has another code, and new ones can follow
+    "export type ServerErrorCode*": has another code, and new ones can follow
+    "export type UsedInbox<*": also has unread, mentions, mute and hide
+    "export type WebhookEvent = *": some events have more optional fields
   CustomResourceDefinition:
+    "*.history.rules.items.x-kubernetes-validations: added has(self.keep) || !self.?*.orValue(false)": only checks a new field
+    "*.storage.x-kubernetes-validations: added has(self.postgres) || !has(self.files)": only checks a new field
     "*.x-kubernetes-validations: added * || oldSelf.hasValue() && self == oldSelf.value()": &refused no gateway starts with such a spec, and stored ones can still be changed
     "*.x-kubernetes-validations: added * == oldSelf.?*.orValue([])*": *refused
   defaults:
-    "storage.postgres.maxConnections: changed from 13, * to 14, *": it is still all that a gateway can use, and a limit that was set stays
+    "storage.postgres.maxConnections: changed from 13, * to 17, *": it is still all that a gateway can use, and a limit that was set stays
 570d626c:
   CustomResourceDefinition:
     "*.spec.x-kubernetes-validations: added has(self.storage)*": no gateway starts with such a spec, and stored ones can still be changed
@@ -22,14 +31,10 @@
     "export declare function checkHandler(*": *missing
     "export declare function webhookHandler(*": *missing
     "export type Action = *": has more actions
-    "export type WebhookEvent = *": some events have more optional fields
     "Claims: channels?: *": also accepts channels by name
-    "export type ClientErrorCode*": has another code, and new ones can follow
     "export type UsedChannel<*": &room also has room, allowed and may
     "export type UsedMessages<*": *room
-    "export type UsedInbox<*": also has unread, mute and hide
     "export type Seen = *": names the same type, now that a membership has a role
-    "MembershipPage: memberships: *": also has the optional fields role, data and muted
 ba286212:
   CustomResourceDefinition:
     "*.history.rules.items.keep.pattern: *": also accepts days
@@ -49,7 +54,6 @@ ba286212:
     "rateLimits.perConnection.messagesPerSecond: changed from  to unlimited": it was the same, but not documented
   TypeScript:
     "ClientEvents: \"starling:inbox\"*": also has the optional field since
-    "export type ClientErrorCode*": has another code, and new ones can follow
     "Inbox: constructor(*": has another optional option
     "export declare function useInbox<*": has another optional option
     "Handler: node(*": accepts more kinds of request and response
@@ -67,7 +71,6 @@ ba286212:
     "UsedPresence: data: *": names the same type as that of Presence
     "export interface UsedMessages<*": also has newer and loadNewer
     "export type Item<*": also has the optional fields about and counts
-    "export type ServerErrorCode*": has another code, and new ones can follow
 63557ec:
   CustomResourceDefinition:
     "*.pattern: changed from ^([0-3]?[0-9]{1,6}ms|*": durations can also be written as 5m0s
