@@ -89,6 +89,9 @@ func (e *eventStream) read() (frame, bool) {
 func (e *eventStream) expect(typ string) frame {
 	e.t.Helper()
 	f, ok := e.read()
+	for f.Type == protocol.TypeMemberships && f.Type != typ { // a timer sends it, also for earlier changes
+		f, ok = e.read()
+	}
 	require.True(e.t, ok, "the stream ended: %v", e.lines.Err())
 	require.Equal(e.t, typ, f.Type, "%s", f.Payload)
 	return f

@@ -207,6 +207,6 @@ test("the check accepts the fields that an app names, and only in messages", () 
   const [payload, options] = [{ text: "👍", order: 9 }, { fields: ["order"] }];
   assert.deepEqual(checkMessage({ type: "message", payload }, options), { accept: true });
   assert.equal(checkMessage({ type: "message", payload }).accept, false);
-  assert.match(checkMessage({ type: "message", payload: { ...payload, other: 1 } }, options).reason, /order, files and mentions/);
+  assert.match(checkMessage({ type: "message", payload: { ...payload, other: 1 } }, options).reason, /order, files, mentions and notify/);
   assert.equal(checkMessage({ type: "reaction", about: "a", payload }, options).accept, false);
 });
