@@ -218,8 +218,8 @@ func (m *presenceModel) check(t *rapid.T) {
 
 // Presence on all gateways converges to the union of their clients, whatever clients do, while
 // gateways die and links are cut. The events that each connection receives add up to the same.
+// It is not parallel, because other tests on its thread would delay its short heartbeats.
 func TestPresenceConverges(t *testing.T) {
-	t.Parallel()
 	m := newPresenceModel(t)
 	// Each run takes real time, so only some of the runs requested by rapid are executed.
 	runs, most := 0, 10

@@ -12,7 +12,7 @@ import { createApp } from "./apps.mjs";
 const it = suite();
 const guide = (name) => readFileSync(new URL(`../../docs/javascript/${name}`, import.meta.url), "utf8");
 const [, printed] = /hot reloading.*?^```ts\n(.*?)^```/ms.exec(guide("connect.md"));
-const [, store] = /^```js\n(.*?)^```/ms.exec(guide("svelte.md"));
+const [, store] = /^```js\n(.*?)^```/ms.exec(guide("svelte.md").split("## Build your own design")[1]);
 let browser;
 before(async () => { browser = await launch(); });
 after(() => browser?.close());

@@ -156,6 +156,7 @@ func TestChangesAreReadAtTheirOwnCost(t *testing.T) {
 		return c.blocks(func() { require.Contains(t, poll(t, feed).List, want) })
 	}
 	c.sql("INSERT INTO $.memberships SELECT 'room', 'other-' || n FROM generate_series(1, 45000) n")
+	c.sql("BEGIN; SELECT $.remove_member('room', 'other-1'); ROLLBACK") // a session's first call reads the catalogs
 	c.begin(t, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ; SELECT count(*) FROM $.memberships")
 	c.sql("SELECT count($.add_member('room', n::text)) FROM generate_series(1, 5000) n")
 	seen := make(map[postgres.Change]int)
