@@ -46,8 +46,8 @@ func fold(text string) string {
 	return norm.NFC.String(b.String())
 }
 
-// spaceForSymbol keeps the likes of "™" and the frame of a keycap from becoming part of a word. It
-// includes two Arabic ligatures of whole phrases, which would make a text up to 18 times as long.
+// spaceForSymbol keeps the likes of "™" and the frame of a keycap from becoming part of a word.
+// It includes two Arabic ligatures of phrases, which would make a text up to 18 times as long.
 func spaceForSymbol(r rune) rune {
 	if r >= utf8.RuneSelf && (unicode.In(r, unicode.So, unicode.Me) || r == '\ufdfa' || r == '\ufdfb') {
 		return ' '
