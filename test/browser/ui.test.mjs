@@ -405,7 +405,9 @@ test('typed characters stay, also those from before the script, and a link revea
   if (!PREACT) assert.equal(await field(page).inputValue(), 'Early');
 });
 
-test('<Chat> loads at most 100 kB, with the client', async () => {
-  const { bytes } = await sizeOf('Chat');
-  assert.ok(bytes <= 100_000, `${bytes} bytes`);
+test('<Chat> loads at most 100 kB with the client, and a badge or a closed popup less', async () => {
+  for (const [name, max] of Object.entries({ Chat: 100_000, UnreadBadge: 35_000, Popup: 70_000 })) {
+    const { bytes } = await sizeOf(name);
+    assert.ok(bytes <= max, `${name}: ${bytes} bytes`);
+  }
 });

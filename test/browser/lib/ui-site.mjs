@@ -36,20 +36,17 @@ const TYPES = { css: 'text/css', js: 'text/javascript', png: 'image/png', svg: '
 
 /** Returns the gzipped bytes of JavaScript that an import loads at once, and those of each later file. */
 export async function sizeOf(component) {
-  const { metafile, outputFiles } = await build({
-    stdin: {
-      contents: `export { ${component} } from "@starling/ui"; export { Starling } from "@starling/client";
-        export { StarlingProvider } from "@starling/client/react";`,
-      resolveDir: `${ROOT}client/ui`,
-    },
-    bundle: true, minify: true, splitting: true, format: 'esm', external: ['react', 'react-dom'],
-    absWorkingDir: ROOT, outdir: '.', write: false, metafile: true,
+  const input = `${ROOT}client/ui/app.js`;
+  const code = `export { ${component} } from "./dist/index.js"; export { Starling } from "@starling/client";
+    export { StarlingProvider } from "@starling/client/react";`;
+  const app = { name: 'app', resolveId: (id) => (id === input ? id : null), load: (id) => (id === input ? code : null) };
+  const { output } = await (await import('vite')).build({
+    root: `${ROOT}client/ui`, logLevel: 'error', plugins: [app],
+    build: { write: false, rolldownOptions: { input, external: /^react/, preserveEntrySignatures: 'allow-extension' } },
   });
-  const first = new Set(['stdin.js']);
-  for (const name of first) {
-    for (const { path, kind, external } of metafile.outputs[name].imports) if (!external && kind !== 'dynamic-import') first.add(path);
-  }
-  const sizes = outputFiles.map(({ path, contents }) => [path.slice(ROOT.length), gzipSync(contents).length]);
+  const first = new Set([output.find(({ isEntry }) => isEntry).fileName]);
+  for (const name of first) for (const path of output.find(({ fileName }) => fileName === name)?.imports ?? []) first.add(path);
+  const sizes = output.map((chunk) => [chunk.fileName, gzipSync(chunk.code).length]);
   const bytes = sizes.filter(([name]) => first.has(name)).reduce((sum, [, size]) => sum + size, 0);
   return { bytes, later: Object.fromEntries(sizes.filter(([name]) => !first.has(name))) };
 }
