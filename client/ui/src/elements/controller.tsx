@@ -26,7 +26,6 @@ export class Controller implements Host {
   #root: Root | undefined;
   #afterMove: (() => void)[];
   #removal: ReturnType<typeof setTimeout> | undefined;
-  #isDue = false;
   /** The client of the last rendering that knew who is signed in. */
   #client: Starling | null = null;
   /** It takes precedence over the properties of a place, until one of those is set. */
@@ -47,7 +46,7 @@ export class Controller implements Host {
 
   set place(place: Place | null | undefined) {
     this.#chosen = place;
-    this.#updateSoon();
+    this.#page.updateSoon();
   }
 
   set(name: keyof Properties, given: unknown): void {
@@ -58,7 +57,7 @@ export class Controller implements Host {
     if (/^(channel|message|thread|reply)$/.test(name)) this.#chosen = closesRoom ? null : undefined;
     if (value === undefined) delete this.own[name];
     else Reflect.set(this.own, name, value);
-    this.#updateSoon();
+    this.#page.updateSoon();
   }
 
   connected(): void {
@@ -70,7 +69,7 @@ export class Controller implements Host {
       this.#root = createRoot(this.#container);
       this.#page.add(this);
     }
-    this.#updateSoon();
+    this.#page.updateSoon();
   }
 
   disconnected(): void {
@@ -80,16 +79,6 @@ export class Controller implements Host {
       this.#root = undefined;
       this.#page.remove(this);
     }, MOVE_MS);
-  }
-
-  /** Applies all changes of this task together. */
-  #updateSoon(): void {
-    if (this.#isDue || !this.#root) return;
-    this.#isDue = true;
-    queueMicrotask(() => {
-      this.#isDue = false;
-      this.#page.update();
-    });
   }
 
   render(): void {

@@ -55,6 +55,8 @@ export class Page {
   #tabs: BroadcastChannel | undefined;
   #planned: { at: number; timer: Timer } | undefined;
   #restTimer: Timer | undefined;
+  #removalTimer: Timer | undefined;
+  #isDue = false;
   #failures = 0;
   #isSending: (client: Starling) => boolean;
 
@@ -68,7 +70,7 @@ export class Page {
     this.configuration = { ...this.configuration, ...configuration };
     if (isMoved && this.#account.client) void this.#account.signOut();
     if (isMoved || configuration.getToken) this.check();
-    this.update();
+    this.#update();
   }
 
   add(host: Host): void {
@@ -79,11 +81,22 @@ export class Page {
 
   remove(host: Host): void {
     this.#hosts.delete(host);
-    this.update();
+    // Each element of the previous page leaves in a task of its own.
+    clearTimeout(this.#removalTimer);
+    this.#removalTimer = setTimeout(() => this.#update());
   }
 
-  /** Applies changed properties. */
-  update(): void {
+  /** Applies the changed properties of all elements together, because an update renders each of them. */
+  updateSoon(): void {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    queueMicrotask(() => {
+      this.#isDue = false;
+      this.#update();
+    });
+  }
+
+  #update(): void {
     const before = this.#source;
     this.#source = this.#first("client") ? undefined : (this.#first("getToken") ?? this.#tokenUrl() ?? before);
     // Templates create a new function with each rendering.
