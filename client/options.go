@@ -72,7 +72,8 @@ type Options struct {
 	// OnStatus receives changes of the connection, one at a time. A slow function may miss some,
 	// but not the last one. It must not call Close.
 	OnStatus func(Status)
-	// Logger receives connection events. Default: no logging.
+	// Logger receives connection events, and at the debug level also joins and refused requests.
+	// Default: no logging.
 	Logger *slog.Logger
 }
 

@@ -57,6 +57,7 @@ func (c *Client) badFrame(cn *conn, err error) {
 func (c *Client) handleError(cn *conn, f *frame) {
 	err := f.body.err()
 	if f.id != 0 && cn.answer(f.id, answer{err: err}) {
+		c.opts.Logger.Debug("request refused", "request", err.Request, "error", err)
 		return
 	}
 	cn.retryAfter = err.RetryAfter

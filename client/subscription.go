@@ -136,6 +136,7 @@ func (ch *Channel) joinWithNewToken(s *subscription, forbidden answer) {
 
 func (ch *Channel) joinConfirmed(s *subscription, b *body) {
 	s.joined, s.recovered, s.joinedAt = true, b.Recovered, s.conn.answeredAt
+	ch.c.opts.Logger.Debug("channel joined", "channel", ch.name, "recovered", b.Recovered)
 	s.setAnswered()
 	if s.conn == ch.newestJoined() {
 		ch.features = b.Features
