@@ -3,48 +3,38 @@ package gateway_test
 import (
 	"bytes"
 	"fmt"
-	"math/rand/v2"
-	"os"
 	"runtime/debug"
 	"runtime/metrics"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/gateway"
-	"github.com/starling-realtime/starling/internal/postgrestest"
+	"github.com/starling-realtime/starling/internal/measure"
 )
 
-// measuring starts a gateway, and a database with PostgreSQL's defaults. These tests print the
+// measuring starts a gateway, and a database with PostgreSQL's defaults. These tests report the
 // figures of docs/performance.md.
 func measuring(t *testing.T, edit func(*gateway.Config, *gateway.Options)) *roomsTest {
 	t.Helper()
-	if os.Getenv("MEASURE") == "" {
-		t.Skip("set MEASURE=1")
-	}
+	db := measure.Database(t)
 	percent := debug.SetGCPercent(50) // as in cmd/starling
 	t.Cleanup(func() { debug.SetGCPercent(percent) })
-	db := postgrestest.Start(t, "fsync=on", "full_page_writes=on", "autovacuum=on", "shared_buffers=128MB")
-	return startRoomsOn(t, db, 1, edit)
+	return startRoomsOn(t, db, 1, edit, func(_ *gateway.Config, o *gateway.Options) { o.Logger = nil })
 }
 
-// timed calls a function until isDone, and describes the times.
-func timed(call func(), isDone func(calls int) bool) string {
-	var times []time.Duration
+// timed calls a function until isDone, and returns the times.
+func timed(call func(), isDone func(calls int) bool) (times measure.Times) {
 	for !isDone(len(times)) {
 		begin := time.Now()
 		call()
-		times = append(times, time.Since(begin).Round(100*time.Microsecond))
+		times = append(times, time.Since(begin))
 		time.Sleep(20 * time.Millisecond)
 	}
-	slices.Sort(times)
-	return fmt.Sprint("p50 ", times[len(times)/2], ", p99 ", times[len(times)*99/100], " in ", len(times))
+	return times
 }
 
 func after(n int) func(int) bool { return func(calls int) bool { return calls == n } }
@@ -54,15 +44,18 @@ func TestMeasureManyMentions(t *testing.T) { //nolint:paralleltest // it needs t
 	r.db.SQL("SELECT starling.add_member('chat:' || n, unnest('{ann,cy}'::text[])) FROM generate_series(0, 19) n")
 	r.db.SQL(`SELECT starling.publish('chat:' || n % 20, 'chat', '` + atAnn + `') FROM generate_series(1, 10000) n`)
 	eventually(t, func() bool { return r.db.SQL("SELECT count(*) FROM starling.mentions")[0] == "10000" }, "all rows")
-	for range 2 {
-		for member, want := range map[string]int{"ann": 2000, "cy": 0} {
-			t.Log(member, timed(func() {
-				var box mentionInbox
-				r.gws[0].retried("GET", "/v1/members/"+member+"/inbox", "").ok(&box)
-				require.Equal(t, min(want, 1000), min(box.Mentions, 1000))
-			}, after(100)))
-		}
+	inbox := func(member string, mentions int) measure.Times {
+		return timed(func() {
+			var box mentionInbox
+			r.gws[0].retried("GET", "/v1/members/"+member+"/inbox", "").ok(&box)
+			require.Equal(t, mentions, min(box.Mentions, 1000))
+		}, after(100))
 	}
+	inbox("ann", 1000) // prepares the statements
+	without, with := inbox("cy", 0), inbox("ann", 1000)
+	measure.Row(t, "an inbox and its totals, with 10,000 unread messages in 20 rooms", "median of 100", "slowest")
+	measure.Row(t, "none mentions the member", without.Percentile(50), without.Percentile(100))
+	measure.Row(t, "all mention the member", with.Percentile(50), with.Percentile(100))
 }
 
 func TestMeasureUploads(t *testing.T) { //nolint:paralleltest // it needs the machine
@@ -80,7 +73,7 @@ func TestMeasureUploads(t *testing.T) { //nolint:paralleltest // it needs the ma
 		metrics.Read(sample)
 		peak = max(peak, sample[0].Value.Uint64()-sample[1].Value.Uint64())
 	}
-	t.Log("a publish before:", timed(publish, after(300)))
+	quiet := timed(publish, after(300))
 	var (
 		all    sync.WaitGroup
 		stored atomic.Int64
@@ -92,64 +85,11 @@ func TestMeasureUploads(t *testing.T) { //nolint:paralleltest // it needs the ma
 			r.gws[0].transfer("PUT", url, bytes.NewReader(content)).ok(&fileReply{})
 		})
 	}
-	t.Log("a publish meanwhile:", timed(publish, func(int) bool { return stored.Load() == uploads }))
+	busy := timed(publish, func(int) bool { return stored.Load() == uploads })
 	all.Wait()
-	t.Log("all stored after", time.Since(begin), "with", (peak-before)/1e6, "MB more memory")
-}
-
-// The messages have twelve words from a vocabulary with Zipf's distribution.
-func TestMeasureSearch(t *testing.T) { //nolint:paralleltest // it needs the machine
-	const messages, rooms = 10_000_000, 5000
-	r := measuring(t, withSearch)
-	r.gws[0].Stop()
-	random, vocabulary := rand.New(rand.NewPCG(1, 2)), make([]string, 200_000)
-	for i := range vocabulary {
-		for range 3 + min(i/20, random.IntN(8)) {
-			vocabulary[i] += string(rune('a' + random.IntN(26)))
-		}
-	}
-	zipf, first, n := rand.NewZipf(random, 1.1, 2, uint64(len(vocabulary)-1)), time.Now().Add(-20*24*time.Hour), 0
-	conn, err := pgx.Connect(t.Context(), r.db.URL())
-	require.NoError(t, err)
-	const indexes = `FROM pg_indexes WHERE tablename = 'messages' AND indexname <> 'messages_pkey'`
-	create := r.db.SQL("SELECT string_agg(indexdef, ';') " + indexes)[0] // that is faster after the rows
-	r.db.SQL(r.db.SQL("SELECT 'DROP INDEX ' || string_agg('starling.' || indexname, ',') " + indexes)[0])
-	columns := strings.Fields("mid channel at boot number type sender payload rev")
-	_, err = conn.CopyFrom(t.Context(), pgx.Identifier{"starling", "messages"}, columns, pgx.CopyFromFunc(func() ([]any, error) {
-		if n++; n > messages {
-			return nil, nil
-		}
-		var words [12]string
-		for i := range words {
-			words[i] = vocabulary[zipf.Uint64()]
-		}
-		at, payload := first.Add(time.Duration(n)*150*time.Millisecond), text(strings.Join(words[:], " "))
-		return []any{fmt.Sprintf("3w5e11264sgsf-%08d", n), fmt.Sprint("chat:", random.IntN(rooms)), at, 1, n, "message", "ben", payload, 0}, nil
-	}))
-	require.NoError(t, err)
-	_, err = conn.Exec(t.Context(), "SET maintenance_work_mem = '1GB';"+create+`; ANALYZE; DELETE FROM starling.search_state;
-		SELECT starling.add_member('chat:' || n, 'ann') FROM generate_series(1, 200) n`)
-	require.NoError(t, err)
-	require.NoError(t, conn.Close(t.Context()))
-	r.start(1)
-	begin := time.Now()
-	for len(r.db.SQL("SELECT 1 FROM starling.search_state WHERE channel IS NULL")) == 0 {
-		time.Sleep(time.Second)
-	}
-	t.Log("indexed after", time.Since(begin), "; bytes for each message, in its table and in the index:", r.db.SQL(fmt.Sprintf(
-		`SELECT pg_total_relation_size('starling.' || name) / %d FROM unnest('{messages,search_blocks}'::text[]) name`, messages)))
-	for name, query := range map[string]string{
-		"the commonest word": vocabulary[0], "the 1,000th": vocabulary[1000], "the 100,000th": vocabulary[100_000],
-		"no message's word": "starlings", "two common words": vocabulary[100] + " " + vocabulary[101],
-	} {
-		ann, requests, found := r.connect(0, "ann"), 0, 0
-		times := timed(func() {
-			requests, found = 0, 0
-			for cursor := "null"; cursor != `""` && found < 20; requests++ {
-				page := result[searchPage](t, ann.ask("search", `{"query":%q,"limit":%d,"cursor":%s}`, query, 20-found, cursor))
-				cursor, found = fmt.Sprintf("%q", page.Next), found+len(page.Messages)
-			}
-		}, after(9))
-		t.Log(name, times, "for", found, "messages in", requests, "requests")
-	}
+	measure.Row(t, "fifty uploads of 25 MB at once", "result")
+	measure.Row(t, "time until all are stored", measure.Time(time.Since(begin)))
+	measure.Row(t, "additional memory", measure.Number(float64(peak-before)/1e6)+" MB")
+	measure.Row(t, "response to a publish meanwhile, p50 / p99", busy.Percentile(50)+" / "+busy.Percentile(99))
+	measure.Row(t, "the same without uploads", quiet.Percentile(50)+" / "+quiet.Percentile(99))
 }

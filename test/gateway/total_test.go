@@ -1,10 +1,8 @@
 package gateway_test
 
 import (
-	"flag"
 	"fmt"
 	"net/http"
-	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -153,37 +151,6 @@ func TestJoinsAndPagesDoNotWaitForATotal(t *testing.T) {
 	}
 	blocker.SQL("COMMIT")
 	require.Equal(t, 1, ann.total())
-}
-
-var storedMessages = flag.Int("stored-messages", 0, "time the total of 5,000 rooms, with this many stored messages")
-
-// Each room has an equal share of the messages, spread over the table. Few are unread, so the total
-// cannot stop early.
-func TestTheTotalOfTheLargestInbox(t *testing.T) {
-	const rooms, step = 5000, 50_000
-	if *storedMessages < step {
-		t.Skip("a measurement: run it with -stored-messages 10000000")
-	}
-	r := startRooms(t, 1)
-	stored := 0
-	for ; stored < *storedMessages; stored += step {
-		r.db.SQL(fmt.Sprintf(`INSERT INTO starling.messages (mid, channel, at, boot, number, type, sender, payload, rev)
-			SELECT n, 'chat:' || n %% %d, now() - interval '1 day' + n * interval '1 ms', 0, n, 'chat', 'ben', '"hello"', 0
-			FROM generate_series(%d, %d) n`, rooms, stored+1, stored+step))
-	}
-	r.db.SQL(fmt.Sprintf(`INSERT INTO starling.reads SELECT 'ann', channel, mid, at, boot, number
-			FROM starling.messages ORDER BY at DESC OFFSET 900 LIMIT %d;
-		INSERT INTO starling.memberships SELECT channel, member FROM starling.reads`, rooms))
-	ann := r.connect(0, "ann")
-	times := make([]time.Duration, 21)
-	for i := range times {
-		ann.inbox(`{}`) // or the gateway would repeat its last total
-		begin := time.Now()
-		require.Equal(t, 900, ann.total())
-		times[i] = time.Since(begin)
-	}
-	slices.Sort(times)
-	t.Logf("fastest %v, median %v, slowest %v", times[0], times[len(times)/2], times[len(times)-1])
 }
 
 func TestMembersMuteAndHideRoomsOnAllDevices(t *testing.T) {

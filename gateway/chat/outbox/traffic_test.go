@@ -15,6 +15,7 @@ import (
 	"github.com/starling-realtime/starling/api/settings"
 	"github.com/starling-realtime/starling/gateway"
 	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/internal/measure"
 	"github.com/starling-realtime/starling/internal/postgrestest"
 )
 
@@ -90,24 +91,43 @@ func TestAnIdleGatewayGetsUnderAGigabyteAMonth(t *testing.T) {
 }
 
 // Measures what an idle gateway costs the database, also in the hour after a message from SQL.
-func BenchmarkIdle(b *testing.B) {
-	for _, name := range []string{"direct", "direct after SQL", "pooled", "pooled after SQL"} {
-		b.Run(name, func(b *testing.B) {
-			db := postgrestest.Start(b, "fsync=on")
-			address := db.URL()
-			if strings.HasPrefix(name, "pooled") {
-				address = db.Pool()
-			}
-			sent := startIdle(b, db, address)
-			if strings.HasSuffix(name, "SQL") {
-				db.SQL(publish)
-			}
-			time.Sleep(20 * time.Second) // until its connections have prepared their statements
-			for b.Loop() {
-				before := cpu(b, db)
-				b.ReportMetric(sent.monthlyGB(time.Minute), "GB/month")
-				b.ReportMetric(100*(cpu(b, db)-before)/time.Minute.Seconds(), "%core")
-			}
-		})
+// The cases run side by side, each with its own database.
+func TestMeasureIdleDatabase(t *testing.T) {
+	cases := []*struct {
+		name              string
+		isPooled, usesSQL bool
+
+		db        *postgrestest.Server
+		sent      *traffic
+		cpu       time.Duration
+		monthlyGB float64
+	}{
+		{name: "connected directly"},
+		{name: "through PgBouncer", isPooled: true},
+		{name: "connected directly, if you [publish from SQL](transactions.md) every hour", usesSQL: true},
+		{name: "the same through PgBouncer", isPooled: true, usesSQL: true},
+	}
+	for _, c := range cases {
+		c.db = measure.Database(t)
+		address := c.db.URL()
+		if c.isPooled {
+			address = c.db.Pool()
+		}
+		c.sent = startIdle(t, c.db, address)
+		if c.usesSQL {
+			c.db.SQL(publish)
+		}
+	}
+	time.Sleep(20 * time.Second) // until the connections have prepared their statements
+	var measuring sync.WaitGroup
+	for _, c := range cases {
+		c.cpu = measure.DatabaseCPU(t, c.db)
+		measuring.Go(func() { c.monthlyGB = c.sent.monthlyGB(time.Minute) })
+	}
+	measuring.Wait()
+	measure.Row(t, "one gateway without clients", "data from the database, per 30 days", "the database's CPU")
+	for _, c := range cases {
+		cores := (measure.DatabaseCPU(t, c.db) - c.cpu).Minutes()
+		measure.Row(t, c.name, measure.Number(c.monthlyGB)+" GB", measure.Number(100*cores)+" % of a core")
 	}
 }
