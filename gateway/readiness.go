@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net"
 	"sync/atomic"
 	"time"
 
@@ -70,6 +71,21 @@ func (r *readiness) state() (ready bool, reason string) {
 		return false, *obstacle
 	}
 	return true, ""
+}
+
+// A patientListener leaves new connections with the kernel while the gateway loads its history.
+// No other gateway could serve them, and refusing a crowd would leave no CPU time for loading.
+type patientListener struct {
+	net.Listener
+	isLoading func() bool
+}
+
+// Accept implements [net.Listener].
+func (l patientListener) Accept() (net.Conn, error) {
+	for l.isLoading() {
+		time.Sleep(20 * time.Millisecond)
+	}
+	return l.Listener.Accept()
 }
 
 // awaitRights keeps a new gateway unready while it would refuse every join of a member, because its

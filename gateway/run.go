@@ -131,6 +131,9 @@ func limitToFiles(c *settings.Capacity, files uint64, logger *slog.Logger) {
 func (g *Gateway) serve(ctx context.Context, clients, admin net.Listener) error {
 	clientServer := g.newServer(g.Handler())
 	adminServer := g.newServer(g.AdminHandler())
+	clients = patientListener{clients, func() bool {
+		return !g.ready.reached.Load() && ctx.Err() == nil && g.history.IsLoading()
+	}}
 	group, failed := errgroup.WithContext(ctx)
 	group.Go(func() error { return serveOn(g.pending, clientServer, clients, "clients") })
 	group.Go(func() error { return serveOn(g.adminConns(), adminServer, admin, "admin port") })

@@ -136,6 +136,10 @@ func (h *History) GatewayCount() int { return h.log.GatewayCount() }
 // IsCopyArriving reports whether this gateway is starting, and still gets the others' history.
 func (h *History) IsCopyArriving() bool { return h != nil && h.log.IsCopyArriving(copyPatience) }
 
+// IsLoading reports whether the whole cluster is starting, and this gateway is receiving the latest
+// messages from the archive. h may be nil.
+func (h *History) IsLoading() bool { return h.IsCopyArriving() && h.log.NeedsPast() }
+
 // AwaitReady implements [replica.State]. It waits until [History.IsReplica], or until nothing has
 // arrived for 5 seconds. The gateway accepts clients afterwards: see log/start.go.
 func (h *History) AwaitReady(ctx context.Context) {

@@ -3,6 +3,7 @@ package archiver
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -17,7 +18,8 @@ import (
 
 const (
 	// loadPatience is how long that gateway tries to load them, before it starts without them.
-	loadPatience = 4 * time.Second
+	// While they keep arriving, it goes on for up to loadLongest.
+	loadPatience, loadLongest = 4 * time.Second, 20 * time.Second
 	// keysPatience limits the later attempt to load only their keys. Writing waits for that.
 	keysPatience = 30 * time.Second
 )
@@ -31,14 +33,12 @@ func (a *Archiver) restore(ctx context.Context) error {
 	if a.waitingSince.IsZero() {
 		a.waitingSince = time.Now()
 	}
-	left := loadPatience - time.Since(a.waitingSince)
+	deadline := time.Now().Add(max(loadPatience-time.Since(a.waitingSince), retryPause))
 	var past *Past
-	err := sleep.AtMost(ctx, max(left, retryPause), func(ctx context.Context) (err error) {
-		if err = a.cfg.DB.Prepare(ctx); err == nil {
-			past, err = a.load(ctx, time.Now().Add(-log.OffsetAge))
-		}
-		return err
-	})
+	err := sleep.AtMost(ctx, time.Until(deadline), a.cfg.DB.Prepare)
+	if err == nil {
+		past, err = a.loadLatest(ctx, deadline)
+	}
 	if !a.cfg.Log.NeedsPast() {
 		return nil // another gateway has begun the history
 	}
@@ -53,12 +53,29 @@ func (a *Archiver) restore(ctx context.Context) error {
 	return nil
 }
 
+// loadLatest gives up at a deadline, which moves while messages arrive. Without them, all clients
+// would reload their rooms, which is far more work for a database that is slow already.
+func (a *Archiver) loadLatest(ctx context.Context, deadline time.Time) (*Past, error) {
+	loading, cancel := context.WithTimeout(ctx, loadLongest)
+	defer cancel()
+	silence := time.AfterFunc(time.Until(deadline), cancel)
+	defer silence.Stop()
+	past, err := a.load(loading, time.Now().Add(-log.OffsetAge), func() {
+		silence.Reset(loadPatience)
+		a.cfg.Log.NoteLoaded()
+	})
+	if errors.Is(err, context.Canceled) && ctx.Err() == nil {
+		return nil, fmt.Errorf("loading the newest messages: %w: %w", postgres.ErrUnavailable, context.DeadlineExceeded)
+	}
+	return past, err
+}
+
 // loadKeys learns the recent keys of an earlier cluster, after this one has begun without them. Its
 // messages stay in the table.
 func (a *Archiver) loadKeys(ctx context.Context) error {
 	var past *Past
 	err := sleep.AtMost(ctx, keysPatience, func(ctx context.Context) (err error) {
-		past, err = a.load(ctx, noMessages())
+		past, err = a.load(ctx, noMessages(), func() {})
 		return err
 	})
 	if errors.Is(err, context.DeadlineExceeded) { // the table still refuses a second row
@@ -81,7 +98,7 @@ func (a *Archiver) loadExternalKeys(ctx context.Context) error {
 		return nil
 	}
 	err := sleep.AtMost(ctx, timeout, func(ctx context.Context) error {
-		_, err := a.load(ctx, noMessages())
+		_, err := a.load(ctx, noMessages(), func() {})
 		return err
 	})
 	if err == nil {
@@ -94,12 +111,18 @@ func (a *Archiver) loadExternalKeys(ctx context.Context) error {
 func noMessages() time.Time { return time.Now().Add(log.OffsetAge) }
 
 // load returns the history of an earlier cluster from a time on, and learns the keys of recent
-// messages before it. It is empty if there was none.
-func (a *Archiver) load(ctx context.Context, since time.Time) (*Past, error) {
+// messages before it. It is empty if there was none. It calls progress after every few messages.
+func (a *Archiver) load(ctx context.Context, since time.Time, progress func()) (*Past, error) {
+	const few = 64
 	past := &Past{}
 	loaded, err := a.cfg.DB.Load(ctx, postgres.Limits{
 		Since: since.UnixMilli(), Bytes: a.cfg.Bytes, IsKept: a.cfg.Log.IsKept, Keys: maxKeys,
-	}, func(m *message.Message) { past.Messages = append(past.Messages, *m) })
+	}, func(m *message.Message) {
+		past.Messages = append(past.Messages, *m)
+		if len(past.Messages)%few == 0 {
+			progress()
+		}
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -166,6 +166,13 @@ func (l *Log) NeedsPast() bool {
 	return l.start.isLoading
 }
 
+// NoteLoaded records that some of the archive's messages have arrived, like a part of a copy.
+func (l *Log) NoteLoaded() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.start.copiedAt = l.cfg.Now()
+}
+
 // Restore puts the archive's messages into memory, as complete logs of stopped gateways. Pass an
 // empty past if the archive cannot be read.
 //
@@ -185,7 +192,7 @@ func (l *Log) Restore(p *Past) {
 	if !l.start.isLoading {
 		return
 	}
-	l.start = start{isRestored: true, isClean: p.Clean}
+	l.start = start{isRestored: true, isClean: p.Clean, copiedAt: l.start.copiedAt}
 	if p.Since > now.Add(-OffsetAge).UnixMilli() { // valid offsets could need messages that were not loaded
 		l.memory.gone.evictedElsewhere = p.Since - 1
 	}
