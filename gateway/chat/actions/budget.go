@@ -33,14 +33,16 @@ const (
 )
 
 // A Budget keeps those who read many stored messages from taking the gateway and its database from
-// everybody else. Heavy readers take turns, and others never wait. The cost of a read is known only
-// afterwards, so each turn is as long as the reader's previous read was large.
+// everybody else. Heavy readers take turns, and others only wait in a crowd. The cost of a read is
+// known only afterwards, so each turn is as long as the reader's previous read was large.
 //
 // A reader is any name, such as a member's ID. All methods are safe for concurrent use.
 type Budget struct {
 	actions *Actions
 	// large admits the large requests to the archive.
 	large *fair.Gate
+	// admission admits the ordinary ones.
+	admission admission
 
 	mu      sync.Mutex
 	readers map[string]account

@@ -201,6 +201,7 @@ func (s *Session) push(j *job) {
 // request waits for its turn or is refused.
 func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 	a, budget := s.server.opts.Actions, s.server.opts.Actions.Budget()
+	needsAdmission := j.slow && actions.NeedsAdmission(r)
 	j.slow = j.slow || budget.IsHeavy(s.member)
 	run, leave, discards := j.run, func() {}, a.Discards(s.member)
 	j.wait = func() *protocol.Error {
@@ -215,6 +216,12 @@ func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 			leave()
 			return budget.Refuse()
 		}
+		if needsAdmission {
+			var err *protocol.Error
+			if leave, err = s.admitRead(leave); err != nil {
+				return err
+			}
+		}
 		// A removed member could otherwise read later messages with requests that it has queued up.
 		if time.Since(j.queued) > actions.MaxWait && a.Discards(s.member) != discards {
 			leave()
@@ -228,6 +235,24 @@ func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 		return run(ctx)
 	}
 	return s.inOrder(r, j)
+}
+
+// admitRead is [actions.Budget.Admit]. It calls release after a failure, or else when leave is
+// called.
+func (s *Session) admitRead(release func()) (leave func(), _ *protocol.Error) {
+	end, err := s.server.opts.Actions.Budget().Admit(s.member)
+	if err == nil && s.IsClosing() { // or a gateway that stops would first read for the whole crowd
+		end()
+		err = protocol.Errorf(protocol.CodeUnavailable, "the connection is closing")
+	}
+	if err != nil {
+		release()
+		return nil, err
+	}
+	return func() {
+		end()
+		release()
+	}, nil
 }
 
 // isBehind reports whether a request has been in the queue for longer than it takes to time out.

@@ -28,6 +28,14 @@ func (h *History) MayOverlap() bool { return h.HasKeptChannels() && h.archiver.M
 // HasDatabaseWorkedFor reports whether the archive has worked without a failure for a time.
 func (h *History) HasDatabaseWorkedFor(d time.Duration) bool { return h.archiver.HasReachedFor(d) }
 
+// LastRead is [postgres.DB.LastRead], or zero without kept channels. h may be nil.
+func (h *History) LastRead() time.Time {
+	if !h.HasKeptChannels() {
+		return time.Time{}
+	}
+	return h.cfg.DB.LastRead()
+}
+
 // SharesReads reports whether the members of a channel may see each other's read positions.
 func (h *History) SharesReads(channel string) bool {
 	if h == nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
@@ -21,6 +22,8 @@ type quota struct {
 	role     role
 	// isWatched is set if errors name the session that has blocked an operation.
 	isWatched bool
+	// succeeded is when an operation last did, or nil.
+	succeeded *atomic.Pointer[time.Time]
 }
 
 // newQuota returns a quota. settings is a list of expressions, such as [timeouts].
@@ -30,7 +33,15 @@ func (db *DB) newQuota(connections int, settings string) quota {
 		connections = min(connections, db.pool.limit-1)
 	}
 	settings = `SELECT WHERE num_nulls(` + settings + `) < 0` // a row would be most of a poll's traffic
-	return quota{db: db, slots: fair.NewGate(connections), settings: settings}
+	return quota{db: db, slots: fair.NewGate(connections), settings: settings, succeeded: new(atomic.Pointer[time.Time])}
+}
+
+// LastRead returns when a page or a similar read last succeeded, or zero.
+func (db *DB) LastRead() time.Time {
+	if last := db.readers.succeeded.Load(); last != nil {
+		return *last
+	}
+	return time.Time{}
 }
 
 // use calls fn with a connection to a prepared database. what describes the operation in errors.
@@ -65,6 +76,7 @@ func (q quota) useAny(ctx context.Context, what string, fn func(c *conn) error) 
 	if err != nil {
 		return fmt.Errorf("%s: %w", what, explain(ctx, err))
 	}
+	q.succeeded.Store(new(time.Now()))
 	return nil
 }
 

@@ -1,0 +1,106 @@
+package gateway_test
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/gateway"
+	"github.com/starling-realtime/starling/internal/postgrestest"
+)
+
+// Together, the pages take the database much longer than one request may take.
+func TestACrowdGetsItsRooms(t *testing.T) {
+	t.Parallel()
+	const people = 300
+	db := postgrestest.Start(t)
+	r := startRoomsOn(t, db, 1, keepIn(t, slowURL(t, db, "", 5*time.Millisecond)))
+	db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships SELECT 'chat:' || n, 'm' || n FROM generate_series(0, %d) n;
+		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
+		SELECT member, channel, now() - interval '2 days', 0, 0, 'chat', '1', 0 FROM starling.memberships`, people))
+	peers := make([]*peer, people)
+	for n := range peers {
+		peers[n] = r.connect(0, fmt.Sprint("m", n))
+	}
+	for n, p := range peers {
+		p.say(`{"type":"history","id":1,"payload":{"channel":"chat:%d","related":100}}`, n)
+	}
+	loaded := 0
+	for n, p := range peers {
+		if strings.Contains(string(p.reply().Payload), fmt.Sprintf(`"m%d"`, n)) {
+			loaded++
+		}
+	}
+	require.Greater(t, loaded, people/3, "all, unless the machine stalls")
+}
+
+// After a gap, everybody would load their rooms again.
+func TestASlowStartCausesNoGap(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("waits for a slow database")
+	}
+	r := startRooms(t, 1)
+	r.add("chat:1", "ann")
+	r.db.SQL(`SELECT starling.publish('chat:1', 'chat', n) FROM generate_series(1, 500) n`)
+	eventually(t, func() bool {
+		return r.db.SQL("SELECT count(*) FROM starling.messages WHERE channel = 'chat:1'")[0] == "500"
+	}, "all rows")
+	type reply struct {
+		Offset    string
+		Recovered bool
+	}
+	ann := r.connect(0, "ann")
+	offset := result[reply](t, ann.ask("join", `{"channel":"chat:1"}`)).Offset
+	ann.Close()
+	r.gws[0].Stop()
+	edit, url := r.edit, slowURL(t, r.db, "FETCH", 550*time.Millisecond)
+	r.gws = serveCluster(t, 1, func(c *gateway.Config, o *gateway.Options) {
+		edit(c, o)
+		configure(c, "storage.postgres.urlSecretRef="+secretWith(t, c, url))
+	})
+	eventually(t, func() bool { isReady, _ := r.gws[0].Ready(); return isReady }, "the start")
+	require.True(t, result[reply](t, r.connect(0, "ann").ask("join", `{"channel":"chat:1","after":%q}`, offset)).Recovered)
+}
+
+// slowURL returns a URL of a database that delays the requests that contain a text.
+func slowURL(t *testing.T, db *postgrestest.Server, text string, delay time.Duration) string {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	t.Cleanup(func() { listener.Close() })
+	relay := func(to io.WriteCloser, from io.Reader) {
+		io.Copy(to, from)
+		to.Close()
+	}
+	go func() {
+		for c, err := listener.Accept(); err == nil; c, err = listener.Accept() {
+			server, err := net.Dial("tcp", db.Address)
+			if err != nil {
+				c.Close()
+				continue
+			}
+			go relay(c, server)
+			go relay(delayedConn{server, text, delay}, c)
+		}
+	}()
+	return strings.Replace(db.URL(), db.Address, listener.Addr().String(), 1)
+}
+
+type delayedConn struct {
+	net.Conn
+	text  string
+	delay time.Duration
+}
+
+func (c delayedConn) Write(b []byte) (int, error) {
+	if strings.Contains(string(b), c.text) {
+		time.Sleep(c.delay)
+	}
+	return c.Conn.Write(b)
+}
