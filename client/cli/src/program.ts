@@ -6,6 +6,9 @@ import { createRequire } from "node:module";
 /** Each has a package, @starling/cli-PLATFORM. */
 const PLATFORMS = ["darwin-arm64", "darwin-x64", "linux-arm64", "linux-x64"];
 
+/** With these variables, the program starts with less garbage collection. */
+export const LESS_GC = { GOGC: "400" };
+
 /** Returns the path of the program for this machine, or the one in the variable STARLING. */
 export function findProgram(): string {
   if (process.platform === "win32") {

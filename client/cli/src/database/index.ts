@@ -4,7 +4,6 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { parse } from "dotenv";
 import { messageOf } from "../errors.js";
@@ -27,8 +26,6 @@ export async function startDatabase(folder: string): Promise<Database> {
   const unlock = await lock(folder);
   try {
     const settings = await settingsOf(folder);
-    // Otherwise, V8 spends half of the start's CPU time on optimizing code that hardly runs again.
-    setFlagsFromString("--wasm-tiering-budget=1000000000");
     // PGlite crashes if it overflows the stack, and that of the main thread is too small for deep JSON.
     const worker = new Worker(new URL("worker.js", import.meta.url), {
       workerData: settings, execArgv: [], resourceLimits: { stackSizeMb: 64 },

@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
 import { join } from "node:path";
+import { setFlagsFromString } from "node:v8";
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import { PGlite } from "@electric-sql/pglite";
 import { messageOf } from "../errors.js";
@@ -28,6 +29,13 @@ const ABORT = [frame("Q", "ROLLBACK\0"), frame("S"), frame("Q", "ROLLBACK\0")];
 
 /** Ends an answer after which no transaction is open. */
 const READY = frame("Z", "I");
+
+/** Only passes on bytes, so it skips the slow query that prepares PGlite's own parsers for arrays. */
+class RawPGlite extends PGlite {
+  override _initArrayTypes(): Promise<void> {
+    return Promise.resolve();
+  }
+}
 
 class Session {
   readonly #db: PGlite;
@@ -96,13 +104,21 @@ async function create(folder: string): Promise<void> {
   const cwd = `${folder}.new`;
   rmSync(cwd, { recursive: true, force: true });
   mkdirSync(cwd, { mode: 0o700 });
-  extract({ file: join(import.meta.dirname, "empty.tgz"), cwd, sync: true, strict: true });
+  // The archive is our own, so preservePaths can skip the search for links above each file.
+  extract({ file: join(import.meta.dirname, "empty.tgz"), cwd, sync: true, strict: true, preservePaths: true });
   renameSync(cwd, folder);
 }
 
 async function run({ folder, port, password }: Settings, parent: MessagePort): Promise<void> {
   if (!existsSync(folder)) await create(folder);
-  const session = new Session(await PGlite.create(folder));
+  // Otherwise, V8 validates and optimizes much code that hardly runs. The flags come late,
+  // because Node can't use its precompiled modules after a flag has changed.
+  setFlagsFromString("--no-wasm-dynamic-tiering");
+  setFlagsFromString("--no-wasm-tier-up");
+  setFlagsFromString("--wasm-lazy-validation");
+  const db = new RawPGlite(folder);
+  await db.waitReady;
+  const session = new Session(db);
   const server = createServer({ noDelay: true }, (socket) => {
     socket.on("error", () => {}).on("timeout", () => {
       console.error(`database: ended a transaction that was idle for ${IDLE_MS} ms, because others wait for it`);

@@ -1,9 +1,10 @@
 // The gateway's process.
 
+import { request } from "node:http";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { HOST } from "../ports.js";
-import { type Running, startProgram } from "../program.js";
+import { LESS_GC, type Running, startProgram } from "../program.js";
 import { STOP } from "../signals.js";
 import { DATABASE_VARIABLE } from "./manifest.js";
 
@@ -73,11 +74,9 @@ export class Gateway {
   /** Waits until the gateway has reached its database. Meanwhile, it logs what is wrong. */
   async ready(signal: AbortSignal): Promise<void> {
     for (const deadline = performance.now() + READY_MS; performance.now() < deadline;) {
-      const response = await fetch(`http://${HOST}:${this.#port}/readyz`, {
-        method: "HEAD", signal: AbortSignal.timeout(1000),
-      }).catch(() => undefined);
+      const status = await statusOf(`http://${HOST}:${this.#port}/readyz`);
       this.check();
-      if (response?.ok) return;
+      if (status === 200) return;
       await sleep(50, undefined, { signal });
     }
     throw new Error(`the gateway is not ready after ${READY_MS / 1000} s: see its log above`);
@@ -91,6 +90,16 @@ export class Gateway {
     await ended.catch(() => {});
     clearTimeout(timer);
   }
+}
+
+/** Returns nothing if there is no answer. Loading fetch would slow down the start. */
+function statusOf(url: string): Promise<number | undefined> {
+  return new Promise((resolve) => {
+    request(url, { method: "HEAD", agent: false, signal: AbortSignal.timeout(1000) })
+      .on("response", (response) => resolve(response.resume().statusCode))
+      .on("error", () => resolve(undefined))
+      .end();
+  });
 }
 
 /** Replaces advice that is meant for production. */
@@ -126,5 +135,5 @@ function flags({ port, adminPort, secretsFile, isEmbedded }: Settings): string[]
 function environment({ databaseUrl, isEmbedded }: Settings): NodeJS.ProcessEnv {
   const inherited = Object.entries(process.env)
     .filter(([name]) => !/^STARLING_(?!KEY$)/.test(name) && !(isEmbedded && name.startsWith("PG")));
-  return { ...Object.fromEntries(inherited), [DATABASE_VARIABLE]: databaseUrl };
+  return { ...LESS_GC, ...Object.fromEntries(inherited), [DATABASE_VARIABLE]: databaseUrl };
 }

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "dotenv";
 import { read } from "../files.js";
+import { LESS_GC } from "../program.js";
 import type { Options } from "./options.js";
 
 /** It is not DATABASE_URL, which belongs to the app, and may name production. */
@@ -31,7 +32,8 @@ export function newSecrets(program: string, file: string, manifest: Buffer): Rec
 
 /** Runs `starling init`. Its errors name the user's file instead of the first argument. */
 function init(program: string, file: string, args: string[], input?: Buffer): string {
-  const { status, stdout, stderr, error } = spawnSync(program, ["init", ...args], { input, encoding: "utf8" });
+  const env = { ...LESS_GC, ...process.env };
+  const { status, stdout, stderr, error } = spawnSync(program, ["init", ...args], { input, env, encoding: "utf8" });
   if (error) throw error;
   if (status !== 0) throw new Error(stderr.trim().replace("starling: ", "").replace(`${args[0]}:`, `${file}:`));
   return stdout;
