@@ -40,6 +40,7 @@ var load = sync.OnceValue(func() schema { //nolint:gochecknoglobals // it never 
 	s := schema{root: definition.Spec.Versions[0].Schema.OpenAPIV3Schema}
 	makeStrict(s.root)
 	compiler := jsonschema.NewCompiler()
+	compiler.DefaultDraft(jsonschema.Draft7) // later drafts are slower to compile
 	if err := compiler.AddResource("crd", s.root); err != nil {
 		panic("the embedded schema is invalid: " + err.Error())
 	}
