@@ -3,6 +3,17 @@
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
 
+# To compile faster, all targets leave out debug information, and inlining in large libraries that
+# no message passes through. Releases don't, and your own GOFLAGS replace these.
+COLD := google.golang.org/grpc github.com/grpc-ecosystem github.com/miekg golang.org/x/net \
+  github.com/minio/minio-go github.com/tinylib github.com/klauspost/compress gopkg.in/ini.v1 \
+  github.com/spf13 github.com/pandatix github.com/prometheus/procfs github.com/hashicorp/go-sockaddr \
+  go.yaml.in/yaml/v3 go.opentelemetry.io/auto encoding/gob encoding/xml html/template text/template
+ifeq ($(origin GOFLAGS)$(VERSION),undefined)
+export GOFLAGS := -ldflags=-w -gcflags=all=-dwarf=false \
+  $(foreach path,$(COLD),'-gcflags=$(path)/...=-dwarf=false -l') $(shell go env GOFLAGS 2>/dev/null)
+endif
+
 ##@ Use
 
 FILE ?= config/samples/realtimecluster.yaml
@@ -45,10 +56,11 @@ build: build-starling ## Build the commands into bin/
 	CGO_ENABLED=0 go build -o bin/ ./cmd/...
 
 # Only this command, because the operator takes minutes to compile. No C compiler is needed.
+# Most packages compile without a single garbage collection.
 .PHONY: build-starling
 build-starling:
-	@echo "Building bin/starling (about a minute the first time) ..."
-	@CGO_ENABLED=0 go build -o bin/starling ./cmd/starling
+	@echo "Building bin/starling (about two minutes the first time) ..."
+	@CGO_ENABLED=0 GOGC=off GOMEMLIMIT=400MiB go build -o bin/starling ./cmd/starling
 
 # See hack/image.sh for the variables.
 .PHONY: image
