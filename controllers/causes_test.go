@@ -123,6 +123,9 @@ func (f *fakeAPI) tryAnother(change func(*v1alpha1.RealtimeClusterSpec), reports
 }
 
 func TestAnotherTemplateInheritsAHold(t *testing.T) {
+	if testing.Short() {
+		t.Skip("simulates many rollouts")
+	}
 	debug := func(s *v1alpha1.RealtimeClusterSpec) { s.Observability.LogLevel = "Debug" }
 	otherRules := func(s *v1alpha1.RealtimeClusterSpec) {
 		s.History.Rules = []settings.HistoryRule{{Channels: []string{"chat:*"}}}

@@ -139,11 +139,11 @@ operator() {
   fi
 }
 
-# CI has a step for the operator.
+# The operator mostly waits, so it would leave the cores idle at the end. CI has a step for it.
 # shellcheck disable=SC2317 # beside calls it
 servers() {
-  go_tests
   if ! in_ci; then operator; fi
+  go_tests
 }
 
 # Examples that serve a page until Ctrl-C exit after a test with -check.

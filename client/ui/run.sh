@@ -2,6 +2,7 @@
 # Tests the logic of the components that needs no DOM. test/browser/ui*.test.mjs test the rest.
 #
 #   run.sh [FILES]   run all tests, or only these files
+#   SHORT=1          leave out long tests
 set -euo pipefail
 cd "$(dirname "$0")"
 

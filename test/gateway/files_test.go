@@ -401,6 +401,9 @@ func TestAStalledUploadHoldsUpNobodyAndCannotReplaceItsRepetition(t *testing.T) 
 }
 
 func TestTurningOnFilesUnderLoad(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	t.Parallel()
 	r, rollOut := startRollout(t, withFiles)
 	r.add("chat:1", "ben")

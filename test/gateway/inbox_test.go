@@ -140,6 +140,9 @@ func TestPagesOfALargeInbox(t *testing.T) {
 }
 
 func TestACrowdGetsItsInboxes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	t.Parallel()
 	r := startRooms(t, 1)
 	crowd := make([]*peer, 600)
@@ -157,6 +160,9 @@ func TestACrowdGetsItsInboxes(t *testing.T) {
 }
 
 func TestOnlyMembersWithCostlyInboxesWaitForTheirTurn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a load test")
+	}
 	t.Parallel()
 	r := startRooms(t, 1)
 	r.add("chat:1", "ann")

@@ -8,6 +8,8 @@ import { outboxOf } from "@starling/client/sharing";
 import { dice } from "./lib/script.mjs";
 import { openTab } from "./lib/tab.mjs";
 
+const LONG = { skip: Boolean(process.env.SHORT) };
+
 const HOUR = 3_600_000;
 const RELEASED = JSON.parse(readFileSync(new URL("lib/released-storage.json", import.meta.url), "utf8"));
 const shown = ({ items }) => items.map(({ payload, status }) => `${payload} ${status}`);
@@ -59,7 +61,7 @@ for (const line of ["offline", "dead", "deaf"]) {
   }
 }
 
-test("no sequence of failures, reloads and sign-ins doubles, reorders or misattributes a message", async (t) => {
+test("no sequence of failures, reloads and sign-ins doubles, reorders or misattributes a message", LONG, async (t) => {
   const tab = openTab(t);
   for (let seed = 1; seed <= 30; seed++) {
     const { pick } = dice(seed);

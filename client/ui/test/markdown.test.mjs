@@ -9,6 +9,8 @@ import { mentionedIn, plainOf } from "../dist/text/index.js";
 import { chosenAfter, finderOf, withMentionable } from "../dist/text/mentions.js";
 import { renderBlocks } from "../dist/text/render.js";
 
+const LONG = { skip: Boolean(process.env.SHORT) };
+
 const emojis = new Map(gemoji.flatMap(({ emoji, names }) => names.map((name) => [name, emoji])));
 const [ANN, KIM1, KIM2] = [["ann", "Ann"], ["kim1", "Kim"], ["kim2", "Kim"]].map(([id, name]) => ({ id, name }));
 
@@ -84,7 +86,7 @@ test("an address ends where its sentence goes on", () => {
     ['href="http://www.a.example/b"', 'href="mailto:c.d@e.example"']);
 });
 
-test("each letter and digit of a message appears once, in order", () => {
+test("each letter and digit of a message appears once, in order", LONG, () => {
   const MARKS = [
     ..."*_~`[](){}<>|\\\"'#-+!.,:@&；", " ", " ", " ", "  ", "\t", "\n", "\n", "\n\n", "\r\n", "\u2028", "**", "***", " *", "* ", " **", "** ",
     " _", "_ ", "~~", "\n```", "\n```\n", "\n~~~", "\n> ", "\n- ", "\n  - ", "\n# ", "\n---", "\n|", "|\n|-|-|\n|", " | ", " @Ann ",
@@ -135,7 +137,7 @@ test("no message makes more than a few thousand elements, or nests them deeply",
 
 // Patterns can't count their steps. At this length, quadratic work takes many seconds of the CPU's
 // time, and linear work some milliseconds. Other processes don't add to that time.
-test("the work for a message grows no faster than its length", () => {
+test("the work for a message grows no faster than its length", LONG, () => {
   for (const start of STARTS) {
     for (const filler of FILLERS) {
       const text = `${filled(start, filler, 65_000)}x`;

@@ -197,6 +197,9 @@ func (l *load) run(perSecond, seconds int) {
 }
 
 func TestPassingFailuresCauseNoBacklog(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long simulation")
+	}
 	for _, tt := range []struct {
 		kind   string
 		status int
@@ -219,6 +222,9 @@ func TestPassingFailuresCauseNoBacklog(t *testing.T) {
 }
 
 func TestAllRoomsCatchUpAfterADeployment(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long simulation")
+	}
 	for _, kind := range []string{"events", "notices"} {
 		for perSecond, statuses := range map[int][]int{0: {0, 404, 500, 503}, 1: {0, 404, 500, 503}, 80: {0, 500}} {
 			for _, status := range statuses {
@@ -244,6 +250,9 @@ func TestAllRoomsCatchUpAfterADeployment(t *testing.T) {
 }
 
 func TestAllRoomsCatchUpAfterHalfOfTheRequestsHaveFailed(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long simulation")
+	}
 	for seed := range uint64(6) {
 		onBothBackends(t, fmt.Sprint(seed), func(t *testing.T, b *backend, w *node) {
 			l, random := newLoad(t, "events", b, w), rand.New(rand.NewPCG(seed, 4))
@@ -298,6 +307,9 @@ func TestAnOutageDropsNoNoticeThatHasFailedBefore(t *testing.T) {
 }
 
 func TestAnEmailThatHangsDelaysOthersByAtMost20Seconds(t *testing.T) {
+	if testing.Short() {
+		t.Skip("a long simulation")
+	}
 	for name, tt := range map[string]struct {
 		eve   time.Duration
 		fails bool

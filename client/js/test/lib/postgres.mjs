@@ -1,8 +1,9 @@
 // A private PostgreSQL server.
 
 import { execFileSync, spawn } from "node:child_process";
+import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { until } from "./until.mjs";
@@ -16,6 +17,24 @@ const programs = [
 /** Why to skip the tests that need it, if so. In CI, they fail instead. */
 export const skip = !programs && process.env.CI !== "true" && "needs PostgreSQL";
 
+/** Creates the folder "data". The result of initdb is cached, because it takes long. */
+function createData(options) {
+  const initdb = join(programs, "initdb");
+  const args = ["data", "-U", "postgres", "-A", "trust", "-E", "UTF8", "-N", "--wal-segsize=1"];
+  const locale = Object.entries(process.env).filter(([name]) => /^(LANG$|LC_|TZ$)/.test(name)).sort();
+  const inputs = [initdb, execFileSync(initdb, ["--version"]), args, locale, process.getuid()];
+  const cache = join(import.meta.dirname, "../../node_modules/.cache");
+  const archive = join(cache, `postgres-${createHash("sha256").update(inputs.join()).digest("hex")}.tar`);
+  if (existsSync(archive)) {
+    execFileSync("tar", ["-xf", archive, "-C", options.cwd]);
+    return;
+  }
+  execFileSync(initdb, args, options);
+  mkdirSync(cache, { recursive: true });
+  execFileSync("tar", ["-cf", `${archive}.${process.pid}`, "-C", options.cwd, "data"]);
+  renameSync(`${archive}.${process.pid}`, archive);
+}
+
 /** Resolves to the server's url, and functions that run one of its programs and stop it. */
 export async function startPostgres() {
   const cwd = mkdtempSync(join(tmpdir(), "starling-postgres-"));
@@ -23,7 +42,7 @@ export async function startPostgres() {
   const user = process.getuid() === 0 ? { uid: 65_534, gid: 65_534 } : {};
   if (user.uid) chownSync(cwd, user.uid, user.gid);
   const options = { ...user, cwd, stdio: "ignore" };
-  execFileSync(join(programs, "initdb"), ["data", "-U", "postgres", "-A", "trust", "-E", "UTF8", "-N"], options);
+  createData(options);
   const server = spawn(join(programs, "postgres"), ["-FD", "data", "-h", "", "-k", cwd], options);
   const ended = once(server, "exit");
   process.on("exit", () => server.kill("SIGQUIT"));
