@@ -46,7 +46,7 @@ func (ch *Channel) change(ctx context.Context, typ, mid string, more []byte) (*R
 }
 
 // MarkRead marks the messages up to this one as read, on all devices of the member. Without a
-// connection, it waits for one.
+// connection, it waits for one. A busy gateway takes up to 250 ms to answer.
 //
 // "Up to" is the order of [Channel.History]. Simultaneous messages at two gateways can arrive in
 // another order, so mark the one with the latest [Message.Time], not the one that arrived last. If

@@ -700,6 +700,22 @@ func TestRemovalsReachStreamsAndNeedNoTable(t *testing.T) {
 	ben.expectClose(protocol.CloseAtCapacity)
 }
 
+func TestNoRequestWaitsForTheCommitOfAReadIfAnswersAreUnordered(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1)
+	r.add("chat:1", "ann")
+	ann := r.gws[0].dialRaw("answers=unordered", bearer(r.sign(jwt.MapClaims{"sub": "ann"})))
+	ann.expect("welcome")
+	result[any](t, ann.ask("join", `{"channel":"chat:1","presence":"none"}`))
+	r.db.SQL(`CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.5); RETURN NEW; END';
+		CREATE TRIGGER slow BEFORE INSERT ON starling.reads FOR EACH ROW EXECUTE FUNCTION slow()`)
+	eventually(t, func() bool { // on a busy machine, a message can be too old to share a commit
+		ann.say(`{"type":"read","id":1,"payload":{"channel":"chat:1","mid":%q}}`, r.post("chat:1", "ben", "hi"))
+		ann.say(`{"type":"history","id":2,"payload":{"channel":"chat:1"}}`)
+		return string(ann.reply().ID)+string(ann.reply().ID) == "21"
+	}, "the page before the reply to the read")
+}
+
 func TestAPublishIsAnsweredBeforeEarlierReads(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 1)

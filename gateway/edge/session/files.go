@@ -21,7 +21,7 @@ func (s *Session) upload(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}
-	return s.inOrder(r, &job{run: run, slow: true, unordered: s.unordered, bytes: len(upload.Name)})
+	return s.inOrder(r, &job{run: run, slow: true, aside: &s.sideQueue, bytes: len(upload.Name)})
 }
 
 // file sends the address of a file.
@@ -43,5 +43,5 @@ func (s *Session) file(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}
-	return s.inOrder(r, &job{run: run, slow: true, unordered: s.unordered, bytes: len(query.ID)})
+	return s.inOrder(r, &job{run: run, slow: true, aside: &s.sideQueue, bytes: len(query.ID)})
 }

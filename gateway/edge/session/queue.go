@@ -35,9 +35,9 @@ type job struct {
 	// alone is set for a read that must wait for the same kind of read of the member's other
 	// connections: see [actions.Budget.Enter].
 	alone bool
-	// unordered is set for a slow job that other requests must not wait for. It needs a client that
-	// accepts answers in any order.
-	unordered bool
+	// aside is the queue for a slow job that other requests need not wait for. It only applies if the
+	// client accepts answers in any order. Optional.
+	aside *atomic.Pointer[queue]
 	// bytes is the memory that the job holds, without jobBytes.
 	bytes int
 
@@ -183,8 +183,8 @@ func (s *Session) push(j *job) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	place := &s.queue
-	if j.unordered {
-		place = &s.sideQueue
+	if j.aside != nil && s.unordered {
+		place = j.aside
 	}
 	q := place.Load()
 	if q == nil {
@@ -340,8 +340,13 @@ func (s *Session) complete(j *job, timedOut time.Time) time.Time {
 
 // awaitQueues pauses reading requests while a queue is full. The caller must not hold turn.
 func (s *Session) awaitQueues() {
-	s.awaitQueue(s.queue.Load())
-	s.awaitQueue(s.sideQueue.Load())
+	for _, place := range s.queues() {
+		s.awaitQueue(place.Load())
+	}
+}
+
+func (s *Session) queues() [3]*atomic.Pointer[queue] {
+	return [...]*atomic.Pointer[queue]{&s.queue, &s.sideQueue, &s.readQueue}
 }
 
 func (s *Session) awaitQueue(q *queue) {
@@ -363,7 +368,7 @@ func (s *Session) awaitQueue(q *queue) {
 
 // awaitWorkers waits until the queues are empty.
 func (s *Session) awaitWorkers() {
-	for _, place := range []*atomic.Pointer[queue]{&s.queue, &s.sideQueue} {
+	for _, place := range s.queues() {
 		for q := place.Load(); q != nil; q = place.Load() {
 			<-q.shrunk
 		}

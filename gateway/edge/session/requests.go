@@ -188,13 +188,14 @@ func (s *Session) markRead(r *protocol.Request) *protocol.Error {
 	}
 	a, id, channel, mid := s.server.opts.Actions, r.ID, r.Channel, r.MID
 	if saving := a.MarkJustRead(s.member, channel, mid); saving != nil { // so a connection's reads share a commit
-		return s.inOrder(r, &job{slow: true, writes: true, run: func(ctx context.Context) ([]byte, *protocol.Error) {
+		run := func(ctx context.Context) ([]byte, *protocol.Error) {
 			read, partial := saving(ctx)
 			if id == "" {
 				return nil, nil
 			}
 			return protocol.ReadReplyFrame(id, channel, read.MID, partial, nowMs()), nil
-		}})
+		}
+		return s.inOrder(r, &job{run: run, slow: true, writes: true, aside: &s.readQueue})
 	}
 	run := func(ctx context.Context) ([]byte, *protocol.Error) {
 		read, partial, err := a.MarkRead(ctx, s.member, channel, mid)

@@ -112,7 +112,9 @@ func (s *Session) inbox(r *protocol.Request) *protocol.Error {
 		}
 		return reply.Frame(id, nowMs()), nil
 	}}
-	j.unordered = r.Total && s.unordered // a total is slow while many members request theirs
+	if r.Total { // a total is slow while many members request theirs
+		j.aside = &s.sideQueue
+	}
 	for _, channel := range r.Channels {
 		j.bytes += stringBytes + len(channel)
 	}
@@ -159,7 +161,7 @@ func (s *Session) search(r *protocol.Request) *protocol.Error {
 		return reply.Frame(id, nowMs()), nil
 	}
 	bytes := len(r.Query) + len(r.Cursor.Name)
-	return s.budgeted(r, &job{run: run, slow: true, alone: true, unordered: s.unordered, bytes: bytes})
+	return s.budgeted(r, &job{run: run, slow: true, alone: true, aside: &s.sideQueue, bytes: bytes})
 }
 
 // readMentions marks a thread as read, or all mentions in a channel.

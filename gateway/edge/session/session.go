@@ -109,8 +109,9 @@ type Session struct {
 	// goroutine. See do.
 	turn sync.Mutex
 	// queue is nil unless answers wait for an earlier request. It only changes while mu is held.
-	// sideQueue is the same for jobs that keep no order with the others.
-	queue, sideQueue atomic.Pointer[queue]
+	// sideQueue is the same for jobs that keep no order with the others, and readQueue for read
+	// positions that wait for a shared commit.
+	queue, sideQueue, readQueue atomic.Pointer[queue]
 
 	mu      sync.Mutex
 	closed  bool

@@ -106,6 +106,8 @@ func (t *Table[V]) Move(name, channel string, v V) V {
 	e, moved := t.merge(Mark[V]{Key{name, channel}, v}, true)
 	if moved {
 		t.notify(e.Mark)
+	}
+	if moved && len(t.peers) > 0 {
 		sleep.Wake(t.wake)
 	}
 	return e.Value

@@ -13,7 +13,7 @@ import (
 )
 
 // readsEvery is the time between two commits of a busy gateway's read positions.
-const readsEvery = 100 * time.Millisecond
+const readsEvery = 250 * time.Millisecond
 
 // A Save is a commit that read positions share.
 type Save struct {
