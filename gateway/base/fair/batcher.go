@@ -49,6 +49,9 @@ type Batcher[Q, A any] struct {
 	// questions since then.
 	succeeded time.Time
 	failures  int
+	// expected is the time from [Batcher.Expect], and isGathering is set while questions wait for it.
+	expected    time.Time
+	isGathering bool
 }
 
 // An order has the questions of one caller. Batcher.mu protects it.
@@ -172,9 +175,31 @@ func (b *Batcher[Q, A]) add(owner string, o *order[Q, A]) {
 		b.scheduler.Push(Item[slot[Q, A]]{Value: slot[Q, A]{o, i}, Owner: owner, Keys: keys, Cost: b.opts.Cost(question)})
 		mayStart = mayStart || b.scheduler.haveShare(keys, time.Now())
 	}
-	if mayStart {
+	wait := time.Until(b.expected)
+	switch {
+	case !mayStart || b.isGathering:
+	case wait > 0 && b.ctx.Err() == nil:
+		b.isGathering = true
+		b.calls.Go(func() { b.startAfter(wait) })
+	default:
 		b.start()
 	}
+}
+
+// Expect announces that several questions may come within a time. They then wait for its end,
+// instead of the first one getting a call to itself.
+func (b *Batcher[Q, A]) Expect(within time.Duration) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.expected = time.Now().Add(within)
+}
+
+func (b *Batcher[Q, A]) startAfter(wait time.Duration) {
+	sleep.For(b.ctx, wait)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.isGathering = false
+	b.start()
 }
 
 // start makes as many calls as are needed and allowed. The caller holds mu.

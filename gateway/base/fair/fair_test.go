@@ -86,6 +86,24 @@ func newBatcher(t *testing.T, opts fair.BatchOptions[time.Duration, int]) *fair.
 	return b
 }
 
+func TestExpectedQuestionsShareOneCall(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBatcher(t, fair.BatchOptions[time.Duration, int]{Items: 100})
+		begin := time.Now()
+		b.Expect(delay)
+		var all sync.WaitGroup
+		sizes := make([]int, 3)
+		for i := range sizes {
+			time.Sleep(time.Millisecond)
+			all.Go(func() { sizes[i], _ = b.Ask(t.Context(), "ann", 0) })
+		}
+		all.Wait()
+		require.Equal(t, []int{3, 3, 3}, sizes)
+		_, _ = b.Ask(t.Context(), "ann", 0)
+		require.Equal(t, delay, time.Since(begin), "a later question does not wait")
+	})
+}
+
 func TestHeldCallsCollectQuestionsButDelayNoAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := newBatcher(t, fair.BatchOptions[time.Duration, int]{Items: 100, Hold: delay})

@@ -25,7 +25,7 @@ const (
 	eventEvery = time.Second
 	// workPause is the time between two looks for due events, while any are waiting. After several
 	// events, it is busyPause, so that more of the clients' requests share a statement.
-	workPause, busyPause = 50 * time.Millisecond, 200 * time.Millisecond
+	workPause, busyPause = 50 * time.Millisecond, 250 * time.Millisecond
 	// everything stands for all channels.
 	everything = ""
 	// noEvent replaces the time of a change that a channel's subscribers cannot see.
@@ -548,6 +548,9 @@ func (in *inboxes) notify() (sent int, waiting bool) {
 	}
 	waiting = len(in.due)+len(in.touched) > 0
 	in.mu.Unlock()
+	if len(events) > 1 {
+		in.requests.Expect(batchEvery)
+	}
 	for w, channels := range events {
 		if _, isAll := channels[everything]; isAll {
 			channels = nil
