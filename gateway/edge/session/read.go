@@ -57,6 +57,7 @@ func (s *Session) received(kind int, reader io.Reader) next {
 	if s.closing.Load() != 0 {
 		return keepReading // drain the socket, so that the close frame arrives
 	}
+	growStack(0)
 	request, err := s.message(kind, reader, now == last)
 	if err != nil {
 		s.readFailed(err)
@@ -66,6 +67,15 @@ func (s *Session) received(kind int, reader io.Reader) next {
 		return keepReading
 	}
 	return readOnNewStack
+}
+
+// growStack gives a new goroutine the 16 KiB that a publish needs in one step. Growing costs time
+// for each frame on the stack, so it is cheapest now. The index keeps the array from being removed.
+//
+//go:noinline
+func growStack(i int) byte {
+	var frame [11 << 10]byte
+	return frame[i]
 }
 
 func (s *Session) readFailed(err error) {
