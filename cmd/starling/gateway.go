@@ -8,7 +8,6 @@ import (
 	"io"
 	"log/slog"
 	"os"
-	"runtime/debug"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -19,10 +18,6 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/localcluster/lifeline"
 )
-
-// gcPercent is the default GOGC of a gateway. Compared with Go's default of 100, idle connections
-// take 8% less memory, and the CPU time is the same (docs/performance.md).
-const gcPercent = 50
 
 // supervisorDirFlag is only set by `starling up`: see package lifeline.
 const supervisorDirFlag = "supervisor-dir"
@@ -118,7 +113,7 @@ func newGateway(std streams) *cobra.Command {
 				return err
 			}
 			if os.Getenv("GOGC") == "" {
-				debug.SetGCPercent(gcPercent)
+				paceGC(cmd.Context())
 			}
 			ctx, stop := untilSignal(cmd.Context())
 			defer stop()
