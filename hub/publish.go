@@ -131,7 +131,7 @@ func encodePayload(payload any) (json.RawMessage, error) {
 // fanOut delivers an event to the local connections that the options do not exclude. The others
 // only get the offset, because theirs becomes useless once the event is removed from the history.
 func (h *Hub) fanOut(c *channel, e *Event, opts PublishOptions) (delivered int) {
-	skip := h.exclusion(opts)
+	skip := h.exclusion(c, opts)
 	if len(e.Offset) > longOffset {
 		return h.fanOutShort(c, e, skip)
 	}
@@ -153,29 +153,32 @@ func (h *Hub) fanOut(c *channel, e *Event, opts PublishOptions) (delivered int) 
 	return delivered
 }
 
-// An exclusion has the Except fields of [PublishOptions], with numbers for member ids.
+// An exclusion has the Except fields of [PublishOptions], in a form that is quick to compare.
 type exclusion struct {
 	any     bool
-	connID  string
+	conn    *subscription
 	member  internID
 	session string
 	from    internID
 }
 
-func (h *Hub) exclusion(opts PublishOptions) exclusion {
-	x := exclusion{connID: opts.ExceptConnID, session: opts.ExceptSession}
+func (h *Hub) exclusion(c *channel, opts PublishOptions) exclusion {
+	x := exclusion{session: opts.ExceptSession}
+	if opts.ExceptConnID != "" {
+		x.conn = h.connections.get(opts.ExceptConnID, c.name)
+	}
 	if opts.ExceptMemberID != "" {
 		x.member = h.ids.lookup(opts.ExceptMemberID)
 	}
 	if opts.ExceptSession != "" {
 		x.from = h.ids.lookup(opts.From)
 	}
-	x.any = x.connID != "" || x.member != 0 || x.from != 0
+	x.any = x.conn != nil || x.member != 0 || x.from != 0
 	return x
 }
 
 func (x *exclusion) matches(s *subscription) bool {
-	return x.connID != "" && s.id == x.connID ||
+	return s == x.conn ||
 		x.member != 0 && s.member == x.member ||
 		x.from != 0 && s.member == x.from && s.session == x.session
 }

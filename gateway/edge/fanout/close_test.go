@@ -418,7 +418,7 @@ func TestDefaultOptions(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, Options{
 		Shards: runtime.GOMAXPROCS(0), MaxQueueBytes: 256 << 10, HardQueueBytes: 1 << 20, BurstGrace: time.Second,
-		SlowTimeout: 10 * time.Second, CloseTimeout: time.Second, LagBytes: 64 << 20, MaxWindow: 10 * time.Millisecond,
+		SlowTimeout: 10 * time.Second, CloseTimeout: time.Second, LagBytes: 64 << 20, MaxWindow: 16 * time.Millisecond,
 	}, got)
 	got, err = Options{MaxQueueBytes: 1, HardQueueBytes: 1, BurstGrace: -1, MaxWindow: -1, LagBytes: 1}.withDefaults()
 	require.NoError(t, err)

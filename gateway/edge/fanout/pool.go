@@ -43,7 +43,7 @@ type Options struct {
 	// lagging. The lag ends at half of it. Frames count once per socket. Default: 64 MiB.
 	LagBytes int
 	// MaxWindow limits how long a busy shard waits for more frames before it writes. Default:
-	// 10 ms. Negative: it never waits.
+	// 16 ms. Negative: it never waits.
 	MaxWindow time.Duration
 	// SendBufferBytes sets SO_SNDBUF, which Linux doubles. By default the kernel sizes the buffer
 	// and may hold over 1 MB for a client that doesn't read.
@@ -61,7 +61,7 @@ func (o Options) withDefaults() (Options, error) {
 	o.SlowTimeout = cmp.Or(o.SlowTimeout, 10*time.Second)
 	o.CloseTimeout = cmp.Or(o.CloseTimeout, time.Second)
 	o.LagBytes = cmp.Or(o.LagBytes, 64<<20)
-	o.MaxWindow = max(0, cmp.Or(o.MaxWindow, 10*time.Millisecond))
+	o.MaxWindow = max(0, cmp.Or(o.MaxWindow, 16*time.Millisecond))
 
 	var errs []error
 	require := func(ok bool, format string, args ...any) {
