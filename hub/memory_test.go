@@ -3,6 +3,7 @@ package hub
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"runtime"
 	"testing"
 
@@ -81,15 +82,20 @@ func heapBytes() int64 {
 }
 
 // The memory for the merged view limits the size of a cluster.
-func BenchmarkRemoteEntryMemory(b *testing.B) {
-	for _, members := range []int{300_000, 1_000_000} {
-		b.Run(fmt.Sprintf("entries=1000000/channels=100000/members=%d", members), func(b *testing.B) {
-			perEntry := 0.0
-			for b.Loop() {
-				perEntry = bytesPerRemoteEntry(b, 1_000_000, 100_000, members)
-			}
-			b.ReportMetric(perEntry, "bytes/entry")
-		})
+func TestMeasureMemory(t *testing.T) {
+	if os.Getenv("MEASURE") == "" {
+		t.Skip("set MEASURE=1")
+	}
+	t.Attr("figure", "channels | memory for each member in a channel, with a million of those")
+	for _, c := range []struct {
+		name              string
+		channels, members int
+	}{
+		{"of ten, whose members are in several channels", 100_000, 300_000},
+		{"of ten, whose members are in no other", 100_000, 1_000_000},
+		{"of two, whose members are in no other", 500_000, 1_000_000},
+	} {
+		t.Attr("figure", fmt.Sprintf("%s | %.0f B", c.name, bytesPerRemoteEntry(t, 1_000_000, c.channels, c.members)))
 	}
 }
 

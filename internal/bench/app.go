@@ -36,7 +36,7 @@ func AddMembers(ctx context.Context, db *pgx.Conn, schema string, plan *load.Pla
 	var channels, members []string
 	for _, m := range plan.Members() {
 		for _, n := range m.Channels {
-			channels, members = append(channels, load.ChannelName(n)), append(members, m.ID)
+			channels, members = append(channels, plan.Name(n)), append(members, m.ID)
 		}
 	}
 	function := pgx.Identifier{schema, "add_member"}.Sanitize()

@@ -16,9 +16,11 @@
 // tinode-db must be built with the tag postgres, and be in one folder. Each measurement gets a new
 // PostgreSQL, whose CPU counts too. It has default settings, except for max_connections. The system
 // "filled" is Starling with ten million stored messages and a million memberships. In "libraries",
-// clients update the inbox entries of joined rooms from events, as Starling's own libraries do.
-// "notify" has mentions and files in its rule, but not in its messages. In "mentions", each message
-// has one, and "search" indexes them all.
+// clients act as Starling's own libraries: they update the inbox entries of joined rooms from
+// events, and don't mark their own messages as read. Nor do those of "tinode+libraries". "init" is
+// "libraries" with the manifest that `starling init` writes, and with a mention in each message.
+//
+// With --figures, it runs everything that figures.tmpl names, and writes the manual's tables.
 //
 // The system "bare" shows the minimum cost: a server with the same WebSocket library that writes
 // each publish to each subscriber and does nothing else.

@@ -22,7 +22,7 @@ import (
 // options are the command-line flags.
 type options struct {
 	work, systems, starling, baseline, centrifugo, socketio, jsonFile string
-	tinode, postgres                                                  string
+	tinode, postgres, figures                                         string
 	rounds, nodes, size, roomSize                                     int
 	rate, share                                                       float64
 	duration                                                          time.Duration
@@ -37,31 +37,40 @@ func main() {
 		exit(serveBare(context.Background(), os.Args[2]))
 	}
 	var o options
-	flag.StringVar(&o.work, "work", "fanout", "workload: fanout, rooms, chat, app, idle or recovery")
-	flag.StringVar(&o.systems, "systems", "starling,centrifugo,socketio",
-		"comma-separated systems to measure, in order; also centrifugo+redis, tinode, baseline, libraries, filled, "+
-			"notify, mentions, search and bare")
-	flag.StringVar(&o.starling, "starling", "bin/starling", "path of starling")
-	flag.StringVar(&o.baseline, "baseline", "", "path of another build of starling, for the system baseline")
-	flag.StringVar(&o.centrifugo, "centrifugo", "centrifugo", "path of centrifugo")
-	flag.StringVar(&o.tinode, "tinode", "tinode", "path of tinode; tinode-db must be in the same folder")
-	flag.StringVar(&o.postgres, "postgres", "", "folder with PostgreSQL's initdb and postgres, for --work app")
-	flag.StringVar(&o.socketio, "socketio", "", "folder with server.mjs and node_modules for Socket.IO")
-	flag.StringVar(&o.jsonFile, "json", "", "write all reports to this file")
-	flag.IntVar(&o.rounds, "rounds", 5, "number of rounds")
-	flag.IntVar(&o.nodes, "nodes", 1, "nodes of each system")
-	flag.IntVar(&o.size, "size", 0,
-		"subscribers, channels or connections (default: 1000, 10000, 1000, 600, 20000, 1000)")
-	flag.IntVar(&o.roomSize, "room-size", 2, "members of each room, for --work app")
-	flag.Float64Var(&o.rate, "rate", 0, "publishes per second (default: 300, 5000, 1000, 100); negative: the maximum")
-	flag.Float64Var(&o.share, "share", 0,
-		"publish at this share of the system's maximum rate, measured first; 0: use --rate")
-	flag.DurationVar(&o.duration, "duration", 10*time.Second, "duration of each measurement")
-	flag.BoolVar(&o.rest, "rest", false, "also measure the CPU without traffic, for --work app")
+	o.define(flag.CommandLine)
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	if o.figures != "" {
+		exit(writeFigures(&results{ctx, o.figures, os.Args[1:]}, "docs/performance.md", "README.md"))
+	}
 	exit(compare(ctx, &o))
+}
+
+func (o *options) define(set *flag.FlagSet) {
+	set.StringVar(&o.work, "work", "fanout", "workload: fanout, rooms, chat, app, idle or recovery")
+	set.StringVar(&o.systems, "systems", "starling,centrifugo,socketio",
+		"comma-separated systems to measure, in order; also centrifugo+redis, tinode, baseline, libraries, filled, "+
+			"tinode+libraries, init and bare")
+	set.StringVar(&o.starling, "starling", "bin/starling", "path of starling")
+	set.StringVar(&o.baseline, "baseline", "", "path of another build of starling, for the system baseline")
+	set.StringVar(&o.centrifugo, "centrifugo", "centrifugo", "path of centrifugo")
+	set.StringVar(&o.tinode, "tinode", "tinode", "path of tinode; tinode-db must be in the same folder")
+	set.StringVar(&o.postgres, "postgres", "", "folder with PostgreSQL's initdb and postgres, for --work app")
+	set.StringVar(&o.socketio, "socketio", "", "folder with server.mjs and node_modules for Socket.IO")
+	set.StringVar(&o.jsonFile, "json", "", "write all reports to this file")
+	set.IntVar(&o.rounds, "rounds", 5, "number of rounds")
+	set.IntVar(&o.nodes, "nodes", 1, "nodes of each system")
+	set.IntVar(&o.size, "size", 0,
+		"subscribers, channels or connections (default: 1000, 10000, 1000, 600, 20000, 1000)")
+	set.IntVar(&o.roomSize, "room-size", 2, "members of each room, for --work app")
+	set.Float64Var(&o.rate, "rate", 0, "publishes per second (default: 300, 5000, 1000, 100); negative: the maximum")
+	set.Float64Var(&o.share, "share", 0,
+		"publish at this share of the system's maximum rate, measured first; 0: use --rate")
+	set.DurationVar(&o.duration, "duration", 10*time.Second, "duration of each measurement")
+	set.BoolVar(&o.rest, "rest", false, "also measure the CPU without traffic, for --work app")
+	set.StringVar(&o.figures, "figures", "",
+		"measure all figures of the manual that this folder lacks, and write their tables")
 }
 
 func exit(err error) {
@@ -73,14 +82,16 @@ func exit(err error) {
 }
 
 func dialects() map[string]dialect.Dialect {
+	libraries := dialect.StarlingApp{Starling: dialect.Starling{Replies: true}, LikeLibraries: true}
 	return map[string]dialect.Dialect{
 		"starling": dialect.Starling{}, "centrifugo": centrifugo{}, redisName: centrifugo{}, "socketio": socketio{},
 		bareName: dialect.Starling{}, baselineName: dialect.Starling{}, repliesName: dialect.Starling{Replies: true},
 		appName: dialect.NewStarlingApp(), filledName: dialect.NewStarlingApp(), tinodeName: tinode{},
-		notifyName: dialect.NewStarlingApp(), mentionsName: dialect.NewStarlingApp(), searchName: dialect.NewStarlingApp(),
-		librariesName: dialect.StarlingApp{Starling: dialect.Starling{Replies: true}, LikeLibraries: true},
+		librariesName: libraries, initName: libraries, tinodeLibrariesName: tinode{skipsOwn: true},
 	}
 }
+
+func isTinode(name string) bool { return name == tinodeName || name == tinodeLibrariesName }
 
 func compare(ctx context.Context, o *options) error {
 	systems := strings.Split(o.systems, ",")
@@ -120,7 +131,7 @@ func compare(ctx context.Context, o *options) error {
 
 // check returns an error if a system cannot be measured.
 func (o *options) check(name string) error {
-	needsApp := name == tinodeName || name == filledName || name == librariesName || ruleOf(name) != ""
+	needsApp := isTinode(name) || name == filledName || name == librariesName || name == initName
 	switch {
 	case dialects()[name] == nil || name == repliesName || name == appName:
 		return fmt.Errorf("--systems: unknown system %q", name)
@@ -129,11 +140,11 @@ func (o *options) check(name string) error {
 	case o.work == "chat" && (name == "socketio" || name == bareName):
 		return fmt.Errorf("--systems: %s has no history, which --work chat needs", name)
 	case o.work == "app" && name != "starling" && name != baselineName && !needsApp:
-		return fmt.Errorf("--systems: must be starling, baseline, libraries, filled, notify, mentions, search or tinode "+
+		return fmt.Errorf("--systems: must be starling, baseline, libraries, filled, init, tinode or tinode+libraries "+
 			"for --work app, not %s", name)
 	case needsApp && o.work != "app":
 		return fmt.Errorf("--systems: %s requires --work app", name)
-	case name == tinodeName:
+	case isTinode(name):
 		return o.findTinode()
 	case name == "centrifugo" || name == redisName:
 		path, err := exec.LookPath(o.centrifugo)
@@ -150,7 +161,7 @@ const centrifugoReleases = "https://github.com/centrifugal/centrifugo/releases"
 
 // once measures a system at --rate, or at --share of its maximum rate.
 func (o *options) once(ctx context.Context, name string, s bench.Scenario) (*bench.Report, error) {
-	if name == mentionsName {
+	if name == initName {
 		s.Pacing = new(*s.Pacing)
 		s.Pacing.Mentions = true
 	}

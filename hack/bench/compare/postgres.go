@@ -47,10 +47,14 @@ func (o *options) startApp(
 	}
 	group, stopGateways := &processes{dir: dir}, func() error { return nil }
 	db, err := o.startPostgres(ctx, group)
-	if err == nil && name == tinodeName {
-		server, err = o.startTinode(ctx, group, db)
-	} else if err == nil {
-		server, stopGateways, err = o.startStarling(ctx, name, s, gateways.AppHistoryWith(ruleOf(name)),
+	switch {
+	case err != nil:
+	case isTinode(name):
+		server, err = o.startTinode(ctx, name, group, db)
+	case name == initName:
+		server, stopGateways, err = o.startFromInit(ctx, dir, db, s)
+	default:
+		server, stopGateways, err = o.startStarling(ctx, name, s, gateways.AppHistory,
 			"--secrets="+dir, "--set=storage.postgres.urlSecretRef={name: db, key: uri}")
 		server.Dialect, server.Prepare = appName, db.addMembers
 		switch name {
@@ -67,11 +71,28 @@ func (o *options) startApp(
 	return server, func() error { return errors.Join(stopGateways(), group.close()) }, nil
 }
 
-// ruleOf returns what a system adds to the history rule.
-func ruleOf(name string) string {
-	return map[string]string{
-		notifyName: "notify: true, files: true", mentionsName: "notify: true", searchName: "search: true",
-	}[name]
+// startFromInit starts gateways as a new user does: with tokens, private rooms, mentions and
+// search.
+func (o *options) startFromInit(
+	ctx context.Context, dir string, db *database, s *bench.Scenario,
+) (server bench.Server, stop func() error, err error) {
+	manifest, secrets, key := filepath.Join(dir, "cluster.yaml"), filepath.Join(dir, ".env"), rand.Text()+rand.Text()
+	if err := os.WriteFile(secrets, []byte("TOKEN_SECRET="+key+"\n"), 0o600); err != nil {
+		return server, nil, err
+	}
+	out, err := exec.CommandContext(ctx, o.starling, "init", manifest, "--database", db.url()).CombinedOutput()
+	if err != nil {
+		return server, nil, fmt.Errorf("starling init: %w: %s", err, out)
+	}
+	server, stop, err = o.startStarling(ctx, initName, s, "-f", manifest, "--secrets", secrets)
+	server.Dialect, server.TokenKey = librariesName, []byte(key)
+	server.Prepare = func(ctx context.Context, plan *load.Plan) error {
+		for n := range plan.Channels {
+			plan.Names = append(plan.Names, fmt.Sprint("chat:", n))
+		}
+		return db.addMembers(ctx, plan)
+	}
+	return server, stop, err
 }
 
 // A database is a PostgreSQL server on 127.0.0.1, with the user postgres.

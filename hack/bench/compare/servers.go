@@ -69,10 +69,11 @@ const (
 	baselineName = "baseline"
 	// filledName is Starling with large tables: see [database.fill].
 	filledName = "filled"
-	// These are Starling with more fields in its history rule: see [ruleOf].
-	notifyName, mentionsName, searchName = "notify", "mentions", "search"
-	// librariesName is Starling with clients that save requests for their inbox.
-	librariesName = "libraries"
+	// librariesName is Starling with the requests of its client libraries, and tinodeLibrariesName
+	// Tinode with the same ones.
+	librariesName, tinodeLibrariesName = "libraries", "tinode+libraries"
+	// initName is like librariesName, with the manifest from `starling init`.
+	initName = "init"
 	// repliesName is Starling's dialect with replies to publishes.
 	repliesName = "starling-replies"
 	// appName is Starling's dialect for a whole chat.
@@ -83,8 +84,11 @@ func (o *options) startStarling(
 	ctx context.Context, name string, s *bench.Scenario, extra ...string,
 ) (bench.Server, func() error, error) {
 	flags := []string{
-		"--anonymous", fmt.Sprintf("--set=capacity={connections: %d, joinsPerSecond: 1000000, acceptPerSecond: 1000000, "+
+		fmt.Sprintf("--set=capacity={connections: %d, joinsPerSecond: 1000000, acceptPerSecond: 1000000, "+
 			"acceptQueue: 100000}", s.Connections()+1000),
+	}
+	if name != initName {
+		flags = append(flags, "--anonymous")
 	}
 	if s.Missed() > 0 {
 		flags = append(flags, gateways.KeepHistory)

@@ -60,6 +60,12 @@ func columns() []column {
 			}
 			return r.Traffic.SentPerSecond, true
 		}},
+		{"missing %", func(r *bench.Report) (float64, bool) {
+			if r.Traffic == nil || r.Traffic.Expected == 0 {
+				return 0, false
+			}
+			return 100 * float64(r.Traffic.Missing) / float64(r.Traffic.Expected), r.Traffic.Offered == 0
+		}},
 		{"p50 ms", func(r *bench.Report) (float64, bool) {
 			if r.Traffic == nil || r.Traffic.Latency == nil {
 				return 0, false

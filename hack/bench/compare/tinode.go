@@ -10,7 +10,10 @@ import (
 )
 
 // tinode speaks Tinode's JSON protocol. Channels are group topics, and the topic "me" is the inbox.
-type tinode struct{}
+type tinode struct {
+	// skipsOwn only marks the messages of others as read.
+	skipsOwn bool
+}
 
 var _ dialect.App = tinode{}
 
@@ -64,14 +67,14 @@ type tinodeReply struct {
 }
 
 // Read implements [dialect.Dialect].
-func (tinode) Read(msg []byte) dialect.Message {
+func (t tinode) Read(msg []byte) dialect.Message {
 	var m tinodeMessage
 	switch err := json.Unmarshal(msg, &m); {
 	case err != nil, m.Ctrl != nil && m.Ctrl.Code >= http.StatusBadRequest:
 		return dialect.Message{Kind: dialect.Refused}
 	case m.Data != nil:
 		read := fmt.Appendf(nil, `{"note":{"topic":%q,"what":"read","seq":%d}}`, m.Data.Topic, m.Data.Seq)
-		return dialect.Message{Kind: dialect.Delivery, Answer: read}
+		return dialect.Message{Kind: dialect.Delivery, Answer: read, SkipsOwn: t.skipsOwn}
 	case m.Ctrl == nil:
 		return dialect.Message{}
 	case m.Ctrl.ID == "hi":

@@ -59,8 +59,8 @@ func (o *options) findTinode() error {
 func (o *options) tinodeDB() string { return filepath.Join(filepath.Dir(o.tinode), "tinode-db") }
 
 // startTinode creates Tinode's tables and starts its nodes.
-func (o *options) startTinode(ctx context.Context, group *processes, db *database) (bench.Server, error) {
-	server := bench.Server{Name: tinodeName, Dialect: tinodeName, Prepare: prepareTinode}
+func (o *options) startTinode(ctx context.Context, name string, group *processes, db *database) (bench.Server, error) {
+	server := bench.Server{Name: name, Dialect: name, Prepare: prepareTinode}
 	addresses, err := freeport.Pick(2 * o.nodes)
 	if err != nil {
 		return server, err

@@ -8,8 +8,8 @@ import (
 // StarlingApp implements [App] for starling.v1.
 type StarlingApp struct {
 	Starling
-	// LikeLibraries saves the requests for inbox entries whose changes came as events of a joined
-	// channel, as the client libraries do. Otherwise, every entry that the gateway names is requested.
+	// LikeLibraries makes the requests of the client libraries. They only mark the messages of others
+	// as read, and request no inbox entry whose changes came as events of a joined channel.
 	LikeLibraries bool
 }
 
@@ -37,10 +37,8 @@ func (s StarlingApp) Read(msg []byte) Message {
 	}
 	_ = json.Unmarshal(msg, &event) // other events may use these names for other types
 	switch {
-	case event.Type == "bench" && s.About != "":
-		return followUp(Delivery, "read", fmt.Sprintf(`"channel":%q,"about":%q,"mid":%q`, event.Channel, s.About, event.MID))
 	case event.Type == "bench":
-		return followUp(Delivery, "read", fmt.Sprintf(`"channel":%q,"mid":%q`, event.Channel, event.MID))
+		return s.delivery(event.Channel, event.MID)
 	case event.Type == "starling:inbox" && event.Payload.Channels == nil:
 		return followUp(Answer, "inbox", "")
 	case event.Type == "starling:inbox":
@@ -55,6 +53,16 @@ func (s StarlingApp) Read(msg []byte) Message {
 	default:
 		return s.Starling.Read(msg)
 	}
+}
+
+func (s StarlingApp) delivery(channel, mid string) Message {
+	fields := fmt.Sprintf(`"channel":%q,"mid":%q`, channel, mid)
+	if s.About != "" {
+		fields = fmt.Sprintf(`"channel":%q,"about":%q,"mid":%q`, channel, s.About, mid)
+	}
+	m := followUp(Delivery, "read", fields)
+	m.SkipsOwn = s.LikeLibraries
+	return m
 }
 
 func followUp(kind Kind, typ, fields string) Message {

@@ -76,6 +76,8 @@ type Message struct {
 	Channel []byte
 	Answer  []byte
 	At      int64
+	// SkipsOwn says that the sender of a [Delivery] does not mark it as read.
+	SkipsOwn bool
 	// Partial reports whether the message or read position may not be stored yet.
 	Partial bool
 }

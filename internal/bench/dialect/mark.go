@@ -4,6 +4,9 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/hex"
+	"math"
+	"math/rand/v2"
+	"strconv"
 )
 
 // A Mark identifies a message. It is part of the payload, so that receivers can find it in any
@@ -44,12 +47,25 @@ func AppendPayload(dst []byte, m Mark, size int) []byte {
 	return append(dst, `"}`...)
 }
 
+// appendWords appends size bytes of text. As in a language, a few of its 100,000 words are common
+// and most are rare, which matters for the search index.
+func appendWords(dst []byte, m Mark, size int) []byte {
+	const vocabulary, letters, firstOfFour = 100_000, 36, 36 * 36 * 36
+	random, end := rand.New(rand.NewPCG(uint64(m.Stream), uint64(m.Seq))), len(dst)+size
+	for len(dst) < end {
+		rank := int64(math.Pow(vocabulary, random.Float64()))
+		dst = append(strconv.AppendInt(append(dst, 'w'), firstOfFour+rank, letters), ' ')
+	}
+	return dst[:end]
+}
+
 // AppendMentioning is like [AppendPayload], but the object also mentions a member, whose ID needs
-// no escaping. The mention replaces some of the padding.
+// no escaping. The mention replaces some of the text, and the rest differs in each message.
 func AppendMentioning(dst []byte, m Mark, size int, member string) []byte {
 	const start, end = `,"mentions":[{"id":"`, `"}]`
-	dst = AppendPayload(dst, m, size-len(start)-len(member)-len(end))
-	dst = append(dst[:len(dst)-len("}")], start...)
+	dst = AppendPayload(dst, m, 0)
+	dst = appendWords(dst[:len(dst)-len(`"}`)], m, max(0, size-LeastPayload-len(start)-len(member)-len(end)))
+	dst = append(dst, `"`+start...)
 	return append(append(dst, member...), end+"}"...)
 }
 

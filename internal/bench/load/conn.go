@@ -145,7 +145,7 @@ func (c *conn) greeted() {
 		}
 	}
 	for j := range c.group.PerConnection {
-		channel := c.e.plan.name(c.e.plan.channel(c.group, c.number, j))
+		channel := c.e.plan.Name(c.e.plan.channel(c.group, c.number, j))
 		out = frame.Append(out, frame.Text, c.e.dialect.Join(nil, c.id(), channel, c.group.Presence, c.reply))
 	}
 	c.e.transport.send(c, out)

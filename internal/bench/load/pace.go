@@ -72,7 +72,7 @@ func (e *engine) publishers(mentions bool) []turn {
 		first, end := c.publishes()
 		for s := first; s < end; s++ {
 			n := s % e.plan.Channels
-			turns = append(turns, turn{c, s, e.plan.name(n), neighbors[seat{c.group.member(c.number), n}]})
+			turns = append(turns, turn{c, s, e.plan.Name(n), neighbors[seat{c.group.member(c.number), n}]})
 		}
 	}
 	r := rand.New(rand.NewPCG(1, 2)) // the same in every run

@@ -113,8 +113,8 @@ func (g *Group) target(i int) string {
 // member returns the member ID of connection i.
 func (g *Group) member(i int) string { return g.Name + "-" + strconv.Itoa(i) }
 
-// name returns the server's name for channel n.
-func (p *Plan) name(n int) string {
+// Name returns the server's name for channel n.
+func (p *Plan) Name(n int) string {
 	if p.Names != nil {
 		return p.Names[n]
 	}

@@ -34,7 +34,7 @@ func (c *conn) message(msg []byte, now int64) {
 	switch m.Kind {
 	case dialect.Delivery:
 		c.takeMarks(msg, now)
-		c.send(m.Answer)
+		c.markRead(msg, m)
 	case dialect.Ready:
 		c.greeted()
 	case dialect.Joined:
@@ -55,6 +55,15 @@ func (c *conn) message(msg []byte, now int64) {
 			c.joined(msg)
 		}
 	case dialect.Other:
+	}
+}
+
+func (c *conn) markRead(msg []byte, m dialect.Message) {
+	mark, _, _ := dialect.FindMark(msg)
+	first, end := c.publishes()
+	isOwn := first <= int(mark.Stream) && int(mark.Stream) < end
+	if !isOwn || !m.SkipsOwn {
+		c.send(m.Answer)
 	}
 }
 
