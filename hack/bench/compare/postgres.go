@@ -183,13 +183,20 @@ func await(ctx context.Context, name string, check func(context.Context) error) 
 	}
 }
 
-// addMembers stores the memberships for Starling.
+// addMembers stores the memberships for Starling, and waits until the gateways have seen them.
+// Otherwise, they would look like changes of present members, after which gateways poll quickly.
 func (d *database) addMembers(ctx context.Context, plan *load.Plan) error {
 	conn, err := pgx.Connect(ctx, d.url())
 	if err != nil {
 		return err
 	}
-	return errors.Join(bench.AddMembers(ctx, conn, "starling", plan), conn.Close(ctx))
+	err = bench.AddMembers(ctx, conn, "starling", plan)
+	if err == nil {
+		err = await(ctx, "Starling", func(ctx context.Context) error {
+			return conn.QueryRow(ctx, "SELECT WHERE NOT EXISTS (TABLE starling.membership_changes)").Scan()
+		})
+	}
+	return errors.Join(err, conn.Close(ctx))
 }
 
 // fill is [database.addMembers] for a chat that has been in use for weeks. It adds 500,000 rooms of
