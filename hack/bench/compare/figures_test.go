@@ -48,7 +48,7 @@ func TestTheManualsTablesCanBeWritten(t *testing.T) {
 		"docs/performance.md": "| CPU per message | 1.0 ms | 3.0 ms | 0.33 (0.25–0.50) |\n",
 		"README.md":           "| 1,200,000 | 1,200,000 |",
 	} {
-		old, err := os.ReadFile(filepath.Join("../../..", page))
+		old, err := os.ReadFile(filepath.Join("..", "..", "..", page))
 		require.NoError(t, err)
 		file := filepath.Join(t.TempDir(), "page.md")
 		require.NoError(t, os.WriteFile(file, old, 0o600))
