@@ -3,15 +3,9 @@
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
 
-# To compile faster, all targets leave out debug information, and inlining in large libraries that
-# no message passes through. Releases don't, and your own GOFLAGS replace these.
-COLD := google.golang.org/grpc github.com/grpc-ecosystem github.com/miekg golang.org/x/net \
-  github.com/minio/minio-go github.com/tinylib github.com/klauspost/compress gopkg.in/ini.v1 \
-  github.com/spf13 github.com/pandatix github.com/prometheus/procfs github.com/hashicorp/go-sockaddr \
-  go.yaml.in/yaml/v3 go.opentelemetry.io/auto encoding/gob encoding/xml html/template text/template
+# To compile faster, all targets except releases leave out debug information, unless you set GOFLAGS.
 ifeq ($(origin GOFLAGS)$(VERSION),undefined)
-export GOFLAGS := -ldflags=-w -gcflags=all=-dwarf=false \
-  $(foreach path,$(COLD),'-gcflags=$(path)/...=-dwarf=false -l') $(shell go env GOFLAGS 2>/dev/null)
+export GOFLAGS := -ldflags=-w -gcflags=all=-dwarf=false $(shell go env GOFLAGS 2>/dev/null)
 endif
 
 ##@ Use
