@@ -38,7 +38,18 @@ type BatchOptions[Q, A any] struct {
 
 // A Batcher lets concurrent questions share calls. A question waits only while no call is free for
 // it, and then its owner takes turns with the others. It is safe for concurrent use.
-type Batcher[Q, A any] struct {
+type Batcher[Q, A any] struct{ asker[Q, A] }
+
+// asker hides the implementation, which Go would otherwise compile again in each package that can
+// reach a Batcher through the fields of a type.
+type asker[Q, A any] interface {
+	Ask(ctx context.Context, owner string, question Q) (A, error)
+	Do(ctx context.Context, owner string, questions []Q) ([]A, []error)
+	Expect(within time.Duration)
+	Wait()
+}
+
+type batcher[Q, A any] struct {
 	ctx   context.Context //nolint:containedctx // ends all calls
 	opts  BatchOptions[Q, A]
 	calls sync.WaitGroup
@@ -54,7 +65,7 @@ type Batcher[Q, A any] struct {
 	isGathering bool
 }
 
-// An order has the questions of one caller. Batcher.mu protects it.
+// An order has the questions of one caller. batcher.mu protects it.
 type order[Q, A any] struct {
 	questions []Q
 	answers   []A
@@ -82,17 +93,17 @@ func NewBatcher[Q, A any](ctx context.Context, opts BatchOptions[Q, A]) *Batcher
 	if opts.Keys == nil {
 		opts.Keys = func(Q) []Key { return nil }
 	}
-	b := &Batcher[Q, A]{ctx: ctx, opts: opts}
+	b := &batcher[Q, A]{ctx: ctx, opts: opts}
 	b.scheduler = NewScheduler(SchedulerOptions[slot[Q, A]]{
 		Open: opts.Open, Reserved: opts.Reserved, MaxCost: opts.MaxCost,
 		Slow: opts.Timeout / 4, SuspectFor: time.Minute, Limit: b.limit,
 		IsObsolete: func(s slot[Q, A]) bool { return s.order.done == nil || time.Until(s.order.deadline) <= 0 },
 	})
-	return b
+	return &Batcher[Q, A]{b}
 }
 
 // limit sends one part at a time after a part has failed, too, until a call succeeds.
-func (b *Batcher[Q, A]) limit(lane Lane, _ time.Time) int {
+func (b *batcher[Q, A]) limit(lane Lane, _ time.Time) int {
 	if lane == Split && b.failures > 1 && b.scheduler.open[Split] > 0 {
 		return 0
 	}
@@ -100,14 +111,14 @@ func (b *Batcher[Q, A]) limit(lane Lane, _ time.Time) int {
 }
 
 // Ask is [Batcher.Do] for one question.
-func (b *Batcher[Q, A]) Ask(ctx context.Context, owner string, question Q) (A, error) {
+func (b *batcher[Q, A]) Ask(ctx context.Context, owner string, question Q) (A, error) {
 	answers, errs := b.Do(ctx, owner, []Q{question})
 	return answers[0], errs[0]
 }
 
 // Do returns an answer or an error for each of an owner's questions, at the latest when ctx is
 // done. [For] replaces the owner. It retains the questions.
-func (b *Batcher[Q, A]) Do(ctx context.Context, owner string, questions []Q) ([]A, []error) {
+func (b *batcher[Q, A]) Do(ctx context.Context, owner string, questions []Q) ([]A, []error) {
 	n, done := len(questions), make(chan struct{})
 	if n == 0 {
 		return nil, nil
@@ -134,7 +145,7 @@ func (b *Batcher[Q, A]) Do(ctx context.Context, owner string, questions []Q) ([]
 
 // await waits until done is closed, ctx is done, the order's deadline has passed, or calls have
 // stopped succeeding.
-func (b *Batcher[Q, A]) await(ctx context.Context, o *order[Q, A], done <-chan struct{}) {
+func (b *batcher[Q, A]) await(ctx context.Context, o *order[Q, A], done <-chan struct{}) {
 	timer := time.NewTimer(b.opts.Timeout)
 	defer timer.Stop()
 	for {
@@ -159,14 +170,14 @@ func (b *Batcher[Q, A]) await(ctx context.Context, o *order[Q, A], done <-chan s
 }
 
 // Wait waits for the open calls, after the batcher's context is done.
-func (b *Batcher[Q, A]) Wait() {
+func (b *batcher[Q, A]) Wait() {
 	b.mu.Lock() // add starts no call after this
 	clear(b.scheduler.waiting[:])
 	b.mu.Unlock()
 	b.calls.Wait()
 }
 
-func (b *Batcher[Q, A]) add(owner string, o *order[Q, A]) {
+func (b *batcher[Q, A]) add(owner string, o *order[Q, A]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	mayStart := false // saves a search through a crowd that waits for one channel's share
@@ -188,13 +199,13 @@ func (b *Batcher[Q, A]) add(owner string, o *order[Q, A]) {
 
 // Expect announces that several questions may come within a time. They then wait for its end,
 // instead of the first one getting a call to itself.
-func (b *Batcher[Q, A]) Expect(within time.Duration) {
+func (b *batcher[Q, A]) Expect(within time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.expected = time.Now().Add(within)
 }
 
-func (b *Batcher[Q, A]) startAfter(wait time.Duration) {
+func (b *batcher[Q, A]) startAfter(wait time.Duration) {
 	sleep.For(b.ctx, wait)
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -203,7 +214,7 @@ func (b *Batcher[Q, A]) startAfter(wait time.Duration) {
 }
 
 // start makes as many calls as are needed and allowed. The caller holds mu.
-func (b *Batcher[Q, A]) start() {
+func (b *batcher[Q, A]) start() {
 	for b.ctx.Err() == nil {
 		batch := b.scheduler.Next(time.Now())
 		if batch == nil {
@@ -228,10 +239,10 @@ func (b *Batcher[Q, A]) start() {
 
 // maySplit is false once a call and all of its parts have failed. No single question seems to be
 // the cause then, and splitting would only multiply the calls.
-func (b *Batcher[Q, A]) maySplit() bool { return b.opts.Parts > 0 && b.failures <= b.opts.Parts }
+func (b *batcher[Q, A]) maySplit() bool { return b.opts.Parts > 0 && b.failures <= b.opts.Parts }
 
 // run makes a call, and then starts the next ones.
-func (b *Batcher[Q, A]) run(batch *Batch[slot[Q, A]], questions []Q, deadline time.Time) {
+func (b *batcher[Q, A]) run(batch *Batch[slot[Q, A]], questions []Q, deadline time.Time) {
 	begin := time.Now()
 	answers, err := b.call(questions, deadline)
 	end := time.Now()
@@ -268,7 +279,7 @@ func (b *Batcher[Q, A]) run(batch *Batch[slot[Q, A]], questions []Q, deadline ti
 	b.start()
 }
 
-func (b *Batcher[Q, A]) call(questions []Q, deadline time.Time) ([]A, error) {
+func (b *batcher[Q, A]) call(questions []Q, deadline time.Time) ([]A, error) {
 	ctx, cancel := context.WithDeadline(b.ctx, deadline)
 	defer cancel()
 	answers, err := b.opts.Call(ctx, questions)
@@ -279,7 +290,7 @@ func (b *Batcher[Q, A]) call(questions []Q, deadline time.Time) ([]A, error) {
 }
 
 // answer passes on the result of a call. The caller holds mu.
-func (b *Batcher[Q, A]) answer(items []Item[slot[Q, A]], answers []A, err error) {
+func (b *batcher[Q, A]) answer(items []Item[slot[Q, A]], answers []A, err error) {
 	for i, item := range items {
 		s := item.Value
 		o := s.order
