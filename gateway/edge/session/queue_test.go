@@ -194,7 +194,7 @@ func TestSubscribersGetAKeptMessageBeforeTheDatabaseDoes(t *testing.T) {
 	})
 }
 
-func TestARefusedPublishWaitsForNoQueryIfAnswersAreUnordered(t *testing.T) {
+func TestRefusedPublishesAndPingsWaitForNoQueryIfAnswersAreUnordered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		srv, freeze, thaw := withFrozenArchive(t)
 		ann := newCaller(t, srv, "ann")
@@ -203,6 +203,8 @@ func TestARefusedPublishWaitsForNoQueryIfAnswersAreUnordered(t *testing.T) {
 		ann.ask("history", "kept")
 		ann.ask("publish", "live", `"type":"message"`)
 		require.Equal(t, "2:not_joined", ann.got())
+		ann.ask("ping", "")
+		require.Equal(t, "3", ann.got())
 		thaw()
 	})
 }

@@ -62,8 +62,8 @@ func (s *Session) handle(r *protocol.Request) *protocol.Error {
 		return s.file(r)
 	case protocol.Auth:
 		return s.renew(r)
-	case protocol.Ping:
-		s.answer(r.Type, r.Channel, protocol.PongReplyFrame(r.ID, r.Payload, nowMs()))
+	case protocol.Ping: // a late pong would make the client reconnect
+		s.answerSoon(r.Type, r.Channel, protocol.PongReplyFrame(r.ID, r.Payload, nowMs()))
 	}
 	return nil
 }
