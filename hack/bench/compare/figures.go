@@ -78,7 +78,7 @@ func (all rounds) values(name, system string) (list []float64, _ error) {
 	return list, nil
 }
 
-// Cells returns the median of each system.
+// Cells returns the median of each system. A dagger marks those with a fault in any round.
 func (all rounds) Cells(name string, systems ...string) (string, error) {
 	var cells []string
 	for _, system := range systems {
@@ -86,7 +86,11 @@ func (all rounds) Cells(name string, systems ...string) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		cells = append(cells, withUnit(name, median(list)))
+		cell := withUnit(name, median(list))
+		if slices.ContainsFunc(all, func(r *bench.Report) bool { return r.System == system && len(r.Faults) > 0 }) {
+			cell += " †"
+		}
+		cells = append(cells, cell)
 	}
 	return strings.Join(cells, " | "), nil
 }

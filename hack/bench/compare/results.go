@@ -26,10 +26,14 @@ type results struct {
 	args []string
 }
 
+func (r *results) fileOf(name string) string {
+	words := regexp.MustCompile(`\w+`).FindAllString(name, -1)
+	return filepath.Join(r.folder, strings.Join(words, "-"))
+}
+
 // saved returns a result. If it is missing, measure must write it to o.jsonFile.
 func (r *results) saved(name string, flags []string, measure func(o *options) error) ([]byte, error) {
-	words := regexp.MustCompile(`\w+`).FindAllString(name, -1)
-	file := filepath.Join(r.folder, strings.Join(words, "-"))
+	file := r.fileOf(name)
 	if text, err := os.ReadFile(file); !errors.Is(err, fs.ErrNotExist) {
 		return text, err
 	}
@@ -59,7 +63,8 @@ func (r *results) Compare(flags string) (rounds, error) {
 	}
 	for _, report := range all {
 		if len(report.Faults) > 0 && slices.Contains([]string{"starling", librariesName, initName}, report.System) {
-			return nil, fmt.Errorf("%s has broken a guarantee: %s", report.System, report.Faults)
+			return nil, fmt.Errorf("%s has broken a guarantee: %s; to measure again, delete %s",
+				report.System, report.Faults, r.fileOf(flags))
 		}
 	}
 	return all, nil
