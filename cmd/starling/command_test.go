@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"syscall"
@@ -289,6 +290,9 @@ func TestGatewayRespectsGOGC(t *testing.T) {
 	require.NoError(t, err)
 	defer taken.Close()
 	t.Setenv(specVariable, `{"auth":{"type":"Anonymous"}}`)
+	large := make([]byte, 100<<20) // a small heap gets a higher value
+	defer runtime.KeepAlive(large)
+	runtime.GC()
 	for variable, want := range map[string]int{"": 50, "100": 100} {
 		t.Setenv("GOGC", variable)
 		_, _, errs := call(t, "gateway", "--listen", taken.Addr().String(),

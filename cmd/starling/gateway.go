@@ -112,11 +112,11 @@ func newGateway(std streams) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if os.Getenv("GOGC") == "" {
-				paceGC(cmd.Context())
-			}
 			ctx, stop := untilSignal(cmd.Context())
 			defer stop()
+			if os.Getenv("GOGC") == "" {
+				paceGC(ctx)
+			}
 			if flags.supervisorDir != "" {
 				lifeline.Follow(std.in, flags.supervisorDir, stop)
 			}
