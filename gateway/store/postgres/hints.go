@@ -34,18 +34,22 @@ type hintWrite struct {
 func (db *DB) newHintWrite(b *Batch, versions []*message.Message) *hintWrite {
 	w := new(hintWrite)
 	for _, m := range versions {
-		hints := db.hintsOf(m.Channel)
-		if hints.Mentions {
-			w.mentions.add(m)
-		}
-		if hints.Files {
-			w.uses.add(m)
-		}
-		if hints.Search && (b.IsOwn || m.Logged().At < db.cfg.Now().Add(-LateAfter).UnixMilli()) {
-			w.late = append(w.late, m.MID)
-		}
+		isLate := b.IsOwn || m.Logged().At < db.cfg.Now().Add(-LateAfter).UnixMilli()
+		w.add(m, db.hintsOf(m.Channel), isLate)
 	}
 	return w
+}
+
+func (w *hintWrite) add(m *message.Message, hints message.Hints, isLate bool) {
+	if hints.Mentions {
+		w.mentions.add(m)
+	}
+	if hints.Files {
+		w.uses.add(m)
+	}
+	if hints.Search && isLate {
+		w.late = append(w.late, m.MID)
+	}
 }
 
 // statements returns those that follow the batch's own. They have no results, and do nothing for

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/message"
@@ -289,7 +290,26 @@ func (o *Outbox) Delete(ctx context.Context, ids []OutboxRef, keep map[string]me
 		args = append(args, all.at, all.boot, all.number, boot(lowestBoot))
 	}
 	return o.outbox.use(ctx, "deleting from the outbox", func(c *conn) error {
-		return c.readCommitted(ctx, statement{sql: sql, args: args})
+		var hints hintWrite
+		if len(keep) > 0 && o.Hints != nil {
+			if err := c.hintsOfMissing(ctx, ids, keep, &hints); err != nil {
+				return err
+			}
+		}
+		return c.readCommitted(ctx, append([]statement{{sql: sql, args: args}}, hints.statements()...)...)
+	})
+}
+
+// hintsOfMissing adds the hints of the rows that [moveOutboxRows] will store. There are rarely any.
+func (c *conn) hintsOfMissing(
+	ctx context.Context, ids []OutboxRef, keep map[string]message.Position, hints *hintWrite,
+) error {
+	const missing = `SELECT d.mid, channel, coalesce(sender, ''), payload FROM starling.outbox o, ` + givenOutboxRows + `
+		AND (SELECT true FROM starling.messages m WHERE m.mid = d.mid) IS NULL`
+	kept := slices.DeleteFunc(slices.Clone(ids), func(id OutboxRef) bool { return keep[id.MID].At == 0 })
+	var m message.Message
+	return c.query(ctx, missing, refArgs(kept), []any{&m.MID, &m.Channel, &m.From, (*[]byte)(&m.Payload)}, func() {
+		hints.add(&m, c.db.hintsOf(m.Channel), true)
 	})
 }
 

@@ -36,6 +36,7 @@ func TestOutbox(t *testing.T) { //nolint:tparallel // the subtests share a serve
 		"rights":         testOutboxRights,
 		"moved rows":     testMovedOutboxRows,
 		"their place":    testMovedOutboxRowsKeepTheirPlace,
+		"their hints":    testMovedOutboxRowsKeepTheirHints,
 	})
 }
 
@@ -252,6 +253,17 @@ func testOutboxRows(t *testing.T, s *store) {
 		require.Equal(t, []string{mid, "ünï';--", "order: 🐦"}, []string{d.MID, d.Channel, d.Type})
 		require.Equal(t, strings.HasSuffix(tt.argument, "'ann'"), d.Sender == "ann")
 	}
+}
+
+func testMovedOutboxRowsKeepTheirHints(t *testing.T, s *store) {
+	s.Hints = func(string) message.Hints { return message.Hints{Mentions: true, Files: true, Search: true} }
+	s.sql("SELECT $.add_member('c', 'ann')")
+	mid := s.sql(`SELECT $.publish('c', 't', '{"text":"hi","mentions":[{"id":"ann"}],"files":[{"id":"f"}]}')`)[0]
+	o := s.outbox(1000)
+	_, ids := s.read(t, o, 1)
+	require.NoError(t, o.Delete(t.Context(), ids, map[string]message.Position{mid: {At: start}}))
+	require.Equal(t, []string{mid}, s.sql("SELECT mid FROM $.mentions WHERE member = 'ann'"))
+	require.Contains(t, s.sql("SELECT channel FROM $.search_queue"), "c")
 }
 
 // Payload and info can each be text or anything that converts to JSON, also if they are moved.
