@@ -1,4 +1,4 @@
-// Package measure helps the tests called TestMeasure…, which report tables of docs/performance.md.
+// Package measure helps the TestMeasure tests, which report tables of docs/performance.md.
 // They only run with MEASURE=1, and need the machine to themselves.
 package measure
 
