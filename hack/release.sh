@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds the files of a release in bin/release: programs, the container image, Helm charts, the
 # npm packages, the Python package, the kubectl plugin, SBOMs, checksums and release notes. The
-# same commit always results in the same files.
+# same commit results in the same files, with the same builds of Go and Node.
 #
 #   VERSION    the release, for example v1.2.3
 #   PLATFORMS  build only these, including one for Linux, for example "linux/amd64"
@@ -53,7 +53,9 @@ for chart in "$work"/charts/*; do
   tool helm package "$chart" --version "$number" --app-version "$VERSION" --destination "$out"
 done
 
+# Earlier builds may be from another Node, which compresses differently.
 say "npm packages"
+rm -rf client/{js,ui,cli}/{build,dist}
 hack/npm-pack.sh "$number" "$out" "$work"/programs/*/starling
 
 say "Python package"

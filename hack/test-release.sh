@@ -19,8 +19,10 @@ trap 'rm -rf "$temp"' EXIT
 
 hack/release.sh
 if [ -z "$(git status --porcelain)" ]; then
-  say "the same release from another folder"
+  say "the same release from another folder, which has the remains of a build"
   git clone --quiet . "$temp/clone"
+  mkdir "$temp/clone/client/cli/dist"
+  touch "$temp/clone/client/cli/dist/stale.js"
   "$temp/clone/hack/release.sh" >"$temp/log" 2>&1 || die "$(cat "$temp/log")"
   diff bin/release/checksums.txt "$temp/clone/bin/release/checksums.txt" || die "the files are not reproducible"
 else
