@@ -258,11 +258,13 @@ func testOutboxRows(t *testing.T, s *store) {
 func testMovedOutboxRowsKeepTheirHints(t *testing.T, s *store) {
 	s.Hints = func(string) message.Hints { return message.Hints{Mentions: true, Files: true, Search: true} }
 	s.sql("SELECT $.add_member('c', 'ann')")
+	s.sql("INSERT INTO $.files (id, channel, name, size, in_bucket) VALUES ('f', 'c', 'a.txt', 1, false)")
 	mid := s.sql(`SELECT $.publish('c', 't', '{"text":"hi","mentions":[{"id":"ann"}],"files":[{"id":"f"}]}')`)[0]
 	o := s.outbox(1000)
 	_, ids := s.read(t, o, 1)
 	require.NoError(t, o.Delete(t.Context(), ids, map[string]message.Position{mid: {At: start}}))
 	require.Equal(t, []string{mid}, s.sql("SELECT mid FROM $.mentions WHERE member = 'ann'"))
+	require.Equal(t, []string{mid}, s.sql("SELECT mid FROM $.file_uses WHERE id = 'f'"))
 	require.Contains(t, s.sql("SELECT channel FROM $.search_queue"), "c")
 }
 
