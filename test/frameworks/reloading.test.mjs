@@ -50,6 +50,23 @@ const APPS = {
   }],
 };
 
+/**
+ * Edits the module until the page gets an edit without a reload. Next.js subscribes to edits some time after the page
+ * runs, and its server does not confirm that. An earlier edit reloads the page, so each attempt leaves it more time.
+ */
+async function awaitHotReloading(app, page) {
+  let attempts = 0;
+  const edit = async () => {
+    await page.waitForTimeout(2000 * attempts++);
+    const version = `ready${"!".repeat(attempts)}`;
+    await page.evaluate(() => { globalThis.isSamePage = true; });
+    app.write("starling.js", clientModule(JSON.stringify(version)));
+    await page.locator("p", { hasText: version }).waitFor({ timeout: 30_000 });
+    return page.evaluate(() => globalThis.isSamePage);
+  };
+  await until(() => edit().catch(() => false), "an edit without a reload", 300_000);
+}
+
 for (const [name, [command, files]] of Object.entries(APPS)) {
   test(`in ${name}, editing the client's module leaves one connection, and the chat goes on`, async (t) => {
     const app = createApp(t, { ...files, "starling.js": clientModule(0) });
@@ -62,9 +79,10 @@ for (const [name, [command, files]] of Object.entries(APPS)) {
     const open = () => it.fake.conns.filter(({ closed }) => !closed);
     const isJoined = (conn) => conn.all("join").length > conn.all("leave").length;
     await until(() => open().some(isJoined), "the join", 300_000);
-    await page.evaluate(() => { globalThis.isSamePage = true; });
+    await awaitHotReloading(app, page);
 
     for (const version of [1, 2, 3]) {
+      await page.waitForTimeout(200); // Vite ignores a change within 50 ms of the last one.
       app.write("starling.js", clientModule(version));
       await page.locator("p", { hasText: `${version}` }).waitFor();
     }
