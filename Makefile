@@ -3,8 +3,8 @@
 .DEFAULT_GOAL := help
 .DELETE_ON_ERROR:
 
-# To compile faster, all targets except releases leave out debug information, unless you set GOFLAGS.
-ifeq ($(origin GOFLAGS)$(VERSION),undefined)
+# To compile faster, leave out debug information, except in releases or if GOFLAGS has -gcflags.
+ifeq ($(findstring -gcflags,$(GOFLAGS))$(VERSION),)
 export GOFLAGS := -ldflags=-w -gcflags=all=-dwarf=false $(shell go env GOFLAGS 2>/dev/null)
 endif
 
