@@ -123,7 +123,7 @@ func New(ctx context.Context, opts Options) *Actions {
 	}
 	a.budget = Budget{
 		actions: a, readers: make(map[string]account), alone: make(map[string]chan struct{}),
-		large: fair.NewGate(1), admission: admission{fair.NewGate(maxReads), opts.History.LastRead},
+		large: fair.NewGate(1), admission: newAdmission(opts.History.AnsweredReads),
 	}
 	a.discards.seed = maphash.MakeSeed()
 	return a

@@ -2,6 +2,8 @@ package actions
 
 import (
 	"context"
+	"errors"
+	"sync"
 	"time"
 
 	"github.com/starling-realtime/starling/gateway/base/fair"
@@ -11,35 +13,96 @@ import (
 const (
 	// maxReads is enough to keep the archive's connections busy, and few enough to end in [MaxWait].
 	maxReads = 32
-	// maxAdmissionWait is how long a read waits for others while the archive answers them.
+	// maxAdmissionWait is how long a read waits for others while the archive keeps up with them.
 	maxAdmissionWait = 30 * time.Second
-	// silentAfter is the time without any answer after which the archive is not merely busy.
-	silentAfter = MaxWait * 3 / 4
+	// slowAfter is the time in which the archive must answer maxReads statements. Otherwise, even
+	// the admitted reads time out, and waiting for them helps nobody.
+	slowAfter = MaxWait * 3 / 4
 )
+
+var errPartyAdmitted = errors.New("another request for the same read has its turn")
 
 // An admission lets a crowd's reads of the archive wait before their [MaxWait] begins. A read needs
 // several statements. If all began at once, each would time out after its first one, and so would
 // the retries.
 type admission struct {
 	gate *fair.Gate
-	// lastRead returns when the archive last answered a read.
-	lastRead func() time.Time
+	// answered returns how many statements the archive has answered.
+	answered func() uint64
+
+	mu      sync.Mutex
+	parties map[any]*party
+	// counted is the result of answered at countedAt. Both advance in steps of at least maxReads.
+	counted   uint64
+	countedAt time.Time
 }
 
-// enter waits for a turn, unless the archive is silent: reads then go on at once, to fail or to use
+// A party is the waiting requests for one read, such as the latest page of a large room. They share
+// its statements, so the first turn that one of them gets admits all.
+type party struct {
+	waiting context.Context //nolint:containedctx // ends the wait of all requests
+	end     context.CancelCauseFunc
+	size    int
+}
+
+func newAdmission(answered func() uint64) *admission {
+	return &admission{gate: fair.NewGate(maxReads), answered: answered, parties: make(map[any]*party)}
+}
+
+// enter waits for a turn, unless the archive is slow: reads then go on at once, to fail or to use
 // the memory. If ok is true, the caller must call leave.
-func (a admission) enter(ctx context.Context, member string) (leave func(), ok bool) {
+func (a *admission) enter(ctx context.Context, member string, read any) (leave func(), ok bool) {
+	if read != nil {
+		p := a.join(ctx, read)
+		defer func() { a.quit(read, p, ok) }()
+		ctx = p.waiting
+	}
 	ctx, cancel := context.WithTimeout(fair.For(ctx, member), maxAdmissionWait)
 	defer cancel()
 	begin := time.Now()
 	if !a.gate.Enter(ctx) {
-		return nil, false
+		return func() {}, errors.Is(context.Cause(ctx), errPartyAdmitted)
 	}
-	if min(time.Since(begin), time.Since(a.lastRead())) < silentAfter {
+	if a.keepsUp() || time.Since(begin) < slowAfter {
 		return a.gate.Leave, true
 	}
 	a.gate.Leave()
 	return func() {}, true
+}
+
+// keepsUp reports whether the archive is fast enough for the admitted reads. It counts statements,
+// because the time of a read also depends on how many others run, and so would never recover.
+func (a *admission) keepsUp() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if n := a.answered(); n >= a.counted+maxReads {
+		a.counted, a.countedAt = n, time.Now()
+	}
+	return time.Since(a.countedAt) < slowAfter
+}
+
+func (a *admission) join(ctx context.Context, read any) *party {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	p := a.parties[read]
+	if p == nil {
+		p = new(party)
+		p.waiting, p.end = context.WithCancelCause(ctx)
+		a.parties[read] = p
+	}
+	p.size++
+	return p
+}
+
+// quit ends a party with its first request that is admitted, or with its last one.
+func (a *admission) quit(read any, p *party, isAdmitted bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	p.size--
+	if a.parties[read] == p && (isAdmitted || p.size == 0) {
+		delete(a.parties, read)
+		p.end(errPartyAdmitted)
+	}
 }
 
 // NeedsAdmission reports whether a request that reads the archive must call [Budget.Admit]. Large
@@ -55,11 +118,12 @@ func NeedsAdmission(r *protocol.Request) bool {
 	}
 }
 
-// Admit waits while many others read the archive. Unless it fails, the caller must call leave after
-// its read.
-func (b *Budget) Admit(member string) (leave func(), _ *protocol.Error) {
+// Admit waits while many others read the archive. read is a comparable key that is equal for
+// requests that share their statements, or nil. Unless Admit fails, the caller must call leave
+// after its read.
+func (b *Budget) Admit(member string, read any) (leave func(), _ *protocol.Error) {
 	begin := time.Now()
-	leave, ok := b.admission.enter(b.actions.ctx, member)
+	leave, ok := b.admission.enter(b.actions.ctx, member, read)
 	if waited := time.Since(begin); waited > MaxWait/10 {
 		b.actions.metrics.readsDelayed.Add(waited.Seconds())
 	}

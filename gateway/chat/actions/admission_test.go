@@ -1,6 +1,7 @@
 package actions
 
 import (
+	"context"
 	"fmt"
 	"sync"
 	"testing"
@@ -9,17 +10,26 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
-	"github.com/starling-realtime/starling/gateway/base/fair"
+	"github.com/starling-realtime/starling/gateway/base/coalesce"
 )
 
-func TestACrowdOnlyWaitsWhileTheArchiveAnswers(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		timeOfCrowd := func(lastRead func() time.Time) time.Duration {
-			a, begin := admission{fair.NewGate(maxReads), lastRead}, time.Now()
+// answering returns the counter of an archive that answers some statements a second.
+func answering(perSecond float64) func() uint64 {
+	begin := time.Now()
+	return func() uint64 { return uint64(time.Since(begin).Seconds() * perSecond) }
+}
+
+func TestACrowdOnlyWaitsWhileTheArchiveKeepsUp(t *testing.T) {
+	for _, test := range []struct {
+		perSecond float64
+		want      time.Duration
+	}{{1000, 10 * MaxWait}, {20, 2 * MaxWait}, {0, 2 * MaxWait}} {
+		synctest.Test(t, func(t *testing.T) {
+			a, begin := newAdmission(answering(test.perSecond)), time.Now()
 			var readers sync.WaitGroup
 			for i := range 10 * maxReads {
 				readers.Go(func() {
-					leave, ok := a.enter(t.Context(), fmt.Sprint(i))
+					leave, ok := a.enter(t.Context(), fmt.Sprint(i), i)
 					if assert.True(t, ok) {
 						time.Sleep(MaxWait)
 						leave()
@@ -27,9 +37,59 @@ func TestACrowdOnlyWaitsWhileTheArchiveAnswers(t *testing.T) {
 				})
 			}
 			readers.Wait()
-			return time.Since(begin)
+			assert.Equal(t, test.want, time.Since(begin), "%v statements a second", test.perSecond)
+		})
+	}
+}
+
+func TestALargeRoomHoldsUpNeitherItselfNorOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, begin := newAdmission(answering(1000)), time.Now()
+		var pages coalesce.Group[string, int]
+		open := func(member, room string) {
+			leave, ok := a.enter(t.Context(), member, room)
+			if assert.True(t, ok) {
+				pages.Do(t.Context(), room, func(context.Context) (int, error) {
+					time.Sleep(5 * time.Millisecond)
+					return 0, nil
+				})
+				leave()
+			}
 		}
-		assert.Equal(t, 10*MaxWait, timeOfCrowd(time.Now))
-		assert.Equal(t, 2*MaxWait, timeOfCrowd(func() time.Time { return time.Time{} }))
+		var readers sync.WaitGroup
+		for i := range 2000 {
+			readers.Go(func() { open(fmt.Sprint(i), "large") })
+		}
+		synctest.Wait()
+		open("ann", "small")
+		readers.Wait()
+		assert.Less(t, time.Since(begin), 2*coalesce.MaxPause)
+		time.Sleep(coalesce.MaxPause)
+	})
+}
+
+func TestARequestThatGivesUpDoesNotEndTheWaitOfItsParty(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a := newAdmission(answering(1000))
+		var leave func()
+		for range maxReads {
+			leave, _ = a.enter(t.Context(), "ben", nil)
+		}
+		results := make(chan bool, 3)
+		wait := func(member, read string) {
+			_, ok := a.enter(t.Context(), member, read)
+			results <- ok
+		}
+		go wait("ann", "page")
+		go wait("ann", "another page")
+		time.Sleep(maxAdmissionWait / 2)
+		go wait("cat", "page")
+		assert.False(t, <-results)
+		assert.False(t, <-results)
+		synctest.Wait()
+		assert.Empty(t, results)
+		leave()
+		assert.True(t, <-results)
+		assert.Empty(t, a.parties, "no memory is left behind")
 	})
 }

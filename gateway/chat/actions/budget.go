@@ -42,7 +42,7 @@ type Budget struct {
 	// large admits the large requests to the archive.
 	large *fair.Gate
 	// admission admits the ordinary ones.
-	admission admission
+	admission *admission
 
 	mu      sync.Mutex
 	readers map[string]account

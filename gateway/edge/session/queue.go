@@ -35,6 +35,8 @@ type job struct {
 	// alone is set for a read that must wait for the same kind of read of the member's other
 	// connections: see [actions.Budget.Enter].
 	alone bool
+	// read is equal for jobs that share a read of the database: see [actions.Budget.Admit]. Optional.
+	read any
 	// aside is the queue for a slow job that other requests need not wait for. It only applies if the
 	// client accepts answers in any order. Optional.
 	aside *atomic.Pointer[queue]
@@ -218,7 +220,7 @@ func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 		}
 		if needsAdmission {
 			var err *protocol.Error
-			if leave, err = s.admitRead(leave); err != nil {
+			if leave, err = s.admitRead(j.read, leave); err != nil {
 				return err
 			}
 		}
@@ -239,8 +241,8 @@ func (s *Session) budgeted(r *protocol.Request, j *job) *protocol.Error {
 
 // admitRead is [actions.Budget.Admit]. It calls release after a failure, or else when leave is
 // called.
-func (s *Session) admitRead(release func()) (leave func(), _ *protocol.Error) {
-	end, err := s.server.opts.Actions.Budget().Admit(s.member)
+func (s *Session) admitRead(read any, release func()) (leave func(), _ *protocol.Error) {
+	end, err := s.server.opts.Actions.Budget().Admit(s.member, read)
 	if err == nil && s.IsClosing() { // or a gateway that stops would first read for the whole crowd
 		end()
 		err = protocol.Errorf(protocol.CodeUnavailable, "the connection is closing")

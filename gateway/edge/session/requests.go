@@ -176,7 +176,7 @@ func (s *Session) history(r *protocol.Request) *protocol.Error {
 		return page.Frame(id, query.Channel, nowMs()), nil
 	}
 	isKept := a.IsKept(r.Channel)
-	return s.budgeted(r, &job{run: run, slow: isKept, alone: isKept && r.Selection.Related != nil})
+	return s.budgeted(r, &job{run: run, slow: isKept, alone: isKept && r.Selection.Related != nil, read: query.Key()})
 }
 
 func (s *Session) markRead(r *protocol.Request) *protocol.Error {

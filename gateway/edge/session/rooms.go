@@ -215,5 +215,5 @@ func (s *Session) memberships(r *protocol.Request) *protocol.Error {
 		reply := protocol.MembershipsReply{Memberships: list, Next: protocol.Cursor{Name: last}.String()}
 		return reply.Frame(id, nowMs()), nil
 	}
-	return s.budgeted(r, &job{run: run, slow: true, bytes: len(query.After)})
+	return s.budgeted(r, &job{run: run, slow: true, read: query, bytes: len(query.After)})
 }

@@ -99,7 +99,7 @@ type History struct {
 	// unstored is set by [History.Leave].
 	unstored int
 	// These let concurrent requests share one read of the table.
-	pages  coalesce.Group[pageKey, Page]
+	pages  coalesce.Group[PageKey, Page]
 	latest coalesce.Group[latestKey, []message.Message]
 	// finds limits the questions for messages that only other gateways may have.
 	finds *fair.Gate

@@ -48,11 +48,20 @@ func admit(ctx context.Context, fn func(context.Context) (leave func())) (leave 
 	return fn(ctx)
 }
 
-// A pageKey is a [Query] that can be compared.
-type pageKey struct {
+// A PageKey is a [Query] that can be compared. Concurrent queries with the same key share a read.
+type PageKey struct {
 	channel, before, about, afterMID, around string
 	limit, bytes, related                    int
 	deleted, mustFind                        bool
+}
+
+// Key returns the key of a query for [History.Page].
+func (q *Query) Key() PageKey {
+	key := PageKey{q.Channel, q.Before, q.About, q.AfterMID, q.Around, q.Limit, q.Bytes, -1, q.Deleted, q.mustFind}
+	if q.Related != nil {
+		key.related = *q.Related
+	}
+	return key
 }
 
 // Page returns a page of messages, which callers must not modify. If the message [Query.Before] has
@@ -77,11 +86,7 @@ func (h *History) publishedPage(ctx context.Context, q Query) (Page, error) {
 	if !h.IsKept(q.Channel) {
 		return h.readPage(ctx, &q)
 	}
-	key := pageKey{q.Channel, q.Before, q.About, q.AfterMID, q.Around, q.Limit, q.Bytes, -1, q.Deleted, q.mustFind}
-	if q.Related != nil {
-		key.related = *q.Related
-	}
-	return h.pages.Do(ctx, key, func(ctx context.Context) (Page, error) {
+	return h.pages.Do(ctx, q.Key(), func(ctx context.Context) (Page, error) {
 		leave := admit(ctx, q.Admit)
 		defer leave()
 		return h.readPage(ctx, &q)

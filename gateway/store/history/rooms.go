@@ -28,12 +28,12 @@ func (h *History) MayOverlap() bool { return h.HasKeptChannels() && h.archiver.M
 // HasDatabaseWorkedFor reports whether the archive has worked without a failure for a time.
 func (h *History) HasDatabaseWorkedFor(d time.Duration) bool { return h.archiver.HasReachedFor(d) }
 
-// LastRead is [postgres.DB.LastRead], or zero without kept channels. h may be nil.
-func (h *History) LastRead() time.Time {
+// AnsweredReads is [postgres.DB.AnsweredReads], or zero without kept channels. h may be nil.
+func (h *History) AnsweredReads() uint64 {
 	if !h.HasKeptChannels() {
-		return time.Time{}
+		return 0
 	}
-	return h.cfg.DB.LastRead()
+	return h.cfg.DB.AnsweredReads()
 }
 
 // SharesReads reports whether the members of a channel may see each other's read positions.

@@ -22,8 +22,8 @@ type quota struct {
 	role     role
 	// isWatched is set if errors name the session that has blocked an operation.
 	isWatched bool
-	// succeeded is when an operation last did, or nil.
-	succeeded *atomic.Pointer[time.Time]
+	// succeeded counts the operations without an error.
+	succeeded *atomic.Uint64
 }
 
 // newQuota returns a quota. settings is a list of expressions, such as [timeouts].
@@ -33,16 +33,11 @@ func (db *DB) newQuota(connections int, settings string) quota {
 		connections = min(connections, db.pool.limit-1)
 	}
 	settings = `SELECT WHERE num_nulls(` + settings + `) < 0` // a row would be most of a poll's traffic
-	return quota{db: db, slots: fair.NewGate(connections), settings: settings, succeeded: new(atomic.Pointer[time.Time])}
+	return quota{db: db, slots: fair.NewGate(connections), settings: settings, succeeded: new(atomic.Uint64)}
 }
 
-// LastRead returns when a page or a similar read last succeeded, or zero.
-func (db *DB) LastRead() time.Time {
-	if last := db.readers.succeeded.Load(); last != nil {
-		return *last
-	}
-	return time.Time{}
-}
+// AnsweredReads returns how many statements for pages and similar reads have succeeded.
+func (db *DB) AnsweredReads() uint64 { return db.readers.succeeded.Load() }
 
 // use calls fn with a connection to a prepared database. what describes the operation in errors.
 func (q quota) use(ctx context.Context, what string, fn func(c *conn) error) error {
@@ -76,7 +71,7 @@ func (q quota) useAny(ctx context.Context, what string, fn func(c *conn) error) 
 	if err != nil {
 		return fmt.Errorf("%s: %w", what, explain(ctx, err))
 	}
-	q.succeeded.Store(new(time.Now()))
+	q.succeeded.Add(1)
 	return nil
 }
 
