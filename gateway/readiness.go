@@ -74,7 +74,7 @@ func (r *readiness) state() (ready bool, reason string) {
 }
 
 // A patientListener leaves new connections with the kernel while the gateway loads its history.
-// No other gateway could serve them, and refusing a crowd would leave no CPU time for loading.
+// Refusing a crowd would leave no CPU time for loading, and other gateways wait for it, too.
 type patientListener struct {
 	net.Listener
 	isLoading func() bool
