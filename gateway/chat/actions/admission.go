@@ -15,9 +15,11 @@ const (
 	maxReads = 32
 	// maxAdmissionWait is how long a read waits for others while the archive keeps up with them.
 	maxAdmissionWait = 30 * time.Second
-	// slowAfter is the time in which the archive must answer maxReads statements. Otherwise, even
-	// the admitted reads time out, and waiting for them helps nobody.
-	slowAfter = MaxWait * 3 / 4
+	// silentAfter is the time without any answer after which the archive is not merely busy.
+	silentAfter = MaxWait * 3 / 4
+	// With fewer than minAnswers in slowAfter, even the admitted reads time out. The time is long,
+	// because a crowd's handshakes can leave reads little CPU time for a moment.
+	minAnswers, slowAfter = 200, 5 * time.Second
 )
 
 var errPartyAdmitted = errors.New("another request for the same read has its turn")
@@ -30,11 +32,23 @@ type admission struct {
 	// answered returns how many statements the archive has answered.
 	answered func() uint64
 
-	mu      sync.Mutex
-	parties map[any]*party
-	// counted is the result of answered at countedAt. Both advance in steps of at least maxReads.
-	counted   uint64
-	countedAt time.Time
+	mu           sync.Mutex
+	parties      map[any]*party
+	each, enough progress
+}
+
+// A progress notices when a counter has grown by a step.
+type progress struct {
+	count uint64
+	at    time.Time
+}
+
+// age returns the time since the last step.
+func (p *progress) age(count, step uint64) time.Duration {
+	if count >= p.count+step {
+		*p = progress{count, time.Now()}
+	}
+	return time.Since(p.at)
 }
 
 // A party is the waiting requests for one read, such as the latest page of a large room. They share
@@ -63,22 +77,21 @@ func (a *admission) enter(ctx context.Context, member string, read any) (leave f
 	if !a.gate.Enter(ctx) {
 		return func() {}, errors.Is(context.Cause(ctx), errPartyAdmitted)
 	}
-	if a.keepsUp() || time.Since(begin) < slowAfter {
+	if a.keepsUp(time.Since(begin)) {
 		return a.gate.Leave, true
 	}
 	a.gate.Leave()
 	return func() {}, true
 }
 
-// keepsUp reports whether the archive is fast enough for the admitted reads. It counts statements,
-// because the time of a read also depends on how many others run, and so would never recover.
-func (a *admission) keepsUp() bool {
+// keepsUp reports whether the archive was fast enough during a wait. It counts statements, because
+// the time of a read also depends on how many others run, and so would never recover.
+func (a *admission) keepsUp(waited time.Duration) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if n := a.answered(); n >= a.counted+maxReads {
-		a.counted, a.countedAt = n, time.Now()
-	}
-	return time.Since(a.countedAt) < slowAfter
+	n := a.answered()
+	silent, slow := a.each.age(n, 1), a.enough.age(n, minAnswers)
+	return min(waited, silent) < silentAfter && min(waited, slow) < slowAfter
 }
 
 func (a *admission) join(ctx context.Context, read any) *party {

@@ -23,7 +23,7 @@ func TestACrowdOnlyWaitsWhileTheArchiveKeepsUp(t *testing.T) {
 	for _, test := range []struct {
 		perSecond float64
 		want      time.Duration
-	}{{1000, 10 * MaxWait}, {20, 2 * MaxWait}, {0, 2 * MaxWait}} {
+	}{{1000, 10 * MaxWait}, {20, slowAfter + MaxWait}, {0, 2 * MaxWait}} {
 		synctest.Test(t, func(t *testing.T) {
 			a, begin := newAdmission(answering(test.perSecond)), time.Now()
 			var readers sync.WaitGroup
