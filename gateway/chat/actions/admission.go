@@ -14,7 +14,8 @@ const (
 	// maxReads is enough to keep the archive's connections busy, and few enough to end in [MaxWait].
 	maxReads = 32
 	// maxAdmissionWait is how long a read waits for others while the archive keeps up with them.
-	maxAdmissionWait = 30 * time.Second
+	// With [MaxReadDelay] and [MaxWait], it stays below the 30 s after which the Go client reconnects.
+	maxAdmissionWait = 20 * time.Second
 	// silentAfter is the time without any answer after which the archive is not merely busy.
 	silentAfter = MaxWait * 3 / 4
 	// With fewer than minAnswers in slowAfter, even the admitted reads time out. The time is long,

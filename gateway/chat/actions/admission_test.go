@@ -72,6 +72,7 @@ func TestARequestThatGivesUpDoesNotEndTheWaitOfItsParty(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newAdmission(answering(1000))
 		var leave func()
+		begin := time.Now()
 		for range maxReads {
 			leave, _ = a.enter(t.Context(), "ben", nil)
 		}
@@ -86,6 +87,7 @@ func TestARequestThatGivesUpDoesNotEndTheWaitOfItsParty(t *testing.T) {
 		go wait("cat", "page")
 		assert.False(t, <-results)
 		assert.False(t, <-results)
+		assert.Less(t, MaxReadDelay+time.Since(begin)+MaxWait, 30*time.Second, "the Go client would reconnect")
 		synctest.Wait()
 		assert.Empty(t, results)
 		leave()
