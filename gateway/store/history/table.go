@@ -21,6 +21,7 @@ func (h *History) fromTable(ctx context.Context, q postgres.Query) (list []messa
 		if err != nil {
 			return nil, false, fmt.Errorf("reading messages: %w", err)
 		}
+		list = slices.Grow(list, len(part))
 		for i := range part {
 			m := &part[i]
 			h.update(m)
