@@ -429,8 +429,9 @@ func (b *builder) clusterHost() ClusterHost {
 		Config: b.cfg, Boot: b.boot, NodeName: b.node, Keys: b.meshKeys, Logger: b.clientLog, Registry: b.registry,
 		Tracer:    b.tracer,
 		AwaitRoom: func(ctx context.Context) { b.actions.AwaitOutput(ctx) }, Load: b.load,
-		Remember: b.keys.LearnNow, Lagging: b.pool.Lagging, Answers: b.answers,
-		States: append([]replica.State{b.renewals}, b.history.States()...),
+		Remember: b.keys.LearnNow, Lagging: b.pool.Lagging, Cork: b.pool.Cork, Uncork: b.pool.Uncork,
+		Answers: b.answers,
+		States:  append([]replica.State{b.renewals}, b.history.States()...),
 	}
 }
 

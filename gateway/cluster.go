@@ -79,6 +79,8 @@ type ClusterHost struct {
 	// cannot, for a second at most, so that links can apply backpressure to peers.
 	Lagging   func() bool
 	AwaitRoom func(ctx context.Context)
+	// Cork and Uncork may surround a delivery that does not block, which makes it cheaper.
+	Cork, Uncork func()
 	// Load returns the current load and capacity. It is cheap.
 	Load func() Load
 	// Answers has the handlers for questions from other gateways.
@@ -137,8 +139,11 @@ func meshConfig(host ClusterHost) (mesh.Config, error) {
 		return mesh.Config{}, fmt.Errorf("--mesh-advertise: %w", err)
 	}
 	return mesh.Config{
-		Local: messages.Local{Remember: host.Remember, ClientsLag: host.Lagging, AwaitClients: host.AwaitRoom},
-		Load:  host.Load, Answers: host.Answers, States: host.States,
+		Local: messages.Local{
+			Remember: host.Remember, ClientsLag: host.Lagging, AwaitClients: host.AwaitRoom,
+			Cork: host.Cork, Uncork: host.Uncork,
+		},
+		Load: host.Load, Answers: host.Answers, States: host.States,
 		Node: host.NodeName, Boot: host.Boot, Cluster: c.Cluster, Bind: bind, Advertise: advertise, Join: c.Join,
 		Keys: host.Keys, AppVersion: buildinfo.Version(),
 		NodeGrace: c.Presence.NodeGrace.Duration(), DisconnectGrace: c.Presence.DisconnectGrace.Duration(),

@@ -176,7 +176,8 @@ func (c Config) validate() error {
 		return errors.New("boot: must not be zero")
 	case c.Keys == nil:
 		return errors.New("keys: must be set")
-	case c.Remember == nil || c.ClientsLag == nil || c.AwaitClients == nil || c.Load == nil:
+	case c.Remember == nil || c.ClientsLag == nil || c.AwaitClients == nil || c.Load == nil,
+		c.Cork == nil || c.Uncork == nil:
 		return errors.New("local functions: must be set")
 	case !c.Bind.IsValid():
 		return errors.New("bind: must be a valid address")

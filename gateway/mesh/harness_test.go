@@ -480,6 +480,7 @@ func newFakeLocal() *fakeLocal { return &fakeLocal{keys: make(map[[3]string]stri
 func (l *fakeLocal) functions() messages.Local {
 	return messages.Local{
 		Remember: l.Remember, ClientsLag: func() bool { return l.lag() != nil }, AwaitClients: l.awaitClients,
+		Cork: func() {}, Uncork: func() {},
 	}
 }
 

@@ -142,6 +142,8 @@ func (p *peer) onPresenceReset(r link.Reset) {
 
 // onMessagesAck records that the peer has applied all messages up to acked.
 func (p *peer) onMessagesAck(acked uint64) {
+	p.mesh.cfg.Cork() // for the replies to publishes
+	defer p.mesh.cfg.Uncork()
 	p.messages.Acked(acked)
 	for _, s := range p.mesh.cfg.States {
 		s.Acked(p.Gateway, acked)

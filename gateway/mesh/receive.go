@@ -188,7 +188,7 @@ func (in messagesHandler) OnFrame(lp *link.Peer, f link.Frame) error {
 	case !wire.IsReplicated(f.Kind):
 		return p.messages.Apply(f)
 	case f.Kind == wire.KindStored:
-		in.messages.AwaitDelivery()
+		defer in.messages.BeginDelivery(f)()
 	case !in.ready.isReached():
 		defer in.ready.poke()
 	}

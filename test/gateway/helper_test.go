@@ -263,8 +263,11 @@ func withFakeClock(t *testing.T, test func(*testing.T)) {
 func newPatientMesh(host gateway.ClusterHost) (gateway.Cluster, error) {
 	c := host.Config
 	cfg := mesh.Config{
-		Local: messages.Local{Remember: host.Remember, ClientsLag: host.Lagging, AwaitClients: host.AwaitRoom},
-		Load:  host.Load, Answers: host.Answers, States: host.States,
+		Local: messages.Local{
+			Remember: host.Remember, ClientsLag: host.Lagging, AwaitClients: host.AwaitRoom,
+			Cork: host.Cork, Uncork: host.Uncork,
+		},
+		Load: host.Load, Answers: host.Answers, States: host.States,
 		Node: host.NodeName, Boot: host.Boot, Cluster: c.Cluster, Keys: host.Keys,
 		Bind: netip.MustParseAddrPort(c.MeshListen), Join: c.Join,
 		NodeGrace: c.Presence.NodeGrace.Duration(), DisconnectGrace: c.Presence.DisconnectGrace.Duration(),

@@ -67,6 +67,8 @@ type Frame struct {
 	Seq uint64
 	// Body is only valid during the call.
 	Body []byte
+	// IsLast says that no further frame is known to have arrived.
+	IsLast bool
 }
 
 // MaxFrame is the largest body of a frame, in bytes: 1 MiB plus room for names.
@@ -151,6 +153,9 @@ func (r *frameReader) nextLarge(h header) (header, []byte, error) {
 	}
 	return h, body, nil
 }
+
+// isAtEnd reports whether at most an empty frame, such as a heartbeat, follows in the buffer.
+func (r *frameReader) isAtEnd() bool { return r.br.Buffered()-r.used <= headerBytes }
 
 func (r *frameReader) peek(n int) ([]byte, error) {
 	if r.br.Buffered() < n {

@@ -1,6 +1,8 @@
 package link
 
 import (
+	"bufio"
+	"bytes"
 	"crypto/tls"
 	"io"
 	"strings"
@@ -258,4 +260,17 @@ func TestReceiverDoesNotResume(t *testing.T) {
 	eventually(t, func() bool { return count(e, &e.resets) > 0 }, "reset")
 	s.Close()
 	require.Equal(t, []Reset{{Reason: "peer does not know the stream", LostPublish: 1}}, e.resets)
+}
+
+func TestOnlyAControlFrameMayFollowTheLastOne(t *testing.T) {
+	var sent bytes.Buffer
+	w := frameWriter{bw: bufio.NewWriter(&sent)}
+	require.NoError(t, w.frames([]entry{{kind: 1, body: []byte("a")}, {kind: 1, body: []byte("b")}}, 1))
+	require.NoError(t, w.flush(false, false))
+	r := newFrameReader(&sent, bufferBytes, func() {})
+	for _, want := range []bool{false, true} {
+		_, body, err := r.next()
+		require.NoError(t, err)
+		require.Equal(t, want, r.isAtEnd(), "after %s", body)
+	}
 }

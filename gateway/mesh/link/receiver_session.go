@@ -160,7 +160,7 @@ func (s *session) apply() error {
 		case err != nil:
 			return readError(err, s.r.cfg.Timing.Silence)
 		case !h.kind.isControl():
-			err = s.applyFrame(h, body)
+			err = s.applyFrame(h, body, frames.isAtEnd())
 		case h.kind != kindHeartbeat && !h.kind.IsOptional():
 			err = refusalf(ReasonFrame, codeOK, "unknown control frame of kind %s", h.kind)
 		}
@@ -171,7 +171,7 @@ func (s *session) apply() error {
 }
 
 // applyFrame applies a frame of the stream.
-func (s *session) applyFrame(h header, body []byte) error {
+func (s *session) applyFrame(h header, body []byte, isLast bool) error {
 	if next := s.stream.applied.Load() + 1; h.seq != next {
 		return refusalf(ReasonFrame, codeOK, "received frame %d of kind %s instead of frame %d", h.seq, h.kind, next)
 	}
@@ -180,7 +180,7 @@ func (s *session) applyFrame(h header, body []byte) error {
 	}
 	switch {
 	case s.r.cfg.Handler.Knows(h.kind):
-		if err := s.r.cfg.Handler.OnFrame(s.peer, Frame{Kind: h.kind, Seq: h.seq, Body: body}); err != nil {
+		if err := s.r.cfg.Handler.OnFrame(s.peer, Frame{Kind: h.kind, Seq: h.seq, Body: body, IsLast: isLast}); err != nil {
 			return s.handlerFailed(h, err)
 		}
 	case !h.kind.IsOptional():

@@ -17,7 +17,7 @@ import (
 func (p *Peer) Apply(f link.Frame) error {
 	switch f.Kind {
 	case wire.KindPublish:
-		p.messages.AwaitDelivery()
+		defer p.messages.BeginDelivery(f)()
 		return p.applyPublish(f.Body)
 	case wire.KindGap:
 		return p.applyGap(f.Body)
@@ -32,10 +32,21 @@ func (p *Peer) Apply(f link.Frame) error {
 	}
 }
 
-// AwaitDelivery applies backpressure to another gateway while local connections lag behind, but not
-// for so long that its link looks dead. Call it before delivering a publish, which it also counts.
-func (m *Messages) AwaitDelivery() {
+// BeginDelivery counts another gateway's publish, and waits until it may be delivered. Call end
+// afterwards. Frames of a burst are left to the writers, which combine them.
+func (m *Messages) BeginDelivery(f link.Frame) (end func()) {
 	m.metrics.publishesIn.Inc()
+	m.awaitClients()
+	if !f.IsLast {
+		return func() {}
+	}
+	m.cfg.Cork()
+	return m.cfg.Uncork
+}
+
+// awaitClients applies backpressure to another gateway while local connections lag behind, but not
+// for so long that its link looks dead.
+func (m *Messages) awaitClients() {
 	if !m.cfg.ClientsLag() {
 		return
 	}

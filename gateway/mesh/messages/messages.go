@@ -36,6 +36,9 @@ type Local struct {
 	// AwaitClients waits until they have caught up, or until ctx is done.
 	ClientsLag   func() bool
 	AwaitClients func(ctx context.Context)
+	// Cork and Uncork surround work that may queue frames for a few local connections. Uncork then
+	// writes those itself, which costs less than waking a writer.
+	Cork, Uncork func()
 }
 
 // Config configures [Messages]. Answers, Tracer and Registerer are optional.

@@ -253,3 +253,17 @@ func TestEmptyFramesAreRefused(t *testing.T) {
 		require.Error(t, newPair(t, nil).peer.Apply(link.Frame{Kind: kind}), kind)
 	}
 }
+
+// While the clients' output is corked, other frames for them wait, too.
+func TestOnlyTheLastFrameCorksAndNotWhileItWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p, begin := newPair(t, nil), time.Now()
+		var calls []string
+		p.cfg.Cork = func() { calls = append(calls, "cork after "+time.Since(begin).String()) }
+		p.cfg.Uncork = func() { calls = append(calls, "uncork") }
+		p.BeginDelivery(link.Frame{})()
+		p.lags = true
+		require.Error(t, p.peer.Apply(link.Frame{Kind: wire.KindPublish, IsLast: true}))
+		require.Equal(t, []string{"cork after 1s", "uncork"}, calls)
+	})
+}
