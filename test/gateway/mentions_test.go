@@ -333,6 +333,29 @@ func TestAThreadCanBeReadBeforeItsRowAndMentionsSurviveAnOutage(t *testing.T) {
 	require.Equal(t, []string{unread.MID + "*", read.MID}, ann.mentions(50))
 }
 
+// Until its first message is stored, a thread may turn out to belong to another copy of that.
+func TestAThreadStaysReadIfItsFirstMessageWasACopy(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withMentions)
+	r.add("chat:1", "ann")
+	original, ann := r.write("chat:1", "", "1"), r.connect(0, "ann")
+	r.db.SQL("ALTER TABLE starling.progress ADD CONSTRAINT away CHECK (false) NOT VALID")
+	var copied, reply struct{ MID string }
+	r.gws[0].api("POST", "/v1/channels/chat:1/publish", `{"type":"chat","payload":1}`).ok(&copied)
+	body := fmt.Sprintf(`{"type":"chat","about":%q,"payload":%s}`, copied.MID, atAnn)
+	r.gws[0].api("POST", "/v1/channels/chat:1/publish", body).ok(&reply)
+	read := fmt.Sprintf(`{"channel":"chat:1","about":%q,"mid":%q}`, copied.MID, reply.MID)
+	ann.say(`{"type":"read","id":1,"payload":%s}`, read)
+	isConfirmed := ann.reply().Type == "reply"
+	r.db.SQL(fmt.Sprintf(`INSERT INTO starling.copies VALUES ('%s', '%s', now());
+		ALTER TABLE starling.progress DROP CONSTRAINT away`, copied.MID, original))
+	r.awaitRow(reply.MID)
+	if !isConfirmed {
+		result[struct{}](t, ann.ask("read", "%s", read))
+	}
+	require.Equal(t, []string{reply.MID}, ann.mentions(50))
+}
+
 func TestNoticesAreAboutTheNewestMention(t *testing.T) {
 	t.Parallel()
 	e := newEndpoint(t)

@@ -155,7 +155,10 @@ func (r *Rooms) ReadThread(ctx context.Context, member, channel, about, mid stri
 	if err != nil {
 		return actions.NotLocated(channel, mid, err)
 	}
-	isInThread, err := r.opts.DB.ReadThread(ctx, member, about, m)
+	isInThread := false
+	if err = r.opts.History.AwaitRow(ctx, channel, about); err == nil {
+		isInThread, err = r.opts.DB.ReadThread(ctx, member, about, m)
+	}
 	if r.failed("mentions", err) {
 		return unavailable("the position cannot be stored")
 	}

@@ -105,6 +105,16 @@ func (h *History) AwaitArchived(ctx context.Context, channel string) error {
 	return nil
 }
 
+// AwaitRow waits until the archive has a message, if that is in memory. Only then can the tables
+// tell whether it is a copy.
+func (h *History) AwaitRow(ctx context.Context, channel, mid string) error {
+	m, found := h.log.Find(channel, mid)
+	if isArchived, _ := h.log.IsArchived([]message.Position{m.Position}); !found || isArchived {
+		return nil
+	}
+	return h.AwaitArchived(ctx, channel)
+}
+
 // Archived returns a function that reports whether the archive has everything that this gateway has
 // of a channel now, or of all channels if it is empty.
 func (h *History) Archived(channel string) func() bool {
