@@ -3,6 +3,7 @@ package gateway_test
 import (
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"strings"
 	"testing"
@@ -23,20 +24,21 @@ func TestACrowdGetsItsRooms(t *testing.T) {
 	db.SQL(fmt.Sprintf(`INSERT INTO starling.memberships SELECT 'chat:' || n, 'm' || n FROM generate_series(0, %d) n;
 		INSERT INTO starling.messages (mid, channel, at, boot, number, type, payload, rev)
 		SELECT member, channel, now() - interval '2 days', 0, 0, 'chat', '1', 0 FROM starling.memberships`, people))
-	peers := make([]*peer, people)
-	for n := range peers {
+	peers := make(map[int]*peer)
+	for n := range people {
 		peers[n] = r.connect(0, fmt.Sprint("m", n))
 	}
-	for n, p := range peers {
-		p.say(`{"type":"history","id":1,"payload":{"channel":"chat:%d","related":100}}`, n)
-	}
-	loaded := 0
-	for n, p := range peers {
-		if strings.Contains(string(p.reply().Payload), fmt.Sprintf(`"m%d"`, n)) {
-			loaded++
+	eventually(t, func() bool { // clients retry what a stalled machine has refused
+		for n, p := range peers {
+			p.say(`{"type":"history","id":1,"payload":{"channel":"chat:%d","related":100}}`, n)
 		}
-	}
-	require.Greater(t, loaded, people/3, "all, unless the machine stalls")
+		maps.DeleteFunc(peers, func(n int, p *peer) bool {
+			return strings.Contains(string(p.reply().Payload), fmt.Sprintf(`"m%d"`, n))
+		})
+		return len(peers) == 0
+	}, "everybody has their page")
+	_, metrics := r.gws[0].get("/metrics")
+	require.Regexp(t, `\nstarling_reads_delayed_seconds_total [1-9]`, metrics, "they have waited for their turn")
 }
 
 // After a gap, everybody would load their rooms again.

@@ -11,8 +11,9 @@ import (
 )
 
 const (
-	// maxReads is enough to keep the archive's connections busy, and few enough to end in [MaxWait].
-	maxReads = 32
+	// maxReads is enough to keep the archive's connections busy. It is few enough to end in [MaxWait]
+	// with two statements each, also at the pace of minAnswers.
+	maxReads = 16
 	// maxAdmissionWait is how long a read waits for others while the archive keeps up with them.
 	// With [MaxReadDelay] and [MaxWait], it stays below the 30 s after which the Go client reconnects.
 	maxAdmissionWait = 20 * time.Second

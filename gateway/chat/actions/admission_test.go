@@ -42,6 +42,30 @@ func TestACrowdOnlyWaitsWhileTheArchiveKeepsUp(t *testing.T) {
 	}
 }
 
+// A page with its reactions needs two statements, and all reads share two connections.
+func TestAdmittedPagesEndInTimeWhileTheArchiveKeepsUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const connections, statement = 2, 2 * slowAfter / minAnswers
+		a, pool := newAdmission(answering(1000)), make(chan struct{}, connections)
+		var readers sync.WaitGroup
+		for i := range 100 {
+			readers.Go(func() {
+				leave, ok := a.enter(t.Context(), fmt.Sprint(i), i)
+				defer leave()
+				begin := time.Now()
+				for range 2 {
+					pool <- struct{}{}
+					time.Sleep(statement)
+					<-pool
+				}
+				assert.True(t, ok)
+				assert.Less(t, time.Since(begin), MaxWait)
+			})
+		}
+		readers.Wait()
+	})
+}
+
 func TestALargeRoomHoldsUpNeitherItselfNorOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a, begin := newAdmission(answering(1000)), time.Now()
