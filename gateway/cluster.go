@@ -79,7 +79,7 @@ type ClusterHost struct {
 	// cannot, for a second at most, so that links can apply backpressure to peers.
 	Lagging   func() bool
 	AwaitRoom func(ctx context.Context)
-	// Cork and Uncork may surround a delivery that does not block, which makes it cheaper.
+	// Call Cork before a delivery and Uncork after it to save a wake-up. Don't block in between.
 	Cork, Uncork func()
 	// Load returns the current load and capacity. It is cheap.
 	Load func() Load

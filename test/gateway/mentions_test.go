@@ -333,7 +333,7 @@ func TestAThreadCanBeReadBeforeItsRowAndMentionsSurviveAnOutage(t *testing.T) {
 	require.Equal(t, []string{unread.MID + "*", read.MID}, ann.mentions(50))
 }
 
-// Until its first message is stored, a thread may turn out to belong to another copy of that.
+// If a thread's first message is stored as a copy, its replies move to the original's ID.
 func TestAThreadStaysReadIfItsFirstMessageWasACopy(t *testing.T) {
 	t.Parallel()
 	r := startRooms(t, 1, withMentions)

@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// maxReads is enough to keep the archive's connections busy. It is few enough to end in [MaxWait]
-	// with two statements each, also at the pace of minAnswers.
+	// maxReads is enough to keep the archive's connections busy. That many reads of two statements
+	// each still end within [MaxWait] if the archive only answers minAnswers in slowAfter.
 	maxReads = 16
 	// maxAdmissionWait is how long a read waits for others while the archive keeps up with them.
-	// With [MaxReadDelay] and [MaxWait], it stays below the 30 s after which the Go client reconnects.
+	// Its sum with [MaxReadDelay] and [MaxWait] must stay below 30 s, when the Go client reconnects.
 	maxAdmissionWait = 20 * time.Second
 	// silentAfter is the time without any answer after which the archive is not merely busy.
 	silentAfter = MaxWait * 3 / 4

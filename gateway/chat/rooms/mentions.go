@@ -156,7 +156,8 @@ func (r *Rooms) ReadThread(ctx context.Context, member, channel, about, mid stri
 		return actions.NotLocated(channel, mid, err)
 	}
 	isInThread := false
-	if err = r.opts.History.AwaitRow(ctx, channel, about); err == nil {
+	err = r.opts.History.AwaitRow(ctx, channel, about)
+	if err == nil {
 		isInThread, err = r.opts.DB.ReadThread(ctx, member, about, m)
 	}
 	if r.failed("mentions", err) {

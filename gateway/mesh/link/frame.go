@@ -67,7 +67,7 @@ type Frame struct {
 	Seq uint64
 	// Body is only valid during the call.
 	Body []byte
-	// IsLast says that no further frame is known to have arrived.
+	// IsLast reports whether the receiver has no more frames in its buffer.
 	IsLast bool
 }
 
@@ -154,7 +154,7 @@ func (r *frameReader) nextLarge(h header) (header, []byte, error) {
 	return h, body, nil
 }
 
-// isAtEnd reports whether at most an empty frame, such as a heartbeat, follows in the buffer.
+// isAtEnd reports whether this is the last buffered frame. It ignores one trailing control frame.
 func (r *frameReader) isAtEnd() bool { return r.br.Buffered()-r.used <= headerBytes }
 
 func (r *frameReader) peek(n int) ([]byte, error) {

@@ -105,11 +105,14 @@ func (h *History) AwaitArchived(ctx context.Context, channel string) error {
 	return nil
 }
 
-// AwaitRow waits until the archive has a message, if that is in memory. Only then can the tables
-// tell whether it is a copy.
+// AwaitRow waits until a message in memory is archived. Before that, the tables cannot tell whether
+// it is a copy. For other messages, it returns at once.
 func (h *History) AwaitRow(ctx context.Context, channel, mid string) error {
 	m, found := h.log.Find(channel, mid)
-	if isArchived, _ := h.log.IsArchived([]message.Position{m.Position}); !found || isArchived {
+	if !found {
+		return nil
+	}
+	if isArchived, _ := h.log.IsArchived([]message.Position{m.Position}); isArchived {
 		return nil
 	}
 	return h.AwaitArchived(ctx, channel)
