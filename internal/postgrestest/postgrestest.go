@@ -27,6 +27,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/starling-realtime/starling/internal/freeport"
+	"github.com/starling-realtime/starling/internal/need"
 )
 
 const (
@@ -295,11 +296,7 @@ func program(t testing.TB, name string) string {
 			return path
 		}
 	}
-	message := name + " is missing: install PostgreSQL and PgBouncer, or set POSTGRES_BIN"
-	if os.Getenv("CI") == "true" {
-		require.FailNow(t, message)
-	}
-	t.Skip(message)
+	need.Missing(t, name+" is missing: install PostgreSQL and PgBouncer, or set POSTGRES_BIN")
 	return ""
 }
 
