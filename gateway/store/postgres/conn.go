@@ -55,9 +55,9 @@ type trip struct {
 	cause error
 }
 
-// A statement is SQL with its arguments. Each row of its result is scanned to the pointers in the
-// field into, and the optional callback runs after every row. The arguments may still be read after
-// a timeout.
+// A statement is SQL with its arguments, which may be [named]. Each row of its result is scanned to
+// the pointers in the field into, and the optional callback runs after every row. The arguments may
+// still be read after a timeout.
 type statement struct {
 	sql        string
 	args, into []any
@@ -124,6 +124,10 @@ func (c *conn) query(ctx context.Context, sql string, args, into []any, each fun
 
 // queryAll runs statements in one round trip and one transaction.
 func (c *conn) queryAll(ctx context.Context, list ...statement) error {
+	list, err := numberAll(ctx, list)
+	if err != nil {
+		return err
+	}
 	if c.inTransaction() { // call no function: a missing one would abort the transaction
 		return c.send(ctx, list...)
 	}
@@ -149,6 +153,10 @@ const readCommittedMode = "ISOLATION LEVEL READ COMMITTED"
 
 // readCommitted runs statements in one round trip, and in one transaction with [readCommittedMode].
 func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
+	list, err := numberAll(ctx, list)
+	if err != nil {
+		return err
+	}
 	return c.db.functions.run(list, func(list ...statement) error {
 		if slices.ContainsFunc(list, c.isNew) {
 			return c.transaction(ctx, readCommittedMode, func() error { return c.send(ctx, list...) })
@@ -161,6 +169,10 @@ func (c *conn) readCommitted(ctx context.Context, list ...statement) error {
 // begin starts a transaction with [readCommittedMode], and runs statements in the same round trip.
 // The caller must end it. If a statement names a table, check [conn.isNew] first.
 func (c *conn) begin(ctx context.Context, list ...statement) error {
+	list, err := numberAll(ctx, list)
+	if err != nil {
+		return err
+	}
 	return c.send(ctx, append([]statement{{sql: "BEGIN " + readCommittedMode}, {sql: c.settings}}, list...)...)
 }
 

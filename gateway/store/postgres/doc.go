@@ -24,6 +24,35 @@
 // PgBouncer, because nothing depends on the state of a session. Frequent statements keep their
 // plans in functions: see functions.go. Direct connections also prepare the calls: see names.go.
 //
+// # Statements
+//
+// New statements name their arguments, as in "channel = @channel": see [named]. A fragment that
+// several share is a whole condition or subquery, and its comment names the aliases that it needs.
+//
+// A statement must cost about as much as its answer, whatever else the tables hold. The planner's
+// estimates cannot ensure that: one room may have most messages, a queue may have been empty when
+// it was analyzed, and a function plans without its arguments. So [byIndex] turns off the plans
+// that read whole tables, and these idioms leave only the intended index. They look redundant, but
+// don't tidy them away. The tests in cost_test.go count the blocks that statements read.
+//
+//   - "(channel = @channel) IS true" only filters. No index can serve it, so another condition
+//     chooses the index. "IS NOT false" does the same, and also accepts NULL, as from a missing row.
+//   - "channel = ANY (ARRAY[x]) ORDER BY channel, at" asks for the index that begins with these
+//     columns. With a plain =, the planner drops the channel from the order, and may walk through
+//     all channels in the index on the time.
+//   - "(channel, at) < (x, y) AND channel >= x" is a range within one channel. The comparison of
+//     rows starts the scan at the right place, and the plain one ends it.
+//   - "number + 0" and "number - 0" in an order each select a partial index: see [indexes].
+//   - "LATERAL (SELECT … LIMIT 1)" looks up one row for each row on its left. The LIMIT keeps the
+//     planner from turning that into a join, which might begin with the other table.
+//   - "OFFSET 0" does the same for any number of rows. It also makes the server compute a
+//     subquery's columns once, instead of wherever they are used. So does "AS MATERIALIZED".
+//   - "WHERE ctid = ANY (ARRAY(SELECT ctid …))" updates or deletes the rows that a subquery has
+//     found, by their addresses. UPDATE and DELETE have no LIMIT, and a join could scan the table.
+//     A row that another transaction changes meanwhile gets a new address, and may be missed.
+//   - "OVER (ROWS UNBOUNDED PRECEDING)" numbers or adds up rows as they come, without sorting or
+//     reading ahead.
+//
 // # Terms
 //
 // history/doc.go explains the archive, the tail, copies and the outbox. Besides:
@@ -40,7 +69,8 @@
 // Connections:
 //
 //   - db.go opens a DB. quota.go gives each kind of work a share of the connections in pool.go.
-//   - conn.go runs statements, and functions.go and names.go make frequent ones cheaper.
+//   - conn.go runs statements, and arguments.go numbers their arguments. functions.go and
+//     names.go make frequent ones cheaper.
 //   - url.go parses the URL, errors.go explains failures, and probe.go has the health checks.
 //   - newurl.go tries a changed URL before it replaces the working one.
 //   - unchanged.go saves polls while nothing is committed.

@@ -119,6 +119,7 @@ type functions struct {
 func (fs *functions) define(schema string) {
 	fs.byName, fs.calls = make(map[string]function), make(map[string]string)
 	for _, f := range frequent() {
+		f.sql = numbered(f.sql)
 		name := f.name(schema)
 		fs.byName[schema+"."+name] = f
 		fs.calls[f.sql] = f.call(name)

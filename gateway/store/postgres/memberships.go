@@ -101,8 +101,8 @@ func (db *DB) SetPreferences(ctx context.Context, m Membership, muted, hidden *b
 // changePatience instead.
 const changeTimeout, changePatience = 3 * time.Second, 20 * time.Second
 
-// A changeRequest is a statement that returns a boolean. Its first arguments are the channel and
-// the member.
+// A changeRequest is a statement that returns a boolean. Its arguments begin with the channel and
+// the member, or have them as @channel and @member.
 type changeRequest struct {
 	sql  string
 	args []any
@@ -110,6 +110,14 @@ type changeRequest struct {
 	first []statement
 	// ended is closed once the caller has stopped waiting.
 	ended <-chan struct{}
+}
+
+// membership returns the channel and the member.
+func (r *changeRequest) membership() []any {
+	if args := namedArgs(r.args); args != nil {
+		return []any{args["channel"], args["member"]}
+	}
+	return r.args[:2]
 }
 
 // An attempt is what the database has answered to a change.
@@ -170,7 +178,7 @@ func (db *DB) tryChange(ctx context.Context, list []changeRequest) ([]attempt, e
 	change := statement{sql: request.sql, args: request.args, into: []any{&result.changed}}
 	err := db.rooms.use(ctx, "changing a membership", func(c *conn) error {
 		defer c.rollBack(ctx)
-		locking := []statement{{sql: impatient}, {sql: lock, args: request.args[:2]}}
+		locking := []statement{{sql: impatient}, {sql: lock, args: request.membership()}}
 		err := c.begin(ctx, slices.Concat(locking, request.first, []statement{change})...)
 		answer, ok := errors.AsType[*pgconn.PgError](err)
 		if ok && answer.Code == "54000" { // program_limit_exceeded
@@ -243,8 +251,7 @@ func (db *DB) Members(ctx context.Context, channel, after string, limit int, wit
 }
 
 const (
-	// readOfMembership finds the read position of a membership s. LIMIT keeps PostgreSQL from
-	// choosing a plan that reads all positions.
+	// readOfMembership finds the read position of a membership s.
 	readOfMembership = `SELECT * FROM starling.reads r WHERE r.member = s.member AND r.channel = s.channel LIMIT 1`
 	// readColumns are those of a read position r, which may be missing.
 	readColumns = `r.at, r.boot, coalesce(r.number, 0), coalesce(r.mid, '')`

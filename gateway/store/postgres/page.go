@@ -55,9 +55,6 @@ const steps = `WITH RECURSIVE page AS (
 	) SELECT ` + columns + `, payload, fits FROM page m WHERE n > 0`
 
 // next returns the condition and order for [steps], and their arguments.
-//
-// The first column of the index is part of the order, and a range or an array. If it was only
-// compared with =, PostgreSQL could choose the index on the time, and read other messages.
 func (q *Query) next() (sql string, args []any) {
 	beyond, within, order := "<", ">=", "DESC"
 	if q.Forward {
@@ -119,10 +116,9 @@ func (p *Page) walk(from message.Position, limit, bytes int, next string, args .
 	}}
 }
 
-// findSQL hides the condition on the channel in IS true, so that PostgreSQL uses the primary key.
 func findSQL() string {
 	return `SELECT ` + columns + `, payload FROM starling.messages m
-		WHERE mid = ` + rowID("$1") + ` AND (channel = $2) IS true`
+		WHERE mid = ` + rowID("@mid") + ` AND (channel = @channel) IS true`
 }
 
 // Find returns a message of a channel, also if it was deleted. For a copy, it returns the original.
@@ -131,7 +127,7 @@ func (db *DB) Find(ctx context.Context, channel, mid string) (message.Message, e
 	var r row
 	err := db.readers.use(ctx, "reading a message", func(c *conn) error {
 		found := false
-		err := c.query(ctx, findSQL(), []any{mid, channel}, r.into(), func() { found = true })
+		err := c.query(ctx, findSQL(), []any{named{"mid": mid, "channel": channel}}, r.into(), func() { found = true })
 		if err == nil && !found {
 			return failf(ErrUnknown, "message %q is not stored in channel %q", mid, channel)
 		}

@@ -188,13 +188,11 @@ type Counted struct {
 const countScan = "1000"
 
 // newestMain selects a channel's undeleted messages m that are not about another one, newest first.
-// Only the index messages_main has this order. The channel must be compared with ANY: with =,
-// PostgreSQL could use the index on the time.
+// Only the index messages_main has this order. Compare the channel with ANY.
 const newestMain = `m.about IS NULL AND m.payload IS NOT NULL
 	ORDER BY m.channel DESC, m.at DESC, m.boot DESC, m.number - 0 DESC`
 
-// countRange counts the messages of a range r. A comparison of rows starts a scan, but only its
-// first column ends one: hence the condition on the time.
+// countRange counts the messages of a range r.
 const countRange = `WITH latest AS MATERIALIZED (
 		SELECT *, row_number() OVER (ROWS UNBOUNDED PRECEDING) n FROM (
 			SELECT sender, m.boot, m.number FROM starling.messages m

@@ -22,8 +22,7 @@ type Related struct {
 }
 
 // countRelatedSQL omits the rows of the messages in $2, even if a row has the ID of another copy.
-// It must look up these IDs itself, because a copy can be written at any moment. For ANY, see
-// [Query.next].
+// It must look up these IDs itself, because a copy can be written at any moment.
 //
 // If a message has more events than the limit, its likes could hide its replies. So the query then
 // skips from type to type in the index messages_types, and counts each one up to the limit.
