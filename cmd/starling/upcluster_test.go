@@ -30,10 +30,19 @@ type cluster struct {
 // startUp runs `starling up` on a manifest until the test ends.
 func startUp(t *testing.T, manifest string, flags ...string) *cluster {
 	t.Helper()
+	return startUpWith(t, "env", manifest, flags...)
+}
+
+// startUpWith runs `starling up` through another command, in a folder whose name is invalid in URLs.
+func startUpWith(t *testing.T, wrapper, manifest string, flags ...string) *cluster {
+	t.Helper()
 	c := &cluster{t: t, temp: t.TempDir()}
-	file := filepath.Join(t.TempDir(), "cluster.yaml")
-	require.NoError(t, os.WriteFile(file, []byte(manifest), 0o600))
-	cmd := exec.Command(program(t), append([]string{"up", "-f", file, "--listen", "127.0.0.1:0"}, flags...)...)
+	dir := filepath.Join(t.TempDir(), "100% my app")
+	require.NoError(t, os.Mkdir(dir, 0o700))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "cluster.yaml"), []byte(manifest), 0o600))
+	args := append([]string{program(t), "up", "-f", "cluster.yaml", "--listen", "127.0.0.1:0"}, flags...)
+	cmd := exec.Command(wrapper, args...)
+	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "TMPDIR="+c.temp, "STARLING_LOG_FORMAT=nonsense")
 	c.Process = gatewaytest.Run(t, cmd)
 	t.Cleanup(func() {

@@ -41,10 +41,11 @@ var load = sync.OnceValue(func() schema { //nolint:gochecknoglobals // it never 
 	makeStrict(s.root)
 	compiler := jsonschema.NewCompiler()
 	compiler.DefaultDraft(jsonschema.Draft7) // later drafts are slower to compile
-	if err := compiler.AddResource("crd", s.root); err != nil {
+	const name = "embedded:///crd" // a relative one would depend on the working directory
+	if err := compiler.AddResource(name, s.root); err != nil {
 		panic("the embedded schema is invalid: " + err.Error())
 	}
-	s.whole, s.spec = compiler.MustCompile("crd"), compiler.MustCompile("crd#/properties/spec")
+	s.whole, s.spec = compiler.MustCompile(name), compiler.MustCompile(name+"#/properties/spec")
 	return s
 })
 

@@ -55,13 +55,14 @@ var load = sync.OnceValues(func() (*document, error) { //nolint:gochecknoglobals
 	}
 	compiler := jsonschema.NewCompiler()
 	compiler.AssertFormat()
-	if err := compiler.AddResource("openapi.json", root); err != nil {
+	const name = "embedded:///openapi.json" // a relative one would depend on the working directory
+	if err := compiler.AddResource(name, root); err != nil {
 		return nil, err
 	}
 	d.schemas = make(map[string]*jsonschema.Schema)
-	for name := range d.Components.Schemas {
-		ref := "#/components/schemas/" + name
-		if d.schemas[ref], err = compiler.Compile("openapi.json" + ref); err != nil {
+	for schema := range d.Components.Schemas {
+		ref := "#/components/schemas/" + schema
+		if d.schemas[ref], err = compiler.Compile(name + ref); err != nil {
 			return nil, fmt.Errorf("compiling %s: %w", ref, err)
 		}
 	}
