@@ -118,7 +118,11 @@ func newGateway(std streams) *cobra.Command {
 				paceGC(ctx)
 			}
 			if flags.supervisorDir != "" {
-				lifeline.Follow(std.in, flags.supervisorDir, stop)
+				// Not with stop, after which a first SIGTERM would kill the gateway.
+				var cancel context.CancelFunc
+				ctx, cancel = context.WithCancel(ctx)
+				defer cancel()
+				lifeline.Follow(std.in, flags.supervisorDir, cancel)
 			}
 			logger := newLogger(std, cfg)
 			for _, warning := range flags.warnings {

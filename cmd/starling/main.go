@@ -17,8 +17,8 @@ func main() {
 // untilSignal returns a context that ends on the first SIGINT, SIGTERM or SIGHUP. SIGHUP stays
 // ignored under nohup. A second SIGINT or SIGTERM kills the process.
 //
-// SIGHUP is not counted, because @starling/cli and `starling up` stop gateways with it. They cannot
-// know whether a gateway has got a signal of its own, as it does under systemd.
+// SIGHUP is not counted, because @starling/cli stops gateways with it. It cannot know whether a
+// gateway has got a signal of its own, as it does under systemd.
 func untilSignal(parent context.Context) (context.Context, context.CancelFunc) {
 	counted, stopCounting := signal.NotifyContext(parent, os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(counted, stopCounting)

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
@@ -118,15 +119,24 @@ func TestKilledUpLeavesNothingRunning(t *testing.T) {
 // That is how systemd stops a service.
 func TestUpStopsInOrderIfAllItsProcessesGetTheSignal(t *testing.T) {
 	t.Parallel()
-	up := startUp(t, anonymous)
-	alice := connect(t, up.address(), "alice", nil)
-	require.NoError(t, syscall.Kill(up.pid(alice.gateway), syscall.SIGTERM))
-	up.await("draining")
-	require.NoError(t, up.Signal(syscall.SIGTERM))
-	ended := alice.awaitEnd()
-	require.True(t, websocket.IsCloseError(ended, websocket.CloseServiceRestart, websocket.CloseGoingAway), "%v", ended)
-	require.NoError(t, up.Wait())
-	up.requireNothingLeft()
+	for _, tt := range []struct{ wrapper, first string }{{"env", "up"}, {"nohup", "gateway"}} {
+		t.Run(tt.wrapper+", first "+tt.first, func(t *testing.T) {
+			t.Parallel()
+			up := startUpWith(t, tt.wrapper, anonymous)
+			alice := connect(t, up.address(), "alice", nil)
+			pids := []int{up.pid(alice.gateway), up.PID}
+			if tt.first == "up" {
+				slices.Reverse(pids)
+			}
+			require.NoError(t, syscall.Kill(pids[0], syscall.SIGTERM))
+			up.await(alice.gateway + `.*draining`)
+			_ = syscall.Kill(pids[1], syscall.SIGTERM) // the gateway may have finished
+			ended := alice.awaitEnd()
+			require.True(t, websocket.IsCloseError(ended, websocket.CloseServiceRestart, websocket.CloseGoingAway), "%v", ended)
+			require.NoError(t, up.Wait())
+			up.requireNothingLeft()
+		})
+	}
 }
 
 func TestSecondSignalStopsImmediately(t *testing.T) {

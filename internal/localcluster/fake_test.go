@@ -67,10 +67,8 @@ func fakeGateway(args []string) int {
 		fmt.Println("admin", *admin)
 		waitFor(func() bool { return !behaves(*node, "late") })
 	}
-	ctx, stop := context.WithCancel(context.Background())
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
-	terminated := make(chan os.Signal, 1)
-	signal.Notify(terminated, syscall.SIGTERM, syscall.SIGHUP)
 	lifeline.Follow(os.Stdin, *dir, stop)
 	go serveFake(*listen, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, *node) })
 	var polls atomic.Int32
@@ -87,16 +85,9 @@ func fakeGateway(args []string) int {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
 	})
-	for {
-		select {
-		case <-ctx.Done():
-			return 0
-		case <-terminated:
-			if !behaves(*node, "deaf") {
-				return 0
-			}
-		}
-	}
+	<-ctx.Done()
+	waitFor(func() bool { return !behaves(*node, "deaf") })
+	return 0
 }
 
 func serveFake(address string, handler http.HandlerFunc) {

@@ -7,20 +7,22 @@ import (
 	"math/rand/v2"
 	"os"
 	"os/exec"
-	"os/signal"
 	"syscall"
 	"time"
+
+	"github.com/starling-realtime/starling/internal/localcluster/lifeline"
 )
 
 // A process is a running gateway process.
 type process struct {
 	cmd  *exec.Cmd
+	pipe *os.File // see package lifeline
 	done chan struct{}
 }
 
 // startProcess starts a gateway that writes its output to output.
 func startProcess(ctx context.Context, argv, env []string, output io.Writer) (*process, error) {
-	stdin, lifeline, err := os.Pipe() // see package lifeline
+	stdin, pipe, err := os.Pipe()
 	if err != nil {
 		return nil, fmt.Errorf("creating a pipe: %w", err)
 	}
@@ -34,14 +36,14 @@ func startProcess(ctx context.Context, argv, env []string, output io.Writer) (*p
 	// A separate process group keeps Ctrl-C in the terminal from reaching the gateway.
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := cmd.Start(); err != nil {
-		_ = lifeline.Close()
+		_ = pipe.Close()
 		return nil, err
 	}
-	p := &process{cmd: cmd, done: make(chan struct{})}
+	p := &process{cmd: cmd, pipe: pipe, done: make(chan struct{})}
 	go func() {
 		defer close(p.done)
 		_ = cmd.Wait() // see exit
-		_ = lifeline.Close()
+		_ = pipe.Close()
 	}()
 	return p, nil
 }
@@ -57,12 +59,7 @@ func (p *process) exit() string {
 // stop asks the process to exit and waits for it. After the timeout, it kills the process and
 // returns true.
 func (p *process) stop(timeout time.Duration) (killed bool) {
-	// The gateway may have got a SIGTERM of its own, and a second one would end it at once.
-	request := syscall.SIGHUP
-	if signal.Ignored(request) { // under nohup, the gateway ignores it as well
-		request = syscall.SIGTERM
-	}
-	_ = p.cmd.Process.Signal(request)
+	lifeline.Stop(p.pipe)
 	select {
 	case <-p.done:
 		return false
