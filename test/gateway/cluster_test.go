@@ -68,14 +68,16 @@ func TestJoinIsPartialWhenAPeerIsSlow(t *testing.T) {
 
 func TestPublisherWaitsForRoomOnLinks(t *testing.T) {
 	cluster, use := newCluster()
-	waiting, room := make(chan struct{}), make(chan struct{})
-	cluster.room = func(context.Context) { close(waiting); <-room }
+	waiting := make(chan struct{})
+	room, makeRoom := context.WithCancel(t.Context())
+	defer makeRoom()
+	cluster.room = func(context.Context) { close(waiting); <-room.Done() }
 	s := serve(t, use).ready()
 	p := s.member("ann")
 	p.join("r")
 	p.say(`{"type":"publish","id":1,"payload":{"channel":"r","type":"m","payload":1,"except":"none"}}`)
-	<-waiting
-	close(room)
+	awaitSignal(t, waiting, "the publish waits")
+	makeRoom()
 	p.expect("m")
 	p.expect("reply")
 }

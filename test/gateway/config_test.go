@@ -251,10 +251,10 @@ func TestRunFollowsItsKeyFile(t *testing.T) {
 		signalOn{changed, "accepted=\"[" + next.ID() + " " + old.ID()})
 	done := make(chan error, 1)
 	go func() { done <- gateway.Run(ctx, c, slog.New(slog.NewTextHandler(log, nil))) }()
-	<-runs // otherwise it could start with the new key
+	awaitSignal(t, runs, "the start") // otherwise it could start with the new key
 	require.NoError(t, os.WriteFile(c.MeshKeyFile+".new", []byte(next.Encode()), 0o600))
 	require.NoError(t, os.Rename(c.MeshKeyFile+".new", c.MeshKeyFile))
-	<-changed
+	awaitSignal(t, changed, "the new key")
 	cancel()
 	require.NoError(t, <-done)
 }

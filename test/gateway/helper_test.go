@@ -249,6 +249,16 @@ func eventually(t *testing.T, condition func() bool, message string) {
 	}
 }
 
+// awaitSignal waits for a value from a channel, or until it is closed.
+func awaitSignal(t *testing.T, signal <-chan struct{}, message string) {
+	t.Helper()
+	select {
+	case <-signal:
+	case <-time.After(patience):
+		require.FailNow(t, "timed out", message)
+	}
+}
+
 // withFakeClock is [synctest.Test] on one thread, for tests that are not parallel. On several, the
 // race detector can crash: https://github.com/golang/go/issues/78156.
 func withFakeClock(t *testing.T, test func(*testing.T)) {

@@ -1,6 +1,7 @@
 package gateway_test
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -54,6 +55,22 @@ func (e *endpoint) serve(w http.ResponseWriter, r *http.Request) {
 		e.events = append(e.events, request.Events...)
 	}
 	w.WriteHeader(status)
+}
+
+// hold forgets the events, and makes requests wait until release is called or the test ends.
+// awaitRequest returns once one is waiting.
+func (e *endpoint) hold(status int) (awaitRequest, release func()) {
+	called, markCalled := context.WithCancel(context.Background())
+	released, release := context.WithCancel(e.t.Context())
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	e.events = nil
+	e.respond = func() int {
+		markCalled()
+		<-released.Done()
+		return status
+	}
+	return func() { awaitSignal(e.t, called.Done(), "a request") }, release
 }
 
 // received returns the events as text, in order.
@@ -117,8 +134,8 @@ func TestWebhooksOfOneGateway(t *testing.T) {
 
 // A webhook only gets its own events, and no messages that were deleted in the meantime.
 func TestWebhooksOnlyReportTheirEvents(t *testing.T) {
-	e, called, release := newEndpoint(t), make(chan struct{}, 10), make(chan struct{})
-	e.respond = func() int { called <- struct{}{}; <-release; return http.StatusOK }
+	e := newEndpoint(t)
+	awaitRequest, release := e.hold(http.StatusOK)
 	s := serveCluster(t, 1, func(c *gateway.Config, o *gateway.Options) {
 		e.use(c)
 		keepHistory(c, o)
@@ -126,11 +143,11 @@ func TestWebhooksOnlyReportTheirEvents(t *testing.T) {
 	})[0]
 	ann := s.member("ann")
 	ann.join("chat")
-	<-called
+	awaitRequest()
 	deleted, edited := ann.publish("chat", "secret"), ann.publish("chat", "hello")
 	s.api("DELETE", "/v1/channels/chat/messages/"+deleted, "").ok(new(any))
 	s.api("PUT", "/v1/channels/chat/messages/"+edited, `{"payload":1}`).ok(new(any))
-	close(release)
+	release()
 	ann.say(`{"type":"leave","payload":{"channel":"chat"}}`)
 	e.expect("member_added chat ann", "client_event chat ann", "member_removed chat ann")
 }
@@ -138,24 +155,19 @@ func TestWebhooksOnlyReportTheirEvents(t *testing.T) {
 // An endpoint that never responds does not affect clients, and is shown in the status without its
 // URL.
 func TestSlowWebhook(t *testing.T) {
-	e, called, release := newEndpoint(t), make(chan struct{}, 1), make(chan struct{})
-	e.respond = func() int {
-		called <- struct{}{}
-		<-release
-		return http.StatusTeapot
-	}
+	e := newEndpoint(t)
+	awaitRequest, release := e.hold(http.StatusTeapot)
 	s := serve(t, func(c *gateway.Config, _ *gateway.Options) { e.use(c) })
 	ann := s.member("ann")
 	ann.join("r")
-	<-called
+	awaitRequest()
 	for i := range 1000 {
 		ann.say(`{"type":"publish","id":%d,"payload":{"channel":"r","type":"m","payload":1}}`, i)
 	}
 	for range 1000 {
 		ann.expect("reply")
 	}
-	e.respond = func() int { return http.StatusTeapot }
-	close(release)
+	release()
 	eventually(t, func() bool { return len(s.Status().Webhooks) == 1 }, "the failure is shown")
 	failure := s.Status().Webhooks[0]
 	require.Equal(t, e.Listener.Addr().String(), failure.Name)
@@ -245,15 +257,12 @@ func TestWebhooksReportChanges(t *testing.T) {
 	require.NotContains(t, []string{mid, "", edited.ID}, deleted.ID)
 
 	// A message that is deleted before it was delivered is not delivered.
-	called, release := make(chan struct{}, 10), make(chan struct{})
-	e.mu.Lock()
-	e.events, e.respond = nil, func() int { called <- struct{}{}; <-release; return http.StatusOK }
-	e.mu.Unlock()
+	awaitRequest, release := e.hold(http.StatusOK)
 	ann.say(`{"type":"join","payload":{"channel":"r"}}`)
-	<-called
+	awaitRequest()
 	mid = ann.publish("r", "secret")
 	gws[0].api("DELETE", "/v1/channels/r/messages/"+mid, "").ok(new(any))
-	close(release)
+	release()
 	e.expect("channel_occupied r", "member_added r ann", "message_deleted r")
 }
 

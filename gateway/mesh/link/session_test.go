@@ -177,12 +177,13 @@ func TestSlowHandlerIsNotSilence(t *testing.T) {
 // A connection breaks while one of its frames is being applied.
 func TestNewConnectionWaitsForTheHandler(t *testing.T) {
 	n := startNode(t, bootB)
-	entered, release := make(chan struct{}), make(chan struct{})
+	entered := make(chan struct{})
+	released, release := context.WithCancel(t.Context())
 	var once sync.Once
 	n.handler.onFrame = func(*Peer, Frame) error {
 		once.Do(func() {
 			close(entered)
-			<-release
+			<-released.Done()
 		})
 		return nil
 	}
@@ -195,7 +196,7 @@ func TestNewConnectionWaitsForTheHandler(t *testing.T) {
 	n.reset()
 	eventually(t, func() bool { return get(n.handler, func() int { return len(n.handler.peers) }) == 2 }, "second hello")
 	require.Len(t, n.handler.streamList(), 1, "the first frame is still being applied")
-	close(release)
+	release()
 	flush(t, s)
 	require.Equal(t, []uint64{1, 2, 3}, n.handler.seqs(bootA))
 	require.Zero(t, get(n.handler, func() int { return n.handler.overlaps }))
@@ -207,11 +208,12 @@ func TestNewConnectionWaitsForTheHandler(t *testing.T) {
 // The handler takes too long, so the new connection is refused.
 func TestNewConnectionIsRefusedWhileTheHandlerIsBusy(t *testing.T) {
 	n := startNode(t, bootB, func(c *ReceiverConfig) { c.Timing.Replace = time.Millisecond })
-	entered, release := make(chan struct{}), make(chan struct{})
+	entered := make(chan struct{})
+	released, release := context.WithCancel(t.Context())
 	n.handler.onFrame = func(_ *Peer, f Frame) error {
 		if f.Seq == 1 {
 			close(entered)
-			<-release
+			<-released.Done()
 		}
 		return nil
 	}
@@ -224,7 +226,7 @@ func TestNewConnectionIsRefusedWhileTheHandlerIsBusy(t *testing.T) {
 	n.reset()
 	eventually(t, func() bool { return n.refusals(ReasonBusy) > 3 }, "refused several times")
 	require.Equal(t, StateConnecting, s.Status().State)
-	close(release)
+	release()
 	flush(t, s)
 	require.Equal(t, []uint64{1, 2, 3}, n.handler.seqs(bootA))
 	require.Zero(t, count(e, &e.refused)+count(e, &e.resets))
@@ -253,10 +255,11 @@ func TestStaleHello(t *testing.T) {
 // forgotten.
 func TestWaitingConnections(t *testing.T) {
 	n := startNode(t, bootB)
-	entered, release := make(chan struct{}), make(chan struct{})
+	entered := make(chan struct{})
+	released, release := context.WithCancel(t.Context())
 	n.handler.onFrame = func(*Peer, Frame) error {
 		close(entered)
-		<-release
+		<-released.Done()
 		return nil
 	}
 	first, _ := sayHello(t, n, func(*hello) {})
@@ -277,7 +280,7 @@ func TestWaitingConnections(t *testing.T) {
 	require.Equal(t, []ReceiverPeer{{Boot: bootA}}, n.Peers(), "not connected")
 	forgotten := n.Forget(bootA)
 	eventually(t, func() bool { return n.refusals(ReasonStale) == 2 }, "forgotten")
-	close(release)
+	release()
 	<-forgotten
 	_, r := sayHello(t, n, func(h *hello) { h.attempt = 4 })
 	require.Equal(t, codeOK, r.code)

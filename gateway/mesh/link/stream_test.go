@@ -154,11 +154,12 @@ func TestForgetUnknownBoot(t *testing.T) {
 // The mesh relies on this: after Forget, no frame can add to a replica that was dropped.
 func TestForgetWaitsForTheHandler(t *testing.T) {
 	n := startNode(t, bootB)
-	entered, release := make(chan struct{}), make(chan struct{})
+	entered := make(chan struct{})
+	released, release := context.WithCancel(t.Context())
 	n.handler.onFrame = func(_ *Peer, f Frame) error {
 		if string(f.Body) == "slow" {
 			close(entered)
-			<-release
+			<-released.Done()
 		}
 		return nil
 	}
@@ -176,7 +177,7 @@ func TestForgetWaitsForTheHandler(t *testing.T) {
 		require.Fail(t, "Forget did not wait for the handler")
 	case <-time.After(50 * time.Millisecond):
 	}
-	close(release)
+	release()
 	<-forgotten
 	eventually(t, func() bool { return count(e, &e.resets) == 1 }, "the sender starts a new stream")
 	require.Equal(t, Reset{Reason: "peer does not know the stream", LostState: 2, LostPublish: 1}, e.resets[0])
@@ -220,10 +221,11 @@ func TestFlushEndsWithItsContext(t *testing.T) {
 
 func TestFlushEndsWithTheStream(t *testing.T) {
 	n := startNode(t, bootB)
-	entered, release := make(chan struct{}, 1), make(chan struct{})
+	entered := make(chan struct{}, 1)
+	released, release := context.WithCancel(t.Context())
 	n.handler.onFrame = func(*Peer, Frame) error {
 		entered <- struct{}{}
-		<-release
+		<-released.Done()
 		return nil
 	}
 	s, _ := startSender(t, n, bootB)
@@ -237,7 +239,7 @@ func TestFlushEndsWithTheStream(t *testing.T) {
 	enqueueAndFlush()
 	<-entered
 	n.Forget(bootA)
-	close(release)
+	release()
 	require.ErrorIs(t, <-flushed, ErrReset)
 
 	s, _ = newSender(t, n, bootB)
@@ -340,10 +342,11 @@ func TestBatchesAreLimited(t *testing.T) {
 
 func TestFramesCountUntilTheyAreApplied(t *testing.T) {
 	n := startNode(t, bootB)
-	entered, release := make(chan struct{}), make(chan struct{})
+	entered := make(chan struct{})
+	released, release := context.WithCancel(t.Context())
 	n.handler.onFrame = func(*Peer, Frame) error {
 		close(entered)
-		<-release
+		<-released.Done()
 		return nil
 	}
 	s, _ := startSender(t, n, bootB, func(c *SenderConfig) { c.StateBudget = FrameOverhead })
@@ -353,7 +356,7 @@ func TestFramesCountUntilTheyAreApplied(t *testing.T) {
 	_, err = s.Enqueue(ClassState, FirstKind, nil)
 	require.ErrorIs(t, err, ErrOverBudget)
 	require.Zero(t, acked(s))
-	close(release)
+	release()
 	flush(t, s)
 	require.Equal(t, uint64(1), acked(s))
 }
