@@ -2,9 +2,8 @@ package setup
 
 import (
 	"encoding/json"
+	"io/fs"
 	"os"
-	"os/exec"
-	"path/filepath"
 	"reflect"
 	"regexp"
 	"slices"
@@ -70,17 +69,23 @@ func TestLeaksOfExamplesAreFound(t *testing.T) {
 // pages returns the texts of the manual and the READMEs, by path.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
-	list := exec.CommandContext(t.Context(), "git", "ls-files", "--cached", "--others", "--exclude-standard", "--",
-		"*.md", ":!docs/contributing", ":!hack")
-	list.Dir = "../.."
-	paths, err := list.Output()
-	require.NoError(t, err)
+	root := os.DirFS("../..")
 	texts := make(map[string]string)
-	for path := range strings.FieldsSeq(string(paths)) {
-		text, err := os.ReadFile(filepath.Join(list.Dir, path))
-		require.NoError(t, err)
-		texts[path] = string(text)
-	}
+	require.NoError(t, fs.WalkDir(root, ".", func(path string, entry fs.DirEntry, err error) error {
+		if err != nil {
+			return err
+		}
+		isLeftOut := slices.Contains([]string{"docs/contributing", "hack", "bin", ".git"}, path)
+		if entry.IsDir() && (isLeftOut || entry.Name() == "node_modules") {
+			return fs.SkipDir
+		}
+		if strings.HasSuffix(path, ".md") {
+			text, err := fs.ReadFile(root, path)
+			texts[path] = string(text)
+			return err
+		}
+		return nil
+	}))
 	return texts
 }
 
