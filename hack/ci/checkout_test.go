@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/starling-realtime/starling/internal/need"
 )
 
 // Git for Windows sets core.autocrlf. Containers run the scripts of such a clone, too.
@@ -16,8 +18,8 @@ func TestScriptsSurviveACloneOnWindows(t *testing.T) {
 		out, err := exec.CommandContext(t.Context(), "git", append([]string{"-C", "../.."}, args...)...).Output()
 		return string(out), err
 	}
-	if _, err := git("rev-parse", "--git-dir"); err != nil {
-		t.Skip("this is not a clone")
+	if _, err := os.Stat("../../.git"); err != nil {
+		need.Missing(t, "this is not a Git clone")
 	}
 	list, err := git("ls-files", "*.sh", ".ci/run", "Makefile", "*Dockerfile")
 	require.NoError(t, err)

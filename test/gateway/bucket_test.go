@@ -18,6 +18,7 @@ import (
 	"github.com/starling-realtime/starling/gateway/store/postgres"
 	"github.com/starling-realtime/starling/internal/freeport"
 	"github.com/starling-realtime/starling/internal/gatewaytest"
+	"github.com/starling-realtime/starling/internal/need"
 )
 
 const bucketKeyID, bucketSecret = "starling-key", "s3cret/of+the/bucket"
@@ -32,11 +33,13 @@ type s3Server struct {
 
 func startS3(t *testing.T) *s3Server {
 	t.Helper()
-	weed, err := exec.LookPath("weed")
-	if testing.Short() || err != nil && os.Getenv("CI") != "true" {
-		t.Skip("needs SeaweedFS, which `make test ALL=1` installs")
+	if testing.Short() {
+		t.Skip("starts SeaweedFS")
 	}
-	require.NoError(t, err)
+	weed, err := exec.LookPath("weed")
+	if err != nil {
+		need.Missing(t, "needs SeaweedFS, which `make test ALL=1` installs")
+	}
 	dir := t.TempDir()
 	identities := fmt.Sprintf(`{"identities":[{"name":"chat","credentials":[{"accessKey":%q,"secretKey":%q}],
 		"actions":["Admin","Read","Write","List"]}]}`, bucketKeyID, bucketSecret)
