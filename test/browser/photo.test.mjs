@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import {
   exif, pngChunk, SECRET, taggedAvif, taggedJpeg, taggedPng, taggedWebp,
@@ -11,7 +12,7 @@ import { launch, newPage } from './lib/browser.mjs';
 let browser, page;
 before(async () => {
   const { outputFiles: [script] } = await build({
-    entryPoints: [new URL('../../client/ui/src/files/photo.ts', import.meta.url).pathname],
+    entryPoints: [fileURLToPath(new URL('../../client/ui/src/files/photo.ts', import.meta.url))],
     bundle: true, write: false, globalName: 'photos',
   });
   browser = await launch();

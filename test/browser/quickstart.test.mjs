@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createRequire } from 'node:module';
 import { after, afterEach, before, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
 import { launch, newPage, until } from './lib/browser.mjs';
 import { Cluster } from './lib/cluster.mjs';
 import { FakeGateway } from './lib/fake.mjs';
@@ -78,7 +79,7 @@ test('getting started: a chat gets a message from a backend, keeps it, and also 
 });
 
 test("the chat of the guide for React loads older messages in place, with any line height and payload", async (t) => {
-  const folder = new URL('../../client/js/', import.meta.url).pathname;
+  const folder = fileURLToPath(new URL('../../client/js/', import.meta.url));
   const [, code, css] = readFileSync(`${folder}../../docs/javascript/react.md`, 'utf8').match(/```jsx\n(import .*?)```.*?```css\n(.*?)```/s);
   const fake = await FakeGateway.start();
   t.after(() => fake.close());

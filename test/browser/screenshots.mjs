@@ -5,10 +5,11 @@
 //   node test/browser/screenshots.mjs http://127.0.0.1:8080 http://127.0.0.1:ADMIN_PORT [MINUTES]
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { launch, newPage } from './lib/browser.mjs';
 
 const [origin, admin, minutes = '10'] = process.argv.slice(2);
-const IMAGES = new URL('../../docs/images/', import.meta.url).pathname;
+const IMAGES = fileURLToPath(new URL('../../docs/images/', import.meta.url));
 const NAMES = ['Amara', 'Ben', 'Chiara', 'Dmitri', 'Elif', 'Femi', 'Hana', 'Ines', 'Jonas', 'Kofi', 'Lena', 'Mateo',
   'Noor',
   'Oskar', 'Priya', 'Rosa'];

@@ -1,13 +1,14 @@
 // Starts headless Chromium and opens pages that record all errors.
 
 import { mkdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 
 const ARGS = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking',
   '--disable-component-update', '--disable-sync'];
 
 /** The folder for screenshots, which git ignores. */
-export const OUT = new URL('../out/', import.meta.url).pathname;
+export const OUT = fileURLToPath(new URL('../out/', import.meta.url));
 
 /** Maximum time for a condition. It is generous because the machine may be busy. */
 export const PATIENCE_MS = 30_000;

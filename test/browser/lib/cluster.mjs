@@ -1,9 +1,10 @@
 // A real cluster on this machine, from `starling up`.
 
 import { spawn } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { until } from './browser.mjs';
 
-const ROOT = new URL('../../../', import.meta.url).pathname;
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const MANIFEST = 'config/samples/realtimecluster.yaml';
 const STOP_MS = 30_000;
 

@@ -6,9 +6,10 @@ import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { PATIENCE_MS, until } from './browser.mjs';
 
-const ROOT = new URL('../../../', import.meta.url).pathname;
+const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** A loopback address that replaces 127.0.0.1 in tests of fixed ports, so that these are free. */
 export const HOST = process.platform === 'linux'

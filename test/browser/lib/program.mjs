@@ -1,6 +1,7 @@
 // A program from examples/ that serves a page until it is interrupted.
 
 import { spawn } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 import { until } from './browser.mjs';
 
 const STOP_MS = 30_000;
@@ -11,7 +12,7 @@ export class Program {
 
   /** Starts an example that run.sh has built, and waits until it prints its address. */
   static async start(name) {
-    const program = new Program(new URL(`../out/${name}`, import.meta.url).pathname, ['-listen', '127.0.0.1:0']);
+    const program = new Program(fileURLToPath(new URL(`../out/${name}`, import.meta.url)), ['-listen', '127.0.0.1:0']);
     program.origin = await until(() => program.#address(), Boolean, `address on the output of ${name}`);
     return program;
   }

@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 import { WebSocket } from 'ws';
@@ -15,7 +16,7 @@ import { OUT, launch, newPage, until } from './browser.mjs';
 import { Cluster } from './cluster.mjs';
 import { startPostgres } from './postgres.mjs';
 
-export const ROOT = new URL('../../../', import.meta.url).pathname;
+export const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 export const PHONE = { viewport: { width: 375, height: 700 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 };
 export const PREACT = Boolean(process.env.PREACT);
 /** Returns the options of a test that is about React itself. */
