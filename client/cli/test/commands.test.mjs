@@ -57,6 +57,19 @@ for (const signal of ['SIGTERM', 'SIGKILL']) {
   });
 }
 
+test('under nohup, a gateway outlives the terminal, and still stops in order', async (t) => {
+  const app = new Project(t, { 'package.json': JSON.stringify({ scripts: { starling: `'${CLI}'` } }) });
+  const { program, port } = await gateway((args) => app.run('sh', ['-c', 'exec nohup npm run starling -- "$@" >log 2>&1', 'sh', ...args]));
+  const signal = (name) => process.kill(-program.process.pid, name);
+  signal('SIGHUP');
+  await program.ended;
+  await sleep(1000); // for it to notice that npm is gone
+  const isReady = await fetch(`http://127.0.0.1:${port}/readyz`).then(({ ok }) => ok, () => false);
+  assert.ok(isReady, app.read('log'));
+  signal('SIGTERM');
+  await until(() => app.read('log'), (log) => /drained/.test(log), 'the log');
+});
+
 /** Starts a gateway that does not finish its drain until its client resumes. */
 async function busyGateway(t, env) {
   const { program, port } = await gateway((args) => new Project(t).starling([...args, '--set=drain.close=30s'], env));
