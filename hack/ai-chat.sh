@@ -9,4 +9,4 @@ CI=true need_node_22 "the AI chat's page and backend"
 build_client client/js
 npm_install examples/ai-chat
 cd examples/ai-chat
-exec node start.mjs
+serve node start.mjs

@@ -12,4 +12,4 @@ build_client client/ui
 npm_install examples/chat
 cd examples/chat
 export SAMPLES=${SAMPLES:-on}
-exec node start.mjs
+serve node start.mjs

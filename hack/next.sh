@@ -10,4 +10,5 @@ build_starling
 for package in js ui cli; do build_client "client/$package"; done
 npm_install examples/next
 cd examples/next
-NEXT_TELEMETRY_DISABLED=1 exec npm run dev
+export NEXT_TELEMETRY_DISABLED=1
+serve npm run dev

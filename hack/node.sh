@@ -71,6 +71,18 @@ build_client() {
 # node_test ARGUMENT... runs tests. The time limit is for each file, and each test in it.
 node_test() { exec node --test --test-timeout=1200000 --test-reporter=spec "$@"; }
 
+# serve COMMAND... replaces the script with a server. Node undoes nohup, so under it, the server gets
+# a process group of its own, which the terminal's hangup does not reach.
+serve() {
+  { sh -c 'kill -HUP $$'; } 2>/dev/null || exec "$@"
+  set -m
+  "$@" </dev/null &
+  set +m
+  trap 'kill -INT -- "-$!"; wait "$!"; exit' INT TERM
+  wait "$!"
+  exit
+}
+
 # build_starling sets STARLING, and builds it unless the caller has set it.
 build_starling() {
   if [ -z "${STARLING:-}" ]; then
