@@ -36,7 +36,7 @@
 // don't tidy them away. The tests in cost_test.go count the blocks that statements read.
 //
 //   - "(channel = @channel) IS true" only filters. No index can serve it, so another condition
-//     chooses the index. "IS NOT false" does the same, and also accepts NULL, as from a missing row.
+//     chooses the index. "IS NOT false" does the same, and accepts NULL, as from a missing row.
 //   - "channel = ANY (ARRAY[x]) ORDER BY channel, at" asks for the index that begins with these
 //     columns. With a plain =, the planner drops the channel from the order, and may walk through
 //     all channels in the index on the time.

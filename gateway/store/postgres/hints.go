@@ -57,7 +57,7 @@ func (w *hintWrite) add(m *message.Message, hints message.Hints, isLate bool) {
 func (w *hintWrite) statements() []statement {
 	list := append(w.mentions.statements(), w.uses.statements()...)
 	if len(w.late) > 0 {
-		list = append(list, statement{sql: queueLateSQL(), args: []any{w.late}})
+		list = append(list, statement{sql: queueLateSQL(), args: []any{named{"mids": w.late}}})
 	}
 	return list
 }

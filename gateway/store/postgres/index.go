@@ -36,7 +36,7 @@ const queueDeleted = `INSERT INTO starling.search_queue (channel, at, boot, numb
 
 func queueLateSQL() string {
 	return `INSERT INTO starling.search_queue (channel, at, boot, number)
-	SELECT channel, at, boot, number FROM unnest($1::text[]) late (mid), LATERAL (
+	SELECT channel, at, boot, number FROM unnest(@mids::text[]) late (mid), LATERAL (
 		SELECT * FROM starling.messages m WHERE m.mid = ` + rowID("late.mid") + ` LIMIT 1) m RETURNING true`
 }
 
@@ -73,18 +73,18 @@ type indexState struct {
 // hasIndexWorkSQL also asks for a step each hour, so that an old time means that nobody has
 // indexed.
 const hasIndexWorkSQL = `SELECT coalesce((
-	SELECT rules <> $1 OR channel IS NOT NULL OR until < $2::timestamptz - interval '1 hour'
-		OR (SELECT at <= $2 FROM starling.messages WHERE at > until ORDER BY at LIMIT 1) IS true
-		OR (SELECT at <= $2 FROM starling.changes WHERE at > until ORDER BY at LIMIT 1) IS true
+	SELECT rules <> @rules OR channel IS NOT NULL OR until < @until::timestamptz - interval '1 hour'
+		OR (SELECT at <= @until FROM starling.messages WHERE at > until ORDER BY at LIMIT 1) IS true
+		OR (SELECT at <= @until FROM starling.changes WHERE at > until ORDER BY at LIMIT 1) IS true
 		OR (SELECT true FROM starling.search_queue ORDER BY channel, at LIMIT 1) IS true
-	FROM starling.search_state), $1 <> '')`
+	FROM starling.search_state), @rules <> '')`
 
 // Index brings the index up to date with some messages, in one transaction. Call it again soon if
 // it returns true.
 func (db *DB) Index(ctx context.Context, step *IndexStep) (more bool, err error) {
 	err = db.upkeep.use(ctx, "indexing messages", func(c *conn) error {
-		hasWork := false
-		err := c.query(ctx, hasIndexWorkSQL, []any{step.Rules, millis(step.Until)}, []any{&hasWork}, nil)
+		hasWork, args := false, named{"rules": step.Rules, "until": millis(step.Until)}
+		err := c.query(ctx, hasIndexWorkSQL, []any{args}, []any{&hasWork}, nil)
 		if err != nil || !hasWork {
 			return err
 		}
@@ -117,21 +117,20 @@ func (x *indexing) run(ctx context.Context) error {
 	if s.isComplete && s.rules == "" {
 		return x.exec(ctx, `WITH queue AS (DELETE FROM starling.search_queue) DELETE FROM starling.search_state`)
 	}
-	const save = `UPDATE starling.search_state SET rules = $1, until = $2,
-		channel = CASE WHEN NOT $3 THEN $4 END, at = $5, boot = $6, number = $7`
-	p := s.pass
-	return x.exec(ctx, save, s.rules, s.until, s.isComplete, p.Channel, millis(p.At), boot(p.Boot), int64(p.Number))
+	const save = `UPDATE starling.search_state SET rules = @rules, until = @until,
+		channel = CASE WHEN NOT @is_complete THEN @channel END, at = @at, boot = @boot, number = @number`
+	return x.exec(ctx, save, s.pass.args(named{"rules": s.rules, "until": s.until, "is_complete": s.isComplete}))
 }
 
 // lockState keeps a second instance from indexing at the same time. It begins a pass if the rules
 // are new, or if the table changes may have lost rows since the last step.
 func (x *indexing) lockState(ctx context.Context) error {
-	const lock = `INSERT INTO starling.search_state AS s VALUES ('', $1, '', 'epoch', 0, 0)
+	const lock = `INSERT INTO starling.search_state AS s VALUES ('', @until, '', 'epoch', 0, 0)
 		ON CONFLICT (one) DO UPDATE SET rules = s.rules
 		RETURNING rules, until, channel IS NULL, coalesce(channel, ''), at, boot, number`
 	s := &x.state
 	into := append([]any{&s.rules, &s.until, &s.isComplete}, s.pass.into()...)
-	if err := x.query(ctx, lock, []any{millis(x.Until)}, into, nil); err != nil {
+	if err := x.query(ctx, lock, []any{named{"until": millis(x.Until)}}, into, nil); err != nil {
 		return err
 	}
 	if s.rules != x.Rules || int64(s.until) < x.Until-changesAge.Milliseconds()/2 {
@@ -143,18 +142,23 @@ func (x *indexing) lockState(ctx context.Context) error {
 // follow collects the new messages, the changed ones, and the queue.
 func (x *indexing) follow(ctx context.Context) error {
 	// Each row has the time up to which its source is complete if it ends there.
-	const sources = `(
-		SELECT 0, at, channel, at, boot, number FROM starling.messages WHERE at > $1 AND at <= $2
-		ORDER BY 2 FETCH FIRST $3 ROWS WITH TIES
-	) UNION ALL (
-		SELECT 1, c.at, coalesce(m.channel, ''), m.at, m.boot, coalesce(m.number, 0) FROM (
-			SELECT mid, at FROM starling.changes WHERE at > $1 AND at <= $2 ORDER BY at FETCH FIRST $3 ROWS WITH TIES
-		) c LEFT JOIN LATERAL (SELECT * FROM starling.messages m WHERE m.mid = c.mid LIMIT 1) m ON true
-	) UNION ALL SELECT 2, $2, * FROM taken`
-	const take = `WITH taken AS (
+	const sources = `WITH taken AS (
 		DELETE FROM starling.search_queue WHERE ctid = ANY (ARRAY(
-			SELECT ctid FROM starling.search_queue ORDER BY channel, at LIMIT $3)) RETURNING channel, at, boot, number
-	) `
+			SELECT ctid FROM starling.search_queue ORDER BY channel, at LIMIT @rows))
+		RETURNING channel, at, boot, number
+	), written AS (
+		SELECT channel, at, boot, number FROM starling.messages WHERE at > @since AND at <= @until
+		ORDER BY at FETCH FIRST @rows ROWS WITH TIES
+	), changed AS (
+		SELECT mid, at FROM starling.changes WHERE at > @since AND at <= @until
+		ORDER BY at FETCH FIRST @rows ROWS WITH TIES
+	)
+	SELECT 0, at, * FROM written
+	UNION ALL
+	SELECT 1, c.at, coalesce(m.channel, ''), m.at, m.boot, coalesce(m.number, 0)
+	FROM changed c LEFT JOIN LATERAL (SELECT * FROM starling.messages m WHERE m.mid = c.mid LIMIT 1) m ON true
+	UNION ALL
+	SELECT 2, @until, * FROM taken`
 	var (
 		source int
 		at     millis
@@ -163,8 +167,8 @@ func (x *indexing) follow(ctx context.Context) error {
 		latest [3]millis
 	)
 	until := max(millis(x.Until), x.state.until) // a clock may have been set back
-	args := []any{x.state.until, until, indexRows}
-	err := x.query(ctx, take+sources, args, append([]any{&source, &at}, p.into()...), func() {
+	args := []any{named{"since": x.state.until, "until": until, "rows": indexRows}}
+	err := x.query(ctx, sources, args, append([]any{&source, &at}, p.into()...), func() {
 		counts[source]++
 		latest[source] = max(latest[source], at)
 		if x.IsSearched(p.Channel) {
@@ -184,8 +188,9 @@ func (x *indexing) follow(ctx context.Context) error {
 func (x *indexing) continuePass(ctx context.Context) error {
 	const (
 		next = `SELECT channel, at, boot, number FROM starling.messages
-			WHERE (channel, at, boot, number) > ($1, $2, $3, $4) ORDER BY channel, at, boot, number LIMIT $5`
-		drop = `DELETE FROM starling.search_blocks WHERE channel = ANY ($1)`
+			WHERE (channel, at, boot, number) > (@channel, @at, @boot, @number)
+			ORDER BY channel, at, boot, number LIMIT @rows`
+		drop = `DELETE FROM starling.search_blocks WHERE channel = ANY (@channels)`
 	)
 	s := &x.state
 	if s.isComplete || x.more { // or the queue could grow to all messages
@@ -196,7 +201,7 @@ func (x *indexing) continuePass(ctx context.Context) error {
 		others []string
 		count  int
 	)
-	args := []any{p.Channel, millis(p.At), boot(p.Boot), int64(p.Number), indexRows}
+	args := []any{p.args(named{"rows": indexRows})}
 	err := x.query(ctx, next, args, p.into(), func() {
 		count++
 		if x.IsSearched(p.Channel) {
@@ -211,7 +216,7 @@ func (x *indexing) continuePass(ctx context.Context) error {
 	if err != nil || len(others) == 0 {
 		return err
 	}
-	return x.exec(ctx, drop, slices.Compact(others))
+	return x.exec(ctx, drop, named{"channels": slices.Compact(others)})
 }
 
 // read passes the messages at the places to Add. If they are too long for one step, each channel
@@ -229,7 +234,7 @@ func (x *indexing) read(ctx context.Context) error {
 	all := inTurns(x.places)
 	for done < len(all) && size < indexBytes {
 		some := all[done:min(len(all), done+payloadRows)]
-		err := x.query(ctx, payloads, placeArgs(some), []any{&payload}, func() {
+		err := x.query(ctx, payloads, placeArgs(some, nil), []any{&payload}, func() {
 			if size < indexBytes {
 				x.Add(done, payload)
 				done, size = done+1, size+len(payload)
@@ -244,7 +249,7 @@ func (x *indexing) read(ctx context.Context) error {
 		return nil
 	}
 	x.more = true
-	return x.exec(ctx, postpone, placeArgs(all[done:])...)
+	return x.exec(ctx, postpone, placeArgs(all[done:], nil)...)
 }
 
 // inTurns returns the first place of each channel, then the second one of each, and so on.
@@ -268,8 +273,8 @@ func (x *indexing) rewrite(ctx context.Context) error {
 				ORDER BY b.channel DESC, b.at DESC, b.boot DESC, b.number DESC LIMIT 1
 			) b))`
 		save = `WITH given AS (
-			SELECT * FROM unnest($1::text[], $2::timestamptz[], $3::bigint[], $4::bigint[], $5::bytea[], $6::bytea[])
-				p (channel, at, boot, number, filter, entries)
+			SELECT * FROM unnest(@channels::text[], @times::timestamptz[], @boots::bigint[], @numbers::bigint[],
+				@filters::bytea[], @entries::bytea[]) p (channel, at, boot, number, filter, entries)
 		), emptied AS (
 			DELETE FROM starling.search_blocks WHERE ctid = ANY (ARRAY(
 				SELECT (SELECT ctid FROM starling.search_blocks b
@@ -286,7 +291,7 @@ func (x *indexing) rewrite(ctx context.Context) error {
 		blocks []Block
 	)
 	add := func() { blocks = append(blocks, b) }
-	err := x.query(ctx, covering, placeArgs(x.places), append(b.into(), &b.Entries), add)
+	err := x.query(ctx, covering, placeArgs(x.places, nil), append(b.into(), &b.Entries), add)
 	if err != nil {
 		return err
 	}
@@ -300,5 +305,5 @@ func (x *indexing) rewrite(ctx context.Context) error {
 	if len(places) == 0 {
 		return nil
 	}
-	return x.exec(ctx, save, placeArgs(places, filters, entries)...)
+	return x.exec(ctx, save, placeArgs(places, named{"filters": filters, "entries": entries})...)
 }

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -52,18 +53,27 @@ type Place struct {
 // into returns where to scan the columns channel, at, boot and number.
 func (p *Place) into() []any { return append([]any{&p.Channel}, intoPosition(&p.Position)...) }
 
-// givenPlaces selects the places p that [placeArgs] has passed.
-const givenPlaces = `unnest($1::text[], $2::timestamptz[], $3::bigint[], $4::bigint[])
+// args adds @channel, @at, @boot and @number to the other arguments of a statement.
+func (p *Place) args(others named) named {
+	maps.Copy(others, named{"channel": p.Channel, "at": millis(p.At), "boot": boot(p.Boot), "number": int64(p.Number)})
+	return others
+}
+
+// givenPlaces selects the places p that [placeArgs] has passed. p.n counts them from 1.
+const givenPlaces = `unnest(@channels::text[], @times::timestamptz[], @boots::bigint[], @numbers::bigint[])
 	WITH ORDINALITY p (channel, at, boot, number, n)`
 
-func placeArgs(list []Place, more ...any) []any {
+// placeArgs returns the arguments of a statement with [givenPlaces]. more may be nil.
+func placeArgs(list []Place, more named) []any {
 	var p positions
 	channels := make([]string, len(list))
 	for i := range list {
 		channels[i] = list[i].Channel
 		p.add(list[i].Position)
 	}
-	return append([]any{channels, p.at, p.boot, p.number}, more...)
+	args := named{"channels": channels, "times": p.at, "boots": p.boot, "numbers": p.number}
+	maps.Copy(args, more)
+	return []any{args}
 }
 
 // messageAtPlace selects the message m at a place p, unless it is deleted.
@@ -78,20 +88,27 @@ const messageAtPlace = `LATERAL (
 func (db *DB) SearchRooms(
 	ctx context.Context, member, channel, rules string,
 ) (rooms []Room, isPartial []bool, err error) {
-	const list = `SELECT s.channel, s.role, s.hidden_until,
-			(SELECT (s.channel >= channel) IS true FROM starling.search_state WHERE rules = $3) IS NOT false OR (
+	const list = `SELECT s.channel, s.role, s.hidden_until, awaits_pass OR is_queued
+		FROM starling.memberships s, LATERAL (
+			SELECT (
+				SELECT (s.channel >= pass.channel) IS true FROM starling.search_state pass WHERE pass.rules = @rules
+			) IS NOT false AS awaits_pass, (
 				SELECT true FROM (
-					SELECT * FROM starling.search_queue q WHERE q.channel = ANY (ARRAY[s.channel]) ORDER BY q.channel, q.at LIMIT 1
-				) p, ` + messageAtPlace + `) IS true
-		FROM starling.memberships s WHERE s.member = ANY (ARRAY[$1]) AND $2 IN ('', s.channel)
-		ORDER BY s.member, s.channel LIMIT $4`
+					SELECT * FROM starling.search_queue q WHERE q.channel = ANY (ARRAY[s.channel])
+					ORDER BY q.channel, q.at LIMIT 1
+				) p, ` + messageAtPlace + `
+			) IS true AS is_queued
+		) progress
+		WHERE s.member = ANY (ARRAY[@member]) AND @channel IN ('', s.channel)
+		ORDER BY s.member, s.channel LIMIT @limit`
 	var (
 		r       Room
 		partial bool
 	)
 	err = db.search.use(ctx, "listing rooms to search", func(c *conn) error {
 		into := []any{&r.Channel, &r.Role, (*millis)(&r.HiddenUntil), &partial}
-		return c.query(ctx, list, []any{member, channel, rules, maxRooms}, into, func() {
+		args := named{"member": member, "channel": channel, "rules": rules, "limit": maxRooms}
+		return c.query(ctx, list, []any{args}, into, func() {
 			rooms, isPartial = append(rooms, r), append(isPartial, partial)
 		})
 	})
@@ -101,20 +118,22 @@ func (db *DB) SearchRooms(
 // Probes is how many bits of a block's filter [DB.ScanBlocks] tests.
 const Probes = 8
 
-// scanBlocksSQL takes the number of blocks for each place as $5, and then the probes.
 func scanBlocksSQL() string {
 	tests := make([]string, Probes)
 	for i := range tests {
-		tests[i] = fmt.Sprintf("get_bit(filter, $%d::bigint %% (8 * length(filter))) = 1", 6+i)
+		tests[i] = fmt.Sprintf("get_bit(filter, @probe%d::bigint %% (8 * length(filter))) = 1", i)
 	}
-	return `SELECT p.n - 1, b.at, b.boot, b.number, b.i = $5::bigint, b.entries FROM ` + givenPlaces + `, LATERAL (
-		SELECT *, row_number() OVER (ROWS UNBOUNDED PRECEDING) i FROM (
-			SELECT at, boot, number, CASE WHEN ` + strings.Join(tests, " AND ") + ` THEN entries END AS entries
+	hasProbes := strings.Join(tests, " AND ")
+	return `SELECT p.n - 1, b.at, b.boot, b.number, b.is_last, b.entries
+	FROM ` + givenPlaces + `, LATERAL (
+		SELECT *, row_number() OVER (ROWS UNBOUNDED PRECEDING) = @limit::bigint AS is_last FROM (
+			SELECT at, boot, number, CASE WHEN ` + hasProbes + ` THEN entries END AS entries
 			FROM starling.search_blocks b
 			WHERE (b.channel, b.at, b.boot, b.number) < (p.channel, p.at, p.boot, p.number) AND b.channel >= p.channel
-			ORDER BY b.channel DESC, b.at DESC, b.boot DESC, b.number DESC LIMIT $5
+			ORDER BY b.channel DESC, b.at DESC, b.boot DESC, b.number DESC LIMIT @limit
 		) b
-	) b WHERE b.entries IS NOT NULL OR b.i = $5`
+	) b
+	WHERE b.entries IS NOT NULL OR b.is_last`
 }
 
 // A ScannedBlock is a result of [DB.ScanBlocks].
@@ -133,21 +152,21 @@ type ScannedBlock struct {
 func (db *DB) ScanBlocks(
 	ctx context.Context, before []Place, limit int, probes [Probes]uint32, each func(*ScannedBlock),
 ) error {
-	args := placeArgs(before, limit)
-	for _, probe := range probes {
-		args = append(args, int64(probe))
+	args := named{"limit": limit}
+	for i, probe := range probes {
+		args[fmt.Sprint("probe", i)] = int64(probe)
 	}
 	var b ScannedBlock
 	return db.search.use(ctx, "searching", func(c *conn) error {
 		into := slices.Concat([]any{&b.Index}, intoPosition(&b.Start), []any{&b.IsLast, &b.Entries})
-		return c.query(ctx, scanBlocksSQL(), args, into, func() { each(&b) })
+		return c.query(ctx, scanBlocksSQL(), placeArgs(before, args), into, func() { each(&b) })
 	})
 }
 
-const messagesAtSQL = `SELECT ` + columns + `, payload, used >= $5 FROM (
+const messagesAtSQL = `SELECT ` + columns + `, payload, used >= @bytes FROM (
 		SELECT m.*, size, sum(size) OVER (ROWS UNBOUNDED PRECEDING) used
 		FROM ` + givenPlaces + `, ` + messageAtPlace + `, octet_length(m.payload::text) size
-	) m WHERE used - size < $5`
+	) m WHERE used - size < @bytes`
 
 // MessagesAt returns the undeleted messages at some places, in their order. It stops, and sets
 // isCut, once their payloads have a number of bytes.
@@ -155,7 +174,7 @@ func (db *DB) MessagesAt(ctx context.Context, places []Place, bytes int) (list [
 	var r row
 	err := db.search.use(ctx, "reading search results", func(c *conn) error {
 		add := func() { list = append(list, r.message()) }
-		return c.query(ctx, messagesAtSQL, placeArgs(places, bytes), append(r.into(), &isCut), add)
+		return c.query(ctx, messagesAtSQL, placeArgs(places, named{"bytes": bytes}), append(r.into(), &isCut), add)
 	})
 	return list, isCut, err
 }
