@@ -169,6 +169,27 @@ func TestASearchEqualsReadingAllMessages(t *testing.T) {
 	}, "expired words go")
 }
 
+// A support agent has many short conversations, one after the other, and a busy room of the team.
+func TestASearchInThousandsOfRoomsReachesOldMessages(t *testing.T) {
+	t.Parallel()
+	r := startRooms(t, 1, withSearch)
+	r.db.SQL(`INSERT INTO starling.memberships SELECT 'chat:' || n, 'ann' FROM generate_series(0, 4000) n;
+		INSERT INTO starling.messages VALUES
+			('old', 'chat:0', now() - interval '9 days', 1, 1, 'm', 'ben', NULL, '{"text":"The zebra contract"}', 0);
+		DELETE FROM starling.search_state`)
+	r.awaitIndex()
+	// No word passes the filter of these blocks.
+	r.db.SQL(`INSERT INTO starling.search_blocks
+		SELECT 'chat:' || CASE WHEN n < 32000 THEN 1 + n / 8 ELSE 0 END, now() - interval '8 days' + n * interval '1 s',
+			1, n, '\x00', '' FROM generate_series(0, 32999) n`)
+	var page searchPage
+	for requests := 0; len(page.Messages) == 0; requests++ {
+		require.Less(t, requests, 40)
+		r.gws[0].retried("GET", "/v1/members/ann/search?query=zebra&cursor="+page.Next, "").ok(&page)
+	}
+	require.Equal(t, "old", page.Messages[0].MID)
+}
+
 // The index cannot tell "error" from the beginning of "errors", so all these messages are read.
 func TestLongMessagesAreSearchedInSteps(t *testing.T) {
 	t.Parallel()

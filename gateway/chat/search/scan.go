@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"context"
+	"math"
 	"slices"
 	"time"
 
@@ -19,8 +20,11 @@ const (
 	maxBlocks, maxRooms = 5000, 1000
 	// A statement reads about batchBytes of messages.
 	batchBytes = 256 << 10
-	// growth is how many times more blocks of each room a round looks at than the one before.
+	// growth is how many times more blocks for each room a round looks at than the one before.
 	growth = 4
+	// minRounds follow the first round, however long that took. It must look at all rooms, and
+	// hardly moves the cursor.
+	minRounds = 2
 	// Costs are in bytes, as for other reads.
 	roomCost, blockCost = 64, 4
 	// future is later than all messages, in Unix milliseconds.
@@ -45,6 +49,9 @@ type scan struct {
 	end    time.Time
 
 	rooms []*room
+	// horizon is the newest place of the rooms that are not done. Later candidates are in their final
+	// order, and the next page can begin there. It is zero once all rooms are done.
+	horizon message.Position
 	// candidates have all hashes, and were not read yet. They are newest first after each round.
 	candidates []postgres.Place
 	// dropped is the newest candidate for which there was no room. read counts those that were read.
@@ -85,50 +92,92 @@ func (x *scan) listRooms(ctx context.Context, q *Query) error {
 // run fills the reply. After the first round, the next page always begins earlier than this one.
 func (x *scan) run(ctx context.Context) error {
 	x.end = x.opts.Now().Add(workTime)
-	for depth := 1; ; depth = min(growth*depth, maxBlocks) {
-		if err := x.round(ctx, depth); err != nil {
-			return err
-		}
-		// All rooms are searched down to the horizon, so later candidates are in their final order.
-		var horizon message.Position
-		for _, r := range x.rooms {
-			if !r.isDone && r.Compare(horizon) > 0 {
-				horizon = r.Position
-			}
-		}
-		isFull, err := x.verify(ctx, horizon)
+	if err := x.look(ctx, x.rooms, slices.Repeat([]int{1}, len(x.rooms))); err != nil {
+		return err
+	}
+	for rounds, depth, passed := 0, 1, 1; ; rounds++ {
+		isFull, err := x.verify(ctx)
 		switch {
-		case err != nil || isFull || horizon == (message.Position{}):
+		case err != nil || isFull || x.horizon == (message.Position{}):
 			return err
-		case x.isOver():
-			x.reply.Next = protocol.CursorAt(horizon)
+		case rounds >= minRounds && x.isOver():
+			x.reply.Next = protocol.CursorAt(x.horizon)
 			return nil
+		}
+		depth = min(growth*depth, maxBlocks)
+		if passed, err = x.round(ctx, depth, passed); err != nil {
+			return err
 		}
 	}
 }
 
 func (x *scan) isOver() bool { return x.read >= maxCandidates || !x.opts.Now().Before(x.end) }
 
-// round looks at further blocks of the rooms that can still have a message of this page.
-func (x *scan) round(ctx context.Context, depth int) error {
+// round looks at further blocks of the rooms that can still have a message of this page, on average
+// at depth of each. It returns in how many rooms the horizon has passed some of these blocks.
+//
+// The cursor is one position, so work beyond the horizon is lost when the request ends. Hence the
+// rooms with the newest unsearched messages get the most blocks: see [shares].
+func (x *scan) round(ctx context.Context, depth, passedBefore int) (passed int, _ error) {
 	var enough message.Position
 	if missing := x.limit - len(x.reply.Messages); len(x.candidates) >= missing {
 		enough = x.candidates[missing-1].Position
 	}
 	open := slices.DeleteFunc(slices.Clone(x.rooms), func(r *room) bool { return r.isDone || r.Compare(enough) <= 0 })
-	depth = max(1, min(depth, maxBlocks/max(1, len(open))))
-	for some := range slices.Chunk(open, maxRooms) {
-		places := make([]postgres.Place, len(some))
+	slices.SortFunc(open, func(a, b *room) int { return b.Compare(a.Position) })
+	open = open[:min(len(open), maxRooms)]
+	starts := placesOf(open)
+	err := x.look(ctx, open, shares(min(depth*len(open), maxBlocks), len(open), passedBefore))
+	for passed < len(starts) && starts[passed].Compare(x.horizon) >= 0 {
+		passed++
+	}
+	return passed, err
+}
+
+// shares divides blocks among rooms, newest first. The first few get equal shares, and the others
+// less and less: a room twice as far down the list gets half as much, but at least one block. So
+// rooms that advance together share evenly, and one that holds up the rest gets over a tenth.
+func shares(blocks, rooms, equal int) []int {
+	weight := func(i int) float64 { return 1 / float64(max(i+1, equal)) }
+	total := 0.0
+	for i := range rooms {
+		total += weight(i)
+	}
+	list := make([]int, rooms)
+	for i := range list {
+		list[i] = max(1, int(math.Round(float64(blocks)*weight(i)/total)))
+	}
+	return list
+}
+
+func placesOf(rooms []*room) []postgres.Place {
+	places := make([]postgres.Place, len(rooms))
+	for i, r := range rooms {
+		places[i] = r.Place
+	}
+	return places
+}
+
+// look collects the candidates in the next depths[i] blocks of rooms[i], and moves the horizon.
+func (x *scan) look(ctx context.Context, rooms []*room, depths []int) error {
+	for some := range slices.Chunk(rooms, maxRooms) {
 		for i, r := range some {
-			places[i], r.isDone = r.Place, true // unless the scan stops in it
+			r.isDone = true // unless the scan stops in it
+			x.cost += blockCost * depths[i]
 		}
-		x.cost += blockCost * depth * len(some)
-		err := x.opts.DB.ScanBlocks(ctx, places, depth, x.probes, func(b *postgres.ScannedBlock) { x.add(some[b.Index], b) })
-		if err != nil {
+		add := func(b *postgres.ScannedBlock) { x.add(some[b.Index], b) }
+		if err := x.opts.DB.ScanBlocks(ctx, placesOf(some), depths[:len(some)], x.probes, add); err != nil {
 			return err
 		}
+		depths = depths[len(some):]
 	}
 	x.sortCandidates()
+	x.horizon = message.Position{}
+	for _, r := range x.rooms {
+		if !r.isDone && r.Compare(x.horizon) > 0 {
+			x.horizon = r.Position
+		}
+	}
 	return nil
 }
 
@@ -155,12 +204,12 @@ func (x *scan) sortCandidates() {
 	}
 }
 
-// verify reads the candidates down to a horizon, and adds those that match. If the page ends among
+// verify reads the candidates down to the horizon, and adds those that match. If the page ends among
 // them, it sets the reply's cursor, and returns true.
-func (x *scan) verify(ctx context.Context, horizon message.Position) (isFull bool, _ error) {
-	for len(x.candidates) > 0 && x.candidates[0].Compare(horizon) >= 0 {
+func (x *scan) verify(ctx context.Context) (isFull bool, _ error) {
+	for len(x.candidates) > 0 && x.candidates[0].Compare(x.horizon) >= 0 {
 		n := min(len(x.candidates), x.limit-len(x.reply.Messages)+x.read/4) // more if many did not match
-		for x.candidates[n-1].Compare(horizon) < 0 {
+		for x.candidates[n-1].Compare(x.horizon) < 0 {
 			n--
 		}
 		rows, isCut, err := x.opts.DB.MessagesAt(ctx, x.candidates[:n], batchBytes)
@@ -178,7 +227,7 @@ func (x *scan) verify(ctx context.Context, horizon message.Position) (isFull boo
 			}
 		}
 		x.read += n
-		isLast := horizon == (message.Position{}) && x.dropped == (message.Position{}) &&
+		isLast := x.horizon == (message.Position{}) && x.dropped == (message.Position{}) &&
 			last == x.candidates[len(x.candidates)-1].Position
 		x.candidates = x.candidates[n:]
 		if isLast {

@@ -124,7 +124,8 @@ func TestCostsInBlocks(t *testing.T) {
 		},
 		"search": func() {
 			found, before := 0, []postgres.Place{{Channel: "long", Position: long.Messages[2].Position}}
-			require.NoError(t, s.ScanBlocks(ctx, before, 9, [postgres.Probes]uint32{}, func(*postgres.ScannedBlock) { found++ }))
+			add := func(*postgres.ScannedBlock) { found++ }
+			require.NoError(t, s.ScanBlocks(ctx, before, []int{9}, [postgres.Probes]uint32{}, add))
 			list, isCut, err := s.MessagesAt(ctx, append(before, before...), 1)
 			require.NoError(t, err)
 			require.Equal(t, []any{9, 1, true}, []any{found, len(list), isCut})

@@ -125,12 +125,12 @@ func scanBlocksSQL() string {
 	}
 	hasProbes := strings.Join(tests, " AND ")
 	return `SELECT p.n - 1, b.at, b.boot, b.number, b.is_last, b.entries
-	FROM ` + givenPlaces + `, LATERAL (
-		SELECT *, row_number() OVER (ROWS UNBOUNDED PRECEDING) = @limit::bigint AS is_last FROM (
+	FROM ` + givenPlaces + `, LATERAL (SELECT (@depths::bigint[])[p.n] AS depth) d, LATERAL (
+		SELECT *, row_number() OVER (ROWS UNBOUNDED PRECEDING) = depth AS is_last FROM (
 			SELECT at, boot, number, CASE WHEN ` + hasProbes + ` THEN entries END AS entries
 			FROM starling.search_blocks b
 			WHERE (b.channel, b.at, b.boot, b.number) < (p.channel, p.at, p.boot, p.number) AND b.channel >= p.channel
-			ORDER BY b.channel DESC, b.at DESC, b.boot DESC, b.number DESC LIMIT @limit
+			ORDER BY b.channel DESC, b.at DESC, b.boot DESC, b.number DESC LIMIT depth
 		) b
 	) b
 	WHERE b.entries IS NOT NULL OR b.is_last`
@@ -147,12 +147,12 @@ type ScannedBlock struct {
 	Entries []byte
 }
 
-// ScanBlocks looks at up to limit blocks that begin before each place, newest first. It passes on
+// ScanBlocks looks at up to depths[i] blocks that begin before[i], newest first. It passes on
 // those whose filter has the bits that the probes select, and the last one of a full scan.
 func (db *DB) ScanBlocks(
-	ctx context.Context, before []Place, limit int, probes [Probes]uint32, each func(*ScannedBlock),
+	ctx context.Context, before []Place, depths []int, probes [Probes]uint32, each func(*ScannedBlock),
 ) error {
-	args := named{"limit": limit}
+	args := named{"depths": depths}
 	for i, probe := range probes {
 		args[fmt.Sprint("probe", i)] = int64(probe)
 	}
