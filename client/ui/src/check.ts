@@ -104,8 +104,17 @@ interface CheckOptions {
   fields?: readonly string[];
 }
 
+interface Verdict {
+  accept: boolean;
+  reason?: string;
+}
+
+// Without the first signature, the index that `map` passes would have to be options.
 /** Accepts the messages, reactions and edits that the components send, and nothing else. */
-export function checkMessage(check: Check, options?: CheckOptions): { accept: boolean; reason?: string } {
+export function checkMessage(check: Check): Verdict;
+/** With `fields`, it also accepts your own fields in a message. */
+export function checkMessage(check: Check, options?: CheckOptions): Verdict;
+export function checkMessage(check: Check, options?: CheckOptions): Verdict {
   const reason = objection(check, options?.fields ?? []);
   return reason ? { accept: false, reason } : { accept: true };
 }

@@ -163,4 +163,24 @@ export const english = {
   emojiGroups: ["Smileys", "People", "Nature", "Food", "Places", "Activities", "Objects", "Symbols", "Flags"],
 };
 
-export type Labels = typeof english;
+/** What the components use, and what our own languages have. */
+export type AllLabels = typeof english;
+
+/** A translation. English stands in for the optional words. */
+export type Labels = Pick<AllLabels, RequiredLabel> & Partial<Omit<AllLabels, RequiredLabel>>;
+
+/** The words of the first release. Add none: the translations of apps would no longer compile. */
+type RequiredLabel =
+  | "rooms" | "untitled" | "noRooms" | "noRoomsHint" | "roomsFailed" | "chooseRoom" | "noPreview" | "otherMessage"
+  | "unread" | "back" | "settings" | "mute" | "unmute" | "muted" | "hide" | "unhide" | "here" | "you" | "someone"
+  | "backend" | "backendTag" | "others" | "typing" | "seenBy" | "messages" | "loading" | "loadsLater" | "noMessages"
+  | "noMessagesHint" | "locked" | "removed" | "roomFailed" | "offline" | "disconnected" | "today" | "yesterday"
+  | "firstUnread" | "toFirstUnread" | "newMessages" | "latest" | "deleted" | "unreadable" | "unfinished" | "edited"
+  | "showMore" | "showLess" | "copyCode" | "copied" | "thread" | "closeThread" | "replyInThread" | "replies"
+  | "noReplies" | "react" | "copyLink" | "linkCopied" | "edit" | "editMessage" | "delete" | "deleteTitle"
+  | "deleteHint" | "save" | "cancel" | "close" | "retry" | "discard" | "keep" | "notSent" | "notChanged" | "notDeleted"
+  | "because" | "inRoom" | "stranded" | "timedOut" | "reloaded" | "forbidden" | "wentWrong" | "message" | "messageTo"
+  | "reply" | "send" | "readOnly" | "emptyMessage" | "tooLong" | "people" | "outsiders" | "attach" | "attachText"
+  | "drop" | "remove" | "uploading" | "uploadFailed" | "uploadLost" | "waitsForUpload" | "lacksUpload" | "tooManyFiles"
+  | "tooLarge" | "download" | "size" | "emojis" | "addEmoji" | "moreEmojis" | "searchEmojis" | "noEmojis" | "skinTone"
+  | "emojiGroups";

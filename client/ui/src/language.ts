@@ -1,10 +1,10 @@
 // The words of the components in other languages.
 
 import { useSyncExternalStore } from "react";
-import type { Labels } from "./labels.js";
+import type { AllLabels } from "./labels.js";
 import { useLoaded } from "./state/loaded.js";
 
-const LANGUAGES = new Map<string, () => Promise<{ labels: Labels }>>([
+const LANGUAGES = new Map<string, () => Promise<{ labels: AllLabels }>>([
   ["ar", () => import("./languages/ar.js")],
   ["de", () => import("./languages/de.js")],
   ["es", () => import("./languages/es.js")],
@@ -28,7 +28,7 @@ const withRegion = (tag: string) => navigator.languages.find((own) => own.starts
  * Returns the options `labels` and `locale` for a language such as "de", or else for the page's `lang`. The words
  * are English until they have loaded, and if we lack the language.
  */
-export function useLanguage(lang?: string): { labels?: Labels; locale?: string } {
+export function useLanguage(lang?: string): { labels?: AllLabels; locale?: string } {
   const current = () => withRegion(lang || document.documentElement.lang) || undefined;
   const locale = useSyncExternalStore(onLangChange, current, () => lang);
   const { value } = useLoaded("language", LANGUAGES.get(locale?.toLowerCase().split(/[-_]/)[0] ?? ""));

@@ -2,7 +2,7 @@
 
 import { uploadFile } from "@starling/client/files";
 import { type Attachment, fieldsOf, MAX_NAME } from "../check.js";
-import type { Labels } from "../labels.js";
+import type { AllLabels } from "../labels.js";
 import type { UploadContext } from "../options.js";
 import type { Session } from "../state/session.js";
 
@@ -37,7 +37,7 @@ function whenOnline(client: Session["client"], signal: AbortSignal): Promise<voi
 }
 
 /** Returns the words for the gateway's refusal of a file, if trying again would not help. */
-export function refusalOf(error: unknown, labels: Labels): string | undefined {
+export function refusalOf(error: unknown, labels: AllLabels): string | undefined {
   const { code, message } = fieldsOf(error);
   const limit = /limit of ([\d.]+ \w+)/.exec(String(message))?.[1];
   switch (code) {

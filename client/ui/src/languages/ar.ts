@@ -1,11 +1,11 @@
 // Modern Standard Arabic. A language model translated this, and no native speaker has reviewed it.
 
-import type { Labels } from "../labels.js";
+import type { AllLabels } from "../labels.js";
 import { formatsOf, sentence } from "./lib/formats.js";
 
 const { fileSize, number, plural } = formatsOf("ar");
 
-export const labels: Labels = {
+export const labels: AllLabels = {
   rooms: "المحادثات",
   untitled: "محادثة",
   noRooms: "لا توجد محادثات بعد",

@@ -1,11 +1,11 @@
 // German, with the informal "du". A language model translated this, and no native speaker has reviewed it.
 
-import type { Labels } from "../labels.js";
+import type { AllLabels } from "../labels.js";
 import { formatsOf, sentence } from "./lib/formats.js";
 
 const { fileSize, number, plural } = formatsOf("de");
 
-export const labels: Labels = {
+export const labels: AllLabels = {
   rooms: "Chats",
   untitled: "Chat",
   noRooms: "Noch keine Chats",

@@ -1,11 +1,11 @@
 // Japanese. A language model translated this, and no native speaker has reviewed it.
 
-import type { Labels } from "../labels.js";
+import type { AllLabels } from "../labels.js";
 import { formatsOf, sentence } from "./lib/formats.js";
 
 const { fileSize, number } = formatsOf("ja");
 
-export const labels: Labels = {
+export const labels: AllLabels = {
   rooms: "チャット一覧",
   untitled: "チャット",
   noRooms: "チャットはまだありません",

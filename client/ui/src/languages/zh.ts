@@ -1,11 +1,11 @@
 // Simplified Chinese. A language model translated this, and no native speaker has reviewed it.
 
-import type { Labels } from "../labels.js";
+import type { AllLabels } from "../labels.js";
 import { formatsOf, sentence } from "./lib/formats.js";
 
 const { fileSize, number } = formatsOf("zh");
 
-export const labels: Labels = {
+export const labels: AllLabels = {
   rooms: "聊天列表",
   untitled: "聊天",
   noRooms: "暂无聊天",

@@ -2,7 +2,7 @@
 // applies instead.
 
 import { fieldsOf } from "../check.js";
-import { english, type Labels } from "../labels.js";
+import { english, type AllLabels } from "../labels.js";
 import type { ChatOptions, Person, Place, Profile } from "../options.js";
 
 /** Tells the app of a failure. The source names an option or a part, such as "labels.send". */
@@ -23,7 +23,7 @@ interface Functions {
 }
 
 export type Options = Omit<ChatOptions, keyof Functions | "labels" | "onError"> & Partial<Functions> & {
-  labels: Labels;
+  labels: AllLabels;
   report: Report;
 };
 
@@ -102,7 +102,7 @@ export function guardOption(report: Report, name: string, value: unknown): unkno
   });
 }
 
-function guardLabels(report: Report, own: Readonly<Record<string, unknown>>): Labels {
+function guardLabels(report: Report, own: Readonly<Record<string, unknown>>): AllLabels {
   return Object.fromEntries(Object.entries(english).map(([name, usual]: [string, unknown]) => {
     const [source, label] = [`labels.${name}`, own[name]];
     const guarded = label != null && attempt(report, source, () => {
@@ -111,5 +111,5 @@ function guardLabels(report: Report, own: Readonly<Record<string, unknown>>): La
       return (...args: unknown[]): unknown => call(...args) ?? usual(...args);
     });
     return [name, guarded === false ? usual : guarded ?? usual];
-  })) as Labels;
+  })) as AllLabels;
 }

@@ -2,7 +2,7 @@
 // must learn of a failure, also in another room or after a reload.
 
 import type { Content } from "../check.js";
-import type { Labels } from "../labels.js";
+import type { AllLabels } from "../labels.js";
 import type { ChatMessage } from "../options.js";
 import type { Session } from "../state/session.js";
 
@@ -31,15 +31,15 @@ export function forget({ changes }: Session, change: Change): void {
   changes.set(changes.get().filter((one) => one !== change));
 }
 
-export const outcomeOf = ({ content }: Change, labels: Labels) => (content ? labels.notChanged : labels.notDeleted);
+export const outcomeOf = ({ content }: Change, labels: AllLabels) => (content ? labels.notChanged : labels.notDeleted);
 
-export function whyNotSent(item: ChatMessage | undefined, labels: Labels): string {
+export function whyNotSent(item: ChatMessage | undefined, labels: AllLabels): string {
   const error = item?.error;
   return error?.code === "unprepared" ? labels.lacksUpload : labels.because(labels.notSent, reasonOf(error, labels));
 }
 
 /** Only the backend's refusals are written for users. */
-export function reasonOf(error: Failure | undefined, labels: Labels): string {
+export function reasonOf(error: Failure | undefined, labels: AllLabels): string {
   switch (error?.code) {
     case "rejected": return error.message;
     case "timeout": return labels.timedOut;
