@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -82,9 +81,8 @@ func TestJavaScriptClients(t *testing.T) {
 	starling := build(t, root, "starling")
 	eachBuilt(t, func(t *testing.T, r release) {
 		t.Parallel()
-		folder := r.extract(t)
+		folder := r.withClient(t)
 		client := folder + "/client/js"
-		buildJavaScript(t, client)
 		if r == firstWithStorage {
 			t.Run("open messages", func(t *testing.T) { testOpenMessages(t, folder, starling) })
 		}
@@ -119,11 +117,20 @@ func clientTypes(t *testing.T, folder string) map[string]string {
 		"inbox.d.ts", "index.d.ts", "memberships.d.ts", "messages.d.ts", "react.d.ts", "sse.d.ts", "vue.d.ts")
 }
 
+// withClient is like extract, but the JavaScript client is built.
+func (r release) withClient(t *testing.T) string {
+	t.Helper()
+	folder := r.extract(t)
+	link(t, root+"/client/js/node_modules", folder+"/client/js/node_modules")
+	for _, output := range []string{"/dist", "/build"} { // some tests import private modules from build
+		require.NoError(t, os.CopyFS(folder+"/client/js"+output, os.DirFS(r.client(t)+output)))
+	}
+	return folder
+}
+
 // testJavaScriptPrograms runs the tests of a release with its own gateway and today's client.
 func testJavaScriptPrograms(t *testing.T, r release, node string) {
-	folder := r.extract(t)
-	client := folder + "/client/js"
-	buildJavaScript(t, client) // some tests import its private modules
+	client := r.withClient(t) + "/client/js"
 	require.NoError(t, os.RemoveAll(client+"/dist"))
 	require.NoError(t, os.CopyFS(client+"/dist", os.DirFS(root+"/client/js/dist")))
 	// This test reads private declarations, which are now in a folder.
@@ -134,7 +141,7 @@ func testJavaScriptPrograms(t *testing.T, r release, node string) {
 		// On a slow machine, 170 answers also evict the end that the test waits for.
 		amend(t, client+"/test/answers.test.mjs", "i < 170", "i < 100")
 	}
-	testJavaScript(t, node, client, build(t, folder, "starling"))
+	testJavaScript(t, node, client, build(t, r.source(t), "starling"))
 }
 
 // amend replaces an outdated expectation in a test of a release, so that the rest of it still runs.
@@ -144,42 +151,6 @@ func amend(t *testing.T, path, outdated, current string) {
 	require.NoError(t, err)
 	require.Equal(t, 1, strings.Count(string(text), outdated), "%s: %s", path, outdated)
 	write(t, path, strings.Replace(string(text), outdated, current, 1))
-}
-
-// needsJavaScript builds today's client unless it is up to date, and returns a Node.js that can run
-// AI chats.
-func needsJavaScript(t *testing.T) (node string) {
-	t.Helper()
-	needsProgram(t, "npm")
-	needsProgram(t, "micromamba")
-	buildingClient.Lock()
-	defer buildingClient.Unlock()
-	return locate(t, `. hack/node.sh; build_client client/js; need_node_22 "AI chats"; command -v node`)
-}
-
-// needsPackage builds today's package in client/NAME, unless it is up to date.
-func needsPackage(t *testing.T, name string) {
-	t.Helper()
-	needsJavaScript(t)
-	buildPackage(t, root, name)
-}
-
-// buildPackage builds client/NAME in a folder with Starling's code, with its own dependencies.
-func buildPackage(t *testing.T, folder, name string) {
-	t.Helper()
-	run(t, folder, "bash", "-ec", ". hack/node.sh; build_client client/"+name)
-}
-
-// buildingClient keeps tests from building today's client at the same time.
-var buildingClient sync.Mutex
-
-// buildJavaScript builds an earlier client with the tools of today's.
-func buildJavaScript(t *testing.T, client string) {
-	t.Helper()
-	modules, err := filepath.Abs(root + "/client/js/node_modules")
-	require.NoError(t, err)
-	require.NoError(t, os.Symlink(modules, client+"/node_modules"))
-	run(t, client, "node", "scripts/build.mjs")
 }
 
 // testJavaScript runs those tests of an earlier client that use real gateways.

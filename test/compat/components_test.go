@@ -21,7 +21,7 @@ func TestComponents(t *testing.T) {
 	eachSince(t, firstWithRoles, func(t *testing.T, r release) {
 		folder := r.extract(t)
 		buildJavaScript(t, folder+"/client/js")
-		buildPackage(t, folder, "ui")
+		run(t, folder, "bash", "-ec", ". hack/node.sh; build_client client/ui")
 		before, now := folder+"/client/ui/dist", root+"/client/ui/dist"
 		r.check(t, "components", slices.Concat(
 			componentBreaks(t, before, now), missing(cssVariables(t, before), cssVariables(t, now))))

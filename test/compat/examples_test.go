@@ -17,9 +17,7 @@ func TestClientsInExamples(t *testing.T) {
 	starling := build(t, root, "starling")
 	folder := firstWithRooms.extract(t)
 	require.NoError(t, os.RemoveAll(folder+"/client/js"))
-	client, err := filepath.Abs(root + "/client/js")
-	require.NoError(t, err)
-	require.NoError(t, os.Symlink(client, folder+"/client/js"))
+	link(t, root+"/client/js", folder+"/client/js")
 	// On a busy machine, the team chat's database takes minutes to start.
 	amend(t, folder+"/test/browser/lib/browser.mjs", "PATIENCE_MS = 30_000", "PATIENCE_MS = 90_000")
 	path := "PATH=" + filepath.Dir(node) + string(filepath.ListSeparator) + os.Getenv("PATH")

@@ -94,9 +94,9 @@ func (d dump) test(t *testing.T, now string) {
 // write replaces the files of the dump.
 func (d dump) write(t *testing.T) {
 	t.Helper()
-	folder, db := d.release.extract(t), postgrestest.Start(t)
+	folder, db := d.release.withClient(t), postgrestest.Start(t)
 	c := newCluster(t, db)
-	c.start(t, "old", build(t, folder, "starling"))
+	c.start(t, "old", build(t, d.release.source(t), "starling"))
 	d.fill(t, folder, c)
 	answers := string(encode(d.answers(t, folder, c.gateways[0])))
 	write(t, "testdata/"+d.name+".json", regexp.MustCompile(`{"(channel|id)"`).ReplaceAllString(answers, "\n$0")+"\n")

@@ -18,7 +18,7 @@ import (
 func TestGateways(t *testing.T) {
 	needsCompat(t)
 	t.Parallel()
-	before, now := build(t, latest.extract(t), "starling"), build(t, root, "starling")
+	before, now := build(t, latest.source(t), "starling"), build(t, root, "starling")
 	t.Run("upgrade and rollback", func(t *testing.T) { testUpgrade(t, before, now) })
 	t.Run("rooms and open messages", func(t *testing.T) { testRooms(t, before, now) })
 	t.Run("full memory", func(t *testing.T) { testFullMemory(t, before, now) })
@@ -30,7 +30,7 @@ func TestGateways(t *testing.T) {
 func TestOffsetsOfVersion1(t *testing.T) {
 	needsAll(t)
 	t.Parallel()
-	before, now := build(t, firstWithStorage.extract(t), "starling"), build(t, root, "starling")
+	before, now := build(t, firstWithStorage.source(t), "starling"), build(t, root, "starling")
 	u := &upgrade{cluster: newCluster(t, postgrestest.Start(t)), skipsTurns: true}
 	u.start(t, "old-1", before)
 	u.start(t, "old-2", before)

@@ -1,12 +1,8 @@
 package compat
 
 import (
-	"archive/tar"
-	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"maps"
 	"os"
@@ -39,17 +35,9 @@ func locate(t *testing.T, script string) string {
 	return path
 }
 
-// build compiles a program in a folder with Starling's code, and returns its path.
-func build(t *testing.T, folder, program string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), program)
-	run(t, folder, "go", "build", "-ldflags=-s -w", "-o", path, "./cmd/"+program)
-	return path
-}
-
 func buildAPIDiff(t *testing.T) string {
 	t.Helper()
-	return locate(t, ". hack/lib.sh && tool_path apidiff")
+	return once(t, "apidiff", func(string) string { return locate(t, ". hack/lib.sh && tool_path apidiff") })
 }
 
 // TestPrograms compares what the compilers see, and the commands.
@@ -66,7 +54,7 @@ func TestPrograms(t *testing.T) {
 
 	starling := build(t, root, "starling")
 	eachBuilt(t, func(t *testing.T, r release) {
-		before := r.extract(t)
+		before := r.source(t)
 		t.Run("Go API", func(t *testing.T) {
 			paths := []string{"client", "hub", "gateway", "gateway/mesh/keyring", "api/settings"}
 			if r != "63557ec" { // which did not offer it
@@ -94,7 +82,7 @@ func TestKubernetes(t *testing.T) {
 	require.Contains(t, commandBreaks(t, build(t, root, "starling"), operator), "starling-operator up: removed")
 
 	eachBuilt(t, func(t *testing.T, r release) {
-		before := r.extract(t)
+		before := r.source(t)
 		r.check(t, "Kubernetes", slices.Concat(
 			goBreaks(t, apidiff, before, root, "api/v1alpha1"),
 			commandBreaks(t, build(t, before, "starling-operator"), operator),
@@ -107,30 +95,8 @@ func TestVariables(t *testing.T) { //nolint:tparallel // they are quick
 	needsCompat(t)
 	t.Parallel()
 	eachRelease(t, func(t *testing.T, r release) {
-		r.check(t, "variables", missing(variables(t, r.extract(t)), variables(t, root)))
+		r.check(t, "variables", missing(variables(t, r.source(t)), variables(t, root)))
 	})
-}
-
-// extract writes the files of the release to a new folder.
-func (r release) extract(t *testing.T) string {
-	t.Helper()
-	folder := t.TempDir()
-	archive := tar.NewReader(bytes.NewReader(git(t, "archive", string(r))))
-	for {
-		header, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			return folder
-		}
-		require.NoError(t, err)
-		if header.Typeflag == tar.TypeReg {
-			text, err := io.ReadAll(archive)
-			require.NoError(t, err)
-			path := filepath.Join(folder, header.Name)
-			write(t, path, string(text))
-			require.NoError(t, os.Chmod(path, header.FileInfo().Mode()))
-			require.NoError(t, os.Chtimes(path, header.ModTime, header.ModTime))
-		}
-	}
 }
 
 func write(t *testing.T, path, text string) {

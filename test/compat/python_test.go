@@ -20,7 +20,7 @@ func TestPythonPackage(t *testing.T) {
 func testPythonPackage(t *testing.T, r release, python string) {
 	t.Run("API", func(t *testing.T) {
 		t.Parallel()
-		before := pythonAPI(t, python, r.extract(t))
+		before := pythonAPI(t, python, r.source(t))
 		require.Contains(t, before, "Backend.publish(channel)")
 		r.check(t, "Python", missing(before, pythonAPI(t, python, root)))
 	})
@@ -38,7 +38,7 @@ func testPythonPackage(t *testing.T, r release, python string) {
 		t.Parallel()
 		folder := r.extract(t)
 		update(t, folder, `^client/python/src/`, `^$`)
-		testPython(t, python, folder, build(t, folder, "starling"))
+		testPython(t, python, folder, build(t, r.source(t), "starling"))
 	})
 }
 

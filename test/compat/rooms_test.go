@@ -106,9 +106,7 @@ func fillRooms(t *testing.T, folder string, c *cluster) {
 	c.db.SQL(fmt.Sprintf(`SELECT starling.publish('%s', 'like', '"SQL"', 'cy', '{"name":"Cy"}'::jsonb, '%s')`,
 		channel, question))
 
-	node := needsJavaScript(t)
-	buildJavaScript(t, folder+"/client/js")
-	runChats(t, node, folder, g, "write", needsPython(t))
+	runChats(t, needsJavaScript(t), folder, g, "write", needsPython(t))
 	eventually(t, func() error {
 		return differ("read positions, rows in the outbox, open messages", []string{"3 0 0"}, c.db.SQL(`SELECT
 			concat_ws(' ', (SELECT count(*) FROM starling.reads), (SELECT count(*) FROM starling.outbox),
