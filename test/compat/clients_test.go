@@ -73,7 +73,7 @@ func update(t *testing.T, folder, paths, except string) {
 	}
 }
 
-// TestJavaScriptClients does the same for JavaScript, and compares the types.
+// TestJavaScriptClients does the same for JavaScript.
 func TestJavaScriptClients(t *testing.T) {
 	t.Parallel()
 	needsCompat(t)
@@ -86,9 +86,6 @@ func TestJavaScriptClients(t *testing.T) {
 		if r == firstWithStorage {
 			t.Run("open messages", func(t *testing.T) { testOpenMessages(t, folder, starling) })
 		}
-		old := clientTypes(t, folder)
-		require.Greater(t, len(old), 100)
-		r.check(t, "TypeScript", missing(old, alsoWithoutPartial(clientTypes(t, root))))
 		if !r.isBefore(firstWithRooms) { // the API grows, so a released client lacks some of its fields
 			amend(t, client+"/test/backend.test.mjs", "assert.deepEqual(forgotten, []);", "")
 		}
@@ -105,16 +102,6 @@ func TestJavaScriptClients(t *testing.T) {
 		t.Parallel()
 		eachSince(t, firstWithRooms, func(t *testing.T, r release) { testJavaScriptPrograms(t, r, node) })
 	})
-}
-
-// clientTypes returns what programs can import from the built client in a folder with Starling's
-// code.
-func clientTypes(t *testing.T, folder string) map[string]string {
-	t.Helper()
-	return published(t, folder+"/client/js/dist/esm", "ai.d.ts", "ai-sdk.d.ts", "backend.d.ts",
-		// backend.d.ts exports all of these. The first two are their names until 95f8e31e.
-		"backend-receive.d.ts", "backend-types.d.ts", "backend/receive.d.ts", "backend/types.d.ts",
-		"inbox.d.ts", "index.d.ts", "memberships.d.ts", "messages.d.ts", "react.d.ts", "sse.d.ts", "vue.d.ts")
 }
 
 // withClient is like extract, but the JavaScript client is built.

@@ -21,6 +21,8 @@ const (
 	// latest is the only release whose gateways must work together with today's. hack/lib.sh names
 	// it, too.
 	latest = firstWithRoles
+	// firstWithFiles has tables of format 14, mentions, search and the custom elements.
+	firstWithFiles release = "86969ebb"
 	// firstWithRoles has tables of format 10, the components and `starling dev`.
 	firstWithRoles release = "95f8e31e"
 	// firstWithNotices has tables of format 7, and the gateway's packages in groups.
@@ -35,7 +37,7 @@ const (
 
 // releases returns the releases to compare with, newest first.
 func releases() []release {
-	return []release{firstWithRoles, firstWithNotices, firstWithRooms, firstWithStorage, "63557ec"}
+	return []release{firstWithFiles, firstWithRoles, firstWithNotices, firstWithRooms, firstWithStorage, "63557ec"}
 }
 
 // eachRelease runs a test for each release.
